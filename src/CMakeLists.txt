@@ -42,6 +42,10 @@ add_custom_target(reference COMMAND generate_docs ${CMAKE_SOURCE_DIR}/docs VERBA
 file(GLOB gossip_files CONFIGURE_DEPENDS gossip/*.c)
 kar_room(gossip SOURCES ${gossip_files} ROOMS intent)
 
+# The fast switch as kard sees it.
+file(GLOB vale_files CONFIGURE_DEPENDS vale/*.c)
+kar_room(vale SOURCES ${vale_files} ROOMS schema)
+
 file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})
 list(FILTER api_files EXCLUDE REGEX "_uv\\.c$")

@@ -14,6 +14,7 @@ endforeach()
 foreach(costly crypto_dh crypto_dh_public) # counted
     target_link_options(gossip_session_join_test PRIVATE "-Wl,--wrap=${costly}")
 endforeach()
+kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/vale vale vale)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/api api api api_uv)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/agent agent agent transport)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/kard kard agent transport)

@@ -1,0 +1,179 @@
+/* config.c: see vale/config.h. */
+#include "vale/config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+static const struct setting {
+    const char *name;
+    size_t offset;
+    uint32_t min, otherwise, max;
+} settings[] = {
+#define SETTING(member) #member, offsetof(struct vale_switch_config, member)
+    {SETTING(batch), 1, VALE_BATCH_DEFAULT, VALE_BATCH_MAX},
+    {SETTING(ring), VALE_RING_MIN, VALE_RING_DEFAULT, VALE_RING_MAX},
+    {SETTING(spin_us), 0, VALE_SPIN_US_DEFAULT, VALE_SPIN_US_MAX},
+    {SETTING(ageing_s), 1, VALE_AGEING_S_DEFAULT, VALE_AGEING_S_MAX},
+    {SETTING(flood_pps), 1, VALE_FLOOD_PPS_DEFAULT, VALE_FLOOD_PPS_MAX},
+};
+
+static const char *const type_texts[VALE_PORT_TYPES] = {"netdev", "vhost-user", "memif"};
+static const char *const state_texts[VALE_PORT_STATES] = {"waiting", "connected", "disabled"};
+
+static uint32_t *member(const struct vale_switch_config *c, const struct setting *s)
+{
+    return (uint32_t *)((const char *)c + s->offset);
+}
+
+struct vale_switch_config vale_switch_defaults(const char *name)
+{
+    struct vale_switch_config c = {.cpu = VALE_CPU_ANY};
+    snprintf(c.name, sizeof(c.name), "%s", name);
+    for (size_t i = 0; i < ARRAY_LEN(settings); i++)
+        *member(&c, &settings[i]) = settings[i].otherwise;
+    return c;
+}
+
+bool vale_switch_equal(const struct vale_switch_config *a, const struct vale_switch_config *b)
+{
+    for (size_t i = 0; i < ARRAY_LEN(settings); i++)
+        if (*member(a, &settings[i]) != *member(b, &settings[i]))
+            return false;
+    return a->cpu == b->cpu && strcmp(a->name, b->name) == 0;
+}
+
+bool vale_port_equal(const struct vale_port_config *a, const struct vale_port_config *b)
+{
+    return strcmp(a->name, b->name) == 0 && strcmp(a->vale, b->vale) == 0 && a->type == b->type &&
+           a->ifindex == b->ifindex && a->uid == b->uid;
+}
+
+const char *vale_port_type_text(enum vale_port_type type)
+{
+    return type_texts[type];
+}
+
+const char *vale_port_state_text(enum vale_port_state state)
+{
+    return state_texts[state];
+}
+
+/* A port's name becomes that of a file. */
+static bool read_name(const struct value *v, const char *key, char ret[VALE_NAME], struct err *e)
+{
+    const char *s = value_get_text(v, key);
+    if (!s || !*s || strlen(s) >= VALE_NAME || strchr(s, '/')) {
+        err_fill(e, ERR_NAME_INVALID, what("%s is missing or is no name", key),
+            why("a name has 1 to %d characters and no slash", VALE_NAME - 1), NULL);
+        return false;
+    }
+    memcpy(ret, s, strlen(s) + 1);
+    return true;
+}
+
+static bool read_number(const struct value *v, const char *key, uint32_t min, uint32_t max,
+    uint32_t *ret, struct err *e)
+{
+    const struct value *x = value_get(v, key);
+    if (x && (x->type != VALUE_INT || x->i < min || x->i > max)) {
+        err_fill(
+            e, ERR_FIELD_RANGE, what("%s is no number from %u to %u", key, min, max), NULL, NULL);
+        return false;
+    }
+    if (x)
+        *ret = (uint32_t)x->i;
+    return true;
+}
+
+static int read_word(
+    const struct value *v, const char *key, const char *const *words, int n, struct err *e)
+{
+    const char *s = value_get_text(v, key);
+    for (int i = 0; s && i < n; i++)
+        if (strcmp(s, words[i]) == 0)
+            return i;
+    return err_set(e, ERR_FIELD_RANGE, what("the %s of a port is unknown: %s", key, s ? s : "none"),
+        why("kard and kard-vale may be of different versions"),
+        fix("systemctl restart kard-vale kard"));
+}
+
+struct value *vale_switch_to_value(const struct vale_switch_config *c)
+{
+    struct value *v = value_map();
+    value_set_text(v, "name", c->name);
+    if (c->cpu != VALE_CPU_ANY)
+        value_set_int(v, "cpu", c->cpu);
+    for (size_t i = 0; i < ARRAY_LEN(settings); i++)
+        value_set_int(v, settings[i].name, *member(c, &settings[i]));
+    return v;
+}
+
+int vale_switch_from_value(const struct value *v, struct vale_switch_config *ret, struct err *e)
+{
+    struct vale_switch_config c = vale_switch_defaults("");
+    uint32_t cpu = (uint32_t)c.cpu;
+    if (!read_name(v, "name", c.name, e))
+        return -ERR_NAME_INVALID;
+    if (!read_number(v, "cpu", 0, VALE_CPU_MAX, &cpu, e))
+        return -ERR_FIELD_RANGE;
+    for (const struct setting *s = settings; s < settings + ARRAY_LEN(settings); s++)
+        if (!read_number(v, s->name, s->min, s->max, member(&c, s), e))
+            return -ERR_FIELD_RANGE;
+    c.cpu = (int)cpu;
+    *ret = c;
+    return 0;
+}
+
+struct value *vale_port_to_value(const struct vale_port_config *c)
+{
+    struct value *v = value_map();
+    value_set_text(v, "name", c->name);
+    value_set_text(v, "vale", c->vale);
+    value_set_text(v, "type", type_texts[c->type]);
+    value_set_int(v, "ifindex", c->ifindex);
+    value_set_int(v, "uid", c->uid);
+    return v;
+}
+
+int vale_port_from_value(const struct value *v, struct vale_port_config *ret, struct err *e)
+{
+    struct vale_port_config c = {0};
+    if (!read_name(v, "name", c.name, e) || !read_name(v, "vale", c.vale, e))
+        return -ERR_NAME_INVALID;
+    int type = read_word(v, "type", type_texts, VALE_PORT_TYPES, e);
+    if (type < 0 || !read_number(v, "ifindex", 0, INT32_MAX, &c.ifindex, e) ||
+        !read_number(v, "uid", 0, UINT32_MAX, &c.uid, e))
+        return -ERR_FIELD_RANGE;
+    c.type = (enum vale_port_type)type;
+    *ret = c;
+    return 0;
+}
+
+struct value *vale_status_to_value(const struct vale_port_status *s)
+{
+    struct value *v = vale_port_to_value(&s->config);
+    value_set_text(v, "state", state_texts[s->state]);
+    value_set_text(v, "reason", s->reason[0] ? s->reason : NULL);
+    value_set_int(v, "slot", s->slot);
+    value_set_int(v, "pid", s->pid);
+    return v;
+}
+
+int vale_status_from_value(const struct value *v, struct vale_port_status *ret, struct err *e)
+{
+    struct vale_port_status s = {0};
+    const char *reason = value_get_text(v, "reason");
+    int r = vale_port_from_value(v, &s.config, e);
+    if (r < 0)
+        return r;
+    int state = read_word(v, "state", state_texts, VALE_PORT_STATES, e);
+    if (state < 0 || !read_number(v, "slot", 0, VALE_HOST_PORTS_MAX - 1, &s.slot, e) ||
+        !read_number(v, "pid", 0, INT32_MAX, &s.pid, e))
+        return -ERR_FIELD_RANGE;
+    s.state = (enum vale_port_state)state;
+    snprintf(s.reason, sizeof(s.reason), "%s", reason ? reason : "");
+    *ret = s;
+    return 0;
+}

@@ -1,0 +1,45 @@
+/* control_unix.h: how kard talks to kard-vale. One JSON map a message on the SOCK_SEQPACKET socket
+ * DIR/control, with descriptors beside it. Requests are answered in their order.
+ *
+ *   "op"           beside it                     answer
+ *   hello                                        {version, pid} and the counters' memfd
+ *   switch.set     a vale_switch_config          {}; a change keeps the ports and their guests
+ *   switch.delete  {name}                        {}; its ports go with it
+ *   switch.list                                  {switches: [vale_switch_config]}
+ *   port.set       a vale_port_config, and the   {}; an equal port with a socket stays as it is,
+ *                  descriptors of a netdev port  any other of that name is replaced
+ *   port.delete    {name}                        {}
+ *   port.list      {name} of a switch            {ports: [vale_port_status]}
+ *   macs           {name} of a switch, {from}    {macs: [{mac, port, age_s}], next: for `from`}
+ *
+ * A refusal is {error: {code, what, why, fix}}. Deleting what is not there succeeds. When a port's
+ * state changes, who has asked switch.list gets {event: "changed"}, once until it asks that again.
+ * Guests connect to DIR/ports/NAME.sock. After a restart kard-vale has its switches and the ports
+ * with sockets again; netdev ports have to be set anew. */
+#ifndef KAR_VALE_CONTROL_UNIX_H
+#define KAR_VALE_CONTROL_UNIX_H
+
+#include "schema/value.h"
+#include "vale/fds_unix.h"
+
+#define VALE_DIR_DEFAULT "/run/kard-vale"
+#define VALE_CONTROL_FORMAT "%s/control"
+#define VALE_SOCKET_FORMAT "%s/ports/%s.sock"
+
+enum { VALE_MESSAGE_MAX = 128 * 1024 }; /* the list of a full switch fits */
+
+/* A non-blocking socket. Errors: ERR_UNREACHABLE. */
+int vale_control_connect(const char *dir, int *ret_fd, struct err *e);
+/* Never waits. fds may be NULL, and stay the caller's. Errors: ERR_UNREACHABLE. */
+int vale_control_send(int fd, const struct value *message, const struct fds *fds, struct err *e);
+/* Never waits. 1: message and descriptors are the caller's (ret_fds may be NULL); 0: none is there.
+ * Errors: ERR_UNREACHABLE, ERR_SYNTAX. */
+int vale_control_receive(int fd, struct value **ret, struct fds *ret_fds, struct err *e);
+/* The error of an answer that is a refusal, else 0. */
+int vale_control_refusal(const struct value *answer, struct err *e);
+/* Asks and waits up to ten seconds, skipping events: for programs without an event loop. Takes
+ * `request` over (NULL: no parameters). fds, ret and ret_fds may be NULL. */
+int vale_control_call(int fd, const char *op, struct value *request, const struct fds *fds,
+    struct value **ret, struct fds *ret_fds, struct err *e);
+
+#endif
