@@ -44,7 +44,12 @@ kar_room(gossip SOURCES ${gossip_files} ROOMS intent)
 
 # The fast switch as kard sees it.
 file(GLOB vale_files CONFIGURE_DEPENDS vale/*.c)
+set(vale_linux ${vale_files})
+list(FILTER vale_files EXCLUDE REGEX "_(linux|nl)\\.c$")
+list(FILTER vale_linux INCLUDE REGEX "_(linux|nl)\\.c$")
 kar_room(vale SOURCES ${vale_files} ROOMS schema)
+kar_room(vale_linux SOURCES ${vale_linux} ROOMS vale PKG libbpf libnl-3.0)
+kar_bpf(vale_linux vale/bpf/bypass.c)
 
 file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})

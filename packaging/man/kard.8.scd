@@ -21,8 +21,8 @@ not let in with a token is not answered. A host that is in no cluster, or alone 
 sends nothing.
 
 It works in the network namespace that it is started in and needs the capability CAP_NET_ADMIN, to ask
-whether other hosts answer CAP_NET_RAW, and to renew DHCP leases CAP_NET_BIND_SERVICE. Its systemd unit
-gives these three to the user kard.
+whether other hosts answer CAP_NET_RAW, to renew DHCP leases CAP_NET_BIND_SERVICE, and to forward between
+the TAPs of a fast switch in the kernel CAP_BPF. Its systemd unit gives these four to the user kard.
 
 # OPTIONS
 

@@ -61,6 +61,7 @@ check_compiled() {
         echo "$build is not configured: cmake --preset dev" >"$work/found"
     else
         sed -n 's|^ *"file": "\(.*\)",*$|\1|p' "$build/compile_commands.json" | sed "s|^$root/||" | sort -u >"$work/compiled"
+        sed -n 's|^kar_bpf([a-z_]* \(.*\))$|src/\1|p' src/CMakeLists.txt >>"$work/compiled" 2>/dev/null
         c_files | grep '\.c$' | grep -vxFf "$work/compiled" |
             sed 's/$/:1: no target compiles it/' >"$work/found"
     fi

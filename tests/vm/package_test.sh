@@ -22,8 +22,8 @@ check "installed" "$(vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1; ech
 check "the service runs" "$(vm systemctl is-active kard)" active
 check "and is enabled" "$(vm systemctl is-enabled kard)" enabled
 check "as user kard" "$(vm ps -o user= -C kard | tr -d ' ')" kard
-# CAP_NET_BIND_SERVICE is 10, CAP_NET_ADMIN 12, CAP_NET_RAW 13.
-check "with three capabilities" "$(vm sh -c 'grep CapEff /proc/$(pidof kard)/status' | tr -d '\t ')" "CapEff:0000000000003400"
+# CAP_NET_BIND_SERVICE is 10, CAP_NET_ADMIN 12, CAP_NET_RAW 13, CAP_BPF 39.
+check "with four capabilities" "$(vm sh -c 'grep CapEff /proc/$(pidof kard)/status' | tr -d '\t ')" "CapEff:0000008000003400"
 check "it cannot gain others" "$(vm sh -c 'grep NoNewPrivs /proc/$(pidof kard)/status' | tr -d '\t ')" "NoNewPrivs:1"
 check "socket" "$(vm stat -c '%a %U %G' /run/kard/kard.sock)" "660 kard kard"
 check "folder of the socket" "$(vm stat -c '%a %U %G' /run/kard)" "750 kard kard"

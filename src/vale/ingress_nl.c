@@ -1,0 +1,154 @@
+/* ingress_nl.c: a cls_bpf filter by netlink. Its handle marks it as ours, and records whether we
+ * made the qdisc. libbpf's tc calls know neither classic BPF nor the filters of others. */
+#include "vale/ingress_nl.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/if_ether.h>
+#include <linux/pkt_cls.h>
+#include <linux/rtnetlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+
+#include "base/mem.h"
+
+enum { PRIORITY = 1, HANDLE_FOREIGN_QDISC = 0x6b617200 /* "kar" */, HANDLE_OWN_QDISC };
+
+struct filters {
+    uint32_t handle; /* of ours; 0: none */
+    bool others, priority_taken;
+};
+
+static int on_error(struct sockaddr_nl *from, struct nlmsgerr *error, void *ret)
+{
+    (void)from;
+    *(int *)ret = error->error;
+    return NL_STOP;
+}
+
+static int on_filter(struct nl_msg *m, void *context)
+{
+    struct filters *f = context;
+    if (!nlmsg_valid_hdr(nlmsg_hdr(m), sizeof(struct tcmsg)))
+        return NL_SKIP;
+    const struct tcmsg *t = nlmsg_data(nlmsg_hdr(m));
+    if (t->tcm_handle == HANDLE_FOREIGN_QDISC || t->tcm_handle == HANDLE_OWN_QDISC) {
+        f->handle = t->tcm_handle;
+    } else if (t->tcm_handle != 0) { /* 0 heads the filters of a priority */
+        f->others = true;
+        f->priority_taken |= t->tcm_info >> 16 == PRIORITY;
+    }
+    return NL_OK;
+}
+
+/* Takes the message over. The rows of a dump go to `found`. */
+static int request(struct nl_msg *m, struct filters *found)
+{
+    struct nl_sock *s = nl_socket_alloc();
+    int error = -EIO;
+    if (!s)
+        mem_exhausted();
+    nl_socket_modify_err_cb(s, NL_CB_CUSTOM, on_error, &error);
+    if (found)
+        nl_socket_modify_cb(s, NL_CB_VALID, NL_CB_CUSTOM, on_filter, found);
+    bool done = nl_connect(s, NETLINK_ROUTE) >= 0 && nl_send_auto(s, m) >= 0 &&
+                nl_recvmsgs_default(s) >= 0;
+    nl_socket_free(s);
+    nlmsg_free(m);
+    return done ? 0 : error;
+}
+
+/* It has a page, so that none of the few attributes here can fail to fit. */
+static struct nl_msg *message(int type, int flags, uint32_t ifindex, struct tcmsg head)
+{
+    struct nl_msg *m = nlmsg_alloc_simple(type, flags);
+    head.tcm_ifindex = (int)ifindex;
+    if (!m || nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) < 0)
+        mem_exhausted();
+    return m;
+}
+
+static int list_filters(uint32_t ifindex, uint32_t direction, struct filters *ret)
+{
+    struct tcmsg head = {.tcm_parent = TC_H_MAKE(TC_H_CLSACT, direction)};
+    *ret = (struct filters){0};
+    return request(message(RTM_GETTFILTER, NLM_F_DUMP, ifindex, head), ret);
+}
+
+static int change_qdisc(int type, int flags, uint32_t ifindex)
+{
+    struct tcmsg head = {.tcm_parent = TC_H_CLSACT, .tcm_handle = TC_H_MAJ(TC_H_CLSACT)};
+    struct nl_msg *m = message(type, flags, ifindex, head);
+    nla_put_string(m, TCA_KIND, "clsact");
+    return request(m, NULL);
+}
+
+static struct nl_msg *filter_message(int type, int flags, uint32_t ifindex, uint32_t handle)
+{
+    struct tcmsg head = {
+        .tcm_parent = TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_INGRESS),
+        .tcm_handle = handle,
+        .tcm_info = (uint32_t)PRIORITY << 16 | htons(ETH_P_ALL),
+    };
+    struct nl_msg *m = message(type, flags, ifindex, head);
+    nla_put_string(m, TCA_KIND, "bpf");
+    return m;
+}
+
+static int put_filter(uint32_t ifindex, uint32_t handle, int program_fd)
+{
+    static const struct sock_filter discard = BPF_STMT(BPF_RET | BPF_K, TC_ACT_STOLEN);
+    struct nl_msg *m = filter_message(RTM_NEWTFILTER, NLM_F_CREATE, ifindex, handle);
+    struct nlattr *options = nla_nest_start(m, TCA_OPTIONS);
+    if (program_fd == INGRESS_DISCARD) {
+        nla_put_u16(m, TCA_BPF_OPS_LEN, 1);
+        nla_put(m, TCA_BPF_OPS, sizeof(discard), &discard);
+    } else {
+        nla_put_u32(m, TCA_BPF_FD, (uint32_t)program_fd);
+        nla_put_string(m, TCA_BPF_NAME, "kar");
+    }
+    nla_put_u32(m, TCA_BPF_FLAGS, TCA_BPF_FLAG_ACT_DIRECT);
+    nla_nest_end(m, options);
+    return request(m, NULL);
+}
+
+int ingress_set(uint32_t ifindex, int program_fd)
+{
+    struct filters f;
+    int r = list_filters(ifindex, TC_H_MIN_INGRESS, &f);
+    if (r < 0)
+        return r;
+    if (f.handle != 0)
+        return put_filter(ifindex, f.handle, program_fd);
+    if (f.priority_taken)
+        return -EBUSY;
+
+    r = change_qdisc(RTM_NEWQDISC, NLM_F_CREATE | NLM_F_EXCL, ifindex);
+    if (r < 0)
+        return r == -EEXIST ? put_filter(ifindex, HANDLE_FOREIGN_QDISC, program_fd) : r;
+    r = put_filter(ifindex, HANDLE_OWN_QDISC, program_fd);
+    if (r < 0)
+        change_qdisc(RTM_DELQDISC, 0, ifindex);
+    return r;
+}
+
+bool ingress_is_set(uint32_t ifindex)
+{
+    struct filters f;
+    return list_filters(ifindex, TC_H_MIN_INGRESS, &f) == 0 && f.handle != 0;
+}
+
+int ingress_remove(uint32_t ifindex)
+{
+    struct filters in, out;
+    int r = list_filters(ifindex, TC_H_MIN_INGRESS, &in);
+    if (r < 0 || in.handle == 0)
+        return r;
+    r = list_filters(ifindex, TC_H_MIN_EGRESS, &out);
+    if (r < 0)
+        return r;
+    if (in.handle == HANDLE_OWN_QDISC && !in.others && !out.others)
+        return change_qdisc(RTM_DELQDISC, 0, ifindex);
+    return request(filter_message(RTM_DELTFILTER, 0, ifindex, in.handle), NULL);
+}

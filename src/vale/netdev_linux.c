@@ -1,0 +1,119 @@
+/* netdev_linux.c: what a netdev port needs capabilities for: the packet socket, the BPF programs
+ * and the tc filter. Failure modes: without BPF the filter only discards, and the socket gets every
+ * frame; without tc there is no port, since the guest would reach the host's stack. */
+#include "vale/netdev_linux.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <net/if.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "vale/bypass_linux.h"
+#include "vale/bypass_table.h"
+#include "vale/ingress_nl.h"
+
+enum { SOCKET_BUFFER_BYTES = 4 << 20 }; /* a TCP window of frames too large for the ring */
+
+static int failed(const char *verb, uint32_t ifindex, int error, struct err *e)
+{
+    char name[IF_NAMESIZE] = "NAME";
+    const char *cannot = if_indextoname(ifindex, name)
+                             ? what("cannot %s %s", verb, name)
+                             : what("cannot %s interface number %u", verb, ifindex);
+    switch (error) {
+    case ENODEV:
+        return err_set(e, ERR_NOT_FOUND, cannot, why("it does not exist"),
+            fix("create it again, or take it out of the fast switch"));
+    case EBUSY:
+        return err_set(e, ERR_IN_USE, cannot,
+            why("another program's tc filter has priority 1 on its ingress"),
+            fix("remove that filter, or move it to priority 2: tc filter show dev %s ingress",
+                name));
+    case EPERM:
+        return err_set(e, ERR_DENIED, cannot, why("kard lacks CAP_NET_ADMIN or CAP_NET_RAW"),
+            fix("run it by its unit: systemctl start kard"));
+    case ENOENT:
+        return err_set(e, ERR_KERNEL_LACKS, cannot,
+            why("the kernel has no clsact qdisc or no BPF classifier"),
+            fix("modprobe -a sch_ingress cls_bpf"));
+    default:
+        return err_set(e, ERR_KERNEL, cannot, why("%s", strerror(error)),
+            fix("see the kernel's log: journalctl -k"));
+    }
+}
+
+static int set_option(int fd, int level, int option, int value)
+{
+    return setsockopt(fd, level, option, &value, sizeof(value));
+}
+
+/* In a user namespace net.core.rmem_max and wmem_max are the limits. */
+static void enlarge_buffer(int fd, int forced, int limited)
+{
+    if (set_option(fd, SOL_SOCKET, forced, SOCKET_BUFFER_BYTES) < 0)
+        set_option(fd, SOL_SOCKET, limited, SOCKET_BUFFER_BYTES);
+}
+
+/* Promiscuous mode ends with the socket. PACKET_QDISC_BYPASS stays off: it drops the frames that
+ * the kernel would have to segment for an interface without TSO. */
+static int open_socket(uint32_t ifindex, int filter_fd)
+{
+    struct packet_mreq all = {.mr_ifindex = (int)ifindex, .mr_type = PACKET_MR_PROMISC};
+    struct sockaddr_ll at = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = (int)ifindex};
+    int fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (fd < 0)
+        return -errno;
+    enlarge_buffer(fd, SO_RCVBUFFORCE, SO_RCVBUF);
+    enlarge_buffer(fd, SO_SNDBUFFORCE, SO_SNDBUF);
+    if ((filter_fd >= 0 && set_option(fd, SOL_SOCKET, SO_ATTACH_BPF, filter_fd) < 0) ||
+        set_option(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1) < 0 ||
+        setsockopt(fd, SOL_PACKET, PACKET_ADD_MEMBERSHIP, &all, sizeof(all)) < 0 ||
+        bind(fd, (struct sockaddr *)&at, sizeof(at)) < 0) {
+        int error = errno;
+        close(fd);
+        return -error;
+    }
+    return fd;
+}
+
+int vale_netdev_isolate(uint32_t ifindex, struct err *e)
+{
+    int r = ingress_is_set(ifindex) ? 0 : ingress_set(ifindex, INGRESS_DISCARD);
+    return r < 0 ? failed("attach", ifindex, -r, e) : 0;
+}
+
+bool vale_netdev_is_isolated(uint32_t ifindex)
+{
+    return ingress_is_set(ifindex);
+}
+
+int vale_netdev_attach(uint32_t ifindex, struct fds *ret, struct err *ret_slow, struct err *e)
+{
+    struct fds bpf = {0};
+    struct err slow = {0};
+    bool bypass = bypass_load(&bpf, &slow) == 0;
+    int fd = open_socket(ifindex, bypass ? bpf.v[BYPASS_FD_DECIDE] : -1);
+    int r = fd < 0 ? fd : ingress_set(ifindex, bypass ? bpf.v[BYPASS_FD_FORWARD] : INGRESS_DISCARD);
+    if (r == 0) {
+        ret->v[NETDEV_FD_SOCKET] = fd;
+        ret->v[NETDEV_FD_TABLE] = fds_take(&bpf, BYPASS_FD_TABLE);
+        ret->n = bypass ? 2 : 1;
+        if (ret_slow)
+            *ret_slow = slow;
+    } else if (fd >= 0) {
+        close(fd);
+    }
+    fds_close(&bpf);
+    return r < 0 ? failed("attach", ifindex, -r, e) : 0;
+}
+
+int vale_netdev_detach(uint32_t ifindex, struct err *e)
+{
+    int r = ingress_remove(ifindex);
+    return r < 0 && r != -ENODEV ? failed("detach", ifindex, -r, e) : 0;
+}
