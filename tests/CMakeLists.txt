@@ -39,6 +39,10 @@ endforeach()
 add_dependencies(cli_complete_test karctl)
 target_compile_definitions(cli_complete_test PRIVATE KARCTL_DIR="$<TARGET_FILE_DIR:karctl>")
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/lab lab vmlink_frame)
+kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/netmap netmap vale_linux)
+target_link_options(netmap_control_test PRIVATE "-Wl,--wrap=ioctl") # recorded, or replayed
+target_compile_definitions(netmap_control_test PRIVATE
+    RECORDING="${CMAKE_CURRENT_SOURCE_DIR}/unit/netmap/recording.txt")
 # What tests in shell count with.
 add_test(NAME check_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_test.sh)
 set_tests_properties(check_test PROPERTIES LABELS tidy TIMEOUT 30)

@@ -2,7 +2,7 @@
 # output in $log and counts what it ran; one that runs nothing fails.
 # shellcheck shell=bash
 
-unit_labels='^(base|schema|store|intent|rules|gossip|netcfg|vale|switch|api|agent|kard|cli|lab|docs)$'
+unit_labels='^(base|schema|store|intent|rules|gossip|netcfg|vale|switch|api|agent|kard|cli|lab|netmap|docs)$'
 c_files() { git ls-files '*.c' '*.h'; }
 
 # Tests that say the same with the sanitizers and without run once: in a run with asan the dev build has
