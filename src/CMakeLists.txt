@@ -51,6 +51,15 @@ kar_room(vale SOURCES ${vale_files} ROOMS schema)
 kar_room(vale_linux SOURCES ${vale_linux} ROOMS vale PKG libbpf libnl-3.0)
 kar_bpf(vale_linux vale/bpf/bypass.c)
 
+# Its data path, and the process around that.
+file(GLOB vale_switch_files CONFIGURE_DEPENDS vale/switch/*.c)
+kar_room(vale_switch SOURCES ${vale_switch_files} ROOMS vale)
+file(GLOB vale_service_files CONFIGURE_DEPENDS vale/service/*.c)
+add_executable(kard-vale ${vale_service_files})
+target_link_libraries(kard-vale PRIVATE vale_switch)
+kar_pkg(kard-vale libseccomp)
+install(TARGETS kard-vale DESTINATION ${CMAKE_INSTALL_SBINDIR})
+
 file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})
 list(FILTER api_files EXCLUDE REGEX "_uv\\.c$")

@@ -28,10 +28,10 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/sd_notify.h"
 #include "base/time.h"
 #include "base/yield.h"
 #include "kard/dhcp_uv.h"
-#include "kard/sd_notify.h"
 
 enum {
     SLICE_MS = 5,               /* work between two looks at the descriptors */

@@ -56,7 +56,7 @@ enum vale_port_state {
 struct vale_port_status {
     struct vale_port_config config;
     enum vale_port_state state;
-    char reason[VALE_REASON]; /* why it is disabled */
+    char reason[VALE_REASON]; /* why it is disabled, or why a guest was turned away */
     uint32_t slot;            /* of its counters (vale/counters.h) */
     uint32_t pid;             /* of the guest's process; 0: none */
 };

@@ -1,6 +1,6 @@
 /* sd_notify.h: tells systemd how we are, without its library. */
-#ifndef KAR_KARD_SD_NOTIFY_H
-#define KAR_KARD_SD_NOTIFY_H
+#ifndef KAR_BASE_SD_NOTIFY_H
+#define KAR_BASE_SD_NOTIFY_H
 
 #include "base/time.h"
 

@@ -1,5 +1,5 @@
 /* sd_notify.c: one datagram to $NOTIFY_SOCKET (sd_notify(3)); "@" stands for an abstract name. */
-#include "kard/sd_notify.h"
+#include "base/sd_notify.h"
 
 #include <stddef.h>
 #include <stdlib.h>

@@ -1,0 +1,33 @@
+/* memif.h: a memif port, between its handshake (memif.c) and its rings (memif_ring.c). */
+#ifndef KAR_VALE_SWITCH_MEMIF_H
+#define KAR_VALE_SWITCH_MEMIF_H
+
+#include "vale/memif_wire.h"
+#include "vale/switch/guest.h"
+
+struct memif_queue {
+    struct memif_ring *ring;
+    uint16_t mask;
+    uint16_t tail; /* ours: the ring's is never read back */
+    int eventfd;
+};
+
+struct memif_queues {
+    unsigned n;
+    struct memif_queue v[PORT_QUEUES_MAX];
+};
+
+struct memif {
+    struct port port;
+    struct region regions[GUEST_REGIONS_MAX];
+    struct memif_queues from_guest, to_guest;
+    unsigned turn; /* the queue that frames were last taken from */
+    enum { MEMIF_GREETED, MEMIF_INTRODUCED, MEMIF_READY } phase;
+    uint8_t log2_slots_max;
+    int socket;
+    char name[VALE_NAME];
+};
+
+extern const struct port_ops memif_ops;
+
+#endif

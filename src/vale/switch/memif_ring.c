@@ -1,0 +1,157 @@
+/* memif_ring.c: frames out of a memif guest's rings, and into them. */
+#include "vale/shared.h"
+#include "vale/switch/flow.h"
+#include "vale/switch/memif.h"
+
+/* Slots that the guest has handed over. */
+static unsigned handed_over(struct memif *m, const struct memif_queue *q)
+{
+    unsigned n = (uint16_t)(SHARED_ACQUIRE(q->ring->head) - q->tail);
+    return n <= q->mask + 1U ? n : port_fail(&m->port, "a ring's head is beyond its slots");
+}
+
+static inline bool buffer_of(struct memif *m, const struct memif_slot *s, struct segment *ret)
+{
+    uint16_t region = SHARED_READ(s->region);
+    uint32_t bytes = SHARED_READ(s->bytes);
+    uint64_t offset = SHARED_READ(s->offset);
+    if (region >= GUEST_REGIONS_MAX || !bytes || offset + bytes > m->regions[region].bytes)
+        return port_fail(&m->port, "a buffer is empty or outside the guest's memory");
+    *ret = (struct segment){m->regions[region].base + offset, bytes};
+    return true;
+}
+
+/* The further segments of a frame, from slot `at` on. Returns how many; 0 if the port has failed.
+ */
+static unsigned take_rest(struct memif *m, const struct memif_queue *q, unsigned at, unsigned end,
+    struct frame *f, struct segment *rest)
+{
+    uint64_t bytes = f->first;
+    for (unsigned n = 0; at + n < end && n + 1 < FRAME_SEGMENTS_MAX; n++) {
+        const struct memif_slot *s = &q->ring->slots[(at + n) & q->mask];
+        if (!buffer_of(m, s, &rest[n]) || (bytes += rest[n].bytes) > UINT32_MAX)
+            break;
+        if (!(SHARED_READ(s->flags) & MEMIF_MORE)) {
+            f->bytes = (uint32_t)bytes;
+            f->more = rest;
+            return n + 1;
+        }
+    }
+    return port_fail(&m->port, "a chain of buffers is too long or has no end");
+}
+
+static unsigned take(struct memif *m, struct memif_queue *q, struct batch *b, unsigned most)
+{
+    const struct memif_slot *slots = q->ring->slots;
+    unsigned at = q->tail, end = at + handed_over(m, q), mask = q->mask, n = 0, segments = 0;
+    for (uint64_t bytes = 0; at < end && n < most && bytes < BATCH_BYTES_MAX;) {
+        const struct memif_slot *s = &slots[at++ & mask];
+        struct frame *f = &b->frames[n++];
+        struct segment first;
+        if (!buffer_of(m, s, &first))
+            return 0;
+        __builtin_prefetch(first.data);
+        *f = (struct frame){first.data, first.bytes, first.bytes};
+        if (SHARED_READ(s->flags) & MEMIF_MORE) {
+            unsigned more = take_rest(m, q, at, end, f, b->segments + segments);
+            if (!more)
+                return 0;
+            at += more;
+            segments += more;
+            if (segments > BATCH_SEGMENTS_MAX - FRAME_SEGMENTS_MAX)
+                break;
+        }
+        bytes += f->bytes;
+    }
+    q->tail = (uint16_t)at;
+    return n;
+}
+
+static unsigned memif_receive(struct port *p, struct batch *b, unsigned most)
+{
+    struct memif *m = (struct memif *)p;
+    unsigned n = 0;
+    for (unsigned i = 0; i < m->from_guest.n && n == 0; i++) {
+        m->turn = m->turn + 1 < m->from_guest.n ? m->turn + 1 : 0;
+        n = take(m, &m->from_guest.v[m->turn], b, most);
+    }
+    return n;
+}
+
+static void memif_release(struct port *p)
+{
+    struct memif *m = (struct memif *)p;
+    const struct memif_queue *q = &m->from_guest.v[m->turn];
+    SHARED_RELEASE(q->ring->tail, q->tail);
+}
+
+/* Any frame into as many buffers as it needs, from slot `at` on. Returns how many; 0: no room. */
+static unsigned put_chain(
+    struct memif *m, const struct memif_queue *q, unsigned at, unsigned end, const struct frame *f)
+{
+    struct segment buffers[FRAME_SEGMENTS_MAX];
+    struct frame_reader r = frame_reader(f);
+    unsigned n = 0;
+    for (uint32_t left = f->bytes; left; left -= buffers[n++].bytes) {
+        if (at + n == end || n == FRAME_SEGMENTS_MAX ||
+            !buffer_of(m, &q->ring->slots[(at + n) & q->mask], &buffers[n]))
+            return 0;
+        if (buffers[n].bytes > left)
+            buffers[n].bytes = left;
+    }
+    for (unsigned i = 0; i < n; i++) {
+        struct memif_slot *s = &q->ring->slots[(at + i) & q->mask];
+        frame_read(&r, buffers[i].data, buffers[i].bytes);
+        SHARED_WRITE(s->bytes, buffers[i].bytes);
+        SHARED_WRITE(s->flags, i + 1 < n ? MEMIF_MORE : 0);
+    }
+    return n;
+}
+
+static unsigned put(
+    struct port *p, unsigned queue, const struct frame *v, unsigned n, uint64_t *bytes)
+{
+    struct memif *m = (struct memif *)p;
+    struct memif_queue *q = &m->to_guest.v[queue];
+    struct memif_slot *slots = q->ring->slots;
+    unsigned at = q->tail, end = at + handed_over(m, q), mask = q->mask, sent = 0;
+    uint64_t sum = 0;
+    for (unsigned used; sent < n && at < end; at += used, sum += v[sent++].bytes) {
+        const struct frame *f = &v[sent];
+        struct memif_slot *s = &slots[at & mask];
+        struct segment to;
+        if (!buffer_of(m, s, &to))
+            break;
+        if (f->first == f->bytes && f->bytes <= to.bytes) {
+            frame_copy(to.data, f->data, f->bytes);
+            SHARED_WRITE(s->bytes, f->bytes);
+            SHARED_WRITE(s->flags, 0);
+            used = 1;
+        } else if (!(used = put_chain(m, q, at, end, f))) {
+            break;
+        }
+    }
+    if (sent == 0)
+        return 0;
+    *bytes += sum;
+    q->tail = (uint16_t)at;
+    SHARED_RELEASE(q->ring->tail, q->tail);
+    shared_fence();
+    if (!(SHARED_READ(q->ring->flags) & MEMIF_NO_SIGNALS))
+        guest_signal(p, q->eventfd);
+    return sent;
+}
+
+static unsigned memif_send(struct port *p, const struct frame *v, unsigned n, uint64_t *bytes)
+{
+    return flow_spread(p, ((struct memif *)p)->to_guest.n, put, v, n, bytes);
+}
+
+static void memif_want_wakeups(struct port *p, bool wanted)
+{
+    struct memif *m = (struct memif *)p;
+    for (unsigned i = 0; i < m->from_guest.n; i++)
+        SHARED_WRITE(m->from_guest.v[i].ring->flags, wanted ? 0 : MEMIF_NO_SIGNALS);
+}
+
+const struct port_ops memif_ops = {memif_receive, memif_release, memif_send, memif_want_wakeups};

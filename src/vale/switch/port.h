@@ -1,0 +1,73 @@
+/* port.h: what the switch wants of a port, whatever is behind it.
+ *
+ * A port belongs to the control thread while it is stopped and to its switch's worker while it
+ * runs (switch/worker.h), so none of this locks. Nothing here may block. */
+#ifndef KAR_VALE_SWITCH_PORT_H
+#define KAR_VALE_SWITCH_PORT_H
+
+#include "vale/counters.h"
+#include "vale/switch/frame.h"
+
+enum { PORT_QUEUES_MAX = 16 }; /* in each direction */
+
+/* Work left to do in a frame that a port can pass on; the switch does the rest for it. */
+enum port_offloads {
+    OFFLOAD_CHECKSUM = 1 << 0,
+    OFFLOAD_TCP4 = 1 << 1,
+    OFFLOAD_TCP6 = 1 << 2,
+    OFFLOAD_ECN = 1 << 3,
+};
+
+struct port;
+
+struct port_ops {
+    /* Puts up to `most` frames into the batch, and returns how many; 0 only if none waits. */
+    unsigned (*receive)(struct port *p, struct batch *b, unsigned most);
+    /* After a receive of at least one frame: the sender may use their memory again. */
+    void (*release)(struct port *p);
+    /* Copies up to VALE_BATCH_MAX frames out, dropping those without room. Returns how many were
+     * delivered, and adds their bytes. */
+    unsigned (*send)(struct port *p, const struct frame *v, unsigned n, uint64_t *bytes);
+    /* The rest may be NULL. Whether the sender has to signal new frames, since the worker sleeps.
+     */
+    void (*want_wakeups)(struct port *p, bool wanted);
+    /* The switch has learned that a MAC address is behind this port, or has forgotten it. */
+    void (*mac_changed)(struct port *p, const uint8_t mac[6], bool known);
+    /* Asked 16 times in an ageing time: whether frames from the address have bypassed the worker
+     * since the last question. */
+    bool (*mac_was_active)(struct port *p, const uint8_t mac[6]);
+    /* Four times a second, also while no frame comes. */
+    void (*tick)(struct port *p);
+};
+
+struct port {
+    /* Set by the port's type. */
+    const struct port_ops *ops;
+    unsigned offloads;
+    int wakeups[PORT_QUEUES_MAX]; /* polled for input, edge-triggered, while the worker sleeps */
+    unsigned wakeups_n;
+    _Atomic(const char *) fault; /* port_fail */
+    /* Set by the service. */
+    struct vale_counters *counters;
+    uint8_t number; /* on its switch, from 1 */
+    /* The switch's own. */
+    int64_t flood_ns;   /* the time up to which its allowance of flooded frames is spent */
+    int64_t waste_ns;   /* the same for frames that reached nobody */
+    int64_t full_since; /* since when it takes no frame; 0: it does */
+};
+
+/* Disables the port: the worker leaves it alone from now on, and the service disconnects it.
+ * `reason` is a constant; the first one stays. Safe in a signal handler. Returns false. */
+static inline bool port_fail(struct port *p, const char *reason)
+{
+    const char *none = NULL;
+    atomic_compare_exchange_strong(&p->fault, &none, reason);
+    return false;
+}
+
+static inline bool port_has_failed(const struct port *p)
+{
+    return atomic_load_explicit(&p->fault, memory_order_relaxed) != NULL;
+}
+
+#endif

@@ -1,0 +1,24 @@
+/* port_type.h: how the control thread makes, talks to and frees the ports of one type. */
+#ifndef KAR_VALE_SWITCH_PORT_TYPE_H
+#define KAR_VALE_SWITCH_PORT_TYPE_H
+
+#include "vale/fds_unix.h"
+#include "vale/switch/port.h"
+
+struct port_type {
+    /* Of the socket that guests connect to. 0: there is none, kard passes descriptors. */
+    int socket_type;
+    /* Takes (fds_take) the descriptors that it keeps: kard's, or a guest's connection. */
+    int (*open)(const struct vale_switch_config *sw, const struct vale_port_config *config,
+        struct fds *fds, struct port **ret, struct err *e);
+    /* With a socket: reads and answers one message while the port is stopped. 1: done; 0: none is
+     * there; -1: the connection is over, by port_fail if the guest is to blame. */
+    int (*serve)(struct port *p);
+    /* With a socket: whether the guest has set up enough for the port to run. */
+    bool (*is_ready)(const struct port *p);
+    void (*close)(struct port *p);
+};
+
+extern const struct port_type memif_port_type, vhost_port_type, netdev_port_type;
+
+#endif
