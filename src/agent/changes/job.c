@@ -94,13 +94,14 @@ static void on_committed(void *ctx, int result, const struct err *e)
         a->is = *j->founding;
         a->founded = true;
     }
+    if (!a->closing) /* first: a small change reports progress as soon as it is accepted */
+        job_progress_plan(a, j);
     change_accept(a, j);
     POINT("change-told");
     if (j->founding)
         agent_gossip_start(a);
     if (a->closing)
         return; /* jobs_done answers */
-    job_progress_plan(a, j);
     if (!j->ask.wait) {
         job_done(a, j, false);
         return;
