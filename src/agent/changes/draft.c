@@ -328,15 +328,25 @@ int draft_kernel(struct agent *a, struct draft *d)
     return kernel_whole(a, d);
 }
 
+static int rules_and_ledger(struct agent *a, struct draft *d)
+{
+    int r = draft_rules(a, d);
+    return r < 0 ? r : draft_ledger(a, d);
+}
+
 static int draft_judge(struct agent *a, struct draft *d)
 {
     int r = d->change->ops_n ? draft_stamp(a, d) : 0;
     if (r < 0)
         return r;
     after_make(a, d);
-    r = draft_rules(a, d);
-    if (r == 0)
-        r = draft_ledger(a, d);
+    r = rules_and_ledger(a, d);
+    if (r < 0 && d->before) { /* only all objects tell every reason: a VNI pool may be used up */
+        errs_done(&d->errs);
+        d->warnings.n = d->rules_from;
+        after_whole(a, d);
+        r = rules_and_ledger(a, d);
+    }
     return r < 0 ? r : draft_admit(a, d);
 }
 
