@@ -174,6 +174,13 @@ static void warn_disruptive(
     map_done(&docs);
 }
 
+/* A node object that a faulty member has spoilt is not found before the change either. */
+static bool removes_self(const struct agent *a, const struct draft *d)
+{
+    const char *self = ID_TEXT(&a->is.self);
+    return a->founded && intent_node(a->intent, self) && !intent_node(d->after, self);
+}
+
 void draft_preview(
     struct agent *a, struct draft *d, const struct netstate *actual, struct vicinity *near)
 {
@@ -187,7 +194,7 @@ void draft_preview(
         near->desired = (struct netstate){0};
         near->notes_is = (struct render_notes){0};
         plan_make(&desired, actual, &near->loans, &plan);
-    } else if (!a->founded || intent_node(d->after, ID_TEXT(&a->is.self))) {
+    } else if (!removes_self(a, d)) {
         converge_render(a, d->after, d->ledger, &d->verdicts, actual, &desired, &notes);
         plan_make(&desired, actual, &a->converge->loans, &plan);
     } /* else it is this node that is taken out: its network stays as it is */
