@@ -93,16 +93,13 @@ void render_keep_loan(
 void render_hold(struct renderer *r, const struct object *o)
 {
     const struct netstate *s = r->host->actual;
-    if (netcfg_of(o->kind)->hold != NULL) {
-        r->notes->live = true;
+    r->notes->live = true;
+    if (netcfg_of(o->kind)->hold != NULL)
         netcfg_of(o->kind)->hold(r, o);
-    }
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *l = &s->links.v[i];
-        if (!l->ours || !ID_EQ(&l->owner, &o->id))
-            continue;
-        r->notes->live = true;
-        if (render_find(r, l->name) != NULL || is_remnant(s, l))
+        if (!l->ours || !ID_EQ(&l->owner, &o->id) || render_find(r, l->name) != NULL ||
+            is_remnant(s, l))
             continue;
         struct netlink *held = render_put(r, l->name, l->kind);
         netlink_mark(held, &o->id, l->role, l->alias);
