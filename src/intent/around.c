@@ -240,10 +240,26 @@ static bool moves_ways(const struct intent *in, const struct object *o, const ch
     return is_addressed(o) && count(in, node, K_WAYFINDERS);
 }
 
+/* Whether an end of the tunnel is on a loopback that has a whole subnet: all routes of that node
+ * decide whether it reaches the other ends. */
+static bool depends_on_routes(const struct intent *in, const struct object *tunnel)
+{
+    struct ends ends;
+    bool depends = false;
+    ends_of(in, tunnel, &ends);
+    for (size_t i = 0; i < ends.n && !depends; i++) {
+        const struct end *e = &ends.v[i];
+        const struct object *by = end_carrier(in, e);
+        depends = by && !(K_LEADS_OUT & 1u << by->kind) && e->net.len < ip_bits(&e->net.ip);
+    }
+    ends_done(&ends);
+    return depends;
+}
+
 static bool is_near(const struct intent *in, const struct object *o)
 {
     bool may_lease = schema_field(schema_kinds[o->kind].fields, "dhcp");
-    bool near = K_NEAR & 1u << o->kind;
+    bool near = K_NEAR & 1u << o->kind && !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
     const char *node;
     for (size_t i = 0; near && (node = node_each(in, o, &i));)
         near = !(may_lease && object_bool(o, "dhcp", node)) && !moves_ways(in, o, node);

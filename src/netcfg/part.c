@@ -72,7 +72,7 @@ static void strangers_add(struct strangers *s, const struct netstate *actual)
         struct stranger x = {.named = l->altnames[0][0] != '\0'};
         if (l->ours)
             continue;
-        x.taking = l->kind == LINK_VLAN || has_address(actual, l->name);
+        x.taking = l->kind == LINK_VLAN || l->kind == LINK_VXLAN || has_address(actual, l->name);
         memcpy(x.name, l->name, sizeof(x.name));
         memcpy(x.master, netlink_name(l, NA_MASTER), sizeof(x.master));
         memcpy(x.parent, netlink_name(l, NA_PARENT), sizeof(x.parent));
@@ -191,6 +191,7 @@ struct edit { /* of a row: what was there, and what is to be there; NULL: none *
 struct edits {
     struct edit *v;
     size_t n, cap;
+    size_t added; /* how many of them add a row */
 };
 
 static const void *row(const struct list *l, size_t i)
@@ -221,6 +222,7 @@ static void edits_find(const struct list *was, const struct list *is, struct edi
         e.is = c >= 0 ? e.is : NULL;
         i += c <= 0;
         k += c >= 0;
+        ret->added += c > 0;
         if (c != 0 || !was->same(e.was, e.is))
             VEC_PUSH(ret, e);
     }
@@ -282,7 +284,7 @@ enum { LISTS_N = 5 };
 
 #define MAKE(list, i)                                                            \
     do {                                                                         \
-        size_t most_ = s->list.n + edits[i].n;                                   \
+        size_t most_ = s->list.n + edits[i].added;                               \
         if (most_ > s->list.cap) {                                               \
             s->list.cap = most_ + most_ / 8;                                     \
             s->list.v = mem_resize(s->list.v, s->list.cap * sizeof(*s->list.v)); \

@@ -22,7 +22,7 @@ struct strangers {
     struct stranger {
         char name[IFNAME_BYTES], master[IFNAME_BYTES], parent[IFNAME_BYTES];
         bool named;  /* it has other names, too */
-        bool taking; /* it has a VLAN tag, or addresses, which then none of ours may have */
+        bool taking; /* it has a VLAN tag, a VNI or addresses, which then none of ours may have */
     } * v;
     size_t n, cap;
 };
@@ -33,7 +33,7 @@ void strangers_renew(
 void strangers_done(struct strangers *s);
 
 /* Adds what the links hang on and, of others' links, what hangs on them; where `taking`, also those
- * that have a VLAN tag or an address. */
+ * that have a VLAN tag, a VNI or an address. */
 void part_close(struct link_names *names, const struct netstate *actual,
     const struct strangers *strangers, bool taking);
 /* The links of these names and all that is theirs. ret is the caller's. */

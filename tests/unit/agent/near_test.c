@@ -86,7 +86,8 @@ static void below_document(struct rng *r, struct buf *ret)
     else
         buf_printf(ret, "{'kind':'switch','name':'%s','spec':{'ageing_s':%d%s%s%s}}", sw,
             (int)rng_between(r, 10, 400), address, ONE_OF(r, "", "", ",'mtu':1400"),
-            ONE_OF(r, "", "", ",'uplink':'v5'", ",'uplink':'v6'", ",'uplink':'eth2'"));
+            ONE_OF(r, "", "", ",'uplink':'v5'", ",'uplink':'v6'", ",'uplink':'eth2'",
+                ",'uplink':'o2'"));
 }
 
 /* Ports of `a` and uplinks may mean it, and two may want the same number. */
@@ -99,7 +100,8 @@ static void overlay_document(struct rng *r, struct buf *ret)
     }
     buf_printf(ret, "{'kind':'overlay','name':'%s'%s,'spec':{'%s','ageing_s':%d%s%s}}", name,
         ONE_OF(r, "", "", ",'nodes':'all'"),
-        ONE_OF(r, "underlay':'eth0", "underlay':'eth0", "vlan':'v5", "vlan':'v6"),
+        ONE_OF(
+            r, "underlay':'eth0", "underlay':'eth0", "vlan':'v5", "vlan':'v6", "underlay':'ends"),
         (int)rng_between(r, 10, 400), ONE_OF(r, "", "", ",'vni':5000", ",'vni':5001"),
         ONE_OF(r, "", "", ",'mtu':1300"));
 }
@@ -118,6 +120,7 @@ static void other_document(struct rng *r, struct buf *ret)
         "{'kind':'switch','name':'c','spec':{'address':'10.0.3.1/24'}}",
         "{'kind':'overlay','name':'ov','spec':{'underlay':'eth0','vni':5000}}",
         "{'kind':'route','name':'far','spec':{'to':'10.9.0.0/16','via':'10.0.3.9'}}",
+        "{'kind':'loopback','name':'ends','spec':{'address':'10.8.0.1/32'}}",
         "{'op':'delete','kind':'switch','name':'b'}",
         "{'op':'delete','kind':'switch','name':'c'}",
         "{'op':'delete','kind':'vlan','name':'host20'}",
@@ -125,6 +128,15 @@ static void other_document(struct rng *r, struct buf *ret)
         "{'op':'delete','kind':'overlay','name':'ov'}",
     };
     buf_add_str(ret, documents[rng_below(r, ARRAY_LEN(documents))]);
+}
+
+/* A tunnel of another program, bound to no interface. */
+static void add_foreign_tunnel(struct netstate *s, uint32_t vni)
+{
+    struct netlink *l = netstate_add_link(s, "hisvx", LINK_VXLAN);
+    l->index = 999;
+    netlink_set_uint(l, NA_VX_ID, vni);
+    netlink_set_uint(l, NA_VX_PORT, 4789);
 }
 
 /* A guest's interface comes, is put somewhere, or goes; somebody sets an MTU. */
@@ -193,6 +205,13 @@ static void step(struct rng *r, struct test_agent *t, bool lone)
     buf_done(&b);
 }
 
+/* Without an address every overlay on eth0 is refused. */
+static void address_underlay(struct test_agent *t)
+{
+    must(t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'nic','name':'eth0','spec':{'address':'10.0.0.1/24'}}]}");
+}
+
 static void test_the_short_way_leads_there(void **state)
 {
     const char *seed = getenv("KAR_SEED");
@@ -208,6 +227,8 @@ static void test_the_short_way_leads_there(void **state)
         t.kernel_ops.look = count_look;
         t.kernel_ops.dump = count_dump;
         must(&t, "cluster.init", "{'cluster':'lab','node':'n1'}");
+        if (world % 3)
+            address_underlay(&t);
         yield_serve_by(&(struct yield_server){.serve = serve});
         for (int i = 0; i < STEPS / WORLDS; i++)
             step(&r, &t, world % 2);
@@ -249,11 +270,49 @@ static void test_a_nic_near_a_change_is_watched(void **state)
     test_agent_close(&t);
 }
 
+static void test_a_foreign_tunnel_is_near_every_overlay(void **state)
+{
+    struct test_agent t;
+    (void)state;
+    test_agent_open(&t);
+    add_foreign_tunnel(kernel_fake_state(t.kernel), 5000);
+    must(&t, "cluster.init", "{'cluster':'lab','node':'n1'}");
+    address_underlay(&t);
+    ask(&t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'overlay','name':'ov','spec':{'underlay':'eth0','vni':5000}}]"
+        "}");
+    expect_text(t.answer, "error/what", "VNI 5000 is taken on n1");
+    test_agent_close(&t);
+}
+
+/* Without the route there is a warning that the loopback's subnet hides the other end. */
+static void test_routes_count_for_an_overlay_on_a_loopback(void **state)
+{
+    static const char overlay[] =
+        "{'docs':[{'kind':'overlay','name':'ov','spec':{'underlay':'ends',"
+        "'endpoints':[{'node':'n1'},{'address':'10.8.0.2'}]}}]}";
+    struct test_agent t;
+    (void)state;
+    test_agent_open(&t);
+    must(&t, "cluster.init", "{'cluster':'lab','node':'n1'}");
+    must(&t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'loopback','name':'ends','spec':{'address':'10.8.0.1/24'}},"
+        "{'kind':'nic','name':'eth1','spec':{'address':'10.0.3.1/24'}}]}");
+    assert_int_equal(value_get(must(&t, "change.plan", overlay), "warnings")->n, 1);
+    must(&t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'route','name':'far','spec':{'to':'10.8.0.2/"
+        "32','via':'10.0.3.9'}}]}");
+    assert_int_equal(value_get(must(&t, "change.plan", overlay), "warnings")->n, 0);
+    test_agent_close(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_short_way_leads_there),
         cmocka_unit_test(test_a_nic_near_a_change_is_watched),
+        cmocka_unit_test(test_routes_count_for_an_overlay_on_a_loopback),
+        cmocka_unit_test(test_a_foreign_tunnel_is_near_every_overlay),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
