@@ -107,24 +107,33 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
     t->port = (uint16_t)netlink_uint(device, NA_VX_PORT);
     memcpy(t->under, netlink_name(device, NA_PARENT), sizeof(t->under)); /* "": routes decide */
     tunnel_read(a, t, o);
+    t->place = l->n;
     VEC_PUSH(l, t);
+    map_set(&l->by_overlay, t->overlay.b, ID_BYTES, t);
     map_set(&l->by_link, &t->link, sizeof(t->link), t);
+}
+
+/* The last of the list takes its place. */
+static void tunnel_take_out(struct tunnels *l, struct tunnel *t, struct map *ret_known)
+{
+    l->v[t->place] = l->v[--l->n];
+    l->v[t->place]->place = t->place;
+    map_remove(&l->by_link, &t->link, sizeof(t->link));
+    map_remove(&l->by_overlay, t->overlay.b, ID_BYTES);
+    map_set(ret_known, t->overlay.b, ID_BYTES, t);
 }
 
 /* The tunnels that are to be looked at anew leave the list. */
 static void take_out(struct tunnels *l, const struct map *only, struct map *ret_known)
 {
-    size_t kept = 0;
-    for (size_t i = 0; i < l->n; i++) {
-        struct tunnel *t = l->v[i];
-        if (only && !map_get(only, t->overlay.b, ID_BYTES)) {
-            l->v[kept++] = t;
-            continue;
-        }
-        map_remove(&l->by_link, &t->link, sizeof(t->link));
-        map_set(ret_known, t->overlay.b, sizeof(t->overlay.b), t);
+    const void *id;
+    while (!only && l->n)
+        tunnel_take_out(l, l->v[l->n - 1], ret_known);
+    for (size_t i = 0; only && map_each(only, &i, &id, NULL, NULL);) {
+        struct tunnel *t = map_get(&l->by_overlay, id, ID_BYTES);
+        if (t)
+            tunnel_take_out(l, t, ret_known);
     }
-    l->n = kept;
 }
 
 void tunnels_refresh(struct agent *a, const struct map *only)
@@ -276,6 +285,7 @@ void tunnels_done(struct agent *a)
         tunnel_free(l->v[i]);
     free(l->v);
     map_done(&l->by_link);
+    map_done(&l->by_overlay);
     witnesses_done(a);
     far_hosts_sweep(a); /* twice: those in use, too */
     far_hosts_sweep(a);

@@ -44,6 +44,7 @@ struct tunnel_end {
 
 struct tunnel {
     object_id overlay;
+    size_t place;       /* in the list of all */
     uint32_t link, mtu; /* of its device */
     struct mac mac;
     struct ip local;
@@ -57,11 +58,12 @@ struct tunnel {
 
 struct tunnels {
     struct tunnel **v;
-    size_t n, cap, next; /* whose turn it is to say hello */
-    struct map by_link;  /* index of its device → tunnel */
-    struct map agents;   /* node → whether its agent answers */
-    struct map hosts;    /* what is pinged → whether it answers */
-    time_ms at;          /* of the next look */
+    size_t n, cap, next;   /* whose turn it is to say hello */
+    struct map by_link;    /* index of its device → tunnel */
+    struct map by_overlay; /* object id → tunnel */
+    struct map agents;     /* node → whether its agent answers */
+    struct map hosts;      /* what is pinged → whether it answers */
+    time_ms at;            /* of the next look */
 };
 
 /* The host of an address, as a tunnel reaches it. */
