@@ -78,8 +78,9 @@ struct kernel_ops {
     /* The links of these names as they are now, with what hangs on them (addresses, forwarding
      * entries, VLANs, routes through them), sorted; a name that is not there is left out. Costs no
      * more than they are. *ret_more: something else in the state moved since the last dump or look,
-     * which only a dump tells; of a link that is down the kernel does not announce everything. ret
-     * is the caller's. Errors: ERR_KERNEL. */
+     * which only a dump tells; of a link that is down the kernel does not announce everything. What
+     * the first look after apply finds of these links is not reported as an event. ret is the
+     * caller's. Errors: ERR_KERNEL. */
     int (*look)(struct kernel *k, const char *const *names, size_t n, struct netstate *ret,
         bool *ret_more, struct err *e);
     /* Carries n operations out in their order, many requests in flight; later ones run although an

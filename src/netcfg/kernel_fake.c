@@ -163,7 +163,6 @@ static void add_hardware(struct netstate *s, const char *name, uint32_t index, b
     l->index = index;
     l->loopback = loopback;
     l->carrier = true;
-    l->operstate = loopback ? 0 : 6; /* IF_OPER_UNKNOWN, IF_OPER_UP (RFC 2863) */
     l->mtu_min = loopback ? 0 : 68;
     l->mtu_max = loopback ? 0 : 9600;
     snprintf(l->driver, sizeof(l->driver), "%s", loopback ? "" : "fake");

@@ -94,6 +94,7 @@ void state_of_cache(const struct kernel_nl *k, const struct link_set *of, struct
 int state_read(struct kernel_nl *k, bool with_stats, struct netstate *ret, struct err *e)
 {
     k->unreported |= notifications_drain(k);
+    k->applied = false;
     int r = links_current(k, with_stats, e);
     for (int class = CLASS_LINK + 1; class < CLASSES && r == 0; class ++)
         r = class_current(k, (enum netclass) class, e);

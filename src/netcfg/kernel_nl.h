@@ -188,6 +188,7 @@ struct kernel_nl {
     uint8_t *in; /* receive buffer */
     struct kernel_cache cache;
     unsigned unreported; /* what a dump drained or found before events() was asked */
+    bool applied;        /* nothing was read since the last operations */
     struct kernel_features features;
     uint32_t removal_group; /* the next to be tried */
     struct {                /* the bridge that was last asked for in this run of operations */

@@ -220,5 +220,6 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
         from += run;
     }
     taken_done(&taken);
+    k->applied = true;
     return r;
 }

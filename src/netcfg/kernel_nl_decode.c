@@ -253,8 +253,6 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
     l->loopback = (ifi->ifi_flags & IFF_LOOPBACK) != 0;
     l->carrier = (ifi->ifi_flags & IFF_LOWER_UP) != 0;
     netlink_set_uint(l, NA_UP, (ifi->ifi_flags & IFF_UP) != 0);
-    if (take_uint(tb[IFLA_OPERSTATE], 1, &u))
-        l->operstate = (uint8_t)u;
     if (take_uint(tb[IFLA_MIN_MTU], 4, &u))
         l->mtu_min = (uint32_t)u;
     if (take_uint(tb[IFLA_MAX_MTU], 4, &u))

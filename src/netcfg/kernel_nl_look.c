@@ -232,6 +232,7 @@ int kernel_nl_look(struct kernel *base, const char *const *names, size_t n, stru
 {
     struct kernel_nl *k = (struct kernel_nl *)base;
     struct link_set found = {0};
+    unsigned unreported = k->unreported;
     int r = links_asked(k, names, n, &found, e);
     if (r == 0)
         r = look_at_few(k, names, n, &found, ret, ret_more, e);
@@ -242,6 +243,9 @@ int kernel_nl_look(struct kernel *base, const char *const *names, size_t n, stru
         return r;
     if (*ret_more)
         k->unreported |= 1U << KERNEL_CHANGED;
+    else if (k->applied) /* late echoes of our operations, such as the carrier of a new bridge */
+        k->unreported = unreported;
+    k->applied = false;
     kernel_cache_told(&k->cache);
     return 0;
 }

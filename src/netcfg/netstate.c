@@ -141,9 +141,9 @@ bool netlink_same(const struct netlink *a, const struct netlink *b)
         strcmp(a->role, b->role) != 0 || strcmp(a->alias, b->alias) != 0)
         return false;
     if (a->index != b->index || a->parent_index != b->parent_index ||
-        a->peer_index != b->peer_index || a->carrier != b->carrier ||
-        a->operstate != b->operstate || a->mtu_min != b->mtu_min || a->mtu_max != b->mtu_max ||
-        strcmp(a->kind_text, b->kind_text) != 0 || strcmp(a->driver, b->driver) != 0)
+        a->peer_index != b->peer_index || a->carrier != b->carrier || a->mtu_min != b->mtu_min ||
+        a->mtu_max != b->mtu_max || strcmp(a->kind_text, b->kind_text) != 0 ||
+        strcmp(a->driver, b->driver) != 0)
         return false;
     for (enum netattr i = 0; i < NA_COUNT; i++) {
         if (netlink_has(a, i) && !netattr_equal(i, &a->attr[i], &b->attr[i]))

@@ -134,9 +134,10 @@ struct netlink { /* one interface */
     uint32_t parent_index, peer_index; /* also when the other end is in another namespace */
     char kind_text[16]; /* the kernel's word for LINK_OTHER: "dummy", "" for hardware */
     char driver[DRIVER_MAX + 1];
-    bool carrier; /* IFF_LOWER_UP */
+    /* IFF_LOWER_UP. IFLA_OPERSTATE is not kept: it follows up to a second later, and would make
+     * each new link look changed once more. */
+    bool carrier;
     bool loopback;
-    uint8_t operstate; /* RFC 2863: IF_OPER_* */
     uint32_t mtu_min, mtu_max;
     bool mtu_pinned; /* kernel_fake only: a bridge whose mtu was set no longer follows its ports */
     int64_t

@@ -321,6 +321,26 @@ static void what_happens_beside_our_change_is_more(void **state)
     assert_int_equal(l->k->ops->events(l->k), 1U << KERNEL_CHANGED);
 }
 
+/* A bridge gets its carrier with its first port, which the kernel announces a moment later. */
+static void a_look_after_our_change_leaves_no_event(void **state)
+{
+    struct lab *l = *state;
+    const struct watched both = {{"lan", "x1"}, 2};
+    struct netstate s;
+    lan_and_wan(l);
+    sh("ip link add x1 type vxlan id 1 dstport 4789 && ip link set x1 addrgenmode none");
+    sh("ip link set lan addrgenmode none && ip link set x1 master lan && ip link del wan");
+    sh("ip address flush dev lan");
+    settle(l);
+    look(l);
+    done(l, addr_op(KOP_ADDR_ADD, "lan", "10.1.0.1/24"));
+    sh("ip link set x1 up");
+    assert_false(look_at(l, &both, &s));
+    assert_true(netstate_link(&s, "lan")->carrier);
+    netstate_done(&s);
+    assert_int_equal(l->k->ops->events(l->k), 0);
+}
+
 /* --- what it costs ---------------------------------------------------------------------------- */
 
 static int64_t now_us(void)
@@ -450,6 +470,7 @@ int main(int argc, char **argv)
         IN_LAB(a_look_says_what_a_dump_says),
         IN_LAB(a_look_swallows_no_event),
         IN_LAB(what_happens_beside_our_change_is_more),
+        IN_LAB(a_look_after_our_change_leaves_no_event),
     };
     /* Others on this machine would wait for the kernel meanwhile: only when it is asked for. */
     if (argc > 1 && strcmp(argv[1], "among_thousands") == 0)

@@ -42,10 +42,8 @@ static void look(struct model *m)
 static void forget_moving(struct netstate *s)
 {
     size_t kept = 0;
-    for (size_t i = 0; i < s->links.n; i++) {
+    for (size_t i = 0; i < s->links.n; i++)
         s->links.v[i].carrier = false;
-        s->links.v[i].operstate = 0;
-    }
     for (size_t i = 0; i < s->addrs.n; i++)
         if (!model_kernels_own(&s->addrs.v[i]))
             s->addrs.v[kept++] = s->addrs.v[i];
