@@ -59,6 +59,7 @@ add_executable(kard-vale ${vale_service_files})
 target_link_libraries(kard-vale PRIVATE vale_switch)
 kar_pkg(kard-vale libseccomp)
 install(TARGETS kard-vale DESTINATION ${CMAKE_INSTALL_SBINDIR})
+add_subdirectory(vale/client)
 
 file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})

@@ -58,7 +58,7 @@ endforeach()
 # What a run of all suites wants of a build without the sanitizers: scripts/lib/suites.sh.
 if(NOT KAR_SANITIZE)
     get_property(netns_programs DIRECTORY netns PROPERTY BUILDSYSTEM_TARGETS)
-    add_custom_target(plain DEPENDS kard kard-vale karctl vmlink generate_docs headers_alone ${plain} ${netns_programs})
+    add_custom_target(plain DEPENDS kard kard-vale karvale-ping karctl vmlink generate_docs headers_alone ${plain} ${netns_programs})
     if(TARGET installed_files)
         add_dependencies(plain installed_files)
     endif()
