@@ -24,6 +24,11 @@ if(TARGET kard AND TARGET karctl)
     add_dependencies(bench_agent karctl kard)
 endif()
 
+add_executable(bench_vale_netdev vale_netdev.c netdev_rig.c bench.c)
+target_link_libraries(bench_vale_netdev PRIVATE vale_linux)
+target_compile_definitions(bench_vale_netdev PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
+add_dependencies(bench_vale_netdev kard-vale)
+
 add_executable(bench_kernel kernel.c)
 target_link_libraries(bench_kernel PRIVATE netcfg_nl)
 

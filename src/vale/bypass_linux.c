@@ -1,7 +1,6 @@
 /* bypass_linux.c: libbpf over the object that the build made of bpf/bypass.c. */
 #include "vale/bypass_linux.h"
 
-#include <bpf/bpf.h>
 #include <bpf/libbpf.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -50,6 +49,7 @@ int bypass_load(struct fds *ret, struct err *e)
     struct bpf_object *o = bpf_object__open_mem(object_bytes, sizeof(object_bytes), &options);
     if (!o)
         return refused(errno, e);
+    bpf_map__set_map_flags(bpf_object__next_map(o, NULL), BPF_F_MMAPABLE);
     int r = bpf_object__load(o);
     if (r == 0)
         r = copy_descriptors(o, ret);

@@ -7,6 +7,7 @@ set(vm_cluster cluster_witness_test cluster_rules_test cluster_random_test)
 # Those that do more, or are quick enough for a claim about time, without the sanitizers. The others say
 # nothing there that the suite asan does not say, too.
 set(plain cluster_random_test sigkill_test cluster_sigkill_test points_test model_nl busy_test install_test)
+list(APPEND vm_native vale_netdev_test) # each kernel's BPF verifier has its own limits
 function(kar_netns_labels name file)
     set(labels netns)
     if(file IN_LIST plain)
@@ -34,6 +35,12 @@ endforeach()
 kar_pkg(netns_kernel_nl_test libnl-3.0)
 target_link_libraries(netns_echo_test PRIVATE transport)
 kar_pkg(netns_echo_test libuv)
+
+target_sources(netns_vale_netdev_test PRIVATE ../../bench/netdev_rig.c ../../bench/bench.c)
+target_include_directories(netns_vale_netdev_test PRIVATE ../../bench)
+target_link_libraries(netns_vale_netdev_test PRIVATE vale_linux)
+target_compile_definitions(netns_vale_netdev_test PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
+add_dependencies(netns_vale_netdev_test kard-vale)
 
 # Who hears and who disturbs real kards.
 if(TARGET kard)

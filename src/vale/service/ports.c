@@ -25,6 +25,7 @@ enum {
 };
 
 static const struct port_type *const types[VALE_PORT_TYPES] = {
+    [VALE_NETDEV] = &netdev_port_type,
     [VALE_VHOST_USER] = &vhost_port_type,
     [VALE_MEMIF] = &memif_port_type,
 };
@@ -187,8 +188,6 @@ int ports_set(struct service *s, const struct value *config, struct fds *fds, st
     struct service_port *p = map_get_str(&s->ports, c.name);
     if (!sw)
         return err_set(e, ERR_NOT_FOUND, what("kard-vale has no vale %s", c.vale), NULL, NULL);
-    if (!types[c.type])
-        return err_set(e, ERR_FIELD_RANGE, what("kard-vale has no such type of port"), NULL, NULL);
     if (p && p->type->socket_type && vale_port_equal(&p->status.config, &c))
         return 0;
     if (p)

@@ -4,6 +4,7 @@
 #include <linux/capability.h>
 #include <sched.h>
 #include <seccomp.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -16,6 +17,7 @@ static const char *const allowed[] = {
     /* sockets and waiting */
     "accept4", "bind", "listen", "getsockopt", "recvmsg", "sendmsg", "sendto", "poll", "ppoll",
     "epoll_create1", "epoll_ctl", "epoll_wait", "epoll_pwait", "eventfd2", "restart_syscall",
+    "sendmmsg", "getsockname",
     /* files */
     "read", "write", "writev", "close", "dup", "fcntl", "openat", "fstat", "newfstatat", "fstatfs",
     "readlink", "readlinkat", "unlink", "unlinkat", "rename", "renameat", "fchmod", "fsync", "umask",
@@ -40,6 +42,9 @@ static int filter_calls(void)
         struct scmp_arg_cmp condition;
     } limited[] = {
         {SCMP_SYS(socket), {0, SCMP_CMP_EQ, AF_UNIX}},
+        {SCMP_SYS(setsockopt), {1, SCMP_CMP_EQ, SOL_PACKET}},
+        {SCMP_SYS(ioctl), {1, SCMP_CMP_EQ, SIOCGIFNAME}},
+        {SCMP_SYS(ioctl), {1, SCMP_CMP_EQ, SIOCGIFMTU}},
         {SCMP_SYS(mmap), {2, SCMP_CMP_MASKED_EQ, PROT_EXEC, 0}},
         {SCMP_SYS(mprotect), {2, SCMP_CMP_MASKED_EQ, PROT_EXEC, 0}},
         {SCMP_SYS(clone), {0, SCMP_CMP_MASKED_EQ, CLONE_THREAD, CLONE_THREAD}},

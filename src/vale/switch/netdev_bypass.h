@@ -1,0 +1,22 @@
+/* netdev_bypass.h: keeps the tables by which the kernel forwards between the netdev ports of a
+ * switch (vale/bypass_table.h). An address that finds no room there stays with the worker. */
+#ifndef KAR_VALE_SWITCH_NETDEV_BYPASS_H
+#define KAR_VALE_SWITCH_NETDEV_BYPASS_H
+
+#include "vale/counters.h"
+
+struct bypass;
+
+/* For the control thread. NULL if the table is of another version; the descriptor stays the
+ * caller's. Leaving with NULL is fine. */
+struct bypass *bypass_join(const char *vale, uint32_t ifindex, int table_fd);
+void bypass_leave(struct bypass *b);
+
+/* For the thread that has the port; see struct port_ops. */
+void bypass_mac_changed(struct bypass *b, const uint8_t mac[6], bool known);
+bool bypass_mac_was_active(struct bypass *b, const uint8_t mac[6]);
+void bypass_set_mtu(struct bypass *b, uint32_t mtu);
+/* Adds what the kernel has forwarded since the last call. */
+void bypass_count(struct bypass *b, struct vale_counters *counters);
+
+#endif
