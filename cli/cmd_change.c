@@ -267,6 +267,22 @@ int change_make(struct cli *c, struct client *client, struct request *r, enum ch
     return again ? attempt(c, client, r, &again) : code;
 }
 
+/* Programs get the answer of a change that changes nothing. */
+static void nothing_unused(struct cli *c)
+{
+    struct value *result = value_map();
+
+    value_set(result, "change", value_null());
+    value_set(result, "docs", value_list());
+    value_set(result, "nodes", value_list());
+    value_set(result, "warnings", value_list());
+    if (c->output->is_for_people)
+        screen_printf(&c->out, "no vale is unused\n");
+    else
+        c->output->print(&c->out, &view_apply, result);
+    value_free(result);
+}
+
 int run_change(struct cli *c, const struct invocation *in)
 {
     struct request r;
@@ -279,10 +295,14 @@ int run_change(struct cli *c, const struct invocation *in)
         request_done(&r);
         return code;
     }
-    bool patterns = names_are_patterns(&r);
-    if (patterns)
+    bool patterns = r.wants_unused || names_are_patterns(&r);
+    if (r.wants_unused)
+        code = names_of_unused(c, &client, &r);
+    else if (patterns)
         code = names_expand(c, &client, &r);
-    if (code == EXIT_DONE)
+    if (code == EXIT_DONE && r.wants_unused && value_get(r.params, "docs")->n == 0)
+        nothing_unused(c);
+    else if (code == EXIT_DONE)
         code = given(in, O_DRY_RUN) ? plan_only(c, &client, &r)
                                     : change_make(c, &client, &r,
                                           in->command->plan_first          ? SHOWN_PLAN

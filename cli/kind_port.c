@@ -1,10 +1,16 @@
 /* kind_port.c: columns and examples of ports. */
 #include "cli/kind.h"
 
+static void cell_switch(struct table *t, const struct row *r, const char *arg)
+{
+    (void)arg;
+    cell_field(t, r, value_get(value_get(r->thing, "spec"), "vale") ? "vale" : "switch");
+}
+
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"NODE", 0, cell_node, NULL},
-    {"SWITCH", 0, cell_field, "switch"},
+    {"SWITCH", 0, cell_switch, NULL},
     {"TYPE", COL_SPARE, cell_field, "type"},
     {"OWNER", COL_SPARE, cell_field, "owner"},
     {"VLAN", COL_RIGHT | COL_MAYBE, cell_field, "vlan"},
@@ -32,7 +38,8 @@ static const struct command commands[] = {
     {"show", .example = "karctl port show web1"},
     {"create", .help = "attach a VM or a container to a switch",
         .example = "karctl port create web1 --switch br0 --type tap --owner web1\n"
-                   "karctl port create db1 --switch br0 --type veth --vlan 20"},
+                   "karctl port create db1 --switch br0 --type veth --vlan 20\n"
+                   "karctl port create vm1 --vale fast --type vhost-user"},
     {"set", .example = "karctl port set web1 --vlan 30"},
     {"edit", .example = "karctl port edit web1"},
     {"rename", .example = "karctl port rename web1 web2"},

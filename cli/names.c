@@ -115,3 +115,43 @@ int names_expand(struct cli *c, struct client *client, struct request *r)
     value_set(r->params, "docs", docs);
     return code;
 }
+
+static bool is_unused(const struct value *vale)
+{
+    const struct value *live = value_get(vale, "live");
+    bool unused = value_is(live, VALUE_MAP) && live->n > 0;
+
+    for (size_t i = 0; unused && i < live->n; i++) {
+        const char *label = value_get_text(live->v[i], "label");
+        unused = label && strcmp(label, "Unused") == 0;
+    }
+    return unused;
+}
+
+int names_of_unused(struct cli *c, struct client *client, struct request *r)
+{
+    const struct value *doc = value_get(r->params, "docs")->v[0];
+    struct value *params = value_map(), *docs = value_list();
+    struct answer a = {0};
+    struct err e;
+    int code = EXIT_DONE;
+
+    value_set_text(params, "node", value_get_text(doc, "node"));
+    if (client_call(client, "vale.list", params, CLIENT_WAIT_MS, &a, &e) < 0)
+        code = cli_fail(c, &e);
+    else if (a.error)
+        code = cli_fail_answer(c, r, a.error);
+    const struct value *vales = value_get(a.result, "objects");
+    for (size_t i = 0; value_is(vales, VALUE_LIST) && i < vales->n; i++) {
+        if (!is_unused(vales->v[i]) || (value_get(doc, "node") && !node_of(vales->v[i])))
+            continue;
+        struct value *one = value_clone(doc);
+        value_set_text(one, "name", value_get_text(vales->v[i], "name"));
+        value_set_text(one, "node", node_of(vales->v[i]));
+        add_once(r, docs, one);
+    }
+    value_set(r->params, "docs", docs);
+    answer_done(&a);
+    value_free(params);
+    return code;
+}

@@ -9,5 +9,7 @@ bool names_are_patterns(const struct request *r);
 /* Asks kard for the objects of the kind and puts one document for each that fits in the place of
  * the pattern. Prints what is wrong. Returns an exit code. */
 int names_expand(struct cli *c, struct client *client, struct request *r);
+/* Replaces the one document by one for each unused vale. Returns an exit code. */
+int names_of_unused(struct cli *c, struct client *client, struct request *r);
 
 #endif

@@ -9,6 +9,7 @@ struct request {
     const char *method;
     struct value *params; /* a map */
     bool wants_cluster;   /* the cluster's name goes where the object's name does */
+    bool wants_unused;    /* its document stands for every vale that is unused */
     bool warned;          /* the operator has seen its warnings and goes on */
     FILE *stdin_;
     struct input input;

@@ -47,6 +47,7 @@ struct view {
 extern const struct view view_bonds, view_vlans, view_switches, view_overlays, view_ports,
     view_routes, view_nodes, view_object;
 extern const struct view view_macs, view_nics, view_nic, view_why;
+extern const struct view view_vales, view_vale_stats, view_vale_macs;
 extern const struct view view_status, view_drift, view_doctor, view_conflicts;
 extern const struct view view_history, view_change, view_history_diff, view_documents;
 extern const struct view view_plan, view_plan_diff, view_apply;
@@ -97,6 +98,11 @@ void line_value(struct table *t, const char *label, const struct value *v, const
 void lines_of_stats(struct table *t, const struct value *stats);
 void lines_print(struct screen *s, struct table *t); /* and frees them */
 
+/* A list as a table; nothing when it is empty. */
+void rows_print(
+    struct screen *s, const struct column *columns, const struct value *rows, unsigned indent);
+/* The ports of one fast switch on a node, with their traffic. */
+void vale_ports_print(struct screen *s, const struct value *attached);
 /* What one switch has learned on a node, the first rows of it. */
 void macs_print(
     struct screen *s, const struct value *macs, const char *of_switch, const char *node);

@@ -66,7 +66,7 @@ static const struct column columns_of_one[] = {
     {NULL},
 };
 
-static void print_rows(
+void rows_print(
     struct screen *s, const struct column *columns, const struct value *rows, unsigned indent)
 {
     const struct view view = {.columns = columns};
@@ -87,7 +87,7 @@ void macs_print(struct screen *s, const struct value *macs, const char *of_switc
 
     for (size_t i = 0; value_is(macs, VALUE_LIST) && i < macs->n && i < SHOWN_MAX; i++)
         value_add(shown, value_clone(macs->v[i]));
-    print_rows(s, columns_of_one, shown, 2);
+    rows_print(s, columns_of_one, shown, 2);
     if (value_is(macs, VALUE_LIST) && macs->n > shown->n)
         screen_printf(s, "  and more: karctl switch macs %s --node %s\n", of_switch, node);
     value_free(shown);
@@ -95,7 +95,7 @@ void macs_print(struct screen *s, const struct value *macs, const char *of_switc
 
 static void print_macs(struct screen *s, const struct value *result)
 {
-    print_rows(s, all_columns, value_get(result, "macs"), 0);
+    rows_print(s, all_columns, value_get(result, "macs"), 0);
 }
 
 void silent_print(struct screen *s, const struct value *result)

@@ -241,6 +241,13 @@ static void lines_of_device(struct table *t, const struct value *device)
 static void lines_of_live(struct table *t, const struct value *live)
 {
     line_interface(t, "interface", live);
+    line_value(t, "label", value_get(live, "label"), NULL);
+    line_value(t, "vale port", value_get(live, "vale_name"), NULL);
+    line_value(t, "connection", value_get(live, "connection"), NULL);
+    line_add(t, "refused", STYLE_WARN, value_get_text(live, "refused"));
+    line_value(t, "guest pid", value_get(live, "pid"), NULL);
+    line_value(t, "socket", value_get(live, "socket"), NULL);
+    line_value(t, "qemu", value_get(live, "qemu"), NULL);
     line_value(t, "mac", value_get(live, "mac"), NULL);
     line_value(t, "mtu", value_get(live, "mtu"), "bytes");
     line_guest(t, value_get(live, "guest"));
@@ -311,6 +318,7 @@ static void print_node(struct screen *s, const struct value *object, const char 
     reason_print(s, reason, 2);
     lines_of_live(&t, value_get(value_get(object, "live"), node));
     lines_print(s, &t);
+    vale_ports_print(s, value_get(value_get(value_get(object, "live"), node), "attached"));
     macs_print(s, value_get(value_get(value_get(object, "live"), node), "macs"),
         value_get_text(object, "name"), node);
     print_silent(s, object, node);

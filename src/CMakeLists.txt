@@ -73,7 +73,7 @@ file(GLOB kard_files CONFIGURE_DEPENDS kard/*.c agent/*.c agent/*/*.c)
 set(kard_uv ${kard_files})
 list(FILTER kard_files EXCLUDE REGEX "(_uv|main)\\.c$")
 list(FILTER kard_uv INCLUDE REGEX "(_uv|main)\\.c$")
-kar_room(agent SOURCES ${kard_files} ROOMS store schema_yaml netcfg api gossip)
+kar_room(agent SOURCES ${kard_files} ROOMS store schema_yaml netcfg api gossip vale vale_linux)
 
 # The sockets, apart from the process so that a test can have them.
 set(transport_uv ${kard_uv})

@@ -541,6 +541,99 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl switch delete 'test-*'
 	```
 
+*karctl vale list \[options\]*
+	List fast switches with labels, rates and totals.
+
+	Fully Connected: it has guest ports and a parent VLAN\. Isolated: guest ports only\. Unused: no
+	guest ports\.
+
+	```
+	karctl vale list
+	karctl vale list --node n2 -o wide
+	```
+
+*karctl vale show NAME \[options\]*
+	Show a fast switch with its ports.
+
+	```
+	karctl vale show fast
+	```
+
+*karctl vale stats \[VALE\] \[options\]*
+	Show counters and rates of the ports of fast switches.
+
+	RX is what the switch received from the port\. Rates are those of the last second\.
+
+	```
+	karctl vale stats
+	karctl vale stats fast -o wide
+	```
+
+*karctl vale macs \[VALE\] \[options\]*
+	Show which MAC addresses fast switches have learned.
+
+	```
+	karctl vale macs
+	karctl vale macs fast --node n2
+	```
+
+*karctl vale create NAME \[options\]*
+	Make a fast switch.
+
+	Without a parent VLAN its guests reach only each other\.
+
+	```
+	karctl vale create fast
+	karctl vale create fast --vlan guests --cpu 1
+	```
+
+*karctl vale set NAME \[options\]*
+	Change a fast switch.
+
+	```
+	karctl vale set fast --vlan guests
+	karctl vale set fast --unset vlan
+	```
+
+*karctl vale edit NAME \[options\]*
+	Edit a fast switch as a text.
+
+	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
+	kept\.
+
+	```
+	karctl vale edit fast
+	```
+
+*karctl vale rename NAME NEW \[options\]*
+	Give a fast switch another name.
+
+	Its ports follow in the same change; guests on sockets have to reconnect\.
+
+	```
+	karctl vale rename fast lane
+	```
+
+*karctl vale delete NAME… \[options\]*
+	Delete fast switches.
+
+	Warns with the names of the VMs that are attached\.
+
+	```
+	karctl vale delete fast
+	```
+
+*karctl vale destroy\-unused \[options\]*
+	Delete all fast switches that have no guest ports.
+
+	They are shown first\. A vale on several nodes is deleted only if it is unused on all of them,
+	and not with \-\-node\.
+
+	```
+	karctl vale destroy-unused --dry-run
+	karctl vale destroy-unused --node n2
+	```
+
 *karctl port list \[options\]*
 	List ports.
 
@@ -555,12 +648,13 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl port show web1
 	```
 
-*karctl port create NAME \-\-switch OVERLAY\|SWITCH \[options\]*
+*karctl port create NAME \[options\]*
 	Attach a VM or a container to a switch.
 
 	```
 	karctl port create web1 --switch br0 --type tap --owner web1
 	karctl port create db1 --switch br0 --type veth --vlan 20
+	karctl port create vm1 --vale fast --type vhost-user
 	```
 
 *karctl port set NAME \[options\]*

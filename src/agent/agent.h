@@ -11,6 +11,7 @@
 #include "agent/hello.h"
 #include "agent/host.h"
 #include "agent/network.h"
+#include "agent/vale_driver.h"
 #include "api/agent.h"
 #include "netcfg/kernel.h"
 #include "store/store.h"
@@ -40,6 +41,8 @@ struct agent_options {
     const struct echo *echo;
     /* Through tunnels; must outlive the agent. NULL: tunnels are not watched. */
     const struct hello_wire *hello;
+    /* To the back ends of fast switches; must outlive the agent. NULL: vales stay blocked. */
+    const struct vale_driver *vale;
     /* Of address_linux.h, or a test's, called with clock.ctx. NULL: nothing is known. */
     size_t (*duplicates)(void *ctx, struct duplicate ret[DUPLICATES_MAX]);
     uint32_t (*mtu_to)(void *ctx, const struct ip *from, const struct ip *to);

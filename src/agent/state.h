@@ -116,6 +116,7 @@ struct agent {
     struct holds *holds;       /* converge/tunnel_pair.h */
     struct trials *trials;     /* converge/preflight_incoming.c */
     struct agent_dhcp *dhcp;   /* converge/dhcp.h */
+    struct agent_vale *vale;   /* converge/vale.c */
     struct jobs *jobs;         /* changes/job.h */
     bool jobs_look;            /* one may be over already */
     struct watches *watches;   /* watch.c */

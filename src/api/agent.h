@@ -67,6 +67,13 @@ struct agent_check_ask { /* what a node asks about a change that it is going to 
 
 enum { API_MACS_MAX = 10000, API_MACS_OTHERWISE = 1000 }; /* rows of one answer */
 
+struct agent_vale_ask { /* copied */
+    enum agent_vale_question { ASK_VALE_LIST, ASK_VALE_STATS, ASK_VALE_MACS } question;
+    const char *name, *node; /* NULL: all */
+    unsigned limit;          /* of addresses */
+    bool here;               /* another node asks for this one's part */
+};
+
 struct agent_macs_ask { /* copied */
     const char *name;   /* a switch or an overlay; NULL: all */
     const char *node;   /* NULL: all */
@@ -164,6 +171,8 @@ struct agent_api {
     /* What switches have learned, on all nodes at once. */
     struct agent_task *(*switch_macs)(
         void *ctx, const struct agent_macs_ask *ask, const struct agent_sink *sink);
+    struct agent_task *(*vale_survey)(
+        void *ctx, const struct agent_vale_ask *ask, const struct agent_sink *sink);
     /* The way to an address or a thing, and where it breaks. */
     struct agent_task *(*way_to)(
         void *ctx, const struct agent_why_ask *ask, const struct agent_sink *sink);

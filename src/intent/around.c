@@ -378,6 +378,16 @@ static bool moves_ways_around(
     return false;
 }
 
+/* What the back end of a fast switch is to do is planned from all objects of its node. */
+static bool reaches_vale(const struct intent *in, const struct around *a)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(in, KIND_VALE, &i));)
+        if (map_get(&a->ids, o->id.b, sizeof(o->id.b)))
+            return true;
+    return false;
+}
+
 bool intent_around(
     const struct intent *in, const struct ledger *l, const struct change *c, struct around *ret)
 {
@@ -395,7 +405,7 @@ bool intent_around(
         if (near)
             ret->changed[ret->changed_n++] = id;
     }
-    near = near && !moves_ways_around(in, c, ret);
+    near = near && !moves_ways_around(in, c, ret) && !reaches_vale(in, ret);
     if (!near)
         around_done(ret);
     return near;

@@ -23,6 +23,7 @@
 #include "agent/converge/published_state.h"
 #include "agent/converge/reachability.h"
 #include "agent/converge/tunnel_pair.h"
+#include "agent/converge/vale.h"
 #include "agent/members.h"
 #include "agent/membership/init.h"
 #include "agent/membership/join.h"
@@ -36,6 +37,7 @@
 #include "agent/peers/survey.h"
 #include "agent/query/macs.h"
 #include "agent/query/objects.h"
+#include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
 #include "agent/token_table.h"
@@ -121,6 +123,7 @@ static struct agent_api api_table(struct agent *a)
         .overlay_hold = agent_overlay_hold,
         .object_elsewhere = agent_object_elsewhere,
         .switch_macs = agent_switch_macs,
+        .vale_survey = agent_vale_survey,
         .is_elsewhere = agent_is_elsewhere,
         .ask = agent_ask_for_user,
         .change_check = agent_change_check,
@@ -158,6 +161,12 @@ static void join_hears(struct agent *a, const struct agent_event *ev)
     agent_join_moved(a);
 }
 
+static void vale_hears(struct agent *a, const struct agent_event *ev)
+{
+    (void)ev;
+    agent_vale_rest(a);
+}
+
 static void jobs_hear(struct agent *a, const struct agent_event *ev)
 {
     if (ev->type == AE_AT_REST)
@@ -175,6 +184,7 @@ static const struct agent_listener listeners[] = {
     {AE_KERNEL_SEEN, health_hears},
     {AE_KERNEL_SEEN, self_hears},
     {AE_OBJECT_STATE, jobs_hear},
+    {AE_AT_REST, vale_hears}, /* before the jobs, which wait for what it orders */
     {AE_AT_REST, jobs_hear},
 };
 
@@ -202,6 +212,7 @@ static const struct part parts[] = {
         .work = converge_work,
         .deadline = converge_deadline,
         .done = converge_done},
+    {.make = agent_vale_make, .work = agent_vale_work, .done = agent_vale_done},
     {.make = agent_trial_make, .done = agent_trial_done},
     {.make = agent_hold_make,
         .load = agent_hold_load,
@@ -266,6 +277,7 @@ static void agent_free(struct agent *a)
     free(a->calls);
     free(a->watches);
     free(a->converge);
+    free(a->vale);
     free(a->holds);
     free(a->protocol);
     free(a->fact);

@@ -69,6 +69,16 @@ static int read_read_group(struct config *c, const char *text, struct err *e)
     return read_group_name(c->read_group, text, e);
 }
 
+static int read_vale_dir(struct config *c, const char *text, struct err *e)
+{
+    if (text[0] != '/' || strlen(text) > CONFIG_VALE_DIR_MAX)
+        return err_set(e, ERR_FIELD_RANGE, what("%.64s cannot be the directory of kard-vale", text),
+            why("it is an absolute path of at most %d characters", CONFIG_VALE_DIR_MAX),
+            fix("name the directory that kard-vale has as --dir"));
+    memcpy(c->vale_dir, text, strlen(text) + 1);
+    return 0;
+}
+
 static int read_endpoint(
     struct endpoint v[CONFIG_LISTEN_MAX], size_t *n, const char *text, struct err *e)
 {
@@ -114,6 +124,7 @@ static const struct {
         read_listen, .many = true},
     {"addresses", "those of the host", "where other nodes reach this one", read_addresses,
         .many = true},
+    {"vale_dir", "/run/kard-vale", "where the service kard-vale has its sockets", read_vale_dir},
 };
 
 void config_help(struct buf *ret)

@@ -10,13 +10,15 @@
 enum {
     CONFIG_BYTES_MAX = 64 * 1024,
     CONFIG_GROUP_MAX = 32,
+    CONFIG_VALE_DIR_MAX = 80, /* a port's socket below it fits a socket address */
     CONFIG_LISTEN_MAX = MEMBER_ENDPOINTS_MAX
 };
 
 struct config {
-    char group[CONFIG_GROUP_MAX + 1];      /* who may change things; "" is nobody but root */
-    char read_group[CONFIG_GROUP_MAX + 1]; /* who may look; "" is nobody more */
-    char node[NODE_NAME_MAX + 1];          /* name for init; "" is the host's */
+    char group[CONFIG_GROUP_MAX + 1];       /* who may change things; "" is nobody but root */
+    char read_group[CONFIG_GROUP_MAX + 1];  /* who may look; "" is nobody more */
+    char node[NODE_NAME_MAX + 1];           /* name for init; "" is the host's */
+    char vale_dir[CONFIG_VALE_DIR_MAX + 1]; /* of kard-vale; "" is the default */
     enum log_level log_level;
     struct endpoint listen[CONFIG_LISTEN_MAX]; /* for the other nodes, UDP and TCP */
     size_t listen_n;                           /* 0: this node stays alone */

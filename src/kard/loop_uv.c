@@ -58,7 +58,7 @@ struct loop {
     struct dhcp *dhcp;
     struct transport *transport;
     struct echo_uv *echo;
-    uv_poll_t store_poll, kernel_poll;
+    uv_poll_t store_poll, kernel_poll, vale_poll;
     uv_timer_t timer, watchdog, trim;
     uv_signal_t term, intr, hup;
     struct {
@@ -87,8 +87,9 @@ static void loop_stop(struct loop *l)
     if (l->dhcp != NULL)
         dhcp_close(l->dhcp);
     uv_handle_t *own[] = {(uv_handle_t *)&l->store_poll, (uv_handle_t *)&l->kernel_poll,
-        (uv_handle_t *)&l->timer, (uv_handle_t *)&l->watchdog, (uv_handle_t *)&l->trim,
-        (uv_handle_t *)&l->term, (uv_handle_t *)&l->intr, (uv_handle_t *)&l->hup};
+        (uv_handle_t *)&l->vale_poll, (uv_handle_t *)&l->timer, (uv_handle_t *)&l->watchdog,
+        (uv_handle_t *)&l->trim, (uv_handle_t *)&l->term, (uv_handle_t *)&l->intr,
+        (uv_handle_t *)&l->hup};
     for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++)
         if (own[i]->loop)
             close_handle(own[i], NULL);
@@ -223,13 +224,13 @@ static void serve(void *ctx, int fd)
     }
     if (clock_monotonic() < l->yield_at && poll(ends, 1, SHORT_WAIT_MS) == 1)
         return;
-    uv_poll_t *quiet[] = {&l->store_poll, &l->kernel_poll};
-    for (size_t i = 0; i < 2; i++)
+    uv_poll_t *quiet[] = {&l->store_poll, &l->kernel_poll, &l->vale_poll};
+    for (size_t i = 0; i < ARRAY_LEN(quiet); i++)
         if (quiet[i]->loop)
             uv_poll_stop(quiet[i]);
     for (ends[0].revents = 0; !ends[0].revents; serve_wait(l, ends))
         serve_once(l);
-    for (size_t i = 0; i < 2; i++)
+    for (size_t i = 0; i < ARRAY_LEN(quiet); i++)
         if (quiet[i]->loop)
             uv_poll_start(quiet[i], UV_READABLE, on_readable);
 }
@@ -300,6 +301,8 @@ static int start_handles(struct loop *l, const struct loop_options *opt)
     int r = start_poll(l, &l->store_poll, opt->store->ops->fd(opt->store));
     if (r == 0)
         r = start_poll(l, &l->kernel_poll, opt->kernel->ops->fd(opt->kernel));
+    if (r == 0)
+        r = start_poll(l, &l->vale_poll, opt->vale_fd);
     if (r == 0)
         r = start_signal(l, &l->term, SIGTERM);
     if (r == 0)

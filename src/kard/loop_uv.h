@@ -13,6 +13,7 @@ struct loop_options {
     struct kernel *kernel;
     struct transport *transport; /* to the other nodes */
     struct echo_uv *echo;
+    int vale_fd; /* readable when the back ends of fast switches have news */
     struct server_unix_options server;
 };
 

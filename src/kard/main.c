@@ -19,9 +19,11 @@
 #include "kard/dhcp_child.h"
 #include "kard/loop_uv.h"
 #include "kard/privileges.h"
+#include "kard/vale_thread.h"
+#include "vale/control_unix.h"
 
 struct paths { /* each below root; owned */
-    char *config, *store_dir, *run_dir, *socket;
+    char *config, *store_dir, *run_dir, *socket, *vale_dir, *vale_record;
 };
 
 struct options {
@@ -117,6 +119,8 @@ static void paths_make(const struct options *o, struct paths *ret)
     ret->config = o->config ? mem_strdup(o->config) : mem_printf("%s/etc/kard/kard.yaml", root);
     ret->store_dir = mem_printf("%s/var/lib/kard", root);
     ret->run_dir = mem_printf("%s/run/kard", root);
+    ret->vale_dir = mem_printf("%s" VALE_DIR_DEFAULT, root);
+    ret->vale_record = mem_printf("%s/vale.json", ret->store_dir);
     ret->socket = o->socket ? mem_strdup(o->socket) : mem_printf("%s/kard.sock", ret->run_dir);
 }
 
@@ -126,6 +130,8 @@ static void paths_done(struct paths *p)
     free(p->store_dir);
     free(p->run_dir);
     free(p->socket);
+    free(p->vale_dir);
+    free(p->vale_record);
 }
 
 /* --- what the agent is given ------------------------------------------------------------------ */
@@ -182,7 +188,7 @@ static int kernel_open(struct kernel **ret, struct err *e)
 }
 
 static int start_agent(const struct paths *p, const struct config *c, const struct host *host,
-    const struct hello_wire *hello, struct loop_options *ret,
+    const struct hello_wire *hello, const struct vale_thread *vale, struct loop_options *ret,
     struct err *e) /* ret->transport and ret->echo are there */
 {
     static char boot[BOOT_ID_BYTES]; /* as long as the agent */
@@ -195,6 +201,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .network = transport_network(ret->transport),
         .echo = echo_uv_interface(ret->echo),
         .hello = hello,
+        .vale = vale_thread_driver(vale),
         .duplicates = address_duplicates,
         .mtu_to = address_mtu_to,
         .clock = {.monotonic = now, .wall = wall, .random = entropy},
@@ -215,6 +222,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
     }
     ret->store = opt.store;
     ret->kernel = opt.kernel;
+    ret->vale_fd = vale_thread_fd(vale);
     return agent_open(&opt, &ret->agent, e);
 }
 
@@ -241,11 +249,19 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
             .group = c->group[0] ? c->group : NULL,
             .read_group = c->read_group[0] ? c->read_group : NULL},
     };
-    r = start_agent(p, c, host, hello, &loop, e);
+    char boot[BOOT_ID_BYTES];
+    const struct vale_sync_options sync = {.dir = c->vale_dir[0] ? c->vale_dir : p->vale_dir,
+        .record = p->vale_record,
+        .boot = boot_id(boot)};
+    struct vale_thread *vale = NULL;
+    r = vale_thread_open(&sync, &vale, e);
+    if (r == 0)
+        r = start_agent(p, c, host, hello, vale, &loop, e);
     if (r == 0) {
         r = loop_run(&loop, e);
         agent_close(loop.agent);
     }
+    vale_thread_close(vale);
     transport_free(loop.transport);
     echo_uv_free(loop.echo);
     hello_linux_free(hello);

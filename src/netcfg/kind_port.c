@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/mtu.h"
+#include "intent/vale.h"
 #include "netcfg/kind.h"
 
 enum { MTU_OTHERWISE = 1500 };
@@ -60,6 +61,18 @@ static bool find_bridge(struct renderer *r, const struct object *o, char ret_nam
             o->name));
 }
 
+/* false, with a note, when the name was given to something that cannot take the port. */
+static bool find_vale(struct renderer *r, const struct object *o)
+{
+    const struct object *vale = vale_of_port(r->in, o, r->host->node);
+    if (vale != NULL && vale_port_fits(o, vale))
+        return true;
+    return render_note(r, o, RENDER_BLOCKED, ERR_REF_KIND,
+        what("%s cannot carry %s", vale_named_by(o), TITLE_OF(o)),
+        vale ? why("its back end has no ports of this type") : why("it is not a vale"),
+        fix("karctl port set %s --vale OTHER", NAME_OF(r->in, o)));
+}
+
 /* What fits through the switch: its own mtu, else that of what leads out of it; 0: nothing says. */
 static uint64_t mtu_of_bridge(const struct renderer *r, const char *bridge)
 {
@@ -72,6 +85,16 @@ static uint64_t mtu_of_bridge(const struct renderer *r, const char *bridge)
     return out != NULL ? render_mtu_of(r, out) : 0;
 }
 
+/* The same for any port. That of a vale is in no bridge, and follows the vale's parent. */
+static uint64_t mtu_through(const struct renderer *r, const struct object *o, const char *bridge)
+{
+    if (bridge[0] != '\0')
+        return mtu_of_bridge(r, bridge);
+    const struct object *vale = vale_of_port(r->in, o, r->host->node);
+    const struct object *vlan = vale ? vale_parent(r->in, vale, r->host->node) : NULL;
+    return vlan != NULL ? render_mtu_of(r, vlan->name) : 0;
+}
+
 /* most 0: no limit. */
 static uint64_t at_most(uint64_t mtu, uint64_t most)
 {
@@ -81,9 +104,9 @@ static uint64_t at_most(uint64_t mtu, uint64_t most)
 /* --- the user of a TAP ----------------------------------------------------- */
 
 /* 0, root, unless the object names somebody: a TAP without an owner is open to everyone. */
-static bool find_user(struct renderer *r, const struct object *o, uint32_t *ret_uid)
+bool render_port_uid(const struct render_host *host, const struct object *port, uint32_t *ret_uid)
 {
-    const char *user = object_text(o, "user", r->host->node);
+    const char *user = object_text(port, "user", host->node);
     *ret_uid = 0;
     if (user == NULL)
         return true;
@@ -93,7 +116,13 @@ static bool find_user(struct renderer *r, const struct object *o, uint32_t *ret_
         *ret_uid = (uint32_t)uid;
         return true;
     }
-    if (r->host->uid_of != NULL && r->host->uid_of(r->host->uid_ctx, user, ret_uid) == 0)
+    return host->uid_of != NULL && host->uid_of(host->uid_ctx, user, ret_uid) == 0;
+}
+
+static bool find_user(struct renderer *r, const struct object *o, uint32_t *ret_uid)
+{
+    const char *user = object_text(o, "user", r->host->node);
+    if (render_port_uid(r->host, o, ret_uid))
         return true;
     return render_note(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN,
         what("there is no user %s on %s", user, r->host->node),
@@ -102,6 +131,23 @@ static bool find_user(struct renderer *r, const struct object *o, uint32_t *ret_
 }
 
 /* --- the kinds of port ----------------------------------------------------- */
+
+/* A vale takes all frames of its ports, so none of them may be an interface that the host uses. */
+static bool suits_vale(
+    const struct netstate *s, const struct netlink *l, const struct object *port, struct err *e)
+{
+    bool suits = l->kind == LINK_TAP || l->kind == LINK_VETH;
+    for (size_t i = 0; suits && i < s->addrs.n; i++)
+        suits = strcmp(s->addrs.v[i].link, l->name) != 0 ||
+                ip_is_link_local(&s->addrs.v[i].prefix.ip);
+    if (!suits)
+        err_set(e, ERR_REF_KIND,
+            what("%s cannot be attached to vale %s", l->name, vale_named_by(port)),
+            why("only a guest's TAP or veth without an address can; a NIC would lose its address"),
+            fix("lead out of the vale by a VLAN: karctl vale set %s --vlan VLAN",
+                vale_named_by(port)));
+    return suits;
+}
 
 static bool render_existing(struct renderer *r, const struct object *o, const char *bridge)
 {
@@ -112,12 +158,15 @@ static bool render_existing(struct renderer *r, const struct object *o, const ch
             what("there is no interface %s on %s yet", o->name, r->host->node),
             why("%s attaches it as soon as it appears", TITLE_OF(o)),
             fix("start the guest that makes it, or: karctl port delete %s", o->name));
+    struct err e;
+    if (vale_named_by(o) && !suits_vale(r->host->actual, actual, o, &e))
+        return render_note(r, o, RENDER_BLOCKED, e.code, e.what, e.why, e.fix);
     struct netlink *l = render_borrow(r, o, o->name);
     netlink_set_uint(l, NA_UP, 1);
     netlink_set_name(l, NA_MASTER, bridge);
     /* A hypervisor makes it with 1500, and a bridge has the least of its ports. */
     if (mtu == 0)
-        mtu = at_most(mtu_of_bridge(r, bridge), actual->mtu_max);
+        mtu = at_most(mtu_through(r, o, bridge), actual->mtu_max);
     if (mtu != 0)
         netlink_set_uint(l, NA_MTU, mtu);
     return true;
@@ -141,7 +190,7 @@ static bool render_made(struct renderer *r, const struct object *o, const char *
     const char *node = r->host->node, *text = object_text(o, "mac", node);
     char peer[IFNAME_BYTES];
     uint64_t mtu = object_uint(o, "mtu", node);
-    uint64_t fits = at_most(mtu_of_bridge(r, bridge), veth ? 0 : TAP_MTU_MAX);
+    uint64_t fits = at_most(mtu_through(r, o, bridge), veth ? 0 : TAP_MTU_MAX);
     uint32_t uid = 0;
     struct mac mac;
     ifname_of_peer(o, peer);
@@ -167,9 +216,11 @@ static bool render_made(struct renderer *r, const struct object *o, const char *
 static bool render_port(struct renderer *r, const struct object *o)
 {
     const char *type = object_text(o, "type", r->host->node);
-    char bridge[IFNAME_BYTES];
-    if (!find_bridge(r, o, bridge))
+    char bridge[IFNAME_BYTES] = "";
+    if (vale_named_by(o) ? !find_vale(r, o) : !find_bridge(r, o, bridge))
         return false;
+    if (vale_named_by(o) && !vale_port_has_link(o))
+        return find_user(r, o, &(uint32_t){0});
     if (type != NULL && strcmp(type, "existing") == 0)
         return render_existing(r, o, bridge);
     return render_made(r, o, bridge, type != NULL && strcmp(type, "veth") == 0);
@@ -206,10 +257,15 @@ static void validate_port(struct here *h)
     if (bridge_name && !site_maker(&h->site, bridge_name))
         check_foreign_bridge(h, bridge_name);
     const char *type = object_text(h->o, "type", h->node);
-    const char *on = object_text(h->o, "switch", h->node);
+    const char *on = vale_named_by(h->o) ? vale_named_by(h->o) : bridge_name;
     const struct netlink *l = here_link(h, h->o->name);
     if (!type || strcmp(type, "existing") != 0 || !on || !l || l->ours)
         return;
+    struct err e;
+    if (vale_named_by(h->o) && !suits_vale(h->actual, l, h->o, &e)) {
+        here_refuse(h, "/name", e.code, e.what, e.why, e.fix);
+        return;
+    }
     here_check_driver_mtu(h, l, l->name);
     const struct netlink *master = here_master(h, l), *bridge = here_link(h, on);
     if (master && master == bridge && bridge->ours)
@@ -247,7 +303,7 @@ static void port_needs(struct here *h)
 
 static bool borrows(const struct object *o, const char *node)
 {
-    return is_of_type(o, node, "existing");
+    return is_of_type(o, node, "existing") || is_of_type(o, node, "netmap");
 }
 
 /* clang-format off */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
+#include "intent/vale.h"
 #include "netcfg/kind.h"
 
 enum { METRIC_VLAN = 1024, MTU_OTHERWISE = 1500, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8 };
@@ -44,6 +45,14 @@ static uint64_t find_mtu(struct renderer *r, const struct object *o, const char 
     return 0;
 }
 
+/* The host receives nothing there: addresses and routes would only attract packets. */
+static bool is_under_vale(const struct renderer *r, const struct object *o)
+{
+    const struct object *vale = vale_above(r->in, o, r->host->node);
+    return vale != NULL && (r->v == NULL || admission_verdict(r->v, &vale->id) == NULL) &&
+           render_refusal(r, vale) == NULL;
+}
+
 static bool render_vlan(struct renderer *r, const struct object *o)
 {
     char parent[IFNAME_BYTES];
@@ -67,9 +76,11 @@ static bool render_vlan(struct renderer *r, const struct object *o)
     netlink_set_uint(l, NA_MTU, mtu);
     struct err_text where;
     err_text_format(&where, "tag %u of %s", (unsigned)tag, object_text(o, "parent", node));
-    render_addresses(r, o, o->name);
-    render_lease_note(r, o, where.s);
-    render_gateway(r, o, o->name, METRIC_VLAN + (uint32_t)tag);
+    if (!is_under_vale(r, o)) {
+        render_addresses(r, o, o->name);
+        render_lease_note(r, o, where.s);
+        render_gateway(r, o, o->name, METRIC_VLAN + (uint32_t)tag);
+    }
     render_cable(r, o, o->name);
     return true;
 }

@@ -90,6 +90,9 @@ void render_notes_done(struct render_notes *n);
  * live; one that gets another number is seen with the next change of anything else. */
 void render_inputs(const struct render_host *host, const struct netstate *desired, struct buf *ret);
 
+/* The user who may open a port. false: the host has no such user. */
+bool render_port_uid(const struct render_host *host, const struct object *port, uint32_t *ret_uid);
+
 /* "vx-" and the first eight digits of the overlay's id. */
 void render_overlay_device(const object_id *overlay, char ret_name[IFNAME_BYTES]);
 

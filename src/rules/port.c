@@ -4,6 +4,7 @@
 
 #include "intent/ifname.h"
 #include "intent/mtu.h"
+#include "intent/vale.h"
 #include "rules/kind.h"
 
 static void rule_port_switch(struct rules *r)
@@ -11,11 +12,12 @@ static void rule_port_switch(struct rules *r)
     const char *name = object_text(r->o, "switch", r->node);
     const struct object *maker = name ? site_maker(rules_site(r, r->state), name) : NULL;
     /* No object: perhaps a bridge that somebody else made, which the node knows (validate_port). */
-    if (maker && !rules_carries(maker->kind, KIND_PORT)) {
+    if (maker && !(K_SWITCHES & 1u << maker->kind)) {
         rule_refuse(r, "/spec/switch", ERR_REF_KIND,
             what("%s cannot be attached to %s", TITLE_OF(r->o), name),
             why("it is %s; ports attach to a switch or an overlay", TITLE_OF(maker)),
-            fix("name one of: karctl switch list --node %s", r->node));
+            maker->kind == KIND_VALE ? fix("name it with --vale in place of --switch")
+                                     : fix("name one of: karctl switch list --node %s", r->node));
     }
 }
 
@@ -47,7 +49,8 @@ static void rule_port_fields(struct rules *r)
     } rows[] = {
         {"mac", "tap veth", "the interface is made by the hypervisor, which gives it its MAC"},
         {"peer", "veth", "only a veth has a far end"},
-        {"user", "tap", "only a TAP is opened by a user"},
+        {"user", "tap vhost-user memif", "only a TAP or a socket is opened by a user"},
+        {"mtu", "tap veth existing", "the guest sets the MTU of such a port"},
         {"multi_queue", "tap", "only a TAP has queues of ours"},
     };
     const char *type = object_text(r->o, "type", NULL);
@@ -136,6 +139,7 @@ static void takes_of_port(struct site *s, const struct object *o)
         site_add_take(
             s, o, TAKE_SLAVE, TAKE_ITSELF, "/name", ifname_key(o->name, (char[IFNAME_KEY]){0}));
     site_add_user(s, o, "switch", on);
+    site_add_user(s, o, "vale", vale_named_by(o));
     const char *mac = object_text(o, "mac", s->node);
     const struct object *bridge = site_bridge_of(s, o);
     if (mac && bridge) {
@@ -148,6 +152,8 @@ static void takes_of_port(struct site *s, const struct object *o)
 static bool port_isolated(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const char *on = object_text(o, "switch", j->site->node);
+    if (vale_named_by(o))
+        return judge_foundation(j, o, vale_named_by(o), v);
     /* No object: perhaps a bridge of another program, which only the node knows. */
     return on && site_maker(j->site, on) && judge_foundation(j, o, on, v);
 }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
+#include "intent/vale.h"
 #include "rules/kind.h"
 
 /* Whether the VLAN stands on a switch rather than on an interface. */
@@ -41,11 +42,14 @@ static void rule_uplink_taken(struct rules *r)
         const struct take *rival = t->type == TAKE_SLAVE ? rules_rival(r, site, t) : NULL;
         if (!rival || schema_field(schema_kinds[rival->by->kind].fields, "members"))
             continue; /* members of bonds: bond.c */
+        if (rival->by->kind == KIND_VALE)
+            continue; /* vale.c */
         const struct object *by = rival->by;
         bool port = by->kind == KIND_PORT;
         rule_refuse(r, t->field, ERR_UPLINK_TAKEN,
             what("%s is attached to another switch on %s", take_text(t), r->node),
-            port ? why("%s attaches it to %s%s", TITLE_OF(by), object_text(by, "switch", r->node),
+            port ? why("%s attaches it to %s%s", TITLE_OF(by),
+                       vale_named_by(by) ? vale_named_by(by) : object_text(by, "switch", r->node),
                        SINCE_OF(r, by))
                  : why("%s has it as uplink%s", TITLE_OF(by), SINCE_OF(r, by)),
             !intent_get(r->intents[BEFORE], &by->id) ? fix("choose another for one of them")
@@ -69,7 +73,7 @@ static bool comes_here(const struct rules *r, const struct subject *s)
 
 static bool makes_switch(const struct object *o)
 {
-    return rules_carries(o->kind, KIND_PORT);
+    return (K_SWITCHES & 1u << o->kind) != 0;
 }
 
 /* How many of the node's switches this change brings; counted once a node. */
@@ -154,7 +158,7 @@ static void takes_of_switch(struct site *s, const struct object *o)
     site_add_user(s, o, "uplink", uplink);
     /* An overlay that leads out of a switch makes none of its own. */
     const struct object *maker = site_maker(s, uplink);
-    if (maker && rules_carries(maker->kind, KIND_PORT))
+    if (maker && makes_switch(maker))
         s->switches--;
     site_add_take(s, o, TAKE_SLAVE, TAKE_ITSELF, "/spec/uplink",
         ifname_key(intent_ifname(s->in, s->node, uplink), (char[IFNAME_KEY]){0}));

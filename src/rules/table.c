@@ -90,7 +90,7 @@ static const struct rule uses[] = {
     {"isolates", RULE_MOVE, K_INTERFACE & ~K(PORT), rule_isolates, tell_isolates,
         .warns = "deleting … isolates …\nmoving … isolates …",
         .why = "guests and objects are connected through it"},
-    {"touches-vms", RULE_MOVE, K(SWITCH) | K(OVERLAY), rule_touches_vms, tell_touches_vms,
+    {"touches-vms", RULE_MOVE, K(SWITCH) | K(OVERLAY) | K(VALE), rule_touches_vms, tell_touches_vms,
         .warns = "changing … touches …",
         .why = "guests are attached to it and may notice"},
     {"moves-ends", RULE_MOVE, K_CARRIERS, rule_moves_ends, tell_moves_ends,

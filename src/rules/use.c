@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/vale.h"
 #include "rules/kind.h"
 
 /* Deepest: VLAN, overlay, switch on the overlay, port. */
@@ -67,7 +68,7 @@ static const char *nodes_text(const struct gather *g, struct words *l)
 static const char *reconnect(const struct rules *r, const struct gather *g, struct err_text *t)
 {
     const struct object *o = g->objects.v[0];
-    const char *field = rules_of(o->kind)->connected_by;
+    const char *field = vale_named_by(o) ? "vale" : rules_of(o->kind)->connected_by;
     return field ? err_text_format(t, "karctl %s set %s --%s OTHER", schema_kinds[o->kind].name,
                        NAME_OF(r->in, o), field)
                  : words_delete(r->in, o, t);
@@ -91,8 +92,8 @@ void tell_isolates(struct rules *r, const struct gather *g)
  */
 static bool is_unnoticed(const struct field *f)
 {
-    static const char *const names[] = {
-        "ageing_s", "mac_table_max", "limit", "ttl", "tos", "address", "gateway", "dhcp"};
+    static const char *const names[] = {"ageing_s", "mac_table_max", "limit", "ttl", "tos",
+        "address", "gateway", "dhcp", "cpu", "batch", "ring", "spin_us", "flood_pps"};
     for (size_t i = 0; i < ARRAY_LEN(names); i++)
         if (strcmp(f->name, names[i]) == 0)
             return true;

@@ -61,7 +61,9 @@ static const char *const vlan_protocols[] = {"802.1Q", "802.1ad", NULL};
 static const char *const tag_scopes[] = {"node", "parent", NULL};
 static const char *const encapsulations[] = {"vxlan", NULL};
 static const char *const learnings[] = {"flood", "off", NULL};
-static const char *const port_types[] = {"tap", "veth", "existing", NULL};
+static const char *const port_types[] = {
+    "tap", "veth", "existing", "vhost-user", "memif", "netmap", NULL};
+static const char *const vale_backends[] = {"embedded", "netmap", NULL};
 
 /* clang-format off */
 static const struct field cluster_fields[] = {
@@ -231,13 +233,37 @@ static const struct field overlay_fields[] = {
     END_OF_FIELDS,
 };
 
+/* Ranges and defaults are those of vale/config.h; a test compares them. */
+static const struct field vale_fields[] = {
+    {"vlan", F_REF, PER_NODE, .refs = K(VLAN),
+     .help = "parent: a VLAN that leads out of the vale and carries nothing else, never a NIC; unset: isolated"},
+    {"cpu", F_UINT, PER_NODE, {0, 1023},
+     .help = "processor to which the worker is pinned, or on which netmap polls the parent; unset: any"},
+    {"batch", F_UINT, 0, {1, 256}, DEFAULT_INT(64), .unit = "frames",
+     .help = "most frames taken from one port before the next has its turn"},
+    {"ring", F_UINT, 0, {64, 16384}, DEFAULT_INT(1024), .unit = "slots",
+     .help = "largest ring of a memif or netmap port, rounded down to a power of two"},
+    {"spin_us", F_UINT, 0, {0, 1000000}, DEFAULT_INT(100), .unit = "us",
+     .help = "how long the worker polls after the last frame before it sleeps"},
+    {"ageing_s", F_UINT, 0, {1, TABLE_MAX}, DEFAULT_INT(300), .unit = "s",
+     .help = "how long a MAC address that is silent stays in the table"},
+    {"flood_pps", F_UINT, 0, {1, 1000000000}, DEFAULT_INT(20000), .unit = "pps",
+     .help = "most broadcast, multicast and unknown unicast frames a second from one port"},
+    {"backend", F_ENUM, IMMUTABLE, .of = vale_backends, DEFAULT_TEXT("embedded"),
+     .help = "what forwards: the service kard-vale, or the VALE of a kernel with netmap"},
+    END_OF_FIELDS,
+};
+
 static const struct field port_fields[] = {
-    {"switch", F_REF, REQUIRED, .refs = K(SWITCH) | K(OVERLAY), .acts = "IFLA_MASTER",
+    {"switch", F_REF, 0, .refs = K(SWITCH) | K(OVERLAY), .acts = "IFLA_MASTER",
      .help = "switch, or overlay with its own switch, to which the port belongs; or a bridge of the host "
              "that kar did not make"},
+    {"vale", F_REF, 0, .refs = K(VALE),
+     .help = "fast switch to which the port belongs, in place of a switch"},
     {"type", F_ENUM, IMMUTABLE | RECREATES, .of = port_types, DEFAULT_TEXT("tap"),
      .acts = "TUNSETIFF; IFLA_INFO_KIND",
-     .help = "tap, veth, or existing: an interface of this name that a hypervisor makes, now or later"},
+     .help = "tap, veth, or existing: an interface of this name that a hypervisor makes, now or later; on a "
+             "vale also vhost-user (QEMU), memif (DPDK, VPP, libkarvale) or netmap"},
     {"mac", F_MAC, 0, .acts = "IFLA_ADDRESS",
      .help = "hardware address of the host's side; unset: the kernel's choice"},
     {"mtu", F_UINT, 0, {MTU_MIN, MTU_MAX}, .unit = "bytes", .acts = "IFLA_MTU",
@@ -249,7 +275,7 @@ static const struct field port_fields[] = {
     {"owner", F_TEXT, 0, {0, 63},
      .help = "who is attached, shown in warnings: the name of the VM"},
     {"user", F_TEXT, 0, {0, 32}, .acts = "TUNSETOWNER",
-     .help = "user, by name or number, that may open the TAP; unset: root only"},
+     .help = "user, by name or number, that may open the TAP or connect to the socket; unset: root only"},
     {"multi_queue", F_BOOL, RECREATES, DEFAULT_BOOL(false), .acts = "IFF_MULTI_QUEUE",
      .help = "the TAP has several queues"},
     {"peer", F_IFNAME, RECREATES, .acts = "VETH_INFO_PEER",
@@ -304,6 +330,9 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
     [KIND_SWITCH] = {KIND(SWITCH, switch), .fields = switch_fields,
         .help = "virtual switch (bridge)",
         .example = "kind: switch\nname: lan\nnodes: n1\nspec:\n  uplink: storage\n  stp: false\n  address: [10.0.110.10/24]\n"},
+    [KIND_VALE] = {KIND(VALE, vale), .fields = vale_fields,
+        .help = "fast switch between the guests of one host",
+        .example = "kind: vale\nname: fast\nnodes: n1\nspec:\n  vlan: guests\n  cpu: 1\n"},
     [KIND_PORT] = {KIND(PORT, port), .is_single_node = true, .fields = port_fields,
         .help = "attachment of a VM or container to a switch",
         .example = "kind: port\nname: vm1\nnodes: n1\nspec:\n  switch: lan\n  type: tap\n  owner: web-1\n  mac: \"52:54:00:12:34:56\"\n"},

@@ -2,7 +2,7 @@
 # its own (kernel_lab.c, lib.sh), so they run side by side.
 # tests/vm runs those of the labels vm-native and vm-cluster on Debian's kernel, a VM each: what this
 # machine's may lack, and crashes; with --long all of them.
-set(vm_native adopt_test uplink_test model_nl kernel_attr_test kernel_look_test kernel_nl_test cli_vlan_test bond_test bond_host_test lacp_test fabric_test fields_test sigkill_test)
+set(vm_native adopt_test uplink_test model_nl kernel_attr_test kernel_look_test kernel_nl_test cli_vlan_test bond_test vale_vlan_test bond_host_test lacp_test fabric_test fields_test sigkill_test)
 set(vm_cluster cluster_witness_test cluster_rules_test cluster_random_test)
 # Those that do more, or are quick enough for a claim about time, without the sanitizers. The others say
 # nothing there that the suite asan does not say, too.

@@ -35,7 +35,7 @@ ip link set lo up
 LAB_DIR=$(mktemp -d "${TMPDIR:-/tmp}/kar-lab.XXXXXX")
 export KARD_ROOT=$LAB_DIR/root
 mkdir -p "$KARD_ROOT"
-kard_pid=""
+kard_pid="" vale_pid=""
 trap 'rm -rf "$LAB_DIR"' EXIT
 
 karctl() { "$KARCTL" "$@"; }
@@ -93,6 +93,27 @@ kard_stop() {
     local r=$?
     kard_pid=""
     return $r
+}
+
+vale_start() { # the kard-vale beside $KARD, where kard looks for it
+    local dir=$KARD_ROOT/run/kard-vale until=$((SECONDS + 60))
+    mkdir -p "$dir" && rm -f "$dir/control"
+    "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
+    vale_pid=$!
+    until [ -S "$dir/control" ]; do
+        if ! kill -0 "$vale_pid" 2>/dev/null || [ $SECONDS -ge $until ]; then
+            echo "kard-vale did not start:"
+            cat "$LAB_DIR/kard-vale.log"
+            exit 1
+        fi
+        sleep 0.02
+    done
+}
+
+vale_kill() { # as a crash does
+    kill -KILL "$vale_pid"
+    wait "$vale_pid" 2>/dev/null
+    vale_pid=""
 }
 
 # The interface of this name. Nothing where there is none: found in the list of all, so that ip's failure

@@ -14,6 +14,7 @@
 #include "agent/changes/member_speeds.h"
 #include "agent/changes/mtu.h"
 #include "agent/changes/stp.h"
+#include "agent/changes/vale_preview.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/vicinity.h"
@@ -216,6 +217,10 @@ void draft_preview(
         value_add(ops, op);
     }
     words_map_done(&devices);
+    if (!near && a->founded && intent_node(d->after, ID_TEXT(&a->is.self))) {
+        const struct vale_source after = {d->after, draft_self(a, d), &notes, actual, &desired};
+        plan.disruptive |= vale_preview(a, d, &after, ops);
+    }
     d->node = value_map();
     value_set_text(d->node, "node", a->node);
     value_set(d->node, "operations", ops);
@@ -225,7 +230,7 @@ void draft_preview(
         value_set_text(d->node, "state", object_state_text(OBJ_WAITING));
         value_set(d->node, "reason", err_to_value(&paused));
     }
-    d->operations_n = plan.n;
+    d->operations_n = ops->n;
     d->disruptive = plan.disruptive;
     plan_done(&plan);
     netstate_done(&desired);

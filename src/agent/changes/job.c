@@ -19,6 +19,7 @@
 #include "agent/converge/near.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/vale.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
 #include "agent/reply.h"
@@ -27,6 +28,7 @@
 #include "base/mem.h"
 #include "base/point.h"
 #include "base/yield.h"
+#include "intent/vale.h"
 
 /* udhcpc(8) sends a request three times, three seconds apart. */
 enum { JOB_LEASE_MS = 10000 };
@@ -462,7 +464,7 @@ static bool expects_lease(const struct agent *a, const struct object *o)
 {
     return !agent_paused(a) && schema_field(schema_kinds[o->kind].fields, "dhcp") &&
            intent_on_node(a->intent, o, a->node) && object_bool(o, "dhcp", a->node) &&
-           !leases_find(&a->dhcp->held, o->name);
+           !leases_find(&a->dhcp->held, o->name) && !vale_above(a->intent, o, a->node);
 }
 
 /* How long the answer waits for leases; 0: it expects none. */
@@ -521,7 +523,7 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
             (waits && expects_lease(a, o) && agent_now(a) < job_lease_until(a, j)))
             return true;
     }
-    if (touched_wholly_unsettled(a, c))
+    if (touched_wholly_unsettled(a, c) || vale_is_busy(a))
         return true;
     const struct plan *pending = reconcile_pending(a->converge->reconcile);
     for (size_t i = 0; deletes && !agent_paused(a) && pending && i < pending->n; i++) {

@@ -23,12 +23,14 @@
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel_pair.h"
+#include "agent/converge/vale.h"
 #include "agent/converge/vnis.h"
 #include "agent/state.h"
 #include "base/be64.h"
 #include "base/mem.h"
 #include "base/point.h"
 #include "base/yield.h"
+#include "intent/vale.h"
 #include "rules/admission.h"
 #include "schema/pack.h"
 #include "schema/value.h"
@@ -165,36 +167,46 @@ static void journal_clear(struct agent *a, const struct borrowed *loans)
 
 /* --- what reconcile tells --------------------------------------------------------------------- */
 
-static void tell_status(struct agent *a, const struct reconcile_action *act)
+void converge_tell_status(
+    struct agent *a, const object_id *id, enum object_state is, const struct err *reason)
 {
-    const struct object *o = intent_get(a->intent, &act->object);
+    const struct object *o = intent_get(a->intent, id);
     if (!o)
         return;
-    const char *state = object_state_text(act->state);
-    if (act->state == OBJ_FAILED || act->state == OBJ_CONTESTED || act->state == OBJ_BLOCKED) {
+    const char *state = object_state_text(is);
+    if (is == OBJ_FAILED || is == OBJ_CONTESTED || is == OBJ_BLOCKED) {
         char title[OBJECT_TITLE];
         agent_log(a, LOG_WARN, "%s is %s: %s (%s)", object_title(o, title), state,
-            act->reason ? act->reason->what : "", act->reason ? act->reason->why : "");
+            reason ? reason->what : "", reason ? reason->why : "");
     }
-    agent_fact_object(a, &act->object);
-    watch_object(a, o, state, act->reason);
-    agent_announce(
-        a, &(struct agent_event){
-               .type = AE_OBJECT_STATE, .object = o, .state = act->state, .reason = act->reason});
+    agent_fact_object(a, id);
+    watch_object(a, o, state, reason);
+    agent_announce(a,
+        &(struct agent_event){.type = AE_OBJECT_STATE, .object = o, .state = is, .reason = reason});
 }
 
-static void tell_drift(struct agent *a, const struct reconcile_action *act)
+void converge_tell_drift(struct agent *a, const object_id *id, const struct err *reason)
 {
     struct converge *g = a->converge;
     struct drift *d = &g->drifts[g->drifts_n++ % AGENT_DRIFT_MAX];
-    const struct object *o = intent_get(a->intent, &act->object);
-    *d = (struct drift){.object = act->object, .wall = agent_wall(a), .said = *act->reason};
+    const struct object *o = intent_get(a->intent, id);
+    *d = (struct drift){.object = *id, .wall = agent_wall(a), .said = *reason};
     if (o) {
         snprintf(d->kind, sizeof(d->kind), "%s", schema_kinds[o->kind].name);
         snprintf(d->name, sizeof(d->name), "%s", o->name);
     }
-    agent_log(a, LOG_NOTE, "drift repaired: %s", act->reason->what);
+    agent_log(a, LOG_NOTE, "drift repaired: %s", reason->what);
     watch_drift(a, d, false);
+}
+
+/* A port of a vale is not active before its back end has it, too. */
+static void tell_status(struct agent *a, const struct reconcile_action *x)
+{
+    const struct object *o = intent_get(a->intent, &x->object);
+    if (o && x->state == OBJ_ACTIVE && vale_named_by(o))
+        vale_tell_state(a, o);
+    else
+        converge_tell_status(a, &x->object, x->state, x->reason);
 }
 
 static void act(struct agent *a, const struct reconcile_action *x)
@@ -218,7 +230,7 @@ static void act(struct agent *a, const struct reconcile_action *x)
         tell_status(a, x);
         break;
     case RA_DRIFT:
-        tell_drift(a, x);
+        converge_tell_drift(a, &x->object, x->reason);
         break;
     case RA_CONVERGED:
         break; /* quiet says more: also what did not converge has come to rest */

@@ -61,6 +61,10 @@ void agent_intent_moved(struct agent *a);
 void converge_feed(struct agent *a, struct reconcile_event *ev);
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
 void converge_disown(const struct agent *a, struct netstate *s);
+/* Tell the log, watchers, jobs and other nodes of a new state (reason may be NULL), or a repair. */
+void converge_tell_status(
+    struct agent *a, const object_id *id, enum object_state is, const struct err *reason);
+void converge_tell_drift(struct agent *a, const object_id *id, const struct err *reason);
 /* Whether no commit of its own is under way. */
 bool converge_is_idle(const struct agent *a);
 /* The cluster is left: nothing is wanted, nothing is ours any more. */

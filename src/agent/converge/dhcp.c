@@ -13,6 +13,7 @@
 #include "agent/converge/hostrows.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "intent/vale.h"
 
 static const char PREFIX[] = "lease/";
 
@@ -88,7 +89,8 @@ static bool asks(const struct agent *a, const struct object *o)
 {
     if (o == NULL || !intent_on_node(a->intent, o, a->node))
         return false;
-    return object_is(o, "dhcp", a->node) || hostrows_lease(&a->converge->hostrows, o->name) != NULL;
+    return (object_is(o, "dhcp", a->node) && !vale_above(a->intent, o, a->node)) ||
+           hostrows_lease(&a->converge->hostrows, o->name) != NULL;
 }
 
 /* A lease that nobody wants any more would come back as an address with the next dhcp: true. */

@@ -4,6 +4,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
+#include "agent/converge/vale.h"
 #include "agent/state.h"
 #include "rules/admission.h"
 
@@ -65,6 +66,8 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     if (!schema_kinds[o->kind].is_managed)
         ret->state = reconcile_status(a->converge->reconcile, &o->id, &ret->reason, &since);
     const struct verdict *v = admission_verdict(a->verdicts, &o->id);
+    if (!v && (ret->state == OBJ_ACTIVE || ret->state == OBJ_PENDING))
+        vale_state_of(a, o, &ret->state, &ret->reason, &since);
     if (ret->state ==
         OBJ_ACTIVE) /* made as it is wanted; whether it also works is another matter */
         (void)health_of(a, &o->id, &ret->state, &ret->reason, &since);

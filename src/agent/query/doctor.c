@@ -12,6 +12,7 @@
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/vale.h"
 #include "agent/members.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
@@ -291,6 +292,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     agent_pause_check(a, &l);
     check_objects(a, &l);
     agent_health_checks(a, &l);
+    vale_checks(a, &l);
     check_kernel(a, &l);
     check_nics(a, s, &l);
     check_management(a, s, &l);

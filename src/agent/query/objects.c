@@ -8,6 +8,7 @@
 #include "agent/named.h"
 #include "agent/query/kernel_view.h"
 #include "agent/query/objects.h"
+#include "agent/query/vale_live.h"
 #include "api/method.h"
 
 enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */
@@ -47,8 +48,7 @@ static struct value *node_member(const struct agent *a, const struct object *o)
 
 /* --- one object ------------------------------------------------------------------------------- */
 
-static struct value *object_value_of(
-    struct agent *a, const struct object *o, const struct live *live)
+struct value *object_with_status(struct agent *a, const struct object *o)
 {
     const struct entry *entry = intent_entry(a->intent, &o->id);
     const struct revision *rev = entry->revs[0];
@@ -66,7 +66,14 @@ static struct value *object_value_of(
     value_set(v, "status", status_value(a, o));
     if (o->kind == KIND_NODE)
         value_set(v, "member", node_member(a, o));
-    value_set(v, "live", live_object(a, live, o));
+    return v;
+}
+
+static struct value *object_value_of(
+    struct agent *a, const struct object *o, const struct live *live)
+{
+    struct value *v = object_with_status(a, o);
+    vale_live(a, o, value_set(v, "live", live_object(a, live, o)));
     return v;
 }
 

@@ -15,6 +15,8 @@ enum { DENIAL_SHOWN_MS = 10 * 60 * 1000 }; /* since it was said last */
 struct value *denied_by(const struct agent *a);
 
 /* The API's functions. */
+/* An object as the API shows it, without `live`. */
+struct value *object_with_status(struct agent *a, const struct object *o);
 int agent_object_list(
     void *ctx, const struct kind_info *kind, const char *node, struct value **ret, struct err *e);
 int agent_object_show(void *ctx, const struct kind_info *kind, const char *name, const char *node,

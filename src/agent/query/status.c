@@ -7,6 +7,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/vale.h"
 #include "agent/members.h"
 #include "agent/query/objects.h"
 #include "agent/share.h"
@@ -268,10 +269,10 @@ int agent_drift(void *ctx, struct value **ret, struct err *e)
     (void)e;
     *ret = value_map();
     /* After a start, or while a plan is carried out or undone, no list of differences is whole. */
-    if (!a->removed && !converge_at_rest(a))
+    if (!a->removed && (!converge_at_rest(a) || vale_is_busy(a)))
         value_set_bool(*ret, "comparing", true);
     value_set(*ret, "paused", a->founded ? pause_value(a, a->node) : NULL);
-    value_set(*ret, "standing", drift_standing(a));
+    vale_drift(a, value_set(*ret, "standing", drift_standing(a)));
     value_set(*ret, "repaired", drift_repaired(a));
     return 0;
 }

@@ -35,6 +35,8 @@ static void test_members_of_this_version_know_it(void **state)
     (void)state;
     does(0, "change.apply", BOND);
     n2_says("{\"version\":\"0.1.0\",\"kinds\":[\"bond\"]}");
+    expect_error(refuses(0, "change.apply", "{'docs':[{'kind':'vale','name':'fast','spec':{}}]}"),
+        "kind-unknown", "/docs/0", "n2 does not know the kind vale");
     does(0, "change.apply", SWITCH);
 }
 

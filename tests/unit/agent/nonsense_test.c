@@ -36,6 +36,9 @@ static void everything_is_asked(struct test_agent *t, const char *name)
         {"drift.list", NULL},
         {"history.list", NULL},
         {"switch.macs", NULL},
+        {"vale.list", NULL},
+        {"vale.stats", NULL},
+        {"vale.macs", NULL},
         {"change.plan", "{'docs':[{'kind':'switch','name':'plain','spec':{}},"
                         "{'kind':'vlan','name':'v9','spec':{'parent':'eth1','tag':9}},"
                         "{'kind':'overlay','name':'o9','spec':{'underlay':'eth1'}}]}"},

@@ -21,6 +21,18 @@ struct validate_case {
     "addr eth0 192.0.2.1/24\naddr lo 127.0.0.1/8\n"
 
 static const struct validate_case validate_cases[] = {
+    /* --- fast switches --- */
+    {.given = "vlan v nodes=n1 parent=eth1 tag=110", .change = "vale fast nodes=n1 vlan=v",
+        .state = "link eth1 nic up=1\nlink v vlan ours=A up=1\naddr v 10.0.110.1/24\n", .says = {
+        {"management", "/docs/0/spec/vlan",
+            "v cannot be the parent of vale n1/fast on n1",
+            "it has the node's only address; one interface must stay for management",
+            "choose another VLAN, or give another interface an address first: karctl nic list --node n1"}}},
+    {.given = "vale fast nodes=n1", .change = "port eth1 nodes=n1 vale=fast type=existing", .says = {
+        {"ref-kind", "/docs/0/name",
+            "eth1 cannot be attached to vale fast",
+            "only a guest's TAP or veth without an address can; a NIC would lose its address",
+            "lead out of the vale by a VLAN: karctl vale set fast --vlan VLAN"}}},
     /* --- features --- */
     {.change = "vlan storage nodes=n1 parent=eth1 tag=110", .has_lack = true, .lacks = KF_VLAN, .says = {
         {"kernel-lacks", "/docs/0",

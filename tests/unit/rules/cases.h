@@ -506,7 +506,7 @@ static const struct rules_case rules_cases[] = {
             "leave it out: karctl explain port.peer"},
         {"field-conflict", "/docs/0/spec/user",
             "port n1/vm1 of type existing takes no user",
-            "only a TAP is opened by a user",
+            "only a TAP or a socket is opened by a user",
             "leave it out: karctl explain port.user"},
         {"field-conflict", "/docs/0/spec/multi_queue",
             "port n1/vm1 of type existing takes no multi_queue",

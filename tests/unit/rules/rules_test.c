@@ -11,6 +11,7 @@
 #include "overlay_cases.h"
 #include "route_cases.h"
 #include "silent.h"
+#include "vale_cases.h"
 
 /* Of all files; NULL behind the last one. */
 static const struct rules_case *case_at(size_t i)
@@ -21,6 +22,9 @@ static const struct rules_case *case_at(size_t i)
     if (i < ARRAY_LEN(rules_overlay_cases))
         return &rules_overlay_cases[i];
     i -= ARRAY_LEN(rules_overlay_cases);
+    if (i < ARRAY_LEN(rules_vale_cases))
+        return &rules_vale_cases[i];
+    i -= ARRAY_LEN(rules_vale_cases);
     return i < ARRAY_LEN(rules_route_cases) ? &rules_route_cases[i] : NULL;
 }
 

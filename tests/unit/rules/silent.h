@@ -6,6 +6,8 @@
 
 /* clang-format off */
 static const struct rules_case rules_silent_cases[] = {
+    {"vale-address", "vlan v nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\nvale fast nodes=n1 vlan=v\nport vm1 nodes=n1 vale=fast",
+        "set vale fast batch=8 cpu=1\nport vnet-0 nodes=n1 vale=fast type=existing\nvale two nodes=n1"},
     {"bond-fields", NULL, "bond up0 nodes=n1 members=eth1 mode=balance-xor hash_policy=layer3+4"},
     {"bond-members", "bond up0 nodes=n1 members=eth1", "set bond up0 members=eth1,eth2\nbond up0@n2 nodes=n2 members=eth1"},
     {"member-used", "bond up0 nodes=n1 members=eth1 address=10.0.0.1/24",

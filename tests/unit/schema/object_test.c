@@ -216,7 +216,7 @@ static void documents_refused(void **state)
         {"{'kind':7}", ERR_KIND_UNKNOWN, "/docs/0/kind", "kind is not a text", NULL, NULL},
         {"{'kind':'brigde','name':'x'}", ERR_KIND_UNKNOWN, "/docs/0/kind",
             "there is no kind brigde",
-            "the kinds are: cluster, node, nic, bond, vlan, loopback, overlay, switch, port, route",
+            "the kinds are: cluster, node, nic, bond, vlan, loopback, overlay, switch, vale, port, route",
             NULL},
         {"{'kind':'swich','name':'x'}", ERR_KIND_UNKNOWN, "/docs/0/kind", NULL, NULL,
             "did you mean switch?"},
@@ -285,7 +285,7 @@ static void all_mistakes_of_a_document_come_at_once(void **state)
 {
     (void)state;
     struct value *doc = value_of(
-        "{'kind':'port','name':'0','nodes':'all','x':1,'spec':{'typ':'tap'}}");
+        "{'kind':'port','name':'0','nodes':'all','x':1,'spec':{'typ':'tap','switch':[]}}");
     static const char *const at[] = {
         "/docs/2/x", "/docs/2/name", "/docs/2/spec/typ", "/docs/2/spec/switch", "/docs/2/nodes"};
     struct errs errs = {0};
@@ -363,7 +363,7 @@ static void records_refused(void **state)
         {"null", ERR_SYNTAX},
         {"[]", ERR_SYNTAX},
         {"{'name':'a','nodes':'all','spec':{}}", ERR_SYNTAX},
-        {"{'kind':'vale','name':'a','nodes':'all','spec':{}}", ERR_KIND_UNKNOWN},
+        {"{'kind':'pipe','name':'a','nodes':'all','spec':{}}", ERR_KIND_UNKNOWN},
         {"{'kind':'vlan','nodes':'all','spec':{}}", ERR_SYNTAX},
         {"{'kind':'vlan','name':'','nodes':'all','spec':{}}", ERR_SYNTAX},
         {"{'kind':'vlan','name':'a\\nb','nodes':'all','spec':{}}", ERR_SYNTAX},

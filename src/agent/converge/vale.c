@@ -1,0 +1,259 @@
+/* vale.c: see converge/vale.h.
+ *
+ *     kernel at rest ──► vale_wanted ──► order ──► driver ──► report ──► states, drift, jobs */
+#include "agent/converge/vale.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/converge/object_state.h"
+#include "agent/converge/pause.h"
+#include "agent/converge/vale_wanted.h"
+#include "base/mem.h"
+#include "intent/vale.h"
+#include "intent/words.h"
+
+struct agent_vale {
+    struct vale_order order;
+    struct vale_report report;
+    struct map states; /* object id → struct judged */
+};
+
+struct judged {
+    enum object_state state;
+    struct err reason;
+    time_ms since;
+    bool is_new;
+};
+
+void agent_vale_make(struct agent *a)
+{
+    a->vale = MEM_NEW(struct agent_vale);
+}
+
+void agent_vale_done(struct agent *a)
+{
+    vale_layout_done(&a->vale->order.layout);
+    vale_layout_done(&a->vale->report.layout);
+    vale_layout_done(&a->vale->report.leftover);
+    map_done_with(&a->vale->states, free);
+}
+
+/* --- states --- */
+
+static enum object_state item_state(const struct agent *a, const struct vale_item *x, struct err *e)
+{
+    const struct vale_item *is = vale_layout_find(&a->vale->report.layout, x);
+    if (!a->opt.vale) {
+        err_set(e, ERR_KERNEL_LACKS, what("this agent has no fast switches"), NULL, NULL);
+        return OBJ_BLOCKED;
+    }
+    if (!is || !vale_item_equal(x, is) || (!is->outcome.made && vale_is_busy(a)))
+        return OBJ_APPLYING;
+    *e = is->outcome.error;
+    if (is->outcome.made)
+        return e->code ? OBJ_DEGRADED : OBJ_ACTIVE;
+    if (agent_paused(a)) {
+        *e = *agent_paused(a);
+        return OBJ_WAITING;
+    }
+    if (x->keep)
+        err_set(e, ERR_BLOCKED, what("%s cannot be made", VALE_NAME_OF(x)),
+            why("its vale is blocked, or its user is unknown"), fix("see why: karctl status"));
+    bool lacks = e->code == ERR_UNREACHABLE || e->code == ERR_KERNEL_LACKS;
+    return lacks || x->keep ? OBJ_BLOCKED : OBJ_FAILED;
+}
+
+/* The state of a vale that forwards, as far as its parent decides it. */
+static enum object_state parent_state(const struct agent *a, const struct object *o, struct err *e)
+{
+    const char *name = object_text(o, "vlan", a->node);
+    if (!name)
+        return OBJ_ACTIVE;
+    const struct object *vlan = vale_parent(a->intent, o, a->node);
+    const struct vale_item *x = vlan ? vale_layout_port(&a->vale->order.layout, vlan->name) : NULL;
+    if (!x) {
+        err_set(e, ERR_REF_UNKNOWN,
+            what("the parent %s of %s is not there on %s", name, TITLE_OF(o), a->node),
+            why("the vale runs without it"),
+            vlan ? fix("see why: karctl vlan show %s", NAME_OF(a->intent, vlan))
+                 : fix("create it again, or: karctl vale set %s --unset vlan",
+                       NAME_OF(a->intent, o)));
+        return OBJ_DEGRADED;
+    }
+    enum object_state state = item_state(a, x, e);
+    if (state == OBJ_ACTIVE &&
+        reconcile_status(a->converge->reconcile, &vlan->id, NULL, NULL) == OBJ_WAITING)
+        return reconcile_status(a->converge->reconcile, &vlan->id, e, NULL); /* no cable */
+    return object_state_cmp(state, OBJ_DEGRADED) > 0 ? OBJ_DEGRADED : state;
+}
+
+void vale_tell_state(struct agent *a, const struct object *o)
+{
+    struct object_status s;
+    object_status(a, o, &s);
+    converge_tell_status(a, &o->id, s.state, s.reason.what[0] ? &s.reason : NULL);
+}
+
+static void judge(struct agent *a)
+{
+    struct map states = MAP_INIT;
+    const void *id;
+    void *p;
+    for (size_t i = 0; i < a->vale->order.layout.n; i++) {
+        const struct vale_item *x = &a->vale->order.layout.v[i];
+        const struct object *o = intent_get(a->intent, &x->object);
+        if (!o || x->role == VALE_ROLE_PARENT)
+            continue;
+        struct judged *j = MEM_NEW(struct judged);
+        const struct judged *was = map_get(&a->vale->states, o->id.b, ID_BYTES);
+        j->state = item_state(a, x, &j->reason);
+        if (j->state == OBJ_ACTIVE && x->role == VALE_ROLE_SWITCH)
+            j->state = parent_state(a, o, &j->reason);
+        j->since = was && was->state == j->state ? was->since : agent_now(a);
+        j->is_new = !was || was->state != j->state || strcmp(was->reason.why, j->reason.why) != 0;
+        map_set(&states, o->id.b, ID_BYTES, j);
+    }
+    map_done_with(&a->vale->states, free);
+    a->vale->states = states;
+    for (size_t i = 0; map_each(&states, &i, &id, NULL, &p);)
+        if (((const struct judged *)p)->is_new)
+            vale_tell_state(a, intent_get(a->intent, id));
+}
+
+void vale_state_of(const struct agent *a, const struct object *o, enum object_state *ret_state,
+    struct err *ret_reason, time_ms *ret_since)
+{
+    if (o->kind != KIND_VALE && !vale_named_by(o))
+        return;
+    const struct judged *j = map_get(&a->vale->states, o->id.b, ID_BYTES);
+    if (!j && *ret_state == OBJ_ACTIVE) {
+        *ret_state = OBJ_APPLYING;
+    } else if (j) {
+        *ret_state = j->state;
+        *ret_reason = j->reason;
+        *ret_since = j->since;
+    }
+}
+
+/* --- orders and reports --- */
+
+void agent_vale_rest(struct agent *a)
+{
+    const struct reconcile *r = a->converge->reconcile;
+    struct vale_order *was = &a->vale->order, is = {.number = was->number + 1, .look_only = true};
+    if (a->founded && !a->removed) {
+        const struct vale_source from = {
+            a->intent, a->node, reconcile_notes(r), reconcile_actual(r)};
+        is.cluster = a->is.cluster;
+        is.look_only = agent_paused(a) != NULL;
+        vale_wanted(a, &from, &is.layout);
+    }
+    if (is.look_only == was->look_only && ID_EQ(&is.cluster, &was->cluster) &&
+        vale_layout_equal(&is.layout, &was->layout)) {
+        vale_layout_done(&is.layout);
+    } else {
+        vale_layout_done(&was->layout);
+        *was = is;
+        if (a->opt.vale)
+            a->opt.vale->order(a->opt.vale->ctx, was);
+    }
+    judge(a);
+}
+
+static void tell_repairs(struct agent *a, const struct vale_layout *before)
+{
+    for (size_t i = 0; i < a->vale->report.layout.n; i++) {
+        const struct vale_item *x = &a->vale->report.layout.v[i],
+                               *was = vale_layout_find(before, x);
+        struct err e;
+        if (!was || x->outcome.repairs <= was->outcome.repairs)
+            continue;
+        err_set(&e, ERR_KERNEL, what("%s was missing or changed in its back end", VALE_NAME_OF(x)),
+            NULL, NULL);
+        converge_tell_drift(a, &x->object, &e);
+    }
+}
+
+bool agent_vale_work(struct agent *a)
+{
+    struct vale_report was = a->vale->report;
+    if (a->removed && !a->vale->order.look_only)
+        agent_vale_rest(a);
+    if (!a->opt.vale || !a->opt.vale->report(a->opt.vale->ctx, &a->vale->report))
+        return false;
+    tell_repairs(a, &was.layout);
+    vale_layout_done(&was.layout);
+    vale_layout_done(&was.leftover);
+    judge(a);
+    a->jobs_look = true;
+    return true;
+}
+
+bool vale_is_busy(const struct agent *a)
+{
+    const struct agent_vale *v = a->vale;
+    return a->opt.vale && v->report.number != v->order.number &&
+           (v->order.layout.n || v->report.layout.n || v->report.leftover.n);
+}
+
+const struct vale_layout *vale_ordered(const struct agent *a)
+{
+    return &a->vale->order.layout;
+}
+
+const struct vale_report *vale_reported(const struct agent *a)
+{
+    return &a->vale->report;
+}
+
+/* --- drift and doctor --- */
+
+static void add_drift(
+    const struct agent *a, const struct vale_item *x, const char *how, struct value *to)
+{
+    struct value *v = value_add(to, value_map());
+    bool of_port = x->role == VALE_ROLE_GUEST || x->role == VALE_ROLE_PERSISTENT;
+    const char *vale = x->role == VALE_ROLE_SWITCH ? x->sw.name : x->port.vale;
+    value_set_text(v, "node", a->node);
+    value_set_text(v, "kind", schema_kinds[of_port ? KIND_PORT : KIND_VALE].name);
+    value_set_text(v, "name", of_port ? x->port.name : vale);
+    value_set(v, "text", value_printf("%s is %s its back end", VALE_NAME_OF(x), how));
+}
+
+void vale_drift(const struct agent *a, struct value *standing)
+{
+    const struct vale_report *r = &a->vale->report;
+    for (size_t i = 0; i < r->leftover.n; i++)
+        add_drift(a, &r->leftover.v[i], "not yet removed from", standing);
+    for (size_t i = 0; i < r->layout.n; i++)
+        if (!r->layout.v[i].outcome.made && !r->layout.v[i].keep)
+            add_drift(a, &r->layout.v[i], "missing or changed in", standing);
+}
+
+void vale_checks(const struct agent *a, struct checks *ret)
+{
+    const struct vale_report *r = &a->vale->report;
+    const struct vale_item *slow = NULL;
+    struct map said = MAP_INIT;
+    bool well = r->layout.n > 0;
+    for (size_t i = 0; i < r->layout.n + r->leftover.n; i++) {
+        const struct vale_item *x = i < r->layout.n ? &r->layout.v[i]
+                                                    : &r->leftover.v[i - r->layout.n];
+        const struct err *e = &x->outcome.error;
+        if (e->code && !map_set_str(&said, e->what, ret))
+            checks_add(
+                ret, "vale", x->outcome.made ? CHECK_WARN : CHECK_FAIL, e->what, e->why, e->fix);
+        well = well && x->outcome.made && !e->code;
+        slow = x->outcome.slow[0] ? x : slow;
+    }
+    map_done(&said);
+    if (slow)
+        checks_add(ret, "vale", CHECK_WARN,
+            what("%s has no fast path in the kernel", VALE_NAME_OF(slow)), slow->outcome.slow,
+            fix("it works, but slower; give kard CAP_BPF, then: systemctl restart kard kard-vale"));
+    else if (well)
+        checks_add(ret, "vale", CHECK_OK, what("the back ends have all fast switches and ports"),
+            NULL, NULL);
+}

@@ -1,0 +1,125 @@
+/* vale_live.c: see query/vale_live.h. */
+#include "agent/query/vale_live.h"
+
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/converge/vale.h"
+#include "base/mem.h"
+#include "intent/vale.h"
+#include "vale/control_unix.h"
+
+void vale_traffic_add(struct value *sum, const struct value *from)
+{
+    static const char *const groups[] = {"stats", "rates"};
+    static const char *const names[] = {
+        "rx_packets", "rx_bytes", "rx_dropped", "tx_packets", "tx_bytes", "tx_dropped"};
+    for (size_t g = 0; g < ARRAY_LEN(groups) && value_get(from, groups[g]); g++) {
+        struct value *to = value_get(sum, groups[g]);
+        to = to ? to : value_set(sum, groups[g], value_map());
+        for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+            int64_t had = value_get_int(to, names[i], 0);
+            int64_t more = value_get_int(value_get(from, groups[g]), names[i], 0);
+            value_set_int(to, names[i], more < 0 || more > INT64_MAX - had ? had : had + more);
+        }
+    }
+}
+
+void vale_describe(
+    const struct intent *in, const struct object *vale, const char *node, struct value *to)
+{
+    const struct object *parent = vale_parent(in, vale, node), *o;
+    struct value *ports = value_set(to, "ports", value_list());
+    int64_t taps = 0;
+    for (size_t i = 0; (o = intent_each_on(in, node, KIND_PORT, &i));) {
+        if (vale_of_port(in, o, node) != vale)
+            continue;
+        value_add(ports, value_text(o->name));
+        taps += vale_port_is(o, "tap") || vale_port_is(o, "existing");
+    }
+    value_set_text(to, "label", vale_label(parent != NULL, ports->n));
+    value_set_text(to, "parent", parent ? parent->name : NULL);
+    value_set_int(to, "taps", taps);
+}
+
+/* A TAP that no guest has opened has no carrier. */
+static const char *connection(const struct agent *a, const struct vale_item *x)
+{
+    const struct netlink *l = netstate_link(reconcile_actual(a->converge->reconcile), x->port.name);
+    if (!x->outcome.made)
+        return "detached";
+    if (x->role == VALE_ROLE_PERSISTENT)
+        return "attached"; /* netmap does not tell whether a program has opened it */
+    bool idle = x->outcome.state == VALE_CONNECTED && x->port.ifindex && l && !l->carrier;
+    return vale_port_state_text(idle ? VALE_WAITING : x->outcome.state);
+}
+
+static void describe_port(const struct agent *a, const struct vale_item *x, struct value *to)
+{
+    value_set_text(to, "vale_name", VALE_NAME_OF(x));
+    value_set_text(to, "connection", connection(a, x));
+    if (x->port.type != VALE_NETDEV)
+        value_set(to, "socket", value_printf(VALE_SOCKET_FORMAT, a->opt.vale->dir, x->port.name));
+    if (x->outcome.made && x->outcome.pid)
+        value_set_int(to, "pid", x->outcome.pid);
+    if (x->outcome.made && x->outcome.refused[0])
+        value_set_text(to, "refused", x->outcome.refused);
+    a->opt.vale->traffic(a->opt.vale->ctx, x->port.name, to);
+}
+
+/* QEMU gives every guest the same MAC address unless it is told one, so one is made of the id. */
+static struct value *qemu_arguments(const struct object *port, const char *socket)
+{
+    const char *n = port->name;
+    struct buf b = BUF_INIT;
+    bool queues = object_bool(port, "multi_queue", NULL);
+    if (vale_port_is(port, "vhost-user"))
+        buf_printf(&b,
+            "-m 1G -object memory-backend-memfd,id=mem,size=1G,share=on -numa node,memdev=mem "
+            "-chardev socket,id=%s,path=%s,reconnect=1 -netdev vhost-user,id=%s,chardev=%s",
+            n, socket, n, n);
+    else if (vale_port_is(port, "tap"))
+        buf_printf(&b, "-netdev tap,id=%s,ifname=%s,script=no,downscript=no%s", n, n,
+            queues ? ",queues=2" : "");
+    else
+        return NULL;
+    struct value *v = value_printf(
+        "%s -device virtio-net-pci,netdev=%s,mac=52:54:%02x:%02x:%02x:%02x%s", buf_cstr(&b), n,
+        port->id.b[0], port->id.b[1], port->id.b[2], port->id.b[3], queues ? ",mq=on" : "");
+    buf_done(&b);
+    return v;
+}
+
+static void describe_attached(const struct agent *a, const struct object *vale, struct value *to)
+{
+    const struct vale_layout *l = &vale_reported(a)->layout;
+    struct value *attached = value_set(to, "attached", value_list());
+    for (size_t i = 0; i < l->n; i++) {
+        const struct vale_item *x = &l->v[i];
+        const struct object *o = intent_get(a->intent, &x->object);
+        if (!o || strcmp(x->port.vale, vale->name) != 0)
+            continue;
+        struct value *v = value_add(attached, value_map());
+        bool parent = x->role == VALE_ROLE_PARENT;
+        value_set_text(v, "name", x->port.name);
+        value_set_text(v, "type", parent ? "parent" : object_text(o, "type", NULL));
+        value_set_text(v, "owner", value_get_text(o->spec, "owner"));
+        describe_port(a, x, v);
+        vale_traffic_add(to, v);
+    }
+}
+
+void vale_live(const struct agent *a, const struct object *o, struct value *live)
+{
+    const struct vale_item *x = vale_layout_port(&vale_reported(a)->layout, o->name);
+    struct value *here = value_get(live, a->node);
+    if (o->kind == KIND_VALE && intent_on_node(a->intent, o, a->node)) {
+        here = value_set(live, a->node, value_map());
+        vale_describe(a->intent, o, a->node, here);
+        describe_attached(a, o, here);
+    } else if (x && ID_EQ(&x->object, &o->id) && vale_named_by(o)) {
+        here = here ? here : value_set(live, a->node, value_map());
+        describe_port(a, x, here);
+        value_set(here, "qemu", qemu_arguments(o, value_get_text(here, "socket")));
+    }
+}

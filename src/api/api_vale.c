@@ -1,0 +1,67 @@
+/* api_vale.c: the fast switches of all nodes. */
+#include "api/methods.h"
+#include "schema/object.h"
+
+static const struct method_param list_params[] = {
+    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this vale"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only on this node"},
+    {NULL},
+};
+
+static const struct method_param macs_params[] = {
+    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this vale"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only on this node"},
+    {"limit", VALUE_INT, false, 1, API_MACS_MAX, "at most so many addresses; default: 1000"},
+    {NULL},
+};
+
+static void run(
+    struct api_call *call, const struct value *params, enum agent_vale_question question)
+{
+    struct agent_api *a = api_agent(call);
+    struct agent_sink sink = api_sink(call);
+    struct agent_vale_ask ask = {
+        .question = question,
+        .name = value_get_text(params, "name"),
+        .node = value_get_text(params, "node"),
+        .limit = (unsigned)value_get_int(params, "limit", API_MACS_OTHERWISE),
+        .here = api_peer(call)->is_node,
+    };
+    api_wait(call, a->vale_survey(a->ctx, &ask, &sink));
+}
+
+static void run_list(struct api_call *call, struct value *params)
+{
+    run(call, params, ASK_VALE_LIST);
+}
+
+static void run_macs(struct api_call *call, struct value *params)
+{
+    run(call, params, ASK_VALE_MACS);
+}
+
+static void run_stats(struct api_call *call, struct value *params)
+{
+    run(call, params, ASK_VALE_STATS);
+}
+
+const struct method method_vale_list = {
+    .name = "vale.list",
+    .help = "fast switches with labels, rates and totals",
+    .params = list_params,
+    .run = run_list,
+};
+
+const struct method method_vale_macs = {
+    .name = "vale.macs",
+    .help = "the addresses that fast switches have learned",
+    .params = macs_params,
+    .run = run_macs,
+};
+
+const struct method method_vale_stats = {
+    .name = "vale.stats",
+    .help = "counters and rates of the ports of fast switches",
+    .params = list_params,
+    .run = run_stats,
+};
