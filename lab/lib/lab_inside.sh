@@ -144,6 +144,14 @@ kard_start() { # node
     echo $! >"$lab_dir/$1/pid"
 }
 
+vale_start() { # node; its fast switch, where the build has one
+    local at=()
+    [ -x "$kard_bin-vale" ] || return 0
+    place_entering "$1"
+    mkdir -p "$lab_dir/$1/run/kard-vale"
+    setsid "${at[@]}" "$kard_bin-vale" --dir "$lab_dir/$1/run/kard-vale" </dev/null >>"$lab_dir/$1/log" 2>&1 &
+}
+
 # Whatever it answers: 4 is karctl's word for no answer.
 kard_answers() { # node
     karctl_of "$1" status >/dev/null 2>&1
@@ -168,6 +176,7 @@ kards_start() {
         mkdir -p "$lab_dir/$node/etc/kard"
         topo_nth "$topo_management" "${topo_number[$node]}"
         printf 'node: %s\nlisten: ["%s"]\n' "$node" "${topo_address%/*}" >"$lab_dir/$node/etc/kard/kard.yaml"
+        vale_start "$node"
         kard_start "$node"
     done
     for node in "${topo_nodes[@]}"; do kard_wait "$node"; done
