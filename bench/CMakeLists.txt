@@ -29,6 +29,11 @@ target_link_libraries(bench_vale_netdev PRIVATE vale_linux)
 target_compile_definitions(bench_vale_netdev PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(bench_vale_netdev kard-vale)
 
+add_executable(bench_vale vale.c vale_floor.c vale_latency.c vale_load.c vale_rig.c bench.c)
+target_link_libraries(bench_vale PRIVATE vale karvale)
+target_compile_definitions(bench_vale PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
+add_dependencies(bench_vale kard-vale)
+
 add_executable(bench_kernel kernel.c)
 target_link_libraries(bench_kernel PRIVATE netcfg_nl)
 

@@ -82,6 +82,7 @@ void run(const char *const *argv)
 void reap(pid_t pid)
 {
     kill(pid, SIGTERM);
+    kill(pid, SIGCONT);
     waitpid(pid, NULL, 0);
     spawn_forget(pid);
 }

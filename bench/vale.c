@@ -1,0 +1,159 @@
+/* vale.c: kard-vale beside testpmd, OVS-DPDK and memcpy; bench/vale prepares the machine and runs
+ * it.
+ *
+ * The two sides of a row take turns, since a shared machine's speed changes by the second.
+ * kard-vale learns and looks up addresses; testpmd only copies from one port to the other. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "bench.h"
+#include "vale_load.h"
+
+enum { RUNS = 9, WARM_MS = 20, RUN_MS = 100, SIZES = 4 };
+
+static const unsigned sizes[SIZES] = {64, 512, 1500, 9000};
+
+#define SHOWN (-1) /* in the place of a limit */
+
+/* clang-format off */
+static const struct row {
+    const char *title, *beside;
+    struct setup ours, peer;
+    double ratio_min[SIZES]; /* 0: that size is left out */
+    double cycles_max;       /* of the peer's, at 64 bytes */
+} rows[] = {
+    {"memif, DPDK, ring 1024", "testpmd", {KAR, DPDK_MEMIF, 1024, 2}, {TESTPMD, DPDK_MEMIF, 1024, 2}, {1.1, SHOWN, 1.1}},
+    {"memif, DPDK, ring 256", "testpmd", {KAR, DPDK_MEMIF, 256, 2}, {TESTPMD, DPDK_MEMIF, 256, 2}, {1.1, 0, 1.1}},
+    {"libkarvale, ring 1024", "all DPDK", {KAR, LIBKARVALE, 1024, 2}, {TESTPMD, DPDK_MEMIF, 1024, 2}, {1.1, 0, 1.1}},
+    {"libkarvale, ring 256", "all DPDK", {KAR, LIBKARVALE, 256, 2}, {TESTPMD, DPDK_MEMIF, 256, 2}, {1.6, 0, 2.1}},
+    {"libkarvale, ring 256", "testpmd", {KAR, LIBKARVALE, 256, 2}, {TESTPMD, LIBKARVALE, 256, 2}, {SHOWN, SHOWN, SHOWN, SHOWN}},
+    {"vhost-user, split", "OVS-DPDK", {KAR, DPDK_SPLIT, 256, 2}, {OVS, DPDK_SPLIT, 256, 2}, {1.4, SHOWN, 2, SHOWN}, 0.4},
+    {"vhost-user, split", "testpmd", {KAR, DPDK_SPLIT, 256, 2}, {TESTPMD, DPDK_SPLIT, 256, 2}, {SHOWN, 0, SHOWN}},
+    {"vhost-user, packed", "testpmd", {KAR, DPDK_PACKED, 256, 2}, {TESTPMD, DPDK_PACKED, 256, 2}, {SHOWN, 0, SHOWN}},
+    {"16 ports in pairs", "2 ports", {KAR, LIBKARVALE, 256, 16}, {KAR, LIBKARVALE, 256, 2}, {0.6, 0, 0.6}},
+    {"16 ports, each to 8", "2 ports", {KAR, LIBKARVALE, 256, 16, SCATTERED}, {KAR, LIBKARVALE, 256, 2}, {SHOWN, 0, SHOWN}},
+    {"16 ports, broadcast", "2 ports", {KAR, LIBKARVALE, 256, 16, BROADCAST}, {KAR, LIBKARVALE, 256, 2}, {SHOWN, 0, SHOWN}},
+    {"1,000 MACs", "2 MACs", {KAR, LIBKARVALE, 256, 2, PAIRS, 1000}, {KAR, LIBKARVALE, 256, 2, PAIRS, 2}, {SHOWN}},
+    {"50,000 MACs", "2 MACs", {KAR, LIBKARVALE, 256, 2, PAIRS, 50000}, {KAR, LIBKARVALE, 256, 2, PAIRS, 2}, {SHOWN}},
+    {"a third port floods", "no flood", {KAR, LIBKARVALE, 256, 3, FLOODED}, {KAR, LIBKARVALE, 256, 2}, {0.9, 0, 0.9}},
+    {"payload used", "copier", {KAR, LIBKARVALE, 256, 2, PAYLOAD}, {COPIER, LIBKARVALE, 256, 2}, {0, 0, 0.7}},
+    {"payload used", "memcpy", {KAR, LIBKARVALE, 256, 2, PAYLOAD}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
+    {"payload used, 16 ports", "memcpy", {KAR, LIBKARVALE, 256, 16, PAYLOAD}, {MEMCPY, LIBKARVALE, 8 * 256, 2}, {0, 0, SHOWN}},
+};
+/* clang-format on */
+
+struct result {
+    double mpps[RUNS], cycles[RUNS], line_ns[RUNS]; /* sorted */
+};
+
+#define MEDIAN(v) ((v)[RUNS / 2])
+
+static int ascending(const void *a, const void *b)
+{
+    const double *x = a, *y = b;
+    return (*x > *y) - (*x < *y);
+}
+
+static void measure(const struct setup setups[2], struct result ret[2])
+{
+    struct rig rigs[2];
+    for (unsigned k = 0; k < 2; k++)
+        rig_open(&rigs[k], &setups[k]);
+    for (unsigned i = 0; i < RUNS; i++)
+        for (unsigned k = 0; k < 2; k++) {
+            double cycles[2], frames[2];
+            rig_run(&rigs[k], true);
+            load_rate(&rigs[k], WARM_MS);
+            rig_cycles(&rigs[k], &cycles[0], &frames[0]);
+            ret[k].mpps[i] = load_rate(&rigs[k], RUN_MS);
+            rig_cycles(&rigs[k], &cycles[1], &frames[1]);
+            rig_run(&rigs[k], false);
+            ret[k].line_ns[i] = floor_line_ns();
+            ret[k].cycles[i] = frames[1] > frames[0]
+                                   ? (cycles[1] - cycles[0]) / (frames[1] - frames[0])
+                                   : 0;
+        }
+    for (unsigned k = 0; k < 2; k++) {
+        qsort(ret[k].mpps, RUNS, sizeof(double), ascending);
+        qsort(ret[k].cycles, RUNS, sizeof(double), ascending);
+        qsort(ret[k].line_ns, RUNS, sizeof(double), ascending);
+        if (MEDIAN(ret[k].mpps) == 0) {
+            fprintf(stderr, "bench_vale: no frame arrived; logs are in %s\n", rigs[k].dir);
+            exit(2);
+        }
+        rig_close(&rigs[k]);
+    }
+}
+
+static double gbits(const struct result *r, unsigned bytes)
+{
+    return MEDIAN(r->mpps) * bytes * 8 / 1000;
+}
+
+/* The spread is half the distance between the slowest run and the fastest. */
+static void print_rate(const struct result *r)
+{
+    printf(" %6.1f ±%2.0f%% |", MEDIAN(r->mpps),
+        (r->mpps[RUNS - 1] - r->mpps[0]) / MEDIAN(r->mpps) * 50);
+}
+
+static bool compare(const struct row *row, unsigned size)
+{
+    struct setup setups[] = {row->ours, row->peer};
+    struct result r[2];
+    setups[0].bytes = setups[1].bytes = sizes[size];
+    measure(setups, r);
+    double ratio = MEDIAN(r[0].mpps) / MEDIAN(r[1].mpps), limit = row->ratio_min[size];
+    bool holds = ratio >= limit;
+    printf("| %-22s | %5u | %7.0f |", row->title, sizes[size], MEDIAN(r->line_ns));
+    print_rate(&r[0]);
+    printf(" %6.0f | %6.0f | %-8s |", gbits(r, sizes[size]), MEDIAN(r->cycles), row->beside);
+    print_rate(&r[1]);
+    printf(" %5.2f | %5s", ratio, limit > 0 ? what("%.2f", limit) : "");
+    if (row->cycles_max > 0 && size == 0) {
+        double cycles = MEDIAN(r[0].cycles) / MEDIAN(r[1].cycles);
+        printf("; %.2f of its %.0f cycles, at most %.2f", cycles, MEDIAN(r[1].cycles),
+            row->cycles_max);
+        holds = holds && cycles <= row->cycles_max;
+    }
+    printf("%s |\n", holds ? "" : " MISSED");
+    return holds;
+}
+
+/* The manual page VALE(4) gives 20 Mpps and 70 Gbit/s for one core of its day. */
+static bool headline(void)
+{
+    static const struct setup setups[] = {
+        {KAR, LIBKARVALE, 256, 2, .bytes = 64}, {KAR, LIBKARVALE, 256, 2, .bytes = 1500}};
+    struct result r[2];
+    measure(setups, r);
+    printf("memif to memif on one core: %.0f Mpps at 64 bytes, %.0f Gbit/s at 1,500 (VALE(4): 20 "
+           "and 70)\n",
+        MEDIAN(r[0].mpps), gbits(&r[1], 1500));
+    return MEDIAN(r[0].mpps) >= 20 && gbits(&r[1], 1500) >= 70;
+}
+
+/* The argument: --quick, or a text that the rows to be measured have in their title or peer. */
+int main(int argc, char **argv)
+{
+    const char *only = argc > 1 ? argv[1] : "";
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    pin_to(GUEST_CPU);
+    bool quick = strcmp(only, "--quick") == 0, holds = (*only && !quick) || headline();
+    if (quick)
+        return 0;
+    enter_namespace(); /* OVS makes interfaces */
+    printf("\n| guests                 | bytes | line ns |        Mpps | Gbit/s | cycles | beside  "
+           " |    its Mpps | ratio | limit |\n"
+           "|---|---|---|---|---|---|---|---|---|---|\n");
+    for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++)
+        for (unsigned size = 0; size < SIZES; size++)
+            if (row->ratio_min[size] != 0 &&
+                (strstr(row->title, only) || strstr(row->beside, only)))
+                holds &= compare(row, size);
+    if (strstr("latency", only))
+        holds &= latency_report(RUNS);
+    return !holds;
+}

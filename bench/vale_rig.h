@@ -1,0 +1,59 @@
+/* vale_rig.h: one contestant of bench_vale: a switch on one CPU and its guests on another. */
+#ifndef KAR_BENCH_VALE_RIG_H
+#define KAR_BENCH_VALE_RIG_H
+
+#include <karvale.h>
+#include <sys/types.h>
+
+#include "vale/counters.h"
+
+enum { GUEST_CPU = 0, SWITCH_CPU = 1, RIG_PORTS_MAX = 16 };
+
+enum contestant {
+    KAR,
+    TESTPMD,
+    OVS,
+    MEMCPY, /* of the same buffers on one core, which nobody else touches */
+    COPIER, /* memcpy in the switch's place, between guests that write and read the payload */
+};
+enum guests { LIBKARVALE, DPDK_MEMIF, DPDK_SPLIT, DPDK_PACKED };
+
+/* Of libkarvale's guests. Those of DPDK keep frames going round between two ports. */
+enum traffic {
+    PAIRS,     /* each even port sends prepared frames to the next, as netmap's pkt-gen does */
+    PAYLOAD,   /* the same, and every byte is written and read */
+    SCATTERED, /* each even port to all odd ones in turn */
+    BROADCAST, /* port 0 to all */
+    FLOODED,   /* PAIRS, and a third port broadcasts all that it can */
+};
+
+struct setup {
+    enum contestant contestant;
+    enum guests guests;
+    unsigned slots, ports;
+    enum traffic traffic;
+    unsigned macs; /* 0: one for each port */
+    unsigned bytes;
+};
+
+struct rig {
+    struct setup is;
+    char dir[32];
+    pid_t switch_pid, guests_pid, database_pid;
+    const struct vale_counters *counters; /* of kard-vale */
+    int telemetry;                        /* of DPDK's guests */
+    struct karvale *ports[RIG_PORTS_MAX];
+    uint64_t sent[RIG_PORTS_MAX];
+};
+
+/* Leaves its processes stopped, so that contestants can take turns. */
+void rig_open(struct rig *r, const struct setup *is);
+void rig_run(const struct rig *r, bool runs);
+void rig_close(struct rig *r);
+
+/* Totals so far: frames that DPDK's guests received; the switch's cycles while it had frames. */
+uint64_t rig_dpdk_frames(const struct rig *r);
+void rig_cycles(const struct rig *r, double *ret_cycles, double *ret_frames);
+void pin_to(unsigned cpu);
+
+#endif
