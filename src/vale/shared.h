@@ -17,6 +17,16 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "rings are read as lit
             SHARED_WRITE(x, value);    \
     } while (0)
 
+/* Asks for a cache line that is about to be written, which another core may have. */
+static inline void prefetch_to_write(const void *p)
+{
+#ifdef __x86_64__ /* compilers use the instruction only for a named processor */
+    __asm__ volatile("prefetchw (%0)" : : "r"(p));
+#else
+    __builtin_prefetch(p, 1);
+#endif
+}
+
 /* Between publishing and reading whether the other side sleeps, and the other way round. */
 static inline void shared_fence(void)
 {

@@ -28,8 +28,8 @@ enum {
 
 struct queue {
     struct memif_ring *ring;
-    uint32_t buffers; /* the offset of the first */
-    uint16_t head;
+    uint32_t buffers;    /* the offset of the first */
+    uint16_t head, tail; /* the tail as last read: that is a cache miss */
     int eventfd;
 };
 
@@ -73,22 +73,25 @@ static int add_ring(struct karvale *k, struct queue *q)
     x.ring.offset = (uint32_t)((uint8_t *)q->ring - k->memory);
     x.ring.log2_slots = (uint8_t)__builtin_popcount(k->mask);
     *q->ring = (struct memif_ring){MEMIF_COOKIE, q == &k->rx ? MEMIF_NO_SIGNALS : 0};
-    q->head = k->read = 0;
+    q->head = q->tail = k->read = 0;
     for (unsigned i = 0; i <= k->mask; i++)
         q->ring->slots[i] = (struct memif_slot){.offset = buffer_offset(k, q, i)};
     return ask(k, &x, q->eventfd);
 }
 
-/* Hands the slots that were read back to the switch. */
+/* Hands the slots that were read back to the switch: not one by one, which would take their cache
+ * line from it just before it needs that for the next frame. */
 static void refill(struct karvale *k)
 {
-    uint16_t head = (uint16_t)(k->read + k->mask + 1);
-    if (k->rx.head == head)
+    struct memif_slot *slots = k->rx.ring->slots;
+    unsigned mask = k->mask, head = k->rx.head, bytes = k->frame_bytes;
+    unsigned n = (uint16_t)(k->read + mask + 1 - head);
+    if (n <= mask / 16)
         return;
-    for (uint16_t at = k->rx.head; at != head; at++)
-        SHARED_UPDATE(k->rx.ring->slots[at & k->mask].bytes, k->frame_bytes);
-    k->rx.head = head;
-    SHARED_RELEASE(k->rx.ring->head, head);
+    for (unsigned i = 0; i < n; i++)
+        SHARED_WRITE(slots[(head + i) & mask].bytes, bytes);
+    k->rx.head = (uint16_t)(head + n);
+    SHARED_RELEASE(k->rx.ring->head, k->rx.head);
 }
 
 static int shake_hands(struct karvale *k)
@@ -188,10 +191,17 @@ void karvale_close(struct karvale *k)
 
 /* --- frames ----------------------------------------------------------------------------------- */
 
+static unsigned tx_room(const struct karvale *k)
+{
+    return (uint16_t)(k->tx.tail + k->mask + 1 - k->tx.head);
+}
+
 unsigned karvale_reserve(
     struct karvale *restrict k, struct karvale_frame *restrict ret, unsigned most)
 {
-    unsigned room = (uint16_t)(SHARED_ACQUIRE(k->tx.ring->tail) + k->mask + 1 - k->tx.head);
+    if (tx_room(k) < most)
+        k->tx.tail = SHARED_ACQUIRE(k->tx.ring->tail);
+    unsigned room = tx_room(k);
     unsigned n = k->socket < 0 ? 0 : room < most ? room : most;
     for (unsigned i = 0; i < n; i++)
         ret[i] = (struct karvale_frame){
@@ -219,7 +229,12 @@ unsigned karvale_receive(
     unsigned n = 0;
     bool in_chain = false;
     refill(k);
-    for (uint16_t tail = SHARED_ACQUIRE(k->rx.ring->tail); k->read != tail && n < most; k->read++) {
+    __builtin_prefetch(&k->rx.ring->slots[k->read & k->mask]); /* beside the tail, not after it */
+    if ((uint16_t)(k->rx.tail - k->read) < most)
+        k->rx.tail = SHARED_ACQUIRE(k->rx.ring->tail);
+    for (unsigned i = 0; i < (uint16_t)(k->rx.tail - k->read) && i < most; i += 4)
+        prefetch_to_write(&k->rx.ring->slots[(k->read + i) & k->mask]);
+    for (; k->read != k->rx.tail && n < most; k->read++) {
         struct memif_slot s = k->rx.ring->slots[k->read & k->mask];
         if (!in_chain && !(s.flags & MEMIF_MORE) && s.bytes <= k->frame_bytes)
             ret[n++] = (struct karvale_frame){

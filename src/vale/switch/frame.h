@@ -49,25 +49,19 @@ static inline struct frame_reader frame_reader(const struct frame *f)
 /* The next n bytes; the frame must have them. */
 void frame_read(struct frame_reader *r, uint8_t *to, uint32_t n);
 
-/* Copies a frame of one segment. Small ones are not worth a call. */
+void frame_copy_large(uint8_t *to, const uint8_t *from, uint32_t n);
+
+/* memcpy for frames. Small ones are not worth a call. */
 static inline void frame_copy(uint8_t *to, const uint8_t *from, uint32_t n)
 {
-    if (n < 32 || n > 64) {
+    if (n > 64) {
+        frame_copy_large(to, from, n);
+    } else if (n >= 32) {
+        memcpy(to, from, 32);
+        memcpy(to + n - 32, from + n - 32, 32);
+    } else {
         memcpy(to, from, n);
-        return;
     }
-    memcpy(to, from, 32);
-    memcpy(to + n - 32, from + n - 32, 32);
-}
-
-/* Asks for a cache line that is about to be written, which another core may have. */
-static inline void prefetch_to_write(const void *p)
-{
-#ifdef __x86_64__ /* compilers use the instruction only for a named processor */
-    __asm__ volatile("prefetchw (%0)" : : "r"(p));
-#else
-    __builtin_prefetch(p, 1);
-#endif
 }
 
 /* Where the IP header begins in the first n bytes of a frame, behind any VLAN tags. Returns its

@@ -3,10 +3,14 @@
 #include "vale/switch/flow.h"
 #include "vale/switch/memif.h"
 
-/* Slots that the guest has handed over. */
-static unsigned handed_over(struct memif *m, const struct memif_queue *q)
+enum { SLOTS_PER_LINE = 64 / sizeof(struct memif_slot) };
+
+/* Slots that the guest has handed over. Its head is a cache miss: read only if more are wanted. */
+static unsigned handed_over(struct memif *m, struct memif_queue *q, unsigned wanted)
 {
-    unsigned n = (uint16_t)(SHARED_ACQUIRE(q->ring->head) - q->tail);
+    if ((uint16_t)(q->head - q->tail) < wanted)
+        q->head = SHARED_ACQUIRE(q->ring->head);
+    unsigned n = (uint16_t)(q->head - q->tail);
     return n <= q->mask + 1U ? n : port_fail(&m->port, "a ring's head is beyond its slots");
 }
 
@@ -43,7 +47,7 @@ static unsigned take_rest(struct memif *m, const struct memif_queue *q, unsigned
 static unsigned take(struct memif *m, struct memif_queue *q, struct batch *b, unsigned most)
 {
     const struct memif_slot *slots = q->ring->slots;
-    unsigned at = q->tail, end = at + handed_over(m, q), mask = q->mask, n = 0, segments = 0;
+    unsigned at = q->tail, end = at + handed_over(m, q, most), mask = q->mask, n = 0, segments = 0;
     for (uint64_t bytes = 0; at < end && n < most && bytes < BATCH_BYTES_MAX;) {
         const struct memif_slot *s = &slots[at++ & mask];
         struct frame *f = &b->frames[n++];
@@ -75,6 +79,7 @@ static unsigned memif_receive(struct port *p, struct batch *b, unsigned most)
         m->turn = m->turn + 1 < m->from_guest.n ? m->turn + 1 : 0;
         n = take(m, &m->from_guest.v[m->turn], b, most);
     }
+    __builtin_prefetch(&m->to_guest.v->ring->head); /* before a frame waits for it */
     return n;
 }
 
@@ -85,26 +90,54 @@ static void memif_release(struct port *p)
     SHARED_RELEASE(q->ring->tail, q->tail);
 }
 
-/* Any frame into as many buffers as it needs, from slot `at` on. Returns how many; 0: no room. */
-static unsigned put_chain(
-    struct memif *m, const struct memif_queue *q, unsigned at, unsigned end, const struct frame *f)
+/* Any frame into as many buffers as it needs. false: no room. */
+static bool put_chain(struct memif *m, struct memif_queue *q, const struct frame *f)
 {
     struct segment buffers[FRAME_SEGMENTS_MAX];
     struct frame_reader r = frame_reader(f);
     unsigned n = 0;
     for (uint32_t left = f->bytes; left; left -= buffers[n++].bytes) {
-        if (at + n == end || n == FRAME_SEGMENTS_MAX ||
-            !buffer_of(m, &q->ring->slots[(at + n) & q->mask], &buffers[n]))
-            return 0;
+        if (n == FRAME_SEGMENTS_MAX || handed_over(m, q, n + 1) <= n ||
+            !buffer_of(m, &q->ring->slots[(q->tail + n) & q->mask], &buffers[n]))
+            return false;
         if (buffers[n].bytes > left)
             buffers[n].bytes = left;
     }
     for (unsigned i = 0; i < n; i++) {
-        struct memif_slot *s = &q->ring->slots[(at + i) & q->mask];
+        struct memif_slot *s = &q->ring->slots[q->tail++ & q->mask];
         frame_read(&r, buffers[i].data, buffers[i].bytes);
         SHARED_WRITE(s->bytes, buffers[i].bytes);
         SHARED_WRITE(s->flags, i + 1 < n ? MEMIF_MORE : 0);
     }
+    return true;
+}
+
+/* The usual case, for as many frames in a row as it holds: one segment into one buffer. Finds all
+ * buffers before it copies, so that their cache misses overlap. */
+static unsigned put_plain(
+    struct memif *m, struct memif_queue *q, const struct frame *v, unsigned most, uint64_t *bytes)
+{
+    uint8_t *to[VALE_BATCH_MAX];
+    struct memif_slot *slots = q->ring->slots;
+    unsigned room = handed_over(m, q, most), at = q->tail, mask = q->mask, n = 0;
+    uint64_t sum = 0;
+    for (unsigned i = 0; i < room && i <= 2 * most; i += SLOTS_PER_LINE) /* the next batch's too */
+        prefetch_to_write(&slots[(at + i) & mask]);
+    for (most = most < room ? most : room; n < most; n++) {
+        struct memif_slot *s = &slots[(at + n) & mask];
+        struct segment buffer;
+        uint32_t size = v[n].bytes;
+        if (!buffer_of(m, s, &buffer) || v[n].first != size || size > buffer.bytes)
+            break;
+        prefetch_to_write(to[n] = buffer.data);
+        SHARED_WRITE(s->bytes, size);
+        SHARED_WRITE(s->flags, 0);
+        sum += size;
+    }
+    for (unsigned i = 0; i < n; i++)
+        frame_copy(to[i], v[i].data, v[i].bytes);
+    q->tail = (uint16_t)(at + n);
+    *bytes += sum;
     return n;
 }
 
@@ -113,28 +146,13 @@ static unsigned put(
 {
     struct memif *m = (struct memif *)p;
     struct memif_queue *q = &m->to_guest.v[queue];
-    struct memif_slot *slots = q->ring->slots;
-    unsigned at = q->tail, end = at + handed_over(m, q), mask = q->mask, sent = 0;
-    uint64_t sum = 0;
-    for (unsigned used; sent < n && at < end; at += used, sum += v[sent++].bytes) {
-        const struct frame *f = &v[sent];
-        struct memif_slot *s = &slots[at & mask];
-        struct segment to;
-        if (!buffer_of(m, s, &to))
-            break;
-        if (f->first == f->bytes && f->bytes <= to.bytes) {
-            frame_copy(to.data, f->data, f->bytes);
-            SHARED_WRITE(s->bytes, f->bytes);
-            SHARED_WRITE(s->flags, 0);
-            used = 1;
-        } else if (!(used = put_chain(m, q, at, end, f))) {
-            break;
-        }
-    }
+    unsigned sent = 0;
+    while ((sent += put_plain(m, q, v + sent, n - sent, bytes)) < n && put_chain(m, q, &v[sent]))
+        *bytes += v[sent++].bytes;
     if (sent == 0)
         return 0;
-    *bytes += sum;
-    q->tail = (uint16_t)at;
+    __builtin_prefetch(&q->ring->flags);
+    prefetch_to_write(&q->ring->tail);
     SHARED_RELEASE(q->ring->tail, q->tail);
     shared_fence();
     if (!(SHARED_READ(q->ring->flags) & MEMIF_NO_SIGNALS))

@@ -36,7 +36,7 @@ struct port_ops {
     /* Asked 16 times in an ageing time: whether frames from the address have bypassed the worker
      * since the last question. */
     bool (*mac_was_active)(struct port *p, const uint8_t mac[6]);
-    /* Four times a second, also while no frame comes. */
+    /* Three to five times a second, also while no frame comes. */
     void (*tick)(struct port *p);
 };
 

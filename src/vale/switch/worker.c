@@ -17,7 +17,7 @@
 
 enum {
     MS_NS = 1000000,
-    TICK_NS = 250 * MS_NS,
+    TICK_NS = 200 * MS_NS,
     /* DPDK's memif client has no fence between publishing frames and reading whether to signal
      * them. Polling a little longer after asking for signals finds what it did not signal. */
     GRACE_NS = 2000,
@@ -119,7 +119,8 @@ static bool serve_switch(struct worker *w, struct forwarder *f)
     return busy;
 }
 
-/* Wake-ups are edge-triggered and never read: that saves a call, and a read could block. */
+/* Wake-ups are edge-triggered and never read: that saves a call, and a read could block.
+ * worker_watch stands in for a timeout, whose timer would delay each wake-up. */
 static void go_idle(struct worker *w)
 {
     struct epoll_event events[EVENTS_MAX];
@@ -130,7 +131,7 @@ static void go_idle(struct worker *w)
         return;
     }
     atomic_store_explicit(&w->awake_ns, TIME_NEVER, memory_order_relaxed);
-    epoll_wait(w->epoll, events, EVENTS_MAX, (int)((w->tick_ns - w->now_ns) / MS_NS) + 1);
+    epoll_wait(w->epoll, events, EVENTS_MAX, -1);
 }
 
 static void round_of(struct worker *w)
@@ -178,7 +179,9 @@ static void interrupted(int signal_number)
 void worker_watch(struct worker *w)
 {
     int64_t awake_ns = atomic_load_explicit(&w->awake_ns, memory_order_relaxed);
-    if (awake_ns < clock_monotonic_ns() - 10 * MS_NS)
+    if (awake_ns == TIME_NEVER)
+        eventfd_write(w->doorbell, 1);
+    else if (awake_ns < clock_monotonic_ns() - 10 * MS_NS)
         pthread_kill(w->thread, SIGURG);
 }
 

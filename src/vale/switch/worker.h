@@ -26,7 +26,8 @@ void worker_stop_port(struct worker *w, struct forwarder *f, struct port *p, boo
 size_t worker_list_macs(
     struct worker *w, struct forwarder *f, uint32_t *cursor, struct fdb_row *ret, size_t most);
 
-/* Every WORKER_WATCH_MS: interrupts a worker that a guest has made block (guest_signal). */
+/* Every WORKER_WATCH_MS: wakes a worker for its ticks, and interrupts one that a guest has made
+ * block (guest_signal). */
 void worker_watch(struct worker *w);
 
 #endif
