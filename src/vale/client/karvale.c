@@ -266,7 +266,7 @@ static int wait_once(struct karvale *k, int timeout_ms)
     refill(k);
     SHARED_WRITE(k->rx.ring->flags, 0);
     shared_fence();
-    int r = has_frames(k) || poll(polled, 2, timeout_ms) >= 0 ? 0 : -errno;
+    int r = poll(polled, 2, has_frames(k) ? 0 : timeout_ms) < 0 ? -errno : 0;
     SHARED_WRITE(k->rx.ring->flags, MEMIF_NO_SIGNALS);
     if (polled[0].revents)
         eventfd_read(k->rx.eventfd, &count);

@@ -91,8 +91,9 @@ unsigned virtq_take_chain(struct virtq *q, struct virtq_buffer *b, struct segmen
         if (!(d.flags & VRING_DESC_F_INDIRECT ? append_table(q, &c, d) : append(q, &c, d)))
             return 0;
     }
-    if (q->packed)
-        b->id = d.link;
+    if (q->packed) /* the driver puts the id into the last descriptor, and expects it in the first
+                    */
+        SHARED_UPDATE(q->ring[b->at & (q->size - 1U)].id, d.link);
     b->bytes = (uint32_t)c.bytes;
     q->next = q->packed ? at : (uint16_t)(at + 1);
     return c.n;
@@ -106,7 +107,6 @@ static void mark_used(struct virtq *q, uint16_t from, uint16_t n)
 {
     struct vring_packed_desc *ring = q->ring;
     unsigned size = q->size, direction = q->direction;
-    SHARED_RELEASE(ring[from & (size - 1)].addr, VIRTQ_PUBLISHING | n);
     for (unsigned at = (unsigned)from + n; at-- > from;)
         SHARED_RELEASE(ring[at & (size - 1)].flags,
             (uint16_t)(direction | (at & size ? 0 : VIRTQ_AVAILABLE | VIRTQ_USED)));
@@ -116,10 +116,12 @@ void virtq_publish(struct virtq *q)
 {
     if (q->published == q->next)
         return;
-    if (q->packed)
+    if (q->packed) {
+        virtq_commit(q);
         mark_used(q, q->published, (uint16_t)(q->next - q->published));
-    else
+    } else {
         SHARED_RELEASE(q->used->idx, q->next);
+    }
     q->published = q->next;
     shared_fence();
     if (q->packed ? SHARED_READ(q->driver->flags) != VRING_PACKED_EVENT_FLAG_DISABLE
@@ -156,7 +158,8 @@ bool virtq_map(struct virtq *q, uint64_t descriptors, uint64_t driver_area, uint
            port_fail(q->port, "a ring is misaligned or outside the guest's shared memory");
 }
 
-/* A process that was killed in mark_used left its note in a descriptor that is still available. */
+/* A process that was killed after virtq_commit left its note in a descriptor that is still
+ * available. */
 static void finish_publishing(struct virtq *q)
 {
     for (unsigned i = 0; i < q->size; i++) {

@@ -80,7 +80,7 @@ static inline void virtq_refresh(struct virtq *q)
 unsigned virtq_take_chain(struct virtq *q, struct virtq_buffer *b, struct segment *ret);
 
 /* The next buffer, as up to FRAME_SEGMENTS_MAX segments. Returns how many; 0 if there is none or
- * the port has failed. Writes nothing to the ring: q->next = b->at puts the buffer back. */
+ * the port has failed. Until it is completed, q->next = b->at puts the buffer back. */
 static inline unsigned virtq_take(struct virtq *q, struct virtq_buffer *b, struct segment *ret)
 {
     uint16_t at = q->next, mask = (uint16_t)(q->size - 1), flags, id;
@@ -114,18 +114,25 @@ static inline unsigned virtq_take(struct virtq *q, struct virtq_buffer *b, struc
     return 1;
 }
 
-/* Notes how many bytes were written to a buffer. The driver sees it after virtq_publish. */
+/* Of a packed ring: from now on, a process after us publishes all that was taken. */
+static inline void virtq_commit(struct virtq *q)
+{
+    SHARED_RELEASE(q->ring[q->published & (q->size - 1U)].addr,
+        VIRTQ_PUBLISHING | (uint16_t)(q->next - q->published));
+}
+
+/* Notes how many bytes were written to a buffer, once all that were taken have been filled. The
+ * driver sees it after virtq_publish. */
 static inline void virtq_complete(struct virtq *q, const struct virtq_buffer *b, uint32_t written)
 {
     unsigned slot = b->at & (q->size - 1U);
-    if (q->packed) {
-        SHARED_UPDATE(q->ring[slot].id, b->id);
-        if (written)
-            SHARED_WRITE(q->ring[slot].len, written);
-    } else {
+    if (!q->packed) {
         struct vring_used_elem *e = &q->used->ring[slot];
         SHARED_UPDATE(e->id, b->id);
         SHARED_UPDATE(e->len, written);
+    } else if (written) { /* over the buffer's size: it can never be taken again */
+        virtq_commit(q);
+        SHARED_RELEASE(q->ring[slot].len, written);
     }
 }
 
