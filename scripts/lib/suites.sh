@@ -50,11 +50,11 @@ suite_asan() {
         ctest_run asan $((3 * jobs)) -L '^netns$'
 }
 
-# What has more than one thread: the store, whose commits have a worker, and kard itself around it.
+# What has more than one thread: the store, whose commits have a worker, kard around it, and kard-vale.
 # shellcheck disable=SC2046
 suite_tsan() {
-    local tests='store_(lmdb|queue|full|crash)_test'
-    build_preset tsan kard $(printf 'store_%s_test ' lmdb queue full crash) || return
+    local tests='store_(lmdb|queue|full|crash)_test|switch_service_test'
+    build_preset tsan kard switch_service_test $(printf 'store_%s_test ' lmdb queue full crash) || return
     build_preset dev karctl || return
     namespaces_allowed && tests="$tests|netns_kard_test"
     KAR_KARCTL=$PWD/build/dev/cli/karctl ctest_run tsan "$jobs" -R "^($tests)\$"
