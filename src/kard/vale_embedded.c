@@ -20,7 +20,7 @@ static void disconnect(struct vale_backend *b, const struct err *cause)
     b->fd = -1;
     vale_layout_done(&b->present);
     err_set(&b->absent, ERR_UNREACHABLE, what("the service kard-vale does not answer"),
-        why("%s%s%s", cause->what, cause->why[0] ? ": " : "", cause->why),
+        cause->why[0] ? cause->why : cause->what,
         fix("systemctl restart kard-vale; kard restores its switches by itself"));
 }
 

@@ -32,6 +32,8 @@ static const struct {
     {"switch.macs", false},
     {"token.list", false},
     {"token.revoke", true},
+    {"vale.list", false},
+    {"vale.macs", false},
     {"why", false},
 };
 

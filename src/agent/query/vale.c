@@ -50,10 +50,12 @@ static struct value *vales_here(struct agent *a, const struct value *params)
             room -= value_get(value_set(v, ID_TEXT(&o->id), macs_here(a, o, room)), "macs")->n;
             continue;
         }
-        struct value *live = value_map();
+        struct value *object = object_with_status(a, o),
+                     *live = value_set(object, "live", value_map());
         vale_live(a, o, live);
-        value_set(v, ID_TEXT(&o->id), value_clone(value_get(live, a->node)));
-        value_free(live);
+        struct value *here = value_set(v, ID_TEXT(&o->id), value_clone(value_get(live, a->node)));
+        value_set(here, "status", value_clone(value_get(value_get(object, "status"), a->node)));
+        value_free(object);
     }
     return v;
 }
@@ -69,6 +71,9 @@ static void take(void *ctx, const char *node, const struct value *said)
         const struct value *there = value_get(said, value_get_text(q->objects->v[i], "id"));
         if (!live)
             continue;
+        const struct value *status = value_get(there, "status"); /* newer than what gossip told */
+        if (value_get_text(status, "state"))
+            value_set(value_get(q->objects->v[i], "status"), node, value_clone(status));
         vale_traffic_add(live, there);
         for (size_t k = 0; k < ARRAY_LEN(members); k++)
             if (value_get(there, members[k]))

@@ -8,6 +8,7 @@
 #include "agent/converge/converge.h"
 #include "agent/query/way_step.h"
 #include "base/mem.h"
+#include "intent/vale.h"
 
 void way_target_read(const struct value *params, struct way_target *ret)
 {
@@ -121,6 +122,17 @@ static const struct netlink *port_of_guest(const struct way *w)
     return NULL;
 }
 
+static const struct object *vale_port_of_guest(const struct way *w)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(w->a->intent, w->a->node, KIND_PORT, &i));) {
+        const char *guest = vale_named_by(o) ? mac_guest(w->a, o->name) : NULL;
+        if (guest && strcmp(guest, w->t->what) == 0)
+            return o;
+    }
+    return NULL;
+}
+
 static bool home_by_name(struct way *w, struct home *h)
 {
     const struct intent *in = w->a->intent;
@@ -139,6 +151,11 @@ static bool home_by_name(struct way *w, struct home *h)
     l = port_of_guest(w);
     if (l)
         return home_is(w, h, l, "the guest behind ");
+    h->object = vale_port_of_guest(w);
+    if (h->object) {
+        err_text_format(&h->found, "the guest behind port %s", h->object->name);
+        return true;
+    }
     const char *named = strcmp(w->t->what, w->a->node) == 0 ? management_named(w->a) : NULL;
     l = named ? netstate_named(w->s, named) : NULL;
     return l ? home_is(w, h, l, "a node, administered through ") : false;
@@ -195,6 +212,19 @@ static void find_mac(struct way *w, const struct netlink *l)
     w->t->is_mac = mac_is_unicast(&w->t->mac);
 }
 
+/* From a port or its fast switch out by the parent. */
+static void follow_vale(struct way *w, const struct object *o)
+{
+    const struct object *vale = vale_of_port(w->a->intent, o, w->a->node);
+    way_step_vale(w, o);
+    if (vale)
+        follow_vale(w, vale);
+    const struct object *vlan = o->kind == KIND_VALE ? vale_parent(w->a->intent, o, w->a->node)
+                                                     : NULL;
+    if (vlan)
+        follow_down(w, way_link_of(w, vlan));
+}
+
 static void home_value(struct way *w, const struct home *h, struct value *ret)
 {
     const struct netlink *l = h->link, *bridge = NULL;
@@ -204,6 +234,10 @@ static void home_value(struct way *w, const struct home *h, struct value *ret)
     value_set_text(ret, "role", "home");
     value_set_text(ret, "found", h->found.s);
     value_set_text(ret, "object", o ? ID_TEXT(&o->id) : NULL);
+    if (o && (o->kind == KIND_VALE || vale_named_by(o))) {
+        follow_vale(w, o);
+        return;
+    }
     if (!l) {
         way_step_object(w, h->object);
         return;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/converge/object_state.h"
+#include "agent/query/vale_live.h"
 #include "api/method.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
@@ -293,4 +294,26 @@ void way_step_object(struct way *w, const struct object *o)
             fix("karctl drift --node %s", w->a->node));
     }
     step_state(v, s.state, &s.reason);
+}
+
+void way_step_vale(struct way *w, const struct object *o)
+{
+    struct object_status s;
+    struct value *live = value_map();
+    object_status(w->a, o, &s);
+    vale_live(w->a, o, live);
+    const struct value *here = value_get(live, w->a->node);
+    const char *connection = value_get_text(here, "connection");
+    if (s.state == OBJ_ACTIVE && connection &&
+        strcmp(connection, vale_port_state_text(VALE_WAITING)) == 0) {
+        const char *refused = value_get_text(here, "refused");
+        s.state = OBJ_NO_CONNECTIVITY;
+        err_set(&s.reason, ERR_NIC_INACTIVE, what("port %s has no guest", o->name),
+            refused ? refused : "its guest is not running, or has set its side down",
+            fix("start the guest as this says: karctl port show %s", NAME_OF(w->a->intent, o)));
+    }
+    struct value *v = step_add(w, schema_kinds[o->kind].name, o->name);
+    step_state(v, s.state, &s.reason);
+    value_set_text(v, "note", connection ? connection : value_get_text(here, "label"));
+    value_free(live);
 }

@@ -44,5 +44,7 @@ const struct neighbour *way_neighbour(const struct way *w);
 void way_step(struct way *w, const struct netlink *l);
 /* What has no interface: its state says why. */
 void way_step_object(struct way *w, const struct object *o);
+/* A fast switch or a port on one, as its back end has it. */
+void way_step_vale(struct way *w, const struct object *o);
 
 #endif
