@@ -22,7 +22,7 @@
 
 enum contender { BRIDGE, VALE, WORKER, CONTENDERS };
 enum medium { TAP, VETH, TCP, MEDIA };
-enum { RUNS = 5, TURNS = 40, TURNS_QUICK = 6, TURN_NS = 5000000, TCP_BYTES = 128 * 1024 };
+enum { RUNS = 5, TURNS = 100, TURNS_QUICK = 16, TURN_NS = 2000000, TCP_BYTES = 128 * 1024 };
 
 static const char *const switch_names[CONTENDERS] = {"bridge0", "vale", "worker"};
 

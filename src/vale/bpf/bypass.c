@@ -17,18 +17,12 @@
 
 enum { SOCKET_SKIPS = 0, SOCKET_TAKES = INT32_MAX };
 
-/* Big-endian loads from the frame. */
-unsigned long long load_half(void *skb, unsigned long long at) __asm__("llvm.bpf.load.half");
+/* A big-endian load from the frame; each is a call into the kernel. */
 unsigned long long load_word(void *skb, unsigned long long at) __asm__("llvm.bpf.load.word");
 int vale_decide(struct __sk_buff *skb);
 int vale_forward(struct __sk_buff *skb);
 
 volatile struct bypass_table table = {.layout = BYPASS_LAYOUT};
-
-static __always_inline uint64_t load_mac(struct __sk_buff *skb, unsigned at)
-{
-    return load_word(skb, at) << 16 | load_half(skb, at + 4);
-}
 
 /* 0: the address is behind no member. */
 static __always_inline uint64_t member_of(uint64_t mac)
@@ -64,9 +58,9 @@ static __always_inline int refresh_source(uint64_t mac)
 
 SEC("socket") int vale_decide(struct __sk_buff *skb)
 {
-    uint64_t destination = load_mac(skb, 0);
+    uint64_t middle = load_word(skb, 4), destination = load_word(skb, 0) << 16 | middle >> 16;
     barrier_var(destination);
-    uint64_t source = load_mac(skb, ETH_ALEN);
+    uint64_t source = (middle & 0xffff) << 32 | load_word(skb, 8);
     barrier_var(source);
     uint64_t cpu = bpf_get_smp_processor_id();
     if (cpu >= BYPASS_CPUS)
