@@ -1,6 +1,9 @@
 /* vale_netmap.c: the back end netmap (vale/netmap.h). A switch there exists while it has a port. */
+#include <errno.h>
+#include <net/if.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "kard/vale_backend.h"
@@ -49,6 +52,41 @@ static int make_persistent(int fd, const struct vale_item *x, struct err *e)
     return r;
 }
 
+/* Without it a NIC drops the frames for guests. netmap does not set it. */
+static int set_promiscuous(const struct vale_item *x, bool on, struct err *e)
+{
+    struct ifreq r = {.ifr_ifindex = (int)x->port.ifindex};
+    int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    bool known = fd >= 0 && ioctl(fd, SIOCGIFNAME, &r) == 0 && ioctl(fd, SIOCGIFFLAGS, &r) == 0;
+    r.ifr_flags = (short)(on ? r.ifr_flags | IFF_PROMISC : r.ifr_flags & ~IFF_PROMISC);
+    int error = known && ioctl(fd, SIOCSIFFLAGS, &r) == 0 ? 0 : errno;
+    if (fd >= 0)
+        close(fd);
+    if (error == 0 || error == ENODEV)
+        return 0;
+    return err_set(e, ERR_KERNEL, what("cannot change the promiscuous mode of %s", x->port.name),
+        why("%s", strerror(error)),
+        fix("kard tries again by itself; if this lasts: karctl doctor"));
+}
+
+static bool is_deleted(const struct vale_item *x)
+{
+    char name[IF_NAMESIZE];
+    return x->port.ifindex != 0 && !if_indextoname(x->port.ifindex, name) && errno == ENXIO;
+}
+
+void vale_netmap_release(const struct vale_layout *recorded)
+{
+    for (size_t i = 0; i < recorded->n; i++) {
+        const struct vale_item *x = &recorded->v[i];
+        int fd;
+        if (x->netmap && is_deleted(x) && netmap_open(&fd, NULL) == 0) {
+            netmap_detach(fd, x->port.vale, x->port.name, NULL);
+            close(fd);
+        }
+    }
+}
+
 static int absent(const struct vale_backend *b, struct err *e)
 {
     *e = b->absent;
@@ -63,6 +101,8 @@ static int make(struct vale_backend *b, struct vale_item *x, struct err *e)
     if (r == 0)
         r = netmap_attach(b->fd, x->port.vale, x->port.name, e);
     if (r == 0 && x->role == VALE_ROLE_PARENT)
+        r = set_promiscuous(x, true, e);
+    if (r == 0 && x->role == VALE_ROLE_PARENT)
         r = netmap_polling(b->fd, x->port.vale, x->port.name, x->sw.cpu, e);
     return r;
 }
@@ -76,6 +116,8 @@ static int remove_item(struct vale_backend *b, const struct vale_item *x,
     if (b->fd < 0)
         return b->absent.code == ERR_KERNEL_LACKS ? 0 : absent(b, e);
     int r = netmap_detach(b->fd, x->port.vale, x->port.name, e);
+    if (r == 0 && x->role == VALE_ROLE_PARENT)
+        return set_promiscuous(x, false, e);
     return r == 0 && x->role == VALE_ROLE_PERSISTENT ? netmap_delif(b->fd, x->port.name, e) : r;
 }
 

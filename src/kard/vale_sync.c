@@ -34,6 +34,8 @@ struct vale_sync {
     time_ms thorough_at;
 };
 
+static void record_load(struct vale_sync *s);
+
 struct vale_sync *vale_sync_new(const struct vale_sync_options *opt, struct vale_meter *meter)
 {
     struct vale_sync *s = MEM_NEW(struct vale_sync);
@@ -41,6 +43,7 @@ struct vale_sync *vale_sync_new(const struct vale_sync_options *opt, struct vale
     s->meter = meter;
     s->backends[EMBEDDED] = (struct vale_backend){&vale_embedded, opt->dir, meter, .fd = -1};
     s->backends[NETMAP] = (struct vale_backend){&vale_netmap, .fd = -1};
+    record_load(s);
     return s;
 }
 
@@ -69,6 +72,7 @@ static struct value *record_owner(const struct vale_sync *s)
     return value_printf("%s %s", ID_TEXT(&s->order.cluster), s->opt.boot);
 }
 
+/* Before the first order the cluster is not known. */
 static void record_load(struct vale_sync *s)
 {
     struct buf text = BUF_INIT;
@@ -76,7 +80,7 @@ static void record_load(struct vale_sync *s)
     vale_layout_done(&s->recorded);
     if (file_read(s->opt.record, RECORD_BYTES_MAX, &text, NULL) == 0 &&
         value_from_json(buf_cstr(&text), text.n, &v, NULL) == 0 &&
-        value_equal(value_get(v, "owner"), owner))
+        (s->order.number == 0 || value_equal(value_get(v, "owner"), owner)))
         vale_layout_from_value(value_get(v, "items"), &s->recorded);
     value_free(owner);
     value_free(v);
@@ -123,7 +127,7 @@ static void record_renew(struct vale_sync *s)
 
 void vale_sync_order(struct vale_sync *s, struct vale_order *order)
 {
-    bool same_cluster = ID_EQ(&order->cluster, &s->order.cluster);
+    bool same_cluster = s->order.number != 0 && ID_EQ(&order->cluster, &s->order.cluster);
     for (size_t i = 0; i < order->layout.n; i++) {
         struct vale_item *x = &order->layout.v[i], *was = vale_layout_find(&s->order.layout, x);
         if (was && vale_item_equal(x, was))
@@ -231,6 +235,9 @@ static bool sync_item(struct vale_sync *s, struct vale_item *x, bool thorough)
 bool vale_sync_pass(struct vale_sync *s, time_ms now, struct vale_report *ret)
 {
     struct vale_layout *wanted = &s->order.layout;
+    vale_netmap_release(&s->recorded);
+    if (s->order.number == 0) /* kard is still restoring the kernel, which may delete interfaces */
+        return false;
     look(s);
     bool thorough = now >= s->thorough_at, changed = false;
     if (thorough) {

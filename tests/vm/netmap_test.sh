@@ -11,7 +11,8 @@ fi
 recording=$lab_source/tests/unit/netmap/recording.txt
 
 vm_up --mem 2G
-vm insmod "$KAR_NETMAP_MODULE" || exit 1
+# Its mitigation timer would send from a hard interrupt, about which the kernel warns.
+vm insmod "$KAR_NETMAP_MODULE" generic_mit=0 || exit 1
 vm sh -ec 'for n in 0 1 2 3 4 5 6 7 8; do ip tuntap add tap$n mode tap; ip link set tap$n up; done
     ip link add veth0 up type veth peer name veth1
     ip link set veth1 up
@@ -21,5 +22,8 @@ check "the suite passes against the module" $? 0
 vm cat /run/recording.txt >"$vm_work/recording.txt"
 [ "${1:-}" != --record ] || cp "$vm_work/recording.txt" "$recording"
 check_none "the recording is what the module answers" diff "$recording" "$vm_work/recording.txt"
+timeout -s KILL 300 "$lab_source/lab/vm" exec --id "$vm_id" -- env \
+    "KARD=$KARD" "KARCTL=$KARCTL" "$lab_source/tests/vm/netmap_guest.sh"
+check "karctl drives the module" $? 0
 check_none "the kernel has not faulted" found -E 'BUG|Oops|WARNING' <(vm dmesg)
 vm_end
