@@ -1,0 +1,66 @@
+# guests.sh: small QEMU guests with NICs of the test's choice: Debian's kernel, busybox, and a shell
+# on a serial line. Unlike lab/vm they boot quickly enough to be nested in it. Source it after
+# netns/lib.sh, whose process namespace ends them.
+# shellcheck shell=bash
+. "$lab_source/lab/lib/say.sh"
+. "$lab_source/lab/lib/vm_cache.sh"
+
+guest_wait_s=${KAR_VM_BOOT_S:-120}
+declare -A guest_in guest_out
+
+guests_prepare() {
+    local root=$LAB_DIR/initramfs
+    vm_lab=$lab_source/lab
+    cache_prepare
+    mkdir -p "$root"/{bin,dev,proc,sys,tmp}
+    cp "$vm_kernel/busybox" "$root/bin"
+    modules_copy "$root/modules" none virtio_pci virtio_net
+    cat >"$root/init" <<'INIT'
+#!/bin/busybox sh
+/bin/busybox --install -s /bin
+mount -t devtmpfs dev /dev
+mount -t proc proc /proc
+mount -t sysfs sys /sys
+for module in /modules/*; do insmod $module; done
+exec </dev/ttyS1 >/dev/ttyS1 2>&1
+stty raw -echo
+while echo "@done $?" && read -r command; do eval "$command" </dev/null; done
+INIT
+    chmod +x "$root/init"
+    (cd "$root" && find . | cpio --quiet -o -H newc -R 0:0) >"$root.cpio"
+}
+
+# What the guest prints until its command ends, and the command's exit code.
+guest_answer() { # name
+    local line
+    while read -rt "$guest_wait_s" -u "${guest_out[$1]}" line; do
+        [[ $line != "@done "* ]] || return "${line#* }"
+        echo "$line"
+    done
+    say "FAILED  guest $1 does not answer"
+    tail -n 20 "$LAB_DIR/$1".{console,qemu} "$LAB_DIR"/*.log >&2
+    kill -TERM $$
+    return 1
+}
+trap 'exit 1' TERM
+
+# Returns at once; guest_answer waits until it has booted.
+guest_start() { # name, QEMU's options for its NICs
+    local name=$1 base=$LAB_DIR/$1 fd khz
+    local append="console=ttyS0 quiet panic=-1 mitigations=off no_timer_check tsc=reliable norandmaps"
+    shift
+    khz=$("$vm_vmlink" tsc 2>/dev/null) && append+=" tsc_early_khz=$khz"
+    mkfifo "$base.in" "$base.out"
+    exec {fd}<>"$base.in" && guest_in[$name]=$fd
+    exec {fd}<>"$base.out" && guest_out[$name]=$fd
+    qemu-system-x86_64 -machine q35,sata=off,smbus=off,hpet=off,memory-backend=ram \
+        -object memory-backend-memfd,id=ram,size=192M,share=on -m 192M \
+        -accel tcg,thread=multi,tb-size=256 -smp 2 -nodefaults -no-user-config -display none -no-reboot \
+        -serial "file:$base.console" -serial "pipe:$base" -kernel "$vm_kernel/vmlinux" \
+        -initrd "$LAB_DIR/initramfs.cpio" -append "$append cryptomgr.notests" "$@" >"$base.qemu" 2>&1 &
+}
+
+guest() { # name, commands, which are joined into one line
+    echo "${2//$'\n'/ }" >&"${guest_in[$1]}"
+    guest_answer "$1"
+}
