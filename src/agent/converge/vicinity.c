@@ -76,6 +76,38 @@ static bool notes_hold(const struct agent *a, const struct vicinity *v)
     return at == was->n;
 }
 
+static bool has_notes_outside(const struct agent *a, const struct vicinity *v)
+{
+    const struct render_notes *all = reconcile_notes(a->converge->reconcile);
+    for (size_t i = 0; i < all->n; i++)
+        if (!map_get(&v->objects, all->v[i].object.b, ID_BYTES))
+            return true;
+    return false;
+}
+
+/* An object that was left out keeps its links where they are, which the intent no longer tells:
+ * whether such a link hangs on the part from outside. */
+static bool has_leftovers(const struct agent *a, const struct vicinity *v)
+{
+    static const enum netattr below[] = {NA_MASTER, NA_PARENT};
+    const struct netstate *actual = reconcile_actual(a->converge->reconcile);
+    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
+    if (!has_notes_outside(a, v))
+        return false;
+    for (size_t i = 0; i < actual->links.n; i++) {
+        const struct netlink *l = &actual->links.v[i];
+        for (size_t k = 0; l->ours && k < ARRAY_LEN(below); k++) {
+            if (!link_names_have(&v->names, netlink_name(l, below[k])) ||
+                link_names_have(&v->names, l->name))
+                continue;
+            const struct netlink *wanted = netstate_link(desired, l->name);
+            if (!wanted || !netlink_has(wanted, below[k]))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* Nothing is under way or to be done, and what was read of the kernel is what it has. */
 static bool is_still(const struct agent *a)
 {
@@ -130,6 +162,7 @@ bool vicinity_open(struct agent *a, const struct intent *before, const struct le
     bool near = verdicts_hold(a, before, &was);
     if (near)
         cut(a, before, after, ret);
+    near = near && !has_leftovers(a, ret);
     if (near && accepted)
         agent_trial_part(a, after, &ret->verdicts, &ret->actual);
     near = near && !agent_trials_refused(a);

@@ -306,6 +306,31 @@ static void test_routes_count_for_an_overlay_on_a_loopback(void **state)
     test_agent_close(&t);
 }
 
+/* The port is to move to a switch that cannot be made, and stays in its old one, whose MTU
+ * therefore need not be set when the other port goes. */
+static void test_a_left_out_port_is_near_its_old_switch(void **state)
+{
+    struct test_agent t;
+    (void)state;
+    test_agent_open(&t);
+    must(&t, "cluster.init", "{'cluster':'lab','node':'n1'}");
+    must(&t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'switch','name':'a','spec':{'mtu':1400}},"
+        "{'kind':'switch','name':'b'},{'kind':'port','name':'p2','spec':{'switch':'a'}},"
+        "{'kind':'port','name':'p1','spec':{'switch':'a'}}]}");
+    struct netstate *s = kernel_fake_state(t.kernel);
+    netstate_remove_link(s, "b");
+    netstate_add_link(s, "b", LINK_TAP)->index = 999;
+    test_agent_wait(&t, 1000);
+    must(&t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'port','name':'p1','spec':{'switch':'b'}}]}");
+    test_agent_wait(&t, 1000);
+    const struct value *plan = must(
+        &t, "change.plan", "{'docs':[{'op':'delete','kind':'port','name':'p2'}]}");
+    assert_int_equal(at(plan, "nodes/0/operations")->n, 1);
+    test_agent_close(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -313,6 +338,7 @@ int main(void)
         cmocka_unit_test(test_a_nic_near_a_change_is_watched),
         cmocka_unit_test(test_routes_count_for_an_overlay_on_a_loopback),
         cmocka_unit_test(test_a_foreign_tunnel_is_near_every_overlay),
+        cmocka_unit_test(test_a_left_out_port_is_near_its_old_switch),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
