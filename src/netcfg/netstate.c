@@ -106,9 +106,28 @@ void netstate_sort(struct netstate *s)
 
 /* --- whole states ---------------------------------------------------------- */
 
+static void links_free(struct netstate *s)
+{
+    if (s->links.v != NULL)
+        free(s->links.v - s->links.front);
+}
+
+/* With free rows at both ends. */
+static void links_grow(struct netstate *s)
+{
+    size_t n = s->links.n, spare = n / 16 + 4;
+    struct netlink *v = mem_resize(NULL, (n + 2 * spare) * sizeof(*v));
+    if (n > 0)
+        memcpy(v + spare, s->links.v, n * sizeof(*v));
+    links_free(s);
+    s->links.v = v + spare;
+    s->links.front = spare;
+    s->links.cap = n + spare;
+}
+
 void netstate_done(struct netstate *s)
 {
-    free(s->links.v);
+    links_free(s);
     free(s->addrs.v);
     free(s->fdb.v);
     free(s->vlans.v);
@@ -128,6 +147,7 @@ void netstate_done(struct netstate *s)
 void netstate_copy(struct netstate *dst, const struct netstate *src)
 {
     COPY(dst->links, src->links);
+    dst->links.front = 0;
     COPY(dst->addrs, src->addrs);
     COPY(dst->fdb, src->fdb);
     COPY(dst->vlans, src->vlans);
@@ -303,8 +323,43 @@ struct netlink *netstate_add_link(struct netstate *s, const char *name, enum lin
     strncpy(l.name, name, IFNAME_MAX);
     s->links.sorted = s->links.n == 0 ||
                       (s->links.sorted && strcmp(s->links.v[s->links.n - 1].name, l.name) < 0);
-    VEC_PUSH(&s->links, l);
+    if (s->links.front > 0)
+        netstate_insert_link(s, s->links.n, &l);
+    else
+        VEC_PUSH(&s->links, l);
     return &s->links.v[s->links.n - 1];
+}
+
+void netstate_insert_link(struct netstate *s, size_t at, const struct netlink *l)
+{
+    bool down = at < s->links.n / 2;
+    if (down ? s->links.front == 0 : s->links.n == s->links.cap)
+        links_grow(s);
+    struct netlink *v = s->links.v;
+    if (down) {
+        memmove(v - 1, v, at * sizeof(*v));
+        s->links.v--;
+        s->links.front--;
+        s->links.cap++;
+    } else {
+        memmove(v + at + 1, v + at, (s->links.n - at) * sizeof(*v));
+    }
+    s->links.v[at] = *l;
+    s->links.n++;
+}
+
+void netstate_erase_link(struct netstate *s, size_t at)
+{
+    struct netlink *v = s->links.v;
+    if (at < s->links.n / 2) {
+        memmove(v + 1, v, at * sizeof(*v));
+        s->links.v++;
+        s->links.front++;
+        s->links.cap--;
+    } else {
+        memmove(v + at, v + at + 1, (s->links.n - at - 1) * sizeof(*v));
+    }
+    s->links.n--;
 }
 
 /* Keeps the rows whose link is another one, in their order. */

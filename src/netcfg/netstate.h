@@ -210,8 +210,9 @@ struct netstate {
     struct {
         struct netlink *v;
         size_t n, cap;
-        bool sorted; /* kept by netstate_add_link: lookups by name are binary searches */
-    } links;         /* sorted by name after netstate_sort */
+        size_t front; /* free rows before v, left by netstate_insert_link and netstate_erase_link */
+        bool sorted;  /* kept by netstate_add_link: lookups by name are binary searches */
+    } links;          /* sorted by name after netstate_sort */
     struct {
         struct netaddr *v;
         size_t n, cap;
@@ -271,6 +272,9 @@ bool netaddr_is_static(const struct netaddr *a);
 struct ip netstate_address(const struct netstate *s, const char *link);
 /* Appends; the pointer ends with the next call. A name longer than IFNAME_MAX is cut. */
 struct netlink *netstate_add_link(struct netstate *s, const char *name, enum linkkind kind);
+/* One row of the links alone. Rows are large, so those on the shorter side of it are moved. */
+void netstate_insert_link(struct netstate *s, size_t at, const struct netlink *l);
+void netstate_erase_link(struct netstate *s, size_t at);
 /* Everything that hangs on the link goes too. */
 void netstate_remove_link(struct netstate *s, const char *name);
 

@@ -294,6 +294,21 @@ enum { LISTS_N = 5 };
         s->list.n = in[i].n;                                                     \
     } while (0)
 
+static void links_edit(struct netstate *s, const struct edits *edits)
+{
+    for (size_t i = 0; i < edits->n; i++) {
+        const struct netlink *was = edits->v[i].was, *is = edits->v[i].is;
+        const struct list in = LIST(s, links, link);
+        size_t at = place(&in, was != NULL ? was : is);
+        if (was == NULL)
+            netstate_insert_link(s, at, is);
+        else if (is == NULL)
+            netstate_erase_link(s, at);
+        else
+            s->links.v[at] = *is;
+    }
+}
+
 bool part_replace(struct netstate *s, const struct netstate *was, const struct netstate *is)
 {
     struct list in[] = LISTS(s);
@@ -305,7 +320,7 @@ bool part_replace(struct netstate *s, const struct netstate *was, const struct n
         fits = edits_fit(&in[i], &edits[i]);
     }
     if (fits) {
-        MAKE(links, 0);
+        links_edit(s, &edits[0]);
         MAKE(addrs, 1);
         MAKE(fdb, 2);
         MAKE(vlans, 3);
