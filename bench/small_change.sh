@@ -1,24 +1,33 @@
 #!/usr/bin/env bash
-# small_change.sh [OBJECTS…]: what one small change, of a port or of a switch, costs each of three kards,
-# by how many objects there are already: processor time (schedstat) of the node that is asked and is
-# touched, of another one that is touched, and of one that only hears of it. Real processes, a network
-# namespace each. Fails when a change costs more than twice as much with the most objects as with the
-# fewest. Use a release build:
+# small_change.sh [ports|meshes] [OBJECTS…]: the processor time (schedstat) that one small change costs
+# kard, by how many objects there are already. Four real kards, a network namespace each: n1 is asked
+# and touched, n2 is touched, n4 only hears of it. The objects are switches with 49 ports each on n1 and
+# n2 (the default: 100 and 10000), or meshes over n1, n2 and n3 (100 and 800). The last column is what
+# `ip` needs for the same links on n2. Figures of kard are medians of three rounds. Fails when a change
+# costs more than twice as much with the most objects as with the fewest. Use a release build:
 #
-#   KARD=build/release/src/kard KARCTL=build/release/cli/karctl bench/small_change.sh 100 10000
+#   KARD=build/release/src/kard KARCTL=build/release/cli/karctl bench/small_change.sh meshes 100 800
 here=$(dirname "$0")
-sizes=("$@")
-[ $# -gt 0 ] || sizes=(100 10000)
 . "$here/../tests/netns/lib.sh"
 . "$here/../tests/netns/nodes.sh"
-changes=${KAR_CHANGES:-20} ratio_max=2
+among=ports
+case ${1:-} in ports | meshes) among=$1 && shift ;; esac
+sizes=("$@")
+[ $# -gt 0 ] || sizes=(100 "$([ $among = ports ] && echo 10000 || echo 800)")
+changes=${KAR_CHANGES:-40} rounds=3 ratio_max=2 measured=(1 2 4)
+sorts=(mesh_made mesh_changed mesh_deleted)
+[ $among = meshes ] || sorts=(port_changed switch_changed "${sorts[@]}")
 
-cpu_ns() { cat /proc/"${node_pid[$1]}"/task/*/schedstat | awk '{n += $1} END {printf "%.0f", n}'; }
+cpu_us() { cat /proc/"${node_pid[$1]}"/task/*/schedstat | awk '{n += $1} END {printf "%.0f", n / 1000}'; }
 
-# Switches with 49 ports each, on n1 and n2 by turns.
-documents() { # from, to: numbers of switches
+# What a command prints, warnings too, is shown only when it fails.
+silent() { "$@" >"$LAB_DIR/said" 2>&1 || { tail -n 20 "$LAB_DIR/said" >&2 && exit 1; }; }
+
+# --- what is there already: the objects with the numbers $1 to $2 ---
+
+ports() {
     local i j
-    for ((i = $1; i < $2; i++)); do
+    for ((i = $1 / 50; i < $2 / 50; i++)); do
         echo "{\"kind\": \"switch\", \"name\": \"sw$i\", \"nodes\": \"n$((i % 2 + 1))\"}"
         for ((j = 1; j < 50; j++)); do
             echo "{\"kind\": \"port\", \"name\": \"p$i.$j\", \"nodes\": \"n$((i % 2 + 1))\", \"spec\": {\"switch\": \"sw$i\"}}"
@@ -26,57 +35,108 @@ documents() { # from, to: numbers of switches
     done
 }
 
-# The kernel tells of new links for many seconds, once in a while, and each node looks again.
+meshes() {
+    local i
+    for ((i = $1; i < $2; i++)); do
+        echo "{\"kind\": \"overlay\", \"name\": \"ov$i\", \"nodes\": [\"n1\", \"n2\", \"n3\"], \"spec\": {\"underlay\": \"eth1\"}}"
+    done
+}
+
+# --- change number $1 of each sort, by kar and by ip ---
+
+port_changed() { node 1 port set "p$(($1 % 2)).1" --mtu $((1400 + $1)) --yes; }
+switch_changed() { node 1 switch set "sw$(($1 % 2))" --ageing-s $((100 + $1)) --yes; }
+mesh_made() { node 1 overlay create "${names[$1]}" --node n1,n2,n3 --underlay eth1 --yes; }
+mesh_changed() { node 1 overlay set "${names[$1]}" --mtu 1400 --yes; }
+mesh_deleted() { node 1 overlay delete "${names[$1]}" --yes; }
+
+ip_mesh_made() {
+    echo "link add ipbr$1 up type bridge mcast_snooping 0"
+    echo "link add ipvx$1 up master ipbr$1 type vxlan id $((900000 + $1)) dev eth1 dstport 4789"
+}
+ip_mesh_changed() { printf 'link set %s mtu 1400\n' "ipvx$1" "ipbr$1"; }
+ip_mesh_deleted() { printf 'link delete %s\n' "ipvx$1" "ipbr$1"; }
+
+# --- measuring ---
+
+# The kernel reports the carrier of new links for many seconds, a hundred of them each second.
 rest() {
-    local quiet=0 before after
-    while [ $quiet -lt 3 ]; do
-        before=$(($(cpu_ns 1) + $(cpu_ns 2)))
-        sleep 1
-        after=$(($(cpu_ns 1) + $(cpu_ns 2)))
-        quiet=$((after - before < 4000000 ? quiet + 1 : 0))
+    local i
+    for i in 1 2; do
+        while [ -n "$(timeout 2 ip -n n$i monitor link)" ]; do :; done
     done
 }
 
-# By turns on n1 and on n2; prints microseconds of n1, n2 and n3 a change.
-measure() { # port or switch
-    local k i before=() after=()
-    for i in 1 2 3; do before+=("$(cpu_ns $i)"); done
-    for ((k = 0; k < changes; k++)); do
-        if [ "$1" = port ]; then
-            node 1 port set "p$((k % 2)).1" --mtu $((1400 + k)) --yes
-        else
-            node 1 switch set "sw$((k % 2))" --ageing-s $((100 + k)) --yes
-        fi >/dev/null || exit 1
-    done
-    sleep 1 # what others do about it
-    for i in 1 2 3; do after+=("$(cpu_ns $i)"); done
-    for i in 0 1 2; do printf '%d ' $(((after[i] - before[i]) / changes / 1000)); done
+# Runs a command; prints the microseconds that passed, then those that each measured kard used.
+used() {
+    local i before=() began=${EPOCHREALTIME/./}
+    for i in "${measured[@]}"; do before[i]=$(cpu_us "$i"); done
+    silent "$@"
+    printf '%d' $((${EPOCHREALTIME/./} - began))
+    for i in "${measured[@]}"; do printf ' %d' $(($(cpu_us "$i") - before[i])); done
+    echo
 }
 
-nodes_make 3
+series() { # sort
+    local k
+    for ((k = 0; k < changes; k++)); do "$1" $k || return; done
+    sleep 1.2 # late reports of the kernel belong to the change
+}
+
+# Microseconds a change, without what kard uses in as much idle time: it watches each tunnel.
+measure() { # sort
+    local i busy
+    read -r -a busy < <(used series "$1") || exit 1
+    for i in 1 2 3; do printf '%d ' $(((busy[i] - idle[i] * busy[0] / idle[0]) / changes)); done
+}
+
+measure_ip() { # sort
+    local k TIMEFORMAT='%3U %3S'
+    for ((k = 0; k < changes; k++)); do "ip_$1" $k; done >"$LAB_DIR/batch"
+    { time nsenter --net=/run/netns/n2 ip -batch "$LAB_DIR/batch" 2>&3; } 3>&2 2>"$LAB_DIR/time" || return
+    awk -v n="$changes" '{printf "%.0f", ($1 + $2) * 1e6 / n}' "$LAB_DIR/time"
+}
+
+nodes_make 4
+nodes_wire eth1
 nodes_join
 nodes_settle 30
-node 1 cluster set --switches-per-node-max 1000 >/dev/null
+nodes_address eth1 198.51.100 || exit 1
+node 1 cluster set --switches-per-node-max 4096 >/dev/null || exit 1
 nodes_settle 30
 there=0 first=()
-printf '%9s %8s %12s %12s %12s   us of processor time a change\n' objects of "asked" "touched" "hears of it"
+row='%8s  %-15s %9s %9s %12s %9s\n'
+echo "microseconds of processor time a change, among $among"
+# shellcheck disable=SC2059
+printf "$row" objects change asked touched "hears of it" ip
 for size in "${sizes[@]}"; do
-    documents $there $((size / 50)) | gojq -s . >"$LAB_DIR/more.json"
-    there=$((size / 50)) costs=()
-    node 1 apply --yes --timeout 5m -f "$LAB_DIR/more.json" >/dev/null || exit 1
+    $among $there "$size" | gojq -s . >"$LAB_DIR/more.json"
+    there=$size
+    silent node 1 apply --yes --timeout 5m -f "$LAB_DIR/more.json"
     nodes_settle 60
     rest
-    for kind in port switch; do
-        read -r -a cost < <(measure $kind)
-        printf '%9s %8s %12s %12s %12s\n' "$size" $kind "${cost[@]}"
-        costs+=("${cost[@]}")
+    # kard keeps links sorted by name: the new names lie evenly among those that are there.
+    mapfile -t names < <(gojq -r --argjson n "$changes" \
+        'map(.name) | sort | range($n) as $k | "\(.[$k * length / $n | floor])m\($k)"' "$LAB_DIR/more.json")
+    for ((round = 0; round < rounds; round++)); do
+        read -r -a idle < <(used sleep 2)
+        for sort in "${sorts[@]}"; do measure "$sort"; done
+        echo
+    done >"$LAB_DIR/rounds"
+    mapfile -t costs < <(gojq -Rn '[inputs | [scan("[-0-9]+") | tonumber]] | transpose[] | sort
+        | .[length / 2 | floor]' "$LAB_DIR/rounds")
+    for s in "${!sorts[@]}"; do
+        by_ip=-
+        [[ ${sorts[s]} != mesh* ]] || by_ip=$(measure_ip "${sorts[s]}") || exit 1
+        # shellcheck disable=SC2059
+        printf "$row" "$size" "${sorts[s]/_/ }" "${costs[@]:3*s:3}" "$by_ip"
     done
     [ ${#first[@]} != 0 ] || first=("${costs[@]}")
 done
 worst=$(awk -v f="${first[*]}" -v l="${costs[*]}" 'BEGIN {
     split(f, a); split(l, b)
     for (i in a) { r = b[i] / a[i]; if (r > worst) worst = r }
-    printf "%.1f", worst }')
+    printf "%.2f", worst }')
 echo "with ${sizes[-1]} objects $worst times what it is with ${sizes[0]} (at most $ratio_max)"
 nodes_stop >/dev/null
 awk -v w="$worst" -v m=$ratio_max 'BEGIN {exit !(w <= m)}'

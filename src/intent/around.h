@@ -19,8 +19,8 @@ struct around {
 
 /* Around what a change touches, on the nodes where that stands, before it or after: all that have
  * or name one of its names; what it hangs on, with all that hangs there, too, and what is below;
- * who has its VLAN tag or one of its addresses. false: it may reach further, so that everything has
- * to be looked at; then ret is empty. ret is the caller's (around_done). */
+ * who has its VLAN tag, one of its addresses or one of its claims. false: it may reach further, so
+ * that everything has to be looked at; then ret is empty. ret is the caller's (around_done). */
 bool intent_around(
     const struct intent *in, const struct ledger *l, const struct change *c, struct around *ret);
 void around_done(struct around *a);
