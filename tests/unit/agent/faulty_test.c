@@ -150,6 +150,8 @@ static void step(unsigned number)
         {"conflicts.list", "{}"},
         {"switch.macs", "{}"},
         {"switch.macs", "{'node':'n3'}"},
+        {"vale.stats", "{}"},
+        {"vale.macs", "{}"},
         {"why", "{'what':'lan'}"},
         {"why", "{'what':'10.0.7.3'}"},
         {"nic.list", "{'node':'n3'}"},
@@ -159,6 +161,7 @@ static void step(unsigned number)
     };
     static const char *const changes[] = {
         /* ## is a number */
+        "{'docs':[{'kind':'vale','name':'fast','nodes':'all','spec':{'batch':##}}],'yes':true}",
         "{'docs':[{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':##}}],'yes':true}",
         "{'docs':[{'kind':'vlan','name':'san','nodes':'all','spec':{'parent':'eth1','tag':7,"
         "'address':{'n1':'10.0.7.1/24','n2':'10.0.7.2/24','n3':'10.0.7.##/24'}}}],'yes':true}",
