@@ -19,3 +19,6 @@
 
 # Where the other nodes reach this one, where that is not what the host's interfaces say (NAT).
 #addresses: [192.0.2.7]
+
+# Where the service kard-vale has its sockets: its option --dir.
+#vale_dir: /run/kard-vale

@@ -74,7 +74,7 @@ endif()
 # The manual pages, where somebody is there to judge them.
 find_program(MANDOC mandoc)
 if(MANDOC AND TARGET installed_files)
-    foreach(page karctl.1 kard.8 kard.yaml.5)
+    foreach(page karctl.1 kard.8 kard-vale.8 kard.yaml.5)
         add_test(NAME man_${page}
             COMMAND ${MANDOC} -Tlint -W error ${CMAKE_BINARY_DIR}/packaging/${page})
         set_tests_properties(man_${page} PROPERTIES LABELS tidy TIMEOUT 30)

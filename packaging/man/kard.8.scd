@@ -63,4 +63,4 @@ _/run/kard/kard.sock_
 
 # SEE ALSO
 
-*karctl*(1), *kard.yaml*(5)
+*karctl*(1), *kard-vale*(8), *kard.yaml*(5)

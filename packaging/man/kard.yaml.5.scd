@@ -35,6 +35,9 @@ concerns the network is not here but set with *karctl*(1).
 	keep the cluster's traffic on one network. Default: the listened ones, else those of the host's
 	interfaces.
 
+*vale_dir*: _DIR_
+	Where *kard-vale*(8) has its sockets. Default: /run/kard-vale, below the root that kard is given.
+
 # EXAMPLE
 
 ```

@@ -25,12 +25,14 @@ check "as user kard" "$(vm ps -o user= -C kard | tr -d ' ')" kard
 # CAP_NET_BIND_SERVICE is 10, CAP_NET_ADMIN 12, CAP_NET_RAW 13, CAP_BPF 39.
 check "with four capabilities" "$(vm sh -c 'grep CapEff /proc/$(pidof kard)/status' | tr -d '\t ')" "CapEff:0000008000003400"
 check "it cannot gain others" "$(vm sh -c 'grep NoNewPrivs /proc/$(pidof kard)/status' | tr -d '\t ')" "NoNewPrivs:1"
+check "the fast switch runs as its own user" "$(vm ps -o user:20= -C kard-vale | tr -d ' ')" kard-vale
+check "without a capability" "$(vm sh -c 'grep CapBnd /proc/$(pidof kard-vale)/status' | tr -d '\t ')" "CapBnd:0000000000000000"
 check "socket" "$(vm stat -c '%a %U %G' /run/kard/kard.sock)" "660 kard kard"
 check "folder of the socket" "$(vm stat -c '%a %U %G' /run/kard)" "750 kard kard"
 check "store" "$(vm stat -c '%a %U' /var/lib/kard)" "700 kard"
 check "settings are a conffile" "$(vm dpkg-query -W -f '${Conffiles}' kar | grep -c kard.yaml)" 1
 check "settings are right" "$(vm kard --check-config)" "/etc/kard/kard.yaml is right"
-check "manual pages" "$(vm man -w karctl kard kard.yaml | wc -l)" 3
+check "manual pages" "$(vm man -w karctl kard kard-vale kard.yaml | wc -l)" 4
 check "bash completion" "$(vm bash -c '. /usr/share/bash-completion/completions/karctl && complete -p karctl')" "complete -F _karctl karctl"
 check "zsh completion" "$(vm head -c 15 /usr/share/zsh/vendor-completions/_karctl)" "#compdef karctl"
 
@@ -55,6 +57,14 @@ kind: port
 name: guest0
 nodes: [n1]
 spec: {switch: lan, type: tap}
+---
+{kind: vale, name: fast, spec: {cpu: 0}}
+---
+{kind: port, name: vm1, spec: {vale: fast, type: vhost-user, user: stranger}}
+---
+{kind: port, name: a, spec: {vale: fast, type: veth}}
+---
+{kind: port, name: b, spec: {vale: fast, type: veth}}
 YAML
 vm karctl apply --yes -f "/run/kar-vm/host$vm_work/net.yaml" >"$vm_work/out" 2>&1 || sed 's/^/  /' "$vm_work/out"
 check "apply: active" "$(grep -c active "$vm_work/out")" 1
@@ -68,6 +78,18 @@ before=$(network)
 check_has "the VLAN is there" "$before" "storage@eth0 10.0.110.1/24"
 check_has "the switch is there" "$before" "lan 192.0.2.1/24"
 
+vm sh -c 'n=0; for g in a b; do n=$((n + 1)); ip netns add $g; ip link set $g-gst netns $g up
+    ip -n $g address add 10.9.0.$n/24 dev $g-gst; done'
+# The image has no ping: a refused connection has gone both ways.
+guests_talk() { vm ip netns exec a timeout 3 bash -c ': </dev/tcp/10.9.0.2/9' 2>&1 | grep refused; }
+check "guests talk through a vale" "$(vm_wait 20 guests_talk; echo $?)" 0
+check_has "doctor is content with it" "$(vm karctl doctor -o json)" "the back ends have all fast switches"
+check "a guest's user reaches its socket" "$(vm setpriv --reuid stranger --init-groups test -w /run/kard-vale/ports/vm1.sock; echo $?)" 0
+served_by=$(vm pidof kard-vale)
+check "upgraded" "$(vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1; echo $?)" 0
+check "which restarts the fast switch" "$(vm pidof kard-vale | grep -cvx "$served_by")" 1
+check "guests talk after the upgrade" "$(vm_wait 20 guests_talk; echo $?)" 0
+
 vm sh -c "systemctl kill -s KILL kard"
 check "killed, it comes back" "$(vm_wait 20 vm karctl status; echo $?)" 0
 check "and the network is as before" "$(network)" "$before"
@@ -78,13 +100,14 @@ vm systemctl is-system-running --wait >/dev/null
 check "after a restart of the machine: the network" "$(network)" "$before"
 vm_wait 20 vm karctl drift
 check "after a restart of the machine: the plan is empty" "$(vm karctl drift -o json | tr -d ' \n')" '{"standing":[],"repaired":[]}'
+check "after a restart of the machine: the vale" "$(vm ls /run/kard-vale/ports)" vm1.sock
 check "restored before network.target" \
     "$(vm sh -c 'test $(systemctl show -P ActiveEnterTimestampMonotonic kard) -le $(systemctl show -P ActiveEnterTimestampMonotonic network.target); echo $?')" 0
 check_none "no unit failed" vm systemctl --failed --no-legend
-check_none "no error in its journal" vm journalctl -u kard -p err -q --no-pager
+check_none "no error in its journal" vm journalctl -u kard -u kard-vale -p err -q --no-pager
 
 check "removed" "$(vm dpkg -r kar >"$vm_work/out" 2>&1; echo $?)" 0
-check "the agent is gone" "$(vm pidof kard; echo $?)" 1
+check "the agent is gone" "$(vm pidof kard kard-vale; echo $?)" 1
 check "the network stays" "$(network)" "$before"
 check "the store stays" "$(vm stat -c %U /var/lib/kard/kard.mdb)" kard
 check "purged" "$(vm dpkg -P kar >"$vm_work/out" 2>&1; echo $?)" 0
