@@ -126,6 +126,16 @@ run 0 "lab/lab exec n2 ip -br address show to 10.10.0.2"
 [ "$(address_on)" = eth0 ] || fail "the address is not on the NIC"
 [ "$(kernels)" = "$before" ] || fail "something else was changed"
 
+title "The fast lane between the guests of one host: a vale on n2, made and watched from n1."
+run 0 "lab/lab exec n1 karctl vale create fast --node n2"
+for i in 1 2; do
+    run 0 "lab/lab exec n1 karctl port create app$i --node n2 --vale fast --type veth"
+    run 0 "lab/lab guest n2 app$i 10.8.0.$i/24"
+done
+run 0 "lab/lab exec app1 ping -c 5 -i 0.3 -w 20 -q 10.8.0.2"
+run 0 "lab/lab exec n1 karctl vale list"
+run 0 "lab/lab exec n1 karctl vale stats"
+
 if [ -n "${KAR_DEMO_STAYS:-}" ]; then
     rm -f "$pings"
     trap - EXIT
