@@ -45,6 +45,7 @@ static inline void exchange(uint32_t bytes)
     FUZZ_CHECK(driver_send(&honest, 0, frame_fill(frame, 14, 2, 0xff, 0), bytes, NULL));
     FUZZ_CHECK(forwarder_turn(&sw, honest.port, now) == TURN_FORWARDED);
     forwarder_turn(&sw, liar.port, now);
+    forwarder_flush(&sw);
     liar.port->ops->want_wakeups(liar.port, true);
     for (unsigned q = 0; q < 2; q++)
         while ((bytes = driver_receive(&honest, q, frame, NULL)))

@@ -16,6 +16,7 @@ enum {
     FLOOD_BURST_NS = SECOND_NS / 10,
     FLOOD_UNIT_BYTES = 2048, /* a larger frame counts as several */
     WASTE_FRAME_NS = 1000,   /* some fifty times what it costs to drop one */
+    WASTE_UNIT_BYTES = 256,  /* checksummed in vain, which cost as much */
     WASTE_BURST_NS = 1000000,
     STALLED_NS = 1000000, /* a receiver that is merely slow has room again sooner */
 };
@@ -28,6 +29,7 @@ struct sorting {
     uint8_t to[VALE_BATCH_MAX];
     unsigned offloads; /* that any frame needs */
     unsigned wasted;
+    uint64_t bytes;
 };
 
 void forwarder_init(
@@ -116,7 +118,7 @@ static bool read_addresses(
         runs++;
     }
     vale_count(&from->counters->rx_packets, s->n);
-    vale_count(&from->counters->rx_bytes, bytes);
+    vale_count(&from->counters->rx_bytes, s->bytes = bytes);
     return runs == 1;
 }
 
@@ -146,6 +148,19 @@ static bool classify(struct forwarder *f, struct port *from, struct sorting *s)
     return same;
 }
 
+static void flush(struct port *p)
+{
+    if (p->unflushed && p->ops->flush)
+        p->ops->flush(p);
+    p->unflushed = 0;
+}
+
+void forwarder_flush(struct forwarder *f)
+{
+    for (unsigned i = 0; i < f->running_n; i++)
+        flush(f->running[i]);
+}
+
 /* Whether the port takes frames, or did until a moment ago. */
 static bool deliver(const struct sorting *s, const struct port *from, struct port *to,
     const struct frame *v, unsigned n)
@@ -155,6 +170,8 @@ static bool deliver(const struct sorting *s, const struct port *from, struct por
         return false;
     unsigned sent = s->offloads & ~to->offloads ? offload_send(to, v, n, &bytes)
                                                 : to->ops->send(to, v, n, &bytes);
+    if ((to->unflushed += n) >= s->n)
+        flush(to);
     vale_count(&to->counters->tx_packets, sent);
     vale_count(&to->counters->tx_bytes, bytes);
     vale_count(&to->counters->tx_dropped, n - sent);
@@ -208,8 +225,9 @@ enum turn forwarder_turn(struct forwarder *f, struct port *from, int64_t now_ns)
     else if (!deliver(&s, from, f->by_number[s.to[0]], s.batch.frames, s.n))
         s.wasted = s.n;
     from->ops->release(from);
+    uint64_t waste = s.wasted + (s.offloads ? s.bytes / WASTE_UNIT_BYTES : 0);
     if (s.wasted > s.n / 2) /* one stalled receiver does not slow what goes to many others */
-        spend(&from->waste_ns, (int64_t)s.wasted * WASTE_FRAME_NS, now_ns - WASTE_BURST_NS);
+        spend(&from->waste_ns, (int64_t)waste * WASTE_FRAME_NS, now_ns - WASTE_BURST_NS);
     return TURN_FORWARDED;
 }
 

@@ -31,6 +31,9 @@ enum turn {
 
 /* Forwards one batch of a running port. */
 enum turn forwarder_turn(struct forwarder *f, struct port *from, int64_t now_ns);
+/* After all ports had their turn. A receiver that gets a few frames from each of many senders sees
+ * them only now, since telling it costs as much as twenty frames. */
+void forwarder_flush(struct forwarder *f);
 /* Ages addresses, and has the ports do what they do regularly. */
 void forwarder_tick(struct forwarder *f, int64_t now_ns);
 

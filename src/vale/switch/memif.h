@@ -8,8 +8,9 @@
 struct memif_queue {
     struct memif_ring *ring;
     uint16_t mask;
-    uint16_t tail; /* ours: the ring's is never read back */
-    uint16_t head; /* as last read */
+    uint16_t tail;    /* ours: the ring's is never read back */
+    uint16_t head;    /* as last read */
+    uint16_t flushed; /* the tail that the guest knows */
     int eventfd;
 };
 

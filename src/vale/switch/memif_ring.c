@@ -149,14 +149,6 @@ static unsigned put(
     unsigned sent = 0;
     while ((sent += put_plain(m, q, v + sent, n - sent, bytes)) < n && put_chain(m, q, &v[sent]))
         *bytes += v[sent++].bytes;
-    if (sent == 0)
-        return 0;
-    __builtin_prefetch(&q->ring->flags);
-    prefetch_to_write(&q->ring->tail);
-    SHARED_RELEASE(q->ring->tail, q->tail);
-    shared_fence();
-    if (!(SHARED_READ(q->ring->flags) & MEMIF_NO_SIGNALS))
-        guest_signal(p, q->eventfd);
     return sent;
 }
 
@@ -172,4 +164,21 @@ static void memif_want_wakeups(struct port *p, bool wanted)
         SHARED_WRITE(m->from_guest.v[i].ring->flags, wanted ? 0 : MEMIF_NO_SIGNALS);
 }
 
-const struct port_ops memif_ops = {memif_receive, memif_release, memif_send, memif_want_wakeups};
+static void memif_flush(struct port *p)
+{
+    struct memif_queues *queues = &((struct memif *)p)->to_guest;
+    for (struct memif_queue *q = queues->v; q < queues->v + queues->n; q++) {
+        if (q->flushed == q->tail)
+            continue;
+        q->flushed = q->tail;
+        __builtin_prefetch(&q->ring->flags);
+        prefetch_to_write(&q->ring->tail);
+        SHARED_RELEASE(q->ring->tail, q->tail);
+        shared_fence();
+        if (!(SHARED_READ(q->ring->flags) & MEMIF_NO_SIGNALS))
+            guest_signal(p, q->eventfd);
+    }
+}
+
+const struct port_ops memif_ops = {
+    memif_receive, memif_release, memif_send, memif_want_wakeups, memif_flush};

@@ -31,6 +31,8 @@ struct port_ops {
     /* The rest may be NULL. Whether the sender has to signal new frames, since the worker sleeps.
      */
     void (*want_wakeups)(struct port *p, bool wanted);
+    /* Shows the guest what was sent, and signals it if it sleeps. Called before the port stops. */
+    void (*flush)(struct port *p);
     /* The switch has learned that a MAC address is behind this port, or has forgotten it. */
     void (*mac_changed)(struct port *p, const uint8_t mac[6], bool known);
     /* Asked 16 times in an ageing time: whether frames from the address have bypassed the worker
@@ -51,6 +53,7 @@ struct port {
     struct vale_counters *counters;
     uint8_t number; /* on its switch, from 1 */
     /* The switch's own. */
+    unsigned unflushed; /* frames */
     int64_t flood_ns;   /* the time up to which its allowance of flooded frames is spent */
     int64_t waste_ns;   /* the same for frames that reached nobody */
     int64_t full_since; /* since when it takes no frame; 0: it does */

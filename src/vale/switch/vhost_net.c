@@ -174,7 +174,6 @@ static unsigned put(
         too_large += outcome == TOO_LARGE;
         *bytes += outcome == DELIVERED ? frames[i].bytes : 0;
     }
-    virtq_publish(q);
     return i - too_large;
 }
 
@@ -183,4 +182,12 @@ static unsigned vhost_send(struct port *p, const struct frame *v, unsigned n, ui
     return flow_spread(p, ((struct vhost *)p)->to_guest.n, put, v, n, bytes);
 }
 
-const struct port_ops vhost_ops = {vhost_receive, vhost_release, vhost_send, vhost_want_wakeups};
+static void vhost_flush(struct port *p)
+{
+    const struct vhost *v = (struct vhost *)p;
+    for (unsigned i = 0; i < v->to_guest.n; i++)
+        virtq_publish(v->to_guest.v[i]);
+}
+
+const struct port_ops vhost_ops = {
+    vhost_receive, vhost_release, vhost_send, vhost_want_wakeups, vhost_flush};

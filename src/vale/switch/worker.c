@@ -114,8 +114,10 @@ static bool serve_switch(struct worker *w, struct forwarder *f)
         }
         busy |= turn != TURN_IDLE;
     }
-    if (busy)
+    if (busy) {
+        forwarder_flush(f);
         spin_for(w, (int64_t)f->config.spin_us * 1000);
+    }
     return busy;
 }
 

@@ -1,4 +1,6 @@
 /* offload_test.c: a and b negotiate checksums and TCP segmentation over IPv4; c has neither. */
+#include <sys/eventfd.h>
+
 #include "trio.h"
 
 struct packet {
@@ -124,11 +126,43 @@ static void impossible_headers_reach_nobody(void **state)
     trio_close();
 }
 
+static void a_batch_is_signalled_once(void **state)
+{
+    struct virtio_net_hdr h = build(&(struct packet){4, 6}, 100, 0);
+    eventfd_t signals = 0;
+    (void)state;
+    trio_open((struct style){SPLIT, .offloads = true}, (struct style){MEMIF});
+    for (int i = 0; i < 10; i++)
+        driver_send(&a, 0, sent, 166, &h);
+    forward(&a);
+    eventfd_read(b.calls[RX], &signals);
+    assert_int_equal(drain(&b), 10);
+    assert_int_equal(signals, 1);
+    trio_close();
+}
+
+static void segmenting_in_vain_is_throttled_by_its_bytes(void **state)
+{
+    (void)state;
+    trio_open((struct style){SPLIT, .offloads = true}, (struct style){MEMIF});
+    introduce(&b);
+    struct virtio_net_hdr h = build(&(struct packet){4, 6, 0, 1}, 60000, 1000);
+    memcpy(sent, "\2\0\0\0\0\2", 6);
+    for (int i = 0; i < 1000; i++, now += 20000) {
+        driver_send(&a, 0, sent, 60066, &h);
+        forward(&a);
+    }
+    assert_in_range(a.counters.rx_packets, 100, 200);
+    trio_close();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(passed_on_or_done_for_the_receiver),
         cmocka_unit_test(impossible_headers_reach_nobody),
+        cmocka_unit_test(a_batch_is_signalled_once),
+        cmocka_unit_test(segmenting_in_vain_is_throttled_by_its_bytes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

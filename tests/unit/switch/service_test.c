@@ -211,6 +211,19 @@ static void forwards_counts_and_lists(void **state)
     assert_int_equal(value_get(answer, "macs")->n, 0);
 }
 
+static void one_batch_reaches_two_guests(void **state)
+{
+    struct karvale_frame two[2];
+    (void)state;
+    v_reaches_a();
+    assert_int_equal(karvale_reserve(a, two, 2), 2);
+    frame_fill(two[0].data, two[0].bytes = 60, 1, 3, 0);
+    memcpy(two[1].data, frame_fill(frame, 70, 1, 2, 0), two[1].bytes = 70);
+    karvale_send(a, two, 2);
+    arrives(b, 70);
+    AWAIT(driver_receive(&v, 0, frame, NULL) == 60);
+}
+
 static void workers_are_pinned_shared_and_confined(void **state)
 {
     int cpu = sched_getcpu();
@@ -357,6 +370,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
         TEST(forwards_counts_and_lists),
+        TEST(one_batch_reaches_two_guests),
         TEST(workers_are_pinned_shared_and_confined),
         TEST(guests_come_back_after_a_restart),
         TEST(a_guest_that_blocks_its_eventfd_is_disabled_and_may_return),

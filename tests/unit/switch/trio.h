@@ -42,7 +42,7 @@ static inline void trio_close(void)
 static inline void forward(struct driver *from)
 {
     while (forwarder_turn(&sw, from->port, now) == TURN_FORWARDED)
-        ;
+        forwarder_flush(&sw);
 }
 
 static inline void queue(struct driver *from, uint8_t to, uint32_t bytes, unsigned seed)
