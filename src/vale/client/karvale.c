@@ -232,7 +232,7 @@ unsigned karvale_receive(
     __builtin_prefetch(&k->rx.ring->slots[k->read & k->mask]); /* beside the tail, not after it */
     if ((uint16_t)(k->rx.tail - k->read) < most)
         k->rx.tail = SHARED_ACQUIRE(k->rx.ring->tail);
-    for (unsigned i = 0; i < (uint16_t)(k->rx.tail - k->read) && i < most; i += 4)
+    for (unsigned i = 4; i < (uint16_t)(k->rx.tail - k->read) && i < most; i += 4)
         prefetch_to_write(&k->rx.ring->slots[(k->read + i) & k->mask]);
     for (; k->read != k->rx.tail && n < most; k->read++) {
         struct memif_slot s = k->rx.ring->slots[k->read & k->mask];

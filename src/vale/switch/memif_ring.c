@@ -79,7 +79,9 @@ static unsigned memif_receive(struct port *p, struct batch *b, unsigned most)
         m->turn = m->turn + 1 < m->from_guest.n ? m->turn + 1 : 0;
         n = take(m, &m->from_guest.v[m->turn], b, most);
     }
-    __builtin_prefetch(&m->to_guest.v->ring->head); /* before a frame waits for it */
+    const struct memif_queue *back = m->to_guest.v; /* before a frame has to wait for these */
+    __builtin_prefetch(&back->ring->head);
+    __builtin_prefetch(&back->ring->slots[back->tail & back->mask]);
     return n;
 }
 
@@ -121,7 +123,7 @@ static unsigned put_plain(
     struct memif_slot *slots = q->ring->slots;
     unsigned room = handed_over(m, q, most), at = q->tail, mask = q->mask, n = 0;
     uint64_t sum = 0;
-    for (unsigned i = 0; i < room && i <= 2 * most; i += SLOTS_PER_LINE) /* the next batch's too */
+    for (unsigned i = SLOTS_PER_LINE; i < room && i <= 2 * most; i += SLOTS_PER_LINE) /* the next batch's too */
         prefetch_to_write(&slots[(at + i) & mask]);
     for (most = most < room ? most : room; n < most; n++) {
         struct memif_slot *s = &slots[(at + n) & mask];
