@@ -21,6 +21,6 @@ double floor_copy_rate(const struct setup *is, unsigned ms);
 double floor_line_ns(void);
 
 /* vale_latency.c: prints its table; false if a limit is missed. */
-bool latency_report(unsigned runs);
+bool latency_report(void);
 
 #endif
