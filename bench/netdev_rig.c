@@ -24,6 +24,8 @@
 #include "vale/control_unix.h"
 #include "vale/netdev_linux.h"
 
+#define AWAIT_UP(name) "until ip link show dev " name " | grep -q 'state UP'; do sleep 0.02; done"
+
 static int home; /* the rig's namespace */
 
 static void must(int result, const struct err *e)
@@ -167,6 +169,9 @@ int rig_veth(const char *name, unsigned host)
         name, home, host);
     enter(home);
     rig_shell("ip link set dev %s up", name);
+    /* Frames are dropped until the kernel has noticed the carrier, which a busy one puts off. */
+    rig_shell(AWAIT_UP("%s"), name);
+    rig_shell_in(netns, AWAIT_UP("eth0"));
     return netns;
 }
 

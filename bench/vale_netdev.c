@@ -179,7 +179,7 @@ static bool report(const struct row *row, bool quick)
         printf(" %7.2f ±%2.0f%%", in_frames ? median * 125 / row->bytes : median,
             50 * (gbit[c][RUNS - 1] - gbit[c][0]) / median);
         if (c != BRIDGE)
-            printf(" %5.2fx", median / gbit[BRIDGE][RUNS / 2]);
+            printf(" %5.3fx", median / gbit[BRIDGE][RUNS / 2]);
     }
     bool holds = quick || gbit[VALE][RUNS / 2] >= row->limit * gbit[BRIDGE][RUNS / 2];
     if (!quick && row->limit > 0)

@@ -6,6 +6,12 @@
 . "$lab_source/lab/lib/vm_cache.sh"
 
 guest_wait_s=${KAR_VM_BOOT_S:-120}
+guest_accel=tcg,thread=multi,tb-size=256
+# In lab/vm an emulator within the emulator is far too slow, but the emulated processor has AMD-V.
+if [ -n "${KAR_NESTED:-}" ]; then
+    modprobe kvm_amd || exit 1
+    guest_accel=kvm
+fi
 declare -A guest_in guest_out
 
 guests_prepare() {
@@ -55,7 +61,7 @@ guest_start() { # name, QEMU's options for its NICs
     exec {fd}<>"$base.out" && guest_out[$name]=$fd
     qemu-system-x86_64 -machine q35,sata=off,smbus=off,hpet=off,memory-backend=ram \
         -object memory-backend-memfd,id=ram,size=192M,share=on -m 192M \
-        -accel tcg,thread=multi,tb-size=256 -smp 2 -nodefaults -no-user-config -display none -no-reboot \
+        -accel "$guest_accel" -smp 2 -nodefaults -no-user-config -display none -no-reboot \
         -serial "file:$base.console" -serial "pipe:$base" -kernel "$vm_kernel/vmlinux" \
         -initrd "$LAB_DIR/initramfs.cpio" -append "$append cryptomgr.notests" "$@" >"$base.qemu" 2>&1 &
 }

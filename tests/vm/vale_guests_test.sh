@@ -14,7 +14,7 @@ if [ -z "${LAB_INSIDE:-}" ]; then
     KAR_BUILD=${KAR_BUILD:-$here/../../build/dev}
     export KARD=$KAR_BUILD/src/kard KARCTL=$KAR_BUILD/cli/karctl
     [ "${1:-}" != --nested ] || exec "$here/../../lab/vm" run --mem 3G -- env "KAR_BUILD=$KAR_BUILD" \
-        "KAR_CACHE=${KAR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kar}" KAR_VM_BOOT_S=1500 \
+        "KAR_CACHE=${KAR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kar}" KAR_VM_BOOT_S=600 KAR_NESTED=1 \
         "LAB_VERBOSE=${LAB_VERBOSE:-}" "$here/${0##*/}"
 fi
 . "$here/../netns/lib.sh"
