@@ -232,7 +232,7 @@ static struct packet tso_packet(uint8_t to, uint16_t tpid, uint16_t tci)
     return p;
 }
 
-static void tags_and_offloads_pass_through(void **state)
+static void tags_and_offloads_pass_the_kernel(void **state)
 {
     (void)state;
     static const uint16_t tags[][2] = {
@@ -409,7 +409,7 @@ int main(int argc, char **argv)
     const struct CMUnitTest tests[] = {
         TEST(frames_arrive_whole_once_and_counted),
         TEST(only_the_kernel_forwards_while_the_worker_stands),
-        TEST(tags_and_offloads_pass_through),
+        TEST(tags_and_offloads_pass_the_kernel),
         TEST(addresses_move_and_stay_on_their_switch),
         TEST(only_silent_addresses_age),
         TEST(interfaces_go_down_and_away),
@@ -421,6 +421,8 @@ int main(int argc, char **argv)
     lab_begin(argv);
     if (argc > 1)
         cmocka_set_test_filter(argv[1]);
+    else if (getenv("KAR_HOST_LACKS_ONLY")) /* in the slow VM, what differs between kernels */
+        cmocka_set_test_filter("*the_kernel*");
     int failed = cmocka_run_group_tests_name("by the worker", tests, NULL, NULL);
     bpf = bypass_load(&programs, NULL) != -ERR_DENIED;
     fds_close(&programs);

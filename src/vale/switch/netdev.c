@@ -29,6 +29,7 @@ enum {
     TAG_BYTES = 4,
     HEADERS_BYTES = 128, /* what the kernel is asked to keep in one piece */
     LARGE_FRAME_BYTES = OFFLOAD_BYTES + FRAME_BYTES_MAX - TAG_BYTES,
+    TICKS_PER_LOOK = 4, /* at the interface: four system calls; the ports take turns */
     SEND_FRAMES = 64,
     SEND_VECTORS = 2 * (1 + FRAME_SEGMENTS_MAX),
 };
@@ -42,6 +43,7 @@ struct netdev {
     unsigned taken;       /* slots of the batch */
     uint8_t *large;       /* the batch's frames from the socket's queue */
     size_t large_used;
+    unsigned ticks;
 };
 
 static struct netdev *netdev_of(struct port *p)
@@ -221,12 +223,14 @@ static void netdev_tick(struct port *p)
 {
     struct netdev *d = netdev_of(p);
     struct tpacket_stats ring;
+    if (d->bypass)
+        bypass_count(d->bypass, p->counters);
+    if ((++d->ticks + p->number) % TICKS_PER_LOOK != 0)
+        return;
     if (getsockopt(d->fd, SOL_PACKET, PACKET_STATISTICS, &ring, &(socklen_t){sizeof(ring)}) == 0)
         vale_count(&p->counters->rx_dropped, ring.tp_drops);
-    if (d->bypass) {
+    if (d->bypass)
         refresh_mtu(d);
-        bypass_count(d->bypass, p->counters);
-    }
     if (!is_bound(d->fd, d->ifindex))
         port_fail(p, "its interface is gone");
 }
