@@ -97,7 +97,6 @@ kard_kill
 vale_start
 kard_start
 becomes "what was deleted meanwhile goes" vm1.sock ls "$sockets"
-becomes "from the service's state, too" vm1 gojq -r '.ports[].name' "$sockets/../state.json"
 becomes "the rest is restored" active state_of port b
 vale_kill
 vale_start

@@ -31,10 +31,13 @@ static void switch_set(struct request *r)
     switches_set(r->s, r->asked, &r->e);
 }
 
+/* A deletion is saved before it is answered: kard repeats what it wants, not what it has deleted.
+ */
 static void switch_delete(struct request *r)
 {
     if (r->sw)
         switches_delete(r->s, r->sw);
+    state_save(r->s);
 }
 
 static void switch_list(struct request *r)
@@ -52,6 +55,7 @@ static void port_delete(struct request *r)
 {
     if (r->port)
         ports_delete(r->s, r->port);
+    state_save(r->s);
 }
 
 static void port_list(struct request *r)

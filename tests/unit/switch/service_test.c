@@ -258,6 +258,21 @@ static void guests_come_back_after_a_restart(void **state)
     v_reaches_a();
 }
 
+static void what_was_deleted_stays_deleted(void **state)
+{
+    (void)state;
+    AWAIT(file_has(TEXT("%s/state.json", dir), "vhost-user"));
+    assert_int_equal(ask("port.delete", "'name':'v'"), 0);
+    stop(SIGKILL);
+    start();
+    assert_int_equal(ask("port.list", "'name':'s'"), 0);
+    assert_int_equal(value_get(answer, "ports")->n, 2);
+    assert_int_equal(ask("switch.delete", "'name':'s'"), 0);
+    stop(SIGKILL);
+    start();
+    assert_int_equal(ask("port.list", "'name':'s'"), -ERR_NOT_FOUND);
+}
+
 static void a_guest_that_blocks_its_eventfd_is_disabled_and_may_return(void **state)
 {
     eventfd_t n;
@@ -373,6 +388,7 @@ int main(void)
         TEST(one_batch_reaches_two_guests),
         TEST(workers_are_pinned_shared_and_confined),
         TEST(guests_come_back_after_a_restart),
+        TEST(what_was_deleted_stays_deleted),
         TEST(a_guest_that_blocks_its_eventfd_is_disabled_and_may_return),
         TEST(a_guest_that_shrinks_its_memory_is_disabled_and_kard_is_told),
         TEST(a_guest_that_floods_its_socket_is_disabled),
