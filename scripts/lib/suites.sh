@@ -54,10 +54,11 @@ suite_asan() {
 # shellcheck disable=SC2046
 suite_tsan() {
     local tests='store_(lmdb|queue|full|crash)_test|switch_service_test'
-    build_preset tsan kard switch_service_test $(printf 'store_%s_test ' lmdb queue full crash) || return
+    build_preset tsan kard karvale-ping switch_service_test netns_vale_netdev_test $(printf 'store_%s_test ' lmdb queue full crash) || return
     build_preset dev karctl || return
-    namespaces_allowed && tests="$tests|netns_kard_test"
-    KAR_KARCTL=$PWD/build/dev/cli/karctl ctest_run tsan "$jobs" -R "^($tests)\$"
+    namespaces_allowed && tests="$tests|netns_(kard|vale|vale_netdev)_test"
+    TSAN_OPTIONS="suppressions='$PWD/tests/tsan.supp'" KAR_KARCTL=$PWD/build/dev/cli/karctl \
+        ctest_run tsan "$jobs" -R "^($tests)\$"
 }
 
 namespaces_allowed() {

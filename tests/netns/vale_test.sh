@@ -72,6 +72,10 @@ mistake "a port named as an interface" 3 "the name eth1 is taken" port create et
 mistake "a processor that is not there" 3 "there is no processor 1023" vale set fast --cpu 1023
 mistake "a vale with guests" 3 "VM web1" vale delete fast
 mistake "a rename under guests" 3 "port n1/a is interrupted" vale rename fast lane
+gojq -n '[range(64) | {kind: "vale", name: "v\(.)", nodes: "n1"}]' >"$LAB_DIR/vales.json"
+mistake "a 65th vale" 3 "too many vales" apply -f "$LAB_DIR/vales.json"
+gojq -n '[range(254) | {kind: "port", name: "m\(.)", nodes: "n1", spec: {vale: "fast", type: "memif"}}]' >"$LAB_DIR/ports.json"
+mistake "a 255th port" 3 "too many ports" apply -f "$LAB_DIR/ports.json"
 mistake "counters of no vale" 5 "there is no vale slow" vale stats slow
 [ -e /dev/netmap ] || mistake "netmap without its module" 1 "this kernel lacks netmap" vale create nm --backend netmap
 
