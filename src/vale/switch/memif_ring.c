@@ -123,7 +123,8 @@ static unsigned put_plain(
     struct memif_slot *slots = q->ring->slots;
     unsigned room = handed_over(m, q, most), at = q->tail, mask = q->mask, n = 0;
     uint64_t sum = 0;
-    for (unsigned i = SLOTS_PER_LINE; i < room && i <= 2 * most; i += SLOTS_PER_LINE) /* the next batch's too */
+    /* The next batch's slots, too; not the first line, which the guest polls. */
+    for (unsigned i = SLOTS_PER_LINE; i < room && i <= 2 * most; i += SLOTS_PER_LINE)
         prefetch_to_write(&slots[(at + i) & mask]);
     for (most = most < room ? most : room; n < most; n++) {
         struct memif_slot *s = &slots[(at + n) & mask];

@@ -216,7 +216,8 @@ static void documents_refused(void **state)
         {"{'kind':7}", ERR_KIND_UNKNOWN, "/docs/0/kind", "kind is not a text", NULL, NULL},
         {"{'kind':'brigde','name':'x'}", ERR_KIND_UNKNOWN, "/docs/0/kind",
             "there is no kind brigde",
-            "the kinds are: cluster, node, nic, bond, vlan, loopback, overlay, switch, vale, port, route",
+            "the kinds are: cluster, node, nic, bond, vlan, loopback, overlay, switch, vale, port, "
+            "route",
             NULL},
         {"{'kind':'swich','name':'x'}", ERR_KIND_UNKNOWN, "/docs/0/kind", NULL, NULL,
             "did you mean switch?"},
