@@ -250,7 +250,8 @@ static bool depends_on_routes(const struct intent *in, const struct object *tunn
     for (size_t i = 0; i < ends.n && !depends; i++) {
         const struct end *e = &ends.v[i];
         const struct object *by = end_carrier(in, e);
-        depends = by && !(K_LEADS_OUT & 1u << by->kind) && e->net.len < ip_bits(&e->net.ip);
+        depends = by && !(K_LEADS_OUT & 1u << by->kind) && e->net.ip.family &&
+                  e->net.len < ip_bits(&e->net.ip);
     }
     ends_done(&ends);
     return depends;
