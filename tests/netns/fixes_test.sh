@@ -48,6 +48,13 @@ back_to() {
     nodes_settle 60 || check "back at the beginning" "$nodes_lack" ""
 }
 
+# Other nodes publish their states a moment after they have settled.
+not_active() { # node, kind, name
+    local shown
+    shown=$(node "$1" "$2" show "$3" -o json) || return
+    gojq -c '[.status[].state] | unique | select(. != ["active"])' <<<"$shown"
+}
+
 # refused_then_done NODE ARGUMENTS…: not done; after each of the commands that it offers, it is.
 tried=0 instead=0
 refused_then_done() {
@@ -69,7 +76,7 @@ refused_then_done() {
         if [[ $fix == "karctl $1 create $3 "* ]]; then # the same in another form
             instead=$((instead + 1))
             nodes_settle 60
-            check "$fix: it is there" "$(node "$at" "$1" show "$3" -o json | gojq -c '[.status[].state] | unique')" '["active"]'
+            until_none 30 "$fix: it is there" not_active "$at" "$1" "$3"
             back_to "$begin"
             continue
         fi
