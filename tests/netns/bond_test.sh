@@ -47,17 +47,20 @@ check "create: members are up, with the bond's MTU" "$(ends | gojq -c 'map([.mtu
 check "create: its address" "$(ip -j -4 addr show dev up0 | gojq -r '.[0].addr_info[0].local')" 10.7.0.1
 
 # --- changed: what the kernel takes at once, and what only a new bond can have -----------------------
+# It has no partner yet: after some seconds it is degraded, and a change of it ends with 1.
+carried_out() { [ "$code" = 0 ] || { [ "$code" = 1 ] && [[ $out == *degraded* ]]; } || echo "$code $out $err"; }
+soon "without a partner" degraded state
 index=$(link up0 .ifindex)
 try bond set up0 --hash-policy layer2+3 --miimon 100 --mtu 1450 --yes
-check "set: exit ($err)" "$code" 0
+check_none "set: exit" carried_out
 check "set: on the same bond" "$(info up0 '[.xmit_hash_policy, .miimon]') $(link up0 '[.ifindex, .mtu]')" \
     "[\"layer2+3\",100] [$index,1450]"
 check "set: the members' MTU" "$(ends | gojq -c 'map(.mtu) | unique')" '[1450]'
 try bond set up0 --lacp-rate slow --yes
-check "LACP rate: exit ($err)" "$code" 0
+check_none "LACP rate: exit" carried_out
 check "LACP rate: the kernel" "$(info up0 .ad_lacp_rate) $(members_of up0)" '"slow" eth1 eth2'
 try bond set up0 --mode active-backup --unset hash_policy --unset lacp_rate --unset min_links --yes
-check "mode: exit ($err)" "$code" 0
+check "a mode that needs no partner: exit ($out $err)" "$code" 0
 check "mode: the kernel" "$(info up0 .mode) $(members_of up0)" '"active-backup" eth1 eth2'
 check "mode: its address" "$(ip -j -4 addr show dev up0 | gojq -r '.[0].addr_info[0].local')" 10.7.0.1
 try bond set up0 --members eth1 --yes

@@ -71,6 +71,10 @@ void agent_health_rest(struct agent *a)
 {
     a->health->moved |= a->health->kernel;
     a->health->kernel = false;
+    if (lacp_forget_released(a)) { /* before the change that mended the bond is answered */
+        a->health->judge = true;
+        agent_health_work(a);
+    }
 }
 
 /* --- judging ---------------------------------------------------------------------------------- */

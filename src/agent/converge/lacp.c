@@ -38,10 +38,29 @@ const struct lacp_ends *lacp_ends_here(const struct agent *a)
     return &a->lacp->ends;
 }
 
+bool lacp_forget_released(struct agent *a)
+{
+    struct lacp_watch *l = a->lacp;
+    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
+    size_t kept = 0, before = l->n;
+    for (size_t i = 0; i < l->n; i++) {
+        const struct netlink *member = netstate_link(desired, l->v[i].link);
+        const struct netlink *bond = member
+                                         ? netstate_link(desired, netlink_name(member, NA_MASTER))
+                                         : NULL;
+        if (bond && netlink_has(bond, NA_BOND_LACP_RATE))
+            l->v[kept++] = l->v[i];
+    }
+    memset(l->v + kept, 0, (l->n - kept) * sizeof(*l->v));
+    l->n = kept;
+    return kept < before;
+}
+
 void lacp_refresh(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
     const struct netstate *s = reconcile_desired(a->converge->reconcile);
+    lacp_forget_released(a);
     l->any = false;
     for (size_t i = 0; i < s->links.n && !l->any; i++)
         l->any = netlink_has(&s->links.v[i], NA_BOND_LACP_RATE);
