@@ -46,6 +46,7 @@ static const struct row {
 };
 
 static int ends[CONTENDERS][MEDIA][2]; /* the sender's descriptor, the receiver's */
+static int namespaces[CONTENDERS][2];
 static _Alignas(4096) uint8_t out[TCP_BYTES], in[TCP_BYTES];
 
 /* Takes the first CPU, and returns the last one for the worker. */
@@ -80,7 +81,7 @@ static void build(struct rig *r, enum contender c, int worker_cpu)
 {
     static const char netfilter[] = "/proc/sys/net/bridge/bridge-nf-call-iptables";
     struct vale_switch_config config = vale_switch_defaults(switch_names[c]);
-    int netns[2];
+    int *netns = namespaces[c];
     config.cpu = worker_cpu;
     if (c == BRIDGE)
         rig_shell("ip link add bridge0 up type bridge mcast_snooping 0");
@@ -100,7 +101,6 @@ static void build(struct rig *r, enum contender c, int worker_cpu)
         ends[c][VETH][side] = rig_packet_socket(netns[side]);
         plug(r, c, name);
     }
-    rig_tcp(netns[0], netns[1], 2, ends[c][TCP]);
 }
 
 /* Both ends speak, so that the switch knows where they are. */
@@ -155,6 +155,8 @@ static void measure(const struct row *row, unsigned turns, double ret[CONTENDERS
         introduce(ends[c][row->medium]);
     for (unsigned i = 0; i < RUNS; i++) {
         int64_t bytes[CONTENDERS] = {0}, ns[CONTENDERS] = {0};
+        for (unsigned c = 0; c < CONTENDERS && row->medium == TCP; c++) /* new for each run */
+            rig_tcp(namespaces[c][0], namespaces[c][1], 2, ends[c][TCP]);
         for (unsigned turn = 0; turn < turns * CONTENDERS; turn++) {
             enum contender c = order[turn % ARRAY_LEN(order)];
             int64_t began = clock_monotonic_ns();
@@ -163,6 +165,10 @@ static void measure(const struct row *row, unsigned turns, double ret[CONTENDERS
         }
         for (unsigned c = 0; c < CONTENDERS; c++)
             ret[c][i] = 8.0 * (double)bytes[c] / (double)ns[c];
+        for (unsigned c = 0; c < CONTENDERS && row->medium == TCP; c++) {
+            close(ends[c][TCP][0]);
+            close(ends[c][TCP][1]);
+        }
     }
     for (unsigned c = 0; c < CONTENDERS; c++)
         qsort(ret[c], RUNS, sizeof(double), by_size);
