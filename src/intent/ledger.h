@@ -125,6 +125,8 @@ void ledger_named(const struct intent *in, const struct object *o,
 bool ledger_concerns(const struct change *c);
 /* The same when no slot is under way: what only frees has something to free. */
 bool ledger_concerns_now(const struct ledger *l, const struct change *c);
+/* Whether the change gives up a claim, and the slot that frees it has not come yet. */
+bool ledger_owes_release(const struct ledger *l, const struct intent *in, const struct change *c);
 /* Whether a change (sealed or not) asks for something that its objects do not hold yet, or removes
  * a node: then its operations say so (op_claims). */
 bool ledger_claims(const struct ledger *l, const struct intent *before, const struct change *c);

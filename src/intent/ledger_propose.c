@@ -434,6 +434,22 @@ bool ledger_concerns_now(const struct ledger *l, const struct change *c)
     return concerns && ledger_concerns(c);
 }
 
+bool ledger_owes_release(const struct ledger *l, const struct intent *in, const struct change *c)
+{
+    if (ledger_decision(l, &c->id) || !ledger_concerns_now(l, c))
+        return false;
+    struct proposal p;
+    proposal_open(&p, l, in, c);
+    for (size_t i = 0; i < c->ops_n && !p.slot.freed.n; i++) {
+        yield();
+        free_unneeded(&p, &c->ops[i]);
+    }
+    bool owes = p.slot.freed.n > 0;
+    proposal_done(&p);
+    slot_done(&p.slot);
+    return owes;
+}
+
 static bool op_claims_anew(const struct proposal *p, const struct op *op)
 {
     if (op->type == OP_DELETE)

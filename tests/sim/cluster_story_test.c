@@ -472,6 +472,60 @@ static void who_was_let_in_too_late_is_told(void **state)
     story_end(s);
 }
 
+static void apply_and_wait(struct cnode *n, const char *doc)
+{
+    struct ccall k;
+    ccall_begin(&k, n, "change.apply", "{'yes':true,'docs':[%s]}", doc);
+    const struct value *result = ccall_wait(&k, 10000);
+    assert_string_equal(ccall_code(&k), "");
+    assert_non_null(result);
+    ccall_end(&k);
+}
+
+#define ON_TWO "'nodes':['n2','n3']"
+#define PAIR "'spec':{'underlay':'eth2','endpoints':[{'node':'n2'},{'node':'n3'}]}"
+
+/* A name, a VNI or a pair of ends can be claimed as soon as the change that gave it up is answered,
+ * however slow the founder is. */
+static void a_released_claim_is_free_at_once(void **state)
+{
+    static const struct {
+        const char *claims, *releases, *claims_again;
+    } rows[] = {
+        {"{'kind':'switch','name':'a'," ON_TWO "}", "{'op':'delete','kind':'switch','name':'a'}",
+            "{'kind':'switch','name':'a'," ON_TWO "}"},
+        {"{'kind':'switch','name':'a'," ON_TWO "}",
+            "{'op':'set','kind':'switch','name':'a','to':'b','nodes':['n2']}",
+            "{'kind':'switch','name':'a'," ON_TWO "}"},
+        {"{'kind':'overlay','name':'a'," ON_TWO ",'spec':{'underlay':'eth2','vni':7}}",
+            "{'op':'delete','kind':'overlay','name':'a'}",
+            "{'kind':'overlay','name':'b'," ON_TWO ",'spec':{'underlay':'eth2','vni':7}}"},
+        {"{'kind':'overlay','name':'a'," PAIR "}", "{'op':'delete','kind':'overlay','name':'a'}",
+            "{'kind':'overlay','name':'b'," PAIR "}"},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        struct story *s = story_of(3);
+        apply_and_wait(&s->c.node[2], rows[i].claims);
+        net_stall(&s->c.net, 0, s->c.net.now_us + 200 * 1000);
+        apply_and_wait(&s->c.node[2], rows[i].releases);
+        apply_and_wait(&s->c.node[2], rows[i].claims_again);
+        story_end(s);
+    }
+}
+
+/* The wait for the founder ends when it is found dead. */
+static void a_deletion_needs_no_founder(void **state)
+{
+    struct story *s = story_of(3);
+    (void)state;
+    apply_and_wait(&s->c.node[2], "{'kind':'switch','name':'a'," ON_TWO "}");
+    cnode_crash(&s->c.node[0]);
+    apply_and_wait(&s->c.node[2], "{'op':'delete','kind':'switch','name':'a'}");
+    cnode_restart(&s->c.node[0]);
+    story_end(s);
+}
+
 static const struct CMUnitTest tests[] = {
     cmocka_unit_test(a_node_joins),
     cmocka_unit_test(a_token_is_raced),
@@ -480,6 +534,8 @@ static const struct CMUnitTest tests[] = {
     cmocka_unit_test(a_split_heals),
     cmocka_unit_test(a_node_is_removed),
     cmocka_unit_test(two_nodes_claim_one_vni),
+    cmocka_unit_test(a_released_claim_is_free_at_once),
+    cmocka_unit_test(a_deletion_needs_no_founder),
     cmocka_unit_test(a_joiner_may_be_killed_at_any_moment),
     cmocka_unit_test(who_was_removed_is_told_again),
     cmocka_unit_test(who_is_off_is_asked_for_force),

@@ -507,6 +507,8 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
     bool deletes = false;
     if (ledger_standing(a->ledger, c) == STANDING_WAITS)
         return agent_acceptor_is_reached(a); /* else nobody knows how long it takes */
+    if (agent_acceptor_is_reached(a) && ledger_owes_release(a->ledger, a->intent, c))
+        return true; /* the next change may claim the same */
     for (size_t i = 0; i < c->ops_n; i++) {
         yield();
         const struct object *o = intent_get(a->intent, &c->ops[i].object->id);
