@@ -1,0 +1,85 @@
+// The session, and calls of the agent's API over HTTP.
+import { signal } from "@preact/signals";
+import type { Problem, Session } from "./types";
+
+/** Undefined until the agent has said whether there is a session, null when there is none. */
+export const session = signal<Session | null>();
+/** Why the last link was refused. */
+export const signInProblem = signal<Problem>();
+
+export class ApiError extends Error {
+  constructor(readonly problem: Problem) {
+    super(problem.what);
+  }
+}
+
+/** What to tell the user about anything that a call threw. */
+export function problemOf(error: unknown): Problem {
+  if (error instanceof ApiError) return error.problem;
+  return {
+    code: "offline",
+    what: `${location.host} does not answer`,
+    why: "the connection was lost",
+    fix: "check that kard runs there, then try again",
+  };
+}
+
+async function request(method: string, path: string, body?: object, abort?: AbortSignal) {
+  const response = await fetch(path, {
+    method,
+    headers: { "Content-Type": "application/json", "X-CSRF-Token": session.peek()?.csrf ?? "" },
+    body: JSON.stringify(body),
+    signal: abort,
+  });
+  if (response.ok) return response;
+  if (response.status === 401) session.value = null;
+  throw new ApiError(((await response.json()) as { error: Problem }).error);
+}
+
+/** Trades a ticket for a session; without a ticket, asks for the session of the cookie. */
+export async function signIn(ticket?: string) {
+  const response = await (ticket ? request("POST", "/session", { ticket }) : request("GET", "/session"));
+  session.value = (await response.json()) as Session;
+}
+
+export async function signOut() {
+  await request("DELETE", "/session");
+  session.value = null;
+}
+
+/** Signs in with the ticket in the address, now and when another link is pasted into this tab. */
+export function startSession() {
+  const enter = async () => {
+    const ticket = /^#ticket=(.+)/.exec(location.hash)?.[1];
+    if (ticket) {
+      location.replace("#/");
+      signInProblem.value = await signIn(ticket).then(() => undefined, problemOf);
+    }
+    if (!session.value) await signIn().catch(() => (session.value = null));
+  };
+  addEventListener("hashchange", () => void enter());
+  void enter();
+}
+
+/** Calls one method. The events that it streams before its result go to `onEvent`. */
+export async function call<Result, Event = never>(
+  method: string,
+  params: object = {},
+  options: { onEvent?: (event: Event) => void; signal?: AbortSignal } = {},
+): Promise<Result> {
+  const response = await request("POST", "/api", { id: 1, method, params }, options.signal);
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+  let last: { event?: Event; result?: Result; error?: Problem } = {};
+  let rest = "";
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const lines = (rest + chunk.value).split("\n");
+    rest = lines.pop()!;
+    for (const line of lines.filter(Boolean)) {
+      last = JSON.parse(line) as typeof last;
+      if (last.event) options.onEvent?.(last.event);
+    }
+  }
+  if (last.error) throw new ApiError(last.error);
+  if (last.result === undefined) throw new Error("the answer was cut off");
+  return last.result;
+}

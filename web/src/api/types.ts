@@ -1,0 +1,88 @@
+// What the agent answers, as far as the page reads it (docs/api.md).
+
+export type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
+export type Spec = Record<string, Json>;
+
+export interface Problem {
+  code: string;
+  what: string;
+  why?: string;
+  fix?: string;
+  at?: string;
+  errors?: Problem[];
+  warnings?: Problem[];
+}
+
+export interface Session {
+  user: string;
+  role: "read" | "write";
+  csrf: string;
+}
+
+/** Names an object. `node` is given for an object that one node has alone. */
+export interface ObjectRef {
+  kind: string;
+  name: string;
+  node?: string;
+}
+
+export interface ObjectStatus {
+  state: string;
+  reason?: Problem;
+  since?: string;
+}
+
+export interface KarObject {
+  kind: string;
+  name: string;
+  id: string;
+  rev: string;
+  nodes?: Json;
+  spec: Spec;
+  changed: string;
+  author: string;
+  vni?: number;
+  status: Record<string, ObjectStatus>;
+}
+
+export interface NodeStatus {
+  name: string;
+  id: string;
+  self: boolean;
+  state: string;
+  member: string;
+  converged: boolean;
+  objects: Record<string, number>;
+  heard_ms?: number;
+  rtt_ms?: number;
+  at?: string;
+  in_sync?: boolean;
+  version?: string;
+  paused?: { until: string; by: string };
+}
+
+export interface AgentInfo {
+  version: string;
+  node: { name: string; id: string } | null;
+  cluster: { name: string; id: string } | null;
+}
+
+export interface Change {
+  change: string;
+  at: string;
+  origin: string;
+  author: string;
+  message?: string;
+  standing?: string;
+  docs: { op: string; kind: string; name: string }[];
+}
+
+export interface WatchEvent {
+  type: string;
+  at?: string;
+  kind?: string;
+  name?: string;
+  node?: string;
+  state?: string;
+  reason?: Problem;
+}

@@ -1,0 +1,27 @@
+// The address is the page's state: #/VIEW?NAME=VALUE. Filters and the selection can be sent as a link.
+import { computed, signal } from "@preact/signals";
+
+export type Params = Record<string, string | undefined>;
+
+const hash = signal(location.hash);
+addEventListener("hashchange", () => (hash.value = location.hash));
+
+export const view = computed(() => /^#\/(\w+)/.exec(hash.value)?.[1] ?? "overview");
+export const params = computed<Params>(() =>
+  Object.fromEntries(new URLSearchParams(hash.value.split("?")[1])),
+);
+
+export function href(to: string, values: Params = {}) {
+  const given = Object.entries(values).filter((entry): entry is [string, string] => !!entry[1]);
+  return `#/${to}${given.length ? "?" : ""}${new URLSearchParams(given)}`;
+}
+
+export function go(to: string, values?: Params) {
+  hash.value = location.hash = href(to, values);
+}
+
+/** Changes parameters of this view without a new entry in the browser's history. */
+export function setParams(values: Params) {
+  hash.value = href(view.value, { ...params.value, ...values });
+  history.replaceState(null, "", hash.value);
+}

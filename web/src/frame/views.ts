@@ -1,0 +1,4 @@
+// The views by their name in the address.
+import type { ComponentType } from "preact";
+
+export const views = new Map<string, ComponentType>();

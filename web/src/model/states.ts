@@ -1,0 +1,21 @@
+// The API's states in five classes, and which of several is the worst.
+
+/** Worst first: not known, stopped, needs a look, under way, as asked. */
+const TONES = ["gone", "stop", "look", "move", "ok"] as const;
+export type Tone = (typeof TONES)[number];
+
+const STATES: Record<Tone, string[]> = {
+  gone: ["unreachable", "stopped", "unknown", "inactive", "no cable"],
+  stop: ["failed", "blocked", "rolled-back", "no link", "refused", "fail"],
+  look: [],
+  move: ["pending", "waiting", "applying"],
+  ok: ["active", "repaired", "alive", "up", "ok"],
+};
+
+/** Every state that is not listed needs a look, also one that only a newer agent knows. */
+export const toneOf = (state: string) => TONES.find((tone) => STATES[tone].includes(state)) ?? "look";
+export const isAsAsked = (state: string) => STATES.ok.includes(state);
+export const rankOf = (state: string) => TONES.indexOf(toneOf(state));
+
+export const worstOf = (states: string[]) =>
+  states.reduce((worst, state) => (rankOf(state) < rankOf(worst) ? state : worst), "active");

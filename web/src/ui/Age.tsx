@@ -1,0 +1,15 @@
+// How long ago something was; the full time shows on hover.
+import { signal } from "@preact/signals";
+import { age } from "../model/format";
+
+const now = signal(0);
+setInterval(() => (now.value = Date.now()), 5000);
+
+export function Age({ at }: { at: string }) {
+  const time = new Date(at);
+  return (
+    <time dateTime={at} title={time.toLocaleString()}>
+      {age(Math.max(now.value, Date.now()) - +time)}
+    </time>
+  );
+}
