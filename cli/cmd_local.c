@@ -6,6 +6,21 @@
 #include "cli/complete.h"
 #include "cli/help.h"
 
+static int explain_as_data(struct cli *c, const char *path)
+{
+    static const struct view view = {0};
+    const struct kind_info *kind = NULL;
+    const struct field *field = NULL;
+    struct err e;
+
+    if (path && schema_path(path, &kind, &field, &e) < 0)
+        return cli_fail(c, &e);
+    struct value *v = field ? schema_describe_field(field) : schema_describe(kind);
+    c->output->print(&c->out, &view, v);
+    value_free(v);
+    return EXIT_DONE;
+}
+
 int run_explain(struct cli *c, const struct invocation *in)
 {
     const char *path = argument(in, 0);
@@ -13,6 +28,8 @@ int run_explain(struct cli *c, const struct invocation *in)
     struct buf b = BUF_INIT;
     struct err e;
 
+    if (!c->output->is_for_people)
+        return explain_as_data(c, path);
     if (path) {
         if (schema_explain(path, &b, &e) < 0)
             return cli_fail(c, &e);

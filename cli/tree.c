@@ -296,6 +296,7 @@ static const struct command after_kinds[] = {
         .help = "explain a kind of object or one of its fields",
         .example = "karctl explain\nkarctl explain vlan\nkarctl explain vlan.tag",
         .arguments = {{"KIND[.FIELD]", OF_PATH, .optional = true}},
+        .options = READING,
         .run = run_explain},
     {.name = "version",
         .help = "show the versions of karctl and of the agent",

@@ -49,6 +49,7 @@ const struct method *const api_methods[] = {
     &method_object_list,
     &method_object_show,
     &method_overlay_hold,
+    &method_schema,
     &method_status,
     &method_switch_macs,
     &method_token_create,

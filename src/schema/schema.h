@@ -137,5 +137,12 @@ void schema_to_json_schema(struct buf *ret);
 void schema_to_markdown(struct buf *ret);
 /* explain: a kind, or one field (path "vlan.tag"). Errors: ERR_KIND_UNKNOWN, ERR_FIELD_UNKNOWN. */
 int schema_explain(const char *path, struct buf *ret, struct err *e);
+/* What such a path names; *ret_field is NULL for a kind. The same errors. */
+int schema_path(const char *path, const struct kind_info **ret_kind, const struct field **ret_field,
+    struct err *e);
+/* {kinds: […]} of one kind or (NULL) all, and one field of it, as docs/api.md describes them under
+ * `schema`. The caller's. */
+struct value *schema_describe(const struct kind_info *only);
+struct value *schema_describe_field(const struct field *f);
 
 #endif

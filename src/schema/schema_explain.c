@@ -186,7 +186,8 @@ static void explain_kind(const struct kind_info *k, struct buf *ret)
     }
 }
 
-int schema_explain(const char *path, struct buf *ret, struct err *e)
+int schema_path(const char *path, const struct kind_info **ret_kind, const struct field **ret_field,
+    struct err *e)
 {
     char name[64];
     size_t n = strcspn(path, ".");
@@ -194,10 +195,6 @@ int schema_explain(const char *path, struct buf *ret, struct err *e)
     const struct kind_info *k = schema_kind(name);
     if (!k)
         return schema_kind_unknown(name, e);
-    if (!path[n]) {
-        explain_kind(k, ret);
-        return 0;
-    }
     const struct field *fields = k->fields, *f = NULL, *inside = NULL;
     for (const char *p = path + n; *p; p += n) {
         p++;
@@ -209,8 +206,21 @@ int schema_explain(const char *path, struct buf *ret, struct err *e)
             return schema_field_unknown(k, inside, name, e);
         fields = f->fields;
     }
-    explain_field(path, f, ret);
+    *ret_kind = k;
+    *ret_field = f;
     return 0;
+}
+
+int schema_explain(const char *path, struct buf *ret, struct err *e)
+{
+    const struct kind_info *k = NULL;
+    const struct field *f = NULL;
+    int r = schema_path(path, &k, &f, e);
+    if (f)
+        explain_field(path, f, ret);
+    else if (k)
+        explain_kind(k, ret);
+    return r;
 }
 
 /* --- docs/reference.md --- */
