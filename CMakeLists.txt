@@ -12,6 +12,7 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(GNUInstallDirs)
 include(kar_bpf)
 include(kar_flags)
+include(kar_page)
 include(kar_rooms)
 
 add_subdirectory(src)

@@ -19,6 +19,7 @@ struct cli {
     bool no_color;                            /* NO_COLOR is set */
     const char *env_socket, *env_root;        /* KARD_SOCKET, KARD_ROOT; may be NULL */
     bool (*login)(char ret_address[IP_TEXT]); /* login_find; NULL: nobody came by SSH */
+    bool (*browse)(const char *url);          /* browser_open; NULL: there is no browser */
     const char *editor;   /* VISUAL, EDITOR, vi; NULL: none, and no terminal for vi */
     const char *typed_by; /* who became root to run this, and is the author; NULL: who runs it */
     char *const *argv;    /* as given, for the hidden command of completion */
@@ -57,6 +58,7 @@ int run_adopt(struct cli *c, const struct invocation *in);
 int run_release(struct cli *c, const struct invocation *in);
 int run_watch(struct cli *c, const struct invocation *in);
 int run_explain(struct cli *c, const struct invocation *in);
+int run_web(struct cli *c, const struct invocation *in);
 int run_version(struct cli *c, const struct invocation *in);
 int run_help(struct cli *c, const struct invocation *in);
 int run_completion(struct cli *c, const struct invocation *in);

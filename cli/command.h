@@ -62,6 +62,8 @@ enum option_id { /* in the order in which help shows them */
     O_TOKEN_NODE, /* the node that made a token */
     O_OF_NODE,    /* whose answer it is */
     O_FOR,
+    O_READ_ONLY,
+    O_NO_OPEN,
     O_DRY_RUN,
     O_MESSAGE,
     O_YES,
@@ -128,7 +130,7 @@ struct command {
 /* karctl itself, the root of the tree. */
 const struct command *command_root(void);
 extern const struct command history_commands[], conflicts_commands[], token_commands[],
-    adopt_commands[], release_commands[];
+    adopt_commands[], release_commands[], web_commands[];
 
 /* The child of this name or alias; NULL when there is none. */
 const struct command *command_child(const struct command *c, const char *word);

@@ -5,6 +5,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "cli/browser.h"
 #include "cli/cli.h"
 #include "cli/login.h"
 
@@ -62,6 +63,7 @@ int main(int argc, char **argv)
     c.env_socket = getenv("KARD_SOCKET");
     c.env_root = getenv("KARD_ROOT");
     c.login = login_find;
+    c.browse = browser_open;
     c.editor = editor_of_operator();
     if (geteuid() == 0)
         c.typed_by = getenv("SUDO_USER") ? getenv("SUDO_USER") : getenv("DOAS_USER");

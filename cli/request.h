@@ -46,6 +46,7 @@ void build_history(const struct invocation *in, struct request *r);
 void build_history_show(const struct invocation *in, struct request *r);
 void build_history_diff(const struct invocation *in, struct request *r);
 void build_export(const struct invocation *in, struct request *r);
+void build_web(const struct invocation *in, struct request *r);
 void build_watch(const struct invocation *in, struct request *r);
 void build_files(const struct invocation *in, struct request *r);  /* plan, diff, apply */
 void build_object(const struct invocation *in, struct request *r); /* create, set, delete */

@@ -102,7 +102,8 @@ static int name_cluster(struct cli *c, struct client *client, struct request *r)
 /* Who sets a node up gets there through its management interface. */
 static void name_login(const struct cli *c, struct request *r)
 {
-    bool sets_up = strcmp(r->method, "cluster.init") == 0 || strcmp(r->method, "cluster.join") == 0;
+    bool sets_up = strcmp(r->method, "cluster.init") == 0 ||
+                   strcmp(r->method, "cluster.join") == 0 || strcmp(r->method, "web.link") == 0;
     char address[IP_TEXT];
 
     if (sets_up && c->login && c->login(address))

@@ -3,5 +3,5 @@
 add_library(vmlink_frame STATIC vmlink/frame.c)
 target_link_libraries(vmlink_frame PUBLIC kar_flags)
 target_include_directories(vmlink_frame PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/vmlink)
-add_executable(vmlink vmlink/main.c vmlink/host.c vmlink/guest.c vmlink/tsc.c)
+add_executable(vmlink vmlink/main.c vmlink/host.c vmlink/guest.c vmlink/tsc.c vmlink/forward.c)
 target_link_libraries(vmlink PRIVATE vmlink_frame util)

@@ -63,16 +63,17 @@ add_subdirectory(vale/client)
 
 file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})
-list(FILTER api_files EXCLUDE REGEX "_uv\\.c$")
+list(FILTER api_files EXCLUDE REGEX "_(uv|mhd)\\.c$")
 list(FILTER api_uv INCLUDE REGEX "_uv\\.c$")
 kar_room(api SOURCES ${api_files} ROOMS intent PKG jansson)
 kar_room(api_uv SOURCES ${api_uv} ROOMS api PKG libuv)
+kar_room(api_mhd SOURCES api/server_http_mhd.c ROOMS api PKG libmicrohttpd)
 
 # The agent: everything that kard is, without libuv, so that one process can run hundreds of them.
 file(GLOB kard_files CONFIGURE_DEPENDS kard/*.c agent/*.c agent/*/*.c)
 set(kard_uv ${kard_files})
-list(FILTER kard_files EXCLUDE REGEX "(_uv|main)\\.c$")
-list(FILTER kard_uv INCLUDE REGEX "(_uv|main)\\.c$")
+list(FILTER kard_files EXCLUDE REGEX "(_uv|_gnutls|main)\\.c$")
+list(FILTER kard_uv INCLUDE REGEX "(_uv|_gnutls|main)\\.c$")
 kar_room(agent SOURCES ${kard_files} ROOMS store schema_yaml netcfg api gossip vale vale_linux)
 
 # The sockets, apart from the process so that a test can have them.
@@ -83,7 +84,8 @@ kar_room(transport SOURCES ${transport_uv} ROOMS agent PKG libuv)
 
 if(kard_uv)
     add_executable(kard ${kard_uv})
-    target_link_libraries(kard PRIVATE agent transport api_uv store_lmdb schema_yaml netcfg_nl)
-    kar_pkg(kard libuv)
+    target_link_libraries(kard PRIVATE agent transport api_uv api_mhd store_lmdb schema_yaml netcfg_nl)
+    kar_pkg(kard libuv gnutls)
+    kar_page(kard)
     install(TARGETS kard DESTINATION ${CMAKE_INSTALL_SBINDIR})
 endif()

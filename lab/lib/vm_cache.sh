@@ -95,6 +95,7 @@ vmlink_make() {
     out=$vm_cache/vmlink-$(cat "$vm_lab"/vmlink/*.[ch] | sha256sum | cut -c1-16)
     if [ ! -x "$out" ]; then
         need cc
+        mkdir -p "$vm_cache"
         cc -std=gnu11 -O2 -static -D_GNU_SOURCE -o "$out.$$" "$vm_lab"/vmlink/*.c ||
             die "cannot compile lab/vmlink" "run scripts/install-deps build"
         mv "$out.$$" "$out"

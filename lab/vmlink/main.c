@@ -5,6 +5,9 @@
  *                                                          code; 255 when the guest is gone
  *   vmlink guest                                           serves every port that is there
  *   vmlink tsc                                             the kHz that the guest's clock counts in
+ *   vmlink forward COMMAND…                                prints a free port of 127.0.0.1, and
+ *                                                          forwards it to COMMAND, which runs
+ *   vmlink connect PORT                                    somewhere else
  */
 #include "vmlink.h"
 
@@ -19,9 +22,15 @@ int main(int argc, char **argv)
         return guest_main();
     if (argc == 2 && strcmp(argv[1], "tsc") == 0)
         return tsc_main();
+    if (argc > 2 && strcmp(argv[1], "forward") == 0)
+        return forward_main(argv + 2);
+    if (argc == 3 && strcmp(argv[1], "connect") == 0)
+        return connect_main(argv[2]);
     fputs("usage: vmlink host [-t] [-w SECONDS] [-C DIR] PATH COMMAND...\n"
           "       vmlink guest\n"
-          "       vmlink tsc\n",
+          "       vmlink tsc\n"
+          "       vmlink forward COMMAND...\n"
+          "       vmlink connect PORT\n",
         stderr);
     return 2;
 }

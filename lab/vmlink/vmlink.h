@@ -11,5 +11,7 @@
 int host_main(int argc, char **argv);
 int guest_main(void);
 int tsc_main(void);
+int forward_main(char **command);
+int connect_main(const char *port);
 
 #endif

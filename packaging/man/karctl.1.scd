@@ -960,6 +960,24 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl conflicts settle vlan storage --take 91bb0d2e
 	```
 
+*karctl web \[COMMAND\] \[options\]*
+	Print and open a one\-time link to this node's web page.
+
+	The link signs one browser in for 12 hours, with your name and your rights\. On a
+	terminal it is opened by the program in BROWSER, or on a desktop by xdg\-open\.
+
+	```
+	karctl web
+	karctl web --read-only --no-open
+	```
+
+*karctl web revoke \[options\]*
+	Sign out every browser on this node, and cancel unused links.
+
+	```
+	karctl web revoke
+	```
+
 *karctl doctor \[options\]*
 	Check this node: kernel, store, rights, neighbours of kar.
 
@@ -1078,6 +1096,12 @@ A change is checked as a whole before anything happens: all errors of all files 
 
 *\-\-for* _TIME_
 	How long: 1h (default), 30m; at most 7 days (168h).
+
+*\-\-read\-only*
+	The link's user may look, not change.
+
+*\-\-no\-open*
+	Only print the link.
 
 *\-\-dry\-run*
 	Show the plan and change nothing.

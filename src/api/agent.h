@@ -105,6 +105,7 @@ struct agent_node_ask { /* copied */
  * docs/api.md marks the parameter with `?`. */
 struct agent_api {
     void *ctx;
+    struct http_site *site; /* the web server beside the agent; NULL: none */
 
     int (*info)(void *ctx, struct value **ret, struct err *e);
     int (*object_list)(void *ctx, const struct kind_info *kind, const char *node,

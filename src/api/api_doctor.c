@@ -1,4 +1,5 @@
 /* api_doctor.c: what is wrong around the agent, and what to do about it. */
+#include "api/http_site.h"
 #include "api/methods.h"
 #include "schema/object.h"
 
@@ -14,6 +15,8 @@ static void run_doctor(struct api_call *call, struct value *params)
     struct value *v = NULL;
     struct err e = {0};
     int r = a->doctor(a->ctx, &v, &e);
+    if (r == 0 && a->site)
+        value_add(value_get(v, "checks"), http_site_check(a->site));
     api_answer(call, r, v, &e);
 }
 

@@ -14,6 +14,7 @@ struct api_call {
     struct agent_api *agent;
     struct api_peer peer;
     struct value *id; /* NULL: answered with null */
+    api_format_fn format;
     api_send_fn send;
     void *ctx;
     struct agent_task *task;
@@ -59,6 +60,8 @@ const struct method *const api_methods[] = {
     &method_vale_macs,
     &method_vale_stats,
     &method_watch,
+    &method_web_link,
+    &method_web_revoke,
     &method_why,
     NULL,
 };
@@ -139,8 +142,13 @@ static void line_bound(const struct value *id, struct buf *line)
 static bool call_send(struct api_call *call, const char *member, struct value *body, bool last)
 {
     struct buf line = BUF_INIT;
-    line_write(call->id, member, body, &line);
-    line_bound(call->id, &line);
+    if (call->format) {
+        call->format(call->ctx, member, body, &line);
+        value_free(body);
+    } else {
+        line_write(call->id, member, body, &line);
+        line_bound(call->id, &line);
+    }
     bool taken = call->send(call->ctx, &line, last);
     buf_done(&line);
     if (last) {
@@ -387,6 +395,10 @@ static int peer_check(const struct api_peer *peer, const struct method *m, struc
 {
     if (m->writes ? peer->may_write : peer->may_read)
         return 0;
+    if (peer->is_browser)
+        return err_set(e, ERR_DENIED, what("%s may not change anything here", peer->user),
+            why("this session is read-only"),
+            fix("run karctl web as root or as a member of group kard, and open its link"));
     return err_set(e, ERR_DENIED,
         what("%s may not %s", peer->user, m->writes ? "change anything here" : "ask this agent"),
         why("only root and the members of group kard may"),
@@ -403,6 +415,17 @@ static bool ask_elsewhere(struct api_call *call, const struct method *m, const s
     struct agent_sink sink = api_sink(call);
     api_wait(call, a->ask(a->ctx, node, m->name, params, &sink));
     return true;
+}
+
+static void params_from_session(
+    const struct api_peer *peer, const struct method *m, struct value *params)
+{
+    char address[IP_TEXT];
+    if (param_find(m, "author"))
+        value_set_text(params, "author", peer->user);
+    if (param_find(m, "login"))
+        value_set(params, "login",
+            peer->login.family ? value_text(ip_format(&peer->login, address)) : NULL);
 }
 
 static int request_run(struct api_call *call, struct value *request, struct err *e)
@@ -424,6 +447,8 @@ static int request_run(struct api_call *call, struct value *request, struct err 
         r = params_check(m, params, e);
     if (r == 0) {
         call->endless = m->endless;
+        if (call->peer.is_browser)
+            params_from_session(&call->peer, m, params);
         if (!ask_elsewhere(call, m, params))
             m->run(call, params);
     }
@@ -448,9 +473,15 @@ bool api_line_is_quick(const char *line, size_t n)
 struct api_call *api_line(struct agent_api *agent, const struct api_peer *peer, const char *line,
     size_t n, api_send_fn send, void *ctx)
 {
+    return api_line_formatted(agent, peer, line, n, NULL, send, ctx);
+}
+
+struct api_call *api_line_formatted(struct agent_api *agent, const struct api_peer *peer,
+    const char *line, size_t n, api_format_fn format, api_send_fn send, void *ctx)
+{
     struct api_call *call = MEM_NEW(struct api_call);
     *call = (struct api_call){
-        .agent = agent, .peer = *peer, .send = send, .ctx = ctx, .inside = true};
+        .agent = agent, .peer = *peer, .format = format, .send = send, .ctx = ctx, .inside = true};
     struct value *request = NULL;
     struct err e = {0};
     int r = n > API_LINE_MAX ? err_set(&e, ERR_LIMIT,

@@ -7,6 +7,7 @@
 #define KAR_API_METHOD_H
 
 #include "api/agent.h"
+#include "base/addr.h"
 #include "base/id.h"
 #include "schema/value.h"
 
@@ -16,14 +17,18 @@ enum {
     API_ID_MAX = 128,          /* bytes of a textual id: it is repeated in every answer */
     API_CALLS_MAX = 64,        /* calls of one connection not yet answered */
     API_CONNECTIONS_MAX = 256,
+    API_EVENTS_BYTES_MAX = 1 << 20, /* queued for one caller before events are refused */
+    API_USER_MAX = 63,
 };
 
-struct api_peer { /* who asks, by SO_PEERCRED */
+struct api_peer { /* who asks, by SO_PEERCRED or by a session */
     uint32_t uid, pid;
-    char user[64];
+    char user[API_USER_MAX + 1];
     bool may_read, may_write;
-    bool is_node; /* another node asks, for somebody there: nothing is passed on to a third */
-    node_id node; /* which */
+    bool is_node;    /* another node asks, for somebody there: nothing is passed on to a third */
+    node_id node;    /* which */
+    bool is_browser; /* cannot choose the parameters `author` and `login` */
+    struct ip login; /* of a browser: the address of this host that its connection depends on */
 };
 
 struct api_call;
@@ -63,6 +68,12 @@ extern const struct method *const api_methods[]; /* NULL-terminated, sorted by n
  * The returned call may be cancelled while it is not over; NULL when it is over already. */
 struct api_call *api_line(struct agent_api *agent, const struct api_peer *peer, const char *line,
     size_t n, api_send_fn send, void *ctx);
+/* The same for a carrier that does not send JSON lines: `format` appends what is to be sent for an
+ * "event", "result" or "error". NULL: JSON lines. */
+typedef void (*api_format_fn)(
+    void *ctx, const char *member, const struct value *body, struct buf *ret);
+struct api_call *api_line_formatted(struct agent_api *agent, const struct api_peer *peer,
+    const char *line, size_t n, api_format_fn format, api_send_fn send, void *ctx);
 /* Whether the line asks for a quick method: then api_line may be called in the middle of the
  * agent's work, else only when nothing is under way there. */
 bool api_line_is_quick(const char *line, size_t n);

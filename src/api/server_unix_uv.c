@@ -9,7 +9,7 @@
  *   - a line beyond API_LINE_MAX: one error line, closed when it is out;
  *   - too many calls not answered: that call fails, the connection stays;
  *   - a reader slower than its answers: requests are not read until it caught up; events beyond
- *     EVENTS_BYTES_MAX are refused to who sends them (a watch then ends with an error);
+ *     API_EVENTS_BYTES_MAX are refused to who sends them (a watch then ends with an error);
  *   - all connections together beyond SERVER_BYTES_MAX: the one that goes beyond is closed;
  *   - the peer is gone: its calls are cancelled. A peer that only finished writing still gets its
  *     answers; a watch ends, since nothing would tell us of its leaving. */
@@ -21,6 +21,7 @@
 #include <unistd.h>
 #include <uv.h>
 
+#include "api/turns.h"
 #include "api/unix_socket.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -29,7 +30,6 @@ enum {
     LISTEN_BACKLOG = 128,
     PLACES_FOR_WRITERS = 32,      /* of API_CONNECTIONS_MAX: readers cannot lock an operator out */
     READ_BYTES = 64 * 1024,       /* one read; shared by all connections */
-    EVENTS_BYTES_MAX = 1 << 20,   /* queued on one connection before events are refused */
     PAUSE_BYTES = 4 << 20,        /* queued on one connection before we stop reading from it */
     SERVER_BYTES_MAX = 256 << 20, /* in and out of all connections: the largest answer is ~30 MiB */
 };
@@ -51,12 +51,11 @@ struct conn {
     struct conn_call *calls;
     size_t calls_n;
     size_t out_bytes;
-    bool paused;    /* not read from until its queue is empty */
-    bool ending;    /* nothing more is read; closed when answers are out */
-    bool closing;   /* uv_close was called */
-    uint64_t waits; /* for its turn, and is not read from: the smallest is next. 0: it does not */
-    bool quick;     /* the line that waits may be answered in the middle of other work */
-    bool has_turn;  /* its next line is run */
+    bool paused;        /* not read from until its queue is empty */
+    bool ending;        /* nothing more is read; closed when answers are out */
+    bool closing;       /* uv_close was called */
+    struct turn turn;   /* while it is queued, the connection is not read from */
+    bool has_turn;      /* its next line is run */
     bool ended, closed; /* by the peer, by us: the agent hears of it in server_unix_work */
 };
 
@@ -70,8 +69,8 @@ struct server_unix {
     size_t bytes; /* in and out, all connections */
     bool closing;
     bool in_turns;
-    uint64_t turns;       /* ever waited for */
-    size_t waiting, late; /* connections with `waits`; with `ended` or `closed` */
+    struct turns turns;
+    size_t late; /* connections with `ended` or `closed` */
     char read_space[READ_BYTES];
 };
 
@@ -165,7 +164,7 @@ static bool call_line(void *ctx, struct buf *line, bool last)
 {
     struct conn_call *k = ctx;
     struct conn *c = k->conn;
-    if (!last && (c->closing || c->out_bytes + line->n > EVENTS_BYTES_MAX))
+    if (!last && (c->closing || c->out_bytes + line->n > API_EVENTS_BYTES_MAX))
         return false;
     conn_write(c, line);
     if (last && !k->call) {
@@ -238,9 +237,7 @@ static bool waits_for_turn(struct conn *c, const char *line, size_t n)
         c->has_turn = false;
         return false;
     }
-    c->waits = ++s->turns;
-    c->quick = api_line_is_quick(line, n);
-    s->waiting++;
+    turns_add(&s->turns, &c->turn, api_line_is_quick(line, n));
     uv_read_stop((uv_stream_t *)&c->pipe);
     return true;
 }
@@ -290,7 +287,7 @@ static void conn_lines(struct conn *c)
     c->server->bytes -= done;
     if (c->in.n == 0 && c->in.cap > READ_BYTES)
         buf_done(&c->in);
-    if (!c->paused && !c->waits && c->in.n > API_LINE_MAX)
+    if (!c->paused && !c->turn.number && c->in.n > API_LINE_MAX)
         line_too_long(c);
 }
 
@@ -353,15 +350,22 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *b)
 static void conn_go_on(struct conn *c)
 {
     conn_lines(c);
-    if (!c->closing && !c->ending && !c->paused && !c->waits &&
+    if (!c->closing && !c->ending && !c->paused && !c->turn.number &&
         uv_read_start((uv_stream_t *)&c->pipe, on_space, on_read) < 0)
         conn_close(c);
+}
+
+static void conn_take_turn(void *ctx)
+{
+    struct conn *c = ctx;
+    c->has_turn = true;
+    conn_go_on(c);
 }
 
 static void resumed(struct conn *c)
 {
     c->paused = false;
-    if (!c->waits && !c->ended)
+    if (!c->turn.number && !c->ended)
         conn_go_on(c);
 }
 
@@ -371,8 +375,7 @@ static void conn_free(struct conn *c)
 {
     struct server_unix *s = c->server;
     calls_cancel(c, false);
-    if (c->waits)
-        s->waiting--;
+    turns_remove(&s->turns, &c->turn);
     if (c->ended)
         s->late--;
     s->bytes -= c->in.n;
@@ -449,6 +452,7 @@ static void on_connection(uv_stream_t *listener, int status)
     }
     struct conn *c = MEM_NEW(struct conn);
     c->server = s;
+    c->turn = (struct turn){.run = conn_take_turn, .ctx = c};
     c->link = &s->conns;
     c->next = s->conns;
     if (c->next)
@@ -487,44 +491,21 @@ static void see_to_late(struct server_unix *s)
     }
 }
 
-/* Who waits longest. */
-static struct conn *conn_next(const struct server_unix *s, bool quick)
-{
-    struct conn *first = NULL;
-    for (struct conn *c = s->waiting ? s->conns : NULL; c; c = c->next)
-        if (c->waits && (c->quick || !quick) && (!first || c->waits < first->waits))
-            first = c;
-    return first;
-}
-
-static void conn_take_turn(struct conn *c)
-{
-    c->waits = 0;
-    c->server->waiting--;
-    c->has_turn = true;
-    conn_go_on(c);
-}
-
 bool server_unix_work(struct server_unix *s)
 {
     if (s->late)
         see_to_late(s);
-    struct conn *c = conn_next(s, false);
-    if (c)
-        conn_take_turn(c);
-    return c != NULL;
+    return turns_run_one(&s->turns);
 }
 
 void server_unix_work_quick(struct server_unix *s)
 {
-    uint64_t last = s->turns; /* who asks again meanwhile waits until the next time */
-    for (struct conn *c; (c = conn_next(s, true)) && c->waits <= last;)
-        conn_take_turn(c);
+    turns_run_quick(&s->turns);
 }
 
 bool server_unix_waits(const struct server_unix *s)
 {
-    return s->waiting || s->late;
+    return s->turns.first || s->late;
 }
 
 /* --- life ------------------------------------------------------------------------------------ */

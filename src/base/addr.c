@@ -91,6 +91,12 @@ bool ip_is_multicast(const struct ip *a)
 }
 
 /* RFC 3927 and RFC 4291 §2.5.6. */
+bool ip_is_loopback(const struct ip *a)
+{
+    static const struct ip v6 = {.family = 6, .b[15] = 1};
+    return a->family == 4 ? a->b[0] == 127 : ip_cmp(a, &v6) == 0;
+}
+
 bool ip_is_link_local(const struct ip *a)
 {
     if (a->family == 4)

@@ -47,6 +47,7 @@ unsigned ip_bits(const struct ip *a); /* 32 or 128 */
 size_t ip_owner_bytes(const struct ip *a);
 bool ip_same_owner(const struct ip *a, const struct ip *b);
 bool ip_is_multicast(const struct ip *a);
+bool ip_is_loopback(const struct ip *a);
 bool ip_is_link_local(const struct ip *a);
 bool ip_is_mapped(const struct ip *a); /* ::ffff:10.0.0.1: an IPv4 address in IPv6's clothes */
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "api/http_site.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "gossip/step.h"
@@ -16,6 +17,7 @@ const struct config CONFIG_DEFAULT = {
     .log_level = LOG_INFO,
     .listen = {{.ip.family = 4, .port = GOSSIP_PORT}, {.ip.family = 6, .port = GOSSIP_PORT}},
     .listen_n = 2,
+    .web_listen = {.ip = {.family = 4, .b = {127, 0, 0, 1}}, .port = HTTP_PORT},
 };
 
 static const struct {
@@ -111,10 +113,31 @@ static int read_addresses(struct config *c, const char *text, struct err *e)
     return r;
 }
 
+static int read_web_listen(struct config *c, const char *text, struct err *e)
+{
+    struct endpoint at = {0};
+    if (strcmp(text, "none") != 0 &&
+        (ip_port_parse(text, HTTP_PORT, &at.ip, &at.port) < 0 || ip_is_multicast(&at.ip)))
+        return err_set(e, ERR_SYNTAX, what("the web server cannot listen at %.64s", text),
+            why("web_listen is ADDRESS, ADDRESS:PORT, [IPv6]:PORT or none"), NULL);
+    c->web_listen = at;
+    return 0;
+}
+
+static int read_web_metrics(struct config *c, const char *text, struct err *e)
+{
+    c->web_metrics = strcmp(text, "true") == 0;
+    if (!c->web_metrics && strcmp(text, "false") != 0)
+        return err_set(e, ERR_FIELD_TYPE, what("web_metrics cannot be %.32s", text),
+            why("it is true or false"), NULL);
+    return 0;
+}
+
 static const struct {
     const char *name, *otherwise, *help;
     int (*read)(struct config *c, const char *text, struct err *e);
-    bool many; /* a list; read is called for each */
+    bool many;    /* a list; read is called for each */
+    bool is_flag; /* read gets "true" or "false" for those */
 } keys[] = {
     {"group", "kard", "its members may use the socket", read_group},
     {"read_group", "none", "its members may look, not change", read_read_group},
@@ -125,6 +148,10 @@ static const struct {
     {"addresses", "those of the host", "where other nodes reach this one", read_addresses,
         .many = true},
     {"vale_dir", "/run/kard-vale", "where the service kard-vale has its sockets", read_vale_dir},
+    {"web_listen", "127.0.0.1:8748", "where the page is served, or none; HTTPS unless loopback",
+        read_web_listen},
+    {"web_metrics", "false", "true: /metrics there needs no sign-in", read_web_metrics,
+        .is_flag = true},
 };
 
 void config_help(struct buf *ret)
@@ -139,6 +166,8 @@ static int read_key(struct config *c, const char *key, const struct value *v, st
     for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
         if (strcmp(key, keys[i].name) != 0)
             continue;
+        if (keys[i].is_flag && value_is(v, VALUE_BOOL))
+            return keys[i].read(c, v->b ? "true" : "false", e);
         const struct value *const *v_each = &v;
         size_t n = 1;
         if (keys[i].many && value_is(v, VALUE_LIST)) {

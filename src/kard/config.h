@@ -25,6 +25,8 @@ struct config {
     bool listen_given;                         /* else the default, as far as the kernel has it */
     struct endpoint addresses[CONFIG_LISTEN_MAX]; /* where others reach us; none: found out */
     size_t addresses_n;
+    struct endpoint web_listen; /* family 0: no web server */
+    bool web_metrics;           /* /metrics needs no session */
 };
 
 extern const struct config CONFIG_DEFAULT;

@@ -55,6 +55,7 @@ struct loop {
     uv_loop_t uv;
     struct agent *agent;
     struct server_unix *server;
+    struct web *web;
     struct dhcp *dhcp;
     struct transport *transport;
     struct echo_uv *echo;
@@ -81,6 +82,7 @@ static void close_handle(uv_handle_t *h, void *arg)
 static void loop_stop(struct loop *l)
 {
     l->stopped = true;
+    web_stop(l->web);
     server_unix_close(l->server);
     transport_stop(l->transport);
     echo_uv_stop(l->echo);
@@ -133,6 +135,7 @@ static bool take_in(struct loop *l)
         agent_echoed(l->agent, x.number, &x.answer);
     }
     l->echoed.n = 0;
+    any |= web_work(l->web);
     return server_unix_work(l->server) || any;
 }
 
@@ -162,7 +165,7 @@ static void pump(struct loop *l)
     }
     if (l->dhcp != NULL)
         dhcp_follow(l->dhcp);
-    l->is_busy = more || server_unix_waits(l->server) || l->echoed.n > 0;
+    l->is_busy = more || server_unix_waits(l->server) || web_waits(l->web) || l->echoed.n > 0;
     set_timer(l);
     if (worked && !more)
         set_trim(l);
@@ -188,6 +191,7 @@ static void answer_quick(struct loop *l)
     l->answers = true;
     yield_allow();
     server_unix_work_quick(l->server);
+    web_work_quick(l->web);
     yield_forbid();
     l->answers = false;
 }
@@ -342,6 +346,7 @@ int loop_run(const struct loop_options *opt, struct err *e)
     if (r < 0) {
         loop_stop(&l);
     } else {
+        l.web = web_open(&l.uv, &opt->web, agent_api(opt->agent));
         l.dhcp = dhcp_open(&l.uv, opt->agent);
         transport_start(opt->transport, &l.uv,
             &(struct transport_sink){
@@ -352,6 +357,7 @@ int loop_run(const struct loop_options *opt, struct err *e)
     }
     uv_run(&l.uv, UV_RUN_DEFAULT); /* the handles close */
     uv_loop_close(&l.uv);
+    web_free(l.web);
     free(l.echoed.v);
     return r;
 }

@@ -6,6 +6,7 @@
 #include "api/server_unix_uv.h"
 #include "kard/echo_uv.h"
 #include "kard/transport_uv.h"
+#include "kard/web_uv.h"
 
 struct loop_options {
     struct agent *agent;
@@ -15,6 +16,7 @@ struct loop_options {
     struct echo_uv *echo;
     int vale_fd; /* readable when the back ends of fast switches have news */
     struct server_unix_options server;
+    struct web_options web;
 };
 
 /* Runs until SIGTERM or SIGINT. Errors: those of server_unix_open, ERR_IO. */

@@ -248,6 +248,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
         .server = {.path = p->socket,
             .group = c->group[0] ? c->group : NULL,
             .read_group = c->read_group[0] ? c->read_group : NULL},
+        .web = {.config = c, .store_dir = p->store_dir, .run_dir = p->run_dir},
     };
     char boot[BOOT_ID_BYTES];
     const struct vale_sync_options sync = {.dir = c->vale_dir[0] ? c->vale_dir : p->vale_dir,

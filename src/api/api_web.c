@@ -1,0 +1,74 @@
+/* api_web.c: access to the web page is given and taken on the node's own socket. */
+#include <stdio.h>
+
+#include "api/http_site.h"
+#include "api/methods.h"
+
+static const struct method_param link_params[] = {
+    {"author", VALUE_TEXT, false, 1, API_USER_MAX, "who signs in; default: the caller's user"},
+    {"login", VALUE_TEXT, false, 1, IP_TEXT - 1,
+        "address of this host that the caller is logged in at"},
+    {"read_only", VALUE_BOOL, false, 0, 0, "the session may not change anything"},
+    {NULL},
+};
+
+/* NULL: the call has failed. A browser that could make links would never be signed out. */
+static struct http_site *site_of(struct api_call *call)
+{
+    struct err e;
+    if (api_peer(call)->is_node || api_peer(call)->is_browser)
+        err_set(&e, ERR_DENIED, "access to the page is managed on the node itself",
+            "only its socket knows the caller's user and groups", "run karctl web there");
+    else if (!api_agent(call)->site)
+        err_set(&e, ERR_NOT_FOUND, "this node has no web server", "kard.yaml has web_listen: none",
+            "remove that line and restart kard, or use another node");
+    else
+        return api_agent(call)->site;
+    api_fail(call, &e);
+    return NULL;
+}
+
+static void run_link(struct api_call *call, struct value *params)
+{
+    struct http_site *site = site_of(call);
+    if (!site)
+        return;
+    const char *author = value_get_text(params, "author"), *login = value_get_text(params, "login");
+    struct api_peer peer = *api_peer(call);
+    struct value *v = NULL;
+    struct err e = {0};
+    if (author && peer.may_write) /* a writer may name the author of any change, too */
+        snprintf(peer.user, sizeof(peer.user), "%s", author);
+    if (value_get_bool(params, "read_only", false))
+        peer.may_write = false;
+    int r = login && ip_parse(login, &peer.login) < 0
+                ? err_set(&e, ERR_SYNTAX, what("login %s is no IP address", login), NULL, NULL)
+                : http_site_link(site, &peer, &v, &e);
+    api_answer(call, r, v, &e);
+}
+
+static void run_revoke(struct api_call *call, struct value *params)
+{
+    (void)params;
+    struct http_site *site = site_of(call);
+    if (!site)
+        return;
+    struct value *v = value_map();
+    value_set_int(v, "sessions", (int64_t)http_site_revoke(site));
+    api_reply(call, v);
+}
+
+const struct method method_web_link = {
+    .name = "web.link",
+    .help = "a one-time link that signs a browser in",
+    .params = link_params,
+    .run = run_link,
+};
+
+const struct method method_web_revoke = {
+    .name = "web.revoke",
+    .writes = true,
+    .help = "end all browser sessions and links of this node",
+    .params = (const struct method_param[]){{NULL}},
+    .run = run_revoke,
+};

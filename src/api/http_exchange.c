@@ -1,0 +1,235 @@
+/* http_exchange.c: the buffers of an exchange, and its API call. Knows no routes. */
+#include "api/http_exchange.h"
+
+#include <stdlib.h>
+
+#include "base/crypto.h"
+#include "base/mem.h"
+
+static const char *const security_headers[][2] = {
+    {"Content-Security-Policy",
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+        "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"},
+    {"X-Content-Type-Options", "nosniff"},
+    {"Referrer-Policy", "same-origin"},
+    {"Cross-Origin-Opener-Policy", "same-origin"},
+    {"Cross-Origin-Resource-Policy", "same-origin"},
+};
+
+/* --- buffers ---------------------------------------------------------------------------------- */
+
+static bool has_room(const struct http_exchange *x, const struct buf *b, size_t n)
+{
+    size_t max = x->peer.may_write ? HTTP_BYTES_MAX
+                 : x->secret[0]    ? HTTP_READERS_BYTES_MAX
+                                   : HTTP_ANONYMOUS_BYTES_MAX;
+    return b->n + n <= HTTP_SMALL_BYTES || x->site->bytes + n <= max;
+}
+
+static void buffer_add(struct http_exchange *x, struct buf *b, const void *p, size_t n)
+{
+    buf_add(b, p, n);
+    x->site->bytes += n;
+}
+
+static void buffer_free(struct http_exchange *x, struct buf *b)
+{
+    x->site->bytes -= b->n;
+    buf_done(b);
+}
+
+static void wake(const struct http_exchange *x)
+{
+    if (x->wake)
+        x->wake(x->ctx);
+}
+
+/* --- the response ----------------------------------------------------------------------------- */
+
+/* A response that has begun can only be ended. */
+void http_exchange_reply(struct http_exchange *x, unsigned status, struct value *json)
+{
+    if (!x->status) {
+        x->status = status;
+        x->content_type = "application/json";
+        value_to_json(json, 0, &x->out);
+        buf_add_byte(&x->out, '\n');
+        x->site->bytes += x->out.n;
+    }
+    value_free(json);
+    x->is_complete = true;
+    wake(x);
+}
+
+void http_exchange_refuse(struct http_exchange *x, unsigned status, enum err_code code,
+    const char *what_, const char *why_, const char *fix_)
+{
+    struct err e;
+    struct value *v = value_map();
+    err_set(&e, code, what_, why_, fix_);
+    value_set(v, "error", err_to_value(&e));
+    http_exchange_reply(x, status, v);
+}
+
+void http_exchange_refuse_signed_out(struct http_exchange *x)
+{
+    http_exchange_refuse(x, 401, ERR_DENIED, "you are not signed in",
+        "the request has no session, or its session has ended",
+        "run karctl web on this node and open the link");
+}
+
+static void refuse_full(struct http_exchange *x)
+{
+    http_exchange_refuse(x, 503, ERR_BUSY, "the web server has no room for this request now",
+        "other requests and answers fill its buffers", "try again");
+}
+
+void http_exchange_headers(const struct http_exchange *x,
+    void (*add)(void *ctx, const char *name, const char *value), void *ctx)
+{
+    for (size_t i = 0; i < ARRAY_LEN(security_headers); i++)
+        add(ctx, security_headers[i][0], security_headers[i][1]);
+    add(ctx, "Content-Type", x->content_type);
+    add(ctx, "Cache-Control", x->file ? "no-cache" : "no-store");
+    if (x->file) {
+        add(ctx, "Content-Encoding", "gzip");
+        add(ctx, "ETag", x->file->etag);
+    }
+    if (x->set_cookie)
+        add(ctx, "Set-Cookie", x->set_cookie);
+    if (x->allow)
+        add(ctx, "Allow", x->allow);
+}
+
+size_t http_exchange_read(struct http_exchange *x, void *ret, size_t max)
+{
+    size_t left = x->out.n - x->out_read, n = left < max ? left : max;
+    if (n == 0)
+        return 0;
+    memcpy(ret, x->out.p + x->out_read, n);
+    x->out_read += n;
+    if (n == left) {
+        buffer_free(x, &x->out);
+        x->out_read = 0;
+    }
+    return n;
+}
+
+/* --- the call --------------------------------------------------------------------------------- */
+
+void http_exchange_add(struct http_exchange *x, const void *body, size_t n)
+{
+    if (x->is_complete)
+        return;
+    if (x->in.n + n > x->in_max)
+        http_exchange_refuse(
+            x, 400, ERR_SYNTAX, "the body is longer than its Content-Length", NULL, NULL);
+    else if (!has_room(x, &x->in, n))
+        refuse_full(x);
+    else
+        buffer_add(x, &x->in, body, n);
+}
+
+/* false: the response is complete, perhaps because its session has just ended. */
+static bool goes_on(struct http_exchange *x)
+{
+    if (!x->is_complete && x->secret[0] && !http_site_user(x->site, x->secret))
+        http_exchange_refuse_signed_out(x);
+    return !x->is_complete;
+}
+
+static bool on_line(void *ctx, struct buf *line, bool last)
+{
+    struct http_exchange *x = ctx;
+    if (last)
+        x->call = NULL;
+    if (!goes_on(x))
+        return last;
+    bool fits = has_room(x, &x->out, line->n);
+    if (!last && (!fits || x->out.n + line->n > API_EVENTS_BYTES_MAX))
+        return false;
+    if (!fits) {
+        refuse_full(x);
+        return true;
+    }
+    buffer_add(x, &x->out, line->p, line->n);
+    x->status = 200;
+    x->is_complete = last;
+    wake(x);
+    return true;
+}
+
+static void take_turn(void *ctx)
+{
+    struct http_exchange *x = ctx;
+    if (!goes_on(x))
+        return;
+    x->is_running = true;
+    x->call = api_line_formatted(
+        x->site->opt.agent, &x->peer, buf_cstr(&x->in), x->in.n, x->format, on_line, x);
+    x->is_running = false;
+    buffer_free(x, &x->in);
+}
+
+void http_exchange_call(struct http_exchange *x, const char *line, api_format_fn format)
+{
+    if (line)
+        buffer_add(x, &x->in, line, strlen(line));
+    x->format = format;
+    x->turn = (struct turn){.run = take_turn, .ctx = x};
+    turns_add(&x->site->turns, &x->turn, api_line_is_quick(buf_cstr(&x->in), x->in.n));
+}
+
+void http_exchange_tick(struct http_exchange *x, time_ms now)
+{
+    static const char ALIVE[] = "data: {\"type\":\"alive\"}\n\n";
+    if (!goes_on(x) || !x->is_event_stream || now < x->alive_at)
+        return;
+    if (x->alive_at && x->out.n == 0) {
+        buffer_add(x, &x->out, ALIVE, strlen(ALIVE));
+        x->status = 200;
+        wake(x);
+    }
+    x->alive_at = now - now % HTTP_ALIVE_MS + HTTP_ALIVE_MS;
+}
+
+/* --- the end ---------------------------------------------------------------------------------- */
+
+static void exchange_free(struct http_exchange *x)
+{
+    buffer_free(x, &x->in);
+    buffer_free(x, &x->out);
+    crypto_wipe(x->secret, sizeof(x->secret));
+    free(x->set_cookie);
+    free(x);
+}
+
+void http_exchange_release(struct http_exchange *x)
+{
+    turns_remove(&x->site->turns, &x->turn);
+    if (!x->call && !x->is_running) {
+        exchange_free(x);
+        return;
+    }
+    x->wake = NULL;
+    x->is_complete = true;
+    x->next_released = x->site->released;
+    x->site->released = x;
+}
+
+bool http_exchanges_work(struct http_site *s)
+{
+    while (s->released) {
+        struct http_exchange *x = s->released;
+        s->released = x->next_released;
+        if (x->call)
+            api_cancel(x->call);
+        exchange_free(x);
+    }
+    return turns_run_one(&s->turns);
+}
+
+bool http_exchanges_wait(const struct http_site *s)
+{
+    return s->turns.first || s->released;
+}

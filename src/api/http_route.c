@@ -1,0 +1,286 @@
+/* http_route.c: the table of routes, the checks that every request passes, and each route. */
+#include "api/http_route.h"
+
+#include "base/crypto.h"
+#include "base/mem.h"
+
+enum { READER_BODY_MAX = 1 << 20 }; /* only changes are large */
+
+struct http_route {
+    const char *method, *path, *allow;
+    enum { ANYBODY, SAME_ORIGIN, SCRAPER, SESSION, SESSION_AND_TOKEN } access;
+    size_t body_max;
+    void (*run)(struct http_exchange *x, const struct http_request *r);
+};
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+static const char *file_type(const char *path)
+{
+    static const char *const types[][2] = {
+        {".html", "text/html; charset=utf-8"},
+        {".js", "text/javascript; charset=utf-8"},
+        {".css", "text/css; charset=utf-8"},
+        {".svg", "image/svg+xml"},
+    };
+    const char *extension = strrchr(path, '.');
+    for (size_t i = 0; extension && i < ARRAY_LEN(types); i++)
+        if (strcmp(extension, types[i][0]) == 0)
+            return types[i][1];
+    return "application/octet-stream";
+}
+
+static void run_file(struct http_exchange *x, const struct http_request *r)
+{
+    const char *path = strcmp(r->path, "/") == 0 ? "/index.html" : r->path;
+    const struct http_file *f = x->site->opt.files;
+    if (!f->path) {
+        http_exchange_refuse(x, 404, ERR_NOT_FOUND, "this kard has no page",
+            "it was built with -DKAR_WEB=OFF", "use another node, or build it with the page");
+        return;
+    }
+    while (f->path && strcmp(f->path, path) != 0)
+        f++;
+    if (!f->path) {
+        http_exchange_refuse(
+            x, 404, ERR_NOT_FOUND, "there is nothing at this path", NULL, "the page is at /");
+        return;
+    }
+    x->file = f;
+    x->content_type = file_type(path);
+    x->status = r->if_none_match && strstr(r->if_none_match, f->etag) ? 304 : 200;
+    x->is_complete = true;
+}
+
+/* --- sessions --------------------------------------------------------------------------------- */
+
+/* A browser that comes through ssh -L depends on the address of that SSH login. */
+static void identify(struct http_exchange *x, const struct http_request *r)
+{
+    const struct api_peer *user = x->secret[0] ? http_site_user(x->site, x->secret) : NULL;
+    x->peer = user ? *user : (struct api_peer){0};
+    x->peer.is_browser = true;
+    if (!user)
+        x->secret[0] = '\0';
+    if (r->local.family && !ip_is_loopback(&r->local))
+        x->peer.login = r->local;
+}
+
+static void set_cookie(struct http_exchange *x, const struct http_request *r)
+{
+    char name[HTTP_COOKIE_NAME_TEXT];
+    x->set_cookie = mem_printf("%s=%s; Path=/; Max-Age=%d; HttpOnly; SameSite=Strict%s",
+        http_cookie_name(r, name), x->secret, x->secret[0] ? HTTP_SESSION_MS / 1000 : 0,
+        r->tls ? "; Secure" : "");
+}
+
+static void run_session(struct http_exchange *x, const struct http_request *r)
+{
+    (void)r;
+    char csrf[HTTP_SECRET_TEXT];
+    struct value *v = value_map();
+    value_set_text(v, "user", x->peer.user);
+    value_set_text(v, "role", x->peer.may_write ? "write" : "read");
+    value_set_text(v, "csrf", http_session_csrf(x->secret, csrf));
+    http_exchange_reply(x, 200, v);
+}
+
+static void run_sign_in(struct http_exchange *x, const struct http_request *r)
+{
+    struct value *body = NULL;
+    struct err e;
+    char secret[HTTP_SECRET_TEXT];
+    bool is_json = value_from_json(buf_cstr(&x->in), x->in.n, &body, &e) == 0;
+    const char *ticket = is_json ? value_get_text(body, "ticket") : NULL;
+    if (!ticket) {
+        http_exchange_refuse(x, 400, ERR_SYNTAX, "the request has no ticket", NULL,
+            "send {\"ticket\": …} with the end of the link that karctl web prints");
+    } else if (!http_site_sign_in(x->site, ticket, secret)) {
+        http_exchange_refuse(x, 401, ERR_DENIED, "this link is not valid",
+            why("a link works once, within %d minutes, on the node that made it",
+                HTTP_TICKET_MS / 60000),
+            "run karctl web on this node for a new one");
+    } else {
+        http_site_sign_out(x->site, x->secret); /* the browser overwrites that cookie */
+        memcpy(x->secret, secret, sizeof(secret));
+        crypto_wipe(secret, sizeof(secret));
+        identify(x, r);
+        set_cookie(x, r);
+        run_session(x, r);
+    }
+    value_free(body);
+}
+
+static void run_sign_out(struct http_exchange *x, const struct http_request *r)
+{
+    http_site_sign_out(x->site, x->secret);
+    x->secret[0] = '\0';
+    set_cookie(x, r);
+    http_exchange_reply(x, 200, value_map());
+}
+
+/* --- the API ---------------------------------------------------------------------------------- */
+
+static void run_api(struct http_exchange *x, const struct http_request *r)
+{
+    (void)r;
+    x->content_type = "application/x-ndjson";
+    http_exchange_call(x, NULL, NULL);
+}
+
+static void refuse_as_method(struct http_exchange *x, const struct value *error)
+{
+    struct value *v = value_map();
+    value_set(v, "error", value_clone(error));
+    http_exchange_reply(x, 503, v);
+}
+
+static void format_event(void *ctx, const char *member, const struct value *body, struct buf *ret)
+{
+    if (strcmp(member, "event") != 0) {
+        refuse_as_method(ctx, body);
+        return;
+    }
+    buf_add_str(ret, "data: ");
+    value_to_json(body, 0, ret);
+    buf_add_str(ret, "\n\n");
+}
+
+static void run_events(struct http_exchange *x, const struct http_request *r)
+{
+    (void)r;
+    x->content_type = "text/event-stream";
+    x->is_event_stream = true;
+    http_exchange_call(x, "{\"id\":0,\"method\":\"watch\"}", format_event);
+}
+
+static void format_metrics(void *ctx, const char *member, const struct value *body, struct buf *ret)
+{
+    const struct value *parts = value_get(body, "parts");
+    if (strcmp(member, "result") != 0) {
+        refuse_as_method(ctx, body);
+        return;
+    }
+    for (size_t i = 0; i < parts->n; i++)
+        buf_add_str(ret, parts->v[i]->s);
+}
+
+#define METRICS_LINE(format) \
+    "{\"id\":0,\"method\":\"metrics\",\"params\":{\"format\":\"" format "\"}}"
+
+static void run_metrics(struct http_exchange *x, const struct http_request *r)
+{
+    x->peer.may_read = true; /* a scraper has no session */
+    if (r->accept && strstr(r->accept, "application/openmetrics-text")) {
+        x->content_type = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+        http_exchange_call(x, METRICS_LINE("openmetrics"), format_metrics);
+    } else {
+        x->content_type = "text/plain; version=0.0.4; charset=utf-8";
+        http_exchange_call(x, METRICS_LINE("prometheus"), format_metrics);
+    }
+}
+
+/* --- the table, and the checks ---------------------------------------------------------------- */
+
+static const struct http_route routes[] = {
+    {"GET", "/session", "GET, POST, DELETE", SESSION, 0, run_session},
+    {"POST", "/session", "GET, POST, DELETE", SAME_ORIGIN, HTTP_SMALL_BYTES, run_sign_in},
+    {"DELETE", "/session", "GET, POST, DELETE", SESSION_AND_TOKEN, 0, run_sign_out},
+    {"POST", "/api", "POST", SESSION_AND_TOKEN, API_LINE_MAX, run_api},
+    {"GET", "/events", "GET", SESSION, 0, run_events},
+    {"GET", "/metrics", "GET", SCRAPER, 0, run_metrics},
+    {"GET", NULL, "GET, HEAD", ANYBODY, 0, run_file}, /* every other path */
+    {"HEAD", NULL, "GET, HEAD", ANYBODY, 0, run_file},
+};
+
+static void check_head(struct http_exchange *x, const struct http_request *r)
+{
+    if (r->is_ambiguous || !r->host)
+        http_exchange_refuse(x, 400, ERR_SYNTAX, "the request is malformed",
+            "it lacks Host, or has a header twice", NULL);
+    else if (!http_host_is_ours(r))
+        http_exchange_refuse(x, 403, ERR_DENIED, "the request is for another host",
+            "without HTTPS only localhost and loopback addresses are served",
+            "use the address in the link of karctl web");
+}
+
+static void check_route(struct http_exchange *x, const struct http_request *r)
+{
+    bool is_named = false;
+    const char *allow = "";
+    for (const struct http_route *t = routes; t < routes + ARRAY_LEN(routes); t++) {
+        if (t->path ? strcmp(t->path, r->path) != 0 : is_named)
+            continue;
+        if (strcmp(t->method, r->method) == 0) {
+            x->route = t;
+            return;
+        }
+        is_named = t->path != NULL;
+        allow = t->allow;
+    }
+    x->allow = allow;
+    http_exchange_refuse(
+        x, 405, ERR_USAGE, "this path does not take this method", NULL, fix("use %s", allow));
+}
+
+static bool has_token(const struct http_exchange *x, const struct http_request *r)
+{
+    char csrf[HTTP_SECRET_TEXT];
+    return r->csrf && strlen(r->csrf) == sizeof(csrf) - 1 &&
+           crypto_equal(r->csrf, http_session_csrf(x->secret, csrf), sizeof(csrf));
+}
+
+static void check_access(struct http_exchange *x, const struct http_request *r)
+{
+    bool same_origin = http_is_same_origin(r);
+    if (same_origin)
+        http_cookie_secret(r, x->secret);
+    identify(x, r);
+    if (x->route->access >= SAME_ORIGIN && !same_origin)
+        http_exchange_refuse(x, 403, ERR_DENIED, "the request comes from another site",
+            "only this node's own page may ask it", "open the link of karctl web");
+    else if (x->route->access == SCRAPER && !x->secret[0] && !x->site->opt.metrics)
+        http_exchange_refuse(x, 401, ERR_DENIED, "metrics are not public on this node",
+            "they are off by default", "put web_metrics: true into kard.yaml and restart kard");
+    else if (x->route->access >= SESSION && !x->secret[0])
+        http_exchange_refuse_signed_out(x);
+    else if (x->route->access == SESSION_AND_TOKEN && !has_token(x, r))
+        http_exchange_refuse(x, 403, ERR_DENIED, "the request lacks the CSRF token of its session",
+            "X-CSRF-Token must be the csrf of GET /session", "reload the page");
+}
+
+static void check_body(struct http_exchange *x, const struct http_request *r)
+{
+    uint64_t bytes = 0;
+    size_t max = x->route->body_max;
+    if (!x->peer.may_write && max > READER_BODY_MAX)
+        max = READER_BODY_MAX;
+    if (r->transfer_encoding || !http_body_bytes(r, &bytes))
+        http_exchange_refuse(x, 411, ERR_SYNTAX, "the request does not say how long its body is",
+            NULL, "send Content-Length, and no Transfer-Encoding");
+    else if (bytes > max)
+        http_exchange_refuse(x, 413, ERR_LIMIT, "the request is too large",
+            why("its body may have %zu bytes", max), "send less at once");
+    else if (max > 0 && !http_body_is_json(r))
+        http_exchange_refuse(x, 415, ERR_SYNTAX, "the body is not declared as JSON", NULL,
+            "send Content-Type: application/json");
+    else
+        x->in_max = (size_t)bytes;
+}
+
+struct http_exchange *http_route_begin(struct http_site *s, const struct http_request *r)
+{
+    static void (*const checks[])(struct http_exchange *, const struct http_request *) = {
+        check_head, check_route, check_access, check_body};
+    struct http_exchange *x = MEM_NEW(struct http_exchange);
+    x->site = s;
+    for (size_t i = 0; i < ARRAY_LEN(checks) && !x->status; i++)
+        checks[i](x, r);
+    return x;
+}
+
+void http_route_run(struct http_exchange *x, const struct http_request *r)
+{
+    if (!x->status)
+        x->route->run(x, r);
+}

@@ -1,0 +1,120 @@
+/* http_site.c: links, signing in and out. Knows nothing of requests. */
+#include "api/http_site.h"
+
+#include "base/crypto.h"
+
+void http_site_init(struct http_site *s, const struct http_site_options *opt)
+{
+    *s = (struct http_site){.opt = *opt,
+        .tickets.lifetime_ms = HTTP_TICKET_MS,
+        .sessions.lifetime_ms = HTTP_SESSION_MS};
+}
+
+void http_site_done(struct http_site *s)
+{
+    http_sessions_clear(&s->tickets);
+    http_sessions_clear(&s->sessions);
+}
+
+static void secret_draw(const struct http_site *s, char ret[HTTP_SECRET_TEXT])
+{
+    uint8_t bytes[HTTP_SECRET_BYTES];
+    s->opt.random(bytes, sizeof(bytes));
+    hex_encode(bytes, sizeof(bytes), ret);
+    crypto_wipe(bytes, sizeof(bytes));
+}
+
+static const char *scheme(const struct http_site *s)
+{
+    return s->fingerprint ? "https" : "http";
+}
+
+/* Of all addresses of the host, that of the user's SSH login is known to be reachable. */
+static struct value *link_url(const struct http_site *s, const struct ip *login, const char *ticket)
+{
+    const struct ip *ip = &s->opt.ip;
+    char at[IP_PORT_TEXT];
+    if (hex_is_zero(ip->b, sizeof(ip->b)))
+        ip = login->family == 4 || login->family == ip->family ? login : NULL;
+    if (!ip)
+        return value_printf(
+            "%s://%s:%u/#ticket=%s", scheme(s), s->opt.host_name, s->opt.port, ticket);
+    return value_printf(
+        "%s://%s/#ticket=%s", scheme(s), ip_port_format(ip, s->opt.port, 0, at), ticket);
+}
+
+int http_site_link(
+    struct http_site *s, const struct api_peer *peer, struct value **ret, struct err *e)
+{
+    if (s->down.code) { /* the link would take the ticket to whoever has the port */
+        *e = s->down;
+        return -(int)e->code;
+    }
+    char ticket[HTTP_SECRET_TEXT], expires[TIME_TEXT], at[IP_PORT_TEXT];
+    time_ms wall = s->opt.wall();
+    secret_draw(s, ticket);
+    http_sessions_add(&s->tickets, ticket, peer, wall);
+    struct value *v = value_map();
+    value_set(v, "url", link_url(s, &peer->login, ticket));
+    value_set_text(v, "user", peer->user);
+    value_set_text(v, "role", peer->may_write ? "write" : "read");
+    value_set_text(v, "expires", time_wall_format(wall + HTTP_TICKET_MS, expires));
+    value_set_int(v, "valid_s", HTTP_TICKET_MS / 1000);
+    value_set_text(v, "listen", ip_port_format(&s->opt.ip, s->opt.port, 0, at));
+    value_set_text(v, "fingerprint", s->fingerprint);
+    crypto_wipe(ticket, sizeof(ticket));
+    *ret = v;
+    return 0;
+}
+
+bool http_site_sign_in(struct http_site *s, const char *ticket, char ret_secret[HTTP_SECRET_TEXT])
+{
+    time_ms wall = s->opt.wall();
+    const struct http_session *found = http_sessions_find(&s->tickets, ticket, wall);
+    if (!found)
+        return false;
+    secret_draw(s, ret_secret);
+    http_sessions_add(&s->sessions, ret_secret, &found->peer, wall);
+    http_sessions_remove(&s->tickets, found);
+    s->opt.sessions_changed(s->opt.ctx);
+    return true;
+}
+
+const struct api_peer *http_site_user(const struct http_site *s, const char *secret)
+{
+    const struct http_session *found = http_sessions_find(&s->sessions, secret, s->opt.wall());
+    return found ? &found->peer : NULL;
+}
+
+void http_site_sign_out(struct http_site *s, const char *secret)
+{
+    const struct http_session *found = http_sessions_find(&s->sessions, secret, s->opt.wall());
+    if (!found)
+        return;
+    http_sessions_remove(&s->sessions, found);
+    s->opt.sessions_changed(s->opt.ctx);
+}
+
+size_t http_site_revoke(struct http_site *s)
+{
+    http_sessions_expire(&s->sessions, s->opt.wall());
+    size_t n = s->sessions.n;
+    http_sessions_clear(&s->tickets);
+    http_sessions_clear(&s->sessions);
+    s->opt.sessions_changed(s->opt.ctx);
+    return n;
+}
+
+struct value *http_site_check(const struct http_site *s)
+{
+    char at[IP_PORT_TEXT];
+    struct value *v = err_to_value(&s->down);
+    value_set(v, "code", NULL);
+    if (!s->down.code)
+        value_set(v, "what",
+            value_printf("the web server listens at %s://%s", scheme(s),
+                ip_port_format(&s->opt.ip, s->opt.port, 0, at)));
+    value_set_text(v, "name", "web");
+    value_set_text(v, "result", s->down.code ? "warn" : "ok");
+    return v;
+}

@@ -1,0 +1,61 @@
+/* http_site.h: the web site of one node: where it is, its files, and who is signed in.
+ *
+ *     karctl web ──socket──► ticket ──link──► POST /session ──► session ──► sign-out, or expiry */
+#ifndef KAR_API_HTTP_SITE_H
+#define KAR_API_HTTP_SITE_H
+
+#include "api/http_session.h"
+#include "api/turns.h"
+
+enum { HTTP_PORT = 8748 };
+
+struct http_file { /* a list of them ends with path NULL */
+    const char *path, *etag;
+    const uint8_t *gzip;
+    size_t gzip_n;
+};
+
+struct http_site_options { /* texts are borrowed */
+    struct agent_api *agent;
+    const struct http_file *files;
+    struct ip ip;
+    uint16_t port;
+    const char *host_name; /* for links, where ip is the wildcard */
+    bool metrics;          /* /metrics needs no session */
+
+    void *ctx;
+    time_ms (*wall)(void);
+    void (*random)(void *p, size_t n);
+    void (*sessions_changed)(void *ctx);
+};
+
+struct http_site {
+    struct http_site_options opt;
+    struct err down;         /* why nothing listens; ERR_OK: it does */
+    const char *fingerprint; /* of the certificate; NULL: plain HTTP */
+    struct http_sessions tickets, sessions;
+
+    /* http_exchange.c */
+    struct turns turns;
+    struct http_exchange *released; /* their calls are yet to be cancelled */
+    size_t bytes;                   /* in the buffers of all exchanges */
+};
+
+void http_site_init(struct http_site *s, const struct http_site_options *opt);
+void http_site_done(struct http_site *s);
+
+/* The answer of web.link: a ticket for `peer`. Errors: those of `down`. */
+int http_site_link(
+    struct http_site *s, const struct api_peer *peer, struct value **ret, struct err *e);
+/* Uses up a ticket and starts a session. false: no such ticket. */
+bool http_site_sign_in(struct http_site *s, const char *ticket, char ret_secret[HTTP_SECRET_TEXT]);
+/* The user of a session; NULL: no such session. Valid until somebody signs in or out. */
+const struct api_peer *http_site_user(const struct http_site *s, const char *secret);
+void http_site_sign_out(struct http_site *s, const char *secret);
+/* Ends all sessions and tickets. Returns the number of sessions. */
+size_t http_site_revoke(struct http_site *s);
+
+/* The site's row in the answer of doctor. */
+struct value *http_site_check(const struct http_site *s);
+
+#endif

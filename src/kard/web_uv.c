@@ -1,0 +1,265 @@
+/* web_uv.c: gives the web server its socket, its files and its time on the libuv loop.
+ *
+ * Without connections nothing ticks. Sessions are kept in the run directory: they outlive a restart
+ * of kard but not a reboot, and saving them waits for no disk. */
+#include "kard/web_uv.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <unistd.h>
+#include <uv.h>
+
+#include "api/http_exchange.h"
+#include "api/server_http_mhd.h"
+#include "base/crypto.h"
+#include "base/file.h"
+#include "base/mem.h"
+#include "base/yield.h"
+#include "kard/certificate_gnutls.h"
+
+enum { RETRY_MS = 3000, LISTEN_BACKLOG = 1024, SESSIONS_BYTES_MAX = 64 * 1024 };
+
+static const struct http_file page_files[] = {
+#ifdef KAR_WEB
+#include <page_files.inc> /* scripts/build-page */
+#endif
+    {NULL},
+};
+
+struct web {
+    struct web_options opt;
+    struct http_site site;
+    struct server_http *server; /* NULL: see site.down */
+    struct certificate certificate;
+    char host_name[HOST_NAME_MAX + 1];
+    char *sessions_path, *policy;
+    uv_poll_t poll;
+    uv_timer_t timer;
+    uv_idle_t no_wait;
+    uv_check_t after_poll;
+};
+
+/* --- sessions --------------------------------------------------------------------------------- */
+
+static void sessions_save(void *ctx)
+{
+    struct web *w = ctx;
+    struct buf json = BUF_INIT;
+    struct err e;
+    http_sessions_save(&w->site.sessions, w->policy, &json);
+    if (file_write_atomic(w->sessions_path, json.p, json.n, 0600, &e) < 0) {
+        log_err(LOG_WARN, "browser sessions will end when kard restarts", &e);
+        unlink(w->sessions_path); /* it may have a session that was ended */
+    }
+    buf_done(&json);
+}
+
+static void sessions_load(struct web *w)
+{
+    struct buf json = BUF_INIT;
+    if (file_read(w->sessions_path, SESSIONS_BYTES_MAX, &json, NULL) == 0)
+        http_sessions_load(&w->site.sessions, w->policy, buf_cstr(&json), json.n);
+    if (w->site.sessions.n == 0)
+        unlink(w->sessions_path); /* a return to former groups must not revive its sessions */
+    buf_done(&json);
+}
+
+/* --- on the loop ------------------------------------------------------------------------------ */
+
+static void on_timer(uv_timer_t *t);
+
+static void on_after_poll(uv_check_t *h)
+{
+    struct web *w = h->data;
+    time_ms now = clock_monotonic();
+    uv_idle_stop(&w->no_wait);
+    uv_check_stop(&w->after_poll);
+    uv_timer_stop(&w->timer);
+    time_ms due = server_http_run(w->server, now);
+    if (due != TIME_NEVER)
+        uv_timer_start(&w->timer, on_timer, (uint64_t)(due - now), 0);
+}
+
+static void on_no_wait(uv_idle_t *h)
+{
+    (void)h;
+}
+
+/* The server runs only after the loop's poll: a request queued before it would wait as long as the
+ * poll blocks. */
+static void wake(void *ctx)
+{
+    struct web *w = ctx;
+    uv_idle_start(&w->no_wait, on_no_wait);
+    uv_check_start(&w->after_poll, on_after_poll);
+}
+
+static void on_readable(uv_poll_t *h, int status, int events)
+{
+    (void)status, (void)events;
+    wake(h->data);
+}
+
+/* --- listening -------------------------------------------------------------------------------- */
+
+/* IP_FREEBIND: the address may be one that kard has yet to set up. */
+static int listen_at(const struct endpoint *at, int *ret_fd, struct err *e)
+{
+    struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = htons(at->port)};
+    struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_port = htons(at->port)};
+    const int on = 1, off = 0;
+    bool is_v4 = at->ip.family == 4;
+    memcpy(&v4.sin_addr, at->ip.b, sizeof(v4.sin_addr));
+    memcpy(&v6.sin6_addr, at->ip.b, sizeof(v6.sin6_addr));
+    int fd = socket(is_v4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
+        setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on)) == 0 &&
+        (is_v4 || setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off)) == 0) &&
+        (is_v4 ? bind(fd, (struct sockaddr *)&v4, sizeof(v4))
+               : bind(fd, (struct sockaddr *)&v6, sizeof(v6))) == 0 &&
+        listen(fd, LISTEN_BACKLOG) == 0) {
+        *ret_fd = fd;
+        return 0;
+    }
+    int error = errno;
+    char text[IP_PORT_TEXT];
+    if (fd >= 0)
+        close(fd);
+    return err_set(e, error == EADDRINUSE ? ERR_BUSY : ERR_IO,
+        what("the web server cannot listen at %s", ip_port_format(&at->ip, at->port, 0, text)),
+        why("%s", strerror(error)),
+        fix("free the port (ss -ltnp 'sport = %u'), or set web_listen in kard.yaml", at->port));
+}
+
+static int start(struct web *w, struct err *e)
+{
+    const struct endpoint *at = &w->opt.config->web_listen;
+    struct server_http_options opt = {.site = &w->site, .wake = wake, .ctx = w};
+    int r;
+    if (!ip_is_loopback(&at->ip)) {
+        w->site.fingerprint = NULL;
+        certificate_done(&w->certificate);
+        r = certificate_load(w->opt.store_dir, w->host_name, &at->ip, &w->certificate, e);
+        if (r < 0)
+            return r;
+        opt.certificate = buf_cstr(&w->certificate.pem);
+        opt.key = buf_cstr(&w->certificate.key_pem);
+        w->site.fingerprint = buf_cstr(&w->certificate.fingerprint);
+    }
+    r = listen_at(at, &opt.listen_fd, e);
+    if (r == 0)
+        r = server_http_open(&opt, &w->server, e);
+    if (r < 0)
+        return r;
+    r = uv_poll_init(w->timer.loop, &w->poll, server_http_fd(w->server));
+    if (r < 0) {
+        server_http_close(w->server);
+        w->server = NULL;
+        return err_set(e, ERR_IO, "the web server cannot start", why("%s", uv_strerror(r)), NULL);
+    }
+    w->poll.data = w;
+    uv_poll_start(&w->poll, UV_READABLE, on_readable);
+    wake(w);
+    return 0;
+}
+
+static void try_start(struct web *w)
+{
+    struct err e;
+    if (start(w, &e) == 0) {
+        w->site.down = (struct err){0};
+        return;
+    }
+    if (strcmp(e.what, w->site.down.what) != 0)
+        log_err(LOG_WARN, "no page and no metrics for now", &e);
+    w->site.down = e;
+    uv_timer_start(&w->timer, on_timer, RETRY_MS, 0);
+}
+
+static void on_timer(uv_timer_t *t)
+{
+    struct web *w = t->data;
+    if (w->server)
+        wake(w);
+    else
+        try_start(w);
+}
+
+/* --- life ------------------------------------------------------------------------------------- */
+
+struct web *web_open(struct uv_loop_s *loop, const struct web_options *opt, struct agent_api *agent)
+{
+    const struct config *c = opt->config;
+    if (!c->web_listen.ip.family)
+        return NULL;
+    struct web *w = MEM_NEW(struct web);
+    w->opt = *opt;
+    if (gethostname(w->host_name, sizeof(w->host_name)) < 0 || !w->host_name[0])
+        snprintf(w->host_name, sizeof(w->host_name), "localhost");
+    w->sessions_path = mem_printf("%s/web-sessions.json", opt->run_dir);
+    w->policy = mem_printf("group=%s read_group=%s", c->group, c->read_group);
+    const struct http_site_options site = {
+        .agent = agent,
+        .files = page_files,
+        .ip = c->web_listen.ip,
+        .port = c->web_listen.port,
+        .host_name = w->host_name,
+        .metrics = c->web_metrics,
+        .ctx = w,
+        .wall = clock_wall,
+        .random = crypto_random,
+        .sessions_changed = sessions_save,
+    };
+    http_site_init(&w->site, &site);
+    sessions_load(w);
+    agent->site = &w->site;
+    uv_timer_init(loop, &w->timer);
+    uv_idle_init(loop, &w->no_wait);
+    uv_check_init(loop, &w->after_poll);
+    w->timer.data = w->after_poll.data = w;
+    try_start(w);
+    return w;
+}
+
+bool web_work(struct web *w)
+{
+    return w && http_exchanges_work(&w->site);
+}
+
+void web_work_quick(struct web *w)
+{
+    if (w)
+        turns_run_quick(&w->site.turns);
+}
+
+bool web_waits(const struct web *w)
+{
+    return w && http_exchanges_wait(&w->site);
+}
+
+void web_stop(struct web *w)
+{
+    if (!w)
+        return;
+    if (w->server)
+        uv_close((uv_handle_t *)&w->poll, NULL);
+    yield_forbid(); /* the loop must not run the server while it closes */
+    server_http_close(w->server);
+    yield_allow();
+    w->site.opt.agent->site = NULL;
+    uv_close((uv_handle_t *)&w->timer, NULL);
+    uv_close((uv_handle_t *)&w->no_wait, NULL);
+    uv_close((uv_handle_t *)&w->after_poll, NULL);
+}
+
+void web_free(struct web *w)
+{
+    if (!w)
+        return;
+    http_site_done(&w->site);
+    certificate_done(&w->certificate);
+    free(w->sessions_path);
+    free(w->policy);
+    free(w);
+}
