@@ -24,6 +24,7 @@ struct memif {
     struct region regions[GUEST_REGIONS_MAX];
     struct memif_queues from_guest, to_guest;
     unsigned turn; /* the queue that frames were last taken from */
+    bool busy;     /* it moved a frame in its last turn, or since */
     enum { MEMIF_GREETED, MEMIF_INTRODUCED, MEMIF_READY } phase;
     uint8_t log2_slots_max;
     int socket;

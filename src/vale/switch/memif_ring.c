@@ -71,17 +71,34 @@ static unsigned take(struct memif *m, struct memif_queue *q, struct batch *b, un
     return n;
 }
 
+/* Where the next frame of the ring will be. Only for a prefetch: the slot may not be valid yet. */
+static const void *next_buffer(const struct memif *m, const struct memif_queue *q)
+{
+    const struct memif_slot *s = &q->ring->slots[q->tail & q->mask];
+    unsigned region = SHARED_READ(s->region) % GUEST_REGIONS_MAX;
+    uint32_t offset = SHARED_READ(s->offset);
+    return offset < m->regions[region].bytes ? m->regions[region].base + offset : NULL;
+}
+
+/* A lone frame has no others with which to overlap its cache and TLB misses, so a port that is not
+ * busy fetches what its next frame will need. */
 static unsigned memif_receive(struct port *p, struct batch *b, unsigned most)
 {
     struct memif *m = (struct memif *)p;
+    const struct memif_queue *back = m->to_guest.v;
     unsigned n = 0;
+    __builtin_prefetch(&back->ring->head);
+    __builtin_prefetch(&back->ring->slots[back->tail & back->mask]);
+    if (!m->busy) {
+        __builtin_prefetch(&m->from_guest.v->ring->head);
+        __builtin_prefetch(next_buffer(m, m->from_guest.v));
+        prefetch_to_write(next_buffer(m, back));
+    }
     for (unsigned i = 0; i < m->from_guest.n && n == 0; i++) {
         m->turn = m->turn + 1 < m->from_guest.n ? m->turn + 1 : 0;
         n = take(m, &m->from_guest.v[m->turn], b, most);
     }
-    const struct memif_queue *back = m->to_guest.v; /* before a frame has to wait for these */
-    __builtin_prefetch(&back->ring->head);
-    __builtin_prefetch(&back->ring->slots[back->tail & back->mask]);
+    m->busy = n > 0;
     return n;
 }
 
@@ -150,6 +167,7 @@ static unsigned put(
     struct memif *m = (struct memif *)p;
     struct memif_queue *q = &m->to_guest.v[queue];
     unsigned sent = 0;
+    m->busy = true;
     while ((sent += put_plain(m, q, v + sent, n - sent, bytes)) < n && put_chain(m, q, &v[sent]))
         *bytes += v[sent++].bytes;
     return sent;
