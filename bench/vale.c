@@ -41,6 +41,7 @@ static const struct row {
     {"payload used", "copier", {KAR, LIBKARVALE, 256, 2, PAYLOAD}, {COPIER, LIBKARVALE, 256, 2}, {0, 0, 0.7}},
     {"payload used", "memcpy", {KAR, LIBKARVALE, 256, 2, PAYLOAD}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
     {"payload used, 16 ports", "memcpy", {KAR, LIBKARVALE, 256, 16, PAYLOAD}, {MEMCPY, LIBKARVALE, 8 * 256, 2}, {0, 0, SHOWN}},
+    {"payload, no switch", "memcpy", {NOBODY, LIBKARVALE, 256, 2}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
     {"the copier itself", "memcpy", {COPIER, LIBKARVALE, 256, 2}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
 };
 /* clang-format on */

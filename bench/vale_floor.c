@@ -94,9 +94,14 @@ double floor_copy_rate(const struct setup *is, unsigned ms)
     l.to = l.from + half;
     if (is->contestant == COPIER)
         follower_start(&l);
+    if (is->contestant == NOBODY) {
+        l.copied = INT64_MAX;
+        for (size_t at = 0; at < half; at += l.stride)
+            payload_write(l.to + at, l.bytes);
+    }
     int64_t began = clock_monotonic_ns(), took, bursts = 0;
     for (; (took = clock_monotonic_ns() - began) < ms * INT64_C(1000000); bursts++)
-        if (is->contestant == COPIER)
+        if (is->contestant != MEMCPY)
             play_guests(&l, bursts);
         else
             copy_burst(&l, bursts);

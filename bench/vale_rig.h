@@ -15,6 +15,7 @@ enum contestant {
     OVS,
     MEMCPY, /* of the same buffers on one core, which nobody else touches */
     COPIER, /* memcpy in the switch's place, between guests that write and read the payload */
+    NOBODY, /* those guests alone: what a switch would reach that costs nothing */
 };
 enum guests { LIBKARVALE, DPDK_MEMIF, DPDK_SPLIT, DPDK_PACKED };
 
