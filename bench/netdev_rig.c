@@ -136,7 +136,8 @@ static void use_capabilities(uint64_t wanted)
 
 enum err_code rig_attach(struct rig *r, const char *vale, const char *name, bool bpf)
 {
-    struct vale_port_config port = {.type = VALE_NETDEV, .ifindex = if_nametoindex(name)};
+    struct vale_port_config port = {
+        .type = VALE_NETDEV, .ifindex = if_nametoindex(name), .direct = r->direct};
     struct fds fds;
     struct err slow, e;
     snprintf(port.name, sizeof(port.name), "%s", name);

@@ -14,6 +14,7 @@ struct rig {
     char dir[32];
     pid_t pid; /* of kard-vale */
     bool shows_log;
+    bool direct; /* of the ports attached from now on */
     int control;
     const struct vale_counters *counters;
 };

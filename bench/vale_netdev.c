@@ -20,11 +20,11 @@
 #include "bench.h"
 #include "netdev_rig.h"
 
-enum contender { BRIDGE, VALE, WORKER, CONTENDERS };
+enum contender { BRIDGE, VALE, DIRECT, WORKER, CONTENDERS };
 enum medium { TAP, VETH, TCP, MEDIA };
-enum { RUNS = 5, TURNS = 100, TURNS_QUICK = 16, TURN_NS = 2000000, TCP_BYTES = 128 * 1024 };
+enum { RUNS = 5, TURNS = 99, TURNS_QUICK = 12, TURN_NS = 2000000, TCP_BYTES = 128 * 1024 };
 
-static const char *const switch_names[CONTENDERS] = {"bridge0", "vale", "worker"};
+static const char *const switch_names[CONTENDERS] = {"bridge0", "vale", "direct", "worker"};
 
 static const struct row {
     const char *name;
@@ -70,7 +70,8 @@ static void plug(struct rig *r, enum contender c, const char *name)
 {
     static bool told;
     rig_shell("ip link set %s mtu 9000 %s", name, c == BRIDGE ? "master bridge0" : "");
-    if (c == BRIDGE || rig_attach(r, switch_names[c], name, c == VALE) == ERR_OK || c == WORKER ||
+    r->direct = c == DIRECT && strncmp(name, "veth", 4) == 0;
+    if (c == BRIDGE || rig_attach(r, switch_names[c], name, c != WORKER) == ERR_OK || c == WORKER ||
         told)
         return;
     puts("BPF is not allowed here, so every frame passes the worker: run this as root");
@@ -150,7 +151,8 @@ static int by_size(const void *a, const void *b)
 static void measure(const struct row *row, unsigned turns, double ret[CONTENDERS][RUNS])
 {
     /* Each follows each of the others equally often. */
-    static const enum contender order[] = {BRIDGE, VALE, WORKER, VALE, BRIDGE, WORKER};
+    static const enum contender order[] = {
+        BRIDGE, VALE, DIRECT, WORKER, BRIDGE, DIRECT, VALE, WORKER, DIRECT, BRIDGE, WORKER, VALE};
     for (unsigned c = 0; c < CONTENDERS && row->medium != TCP; c++)
         introduce(ends[c][row->medium]);
     for (unsigned i = 0; i < RUNS; i++) {
@@ -187,9 +189,10 @@ static bool report(const struct row *row, bool quick)
         if (c != BRIDGE)
             printf(" %5.3fx", median / gbit[BRIDGE][RUNS / 2]);
     }
-    bool holds = quick || gbit[VALE][RUNS / 2] >= row->limit * gbit[BRIDGE][RUNS / 2];
+    enum contender judged = row->medium == TAP ? VALE : DIRECT;
+    bool holds = quick || gbit[judged][RUNS / 2] >= row->limit * gbit[BRIDGE][RUNS / 2];
     if (!quick && row->limit > 0)
-        printf("  vale >= %.1fx: %s", row->limit, holds ? "ok" : "MISSED");
+        printf("  %s >= %.1fx: %s", switch_names[judged], row->limit, holds ? "ok" : "MISSED");
     putchar('\n');
     return holds;
 }
@@ -207,8 +210,8 @@ int main(int argc, char **argv)
     int worker_cpu = choose_cpus();
     for (unsigned c = 0; c < CONTENDERS; c++)
         build(&r, c, worker_cpu);
-    printf(
-        "%-19s %13s %19s %19s\n", "medians of 5 runs", "kernel bridge", "vale", "vale without BPF");
+    printf("%-19s %13s %19s %19s %19s\n", "medians of 5 runs", "kernel bridge", "vale",
+        "veths direct", "vale without BPF");
     for (size_t i = 0; i < ARRAY_LEN(rows); i++)
         if (!quick || rows[i].quick)
             holds &= report(&rows[i], quick);

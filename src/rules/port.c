@@ -49,6 +49,7 @@ static void rule_port_fields(struct rules *r)
     } rows[] = {
         {"mac", "tap veth", "the interface is made by the hypervisor, which gives it its MAC"},
         {"peer", "veth", "only a veth has a far end"},
+        {"direct", "veth existing", "only a veth has a far end"},
         {"user", "tap vhost-user memif", "only a TAP or a socket is opened by a user"},
         {"mtu", "tap veth existing", "the guest sets the MTU of such a port"},
         {"multi_queue", "tap", "only a TAP has queues of ours"},
@@ -57,6 +58,10 @@ static void rule_port_fields(struct rules *r)
     if (type && strcmp(type, "tap") == 0)
         check_tap_mtu(r);
     check_peer(r);
+    if (object_bool(r->o, "direct", NULL) && !object_value(r->o, "vale", NULL))
+        rule_refuse(r, "/spec/direct", ERR_FIELD_CONFLICT,
+            what("%s cannot be direct", TITLE_OF(r->o)), why("it is not on a vale"),
+            fix("leave it out: karctl explain port.direct"));
     for (size_t i = 0; type && i < sizeof(rows) / sizeof(rows[0]); i++) {
         const struct value *v = value_get(r->o->spec, rows[i].field);
         if (!v || strstr(rows[i].types, type) || (value_is(v, VALUE_BOOL) && !v->b))
@@ -166,6 +171,7 @@ static const struct rule rows[] = {
     {"port-fields", RULE_OBJECT, K(PORT), rule_port_fields,
         .refuses = "… of type … takes no …\n"
                    "MTU … of … is too large for a TAP\n"
+                   "… cannot be direct\n"
                    "the far end of … has the name of the port itself",
         .why = "each type of port has fields of its own, and the kernel its limits"},
     {"port-vlans", RULE_SITE, K(PORT), rule_port_vlans,

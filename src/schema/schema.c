@@ -280,6 +280,9 @@ static const struct field port_fields[] = {
      .help = "the TAP has several queues"},
     {"peer", F_IFNAME, RECREATES, .acts = "VETH_INFO_PEER",
      .help = "name of the veth's far end; unset: the port's name, cut to 11 characters, and -gst"},
+    {"direct", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "bpf_redirect_peer",
+     .help = "a vale delivers straight into the namespace of the veth's far end: faster, but those frames "
+             "skip tc and tcpdump on the host's end, and XDP on the far end"},
     END_OF_FIELDS,
 };
 

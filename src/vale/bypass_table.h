@@ -11,7 +11,7 @@
 enum { NETDEV_FD_SOCKET, NETDEV_FD_TABLE };
 
 enum {
-    BYPASS_LAYOUT = 1, /* raise it with any change here: kard-vale leaves other layouts empty */
+    BYPASS_LAYOUT = 2, /* raise it with any change here: kard-vale leaves other layouts empty */
     BYPASS_SET_BITS = 10,
     BYPASS_WAYS = 4,
     BYPASS_ENTRIES = BYPASS_WAYS << BYPASS_SET_BITS,
@@ -19,6 +19,8 @@ enum {
     BYPASS_CPUS = 1024,
     BYPASS_BYTES_BITS = 38, /* 274 GB and 67 million frames between two readings */
 };
+
+#define BYPASS_DIRECT 0x80000000u /* in an ifindex: to the far end of that veth */
 
 struct bypass_member {
     uint32_t ifindex;

@@ -47,7 +47,7 @@ bool vale_switch_equal(const struct vale_switch_config *a, const struct vale_swi
 bool vale_port_equal(const struct vale_port_config *a, const struct vale_port_config *b)
 {
     return strcmp(a->name, b->name) == 0 && strcmp(a->vale, b->vale) == 0 && a->type == b->type &&
-           a->ifindex == b->ifindex && a->uid == b->uid;
+           a->ifindex == b->ifindex && a->uid == b->uid && a->direct == b->direct;
 }
 
 const char *vale_port_type_text(enum vale_port_type type)
@@ -134,6 +134,8 @@ struct value *vale_port_to_value(const struct vale_port_config *c)
     value_set_text(v, "type", type_texts[c->type]);
     value_set_int(v, "ifindex", c->ifindex);
     value_set_int(v, "uid", c->uid);
+    if (c->direct)
+        value_set_bool(v, "direct", true);
     return v;
 }
 
@@ -147,6 +149,7 @@ int vale_port_from_value(const struct value *v, struct vale_port_config *ret, st
         !read_number(v, "uid", 0, UINT32_MAX, &c.uid, e))
         return -ERR_FIELD_RANGE;
     c.type = (enum vale_port_type)type;
+    c.direct = value_get_bool(v, "direct", false);
     *ret = c;
     return 0;
 }

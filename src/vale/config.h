@@ -44,6 +44,7 @@ struct vale_port_config {
     enum vale_port_type type;
     uint32_t ifindex; /* netdev: the interface that its descriptors belong to */
     uint32_t uid;     /* vhost-user, memif: who may connect beside root */
+    bool direct;      /* netdev: a veth whose far end, in another namespace, gets the frames */
 };
 
 enum vale_port_state {

@@ -378,9 +378,8 @@ static void filters_of_others_stay(void **state)
     assert_int_equal(vale_netdev_detach(999, &e), 0);
 }
 
-static void tcp_passes_between_namespaces_unsegmented(void **state)
+static void send_tcp_between_namespaces(void)
 {
-    (void)state;
     static uint32_t out[1 << 20], in[1 << 20];
     int client = rig_veth("veth0", 1), server = rig_veth("veth1", 2), fd[2];
     attach("fast", "veth0");
@@ -400,7 +399,22 @@ static void tcp_passes_between_namespaces_unsegmented(void **state)
     const struct vale_counters *c = counters("veth1");
     EVENTUALLY(c->tx_bytes > sizeof(in));
     assert_true(c->tx_bytes / c->tx_packets > ETH_FRAME_LEN);
+    rig_shell("test $(ip -j -s link show veth1 | gojq '.[0].stats64.tx.bytes > %zu') = %s",
+        sizeof(in), rig.direct && bpf ? "false" : "true");
     fds_close(&(struct fds){{fd[0], fd[1], client, server}, 4});
+}
+
+static void tcp_passes_between_namespaces_unsegmented(void **state)
+{
+    (void)state;
+    send_tcp_between_namespaces();
+}
+
+static void the_kernel_skips_the_host_end_of_a_direct_veth(void **state)
+{
+    (void)state;
+    rig.direct = true;
+    send_tcp_between_namespaces();
 }
 
 int main(int argc, char **argv)
@@ -416,6 +430,7 @@ int main(int argc, char **argv)
         TEST(the_host_hears_nothing_until_detached),
         TEST(filters_of_others_stay),
         TEST(tcp_passes_between_namespaces_unsegmented),
+        TEST(the_kernel_skips_the_host_end_of_a_direct_veth),
     };
     struct fds programs = {0};
     lab_begin(argv);

@@ -36,9 +36,16 @@ check "a hypervisor's TAP is waited for" "$(state_of port vnet0)" waiting
 ip tuntap add vnet0 mode tap
 becomes "and attached when it comes" active state_of port vnet0
 does port create a --vale fast --type veth
-does port create b --vale fast --type veth
+does port create b --vale fast --type veth --direct
+direct_ports() { gojq -r '[.. | objects | select(.direct).name] | join(" ")' "$KARD_ROOT/var/lib/kard/vale.json"; }
+check "a veth is not direct while its far end is on the host" "$(direct_ports)" ""
 guest a 1
 guest b 2
+becomes "it is once a guest has that end" b direct_ports
+ip -n b link set eth0 netns $$ name b-gst && ip netns del b
+becomes "and no longer when the end comes back" "" direct_ports
+guest b 2
+becomes "or leaves again" b direct_ports
 check "guests reach each other" "$(reaches a 10.9.0.2)" yes
 check "with ports and no parent it is isolated" "$(ask '.[].live.n1.label' vale list)" Isolated
 
@@ -124,7 +131,7 @@ check "ports follow a rename" "$(ask .live.n1.vale_name port show a) $(reaches a
 does switch create lan
 does port set a --unset vale --switch lan --yes
 check "a detached port is cut off" "$(reaches a 10.9.0.2 0)" no
-does port set b --unset vale --switch lan --yes
+does port set b --unset vale --unset direct --switch lan --yes
 check "and works on a bridge" "$(reaches a 10.9.0.2)" yes
 does port delete vnet0
 check_none "the hypervisor has its TAP back" tc filter show dev vnet0 ingress

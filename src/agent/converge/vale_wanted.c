@@ -65,6 +65,12 @@ static void add_vale(const struct vale_source *from, const struct object *o, str
         put(l, &parent);
 }
 
+/* The kernel drops a direct frame for any other interface. */
+static bool leads_to_another_namespace(const struct netlink *l)
+{
+    return l && l->kind == LINK_VETH && !netlink_has(l, NA_VETH_PEER);
+}
+
 static void add_port(const struct agent *a, const struct vale_source *from, const struct object *o,
     struct vale_layout *l)
 {
@@ -85,6 +91,8 @@ static void add_port(const struct agent *a, const struct vale_source *from, cons
     } else if (!find_interface(from, o, vale_port_is(o, "existing"), &x)) {
         return;
     }
+    x.port.direct = !x.netmap && object_bool(o, "direct", from->node) &&
+                    leads_to_another_namespace(netstate_link(from->actual, o->name));
     put(l, &x);
 }
 

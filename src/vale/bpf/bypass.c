@@ -9,6 +9,7 @@
  * barrier_var keeps the compiler from both. */
 #include <linux/bpf.h>
 #include <linux/if_ether.h>
+#include <linux/if_packet.h>
 #include <linux/pkt_cls.h>
 
 #include <bpf/bpf_helpers.h>
@@ -80,11 +81,14 @@ SEC("socket") int vale_decide(struct __sk_buff *skb)
 
 SEC("tc") int vale_forward(struct __sk_buff *skb)
 {
-    (void)skb;
     uint64_t cpu = bpf_get_smp_processor_id();
     if (cpu >= BYPASS_CPUS)
         return TC_ACT_STOLEN;
     uint32_t ifindex = table.verdicts[cpu].ifindex;
     table.verdicts[cpu].ifindex = 0;
+    if (ifindex & BYPASS_DIRECT) {
+        bpf_skb_change_type(skb, PACKET_HOST); /* the address was learned behind that end */
+        return (int)bpf_redirect_peer(ifindex & ~BYPASS_DIRECT, 0);
+    }
     return ifindex ? (int)bpf_redirect(ifindex, 0) : TC_ACT_STOLEN;
 }

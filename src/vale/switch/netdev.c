@@ -281,7 +281,8 @@ static int netdev_open(const struct vale_switch_config *sw, const struct vale_po
     d->slots = slots;
     d->large = mem_alloc(BATCH_BYTES_MAX);
     if (fds->n > NETDEV_FD_TABLE)
-        d->bypass = bypass_join(sw->name, config->ifindex, fds->v[NETDEV_FD_TABLE]);
+        d->bypass = bypass_join(sw->name, config->ifindex | (config->direct ? BYPASS_DIRECT : 0),
+            fds->v[NETDEV_FD_TABLE]);
     if (d->bypass)
         refresh_mtu(d);
     else if (fds->n > NETDEV_FD_TABLE)

@@ -512,6 +512,11 @@ static const struct rules_case rules_cases[] = {
             "port n1/vm1 of type existing takes no multi_queue",
             "only a TAP has queues of ours",
             "leave it out: karctl explain port.multi_queue"}}},
+    {"port-fields", "switch lan nodes=n1", "port vm1 nodes=n1 switch=lan type=veth direct=true", .says = {
+        {"field-conflict", "/docs/0/spec/direct",
+            "port n1/vm1 cannot be direct",
+            "it is not on a vale",
+            "leave it out: karctl explain port.direct"}}},
     {"port-vlans", "switch lan nodes=n1", "port vm1 nodes=n1 switch=lan vlan=10", .says = {
         {"field-conflict", "/docs/0/spec/vlan",
             "port n1/vm1 has VLANs, its switch knows none",
