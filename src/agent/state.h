@@ -119,6 +119,7 @@ struct agent {
     struct agent_vale *vale;   /* converge/vale.c */
     struct jobs *jobs;         /* changes/job.h */
     bool jobs_look;            /* one may be over already */
+    struct sampler *sampler;   /* monitor/sampler.h */
     struct watches *watches;   /* watch.c */
     struct errands *errands;   /* reply.c */
     struct survey *surveys;    /* peers/survey.c: under way */

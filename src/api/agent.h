@@ -116,6 +116,7 @@ struct agent_api {
     int (*nic_show)(void *ctx, const char *name, const char *node, bool stats, struct value **ret,
         struct err *e);
     int (*status)(void *ctx, struct value **ret, struct err *e);
+    int (*summary)(void *ctx, const char *layout, struct value **ret, struct err *e);
     int (*drift)(void *ctx, struct value **ret, struct err *e);
     int (*history_list)(
         void *ctx, const struct agent_history_ask *ask, struct value **ret, struct err *e);
@@ -172,6 +173,11 @@ struct agent_api {
     /* What switches have learned, on all nodes at once. */
     struct agent_task *(*switch_macs)(
         void *ctx, const struct agent_macs_ask *ask, const struct agent_sink *sink);
+    /* With the method's checked parameters. `here`: only this node's part, for another node. */
+    struct agent_task *(*inventory)(
+        void *ctx, const struct value *params, bool here, const struct agent_sink *sink);
+    struct agent_task *(*rates)(
+        void *ctx, const struct value *params, bool here, const struct agent_sink *sink);
     struct agent_task *(*vale_survey)(
         void *ctx, const struct agent_vale_ask *ask, const struct agent_sink *sink);
     /* The way to an address or a thing, and where it breaks. */

@@ -32,6 +32,8 @@
 #include "agent/membership/pause.h"
 #include "agent/membership/replace.h"
 #include "agent/membership/token.h"
+#include "agent/monitor/monitor.h"
+#include "agent/monitor/sampler.h"
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
 #include "agent/peers/survey.h"
@@ -101,6 +103,9 @@ static struct agent_api api_table(struct agent *a)
         .nic_list = agent_nic_list,
         .nic_show = agent_nic_show,
         .status = agent_status,
+        .summary = agent_summary,
+        .inventory = agent_inventory,
+        .rates = agent_rates,
         .drift = agent_drift,
         .history_list = agent_history_list,
         .history_show = agent_history_show,
@@ -245,6 +250,10 @@ static const struct part parts[] = {
     {.make = agent_calls_make, .stop = agent_calls_done},
     {.make = watches_make, .stop = watches_done},
     {.make = jobs_make, .work = jobs_work, .deadline = jobs_deadline, .stop = jobs_done},
+    {.make = sampler_make,
+        .work = sampler_work,
+        .deadline = sampler_deadline,
+        .done = sampler_done},
 };
 
 int agent_parts_load(struct agent *a, struct err *e)

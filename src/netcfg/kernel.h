@@ -71,6 +71,20 @@ struct neighbours {
     size_t n, cap;
 };
 
+struct link_counter {
+    uint32_t index;
+    struct netlink_stats stats;
+};
+struct link_counters {
+    struct link_counter *v; /* sorted by link_counter_cmp */
+    size_t n, cap;
+};
+static inline int link_counter_cmp(const void *a, const void *b)
+{
+    const struct link_counter *x = a, *y = b;
+    return (x->index > y->index) - (x->index < y->index);
+}
+
 struct kernel_ops {
     /* The whole state of this network namespace, sorted. With stats only when asked. ret is the
      * caller's (netstate_done). Errors: ERR_KERNEL. */
@@ -106,6 +120,8 @@ struct kernel_ops {
         struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e);
     /* The neighbour tables of IPv4 and IPv6, at most NEIGHBOURS_MAX; the same. */
     int (*neighbours)(struct kernel *k, struct neighbours *ret, struct err *e);
+    /* The counters of all links, much cheaper than a dump; the same. */
+    int (*counters)(struct kernel *k, struct link_counters *ret, struct err *e);
 };
 
 /* The kernel of the calling thread's network namespace. Errors: ERR_DENIED, ERR_KERNEL. */

@@ -151,6 +151,7 @@ int kernel_nl_open(struct kernel **ret_kernel, struct err *e)
         .hardware = kernel_nl_hardware,
         .macs = kernel_nl_macs,
         .neighbours = kernel_nl_neighbours,
+        .counters = kernel_nl_counters,
     };
     static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "take_uint reads little-endian");
     struct kernel_nl *k = MEM_NEW(struct kernel_nl);

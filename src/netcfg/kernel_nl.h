@@ -144,6 +144,7 @@ bool kernel_cache_named(const struct kernel_cache *c, uint32_t index, struct net
 
 /* Hostile bytes, already framed. False: not one of interest, or not sound. */
 bool link_decode(struct nlmsghdr *h, struct link_row *ret); /* RTM_NEWLINK, AF_UNSPEC */
+bool stats_decode(const struct nlattr *a, struct netlink_stats *ret);
 bool addr_decode(struct nlmsghdr *h, struct addr_row *ret);
 /* Of VTEPs only: the static ones, or those that the kernel learned from frames. */
 bool fdb_decode(struct nlmsghdr *h, bool learned, struct fdb_row *ret);
@@ -376,6 +377,7 @@ int rows_forgive_present(struct kernel_nl *k, const struct kop *ops, size_t n,
 int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
     struct kop_result *ret_results, struct err *e);
 void kernel_nl_probe(struct kernel_nl *k);
+int kernel_nl_counters(struct kernel *base, struct link_counters *ret, struct err *e);
 int kernel_nl_hardware(
     struct kernel *base, const struct netlink *l, struct nic_hardware *ret, struct err *e);
 /* Fills a result from an errno (positive) and the kernel's own text (may be empty). */

@@ -204,14 +204,15 @@ static void take_af_spec(struct netlink *l, struct nlattr *spec)
         take_attributes(l, AT_AF6, tb, IFLA_INET6_MAX);
 }
 
-static void take_stats(struct netlink *l, const struct nlattr *a)
+bool stats_decode(const struct nlattr *a, struct netlink_stats *ret)
 {
     struct rtnl_link_stats64 s = {0};
     if (a == NULL || nla_len(a) < (int)offsetof(struct rtnl_link_stats64, multicast))
-        return;
+        return false;
     memcpy(&s, nla_data(a), (size_t)nla_len(a) < sizeof(s) ? (size_t)nla_len(a) : sizeof(s));
-    l->stats = (struct netlink_stats){s.rx_packets, s.rx_bytes, s.rx_errors, s.rx_dropped,
-        s.tx_packets, s.tx_bytes, s.tx_errors, s.tx_dropped};
+    *ret = (struct netlink_stats){s.rx_packets, s.rx_bytes, s.rx_errors, s.rx_dropped, s.tx_packets,
+        s.tx_bytes, s.tx_errors, s.tx_dropped};
+    return true;
 }
 
 /* Indices of other links; where the other end is in another namespace its name is not known. */
@@ -266,7 +267,7 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
      * it, unannounced (seen on 6.18). */
     if (netlink_uint(l, NA_MTU) >= IPV6_MTU_MIN)
         take_af_spec(l, tb[IFLA_AF_SPEC]);
-    take_stats(l, tb[IFLA_STATS64]);
+    (void)stats_decode(tb[IFLA_STATS64], &l->stats);
     return true;
 }
 

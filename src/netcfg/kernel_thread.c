@@ -37,6 +37,7 @@ struct call { /* what one of the operations was called with */
     struct nic_hardware *hardware;
     struct learned_macs *macs;
     struct neighbours *neighbours;
+    struct link_counters *counters;
     struct err *e;
     int result;
 };
@@ -182,6 +183,16 @@ static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
     return call(k, &(struct call){.run = run_neighbours, .neighbours = ret, .e = e});
 }
 
+static void run_counters(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->counters(real, c->counters, c->e);
+}
+
+static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_counters, .counters = ret, .e = e});
+}
+
 /* --- what does not block ---------------------------------------------------------------------- */
 
 static int fd(struct kernel *k)
@@ -240,6 +251,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .hardware = real->ops->hardware != NULL ? hardware : NULL,
         .macs = real->ops->macs != NULL ? macs : NULL,
         .neighbours = real->ops->neighbours != NULL ? neighbours : NULL,
+        .counters = real->ops->counters != NULL ? counters : NULL,
     };
     t->base.ops = &t->ops;
     pthread_mutex_init(&t->lock, NULL);

@@ -24,11 +24,13 @@ static const struct {
     {"change.state", false},
     {"doctor", false},
     {"drift.list", false},
+    {"inventory", false},
     {"nic.list", false},
     {"nic.show", false},
     {"object.list", false},
     {"object.show", false},
     {"overlay.hold", false},
+    {"rates", false},
     {"switch.macs", false},
     {"token.list", false},
     {"token.revoke", true},
@@ -154,6 +156,11 @@ void agent_call_unanswered(const struct agent *a, const char *node, int code, st
     if (code == -ERR_BUSY) {
         err_set(e, ERR_BUSY, what("%s takes no further question of %s", node, a->node),
             why("too many are under way"), fix("try again in a moment"));
+        return;
+    }
+    if (code == -ERR_DENIED) {
+        err_set(e, ERR_DENIED, what("%s does not know this question", node),
+            why("it runs an older kard than %s", a->node), fix("upgrade kar on %s", node));
         return;
     }
     bool heard = m && a->gossip && gossip_member(a->gossip, &m->is.id, &life) &&

@@ -1,0 +1,149 @@
+/* interfaces.c: see monitor/interfaces.h. */
+#include "agent/monitor/interfaces.h"
+
+#include <stdlib.h>
+
+#include "agent/converge/converge.h"
+#include "agent/converge/vale.h"
+#include "base/yield.h"
+#include "intent/vale.h"
+#include "netcfg/guest.h"
+#include "netcfg/nic.h"
+
+static const struct netstate *links_of(const struct agent *a)
+{
+    return reconcile_actual(a->converge->reconcile);
+}
+
+static const struct object *object_of(const struct agent *a, const struct netlink *l)
+{
+    return l->ours ? intent_get(a->intent, &l->owner)
+                   : intent_find(a->intent, KIND_PORT, l->name, a->node, NULL);
+}
+
+static bool is_hardware(const struct netlink *l)
+{
+    return l->kind == LINK_OTHER && !l->kind_text[0] && !l->loopback;
+}
+
+static bool is_foreign_port(const struct agent *a, const struct netlink *l)
+{
+    return !is_hardware(l) &&
+           guest_bridge(l, links_of(a), reconcile_desired(a->converge->reconcile));
+}
+
+bool interface_is_of_guest(const struct agent *a, const struct netlink *l)
+{
+    const struct netlink *peer = netstate_link(links_of(a), netlink_name(l, NA_VETH_PEER));
+    return (peer && peer->ours) || is_foreign_port(a, l);
+}
+
+static void describe_port(const struct agent *a, const struct object *port, struct interface *x)
+{
+    const struct netlink *bridge = netstate_link(links_of(a), netlink_name(x->link, NA_MASTER));
+    const struct object *on = bridge && bridge->ours ? object_of(a, bridge) : NULL;
+    x->kind = schema_kinds[KIND_PORT].name;
+    x->owner = port ? value_get_text(port->spec, "owner") : NULL;
+    x->on = on ? on->name : bridge ? bridge->name : NULL;
+    x->on_kind = on ? schema_kinds[on->kind].name : NULL;
+}
+
+/* false: the link is of no interest, or is counted by its fast switch. */
+static bool describe_link(
+    const struct agent *a, const struct netlink *l, bool has_hardware, struct interface *ret)
+{
+    const struct object *o = object_of(a, l);
+    *ret = (struct interface){.name = o ? o->name : l->name,
+        .link = l,
+        .instance = l->index,
+        .foreign = !o,
+        .connected = l->carrier};
+    if (o && vale_named_by(o))
+        return false;
+    if (o ? o->kind == KIND_PORT : is_foreign_port(a, l)) {
+        describe_port(a, o, ret);
+    } else if (o) {
+        ret->kind = l->kind == LINK_VXLAN ? "tunnel" : schema_kinds[o->kind].name;
+    } else if (nic_is_listed(l) && !interface_is_of_guest(a, l)) {
+        ret->kind = schema_kinds[KIND_NIC].name;
+        /* Beside hardware, veths lead to containers, whose traffic would be counted twice. */
+        ret->is_wire = has_hardware ? is_hardware(l) : l->kind == LINK_VETH;
+    }
+    return ret->kind != NULL;
+}
+
+static void count_vale_port(const struct agent *a, struct interface *x)
+{
+    struct value *traffic = value_map();
+    a->opt.vale->traffic(a->opt.vale->ctx, x->name, traffic);
+    const struct value *stats = value_get(traffic, "stats");
+    x->counted = stats != NULL;
+    x->stats = (struct netlink_stats){
+        .rx_packets = (uint64_t)value_get_int(stats, "rx_packets", 0),
+        .rx_bytes = (uint64_t)value_get_int(stats, "rx_bytes", 0),
+        .rx_dropped = (uint64_t)value_get_int(stats, "rx_dropped", 0),
+        .tx_packets = (uint64_t)value_get_int(stats, "tx_packets", 0),
+        .tx_bytes = (uint64_t)value_get_int(stats, "tx_bytes", 0),
+        .tx_dropped = (uint64_t)value_get_int(stats, "tx_dropped", 0),
+    };
+    value_free(traffic);
+}
+
+static bool describe_vale_port(
+    const struct agent *a, const struct vale_item *item, struct interface *ret)
+{
+    const struct object *o = intent_get(a->intent, &item->object);
+    if (!o || o->kind != KIND_PORT)
+        return false;
+    const struct netlink *l = netstate_link(links_of(a), item->port.name);
+    *ret = (struct interface){
+        .kind = schema_kinds[KIND_PORT].name,
+        .name = item->port.name,
+        .on = item->port.vale,
+        .on_kind = schema_kinds[KIND_VALE].name,
+        .owner = value_get_text(o->spec, "owner"),
+        .link = l,
+        .instance = (uint64_t)(item->outcome.slot + 1) << 32 | item->outcome.repairs,
+        .connected = item->outcome.made && item->outcome.state == VALE_CONNECTED &&
+                     (!l || l->carrier),
+    };
+    return true;
+}
+
+void interfaces_count(struct agent *a, struct link_counters *ret)
+{
+    struct err e;
+    *ret = (struct link_counters){0};
+    if (a->kernel->ops->counters && a->kernel->ops->counters(a->kernel, ret, &e) < 0)
+        agent_log(a, LOG_WARN, "cannot read the counters of interfaces: %s (%s)", e.what, e.why);
+}
+
+void interfaces_each(struct agent *a, const struct link_counters *counters,
+    void (*visit)(void *ctx, const struct interface *x), void *ctx)
+{
+    struct interface x;
+    const struct netstate *s = links_of(a);
+    bool has_hardware = false;
+    for (size_t i = 0; i < s->links.n && !has_hardware; i++)
+        has_hardware = is_hardware(&s->links.v[i]);
+    for (size_t i = 0; i < s->links.n; i++) {
+        yield();
+        if (!describe_link(a, &s->links.v[i], has_hardware, &x))
+            continue;
+        const struct link_counter key = {.index = x.link->index}, *found = NULL;
+        if (counters && counters->n)
+            found = bsearch(&key, counters->v, counters->n, sizeof(key), link_counter_cmp);
+        x.counted = found != NULL;
+        if (found)
+            x.stats = found->stats;
+        visit(ctx, &x);
+    }
+    const struct vale_layout *vales = &vale_reported(a)->layout;
+    for (size_t i = 0; i < vales->n; i++) {
+        if (!describe_vale_port(a, &vales->v[i], &x))
+            continue;
+        if (counters)
+            count_vale_port(a, &x);
+        visit(ctx, &x);
+    }
+}

@@ -1,0 +1,32 @@
+/* interfaces.h: this node's links and fast-switch ports by the names that operators know them by.
+ */
+#ifndef KAR_AGENT_MONITOR_INTERFACES_H
+#define KAR_AGENT_MONITOR_INTERFACES_H
+
+#include "agent/state.h"
+
+struct interface {
+    const char *kind; /* of its object; "tunnel": an overlay's device; "nic" or "port" if foreign */
+    const char *name;
+    const char *on, *on_kind;   /* of a port: its switch, overlay or vale; else NULL */
+    const char *owner;          /* of a port; may be NULL */
+    const struct netlink *link; /* NULL for a port that is a socket */
+    uint64_t instance;          /* changes when the interface is recreated */
+    bool foreign;               /* no object names it */
+    bool connected;
+    bool is_wire;               /* counts towards the node's total */
+    bool counted;               /* `stats` is known */
+    struct netlink_stats stats; /* as the host sees them: rx of a port is what its guest sent */
+};
+
+/* Reads the kernel's counters; none if that fails, which is logged. `ret->v` is the caller's. */
+void interfaces_count(struct agent *a, struct link_counters *ret);
+/* Calls `visit` for each; what it is given is valid during the call. Links are those that
+ * reconcile saw last. With `counters` NULL nothing is counted. */
+void interfaces_each(struct agent *a, const struct link_counters *counters,
+    void (*visit)(void *ctx, const struct interface *x), void *ctx);
+
+/* Whether a foreign link is a guest's: in a switch of ours, or the far end of a veth port. */
+bool interface_is_of_guest(const struct agent *a, const struct netlink *l);
+
+#endif

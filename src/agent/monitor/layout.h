@@ -1,0 +1,27 @@
+/* layout.h: where objects stand and what carries them, without repeating what is the same on many
+ * nodes. Pure; valid while the intent does not change. */
+#ifndef KAR_AGENT_MONITOR_LAYOUT_H
+#define KAR_AGENT_MONITOR_LAYOUT_H
+
+#include "base/map.h"
+#include "intent/intent.h"
+#include "intent/ledger.h"
+
+struct layout {
+    const struct intent *intent;
+    struct {
+        struct layout_node {
+            const struct object *object;
+            int64_t objects; /* that stand on it */
+        } * v;
+        size_t n, cap;
+    } nodes;         /* in natural order */
+    struct map sets; /* `nodes` of an object as text → the nodes that it means */
+};
+
+void layout_init(struct layout *l, const struct intent *in);
+void layout_done(struct layout *l);
+/* Sets `sets` and `objects` of the method `summary` in the map `to`. */
+void layout_describe(struct layout *l, const struct ledger *ledger, struct value *to);
+
+#endif

@@ -1,0 +1,148 @@
+/* sampler.c: see monitor/sampler.h. */
+#include "agent/monitor/sampler.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/monitor/interfaces.h"
+#include "base/mem.h"
+#include "base/yield.h"
+
+static void meter_free(void *p)
+{
+    struct meter *m = p;
+    free(m->history);
+    free(m);
+}
+
+/* Finds or makes the meter; its first use in a sample clears what the last one counted. */
+static struct meter *meter_for(struct sampler *s, const char *kind, const char *name)
+{
+    char key[METER_KEY_BYTES];
+    snprintf(key, sizeof(key), "%s%s%s", kind, name ? "/" : "", name ? name : "");
+    struct meter *m = map_get_str(&s->meters, key);
+    if (!m) {
+        m = MEM_NEW(struct meter);
+        memcpy(m->key, key, sizeof(key));
+        map_set_str(&s->meters, key, m);
+    }
+    if (m->seen != s->at) {
+        m->seen = s->at;
+        m->measured = false;
+        memset(m->counted, 0, sizeof(m->counted));
+        memset(m->figures, 0, sizeof(m->figures));
+    }
+    return m;
+}
+
+/* `before` is NULL where the counters have started anew: the interval is then unknown. */
+static void meter_add(struct meter *m, const uint64_t *before, const uint64_t now[FIGURES])
+{
+    for (enum figure f = 0; before && f < FIGURES; f++)
+        m->counted[f] += (double)(now[f] - before[f]);
+    m->measured |= before != NULL;
+    for (enum figure f = ERRORS; f < FIGURES; f++)
+        m->figures[f] = figure_of(f, (double)m->figures[f] + (double)now[f], 1);
+}
+
+static void count(void *ctx, const struct interface *x)
+{
+    struct sampler *s = ctx;
+    const struct netlink_stats *c = &x->stats;
+    bool is_port = x->kind == schema_kinds[KIND_PORT].name;
+    const uint64_t now[FIGURES] = {
+        [RX_BITS] = 8 * (is_port ? c->tx_bytes : c->rx_bytes),
+        [TX_BITS] = 8 * (is_port ? c->rx_bytes : c->tx_bytes),
+        [RX_PACKETS] = is_port ? c->tx_packets : c->rx_packets,
+        [TX_PACKETS] = is_port ? c->rx_packets : c->tx_packets,
+        [ERRORS] = c->rx_errors + c->tx_errors,
+        [DROPS] = c->rx_dropped + c->tx_dropped,
+    };
+    struct meter *m = meter_for(s, x->kind, x->name);
+    const uint64_t *before = x->counted && m->instance == x->instance ? m->last : NULL;
+    for (enum figure f = 0; f < FIGURES; f++)
+        before = now[f] < m->last[f] ? NULL : before;
+    meter_add(m, before, now);
+    if (x->on_kind)
+        meter_add(meter_for(s, x->on_kind, x->on), before, now);
+    if (x->is_wire)
+        meter_add(meter_for(s, schema_kinds[KIND_NODE].name, NULL), before, now);
+    if (!x->counted)
+        m->figures[ERRORS] = m->figures[DROPS] = FIGURE_UNKNOWN;
+    m->instance = x->counted ? x->instance : 0;
+    memcpy(m->last, now, sizeof(now));
+    snprintf(m->on, sizeof(m->on), "%s", x->on ? x->on : "");
+}
+
+static void meter_finish(struct sampler *s, struct meter *m, time_ms from)
+{
+    for (enum figure f = 0; f < ERRORS; f++)
+        m->figures[f] = m->measured ? figure_of(f, m->counted[f], s->at - from) : FIGURE_UNKNOWN;
+    if (m->measured && !m->history && s->histories < SAMPLER_HISTORIES_MAX) {
+        m->history = MEM_NEW(struct series);
+        s->histories++;
+    }
+    if (m->measured && m->history)
+        series_add(m->history, from, s->at, m->counted);
+}
+
+static void sample(struct agent *a)
+{
+    struct sampler *s = a->sampler;
+    struct link_counters counters;
+    interfaces_count(a, &counters);
+    time_ms from = s->at, now = agent_now(a); /* after the kernel's lock was waited for */
+    void *p;
+    if (from == 0)
+        s->lead = agent_wall(a) - now;
+    s->at = now + s->lead;
+    s->due = now + SAMPLE_EACH_MS;
+    interfaces_each(a, &counters, count, s);
+    free(counters.v);
+    for (size_t i = 0; map_each(&s->meters, &i, NULL, NULL, &p);) {
+        struct meter *m = p;
+        yield();
+        if (m->seen == s->at) {
+            meter_finish(s, m, from);
+        } else {
+            s->histories -= m->history != NULL;
+            meter_free(map_remove_str(&s->meters, m->key));
+        }
+    }
+}
+
+const struct sampler *sampler_fresh(struct agent *a)
+{
+    const struct sampler *s = a->sampler;
+    time_ms age = agent_now(a) + s->lead - s->at;
+    if (s->at == 0 || age >= SAMPLE_FRESH_MS + (time_ms)s->meters.n)
+        sample(a);
+    return s;
+}
+
+void sampler_make(struct agent *a)
+{
+    a->sampler = MEM_NEW(struct sampler);
+}
+
+bool sampler_work(struct agent *a)
+{
+    if (sampler_deadline(a) > agent_now(a))
+        return false;
+    sample(a);
+    return true;
+}
+
+time_ms sampler_deadline(const struct agent *a)
+{
+    bool runs = a->kernel->ops->counters && a->founded && a->converge->restored;
+    return runs ? a->sampler->due : TIME_NEVER;
+}
+
+void sampler_done(struct agent *a)
+{
+    map_done_with(&a->sampler->meters, meter_free);
+    free(a->sampler);
+}

@@ -1,0 +1,51 @@
+/* sampler.h: reads this node's counters, and keeps a meter for each interface, each switch and the
+ * node itself.
+ *
+ * Receiving is always towards the guest: a port receives what its VM receives, and a switch what
+ * its ports and the host on it receive. */
+#ifndef KAR_AGENT_MONITOR_SAMPLER_H
+#define KAR_AGENT_MONITOR_SAMPLER_H
+
+#include "agent/monitor/series.h"
+#include "agent/state.h"
+
+enum {
+    SAMPLE_EACH_MS = 10000,
+    /* A reader gets a new sample if the last is older than this, and 1 ms for each meter: the cost
+     * of sampling then does not grow with the number of links or readers. */
+    SAMPLE_FRESH_MS = 900,
+    SAMPLER_HISTORIES_MAX = 16384, /* 20 MiB; further meters have rates and no history */
+    METER_KEY_BYTES = 16 + OBJECT_NAME_MAX + 1,
+};
+
+struct meter {
+    char key[METER_KEY_BYTES]; /* "vlan/storage", or "node" */
+    char on[IFNAME_BYTES];     /* of a port */
+    int64_t figures[FIGURES];  /* rates over the last interval; counters of errors and drops */
+    struct series *history;    /* may be NULL */
+
+    time_ms seen;            /* by the sample of this time */
+    bool measured;           /* `counted` is known */
+    double counted[FIGURES]; /* in the last interval */
+    uint64_t instance;       /* of the interface that `last` was read from; 0: none */
+    uint64_t last[FIGURES];
+};
+
+struct sampler {
+    struct map meters; /* by key */
+    size_t histories;
+    /* Samples are timed by the monotonic clock plus the wall clock's lead at the first one, so that
+     * steps begin together on all nodes and a clock that is set distorts nothing. */
+    time_ms lead, at;
+    time_ms due; /* monotonic */
+};
+
+/* The meters, sampled now unless they are fresh. */
+const struct sampler *sampler_fresh(struct agent *a);
+
+void sampler_make(struct agent *a);
+bool sampler_work(struct agent *a);
+time_ms sampler_deadline(const struct agent *a);
+void sampler_done(struct agent *a);
+
+#endif

@@ -1,0 +1,66 @@
+/* api_monitor.c: what dashboards read: the whole cluster in a few small answers. */
+#include "api/methods.h"
+#include "schema/object.h"
+
+static const struct method_param summary_params[] = {
+    {"layout", VALUE_TEXT, false, 0, 64, "of the last answer: unchanged objects are left out"},
+    {NULL},
+};
+
+static void run_summary(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct value *result = NULL;
+    struct err e = {0};
+    int r = a->summary(a->ctx, value_get_text(params, "layout"), &result, &e);
+    api_answer(call, r, result, &e);
+}
+
+const struct method method_summary = {
+    .name = "summary",
+    .help = "nodes, objects and the states that are not active, in brief",
+    .params = summary_params,
+    .run = run_summary,
+};
+
+static const struct method_param inventory_params[] = {
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only of this node"},
+    {"parts", VALUE_LIST, false, 0, 16, "some of nics, guests, drift, switches; default: all"},
+    {NULL},
+};
+
+static void run_inventory(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct agent_sink sink = api_sink(call);
+    api_wait(call, a->inventory(a->ctx, params, api_peer(call)->is_node, &sink));
+}
+
+const struct method method_inventory = {
+    .name = "inventory",
+    .help = "NICs, guests and repairs of all nodes",
+    .params = inventory_params,
+    .run = run_inventory,
+};
+
+static const struct method_param rates_params[] = {
+    {"of", VALUE_LIST, false, 0, 256, "selectors KIND/NAME@NODE; default: the total of each node"},
+    {"limit", VALUE_INT, false, 1, 10000, "only so many of the busiest; default: 1000"},
+    {"history_s", VALUE_INT, false, 10, 3600, "with the history of so many seconds"},
+    {"detail", VALUE_BOOL, false, 0, 0, "the history also has packets, errors and drops"},
+    {NULL},
+};
+
+static void run_rates(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct agent_sink sink = api_sink(call);
+    api_wait(call, a->rates(a->ctx, params, api_peer(call)->is_node, &sink));
+}
+
+const struct method method_rates = {
+    .name = "rates",
+    .help = "traffic of nodes, interfaces and switches, now and in the last hour",
+    .params = rates_params,
+    .run = run_rates,
+};
