@@ -10,6 +10,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "schema/document.h"
 
 static int add_error(struct errs *errs, const struct err *e, const char *place)
 {
@@ -43,34 +44,6 @@ static int read_bytes(const char *path, FILE *stdin_, size_t max, struct buf *re
     return strcmp(path, "-") == 0 ? read_stream(stdin_, max, ret, e) : file_read(path, max, ret, e);
 }
 
-static bool is_shown_only(const char *member)
-{
-    static const char *const members[] = {
-        "id", "created", "changed", "author", "vni", "status", "live", "history"};
-
-    for (size_t i = 0; i < ARRAY_LEN(members); i++)
-        if (strcmp(members[i], member) == 0)
-            return true;
-    return false;
-}
-
-/* "the text \"just words\"", "the number 7" */
-static const char *what_it_is(const struct value *v, struct err_text *ret)
-{
-    switch (v->type) {
-    case VALUE_TEXT:
-        return err_text_format(ret, "the text \"%.40s%s\"", v->s, v->s_n > 40 ? "…" : "");
-    case VALUE_INT:
-        return err_text_format(ret, "the number %lld", (long long)v->i);
-    case VALUE_BOOL:
-        return v->b ? "the word true" : "the word false";
-    case VALUE_LIST:
-        return "a list in a list";
-    default:
-        return "nothing";
-    }
-}
-
 /* "net.yaml:3:5", or without the column where the line does not have the word as it is. */
 static void place_of(
     const struct input *in, const struct value *v, const char *pointer, char ret_text[INPUT_PLACE])
@@ -95,23 +68,16 @@ static int take_document(
 {
     size_t file = in->files.n - 1;
     struct input_doc doc = {file, pointer};
-    struct err_text is;
+    struct value *taken;
     struct err e;
 
-    if (!value_is(v, VALUE_MAP)) {
+    if (document_from_file(v, &taken, &e) < 0) {
         char place[INPUT_PLACE];
         place_of(in, v, pointer, place);
         free(pointer);
-        err_set(&e, ERR_SYNTAX, "a document is not an object",
-            why("it is %s, and has no kind, name and spec", what_it_is(v, &is)),
-            "karctl explain vlan shows one");
         return add_error(errs, &e, place);
     }
-    struct value *to = value_add(docs, value_map());
-    value_set_text(to, "op", "put");
-    for (size_t i = 0; i < v->n; i++)
-        if (!is_shown_only(v->keys[i]))
-            value_set(to, v->keys[i], value_clone(v->v[i]));
+    value_add(docs, taken);
     VEC_PUSH(&in->docs, doc);
     return 0;
 }

@@ -66,6 +66,7 @@ const struct method *const api_methods[] = {
     &method_web_link,
     &method_web_revoke,
     &method_why,
+    &method_yaml_parse,
     NULL,
 };
 

@@ -25,5 +25,6 @@ extern const struct method method_vale_list, method_vale_macs, method_vale_stats
 extern const struct method method_watch;
 extern const struct method method_web_link, method_web_revoke;
 extern const struct method method_why;
+extern const struct method method_yaml_parse;
 
 #endif
