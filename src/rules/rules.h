@@ -12,6 +12,8 @@ struct rules_options {
     /* What hangs on a port beyond its owner, for warnings: the hypervisor's process or NULL.
      * ctx is the caller's. Returns NULL when unknown. */
     const char *(*vm_of)(void *ctx, const struct object *port);
+    /* Called for each port whose guest a warning is about. May be NULL. */
+    void (*vm_affected)(void *ctx, const struct object *port);
     void *vm_ctx;
 };
 

@@ -52,6 +52,8 @@ static const char *affected(const struct rules *r, const struct gather *g, struc
         char vm[OBJECT_TITLE];
         if (o->kind == KIND_PORT)
             snprintf(vm, sizeof(vm), "VM %s", rules_vm(r, o));
+        if (o->kind == KIND_PORT && r->opt && r->opt->vm_affected)
+            r->opt->vm_affected(r->opt->vm_ctx, o);
         words_add(l, o->kind == KIND_PORT ? vm : TITLE_OF(o));
     }
     return words_text(l);

@@ -207,10 +207,16 @@ static const char *vm_of(void *ctx, const struct object *port)
     return guests_vm(&x->d->guests, x->a, port);
 }
 
+static void vm_affected(void *ctx, const struct object *port)
+{
+    const struct vm_asked *x = ctx;
+    VEC_PUSH(&x->d->guests.affected, port->id);
+}
+
 static int draft_rules(struct agent *a, struct draft *d)
 {
     struct vm_asked asked = {a, d};
-    struct rules_options opt = {.vm_of = vm_of, .vm_ctx = &asked};
+    struct rules_options opt = {.vm_of = vm_of, .vm_affected = vm_affected, .vm_ctx = &asked};
     size_t errs = d->errs.n;
     d->rules_from = d->warnings.n;
     int r = rules_check(d->before ? d->before : a->intent, d->after, a->ledger, d->change->ops,

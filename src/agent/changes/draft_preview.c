@@ -201,7 +201,7 @@ void draft_preview(
     } /* else it is this node that is taken out: its network stays as it is */
     if (plan.disruptive)
         warn_disruptive(a, d, &plan, actual);
-    guests_warn(a, d, &plan, actual);
+    struct value *vms = guests_warn(a, d, &plan, actual);
     stp_warn(a, d, &plan, &desired, actual);
     member_speeds_warn(a, d, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);
@@ -225,6 +225,7 @@ void draft_preview(
     value_set_text(d->node, "node", a->node);
     value_set(d->node, "operations", ops);
     value_set_bool(d->node, "disruptive", plan.disruptive);
+    value_set(d->node, "vms", vms);
     value_set(d->node, "notes", mtu_notes(&plan, &desired));
     if (pause_is(a, d->after, draft_self(a, d), &paused)) {
         value_set_text(d->node, "state", object_state_text(OBJ_WAITING));

@@ -20,6 +20,8 @@ struct value *job_plan_value(struct agent *a, const struct job *j)
     if (d->node && here)
         value_add(nodes, value_clone(d->node));
     asked_values(j, nodes);
+    if (d->dry)
+        guests_list(a, d, nodes);
     value_set(v, "nodes", nodes);
     value_set(v, "warnings", errs_to_value(&d->warnings));
     return v;

@@ -107,6 +107,8 @@ static struct value *node_entry(const struct asked_node *c, const struct value *
         value_set_text(v, "state", object_state_text(OBJ_WAITING));
         value_set(v, "reason", value_clone(reason));
     }
+    const struct value *vms = value_get(said, "vms");
+    value_set(v, "vms", value_is(vms, VALUE_LIST) ? value_clone(vms) : NULL);
     value_set(v, "notes", value_is(notes, VALUE_LIST) ? value_clone(notes) : NULL);
     return v;
 }

@@ -7,6 +7,7 @@
 #include "agent/changes/draft.h"
 #include "agent/converge/converge.h"
 #include "base/mem.h"
+#include "base/yield.h"
 #include "intent/words.h"
 #include "netcfg/guest.h"
 
@@ -75,7 +76,88 @@ void guests_done(struct guests *g)
     for (size_t i = 0; i < g->n; i++)
         free(g->v[i].vm);
     free(g->v);
+    free(g->affected.v);
     *g = (struct guests){0};
+}
+
+/* --- the list in a plan ---------------------------------------------------- */
+
+struct vm_list {
+    struct value *vms; /* [{port, name}], NULL while it is empty */
+    struct map ports;  /* that are in it */
+};
+
+static void vm_list_add(struct vm_list *l, const char *port, const char *name)
+{
+    if (!port || map_set_str(&l->ports, port, l))
+        return;
+    if (!l->vms)
+        l->vms = value_list();
+    struct value *vm = value_add(l->vms, value_map());
+    value_set_text(vm, "port", port);
+    value_set_text(vm, "name", name ? name : port);
+}
+
+static void vm_list_add_port(struct vm_list *l, const struct agent *a, const struct draft *d,
+    const object_id *id, const char *node)
+{
+    const struct object *port = intent_get(a->intent, id);
+    if (!port || port->kind != KIND_PORT || !intent_on_node(a->intent, port, node))
+        return;
+    const char *name = object_text(port, "owner", NULL);
+    const struct guest *known = name ? NULL : guest_find(&d->guests, id);
+    if (known)
+        name = known->vm;
+    if (!name && intent_on_node(a->intent, port, a->node))
+        name = a->opt.host->vm_of(a->opt.host->ctx, port->name);
+    vm_list_add(l, port->name, name);
+}
+
+void guests_list(const struct agent *a, const struct draft *d, struct value *nodes)
+{
+    for (size_t n = 0; n < nodes->n; n++) {
+        const char *node = value_get_text(nodes->v[n], "node");
+        const struct value *said = value_get(nodes->v[n], "vms"); /* by another node: untrusted */
+        struct vm_list l = {.ports = MAP_INIT};
+        for (size_t i = 0; value_is(said, VALUE_LIST) && i < said->n; i++)
+            vm_list_add(&l, value_get_text(said->v[i], "port"), value_get_text(said->v[i], "name"));
+        for (size_t i = 0; i < d->guests.affected.n; i++)
+            vm_list_add_port(&l, a, d, &d->guests.affected.v[i], node);
+        for (size_t i = 0; i < d->change->ops_n; i++)
+            if (d->change->ops[i].type == OP_DELETE)
+                vm_list_add_port(&l, a, d, &d->change->ops[i].object->id, node);
+        value_set(nodes->v[n], "vms", l.vms);
+        map_done(&l.ports);
+    }
+}
+
+/* Our ports on this node whose link, or a link below it, the plan takes down for a moment. */
+static void vm_list_add_interrupted(struct vm_list *l, const struct agent *a, const struct draft *d,
+    const struct plan *plan, const struct netstate *actual)
+{
+    struct guest_links ports = {0};
+    for (size_t i = 0; i < actual->links.n; i++) {
+        const struct netlink *link = &actual->links.v[i];
+        const struct object *o = intent_get(a->intent, &link->owner);
+        if (o && o->kind == KIND_PORT && netlink_has(link, NA_MASTER))
+            VEC_PUSH(&ports, link);
+    }
+    for (size_t i = 0; i < plan->n; i++) {
+        const struct kop *op = &plan->v[i];
+        struct guest_links above = {0};
+        if (!op->disruptive || (op->type != KOP_LINK_DELETE && op->type != KOP_LINK_SET))
+            continue;
+        yield();
+        const struct netlink *link = netstate_link(actual, op->link->name);
+        if (link && link->kind != LINK_TAP && link->kind != LINK_VETH)
+            guests_above(&ports, link, actual, &above);
+        else if (link && link->carrier)
+            VEC_PUSH(&above, link);
+        for (size_t k = 0; k < above.n; k++)
+            vm_list_add_port(l, a, d, &above.v[k]->owner, a->node);
+        guest_links_done(&above);
+    }
+    guest_links_done(&ports);
 }
 
 /* --- guests of other programs --------------------------------------------- */
@@ -175,11 +257,12 @@ static void concern_warn(
     err_at(w, "/docs/%zu", d->doc_of_op[i]);
 }
 
-void guests_warn(
+struct value *guests_warn(
     const struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *actual)
 {
     struct guest_links all = {0};
     struct map concerns = MAP_INIT;
+    struct vm_list list = {.ports = MAP_INIT};
     guests_find(actual, reconcile_desired(a->converge->reconcile), &all);
     if (all.n)
         concerns_find(&all, plan, actual, &concerns);
@@ -187,9 +270,18 @@ void guests_warn(
         const object_id *id = &d->change->ops[i].object->id;
         const struct object *was = intent_get(a->intent, id);
         struct concern *c = map_get(&concerns, id->b, sizeof(id->b));
-        if (was && c)
-            concern_warn(a, d, i, was, c);
+        if (!was || !c)
+            continue;
+        concern_warn(a, d, i, was, c);
+        for (size_t k = 0; k < c->links.n; k++) {
+            const char *port = c->links.v[k]->name;
+            vm_list_add(&list, port, a->opt.host->vm_of(a->opt.host->ctx, port));
+        }
     }
+    if (plan->disruptive)
+        vm_list_add_interrupted(&list, a, d, plan, actual);
+    map_done(&list.ports);
     map_done_with(&concerns, concern_free);
     guest_links_done(&all);
+    return list.vms;
 }

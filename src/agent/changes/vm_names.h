@@ -23,6 +23,10 @@ struct guest {
 struct guests { /* of ports that stand elsewhere */
     struct guest *v;
     size_t n, cap;
+    struct { /* the ports that the rules warned of, on any node; one may come twice */
+        object_id *v;
+        size_t n, cap;
+    } affected;
 };
 
 /* The machine behind a port, NULL when it is not known; a port that stands elsewhere is noted. */
@@ -37,8 +41,12 @@ struct value *guests_here(const struct agent *a, const struct value *ports);
 void guests_done(struct guests *g);
 
 /* Guests that other programs put into switches here (netcfg/guest.h) are no objects, so no rule
- * knows them: warns of those that the plan of a draft cuts off or touches. */
-void guests_warn(
+ * knows them: warns of those that the plan of a draft cuts off or touches. Returns
+ * [{port, name}] of them and of our own ports above a link that goes down, or NULL. */
+struct value *guests_warn(
     const struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *actual);
+/* Completes `vms` in the nodes of a plan with the ports that the rules warned of and those that the
+ * draft deletes. */
+void guests_list(const struct agent *a, const struct draft *d, struct value *nodes);
 
 #endif

@@ -94,6 +94,41 @@ static void test_a_repaired_switch_has_them_again(void **state)
     assert_int_equal(count_at(does(0, "drift.list", NULL), "standing"), 0);
 }
 
+/* Ports of ours and guests of other programs, by node. */
+static void test_a_plan_lists_the_vms(void **state)
+{
+    (void)state;
+    does(0, "change.apply",
+        APPLY(LAN_BOTH
+            ",{'kind':'port','name':'p1','nodes':'n3','spec':{'switch':'lan','owner':'mail'}}"));
+    plug(0, "tap7", "lan");
+    plug(2, "vnet1", "lan");
+    const struct value *plan = does(0, "change.plan", APPLY(DELETE("switch", "lan")));
+    assert_int_equal(count_at(plan, "nodes/0/vms"), 1);
+    expect_text(plan, "nodes/0/vms/0/name", "web7");
+    assert_int_equal(count_at(plan, "nodes/1/vms"), 2);
+    expect_text(plan, "nodes/1/vms/0/name", "vnet1");
+    expect_text(plan, "nodes/1/vms/1/port", "p1");
+    expect_text(plan, "nodes/1/vms/1/name", "mail");
+    expect_text(does(0, "change.plan", APPLY(DELETE("port", "p1"))), "nodes/0/vms/0/name", "mail");
+    plan = does(0, "change.plan",
+        APPLY("{'op':'set','kind':'switch','name':'lan','spec':{'ageing_s':60}}"));
+    assert_null(value_get(value_get(plan, "nodes")->v[1], "vms"));
+}
+
+static void test_a_plan_lists_the_vms_above_a_recreated_link(void **state)
+{
+    (void)state;
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'kind':'bond','name':'up0','spec':{'members':['eth2']}},"
+        "{'kind':'switch','name':'out','spec':{'uplink':'up0'}},"
+        "{'kind':'port','name':'p1','spec':{'switch':'out','owner':'mail'}}]}");
+    const struct value *plan = does(0, "change.plan",
+        APPLY("{'op':'set','kind':'bond','name':'up0','spec':{'mode':'balance-xor'}}"));
+    assert_int_equal(count_at(plan, "nodes/0/vms"), 1);
+    expect_text(plan, "nodes/0/vms/0/name", "mail");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -102,6 +137,8 @@ int main(void)
         THREE(test_what_the_switch_stands_on_counts),
         THREE(test_what_does_not_reach_them_does_not_ask),
         THREE(test_a_repaired_switch_has_them_again),
+        THREE(test_a_plan_lists_the_vms),
+        THREE(test_a_plan_lists_the_vms_above_a_recreated_link),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
