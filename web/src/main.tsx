@@ -2,6 +2,7 @@
 import "./css/index.css";
 import { render } from "preact";
 import { startSession } from "./api/client";
+import { followConfirmation } from "./change/confirmation";
 import { App } from "./frame/App";
 import { followCluster } from "./live/cluster";
 import { connect } from "./live/connection";
@@ -9,4 +10,5 @@ import { connect } from "./live/connection";
 startSession();
 connect();
 followCluster();
+followConfirmation();
 render(<App />, document.body);

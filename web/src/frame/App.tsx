@@ -1,15 +1,28 @@
 // The frame of every view: top bar, at most one strip, the view.
+import { computed } from "@preact/signals";
 import { session } from "../api/client";
-import { info } from "../live/cluster";
+import { ChangeStrip } from "../change/Countdown";
+import { dialog } from "../change/dialog";
+import { info, nodes, objects } from "../live/cluster";
 import { lostSince } from "../live/connection";
+import { Empty } from "../session/Empty";
+import { Found } from "../session/Found";
+import { SignIn } from "../session/SignIn";
 import { announcement } from "../ui/announce";
 import { OfflineStrip } from "./OfflineStrip";
 import { view } from "./router";
 import { TopBar } from "./TopBar";
 import { views } from "./views";
 
+const isEmpty = computed(
+  () => !objects.value.length && nodes.value.every(({ member }) => member === "alive"),
+);
+
 function Content() {
-  if (!session.value || !info.value?.cluster) return null;
+  if (session.value === null) return <SignIn />;
+  if (!session.value || !info.value) return null;
+  if (!info.value.cluster) return <Found />;
+  if (view.value === "overview" && isEmpty.value) return <Empty />;
   const View = views.get(view.value) ?? views.get("overview");
   return View ? <View /> : null;
 }
@@ -19,10 +32,11 @@ export function App() {
   return (
     <>
       <TopBar />
-      {offline && <OfflineStrip since={offline} />}
+      {offline ? <OfflineStrip since={offline} /> : session.value && <ChangeStrip />}
       <main class={offline ? "stale" : ""} tabIndex={-1}>
         <Content />
       </main>
+      {session.value && dialog.value}
       <div class="sr" role="status">
         {announcement}
       </div>

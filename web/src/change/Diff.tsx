@@ -1,0 +1,34 @@
+// The fields that differ, object by object.
+import { titleOf } from "./plan";
+import { useSome } from "./Some";
+import type { DocChange } from "./types";
+import { inline } from "./yaml";
+
+const ACTIONS: Record<string, string> = { create: "new", delete: "deleted" };
+
+export function Diff({ docs }: { docs: DocChange[] }) {
+  const [some, more] = useSome(docs);
+  return (
+    <div class="diff">
+      {some.map((doc) => (
+        <>
+          <div class="fh">
+            <b>{titleOf(doc)}</b> {doc.node && `on ${doc.node}`}{" "}
+            <span class="mute">{ACTIONS[doc.action]}</span>
+          </div>
+          {doc.changes.map(({ field, from, to }) =>
+            [from, to].map(
+              (value, added) =>
+                value !== undefined && (
+                  <div class={added ? "p" : "m"}>
+                    {added ? "+" : "−"} {field.replace("spec.", "")}: {inline(value)}
+                  </div>
+                ),
+            ),
+          )}
+        </>
+      ))}
+      {more}
+    </div>
+  );
+}

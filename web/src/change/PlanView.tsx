@@ -1,0 +1,92 @@
+// A plan: who is interrupted, what the agents warn of, and each node's steps.
+import type { Problem } from "../api/types";
+import { count, someOf } from "../model/format";
+import { Callout } from "../ui/Callout";
+import { State } from "../ui/State";
+import { changesAnything, forPage, groupsOf, onlyDeletes, vmsOf } from "./plan";
+import { useSome } from "./Some";
+import type { Plan } from "./types";
+
+export function Problems({ of, warning }: { of: Problem[]; warning?: boolean }) {
+  const [some, more] = useSome(of, 3);
+  return (
+    <>
+      {some.map((problem) => (
+        <Callout problem={forPage(problem)} warning={warning} />
+      ))}
+      {more}
+    </>
+  );
+}
+
+function Interrupted({ plan }: { plan: Plan }) {
+  const vms = vmsOf(plan);
+  const [some, more] = useSome(vms);
+  return vms.length ? (
+    <div class="callout">
+      <State state="degraded">
+        {count(vms.length, "VM")}{" "}
+        {onlyDeletes(plan)
+          ? "will lose this network at once, and keep running without it"
+          : "will be interrupted"}
+      </State>
+      {[...new Set(some.map((vm) => vm.node))].map((node) => (
+        <div>
+          <span class="mute">{node}: </span>
+          {some.filter((vm) => vm.node === node).map((vm, i) => [i > 0 && ", ", <bdi>{vm.name}</bdi>])}
+        </div>
+      ))}
+      {more}
+    </div>
+  ) : null;
+}
+
+function Steps({ names, operations, reason, notes = [] }: ReturnType<typeof groupsOf>[number]) {
+  const [some, more] = useSome(operations);
+  return (
+    <li>
+      <b>{someOf(names, 12)}</b>{" "}
+      <span class="mute">
+        {reason ? `waiting: ${reason.what}` : count(operations.length, "step") + (names[1] ? " each" : "")}
+      </span>
+      <ol>
+        {some.map(({ op, text, disruptive }) => (
+          <li class={disruptive ? "cut" : ""}>
+            <b>{/create|add/.test(op) ? "+" : /del/.test(op) ? "−" : "~"}</b>
+            {text}
+            {disruptive && " (interrupts)"}
+          </li>
+        ))}
+      </ol>
+      {more}
+      {notes.map(({ what, fix }) => (
+        <p>
+          {what}. To do: {fix}
+        </p>
+      ))}
+    </li>
+  );
+}
+
+export function PlanView({ plan }: { plan: Plan }) {
+  const [groups, more] = useSome(groupsOf(plan));
+  if (!changesAnything(plan)) return <p class="pad mute">Nothing would change: it is so already.</p>;
+  const risk = plan.risks?.length && {
+    code: "management",
+    what: "This may cut you off, so the countdown stays on",
+    why: someOf(plan.risks.map(({ node, text }) => `${node}: ${text}`)),
+  };
+  return (
+    <>
+      <Interrupted plan={plan} />
+      {risk ? <Callout problem={risk} warning /> : null}
+      <Problems of={plan.warnings} warning />
+      <ul class="plan">
+        {groups.map((group) => (
+          <Steps {...group} />
+        ))}
+      </ul>
+      {more}
+    </>
+  );
+}

@@ -1,0 +1,70 @@
+// How far a change is on each node.
+import { nodes } from "../live/cluster";
+import { useQuery } from "../live/query";
+import { compareNames, count } from "../model/format";
+import { isAsAsked, toneOf } from "../model/states";
+import { Panel } from "../ui/Panel";
+import { State } from "../ui/State";
+import { rollout } from "./rollout";
+import { useSome } from "./Some";
+import type { NodeResult } from "./types";
+
+const isDone = (state: string) => !["move", "gone"].includes(toneOf(state));
+const rolloutOf = (change: string) => (rollout.value?.change === change ? rollout.value : undefined);
+
+function Row({ change, node }: { change: string; node: string }) {
+  const ours = rolloutOf(change);
+  const told = ours?.results.find((result) => result.node === node);
+  const asks = !ours?.running && told?.state !== "active";
+  const { data = told, problem } = useQuery<NodeResult>(
+    "change.state",
+    asks ? { change, node, timeout_ms: 0 } : undefined,
+    { on: ["object", "member"], everyMs: 10_000 },
+  );
+  const state =
+    data?.state.replace("deleted", "active") ??
+    (problem ? "unknown" : ours?.running ? "applying" : "pending");
+  const reason = data?.reason ?? data?.objects?.find((object) => object.reason)?.reason ?? problem;
+  const steps = ours?.plan?.nodes.find((each) => each.node === node)?.operations.length;
+  return (
+    <li>
+      <b>{node}</b>
+      <State state={state} />
+      <span class={ours ? (isDone(state) ? "bar done" : "bar") : ""} />
+      <span class="mute">{steps !== undefined && count(steps, "step")}</span>
+      <span class="num">{told?.elapsed_ms !== undefined && `${(told.elapsed_ms / 1000).toFixed(2)} s`}</span>
+      {reason && (
+        <p class="mute">
+          {reason.what}
+          {reason.fix && `. To do: ${reason.fix}`}
+        </p>
+      )}
+    </li>
+  );
+}
+
+export function Reached({ change }: { change: string }) {
+  const ours = rolloutOf(change);
+  const names =
+    ours?.plan?.nodes.map(({ node }) => node).sort(compareNames) ?? nodes.value.map(({ name }) => name);
+  const [some, more] = useSome(names);
+  // A node in trouble is never folded away.
+  const troubled = ours?.running
+    ? []
+    : (ours?.results ?? []).filter(({ state }) => !isAsAsked(state)).map(({ node }) => node);
+  return (
+    <Panel
+      title="Nodes"
+      note={
+        ours?.running && `${ours.results.filter(({ state }) => isDone(state)).length} of ${names.length} done`
+      }
+    >
+      <ul class="rows reached">
+        {[...new Set([...some, ...troubled])].map((node) => (
+          <Row key={node} change={change} node={node} />
+        ))}
+      </ul>
+      {more}
+    </Panel>
+  );
+}

@@ -1,0 +1,38 @@
+// The change that waits for confirmation, and its countdown. It keeps counting while the page is offline.
+import { computed, effect, signal } from "@preact/signals";
+import { call } from "../api/client";
+import { info } from "../live/cluster";
+import { keepFresh } from "../live/query";
+import { announcement } from "../ui/announce";
+import { showProblem } from "./dialog";
+import type { Confirmation } from "./types";
+
+export const waiting = signal<Confirmation>();
+export const secondsLeft = signal(0);
+export const timeLeft = computed(
+  () => `${Math.floor(secondsLeft.value / 60)}:${String(secondsLeft.value % 60).padStart(2, "0")}`,
+);
+
+async function refresh() {
+  waiting.value = (await call<{ confirm?: Confirmation }>("status")).confirm;
+}
+
+export function followConfirmation() {
+  const founded = computed(() => !!info.value?.cluster);
+  effect(() => (founded.value ? keepFresh(refresh, { on: ["confirm"] }) : undefined));
+  effect(() => {
+    if (!waiting.value) return;
+    const end = Date.now() + (waiting.value.left_ms ?? 0);
+    function tick() {
+      const left = (secondsLeft.value = Math.max(0, Math.ceil((end - Date.now()) / 1000)));
+      if ([60, 30, 10].includes(left)) announcement.value = `${left} seconds left to keep the change.`;
+    }
+    tick();
+    const timer = setInterval(tick, 250);
+    return () => clearInterval(timer);
+  });
+}
+
+export function settle(action: "keep" | "prolong" | "put-back") {
+  call("change.confirm", { change: waiting.value?.change, action }).then(refresh).catch(showProblem);
+}

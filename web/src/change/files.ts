@@ -1,0 +1,45 @@
+// YAML files from and to the user's disk.
+import { call } from "../api/client";
+import { showProblem } from "./dialog";
+import { openYaml } from "./open";
+import type { Doc } from "./types";
+import { toYaml } from "./yaml";
+
+/** UTF-8 or UTF-16, as karctl reads them. */
+async function openFiles(files?: FileList | null) {
+  for (const file of [...(files ?? [])]) {
+    const bytes = new Uint8Array(await file.arrayBuffer());
+    const [first, second] = bytes;
+    const encoding =
+      first === 0xff || second === 0 ? "utf-16le" : first === 0xfe || first === 0 ? "utf-16be" : "utf-8";
+    openYaml(new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n"));
+  }
+}
+
+export function chooseFiles() {
+  const input = Object.assign(document.createElement("input"), {
+    type: "file",
+    multiple: true,
+    accept: ".yaml,.yml,.json",
+  });
+  input.onchange = () => openFiles(input.files);
+  input.click();
+}
+
+/** Attributes for an element on which files can be dropped. */
+export const dropZone = {
+  onDragOver: (event: DragEvent) => event.preventDefault(),
+  onDrop(event: DragEvent) {
+    if (event.dataTransfer?.files.length) event.preventDefault();
+    void openFiles(event.dataTransfer?.files);
+  },
+};
+
+/** Saves all objects, as they are now or were right after the change `at`. */
+export function exportYaml(at?: string) {
+  call<{ docs: Doc[] }>("history.export", { at }).then(({ docs }) => {
+    const href = URL.createObjectURL(new Blob([toYaml(...docs)]));
+    Object.assign(document.createElement("a"), { href, download: "network.yaml" }).click();
+    URL.revokeObjectURL(href);
+  }, showProblem);
+}

@@ -1,0 +1,75 @@
+// Small controls that the views which write have in common.
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { canWrite } from "../live/connection";
+import { Icon } from "../ui/Icon";
+
+interface Control<Value> {
+  label: string;
+  value?: Value;
+  onChange: (value: Value) => void;
+}
+
+export function Text({ label, value, onChange, hint }: Control<string> & { hint?: string }) {
+  return (
+    <label class="in labelled">
+      <span class="mute">{label}</span>
+      <input
+        value={value ?? ""}
+        dir="auto"
+        placeholder={hint}
+        autocapitalize="off"
+        onInput={(event) => onChange(event.currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+export function Check({ label, value, onChange, disabled }: Control<boolean> & { disabled?: boolean }) {
+  return (
+    <label class="ck">
+      <input type="checkbox" checked={!!value} disabled={disabled} onChange={() => onChange(!value)} />
+      {label}
+    </label>
+  );
+}
+
+interface ActionProps {
+  look?: string;
+  disabled?: boolean;
+  onClick?: () => void;
+  children: ComponentChildren;
+}
+
+/** A button that leads to a write: disabled offline and for the read-only role. */
+export function Action({ look = "", disabled, onClick, children }: ActionProps) {
+  const off = disabled || !canWrite.value;
+  return (
+    <button class={`btn ${look}`} disabled={off} onClick={onClick}>
+      {children}
+    </button>
+  );
+}
+
+export function Copy({ text }: { text: string }) {
+  const [copied, setCopied] = useState<string>();
+  return (
+    <button
+      type="button"
+      class="btn sm"
+      onClick={() => navigator.clipboard.writeText(text).then(() => setCopied(text))}
+    >
+      <Icon name="copy" />
+      {copied === text ? "Copied" : "Copy"}
+    </button>
+  );
+}
+
+export function Command({ text }: { text: string }) {
+  return (
+    <div class="cmd">
+      <code class="grow">{text}</code>
+      <Copy text={text} />
+    </div>
+  );
+}

@@ -1,0 +1,58 @@
+// From a request to its plan, and on to applying exactly the request whose plan is in sight.
+import { useSignal } from "@preact/signals";
+import { problemOf } from "../api/client";
+import type { Problem } from "../api/types";
+import { canWrite } from "../live/connection";
+import { useQuery } from "../live/query";
+import { changesAnything, errorsOf, mayLockOut, vmsOf } from "./plan";
+import { apply } from "./rollout";
+import type { Plan, Request } from "./types";
+
+/** These change no network, and have no plan. */
+const UNPLANNED = ["node.rename", "cluster.leave"];
+const REPLAN = { on: ["change", "member"], everyMs: 15_000 };
+
+/** Without `params` there is nothing to plan yet. */
+export function useReview(method: Request["method"], params?: object) {
+  const force = useSignal(false);
+  const countdown = useSignal<boolean>();
+  const seconds = useSignal("60");
+  const busy = useSignal(false);
+  const refusal = useSignal<{ key: string; problem: Problem }>();
+
+  const asked = params && { ...params, force: force.value || undefined };
+  const key = JSON.stringify(asked);
+  const planned = !UNPLANNED.includes(method);
+  const isApply = method === "change.apply";
+  const dry = asked && planned ? { ...asked, dry_run: isApply ? undefined : true } : undefined;
+  const { data: plan, problem } = useQuery<Plan>(isApply ? "change.plan" : method, dry, REPLAN);
+  const refused = refusal.value?.key === key ? refusal.value?.problem : undefined;
+
+  const canCount = method.startsWith("change.");
+  const mustCount = !!plan && mayLockOut(plan);
+  const counts = canCount && (mustCount || (countdown.value ?? vmsOf(plan).length > 0));
+  const ready = canWrite.value && !busy.value && !!asked && (!planned || (!!plan && changesAnything(plan)));
+
+  async function submit(message: string, onAccepted: () => void) {
+    if (!ready || busy.value) return;
+    busy.value = true;
+    const all = {
+      ...asked,
+      message: message || undefined,
+      confirm_s: counts ? Math.ceil(+seconds.value) : undefined,
+    };
+    await apply({ method, params: all }, plan, onAccepted).catch((error) => {
+      const problem = problemOf(error);
+      if (problem.code === "offline")
+        problem.fix = "when it answers again, see in History whether the change was made";
+      refusal.value = { key, problem };
+    });
+    busy.value = false;
+  }
+
+  const errors = errorsOf(problem ?? refused);
+  const checking = !!dry && !plan && !problem;
+  return { plan, errors, checking, ready, force, countdown, seconds, canCount, mustCount, counts, submit };
+}
+
+export type Review = ReturnType<typeof useReview>;

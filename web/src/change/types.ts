@@ -1,0 +1,94 @@
+// What the agent says of kinds, plans and changes (docs/api.md).
+import type { Change, Json, ObjectRef, Problem, Spec } from "../api/types";
+
+export interface Field {
+  name: string;
+  type: string;
+  help?: string;
+  unit?: string;
+  choices?: string[];
+  refers?: string[];
+  default?: Json;
+  fields?: Field[];
+  required?: boolean;
+  per_node?: boolean;
+  list?: boolean;
+  map?: boolean;
+  read_only?: boolean;
+}
+
+export interface Kind {
+  name: string;
+  alias?: string;
+  help: string;
+  single_node?: boolean;
+  managed?: boolean;
+  fields: Field[];
+}
+
+/** A document as the user wrote it: nothing about its members is certain. */
+export type Doc = Spec;
+
+export interface Lines {
+  line: number;
+  members?: Record<string, Lines>;
+}
+
+export interface FieldChange {
+  field: string;
+  from?: Json;
+  to?: Json;
+}
+
+export interface DocChange extends ObjectRef {
+  action: string;
+  changes: FieldChange[];
+}
+
+export interface NodePlan {
+  node: string;
+  operations: { op: string; text: string; disruptive: boolean }[];
+  vms?: { port: string; name: string }[];
+  notes?: Problem[];
+  reason?: Problem;
+}
+
+export interface Plan {
+  docs: DocChange[];
+  nodes: NodePlan[];
+  warnings: Problem[];
+  risks?: { node: string; text: string }[];
+}
+
+export interface NodeResult {
+  node: string;
+  state: string;
+  elapsed_ms?: number;
+  reason?: Problem;
+  objects?: { state: string; reason?: Problem }[];
+}
+
+export interface Confirmation {
+  change: string;
+  message?: string;
+  state: "waiting" | "confirmed" | "put-back";
+  left_ms?: number;
+  total_ms?: number;
+  by?: string;
+  expired?: boolean;
+}
+
+export interface ChangeRecord extends Change {
+  docs: (Change["docs"][number] & { spec?: Spec })[];
+  verified?: boolean;
+  reason?: Problem;
+  confirm?: Confirmation;
+  /** Of the change that keeps, prolongs or puts back another one. */
+  settles?: { change: string; action: string };
+}
+
+/** A call that changes something. */
+export interface Request {
+  method: string;
+  params: object;
+}

@@ -1,0 +1,91 @@
+// Edits that were made at once, claims that wait or were lost, and what a removed node left over.
+import type { Json, ObjectRef, Problem, Spec } from "../api/types";
+import { Action } from "../change/inputs";
+import { openDelete, openEdit, openReview } from "../change/open";
+import { titleOf } from "../change/plan";
+import { inline } from "../change/yaml";
+import { Age } from "../ui/Age";
+import { Callout } from "../ui/Callout";
+import { Panel } from "../ui/Panel";
+
+interface Edit {
+  op: string;
+  rev: string;
+  at: string;
+  node: string;
+  author: string;
+  standing: string;
+  nodes?: Json;
+  spec?: Spec;
+  reason?: Problem;
+}
+
+export interface Conflict extends ObjectRef {
+  winner?: Edit;
+  losers?: Edit[];
+  waiting?: Edit[];
+  reason?: Problem;
+}
+
+function openSettle({ kind, name, node, winner }: Conflict, edit: Edit) {
+  openReview({
+    title: `Settle ${titleOf({ kind, name })} as it was edited on ${edit.node}?`,
+    verb: "Settle",
+    keep: "Leave it open",
+    note: "Every edit stays in History.",
+    method: "change.apply",
+    params: { docs: [{ op: "set", kind, name, node, take: edit === winner ? undefined : edit.rev }] },
+  });
+}
+
+function Entry(conflict: Conflict) {
+  const { winner, losers, waiting, reason } = conflict;
+  const actions = reason && [
+    <Action onClick={() => openEdit(conflict)}>Edit…</Action>,
+    <Action look="end" onClick={() => openDelete(conflict)}>
+      Delete…
+    </Action>,
+  ];
+  return (
+    <Panel
+      title={titleOf(conflict)}
+      note={losers ? "was edited on several nodes at once" : waiting && "waits for its claims"}
+      action={actions}
+    >
+      <Callout problem={reason} warning />
+      {[winner, ...(losers ?? waiting ?? [])].map(
+        (edit) =>
+          edit && (
+            <div class="entry">
+              <Age at={edit.at} />
+              <div class="line wrap">
+                <div class="grow">
+                  <b>
+                    <bdi>{edit.author}</bdi> on {edit.node}
+                  </b>
+                  , {edit === winner ? "in force" : edit.standing}
+                  <p class="mono">
+                    {edit.spec ? inline({ nodes: edit.nodes ?? null, ...edit.spec }) : edit.op}
+                  </p>
+                  {edit.reason?.what}
+                </div>
+                {losers && (
+                  <Action onClick={() => openSettle(conflict, edit)}>
+                    {edit === winner ? "Keep" : "Take"} this…
+                  </Action>
+                )}
+              </div>
+            </div>
+          ),
+      )}
+    </Panel>
+  );
+}
+
+export function Conflicts({ rows }: { rows: Conflict[] }) {
+  return (
+    <div class="stack">
+      {rows[0] ? rows.map((row) => <Entry {...row} />) : <p class="panel outcome">No conflicts.</p>}
+    </div>
+  );
+}

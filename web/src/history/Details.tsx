@@ -1,0 +1,69 @@
+// One change: who made it, its diff, what an undo would do, and how far it got.
+import { Diff } from "../change/Diff";
+import { exportYaml } from "../change/files";
+import { Action } from "../change/inputs";
+import { openUndo } from "../change/open";
+import { errorsOf } from "../change/plan";
+import { PlanView, Problems } from "../change/PlanView";
+import { Reached } from "../change/Reached";
+import type { ChangeRecord, DocChange, Plan } from "../change/types";
+import { changesBetween } from "../change/values";
+import { canWrite } from "../live/connection";
+import { useQuery } from "../live/query";
+import { Callout } from "../ui/Callout";
+import { Icon } from "../ui/Icon";
+import { Panel } from "../ui/Panel";
+import { headline } from "./words";
+
+const ON_CHANGE = { on: ["change"] };
+
+/** `before` is the change before it in the history. */
+export function Details({ change, before }: { change: string; before?: string }) {
+  const { data, problem } = useQuery<ChangeRecord>("history.show", { change }, ON_CHANGE);
+  const diff = useQuery<{ docs: DocChange[] }>(
+    "history.diff",
+    before ? { from: before, to: change } : undefined,
+  );
+  const undo = useQuery<Plan>(
+    "change.undo",
+    canWrite.value ? { change, dry_run: true } : undefined,
+    ON_CHANGE,
+  );
+  if (!data) return <Callout problem={problem} />;
+  // The first change, and one that does not count, have no diff: show what they asked for.
+  const asked = data.docs.map((doc) => ({
+    ...doc,
+    action: doc.op,
+    changes: changesBetween({}, doc.spec ?? {}),
+  }));
+  const docs = !before || diff.problem || diff.data?.docs.length === 0 ? asked : diff.data?.docs;
+  return (
+    <div class="stack">
+      <Panel
+        title={<bdi>{headline(data)}</bdi>}
+        action={
+          <Action onClick={() => openUndo(change)}>
+            <Icon name="undo" />
+            Undo…
+          </Action>
+        }
+      >
+        <p class="pad mute">
+          <bdi>{data.author}</bdi> on {data.origin}, {new Date(data.at).toLocaleString()}, change{" "}
+          {change.slice(0, 8)}. The signature {data.verified ? "is good" : "could not be verified"}.
+        </p>
+        <Callout problem={data.reason} />
+        {docs && <Diff docs={docs} />}
+        <button class="btn quiet more" onClick={() => exportYaml(change)}>
+          Export everything as it was then
+        </button>
+      </Panel>
+      {(undo.data ?? undo.problem) && (
+        <Panel title="If you undo it">
+          {undo.data ? <PlanView plan={undo.data} /> : <Problems of={errorsOf(undo.problem)} warning />}
+        </Panel>
+      )}
+      <Reached change={data.change} />
+    </div>
+  );
+}

@@ -1,0 +1,66 @@
+// A host that is in no cluster founds one, or joins one.
+import { useState } from "preact/hooks";
+import { call, problemOf } from "../api/client";
+import type { Problem } from "../api/types";
+import { Action, Text } from "../change/inputs";
+import { refreshCluster } from "../live/cluster";
+import { Callout } from "../ui/Callout";
+import { State } from "../ui/State";
+import { Step } from "./Step";
+
+export function Found() {
+  const [node, setNode] = useState("");
+  const [cluster, setCluster] = useState("");
+  const [line, setLine] = useState("");
+  const [progress, setProgress] = useState("");
+  const [problem, setProblem] = useState<Problem>();
+  async function run(method: string, params: object) {
+    setProgress("asking the agent");
+    const onEvent = ({ text }: { text: string }) => setProgress(text);
+    setProblem(
+      await call(method, params, { onEvent })
+        .then(refreshCluster)
+        .then(() => undefined, problemOf),
+    );
+    setProgress("");
+  }
+  const name = node.trim() || undefined;
+  const token = /KARD[^\s'"]+/.exec(line)?.[0] ?? line;
+  return (
+    <div class="gate wide review">
+      <h1>This host is in no cluster yet</h1>
+      <Text label="Name of this node" hint="its host name" value={node} onChange={setNode} />
+      <ul class="panel steps">
+        <Step
+          title="Found a cluster"
+          note="Other hosts can join it later. The network of this host stays as it is."
+        >
+          <Text label="Name of the cluster" hint="kar" value={cluster} onChange={setCluster} />
+          <Action
+            look={line ? "" : "go"}
+            disabled={!!progress}
+            onClick={() => run("cluster.init", { node: name, cluster: cluster.trim() || undefined })}
+          >
+            Found a cluster
+          </Action>
+        </Step>
+        <Step
+          title="Join a cluster"
+          note="Copy the line from Nodes on its page. This host then makes the networks that the cluster has on all nodes."
+        >
+          <Text label="Join line" hint="karctl join KARD1-…" value={line} onChange={setLine} />
+          <Action
+            look={line && "go"}
+            disabled={!!progress || !line}
+            onClick={() => run("cluster.join", { name, token })}
+          >
+            Join the cluster
+          </Action>
+        </Step>
+      </ul>
+      <div role="alert">
+        {progress ? <State state="applying">{progress}</State> : <Callout problem={problem} />}
+      </div>
+    </div>
+  );
+}
