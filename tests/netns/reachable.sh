@@ -23,11 +23,18 @@ session_lives() { # what
     wait $session_pid
     check "$1: every line came back" "$(<"$LAB_DIR/session.log")" alive
 }
+# Ten pings a second; fewer in the VM, whose emulated processor may stand still for that long.
+pings_a_second=10
+[ -z "${KAR_HOST_LACKS_ONLY:-}" ] || pings_a_second=4
+ping_for() { # tenths of a second
+    exec ip netns exec far ping -i "0.$((100 / pings_a_second))" -c $((($1 * pings_a_second + 9) / 10)) \
+        -W 2 192.0.2.3 >"$LAB_DIR/ping" 2>&1
+}
 # Pings while the command runs and what it began is done: at most one is lost.
 unnoticed() { # what, command…
     local what=$1 lost
     shift
-    ip netns exec far ping -i 0.1 -c 20 -W 2 192.0.2.3 >"$LAB_DIR/ping" 2>&1 &
+    ping_for 20 &
     local ping=$!
     sleep 0.2
     "$@" >"$LAB_DIR/out" 2>&1
@@ -45,7 +52,7 @@ route_to() { ip -j route show "$1" | gojq -r 'map("\(.dev) \(.metric // 0) \(.pr
 killed_during() { # round, command…
     local round=$1 ping change lost
     shift
-    ip netns exec far ping -i 0.1 -c 12 -W 2 192.0.2.3 >"$LAB_DIR/ping" 2>&1 &
+    ping_for 12 &
     ping=$!
     "$@" >/dev/null 2>&1 &
     change=$!
