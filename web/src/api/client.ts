@@ -24,14 +24,20 @@ export function problemOf(error: unknown): Problem {
   };
 }
 
-async function request(method: string, path: string, body?: object, abort?: AbortSignal) {
+async function request(method: string, path: string, body?: object, abort?: AbortSignal): Promise<Response> {
+  const csrf = session.peek()?.csrf ?? "";
   const response = await fetch(path, {
     method,
-    headers: { "Content-Type": "application/json", "X-CSRF-Token": session.peek()?.csrf ?? "" },
+    headers: { "Content-Type": "application/json", "X-CSRF-Token": csrf },
     body: JSON.stringify(body),
     signal: abort,
   });
   if (response.ok) return response;
+  if (response.status === 403 && csrf && method !== "GET") {
+    // Another tab may have signed in again: the new cookie has another token.
+    await signIn();
+    if (session.peek()?.csrf !== csrf) return request(method, path, body, abort);
+  }
   if (response.status === 401) session.value = null;
   throw new ApiError(((await response.json()) as { error: Problem }).error);
 }

@@ -52,7 +52,9 @@ export interface NodeStatus {
   state: string;
   member: string;
   converged: boolean;
-  objects: Record<string, number>;
+  /** How many objects are in each state; absent while the node is not reached. */
+  objects?: Record<string, number>;
+  labels?: Record<string, string>;
   heard_ms?: number;
   rtt_ms?: number;
   at?: string;

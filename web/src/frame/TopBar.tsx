@@ -1,46 +1,106 @@
-// The bar at the top: cluster, views, who answers, Change.
+// The bar at the top: cluster, views, who answers, search, Change.
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { session, signOut } from "../api/client";
-import { info } from "../live/cluster";
-import { canWrite } from "../live/connection";
+import logo from "../icon.svg";
+import { findings, health, info, network } from "../live/cluster";
+import { canWrite, lostSince } from "../live/connection";
+import { clockTime, joined, someOf } from "../model/format";
+import { announcement } from "../ui/announce";
+import { sickCount } from "../ui/Filters";
 import { Icon } from "../ui/Icon";
+import { onKey, openDialog, VIEW_KEYS } from "./keys";
+import { KeysDialog } from "./KeysDialog";
 import { go, href, view } from "./router";
+import { SearchDialog } from "./SearchDialog";
+import { homeOf } from "./selection";
 import { toggleTheme } from "./settings";
 
-const TITLES = ["Overview", "Topology", "Interfaces", "Switches", "Tunnels", "History", "Nodes"];
+function useAnnouncedFindings() {
+  const now = findings.value;
+  const before = useRef(now);
+  useEffect(() => {
+    const fresh = now.filter(({ id, fix }) => fix && !before.current.some((old) => old.id === id));
+    if (fresh.length) announcement.value = someOf(fresh.map(({ what }) => what));
+    before.current = now;
+  }, [now]);
+}
+
+function Navigation() {
+  const sick = network.value.items.filter((item) => health.value.isSick(item));
+  useAnnouncedFindings();
+  useLayoutEffect(() => {
+    document.querySelector(".top [aria-current]")?.scrollIntoView({ block: "nearest" });
+    scrollTo(0, 0);
+  }, [view.value]);
+  return (
+    <nav aria-label="Views">
+      {Object.values(VIEW_KEYS).map((title) => {
+        const name = title.toLowerCase();
+        const n =
+          name === "nodes"
+            ? health.value.away.size
+            : sick.filter((item) => homeOf(item.kind)[0] === name).length;
+        return (
+          <a href={href(name)} aria-current={view.value === name ? "page" : undefined}>
+            {title}
+            {sickCount(n)}
+          </a>
+        );
+      })}
+    </nav>
+  );
+}
+
+function Tools() {
+  useLayoutEffect(() => {
+    addEventListener("keydown", onKey);
+    return () => removeEventListener("keydown", onKey);
+  }, []);
+  return (
+    <>
+      <span class={lostSince.value ? "live stale" : "live"}>
+        <span>
+          {lostSince.value ? `As of ${clockTime(lostSince.value)}` : `Live from ${info.value?.node?.name}`}
+        </span>
+      </span>
+      <button class="find" onClick={() => (openDialog.value = "search")}>
+        <Icon name="find" />
+        Find anything<kbd>/</kbd>
+      </button>
+      <button class="btn go" disabled={!canWrite.value} onClick={() => go("change")}>
+        Change
+      </button>
+    </>
+  );
+}
 
 export function TopBar() {
   const cluster = session.value && info.value?.cluster;
+  const title = joined(
+    [cluster && view.value.replace(/./, (first) => first.toUpperCase()), cluster?.name ?? "kar"],
+    " · ",
+  );
+  useEffect(() => void (document.title = title), [title]);
   return (
-    <header class="top">
-      <a class="brand" href="#/">
-        {cluster?.name ?? "kar"}
-      </a>
-      {cluster && (
-        <nav aria-label="Views">
-          {TITLES.map((title) => (
-            <a
-              href={href(title.toLowerCase())}
-              aria-current={view.value === title.toLowerCase() ? "page" : undefined}
-            >
-              {title}
-            </a>
-          ))}
-        </nav>
-      )}
-      <span class="grow" />
-      {cluster && (
-        <button class="btn go" disabled={!canWrite.value} onClick={() => go("change")}>
-          Change
+    <>
+      <header class="top">
+        <a class="brand" href="#/">
+          <img src={logo} alt="" width={20} height={20} />
+          <bdi>{cluster?.name ?? "kar"}</bdi>
+        </a>
+        {cluster && <Navigation />}
+        <span class="grow" />
+        {cluster && <Tools />}
+        <button class="btn quiet" title="Dark or light" aria-label="Dark or light" onClick={toggleTheme}>
+          <Icon name="moon" />
         </button>
-      )}
-      <button class="btn quiet" aria-label="Dark or light" onClick={toggleTheme}>
-        <Icon name="moon" />
-      </button>
-      {session.value && (
-        <button class="btn quiet" aria-label="Sign out" onClick={signOut}>
-          <Icon name="leave" />
-        </button>
-      )}
-    </header>
+        {session.value && (
+          <button class="btn quiet" title="Sign out" aria-label="Sign out" onClick={signOut}>
+            <Icon name="leave" />
+          </button>
+        )}
+      </header>
+      {cluster && openDialog.value && (openDialog.value === "search" ? <SearchDialog /> : <KeysDialog />)}
+    </>
   );
 }

@@ -1,5 +1,5 @@
 // Choices that this browser remembers.
-import { effect, signal } from "@preact/signals";
+import { computed, effect, signal } from "@preact/signals";
 
 function setting(name: string) {
   const value = signal(localStorage.getItem(name) ?? "");
@@ -11,8 +11,15 @@ function setting(name: string) {
 const theme = setting("theme");
 effect(() => void (document.documentElement.style.colorScheme = theme.value));
 
+const darkSystem = matchMedia("(prefers-color-scheme: dark)");
+const systemIsDark = signal(darkSystem.matches);
+darkSystem.onchange = () => (systemIsDark.value = darkSystem.matches);
+
+export const isDark = computed(() => (theme.value ? theme.value === "dark" : systemIsDark.value));
+
 export function toggleTheme() {
-  const system = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
-  const next = (theme.value || system) === "dark" ? "light" : "dark";
-  theme.value = next === system ? "" : next;
+  theme.value = isDark.value !== systemIsDark.value ? "" : isDark.value ? "light" : "dark";
 }
+
+/** Not empty when keys of a single letter are switched off. */
+export const lettersOff = setting("letters-off");

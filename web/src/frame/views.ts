@@ -3,8 +3,18 @@ import type { ComponentType } from "preact";
 import { Applying } from "../change/Applying";
 import { ChangeView } from "../change/ChangeView";
 import { History } from "../history/History";
+import { Interfaces } from "../lists/Interfaces";
+import { Switches } from "../lists/Switches";
+import { Tunnels } from "../lists/Tunnels";
+import { Overview } from "../overview/Overview";
+import { Topology } from "../topology/Topology";
 
 export const views = new Map<string, ComponentType>([
+  ["overview", Overview],
+  ["topology", Topology],
+  ["interfaces", Interfaces],
+  ["switches", Switches],
+  ["tunnels", Tunnels],
   ["change", ChangeView],
   ["applying", Applying],
   ["history", History],

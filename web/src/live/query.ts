@@ -9,15 +9,18 @@ export interface Refresh {
   /** The types of events that outdate the answer. */
   on?: string[];
   everyMs?: number;
+  /** A storm of events costs one request in this time. */
+  pauseMs?: number;
 }
 
-/** A storm of events costs one request in this time. */
-const PAUSE_MS = 1000;
 /** The events of one change come close together: wait for the rest of them. */
 const GATHER_MS = 50;
 
 /** Runs `load` whenever it is due, never twice at a time, until the returned function is called. */
-export function keepFresh(load: (abort: AbortSignal) => Promise<void>, { on, everyMs }: Refresh) {
+export function keepFresh(
+  load: (abort: AbortSignal) => Promise<void>,
+  { on, everyMs, pauseMs = 1000 }: Refresh,
+) {
   return effect(() => {
     if (!watching.value) return;
     const abort = new AbortController();
@@ -28,7 +31,7 @@ export function keepFresh(load: (abort: AbortSignal) => Promise<void>, { on, eve
     function schedule() {
       if (running || abort.signal.aborted) return;
       clearTimeout(timer);
-      const delay = outdated ? Math.max(GATHER_MS, startedAt + PAUSE_MS - performance.now()) : everyMs;
+      const delay = outdated ? Math.max(GATHER_MS, startedAt + pauseMs - performance.now()) : everyMs;
       if (delay) timer = setTimeout(run, delay);
     }
     function run() {

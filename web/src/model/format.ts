@@ -1,4 +1,5 @@
 // Numbers, times and lists in the page's words.
+import type { Json } from "../api/types";
 
 /** A missing value is never shown as 0. */
 export const UNKNOWN = "–";
@@ -24,3 +25,34 @@ export function age(ms: number) {
 /** "a, b, c and 4 more" */
 export const someOf = (names: string[], most = 3) =>
   names.slice(0, most).join(", ") + (names.length > most ? ` and ${names.length - most} more` : "");
+
+/** Keeps right-to-left text from reordering the sentence around it. */
+export const isolate = (text: string) => (/[^ -~]/.test(text) ? `\u2068${text}\u2069` : text);
+
+/** Joins the parts that are there. */
+export const joined = (parts: unknown[], by = ", ") => parts.filter(Boolean).join(by);
+
+/** Any value of a spec on one line. */
+export function plain(value: Json | undefined): string {
+  if (Array.isArray(value)) return value.map(plain).join(", ");
+  if (value && typeof value === "object")
+    return Object.entries(value)
+      .map(([key, inner]) => `${key}: ${plain(inner)}`)
+      .join(", ");
+  return String(value ?? "");
+}
+
+/** The power of 1000 in which a number has at most three digits before the point. */
+export const scaleOf = (n: number) => [1, 1e3, 1e6, 1e9].filter((step) => n >= 999.5 * step).length;
+export const unitOf = (scale: number, unit = "b/s") => ["", "k", "M", "G", "T"][scale] + unit;
+
+export function threeDigits(n: number, scale: number) {
+  const value = n / 1000 ** scale;
+  return value.toFixed(scale === 0 || value >= 99.95 ? 0 : value >= 9.995 ? 1 : 2);
+}
+
+/** "4.12 Gb/s" */
+export const quantity = (n: number | null | undefined, unit?: string) =>
+  n == null ? UNKNOWN : `${threeDigits(n, scaleOf(n))} ${unitOf(scaleOf(n), unit)}`;
+
+export const roundTrip = (us?: number) => (us === undefined ? UNKNOWN : `${threeDigits(us, 1)} ms`);

@@ -9,7 +9,7 @@ const STATES: Record<Tone, string[]> = {
   stop: ["failed", "blocked", "rolled-back", "no link", "refused", "fail"],
   look: [],
   move: ["pending", "waiting", "applying"],
-  ok: ["active", "repaired", "alive", "up", "ok"],
+  ok: ["active", "repaired", "alive", "up", "ok", "backup", "answers", "reached"],
 };
 
 /** Every state that is not listed needs a look, also one that only a newer agent knows. */

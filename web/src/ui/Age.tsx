@@ -1,4 +1,4 @@
-// How long ago something was; the full time shows on hover.
+// How long ago something was; the full time shows on hover and focus.
 import { signal } from "@preact/signals";
 import { age } from "../model/format";
 

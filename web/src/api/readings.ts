@@ -1,0 +1,137 @@
+// What the agent reports of the running network (docs/api.md).
+import type { KarObject, NodeStatus, Problem, Spec } from "./types";
+
+export interface Trouble {
+  id: string;
+  kind: string;
+  name: string;
+  state: string;
+  nodes: string[];
+  since?: string;
+  reason?: Problem;
+}
+
+export interface SummaryObject {
+  id: string;
+  kind: string;
+  name: string;
+  set: number;
+  on?: string[];
+  on_by_node?: Record<string, string[]>;
+  vni?: number;
+  label?: string;
+  label_by_node?: Record<string, string>;
+  spec: Spec;
+}
+
+export interface Summary {
+  nodes: NodeStatus[];
+  troubles: Trouble[];
+  troubles_more?: number;
+  layout: string;
+  sets?: string[][];
+  objects?: SummaryObject[];
+}
+
+export type Counters = Partial<
+  Record<`${"rx" | "tx"}_${"packets" | "bytes" | "errors" | "dropped"}`, number>
+>;
+
+export interface Nic {
+  name: string;
+  node: string;
+  type: string;
+  state: string;
+  link: boolean;
+  mac?: string;
+  driver?: string;
+  role?: string;
+  made_by?: string;
+  editable: boolean;
+  editable_why?: string;
+  note?: string;
+  speed_mbps?: number;
+  duplex?: string;
+  addresses: string[];
+  mtu: number;
+  management: boolean;
+  used_by: { kind: string; name: string }[];
+  neighbors?: { chassis: string; port: string; system?: string }[];
+  stats?: Counters;
+}
+
+export interface Guest {
+  node: string;
+  port: string;
+  on: string;
+  vm?: string;
+  connected: boolean;
+  foreign?: boolean;
+}
+
+export interface Drift {
+  node: string;
+  kind: string;
+  name: string;
+  text: string;
+  at?: string;
+}
+
+export interface Inventory {
+  nics?: Nic[];
+  guests?: Guest[];
+  standing?: Drift[];
+  repaired?: Drift[];
+  switches?: { name: string; macs: number }[];
+  silent?: { node: string }[];
+}
+
+export type Series = (number | null)[];
+
+export interface Rate {
+  key: string;
+  name?: string;
+  node?: string;
+  rx_bps?: number;
+  tx_bps?: number;
+  errors?: number;
+  history?: { rx_bps: Series; tx_bps: Series };
+}
+
+export interface Rates {
+  rows: Rate[];
+  step_s?: number;
+  until?: string;
+}
+
+export interface Probe {
+  address: string;
+  state: string;
+  node?: string;
+  rtt_us?: number;
+  targets?: Probe[];
+}
+
+/** An object as the kernel of one node has it. */
+export interface Live {
+  ifname?: string;
+  mac?: string;
+  mtu?: number;
+  addresses?: string[];
+  stats?: Counters;
+  label?: string;
+  connection?: string;
+  socket?: string;
+  qemu?: string;
+  peer?: string;
+  guest?: { fix: string };
+  routes?: { dst: string; via?: string; metric: number }[];
+  members?: { name: string; state: string; lacp?: string }[];
+  mac_table?: { used?: number; max: number; ageing_s: number };
+  attached?: { name: string; stats?: Counters }[];
+  gateways?: Probe[];
+  ends?: Probe[];
+  device?: Live & { local?: string };
+}
+
+export type LiveObject = KarObject & { live?: Record<string, Live> };

@@ -1,0 +1,34 @@
+// Every field of an object: its value, its default, what it takes, and whether it can be changed.
+import type { Json, KarObject } from "../api/types";
+import { useQuery } from "../live/query";
+import { joined, plain, UNKNOWN } from "../model/format";
+import { Facts } from "../ui/Facts";
+
+interface Field {
+  name: string;
+  takes: string;
+  default?: Json;
+  immutable?: boolean;
+  read_only?: boolean;
+}
+
+export function Properties({ object }: { object: KarObject }) {
+  const fields =
+    useQuery<{ kinds: { fields: Field[] }[] }>("schema", { kind: object.kind }).data?.kinds[0]?.fields ?? [];
+  const describe = (field: Field) => (
+    <>
+      {plain(object.spec[field.name] ?? field.default) || UNKNOWN}
+      <div class="dim">
+        {joined(
+          [
+            field.immutable || field.read_only ? "fixed" : "writable",
+            field.default !== undefined && `default ${plain(field.default)}`,
+            field.takes,
+          ],
+          "; ",
+        )}
+      </div>
+    </>
+  );
+  return <Facts of={Object.fromEntries(fields.map((field) => [field.name, describe(field)]))} />;
+}

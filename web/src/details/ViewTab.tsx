@@ -1,0 +1,165 @@
+// What an item is, what is wrong with it, and how the kernel of one node has it.
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import type { Live, Nic, Probe } from "../api/readings";
+import { select } from "../frame/selection";
+import { health, network, nodes } from "../live/cluster";
+import { labelsOf, linkOf, neighborsOf } from "../model/describe";
+import { joined, kindName, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
+import { carriersOn, type Item } from "../model/network";
+import { toneOf } from "../model/states";
+import { Age } from "../ui/Age";
+import { Callout } from "../ui/Callout";
+import { Facts, SmallTable } from "../ui/Facts";
+import { Icon } from "../ui/Icon";
+import { ItemState } from "../ui/ItemState";
+import { State } from "../ui/State";
+import { isSwitch } from "./actions";
+import { MacTable } from "./MacTable";
+import { Properties } from "./Properties";
+import type { Subject } from "./subject";
+
+const LIST_MAX = 12;
+
+function chips(items: Item[]) {
+  return (
+    items.length > 0 && (
+      <div class="vms">
+        {items.slice(0, LIST_MAX).map((item) => (
+          <button class="vm" onClick={() => select(item)}>
+            <Icon name={item.kind} />
+            <bdi>{item.vm ?? item.name}</bdi>
+          </button>
+        ))}
+        {items.length > LIST_MAX && `and ${items.length - LIST_MAX} more`}
+      </div>
+    )
+  );
+}
+
+const nicFacts = (nic: Nic) => ({
+  Link: linkOf(nic),
+  "Plugged into": neighborsOf(nic),
+  MAC: nic.mac,
+  Addresses: plain(nic.addresses),
+  MTU: nic.mtu,
+  Driver: nic.driver,
+  Role: joined([nic.role, nic.management && "management"]),
+  "Made by": nic.made_by,
+  Editable: nic.editable ? "yes" : joined(["no", nic.editable_why], ": "),
+  Note: nic.note,
+});
+
+function nodeFacts(name: string) {
+  const node = nodes.value.find((one) => one.name === name);
+  return {
+    Address: node?.at,
+    Labels: plain(node?.labels),
+    Objects: plain(node?.objects),
+    Version: node?.version,
+  };
+}
+
+const probeRow = (probe: Probe) => [
+  probe.node ?? probe.address,
+  <State state={probe.state} />,
+  roundTrip(probe.rtt_us),
+];
+
+function Kernel({ live, node }: { live: Live; node: string }) {
+  const table = live.mac_table;
+  return (
+    <section>
+      <h3>On {node}</h3>
+      <Facts
+        of={{
+          Label: live.label,
+          Addresses: plain(live.addresses),
+          MAC: live.mac,
+          MTU: live.mtu,
+          Tunnel: joined([live.device?.ifname, live.device?.local], " from "),
+          "MAC table":
+            table && `${table.used ?? UNKNOWN} of ${table.max || "unlimited"}, ageing ${table.ageing_s} s`,
+          Connection: live.connection,
+          Socket: live.socket,
+          Peer: live.peer,
+          QEMU: live.qemu && <code>{live.qemu}</code>,
+          "To do": live.guest?.fix,
+        }}
+      />
+      <SmallTable
+        heads={["Member", "State"]}
+        rows={live.members?.map((member) => [
+          member.name,
+          <State state={member.state}>{joined([member.state, member.lacp])}</State>,
+        ])}
+      />
+      <SmallTable heads={["Gateway", "State", "Round trip"]} rows={live.gateways?.map(probeRow)} />
+      <SmallTable
+        heads={["External target", "State", "Round trip"]}
+        rows={live.gateways?.flatMap((gateway) => gateway.targets ?? []).map(probeRow)}
+      />
+      <SmallTable
+        heads={["Route", "Via", "Metric"]}
+        rows={live.routes?.map((route) => [route.dst, route.via, route.metric])}
+      />
+      <SmallTable heads={["Tunnel to", "State", "Round trip"]} rows={live.ends?.map(probeRow)} />
+    </section>
+  );
+}
+
+/** Its content asks the agent only once it is opened. */
+function Folded({ title, children }: { title: string; children: ComponentChildren }) {
+  const [open, setOpen] = useState(false);
+  return (
+    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{title}</summary>
+      {open && children}
+    </details>
+  );
+}
+
+export function ViewTab({ item, chosen, node, object, live }: Subject) {
+  return (
+    <>
+      {health.value
+        .troublesOf(item, chosen)
+        .slice(0, 3)
+        .map(({ reason, state }) => (
+          <Callout problem={reason} warning={toneOf(state) !== "stop"} />
+        ))}
+      <section>
+        <Facts
+          of={{
+            State: <ItemState item={item} node={chosen} />,
+            Kind: joined([kindName(item.nic?.type ?? item.kind), ...labelsOf(item)]),
+            VM: item.vm,
+            Tag: plain(item.spec.tag),
+            VNI: item.vni,
+            To: plain(item.spec.to),
+            Via: plain(item.spec.via),
+            Nodes: !item.node && someOf(item.on),
+            ...(item.nic && nicFacts(item.nic)),
+            ...(item.kind === "node" && nodeFacts(item.name)),
+            On: chips(carriersOn(item, node).flatMap((name) => network.value.find(name, node) ?? [])),
+            "Used by": chips(
+              network.value.usersOf(item).filter((user) => !chosen || user.on.includes(chosen)),
+            ),
+            "Last change": object && (
+              <>
+                <Age at={object.changed} /> ago, by <bdi>{object.author}</bdi>
+              </>
+            ),
+          }}
+        />
+      </section>
+      {isSwitch(item) && (
+        <Folded title="Learned addresses">
+          <MacTable item={item} node={chosen} />
+        </Folded>
+      )}
+      {item.objectId && <Folded title="All properties">{object && <Properties object={object} />}</Folded>}
+      {live && !item.nic && <Kernel live={live} node={node} />}
+    </>
+  );
+}

@@ -1,0 +1,72 @@
+// What can be done with an item.
+import type { ObjectRef } from "../api/types";
+import { openAdopt, openCreate, openDelete, openEdit, openNicSettings } from "../change/open";
+import type { Tab } from "../frame/selection";
+import { canWrite } from "../live/connection";
+import type { Item } from "../model/network";
+
+export interface Action {
+  text: string;
+  run: () => unknown;
+  /** It stands beside the row, not only in its menu. */
+  common?: boolean;
+  writes?: boolean;
+  destroys?: boolean;
+}
+
+export const refOf = ({ kind, name, node }: Item): ObjectRef =>
+  kind === "node" ? { kind, name } : { kind, name, node };
+
+export const isSwitch = (item: Item) => ["switch", "overlay", "vale"].includes(item.kind);
+
+export function tabsOf({ kind, objectId }: Item) {
+  const tabs: Tab[] = ["View"];
+  if (kind !== "route") tabs.push("Stats");
+  if (!["route", "port", "vale"].includes(kind)) tabs.push("Ping");
+  if (objectId) tabs.push("YAML");
+  return tabs;
+}
+
+export function changesOf(item: Item): Action[] {
+  const { kind, name, nic, objectId } = item;
+  const isNic = kind === "nic";
+  const actions: Action[] = [];
+  if (nic?.editable) actions.push({ text: "Edit", run: () => openNicSettings(nic.node, name) });
+  else if (objectId || kind === "node") actions.push({ text: "Edit", run: () => openEdit(refOf(item)) });
+  if (nic && ["bond", "bridge", "vlan"].includes(nic.type))
+    actions.push({ text: "Take over…", run: () => openAdopt(nic.node, name) });
+  if (isSwitch(item))
+    actions.push({
+      text: "New port",
+      run: () => openCreate("port", { spec: { [kind === "vale" ? kind : "switch"]: name } }),
+    });
+  if (objectId)
+    actions.push({
+      text: isNic ? "Give back its settings…" : "Delete…",
+      common: !isNic,
+      destroys: true,
+      run: () => openDelete(refOf(item)),
+    });
+  return actions.map((action) => ({ ...action, writes: true }));
+}
+
+export function ActionButton({
+  action,
+  look = "",
+  tabIndex,
+}: {
+  action: Action;
+  look?: string;
+  tabIndex?: number;
+}) {
+  return (
+    <button
+      class={`btn ${look} ${action.destroys ? "end" : ""}`}
+      tabIndex={tabIndex}
+      disabled={action.writes && !canWrite.value}
+      onClick={action.run}
+    >
+      {action.text}
+    </button>
+  );
+}

@@ -1,0 +1,100 @@
+// Finds anything: objects, VMs, addresses, nodes, commands.
+import { useState } from "preact/hooks";
+import { openCreate } from "../change/open";
+import { network, nodes } from "../live/cluster";
+import { canWrite } from "../live/connection";
+import { useMatcher } from "../live/search";
+import { count, kindName, someOf } from "../model/format";
+import { nodeItem, type Item } from "../model/network";
+import { moveFocus } from "../ui/arrows";
+import { Dialog } from "../ui/Dialog";
+import { Icon } from "../ui/Icon";
+import { closeDialog, openDialog, VIEW_KEYS } from "./keys";
+import { go } from "./router";
+import { listLink } from "./selection";
+
+interface Result {
+  icon: string;
+  name: string;
+  note?: string;
+  run: () => unknown;
+}
+
+const RESULTS_MAX = 10;
+const KINDS = ["vlan", "bond", "switch", "vale", "overlay", "port", "route", "loopback"];
+
+const commands = (): Result[] => [
+  ...Object.values(VIEW_KEYS).map((name) => ({ icon: "right", name, run: () => go(name.toLowerCase()) })),
+  { icon: "right", name: "Keys", run: () => (openDialog.value = "keys") },
+  ...(canWrite.value ? KINDS : []).map((kind) => ({
+    icon: "plus",
+    name: `New ${kindName(kind)}`,
+    run: () => openCreate(kind),
+  })),
+];
+
+const resultOf = (item: Item): Result => ({
+  icon: item.kind,
+  name: item.vm ?? item.name,
+  note: item.kind === "node" ? "node" : `${kindName(item.kind)} on ${someOf(item.on)}`,
+  run: () => (location.hash = listLink(item)),
+});
+
+function choose(result?: Result) {
+  if (!result) return;
+  closeDialog();
+  result.run();
+}
+
+export function SearchDialog() {
+  const [text, setText] = useState("");
+  const matches = useMatcher(text);
+  const typed = text.trim().toLowerCase();
+  const fit = ({ name }: Result) => +name.toLowerCase().includes(typed) + +(name.toLowerCase() === typed);
+  const items = typed
+    ? [...nodes.value.map(({ name }) => nodeItem(name)), ...network.value.items].filter(matches)
+    : [];
+  const results = [...items.map(resultOf), ...commands().filter(fit)].sort((a, b) => fit(b) - fit(a));
+  return (
+    <Dialog
+      title="Find anything"
+      onClose={closeDialog}
+      actions={
+        <>
+          <span class="mute grow" role="status">
+            {count(results.length, "result")}
+          </span>
+          <button class="btn" onClick={closeDialog}>
+            Close
+          </button>
+        </>
+      }
+    >
+      <div class="results" onKeyDown={moveFocus}>
+        <form
+          data-row
+          onSubmit={(event) => {
+            event.preventDefault();
+            choose(results[0]);
+          }}
+        >
+          <input
+            class="in"
+            aria-label="Find anything"
+            placeholder="Name, VM, MAC, address, node, command"
+            onInput={(event) => setText(event.currentTarget.value)}
+          />
+        </form>
+        {results.slice(0, RESULTS_MAX).map((result) => (
+          <div data-row>
+            <button class="name" onClick={() => choose(result)}>
+              <Icon name={result.icon} />
+              <bdi>{result.name}</bdi>
+              <small>{result.note}</small>
+            </button>
+          </div>
+        ))}
+      </div>
+    </Dialog>
+  );
+}

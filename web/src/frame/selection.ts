@@ -1,0 +1,51 @@
+// The selected item lives in the address, by its id.
+import { computed } from "@preact/signals";
+import { network, nodes } from "../live/cluster";
+import { nodeItem, type Item } from "../model/network";
+import { href, params, setParams } from "./router";
+
+export type Tab = "View" | "Stats" | "Ping" | "YAML";
+
+const selectedNodeName = computed(
+  () => nodes.value.find(({ name }) => `node@${name}` === params.value.sel)?.name,
+);
+
+export const selected = computed(() =>
+  selectedNodeName.value ? nodeItem(selectedNodeName.value) : network.value.byId.get(params.value.sel ?? ""),
+);
+
+let opener: HTMLElement | undefined;
+
+/** Opens the details of an item, and moves the focus there. */
+export function select(item: Item, node?: string, tab?: Tab) {
+  const active = document.activeElement as HTMLElement;
+  if (!active.closest(".side")) opener = active;
+  setParams({ sel: item.id, node: node ?? item.node, tab });
+  // The panel is rendered in a microtask that setParams has queued already.
+  queueMicrotask(() => document.querySelector<HTMLElement>(".side h2")?.focus());
+}
+
+export function deselect() {
+  setParams({ sel: undefined, node: undefined, tab: undefined });
+  opener?.focus();
+}
+
+const HOMES: Record<string, [view: string, list?: string]> = {
+  node: ["topology"],
+  nic: ["interfaces"],
+  port: ["interfaces", "Ports"],
+  route: ["interfaces", "Routes"],
+  switch: ["switches"],
+  vale: ["switches"],
+  overlay: ["tunnels"],
+};
+
+/** The view that lists items of a kind. */
+export const homeOf = (kind: string) => HOMES[kind] ?? ["interfaces", "Virtual"];
+
+export function listLink(item: Item, node?: string, tab?: Tab) {
+  const [view, list] = homeOf(item.kind);
+  return href(view, { list, sel: item.id, node: node ?? item.node, tab });
+}
+
+export const topologyLink = (item: Item, node = item.node) => href("topology", { sel: item.id, node });

@@ -1,0 +1,122 @@
+// Interfaces: the physical ones by node; bonds, VLANs and loopbacks; the ports of VMs; routes.
+import { href, params } from "../frame/router";
+import { health, network } from "../live/cluster";
+import { addressesOn, linkOf, neighborsOf } from "../model/describe";
+import { count, joined, kindName, plain, someOf } from "../model/format";
+import {
+  carriersOf,
+  nodesColumn,
+  numberColumn,
+  rateColumn,
+  stateColumn,
+  textColumn,
+  trafficColumns,
+  usersOf,
+} from "../table/columns";
+import { List, type ListProps } from "../table/List";
+import { Tabs } from "../ui/Filters";
+
+function NodeHead({ name }: { name: string }) {
+  const nics = network.value.ofKind("nic").filter((nic) => nic.node === name);
+  const sick = nics.filter((nic) => health.value.isSick(nic)).length;
+  return (
+    <>
+      <b>{name}</b>
+      {count(nics.length, "interface")},{" "}
+      {health.value.away.get(name) ?? (sick ? `${sick} not as asked` : "as asked")}
+    </>
+  );
+}
+
+const addressColumn = textColumn("Addresses", 136, 2, (item) =>
+  someOf(item.on.map((node) => addressesOn(item, node)).filter(Boolean)),
+);
+const specColumn = (title: string, drop: number, fallback = "") =>
+  textColumn(
+    title,
+    fallback ? 96 : 160,
+    drop,
+    (item) => item.objectId && (plain(item.spec[title.toLowerCase()]) || fallback),
+  );
+
+const LISTS: Record<string, Omit<ListProps, "title">> = {
+  Physical: {
+    noun: "Interface",
+    hint: "Name, node, MAC, address",
+    kinds: ["nic"],
+    creates: ["vlan", "bond"],
+    groups: { keyOf: (item) => item.node ?? "", Head: NodeHead },
+    columns: [
+      { ...stateColumn, width: 120 },
+      textColumn("Link", 150, 3, ({ nic }) =>
+        joined(
+          [nic?.type === "nic" ? linkOf(nic) : joined([nic?.type, nic?.made_by], " by "), neighborsOf(nic)],
+          " to ",
+        ),
+      ),
+      addressColumn,
+      numberColumn("MTU", 64, 5, (item) => item.nic?.mtu),
+      textColumn(
+        "Used by",
+        128,
+        2,
+        (item) => joined([item.nic?.management && "management", usersOf(item)]) || "nothing",
+      ),
+      ...trafficColumns(),
+      rateColumn("Errors", "errors"),
+    ],
+  },
+  Virtual: {
+    noun: "Interface",
+    hint: "Name, tag, node, address",
+    kinds: ["vlan", "bond", "loopback"],
+    tagsOf: (item) => [kindName(item.kind)],
+    columns: [
+      stateColumn,
+      numberColumn("Tag", 56, 1, (item) => item.spec.tag as number | undefined),
+      textColumn("On", 96, 2, carriersOf),
+      { ...addressColumn, drop: 5 },
+      textColumn("Used by", 104, 3, usersOf),
+      nodesColumn,
+      ...trafficColumns(),
+    ],
+  },
+  Ports: {
+    noun: "Port",
+    hint: "Name, VM, MAC, node",
+    kinds: ["port"],
+    columns: [
+      { ...stateColumn, width: 140 },
+      textColumn("VM", 160, 1, (item) => item.vm),
+      textColumn("On", 104, 2, carriersOf),
+      nodesColumn,
+      specColumn("Type", 5, "tap"),
+      ...trafficColumns(),
+    ],
+  },
+  Routes: {
+    noun: "Route",
+    hint: "Name, node, address",
+    kinds: ["route"],
+    columns: [
+      stateColumn,
+      specColumn("To", 1),
+      specColumn("Via", 2),
+      specColumn("Metric", 4, "1024"),
+      specColumn("Table", 4, "main"),
+      nodesColumn,
+    ],
+  },
+};
+
+export function Interfaces() {
+  const names = Object.keys(LISTS);
+  const name = names.find((one) => one === params.value.list) ?? "Physical";
+  const sickIn = (list: string) =>
+    network.value.ofKind(...LISTS[list]!.kinds).filter((item) => health.value.isSick(item)).length;
+  return (
+    <List title="Interfaces" {...LISTS[name]!}>
+      <Tabs names={names} current={name} linkTo={(list) => href("interfaces", { list })} sickIn={sickIn} />
+    </List>
+  );
+}

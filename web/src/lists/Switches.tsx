@@ -1,0 +1,89 @@
+// Switches: the kernel's, those of overlays, and VALE with its labels and totals.
+import type { Inventory } from "../api/readings";
+import { openDelete } from "../change/open";
+import { refOf } from "../details/actions";
+import { network } from "../live/cluster";
+import { canWrite } from "../live/connection";
+import { useQuery } from "../live/query";
+import { labelsOf } from "../model/describe";
+import { count, joined, plain } from "../model/format";
+import type { Item } from "../model/network";
+import {
+  carriersOf,
+  nodesColumn,
+  numberColumn,
+  stateColumn,
+  textColumn,
+  trafficColumns,
+} from "../table/columns";
+import { List } from "../table/List";
+import type { Groups } from "../table/Table";
+
+function ValeHead() {
+  const totals = useQuery<{ totals: Record<"vales" | "active" | "ports" | "taps", number> }>(
+    "vale.list",
+    {},
+    { on: ["object"] },
+  ).data?.totals;
+  const unused = network.value.ofKind("vale").filter((vale) => labelsOf(vale).join() === "Unused");
+  return (
+    <>
+      <b>VALE</b>
+      <span class="grow">
+        Faster, for VMs with much traffic
+        {totals &&
+          `. Over all nodes: ${totals.active} of ${totals.vales} active, ${count(totals.ports, "port")}, ${count(totals.taps, "TAP")}`}
+      </span>
+      {unused.length > 0 && (
+        <button class="btn sm" disabled={!canWrite.value} onClick={() => openDelete(unused.map(refOf))}>
+          Delete {unused.length} unused…
+        </button>
+      )}
+    </>
+  );
+}
+
+const groups: Groups = {
+  keyOf: (item) => (item.kind === "vale" ? "vale" : "switch"),
+  Head: ({ name }) =>
+    name === "vale" ? (
+      <ValeHead />
+    ) : (
+      <>
+        <b>Virtual</b>
+        <span class="grow">Join VMs with each other and with what the uplink leads to</span>
+      </>
+    ),
+};
+
+const uplinkOf = (item: Item) =>
+  item.kind === "overlay" ? "its tunnels" : joined([carriersOf(item) || "none", ...labelsOf(item)]);
+
+export function Switches() {
+  const tables = useQuery<Inventory>("inventory", { parts: ["switches"] }, { everyMs: 30_000 }).data
+    ?.switches;
+  function learned({ name, spec }: Item) {
+    const macs = tables?.find((table) => table.name === name)?.macs;
+    return macs !== undefined && spec.mac_table_max ? `${macs} of ${plain(spec.mac_table_max)}` : macs;
+  }
+  const columns = [
+    stateColumn,
+    textColumn("Uplink", 184, 1, uplinkOf),
+    nodesColumn,
+    numberColumn("Ports", 64, 2, (item) => network.value.portsOf(item).length),
+    numberColumn("Addresses", 96, 5, (item) => learned(item) ?? "–"),
+    ...trafficColumns(),
+  ];
+  return (
+    <List
+      title="Switches"
+      noun="Switch"
+      hint="Name, VM, MAC, node"
+      kinds={["switch", "overlay", "vale"]}
+      creates={["switch", "vale"]}
+      columns={columns}
+      groups={groups}
+      tagsOf={labelsOf}
+    />
+  );
+}

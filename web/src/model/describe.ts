@@ -1,0 +1,53 @@
+// Items in a few words.
+import type { Nic } from "../api/readings";
+import { joined, kindName, plain } from "./format";
+import { labelOn, valueOn, type Item } from "./network";
+
+export const linkOf = (nic?: Nic) =>
+  nic?.link ? joined([nic.speed_mbps && `${nic.speed_mbps / 1000} Gb/s`, nic.duplex]) : "";
+
+export const neighborsOf = (nic?: Nic) =>
+  nic?.neighbors?.map((other) => `${other.system ?? other.chassis}, ${other.port}`).join("; ");
+
+export const addressesOn = (item: Item, node: string) =>
+  plain(
+    item.nic?.addresses ?? valueOn(item.spec.address, node) ?? (valueOn(item.spec.dhcp, node) ? "DHCP" : ""),
+  );
+
+/** The labels that a VALE switch has on its nodes. */
+export const labelsOf = (item: Item) => [...new Set(item.on.flatMap((node) => labelOn(item, node) ?? []))];
+
+/** What stands beside the name in the topology: on one node, or for all. */
+export function caption(item: Item, node?: string) {
+  const address = node && addressesOn(item, node).split("/")[0];
+  switch (item.kind) {
+    case "vlan":
+      return address ? `${plain(item.spec.tag)} · ${address}` : `VLAN ${plain(item.spec.tag)}`;
+    case "overlay":
+      return item.vni ? `VNI ${item.vni}` : "overlay";
+    case "vale":
+      return joined(["VALE", node && labelOn(item, node)]);
+    case "bond":
+      return joined([plain(item.spec.mode).replace("802.3ad", "LACP") || "bond", address], " · ");
+    default:
+      return address || kindName(item.nic?.type ?? item.kind);
+  }
+}
+
+/** All that a search looks at, in lower case. */
+export const searchText = (item: Item) =>
+  joined(
+    [
+      item.name,
+      item.kind,
+      item.vm,
+      item.vni,
+      item.label,
+      item.on.join(" "),
+      plain(Object.values(item.spec)),
+      item.nic?.mac,
+      item.nic?.addresses,
+      neighborsOf(item.nic),
+    ],
+    " ",
+  ).toLowerCase();

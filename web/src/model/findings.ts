@@ -1,0 +1,138 @@
+// What is not as asked: one finding for each cause, however many objects suffer from it.
+import type { Drift, Trouble } from "../api/readings";
+import { count, kindName, someOf } from "./format";
+import type { Health } from "./health";
+import { groupBy, nodeItem, type Item, type Network } from "./network";
+import { rankOf, worstOf } from "./states";
+
+export interface Finding {
+  id: string;
+  state: string;
+  item?: Item;
+  nodes: string[];
+  since?: string;
+  what: string;
+  why?: string;
+  fix?: string;
+  /** The other objects that suffer from it, and the VMs behind it. */
+  also?: string[];
+  vms?: string[];
+}
+
+const AWAY: Record<string, [what: string, fix: string]> = {
+  unreachable: ["No answer from", "look at the host's console, or remove the node if it is lost"],
+  stopped: ["kard is stopped on", "start it there: systemctl start kard"],
+  unknown: ["No states have come yet from", "wait a moment, then check the node under Nodes"],
+};
+
+function ofAwayNodes(health: Health): Finding[] {
+  return [...groupBy(health.away.keys(), (node) => health.away.get(node)!)].map(([state, nodes]) => {
+    const [what, fix] = AWAY[state]!;
+    return {
+      id: state,
+      state,
+      item: nodeItem(nodes[0]!),
+      nodes,
+      what: `${what} ${someOf(nodes)}`,
+      why: "While a host runs, its network goes on as it was. Changes wait for it",
+      fix,
+    };
+  });
+}
+
+const isTunnelFault = (trouble: Trouble) =>
+  trouble.kind === "overlay" && trouble.reason?.code === "unreachable";
+
+/** The trouble nearest to the cable that explains this one. A tunnel also fails with its far end. */
+function causeOf(trouble: Trouble, network: Network, health: Health) {
+  const item = network.byId.get(trouble.id);
+  if (!item) return trouble;
+  const tunnel = isTunnelFault(trouble);
+  const explains = (other: Trouble) =>
+    other.state !== "degraded" &&
+    (tunnel
+      ? other.nodes.some((node) => item.on.includes(node))
+      : trouble.nodes.every((node) => other.nodes.includes(node)));
+  const way = network.towardsCable(item, tunnel ? item.on : trouble.nodes);
+  return (
+    way
+      .flatMap((step) => health.troublesOf(step))
+      .filter(explains)
+      .pop() ?? trouble
+  );
+}
+
+function ofTroubles(network: Network, health: Health): Finding[] {
+  const traced = health.troubles.map((trouble) => ({ trouble, cause: causeOf(trouble, network, health) }));
+  const groups = groupBy(
+    traced,
+    ({ cause }) => cause.state + (cause.reason ? cause.reason.what + cause.nodes.join() : ""),
+  );
+  return [...groups.values()].map((group) => {
+    const { id, kind, name, state, nodes, since, reason } = group[0]!.cause;
+    const vms = group.flatMap(({ cause }) => {
+      const item = network.byId.get(cause.id);
+      return item ? network.towardsVms(item, cause.nodes).flatMap((user) => user.vm ?? []) : [];
+    });
+    return {
+      id: id + state,
+      state: worstOf(
+        group.map(({ trouble }) => trouble.state).sort((a, b) => +(a === "degraded") - +(b === "degraded")),
+      ),
+      item: network.byId.get(id),
+      nodes,
+      since,
+      what: `${kindName(kind)} ${name} on ${nodes.length > 3 ? count(nodes.length, "node") : someOf(nodes)}: ${reason?.what ?? state}`,
+      why: reason?.why,
+      fix: reason?.fix,
+      also: [...new Set(group.filter(({ trouble }) => trouble.id !== id).map(({ trouble }) => trouble.name))],
+      vms: [...new Set(vms)],
+    };
+  });
+}
+
+/** Cables that are needed and have no link, unless an object on them says so already. */
+function ofCables(network: Network, health: Health): Finding[] {
+  return network
+    .ofKind("nic")
+    .filter(
+      (nic) =>
+        health.stateOn(nic, nic.node!) === "no link" &&
+        !network.usersOf(nic).some((user) => health.troublesOf(user, nic.node).length),
+    )
+    .map((item) => ({
+      id: item.id,
+      state: "no link",
+      item,
+      nodes: item.on,
+      what: `${item.name} on ${item.node} has no link`,
+      fix: "check its cable",
+    }));
+}
+
+function ofDrift(network: Network, standing: Drift[]): Finding[] {
+  return [...groupBy(standing, (drift) => drift.node)].map(([node, drifts]) => ({
+    id: `drift@${node}`,
+    state: "changed by hand",
+    item: network.find(drifts[0]!.name, node),
+    nodes: [node],
+    what: `The network of ${node} was changed outside kar`,
+    why: someOf(drifts.map((drift) => `${drift.name}: ${drift.text}`)),
+    fix: "resume the node if it is paused, or make the same change here",
+  }));
+}
+
+/** Worst first; what only lost its reserve after what cuts off VMs; then the oldest first. */
+export function findingsOf(network: Network, health: Health, standing: Drift[] = []) {
+  const unexplained = standing.filter(
+    ({ name, node }) =>
+      !health.troubles.some((trouble) => trouble.name === name && trouble.nodes.includes(node)),
+  );
+  const weight = ({ state }: Finding) => rankOf(state) + (state === "degraded" ? 0.5 : 0);
+  return [
+    ...ofAwayNodes(health),
+    ...ofTroubles(network, health),
+    ...ofCables(network, health),
+    ...ofDrift(network, unexplained),
+  ].sort((a, b) => weight(a) - weight(b) || Date.parse(a.since ?? "") - Date.parse(b.since ?? "") || 0);
+}

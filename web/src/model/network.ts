@@ -1,0 +1,140 @@
+// Objects, interfaces and guests as one graph of what carries what. Knows nothing of states or rates.
+import type { Guest, Nic, SummaryObject } from "../api/readings";
+import type { Json } from "../api/types";
+
+/** Anything that can be selected: an object, an interface or guest that kar did not make, or a node. */
+export interface Item extends Pick<
+  SummaryObject,
+  "id" | "kind" | "name" | "spec" | "vni" | "label" | "label_by_node" | "on_by_node"
+> {
+  /** The nodes on which it stands, and the node if that is only one. */
+  on: string[];
+  node?: string;
+  /** The names of what carries it; `on_by_node` has the exceptions. */
+  carriers?: string[];
+  /** The object that asks for it. For a NIC that is its settings. */
+  objectId?: string;
+  nic?: Nic;
+  vm?: string;
+}
+
+export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
+  objects.map((object) => {
+    const on = sets[object.set]!;
+    return {
+      ...object,
+      objectId: object.id,
+      carriers: object.on,
+      on,
+      node: on.length === 1 ? on[0] : undefined,
+    };
+  });
+
+export const localItem = (kind: string, name: string, node: string): Item => ({
+  id: `${kind}/${name}@${node}`,
+  kind,
+  name,
+  node,
+  on: [node],
+  spec: {},
+});
+export const nodeItem = (name: string): Item => ({ ...localItem("node", name, name), id: `node@${name}` });
+
+export const carriersOn = (item: Item, node: string) =>
+  ownValue(item.on_by_node, node) ?? item.carriers ?? [];
+export const labelOn = (item: Item, node: string) => ownValue(item.label_by_node, node) ?? item.label;
+
+/** A node may be called "constructor". */
+const ownValue = <T>(map: Record<string, T> | undefined, key: string) =>
+  map && Object.hasOwn(map, key) ? map[key] : undefined;
+
+/** The value of a field that may be given per node. */
+export const valueOn = (value: Json | undefined, node: string) =>
+  value && typeof value === "object" && !Array.isArray(value) ? ownValue(value, node) : value;
+
+export function append<K, V>(lists: Map<K, V[]>, key: K, value: V) {
+  if (!lists.get(key)?.push(value)) lists.set(key, [value]);
+}
+
+export function groupBy<K, V>(values: Iterable<V>, keyOf: (value: V) => K) {
+  const groups = new Map<K, V[]>();
+  for (const value of values) append(groups, keyOf(value), value);
+  return groups;
+}
+
+export class Network {
+  readonly items: Item[] = [];
+  readonly byId = new Map<string, Item>();
+  /** By NAME@NODE, or by NAME for what spans nodes. */
+  readonly #byName = new Map<string, Item>();
+  readonly #users = new Map<Item, Item[]>();
+
+  constructor(objects: Item[], nics: Nic[] = [], guests: Guest[] = []) {
+    for (const object of objects) {
+      const id = object.kind === "nic" ? `nic/${object.name}@${object.node}` : object.id;
+      this.#add({ ...object, id, vm: object.spec.owner as string | undefined });
+    }
+    for (const { node, port, on, vm, foreign } of guests) {
+      const item = this.find(port, node);
+      if (item) item.vm ??= vm;
+      else if (foreign) this.#add({ ...localItem("port", port, node), carriers: [on], vm });
+    }
+    for (const nic of nics) {
+      const item = this.#findOrAddNic(nic.name, nic.node);
+      if (item.kind === "nic") item.nic = nic;
+    }
+    for (const item of this.items) {
+      const carriers = new Set<Item>();
+      for (const node of item.on)
+        for (const name of carriersOn(item, node)) carriers.add(this.#findOrAddNic(name, node));
+      for (const carrier of carriers) append(this.#users, carrier, item);
+    }
+  }
+
+  #add(item: Item) {
+    this.items.push(item);
+    this.byId.set(item.id, item);
+    if (item.objectId) this.byId.set(item.objectId, item);
+    if (item.kind !== "route") this.#byName.set(item.node ? `${item.name}@${item.node}` : item.name, item);
+    return item;
+  }
+
+  /** A name that is no object is a NIC, also while its node has not listed it. */
+  #findOrAddNic(name: string, node: string) {
+    return this.find(name, node) ?? this.#add(localItem("nic", name, node));
+  }
+
+  find(name: string, node: string) {
+    const spanning = this.#byName.get(name);
+    return spanning?.on.includes(node) ? spanning : this.#byName.get(`${name}@${node}`);
+  }
+
+  ofKind(...kinds: string[]) {
+    return this.items.filter((item) => kinds.includes(item.kind));
+  }
+
+  usersOf(item: Item) {
+    return this.#users.get(item) ?? [];
+  }
+
+  portsOf(item: Item, node?: string) {
+    return this.usersOf(item).filter((user) => user.kind === "port" && (!node || user.on.includes(node)));
+  }
+
+  /** The item and all that carries it on these nodes, nearest first. */
+  towardsCable(item: Item, nodes = item.on) {
+    const way = new Set([item]);
+    for (const step of way)
+      for (const node of nodes)
+        for (const name of carriersOn(step, node)) way.add(this.find(name, node) ?? item);
+    return [...way];
+  }
+
+  /** The item and all that it carries on these nodes. */
+  towardsVms(item: Item, nodes = item.on) {
+    const way = new Set([item]);
+    for (const step of way)
+      for (const user of this.usersOf(step)) if (user.on.some((node) => nodes.includes(node))) way.add(user);
+    return [...way];
+  }
+}

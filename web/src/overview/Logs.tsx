@@ -1,0 +1,82 @@
+// What people changed lately, and what kar put right by itself.
+import type { Change } from "../api/types";
+import { href } from "../frame/router";
+import { deedsOf, headline } from "../history/words";
+import { repairs } from "../live/cluster";
+import { canWrite } from "../live/connection";
+import { useQuery } from "../live/query";
+import { kindName } from "../model/format";
+import { Age } from "../ui/Age";
+import { Panel } from "../ui/Panel";
+import { useSteady } from "../ui/steady";
+
+const ENTRIES = 5;
+
+export function RecentChanges() {
+  const changes =
+    useQuery<{ changes: Change[] }>("history.list", { limit: 4 * ENTRIES }, { on: ["change"] }).data
+      ?.changes ?? [];
+  // The agents' own records of their addresses are left to History.
+  const { ref, rows, offer } = useSteady(
+    changes
+      .filter(({ author }) => author !== "kard")
+      .slice(0, ENTRIES)
+      .map((change) => ({ ...change, id: change.change })),
+  );
+  return (
+    <Panel
+      title="Recent changes"
+      action={
+        <a class="btn sm quiet" href={href("history")}>
+          All
+        </a>
+      }
+    >
+      <div ref={ref}>
+        {offer}
+        <ul class="log">
+          {rows.map((change) => (
+            <li key={change.id}>
+              <span class="t">
+                <Age at={change.at} />
+              </span>
+              <div>
+                <b>{headline(change)}</b>
+                <div class="by">
+                  <bdi>{change.author}</bdi> on {change.origin} {change.message && deedsOf(change)}
+                </div>
+              </div>
+              <a class="btn sm" href={href("history", { change: change.id })}>
+                {canWrite.value && change.docs.some((doc) => !["node", "cluster"].includes(doc.kind))
+                  ? "Undo…"
+                  : "Show"}
+              </a>
+            </li>
+          ))}
+        </ul>
+      </div>
+    </Panel>
+  );
+}
+
+export function Repairs() {
+  return repairs.value.length ? (
+    <Panel title="Put right by itself">
+      <ul class="log">
+        {repairs.value.slice(0, ENTRIES).map(({ at, kind, name, node, text }) => (
+          <li>
+            <span class="t">
+              <Age at={at!} />
+            </span>
+            <div>
+              <b>
+                {kindName(kind)} {name} on {node}
+              </b>
+              <div class="by">{text}</div>
+            </div>
+          </li>
+        ))}
+      </ul>
+    </Panel>
+  ) : null;
+}

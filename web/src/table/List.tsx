@@ -1,0 +1,116 @@
+// A view that lists items: filters with counts, the table, CSV, and the side panel.
+import type { ComponentChildren } from "preact";
+import { useMemo } from "preact/hooks";
+import { openCreate } from "../change/open";
+import { WithDetails } from "../details/Details";
+import { params } from "../frame/router";
+import { health, network } from "../live/cluster";
+import { canWrite } from "../live/connection";
+import { useMatcher } from "../live/search";
+import { kindName } from "../model/format";
+import { append, type Item } from "../model/network";
+import { downloadCsv } from "../ui/download";
+import { FilterBar, Pill } from "../ui/Filters";
+import { textColumn, type Column } from "./columns";
+import { ratesFor, useOrder, valueIn } from "./order";
+import { Table, type Groups } from "./Table";
+
+export interface ListProps {
+  title: string;
+  /** The title of the first column. */
+  noun: string;
+  hint: string;
+  kinds: string[];
+  /** The kinds that get a button "New"; by default those that are listed. */
+  creates?: string[];
+  columns: Column[];
+  groups?: Groups;
+  /** Filters beside those for states. */
+  tagsOf?: (item: Item) => string[];
+  children?: ComponentChildren;
+}
+
+async function exportCsv(name: string, items: Item[], columns: Column[]) {
+  const filled = columns.filter((column) => column.value ?? column.rate);
+  const rates = await ratesFor(
+    items,
+    columns.find((column) => column.rate),
+  ).catch(() => undefined);
+  downloadCsv(name, [
+    [
+      ...filled.map(({ title, rate }) => (rate?.field.endsWith("bps") ? `${title} (b/s)` : title)),
+      "Kind",
+      "On nodes",
+    ],
+    ...items.map((item) => [
+      ...filled.map((column) => valueIn(column, item, rates)),
+      item.kind,
+      item.on.join(" "),
+    ]),
+  ]);
+}
+
+export function List({
+  title,
+  noun,
+  hint,
+  kinds,
+  creates = kinds,
+  groups,
+  tagsOf,
+  children,
+  ...props
+}: ListProps) {
+  const { q, only } = params.value;
+  const matches = useMatcher(q);
+  const all = useMemo(() => network.value.ofKind(...kinds), [network.value, kinds.join()]);
+  const tagged = useMemo(() => {
+    const lists = new Map<string, Item[]>(only ? [[only, []]] : []);
+    for (const item of all) {
+      const states = [health.value.stateOf(item), ...health.value.troublesOf(item)].map(({ state }) => state);
+      for (const tag of new Set([...states, ...(tagsOf?.(item) ?? [])])) append(lists, tag, item);
+    }
+    return lists;
+  }, [all, health.value, only]);
+  const chosen = only ? tagged.get(only)! : all;
+  const items = useMemo(
+    () => chosen.filter((item) => matches(item) || network.value.portsOf(item).some(matches)),
+    [chosen, matches],
+  );
+  const columns = [textColumn(noun, 160, 0, (item) => item.name), ...props.columns];
+  const order = useOrder(items, columns, groups?.keyOf);
+  return (
+    <>
+      <FilterBar title={title} hint={hint}>
+        <Pill param="only">
+          All <b>{all.length}</b>
+        </Pill>
+        {[...tagged.keys()].sort().map((tag) => (
+          <Pill key={tag} param="only" value={tag}>
+            {tag} <b>{tagged.get(tag)!.length}</b>
+          </Pill>
+        ))}
+        <span class="grow" />
+        <div class="buttons">
+          <button class="btn quiet" onClick={() => exportCsv(noun.toLowerCase(), order.rows, columns)}>
+            Export CSV
+          </button>
+          {creates.map((kind) => (
+            <button class="btn" disabled={!canWrite.value} onClick={() => openCreate(kind)}>
+              New {kindName(kind)}
+            </button>
+          ))}
+        </div>
+      </FilterBar>
+      {children}
+      <WithDetails>
+        <Table
+          order={order}
+          columns={columns}
+          groups={groups}
+          empty={all.length ? "Nothing fits the filter." : `There is no ${noun.toLowerCase()} yet.`}
+        />
+      </WithDetails>
+    </>
+  );
+}

@@ -1,0 +1,67 @@
+// An item on one node. To a screen reader it is a sentence: "red on hv2, active, VNI 4096, 2.40 Gb/s".
+import type { ComponentChildren } from "preact";
+import { select } from "../frame/selection";
+import { health } from "../live/cluster";
+import { rateKey } from "../live/rates";
+import { nodeItem, type Item } from "../model/network";
+import { toneOf } from "../model/states";
+import { Name } from "../ui/Name";
+import { Traffic } from "../ui/Rate";
+import { Shape } from "../ui/State";
+import { isTraced } from "./picture";
+
+interface Props {
+  item: Item;
+  node: string;
+  look?: string;
+  /** What is drawn before the state; the sentence says the same. */
+  children?: ComponentChildren;
+  note?: string;
+  /** What stands in place of the state while that is as asked; by default the traffic. */
+  calm?: ComponentChildren;
+}
+
+export function Box({
+  item,
+  node,
+  look = "box",
+  children,
+  note,
+  calm = <Traffic of={rateKey(item, node)} />,
+}: Props) {
+  const state = health.value.stateOn(item, node);
+  const tone = toneOf(state);
+  return (
+    <button
+      class={`${look} ${tone === "ok" && isTraced(item, node) ? "on" : tone}`}
+      tabIndex={-1}
+      data-sel={item.id}
+      data-node={node}
+      onClick={() => select(item, node)}
+    >
+      <span class="sr">
+        {item.vm ?? item.name} on {node}, {state},
+      </span>
+      <span class="drawn" aria-hidden="true">
+        {children}
+      </span>
+      {note && <small title={note}>{note}</small>}
+      {tone === "ok" ? (
+        calm
+      ) : (
+        <span class="r" title={state} aria-hidden="true">
+          <Shape of={tone} />
+          <bdi>{state}</bdi>
+        </span>
+      )}
+    </button>
+  );
+}
+
+export function NodeButton({ node }: { node: string }) {
+  return (
+    <button class="name" aria-label={node} onClick={() => select(nodeItem(node))}>
+      <Name of={node} />
+    </button>
+  );
+}

@@ -1,0 +1,68 @@
+// What all densities share: the rows to draw, the traced way, wires, folds and a cell's sentence.
+import { computed } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import { params, setParams } from "../frame/router";
+import { selected } from "../frame/selection";
+import { guests, health, network } from "../live/cluster";
+import { useMatcher } from "../live/search";
+import type { Item } from "../model/network";
+import { Icon } from "../ui/Icon";
+import { useSteady } from "../ui/steady";
+import { rowsOf, treeOf, type Branch, type Row, type Wire } from "./layout";
+
+const tree = computed(() => treeOf(network.value));
+
+/** The whole way of the selection, from cable to VM. */
+export const traced = computed(() => {
+  const item = selected.value;
+  return new Set(item && [...network.value.towardsCable(item), ...network.value.towardsVms(item)]);
+});
+
+export const isTraced = (item: Item | undefined, node: string) =>
+  !!item && traced.value.has(item) && selected.value!.on.includes(node);
+
+/** The rows that the filters leave, on all nodes or on one. */
+export function useRows(node?: string) {
+  const { q, only, sel, open = "" } = params.value;
+  const matches = useMatcher(q);
+  const latest = useMemo(() => {
+    const holds = (branch: Branch, test: (item: Item) => boolean) =>
+      branch.items.some((item) => test(item) || network.value.portsOf(item).some(test));
+    const isSick = (item: Item) => health.value.isSick(item);
+    return rowsOf(tree.value, {
+      shows: (branch) =>
+        (!node || branch.cells.has(node)) && holds(branch, matches) && (!only || holds(branch, isSick)),
+      pins: (branch) => !!q || holds(branch, (item) => item.id === sel || isSick(item)),
+      opened: open.split(" "),
+    });
+  }, [tree.value, health.value, matches, only, sel, open, node]);
+  return useSteady(latest, [q, only, open, node, !guests.value].join());
+}
+
+/** `lit` are the wires of the traced way alone. */
+export const drawWires = (wires: Wire[], lit?: Wire[]) =>
+  wires.map((wire, i) => <i class={`g ${wire}`}>{lit?.[i] && <i class={`g on ${lit[i]}`} />}</i>);
+
+export function Fold({ row }: { row: Row }) {
+  return (
+    <button
+      class="fold"
+      aria-expanded={false}
+      onClick={() => setParams({ open: `${params.value.open ?? ""} ${row.id}`.trim() })}
+    >
+      <Icon name="right" />
+      {row.name}
+    </button>
+  );
+}
+
+/** The dashed line above the first row that leads to no cable. */
+export const separatorBefore = (rows: Row[], i: number) =>
+  rows[i]!.isolated &&
+  !rows[i - 1]?.isolated && (
+    <div role="row">
+      <div class="sep" role="rowheader">
+        No uplink
+      </div>
+    </div>
+  );
