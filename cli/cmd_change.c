@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "cli/change.h"
+#include "cli/confirm.h"
 #include "cli/errors.h"
 #include "cli/interrupt.h"
 #include "cli/names.h"
@@ -138,10 +139,10 @@ static int show_first(
 
 /* --- the answer ------------------------------------------------------------------------------ */
 
-/* A node that was removed does not come back by an undo. */
+/* A node that was removed does not come back by an undo; what waits is put back instead. */
 static bool is_undone(const struct request *r)
 {
-    return strcmp(r->method, "node.replace") != 0;
+    return strcmp(r->method, "node.replace") != 0 && !value_get(r->params, "confirm_s");
 }
 
 static void after_words(struct cli *c, const struct request *r, const struct value *result)
@@ -175,6 +176,7 @@ static int finished(
     if (!r->warned)
         warnings_print(&c->err, value_get(result, "warnings"));
     notes_print(&c->err, report->planned);
+    confirm_print(&c->out, value_get(result, "confirm"));
     after_words(c, r, result);
     return view_apply.exit(result);
 }

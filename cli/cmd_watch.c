@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "cli/cli.h"
+#include "cli/confirm.h"
 
 enum { COALESCE_MS = 200 };
 
@@ -40,6 +41,10 @@ static void print_event(struct screen *s, const struct value *event)
         screen_printf(s, "change %s by %s:%s%s%s%s", id_short(value_get_text(event, "change"), id),
             author ? author : "?", buf_cstr(&b), message && *message ? " (" : "",
             message ? message : "", message && *message ? ")" : "");
+    } else if (type && strcmp(type, "confirm") == 0) {
+        struct err_text phrase;
+        screen_printf(s, "change %s %s", id_short(value_get_text(event, "change"), id),
+            confirm_phrase(event, &phrase));
     } else if (type && strcmp(type, "drift") == 0) {
         bool standing = value_get_bool(event, "standing", false);
         thing_to_title(event, &b);

@@ -243,6 +243,8 @@ static void set_consent(const struct invocation *in, struct request *r)
         value_set_bool(r->params, "force", true);
     if (given(in, O_PROVISIONAL))
         value_set_bool(r->params, "provisional", true);
+    if (given(in, O_CONFIRM))
+        value_set_int(r->params, "confirm_s", (given_number(in, O_CONFIRM, 0) + 999) / 1000);
     if (given(in, O_NO_WAIT))
         value_set_bool(r->params, "wait", false);
     else if (command_takes(in->command, O_TIMEOUT))

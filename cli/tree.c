@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/confirm.h"
 #include "cli/kind.h"
 
 const struct option options[O_COUNT] = {
@@ -29,6 +30,10 @@ const struct option options[O_COUNT] = {
         "do also what is refused for good reasons, unless it is impossible"},
     [O_PROVISIONAL] = {"provisional", 0, OF_NOTHING, false, NULL,
         "do not wait for names and VNIs to be granted; may end conflicted, and is taken down then"},
+    [O_CONFIRM] = {"confirm", 0, OF_LIFETIME, false, "TIME",
+        "put the change back unless karctl confirm follows within this time: 60s, 5m"},
+    [O_PROLONG] = {"prolong", 0, OF_LIFETIME, false, "TIME", "let it wait so much longer instead"},
+    [O_PUT_BACK] = {"put-back", 0, OF_NOTHING, false, NULL, "put the old state back now instead"},
     [O_TAKE] = {"take", 0, OF_CHANGE, false, "CHANGE",
         "what this change made of it, instead of what is in force"},
     [O_WITH_ADMITTED] = {"with-admitted", 0, OF_NOTHING, false, NULL,
@@ -182,6 +187,19 @@ static const struct command before_kinds[] = {
         .method = "change.apply",
         .build = build_apply,
         .view = &view_apply},
+    {.name = "confirm",
+        .help = "keep a change that was made with --confirm",
+        .about =
+            "Works on any node. Refused while a node that the change touches does not answer: that "
+            "node\nputs the old state back when its time runs out, and all others follow.",
+        .example = "karctl confirm\nkarctl confirm --prolong 1m\nkarctl confirm --put-back",
+        .arguments = {{"CHANGE", OF_CHANGE, .optional = true}},
+        .options = O_BIT(O_PROLONG) | O_BIT(O_PUT_BACK) | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) |
+                   READING,
+        .run = run_read,
+        .method = "change.confirm",
+        .build = build_confirm,
+        .view = &view_confirm},
     {.name = "plan",
         .help = "show what apply would do, operation by operation",
         .about = "Every node that is touched computes its own kernel operations against its live "

@@ -5,6 +5,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "cli/confirm.h"
 #include "cli/human.h"
 
 /* --- documents ------------------------------------------------------------------------------- */
@@ -199,6 +200,7 @@ static void print_plan(struct screen *s, const struct value *plan)
         screen_printf(s, "\n");
     warnings_print(s, warnings);
     notes_print(s, nodes);
+    risks_print(s, value_get(plan, "risks"));
 }
 
 const struct view view_plan = {.print = print_plan};
@@ -310,6 +312,8 @@ static int exit_of_apply(const struct value *result)
             if (state_is_failure(value_get_text(objects->v[k], "state")))
                 return EXIT_DIFFERS;
     }
+    if (value_get_bool(value_get(result, "confirm"), "expired", false))
+        return EXIT_DIFFERS;
     return value_get_bool(result, "timed_out", false) ? EXIT_TIMEOUT : EXIT_DONE;
 }
 

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "cli/confirm.h"
 #include "cli/human.h"
 #include "cli/view.h"
 #include "schema/value_yaml.h"
@@ -36,6 +37,11 @@ static void cell_docs(struct table *t, const struct row *r, const char *member)
     buf_done(&b);
 }
 
+static void cell_confirm(struct table *t, const struct row *r, const char *member)
+{
+    table_add(t, STYLE_PLAIN, value_get_text(value_get(r->thing, member), "state"));
+}
+
 static const struct column history_columns[] = {
     {"CHANGE", 0, cell_id, "change"},
     {"AGE", COL_RIGHT, cell_age, "at"},
@@ -45,6 +51,7 @@ static const struct column history_columns[] = {
     {"SEQ", COL_WIDE | COL_RIGHT, cell_words, "seq"},
     {"WHAT", 0, cell_docs, "docs"},
     {"STANDING", COL_MAYBE, cell_text, "standing"},
+    {"CONFIRM", COL_MAYBE, cell_confirm, "confirm"},
     {"MESSAGE", COL_MAYBE | COL_BELOW, cell_text, "message"},
     {NULL},
 };
@@ -103,6 +110,7 @@ static void print_change(struct screen *s, const struct value *change)
         line_add(&t, "signature", STYLE_PLAIN,
             value_get_bool(change, "verified", false) ? "verified" : "NOT VALID");
     line_value(&t, "standing", value_get(change, "standing"), NULL);
+    line_add(&t, "confirm", STYLE_PLAIN, confirm_phrase(value_get(change, "confirm"), &text));
     lines_print(s, &t);
     if (*reason_what(value_get(change, "reason")))
         screen_printf(s, "  refused: %s\n", reason_what(value_get(change, "reason")));

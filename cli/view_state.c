@@ -3,6 +3,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "cli/confirm.h"
 #include "cli/human.h"
 #include "cli/view.h"
 
@@ -224,6 +225,7 @@ static void print_status(struct screen *s, const struct value *result)
             age_of(s, value_get_text(change, "at"), age), author ? " by " : "",
             author ? author : "", message && *message ? ": " : "", message ? message : "");
     }
+    confirm_print(s, value_get(result, "confirm"));
     print_not_active(s, value_get(result, "not_active"));
 }
 

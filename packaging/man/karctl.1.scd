@@ -111,6 +111,18 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl vlan show storage -o yaml | sed 's/mtu: 1500/mtu: 9000/' | karctl apply -f -
 	```
 
+*karctl confirm \[CHANGE\] \[options\]*
+	Keep a change that was made with \-\-confirm.
+
+	Works on any node\. Refused while a node that the change touches does not answer: that node
+	puts the old state back when its time runs out, and all others follow\.
+
+	```
+	karctl confirm
+	karctl confirm --prolong 1m
+	karctl confirm --put-back
+	```
+
 *karctl plan \-f FILE \[options\]*
 	Show what apply would do, operation by operation.
 
@@ -1001,7 +1013,7 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl why web1
 	```
 
-*karctl explain \[KIND\[\.FIELD\]\]*
+*karctl explain \[KIND\[\.FIELD\]\] \[options\]*
 	Explain a kind of object or one of its fields.
 
 	```
@@ -1117,6 +1129,15 @@ A change is checked as a whole before anything happens: all errors of all files 
 
 *\-\-provisional*
 	Do not wait for names and VNIs to be granted; may end conflicted, and is taken down then.
+
+*\-\-confirm* _TIME_
+	Put the change back unless karctl confirm follows within this time: 60s, 5m.
+
+*\-\-prolong* _TIME_
+	Let it wait so much longer instead.
+
+*\-\-put\-back*
+	Put the old state back now instead.
 
 *\-\-take* _CHANGE_
 	What this change made of it, instead of what is in force.

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/change_log.h"
+#include "agent/confirmation.h"
 #include "agent/members.h"
 #include "agent/state.h"
 #include "base/mem.h"
@@ -187,6 +188,8 @@ struct value *change_docs_short(const struct change *c)
 {
     struct value *docs = value_list();
     for (size_t i = 0; i < c->ops_n; i++) {
+        if (op_is_placeholder(&c->ops[i]))
+            continue;
         struct value *doc = value_add(docs, value_map());
         value_set_text(doc, "op", change_op_text(&c->ops[i]));
         value_set_text(doc, "kind", schema_kinds[c->ops[i].object->kind].name);
@@ -225,5 +228,14 @@ struct value *change_head(const struct agent *a, const struct change *c)
     value_set_text(v, "author", c->author);
     value_set_text(v, "message", c->message);
     value_set_text(v, "standing", standing_text(a, c));
+    change_id of;
+    enum confirm_action action = confirm_action_of(c, &of);
+    if (action == CONFIRM_REQUEST) {
+        value_set(v, "confirm", confirmation_value(a, confirmation_find(a, &of)));
+    } else if (action != CONFIRM_NONE) {
+        struct value *settles = value_set(v, "settles", value_map());
+        value_set_text(settles, "change", ID_TEXT(&of));
+        value_set_text(settles, "action", confirm_action_text(action));
+    }
     return v;
 }

@@ -38,6 +38,12 @@ struct duplicate { /* an address of ours that duplicate address detection found 
     struct ip ip;
 };
 
+enum { SSH_SESSIONS_MAX = 64 };
+
+struct ssh_session {
+    struct ip local, remote;
+};
+
 struct host_files;
 
 struct host {
@@ -46,6 +52,8 @@ struct host {
     void (*hostname)(void *ctx, char ret_name[HOST_NAME_BYTES]);
     /* The interface that holds the default route of best metric. false: there is none. */
     bool (*default_route)(void *ctx, char ret_ifname[IFNAME_BYTES]);
+    /* The established TCP connections to port 22 of this host; returns how many. May be NULL. */
+    size_t (*ssh_sessions)(void *ctx, struct ssh_session ret[SSH_SESSIONS_MAX]);
     /* The virtual machine that holds this TAP: valid until the next call. NULL: unknown. */
     const char *(*vm_of)(void *ctx, const char *ifname);
     /* The MTU that the guest behind an interface has or was told; 0: unknown. May be NULL. */

@@ -83,9 +83,10 @@ struct agent {
 
     struct intent *intent;
     struct ledger *ledger;
-    struct agent_ledger *deciding; /* changes/ledger_commit.c */
-    struct verdicts *verdicts;     /* of this node, for the intent as it is */
-    struct history *history;       /* change_log.h */
+    struct agent_ledger *deciding;       /* changes/ledger_commit.c */
+    struct verdicts *verdicts;           /* of this node, for the intent as it is */
+    struct history *history;             /* change_log.h */
+    struct confirmations *confirmations; /* confirmation.h */
 
     struct members *members;   /* members.h */
     struct gossip *gossip;     /* the protocol's step; NULL: this node is alone, or not ready */
@@ -168,6 +169,7 @@ bool watch_wants_objects(const struct agent *a);
 bool watch_wants_nics(const struct agent *a);
 void watch_member(struct agent *a, const char *name, const char *state);
 void watch_change(struct agent *a, const struct change *c);
+void watch_confirm(struct agent *a, struct value *confirm); /* takes it over */
 void watch_drift(struct agent *a, const struct drift *d, bool standing);
 void watch_nic(struct agent *a, const char *name, const char *state, bool link);
 

@@ -186,8 +186,15 @@ void watch_change(struct agent *a, const struct change *c)
         tell_all(a, AGENT_WATCH_CHANGE, -1, v);
     }
     for (size_t i = 0; i < c->ops_n; i++)
-        if (c->ops[i].type == OP_DELETE)
+        if (c->ops[i].type == OP_DELETE && !op_is_placeholder(&c->ops[i]))
             watch_object(a, c->ops[i].object, "deleted", NULL);
+}
+
+void watch_confirm(struct agent *a, struct value *confirm)
+{
+    value_set_text(confirm, "type", "confirm");
+    value_set(confirm, "at", time_value(agent_wall(a)));
+    tell_all(a, AGENT_WATCH_CONFIRM, -1, confirm);
 }
 
 void watch_drift(struct agent *a, const struct drift *d, bool standing)

@@ -8,6 +8,7 @@
 
 #include "base/id.h"
 #include "base/time.h"
+#include "intent/confirm_mark.h"
 #include "schema/schema.h"
 
 /* Where the answer of something that takes time goes. Exactly one of done and fail is called, once,
@@ -34,6 +35,16 @@ struct agent_change_ask {
     bool provisional;    /* counts before its claims are granted, until they are refused */
     bool wait, progress; /* answer when the nodes are done; stream events meanwhile */
     time_ms timeout_ms;  /* of waiting */
+    int64_t confirm_s;   /* put back unless confirmed within; 0: final at once */
+};
+
+struct agent_confirm_ask { /* copied */
+    const char *change;    /* hexadecimal prefix; NULL: the one that waits */
+    enum confirm_action action;
+    int64_t for_s; /* prolong: by how much */
+    bool force;
+    const char *author, *message;
+    time_ms timeout_ms;
 };
 
 enum agent_watch_types {
@@ -42,7 +53,8 @@ enum agent_watch_types {
     AGENT_WATCH_DRIFT = 1 << 2,
     AGENT_WATCH_NIC = 1 << 3,
     AGENT_WATCH_MEMBER = 1 << 4,
-    AGENT_WATCH_ALL = (1 << 5) - 1,
+    AGENT_WATCH_CONFIRM = 1 << 5,
+    AGENT_WATCH_ALL = (1 << 6) - 1,
 };
 
 struct agent_watch_ask {
@@ -159,6 +171,8 @@ struct agent_api {
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*node_resume)(
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
+    struct agent_task *(*confirm)(
+        void *ctx, const struct agent_confirm_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*change_state)(
         void *ctx, const char *change, time_ms timeout_ms, const struct agent_sink *sink);
     struct agent_task *(*change_check)(

@@ -18,6 +18,7 @@ enum {
         {"force", VALUE_BOOL, false, 0, 0, "allow what the rules allow only so"},               \
         {"yes", VALUE_BOOL, false, 0, 0, "accept the warnings"},                                \
         {"provisional", VALUE_BOOL, false, 0, 0, "do not wait for claims to be granted"},       \
+        {"confirm_s", VALUE_INT, false, 1, CONFIRM_S_MAX, "put back unless confirmed within"},  \
         {"wait", VALUE_BOOL, false, 0, 0, "answer when every touched node is done"},            \
         {"timeout_ms", VALUE_INT, false, 0, WAIT_MS_MAX, "how long to wait"},                   \
     {                                                                                           \
@@ -51,6 +52,7 @@ static void run_change(struct api_call *call, struct value *params, bool dry)
         .force = value_get_bool(params, "force", false),
         .yes = value_get_bool(params, "yes", false),
         .provisional = value_get_bool(params, "provisional", false),
+        .confirm_s = value_get_int(params, "confirm_s", 0),
         .wait = value_get_bool(params, "wait", true),
         .progress = value_get_bool(params, "progress", false),
         .timeout_ms = value_get_int(params, "timeout_ms", WAIT_MS_DEFAULT),

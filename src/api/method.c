@@ -27,6 +27,7 @@ const struct method *const api_methods[] = {
     &method_agent_info,
     &method_change_apply,
     &method_change_check,
+    &method_change_confirm,
     &method_change_plan,
     &method_change_state,
     &method_change_undo,

@@ -32,6 +32,7 @@ void change_free(struct change *c)
         yield();
         object_free(c->ops[i].object);
         free(c->ops[i].bases);
+        value_free(c->ops[i].confirm);
         free(c->ops[i].raw);
     }
     free(c->ops);

@@ -44,8 +44,9 @@ struct op {
     rev_id *bases;         /* the revisions that this edit knows and supersedes */
     size_t bases_n;
     enum op_claims claims;
-    rev_id rev;   /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */
-    uint8_t *raw; /* derived: the operation's bytes, what the leaf is made of */
+    struct value *confirm; /* owned; confirm_mark.h; NULL: none */
+    rev_id rev;            /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */
+    uint8_t *raw;          /* derived: the operation's bytes, what the leaf is made of */
     size_t raw_n;
 };
 

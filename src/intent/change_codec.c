@@ -98,6 +98,8 @@ static struct value *op_to_value(const struct op *op)
     value_set_int(map, "op", op->type);
     if (op->claims != OP_CLAIMS_NOTHING)
         value_set_int(map, "claims", op->claims);
+    if (op->confirm)
+        value_set(map, "confirm", value_clone(op->confirm));
     value_set(map, "object", object);
     if (op->bases_n) {
         struct value *bases = value_set(map, "bases", value_list());
@@ -225,6 +227,8 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
         r = claims_decode(value_get(v, "claims"), op, e);
     if (r < 0)
         return r;
+    if (value_is(value_get(v, "confirm"), VALUE_MAP))
+        op->confirm = value_clone(value_get(v, "confirm"));
     if (op->type == OP_DELETE)
         return deleted_decode(object, &op->object, e);
     const struct value *id = value_get(object, "id"), *source = value_get(object, "source");
@@ -273,6 +277,7 @@ int change_op_encode(const struct op *op, struct buf *ret, size_t *values, struc
     int r = op_decode(ret->p + before, ret->n - before, &back, values, e);
     object_free(back.object);
     free(back.bases);
+    value_free(back.confirm);
     free(back.raw);
     return r;
 }

@@ -390,6 +390,11 @@ enum standing ledger_standing(const struct ledger *l, const struct change *c)
     return waits || change_removes(c) ? STANDING_WAITS : STANDING_COUNTS;
 }
 
+bool ledger_holds(const struct ledger *l, const object_id *object)
+{
+    return ledger_held(l, object) != NULL;
+}
+
 const object_id *ledger_holder(const struct ledger *l, enum claim_type type, const char *key)
 {
     const struct holding *h = ledger_holding(l, type, key);

@@ -159,6 +159,8 @@ uint32_t ledger_vni(const struct ledger *l, const object_id *overlay);
 /* The one that its traffic carries once it is admitted: the number that it names, or what it was
  * given. 0: it has none yet. */
 uint32_t ledger_vni_of(const struct ledger *l, const struct object *overlay);
+/* Whether an object holds any claim. */
+bool ledger_holds(const struct ledger *l, const object_id *object);
 /* The holder of a claim, NULL when free. */
 const object_id *ledger_holder(const struct ledger *l, enum claim_type type, const char *key);
 

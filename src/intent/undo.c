@@ -1,6 +1,7 @@
 /* undo.c: the documents that take one change back.
  *
  * Owns nothing but the documents that it makes. Reads no history: whoever calls has replayed it. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -84,6 +85,24 @@ static struct value *spec_of_operator(const struct object *was, const struct obj
         value_set(spec, f->name, copy(v));
     }
     return spec;
+}
+
+struct object *undo_object(
+    const struct object *was, const struct object *made, const struct object *is)
+{
+    const char *edited = NULL;
+    struct object *o = object_clone(was);
+    value_free(o->spec);
+    o->spec = spec_of_operator(was, made, is, &edited);
+    if (strcmp(was->name, made->name) == 0) {
+        free(o->name);
+        o->name = mem_strdup(is->name);
+    }
+    if (nodes_equal(&was->nodes, &made->nodes)) {
+        nodes_done(&o->nodes);
+        nodes_copy(&o->nodes, &is->nodes);
+    }
+    return o;
 }
 
 /* --- documents -------------------------------------------------------------------------------- */

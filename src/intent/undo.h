@@ -17,4 +17,8 @@
 int undo_documents(const struct change *c, const struct intent *before, const struct intent *now,
     bool force, struct value **ret_docs, struct errs *errs);
 
+/* The same for one object that a change turned from `was` into `made`, forced: the caller's. */
+struct object *undo_object(
+    const struct object *was, const struct object *made, const struct object *is);
+
 #endif

@@ -10,9 +10,11 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/commit.h"
+#include "agent/changes/confirm.h"
 #include "agent/changes/job.h"
 #include "agent/changes/ledger_commit.h"
 #include "agent/changes/preflight.h"
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/health.h"
@@ -133,6 +135,7 @@ static struct agent_api api_table(struct agent *a)
         .ask = agent_ask_for_user,
         .change_check = agent_change_check,
         .change_state = agent_change_state,
+        .confirm = agent_confirm,
         .change = agent_change,
         .watch = agent_watch,
         .way_to = agent_why,
@@ -186,6 +189,7 @@ static const struct agent_listener listeners[] = {
     {AE_GOSSIP_ACTIONS, agent_actions_hear},
     {AE_NODES_CHANGED, self_hears}, /* somebody may have spoilt our own */
     {AE_INTENT_CHANGED, join_hears},
+    {AE_INTENT_CHANGED, confirm_hears},
     {AE_KERNEL_SEEN, health_hears},
     {AE_KERNEL_SEEN, self_hears},
     {AE_OBJECT_STATE, jobs_hear},
@@ -211,6 +215,10 @@ static const struct part parts[] = {
     {.make = agent_echoes_make, .done = agent_echoes_done},
     {.make = agent_dhcp_make, .load = agent_dhcp_load},
     {.make = agent_token_make, .load = agent_token_load},
+    {.make = confirmations_make,
+        .work = confirm_work,
+        .deadline = confirm_deadline,
+        .done = confirmations_free},
     {.work = agent_pause_work, .deadline = agent_pause_deadline},
     {.make = converge_make,
         .load = hostrows_load,

@@ -11,6 +11,7 @@
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
 #include "agent/changes/ledger_commit.h"
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
 #include "agent/members.h"
@@ -143,6 +144,7 @@ static bool load_change(void *ctx, const void *key, size_t key_n, const void *va
         agent_ledger_load(a, c);
         members_note(a->members, c);
         history_add(a->history, c);
+        confirmations_note(a, c, true);
         agent_clock_follow(a, c);
         if (ID_EQ(&c->origin, &a->is.self) && c->stream == a->is.stream) {
             a->seq = c->seq;

@@ -111,6 +111,45 @@ static uint32_t mtu_of(void *ctx, const char *ifname)
     return vms_mtu_of(&h->vms, ifname, clock_monotonic());
 }
 
+/* --- SSH sessions ----------------------------------------------------------------------------- */
+
+enum { SSH_PORT = 22, STATE_ESTABLISHED = 1, SOCKETS_READ_MAX = 20000 };
+
+/* One or four 32-bit words in hexadecimal, each in the machine's byte order. */
+static struct ip proc_address(const char *text)
+{
+    size_t words = strlen(text) / 8;
+    struct ip ip = {.family = words == 1 ? 4 : 6};
+    for (size_t i = 0; i < words; i++) {
+        char digits[9] = "";
+        memcpy(digits, text + 8 * i, 8);
+        uint32_t word = (uint32_t)strtoul(digits, NULL, 16);
+        memcpy(ip.b + 4 * i, &word, sizeof(word));
+    }
+    return ip_is_mapped(&ip) ? (struct ip){4, {ip.b[12], ip.b[13], ip.b[14], ip.b[15]}} : ip;
+}
+
+static size_t ssh_sessions(void *ctx, struct ssh_session ret[SSH_SESSIONS_MAX])
+{
+    static const char *const tables[] = {"/proc/net/tcp", "/proc/net/tcp6"};
+    char line[LINE_BYTES], local[33], remote[33];
+    unsigned port, state;
+    size_t n = 0;
+    (void)ctx;
+    for (size_t t = 0; t < ARRAY_LEN(tables); t++) {
+        FILE *f = fopen(tables[t], "re");
+        for (size_t i = 0; f && i < SOCKETS_READ_MAX && fgets(line, sizeof(line), f); i++) {
+            int got = sscanf(
+                line, "%*s %32[0-9A-F]:%x %32[0-9A-F]:%*x %x", local, &port, remote, &state);
+            if (got == 4 && port == SSH_PORT && state == STATE_ESTABLISHED && n < SSH_SESSIONS_MAX)
+                ret[n++] = (struct ssh_session){proc_address(local), proc_address(remote)};
+        }
+        if (f)
+            fclose(f);
+    }
+    return n;
+}
+
 /* --- users ------------------------------------------------------------------------------------ */
 
 static void user_read(const char *name, struct user *ret)
@@ -275,6 +314,7 @@ struct host *host_linux_new(const char *store_dir)
         .ctx = h,
         .hostname = hostname,
         .default_route = default_route,
+        .ssh_sessions = ssh_sessions,
         .vm_of = vm_of,
         .mtu_of = mtu_of,
         .uid_of = uid_of,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/confirmation.h"
 #include "agent/converge/object_state.h"
 #include "agent/members.h"
 #include "base/mem.h"
@@ -85,6 +86,17 @@ static void touch_far(struct touched *t, const struct intent *after, const objec
     }
 }
 
+/* Those that count down for a change; not those that were away before it and still are. */
+static void touch_counting(struct touched *t, const struct confirmation *x)
+{
+    for (size_t i = 0; x && i < t->a->members->n; i++) {
+        const struct member *m = t->a->members->v[i];
+        if (confirmation_place(x, "nodes", &m->is.id) >= 0 &&
+            (member_is_reached(m) || confirmation_place(x, "away", &m->is.id) < 0))
+            touch_named(t, m->name);
+    }
+}
+
 void touched_others(const struct agent *a, const struct change *c, const struct intent *after,
     struct node_names *ret)
 {
@@ -98,6 +110,7 @@ void touched_others(const struct agent *a, const struct change *c, const struct 
         map_set_str(&t.names, m->name, (void *)(uintptr_t)(i + 1));
         t.left++;
     }
+    touch_counting(&t, confirmation_settled_by(a, c));
     for (size_t i = 0; after && t.left && i < c->ops_n; i++) {
         const object_id *id = &c->ops[i].object->id;
         touch_nodes(&t, a->intent, intent_get(a->intent, id));

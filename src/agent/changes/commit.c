@@ -13,6 +13,7 @@
 #include "agent/changes/job.h"
 #include "agent/changes/ledger_commit.h"
 #include "agent/changes/preflight.h"
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/near.h"
 #include "agent/converge/preflight_incoming.h"
@@ -52,6 +53,7 @@ void agent_accept(struct agent *a, const struct change *c)
         agent_trial_passed(a, c);
     agent_clock_follow(a, c);
     history_add(a->history, c);
+    confirmations_note(a, c, false);
     check_accepted(a, &c->id);
     agent_log(a, LOG_INFO, "change %.8s by %s%s%s: %zu operation%s%s%s", ID_TEXT(&c->id), c->author,
         ID_EQ(&c->origin, &a->is.self) ? "" : " on ",

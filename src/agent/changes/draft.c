@@ -13,9 +13,11 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
+#include "agent/changes/confirm.h"
 #include "agent/changes/known_kinds.h"
 #include "agent/changes/lacp_sides.h"
 #include "agent/changes/ledger_commit.h"
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/vicinity.h"
 #include "agent/share.h"
@@ -255,8 +257,9 @@ static int draft_admit(struct agent *a, struct draft *d)
 
 /* near: of a draft that is judged by what is around it; NULL: by the whole. */
 static int kernel_judge(
-    struct agent *a, struct draft *d, const struct netstate *actual, struct vicinity *near)
+    struct agent *a, struct draft *d, const struct netstate *host, struct vicinity *near)
 {
+    const struct netstate *actual = near ? &near->actual : host;
     size_t errs = d->errs.n, warnings = d->warnings.n;
     int r = validate_change(d->after, d->ledger, draft_self(a, d), d->change->ops, d->change->ops_n,
         actual, a->kernel->ops->features(a->kernel), &d->errs, &d->warnings);
@@ -265,7 +268,7 @@ static int kernel_judge(
     if (r == 0)
         r = lacp_sides_check(a, d);
     if (r == 0)
-        draft_preview(a, d, actual, near);
+        draft_preview(a, d, host, near);
     return r;
 }
 
@@ -317,7 +320,7 @@ int draft_kernel(struct agent *a, struct draft *d)
     size_t errs = d->errs.n, warnings = d->warnings.n;
     if (d->before && converge_actual(a, &actual, &e) == 0 &&
         vicinity_open(a, d->before, a->ledger, d->after, d->ledger, false, &near)) {
-        int r = kernel_judge(a, d, &near.actual, &near);
+        int r = kernel_judge(a, d, actual, &near);
         vicinity_done(&near);
         if (a->opt.compares)
             compare(a, d, errs, warnings);
@@ -394,6 +397,8 @@ void draft_managed_docs(struct agent *a, struct draft *d)
     for (size_t i = 0; i < d->change->ops_n; i++) {
         const object_id *id = &d->change->ops[i].object->id;
         struct diff diff = {0};
+        if (op_is_placeholder(&d->change->ops[i]))
+            continue;
         diff_objects(intent_get(a->intent, id), intent_get(d->after, id), &diff);
         value_add(d->docs, diff_to_value(&diff));
         diff_done(&diff);
@@ -410,9 +415,10 @@ void draft_managed_show(struct agent *a, struct draft *d)
     admission_judge(d->after, d->ledger, draft_self(a, d), &d->verdicts);
 }
 
-int draft_make(struct agent *a, const struct draft_ask *ask, struct draft *ret)
+/* request: the member `confirm` of the change, or NULL. */
+static int draft_marked(
+    struct agent *a, const struct draft_ask *ask, const struct value *request, struct draft *d)
 {
-    struct draft *d = ret;
     *d = (struct draft){.change = change_new(), .docs = value_list(), .plan = "0000"};
     struct err e = {0};
     if (agent_is_member(a, &e) < 0 || agent_clock_gate(a, ask->force, &e) < 0)
@@ -428,7 +434,37 @@ int draft_make(struct agent *a, const struct draft_ask *ask, struct draft *ret)
         known_kinds_check(a, d);
     if (d->errs.n)
         return -(int)d->errs.v[0].code;
+    if (d->change->ops_n && !d->dry && confirmation_gate(a, &e) < 0)
+        return draft_err(d, &e);
+    if (d->change->ops_n && request)
+        d->change->ops[0].confirm = value_clone(request);
     return draft_judge(a, d);
+}
+
+/* A request for confirmation names the touched nodes and is signed with the change. Only a sealed
+ * change tells which nodes it touches, so such a change is drafted twice. */
+int draft_make(struct agent *a, const struct draft_ask *ask, struct draft *ret)
+{
+    int r = draft_marked(a, ask, NULL, ret);
+    if (r < 0 || !ask->confirm_s || ret->change->ops_n == 0)
+        return r;
+    struct errs old = {0};
+    struct value *request = confirm_request(a, ret, ask->confirm_s, &old);
+    if (!ask->dry) {
+        struct draft first = *ret;
+        r = draft_marked(a, ask, request, ret);
+        memcpy(ret->plan, first.plan, sizeof(ret->plan));
+        draft_done(&first);
+    }
+    for (size_t i = 0; i < old.n; i++) {
+        if (ask->force)
+            *errs_add(&ret->warnings) = old.v[i];
+        else
+            r = draft_err(ret, &old.v[i]);
+    }
+    errs_done(&old);
+    value_free(request);
+    return r;
 }
 
 static bool value_same(const struct value *a, const struct value *b)

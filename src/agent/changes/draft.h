@@ -36,7 +36,8 @@ struct draft_ask {
     const char *undo;
     const char *author, *message;
     bool force, provisional;
-    bool dry; /* only to be shown */
+    bool dry;          /* only to be shown */
+    int64_t confirm_s; /* 0: no confirmation time */
 };
 
 /* Documents → operations → rules, ledger, admission. Whatever is wrong stands in ret->errs, all of
@@ -78,7 +79,7 @@ int draft_seal(struct draft *d, const struct key_secret *key, struct err *e);
 void draft_documents(struct agent *a, const struct value *docs, struct draft *d);
 /* changes/draft_preview.c: the plan of the change against the live kernel. */
 struct vicinity;
-void draft_preview(struct agent *a, struct draft *d, const struct netstate *actual,
+void draft_preview(struct agent *a, struct draft *d, const struct netstate *host,
     struct vicinity *near); /* NULL: of a draft that has all of the intent */
 /* In a list of another node's operations, "vx-<NAME>" with the device's name: that of a draft which
  * is going to be committed is known by now. */

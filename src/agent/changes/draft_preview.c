@@ -13,6 +13,7 @@
 #include "agent/changes/fit.h"
 #include "agent/changes/member_speeds.h"
 #include "agent/changes/mtu.h"
+#include "agent/changes/risks.h"
 #include "agent/changes/stp.h"
 #include "agent/changes/vale_preview.h"
 #include "agent/converge/converge.h"
@@ -183,8 +184,9 @@ static bool removes_self(const struct agent *a, const struct draft *d)
 }
 
 void draft_preview(
-    struct agent *a, struct draft *d, const struct netstate *actual, struct vicinity *near)
+    struct agent *a, struct draft *d, const struct netstate *host, struct vicinity *near)
 {
+    const struct netstate *actual = near ? &near->actual : host;
     struct netstate desired = {0};
     struct render_notes notes = {0};
     struct plan plan = {0};
@@ -227,6 +229,7 @@ void draft_preview(
     value_set_bool(d->node, "disruptive", plan.disruptive);
     value_set(d->node, "vms", vms);
     value_set(d->node, "notes", mtu_notes(&plan, &desired));
+    value_set(d->node, "risks", risks_find(a, d, &plan, host));
     if (pause_is(a, d->after, draft_self(a, d), &paused)) {
         value_set_text(d->node, "state", object_state_text(OBJ_WAITING));
         value_set(d->node, "reason", err_to_value(&paused));

@@ -199,6 +199,7 @@ static int job_draft(struct agent *a, struct job *j)
         .force = j->ask.force,
         .provisional = j->ask.provisional,
         .dry = j->ask.dry,
+        .confirm_s = j->ask.confirm_s,
     };
     j->moves = a->moves;
     return j->make ? job_draft_judged(a, j) : draft_make(a, &ask, &j->draft);

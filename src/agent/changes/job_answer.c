@@ -4,6 +4,8 @@
 #include "agent/changes/job_answer.h"
 
 #include "agent/changes/affected_nodes.h"
+#include "agent/changes/risks.h"
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
@@ -22,6 +24,7 @@ struct value *job_plan_value(struct agent *a, const struct job *j)
     asked_values(j, nodes);
     if (d->dry)
         guests_list(a, d, nodes);
+    value_set(v, "risks", risks_gather(nodes));
     value_set(v, "nodes", nodes);
     value_set(v, "warnings", errs_to_value(&d->warnings));
     return v;
@@ -136,7 +139,8 @@ static struct value *node_value(struct agent *a, const struct job *j)
     for (size_t i = 0; !takes && i < j->draft.change->ops_n; i++) {
         yield();
         const struct op *op = &j->draft.change->ops[i];
-        if (op->type == OP_PUT && !intent_on_node(a->intent, op->object, a->node))
+        if (op_is_placeholder(op) ||
+            (op->type == OP_PUT && !intent_on_node(a->intent, op->object, a->node)))
             continue;
         struct object_status s = {0};
         value_add(objects, op_state(a, op, standing, &s));
@@ -180,6 +184,9 @@ struct value *job_result_value(struct agent *a, const struct job *j, bool timed_
     others_values(j, nodes);
     value_set(v, "nodes", nodes);
     value_set(v, "warnings", errs_to_value(&d->warnings));
+    change_id of;
+    if (confirm_action_of(d->change, &of) != CONFIRM_NONE)
+        value_set(v, "confirm", confirmation_value(a, confirmation_find(a, &of)));
     value_set_bool(v, "timed_out", timed_out);
     return v;
 }

@@ -13,6 +13,7 @@
 #include "agent/change_log.h"
 #include "agent/changes/job.h"
 #include "agent/changes/offline_nodes.h"
+#include "agent/confirmation.h"
 #include "agent/elsewhere.h"
 #include "agent/peers/call.h"
 #include "agent/reply.h"
@@ -110,6 +111,8 @@ static struct value *node_entry(const struct asked_node *c, const struct value *
     const struct value *vms = value_get(said, "vms");
     value_set(v, "vms", value_is(vms, VALUE_LIST) ? value_clone(vms) : NULL);
     value_set(v, "notes", value_is(notes, VALUE_LIST) ? value_clone(notes) : NULL);
+    const struct value *risks = value_get(said, "risks");
+    value_set(v, "risks", risks ? value_clone(risks) : NULL);
     return v;
 }
 
@@ -287,6 +290,15 @@ static void warn_unchecked(struct draft *d, const struct asked_node *c)
         why("%s", c->reason.what), fix("see what becomes of it there: karctl status"));
 }
 
+/* A node that misses a confirmation puts the change back for all. */
+static void refuse_confirmation(struct draft *d, const struct asked_node *c)
+{
+    err_set(errs_add(&d->errs), ERR_UNREACHABLE,
+        what("%s cannot be told: the change may have cut it off", c->name),
+        why("%s; it puts the change back when its time runs out", c->reason.what),
+        fix("wait for that; if %s is down for another reason: karctl confirm --force", c->name));
+}
+
 static void judge_guests(struct agent *a, struct job *j)
 {
     bool known = false;
@@ -311,7 +323,9 @@ void asked_judge(struct agent *a, struct job *j)
         errs_merge(&d->warnings, &c->warnings);
         if (c->state != ASKED_AWAY)
             continue;
-        if (c->reason.code == ERR_UNREACHABLE)
+        if (confirmation_settled_by(a, d->change))
+            refuse_confirmation(d, c);
+        else if (c->reason.code == ERR_UNREACHABLE)
             node_names_add(&away, c->name);
         else
             warn_unchecked(d, c);

@@ -86,6 +86,7 @@ static void pairs_write(struct value *map, struct buf *ret)
 static void fact_write(struct agent *a, const struct published *p, struct buf *ret)
 {
     struct value *before = value_map(), *after = value_map();
+    value_set_bool(before, "confirms", true); /* it puts unconfirmed changes back */
     value_set_bool(before, "converged", agent_is_converged(a));
     value_set(before, "counts", counts_value(p->counts));
     if (a->opt.hello)

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
 #include "agent/members.h"
@@ -326,6 +327,8 @@ void agent_hold_moved(struct agent *a)
         const struct object *o = intent_get(a->intent, &h->object);
         if (o && intent_on_node(a->intent, o, a->node))
             continue;
+        if (h->held && confirmation_waiting(a))
+            continue; /* it may be put back while the other end cannot be asked */
         if (h->held)
             forget_record(&gone, &h->object);
         object_id id = h->object;

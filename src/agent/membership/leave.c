@@ -13,6 +13,7 @@
 #include "agent/changes/job.h"
 #include "agent/changes/ledger_commit.h"
 #include "agent/changes/preflight.h"
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
@@ -58,6 +59,7 @@ static void forget_cluster(struct agent *a)
     tokens_done(a->tokens);
     members_done(a->members);
     history_done(a->history);
+    confirmations_clear(a);
     admission_done(a->verdicts);
     ledger_free(a->ledger);
     agent_ledger_done(a);

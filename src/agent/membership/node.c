@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
+#include "agent/confirmation.h"
 #include "agent/converge/address.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
@@ -362,7 +363,7 @@ static struct agent_task *node_job_begin(struct agent *a, const struct agent_nod
     job_make_fn make, const struct agent_sink *sink)
 {
     struct err e = {0};
-    if (agent_is_member(a, &e) < 0)
+    if (agent_is_member(a, &e) < 0 || (!ask->dry && confirmation_gate(a, &e) < 0))
         return sink_fail(sink, &e);
     struct node_job *j = MEM_NEW(struct node_job);
     j->name = copy(ask->name);

@@ -10,6 +10,7 @@
 
 #include "agent/changes/clock.h"
 #include "agent/changes/job.h"
+#include "agent/confirmation.h"
 #include "agent/members.h"
 #include "agent/membership/node.h"
 #include "agent/reply.h"
@@ -186,7 +187,7 @@ struct agent_task *agent_node_replace(
 {
     struct agent *a = ctx;
     struct err e = {0};
-    if (agent_is_member(a, &e) < 0)
+    if (agent_is_member(a, &e) < 0 || (!ask->dry && confirmation_gate(a, &e) < 0))
         return sink_fail(sink, &e);
     struct replace_job *j = MEM_NEW(struct replace_job);
     j->name = mem_strdup(ask->name);

@@ -33,7 +33,7 @@ static bool change_concerns(const struct change *c, const struct agent_history_a
 {
     for (size_t i = 0; i < c->ops_n; i++) {
         const struct object *o = c->ops[i].object;
-        if ((!ask->kind || o->kind == ask->kind->kind) &&
+        if ((!ask->kind || (o->kind == ask->kind->kind && !op_is_placeholder(&c->ops[i]))) &&
             (!ask->name || strcasecmp(o->name, ask->name) == 0))
             return true;
     }
@@ -116,7 +116,8 @@ int agent_history_show(void *ctx, const char *change, struct value **ret, struct
     }
     struct value *docs = value_set(v, "docs", value_list());
     for (size_t i = 0; i < c->ops_n; i++)
-        value_add(docs, op_to_value(&c->ops[i]));
+        if (!op_is_placeholder(&c->ops[i]))
+            value_add(docs, op_to_value(&c->ops[i]));
     change_free(c);
     *ret = v;
     return 0;

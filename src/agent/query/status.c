@@ -3,6 +3,7 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
@@ -220,6 +221,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "nodes", nodes);
     value_set(v, "objects", others.counts);
     value_set(v, "not_active", t.not_active);
+    value_set(v, "confirm", confirmation_value(a, confirmation_waiting(a)));
     value_set(v, "last_change", last_change(a));
     *ret = v;
     return 0;

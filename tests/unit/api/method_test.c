@@ -352,9 +352,10 @@ static void test_rights(void **state)
 static void test_writers_are_marked(void **state)
 {
     (void)state;
-    static const char *const writers[] = {"change.apply", "change.undo", "cluster.init",
-        "cluster.join", "cluster.leave", "node.pause", "node.remove", "node.rename", "node.replace",
-        "node.resume", "token.create", "token.revoke", "web.revoke"}; /* plan only reads */
+    static const char *const writers[] = {"change.apply", "change.confirm", "change.undo",
+        "cluster.init", "cluster.join", "cluster.leave", "node.pause", "node.remove", "node.rename",
+        "node.replace", "node.resume", "token.create", "token.revoke",
+        "web.revoke"}; /* plan only reads */
     size_t n = 0;
     for (const struct method *const *m = api_methods; *m; m++) {
         bool writes = false;

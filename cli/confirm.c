@@ -1,0 +1,98 @@
+/* confirm.c: see confirm.h. */
+#include "cli/confirm.h"
+
+#include <string.h>
+
+#include "cli/human.h"
+#include "cli/view_change.h"
+
+void build_confirm(const struct invocation *in, struct request *r)
+{
+    if (given(in, O_PROLONG) && given(in, O_PUT_BACK))
+        err_set(errs_add(&r->errs), ERR_USAGE, "--prolong and --put-back are both given",
+            "a change either waits longer or is put back", "leave one of them out");
+    value_set_text(r->params, "change", argument(in, 0));
+    value_set_text(r->params, "message", given_text(in, O_MESSAGE));
+    if (given(in, O_PUT_BACK))
+        value_set_text(r->params, "action", "put-back");
+    if (given(in, O_PROLONG)) {
+        value_set_text(r->params, "action", "prolong");
+        value_set_int(r->params, "for_s", (given_number(in, O_PROLONG, 0) + 999) / 1000);
+    }
+    if (given(in, O_FORCE))
+        value_set_bool(r->params, "force", true);
+}
+
+static const char *text_of(const struct value *v, const char *key)
+{
+    const char *text = value_get_text(v, key);
+
+    return text ? text : "?";
+}
+
+static bool state_is(const struct value *v, const char *state)
+{
+    return strcmp(text_of(v, "state"), state) == 0;
+}
+
+const char *confirm_phrase(const struct value *confirm, struct err_text *ret)
+{
+    char left[HUMAN_TEXT];
+
+    if (!confirm)
+        return "";
+    if (state_is(confirm, "waiting"))
+        return err_text_format(ret, "is put back in %s unless it is confirmed",
+            age_format(value_get_int(confirm, "left_ms", 0), left));
+    if (value_get_bool(confirm, "expired", false))
+        return err_text_format(
+            ret, "was put back by %s: not confirmed in time", text_of(confirm, "on"));
+    return err_text_format(ret, "was %s by %s on %s",
+        state_is(confirm, "confirmed") ? "confirmed" : "put back", text_of(confirm, "by"),
+        text_of(confirm, "on"));
+}
+
+void confirm_print(struct screen *s, const struct value *confirm)
+{
+    bool waits = state_is(confirm, "waiting");
+    struct err_text text;
+    char id[16];
+
+    if (!confirm)
+        return;
+    screen_style(s, waits ? STYLE_WARN : STYLE_PLAIN, "change %s %s\n",
+        id_short(value_get_text(confirm, "change"), id), confirm_phrase(confirm, &text));
+    if (waits)
+        screen_printf(s, "  to keep it: karctl confirm; or add --prolong 1m, or --put-back\n");
+}
+
+void risks_print(struct screen *s, const struct value *risks)
+{
+    if (!value_is(risks, VALUE_LIST))
+        return;
+    for (size_t i = 0; i < risks->n; i++) {
+        screen_style(s, STYLE_WARN, "risk:");
+        screen_printf(
+            s, " on %s it %s\n", text_of(risks->v[i], "node"), text_of(risks->v[i], "text"));
+    }
+    screen_printf(
+        s, "  with --confirm 60s a node that is cut off puts the change back by itself\n");
+}
+
+static void print_confirm(struct screen *s, const struct value *result)
+{
+    const struct value *nodes = value_get(result, "nodes");
+
+    confirm_print(s, value_get(result, "confirm"));
+    documents_print(s, value_get(result, "docs"));
+    for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
+        if (!state_is(nodes->v[i], "active"))
+            node_result_print(s, nodes->v[i], 0);
+}
+
+static int exit_of_confirm(const struct value *result)
+{
+    return view_apply.exit(result);
+}
+
+const struct view view_confirm = {.print = print_confirm, .exit = exit_of_confirm};

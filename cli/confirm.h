@@ -1,0 +1,18 @@
+/* confirm.h: `karctl confirm`, and how other commands show a change with a confirmation time. */
+#ifndef KAR_CLI_CONFIRM_H
+#define KAR_CLI_CONFIRM_H
+
+#include "cli/request.h"
+#include "cli/view.h"
+
+void build_confirm(const struct invocation *in, struct request *r);
+extern const struct view view_confirm;
+
+/* "is put back in 47s unless it is confirmed", of the API's `confirm`; "" when that is absent. */
+const char *confirm_phrase(const struct value *confirm, struct err_text *ret);
+/* The same as a line, and while it waits, what to do. */
+void confirm_print(struct screen *s, const struct value *confirm);
+/* The `risks` of a plan. */
+void risks_print(struct screen *s, const struct value *risks);
+
+#endif

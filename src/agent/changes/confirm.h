@@ -1,0 +1,30 @@
+/* confirm.h: changes with a confirmation time: requested, kept, prolonged, put back
+ * (docs/adr/0026). agent/confirmation.h has their states. */
+#ifndef KAR_AGENT_CHANGES_CONFIRM_H
+#define KAR_AGENT_CHANGES_CONFIRM_H
+
+#include "agent/changes/draft.h"
+
+enum {
+    CONFIRM_TURN_MS = 1000,    /* for a step to reach the nodes whose turn comes later */
+    CONFIRM_LISTEN_MS = 60000, /* at most, after a start: links and spanning tree come up */
+    CONFIRM_LISTEN_MS_MIN = 3000,
+    CONFIRM_RETRY_MS = 5000,
+};
+
+/* The member `confirm` for a judged draft, the caller's. Touched nodes that are too old to put it
+ * back are added to `ret_old`. */
+struct value *confirm_request(
+    const struct agent *a, const struct draft *d, int64_t for_s, struct errs *ret_old);
+
+/* The API's function. */
+struct agent_task *agent_confirm(
+    void *ctx, const struct agent_confirm_ask *ask, const struct agent_sink *sink);
+
+/* Listens to AE_INTENT_CHANGED. */
+void confirm_hears(struct agent *a, const struct agent_event *ev);
+/* Tells watchers, puts back what has run out, merges. false: nothing was due. */
+bool confirm_work(struct agent *a);
+time_ms confirm_deadline(const struct agent *a);
+
+#endif

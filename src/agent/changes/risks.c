@@ -1,0 +1,204 @@
+/* risks.c: see changes/risks.h.
+ *
+ * A link is touched by an operation on it or on anything below it. Ports of guests are left out. */
+#include "agent/changes/risks.h"
+
+#include "agent/converge/management.h"
+#include "netcfg/management.h"
+
+enum { STACK_DEPTH_MAX = 8, RISK_TYPES = 4 };
+
+struct search {
+    const struct plan *plan;
+    const struct netstate *actual;
+    struct map touched; /* names of existing links */
+    bool reroutes;      /* a route or an address comes or goes */
+    struct value *found;
+};
+
+static bool is_touched(const struct search *s, const char *link)
+{
+    return map_get_str(&s->touched, link) != NULL;
+}
+
+static void touch(struct search *s, const char *link)
+{
+    if (netstate_link(s->actual, link))
+        map_set_str(&s->touched, link, s);
+}
+
+/* The destinations whose way the operation changes; NULL: none. */
+static const struct prefix *rerouted(const struct kop *op)
+{
+    if (op->type == KOP_ROUTE_ADD || op->type == KOP_ROUTE_DELETE)
+        return &op->route.dst;
+    return op->type == KOP_ADDR_ADD || op->type == KOP_ADDR_DELETE ? &op->addr.prefix : NULL;
+}
+
+static void touch_planned(struct search *s, const struct intent *before, const struct intent *after)
+{
+    for (size_t i = 0; i < s->plan->n; i++) {
+        const struct kop *op = &s->plan->v[i];
+        const struct object *o = intent_get(after, &op->object);
+        o = o ? o : intent_get(before, &op->object);
+        if (op->type == KOP_LINK_MARK || (o && o->kind == KIND_PORT))
+            continue;
+        s->reroutes |= rerouted(op) != NULL;
+        touch(s, kop_link(op));
+        if (op->type == KOP_LINK_SET)
+            touch(s, netlink_name(op->link, NA_MASTER));
+    }
+    for (size_t depth = 0, n = 0; depth < STACK_DEPTH_MAX && n != s->touched.n; depth++) {
+        n = s->touched.n;
+        for (size_t i = 0; i < s->actual->links.n; i++) {
+            const struct netlink *l = &s->actual->links.v[i];
+            if (is_touched(s, netlink_name(l, NA_PARENT)))
+                touch(s, l->name);
+            if (is_touched(s, l->name))
+                touch(s, netlink_name(l, NA_MASTER));
+        }
+    }
+}
+
+/* --- each of these returns the interface concerned, or NULL ----------------------------------- */
+
+static const char *own_address(const struct search *s, const struct ip *ip)
+{
+    for (size_t i = 0; i < s->actual->addrs.n; i++) {
+        const struct netaddr *x = &s->actual->addrs.v[i];
+        if (ip_cmp(&x->prefix.ip, ip) == 0 && is_touched(s, x->link))
+            return x->link;
+    }
+    return NULL;
+}
+
+static const char *way_to(const struct search *s, const struct ip *ip)
+{
+    for (size_t i = 0; s->reroutes && i < s->plan->n; i++) {
+        const struct prefix *p = rerouted(&s->plan->v[i]);
+        if (p && p->len && prefix_contains(p, ip))
+            return kop_link(&s->plan->v[i]);
+    }
+    return NULL;
+}
+
+static const char *management(
+    const struct search *s, const struct agent *a, const struct errs *warnings)
+{
+    const char *named = management_named(a);
+    const struct netlink *l = named ? management_link(s->actual, named) : NULL;
+    for (size_t i = 0; l && i < warnings->n; i++)
+        if (warnings->v[i].code == ERR_MANAGEMENT)
+            return l->name;
+    return l && is_touched(s, l->name) ? l->name : NULL;
+}
+
+static bool touches_address(const struct search *s)
+{
+    for (size_t i = 0; i < s->actual->addrs.n; i++) {
+        const struct netaddr *x = &s->actual->addrs.v[i];
+        if (!ip_is_link_local(&x->prefix.ip) && is_touched(s, x->link))
+            return true;
+    }
+    return false;
+}
+
+static const char *ssh(const struct search *s, const struct agent *a)
+{
+    struct ssh_session v[SSH_SESSIONS_MAX];
+    const struct host *host = a->opt.host;
+    const char *link = own_address(s, &a->login);
+    bool asks = host->ssh_sessions &&
+                (s->reroutes || touches_address(s)); /* it takes milliseconds */
+    for (size_t n = asks ? host->ssh_sessions(host->ctx, v) : 0; !link && n-- > 0;) {
+        link = own_address(s, &v[n].local);
+        link = link ? link : way_to(s, &v[n].remote);
+    }
+    return link;
+}
+
+static const char *default_route(const struct search *s)
+{
+    for (size_t i = 0; i < s->plan->n; i++) {
+        const struct prefix *p = rerouted(&s->plan->v[i]);
+        if (p && p->len == 0)
+            return kop_link(&s->plan->v[i]);
+    }
+    for (size_t i = 0; i < s->actual->routes.n; i++) {
+        const struct netroute *r = &s->actual->routes.v[i];
+        for (size_t k = 0; r->dst.len == 0 && k <= r->more_n; k++) {
+            const char *link = k ? r->more[k - 1].link : r->link;
+            if (is_touched(s, link))
+                return link;
+        }
+    }
+    return NULL;
+}
+
+/* By the first address of each node, which the others try first. */
+static const char *cluster(const struct search *s, const struct agent *a)
+{
+    const struct object *node;
+    const char *link = NULL;
+    size_t i = 0;
+    while ((node = intent_each(a->intent, KIND_NODE, &i))) {
+        const struct value *at = object_value(node, "addresses", NULL);
+        struct ip ip;
+        uint16_t port;
+        if (!link && at && at->n && ip_port_parse(at->v[0]->s, GOSSIP_PORT, &ip, &port) == 0)
+            link = strcmp(node->name, a->node) == 0 ? own_address(s, &ip) : way_to(s, &ip);
+    }
+    return i > 1 ? link : NULL;
+}
+
+/* --- the list --------------------------------------------------------------------------------- */
+
+static struct value *risk_add(
+    struct value **list, const char *type, const char *link, const char *text)
+{
+    *list = *list ? *list : value_list();
+    struct value *v = value_add(*list, value_map());
+    value_set_text(v, "type", type);
+    value_set_text(v, "interface", link);
+    value_set_text(v, "text", text);
+    return v;
+}
+
+static void report(struct search *s, const char *type, const char *link, const char *noun)
+{
+    if (link)
+        risk_add(&s->found, type, link, what("touches %s (%s)", noun, link));
+}
+
+struct value *risks_find(const struct agent *a, const struct draft *d, const struct plan *plan,
+    const struct netstate *actual)
+{
+    struct search s = {.plan = plan, .actual = actual, .touched = MAP_INIT};
+    touch_planned(&s, a->intent, d->after);
+    if (s.touched.n || s.reroutes) {
+        report(&s, "management", management(&s, a, &d->warnings), "the management interface");
+        report(&s, "ssh", ssh(&s, a), "the way of an SSH session");
+        report(&s, "default-route", default_route(&s), "the default route");
+        report(&s, "cluster", cluster(&s, a), "the way to other nodes");
+    }
+    map_done(&s.touched);
+    return s.found;
+}
+
+struct value *risks_gather(struct value *nodes)
+{
+    struct value *all = NULL;
+    for (size_t i = 0; i < nodes->n; i++) {
+        const struct value *l = value_get(nodes->v[i], "risks");
+        for (size_t k = 0; value_is(l, VALUE_LIST) && k < l->n && k < RISK_TYPES; k++) {
+            const char *type = value_get_text(l->v[k], "type");
+            const char *text = value_get_text(l->v[k], "text");
+            if (!type || !text)
+                continue;
+            struct value *v = risk_add(&all, type, value_get_text(l->v[k], "interface"), text);
+            value_set_text(v, "node", value_get_text(nodes->v[i], "node"));
+        }
+        value_set(nodes->v[i], "risks", NULL);
+    }
+    return all;
+}

@@ -1,0 +1,16 @@
+/* risks.h: whether a plan touches the ways into this host: the management interface, SSH sessions,
+ * the default route, the way to other nodes. */
+#ifndef KAR_AGENT_CHANGES_RISKS_H
+#define KAR_AGENT_CHANGES_RISKS_H
+
+#include "agent/changes/draft.h"
+
+/* [{type, interface, text}], one of each type at most, the caller's; NULL: none. `actual` is the
+ * whole host. */
+struct value *risks_find(const struct agent *a, const struct draft *d, const struct plan *plan,
+    const struct netstate *actual);
+/* Moves the `risks` of each of a plan's nodes, which are untrusted, into one list, with `node`. The
+ * caller's; NULL: none. */
+struct value *risks_gather(struct value *nodes);
+
+#endif

@@ -1,0 +1,254 @@
+/* Changes with a confirmation time, on three nodes and a virtual clock: what happens when nodes do
+ * not hear each other while the time runs out. tests/netns/confirm_test.sh cuts a real one off. */
+#include "agent/converge/published_state.h"
+#include "agent/state.h"
+#include "agent_cluster.h"
+
+#define NOW(docs) "{'yes':true,'docs':[" docs "]}"
+#define TIMED(docs) "{'yes':true,'confirm_s':10,'docs':[" docs "]}"
+#define SWITCH(name, mtu) \
+    "{'kind':'switch','name':'" name "','nodes':'all','spec':{'mtu':" #mtu "}}"
+#define DELETE(kind, name) "{'op':'delete','kind':'" kind "','name':'" name "'}"
+
+static void seconds(int s)
+{
+    for (int i = 0; i < s * 20; i++) {
+        for (unsigned k = 0; k < NODES; k++) {
+            c.node[k].t.now += 50;
+            c.node[k].t.wall += 50;
+        }
+        settle();
+    }
+}
+
+static void cut_all(bool cut)
+{
+    for (unsigned i = 0; i < NODES; i++)
+        c.node[i].cut = cut;
+}
+
+static uint64_t mtu_on(unsigned node, const char *link) /* 0: it is not there */
+{
+    const struct netlink *l = netstate_link(kernel_fake_state(c.node[node].t.kernel), link);
+    return l ? netlink_uint(l, NA_MTU) : 0;
+}
+
+/* What history says of the last change with a confirmation time. */
+static const struct value *outcome(unsigned node)
+{
+    const struct value *l = at(does(node, "history.list", NULL), "changes");
+    for (size_t i = 0; i < l->n; i++)
+        if (at(l->v[i], "confirm"))
+            return at(l->v[i], "confirm");
+    return NULL;
+}
+
+static void expect_agreement(const char *state, uint64_t mtu_of_lan)
+{
+    cut_all(false);
+    seconds(90);
+    for (unsigned i = 0; i < NODES; i++) {
+        const struct value *v = does(i, "conflicts.list", NULL);
+        for (size_t k = 0; k < v->n; k++)
+            if (v->v[k]->n) {
+                show_json(v);
+                fail();
+            }
+        v = does(i, "status", NULL);
+        assert_true(value_get_bool(v, "converged", false));
+        assert_null(at(v, "confirm"));
+        expect_text(outcome(i), "state", state);
+        assert_int_equal(mtu_on(i, "lan"), mtu_of_lan);
+    }
+}
+
+static int open_with_lan(void **state)
+{
+    open_cluster(state);
+    does(0, "change.apply", NOW(SWITCH("lan", 1500)));
+    return 0;
+}
+
+static void test_prolonged_and_kept_on_other_nodes(void **state)
+{
+    struct test_call watch = {0};
+    (void)state;
+    test_begin(&c.node[0].t, &watch, "watch", "{'types':['confirm']}");
+    expect_error(refuses(0, "change.confirm", NULL), "not-found", "", "no change waits");
+    expect_text(does(1, "change.apply", TIMED(SWITCH("lan", 1400))), "confirm/state", "waiting");
+    expect_error(refuses(2, "change.apply", NOW(SWITCH("b", 1500))), "busy", "", "karctl confirm");
+    expect_error(refuses(2, "node.rename", "{'name':'n2','to':'x'}"), "busy", "", "karctl confirm");
+    does(2, "change.plan", NOW(SWITCH("b", 1500)));
+    does(2, "change.confirm", "{'action':'prolong','for_s':20}");
+    seconds(25);
+    assert_in_range(at(does(0, "status", NULL), "confirm/left_ms")->i, 4000, 5000);
+    expect_text(does(0, "change.confirm", NULL), "confirm/on", "n1");
+    assert_int_equal(count_at(does(1, "history.list", NULL), "changes/0/docs"), 0);
+    assert_int_equal(watch.events->n, 4);
+    assert_int_equal(at(watch.events, "2/total_ms")->i, 30000);
+    expect_text(watch.events, "3/state", "confirmed");
+    test_end(&watch);
+    test_agent_stop(&c.node[2].t);
+    node_start(&c.node[2]);
+    expect_agreement("confirmed", 1400);
+}
+
+static void test_a_connected_cluster_puts_back_once(void **state)
+{
+    (void)state;
+    does(1, "change.apply", TIMED(SWITCH("lan", 1400)));
+    int64_t before = count_at(does(0, "history.list", "{'name':'lan'}"), "changes");
+    seconds(10);
+    expect_error(refuses(0, "change.confirm", NULL), "stale", "", "is being put back");
+    expect_agreement("put-back", 1500);
+    assert_non_null(at(outcome(0), "expired"));
+    assert_int_equal(count_at(does(0, "history.list", "{'name':'lan'}"), "changes"), before + 1);
+}
+
+static void test_put_back_now(void **state)
+{
+    (void)state;
+    does(1, "change.apply", TIMED("{'op':'set','kind':'switch','name':'lan','to':'wan'}"));
+    assert_int_equal(mtu_on(0, "lan"), 0);
+    does(2, "change.confirm", "{'action':'put-back'}");
+    assert_int_equal(mtu_on(0, "lan"), 1500);
+    expect_agreement("put-back", 1500);
+    assert_null(at(outcome(0), "expired"));
+}
+
+/* Without the ledger, and without the other end of the tunnel. */
+static void test_each_alone_restores_what_was_deleted(void **state)
+{
+    (void)state;
+    does(0, "change.apply",
+        NOW("{'kind':'vlan','name':'under','nodes':['n2','n3'],'spec':{'parent':'eth1','tag':7,"
+            "'address':{'n2':'10.7.0.2/24','n3':'10.7.0.3/24'}}},"
+            "{'kind':'overlay','name':'red','spec':{'endpoints':[{'node':'n2','vlan':'under'},"
+            "{'node':'n3','vlan':'under'}]}}"));
+    does(1, "change.apply",
+        TIMED(DELETE("overlay", "red") "," DELETE("switch", "lan") "," SWITCH("new", 1300)));
+    seconds(1);
+    assert_int_equal(mtu_on(2, "red") + mtu_on(2, "lan"), 0);
+    cut_all(true);
+    seconds(14);
+    for (unsigned i = 0; i < NODES; i++) {
+        assert_int_equal(mtu_on(i, "lan"), 1500);
+        assert_int_equal(mtu_on(i, "new"), 0);
+        assert_int_equal(mtu_on(i, "red"), i ? 1450 : 0);
+    }
+    expect_agreement("put-back", 1500);
+    assert_int_equal(at(does(0, "object.show", "{'kind':'overlay','name':'red'}"), "vni")->i, 4096);
+    does(2, "change.apply", NOW(SWITCH("new", 1300))); /* its name is free again */
+}
+
+static void test_a_cut_off_node_outweighs_a_confirmation(void **state)
+{
+    (void)state;
+    does(0, "change.apply", TIMED(SWITCH("lan", 1400)));
+    c.node[2].cut = true;
+    expect_error(refuses(0, "change.confirm", NULL), "unreachable", "", "n3 cannot be told");
+    expect_text(does(0, "change.confirm", "{'force':true}"), "confirm/state", "confirmed");
+    seconds(15);
+    assert_int_equal(mtu_on(0, "lan"), 1400);
+    assert_int_equal(mtu_on(2, "lan"), 1500);
+    expect_agreement("put-back", 1500);
+}
+
+static void test_a_node_that_was_down_listens_first(void **state)
+{
+    (void)state;
+    does(0, "change.apply", TIMED(SWITCH("lan", 1400)));
+    test_agent_stop(&c.node[2].t);
+    does(0, "change.confirm", "{'force':true}");
+    seconds(60);
+    node_start(&c.node[2]);
+    expect_agreement("confirmed", 1400);
+}
+
+static void test_a_node_that_was_away_before_is_not_needed(void **state)
+{
+    (void)state;
+    c.node[2].cut = true;
+    seconds(30);
+    does(0, "change.apply", TIMED(SWITCH("lan", 1400)));
+    does(1, "change.confirm", NULL);
+    seconds(30);
+    expect_agreement("confirmed", 1400);
+}
+
+static void test_later_changes_outlive_a_late_put_back(void **state)
+{
+    (void)state;
+    does(0, "change.apply", NOW(SWITCH("old", 1500)));
+    does(0, "change.apply", TIMED(SWITCH("lan", 1400) "," SWITCH("old", 1400)));
+    test_agent_stop(&c.node[2].t);
+    seconds(15);
+    does(1, "change.apply", NOW(SWITCH("lan", 1300) "," DELETE("switch", "old")));
+    c.node[2].cut = true;
+    node_start(&c.node[2]);
+    seconds(11);
+    assert_int_equal(mtu_on(2, "lan"), 1500);
+    expect_agreement("put-back", 1300);
+    assert_int_equal(mtu_on(0, "old") + mtu_on(2, "old"), 0);
+}
+
+static void test_a_change_that_still_waits_for_the_ledger(void **state)
+{
+    (void)state;
+    c.node[0].cut = true;
+    seconds(30);
+    expect_text(does(1, "change.apply", TIMED(SWITCH("new", 1300) "," SWITCH("lan", 1400))),
+        "nodes/0/state", "pending");
+    seconds(15);
+    expect_agreement("put-back", 1500);
+    assert_int_equal(mtu_on(0, "new"), 0);
+}
+
+static void test_a_wall_clock_that_jumps_changes_nothing(void **state)
+{
+    (void)state;
+    does(0, "change.apply", TIMED(SWITCH("lan", 1400)));
+    c.node[2].t.wall += 3600000;
+    seconds(8);
+    does(0, "change.confirm", NULL);
+    expect_agreement("confirmed", 1400);
+}
+
+static void test_an_older_node_is_named(void **state)
+{
+    struct value *fact = value_map();
+    struct buf b = BUF_INIT;
+    (void)state;
+    seconds(5);
+    value_set_text(fact, "version", "0.1.0");
+    value_to_msgpack(fact, &b);
+    agent_fact_heard(c.node[0].t.agent, &c.node[1].t.agent->is.self, &b);
+    value_free(fact);
+    buf_done(&b);
+    expect_error(refuses(0, "change.apply", TIMED(SWITCH("lan", 1400))), "kernel-lacks", "",
+        "upgrade kar on n2");
+    expect_text(
+        does(0, "change.plan", "{'force':true,'confirm_s':9,'docs':[" SWITCH("lan", 1400) "]}"),
+        "warnings/0/what", "kard on n2 cannot put a change back by itself");
+    does(0, "change.apply", TIMED("{'kind':'switch','name':'own','nodes':'n3'}"));
+}
+
+#define WITH_LAN(f) cmocka_unit_test_setup_teardown(f, open_with_lan, close_all)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        WITH_LAN(test_prolonged_and_kept_on_other_nodes),
+        WITH_LAN(test_a_connected_cluster_puts_back_once),
+        WITH_LAN(test_put_back_now),
+        WITH_LAN(test_each_alone_restores_what_was_deleted),
+        WITH_LAN(test_a_cut_off_node_outweighs_a_confirmation),
+        WITH_LAN(test_a_node_that_was_down_listens_first),
+        WITH_LAN(test_a_node_that_was_away_before_is_not_needed),
+        WITH_LAN(test_later_changes_outlive_a_late_put_back),
+        WITH_LAN(test_a_change_that_still_waits_for_the_ledger),
+        WITH_LAN(test_a_wall_clock_that_jumps_changes_nothing),
+        WITH_LAN(test_an_older_node_is_named),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
