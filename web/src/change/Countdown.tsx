@@ -7,7 +7,7 @@ import { rollout } from "./rollout";
 
 function Answers({ small }: { small?: boolean }) {
   return (
-    <div class="line wrap">
+    <div class="buttons">
       <Action look={small ? "sm" : "quiet"} onClick={() => settle("prolong")}>
         1 more minute
       </Action>

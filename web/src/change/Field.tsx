@@ -1,8 +1,8 @@
 // One field of the schema as inputs: a value, a value for each node, or a list of structs.
 import { useId, useState } from "preact/hooks";
 import type { Json, Problem } from "../api/types";
-import { Shape } from "../ui/State";
 import { editDraft, focused } from "./draft";
+import { Mistake } from "./Mistake";
 import type { Doc, Field } from "./types";
 import { isMap, listOf, textOf, valueAt, valueOf, type Path } from "./values";
 
@@ -78,6 +78,30 @@ function Input({ scope, field, path, id, label }: Props & { id: string; label?: 
   );
 }
 
+/** The only list of structs in the schema: the ends of an overlay. */
+function Ends({ scope, field, path, id }: Props & { id: string }) {
+  const value = valueAt(scope.doc, path);
+  return listOf(value).map((_, i, all) => (
+    <div class="line">
+      {field.fields!.map((part) => (
+        <Input
+          {...{ scope, id }}
+          field={part}
+          path={[...path, ...(isMap(value) ? [] : [i]), part.name]}
+          label={`${part.name} of end ${i + 1}`}
+        />
+      ))}
+      <button
+        class="btn quiet"
+        aria-label={`Remove end ${i + 1}`}
+        onClick={() => editDraft(scope.index, all[1] ? [...path, i] : path)}
+      >
+        ✕
+      </button>
+    </div>
+  ));
+}
+
 export function FormField({ scope, field, path }: Props) {
   const id = useId();
   const { name, fields } = field;
@@ -125,41 +149,17 @@ export function FormField({ scope, field, path }: Props) {
           </div>
         ))
       ) : fields ? (
-        listOf(value).map((_, i, all) => (
-          <div class="line">
-            {fields.map((part) => (
-              <Input
-                {...{ scope, id }}
-                field={part}
-                path={[...path, ...(isMap(value) ? [] : [i]), part.name]}
-                label={`${part.name} of end ${i + 1}`}
-              />
-            ))}
-            <button
-              class="btn quiet"
-              aria-label={`Remove end ${i + 1}`}
-              onClick={() => set(undefined, all[1] ? [...path, i] : path)}
-            >
-              ✕
-            </button>
-          </div>
-        ))
+        <Ends {...{ scope, field, path, id }} />
       ) : (
         <Input {...{ scope, field, path, id }} />
       )}
-      <div id={id + "-help"}>{errors[0] ? <Mistake {...errors[0]} /> : <p class="hint">{field.help}</p>}</div>
+      <div id={id + "-help"}>
+        {errors[0] ? (
+          <Mistake problem={errors[0]} value={value} onMend={set} />
+        ) : (
+          <p class="hint">{field.help}</p>
+        )}
+      </div>
     </div>
-  );
-}
-
-function Mistake({ what, why }: Problem) {
-  return (
-    <p class="msg">
-      <Shape of="stop" />
-      <span>
-        {what}
-        {why && `: ${why}`}
-      </span>
-    </p>
   );
 }

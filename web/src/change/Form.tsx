@@ -1,5 +1,5 @@
 // The documents of the draft as a form, one at a time, built from the agent's schema.
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { ObjectRef, Problem } from "../api/types";
 import { nodes, objects } from "../live/cluster";
 import { useQuery } from "../live/query";
@@ -63,6 +63,14 @@ function Fields({ index, doc, kind, errors }: { index: number; doc: Doc; kind: K
       (USUAL[kind.name]?.includes(field.name) ?? true)
     )
       open.add(field);
+  const form = useRef<HTMLDivElement>(null);
+  const inputsBefore = useRef(0);
+  // The button that led here, or that unfolded the fields, is gone: the first new input takes the focus.
+  useLayoutEffect(() => {
+    const inputs = form.current!.querySelectorAll<HTMLElement>(".in");
+    if (document.activeElement === document.body) inputs[inputsBefore.current]?.focus();
+    inputsBefore.current = inputs.length;
+  });
   const exists = baseFor(doc, reading.value.docs, draft.value.bases);
   const name: Field = exists
     ? { name: "to", type: "text", help: `a new name for ${textOf(doc.name)}; what refers to it follows` }
@@ -79,7 +87,7 @@ function Fields({ index, doc, kind, errors }: { index: number; doc: Doc; kind: K
     help: kind.single_node ? "the node that has it" : "all, names (n1, n2), or labels (rack=a)",
   };
   return (
-    <div class="form">
+    <div class="form" ref={form}>
       {!(exists && ["nic", "node"].includes(kind.name)) && (
         <FormField scope={scope} field={name} path={[name.name]} />
       )}

@@ -1,4 +1,5 @@
 // Somebody else changed an object of the draft: the text stays, the difference is shown, the user chooses.
+import { useEffect } from "preact/hooks";
 import type { KarObject } from "../api/types";
 import { useQuery } from "../live/query";
 import { Panel } from "../ui/Panel";
@@ -10,11 +11,17 @@ import { changesBetween } from "./values";
 
 export function Outdated({ base, index }: { base: Base; index: number }) {
   const { data, problem } = useQuery<KarObject>("object.show", base.ref, { on: ["change"] });
-  if (data ? data.rev === base.rev : problem?.code !== "not-found") return null;
+  const outdated = data ? data.rev !== base.rev : problem?.code === "not-found";
   const theirs = data && baseOf(data, kindOf(data.kind));
   const changes = theirs ? changesBetween(base.doc, theirs.doc) : [];
   const keepMine = () =>
     updateDraft({ bases: draft.value.bases.flatMap((each) => (each === base ? (theirs ?? []) : each)) });
+  // A change that was put back leaves a new revision that says the same: there is nothing to choose.
+  const same = theirs && !changes[0];
+  useEffect(() => {
+    if (outdated && same) keepMine();
+  });
+  if (!outdated || same) return null;
   function merge() {
     for (const { field, to } of changes) editDraft(index, field.split("."), to);
     keepMine();

@@ -47,12 +47,16 @@ function Steps({ names, operations, reason, notes = [] }: ReturnType<typeof grou
     <li>
       <b>{someOf(names, 12)}</b>{" "}
       <span class="mute">
-        {reason ? `waiting: ${reason.what}` : count(operations.length, "step") + (names[1] ? " each" : "")}
+        {reason
+          ? `waiting: ${reason.what}`
+          : operations[0]
+            ? count(operations.length, "step") + (names[1] ? " each" : "")
+            : "nothing to do in the kernel"}
       </span>
       <ol>
         {some.map(({ op, text, disruptive }) => (
           <li class={disruptive ? "cut" : ""}>
-            <b>{/create|add/.test(op) ? "+" : /del/.test(op) ? "−" : "~"}</b>
+            <b>{/create|add$/.test(op) ? "+" : /del/.test(op) ? "−" : "~"}</b>
             {text}
             {disruptive && " (interrupts)"}
           </li>

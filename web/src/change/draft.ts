@@ -46,12 +46,17 @@ addEventListener("storage", () => (draft.value = stored()));
 
 export function updateDraft(changed: Partial<Draft>) {
   draft.value = { ...draft.value, ...changed };
-  localStorage.setItem("draft", JSON.stringify(draft.value));
+  try {
+    localStorage.setItem("draft", JSON.stringify(draft.value));
+  } catch {
+    // The browser stores more than the agent reads, which says that such a text is too long.
+  }
 }
 
 export function closeDraft() {
   const previous = { ...draft.value, previous: undefined };
   draft.value = EMPTY;
+  shown.value = 0;
   updateDraft({ previous });
   reading.value = { text: "", docs: [], lines: [] };
 }

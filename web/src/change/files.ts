@@ -1,5 +1,6 @@
 // YAML files from and to the user's disk.
 import { call } from "../api/client";
+import { download } from "../ui/download";
 import { showProblem } from "./dialog";
 import { openYaml } from "./open";
 import type { Doc } from "./types";
@@ -37,9 +38,8 @@ export const dropZone = {
 
 /** Saves all objects, as they are now or were right after the change `at`. */
 export function exportYaml(at?: string) {
-  call<{ docs: Doc[] }>("history.export", { at }).then(({ docs }) => {
-    const href = URL.createObjectURL(new Blob([toYaml(...docs)]));
-    Object.assign(document.createElement("a"), { href, download: "network.yaml" }).click();
-    URL.revokeObjectURL(href);
-  }, showProblem);
+  call<{ docs: Doc[] }>("history.export", { at }).then(
+    ({ docs }) => download("network.yaml", toYaml(...docs)),
+    showProblem,
+  );
 }

@@ -8,7 +8,7 @@ import { changesAnything, errorsOf, mayLockOut, vmsOf } from "./plan";
 import { apply } from "./rollout";
 import type { Plan, Request } from "./types";
 
-/** These change no network, and have no plan. */
+/** These take no dry_run. */
 const UNPLANNED = ["node.rename", "cluster.leave"];
 const REPLAN = { on: ["change", "member"], everyMs: 15_000 };
 

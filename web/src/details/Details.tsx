@@ -99,12 +99,12 @@ function Details() {
   );
 }
 
-export function WithDetails({ children }: { children: ComponentChildren }) {
+export function WithDetails({ children, aside }: { children: ComponentChildren; aside?: ComponentChildren }) {
   const open = params.value.sel;
   return (
-    <div class={open && "withside"}>
+    <div class={open || aside ? "withside" : ""}>
       {children}
-      {open && <Details />}
+      {open ? <Details /> : aside}
     </div>
   );
 }

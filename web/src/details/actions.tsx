@@ -4,6 +4,7 @@ import { openAdopt, openCreate, openDelete, openEdit, openNicSettings } from "..
 import type { Tab } from "../frame/selection";
 import { canWrite } from "../live/connection";
 import type { Item } from "../model/network";
+import { nodeActions } from "../nodes/actions";
 
 export interface Action {
   text: string;
@@ -14,8 +15,7 @@ export interface Action {
   destroys?: boolean;
 }
 
-export const refOf = ({ kind, name, node }: Item): ObjectRef =>
-  kind === "node" ? { kind, name } : { kind, name, node };
+export const refOf = ({ kind, name, node }: Item): ObjectRef => ({ kind, name, node });
 
 export const isSwitch = (item: Item) => ["switch", "overlay", "vale"].includes(item.kind);
 
@@ -29,10 +29,11 @@ export function tabsOf({ kind, objectId }: Item) {
 
 export function changesOf(item: Item): Action[] {
   const { kind, name, nic, objectId } = item;
+  if (kind === "node") return nodeActions(name);
   const isNic = kind === "nic";
   const actions: Action[] = [];
   if (nic?.editable) actions.push({ text: "Edit", run: () => openNicSettings(nic.node, name) });
-  else if (objectId || kind === "node") actions.push({ text: "Edit", run: () => openEdit(refOf(item)) });
+  else if (objectId) actions.push({ text: "Edit", run: () => openEdit(refOf(item)) });
   if (nic && ["bond", "bridge", "vlan"].includes(nic.type))
     actions.push({ text: "Take over…", run: () => openAdopt(nic.node, name) });
   if (isSwitch(item))

@@ -6,6 +6,7 @@ import { History } from "../history/History";
 import { Interfaces } from "../lists/Interfaces";
 import { Switches } from "../lists/Switches";
 import { Tunnels } from "../lists/Tunnels";
+import { Nodes } from "../nodes/Nodes";
 import { Overview } from "../overview/Overview";
 import { Topology } from "../topology/Topology";
 
@@ -18,4 +19,5 @@ export const views = new Map<string, ComponentType>([
   ["change", ChangeView],
   ["applying", Applying],
   ["history", History],
+  ["nodes", Nodes],
 ]);

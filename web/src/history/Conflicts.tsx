@@ -58,7 +58,7 @@ function Entry(conflict: Conflict) {
           edit && (
             <div class="entry">
               <Age at={edit.at} />
-              <div class="line wrap">
+              <div class="buttons">
                 <div class="grow">
                   <b>
                     <bdi>{edit.author}</bdi> on {edit.node}

@@ -1,23 +1,25 @@
 // History: the changes, what kar put right by itself, and conflicts.
 import { useRef, useState } from "preact/hooks";
-import type { ObjectRef } from "../api/types";
 import { exportYaml } from "../change/files";
 import { titleOf } from "../change/plan";
 import type { ChangeRecord } from "../change/types";
 import { href, params } from "../frame/router";
+import { repairs, standing } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { Age } from "../ui/Age";
 import { Callout } from "../ui/Callout";
+import { FilterBar, Pill } from "../ui/Filters";
 import { State } from "../ui/State";
+import { useSteady } from "../ui/steady";
 import { Conflicts, type Conflict } from "./Conflicts";
 import { Details } from "./Details";
-import { FilterHead, matches } from "./FilterHead";
 import { deedsOf, headline, outcomeOf } from "./words";
 
-interface Drift extends ObjectRef {
-  text: string;
-  at?: string;
-}
+const matches = (...texts: (string | undefined)[]) =>
+  texts
+    .join(" ")
+    .toLowerCase()
+    .includes(params.value.q?.toLowerCase() ?? "");
 
 const PAGE = 100;
 
@@ -30,25 +32,21 @@ function Changes({
   limit: number;
   onOlder: () => void;
 }) {
-  // Rows do not move by themselves: newer changes wait until they are asked for.
-  const [top, setTop] = useState(changes[0]?.change);
-  const newer = Math.max(
-    0,
-    changes.findIndex(({ change }) => change === top),
-  );
-  const rows = changes
-    .slice(newer, limit)
+  const matching = changes
+    .slice(0, limit)
     .filter((row) => matches(row.change, row.message, row.author, row.origin, ...row.docs.map(titleOf)));
-  const selected = params.value.change ?? rows[0]?.change;
+  const { ref, rows, offer } = useSteady(
+    matching.map((row) => ({ ...row, id: row.change })),
+    `${limit} ${params.value.q}`,
+  );
+  // A newer change does not take the selection, and with it the meaning of Undo.
+  const [first] = useState(rows.find((row) => row.docs[0])?.change);
+  const selected = params.value.change ?? first;
   const index = changes.findIndex(({ change }) => change === selected);
   return (
     <div class="hist">
-      <section class="panel">
-        {newer > 0 && (
-          <button class="btn sm newer" onClick={() => setTop(changes[0]!.change)}>
-            {newer} new
-          </button>
-        )}
+      <div class="panel" ref={ref}>
+        {offer}
         {rows.map((row) => (
           <a
             key={row.change}
@@ -74,7 +72,7 @@ function Changes({
             Older changes
           </button>
         )}
-      </section>
+      </div>
       {selected && (
         <Details
           key={selected}
@@ -86,7 +84,10 @@ function Changes({
   );
 }
 
-function Repairs({ rows }: { rows: Drift[] }) {
+function Repairs() {
+  const rows = [...standing.value, ...repairs.value].filter((row) =>
+    matches(titleOf(row), row.node, row.text),
+  );
   return (
     <section class="panel">
       {rows.map((row) => (
@@ -116,41 +117,34 @@ export function History() {
   );
   const loaded = useRef<ChangeRecord[]>();
   const changes = (loaded.current = list.data?.changes ?? loaded.current);
-  const drift = useQuery<{ standing: Drift[]; repaired: Drift[] }>(
-    "inventory",
-    { parts: ["drift"] },
-    { on: ["drift"], everyMs: 30_000 },
-  ).data;
   const lists = useQuery<Record<string, Conflict[]>>("conflicts.list", {}, { on: ["change"] }).data;
   const conflicts = lists && Object.values(lists).flat();
   const { show } = params.value;
   return (
     <>
-      <FilterHead
-        title="History"
-        hint="Object, person, words"
-        pills={[
-          [undefined, "Changes", changes?.[limit] ? `${limit}+` : changes?.length],
-          ["repairs", "Put right by itself", drift?.repaired.length],
-          ["conflicts", "Conflicts", conflicts?.length],
-        ]}
-      >
+      <FilterBar title="History" hint="Object, person, words">
+        <Pill param="show">
+          Changes <b>{changes?.[limit] ? `${limit}+` : changes?.length}</b>
+        </Pill>
+        <Pill param="show" value="repairs">
+          Put right by itself <b>{repairs.value.length}</b>
+        </Pill>
+        <Pill param="show" value="conflicts">
+          Conflicts <b>{conflicts?.length}</b>
+        </Pill>
+        <span class="grow" />
         <button class="btn" onClick={() => exportYaml()}>
           Export as YAML
         </button>
-      </FilterHead>
+      </FilterBar>
       <Callout problem={list.problem} />
-      {show === "repairs"
-        ? drift && (
-            <Repairs
-              rows={[...drift.standing, ...drift.repaired].filter((row) =>
-                matches(titleOf(row), row.node, row.text),
-              )}
-            />
-          )
-        : show === "conflicts"
-          ? conflicts && <Conflicts rows={conflicts.filter((row) => matches(titleOf(row)))} />
-          : changes && <Changes changes={changes} limit={limit} onOlder={() => setLimit(limit + PAGE)} />}
+      {show === "repairs" ? (
+        <Repairs />
+      ) : show === "conflicts" ? (
+        conflicts && <Conflicts rows={conflicts.filter((row) => matches(titleOf(row)))} />
+      ) : (
+        changes && <Changes changes={changes} limit={limit} onOlder={() => setLimit(limit + PAGE)} />
+      )}
     </>
   );
 }

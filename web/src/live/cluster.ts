@@ -20,7 +20,7 @@ export const troublesLeftOut = signal(0);
 const troubles = signal<Trouble[]>([]);
 const away = signal<[string, string][]>([]);
 const nics = signal<Nic[]>([]);
-const standing = signal<Drift[]>([]);
+export const standing = signal<Drift[]>([]);
 
 export const network = computed(() => new Network(objects.value, nics.value, guests.value));
 export const health = computed(() => new Health(troubles.value, away.value));

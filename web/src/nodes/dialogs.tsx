@@ -1,7 +1,10 @@
 // What is done to a node as such. Its labels and roles are edited in Change.
 import { useState } from "preact/hooks";
 import { Check, Text } from "../change/inputs";
+import { PlanView } from "../change/PlanView";
 import { ReviewDialog } from "../change/ReviewDialog";
+import type { Plan } from "../change/types";
+import { useQuery } from "../live/query";
 
 interface Props {
   name: string;
@@ -90,15 +93,18 @@ export function Remove({ name }: Props) {
 }
 
 export function Leave({ name }: Props) {
+  // Leaving has no plan of its own: the others do what a removal asks of them.
+  const { data, problem } = useQuery<Plan>("node.remove", { name, dry_run: true, force: true });
   return (
     <ReviewDialog
       {...removal(name)}
       title={`Let ${name} leave the cluster?`}
       verb="Leave"
       method="cluster.leave"
-      params={{}}
+      params={(data ?? problem) && {}}
     >
       <p>The cluster forgets the objects that stand on {name} alone.</p>
+      {data && <PlanView plan={data} />}
     </ReviewDialog>
   );
 }

@@ -19,7 +19,7 @@ export function Found() {
     const onEvent = ({ text }: { text: string }) => setProgress(text);
     setProblem(
       await call(method, params, { onEvent })
-        .then(refreshCluster)
+        .then(() => refreshCluster())
         .then(() => undefined, problemOf),
     );
     setProgress("");

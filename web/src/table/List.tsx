@@ -21,6 +21,10 @@ export interface ListProps {
   noun: string;
   hint: string;
   kinds: string[];
+  /** In place of `kinds`, for what is no part of the network. */
+  items?: Item[];
+  /** Stands at the side while nothing is selected. */
+  aside?: ComponentChildren;
   /** The kinds that get a button "New"; by default those that are listed. */
   creates?: string[];
   columns: Column[];
@@ -63,7 +67,10 @@ export function List({
 }: ListProps) {
   const { q, only } = params.value;
   const matches = useMatcher(q);
-  const all = useMemo(() => network.value.ofKind(...kinds), [network.value, kinds.join()]);
+  const all = useMemo(
+    () => props.items ?? network.value.ofKind(...kinds),
+    [props.items, network.value, kinds.join()],
+  );
   const tagged = useMemo(() => {
     const lists = new Map<string, Item[]>(only ? [[only, []]] : []);
     for (const item of all) {
@@ -103,7 +110,7 @@ export function List({
         </div>
       </FilterBar>
       {children}
-      <WithDetails>
+      <WithDetails aside={props.aside}>
         <Table
           order={order}
           columns={columns}

@@ -1,11 +1,13 @@
-// Saves a table as a file.
+// Saves a text or a table as a file.
 import { toCsv, type Value } from "../model/csv";
 
-export function downloadCsv(name: string, rows: Value[][]) {
+export function download(name: string, text: string) {
   const link = document.createElement("a");
-  // Spreadsheets read UTF-8 only after a byte order mark.
-  link.href = URL.createObjectURL(new Blob(["\ufeff", toCsv(rows)], { type: "text/csv" }));
-  link.download = `${name}.csv`;
+  link.href = URL.createObjectURL(new Blob([text]));
+  link.download = name;
   link.click();
   URL.revokeObjectURL(link.href);
 }
+
+/** Spreadsheets read UTF-8 only after a byte order mark. */
+export const downloadCsv = (name: string, rows: Value[][]) => download(`${name}.csv`, "\ufeff" + toCsv(rows));

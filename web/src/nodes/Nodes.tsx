@@ -1,0 +1,89 @@
+// Nodes: who is in the cluster, who is behind, and the line that lets a host in.
+import { computed } from "@preact/signals";
+import type { KarObject, NodeStatus } from "../api/types";
+import { Action } from "../change/inputs";
+import { openEdit } from "../change/open";
+import { textOf } from "../change/values";
+import { info, nodes } from "../live/cluster";
+import { useQuery } from "../live/query";
+import { age, clockTime, UNKNOWN } from "../model/format";
+import { nodeItem, type Item } from "../model/network";
+import { numberColumn, stateColumn, textColumn } from "../table/columns";
+import { List } from "../table/List";
+import { Tokens } from "./Tokens";
+
+const items = computed(() =>
+  nodes.value.map(({ name, at, labels }): Item => ({
+    ...nodeItem(name),
+    spec: { address: at ?? "", labels: textOf(labels) },
+  })),
+);
+
+const fromStatus = (read: (node: NodeStatus) => string | false | undefined) => (item: Item) => {
+  const node = nodes.value.find(({ name }) => name === item.name);
+  return (node && read(node)) || UNKNOWN;
+};
+
+function changesOn({ paused, self, member, in_sync }: NodeStatus) {
+  if (paused) return `paused until ${clockTime(paused.until)}`;
+  return member === "alive" && (self || in_sync ? "has all" : "is behind");
+}
+
+export function Nodes() {
+  const own = useQuery<KarObject>("object.show", { kind: "node", name: info.value?.node?.name }).data;
+  const columns = [
+    { ...stateColumn, width: 140 },
+    textColumn(
+      "Address",
+      110,
+      2,
+      fromStatus(({ self, at }) => (self ? textOf(own?.spec.addresses) : at)),
+    ),
+    textColumn(
+      "Heard",
+      84,
+      3,
+      fromStatus(({ self, heard_ms }) =>
+        self ? "this node" : heard_ms !== undefined && `${age(heard_ms)} ago`,
+      ),
+    ),
+    numberColumn(
+      "Round trip",
+      88,
+      5,
+      fromStatus(({ rtt_ms }) => rtt_ms !== undefined && `${rtt_ms || "< 1"} ms`),
+    ),
+    textColumn(
+      "Version",
+      72,
+      4,
+      fromStatus(({ self, version }) => (self ? info.value?.version : version)),
+    ),
+    textColumn("Changes", 160, 1, fromStatus(changesOn)),
+    textColumn(
+      "Labels",
+      110,
+      6,
+      fromStatus(({ labels }) => textOf(labels)),
+    ),
+  ];
+  const aside = (
+    <div class="stack">
+      <Tokens />
+      <Action onClick={() => openEdit({ kind: "cluster", name: info.value!.cluster!.name })}>
+        Cluster settings
+      </Action>
+    </div>
+  );
+  return (
+    <List
+      title="Nodes"
+      noun="Node"
+      hint="Name, address, label"
+      kinds={[]}
+      items={items.value}
+      columns={columns}
+      aside={aside}
+    />
+  );
+}

@@ -1,0 +1,28 @@
+// What can be done with a node, for its row and its side panel.
+import { dialog, showDialog } from "../change/dialog";
+import { openEdit } from "../change/open";
+import type { Action } from "../details/actions";
+import { nodes } from "../live/cluster";
+import { Leave, Pause, Remove, Rename, Replace, Resume } from "./dialogs";
+import { Doctor } from "./Doctor";
+import { TokenList } from "./Tokens";
+
+export function nodeActions(name: string): Action[] {
+  const node = nodes.value.find((one) => one.name === name);
+  const ask = (text: string, Question: typeof Pause, destroys?: boolean): Action => ({
+    text,
+    destroys,
+    writes: true,
+    run: () => (dialog.value = <Question name={name} />),
+  });
+  return [
+    { text: "Check", common: true, run: () => showDialog(`Checks on ${name}`, <Doctor node={name} />) },
+    { text: "Tokens", run: () => showDialog(`Tokens made on ${name}`, <TokenList node={name} />) },
+    { text: "Edit", writes: true, run: () => openEdit({ kind: "node", name }) },
+    ask("Rename…", Rename),
+    node?.paused ? ask("Resume…", Resume) : ask("Pause…", Pause),
+    ...(node?.self
+      ? [ask("Leave…", Leave, true)]
+      : [ask("Replace…", Replace, true), ask("Remove…", Remove, true)]),
+  ];
+}
