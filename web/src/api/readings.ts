@@ -128,6 +128,7 @@ export interface Live {
   routes?: { dst: string; via?: string; metric: number }[];
   members?: { name: string; state: string; lacp?: string }[];
   mac_table?: { used?: number; max: number; ageing_s: number };
+  macs?: unknown[];
   attached?: { name: string; stats?: Counters }[];
   gateways?: Probe[];
   ends?: Probe[];

@@ -57,7 +57,7 @@ export function Chart({ rates }: { rates?: Rates }) {
     <>
       <div ref={ref} class="plot" role="img" aria-label="Traffic of the last hour" />
       <small class="mute">
-        {cursor == null ? "Peak" : minuteOf(times[cursor] ?? 0)}: {received} received, {sent} sent
+        {cursor == null ? "Busiest minute" : minuteOf(times[cursor] ?? 0)}: {received} received, {sent} sent
       </small>
     </>
   );

@@ -6,7 +6,7 @@ import { rateKey, ratePeriodMs } from "../live/rates";
 import { quantity, UNKNOWN } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { SmallTable } from "../ui/Facts";
-import { Rate } from "../ui/Rate";
+import { Legend } from "../ui/Rate";
 import { Chart } from "./Chart";
 import type { Subject } from "./subject";
 
@@ -41,14 +41,7 @@ export function StatsTab({ item, chosen, node, live }: Subject) {
     <>
       <Callout problem={nic.problem ?? hour.problem} warning />
       <section>
-        <div class="legend">
-          <span>
-            Receives <Rate of={key} field="rx_bps" />
-          </span>
-          <span>
-            Sends <Rate of={key} field="tx_bps" />
-          </span>
-        </div>
+        <Legend of={key} />
         <Chart rates={hour.data} />
       </section>
       {stats && (

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import type { Live, Nic, Probe } from "../api/readings";
 import { select } from "../frame/selection";
 import { health, network, nodes } from "../live/cluster";
+import { rateKey } from "../live/rates";
 import { labelsOf, linkOf, neighborsOf } from "../model/describe";
 import { joined, kindName, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
 import { carriersOn, type Item } from "../model/network";
@@ -13,6 +14,7 @@ import { Callout } from "../ui/Callout";
 import { Facts, SmallTable } from "../ui/Facts";
 import { Icon } from "../ui/Icon";
 import { ItemState } from "../ui/ItemState";
+import { Legend, Sparkline } from "../ui/Rate";
 import { State } from "../ui/State";
 import { isSwitch } from "./actions";
 import { MacTable } from "./MacTable";
@@ -79,7 +81,8 @@ function Kernel({ live, node }: { live: Live; node: string }) {
           MTU: live.mtu,
           Tunnel: joined([live.device?.ifname, live.device?.local], " from "),
           "MAC table":
-            table && `${table.used ?? UNKNOWN} of ${table.max || "unlimited"}, ageing ${table.ageing_s} s`,
+            table &&
+            `${table.used ?? live.macs?.length ?? UNKNOWN} learned, ${table.max ? `at most ${table.max}` : "no limit"}, ageing ${table.ageing_s} s`,
           Connection: live.connection,
           Socket: live.socket,
           Peer: live.peer,
@@ -128,6 +131,13 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
         .map(({ reason, state }) => (
           <Callout problem={reason} warning={toneOf(state) !== "stop"} />
         ))}
+      {item.kind !== "route" && (
+        <section>
+          <Legend of={rateKey(item, chosen)} />
+          <Sparkline of={rateKey(item, chosen)} height={48} />
+          <small>Last 5 min</small>
+        </section>
+      )}
       <section>
         <Facts
           of={{

@@ -3,8 +3,8 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { session, signOut } from "../api/client";
 import logo from "../icon.svg";
 import { findings, health, info, network } from "../live/cluster";
-import { canWrite, lostSince } from "../live/connection";
-import { clockTime, joined, someOf } from "../model/format";
+import { canWrite, heardAt, watching } from "../live/connection";
+import { capital, clockTime, joined, someOf } from "../model/format";
 import { announcement } from "../ui/announce";
 import { sickCount } from "../ui/Filters";
 import { Icon } from "../ui/Icon";
@@ -58,10 +58,8 @@ function Tools() {
   }, []);
   return (
     <>
-      <span class={lostSince.value ? "live stale" : "live"}>
-        <span>
-          {lostSince.value ? `As of ${clockTime(lostSince.value)}` : `Live from ${info.value?.node?.name}`}
-        </span>
+      <span class={watching.value ? "live" : "live stale"}>
+        <span>{watching.value ? `Live from ${info.value?.node?.name}` : `As of ${clockTime(heardAt)}`}</span>
       </span>
       <button class="find" onClick={() => (openDialog.value = "search")}>
         <Icon name="find" />
@@ -76,10 +74,7 @@ function Tools() {
 
 export function TopBar() {
   const cluster = session.value && info.value?.cluster;
-  const title = joined(
-    [cluster && view.value.replace(/./, (first) => first.toUpperCase()), cluster?.name ?? "kar"],
-    " · ",
-  );
+  const title = joined([cluster && capital(view.value), cluster?.name ?? "kar"], " · ");
   useEffect(() => void (document.title = title), [title]);
   return (
     <>

@@ -71,7 +71,8 @@ export function Switches() {
     textColumn("Uplink", 184, 1, uplinkOf),
     nodesColumn,
     numberColumn("Ports", 64, 2, (item) => network.value.portsOf(item).length),
-    numberColumn("Addresses", 96, 5, (item) => learned(item) ?? "–"),
+    // Older kernels do not count what a bridge has learned.
+    ...(tables?.length ? [numberColumn("Addresses", 96, 5, learned)] : []),
     ...trafficColumns(),
   ];
   return (

@@ -30,7 +30,7 @@ export function reconnect() {
   attempt.value++;
 }
 
-let heardAt = Date.now();
+export let heardAt = Date.now();
 
 function openStream() {
   const source = new EventSource("/events");

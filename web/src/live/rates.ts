@@ -1,7 +1,7 @@
 // Rates of what is in sight, in one request for the whole page.
 import { computed, effect, signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { call } from "../api/client";
+import { ApiError, call } from "../api/client";
 import type { Rate, Rates } from "../api/readings";
 import { scaleOf } from "../model/format";
 import type { Item } from "../model/network";
@@ -52,7 +52,13 @@ function createFeed(history_s?: number, everyMs?: number) {
     { rootMargin: "200px" },
   );
   async function load(abort: AbortSignal) {
-    rates.value = await loadRates(wanted.peek().split(" ").filter(Boolean), history_s, abort);
+    rates.value = await loadRates(wanted.peek().split(" ").filter(Boolean), history_s, abort).catch(
+      (error) => {
+        // Offline, the whole page says that it is old. After a refusal, old rates would look live.
+        if (error instanceof ApiError) return new Map<string, Rate>();
+        throw error;
+      },
+    );
   }
   effect(() => keepFresh(load, { everyMs: wanted.value ? (everyMs ?? ratePeriodMs.value) : 0 }));
 

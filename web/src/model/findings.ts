@@ -1,6 +1,6 @@
 // What is not as asked: one finding for each cause, however many objects suffer from it.
 import type { Drift, Trouble } from "../api/readings";
-import { count, kindName, someOf } from "./format";
+import { capital, count, kindName, someOf } from "./format";
 import type { Health } from "./health";
 import { groupBy, nodeItem, type Item, type Network } from "./network";
 import { rankOf, worstOf } from "./states";
@@ -62,6 +62,12 @@ function causeOf(trouble: Trouble, network: Network, health: Health) {
   );
 }
 
+function titleOf({ kind, name, nodes, state, reason }: Trouble) {
+  const where = ` on ${nodes.length > 3 ? count(nodes.length, "node") : someOf(nodes)}`;
+  const what = reason?.what ?? state;
+  return `${capital(kindName(kind))} ${name}${where}: ${what.endsWith(where) ? what.slice(0, -where.length) : what}`;
+}
+
 function ofTroubles(network: Network, health: Health): Finding[] {
   const traced = health.troubles.map((trouble) => ({ trouble, cause: causeOf(trouble, network, health) }));
   const groups = groupBy(
@@ -69,7 +75,7 @@ function ofTroubles(network: Network, health: Health): Finding[] {
     ({ cause }) => cause.state + (cause.reason ? cause.reason.what + cause.nodes.join() : ""),
   );
   return [...groups.values()].map((group) => {
-    const { id, kind, name, state, nodes, since, reason } = group[0]!.cause;
+    const { id, state, nodes, since, reason } = group[0]!.cause;
     const vms = group.flatMap(({ cause }) => {
       const item = network.byId.get(cause.id);
       return item ? network.towardsVms(item, cause.nodes).flatMap((user) => user.vm ?? []) : [];
@@ -82,7 +88,7 @@ function ofTroubles(network: Network, health: Health): Finding[] {
       item: network.byId.get(id),
       nodes,
       since,
-      what: `${kindName(kind)} ${name} on ${nodes.length > 3 ? count(nodes.length, "node") : someOf(nodes)}: ${reason?.what ?? state}`,
+      what: titleOf(group[0]!.cause),
       why: reason?.why,
       fix: reason?.fix,
       also: [...new Set(group.filter(({ trouble }) => trouble.id !== id).map(({ trouble }) => trouble.name))],

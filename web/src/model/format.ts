@@ -52,7 +52,9 @@ export function threeDigits(n: number, scale: number) {
 }
 
 /** "4.12 Gb/s" */
-export const quantity = (n: number | null | undefined, unit?: string) =>
-  n == null ? UNKNOWN : `${threeDigits(n, scaleOf(n))} ${unitOf(scaleOf(n), unit)}`;
+export const quantity = (n: number | null | undefined, unit?: string, scale = scaleOf(n ?? 0)) =>
+  n == null ? UNKNOWN : `${threeDigits(n, scale)} ${unitOf(scale, unit)}`;
 
 export const roundTrip = (us?: number) => (us === undefined ? UNKNOWN : `${threeDigits(us, 1)} ms`);
+
+export const capital = (text: string) => text.replace(/./, (first) => first.toUpperCase());

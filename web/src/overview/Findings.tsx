@@ -26,10 +26,10 @@ function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
       </div>
       <div>
         <h2>{what}</h2>
+        {why && <p>{why}.</p>}
         <p>
           {joined(
             [
-              why && `${why}.`,
               also[0] && `It also affects ${someOf(also)}.`,
               vms[0] && `VMs behind it: ${someOf(vms.map(isolate), 6)}.`,
             ],

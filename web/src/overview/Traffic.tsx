@@ -72,7 +72,13 @@ export function NodeTable() {
                   <ItemState item={item} />
                 </td>
                 <td class="p3 mute">
-                  {self ? "this node" : heard_ms === undefined ? UNKNOWN : `${age(heard_ms)} ago`}
+                  {self
+                    ? "this node"
+                    : heard_ms === undefined
+                      ? UNKNOWN
+                      : heard_ms < 1000
+                        ? "just now"
+                        : `${age(heard_ms)} ago`}
                 </td>
                 {trafficCells(item)}
               </tr>

@@ -79,6 +79,8 @@ export function List({
     }
     return lists;
   }, [all, health.value, only]);
+  // States come and go, so their filters stand last.
+  const tags = new Set(tagsOf && all.flatMap(tagsOf));
   const chosen = only ? tagged.get(only)! : all;
   const items = useMemo(
     () => chosen.filter((item) => matches(item) || network.value.portsOf(item).some(matches)),
@@ -92,11 +94,14 @@ export function List({
         <Pill param="only">
           All <b>{all.length}</b>
         </Pill>
-        {[...tagged.keys()].sort().map((tag) => (
-          <Pill key={tag} param="only" value={tag}>
-            {tag} <b>{tagged.get(tag)!.length}</b>
-          </Pill>
-        ))}
+        {[...tagged.keys()]
+          .sort()
+          .sort((a, b) => +!tags.has(a) - +!tags.has(b))
+          .map((tag) => (
+            <Pill key={tag} param="only" value={tag}>
+              {tag} <b>{tagged.get(tag)!.length}</b>
+            </Pill>
+          ))}
         <span class="grow" />
         <div class="buttons">
           <button class="btn quiet" onClick={() => exportCsv(noun.toLowerCase(), order.rows, columns)}>

@@ -22,6 +22,7 @@ function cellOf(column: Column, item: Item, node?: string) {
 }
 
 function factsOn(item: Item, node: string, live?: Live) {
+  const ports = network.value.portsOf(item, node).map((port) => isolate(port.vm ?? port.name));
   const probes = [...(live?.gateways ?? []), ...(live?.ends ?? [])];
   return joined(
     [
@@ -36,7 +37,7 @@ function factsOn(item: Item, node: string, live?: Live) {
           ),
         ),
       ),
-      someOf(network.value.portsOf(item, node).map((port) => isolate(port.vm ?? port.name))),
+      ports[0] && `used by ${someOf(ports)}`,
     ],
     " · ",
   );

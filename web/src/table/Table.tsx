@@ -64,6 +64,28 @@ function usePage(rows: Item[]) {
   return { pages, page: Math.max(1, Math.min(pages, Number(page) || ofSelection.current)) };
 }
 
+function Foot({ page, pages, empty }: { page: number; pages: number; empty: string }) {
+  const pageButton = (text: string, to: number) => (
+    <button class="btn sm" disabled={to < 1 || to > pages} onClick={() => setParams({ page: `${to}` })}>
+      {text}
+    </button>
+  );
+  return (
+    (pages !== 1 || isLarge.value) && (
+      <div class="buttons below">
+        <span class="grow">{pages ? isLarge.value && "Rates come every 10 s." : empty}</span>
+        {pages > 1 && (
+          <>
+            Page {page} of {pages}
+            {pageButton("Previous", page - 1)}
+            {pageButton("Next", page + 1)}
+          </>
+        )}
+      </div>
+    )
+  );
+}
+
 export function Table({
   order,
   columns,
@@ -85,11 +107,6 @@ export function Table({
   const roomy = listWidth.value > 1150;
   const room = listWidth.value - (roomy ? 224 : 48);
   const shown = fitting(columns, room);
-  const pageButton = (text: string, to: number) => (
-    <button class="btn sm" disabled={to < 1 || to > pages} onClick={() => setParams({ page: `${to}` })}>
-      {text}
-    </button>
-  );
   return (
     <div class="panel" ref={ref}>
       {offer}
@@ -126,18 +143,7 @@ export function Table({
           </tbody>
         ))}
       </table>
-      {(pages !== 1 || isLarge.value) && (
-        <div class="buttons below">
-          <span class="grow">{pages ? isLarge.value && "Rates come every 10 s." : empty}</span>
-          {pages > 1 && (
-            <>
-              Page {page} of {pages}
-              {pageButton("Previous", page - 1)}
-              {pageButton("Next", page + 1)}
-            </>
-          )}
-        </div>
-      )}
+      <Foot page={page} pages={pages} empty={empty} />
     </div>
   );
 }

@@ -32,10 +32,7 @@ function Cables({ node, bond }: { node: string; bond?: Item }) {
           look={bond && nics.length <= 4 && carriersOn(bond, node).includes(item.name) ? "box m" : "box"}
           calm={
             <small>
-              {joined(
-                [item.nic?.speed_mbps && `${item.nic.speed_mbps / 1000}G`, item.nic?.management && "mgmt"],
-                " ",
-              )}
+              {item.nic?.management ? "mgmt" : item.nic?.speed_mbps && `${item.nic.speed_mbps / 1000}G`}
             </small>
           }
         >

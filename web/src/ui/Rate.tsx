@@ -28,8 +28,19 @@ export function Traffic({ of }: { of: string }) {
   const { ref, rate } = current.useRate<HTMLElement>(of);
   return (
     <span class="r" ref={ref}>
-      {quantity(bothWays(rate))}
+      {quantity(bothWays(rate), "b/s", columnScale.value)}
     </span>
+  );
+}
+
+/** The rates of now, above a chart. */
+export function Legend({ of }: { of: string }) {
+  const { ref, rate } = current.useRate<HTMLDivElement>(of);
+  return (
+    <div class="legend" ref={ref}>
+      <span>Receives {quantity(rate?.rx_bps)}</span>
+      <span>Sends {quantity(rate?.tx_bps)}</span>
+    </div>
   );
 }
 
@@ -47,7 +58,15 @@ function pathOf(series: Series, top: number, area?: boolean) {
     .join("");
 }
 
-export function Sparkline({ of, hour }: { of: string; hour?: boolean }) {
+export function Sparkline({
+  of,
+  hour,
+  height = hour ? 32 : HEIGHT,
+}: {
+  of: string;
+  hour?: boolean;
+  height?: number;
+}) {
   const { ref, rate } = (hour ? lastHour : lastMinutes).useRate<SVGSVGElement>(of);
   const { rx_bps = [], tx_bps = [] } = rate?.history ?? {};
   const top = Math.max(1000, ...[...rx_bps, ...tx_bps].map(Number));
@@ -55,7 +74,7 @@ export function Sparkline({ of, hour }: { of: string; hour?: boolean }) {
     <svg
       ref={ref}
       class="chart"
-      height={hour ? 32 : HEIGHT}
+      height={height}
       viewBox={`0 0 ${rx_bps.length} ${HEIGHT}`}
       preserveAspectRatio="none"
       aria-hidden="true"

@@ -25,7 +25,7 @@ test("one cause is one finding, also at the far end of a tunnel", () => {
   ]);
   assert.deepEqual(
     findings.map(({ what, state, also, vms }) => [what, state, also, vms]),
-    [["bond bond0 on n3: fault of bond0", "no-connectivity", ["red"], ["db"]]],
+    [["Bond bond0 on n3: fault of bond0", "no-connectivity", ["red"], ["db"]]],
   );
 });
 
