@@ -62,6 +62,9 @@ enum option_id { /* in the order in which help shows them */
     O_TOKEN_NODE, /* the node that made a token */
     O_OF_NODE,    /* whose answer it is */
     O_FOR,
+    O_FROM,
+    O_PING_COUNT,
+    O_PING_INTERVAL,
     O_READ_ONLY,
     O_NO_OPEN,
     O_DRY_RUN,

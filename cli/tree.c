@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "cli/confirm.h"
 #include "cli/kind.h"
+#include "cli/ping.h"
 
 const struct option options[O_COUNT] = {
     [O_HELP] = {"help", 'h', OF_NOTHING, false, NULL, "show this help"},
@@ -73,6 +74,12 @@ const struct option options[O_COUNT] = {
     [O_READ_ONLY] = {"read-only", 0, OF_NOTHING, false, NULL,
         "the link's user may look, not change"},
     [O_NO_OPEN] = {"no-open", 0, OF_NOTHING, false, NULL, "only print the link"},
+    [O_FROM] = {"from", 0, OF_TEXT, false, "NAME",
+        "interface or object to send from; also NODE/NAME (default: as routes lead)"},
+    [O_PING_COUNT] = {"count", 'c', OF_UINT, false, "N",
+        "how many requests: 5 (default), up to 100"},
+    [O_PING_INTERVAL] = {"interval", 0, OF_DURATION, false, "TIME",
+        "between two requests: 200ms (default), 10ms to 1s"},
     [O_FOR] = {"for", 0, OF_LIFETIME, false, "TIME",
         "how long: 1h (default), 30m; at most 7 days (168h)"},
     [O_OF_NODE] = {"node", 0, OF_NODE, false, "NODE", "ask this node (default: this one)"},
@@ -324,6 +331,17 @@ static const struct command after_kinds[] = {
         .method = "why",
         .build = build_why,
         .view = &view_why},
+    {.name = "ping",
+        .help = "ping a gateway or any address, from an interface of any node",
+        .about = "Without ADDRESS: the gateway. Ends with 1 when no reply came.",
+        .example = "karctl ping --from n2/storage\nkarctl ping fd00::1 --node n2 --count 20",
+        .arguments = {{"ADDRESS", OF_TEXT, .optional = true}},
+        .options = O_BIT(O_OF_NODE) | O_BIT(O_FROM) | O_BIT(O_PING_COUNT) | O_BIT(O_PING_INTERVAL) |
+                   READING,
+        .run = run_read,
+        .method = "ping",
+        .build = build_ping,
+        .view = &view_ping},
     {.name = "explain",
         .help = "explain a kind of object or one of its fields",
         .example = "karctl explain\nkarctl explain vlan\nkarctl explain vlan.tag",

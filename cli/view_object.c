@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/human.h"
+#include "cli/ping.h"
 #include "cli/view.h"
 
 /* --- cells ----------------------------------------------------------------------------------- */
@@ -262,6 +263,7 @@ static void lines_of_live(struct table *t, const struct value *live)
     lines_phrases(t, "routes", value_get(live, "routes"));
     line_mac_table(t, value_get(live, "mac_table"));
     lines_of_device(t, value_get(live, "device"));
+    lines_of_probes(t, live);
     lines_of_stats(t, value_get(live, "stats"));
 }
 

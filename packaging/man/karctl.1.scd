@@ -1013,6 +1013,16 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl why web1
 	```
 
+*karctl ping \[ADDRESS\] \[options\]*
+	Ping a gateway or any address, from an interface of any node.
+
+	Without ADDRESS: the gateway\. Ends with 1 when no reply came\.
+
+	```
+	karctl ping --from n2/storage
+	karctl ping fd00::1 --node n2 --count 20
+	```
+
 *karctl explain \[KIND\[\.FIELD\]\] \[options\]*
 	Explain a kind of object or one of its fields.
 
@@ -1108,6 +1118,15 @@ A change is checked as a whole before anything happens: all errors of all files 
 
 *\-\-for* _TIME_
 	How long: 1h (default), 30m; at most 7 days (168h).
+
+*\-\-from* _NAME_
+	Interface or object to send from; also NODE/NAME (default: as routes lead).
+
+*\-c*, *\-\-count* _N_
+	How many requests: 5 (default), up to 100.
+
+*\-\-interval* _TIME_
+	Between two requests: 200ms (default), 10ms to 1s.
 
 *\-\-read\-only*
 	The link's user may look, not change.

@@ -16,13 +16,15 @@ enum {
 
 struct echo_ask {
     char link[IFNAME_BYTES]; /* out of this interface and in by it; "": any */
-    struct ip from, to;      /* of one family */
+    struct ip from, to;      /* of one family; from may be none */
+    bool once;               /* a single request, waited for as long as several */
 };
 
 struct echo_answer {
     int error;        /* errno when no request could be sent, as the last one said; else 0 */
     bool heard;       /* an answer came */
     time_ms after_ms; /* how long it took */
+    int64_t rtt_us;   /* of the request that was answered */
 };
 
 struct echo {

@@ -13,7 +13,7 @@
 
 /* --- what is under way for somebody (changes/job.c, membership/init.c, watch.c) ------------- */
 
-enum task_type { TASK_JOB, TASK_WATCH, TASK_ERRAND, TASK_SURVEY };
+enum task_type { TASK_JOB, TASK_WATCH, TASK_ERRAND, TASK_SURVEY, TASK_PING };
 
 struct agent_task {
     enum task_type type;
@@ -123,6 +123,7 @@ struct agent {
     struct sampler *sampler;   /* monitor/sampler.h */
     struct watches *watches;   /* watch.c */
     struct errands *errands;   /* reply.c */
+    struct ping *pings;        /* query/ping.c: under way */
     struct survey *surveys;    /* peers/survey.c: under way */
 };
 

@@ -101,6 +101,15 @@ struct agent_why_ask {         /* copied */
     bool here;                 /* another node asks, for this one's part only */
 };
 
+/* Another node has answered within the 20 s of a question (gossip/call.h). */
+enum { API_PING_COUNT_MAX = 100, API_PING_MS_MAX = 15000 };
+
+struct agent_ping_ask {           /* for the call */
+    const char *node, *from, *to; /* each may be NULL */
+    unsigned count;
+    time_ms interval_ms;
+};
+
 struct agent_node_ask { /* copied */
     const char *name,
         *to; /* which node; rename: its name from now on; replace: by which, or NULL */
@@ -194,6 +203,8 @@ struct agent_api {
         void *ctx, const struct value *params, bool here, const struct agent_sink *sink);
     struct agent_task *(*vale_survey)(
         void *ctx, const struct agent_vale_ask *ask, const struct agent_sink *sink);
+    struct agent_task *(*ping)(
+        void *ctx, const struct agent_ping_ask *ask, const struct agent_sink *sink);
     /* The way to an address or a thing, and where it breaks. */
     struct agent_task *(*way_to)(
         void *ctx, const struct agent_why_ask *ask, const struct agent_sink *sink);

@@ -19,6 +19,7 @@ extern const struct method method_node_pause, method_node_remove, method_node_re
 extern const struct method method_token_create, method_token_list, method_token_revoke;
 extern const struct method method_object_list, method_object_show;
 extern const struct method method_overlay_hold;
+extern const struct method method_ping;
 extern const struct method method_schema;
 extern const struct method method_switch_macs;
 extern const struct method method_vale_list, method_vale_macs, method_vale_stats;

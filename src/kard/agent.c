@@ -41,6 +41,7 @@
 #include "agent/peers/survey.h"
 #include "agent/query/macs.h"
 #include "agent/query/objects.h"
+#include "agent/query/ping.h"
 #include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
@@ -86,6 +87,8 @@ static void forget(void *ctx, struct agent_task *task)
         errand_forget((struct errand *)task);
     else if (task->type == TASK_SURVEY)
         survey_forget((struct survey *)task);
+    else if (task->type == TASK_PING)
+        ping_forget(a, (struct ping *)task);
     else
         job_forget(a, (struct job *)task);
 }
@@ -138,6 +141,7 @@ static struct agent_api api_table(struct agent *a)
         .confirm = agent_confirm,
         .change = agent_change,
         .watch = agent_watch,
+        .ping = agent_ping,
         .way_to = agent_why,
         .forget = forget,
     };
@@ -213,6 +217,7 @@ static const struct part parts[] = {
     {.make = errands_make, .stop = errands_done, .done = errands_done},
     {.stop = surveys_done},
     {.make = agent_echoes_make, .done = agent_echoes_done},
+    {.work = pings_work, .deadline = pings_deadline, .stop = pings_stop},
     {.make = agent_dhcp_make, .load = agent_dhcp_load},
     {.make = agent_token_make, .load = agent_token_load},
     {.make = confirmations_make,

@@ -33,6 +33,7 @@ struct question {
     int fd;
     unsigned sent;
     time_ms began;
+    int64_t sent_ns[ECHO_REQUESTS];
     uint8_t body[BODY_BYTES];
     uv_poll_t poll;
     uv_timer_t timer;
@@ -116,20 +117,23 @@ static void send_request(struct question *q)
         p[3] = (uint8_t)sum;
     }
     endpoint_to_sockaddr(&(struct endpoint){.ip = q->ask.to}, &to);
+    q->sent_ns[q->sent - 1] = clock_monotonic_ns();
     ssize_t n = sendto(q->fd, p, sizeof(p), MSG_DONTWAIT | MSG_NOSIGNAL, (struct sockaddr *)&to,
         q->ask.to.family == 4 ? sizeof(struct sockaddr_in) : sizeof(struct sockaddr_in6));
     q->answer.error = n < 0 ? errno : 0;
 }
 
-/* A raw IPv4 socket gives the IP header too; its length is the packet's own word. */
-static bool is_answer(const struct question *q, const uint8_t *p, size_t n)
+/* A raw IPv4 socket gives the IP header too; its length is the packet's own word.
+ * Returns the number of the request that is answered; 0: none. */
+static unsigned answered(const struct question *q, const uint8_t *p, size_t n)
 {
     size_t head = q->ask.to.family == 4 && n > 0 ? (size_t)(p[0] & 15) * 4 : 0;
     uint8_t reply = q->ask.to.family == 4 ? ICMP_ECHOREPLY : ICMP6_ECHO_REPLY;
     if (n < head || n - head < HEAD_BYTES + BODY_BYTES)
-        return false;
-    return p[head] == reply && p[head + 1] == 0 &&
-           memcmp(p + head + HEAD_BYTES, q->body, BODY_BYTES) == 0;
+        return 0;
+    bool ours = p[head] == reply && p[head + 1] == 0 &&
+                memcmp(p + head + HEAD_BYTES, q->body, BODY_BYTES) == 0;
+    return ours && p[head + 7] <= q->sent ? p[head + 7] : 0;
 }
 
 static void on_readable(uv_poll_t *h, int status, int events)
@@ -143,7 +147,9 @@ static void on_readable(uv_poll_t *h, int status, int events)
         ssize_t n = recv(q->fd, p, sizeof(p), MSG_DONTWAIT);
         if (n < 0)
             return;
-        if (is_answer(q, p, (size_t)n)) {
+        unsigned seq = answered(q, p, (size_t)n);
+        if (seq) {
+            q->answer.rtt_us = (clock_monotonic_ns() - q->sent_ns[seq - 1] + 999) / 1000;
             q->answer.heard = true;
             q->answer.error = 0;
             question_answer(q);
@@ -154,7 +160,9 @@ static void on_readable(uv_poll_t *h, int status, int events)
 static void on_timer(uv_timer_t *t)
 {
     struct question *q = t->data;
-    if (q->fd < 0 || q->sent >= ECHO_REQUESTS)
+    if (q->fd >= 0) /* after a pause of the process timers run before sockets are read */
+        on_readable(&q->poll, 0, UV_READABLE);
+    if (q->fd < 0 || q->over || q->ask.once || q->sent >= ECHO_REQUESTS)
         question_answer(q);
     else
         send_request(q);
@@ -174,7 +182,8 @@ static int open_socket(const struct echo_ask *ask)
         return -1;
     ICMP6_FILTER_SETBLOCKALL(&only6);
     ICMP6_FILTER_SETPASS(ICMP6_ECHO_REPLY, &only6);
-    endpoint_to_sockaddr(&(struct endpoint){.ip = ask->from}, &from);
+    struct ip any = {.family = ask->to.family};
+    endpoint_to_sockaddr(&(struct endpoint){.ip = ask->from.family ? ask->from : any}, &from);
     if (setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, ask->link,
             (socklen_t)strnlen(ask->link, IFNAME_BYTES)) == 0 &&
         (v4 ? setsockopt(fd, SOL_RAW, ICMP_FILTER, &only4, sizeof(only4))
@@ -207,7 +216,9 @@ static void start(void *ctx, uint64_t number, const struct echo_ask *ask)
         q->poll.data = q;
         uv_poll_start(&q->poll, UV_READABLE, on_readable);
         send_request(q);
-        uv_timer_start(&q->timer, on_timer, ECHO_EACH_MS, ECHO_EACH_MS);
+        uv_update_time(e->loop);
+        uv_timer_start(&q->timer, on_timer, ask->once ? ECHO_REQUESTS * ECHO_EACH_MS : ECHO_EACH_MS,
+            ECHO_EACH_MS);
         return;
     }
     q->answer.error = errno;

@@ -75,6 +75,9 @@ static const struct field cluster_fields[] = {
      .help = "most virtual switches on one node, those of overlays included"},
     {"vlan_tags_unique", F_ENUM, 0, .of = tag_scopes, DEFAULT_TEXT("node"),
      .help = "where a VLAN tag may be used once: on a node, or on each parent of a node"},
+    {"probe_targets", F_IP, LIST,
+     .help = "addresses beyond the gateways, pinged through one that does not answer (the first four that its "
+             "route leads to); if one answers, the interface is active"},
     END_OF_FIELDS,
 };
 

@@ -356,6 +356,7 @@ if behaviour cluster switches_per_node_max; then
     karctl cluster set --switches-per-node-max 100 --yes >/dev/null 2>&1
     sweep
 fi
+tested[cluster.probe_targets]=1 # needs a router: ping_test.sh
 behaviour cluster vlan_tags_unique # rules_test; on the kernel:
 if [ $has_vlan = 1 ]; then
     apply "$(doc vlan t110 '{"parent":"eth1","tag":110}')" "$(doc vlan u110 '{"parent":"eth2","tag":110}')"

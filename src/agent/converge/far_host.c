@@ -9,6 +9,7 @@
 #include "base/mem.h"
 
 enum { PING_EACH_MS = 1000, PING_SILENT_MS = 3000 }; /* and one that has not answered */
+enum { MEASURE_EACH_MS = 10000 }; /* and a second for each host: under one ping a second in all */
 
 struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const struct ip *to)
 {
@@ -39,6 +40,7 @@ void far_hosts_sweep(struct agent *a)
         if (used)
             continue;
         echo_forget(a, h->ping);
+        echo_forget(a, h->measuring);
         map_remove(all, &h->ask, sizeof(h->ask));
         free(h);
     }
@@ -51,6 +53,8 @@ static void on_answer(void *ctx, const struct echo_answer *answer)
     if (!answer->heard && answer->error != 0)
         return; /* nothing was sent */
     h->told = agent_now(h->agent);
+    h->measured = h->told;
+    h->rtt_us = answer->rtt_us;
     h->answers = answer->heard;
     h->ever_answered |= answer->heard;
 }
@@ -63,4 +67,20 @@ void far_host_ping(struct far_host *h)
     h->ping = echo_begin(h->agent, &h->ask, on_answer, h);
     if (h->ping)
         h->ping_at = now + (h->answers ? PING_EACH_MS : PING_SILENT_MS);
+}
+
+static void on_measured(void *ctx, const struct echo_answer *answer)
+{
+    struct far_host *h = ctx;
+    h->measuring = 0;
+    h->rtt_us = answer->rtt_us;
+}
+
+void far_host_measure(struct far_host *h, time_ms now)
+{
+    time_ms each = MEASURE_EACH_MS + (time_ms)h->agent->tunnels->hosts.n * 1000;
+    if (h->ping || h->measuring || now - h->measured < each)
+        return;
+    h->measured = now;
+    h->measuring = echo_begin(h->agent, &h->ask, on_measured, h);
 }

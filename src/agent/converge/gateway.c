@@ -1,7 +1,8 @@
 /* gateway.c: pings the gateways that this node's routes lead through, in turn.
  *
  * One that never answered may drop pings: only one that did, or of which the kernel says that it is
- * not on its link, is called silent. */
+ * not on its link, is called silent. Where the cluster has external targets that the route leads
+ * to, they decide instead whenever the gateway does not answer. */
 #include "agent/converge/gateway.h"
 
 #include <errno.h>
@@ -14,6 +15,7 @@
 #include "agent/converge/reachability.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "schema/hop.h"
 
 struct gateways {
     struct gateway **v;
@@ -27,6 +29,14 @@ void gateways_make(struct agent *a)
     a->gateways = MEM_NEW(struct gateways);
 }
 
+struct target {
+    struct gateway *gateway;
+    struct ip ip;
+    uint64_t ping; /* under way; 0: none */
+    bool known;    /* `last` is there */
+    struct echo_answer last;
+};
+
 struct gateway {
     struct agent *agent;
     object_id object;
@@ -34,11 +44,25 @@ struct gateway {
     uint64_t ping; /* under way; 0: none */
     time_ms at;    /* of the next one */
     bool ever_answered, silent;
-    bool shares; /* the packets with others: the route goes on without it */
+    bool shares;               /* the packets with others: the route goes on without it */
+    struct prefix dst, subnet; /* of its route; of our address beside it */
+    struct echo_answer last;
+    time_ms since;      /* wall: it answers, or does not */
+    int64_t sent, lost; /* checks */
+    struct target targets[GATEWAY_TARGETS_MAX];
+    size_t targets_n;
 };
+
+static void targets_forget(struct gateway *g)
+{
+    for (size_t i = 0; i < g->targets_n; i++)
+        echo_forget(g->agent, g->targets[i].ping);
+    g->targets_n = 0;
+}
 
 static void gateway_free(struct gateway *g)
 {
+    targets_forget(g);
     echo_forget(g->agent, g->ping);
     free(g);
 }
@@ -46,12 +70,13 @@ static void gateway_free(struct gateway *g)
 /* --- which there are -------------------------------------------------------------------------- */
 
 /* Our address in the gateway's subnet. */
-static struct ip address_beside(const struct netstate *s, const char *link, const struct ip *via)
+static struct prefix address_beside(
+    const struct netstate *s, const char *link, const struct ip *via)
 {
     for (size_t i = 0; i < s->addrs.n; i++)
         if (strcmp(s->addrs.v[i].link, link) == 0 && prefix_contains(&s->addrs.v[i].prefix, via))
-            return s->addrs.v[i].prefix.ip;
-    return (struct ip){0};
+            return s->addrs.v[i].prefix;
+    return (struct prefix){0};
 }
 
 static struct gateway *gateway_known(struct gateways *was, const struct gateway *g)
@@ -75,7 +100,8 @@ static void gateway_add(
     struct gateway g = {
         .agent = a, .object = r->owner, .ask = {.to = h->via}, .shares = r->more_n > 0};
     memcpy(g.ask.link, h->link, sizeof(g.ask.link));
-    g.ask.from = address_beside(actual, h->link, &h->via);
+    g.subnet = address_beside(actual, h->link, &h->via);
+    g.ask.from = g.subnet.ip;
     if (ID_IS_ZERO(&r->owner) || h->via.family == 0 || g.ask.from.family == 0 ||
         reconcile_status(a->converge->reconcile, &r->owner, NULL, NULL) != OBJ_ACTIVE)
         return;
@@ -85,6 +111,8 @@ static void gateway_add(
         x->at = agent_now(a) + (time_ms)(l->n % 16) * GATEWAY_EACH_MS / 16;
     }
     x->shares = g.shares;
+    x->subnet = g.subnet;
+    x->dst = r->table == TABLE_MAIN ? r->dst : (struct prefix){0}; /* pings take no other table */
     VEC_PUSH(l, x);
 }
 
@@ -110,15 +138,70 @@ void gateways_refresh(struct agent *a)
 
 /* --- pings ------------------------------------------------------------------------------------ */
 
+static void set_silent(struct gateway *g, bool silent)
+{
+    g->agent->gateways->news |= silent != g->silent;
+    g->silent = silent;
+}
+
+static void target_answered(void *ctx, const struct echo_answer *answer)
+{
+    struct target *t = ctx;
+    struct gateway *g = t->gateway;
+    bool silent = true;
+    t->ping = 0;
+    t->known = true;
+    t->last = *answer;
+    for (size_t i = 0; i < g->targets_n; i++) {
+        if (g->targets[i].ping)
+            return;
+        silent &= !g->targets[i].last.heard;
+    }
+    set_silent(g, silent);
+}
+
+/* An answer from our own subnet, or through another router of the route, would prove nothing. */
+static bool leads_to(const struct gateway *g, const struct ip *ip)
+{
+    return !g->shares && prefix_contains(&g->dst, ip) && !prefix_contains(&g->subnet, ip);
+}
+
+static void targets_ping(struct gateway *g)
+{
+    size_t cursor = 0, before = g->targets_n;
+    const struct object *cluster = intent_each(g->agent->intent, KIND_CLUSTER, &cursor);
+    const struct value *all = cluster ? object_value(cluster, "probe_targets", NULL) : NULL;
+    struct echo_ask ask = g->ask;
+    targets_forget(g);
+    for (size_t i = 0; all && i < all->n && g->targets_n < GATEWAY_TARGETS_MAX; i++) {
+        struct target *t = &g->targets[g->targets_n];
+        if (ip_parse(all->v[i]->s, &ask.to) < 0 || !leads_to(g, &ask.to))
+            continue;
+        if (g->targets_n++ >= before || ip_cmp(&t->ip, &ask.to) != 0)
+            *t = (struct target){.gateway = g, .ip = ask.to};
+        t->ping = echo_begin(g->agent, &ask, target_answered, t);
+    }
+}
+
 static void ping_answered(void *ctx, const struct echo_answer *answer)
 {
     struct gateway *g = ctx;
     bool gone = g->ever_answered || answer->error == EHOSTUNREACH;
-    bool silent = !answer->heard && gone && (answer->error == 0 || answer->error == EHOSTUNREACH);
+    bool lost = !answer->heard && (answer->error == 0 || answer->error == EHOSTUNREACH);
     g->ping = 0;
     g->ever_answered |= answer->heard;
-    g->agent->gateways->news |= silent != g->silent;
-    g->silent = silent;
+    if (answer->heard || lost) { /* else nothing could be sent */
+        if (g->sent++ == 0 || g->last.heard != answer->heard)
+            g->since = agent_wall(g->agent);
+        g->lost += lost;
+        g->last = *answer;
+    }
+    if (lost)
+        targets_ping(g);
+    else
+        targets_forget(g);
+    if (g->targets_n == 0)
+        set_silent(g, lost && gone);
 }
 
 time_ms gateways_deadline(const struct agent *a)
@@ -164,6 +247,38 @@ void gateways_judge(struct agent *a)
                 g->ask.link));
         health_note(a, &g->object, g->shares ? OBJ_DEGRADED : OBJ_NO_CONNECTIVITY, &e);
     }
+}
+
+static struct value *result_value(const struct ip *ip, bool known, const struct echo_answer *last)
+{
+    char text[IP_TEXT];
+    struct value *v = value_map();
+    value_set_text(v, "address", ip_format(ip, text));
+    value_set_text(v, "state", !known ? "unknown" : last->heard ? "answers" : "silent");
+    if (last->heard)
+        value_set_int(v, "rtt_us", last->rtt_us);
+    return v;
+}
+
+struct value *gateways_value(const struct agent *a, const object_id *object)
+{
+    struct value *list = NULL;
+    for (size_t i = 0; i < a->gateways->n; i++) {
+        const struct gateway *g = a->gateways->v[i];
+        if (!ID_EQ(&g->object, object))
+            continue;
+        list = list ? list : value_list();
+        struct value *v = value_add(list, result_value(&g->ask.to, g->sent > 0, &g->last));
+        value_set_text(v, "interface", g->ask.link);
+        value_set(v, "since", g->sent ? time_value(g->since) : NULL);
+        value_set_int(v, "sent", g->sent);
+        value_set_int(v, "lost", g->lost);
+        value_set_text(v, "class", object_state_text(g->silent ? OBJ_NO_CONNECTIVITY : OBJ_ACTIVE));
+        struct value *targets = g->targets_n ? value_set(v, "targets", value_list()) : NULL;
+        for (const struct target *t = g->targets; t < g->targets + g->targets_n; t++)
+            value_add(targets, result_value(&t->ip, t->known, &t->last));
+    }
+    return list;
 }
 
 void gateways_done(struct agent *a)

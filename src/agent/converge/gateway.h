@@ -4,11 +4,14 @@
 
 #include <stdbool.h>
 
+#include "base/id.h"
 #include "base/time.h"
+#include "schema/value.h"
 
 struct agent;
 
-enum { GATEWAY_EACH_MS = 3000 }; /* each is pinged so often; silent ones are told a second later */
+enum { GATEWAY_EACH_MS = 3000 };  /* each is pinged so often; silent ones are told a second later */
+enum { GATEWAY_TARGETS_MAX = 4 }; /* external targets tried through one gateway */
 
 void gateways_make(struct agent *a);
 /* Which gateways there are now. */
@@ -18,6 +21,8 @@ bool gateways_look(struct agent *a);
 /* When it looks again. */
 time_ms gateways_deadline(const struct agent *a);
 void gateways_judge(struct agent *a);
+/* `gateways` of an object's `live` (docs/api.md), the caller's; NULL: it has none. */
+struct value *gateways_value(const struct agent *a, const object_id *object);
 void gateways_done(struct agent *a);
 
 #endif

@@ -14,8 +14,10 @@
 
 #include <stdbool.h>
 
+#include "base/id.h"
 #include "base/map.h"
 #include "base/time.h"
+#include "schema/value.h"
 
 struct agent;
 
@@ -36,6 +38,8 @@ bool tunnels_look(struct agent *a);
 time_ms tunnels_deadline(const struct agent *a);
 /* Notes what is wrong. */
 void tunnels_judge(struct agent *a);
+/* `ends` of an overlay's `live` (docs/api.md), the caller's; NULL: its tunnel is not here. */
+struct value *tunnel_ends_value(const struct agent *a, const object_id *overlay);
 void tunnels_done(struct agent *a);
 
 #endif

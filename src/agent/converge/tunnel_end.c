@@ -69,6 +69,7 @@ static bool class_look(struct tunnel_end *e, time_ms now)
         e->class = e->deaf_since && e->heard - e->deaf_since >= DEAF_MS ? END_DEAF : END_WELL;
         if (e->host->ping_at == 0)
             far_host_ping(e->host); /* once, to know what silence would mean */
+        far_host_measure(e->host, now);
         return e->class != was;
     }
     far_host_ping(e->host);
@@ -96,6 +97,37 @@ bool end_look(struct tunnel_end *e, time_ms now)
 }
 
 /* --- in words --------------------------------------------------------------------------------- */
+
+/* An end that says no hello is known by pings alone. */
+static const char *state_text(const struct tunnel_end *e, time_ms now)
+{
+    static const char *const faults[END_CLASSES] = {
+        [END_SILENT] = "silent", [END_UNCARRIED] = "not-carried", [END_DEAF] = "one-way"};
+    bool reached = e->is_member ? e->mtu && now - e->heard < HELLO_SILENT_MS : e->host->rtt_us > 0;
+    return e->class != END_WELL ? faults[e->class] : reached ? "reached" : "unknown";
+}
+
+struct value *tunnel_ends_value(const struct agent *a, const object_id *overlay)
+{
+    const struct tunnel *t = map_get(&a->tunnels->by_overlay, overlay->b, ID_BYTES);
+    struct value *list = t ? value_list() : NULL;
+    time_ms now = agent_now(a);
+    char text[IP_TEXT];
+    for (size_t i = 0; t && i < t->n; i++) {
+        const struct tunnel_end *e = t->v[i];
+        struct value *v = value_add(list, value_map());
+        value_set_text(v, "node", e->is_member ? members_name(a->members, &e->node) : NULL);
+        value_set_text(v, "address", ip_format(&e->at, text));
+        value_set_text(v, "state", state_text(e, now));
+        if (e->host->rtt_us)
+            value_set_int(v, "rtt_us", e->host->rtt_us);
+        if (e->mtu) {
+            value_set_int(v, "heard_ms", now - e->heard);
+            value_set_int(v, "mtu", e->mtu);
+        }
+    }
+    return list;
+}
 
 static void tell(const struct agent *a, const struct tunnel *t, const struct tunnel_end *e,
     size_t others, struct err *ret)

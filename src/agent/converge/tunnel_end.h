@@ -25,6 +25,9 @@ struct far_host {
     bool answers;       /* the last one */
     bool ever_answered; /* any: silence means something */
     bool used;
+    int64_t rtt_us;     /* of the last ping; 0: it was not answered */
+    uint64_t measuring; /* a ping under way that only renews rtt_us; 0: none */
+    time_ms measured;
 };
 
 struct tunnel_end {
@@ -70,6 +73,8 @@ struct tunnels {
 struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const struct ip *to);
 /* Unless it was pinged a moment ago. */
 void far_host_ping(struct far_host *h);
+/* Renews its round-trip time when that is old. */
+void far_host_measure(struct far_host *h, time_ms now);
 /* Forgets those that no tunnel has used since the last time. */
 void far_hosts_sweep(struct agent *a);
 

@@ -30,6 +30,7 @@ static const struct {
     {"object.list", false},
     {"object.show", false},
     {"overlay.hold", false},
+    {"ping", false},
     {"rates", false},
     {"switch.macs", false},
     {"token.list", false},

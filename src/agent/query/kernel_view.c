@@ -9,6 +9,8 @@
 
 #include "agent/changes/mtu.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/gateway.h"
+#include "agent/converge/tunnel.h"
 #include "agent/query/macs.h"
 #include "base/mem.h"
 
@@ -310,9 +312,14 @@ struct value *live_object(const struct agent *a, const struct live *l, const str
 {
     struct value *v = value_map();
     const struct netlink *link = intent_on_node(a->intent, o, a->node) ? link_main(a, l, o) : NULL;
+    struct value *gateways = gateways_value(a, &o->id);
+    if (!link && gateways) /* a route */
+        value_set(value_set(v, a->node, value_map()), "gateways", gateways);
     if (!link)
         return v;
     struct value *here = value_set(v, a->node, live_link(l, link));
+    value_set(here, "gateways", gateways);
+    value_set(here, "ends", tunnel_ends_value(a, &o->id));
     if (o->kind == KIND_PORT)
         value_set(here, "guest", mtu_of_guest(a, &l->state, link));
     if (o->kind == KIND_OVERLAY)

@@ -1,0 +1,25 @@
+/* ping.h: the pings that users ask for. */
+#ifndef KAR_AGENT_QUERY_PING_H
+#define KAR_AGENT_QUERY_PING_H
+
+#include "agent/state.h"
+
+/* Together a quarter of ECHO_ASKED_MAX: the rest is kept for health checks. */
+enum { PINGS_MAX = 8, PING_UNANSWERED_MAX = 8 };
+
+/* The API's function. */
+struct agent_task *agent_ping(
+    void *ctx, const struct agent_ping_ask *ask, const struct agent_sink *sink);
+
+void ping_forget(struct agent *a, struct ping *p);
+bool pings_work(struct agent *a);
+time_ms pings_deadline(const struct agent *a);
+/* Ends all of them with an error. */
+void pings_stop(struct agent *a);
+
+/* ping_path.c: interface, source and destination of a request, in the kernel `s`.
+ * Errors: ERR_NOT_FOUND, ERR_FIELD_TYPE, ERR_FIELD_MISSING. */
+int ping_path(const struct agent *a, const struct netstate *s, const struct agent_ping_ask *ask,
+    struct echo_ask *ret, struct err *e);
+
+#endif
