@@ -102,6 +102,44 @@ static void cell_addresses(struct table *t, const struct row *r, const char *arg
     buf_done(&b);
 }
 
+/* "leaf-1 port swp7" */
+static const char *neighbor_title(const struct value *neighbor, struct err_text *ret)
+{
+    const char *name = value_get_text(neighbor, "system"), *port = value_get_text(neighbor, "port");
+
+    name = name ? name : value_get_text(neighbor, "chassis");
+    return err_text_format(ret, "%s port %s", name ? name : "?", port ? port : "?");
+}
+
+static void cell_neighbor(struct table *t, const struct row *r, const char *member)
+{
+    const struct value *list = value_get(r->thing, member);
+    size_t n = value_is(list, VALUE_LIST) ? list->n : 0;
+    struct err_text text;
+
+    if (n > 1)
+        table_printf(t, STYLE_PLAIN, "%s and %zu more", neighbor_title(list->v[0], &text), n - 1);
+    else
+        table_add(t, STYLE_PLAIN, n ? neighbor_title(list->v[0], &text) : "");
+}
+
+static void lines_of_neighbors(struct table *t, const struct value *list)
+{
+    struct err_text text;
+
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        const struct value *v = list->v[i];
+        line_add(t, "neighbor", STYLE_PLAIN, neighbor_title(v, &text));
+        line_value(t, "  chassis", value_get(v, "chassis"), NULL);
+        line_value(t, "  system", value_get(v, "description"), NULL);
+        line_value(t, "  port", value_get(v, "port_description"), NULL);
+        line_value(t, "  address", value_get(v, "address"), NULL);
+        line_value(t, "  native vlan", value_get(v, "vlan"), NULL);
+        line_value(t, "  vlans", value_get(v, "vlans"), NULL);
+        line_value(t, "  heard", value_get(v, "age_s"), "s ago");
+    }
+}
+
 static const struct column nic_columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"TYPE", COL_MAYBE, cell_type, NULL},
@@ -119,6 +157,7 @@ static const struct column nic_columns[] = {
     {"RX", COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},
     {"TX", COL_WIDE | COL_RIGHT, cell_bytes, "tx_bytes"},
     {"EDITABLE", COL_WIDE, cell_editable, NULL},
+    {"NEIGHBOR", COL_MAYBE | COL_SPARE, cell_neighbor, "neighbors"},
     {"USED BY", 0, cell_used_by, NULL},
     {NULL},
 };
@@ -171,6 +210,7 @@ static void print_nic(struct screen *s, const struct value *nic)
     users_to_words(nic, &users);
     line_add(&t, "used by", STYLE_PLAIN, buf_cstr(&users));
     line_value(&t, "set by kar", value_get(value_get(nic, "settings"), "spec"), NULL);
+    lines_of_neighbors(&t, value_get(nic, "neighbors"));
     lines_of_stats(&t, value_get(nic, "stats"));
     lines_print(s, &t);
     buf_done(&users);

@@ -10,6 +10,7 @@
 #include "agent/echo.h"
 #include "agent/hello.h"
 #include "agent/host.h"
+#include "agent/lldp.h"
 #include "agent/network.h"
 #include "agent/vale_driver.h"
 #include "api/agent.h"
@@ -41,6 +42,8 @@ struct agent_options {
     const struct echo *echo;
     /* Through tunnels; must outlive the agent. NULL: tunnels are not watched. */
     const struct hello_wire *hello;
+    /* Must outlive the agent. NULL: NICs have no neighbors. */
+    const struct lldp_wire *lldp;
     /* To the back ends of fast switches; must outlive the agent. NULL: vales stay blocked. */
     const struct vale_driver *vale;
     /* Of address_linux.h, or a test's, called with clock.ctx. NULL: nothing is known. */

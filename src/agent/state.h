@@ -104,9 +104,10 @@ struct agent {
     struct gateways *gateways;
     struct duplicates *duplicates;
     struct lacp_watch *lacp;
-    struct checking *checking; /* changes/preflight.h */
-    uint64_t moves;            /* how often intent or ledger changed */
-    bool removed;              /* from the cluster: the kernel is left as it is */
+    struct neighbors *neighbors; /* neighbors.c */
+    struct checking *checking;   /* changes/preflight.h */
+    uint64_t moves;              /* how often intent or ledger changed */
+    bool removed;                /* from the cluster: the kernel is left as it is */
     struct pause pause;
     time_ms pause_at;           /* the wall clock is looked at again */
     time_ms pause_cut;          /* wall: the pause until then ended with a reboot */

@@ -36,6 +36,7 @@
 #include "agent/membership/token.h"
 #include "agent/monitor/monitor.h"
 #include "agent/monitor/sampler.h"
+#include "agent/neighbors.h"
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
 #include "agent/peers/survey.h"
@@ -218,6 +219,7 @@ static const struct part parts[] = {
     {.stop = surveys_done},
     {.make = agent_echoes_make, .done = agent_echoes_done},
     {.work = pings_work, .deadline = pings_deadline, .stop = pings_stop},
+    {.make = neighbors_make, .done = neighbors_free},
     {.make = agent_dhcp_make, .load = agent_dhcp_load},
     {.make = agent_token_make, .load = agent_token_load},
     {.make = confirmations_make,

@@ -59,6 +59,7 @@ struct loop {
     struct dhcp *dhcp;
     struct transport *transport;
     struct echo_uv *echo;
+    struct lldp_uv *lldp;
     uv_poll_t store_poll, kernel_poll, vale_poll;
     uv_timer_t timer, watchdog, trim;
     uv_signal_t term, intr, hup;
@@ -86,6 +87,7 @@ static void loop_stop(struct loop *l)
     server_unix_close(l->server);
     transport_stop(l->transport);
     echo_uv_stop(l->echo);
+    lldp_uv_stop(l->lldp);
     if (l->dhcp != NULL)
         dhcp_close(l->dhcp);
     uv_handle_t *own[] = {(uv_handle_t *)&l->store_poll, (uv_handle_t *)&l->kernel_poll,
@@ -329,7 +331,8 @@ static void work_until_stopped(struct loop *l)
 
 int loop_run(const struct loop_options *opt, struct err *e)
 {
-    struct loop l = {.agent = opt->agent, .transport = opt->transport, .echo = opt->echo};
+    struct loop l = {
+        .agent = opt->agent, .transport = opt->transport, .echo = opt->echo, .lldp = opt->lldp};
     struct server_unix_options server = opt->server;
     server.in_turns = true;
     int r = uv_loop_init(&l.uv);
@@ -352,6 +355,7 @@ int loop_run(const struct loop_options *opt, struct err *e)
             &(struct transport_sink){
                 .ctx = opt->agent, .datagram = on_network_datagram, .stream = on_network_stream});
         echo_uv_start(opt->echo, &l.uv, on_echoed, &l);
+        lldp_uv_start(opt->lldp, &l.uv, opt->agent);
         log_line(LOG_INFO, "listening at %s", opt->server.path);
         work_until_stopped(&l);
     }

@@ -5,6 +5,7 @@
 #include "agent/agent.h"
 #include "api/server_unix_uv.h"
 #include "kard/echo_uv.h"
+#include "kard/lldp_uv.h"
 #include "kard/transport_uv.h"
 #include "kard/web_uv.h"
 
@@ -14,6 +15,7 @@ struct loop_options {
     struct kernel *kernel;
     struct transport *transport; /* to the other nodes */
     struct echo_uv *echo;
+    struct lldp_uv *lldp;
     int vale_fd; /* readable when the back ends of fast switches have news */
     struct server_unix_options server;
     struct web_options web;

@@ -189,7 +189,7 @@ static int kernel_open(struct kernel **ret, struct err *e)
 
 static int start_agent(const struct paths *p, const struct config *c, const struct host *host,
     const struct hello_wire *hello, const struct vale_thread *vale, struct loop_options *ret,
-    struct err *e) /* ret->transport and ret->echo are there */
+    struct err *e) /* transport, echo and lldp of ret are there */
 {
     static char boot[BOOT_ID_BYTES]; /* as long as the agent */
     struct agent_options opt = {
@@ -201,6 +201,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .network = transport_network(ret->transport),
         .echo = echo_uv_interface(ret->echo),
         .hello = hello,
+        .lldp = lldp_uv_wire(ret->lldp),
         .vale = vale_thread_driver(vale),
         .duplicates = address_duplicates,
         .mtu_to = address_mtu_to,
@@ -245,6 +246,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
     struct loop_options loop = {
         .transport = transport_new(c),
         .echo = echo_uv_new(),
+        .lldp = lldp_uv_new(),
         .server = {.path = p->socket,
             .group = c->group[0] ? c->group : NULL,
             .read_group = c->read_group[0] ? c->read_group : NULL},
@@ -265,6 +267,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
     vale_thread_close(vale);
     transport_free(loop.transport);
     echo_uv_free(loop.echo);
+    lldp_uv_free(loop.lldp);
     hello_linux_free(hello);
     host_linux_free(host);
     return r;

@@ -144,7 +144,7 @@ kernel_snapshot() {
             | {local, prefixlen, scope}] | sort_by(.local)}) | sort_by(.ifname)),
         (.[2] | map(select(.type != "multicast" and (.dst | test("^(fe80|ff00)") | not)))
             | map(.flags -= ["linkdown", "dead"]) | sort_by(.dst, .dev, .gateway)),
-        (.[3] | map(select(.state == "permanent" and (.mac | test("^(33:33|01:00)") | not)))
+        (.[3] | map(select(.state == "permanent" and (.mac | test("^(33:33|01:00|01:80:c2)") | not)))
             | sort_by(.ifname, .mac, .dst)),
         (.[4] | sort_by(.ifname))' <<<"$lists"
 }

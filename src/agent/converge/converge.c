@@ -25,6 +25,7 @@
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vnis.h"
+#include "agent/neighbors.h"
 #include "agent/state.h"
 #include "base/be64.h"
 #include "base/mem.h"
@@ -421,6 +422,7 @@ static bool do_dump(struct agent *a)
         return false;
     watch_nics(a, reconcile_actual(a->converge->reconcile), &actual);
     agent_vnis_kernel(a, &actual);
+    neighbors_kernel(a, &actual);
     render_again(a, &actual);
     a->converge->fresh_actual = true;
     strangers_done(&a->converge->strangers);

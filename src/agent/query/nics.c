@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "agent/converge/management.h"
+#include "agent/neighbors.h"
 #include "agent/query/kernel_view.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
@@ -138,6 +139,7 @@ static struct value *nic_value(struct agent *a, const struct live *live,
         value_set_text(v, "duplex", nic_duplex_text(nic.duplex));
     set_made(v, &live->state, l, &nic.made);
     value_set(v, "addresses", live_addresses(live, nic.name));
+    value_set(v, "neighbors", neighbors_value(a, l->index));
     set_mtu(v, &nic);
     value_set_bool(v, "management", is_management(a, &live->state, nic.name));
     value_set(v, "used_by", used_by(a, l));

@@ -1,0 +1,133 @@
+/* lldp_uv.c: one packet socket for the LLDP frames of all NICs (packet(7)).
+ *
+ * Happy path: the socket is bound to the EtherType, so other traffic costs nothing, and only a
+ * frame wakes the agent. Bridges and bonds pass link-local frames up; PACKET_ORIGDEV names the
+ * member that received one. A socket filter drops those of guests' ports.
+ *
+ * Failure modes: without CAP_NET_RAW there are no neighbors, logged once. Of a flood READS_MAX
+ * frames are read every REST_MS, and the kernel drops the rest. */
+#include "kard/lldp_uv.h"
+
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/if_packet.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/log.h"
+#include "base/mem.h"
+
+enum { FRAME_BYTES = 9216, READS_MAX = 64, REST_MS = 100 };
+
+struct lldp_uv {
+    struct lldp_wire wire;
+    int fd;              /* -1: none */
+    struct agent *agent; /* NULL: the handles are not open */
+    uv_poll_t poll;
+    uv_timer_t rest;
+    struct lldp_link links[LLDP_LINKS_MAX];
+    size_t links_n;
+};
+
+/* The membership ends with the socket or the interface. It fails where a link is not Ethernet. */
+static void join_once(const struct lldp_uv *l, uint32_t link)
+{
+    struct packet_mreq group = {.mr_ifindex = (int)link,
+        .mr_type = PACKET_MR_MULTICAST,
+        .mr_alen = sizeof(struct mac),
+        .mr_address = LLDP_GROUP};
+    for (size_t i = 0; i < l->links_n; i++)
+        if (l->links[i].index == link)
+            return;
+    (void)setsockopt(l->fd, SOL_PACKET, PACKET_ADD_MEMBERSHIP, &group, sizeof(group));
+}
+
+static void listen_on(void *ctx, const struct lldp_link *v, size_t n)
+{
+    struct lldp_uv *l = ctx;
+    struct sock_filter code[2 * LLDP_LINKS_MAX + 2] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_IFINDEX))};
+    struct sock_fprog program = {.len = 1, .filter = code};
+    if (l->fd < 0)
+        return;
+    for (size_t i = 0; i < n; i++) {
+        code[program.len++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ, v[i].index, 0, 1);
+        code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET, FRAME_BYTES);
+        if (v[i].filters)
+            join_once(l, v[i].index);
+    }
+    code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET, 0);
+    if (setsockopt(l->fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0)
+        log_line(LOG_WARN, "cannot choose the interfaces for LLDP: %s", strerror(errno));
+    memcpy(l->links, v, n * sizeof(*v));
+    l->links_n = n;
+}
+
+static void on_rested(uv_timer_t *t);
+
+static void on_readable(uv_poll_t *h, int status, int events)
+{
+    struct lldp_uv *l = h->data;
+    uint8_t frame[FRAME_BYTES];
+    (void)status, (void)events;
+    for (int i = 0; i < READS_MAX; i++) {
+        struct sockaddr_ll from = {0};
+        socklen_t from_n = sizeof(from);
+        ssize_t n = recvfrom(l->fd, frame, sizeof(frame), 0, (struct sockaddr *)&from, &from_n);
+        if (n < 0)
+            break;
+        if (from.sll_pkttype == PACKET_MULTICAST)
+            agent_lldp_frame(l->agent, (uint32_t)from.sll_ifindex, frame, (size_t)n);
+    }
+    uv_poll_stop(h);
+    uv_timer_start(&l->rest, on_rested, REST_MS, 0);
+}
+
+static void on_rested(uv_timer_t *t)
+{
+    struct lldp_uv *l = t->data;
+    uv_poll_start(&l->poll, UV_READABLE, on_readable);
+}
+
+struct lldp_uv *lldp_uv_new(void)
+{
+    const int on = 1;
+    struct lldp_uv *l = MEM_NEW(struct lldp_uv);
+    l->wire = (struct lldp_wire){.ctx = l, .listen = listen_on};
+    l->fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(LLDP_ETHERTYPE));
+    if (l->fd < 0 || setsockopt(l->fd, SOL_PACKET, PACKET_ORIGDEV, &on, sizeof(on)) < 0)
+        log_line(LOG_WARN, "cannot listen for LLDP neighbors: %s", strerror(errno));
+    return l;
+}
+
+const struct lldp_wire *lldp_uv_wire(const struct lldp_uv *l)
+{
+    return &l->wire;
+}
+
+void lldp_uv_start(struct lldp_uv *l, uv_loop_t *loop, struct agent *agent)
+{
+    if (l->fd < 0 || uv_poll_init(loop, &l->poll, l->fd) < 0)
+        return;
+    uv_timer_init(loop, &l->rest);
+    l->agent = agent;
+    l->poll.data = l->rest.data = l;
+    uv_poll_start(&l->poll, UV_READABLE, on_readable);
+}
+
+void lldp_uv_stop(struct lldp_uv *l)
+{
+    if (!l->agent)
+        return;
+    l->agent = NULL;
+    uv_close((uv_handle_t *)&l->poll, NULL);
+    uv_close((uv_handle_t *)&l->rest, NULL);
+}
+
+void lldp_uv_free(struct lldp_uv *l)
+{
+    if (l->fd >= 0)
+        close(l->fd);
+    free(l);
+}
