@@ -344,6 +344,35 @@ static void print_history(struct screen *s, const struct value *history)
     table_done(&t);
 }
 
+/* -o wide: every field, with whether and to what it can be set. */
+static void print_fields(struct screen *s, const struct kind_info *kind, const struct value *spec)
+{
+    static const char *const titles[] = {"FIELD", "WRITABLE", "VALUE", "DEFAULT", "POSSIBLE", NULL};
+    struct table t = TABLE_INIT;
+
+    for (size_t i = 0; titles[i]; i++)
+        table_add_column(&t, titles[i], false, false);
+    for (const struct field *f = kind->fields; f->name; f++) {
+        const struct value *v = value_get(spec, f->name);
+        struct buf value = BUF_INIT, possible = BUF_INIT;
+        if (v && f->type == F_STRUCT)
+            buf_add_str(&value, "see above");
+        else
+            value_to_words(v ? v : f->otherwise_value, ",", &value);
+        schema_type_text(f, &possible);
+        table_add(&t, STYLE_PLAIN, f->name);
+        table_add(&t, STYLE_PLAIN, f->flags & (FIELD_IMMUTABLE | FIELD_READ_ONLY) ? "no" : "yes");
+        table_add(&t, STYLE_PLAIN, buf_cstr(&value));
+        table_add(&t, STYLE_PLAIN, f->otherwise);
+        table_add(&t, STYLE_PLAIN, buf_cstr(&possible));
+        buf_done(&value);
+        buf_done(&possible);
+    }
+    screen_printf(s, "\n");
+    table_print(&t, s, true, 2);
+    table_done(&t);
+}
+
 static void print_object(struct screen *s, const struct value *object)
 {
     const char *kind_name = value_get_text(object, "kind"), *name = value_get_text(object, "name");
@@ -373,6 +402,8 @@ static void print_object(struct screen *s, const struct value *object)
             err_text_format(&text, "%s%s%s", id_short(id, short_id), rev ? ", revision " : "",
                 id_short(rev, short_rev)));
     lines_print(s, &t);
+    if (kind && s->wide)
+        print_fields(s, kind, value_get(object, "spec"));
     object_nodes(object, &nodes);
     for (size_t i = 0; i < nodes.n; i++)
         print_node(s, object, nodes.v[i]);

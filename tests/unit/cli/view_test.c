@@ -50,6 +50,7 @@ static const struct golden {
     {"overlays", &view_overlays, "table", EXIT_DONE},
     {"overlays", &view_overlays, "wide", EXIT_DONE},
     {"overlay", &view_object, "table", EXIT_DONE},
+    {"overlay", &view_object, "wide", EXIT_DONE},
     {"ports", &view_ports, "table", EXIT_DONE},
     {"ports", &view_ports, "wide", EXIT_DONE},
     {"port", &view_object, "table", EXIT_DONE},
