@@ -139,6 +139,9 @@ static void test_each_alone_restores_what_was_deleted(void **state)
     expect_agreement("put-back", 1500);
     assert_int_equal(at(does(0, "object.show", "{'kind':'overlay','name':'red'}"), "vni")->i, 4096);
     does(2, "change.apply", NOW(SWITCH("new", 1300))); /* its name is free again */
+    does(2, "change.apply",                            /* the file that made it still applies */
+        NOW("{'kind':'overlay','name':'red','spec':{'endpoints':[{'node':'n2','vlan':'under'},"
+            "{'node':'n3','vlan':'under'}]}}"));
 }
 
 static void test_a_cut_off_node_outweighs_a_confirmation(void **state)
@@ -233,6 +236,44 @@ static void test_an_older_node_is_named(void **state)
     does(0, "change.apply", TIMED("{'kind':'switch','name':'own','nodes':'n3'}"));
 }
 
+/* Cuts, restarts and operators at random around the end of the time. KAR_SEEDS: how many runs. */
+static void test_races_end_in_agreement(void **state)
+{
+    static const char *const requests[] = {
+        "{}", "{'force':true}", "{'action':'put-back'}", "{'action':'prolong','for_s':2}"};
+    const char *seeds = getenv("KAR_SEEDS");
+    for (uint64_t seed = seeds ? strtoull(seeds, NULL, 10) : 5; seed > 0; seed--) {
+        struct rng rng;
+        rng_seed(&rng, seed);
+        printf("seed %llu\n", (unsigned long long)seed);
+        close_all(state);
+        open_with_lan(state);
+        does(0, "change.apply", NOW(SWITCH("old", 1500)));
+        does((unsigned)(seed % NODES), "change.apply",
+            TIMED(SWITCH("lan", 1400) "," DELETE("switch", "old") "," SWITCH("new", 1300)));
+        seconds(6);
+        for (int i = 0; i < 16; i++) {
+            struct node *n = &c.node[rng_below(&rng, NODES)];
+            uint64_t act = rng_below(&rng, 8);
+            if (act < 3) {
+                n->cut = !n->cut;
+            } else if (act == 3) {
+                test_agent_stop(&n->t);
+                node_start(n);
+            } else if (act == 4) {
+                asks(n->number, "change.confirm", requests[rng_below(&rng, ARRAY_LEN(requests))]);
+            }
+            seconds((int)rng_below(&rng, 2));
+        }
+        cut_all(false);
+        seconds(90);
+        bool kept = strcmp(text_at(outcome(0), "state"), "confirmed") == 0;
+        expect_agreement(kept ? "confirmed" : "put-back", kept ? 1400 : 1500);
+        for (unsigned i = 0; i < NODES; i++)
+            assert_int_equal(mtu_on(i, "old") + mtu_on(i, "new"), kept ? 1300 : 1500);
+    }
+}
+
 #define WITH_LAN(f) cmocka_unit_test_setup_teardown(f, open_with_lan, close_all)
 
 int main(void)
@@ -249,6 +290,7 @@ int main(void)
         WITH_LAN(test_a_change_that_still_waits_for_the_ledger),
         WITH_LAN(test_a_wall_clock_that_jumps_changes_nothing),
         WITH_LAN(test_an_older_node_is_named),
+        WITH_LAN(test_races_end_in_agreement),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
