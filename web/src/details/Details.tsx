@@ -1,9 +1,10 @@
 // The panel at the side: View, Stats, Ping and YAML of the selected item.
 import type { ComponentChildren } from "preact";
+import { useEffect } from "preact/hooks";
 import type { LiveObject } from "../api/readings";
 import { toYaml } from "../change/yaml";
 import { href, params, setParams, view } from "../frame/router";
-import { deselect, selected } from "../frame/selection";
+import { deselect, focusDetails, selected } from "../frame/selection";
 import { guests, health } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { ratePeriodMs } from "../live/rates";
@@ -74,6 +75,10 @@ function Body({ item }: { item: Item }) {
 
 function Details() {
   const item = selected.value;
+  // Who comes by a link or the search is taken here too: on a phone the panel is below the list.
+  useEffect(() => {
+    if (!document.activeElement?.closest("main")) focusDetails();
+  }, [item?.id]);
   return (
     <section class="panel side" aria-label="Details">
       <header>

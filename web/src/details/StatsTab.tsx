@@ -30,7 +30,7 @@ export function StatsTab({ item, chosen, node, live }: Subject) {
     chosen,
     view.value === "tunnels" && item.kind === "overlay" ? "tunnel" : item.kind,
   );
-  const hour = useQuery<Rates>("rates", { of: [key], history_s: 3600 }, { everyMs: 10_000 });
+  const hour = useQuery<Rates>("rates", { of: [key], history_s: 3600 }, { everyMs: ratePeriodMs.value });
   const nic = useQuery<Nic>(
     "nic.show",
     item.kind === "nic" ? { name: item.name, node, stats: true } : undefined,

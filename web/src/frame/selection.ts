@@ -14,6 +14,8 @@ export const selected = computed(() =>
   selectedNodeName.value ? nodeItem(selectedNodeName.value) : network.value.byId.get(params.value.sel ?? ""),
 );
 
+export const focusDetails = () => document.querySelector<HTMLElement>(".side h2")?.focus();
+
 let opener: HTMLElement | undefined;
 
 /** Opens the details of an item, and moves the focus there. */
@@ -22,7 +24,7 @@ export function select(item: Item, node?: string, tab?: Tab) {
   if (!active.closest(".side")) opener = active;
   setParams({ sel: item.id, node: node ?? item.node, tab });
   // The panel is rendered in a microtask that setParams has queued already.
-  queueMicrotask(() => document.querySelector<HTMLElement>(".side h2")?.focus());
+  queueMicrotask(focusDetails);
 }
 
 export function deselect() {

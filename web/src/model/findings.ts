@@ -43,8 +43,27 @@ function ofAwayNodes(health: Health): Finding[] {
 const isTunnelFault = (trouble: Trouble) =>
   trouble.kind === "overlay" && trouble.reason?.code === "unreachable";
 
+/** Cables that are needed and have no link. A bond reports its members itself. */
+function cableTroubles(network: Network, health: Health): Trouble[] {
+  return network
+    .ofKind("nic")
+    .filter(
+      (nic) =>
+        health.stateOn(nic, nic.node!) === "no link" &&
+        !network.usersOf(nic).some((user) => user.kind === "bond"),
+    )
+    .map(({ id, kind, name, on }) => ({
+      id,
+      kind,
+      name,
+      nodes: on,
+      state: "no link",
+      reason: { code: "nic-inactive", what: `${name} has no link`, fix: "check its cable" },
+    }));
+}
+
 /** The trouble nearest to the cable that explains this one. A tunnel also fails with its far end. */
-function causeOf(trouble: Trouble, network: Network, health: Health) {
+function causeOf(trouble: Trouble, network: Network, byItem: Map<Item | undefined, Trouble[]>) {
   const item = network.byId.get(trouble.id);
   if (!item) return trouble;
   const tunnel = isTunnelFault(trouble);
@@ -56,7 +75,7 @@ function causeOf(trouble: Trouble, network: Network, health: Health) {
   const way = network.towardsCable(item, tunnel ? item.on : trouble.nodes);
   return (
     way
-      .flatMap((step) => health.troublesOf(step))
+      .flatMap((step) => byItem.get(step) ?? [])
       .filter(explains)
       .pop() ?? trouble
   );
@@ -65,17 +84,26 @@ function causeOf(trouble: Trouble, network: Network, health: Health) {
 function titleOf({ kind, name, nodes, state, reason }: Trouble) {
   const where = ` on ${nodes.length > 3 ? count(nodes.length, "node") : someOf(nodes)}`;
   const what = reason?.what ?? state;
-  return `${capital(kindName(kind))} ${name}${where}: ${what.endsWith(where) ? what.slice(0, -where.length) : what}`;
+  const rest = what.endsWith(where) ? what.slice(0, -where.length) : what;
+  return `${capital(kindName(kind))} ${name}${where}${rest.startsWith(`${name} `) ? rest.slice(name.length) : `: ${rest}`}`;
 }
 
 function ofTroubles(network: Network, health: Health): Finding[] {
-  const traced = health.troubles.map((trouble) => ({ trouble, cause: causeOf(trouble, network, health) }));
+  // A tunnel to a node that is away is covered by the finding of that node. Its reason begins with the far end.
+  const leadsAway = (trouble: Trouble) =>
+    isTunnelFault(trouble) && health.away.has(/^(\S+) \(\S+\):/.exec(trouble.reason!.what)?.[1] ?? "");
+  const troubles = [
+    ...health.troubles.filter((trouble) => !leadsAway(trouble)),
+    ...cableTroubles(network, health),
+  ];
+  const byItem = groupBy(troubles, ({ id }) => network.byId.get(id));
+  const traced = troubles.map((trouble) => ({ trouble, cause: causeOf(trouble, network, byItem) }));
   const groups = groupBy(
     traced,
     ({ cause }) => cause.state + (cause.reason ? cause.reason.what + cause.nodes.join() : ""),
   );
   return [...groups.values()].map((group) => {
-    const { id, state, nodes, since, reason } = group[0]!.cause;
+    const { id, state, nodes, since = group[0]!.trouble.since, reason } = group[0]!.cause;
     const vms = group.flatMap(({ cause }) => {
       const item = network.byId.get(cause.id);
       return item ? network.towardsVms(item, cause.nodes).flatMap((user) => user.vm ?? []) : [];
@@ -97,25 +125,6 @@ function ofTroubles(network: Network, health: Health): Finding[] {
   });
 }
 
-/** Cables that are needed and have no link, unless an object on them says so already. */
-function ofCables(network: Network, health: Health): Finding[] {
-  return network
-    .ofKind("nic")
-    .filter(
-      (nic) =>
-        health.stateOn(nic, nic.node!) === "no link" &&
-        !network.usersOf(nic).some((user) => health.troublesOf(user, nic.node).length),
-    )
-    .map((item) => ({
-      id: item.id,
-      state: "no link",
-      item,
-      nodes: item.on,
-      what: `${item.name} on ${item.node} has no link`,
-      fix: "check its cable",
-    }));
-}
-
 function ofDrift(network: Network, standing: Drift[]): Finding[] {
   return [...groupBy(standing, (drift) => drift.node)].map(([node, drifts]) => ({
     id: `drift@${node}`,
@@ -135,10 +144,7 @@ export function findingsOf(network: Network, health: Health, standing: Drift[] =
       !health.troubles.some((trouble) => trouble.name === name && trouble.nodes.includes(node)),
   );
   const weight = ({ state }: Finding) => rankOf(state) + (state === "degraded" ? 0.5 : 0);
-  return [
-    ...ofAwayNodes(health),
-    ...ofTroubles(network, health),
-    ...ofCables(network, health),
-    ...ofDrift(network, unexplained),
-  ].sort((a, b) => weight(a) - weight(b) || Date.parse(a.since ?? "") - Date.parse(b.since ?? "") || 0);
+  return [...ofAwayNodes(health), ...ofTroubles(network, health), ...ofDrift(network, unexplained)].sort(
+    (a, b) => weight(a) - weight(b) || Date.parse(a.since ?? "") - Date.parse(b.since ?? "") || 0,
+  );
 }

@@ -5,7 +5,8 @@ import { deedsOf, headline } from "../history/words";
 import { repairs } from "../live/cluster";
 import { canWrite } from "../live/connection";
 import { useQuery } from "../live/query";
-import { kindName } from "../model/format";
+import { capital, kindName } from "../model/format";
+import { groupBy } from "../model/network";
 import { Age } from "../ui/Age";
 import { Panel } from "../ui/Panel";
 import { useSteady } from "../ui/steady";
@@ -60,17 +61,20 @@ export function RecentChanges() {
 }
 
 export function Repairs() {
-  return repairs.value.length ? (
+  const latestOfEach = [...groupBy(repairs.value, ({ name, node }) => `${name}@${node}`).values()].map(
+    (all) => all[0]!,
+  );
+  return latestOfEach.length ? (
     <Panel title="Put right by itself">
       <ul class="log">
-        {repairs.value.slice(0, ENTRIES).map(({ at, kind, name, node, text }) => (
+        {latestOfEach.slice(0, ENTRIES).map(({ at, kind, name, node, text }) => (
           <li>
             <span class="t">
               <Age at={at!} />
             </span>
             <div>
               <b>
-                {kindName(kind)} {name} on {node}
+                {capital(kindName(kind))} {name} on {node}
               </b>
               <div class="by">{text}</div>
             </div>

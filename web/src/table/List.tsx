@@ -91,18 +91,19 @@ export function List({
   return (
     <>
       <FilterBar title={title} hint={hint}>
-        <Pill param="only">
-          All <b>{all.length}</b>
-        </Pill>
-        {[...tagged.keys()]
-          .sort()
-          .sort((a, b) => +!tags.has(a) - +!tags.has(b))
-          .map((tag) => (
-            <Pill key={tag} param="only" value={tag}>
-              {tag} <b>{tagged.get(tag)!.length}</b>
-            </Pill>
-          ))}
-        <span class="grow" />
+        <div class="pills">
+          <Pill param="only">
+            All <b>{all.length}</b>
+          </Pill>
+          {[...tagged.keys()]
+            .sort()
+            .sort((a, b) => +!tags.has(a) - +!tags.has(b))
+            .map((tag) => (
+              <Pill key={tag} param="only" value={tag}>
+                {tag} <b>{tagged.get(tag)!.length}</b>
+              </Pill>
+            ))}
+        </div>
         <div class="buttons">
           <button class="btn quiet" onClick={() => exportCsv(noun.toLowerCase(), order.rows, columns)}>
             Export CSV

@@ -29,6 +29,13 @@ test("one cause is one finding, also at the far end of a tunnel", () => {
   );
 });
 
+test("a tunnel to a node that is away is no finding of its own", () => {
+  const tunnel = trouble("red", "n1", "no-connectivity", "unreachable");
+  tunnel.reason!.what = "n3 (10.0.0.3): no answer through v9";
+  assert.deepEqual(names([tunnel], [["n3", "unreachable"]]), ["n3"]);
+  assert.deepEqual(names([tunnel], [["n2", "unreachable"]]), ["n2", "red"]);
+});
+
 test("a fault is not blamed on another node, nor on a lost reserve", () => {
   assert.deepEqual(
     names([
