@@ -52,6 +52,17 @@ enum {
     MEMBER_SUMMARY_MAX = 64, /* the opaque blob of PING and ACK */
 };
 
+/* Answers that come after their probe has run out show congestion, not failure. Each suspect costs
+ * probes and a refutation to everybody, which would keep a bottleneck full for ever. So a node that
+ * gets late answers from several members waits longer and asks less (after Lifeguard §IV-A). */
+enum {
+    CONGESTION_MEMBERS = 3, /* that answered late … */
+    CONGESTION_MS = 10000,  /* … within this time; it lasts as long */
+    CONGESTED_PROBE_MS = 5000,
+    CONGESTED_SUSPICION_MS = 30000,
+    CONGESTED_ASK_GAP_MS = 2000, /* and one member at a time */
+};
+
 /* One that runs on two hosts speaks by turns: now as one start of kard, now as the other. */
 struct member_turns {
     uint32_t top_epoch, top_incarnation; /* the greatest that it said of itself, … */
@@ -71,14 +82,16 @@ struct member {
     struct member_turns turns;
     bool goodbye; /* LEFT: by its own word */
     time_ms since, heard, rtt;
-    time_ms moved;    /* state, epoch or incarnation changed last */
-    time_ms due;      /* SUSPECT: dead then; DEAD, LEFT: asked again then; TIME_NEVER */
-    time_ms retry_ms; /* DEAD: the present backoff */
-    time_ms synced;   /* when it was told the whole table; TIME_NEVER: not since we met */
-    bool ask;         /* in the next tick, whatever the round */
-    bool seen;        /* members_set's mark */
-    bool clocked;     /* it has said what time it is, … */
-    time_ms clock;    /* … its wall clock less our monotonic one */
+    time_ms moved;      /* state, epoch or incarnation changed last */
+    time_ms due;        /* SUSPECT: dead then; DEAD, LEFT: asked again then; TIME_NEVER */
+    time_ms retry_ms;   /* DEAD: the present backoff */
+    time_ms synced;     /* when it was told the whole table; TIME_NEVER: not since we met */
+    uint32_t overdue;   /* number of the last probe that it did not answer in time */
+    time_ms late_until; /* it counts as answering late */
+    bool ask;           /* in the next tick, whatever the round */
+    bool seen;          /* members_set's mark */
+    bool clocked;       /* it has said what time it is, … */
+    time_ms clock;      /* … its wall clock less our monotonic one */
     struct endpoint record[MEMBER_ENDPOINTS_MAX]; /* its node object's */
     size_t record_n;
     struct endpoint heard_at, hint; /* the last packet's; what others say; family 0: none */
@@ -120,7 +133,7 @@ struct members {
     time_ms probe_due; /* of the round */
     time_ms due;       /* no member's `due` is before this */
     size_t asks_n;     /* members marked `ask` */
-    time_ms ask_due, sync_due;
+    time_ms ask_due, sync_due, congested_until;
     uint64_t digest;      /* of the table, without ourselves */
     time_ms digest_since; /* the last time that it changed */
 };

@@ -47,5 +47,7 @@ void member_send_rumor(
 void member_probe(struct members *m, struct member *x, time_ms now, struct outbox *out);
 /* The ACK of a question: the pinged is `subject`, who brings it is `from`. */
 void member_answered(struct members *m, struct probe *q, const node_id *from, time_ms now);
+/* Any ACK of x for itself, also of a probe that is closed: notes whether it is late. */
+void member_acked(struct members *m, struct member *x, uint32_t number, time_ms now);
 
 #endif

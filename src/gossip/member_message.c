@@ -176,7 +176,7 @@ static void take_rumor(const struct reading *in, bool whole, struct rumor r)
         return;
     if (doubt)
         member_ask(m, x);
-    if (saves || (r.state == MEMBER_LEFT && !whole))
+    if ((saves && in->now >= m->congested_until) || (r.state == MEMBER_LEFT && !whole))
         member_send_rumor(m, &r, NULL, in->out);
 }
 
@@ -268,11 +268,13 @@ static void on_ack(const struct reading *in, const struct question *q)
 {
     struct members *m = in->m;
     struct probe *open = probes_find(&m->probes, q->number, &q->subject);
+    bool direct = ID_EQ(in->from, &q->subject);
+    if (direct)
+        member_acked(m, member_of(m, in->from), q->number, in->now);
     if (open == NULL) {
         compare(in, q->digest);
         return;
     }
-    bool direct = ID_EQ(in->from, &q->subject);
     if (open->kind == PROBE_CARRIED) {
         struct rumor subject = {
             .member = q->subject, .epoch = q->epoch, .incarnation = q->incarnation};

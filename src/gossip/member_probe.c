@@ -33,6 +33,19 @@ void member_answered(struct members *m, struct probe *q, const node_id *from, ti
     probes_close(&m->probes, q);
 }
 
+void member_acked(struct members *m, struct member *x, uint32_t number, time_ms now)
+{
+    size_t late = 0;
+    void *value;
+    if (number > x->overdue)
+        return;
+    x->late_until = now + CONGESTION_MS;
+    for (size_t i = 0; late < CONGESTION_MEMBERS && map_each(&m->of, &i, NULL, NULL, &value);)
+        late += ((const struct member *)value)->late_until > now;
+    if (late == CONGESTION_MEMBERS)
+        m->congested_until = now + CONGESTION_MS;
+}
+
 /* --- silence --------------------------------------------------------------- */
 
 static void ask_for_help(struct members *m, struct probe *q, struct outbox *out)
@@ -44,6 +57,8 @@ static void ask_for_help(struct members *m, struct probe *q, struct outbox *out)
     q->due = q->sent + PROBE_INTERVAL_MS;
     member_turn(x);
     member_send_ping(m, x, q->number, out);
+    if (n > 1 && q->sent < m->congested_until)
+        n = 1;
     for (size_t i = 0; i < n; i++)
         member_send_ping_req(m, &helpers[i], &q->target, q->number, out);
 }
@@ -69,8 +84,13 @@ static void tick_probes(
         } else if (q->kind == PROBE_OWN && !q->helped) {
             ask_for_help(m, q, out);
             i++;
+        } else if (now < m->congested_until && now < q->sent + CONGESTED_PROBE_MS) {
+            x->overdue = q->number;
+            q->due = q->sent + CONGESTED_PROBE_MS;
+            i++;
         } else {
             enum probe_kind kind = q->kind;
+            x->overdue = q->number;
             probes_close(&m->probes, q);
             if (kind == PROBE_OWN)
                 accuse(m, x, now, news);
@@ -120,7 +140,8 @@ static void tick_members(struct members *m, time_ms now, struct member_news *new
         struct member *x = value;
         if (x->due > now)
             continue;
-        if (x->state == MEMBER_SUSPECT && stalled)
+        bool patient = now < m->congested_until && now < x->since + CONGESTED_SUSPICION_MS;
+        if (x->state == MEMBER_SUSPECT && (stalled || patient))
             x->due = now + PROBE_DIRECT_MS;
         else if (x->state == MEMBER_SUSPECT)
             bury(m, x, now, news);
@@ -142,8 +163,10 @@ static void tick_asks(struct members *m, time_ms now, struct outbox *out)
     size_t n = 0;
     if (m->asks_n == 0 || m->ask_due > now)
         return;
-    m->ask_due = now + ASK_GAP_MS;
-    for (size_t i = 0; n < ASK_BURST_MAX && map_each(&m->of, &i, NULL, NULL, &value);) {
+    bool congested = now < m->congested_until;
+    size_t burst = congested ? 1 : ASK_BURST_MAX;
+    m->ask_due = now + (congested ? CONGESTED_ASK_GAP_MS : ASK_GAP_MS);
+    for (size_t i = 0; n < burst && map_each(&m->of, &i, NULL, NULL, &value);) {
         struct member *x = value;
         if (!x->ask)
             continue;

@@ -47,6 +47,8 @@ struct cluster {
     bool cut[NODES + 1][NODES + 1]; /* from, to */
     bool removed[NODES + 1];
     unsigned loss; /* percent */
+    int64_t packet_us,
+        busy_until_us; /* a bottleneck that all share, with a queue of 3 s; 0: none */
     struct {
         struct packet *v;
         size_t n, cap;
@@ -156,7 +158,12 @@ static inline void carry(struct cluster *c, struct node *n, struct outbox *out)
         c->rumors += l->message.p[0] == MESSAGE_RUMOR;
         if (!members_endpoint(n->m, &l->to, &at) || rng_below(&c->rng, 100) < c->loss)
             continue;
-        VEC_PUSH(&c->wire, ((struct packet){.at = c->now + HOP_MS,
+        if (c->busy_until_us < c->now * 1000)
+            c->busy_until_us = c->now * 1000;
+        if (c->busy_until_us > (c->now + 3000) * 1000)
+            continue;
+        c->busy_until_us += c->packet_us;
+        VEC_PUSH(&c->wire, ((struct packet){.at = c->busy_until_us / 1000 + HOP_MS,
                                .from = n->i,
                                .to = to,
                                .port = at.port,

@@ -255,6 +255,22 @@ static void at_rest_only_probes_are_exchanged(void **state)
     cluster_stop(c);
 }
 
+/* 40 nodes share a bottleneck that carries 20 times what they need at rest. It stalls once. Late
+ * answers make suspects, and suspects make traffic, which must not keep the answers late. */
+static void congestion_does_not_feed_itself(void **state)
+{
+    (void)state;
+    struct cluster *c = cluster_start(40);
+    c->packet_us = 600;
+    c->busy_until_us = (c->now + 2900) * 1000;
+    run_until(c, c->now + 50 * 1000);
+    c->packets = 0;
+    run_until(c, c->now + 10 * 1000);
+    assert_in_range(c->packets, 40 * 10 * 2, 40 * 10 * 3);
+    assert_true(agree(c, MEMBER_ALIVE));
+    cluster_stop(c);
+}
+
 static const struct CMUnitTest tests[] = {
     cmocka_unit_test(a_member_that_was_cut_off_refutes),
     cmocka_unit_test(one_bad_path_accuses_nobody),
@@ -263,6 +279,7 @@ static const struct CMUnitTest tests[] = {
     cmocka_unit_test(a_mass_restart_leaves_nobody_dead),
     cmocka_unit_test(a_healed_split_merges_and_buries_nobody),
     cmocka_unit_test(loss_kills_nobody),
+    cmocka_unit_test(congestion_does_not_feed_itself),
     cmocka_unit_test(a_stalled_node_accuses_nobody),
     cmocka_unit_test(a_member_may_move),
     cmocka_unit_test(a_member_with_an_old_epoch_is_believed),
