@@ -148,10 +148,23 @@ static time_ms wall(void *ctx)
     return clock_wall();
 }
 
+/* The protocol draws a number for each member whenever it picks peers. Those come from a pool,
+ * since a system call for each was 6 % of its work at 100 nodes. Keys are longer, and never pooled.
+ */
 static void entropy(void *ctx, void *p, size_t n)
 {
+    static uint64_t pool[32];
+    static size_t left;
     (void)ctx;
-    crypto_random(p, n);
+    if (n > sizeof(*pool)) {
+        crypto_random(p, n);
+        return;
+    }
+    if (left == 0) {
+        crypto_random(pool, sizeof(pool));
+        left = sizeof(pool) / sizeof(*pool);
+    }
+    memcpy(p, &pool[--left], n);
 }
 
 static void log_text(void *ctx, int level, const char *text)
