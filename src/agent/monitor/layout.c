@@ -10,12 +10,6 @@
 
 enum { SPEC_ENTRIES_MAX = 12 }; /* a longer list or map is left out of a spec */
 
-struct node_set {
-    struct layout_node **v;
-    size_t n, cap;
-    int64_t number, objects;
-};
-
 static struct node_set *set_of(struct layout *l, const struct nodes *nodes)
 {
     struct buf key = BUF_INIT;
@@ -54,19 +48,24 @@ void layout_init(struct layout *l, const struct intent *in)
         VEC_PUSH(&l->nodes, ((struct layout_node){.object = o}));
     if (l->nodes.n > 1)
         qsort(l->nodes.v, l->nodes.n, sizeof(*l->nodes.v), node_cmp);
-    for (size_t i = 0; (o = intent_each(in, -1, &i));)
-        if (!schema_kinds[o->kind].is_managed)
-            set_of(l, &o->nodes)->objects++;
+    for (size_t i = 0; (o = intent_each(in, -1, &i));) {
+        struct node_set *set = schema_kinds[o->kind].is_managed ? NULL : set_of(l, &o->nodes);
+        if (set)
+            VEC_PUSH(&set->objects, o);
+    }
     for (size_t i = 0; map_each(&l->sets, &i, NULL, NULL, &p);) {
         const struct node_set *set = p;
-        for (size_t k = 0; k < set->n; k++)
-            set->v[k]->objects += set->objects;
+        for (size_t k = 0; k < set->n; k++) {
+            set->v[k]->objects += (int64_t)set->objects.n;
+            VEC_PUSH(set->v[k], p);
+        }
     }
 }
 
 static void set_free(void *p)
 {
     struct node_set *set = p;
+    free(set->objects.v);
     free(set->v);
     free(set);
 }
@@ -74,6 +73,8 @@ static void set_free(void *p)
 void layout_done(struct layout *l)
 {
     map_done_with(&l->sets, set_free);
+    for (size_t i = 0; i < l->nodes.n; i++)
+        free(l->nodes.v[i].v);
     free(l->nodes.v);
 }
 

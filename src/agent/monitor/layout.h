@@ -7,12 +7,24 @@
 #include "intent/intent.h"
 #include "intent/ledger.h"
 
+struct node_set {
+    struct layout_node **v;
+    size_t n, cap;
+    int64_t number;
+    struct {
+        const struct object **v;
+        size_t n, cap;
+    } objects; /* that stand on exactly these nodes */
+};
+
 struct layout {
     const struct intent *intent;
     struct {
         struct layout_node {
             const struct object *object;
-            int64_t objects; /* that stand on it */
+            int64_t objects;     /* that stand on it */
+            struct node_set **v; /* that it is in */
+            size_t n, cap;
         } * v;
         size_t n, cap;
     } nodes;         /* in natural order */

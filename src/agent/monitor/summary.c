@@ -67,29 +67,31 @@ static void add_reported(struct troubles *t, struct value *not_active)
     }
 }
 
+static void add_pending(struct troubles *t, const struct object *o, const char *node)
+{
+    struct value *row = trouble_add(t, ID_TEXT(&o->id), object_state_text(OBJ_PENDING), node);
+    t->all++;
+    if (row) {
+        value_set_text(row, "kind", schema_kinds[o->kind].name);
+        value_set_text(row, "name", o->name);
+    }
+}
+
 /* An object of which a node has said nothing yet must not pass for active there. */
-static void add_unreported(struct troubles *t, const struct agent *a, const struct member *m)
+static void add_unreported(
+    struct troubles *t, const struct layout_node *node, const struct member *m)
 {
     const struct value *said = heard_objects_list(m->objects);
-    const struct object *o;
     struct map ids = MAP_INIT;
     for (size_t i = 0; value_is(said, VALUE_LIST) && i < said->n; i++) {
         struct value *entry = said->v[i];
         if (value_is(entry, VALUE_LIST) && entry->n && value_is(entry->v[0], VALUE_TEXT))
             map_set_str(&ids, entry->v[0]->s, entry);
     }
-    for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
-        if (schema_kinds[o->kind].is_managed || !intent_on_node(a->intent, o, m->name) ||
-            map_get_str(&ids, ID_TEXT(&o->id)))
-            continue;
-        struct value *row = trouble_add(
-            t, ID_TEXT(&o->id), object_state_text(OBJ_PENDING), m->name);
-        t->all++;
-        if (row) {
-            value_set_text(row, "kind", schema_kinds[o->kind].name);
-            value_set_text(row, "name", o->name);
-        }
-    }
+    for (size_t i = 0; i < node->n; i++)
+        for (size_t k = 0; k < node->v[i]->objects.n; k++)
+            if (!map_get_str(&ids, ID_TEXT(&node->v[i]->objects.v[k]->id)))
+                add_pending(t, node->v[i]->objects.v[k], m->name);
     map_done(&ids);
 }
 
@@ -109,7 +111,7 @@ static void complete_node(
         return;
     const struct member *m = members_named(a->members, node->object->name);
     if (m && m->fact && !value_get(m->fact, "more"))
-        add_unreported(t, a, m);
+        add_unreported(t, node, m);
     else if (reported < node->objects) /* its list is cut, so only their number is known */
         t->all += node->objects - reported;
 }
