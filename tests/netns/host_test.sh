@@ -37,13 +37,16 @@ check "no child gets one of them" "$inherited" ""
 # --- more notifications than the socket holds ------------------------------------------------------
 # libuv stops a poll handle on POLLERR, which is how the kernel says that some are lost.
 sleep 4 # so that no timer is due, which would have it look before libuv does
+polled() { awk '$1 == "tfd:" { print $2 }' "/proc/$kard_pid/fdinfo/"* | sort -n | paste -sd' '; }
+polled_before=$(polled)
 kill -STOP "$kard_pid"
 for i in $(seq 1 8000); do echo "link set eth1 mtu $((1400 + i % 2))"; done >"$LAB_DIR/many"
 ip -batch "$LAB_DIR/many"
 ip link del tap7
 kill -CONT "$kard_pid"
 until_is "what happened while notifications were lost is repaired" lan master tap7
-sleep 4 # until no timer is left that would have it look by chance
+# The timer that samples counters would find the next change too, only late.
+until_is "the socket is polled again" "${polled_before:-something}" polled
 ip link del tap7
 until_is "what happens afterwards is heard" lan master tap7
 
