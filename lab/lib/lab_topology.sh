@@ -19,13 +19,14 @@
 
 # What a wire's name, "NODE-LINK", may be long: the kernel's limit of an interface's name.
 topo_ifname_max=15
-# Each is a kard and some namespaces; a machine of 1 GiB holds as many.
-topo_nodes_max=32
+# Each is a kard and some namespaces; a machine of 1 GiB holds about 32.
+topo_nodes_max=128
 
 topo_about="" topo_macs=02:4b:00 topo_management=""
 topo_needs=() topo_nodes=() topo_forwarding=() topo_routes=() topo_segments=()
 declare -A topo_loopback=() # node → address
 declare -A topo_number=()   # node → its place, from 1
+declare -A topo_connected=() # NODE:LINK
 # The ends of wires, all with one index: node, link, the name of the wire's far end, address or "", the
 # segment that it is connected to or "", the index of the cable's other end or "".
 end_node=() end_link=() end_port=() end_address=() end_segment=() end_other=()
@@ -59,15 +60,13 @@ topo_add_node() { # name, address of the loopback or ""
 }
 
 topo_add_end() { # node, link, address or "", segment or "", index of the other end or ""
-    local i
     topo_want_node "$1"
     topo_name link "$2"
     [ $((${#1} + 1 + ${#2})) -le $topo_ifname_max ] || topo_fail "$1-$2 is too long for a wire's name" \
         "$topo_ifname_max characters at most"
     [ -z "$3" ] || topo_prefix "$3"
-    for i in "${!end_node[@]}"; do
-        [ "${end_node[i]} ${end_link[i]}" != "$1 $2" ] || topo_fail "$2 of $1 is connected already"
-    done
+    [ -z "${topo_connected[$1:$2]:-}" ] || topo_fail "$2 of $1 is connected already"
+    topo_connected[$1:$2]=1
     end_node+=("$1") end_link+=("$2") end_port+=("$1-$2") end_address+=("$3") end_segment+=("$4") end_other+=("$5")
 }
 

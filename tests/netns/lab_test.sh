@@ -201,7 +201,7 @@ refused_topology "a name with a dot" "a.b is no name of a node" "${head}node a.b
 refused_topology "a cable to nowhere" ":3: there is no node b" "${head}node a\nlink a:eth1 b:eth1\n"
 refused_topology "a link twice" "eth1 of a is connected already" "${head}node a\nnode b\nlink a:eth1 b:eth1\nlink b:eth2 a:eth1\n"
 refused_topology "no address" "10.1.1 is no address with a length" "${head}node a\nnode b\nlink a:eth1=10.1.1 b:eth1\n"
-refused_topology "too many" "more than 32 nodes" "${head}nodes n 33\n"
+refused_topology "too many" "more than 128 nodes" "${head}nodes n 129\n"
 refused_topology "MACs of others" "00:11:22 does not begin MACs" "${head}macs 00:11:22\n"
 try lab up --native --id three --topology mesh
 check_has "one that is not there" "$said" "a file, or one that comes with kar: leaf-spine segment"
