@@ -138,6 +138,7 @@ struct agent_api {
         struct err *e);
     int (*status)(void *ctx, struct value **ret, struct err *e);
     int (*summary)(void *ctx, const char *layout, struct value **ret, struct err *e);
+    struct value *(*metrics)(void *ctx, bool openmetrics);
     int (*drift)(void *ctx, struct value **ret, struct err *e);
     int (*history_list)(
         void *ctx, const struct agent_history_ask *ask, struct value **ret, struct err *e);

@@ -1,4 +1,6 @@
 /* api_monitor.c: what dashboards read: the whole cluster in a few small answers. */
+#include <string.h>
+
 #include "api/methods.h"
 #include "schema/object.h"
 
@@ -63,4 +65,32 @@ const struct method method_rates = {
     .help = "traffic of nodes, interfaces and switches, now and in the last hour",
     .params = rates_params,
     .run = run_rates,
+};
+
+static const struct method_param metrics_params[] = {
+    {"format", VALUE_TEXT, false, 1, 32, "prometheus (default) or openmetrics"},
+    {NULL},
+};
+
+static void run_metrics(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    const char *format = value_get_text(params, "format");
+    bool openmetrics = format && strcmp(format, "openmetrics") == 0;
+    struct err e;
+    if (!format || openmetrics || strcmp(format, "prometheus") == 0) {
+        api_reply(call, a->metrics(a->ctx, openmetrics));
+        return;
+    }
+    err_set(&e, ERR_FIELD_RANGE, what("metrics have no format %s", format),
+        why("the formats are prometheus and openmetrics"), fix("name one, or leave out format"));
+    err_at(&e, "/format");
+    api_fail(call, &e);
+}
+
+const struct method method_metrics = {
+    .name = "metrics",
+    .help = "this node's metrics as text for Prometheus",
+    .params = metrics_params,
+    .run = run_metrics,
 };

@@ -42,6 +42,7 @@ const struct method *const api_methods[] = {
     &method_history_list,
     &method_history_show,
     &method_inventory,
+    &method_metrics,
     &method_nic_list,
     &method_nic_show,
     &method_node_pause,

@@ -112,6 +112,7 @@ static struct agent_api api_table(struct agent *a)
         .summary = agent_summary,
         .inventory = agent_inventory,
         .rates = agent_rates,
+        .metrics = agent_metrics,
         .drift = agent_drift,
         .history_list = agent_history_list,
         .history_show = agent_history_show,

@@ -442,6 +442,10 @@ static void do_apply(struct agent *a, const struct reconcile_action *x)
     if (r < 0)
         agent_log(a, LOG_ERROR, "the kernel's socket failed: %s (%s)", e.what, e.why);
     a->converge->fresh_actual = false;
+    a->converge->applied.operations += x->n;
+    a->converge->applied.ms += (uint64_t)(agent_now(a) - began);
+    for (size_t i = 0; i < x->n; i++)
+        a->converge->applied.failures += r < 0 || results[i].code < 0;
     POINT("plan-applied");
     converge_feed(
         a, &(struct reconcile_event){

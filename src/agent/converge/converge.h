@@ -34,6 +34,9 @@ struct converge {
     struct netstate look; /* the last dump that was not asked for by reconcile */
     struct drift drifts[AGENT_DRIFT_MAX];
     size_t drifts_n; /* ever seen; the ring holds the last ones */
+    struct {
+        uint64_t operations, failures, ms;
+    } applied; /* since the start */
 };
 
 void converge_make(struct agent *a);

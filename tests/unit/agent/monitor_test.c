@@ -1,4 +1,5 @@
 /* Summary, inventory and rates of three agents on a virtual clock, where figures are exact. */
+#include "agent/monitor/exposition.h"
 #include "agent/monitor/sampler.h"
 #include "agent_cluster.h"
 
@@ -62,6 +63,8 @@ static void test_before_founding(void **state)
     (void)state;
     expect(does(0, "summary", NULL), "objects", "[]");
     expect_text(refuses(0, "rates", NULL), "code", "no-cluster");
+    does(0, "metrics", NULL);
+    expect_text(refuses(0, "metrics", "{'format':'xml'}"), "code", "field-range");
 }
 
 static void test_one_trouble_for_many_nodes(void **state)
@@ -220,6 +223,30 @@ static void test_malformed_answers_are_skipped(void **state)
         "{'nics':[],'guests':[{'node':'n2'}],'standing':[],'repaired':[],'switches':[]}");
 }
 
+/* --- metrics --- */
+
+static void test_exposition_escapes_and_splits(void **state)
+{
+    static const char line[] =
+        "kar_port_info{name=\"p\\\\xff\",vm=\"\\\"} 1\\nx\\\\ \\\\x0d<b>ש\"} 1\n";
+    struct exposition x = {0};
+    size_t lines = 0;
+    (void)state;
+    for (int i = 0; i < 3000; i++)
+        exposition_add(&x, M_port_info, 1, LABELS("p\xff", NULL, "\"} 1\nx\\ \r<b>ש"));
+    exposition_add(&x, M_agent_uptime_seconds, 2050, NULL);
+    struct value *parts = exposition_finish(&x, true);
+    for (size_t i = 0; i < parts->n; i++) {
+        assert_true(parts->v[i]->s_n <= VALUE_TEXT_MAX);
+        for (const char *p = parts->v[i]->s; strncmp(p, line, strlen(line)) == 0; p += strlen(line))
+            lines++;
+    }
+    assert_int_equal(lines, 3000);
+    expect_text(parts, "2", "kar_agent_uptime_seconds 2.050\n");
+    assert_string_equal(parts->v[parts->n - 1]->s, "# EOF\n");
+    value_free(parts);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -232,6 +259,7 @@ int main(void)
         THREE(test_only_nodes_concerned_are_asked),
         THREE(test_selectors_are_checked),
         THREE(test_malformed_answers_are_skipped),
+        cmocka_unit_test(test_exposition_escapes_and_splits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

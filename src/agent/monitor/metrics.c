@@ -1,0 +1,230 @@
+/* metrics.c: the method `metrics`: reads the values for monitor/metric_table.h, of this node only.
+ */
+#include <stdlib.h>
+
+#include "agent/change_log.h"
+#include "agent/converge/converge.h"
+#include "agent/converge/object_state.h"
+#include "agent/converge/published_state.h"
+#include "agent/converge/tunnel_end.h"
+#include "agent/members.h"
+#include "agent/monitor/exposition.h"
+#include "agent/monitor/interfaces.h"
+#include "agent/monitor/monitor.h"
+#include "agent/query/objects.h"
+#include "agent/query/vale_live.h"
+#include "base/mem.h"
+
+static void read_agent(struct agent *a, struct exposition *x)
+{
+    struct value *identity = agent_identity_value(a);
+    exposition_add(x, M_agent_info, 1,
+        LABELS(KAR_VERSION, value_get_text(value_get(identity, "cluster"), "name"),
+            a->founded ? a->node : NULL));
+    exposition_add(x, M_agent_uptime_seconds, (uint64_t)(agent_now(a) - a->started), NULL);
+    value_free(identity);
+}
+
+static void read_members(struct agent *a, struct exposition *x)
+{
+    uint64_t states[MEMBER_STATES] = {[MEMBER_ALIVE] = 1}, out_of_sync = 0;
+    time_ms rtt = -1;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        struct member_life life;
+        if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
+            continue;
+        states[m->state]++;
+        if (members_named(a->members, m->name) == m)
+            exposition_add(x, M_gossip_peer_reached, member_is_reached(m), LABELS(m->name));
+        if (!member_is_reached(m) || !a->gossip || !gossip_member(a->gossip, &m->is.id, &life))
+            continue;
+        out_of_sync += !gossip_in_sync(a->gossip, &m->is.id);
+        rtt = life.rtt > rtt ? life.rtt : rtt;
+    }
+    for (enum member_state s = 0; s < MEMBER_STATES; s++)
+        exposition_add(x, M_gossip_members, states[s], LABELS(member_state_text(s)));
+    exposition_add(x, M_gossip_peers_out_of_sync, out_of_sync, NULL);
+    if (rtt >= 0)
+        exposition_add(x, M_gossip_round_trip_max_seconds, (uint64_t)rtt, NULL);
+}
+
+static void read_gossip(struct agent *a, struct exposition *x)
+{
+    struct gossip_stats s = {0};
+    if (a->gossip)
+        gossip_stats(a->gossip, &s);
+    exposition_add(x, M_gossip_datagrams, s.datagrams_in, LABELS("receive"));
+    exposition_add(x, M_gossip_datagrams, s.datagrams_out, LABELS("transmit"));
+    exposition_add(x, M_gossip_bytes, s.bytes_in, LABELS("receive"));
+    exposition_add(x, M_gossip_bytes, s.bytes_out, LABELS("transmit"));
+    exposition_add(x, M_gossip_dropped, s.dropped_forged, LABELS("forged"));
+    exposition_add(x, M_gossip_dropped, s.dropped_replay, LABELS("replay"));
+    exposition_add(x, M_gossip_dropped, s.dropped_malformed, LABELS("malformed"));
+    exposition_add(x, M_gossip_dropped, s.dropped_limit, LABELS("limit"));
+    exposition_add(x, M_gossip_changes_received, s.changes_in, NULL);
+}
+
+static void read_store(struct agent *a, struct exposition *x)
+{
+    struct store_stats s;
+    a->store->ops->stats(a->store, &s);
+    exposition_add(x, M_store_size_bytes, s.bytes, NULL);
+    exposition_add(x, M_store_limit_bytes, s.bytes_max, NULL);
+    exposition_add(x, M_store_records, s.records, NULL);
+    exposition_add(x, M_store_changes, a->history->n, NULL);
+    exposition_add(x, M_store_commits, s.batches, NULL);
+    exposition_add(x, M_store_commit_failures, s.failed, NULL);
+}
+
+static void read_ledger(struct agent *a, struct exposition *x)
+{
+    const struct object *o;
+    uint64_t pending = 0;
+    for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
+        const struct entry *entry = intent_entry(a->intent, &o->id);
+        bool waits = false;
+        for (size_t k = 0; k < entry->revs_n; k++)
+            waits |= entry->revs[k]->standing == STANDING_WAITS;
+        pending += waits;
+    }
+    exposition_add(x, M_ledger_slot, ledger_last(a->ledger), NULL);
+    exposition_add(x, M_ledger_available, agent_acceptor_is_reached(a), NULL);
+    exposition_add(x, M_ledger_pending_objects, pending, NULL);
+}
+
+static void read_reconcile(struct agent *a, struct exposition *x)
+{
+    const struct converge *g = a->converge;
+    struct value *drift = NULL;
+    struct err e;
+    exposition_add(x, M_reconcile_converged, agent_is_converged(a), NULL);
+    exposition_add(x, M_reconcile_paused, a->pause.until != 0, NULL);
+    exposition_add(x, M_reconcile_operations, g->applied.operations, NULL);
+    exposition_add(x, M_reconcile_operation_failures, g->applied.failures, NULL);
+    exposition_add(x, M_reconcile_apply_seconds, g->applied.ms, NULL);
+    exposition_add(x, M_drift_repairs, g->drifts_n, NULL);
+    if (agent_drift(a, &drift, &e) == 0)
+        exposition_add(x, M_drift_standing, value_get(drift, "standing")->n, NULL);
+    value_free(drift);
+}
+
+static void read_health(struct agent *a, struct exposition *x)
+{
+    uint64_t states[OBJ_STATES] = {0};
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));) {
+        struct object_status s;
+        if (schema_kinds[o->kind].is_managed)
+            continue;
+        object_status(a, o, &s);
+        states[s.state]++;
+        if (s.state != OBJ_ACTIVE)
+            exposition_add(x, M_object_not_active, 1,
+                LABELS(schema_kinds[o->kind].name, o->name, ID_TEXT(&o->id),
+                    object_state_text(s.state)));
+    }
+    for (enum object_state s = 0; s < OBJ_STATES; s++)
+        exposition_add(x, M_objects, states[s], LABELS(object_state_text(s)));
+}
+
+static void read_interface(void *x, const struct interface *i)
+{
+    const char *const *labels = LABELS(i->kind, i->name, i->link ? i->link->name : NULL, i->on);
+    exposition_add(x, M_interface_connected, i->connected, labels);
+    if (i->owner)
+        exposition_add(x, M_port_info, 1, LABELS(i->name, i->on, i->owner));
+    if (!i->counted)
+        return;
+    exposition_add(x, M_interface_receive_bytes, i->stats.rx_bytes, labels);
+    exposition_add(x, M_interface_receive_packets, i->stats.rx_packets, labels);
+    exposition_add(x, M_interface_receive_errors, i->stats.rx_errors, labels);
+    exposition_add(x, M_interface_receive_drops, i->stats.rx_dropped, labels);
+    exposition_add(x, M_interface_transmit_bytes, i->stats.tx_bytes, labels);
+    exposition_add(x, M_interface_transmit_packets, i->stats.tx_packets, labels);
+    exposition_add(x, M_interface_transmit_errors, i->stats.tx_errors, labels);
+    exposition_add(x, M_interface_transmit_drops, i->stats.tx_dropped, labels);
+}
+
+static void read_interfaces(struct agent *a, struct exposition *x)
+{
+    struct link_counters counters;
+    interfaces_count(a, &counters);
+    interfaces_each(a, &counters, read_interface, x);
+    free(counters.v);
+}
+
+static void read_tunnels(struct agent *a, struct exposition *x)
+{
+    for (size_t i = 0; i < a->tunnels->n; i++) {
+        const struct tunnel *t = a->tunnels->v[i];
+        const struct object *o = intent_get(a->intent, &t->overlay);
+        char device[IFNAME_BYTES];
+        uint64_t unreached = 0;
+        if (!o)
+            continue;
+        for (size_t k = 0; k < t->n; k++)
+            unreached += t->v[k]->class != END_WELL;
+        render_overlay_device(&o->id, device);
+        exposition_add(x, M_tunnel_ends, t->n, LABELS(o->name, device));
+        exposition_add(x, M_tunnel_ends_unreached, unreached, LABELS(o->name, device));
+    }
+}
+
+/* The kernel does not announce the size of a MAC table, so the links are read anew. */
+static void read_switches(struct agent *a, struct exposition *x)
+{
+    struct netstate s = {0};
+    struct err e;
+    if (converge_dump_stats(a, &s, &e) < 0)
+        agent_log(a, LOG_WARN, "cannot read the switches for metrics: %s (%s)", e.what, e.why);
+    uint64_t *ports = mem_alloc((s.links.n + 1) * sizeof(*ports));
+    for (size_t i = 0; i < s.links.n; i++) {
+        const struct netlink *master = netstate_link(&s, netlink_name(&s.links.v[i], NA_MASTER));
+        if (master)
+            ports[master - s.links.v]++;
+    }
+    for (size_t i = 0; i < s.links.n; i++) {
+        const struct netlink *l = &s.links.v[i];
+        uint64_t limit = netlink_uint(l, NA_BR_FDB_MAX_LEARNED);
+        if (!l->ours || l->kind != LINK_BRIDGE)
+            continue;
+        exposition_add(x, M_switch_ports, ports[i], LABELS(l->name));
+        if (l->macs_learned >= 0)
+            exposition_add(x, M_switch_macs, (uint64_t)l->macs_learned, LABELS(l->name));
+        if (limit)
+            exposition_add(x, M_switch_macs_limit, limit, LABELS(l->name));
+    }
+    free(ports);
+    netstate_done(&s);
+}
+
+static void read_vales(struct agent *a, struct exposition *x)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_VALE, &i));) {
+        if (intent_find(a->intent, KIND_VALE, o->name, a->node, NULL) != o)
+            continue; /* it lost its name to another */
+        struct value *v = value_map();
+        vale_describe(a->intent, o, a->node, v);
+        exposition_add(
+            x, M_vale_ports, value_get(v, "ports")->n, LABELS(o->name, value_get_text(v, "label")));
+        value_free(v);
+    }
+}
+
+struct value *agent_metrics(void *ctx, bool openmetrics)
+{
+    static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
+        read_gossip, read_ledger, read_reconcile, read_health, read_interfaces, read_tunnels,
+        read_switches, read_vales};
+    struct agent *a = ctx;
+    struct exposition x = {0};
+    struct value *v = value_map();
+    read_agent(a, &x);
+    read_store(a, &x);
+    for (size_t i = 0; a->founded && i < ARRAY_LEN(of_members); i++)
+        of_members[i](a, &x);
+    value_set(v, "parts", exposition_finish(&x, openmetrics));
+    return v;
+}
