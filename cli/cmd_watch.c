@@ -11,7 +11,7 @@
 #include "cli/cli.h"
 #include "cli/confirm.h"
 
-enum { COALESCE_MS = 200 };
+enum { COALESCE_MS = 200, POLL_MS = 2000 };
 
 /* --- karctl watch ---------------------------------------------------------------------------- */
 
@@ -220,6 +220,10 @@ static void show(struct watching *w, struct value *result)
         cli_print(c, w->view, result);
         screen_printf(&c->out, "\nwatching; ctrl-c ends\n");
     } else if (!w->view->columns) {
+        if (w->view->is_polled && w->data && value_equal(w->data, result))
+            return;
+        value_free(w->data);
+        w->data = value_clone(result);
         if (w->shown)
             screen_printf(&c->out, "\n");
         cli_print(c, w->view, result);
@@ -267,20 +271,21 @@ static int await_event(struct cli *c, struct client *events)
     return code;
 }
 
-static int watch_reading(struct cli *c, const struct request *r, const struct view *view)
+static int watch_reading(struct cli *c, struct request *r, const struct view *view)
 {
     struct watching w = {.c = c, .view = view};
     struct client events, reader;
     struct answer a;
     struct err e;
-    int code = -1;
 
     if (client_open(&events, c->socket, &e) < 0)
         return cli_fail(c, &e);
-    if (client_open(&reader, c->socket, &e) < 0)
-        code = cli_fail(c, &e);
-    else
-        code = subscribe(c, &events);
+    int code = cli_connect(c, r, &reader);
+    if (code != EXIT_DONE) {
+        client_close(&events);
+        return code;
+    }
+    code = subscribe(c, &events);
     while (code < 0) {
         if (client_call(&reader, r->method, r->params, CLIENT_WAIT_MS, &a, &e) < 0)
             code = cli_fail(c, &e);
@@ -294,7 +299,7 @@ static int watch_reading(struct cli *c, const struct request *r, const struct vi
         answer_done(&a);
         if (code < 0 && fflush(c->out.f) != 0)
             code = EXIT_DONE;
-        if (code < 0)
+        if (code < 0 && (!view->is_polled || client_ready(&events, POLL_MS)))
             code = await_event(c, &events);
     }
     table_done(&w.before);

@@ -33,6 +33,7 @@ enum value_of {
     OF_NEW_NAME, /* a name to be */
     OF_NODE,
     OF_KIND,
+    OF_TRAFFIC, /* a kind that has rates, or tunnel */
     OF_CHANGE,  /* a change's id or a prefix of it */
     OF_FIELD,   /* a field of the command's kind */
     OF_PATH,    /* kind or kind.field, for explain */
@@ -53,6 +54,10 @@ enum option_id { /* in the order in which help shows them */
     O_AT,
     O_LIMIT,
     O_MACS_LIMIT,
+    O_TOP_LIMIT,
+    O_SUM,
+    O_LAST,
+    O_OPENMETRICS,
     O_KIND,
     O_NAME,
     O_CLUSTER_NAME,

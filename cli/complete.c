@@ -60,6 +60,14 @@ static void add_kinds(struct completion *p)
         candidates_add(p->ret, schema_kinds[k].name, schema_kinds[k].help);
 }
 
+static void add_kinds_with_traffic(struct completion *p)
+{
+    for (size_t k = 0; k < KIND_COUNT; k++)
+        if (schema_kinds[k].is_interface || k == KIND_NIC || k == KIND_NODE)
+            candidates_add(p->ret, schema_kinds[k].name, schema_kinds[k].help);
+    candidates_add(p->ret, "tunnel", "the VXLAN device of an overlay");
+}
+
 /* vlan, then vlan.tag once there is a dot. */
 static void add_paths(struct completion *p)
 {
@@ -106,6 +114,9 @@ static void add_value_of(struct completion *p, enum value_of of)
         break;
     case OF_KIND:
         add_kinds(p);
+        break;
+    case OF_TRAFFIC:
+        add_kinds_with_traffic(p);
         break;
     case OF_PATH:
         add_paths(p);

@@ -148,6 +148,17 @@ char *count_format(uint64_t n, char ret_text[HUMAN_TEXT])
     return ret_text;
 }
 
+char *rate_format(double n, const char *unit, char ret_text[HUMAN_TEXT])
+{
+    static const char *const prefixes[] = {"", "k", "M", "G", "T"};
+    size_t i = 0;
+
+    for (; n >= 1000 && i < 4; i++)
+        n /= 1000;
+    snprintf(ret_text, HUMAN_TEXT, "%.*f %s%s", i > 0, n, prefixes[i], unit);
+    return ret_text;
+}
+
 char *speed_format(uint64_t mbps, char ret_text[HUMAN_TEXT])
 {
     unsigned long long m = mbps;

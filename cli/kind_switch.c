@@ -67,7 +67,7 @@ static const struct command commands[] = {
         .example = "karctl switch macs\nkarctl switch macs lan --node n2\n"
                    "karctl switch macs --limit 10000 -o json",
         .arguments = {{"SWITCH", OF_OBJECT, .optional = true}},
-        .options = O_BIT(O_NODE_FILTER) | O_BIT(O_MACS_LIMIT) | O_BIT(O_OUTPUT),
+        .options = LISTING | O_BIT(O_MACS_LIMIT),
         .run = run_read,
         .method = "switch.macs",
         .build = build_macs,

@@ -127,7 +127,7 @@ int cli_connect(struct cli *c, struct request *r, struct client *ret)
 
 int cli_print(struct cli *c, const struct view *v, struct value *result)
 {
-    if (c->output->is_for_people && !v->is_documents)
+    if (c->output->is_for_people && !v->is_documents && !v->is_verbatim)
         value_make_printable(result);
     c->output->print(&c->out, v, result);
     /* for who looks at it; in a pipe it would stand between other programs' lines */

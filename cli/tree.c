@@ -6,6 +6,7 @@
 #include "cli/confirm.h"
 #include "cli/kind.h"
 #include "cli/ping.h"
+#include "cli/traffic.h"
 
 const struct option options[O_COUNT] = {
     [O_HELP] = {"help", 'h', OF_NOTHING, false, NULL, "show this help"},
@@ -59,6 +60,11 @@ const struct option options[O_COUNT] = {
     [O_LIMIT] = {"limit", 0, OF_UINT, false, "N", "at most the last N"},
     [O_MACS_LIMIT] = {"limit", 0, OF_UINT, false, "N",
         "at most N addresses, up to 10000 (default: 1000)"},
+    [O_TOP_LIMIT] = {"limit", 0, OF_UINT, false, "N", "the busiest N, up to 10000 (default: 20)"},
+    [O_SUM] = {"sum", 0, OF_NOTHING, false, NULL, "one row for each name, summed over the nodes"},
+    [O_LAST] = {"last", 0, OF_DURATION, false, "TIME",
+        "how far back: 5m, 1h (default, and the most)"},
+    [O_OPENMETRICS] = {"openmetrics", 0, OF_NOTHING, false, NULL, "in the OpenMetrics format"},
     [O_KIND] = {"kind", 0, OF_KIND, true, "KIND", "only this kind of object"},
     [O_NAME] = {"name", 0, OF_TEXT, false, "NAME", "only the object of this name"},
     [O_CLUSTER_NAME] = {"cluster", 0, OF_NEW_NAME, false, "NAME",
@@ -117,7 +123,7 @@ const struct command token_commands[] = {
     {.name = "list",
         .help = "list the tokens that a node made, without their secrets",
         .example = "karctl token list\nkarctl token list --node n2",
-        .options = O_BIT(O_TOKEN_NODE) | READING,
+        .options = O_BIT(O_TOKEN_NODE) | WATCHED,
         .run = run_read,
         .method = "token.list",
         .build = build_token_list,
@@ -285,12 +291,45 @@ static const struct command after_kinds[] = {
         .run = run_watch,
         .method = "watch",
         .build = build_watch},
+    {.name = "top",
+        .help = "show the busiest interfaces, switches and VMs of the cluster",
+        .about = "On a terminal it is drawn anew every 2 s. KIND may also be tunnel, the VXLAN "
+                 "device of an\noverlay. A port receives what its VM receives, and a switch what "
+                 "its ports receive.",
+        .example =
+            "karctl top\nkarctl top port --limit 5\nkarctl top node\nkarctl top overlay --sum",
+        .arguments = {{"KIND", OF_TRAFFIC, .optional = true}, {"NAME", OF_TEXT, .optional = true}},
+        .options = O_BIT(O_TOP_LIMIT) | O_BIT(O_SUM) | LISTING,
+        .run = run_top,
+        .method = "rates",
+        .build = build_top,
+        .view = &view_top},
+    {.name = "traffic",
+        .help = "show the traffic of the last hour",
+        .about = "In steps of a minute; of 10 s for the last 5 minutes. Without --node it is "
+                 "summed over all\nnodes. KIND is as for top.",
+        .example = "karctl traffic vlan storage\nkarctl traffic nic eth1 --node n2 --last "
+                   "5m\nkarctl traffic node n1",
+        .arguments = {{"KIND", OF_TRAFFIC}, {"NAME", OF_TEXT, .optional = true}},
+        .options = O_BIT(O_LAST) | LISTING,
+        .run = run_read,
+        .method = "rates",
+        .build = build_traffic,
+        .view = &view_traffic},
+    {.name = "metrics",
+        .help = "print this node's metrics as Prometheus reads them",
+        .example = "karctl metrics\nkarctl metrics --openmetrics",
+        .options = O_BIT(O_OPENMETRICS) | READING,
+        .run = run_read,
+        .method = "metrics",
+        .build = build_metrics,
+        .view = &view_metrics},
     {.name = "conflicts",
         .help = "show edits that were made at once, claims that were lost, what a node left over",
         .about = "Each with the command that settles it. Edits that wait for the ledger are shown, "
                  "too.\nEnds with 1 when there is something to settle.",
         .example = "karctl conflicts",
-        .options = READING,
+        .options = WATCHED,
         .run = run_read,
         .method = "conflicts.list",
         .build = build_nothing,

@@ -42,6 +42,8 @@ struct view {
     void (*remark)(struct screen *s, const struct value *result);
     int (*exit)(const struct value *result); /* an exit code; NULL: always EXIT_DONE */
     bool is_documents;                       /* export: YAML documents rather than a table */
+    bool is_verbatim;                        /* `print` gets the texts as they are */
+    bool is_polled; /* it changes without an event, so -w also reads it by the clock */
 };
 
 extern const struct view view_bonds, view_vlans, view_switches, view_overlays, view_ports,

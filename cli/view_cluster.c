@@ -35,8 +35,11 @@ static const struct column token_columns[] = {
     {NULL},
 };
 
-const struct view view_tokens = {
-    .noun = "token", .nouns = "tokens", .list = "tokens", .columns = token_columns};
+const struct view view_tokens = {.noun = "token",
+    .nouns = "tokens",
+    .list = "tokens",
+    .columns = token_columns,
+    .is_polled = true};
 
 static void print_revoked(struct screen *s, const struct value *result)
 {

@@ -127,4 +127,5 @@ static void remark_macs(struct screen *s, const struct value *result)
     silent_print(s, result);
 }
 
-const struct view view_macs = {.print = print_macs, .names = "macs", .remark = remark_macs};
+const struct view view_macs = {
+    .print = print_macs, .names = "macs", .remark = remark_macs, .is_polled = true};

@@ -218,4 +218,4 @@ static void print_nic(struct screen *s, const struct value *nic)
 
 const struct view view_nics = {
     .by_name = true, .noun = "nic", .nouns = "nics", .list = "nics", .columns = nic_columns};
-const struct view view_nic = {.print = print_nic};
+const struct view view_nic = {.print = print_nic, .is_polled = true};

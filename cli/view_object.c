@@ -411,4 +411,4 @@ static void print_object(struct screen *s, const struct value *object)
     print_history(s, value_get(object, "history"));
 }
 
-const struct view view_object = {.print = print_object};
+const struct view view_object = {.print = print_object, .is_polled = true};

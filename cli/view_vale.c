@@ -10,17 +10,10 @@
 /* "950 pps", "12.3 Mpps", "9.4 Gbit/s"; "n/a" without counters. */
 static const char *rate_text(const struct value *of, const char *member, char ret[HUMAN_TEXT])
 {
-    static const char *const prefixes[] = {"", "k", "M", "G", "T"};
     bool bits = strstr(member, "bytes") != NULL;
     double n = (double)value_get_int(value_get(of, "rates"), member, -1) * (bits ? 8 : 1);
-    size_t i = 0;
 
-    if (n < 0)
-        return "n/a";
-    for (; n >= 1000 && i < 4; i++)
-        n /= 1000;
-    snprintf(ret, HUMAN_TEXT, "%.*f %s%s", i > 0, n, prefixes[i], bits ? "bit/s" : "pps");
-    return ret;
+    return n < 0 ? "n/a" : rate_format(n, bits ? "bit/s" : "pps", ret);
 }
 
 static void cell_rate(struct table *t, const struct row *r, const char *member)
@@ -94,7 +87,8 @@ const struct view view_vales = {.list = "objects",
     .columns = vale_columns,
     .per_node = true,
     .by_name = true,
-    .remark = remark_totals};
+    .remark = remark_totals,
+    .is_polled = true};
 
 /* --- stats --- */
 
@@ -128,7 +122,7 @@ static void print_stats(struct screen *s, const struct value *result)
 }
 
 const struct view view_vale_stats = {
-    .print = print_stats, .names = "ports", .remark = remark_totals};
+    .print = print_stats, .names = "ports", .remark = remark_totals, .is_polled = true};
 
 /* --- macs --- */
 
@@ -160,4 +154,5 @@ static void remark_macs(struct screen *s, const struct value *result)
     silent_print(s, result);
 }
 
-const struct view view_vale_macs = {.print = print_macs, .names = "macs", .remark = remark_macs};
+const struct view view_vale_macs = {
+    .print = print_macs, .names = "macs", .remark = remark_macs, .is_polled = true};

@@ -952,6 +952,39 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl watch --kind vlan -o json
 	```
 
+*karctl top \[KIND\] \[NAME\] \[options\]*
+	Show the busiest interfaces, switches and VMs of the cluster.
+
+	On a terminal it is drawn anew every 2 s\. KIND may also be tunnel, the VXLAN device of an
+	overlay\. A port receives what its VM receives, and a switch what its ports receive\.
+
+	```
+	karctl top
+	karctl top port --limit 5
+	karctl top node
+	karctl top overlay --sum
+	```
+
+*karctl traffic KIND \[NAME\] \[options\]*
+	Show the traffic of the last hour.
+
+	In steps of a minute; of 10 s for the last 5 minutes\. Without \-\-node it is summed over all
+	nodes\. KIND is as for top\.
+
+	```
+	karctl traffic vlan storage
+	karctl traffic nic eth1 --node n2 --last 5m
+	karctl traffic node n1
+	```
+
+*karctl metrics \[options\]*
+	Print this node's metrics as Prometheus reads them.
+
+	```
+	karctl metrics
+	karctl metrics --openmetrics
+	```
+
 *karctl conflicts \[COMMAND\] \[options\]*
 	Show edits that were made at once, claims that were lost, what a node left over.
 
@@ -1091,6 +1124,18 @@ A change is checked as a whole before anything happens: all errors of all files 
 
 *\-\-limit* _N_
 	At most N addresses, up to 10000 (default: 1000).
+
+*\-\-limit* _N_
+	The busiest N, up to 10000 (default: 20).
+
+*\-\-sum*
+	One row for each name, summed over the nodes.
+
+*\-\-last* _TIME_
+	How far back: 5m, 1h (default, and the most).
+
+*\-\-openmetrics*
+	In the OpenMetrics format.
 
 *\-\-kind* _KIND_
 	Only this kind of object.

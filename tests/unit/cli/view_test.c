@@ -15,6 +15,7 @@
 #include "base/file.h"
 #include "base/mem.h"
 #include "cli/output.h"
+#include "cli/traffic.h"
 #include "schema/value_yaml.h"
 
 enum { GOLDEN_MAX = 1 << 20 };
@@ -42,6 +43,9 @@ static const struct golden {
     {"switches", &view_switches, "table", EXIT_DONE},
     {"switches", &view_switches, "wide", EXIT_DONE},
     {"switch", &view_object, "table", EXIT_DONE},
+    {"top", &view_top, "table", EXIT_DONE},
+    {"top", &view_top, "wide", EXIT_DONE},
+    {"traffic", &view_traffic, "table", EXIT_DONE},
     {"macs", &view_macs, "table", EXIT_DONE},
     {"macs", &view_macs, "wide", EXIT_DONE},
     {"macs", &view_macs, "name", EXIT_DONE},
