@@ -19,6 +19,7 @@ check_has "--prefix /usr: settings where kard reads them" "$(installed /usr)" ".
 check "--prefix /usr: a unit that starts it" "$(exec_start lib/systemd/system/kard.service)" /usr/sbin/kard
 check "--prefix /usr: one for the fast switch" "$(exec_start lib/systemd/system/kard-vale.service)" /usr/sbin/kard-vale
 check "--prefix /usr: its user" "$(grep -c '^u kard ' "$LAB_DIR/host/usr/lib/sysusers.d/kar.conf")" 1
+check_has "--prefix /usr: alerts and dashboard" "$(cd "$LAB_DIR/host/usr/share/kar" && echo *)" "alerts.yaml dashboard.json"
 check "--prefix /usr: it runs, and the settings are right" \
     "$("$LAB_DIR/host/usr/sbin/kard" --root "$LAB_DIR/host" --check-config)" "$LAB_DIR/host/etc/kard/kard.yaml is right"
 echo "log_level: warn" >"$LAB_DIR/host/etc/kard/kard.yaml"

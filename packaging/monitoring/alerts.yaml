@@ -1,0 +1,81 @@
+# Prometheus alert rules for kar. KarAgentDown expects the scrape job to be named kar.
+groups:
+  - name: kar
+    rules:
+      - alert: KarAgentDown
+        expr: up{job="kar"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The agent on {{ $labels.instance }} cannot be scraped"
+          description: Its network goes on, but is not repaired. Run systemctl status kard there.
+      - alert: KarNodeUnreachable
+        expr: count by (job, peer) (kar_gossip_peer_reached == 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.peer }} is not reached by {{ $value }} of the nodes"
+          description: Changes for it wait. Check the host and its management network.
+      - alert: KarObjectDown
+        expr: kar_object_not_active{state=~"failed|blocked|rolled-back|no-connectivity"}
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} is {{ $labels.state }}"
+          description: karctl status has the reason and the fix.
+      - alert: KarObjectImpaired
+        expr: kar_object_not_active{state=~"degraded|contested|conflicted|held|pending|applying"}
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} is {{ $labels.state }}"
+          description: karctl status has the reason and the fix.
+      - alert: KarLedgerUnavailable
+        expr: kar_ledger_available == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gets no new names or VNIs"
+          description: Changes that need one stay pending. karctl status shows who is not reached.
+      - alert: KarDriftStanding
+        expr: kar_drift_standing > 0 and kar_reconcile_paused == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} differs from what is asked of it"
+          description: karctl drift shows what could not be repaired.
+      - alert: KarDriftRepeats
+        expr: increase(kar_drift_repairs_total[15m]) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Something keeps changing the network of {{ $labels.instance }}"
+          description: karctl drift shows what. karctl doctor names other network managers.
+      - alert: KarStoreFailing
+        expr: increase(kar_store_commit_failures_total[10m]) > 0
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its store"
+          description: It takes no changes. Run karctl doctor there and check the disk.
+      - alert: KarStoreFilling
+        expr: kar_store_size_bytes / kar_store_limit_bytes > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The store of {{ $labels.instance }} is over 80 % full"
+          description: A full store takes no changes. karctl doctor says what to do.
+      - alert: KarInterfaceErrors
+        expr: rate(kar_interface_receive_errors_total[5m]) + rate(kar_interface_transmit_errors_total[5m]) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.name }} on {{ $labels.instance }} has more than one error a second"
+          description: Check its cable, its transceiver and the MTU at the other end.
+      - alert: KarMacTableFilling
+        expr: kar_switch_macs / kar_switch_macs_limit > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The MAC table of {{ $labels.name }} on {{ $labels.instance }} is over 90 % full"
+          description: Frames to further addresses are flooded. See karctl switch macs, or raise mac_table_max.

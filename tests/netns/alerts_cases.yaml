@@ -1,0 +1,57 @@
+# For promtool test rules: every alert fires for a sick node, and none for one just within its limits.
+rule_files: [../../packaging/monitoring/alerts.yaml]
+tests:
+  - name: sick
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kar"}', values: 0+0x30}
+      - {series: 'kar_gossip_peer_reached{peer="n3"}', values: 0+0x30}
+      - {series: 'kar_object_not_active{state="failed"}', values: 1+0x30}
+      - {series: 'kar_object_not_active{state="degraded"}', values: 1+0x30}
+      - {series: 'kar_ledger_available', values: 0+0x30}
+      - {series: 'kar_drift_standing', values: 1+0x30}
+      - {series: 'kar_reconcile_paused', values: 0+0x30}
+      - {series: 'kar_drift_repairs_total', values: 0+1x30}
+      - {series: 'kar_store_commit_failures_total', values: 0+1x30}
+      - {series: 'kar_store_size_bytes', values: 81+0x30}
+      - {series: 'kar_store_limit_bytes', values: 100+0x30}
+      - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
+      - {series: 'kar_interface_transmit_errors_total', values: 0+40x30}
+      - {series: 'kar_switch_macs', values: 91+0x30}
+      - {series: 'kar_switch_macs_limit', values: 100+0x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="KarAgentDown"}', value: 1}
+          - {labels: '{alertname="KarNodeUnreachable"}', value: 1}
+          - {labels: '{alertname="KarObjectDown"}', value: 1}
+          - {labels: '{alertname="KarObjectImpaired"}', value: 1}
+          - {labels: '{alertname="KarLedgerUnavailable"}', value: 1}
+          - {labels: '{alertname="KarDriftStanding"}', value: 1}
+          - {labels: '{alertname="KarDriftRepeats"}', value: 1}
+          - {labels: '{alertname="KarStoreFailing"}', value: 1}
+          - {labels: '{alertname="KarStoreFilling"}', value: 1}
+          - {labels: '{alertname="KarInterfaceErrors"}', value: 1}
+          - {labels: '{alertname="KarMacTableFilling"}', value: 1}
+  - name: within its limits
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kar"}', values: 1+0x30}
+      - {series: 'kar_gossip_peer_reached{peer="n3"}', values: 1+0x30}
+      - {series: 'kar_object_not_active{state="waiting"}', values: 1+0x30}
+      - {series: 'kar_ledger_available', values: 1+0x30}
+      - {series: 'kar_drift_standing', values: 1+0x30}
+      - {series: 'kar_reconcile_paused', values: 1+0x30}
+      - {series: 'kar_drift_repairs_total', values: 50+0x30}
+      - {series: 'kar_store_commit_failures_total', values: 3+0x30}
+      - {series: 'kar_store_size_bytes', values: 79+0x30}
+      - {series: 'kar_store_limit_bytes', values: 100+0x30}
+      - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
+      - {series: 'kar_interface_transmit_errors_total', values: 0+0x30}
+      - {series: 'kar_switch_macs', values: 89+0x30}
+      - {series: 'kar_switch_macs_limit', values: 100+0x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: []
