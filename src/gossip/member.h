@@ -56,8 +56,9 @@ enum {
  * probes and a refutation to everybody, which would keep a bottleneck full for ever. So a node that
  * gets late answers from several members waits longer and asks less (after Lifeguard §IV-A). */
 enum {
-    CONGESTION_MEMBERS = 3, /* that answered late … */
-    CONGESTION_MS = 10000,  /* … within this time; it lasts as long */
+    CONGESTION_NODES_MIN = 16, /* the extra traffic grows with the square of the cluster */
+    CONGESTION_MEMBERS = 3,    /* that answered late … */
+    CONGESTION_MS = 10000,     /* … within this time; it lasts as long */
     CONGESTED_PROBE_MS = 5000,
     CONGESTED_SUSPICION_MS = 30000,
     CONGESTED_ASK_GAP_MS = 2000, /* and one member at a time */

@@ -37,7 +37,7 @@ void member_acked(struct members *m, struct member *x, uint32_t number, time_ms 
 {
     size_t late = 0;
     void *value;
-    if (number > x->overdue)
+    if (number > x->overdue || m->of.n + 1 < CONGESTION_NODES_MIN)
         return;
     x->late_until = now + CONGESTION_MS;
     for (size_t i = 0; late < CONGESTION_MEMBERS && map_each(&m->of, &i, NULL, NULL, &value);)
