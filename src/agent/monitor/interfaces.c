@@ -136,6 +136,9 @@ void interfaces_each(struct agent *a, const struct link_counters *counters,
         x.counted = found != NULL;
         if (found)
             x.stats = found->stats;
+        /* The host has no address on an overlay's bridge: what it drops there are our hellos. */
+        if (x.kind == schema_kinds[KIND_OVERLAY].name)
+            x.stats.rx_dropped = 0;
         visit(ctx, &x);
     }
     const struct vale_layout *vales = &vale_reported(a)->layout;
