@@ -70,7 +70,7 @@ if [ -x "$lldpd/usr/sbin/lldpd" ]; then
     until_none 30 "it says that it goes" differs eth1 length 0
     [ "$lab_failed" = 0 ] || cat "$LAB_DIR/lldpd.log"
 else
-    skip lldpd "run scripts/fetch-lldpd"
+    skip lldpd "run scripts/fetch-package lldpd"
 fi
 
 kard_stop

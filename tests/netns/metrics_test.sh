@@ -5,7 +5,7 @@
 #      n1: guest a ── red ══ tunnel ══ red ── guest b :n2
 #      n1: guest c ── fast (vale) ── guest d;  vnet0 (another program's) ── lan
 here=$(cd "$(dirname "$0")" && pwd)
-prometheus=$("$here/../../scripts/fetch-prometheus") || exit 1
+prometheus=$("$here/../../scripts/fetch-package" prometheus)/usr/bin || exit 1
 . "$here/lib.sh"
 . "$here/vale.sh"
 monitoring=$lab_source/packaging/monitoring
@@ -89,6 +89,7 @@ while read -r -u 3 expr; do
     becomes "the dashboard has data for $expr" true query "${expr//\$__rate_interval/5m}" 'length > 0'
 done 3< <(gojq -r '.panels[].targets[].expr' "$monitoring/dashboard.json")
 
+becomes "hellos through a tunnel are no drops" 0 query 'kar_interface_receive_drops_total{kind="overlay"}'
 must lab exec n1 ip link delete lan
 must lab cut n2
 becomes "a repair is counted" 1 query 'kar_drift_repairs_total > bool 0'

@@ -6,6 +6,7 @@
 
 label=${1:-vm-native} only=(KAR_HOST_LACKS_ONLY=1 KAR_ROUNDS=40 KAR_SIGKILL_ROUNDS=20 "KAR_SCRIPTS=${KAR_SCRIPTS:-8}")
 [ "$label" = --long ] && label=netns only=(KAR_SIGKILL_ROUNDS=20 "KAR_SCRIPTS=${KAR_SCRIPTS:-20}")
+[ "$label" != netns ] || only+=("KAR_CACHE=${KAR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kar}") # of scripts/fetch-package
 tests=$(cd "$KAR_BUILD" && ctest -N -L "^$label\$" | sed -n 's/^Total Tests: //p')
 if [ "${tests:-0}" = 0 ]; then
     echo "FAILED  there is no test of the label $label in $KAR_BUILD"
