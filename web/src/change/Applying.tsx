@@ -21,12 +21,13 @@ export function Applying() {
     <>
       <Head
         title={<bdi>{data ? headline(data) : "Applying"}</bdi>}
-        note={`Change ${change.slice(0, 8)}${data ? `, started ${clockTime(data.at)} by ${data.author}` : ""}`}
-      >
-        <a class="btn" href={href("history", { change })}>
-          Show in History
-        </a>
-      </Head>
+        note={
+          <>
+            <a href={href("history", { change })}>Change {change.slice(0, 8)}</a>
+            {data && `, started ${clockTime(data.at)} by ${data.author}`}
+          </>
+        }
+      />
       <div class="review">
         <Callout problem={problem ?? data?.reason ?? ours?.problem} />
         {outcome ? (

@@ -1,13 +1,13 @@
 // Asks whether a change is to stay: in Applying, and as a strip on every other view.
 import { href, params, view } from "../frame/router";
 import { Shape } from "../ui/State";
-import { secondsLeft, settle, timeLeft, waiting } from "./confirmation";
+import { secondsLeft, settle, settling, timeLeft, waiting } from "./confirmation";
 import { Action } from "./inputs";
 import { rollout } from "./rollout";
 
 function Answers({ small }: { small?: boolean }) {
   return (
-    <div class="buttons">
+    <fieldset class="buttons" disabled={settling.value}>
       <Action look={small ? "sm" : "quiet"} onClick={() => settle("prolong")}>
         1 more minute
       </Action>
@@ -17,7 +17,7 @@ function Answers({ small }: { small?: boolean }) {
       <Action look={small ? "sm" : "go"} onClick={() => settle("keep")}>
         Keep the change
       </Action>
-    </div>
+    </fieldset>
   );
 }
 

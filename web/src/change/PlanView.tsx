@@ -3,7 +3,7 @@ import type { Problem } from "../api/types";
 import { count, someOf } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { State } from "../ui/State";
-import { changesAnything, forPage, groupsOf, onlyDeletes, vmsOf } from "./plan";
+import { changesAnything, forPage, groupsOf, onlyDeletes, vmsOf, warningsOf } from "./plan";
 import { useSome } from "./Some";
 import type { Plan } from "./types";
 
@@ -26,9 +26,7 @@ function Interrupted({ plan }: { plan: Plan }) {
     <div class="callout">
       <State state="degraded">
         {count(vms.length, "VM")}{" "}
-        {onlyDeletes(plan)
-          ? "will lose this network at once, and keep running without it"
-          : "will be interrupted"}
+        {onlyDeletes(plan) ? "will lose this network at once" : "will be interrupted"}
       </State>
       {[...new Set(some.map((vm) => vm.node))].map((node) => (
         <div>
@@ -84,7 +82,7 @@ export function PlanView({ plan }: { plan: Plan }) {
     <>
       <Interrupted plan={plan} />
       {risk ? <Callout problem={risk} warning /> : null}
-      <Problems of={plan.warnings} warning />
+      <Problems of={warningsOf(plan)} warning />
       <ul class="plan">
         {groups.map((group) => (
           <Steps {...group} />

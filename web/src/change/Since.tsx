@@ -1,8 +1,9 @@
 // What is seen since a change, so that "Does everything still work?" can be answered.
 import type { ObjectRef } from "../api/types";
-import { info, nodes } from "../live/cluster";
+import { health, info, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { count, someOf } from "../model/format";
+import { nodeItem } from "../model/network";
 import { Panel } from "../ui/Panel";
 import { State } from "../ui/State";
 import { vmsOf } from "./plan";
@@ -69,7 +70,7 @@ export function Since({ plan }: { plan?: Plan }) {
         <Finding
           says="As asked"
           noun="node"
-          of={nodes.value.map(({ name, state }) => [name, state === "active"])}
+          of={nodes.value.map(({ name }) => [name, health.value.stateOn(nodeItem(name), name) === "active"])}
         />
         {routed?.slice(0, 3).map((doc) => (
           <Gateway {...doc} />

@@ -1,4 +1,5 @@
 // The draft's text: a textarea over a coloured copy of its lines, with errors at their line.
+import { useEffect, useRef } from "preact/hooks";
 import type { Problem } from "../api/types";
 import { Panel } from "../ui/Panel";
 import { draft, focused, reading, updateDraft } from "./draft";
@@ -33,6 +34,12 @@ export function YamlEditor({ errors }: { errors: Problem[] }) {
   const notes = new Map(
     [...errors].reverse().map((error) => [lineOfError(error), error.what.replace(/^line .*?: /, "")]),
   );
+  const frame = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const box = frame.current!;
+    const line = box.querySelector<HTMLElement>(`[aria-hidden] > :nth-child(${lit ?? 0})`);
+    if (line) box.scrollTop = line.offsetTop - box.clientHeight / 2;
+  }, [lit]);
   const actions = [
     <button class="btn sm" onClick={chooseFiles}>
       Open a file
@@ -41,23 +48,25 @@ export function YamlEditor({ errors }: { errors: Problem[] }) {
   ];
   return (
     <Panel title="The same as YAML" action={actions}>
-      <div class="editor">
-        {lines.length <= COLOURED_MAX && (
-          <div aria-hidden="true">
-            {lines.map((line, i) => (
-              <Line text={line} note={notes.get(i + 1)} lit={lit === i + 1} />
-            ))}
-          </div>
-        )}
-        <textarea
-          aria-label="YAML"
-          aria-invalid={notes.size > 0}
-          spellcheck={false}
-          autocapitalize="off"
-          value={text}
-          onFocus={() => (focused.value = "")}
-          onInput={(event) => updateDraft({ text: event.currentTarget.value })}
-        />
+      <div class="editor-frame" ref={frame}>
+        <div class="editor">
+          {lines.length <= COLOURED_MAX && (
+            <div aria-hidden="true">
+              {lines.map((line, i) => (
+                <Line text={line} note={notes.get(i + 1)} lit={lit === i + 1} />
+              ))}
+            </div>
+          )}
+          <textarea
+            aria-label="YAML"
+            aria-invalid={notes.size > 0}
+            spellcheck={false}
+            autocapitalize="off"
+            value={text}
+            onFocus={() => (focused.value = "")}
+            onInput={(event) => updateDraft({ text: event.currentTarget.value })}
+          />
+        </div>
       </div>
       <details class="options" open={!!label || provisional}>
         <summary>Options</summary>

@@ -8,6 +8,7 @@ import { showProblem } from "./dialog";
 import type { Confirmation } from "./types";
 
 export const waiting = signal<Confirmation>();
+export const settling = signal(false);
 export const secondsLeft = signal(0);
 export const timeLeft = computed(
   () => `${Math.floor(secondsLeft.value / 60)}:${String(secondsLeft.value % 60).padStart(2, "0")}`,
@@ -33,6 +34,8 @@ export function followConfirmation() {
   });
 }
 
-export function settle(action: "keep" | "prolong" | "put-back") {
-  call("change.confirm", { change: waiting.value?.change, action }).then(refresh).catch(showProblem);
+export async function settle(action: "keep" | "prolong" | "put-back") {
+  settling.value = true;
+  await call("change.confirm", { change: waiting.value?.change, action }).then(refresh).catch(showProblem);
+  settling.value = false;
 }

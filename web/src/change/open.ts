@@ -1,10 +1,11 @@
 // How the other views begin a change. Nothing here changes the cluster.
 import { h } from "preact";
 import { call, problemOf } from "../api/client";
-import type { KarObject, ObjectRef, Spec } from "../api/types";
+import type { Change, KarObject, ObjectRef, Spec } from "../api/types";
 import { go } from "../frame/router";
+import { headline } from "../history/words";
 import { info, objects } from "../live/cluster";
-import { count, kindName, someOf } from "../model/format";
+import { count, isolate, kindName, someOf } from "../model/format";
 import { baseFor, baseOf } from "./bases";
 import { dialog, showProblem } from "./dialog";
 import { addToDraft, draft, kindOf, loadKinds, readDraft, reading, shown, updateDraft } from "./draft";
@@ -87,13 +88,13 @@ export function openDelete(what: ObjectRef | ObjectRef[]) {
   });
 }
 
-export function openUndo(change: string) {
+export function openUndo(record: Change) {
   openReview({
-    title: `Undo change ${change.slice(0, 8)}?`,
+    title: `Undo “${isolate(headline(record))}”?`,
     verb: "Undo",
     keep: "Keep it",
     note: "The undo is a change of its own and can be undone too.",
     method: "change.undo",
-    params: { change },
+    params: { change: record.change },
   });
 }

@@ -1,11 +1,30 @@
 // What a plan comes to, in the page's words.
 import type { ObjectRef, Problem } from "../api/types";
-import { compareNames, count, kindName } from "../model/format";
+import { compareNames, count, kindName, someOf } from "../model/format";
+import { groupBy } from "../model/network";
 import type { NodePlan, Plan } from "./types";
 
 export const titleOf = ({ kind, name }: ObjectRef) => `${kindName(kind)} ${name}`;
 
-export const errorsOf = (problem?: Problem) => problem?.errors ?? (problem ? [problem] : []);
+/** What several nodes say of the same field is said once: "tag 120 is taken on n1, n2, n3". */
+export function errorsOf(problem?: Problem): Problem[] {
+  const ON_NODE = / on (\S+)$/;
+  const all = problem?.errors ?? (problem ? [problem] : []);
+  return [...groupBy(all, ({ at, what, why }) => [at, what.replace(ON_NODE, ""), why].join()).values()].map(
+    (same) => {
+      const nodes = same.flatMap(({ what }) => ON_NODE.exec(what)?.[1] ?? []).sort(compareNames);
+      return { ...same[0]!, what: same[0]!.what.replace(ON_NODE, () => ` on ${someOf(nodes)}`) };
+    },
+  );
+}
+
+/** Leaves out a warning that only names VMs, where the plan lists them. */
+export const warningsOf = (plan: Plan) =>
+  plan.warnings.filter(({ what }) => {
+    const named = / (?:isolates|touches) (.*)/.exec(what)?.[1]?.split(", ");
+    const listed = vmsOf(plan).map(({ name }) => `VM ${name}`);
+    return !named?.every((name) => listed.includes(name));
+  });
 
 /** The agent's advice names karctl's option for consent; here that is the button. */
 export const forPage = (problem: Problem): Problem => ({

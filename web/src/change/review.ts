@@ -10,7 +10,6 @@ import type { Plan, Request } from "./types";
 
 /** These take no dry_run. */
 const UNPLANNED = ["node.rename", "cluster.leave"];
-const REPLAN = { on: ["change", "member"], everyMs: 15_000 };
 
 /** Without `params` there is nothing to plan yet. */
 export function useReview(method: Request["method"], params?: object) {
@@ -25,8 +24,10 @@ export function useReview(method: Request["method"], params?: object) {
   const planned = !UNPLANNED.includes(method);
   const isApply = method === "change.apply";
   const dry = asked && planned ? { ...asked, dry_run: isApply ? undefined : true } : undefined;
-  const { data: plan, problem } = useQuery<Plan>(isApply ? "change.plan" : method, dry, REPLAN);
   const refused = refusal.value?.key === key ? refusal.value?.problem : undefined;
+  // A refusal means that the plan in sight is out of date.
+  const replan = { on: ["change", "member"], everyMs: refused ? 5000 : 15_000 };
+  const { data: plan, problem } = useQuery<Plan>(isApply ? "change.plan" : method, dry, replan);
 
   const canCount = method.startsWith("change.");
   const mustCount = !!plan && mayLockOut(plan);

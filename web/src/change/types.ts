@@ -83,8 +83,6 @@ export interface ChangeRecord extends Change {
   verified?: boolean;
   reason?: Problem;
   confirm?: Confirmation;
-  /** Of the change that keeps, prolongs or puts back another one. */
-  settles?: { change: string; action: string };
 }
 
 /** A call that changes something. */

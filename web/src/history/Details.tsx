@@ -42,7 +42,7 @@ export function Details({ change, before }: { change: string; before?: string })
       <Panel
         title={<bdi>{headline(data)}</bdi>}
         action={
-          <Action onClick={() => openUndo(change)}>
+          <Action onClick={() => openUndo(data)}>
             <Icon name="undo" />
             Undo…
           </Action>

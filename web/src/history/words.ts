@@ -15,13 +15,8 @@ export const deedsOf = ({ docs }: Change) =>
     })
     .join("; ");
 
-const SETTLED: Record<string, string> = { keep: "Kept", prolong: "Prolonged" };
-
 export const headline = (change: ChangeRecord) =>
-  change.message ||
-  (change.settles &&
-    `${SETTLED[change.settles.action] ?? "Put back"} change ${change.settles.change.slice(0, 8)}`) ||
-  deedsOf(change).replace(/./, (first) => first.toUpperCase());
+  change.message || deedsOf(change).replace(/./, (first) => first.toUpperCase());
 
 /** What became of a change that does not simply count. */
 export function outcomeOf({ standing, confirm }: ChangeRecord) {

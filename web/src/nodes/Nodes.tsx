@@ -3,10 +3,11 @@ import { computed } from "@preact/signals";
 import type { KarObject, NodeStatus } from "../api/types";
 import { Action } from "../change/inputs";
 import { openEdit } from "../change/open";
+import { titleOf } from "../change/plan";
 import { textOf } from "../change/values";
-import { info, nodes } from "../live/cluster";
+import { health, info, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
-import { age, clockTime, UNKNOWN } from "../model/format";
+import { age, clockTime, someOf, UNKNOWN } from "../model/format";
 import { nodeItem, type Item } from "../model/network";
 import { numberColumn, stateColumn, textColumn } from "../table/columns";
 import { List } from "../table/List";
@@ -60,12 +61,7 @@ export function Nodes() {
       fromStatus(({ self, version }) => (self ? info.value?.version : version)),
     ),
     textColumn("Changes", 160, 1, fromStatus(changesOn)),
-    textColumn(
-      "Labels",
-      110,
-      6,
-      fromStatus(({ labels }) => textOf(labels)),
-    ),
+    textColumn("To look at", 110, 3, (item) => someOf(health.value.troublesOf(item).map(titleOf))),
   ];
   const aside = (
     <div class="stack">

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { baseFor } from "../../src/change/bases";
-import { consequence, groupsOf } from "../../src/change/plan";
+import { consequence, errorsOf, groupsOf, warningsOf } from "../../src/change/plan";
 import type { NodePlan, Plan } from "../../src/change/types";
 
 const node = (name: string, text: string, ...vms: string[]): NodePlan => ({
@@ -45,4 +45,21 @@ test("a document keeps its base when it moves, and does not take a namesake's", 
     both.map((doc) => baseFor(doc, both, [base])),
     [undefined, base],
   );
+});
+
+test("the same error of several nodes is said once", () => {
+  const error = (what: string, at = "/docs/0") => ({ code: "x", what, at });
+  const errors = [error("taken on n2"), error("taken on n1"), error("taken on n1", "/docs/1"), error("odd")];
+  assert.deepEqual(
+    errorsOf({ ...error(""), errors }).map(({ what }) => what),
+    ["taken on n1, n2", "taken on n1", "odd"],
+  );
+});
+
+test("a warning stays if it says more than the list of VMs", () => {
+  const warnings = ["VM db", "switch lan, VM db", "VM db and 3 more"].map((who) => ({
+    code: "in-use",
+    what: `deleting x isolates ${who}`,
+  }));
+  assert.deepEqual(warningsOf({ ...plan("delete", node("n1", "a", "db")), warnings }), warnings.slice(1));
 });
