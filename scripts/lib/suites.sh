@@ -89,6 +89,23 @@ suite_vm() {
     ctest_run dev "$((jobs < 2 ? 2 : jobs))" -L '^vm$'
 }
 
+# The page: types, lint and style, its pure parts, and Chromium on real lab clusters.
+suite_web() {
+    if [ "${KAR_WEB:-ON}" = OFF ]; then
+        suite_skip "KAR_WEB=OFF builds no page"
+        return
+    fi
+    build_dev || return
+    scripts/build-page --install
+    local only=()
+    if ! namespaces_allowed; then
+        only=(-R '^web_(lint|unit|journey)$')
+        suite_skip "namespaces may not be made here: of the browser tests only the journey runs, in a VM"
+    fi
+    KAR_SCREENSHOTS=$log_dir/screenshots ctest_run dev "$jobs" -L '^web$' "${only[@]}"
+    note "screenshots: ${log_dir#"$PWD"/}/screenshots"
+}
+
 # The netns suites in the VM, all and whole, which takes an emulated machine ten minutes.
 suite_vmlong() {
     build_preset dev || return

@@ -1,0 +1,168 @@
+// Change beyond the tutorial: the keyboard, odd text, drafts, other people's edits, roles.
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import type { Spec } from "../../src/api/types";
+import type { Lab } from "./harness/lab";
+import { eventually } from "./harness/page";
+import { story } from "./harness/story";
+
+const ODD = ["<img src=x onerror=alert(1)>", `"it's" # a: [b], \\n`, "=1+1", "שלום مرحبا", "no", "012"];
+
+const specOf = async (lab: Lab, kind: string, name: string) =>
+  (JSON.parse(await lab.karctl("n1", kind, "show", name, "-o", "json")) as { spec: Spec }).spec;
+
+story(
+  "editing",
+  { nodes: 2 },
+  {
+    async "a change by keyboard alone"({ user, page, lab }) {
+      await user.see("has no network of its own yet");
+      await page.keyboard.press("c");
+      const target = user.button(/^New switch/);
+      await target.waitFor();
+      for (let tabs = 0; !(await target.and(page.locator(":focus")).count()); tabs++) {
+        assert.ok(tabs < 40, "Tab does not reach the button");
+        await page.keyboard.press("Tab");
+      }
+      await page.keyboard.press("Enter");
+      await user.field("name").and(page.locator(":focus")).waitFor();
+      await page.keyboard.type("lan");
+      await user.see("create bridge lan");
+      await page.keyboard.press("Control+Enter");
+      await user.applied();
+      await eventually(() => lab.exec("n2", "ip", "link", "show", "lan"));
+    },
+
+    async "markup, quotes, formulas and right-to-left text stay text"({ user, page, lab }) {
+      await user.click("Change");
+      for (const [i, owner] of ODD.entries()) await user.add("port", { name: `p${i}`, switch: "lan", owner });
+      await user.fill({ Why: ODD.join(" ") });
+      await user.apply("Apply to 1 node");
+      await user.see(ODD.join(" "));
+      for (const [i, owner] of ODD.entries()) assert.equal((await specOf(lab, "port", `p${i}`)).owner, owner);
+
+      await user.open("History");
+      await user.see(ODD.join(" "));
+      const [download] = await Promise.all([page.waitForEvent("download"), user.click("Export as YAML")]);
+      assert.match(await lab.apply("n1", await readFile(await download.path(), "utf8")), /nothing to change/);
+      await user.click("Undo…");
+      await user.see("6 VMs", user.dialog);
+      assert.deepEqual((await user.dialog.locator(".callout bdi").allTextContents()).sort(), [...ODD].sort());
+      assert.equal(await page.locator("img[src=x]").count(), 0);
+      await user.answer("Keep it");
+    },
+
+    async "a file keeps its comments and unknown fields"({ user, page }) {
+      const text = "# für Gäste\nkind: switch\nname: dmz\nspec:\n  ageing_s: 5  # short\n  colour:   'red'\n";
+      await user.click("Change");
+      const [chooser] = await Promise.all([page.waitForEvent("filechooser"), user.click("Open a file")]);
+      const buffer = Buffer.from("\ufeff" + text.replaceAll("\n", "\r\n"), "utf16le");
+      await chooser.setFiles({ name: "net.yaml", mimeType: "text/plain", buffer });
+      await user.fill({ ageing_s: "7" });
+      await user.see(/line 6: .*colour/);
+      assert.equal(await user.field("YAML").inputValue(), text.replace("5", "7"));
+      await user.fill({ YAML: text + "name: again\n" });
+      await user.see("line 7, column 1: the key name comes twice");
+      await user.click("Discard");
+    },
+
+    async "the management interface forces the countdown"({ user, page }) {
+      await user.add("switch", { name: "wan", nodes: "n1", uplink: "eth0" });
+      await user.see("This may cut you off");
+      await page.getByRole("checkbox", { name: "Put it back", checked: true, disabled: true }).waitFor();
+      await user.click("Discard");
+    },
+
+    async "a draft survives a dead agent and a sign-out"({ user, page, lab }) {
+      await user.open("Switches");
+      await user.choose("lan", "Edit");
+      await user.fill({ uplink: "eth2", Why: "A way out" });
+      await user.see("6 VMs will be interrupted");
+      await page.keyboard.press("Control+Enter"); // does nothing where somebody is interrupted
+      await user.inspect("change-interrupts");
+      await lab.lab("kill", "n1");
+      await user.see("has not answered");
+      assert.ok(await user.button(/^Apply/).isDisabled());
+      await lab.lab("start", "n1");
+      await user.see("Live from n1");
+
+      await user.click("Sign out");
+      await user.fill({ Link: "0".repeat(64) });
+      await user.click("Sign in");
+      await user.see("To do:");
+      await user.inspect("sign-in");
+      await page.reload();
+      await user.fill({ Link: await lab.link("n1") });
+      await user.click("Sign in");
+      assert.equal(await user.field("uplink").inputValue(), "eth2");
+      assert.equal(await user.field("Why").inputValue(), "A way out");
+      assert.deepEqual(await specOf(lab, "switch", "lan"), {});
+    },
+
+    async "somebody else edits the same object"({ user, page, lab }) {
+      await lab.karctl("n1", "switch", "set", "lan", "--ageing-s", "77");
+      await user.see("changed switch lan meanwhile");
+      await user.see("+ ageing_s: 77");
+      await user.inspect("change-meanwhile");
+      await user.click("Take this into my text");
+      await user.fill({ to: "inside" });
+      await user.see("6 VMs will be interrupted");
+      await page.getByLabel("Put it back").uncheck();
+      await user.apply("Apply, and interrupt 6 VMs");
+      assert.deepEqual(await specOf(lab, "switch", "inside"), { ageing_s: 77, uplink: "eth2" });
+    },
+
+    async "a label prunes what a text no longer names"({ user, page, lab }) {
+      await lab.apply("n1", "kind: switch\nname: old\n", "--label", "site");
+      await user.click("Change");
+      await user.add("switch", { name: "new", nodes: "n1" });
+      await page.getByText("Options").click();
+      await user.fill({ Label: "site" });
+      await page.getByLabel("Delete what has this label").check();
+      await user.see("delete bridge old");
+      await user.apply("Apply to 1 node");
+      await eventually(() => assert.rejects(specOf(lab, "switch", "old")));
+    },
+
+    async "a warning that came after the plan is not accepted unseen"({ user, page, lab }) {
+      await user.open("Switches");
+      await user.choose("new", "Delete…");
+      await user.see("delete bridge new");
+      // Another program attaches a guest while the request is on its way.
+      let attached: Promise<string> | undefined;
+      await page.route("**/api", async (route) => {
+        if (route.request().postData()?.includes("change.apply"))
+          await (attached ??= lab
+            .exec("n1", "ip", "link", "add", "vnet7", "master", "new", "type", "veth")
+            .then(() =>
+              eventually(async () => /vnet7/.exec(await lab.karctl("n1", "switch", "show", "new"))![0]),
+            ));
+        await route.continue();
+      });
+      await user.click("Delete", user.dialog);
+      await user.see("1 warning before this is done");
+      await user.button("Delete, and cut off 1 VM").waitFor();
+      await page.unrouteAll({ behavior: "wait" });
+      await lab.exec("n1", "ip", "link", "show", "new");
+      await user.answer("Keep new");
+    },
+
+    async "unused fast switches are deleted together"({ user, lab }) {
+      await lab.apply("n1", "[{kind: vale, name: old1}, {kind: vale, name: old2}]", "--no-wait");
+      await user.open("Nodes");
+      await user.open("Switches");
+      await user.click("Delete 2 unused…");
+      await user.answer("Delete");
+      assert.doesNotMatch(await lab.karctl("n1", "export"), /kind: vale/);
+    },
+
+    async "the read-only role can change nothing"({ user, lab }) {
+      await user.visit(await lab.link("n2", "--read-only"));
+      await user.open("History");
+      assert.ok(await user.button("Undo…").isDisabled());
+      await user.open("Nodes");
+      for (const name of ["Change", "Make a join line", "Cluster settings"])
+        assert.ok(await user.button(name).isDisabled(), name);
+    },
+  },
+);

@@ -1,0 +1,31 @@
+// Tests that follow each other on one lab and one page, beginning on n1.
+import { test } from "node:test";
+import { startLab, type Lab, type LabOptions } from "./lab";
+import { openPage, type Tab } from "./page";
+import { userOf, type User } from "./user";
+
+type Step = (scene: { user: Tab & User; page: Tab["page"]; lab: Lab }) => Promise<void>;
+
+/** The first step that fails ends the story, and leaves a picture and the text of the page. */
+export function story(name: string, options: LabOptions, steps: Record<string, Step>) {
+  test(name, async (t) => {
+    const lab = await startLab(options);
+    t.after(lab.down);
+    const tab = await openPage(await lab.link("n1"));
+    try {
+      for (const [title, step] of Object.entries(steps)) {
+        let passed = false;
+        await t.test(title, async () => {
+          await step({ user: { ...tab, ...userOf(tab.page) }, page: tab.page, lab });
+          passed = true;
+        });
+        if (passed) continue;
+        await tab.screenshot(`failed-${name}`);
+        t.diagnostic((await tab.page.locator("body").innerText()).replace(/\s+/g, " "));
+        break;
+      }
+    } finally {
+      await tab.close();
+    }
+  });
+}

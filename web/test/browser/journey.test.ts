@@ -1,0 +1,191 @@
+// docs/tutorial.md by pointing and typing. The lab's commands only act as the outside world and check the
+// kernels: every change is made on the page.
+//
+//   eth1 ─┬─ storage (VLAN 110) ─┬─ red: all nodes, guests web on n1 and db on n3
+//         │                      └─ blue: n1 and n2
+//         └─ prod (VLAN 120) ─── lan
+import assert from "node:assert/strict";
+import type { Lab } from "./harness/lab";
+import { eventually } from "./harness/page";
+import { story } from "./harness/story";
+
+const kernelHas = (lab: Lab, node: string, link: string, what: RegExp) =>
+  eventually(async () => assert.match(await lab.exec(node, "ip", "-d", "address", "show", link), what));
+const guestsTalk = (lab: Lab) => eventually(() => lab.exec("web", "ping", "-c", "1", "-w", "2", "10.9.0.13"));
+const COUNTDOWN = "Put it back by itself unless I confirm within";
+
+story(
+  "journey",
+  { vlans: true, apart: true },
+  {
+    async "found a cluster"({ user }) {
+      await user.fill({ "Name of this node": "n 1", "Name of the cluster": "harbour" });
+      await user.click("Found a cluster");
+      await user.see("To do:");
+      await user.inspect("found");
+      await user.fill({ "Name of this node": "n1" });
+      await user.click("Found a cluster");
+      await user.see("harbour has no network of its own yet");
+    },
+
+    async "let two hosts in by the copied line"({ user, page, lab }) {
+      await user.click("Make a join line");
+      await user.click("Copy");
+      await user.see("Copied");
+      await user.inspect("empty");
+      const line = await page.evaluate(() => navigator.clipboard.readText());
+      await lab.exec("n3", "sh", "-c", `${line} --name n3`);
+
+      await user.open("Nodes");
+      await user.see("used by n3");
+      await user.click("Make a join line");
+      await user.click("Copy");
+      await user.see("Copied");
+      await user.visit(await lab.link("n2"));
+      await user.fill({ "Name of this node": "n2", "Join line": line });
+      await user.click("Join the cluster");
+      await user.see(/used/, page.getByRole("alert"));
+      await user.field("Join line").clear();
+      await page.keyboard.press("Control+V");
+      await user.click("Join the cluster");
+      await user.see("Live from n2");
+    },
+
+    async "VLANs and a switch, with mistakes"({ user }) {
+      await user.click("Make a network");
+      await user.fill({ name: "prod", parent: "eth1", tag: "120" });
+      await user.click("switch lan");
+      await user.fill({ uplink: "eth7" });
+      await user.see(/eth7/, user.panel("Form").locator(".msg"));
+      await user.fill({ uplink: "prod" });
+      await user.add("VLAN", { name: "storage", parent: "eth1", tag: "120" });
+      for (const title of ["Form", "The same as YAML"])
+        await user.see("VLAN tag 120 is taken", user.panel(title));
+      await user.see("line 19: VLAN tag 120 is taken", user.panel("What each node will do"));
+      assert.equal(await user.field("tag").getAttribute("aria-invalid"), "true");
+      assert.ok(await user.button(/^Apply/).isDisabled());
+      await user.inspect("change-mistake");
+      await user.click("Use 121, the next free tag");
+      await user.see("tag: 121");
+      await user.fill({ tag: "110" });
+      await user.click("address per node");
+      for (const n of [1, 2, 3]) await user.fill({ [`address on n${n}`]: `10.0.110.${n}/24` });
+    },
+
+    async "overlays and ports: plan, apply, confirm"({ user, lab }) {
+      await user.add("overlay", { name: "red", vlan: "storage" });
+      await user.add("overlay", { name: "blue" });
+      for (const n of [1, 2]) {
+        await user.click("Add an end");
+        await user.fill({ [`node of end ${n}`]: `n${n}`, [`vlan of end ${n}`]: "storage" });
+      }
+      for (const [name, nodes] of Object.entries({ web: "n1", db: "n3" })) {
+        await user.add("port", { name, nodes, switch: "red", owner: `${name}-1` });
+        await user.field("type").selectOption("veth");
+      }
+      await user.field(COUNTDOWN).check();
+      await user.fill({ Why: "The first network", "Seconds to confirm": "900" });
+      await user.click("overlay blue");
+      await user.see("create bridge blue");
+      await user.inspect("change-plan");
+      assert.doesNotMatch(await lab.exec("n2", "ip", "link"), /storage/);
+
+      await user.apply("Apply to 3 nodes");
+      await user.see("Does everything still work?");
+      await user.inspect("applying");
+      await user.press("Keep the change");
+      await user.see("This change is kept");
+      await kernelHas(lab, "n3", "storage", /802.1Q id 110.*10.0.110.3/s);
+      await lab.lab("guest", "n1", "web", "10.9.0.11/24");
+      await lab.lab("guest", "n3", "db", "10.9.0.13/24");
+      await guestsTalk(lab);
+    },
+
+    async "a second tunnel between the same ends is refused"({ user }) {
+      await user.click("Change");
+      await user.fill({
+        YAML: "kind: overlay\nname: again\nspec:\n  endpoints: [{node: n2, vlan: storage}, {node: n1, vlan: storage}]",
+      });
+      await user.see("joined by a tunnel already");
+      await user.click("Discard");
+    },
+
+    async "a change that nobody confirms is put back"({ user, lab }) {
+      await user.open("Switches");
+      await user.choose("lan", "Edit");
+      await user.click(/more fields/);
+      await user.field(COUNTDOWN).check();
+      await user.fill({ ageing_s: "60", Why: "Forget guests sooner", "Seconds to confirm": "3" });
+      await user.apply("Apply to 3 nodes");
+      await user.see("put back: nobody confirmed it in time");
+      await kernelHas(lab, "n3", "lan", /ageing_time 30000 /);
+    },
+
+    async "the same again, then undo"({ user, lab }) {
+      await user.click("Change");
+      await user.click("Bring back the last text");
+      await user.apply("Apply to 3 nodes");
+      await kernelHas(lab, "n3", "lan", /ageing_time 6000 /);
+      await user.open("History");
+      await user.see("+ ageing_s: 60");
+      await user.see("1 step each", user.panel("If you undo it"));
+      await user.inspect("history");
+      await user.click("Undo…");
+      await user.see("− ageing_s: 60", user.dialog);
+      await user.inspect("undo");
+      await user.answer("Undo");
+      await kernelHas(lab, "n3", "lan", /ageing_time 30000 /);
+    },
+
+    async "a hand in the kernel is seen"({ user, lab }) {
+      await lab.exec("n1", "ip", "link", "delete", "storage");
+      await kernelHas(lab, "n1", "storage", /10.0.110.1/);
+      await user.open("History");
+      await user.click(/^Put right by itself/);
+      await user.see(/storage deleted/);
+      await user.inspect("repairs");
+    },
+
+    async "deleting names the VMs"({ user, page, lab }) {
+      async function ask() {
+        await user.choose("red", "Delete…");
+        for (const text of ["Delete overlay red on 3 nodes?", "n1: web-1", "n3: db-1"])
+          await user.see(text, user.dialog);
+      }
+      await user.open("Tunnels");
+      await ask();
+      await user.inspect("delete");
+      await user.button("Keep red").and(page.locator(":focus")).waitFor();
+      await page.keyboard.press("Enter");
+      await guestsTalk(lab);
+      await ask();
+      await page.getByLabel("Seconds to confirm").fill("900");
+      await user.answer("Delete, and cut off 2 VMs");
+      await eventually(async () => assert.doesNotMatch(await lab.exec("n3", "ip", "link"), /red:/));
+      await user.applied();
+    },
+
+    async "the strip prolongs and puts back, also after a reload"({ user, page, lab }) {
+      await user.open("Nodes");
+      await page.reload();
+      await user.see("is put back in");
+      await user.inspect("nodes-strip");
+      const until = async () =>
+        Date.parse(
+          (
+            JSON.parse(await lab.karctl("n2", "history", "-o", "json")) as { confirm?: { until: string } }[]
+          ).find((row) => row.confirm)!.confirm!.until,
+        );
+      const before = await until();
+      await eventually(async () => {
+        await page.keyboard.press("Escape"); // closes a refusal, see press
+        await user.click("1 more minute");
+        await page.locator("fieldset:enabled").waitFor();
+        assert.ok((await until()) > before + 30_000);
+      });
+      await user.press("Put back now");
+      await page.getByRole("timer").waitFor({ state: "detached" });
+      await guestsTalk(lab);
+    },
+  },
+);

@@ -1,0 +1,121 @@
+// What karctl does to nodes, tokens, the cluster, interfaces of the host and conflicts, done on the page.
+import assert from "node:assert/strict";
+import { eventually } from "./harness/page";
+import { story } from "./harness/story";
+
+const says = (ask: () => Promise<string>, what: RegExp) =>
+  eventually(async () => assert.match(await ask(), what));
+
+story(
+  "nodes",
+  { nodes: 4 },
+  {
+    async "tokens and the doctor"({ user, lab }) {
+      await user.open("Nodes");
+      await user.click("Make a join line");
+      await user.click("Revoke");
+      await user.see("revoked");
+      assert.match(await lab.karctl("n1", "token", "list"), /revoked/);
+      await user.choose("n2", "Check");
+      await user.see(/and \d+ more/, user.dialog);
+      await user.inspect("doctor");
+      await user.answer("Close");
+    },
+
+    async "settings of the cluster, a node and a NIC in one change"({ user, lab }) {
+      await user.click("Cluster settings");
+      await user.fill({ vni_range: "5000-5999", to: "harbour" });
+      await user.open("Nodes");
+      await user.choose("n2", "Edit");
+      await user.fill({ labels: "rack=a, row=2" });
+      await user.open("Interfaces");
+      await user.choose("eth2", "Edit");
+      await user.fill({ mtu: "1400" });
+      await user.apply(/^Apply to/);
+      assert.match(await lab.karctl("n1", "export"), /harbour.*5000-5999.*rack: a/s);
+      await says(() => lab.exec("n1", "ip", "link", "show", "eth2"), /mtu 1400/);
+    },
+
+    async "take over a bridge, and give it back"({ user, page, lab }) {
+      const bridge = () => lab.exec("n1", "ip", "link", "show", "br7");
+      await lab.exec("n1", "ip", "link", "add", "br7", "up", "type", "bridge");
+      await user.open("Interfaces");
+      await page.getByLabel("Filter").fill("br7");
+      await user.choose("br7", "Take over…");
+      await user.apply("Apply to 1 node");
+      await says(bridge, /kard-/);
+      await user.open("Switches");
+      await user.choose("br7", "Delete…");
+      await user.answer("Give back");
+      await eventually(async () => assert.doesNotMatch(await bridge(), /kard-/));
+    },
+
+    async "pause, resume, rename"({ user, lab }) {
+      await user.open("Nodes");
+      await user.choose("n2", "Pause…");
+      await user.button("Pause").click({ trial: true });
+      await user.inspect("pause");
+      await user.answer("Pause");
+      await user.see("paused until");
+      await user.choose("n2", "Resume…");
+      await user.answer("Resume");
+      await user.choose("n2", "Rename…");
+      await user.fill({ "New name": "second" });
+      await user.answer("Rename");
+      assert.doesNotMatch(await lab.karctl("n1", "node", "show", "second", "-o", "json"), /paused_until/);
+    },
+
+    async "a node that is away waits, and its edit can be taken"({ user, lab }) {
+      await lab.karctl("n1", "switch", "create", "lan", "--node", "n1,n3");
+      await eventually(() => lab.exec("n3", "ip", "link", "show", "lan"));
+      await lab.lab("cut", "n3");
+      await lab.karctl("n3", "switch", "set", "lan", "--ageing-s", "33", "--no-wait");
+      await user.see("unreachable");
+      await user.open("Switches");
+      await user.choose("lan", "Edit");
+      await user.click(/more fields/);
+      await user.fill({ ageing_s: "11" });
+      await user.apply("Apply to 2 nodes");
+      await user.see("waiting", user.panel("Nodes"));
+      await lab.lab("heal", "n3");
+      await user.open("History");
+      await user.click("Conflicts 1");
+      await user.inspect("conflicts");
+      await user.click("Take this…");
+      await user.answer("Settle");
+      await says(() => lab.exec("n1", "ip", "-d", "link", "show", "lan"), /ageing_time 3300 /);
+    },
+
+    async "replace a lost node"({ user, lab }) {
+      await lab.lab("kill", "n3");
+      await user.open("Nodes");
+      await user.choose("n3", "Replace…");
+      await user.fill({ "By node": "n4", "Type n3 to go on": "n3" });
+      await user.answer("Replace");
+      await eventually(() => lab.exec("n4", "ip", "link", "show", "lan"));
+    },
+
+    async "removing a node needs its name"({ user, lab }) {
+      await user.open("Nodes");
+      for (const name of ["second", "n3"]) {
+        await user.choose(name, "Remove…");
+        await user.see("nothing to do in the kernel", user.dialog);
+        assert.ok(await user.button("Remove").isDisabled());
+        await user.fill({ [`Type ${name} to go on`]: name });
+        if (name === "n3") await user.inspect("remove");
+        await user.answer("Remove");
+        await eventually(() => assert.rejects(lab.karctl("n1", "node", "show", name)));
+      }
+    },
+
+    async "the last node leaves only by force"({ user, page }) {
+      await user.choose("n1", "Leave…");
+      await user.fill({ "Type n1 to go on": "n1" });
+      await user.click("Leave");
+      await user.see("n1 is the whole cluster");
+      await page.getByLabel("Override the refusal").check();
+      await user.answer("Leave");
+      await user.see("This host is in no cluster yet");
+    },
+  },
+);
