@@ -63,7 +63,8 @@ export function startSession() {
     }
     if (!session.value) await signIn().catch(() => (session.value = null));
   };
-  addEventListener("hashchange", () => void enter());
+  // Not when the ticket is taken out of the address: the 401 of a second question could end the new session.
+  addEventListener("hashchange", () => location.hash.startsWith("#ticket=") && void enter());
   void enter();
 }
 

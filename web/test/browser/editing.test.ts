@@ -156,6 +156,16 @@ story(
       assert.doesNotMatch(await lab.karctl("n1", "export"), /kind: vale/);
     },
 
+    async "a link asks for its session once, so that no answer overtakes another"({ user, page, lab }) {
+      const asked: string[] = [];
+      const link = await lab.link("n2");
+      const session = new URL("/session", link).href;
+      page.on("request", (request) => request.url() === session && asked.push(request.method()));
+      await user.visit(link);
+      await user.button("Sign out").waitFor();
+      assert.deepEqual(asked, ["POST"]);
+    },
+
     async "the read-only role can change nothing"({ user, lab }) {
       await user.visit(await lab.link("n2", "--read-only"));
       await user.open("History");
