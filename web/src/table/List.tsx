@@ -54,17 +54,8 @@ async function exportCsv(name: string, items: Item[], columns: Column[]) {
   ]);
 }
 
-export function List({
-  title,
-  noun,
-  hint,
-  kinds,
-  creates = kinds,
-  groups,
-  tagsOf,
-  children,
-  ...props
-}: ListProps) {
+export function List(props: ListProps) {
+  const { title, noun, hint, kinds, creates = kinds, groups, tagsOf, children } = props;
   const { q, only } = params.value;
   const matches = useMatcher(q);
   const all = useMemo(

@@ -47,7 +47,7 @@ story(
       await user.see(/used/, page.getByRole("alert"));
       await user.field("Join line").clear();
       await page.keyboard.press("Control+V");
-      await user.click("Join the cluster");
+      await user.press("Join the cluster");
       await user.see("Live from n2");
     },
 
