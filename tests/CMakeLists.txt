@@ -25,6 +25,7 @@ add_dependencies(switch_service_test kard-vale)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/api api api api_uv)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/agent agent agent transport)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/kard kard agent transport)
+target_link_libraries(agent_http_test PRIVATE api_mhd)
 target_link_libraries(agent_named_test PRIVATE cli) # it types whole command lines
 foreach(heard agent_call_answered agent_call_serve agent_fact_heard) # spoiled on the way
     target_link_options(agent_faulty_test PRIVATE "-Wl,--wrap=${heard}")

@@ -5,6 +5,7 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "base/yield.h"
 
 static const char *const security_headers[][2] = {
     {"Content-Security-Policy",
@@ -52,7 +53,9 @@ void http_exchange_reply(struct http_exchange *x, unsigned status, struct value 
     if (!x->status) {
         x->status = status;
         x->content_type = "application/json";
+        yield_forbid(); /* the carrier could release x */
         value_to_json(json, 0, &x->out);
+        yield_allow();
         buf_add_byte(&x->out, '\n');
         x->site->bytes += x->out.n;
     }

@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <unistd.h>
 #include <uv.h>
@@ -103,18 +104,20 @@ static void on_readable(uv_poll_t *h, int status, int events)
 
 /* --- listening -------------------------------------------------------------------------------- */
 
-/* IP_FREEBIND: the address may be one that kard has yet to set up. */
+/* IP_FREEBIND: the address may be one that kard has yet to set up. TCP_DEFER_ACCEPT: a connection
+ * comes with its request, so it shows its session before a crowd can push it out. */
 static int listen_at(const struct endpoint *at, int *ret_fd, struct err *e)
 {
     struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = htons(at->port)};
     struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_port = htons(at->port)};
-    const int on = 1, off = 0;
+    const int on = 1, off = 0, defer_s = HTTP_ANONYMOUS_MS / 1000;
     bool is_v4 = at->ip.family == 4;
     memcpy(&v4.sin_addr, at->ip.b, sizeof(v4.sin_addr));
     memcpy(&v6.sin6_addr, at->ip.b, sizeof(v6.sin6_addr));
     int fd = socket(is_v4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
         setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on)) == 0 &&
+        setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &defer_s, sizeof(defer_s)) == 0 &&
         (is_v4 || setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off)) == 0) &&
         (is_v4 ? bind(fd, (struct sockaddr *)&v4, sizeof(v4))
                : bind(fd, (struct sockaddr *)&v6, sizeof(v6))) == 0 &&

@@ -57,6 +57,12 @@ if(TARGET kard)
     target_link_libraries(netns_wiretap_test PRIVATE store_lmdb)
 endif()
 
+# The slow clients of web_test.sh and bench/web.sh.
+add_executable(http_crowd http_crowd.c ../../bench/bench.c)
+target_include_directories(http_crowd PRIVATE ../../bench)
+target_link_libraries(http_crowd PRIVATE base)
+kar_pkg(http_crowd gnutls)
+
 # The random model test of tests/sim on this kernel.
 add_executable(netns_model_nl model_nl.c link_bytes.c kernel_lab.c)
 target_link_libraries(netns_model_nl PRIVATE model netcfg_nl)
@@ -79,6 +85,7 @@ foreach(f IN LISTS netns_tests)
         ENVIRONMENT "KARD=$<TARGET_FILE:kard>;KARCTL=$<TARGET_FILE:karctl>")
     kar_netns_labels(netns_${n} ${n})
 endforeach()
+set_property(TEST netns_web_test APPEND PROPERTY ENVIRONMENT "KAR_WEB=${KAR_WEB}")
 # karctl itself is tried here, and not replaced by a quicker one (lib.sh).
 foreach(t cli_test cli_vlan_test check_test)
     # Thousands of karctls that each look for leaks at their end take longer than all else here.

@@ -1,0 +1,194 @@
+/* The web server in front of a whole agent: what needs a clock that can be moved, a busy agent, or
+ * full tables. tests/netns/web_test.sh has the rest, against kard. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "http_world.h"
+
+#define CALL(method) "{\"id\":1,\"method\":\"" method "\"}"
+
+static const struct api_peer READER = {.uid = 7, .user = "bob", .may_read = true};
+static struct buf writer, reader, heard;
+
+static int set_up(void **state)
+{
+    (void)state;
+    world_open();
+    world_session('1', &world.t.peer, &writer);
+    world_session('2', &READER, &reader);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    world_close();
+    buf_done(&writer);
+    buf_done(&reader);
+    buf_done(&heard);
+    return 0;
+}
+
+static int request(struct buf *session, const char *route, const char *body)
+{
+    char *text = mem_printf("%s HTTP/1.1\r\nHost: localhost\r\n%sContent-Type: application/json\r\n"
+                            "Content-Length: %zu\r\n\r\n%s",
+        route, session ? buf_cstr(session) : "", strlen(body), body);
+    int fd = world_connect();
+    world_send(fd, text, strlen(text));
+    free(text);
+    return fd;
+}
+
+static bool is_open(int fd)
+{
+    buf_clear(&heard);
+    return world_receive(fd, &heard);
+}
+
+static void expect(int fd, const char *part)
+{
+    is_open(fd);
+    if (!strstr(buf_cstr(&heard), part))
+        fail_msg("no %s in: %s", part, buf_cstr(&heard));
+}
+
+static void expect_last(int fd, const char *part)
+{
+    expect(fd, part);
+    close(fd);
+}
+
+static void test_tickets_and_sessions_expire(void **state)
+{
+    (void)state;
+    http_sessions_add(&world.site.tickets, "a", &READER, world.t.wall);
+    http_sessions_add(&world.site.tickets, "b", &READER, world.t.wall);
+    int events = request(&writer, "GET /events", "");
+    expect(events, "data: {\"type\":\"watching\"");
+    world_pass(HTTP_TICKET_MS - 1);
+    expect_last(request(NULL, "POST /session", "{\"ticket\":\"a\"}"), "\"role\":\"read\"");
+    world_pass(1);
+    expect_last(request(NULL, "POST /session", "{\"ticket\":\"b\"}"), " 401 ");
+    world_pass(HTTP_ALIVE_MS);
+    expect(events, "data: {\"type\":\"alive\"}\n\n");
+    world_pass(HTTP_SESSION_MS);
+    expect_last(events, "0\r\n\r\n");
+    expect_last(request(&writer, "GET /session", ""), " 401 ");
+}
+
+static void test_a_busy_agent_answers_only_quick_methods(void **state)
+{
+    (void)state;
+    world.is_busy = true;
+    int init = request(&writer, "POST /api", CALL("cluster.init"));
+    expect_last(request(&writer, "POST /api", CALL("agent.info")), "\"cluster\":null");
+    world_pass(2 * HTTP_SIGNED_IN_MS);
+    assert_true(is_open(init));
+    assert_int_equal(heard.n, 0);
+    world.is_busy = false;
+    world_work();
+    expect_last(init, "\"result\"");
+}
+
+static void test_who_leaves_before_its_turn_has_asked_nothing(void **state)
+{
+    (void)state;
+    world.is_busy = true;
+    close(request(&writer, "POST /api", CALL("cluster.init")));
+    world_pass(1000);
+    assert_false(http_exchanges_wait(&world.site));
+    int init = request(&writer, "POST /api", CALL("cluster.init"));
+    expect_last(request(&writer, "DELETE /session", ""), "Max-Age=0");
+    world.is_busy = false;
+    world_work();
+    expect_last(init, " 401 ");
+    expect_last(request(&reader, "POST /api", CALL("agent.info")), "\"cluster\":null");
+}
+
+static void test_a_reader_is_denied_every_method_that_writes(void **state)
+{
+    (void)state;
+    for (const struct method *const *m = api_methods; *m; m++) {
+        char *line = mem_printf(CALL("%s"), (*m)->name);
+        if ((*m)->writes)
+            expect_last(request(&reader, "POST /api", line), "this session is read-only");
+        free(line);
+    }
+}
+
+static void test_trickling_does_not_move_the_deadline(void **state)
+{
+    (void)state;
+    int fd = world_connect();
+    for (time_ms passed = 0; passed < HTTP_ANONYMOUS_MS; passed += 1000) {
+        assert_true(is_open(fd));
+        world_send(fd, "G", 1);
+        world_pass(1000);
+    }
+    assert_false(is_open(fd));
+    close(fd);
+    assert_int_equal(server_http_run(world.server, world.t.now), TIME_NEVER);
+}
+
+static void test_a_crowd_pushes_out_only_its_own(void **state)
+{
+    (void)state;
+    int events = request(&writer, "GET /events", ""), fds[HTTP_SIGNED_IN_MAX + 1];
+    for (int signed_in = 0; signed_in < 2; signed_in++) {
+        size_t open = 0;
+        for (size_t i = 0; i < ARRAY_LEN(fds); i++)
+            fds[i] = request(signed_in ? &reader : NULL, "GET /events", "");
+        for (size_t i = 0; i < ARRAY_LEN(fds); i++) {
+            open += is_open(fds[i]);
+            close(fds[i]);
+        }
+        assert_int_equal(open, signed_in ? HTTP_SIGNED_IN_MAX - 1 : HTTP_ANONYMOUS_MAX);
+        assert_true(is_open(events));
+    }
+    close(events);
+}
+
+static void test_full_buffers_are_kept_for_writers(void **state)
+{
+    (void)state;
+    world.site.bytes += HTTP_READERS_BYTES_MAX;
+    expect_last(request(&reader, "POST /api", CALL("schema")), " 503 ");
+    expect_last(request(&writer, "POST /api", CALL("schema")), " 200 ");
+    world.site.bytes -= HTTP_READERS_BYTES_MAX;
+}
+
+/* Around the size at which the library has no room left for the cookies, or for its response. */
+static void test_heads_near_the_limit(void **state)
+{
+    (void)state;
+    for (int n = 15000; n < 34000; n += 13) {
+        struct buf header = BUF_INIT;
+        buf_printf(&header, "%s%s: a=%0*d\r\n", buf_cstr(&writer), n % 2 ? "Cookie" : "X", n, 0);
+        int fd = request(&header, "GET /events", "");
+        assert_true(!is_open(fd) || heard.n > 0);
+        close(fd);
+        buf_done(&header);
+    }
+    expect_last(request(NULL, "GET /", ""), "\r\n\r\npage");
+}
+
+int main(void)
+{
+#define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        TEST(test_tickets_and_sessions_expire),
+        TEST(test_a_busy_agent_answers_only_quick_methods),
+        TEST(test_who_leaves_before_its_turn_has_asked_nothing),
+        TEST(test_a_reader_is_denied_every_method_that_writes),
+        TEST(test_trickling_does_not_move_the_deadline),
+        TEST(test_a_crowd_pushes_out_only_its_own),
+        TEST(test_full_buffers_are_kept_for_writers),
+        TEST(test_heads_near_the_limit),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
