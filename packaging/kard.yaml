@@ -22,3 +22,9 @@
 
 # Where the service kard-vale has its sockets: its option --dir.
 #vale_dir: /run/kard-vale
+
+# Where the web page is served (karctl web prints a link), or none. HTTPS unless it is a loopback address.
+#web_listen: 127.0.0.1:8748
+
+# Whether /metrics there can be read without signing in, as Prometheus needs.
+#web_metrics: false

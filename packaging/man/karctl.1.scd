@@ -1280,6 +1280,9 @@ Colour is used on a terminal only, and never says anything that the words do not
 *VISUAL*, *EDITOR*
 	The editor of *edit*: the first one that is set, otherwise vi.
 
+*BROWSER*
+	The program that *web* opens its link with, through a private file in *XDG_RUNTIME_DIR*.
+
 *TMPDIR*
 	Where *edit* puts the text (default: _/tmp_). One that was refused is kept there.
 

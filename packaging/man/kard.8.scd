@@ -20,6 +20,8 @@ The agents of a cluster speak to each other by UDP and TCP, port 8747, in encryp
 not let in with a token is not answered. A host that is in no cluster, or alone in one, listens and
 sends nothing.
 
+It serves a web page and metrics at 127.0.0.1:8748; *karctl web* prints a link that signs in.
+
 It works in the network namespace that it is started in and needs the capability CAP_NET_ADMIN, to ask
 whether other hosts answer CAP_NET_RAW, to renew DHCP leases CAP_NET_BIND_SERVICE, and to forward between
 the TAPs of a fast switch in the kernel CAP_BPF. Its systemd unit gives these four to the user kard.
@@ -51,6 +53,12 @@ _/var/lib/kard_
 
 _/run/kard/kard.sock_
 	The socket of *karctl*(1). Root and the members of group kard may use it.
+
+_/var/lib/kard/web-cert.pem_, _/var/lib/kard/web-key.pem_
+	Certificate and key for HTTPS. Made when first needed; they may be replaced by your own.
+
+_/run/kard/web-sessions.json_
+	The sessions of browsers.
 
 # SIGNALS
 

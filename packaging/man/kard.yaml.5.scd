@@ -38,6 +38,13 @@ concerns the network is not here but set with *karctl*(1).
 *vale_dir*: _DIR_
 	Where *kard-vale*(8) has its sockets. Default: /run/kard-vale, below the root that kard is given.
 
+*web_listen*: _ADDRESS_, or none
+	Where the web page and the metrics are served: an address, ADDRESS:PORT or [IPv6]:PORT. "::" is every
+	address, IPv4 too. Any but a loopback address is served by HTTPS only. Default: 127.0.0.1:8748.
+
+*web_metrics*: true or false
+	Whether /metrics can be read without signing in. Default: false.
+
 # EXAMPLE
 
 ```

@@ -42,6 +42,15 @@ vm useradd stranger
 check "init by a member of group kard" "$(vm setpriv --reuid member --init-groups karctl init --node n1 >"$vm_work/out" 2>&1; echo $?)" 0
 check "a stranger is kept out" "$(vm setpriv --reuid stranger --init-groups karctl status >"$vm_work/out" 2>&1; echo $?)" 7
 
+# The image has no curl.
+http() { # method and path, a header, body
+    printf '%s HTTP/1.0\r\nHost: localhost\r\n%s\r\nContent-Length: %d\r\n\r\n%s' "$1" "$2" ${#3} "$3" |
+        "$lab_source/lab/vm" exec --id "$vm_id" bash -c 'exec 3<>/dev/tcp/127.0.0.1/8748 && cat >&3 && cat <&3'
+}
+check_has "the page is in the package" "$(http 'GET /' 'Accept: */*' '' | LC_ALL=C sed '1,/^\r$/d' | gzip -d)" "<script"
+link=$(vm setpriv --reuid member --init-groups karctl web -o json | gojq -r .url)
+cookie=$(http 'POST /session' 'Content-Type: application/json' "{\"ticket\":\"${link#*=}\"}" | sed -n 's/^Set-\([^;]*\).*/\1/p')
+
 cat >"$vm_work/net.yaml" <<'YAML'
 kind: vlan
 name: storage
@@ -94,6 +103,9 @@ vm sh -c "systemctl kill -s KILL kard"
 check "killed, it comes back" "$(vm_wait 20 vm karctl status; echo $?)" 0
 check "and the network is as before" "$(network)" "$before"
 
+check_has "a browser is still signed in" "$(http 'GET /session' "$cookie" '')" '"user":"member","role":"write"'
+
+vm sh -c 'echo "web_listen: 192.0.2.1" >>/etc/kard/kard.yaml'
 vm_tool reboot 2>&1 | sed 's/^/  /'
 # The agent is ready (Type=notify) before network.target is reached: nothing is waited for but that.
 vm systemctl is-system-running --wait >/dev/null
@@ -101,6 +113,7 @@ check "after a restart of the machine: the network" "$(network)" "$before"
 vm_wait 20 vm karctl drift
 check "after a restart of the machine: the plan is empty" "$(vm karctl drift -o json | tr -d ' \n')" '{"standing":[],"repaired":[]}'
 check "after a restart of the machine: the vale" "$(vm ls /run/kard-vale/ports)" vm1.sock
+check_has "HTTPS, at an address that kard itself restores" "$(vm karctl web -o json)" "https://192.0.2.1:8748/"
 check "restored before network.target" \
     "$(vm sh -c 'test $(systemctl show -P ActiveEnterTimestampMonotonic kard) -le $(systemctl show -P ActiveEnterTimestampMonotonic network.target); echo $?')" 0
 check_none "no unit failed" vm systemctl --failed --no-legend
