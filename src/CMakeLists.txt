@@ -67,7 +67,7 @@ list(FILTER api_files EXCLUDE REGEX "_(uv|mhd)\\.c$")
 list(FILTER api_uv INCLUDE REGEX "_uv\\.c$")
 kar_room(api SOURCES ${api_files} ROOMS intent schema_yaml PKG jansson)
 kar_room(api_uv SOURCES ${api_uv} ROOMS api PKG libuv)
-kar_room(api_mhd SOURCES api/server_http_mhd.c ROOMS api PKG libmicrohttpd)
+kar_room(api_mhd SOURCES api/server_http_mhd.c ROOMS api PKG libmicrohttpd gnutls)
 
 # The agent: everything that kard is, without libuv, so that one process can run hundreds of them.
 file(GLOB kard_files CONFIGURE_DEPENDS kard/*.c agent/*.c agent/*/*.c)

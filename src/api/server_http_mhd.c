@@ -11,10 +11,13 @@
  *   - the client is gone: its call is cancelled within TICK_MS. */
 #include "api/server_http_mhd.h"
 
+#include <gnutls/gnutls.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <sys/epoll.h>
+#include <unistd.h>
 
 #include "api/fair.h"
 #include "api/http_route.h"
@@ -22,6 +25,7 @@
 
 enum {
     TICK_MS = 1000,
+    HANDSHAKES_A_RUN = 4, /* each takes about 0.5 ms */
     CONNECTION_BYTES = 32 * 1024,
     BLOCK_BYTES = 64 * 1024,
     CONNECTIONS_MAX = HTTP_ANONYMOUS_MAX + HTTP_SIGNED_IN_MAX + 64, /* and some being closed */
@@ -42,11 +46,13 @@ struct conn {
     struct http_exchange *exchange;
     bool is_routed; /* http_route_run has had the exchange */
     bool is_signed_in, is_suspended, is_dropped;
+    bool is_shaking_hands, is_parked; /* see handshakes_park */
 };
 
 struct server_http {
     struct server_http_options opt;
     struct MHD_Daemon *mhd;
+    int epoll_fd;       /* the library's descriptor, and those of parked connections */
     struct conn *conns; /* oldest first */
     time_ms now, tick_at;
 };
@@ -75,12 +81,25 @@ static void conn_resume(void *ctx)
     c->server->opt.wake(c->server->opt.ctx);
 }
 
+static void conn_unpark(struct conn *c)
+{
+    if (!c->is_parked)
+        return;
+    c->is_parked = false;
+    epoll_ctl(c->server->epoll_fd, EPOLL_CTL_DEL, c->fd, NULL);
+    MHD_resume_connection(c->mhd);
+}
+
 /* The library has no call that closes a connection; it closes one whose socket has ended. */
 static void conn_drop(struct conn *c)
 {
     c->is_dropped = true;
     shutdown(c->fd, SHUT_RDWR);
+    if (c->is_shaking_hands) /* discards what it has sent, which would be computed in vain */
+        (void)recv(c->fd, (char[CONNECTION_BYTES]){0}, CONNECTION_BYTES, MSG_DONTWAIT);
+    conn_unpark(c);
     conn_resume(c);
+    c->server->opt.wake(c->server->opt.ctx);
 }
 
 static void make_room(struct server_http *s, bool signed_in)
@@ -125,6 +144,7 @@ static struct conn *conn_new(struct server_http *s, struct MHD_Connection *mhd)
     struct conn *c = MEM_NEW(struct conn);
     c->server = s;
     c->mhd = mhd;
+    c->is_shaking_hands = s->opt.key != NULL;
     c->fd = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
     c->local = address_of(c->fd, true);
     struct ip client = address_of(c->fd, false);
@@ -174,6 +194,43 @@ static void tick(struct server_http *s)
             http_exchange_tick(c->exchange, s->now);
     }
     s->tick_at = s->now + TICK_MS;
+}
+
+/* --- TLS handshakes --------------------------------------------------------------------------- */
+
+static bool handshake_is_done(const struct conn *c)
+{
+    char *agreed = gnutls_session_get_desc(
+        MHD_get_connection_info(c->mhd, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
+    bool done = agreed != NULL;
+    gnutls_free(agreed);
+    return done;
+}
+
+/* Left to itself the library (seen with 0.9.75) spins while a handshake waits for the client, and
+ * computes all that are ready in one run. So they stay suspended until their socket is readable. */
+static void handshakes_park(struct server_http *s)
+{
+    for (struct conn *c = s->conns; c; c = c->next) {
+        if (!c->is_shaking_hands || c->is_parked || c->is_dropped)
+            continue;
+        struct epoll_event readable = {.events = EPOLLIN, .data.ptr = c};
+        if (handshake_is_done(c)) {
+            c->is_shaking_hands = false;
+        } else if (epoll_ctl(s->epoll_fd, EPOLL_CTL_ADD, c->fd, &readable) == 0) {
+            c->is_parked = true;
+            MHD_suspend_connection(c->mhd);
+        }
+    }
+}
+
+static void handshakes_unpark(struct server_http *s)
+{
+    struct epoll_event ready[HANDSHAKES_A_RUN];
+    int n = epoll_wait(s->epoll_fd, ready, HANDSHAKES_A_RUN, 0);
+    for (int i = 0; i < n; i++)
+        if (ready[i].data.ptr)
+            conn_unpark(ready[i].data.ptr);
 }
 
 /* --- responses -------------------------------------------------------------------------------- */
@@ -310,7 +367,12 @@ int server_http_open(const struct server_http_options *opt, struct server_http *
         MHD_OPTION_HTTPS_PRIORITIES, TLS_PRIORITIES,
         /* clang-format on */
         MHD_OPTION_END);
-    if (!s->mhd) {
+    s->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+    if (!s->mhd || epoll_ctl(s->epoll_fd, EPOLL_CTL_ADD,
+                       MHD_get_daemon_info(s->mhd, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd,
+                       &(struct epoll_event){.events = EPOLLIN}) < 0) {
+        MHD_stop_daemon(s->mhd);
+        close(s->epoll_fd);
         free(s);
         return err_set(e, ERR_IO, "the web server cannot start",
             "libmicrohttpd lacks memory or file descriptors", "check kard's limits and restart it");
@@ -321,14 +383,16 @@ int server_http_open(const struct server_http_options *opt, struct server_http *
 
 int server_http_fd(const struct server_http *s)
 {
-    return MHD_get_daemon_info(s->mhd, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+    return s->epoll_fd;
 }
 
 time_ms server_http_run(struct server_http *s, time_ms now)
 {
     MHD_UNSIGNED_LONG_LONG left_ms = 0;
     s->now = now;
+    handshakes_unpark(s);
     MHD_run(s->mhd);
+    handshakes_park(s);
     if (now >= s->tick_at)
         tick(s);
     if (MHD_get_timeout(s->mhd, &left_ms) == MHD_YES && left_ms == 0)
@@ -345,6 +409,7 @@ void server_http_close(struct server_http *s)
     for (struct conn *c = s->conns; c; c = c->next)
         conn_drop(c);
     MHD_stop_daemon(s->mhd);
+    close(s->epoll_fd);
     http_exchanges_work(s->opt.site);
     free(s);
 }

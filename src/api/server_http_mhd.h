@@ -5,9 +5,7 @@
 #include "api/http_site.h"
 
 enum {
-    /* Connections that have shown no session. Few, because one run of the server may have to do a
-     * TLS handshake for each. */
-    HTTP_ANONYMOUS_MAX = 48,
+    HTTP_ANONYMOUS_MAX = 48,   /* connections that have shown no session */
     HTTP_SIGNED_IN_MAX = 192,  /* a browser opens 6 */
     HTTP_ANONYMOUS_MS = 10000, /* to send a whole request */
     HTTP_SIGNED_IN_MS = 120000,

@@ -168,6 +168,8 @@ web_call cluster.init '{"node":"n1"}' >/dev/null
 check "the browser's own way in names the management interface" "$(management)" eth2
 crowd_check
 
+exec {slow}<>/dev/tcp/127.0.0.1/8748 # in the middle of a handshake when kard stops
+printf '\x16\x03' >&$slow
 echo damaged >"$certificate"
 web_restart "${https[@]}"
 check_has "a damaged certificate" "$(karctl web 2>&1)" "remove $certificate"
