@@ -95,8 +95,8 @@ static void conn_drop(struct conn *c)
 {
     c->is_dropped = true;
     shutdown(c->fd, SHUT_RDWR);
-    if (c->is_shaking_hands) /* discards what it has sent, which would be computed in vain */
-        (void)recv(c->fd, (char[CONNECTION_BYTES]){0}, CONNECTION_BYTES, MSG_DONTWAIT);
+    /* Unread bytes would be worked on in vain, and would hide the end from the library. */
+    (void)recv(c->fd, (char[CONNECTION_BYTES]){0}, CONNECTION_BYTES, MSG_DONTWAIT);
     conn_unpark(c);
     conn_resume(c);
     c->server->opt.wake(c->server->opt.ctx);
@@ -188,7 +188,7 @@ static bool client_is_gone(const struct conn *c)
 static void tick(struct server_http *s)
 {
     for (struct conn *c = s->conns; c; c = c->next) {
-        if (c->is_suspended ? client_is_gone(c) : s->now >= c->deadline)
+        if (c->is_dropped || (c->is_suspended ? client_is_gone(c) : s->now >= c->deadline))
             conn_drop(c);
         else if (c->is_routed)
             http_exchange_tick(c->exchange, s->now);

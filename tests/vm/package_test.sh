@@ -45,7 +45,7 @@ check "a stranger is kept out" "$(vm setpriv --reuid stranger --init-groups karc
 # The image has no curl.
 http() { # method and path, a header, body
     printf '%s HTTP/1.0\r\nHost: localhost\r\n%s\r\nContent-Length: %d\r\n\r\n%s' "$1" "$2" ${#3} "$3" |
-        "$lab_source/lab/vm" exec --id "$vm_id" bash -c 'exec 3<>/dev/tcp/127.0.0.1/8748 && cat >&3 && cat <&3'
+        vm_tool exec -- bash -c 'exec 3<>/dev/tcp/127.0.0.1/8748 && cat >&3 && cat <&3'
 }
 check_has "the page is in the package" "$(http 'GET /' 'Accept: */*' '' | LC_ALL=C sed '1,/^\r$/d' | gzip -d)" "<script"
 link=$(vm setpriv --reuid member --init-groups karctl web -o json | gojq -r .url)

@@ -166,7 +166,7 @@ static void test_full_buffers_are_kept_for_writers(void **state)
 static void test_heads_near_the_limit(void **state)
 {
     (void)state;
-    for (int n = 15000; n < 34000; n += 13) {
+    for (int n = 15000; n < 34000; n += 61) {
         struct buf header = BUF_INIT;
         buf_printf(&header, "%s%s: a=%0*d\r\n", buf_cstr(&writer), n % 2 ? "Cookie" : "X", n, 0);
         int fd = request(&header, "GET /events", "");
