@@ -74,39 +74,42 @@ static void set_cookie(struct http_exchange *x, const struct http_request *r)
         r->tls ? "; Secure" : "");
 }
 
-static void run_session(struct http_exchange *x, const struct http_request *r)
+static void reply_session(struct http_exchange *x, const char *csrf)
 {
-    (void)r;
-    char csrf[HTTP_SECRET_TEXT];
     struct value *v = value_map();
     value_set_text(v, "user", x->peer.user);
     value_set_text(v, "role", x->peer.may_write ? "write" : "read");
-    value_set_text(v, "csrf", http_session_csrf(x->secret, csrf));
+    value_set_text(v, "csrf", csrf);
     http_exchange_reply(x, 200, v);
+}
+
+static void run_session(struct http_exchange *x, const struct http_request *r)
+{
+    reply_session(x, r->csrf);
 }
 
 static void run_sign_in(struct http_exchange *x, const struct http_request *r)
 {
     struct value *body = NULL;
     struct err e;
-    char secret[HTTP_SECRET_TEXT];
+    char csrf[HTTP_SECRET_TEXT];
     bool is_json = value_from_json(buf_cstr(&x->in), x->in.n, &body, &e) == 0;
     const char *ticket = is_json ? value_get_text(body, "ticket") : NULL;
     if (!ticket) {
         http_exchange_refuse(x, 400, ERR_SYNTAX, "the request has no ticket", NULL,
             "send {\"ticket\": …} with the end of the link that karctl web prints");
-    } else if (!http_site_sign_in(x->site, ticket, secret)) {
+    } else if (!http_site_sign_in(x->site, ticket, csrf)) {
         http_exchange_refuse(x, 401, ERR_DENIED, "this link is not valid",
             why("a link works once, within %d minutes, on the node that made it",
                 HTTP_TICKET_MS / 60000),
             "run karctl web on this node for a new one");
     } else {
         http_site_sign_out(x->site, x->secret); /* the browser overwrites that cookie */
-        memcpy(x->secret, secret, sizeof(secret));
-        crypto_wipe(secret, sizeof(secret));
+        http_session_secret(csrf, x->secret);
         identify(x, r);
         set_cookie(x, r);
-        run_session(x, r);
+        reply_session(x, csrf);
+        crypto_wipe(csrf, sizeof(csrf));
     }
     value_free(body);
 }
@@ -183,7 +186,7 @@ static void run_metrics(struct http_exchange *x, const struct http_request *r)
 /* --- the table, and the checks ---------------------------------------------------------------- */
 
 static const struct http_route routes[] = {
-    {"GET", "/session", "GET, POST, DELETE", SESSION, 0, run_session},
+    {"GET", "/session", "GET, POST, DELETE", SESSION_AND_TOKEN, 0, run_session},
     {"POST", "/session", "GET, POST, DELETE", SAME_ORIGIN, HTTP_SMALL_BYTES, run_sign_in},
     {"DELETE", "/session", "GET, POST, DELETE", SESSION_AND_TOKEN, 0, run_sign_out},
     {"POST", "/api", "POST", SESSION_AND_TOKEN, API_LINE_MAX, run_api},
@@ -225,9 +228,8 @@ static void check_route(struct http_exchange *x, const struct http_request *r)
 
 static bool has_token(const struct http_exchange *x, const struct http_request *r)
 {
-    char csrf[HTTP_SECRET_TEXT];
-    return r->csrf && strlen(r->csrf) == sizeof(csrf) - 1 &&
-           crypto_equal(r->csrf, http_session_csrf(x->secret, csrf), sizeof(csrf));
+    char its[HTTP_SECRET_TEXT];
+    return r->csrf && crypto_equal(x->secret, http_session_secret(r->csrf, its), sizeof(its));
 }
 
 static void check_access(struct http_exchange *x, const struct http_request *r)
@@ -246,7 +248,8 @@ static void check_access(struct http_exchange *x, const struct http_request *r)
         http_exchange_refuse_signed_out(x);
     else if (x->route->access == SESSION_AND_TOKEN && !has_token(x, r))
         http_exchange_refuse(x, 403, ERR_DENIED, "the request lacks the CSRF token of its session",
-            "X-CSRF-Token must be the csrf of GET /session", "reload the page");
+            "X-CSRF-Token must be the csrf that POST /session answered",
+            "run karctl web on this node and open the link");
 }
 
 static void check_body(struct http_exchange *x, const struct http_request *r)

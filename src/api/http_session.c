@@ -60,12 +60,12 @@ const struct http_session *http_sessions_find(
     return NULL;
 }
 
-char *http_session_csrf(const char *secret, char ret[HTTP_SECRET_TEXT])
+char *http_session_secret(const char *csrf, char ret[HTTP_SECRET_TEXT])
 {
-    static const char PURPOSE[] = "kar web CSRF token";
-    uint8_t token[HTTP_SECRET_BYTES];
-    crypto_mac(token, sizeof(token), PURPOSE, sizeof(PURPOSE), secret, strlen(secret));
-    return hex_encode(token, sizeof(token), ret);
+    static const char PURPOSE[] = "kar web session cookie";
+    uint8_t secret[HTTP_SECRET_BYTES];
+    crypto_mac(secret, sizeof(secret), PURPOSE, sizeof(PURPOSE), csrf, strlen(csrf));
+    return hex_encode(secret, sizeof(secret), ret);
 }
 
 void http_sessions_save(const struct http_sessions *t, const char *policy, struct buf *ret)

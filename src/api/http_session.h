@@ -42,7 +42,8 @@ void http_sessions_clear(struct http_sessions *t);
 void http_sessions_save(const struct http_sessions *t, const char *policy, struct buf *ret);
 void http_sessions_load(struct http_sessions *t, const char *policy, const char *json, size_t n);
 
-/* The CSRF token that belongs to a session's secret. Returns ret. */
-char *http_session_csrf(const char *secret, char ret[HTTP_SECRET_TEXT]);
+/* A session's secret, which is its cookie, is a hash of its random CSRF token. Browsers show
+ * cookies to other ports of the host, so the token must not follow from the cookie. Returns ret. */
+char *http_session_secret(const char *csrf, char ret[HTTP_SECRET_TEXT]);
 
 #endif

@@ -67,14 +67,15 @@ int http_site_link(
     return 0;
 }
 
-bool http_site_sign_in(struct http_site *s, const char *ticket, char ret_secret[HTTP_SECRET_TEXT])
+bool http_site_sign_in(struct http_site *s, const char *ticket, char ret_csrf[HTTP_SECRET_TEXT])
 {
     time_ms wall = s->opt.wall();
     const struct http_session *found = http_sessions_find(&s->tickets, ticket, wall);
     if (!found)
         return false;
-    secret_draw(s, ret_secret);
-    http_sessions_add(&s->sessions, ret_secret, &found->peer, wall);
+    char secret[HTTP_SECRET_TEXT];
+    secret_draw(s, ret_csrf);
+    http_sessions_add(&s->sessions, http_session_secret(ret_csrf, secret), &found->peer, wall);
     http_sessions_remove(&s->tickets, found);
     s->opt.sessions_changed(s->opt.ctx);
     return true;

@@ -48,7 +48,7 @@ void http_site_done(struct http_site *s);
 int http_site_link(
     struct http_site *s, const struct api_peer *peer, struct value **ret, struct err *e);
 /* Uses up a ticket and starts a session. false: no such ticket. */
-bool http_site_sign_in(struct http_site *s, const char *ticket, char ret_secret[HTTP_SECRET_TEXT]);
+bool http_site_sign_in(struct http_site *s, const char *ticket, char ret_csrf[HTTP_SECRET_TEXT]);
 /* The user of a session; NULL: no such session. Valid until somebody signs in or out. */
 const struct api_peer *http_site_user(const struct http_site *s, const char *secret);
 void http_site_sign_out(struct http_site *s, const char *secret);

@@ -63,6 +63,9 @@ check "a ticket is no cookie" "$(web_status /session -b "kar-8748=${link#*=}")" 
 web_sign_in "$link"
 check_has "signed in" "$signed_in" '"user":"ann","role":"write"'
 check_has "the cookie" "$signed_in" "HttpOnly; SameSite=Strict"
+check "the cookie alone does not give the token" "$(web_status /session -b "$cookie")" 403
+check "nor is it the token" "$(web_status /session -b "$cookie" -H "X-CSRF-Token: ${cookie#*=}")" 403
+check "both" "$(web_status /session -b "$cookie" -H "X-CSRF-Token: $csrf")" 200
 check "a replayed ticket" "$(web_status /session "${ticket[@]}")" 401
 
 web_get /events -N -b "$cookie" -m 900 >"$LAB_DIR/events" &

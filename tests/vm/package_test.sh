@@ -43,13 +43,14 @@ check "init by a member of group kard" "$(vm setpriv --reuid member --init-group
 check "a stranger is kept out" "$(vm setpriv --reuid stranger --init-groups karctl status >"$vm_work/out" 2>&1; echo $?)" 7
 
 # The image has no curl.
-http() { # method and path, a header, body
+http() { # method and path, headers, body
     printf '%s HTTP/1.0\r\nHost: localhost\r\n%s\r\nContent-Length: %d\r\n\r\n%s' "$1" "$2" ${#3} "$3" |
         vm_tool exec -- bash -c 'exec 3<>/dev/tcp/127.0.0.1/8748 && cat >&3 && cat <&3'
 }
 check_has "the page is in the package" "$(http 'GET /' 'Accept: */*' '' | LC_ALL=C sed '1,/^\r$/d' | gzip -d)" "<script"
 link=$(vm setpriv --reuid member --init-groups karctl web -o json | gojq -r .url)
-cookie=$(http 'POST /session' 'Content-Type: application/json' "{\"ticket\":\"${link#*=}\"}" | sed -n 's/^Set-\([^;]*\).*/\1/p')
+session=$(http 'POST /session' 'Content-Type: application/json' "{\"ticket\":\"${link#*=}\"}" |
+    sed -n 's/^Set-\([^;]*\).*/\1\r/p; s/.*"csrf":"\([^"]*\).*/X-CSRF-Token: \1/p')
 
 cat >"$vm_work/net.yaml" <<'YAML'
 kind: vlan
@@ -103,7 +104,7 @@ vm sh -c "systemctl kill -s KILL kard"
 check "killed, it comes back" "$(vm_wait 20 vm karctl status; echo $?)" 0
 check "and the network is as before" "$(network)" "$before"
 
-check_has "a browser is still signed in" "$(http 'GET /session' "$cookie" '')" '"user":"member","role":"write"'
+check_has "a browser is still signed in" "$(http 'GET /session' "$session" '')" '"user":"member","role":"write"'
 
 vm sh -c 'echo "web_listen: 192.0.2.1" >>/etc/kard/kard.yaml'
 vm_tool reboot 2>&1 | sed 's/^/  /'

@@ -138,14 +138,14 @@ static inline bool world_receive(int fd, struct buf *ret)
     return n < 0 && errno == EAGAIN;
 }
 
-/* Starts a session whose secret is one digit repeated. Appends the two headers that use it. */
+/* Starts a session whose token is one digit repeated. Appends the two headers that use it. */
 static inline void world_session(char digit, const struct api_peer *peer, struct buf *ret)
 {
-    char secret[HTTP_SECRET_TEXT] = {0}, csrf[HTTP_SECRET_TEXT];
-    memset(secret, digit, sizeof(secret) - 1);
+    char secret[HTTP_SECRET_TEXT], csrf[HTTP_SECRET_TEXT] = {0};
+    memset(csrf, digit, sizeof(csrf) - 1);
+    http_session_secret(csrf, secret);
     http_sessions_add(&world.site.sessions, secret, peer, world.t.wall);
-    buf_printf(
-        ret, "Cookie: kar-=%s\r\nX-CSRF-Token: %s\r\n", secret, http_session_csrf(secret, csrf));
+    buf_printf(ret, "Cookie: kar-=%s\r\nX-CSRF-Token: %s\r\n", secret, csrf);
 }
 
 #endif

@@ -25,7 +25,8 @@ export function problemOf(error: unknown): Problem {
 }
 
 async function request(method: string, path: string, body?: object, abort?: AbortSignal): Promise<Response> {
-  const csrf = session.peek()?.csrf ?? "";
+  // Unlike the cookie, localStorage is hidden from other ports of this host. All tabs share both.
+  const csrf = localStorage.getItem("csrf") ?? "";
   const response = await fetch(path, {
     method,
     headers: { "Content-Type": "application/json", "X-CSRF-Token": csrf },
@@ -33,19 +34,16 @@ async function request(method: string, path: string, body?: object, abort?: Abor
     signal: abort,
   });
   if (response.ok) return response;
-  if (response.status === 403 && csrf && method !== "GET") {
-    // Another tab may have signed in again: the new cookie has another token.
-    await signIn();
-    if (session.peek()?.csrf !== csrf) return request(method, path, body, abort);
-  }
-  if (response.status === 401) session.value = null;
+  if (response.status === 401 || response.status === 403) session.value = null;
   throw new ApiError(((await response.json()) as { error: Problem }).error);
 }
 
 /** Trades a ticket for a session; without a ticket, asks for the session of the cookie. */
 export async function signIn(ticket?: string) {
   const response = await (ticket ? request("POST", "/session", { ticket }) : request("GET", "/session"));
-  session.value = (await response.json()) as Session;
+  const answer = (await response.json()) as Session;
+  if (ticket) localStorage.setItem("csrf", answer.csrf);
+  session.value = answer;
 }
 
 export async function signOut() {
