@@ -34,7 +34,11 @@ async function request(method: string, path: string, body?: object, abort?: Abor
     signal: abort,
   });
   if (response.ok) return response;
-  if (response.status === 401 || response.status === 403) session.value = null;
+  if (response.status === 401 || response.status === 403) {
+    // Another tab may have signed in meanwhile.
+    if (csrf !== (localStorage.getItem("csrf") ?? "")) return request(method, path, body, abort);
+    session.value = null;
+  }
   throw new ApiError(((await response.json()) as { error: Problem }).error);
 }
 
@@ -53,6 +57,7 @@ export async function signOut() {
 
 /** Signs in with the ticket in the address, now and when another link is pasted into this tab. */
 export function startSession() {
+  addEventListener("storage", ({ key }) => key === "csrf" && void signIn().catch(() => undefined));
   const enter = async () => {
     const ticket = /^#ticket=(.+)/.exec(location.hash)?.[1];
     if (ticket) {
