@@ -8,7 +8,7 @@ import { Icon } from "../ui/Icon";
 import { Panel } from "../ui/Panel";
 import { Shape } from "../ui/State";
 import { baseFor } from "./bases";
-import { draft, editDraft, kindOf, kinds, reading, shown } from "./draft";
+import { draft, editDraft, focused, kindOf, kinds, reading, shown } from "./draft";
 import { errorsAt, FormField, type Scope } from "./Field";
 import { openCreate } from "./open";
 import { titleOf } from "./plan";
@@ -73,7 +73,11 @@ function Fields({ index, doc, kind, errors }: { index: number; doc: Doc; kind: K
   });
   const exists = baseFor(doc, reading.value.docs, draft.value.bases);
   const name: Field = exists
-    ? { name: "to", type: "text", help: `a new name for ${textOf(doc.name)}; what refers to it follows` }
+    ? {
+        name: "rename to",
+        type: "text",
+        help: `a new name for ${textOf(doc.name)}; what refers to it follows`,
+      }
     : {
         name: "name",
         type: "text",
@@ -89,7 +93,7 @@ function Fields({ index, doc, kind, errors }: { index: number; doc: Doc; kind: K
   return (
     <div class="form" ref={form}>
       {!(exists && ["nic", "node"].includes(kind.name)) && (
-        <FormField scope={scope} field={name} path={[name.name]} />
+        <FormField scope={scope} field={name} path={[exists ? "to" : "name"]} />
       )}
       {!kind.managed && <FormField scope={scope} field={place} path={["nodes"]} />}
       {[...open].map((field) => (
@@ -133,6 +137,11 @@ function Kinds() {
   );
 }
 
+function show(index: number) {
+  shown.value = index;
+  focused.value = `/docs/${index}`;
+}
+
 export function Form({ errors }: { errors: Problem[] }) {
   const { docs, problem } = reading.value;
   const index = shown.value;
@@ -144,7 +153,7 @@ export function Form({ errors }: { errors: Problem[] }) {
         {docs[0] && (
           <div class="docs">
             {docs.map((each, i) => (
-              <button aria-current={i === index} onClick={() => (shown.value = i)}>
+              <button aria-current={i === index} onClick={() => show(i)}>
                 {errorsAt(errors, `/docs/${i}`)[0] && <Shape of="stop" />}
                 {titleOf(refOf(each)).trim() || i + 1}
               </button>

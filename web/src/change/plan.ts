@@ -31,6 +31,7 @@ export const forPage = (problem: Problem): Problem => ({
   ...problem,
   fix: problem.fix
     ?.replace("see what it does with --dry-run,", "read the plan, then")
+    .replace(/karctl .*, then edit again/, "choose above which edit is to stay")
     .replace(/accept it with --yes|say --yes/, "go ahead"),
 });
 

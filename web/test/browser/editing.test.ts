@@ -20,6 +20,7 @@ story(
       await page.keyboard.press("c");
       const target = user.button(/^New switch/);
       await target.waitFor();
+      await user.inspect("change-empty");
       for (let tabs = 0; !(await target.and(page.locator(":focus")).count()); tabs++) {
         assert.ok(tabs < 40, "Tab does not reach the button");
         await page.keyboard.press("Tab");
@@ -105,7 +106,7 @@ story(
       await user.see("+ ageing_s: 77");
       await user.inspect("change-meanwhile");
       await user.click("Take this into my text");
-      await user.fill({ to: "inside" });
+      await user.fill({ "rename to": "inside" });
       await user.see("6 VMs will be interrupted");
       await page.getByLabel("Put it back").uncheck();
       await user.apply("Apply, and interrupt 6 VMs");

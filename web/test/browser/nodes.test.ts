@@ -24,7 +24,7 @@ story(
 
     async "settings of the cluster, a node and a NIC in one change"({ user, lab }) {
       await user.click("Cluster settings");
-      await user.fill({ vni_range: "5000-5999", to: "harbour" });
+      await user.fill({ vni_range: "5000-5999", "rename to": "harbour" });
       await user.open("Nodes");
       await user.choose("n2", "Edit");
       await user.fill({ labels: "rack=a, row=2" });
@@ -61,6 +61,7 @@ story(
       await user.answer("Resume");
       await user.choose("n2", "Rename…");
       await user.fill({ "New name": "second" });
+      await user.inspect("rename");
       await user.answer("Rename");
       assert.doesNotMatch(await lab.karctl("n1", "node", "show", "second", "-o", "json"), /paused_until/);
     },
@@ -91,6 +92,7 @@ story(
       await user.open("Nodes");
       await user.choose("n3", "Replace…");
       await user.fill({ "By node": "n4", "Type n3 to go on": "n3" });
+      await user.inspect("replace");
       await user.answer("Replace");
       await eventually(() => lab.exec("n4", "ip", "link", "show", "lan"));
     },
@@ -114,6 +116,7 @@ story(
       await user.click("Leave");
       await user.see("n1 is the whole cluster");
       await page.getByLabel("Override the refusal").check();
+      await user.inspect("leave");
       await user.answer("Leave");
       await user.see("This host is in no cluster yet");
     },
