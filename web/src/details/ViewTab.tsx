@@ -7,7 +7,7 @@ import { health, network, nodes } from "../live/cluster";
 import { rateKey } from "../live/rates";
 import { labelsOf, linkOf, neighborsOf } from "../model/describe";
 import { joined, kindName, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
-import { carriersOn, type Item } from "../model/network";
+import { byName, carriersOn, type Item } from "../model/network";
 import { toneOf } from "../model/states";
 import { Age } from "../ui/Age";
 import { Callout } from "../ui/Callout";
@@ -27,12 +27,15 @@ function chips(items: Item[]) {
   return (
     items.length > 0 && (
       <div class="vms">
-        {items.slice(0, LIST_MAX).map((item) => (
-          <button class="vm" onClick={() => select(item)}>
-            <Icon name={item.kind} />
-            <bdi>{item.vm ?? item.name}</bdi>
-          </button>
-        ))}
+        {items
+          .sort(byName)
+          .slice(0, LIST_MAX)
+          .map((item) => (
+            <button class="vm" onClick={() => select(item)}>
+              <Icon name={item.kind} />
+              <bdi>{item.vm ?? item.name}</bdi>
+            </button>
+          ))}
         {items.length > LIST_MAX && `and ${items.length - LIST_MAX} more`}
       </div>
     )

@@ -1,6 +1,6 @@
 // The cluster as the page knows it: its nodes, its objects and their states.
 import { batch, computed, effect, signal, type Signal } from "@preact/signals";
-import { call } from "../api/client";
+import { call, session } from "../api/client";
 import type { Drift, Guest, Inventory, Nic, Summary, Trouble } from "../api/readings";
 import type { AgentInfo, NodeStatus } from "../api/types";
 import { findingsOf } from "../model/findings";
@@ -19,10 +19,10 @@ export const repairs = signal<Drift[]>([]);
 export const troublesLeftOut = signal(0);
 const troubles = signal<Trouble[]>([]);
 const away = signal<[string, string][]>([]);
-const nics = signal<Nic[]>([]);
+
 export const standing = signal<Drift[]>([]);
 
-export const network = computed(() => new Network(objects.value, nics.value, guests.value));
+export const network = signal(new Network([]));
 export const health = computed(() => new Health(troubles.value, away.value));
 export const findings = computed(() => findingsOf(network.value, health.value, standing.value));
 export const nodeCount = computed(() => nodes.value.length);
@@ -30,11 +30,24 @@ export const nodeCount = computed(() => nodes.value.length);
 export const isLarge = computed(() => nodeCount.value > 12);
 
 /** Most answers repeat the last one; nothing is computed or rendered for those. */
+const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+
 function update<T>(target: Signal<T>, value: T) {
-  if (JSON.stringify(target.peek()) !== JSON.stringify(value)) target.value = value;
+  if (!isSame(target.peek(), value)) target.value = value;
 }
 
+/** Parsing a large answer, linking it and rendering it are three tasks, so that input gets a turn between them. */
+const nextTask = () => new Promise((resolve) => setTimeout(resolve));
+
 let layout: string | undefined;
+const parts = { objects: [] as Item[], nics: [] as Nic[], guests: [] as Guest[] };
+
+async function relink(changed: Partial<typeof parts>) {
+  Object.assign(parts, changed);
+  const linked = new Network(parts.objects, parts.nics, parts.guests);
+  await nextTask();
+  return linked;
+}
 
 export const refreshCluster = () => refreshSummary();
 
@@ -43,7 +56,9 @@ async function refreshSummary(signal?: AbortSignal) {
     call<AgentInfo>("agent.info", {}, { signal }),
     call<Summary>("summary", { layout }, { signal }),
   ]);
+  await nextTask();
   layout = summary.layout;
+  const linked = summary.objects && (await relink({ objects: placed(summary.objects, summary.sets!) }));
   batch(() => {
     update(info, { version: agent.version, node: agent.node, cluster: agent.cluster });
     update(
@@ -53,23 +68,21 @@ async function refreshSummary(signal?: AbortSignal) {
     update(away, awayNodes(summary.nodes));
     nodes.value = summary.nodes;
     troublesLeftOut.value = summary.troubles_more ?? 0;
-    if (summary.objects) objects.value = placed(summary.objects, summary.sets!);
+    objects.value = parts.objects;
+    if (linked) network.value = linked;
   });
 }
 
 async function refreshInventory(signal: AbortSignal) {
   const answer = await call<Inventory>("inventory", { parts: ["nics", "guests", "drift"] }, { signal });
+  await nextTask();
   // A silent node keeps its rows; their state says that it is away.
   const isSilent = ({ node }: { node: string }) => answer.silent?.some((silent) => silent.node === node);
+  const found = { nics: parts.nics.filter(isSilent).concat(answer.nics ?? []), guests: answer.guests ?? [] };
+  const linked = !isSame(found, { nics: parts.nics, guests: parts.guests }) && (await relink(found));
   batch(() => {
-    update(
-      nics,
-      nics
-        .peek()
-        .filter(isSilent)
-        .concat(answer.nics ?? []),
-    );
-    update(guests, answer.guests ?? []);
+    if (linked) network.value = linked;
+    guests.value = parts.guests;
     update(standing, answer.standing ?? []);
     update(repairs, answer.repaired ?? []);
   });
@@ -78,7 +91,12 @@ async function refreshInventory(signal: AbortSignal) {
 export function followCluster() {
   const on = ["object", "change", "member", "nic", "drift"];
   const founded = computed(() => !!info.value?.cluster);
-  keepFresh(refreshSummary, { on, everyMs: 5000 });
+  // The first view does not wait for the stream of events; the request after it is a small one.
+  let first: Promise<void> | undefined;
+  effect(() => {
+    if (session.value && !document.hidden) first ??= refreshSummary().catch(() => undefined);
+  });
+  keepFresh((abort) => Promise.resolve(first).then(() => refreshSummary(abort)), { on, everyMs: 5000 });
   effect(() =>
     founded.value
       ? keepFresh(

@@ -88,10 +88,5 @@ export const bothWays = (rate?: Rate) =>
 
 /** The one unit of the columns of rates: that of the largest in sight, at least kb/s. */
 export const columnScale = computed(() =>
-  scaleOf(
-    Math.max(
-      1000,
-      ...[...current.rates.value.values()].flatMap((rate) => [rate.rx_bps ?? 0, rate.tx_bps ?? 0]),
-    ),
-  ),
+  scaleOf(Math.max(1000, ...[...current.rates.value.values()].map((rate) => bothWays(rate) ?? 0))),
 );

@@ -11,7 +11,9 @@ export const neighborsOf = (nic?: Nic) =>
 
 export const addressesOn = (item: Item, node: string) =>
   plain(
-    item.nic?.addresses ?? valueOn(item.spec.address, node) ?? (valueOn(item.spec.dhcp, node) ? "DHCP" : ""),
+    item.nic?.addresses.filter((address) => !address.startsWith("fe80:")) ??
+      valueOn(item.spec.address, node) ??
+      (valueOn(item.spec.dhcp, node) ? "DHCP" : ""),
   );
 
 /** The labels that a VALE switch has on its nodes. */

@@ -1,6 +1,6 @@
 // What is not as asked: one finding for each cause, however many objects suffer from it.
 import type { Drift, Trouble } from "../api/readings";
-import { capital, count, kindName, someOf } from "./format";
+import { capital, compareNames, count, kindName, someOf } from "./format";
 import type { Health } from "./health";
 import { groupBy, nodeItem, type Item, type Network } from "./network";
 import { rankOf, worstOf } from "./states";
@@ -110,9 +110,7 @@ function ofTroubles(network: Network, health: Health): Finding[] {
     });
     return {
       id: id + state,
-      state: worstOf(
-        group.map(({ trouble }) => trouble.state).sort((a, b) => +(a === "degraded") - +(b === "degraded")),
-      ),
+      state: worstOf(group.map(({ trouble }) => trouble.state)),
       item: network.byId.get(id),
       nodes,
       since,
@@ -120,7 +118,7 @@ function ofTroubles(network: Network, health: Health): Finding[] {
       why: reason?.why,
       fix: reason?.fix,
       also: [...new Set(group.filter(({ trouble }) => trouble.id !== id).map(({ trouble }) => trouble.name))],
-      vms: [...new Set(vms)],
+      vms: [...new Set(vms)].sort(compareNames),
     };
   });
 }
@@ -143,8 +141,8 @@ export function findingsOf(network: Network, health: Health, standing: Drift[] =
     ({ name, node }) =>
       !health.troubles.some((trouble) => trouble.name === name && trouble.nodes.includes(node)),
   );
-  const weight = ({ state }: Finding) => rankOf(state) + (state === "degraded" ? 0.5 : 0);
+
   return [...ofAwayNodes(health), ...ofTroubles(network, health), ...ofDrift(network, unexplained)].sort(
-    (a, b) => weight(a) - weight(b) || Date.parse(a.since ?? "") - Date.parse(b.since ?? "") || 0,
+    (a, b) => rankOf(a.state) - rankOf(b.state) || Date.parse(a.since ?? "") - Date.parse(b.since ?? "") || 0,
   );
 }

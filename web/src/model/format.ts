@@ -6,7 +6,7 @@ export const UNKNOWN = "–";
 
 const collator = new Intl.Collator("en", { numeric: true });
 /** Orders names with numbers counted as numbers: n2 before n10. */
-export const compareNames = (a: string, b: string) => collator.compare(a, b);
+export const compareNames = (a: string, b: string) => (a === b ? 0 : collator.compare(a, b));
 
 export const count = (n: number, one: string, many = one + "s") => `${n} ${n === 1 ? one : many}`;
 

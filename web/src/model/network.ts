@@ -1,6 +1,7 @@
 // Objects, interfaces and guests as one graph of what carries what. Knows nothing of states or rates.
 import type { Guest, Nic, SummaryObject } from "../api/readings";
 import type { Json } from "../api/types";
+import { compareNames } from "./format";
 
 /** Anything that can be selected: an object, an interface or guest that kar did not make, or a node. */
 export interface Item extends Pick<
@@ -21,12 +22,24 @@ export interface Item extends Pick<
 export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
   objects.map((object) => {
     const on = sets[object.set]!;
+    const { id, kind, name, spec, vni, label, label_by_node, on_by_node } = object;
+    const node = on.length === 1 ? on[0] : undefined;
+    const vm = spec.owner as string | undefined;
+    // Every member is always there: objects of one shape are faster to copy and to read.
     return {
-      ...object,
-      objectId: object.id,
+      id,
+      objectId: id,
+      kind,
+      name,
+      spec,
+      vni,
+      label,
+      label_by_node,
+      on_by_node,
       carriers: object.on,
       on,
-      node: on.length === 1 ? on[0] : undefined,
+      node,
+      vm,
     };
   });
 
@@ -39,6 +52,8 @@ export const localItem = (kind: string, name: string, node: string): Item => ({
   spec: {},
 });
 export const nodeItem = (name: string): Item => ({ ...localItem("node", name, name), id: `node@${name}` });
+
+export const byName = (a: Item, b: Item) => compareNames(a.vm ?? a.name, b.vm ?? b.name);
 
 export const carriersOn = (item: Item, node: string) =>
   ownValue(item.on_by_node, node) ?? item.carriers ?? [];
@@ -72,7 +87,7 @@ export class Network {
   constructor(objects: Item[], nics: Nic[] = [], guests: Guest[] = []) {
     for (const object of objects) {
       const id = object.kind === "nic" ? `nic/${object.name}@${object.node}` : object.id;
-      this.#add({ ...object, id, vm: object.spec.owner as string | undefined });
+      this.#add({ ...object, id });
     }
     for (const { node, port, on, vm, foreign } of guests) {
       const item = this.find(port, node);

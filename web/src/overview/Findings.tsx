@@ -2,9 +2,10 @@
 import { useState } from "preact/hooks";
 import { tabsOf } from "../details/actions";
 import { listLink, topologyLink } from "../frame/selection";
-import { findings } from "../live/cluster";
+import { findings, nodes as members } from "../live/cluster";
 import type { Finding } from "../model/findings";
-import { isolate, joined, someOf } from "../model/format";
+import { age, isolate, joined, someOf } from "../model/format";
+import { toneOf } from "../model/states";
 import { Age } from "../ui/Age";
 import { State } from "../ui/State";
 import { useSteady } from "../ui/steady";
@@ -13,11 +14,13 @@ const STEP = 8;
 
 function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
   const { state, since, what, why, fix, item, nodes, also = [], vms = [] } = finding;
+  const silentMs = item?.kind === "node" && members.value.find(({ name }) => name === item.name)?.heard_ms;
   const tab = state === "no-connectivity" ? "Ping" : "Stats";
   return (
     <li class={gone ? "went" : ""}>
       <div>
         <State state={state} />
+        {!!silentMs && <div class="dim">for {age(silentMs)}</div>}
         {since && (
           <div class="dim">
             for <Age at={since} />
@@ -47,7 +50,7 @@ function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
           <a class="btn sm" href={(item.kind === "route" ? listLink : topologyLink)(item, nodes[0])}>
             Show
           </a>
-          {item.kind !== "node" && tabsOf(item).includes(tab) && (
+          {toneOf(state) === "look" && tabsOf(item).includes(tab) && (
             <a class="btn sm" href={listLink(item, nodes[0], tab)}>
               {tab}
             </a>

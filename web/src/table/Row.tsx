@@ -1,4 +1,5 @@
 // One item in a table, and below it, when it is opened, a row for each of its nodes.
+import { useMemo } from "preact/hooks";
 import type { Live, LiveObject } from "../api/readings";
 import { params, setParams } from "../frame/router";
 import { select } from "../frame/selection";
@@ -43,10 +44,13 @@ function factsOn(item: Item, node: string, live?: Live) {
   );
 }
 
+/** object.show asks no more nodes than this. The side panel asks any one. */
+const NODES_ASKED_MAX = 16;
+
 function NodeRows({ item, columns }: { item: Item; columns: Column[] }) {
   const { data } = useQuery<LiveObject>(
     "object.show",
-    { kind: item.kind, name: item.name },
+    item.on.length <= NODES_ASKED_MAX ? { kind: item.kind, name: item.name } : undefined,
     { on: ["object"], everyMs: 10_000 },
   );
   const between = columns.filter((column) => !column.rate).length - 1;
@@ -78,6 +82,11 @@ export function Row({
   roomy: boolean;
   gone: boolean;
 }) {
+  // The buttons are most of a row's cost, and depend on nothing but these.
+  const actions = useMemo(
+    () => <RowActions item={item} roomy={roomy} />,
+    [roomy, item.name, item.node, item.objectId, item.nic?.editable, item.kind === "node" && item],
+  );
   const opened = params.value.open?.split(".") ?? [];
   const isOpen = opened.includes(item.id);
   const toggle = () =>
@@ -104,7 +113,7 @@ export function Row({
           </div>
         </td>
         {columns.map((column) => cellOf(column, item))}
-        <td>{!gone && <RowActions item={item} roomy={roomy} />}</td>
+        <td class="actions">{!gone && actions}</td>
       </tr>
       {isOpen && <NodeRows item={item} columns={columns} />}
     </>

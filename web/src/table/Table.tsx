@@ -111,7 +111,7 @@ export function Table({
     <div class="panel" ref={ref}>
       {offer}
       {order.column.rate && <SortAgain order={order} rows={onPage} />}
-      <table class="list" onKeyDown={moveFocus}>
+      <table class={onPage.some((item) => !item.node) ? "list opens" : "list"} onKeyDown={moveFocus}>
         <thead>
           <tr>
             {shown.map((column) => (

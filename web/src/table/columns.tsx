@@ -34,7 +34,7 @@ export const stateColumn: Column = {
   cell: (item, node) => <ItemState item={item} node={node} />,
 };
 
-export const nodesColumn = textColumn("Nodes", 96, 3, ({ on }) =>
+export const nodesColumn = textColumn("Nodes", 128, 3, ({ on }) =>
   on.length < 3
     ? on.join(", ")
     : on.length === nodeCount.value

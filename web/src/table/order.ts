@@ -37,8 +37,9 @@ export function useOrder(items: Item[], columns: Column[], groupOf?: (item: Item
       .map((item) => ({ item, group: groupOf?.(item) ?? "", value: valueIn(column, item, rates) }))
       .sort(
         (a, b) =>
-          (a.group === b.group ? 0 : compareNames(a.group, b.group)) ||
-          (reverse ? -1 : 1) * compareValues(column, a.value, b.value),
+          compareNames(a.group, b.group) ||
+          (reverse ? -1 : 1) * compareValues(column, a.value, b.value) ||
+          compareNames(a.item.node ?? "", b.item.node ?? ""),
       )
       .map(({ item }) => item);
 

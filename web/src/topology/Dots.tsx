@@ -20,7 +20,7 @@ const MARKS: Record<Tone, string> = {
   ok: "h0",
   move: RING + "m0 4h0",
   gone: RING,
-  look: "m0-6 6 11h-12z",
+  look: "m0-5 5 9h-10z",
   stop: "m-4.5-4.5h9v9h-9z",
 };
 

@@ -3,8 +3,8 @@ import { Fragment } from "preact";
 import { href, params } from "../frame/router";
 import { health, info, network } from "../live/cluster";
 import { caption } from "../model/describe";
-import { compareNames, joined } from "../model/format";
-import { carriersOn, nodeItem, type Item } from "../model/network";
+import { joined } from "../model/format";
+import { byName, carriersOn, nodeItem, type Item } from "../model/network";
 import { moveFocus } from "../ui/arrows";
 import { Icon } from "../ui/Icon";
 import { ItemState } from "../ui/ItemState";
@@ -15,7 +15,6 @@ import { hasRow, oddCarrier, wiresOf, type Row } from "./layout";
 import { drawWires, Fold, isTraced, separatorBefore, useRows } from "./picture";
 
 const VMS_MAX = 12;
-const byName = (a: Item, b: Item) => compareNames(a.name, b.name);
 
 /** The NICs without a row. The members of `bond`, which is drawn right below, are wired to it. */
 function Cables({ node, bond }: { node: string; bond?: Item }) {

@@ -1,7 +1,7 @@
 // The columns of the topology: their order, their density, and the labels above dots. Pure.
 import { compareNames, count, joined } from "../model/format";
 import { groupBy } from "../model/network";
-import { isAsAsked } from "../model/states";
+import { isAsAsked, rankOf } from "../model/states";
 
 export interface Rack {
   name: string;
@@ -35,24 +35,31 @@ export function positionsOf(racks: Rack[], width: number) {
 
 const LETTER_WIDTH = 7.5;
 
-/** Names above the nodes that differ. Neighbours in one state share a name; one that fits on neither of two lines is left out. */
+/** The nodes of a rack that differ, neighbours in one state together. */
+function runsOf(rack: Rack, stateOf: (node: string) => string) {
+  const runs: { rack: string; state: string; nodes: string[] }[] = [];
+  for (const node of rack.nodes) {
+    const state = stateOf(node);
+    if (runs.at(-1)?.state === state) runs.at(-1)!.nodes.push(node);
+    else runs.push({ rack: rack.name, state, nodes: [node] });
+  }
+  return runs.filter(({ state }) => !isAsAsked(state));
+}
+
+/** Names above the nodes that differ, on two lines. The worst choose first; what fits on neither is left out. */
 export function flagsOf(racks: Rack[], positions: Map<string, number>, stateOf: (node: string) => string) {
-  const lineEnds = [-Infinity, -Infinity];
-  return racks.flatMap((rack) => {
-    const runs: string[][] = [];
-    rack.nodes.forEach((node, i) => {
-      if (isAsAsked(stateOf(node))) return;
-      if (i > 0 && stateOf(rack.nodes[i - 1]!) === stateOf(node)) runs.at(-1)!.push(node);
-      else runs.push([node]);
-    });
-    return runs.flatMap((run) => {
-      const text = run.length > 1 ? joined([rack.name, count(run.length, "node")]) : run[0]!;
-      const x = (positions.get(run[0]!)! + positions.get(run.at(-1)!)!) / 2;
-      const half = ((text.length + 1) * LETTER_WIDTH) / 2;
-      const line = lineEnds.findIndex((end) => end <= x - half);
-      if (line < 0) return [];
-      lineEnds[line] = x + half;
-      return { text, x, line };
-    });
-  });
+  const runs = racks
+    .flatMap((rack) => runsOf(rack, stateOf))
+    .sort((a, b) => rankOf(a.state) - rankOf(b.state));
+  const flags: { text: string; x: number; line: number }[] = [];
+  for (const { rack, nodes } of runs) {
+    const text = nodes.length > 1 ? joined([rack, count(nodes.length, "node")]) : nodes[0]!;
+    const x = (positions.get(nodes[0]!)! + positions.get(nodes.at(-1)!)!) / 2;
+    const near = flags.filter(
+      (flag) => 2 * Math.abs(flag.x - x) < (flag.text.length + text.length + 2) * LETTER_WIDTH,
+    );
+    const line = [0, 1].find((free) => near.every((flag) => flag.line !== free));
+    if (line !== undefined) flags.push({ text, x, line });
+  }
+  return flags;
 }

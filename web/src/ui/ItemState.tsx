@@ -1,10 +1,22 @@
 // The state of an item on one node, or the worst on all of its nodes.
 import { health } from "../live/cluster";
 import type { Item } from "../model/network";
+import { toneOf } from "../model/states";
 import { State } from "./State";
 
 export function ItemState({ item, node }: { item: Item; node?: string }) {
   if (node) return <State state={health.value.stateOn(item, node)} />;
   const { state, text } = health.value.stateOf(item);
-  return <State state={state}>{text}</State>;
+  // A node that is away does not hide a fault on the others.
+  const [other] = !item.node && toneOf(state) === "gone" ? health.value.troublesOf(item) : [];
+  return (
+    <>
+      <State state={state}>{text}</State>
+      {other && (
+        <State state={other.state}>
+          {other.state} on {other.nodes.length}
+        </State>
+      )}
+    </>
+  );
 }

@@ -104,8 +104,8 @@ test("neighbours in one state share a label, and one that collides takes the sec
   assert.deepEqual(
     flagsOf(racks, positionsOf(racks, 50), (node) => states[node]!),
     [
-      { text: "r1, 2 nodes", x: 15, line: 0 },
-      { text: "n3", x: 30, line: 1 },
+      { text: "n3", x: 30, line: 0 },
+      { text: "r1, 2 nodes", x: 15, line: 1 },
     ],
   );
 });

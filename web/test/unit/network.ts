@@ -29,8 +29,8 @@ export const ITEMS = [
   item("switch dmz", "n1"),
   item("switch dmz", "n3"),
   item("switch wan on eth3", "n2"),
-  item("port p on red", "n1", { spec: { owner: "web" } }),
-  item("port p on red", "n3", { spec: { owner: "db" } }),
+  item("port p on red", "n1", { vm: "web" }),
+  item("port p on red", "n3", { vm: "db" }),
   item("route lan", "n1"),
 ];
 
