@@ -77,7 +77,9 @@ function Details() {
   const item = selected.value;
   // Who comes by a link or the search is taken here too: on a phone the panel is below the list.
   useEffect(() => {
-    if (!document.activeElement?.closest("main")) focusDetails();
+    if (document.activeElement?.closest("main")) return;
+    document.querySelector("tr.on")?.scrollIntoView({ block: "nearest" });
+    focusDetails();
   }, [item?.id]);
   return (
     <section class="panel side" aria-label="Details">

@@ -28,6 +28,8 @@ function Content() {
 }
 
 export function App() {
+  // Laying out the frame now would delay the first request; it is done while the agent answers.
+  if (session.value === undefined) return null;
   const offline = session.value && lostSince.value;
   return (
     <>

@@ -28,9 +28,11 @@ function useAnnouncedFindings() {
 function Navigation() {
   const sick = network.value.items.filter((item) => health.value.isSick(item));
   useAnnouncedFindings();
-  useLayoutEffect(() => {
-    document.querySelector(".top [aria-current]")?.scrollIntoView({ block: "nearest" });
-    scrollTo(0, 0);
+  // Leaving a view scrolls to the top. On a phone the bar scrolls to the new one.
+  useLayoutEffect(() => () => scrollTo(0, 0), [view.value]);
+  useEffect(() => {
+    const link = document.querySelector<HTMLElement>(".top [aria-current]");
+    link?.parentElement!.scrollTo(link.offsetLeft - innerWidth / 3, 0);
   }, [view.value]);
   return (
     <nav aria-label="Views">

@@ -2,7 +2,7 @@
 import type { Inventory } from "../api/readings";
 import { openDelete } from "../change/open";
 import { refOf } from "../details/actions";
-import { network } from "../live/cluster";
+import { isLarge, network } from "../live/cluster";
 import { canWrite } from "../live/connection";
 import { useQuery } from "../live/query";
 import { labelsOf } from "../model/describe";
@@ -23,7 +23,7 @@ function ValeHead() {
   const totals = useQuery<{ totals: Record<"vales" | "active" | "ports" | "taps", number> }>(
     "vale.list",
     {},
-    { on: ["object"] },
+    { on: ["change"], everyMs: isLarge.value ? 60_000 : 10_000 },
   ).data?.totals;
   const unused = network.value.ofKind("vale").filter((vale) => labelsOf(vale).join() === "Unused");
   return (

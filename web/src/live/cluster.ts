@@ -38,6 +38,7 @@ function update<T>(target: Signal<T>, value: T) {
 
 /** Parsing a large answer, linking it and rendering it are three tasks, so that input gets a turn between them. */
 const nextTask = () => new Promise((resolve) => setTimeout(resolve));
+const nextPaint = () => new Promise(requestAnimationFrame).then(nextTask);
 
 let layout: string | undefined;
 const parts = { objects: [] as Item[], nics: [] as Nic[], guests: [] as Guest[] };
@@ -91,16 +92,18 @@ async function refreshInventory(signal: AbortSignal) {
 export function followCluster() {
   const on = ["object", "change", "member", "nic", "drift"];
   const founded = computed(() => !!info.value?.cluster);
-  // The first view does not wait for the stream of events; the request after it is a small one.
-  let first: Promise<void> | undefined;
+  // The first view does not wait for the stream of events, and all other requests wait until it is painted.
+  let first: Promise<unknown> | undefined;
   effect(() => {
-    if (session.value && !document.hidden) first ??= refreshSummary().catch(() => undefined);
+    if (session.value && !document.hidden) first ??= refreshSummary().then(nextPaint, () => undefined);
   });
-  keepFresh((abort) => Promise.resolve(first).then(() => refreshSummary(abort)), { on, everyMs: 5000 });
+  const later = (load: typeof refreshInventory) => (abort: AbortSignal) =>
+    Promise.resolve(first).then(() => load(abort));
+  keepFresh(later(refreshSummary), { on, everyMs: 5000 });
   effect(() =>
     founded.value
       ? keepFresh(
-          refreshInventory,
+          later(refreshInventory),
           isLarge.value ? { on, everyMs: 30_000, pauseMs: 10_000 } : { on, everyMs: 10_000 },
         )
       : undefined,

@@ -12,6 +12,7 @@ export function useMatcher(text = "") {
   const { data } = useQuery<{ steps: { node: string; name: string }[] }>(
     "why",
     ADDRESS.test(what) ? { what } : undefined,
+    { everyMs: 30_000 },
   );
   const holder = data?.steps.map((step) => network.value.find(step.name, step.node)).find(Boolean)?.id;
   return useMemo(() => {

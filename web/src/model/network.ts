@@ -99,6 +99,7 @@ export class Network {
       if (item.kind === "nic") item.nic = nic;
     }
     for (const item of this.items) {
+      if (!item.carriers && !item.on_by_node) continue;
       const carriers = new Set<Item>();
       for (const node of item.on)
         for (const name of carriersOn(item, node)) carriers.add(this.#findOrAddNic(name, node));
@@ -109,7 +110,7 @@ export class Network {
   #add(item: Item) {
     this.items.push(item);
     this.byId.set(item.id, item);
-    if (item.objectId) this.byId.set(item.objectId, item);
+    if (item.kind === "nic" && item.objectId) this.byId.set(item.objectId, item);
     if (item.kind !== "route") this.#byName.set(item.node ? `${item.name}@${item.node}` : item.name, item);
     return item;
   }

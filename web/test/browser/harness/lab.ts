@@ -14,13 +14,15 @@ export interface LabOptions {
   vlans?: boolean;
   /** The nodes are no cluster yet. */
   apart?: boolean;
+  /** In place of all that: so many racks of lab/racks. */
+  racks?: number;
 }
 
-export async function startLab({ nodes, topology, vlans, apart }: LabOptions = {}) {
+export async function startLab({ nodes, topology, vlans, apart, racks }: LabOptions = {}) {
   const env = { ...process.env, KAR_LAB: "web" + randomBytes(4).toString("hex") };
-  const run = (args: string[], input?: string) =>
+  const run = (args: string[], input?: string, program = LAB) =>
     new Promise<string>((resolve, reject) => {
-      const child = execFile(LAB, args, { env, maxBuffer: 64 << 20 }, (error, output) =>
+      const child = execFile(program, args, { env, maxBuffer: 64 << 20 }, (error, output) =>
         error ? reject(new Error(error.message + output)) : resolve(output),
       );
       child.stdin!.end(input);
@@ -42,7 +44,10 @@ export async function startLab({ nodes, topology, vlans, apart }: LabOptions = {
     !vlans && "--native",
     apart && "--apart",
   ];
-  await run(["up", ...options.flatMap((option) => option || [])]).catch(async (error) => {
+  const up = racks
+    ? run(["--racks", `${racks}`], "", ROOT + "lab/racks")
+    : run(["up", ...options.flatMap((option) => option || [])]);
+  await up.catch(async (error) => {
     await down();
     throw error;
   });

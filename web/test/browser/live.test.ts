@@ -1,0 +1,178 @@
+// How the page behaves while two real nodes change under it: steady rows, keys, hostile text, lost agents.
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ROOT, startLab } from "./harness/lab";
+import { eventually, openPage } from "./harness/page";
+import { button, details, rowOf, says, show } from "./harness/views";
+
+const OWNERS = ["<img src=x onerror=alert(1)>", '=HYPERLINK("x","y")', "שרת 1", "W".repeat(63)];
+const MESSAGE = "</b><script>alert(1)</script> مرحبا";
+
+const lab = await startLab({ nodes: 2 });
+const apply = (docs: object[], ...args: string[]) =>
+  eventually(() => lab.apply("n1", docs.map((doc) => JSON.stringify(doc)).join("\n---\n"), ...args));
+const aSwitch = (name: string) => ({ kind: "switch", name, nodes: ["n1"], spec: {} });
+await apply(
+  [
+    { ...aSwitch("lan"), nodes: "all" },
+    aSwitch("old"),
+    ...OWNERS.map((owner, i) => ({
+      kind: "port",
+      name: `p${i}`,
+      nodes: ["n1"],
+      spec: { switch: "lan", type: "veth", owner },
+    })),
+  ],
+  "-m",
+  MESSAGE,
+);
+const tab = await openPage(await lab.link("n1"));
+const { page } = tab;
+const rowsAre = (...names: string[]) =>
+  eventually(async () => assert.deepEqual(await page.locator("tbody .name").allTextContents(), names));
+const focusIsOn = (text: string) => says(page.locator(":focus"), new RegExp(`^${text}$`));
+async function press(...keys: string[]) {
+  for (const key of keys) await page.keyboard.press(key);
+}
+
+await test("all files of the page together are at most 80 KiB on the wire", async (t) => {
+  await page.getByRole("navigation").waitFor();
+  let bytes = 0;
+  for (const path of ["/", ...readdirSync(ROOT + "build/web/assets").map((name) => `/assets/${name}`)]) {
+    bytes += await page.evaluate(async (url) => {
+      const response = await fetch(url);
+      await response.blob();
+      return response.ok ? parseInt(response.headers.get("content-length")!) : NaN;
+    }, path);
+  }
+  t.diagnostic(`the page has ${(bytes / 1024).toFixed(1)} KiB`);
+  assert.ok(bytes <= 80 * 1024);
+});
+
+await test("markup, formulas and right-to-left text stay text in the page, in YAML and in CSV", async () => {
+  await says(page.locator(".log b"), MESSAGE);
+  await says(page.locator(".head"), "connected");
+  await show(page, "topology");
+  for (const owner of OWNERS) await says(page.locator(".vm bdi"), owner);
+  await page.locator(".vm", { hasText: "<img" }).click();
+  await details(page).getByRole("link", { name: "YAML" }).click();
+  await says(details(page).locator("pre"), `owner: ${JSON.stringify(OWNERS[0])}`);
+  await tab.inspect("hostile-text", { axe: false });
+  await show(page, "interfaces?list=Ports");
+  await says(page.locator("tbody"), ...OWNERS);
+  const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Export CSV").click()]);
+  const csv = readFileSync(await download.path(), "utf8");
+  assert.ok(csv.includes(`"'=HYPERLINK(""x"",""y"")"`) && csv.includes('"שרת 1"'), csv);
+});
+
+await test("a list sorts by traffic when asked, and again when the order has changed", async () => {
+  await lab.lab("guest", "n1", "p3", "172.16.0.3/24");
+  await lab.lab("guest", "n1", "p2", "172.16.0.2/24");
+  for (const port of ["p3", "p2"]) {
+    const first = page.locator("tbody .name").first();
+    await eventually(async () => {
+      // Nobody answers a broadcast, so only this guest sends.
+      await lab.exec(port, "sh", "-c", "ping -qb -i0.02 -w1 -s1400 172.16.0.255; true");
+      if ((await first.textContent()) === port) return;
+      if (!page.url().includes("sort=")) await button(page, "Sends").click();
+      // The offer comes and goes with the rates, so it is pressed only if it is there.
+      await button(page, /sort again/).evaluateAll((offers: HTMLElement[]) => offers[0]?.click());
+      assert.equal(await first.textContent(), port);
+    });
+  }
+});
+
+await test("under the pointer new rows wait, and deleted ones stay struck through", async () => {
+  await show(page, "switches");
+  await rowOf(page, "lan").hover();
+  await apply([aSwitch("aaa")]);
+  await lab.karctl("n1", "switch", "delete", "old", "--yes", "--no-wait");
+  await button(page, "1 new").waitFor();
+  await says(page.locator("tr.went"), "old");
+  await rowsAre("lan", "old");
+  await page.locator("h1").click();
+  await rowsAre("aaa", "lan");
+});
+
+await test("the keyboard alone reaches views, rows, details, menus and the search", async () => {
+  await press("g", "u");
+  await says(page.locator("main"), "There is no overlay yet");
+  await press("g", "s");
+  await rowsAre("aaa", "lan");
+  for (let i = 0; i < 50 && !(await page.locator("tbody :focus").count()); i++) await press("Tab");
+  await focusIsOn("aaa");
+  await press("End", "s");
+  await says(details(page), "lan", "Counters");
+  await press("Escape");
+  await details(page).waitFor({ state: "detached" });
+  await focusIsOn("lan");
+  await press("Home", "Tab", "Enter", "Tab", "ArrowDown", "ArrowDown", "ArrowDown", "Enter");
+  await says(details(page), "name: aaa");
+  await press("Escape");
+  await page.locator("[aria-label='More for aaa']:focus").waitFor();
+  await press("/", "p", "2", "Enter");
+  await says(details(page), "p2 on n1");
+  await press("?", "Space", "Escape", "g", "o");
+  assert.match(page.url(), /list=Ports/, "single letters are switched off");
+});
+
+await test("selection, filter and theme survive a reload; the selection also a new name", async () => {
+  await show(page, "switches");
+  await page.getByLabel("Filter").fill("aa");
+  await button(page, "aaa").click();
+  await button(page, "Dark or light").click();
+  await lab.karctl("n1", "switch", "rename", "aaa", "aab", "--yes", "--no-wait");
+  await page.reload();
+  await says(details(page), "aab on n1");
+  await rowsAre("aab");
+  assert.equal(
+    await page.evaluate("getComputedStyle(document.documentElement).backgroundColor"),
+    "rgb(15, 18, 22)",
+  );
+  await button(page, "Dark or light").click();
+});
+
+await test("a hidden tab asks for nothing, and catches up when it returns", async () => {
+  // Headless Chromium never hides a tab, so the page is told. Requests are counted where they begin.
+  const setHidden = (hidden: boolean) =>
+    page.evaluate(
+      `Object.defineProperty(document, "hidden", { value: ${hidden}, configurable: true }); document.dispatchEvent(new Event("visibilitychange"))`,
+    );
+  await setHidden(true);
+  await page.evaluate("asked = 0; realFetch = fetch; fetch = (...args) => (asked++, realFetch(...args)); 0");
+  await apply([aSwitch("aac")]);
+  await sleep(2500);
+  assert.equal(await page.evaluate("asked"), 0);
+  await rowsAre("aab");
+  await setHidden(false);
+  await rowsAre("aab", "aac");
+  assert.notEqual(await page.evaluate("asked"), 0);
+});
+
+await test("without its agent the page stays readable, writes nothing, and goes on after a restart", async () => {
+  await lab.lab("kill", "n1");
+  await says(page.getByRole("alert"), "n1 has not answered since");
+  await says(page.getByRole("banner"), "As of");
+  await rowsAre("aab", "aac");
+  for (const write of [button(page, "Change"), button(page, "New switch"), button(details(page), "Delete…")])
+    assert.ok(await write.isDisabled());
+  await tab.inspect("offline");
+  await lab.lab("start", "n1");
+  await says(page.getByRole("banner"), "Live from n1");
+  await apply([aSwitch("aad")]);
+  await rowsAre("aab", "aac", "aad");
+});
+
+await test("a node that is gone is announced, and its rates are unknown, not 0", async () => {
+  await show(page, "overview");
+  await says(page.locator("tr"), "n2", "active", "b/s");
+  await lab.lab("kill", "n2");
+  await says(page.locator(".todo li"), "unreachable", "No answer from n2");
+  await says(page.getByRole("status"), "No answer from n2");
+  await says(page.locator("tr"), "n2", "unreachable", "––");
+});
+
+await test("no accessibility violation, console error or foreign request", () =>
+  tab.close().finally(lab.down));
