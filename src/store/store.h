@@ -14,7 +14,7 @@
 #include "base/err.h"
 
 enum {
-    STORE_FORMAT = 1,
+    STORE_FORMAT = 2, /* the newest that this version reads */
     STORE_KEY_MAX = 256,
     STORE_VALUE_MAX = 64 << 20, /* the largest change is 16 MiB; a plan's journal stays below */
     /* The changes of one member are taken until they are this part of bytes_max: 2 GiB, where
@@ -46,6 +46,9 @@ struct store_batch {
 void store_put(struct store_batch *b, enum store_table t, const void *key, size_t key_n,
     const void *value, size_t value_n);
 void store_delete(struct store_batch *b, enum store_table t, const void *key, size_t key_n);
+/* A store has format 1 until this key of STORE_META is put, whose one byte then stands in its
+ * header: from that commit on an older kard refuses the file. */
+#define STORE_FORMAT_KEY "format"
 void store_batch_done(struct store_batch *b);
 
 /* Told on the caller's thread (from dispatch) when the batch is durable, or why it is not: then

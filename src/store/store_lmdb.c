@@ -211,6 +211,7 @@ static int env_grow(struct store_lmdb *s, bool makes_room)
 
 static int txn_write(MDB_txn *txn, MDB_dbi dbi, const struct store_write *w, struct tally *t)
 {
+    tally_format(t, w);
     struct record_key key = record_key(w->table, w->key, w->key_n);
     MDB_val k = lmdb_val(key.b, key.n), old;
     int rc = mdb_get(txn, dbi, &k, &old);

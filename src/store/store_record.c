@@ -76,10 +76,22 @@ bool record_good(const void *key, size_t key_n, const uint8_t *p, size_t n)
     return memcmp(sum, p, CHECKSUM_BYTES) == 0;
 }
 
+static bool is_known(uint64_t format)
+{
+    return format >= 1 && format <= STORE_FORMAT;
+}
+
+void tally_format(struct tally *t, const struct store_write *w)
+{
+    if (w->table == STORE_META && w->key_n == strlen(STORE_FORMAT_KEY) &&
+        memcmp(w->key, STORE_FORMAT_KEY, w->key_n) == 0)
+        t->upgrades = w->value && w->value_n == 1 && is_known(w->value[0]) ? w->value[0] - 1U : 0;
+}
+
 void header_fill(uint8_t ret_header[HEADER_BYTES], const struct tally *t)
 {
     memcpy(ret_header, header_magic, 8);
-    put_be(ret_header + 8, 4, STORE_FORMAT);
+    put_be(ret_header + 8, 4, 1 + t->upgrades);
     put_be(ret_header + 12, 8, t->commit);
     put_be(ret_header + 20, 8, t->records);
     put_be(ret_header + 28, 8, t->sum);
@@ -89,9 +101,10 @@ bool header_parse(const uint8_t *p, size_t n, struct tally *ret)
 {
     const uint8_t *h = p + CHECKSUM_BYTES;
     if (n != CHECKSUM_BYTES + HEADER_BYTES || !record_good(&record_header_key, 1, p, n) ||
-        memcmp(h, header_magic, 8) != 0 || get_be(h + 8, 4) != STORE_FORMAT)
+        memcmp(h, header_magic, 8) != 0 || !is_known(get_be(h + 8, 4)))
         return false;
-    *ret = (struct tally){get_be(h + 12, 8), get_be(h + 20, 8), get_be(h + 28, 8)};
+    *ret = (struct tally){
+        get_be(h + 12, 8), get_be(h + 20, 8), get_be(h + 28, 8), (uint32_t)get_be(h + 8, 4) - 1};
     return true;
 }
 
@@ -110,10 +123,10 @@ static int audit_header(struct audit *a, const uint8_t *value, size_t n, struct 
     if (!record_good(&record_header_key, 1, value, n))
         return store_corrupt(e, a->path, "its header fails its checksum");
     uint64_t format = get_be(h + 8, 4);
-    if (format != STORE_FORMAT)
+    if (!is_known(format))
         return err_set(e, ERR_STORE_FORMAT,
             what("the store %s has format %llu", a->path, (unsigned long long)format),
-            why("this kard reads format %d", STORE_FORMAT),
+            why("this kard reads formats up to %d", STORE_FORMAT),
             fix("install the version of kard that wrote it; nothing was changed"));
     if (!header_parse(value, n, &a->said))
         return store_corrupt(e, a->path, "its header has an impossible length");

@@ -30,7 +30,10 @@ bool record_good(const void *key, size_t key_n, const uint8_t *p, size_t n);
 struct tally {             /* what the header says */
     uint64_t commit;       /* the database's number of the commit that wrote it */
     uint64_t records, sum; /* of all others */
+    uint32_t upgrades;     /* the format, less 1 */
 };
+/* Follows a write of STORE_FORMAT_KEY. */
+void tally_format(struct tally *t, const struct store_write *w);
 void header_fill(uint8_t ret_header[HEADER_BYTES], const struct tally *t);
 /* Reads the n stored bytes of the header's record. false: they are not those of this format. */
 bool header_parse(const uint8_t *p, size_t n, struct tally *ret);

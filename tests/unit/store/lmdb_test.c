@@ -333,6 +333,24 @@ static uint8_t *find_header(uint8_t *file, size_t n)
     return last;
 }
 
+static void test_format_is_raised_by_a_commit(void **state)
+{
+    (void)state;
+    static uint8_t file[65536];
+    struct store_batch b = {0};
+    for (int raised = 0; raised < 2; raised++) {
+        struct store *s = open_store();
+        const char *key = raised ? STORE_FORMAT_KEY : "other";
+        store_put(&b, STORE_META, key, strlen(key), &(uint8_t){2}, 1);
+        assert_int_equal(store_commit_wait(s, &b, NULL), 0);
+        s->ops->close(s);
+        size_t n = file_read("kard.mdb", file, sizeof(file));
+        assert_int_equal(memmem(file, n, "karstore\0\0\0\2", 12) != NULL, raised);
+    }
+    struct store *s = open_store();
+    s->ops->close(s);
+}
+
 static void test_newer_and_foreign(void **state)
 {
     (void)state;
@@ -345,10 +363,10 @@ static void test_newer_and_foreign(void **state)
     uint8_t value[HEADER_BYTES];
     uint8_t *header = find_header(file, n);
     memcpy(value, header + CHECKSUM_BYTES, HEADER_BYTES);
-    value[11] = 2; /* as a later kard would write it */
+    value[11] = 3; /* as a later kard would write it */
     record_fill(header, &record_header_key, 1, value, HEADER_BYTES);
     file_write("kard.mdb", file, n);
-    assert_refused(ERR_STORE_FORMAT, "format 2");
+    assert_refused(ERR_STORE_FORMAT, "format 3");
 
     memcpy(file, intact, n);
     memcpy(find_header(file, n) + CHECKSUM_BYTES, "otherapp", 8);
@@ -575,6 +593,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_dead_reader_is_forgotten, setup, teardown),
         cmocka_unit_test_setup_teardown(test_denied, setup, teardown),
         cmocka_unit_test_setup_teardown(test_files_that_are_no_store, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_format_is_raised_by_a_commit, setup, teardown),
         cmocka_unit_test_setup_teardown(test_newer_and_foreign, setup, teardown),
         cmocka_unit_test_setup_teardown(test_half_made_file, setup, teardown),
         cmocka_unit_test_setup_teardown(test_map_grows_up_to_the_limit, setup, teardown),
