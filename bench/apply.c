@@ -46,7 +46,7 @@ enum {
     TUNNELS = 30,
     WARM_UP = 3,
     GAP_US = 30000,
-    SETTLE_WAIT_MS = 20000,
+    SETTLE_WAIT_MS = 60000,
     CHANGE_MAX_MS = 250,
     OUTPUT_MAX = 1 << 20,
 };
@@ -208,9 +208,11 @@ static bool node_is_settled(int i)
         good += self || (member && strcmp(member, "alive") == 0 &&
                             value_get_bool(l->v[k], "in_sync", false));
     }
+    const struct value *acceptors = value_get(value_get(v, "ledger"), "acceptors");
+    bool all_decide = !acceptors || acceptors->n == NODES; /* an older kard names none */
     value_free(v);
     free(text);
-    return good == NODES;
+    return good == NODES && all_decide;
 }
 
 static void cluster_start(void)
@@ -238,6 +240,8 @@ static void cluster_start(void)
         } else if (clock_monotonic() > deadline) {
             fprintf(stderr, "bench_apply: n%d does not find the others\n", i + 1);
             exit(2);
+        } else {
+            usleep(100000);
         }
     }
 }

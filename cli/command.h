@@ -82,6 +82,7 @@ enum option_id { /* in the order in which help shows them */
     O_PUT_BACK,
     O_TAKE,
     O_WITH_ADMITTED,
+    O_LOST,
     O_NO_WAIT,
     O_TIMEOUT,
     O_OUTPUT,

@@ -30,6 +30,12 @@ static void cell_member_ms(struct table *t, const struct row *r, const char *mem
     table_add(t, STYLE_PLAIN, value_is(v, VALUE_INT) ? elapsed_format(v->i, text) : "");
 }
 
+static void cell_decides(struct table *t, const struct row *r, const char *arg)
+{
+    table_add(
+        t, STYLE_PLAIN, value_get_bool(value_get(r->thing, "member"), arg, false) ? "yes" : "");
+}
+
 static void cell_paused(struct table *t, const struct row *r, const char *arg)
 {
     struct buf b = BUF_INIT;
@@ -43,8 +49,10 @@ static void cell_paused(struct table *t, const struct row *r, const char *arg)
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"STATE", 0, cell_member_state, NULL},
+
     {"HEARD", COL_RIGHT | COL_MAYBE | COL_SPARE, cell_member_ms, "heard_ms"},
     {"RTT", COL_RIGHT | COL_MAYBE | COL_SPARE, cell_member_ms, "rtt_ms"},
+    {"DECIDES", COL_MAYBE | COL_SPARE, cell_decides, "decides"},
     {"ADDRESSES", 0, cell_field, "addresses"},
     {"LABELS", 0, cell_field, "labels"},
     {"ROLES", COL_MAYBE | COL_SPARE, cell_field, "roles"},
@@ -130,10 +138,11 @@ static const struct command commands[] = {
             "it; its\nhost's network stays as it is. Its name and what it held are free again.",
         .example = "karctl node remove n3 -m 'burnt'\n"
                    "karctl node remove n3 --dry-run\n"
-                   "karctl node remove n3 --with-admitted -m 'somebody else had its key'",
-        .arguments = {{"NAME", OF_OBJECT}},
+                   "karctl node remove n3 --with-admitted -m 'somebody else had its key'\n"
+                   "karctl node remove n1 n3 --lost --force",
+        .arguments = {{"NAME", OF_OBJECT, .many = true}},
         .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) | O_BIT(O_WITH_ADMITTED) |
-                   O_BIT(O_OUTPUT),
+                   O_BIT(O_LOST) | O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.remove",
         .build = build_node_remove,

@@ -164,6 +164,11 @@ void build_node_rename(const struct invocation *in, struct request *r)
 void build_node_remove(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "name", argument(in, 0));
+    struct value *also = argument(in, 1) ? value_set(r->params, "also", value_list()) : NULL;
+    for (size_t i = 1; argument(in, i); i++)
+        value_add(also, value_text(argument(in, i)));
+    if (given(in, O_LOST))
+        value_set_bool(r->params, "lost", true);
     if (given(in, O_WITH_ADMITTED))
         value_set_bool(r->params, "with_admitted", true);
     if (given(in, O_DRY_RUN))

@@ -38,6 +38,8 @@ const struct option options[O_COUNT] = {
     [O_PUT_BACK] = {"put-back", 0, OF_NOTHING, false, NULL, "put the old state back now instead"},
     [O_TAKE] = {"take", 0, OF_CHANGE, false, "CHANGE",
         "what this change made of it, instead of what is in force"},
+    [O_LOST] = {"lost", 0, OF_NOTHING, false, NULL,
+        "go on although most of the nodes that decide are gone for good"},
     [O_WITH_ADMITTED] = {"with-admitted", 0, OF_NOTHING, false, NULL,
         "and every node that it let in, and those that they did"},
     [O_NO_WAIT] = {"no-wait", 0, OF_NOTHING, false, NULL,

@@ -84,9 +84,18 @@ static void print_left(struct screen *s, const struct value *result)
     const char *name = value_get_text(result, "left");
     screen_printf(
         s, "%s left its cluster; its network stays as it is\n", name ? name : "this node");
+    if (value_get_bool(result, "not_handed_over", false))
+        screen_style(s, STYLE_WARN,
+            "it decided claims, and nobody has taken that over: see karctl status on the others\n");
 }
 
 const struct view view_left = {.print = print_left};
+
+static const struct value *first_of(const struct value *v, const char *key)
+{
+    const struct value *list = value_get(v, key);
+    return value_is(list, VALUE_LIST) && list->n ? list->v[0] : NULL;
+}
 
 /* The change that renames or removes, as kard answers every change that is not waited for. */
 static void print_member_changed(struct screen *s, const struct value *result)
@@ -98,6 +107,12 @@ static void print_member_changed(struct screen *s, const struct value *result)
             s, "change %s is made; karctl node list shows the members\n", id_short(change, id));
     else
         screen_printf(s, "nothing to change\n");
+    const struct value *object = first_of(first_of(result, "nodes"), "objects");
+    const char *state = value_get_text(object, "state");
+    if (state && strcmp(state, "pending") == 0) {
+        screen_style(s, STYLE_WARN, "it is pending\n");
+        reason_print(s, value_get(object, "reason"), 4);
+    }
 }
 
 const struct view view_member_changed = {.print = print_member_changed};

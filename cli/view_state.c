@@ -185,6 +185,14 @@ static void print_denials(struct screen *s, const struct value *by)
         by->n == 1 ? "says" : "say", by->n == 1 ? "shows" : "show");
 }
 
+static void print_ledger(struct screen *s, const struct value *reason)
+{
+    if (!reason)
+        return;
+    screen_style(s, STYLE_WARN, "%s\n", reason_what(reason));
+    reason_print(s, reason, 4);
+}
+
 static void print_status(struct screen *s, const struct value *result)
 {
     static const struct {
@@ -226,6 +234,7 @@ static void print_status(struct screen *s, const struct value *result)
             author ? author : "", message && *message ? ": " : "", message ? message : "");
     }
     confirm_print(s, value_get(result, "confirm"));
+    print_ledger(s, value_get(value_get(result, "ledger"), "reason"));
     print_not_active(s, value_get(result, "not_active"));
 }
 
@@ -372,7 +381,7 @@ static void print_edits(struct screen *s, const struct value *list, const char *
         struct buf title = BUF_INIT;
         thing_to_title(c, &title);
         screen_style(s, waiting ? STYLE_PLAIN : STYLE_WARN, "%s %s\n", buf_cstr(&title),
-            waiting ? "has an edit that waits for the node that founded the cluster"
+            waiting                  ? "has an edit that waits for the nodes that decide"
             : lost_by_refusal(edits) ? "has an edit that was refused"
                                      : "was edited twice at once");
         buf_done(&title);

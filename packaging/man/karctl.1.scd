@@ -876,7 +876,7 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl node resume n2
 	```
 
-*karctl node remove NAME \[options\]*
+*karctl node remove NAME… \[options\]*
 	Take a member out of the cluster, also one that is lost.
 
 	It is locked out at once\. What stood on it alone is deleted, lists of nodes lose it; its
@@ -886,6 +886,7 @@ A change is checked as a whole before anything happens: all errors of all files 
 	karctl node remove n3 -m 'burnt'
 	karctl node remove n3 --dry-run
 	karctl node remove n3 --with-admitted -m 'somebody else had its key'
+	karctl node remove n1 n3 --lost --force
 	```
 
 *karctl drift \[options\]*
@@ -1208,6 +1209,9 @@ A change is checked as a whole before anything happens: all errors of all files 
 
 *\-\-with\-admitted*
 	And every node that it let in, and those that they did.
+
+*\-\-lost*
+	Go on although most of the nodes that decide are gone for good.
 
 *\-\-no\-wait*
 	End as soon as the change is durable, before the nodes have applied it.

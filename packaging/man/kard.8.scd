@@ -6,7 +6,7 @@ kard - keeps this host's network as its operators asked for
 
 # SYNOPSIS
 
-*kard* [*--root* _DIR_] [*--config* _FILE_] [*--socket* _PATH_] [*--check-config*]
+*kard* [*--root* _DIR_] [*--config* _FILE_] [*--socket* _PATH_] [*--restored*] [*--check-config*]
 
 # DESCRIPTION
 
@@ -36,6 +36,11 @@ the TAPs of a fast switch in the kernel CAP_BPF. Its systemd unit gives these fo
 
 *--socket* _PATH_
 	Listen here instead of /run/kard/kard.sock.
+
+*--restored*
+	The store was put back from a backup. Give it at the first start afterwards:
+	the node then relies on none of its earlier votes. Without it the other nodes
+	notice a backup too, unless all of them restarted meanwhile.
 
 *--check-config*
 	Read the settings, say whether they are right, and end.

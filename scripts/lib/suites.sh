@@ -33,8 +33,27 @@ suite_unit() {
 # Thousands of lives want optimised code. gcc sees more at -O2, too: the package has the rest of kard and
 # karctl compiled like that, warnings being errors.
 suite_sim() {
-    KAR_TESTS=ON build_preset release sim_model_test cluster_run cluster_figures cluster_story_test cluster_liar || return
+    KAR_TESTS=ON build_preset release sim_model_test cluster_run cluster_figures cluster_story_test cluster_liar ledger_run || return
     ctest_run release "$jobs" -L '^sim$'
+}
+
+# The ledger's model in spin: one slot, or with --long every setting and every broken variant.
+suite_model() {
+    local code=0
+    if [ -n "$long" ]; then
+        tests/model/run >"$log" 2>&1 || code=$?
+    else
+        KAR_MODEL_OPT=-O0 tests/model/run one unseated backup >"$log" 2>&1 || code=$?
+    fi
+    suite_result $code "$log" "tests/model/run"
+}
+
+# The ledger's simulation with many more seeds.
+suite_simlong() {
+    local code=0 run=build/release/tests/sim/ledger_run
+    KAR_TESTS=ON build_preset release ledger_run || return
+    { $run deaths 100000 && $run scenarios 200; } >"$log" 2>&1 || code=$?
+    suite_result $code "$log" "ledger_run"
 }
 
 # Every suite under the sanitizers, which make it three times as slow: fewer of what is random or many. An

@@ -54,6 +54,7 @@ struct agent_options {
     const char *config_path, *store_path, *socket_path; /* for agent.info; may be NULL */
     const char *boot; /* another text after every start of the machine; NULL: it is never started */
     int64_t pid;
+    bool restored; /* the operator says that the store is a backup */
     /* One line for the journal: changes, drift, failures (enum log_level). May be NULL. */
     void (*log)(void *ctx, int level, const char *text);
     void *log_ctx;

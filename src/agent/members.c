@@ -292,15 +292,16 @@ bool members_leave_out(const struct members *l, struct ledger *ledger, const nod
 static void member_refresh(struct member *m, const struct intent *in, const struct ledger *ledger,
     const cluster_id *cluster)
 {
-    bool decides = memcmp(m->is.id.b, cluster->b, sizeof(m->is.id.b)) == 0;
+    bool decides = ledger_is_acceptor(ledger, cluster, &m->is.id);
     const struct object *o = intent_node(in, ID_TEXT(&m->is.id));
     const struct entry *entry = o             ? intent_entry(in, &o->id)
                                 : m->let_in.n ? intent_entry(in, &m->let_in.v[0].object)
                                               : NULL;
     uint64_t slot = ledger_removed_by(ledger, &m->is.id);
     m->is.slot = decides ? 0 : slot ? slot : m->left_out;
-    /* The one that decides alone can refuse its removal. */
-    m->is.removed = !decides && (m->is.slot || !entry || is_leaving(entry));
+    m->leaving = !entry || is_leaving(entry);
+    /* An acceptor is not locked out early: its vote may be needed for its own removal. */
+    m->is.removed = !decides && (m->is.slot || m->leaving);
     if (!o)
         return;
     m->named = true;

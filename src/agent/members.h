@@ -11,6 +11,7 @@
 #include "agent/heard_objects.h"
 #include "base/map.h"
 #include "gossip/step.h"
+#include "intent/ballot_message.h"
 #include "intent/change.h"
 #include "intent/ledger.h"
 
@@ -52,6 +53,16 @@ struct member {
     bool cloned;                   /* two changes of it have one number: its key is on two hosts */
     struct value *fact;            /* what it says about itself; NULL: nothing */
     struct heard_objects *objects; /* and of its objects */
+
+    /* What the ledger needs to know of it (quorum.h, seat.h). */
+    time_ms moved_at;              /* since when it is reached, or away; 0: since our start */
+    int64_t format;                /* of slots, by its last fact; 0: none came since our start */
+    uint64_t seat, line;           /* by the same */
+    struct mark mark, mark_before; /* the greatest of its present start, and of all others */
+    bool recalled;                 /* it has told us what it remembers of us */
+    bool diverged;                 /* its ledger is not ours */
+    bool leaving;                  /* its removal waits for the ledger */
+    bool knows_us_out;             /* it has shown the slot that removes us */
 };
 struct members { /* in the order in which they became known */
     struct member **v;

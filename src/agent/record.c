@@ -47,5 +47,7 @@ void batch_slot(struct store_batch *b, const struct slot *s)
     slot_key(s->number, key);
     slot_encode(s, &bytes);
     store_put(b, STORE_SLOTS, key, sizeof(key), bytes.p, bytes.n);
+    if (s->acceptors.n) /* as the first slot of format 2 does */
+        meta_put(b, STORE_FORMAT_KEY, &(uint8_t){2}, 1);
     buf_done(&bytes);
 }

@@ -77,23 +77,6 @@ void agent_name_read(struct agent *a)
         snprintf(a->node, sizeof(a->node), "%s", m->name);
 }
 
-bool agent_is_acceptor(const struct agent *a)
-{
-    return a->founded && memcmp(a->is.self.b, a->is.cluster.b, sizeof(a->is.self.b)) == 0;
-}
-
-bool agent_decides(const struct agent *a)
-{
-    return agent_is_acceptor(a) && a->ledger_is_known;
-}
-
-bool agent_acceptor_is_reached(const struct agent *a)
-{
-    node_id genesis;
-    memcpy(genesis.b, a->is.cluster.b, sizeof(genesis.b)); /* both are the hash of its key */
-    return agent_is_acceptor(a) || member_is_reached(members_find(a->members, &genesis));
-}
-
 bool agent_reaches(const struct agent *a, const char *node)
 {
     return a->gossip && member_is_reached(members_named(a->members, node));

@@ -17,11 +17,6 @@ uint64_t agent_share(const struct agent *a)
     return s.bytes_max ? s.bytes_max / STORE_SHARES : UINT64_MAX;
 }
 
-static bool is_founder(const struct agent *a, const node_id *id)
-{
-    return memcmp(id->b, a->is.cluster.b, sizeof(id->b)) == 0;
-}
-
 static unsigned long long kib(uint64_t bytes)
 {
     return (unsigned long long)((bytes + 1023) >> 10);
@@ -35,21 +30,17 @@ int agent_share_left(const struct agent *a, struct err *e)
     return err_set(e, ERR_LIMIT,
         what("%s has made all the changes that one node may make", a->node),
         why("they are %llu KiB, and no other node takes more of it", kib(bytes)),
-        is_founder(a, &a->is.self)
-            ? fix("make this change on another node")
-            : fix("make this change on another node; so that this one can make changes again: "
-                  "there karctl node remove %s, here karctl leave, and join again with a new "
-                  "token",
-                  a->node));
+        fix("make this change on another node; so that this one can make changes again: "
+            "there karctl node remove %s, here karctl leave, and join again with a new "
+            "token",
+            a->node));
 }
 
-/* What an operator does about it. The founding node cannot be removed. */
-static const char *fix_of(const struct agent *a, const struct member *m, char ret[FIX_BYTES])
+/* What an operator does about it.  */
+static const char *fix_of(const struct member *m, char ret[FIX_BYTES])
 {
-    if (is_founder(a, &m->is.id))
-        snprintf(ret, FIX_BYTES, "karctl history, and tell the authors");
-    else
-        snprintf(ret, FIX_BYTES, "karctl node remove %s", m->name);
+
+    snprintf(ret, FIX_BYTES, "karctl node remove %s", m->name);
     return ret;
 }
 
@@ -61,7 +52,7 @@ struct value *agent_share_value(const struct agent *a, const struct member *m)
     char text[FIX_BYTES];
     struct value *v = value_map();
     value_set_int(v, "bytes", (int64_t)bytes);
-    value_set_text(v, "fix", fix_of(a, m, text));
+    value_set_text(v, "fix", fix_of(m, text));
     return v;
 }
 
@@ -93,6 +84,6 @@ void agent_share_checks(const struct agent *a, struct checks *l)
             what("%s has made %llu KiB of changes", m->name, kib(bytes)),
             used ? why("no more are taken of one node; those of the others are")
                  : why("of one node no more than %llu KiB are taken", kib(share)),
-            fix("%s", fix_of(a, m, text)));
+            fix("%s", fix_of(m, text)));
     }
 }

@@ -39,11 +39,14 @@ struct agent_join {
     struct join *step;         /* under way; NULL: none */
     struct identity *identity; /* who we are to be */
     char *name;
-    struct errand *errand; /* who waits for it: joining, or catching up, or leaving */
-    bool storing;          /* the admission is on its way to the store */
-    bool told;             /* META "joined" is in the store: members that we were told of */
-    bool leaving;          /* our removal is made, somebody has still to hear it */
-    time_ms until;         /* of catching up or leaving */
+    struct errand *errand;  /* who waits for it: joining, or catching up, or leaving */
+    bool storing;           /* the admission is on its way to the store */
+    bool told;              /* META "joined" is in the store: members that we were told of */
+    bool leaving;           /* our removal is made, somebody has still to hear it */
+    bool wiping;            /* the store is being emptied */
+    bool forced;            /* it leaves also if nobody takes its place as acceptor */
+    struct acceptors heirs; /* named by our removal, which we voted for: they must hear of it */
+    time_ms until;          /* of catching up or leaving */
     time_ms began;
 };
 
@@ -77,16 +80,18 @@ struct agent {
     uint64_t seq; /* our last durable change in our stream */
     change_id prev;
     bool stream_is_known; /* stream.h: nobody has more of it than we do */
-    bool ledger_is_known; /* another member has the same, or none is reached */
+    bool ledger_is_known; /* another member has the same, or the only other one is away */
     bool store_is_old;    /* others gave back changes of ours */
     hlc hlc;
 
     struct intent *intent;
     struct ledger *ledger;
-    struct agent_ledger *deciding;       /* changes/ledger_commit.c */
+    struct confirmations *confirmations; /* confirmation.h */
+    struct ledger_queue *queue;          /* changes/ledger_queue.c */
+    struct voting *voting;               /* changes/ledger_vote.c */
+    struct seat *seat;                   /* seat.h */
     struct verdicts *verdicts;           /* of this node, for the intent as it is */
     struct history *history;             /* change_log.h */
-    struct confirmations *confirmations; /* confirmation.h */
 
     struct members *members;   /* members.h */
     struct gossip *gossip;     /* the protocol's step; NULL: this node is alone, or not ready */
@@ -145,12 +150,7 @@ struct value *agent_identity_value(const struct agent *a);
 void agent_name_read(struct agent *a);
 /* NULL, or a node of the cluster. Errors: ERR_NODE_UNKNOWN. */
 int agent_node_known(const struct agent *a, const char *node, struct err *e);
-bool agent_is_acceptor(const struct agent *a);
-/* It is, and knows since its start that its ledger is the cluster's: a store that was put back from
- * a backup would give away again what somebody holds. */
-bool agent_decides(const struct agent *a);
-/* Whether the node that decides is heard now, so that waiting for it makes sense. */
-bool agent_acceptor_is_reached(const struct agent *a);
+
 /* Whether this node hears the member of this name now. */
 bool agent_reaches(const struct agent *a, const char *node);
 struct value *time_value(time_ms wall); /* RFC 3339 text */

@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "agent/members.h"
+#include "agent/quorum.h"
+#include "agent/seat.h"
 
 void agent_stream_look(struct agent *a)
 {
@@ -23,7 +25,7 @@ void agent_stream_look(struct agent *a)
         away += m->state == MEMBER_DEAD || m->state == MEMBER_LEFT;
     }
     a->stream_is_known |= !differs && 2 * (same + 1) > others + 1;
-    a->ledger_is_known |= same > 0 || away == others || !a->opt.network;
+    a->ledger_is_known |= same > 0 || (away == others && others <= 1) || !a->opt.network;
 }
 
 void agent_stream_next(const struct agent *a, struct change *c)
@@ -52,6 +54,8 @@ void agent_stream_returned(struct agent *a, const struct change *c)
         agent_log(a, LOG_WARN,
             "the store is older than what other nodes have of this one: was a backup put back? "
             "What was changed here since then comes back from them");
+    if (!a->store_is_old)
+        seat_give_up(a);
     a->store_is_old = true;
     if (c->stream != a->is.stream || c->seq <= a->seq)
         return;
@@ -67,6 +71,10 @@ static const char CLONED_WHY[] =
 
 void agent_stream_forked(struct agent *a, const node_id *member)
 {
+    if (ID_IS_ZERO(member) && ledger_term(a->ledger)->slot) {
+        a->seat->fork_shown_until = agent_now(a) + QUORUM_FORK_SHOWN_MS;
+        return;
+    }
     node_id founder;
     memcpy(founder.b, a->is.cluster.b, sizeof(founder.b));
     struct member *m = members_find(a->members, ID_IS_ZERO(member) ? &founder : member);
@@ -80,7 +88,7 @@ void agent_stream_forked(struct agent *a, const node_id *member)
 int agent_stream_alone(const struct agent *a, struct err *e)
 {
     const struct member *m = members_find(a->members, &a->is.self);
-    if (!m || !m->cloned || agent_is_acceptor(a))
+    if (!m || !m->cloned || agent_is_only_acceptor(a))
         return 0;
     return err_set(e, ERR_DENIED, what("%s runs on two hosts with one key", a->node),
         why("%s", CLONED_WHY),
@@ -95,13 +103,13 @@ void agent_stream_check(const struct agent *a, struct checks *l)
         const struct member *m = a->members->v[i];
         if (!m->cloned || m->is.removed)
             continue;
-        bool founder = memcmp(m->is.id.b, a->is.cluster.b, sizeof(m->is.id.b)) == 0;
+        bool alone = ledger_term(a->ledger)->acceptors.n <= 1 &&
+                     ledger_is_acceptor(a->ledger, &a->is.cluster, &m->is.id);
         checks_add(l, "cluster: clones", CHECK_FAIL,
             what("%s runs on two hosts with one key", m->name), why("%s", CLONED_WHY),
-            founder
-                ? fix("stop kard on the copy, delete /var/lib/kard there, and join it anew")
-                : fix("karctl node remove %s; then on both: karctl leave, and join again with a "
-                      "new token each",
-                      m->name));
+            alone ? fix("stop kard on the copy, delete /var/lib/kard there, and join it anew")
+                  : fix("karctl node remove %s; then on both: karctl leave, and join again with a "
+                        "new token each",
+                        m->name));
     }
 }

@@ -16,8 +16,7 @@
 struct checks;
 
 /* Whether the others have said since the start that they know no more than we do: of our changes, a
- * majority; of the ledger, one. Where nobody is reached the ledger goes on: those who are gone
- * could not be removed otherwise. */
+ * majority; of the ledger, one. Of two nodes the one that decides goes on without the other. */
 void agent_stream_look(struct agent *a);
 /* The place of our next change. */
 void agent_stream_next(const struct agent *a, struct change *c);
@@ -28,8 +27,8 @@ void agent_stream_returned(struct agent *a, const struct change *c);
 /* Two changes of `member` have one number, or two slots of the ledger (zero): its store runs on two
  * hosts. What either of them changes from then on may reach nobody. */
 void agent_stream_forked(struct agent *a, const node_id *member);
-/* Whether that is this node, which then changes nothing any more; but for the founder, whom nobody
- * can remove. Errors: ERR_DENIED. */
+/* Whether that is this node, which then changes nothing any more; unless it is the only acceptor.
+ * Errors: ERR_DENIED. */
 int agent_stream_alone(const struct agent *a, struct err *e);
 void agent_stream_check(const struct agent *a, struct checks *l);
 

@@ -117,6 +117,8 @@ struct agent_node_ask { /* copied */
     bool force;
     bool yes, wait, progress; /* replace: as of a change */
     bool with_admitted;       /* remove: and every node that it let in, and those that they did */
+    const struct value *also; /* remove: a list of further names, or NULL */
+    bool lost;                /* remove: without the acceptors, in a new line of the ledger */
     bool dry;                 /* only say what would be done; not rename */
     int64_t for_s;            /* pause: how long; 0: the default */
     time_ms timeout_ms;       /* pause, resume, replace: of waiting until the nodes have done it */

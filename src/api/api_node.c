@@ -20,6 +20,9 @@ static const struct method_param rename_params[] = {
 static const struct method_param remove_params[] = {
     {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "the member, or its id"},
     {"force", VALUE_BOOL, false, 0, 0, "also when a tunnel between two nodes ends there"},
+    {"also", VALUE_LIST, false, 1, 64, "further members"},
+    {"lost", VALUE_BOOL, false, 0, 0,
+        "go on without the nodes that decide, most of which are lost"},
     {"with_admitted", VALUE_BOOL, false, 0, 0,
         "and every node that it let in, and those that they did"},
     {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
@@ -74,6 +77,8 @@ static struct agent_node_ask ask_of(struct api_call *call, const struct value *p
         .yes = value_get_bool(params, "yes", false),
         .wait = value_get_bool(params, "wait", true),
         .progress = value_get_bool(params, "progress", false),
+        .also = value_get(params, "also"),
+        .lost = value_get_bool(params, "lost", false),
         .with_admitted = value_get_bool(params, "with_admitted", false),
         .dry = value_get_bool(params, "dry_run", false),
         .for_s = value_get_int(params, "for_s", 0),

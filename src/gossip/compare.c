@@ -96,6 +96,7 @@ void compare_sum(struct replica *r, const node_id *from, const struct fingerprin
      * more whether it has the same: what forked there must be known when the origin is removed. */
     if (memcmp(sum, &r->have.sum, sizeof(*sum)) == 0 && k->pauses == r->pauses) {
         k->differs_since = TIME_NEVER;
+        k->agreed_at = now;
         k->gap_ms = VECTOR_GAP_MS;
         compare_again_set(r, k, false);
         return;

@@ -15,6 +15,7 @@
 #include "base/mem.h"
 #include "gossip/bytes.h"
 #include "gossip/gossip_inner.h"
+#include "intent/ballot_message.h"
 
 /* --- what the parts ask of each other --------------------------------------------------------- */
 
@@ -45,12 +46,13 @@ static void summary(void *ctx, struct buf *ret)
     facts_summary(g->facts, ret);
     if (g->clocked)
         bytes_add_u64(ret, (uint64_t)(g->now + g->clock_ahead));
+    if (g->clocked && g->opt.view.mark)
+        g->opt.view.mark(g->opt.view.ctx, ret);
 }
-_Static_assert(
-    REPLICA_SUMMARY_BYTES + FACTS_SUMMARY_BYTES + SUMMARY_CLOCK_BYTES <= MEMBER_SUMMARY_MAX,
+_Static_assert(REPLICA_SUMMARY_BYTES + FACTS_SUMMARY_BYTES + SUMMARY_CLOCK_BYTES + MARK_BYTES <=
+                   MEMBER_SUMMARY_MAX,
     "it fits");
 
-/* The acceptor is the genesis node: its key is the one that hashes to the cluster's id. */
 int gossip_slot_verify(const struct gossip *g, const struct slot *s, struct err *e)
 {
     struct member_record genesis;
@@ -63,7 +65,9 @@ int gossip_slot_verify(const struct gossip *g, const struct slot *s, struct err 
 
 static int slot_verify_of(void *ctx, const struct slot *s, struct err *e)
 {
-    return gossip_slot_verify(ctx, s, e);
+    const struct gossip *g = ctx;
+    return g->opt.view.slot_judge ? g->opt.view.slot_judge(g->opt.view.ctx, s)
+                                  : gossip_slot_verify(g, s, e);
 }
 
 /* --- making and unmaking ---------------------------------------------------------------------- */
@@ -364,6 +368,15 @@ static void take_event(
     case GE_LEAVE:
         members_leave(g->members, &g->out);
         break;
+    case GE_BALLOT:
+        outbox_add(&g->out, &ev->node, MESSAGE_BALLOT, ev->number != 0, ev->bytes, ev->bytes_n);
+        break;
+    case GE_DECIDED:
+        replica_decided(g->replica, ev->slot, &g->replica_out);
+        break;
+    case GE_WANT:
+        replica_want(g->replica, &ev->at, &ev->node, now, &g->replica_out);
+        break;
     case GE_TIMER:
         tick(g, now, ret);
         break;
@@ -405,6 +418,21 @@ bool gossip_member(const struct gossip *g, const node_id *id, struct member_life
 bool gossip_in_sync(const struct gossip *g, const node_id *id)
 {
     return replica_in_sync(g->replica, id);
+}
+
+time_ms gossip_agreed_at(const struct gossip *g, const node_id *id)
+{
+    return replica_agreed_at(g->replica, id);
+}
+
+bool gossip_has_taken(const struct gossip *g, const struct change_place *at)
+{
+    return replica_has_taken(g->replica, at);
+}
+
+bool gossip_is_barred(const struct gossip *g, const struct change_place *at)
+{
+    return replica_is_barred(g->replica, at);
 }
 
 uint64_t gossip_forked(const struct gossip *g, const node_id *origin, uint64_t stream)

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "gossip/bytes.h"
 #include "gossip/gossip_inner.h"
+#include "intent/ballot_message.h"
 
 static void count_drop(struct gossip *g, int r)
 {
@@ -45,12 +46,23 @@ static int summary_take(
     return r < 0 ? r : r2;
 }
 
-static int member_message_take(
-    struct gossip *g, const node_id *from, const struct message *m, time_ms now)
+static void hand_on(enum gossip_action_type type, const node_id *from, const uint8_t *p, size_t n,
+    struct gossip_actions *ret)
 {
+    struct gossip_action a = {.type = type, .member = *from};
+    buf_add(&a.bytes, p, n);
+    VEC_PUSH(ret, a);
+}
+
+static int member_message_take(struct gossip *g, const node_id *from, const struct message *m,
+    time_ms now, struct gossip_actions *ret)
+{
+    enum { MARK_AT = REPLICA_SUMMARY_BYTES + FACTS_SUMMARY_BYTES + SUMMARY_CLOCK_BYTES };
     const uint8_t *summary = NULL;
     size_t n = 0;
     int r = members_message(g->members, from, m, now, &g->out, &g->member_news, &summary, &n);
+    if (r == 0 && summary && n >= MARK_AT + MARK_BYTES)
+        hand_on(GA_MARK, from, summary + MARK_AT, MARK_BYTES, ret);
     return r == 0 && summary ? summary_take(g, from, summary, n, now) : r;
 }
 
@@ -62,7 +74,7 @@ static int message_take(struct gossip *g, const node_id *from, const struct mess
     case MESSAGE_ACK:
     case MESSAGE_PING_REQ:
     case MESSAGE_RUMOR:
-        return member_message_take(g, from, m, now);
+        return member_message_take(g, from, m, now, ret);
     case MESSAGE_CHANGE:
     case MESSAGE_SLOT:
     case MESSAGE_ANNOUNCE:
@@ -81,6 +93,10 @@ static int message_take(struct gossip *g, const node_id *from, const struct mess
     case MESSAGE_RELAY:
     case MESSAGE_RELAYED:
         return joins_message(g->joins, from, m, now, &g->out, ret);
+    case MESSAGE_BALLOT:
+    case MESSAGE_PROOF:
+        hand_on(m->type == MESSAGE_BALLOT ? GA_BALLOT : GA_PROOF, from, m->body, m->n, ret);
+        return 0;
     case MESSAGE_REMOVED:
         return removal_heard(g, from, m->body, m->n, ret);
     default: /* a newer node's */

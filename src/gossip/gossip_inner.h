@@ -68,7 +68,7 @@ struct gossip {
 
 /* --- gossip.c --------------------------------------------------------------------------------- */
 
-/* The acceptor is the genesis node: its key is the one that hashes to the cluster's id.
+/* A slot of format 1 is the founder's, whose key hashes to the cluster's id.
  * Errors: ERR_SIGNATURE. */
 int gossip_slot_verify(const struct gossip *g, const struct slot *s, struct err *e);
 

@@ -181,6 +181,15 @@ static int request_take(struct joins *j, const struct sponsor_in *in, const stru
         guest_tell(j, g, 0, out, ret);
         return -ERR_SYNTAX;
     }
+    const struct gossip_view *view = j->opt.view;
+    if (in->version < JOIN_VERSION && view->term_of && view->term_of(view->ctx, UINT64_MAX)) {
+        static const char old[] =
+            "this kard is too old for the cluster's ledger: upgrade it, then join";
+        join_refusal_encode(-ERR_DENIED, (const uint8_t *)old, sizeof(old) - 1, &g->answer);
+        g->answered = true;
+        guest_tell(j, g, 0, out, ret);
+        return 0;
+    }
     memcpy(r.token, in->token, sizeof(r.token));
     r.session = in->session;
     r.from = w->at;

@@ -25,6 +25,8 @@ enum message_type {
     MESSAGE_VECTOR = 20,
     MESSAGE_PULL = 21,
     MESSAGE_BATCH = 22, /* many changes, on a stream */
+    /* intent/ballot_message.h */
+    MESSAGE_BALLOT = 24,
     /* fact.c */
     MESSAGE_FACT = 32,
     MESSAGE_FACT_DIGEST = 33,
@@ -36,6 +38,7 @@ enum message_type {
     MESSAGE_RELAY = 64,
     MESSAGE_RELAYED = 65,
     MESSAGE_REMOVED = 66,
+    MESSAGE_PROOF = 67,
 };
 
 enum { MESSAGE_HEAD = 4 };

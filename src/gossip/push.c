@@ -20,7 +20,7 @@ static bool push_knows(const struct passing *p, const node_id *id)
     return false;
 }
 
-static void push_send(
+void push_send(
     struct replica *r, struct record *rec, const struct passing *passing, struct replica_out *out)
 {
     node_id to[PUSH_FANOUT + KNOWERS_MAX];

@@ -1,12 +1,13 @@
 /* removal.c: who is out of the cluster is told so, and shown why.
  *
- * Anybody can say it. What counts is the slot of the ledger, which only the founding node signs. So
+ * Anybody can say it. What counts is the slot of the ledger, which only the acceptors can sign. So
  * a removed node keeps its sessions, for this alone: nothing that it says is heard, and the slot is
  * the answer to all of it. Whom no slot leaves out, because nobody let it in, gets no session. */
 #include <stdlib.h>
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "gossip/bytes.h"
 #include "gossip/gossip_inner.h"
 
 /* What a removed node was told last. */
@@ -66,10 +67,38 @@ void removal_done(struct gossip *g)
     map_done_with(&g->told, free);
 }
 
+/* The removed node may have missed changes of the acceptors. So the slots that named them go before
+ * its own, as many of the latest as fit. false: not even its own does. */
+static bool chain_add(const struct gossip_view *view, uint64_t slot, struct buf *plain)
+{
+    struct buf chain = BUF_INIT, one = BUF_INIT;
+    for (; slot; slot = view->term_of(view->ctx, slot)) {
+        struct buf longer = BUF_INIT;
+        buf_clear(&one);
+        if (view->slot_bytes(view->ctx, slot, &one) < 0 ||
+            MESSAGE_HEAD + 4 + one.n + chain.n > SESSION_PLAIN_MAX)
+            break;
+        bytes_add_u32(&longer, (uint32_t)one.n);
+        buf_add(&longer, one.p, one.n);
+        buf_add(&longer, chain.p, chain.n);
+        buf_done(&chain);
+        chain = longer;
+    }
+    bool fits = chain.n > 0;
+    if (fits)
+        message_add(plain, MESSAGE_PROOF, chain.p, chain.n);
+    buf_done(&chain);
+    buf_done(&one);
+    return fits;
+}
+
 /* A slot that no packet holds (it frees thousands of claims) is not shown: its node stays out, and
  * says who told it. */
 static void proof_add(const struct gossip *g, uint64_t slot, struct buf *plain)
 {
+    const struct gossip_view *view = &g->opt.view;
+    if (view->term_of && view->term_of(view->ctx, slot + 1) && chain_add(view, slot, plain))
+        return;
     struct buf proof = BUF_INIT;
     bool fits = slot > 0 && g->opt.view.slot_bytes(g->opt.view.ctx, slot, &proof) == 0 &&
                 MESSAGE_HEAD + proof.n <= SESSION_PLAIN_MAX;

@@ -29,6 +29,7 @@ struct known *replica_known(struct replica *r, const node_id *id)
     k = MEM_NEW(struct known);
     *k = (struct known){.id = *id,
         .differs_since = TIME_NEVER,
+        .agreed_at = TIME_NEVER,
         .gap_ms = VECTOR_GAP_MS,
         .serve_bytes = SERVE_BURST_BYTES};
     map_set(&r->known, id->b, sizeof(id->b), k);
@@ -247,6 +248,35 @@ uint64_t replica_forked(const struct replica *r, const node_id *origin, uint64_t
 {
     const struct stream *s = vector_find(&r->have, &(struct stream_key){*origin, stream});
     return s ? s->forked : 0;
+}
+
+time_ms replica_agreed_at(const struct replica *r, const node_id *id)
+{
+    const struct known *k = map_get(&r->known, id->b, sizeof(id->b));
+    return k ? k->agreed_at : TIME_NEVER;
+}
+
+bool replica_has_taken(const struct replica *r, const struct change_place *at)
+{
+    const struct stream *s = vector_find(&r->have, &(struct stream_key){at->origin, at->stream});
+    return s && s->taken >= at->seq;
+}
+
+bool replica_is_barred(const struct replica *r, const struct change_place *at)
+{
+    const struct stream_key key = {at->origin, at->stream};
+    return replica_forked(r, &at->origin, at->stream) || at->seq > replica_limit(r, &key) ||
+           share_used(r, &key);
+}
+
+void replica_want(struct replica *r, const struct change_place *at, const node_id *from,
+    time_ms now, struct replica_out *out)
+{
+    const struct stream_key key = {at->origin, at->stream};
+    if (at->seq == UINT64_MAX || (stream_key_is_ledger(&key) && key.stream))
+        return;
+    pull_goal(r, &key, at->seq, from);
+    pull_run(r, now, out);
 }
 
 /* --- what the agent did ----------------------------------------------------------------------- */

@@ -94,11 +94,11 @@ struct replica_options {
     node_id self;
     cluster_id cluster;
     /* member_get must know the key of the genesis node from the start, also before its node object
-     * has arrived: it verifies the first changes and all slots. */
+     * has arrived: it verifies the first changes and slots. */
     const struct gossip_view *view;
     struct peers peers;
     struct entropy entropy;
-    /* The acceptor's signature. Errors: ERR_SIGNATURE. NULL: no slot is believed. */
+    /* As the view's slot_judge. NULL: no slot is believed. */
     void *slot_ctx;
     int (*slot_verify)(void *ctx, const struct slot *s, struct err *e);
 };
@@ -161,6 +161,16 @@ int replica_summary_heard(struct replica *r, const node_id *from, const uint8_t 
 bool replica_in_sync(const struct replica *r, const node_id *id);
 /* The first number of this stream under which there are two changes; 0: none is known. */
 uint64_t replica_forked(const struct replica *r, const node_id *origin, uint64_t stream);
+
+/* As the functions of step.h with these names. */
+time_ms replica_agreed_at(const struct replica *r, const node_id *id);
+bool replica_has_taken(const struct replica *r, const struct change_place *at);
+bool replica_is_barred(const struct replica *r, const struct change_place *at);
+/* GE_WANT. */
+void replica_want(struct replica *r, const struct change_place *at, const node_id *from,
+    time_ms now, struct replica_out *out);
+/* GE_DECIDED. Does nothing unless the slot is the next one to be taken. */
+void replica_decided(struct replica *r, const struct slot *slot, struct replica_out *out);
 
 /* GE_READ: takes the change over. */
 void replica_read(

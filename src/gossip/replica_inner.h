@@ -28,6 +28,7 @@ struct known {
     unsigned tells;        /* … and how often it still will be */
     bool again;            /* comparing showed more than could be asked for: compare again soon */
     time_ms differs_since; /* TIME_NEVER: it does not */
+    time_ms agreed_at;     /* TIME_NEVER: not since the start */
     time_ms compare_at, gap_ms;
     time_ms muted_until;
     unsigned strikes;
@@ -111,7 +112,8 @@ struct replica {
     struct map known;   /* node_id → struct known * */
     struct map passing; /* stream key ‖ seq → struct passing * */
     size_t passing_bytes;
-    struct map parked; /* stream key ‖ seq → struct parked * */
+    uint64_t term_slot; /* the last slot taken that names acceptors */
+    struct map parked;  /* stream key ‖ seq → struct parked * */
     size_t parked_bytes;
     struct reading readings[READS_MAX];
     uint32_t read_number;
@@ -196,6 +198,9 @@ void share_look_all(struct replica *r);
 /* Stored: sent on, and told of a little later. p is what it is passed on as. */
 void push_stored(struct replica *r, const struct stream_key *key, uint64_t seq,
     const struct passing *passing, const struct buf *bytes, time_ms now, struct replica_out *out);
+/* passing NULL: it is our own, and goes to all. */
+void push_send(
+    struct replica *r, struct record *rec, const struct passing *passing, struct replica_out *out);
 void push_digest(struct replica *r, time_ms now, struct replica_out *out);
 int push_digest_heard(struct replica *r, const node_id *from, const uint8_t *p, size_t n);
 int push_announce_heard(struct replica *r, const node_id *from, const uint8_t *p, size_t n);

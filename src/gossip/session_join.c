@@ -110,7 +110,7 @@ struct joiner {
 
 struct joiner *joiner_new(const struct joiner_options *opt)
 {
-    static const uint8_t zeros[HELLO_ZEROS];
+    static const uint8_t payload[HELLO_ZEROS] = {JOIN_VERSION};
     struct joiner *j = MEM_NEW(struct joiner);
     struct join_context context;
     struct dh_secret e;
@@ -124,7 +124,7 @@ struct joiner *joiner_new(const struct joiner_options *opt)
     join_head_add(&j->hello, PACKET_HELLO, &j->creator);
     bytes_add_u32(&j->hello, j->local);
     buf_add(&j->hello, opt->token.id, TOKEN_ID_BYTES);
-    int r = handshake_write(&j->greeted, &e, zeros, sizeof(zeros), &j->hello); /* e */
+    int r = handshake_write(&j->greeted, &e, payload, sizeof(payload), &j->hello); /* e */
     assert(r == 0);
     join_mac_add(j->mac_key, 0, &j->hello);
     assert(j->hello.n == PACKET_HELLO_BYTES);

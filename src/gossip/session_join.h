@@ -18,6 +18,7 @@
 #include "gossip/token.h"
 
 enum {
+    JOIN_VERSION = 2, /* the first byte of HELLO's payload; 0: it knows slots of format 1 only */
     ANSWER_PAYLOAD_MAX = PACKET_HELLO_BYTES - PACKET_ANSWER_MORE,      /* never longer than HELLO */
     REQUEST_PAYLOAD_MAX = GOSSIP_PLAIN_MAX - PACKET_REQUEST_MORE - 64, /* it fits MESSAGE_RELAY */
     JOINED_PLAIN_MAX = GOSSIP_PLAIN_MAX - PACKET_JOINED_MORE - 64,     /* the same */
@@ -70,10 +71,11 @@ struct sponsor *sponsor_new(const struct sponsor_options *opt);
 void sponsor_free(struct sponsor *s);
 
 struct sponsor_in {
-    uint32_t join; /* which join: for sponsor_seal */
-    bool request;  /* REQUEST, for the first time: plain is its payload */
-    bool again;    /* the same REQUEST came again: answer again */
-    bool packet;   /* JOINED: plain is what it says */
+    uint32_t join;   /* which join: for sponsor_seal */
+    bool request;    /* REQUEST, for the first time: plain is its payload */
+    bool again;      /* the same REQUEST came again: answer again */
+    bool packet;     /* JOINED: plain is what it says */
+    uint8_t version; /* the joiner's */
     uint8_t token[TOKEN_ID_BYTES];
     struct dh_public session; /* the joiner's, proven */
     const uint8_t *plain;     /* the sponsor's own, until the next call */

@@ -16,6 +16,7 @@
 struct guest {
     uint32_t local, remote; /* local 0: free */
     bool joining;
+    uint8_t version;
     time_ms born, end;
     uint8_t token[TOKEN_ID_BYTES];
     uint8_t mac_key[JOIN_MAC_KEY_BYTES];
@@ -139,14 +140,15 @@ static struct guest *guest_greet(
     const uint8_t *token = p + HELLO_TOKEN_AT;
     struct guest *e = NULL;
     struct handshake h;
-    struct buf zeros = BUF_INIT;
+    struct buf payload = BUF_INIT;
     join_handshake_begin(&h, false, context, &s->opt.key);
-    if (handshake_read(&h, p + HELLO_NOISE_AT, n - HELLO_NOISE_AT - PACKET_MAC_BYTES, &zeros) ==
+    if (handshake_read(&h, p + HELLO_NOISE_AT, n - HELLO_NOISE_AT - PACKET_MAC_BYTES, &payload) ==
         0) { /* e */
         e = guest_room(s, token);
         e->local = guest_index(s);
         e->remote = join_index(p + PACKET_JOIN_HEAD);
         e->born = now;
+        e->version = payload.n ? payload.p[0] : 0;
         e->end = now + SPONSOR_HELLO_MS;
         e->h = h;
         memcpy(e->token, token, TOKEN_ID_BYTES);
@@ -156,7 +158,7 @@ static struct guest *guest_greet(
             e = NULL;
         }
     }
-    buf_done(&zeros);
+    buf_done(&payload);
     handshake_wipe(&h);
     return e;
 }
@@ -201,6 +203,7 @@ static void guest_show(struct sponsor *s, const struct guest *e, size_t n, struc
 {
     ret->join = e->local;
     ret->session = e->session;
+    ret->version = e->version;
     memcpy(ret->token, e->token, TOKEN_ID_BYTES);
     ret->plain = s->plain;
     ret->n = n;

@@ -57,6 +57,9 @@ enum gossip_event_type {
     GE_CLOCK,    /* number: the wall clock less `now`, in ms, two's complement; told anew when that
                     moves. It rides on probes, and nothing here goes by it */
     GE_LEAVE,    /* say goodbye to all; nothing is probed afterwards */
+    GE_BALLOT,   /* bytes for `node`, sent once; number 1: by stream, which keeps the order */
+    GE_DECIDED,  /* `slot` has its votes: it is pushed at once, and comes back as GA_TAKE_SLOT */
+    GE_WANT,     /* `node` has the change or slot `at`: pull it */
     GE_TIMER,
 };
 
@@ -68,6 +71,7 @@ struct gossip_event {
     size_t bytes_n;
     const struct change *change;
     const struct slot *slot;
+    struct change_place at;
     struct change *read; /* GE_READ: taken over */
     node_id node;
     uint64_t number;
@@ -92,6 +96,9 @@ enum gossip_action_type {
                        that the founding node signed; whether it says so is the agent's to read */
     GA_INTRODUCED, /* somebody showed `change`, which is not here yet: a member let a node in. It is
                       to be a member, `introduced`, until the change comes or cannot any more */
+    GA_BALLOT,     /* bytes of `member`, unchecked */
+    GA_MARK,       /* bytes: the mark that rode on a probe of `member` */
+    GA_PROOF,      /* as GA_REMOVED, with slots in bytes, unchecked: each behind its length (4) */
 };
 
 enum member_state {
@@ -149,6 +156,13 @@ struct member_life {
 bool gossip_member(const struct gossip *g, const node_id *id, struct member_life *ret);
 /* Whether this member's fingerprint was ours when it was heard last. */
 bool gossip_in_sync(const struct gossip *g, const node_id *id);
+/* When a probe last showed the same fingerprint as ours; TIME_NEVER: none has. */
+time_ms gossip_agreed_at(const struct gossip *g, const node_id *id);
+/* Whether this place of a stream is stored, or on its way to the store. */
+bool gossip_has_taken(const struct gossip *g, const struct change_place *at);
+/* Whether replication will not bring it: its stream has forked or ended, or its origin is paused.
+ */
+bool gossip_is_barred(const struct gossip *g, const struct change_place *at);
 /* The first number of this stream under which there are two changes; 0: none is known. */
 uint64_t gossip_forked(const struct gossip *g, const node_id *origin, uint64_t stream);
 

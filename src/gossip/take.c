@@ -37,9 +37,7 @@ static int judge_slot(struct replica *r, const struct record *rec, struct judged
     memcpy(ret->prev.b, s.prev, sizeof(s.prev));
     if (s.number != rec->seq)
         return -ERR_SYNTAX;
-    if (!r->opt.slot_verify || r->opt.slot_verify(r->opt.slot_ctx, &s, NULL) < 0)
-        return -ERR_SIGNATURE;
-    return 0;
+    return r->opt.slot_verify ? r->opt.slot_verify(r->opt.slot_ctx, &s, NULL) : -ERR_SIGNATURE;
 }
 
 /* ERR_NODE_UNKNOWN: nobody by this origin is known yet. ERR_KIND_UNKNOWN: of a newer version. */
@@ -247,6 +245,12 @@ static void fork_found(struct replica *r, struct stream *s, const struct record 
     *ours = BUF_INIT;
     buf_add(&clone.theirs, rec->p, rec->n);
     VEC_PUSH(&out->clones, clone);
+    /* Former acceptors can sign another past at any time: that must not stop the present ones. */
+    const struct gossip_view *view = r->opt.view;
+    if (stream_key_is_ledger(&s->key) && view->term_of && view->term_of(view->ctx, UINT64_MAX)) {
+        s->suspect = s->same = s->other = 0;
+        return;
+    }
     vector_fork(&r->have, s, rec->seq);
     r->forks++;
     evidence_keep(r, rec);
@@ -309,6 +313,8 @@ static int take_hand_over(struct replica *r, const node_id *from, const struct r
         r->stats.slots_in++;
     else
         r->stats.changes_in++;
+    if (t.slot && t.slot->acceptors.n)
+        r->term_slot = rec->seq;
     s->taken = rec->seq;
     s->taken_id = j->id;
     s->taken_hlc = j->hlc;
@@ -318,6 +324,38 @@ static int take_hand_over(struct replica *r, const node_id *from, const struct r
     j->slot = NULL;
     replica_known(r, from)->progress = true;
     return 1;
+}
+
+/* The votes are durable at a majority, so the others need not wait for our disk. */
+void replica_decided(struct replica *r, const struct slot *slot, struct replica_out *out)
+{
+    struct record rec = {.seq = slot->number};
+    struct stream *s = vector_find(&r->have, &rec.key);
+    struct buf bytes = BUF_INIT;
+    struct slot copy;
+    if (!s || s->taken + 1 != slot->number)
+        return;
+    slot_encode(slot, &bytes);
+    rec.p = bytes.p;
+    rec.n = bytes.n;
+    if (slot_decode(bytes.p, bytes.n, &copy, NULL) == 0) {
+        struct judged j = {.slot = mem_dup(&copy, sizeof(copy))};
+        slot_hash(slot, j.id.b);
+        take_hand_over(r, &r->opt.self, &rec, &j, ARRIVAL_PULLED, out);
+        if (rec.n <= PUSH_CHANGE_MAX)
+            push_send(r, &rec, NULL, out);
+        else /* announced as our own once it can be pulled */
+            take_forget_passing(r, &rec.key, rec.seq);
+        judged_done(&j);
+    }
+    buf_done(&bytes);
+}
+
+/* Slots cannot be judged while the one that names their acceptors is on its way to the store. */
+static bool awaits_term(const struct replica *r, const struct stream_key *key)
+{
+    const struct stream *s = stream_key_is_ledger(key) ? vector_find(&r->have, key) : NULL;
+    return s && s->seq < r->term_slot && r->term_slot <= s->taken;
 }
 
 /* The next of its stream. */
@@ -332,9 +370,14 @@ static int take_next(struct replica *r, const node_id *from, const struct record
     }
     if (read_is_due(rec))
         return read_begin(r, from, rec, arrival, out);
+    if (awaits_term(r, &rec->key))
+        return parked_add(r, from, rec, arrival);
     int code = judge(r, rec, &j);
     if (code == 0)
         code = take_chain(r, from, rec, &j);
+    else if (code == -ERR_SIGNATURE && j.slot && j.slot->voted &&
+             take_chain(r, from, rec, &j) == -ERR_CHAIN)
+        code = -ERR_CHAIN; /* another ledger has other acceptors: no forgery */
     if (code == 0)
         code = take_hand_over(r, from, rec, &j, arrival, out);
     else if (code == -ERR_NODE_UNKNOWN)
@@ -394,7 +437,7 @@ void take_parked(
         struct record rec = {.flags = p->flags, .key = p->key, .seq = p->seq, .p = p->p, .n = p->n};
         struct member_record origin;
         bool known = stream_key_is_ledger(key) || replica_origin(r, &key->origin, &origin);
-        if (!known) { /* as before: back to its place, as the youngest */
+        if (!known || awaits_term(r, key)) { /* as before: back to its place, as the youngest */
             struct place at = place_of(key, p->seq);
             map_set(&r->parked, at.b, sizeof(at.b), p);
             return;

@@ -38,6 +38,8 @@ struct change_ref {
     change_id id;
 };
 
+struct slot;
+
 struct gossip_view {
     void *ctx;
     /* Members in any fixed order, removed ones too, ourselves too. false: no more. */
@@ -63,6 +65,13 @@ struct gossip_view {
     /* Whether the stored changes of this origin, and `more` bytes, are less than it may have in the
      * store. NULL: there is no limit. */
     bool (*share_left)(void *ctx, const node_id *origin, size_t more);
+    /* Whether those decided the slot who had to. NULL: the founder decides all. Errors:
+     * ERR_SIGNATURE; ERR_BUSY: it is not taken now, and its sender is not to blame. */
+    int (*slot_judge)(void *ctx, const struct slot *s);
+    /* The last slot before this number that names acceptors; 0 or NULL: none. */
+    uint64_t (*term_of)(void *ctx, uint64_t number);
+    /* Appends this node's mark (intent/ballot_message.h), or nothing. May be NULL. */
+    void (*mark)(void *ctx, struct buf *ret);
 };
 
 #endif

@@ -1,5 +1,5 @@
 /* ledger.c: who holds what and who was removed, as the slots so far decided. Knows neither objects
- * nor how a slot comes about (ledger_propose.c, later a vote). */
+ * nor how a slot comes about (ledger_propose.c, ballot.c). */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -166,6 +166,7 @@ void ledger_free(struct ledger *l)
     }
     map_done_with(&l->removed, removal_free);
     map_done(&l->left_out);
+    free(l->terms.v);
     vni_set_done(&l->vnis);
     vni_set_done(&l->foreign);
     free(l);
@@ -179,6 +180,8 @@ static struct ledger *fork_begin(const struct ledger *l)
     size_t n;
     void *value;
     f->last = l->last;
+    if (l->terms.n)
+        VEC_PUSH(&f->terms, *ledger_term(l));
     memcpy(f->last_hash, l->last_hash, sizeof(f->last_hash));
     f->decided = l->decided;
     f->decided->refs++;
@@ -271,7 +274,11 @@ int ledger_apply(struct ledger *l, const struct slot *s, struct err *e)
         return r;
     l->last = s->number;
     slot_hash(s, l->last_hash);
-    ledger_note(l, s);
+    l->last_proposer = s->acceptor;
+    if (s->acceptors.n)
+        VEC_PUSH(&l->terms, ((struct term){s->number, s->line, s->acceptors}));
+    if (!s->voted || !ID_IS_ZERO(&s->change))
+        ledger_note(l, s);
     if (!s->granted)
         return 0;
     for (size_t i = 0; i < s->freed.n; i++)

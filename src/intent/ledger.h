@@ -1,22 +1,25 @@
 /* ledger.h: the order in which claims and removals are decided.
  *
  * Pure. A slot holds one entry: all claims of one change, or none, and the nodes that it removes.
- * One acceptor, the genesis node, decides alone and signs what it decided; gossip carries the slots
- * to everybody, who apply them in their order (docs/adr/0014). Each names the hash of the one
- * before, so that one signature stands for the whole log. */
+ * The acceptors, whom an earlier slot names, decide it by their votes (ballot.h); until a slot
+ * names any, the founder decides alone. Gossip carries the slots to everybody, who apply them in
+ * their order (docs/adr/0014). Each names the hash of the one before. */
 #ifndef KAR_INTENT_LEDGER_H
 #define KAR_INTENT_LEDGER_H
 
 #include "base/map.h"
+#include "intent/acceptors.h"
 #include "intent/intent.h"
 
 enum claim_type { CLAIM_VNI = 1, CLAIM_NAME = 2, CLAIM_TUNNEL = 3 };
 enum {
+    LEDGER_FORMAT = 2,                    /* the newest format of slots that this version knows */
     CLAIM_KEY_MAX = 320,                  /* a tunnel's two ends: node, "/", interface */
     SLOT_CLAIMS_MAX = 3 * CHANGE_OPS_MAX, /* each of claims and freed */
     SLOT_REMOVALS_MAX = CHANGE_OPS_MAX,
     SLOT_STREAMS_MAX = 1 << 16, /* of one removed node: it opens one when it cannot ask its peers */
     SLOT_BYTES_MAX = CHANGE_BYTES_MAX,
+    SLOT_OFFER_BYTES_MAX = 3 << 20, /* fits a stream's queue; 20,000 overlays take 1.2 MB */
 };
 
 struct claim {
@@ -37,7 +40,9 @@ enum slot_refusal {
     REFUSAL_EXHAUSTED,    /* no VNI is left in `key`: a range and its pool */
     REFUSAL_POOL_UNKNOWN, /* there is no pool `key` */
     REFUSAL_RANGE,        /* `key` is no VNI */
-    REFUSAL_ACCEPTOR,     /* it removes the node that decides */
+    REFUSAL_ACCEPTOR,     /* it removes an acceptor, and nobody can take over */
+    REFUSAL_LINE,         /* it began another line of the ledger; format 2 only */
+    REFUSAL_SIZE,         /* its slot is too large to be voted on; format 2 only */
     REFUSALS
 };
 
@@ -62,17 +67,36 @@ struct removals {
     size_t n, cap;
 };
 
+struct vote {
+    unsigned place; /* in the list of acceptors */
+    uint8_t signature[SIGNATURE_BYTES];
+};
+
+/* Where a change stands in its stream. The ledger's own stream has origin zero. */
+struct change_place {
+    node_id origin;
+    uint64_t stream, seq;
+};
+
 struct slot {
     uint64_t number;          /* from 1 */
     uint8_t prev[HASH_BYTES]; /* slot_hash of the one before; zeros for the first */
     change_id change;
     bool granted;
-    struct refusal refusal;   /* when it is not */
-    struct claims claims;     /* what the change's objects hold from now on */
-    struct claims freed;      /* what its deletions give back */
-    struct removals removals; /* the nodes that it removes */
-    node_id acceptor;
-    uint8_t signature[SIGNATURE_BYTES]; /* by the acceptor, over all of the above */
+    struct refusal refusal;             /* when it is not */
+    struct claims claims;               /* what the change's objects hold from now on */
+    struct claims freed;                /* what its deletions give back */
+    struct removals removals;           /* the nodes that it removes */
+    node_id acceptor;                   /* who drew it up */
+    uint8_t signature[SIGNATURE_BYTES]; /* format 1: the founder's, over all of the above */
+
+    bool voted;             /* format 2, which has the following */
+    struct change_place at; /* of the change; zero, like its id, if the slot only names acceptors */
+    uint64_t line;          /* another than that of the slot before: it begins a new line */
+    struct acceptors acceptors;       /* of the following slots; none: as before */
+    uint64_t round;                   /* round and votes are not part of the hash */
+    struct vote votes[ACCEPTORS_MAX]; /* by ascending place */
+    unsigned votes_n;
 };
 
 struct ledger;
@@ -181,6 +205,34 @@ uint64_t ledger_stream_limit(const struct ledger *l, const node_id *origin, uint
 /* The same by one removal. */
 uint64_t removal_limit(const struct removal *r, uint64_t stream);
 
+/* --- ledger_term.c: who decides --- */
+
+/* The slots from one that names acceptors to the next such. */
+struct term {
+    uint64_t slot; /* that named them; 0: none has, the founder decides, and the list is empty */
+    uint64_t line;
+    struct acceptors acceptors;
+};
+/* The term in which this slot is decided; beyond the last slot, the current one. A fork knows only
+ * that. Valid until the next ledger_apply. */
+const struct term *ledger_term_of(const struct ledger *l, uint64_t number);
+const struct term *ledger_term(const struct ledger *l);
+/* Whether this node is an acceptor of the next slot. */
+bool ledger_is_acceptor(const struct ledger *l, const cluster_id *cluster, const node_id *node);
+/* Who drew up the last slot. */
+const node_id *ledger_last_proposer(const struct ledger *l);
+/* The next slot, granted and empty. */
+void ledger_next(const struct ledger *l, struct slot *ret);
+/* Whether an honest acceptor could have drawn this up as the next slot. It depends on the slots
+ * alone, so what one acceptor voted for no other rejects. */
+bool ledger_may_follow(const struct ledger *l, const struct slot *s);
+/* Adds the claims of objects that `in` has never heard of to what the slot frees. */
+void ledger_free_orphans(const struct ledger *l, const struct intent *in, struct slot *s);
+/* Whether it deletes a node object. */
+bool change_removes(const struct change *c);
+/* A provisional removal: it counts only by a slot that begins a new line. */
+bool change_begins_line(const struct change *c);
+
 /* --- slot.c: its bytes, drawn in docs/store.md --- */
 
 void slot_encode(const struct slot *s, struct buf *ret);
@@ -193,6 +245,19 @@ void slot_sign(struct slot *s, const node_id *acceptor, const struct key_secret 
 /* `key` is the acceptor's (its hash is the slot's acceptor) and signed exactly this. That this node
  * is the acceptor is the caller's to know. Errors: ERR_SIGNATURE. */
 int slot_verify(const struct slot *s, const struct key_public *key, struct err *e);
+/* The part that is hashed, which is what acceptors are offered. Errors: ERR_SYNTAX. */
+void slot_body_encode(const struct slot *s, struct buf *ret);
+int slot_body_decode(const uint8_t *p, size_t n, struct slot *ret);
+void vote_sign(const cluster_id *cluster, uint64_t round, const uint8_t hash[HASH_BYTES],
+    const struct key_secret *key, uint8_t ret[SIGNATURE_BYTES]);
+bool vote_verify(const cluster_id *cluster, uint64_t round, const uint8_t hash[HASH_BYTES],
+    const struct key_public *key, const uint8_t signature[SIGNATURE_BYTES]);
+/* Decides the slot as the only acceptor, in the format that it has. */
+void slot_decide_alone(
+    struct slot *s, const cluster_id *cluster, const node_id *self, const struct key_secret *key);
+/* Whether it has format 2 and the votes of a majority of this list, in one round. */
+bool slot_has_majority(const struct slot *s, const cluster_id *cluster, const struct acceptors *l);
+bool slot_removes(const struct slot *s, const node_id *node);
 /* All or none: the change gets nothing of what the slot had for it. Takes the refusal over. */
 void slot_refuse(struct slot *s, const struct refusal *taken);
 void slot_done(struct slot *s);

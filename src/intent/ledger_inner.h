@@ -20,8 +20,13 @@ struct decided { /* what was decided of each change: long, and read only while s
 struct ledger {
     uint64_t last;
     uint8_t last_hash[HASH_BYTES]; /* zeros before the first */
-    struct map by_key;             /* type and key → holding */
-    struct map by_holder;          /* object id → first holding */
+    node_id last_proposer;
+    struct {
+        struct term *v;
+        size_t n, cap;
+    } terms;              /* ascending */
+    struct map by_key;    /* type and key → holding */
+    struct map by_holder; /* object id → first holding */
     struct vni_set vnis;
     struct vni_set foreign;  /* no claims: other programs have them, as far as is known here */
     struct decided *decided; /* shared with forks */
@@ -44,9 +49,6 @@ struct claim_key claim_key(enum claim_type type, const char *key);
 const struct holding *ledger_holding(const struct ledger *l, enum claim_type type, const char *key);
 /* The first claim that an object holds; the others follow by next. */
 const struct holding *ledger_held(const struct ledger *l, const object_id *holder);
-
-/* Whether it deletes a node object. */
-bool change_removes(const struct change *c);
 
 void claims_add(struct claims *l, enum claim_type type, const char *key, const object_id *holder);
 

@@ -286,17 +286,6 @@ static int pick_vni(struct proposal *p, const struct op *op)
 
 /* --- the whole --- */
 
-/* The acceptor cannot be removed: nobody would decide any more. */
-static int refuse_acceptor(struct proposal *p, const struct op *op)
-{
-    const struct object *node = intent_get(p->before, &op->object->id);
-    node_id id;
-    if (op->type != OP_DELETE || op->object->kind != KIND_NODE || !node ||
-        !object_node_id(node, &id, NULL) || memcmp(id.b, p->c->cluster.b, sizeof(id.b)) != 0)
-        return 0;
-    return proposal_refuse(p, REFUSAL_ACCEPTOR, 0, node->name, &node->id);
-}
-
 static int each_op(struct proposal *p, int (*pass)(struct proposal *, const struct op *))
 {
     for (size_t i = 0; i < p->c->ops_n; i++) {
@@ -318,8 +307,9 @@ static void proposal_open(
 {
     *p = (struct proposal){.l = l, .before = before, .c = c};
     p->freed = p->claimed = p->picked = MAP_INIT_SEEDED(l->by_key.seed);
-    p->slot = (struct slot){.number = l->last + 1, .change = c->id, .granted = true};
-    memcpy(p->slot.prev, l->last_hash, sizeof(p->slot.prev));
+    ledger_next(l, &p->slot);
+    p->slot.change = c->id;
+    p->slot.at = (struct change_place){c->origin, c->stream, c->seq};
     vni_set_copy(&p->vnis, &l->vnis);
 }
 
@@ -334,13 +324,12 @@ static void proposal_done(struct proposal *p)
 
 static int proposal_make(struct proposal *p)
 {
-    int r = each_op(p, refuse_acceptor);
+
     for (size_t i = 0; i < p->c->ops_n; i++) {
         yield();
         free_unneeded(p, &p->c->ops[i]);
     }
-    if (r == 0)
-        r = each_op(p, claim_all_named);
+    int r = each_op(p, claim_all_named);
     vni_set_join(&p->vnis, &p->l->foreign);
     if (r == 0)
         r = each_op(p, pick_vni);

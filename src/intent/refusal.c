@@ -84,8 +84,16 @@ int refusal_explain(
             why("a VNI is 1..%d", VNI_MAX), fix("choose another, or auto"));
     case REFUSAL_ACCEPTOR:
         return err_set(e, ERR_IN_USE, what("node %s cannot be removed", key),
-            why("it founded the cluster and decides all claims: without it none is ever granted"),
-            fix("move what runs on it; to give up the cluster, found another one elsewhere"));
+            why("it decides claims, and no other node can take that over now"),
+            fix("upgrade or start the nodes that karctl doctor names, then try again"));
+    case REFUSAL_SIZE:
+        return err_set(e, ERR_LIMIT, what("the change claims or frees too much at once"),
+            why("its names, VNIs and tunnels take more than %d MiB", SLOT_OFFER_BYTES_MAX >> 20),
+            fix("split it into several changes"));
+    case REFUSAL_LINE:
+        return err_set(e, ERR_STALE, what("node %s is not lost", key),
+            why("it was given up with --lost elsewhere, while the nodes that decide went on here"),
+            fix("karctl doctor names the nodes that have to leave and join again"));
     default:
         return err_set(e, ERR_INTERNAL, what("the ledger refused it without a reason"), NULL, NULL);
     }

@@ -7,18 +7,24 @@
  *   claim   = array 3: type, key, holder (binary 16)
  *   removal = array 3: node (binary 16), key (binary 32), array of array 2: stream, seq
  *
+ * Format 2:
+ *
+ *   slot    = array 3: signed part (binary), round, array of array 2: place, signature (binary 64)
+ *   signed  = array 15: the ten above, origin (binary 16), stream, seq, line,
+ *             array of array 2: key (binary 32), seat
+ *
  * One form only (pack.h), so that equal slots are equal bytes and one hash. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/be64.h"
 #include "base/mem.h"
 #include "intent/ledger_inner.h"
 #include "schema/pack.h"
 
-enum { SLOT_FORMAT = 1 };
-
 /* A signature over a slot is never one over anything else that this key signs. */
 static const char slot_context[] = "kar slot 1"; /* signed with its zero byte */
+static const char vote_context[] = "kar vote 1";
 
 void claims_add(struct claims *l, enum claim_type type, const char *key, const object_id *holder)
 {
@@ -51,7 +57,12 @@ void slot_done(struct slot *s)
 
 void slot_refuse(struct slot *s, const struct refusal *taken)
 {
-    struct slot none = {.number = s->number, .change = s->change, .refusal = *taken};
+    struct slot none = {.number = s->number,
+        .change = s->change,
+        .refusal = *taken,
+        .voted = s->voted,
+        .at = s->at,
+        .line = s->line};
     memcpy(none.prev, s->prev, sizeof(none.prev));
     slot_done(s);
     *s = none;
@@ -100,11 +111,10 @@ static void removals_encode(const struct removals *l, struct buf *ret)
     }
 }
 
-/* What is signed and hashed. */
-static void signed_encode(const struct slot *s, struct buf *ret)
+void slot_body_encode(const struct slot *s, struct buf *ret)
 {
-    pack_array(ret, 10);
-    pack_uint(ret, SLOT_FORMAT);
+    pack_array(ret, s->voted ? 15 : 10);
+    pack_uint(ret, s->voted ? 2 : 1);
     pack_uint(ret, s->number);
     pack_bin(ret, s->prev, sizeof(s->prev));
     pack_bin(ret, s->change.b, sizeof(s->change.b));
@@ -114,15 +124,41 @@ static void signed_encode(const struct slot *s, struct buf *ret)
     claims_encode(&s->freed, ret);
     removals_encode(&s->removals, ret);
     pack_bin(ret, s->acceptor.b, sizeof(s->acceptor.b));
+    if (!s->voted)
+        return;
+    pack_bin(ret, s->at.origin.b, ID_BYTES);
+    pack_uint(ret, s->at.stream);
+    pack_uint(ret, s->at.seq);
+    pack_uint(ret, s->line);
+    pack_array(ret, s->acceptors.n);
+    for (unsigned i = 0; i < s->acceptors.n; i++) {
+        pack_array(ret, 2);
+        pack_bin(ret, s->acceptors.v[i].key.b, KEY_PUBLIC_BYTES);
+        pack_uint(ret, s->acceptors.v[i].seat);
+    }
+}
+
+static void votes_encode(const struct slot *s, struct buf *ret)
+{
+    pack_uint(ret, s->round);
+    pack_array(ret, s->votes_n);
+    for (unsigned i = 0; i < s->votes_n; i++) {
+        pack_array(ret, 2);
+        pack_uint(ret, s->votes[i].place);
+        pack_bin(ret, s->votes[i].signature, SIGNATURE_BYTES);
+    }
 }
 
 void slot_encode(const struct slot *s, struct buf *ret)
 {
     struct buf body = BUF_INIT;
-    signed_encode(s, &body);
-    pack_array(ret, 2);
+    slot_body_encode(s, &body);
+    pack_array(ret, s->voted ? 3 : 2);
     pack_bin(ret, body.p, body.n);
-    pack_bin(ret, s->signature, sizeof(s->signature));
+    if (s->voted)
+        votes_encode(s, ret);
+    else
+        pack_bin(ret, s->signature, sizeof(s->signature));
     buf_done(&body);
 }
 
@@ -187,10 +223,39 @@ static void removals_decode(struct unpack *u, struct removals *ret)
     }
 }
 
+static void acceptors_decode(struct unpack *u, struct acceptors *ret)
+{
+    size_t n = unpack_array(u, ACCEPTORS_MAX);
+    u->bad |= n > 0 && n % 2 == 0;
+    for (; ret->n < n && !u->bad; ret->n++) {
+        struct acceptor *x = &ret->v[ret->n];
+        unpack_array_of(u, 2);
+        unpack_id(u, x->key.b, sizeof(x->key.b));
+        x->seat = unpack_uint(u);
+        crypto_digest(x->id.b, sizeof(x->id.b), x->key.b, sizeof(x->key.b));
+        u->bad |= acceptors_place(ret, &x->id) >= 0;
+    }
+}
+
+static void votes_decode(struct unpack *u, struct slot *ret)
+{
+    ret->round = unpack_uint(u);
+    size_t n = unpack_array(u, ACCEPTORS_MAX);
+    for (; ret->votes_n < n && !u->bad; ret->votes_n++) {
+        struct vote *v = &ret->votes[ret->votes_n];
+        unpack_array_of(u, 2);
+        uint64_t place = unpack_uint(u);
+        unpack_id(u, v->signature, sizeof(v->signature));
+        u->bad |= place >= ACCEPTORS_MAX || (ret->votes_n && place <= v[-1].place);
+        v->place = (unsigned)place;
+    }
+}
+
+/* ret->voted says which format it must have. */
 static bool signed_decode(const uint8_t *p, size_t n, struct slot *ret)
 {
     struct unpack u = {p, n, false};
-    unpack_array_of(&u, 10);
+    unpack_array_of(&u, ret->voted ? 15 : 10);
     uint64_t format = unpack_uint(&u);
     ret->number = unpack_uint(&u);
     unpack_id(&u, ret->prev, sizeof(ret->prev));
@@ -201,7 +266,27 @@ static bool signed_decode(const uint8_t *p, size_t n, struct slot *ret)
     claims_decode(&u, &ret->freed);
     removals_decode(&u, &ret->removals);
     unpack_id(&u, ret->acceptor.b, sizeof(ret->acceptor.b));
-    return unpack_end(&u) && format == SLOT_FORMAT && ret->number > 0;
+    if (ret->voted) {
+        unpack_id(&u, ret->at.origin.b, ID_BYTES);
+        ret->at.stream = unpack_uint(&u);
+        ret->at.seq = unpack_uint(&u);
+        ret->line = unpack_uint(&u);
+        acceptors_decode(&u, &ret->acceptors);
+    }
+    u.bad |= !ret->voted && ret->refusal.reason >= REFUSAL_LINE;
+    return unpack_end(&u) && format == (ret->voted ? 2 : 1) && ret->number > 0;
+}
+
+int slot_body_decode(const uint8_t *p, size_t n, struct slot *ret)
+{
+
+    struct slot s = {.voted = true};
+    if (n > SLOT_OFFER_BYTES_MAX || !signed_decode(p, n, &s)) {
+        slot_done(&s);
+        return -ERR_SYNTAX;
+    }
+    *ret = s;
+    return 0;
 }
 
 int slot_decode(const uint8_t *p, size_t n, struct slot *ret, struct err *e)
@@ -212,9 +297,14 @@ int slot_decode(const uint8_t *p, size_t n, struct slot *ret, struct err *e)
     struct unpack u = {p, n, false};
     struct slot s = {0};
     size_t body_n = 0;
-    unpack_array_of(&u, 2);
+    size_t parts = unpack_array(&u, 3);
+    u.bad |= parts < 2;
+    s.voted = parts == 3;
     const uint8_t *body = unpack_bin(&u, SLOT_BYTES_MAX, &body_n);
-    unpack_id(&u, s.signature, sizeof(s.signature));
+    if (s.voted)
+        votes_decode(&u, &s);
+    else
+        unpack_id(&u, s.signature, sizeof(s.signature));
     if (!unpack_end(&u) || !signed_decode(body, body_n, &s)) {
         slot_done(&s);
         return err_set(e, ERR_SYNTAX, what("these bytes are not a slot of the ledger"),
@@ -229,7 +319,7 @@ int slot_decode(const uint8_t *p, size_t n, struct slot *ret, struct err *e)
 void slot_hash(const struct slot *s, uint8_t ret_hash[HASH_BYTES])
 {
     struct buf body = BUF_INIT;
-    signed_encode(s, &body);
+    slot_body_encode(s, &body);
     crypto_digest(ret_hash, HASH_BYTES, body.p, body.n);
     buf_done(&body);
 }
@@ -237,7 +327,7 @@ void slot_hash(const struct slot *s, uint8_t ret_hash[HASH_BYTES])
 static void slot_message(const struct slot *s, struct buf *ret)
 {
     buf_add(ret, slot_context, sizeof(slot_context));
-    signed_encode(s, ret);
+    slot_body_encode(s, ret);
 }
 
 void slot_sign(struct slot *s, const node_id *acceptor, const struct key_secret *key)
@@ -255,7 +345,7 @@ int slot_verify(const struct slot *s, const struct key_public *key, struct err *
     crypto_digest(signer.b, sizeof(signer.b), key->b, sizeof(key->b));
     struct buf message = BUF_INIT;
     slot_message(s, &message);
-    bool good = ID_EQ(&signer, &s->acceptor) &&
+    bool good = !s->voted && ID_EQ(&signer, &s->acceptor) &&
                 crypto_verify(key, message.p, message.n, s->signature);
     buf_done(&message);
     if (good)
@@ -264,4 +354,71 @@ int slot_verify(const struct slot *s, const struct key_public *key, struct err *
         what("slot %llu of the ledger is not signed by the node that decides",
             (unsigned long long)s->number),
         why("node %s does", ID_TEXT(&signer)), NULL);
+}
+
+bool slot_removes(const struct slot *s, const node_id *node)
+{
+    for (size_t i = 0; s->granted && i < s->removals.n; i++)
+        if (ID_EQ(&s->removals.v[i].node, node))
+            return true;
+    return false;
+}
+
+/* --- votes --- */
+
+enum { VOTE_BYTES = sizeof(vote_context) + ID_BYTES + 8 + HASH_BYTES };
+
+static void vote_message(const cluster_id *cluster, uint64_t round, const uint8_t hash[HASH_BYTES],
+    uint8_t ret[VOTE_BYTES])
+{
+    memcpy(ret, vote_context, sizeof(vote_context));
+    memcpy(ret + sizeof(vote_context), cluster->b, ID_BYTES);
+    memcpy(put_be64(ret + sizeof(vote_context) + ID_BYTES, round), hash, HASH_BYTES);
+}
+
+void vote_sign(const cluster_id *cluster, uint64_t round, const uint8_t hash[HASH_BYTES],
+    const struct key_secret *key, uint8_t ret[SIGNATURE_BYTES])
+{
+    uint8_t message[VOTE_BYTES];
+    vote_message(cluster, round, hash, message);
+    crypto_sign_message(key, message, sizeof(message), ret);
+}
+
+bool vote_verify(const cluster_id *cluster, uint64_t round, const uint8_t hash[HASH_BYTES],
+    const struct key_public *key, const uint8_t signature[SIGNATURE_BYTES])
+{
+    uint8_t message[VOTE_BYTES];
+    vote_message(cluster, round, hash, message);
+    return crypto_verify(key, message, sizeof(message), signature);
+}
+
+void slot_decide_alone(
+    struct slot *s, const cluster_id *cluster, const node_id *self, const struct key_secret *key)
+{
+    uint8_t hash[HASH_BYTES];
+    if (!s->voted) {
+        slot_sign(s, self, key);
+        return;
+    }
+    s->acceptor = *self;
+    s->round = 0;
+    s->votes_n = 1;
+    s->votes[0].place = 0;
+    slot_hash(s, hash);
+    vote_sign(cluster, 0, hash, key, s->votes[0].signature);
+}
+
+bool slot_has_majority(const struct slot *s, const cluster_id *cluster, const struct acceptors *l)
+{
+    uint8_t hash[HASH_BYTES];
+    if (!s->voted || s->votes_n < acceptors_majority(l))
+        return false;
+    slot_hash(s, hash);
+    for (unsigned i = 0; i < s->votes_n; i++) {
+        const struct vote *v = &s->votes[i];
+        if (v->place >= l->n ||
+            !vote_verify(cluster, s->round, hash, &l->v[v->place].key, v->signature))
+            return false;
+    }
+    return true;
 }

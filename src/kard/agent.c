@@ -12,7 +12,8 @@
 #include "agent/changes/commit.h"
 #include "agent/changes/confirm.h"
 #include "agent/changes/job.h"
-#include "agent/changes/ledger_commit.h"
+#include "agent/changes/ledger_queue.h"
+#include "agent/changes/ledger_vote.h"
 #include "agent/changes/preflight.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
@@ -46,6 +47,7 @@
 #include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
+#include "agent/seat.h"
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "kard/agent_actions.h"
@@ -240,10 +242,12 @@ static const struct part parts[] = {
         .work = agent_hold_work,
         .deadline = agent_hold_deadline,
         .done = agent_hold_done},
-    {.make = agent_ledger_make,
-        .work = agent_ledger_work,
-        .deadline = agent_ledger_deadline,
-        .done = agent_ledger_done},
+    {.make = seat_make, .load = seat_load},
+    {.make = ledger_queue_make, .done = ledger_queue_done},
+    {.make = ledger_vote_make,
+        .work = ledger_vote_work,
+        .deadline = ledger_vote_deadline,
+        .done = ledger_vote_done},
     {.work = agent_gossip_look},
     {.work = agent_actions_work, .done = intakes_done},
     {.make = agent_gossip_make,
@@ -298,7 +302,9 @@ static void agent_free(struct agent *a)
     free(a->errands);
     free(a->echoes);
     free(a->trials);
-    free(a->deciding);
+    free(a->queue);
+    free(a->voting);
+    free(a->seat);
     free(a->calls);
     free(a->watches);
     free(a->converge);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "agent/changes/commit.h"
+#include "agent/changes/ledger_vote.h"
 #include "agent/converge/published_state.h"
 #include "agent/members.h"
 #include "agent/membership/join.h"
@@ -100,6 +101,15 @@ static void act(struct agent *a, struct gossip_action *x)
         break;
     case GA_REMOVED:
         agent_removal_heard(a, &x->member, x->slot);
+        break;
+    case GA_PROOF:
+        agent_removal_proof(a, &x->member, &x->bytes);
+        break;
+    case GA_BALLOT:
+        ledger_vote_heard(a, &x->member, &x->bytes);
+        break;
+    case GA_MARK:
+        ledger_vote_mark(a, &x->member, &x->bytes);
         break;
     case GA_INTRODUCED:
         introduced(a, x->change);

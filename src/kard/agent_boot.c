@@ -11,6 +11,7 @@
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
 #include "agent/changes/ledger_commit.h"
+#include "agent/changes/ledger_queue.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
@@ -165,6 +166,8 @@ static bool load_slot(void *ctx, const void *key, size_t key_n, const void *valu
         l->r = ledger_apply(l->a->ledger, &s, &l->e);
     if (l->r < 0)
         load_damaged(l, "a slot of the ledger in the store");
+    else
+        ledger_queue_slot(l->a, &s, NULL);
     slot_done(&s);
     return l->r == 0;
 }

@@ -24,15 +24,16 @@
 
 struct paths { /* each below root; owned */
     char *config, *store_dir, *run_dir, *socket, *vale_dir, *vale_record;
+    bool restored; /* the store there is a backup */
 };
 
 struct options {
     const char *root, *socket, *config;
-    bool check_config;
+    bool check_config, restored;
 };
 
 static const char HELP[] =
-    "usage: kard [--root DIR] [--config FILE] [--socket PATH] [--check-config]\n"
+    "usage: kard [--root DIR] [--config FILE] [--socket PATH] [--restored] [--check-config]\n"
     "\n"
     "kard keeps the network of this host as its operators asked for with karctl. It works in the\n"
     "network namespace that it is started in, keeps what it is told in /var/lib/kard, restores it\n"
@@ -43,6 +44,7 @@ static const char HELP[] =
     "  --root DIR        put etc/kard, var/lib/kard and run/kard below DIR (or set KARD_ROOT)\n"
     "  --config FILE     read this instead of /etc/kard/kard.yaml\n"
     "  --socket PATH     listen here instead of /run/kard/kard.sock\n"
+    "  --restored        the store was put back from a backup\n"
     "  --check-config    read the settings, say whether they are right, and end\n"
     "  --version         print the version\n"
     "  --help            print this\n"
@@ -68,12 +70,13 @@ static void print_help(void)
 /* Returns an exit code, or -1 to go on. */
 static int options_read(int argc, char **argv, struct options *o)
 {
-    enum { OPT_ROOT = 256, OPT_SOCKET, OPT_CONFIG, OPT_VERSION, OPT_CHECK };
+    enum { OPT_ROOT = 256, OPT_SOCKET, OPT_CONFIG, OPT_VERSION, OPT_CHECK, OPT_RESTORED };
     static const struct option longs[] = {
         {"root", required_argument, NULL, OPT_ROOT},
         {"socket", required_argument, NULL, OPT_SOCKET},
         {"config", required_argument, NULL, OPT_CONFIG},
         {"version", no_argument, NULL, OPT_VERSION},
+        {"restored", no_argument, NULL, OPT_RESTORED},
         {"check-config", no_argument, NULL, OPT_CHECK},
         {"help", no_argument, NULL, 'h'},
         {NULL, 0, NULL, 0},
@@ -90,6 +93,9 @@ static int options_read(int argc, char **argv, struct options *o)
             break;
         case OPT_CONFIG:
             o->config = optarg;
+            break;
+        case OPT_RESTORED:
+            o->restored = true;
             break;
         case OPT_CHECK:
             o->check_config = true;
@@ -117,6 +123,7 @@ static void paths_make(const struct options *o, struct paths *ret)
 {
     const char *root = o->root ? o->root : "";
     ret->config = o->config ? mem_strdup(o->config) : mem_printf("%s/etc/kard/kard.yaml", root);
+    ret->restored = o->restored;
     ret->store_dir = mem_printf("%s/var/lib/kard", root);
     ret->run_dir = mem_printf("%s/run/kard", root);
     ret->vale_dir = mem_printf("%s" VALE_DIR_DEFAULT, root);
@@ -224,6 +231,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .store_path = p->store_dir,
         .socket_path = p->socket,
         .pid = getpid(),
+        .restored = p->restored,
         .log = log_text,
     };
     int r = store_lmdb_open(p->store_dir, &opt.store, e);

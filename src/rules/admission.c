@@ -40,8 +40,8 @@ static bool lost_to(const struct judge *j, const struct object *o, const struct 
 bool judge_undecided(const struct judge *j, const struct object *o, struct verdict *v)
 {
     return judge_keeps_out(v, VERDICT_PENDING, ERR_BUSY, what("%s is not decided yet", TITLE_OF(o)),
-        why("its claims wait for the node that founded the cluster"),
-        fix("nothing, it is decided once that node is reached; to take it back: %s",
+        why("its claims wait for the nodes that decide"),
+        fix("nothing, it is decided once they are reached; to take it back: %s",
             DELETE_OF(j->in, o)));
 }
 

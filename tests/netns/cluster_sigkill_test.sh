@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Random ones of five nodes are killed with SIGKILL and started again, up to three of them dead at a time,
 # while four writers make changes on whoever lives: ports, switches on two nodes and overlays with
-# automatic VNIs (which the founding node has to grant, when it lives), labels that all write at once,
+# automatic VNIs (which the acceptors have to grant, when a majority lives), labels that all write at once,
 # deletions. In the end every change that was acknowledged is in the history of every node, what it
 # made is there and what it deleted is not, and the nodes agree about all of it.
 # KAR_SIGKILL_ROUNDS (200) and KAR_SEED (printed) repeat a run.

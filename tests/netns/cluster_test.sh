@@ -155,7 +155,7 @@ on n2 switch create mine --node n2 >"$LAB_DIR/out" 2>&1
 check "n2 repairs itself alone" "$(link_of n2 mine)" mine
 on n1 switch create theirs --node n1 >/dev/null 2>&1
 
-# n1 decides who gets a name of the whole cluster: n2 cannot ask it now.
+# Alone, n2 gets no name of the whole cluster.
 on n2 switch create wide --node all >"$LAB_DIR/out" 2>&1
 code=$?
 check "a name for all is asked for where nobody grants it ($(cat "$LAB_DIR/out"))" "$code" 0
@@ -206,8 +206,6 @@ check "n2 labels n1 ($(cat "$LAB_DIR/out"))" "$code" 0
 until_is "n3 knows the label" a bash -c 'KARD_ROOT=$0/n3 "$KARCTL" node show n1 -o json | gojq -r .spec.labels.rack' "$LAB_DIR"
 
 # --- leaving, and coming back -------------------------------------------------------------------
-on n1 leave >"$LAB_DIR/out" 2>&1
-check "who decides the claims cannot leave first" $? 3
 on n3 leave >"$LAB_DIR/out" 2>&1
 code=$?
 check "n3 leaves ($(cat "$LAB_DIR/out"))" "$code" 0

@@ -124,6 +124,17 @@ nodes_settle() { # seconds
     nodes_lack=""
 }
 
+# Until every node knows of so many acceptors. false after two minutes.
+nodes_acceptors() { # how many
+    local i until=$((SECONDS + 120))
+    for ((i = 1; i <= nodes_n; i++)); do
+        until [ "$(node $i status -o json | gojq '.ledger.acceptors | length')" = "$1" ]; do
+            [ $SECONDS -lt $until ] || return 1
+            sleep 0.5
+        done
+    done
+}
+
 # Gives every node an address on an interface, so that tunnels can stand on it: asked for on n1.
 nodes_address() { # interface, first three bytes
     local i

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A two-ended tunnel between n2 and n3 is asked for on n2, and a node dies by SIGKILL at a named point of
-# its making (base/point.h): n2, which was asked; n3, the other end; n1, which decides the claims. Then:
+# its making (base/point.h): n2, which was asked; n3, the other end; n1, the third that decides. Then:
 #
 #   - no half tunnel anywhere: on who lives it is whole or not there; on the dead node whatever was begun
 #     is down and carries nothing; on the dead node, started again with its cable pulled, whole or not there
@@ -76,9 +76,8 @@ rows=(
     "other change-answer   kept"
     "ledger change-heard   kept"
     "ledger change-taken   kept"
-    "ledger slot-decided   kept"
-    "ledger slot-stored    kept"
-    "ledger slot-told      kept"
+    "ledger slot-heard     kept"
+    "ledger slot-taken     kept"
 )
 declare -A number=([ledger]=1 [asked]=2 [other]=3)
 
@@ -161,17 +160,10 @@ check_said() { # role, point
         check_has "$row: what happened" "$said" "n3 ! waiting: n3 does not answer"
         check_has "$row: what will" "$said" "it applies the change when it returns"
         ;;
-    "ledger slot-told")
+    "ledger "*)
         check "$row: karctl ends well ($said)" "$code" 0
         check_has "$row: one end has it" "$said" "n2 + active"
         check_has "$row: the other end has it" "$said" "n3 + active"
-        ;;
-    "ledger "*)
-        check "$row: karctl ends well, what is pending is no failure ($said)" "$code" 0
-        check_has "$row: what happened" "$said" "it waits for its claims to be granted"
-        check_has "$row: why" "$said" "the node that founded the cluster is not reached"
-        check_has "$row: what will" "$said" "it is decided once that node is reached"
-        check_has "$row: so it is on the other end" "$said" "n3 ! pending"
         ;;
     esac
 }
@@ -244,6 +236,8 @@ node_start() { # number: as that of nodes.sh, with a file for its point
 nodes_make 3
 nodes_wire eth1 198.51.100
 nodes_join
+nodes_acceptors 3
+check "all three decide" $? 0
 nodes_settle 60
 check "three nodes know the same" "$nodes_lack" ""
 mine=0

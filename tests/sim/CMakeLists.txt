@@ -13,15 +13,16 @@ set_tests_properties(sim_model_test sim_model_routes sim_model_broken PROPERTIES
 
 # Whole agents on a simulated network (cluster.h). Some functions are wrapped by the linker: those
 # that the broken variants break or the checks watch, and, for thousands of lives, what keys cost.
-set(cluster_files cluster_net.c cluster_node.c cluster_life.c cluster_backup.c cluster_check.c
-    cluster_broken.c export_check.c)
-set(cluster_wrapped member_refute intent_apply_as replay_take session_open slot_sign slot_verify
+add_library(cluster OBJECT cluster_net.c cluster_node.c cluster_life.c cluster_backup.c cluster_check.c
+    cluster_slots.c cluster_broken.c export_check.c)
+target_link_libraries(cluster PUBLIC agent)
+set(cluster_wrapped member_refute intent_apply_as replay_take session_open ledger_apply
     hold_pair agent_stream_look agent_stream_forked published_compose)
 set(cluster_cheap crypto_verify crypto_dh crypto_dh_public)
 function(cluster_program name)
     cmake_parse_arguments(C "" "" "SOURCES;WRAP" ${ARGN})
-    add_executable(${name} ${cluster_files} ${C_SOURCES})
-    target_link_libraries(${name} PRIVATE agent)
+    add_executable(${name} ${C_SOURCES})
+    target_link_libraries(${name} PRIVATE cluster)
     foreach(f IN LISTS cluster_wrapped C_WRAP)
         target_link_options(${name} PRIVATE -Wl,--wrap=${f})
     endforeach()
@@ -56,3 +57,19 @@ add_test(NAME sim_cluster_liar_broken COMMAND cluster_liar --broken)
 add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes ${cluster_nodes})
 set_tests_properties(sim_cluster sim_cluster_backups sim_cluster_broken sim_cluster_figures
     sim_cluster_liar sim_cluster_liar_broken PROPERTIES LABELS sim TIMEOUT 900)
+
+# Acceptors that die, leave, are restored or lost (ledger.h).
+cluster_program(ledger_run SOURCES cluster_crypto.c ledger_world.c ledger_scenarios.c ledger_run.c
+    WRAP ${cluster_cheap} quorum_fact ledger_decide ledger_term agent_decides seat_note gossip_is_barred
+    agent_leave_work)
+if(KAR_SANITIZE)
+    add_test(NAME sim_ledger_deaths COMMAND ledger_run deaths 60)
+    add_test(NAME sim_ledger_scenarios COMMAND ledger_run scenarios 1)
+else()
+    add_test(NAME sim_ledger_deaths COMMAND ledger_run deaths 5000)
+    add_test(NAME sim_ledger_scenarios COMMAND ledger_run scenarios 10)
+    add_test(NAME sim_ledger_broken COMMAND ledger_run broken)
+    add_test(NAME sim_ledger_cost COMMAND ledger_run cost)
+    set_tests_properties(sim_ledger_broken sim_ledger_cost PROPERTIES LABELS sim TIMEOUT 900)
+endif()
+set_tests_properties(sim_ledger_deaths sim_ledger_scenarios PROPERTIES LABELS sim TIMEOUT 2400)

@@ -6,6 +6,7 @@
  *   cluster_life   founding, joining, changes: what operators do, through the API's own lines
  *   cluster_backup stores that are copied and put back
  *   cluster_check  what must hold once everybody is at rest
+ *   cluster_slots  what must hold whenever a slot is applied
  *   cluster_steps  a random life of a cluster, in steps that can be left out
  *   cluster_story  the same told line by line, for golden traces
  *   cluster_broken ways to break the product that the checks must notice */
@@ -58,6 +59,8 @@ struct cnode {
         uint64_t after;    /* so many moments at which the agent lets others be served */
     } between;             /* a datagram that comes while the agent works */
     struct cnode *copy_of; /* it runs with that one's store and key; NULL: with its own */
+    unsigned fuse;         /* it dies before so many more packets and commits; 0: it does not */
+    bool blown;            /* it has: nothing leaves it any more, until cnode_crash */
     uint64_t starts;
 };
 
@@ -103,8 +106,11 @@ struct cluster {
     bool provisional; /* something runs that may not have been granted */
     unsigned moves;
     time_ms slept_ms;   /* all machines slept: their clocks went on, nothing happened */
-    struct map granted; /* struct granted → set: what the acceptor ever signed */
-    struct map slots;   /* number → digest of what others took under it */
+    struct map granted; /* struct granted → set: what the ledger ever granted */
+
+    struct map terms;   /* slot hash → struct term after it; by cluster_slots.c */
+    struct map decided; /* line ‖ number → slot hash; the same */
+    int64_t sync_us;    /* every disk takes exactly so long; 0: it is drawn */
     struct map packets; /* that were taken, of all; by cluster_broken.c */
     uint64_t arrivals;  /* for BROKEN_ORDER */
 };
@@ -119,6 +125,7 @@ struct cnode *cluster_add(struct cluster *c);
 /* Its code runs next: its clocks are set, its disk is the one that is written to. Before any call
  * into its agent. */
 void cnode_enter(struct cnode *n);
+struct cnode *cnode_running(void);
 void cnode_crash(struct cnode *n);   /* what was not durable is lost */
 void cnode_restart(struct cnode *n); /* starts again, crashing it first if it runs */
 void cluster_run_ms(struct cluster *c, time_ms ms);
@@ -162,6 +169,8 @@ void life_reap(struct cluster *c, bool all);
 void backup_take(struct cnode *n);
 /* Its host is put back to the backup. What nobody else has then is lost: no promise covers it. */
 void backup_put_back(struct cnode *n);
+/* The same at once, whatever the others know. */
+void backup_force_back(struct cnode *n);
 /* Starts another host with the backup, beside the one that it is of. */
 void backup_copy(struct cnode *n);
 bool has_copy(const struct cnode *n);

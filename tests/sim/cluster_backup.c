@@ -1,5 +1,6 @@
 /* cluster_backup.c: hosts whose stores are put back from a backup, while the others go on. */
 #include "agent/members.h"
+#include "agent/quorum.h"
 #include "cluster.h"
 
 /* --- what is on the disks ------------------------------------------------------------------------
@@ -67,7 +68,7 @@ static void promises_end(struct cluster *c)
 }
 
 /* Who decides the claims may lose only what all others have: they are reached before and after. */
-static bool founder_may(struct cluster *c)
+static bool acceptor_may(struct cluster *c)
 {
     enum { CALM_MS = 10000 };
     net_heal(&c->net);
@@ -94,15 +95,24 @@ static void store_replace(struct cnode *n, struct store *by)
     test_agent_fill(&n->t, n->full);
 }
 
+void backup_force_back(struct cnode *n)
+{
+    store_replace(n, store_copy(n->backup));
+    promises_end(n->c);
+    cnode_restart(n);
+}
+
+/* A restore that nobody can notice is outside the guarantee. */
 void backup_put_back(struct cnode *n)
 {
     struct cluster *c = n->c;
-    if (n->i == 0 && !founder_may(c))
+    bool decides = n->i == 0;
+    for (unsigned i = 0; i < c->net.n; i++)
+        decides |= !c->node[i].dead && ledger_term(c->node[i].t.agent->ledger)->slot;
+    if (decides && !acceptor_may(c))
         return;
-    store_replace(n, store_copy(n->backup));
-    promises_end(c);
-    cnode_restart(n);
-    if (n->i == 0)
+    backup_force_back(n);
+    if (decides)
         cluster_run_ms(c, 5000);
 }
 

@@ -2,6 +2,7 @@
  * wrapped by the linker (CMakeLists.txt), the disk is by cluster_node.c. The checks must notice
  * each. Without one of them the wrappers do what they wrap. */
 #include "agent/converge/published_objects.h"
+#include "agent/quorum.h"
 #include "cluster.h"
 #include "gossip/replay.h"
 #include "gossip/session.h"
@@ -21,11 +22,11 @@ static bool is(enum broken b)
     return the != NULL && the->broken == b;
 }
 
-/* What the acceptor decided does not reach its disk. */
+/* What an acceptor decided does not reach its disk. */
 void broken_batch(struct cnode *n, struct store_batch *b)
 {
     size_t kept = 0;
-    if (n->c->broken != BROKEN_PROMISE || n->i != 0)
+    if (n->c->broken != BROKEN_PROMISE || !n->t.agent || !agent_is_acceptor(n->t.agent))
         return;
     for (size_t i = 0; i < b->n; i++) {
         if (b->v[i].table != STORE_SLOTS) {
@@ -97,43 +98,6 @@ void __wrap_agent_stream_forked(struct agent *a, const node_id *member)
 }
 
 /* --- watched --------------------------------------------------------------- */
-
-void __real_slot_sign(struct slot *s, const node_id *acceptor, const struct key_secret *key);
-void __wrap_slot_sign(struct slot *s, const node_id *acceptor, const struct key_secret *key);
-void __wrap_slot_sign(struct slot *s, const node_id *acceptor, const struct key_secret *key)
-{
-    __real_slot_sign(s, acceptor, key);
-    if (the == NULL || the->node[0].dead || !ID_EQ(acceptor, &the->node[0].t.agent->is.self))
-        return; /* a node that tries what would be granted */
-    for (size_t i = 0; s->granted && i < s->claims.n; i++) {
-        struct granted g = {.holder = s->claims.v[i].holder};
-        if (s->claims.v[i].type != CLAIM_VNI)
-            continue;
-        g.vni = strtoull(s->claims.v[i].key, NULL, 10);
-        map_set(&the->granted, &g, sizeof(g), the);
-    }
-}
-
-/* A number is given to one slot. */
-int __real_slot_verify(const struct slot *s, const struct key_public *key, struct err *e);
-int __wrap_slot_verify(const struct slot *s, const struct key_public *key, struct err *e);
-int __wrap_slot_verify(const struct slot *s, const struct key_public *key, struct err *e)
-{
-    struct buf b = BUF_INIT;
-    uint8_t digest[16];
-    int rc = __real_slot_verify(s, key, e);
-    slot_encode(s, &b);
-    crypto_digest(digest, sizeof(digest), b.p, b.n);
-    buf_done(&b);
-    if (rc != 0 || the == NULL)
-        return rc;
-    const void *was = map_get(&the->slots, &s->number, sizeof(s->number));
-    if (was == NULL)
-        map_set(&the->slots, &s->number, sizeof(s->number), mem_dup(digest, sizeof(digest)));
-    else if (memcmp(was, digest, sizeof(digest)) != 0)
-        cluster_fail(the, "slot %llu was decided twice", (unsigned long long)s->number);
-    return rc;
-}
 
 /* A packet is taken once, however often the network brings it. */
 int __real_session_open(struct sessions *s, const struct endpoint *from, bool stream,

@@ -5,6 +5,7 @@
 #include "agent/change_log.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/tunnel_pair.h"
+#include "agent/quorum.h"
 #include "base/id.h"
 #include "cluster.h"
 #include "export_check.h"
@@ -353,6 +354,25 @@ static bool check_export(struct cnode *n)
     return good;
 }
 
+/* Nothing is pending while a majority lives. */
+static bool check_decided(struct cnode *n)
+{
+    const struct agent *a = n->t.agent;
+    const struct object *o;
+    if (!quorum_is_reached(a)) {
+        if (n->c->trace)
+            cluster_say(n->c, "  %s reaches no majority", n->name);
+        return true;
+    }
+    for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
+        const struct entry *x = intent_entry(a->intent, &o->id);
+        for (size_t k = 0; k < x->revs_n; k++)
+            if (x->revs[k]->standing == STANDING_WAITS)
+                return cluster_fail(n->c, "%s is still pending on %s", o->name, n->name);
+    }
+    return true;
+}
+
 bool cluster_check(struct cluster *c)
 {
     look_for_lost(c);
@@ -360,7 +380,8 @@ bool cluster_check(struct cluster *c)
         !check_claims(c) || !check_unique(c))
         return false;
     for (unsigned i = 0; i < c->net.n; i++) {
-        if (c->node[i].member && (!check_plan(&c->node[i]) || !check_export(&c->node[i])))
+        if (c->node[i].member &&
+            (!check_plan(&c->node[i]) || !check_export(&c->node[i]) || !check_decided(&c->node[i])))
             return false;
     }
     return true;

@@ -284,6 +284,8 @@ static bool life(struct cluster *c, uint64_t seed)
     for (unsigned i = 1; i < c->net.n && c->failure[0] == '\0'; i++)
         if (!life_join(&c->node[i], &c->node[(seed / 3) % i], 8000))
             cluster_fail(c, "%s cannot join", c->node[i].name);
+    if (seed % 2) /* acceptors are named first, and mostly it is one */
+        cluster_run_ms(c, ACCEPTOR_STEADY_MS + 3000);
     rng_seed(&c->dice, seed);
     for (int i = 0; i < ROUNDS && c->failure[0] == '\0'; i++)
         round_of(c, liar);

@@ -1,6 +1,7 @@
 /* cluster_life.c: what operators do, through the API's own lines. */
 #include <stdarg.h>
 
+#include "agent/quorum.h"
 #include "cluster.h"
 
 /* --- questions ------------------------------------------------------------- */
@@ -9,7 +10,8 @@ static bool on_line(void *ctx, struct buf *line, bool last)
 {
     struct ccall *k = ctx;
     struct err e = {0};
-    if (last && !k->n->dead && value_from_json((const char *)line->p, line->n, &k->answer, &e) < 0)
+    if (last && !k->n->dead && !k->n->blown &&
+        value_from_json((const char *)line->p, line->n, &k->answer, &e) < 0)
         cluster_fail(k->n->c, "%s answers what is not JSON: %s", k->n->name, e.what);
     if (last)
         k->call = NULL;
@@ -151,10 +153,12 @@ void life_race(struct cnode *a, struct cnode *b, struct cnode *sponsor, time_ms 
 void life_leave(struct cnode *n, time_ms timeout_ms)
 {
     struct ccall k;
-    ccall_begin(&k, n, "cluster.leave", "{'force':true}");
+    ccall_begin(&k, n, "cluster.leave", "{'force':%s}",
+        agent_is_acceptor(n->t.agent) ? "false"
+                                      : "true"); /* or it might take the majority with it */
     bool good = ccall_wait(&k, timeout_ms) != NULL;
     cluster_say(n->c, "  %s leaves: %s", n->name, good ? "done" : ccall_code(&k));
-    if (good || ccall_code(&k)[0] == '\0')
+    if (good || ccall_code(&k)[0] == '\0' || strcmp(ccall_code(&k), "unreachable") == 0)
         n->member = false; /* also when nobody knows */
     ccall_end(&k);
 }

@@ -60,11 +60,23 @@ static int64_t us_of(const struct cnode *n, time_ms at)
     return us;
 }
 
+struct cnode *cnode_running(void)
+{
+    return the;
+}
+
 void cnode_enter(struct cnode *n)
 {
     the = n;
     n->t.now = mono_of(n, n->c->net.now_us);
     n->t.wall = WALL_START + n->c->slept_ms + n->c->net.now_us / 1000 + n->wall_off;
+}
+
+/* Whether the next packet or commit does not happen any more. */
+static bool is_silenced(struct cnode *n)
+{
+    n->blown |= n->fuse && --n->fuse == 0;
+    return n->dead || n->blown;
 }
 
 /* --- the disk -------------------------------------------------------------- */
@@ -79,7 +91,7 @@ static void nobody(void *ctx, int result, const struct err *e)
 static void disk_commit(struct store *s, struct store_batch *b, store_done_fn fn, void *ctx)
 {
     struct cnode *n = the;
-    if (n->dead) { /* what a dead process writes is lost */
+    if (is_silenced(n)) { /* what a dead process writes is lost */
         store_batch_done(b);
         return;
     }
@@ -91,13 +103,15 @@ static void disk_commit(struct store *s, struct store_batch *b, store_done_fn fn
         n->t.store_real->commit(s, b, fn, ctx);
     }
     if (n->sync_at == NET_NEVER)
-        n->sync_at = n->c->net.now_us + (int64_t)rng_between(&n->c->rng, SYNC_MIN_US, SYNC_MAX_US);
+        n->sync_at = n->c->net.now_us +
+                     (n->c->sync_us ? n->c->sync_us
+                                    : (int64_t)rng_between(&n->c->rng, SYNC_MIN_US, SYNC_MAX_US));
 }
 
 static void disk_dispatch(struct store *s)
 {
     struct cnode *n = the;
-    if (n->dead || n->c->net.now_us < n->sync_at)
+    if (n->dead || n->blown || n->c->net.now_us < n->sync_at)
         return;
     n->sync_at = NET_NEVER;
     n->t.store_real->dispatch(s);
@@ -118,14 +132,14 @@ static int host_apply(
 static void node_send(void *ctx, const struct endpoint *to, const uint8_t *p, size_t n)
 {
     struct cnode *x = ctx;
-    if (!x->dead)
+    if (!is_silenced(x))
         net_send(&x->c->net, x->i, to, p, n);
 }
 
 static void node_stream(void *ctx, uint64_t stream, const struct endpoint *to, struct buf *bytes)
 {
     struct cnode *x = ctx;
-    if (x->dead)
+    if (is_silenced(x))
         buf_done(bytes);
     else
         net_stream(&x->c->net, x->i, stream, to, bytes);
@@ -200,6 +214,8 @@ static int64_t on_work(void *ctx, int64_t now_us)
             return NET_NEVER;
         }
     }
+    if (n->blown)
+        return NET_NEVER;
     time_ms at = agent_deadline(n->t.agent);
     int64_t due = at == TIME_NEVER ? NET_NEVER : us_of(n, at > n->t.now ? at : n->t.now + 1);
     due = n->sync_at < due ? n->sync_at : due;
@@ -220,7 +236,8 @@ static void node_hostname(void *ctx, char ret_name[HOST_NAME_BYTES])
 static void start(struct cnode *n)
 {
     struct err e = {0};
-    n->dead = false;
+    n->dead = n->blown = false;
+    n->fuse = 0;
     n->sync_at = NET_NEVER;
     n->starts++;
     cnode_enter(n);
@@ -302,7 +319,9 @@ void cluster_close(struct cluster *c)
     free(c->calls.v);
     map_done(&c->packets);
     map_done(&c->granted);
-    map_done_with(&c->slots, free);
+
+    map_done_with(&c->terms, free);
+    map_done_with(&c->decided, free);
     buf_done(&c->said);
     c->node = NULL;
 }

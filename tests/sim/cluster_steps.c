@@ -178,7 +178,7 @@ static void step_join(struct cluster *c)
         life_join(n, sponsor, 8000);
 }
 
-/* The genesis node decides; it is not removed here. */
+/* The checks look at the cluster from n1: ledger_scenarios.c removes that one. */
 static void step_remove(struct cluster *c)
 {
     struct cnode *n = any_member(c), *gone = any(c);
@@ -442,6 +442,8 @@ static void begin(struct cluster *c, uint64_t seed)
         if (!life_join(&c->node[i], &c->node[mix(seed, i) % i], 8000))
             cluster_fail(c, "%s cannot join in calm weather", c->node[i].name);
     }
+    if (mix(seed, 3) % 2) /* acceptors are named before the faults begin, else among them */
+        cluster_run_ms(c, ACCEPTOR_STEADY_MS + 2000);
 }
 
 bool steps_run(struct cluster *c, uint64_t seed, size_t n, const bool *skip)

@@ -2,6 +2,7 @@
 #include "agent/change_log.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
+#include "agent/quorum.h"
 #include "gossip/exchange.h"
 #include "gossip/packet.h"
 #include "gossip/rumor.h"
@@ -347,6 +348,62 @@ static void say_removed(struct mouth *m, enum message_type type)
     slot_done(&s);
 }
 
+/* --- the ledger --- */
+
+/* The next slot, in which it makes itself the only acceptor, perhaps of a new line. */
+static void usurp(struct mouth *m, struct slot *ret)
+{
+    const struct agent *a = m->n->t.agent;
+    const struct member *x = a->members->v[below(m, a->members->n)];
+    ledger_next(a->ledger, ret);
+    ret->voted = true;
+    ret->line = below(m, 2);
+    ret->acceptors.n = 1;
+    crypto_key_public(&a->is.key, &ret->acceptors.v[0].key);
+    if (below(m, 2)) {
+        rng_bytes(m->dice, ret->change.b, HASH_BYTES);
+        VEC_PUSH(&ret->removals, ((struct removal){.node = x->is.id, .key = x->is.key}));
+    }
+    slot_decide_alone(ret, &a->is.cluster, &a->is.self, &a->is.key);
+}
+
+static void say_usurped(struct mouth *m, enum message_type type)
+{
+    struct buf b = BUF_INIT;
+    struct slot s;
+    usurp(m, &s);
+    slot_encode(&s, &b);
+    if (type == MESSAGE_SLOT) {
+        record_encode(&m->body, &(struct record){.seq = s.number, .p = b.p, .n = b.n});
+    } else {
+        bytes_add_u32(&m->body, (uint32_t)b.n);
+        buf_add(&m->body, b.p, b.n);
+    }
+    slot_done(&s);
+    buf_done(&b);
+}
+
+static void say_ballot(struct mouth *m, enum message_type type)
+{
+    struct buf body = BUF_INIT, whole = BUF_INIT;
+    struct slot s;
+    struct ballot_message x = {.kind = 1 + (unsigned)below(m, BALLOT_KINDS - 1), .seated = true};
+    (void)type;
+    usurp(m, &s);
+    slot_body_encode(&s, &body);
+    x.number = below(m, 4) ? s.number : number(m, UINT64_MAX);
+    x.round = number(m, UINT64_MAX) & ~UINT64_C(4); /* mostly of one of the first places */
+    memcpy(x.prev, s.prev, HASH_BYTES);
+    rng_bytes(m->dice, &x.yours, sizeof(x.yours));
+    x.body = body.p;
+    x.body_n = x.kind == BALLOT_VOTE ? SIGNATURE_BYTES : body.n;
+    ballot_message_encode(&x, &whole);
+    ballot_part_encode(&whole, 0, &m->body);
+    slot_done(&s);
+    buf_done(&body);
+    buf_done(&whole);
+}
+
 /* --- all of them ---------------------------------------------------------------------------------
  */
 
@@ -373,6 +430,10 @@ static const struct {
     {MESSAGE_RELAY, say_relay},
     {MESSAGE_RELAYED, say_relay},
     {MESSAGE_REMOVED, say_removed},
+    {MESSAGE_PROOF, say_usurped},
+    {MESSAGE_SLOT, say_usurped},
+    {MESSAGE_BALLOT, say_ballot},
+    {MESSAGE_BALLOT, say_ballot},
 };
 
 void liar_says(struct cnode *n)

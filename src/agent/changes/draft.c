@@ -16,10 +16,11 @@
 #include "agent/changes/confirm.h"
 #include "agent/changes/known_kinds.h"
 #include "agent/changes/lacp_sides.h"
-#include "agent/changes/ledger_commit.h"
+#include "agent/changes/ledger_removal.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/vicinity.h"
+#include "agent/quorum.h"
 #include "agent/share.h"
 #include "agent/stream.h"
 #include "base/mem.h"
@@ -133,7 +134,7 @@ static void draft_claims(const struct agent *a, struct draft *d)
     if (d->provisional)
         ledger_pick_vnis(a->ledger, a->intent, &a->is.self, c);
     for (size_t i = 0; i < c->ops_n; i++)
-        c->ops[i].claims = d->provisional ? OP_CLAIMS_PROVISIONAL : OP_CLAIMS_WAITS;
+        c->ops[i].claims = d->provisional || d->new_line ? OP_CLAIMS_PROVISIONAL : OP_CLAIMS_WAITS;
 }
 
 static int draft_stamp(struct agent *a, struct draft *d)
@@ -168,10 +169,19 @@ static int draft_ledger(struct agent *a, struct draft *d)
         d->slot.number = 0;
         return 0;
     }
-    agent_ledger_removals(a, d->change, &d->slot);
-    slot_sign(&d->slot, &a->is.self, &a->is.key);
-    r = ledger_apply(d->ledger, &d->slot, &e);
-    if (!agent_decides(a)) /* judged as if it were granted; that is decided elsewhere, or later */
+    if (d->new_line)
+        r = ledger_begin_line(a, d->change, &d->slot, &e);
+    else
+        ledger_removals(a, d->change, &d->slot);
+    if (!d->slot.granted)
+        r = refusal_explain(&d->slot.refusal, a->intent, d->change, &e);
+    /* Our own removal goes through the queue: its limits have to include this change. */
+    bool decides = r == 0 && (d->new_line || (agent_decides(a) && !d->slot.acceptors.n));
+    if (decides)
+        slot_decide_alone(&d->slot, &a->is.cluster, &a->is.self, &a->is.key);
+    if (r == 0)
+        r = ledger_apply(d->ledger, &d->slot, &e);
+    if (!decides) /* judged as if it were granted; that is decided elsewhere, or later */
         slot_done(&d->slot);
     return r < 0 ? draft_err(d, &e) : 0;
 }

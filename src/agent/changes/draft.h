@@ -24,6 +24,7 @@ struct draft {
     struct value *node;       /* {node, operations, disruptive} of the answer */
     size_t operations_n;
     bool disruptive, provisional;
+    bool new_line;           /* it removes lost acceptors, and this node decides that alone */
     bool dry;                /* is not going to be committed: what it makes would have other ids */
     char plan[PLAN_ID_TEXT]; /* the same documents on the same state have the same */
     struct errs errs, warnings;

@@ -9,21 +9,20 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/affected_nodes.h"
-#include "agent/changes/commit.h"
+#include "agent/changes/draft_commit.h"
 #include "agent/changes/job_answer.h"
 #include "agent/changes/job_end.h"
-#include "agent/changes/ledger_commit.h"
+#include "agent/changes/ledger_vote.h"
 #include "agent/changes/withdraw.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
-#include "agent/converge/near.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/vale.h"
-#include "agent/members.h"
 #include "agent/peers/protocol.h"
+#include "agent/quorum.h"
 #include "agent/reply.h"
-#include "agent/stream.h"
+#include "agent/seat.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/point.h"
@@ -32,41 +31,9 @@
 
 /* udhcpc(8) sends a request three times, three seconds apart. */
 enum { JOB_LEASE_MS = 10000 };
+enum { JOB_REMOVAL_MS = 5000 }; /* as long as it takes to find acceptors dead */
 
 /* --- commit ----------------------------------------------------------------------------------- */
-
-static void batch_draft(struct store_batch *b, const struct draft *d)
-{
-    batch_change(b, d->change);
-    if (d->slot.number)
-        batch_slot(b, &d->slot);
-    meta_put_u64(b, META_HLC, d->hlc);
-    meta_put_u64(b, META_STREAM, d->change->stream);
-}
-
-/* It is durable: now it is true. */
-static void change_accept(struct agent *a, struct job *j)
-{
-    struct draft *d = &j->draft;
-    struct change *c = d->change;
-    struct err e;
-    bool decided = false;
-    near_change(a, c); /* while the ledger is as it was */
-    /* Proposed on this very ledger, and nothing comes between, unless others hold slots of ours
-     * that we do not: an old store was put back. */
-    if (d->slot.number && agent_ledger_slot(a, &d->slot, &decided, &e) < 0)
-        agent_log(a, LOG_ERROR,
-            "the ledger went on without this node (%s): was an old store put back?", e.what);
-    bool nodes = members_note(a->members, c) || decided;
-    agent_accept(a, c);
-    agent_stream_made(a, c);
-    hlc_seen(&a->hlc, d->hlc);
-    agent_moved(a, nodes);
-    watch_change(a, c);
-    agent_gossip_stored(a, c, NULL);
-    if (d->slot.number)
-        agent_gossip_stored(a, NULL, &d->slot);
-}
 
 static void job_progress_plan(struct agent *a, struct job *j)
 {
@@ -78,10 +45,20 @@ static void job_progress_plan(struct agent *a, struct job *j)
     j->task.sink.event(j->task.sink.ctx, v);
 }
 
+/* A removal is answered once it is decided, if that is a matter of a moment: the next command may
+ * build on it. */
+static bool removal_is_near(const struct agent *a, const struct job *j)
+{
+    const struct change *c = j->draft.change;
+    return ledger_standing(a->ledger, c) == STANDING_WAITS && change_removes(c) &&
+           ledger_term(a->ledger)->slot && !a->join.errand && quorum_is_reached(a);
+}
+
 static void on_committed(void *ctx, int result, const struct err *e)
 {
     struct job *j = ctx;
     struct agent *a = j->agent;
+    a->seat->signing = false;
     if (result < 0) {
         struct err failed = {0};
         store_failed(result, e, &failed);
@@ -98,14 +75,17 @@ static void on_committed(void *ctx, int result, const struct err *e)
     }
     if (!a->closing) /* first: a small change reports progress as soon as it is accepted */
         job_progress_plan(a, j);
-    change_accept(a, j);
+    draft_accept(a, &j->draft);
     POINT("change-told");
     if (j->founding)
         agent_gossip_start(a);
     if (a->closing)
         return; /* jobs_done answers */
     if (!j->ask.wait) {
-        job_done(a, j, false);
+        if (removal_is_near(a, j))
+            j->deadline = j->committed + JOB_REMOVAL_MS;
+        else
+            job_done(a, j, false);
         return;
     }
     if (j->ask.timeout_ms >= 0)
@@ -133,6 +113,7 @@ static void job_commit(struct agent *a, struct job *j, struct store_batch *b)
     if (j->ask.wait)
         others_find(a, j, j->draft.after);
     batch_draft(b, &j->draft);
+    a->seat->signing = j->draft.slot.number != 0;
     POINT("change-drafted");
     a->store->ops->commit(a->store, b, on_committed, j);
 }
@@ -507,8 +488,8 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
     const struct change *c = j->draft.change;
     bool deletes = false;
     if (ledger_standing(a->ledger, c) == STANDING_WAITS)
-        return agent_acceptor_is_reached(a); /* else nobody knows how long it takes */
-    if (agent_acceptor_is_reached(a) && ledger_owes_release(a->ledger, a->intent, c))
+        return quorum_is_reached(a); /* else nobody knows how long it takes */
+    if (quorum_is_reached(a) && ledger_owes_release(a->ledger, a->intent, c))
         return true; /* the next change may claim the same */
     for (size_t i = 0; i < c->ops_n; i++) {
         yield();
@@ -539,7 +520,10 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
 
 static bool job_is_over(struct agent *a, const struct job *j)
 {
-    if (j->state == JOB_CONVERGING && !agent_acceptor_is_reached(a) &&
+    if (j->state == JOB_CONVERGING && !j->ask.wait && ID_IS_ZERO(&j->awaits) &&
+        j->deadline != TIME_NEVER)
+        return !removal_is_near(a, j);
+    if (j->state == JOB_CONVERGING && !quorum_is_reached(a) &&
         ledger_standing(a->ledger, j->draft.change) == STANDING_WAITS)
         return true; /* nobody can say more now */
     return j->state == JOB_CONVERGING && others_settled(j) && !job_is_unsettled(a, j);

@@ -9,6 +9,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
+#include "agent/quorum.h"
 #include "api/method.h"
 #include "base/yield.h"
 
@@ -34,10 +35,7 @@ struct value *job_plan_value(struct agent *a, const struct job *j)
 static void op_waits(struct agent *a, struct object_status *ret)
 {
     ret->state = OBJ_PENDING;
-    err_set(&ret->reason, ERR_BUSY, what("it waits for its claims to be granted"),
-        why(agent_acceptor_is_reached(a) ? "the node that founded the cluster has not answered yet"
-                                         : "the node that founded the cluster is not reached"),
-        fix("nothing: it is decided once that node is reached; karctl conflicts shows it"));
+    quorum_explain(a, &ret->reason);
 }
 
 static void status_set(struct value *v, const struct object_status *s)

@@ -5,7 +5,7 @@
  *
  *   CONVERGING ── refused ──► WITHDRAWING ── taken back, durable ──► answered
  *
- * Where nobody waits any more (asked for while the founding node was out of reach, or --no-wait) it
+ * Where nobody waits any more (asked for while the acceptors were out of reach, or --no-wait) it
  * stays, and `karctl conflicts` shows it: it may be all that is left of somebody's work. */
 #ifndef KAR_AGENT_CHANGES_WITHDRAW_H
 #define KAR_AGENT_CHANGES_WITHDRAW_H

@@ -4,7 +4,7 @@
  * reason?]…], more, vnis: [4096…], lacp}: classes only, no counters and no rates, so that it
  * changes when something happened. Objects in trouble come first; what does not fit is counted in
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
- * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h. */
+ * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: quorum.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -18,6 +18,7 @@
 #include "agent/converge/vnis.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
+#include "agent/quorum.h"
 #include "agent/state.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -93,6 +94,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
         value_set_bool(before, "hello", true);
     value_set(before, "kinds", kinds_known());
     value_set(before, "lacp", lacp_ends_value(lacp_ends_here(a)));
+    value_set(before, "ledger", quorum_fact(a));
     if (p->more)
         value_set_int(before, "more", p->more);
     value_set_bool(after, "pauses", true); /* it knows what paused_until means */
@@ -281,6 +283,7 @@ void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *by
     struct value *was = m->fact;
     struct heard_objects *objects_were = m->objects;
     m->fact = v;
+    quorum_fact_heard(m);
     m->objects = objects;
     if (objects && watch_wants_objects(a))
         watch_heard(a, m, objects_were);
@@ -307,7 +310,10 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
     struct member *m = members_find(a->members, id);
     if (!m || m->state == state)
         return;
+    bool reached = member_is_reached(m);
     m->state = state;
+    if (reached != member_is_reached(m))
+        m->moved_at = agent_now(a);
     a->jobs_look = true;         /* what waits for it perhaps waits in vain now */
     if (state != MEMBER_SUSPECT) /* which is a question, not news */
         agent_log(a, state == MEMBER_ALIVE ? LOG_INFO : LOG_NOTE, "%s is %s",

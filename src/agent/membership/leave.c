@@ -3,7 +3,9 @@
  * Who leaves makes its own removal like that of any node, waits until a member has it (or nobody
  * does for LEAVE_TELL_MS), says goodbye and forgets the cluster: store, intent, identity. Who was
  * removed keeps all that, to be looked at, until it is told to leave. Either way the kernel keeps
- * what runs: its marks name a cluster that is not ours any more, so nobody touches them. */
+ * what runs: its marks name a cluster that is not ours any more, so nobody touches them.
+ *
+ * An acceptor stays until its removal is decided and a majority of its successors know that. */
 #include "agent/membership/leave.h"
 
 #include <stdlib.h>
@@ -11,7 +13,8 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/job.h"
-#include "agent/changes/ledger_commit.h"
+#include "agent/changes/ledger_queue.h"
+#include "agent/changes/ledger_vote.h"
 #include "agent/changes/preflight.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
@@ -24,10 +27,25 @@
 #include "agent/membership/removal.h"
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
+#include "agent/quorum.h"
 #include "agent/reply.h"
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "rules/admission.h"
+
+/* Whether the ledger goes on without this node, as far as its own removal is concerned. */
+static bool has_handed_over(const struct agent *a)
+{
+    const struct acceptors *heirs = &a->join.heirs;
+    size_t know = 0;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        know += m->knows_us_out && (!heirs->n || acceptors_place(heirs, &m->is.id) >= 0);
+    }
+    if (heirs->n)
+        return know >= acceptors_majority(heirs);
+    return know || !agent_is_acceptor(a) || members_count(a->members) <= 1;
+}
 
 /* --- forgetting ------------------------------------------------------------------------------- */
 
@@ -62,7 +80,9 @@ static void forget_cluster(struct agent *a)
     confirmations_clear(a);
     admission_done(a->verdicts);
     ledger_free(a->ledger);
-    agent_ledger_done(a);
+    ledger_queue_done(a);
+    ledger_vote_done(a);
+    a->join.heirs.n = 0;
     crypto_wipe(&a->is, sizeof(a->is));
     *a->verdicts = (struct verdicts){0};
     a->intent = intent_new();
@@ -94,6 +114,7 @@ static void on_wiped(void *ctx, int result, const struct err *e)
 {
     struct errand *x = ctx;
     struct agent *a = errand_agent(x);
+    a->join.wiping = false;
     struct err failed = {0};
     if (result < 0) {
         err_set(&failed, (enum err_code) - result, what("cannot forget the cluster"),
@@ -105,6 +126,8 @@ static void on_wiped(void *ctx, int result, const struct err *e)
     }
     struct value *v = value_map();
     value_set_text(v, "left", a->node);
+    if (!has_handed_over(a))
+        value_set_bool(v, "not_handed_over", true);
     if (!a->closing)
         forget_cluster(a);
     errand_done(x, v);
@@ -129,6 +152,7 @@ static void wipe(struct agent *a, struct errand *x)
         return;
     }
     agent_pause_put(a, &b);
+    a->join.wiping = true;
     errand_is_committed(x);
     a->store->ops->commit(a->store, &b, on_wiped, x);
 }
@@ -140,10 +164,28 @@ static bool is_heard(const struct agent *a)
 {
     for (size_t i = 0; a->gossip && i < a->members->n; i++) {
         const struct member *m = a->members->v[i];
-        if (!m->is.removed && m->state == MEMBER_ALIVE && gossip_in_sync(a->gossip, &m->is.id))
+        if (m->knows_us_out ||
+            (!m->is.removed && m->state == MEMBER_ALIVE && gossip_in_sync(a->gossip, &m->is.id)))
             return true;
     }
     return false;
+}
+
+enum { HAND_OVER_MS = 7000 }; /* time for the others to replace a proposer that has died */
+
+static void fail_hand_over(struct agent *a)
+{
+    struct errand *x = a->join.errand;
+    struct err e;
+    err_set(&e, ERR_UNREACHABLE,
+        what("%s decides claims, and has not handed that over yet", a->node),
+        why("too few of the others have answered; its removal is stored and goes on"),
+        fix("leave again when they are reached; with --force it goes anyway, and they may need "
+            "karctl node remove %s --lost",
+            a->node));
+    a->join.errand = NULL;
+    stay(a);
+    errand_fail(x, &e);
 }
 
 bool agent_leave_work(struct agent *a)
@@ -151,11 +193,18 @@ bool agent_leave_work(struct agent *a)
     struct agent_join *j = &a->join;
     if (j->until > agent_now(a) || !j->errand)
         return false;
-    if (!is_heard(a) && agent_now(a) < j->began + LEAVE_TELL_MS) {
+    bool handed = a->removed && (!j->heirs.n || has_handed_over(a));
+    if (!handed && !j->forced && agent_now(a) >= j->began + HAND_OVER_MS) {
+        fail_hand_over(a);
+        return true;
+    }
+    time_ms wait_ms = !handed ? HAND_OVER_MS : j->heirs.n || is_heard(a) ? 0 : LEAVE_TELL_MS;
+    if (agent_now(a) < j->began + wait_ms) {
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;
     }
-    if (!converge_is_idle(a) ||
+    a->removed = true;
+    if (a->intakes || agent_ledger_committing(a) || !converge_is_idle(a) ||
         !agent_hold_is_idle(a)) { /* its commits name what we are about to forget */
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;
@@ -171,7 +220,8 @@ static void removal_done(void *ctx, struct value *result)
     value_free(result);
     a->join.leaving = true;
     a->join.began = a->join.until = agent_now(a);
-    agent_removal_own(a);
+    if (!agent_is_acceptor(a))
+        agent_removal_own(a);
 }
 
 static void removal_fail(void *ctx, const struct errs *errs, const struct errs *warnings)
@@ -196,11 +246,7 @@ static int may_leave(
         return err_set(e, ERR_CONFIRM_NEEDED, what("%s is the whole cluster", a->node),
             why("what it was asked for would be forgotten: karctl export keeps a copy"),
             fix("say --force"));
-    if (!alone && memcmp(&a->is.self, &a->is.cluster, sizeof(a->is.self)) == 0)
-        return err_set(e, ERR_IN_USE,
-            what("%s founded the cluster and decides its claims", a->node),
-            why("without it no VNI and no name could be given any more"),
-            fix("let the others leave first"));
+
     return 0;
 }
 
@@ -213,8 +259,10 @@ struct agent_task *agent_leave(
     if (may_leave(a, ask, alone, &e) < 0)
         return sink_fail(sink, &e);
     struct errand *x = a->join.errand = errand_new(a, sink);
+    a->join.forced = ask->force;
     a->join.began = agent_now(a);
-    if (alone || a->removed) {
+    /* An acceptor that reaches no majority cannot make its removal count. */
+    if (alone || a->removed || (ask->force && agent_is_acceptor(a) && !quorum_is_reached(a))) {
         a->join.leaving = a->removed = true;
         a->join.until = agent_now(a);
         a->join.began -= LEAVE_TELL_MS; /* there is nobody to hear */

@@ -151,7 +151,8 @@ void draft_delete(const struct agent *a, struct draft *d, const struct object *o
 
 struct node_job { /* what is asked for, until its turn comes */
     char *name, *to, *author, *message;
-    bool force, with_admitted;
+    struct value *also;
+    bool force, with_admitted, lost, dry;
 };
 
 static void node_job_free(void *ctx)
@@ -159,6 +160,7 @@ static void node_job_free(void *ctx)
     struct node_job *j = ctx;
     free(j->name);
     free(j->to);
+    value_free(j->also);
     free(j->author);
     free(j->message);
     free(j);
@@ -254,13 +256,11 @@ static int removal_allowed(
 {
     const struct object *o;
     struct words pairs = {0};
-    for (size_t i = 0; i < l->n; i++) {
-        node_id id;
-        if (object_node_id(l->v[i], &id, NULL) && memcmp(id.b, a->is.cluster.b, sizeof(id.b)) == 0)
-            return refusal_explain(
-                &(struct refusal){.reason = REFUSAL_ACCEPTOR, .claim = {.key = l->v[i]->name}},
-                a->intent, NULL, e);
-    }
+    if (j->lost && !j->force && !j->dry)
+        return err_set(e, ERR_CONFIRM_NEEDED, what("--lost goes on without the nodes that decide"),
+            why("if they still run somewhere there will be two clusters, and VNIs may be given "
+                "twice"),
+            fix("make sure that they stay off, then say --force"));
     for (size_t i = 0; (o = intent_each(a->intent, KIND_OVERLAY, &i));)
         if (is_pair_with(a, o, l))
             words_add(&pairs, TITLE_OF(o));
@@ -323,6 +323,22 @@ static struct object *spoilt_node(const struct agent *a, const char *name)
     return NULL;
 }
 
+static int add_named(
+    const struct agent *a, const struct value *names, struct leavers *l, struct err *e)
+{
+    for (size_t i = 0; names && i < names->n; i++) {
+        const struct object *node;
+        int r = node_find(a, value_is(names->v[i], VALUE_TEXT) ? names->v[i]->s : "?", &node, e);
+        if (r < 0) {
+            err_at(e, "/also/%zu", i);
+            return r;
+        }
+        if (!is_leaver(l, node))
+            VEC_PUSH(l, node);
+    }
+    return 0;
+}
+
 static int remove_make(
     struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
 {
@@ -335,13 +351,16 @@ static int remove_make(
     if (r < 0 && !spoilt)
         return r;
     VEC_PUSH(&l, spoilt ? spoilt : node);
+    r = add_named(a, j->also, &l, e);
+    d->new_line = j->lost;
     for (size_t i = 0; j->with_admitted && i < l.n; i++)
         add_admitted(a, l.v[i], &l);
-    r = removal_allowed(a, j, &l, e);
+    if (r == 0)
+        r = removal_allowed(a, j, &l, e);
     if (r == 0) {
         const char *said = l.n == 1 ? what("node %.63s is removed", l.v[0]->name)
-                                    : what("node %.63s and %zu that it let in are removed",
-                                          l.v[0]->name, l.n - 1);
+                                    : what("node %.63s and %zu %s are removed", l.v[0]->name,
+                                          l.n - 1, j->also ? "more" : "that it let in");
         for (size_t i = 0; i < l.n; i++)
             draft_delete(a, d, l.v[i]);
         for (size_t i = 0; (o = intent_each(a->intent, -1, &i));)
@@ -371,6 +390,9 @@ static struct agent_task *node_job_begin(struct agent *a, const struct agent_nod
     j->author = copy(ask->author);
     j->message = copy(ask->message);
     j->force = ask->force;
+    j->also = ask->also ? value_clone(ask->also) : NULL;
+    j->lost = ask->lost;
+    j->dry = ask->dry;
     j->with_admitted = ask->with_admitted;
     return ask->dry ? job_plan(a, make, j, node_job_free, sink)
                     : job_make(a, make, j, node_job_free, sink);

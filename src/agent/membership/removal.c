@@ -1,7 +1,7 @@
 /* removal.c: whether this node is out of its cluster.
  *
  * A member that errs, or lies, can say so at any time, and a node that believed it would be lost to
- * the others for good. Only the founding node's signature under a slot of the ledger counts, and
+ * the others for good. Only the acceptors' signatures under a slot of the ledger count, and
  * that is what is kept over a restart. */
 #include "agent/membership/removal.h"
 
@@ -9,6 +9,7 @@
 
 #include "agent/changes/commit.h"
 #include "agent/members.h"
+#include "agent/quorum.h"
 #include "agent/state.h"
 
 /* What stands in the store: the slot, or that this node went by itself. Version 0.1 wrote nothing
@@ -23,7 +24,7 @@ static bool slot_leaves_out(const struct agent *a, const struct slot *s)
     bool named = false;
     for (size_t i = 0; i < s->removals.n; i++)
         named |= ID_EQ(&s->removals.v[i].node, &a->is.self);
-    return s->granted && !agent_is_acceptor(a) &&
+    return s->granted && (s->voted || !ID_EQ(&a->is.self, &a->is.cluster)) &&
            (named || members_left_out(a->members, a->ledger, s, &a->is.self));
 }
 
@@ -45,6 +46,15 @@ static void be_out(struct agent *a, const void *proof, size_t n)
     a->store->ops->commit(a->store, &b, on_noted, a);
 }
 
+/* If we voted for the slot that hands over, the others may still need us to learn of it. */
+static void heirs_note(struct agent *a, const struct slot *s)
+{
+    struct acceptors before = quorum_acceptors_of(a, s->number);
+    for (unsigned i = 0; i < s->votes_n; i++)
+        if ((int)s->votes[i].place == acceptors_place(&before, &a->is.self))
+            a->join.heirs = s->acceptors;
+}
+
 static void be_out_by(struct agent *a, const struct slot *s)
 {
     struct buf proof = BUF_INIT;
@@ -53,6 +63,7 @@ static void be_out_by(struct agent *a, const struct slot *s)
             "this node was removed from the cluster by slot %llu of the ledger: its network stays "
             "as it is, nothing is changed any more",
             (unsigned long long)s->number);
+    heirs_note(a, s);
     slot_encode(s, &proof);
     be_out(a, proof.p, proof.n);
     buf_done(&proof);
@@ -69,9 +80,14 @@ void agent_removal_own(struct agent *a)
 void agent_removal_heard(struct agent *a, const node_id *by, const struct slot *slot)
 {
     struct member *m = members_find(a->members, by);
+    /* Once acceptors are named, the founder's signature proves nothing new. */
+    bool proven = a->founded && slot && (slot->voted || !ledger_term(a->ledger)->slot) &&
+                  slot_leaves_out(a, slot);
+    if (m)
+        m->knows_us_out |= proven;
     if (a->removed || !a->founded)
         return;
-    if (slot && slot_leaves_out(a, slot)) {
+    if (proven) {
         be_out_by(a, slot);
         return;
     }
@@ -84,6 +100,13 @@ void agent_removal_heard(struct agent *a, const node_id *by, const struct slot *
             m->name);
     m->denies = true;
     m->denied = agent_now(a);
+}
+
+void agent_removal_proof(struct agent *a, const node_id *by, const struct buf *slots)
+{
+    struct slot s = {0};
+    agent_removal_heard(a, by, quorum_proof(a, slots->p, slots->n, &s) ? &s : NULL);
+    slot_done(&s);
 }
 
 /* --- what the store says ---------------------------------------------------------------------- */
@@ -121,10 +144,12 @@ int agent_removal_load(struct agent *a, struct err *e)
     a->removed = r == 0 && b.n == strlen(BY_ITSELF) && memcmp(b.p, BY_ITSELF, b.n) == 0;
     if (r == 0 && !a->removed && slot_decode(b.p, b.n, &s, NULL) == 0) {
         a->removed = slot_leaves_out(a, &s);
+        heirs_note(a, &s);
         slot_done(&s);
     }
     buf_done(&b);
     if (slot_of_ledger(a, &s)) {
+        heirs_note(a, &s);
         a->removed = true;
         slot_done(&s);
     }

@@ -12,8 +12,10 @@
 
 struct agent;
 
-/* GA_REMOVED: `by` says that we are out; the founding node signed `slot` (may be NULL). */
+/* GA_REMOVED: `by` says that we are out; `slot` is verified (may be NULL). */
 void agent_removal_heard(struct agent *a, const node_id *by, const struct slot *slot);
+/* GA_PROOF. */
+void agent_removal_proof(struct agent *a, const node_id *by, const struct buf *slots);
 /* What the ledger here says of us, when it has moved. */
 void agent_removal_look(struct agent *a);
 /* We take ourselves out. */

@@ -13,6 +13,7 @@
 #include "agent/confirmation.h"
 #include "agent/members.h"
 #include "agent/membership/node.h"
+#include "agent/quorum.h"
 #include "agent/reply.h"
 #include "base/mem.h"
 #include "intent/ends.h"
@@ -54,6 +55,12 @@ static int is_gone(const struct agent *a, const struct object *old, struct err *
     if (state == MEMBER_UNKNOWN && agent_now(a) < a->started + REPLACE_KNOWN_MS)
         return err_set(e, ERR_BUSY, what("it is not known yet whether %s is alive", old->name),
             why("kard has just started here"), fix("try again in a moment"));
+    if (m && ledger_is_acceptor(a->ledger, &a->is.cluster, &m->is.id) && !quorum_is_reached(a))
+        return err_set(e, ERR_IN_USE, what("%s cannot be replaced now", old->name),
+            why("without it too few of those that decide are reached"),
+            fix("start the others; else karctl export, karctl node remove %s --lost, and apply "
+                "what stood on it",
+                old->name));
     return 0;
 }
 

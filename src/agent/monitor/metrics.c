@@ -13,6 +13,7 @@
 #include "agent/monitor/monitor.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
+#include "agent/quorum.h"
 #include "base/mem.h"
 
 static void read_agent(struct agent *a, struct exposition *x)
@@ -89,7 +90,7 @@ static void read_ledger(struct agent *a, struct exposition *x)
         pending += waits;
     }
     exposition_add(x, M_ledger_slot, ledger_last(a->ledger), NULL);
-    exposition_add(x, M_ledger_available, agent_acceptor_is_reached(a), NULL);
+    exposition_add(x, M_ledger_available, quorum_is_reached(a), NULL);
     exposition_add(x, M_ledger_pending_objects, pending, NULL);
 }
 

@@ -7,6 +7,8 @@
 
 #include "agent/change_log.h"
 #include "agent/members.h"
+#include "agent/quorum.h"
+#include "agent/seat.h"
 #include "agent/share.h"
 #include "agent/state.h"
 #include "agent/stream.h"
@@ -120,6 +122,26 @@ static int view_admission(void *ctx, unsigned n, struct buf *ret)
     }
 }
 
+static int view_slot_judge(void *ctx, const struct slot *s)
+{
+    return quorum_judge(ctx, s);
+}
+
+static uint64_t view_term_of(void *ctx, uint64_t number)
+{
+    const struct agent *a = ctx;
+    return ledger_term_of(a->ledger, number)->slot;
+}
+
+static void view_mark(void *ctx, struct buf *ret)
+{
+    const struct agent *a = ctx;
+    if (!ledger_term(a->ledger)->slot || !agent_is_acceptor(a))
+        return;
+    struct mark m = seat_mark(a);
+    buf_add(ret, m.b, sizeof(m.b));
+}
+
 static struct gossip_view view_of(struct agent *a)
 {
     return (struct gossip_view){
@@ -134,6 +156,9 @@ static struct gossip_view view_of(struct agent *a)
         .slot_bytes = view_slot_bytes,
         .token_secret = view_token_secret,
         .admission = view_admission,
+        .slot_judge = view_slot_judge,
+        .term_of = view_term_of,
+        .mark = view_mark,
     };
 }
 
@@ -170,6 +195,7 @@ static void step_new(struct agent *a)
     };
     members_refresh(a->members, a->intent, a->ledger, &a->is.cluster);
     a->protocol->share = agent_share(a);
+    seat_begin(a);
     a->gossip = gossip_new(&opt, agent_now(a));
     a->protocol->clocked = false;
     crypto_wipe(&opt.identity, sizeof(opt.identity));

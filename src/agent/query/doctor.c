@@ -17,6 +17,7 @@
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
 #include "agent/query/same_switches.h"
+#include "agent/quorum.h"
 #include "agent/share.h"
 #include "agent/stream.h"
 #include "api/method.h"
@@ -202,6 +203,7 @@ static void check_members(struct agent *a, struct checks *l)
     }
     agent_stream_check(a, l);
     agent_share_checks(a, l);
+    quorum_checks(a, l);
     if (away)
         checks_add(l, "cluster: members", CHECK_WARN, what("%s not reached", words_text(&names)),
             why("%zu of %zu other nodes; their changes and ours meet when they return", away, all),

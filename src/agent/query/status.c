@@ -11,6 +11,7 @@
 #include "agent/converge/vale.h"
 #include "agent/members.h"
 #include "agent/query/objects.h"
+#include "agent/quorum.h"
 #include "agent/share.h"
 #include "api/method.h"
 
@@ -136,6 +137,8 @@ struct value *member_value(const struct agent *a, const struct member *m)
     value_set(v, "paused", pause_value(a, ID_TEXT(&m->is.id)));
     if (m->cloned)
         value_set_bool(v, "cloned", true);
+    if (ledger_is_acceptor(a->ledger, &a->is.cluster, &m->is.id))
+        value_set_bool(v, "decides", true);
     value_set(v, "share_used", agent_share_value(a, m));
     if (self || !a->gossip || !gossip_member(a->gossip, &m->is.id, &life))
         return v;
@@ -214,6 +217,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     if (a->removed)
         value_set_bool(v, "removed", true);
     value_set(v, "removed_says", denied_by(a));
+    value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
     bool cloned = false;
     for (size_t i = 0; i < nodes->n; i++)
         cloned |= value_get_bool(nodes->v[i], "cloned", false);

@@ -305,7 +305,6 @@ static void test_who_leaves_forgets(void **state)
     does(0, "change.apply",
         "{'docs':[{'kind':'switch','name':'lan','nodes':['n1','n3'],'spec':{}},"
         "{'kind':'switch','name':'own','nodes':['n3'],'spec':{}}]}");
-    assert_string_equal(text_at(refuses(0, "cluster.leave", "{}"), "code"), "in-use");
     does(2, "cluster.leave", "{}");
     assert_null(at(does(2, "agent.info", NULL), "cluster/name"));
     assert_true(kernel_has(&c.node[2].t, "lan")); /* what runs stays */

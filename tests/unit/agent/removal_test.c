@@ -114,8 +114,8 @@ static void test_remove_by_the_api(void **state)
 {
     struct pair *p = *state;
     make_objects(p);
-    const struct value *v = ask_error(&p->n1, "node.remove", "{'name':'n1'}");
-    expect_error(v, "in-use", "", "founded the cluster");
+    const struct value *v = ask_error(&p->n1, "node.remove", "{'name':'n1','force':true}");
+    expect_error(v, "in-use", "", "no other node can take that over");
     v = ask_error(&p->n1, "node.remove", "{'name':'n2'}");
     expect_error(v, "in-use", "", "overlay pair");
     must(&p->n1, "node.remove", "{'name':'n2','force':true}");

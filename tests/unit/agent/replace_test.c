@@ -78,8 +78,8 @@ static void test_what_does_not_go(void **state)
     test_agent_wait(&p->n2, 10000);
     carry(p);
     test_agent_wait(&p->n2, 10000);
-    expect_error(ask_error(&p->n2, "node.replace", "{'name':'n1','yes':true}"), "in-use", "/docs/0",
-        "founded the cluster");
+    expect_error(ask_error(&p->n2, "node.replace", "{'name':'n1','yes':true}"), "in-use", "",
+        "too few of those that decide");
 }
 
 /* Both had a storage VLAN of their own: nobody knows which one is meant. */

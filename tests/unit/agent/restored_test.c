@@ -134,8 +134,8 @@ static void a_restored_founder_grants_nothing_twice(void **state)
     }
 }
 
-/* Else nobody could remove those who are gone for ever. */
-static void a_founder_that_reaches_nobody_decides(void **state)
+/* Its store may be a backup from before other acceptors were named. */
+static void a_founder_that_reaches_nobody_waits(void **state)
 {
     (void)state;
     make_underlay();
@@ -146,6 +146,11 @@ static void a_founder_that_reaches_nobody_decides(void **state)
     does(0, "change.apply", OVERLAY("red", "n1"));
     pass(1000);
     const struct value *o = does(0, "object.show", "{'kind':'overlay','name':'red'}");
+    assert_string_equal(text_at(o, "status/n1/state"), "pending");
+    pass(50000);
+    does(0, "node.remove", "{'name':'n2','also':['n3'],'lost':true,'force':true}");
+    pass(2000);
+    o = does(0, "object.show", "{'kind':'overlay','name':'red'}");
     assert_string_equal(text_at(o, "status/n1/state"), "active");
 }
 
@@ -200,7 +205,7 @@ int main(void)
         THREE(a_change_made_before_others_were_heard_counts),
         THREE(a_restart_opens_no_stream),
         THREE(a_restored_founder_grants_nothing_twice),
-        THREE(a_founder_that_reaches_nobody_decides),
+        THREE(a_founder_that_reaches_nobody_waits),
         ALONE(a_node_that_runs_on_two_hosts_is_named),
         ALONE(a_node_that_ran_on_two_hosts_is_named),
     };

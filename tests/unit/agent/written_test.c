@@ -1,6 +1,7 @@
-/* written_test.c: what an older kard wrote (written.txt) is read as it was meant, and written
+/* written_test.c: what an older kard wrote (written*.txt) is read as it was meant, and written
  * again to the same byte: signatures and hashes are over these bytes, and nodes of both versions
  * run side by side. */
+#include "agent/quorum.h"
 #include "base/crypto.h"
 #include "gossip/outbox.h"
 #include "gossip/rumor.h"
@@ -26,12 +27,11 @@ static uint8_t *bytes_of(const char *hex, size_t *ret_n)
     return p;
 }
 
-static int read_written(void **state)
+static int read_file(const char *name)
 {
-    (void)state;
     const char *here = __FILE__, *slash = strrchr(here, '/');
     char path[512], line[8192], kind[8], key[1024], value[8192];
-    snprintf(path, sizeof(path), "%.*s/written.txt", (int)(slash - here), here);
+    snprintf(path, sizeof(path), "%.*s/%s", (int)(slash - here), here, name);
     FILE *f = fopen(path, "r");
     while (f && fgets(line, sizeof(line), f) && all_n < WRITTEN_MAX) {
         struct written *w = &all[all_n];
@@ -49,6 +49,18 @@ static int read_written(void **state)
     return f ? fclose(f) : -1;
 }
 
+static int read_written(void **state)
+{
+    (void)state;
+    return read_file("written.txt");
+}
+
+static int read_written_2(void **state)
+{
+    (void)state;
+    return read_file("written2.txt");
+}
+
 static int free_written(void **state)
 {
     (void)state;
@@ -56,6 +68,8 @@ static int free_written(void **state)
         free(all[i].key);
         free(all[i].p);
     }
+    memset(all, 0, sizeof(all));
+    all_n = 0;
     return 0;
 }
 
@@ -193,26 +207,31 @@ static void expect_names(struct test_agent *t, const char *kind, const char *nam
     free(params);
 }
 
-static void its_store_opens_whole(void **state)
+static void open_written(struct test_agent *t)
 {
-    (void)state;
-    struct test_agent t;
     struct store_batch b = {0};
     static const char *const nics[] = {"eth0", "eth1"};
-    test_agent_make(&t, kernel_fake_open(nics, ARRAY_LEN(nics)));
+    test_agent_make(t, kernel_fake_open(nics, ARRAY_LEN(nics)));
     for (size_t i = 0; i < all_n; i++)
         if (all[i].record)
             store_put(&b, (enum store_table)all[i].table_or_type, all[i].key, all[i].key_n,
                 all[i].p, all[i].n);
-    t.store->ops = t.store_real;
-    assert_int_equal(store_commit_wait(t.store, &b, NULL), 0);
-    t.store->ops = &t.store_ops;
+    t->store->ops = t->store_real;
+    assert_int_equal(store_commit_wait(t->store, &b, NULL), 0);
+    t->store->ops = &t->store_ops;
     const uint8_t *stamp = record_of("hlc")->p; /* 48 bits of milliseconds since 1970 */
-    t.wall = 0;
+    t->wall = 0;
     for (int i = 0; i < 6; i++)
-        t.wall = t.wall << 8 | stamp[i];
-    test_agent_restart(&t);
-    test_agent_work(&t);
+        t->wall = t->wall << 8 | stamp[i];
+    test_agent_restart(t);
+    test_agent_work(t);
+}
+
+static void its_store_opens_whole(void **state)
+{
+    (void)state;
+    struct test_agent t;
+    open_written(&t);
     expect_names(&t, "node", "n1 n2 n3");
     expect_names(&t, "switch", "lan");
     expect_names(&t, "overlay", "mesh");
@@ -224,11 +243,36 @@ static void its_store_opens_whole(void **state)
     test_agent_close(&t);
 }
 
+static void a_store_of_format_2_opens_and_verifies(void **state)
+{
+    (void)state;
+    struct test_agent t;
+    open_written(&t);
+    expect_names(&t, "node", "n2 n3");
+    expect_names(&t, "switch", "before after");
+    assert_int_equal(ledger_last(t.agent->ledger), 4);
+    for (const struct written *w = all; w < all + all_n; w++) {
+        struct buf b = BUF_INIT;
+        struct slot s;
+        if (w->table_or_type != STORE_SLOTS)
+            continue;
+        assert_int_equal(slot_decode(w->p, w->n, &s, NULL), 0);
+        assert_int_equal(s.voted, s.number > 1);
+        assert_int_equal(quorum_judge(t.agent, &s), 0);
+        slot_encode(&s, &b);
+        expect_same(w, 0, &b);
+        slot_done(&s);
+    }
+    test_agent_close(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_is_written_again_as_it_was),
         cmocka_unit_test(its_store_opens_whole),
     };
-    return cmocka_run_group_tests(tests, read_written, free_written);
+    const struct CMUnitTest second[] = {cmocka_unit_test(a_store_of_format_2_opens_and_verifies)};
+    return cmocka_run_group_tests(tests, read_written, free_written) +
+           cmocka_run_group_tests(second, read_written_2, free_written);
 }

@@ -240,6 +240,9 @@ static inline void world_act(struct world *w, size_t i, struct gossip_action *a)
     case GA_REMOVED:
         buf_printf(&x->trace, "removed, says %s\n", world_name(w, &a->member));
         break;
+    case GA_BALLOT: /* here the founder decides alone */
+    case GA_MARK:
+    case GA_PROOF:
     case GA_INTRODUCED: /* nobody here shows its admission: its world's view has none */
         break;
     }

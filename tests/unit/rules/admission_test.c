@@ -211,9 +211,9 @@ static void claims_are_the_ledgers_word(void **state)
         "vlan storage: admitted\n"
         "overlay n1/blue: admitted\n"
         "overlay n1/green: pending: overlay n1/green is not decided yet (its claims wait for the "
-        "node that founded the cluster) busy\n"
-        "switch lan: pending: switch lan is not decided yet (its claims wait for the node that "
-        "founded the cluster) busy\n");
+        "nodes that decide) busy\n"
+        "switch lan: pending: switch lan is not decided yet (its claims wait for the nodes that "
+        "decide) busy\n");
     world_close(&w);
 }
 

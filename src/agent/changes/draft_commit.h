@@ -1,0 +1,13 @@
+/* draft_commit.h: a draft of this node goes into the store, and then into force. */
+#ifndef KAR_AGENT_CHANGES_DRAFT_COMMIT_H
+#define KAR_AGENT_CHANGES_DRAFT_COMMIT_H
+
+#include "agent/changes/draft.h"
+#include "store/store.h"
+
+/* Its change, its slot if this node decided one, and the clock. */
+void batch_draft(struct store_batch *b, const struct draft *d);
+/* It is durable: applies it and tells the other nodes. */
+void draft_accept(struct agent *a, struct draft *d);
+
+#endif

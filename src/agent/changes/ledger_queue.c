@@ -1,0 +1,196 @@
+/* ledger_queue.c: owns the changes that are durable and undecided, in the order in which they came.
+ * Knows nothing of votes. */
+#include "agent/changes/ledger_queue.h"
+
+#include <stdlib.h>
+
+#include "agent/change_log.h"
+#include "agent/changes/ledger_removal.h"
+#include "agent/quorum.h"
+#include "base/mem.h"
+
+enum {
+    LAG_MS = 3000,     /* a granted change that takes longer may be lost with the only acceptor */
+    TERM_GAP_MS = 500, /* between two lists; doubled while they keep changing */
+};
+
+struct change_ids {
+    change_id *v;
+    size_t n, cap;
+};
+
+struct ledger_queue {
+    struct change_ids waiting; /* from `done` on */
+    size_t done;
+    struct change_ids missing; /* granted, and not here */
+    time_ms lag_until;         /* 0: nobody waits for them */
+    bool improves;             /* other acceptors would be better */
+    uint64_t term;             /* the last that was reviewed */
+    time_ms term_at, term_gap_ms;
+};
+
+void ledger_queue_make(struct agent *a)
+{
+    a->queue = MEM_NEW(struct ledger_queue);
+}
+
+void ledger_queue_done(struct agent *a)
+{
+    free(a->queue->waiting.v);
+    free(a->queue->missing.v);
+    *a->queue = (struct ledger_queue){0};
+}
+
+/* --- what comes in --- */
+
+/* An edit or delete that came before this grant had nothing to free then, and may have now. */
+static void requeue_successors(struct agent *a, const struct change *c)
+{
+    struct map objects = MAP_INIT;
+    for (size_t i = 0; i < c->ops_n; i++)
+        if (intent_superseded(a->intent, &c->ops[i]))
+            map_set(&objects, c->ops[i].object->id.b, ID_BYTES, a);
+    for (size_t i = 0; objects.n && i < a->history->n; i++) {
+        const struct history_row *row = &a->history->v[i];
+        bool concerns = false;
+        for (size_t k = 0; k < row->objects_n && !concerns; k++)
+            concerns = map_get(&objects, row->objects[k].b, ID_BYTES) != NULL;
+        if (concerns && !ledger_decision(a->ledger, &row->id))
+            VEC_PUSH(&a->queue->waiting, row->id);
+    }
+    map_done(&objects);
+}
+
+void ledger_queue_change(struct agent *a, const struct change *c)
+{
+    if (ledger_decision(a->ledger, &c->id))
+        requeue_successors(a, c);
+    else if (ledger_standing(a->ledger, c) != STANDING_OUT && ledger_concerns_now(a->ledger, c))
+        VEC_PUSH(&a->queue->waiting, c->id);
+}
+
+void ledger_queue_slot(struct agent *a, const struct slot *s, const struct change *c)
+{
+    if (c && s->claims.n)
+        requeue_successors(a, c);
+    else if (!c && s->voted && s->granted && !ID_IS_ZERO(&s->change))
+        VEC_PUSH(&a->queue->missing, s->change);
+}
+
+static void missing_prune(struct agent *a)
+{
+    struct ledger_queue *q = a->queue;
+    size_t kept = 0;
+    for (size_t i = 0; i < q->missing.n; i++)
+        if (!history_find(a->history, &q->missing.v[i]))
+            q->missing.v[kept++] = q->missing.v[i];
+    q->missing.n = q->lag_until && agent_now(a) >= q->lag_until ? 0 : kept;
+    if (q->missing.n == 0)
+        q->lag_until = 0;
+}
+
+bool ledger_queue_lags(struct agent *a)
+{
+    missing_prune(a);
+    if (a->queue->missing.n && !a->queue->lag_until)
+        a->queue->lag_until = agent_now(a) + LAG_MS;
+    return a->queue->missing.n > 0;
+}
+
+/* --- the acceptors --- */
+
+/* The first list ends format 1, which is all that an older kard reads. */
+static bool better_acceptors(const struct agent *a, struct acceptors *ret)
+{
+    struct acceptors now = quorum_acceptors(a);
+    struct candidate *v;
+    bool named = ledger_term(a->ledger)->slot != 0;
+    if (!agent_is_acceptor(a) || (!named && quorum_laggard(a, NULL)))
+        return false;
+    size_t n = quorum_candidates(a, NULL, &v);
+    bool better = acceptors_improve(&now, v, n, ret) && (named || ret->n > 1);
+    free(v);
+    return better;
+}
+
+void ledger_queue_review(struct agent *a)
+{
+    struct ledger_queue *q = a->queue;
+    struct acceptors better;
+    time_ms now = agent_now(a);
+    missing_prune(a);
+    if (q->term != ledger_term(a->ledger)->slot) {
+        if (!q->term || now - q->term_at > ACCEPTOR_AWAY_MS)
+            q->term_gap_ms = TERM_GAP_MS;
+        else if (2 * q->term_gap_ms < ACCEPTOR_AWAY_MS)
+            q->term_gap_ms *= 2;
+        q->term = ledger_term(a->ledger)->slot;
+        q->term_at = now;
+    }
+    q->improves = now - q->term_at >= q->term_gap_ms && better_acceptors(a, &better);
+}
+
+/* --- the next slot --- */
+
+static void drop_first(struct ledger_queue *q)
+{
+    if (++q->done == q->waiting.n)
+        q->waiting.n = q->done = 0;
+}
+
+bool ledger_queue_is_due(struct agent *a)
+{
+    struct ledger_queue *q = a->queue;
+    while (q->waiting.n && ledger_decision(a->ledger, &q->waiting.v[q->done]))
+        drop_first(q);
+    return q->waiting.n || q->improves;
+}
+
+static void refuse_oversize(struct slot *s)
+{
+    struct buf body = BUF_INIT;
+    slot_body_encode(s, &body);
+    if (body.n > SLOT_OFFER_BYTES_MAX)
+        slot_refuse(s, &(struct refusal){.reason = REFUSAL_SIZE});
+    buf_done(&body);
+}
+
+static bool draw_change(struct agent *a, const change_id *id, struct slot *ret)
+{
+    const struct history_row *row = history_find(a->history, id);
+    struct change *c = NULL;
+    struct err e = {0};
+    if (!row)
+        return false;
+    if (history_load(a, row, &c, &e) < 0) {
+        agent_log(a, LOG_ERROR, "cannot read a change that the ledger has to decide: %s", e.what);
+        return false;
+    }
+    bool needed = ledger_standing(a->ledger, c) != STANDING_OUT &&
+                  ledger_decide(a->ledger, a->intent, c, ret);
+    if (needed)
+        ledger_removals(a, c, ret);
+    if (needed && !agent_is_only_acceptor(a))
+        refuse_oversize(ret);
+    change_free(c);
+    return needed;
+}
+
+bool ledger_queue_draw(struct agent *a, struct slot *ret)
+{
+    struct ledger_queue *q = a->queue;
+    bool drawn = false;
+    ledger_next(a->ledger, ret);
+    if (q->improves) {
+        q->improves = false;
+        drawn = ret->voted = better_acceptors(a, &ret->acceptors);
+    } else if (ledger_queue_is_due(a)) {
+        drawn = draw_change(a, &q->waiting.v[q->done], ret);
+        if (!drawn)
+            drop_first(q);
+    }
+    ret->acceptor = a->is.self;
+    if (!drawn)
+        slot_done(ret);
+    return drawn;
+}

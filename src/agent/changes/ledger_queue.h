@@ -1,0 +1,26 @@
+/* ledger_queue.h: what waits for a slot, and the next slot that this node would propose.
+ *
+ * Every node keeps the queue, since any may become an acceptor. It is rebuilt from the store at the
+ * start, so a crash leaves a change either decided or queued again. */
+#ifndef KAR_AGENT_CHANGES_LEDGER_QUEUE_H
+#define KAR_AGENT_CHANGES_LEDGER_QUEUE_H
+
+#include "intent/ledger.h"
+
+struct agent;
+
+void ledger_queue_make(struct agent *a);
+void ledger_queue_done(struct agent *a);
+/* A change or slot was applied. `c`: the slot's change, NULL if it is not here. */
+void ledger_queue_change(struct agent *a, const struct change *c);
+void ledger_queue_slot(struct agent *a, const struct slot *s, const struct change *c);
+/* About once a second: looks whether other acceptors would be better. */
+void ledger_queue_review(struct agent *a);
+/* Whether a slot may be needed. Cheap. */
+bool ledger_queue_is_due(struct agent *a);
+/* Whether changes that earlier slots granted are still on their way here. */
+bool ledger_queue_lags(struct agent *a);
+/* Draws up the next slot, unsigned. false: the first in the queue needed none, and was dropped. */
+bool ledger_queue_draw(struct agent *a, struct slot *ret);
+
+#endif

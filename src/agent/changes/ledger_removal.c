@@ -1,0 +1,159 @@
+/* ledger_removal.c: limits of removed nodes' streams, hand-over, and new lines. */
+#include "agent/changes/ledger_removal.h"
+
+#include <stdlib.h>
+
+#include "agent/change_log.h"
+#include "agent/quorum.h"
+#include "agent/seat.h"
+#include "base/mem.h"
+
+static int limit_cmp(const void *x, const void *y)
+{
+    const struct stream_limit *a = x, *b = y;
+    return (a->stream > b->stream) - (a->stream < b->stream);
+}
+
+/* Whether the other nodes may have another change under this number: the removed one ran twice. */
+static bool is_disputed(const struct agent *a, const struct history_row *row)
+{
+    uint64_t forked = a->gossip ? gossip_forked(a->gossip, &row->origin, row->stream) : 0;
+    return forked && row->seq >= forked;
+}
+
+/* The last change of each stream that is durable here. */
+static void removal_limits(const struct agent *a, struct removal *m)
+{
+    struct map at = MAP_INIT; /* stream → its place in the limits, + 1 */
+    for (size_t i = 0; i < a->history->n; i++) {
+        const struct history_row *row = &a->history->v[i];
+        if (!ID_EQ(&row->origin, &m->node) || is_disputed(a, row))
+            continue;
+        uintptr_t place = (uintptr_t)map_get(&at, &row->stream, sizeof(row->stream));
+        if (!place && m->limits_n < SLOT_STREAMS_MAX) {
+            if (m->limits_n == m->limits_cap) {
+                m->limits_cap = m->limits_cap ? 2 * m->limits_cap : 4;
+                m->limits = mem_resize(m->limits, m->limits_cap * sizeof(*m->limits));
+            }
+            m->limits[m->limits_n++] = (struct stream_limit){row->stream, 0};
+            place = m->limits_n;
+            map_set(&at, &row->stream, sizeof(row->stream), (void *)place);
+        }
+        if (place && m->limits[place - 1].seq < row->seq)
+            m->limits[place - 1].seq = row->seq;
+    }
+    map_done(&at);
+    if (m->limits_n)
+        qsort(m->limits, m->limits_n, sizeof(*m->limits), limit_cmp);
+}
+
+/* Whom the object let in, whatever somebody has written there since. The node object may be gone
+ * from the intent already, if the change counts by now. */
+static bool removed_node(const struct agent *a, const object_id *id, struct removal *ret)
+{
+    const struct member *m = members_of_object(a->members, id);
+    if (m) {
+        ret->node = m->is.id;
+        ret->key = m->is.key;
+        return true;
+    }
+    const struct entry *entry = intent_entry(a->intent, id);
+    for (size_t i = 0; entry && i < entry->revs_n; i++)
+        if (entry->revs[i]->type == OP_PUT &&
+            object_node_id(entry->revs[i]->object, &ret->node, &ret->key))
+            return true;
+    return false;
+}
+
+static void removals_add(const struct agent *a, const struct change *c, struct slot *s)
+{
+    for (size_t i = 0; s->granted && i < c->ops_n; i++) {
+        const struct op *op = &c->ops[i];
+        struct removal m = {0};
+        if (op->type != OP_DELETE || op->object->kind != KIND_NODE ||
+            !removed_node(a, &op->object->id, &m) || ledger_removed(a->ledger, &m.node, NULL))
+            continue;
+        removal_limits(a, &m);
+        VEC_PUSH(&s->removals, m);
+    }
+}
+
+/* An acceptor that the slot removes or leaves out. NULL: none. */
+static const struct member *acceptor_gone(
+    const struct agent *a, const struct acceptors *now, const struct slot *s)
+{
+    for (unsigned i = 0; s->removals.n && i < now->n; i++)
+        if (slot_removes(s, &now->v[i].id) ||
+            members_left_out(a->members, a->ledger, s, &now->v[i].id))
+            return members_find(a->members, &now->v[i].id);
+    return NULL;
+}
+
+static void refuse(struct slot *s, enum slot_refusal reason, const char *name)
+{
+    slot_refuse(s, &(struct refusal){.reason = reason, .claim = {.key = mem_strdup(name)}});
+}
+
+void ledger_removals(const struct agent *a, const struct change *c, struct slot *s)
+{
+    struct acceptors now = quorum_acceptors(a);
+    struct candidate *v;
+    if (change_begins_line(c)) { /* but not this one: the acceptors were alive after all */
+        refuse(s, s->voted ? REFUSAL_LINE : REFUSAL_ACCEPTOR, c->ops[0].object->name);
+        return;
+    }
+    removals_add(a, c, s);
+    const struct member *gone = acceptor_gone(a, &now, s);
+    if (!gone)
+        return;
+    size_t n = quorum_candidates(a, s, &v);
+    bool readable = s->voted || (!quorum_laggard(a, s) && gone->format != 1);
+    if (readable && acceptors_succeed(&now, v, n, &s->acceptors))
+        s->voted = true;
+    else
+        refuse(s, REFUSAL_ACCEPTOR, gone->name);
+    free(v);
+}
+
+static int line_allowed(const struct agent *a, const struct slot *s, struct err *e)
+{
+    if (!quorum_is_lost(a) || gossip_has_taken(a->gossip, &(struct change_place){.seq = s->number}))
+        return err_set(e, ERR_DENIED, what("the nodes that decide are not lost"),
+            why("this node has not missed a majority of them for %d s", QUORUM_LOST_MS / 1000),
+            fix("remove the node without --lost, or wait"));
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        bool named = slot_removes(s, &m->is.id), heard = quorum_hears(a, &m->is.id);
+        if (named && heard)
+            return err_set(e, ERR_DENIED, what("%s is not lost", m->name), why("it is reached"),
+                fix("name only nodes that are gone for good"));
+        if (!named && !heard && ledger_is_acceptor(a->ledger, &a->is.cluster, &m->is.id))
+            return err_set(e, ERR_DENIED, what("%s is not reached and not named", m->name),
+                why("it decides, and may know of grants that this node does not"),
+                fix("start it, or name it too"));
+        if (!heard || ID_EQ(&m->is.id, &a->is.self))
+            continue;
+        if (m->format < LEDGER_FORMAT)
+            return err_set(e, ERR_DENIED, what("kard is too old on %s", m->name),
+                why("it could not follow"), fix("upgrade it first"));
+        if (m->line != s->line)
+            return err_set(e, ERR_DENIED, what("%s is on another line of the ledger", m->name),
+                why("--lost was used already"), fix("wait a minute, then see karctl doctor"));
+    }
+    return 0;
+}
+
+int ledger_begin_line(const struct agent *a, const struct change *c, struct slot *s, struct err *e)
+{
+    removals_add(a, c, s);
+    int r = line_allowed(a, s, e);
+    if (r < 0)
+        return r;
+    a->opt.clock.random(a->opt.clock.ctx, &s->line, sizeof(s->line));
+    s->line |= 1;
+    s->voted = true;
+    s->acceptors = (struct acceptors){.v = {{.id = a->is.self, .seat = a->seat->number}}, .n = 1};
+    crypto_key_public(&a->is.key, &s->acceptors.v[0].key);
+    ledger_free_orphans(a->ledger, a->intent, s);
+    return 0;
+}

@@ -1,0 +1,26 @@
+/* ledger_vote.h: this node as an acceptor.
+ *
+ *   the only one:    queue -> slot, signed -> durable -> applied -> pushed
+ *   one of several:  queue -> our turn -> intent/ballot.h -> pushed, and stored like any slot */
+#ifndef KAR_AGENT_CHANGES_LEDGER_VOTE_H
+#define KAR_AGENT_CHANGES_LEDGER_VOTE_H
+
+#include "base/buf.h"
+#include "base/id.h"
+#include "base/time.h"
+
+struct agent;
+
+void ledger_vote_make(struct agent *a);
+void ledger_vote_done(struct agent *a);
+/* false: nothing was due. */
+bool ledger_vote_work(struct agent *a);
+time_ms ledger_vote_deadline(const struct agent *a);
+/* GA_BALLOT and GA_MARK. Hostile input. */
+void ledger_vote_heard(struct agent *a, const node_id *from, const struct buf *part);
+void ledger_vote_mark(struct agent *a, const node_id *from, const struct buf *mark);
+/* Whether a slot that this node decided alone is on its way to the store: no other may be drafted
+ * meanwhile. */
+bool agent_ledger_committing(const struct agent *a);
+
+#endif

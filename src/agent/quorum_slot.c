@@ -1,0 +1,102 @@
+/* quorum_slot.c: whether a slot that a member sends was decided by those who had to. */
+#include "agent/quorum.h"
+#include "agent/seat.h"
+#include "gossip/bytes.h"
+
+/* A newcomer replays the past: it follows the lines that its sponsor has followed. */
+static bool replays_line(const struct agent *a)
+{
+    const struct member *self = members_find(a->members, &a->is.self);
+    const struct member *sponsor = self && self->let_in.n
+                                       ? members_find(a->members, &self->let_in.v[0].by)
+                                       : NULL;
+    return a->seat->newcomer && !a->ledger_is_known && sponsor && sponsor->line &&
+           sponsor->line != ledger_term(a->ledger)->line;
+}
+
+/* Any member can sign the first slot of a line. It counts only where the acceptors are missed too.
+ */
+static int judge_line(const struct agent *a, const struct slot *s)
+{
+    const struct member *by = members_find(a->members, &s->acceptor);
+    if (!s->line || s->acceptors.n != 1 || !ID_EQ(&s->acceptors.v[0].id, &s->acceptor) ||
+        !slot_has_majority(s, &a->is.cluster, &s->acceptors))
+        return -ERR_SIGNATURE;
+    bool follows = s->number == ledger_last(a->ledger) + 1 && by && by->seen && !by->is.slot &&
+                   !slot_removes(s, &a->is.self) && (replays_line(a) || quorum_is_lost(a));
+    return follows ? 0 : -ERR_BUSY;
+}
+
+/* The only acceptor hands over and goes. It may hold the only copy of the change, and is not heard
+ * any more once the slot is here. */
+static bool awaits_change(const struct agent *a, const struct slot *s)
+{
+    return s->votes_n == 1 && slot_removes(s, &s->acceptor) &&
+           member_is_reached(members_find(a->members, &s->acceptor)) &&
+           !gossip_has_taken(a->gossip, &s->at) && !gossip_is_barred(a->gossip, &s->at);
+}
+
+int quorum_judge(const struct agent *a, const struct slot *s)
+{
+    const struct term *t = ledger_term_of(a->ledger, s->number);
+    struct acceptors l = quorum_acceptors_of(a, s->number);
+    if (a->join.wiping || a->seat->signing) /* it would be stored over ours */
+
+        return -ERR_BUSY;
+    if (!s->voted)
+        return t->slot ? -ERR_SIGNATURE : slot_verify(s, &l.v[0].key, NULL);
+    if (s->line != t->line)
+        return judge_line(a, s);
+    if ((!t->slot && !s->acceptors.n) || !slot_has_majority(s, &a->is.cluster, &l))
+        return -ERR_SIGNATURE;
+    return awaits_change(a, s) ? -ERR_BUSY : 0;
+}
+
+bool quorum_has_slot(const struct agent *a, uint64_t number, const uint8_t hash[HASH_BYTES])
+{
+    uint8_t key[SLOT_KEY_BYTES], ours[HASH_BYTES] = {0};
+    struct buf b = BUF_INIT;
+    struct slot s;
+    if (number == ledger_last(a->ledger)) {
+        ledger_next(a->ledger, &s);
+        return memcmp(s.prev, hash, HASH_BYTES) == 0;
+    }
+    slot_key(number, key);
+    if (a->store->ops->get(a->store, STORE_SLOTS, key, sizeof(key), &b, NULL) == 0 &&
+        slot_decode(b.p, b.n, &s, NULL) == 0) {
+        slot_hash(&s, ours);
+        slot_done(&s);
+    }
+    buf_done(&b);
+    return memcmp(ours, hash, HASH_BYTES) == 0;
+}
+
+bool quorum_proof(const struct agent *a, const uint8_t *p, size_t n, struct slot *ret)
+{
+    struct bytes in = {p, n, false};
+    struct acceptors l = quorum_acceptors(a);
+    struct slot s = {0};
+    bool good = n > 0;
+    while (good && in.n > 0) {
+        uint64_t before = s.number;
+        uint32_t length = bytes_u32(&in);
+        const uint8_t *bytes = bytes_take(&in, length);
+        uint8_t hash[HASH_BYTES];
+        slot_done(&s);
+        good = !in.bad && slot_decode(bytes, length, &s, NULL) == 0 && s.number > before;
+        if (good && s.number > ledger_last(a->ledger)) {
+            good = s.line == ledger_term(a->ledger)->line &&
+                   slot_has_majority(&s, &a->is.cluster, &l);
+            l = s.acceptors;
+        } else if (good && in.n == 0) {
+            slot_hash(&s, hash);
+            l = quorum_acceptors_of(a, s.number);
+            good = slot_has_majority(&s, &a->is.cluster, &l) && quorum_has_slot(a, s.number, hash);
+        }
+    }
+    if (good)
+        *ret = s;
+    else
+        slot_done(&s);
+    return good;
+}

@@ -1,0 +1,45 @@
+/* seat.h: whether this node's store still holds every promise that it made as an acceptor.
+ *
+ * An acceptor sends a mark with its probes and ballot messages: how far its store has come. Members
+ * show it the greatest mark of its other starts. One beyond where this start began proves a backup,
+ * or a copy on another host. The node then draws a new seat, and is not seated until a slot names
+ * it with that seat (intent/ballot.h). */
+#ifndef KAR_AGENT_SEAT_H
+#define KAR_AGENT_SEAT_H
+
+#include "agent/members.h"
+#include "agent/state.h"
+
+struct seat {
+    uint64_t number;                 /* 0 until the first restore */
+    uint64_t writes, writes_durable; /* of pledges */
+    bool unsaved;
+    uint64_t floor;           /* no mark of another start may exceed it */
+    uint32_t start;           /* tells this start's marks from others */
+    time_ms began;            /* when gossip did */
+    bool recalled;            /* the other acceptors have answered since, or had time to */
+    bool in_doubt;            /* restored, and not yet in sync with every member */
+    bool signing;             /* a slot that this node decided alone is on its way to the store */
+    bool newcomer;            /* it joined in this start */
+    time_ms fork_shown_until; /* a member has another slot under one of our numbers */
+};
+
+void seat_make(struct agent *a);
+/* After changes and slots. Errors: ERR_STORE_*. */
+int seat_load(struct agent *a, struct err *e);
+/* Gossip begins. */
+void seat_begin(struct agent *a);
+/* Counts one more write, and adds the record to the batch. */
+void seat_save(struct agent *a, struct store_batch *b);
+/* The store is an old one. */
+void seat_give_up(struct agent *a);
+
+struct mark seat_mark(const struct agent *a);
+/* A mark of ours that a member shows back. One that we did not make is ignored. */
+void seat_check(struct agent *a, const struct mark *shown);
+/* A member's own mark. */
+void seat_note(struct member *m, const struct mark *its);
+/* Whether it is below one of another start of that member. */
+bool seat_is_behind(const struct member *m, const struct mark *its);
+
+#endif

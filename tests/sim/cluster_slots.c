@@ -1,0 +1,85 @@
+/* cluster_slots.c: what must hold whenever any node applies a slot. ledger_apply is wrapped by the
+ * linker. Who had to vote is followed here, apart from what the product thinks. */
+#include "agent/members.h"
+#include "cluster.h"
+
+static bool disk_has(const struct cnode *n, enum store_table table, const void *key, size_t key_n)
+{
+    struct buf b = BUF_INIT;
+    int r = n->t.store_real->get(n->t.store, table, key, key_n, &b, NULL);
+    buf_done(&b);
+    return r == 0;
+}
+
+static void check_votes(
+    struct cnode *n, const struct slot *s, const struct term *t, const uint8_t hash[HASH_BYTES])
+{
+    const struct agent *a = n->t.agent;
+    const struct acceptors *l = s->line == t->line ? &t->acceptors : &s->acceptors;
+    unsigned places = 0;
+    for (unsigned i = 0; i < s->votes_n; i++) {
+        const struct vote *v = &s->votes[i];
+        if (v->place < l->n &&
+            vote_verify(&a->is.cluster, s->round, hash, &l->v[v->place].key, v->signature))
+            places |= 1U << v->place;
+    }
+    if (l->n ? 2 * (unsigned)__builtin_popcount(places) <= l->n
+             : !ID_EQ(&s->acceptor, &a->is.cluster))
+        cluster_fail(n->c, "%s applies slot %llu without a majority", n->name,
+            (unsigned long long)s->number);
+}
+
+static void check_once(struct cnode *n, const struct slot *s)
+{
+    struct cluster *c = n->c;
+    const uint64_t place[] = {s->line, s->number};
+    const struct term *before = map_get(&c->terms, s->prev, HASH_BYTES);
+    struct term t = before ? *before : (struct term){0};
+    const void *was = map_get(&c->decided, place, sizeof(place));
+    uint8_t hash[HASH_BYTES];
+    slot_hash(s, hash);
+    check_votes(n, s, &t, hash);
+    if (was && memcmp(was, hash, HASH_BYTES) != 0)
+        cluster_fail(c, "slot %llu was decided twice", (unsigned long long)s->number);
+    if (was)
+        return;
+    if (s->acceptors.n)
+        t = (struct term){s->number, s->line, s->acceptors};
+    map_set(&c->decided, place, sizeof(place), mem_dup(hash, HASH_BYTES));
+    map_set(&c->terms, hash, HASH_BYTES, mem_dup(&t, sizeof(t)));
+    if (c->trace)
+        cluster_say(c, "    slot %llu by %s: change %.12s %s, round %llu, removes %zu, names %u",
+            (unsigned long long)s->number, members_name(n->t.agent->members, &s->acceptor),
+            ID_TEXT(&s->change), s->granted ? "granted" : "refused", (unsigned long long)s->round,
+            s->removals.n, s->acceptors.n);
+}
+
+static void check_holders(struct cnode *n, const struct slot *s)
+{
+    for (size_t i = 0; s->granted && i < s->claims.n; i++) {
+        const struct claim *x = &s->claims.v[i];
+        const struct granted g = {strtoull(x->key, NULL, 10), x->holder};
+        if (!ID_EQ(ledger_holder(n->t.agent->ledger, x->type, x->key), &x->holder))
+            cluster_fail(n->c, "%s is granted while another object holds it", x->key);
+        if (x->type == CLAIM_VNI)
+            map_set(&n->c->granted, &g, sizeof(g), n->c);
+    }
+}
+
+int __real_ledger_apply(struct ledger *l, const struct slot *s, struct err *e);
+int __wrap_ledger_apply(struct ledger *l, const struct slot *s, struct err *e);
+int __wrap_ledger_apply(struct ledger *l, const struct slot *s, struct err *e)
+{
+    struct cnode *n = cnode_running();
+    uint8_t key[SLOT_KEY_BYTES];
+    int r = __real_ledger_apply(l, s, e);
+    if (r < 0 || n->dead || !n->t.agent || l != n->t.agent->ledger)
+        return r; /* a start, or a trial */
+    slot_key(s->number, key);
+    if (!disk_has(n, STORE_SLOTS, key, sizeof(key))) /* so no crash makes its ledger shorter */
+        cluster_fail(n->c, "%s applies slot %llu before it is durable", n->name,
+            (unsigned long long)s->number);
+    check_once(n, s);
+    check_holders(n, s);
+    return r;
+}

@@ -1,0 +1,67 @@
+/* Three nodes that all decide. Faults are in tests/sim/ledger_scenarios.c. */
+#include "agent/quorum.h"
+#include "agent_cluster.h"
+
+static void await_acceptors(void)
+{
+    assert_int_equal(count_at(does(2, "status", NULL), "ledger/acceptors"), 1);
+    pass(ACCEPTOR_STEADY_MS + 3000);
+    assert_int_equal(count_at(does(2, "status", NULL), "ledger/acceptors"), 3);
+}
+
+static void a_slot_larger_than_a_frame_is_decided(void **state)
+{
+    (void)state;
+    struct buf b = BUF_INIT;
+    await_acceptors();
+    buf_add_str(&b, "{'yes':true,'wait':false,'docs':[");
+    for (int i = 0; i < 2000; i++) /* 36 bytes of the slot each */
+        buf_printf(&b, "%s{'kind':'switch','name':'a-long-name%04d','nodes':'rack=none'}",
+            i ? "," : "", i);
+    buf_add_str(&b, "]}");
+    does(1, "change.apply", buf_cstr(&b));
+    buf_done(&b);
+    pass(400);
+    for (unsigned i = 0; i < NODES; i++)
+        assert_non_null(ledger_holder(c.node[i].t.agent->ledger, CLAIM_NAME, "a-long-name1999"));
+}
+
+/* The founder's key alone decided slot 1, and can sign another at any time. */
+static void another_past_stops_nobody(void **state)
+{
+    (void)state;
+    struct store_batch b = {0};
+    struct test_agent *founder = &c.node[0].t;
+    struct store *forged = store_copy(founder->store);
+    struct slot s = {.number = 1, .granted = true, .change = {{1}}};
+    slot_sign(&s, &founder->agent->is.self, &founder->agent->is.key);
+    batch_slot(&b, &s);
+    assert_int_equal(store_commit_wait(forged, &b, NULL), 0);
+    does(1, "change.apply", "{'docs':[{'kind':'switch','name':'before','nodes':'all'}]}");
+    await_acceptors();
+    test_agent_stop(founder);
+    founder->store_real->close(founder->store);
+    founder->store = forged;
+    forged->ops = &founder->store_ops;
+    node_start(&c.node[0]);
+    pass(10000);
+    does(1, "change.apply", "{'docs':[{'kind':'switch','name':'after','nodes':['n2','n3']}]}");
+    for (unsigned i = 0; i < NODES; i++) {
+        assert_int_equal(
+            ledger_holder(c.node[i].t.agent->ledger, CLAIM_NAME, "after") != NULL, i > 0);
+        assert_non_null(strstr(
+            text_at(does(i, "status", NULL), "ledger/reason/what"), "the ledger here is not"));
+    }
+    does(1, "node.remove", "{'name':'n1'}");
+    pass(1000);
+    assert_int_equal(count_at(does(2, "status", NULL), "nodes"), 2);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        THREE(a_slot_larger_than_a_frame_is_decided),
+        THREE(another_past_stops_nobody),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
