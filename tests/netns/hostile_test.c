@@ -481,6 +481,7 @@ static void test_removed_is_locked_out(void **state)
         fail_msg("%s: %s", answer_text(v, "error.what"), answer_text(v, "error.why"));
     json_decref(v);
     wire_listen(&wire, 1000);
+    time_ms began = clock_monotonic();
     wire_clear(&wire);
     v = daemon_ask(&n2, "change.apply",
         "{\"docs\": [{\"op\": \"set\", \"kind\": \"node\", \"name\": \"n1\", "
@@ -494,7 +495,8 @@ static void test_removed_is_locked_out(void **state)
         told += h->from.ip.b[3] == 1 && h->to.ip.b[3] == 2 && h->bytes.n > 0 &&
                 h->bytes.p[0] == PACKET_TRANSPORT;
     }
-    assert_in_range(told, 0, 3); /* that it is out, at most once a second */
+    /* That it is out, at most once a second. */
+    assert_in_range(told, 0, 1 + (clock_monotonic() - began) / 1000);
     last_change(&n1, last);
     assert_string_equal(last, change);
     v = daemon_ask(&n2, "object.show", "{\"kind\": \"node\", \"name\": \"n1\"}");
