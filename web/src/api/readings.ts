@@ -28,6 +28,7 @@ export interface Summary {
   nodes: NodeStatus[];
   troubles: Trouble[];
   troubles_more?: number;
+  ledger?: { reason?: Problem };
   layout: string;
   sets?: string[][];
   objects?: SummaryObject[];

@@ -59,6 +59,7 @@ export interface NodeStatus {
   rtt_ms?: number;
   at?: string;
   in_sync?: boolean;
+  decides?: boolean;
   version?: string;
   paused?: { until: string; by: string };
 }

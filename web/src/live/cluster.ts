@@ -2,7 +2,7 @@
 import { batch, computed, effect, signal, type Signal } from "@preact/signals";
 import { call, session } from "../api/client";
 import type { Drift, Guest, Inventory, Nic, Summary, Trouble } from "../api/readings";
-import type { AgentInfo, NodeStatus } from "../api/types";
+import type { AgentInfo, NodeStatus, Problem } from "../api/types";
 import { findingsOf } from "../model/findings";
 import { awayNodes, Health } from "../model/health";
 import { Network, placed, type Item } from "../model/network";
@@ -17,6 +17,8 @@ export const guests = signal<Guest[]>();
 export const repairs = signal<Drift[]>([]);
 /** How many troubles the agent left out of its summary. */
 export const troublesLeftOut = signal(0);
+/** Why no names, VNIs or removals are granted. */
+export const ledgerProblem = signal<Problem>();
 const troubles = signal<Trouble[]>([]);
 const away = signal<[string, string][]>([]);
 
@@ -69,6 +71,7 @@ async function refreshSummary(signal?: AbortSignal) {
     update(away, awayNodes(summary.nodes));
     nodes.value = summary.nodes;
     troublesLeftOut.value = summary.troubles_more ?? 0;
+    update(ledgerProblem, summary.ledger?.reason);
     objects.value = parts.objects;
     if (linked) network.value = linked;
   });

@@ -5,12 +5,13 @@ import { Action } from "../change/inputs";
 import { openEdit } from "../change/open";
 import { titleOf } from "../change/plan";
 import { textOf } from "../change/values";
-import { health, info, nodes } from "../live/cluster";
+import { health, info, ledgerProblem, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { age, clockTime, someOf, UNKNOWN } from "../model/format";
 import { nodeItem, type Item } from "../model/network";
 import { numberColumn, stateColumn, textColumn } from "../table/columns";
 import { List } from "../table/List";
+import { Callout } from "../ui/Callout";
 import { Tokens } from "./Tokens";
 
 const items = computed(() =>
@@ -60,11 +61,18 @@ export function Nodes() {
       4,
       fromStatus(({ self, version }) => (self ? info.value?.version : version)),
     ),
+    textColumn(
+      "Decides",
+      72,
+      4,
+      fromStatus(({ decides }) => (decides ? "yes" : "no")),
+    ),
     textColumn("Changes", 160, 1, fromStatus(changesOn)),
     textColumn("To look at", 110, 3, (item) => someOf(health.value.troublesOf(item).map(titleOf))),
   ];
   const aside = (
     <div class="stack">
+      <Callout problem={ledgerProblem.value} warning />
       <Tokens />
       <Action onClick={() => openEdit({ kind: "cluster", name: info.value!.cluster!.name })}>
         Cluster settings

@@ -4,6 +4,7 @@ import { Check, Text } from "../change/inputs";
 import { PlanView } from "../change/PlanView";
 import { ReviewDialog } from "../change/ReviewDialog";
 import type { Plan } from "../change/types";
+import { ledgerProblem, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
 
 interface Props {
@@ -79,15 +80,27 @@ export function Replace({ name }: Props) {
 
 export function Remove({ name }: Props) {
   const [all, setAll] = useState(false);
+  const [lost, setLost] = useState(false);
+  const silent = nodes.value
+    .filter((node) => node.decides && node.member !== "alive")
+    .map((node) => node.name);
+  const mayBeLost = ledgerProblem.value && silent.includes(name);
   return (
     <ReviewDialog
       {...removal(name)}
       title={`Remove node ${name}?`}
       verb="Remove"
       method="node.remove"
-      params={{ name, with_admitted: all }}
+      params={{ name, with_admitted: all, ...(mayBeLost && lost && { lost, also: silent }) }}
     >
       <Check label="And every node that it let in" value={all} onChange={setAll} />
+      {mayBeLost && (
+        <Check
+          label={`Give up ${silent.join(", ")} as lost, and decide without them`}
+          value={lost}
+          onChange={setLost}
+        />
+      )}
     </ReviewDialog>
   );
 }

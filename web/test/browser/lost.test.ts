@@ -1,0 +1,33 @@
+// Two of the three nodes that decide are lost, and the page of the third gives them up.
+import assert from "node:assert/strict";
+import { eventually } from "./harness/page";
+import { story } from "./harness/story";
+
+story(
+  "lost",
+  { nodes: 3 },
+  {
+    async "the last node goes on alone"({ user, lab, page }) {
+      const decide = (count: number) =>
+        eventually(async () => {
+          const list = await lab.karctl("n1", "node", "list", "-o", "json");
+          assert.equal(list.match(/"decides"/g)?.length, count);
+        });
+      await decide(3);
+      await lab.lab("kill", "n2");
+      await lab.lab("kill", "n3");
+      await eventually(() => lab.karctl("n1", "node", "remove", "n2", "n3", "--lost", "--dry-run"));
+      await user.open("Nodes");
+      await user.choose("n2", "Remove…");
+      await page.getByLabel("Give up n2, n3 as lost").check();
+      await user.fill({ "Type n2 to go on": "n2" });
+      await user.click("Remove");
+      await user.see("there will be two clusters");
+      await page.getByLabel("Override the refusal").check();
+      await user.inspect("lost");
+      await user.answer("Remove");
+      await decide(1);
+      await lab.karctl("n1", "switch", "create", "lan", "--node", "all");
+    },
+  },
+);
