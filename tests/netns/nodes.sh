@@ -113,13 +113,23 @@ nodes_lacking() {
         | $node + .] | join(", ")'
 }
 
+# Edits that wait for the ledger: their objects are active meanwhile, so status does not show them.
+nodes_undecided() {
+    local i
+    for ((i = 1; i <= nodes_n; i++)); do asked node $i conflicts -o json; done |
+        gojq -rs "$answers"'[answers[][0] | if . == null then "no answer" else .pending[]?.name + " undecided" end]
+        | join(", ")'
+}
+
 # Until nobody lacks anything. false after as many seconds as are given; who lacks what in nodes_lack.
 nodes_settle() { # seconds
-    local until=$((SECONDS + $1))
-    until none nodes_lacking; do
-        nodes_lack=${none_said:-nobody can tell}
-        [ $SECONDS -lt $until ] || return 1
-        sleep 0.2
+    local until=$((SECONDS + $1)) question
+    for question in nodes_undecided nodes_lacking; do
+        until none $question; do
+            nodes_lack=${none_said:-nobody can tell}
+            [ $SECONDS -lt $until ] || return 1
+            sleep 0.2
+        done
     done
     nodes_lack=""
 }
