@@ -2,7 +2,7 @@
  * kernel's own limit in the same run.
  *
  *   n1 ── eth1 ──┐        and the same again for ip and bridge: three namespaces on br1
- *   n2 ── eth1 ──┼── br0
+ *   n2 ── eth1 ──┼── a bridge
  *   n3 ── eth1 ──┘
  *
  *   mesh      an overlay over eth1 of all three: claims, a VXLAN device, a switch, two far ends
@@ -17,11 +17,12 @@
  *   cpu       what the three kards together used of the processor for one change
  *   disk      4 KiB written and synced between the changes
  *
- * A change with claims waits for six syncs one after the other, a tunnel for seven
- * (docs/performance.md). All namespaces of a machine share one kernel lock: whoever makes others
- * meanwhile is in the figures of both.
+ * `bench_apply KARCTL KARD` runs a second cluster of that other build, and makes every change on
+ * both, in alternating order. All namespaces of a machine share one kernel lock: whoever makes
+ * others meanwhile is in all figures.
  *
- * Exits with 1 when the p99 of the first three together is above 250 ms. */
+ * Exits with 1 when the p99 of the first three together is above 250 ms, or a median is above the
+ * other build's (a tunnel's: above 1.2 times that). */
 #include <errno.h>
 #include <fcntl.h>
 #include <net/if.h>
@@ -54,17 +55,24 @@ enum {
 enum sort { MESH, SWITCH, PORT, TUNNEL, SORTS };
 static const char *const sort_names[SORTS] = {"mesh", "switch", "port", "tunnel"};
 
-static const char *karctl = KARCTL, *kard = KARD;
 static char lab[] = "/tmp/kar-bench-apply-XXXXXX";
-static int wire_ns;                      /* where the bridges are */
-static int kard_ns[NODES], ip_ns[NODES]; /* descriptors */
-static pid_t kards[NODES];
+static int wire_ns;      /* where the bridges are */
+static int ip_ns[NODES]; /* descriptors */
 
-static struct times {
+struct times {
     int64_t kar[CHANGES + WARM_UP], ip[CHANGES + WARM_UP];
     size_t n;
     int64_t cpu; /* of the kards, together */
-} all, each[SORTS];
+};
+
+static struct build { /* and its cluster */
+    const char *name, *karctl, *kard;
+    int ns[NODES];
+    pid_t kards[NODES];
+    struct times all, each[SORTS];
+} builds[] = {{.name = "this", .karctl = KARCTL, .kard = KARD}, {.name = "other"}};
+static size_t builds_n = 1;
+static struct build *the; /* the one that commands go to */
 static int64_t disk_ns[CHANGES + TUNNELS];
 static size_t disk_n;
 
@@ -126,14 +134,14 @@ static void wire(const char *bridge, int ret_ns[NODES])
 
 static char *path_of(int i, const char *below)
 {
-    return mem_printf("%s/n%d%s", lab, i + 1, below);
+    return mem_printf("%s/%s-n%d%s", lab, the->name, i + 1, below);
 }
 
 /* What karctl says on node i goes to `lab`/out. Returns its exit code. */
 static int node_run(int i, const char *const *words)
 {
     char *socket = path_of(i, "/run/kard/kard.sock"), *out = mem_printf("%s/out", lab);
-    const char *argv[16] = {karctl, "--socket", socket};
+    const char *argv[16] = {the->karctl, "--socket", socket};
     int status;
     for (size_t n = 3; *words && n < ARRAY_LEN(argv) - 1; n++)
         argv[n] = *words++;
@@ -175,14 +183,14 @@ static void kard_start(int i)
     char *dir = path_of(i, "/etc/kard"), *config = path_of(i, "/etc/kard/kard.yaml");
     char *socket = path_of(i, "/run/kard/kard.sock");
     char *text = mem_printf("node: n%d\nlisten: [192.0.2.%d]\n", i + 1, i + 1);
-    const char *const argv[] = {kard, "--root", root, NULL};
+    const char *const argv[] = {the->kard, "--root", root, NULL};
     if (mkdir(root, 0755) < 0 || mkdir(etc, 0755) < 0 || mkdir(dir, 0755) < 0)
         die(dir);
     write_text(config, text);
-    into(kard_ns[i]);
-    kards[i] = spawn(argv);
+    into(the->ns[i]);
+    the->kards[i] = spawn(argv);
     into(wire_ns);
-    await_socket(kards[i], socket);
+    await_socket(the->kards[i], socket);
     free(root);
     free(etc);
     free(dir);
@@ -209,7 +217,8 @@ static bool node_is_settled(int i)
                             value_get_bool(l->v[k], "in_sync", false));
     }
     const struct value *acceptors = value_get(value_get(v, "ledger"), "acceptors");
-    bool all_decide = !acceptors || acceptors->n == NODES; /* an older kard names none */
+    bool all_decide = acceptors ? acceptors->n == NODES
+                                : the != builds; /* an older kard names none */
     value_free(v);
     free(text);
     return good == NODES && all_decide;
@@ -220,6 +229,7 @@ static void cluster_start(void)
     static const char *const init[] = {"init", "--node", "n1", NULL};
     static const char *const token[] = {"token", "create", NULL};
     static const char *const room[] = {"cluster", "set", "--switches-per-node-max", "4000", NULL};
+    wire(the->name, the->ns);
     for (int i = 0; i < NODES; i++)
         kard_start(i);
     node_must(0, init);
@@ -307,7 +317,7 @@ static void expect_active(enum sort s, size_t k)
         if (!touches(s, k, i))
             continue;
         touched++;
-        into(kard_ns[i]);
+        into(the->ns[i]);
         if (if_nametoindex(name) == 0) {
             fprintf(
                 stderr, "bench_apply: %s is not in the kernel of n%zu: %s\n", name, i + 1, text);
@@ -460,15 +470,16 @@ static int64_t kards_cpu_ns(void)
     for (int i = 0; i < NODES; i++) {
         clockid_t clock;
         struct timespec t;
-        if (clock_getcpuclockid(kards[i], &clock) != 0 || clock_gettime(clock, &t) < 0)
+        if (clock_getcpuclockid(the->kards[i], &clock) != 0 || clock_gettime(clock, &t) < 0)
             die("the time of a process");
         ns += (int64_t)t.tv_sec * 1000000000 + t.tv_nsec;
     }
     return ns;
 }
 
-static void times_add(struct times *t, int64_t kar, int64_t ip_)
+static void times_add(struct times *t, int64_t kar, int64_t cpu, int64_t ip_)
 {
+    t->cpu += cpu;
     t->kar[t->n] = kar;
     t->ip[t->n++] = ip_;
 }
@@ -484,18 +495,20 @@ static void tunnel_delete(size_t k)
 
 static void measure(enum sort s, size_t k, bool counts)
 {
-    int64_t cpu = kards_cpu_ns(), kar = kar_change(s, k);
-    cpu = kards_cpu_ns() - cpu;
     int64_t ip_ = ip_change(s, k);
-    if (s == TUNNEL)
-        tunnel_delete(k);
-    if (counts) {
+    if (counts)
         disk_sync();
-        each[s].cpu += cpu;
-        times_add(&each[s], kar, ip_);
-        all.cpu += s != TUNNEL ? cpu : 0;
-        if (s != TUNNEL)
-            times_add(&all, kar, ip_);
+    for (size_t i = 0; i < builds_n; i++) {
+        the = &builds[(k + i) % builds_n];
+        usleep(GAP_US);
+        int64_t cpu = kards_cpu_ns(), kar = kar_change(s, k);
+        cpu = kards_cpu_ns() - cpu;
+        if (s == TUNNEL)
+            tunnel_delete(k);
+        if (counts)
+            times_add(&the->each[s], kar, cpu, ip_);
+        if (counts && s != TUNNEL)
+            times_add(&the->all, kar, cpu, ip_);
     }
     usleep(GAP_US);
 }
@@ -511,23 +524,44 @@ static double show(const char *name, struct times *t)
     return p99;
 }
 
+/* Returns whether this build keeps its limits beside the other. */
+static bool compare(void)
+{
+    bool kept = true;
+    printf("%-18s %9s %9s %12s %6s\n", "the other build", "median", "cpu of 3", "this / other",
+        "limit");
+    for (enum sort s = 0; s < SORTS; s++) {
+        struct times *ours = &builds[0].each[s], *t = &builds[1].each[s];
+        double other = percentile_ms(t->kar, t->n, 50), limit = s == TUNNEL ? 1.2 : 1;
+        double ratio = percentile_ms(ours->kar, ours->n, 50) / other;
+        printf("%-18s %9.1f %9.1f %12.2f %6.1f %s\n", sort_names[s], other,
+            (double)t->cpu / 1e6 / (double)t->n, ratio, limit,
+            ratio <= limit ? "kept" : "EXCEEDED");
+        kept &= ratio <= limit;
+    }
+    return kept;
+}
+
 int main(int argc, char **argv)
 {
     const char *const remove[] = {"rm", "-rf", lab, NULL};
-    if (argc > 1)
-        karctl = argv[1];
-    if (argc > 2)
-        kard = argv[2];
+    if (argc == 3) {
+        builds[builds_n].karctl = argv[1];
+        builds[builds_n++].kard = argv[2];
+    } else if (argc != 1) {
+        fprintf(stderr, "usage: bench_apply [KARCTL KARD]\n");
+        return 2;
+    }
     if (!mkdtemp(lab))
         die(lab);
     enter_namespace();
     wire_ns = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
     if (wire_ns < 0)
         die("/proc/self/ns/net");
-    wire("br0", kard_ns);
     wire("br1", ip_ns);
-    cluster_start();
-    printf("bench/apply: karctl apply to active on %d nodes, ms\n", NODES);
+    for (the = builds; the < builds + builds_n; the++)
+        cluster_start();
+    printf("bench/apply: karctl apply to active on %d nodes that all decide, ms\n", NODES);
     printf("%-10s %7s %9s %9s %9s %9s %12s %9s %8s\n", "", "changes", "median", "p99", "max",
         "cpu of 3", "ip + bridge", "its p99", "ratio");
     for (size_t k = 0; k < WARM_UP + CHANGES; k++)
@@ -535,13 +569,15 @@ int main(int argc, char **argv)
     for (size_t k = 0; k < TUNNELS; k++)
         measure(TUNNEL, k, true);
     for (enum sort s = 0; s < SORTS; s++)
-        show(sort_names[s], &each[s]);
-    double p99 = show("first 3", &all);
+        show(sort_names[s], &builds[0].each[s]);
+    double p99 = show("first 3", &builds[0].all);
     printf("%-10s %7zu %9.1f %9.1f %9.1f\n", "disk", disk_n, percentile_ms(disk_ns, disk_n, 50),
         percentile_ms(disk_ns, disk_n, 99), percentile_ms(disk_ns, disk_n, 100));
     printf("limit: p99 %d ms: %s\n", CHANGE_MAX_MS, p99 <= CHANGE_MAX_MS ? "kept" : "EXCEEDED");
-    for (int i = 0; i < NODES; i++)
-        reap(kards[i]);
+    bool kept = builds_n == 1 || compare();
+    for (the = builds; the < builds + builds_n; the++)
+        for (int i = 0; i < NODES; i++)
+            reap(the->kards[i]);
     run(remove);
-    return p99 <= CHANGE_MAX_MS ? 0 : 1;
+    return kept && p99 <= CHANGE_MAX_MS ? 0 : 1;
 }
