@@ -56,6 +56,11 @@ static void err_copy(char *to, size_t size, const char *from)
     size_t n = 0;
     for (size_t bytes; from && *from; from += bytes) {
         char shown[12];
+        if ((unsigned char)*from < 0x80 && n + 1 < size) {
+            to[n++] = *from;
+            bytes = 1;
+            continue;
+        }
         bytes = utf8_char_bytes(from, strnlen(from, UTF8_BYTES_MAX));
         uint32_t c = bytes > 1 ? utf8_decode(from, bytes) : 0;
         bytes = bytes ? bytes : 1;

@@ -26,7 +26,7 @@ struct map_slot {
 
 #define SIP_ROTL(x, k) ((x) << (k) | (x) >> (64 - (k)))
 
-static void sip_round(uint64_t v[4])
+static inline void sip_round(uint64_t v[4])
 {
     v[0] += v[1];
     v[2] += v[3];

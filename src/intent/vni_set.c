@@ -15,23 +15,24 @@ struct vni_page {
 
 void vni_set_done(struct vni_set *s)
 {
-    for (size_t i = 0; s->pages && i < VNI_PAGES; i++)
+    for (size_t i = 0; i < s->pages_n; i++)
         free(s->pages[i]);
     free(s->pages);
-    s->pages = NULL;
+    *s = (struct vni_set){0};
 }
 
 void vni_set_copy(struct vni_set *dst, const struct vni_set *src)
 {
-    dst->pages = src->pages ? mem_dup(src->pages, VNI_PAGES * sizeof(*src->pages)) : NULL;
-    for (size_t i = 0; dst->pages && i < VNI_PAGES; i++)
+    dst->pages_n = src->pages_n;
+    dst->pages = src->pages ? mem_dup(src->pages, src->pages_n * sizeof(*src->pages)) : NULL;
+    for (size_t i = 0; dst->pages && i < dst->pages_n; i++)
         if (src->pages[i])
             dst->pages[i] = mem_dup(src->pages[i], sizeof(struct vni_page));
 }
 
 static struct vni_page *page_of(const struct vni_set *s, uint32_t vni)
 {
-    return s->pages && vni <= VNI_MAX ? s->pages[vni / VNI_PAGE] : NULL;
+    return vni / VNI_PAGE < s->pages_n ? s->pages[vni / VNI_PAGE] : NULL;
 }
 
 static uint64_t *word_of(struct vni_page *p, uint32_t vni)
@@ -54,8 +55,10 @@ void vni_set_take(struct vni_set *s, uint32_t vni)
 {
     if (vni > VNI_MAX || vni_set_has(s, vni))
         return;
-    if (!s->pages)
-        s->pages = mem_alloc(VNI_PAGES * sizeof(*s->pages));
+    if (vni / VNI_PAGE >= s->pages_n)
+        s->pages = mem_resize(s->pages, (vni / VNI_PAGE + 1) * sizeof(*s->pages));
+    while (vni / VNI_PAGE >= s->pages_n)
+        s->pages[s->pages_n++] = NULL;
     struct vni_page **p = &s->pages[vni / VNI_PAGE];
     if (!*p)
         *p = MEM_NEW(struct vni_page);
@@ -65,9 +68,9 @@ void vni_set_take(struct vni_set *s, uint32_t vni)
 
 uint32_t vni_set_next(const struct vni_set *s, uint32_t vni)
 {
-    while (s->pages && vni <= VNI_MAX && !vni_set_has(s, vni))
+    while (vni / VNI_PAGE < s->pages_n && !vni_set_has(s, vni))
         vni = page_of(s, vni) ? vni + 1 : (vni / VNI_PAGE + 1) * VNI_PAGE;
-    return s->pages && vni <= VNI_MAX ? vni : 0;
+    return vni / VNI_PAGE < s->pages_n ? vni : 0;
 }
 
 void vni_set_join(struct vni_set *s, const struct vni_set *other)

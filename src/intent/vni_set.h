@@ -5,10 +5,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { VNI_MAX = 0xffffff, VNI_PAGE = 4096, VNI_PAGES = (VNI_MAX + 1) / VNI_PAGE };
+enum { VNI_MAX = 0xffffff, VNI_PAGE = 4096 };
 
 struct vni_set {
-    struct vni_page **pages; /* VNI_PAGES of them, NULL until the first number is taken */
+    struct vni_page **pages; /* up to the highest that was ever used */
+    uint32_t pages_n;
 };
 
 void vni_set_done(struct vni_set *s);
