@@ -1,11 +1,22 @@
+# What cluster_crypto.c replaces.
+set(cluster_cheap crypto_sign_message crypto_verify crypto_dh crypto_dh_public)
+# With glibc's allocator the simulations take a third longer. Sanitizers bring their own.
+find_library(KAR_MIMALLOC mimalloc)
+if(KAR_MIMALLOC AND NOT KAR_SANITIZE)
+    set(sim_allocator ${KAR_MIMALLOC})
+endif()
+
 # The random model test (model.h) but for the ground that it stands on: the fake kernel here, the
 # real one in tests/netns.
 add_library(model STATIC gen.c gen_hand.c model_world.c model_check.c model_addrs.c model_run.c
     model_main.c export_check.c)
 target_include_directories(model PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(model PUBLIC agent)
-add_executable(sim_model_test model_test.c)
-target_link_libraries(sim_model_test PRIVATE model)
+add_executable(sim_model_test model_test.c cluster_crypto.c)
+target_link_libraries(sim_model_test PRIVATE model ${sim_allocator})
+foreach(f IN LISTS cluster_cheap)
+    target_link_options(sim_model_test PRIVATE -Wl,--wrap=${f})
+endforeach()
 add_test(NAME sim_model_test COMMAND sim_model_test)
 add_test(NAME sim_model_routes COMMAND sim_model_test --routes)
 add_test(NAME sim_model_broken COMMAND sim_model_test --broken)
@@ -18,11 +29,10 @@ add_library(cluster OBJECT cluster_net.c cluster_node.c cluster_life.c cluster_b
 target_link_libraries(cluster PUBLIC agent)
 set(cluster_wrapped member_refute intent_apply_as replay_take session_open ledger_apply
     hold_pair agent_stream_look agent_stream_forked published_compose)
-set(cluster_cheap crypto_verify crypto_dh crypto_dh_public)
 function(cluster_program name)
     cmake_parse_arguments(C "" "" "SOURCES;WRAP" ${ARGN})
     add_executable(${name} ${C_SOURCES})
-    target_link_libraries(${name} PRIVATE cluster)
+    target_link_libraries(${name} PRIVATE cluster ${sim_allocator})
     foreach(f IN LISTS cluster_wrapped C_WRAP)
         target_link_options(${name} PRIVATE -Wl,--wrap=${f})
     endforeach()

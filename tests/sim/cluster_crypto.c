@@ -1,36 +1,37 @@
 /* cluster_crypto.c: cheaper keys for thousands of lives, wrapped in by the linker.
  *
- * Signatures are Ed25519 as ever, but one that was verified by one agent of the process need not be
- * computed again for the next. X25519 becomes Diffie-Hellman in a small field, which agrees as
- * well and is no secret: nobody listens here. The stories run without this file. */
+ * A signature becomes a hash of the public key and the message: it fails for any other key, message
+ * or bit, but anybody could make it. X25519 becomes Diffie-Hellman in a small field, which agrees
+ * as well and is no secret. Nobody here exploits either. The stories run without this file. */
 #include <string.h>
 
 #include "base/crypto.h"
-#include "base/map.h"
 
-enum { VERIFIED_MAX = 200000 };
+static void sign(
+    const struct key_public *pub, const void *msg, size_t n, uint8_t ret[SIGNATURE_BYTES])
+{
+    const struct crypto_piece pieces[] = {{pub->b, sizeof(pub->b)}, {msg, n}};
+    crypto_digest_pieces(ret, SIGNATURE_BYTES, pieces, 2);
+}
 
-static struct map verified;
+void __wrap_crypto_sign_message(
+    const struct key_secret *sec, const void *msg, size_t n, uint8_t ret[SIGNATURE_BYTES]);
+void __wrap_crypto_sign_message(
+    const struct key_secret *sec, const void *msg, size_t n, uint8_t ret[SIGNATURE_BYTES])
+{
+    struct key_public pub;
+    crypto_key_public(sec, &pub);
+    sign(&pub, msg, n, ret);
+}
 
-bool __real_crypto_verify(
-    const struct key_public *pub, const void *msg, size_t n, const uint8_t sig[SIGNATURE_BYTES]);
 bool __wrap_crypto_verify(
     const struct key_public *pub, const void *msg, size_t n, const uint8_t sig[SIGNATURE_BYTES]);
 bool __wrap_crypto_verify(
     const struct key_public *pub, const void *msg, size_t n, const uint8_t sig[SIGNATURE_BYTES])
 {
-    uint8_t key[16];
-    const struct crypto_piece pieces[] = {
-        {pub->b, sizeof(pub->b)}, {sig, SIGNATURE_BYTES}, {msg, n}};
-    crypto_digest_pieces(key, sizeof(key), pieces, 3);
-    if (map_get(&verified, key, sizeof(key)) != NULL)
-        return true;
-    if (!__real_crypto_verify(pub, msg, n, sig))
-        return false;
-    if (verified.n == VERIFIED_MAX)
-        map_done(&verified);
-    map_set(&verified, key, sizeof(key), &verified);
-    return true;
+    uint8_t right[SIGNATURE_BYTES];
+    sign(pub, msg, n, right);
+    return memcmp(right, sig, sizeof(right)) == 0;
 }
 
 /* --- a group of 2^61 - 2 elements

@@ -159,7 +159,7 @@ static size_t node_addresses(
 
 /* Some come in the middle of the agent's work, as they do in kard (base/yield.h), where it is also
  * asked how it stands. */
-static void hear_between(struct cnode *n)
+static void hear_between(struct cnode *n, bool at_work)
 {
     struct agent_api *api = agent_api(n->t.agent);
     struct value *status = NULL;
@@ -169,7 +169,7 @@ static void hear_between(struct cnode *n)
     yield_serve_by(NULL);
     agent_datagram(n->t.agent, &n->between.from, bytes.p, bytes.n);
     agent_serve(n->t.agent);
-    if (api->status(api->ctx, &status, &e) == 0)
+    if (at_work && api->status(api->ctx, &status, &e) == 0)
         value_free(status);
     buf_done(&bytes);
 }
@@ -179,7 +179,7 @@ static void serve(void *ctx, int fd)
     struct cnode *n = ctx;
     (void)fd; /* no call of the simulated kernel takes time */
     if (n->between.after-- == 0)
-        hear_between(n);
+        hear_between(n, true);
 }
 
 static void on_datagram(void *ctx, const struct endpoint *from, const uint8_t *p, size_t n)
@@ -208,7 +208,7 @@ static int64_t on_work(void *ctx, int64_t now_us)
     cnode_enter(n);
     for (int slices = 0; agent_work(n->t.agent) || n->between.bytes.n > 0; slices++) {
         if (n->between.bytes.n > 0 && slices > 0)
-            hear_between(n);
+            hear_between(n, false);
         if (slices > 100000) {
             cluster_fail(n->c, "%s never comes to rest", n->name);
             return NET_NEVER;
