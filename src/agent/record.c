@@ -31,8 +31,7 @@ void batch_change(struct store_batch *b, const struct change *c)
     struct buf bytes = BUF_INIT;
     change_key(c, key);
     change_encode(c, &bytes);
-    store_put(b, STORE_CHANGES, key, sizeof(key), bytes.p, bytes.n);
-    buf_done(&bytes);
+    store_put_taken(b, STORE_CHANGES, key, sizeof(key), &bytes);
 }
 
 void slot_key(uint64_t number, uint8_t ret_key[SLOT_KEY_BYTES])

@@ -14,16 +14,15 @@
 
 enum { BUF_FIRST = 64 };
 
-/* Room for `more` bytes and a NUL behind them. */
-static void buf_reserve(struct buf *b, size_t more)
+void buf_reserve(struct buf *b, size_t more)
 {
     assert(more < SIZE_MAX / 4 - b->n);
     size_t want = b->n + more + 1;
     if (want <= b->cap)
         return;
-    size_t cap = b->cap ? b->cap : BUF_FIRST;
-    while (cap < want)
-        cap *= 2;
+    size_t cap = b->cap ? 2 * b->cap : BUF_FIRST;
+    if (cap < want)
+        cap = want;
     b->p = mem_resize(b->p, cap);
     b->cap = cap;
 }

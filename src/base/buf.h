@@ -15,6 +15,8 @@ struct buf {
 
 void buf_done(struct buf *b);  /* frees; b can be used again */
 void buf_clear(struct buf *b); /* n = 0, keeps the memory */
+/* Makes room for `more` bytes and a NUL behind them. */
+void buf_reserve(struct buf *b, size_t more);
 void buf_add(struct buf *b, const void *p, size_t n);
 void buf_add_byte(struct buf *b, uint8_t c);
 void buf_add_str(struct buf *b, const char *s); /* without the NUL */

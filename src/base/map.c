@@ -41,8 +41,9 @@ static inline void sip_round(uint64_t v[4])
 }
 
 /* SipHash-1-3 (Aumasson and Bernstein, 2012, with the rounds that hash tables use). */
-static uint64_t map_hash(uint64_t seed, const uint8_t *p, size_t n)
+uint64_t map_hash(uint64_t seed, const void *key, size_t n)
 {
+    const uint8_t *p = key;
     uint64_t k1 = seed ^ 0x9e3779b97f4a7c15u, m;
     uint64_t v[4] = {seed ^ 0x736f6d6570736575u, k1 ^ 0x646f72616e646f6du,
         seed ^ 0x6c7967656e657261u, k1 ^ 0x7465646279746573u};

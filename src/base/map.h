@@ -35,4 +35,7 @@ void *map_remove_str(struct map *m, const char *key);
 bool map_each(
     const struct map *m, size_t *cursor, const void **ret_key, size_t *ret_n, void **ret_value);
 
+/* The keyed hash, for tables that are too large for a copy of each key. */
+uint64_t map_hash(uint64_t seed, const void *key, size_t n);
+
 #endif

@@ -57,7 +57,7 @@ static int judge_change(struct replica *r, const struct record *rec, struct judg
         return -ERR_SYNTAX;
     if (!replica_origin(r, &c->origin, &origin))
         return -ERR_NODE_UNKNOWN;
-    if (change_verify(c, &origin.key, NULL) < 0)
+    if (!change_is_signed_by(c, &origin.key))
         return -ERR_SIGNATURE;
     ret->id = c->id;
     ret->prev = c->prev;

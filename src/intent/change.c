@@ -33,8 +33,8 @@ void change_free(struct change *c)
         object_free(c->ops[i].object);
         free(c->ops[i].bases);
         value_free(c->ops[i].confirm);
-        free(c->ops[i].raw);
     }
+    free(c->raws);
     free(c->ops);
     free(c->author);
     free(c->message);
@@ -131,10 +131,9 @@ static int change_check_text(const char *noun, const char *text, size_t max, str
     return 0;
 }
 
-/* Encodes the operations into raws (zeroed, ops_n of them): the caller's, also after an error. */
-static int change_freeze(const struct change *c, struct buf *raws, struct err *e)
+/* Appends the operations to raws, and notes where each ends. */
+static int change_freeze(const struct change *c, struct buf *raws, size_t *ends, struct err *e)
 {
-    size_t total = CHANGE_HEADER_MAX;
     int r = change_check_text("author", c->author, CHANGE_AUTHOR_MAX, e);
     if (r == 0)
         r = change_check_text("message", c->message, CHANGE_MESSAGE_MAX, e);
@@ -147,10 +146,11 @@ static int change_freeze(const struct change *c, struct buf *raws, struct err *e
     size_t values = 0;
     for (size_t i = 0; i < c->ops_n; i++) {
         yield();
-        r = change_op_encode(&c->ops[i], &raws[i], &values, e);
+        r = change_op_encode(&c->ops[i], raws, &values, e);
         if (r < 0)
             return r;
-        total += raws[i].n + CHANGE_OP_FRAME;
+        ends[i] = raws->n;
+        size_t total = CHANGE_HEADER_MAX + raws->n + (i + 1) * CHANGE_OP_FRAME;
         if (total > CHANGE_BYTES_MAX)
             return change_limit(e, "bytes and more", total, CHANGE_BYTES_MAX);
     }
@@ -166,21 +166,20 @@ static void change_signed_bytes(const struct change *c, struct buf *ret)
 
 int change_seal(struct change *c, const struct key_secret *key, struct err *e)
 {
-    struct buf *raws = mem_alloc((c->ops_n + 1) * sizeof(*raws));
-    int r = change_freeze(c, raws, e);
-    for (size_t i = 0; i < c->ops_n; i++) {
-        yield();
-        if (r == 0) {
-            struct op *op = &c->ops[i];
-            assert(!op->raw); /* sealed once */
-            op->raw_n = raws[i].n;
-            op->raw = mem_dup(raws[i].p, raws[i].n);
-        }
-        buf_done(&raws[i]);
+    struct buf raws = BUF_INIT;
+    size_t *ends = mem_alloc(c->ops_n * sizeof(*ends));
+    assert(!c->raws); /* sealed once */
+    int r = change_freeze(c, &raws, ends, e);
+    for (size_t i = 0, at = 0; r == 0 && i < c->ops_n; at = ends[i++]) {
+        c->ops[i].raw = raws.p + at;
+        c->ops[i].raw_n = ends[i] - at;
     }
-    free(raws);
-    if (r < 0)
+    free(ends);
+    if (r < 0) {
+        buf_done(&raws);
         return r;
+    }
+    c->raws = raws.p;
     change_root(c, c->root);
     change_derive(c);
     struct buf msg = BUF_INIT;
@@ -218,16 +217,18 @@ static bool change_is_whole(const struct change *c)
     return true;
 }
 
+bool change_is_signed_by(const struct change *c, const struct key_public *key)
+{
+    struct buf msg = BUF_INIT;
+    change_signed_bytes(c, &msg);
+    bool good = crypto_verify(key, msg.p, msg.n, c->signature);
+    buf_done(&msg);
+    return good;
+}
+
 int change_verify(const struct change *c, const struct key_public *key, struct err *e)
 {
-    bool good = change_is_whole(c);
-    if (good) {
-        struct buf msg = BUF_INIT;
-        change_signed_bytes(c, &msg);
-        good = crypto_verify(key, msg.p, msg.n, c->signature);
-        buf_done(&msg);
-    }
-    if (good)
+    if (change_is_whole(c) && change_is_signed_by(c, key))
         return 0;
     return err_set(e, ERR_SIGNATURE,
         what("change %.8s is not what its node signed", ID_TEXT(&c->id)),

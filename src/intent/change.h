@@ -39,11 +39,11 @@ enum op_claims { OP_CLAIMS_NOTHING, OP_CLAIMS_WAITS = 1, OP_CLAIMS_PROVISIONAL =
 
 struct op {
     enum op_type type;
+    enum op_claims claims;
     struct object *object; /* put: whole object; its id is zero when this operation creates it.
-                              delete: id, kind and name only, spec NULL */
+                              delete: id, kind and name only, spec NULL. Immutable once decoded */
     rev_id *bases;         /* the revisions that this edit knows and supersedes */
     size_t bases_n;
-    enum op_claims claims;
     struct value *confirm; /* owned; confirm_mark.h; NULL: none */
     rev_id rev;            /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */
     uint8_t *raw;          /* derived: the operation's bytes, what the leaf is made of */
@@ -62,6 +62,7 @@ struct change {
     char *message; /* may be empty */
     struct op *ops;
     size_t ops_n, ops_cap;
+    uint8_t *raws; /* the memory of every op.raw */
     uint8_t root[HASH_BYTES];
     uint8_t signature[SIGNATURE_BYTES];
 };
@@ -85,6 +86,8 @@ int change_seal(struct change *c, const struct key_secret *key, struct err *e)
     __attribute__((warn_unused_result));
 /* Root, ids and signature agree. Errors: ERR_SIGNATURE. */
 int change_verify(const struct change *c, const struct key_public *key, struct err *e);
+/* The signature alone: enough for a change that change_decode has just checked. */
+bool change_is_signed_by(const struct change *c, const struct key_public *key);
 
 /* The bytes that are stored and sent; appended to ret. Sealed or decoded changes only. */
 void change_encode(const struct change *c, struct buf *ret);

@@ -41,21 +41,6 @@ void change_header_encode(const struct change *c, struct buf *ret)
     pack_bin(ret, c->root, sizeof(c->root));
 }
 
-void change_encode(const struct change *c, struct buf *ret)
-{
-    struct buf header = BUF_INIT;
-    change_header_encode(c, &header);
-    pack_array(ret, 3);
-    pack_bin(ret, header.p, header.n);
-    pack_bin(ret, c->signature, sizeof(c->signature));
-    pack_array(ret, c->ops_n);
-    for (size_t i = 0; i < c->ops_n; i++) {
-        assert(c->ops[i].raw); /* sealed or decoded */
-        pack_bin(ret, c->ops[i].raw, c->ops[i].raw_n);
-    }
-    buf_done(&header);
-}
-
 /* As pack_bin and pack_array write them. */
 static size_t bin_length(size_t n)
 {
@@ -67,16 +52,38 @@ static size_t array_length(size_t n)
     return n < 16 ? 1 : n <= UINT16_MAX ? 3 : 5;
 }
 
+static size_t length_with(const struct change *c, size_t header_n)
+{
+    size_t n = array_length(3) + bin_length(header_n) + bin_length(sizeof(c->signature)) +
+               array_length(c->ops_n);
+    for (size_t i = 0; i < c->ops_n; i++)
+        n += bin_length(c->ops[i].raw_n);
+    return n;
+}
+
 size_t change_length(const struct change *c)
 {
     struct buf header = BUF_INIT;
     change_header_encode(c, &header);
-    size_t n = array_length(3) + bin_length(header.n) + bin_length(sizeof(c->signature)) +
-               array_length(c->ops_n);
-    for (size_t i = 0; i < c->ops_n; i++)
-        n += bin_length(c->ops[i].raw_n);
+    size_t n = length_with(c, header.n);
     buf_done(&header);
     return n;
+}
+
+void change_encode(const struct change *c, struct buf *ret)
+{
+    struct buf header = BUF_INIT;
+    change_header_encode(c, &header);
+    buf_reserve(ret, length_with(c, header.n));
+    pack_array(ret, 3);
+    pack_bin(ret, header.p, header.n);
+    pack_bin(ret, c->signature, sizeof(c->signature));
+    pack_array(ret, c->ops_n);
+    for (size_t i = 0; i < c->ops_n; i++) {
+        assert(c->ops[i].raw); /* sealed or decoded */
+        pack_bin(ret, c->ops[i].raw, c->ops[i].raw_n);
+    }
+    buf_done(&header);
 }
 
 static struct value *op_to_value(const struct op *op)
@@ -231,11 +238,8 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
         op->confirm = value_clone(value_get(v, "confirm"));
     if (op->type == OP_DELETE)
         return deleted_decode(object, &op->object, e);
-    const struct value *id = value_get(object, "id"), *source = value_get(object, "source");
+    const struct value *id = value_get(object, "id");
     r = object_from_value(object, &op->object, e);
-    if (r == 0 && value_is(source, VALUE_TEXT) && source->s_n <= SOURCE_MAX &&
-        utf8_printable(source->s, source->s_n))
-        op->object->source = mem_strdup(source->s);
     if (r == 0 && id && ID_IS_ZERO(&op->object->id))
         r = change_syntax(e, "an object has the id zero");
     return r;
@@ -254,10 +258,6 @@ static int op_decode(const uint8_t *p, size_t n, struct op *op, size_t *values, 
     else
         r = op_from_value(v, op, e);
     value_free(v);
-    if (r == 0) {
-        op->raw = mem_dup(p, n);
-        op->raw_n = n;
-    }
     return r;
 }
 
@@ -278,13 +278,16 @@ int change_op_encode(const struct op *op, struct buf *ret, size_t *values, struc
     object_free(back.object);
     free(back.bases);
     value_free(back.confirm);
-    free(back.raw);
     return r;
 }
 
 static int ops_decode(struct unpack *u, struct change *c, size_t ops_n, struct err *e)
 {
     size_t values = 0;
+    const uint8_t *first = u->p;
+    c->raws = mem_dup(u->p, u->n);
+    c->ops = mem_alloc(ops_n * sizeof(*c->ops));
+    c->ops_cap = ops_n;
     for (size_t i = 0; i < ops_n; i++) {
         yield();
         size_t n = 0;
@@ -294,6 +297,8 @@ static int ops_decode(struct unpack *u, struct change *c, size_t ops_n, struct e
         int r = op_decode(p, n, change_add(c), &values, e);
         if (r < 0)
             return r;
+        c->ops[i].raw = c->raws + (p - first);
+        c->ops[i].raw_n = n;
         if (c->ops[i].claims != c->ops[0].claims)
             return change_syntax(e, "some of its operations wait for the ledger, others do not");
     }

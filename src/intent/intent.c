@@ -25,37 +25,26 @@ enum { IDS_FIRST = 64, ITEMS_MAX = 1 << 28 };
 
 static void rev_drop(struct revision *r)
 {
-    struct rev *rev = (struct rev *)r;
-    if (--rev->refs > 0)
+    if (--r->refs > 0)
         return;
-    object_free(rev->pub.object);
-    free(rev);
-}
-
-static struct object *op_object_copy(const struct op *op)
-{
-    if (op->type == OP_PUT)
-        return object_clone(op->object);
-    struct object *o = MEM_NEW(struct object);
-    o->id = op->object->id;
-    o->kind = op->object->kind;
-    o->name = mem_strdup(op->object->name);
-    return o;
+    object_free(r->object);
+    free(r);
 }
 
 static struct revision *rev_new(const struct change *c, const struct op *op, enum standing standing)
 {
-    struct rev *r = MEM_NEW(struct rev);
-    r->refs = 1;
-    r->pub = (struct revision){.rev = op->rev,
+    struct revision *r = MEM_NEW(struct revision);
+    const struct object *o = op->object, gone = {.id = o->id, .kind = o->kind, .name = o->name};
+    *r = (struct revision){.rev = op->rev,
+        .refs = 1,
         .type = op->type,
-        .object = op_object_copy(op),
+        .object = object_share(op->type == OP_PUT ? o : &gone),
         .change = c->id,
         .origin = c->origin,
         .hlc = c->hlc,
         .standing = standing,
         .claims = op->claims};
-    return &r->pub;
+    return r;
 }
 
 /* A node that is removed is so whatever it said of itself meanwhile. */
@@ -210,24 +199,18 @@ static void ids_grow(struct intent *in)
         *ids_find(in, &in->items[i].pub.id) = (uint32_t)i + 1;
 }
 
-/* Items hold pointers into themselves: after the array has moved they are set anew. */
-static void items_moved(struct item *items, size_t n, const struct item *from)
-{
-    for (size_t i = 0; i < n; i++)
-        if ((uintptr_t)items[i].pub.revs == (uintptr_t)&from[i].one)
-            items[i].pub.revs = &items[i].one;
-}
-
+/* By a quarter, since this is the largest array there is. Items hold pointers into themselves,
+ * which are set anew. */
 static void items_grow(struct intent *in)
 {
-    size_t cap = in->cap ? in->cap * 2 : 8;
-    struct item *items = mem_alloc(cap * sizeof(*items));
-    if (in->n)
-        memcpy(items, in->items, in->n * sizeof(*items));
-    items_moved(items, in->n, in->items);
-    free(in->items);
-    in->items = items;
-    in->cap = cap;
+    for (size_t i = 0; i < in->n; i++)
+        if (in->items[i].pub.revs == &in->items[i].one)
+            in->items[i].pub.revs = NULL;
+    in->cap += in->cap / 4 + 16;
+    in->items = mem_resize(in->items, in->cap * sizeof(*in->items));
+    for (size_t i = 0; i < in->n; i++)
+        if (!in->items[i].pub.revs)
+            in->items[i].pub.revs = &in->items[i].one;
 }
 
 const struct item *intent_item(const struct intent *in, const object_id *id)
@@ -410,7 +393,7 @@ struct intent *intent_fork(const struct intent *in)
             it->pub.revs = &it->one;
         }
         for (size_t k = 0; k < held; k++)
-            ((struct rev *)it->pub.revs[k])->refs++;
+            it->pub.revs[k]->refs++;
     }
     id_set_copy(&f->superseded, &in->superseded);
     orders_copy(f, in);
@@ -429,7 +412,7 @@ static void part_add(struct intent *part, const struct item *from)
     item_reserve(it, held);
     for (size_t i = 0; i < held; i++) {
         it->pub.revs[i] = from->pub.revs[i];
-        ((struct rev *)it->pub.revs[i])->refs++;
+        it->pub.revs[i]->refs++;
     }
     it->pub.revs_n = from->pub.revs_n;
     it->strange_n = from->strange_n;

@@ -24,13 +24,14 @@ enum standing {
 
 struct revision {
     rev_id rev;
-    enum op_type type;
-    struct object *object; /* owned; for a delete its id, kind and name */
+    struct object *object; /* shared; for a delete its id, kind and name */
     change_id change;
     node_id origin;
     hlc hlc;
-    enum standing standing;
-    enum op_claims claims;
+    enum op_type type : 8;
+    enum standing standing : 8;
+    enum op_claims claims : 8;
+    uint32_t refs; /* forks share revisions */
 };
 
 struct entry { /* one object: its live revisions, the winner first, deletes behind all puts (but the

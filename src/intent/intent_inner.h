@@ -9,11 +9,6 @@
 #include "intent/intent.h"
 #include "intent/ledger.h"
 
-struct rev { /* a revision, shared between forks */
-    struct revision pub;
-    size_t refs;
-};
-
 /* How an object is found by name: as one that spans nodes; as the local one of a node; as any local
  * one; and a node also by its node id. */
 enum scope { SCOPE_SPAN, SCOPE_LOCAL, SCOPE_SOME_LOCAL, SCOPE_NODE_ID };

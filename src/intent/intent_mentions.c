@@ -3,7 +3,8 @@
  *
  * Made when it is first asked for; then it follows each change. Names compare in lower case. A
  * local object is listed under its node, so that a name which every host has ("vmbr0") finds those
- * of one. */
+ * of one. Only a keyed 64-bit hash of each name is kept: a collision would add one object to what
+ * is looked at around a change. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,12 +19,15 @@
 enum { KEY_TEXT = NODE_NAME_MAX + 1 + IFNAME_KEY }; /* node "/" name */
 
 struct mention {
+    uint64_t key;
     uint32_t place, next; /* next: its number, from 1 */
 };
 
 struct mentions {
     bool made;
-    struct map heads; /* node "/" name → number of the first mention */
+    uint64_t seed;
+    uint32_t *heads; /* of the chains, by the low bits of the key */
+    size_t heads_n;
     struct {
         struct mention *v;
         size_t n, cap;
@@ -111,13 +115,14 @@ struct filing {
     filing_fn fn;
 };
 
-static char *key_of(const char *node, const char *name, char ret_key[KEY_TEXT])
+static uint64_t key_of(const struct mentions *m, const char *node, const char *name)
 {
+    char text[KEY_TEXT];
     size_t n = strnlen(node, NODE_NAME_MAX);
-    memcpy(ret_key, node, n);
-    ret_key[n] = '/';
-    ifname_key(name, ret_key + n + 1);
-    return ret_key;
+    memcpy(text, node, n);
+    text[n] = '/';
+    ifname_key(name, text + n + 1);
+    return map_hash(m->seed, text, strlen(text));
 }
 
 static const char *filed_under(const struct object *o)
@@ -128,48 +133,59 @@ static const char *filed_under(const struct object *o)
 /* No node is called so. */
 #define ANYWHERE "*"
 
-static uint32_t head_of(const struct mentions *m, const char *key)
+static uint32_t *head_of(const struct mentions *m, uint64_t key)
 {
-    return (uint32_t)(uintptr_t)map_get_str(&m->heads, key);
+    return &m->heads[key & (m->heads_n - 1)];
+}
+
+static void chain(struct mentions *m, uint32_t number)
+{
+    uint32_t *head = head_of(m, m->all.v[number - 1].key);
+    m->all.v[number - 1].next = *head;
+    *head = number;
+}
+
+/* Only while no mention is unused. */
+static void heads_grow(struct mentions *m)
+{
+    free(m->heads);
+    m->heads_n = m->heads_n ? 2 * m->heads_n : 64;
+    m->heads = mem_alloc(m->heads_n * sizeof(*m->heads));
+    for (uint32_t number = 1; number <= m->all.n; number++)
+        chain(m, number);
 }
 
 static void file_under(const struct filing *f, const char *node, const char *name)
 {
     struct mentions *m = f->m;
-    char key[KEY_TEXT];
-    key_of(node, name, key);
-    struct mention x = {f->place, head_of(m, key)};
+    struct mention x = {.key = key_of(m, node, name), .place = f->place};
     uint32_t number = m->unused;
     if (number) {
         m->unused = m->all.v[number - 1].next;
         m->all.v[number - 1] = x;
     } else {
+        if (m->all.n == 2 * m->heads_n)
+            heads_grow(m);
         VEC_PUSH(&m->all, x);
         number = (uint32_t)m->all.n;
     }
-    map_set_str(&m->heads, key, (void *)(uintptr_t)number);
+    chain(m, number);
 }
 
 static void take_out(const struct filing *f, const char *node, const char *name)
 {
     struct mentions *m = f->m;
-    char key[KEY_TEXT];
-    uint32_t before = 0, number = head_of(m, key_of(node, name, key));
-    while (number && m->all.v[number - 1].place != f->place) {
-        before = number;
-        number = m->all.v[number - 1].next;
-    }
-    if (!number)
+    uint64_t key = key_of(m, node, name);
+    for (uint32_t *at = head_of(m, key); *at; at = &m->all.v[*at - 1].next) {
+        uint32_t number = *at;
+        struct mention *x = &m->all.v[number - 1];
+        if (x->key != key || x->place != f->place)
+            continue;
+        *at = x->next;
+        x->next = m->unused;
+        m->unused = number;
         return;
-    uint32_t next = m->all.v[number - 1].next;
-    if (before)
-        m->all.v[before - 1].next = next;
-    else if (next)
-        map_set_str(&m->heads, key, (void *)(uintptr_t)next);
-    else
-        map_remove_str(&m->heads, key);
-    m->all.v[number - 1].next = m->unused;
-    m->unused = number;
+    }
 }
 
 static void with_name(void *ctx, const char *name)
@@ -246,7 +262,7 @@ struct mentions *mentions_new(void)
 
 void mentions_free(struct mentions *m)
 {
-    map_done(&m->heads);
+    free(m->heads);
     free(m->all.v);
     free(m);
 }
@@ -254,7 +270,8 @@ void mentions_free(struct mentions *m)
 static void make(const struct intent *in)
 {
     in->mentions->made = true;
-    in->mentions->heads = MAP_INIT_SEEDED(in->seed);
+    in->mentions->seed = in->seed;
+    heads_grow(in->mentions);
     for (size_t i = 0; i < in->n; i++) {
         yield();
         if (item_object(&in->items[i]))
@@ -266,8 +283,10 @@ static void each_filed(const struct intent *in, const char *node, const char *un
     const char *name, mentioned_fn fn, void *ctx)
 {
     const struct mentions *m = in->mentions;
-    char key[KEY_TEXT];
-    for (uint32_t i = head_of(m, key_of(under, name, key)); i; i = m->all.v[i - 1].next) {
+    uint64_t key = key_of(m, under, name);
+    for (uint32_t i = *head_of(m, key); i; i = m->all.v[i - 1].next) {
+        if (m->all.v[i - 1].key != key)
+            continue;
         const struct object *o = item_object(&in->items[m->all.v[i - 1].place]);
         if (under[0] || intent_on_node(in, o, node))
             fn(ctx, o);
@@ -293,10 +312,7 @@ static void each_anywhere(const struct intent *in, const char *name, mentioned_f
 {
     if (!in->mentions->made)
         make(in);
-    const struct mentions *m = in->mentions;
-    char key[KEY_TEXT];
-    for (uint32_t i = head_of(m, key_of(ANYWHERE, name, key)); i; i = m->all.v[i - 1].next)
-        fn(ctx, item_object(&in->items[m->all.v[i - 1].place]));
+    each_filed(in, ANYWHERE, ANYWHERE, name, fn, ctx);
 }
 
 void mentions_each_ip(const struct intent *in, const char *ip, mentioned_fn fn, void *ctx)

@@ -100,7 +100,7 @@ static void nodes_follow(const struct intent *in, uint32_t place, const struct f
     for (size_t i = 0; i < NODE_ORDERS; i++) {
         struct node_order *on = &in->orders->on[i];
         bool now = on->order.valid && settled && o && intent_on_node(in, o, on->node);
-        order_follow(in, &on->order, place, true, now, piecewise && settled);
+        order_follow(in, &on->order, place, was->kind >= 0 || !settled, now, piecewise && settled);
     }
 }
 

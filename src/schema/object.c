@@ -238,7 +238,7 @@ int object_from_value(const struct value *v, struct object **ret_object, struct 
 {
     const char *kind = value_get_text(v, "kind"), *name = value_get_text(v, "name");
     const char *id = value_get_text(v, "id");
-    const struct value *spec = value_get(v, "spec");
+    struct value *spec = value_get(v, "spec"), *source = value_get(v, "source");
     struct nodes nodes;
     object_id oid = {{0}};
     if (!kind)
@@ -254,9 +254,13 @@ int object_from_value(const struct value *v, struct object **ret_object, struct 
         return record_refuse("its spec is not a map", e);
     if (nodes_parse(value_get(v, "nodes"), &nodes, NULL) < 0)
         return record_refuse("its nodes are not named", e);
-    struct object *o = MEM_NEW(struct object);
-    *o = (struct object){oid, k->kind, mem_strdup(name), nodes, value_clone(spec)};
-    *ret_object = o;
+    struct object o = {
+        .id = oid, .kind = k->kind, .name = (char *)name, .nodes = nodes, .spec = spec};
+    if (value_is(source, VALUE_TEXT) && source->s_n <= SOURCE_MAX &&
+        utf8_printable(source->s, source->s_n))
+        o.source = source->s;
+    *ret_object = object_share(&o);
+    nodes_done(&nodes);
     return 0;
 }
 
@@ -276,6 +280,10 @@ void object_free(struct object *o)
 {
     if (!o)
         return;
+    if (o->refs) {
+        object_release(o);
+        return;
+    }
     free(o->name);
     nodes_done(&o->nodes);
     value_free(o->spec);

@@ -28,6 +28,7 @@ struct nodes {
 struct object {
     object_id id; /* zero until the creating change is sealed */
     enum kind kind;
+    uint32_t refs; /* not 0: it is shared (object_share), and nothing in it may be edited */
     char *name;
     struct nodes nodes;
     struct value *spec; /* a map, normalised by schema_check; unknown fields kept */
@@ -60,10 +61,16 @@ struct value *object_end_nodes(const struct kind_info *kind, const struct value 
 /* {kind, name, id, nodes, spec}: what list, show and export print. */
 struct value *object_to_value(const struct object *o);
 /* Tolerant decoding of what a change carries (from a newer node, unknown fields kept).
- * Errors: ERR_SYNTAX, ERR_KIND_UNKNOWN. */
+ * The object is shared. Errors: ERR_SYNTAX, ERR_KIND_UNKNOWN. */
 int object_from_value(const struct value *v, struct object **ret_object, struct err *e);
+/* A copy that may be edited. */
 struct object *object_clone(const struct object *o);
+/* An immutable copy of a third of the size; of such a copy, another reference to it. */
+struct object *object_share(const struct object *o);
+/* Frees an object of either form. */
 void object_free(struct object *o);
+/* What object_free does with a shared one. */
+void object_release(struct object *o);
 
 /* Who a node object is: the hash of its key, and the key (NULL: not asked for). false: it is no
  * node, or has no key. */

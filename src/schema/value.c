@@ -144,14 +144,15 @@ struct value *value_clone(const struct value *v)
     return c;
 }
 
+/* The arrays have room for 4, 8, 16, … children: they can be full only at such a count. */
 static void value_reserve(struct value *v)
 {
-    if (v->n < v->cap)
+    if (v->n % 4 != 0 || (v->n & (v->n - 1)) != 0)
         return;
-    v->cap = v->cap ? v->cap * 2 : 4;
-    v->v = mem_resize(v->v, v->cap * sizeof(*v->v));
+    size_t room = v->n ? v->n * 2 : 4;
+    v->v = mem_resize(v->v, room * sizeof(*v->v));
     if (v->type == VALUE_MAP)
-        v->keys = mem_resize(v->keys, v->cap * sizeof(*v->keys));
+        v->keys = mem_resize(v->keys, room * sizeof(*v->keys));
 }
 
 struct value *value_add(struct value *list, struct value *child)

@@ -35,7 +35,7 @@ struct value {
         struct { /* VALUE_LIST and VALUE_MAP; keys is NULL in a list */
             struct value **v;
             char **keys;
-            size_t n, cap;
+            size_t n;
         };
     };
 };

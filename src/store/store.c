@@ -26,6 +26,16 @@ void store_put(struct store_batch *b, enum store_table t, const void *key, size_
     w->value_n = value_n;
 }
 
+void store_put_taken(
+    struct store_batch *b, enum store_table t, const void *key, size_t key_n, struct buf *value)
+{
+    assert(value->n > 0 && value->n <= STORE_VALUE_MAX);
+    struct store_write *w = batch_add(b, t, key, key_n);
+    w->value = value->p;
+    w->value_n = value->n;
+    *value = BUF_INIT;
+}
+
 void store_delete(struct store_batch *b, enum store_table t, const void *key, size_t key_n)
 {
     batch_add(b, t, key, key_n);

@@ -45,6 +45,9 @@ struct store_batch {
 /* Copies key (1..STORE_KEY_MAX bytes) and value (at most STORE_VALUE_MAX). */
 void store_put(struct store_batch *b, enum store_table t, const void *key, size_t key_n,
     const void *value, size_t value_n);
+/* The same without a copy of the value, which is not empty before and empty afterwards. */
+void store_put_taken(
+    struct store_batch *b, enum store_table t, const void *key, size_t key_n, struct buf *value);
 void store_delete(struct store_batch *b, enum store_table t, const void *key, size_t key_n);
 /* A store has format 1 until this key of STORE_META is put, whose one byte then stands in its
  * header: from that commit on an older kard refuses the file. */

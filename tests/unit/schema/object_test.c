@@ -334,6 +334,41 @@ static void a_record_gives_the_object_back(void **state)
     object_free(NULL);
 }
 
+/* More different values than the cache of interned ones has slots, and texts of every padding. */
+static struct value *varied_record(int i)
+{
+    char *text = mem_printf(
+        "{'kind':'port','name':'p%d','id':'%032x','nodes':%s,'spec':{'owner':'%.*s','vlan':%d,"
+        "'switch':'s%d','k%d':[null,true,false,'',[],{},{'a':-1}],'mac':{'n1':['x',1]}}}",
+        i, i, i % 2 ? "'rack=a'" : "['n1','n2']", i % 20, "abcdefghijklmnopqrst", i - 5, i / 2,
+        i / 3);
+    struct value *v = value_of(text);
+    free(text);
+    return v;
+}
+
+static void shared_objects_outlive_each_other(void **state)
+{
+    (void)state;
+    static struct object *objects[6000];
+    for (size_t i = 0; i < ARRAY_LEN(objects); i++) {
+        struct value *v = varied_record((int)i);
+        assert_int_equal(object_from_value(v, &objects[i], NULL), 0);
+        value_free(v);
+    }
+    assert_ptr_equal(objects[0]->spec->keys, objects[1]->spec->keys);
+    for (size_t i = 0; i < ARRAY_LEN(objects); i++) {
+        struct object *again = object_share(objects[i]);
+        assert_ptr_equal(again, objects[i]);
+        object_free(objects[i]);
+        struct value *was = varied_record((int)i), *is = object_to_value(again);
+        assert_true(value_equal(was, is));
+        value_free(was);
+        value_free(is);
+        object_free(again);
+    }
+}
+
 static void what_a_newer_node_wrote_is_kept(void **state)
 {
     (void)state;
@@ -419,6 +454,7 @@ int main(void)
         cmocka_unit_test(all_mistakes_of_a_document_come_at_once),
         cmocka_unit_test(a_record_gives_the_object_back),
         cmocka_unit_test(what_a_newer_node_wrote_is_kept),
+        cmocka_unit_test(shared_objects_outlive_each_other),
         cmocka_unit_test(records_refused),
         cmocka_unit_test(readers_know_nodes_and_defaults),
     };
