@@ -12,7 +12,10 @@ if [ "${tests:-0}" = 0 ]; then
     echo "FAILED  there is no test of the label $label in $KAR_BUILD"
     exit 1
 fi
-vm_up --mem 2G
+# Beside another VM, two emulated processors spend half their time spinning for each other.
+cpus=2
+[ "$label" != vm-native ] || cpus=1
+vm_up --mem 2G --cpus $cpus
 vm env "${only[@]}" ctest --test-dir "$KAR_BUILD" -j 2 -L "^$label\$" --timeout "${KAR_VM_TEST_S:-1200}" -V >"$vm_work/log" 2>&1
 code=$?
 grep -E '^[0-9]+: skipped ' "$vm_work/log" | sed 's/^[0-9]*: /  /'

@@ -12,7 +12,7 @@ check "the package's version is the agent's" "$(dpkg-deb -f "$deb" Version)" "$v
 depends=$(dpkg-deb -f "$deb" Depends | tr ',' '\n' | sed 's/[(|].*//' | tr -d ' ' | grep -v '^systemd')
 # shellcheck disable=SC2086
 "$lab_source/lab/debian" image "$vm_work/debian.ext4" $depends man-db || exit 1
-vm_up --root "$vm_work/debian.ext4" --nics 2
+vm_up --root "$vm_work/debian.ext4" --nics 2 --cpus 1
 # The host's own: systemd-networkd brings its interfaces up, as it would on a server.
 vm sh -c 'printf "[Match]\nName=eth*\n[Network]\nLinkLocalAddressing=no\n" >/etc/systemd/network/eth.network
     systemctl enable --now systemd-networkd' >"$vm_work/out" 2>&1 || cat "$vm_work/out"
