@@ -59,7 +59,8 @@ ip -n far addr add 10.7.1.2/24 dev hfa
 ip -n far addr add 10.7.2.2/24 dev ab
 nodes_join
 nodes_settle 30 || check "the cluster is at rest" "$nodes_lack" ""
-node 1 apply --yes -f "$LAB_DIR/net.yaml" >"$LAB_DIR/out" 2>&1
+# Not waited for: pp is meant to end degraded, and on a slow machine it is before the others are up.
+node 1 apply --yes --no-wait -f "$LAB_DIR/net.yaml" >"$LAB_DIR/out" 2>&1
 code=$?
 check "the bonds of both nodes ($(head -n 1 "$LAB_DIR/out"))" $code 0
 
