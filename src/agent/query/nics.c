@@ -57,8 +57,8 @@ static struct value *used_by(const struct agent *a, const struct netlink *l)
 {
     struct value *list = value_list();
     const struct object *o;
-    for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
-        if (!intent_on_node(a->intent, o, a->node) || !uses(a, o, l))
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));) {
+        if (!uses(a, o, l))
             continue;
         struct value *v = value_add(list, value_map());
         value_set_text(v, "kind", schema_kinds[o->kind].name);
@@ -71,9 +71,8 @@ static struct value *used_by(const struct agent *a, const struct netlink *l)
 static const struct object *settings_of(const struct agent *a, const struct netlink *l)
 {
     const struct object *o;
-    for (size_t i = 0; (o = intent_each(a->intent, KIND_NIC, &i));)
-        if (intent_on_node(a->intent, o, a->node) &&
-            netlink_is_named(l, intent_ifname(a->intent, a->node, o->name)))
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_NIC, &i));)
+        if (netlink_is_named(l, intent_ifname(a->intent, a->node, o->name)))
             return o;
     return NULL;
 }
