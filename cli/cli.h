@@ -37,6 +37,9 @@ int cli_run(struct cli *c, int argc, char *const *argv);
 int cli_build(struct cli *c, const struct invocation *in, struct request *ret);
 /* Connects and, where the request wants it, asks for the cluster's name. Returns an exit code. */
 int cli_connect(struct cli *c, struct request *r, struct client *ret);
+/* Both of these. Leaves nothing to free unless it returns EXIT_DONE. */
+int cli_open(
+    struct cli *c, const struct invocation *in, struct request *ret, struct client *ret_client);
 /* Prints the whole result in the format that was asked for. Returns the view's exit code. */
 int cli_print(struct cli *c, const struct view *v, struct value *result);
 /* Whether errors go out as JSON too. */

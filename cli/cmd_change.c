@@ -289,14 +289,10 @@ int run_change(struct cli *c, const struct invocation *in)
 {
     struct request r;
     struct client client;
-    int code = cli_build(c, in, &r);
+    int code = cli_open(c, in, &r, &client);
 
-    if (code == EXIT_DONE)
-        code = cli_connect(c, &r, &client);
-    if (code != EXIT_DONE) {
-        request_done(&r);
+    if (code != EXIT_DONE)
         return code;
-    }
     bool patterns = r.wants_unused || names_are_patterns(&r);
     if (r.wants_unused)
         code = names_of_unused(c, &client, &r);

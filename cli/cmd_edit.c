@@ -132,14 +132,10 @@ int run_edit(struct cli *c, const struct invocation *in)
     struct client client;
     struct answer a = {0};
     struct err e;
-    int code = cli_build(c, in, &r);
+    int code = cli_open(c, in, &r, &client);
 
-    if (code == EXIT_DONE)
-        code = cli_connect(c, &r, &client);
-    if (code != EXIT_DONE) {
-        request_done(&r);
+    if (code != EXIT_DONE)
         return code;
-    }
     struct value *show = value_clone(value_get(r.params, "docs")->v[0]);
     value_set(show, "op", NULL);
     if (client_call(&client, "object.show", show, CLIENT_WAIT_MS, &a, &e) < 0)

@@ -71,14 +71,10 @@ int run_web(struct cli *c, const struct invocation *in)
     struct client client;
     struct answer a;
     struct err e;
-    int code = cli_build(c, in, &r);
+    int code = cli_open(c, in, &r, &client);
 
-    if (code == EXIT_DONE)
-        code = cli_connect(c, &r, &client);
-    if (code != EXIT_DONE) {
-        request_done(&r);
+    if (code != EXIT_DONE)
         return code;
-    }
     value_set_text(r.params, "author", c->typed_by);
     if (client_call(&client, r.method, r.params, CLIENT_WAIT_MS, &a, &e) < 0)
         code = cli_fail(c, &e);

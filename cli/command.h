@@ -103,6 +103,7 @@ struct option {
     bool many;         /* may be given several times */
     const char *value; /* how help calls the value; NULL with OF_NOTHING */
     const char *help;
+    const char *longest; /* OF_LIFETIME: the most that the agent takes */
 };
 
 extern const struct option options[O_COUNT];

@@ -253,7 +253,7 @@ static int check_value(const struct parser *p, const struct option *o, const cha
         if (lifetime_parse(text, &ms) == 0 && ms >= 1000)
             return 0;
         return err_set(p->e, ERR_USAGE, what("--%s cannot be %s", o->name, text),
-            why("it is a length of time, up to 720h"), fix("--%s 24h or 30m", o->name));
+            why("it is a length of time"), fix("--%s 30m; from 1s to %s", o->name, o->longest));
     case OF_COLOR:
         return one_of(p, o, text, colors);
     case OF_FORMAT:

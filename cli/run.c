@@ -172,6 +172,18 @@ static int print_answer(struct cli *c, const struct invocation *in, const struct
     return code;
 }
 
+int cli_open(
+    struct cli *c, const struct invocation *in, struct request *ret, struct client *ret_client)
+{
+    int code = cli_build(c, in, ret);
+
+    if (code == EXIT_DONE)
+        code = cli_connect(c, ret, ret_client);
+    if (code != EXIT_DONE)
+        request_done(ret);
+    return code;
+}
+
 int run_read(struct cli *c, const struct invocation *in)
 {
     struct request r;
