@@ -5,10 +5,16 @@
 
 #include "base/mem.h"
 
-struct bucket {
-    time_ms at;     /* when it was looked at last */
-    uint64_t milli; /* thousandths of a token */
-};
+bool budget_take(struct budget *b, size_t n, unsigned per_s, unsigned burst, time_ms now)
+{
+    uint64_t passed = now > b->at ? (uint64_t)(now - b->at) : 0;
+    b->spent_milli = passed > b->spent_milli / per_s ? 0 : b->spent_milli - passed * per_s;
+    b->at = now;
+    if (b->spent_milli + (uint64_t)n * 1000 > (uint64_t)burst * 1000)
+        return false;
+    b->spent_milli += (uint64_t)n * 1000;
+    return true;
+}
 
 void buckets_done(struct buckets *b)
 {
@@ -22,8 +28,8 @@ static void evict(struct buckets *b)
     size_t n, oldest_n = 0;
     time_ms at = TIME_NEVER;
     for (size_t i = 0; map_each(&b->of, &i, &key, &n, &value);) {
-        if (((struct bucket *)value)->at < at) {
-            at = ((struct bucket *)value)->at;
+        if (((struct budget *)value)->at < at) {
+            at = ((struct budget *)value)->at;
             oldest = key;
             oldest_n = n;
         }
@@ -34,24 +40,14 @@ static void evict(struct buckets *b)
 
 bool buckets_take(struct buckets *b, const struct ip *from, time_ms now)
 {
-    const uint64_t full = (uint64_t)b->burst * 1000;
-    struct bucket *t = map_get(&b->of, from, ip_owner_bytes(from));
+    struct budget *t = map_get(&b->of, from, ip_owner_bytes(from));
     if (!t) {
         if (b->of.n >= BUCKETS_MAX)
             evict(b);
-        t = MEM_NEW(struct bucket);
-        *t = (struct bucket){.at = now, .milli = full};
+        t = MEM_NEW(struct budget);
         map_set(&b->of, from, ip_owner_bytes(from), t);
     }
-    uint64_t passed = now > t->at ? (uint64_t)(now - t->at) : 0;
-    t->milli = passed > full ? full : t->milli + passed * b->per_s; /* a token is 1000 ms/s */
-    if (t->milli > full)
-        t->milli = full;
-    t->at = now;
-    if (t->milli < 1000)
-        return false;
-    t->milli -= 1000;
-    return true;
+    return budget_take(t, 1, b->per_s, b->burst, now);
 }
 
 unsigned rate_count(struct rate *r, time_ms now)

@@ -3,8 +3,10 @@
  *
  *   KEY       origin (16) ‖ stream (8); origin and stream zero: the ledger
  *   CHANGE    flags (1) ‖ KEY ‖ seq (8) ‖ the change     flags: 1 its origin tells everybody itself
+ *                                                        2 by the tree; above it: the depth
  *   SLOT      the same; KEY is the ledger's
  *   ANNOUNCE  flags (1) ‖ KEY ‖ seq (8) ‖ its length (4)
+ *   RECEIPT   flags (1) ‖ KEY ‖ seq (8), as they came
  *   DIGEST    fingerprint (16) ‖ any number of (KEY ‖ seq (8))
  *   VECTOR    1 ‖ any number of (bucket (1) ‖ the first 8 bytes of its fingerprint), ascending
  *             2 ‖ n (2) ‖ n × (bucket (1) ‖ whole (1)) ‖ any number of entries, ascending
@@ -22,6 +24,8 @@
 
 enum {
     RECORD_TO_ALL = 1, /* flags of CHANGE, SLOT, ANNOUNCE */
+    RECORD_TREE = 2,
+    RECORD_DEPTH_SHIFT = 2,
     VECTOR_BUCKETS_ASK = 1,
     VECTOR_ENTRIES_ASK = 2,
     VECTOR_ENTRIES_TELL = 3,

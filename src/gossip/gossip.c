@@ -38,6 +38,34 @@ static bool peers_alive(void *ctx, const node_id *id)
     return m && (m->state == MEMBER_ALIVE || m->state == MEMBER_SUSPECT);
 }
 
+static enum member_state peers_state(void *ctx, const node_id *id)
+{
+    const struct gossip *g = ctx;
+    const struct member *m = members_get(g->members, id);
+    return m ? m->state : MEMBER_LEFT;
+}
+
+static struct roster peers_roster(void *ctx)
+{
+    struct gossip *g = ctx;
+    if (!g->roster.v)
+        g->roster = roster_read(&g->opt.view);
+    return g->roster;
+}
+
+static time_ms peers_rtt(void *ctx)
+{
+    const struct gossip *g = ctx;
+    return g->rtt;
+}
+
+static bool peers_hurry(void *ctx, const node_id *id)
+{
+    struct gossip *g = ctx;
+    session_hurry(g->sessions, id, g->now);
+    return !session_up(g->sessions, id, g->now);
+}
+
 /* What rides on probes. */
 static void summary(void *ctx, struct buf *ret)
 {
@@ -128,7 +156,8 @@ static void joins_make(struct gossip *g, struct peers peers, struct entropy entr
 struct gossip *gossip_new(const struct gossip_options *opt, time_ms now)
 {
     struct gossip *g = MEM_NEW(struct gossip);
-    struct peers peers = {g, peers_count, peers_draw, peers_alive};
+    struct peers peers = {
+        g, peers_count, peers_draw, peers_alive, peers_state, peers_roster, peers_rtt, peers_hurry};
     struct entropy entropy = {opt->random_ctx, opt->random};
     g->opt = *opt;
     g->replica_out.letters = &g->out;
@@ -172,6 +201,7 @@ void gossip_free(struct gossip *g)
     streams_done(&g->streams);
     gossip_peers_done(g);
     removal_done(g);
+    free(g->roster.v);
     outbox_done(&g->out);
     replica_out_done(&g->replica_out);
     member_news_done(&g->member_news);
@@ -197,6 +227,8 @@ static void members_changed(struct gossip *g, time_ms now, struct gossip_actions
         calls_forget(g->calls, &m.id, ret);
         gossip_peer_forget(g, &m.id);
     }
+    free(g->roster.v);
+    g->roster = (struct roster){0};
     sessions_members(g->sessions);
     members_set(g->members, now);
     replica_members(g->replica, now, &g->replica_out);
@@ -372,7 +404,7 @@ static void take_event(
         outbox_add(&g->out, &ev->node, MESSAGE_BALLOT, ev->number != 0, ev->bytes, ev->bytes_n);
         break;
     case GE_DECIDED:
-        replica_decided(g->replica, ev->slot, &g->replica_out);
+        replica_decided(g->replica, ev->slot, now, &g->replica_out);
         break;
     case GE_WANT:
         replica_want(g->replica, &ev->at, &ev->node, now, &g->replica_out);

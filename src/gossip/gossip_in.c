@@ -54,6 +54,16 @@ static void hand_on(enum gossip_action_type type, const node_id *from, const uin
     VEC_PUSH(ret, a);
 }
 
+/* Close to the median: one slow answer moves it by little. */
+static void rtt_take(struct gossip *g, const node_id *from)
+{
+    struct member_life life;
+    if (!members_life(g->members, from, &life) || life.rtt < 0)
+        return;
+    time_ms step = g->rtt / 4 + 1, off = life.rtt - g->rtt;
+    g->rtt += off > step ? step : off < -step ? -step : off;
+}
+
 static int member_message_take(struct gossip *g, const node_id *from, const struct message *m,
     time_ms now, struct gossip_actions *ret)
 {
@@ -61,6 +71,8 @@ static int member_message_take(struct gossip *g, const node_id *from, const stru
     const uint8_t *summary = NULL;
     size_t n = 0;
     int r = members_message(g->members, from, m, now, &g->out, &g->member_news, &summary, &n);
+    if (m->type == MESSAGE_ACK)
+        rtt_take(g, from);
     if (r == 0 && summary && n >= MARK_AT + MARK_BYTES)
         hand_on(GA_MARK, from, summary + MARK_AT, MARK_BYTES, ret);
     return r == 0 && summary ? summary_take(g, from, summary, n, now) : r;
@@ -82,6 +94,7 @@ static int message_take(struct gossip *g, const node_id *from, const struct mess
     case MESSAGE_VECTOR:
     case MESSAGE_PULL:
     case MESSAGE_BATCH:
+    case MESSAGE_RECEIPT:
         return replica_message(g->replica, from, m, now, &g->replica_out);
     case MESSAGE_FACT:
     case MESSAGE_FACT_DIGEST:

@@ -23,7 +23,7 @@ enum {
     REMOVAL_AGAIN_MS = 1000,     /* who is out is told so again after this, if it speaks */
 };
 
-/* What is kept of a member only for sending. */
+/* What is kept of a member while letters wait for it, or connections to it fail. */
 struct peer {
     node_id id;
     struct outbox wait; /* letters, oldest first */
@@ -36,9 +36,11 @@ struct peer {
 
 struct gossip {
     struct gossip_options opt;
-    time_ms now;         /* of the step under way */
-    bool clocked;        /* GE_CLOCK came: */
-    time_ms clock_ahead; /* our wall clock less `now` */
+    time_ms now;          /* of the step under way */
+    bool clocked;         /* GE_CLOCK came: */
+    time_ms clock_ahead;  /* our wall clock less `now` */
+    time_ms rtt;          /* typical of our probes */
+    struct roster roster; /* v NULL: read when it is needed */
     struct sessions *sessions;
     struct members *members;
     struct replica *replica;

@@ -219,6 +219,8 @@ void gossip_send(struct gossip *g, time_ms now, struct gossip_actions *ret)
             continue;
         p->listed = false;
         peer_send(g, p, now, ret);
+        if (p->wait.n == 0 && p->stream_fails == 0)
+            gossip_peer_forget(g, &g->ready.v[i]);
     }
     g->ready.n = 0;
     handshakes_send(g, ret);
@@ -233,7 +235,7 @@ void gossip_wait_tick(struct gossip *g, time_ms now)
         struct peer *p = v;
         if (p->wait.n > 0 && now >= p->wait_until) {
             g->stats.dropped_limit += p->wait.n;
-            wait_drop(g, p, p->wait.n);
+            gossip_peer_forget(g, &p->id);
         }
     }
 }

@@ -24,7 +24,8 @@ enum message_type {
     MESSAGE_DIGEST = 19,   /* the fingerprint */
     MESSAGE_VECTOR = 20,
     MESSAGE_PULL = 21,
-    MESSAGE_BATCH = 22, /* many changes, on a stream */
+    MESSAGE_BATCH = 22,   /* many changes, on a stream */
+    MESSAGE_RECEIPT = 23, /* tree.c */
     /* intent/ballot_message.h */
     MESSAGE_BALLOT = 24,
     /* fact.c */

@@ -1,13 +1,14 @@
 /* peers.h: whom the parts of the protocol may talk to: the living members, as member.c knows them.
  *
- * Questions only, so that a part can be tried alone. */
+ * Callbacks, so that a part can be tried alone. */
 #ifndef KAR_GOSSIP_PEERS_H
 #define KAR_GOSSIP_PEERS_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "base/id.h"
+#include "gossip/roster.h"
+#include "gossip/step.h"
 
 struct peers {
     void *ctx;
@@ -16,6 +17,13 @@ struct peers {
     /* Up to n different living members, drawn; never `not` (NULL: any). Returns how many. */
     size_t (*draw)(void *ctx, size_t n, const node_id * not, node_id *ret);
     bool (*alive)(void *ctx, const node_id *id);
+    enum member_state (*state)(void *ctx, const node_id *id);
+    /* Holds until the members change. */
+    struct roster (*roster)(void *ctx);
+    time_ms (*rtt)(void *ctx); /* a typical round trip */
+    /* An answer is overdue: a handshake under way is repeated. true: the letter still waits for it.
+     */
+    bool (*hurry)(void *ctx, const node_id *id);
 };
 
 /* Where a part takes its random numbers from. */

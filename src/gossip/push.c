@@ -1,14 +1,17 @@
 /* push.c: what was stored is told at once, and a little later what came lately.
  *
- * The origin tells everybody, or PUSH_FANOUT drawn members, each of whom tells PUSH_FORWARD more
- * when it has stored it (Karp et al. 2000: push reaches all but a fraction e^-fanout in log n
- * rounds, and pull the rest in few): the digests are that pull. */
+ * In a small cluster the origin tells everybody, and digests let those pull who missed it. A large
+ * one has the tree. Older versions do not know it, so what they push goes on as they expect: to
+ * PUSH_FORWARD drawn members, followed by digests (Karp et al. 2000). */
 #include "gossip/replica_inner.h"
 
-static enum message_type push_type(const struct record *rec)
+enum message_type push_encode(const struct record *rec, struct buf *ret)
 {
-    if (rec->n > PUSH_CHANGE_MAX)
+    if (rec->n > PUSH_CHANGE_MAX) {
+        announce_encode(ret, rec);
         return MESSAGE_ANNOUNCE;
+    }
+    record_encode(ret, rec);
     return stream_key_is_ledger(&rec->key) ? MESSAGE_SLOT : MESSAGE_CHANGE;
 }
 
@@ -20,24 +23,15 @@ static bool push_knows(const struct passing *p, const node_id *id)
     return false;
 }
 
-void push_send(
-    struct replica *r, struct record *rec, const struct passing *passing, struct replica_out *out)
+/* To up to `max` drawn members that are not known to have it. */
+static void push_send(struct replica *r, const struct record *rec, size_t max,
+    const struct passing *passing, struct replica_out *out)
 {
-    node_id to[PUSH_FANOUT + KNOWERS_MAX];
-    size_t count = r->opt.peers.count(r->opt.peers.ctx), max = PUSH_FORWARD, ask = max, sent = 0;
-    if (!passing) { /* our own */
-        max = ask = count <= PUSH_ALL_MAX ? PUSH_ALL_MAX : PUSH_FANOUT;
-        rec->flags = count <= PUSH_ALL_MAX ? RECORD_TO_ALL : 0;
-    } else {
-        ask += passing->knows_n;
-    }
+    node_id to[PUSH_ALL_MAX + KNOWERS_MAX];
+    size_t ask = max + (passing ? passing->knows_n : 0), sent = 0;
     size_t n = r->opt.peers.draw(r->opt.peers.ctx, ask, NULL, to);
     struct buf body = BUF_INIT;
-    enum message_type type = push_type(rec);
-    if (type == MESSAGE_ANNOUNCE)
-        announce_encode(&body, rec);
-    else
-        record_encode(&body, rec);
+    enum message_type type = push_encode(rec, &body);
     for (size_t i = 0; i < n && sent < max; i++) {
         if (push_knows(passing, &to[i]))
             continue;
@@ -45,6 +39,28 @@ void push_send(
         sent++;
     }
     buf_done(&body);
+}
+
+static bool push_is_few(const struct replica *r)
+{
+    return r->opt.peers.count(r->opt.peers.ctx) <= PUSH_ALL_MAX;
+}
+
+void push_own(struct replica *r, struct record *rec, time_ms now, struct replica_out *out)
+{
+    rec->flags = RECORD_TO_ALL;
+    if (push_is_few(r))
+        push_send(r, rec, PUSH_ALL_MAX, NULL, out);
+    else
+        tree_root(r, rec, now, out);
+}
+
+bool push_is_recent(const struct replica *r, const struct stream_key *key, time_ms now)
+{
+    for (size_t i = 0; i < r->recent_n; i++)
+        if (stream_key_cmp(&r->recent[i].key, key) == 0)
+            return now - r->recent[i].at <= RECENT_MS;
+    return false;
 }
 
 /* To the front of those that a digest names. */
@@ -70,10 +86,18 @@ void push_stored(struct replica *r, const struct stream_key *key, uint64_t seq,
     const struct passing *passing, const struct buf *bytes, time_ms now, struct replica_out *out)
 {
     struct record rec = {.key = *key, .seq = seq, .p = bytes->p, .n = bytes->n};
-    if (!passing || passing->forward)
-        push_send(r, &rec, passing, out);
+    if (passing)
+        tree_pass(r, &rec, now, out);
+    else
+        push_own(r, &rec, now, out);
     push_recent(r, key, now);
     r->stored_at = now;
+    bool forward = passing && passing->forward;
+    uint64_t by_tree = push_is_few(r) ? 0 : tree_last(r, key);
+    if (seq <= by_tree || (by_tree > 0 && !forward))
+        return;
+    if (forward)
+        push_send(r, &rec, PUSH_FORWARD, passing, out);
     if (r->digest_due == TIME_NEVER)
         push_digest_later(r, now);
     r->digest_rounds = DIGEST_ROUNDS;
@@ -94,7 +118,7 @@ void push_digest(struct replica *r, time_ms now, struct replica_out *out)
         stream_key_encode(&body, &s->key);
         bytes_add_u64(&body, stream_shown(s));
     }
-    bool few = r->opt.peers.count(r->opt.peers.ctx) <= PUSH_ALL_MAX;
+    bool few = push_is_few(r);
     size_t n = r->opt.peers.draw(r->opt.peers.ctx, few ? DIGEST_PEERS_FEW : DIGEST_PEERS, NULL, to);
     for (size_t i = 0; i < n; i++)
         replica_send(r, out, &to[i], MESSAGE_DIGEST, false, &body);
@@ -121,14 +145,5 @@ int push_digest_heard(struct replica *r, const node_id *from, const uint8_t *p, 
         return -ERR_SYNTAX;
     k->sum = sum;
     k->heard = true;
-    return 0;
-}
-
-int push_announce_heard(struct replica *r, const node_id *from, const uint8_t *p, size_t n)
-{
-    struct record rec;
-    if (!announce_decode(p, n, &rec))
-        return -ERR_SYNTAX;
-    pull_goal(r, &rec.key, rec.seq, from);
     return 0;
 }

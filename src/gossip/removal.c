@@ -20,10 +20,10 @@ struct told {
 
 /* --- the members, as sessions have them ------------------------------------------------------- */
 
-static bool session_member_each(void *ctx, size_t *cursor, struct member_record *ret)
+static bool session_member_get(void *ctx, const node_id *id, struct member_record *ret)
 {
     const struct gossip *g = ctx;
-    if (!g->opt.view.member_each(g->opt.view.ctx, cursor, ret))
+    if (!g->opt.view.member_get(g->opt.view.ctx, id, ret))
         return false;
     ret->removed = ret->removed && ret->introduced && ret->slot == 0;
     return true;
@@ -44,7 +44,7 @@ static int session_admission(void *ctx, unsigned n, struct buf *ret)
 void removal_view(struct gossip *g)
 {
     g->session_view = (struct gossip_view){.ctx = g,
-        .member_each = session_member_each,
+        .member_get = session_member_get,
         .token_secret = session_token_secret,
         .admission = session_admission};
 }

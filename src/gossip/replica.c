@@ -141,6 +141,7 @@ struct replica *replica_new(const struct replica_options *opt, time_ms now)
     r->parked = MAP_INIT_SEEDED(seed[2]);
     r->goals = MAP_INIT_SEEDED(seed[3]);
     r->pull_number = (uint32_t)seed[4]; /* answers to a former life are not taken for ours */
+    r->tree = (struct tree){.relays = MAP_INIT_SEEDED(seed[3]), .due = TIME_NEVER};
     r->digest_due = r->pull_at = TIME_NEVER;
     r->stored_at = r->wait_until = now;
     replica_load(r);
@@ -151,6 +152,7 @@ void replica_free(struct replica *r)
 {
     if (!r)
         return;
+    tree_done(&r->tree);
     take_done(r);
     pull_done(r);
     map_done_with(&r->known, free);
@@ -192,9 +194,16 @@ static int replica_dispatch(struct replica *r, const node_id *from, const struct
         if (!record_decode(msg->body, msg->n, &rec) ||
             stream_key_is_ledger(&rec.key) != (msg->type == MESSAGE_SLOT))
             return -ERR_SYNTAX;
+        tree_heard(r, from, &rec, now, out);
         return take_record(r, from, &rec, ARRIVAL_PUSHED, now, out);
     case MESSAGE_ANNOUNCE:
-        return push_announce_heard(r, from, msg->body, msg->n);
+        if (!announce_decode(msg->body, msg->n, &rec))
+            return -ERR_SYNTAX;
+        tree_heard(r, from, &rec, now, out);
+        pull_goal(r, &rec.key, rec.seq, from);
+        return 0;
+    case MESSAGE_RECEIPT:
+        return tree_receipt(r, from, msg->body, msg->n);
     case MESSAGE_DIGEST:
         return push_digest_heard(r, from, msg->body, msg->n);
     case MESSAGE_VECTOR:
@@ -419,12 +428,14 @@ void replica_tick(struct replica *r, time_ms now, struct replica_out *out)
 {
     if (now >= r->digest_due)
         push_digest(r, now, out);
+    tree_tick(r, now, out);
     pull_run(r, now, out);
 }
 
 time_ms replica_deadline(const struct replica *r)
 {
     time_ms due = pull_deadline(r);
+    due = r->tree.due < due ? r->tree.due : due;
     return r->digest_due < due ? r->digest_due : due;
 }
 

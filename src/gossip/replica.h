@@ -10,7 +10,7 @@
  *                            again                 forged          parked, and the gap is pulled
  *   the agent stores and applies the take -> replica_stored_* -> counted, sent on, answered for
  *
- * Rapid: the origin pushes to all (or to PUSH_FANOUT, each who stores it forwards), and a little
+ * Rapid: the origin pushes to all (among many along a tree, tree.h), and a little
  * later everybody tells a few what came lately (DIGEST), so that who missed it pulls at once. Sure:
  * the 16-byte fingerprint of the vector rides on every probe; where it differs, VECTOR finds out
  * what is missing and PULL fetches it in bounded pieces. Equal nodes exchange nothing else.
@@ -29,8 +29,7 @@ enum {
 
     /* Pushing. */
     PUSH_ALL_MAX = 16, /* up to so many living members the origin tells each itself */
-    PUSH_FANOUT = 16,  /* among more, how many the origin tells … */
-    PUSH_FORWARD = 5,  /* … and how many everybody who stored it first tells in turn */
+    PUSH_FORWARD = 5,  /* among more, a record that came without the tree goes on to so many */
     PUSH_CHANGE_MAX = GOSSIP_PLAIN_MAX - MESSAGE_HEAD - 33, /* longer ones are announced */
     DIGEST_MIN_MS = 15,   /* after storing something: that much later, drawn, … */
     DIGEST_MAX_MS = 30,   /* … what came lately is told … */
@@ -170,7 +169,8 @@ bool replica_is_barred(const struct replica *r, const struct change_place *at);
 void replica_want(struct replica *r, const struct change_place *at, const node_id *from,
     time_ms now, struct replica_out *out);
 /* GE_DECIDED. Does nothing unless the slot is the next one to be taken. */
-void replica_decided(struct replica *r, const struct slot *slot, struct replica_out *out);
+void replica_decided(
+    struct replica *r, const struct slot *slot, time_ms now, struct replica_out *out);
 
 /* GE_READ: takes the change over. */
 void replica_read(

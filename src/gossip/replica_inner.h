@@ -7,6 +7,7 @@
 #include "base/map.h"
 #include "gossip/exchange.h"
 #include "gossip/replica.h"
+#include "gossip/tree.h"
 
 enum { KNOWERS_MAX = 8, RECENT_MS = 2000 };
 
@@ -31,6 +32,7 @@ struct known {
     time_ms agreed_at;     /* TIME_NEVER: not since the start */
     time_ms compare_at, gap_ms;
     time_ms muted_until;
+    time_ms silent_until; /* it owes a receipt */
     unsigned strikes;
     size_t goals, parked_bytes; /* opened by what it said; of records that it sent */
     int64_t serve_bytes;        /* what may still be served at serve_at */
@@ -124,6 +126,7 @@ struct replica {
     bool pull_look;  /* something changed for pulls: look who can be asked */
     time_ms pull_at; /* when to look in any case */
     size_t agains;   /* members with `again` */
+    struct tree tree;
     struct recent recent[DIGEST_RECENT_MAX]; /* the latest first */
     size_t recent_n;
     unsigned digest_rounds; /* that are due */
@@ -198,12 +201,14 @@ void share_look_all(struct replica *r);
 /* Stored: sent on, and told of a little later. p is what it is passed on as. */
 void push_stored(struct replica *r, const struct stream_key *key, uint64_t seq,
     const struct passing *passing, const struct buf *bytes, time_ms now, struct replica_out *out);
-/* passing NULL: it is our own, and goes to all. */
-void push_send(
-    struct replica *r, struct record *rec, const struct passing *passing, struct replica_out *out);
+/* Broadcasts a record of our own. */
+void push_own(struct replica *r, struct record *rec, time_ms now, struct replica_out *out);
+/* Appends the body of CHANGE, SLOT or ANNOUNCE, and says which. */
+enum message_type push_encode(const struct record *rec, struct buf *ret);
+/* Whether something of the stream was stored within RECENT_MS. */
+bool push_is_recent(const struct replica *r, const struct stream_key *key, time_ms now);
 void push_digest(struct replica *r, time_ms now, struct replica_out *out);
 int push_digest_heard(struct replica *r, const node_id *from, const uint8_t *p, size_t n);
-int push_announce_heard(struct replica *r, const node_id *from, const uint8_t *p, size_t n);
 
 /* --- compare.c */
 /* Compares again with who had more to tell. */

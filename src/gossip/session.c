@@ -18,15 +18,15 @@ struct sessions *sessions_new(const struct session_options *opt)
     s->opt = *opt;
     sessions_random(s, &seed, sizeof(seed));
     s->peers = MAP_INIT_SEEDED(seed);
+    s->resting = MAP_INIT_SEEDED(seed);
     s->indices = MAP_INIT_SEEDED(seed);
     s->sources = (struct buckets){
         .of = MAP_INIT_SEEDED(seed), .per_s = SESSION_SOURCE_PER_S, .burst = SESSION_SOURCE_BURST};
-    s->out = mem_alloc(SESSION_OUT_MAX * sizeof(*s->out));
+    s->out = mem_resize(NULL, SESSION_OUT_MAX * sizeof(*s->out));
     s->due = TIME_NEVER;
     s->checker.secret_at = TIME_NEVER;
     crypto_dh_public(&s->opt.key, &self);
     cookie_keys_make(&opt->cluster, &self, &s->checker.keys);
-    sessions_members(s);
     return s;
 }
 
@@ -36,11 +36,13 @@ static void peer_wipe(struct sessions *s, struct session_peer *p)
     for (size_t i = 0; i < SESSION_KEYS_MAX; i++)
         keys_free(s, &p->keys[i]);
     p->cookie = (struct cookie){0};
+    p->queued = false;
     p->answer = p->asked = p->tried = TIME_NEVER;
 }
 
 static void peer_free(struct sessions *s, struct session_peer *p)
 {
+    map_remove(&s->peers, p->id.b, ID_BYTES);
     peer_wipe(s, p);
     crypto_wipe(p, sizeof(*p));
     free(p);
@@ -57,6 +59,7 @@ void sessions_free(struct sessions *s)
     while (sessions_outgoing(s, &packet))
         buf_done(&packet.bytes);
     map_done(&s->peers);
+    map_done_with(&s->resting, free);
     map_done(&s->indices);
     buckets_done(&s->sources);
     buf_done(&s->plain);
@@ -67,58 +70,89 @@ void sessions_free(struct sessions *s)
 
 /* --- members ---------------------------------------------------------------------------------- */
 
-struct session_peer *sessions_peer(const struct sessions *s, const node_id *id)
+static struct session_peer *peer_find(const struct sessions *s, const node_id *id)
 {
     return map_get(&s->peers, id->b, ID_BYTES);
 }
 
-static void member_take(struct sessions *s, const struct member_record *m)
+static bool member_get(const struct sessions *s, const node_id *id, struct member_record *ret)
 {
-    struct session_peer *p = sessions_peer(s, &m->id);
-    if (!p) {
-        if (s->peers.n >= GOSSIP_MEMBERS_MAX)
-            return;
-        p = MEM_NEW(struct session_peer);
-        p->id = m->id;
-        peer_wipe(s, p);
-        map_set(&s->peers, p->id.b, ID_BYTES, p);
-    } else if (memcmp(p->key.b, m->session.b, DH_BYTES) != 0 || (m->removed && !p->removed)) {
-        peer_wipe(s, p);
-        p->called = false;
-    }
-    p->seen = true;
+    return s->opt.view->member_get(s->opt.view->ctx, id, ret);
+}
+
+static void peer_reset(struct sessions *s, struct session_peer *p, const struct member_record *m)
+{
+    peer_wipe(s, p);
+    p->called = false;
     p->removed = m->removed;
     p->key = m->session;
     cookie_keys_make(&s->opt.cluster, &p->key, &p->address);
 }
 
+struct session_peer *sessions_peer(struct sessions *s, const node_id *id)
+{
+    struct session_peer *p = peer_find(s, id);
+    struct member_record m;
+    if (p || s->peers.n >= GOSSIP_MEMBERS_MAX || ID_EQ(id, &s->opt.self) || !member_get(s, id, &m))
+        return p;
+    p = MEM_NEW(struct session_peer);
+    p->id = *id;
+    p->due = TIME_NEVER;
+    peer_reset(s, p, &m);
+    map_set(&s->peers, id->b, ID_BYTES, p);
+    uint8_t *later = map_remove(&s->resting, id->b, ID_BYTES);
+    p->called = later != NULL;
+    if (later)
+        memcpy(p->later, later, sizeof(p->later));
+    free(later);
+    return p;
+}
+
+/* Keeps only what makes its recorded initiations worthless. */
+static void peer_rest(struct sessions *s, struct session_peer *p)
+{
+    if (p->called)
+        map_set(&s->resting, p->id.b, ID_BYTES, mem_dup(p->later, sizeof(p->later)));
+    peer_free(s, p);
+}
+
 void sessions_members(struct sessions *s)
 {
     struct member_record m;
+    const void *id;
     void *value;
-    for (size_t i = 0; s->opt.view->member_each(s->opt.view->ctx, &i, &m);)
-        if (!ID_EQ(&m.id, &s->opt.self))
-            member_take(s, &m);
     for (size_t i = 0; map_each(&s->peers, &i, NULL, NULL, &value);) {
         struct session_peer *p = value;
-        if (!p->seen) {
-            map_remove(&s->peers, p->id.b, ID_BYTES);
+        if (!member_get(s, &p->id, &m))
             peer_free(s, p);
-        } else {
-            p->seen = false;
-        }
+        else if (memcmp(p->key.b, m.session.b, DH_BYTES) != 0 || (m.removed && !p->removed))
+            peer_reset(s, p, &m);
+        else
+            p->removed = m.removed;
     }
+    for (size_t i = 0; map_each(&s->resting, &i, &id, NULL, NULL);)
+        if (!member_get(s, id, &m))
+            free(map_remove(&s->resting, id, ID_BYTES));
 }
 
 bool session_up(const struct sessions *s, const node_id *peer, time_ms now)
 {
-    const struct session_peer *p = sessions_peer(s, peer);
+    const struct session_peer *p = peer_find(s, peer);
     return p && keys_current(s, p, now);
+}
+
+void session_hurry(struct sessions *s, const node_id *peer, time_ms now)
+{
+    struct session_peer *p = peer_find(s, peer);
+    if (!p || !p->open || p->tried == now || p->hurries == SESSION_HURRIES_MAX)
+        return;
+    p->hurries++;
+    initiation_send(s, p, now);
 }
 
 void session_drop(struct sessions *s, const node_id *peer)
 {
-    struct session_peer *p = sessions_peer(s, peer);
+    struct session_peer *p = peer_find(s, peer);
     if (p)
         peer_wipe(s, p);
 }
@@ -140,8 +174,10 @@ uint32_t sessions_index(struct sessions *s, struct session_peer *p)
     return index;
 }
 
-void sessions_due(struct sessions *s, time_ms at)
+void sessions_due(struct sessions *s, struct session_peer *p, time_ms at)
 {
+    if (at < p->due)
+        p->due = at;
     if (at < s->due)
         s->due = at;
 }
@@ -170,7 +206,8 @@ bool sessions_outgoing(struct sessions *s, struct session_packet *ret)
     *ret = s->out[s->out_at];
     s->out[s->out_at].bytes = BUF_INIT;
     s->out_at = (s->out_at + 1) % SESSION_OUT_MAX;
-    s->out_n--;
+    if (--s->out_n == 0)
+        s->out_at = 0; /* most of the ring is never touched */
     return true;
 }
 
@@ -265,12 +302,12 @@ static int transport_open(struct sessions *s, const struct endpoint *from, const
     bool was_up = keys_current(s, peer, now) != NULL;
     if (!k->confirmed) {
         k->confirmed = true;
-        sessions_due(s, k->born + SESSION_REJECT_MS);
+        sessions_due(s, peer, k->born + SESSION_REJECT_MS);
     }
     peer->asked = TIME_NEVER;
     if (s->plain.n > 0 && peer->answer == TIME_NEVER) {
         peer->answer = now + SESSION_KEEPALIVE_MS;
-        sessions_due(s, peer->answer);
+        sessions_due(s, peer, peer->answer);
     }
     *ret = (struct session_in){.peer = peer->id,
         .packet = true,
@@ -334,9 +371,15 @@ void sessions_tick(struct sessions *s, time_ms now)
     s->due = TIME_NEVER;
     for (size_t i = 0; map_each(&s->peers, &i, NULL, NULL, &value);) {
         struct session_peer *p = value;
-        sessions_due(s, keys_age(s, p, now));
-        sessions_due(s, initiation_age(s, p, now));
-        sessions_due(s, keepalive_age(s, p, now));
+        if (p->due <= now) {
+            p->due = TIME_NEVER;
+            sessions_due(s, p, keys_age(s, p, now));
+            sessions_due(s, p, initiation_age(s, p, now));
+            sessions_due(s, p, keepalive_age(s, p, now));
+        }
+        sessions_due(s, p, p->due);
+        if (p->due == TIME_NEVER && (p->tried == TIME_NEVER || now - p->tried >= SESSION_RETRY_MS))
+            peer_rest(s, p);
     }
 }
 

@@ -49,12 +49,13 @@ enum {
     SESSION_RETRY_MS = 500, /* an unanswered initiation is sent again; doubled … */
     SESSION_RETRY_MAX_MS = 2000, /* … up to this; each session_seal may send it after the first */
     SESSION_WANTED_MS = 6000,    /* … for so long after the last session_seal */
-    SESSION_CROSS_MS = 5000,     /* keys made within this of one another were made at once */
-    SESSION_CONFIRM_MS = 15000,  /* keys that the initiator never used are wiped */
-    SESSION_KEEPALIVE_MS = 3000, /* heard, and nothing to say for so long: an empty packet */
-    SESSION_SILENT_MS = 8000,    /* said, and nothing heard for so long: begin a handshake */
-    SESSION_LOAD_PER_S = 200,    /* handshakes a second beyond which cookies are asked for */
-    SESSION_UNKNOWN_PER_S = 100, /* UNKNOWN packets that we send a second */
+    SESSION_HURRIES_MAX = 5,
+    SESSION_CROSS_MS = 5000,      /* keys made within this of one another were made at once */
+    SESSION_CONFIRM_MS = 15000,   /* keys that the initiator never used are wiped */
+    SESSION_KEEPALIVE_MS = 3000,  /* heard, and nothing to say for so long: an empty packet */
+    SESSION_SILENT_MS = 8000,     /* said, and nothing heard for so long: begin a handshake */
+    SESSION_LOAD_PER_S = 200,     /* handshakes a second beyond which cookies are asked for */
+    SESSION_UNKNOWN_PER_S = 100,  /* UNKNOWN packets that we send a second */
     SESSION_STRANGERS_PER_S = 20, /* strangers' calls that are answered, of all together */
     SESSION_SHOW_MAX = 16,        /* changes shown at once; the next ones as if unanswered */
     SESSION_SOURCE_PER_S = 20,    /* under load: handshakes of one proven address … */
@@ -64,6 +65,16 @@ enum {
     SESSION_PLAIN_MAX = GOSSIP_FRAME_MAX - PACKET_TRANSPORT_MORE,
 };
 
+/* A handshake costs each side about 0.3 ms of processor time. These rates, of all members together,
+ * leave half of a core to the sessions that exist when thousands of nodes start at once. */
+enum {
+    SESSION_BEGIN_PER_S = 500, /* ours; the others wait for their turn */
+    SESSION_BEGIN_BURST = 256,
+    SESSION_BEGIN_WAIT_MS = 20,
+    SESSION_ANSWER_PER_S = 1000, /* theirs, under load; the others are dropped */
+    SESSION_ANSWER_BURST = 256,
+};
+
 struct sessions;
 
 struct session_options {
@@ -71,7 +82,7 @@ struct session_options {
     cluster_id cluster;             /* the prologue: two clusters never agree on keys */
     uint32_t epoch;                 /* of this start */
     struct dh_secret key;           /* X25519; copied, wiped by sessions_free */
-    const struct gossip_view *view; /* member_each; outlives the sessions */
+    const struct gossip_view *view; /* member_get; outlives the sessions */
     void *random_ctx;
     void (*random)(void *ctx, void *p, size_t n);
     /* A change that a stranger shows as the one that let it in, or let in who did. 0: so it is, and
@@ -127,6 +138,8 @@ time_ms sessions_deadline(const struct sessions *s);
 
 /* Whether there is a session to send by. */
 bool session_up(const struct sessions *s, const node_id *peer, time_ms now);
+/* Sends an unanswered initiation again now, up to SESSION_HURRIES_MAX times between two retries. */
+void session_hurry(struct sessions *s, const node_id *peer, time_ms now);
 /* Wipes all that there is with a peer. */
 void session_drop(struct sessions *s, const node_id *peer);
 

@@ -87,16 +87,22 @@ void initiation_schedule(struct sessions *s, struct session_peer *p, time_ms now
 {
     p->retry = now + p->retry_ms;
     p->hurried = false;
-    sessions_due(s, p->retry);
+    p->hurries = 0;
+    sessions_due(s, p, p->retry);
 }
 
-void initiation_want(struct sessions *s, struct session_peer *p, time_ms now)
+static void initiation_try(struct sessions *s, struct session_peer *p, time_ms now)
 {
-    p->wanted = now;
     if (p->tried != TIME_NEVER && now - p->tried < SESSION_RETRY_MS)
         return;
     if (p->open && now - p->open->made >= SESSION_REKEY_MS)
         initiation_free(s, p); /* an ephemeral key is not kept for ever */
+    p->queued = !p->open &&
+                !budget_take(&s->begun, 1, SESSION_BEGIN_PER_S, SESSION_BEGIN_BURST, now);
+    if (p->queued) {
+        sessions_due(s, p, now + SESSION_BEGIN_WAIT_MS);
+        return;
+    }
     if (!p->open) {
         p->tried = now;
         p->shown = 0;
@@ -108,8 +114,16 @@ void initiation_want(struct sessions *s, struct session_peer *p, time_ms now)
     initiation_schedule(s, p, now);
 }
 
+void initiation_want(struct sessions *s, struct session_peer *p, time_ms now)
+{
+    p->wanted = now;
+    initiation_try(s, p, now);
+}
+
 time_ms initiation_age(struct sessions *s, struct session_peer *p, time_ms now)
 {
+    if (p->queued && now - p->wanted < SESSION_WANTED_MS)
+        initiation_try(s, p, now);
     if (!p->open)
         return TIME_NEVER;
     if (now - p->open->made >= SESSION_REKEY_MS) {
@@ -157,7 +171,9 @@ static int handshake_admit(struct sessions *s, const struct endpoint *from, cons
         cookie_send(s, from, p, n, now);
         return -ERR_LIMIT;
     }
-    return buckets_take(&s->sources, &from->ip, now) ? 0 : -ERR_LIMIT;
+    bool allowed = buckets_take(&s->sources, &from->ip, now) &&
+                   budget_take(&s->answered, 1, SESSION_ANSWER_PER_S, SESSION_ANSWER_BURST, now);
+    return allowed ? 0 : -ERR_LIMIT;
 }
 
 static void response_send(struct sessions *s, struct session_peer *p, const struct endpoint *from,

@@ -56,8 +56,10 @@ struct initiation {
 /* What there is with one member: at most SESSION_KEYS_MAX keys and one initiation. */
 struct session_peer {
     node_id id;
+    time_ms due; /* not later than what is due first; TIME_NEVER: it has no keys or handshake */
     struct dh_public key;
-    bool removed, seen; /* seen: sessions_members's mark */
+    bool removed;
+    bool queued; /* a handshake is wanted, and waits for SESSION_BEGIN_PER_S */
     struct cookie_keys address;
     struct cookie cookie;
     struct keys *keys[SESSION_KEYS_MAX];
@@ -67,6 +69,7 @@ struct session_peer {
     time_ms retry_ms;  /* the present backoff */
     time_ms tried;     /* `open` was sent; TIME_NEVER: not yet */
     bool hurried;      /* a cookie made it be sent before `retry` */
+    unsigned hurries;  /* how often session_hurry did */
     unsigned show;     /* `open` has the admission of this number, from 1; 0: none is shown */
     unsigned shown;    /* so many at once, since the first */
     time_ms answer;    /* a keepalive is due */
@@ -79,11 +82,13 @@ struct sessions {
     struct session_options opt;
     struct dh_public key;
     uint64_t count;     /* of initiations of this start */
-    struct map peers;   /* node_id → struct session_peer * */
+    struct map peers;   /* node_id → struct session_peer *, while it has keys or a handshake */
+    struct map resting; /* node_id → its `later`, when it has called and is not among those */
     struct map indices; /* index → struct session_peer * that has it */
     struct cookie_checker checker;
     struct rate load, unknown_in, unknown_out, strangers;
     struct buckets sources;
+    struct budget begun, answered;
     struct session_packet *out; /* a ring */
     size_t out_at, out_n;
     struct buf plain;
@@ -93,11 +98,13 @@ struct sessions {
 /* --- session.c ---------------------------------------------------------------------------------
  */
 
-struct session_peer *sessions_peer(const struct sessions *s, const node_id *id);
+/* Made when it is first needed. NULL: no member. */
+struct session_peer *sessions_peer(struct sessions *s, const node_id *id);
 void sessions_random(struct sessions *s, void *p, size_t n);
 /* A free index, from now on that peer's. */
 uint32_t sessions_index(struct sessions *s, struct session_peer *p);
-void sessions_due(struct sessions *s, time_ms at); /* s->due is not later than it */
+/* Something of this peer is due then. */
+void sessions_due(struct sessions *s, struct session_peer *p, time_ms at);
 /* Queues a packet; takes the bytes. at NULL: wherever the peer is reached. */
 void sessions_send(
     struct sessions *s, const node_id *to, const struct endpoint *at, struct buf *bytes);

@@ -87,7 +87,7 @@ struct keys *keys_add(struct sessions *s, struct session_peer *p, const struct h
         .confirmed = h->initiator,
         .born = now};
     handshake_split(h, (*k)->send, (*k)->receive);
-    sessions_due(s, now + (h->initiator ? SESSION_REJECT_MS : SESSION_CONFIRM_MS));
+    sessions_due(s, p, now + (h->initiator ? SESSION_REJECT_MS : SESSION_CONFIRM_MS));
     return *k;
 }
 

@@ -327,7 +327,8 @@ static int take_hand_over(struct replica *r, const node_id *from, const struct r
 }
 
 /* The votes are durable at a majority, so the others need not wait for our disk. */
-void replica_decided(struct replica *r, const struct slot *slot, struct replica_out *out)
+void replica_decided(
+    struct replica *r, const struct slot *slot, time_ms now, struct replica_out *out)
 {
     struct record rec = {.seq = slot->number};
     struct stream *s = vector_find(&r->have, &rec.key);
@@ -343,7 +344,7 @@ void replica_decided(struct replica *r, const struct slot *slot, struct replica_
         slot_hash(slot, j.id.b);
         take_hand_over(r, &r->opt.self, &rec, &j, ARRIVAL_PULLED, out);
         if (rec.n <= PUSH_CHANGE_MAX)
-            push_send(r, &rec, NULL, out);
+            push_own(r, &rec, now, out);
         else /* announced as our own once it can be pulled */
             take_forget_passing(r, &rec.key, rec.seq);
         judged_done(&j);
@@ -384,6 +385,8 @@ static int take_next(struct replica *r, const node_id *from, const struct record
         code = parked_add(r, from, rec, arrival);
     else if (code == -ERR_SYNTAX || code == -ERR_SIGNATURE)
         replica_strike(r, from, now);
+    if (code > 0 && take_passing(r, &rec->key, rec->seq))
+        tree_pass(r, rec, now, out);
     judged_done(&j);
     return code;
 }

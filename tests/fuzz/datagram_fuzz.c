@@ -32,7 +32,7 @@ static void stage_start(struct stage *s)
     gossip_free(peer->g);
     peer->g = NULL;
     peer->up = false;
-    s->view = (struct gossip_view){.ctx = peer, .member_each = world_member_each};
+    s->view = (struct gossip_view){.ctx = peer, .member_get = world_member_get};
     struct session_options o = {.self = peer->id,
         .cluster = peer->cluster,
         .epoch = 7,

@@ -40,15 +40,15 @@ static void draw(void *ctx, void *p, size_t n)
     rng_bytes(ctx, p, n);
 }
 
-static bool member_each(void *ctx, size_t *cursor, struct member_record *ret)
+static bool member_get(void *ctx, const node_id *id, struct member_record *ret)
 {
     const struct side *s = ctx;
-    if (*cursor == 0 && s->hidden)
-        (*cursor)++;
-    if (*cursor >= 2)
-        return false;
-    *ret = s->records[(*cursor)++];
-    return true;
+    for (size_t i = s->hidden; i < 2; i++) {
+        *ret = s->records[i];
+        if (ID_EQ(&ret->id, id))
+            return true;
+    }
+    return false;
 }
 
 static int admission(void *ctx, unsigned n, struct buf *ret)
@@ -80,7 +80,7 @@ static struct side *side_new(void)
     struct side *s = MEM_NEW(struct side);
     rng_seed(&s->rng, 8747);
     s->view = (struct gossip_view){
-        .ctx = s, .member_each = member_each, .token_secret = token_secret, .admission = admission};
+        .ctx = s, .member_get = member_get, .token_secret = token_secret, .admission = admission};
     for (size_t i = 0; i < 2; i++) {
         rng_bytes(&s->rng, s->keys[i].b, DH_BYTES);
         crypto_dh_public(&s->keys[i], &s->records[i].session);

@@ -130,6 +130,36 @@ static bool peers_alive(void *ctx, const node_id *id)
     return !ID_EQ(id, &ids[0]);
 }
 
+static enum member_state peers_state(void *ctx, const node_id *id)
+{
+    (void)ctx;
+    return id->b[1] % MEMBER_STATES;
+}
+
+/* Enough further members for a tree of two levels. */
+static struct roster peers_roster(void *ctx)
+{
+    static node_id all[256];
+    (void)ctx;
+    for (size_t i = 0; i < ARRAY_LEN(all); i++)
+        all[i].b[0] = all[i].b[1] = (uint8_t)i;
+    for (size_t i = 0; i < MEMBERS; i++)
+        all[ids[i].b[0]] = ids[i];
+    return (struct roster){all, ARRAY_LEN(all)};
+}
+
+static time_ms peers_rtt(void *ctx)
+{
+    (void)ctx;
+    return 1;
+}
+
+static bool peers_hurry(void *ctx, const node_id *id)
+{
+    (void)ctx;
+    return id->b[0] % 2;
+}
+
 static void entropy_fill(void *ctx, void *p, size_t n)
 {
     struct disk *d = ctx;
@@ -292,7 +322,8 @@ static void hear(struct machine *m, unsigned from, unsigned type, const uint8_t 
 
 static void machine_init(struct machine *m)
 {
-    struct peers peers = {m, peers_count, peers_draw, peers_alive};
+    struct peers peers = {
+        m, peers_count, peers_draw, peers_alive, peers_state, peers_roster, peers_rtt, peers_hurry};
     struct entropy entropy = {&m->disk, entropy_fill};
     make_keys();
     disk_init(&m->disk);

@@ -142,8 +142,9 @@ static void say_rumor(struct mouth *m, enum message_type type)
 
 static void say_record(struct mouth *m, enum message_type type)
 {
-    struct record r = {
-        .flags = (uint8_t)below(m, 2), .key = stream(m), .seq = 1 + number(m, UINT64_MAX - 1)};
+    struct record r = {.flags = (uint8_t)number(m, UINT8_MAX),
+        .key = stream(m),
+        .seq = 1 + number(m, UINT64_MAX - 1)};
     if (type == MESSAGE_SLOT)
         r.key = (struct stream_key){0};
     else if (stream_key_is_ledger(&r.key))
@@ -156,6 +157,15 @@ static void say_record(struct mouth *m, enum message_type type)
     else
         record_encode(&m->body, &r);
     buf_done(&b);
+}
+
+static void say_receipt(struct mouth *m, enum message_type type)
+{
+    struct stream_key key = stream(m);
+    (void)type;
+    bytes_add_u8(&m->body, (uint8_t)number(m, UINT8_MAX));
+    stream_key_encode(&m->body, &key);
+    bytes_add_u64(&m->body, number(m, UINT64_MAX));
 }
 
 static void say_digest(struct mouth *m, enum message_type type)
@@ -422,6 +432,7 @@ static const struct {
     {MESSAGE_VECTOR, say_vector},
     {MESSAGE_PULL, say_pull},
     {MESSAGE_BATCH, say_batch},
+    {MESSAGE_RECEIPT, say_receipt},
     {MESSAGE_FACT, say_fact},
     {MESSAGE_FACT_DIGEST, say_fact_digest},
     {MESSAGE_FACT_PULL, say_fact_pull},

@@ -9,7 +9,7 @@
 #include "base/rng.h"
 #include "gossip/replica.h"
 
-enum { LAB_NODES = 100, LAB_STREAM = 7 };
+enum { LAB_NODES = PUSH_ALL_MAX, LAB_STREAM = 7 }; /* the tree is tested in tests/sim/crowd* */
 
 struct lab;
 

@@ -344,6 +344,21 @@ static void test_recorded_initiation_after_a_restart(void **state)
     world_done(&w);
 }
 
+/* A member without keys takes no place in the table, but its last initiation is remembered. */
+static void test_recorded_initiation_after_the_session(void **state)
+{
+    (void)state;
+    struct world w;
+    world_start(&w, 2);
+    struct captured c = capture(&w);
+    w.now += SESSION_REJECT_MS;
+    sessions_tick(w.nodes[1].sessions, w.now);
+    assert_int_equal(w.nodes[1].sessions->peers.n, 0);
+    assert_int_equal(node_hear(&w, 1, &w.nodes[0].at, c.initiation.p, c.initiation.n), -ERR_STALE);
+    captured_done(&c);
+    world_done(&w);
+}
+
 /* --- floods ----------------------------------------------------------------------------------- */
 
 /* Initiations with a true MAC1 (somebody who was a member knows our key) and nothing behind it,
@@ -441,6 +456,7 @@ static void test_rate_of_a_proven_address(void **state)
     world_start(&w, 3);
     flood(&w, 1, 1000, &in);
     for (int i = 0; i < 4 * SESSION_SOURCE_BURST; i++) {
+        w.nodes[0].sessions->begun = (struct budget){0}; /* a flooder keeps to no rate */
         session_drop(w.nodes[0].sessions, &w.nodes[1].record.id);
         assert_int_equal(node_say(&w, 0, 1, "x"), -ERR_BUSY);
         struct buf b = wire_steal(&w, PACKET_INITIATION);
@@ -538,6 +554,7 @@ int main(void)
         cmocka_unit_test(test_replaced_session_key),
         cmocka_unit_test(test_forgotten_member),
         cmocka_unit_test(test_recorded_initiation_after_a_restart),
+        cmocka_unit_test(test_recorded_initiation_after_the_session),
         cmocka_unit_test(test_flood_from_forged_addresses),
         cmocka_unit_test(test_cookie_proves_one_address),
         cmocka_unit_test(test_rate_of_a_proven_address),

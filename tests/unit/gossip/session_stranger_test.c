@@ -13,21 +13,18 @@ struct strange {
     size_t shown_bytes_max;
 };
 
-static bool member_each(void *ctx, size_t *cursor, struct member_record *ret)
-{
-    const struct strange *s = ctx;
-    if (*cursor == 0 && !s->known)
-        (*cursor)++;
-    if (*cursor >= 2)
-        return false;
-    *ret = s->w.nodes[(*cursor)++].record;
-    return true;
-}
-
-static bool member_all(void *ctx, size_t *cursor, struct member_record *ret)
+static bool member_get(void *ctx, const node_id *id, struct member_record *ret)
 {
     struct strange *s = ctx;
-    return world_member_each(&s->w, cursor, ret);
+    if (ID_EQ(id, &s->w.nodes[0].record.id) && !s->known)
+        return false;
+    return world_member_get(&s->w, id, ret);
+}
+
+static bool member_all(void *ctx, const node_id *id, struct member_record *ret)
+{
+    struct strange *s = ctx;
+    return world_member_get(&s->w, id, ret);
 }
 
 static int admission(void *ctx, unsigned n, struct buf *ret)
@@ -78,8 +75,8 @@ static void strange_start(struct strange *s)
 {
     *s = (struct strange){.believed = "?", .refusal = -ERR_NODE_UNKNOWN};
     world_start(&s->w, 2);
-    s->views[0] = (struct gossip_view){.ctx = s, .member_each = member_all, .admission = admission};
-    s->views[1] = (struct gossip_view){.ctx = s, .member_each = member_each};
+    s->views[0] = (struct gossip_view){.ctx = s, .member_get = member_all, .admission = admission};
+    s->views[1] = (struct gossip_view){.ctx = s, .member_get = member_get};
     node_begin(s, 0);
     node_begin(s, 1);
 }

@@ -56,13 +56,15 @@ static inline void world_random(void *ctx, void *p, size_t n)
     rng_bytes(&((struct world *)ctx)->rng, p, n);
 }
 
-static inline bool world_member_each(void *ctx, size_t *cursor, struct member_record *ret)
+static inline bool world_member_get(void *ctx, const node_id *id, struct member_record *ret)
 {
     struct world *w = ctx;
-    if (*cursor >= (size_t)w->n)
-        return false;
-    *ret = w->nodes[(*cursor)++].record;
-    return true;
+    for (int i = 0; i < w->n; i++) {
+        *ret = w->nodes[i].record;
+        if (ID_EQ(&ret->id, id))
+            return true;
+    }
+    return false;
 }
 
 static inline struct endpoint endpoint_of(int i)
@@ -94,7 +96,7 @@ static inline void world_start(struct world *w, int n)
 {
     *w = (struct world){.n = n, .now = 1000000};
     rng_seed(&w->rng, 8747);
-    w->view = (struct gossip_view){.ctx = w, .member_each = world_member_each};
+    w->view = (struct gossip_view){.ctx = w, .member_get = world_member_get};
     for (int i = 0; i < n; i++) {
         struct node *node = &w->nodes[i];
         rng_bytes(&w->rng, node->key.b, DH_BYTES);
