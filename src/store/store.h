@@ -14,7 +14,8 @@
 #include "base/err.h"
 
 enum {
-    STORE_FORMAT = 2, /* the newest that this version reads */
+    STORE_FORMAT = 2,     /* the newest that this version reads */
+    STORE_LINGER_MS = 10, /* the longest that a batch waits for another */
     STORE_KEY_MAX = 256,
     STORE_VALUE_MAX = 64 << 20, /* the largest change is 16 MiB; a plan's journal stays below */
     /* The changes of one member are taken until they are this part of bytes_max: 2 GiB, where
@@ -40,6 +41,7 @@ struct store_write {
 struct store_batch {
     struct store_write *v;
     size_t n, cap;
+    bool lingers; /* another batch is about to follow: wait for it, and sync both at once */
 };
 
 /* Copies key (1..STORE_KEY_MAX bytes) and value (at most STORE_VALUE_MAX). */
@@ -117,6 +119,7 @@ int store_lmdb_open_limits(
  * (0, as it opens: none), and holds nobody to it. */
 struct store *store_mem_open(void);
 void store_mem_crash(struct store *s);
+void store_mem_finish(struct store *s, size_t batches); /* dispatch, for the first so many */
 void store_mem_fill(struct store *s, bool full);
 void store_mem_limit(struct store *s, uint64_t bytes_max);
 

@@ -164,17 +164,22 @@ static void mem_finish(struct store_mem *m, struct pending *p)
 }
 
 /* What the completions commit waits for the next call, unless one of them dispatches itself. */
-static void mem_dispatch(struct store *s)
+void store_mem_finish(struct store *s, size_t batches)
 {
     struct store_mem *m = mem_of(s);
     const uint64_t last = m->last;
     struct pending *p;
-    while ((p = m->first) && p->number <= last) {
+    while ((p = m->first) && p->number <= last && batches-- > 0) {
         m->first = p->next;
         if (!m->first)
             m->end = &m->first;
         mem_finish(m, p);
     }
+}
+
+static void mem_dispatch(struct store *s)
+{
+    store_mem_finish(s, SIZE_MAX);
 }
 
 static void mem_stats(struct store *s, struct store_stats *ret)

@@ -23,6 +23,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -172,6 +173,22 @@ static void queue_signal(struct store_queue *q)
     assert(n == sizeof(one) || errno == EAGAIN); /* full counter: readable anyway */
 }
 
+static bool queue_lingers(const struct store_queue *q)
+{
+    return q->waiting.first->batch.lingers && !q->waiting.first->next && !q->stop;
+}
+
+static void queue_linger(struct store_queue *q)
+{
+    struct timespec until;
+    clock_gettime(CLOCK_MONOTONIC, &until);
+    until.tv_nsec += STORE_LINGER_MS * 1000000L;
+    until.tv_sec += until.tv_nsec / 1000000000;
+    until.tv_nsec %= 1000000000;
+    for (int r = 0; r == 0 && queue_lingers(q);)
+        r = pthread_cond_timedwait(&q->wake, &q->lock, &until);
+}
+
 static void *queue_work(void *arg)
 {
     struct store_queue *q = arg;
@@ -182,6 +199,7 @@ static void *queue_work(void *arg)
             pthread_cond_wait(&q->wake, &q->lock);
         if (!q->waiting.first)
             break;
+        queue_linger(q);
         queue_gather(q, &g);
         if (g.n) {
             struct err e = {0};
@@ -229,7 +247,11 @@ int store_queue_new(store_write_fn write_, void *ctx, struct store_queue **ret_q
     jobs_init(&q->waiting);
     jobs_init(&q->finished);
     pthread_mutex_init(&q->lock, NULL);
-    pthread_cond_init(&q->wake, NULL);
+    pthread_condattr_t monotonic;
+    pthread_condattr_init(&monotonic);
+    pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
+    pthread_cond_init(&q->wake, &monotonic);
+    pthread_condattr_destroy(&monotonic);
     pthread_cond_init(&q->idle, NULL);
     q->event_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     int rc = q->event_fd < 0 ? errno : worker_start(q);

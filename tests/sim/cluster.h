@@ -51,6 +51,8 @@ struct cnode {
     int64_t skew_ppm;            /* of its monotonic clock */
     time_ms wall_off;            /* of its wall clock */
     int64_t sync_at;             /* when the disk is done; NET_NEVER */
+    int64_t sync_from;           /* when it begins, or began */
+    unsigned writing, queued;    /* batches in this sync, and those that came too late for it */
     bool full;                   /* the disk */
     struct store *backup;        /* a copy of it; NULL: none */
     struct {

@@ -88,12 +88,32 @@ static void nobody(void *ctx, int result, const struct err *e)
     (void)e;
 }
 
+static void sync_begin(struct cnode *n, bool lingers)
+{
+    struct cluster *c = n->c;
+    n->sync_from = c->net.now_us + (lingers ? STORE_LINGER_MS * 1000 : 0);
+    n->sync_at = n->sync_from + (c->sync_us
+                                        ? c->sync_us
+                                        : (int64_t)rng_between(&c->rng, SYNC_MIN_US, SYNC_MAX_US));
+}
+
+/* As in store_queue.c, a batch that comes during a sync waits for the next. */
 static void disk_commit(struct store *s, struct store_batch *b, store_done_fn fn, void *ctx)
 {
     struct cnode *n = the;
     if (is_silenced(n)) { /* what a dead process writes is lost */
         store_batch_done(b);
         return;
+    }
+    if (n->sync_at == NET_NEVER) {
+        n->writing = 1;
+        n->queued = 0;
+        sync_begin(n, b->lingers);
+    } else if (n->c->net.now_us < n->sync_from) {
+        n->writing++;
+        sync_begin(n, false);
+    } else {
+        n->queued++;
     }
     broken_batch(n, b);
     if (n->c->broken == BROKEN_PERSIST && rng_below(&n->c->rng, 2) == 0) {
@@ -102,10 +122,6 @@ static void disk_commit(struct store *s, struct store_batch *b, store_done_fn fn
     } else {
         n->t.store_real->commit(s, b, fn, ctx);
     }
-    if (n->sync_at == NET_NEVER)
-        n->sync_at = n->c->net.now_us +
-                     (n->c->sync_us ? n->c->sync_us
-                                    : (int64_t)rng_between(&n->c->rng, SYNC_MIN_US, SYNC_MAX_US));
 }
 
 static void disk_dispatch(struct store *s)
@@ -114,7 +130,12 @@ static void disk_dispatch(struct store *s)
     if (n->dead || n->blown || n->c->net.now_us < n->sync_at)
         return;
     n->sync_at = NET_NEVER;
-    n->t.store_real->dispatch(s);
+    unsigned written = n->writing;
+    n->writing = n->queued;
+    n->queued = 0;
+    if (n->writing)
+        sync_begin(n, false);
+    store_mem_finish(s, written);
 }
 
 /* --- the kernel ------------------------------------------------------------ */

@@ -3,7 +3,7 @@
  *   ledger_run deaths N       N seeds in which one of three or two of five die for ever
  *   ledger_run scenarios N    each scenario with N seeds
  *   ledger_run death SEED     one, traced; the same with a scenario's name
- *   ledger_run cost           syncs and hops in a row for one claim
+ *   ledger_run cost           syncs and hops in a row for one claim, and one tunnel
  *   ledger_run broken         variants that must be noticed; those of one ballot are in
  *                             tests/unit/intent/ballot_test.c */
 #include <stdio.h>
@@ -198,35 +198,68 @@ static bool run_deaths(struct cluster *c, uint64_t seed, uint64_t end)
 
 /* --- cost --- */
 
-enum { SYNC_US = 10000, HOP_US = 1000 }; /* so the digits of a time count syncs and hops */
+enum { SYNC_US = 20000, HOP_US = 1000 }; /* so a time tells syncs and hops apart */
 
-/* From the request until every node has the grant durably. */
-static int64_t cost_us(struct cluster *c, unsigned nodes, unsigned at)
+struct cost {
+    int syncs, hops;
+};
+
+static int64_t cost_begin(struct cluster *c, unsigned nodes)
 {
     world_found(c, nodes, 1);
     world_rest(c);
     c->sync_us = SYNC_US;
     c->net.weather.hop_min_us = c->net.weather.hop_max_us = HOP_US;
     world_run(c, 5000);
-    int64_t began = c->net.now_us;
+    return c->net.now_us;
+}
+
+static struct cost cost_end(struct cluster *c, int64_t began, const char *of, unsigned at)
+{
+    int us = (int)(c->net.now_us - began);
+    struct cost x = {us / SYNC_US, us % SYNC_US / HOP_US};
+    printf("%s, %u acceptors, asked %s: %d syncs and %d hops in a row\n", of,
+        quorum_acceptors(c->node[0].t.agent).n, at ? "elsewhere" : "at the proposer", x.syncs,
+        x.hops);
+    cluster_close(c);
+    return x;
+}
+
+/* From the request until every node has the grant durably. */
+static struct cost claim_cost(struct cluster *c, unsigned nodes, unsigned at)
+{
+    int64_t began = cost_begin(c, nodes);
     claim_ask(&c->node[at], 100);
     for (unsigned i = 0; i < nodes; i++)
         while (!claim_is_held(&c->node[i], 100) && c->net.now_us - began < GRANT_MS * 1000)
             net_run(&c->net, c->net.now_us + 100);
-    int64_t us = (c->net.now_us - began) / HOP_US * HOP_US;
-    printf("%u acceptors, asked %s: %d syncs and %d hops in a row\n", acceptors_wanted(nodes),
-        at ? "elsewhere" : "at the proposer", (int)(us / SYNC_US), (int)(us % SYNC_US / HOP_US));
-    cluster_close(c);
-    return us;
+    return cost_end(c, began, "a claim", at);
+}
+
+/* From the request to the answer that both ends are active. */
+static struct cost tunnel_cost(struct cluster *c, unsigned at)
+{
+    int64_t began = cost_begin(c, 3);
+    EXPECT(
+        c, answers(&c->node[at], "change.apply",
+               what("{'yes':true,'docs':[{'kind':'overlay','name':'pair','spec':{'underlay':'eth2',"
+                    "'endpoints':[{'node':'n%u'},{'node':'n3'}]}}]}",
+                   at + 1),
+               "\"active\""));
+    return cost_end(c, began, "a tunnel", at);
 }
 
 static bool run_cost(struct cluster *c)
 {
+    enum { TUNNEL_SYNCS = 5 }; /* change, votes, slot, journal, clearing it */
     bool good = true;
     for (unsigned at = 0; at < 2; at++) {
-        int64_t most = cost_us(c, 2, at) + SYNC_US + 2 * HOP_US;
-        good &= cost_us(c, 3, at) <= most;
-        good &= cost_us(c, 5, at) <= most;
+        struct cost alone = claim_cost(c, 2, at);
+        for (unsigned nodes = 3; nodes <= 5; nodes += 2) {
+            struct cost x = claim_cost(c, nodes, at);
+            good &= x.syncs <= alone.syncs + 1 && x.hops <= alone.hops + 2;
+        }
+        good &= tunnel_cost(c, at).syncs <= TUNNEL_SYNCS && !c->failure[0];
     }
     return good;
 }

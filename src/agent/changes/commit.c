@@ -12,6 +12,7 @@
 #include "agent/changes/clock.h"
 #include "agent/changes/job.h"
 #include "agent/changes/ledger_commit.h"
+#include "agent/changes/ledger_queue.h"
 #include "agent/changes/preflight.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
@@ -167,6 +168,7 @@ void intake_commit(struct intake *t)
     }
     t->next = a->intakes;
     a->intakes = t;
+    b.lingers = ledger_queue_arriving(a) != NULL; /* our vote for it follows */
     POINT(t->v[0].change ? "change-heard" : "slot-heard");
     a->store->ops->commit(a->store, &b, on_durable, t);
 }

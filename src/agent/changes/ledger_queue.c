@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "agent/change_log.h"
+#include "agent/changes/commit.h"
 #include "agent/changes/ledger_removal.h"
 #include "agent/quorum.h"
 #include "base/mem.h"
@@ -138,12 +139,37 @@ static void drop_first(struct ledger_queue *q)
         q->waiting.n = q->done = 0;
 }
 
-bool ledger_queue_is_due(struct agent *a)
+static bool has_waiting(struct agent *a)
 {
     struct ledger_queue *q = a->queue;
     while (q->waiting.n && ledger_decision(a->ledger, &q->waiting.v[q->done]))
         drop_first(q);
-    return q->waiting.n || q->improves;
+    return q->waiting.n > 0;
+}
+
+/* What such a change claims does not depend on whether the intent has it yet. */
+static bool only_creates(const struct agent *a, const struct change *c)
+{
+    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+        if (op->type != OP_PUT || op->bases_n || schema_kinds[op->object->kind].is_managed ||
+            intent_entry(a->intent, &op->object->id))
+            return false;
+    return true;
+}
+
+const struct change *ledger_queue_arriving(struct agent *a)
+{
+    const struct intake *t = a->intakes;
+    const struct change *c = t && !t->next && t->n == 1 ? t->v[0].change : NULL;
+    /* A change of our own that comes back proves a restore, which has to be noticed first. */
+    if (!c || ID_EQ(&c->origin, &a->is.self) || !agent_is_acceptor(a) || has_waiting(a))
+        return NULL;
+    return ledger_standing(a->ledger, c) == STANDING_WAITS && only_creates(a, c) ? c : NULL;
+}
+
+bool ledger_queue_is_due(struct agent *a)
+{
+    return has_waiting(a) || a->queue->improves || ledger_queue_arriving(a);
 }
 
 static void refuse_oversize(struct slot *s)
@@ -155,7 +181,18 @@ static void refuse_oversize(struct slot *s)
     buf_done(&body);
 }
 
-static bool draw_change(struct agent *a, const change_id *id, struct slot *ret)
+static bool draw_change(struct agent *a, const struct change *c, struct slot *ret)
+{
+    if (ledger_standing(a->ledger, c) == STANDING_OUT ||
+        !ledger_decide(a->ledger, a->intent, c, ret))
+        return false;
+    ledger_removals(a, c, ret);
+    if (!agent_is_only_acceptor(a))
+        refuse_oversize(ret);
+    return true;
+}
+
+static bool draw_stored(struct agent *a, const change_id *id, struct slot *ret)
 {
     const struct history_row *row = history_find(a->history, id);
     struct change *c = NULL;
@@ -166,12 +203,7 @@ static bool draw_change(struct agent *a, const change_id *id, struct slot *ret)
         agent_log(a, LOG_ERROR, "cannot read a change that the ledger has to decide: %s", e.what);
         return false;
     }
-    bool needed = ledger_standing(a->ledger, c) != STANDING_OUT &&
-                  ledger_decide(a->ledger, a->intent, c, ret);
-    if (needed)
-        ledger_removals(a, c, ret);
-    if (needed && !agent_is_only_acceptor(a))
-        refuse_oversize(ret);
+    bool needed = draw_change(a, c, ret);
     change_free(c);
     return needed;
 }
@@ -179,13 +211,16 @@ static bool draw_change(struct agent *a, const change_id *id, struct slot *ret)
 bool ledger_queue_draw(struct agent *a, struct slot *ret)
 {
     struct ledger_queue *q = a->queue;
+    const struct change *arriving = ledger_queue_arriving(a);
     bool drawn = false;
     ledger_next(a->ledger, ret);
     if (q->improves) {
         q->improves = false;
         drawn = ret->voted = better_acceptors(a, &ret->acceptors);
-    } else if (ledger_queue_is_due(a)) {
-        drawn = draw_change(a, &q->waiting.v[q->done], ret);
+    } else if (arriving) {
+        drawn = draw_change(a, arriving, ret);
+    } else if (has_waiting(a)) {
+        drawn = draw_stored(a, &q->waiting.v[q->done], ret);
         if (!drawn)
             drop_first(q);
     }

@@ -16,6 +16,9 @@ void ledger_queue_change(struct agent *a, const struct change *c);
 void ledger_queue_slot(struct agent *a, const struct slot *s, const struct change *c);
 /* About once a second: looks whether other acceptors would be better. */
 void ledger_queue_review(struct agent *a);
+/* At an acceptor: the change on its way to the store, if the next slot can be drawn up for it
+ * already. The vote is committed behind it, so one sync serves both. NULL: there is none. */
+const struct change *ledger_queue_arriving(struct agent *a);
 /* Whether a slot may be needed. Cheap. */
 bool ledger_queue_is_due(struct agent *a);
 /* Whether changes that earlier slots granted are still on their way here. */

@@ -140,7 +140,8 @@ static bool to_ballot(struct agent *a, const struct member *from, struct ballot_
 void talk_resume(struct agent *a)
 {
     struct voting *v = a->voting;
-    for (unsigned i = 0; i < ACCEPTORS_MAX && v->early_moves != a->moves; i++) {
+    bool news = v->early_moves != a->moves || (a->intakes && !v->early_intake);
+    for (unsigned i = 0; i < ACCEPTORS_MAX && news; i++) {
         struct inbox *x = &v->inbox[i];
         const struct member *from = x->early.n ? members_find(a->members, &x->from) : NULL;
         struct ballot_message m;
@@ -148,6 +149,7 @@ void talk_resume(struct agent *a)
             buf_done(&x->early);
     }
     v->early_moves = a->moves;
+    v->early_intake = a->intakes != NULL;
 }
 
 /* What every message says of its sender and of us. */

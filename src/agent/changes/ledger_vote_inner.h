@@ -30,6 +30,7 @@ struct voting {
         struct buf early; /* a message that waits for a slot or a change */
     } inbox[ACCEPTORS_MAX];
     uint64_t early_moves; /* the agent's, when those were tried last */
+    bool early_intake;    /* and whether something was on its way to the store */
 };
 
 /* Sets the ballot up for the ledger's next slot. false: this node takes no part in one. */

@@ -27,8 +27,6 @@ struct hold_commit {
     node_id peer;
     object_id *v;
     size_t n;
-    struct errand *errand; /* who is told; NULL: nobody */
-    struct value *result;
 };
 
 /* --- the table -------------------------------------------------------------------------------- */
@@ -144,60 +142,44 @@ static void commit_free(struct hold_commit *c)
     *c->link = c->next;
     if (c->next)
         c->next->link = c->link;
-    value_free(c->result);
     free(c->v);
     free(c);
 }
 
-/* Those whose object went meanwhile leave no record. */
-static void recorded(struct agent *a, const struct hold_commit *c)
+/* The journal behind the records has failed with them, so nothing was made: they are asked again.
+ */
+static void not_recorded(struct agent *a, const struct hold_commit *c, const struct err *failed)
 {
-    struct store_batch gone = {0};
+    agent_log(a, LOG_ERROR, "cannot keep that %s holds its end of a tunnel: %s",
+        members_name(a->members, &c->peer), failed->what);
     for (size_t i = 0; i < c->n; i++) {
         struct hold *h = hold_find(a, &c->v[i]);
-        if (!h) {
-            forget_record(&gone, &c->v[i]);
+        if (!h || !h->held)
             continue;
-        }
-        h->peer = c->peer;
-        h->held = true;
-        h->waits = false;
-        h->at = TIME_NEVER;
-        h->pause = HOLD_AGAIN_MS_MIN;
-        hold_say(h, NULL);
+        h->held = false;
+        h->ready = true;
+        hold_again(a, h, failed, false);
     }
-    if (gone.n)
-        a->store->ops->commit(a->store, &gone, on_forgotten, a);
-    render_anew(a);
 }
 
 static void on_recorded(void *ctx, int result, const struct err *e)
 {
     struct hold_commit *c = ctx;
-    struct agent *a = c->agent;
-    struct errand *x = c->errand;
     struct err failed = {0};
     if (result < 0) {
         store_failed(result, e, &failed);
-        agent_log(a, LOG_ERROR, "cannot keep that %s holds its end of a tunnel: %s",
-            members_name(a->members, &c->peer), failed.what);
-    } else if (!a->closing) {
+        not_recorded(c->agent, c, &failed);
+    } else {
         POINT("hold-recorded");
-        recorded(a, c);
     }
-    if (x && result < 0)
-        errand_fail(x, &failed);
-    else if (x)
-        errand_done(x, value_clone(c->result));
     commit_free(c);
 }
 
-void hold_record(struct agent *a, const node_id *peer, const object_id *v, size_t n,
-    struct errand *x, struct value *result)
+void hold_record(struct agent *a, const node_id *peer, const object_id *v, size_t n)
 {
     struct hold_commit *c = MEM_NEW(struct hold_commit);
-    struct store_batch b = {0};
-    *c = (struct hold_commit){.agent = a, .peer = *peer, .n = n, .errand = x, .result = result};
+    struct store_batch b = {.lingers = true};
+    *c = (struct hold_commit){.agent = a, .peer = *peer, .n = n};
     c->v = mem_dup(v, n * sizeof(*v));
     c->next = a->holds->commits;
     c->link = &a->holds->commits;
@@ -206,11 +188,15 @@ void hold_record(struct agent *a, const node_id *peer, const object_id *v, size_
     a->holds->commits = c;
     for (size_t i = 0; i < n; i++) {
         char key[KEY_TEXT];
+        struct hold *h = hold_find(a, &v[i]);
+        h->held = true;
+        h->waits = false;
+        h->at = TIME_NEVER;
+        hold_say(h, NULL);
         hold_key(&v[i], key);
         meta_put(&b, key, peer->b, sizeof(peer->b));
     }
-    if (x)
-        errand_is_committed(x);
+    render_anew(a);
     POINT("hold-recording");
     a->store->ops->commit(a->store, &b, on_recorded, c);
 }
@@ -223,13 +209,8 @@ bool agent_hold_is_idle(const struct agent *a)
 /* With the store closed, or idle: what was never decided is lost, as after a power cut. */
 void agent_hold_done(struct agent *a)
 {
-    struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("the agent stops"), NULL, NULL);
-    while (a->holds->commits) {
-        if (a->holds->commits->errand)
-            errand_fail(a->holds->commits->errand, &e);
+    while (a->holds->commits)
         commit_free(a->holds->commits);
-    }
     hold_asks_done(a);
     map_done_with(&a->holds->by_object, hold_free);
     *a->holds = (struct holds){.at = TIME_NEVER};

@@ -5,8 +5,8 @@
  *                                        └── no, or silence: again, with growing pauses
  *
  * Only who is ready asks, so the question says as much of the asker as the answer says of the
- * other: a yes is recorded by both, durably, before it counts. A start finds its tunnels held
- * without asking anybody. */
+ * other: a yes is recorded by both, durably, before either makes its end. A start finds its tunnels
+ * held without asking anybody. */
 #ifndef KAR_AGENT_CONVERGE_TUNNEL_PAIR_H
 #define KAR_AGENT_CONVERGE_TUNNEL_PAIR_H
 
@@ -25,7 +25,7 @@ enum {
 struct hold { /* a tunnel with one end here */
     object_id object;
     node_id peer; /* where the other one is */
-    bool held;    /* by both: recorded */
+    bool held;    /* by both */
     bool ready;   /* nothing but the other end is lacking here */
     bool waits;   /* and that is going to last: `reason` */
     bool said;    /* the other end says so, not this one of it */
@@ -69,15 +69,12 @@ struct agent_task *agent_overlay_hold(
 /* --- between converge/tunnel_pair.c and converge/tunnel_pair_ask.c
  * ------------------------------------------------ */
 
-struct errand;
-
 struct hold *hold_find(const struct agent *a, const object_id *id);
 /* Who has the other end of a tunnel with one end here. false: it is no such tunnel. */
 bool hold_peer_of(const struct agent *a, const struct object *overlay, node_id *ret_peer);
-/* Records that `peer` holds these tunnels as this node does; then `x` (may be NULL) is done with
- * `result`, which is taken over, or fails. */
-void hold_record(struct agent *a, const node_id *peer, const object_id *v, size_t n,
-    struct errand *x, struct value *result);
+/* `peer` holds these tunnels, which are ready here. They are planned at once; the journal of that
+ * plan is committed behind the records, and shares their sync. */
+void hold_record(struct agent *a, const node_id *peer, const object_id *v, size_t n);
 /* Not now: asked about again after a pause; `why_not` (NULL: none to tell), which the other end
  * said or not, is going to last. */
 void hold_again(struct agent *a, struct hold *h, const struct err *why_not, bool said);

@@ -80,14 +80,13 @@ static void ask_done(void *ctx, struct value *result)
         struct err no;
         if (!h)
             continue;
-        bool yes = row_holds(rows, i, &q->v[i], &no);
-        hold_again(
-            q->agent, h, yes || no.code == ERR_BUSY ? NULL : &no, true); /* unless it is stored */
-        if (yes)
+        if (row_holds(rows, i, &q->v[i], &no))
             q->v[held++] = q->v[i];
+        else
+            hold_again(q->agent, h, no.code == ERR_BUSY ? NULL : &no, true);
     }
     if (held)
-        hold_record(q->agent, &q->peer, q->v, held, NULL, NULL);
+        hold_record(q->agent, &q->peer, q->v, held);
     value_free(result);
     ask_over(q);
 }
@@ -236,8 +235,8 @@ static int ids_read(const struct value *objects, object_id *ret, struct err *e)
     return 0;
 }
 
-static struct agent_task *answer(struct agent *a, const node_id *from, const object_id *ids,
-    size_t n, const struct agent_sink *sink)
+static void answer(struct agent *a, const node_id *from, const object_id *ids, size_t n,
+    const struct agent_sink *sink)
 {
     struct value *v = value_map(), *rows = value_list();
     object_id *record = mem_alloc(n * sizeof(*record));
@@ -250,13 +249,10 @@ static struct agent_task *answer(struct agent *a, const node_id *from, const obj
         add_row(rows, &ids[i], is, &no);
     }
     value_set(v, "objects", rows);
-    struct errand *x = record_n ? errand_new(a, sink) : NULL;
-    if (x)
-        hold_record(a, from, record, record_n, x, v);
-    else
-        sink->done(sink->ctx, v);
+    if (record_n)
+        hold_record(a, from, record, record_n);
+    sink->done(sink->ctx, v);
     free(record);
-    return x ? errand_task(x) : NULL;
 }
 
 struct agent_task *agent_overlay_hold(
@@ -266,9 +262,10 @@ struct agent_task *agent_overlay_hold(
     struct err e = {0};
     object_id *ids = mem_alloc(objects->n * sizeof(*ids));
     POINT("hold-heard");
-    struct agent_task *task = ids_read(objects, ids, &e) < 0
-                                  ? sink_fail(sink, &e)
-                                  : answer(a, from, ids, objects->n, sink);
+    if (ids_read(objects, ids, &e) < 0)
+        sink_fail(sink, &e);
+    else
+        answer(a, from, ids, objects->n, sink);
     free(ids);
-    return task;
+    return NULL;
 }
