@@ -60,6 +60,8 @@ struct member {
     uint64_t seat, line;           /* by the same */
     struct mark mark, mark_before; /* the greatest of its present start, and of all others */
     bool recalled;                 /* it has told us what it remembers of us */
+    bool invited;                  /* it is asked whether it is there, to be named an acceptor */
+    time_ms there_until;           /* how long its answer to that counts */
     bool diverged;                 /* its ledger is not ours */
     bool leaving;                  /* its removal waits for the ledger */
     bool knows_us_out;             /* it has shown the slot that removes us */

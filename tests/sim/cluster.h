@@ -160,7 +160,7 @@ void life_apply_provisional(struct cnode *n, const char *doc, ...)
     __attribute__((format(printf, 2, 3)));
 /* Both come with one token; at most one may get in. */
 void life_race(struct cnode *a, struct cnode *b, struct cnode *sponsor, time_ms timeout_ms);
-void life_leave(struct cnode *n, time_ms timeout_ms);
+void life_leave(struct cnode *n, bool force, time_ms timeout_ms);
 void life_remove(struct cnode *n, struct cnode *gone);
 /* Notes what was answered meanwhile; `all`: and forgets the rest. */
 void life_reap(struct cluster *c, bool all);

@@ -354,16 +354,14 @@ static bool check_export(struct cnode *n)
     return good;
 }
 
-/* Nothing is pending while a majority lives. */
+/* A majority lives, and nothing is pending. */
 static bool check_decided(struct cnode *n)
 {
     const struct agent *a = n->t.agent;
     const struct object *o;
-    if (!quorum_is_reached(a)) {
-        if (n->c->trace)
-            cluster_say(n->c, "  %s reaches no majority", n->name);
-        return true;
-    }
+    cnode_enter(n);
+    if (!quorum_is_reached(a))
+        return cluster_fail(n->c, "%s reaches no majority", n->name);
     for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
         const struct entry *x = intent_entry(a->intent, &o->id);
         for (size_t k = 0; k < x->revs_n; k++)

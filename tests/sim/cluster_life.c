@@ -1,7 +1,6 @@
 /* cluster_life.c: what operators do, through the API's own lines. */
 #include <stdarg.h>
 
-#include "agent/quorum.h"
 #include "cluster.h"
 
 /* --- questions ------------------------------------------------------------- */
@@ -150,12 +149,10 @@ void life_race(struct cnode *a, struct cnode *b, struct cnode *sponsor, time_ms 
         cluster_fail(a->c, "%s and %s joined with one token", a->name, b->name);
 }
 
-void life_leave(struct cnode *n, time_ms timeout_ms)
+void life_leave(struct cnode *n, bool force, time_ms timeout_ms)
 {
     struct ccall k;
-    ccall_begin(&k, n, "cluster.leave", "{'force':%s}",
-        agent_is_acceptor(n->t.agent) ? "false"
-                                      : "true"); /* or it might take the majority with it */
+    ccall_begin(&k, n, "cluster.leave", "{'force':%s}", force ? "true" : "false");
     bool good = ccall_wait(&k, timeout_ms) != NULL;
     cluster_say(n->c, "  %s leaves: %s", n->name, good ? "done" : ccall_code(&k));
     if (good || ccall_code(&k)[0] == '\0' || strcmp(ccall_code(&k), "unreachable") == 0)

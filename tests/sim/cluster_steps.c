@@ -168,7 +168,7 @@ static void step_leave(struct cluster *c)
     for (unsigned i = 0; i < c->net.n; i++)
         members += c->node[i].member;
     if (n != NULL && n->i != 0 && members > 3)
-        life_leave(n, 8000);
+        life_leave(n, false, 8000); /* by force it may take the majority with it */
 }
 
 static void step_join(struct cluster *c)

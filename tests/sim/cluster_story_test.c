@@ -412,7 +412,7 @@ static struct story *story_of_orphan(unsigned n)
             net_cut(&s->c.net, 0, k, true);
         assert_true(life_join(next, &s->c.node[i - 1], 8000));
         cluster_run_ms(&s->c, 2000);
-        life_leave(&s->c.node[i - 1], 8000);
+        life_leave(&s->c.node[i - 1], true, 8000);
         assert_false(s->c.node[i - 1].member);
     }
     story_run(s, 1000);

@@ -66,6 +66,41 @@ static void hand_over_unheard(struct cluster *c, struct cnode *n)
     claim(&n[1], 100);
 }
 
+/* The founder is cut off just before it would name the others, and does not know yet. */
+static void candidates_cut_off(struct cluster *c, struct cnode *n)
+{
+    world_run(c, ACCEPTOR_STEADY_MS - 200 - c->net.now_us / 1000);
+    world_split(c, 1);
+    world_run(c, 10000);
+    claim(&n[0], 100);
+}
+
+/* Two nodes are named, do not hear of it, and are told to leave. The majority needs them. */
+static void named_unawares(struct cluster *c, struct cnode *n)
+{
+    for (unsigned i = 0; i < 200000 && !n[0].t.agent->seat->signing; i++)
+        net_run(&c->net, c->net.now_us + SYNC_MIN_US / 2);
+    world_split(c, 1);
+    for (unsigned i = 1; i < 3; i++) {
+        EXPECT(c, !agent_is_acceptor(n[i].t.agent));
+        EXPECT(c, answers(&n[i], "cluster.leave", "{}", "may have been chosen"));
+    }
+    EXPECT(c, quorum_acceptors(n[0].t.agent).n == 3);
+    net_heal(&c->net);
+    AWAIT(c, 30000, n[1].t.agent->removed && n[2].t.agent->removed);
+    leave(&n[1]);
+    leave(&n[2]);
+    claim(&n[0], 100);
+}
+
+static void founder_dies_being_removed(struct cluster *c, struct cnode *n)
+{
+    n[0].fuse = 1 + (unsigned)rng_below(&c->dice, 14);
+    bury(&n[1], &n[0]);
+    cnode_crash(&n[0]);
+    claim(&n[1], 100);
+}
+
 /* One, two or all crash while three claims race. */
 static void restarts(struct cluster *c, struct cnode *n)
 {
@@ -352,6 +387,9 @@ const struct scenario scenarios[] = {
     {"founder_leaves_early", 3, true, founder_leaves_early},
     {"founder_dies_leaving", 3, false, founder_dies_leaving},
     {"hand_over_unheard", 2, false, hand_over_unheard},
+    {"candidates_cut_off", 3, true, candidates_cut_off},
+    {"named_unawares", 3, true, named_unawares},
+    {"founder_dies_being_removed", 3, false, founder_dies_being_removed},
     {"restarts", 3, false, restarts},
     {"full_disk", 3, false, full_disk},
     {"proposer_stalls", 5, false, proposer_stalls},

@@ -100,8 +100,24 @@ bool ledger_queue_lags(struct agent *a)
 
 /* --- the acceptors --- */
 
+/* A node that was cut off a moment ago still counts as reached. So newcomers to the list have to
+ * answer first; this marks them for talk_review. */
+static bool newcomers_answered(
+    struct agent *a, const struct acceptors *now, const struct acceptors *next)
+{
+    bool all = true;
+    for (unsigned i = 0; i < next->n; i++) {
+        if (acceptors_place(now, &next->v[i].id) >= 0)
+            continue;
+        struct member *m = members_find(a->members, &next->v[i].id);
+        m->invited = agent_now(a) >= m->there_until;
+        all &= !m->invited;
+    }
+    return all;
+}
+
 /* The first list ends format 1, which is all that an older kard reads. */
-static bool better_acceptors(const struct agent *a, struct acceptors *ret)
+static bool better_acceptors(struct agent *a, struct acceptors *ret)
 {
     struct acceptors now = quorum_acceptors(a);
     struct candidate *v;
@@ -111,7 +127,7 @@ static bool better_acceptors(const struct agent *a, struct acceptors *ret)
     size_t n = quorum_candidates(a, NULL, &v);
     bool better = acceptors_improve(&now, v, n, ret) && (named || ret->n > 1);
     free(v);
-    return better;
+    return better && newcomers_answered(a, &now, ret);
 }
 
 void ledger_queue_review(struct agent *a)

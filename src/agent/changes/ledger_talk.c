@@ -4,12 +4,14 @@
  * reaches the ballot. To drop any other is safe: the network may lose it too. */
 #include "agent/change_log.h"
 #include "agent/changes/commit.h"
+#include "agent/changes/ledger_queue.h"
 #include "agent/changes/ledger_vote_inner.h"
 #include "agent/peers/protocol.h"
 
 enum {
     RECALL_MS = 4000,  /* then a restarted acceptor goes on without those that have not answered */
     RECALL_OTHERS = 4, /* members that are asked beside the acceptors */
+    THERE_MS = 1500,   /* for the last acceptor's turn to name who has answered */
     LOOKUPS_MAX = 16,  /* between two reviews: a short message may name a large slot */
 };
 
@@ -72,7 +74,7 @@ void talk_review(struct agent *a)
         bool asked = acceptors_place(&t->acceptors, &m->is.id) >= 0
                          ? reached || !a->seat->recalled
                          : reached && others++ < RECALL_OTHERS;
-        if ((recalls && asked && !m->recalled) || (reached && m->diverged))
+        if ((recalls && asked && !m->recalled) || (reached && (m->diverged || m->invited)))
             talk_send(a, &m->is.id, &(struct ballot_message){.kind = BALLOT_RECALL});
         if (reached && m->line && m->line != t->line)
             pull(a, m, (struct change_place){.seq = ledger_last(a->ledger) + 1});
@@ -165,6 +167,11 @@ static void hear_state(struct agent *a, struct member *from, const struct ballot
     }
     if (m->number == next || (m->number < next && a->voting->lookups++ < LOOKUPS_MAX))
         from->diverged = !quorum_has_slot(a, m->number - 1, m->prev);
+    if (m->kind == BALLOT_STATE && from->invited) {
+        from->invited = false;
+        from->there_until = agent_now(a) + THERE_MS;
+        ledger_queue_review(a);
+    }
     if (m->kind == BALLOT_RECALL || (request && (m->number != next || from->diverged)))
         talk_send(a, &from->is.id, &(struct ballot_message){.kind = BALLOT_STATE});
 }

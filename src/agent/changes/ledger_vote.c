@@ -305,8 +305,8 @@ bool ledger_vote_work(struct agent *a)
         return false;
     if (a->gossip && v->review_at <= agent_now(a)) {
         v->review_at = agent_now(a) + REVIEW_MS;
-        talk_review(a);
         ledger_queue_review(a);
+        talk_review(a);
     }
     if (vote_follow(a)) {
         talk_resume(a);

@@ -5,7 +5,8 @@
  * removed keeps all that, to be looked at, until it is told to leave. Either way the kernel keeps
  * what runs: its marks name a cluster that is not ours any more, so nobody touches them.
  *
- * An acceptor stays until its removal is decided and a majority of its successors know that. */
+ * An acceptor stays until its removal is decided and a majority of its successors know that.
+ * So does a node that a slot may have named an acceptor without its knowing. */
 #include "agent/membership/leave.h"
 
 #include <stdlib.h>
@@ -45,6 +46,18 @@ static bool has_handed_over(const struct agent *a)
     if (heirs->n)
         return know >= acceptors_majority(heirs);
     return know || !agent_is_acceptor(a) || members_count(a->members) <= 1;
+}
+
+/* Whether a slot that has not come here could name this node. None does while a member is old. */
+static bool may_be_named(const struct agent *a)
+{
+    for (size_t i = 0; !ledger_term(a->ledger)->slot && i < a->members->n; i++)
+        if (!a->members->v[i]->is.removed && a->members->v[i]->format == 1)
+            return false;
+    size_t members = 1;
+    for (size_t i = 0; i < a->members->n; i++) /* also those whose removal is not decided */
+        members += !a->members->v[i]->is.slot && !ID_EQ(&a->members->v[i]->is.id, &a->is.self);
+    return acceptors_wanted(members) > 1;
 }
 
 /* --- forgetting ------------------------------------------------------------------------------- */
@@ -178,7 +191,9 @@ static void fail_hand_over(struct agent *a)
     struct errand *x = a->join.errand;
     struct err e;
     err_set(&e, ERR_UNREACHABLE,
-        what("%s decides claims, and has not handed that over yet", a->node),
+        agent_is_acceptor(a) || a->removed
+            ? what("%s decides claims, and has not handed that over yet", a->node)
+            : what("%s may have been chosen to decide claims, and is not released yet", a->node),
         why("too few of the others have answered; its removal is stored and goes on"),
         fix("leave again when they are reached; with --force it goes anyway, and they may need "
             "karctl node remove %s --lost",
@@ -220,7 +235,8 @@ static void removal_done(void *ctx, struct value *result)
     value_free(result);
     a->join.leaving = true;
     a->join.began = a->join.until = agent_now(a);
-    if (!agent_is_acceptor(a))
+    bool waits = may_be_named(a) && !(a->join.forced && !quorum_is_reached(a));
+    if (!agent_is_acceptor(a) && !waits)
         agent_removal_own(a);
 }
 
