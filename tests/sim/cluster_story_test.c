@@ -58,7 +58,7 @@ static void a_node_joins(void **state)
                     "{'kind':'nic','name':'eth2','nodes':'n1','spec':{'address':'10.50.0.1/24'}}\n"
                     "0.00 n1: is in the cluster\n"
                     "0.00 n1: has change 1 of n1\n"
-                    "0.00 n1: has change 2 of n1\n"
+                    "0.01 n1: has change 2 of n1\n"
                     "0.01 n1: nic eth2 is active\n");
     assert_true(life_join(&s->c.node[1], &s->c.node[0], 1000));
     story_run(s, 100);
@@ -70,9 +70,9 @@ static void a_node_joins(void **state)
                     "0.12 n2: has change 1 of n1\n"
                     "0.12 n2: has change 2 of n1\n"
                     "0.12 n2: has change 3 of n1\n"
+                    "0.12 n2: has change 1 of n2\n"
                     "0.12 n2: n1 is alive\n"
                     "0.12 n1: n2 is alive\n"
-                    "0.12 n2: has change 1 of n2\n"
                     "0.12 n2: nic eth2 is active\n"
                     "0.12 n1: has change 1 of n2\n");
     story_end(s);
@@ -102,13 +102,13 @@ static void a_token_is_raced(void **state)
     story_run(s, 12000);
     say_outcome(&a);
     say_outcome(&b);
-    expect_trace(s, "3.01 n1: has change 3 of n1\n"
+    expect_trace(s, "3.00 n1: has change 3 of n1\n"
                     "3.01 n2: is in the cluster\n"
                     "3.01 n1: n2 is alive\n"
                     "3.01 n2: n1 is alive\n"
-                    "3.02 n2: has change 1 of n1\n"
-                    "3.02 n2: has change 2 of n1\n"
-                    "3.02 n2: has change 3 of n1\n"
+                    "3.01 n2: has change 1 of n1\n"
+                    "3.01 n2: has change 2 of n1\n"
+                    "3.01 n2: has change 3 of n1\n"
                     "4.01 n2: has change 1 of n2\n"
                     "4.01 n1: has change 1 of n2\n"
                     "15.00 n2: its join is done\n"
@@ -130,14 +130,14 @@ static void a_change_goes_to_all(void **state)
     struct story *s = story_of(3);
     life_apply(&s->c.node[1], "{'kind':'switch','name':'lan','nodes':'all'}");
     story_run(s, 100);
-    expect_trace(s, "3.03   n2 is asked for {'kind':'switch','name':'lan','nodes':'all'}\n"
+    expect_trace(s, "3.04   n2 is asked for {'kind':'switch','name':'lan','nodes':'all'}\n"
                     "3.04 n2: has change 3 of n2\n"
                     "3.04 n2: switch lan is pending\n"
                     "3.04 n1: has change 3 of n2\n"
-                    "3.04 n1: switch lan is pending\n"
                     "3.04 n3: has change 3 of n2\n"
-                    "3.04 n1: switch lan is active\n"
-                    "3.04 n3: switch lan is active\n"
+                    "3.04 n3: switch lan is pending\n"
+                    "3.05 n1: switch lan is active\n"
+                    "3.05 n3: switch lan is active\n"
                     "3.05 n2: switch lan is active\n");
     story_end(s);
 }
@@ -157,19 +157,19 @@ static void a_node_is_killed_and_comes_back(void **state)
     cluster_say(&s->c, "n3 starts again");
     cnode_restart(&s->c.node[2]);
     story_run(s, 5000);
-    expect_trace(s, "3.03 n3 dies\n"
-                    "4.83 n1: n3 is suspect\n"
-                    "5.78 n2: n3 is suspect\n"
-                    "7.83 n1: n3 is dead\n"
-                    "7.92 n2: n3 is dead\n"
-                    "13.03   n1 is asked for "
+    expect_trace(s, "3.04 n3 dies\n"
+                    "4.85 n1: n3 is suspect\n"
+                    "5.75 n2: n3 is suspect\n"
+                    "7.85 n1: n3 is dead\n"
+                    "8.51 n2: n3 is dead\n"
+                    "13.04   n1 is asked for "
                     "{'kind':'vlan','name':'v7','nodes':'n1','spec':{'parent':'eth1','tag':7}}\n"
                     "13.04 n1: has change 5 of n1\n"
-                    "13.04 n2: has change 5 of n1\n"
                     "13.04 n1: vlan v7 is active\n"
-                    "14.03 n3 starts again\n"
-                    "14.04 n2: n3 is alive\n"
+                    "13.04 n2: has change 5 of n1\n"
+                    "14.04 n3 starts again\n"
                     "14.04 n1: n3 is alive\n"
+                    "14.04 n2: n3 is alive\n"
                     "14.04 n3: n1 is alive\n"
                     "14.04 n3: n2 is alive\n"
                     "14.04 n3: has change 5 of n1\n");
@@ -190,37 +190,37 @@ static void a_split_heals(void **state)
     net_cut(&s->c.net, 0, 2, true);
     net_cut(&s->c.net, 1, 2, true);
     story_run(s, 60000);
-    expect_trace(s, "5.75 n3: n2 is suspect\n"
-                    "5.77 n1: n3 is suspect\n"
-                    "6.67 n2: n3 is suspect\n"
-                    "6.73 n3: n1 is suspect\n"
-                    "8.75 n3: n2 is dead\n"
-                    "8.77 n1: n3 is dead\n"
-                    "8.81 n2: n3 is dead\n"
-                    "9.73 n3: n1 is dead\n");
+    expect_trace(s, "5.77 n2: n3 is suspect\n"
+                    "5.78 n1: n3 is suspect\n"
+                    "5.93 n3: n2 is suspect\n"
+                    "6.85 n3: n1 is suspect\n"
+                    "8.77 n2: n3 is dead\n"
+                    "8.78 n1: n3 is dead\n"
+                    "8.93 n3: n2 is dead\n"
+                    "9.85 n3: n1 is dead\n");
     life_apply(
         &s->c.node[0], "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':400}}");
     life_apply(
         &s->c.node[2], "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':500}}");
     story_run(s, 1000);
-    expect_trace(s, "64.03   n1 is asked for "
+    expect_trace(s, "64.04   n1 is asked for "
                     "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':400}}\n"
-                    "64.03   n3 is asked for "
+                    "64.04   n3 is asked for "
                     "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':500}}\n"
                     "64.04 n1: has change 6 of n1\n"
                     "64.04 n3: has change 3 of n3\n"
                     "64.04 n2: has change 6 of n1\n");
     net_heal(&s->c.net);
     story_run(s, 8000);
-    expect_trace(s, "65.21 n2: n1 is suspect\n"
-                    "65.21 n2: n3 is alive\n"
-                    "65.22 n3: n2 is alive\n"
-                    "65.22 n2: has change 3 of n3\n"
-                    "65.22 n3: has change 6 of n1\n"
-                    "65.23 n1: n3 is alive\n"
-                    "65.23 n2: n1 is alive\n"
-                    "65.23 n3: n1 is alive\n"
-                    "65.24 n1: has change 3 of n3\n");
+    expect_trace(s, "65.18 n1: n3 is alive\n"
+                    "65.18 n3: n1 is alive\n"
+                    "65.18 n1: n2 is suspect\n"
+                    "65.19 n1: has change 3 of n3\n"
+                    "65.19 n3: has change 6 of n1\n"
+                    "65.20 n2: n3 is alive\n"
+                    "65.20 n1: n2 is alive\n"
+                    "65.20 n2: has change 3 of n3\n"
+                    "65.20 n3: n2 is alive\n");
     const struct object *lan = intent_find(
         s->c.node[1].t.agent->intent, KIND_SWITCH, "lan", NULL, NULL);
     assert_non_null(lan);
@@ -242,9 +242,9 @@ static void a_node_is_removed(void **state)
     life_remove(&s->c.node[1], &s->c.node[2]);
     story_run(s, 2000);
     expect_trace(s, "4.04   n2 removes n3: done\n"
-                    "4.04 n1: has change 3 of n2\n"
                     "4.04 n2: has change 3 of n2\n"
-                    "4.04 n3: hears that it is removed\n");
+                    "4.04 n1: has change 3 of n2\n"
+                    "4.05 n3: hears that it is removed\n");
     struct netstate now = {0};
     s->c.node[2].t.kernel_real->dump(s->c.node[2].t.kernel, false, &now, NULL);
     assert_non_null(netstate_link(&now, "v7"));
@@ -266,28 +266,25 @@ static void two_nodes_claim_one_vni(void **state)
         "{'kind':'overlay','name':'b','nodes':'all','spec':{'underlay':'eth2','vni':5001}}");
     story_run(s, 1000);
     expect_trace(s,
-        "3.03   n2 is asked for "
+        "3.04   n2 is asked for "
         "{'kind':'overlay','name':'a','nodes':'all','spec':{'underlay':'eth2','vni':5001}}\n"
-        "3.03   n3 is asked for "
+        "3.04   n3 is asked for "
         "{'kind':'overlay','name':'b','nodes':'all','spec':{'underlay':'eth2','vni':5001}}\n"
-        "3.04 n2: has change 3 of n2\n"
-        "3.04 n2: overlay a is pending\n"
-        "3.04 n1: has change 3 of n2\n"
-        "3.04 n1: overlay a is pending\n"
-        "3.04 n3: has change 3 of n2\n"
         "3.04 n3: has change 3 of n3\n"
-        "3.04 n3: overlay a is pending\n"
         "3.04 n3: overlay b is pending\n"
         "3.04 n1: has change 3 of n3\n"
-        "3.04 n1: overlay b is pending\n"
+        "3.04 n2: has change 3 of n2\n"
+        "3.04 n2: overlay a is pending\n"
+        "3.04 n1: overlay b is active\n"
         "3.04 n2: has change 3 of n3\n"
-        "3.04 n2: overlay b is pending\n"
-        "3.04 n2: overlay a is active\n"
-        "3.04 n3: overlay a is active\n"
-        "3.04 n1: overlay a is active\n"
-        "3.04 n1: overlay b is conflicted\n"
-        "3.04 n2: overlay b is conflicted\n"
-        "3.04 n3: overlay b is conflicted\n");
+        "3.04 n1: has change 3 of n2\n"
+        "3.04 n1: overlay a is conflicted\n"
+        "3.04 n3: has change 3 of n2\n"
+        "3.04 n3: overlay a is pending\n"
+        "3.05 n2: overlay b is active\n"
+        "3.05 n2: overlay a is conflicted\n"
+        "3.05 n3: overlay b is active\n"
+        "3.05 n3: overlay a is conflicted\n");
     story_end(s);
 }
 
@@ -428,12 +425,12 @@ static void an_orphan_is_taken_in(void **state)
     struct story *s = story_of_orphan(3);
     net_heal(&s->c.net);
     story_run(s, 4000);
-    expect_trace(s, "9.56 n1: n3 is alive\n"
-                    "9.56 n3: n1 is alive\n"
-                    "9.57 n1: has change 3 of n2\n"
-                    "9.57 n1: has change 4 of n2\n"
-                    "10.34 n1: has change 1 of n3\n"
-                    "10.34 n1: has change 2 of n3\n");
+    expect_trace(s, "13.43 n1: n3 is alive\n"
+                    "13.43 n3: n1 is alive\n"
+                    "13.43 n1: has change 3 of n2\n"
+                    "13.43 n1: has change 4 of n2\n"
+                    "14.22 n1: has change 1 of n3\n"
+                    "14.22 n1: has change 2 of n3\n");
     story_end(s);
 }
 
@@ -465,8 +462,8 @@ static void who_was_let_in_too_late_is_told(void **state)
     story_forget(s);
     net_heal(&s->c.net);
     story_run(s, 6000);
-    expect_trace(s, "15.22 n3: hears that it is removed\n"
-                    "15.45 n2: hears that it is removed\n");
+    expect_trace(s, "15.18 n3: hears that it is removed\n"
+                    "15.46 n2: hears that it is removed\n");
     assert_true(cluster_check(&s->c));
     assert_true(n3->lost);
     story_end(s);
