@@ -56,6 +56,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/time.h"
 #include "store/store_check.h"
 #include "store/store_lmdb_file.h"
 #include "store/store_queue.h"
@@ -514,7 +515,7 @@ static int lmdb_prepare(struct store_lmdb *s, struct err *e)
     int rc = env_open(s);
     if (rc)
         return lmdb_file_err(&s->file, rc, "open", e);
-    return store_queue_new(lmdb_write, s, &s->queue, e);
+    return store_queue_new(lmdb_write, s, clock_monotonic_ns, &s->queue, e);
 }
 
 static const struct store_ops lmdb_ops = {

@@ -51,6 +51,7 @@ struct jobs { /* a queue */
 struct store_queue {
     store_write_fn write;
     void *ctx;
+    store_clock_fn now_ns;
     pthread_t worker;
     int event_fd;
     pthread_mutex_t lock; /* guards all below */
@@ -180,11 +181,8 @@ static bool queue_lingers(const struct store_queue *q)
 
 static void queue_linger(struct store_queue *q)
 {
-    struct timespec until;
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_nsec += STORE_LINGER_MS * 1000000L;
-    until.tv_sec += until.tv_nsec / 1000000000;
-    until.tv_nsec %= 1000000000;
+    int64_t ns = q->now_ns() + STORE_LINGER_MS * INT64_C(1000000);
+    const struct timespec until = {ns / 1000000000, ns % 1000000000};
     for (int r = 0; r == 0 && queue_lingers(q);)
         r = pthread_cond_timedwait(&q->wake, &q->lock, &until);
 }
@@ -238,11 +236,13 @@ static int worker_start(struct store_queue *q)
 
 /* --- loop thread --- */
 
-int store_queue_new(store_write_fn write_, void *ctx, struct store_queue **ret_queue, struct err *e)
+int store_queue_new(store_write_fn write_, void *ctx, store_clock_fn now_ns,
+    struct store_queue **ret_queue, struct err *e)
 {
     struct store_queue *q = MEM_NEW(struct store_queue);
     q->write = write_;
     q->ctx = ctx;
+    q->now_ns = now_ns;
     q->epoch = 1;
     jobs_init(&q->waiting);
     jobs_init(&q->finished);

@@ -5,6 +5,8 @@
 
 #include "store/store.h"
 
+typedef int64_t (*store_clock_fn)(void); /* CLOCK_MONOTONIC, in nanoseconds */
+
 struct store_queue;
 
 /* Writes n batches in their order as one transaction, durably: all of it, or an error and nothing.
@@ -13,7 +15,8 @@ typedef int (*store_write_fn)(
     void *ctx, const struct store_batch *const *batches, size_t n, struct err *e);
 
 /* Starts the worker. Errors: ERR_IO. */
-int store_queue_new(store_write_fn write, void *ctx, struct store_queue **ret_queue, struct err *e);
+int store_queue_new(store_write_fn write, void *ctx, store_clock_fn now_ns,
+    struct store_queue **ret_queue, struct err *e);
 /* As the functions of store_ops; store_queue_free is for close. */
 void store_queue_commit(struct store_queue *q, struct store_batch *b, store_done_fn fn, void *ctx);
 int store_queue_fd(const struct store_queue *q);

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/time.h"
 #include "store/store_queue.h"
 
 /* The disk: each batch is one record whose key is a letter. `x` is refused; a group with `x` too.
@@ -92,9 +93,10 @@ static void told(void *ctx, int result, const struct err *e)
     }
 }
 
+/* The batch l lingers. */
 static void commit(struct world *w, char letter)
 {
-    struct store_batch b = {0};
+    struct store_batch b = {.lingers = letter == 'l'};
     struct ticket *t = MEM_NEW(struct ticket);
     *t = (struct ticket){w, letter};
     store_put(&b, STORE_META, &letter, 1, "", 0);
@@ -116,7 +118,7 @@ static void world_start(struct world *w)
     *w = (struct world){0};
     pthread_mutex_init(&w->disk.lock, NULL);
     pthread_cond_init(&w->disk.changed, NULL);
-    assert_int_equal(store_queue_new(disk_write, &w->disk, &w->q, NULL), 0);
+    assert_int_equal(store_queue_new(disk_write, &w->disk, clock_monotonic_ns, &w->q, NULL), 0);
 }
 
 static void world_stop(struct world *w)
@@ -149,6 +151,28 @@ static void test_groups(void **state)
     assert_int_equal(st.syncs, 2);
     assert_int_equal(st.failed, 0);
     world_stop(&w);
+}
+
+/* It is written also if nothing follows, and shares the sync of what does. A busy machine may be
+ * too late for that, but not every time. */
+static void test_lingering(void **state)
+{
+    (void)state;
+    bool shared = false;
+    for (int i = 0; i < 200 && !shared; i++) {
+        struct world w;
+        world_start(&w);
+        commit(&w, 'l');
+        dispatch_until(&w, 1);
+        commit(&w, 'l');
+        poll(NULL, 0, STORE_LINGER_MS / 2);
+        commit(&w, 'a');
+        dispatch_until(&w, 3);
+        assert_string_equal(w.told, "lla");
+        shared = strcmp(w.disk.log, "(l)(la)") == 0;
+        world_stop(&w);
+    }
+    assert_true(shared);
 }
 
 /* b and c are written, x is refused, d and e behind it fail without being tried. */
@@ -212,6 +236,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_groups),
+        cmocka_unit_test(test_lingering),
         cmocka_unit_test(test_failure_takes_what_is_behind),
         cmocka_unit_test(test_failure_not_yet_known),
         cmocka_unit_test(test_free_drains),
