@@ -35,6 +35,7 @@ static void compare_start(struct replica *r, struct known *k, time_ms now, struc
         buf_add(&body, r->have.bucket[i].b, BUCKET_SUM_BYTES);
     }
     r->compared = true;
+    r->compared_at = now;
     k->look = k->look || k->pauses != r->pauses;
     k->pauses = r->pauses;
     r->stats.vectors_out++;
@@ -48,12 +49,26 @@ static void compare_start(struct replica *r, struct known *k, time_ms now, struc
     buf_done(&body);
 }
 
+/* Among many, two nodes seldom meet again, so time counts for all members together. A node that has
+ * differed from everybody for a while is the one that is behind, whatever its id. */
+static bool compare_is_due_among_many(const struct replica *r, const struct known *k, time_ms now)
+{
+    time_ms differed_ms = now - r->differs_since;
+    if (now - r->compared_at < VECTOR_GAP_MS)
+        return false;
+    if (now - r->stored_at < SETTLE_MS)
+        return differed_ms >= DIFFER_MAX_MS;
+    return differed_ms >= SETTLE_MS || ID_CMP(&r->opt.self, &k->id) < 0;
+}
+
 static bool compare_is_due(const struct replica *r, const struct known *k, time_ms now)
 {
     if (now < k->compare_at)
         return false;
     if (!r->compared)
         return true; /* just started: nothing is known to be on its way */
+    if (r->opt.peers.count(r->opt.peers.ctx) > PUSH_ALL_MAX)
+        return compare_is_due_among_many(r, k, now);
     if (ID_CMP(&r->opt.self, &k->id) > 0 && now - k->differs_since < COMPARE_TURN_MS)
         return false;
     return now - r->stored_at >= SETTLE_MS || now - k->differs_since >= DIFFER_MAX_MS;
@@ -95,7 +110,7 @@ void compare_sum(struct replica *r, const node_id *from, const struct fingerprin
     /* The sum does not tell what is here of an origin that is paused. So each member is asked once
      * more whether it has the same: what forked there must be known when the origin is removed. */
     if (memcmp(sum, &r->have.sum, sizeof(*sum)) == 0 && k->pauses == r->pauses) {
-        k->differs_since = TIME_NEVER;
+        r->differs_since = k->differs_since = TIME_NEVER;
         k->agreed_at = now;
         k->gap_ms = VECTOR_GAP_MS;
         compare_again_set(r, k, false);
@@ -103,6 +118,8 @@ void compare_sum(struct replica *r, const node_id *from, const struct fingerprin
     }
     if (k->differs_since == TIME_NEVER)
         k->differs_since = now;
+    if (r->differs_since == TIME_NEVER)
+        r->differs_since = now;
     if (compare_is_due(r, k, now))
         compare_start(r, k, now, out);
 }

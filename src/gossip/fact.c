@@ -15,7 +15,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "gossip/bytes.h"
-#include "gossip/replica.h"
+#include "gossip/fact_relay.h"
 
 enum {
     FACT_HEAD = ID_BYTES + 4 + 8 + SIGNATURE_BYTES,
@@ -35,6 +35,7 @@ struct fact {
     uint8_t *p;
     size_t n;
     bool counts; /* in the fingerprint */
+    bool waits;  /* in facts.relay */
     unsigned room;
     time_ms room_at;
 };
@@ -45,12 +46,13 @@ struct gone {
     time_ms until; /* its fact is kept */
 };
 
-/* What we know of a member that we talk to. */
+/* A member whose facts differ from ours. */
 struct fact_peer {
     node_id id;
     bool progress;
-    time_ms differs_since, ask_at, gap_ms, serve_at;
-    int64_t serve_bytes;
+    time_ms differs_since, ask_at, gap_ms;
+    time_ms answers_until; /* what it sends is taken for an answer to us */
+    struct budget served;
 };
 
 struct facts {
@@ -60,7 +62,11 @@ struct facts {
     struct map peers; /* node_id → struct fact_peer * */
     uint8_t sum[FACTS_SUMMARY_BYTES];
     size_t bytes;
-    bool asked; /* anybody, since the start */
+    bool asked;           /* anybody, since the start */
+    struct fact **sorted; /* by node; NULL: sorted when it is needed */
+    struct fact_relay relay;
+    time_ms heard_at, digest_at; /* the last new fact came; our last digest went */
+    time_ms forget_at;           /* no `until` of the gone is before */
 };
 
 /* --- the set ---------------------------------------------------------------------------------- */
@@ -103,6 +109,12 @@ static struct fact *facts_find(const struct facts *f, const node_id *id)
     return map_get(&f->of, id->b, sizeof(id->b));
 }
 
+static void facts_unsort(struct facts *f)
+{
+    free(f->sorted);
+    f->sorted = NULL;
+}
+
 static void fact_free(void *p)
 {
     struct fact *x = p;
@@ -115,6 +127,7 @@ static void facts_forget(struct facts *f, const node_id *id, struct fact_news *n
     struct fact *x = map_remove(&f->of, id->b, sizeof(id->b));
     if (!x)
         return;
+    facts_unsort(f);
     fact_count(f, x, false);
     f->bytes -= x->n;
     VEC_PUSH(news, ((__typeof__(*news->v)){.member = *id}));
@@ -140,6 +153,7 @@ static struct fact *fact_add(struct facts *f, const node_id *id, time_ms now)
     struct fact *x = MEM_NEW(struct fact);
     *x = (struct fact){.node = *id, .room = FACT_BURST, .room_at = now};
     map_set(&f->of, id->b, sizeof(id->b), x);
+    facts_unsort(f);
     return x;
 }
 
@@ -149,7 +163,9 @@ struct facts *facts_new(const struct facts_options *opt, time_ms now)
 {
     struct facts *f = MEM_NEW(struct facts);
     uint64_t seed[3];
-    (void)now;
+    f->digest_at = now - FACT_GAP_MS;
+    f->heard_at = now - FACT_SETTLE_MS;
+    f->forget_at = TIME_NEVER;
     opt->entropy.fill(opt->entropy.ctx, seed, sizeof(seed));
     f->opt = *opt;
     f->of = MAP_INIT_SEEDED(seed[0]);
@@ -165,6 +181,8 @@ void facts_free(struct facts *f)
     map_done_with(&f->of, fact_free);
     map_done_with(&f->gone, free);
     map_done_with(&f->peers, free);
+    free(f->sorted);
+    free(f->relay.v);
     crypto_wipe(&f->opt.identity, sizeof(f->opt.identity));
     free(f);
 }
@@ -219,19 +237,46 @@ static bool fact_decode(const uint8_t *p, size_t n, struct fact *ret)
     return true;
 }
 
-static void fact_send(const struct fact *x, const node_id *to, struct outbox *out)
+static void fact_send(const struct fact *x, const node_id *to, size_t to_n, struct outbox *out)
 {
     struct buf body = BUF_INIT;
     fact_encode(x, &body);
-    outbox_add(out, to, MESSAGE_FACT, false, body.p, body.n);
+    for (size_t i = 0; i < to_n; i++)
+        outbox_add(out, &to[i], MESSAGE_FACT, false, body.p, body.n);
     buf_done(&body);
 }
 
 /* --- saying and hearing ----------------------------------------------------------------------- */
 
+static void facts_relay(struct facts *f, time_ms now, struct outbox *out)
+{
+    node_id to[FACT_FORWARD];
+    size_t to_n = fact_relay_begin(&f->relay, &f->opt.peers, &f->opt.self, now, to), sent = 0;
+    if (to_n == 0)
+        return;
+    for (; sent < f->relay.n; sent++) {
+        struct fact *x = facts_find(f, &f->relay.v[sent]);
+        if (!x)
+            continue;
+        if (!fact_relay_fits(&f->relay, FACT_HEAD + x->n, now))
+            break;
+        x->waits = false;
+        fact_send(x, to, to_n, out);
+    }
+    fact_relay_end(&f->relay, sent);
+}
+
+static void fact_forward(struct facts *f, struct fact *x, time_ms now, struct outbox *out)
+{
+    if (!x->waits)
+        VEC_PUSH(&f->relay, x->node);
+    x->waits = true;
+    facts_relay(f, now, out);
+}
+
 int facts_set(struct facts *f, const uint8_t *p, size_t n, time_ms now, struct outbox *out)
 {
-    node_id to[PUSH_ALL_MAX];
+    node_id to[FACT_DIRECT_MAX];
     struct fact *x = facts_find(f, &f->opt.self);
     struct fact said = {.node = f->opt.self, .epoch = f->opt.epoch, .version = 1, .n = n};
     struct buf b = BUF_INIT;
@@ -249,10 +294,10 @@ int facts_set(struct facts *f, const uint8_t *p, size_t n, time_ms now, struct o
     buf_done(&b);
     fact_put(f, x, &said);
     free(said.p);
-    size_t many = f->opt.peers.count(f->opt.peers.ctx) <= PUSH_ALL_MAX ? PUSH_ALL_MAX : FACT_FANOUT;
-    size_t to_n = f->opt.peers.draw(f->opt.peers.ctx, many, NULL, to);
-    for (size_t i = 0; i < to_n; i++)
-        fact_send(x, &to[i], out);
+    if (fact_relay_is_used(&f->opt.peers))
+        fact_forward(f, x, now, out);
+    else
+        fact_send(x, to, f->opt.peers.draw(f->opt.peers.ctx, FACT_DIRECT_MAX, NULL, to), out);
     return 0;
 }
 
@@ -276,25 +321,9 @@ static struct fact_peer *fact_peer(struct facts *f, const node_id *id)
     if (p)
         return p;
     p = MEM_NEW(struct fact_peer);
-    *p = (struct fact_peer){.id = *id,
-        .differs_since = TIME_NEVER,
-        .gap_ms = FACT_GAP_MS,
-        .serve_bytes = FACT_ANSWER_BYTES_MAX};
+    *p = (struct fact_peer){.id = *id, .differs_since = TIME_NEVER, .gap_ms = FACT_GAP_MS};
     map_set(&f->peers, id->b, sizeof(id->b), p);
     return p;
-}
-
-/* Who hears it first tells a few more, where its node did not tell all. */
-static void fact_forward(
-    struct facts *f, const struct fact *x, const node_id *from, struct outbox *out)
-{
-    node_id to[FACT_FORWARD];
-    if (f->opt.peers.count(f->opt.peers.ctx) <= PUSH_ALL_MAX)
-        return;
-    size_t n = f->opt.peers.draw(f->opt.peers.ctx, FACT_FORWARD, from, to);
-    for (size_t i = 0; i < n; i++)
-        if (!ID_EQ(&to[i], &x->node))
-            fact_send(x, &to[i], out);
 }
 
 static int fact_heard(struct facts *f, const node_id *from, const uint8_t *p, size_t n, time_ms now,
@@ -313,13 +342,18 @@ static int fact_heard(struct facts *f, const node_id *from, const uint8_t *p, si
         return -ERR_LIMIT;
     if (!fact_is_signed(f, &said, &m.key))
         return -ERR_SIGNATURE;
+    struct fact_peer *k = fact_peer(f, from);
+    /* What a node fetches after its start, the others have. */
+    bool fetched = !x && now < k->answers_until && !ID_EQ(from, &said.node);
     if (!x)
         x = fact_add(f, &said.node, now);
     fact_put(f, x, &said);
-    fact_peer(f, from)->progress = true;
+    k->progress = true;
+    f->heard_at = now;
     VEC_PUSH(news, ((__typeof__(*news->v)){.member = x->node}));
     buf_add(&news->v[news->n - 1].bytes, x->p, x->n);
-    fact_forward(f, x, from, out);
+    if (!fetched && fact_relay_is_used(&f->opt.peers))
+        fact_forward(f, x, now, out);
     return 0;
 }
 
@@ -331,20 +365,21 @@ static int fact_by_node(const void *a, const void *b)
     return ID_CMP(&(*x)->node, &(*y)->node);
 }
 
-/* All facts, sorted by node; the caller frees. */
-static struct fact **facts_sorted(const struct facts *f, size_t *ret_n)
+/* All facts, sorted by node; until one is added or forgotten. */
+static struct fact **facts_sorted(struct facts *f, size_t *ret_n)
 {
-    struct fact **l = mem_alloc((f->of.n + 1) * sizeof(*l));
     void *p;
-    size_t n = 0;
-    for (size_t i = 0; map_each(&f->of, &i, NULL, NULL, &p);)
-        l[n++] = p;
-    qsort(l, n, sizeof(*l), fact_by_node);
-    *ret_n = n;
-    return l;
+    *ret_n = f->of.n;
+    if (f->sorted)
+        return f->sorted;
+    f->sorted = mem_alloc((f->of.n + 1) * sizeof(*f->sorted));
+    for (size_t i = 0, n = 0; map_each(&f->of, &i, NULL, NULL, &p);)
+        f->sorted[n++] = p;
+    qsort(f->sorted, f->of.n, sizeof(*f->sorted), fact_by_node);
+    return f->sorted;
 }
 
-/* All versions; of very many a part that is drawn. */
+/* All versions; of very many a drawn part. Parts overlap by one, so no id lies between two. */
 static void facts_digest(struct facts *f, const node_id *to, struct outbox *out)
 {
     struct buf body = BUF_INIT;
@@ -355,7 +390,8 @@ static void facts_digest(struct facts *f, const node_id *to, struct outbox *out)
     if (n > FACT_DIGEST_MAX) {
         uint64_t x;
         f->opt.entropy.fill(f->opt.entropy.ctx, &x, sizeof(x));
-        first = x % (n - FACT_DIGEST_MAX + 1);
+        first = x % (n / (FACT_DIGEST_MAX - 1) + 1) * (FACT_DIGEST_MAX - 1);
+        first = first < n - FACT_DIGEST_MAX ? first : n - FACT_DIGEST_MAX;
         if (first > 0)
             low = l[first]->node;
         if (first + FACT_DIGEST_MAX < n)
@@ -368,12 +404,19 @@ static void facts_digest(struct facts *f, const node_id *to, struct outbox *out)
         version_encode(&body, l[first + i]);
     outbox_add(out, to, MESSAGE_FACT_DIGEST, false, body.p, body.n);
     buf_done(&body);
-    free(l);
 }
 
 void facts_summary(const struct facts *f, struct buf *ret)
 {
     buf_add(ret, f->sum, sizeof(f->sum));
+}
+
+/* Among many, two nodes seldom meet again: the pace is one for all members. */
+static bool digest_is_due(const struct facts *f, const struct fact_peer *k, time_ms now)
+{
+    if (fact_relay_is_used(&f->opt.peers))
+        return now - f->digest_at >= (now - f->heard_at < FACT_SETTLE_MS ? 2 : 1) * FACT_GAP_MS;
+    return !f->asked || ID_CMP(&f->opt.self, &k->id) < 0 || now - k->differs_since >= FACT_TURN_MS;
 }
 
 int facts_summary_heard(struct facts *f, const node_id *from, const uint8_t *p, size_t n,
@@ -385,13 +428,13 @@ int facts_summary_heard(struct facts *f, const node_id *from, const uint8_t *p, 
     if (memcmp(p, f->sum, sizeof(f->sum)) == 0) {
         k->differs_since = TIME_NEVER;
         k->gap_ms = FACT_GAP_MS;
+        if (now >= k->ask_at && now - k->served.at >= FACT_GAP_MS)
+            free(map_remove(&f->peers, from->b, ID_BYTES));
         return 0;
     }
     if (k->differs_since == TIME_NEVER)
         k->differs_since = now;
-    bool turn = !f->asked || ID_CMP(&f->opt.self, from) < 0 ||
-                now - k->differs_since >= FACT_TURN_MS;
-    if (now < k->ask_at || !turn)
+    if (now < k->ask_at || !digest_is_due(f, k, now))
         return 0;
     if (k->progress)
         k->gap_ms = FACT_GAP_MS;
@@ -399,6 +442,8 @@ int facts_summary_heard(struct facts *f, const node_id *from, const uint8_t *p, 
     k->ask_at = now + k->gap_ms;
     k->gap_ms = k->gap_ms * 2 < FACT_GAP_MAX_MS ? k->gap_ms * 2 : FACT_GAP_MAX_MS;
     f->asked = true;
+    f->digest_at = now;
+    k->answers_until = now + FACT_GAP_MS;
     facts_digest(f, from, out);
     return 0;
 }
@@ -406,15 +451,7 @@ int facts_summary_heard(struct facts *f, const node_id *from, const uint8_t *p, 
 /* Takes n bytes of what a member may be sent. */
 static bool fact_allow(struct fact_peer *k, size_t n, time_ms now)
 {
-    time_ms passed = now - k->serve_at < 1000 ? now - k->serve_at : 1000;
-    k->serve_bytes += passed * (FACT_SERVE_BYTES_PER_S / 1000);
-    if (k->serve_bytes > FACT_ANSWER_BYTES_MAX)
-        k->serve_bytes = FACT_ANSWER_BYTES_MAX;
-    k->serve_at = now;
-    if (k->serve_bytes < (int64_t)n)
-        return false;
-    k->serve_bytes -= (int64_t)n;
-    return true;
+    return budget_take(&k->served, n, FACT_SERVE_BYTES_PER_S, FACT_ANSWER_BYTES_MAX, now);
 }
 
 /* One row of a digest, and what we have of that node. Older: it is pulled; newer: it is sent. */
@@ -424,7 +461,7 @@ static void digest_row(struct facts *f, struct fact_peer *k, const struct fact *
     const struct fact *x = facts_find(f, &row->node);
     int order = x ? fact_order(x, row->epoch, row->version) : -1;
     if (order > 0 && fact_allow(k, FACT_HEAD + x->n, now))
-        fact_send(x, &k->id, out);
+        fact_send(x, &k->id, 1, out);
     if (order < 0 && pull->n < FACT_PULL_MAX * ID_BYTES && !ID_EQ(&row->node, &f->opt.self) &&
         !map_get(&f->gone, row->node.b, sizeof(row->node.b)))
         buf_add(pull, row->node.b, sizeof(row->node.b));
@@ -437,7 +474,7 @@ static size_t digest_missing(struct fact_peer *k, struct fact **l, size_t n, con
     size_t i = 0;
     for (; i < n && (below ? ID_CMP(&l[i]->node, below) < 0 : ID_CMP(&l[i]->node, high) <= 0); i++)
         if (l[i]->counts && fact_allow(k, FACT_HEAD + l[i]->n, now))
-            fact_send(l[i], &k->id, out);
+            fact_send(l[i], &k->id, 1, out);
     return i;
 }
 
@@ -478,7 +515,6 @@ static int digest_heard(struct facts *f, const node_id *from, const uint8_t *p, 
     if (pull.n > 0)
         outbox_add(out, from, MESSAGE_FACT_PULL, false, pull.p, pull.n);
     buf_done(&pull);
-    free(l);
     return in.bad ? -ERR_SYNTAX : 0;
 }
 
@@ -494,7 +530,7 @@ static int pull_heard(struct facts *f, const node_id *from, const uint8_t *p, si
         bytes_copy(&in, id.b, sizeof(id.b));
         const struct fact *x = facts_find(f, &id);
         if (x && fact_allow(k, FACT_HEAD + x->n, now))
-            fact_send(x, from, out);
+            fact_send(x, from, 1, out);
     }
     return 0;
 }
@@ -525,6 +561,7 @@ void facts_member(struct facts *f, const node_id *id, enum member_state state, t
         g = MEM_NEW(struct gone);
         *g = (struct gone){*id, now + FACT_KEEP_MS};
         map_set(&f->gone, id->b, sizeof(id->b), g);
+        f->forget_at = g->until < f->forget_at ? g->until : f->forget_at;
     } else if (!is_gone && g) {
         free(map_remove(&f->gone, id->b, sizeof(id->b)));
     }
@@ -555,28 +592,27 @@ void facts_members(struct facts *f, time_ms now, struct fact_news *news)
                 free(map_remove(maps[m], id, ID_BYTES));
 }
 
-void facts_tick(struct facts *f, time_ms now, struct fact_news *news)
+void facts_tick(struct facts *f, time_ms now, struct outbox *out, struct fact_news *news)
 {
     void *p;
+    facts_relay(f, now, out);
+    if (now < f->forget_at)
+        return;
+    f->forget_at = TIME_NEVER;
     for (size_t i = 0; map_each(&f->gone, &i, NULL, NULL, &p);) {
         struct gone *g = p;
-        if (now < g->until)
-            continue;
-        g->until = TIME_NEVER; /* it stays gone */
-        facts_forget(f, &g->node, news);
+        if (now >= g->until) {
+            g->until = TIME_NEVER; /* it stays gone */
+            facts_forget(f, &g->node, news);
+        }
+        f->forget_at = g->until < f->forget_at ? g->until : f->forget_at;
     }
 }
 
 time_ms facts_deadline(const struct facts *f)
 {
-    time_ms due = TIME_NEVER;
-    void *p;
-    for (size_t i = 0; map_each(&f->gone, &i, NULL, NULL, &p);) {
-        const struct gone *g = p;
-        if (g->until < due)
-            due = g->until;
-    }
-    return due;
+    time_ms forget_at = f->gone.n > 0 ? f->forget_at : TIME_NEVER;
+    return f->relay.n > 0 && f->relay.due < forget_at ? f->relay.due : forget_at;
 }
 
 const uint8_t *facts_get(const struct facts *f, const node_id *id, size_t *ret_n)

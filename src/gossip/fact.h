@@ -2,7 +2,7 @@
  * 2008: one writer each, the highest version wins).
  *
  * A fact is one blob per node, signed by it, with (epoch, version): the epoch of its start, and a
- * number that grows within. Kept in memory only. The node pushes it, who sees it first sends it on;
+ * number that grows within. Kept in memory only. The node pushes it, among many along fact_relay.h;
  * a fingerprint of all of them rides on every probe, and where it differs a digest of the versions
  * finds what is old. It is forgotten when its node has been dead or gone for FACT_KEEP_MS, or is no
  * member any more; a dead one's does not count in the fingerprint. */
@@ -16,14 +16,14 @@
 enum {
     FACTS_SUMMARY_BYTES = 8,
     FACTS_BYTES_MAX = 64 << 20, /* of all nodes together */
-    FACT_FANOUT = 8,            /* the writer tells so many (all, up to PUSH_ALL_MAX) … */
-    FACT_FORWARD = 3,           /* … and who hears it first so many */
     FACT_KEEP_MS = 60000,       /* after its node was held for dead */
     FACT_DIGEST_MAX = 1024,     /* versions in one digest: 28 KiB */
     FACT_PULL_MAX = 64,         /* nodes that one pull names */
     FACT_ANSWER_BYTES_MAX = 128 * 1024,
-    FACT_GAP_MS = 1000,               /* between two digests to one member; doubled … */
-    FACT_GAP_MAX_MS = 60000,          /* … up to this while they bring nothing */
+    FACT_GAP_MS = 1000,      /* between two digests to one member; doubled … */
+    FACT_GAP_MAX_MS = 60000, /* … up to this while they bring nothing */
+    FACT_SETTLE_MS = 100, /* among many FACT_GAP_MS holds for all members together, and is doubled
+                             while facts come more often than this */
     FACT_SERVE_BYTES_PER_S = 4 << 20, /* to one member */
 };
 
@@ -71,7 +71,7 @@ void facts_member(struct facts *f, const node_id *id, enum member_state state, t
 /* GE_MEMBERS: who is no member is forgotten at once. */
 void facts_members(struct facts *f, time_ms now, struct fact_news *news);
 
-void facts_tick(struct facts *f, time_ms now, struct fact_news *news);
+void facts_tick(struct facts *f, time_ms now, struct outbox *out, struct fact_news *news);
 time_ms facts_deadline(const struct facts *f);
 
 /* What `id` said last; NULL: nothing. Holds until the next call. */

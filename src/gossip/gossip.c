@@ -281,7 +281,7 @@ static void tick(struct gossip *g, time_ms now, struct gossip_actions *ret)
     streams_tick(&g->streams, now, ret);
     members_tick(g->members, now, &g->out, &g->member_news);
     replica_tick(g->replica, now, &g->replica_out);
-    facts_tick(g->facts, now, &g->fact_news);
+    facts_tick(g->facts, now, &g->out, &g->fact_news);
     calls_tick(g->calls, now, &g->out, ret);
     joins_tick(g->joins, now);
     gossip_wait_tick(g, now);

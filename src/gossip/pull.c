@@ -27,6 +27,18 @@ static void goal_forget_partial(struct replica *r, struct goal *g)
     g->partial_seq = 0;
 }
 
+static void goal_set_news(struct replica *r, struct goal *g, bool news)
+{
+    r->news_n = r->news_n + news - g->news;
+    g->news = news;
+}
+
+static bool goal_is_near(const struct replica *r, const struct goal *g)
+{
+    const struct stream *s = vector_find(&r->have, &g->key);
+    return g->target <= (s ? s->seq : 0) + PULL_FEW;
+}
+
 static void goal_drop(struct replica *r, struct goal *g)
 {
     struct place at = place_of(&g->key, 0);
@@ -36,6 +48,7 @@ static void goal_drop(struct replica *r, struct goal *g)
         k->goals--;
     if (s && g->check)
         s->suspect = s->same = s->other = 0;
+    goal_set_news(r, g, false);
     map_remove(&r->goals, at.b, STREAM_KEY_BYTES);
     goal_forget_partial(r, g);
     free(g);
@@ -107,9 +120,17 @@ bool pull_goal(struct replica *r, const struct stream_key *key, uint64_t seq, co
         return false;
     if (seq > g->target)
         g->target = seq;
+    goal_set_news(r, g, g->news && goal_is_near(r, g));
     goal_source(g, from);
     r->pull_look = true;
     return true;
+}
+
+void pull_news(struct replica *r, const struct stream_key *key, uint64_t seq, const node_id *from)
+{
+    struct goal *g = pull_goal(r, key, seq, from) ? goal_get(r, key) : NULL;
+    if (g)
+        goal_set_news(r, g, goal_is_near(r, g));
 }
 
 /* Only this member is said to have the other one. */
@@ -258,9 +279,9 @@ static void pull_send(struct replica *r, struct pull *q, const struct buf *wants
     buf_done(&body);
 }
 
-/* Asks the peer for all that it may have. */
-static void pull_open(
-    struct replica *r, struct pull *q, const node_id *peer, time_ms now, struct replica_out *out)
+/* Asks the peer for all that it may have, or only for the news: an answer has the oldest first. */
+static void pull_open(struct replica *r, struct pull *q, const node_id *peer, bool news,
+    time_ms now, struct replica_out *out)
 {
     struct buf wants = BUF_INIT;
     size_t n = 0;
@@ -272,7 +293,7 @@ static void pull_open(
     for (size_t i = 0; n < PULL_WANTS_MAX && map_each(&r->goals, &i, NULL, NULL, &p);) {
         struct goal *g = p;
         struct want w;
-        if (!goal_has_source(g, peer) || !goal_is_ready(r, g, now))
+        if ((news && !g->news) || !goal_has_source(g, peer) || !goal_is_ready(r, g, now))
             continue;
         goal_want(r, g, &w);
         want_encode(&wants, &w);
@@ -296,7 +317,7 @@ static struct pull *pull_free_place(struct replica *r)
 }
 
 /* Looks at every goal once: drops what is reached or hopeless, asks while places are free. */
-static void pull_look(struct replica *r, time_ms now, struct replica_out *out)
+static void pull_look(struct replica *r, bool news, time_ms now, struct replica_out *out)
 {
     void *p;
     for (size_t i = 0; map_each(&r->goals, &i, NULL, NULL, &p);) {
@@ -304,7 +325,7 @@ static void pull_look(struct replica *r, time_ms now, struct replica_out *out)
         node_id peer;
         bool drop = false;
         struct pull *q = pull_free_place(r);
-        if (g->pull)
+        if (g->pull || (news && !g->news))
             continue;
         if (goal_is_reached(r, g)) {
             goal_drop(r, g);
@@ -315,7 +336,7 @@ static void pull_look(struct replica *r, time_ms now, struct replica_out *out)
         if (!q || !goal_is_ready(r, g, now))
             continue;
         if (goal_pick(r, g, now, &peer, &drop))
-            pull_open(r, q, &peer, now, out);
+            pull_open(r, q, &peer, news, now, out);
         else if (drop)
             goal_drop(r, g);
     }
@@ -334,9 +355,11 @@ void pull_run(struct replica *r, time_ms now, struct replica_out *out)
         r->pull_at = r->wait_until;
         return;
     }
+    if (r->news_n > 0 && r->passing.n < TAKES_MAX && r->passing_bytes <= TAKES_BYTES_MAX / 2)
+        pull_look(r, true, now, out);
     if (r->passing.n > TAKES_MAX / 2 || r->passing_bytes > TAKES_BYTES_MAX / 2)
         return; /* the agent is behind: what it stores makes us look again */
-    pull_look(r, now, out);
+    pull_look(r, false, now, out);
     if (r->goals.n == 0)
         compare_again(r, now, out);
 }

@@ -139,7 +139,7 @@ int push_digest_heard(struct replica *r, const node_id *from, const uint8_t *p, 
         uint64_t seq = bytes_u64(&in);
         if (in.bad || seq == UINT64_MAX)
             return -ERR_SYNTAX;
-        pull_goal(r, &key, seq, from);
+        pull_news(r, &key, seq, from);
     }
     if (in.bad)
         return -ERR_SYNTAX;

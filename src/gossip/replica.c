@@ -142,7 +142,7 @@ struct replica *replica_new(const struct replica_options *opt, time_ms now)
     r->goals = MAP_INIT_SEEDED(seed[3]);
     r->pull_number = (uint32_t)seed[4]; /* answers to a former life are not taken for ours */
     r->tree = (struct tree){.relays = MAP_INIT_SEEDED(seed[3]), .due = TIME_NEVER};
-    r->digest_due = r->pull_at = TIME_NEVER;
+    r->digest_due = r->pull_at = r->differs_since = TIME_NEVER;
     r->stored_at = r->wait_until = now;
     replica_load(r);
     return r;
@@ -200,7 +200,7 @@ static int replica_dispatch(struct replica *r, const node_id *from, const struct
         if (!announce_decode(msg->body, msg->n, &rec))
             return -ERR_SYNTAX;
         tree_heard(r, from, &rec, now, out);
-        pull_goal(r, &rec.key, rec.seq, from);
+        pull_news(r, &rec.key, rec.seq, from);
         return 0;
     case MESSAGE_RECEIPT:
         return tree_receipt(r, from, msg->body, msg->n);
@@ -284,7 +284,7 @@ void replica_want(struct replica *r, const struct change_place *at, const node_i
     const struct stream_key key = {at->origin, at->stream};
     if (at->seq == UINT64_MAX || (stream_key_is_ledger(&key) && key.stream))
         return;
-    pull_goal(r, &key, at->seq, from);
+    pull_news(r, &key, at->seq, from);
     pull_run(r, now, out);
 }
 

@@ -81,7 +81,7 @@ struct goal {
     uint64_t differs; /* what that pull brought does not follow this number: to be checked then … */
     node_id differs_at; /* … with this member */
     unsigned tries;
-    bool progress;      /* something came in this pull */
+    bool news;          /* a quiet stream's latest records: pulled before any backlog */
     time_ms after;      /* not asked before */
     struct buf partial; /* the first bytes of change partial_seq */
     uint64_t partial_seq;
@@ -120,6 +120,7 @@ struct replica {
     struct reading readings[READS_MAX];
     uint32_t read_number;
     struct map goals; /* stream key → struct goal * */
+    size_t news_n;    /* goals with `news` */
     size_t partial_bytes;
     struct pull pulls[PULLS_MAX];
     uint32_t pull_number;
@@ -131,6 +132,7 @@ struct replica {
     size_t recent_n;
     unsigned digest_rounds; /* that are due */
     time_ms digest_due, stored_at, wait_until;
+    time_ms compared_at, differs_since; /* with anybody; from everybody heard since */
     struct evidence evidence[EVIDENCE_MAX];
     size_t evidence_n, evidence_bytes;
     bool compared;   /* with anybody, since the start */
@@ -222,6 +224,9 @@ int compare_message(struct replica *r, const node_id *from, const uint8_t *p, si
 /* `from` has `seq` of this stream. false: that was not taken note of, because it has said too much
  * already, or because nobody here knows the origin yet. */
 bool pull_goal(struct replica *r, const struct stream_key *key, uint64_t seq, const node_id *from);
+/* The same for a record that was made just now. If its stream has no backlog here, it does not wait
+ * for that of others. */
+void pull_news(struct replica *r, const struct stream_key *key, uint64_t seq, const node_id *from);
 /* `from` has another change under this number than we do. */
 void pull_check(struct replica *r, const struct stream_key *key, uint64_t seq, const node_id *from);
 int pull_batch(struct replica *r, const node_id *from, const uint8_t *p, size_t n, time_ms now,

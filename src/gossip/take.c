@@ -366,7 +366,10 @@ static int take_next(struct replica *r, const node_id *from, const struct record
     struct judged j;
     if (now < r->wait_until || r->passing.n >= TAKES_MAX ||
         r->passing_bytes + rec->n > TAKES_BYTES_MAX || share_waits(r, &rec->key)) {
-        pull_goal(r, &rec->key, rec->seq, from);
+        if (arrival == ARRIVAL_PUSHED)
+            pull_news(r, &rec->key, rec->seq, from);
+        else
+            pull_goal(r, &rec->key, rec->seq, from);
         return -ERR_LIMIT;
     }
     if (read_is_due(rec))

@@ -209,7 +209,7 @@ static void relay_fetch(struct replica *r, struct relay *x, time_ms now)
     if ((s && s->seq >= x->last) || ++x->fetches == TREE_FETCH_TRIES)
         return;
     if (r->opt.peers.alive(r->opt.peers.ctx, &x->parent))
-        pull_goal(r, &x->key, x->last, &x->parent);
+        pull_news(r, &x->key, x->last, &x->parent);
     x->fetch_at = now + ((time_ms)TREE_FETCH_MS << x->fetches);
 }
 

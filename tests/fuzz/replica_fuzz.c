@@ -313,6 +313,7 @@ static void hear(struct machine *m, unsigned from, unsigned type, const uint8_t 
         replica_message(m->replica, &ids[from], &msg, m->now, &out);
     check_takes(m, &out);
     replica_tick(m->replica, m->now, &out);
+    facts_tick(m->facts, m->now, &letters, &news);
     check_sent(&letters);
     check_kept(m);
     outbox_done(&letters);

@@ -32,6 +32,7 @@ struct node {
 
 struct world {
     struct node node[WORLD_NODES];
+    node_id sorted[WORLD_NODES];
     unsigned n;
     time_ms now;
     struct rng rng;
@@ -78,10 +79,21 @@ static size_t peers_draw(void *ctx, size_t n, const node_id * not, node_id *ret)
     return got;
 }
 
-static bool peers_alive(void *ctx, const node_id *id)
+static enum member_state peers_state(void *ctx, const node_id *id)
 {
     const struct node *me = ctx;
-    return world_index(me->w, id) >= 0;
+    return world_index(me->w, id) >= 0 ? MEMBER_ALIVE : MEMBER_LEFT;
+}
+
+static struct roster peers_roster(void *ctx)
+{
+    const struct node *me = ctx;
+    return (struct roster){me->w->sorted, me->w->n};
+}
+
+static int by_id(const void *a, const void *b)
+{
+    return memcmp(a, b, ID_BYTES);
 }
 
 static void entropy_fill(void *ctx, void *p, size_t n)
@@ -97,7 +109,7 @@ static void node_boot(struct node *me)
         .epoch = me->w->epoch,
         .identity = me->secret,
         .view = &me->view,
-        .peers = {me, peers_count, peers_draw, peers_alive},
+        .peers = {me, peers_count, peers_draw, .state = peers_state, .roster = peers_roster},
         .entropy = {me->w, entropy_fill}};
     facts_free(me->facts);
     me->facts = facts_new(&opt, me->w->now);
@@ -118,8 +130,10 @@ static struct world *world_new(unsigned n)
         crypto_keypair_from_seed(seed, &me->key, &me->secret);
         crypto_digest(me->id.b, sizeof(me->id.b), me->key.b, sizeof(me->key.b));
         me->view = (struct gossip_view){.ctx = me, .member_get = view_member_get};
+        w->sorted[i] = me->id;
         node_boot(me);
     }
+    qsort(w->sorted, n, sizeof(*w->sorted), by_id);
     return w;
 }
 
@@ -234,9 +248,6 @@ static void among_many_it_is_handed_on(void **state)
     (void)state;
     struct world *w = world_new(40);
     say(w, N1, "hello");
-    probe_all(w);
-    probe_all(w);
-    probe_all(w);
     for (unsigned i = 0; i < 40; i++)
         expect_says(w, i, N1, "hello");
     size_t letters = w->letters;
@@ -327,10 +338,10 @@ static void the_dead_are_forgotten_after_a_while(void **state)
     for (unsigned i = N1; i <= N2; i++)
         facts_member(w->node[i].facts, &w->node[N3].id, MEMBER_DEAD, w->now);
     w->node[N3].deaf = true;
-    facts_tick(w->node[N1].facts, w->now + FACT_KEEP_MS - 1, &news);
+    facts_tick(w->node[N1].facts, w->now + FACT_KEEP_MS - 1, &(struct outbox){0}, &news);
     expect_says(w, N1, N3, "here");
     assert_int_equal(facts_deadline(w->node[N1].facts), w->now + FACT_KEEP_MS);
-    facts_tick(w->node[N1].facts, w->now + FACT_KEEP_MS, &news);
+    facts_tick(w->node[N1].facts, w->now + FACT_KEEP_MS, &(struct outbox){0}, &news);
     expect_says(w, N1, N3, NULL);
     assert_int_equal(news.n, 1);
     assert_int_equal(news.v[0].bytes.n, 0);
