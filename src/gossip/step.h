@@ -2,7 +2,7 @@
  *
  * The caller carries the actions out in their order. Intent and store are the agent's: what came
  * from others is handed to it (GA_TAKE), it makes it durable and true, and says so (GE_STORED);
- * only then is it counted, sent on or answered for. Local changes are told the same way, so there
+ * only then is it counted or answered for. Local changes are told the same way, so there
  * is one road for both. No clock, no sockets, no libuv; entropy comes through gossip_options. */
 #ifndef KAR_GOSSIP_STEP_H
 #define KAR_GOSSIP_STEP_H

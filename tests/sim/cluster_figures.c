@@ -1,6 +1,6 @@
-/* cluster_figures.c: a hundred agents, 0.5 to 1 ms apart, one packet of a hundred lost: how fast is
- * a change everywhere, what do nodes in sync say to each other, and how long does it take two
- * halves to be one again after a month.
+/* cluster_figures.c: a hundred agents, 0.5 to 1 ms apart, one packet of a hundred lost: what do
+ * nodes in sync say to each other, and how long does it take two halves to be one again after a
+ * month.
  *
  *   cluster_figures            prints the figures; 1 when one is out of bounds
  *   cluster_figures --nodes N */
@@ -8,25 +8,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
 #include "base/crypto.h"
 #include "cluster.h"
 
 enum {
     NODES = 100,
-    CHANGES = 60,
     QUIET_S = 60,
     DAYS = 30,
-    BOUND_CHANGE_MS = 100,
     BOUND_MERGE_MS = 10000,
 };
 
 static const struct net_weather lossy = {.loss_ppm = 10000, .hop_min_us = 500, .hop_max_us = 1000};
-
-static int cmp_ms(const void *a, const void *b)
-{
-    return (*(const int *)a > *(const int *)b) - (*(const int *)a < *(const int *)b);
-}
 
 static void grow(struct cluster *c, unsigned n)
 {
@@ -40,67 +32,6 @@ static void grow(struct cluster *c, unsigned n)
     life_reap(c, true);
     if (!cluster_settle(c, 60000))
         printf("does not come to rest: %s\n", c->failure);
-}
-
-/* --- a change to all ------------------------------------------------------- */
-
-static size_t having(struct cluster *c, const change_id *id)
-{
-    size_t n = 0;
-    for (unsigned i = 0; i < c->net.n; i++)
-        n += history_find(c->node[i].t.agent->history, id) != NULL;
-    return n;
-}
-
-/* From being durable at its origin to being true at each of the others. */
-static size_t one_change(struct cluster *c, unsigned number, int *ret_ms)
-{
-    struct ccall k;
-    change_id id;
-    size_t n = 0;
-    struct cnode *origin = &c->node[rng_below(&c->rng, c->net.n)];
-    ccall_begin(&k, origin, "change.apply",
-        "{'yes':true,'wait':false,'docs':[{'kind':'vlan','name':'v%u','nodes':'%s',"
-        "'spec':{'parent':'eth1','tag':%u}}]}",
-        number, origin->name, number);
-    const char *text = value_get_text(ccall_wait(&k, 5000), "change");
-    if (text == NULL || hex_decode(text, id.b, sizeof(id.b)) != 0) {
-        cluster_fail(c, "a change is refused: %s", ccall_code(&k));
-        ccall_end(&k);
-        return 0;
-    }
-    ccall_end(&k);
-    n = having(c, &id) - 1;
-    size_t before = 0;
-    for (size_t i = before; i < n; i++)
-        ret_ms[i] = 0;
-    for (int ms = 1; n < c->net.n - 1 && ms < 10000; ms++) {
-        cluster_run_ms(c, 1);
-        for (size_t now = having(c, &id) - 1; n < now; n++)
-            ret_ms[n] = ms;
-    }
-    if (n < c->net.n - 1)
-        cluster_fail(c, "a change is not everywhere after ten seconds");
-    return n;
-}
-
-static bool figure_change(struct cluster *c)
-{
-    int *ms = mem_alloc(CHANGES * NET_NODES_MAX * sizeof(*ms));
-    size_t n = 0;
-    for (unsigned i = 0; i < CHANGES && c->failure[0] == '\0'; i++) {
-        n += one_change(c, i + 1, ms + n);
-        cluster_run_ms(c, (time_ms)rng_below(&c->rng, 1000));
-    }
-    qsort(ms, n, sizeof(*ms), cmp_ms);
-    if (n == 0)
-        cluster_fail(c, "nothing was measured");
-    else
-        printf("change to all %u: p50 %d ms, p99 %d ms, max %d ms (%u changes)\n", c->net.n,
-            ms[n / 2], ms[n * 99 / 100], ms[n - 1], (unsigned)CHANGES);
-    bool good = n > 0 && ms[n * 99 / 100] <= BOUND_CHANGE_MS;
-    free(ms);
-    return good;
 }
 
 /* --- in sync --------------------------------------------------------------- */
@@ -184,8 +115,7 @@ int main(int argc, char **argv)
     grow(&c, n < 4 ? 4 : n > NET_NODES_MAX ? NET_NODES_MAX : n);
     printf("%u agents, grown in %.1f s of virtual time\n", c.net.n, cluster_s(&c));
     c.net.weather = lossy;
-    bool good = c.failure[0] == '\0' && figure_change(&c);
-    good &= figure_quiet(&c);
+    bool good = c.failure[0] == '\0' && figure_quiet(&c);
     good &= figure_split(&c);
     if (c.failure[0] != '\0')
         printf("DOES NOT HOLD: %s\n", c.failure);

@@ -3,15 +3,28 @@
  *   crowd_spread NODES CHANGES [SEED]     prints the figures; 1 when one is out of bounds */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/mem.h"
 #include "crowd.h"
+#include "gossip/exchange.h"
+#include "gossip/packet.h"
 
-enum { SMALL_BYTES = 100, GIVE_UP_MS = 20000 };
+enum { SMALL_BYTES = 100, LARGE_BYTES = 4000, GIVE_UP_MS = 20000 };
 
 struct figures {
     double p99_ms, copies;
 };
+
+static bool failed;
+
+static void expect(struct figures f, double p99_ms, double copies)
+{
+    if (f.p99_ms <= p99_ms && f.copies <= copies)
+        return;
+    printf("DOES NOT HOLD: at most %g ms and %g copies\n", p99_ms, copies);
+    failed = true;
+}
 
 static int by_value(const void *a, const void *b)
 {
@@ -34,7 +47,7 @@ static struct figures measure(struct crowd *c, const char *name, unsigned n, siz
             printf("DOES NOT HOLD: %s: only %u of %u nodes have it\n", name, r->stored_n, c->up_n);
             exit(1);
         }
-        crowd_run_ms(c, 80); /* so that no record is helped by the digests of another */
+        crowd_run_ms(c, 40); /* repeats for lost receipts count too */
         ms[i] = (double)(r->last_us - r->made_us) / 1000;
         copies += (double)r->bytes_sent / (double)r->bytes.n;
     }
@@ -47,6 +60,92 @@ static struct figures measure(struct crowd *c, const char *name, unsigned n, siz
     return f;
 }
 
+/* --- members that do not play their part ------------------------------------------------------ */
+
+/* Calls `edit` on the head of each message with a record in a datagram; the cipher is null. */
+static void edit_records(const struct gossip_action *a, void (*edit)(uint8_t *head))
+{
+    if (a->type != GA_SEND || a->bytes.p[0] != PACKET_TRANSPORT)
+        return;
+    const uint8_t *p = a->bytes.p + PACKET_TRANSPORT_HEAD;
+    size_t n = a->bytes.n - PACKET_TRANSPORT_MORE;
+    bool bad = false;
+    for (struct message m; message_next(&p, &n, &m, &bad);)
+        if (m.type >= MESSAGE_CHANGE && m.type <= MESSAGE_ANNOUNCE)
+            edit(a->bytes.p + (m.body - a->bytes.p) - MESSAGE_HEAD);
+}
+
+static void clear_tree(uint8_t *head)
+{
+    head[MESSAGE_HEAD] &= RECORD_TO_ALL;
+}
+
+/* Versions without the tree neither read nor set its flags. */
+static void half_are_old(struct crowd_node *x, const struct gossip_action *a)
+{
+    if (x->index % 2 || a->to.ip.b[3] % 2)
+        edit_records(a, clear_tree);
+}
+
+static void make_unknown(uint8_t *head)
+{
+    head[0] = UINT8_MAX;
+}
+
+static void one_swallows(struct crowd_node *x, const struct gossip_action *a)
+{
+    if (x == x->crowd->ctx)
+        edit_records(a, make_unknown);
+}
+
+/* The living node with the least id leads a group on every level; that with the greatest, none. */
+static struct crowd_node *outermost(struct crowd *c, int sign)
+{
+    struct crowd_node *best = crowd_any(c);
+    for (unsigned i = 0; i < c->n; i++)
+        if (c->node[i].g && ID_CMP(&c->node[i].member.id, &best->member.id) * sign > 0)
+            best = &c->node[i];
+    return best;
+}
+
+/* A leader sends receipts but passes nothing on. Its group must find that out by comparing,
+ * although other changes keep coming. */
+static void swallowed(struct crowd *c)
+{
+    struct crowd_node *origin = outermost(c, 1), *busy = outermost(c, -1);
+    c->ctx = busy;
+    c->on_action = one_swallows;
+    const struct crowd_record *r = crowd_change(origin, SMALL_BYTES);
+    crowd_run_ms(c, 300);
+    c->on_action = NULL;
+    unsigned missed = c->up_n - r->stored_n;
+    for (int ms = 0; r->stored_n < c->up_n && ms < 10000; ms += 300) {
+        crowd_change(busy, SMALL_BYTES);
+        crowd_run_ms(c, 300);
+    }
+    printf("a leader passes nothing on: %u nodes miss the change, %u after %.1f s%s\n", missed,
+        c->up_n - r->stored_n, (double)(c->now_us - r->made_us) / 1e6,
+        r->stored_n < c->up_n ? " DOES NOT HOLD" : "");
+    failed |= r->stored_n < c->up_n;
+}
+
+static bool origin_misses_one(const struct crowd_node *from, const struct crowd_node *to)
+{
+    return from->last && from->crowd->now_us - from->last->made_us < 1000000 &&
+           to->index == (from->index + 1) % from->crowd->n;
+}
+
+static struct crowd *started(unsigned nodes, uint64_t seed)
+{
+    struct crowd *c = crowd_new(nodes, seed);
+    crowd_start_all(c, 0);
+    crowd_run_ms(c, 10000);
+    printf(
+        "%5u nodes                  ms until all have it  sent for each node and record\n", nodes);
+    printf("                    records     p50    p99    max  copies datagrams handshakes\n");
+    return c;
+}
+
 int main(int argc, char **argv)
 {
     if (argc < 3) {
@@ -54,15 +153,30 @@ int main(int argc, char **argv)
         return 2;
     }
     unsigned nodes = (unsigned)strtoul(argv[1], NULL, 10), n = (unsigned)strtoul(argv[2], NULL, 10);
-    struct crowd *c = crowd_new(nodes, argc > 3 ? strtoull(argv[3], NULL, 10) : 1);
+    uint64_t seed = argc > 3 ? strtoull(argv[3], NULL, 10) : 1;
+    double bound_ms = nodes > 1000 ? 100 : 50;
     setvbuf(stdout, NULL, _IOLBF, 0);
-    crowd_start_all(c, 0);
-    crowd_run_ms(c, 10000);
-    printf(
-        "%5u nodes                  ms until all have it  sent for each node and record\n", nodes);
-    printf("                    records     p50    p99    max  copies datagrams handshakes\n");
-    measure(c, "changes", n, SMALL_BYTES);
-    measure(c, "slots", n / 10 + 1, 0);
+    struct crowd *c = started(nodes, seed);
+    expect(measure(c, "without sessions", 1, SMALL_BYTES), 2 * bound_ms, 1.2);
+    expect(measure(c, "changes", n, SMALL_BYTES), bound_ms, 1.1);
+    expect(measure(c, "slots", n / 10 + 1, 0), 2 * bound_ms, 1.1);
+    expect(measure(c, "changes of 4 kB", n / 30 + 1, LARGE_BYTES), 3000, 1.3);
+    crowd_kill(outermost(c, -1));
+    while (c->up_n > nodes - nodes / 50)
+        crowd_kill(crowd_any(c));
+    expect(measure(c, "2 % have just died", n / 10 + 1, SMALL_BYTES), 3 * bound_ms, 1.4);
     crowd_free(c);
-    return 0;
+
+    c = started(200, seed);
+    swallowed(c);
+    c->on_action = half_are_old;
+    expect(measure(c, "half are old versions", 10, SMALL_BYTES), 3000, 12);
+    crowd_free(c);
+
+    c = started(30, seed);
+    expect(measure(c, "changes", 100, SMALL_BYTES), 50, 1.1);
+    c->is_cut = origin_misses_one;
+    expect(measure(c, "one path is cut", 5, SMALL_BYTES), 100, 2);
+    crowd_free(c);
+    return failed;
 }
