@@ -171,6 +171,7 @@ struct gossip *gossip_new(const struct gossip_options *opt, time_ms now)
         .view = &g->opt.view,
         .random_ctx = opt->random_ctx,
         .random = opt->random,
+        .names = opt->names,
         .summary_ctx = g,
         .summary = summary};
     g->members = members_new(&mo, now);

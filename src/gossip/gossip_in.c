@@ -86,6 +86,7 @@ static int message_take(struct gossip *g, const node_id *from, const struct mess
     case MESSAGE_ACK:
     case MESSAGE_PING_REQ:
     case MESSAGE_RUMOR:
+    case MESSAGE_NACK:
         return member_message_take(g, from, m, now, ret);
     case MESSAGE_CHANGE:
     case MESSAGE_SLOT:

@@ -1,13 +1,12 @@
-/* member.h: who is there. SWIM (Das, Gupta, Motivala 2002, §3 and §4) over the members that the
- * view names, with what a cluster of the same machines for years needs besides.
+/* member.h: who is there. SWIM (Das, Gupta, Motivala 2002) with Lifeguard (Dadgar, Phillips,
+ * Currey 2017) over the members that the view names.
  *
  *   UNKNOWN (since our start)
  *      |  | heard of
  *      |  +----------> ALIVE <---------------------------------------------+
  *      |               |  ^                                                |
  *      |    unanswered |  | a higher incarnation: it refuted               | a higher incarnation
- *      |               v  |                                                | or epoch: it speaks
- * again
+ *      |               v  |                                                | or epoch
  *      +----------> SUSPECT ------- nothing for suspicion_ms ------> DEAD -+
  *      unanswered
  *                   any of them --- it says goodbye ---> LEFT --- a higher epoch ---> ALIVE
@@ -23,26 +22,39 @@
  *   suspected and asked here first, never believed, so that merging buries nobody.
  * - Members come and go by the view only (members_set); a removed one is forgotten at once.
  *
+ * Only members_set and members_leave take time in proportion to the number of members.
  * Does no I/O, reads no clock: messages come in, letters and news go out. */
 #ifndef KAR_GOSSIP_MEMBER_H
 #define KAR_GOSSIP_MEMBER_H
 
+#include "gossip/bucket.h"
+#include "gossip/numbering.h"
 #include "gossip/outbox.h"
 #include "gossip/probe.h"
 #include "gossip/rumor.h"
 #include "gossip/step.h"
 
 enum {
-    SUSPICION_MIN_MS = 3000, /* three probe intervals: a stall of a second or two kills nobody */
-    RETRY_FIRST_MS = 1000,   /* a dead member is asked again after this, then after twice … */
-    RETRY_MAX_MS = 4000,     /* … up to this, so that a healed split is noticed soon; in a cluster
-                                of more than 80 alive 50 ms for each, as they all ask … */
-    RETRY_TOP_MS = 60000,    /* … and never less often than this. Who said goodbye, always so */
-    ASK_BURST_MAX = 8,       /* members asked in one tick besides the round … */
-    ASK_GAP_MS = 20,         /* … and the time to the next such tick */
-    START_ASKS_MAX = 32,     /* members asked at once after the start; the round finds the others */
-    SYNC_GAP_MS = 1000,      /* between two tellings of the whole table to one member */
-    SYNC_SETTLE_MS = 2000,   /* tables that still change are no reason for one */
+    RETRY_FIRST_MS = 1000, /* a dead member is asked again after this, then after twice … */
+    RETRY_MAX_MS = 4000,   /* … up to this, so that a healed split is noticed soon; in a cluster
+                              of more than 80 alive 50 ms for each, as they all ask … */
+    RETRY_TOP_MS = 60000,  /* … and never less often than this. Who said goodbye, always so */
+    ASK_BURST_MAX = 8,     /* members asked in one tick besides the round … */
+    ASK_GAP_MS = 20,       /* … and the time to the next such tick */
+    START_ASKS_MAX = 32,   /* members asked at once after the start; the round finds the others */
+    START_CROWD = 128,   /* among more members only ASK_BURST_MAX: each answers with a long table */
+    HEALTH_MAX = 7,      /* the worst local health score; timeouts are 1 + score times as long */
+    REMIND_MS = 500,     /* an accuser tells the suspect again after this */
+    BUDDIES = 16,        /* of all nodes that hear of a suspicion, about so many tell the suspect */
+    FLAPPING_MS = 60000, /* a refutation is remembered for so long */
+    RECENT_MAX = 16,     /* probe partners that are remembered */
+    URGENT_ALL_MAX = 32, /* the source of an urgent rumor tells all members, up to so many */
+    URGENT_FORWARD = 4,  /* every other node tells so many */
+    URGENT_PER_S = 20,   /* datagrams with urgent rumors, when healthy */
+    URGENT_BURST = 100,
+    TABLE_ROW_MS = 1,        /* whole tables leave at this pace: about 50 kB a second */
+    TABLE_SETTLE_MS = 2000,  /* a table that changed since is not sent for a mere difference … */
+    TABLE_ANYWAY_MS = 30000, /* … unless none was sent, and no digest agreed, for this long */
     ECHO_MS = 2000,          /* a member's own packet that is older does not come any more */
     TURNS_SHOW = 3, /* a member that falls back so often behind what it said of itself … */
     TURNS_MS = 5 * 60 * 1000, /* … within this time runs on two hosts */
@@ -52,58 +64,48 @@ enum {
     MEMBER_SUMMARY_MAX = 64, /* the opaque blob of PING and ACK */
 };
 
-/* Answers that come after their probe has run out show congestion, not failure. Each suspect costs
- * probes and a refutation to everybody, which would keep a bottleneck full for ever. So a node that
- * gets late answers from several members waits longer and asks less (after Lifeguard §IV-A). */
-enum {
-    CONGESTION_NODES_MIN = 16, /* the extra traffic grows with the square of the cluster */
-    CONGESTION_MEMBERS = 3,    /* that answered late … */
-    CONGESTION_MS = 10000,     /* … within this time; it lasts as long */
-    CONGESTED_PROBE_MS = 5000,
-    CONGESTED_SUSPICION_MS = 30000,
-    CONGESTED_ASK_GAP_MS = 2000, /* and one member at a time */
+/* The ids and addresses that entries refer to by number. Zeroed, it is empty. */
+struct member_names {
+    struct numbering ids, endpoints;
 };
-
-/* One that runs on two hosts speaks by turns: now as one start of kard, now as the other. */
-struct member_turns {
-    uint32_t top_epoch, top_incarnation; /* the greatest that it said of itself, … */
-    time_ms top_at;                      /* … first then */
-    uint32_t back_epoch;                 /* to this one it fell back, … */
-    unsigned back_n;                     /* … so often … */
-    time_ms back_since;                  /* … since then */
-};
+void member_names_done(struct member_names *names);
 
 struct member {
-    node_id id;
-    enum member_state state;
     uint32_t epoch, incarnation;
-    bool spoke; /* it has said so much itself since our start: */
-    uint32_t own_epoch, own_incarnation;
-    bool overtaken; /* what is being read was sent before what is here, or may have been */
-    struct member_turns turns;
-    bool goodbye; /* LEFT: by its own word */
-    time_ms since, heard, rtt;
-    time_ms moved;      /* state, epoch or incarnation changed last */
-    time_ms due;        /* SUSPECT: dead then; DEAD, LEFT: asked again then; TIME_NEVER */
-    time_ms retry_ms;   /* DEAD: the present backoff */
-    time_ms synced;     /* when it was told the whole table; TIME_NEVER: not since we met */
-    uint32_t overdue;   /* number of the last probe that it did not answer in time */
-    time_ms late_until; /* it counts as answering late */
-    bool ask;           /* in the next tick, whatever the round */
-    bool seen;          /* members_set's mark */
-    bool clocked;       /* it has said what time it is, … */
-    time_ms clock;      /* … its wall clock less our monotonic one */
-    struct endpoint record[MEMBER_ENDPOINTS_MAX]; /* its node object's */
-    size_t record_n;
-    struct endpoint heard_at, hint; /* the last packet's; what others say; family 0: none */
-    struct endpoint at;             /* in use; family 0: none */
-    size_t turn;                    /* which of them that is */
+    uint16_t place;     /* in members.living, while ALIVE or SUSPECT */
+    uint16_t contact;   /* 1 + its index in members.contacts; 0: none */
+    uint16_t at;        /* the endpoint in use; 0: the first of its node object */
+    unsigned state : 3; /* enum member_state */
+    unsigned turn : 4;  /* which of its addresses is in use */
+    bool present : 1;   /* the entry is in use */
+    bool seen : 1;      /* members_set's mark */
+    bool ask : 1;       /* it waits in members.asks */
+    bool spoke : 1;     /* own_epoch and own_incarnation are set */
+    bool clocked : 1;   /* clock is set */
+    bool overtaken : 1; /* the packet being read may be older than one that was read */
+    bool goodbye : 1;   /* LEFT by its own word */
+    bool refuted : 1;   /* its last change was a refutation */
 };
+
+/* The rest of an entry, made when first needed. Times of 32 bits wrap; they only measure ages of
+ * seconds. */
+struct member_contact {
+    time_ms heard;                       /* TIME_NEVER: not since our start */
+    time_ms clock;                       /* its wall clock less our monotonic one */
+    uint32_t own_epoch, own_incarnation; /* what it last said of itself */
+    uint32_t rose;                       /* when that was last higher than ever before */
+    uint32_t moved;                      /* when state, epoch or incarnation last changed */
+    uint16_t heard_at, hint;             /* endpoints: of its last packet; what others say */
+    int32_t rtt;                         /* -1: none */
+};
+_Static_assert(sizeof(struct member) + sizeof(struct member_contact) + sizeof(uint16_t) <= 64,
+    "a member's entry, with its place among the living");
 
 struct member_options {
     node_id self;
     uint32_t epoch; /* of this start */
     const struct gossip_view *view;
+    struct member_names *names; /* shared with other tables; NULL: its own */
     void *random_ctx;
     void (*random)(void *ctx, void *p, size_t n);
     /* Appends at most MEMBER_SUMMARY_MAX bytes that ride on every PING and ACK (replica). */
@@ -125,16 +127,41 @@ void member_news_done(struct member_news *l);
 
 struct members {
     struct member_options opt;
-    struct map of;               /* node_id → struct member *, ourselves not among them */
-    size_t alive_n;              /* ALIVE and SUSPECT */
+    struct member_names own_names;
+    struct member *table; /* by the number of the id; ourselves not among them */
+    size_t table_n, n;    /* entries; those present */
+    uint16_t *living;     /* the numbers of ALIVE and SUSPECT members, in any order */
+    size_t alive_n;
+    struct {
+        struct member_contact *v;
+        size_t n, cap;
+    } contacts;
+    struct {
+        struct member_watch **v; /* a heap by `due` */
+        size_t n, cap;
+        struct map of; /* by number */
+    } watches;
+    struct map turns; /* by number, of members that fell behind their own word */
+    struct {
+        uint16_t *v;
+        size_t n, cap, next;
+        time_ms due;
+    } asks; /* members to probe besides the round */
+    uint16_t recent[RECENT_MAX];
+    size_t recent_next;
+    struct {
+        uint16_t to; /* 0: none is being sent */
+        size_t next, left;
+        time_ms due, level_at; /* of the next part; a table was last sent, or a digest agreed */
+        bool learned;          /* a table brought news of starts, which others will lack too */
+    } sync;
+    struct budget urgent;
+    unsigned health;             /* Lifeguard's local health score; 0: healthy */
     uint32_t epoch, incarnation; /* ours */
     bool left;                   /* we said goodbye */
     struct rumors rumors;
     struct probes probes;
-    time_ms probe_due; /* of the round */
-    time_ms due;       /* no member's `due` is before this */
-    size_t asks_n;     /* members marked `ask` */
-    time_ms ask_due, sync_due, congested_until;
+    time_ms probe_due;    /* of the round */
     uint64_t digest;      /* of the table, without ourselves */
     time_ms digest_since; /* the last time that it changed */
 };
@@ -155,15 +182,12 @@ time_ms members_deadline(const struct members *m);
  * one that is here), which is from now on where it is reached. A member that was held for dead is
  * told so, that it may refute. Call before the packet's messages are given in. */
 void members_heard(struct members *m, const node_id *from, const struct endpoint *at, time_ms now);
-/* It did not answer to something else (a call, a handshake): ask it now, by its other addresses
- * too. */
-void members_doubt(struct members *m, const node_id *id, time_ms now);
 
 /* Its wall clock, less `now`. */
 void members_clock(struct members *m, const node_id *id, time_ms clock);
-/* PING, ACK, PING_REQ or RUMOR of an authenticated member. On return ret_summary points into the
- * body at what `summary` wrote over there, or is NULL.
- * Errors: ERR_SYNTAX: malformed, nothing was believed; count it. */
+/* PING, ACK, PING_REQ, NACK or RUMOR of an authenticated member. On return ret_summary points into
+ * the body at what `summary` wrote over there, or is NULL. Errors: ERR_SYNTAX: malformed, nothing
+ * was believed; count it. */
 int members_message(struct members *m, const node_id *from, const struct message *msg, time_ms now,
     struct outbox *out, struct member_news *news, const uint8_t **ret_summary,
     size_t *ret_summary_n);
@@ -175,14 +199,15 @@ void members_leave(struct members *m, struct outbox *out);
 
 const struct member *members_get(const struct members *m, const node_id *id); /* NULL: none */
 /* In a fixed order. NULL: no more. */
-const struct member *members_each(const struct members *m, size_t *cursor);
+struct member *members_each(const struct members *m, size_t *cursor);
+const node_id *member_id(const struct members *m, const struct member *x);
 bool members_life(const struct members *m, const node_id *id, struct member_life *ret);
 /* Where to send to it now. false: nowhere is known. */
 bool members_endpoint(const struct members *m, const node_id *id, struct endpoint *ret);
 /* Up to n different alive members, drawn; never `not` (NULL: any). Returns how many. */
-size_t members_random(const struct members *m, size_t n, const node_id * not, node_id *ret);
-/* How long a member is suspect before it is dead, among n alive (SWIM §4.2; log n, because the
- * accusation and its refutation each need about log n periods to travel). */
-time_ms suspicion_ms(size_t n);
+size_t members_random(struct members *m, size_t n, const node_id * not, node_id *ret);
+/* The same for n up to RECENT_MAX, without suspects, and recent probe partners first: they need
+ * no handshake. */
+size_t members_recent(struct members *m, size_t n, const node_id * not, node_id *ret);
 
 #endif

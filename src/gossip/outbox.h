@@ -17,6 +17,7 @@ enum message_type {
     MESSAGE_ACK = 2,
     MESSAGE_PING_REQ = 3,
     MESSAGE_RUMOR = 4,
+    MESSAGE_NACK = 5,
     /* replica.c */
     MESSAGE_CHANGE = 16,
     MESSAGE_SLOT = 17,

@@ -9,7 +9,6 @@
 void probes_done(struct probes *p)
 {
     free(p->v);
-    free(p->order);
     *p = (struct probes){0};
 }
 
@@ -63,6 +62,14 @@ void probes_forget(struct probes *p, const node_id *target)
     }
 }
 
+void probes_excuse(struct probes *p, const node_id *target)
+{
+    for (size_t i = 0; i < p->n; i++) {
+        if (p->v[i].kind == PROBE_OWN && ID_EQ(&p->v[i].target, target))
+            p->v[i].kind = PROBE_ONCE;
+    }
+}
+
 time_ms probes_deadline(const struct probes *p)
 {
     time_ms due = TIME_NEVER;
@@ -75,25 +82,32 @@ time_ms probes_deadline(const struct probes *p)
 
 /* --- the round ------------------------------------------------------------- */
 
-void probes_round(struct probes *p, const node_id *ids, size_t n, void *draw_ctx,
-    void (*draw)(void *ctx, void *out, size_t n))
+static bool coprime(size_t a, size_t b)
 {
-    p->order = mem_resize(p->order, (n + 1) * sizeof(*p->order));
-    p->order_n = n;
-    p->order_at = 0;
-    for (size_t i = 0; i < n; i++) { /* Fisher and Yates, from within */
-        uint64_t dice;
-        draw(draw_ctx, &dice, sizeof(dice));
-        size_t j = (size_t)(dice % (i + 1));
-        p->order[i] = p->order[j];
-        p->order[j] = ids[i];
+    while (b != 0) {
+        size_t rest = a % b;
+        a = b;
+        b = rest;
     }
+    return a == 1;
 }
 
-bool probes_next(struct probes *p, node_id *ret)
+/* A step that is coprime to n visits every number once, and no list has to be kept. */
+void probes_round(struct probes *p, size_t n, uint64_t dice)
 {
-    if (p->order_at == p->order_n)
+    p->round.n = p->round.left = n;
+    p->round.at = dice % n;
+    p->round.step = dice / n % n;
+    while (!coprime(p->round.step, n))
+        p->round.step++;
+}
+
+bool probes_next(struct probes *p, size_t *ret)
+{
+    if (p->round.left == 0)
         return false;
-    *ret = p->order[p->order_at++];
+    p->round.left--;
+    p->round.at = (p->round.at + p->round.step) % p->round.n;
+    *ret = p->round.at;
     return true;
 }

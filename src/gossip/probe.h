@@ -12,6 +12,7 @@
 #include "base/id.h"
 #include "base/time.h"
 #include "gossip/step.h"
+#include "gossip/suspicion.h"
 
 enum {
     PROBE_INTERVAL_MS = 1000, /* SWIM's protocol period; a failure of one among n is asked about
@@ -20,11 +21,12 @@ enum {
                                  round trip, and two more addresses fit before a second is over */
     PROBE_OPEN_MAX = 256,     /* open questions; the oldest gives way */
     PROBE_HELPERS = 3,        /* SWIM §3.1's k */
+    PROBE_HELP_STAGES = 2,    /* times that helpers are asked */
 };
 
 enum probe_kind {
     PROBE_OWN,     /* our round asks it */
-    PROBE_DEAD,    /* it is dead and asked again */
+    PROBE_ONCE,    /* one PING, whose failure accuses nobody: it is dead, or was excused */
     PROBE_CARRIED, /* for somebody else */
 };
 
@@ -33,8 +35,10 @@ struct probe {
     enum probe_kind kind;
     node_id target;
     time_ms sent, due; /* due: for the next stage, or to be given up */
-    bool helped;       /* others were asked */
-    node_id asker;     /* PROBE_CARRIED: who asked, and its number */
+    unsigned stage;
+    struct accusers nacks; /* helpers that did not reach it either */
+    bool helped;           /* others were asked */
+    node_id asker;         /* PROBE_CARRIED: who asked, and its number */
     uint32_t asker_number;
 };
 
@@ -42,8 +46,9 @@ struct probes {
     struct probe *v; /* oldest first */
     size_t n, cap;
     uint32_t number; /* of the last one */
-    node_id *order;  /* of this round; order_at is next */
-    size_t order_n, order_at;
+    struct {
+        size_t n, left, at, step;
+    } round;
 };
 
 void probes_done(struct probes *p);
@@ -55,12 +60,13 @@ struct probe *probes_find(struct probes *p, uint32_t number, const node_id *targ
 bool probes_asks(const struct probes *p, const node_id *target); /* ours, not carried */
 void probes_close(struct probes *p, struct probe *q);
 void probes_forget(struct probes *p, const node_id *target);
+/* News of its life came: the probes that began before accuse it of nothing. */
+void probes_excuse(struct probes *p, const node_id *target);
 time_ms probes_deadline(const struct probes *p);
 
-/* A new round in drawn order; ids are copied. */
-void probes_round(struct probes *p, const node_id *ids, size_t n, void *draw_ctx,
-    void (*draw)(void *ctx, void *out, size_t n));
+/* A new round through the numbers below n (at least 1), in an order that `dice` decides. */
+void probes_round(struct probes *p, size_t n, uint64_t dice);
 /* The next of the round. false: it is over. */
-bool probes_next(struct probes *p, node_id *ret);
+bool probes_next(struct probes *p, size_t *ret);
 
 #endif

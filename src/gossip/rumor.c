@@ -63,23 +63,8 @@ struct told {
 
 void rumors_done(struct rumors *q)
 {
-    map_done_with(&q->of, free);
+    free(q->v);
     *q = (struct rumors){0};
-}
-
-void rumors_add(struct rumors *q, const struct rumor *r)
-{
-    struct told *t = map_get(&q->of, r->member.b, ID_BYTES);
-    if (t == NULL) {
-        t = MEM_NEW(struct told);
-        map_set(&q->of, r->member.b, ID_BYTES, t);
-    }
-    *t = (struct told){.rumor = *r, .order = ++q->order};
-}
-
-void rumors_forget(struct rumors *q, const node_id *member)
-{
-    free(map_remove(&q->of, member->b, ID_BYTES));
 }
 
 /* Less often told, and among those the younger. */
@@ -88,14 +73,52 @@ static bool goes_before(const struct told *a, const struct told *b)
     return a->times != b->times ? a->times < b->times : a->order > b->order;
 }
 
+void rumors_forget(struct rumors *q, const node_id *member)
+{
+    for (size_t i = 0; i < q->n; i++) {
+        if (ID_EQ(&q->v[i].rumor.member, member)) {
+            q->v[i] = q->v[--q->n];
+            return;
+        }
+    }
+}
+
+void rumors_add(struct rumors *q, const struct rumor *r)
+{
+    rumors_forget(q, &r->member);
+    if (q->n == RUMORS_QUEUED_MAX) {
+        size_t last = 0;
+        for (size_t i = 1; i < q->n; i++)
+            last = goes_before(&q->v[last], &q->v[i]) ? i : last;
+        q->v[last] = q->v[--q->n];
+    }
+    VEC_PUSH(q, ((struct told){.rumor = *r, .order = ++q->order}));
+}
+
+static void drop_told(struct rumors *q, unsigned times)
+{
+    for (size_t i = q->n; i > 0; i--) {
+        if (q->v[i - 1].times >= times)
+            q->v[i - 1] = q->v[--q->n];
+    }
+}
+
+void rumors_age(struct rumors *q, unsigned times)
+{
+    for (size_t i = 0; i < q->n; i++) {
+        if (q->v[i].rumor.state != MEMBER_SUSPECT)
+            q->v[i].times += times / 4;
+    }
+    drop_told(q, times);
+}
+
 size_t rumors_take(struct rumors *q, unsigned times, size_t n_max, struct rumor *ret)
 {
     struct told *best[RUMORS_RIDING_MAX];
     size_t n = 0;
-    void *value;
     assert(n_max <= RUMORS_RIDING_MAX);
-    for (size_t i = 0; map_each(&q->of, &i, NULL, NULL, &value);) {
-        struct told *t = value;
+    for (size_t i = 0; i < q->n; i++) {
+        struct told *t = &q->v[i];
         size_t at = n;
         while (at > 0 && goes_before(t, best[at - 1]))
             at--;
@@ -107,9 +130,9 @@ size_t rumors_take(struct rumors *q, unsigned times, size_t n_max, struct rumor 
     }
     for (size_t i = 0; i < n; i++) {
         ret[i] = best[i]->rumor;
-        if (++best[i]->times >= times)
-            rumors_forget(q, &ret[i].member);
+        best[i]->times++;
     }
+    drop_told(q, times);
     return n;
 }
 

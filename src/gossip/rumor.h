@@ -8,13 +8,13 @@
 
 #include "base/buf.h"
 #include "base/id.h"
-#include "base/map.h"
 #include "gossip/step.h"
 #include "schema/pack.h"
 
 enum {
-    RUMOR_BYTES_MAX = 72,  /* of one: two ids of 18, state, two numbers of 5, address 18, port 3 */
-    RUMORS_RIDING_MAX = 8, /* on one probe, which so stays below 700 bytes */
+    RUMOR_BYTES_MAX = 72,   /* of one: two ids of 18, state, two numbers of 5, address 18, port 3 */
+    RUMORS_RIDING_MAX = 8,  /* on one probe, which so stays below 700 bytes */
+    RUMORS_QUEUED_MAX = 64, /* more news than this travel faster in whole tables */
     RUMORS_MESSAGE_MAX = 256 /* in one MESSAGE_RUMOR: 18 KiB, well below GOSSIP_FRAME_MAX */
 };
 
@@ -34,9 +34,10 @@ void rumor_pack(struct buf *b, const struct rumor *r);
 /* Sets u->bad and returns nothing when it is not a rumor that we would write. */
 struct rumor rumor_unpack(struct unpack *u);
 
-/* The queue: at most one rumor for each member, so its room is bounded by GOSSIP_MEMBERS_MAX. */
+/* The queue: at most one rumor for each member. When it is full, the most told gives way. */
 struct rumors {
-    struct map of;  /* node_id → struct told * */
+    struct told *v;
+    size_t n, cap;
     uint64_t order; /* of the next one: among equally often told the youngest goes first */
 };
 void rumors_done(struct rumors *q);
@@ -46,6 +47,9 @@ void rumors_forget(struct rumors *q, const node_id *member);
 /* Takes up to n_max (at most RUMORS_RIDING_MAX), the least-told first, counts them as told once
  * more, and drops those that were told `times`. */
 size_t rumors_take(struct rumors *q, unsigned times, size_t n_max, struct rumor *ret);
+/* A member has the same digest, so it knew all but the suspicions: they count as told a quarter
+ * of `times` more (feedback, as in Demers et al. 1987). */
+void rumors_age(struct rumors *q, unsigned times);
 /* How often each is told among n members. */
 unsigned rumor_times(size_t n);
 

@@ -38,6 +38,7 @@ struct gossip_options {
     struct dh_secret session;   /* the same: X25519 */
     /* Of this start: greater than that of the one before, by EPOCH_STEP_MAX at most. */
     uint32_t epoch;
+    struct member_names *names; /* shared by the instances of a process (member.h); may be NULL */
 };
 enum { EPOCH_STEP_MAX = 256 };
 
@@ -146,7 +147,6 @@ time_ms gossip_deadline(const struct gossip *g);
 struct member_life {
     enum member_state state;
     uint32_t epoch, incarnation;
-    time_ms since;      /* in this state */
     time_ms heard;      /* the last authentic packet; TIME_NEVER: none since the start */
     time_ms rtt;        /* of the last direct probe; -1: none */
     bool clocked;       /* it has said what time it is, … */

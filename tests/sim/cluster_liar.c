@@ -42,11 +42,14 @@ struct member_news;
 bool member_believe(
     struct members *m, const struct rumor *r, time_ms now, struct member_news *news);
 
-bool __real_member_knows_better(const struct member *x, const struct rumor *r);
-bool __wrap_member_knows_better(const struct member *x, const struct rumor *r);
-bool __wrap_member_knows_better(const struct member *x, const struct rumor *r)
+bool __real_member_knows_better(
+    const struct members *m, const struct member *x, const struct rumor *r);
+bool __wrap_member_knows_better(
+    const struct members *m, const struct member *x, const struct rumor *r);
+bool __wrap_member_knows_better(
+    const struct members *m, const struct member *x, const struct rumor *r)
 {
-    return without != OWN_WORD && __real_member_knows_better(x, r);
+    return without != OWN_WORD && __real_member_knows_better(m, x, r);
 }
 
 bool __real_member_hear(

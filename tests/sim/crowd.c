@@ -6,6 +6,8 @@
 
 #include "base/mem.h"
 #include "gossip/frame.h"
+#include "gossip/gossip_inner.h"
+#include "gossip/member_inner.h"
 #include "gossip/packet.h"
 
 /* An event on its way to a node; it owns what `held` has. */
@@ -292,6 +294,7 @@ void crowd_start(struct crowd_node *x)
         .self = x->member.id,
         .identity = x->identity,
         .session = x->session,
+        .names = &c->names,
         .epoch = ++x->epoch};
     memcpy(opt.cluster.b, c->node[0].member.id.b, ID_BYTES);
     x->g = gossip_new(&opt, crowd_now(c));
@@ -320,6 +323,20 @@ void crowd_start_all(struct crowd *c, time_ms over_ms)
         if (!c->node[i].g)
             crowd_start(&c->node[i]);
         run_until(c, c->now_us + over_ms * 1000 / c->n);
+    }
+}
+
+void crowd_start_warm(struct crowd *c)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        struct member *x;
+        crowd_start(&c->node[i]);
+        struct members *m = c->node[i].g->members;
+        for (size_t k = 0; (x = members_each(m, &k));) {
+            member_set_state(m, x, MEMBER_ALIVE, 1, 0);
+            x->ask = false;
+        }
+        run_until(c, c->now_us + 1000000 / c->n);
     }
 }
 
@@ -368,6 +385,7 @@ void crowd_free(struct crowd *c)
     for (size_t i = 0; i < c->queue.n; i++)
         pending_free(c->queue.v[i].what);
     crowd_records_free(c);
+    member_names_done(&c->names);
     map_done(&c->by_id);
     free(c->queue.v);
     free(c->node);

@@ -8,7 +8,7 @@
 
 #include "base/map.h"
 #include "base/rng.h"
-#include "gossip/step.h"
+#include "gossip/member.h"
 
 /* What takes time, in microseconds. */
 enum {
@@ -70,6 +70,7 @@ struct crowd {
     uint64_t messages[CROWD_TYPES], message_bytes[CROWD_TYPES]; /* sent, by enum message_type */
     uint64_t steps;
     /* The harness's own. */
+    struct member_names names;
     struct map by_id, records;
     const struct crowd_record *last_slot;
     struct {
@@ -87,6 +88,8 @@ void crowd_start(struct crowd_node *x);
 void crowd_kill(struct crowd_node *x);
 /* Starts all that are down, evenly over this time. */
 void crowd_start_all(struct crowd *c, time_ms over_ms);
+/* The first start of all, over a second, as if each had already learned that all are alive. */
+void crowd_start_warm(struct crowd *c);
 void crowd_run_ms(struct crowd *c, time_ms ms);
 time_ms crowd_now(const struct crowd *c);
 void crowd_step(struct crowd_node *x, const struct gossip_event *ev);

@@ -228,7 +228,7 @@ static void test_apply_waits_for_the_other_end(void **state)
     (void)state;
     struct test_call k = {0};
     test_begin(&c.node[0].t, &k, "change.apply", YES(BLUE));
-    for (int i = 0; i < 100000 && !overlay(1); i++) {
+    for (int i = 0; i < 100000 && !overlay(0); i++) {
         bool more = deliver();
         for (unsigned n = 0; n < NODES; n++)
             more |= agent_work(agent(n));

@@ -79,6 +79,11 @@ static inline bool view_get_at(struct cluster *c, unsigned i, struct member_reco
     return true;
 }
 
+static inline bool view_get(void *ctx, const node_id *id, struct member_record *ret)
+{
+    return view_get_at(((struct node *)ctx)->c, id->b[0], ret);
+}
+
 static inline bool view_each(void *ctx, size_t *cursor, struct member_record *ret)
 {
     struct cluster *c = ((struct node *)ctx)->c;
@@ -120,6 +125,8 @@ static inline void say_letter(struct cluster *c, const struct node *n, const str
         say(c, "n%u ping n%u", n->i, to);
     else if (type == MESSAGE_PING_REQ)
         say(c, "n%u ping-req n%u through n%u", n->i, subject.b[0], to);
+    else if (type == MESSAGE_NACK)
+        say(c, "n%u nack n%u, for n%u", n->i, to, subject.b[0]);
     else if (subject.b[0] == n->i)
         say(c, "n%u ack n%u", n->i, to);
     else
@@ -134,12 +141,8 @@ static inline void say_news(struct cluster *c, struct node *n, struct member_new
             n->m->incarnation);
     n->incarnation = n->m->incarnation;
     for (size_t i = 0; i < news->n; i++) {
-        const struct member *x = members_get(n->m, &news->v[i].member);
         c->dead_news += news->v[i].state == MEMBER_DEAD;
-        if (news->v[i].state == MEMBER_SUSPECT)
-            say(c, "n%u n%u is suspect, until %.2f", n->i, x->id.b[0], (double)x->due / 1000);
-        else
-            say(c, "n%u n%u is %s", n->i, x->id.b[0], states[news->v[i].state]);
+        say(c, "n%u n%u is %s", n->i, news->v[i].member.b[0], states[news->v[i].state]);
     }
     member_news_done(news);
 }
@@ -247,7 +250,7 @@ static inline void draw(void *ctx, void *p, size_t n)
 static inline void node_start(struct cluster *c, unsigned i)
 {
     struct node *n = &c->node[i];
-    n->view = (struct gossip_view){.ctx = n, .member_each = view_each};
+    n->view = (struct gossip_view){.ctx = n, .member_each = view_each, .member_get = view_get};
     const struct member_options opt = {.self = id_of(i),
         .epoch = ++n->epoch,
         .view = &n->view,

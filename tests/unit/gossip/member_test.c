@@ -10,36 +10,49 @@ static void a_member_that_was_cut_off_refutes(void **state)
     struct cluster *c = cluster_start(3);
     isolate(c, 3, true);
     c->talk = true;
-    run_until(c, 11650);
-    expect_trace(c, "10.59 n2 ping n1\n"
-                    "10.60 n1 ack n2\n"
-                    "10.63 n3 ping n1\n"
-                    "10.66 n1 ping n2\n"
-                    "10.67 n2 ack n1\n"
-                    "10.93 n3 ping n1\n"
-                    "10.93 n3 ping-req n1 through n2\n"
-                    "11.56 n3 ping n2\n"
-                    "11.59 n2 ping n3\n"
-                    "11.63 n3 n1 is suspect, until 14.63\n"
-                    "11.63 n1 ping n3\n");
+    run_until(c, 11470);
+    expect_trace(c, "10.46 n2 ping n3\n"
+                    "10.54 n3 ping n2\n"
+                    "10.59 n1 ping n3\n"
+                    "10.77 n2 ping n3\n"
+                    "10.77 n2 ping-req n3 through n1\n"
+                    "10.78 n1 ping n3\n"
+                    "10.84 n3 ping n2\n"
+                    "10.84 n3 ping-req n2 through n1\n"
+                    "10.89 n1 ping n3\n"
+                    "10.89 n1 ping-req n3 through n2\n"
+                    "10.90 n2 ping n3\n"
+                    "11.06 n2 ping n3\n"
+                    "11.06 n2 ping-req n3 through n1\n"
+                    "11.07 n1 ping n3\n"
+                    "11.07 n1 nack n2, for n3\n"
+                    "11.14 n3 ping n2\n"
+                    "11.14 n3 ping-req n2 through n1\n"
+                    "11.19 n1 ping n3\n"
+                    "11.19 n1 ping-req n3 through n2\n"
+                    "11.20 n2 ping n3\n"
+                    "11.20 n2 nack n1, for n3\n"
+                    "11.38 n1 nack n2, for n3\n"
+                    "11.41 n2 ping n1\n"
+                    "11.42 n1 ack n2\n"
+                    "11.46 n2 n3 is suspect\n"
+                    "11.46 n2 ping n3\n");
     c->talk = false;
     run_until(c, 12700);
-    expect_trace(c, "12.56 n3 n2 is suspect, until 15.56\n"
-                    "12.59 n2 n3 is suspect, until 15.59\n"
-                    "12.62 n1 n3 is suspect, until 15.62\n");
+    expect_trace(c, "11.47 n1 n3 is suspect\n"
+                    "11.54 n3 n2 is suspect\n");
     isolate(c, 3, false);
     run_until(c, 20000);
-    expect_trace(c, "12.85 n1 hears what is said of it, incarnation 0 -> 1\n"
-                    "12.85 n1 n2 is suspect, until 15.85\n"
-                    "12.85 n2 hears what is said of it, incarnation 0 -> 1\n"
-                    "12.85 n2 n1 is suspect, until 15.85\n"
-                    "12.86 n3 n1 is alive\n"
-                    "12.86 n2 n1 is alive\n"
-                    "12.86 n3 hears what is said of it, incarnation 0 -> 1\n"
-                    "12.86 n3 n2 is alive\n"
-                    "12.86 n1 n2 is alive\n"
-                    "12.87 n1 n3 is alive\n"
-                    "12.87 n2 n3 is alive\n");
+    expect_trace(c, "12.97 n3 hears what is said of it, incarnation 0 -> 1\n"
+                    "12.98 n2 n3 is alive\n"
+                    "12.98 n1 n3 is alive\n"
+                    "12.98 n2 hears what is said of it, incarnation 0 -> 1\n"
+                    "12.99 n3 n2 is alive\n"
+                    "13.18 n3 n1 is suspect\n"
+                    "13.19 n1 hears what is said of it, incarnation 0 -> 1\n"
+                    "13.19 n2 n1 is suspect\n"
+                    "13.20 n3 n1 is alive\n"
+                    "13.20 n2 n1 is alive\n");
     assert_true(agree(c, MEMBER_DEAD));
     cluster_stop(c);
 }
@@ -52,16 +65,16 @@ static void one_bad_path_accuses_nobody(void **state)
     cut(c, 1, 3, true);
     c->talk = true;
     run_until(c, 11000);
-    expect_trace(c, "10.59 n2 ping n1\n"
-                    "10.60 n1 ack n2\n"
-                    "10.63 n3 ping n1\n"
-                    "10.66 n1 ping n2\n"
-                    "10.67 n2 ack n1\n"
-                    "10.93 n3 ping n1\n"
-                    "10.93 n3 ping-req n1 through n2\n"
-                    "10.94 n2 ping n1\n"
-                    "10.95 n1 ack n2\n"
-                    "10.96 n2 ack n3, for n1\n");
+    expect_trace(c, "10.46 n2 ping n3\n"
+                    "10.47 n3 ack n2\n"
+                    "10.54 n3 ping n2\n"
+                    "10.55 n2 ack n3\n"
+                    "10.59 n1 ping n3\n"
+                    "10.89 n1 ping n3\n"
+                    "10.89 n1 ping-req n3 through n2\n"
+                    "10.90 n2 ping n3\n"
+                    "10.91 n3 ack n2\n"
+                    "10.92 n2 ack n1, for n3\n");
     c->talk = false;
     run_until(c, 10 * 60 * 1000);
     expect_trace(c, "");
@@ -75,10 +88,10 @@ static void a_killed_member_is_asked_for_ever(void **state)
     struct cluster *c = cluster_start(3);
     node_kill(c, 3);
     run_until(c, 20 * 1000);
-    expect_trace(c, "12.59 n2 n3 is suspect, until 15.59\n"
-                    "12.62 n1 n3 is suspect, until 15.62\n"
-                    "15.59 n2 n3 is dead\n"
-                    "15.62 n1 n3 is dead\n");
+    expect_trace(c, "11.46 n2 n3 is suspect\n"
+                    "11.47 n1 n3 is suspect\n"
+                    "14.46 n2 n3 is dead\n"
+                    "14.47 n1 n3 is dead\n");
     run_until(c, 2 * (time_ms)DAY_MS);
     expect_trace(c, "");
     node_start(c, 3);
@@ -119,10 +132,11 @@ static void a_mass_restart_leaves_nobody_dead(void **state)
     split(c, 4, true);
     run_until(c, 13 * 1000);
     split(c, 4, false);
-    for (unsigned i = 1; i <= 9; i++) {
+    for (unsigned i = 1; i <= 9; i++)
         node_kill(c, i);
+    run_until(c, c->now + HOP_MS); /* no packet outlives its session */
+    for (unsigned i = 1; i <= 9; i++)
         node_start(c, i);
-    }
     c->dead_news = 0;
     assert_true(until_agreed(c, MEMBER_DEAD, 5000) < 500);
     run_until(c, 60 * 1000);

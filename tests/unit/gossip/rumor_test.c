@@ -16,11 +16,6 @@ static struct rumor rumor_of(uint8_t i)
     return (struct rumor){.member = {{i}}, .by = {{9}}, .state = MEMBER_DEAD, .epoch = i};
 }
 
-static void draw(void *ctx, void *p, size_t n)
-{
-    rng_bytes(ctx, p, n);
-}
-
 static void a_rumor_comes_out_as_it_went_in(void **state)
 {
     (void)state;
@@ -127,7 +122,7 @@ static void each_is_told_so_often_and_no_more(void **state)
         for (size_t i = 0; i < n; i++)
             told[got[i].member.b[0]]++;
     for (uint8_t i = 0; i < 100; i++)
-        assert_int_equal(told[i], 6);
+        assert_int_equal(told[i], i < 100 - RUMORS_QUEUED_MAX ? 0 : 6);
     rumors_done(&q);
 }
 
@@ -155,18 +150,16 @@ static void a_round_asks_everybody_once_in_an_order_of_its_own(void **state)
     (void)state;
     struct probes p = {0};
     struct rng rng;
-    node_id ids[20], id, first[20];
+    size_t id, first[20];
     rng_seed(&rng, 3);
-    for (uint8_t i = 0; i < 20; i++)
-        ids[i] = (node_id){{i}};
     for (int round = 0; round < 2; round++) {
         bool seen[20] = {false};
         size_t n = 0, moved = 0;
-        probes_round(&p, ids, 20, &rng, draw);
+        probes_round(&p, 20, rng_below(&rng, UINT32_MAX));
         for (; probes_next(&p, &id); n++) {
-            assert_false(seen[id.b[0]]);
-            seen[id.b[0]] = true;
-            moved += round > 0 && !ID_EQ(&id, &first[n]);
+            assert_false(seen[id]);
+            seen[id] = true;
+            moved += round > 0 && id != first[n];
             first[n] = id;
         }
         assert_int_equal(n, 20);
