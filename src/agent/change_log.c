@@ -1,6 +1,6 @@
 /* change_log.c: the changes that led here.
  *
- * Owns an index in memory, a row of about 150 bytes per change; the changes themselves stay in the
+ * Owns an index in memory, a row of about 120 bytes per change; the changes themselves stay in the
  * store and are read when somebody asks. Looking back replays them into an intent of its own. */
 #include <stdlib.h>
 #include <string.h>
@@ -14,9 +14,30 @@
 enum {
     SHORT = 8,         /* digits of an id in messages */
     HISTORY_NEAR = 64, /* rows from the end within which one is put in its place at once */
+    BLOCK_IDS = 32,
 };
 
 /* --- the index -------------------------------------------------------------------------------- */
+
+/* Most changes have one object, and malloc would double its 16 bytes. */
+struct id_block {
+    struct id_block *older;
+    size_t left;
+    object_id v[];
+};
+
+static object_id *ids_new(struct history *h, size_t n)
+{
+    if (!h->ids || h->ids->left < n) {
+        size_t room = n > BLOCK_IDS / 8 ? n : BLOCK_IDS;
+        struct id_block *b = mem_alloc(sizeof(*b) + room * sizeof(*b->v));
+        b->older = h->ids;
+        b->left = room;
+        h->ids = b;
+    }
+    h->ids->left -= n;
+    return h->ids->v + h->ids->left;
+}
 
 static const char *author_copy(struct history *h, const char *author)
 {
@@ -28,9 +49,24 @@ static const char *author_copy(struct history *h, const char *author)
     return known;
 }
 
-static void row_index(struct history *h, size_t i)
+/* The entry of by_id that leads to this change, or the empty one where it belongs. */
+static uint32_t *entry_of(const struct history *h, const change_id *id)
 {
-    map_set(&h->by_id, h->v[i].id.b, sizeof(h->v[i].id.b), (void *)(uintptr_t)(i + 1));
+    size_t mask = h->by_id_n - 1, at = map_hash(h->seed, id->b, sizeof(id->b)) & mask;
+    while (h->by_id[at] && !ID_EQ(&h->v[h->by_id[at] - 1].id, id))
+        at = (at + 1) & mask;
+    return &h->by_id[at];
+}
+
+static void rows_index(struct history *h)
+{
+    crypto_random(&h->seed, sizeof(h->seed)); /* nothing that comes out depends on it */
+    for (h->by_id_n = 16; h->by_id_n < 2 * h->n;)
+        h->by_id_n *= 2;
+    free(h->by_id);
+    h->by_id = mem_alloc(h->by_id_n * sizeof(*h->by_id));
+    for (size_t i = 0; i < h->n; i++)
+        *entry_of(h, &h->v[i].id) = (uint32_t)i + 1;
 }
 
 static int row_cmp(const void *x, const void *y)
@@ -49,12 +85,16 @@ static void row_settle(struct history *h)
     size_t i = h->n - 1;
     struct history_row row = h->v[i];
     h->in_order = h->in_order || h->n == 1;
-    for (; i > 0 && h->n - i <= HISTORY_NEAR && row_cmp(&h->v[i - 1], &row) > 0; i--)
+    for (; i > 0 && h->n - i <= HISTORY_NEAR && row_cmp(&h->v[i - 1], &row) > 0; i--) {
+        *entry_of(h, &h->v[i - 1].id) = (uint32_t)i + 1;
         h->v[i] = h->v[i - 1];
+    }
     h->v[i] = row;
     h->in_order = h->in_order && (i == 0 || row_cmp(&h->v[i - 1], &row) < 0);
-    for (; i < h->n; i++)
-        row_index(h, i);
+    if (2 * h->n > h->by_id_n)
+        rows_index(h);
+    else
+        *entry_of(h, &row.id) = (uint32_t)i + 1;
 }
 
 void history_add(struct history *h, const struct change *c)
@@ -66,7 +106,7 @@ void history_add(struct history *h, const struct change *c)
         .stream = c->stream,
         .seq = c->seq,
         .author = author_copy(h, c->author),
-        .objects = mem_alloc(c->ops_n * sizeof(object_id)),
+        .objects = ids_new(h, c->ops_n),
         .objects_n = c->ops_n,
     };
     for (size_t i = 0; i < c->ops_n; i++)
@@ -88,14 +128,13 @@ void history_order(struct history *h)
         return;
     if (h->n)
         qsort(h->v, h->n, sizeof(*h->v), row_cmp);
-    for (size_t i = 0; i < h->n; i++)
-        row_index(h, i);
+    rows_index(h);
     h->in_order = true;
 }
 
 const struct history_row *history_find(const struct history *h, const change_id *id)
 {
-    uintptr_t i = (uintptr_t)map_get(&h->by_id, id->b, sizeof(id->b));
+    uint32_t i = h->n ? *entry_of(h, id) : 0;
     return i ? &h->v[i - 1] : NULL;
 }
 
@@ -132,10 +171,10 @@ bool history_row_concerns(const struct history_row *row, const object_id *id)
 
 void history_done(struct history *h)
 {
-    for (size_t i = 0; i < h->n; i++)
-        free(h->v[i].objects);
+    for (struct id_block *b; (b = h->ids); free(b))
+        h->ids = b->older;
     free(h->v);
-    map_done(&h->by_id);
+    free(h->by_id);
     map_done(&h->bytes);
     map_done_with(&h->authors, free);
     *h = (struct history){0};
@@ -178,6 +217,36 @@ int history_intent(struct agent *a, size_t n, struct intent **ret, struct err *e
 }
 
 /* --- in short --------------------------------------------------------------------------------- */
+
+struct peek {
+    const struct history_row *row;
+    size_t index;
+    struct change *change;
+};
+
+static bool peek_record(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
+{
+    struct peek *x = ctx;
+    (void)key, (void)key_n;
+    change_peek(value, value_n, x->index, &x->row->objects[x->index], &x->change);
+    return false;
+}
+
+int history_peek(
+    struct agent *a, const struct history_row *row, const object_id *object, struct change **ret)
+{
+    struct peek x = {.row = row, .index = object ? row->objects_n - 1 : 0};
+    uint8_t key[CHANGE_KEY_BYTES];
+    while (x.index > 0 && !ID_EQ(&row->objects[x.index], object))
+        x.index--;
+    change_key(
+        &(struct change){.origin = row->origin, .stream = row->stream, .seq = row->seq}, key);
+    a->store->ops->each(a->store, STORE_CHANGES, key, sizeof(key), peek_record, &x, NULL);
+    if (!x.change)
+        return history_load(a, row, ret, NULL);
+    *ret = x.change;
+    return 0;
+}
 
 const char *change_op_text(const struct op *op)
 {

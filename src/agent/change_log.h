@@ -21,10 +21,13 @@ struct history_row {
 struct history { /* in the order of (hlc, origin, stream, seq) */
     struct history_row *v;
     size_t n, cap;
-    bool in_order;      /* else history_order makes it so */
-    struct map by_id;   /* change id → index + 1, as a pointer */
-    struct map authors; /* text → the same text */
-    struct map bytes;   /* node_id → of all changes that it made, as a pointer */
+    bool in_order;   /* else history_order makes it so */
+    uint32_t *by_id; /* open addressing by change id: index + 1, 0 is empty */
+    size_t by_id_n;
+    uint64_t seed;
+    struct id_block *ids; /* where the rows' objects lie; the newest block */
+    struct map authors;   /* text → the same text */
+    struct map bytes;     /* node_id → of all changes that it made, as a pointer */
 };
 
 void history_add(struct history *h, const struct change *c);
@@ -41,6 +44,10 @@ int history_load(
     struct agent *a, const struct history_row *row, struct change **ret, struct err *e);
 /* The intent as it was after the first n changes. ret is the caller's. */
 int history_intent(struct agent *a, size_t n, struct intent **ret, struct err *e);
+/* As history_load, but only as much as change_head needs, and the operation on `object` (may be
+ * NULL): a large change is not decoded for one line about it. */
+int history_peek(
+    struct agent *a, const struct history_row *row, const object_id *object, struct change **ret);
 bool history_row_concerns(const struct history_row *row, const object_id *id);
 void history_done(struct history *h);
 

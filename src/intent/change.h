@@ -102,6 +102,12 @@ int change_decode(const uint8_t *p, size_t n, struct change **ret_change, struct
  * change_decode took before. Errors: ERR_SYNTAX, ERR_LIMIT. */
 int change_ids(const uint8_t *p, size_t n, change_id *ret_id, change_id *ret_prev);
 
+/* Of such bytes the header, the operations that its standing depends on (the first, and those on
+ * nodes), and the one at `index`, whose object gets this id. No revision is derived.
+ * ret_change is the caller's. Errors: ERR_SYNTAX, ERR_LIMIT. */
+int change_peek(
+    const uint8_t *p, size_t n, size_t index, const object_id *object, struct change **ret_change);
+
 /* The key in STORE_CHANGES: origin ‖ stream ‖ seq, big-endian, so that key order is the order of
  * each stream. */
 void change_key(const struct change *c, uint8_t ret_key[CHANGE_KEY_BYTES]);

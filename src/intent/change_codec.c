@@ -362,3 +362,34 @@ int change_ids(const uint8_t *p, size_t n, change_id *ret_id, change_id *ret_pre
     change_free(c);
     return r;
 }
+
+int change_peek(
+    const uint8_t *p, size_t n, size_t index, const object_id *object, struct change **ret_change)
+{
+    static const char of_node[] = "\xa4kind\xa4node"; /* msgpack has one form only */
+    struct unpack u = {p, n, false};
+    size_t header_n = 0, ops_n, values = 0;
+    struct change *c = change_new();
+    unpack_array_of(&u, 3);
+    const uint8_t *header = unpack_bin(&u, CHANGE_HEADER_MAX, &header_n);
+    unpack_id(&u, c->signature, sizeof(c->signature));
+    size_t listed = unpack_array(&u, CHANGE_OPS_MAX);
+    int r = index < listed ? header_decode(header, header_n, c, &ops_n, NULL) : -ERR_SYNTAX;
+    for (size_t i = 0; r == 0 && i < listed; i++) {
+        size_t op_n = 0;
+        const uint8_t *op = unpack_bin(&u, CHANGE_OP_BYTES_MAX, &op_n);
+        if (!op)
+            r = -ERR_SYNTAX;
+        else if (i == 0 || i == index || memmem(op, op_n, of_node, sizeof(of_node) - 1))
+            r = op_decode(op, op_n, change_add(c), &values, NULL);
+        if (r == 0 && i == index)
+            c->ops[c->ops_n - 1].object->id = *object;
+    }
+    if (r < 0) {
+        change_free(c);
+        return r;
+    }
+    crypto_digest(c->id.b, sizeof(c->id.b), header, header_n);
+    *ret_change = c;
+    return 0;
+}

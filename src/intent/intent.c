@@ -185,7 +185,7 @@ static uint32_t *ids_find(const struct intent *in, const object_id *id)
     memcpy(&b, id->b + 8, 8);
     unsigned __int128 m = (unsigned __int128)(a ^ in->seed) * (b ^ (in->seed << 17 | 1));
     size_t at = (size_t)((uint64_t)m ^ (uint64_t)(m >> 64)) & (in->ids_cap - 1);
-    while (in->ids[at] && !ID_EQ(&in->items[in->ids[at] - 1].pub.id, id))
+    while (in->ids[at] && !ID_EQ(&item_at(in, in->ids[at] - 1)->pub.id, id))
         at = (at + 1) & (in->ids_cap - 1);
     return &in->ids[at];
 }
@@ -196,21 +196,7 @@ static void ids_grow(struct intent *in)
     in->ids_cap = in->ids_cap ? in->ids_cap * 2 : IDS_FIRST;
     in->ids = mem_alloc(in->ids_cap * sizeof(*in->ids));
     for (size_t i = 0; i < in->n; i++)
-        *ids_find(in, &in->items[i].pub.id) = (uint32_t)i + 1;
-}
-
-/* By a quarter, since this is the largest array there is. Items hold pointers into themselves,
- * which are set anew. */
-static void items_grow(struct intent *in)
-{
-    for (size_t i = 0; i < in->n; i++)
-        if (in->items[i].pub.revs == &in->items[i].one)
-            in->items[i].pub.revs = NULL;
-    in->cap += in->cap / 4 + 16;
-    in->items = mem_resize(in->items, in->cap * sizeof(*in->items));
-    for (size_t i = 0; i < in->n; i++)
-        if (!in->items[i].pub.revs)
-            in->items[i].pub.revs = &in->items[i].one;
+        *ids_find(in, &item_at(in, i)->pub.id) = (uint32_t)i + 1;
 }
 
 const struct item *intent_item(const struct intent *in, const object_id *id)
@@ -218,7 +204,7 @@ const struct item *intent_item(const struct intent *in, const object_id *id)
     if (in->n == 0)
         return NULL;
     uint32_t place = *ids_find(in, id);
-    return place ? &in->items[place - 1] : NULL;
+    return place ? item_at(in, place - 1) : NULL;
 }
 
 /* The item's place; a new one when the id is not known yet. */
@@ -231,9 +217,9 @@ static size_t intent_place(struct intent *in, const object_id *id)
         return *place - 1;
     assert(in->n < ITEMS_MAX);
     *place = (uint32_t)in->n + 1;
-    if (in->n == in->cap)
-        items_grow(in);
-    struct item *it = &in->items[in->n];
+    if (in->n % BLOCK_ITEMS == 0)
+        VEC_PUSH(&in->blocks, mem_resize(NULL, BLOCK_ITEMS * sizeof(struct item)));
+    struct item *it = item_at(in, in->n);
     *it = (struct item){.pub = {.id = *id, .created = UINT64_MAX}, .kind = KIND_COUNT};
     it->pub.revs = &it->one;
     return in->n++;
@@ -310,7 +296,7 @@ static void intent_apply_op(struct intent *in, const struct change *c, const str
     if (op->type == OP_DELETE && op->object->kind == KIND_CLUSTER)
         return; /* it is there as long as the cluster */
     size_t place = intent_place(in, &op->object->id);
-    struct item *it = &in->items[place];
+    struct item *it = item_at(in, place);
     struct face was = item_face(it);
     if (was.kind >= 0) { /* while the object that it is filed under is there */
         names_remove(in, place);
@@ -358,7 +344,7 @@ void intent_free(struct intent *in)
     if (!in)
         return;
     for (size_t i = 0; i < in->n; i++) {
-        struct item *it = &in->items[i];
+        struct item *it = item_at(in, i);
         yield();
         for (size_t k = 0; k < item_held(it); k++)
             rev_drop(it->pub.revs[k]);
@@ -370,7 +356,9 @@ void intent_free(struct intent *in)
     id_set_done(&in->superseded);
     free(in->names);
     free(in->ids);
-    free(in->items);
+    for (size_t i = 0; i < in->blocks.n; i++)
+        free(in->blocks.v[i]);
+    free(in->blocks.v);
     free(in);
 }
 
@@ -378,12 +366,13 @@ struct intent *intent_fork(const struct intent *in)
 {
     struct intent *f = MEM_NEW(struct intent);
     *f = *in;
-    f->cap = in->n;
-    f->items = in->n ? mem_dup(in->items, in->n * sizeof(*in->items)) : NULL;
+    f->blocks = (struct blocks){0};
+    for (size_t i = 0; i < in->blocks.n; i++)
+        VEC_PUSH(&f->blocks, mem_dup(in->blocks.v[i], BLOCK_ITEMS * sizeof(struct item)));
     f->ids = in->ids_cap ? mem_dup(in->ids, in->ids_cap * sizeof(*in->ids)) : NULL;
     f->names = in->names_cap ? mem_dup(in->names, in->names_cap * sizeof(*in->names)) : NULL;
     for (size_t i = 0; i < f->n; i++) {
-        struct item *it = &f->items[i];
+        struct item *it = item_at(f, i);
         yield();
         size_t held = item_held(it);
         if (held > 1) {
@@ -406,7 +395,7 @@ struct intent *intent_fork(const struct intent *in)
 static void part_add(struct intent *part, const struct item *from)
 {
     size_t place = intent_place(part, &from->pub.id), held = item_held(from);
-    struct item *it = &part->items[place];
+    struct item *it = item_at(part, place);
     if (item_held(it)) /* it is there already */
         return;
     item_reserve(it, held);

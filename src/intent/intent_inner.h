@@ -1,6 +1,6 @@
 /* intent_inner.h: the intent from inside, for intent*.c only.
  *
- * Objects lie in one array and are named by their place in it, so that a fork copies arrays instead
+ * Objects lie in blocks and are named by their place in them, so that a fork copies arrays instead
  * of following pointers; they are never removed, since a deleted one keeps its tombstone. */
 #ifndef KAR_INTENT_INTENT_INNER_H
 #define KAR_INTENT_INTENT_INNER_H
@@ -12,7 +12,7 @@
 /* How an object is found by name: as one that spans nodes; as the local one of a node; as any local
  * one; and a node also by its node id. */
 enum scope { SCOPE_SPAN, SCOPE_LOCAL, SCOPE_SOME_LOCAL, SCOPE_NODE_ID };
-enum { ITEM_LINKS = 3 };
+enum { ITEM_LINKS = 2 };
 
 struct link { /* in a chain of intent_names.c; links are numbered from 1, 0 is none */
     uint32_t next, prev, hash;
@@ -20,13 +20,13 @@ struct link { /* in a chain of intent_names.c; links are numbered from 1, 0 is n
 
 struct item {
     struct entry pub;
-    struct revision *one; /* room for what nearly all have: one live revision */
-    bool created_known;   /* the creating operation has arrived */
-    uint8_t kind;         /* what it was created as; while that has not arrived, what the oldest
-                             operation says. KIND_COUNT: nothing that may be */
-    uint32_t strange_n;   /* revisions as another kind, in pub.revs behind those that count */
-    uint8_t links_n;
+    struct revision *one;   /* room for what nearly all have: one live revision */
+    bool created_known : 1; /* the creating operation has arrived */
+    uint8_t links_n : 2;
     uint8_t scopes[ITEM_LINKS];
+    uint8_t kind;       /* what it was created as; while that has not arrived, what the oldest
+                           operation says. KIND_COUNT: nothing that may be */
+    uint32_t strange_n; /* revisions as another kind, in pub.revs behind those that count */
     struct link links[ITEM_LINKS];
 };
 
@@ -59,9 +59,16 @@ struct face {
 
 struct mentions;
 
+/* Items never move: one array that grows would need twice its memory for a moment. */
+enum { BLOCK_ITEMS = 32 };
+struct blocks {
+    struct item **v;
+    size_t n, cap;
+};
+
 struct intent {
-    struct item *items;
-    size_t n, cap, existing;
+    struct blocks blocks;
+    size_t n, existing;
     uint32_t *ids; /* open addressing by object id: place + 1, 0 is empty */
     size_t ids_cap;
     uint32_t *names; /* heads of the chains by name */
@@ -71,6 +78,11 @@ struct intent {
     struct mentions *mentions;
     uint64_t seed; /* of the tables: where things lie in memory, never what comes out */
 };
+
+static inline struct item *item_at(const struct intent *in, size_t place)
+{
+    return &in->blocks.v[place / BLOCK_ITEMS][place % BLOCK_ITEMS];
+}
 
 /* The object that stands, NULL when none does. */
 static inline const struct object *item_object(const struct item *it)

@@ -232,7 +232,7 @@ static void with_claim(void *ctx, enum claim_type type, const char *key)
 
 static void each_key(const struct intent *in, size_t place, filing_fn fn)
 {
-    const struct object *o = item_object(&in->items[place]);
+    const struct object *o = item_object(item_at(in, place));
     struct filing f = {in->mentions, o, (uint32_t)place, fn};
     if (schema_kinds[o->kind].is_managed)
         return;
@@ -274,7 +274,7 @@ static void make(const struct intent *in)
     heads_grow(in->mentions);
     for (size_t i = 0; i < in->n; i++) {
         yield();
-        if (item_object(&in->items[i]))
+        if (item_object(item_at(in, i)))
             each_key(in, i, file_under);
     }
 }
@@ -287,7 +287,7 @@ static void each_filed(const struct intent *in, const char *node, const char *un
     for (uint32_t i = *head_of(m, key); i; i = m->all.v[i - 1].next) {
         if (m->all.v[i - 1].key != key)
             continue;
-        const struct object *o = item_object(&in->items[m->all.v[i - 1].place]);
+        const struct object *o = item_object(item_at(in, m->all.v[i - 1].place));
         if (under[0] || intent_on_node(in, o, node))
             fn(ctx, o);
     }

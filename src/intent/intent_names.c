@@ -29,13 +29,19 @@ static uint64_t hash_text(uint64_t h, const char *s, bool fold)
     return hash_byte(h, 0);
 }
 
+/* A node needs a link for its id: should one be local, its other link serves both local scopes. */
+static enum scope link_scope(const struct query *q)
+{
+    return q->kind == KIND_NODE && q->scope == SCOPE_LOCAL ? SCOPE_SOME_LOCAL : q->scope;
+}
+
 static uint32_t query_hash(const struct intent *in, const struct query *q)
 {
     bool fold = schema_kinds[q->kind].is_interface;
-    uint64_t h = hash_byte(in->seed ^ 0xcbf29ce484222325u, (uint8_t)q->scope);
+    uint64_t h = hash_byte(in->seed ^ 0xcbf29ce484222325u, (uint8_t)link_scope(q));
     h = hash_byte(h, (uint8_t)q->kind);
     h = hash_text(h, q->name, fold);
-    if (q->scope == SCOPE_LOCAL)
+    if (link_scope(q) == SCOPE_LOCAL)
         h = hash_text(h, q->node, false);
     h ^= in->seed >> 7;
     h = (h ^ h >> 32) * 0xd6e8feb86659fd93u;
@@ -75,7 +81,7 @@ static bool query_same(const struct query *a, const struct query *b)
 
 static struct link *link_at(const struct intent *in, uint32_t number)
 {
-    return &in->items[(number - 1) / ITEM_LINKS].links[(number - 1) % ITEM_LINKS];
+    return &item_at(in, (number - 1) / ITEM_LINKS)->links[(number - 1) % ITEM_LINKS];
 }
 
 static uint32_t *names_head(const struct intent *in, uint32_t hash)
@@ -100,14 +106,14 @@ static void names_grow(struct intent *in)
     in->names_cap = in->names_cap ? in->names_cap * 2 : NAMES_FIRST;
     in->names = mem_alloc(in->names_cap * sizeof(*in->names));
     for (size_t i = 0; i < in->n; i++)
-        for (size_t k = 0; k < in->items[i].links_n; k++)
+        for (size_t k = 0; k < item_at(in, i)->links_n; k++)
             names_link(in, (uint32_t)(i * ITEM_LINKS + k + 1));
 }
 
 static void names_add_scope(struct intent *in, size_t place, enum scope scope)
 {
     char id[ID_HEX + 1];
-    struct item *it = &in->items[place];
+    struct item *it = item_at(in, place);
     struct query q = object_query(item_object(it), scope, id);
     size_t k = it->links_n++;
     assert(k < ITEM_LINKS);
@@ -120,11 +126,12 @@ static void names_add_scope(struct intent *in, size_t place, enum scope scope)
 void names_add(struct intent *in, size_t place)
 {
     char id[ID_HEX + 1];
-    const struct object *o = item_object(&in->items[place]);
+    const struct object *o = item_object(item_at(in, place));
     if (in->names_n + ITEM_LINKS > in->names_cap)
         names_grow(in);
     if (nodes_is_local(&o->nodes)) {
-        names_add_scope(in, place, SCOPE_LOCAL);
+        if (o->kind != KIND_NODE)
+            names_add_scope(in, place, SCOPE_LOCAL);
         names_add_scope(in, place, SCOPE_SOME_LOCAL);
     } else {
         names_add_scope(in, place, SCOPE_SPAN);
@@ -135,7 +142,7 @@ void names_add(struct intent *in, size_t place)
 
 void names_remove(struct intent *in, size_t place)
 {
-    struct item *it = &in->items[place];
+    struct item *it = item_at(in, place);
     for (size_t k = 0; k < it->links_n; k++) {
         struct link *l = &it->links[k];
         if (l->prev)
@@ -156,9 +163,9 @@ static const struct item *names_next(
     while (*number) {
         uint32_t at = *number;
         const struct link *l = link_at(in, at);
-        const struct item *it = &in->items[(at - 1) / ITEM_LINKS];
+        const struct item *it = item_at(in, (at - 1) / ITEM_LINKS);
         *number = l->next;
-        if (l->hash != hash || it->scopes[(at - 1) % ITEM_LINKS] != (uint8_t)q->scope)
+        if (l->hash != hash || it->scopes[(at - 1) % ITEM_LINKS] != (uint8_t)link_scope(q))
             continue;
         char id[ID_HEX + 1];
         struct query its = object_query(item_object(it), q->scope, id);

@@ -13,9 +13,9 @@
 static int place_cmp(const void *a, const void *b, void *ctx)
 {
     const struct intent *in = ctx;
-    const struct item *x = &in->items[*(const uint32_t *)a], *y = &in->items[*(const uint32_t *)b];
-    enum kind kx = item_object(x)->kind, ky = item_object(y)->kind;
-    return kx != ky ? (kx < ky ? -1 : 1) : item_rank(x, y);
+    const struct item *x = item_at(in, *(const uint32_t *)a),
+                      *y = item_at(in, *(const uint32_t *)b);
+    return x->kind != y->kind ? (x->kind < y->kind ? -1 : 1) : item_rank(x, y);
 }
 
 /* --- one order -------------------------------------------------------------------------------- */
@@ -94,7 +94,7 @@ static void order_follow(
 static void nodes_follow(const struct intent *in, uint32_t place, const struct face *was,
     const struct face *is, bool piecewise)
 {
-    const struct object *o = item_object(&in->items[place]);
+    const struct object *o = item_object(item_at(in, place));
     /* Labels and names of nodes say where others stand. */
     bool settled = was->kind != KIND_NODE && is->kind != KIND_NODE;
     for (size_t i = 0; i < NODE_ORDERS; i++) {
@@ -106,7 +106,7 @@ static void nodes_follow(const struct intent *in, uint32_t place, const struct f
 
 void orders_follow(struct intent *in, size_t at, const struct face *was, bool piecewise)
 {
-    struct face is = item_face(&in->items[at]);
+    struct face is = item_face(item_at(in, at));
     uint32_t place = (uint32_t)at;
     bool moved = was->kind != is.kind || was->created != is.created ||
                  !ID_EQ(&was->created_by, &is.created_by) || was->standing != is.standing;
@@ -122,29 +122,38 @@ void orders_follow(struct intent *in, size_t at, const struct face *was, bool pi
 
 static bool order_holds(size_t which, const struct item *it)
 {
-    const struct object *o = item_object(it);
-    if (!o)
-        return false;
-    return which == ORDER_CONFLICTS ? it->pub.revs_n > 1 : o->kind == (enum kind)which;
+    return (which == ORDER_CONFLICTS ? it->pub.revs_n > 1 : it->kind == which) && item_object(it);
 }
 
+static int place_cmp_yielding(const void *a, const void *b, void *ctx)
+{
+    if ((*(const uint32_t *)a + *(const uint32_t *)b) % 1024 == 0)
+        yield();
+    return place_cmp(a, b, ctx);
+}
+
+static void order_sort(const struct intent *in, struct order *o, bool yields)
+{
+    void *ctx = (void *)(uintptr_t)in;
+    size_t sorted = 1; /* they mostly arrive in order */
+    while (sorted < o->n && place_cmp(&o->v[sorted - 1], &o->v[sorted], ctx) < 0)
+        sorted++;
+    if (sorted < o->n)
+        qsort_r(o->v, o->n, sizeof(*o->v), yields ? place_cmp_yielding : place_cmp, ctx);
+}
+
+/* Made aside: whoever is served while it is sorted may ask for the same order. */
 static const struct order *order_get(const struct intent *in, size_t which)
 {
-    struct order *o = &in->orders->of[which];
+    struct order *o = &in->orders->of[which], made = {.valid = true};
     if (o->valid)
         return o;
-    bool sorted = true;
-    o->n = 0;
-    for (size_t i = 0; i < in->n; i++) {
-        if (!order_holds(which, &in->items[i]))
-            continue;
-        VEC_PUSH(o, (uint32_t)i);
-        if (sorted && o->n > 1) /* they mostly arrive in it */
-            sorted = place_cmp(&o->v[o->n - 2], &o->v[o->n - 1], (void *)(uintptr_t)in) < 0;
-    }
-    if (!sorted)
-        qsort_r(o->v, o->n, sizeof(*o->v), place_cmp, (void *)(uintptr_t)in);
-    o->valid = true;
+    for (size_t i = 0; i < in->n; i++)
+        if (order_holds(which, item_at(in, i)))
+            VEC_PUSH(&made, (uint32_t)i);
+    order_sort(in, &made, which != ORDER_CONFLICTS);
+    free(o->v);
+    *o = made;
     return o;
 }
 
@@ -166,12 +175,12 @@ static const struct order *node_order_get(const struct intent *in, const char *n
     on->order.n = 0;
     on->order.valid = true;
     snprintf(on->node, sizeof(on->node), "%s", node);
-    for (size_t k = 0; k < KIND_COUNT; k++) {
-        const struct order *all = order_get(in, k);
-        for (size_t i = 0; i < all->n; i++)
-            if (intent_on_node(in, item_object(&in->items[all->v[i]]), node))
-                VEC_PUSH(&on->order, all->v[i]);
+    for (size_t i = 0; i < in->n; i++) {
+        const struct object *o = item_object(item_at(in, i));
+        if (o && intent_on_node(in, o, node))
+            VEC_PUSH(&on->order, (uint32_t)i);
     }
+    order_sort(in, &on->order, false);
     return &on->order;
 }
 
@@ -186,7 +195,7 @@ const struct object *intent_each(const struct intent *in, int kind, size_t *curs
         const struct order *o = order_get(in, k);
         if (at < o->n) {
             ++*cursor;
-            return item_object(&in->items[o->v[at]]);
+            return item_object(item_at(in, o->v[at]));
         }
         at -= o->n;
     }
@@ -199,7 +208,7 @@ static size_t order_kind(const struct intent *in, const struct order *o, int kin
     size_t low = 0, high = o->n;
     while (low < high) {
         size_t mid = low + (high - low) / 2;
-        if ((int)item_object(&in->items[o->v[mid]])->kind < kind)
+        if ((int)item_object(item_at(in, o->v[mid]))->kind < kind)
             low = mid + 1;
         else
             high = mid;
@@ -225,7 +234,7 @@ const struct object *intent_each_on(
     const struct order *o = node_order_get(in, node);
     if (*cursor == 0 && kind > 0)
         *cursor = order_kind(in, o, kind);
-    const struct object *x = *cursor < o->n ? item_object(&in->items[o->v[*cursor]]) : NULL;
+    const struct object *x = *cursor < o->n ? item_object(item_at(in, o->v[*cursor])) : NULL;
     if (!x || (kind >= 0 && (int)x->kind != kind))
         return NULL;
     ++*cursor;
@@ -235,5 +244,5 @@ const struct object *intent_each_on(
 const struct entry *intent_each_conflict(const struct intent *in, size_t *cursor)
 {
     const struct order *o = order_get(in, ORDER_CONFLICTS);
-    return *cursor < o->n ? &in->items[o->v[(*cursor)++]].pub : NULL;
+    return *cursor < o->n ? &item_at(in, o->v[(*cursor)++])->pub : NULL;
 }

@@ -23,7 +23,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 
-enum { READ_BYTES = 64 * 1024, KEEPALIVE_S = 60 };
+enum { READ_BYTES = 32 * 1024, SLOW_NS = 1000000, KEEPALIVE_S = 60 };
 
 struct tcp_stream {
     uv_tcp_t tcp; /* first: the handle is the stream */
@@ -34,6 +34,7 @@ struct tcp_stream {
     uint64_t opened_ms;
     size_t queued; /* bytes */
     bool incoming, spoke;
+    bool rests;  /* until the next turn of the loop */
     bool ending; /* the agent closed it: ends once the queue is empty */
 };
 
@@ -173,26 +174,31 @@ static struct tcp_stream *stream_new(struct tcp_streams *s)
 
 /* --- bytes in --------------------------------------------------------------------------------- */
 
+/* libuv reads on while the buffer gets full, and each may bring a hundred signatures to verify.
+ * Without a buffer it reports UV_ENOBUFS, and comes back in the next turn. */
 static void on_room(uv_handle_t *h, size_t wanted, uv_buf_t *ret)
 {
     (void)wanted;
     struct tcp_stream *st = (struct tcp_stream *)h;
-    *ret = uv_buf_init(st->all->read_space, READ_BYTES);
+    *ret = uv_buf_init(st->all->read_space, st->rests ? 0 : READ_BYTES);
+    st->rests = false;
 }
 
 static void on_bytes(uv_stream_t *h, ssize_t n, const uv_buf_t *buf)
 {
     struct tcp_stream *st = (struct tcp_stream *)h;
     struct tcp_streams *s = st->all;
-    if (n == 0)
+    if (n == 0 || n == UV_ENOBUFS)
         return;
     if (n < 0) {
         stream_end(st);
         return;
     }
+    uint64_t began = uv_hrtime();
     st->spoke = true;
     if (!st->ending && !s->closing)
         s->sink.stream(s->sink.ctx, st->number, &st->at, (const uint8_t *)buf->base, (size_t)n);
+    st->rests = n == READ_BYTES && uv_hrtime() - began > SLOW_NS;
 }
 
 /* --- bytes out -------------------------------------------------------------------------------- */

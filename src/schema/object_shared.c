@@ -2,7 +2,7 @@
  *
  * It is read like any object, but is one allocation:
  *
- *     | struct object | maps, lists and the object's own texts | name |
+ *     | struct object | maps, lists and its own texts | name | the characters of these texts |
  *
  * What others are likely to have too is interned: keys, numbers, references, nodes and source. */
 #include <stdlib.h>
@@ -12,8 +12,16 @@
 #include "schema/intern.h"
 #include "schema/object.h"
 
-/* A text's characters begin in the part of struct value that only lists and maps use. */
-enum { TEXT_AT = offsetof(struct value, s_n) + sizeof(size_t) };
+/* A text ends where the part of struct value begins that only lists and maps use. */
+enum { TEXT_BYTES = offsetof(struct value, s_n) + sizeof(size_t) };
+
+struct size {
+    size_t values, chars;
+};
+
+struct room { /* zeroed, and not used yet */
+    char *values, *chars;
+};
 
 /* Where a value stands in a spec. */
 struct place {
@@ -39,37 +47,31 @@ static bool has_children(const struct value *v)
 /* Without its children. 0: it is interned. */
 static size_t own_bytes(const struct value *v, struct place p)
 {
-    const size_t align = _Alignof(struct value);
     if (has_children(v))
-        return sizeof(*v) + v->n * sizeof(struct value *);
-    if (v->type != VALUE_TEXT || !p.own_texts)
-        return 0;
-    size_t bytes = (TEXT_AT + v->s_n + align) / align * align;
-    return bytes > sizeof(*v) ? bytes : sizeof(*v);
+        return (sizeof(*v) + v->n * sizeof(struct value *) + 7) / 8 * 8;
+    return v->type == VALUE_TEXT && p.own_texts ? TEXT_BYTES : 0;
 }
 
-static size_t tree_bytes(const struct value *v, struct place p)
+static void tree_measure(const struct value *v, struct place p, struct size *size)
 {
-    size_t bytes = own_bytes(v, p);
+    size->values += own_bytes(v, p);
+    size->chars += v->type == VALUE_TEXT && p.own_texts ? v->s_n + 1 : 0;
     for (size_t i = 0; has_children(v) && i < v->n; i++)
-        bytes += tree_bytes(v->v[i], child_place(p, v, i));
-    return bytes;
+        tree_measure(v->v[i], child_place(p, v, i), size);
 }
 
-/* Into the zeroed memory at *room, which it advances. */
-static struct value *tree_copy(const struct value *v, struct place p, char **room)
+static struct value *tree_copy(const struct value *v, struct place p, struct room *room)
 {
     size_t bytes = own_bytes(v, p);
     if (bytes == 0)
         return intern_scalar(v);
-    char *at = *room;
-    struct value *copy = (void *)at;
-    *room += bytes;
+    struct value *copy = (void *)room->values;
+    room->values += bytes;
     copy->type = v->type;
     if (v->type == VALUE_TEXT) {
-        copy->s = at + TEXT_AT;
+        copy->s = memcpy(room->chars, v->s, v->s_n + 1);
         copy->s_n = v->s_n;
-        memcpy(copy->s, v->s, v->s_n + 1);
+        room->chars += v->s_n + 1;
         return copy;
     }
     copy->n = v->n;
@@ -88,16 +90,20 @@ struct object *object_share(const struct object *o)
         return same;
     }
     const struct place top = {.fields = schema_kinds[o->kind].fields};
-    size_t spec_bytes = o->spec ? tree_bytes(o->spec, top) : 0, name_bytes = strlen(o->name) + 1;
-    struct object *copy = mem_alloc(sizeof(*o) + spec_bytes + name_bytes);
-    char *room = (char *)(copy + 1);
+    size_t name_bytes = strlen(o->name) + 1, overhang = sizeof(struct value) - TEXT_BYTES;
+    struct size size = {sizeof(*o), name_bytes};
+    if (o->spec)
+        tree_measure(o->spec, top, &size);
+    struct object *copy = mem_alloc(size.values + (size.chars > overhang ? size.chars : overhang));
+    char *name = (char *)copy + size.values;
+    struct room room = {(char *)(copy + 1), name + name_bytes};
     *copy = *o;
     copy->refs = 1;
     copy->nodes.names = intern_texts(o->nodes.names, o->nodes.n);
     copy->nodes.selector = intern_text(o->nodes.selector);
     copy->source = intern_text(o->source);
     copy->spec = o->spec ? tree_copy(o->spec, top, &room) : NULL;
-    copy->name = memcpy(room, o->name, name_bytes);
+    copy->name = memcpy(name, o->name, name_bytes);
     return copy;
 }
 

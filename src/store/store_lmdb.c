@@ -51,6 +51,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -66,6 +67,7 @@ enum {
     RESERVE_BYTES = 4 << 20, /* beyond the limit, for batches that make room */
     RESERVE_PUT_BYTES_MAX = 64 << 10,
     READERS_LOOK_COMMITS = 64,
+    RESIDENT_BYTES = 256 << 10, /* written, or read at once: then mapped pages are given back */
 };
 
 static const struct store_limits store_limits_otherwise = {
@@ -79,6 +81,7 @@ struct store_lmdb {
     int lock_fd;
     MDB_env *env; /* NULL: could not be opened again after a failure; each commit tries */
     MDB_dbi dbi;
+    size_t written; /* bytes, since the map was last made; the worker's */
     uint64_t map_bytes;
     struct tally tally; /* of the last commit; the worker's after open */
     uint64_t commits;   /* groups written since open; the worker's */
@@ -345,6 +348,24 @@ static void readers_look(struct store_lmdb *s)
         mdb_reader_check(s->env, &dead);
 }
 
+/* Each page that a commit looks at stays in the resident set, with its neighbours. A new map has
+ * none; they are still in the kernel's cache. A reader is not waited for. */
+static void map_renew(struct store_lmdb *s, const struct store_batch *const *batches, size_t n)
+{
+    for (size_t i = 0; i < n; i++)
+        for (size_t j = 0; j < batches[i]->n; j++)
+            s->written += batches[i]->v[j].value_n;
+    if (!s->env || s->written < RESIDENT_BYTES || pthread_rwlock_trywrlock(&s->map_lock) != 0)
+        return;
+    s->written = 0;
+    if (mdb_env_set_mapsize(s->env, s->map_bytes) != 0) { /* LMDB has lost its map */
+        mdb_env_close(s->env);
+        s->env = NULL;
+        env_open(s);
+    }
+    pthread_rwlock_unlock(&s->map_lock);
+}
+
 static int lmdb_write(void *ctx, const struct store_batch *const *batches, size_t n, struct err *e)
 {
     struct store_lmdb *s = ctx;
@@ -352,6 +373,7 @@ static int lmdb_write(void *ctx, const struct store_batch *const *batches, size_
     struct tally before, wanted;
     int rc;
     readers_look(s);
+    map_renew(s, batches, n);
     do {
         before = wanted = s->tally;
         rc = txn_write_all(s, batches, n, &wanted);
@@ -388,6 +410,15 @@ static void read_end(struct store_lmdb *s, MDB_txn *txn)
     pthread_rwlock_unlock(&s->map_lock);
 }
 
+/* The pages of a large record that was read leave the resident set. */
+static void pages_release(const MDB_val *v)
+{
+    if (v->mv_size < RESIDENT_BYTES)
+        return;
+    size_t into = (uintptr_t)v->mv_data % (size_t)sysconf(_SC_PAGESIZE);
+    madvise((char *)v->mv_data - into, v->mv_size + into, MADV_DONTNEED);
+}
+
 static int lmdb_get(struct store *base, enum store_table t, const void *key, size_t key_n,
     struct buf *ret, struct err *e)
 {
@@ -407,6 +438,8 @@ static int lmdb_get(struct store *base, enum store_table t, const void *key, siz
         r = store_corrupt(e, s->file.path, "a record fails its checksum");
     else
         buf_add(ret, (uint8_t *)v.mv_data + CHECKSUM_BYTES, v.mv_size - CHECKSUM_BYTES);
+    if (rc == 0)
+        pages_release(&v);
     read_end(s, txn);
     return r;
 }
@@ -422,7 +455,10 @@ static int each_in(struct store_lmdb *s, MDB_cursor *cursor, const struct record
             return 0;
         if (!record_good(key, k.mv_size, value, v.mv_size))
             return store_corrupt(e, s->file.path, "a record fails its checksum");
-        if (!fn(ctx, key + 1, k.mv_size - 1, value + CHECKSUM_BYTES, v.mv_size - CHECKSUM_BYTES))
+        bool more = fn(
+            ctx, key + 1, k.mv_size - 1, value + CHECKSUM_BYTES, v.mv_size - CHECKSUM_BYTES);
+        pages_release(&v);
+        if (!more)
             return 0;
     }
     return rc == MDB_NOTFOUND ? 0 : lmdb_file_err(&s->file, rc, "read", e);

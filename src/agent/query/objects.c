@@ -84,7 +84,7 @@ static struct value *object_history(struct agent *a, const struct object *o)
     for (size_t i = a->history->n; i-- > 0 && list->n < HISTORY_SHOWN;) {
         struct change *c;
         if (!history_row_concerns(&a->history->v[i], &o->id) ||
-            history_load(a, &a->history->v[i], &c, NULL) < 0)
+            history_peek(a, &a->history->v[i], &o->id, &c) < 0)
             continue;
         struct value *v = value_add(list, change_head(a, c));
         for (size_t k = 0; k < c->ops_n; k++)
