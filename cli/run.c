@@ -184,6 +184,24 @@ int cli_open(
     return code;
 }
 
+/* As client_call, but people see the events that the view shows. */
+static int call_showing(struct cli *c, const struct view *v, const struct request *r,
+    struct client *client, struct answer *ret, struct err *e)
+{
+    int code = client_send(client, r->method, r->params, e);
+
+    *ret = (struct answer){0};
+    while (
+        code == 0 && (code = client_receive(client, CLIENT_WAIT_MS, ret, e)) == 0 && ret->event) {
+        if (v->event && c->output->is_for_people) {
+            value_make_printable(ret->event);
+            v->event(&c->err, ret->event);
+        }
+        answer_done(ret);
+    }
+    return code;
+}
+
 int run_read(struct cli *c, const struct invocation *in)
 {
     struct request r;
@@ -202,7 +220,7 @@ int run_read(struct cli *c, const struct invocation *in)
         request_done(&r);
         return code;
     }
-    if (client_call(&client, r.method, r.params, CLIENT_WAIT_MS, &a, &e) < 0)
+    if (call_showing(c, in->command->view, &r, &client, &a, &e) < 0)
         code = cli_fail(c, &e);
     else if (a.error)
         code = cli_fail_answer(c, &r, a.error);

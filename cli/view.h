@@ -40,6 +40,8 @@ struct view {
     void (*print)(struct screen *s, const struct value *result);
     /* What is no data: to messages, after it; may be NULL. */
     void (*remark)(struct screen *s, const struct value *result);
+    /* An event that comes before the result: to messages; may be NULL. */
+    void (*event)(struct screen *s, const struct value *event);
     int (*exit)(const struct value *result); /* an exit code; NULL: always EXIT_DONE */
     bool is_documents;                       /* export: YAML documents rather than a table */
     bool is_verbatim;                        /* `print` gets the texts as they are */
@@ -125,5 +127,8 @@ struct node_names {
     size_t n, cap;
 };
 void object_nodes(const struct value *object, struct node_names *ret);
+
+/* A line for the member `catching_up` of a status or an event, if it has one. */
+void catching_up_print(struct screen *s, const struct value *of);
 
 #endif

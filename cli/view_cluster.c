@@ -77,7 +77,8 @@ static int exit_of_joined(const struct value *result)
     return value_get_bool(result, "caught_up", false) ? EXIT_DONE : EXIT_TIMEOUT;
 }
 
-const struct view view_joined = {.print = print_joined, .exit = exit_of_joined};
+const struct view view_joined = {
+    .print = print_joined, .event = catching_up_print, .exit = exit_of_joined};
 
 static void print_left(struct screen *s, const struct value *result)
 {

@@ -193,6 +193,19 @@ static void print_ledger(struct screen *s, const struct value *reason)
     reason_print(s, reason, 4);
 }
 
+void catching_up_print(struct screen *s, const struct value *of)
+{
+    const struct value *v = value_get(of, "catching_up");
+    const char *unit = value_get_text(v, "unit");
+    long long done = value_get_int(v, "done", 0), total = value_get_int(v, "total", 0);
+
+    if (unit && total == 0)
+        screen_style(s, STYLE_WARN, "catching up: waiting for another node\n");
+    else if (unit)
+        screen_style(s, STYLE_WARN, "catching up: %lld of %lld %s, %lld objects so far\n", done,
+            total, unit, (long long)value_get_int(v, "objects", 0));
+}
+
 static void print_status(struct screen *s, const struct value *result)
 {
     static const struct {
@@ -209,8 +222,11 @@ static void print_status(struct screen *s, const struct value *result)
     char age[HUMAN_TEXT], id[16];
 
     if (!value_is(value_get(result, "cluster"), VALUE_MAP)) {
-        screen_printf(s, "this node is in no cluster yet; found one: karctl init, or join one: "
-                         "karctl join TOKEN\n");
+        if (value_get(result, "catching_up")) /* the cluster's own object has not come yet */
+            catching_up_print(s, result);
+        else
+            screen_printf(s, "this node is in no cluster yet; found one: karctl init, or join one: "
+                             "karctl join TOKEN\n");
         return;
     }
     if (removed)
@@ -221,6 +237,7 @@ static void print_status(struct screen *s, const struct value *result)
     screen_style(s, STYLE_STRONG, "%s", name_of(value_get(result, "cluster")));
     screen_printf(s, ", seen from %s: ", name_of(value_get(result, "node")));
     screen_style(s, headlines[level].style, "%s\n", headlines[level].text);
+    catching_up_print(s, result);
     print_status_nodes(s, value_get(result, "nodes"), removed);
     screen_printf(s, "objects: ");
     print_counts(s, value_get(result, "objects"), "none");

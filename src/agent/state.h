@@ -39,15 +39,18 @@ struct agent_join {
     struct join *step;         /* under way; NULL: none */
     struct identity *identity; /* who we are to be */
     char *name;
-    struct errand *errand;  /* who waits for it: joining, or catching up, or leaving */
+    struct errand *errand;  /* who waits for it: joining or leaving */
     bool storing;           /* the admission is on its way to the store */
     bool told;              /* META "joined" is in the store: members that we were told of */
     bool leaving;           /* our removal is made, somebody has still to hear it */
     bool wiping;            /* the store is being emptied */
     bool forced;            /* it leaves also if nobody takes its place as acceptor */
     struct acceptors heirs; /* named by our removal, which we voted for: they must hear of it */
-    time_ms until;          /* of catching up or leaving */
+    time_ms until;          /* of leaving */
     time_ms began;
+    struct errand *waiter;          /* the caller of join, while the node catches up; NULL: none */
+    time_ms report_at, advanced_at; /* the next event for it; when `done` last changed */
+    uint64_t done;                  /* as in struct catch_up */
 };
 
 struct pause {         /* of this node */

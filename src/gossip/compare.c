@@ -21,6 +21,12 @@ static void compare_again_set(struct replica *r, struct known *k, bool again)
     r->agains += (size_t)again;
     r->agains -= (size_t)k->again;
     k->again = again;
+    k->admitted = false;
+}
+
+static bool again_is_due(const struct known *k)
+{
+    return k->again && (k->progress || k->admitted);
 }
 
 static void compare_start(struct replica *r, struct known *k, time_ms now, struct replica_out *out)
@@ -42,6 +48,7 @@ static void compare_start(struct replica *r, struct known *k, time_ms now, struc
     if (k->progress)
         k->gap_ms = VECTOR_GAP_MS;
     k->progress = false;
+    k->asked_again |= k->again;
     compare_again_set(r, k, false);
     k->compare_at = now + k->gap_ms;
     k->gap_ms = k->gap_ms * 2 < VECTOR_GAP_MAX_MS ? k->gap_ms * 2 : VECTOR_GAP_MAX_MS;
@@ -112,6 +119,8 @@ void compare_sum(struct replica *r, const node_id *from, const struct fingerprin
     if (memcmp(sum, &r->have.sum, sizeof(*sum)) == 0 && k->pauses == r->pauses) {
         r->differs_since = k->differs_since = TIME_NEVER;
         k->agreed_at = now;
+        k->asked_again = false;
+        r->informed = true;
         k->gap_ms = VECTOR_GAP_MS;
         compare_again_set(r, k, false);
         return;
@@ -131,9 +140,24 @@ void compare_again(struct replica *r, time_ms now, struct replica_out *out)
         return;
     for (size_t i = 0; map_each(&r->known, &i, NULL, NULL, &p);) {
         struct known *k = p;
-        if (k->again && k->progress && now >= k->muted_until)
+        if (again_is_due(k) && now >= k->muted_until)
             compare_start(r, k, now, out);
     }
+}
+
+bool compare_goes_on(const struct replica *r)
+{
+    bool informed = r->informed;
+    void *p;
+    for (size_t i = 0; map_each(&r->known, &i, NULL, NULL, &p);) {
+        const struct known *k = p;
+        if (replica_in_sync(r, &k->id))
+            informed = true;
+        else if ((k->asked_again || again_is_due(k)) &&
+                 r->opt.peers.alive(r->opt.peers.ctx, &k->id))
+            return true;
+    }
+    return !informed;
 }
 
 /* --- entries ---------------------------------------------------------------------------------- */
@@ -171,6 +195,12 @@ static const struct vector_entry *entries_find(
     return NULL;
 }
 
+/* An answer may then name only a part of them, and does not say so. */
+static bool has_many_streams(const struct replica *r)
+{
+    return r->have.n + r->goals.n >= VECTOR_ENTRIES_MAX / 8;
+}
+
 /* What the member has more than we do, or other than we do. */
 static void compare_entry(struct replica *r, struct known *k, const struct vector_entry *e)
 {
@@ -184,7 +214,7 @@ static void compare_entry(struct replica *r, struct known *k, const struct vecto
     if (!s || e->seq > s->taken) {
         if (s && k->look && share_used(r, &e->key)) /* else the next one would show it */
             pull_check(r, &e->key, s->seq, &k->id);
-        else if (!pull_goal(r, &e->key, e->seq, &k->id))
+        else if (!pull_goal(r, &e->key, e->seq, &k->id) || (!s && e->seq && has_many_streams(r)))
             compare_again_set(r, k, true);
         return;
     }
@@ -231,6 +261,8 @@ static int compare_entries(struct replica *r, const node_id *from, struct bytes 
     for (size_t i = 0; i < l.n; i++)
         compare_entry(r, k, &l.v[i]);
     k->look = k->look && !ask;
+    k->asked_again = k->asked_again && !ask;
+    r->informed = true;
     bytes_add_u8(&body, VECTOR_ENTRIES_TELL);
     while (buckets.n > 0) {
         unsigned bucket = bytes_u8(&buckets);

@@ -473,6 +473,11 @@ uint64_t gossip_forked(const struct gossip *g, const node_id *origin, uint64_t s
     return replica_forked(g->replica, origin, stream);
 }
 
+void gossip_backlog(const struct gossip *g, struct gossip_backlog *ret)
+{
+    replica_backlog(g->replica, ret);
+}
+
 void gossip_stats(const struct gossip *g, struct gossip_stats *ret)
 {
     struct replica_stats r;

@@ -357,7 +357,7 @@ void pull_run(struct replica *r, time_ms now, struct replica_out *out)
     }
     if (r->news_n > 0 && r->passing.n < TAKES_MAX && r->passing_bytes <= TAKES_BYTES_MAX / 2)
         pull_look(r, true, now, out);
-    if (r->passing.n > TAKES_MAX / 2 || r->passing_bytes > TAKES_BYTES_MAX / 2)
+    if (r->passing.n > TAKES_MAX / 2 || r->passing_bytes + read_bytes(r) > PULL_AHEAD_BYTES)
         return; /* the agent is behind: what it stores makes us look again */
     pull_look(r, false, now, out);
     if (r->goals.n == 0)
@@ -371,6 +371,24 @@ time_ms pull_deadline(const struct replica *r)
         if (r->pulls[i].number && r->pulls[i].due < due)
             due = r->pulls[i].due;
     return due;
+}
+
+void replica_backlog(const struct replica *r, struct gossip_backlog *ret)
+{
+    void *p;
+    *ret = (struct gossip_backlog){.missing = r->passing.n,
+        .bytes = r->partial_bytes + read_bytes(r) + r->passing_bytes,
+        .compares = compare_goes_on(r)};
+    for (size_t i = 0; i < r->have.n; i++)
+        ret->stored += r->have.v[i]->seq;
+    for (size_t i = 0; map_each(&r->goals, &i, NULL, NULL, &p);) {
+        const struct goal *g = p;
+        const struct stream *s = vector_find(&r->have, &g->key);
+        if (g->check || goal_is_reached(r, g))
+            continue;
+        uint64_t left = g->target - (s ? s->taken : 0); /* a member's word: it may be anything */
+        ret->missing += left < UINT32_MAX ? left : UINT32_MAX;
+    }
 }
 
 void pull_done(struct replica *r)
@@ -395,6 +413,7 @@ static int pull_piece(
         goal_forget_partial(r, g);
         g->partial_seq = i->seq;
         g->partial_total = i->total;
+        goal_set_news(r, g, g->news && i->total <= PULL_AHEAD_BYTES);
         g->partial_until = now + PARTIAL_MS_MAX;
     }
     if (g->partial_seq != i->seq || g->partial_total != i->total || i->offset != g->partial.n ||

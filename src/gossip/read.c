@@ -29,20 +29,24 @@ bool read_goes_on(const struct replica *r, const struct stream_key *key, uint64_
     return reading_of(r, key, seq) != NULL;
 }
 
+size_t read_bytes(const struct replica *r)
+{
+    size_t bytes = 0;
+    for (size_t i = 0; i < READS_MAX; i++)
+        bytes += r->readings[i].n;
+    return bytes;
+}
+
 int read_begin(struct replica *r, const node_id *from, const struct record *rec,
     enum arrival arrival, struct replica_out *out)
 {
     struct reading *x = NULL;
-    size_t bytes = rec->n;
     if (read_goes_on(r, &rec->key, rec->seq))
         return 1;
-    for (size_t i = 0; i < READS_MAX; i++) {
+    for (size_t i = 0; i < READS_MAX; i++)
         if (!r->readings[i].number)
             x = &r->readings[i];
-        else
-            bytes += r->readings[i].n;
-    }
-    if (!x || bytes > TAKES_BYTES_MAX)
+    if (!x || read_bytes(r) + rec->n > TAKES_BYTES_MAX)
         return -ERR_LIMIT;
     if (++r->read_number == 0)
         r->read_number = 1;

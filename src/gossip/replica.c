@@ -367,6 +367,7 @@ void replica_members(struct replica *r, time_ms now, struct replica_out *out)
     for (size_t i = 0; map_each(&r->known, &i, NULL, NULL, &p);) {
         struct known *k = p;
         struct member_record m;
+        k->admitted = true;
         if (view->member_get(view->ctx, &k->id, &m) && !m.removed)
             continue;
         pull_without(r, &k->id);

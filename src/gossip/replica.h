@@ -57,6 +57,7 @@ enum {
     PULL_TIMEOUT_STREAM_MS = 2000, /* the same by stream, which may have to be opened */
     PULL_WHOLE_MS = 10000,         /* for one answer, however it trickles in */
     PARTIAL_MS_MAX = 60000,        /* for one change, however many answers it takes */
+    PULL_AHEAD_BYTES = 256 << 10,  /* with the agent; decoded, they take five times as much */
     PULL_TRIES_MAX = 4,            /* then the next comparison must say again that it is there */
     GOALS_MAX = 8192,              /* streams known to be behind … */
     GOALS_PEER_MAX = 2048,         /* … by what one member said */
@@ -165,6 +166,7 @@ uint64_t replica_forked(const struct replica *r, const node_id *origin, uint64_t
 time_ms replica_agreed_at(const struct replica *r, const node_id *id);
 bool replica_has_taken(const struct replica *r, const struct change_place *at);
 bool replica_is_barred(const struct replica *r, const struct change_place *at);
+void replica_backlog(const struct replica *r, struct gossip_backlog *ret);
 /* GE_WANT. */
 void replica_want(struct replica *r, const struct change_place *at, const node_id *from,
     time_ms now, struct replica_out *out);

@@ -28,6 +28,8 @@ struct known {
     unsigned forks;        /* of ours, when it was told of them last … */
     unsigned tells;        /* … and how often it still will be */
     bool again;            /* comparing showed more than could be asked for: compare again soon */
+    bool admitted;         /* members have changed since that was found */
+    bool asked_again;      /* that comparison has begun, and is not answered yet */
     time_ms differs_since; /* TIME_NEVER: it does not */
     time_ms agreed_at;     /* TIME_NEVER: not since the start */
     time_ms compare_at, gap_ms;
@@ -136,6 +138,7 @@ struct replica {
     struct evidence evidence[EVIDENCE_MAX];
     size_t evidence_n, evidence_bytes;
     bool compared;   /* with anybody, since the start */
+    bool informed;   /* a member has said what it has, since the start */
     unsigned pauses; /* how often an origin was found to have used up its share */
     unsigned forks;  /* how often a fork was found, or an earlier one of the same stream */
     struct replica_stats stats;
@@ -188,6 +191,7 @@ bool read_is_due(const struct record *rec);
 int read_begin(struct replica *r, const node_id *from, const struct record *rec,
     enum arrival arrival, struct replica_out *out);
 bool read_goes_on(const struct replica *r, const struct stream_key *key, uint64_t seq);
+size_t read_bytes(const struct replica *r); /* of all that the agent is decoding */
 
 /* --- share.c */
 /* Nothing more of this stream is taken: its origin has used up its share, and is no removed node of
@@ -215,6 +219,8 @@ int push_digest_heard(struct replica *r, const node_id *from, const uint8_t *p, 
 /* --- compare.c */
 /* Compares again with who had more to tell. */
 void compare_again(struct replica *r, time_ms now, struct replica_out *out);
+/* Whether such a comparison, or the first one, is still to come, or to be answered. */
+bool compare_goes_on(const struct replica *r);
 void compare_sum(struct replica *r, const node_id *from, const struct fingerprint *sum, time_ms now,
     struct replica_out *out);
 int compare_message(struct replica *r, const node_id *from, const uint8_t *p, size_t n, time_ms now,

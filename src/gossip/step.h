@@ -166,6 +166,13 @@ bool gossip_is_barred(const struct gossip *g, const struct change_place *at);
 /* The first number of this stream under which there are two changes; 0: none is known. */
 uint64_t gossip_forked(const struct gossip *g, const node_id *origin, uint64_t stream);
 
+struct gossip_backlog {
+    uint64_t stored, missing; /* changes and slots: here, and said to be elsewhere */
+    size_t bytes;             /* received, and not stored yet */
+    bool compares;            /* a comparison is to show what else is missing */
+};
+void gossip_backlog(const struct gossip *g, struct gossip_backlog *ret);
+
 struct gossip_stats {
     uint64_t datagrams_in, datagrams_out, bytes_in, bytes_out, streams;
     uint64_t dropped_forged, dropped_replay, dropped_malformed, dropped_limit;

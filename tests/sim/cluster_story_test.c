@@ -429,8 +429,8 @@ static void an_orphan_is_taken_in(void **state)
                     "14.40 n3: n1 is alive\n"
                     "14.41 n1: has change 3 of n2\n"
                     "14.41 n1: has change 4 of n2\n"
-                    "15.21 n1: has change 1 of n3\n"
-                    "15.21 n1: has change 2 of n3\n");
+                    "14.41 n1: has change 1 of n3\n"
+                    "14.41 n1: has change 2 of n3\n");
     story_end(s);
 }
 

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/catch_up.h"
 #include "agent/changes/job.h"
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
@@ -127,13 +128,15 @@ static int may_join(const struct agent *a, struct err *e)
 
 static void join_progress(struct agent *a, const char *text)
 {
-    if (!a->join.errand)
+    struct errand *x = a->join.waiter ? a->join.waiter : a->join.errand;
+    if (!x)
         return;
     struct value *v = value_map();
     value_set_text(v, "type", "join");
     value_set_text(v, "text", text);
     value_set_int(v, "elapsed_ms", agent_now(a) - a->join.began);
-    errand_event(a->join.errand, v);
+    value_set(v, "catching_up", catch_up_value(a));
+    errand_event(x, v);
 }
 
 struct agent_task *agent_join(
@@ -242,7 +245,11 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
     agent_log(a, LOG_INFO, "this node joined cluster %.8s as %s", ID_TEXT(&a->is.cluster), a->node);
     join_progress(a, "let in; catching up with what the cluster knows");
     join_reset(a);
-    j->until = agent_now(a) + JOIN_CATCH_UP_MS;
+    j->waiter = j->errand;
+    j->errand = NULL;
+    j->done = 0;
+    j->advanced_at = agent_now(a);
+    j->report_at = agent_now(a) + JOIN_REPORT_MS;
     agent_intent_moved(a);
     agent_gossip_start(a);
 }
@@ -329,18 +336,36 @@ static bool has_caught_up(const struct agent *a)
     return members_find(a->members, &a->is.self) != NULL;
 }
 
-static void join_answer(struct agent *a)
+static void join_answer(struct agent *a, bool caught_up)
 {
-    struct errand *x = a->join.errand;
-    a->join.errand = NULL;
-    a->join.until = TIME_NEVER;
-    if (!x)
-        return;
+    struct errand *x = a->join.waiter;
     struct value *v = agent_identity_value(a);
-    value_set_bool(v, "caught_up", has_caught_up(a));
+    a->join.waiter = NULL;
+    value_set_bool(v, "caught_up", caught_up);
     value_set_int(v, "members", (int64_t)members_count(a->members));
     value_set_int(v, "elapsed_ms", agent_now(a) - a->join.began);
     errand_done(x, v);
+}
+
+/* Answers the caller of join, or reports how far the node has come. */
+static bool waiter_work(struct agent *a)
+{
+    struct agent_join *j = &a->join;
+    struct catch_up c = catch_up_of(a);
+    time_ms now = agent_now(a);
+    bool caught_up = !c.behind && has_caught_up(a);
+    if (c.done != j->done)
+        j->advanced_at = now;
+    j->done = c.done;
+    if (caught_up || now - j->advanced_at >= JOIN_CATCH_UP_MS) {
+        join_answer(a, caught_up);
+        return true;
+    }
+    if (now < j->report_at)
+        return false;
+    j->report_at = now + JOIN_REPORT_MS;
+    join_progress(a, "catching up");
+    return true;
 }
 
 /* All node objects that we were told of have come: what was told is not needed any more. */
@@ -356,8 +381,6 @@ void agent_join_moved(struct agent *a)
     a->join.told = false;
     store_delete(&b, STORE_META, META_JOINED, strlen(META_JOINED));
     a->store->ops->commit(a->store, &b, on_forgotten, a);
-    if (!a->join.leaving)
-        join_answer(a);
 }
 
 bool agent_join_work(struct agent *a)
@@ -365,17 +388,16 @@ bool agent_join_work(struct agent *a)
     struct agent_join *j = &a->join;
     if (j->step && !j->storing && join_deadline(j->step) <= agent_now(a))
         return agent_join_event(a, &(struct gossip_event){.type = GE_TIMER});
-    if (j->leaving)
-        return agent_leave_work(a);
-    if (j->until > agent_now(a))
-        return false;
-    join_answer(a);
-    return true;
+    if (j->waiter && waiter_work(a))
+        return true;
+    return j->leaving && agent_leave_work(a);
 }
 
 time_ms agent_join_deadline(const struct agent *a)
 {
     const struct agent_join *j = &a->join;
     time_ms at = j->step && !j->storing ? join_deadline(j->step) : TIME_NEVER;
-    return j->until < at ? j->until : at;
+    if (j->waiter && j->report_at < at)
+        at = j->report_at;
+    return j->leaving && j->until < at ? j->until : at;
 }

@@ -11,7 +11,9 @@ struct identity;
 struct errand;
 
 enum {
-    JOIN_CATCH_UP_MS = 20000, /* a join is answered when what the cluster knows is here, or then */
+    JOIN_CATCH_UP_MS = 20000, /* a join is answered when what the cluster knows is here, or when
+                                 nothing has come for so long */
+    JOIN_REPORT_MS = 1000,
 };
 
 /* At start: members that we were told of when we joined, until changes speak of them.

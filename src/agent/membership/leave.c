@@ -84,6 +84,7 @@ static void forget_cluster(struct agent *a)
     agent_calls_done(a);
     check_serve_done(a);
     errands_done(a);
+    a->join.waiter = NULL;
     agent_hold_done(a);
     agent_trial_done(a);
     agent_fact_done(a);

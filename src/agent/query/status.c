@@ -1,6 +1,7 @@
 /* status.c: how it stands as a whole: counts, what is not active, drift. */
 #include <string.h>
 
+#include "agent/catch_up.h"
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
 #include "agent/confirmation.h"
@@ -68,7 +69,7 @@ static struct value *last_change(struct agent *a)
 {
     struct change *c;
     history_order(a->history);
-    if (a->history->n == 0 || history_load(a, &a->history->v[a->history->n - 1], &c, NULL) < 0)
+    if (a->history->n == 0 || history_peek(a, &a->history->v[a->history->n - 1], NULL, &c) < 0)
         return value_null();
     struct value *v = change_head(a, c);
     change_free(c);
@@ -216,6 +217,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     }
     if (a->removed)
         value_set_bool(v, "removed", true);
+    value_set(v, "catching_up", catch_up_value(a));
     value_set(v, "removed_says", denied_by(a));
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
     bool cloned = false;

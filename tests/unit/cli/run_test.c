@@ -494,6 +494,36 @@ static void watch_prints_events_until_kard_goes(void **state)
     fake_stop(&k);
 }
 
+#define BEHIND "\"catching_up\":{\"unit\":\"changes\",\"done\":7,\"total\":90,\"objects\":30}"
+
+static void join_and_status_show_progress(void **state)
+{
+    static const char line[] = "catching up: 7 of 90 changes, 30 objects so far\n";
+    static const struct fake_answer script[] = {
+        {"cluster.join", {"{\"id\":@,\"event\":{\"type\":\"join\"," BEHIND "}}",
+                             "{\"id\":@,\"result\":{\"caught_up\":true}}"}},
+        {"status", {"{\"id\":@,\"result\":{\"cluster\":{}," BEHIND "}}"}},
+        {"status", {"{\"id\":@,\"result\":{\"cluster\":null," BEHIND "}}"}},
+        {NULL},
+    };
+    struct fake_kard k;
+    struct run_around around = {.socket = k.path};
+
+    (void)state;
+    fake_start(&k, script);
+    struct run r = run_line(&around, "karctl join KARD1-x");
+    assert_string_equal(r.err, line);
+    assert_int_equal(r.code, EXIT_DONE);
+    run_done(&r);
+    for (int i = 0; i < 2; i++) {
+        r = run_line(&around, "karctl status");
+        assert_non_null(strstr(r.out, line));
+        assert_null(strstr(r.out, "no cluster"));
+        run_done(&r);
+    }
+    fake_stop(&k);
+}
+
 #define LISTED(state)                                                                              \
     "{\"id\":@,\"result\":{\"objects\":[{\"kind\":\"switch\",\"name\":\"br0\",\"nodes\":[\"n1\"]," \
     "\"spec\":{},\"status\":{\"n1\":{\"state\":\"active\"}}},{\"kind\":\"switch\",\"name\":"       \
@@ -592,6 +622,7 @@ int main(void)
         cmocka_unit_test(errors_end_with_their_code),
         cmocka_unit_test(a_dry_run_asks_for_the_plan_only),
         cmocka_unit_test(watch_prints_events_until_kard_goes),
+        cmocka_unit_test(join_and_status_show_progress),
         cmocka_unit_test(a_watched_list_adds_what_changed),
         cmocka_unit_test(a_watched_row_stands_below_its_titles),
     };
