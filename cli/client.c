@@ -13,6 +13,9 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "schema/value_json.h"
+
+enum { ANSWER_VALUES_MAX = 1 << 22 }; /* a listed object has about 25 */
 enum { READ_BYTES = 64 * 1024 };
 
 int client_path(const char *given, const char *env_socket, const char *env_root, char *ret,
@@ -182,7 +185,7 @@ int client_receive(struct client *c, time_ms wait_ms, struct answer *ret, struct
         int r = read_line(c, deadline, &line, &n, e);
         if (r < 0)
             return r;
-        r = value_from_json(line, n, &v, &cause);
+        r = value_from_json_within(line, n, ANSWER_VALUES_MAX, &v, &cause);
         if (r < 0 || !value_is(v, VALUE_MAP)) {
             value_free(v);
             return err_set(e, ERR_UNREACHABLE, what("what answers on %s is not kard", c->path),

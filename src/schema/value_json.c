@@ -11,7 +11,7 @@
 
 #include "base/utf8.h"
 #include "base/yield.h"
-#include "schema/value.h"
+#include "schema/value_json.h"
 
 enum { SCAN_STEPS = 4096 }; /* between two looks at who waits */
 
@@ -21,7 +21,7 @@ struct scan {
     unsigned line;
     size_t line_start;
     unsigned depth;
-    size_t nodes;
+    size_t nodes, nodes_max;
 };
 
 static int json_limit(const struct scan *s, struct err *e, const char *reason)
@@ -83,14 +83,14 @@ static int scan_step(struct scan *s, struct err *e)
             return scan_number(s, e);
         return 0;
     }
-    if (s->nodes > VALUE_NODES_MAX)
-        return json_limit(s, e, why("at most %d values are accepted", VALUE_NODES_MAX));
+    if (s->nodes > s->nodes_max)
+        return json_limit(s, e, why("at most %zu values are accepted", s->nodes_max));
     return 0;
 }
 
-static int json_scan(const char *text, size_t n, struct err *e)
+static int json_scan(const char *text, size_t n, size_t nodes_max, struct err *e)
 {
-    struct scan s = {.text = text, .n = n, .line = 1};
+    struct scan s = {.text = text, .n = n, .line = 1, .nodes_max = nodes_max};
     int r = 0;
     for (unsigned steps = 0; s.i < n && r == 0; s.i++) {
         if (++steps % SCAN_STEPS == 0)
@@ -197,8 +197,14 @@ static int json_convert(json_t *j, struct value **ret_value, struct err *e)
 
 int value_from_json(const char *text, size_t n, struct value **ret_value, struct err *e)
 {
+    return value_from_json_within(text, n, VALUE_NODES_MAX, ret_value, e);
+}
+
+int value_from_json_within(
+    const char *text, size_t n, size_t nodes_max, struct value **ret_value, struct err *e)
+{
     json_error_t je;
-    int r = json_scan(text, n, e);
+    int r = json_scan(text, n, nodes_max, e);
     if (r < 0)
         return r;
     struct scan rest = {.text = text, .n = n};

@@ -8,6 +8,7 @@
 #include "agent/query/objects.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "base/yield.h"
 #include "intent/diff.h"
 
 /* --- the changes themselves ------------------------------------------------------------------- */
@@ -173,6 +174,7 @@ static int exported_cmp(const void *a, const void *b)
 {
     const struct object *x = *(const struct object *const *)a;
     const struct object *y = *(const struct object *const *)b;
+    yield();
     if (x->kind != y->kind)
         return x->kind < y->kind ? -1 : 1;
     int r = strcmp(x->name, y->name);
@@ -204,8 +206,10 @@ int agent_history_export(void *ctx, const char *at, struct value **ret, struct e
             VEC_PUSH(&l, o);
     if (l.n)
         qsort(l.v, l.n, sizeof(*l.v), exported_cmp);
-    for (size_t i = 0; i < l.n; i++)
+    for (size_t i = 0; i < l.n; i++) {
+        yield();
         value_add(docs, object_to_document(l.v[i]));
+    }
     free(l.v);
     intent_free(in);
     *ret = value_map();

@@ -75,6 +75,23 @@ static void what_is_not_kard_is_told(void **state)
     }
 }
 
+static void an_answer_may_have_more_values_than_a_document(void **state)
+{
+    struct buf line = BUF_INIT;
+    struct fake_kard k;
+
+    (void)state;
+    buf_add_str(&line, "{\"id\":@,\"result\":[null");
+    for (int i = 0; i < VALUE_NODES_MAX; i++)
+        buf_add_str(&line, ",null");
+    buf_add_str(&line, "]}");
+    struct fake_answer script[] = {{"status", {buf_cstr(&line)}}, {NULL}};
+    fake_start(&k, script);
+    assert_int_equal(call(&k, TIME_NEVER).code, 0);
+    fake_stop(&k);
+    buf_done(&line);
+}
+
 static void silence_ends(void **state)
 {
     struct fake_kard k;
@@ -170,6 +187,7 @@ int main(void)
         cmocka_unit_test(paths_come_from_option_environment_and_root),
         cmocka_unit_test(a_file_that_is_no_socket_is_refused),
         cmocka_unit_test(what_is_not_kard_is_told),
+        cmocka_unit_test(an_answer_may_have_more_values_than_a_document),
         cmocka_unit_test(silence_ends),
         cmocka_unit_test(going_away_in_the_middle_is_told),
         cmocka_unit_test(only_the_own_answer_counts),
