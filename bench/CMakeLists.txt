@@ -6,7 +6,7 @@ if(TARGET kard AND TARGET karctl)
         KARCTL="$<TARGET_FILE:karctl>" KARD="$<TARGET_FILE:kard>")
     add_dependencies(bench_cli karctl kard)
 
-    add_executable(bench_gossip gossip.c bench.c)
+    add_executable(bench_gossip gossip.c gossip_rig.c gossip_kard.c gossip_serf.c bench.c)
     target_link_libraries(bench_gossip PRIVATE intent)
     target_compile_definitions(bench_gossip PRIVATE KARD="$<TARGET_FILE:kard>")
     add_dependencies(bench_gossip kard)

@@ -16,7 +16,7 @@
 #include "base/time.h"
 
 /* The kernel may still be taking a namespace of 2,000 links away, with its one lock. */
-enum { START_WAIT_MS = 60000, SPAWNED_MAX = 64 };
+enum { START_WAIT_MS = 60000, SPAWNED_MAX = 256 };
 
 static pid_t spawned[SPAWNED_MAX]; /* and not reaped: they end with us, however that is */
 static size_t spawned_n;

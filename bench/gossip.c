@@ -1,425 +1,229 @@
-/* gossip.c: how soon ten nodes know what one was told, beside Debian's serf in the same run.
+/* gossip.c: clusters of 3, 10 and 30 kards beside as many agents of Debian's serf.
  *
- *   join      token.create at the first, cluster.join at the new one: until it is answered
- *   change    change.apply at one node until the watch of every node has shown the change: signed,
- *             synced to disk and applied on each, not only heard
- *   serf      `event` at one agent until the event stream of every agent has shown it: in memory
+ *   change   from the request at one node until every node has reported it, and the bytes for it
+ *   idle     bytes of a node, over one period of kard's rekeying
+ *   kill     from SIGKILL until every other node has declared the node dead
+ *   load     running nodes that are declared dead while the processors are overbooked
  *
- *   disk      4 KiB written and synced, between the changes: what the machine takes for one commit
- *
- * Real processes on loopback in a network namespace of its own, each kard at an address of its own.
- * Exits with 1 when a limit is missed: join 1 s, change to all p99 50 ms, a fifth of serf's time.
- */
-#include <arpa/inet.h>
-#include <errno.h>
-#include <fcntl.h>
-#include <netinet/in.h>
-#include <poll.h>
+ * Usage: bench_gossip [PHASE…], by default all. KARD names another kard. Exits with 1 when a limit
+ * is missed. All stores share one disk, as those of real hosts do not, so changes are measured once
+ * more with the stores on tmpfs. */
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
-#include "base/buf.h"
 #include "base/mem.h"
-#include "base/time.h"
-#include "bench.h"
-#include "schema/value.h"
+#include "gossip_rig.h"
 
 enum {
-    NODES = 10,
+    SIZES = 3,
+    RIGS = 2 * SIZES,
     CHANGES = 300,
-    EVENTS = 40,
-    WARM_UP = 10,
-    GAP_US = 30000,
-    ANSWER_WAIT_MS = 20000,
-    SPREAD_WAIT_MS = 10000,
+    EVENTS = 100,
+    WARM_UP = 5,
+    GAP_MS = 20,
+    SETTLE_MS = 12000, /* after joining, until the acceptors are chosen */
+    IDLE_MS = 130000,
+    KILLS = 15,
+    BUSY_PER_CPU = 4,
+    BUSY_MAX = 128,
+    STALLS = 4,
     JOIN_MAX_MS = 1000,
-    CHANGE_MAX_MS = 50,
-    SERF_SHARE = 5,
-    SERF_RPC_PORT = 7373,
 };
 
-struct node {
-    pid_t pid;
-    int ask, watch;  /* sockets */
-    struct buf seen; /* what `watch` brought and is not looked through yet */
-    int64_t at_ns;   /* when it showed what is waited for; 0: not yet */
-};
+static const size_t sizes[SIZES] = {3, 10, 30};
+static struct rig rigs[RIGS]; /* kard's by size, then serf's */
+static bool missed;
 
-static struct node nodes[NODES];
-
-/* --- lines and answers ------------------------------------------------------------------------ */
-
-static void send_all(int fd, const void *p, size_t n)
+/* One figure of every rig. The limit is on the ratio at the greatest size; 0: none. */
+static void row(const char *name, const double v[RIGS], int digits, double limit)
 {
-    for (const char *at = p; n > 0;) {
-        ssize_t r = write(fd, at, n);
-        if (r < 0 && errno != EINTR)
-            die("write");
-        at += r > 0 ? r : 0;
-        n -= r > 0 ? (size_t)r : 0;
+    printf("%-34s", name);
+    for (size_t i = 0; i < SIZES; i++) {
+        printf(" | %7.*f %7.*f ", digits, v[i], digits, v[SIZES + i]);
+        if (v[SIZES + i] > 0)
+            printf("%5.3f", v[i] / v[SIZES + i]);
+        else
+            printf("%5s", "-");
     }
-}
-
-/* The next line, as a value. */
-static struct value *read_line(int fd, struct buf *b)
-{
-    struct value *v = NULL;
-    char *end;
-    while (!(end = b->n ? memchr(b->p, '\n', b->n) : NULL)) {
-        char piece[4096];
-        struct pollfd p = {.fd = fd, .events = POLLIN};
-        if (poll(&p, 1, ANSWER_WAIT_MS) != 1) {
-            errno = ETIMEDOUT;
-            die("kard");
-        }
-        ssize_t n = read(fd, piece, sizeof(piece));
-        if (n <= 0)
-            die("kard closed its socket");
-        buf_add(b, piece, (size_t)n);
-    }
-    size_t n = (size_t)(end - (char *)b->p);
-    if (value_from_json((char *)b->p, n, &v, NULL) < 0)
-        die("kard's answer is no JSON");
-    buf_drop(b, n + 1);
-    return v;
-}
-
-/* The answer to a line that was sent: events that come before it are passed over. */
-static struct value *take_answer(int fd, const char *line)
-{
-    struct buf b = BUF_INIT;
-    struct value *v = read_line(fd, &b);
-    while (value_get(v, "event")) {
-        value_free(v);
-        v = read_line(fd, &b);
-    }
-    if (!value_get(v, "result")) {
-        buf_clear(&b);
-        value_to_json(v, 0, &b);
-        fprintf(stderr, "bench_gossip: %s answers %s\n", line, buf_cstr(&b));
-        exit(2);
-    }
-    buf_done(&b);
-    return v;
-}
-
-static struct value *ask(int fd, const char *line)
-{
-    send_all(fd, line, strlen(line));
-    return take_answer(fd, line);
-}
-
-static void ask_only(int fd, const char *line)
-{
-    value_free(ask(fd, line));
-}
-
-/* Reads what a watch has brought; notes the time when it holds `text`. */
-static void look(struct node *x, const char *text)
-{
-    char piece[65536];
-    ssize_t n = read(x->watch, piece, sizeof(piece));
-    if (n <= 0)
-        die("a watched agent is gone");
-    buf_add(&x->seen, piece, (size_t)n);
-    if (memmem(x->seen.p, x->seen.n, text, strlen(text))) {
-        x->at_ns = clock_monotonic_ns();
-        buf_clear(&x->seen);
-    }
-}
-
-/* Until everybody has shown `text`. Returns when the last one did. */
-static int64_t await_all(const char *text)
-{
-    time_ms deadline = clock_monotonic() + SPREAD_WAIT_MS;
-    int64_t last = 0;
-    size_t lack = NODES;
-    for (size_t i = 0; i < NODES; i++)
-        nodes[i].at_ns = 0;
-    while (lack > 0) {
-        struct pollfd p[NODES];
-        for (size_t i = 0; i < NODES; i++)
-            p[i] = (struct pollfd){.fd = nodes[i].watch, .events = POLLIN};
-        if (poll(p, NODES, 100) < 0 || clock_monotonic() > deadline) {
-            fprintf(stderr, "bench_gossip: %zu of %d have not heard of %s\n", lack, NODES, text);
-            exit(1);
-        }
-        for (size_t i = 0; i < NODES; i++) {
-            if (!(p[i].revents & (POLLIN | POLLHUP)))
-                continue;
-            int64_t before = nodes[i].at_ns;
-            look(&nodes[i], text);
-            lack -= before == 0 && nodes[i].at_ns != 0;
-            last = nodes[i].at_ns > last ? nodes[i].at_ns : last;
-        }
-    }
-    return last;
-}
-
-/* --- kard ------------------------------------------------------------------------------------- */
-
-/* Whoever listens there is still on the way when it is refused. */
-static int connect_soon(const struct sockaddr *to, socklen_t n, const char *name)
-{
-    time_ms deadline = clock_monotonic() + ANSWER_WAIT_MS;
-    for (;;) {
-        int fd = socket(to->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        if (fd >= 0 && connect(fd, to, n) == 0)
-            return fd;
-        if (fd < 0 || clock_monotonic() > deadline)
-            die(name);
-        close(fd);
-        usleep(5000);
-    }
-}
-
-static int connect_unix(const char *path)
-{
-    struct sockaddr_un a = {.sun_family = AF_UNIX};
-    snprintf(a.sun_path, sizeof(a.sun_path), "%s", path);
-    return connect_soon((struct sockaddr *)&a, sizeof(a), path);
-}
-
-static void kard_start(const char *kard, const char *lab, size_t i)
-{
-    char *root = mem_printf("%s/n%zu", lab, i + 1);
-    char *etc = mem_printf("%s/etc", root), *dir = mem_printf("%s/etc/kard", root);
-    char *config = mem_printf("%s/kard.yaml", dir);
-    char *text = mem_printf("node: n%zu\nlisten: [127.0.0.%zu]\n", i + 1, i + 10);
-    char *path = mem_printf("%s/run/kard/kard.sock", root);
-    const char *const argv[] = {kard, "--root", root, NULL};
-    if (mkdir(root, 0755) < 0 || mkdir(etc, 0755) < 0 || mkdir(dir, 0755) < 0)
-        die(dir);
-    write_text(config, text);
-    nodes[i].pid = spawn(argv);
-    nodes[i].ask = connect_unix(path);
-    nodes[i].watch = connect_unix(path);
-    free(root);
-    free(etc);
-    free(dir);
-    free(config);
-    free(text);
-    free(path);
-}
-
-/* Joins node i at the first. Returns how long the joiner waited. */
-static int64_t kard_join(size_t i)
-{
-    struct value *v = ask(nodes[0].ask, "{\"id\":1,\"method\":\"token.create\",\"params\":{}}\n");
-    char *line = mem_printf(
-        "{\"id\":1,\"method\":\"cluster.join\",\"params\":{\"token\":\"%s\",\"name\":\"n%zu\"}}\n",
-        value_get_text(value_get(v, "result"), "token"), i + 1);
-    int64_t start = clock_monotonic_ns();
-    ask_only(nodes[i].ask, line);
-    int64_t took = clock_monotonic_ns() - start;
-    value_free(v);
-    free(line);
-    return took;
-}
-
-static int64_t here_ns[CHANGES]; /* of the latest ones: until the node itself showed it */
-
-static int64_t disk_ns[CHANGES];
-static int disk = -1; /* a file beside the stores */
-
-static void disk_sync(size_t k)
-{
-    static const char page[4096];
-    int64_t start = clock_monotonic_ns();
-    if (pwrite(disk, page, sizeof(page), 0) != sizeof(page) || fdatasync(disk) < 0)
-        die("disk");
-    disk_ns[k % CHANGES] = clock_monotonic_ns() - start;
-}
-
-/* Change k at one node, until all show it. */
-static int64_t kard_change(size_t k)
-{
-    char *message = mem_printf("bench change %zu.", k);
-    char *line = mem_printf(
-        "{\"id\":1,\"method\":\"change.apply\",\"params\":{\"wait\":false,\"message\":\"%s\","
-        "\"docs\":[{\"op\":\"set\",\"kind\":\"cluster\",\"name\":\"kar\","
-        "\"spec\":{\"switches_per_node_max\":%zu}}]}}\n",
-        message, 100 + k % 3000);
-    int64_t start = clock_monotonic_ns();
-    send_all(nodes[k % NODES].ask, line, strlen(line));
-    int64_t took = await_all(message) - start;
-    disk_sync(k);
-    here_ns[k % CHANGES] = nodes[k % NODES].at_ns - start;
-    value_free(take_answer(nodes[k % NODES].ask, line));
-    free(message);
-    free(line);
-    return took;
-}
-
-static void watch_all(void)
-{
-    for (size_t i = 0; i < NODES; i++) {
-        static const char line[] =
-            "{\"id\":1,\"method\":\"watch\",\"params\":{\"types\":[\"change\"]}}\n";
-        send_all(nodes[i].watch, line, sizeof(line) - 1);
-    }
-    await_all("watching");
-}
-
-/* --- serf ------------------------------------------------------------------------------------- */
-
-static int connect_rpc(const char *ip)
-{
-    struct sockaddr_in a = {.sin_family = AF_INET, .sin_port = htons(SERF_RPC_PORT)};
-    inet_pton(AF_INET, ip, &a.sin_addr);
-    return connect_soon((struct sockaddr *)&a, sizeof(a), "serf agent");
-}
-
-/* serf's RPC: a map {Command, Seq} in msgpack, then the command's own map. */
-static void rpc_text(struct buf *b, const char *s)
-{
-    buf_add_byte(b, (uint8_t)(0xa0 | strlen(s))); /* shorter than 32 */
-    buf_add_str(b, s);
-}
-
-static void rpc_head(struct buf *b, const char *command, uint8_t seq, uint8_t members)
-{
-    buf_add_byte(b, 0x82);
-    rpc_text(b, "Command");
-    rpc_text(b, command);
-    rpc_text(b, "Seq");
-    buf_add_byte(b, seq);
-    buf_add_byte(b, 0x80 | members);
-}
-
-static void rpc_hello(int fd)
-{
-    struct buf b = BUF_INIT;
-    rpc_head(&b, "handshake", 1, 1);
-    rpc_text(&b, "Version");
-    buf_add_byte(&b, 1);
-    send_all(fd, b.p, b.n);
-    buf_done(&b);
-}
-
-static void serf_start(size_t i)
-{
-    char name[32], bind[32], rpc[64], ip[24];
-    snprintf(name, sizeof(name), "-node=n%zu", i + 1);
-    snprintf(ip, sizeof(ip), "127.0.1.%zu", i + 10);
-    snprintf(bind, sizeof(bind), "-bind=%s", ip);
-    snprintf(rpc, sizeof(rpc), "-rpc-addr=%s:%d", ip, SERF_RPC_PORT);
-    const char *const argv[] = {"serf", "agent", name, bind, rpc, "-retry-join=127.0.1.10",
-        "-retry-interval=1s", "-log-level=err", NULL};
-    struct buf b = BUF_INIT;
-    nodes[i] = (struct node){.pid = spawn(argv)};
-    nodes[i].ask = connect_rpc(ip);
-    nodes[i].watch = connect_rpc(ip);
-    rpc_hello(nodes[i].ask);
-    rpc_hello(nodes[i].watch);
-    rpc_head(&b, "stream", 2, 1);
-    rpc_text(&b, "Type");
-    rpc_text(&b, "user");
-    send_all(nodes[i].watch, b.p, b.n);
-    buf_done(&b);
-}
-
-static int64_t serf_event(size_t k)
-{
-    char name[32];
-    struct buf b = BUF_INIT;
-    snprintf(name, sizeof(name), "bench-event-%zu.", k);
-    rpc_head(&b, "event", 3, 3);
-    rpc_text(&b, "Name");
-    rpc_text(&b, name);
-    rpc_text(&b, "Payload");
-    buf_add_byte(&b, 0xa0);
-    rpc_text(&b, "Coalesce");
-    buf_add_byte(&b, 0xc2);
-    int64_t start = clock_monotonic_ns();
-    send_all(nodes[k % NODES].ask, b.p, b.n);
-    int64_t took = await_all(name) - start;
-    buf_done(&b);
-    return took;
-}
-
-/* --- both ------------------------------------------------------------------------------------- */
-
-static void stop_all(void)
-{
-    for (size_t i = 0; i < NODES; i++) {
-        close(nodes[i].ask);
-        close(nodes[i].watch);
-        buf_done(&nodes[i].seen);
-        reap(nodes[i].pid);
-    }
-}
-
-static double show(const char *name, int64_t *ns, size_t n, unsigned percent, double limit_ms)
-{
-    double worst = percentile_ms(ns, n, percent);
-    printf("%-14s median %8.2f ms   p99 %8.2f ms   max %8.2f ms", name, percentile_ms(ns, n, 50),
-        percentile_ms(ns, n, 99), percentile_ms(ns, n, 100));
-    if (limit_ms > 0)
-        printf("   limit %g ms%s", limit_ms, worst > limit_ms ? "  TOO SLOW" : "");
+    bool over = limit > 0 && v[SIZES - 1] > limit * v[RIGS - 1];
+    if (limit > 0)
+        printf("  limit %g%s", limit, over ? " MISSED" : "");
     printf("\n");
-    fflush(stdout);
-    return worst;
+    missed |= over;
 }
 
-static void measure(int64_t *ret_ns, size_t n, int64_t (*one)(size_t k))
+/* Listens for so long; bytes a node and second. */
+static void rates(struct rig *v, size_t n, time_ms ms, double *ret)
 {
-    for (size_t k = 0; k < WARM_UP + n; k++) {
-        int64_t took = one(k);
-        if (k >= WARM_UP)
-            ret_ns[k - WARM_UP] = took;
-        usleep(GAP_US);
+    for (size_t i = 0; i < n; i++)
+        ret[i] = rig_bytes(&v[i]);
+    rigs_listen(v, n, ms);
+    for (size_t i = 0; i < n; i++)
+        ret[i] = (rig_bytes(&v[i]) - ret[i]) / (double)v[i].n / ((double)ms / 1000);
+}
+
+struct spread {
+    double median[RIGS], p99[RIGS], bytes[RIGS];
+    double idle[RIGS]; /* given: the rate that is not due to the changes */
+};
+
+/* Changes in n rigs at once; their figures go to index `at` and on. */
+static void spread(struct rig *v, size_t n, size_t count, size_t at, struct spread *s)
+{
+    int64_t ns[SIZES][WARM_UP + CHANGES];
+    time_ms began = clock_monotonic();
+    for (size_t i = 0; i < n; i++)
+        s->bytes[at + i] = rig_bytes(&v[i]);
+    for (size_t k = 0; k < WARM_UP + count; k++) {
+        for (size_t i = 0; i < n; i++)
+            rig_change(&v[i], k);
+        rigs_await(v, n);
+        for (size_t i = 0; i < n; i++)
+            ns[i][k] = v[i].took_ns;
+        rigs_listen(v, n, GAP_MS);
     }
+    double seconds = (double)(clock_monotonic() - began) / 1000;
+    for (size_t i = 0; i < n; i++, at++) {
+        double bytes = (rig_bytes(&v[i]) - s->bytes[at]) / (double)v[i].n;
+        s->bytes[at] = (bytes - s->idle[at] * seconds) / (double)(WARM_UP + count);
+        s->median[at] = percentile_ms(ns[i] + WARM_UP, count, 50);
+        s->p99[at] = percentile_ms(ns[i] + WARM_UP, count, 99);
+    }
+}
+
+static void phase_change(void)
+{
+    struct rig memory[SIZES];
+    struct spread s = {0};
+    rates(rigs, RIGS, SETTLE_MS, s.idle);
+    spread(&rigs[SIZES], SIZES, EVENTS, SIZES, &s); /* serf waits for timers, not for processors */
+    for (size_t i = 0; i < SIZES; i++)
+        spread(&rigs[i], 1, CHANGES, i, &s);
+    row("change to all, median ms", s.median, 1, 0);
+    row("change to all, p99 ms", s.p99, 1, 0.05);
+    row("bytes a node and change", s.bytes, 0, 0);
+    for (size_t i = 0; i < SIZES; i++) {
+        memory[i] = (struct rig){&kard_product, rigs[i].program, .n = sizes[i]};
+        rig_start(&memory[i], "/dev/shm");
+    }
+    rigs_listen(memory, SIZES, SETTLE_MS);
+    for (size_t i = 0; i < SIZES; i++) {
+        spread(&memory[i], 1, CHANGES, i, &s);
+        rig_stop(&memory[i]);
+    }
+    row("stores on tmpfs, median ms", s.median, 1, 0);
+    row("stores on tmpfs, p99 ms", s.p99, 1, 0.05);
+}
+
+static void phase_idle(void)
+{
+    double v[RIGS];
+    rates(rigs, RIGS, IDLE_MS, v);
+    row("idle bytes a node and second", v, 0, 1);
+}
+
+static void phase_kill(void)
+{
+    int64_t ns[RIGS][KILLS];
+    double median[RIGS], worst[RIGS];
+    for (size_t k = 0; k < KILLS; k++) {
+        for (size_t i = 0; i < RIGS; i++)
+            rig_kill(&rigs[i], 1 + k % (rigs[i].n - 1));
+        rigs_await(rigs, RIGS);
+        for (size_t i = 0; i < RIGS; i++) {
+            ns[i][k] = rigs[i].took_ns;
+            rig_restart(&rigs[i], rigs[i].number);
+        }
+        rigs_await(rigs, RIGS);
+        rigs_listen(rigs, RIGS, 2000 + (time_ms)k * 1000 / KILLS); /* out of step with the probes */
+    }
+    for (size_t i = 0; i < RIGS; i++) {
+        median[i] = percentile_ms(ns[i], KILLS, 50) / 1000;
+        worst[i] = percentile_ms(ns[i], KILLS, 100) / 1000;
+    }
+    row("killed to dead on all, median s", median, 2, 0.5);
+    row("killed to dead on all, worst s", worst, 2, 0);
+}
+
+/* Stops one node after the other for so long, each time another as far as there are any. */
+static void stalls(const char *name, time_ms ms, size_t first)
+{
+    double v[RIGS];
+    for (size_t i = 0; i < RIGS; i++)
+        rigs[i].false_deaths = 0;
+    for (size_t k = first; k < first + STALLS; k++) {
+        for (size_t i = 0; i < RIGS && ms > 0; i++)
+            kill(rigs[i].node[k % rigs[i].n].pid, SIGSTOP);
+        rigs_listen(rigs, RIGS, ms);
+        for (size_t i = 0; i < RIGS; i++)
+            kill(rigs[i].node[k % rigs[i].n].pid, SIGCONT);
+        rigs_listen(rigs, RIGS, 4000);
+    }
+    for (size_t i = 0; i < RIGS; i++)
+        v[i] = rigs[i].false_deaths;
+    row(name, v, 0, 0);
+}
+
+static void phase_load(void)
+{
+    pid_t busy[BUSY_MAX];
+    long n = 0;
+    while (n < BUSY_MAX && n < BUSY_PER_CPU * sysconf(_SC_NPROCESSORS_ONLN))
+        busy[n++] = spawn((const char *const[]){"sh", "-c", "while :; do :; done", NULL});
+    stalls("false deaths, busy processors", 0, 0);
+    stalls("  and 4 stalls of 2 s", 2000, 0);
+    stalls("  and 4 stalls of 5 s", 5000, STALLS);
+    while (n > 0)
+        reap(busy[--n]);
+}
+
+static void start_all(void)
+{
+    const char *kard = getenv("KARD");
+    for (size_t i = 0; i < RIGS; i++) {
+        rigs[i].product = i < SIZES ? &kard_product : &serf_product;
+        rigs[i].program = i >= SIZES ? "serf" : kard ? kard : KARD;
+        rigs[i].n = sizes[i % SIZES];
+        rig_start(&rigs[i], "/var/tmp");
+    }
+    double join_ms = (double)rigs[SIZES - 1].join_ns / 1e6;
+    missed = join_ms > JOIN_MAX_MS;
+    printf("slowest join: %.0f ms  limit %d%s\n%34s", join_ms, JOIN_MAX_MS, missed ? " MISSED" : "",
+        "");
+    for (size_t i = 0; i < SIZES; i++)
+        printf(" | %2zu kard %2zu serf ratio", sizes[i], sizes[i]);
+    printf("\n");
+    rigs_listen(rigs, RIGS, SETTLE_MS);
 }
 
 int main(int argc, char **argv)
 {
-    const char *kard = argc > 1 ? argv[1] : KARD;
-    char lab[] = "/tmp/kar-bench-gossip-XXXXXX";
-    int64_t joins[NODES - 1], changes[CHANGES], events[EVENTS];
-    const char *const remove[] = {"rm", "-rf", lab, NULL};
-
-    if (!mkdtemp(lab))
-        die(lab);
-    char *path = mem_printf("%s/disk", lab);
-    disk = open(path, O_CREAT | O_WRONLY | O_CLOEXEC, 0600);
-    if (disk < 0)
-        die(path);
-    free(path);
-    enter_namespace();
-    for (size_t i = 0; i < NODES; i++)
-        kard_start(kard, lab, i);
-    ask_only(nodes[0].ask, "{\"id\":1,\"method\":\"cluster.init\",\"params\":{\"cluster\":\"kar\","
-                           "\"node\":\"n1\"}}\n");
-    for (size_t i = 1; i < NODES; i++)
-        joins[i - 1] = kard_join(i);
-    printf("bench/gossip: %d nodes, %d changes, %d serf events\n", NODES, CHANGES, EVENTS);
-    double join_ms = show("join", joins, NODES - 1, 100, JOIN_MAX_MS);
-    watch_all();
-    sleep(2); /* sessions of all with all */
-    measure(changes, CHANGES, kard_change);
-    show("disk", disk_ns, CHANGES, 99, 0);
-    show("change here", here_ns, CHANGES, 99, 0);
-    double change_ms = show("change to all", changes, CHANGES, 99, CHANGE_MAX_MS);
-    stop_all();
-    run(remove);
-
-    for (size_t i = 0; i < NODES; i++)
-        serf_start(i);
-    sleep(5); /* until all have joined */
-    measure(events, EVENTS, serf_event);
-    double serf_ms = show("serf event", events, EVENTS, 99, 0);
-    stop_all();
-    double share = percentile_ms(changes, CHANGES, 50) / percentile_ms(events, EVENTS, 50);
-    printf("kar / serf     median %.3f, p99 %.3f (at most %.2f)\n", share, change_ms / serf_ms,
-        1.0 / SERF_SHARE);
-    return join_ms <= JOIN_MAX_MS && change_ms <= CHANGE_MAX_MS && share <= 1.0 / SERF_SHARE &&
-                   change_ms / serf_ms <= 1.0 / SERF_SHARE
-               ? 0
-               : 1;
+    struct {
+        const char *name;
+        void (*run)(void);
+        bool chosen;
+    } phases[] = {
+        {"change", phase_change}, {"idle", phase_idle}, {"kill", phase_kill}, {"load", phase_load}};
+    for (int i = 1; i < argc; i++) {
+        size_t k = 0;
+        while (k < ARRAY_LEN(phases) && strcmp(argv[i], phases[k].name) != 0)
+            k++;
+        if (k == ARRAY_LEN(phases)) {
+            fprintf(stderr, "usage: bench/gossip [change] [idle] [kill] [load]\n");
+            return 2;
+        }
+        phases[k].chosen = true;
+    }
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    start_all();
+    for (size_t k = 0; k < ARRAY_LEN(phases); k++) {
+        if (argc == 1 || phases[k].chosen)
+            phases[k].run();
+    }
+    for (size_t i = 0; i < RIGS; i++)
+        rig_stop(&rigs[i]);
+    return missed;
 }
