@@ -49,7 +49,7 @@ enum {
     FLAPPING_MS = 60000, /* a refutation is remembered for so long */
     RECENT_MAX = 16,     /* probe partners that are remembered */
     URGENT_ALL_MAX = 32, /* the source of an urgent rumor tells all members, up to so many */
-    URGENT_FORWARD = 4,  /* every other node tells so many */
+    URGENT_FORWARD = 3,  /* every other node tells so many; of a death twice as many */
     URGENT_PER_S = 20,   /* datagrams with urgent rumors, when healthy */
     URGENT_BURST = 100,
     TABLE_ROW_MS = 1,        /* whole tables leave at this pace: about 50 kB a second */

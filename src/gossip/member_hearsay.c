@@ -28,13 +28,18 @@ static void take_accusation(const struct member_reading *in, struct member *x, s
     r.state = MEMBER_SUSPECT;
     /* Epoch 0: the accuser has never heard of it. While many nodes boot, that is no news. */
     bool fresh = r.epoch != 0 && member_believe(m, &r, in->now, in->news);
-    if (x->state != MEMBER_SUSPECT || x->epoch != r.epoch || x->incarnation != r.incarnation)
+    if (x->state != MEMBER_SUSPECT || x->epoch != r.epoch || x->incarnation != r.incarnation) {
+        if (!in->whole && x->epoch != 0 && x->state != MEMBER_SUSPECT) {
+            struct rumor outcome = member_rumor(m, x); /* the sender has missed it */
+            rumors_add(&m->rumors, &outcome);
+        }
         return;
+    }
     struct member_watch *w = member_watch(m, x);
+    if (verdict && (fresh || in->whole || w->suspicion.doubtful) && !w->suspicion.probed)
+        member_ask(m, x);
     if (fresh && (verdict || in->whole)) { /* perhaps true only on the other side of a split */
         w->suspicion.doubtful = true;
-        if (verdict)
-            member_ask(m, x);
     } else if (fresh) {
         rumors_add(&m->rumors, &r);
         member_spread(m, &r, false, in->now, in->out);

@@ -17,9 +17,11 @@ void member_spread(
     node_id to[URGENT_ALL_MAX];
     if (r->epoch == 0) /* never heard of: that can wait */
         return;
+    /* A missed suspicion or refutation has seconds to come on a probe; a death has none. */
+    size_t forward = r->state == MEMBER_DEAD ? 2 * URGENT_FORWARD : URGENT_FORWARD;
     size_t n = source && m->n <= URGENT_ALL_MAX
                    ? members_random(m, URGENT_ALL_MAX, &r->member, to)
-                   : members_recent(m, source ? RECENT_MAX : URGENT_FORWARD, &r->member, to);
+                   : members_recent(m, source ? RECENT_MAX : forward, &r->member, to);
     for (size_t i = 0; i < n; i++) {
         if (budget_take(&m->urgent, 1 + m->health, URGENT_PER_S, URGENT_BURST, now))
             member_send_rumor(out, &to[i], r);

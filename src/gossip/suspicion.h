@@ -13,7 +13,7 @@
 enum {
     SUSPICION_CONFIRMATIONS = 3, /* Lifeguard's K */
     SUSPICION_MIN_MS = 1500,     /* the shortest timeout, up to 32 nodes … */
-    SUSPICION_STEP_MS = 300,     /* … and this much more for each doubling */
+    SUSPICION_STEP_MS = 250,     /* … and this much more for each doubling */
     SUSPICION_MAX_TIMES = 6,     /* the longest is this multiple of it (Lifeguard's β) */
     /* A cluster with too few nodes for all helpers of a probe has less evidence, and often none
      * to wait for. */

@@ -120,7 +120,7 @@ static void say_probe(struct mouth *m, enum message_type type)
     pack_uint(&m->body, number32(m));
     if (type != MESSAGE_PING)
         pack_bin(&m->body, id.b, sizeof(id.b));
-    if (type != MESSAGE_PING_REQ) {
+    if (type == MESSAGE_PING || type == MESSAGE_ACK) {
         rng_bytes(m->dice, summary, sizeof(summary));
         pack_uint(&m->body, number32(m));
         pack_uint(&m->body, number32(m));
@@ -424,6 +424,7 @@ static const struct {
     {MESSAGE_PING, say_probe},
     {MESSAGE_ACK, say_probe},
     {MESSAGE_PING_REQ, say_probe},
+    {MESSAGE_NACK, say_probe},
     {MESSAGE_RUMOR, say_rumor},
     {MESSAGE_CHANGE, say_record},
     {MESSAGE_SLOT, say_record},

@@ -54,7 +54,8 @@ struct cluster {
         size_t n, cap;
     } wire;
     struct rng rng;
-    bool talk; /* trace questions and answers */
+    bool no_nacks; /* as among nodes of the first release */
+    bool talk;     /* trace questions and answers */
     struct buf trace;
     size_t dead_news, packets, bytes, rumors;
 };
@@ -155,6 +156,8 @@ static inline void carry(struct cluster *c, struct node *n, struct outbox *out)
         struct letter *l = &out->v[i];
         struct endpoint at = {0};
         unsigned to = l->to.b[0];
+        if (c->no_nacks && l->message.p[0] == MESSAGE_NACK)
+            continue;
         say_letter(c, n, l);
         c->packets++;
         c->bytes += l->message.n;

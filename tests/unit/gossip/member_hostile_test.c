@@ -42,14 +42,14 @@ static void noise_is_refused_or_harmless(void **state)
     (void)state;
     struct cluster *c = cluster_start(3);
     static const enum message_type types[] = {
-        MESSAGE_PING, MESSAGE_ACK, MESSAGE_PING_REQ, MESSAGE_RUMOR};
+        MESSAGE_PING, MESSAGE_ACK, MESSAGE_PING_REQ, MESSAGE_RUMOR, MESSAGE_NACK};
     struct rng rng;
     rng_seed(&rng, 1);
     for (int i = 0; i < 100000; i++) {
         uint8_t body[64];
         size_t n = rng_below(&rng, sizeof(body));
         rng_bytes(&rng, body, n);
-        give(c, types[i % 4], body, n);
+        give(c, types[i % 5], body, n);
     }
     run_until(c, 60 * 1000);
     assert_true(agree(c, MEMBER_DEAD));
@@ -142,6 +142,41 @@ static void what_one_says_takes_nobody_out(void **state)
     }
 }
 
+/* Not even for a moment, and also where most nodes have not heard from n3 lately. */
+static void a_false_verdict_buries_nobody(void **state)
+{
+    (void)state;
+    struct cluster *c = cluster_start(NODES);
+    for (unsigned i = 0; i < 8; i++) {
+        struct rumor r = member_self_rumor(c->node[3 + i].m);
+        r.by = id_of(2);
+        r.state = MEMBER_DEAD;
+        lie(c, &r, i % 2);
+    }
+    run_until(c, c->now + 30 * 1000);
+    assert_int_equal(c->dead_news, 0);
+    assert_true(agree(c, MEMBER_DEAD));
+    cluster_stop(c);
+}
+
+static void one_member_is_one_accuser(void **state)
+{
+    (void)state;
+    struct cluster *c = cluster_start(9);
+    struct buf body = BUF_INIT;
+    struct rumor r = {.member = id_of(3), .state = MEMBER_SUSPECT, .epoch = 1};
+    pack_bool(&body, false);
+    for (unsigned i = 0; i < 18; i++) {
+        r.by = id_of(1 + i % 9);
+        rumor_pack(&body, &r);
+    }
+    assert_int_equal(give(c, MESSAGE_RUMOR, body.p, body.n), 0);
+    const struct members *m = c->node[1].m;
+    assert_int_equal(member_watch(m, members_get(m, &r.member))->suspicion.accusers.n, 1);
+    buf_done(&body);
+    cluster_stop(c);
+}
+
 /* n2 says this of itself, with a PING. Whether it is held to run on two hosts now. */
 static bool shows_two_hosts(struct cluster *c, uint32_t epoch, uint32_t incarnation)
 {
@@ -229,6 +264,8 @@ static const struct CMUnitTest tests[] = {
     cmocka_unit_test(noise_is_refused_or_harmless),
     cmocka_unit_test(absurd_rumors_do_no_harm),
     cmocka_unit_test(what_one_says_takes_nobody_out),
+    cmocka_unit_test(a_false_verdict_buries_nobody),
+    cmocka_unit_test(one_member_is_one_accuser),
     cmocka_unit_test(who_runs_on_two_hosts_is_named),
     cmocka_unit_test(who_started_often_is_believed_to_live),
 };

@@ -285,7 +285,98 @@ static void congestion_does_not_feed_itself(void **state)
     cluster_stop(c);
 }
 
+/* --- Lifeguard ------------------------------------------------------------- */
+
+static void suspicion_shrinks_with_evidence(void **state)
+{
+    (void)state;
+    static const struct {
+        size_t nodes;
+        unsigned health;
+        struct suspicion s;
+        time_ms ms;
+    } cases[] = {
+        {2, 0, {0}, 3000},
+        {3, 0, {0}, 4000},
+        {3, 0, {.accusers.n = 1}, 3000},
+        {30, 0, {0}, 9000},
+        {30, 0, {.accusers.n = 1}, 5250},
+        {30, 0, {.accusers.n = 3}, 1500},
+        {30, 2, {.accusers.n = 3}, 4500},
+        {30, 7, {.accusers.n = 3}, 9000},
+        {30, 0, {.accusers.n = 3, .flapping = true}, 9000},
+        {1000, 0, {.accusers.n = 3}, 2750},
+        {1000, 0, {.verdict = true}, 1500},
+        {1000, 0, {.verdict = true, .doubtful = true}, 16500},
+    };
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+        assert_int_equal(suspicion_ms(&cases[i].s, cases[i].nodes, cases[i].health), cases[i].ms);
+}
+
+/* The helpers' NACKs tell the others that the fault is not theirs. n1 gets none. */
+static void only_the_node_that_is_cut_off_loses_health(void **state)
+{
+    (void)state;
+    struct cluster *c = cluster_start(20);
+    isolate(c, 1, true);
+    for (int step = 0; step < 600; step++) {
+        run_until(c, c->now + 100);
+        for (unsigned i = 2; i <= c->n; i++)
+            assert_int_equal(c->node[i].m->health, 0);
+    }
+    assert_int_equal(c->node[1].m->health, HEALTH_MAX);
+    assert_int_equal(c->node[1].m->alive_n, 0);
+    isolate(c, 1, false);
+    c->dead_news = 0;
+    run_until(c, c->now + 15 * 1000);
+    assert_int_equal(c->node[1].m->health, 0);
+    assert_int_equal(c->dead_news, 0);
+    assert_true(agree(c, MEMBER_DEAD));
+    cluster_stop(c);
+}
+
+static void a_death_is_found_without_nacks(void **state)
+{
+    (void)state;
+    struct cluster *c = cluster_start(20);
+    c->no_nacks = true;
+    node_kill(c, 7);
+    run_until(c, c->now + 20 * 1000);
+    assert_true(agree(c, MEMBER_DEAD));
+    assert_int_equal(c->dead_news, 19);
+    cluster_stop(c);
+}
+
+/* n3 is removed while it is suspect. n4 joins, gets its entry, and inherits nothing. */
+static void an_entry_is_used_again(void **state)
+{
+    (void)state;
+    struct cluster *c = cluster_start(3);
+    struct members *m = c->node[1].m;
+    node_id n3 = id_of(3), n4 = id_of(4);
+    struct member_life life;
+    const struct member *entry = members_get(m, &n3);
+    node_kill(c, 3);
+    run_until(c, c->now + 3500);
+    assert_int_equal(entry->state, MEMBER_SUSPECT);
+    c->removed[3] = true;
+    members_set(m, c->now);
+    c->node[++c->n].i = 4;
+    members_set(m, c->now);
+    assert_ptr_equal(members_get(m, &n4), entry);
+    assert_true(members_life(m, &n4, &life));
+    assert_int_equal(life.state, MEMBER_UNKNOWN);
+    assert_int_equal(life.heard, TIME_NEVER);
+    assert_int_equal(life.at.ip.b[3], 4);
+    assert_int_equal(m->watches.n, 0);
+    cluster_stop(c);
+}
+
 static const struct CMUnitTest tests[] = {
+    cmocka_unit_test(suspicion_shrinks_with_evidence),
+    cmocka_unit_test(only_the_node_that_is_cut_off_loses_health),
+    cmocka_unit_test(a_death_is_found_without_nacks),
+    cmocka_unit_test(an_entry_is_used_again),
     cmocka_unit_test(a_member_that_was_cut_off_refutes),
     cmocka_unit_test(one_bad_path_accuses_nobody),
     cmocka_unit_test(a_killed_member_is_asked_for_ever),
