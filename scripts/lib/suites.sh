@@ -33,7 +33,7 @@ suite_unit() {
 # Thousands of lives want optimised code. gcc sees more at -O2, too: the package has the rest of kard and
 # karctl compiled like that, warnings being errors.
 suite_sim() {
-    KAR_TESTS=ON build_preset release sim_model_test cluster_run cluster_figures cluster_story_test cluster_liar ledger_run crowd_spread crowd_load || return
+    KAR_TESTS=ON build_preset release sim_model_test cluster_run cluster_figures cluster_story_test cluster_liar ledger_run crowd_spread crowd_load crowd_members || return
     ctest_run release "$jobs" -L '^sim$'
 }
 
