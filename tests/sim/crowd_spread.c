@@ -9,6 +9,7 @@
 #include "crowd.h"
 #include "gossip/exchange.h"
 #include "gossip/packet.h"
+#include "mouth.h"
 
 enum { SMALL_BYTES = 100, LARGE_BYTES = 4000, GIVE_UP_MS = 20000 };
 
@@ -32,14 +33,14 @@ static int by_value(const void *a, const void *b)
     return (*x > *y) - (*x < *y);
 }
 
-/* Each record has a drawn origin, and counts until the last living node has stored it.
+/* Each record has a drawn origin (c->ctx), and counts until the last living node has stored it.
  * text_bytes 0: slots. */
 static struct figures measure(struct crowd *c, const char *name, unsigned n, size_t text_bytes)
 {
     double *ms = mem_alloc(n * sizeof(*ms)), copies = 0, each = (double)n * (c->up_n - 1);
     struct crowd_traffic before = c->sent;
     for (unsigned i = 0; i < n; i++) {
-        struct crowd_node *x = crowd_any(c);
+        struct crowd_node *x = c->ctx = crowd_any(c);
         const struct crowd_record *r = text_bytes ? crowd_change(x, text_bytes) : crowd_slot(x);
         for (int waited = 0; r->stored_n < c->up_n && waited < GIVE_UP_MS; waited++)
             crowd_run_ms(c, 1);
@@ -129,10 +130,61 @@ static void swallowed(struct crowd *c)
     failed |= r->stored_n < c->up_n;
 }
 
+/* A drawn member asks the first leader to broadcast the record `ahead` of this one. */
+static void lie(struct crowd *c, const struct crowd_record *r, uint64_t ahead)
+{
+    struct record rec = {RECORD_TREE, {r->ref.origin, r->ref.stream}, r->ref.seq + ahead, NULL, 1};
+    struct crowd_node *liar = crowd_any(c);
+    struct buf body = BUF_INIT;
+    announce_encode(&body, &rec);
+    mouth_adds(liar->g, &outermost(c, -1)->member.id, MESSAGE_ANNOUNCE, body.p, body.n);
+    crowd_step(liar, &(struct gossip_event){.type = GE_TIMER});
+    buf_done(&body);
+    crowd_run_ms(c, 100);
+}
+
+static void lied_to(struct crowd *c)
+{
+    struct crowd_node *origin = outermost(c, 1);
+    const struct crowd_record *old = origin->last;
+    crowd_run_ms(c, 5000);
+    uint64_t sent = old->bytes_sent;
+    lie(c, old, 0);
+    lie(c, old, 500);
+    const struct crowd_record *next = crowd_change(origin, SMALL_BYTES);
+    crowd_run_ms(c, 50);
+    bool good = old->bytes_sent == sent && next->stored_n == c->up_n;
+    printf("a leader is lied to: %llu bytes of an old change sent, %u nodes miss the next%s\n",
+        (unsigned long long)(old->bytes_sent - sent), c->up_n - next->stored_n,
+        good ? "" : " DOES NOT HOLD");
+    failed |= !good;
+}
+
+/* Changes that overtake each other, from several origins at once. */
+static void burst(struct crowd *c)
+{
+    const struct crowd_record *r[200];
+    struct figures f = {0};
+    for (size_t i = 0; i < ARRAY_LEN(r); i++) {
+        r[i] = crowd_change(&c->node[i % 4], SMALL_BYTES);
+        crowd_run_ms(c, i % 8 == 7 ? 4 : 0);
+    }
+    crowd_run_ms(c, 4000);
+    for (size_t i = 0; i < ARRAY_LEN(r); i++) {
+        double ms = r[i]->stored_n < c->up_n ? GIVE_UP_MS
+                                             : (double)(r[i]->last_us - r[i]->made_us) / 1000;
+        f.p99_ms = ms > f.p99_ms ? ms : f.p99_ms;
+        f.copies += (double)r[i]->bytes_sent /
+                    (double)(r[i]->bytes.n * ARRAY_LEN(r) * (c->up_n - 1));
+    }
+    printf("200 changes of four origins in 100 ms: %.1f ms at most, %.3f copies\n", f.p99_ms,
+        f.copies);
+    expect(f, 4000, 1.5);
+}
+
 static bool origin_misses_one(const struct crowd_node *from, const struct crowd_node *to)
 {
-    return from->last && from->crowd->now_us - from->last->made_us < 1000000 &&
-           to->index == (from->index + 1) % from->crowd->n;
+    return from == from->crowd->ctx && to->index == (from->index + 1) % from->crowd->n;
 }
 
 static struct crowd *started(unsigned nodes, uint64_t seed)
@@ -169,6 +221,8 @@ int main(int argc, char **argv)
 
     c = started(200, seed);
     swallowed(c);
+    lied_to(c);
+    burst(c);
     c->on_action = half_are_old;
     expect(measure(c, "half are old versions", 10, SMALL_BYTES), 3000, 12);
     crowd_free(c);
@@ -177,6 +231,11 @@ int main(int argc, char **argv)
     expect(measure(c, "changes", 100, SMALL_BYTES), 50, 1.1);
     c->is_cut = origin_misses_one;
     expect(measure(c, "one path is cut", 5, SMALL_BYTES), 100, 2);
+    c->is_cut = NULL;
+    for (unsigned i = 0; i < c->n; i++)
+        c->node[i].delay_us = 10000;
+    crowd_run_ms(c, 20000);
+    expect(measure(c, "hops of 20 ms", 20, SMALL_BYTES), 300, 1.1);
     crowd_free(c);
     return failed;
 }
