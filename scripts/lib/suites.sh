@@ -48,12 +48,15 @@ suite_model() {
     suite_result $code "$log" "tests/model/run"
 }
 
-# The ledger's simulation with many more seeds.
+# The ledger's simulation with many more seeds, and larger crowds (8 GiB of memory).
 suite_simlong() {
     local code=0 run=build/release/tests/sim/ledger_run
-    KAR_TESTS=ON build_preset release ledger_run || return
+    KAR_TESTS=ON build_preset release ledger_run crowd_spread crowd_load || return
     { $run deaths 100000 && $run scenarios 200; } >"$log" 2>&1 || code=$?
     suite_result $code "$log" "ledger_run"
+    code=0 run=build/release/tests/sim/crowd
+    { ${run}_spread 10000 100 && ${run}_load 2000; } >>"$log" 2>&1 || code=$?
+    suite_result $code "$log" "crowd_spread and crowd_load"
 }
 
 # Every suite under the sanitizers, which make it three times as slow: fewer of what is random or many. An

@@ -28,6 +28,7 @@ struct guest {
 };
 
 struct sponsor {
+    bool busy; /* there may be guests; every step asks for the deadline */
     struct sponsor_options opt;
     uint8_t payload[ANSWER_PAYLOAD_MAX];
     struct guest guests[SPONSOR_JOINS_MAX];
@@ -145,6 +146,7 @@ static struct guest *guest_greet(
     if (handshake_read(&h, p + HELLO_NOISE_AT, n - HELLO_NOISE_AT - PACKET_MAC_BYTES, &payload) ==
         0) { /* e */
         e = guest_room(s, token);
+        s->busy = true;
         e->local = guest_index(s);
         e->remote = join_index(p + PACKET_JOIN_HEAD);
         e->born = now;
@@ -301,15 +303,16 @@ int sponsor_seal(struct sponsor *s, uint32_t join, const uint8_t *plain, size_t 
 
 void sponsor_tick(struct sponsor *s, time_ms now)
 {
-    for (size_t i = 0; i < SPONSOR_JOINS_MAX; i++)
+    for (size_t i = 0; s->busy && i < SPONSOR_JOINS_MAX; i++)
         if (s->guests[i].local != 0 && s->guests[i].end <= now)
             guest_free(&s->guests[i]);
+    s->busy = sponsor_deadline(s) != TIME_NEVER;
 }
 
 time_ms sponsor_deadline(const struct sponsor *s)
 {
     time_ms next = TIME_NEVER;
-    for (size_t i = 0; i < SPONSOR_JOINS_MAX; i++)
+    for (size_t i = 0; s->busy && i < SPONSOR_JOINS_MAX; i++)
         if (s->guests[i].local != 0 && s->guests[i].end < next)
             next = s->guests[i].end;
     return next;

@@ -98,13 +98,13 @@ static void restart(unsigned n)
 
 static void stampede(bool inward)
 {
-    enum { NODES = 500, WINDOW_MS = 100 };
+    enum { NODES = 800, WINDOW_MS = 100 };
     struct seen s = {0};
     struct crowd *c = watched(NODES, &s);
     struct crowd_node *hub = &c->node[0];
     printf("%s\n", inward ? "all nodes write to one" : "one node writes to all");
     c->loss_ppm = 0;
-    crowd_start_all(c, 0);
+    crowd_start_warm(c);
     for (unsigned i = 1; i < c->n; i++) {
         struct crowd_node *from = inward ? &c->node[i] : hub, *to = inward ? hub : &c->node[i];
         crowd_step(from, &(struct gossip_event){.type = GE_BALLOT,
@@ -114,11 +114,11 @@ static void stampede(bool inward)
     }
     crowd_run_ms(c, WINDOW_MS);
     if (inward)
-        at_most("handshakes that it answers in 100 ms", (double)s.responses, 480);
+        at_most("handshakes that it answers in 100 ms", (double)s.responses, 560);
     else
         at_most("handshakes that it begins in 100 ms", (double)hub->sent.handshakes, 320);
     at_most("ms more until every letter is there",
-        (double)run_until_count(c, &s.letters, NODES - 1), 2000);
+        (double)run_until_count(c, &s.letters, NODES - 1), 4000);
     crowd_free(c);
 }
 

@@ -163,7 +163,8 @@ static void lied_to(struct crowd *c)
 /* Changes that overtake each other, from several origins at once. */
 static void burst(struct crowd *c)
 {
-    const struct crowd_record *r[200];
+    enum { BURST = 200 };
+    const struct crowd_record *r[BURST];
     struct figures f = {0};
     for (size_t i = 0; i < ARRAY_LEN(r); i++) {
         r[i] = crowd_change(&c->node[i % 4], SMALL_BYTES);
@@ -174,8 +175,7 @@ static void burst(struct crowd *c)
         double ms = r[i]->stored_n < c->up_n ? GIVE_UP_MS
                                              : (double)(r[i]->last_us - r[i]->made_us) / 1000;
         f.p99_ms = ms > f.p99_ms ? ms : f.p99_ms;
-        f.copies += (double)r[i]->bytes_sent /
-                    (double)(r[i]->bytes.n * ARRAY_LEN(r) * (c->up_n - 1));
+        f.copies += (double)r[i]->bytes_sent / (double)(r[i]->bytes.n * BURST * (c->up_n - 1));
     }
     printf("200 changes of four origins in 100 ms: %.1f ms at most, %.3f copies\n", f.p99_ms,
         f.copies);
@@ -190,8 +190,8 @@ static bool origin_misses_one(const struct crowd_node *from, const struct crowd_
 static struct crowd *started(unsigned nodes, uint64_t seed)
 {
     struct crowd *c = crowd_new(nodes, seed);
-    crowd_start_all(c, 0);
-    crowd_run_ms(c, 10000);
+    crowd_start_warm(c);
+    crowd_run_ms(c, nodes > 100 ? 2000 : 30000); /* probes open all sessions of a small cluster */
     printf(
         "%5u nodes                  ms until all have it  sent for each node and record\n", nodes);
     printf("                    records     p50    p99    max  copies datagrams handshakes\n");
@@ -219,7 +219,7 @@ int main(int argc, char **argv)
     expect(measure(c, "2 % have just died", n / 10 + 1, SMALL_BYTES), 3 * bound_ms, 1.4);
     crowd_free(c);
 
-    c = started(200, seed);
+    c = started(nodes < 200 ? nodes : 200, seed);
     swallowed(c);
     lied_to(c);
     burst(c);

@@ -13,6 +13,7 @@
 #include "base/rng.h"
 #include "gossip/bytes.h"
 #include "gossip/fact.h"
+#include "gossip/fact_relay.h"
 
 enum { WORLD_NODES = 40, N1 = 0, N2, N3, N4 };
 
@@ -256,6 +257,33 @@ static void among_many_it_is_handed_on(void **state)
     world_free(w);
 }
 
+/* n1 changes its fact a hundred times at once, and then hears that of n2. */
+static void a_noisy_node_has_one_place_in_the_queue(void **state)
+{
+    (void)state;
+    struct world *w = world_new(40);
+    struct facts *f = w->node[N1].facts;
+    struct outbox out = {0}, quiet = {0};
+    struct fact_news news = {0};
+    for (uint8_t i = 0; i < 100; i++)
+        facts_set(f, &i, 1, w->now, &out);
+    facts_set(w->node[N2].facts, (const uint8_t *)"q", 1, w->now, &quiet);
+    const struct buf *q = &quiet.v[0].message;
+    struct message m = {MESSAGE_FACT, q->p + MESSAGE_HEAD, q->n - MESSAGE_HEAD};
+    assert_int_equal(facts_message(f, &w->node[N2].id, &m, w->now, &out, &news), 0);
+    assert_int_equal(out.n, FACT_ROUNDS_BURST * FACT_FORWARD);
+    outbox_done(&out);
+    facts_tick(f, facts_deadline(f), &out, &news);
+    assert_int_equal(out.n, 2 * FACT_FORWARD);
+    assert_int_equal(out.v[0].message.p[q->n - 1], 99);
+    assert_memory_equal(out.v[FACT_FORWARD].message.p, q->p, q->n);
+    assert_int_equal(facts_deadline(f), TIME_NEVER);
+    outbox_done(&out);
+    outbox_done(&quiet);
+    fact_news_done(&news);
+    world_free(w);
+}
+
 static void who_was_away_hears_it_on_a_probe(void **state)
 {
     (void)state;
@@ -447,6 +475,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_said_is_heard_by_all),
         cmocka_unit_test(among_many_it_is_handed_on),
+        cmocka_unit_test(a_noisy_node_has_one_place_in_the_queue),
         cmocka_unit_test(who_was_away_hears_it_on_a_probe),
         cmocka_unit_test(a_later_start_is_believed_above_any_number),
         cmocka_unit_test(who_carries_a_fact_cannot_change_it),
