@@ -9,7 +9,8 @@
 #include "base/rng.h"
 #include "gossip/replica.h"
 
-enum { LAB_NODES = PUSH_ALL_MAX, LAB_STREAM = 7 }; /* the tree is tested in tests/sim/crowd* */
+/* The lab has no tree (tests/sim/crowd.h has): lab_make is for up to PUSH_ALL_MAX nodes. */
+enum { LAB_NODES = 40, LAB_STREAM = 7 };
 
 struct lab;
 

@@ -86,6 +86,53 @@ static void a_large_change_is_announced_and_pulled(void **state)
     assert_in_range(spread_measure(10, 10, 50, 4), 1, 400000);
 }
 
+/* --- comparing among many --------------------------------------------------------------------- */
+
+/* n1 hears a fingerprint that is not its own; returns how many comparisons it has begun so far. */
+static uint64_t hear_other_sum(struct lab *l, unsigned from)
+{
+    static const uint8_t sum[REPLICA_SUMMARY_BYTES] = {1};
+    struct outbox letters = {0};
+    struct replica_out out = {.letters = &letters};
+    replica_summary_heard(
+        l->node[0].replica, &l->node[from].id, sum, sizeof(sum), lab_now(l), &out);
+    replica_out_done(&out);
+    outbox_done(&letters);
+    return lab_stats(l, 0).vectors_out;
+}
+
+static void many_that_differ_are_compared_with_one_at_a_time(void **state)
+{
+    (void)state;
+    struct lab *l = lab_new(LAB_NODES, 5);
+    l->probes = false;
+    for (uint64_t round = 1; round <= 3; round++) {
+        for (unsigned i = 1; i < l->n; i++)
+            assert_in_range(hear_other_sum(l, i), round - 1, round);
+        lab_run(l, 2000);
+    }
+    assert_int_equal(lab_stats(l, 0).vectors_out, 3);
+    lab_free(l);
+}
+
+/* Changes keep coming, and no member is met twice. */
+static void a_busy_node_among_many_still_compares(void **state)
+{
+    (void)state;
+    struct lab *l = lab_new(LAB_NODES, 6);
+    struct change *c[10];
+    l->probes = false;
+    lab_make_unheard(l, 1, c, ARRAY_LEN(c));
+    for (unsigned i = 0; i < ARRAY_LEN(c); i++) {
+        lab_give_change(l, 0, 1, c[i]);
+        lab_run(l, 300);
+        hear_other_sum(l, 2 + i);
+    }
+    assert_in_range(lab_stats(l, 0).vectors_out, 2, 3);
+    lab_free_changes(c, ARRAY_LEN(c));
+    lab_free(l);
+}
+
 /* --- any seed --------------------------------------------------------------------------------- */
 
 static void chaos_step(struct lab *l)
@@ -156,6 +203,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_change_is_everywhere_within_100_ms),
         cmocka_unit_test(a_large_change_is_announced_and_pulled),
+        cmocka_unit_test(many_that_differ_are_compared_with_one_at_a_time),
+        cmocka_unit_test(a_busy_node_among_many_still_compares),
         cmocka_unit_test(any_seed_converges_after_healing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
