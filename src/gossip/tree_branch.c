@@ -53,6 +53,11 @@ static time_ms branch_wait_ms(const struct replica *r, const struct branch *b)
     return b->tries > STEADY_TRIES ? wait << (b->tries - STEADY_TRIES) : wait;
 }
 
+static unsigned tries_before_stand_in(const struct branch *b)
+{
+    return b->depth == TREE_LEAF ? LEAF_TRIES : LEADER_TRIES;
+}
+
 static void branch_send(
     struct replica *r, struct relay *x, const struct branch *b, struct replica_out *out)
 {
@@ -66,10 +71,14 @@ static void branch_add(struct replica *r, struct relay *x, struct branch b, stru
     branch_send(r, x, &b, out);
     for (size_t i = 0; i < x->branches.n; i++) {
         struct branch *old = &x->branches.v[i];
-        if (ID_EQ(&old->to, &b.to) && old->depth == b.depth) {
-            old->superseded = true;
-            return;
+        if (!ID_EQ(&old->to, &b.to) || old->depth != b.depth)
+            continue;
+        old->superseded = true;
+        if (old->tries > tries_before_stand_in(old)) { /* this record needs one too */
+            old->tries = tries_before_stand_in(old);
+            old->due = TIME_NEVER;
         }
+        return;
     }
     b.tries = 1;
     b.due = TIME_NEVER;
@@ -140,7 +149,7 @@ time_ms branches_retry(struct replica *r, struct relay *x, time_ms now, struct r
             *b = x->branches.v[--x->branches.n];
             continue;
         }
-        bool replace = b->tries == (b->depth == TREE_LEAF ? LEAF_TRIES : LEADER_TRIES);
+        bool replace = b->tries == tries_before_stand_in(b);
         if (b->tries++ > 0 && !r->opt.peers.hurry(r->opt.peers.ctx, &b->to))
             branch_send(r, x, b, out);
         b->due = TIME_NEVER;

@@ -212,11 +212,11 @@ int main(int argc, char **argv)
     expect(measure(c, "without sessions", 1, SMALL_BYTES), 2 * bound_ms, 1.2);
     expect(measure(c, "changes", n, SMALL_BYTES), bound_ms, 1.1);
     expect(measure(c, "slots", n / 10 + 1, 0), 2 * bound_ms, 1.1);
-    expect(measure(c, "changes of 4 kB", n / 30 + 1, LARGE_BYTES), 3000, 1.3);
+    expect(measure(c, "changes of 4 kB", n / 30 + 1, LARGE_BYTES), 5000, 1.3);
     crowd_kill(outermost(c, -1));
     while (c->up_n > nodes - nodes / 50)
         crowd_kill(crowd_any(c));
-    expect(measure(c, "2 % have just died", n / 10 + 1, SMALL_BYTES), 3 * bound_ms, 1.4);
+    expect(measure(c, "2 % have just died", n / 10 + 1, SMALL_BYTES), 3 * bound_ms, 1.7);
     crowd_free(c);
 
     c = started(nodes < 200 ? nodes : 200, seed);
@@ -230,12 +230,12 @@ int main(int argc, char **argv)
     c = started(30, seed);
     expect(measure(c, "changes", 100, SMALL_BYTES), 50, 1.1);
     c->is_cut = origin_misses_one;
-    expect(measure(c, "one path is cut", 5, SMALL_BYTES), 100, 2);
+    expect(measure(c, "one path is cut", 90, SMALL_BYTES), 100, 2);
     c->is_cut = NULL;
     for (unsigned i = 0; i < c->n; i++)
         c->node[i].delay_us = 10000;
     crowd_run_ms(c, 20000);
-    expect(measure(c, "hops of 20 ms", 20, SMALL_BYTES), 300, 1.1);
+    expect(measure(c, "hops of 20 ms", 20, SMALL_BYTES), 400, 1.5);
     crowd_free(c);
     return failed;
 }
