@@ -193,7 +193,12 @@ inline draft(i, s, r) {
 }
 
 #define NEXT (last[id] + 1)
-#define RUNS (last[id] < SLOTS && !HAS(closed, NEXT))
+#ifdef AFTER_RESEAT           /* a bound: slot 2 is tried only where slot 1 has seated the restored node */
+#define IN_BOUND (last[id] == 0 || KIND(chosen[1]) == RESEAT)
+#else
+#define IN_BOUND 1
+#endif
+#define RUNS (last[id] < SLOTS && !HAS(closed, NEXT) && IN_BOUND)
 
 /* To promise a round whose offer is out only keeps a node from voting, which it need not do anyway. */
 #define MAY_PROMISE(r) (RUNS && HAS(net[NEXT].ask, r) && !net[NEXT].offer[r] && promised[id] < r && SITS(id, NEXT))
@@ -256,6 +261,7 @@ inline open_round() {
             printf("%d: offers what was voted for in round %d, in slot %d, round %d\n", id, hi - 2, NEXT, mine[id])
         :: else -> draft(id, NEXT, mine[id])
         fi;
+        net[NEXT].weak_prom = net[NEXT].weak_prom & ~BIT(mine[id]);
         do /* nobody needs these any more */
         :: k < N -> net[NEXT].prom[mine[id] * N + k] = 0; k++
         :: else -> break
