@@ -119,8 +119,13 @@ struct agent {
     struct pause pause;
     time_ms pause_at;           /* the wall clock is looked at again */
     time_ms pause_cut;          /* wall: the pause until then ended with a reboot */
-    time_ms self_at, self_last; /* membership/node.c: our own object is looked at; was changed */
-    struct ip login;            /* converge/management.c: where who set this node up is logged in */
+    time_ms self_at, self_last; /* node_self.c: our own object is looked at; was changed */
+    struct {
+        rev_id rev;      /* the last revision that kard made of it in this start */
+        rev_id from;     /* the revision of somebody else on which that is built */
+        unsigned merges; /* in a row */
+    } self_edit;
+    struct ip login; /* converge/management.c: where who set this node up is logged in */
 
     struct converge *converge; /* converge/converge.h */
     struct holds *holds;       /* converge/tunnel_pair.h */

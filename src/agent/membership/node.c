@@ -4,9 +4,7 @@
  * removed by one that frees what it held:
  *   - what stands on it alone is deleted;
  *   - lists of nodes, per-node values and ends of meshes lose it;
- *   - a tunnel between two ends of which one was there is deleted, with --force only.
- * Our own object follows what is so: session key and addresses, the management interface while it
- * names none, and that a pause is over. */
+ *   - a tunnel between two ends of which one was there is deleted, with --force only. */
 #include "agent/membership/node.h"
 
 #include <stdlib.h>
@@ -14,12 +12,8 @@
 
 #include "agent/changes/job.h"
 #include "agent/confirmation.h"
-#include "agent/converge/address.h"
-#include "agent/converge/management.h"
-#include "agent/converge/pause.h"
 #include "agent/members.h"
 #include "agent/reply.h"
-#include "agent/token_table.h"
 #include "base/mem.h"
 #include "gossip/join.h"
 #include "intent/ends.h"
@@ -408,175 +402,4 @@ struct agent_task *agent_node_remove(
     void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink)
 {
     return node_job_begin(ctx, ask, remove_make, sink);
-}
-
-/* --- our own object --------------------------------------------------------------------------- */
-
-/* What stands in our object, which any member may write; false: it does not even name us. */
-static bool self_reads(const struct agent *a, struct member_record *ret)
-{
-    const struct object *o = intent_node(a->intent, ID_TEXT(&a->is.self));
-    *ret = (struct member_record){0};
-    return o && member_from_spec(o->spec, ret);
-}
-
-static bool field_is_bad(const struct value *spec, size_t i)
-{
-    const struct kind_info *kind = &schema_kinds[KIND_NODE];
-    const char *at = what("/spec/%.64s", spec->keys[i]);
-    struct value *one = value_map(), *checked = NULL;
-    struct errs errs = {0};
-    bool bad = false;
-    value_set(one, spec->keys[i], value_clone(spec->v[i]));
-    if (schema_field(kind->fields, spec->keys[i])) /* else a newer version's */
-        schema_check(kind, one, "", &checked, &errs);
-    for (size_t k = 0; k < errs.n; k++) /* that others are missing is none of it */
-        bad |= strncmp(errs.v[k].at, at, strlen(at)) == 0;
-    errs_done(&errs);
-    value_free(checked);
-    value_free(one);
-    return bad;
-}
-
-/* Takes out of our object what no user could have written there. true: there was some. */
-static bool self_mend(struct value *spec)
-{
-    bool mended = false;
-    for (size_t i = spec->n; i-- > 0;) {
-        if (!field_is_bad(spec, i))
-            continue;
-        char *name = mem_strdup(spec->keys[i]);
-        value_set(spec, name, NULL);
-        free(name);
-        mended = true;
-    }
-    return mended;
-}
-
-static bool self_is_spoilt(const struct agent *a)
-{
-    const struct object *o = intent_node(a->intent, ID_TEXT(&a->is.self));
-    struct value *spec = o ? value_clone(o->spec) : NULL;
-    bool spoilt = spec && self_mend(spec);
-    value_free(spec);
-    return spoilt;
-}
-
-/* What our object should say; false: it does, or nothing better is known. ret_management: "" where
- * it is to stay as it is. */
-static bool self_differs(
-    struct agent *a, struct member_record *ret, char ret_management[IFNAME_BYTES])
-{
-    const struct member *m = members_find(a->members, &a->is.self);
-    struct member_record told;
-    struct address_list at;
-    if (!m || !m->seen || m->is.removed)
-        return false;
-    bool same = self_reads(a, &told);
-    *ret = m->is;
-    crypto_dh_public(&a->is.session, &ret->session);
-    agent_addresses(a, &at);
-    if (at.n) {
-        memset(ret->at, 0, sizeof(ret->at));
-        memcpy(ret->at, at.v, at.n * sizeof(at.v[0]));
-        ret->at_n = at.n;
-    }
-    same = same && memcmp(&ret->session, &told.session, sizeof(ret->session)) == 0 &&
-           ret->at_n == told.at_n;
-    for (size_t i = 0; same && i < ret->at_n; i++)
-        same = ip_cmp(&ret->at[i].ip, &told.at[i].ip) == 0 && ret->at[i].port == told.at[i].port;
-    ret_management[0] = '\0';
-    bool finds = !management_named(a) && management_find(a, ret_management);
-    return !same || finds || pause_is_over(a) || self_is_spoilt(a);
-}
-
-/* Our object as it is to be edited: also where somebody wrote another key there, or another kind.
- */
-static struct object *self_object(const struct agent *a, const struct member_record *is,
-    const uint8_t signature[SIGNATURE_BYTES], struct errs *errs)
-{
-    const struct object *o = intent_node(a->intent, ID_TEXT(&a->is.self));
-    const struct member *m = members_find(a->members, &a->is.self);
-    struct object *ret = NULL;
-    if (o || !m || m->let_in.n == 0)
-        return o ? object_clone(o) : NULL;
-    o = intent_get(a->intent, &m->let_in.v[0].object);
-    if (o && o->kind == KIND_NODE)
-        ret = object_clone(o);
-    else if (node_object(m->name, is, signature, NULL, &ret, errs) == 0)
-        ret->id = m->let_in.v[0].object;
-    return ret;
-}
-
-static int self_make(
-    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
-{
-    struct member_record is;
-    uint8_t signature[SIGNATURE_BYTES];
-    char management[IFNAME_BYTES];
-    (void)b, (void)ctx;
-    if (!self_differs(a, &is, management))
-        return err_set(e, ERR_STALE, what("our own object says what is so"), NULL, NULL);
-    session_key_sign(&a->is.key, &is.session, signature);
-    struct object *after = self_object(a, &is, signature, &d->errs);
-    if (!after)
-        return err_set(e, ERR_STALE, what("there is no object of ours"), NULL, NULL);
-    self_mend(after->spec);
-    member_to_spec(&is, signature, after->spec);
-    if (management[0])
-        value_set_text(after->spec, "management", management);
-    const char *said = pause_is_over(a) ? what("the pause of %.63s is over", after->name)
-                                        : what("where %.63s is reached", after->name);
-    if (pause_is_over(a))
-        pause_forget(after->spec);
-    draft_put(a, d, after);
-    return draft_managed(a, d, "kard", said, e);
-}
-
-static void self_done(void *ctx, struct value *result)
-{
-    (void)ctx;
-    value_free(result);
-}
-
-static void self_fail(void *ctx, const struct errs *errs, const struct errs *warnings)
-{
-    struct agent *a = ctx;
-    (void)warnings;
-    if (errs->v[0].code != ERR_STALE && !a->closing)
-        agent_log(
-            a, LOG_WARN, "cannot tell the others where this node is reached: %s", errs->v[0].what);
-}
-
-/* Alone, and with no token out, nobody asks where we are; but no change of this host may cut it
- * off.
- */
-void agent_self_touch(struct agent *a)
-{
-    time_ms soon = agent_now(a) + AGENT_SELF_SOON_MS;
-    bool wanted = a->tokens->n || members_count(a->members) > 1 || !management_named(a) ||
-                  pause_is_over(a);
-    if (a->gossip && wanted && a->self_at == TIME_NEVER)
-        a->self_at = soon > a->self_last + AGENT_SELF_GAP_MS ? soon
-                                                             : a->self_last + AGENT_SELF_GAP_MS;
-}
-
-bool agent_self_work(struct agent *a)
-{
-    struct member_record is;
-    char management[IFNAME_BYTES];
-    if (a->self_at > agent_now(a) || a->stopping)
-        return false;
-    a->self_at = TIME_NEVER;
-    if (!a->gossip || agent_is_member(a, NULL) < 0 || !self_differs(a, &is, management))
-        return true;
-    a->self_last = agent_now(a);
-    job_make(a, self_make, NULL, NULL,
-        &(struct agent_sink){.ctx = a, .event = sink_skips, .done = self_done, .fail = self_fail});
-    return true;
-}
-
-time_ms agent_self_deadline(const struct agent *a)
-{
-    return a->stopping ? TIME_NEVER : a->self_at;
 }
