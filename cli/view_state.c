@@ -72,7 +72,7 @@ static enum level status_level(const struct value *result)
 {
     const struct value *nodes = value_get(result, "nodes"), *list = value_get(result, "not_active");
     bool removed = value_get_bool(result, "removed", false);
-    enum level worst = LEVEL_WELL;
+    enum level worst = value_get(value_get(result, "ledger"), "pending") ? LEVEL_WAITS : LEVEL_WELL;
 
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++) {
         enum level is = level_of(node_state(nodes->v[i], removed));
@@ -252,6 +252,7 @@ static void print_status(struct screen *s, const struct value *result)
     }
     confirm_print(s, value_get(result, "confirm"));
     print_ledger(s, value_get(value_get(result, "ledger"), "reason"));
+    print_not_active(s, value_get(value_get(result, "ledger"), "pending"));
     print_not_active(s, value_get(result, "not_active"));
 }
 

@@ -64,7 +64,8 @@ struct member {
     time_ms there_until;           /* how long its answer to that counts */
     bool diverged;                 /* its ledger is not ours */
     bool leaving;                  /* its removal waits for the ledger */
-    bool knows_us_out;             /* it has shown the slot that removes us */
+    time_ms gave_up_until; /* so long it is shown that it says we were removed with --lost */
+    bool knows_us_out;     /* it has shown the slot that removes us */
 };
 struct members { /* in the order in which they became known */
     struct member **v;

@@ -97,8 +97,7 @@ bool quorum_is_lost(const struct agent *a)
 
 /* --- candidates --- */
 
-/* Its /24 or /64. */
-static uint64_t subnet_of(const struct member *m)
+uint64_t quorum_subnet(const struct member *m)
 {
     const struct ip *ip = &m->is.at[0].ip;
     return ip->family == 4 ? get_be64(ip->b) >> 40 : get_be64(ip->b);
@@ -118,7 +117,7 @@ static struct candidate candidate_of(
                                agent_now(a) - agreed < ACCEPTOR_AWAY_MS),
         .unfit = m->cloned || m->diverged || m->leaving,
         .for_ms = steady_ms(a, m),
-        .subnet = subnet_of(m),
+        .subnet = quorum_subnet(m),
     };
     if (!self && a->gossip && gossip_member(a->gossip, &m->is.id, &life)) {
         c.silent_ms = 1 + (life.heard == TIME_NEVER ? c.for_ms : agent_now(a) - life.heard);

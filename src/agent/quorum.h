@@ -27,6 +27,8 @@ bool quorum_hears(const struct agent *a, const node_id *id);
 /* Whether the acceptor is known neither as restored nor as cloned. */
 bool quorum_trusts(const struct agent *a, const struct acceptor *x);
 
+/* Its /24 or /64. */
+uint64_t quorum_subnet(const struct member *m);
 /* The members that stay after `removal` (may be NULL), for intent/acceptors.h. *ret is the
  * caller's. */
 size_t quorum_candidates(const struct agent *a, const struct slot *removal, struct candidate **ret);
@@ -46,6 +48,8 @@ bool quorum_has_slot(const struct agent *a, uint64_t number, const uint8_t hash[
 /* The last slot of a PROOF, if the slots before it lead there from our ledger. *ret is the
  * caller's. */
 bool quorum_proof(const struct agent *a, const uint8_t *p, size_t n, struct slot *ret);
+/* Whether a PROOF removes this node in another line than its own. Nothing of it is verified. */
+bool quorum_gives_up(const struct agent *a, const uint8_t *p, size_t n);
 
 /* --- quorum_report.c --- */
 

@@ -36,7 +36,9 @@ static void explain_stall(const struct agent *a, const char *what_, struct err *
             fix("start the nodes that karctl node list shows as away; %s", LOST));
     else if (r.list.n == 1)
         err_set(ret, ERR_BUSY, what_,
-            why("%s decides alone, and is not reached", words_text(&r.all)),
+            why("%s decides alone, and is not reached; %s", words_text(&r.all),
+                members_count(a->members) < 3 ? "with a third node any one may be away"
+                                              : "it had not named others yet"),
             fix("nothing: it is decided once that node is reached; %s", LOST));
     else
         err_set(ret, ERR_BUSY, what_,
@@ -50,7 +52,11 @@ void quorum_explain(const struct agent *a, struct err *ret)
 {
     static const char WAITS[] = "it waits for its claims to be granted";
     struct roll r = roll_call(a);
-    if (quorum_is_reached(a))
+    if (quorum_is_reached(a) && r.list.n > 1 && agent_is_acceptor(a) && !a->seat->recalled)
+        err_set(ret, ERR_BUSY, WAITS,
+            why("%s has just started, and asks the others what they remember of it", a->node),
+            fix("nothing: that takes 5 s at most"));
+    else if (quorum_is_reached(a))
         err_set(ret, ERR_BUSY, WAITS,
             why("%s %s not decided yet", words_text(&r.all), r.list.n == 1 ? "has" : "have"),
             fix("nothing; karctl conflicts shows it until then"));
@@ -80,16 +86,70 @@ static bool is_split(const struct agent *a, struct err *ret)
     return true;
 }
 
+static bool is_given_up(const struct agent *a, struct err *ret)
+{
+    struct words by = {0};
+    for (size_t i = 0; i < a->members->n; i++)
+        if (!a->members->v[i]->is.removed && agent_now(a) < a->members->v[i]->gave_up_until)
+            words_add(&by, a->members->v[i]->name);
+    if (by.n)
+        err_set(ret, ERR_CHAIN, what("this node was given up, according to %s", words_text(&by)),
+            why("node remove --lost began another ledger there: a VNI may be given twice"),
+            fix("on the side that is to end: karctl export, leave --force, join"));
+    return by.n > 0;
+}
+
 static bool has_trouble(const struct agent *a, struct err *ret)
 {
     if (a->removed || a->join.told)
         return false;
-    if (is_split(a, ret))
+    if (is_given_up(a, ret) || is_split(a, ret))
         return true;
     if (quorum_is_reached(a))
         return false;
     explain_stall(a, "no name, VNI or removal is granted now", ret);
     return true;
+}
+
+static struct value *pending_edit(
+    const struct agent *a, const struct object *o, const struct revision *r)
+{
+    struct value *v = value_map();
+    struct err waits = {0}, e = {0};
+    node_id id;
+    bool decides = o->kind == KIND_NODE && object_node_id(o, &id, NULL) &&
+                   ledger_is_acceptor(a->ledger, &a->is.cluster, &id);
+    quorum_explain(a, &waits);
+    err_set(&e, ERR_BUSY,
+        r->type == OP_PUT ? what("an edit of it waits for the nodes that decide")
+        : decides
+            ? what("it is one of the nodes that decide; it is locked out when they have agreed")
+            : what("its removal waits for the nodes that decide"),
+        waits.why, waits.fix);
+    value_set_text(v, "kind", schema_kinds[o->kind].name);
+    value_set_text(v, "name", o->name);
+    value_set_text(v, "id", ID_TEXT(&o->id));
+    value_set_text(v, "change", ID_TEXT(&r->change));
+    value_set_text(v, "state", "pending");
+    value_set(v, "reason", err_to_value(&e));
+    value_set(v, "since", time_value(hlc_wall(r->hlc)));
+    return v;
+}
+
+/* Their objects run as they were, so no state of an object shows them. NULL: there are none. */
+static struct value *pending_edits(const struct agent *a)
+{
+    enum { SHOWN_MAX = 100 };
+    struct value *list = value_list();
+    const struct entry *x;
+    for (size_t i = 0; !a->removed && (x = intent_each_conflict(a->intent, &i));)
+        for (size_t k = 1; k < x->revs_n && list->n < SHOWN_MAX; k++)
+            if (x->revs[k]->standing == STANDING_WAITS)
+                value_add(list, pending_edit(a, x->revs[0]->object, x->revs[k]));
+    if (list->n)
+        return list;
+    value_free(list);
+    return NULL;
 }
 
 struct value *quorum_value(const struct agent *a)
@@ -103,6 +163,7 @@ struct value *quorum_value(const struct agent *a)
     if (ledger_term(a->ledger)->line)
         value_set_text(
             v, "line", what("%016llx", (unsigned long long)ledger_term(a->ledger)->line));
+    value_set(v, "pending", pending_edits(a));
     if (has_trouble(a, &e))
         value_set(v, "reason", err_to_value(&e));
     return v;
@@ -130,6 +191,32 @@ static void check_versions(const struct agent *a, struct checks *l)
             fix("upgrade, start or remove it"));
 }
 
+/* Only where the loss of that subnet would leave most of the cluster running. */
+static void check_subnet(const struct agent *a, const struct acceptors *list, struct checks *l)
+{
+    for (unsigned place = 0; list->n > 1 && place < list->n; place++) {
+        const struct member *first = members_find(a->members, &list->v[place].id);
+        struct words deciding = {0};
+        size_t outside = 0;
+        for (size_t i = 0; first && i < a->members->n; i++) {
+            const struct member *m = a->members->v[i];
+            if (quorum_subnet(m) != quorum_subnet(first))
+                outside += !m->is.removed;
+            else if (acceptors_place(list, &m->is.id) >= 0)
+                words_add(&deciding, m->name);
+        }
+        if (deciding.n < acceptors_majority(list) || 2 * outside <= members_count(a->members))
+            continue;
+        checks_add(l, "cluster: subnets", CHECK_WARN,
+            what("%zu of the %u nodes that decide are in one subnet: %s", deciding.n, list->n,
+                words_text(&deciding)),
+            why("if it fails, the %zu nodes elsewhere are granted no name, VNI or removal",
+                outside),
+            fix("stop kard on one of them for two minutes: a node elsewhere takes its place"));
+        return;
+    }
+}
+
 void quorum_checks(const struct agent *a, struct checks *l)
 {
     struct err e = {0};
@@ -137,6 +224,7 @@ void quorum_checks(const struct agent *a, struct checks *l)
         return;
     struct roll r = roll_call(a);
     check_versions(a, l);
+    check_subnet(a, &r.list, l);
     if (has_trouble(a, &e))
         checks_add(l, CHECK, e.code == ERR_CHAIN ? CHECK_FAIL : CHECK_WARN, e.what, e.why, e.fix);
     else if (r.doubted.n)

@@ -41,7 +41,6 @@ int quorum_judge(const struct agent *a, const struct slot *s)
     const struct term *t = ledger_term_of(a->ledger, s->number);
     struct acceptors l = quorum_acceptors_of(a, s->number);
     if (a->join.wiping || a->seat->signing) /* it would be stored over ours */
-
         return -ERR_BUSY;
     if (!s->voted)
         return t->slot ? -ERR_SIGNATURE : slot_verify(s, &l.v[0].key, NULL);
@@ -99,4 +98,19 @@ bool quorum_proof(const struct agent *a, const uint8_t *p, size_t n, struct slot
     else
         slot_done(&s);
     return good;
+}
+
+bool quorum_gives_up(const struct agent *a, const uint8_t *p, size_t n)
+{
+    struct bytes in = {p, n, false};
+    struct slot s;
+    while (!in.bad && in.n > 0) { /* to the last slot */
+        n = bytes_u32(&in);
+        p = bytes_take(&in, n);
+    }
+    if (in.bad || n == 0 || slot_decode(p, n, &s, NULL) < 0)
+        return false;
+    bool does = s.line != ledger_term(a->ledger)->line && slot_removes(&s, &a->is.self);
+    slot_done(&s);
+    return does;
 }

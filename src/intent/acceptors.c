@@ -42,12 +42,13 @@ static bool sits(const struct choice *c, const struct candidate *x)
     return acceptors_place(c->now, &x->is.id) >= 0;
 }
 
-static bool shares_subnet(const struct choice *c, const struct candidate *x)
+/* How many of the list are in its subnet. */
+static int shares_subnet(const struct choice *c, const struct candidate *x)
 {
+    int n = 0;
     for (unsigned i = 0; i < c->list.n; i++)
-        if (c->of[i] && c->of[i]->subnet == x->subnet)
-            return true;
-    return false;
+        n += c->of[i] && c->of[i]->subnet == x->subnet;
+    return n;
 }
 
 /* Of two acceptors the one heard last stays: the other may have died unnoticed. */

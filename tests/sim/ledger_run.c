@@ -134,7 +134,7 @@ static bool run_broken(struct cluster *c)
 
 /* --- deaths --- */
 
-enum { DEATHS_PER_CLUSTER = 50 };
+enum { DEATHS_PER_CLUSTER = 50, DEATHS_PER_LINE = 5000 };
 
 /* Others see of a death only which packets and commits still happened, so one before each of these
  * covers every named point. */
@@ -191,6 +191,8 @@ static bool run_deaths(struct cluster *c, uint64_t seed, uint64_t end)
             good = child > 0 && waitpid(child, &status, 0) == child && status == 0;
         }
         cluster_close(c);
+        if (good && seed < end && seed % DEATHS_PER_LINE == 0)
+            printf("%llu seeds hold\n", (unsigned long long)seed);
     }
     printf("deaths up to seed %llu: %s\n", (unsigned long long)seed - 1, good ? "hold" : "FAIL");
     return good;

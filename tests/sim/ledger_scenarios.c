@@ -322,9 +322,13 @@ static void lost_founder(struct cluster *c, struct cnode *n)
     cnode_crash(&n[0]);
     n[0].member = false;
     world_run(c, 70000);
+    EXPECT(c, answers(&n[1], "status", "{}", "with a third node"));
     EXPECT(c, answers(&n[1], "node.remove", "{'name':'n1'}", "--lost"));
     EXPECT(c, answers(&n[1], "node.remove", "{'name':'n1','lost':true,'force':true}", "result"));
     claim(&n[1], 100);
+    cnode_restart(&n[0]);
+    AWAIT(c, 30000, answers(&n[0], "status", "{}", "this node was given up"));
+    cnode_crash(&n[0]);
 }
 
 /* The two that n1 gives up are alive. Its change reaches them through the fourth node. */
@@ -382,6 +386,64 @@ static void change_goes_astray(struct cluster *c, struct cnode *n)
     bury(&n[1], &n[0]);
 }
 
+/* --- what operators are told --- */
+
+static void edits_wait(struct cluster *c, struct cnode *n)
+{
+    life_apply(&n[1], "{'kind':'switch','name':'lan','nodes':'n2','spec':{}}");
+    world_split(c, 2);
+    world_run(c, 10000);
+    life_apply(&n[1], "{'op':'set','kind':'switch','name':'lan','nodes':'all'}");
+    EXPECT(c, answers(&n[1], "node.remove", "{'name':'n3'}", "pending"));
+    EXPECT(c, answers(&n[1], "status", "{}", "an edit of it waits"));
+    EXPECT(c, answers(&n[1], "status", "{}", "it is locked out when they have agreed"));
+    n[2].member = false;
+    net_heal(&c->net);
+    world_rest(c);
+    EXPECT(c, !answers(&n[1], "status", "{}", "\"pending\""));
+}
+
+static void founder_dies_early(struct cluster *c, struct cnode *n)
+{
+    cnode_crash(&n[0]);
+    world_run(c, 15000);
+    EXPECT(c, answers(&n[1], "status", "{}", "it had not named others yet"));
+    cnode_restart(&n[0]);
+}
+
+/* The first five nodes decide; six more come in three other subnets. Doctor's advice helps. */
+static void one_subnet(struct cluster *c, struct cnode *n)
+{
+    EXPECT(c, !answers(&n[0], "doctor", "{}", "one subnet"));
+    for (unsigned i = 5; i < 11; i++) {
+        cluster_add(c);
+        net_move(&c->net, i, (uint16_t)((1 + i % 3) * 256 + i));
+        EXPECT(c, life_join(&n[i], &n[0], 8000));
+    }
+    for (unsigned i = 1; i < 4; i++) {
+        EXPECT(c, answers(&n[0], "doctor", "{}", "one subnet"));
+        cnode_crash(&n[i]);
+        world_run(c, 2 * ACCEPTOR_AWAY_MS);
+        cnode_restart(&n[i]);
+    }
+    EXPECT(c, !answers(&n[0], "doctor", "{}", "one subnet"));
+}
+
+/* kard writes a new node's management interface while an operator labels that node elsewhere. */
+static void labelled_while_joining(struct cluster *c, struct cnode *n)
+{
+    world_join(c, &n[0]);
+    world_split(c, 1);
+    n[1].wall_off = c->seed % 2 ? 5000 : 0; /* either edit is the later one */
+    life_apply(&n[0], "{'op':'set','kind':'node','name':'n2','spec':{'labels':{'rack':'r7'}}}");
+    world_run(c, 1500);
+    net_heal(&c->net);
+    world_rest(c);
+    EXPECT(c, !intent_each_conflict(n[0].t.agent->intent, &(size_t){0}));
+    const struct value *spec = intent_node(n[0].t.agent->intent, "n2")->spec;
+    EXPECT(c, value_get(spec, "labels") && value_get(spec, "management"));
+}
+
 const struct scenario scenarios[] = {
     {"grows_and_shrinks", 1, false, grows_and_shrinks},
     {"founder_leaves_early", 3, true, founder_leaves_early},
@@ -408,5 +470,9 @@ const struct scenario scenarios[] = {
     {"lost_by_mistake", 4, false, lost_by_mistake},
     {"old_member", 3, true, old_member},
     {"change_goes_astray", 3, false, change_goes_astray},
+    {"edits_wait", 3, false, edits_wait},
+    {"founder_dies_early", 3, true, founder_dies_early},
+    {"one_subnet", 5, false, one_subnet},
+    {"labelled_while_joining", 1, false, labelled_while_joining},
     {NULL},
 };

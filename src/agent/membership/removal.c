@@ -105,6 +105,9 @@ void agent_removal_heard(struct agent *a, const node_id *by, const struct slot *
 void agent_removal_proof(struct agent *a, const node_id *by, const struct buf *slots)
 {
     struct slot s = {0};
+    struct member *m = members_find(a->members, by);
+    if (m && quorum_gives_up(a, slots->p, slots->n))
+        m->gave_up_until = agent_now(a) + QUORUM_FORK_SHOWN_MS;
     agent_removal_heard(a, by, quorum_proof(a, slots->p, slots->n, &s) ? &s : NULL);
     slot_done(&s);
 }

@@ -220,10 +220,11 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "catching_up", catch_up_value(a));
     value_set(v, "removed_says", denied_by(a));
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
-    bool cloned = false;
+    bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;
     for (size_t i = 0; i < nodes->n; i++)
         cloned |= value_get_bool(nodes->v[i], "cloned", false);
-    value_set_bool(v, "converged", others.converged && all_active(others.counts) && !cloned);
+    value_set_bool(
+        v, "converged", others.converged && all_active(others.counts) && !cloned && !pending);
     value_set(v, "nodes", nodes);
     value_set(v, "objects", others.counts);
     value_set(v, "not_active", t.not_active);

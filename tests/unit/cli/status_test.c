@@ -80,7 +80,7 @@ static void expect_verdict(const char *json, enum level level)
         fail_msg("exit %d, expected \"%s\" of\n%s\n%s", code, ends[level], json, text);
     /* No row is worse or better than the headline. */
     bool waits = strstr(text, " ! waiting") || strstr(text, " . applying") ||
-                 strstr(text, " ! pending");
+                 strstr(text, " ! pending") || strstr(text, "! switch lan: pending");
     if (level == WELL)
         assert_null(strstr(text, "!"));
     if (level == WAITS)
@@ -129,11 +129,22 @@ static void test_a_removed_node(void **state)
         ILL);
 }
 
+static void test_a_pending_edit(void **state)
+{
+    (void)state;
+    expect_verdict(
+        "{\"cluster\":{\"name\":\"lab\"},\"node\":{\"name\":\"n1\"},\"converged\":false,"
+        "\"nodes\":[{\"name\":\"n1\",\"self\":true,\"state\":\"active\",\"converged\":true}],"
+        "\"ledger\":{\"pending\":[{\"kind\":\"switch\",\"name\":\"lan\",\"state\":\"pending\"}]}}",
+        WAITS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_every_combination),
         cmocka_unit_test(test_a_removed_node),
+        cmocka_unit_test(test_a_pending_edit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
