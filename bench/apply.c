@@ -21,8 +21,8 @@
  * both, in alternating order. All namespaces of a machine share one kernel lock: whoever makes
  * others meanwhile is in all figures.
  *
- * Exits with 1 when the p99 of the first three together is above 250 ms, or a median is above the
- * other build's (a tunnel's: above 1.2 times that). */
+ * Exits with 1 when the p99 of the first three together is above 250 ms, or a sort of change is
+ * significantly slower than in the other build (a tunnel: than 1.2 times that). */
 #include <errno.h>
 #include <fcntl.h>
 #include <net/if.h>
@@ -45,6 +45,7 @@ enum {
     NODES = 3,
     CHANGES = 100, /* of mesh, switch and port in turn */
     TUNNELS = 30,
+    INTERVAL_PERCENT = 18, /* of the ranks, either side of a median of 30: 98 / sqrt(30) */
     WARM_UP = 3,
     GAP_US = 30000,
     SETTLE_WAIT_MS = 60000,
@@ -72,7 +73,8 @@ static struct build { /* and its cluster */
     struct times all, each[SORTS];
 } builds[] = {{.name = "this", .karctl = KARCTL, .kard = KARD}, {.name = "other"}};
 static size_t builds_n = 1;
-static struct build *the; /* the one that commands go to */
+static struct build *the;                  /* the one that commands go to */
+static int64_t ratios_ppm[SORTS][CHANGES]; /* this build's time over the other's */
 static int64_t disk_ns[CHANGES + TUNNELS];
 static size_t disk_n;
 
@@ -510,6 +512,10 @@ static void measure(enum sort s, size_t k, bool counts)
         if (counts && s != TUNNEL)
             times_add(&the->all, kar, cpu, ip_);
     }
+    size_t n = builds[1].each[s].n;
+    if (n)
+        ratios_ppm[s][n - 1] = builds[0].each[s].kar[n - 1] * 1000000 /
+                               builds[1].each[s].kar[n - 1];
     usleep(GAP_US);
 }
 
@@ -524,20 +530,23 @@ static double show(const char *name, struct times *t)
     return p99;
 }
 
-/* Returns whether this build keeps its limits beside the other. */
+/* The median of the ratios of each change, and its 95 % confidence interval (sign test). Returns
+ * whether every interval reaches down to its limit. */
 static bool compare(void)
 {
     bool kept = true;
-    printf("%-18s %9s %9s %12s %6s\n", "the other build", "median", "cpu of 3", "this / other",
-        "limit");
+    printf("%-18s %9s %9s %12s %11s %6s\n", "the other build", "median", "cpu of 3", "this / other",
+        "95 %", "limit");
     for (enum sort s = 0; s < SORTS; s++) {
-        struct times *ours = &builds[0].each[s], *t = &builds[1].each[s];
-        double other = percentile_ms(t->kar, t->n, 50), limit = s == TUNNEL ? 1.2 : 1;
-        double ratio = percentile_ms(ours->kar, ours->n, 50) / other;
-        printf("%-18s %9.1f %9.1f %12.2f %6.1f %s\n", sort_names[s], other,
-            (double)t->cpu / 1e6 / (double)t->n, ratio, limit,
-            ratio <= limit ? "kept" : "EXCEEDED");
-        kept &= ratio <= limit;
+        struct times *t = &builds[1].each[s];
+        double limit = s == TUNNEL ? 1.2 : 1,
+               low = percentile_ms(ratios_ppm[s], t->n, 50 - INTERVAL_PERCENT);
+        printf("%-18s %9.1f %9.1f %12.2f %6.2f-%.2f %6.1f %s\n", sort_names[s],
+            percentile_ms(t->kar, t->n, 50), (double)t->cpu / 1e6 / (double)t->n,
+            percentile_ms(ratios_ppm[s], t->n, 50), low,
+            percentile_ms(ratios_ppm[s], t->n, 50 + INTERVAL_PERCENT), limit,
+            low <= limit ? "kept" : "EXCEEDED");
+        kept &= low <= limit;
     }
     return kept;
 }
