@@ -185,7 +185,7 @@ static void print_denials(struct screen *s, const struct value *by)
         by->n == 1 ? "says" : "say", by->n == 1 ? "shows" : "show");
 }
 
-static void print_ledger(struct screen *s, const struct value *reason)
+static void print_warning(struct screen *s, const struct value *reason)
 {
     if (!reason)
         return;
@@ -204,6 +204,17 @@ void catching_up_print(struct screen *s, const struct value *of)
     else if (unit)
         screen_style(s, STYLE_WARN, "catching up: %lld of %lld %s, %lld objects so far\n", done,
             total, unit, (long long)value_get_int(v, "objects", 0));
+}
+
+static void print_compaction(struct screen *s, const struct value *v)
+{
+    const char *state = value_get_text(v, "state");
+    int64_t collected = value_get_int(v, "collected", 0);
+    if (collected)
+        screen_printf(s, "%lld old changes are collected\n", (long long)collected);
+    if (state && strcmp(state, "idle") != 0)
+        screen_printf(s, "snapshot: %s\n", state);
+    print_warning(s, value_get(v, "reason"));
 }
 
 static void print_status(struct screen *s, const struct value *result)
@@ -251,8 +262,9 @@ static void print_status(struct screen *s, const struct value *result)
             author ? author : "", message && *message ? ": " : "", message ? message : "");
     }
     confirm_print(s, value_get(result, "confirm"));
-    print_ledger(s, value_get(value_get(result, "ledger"), "reason"));
+    print_warning(s, value_get(value_get(result, "ledger"), "reason"));
     print_not_active(s, value_get(value_get(result, "ledger"), "pending"));
+    print_compaction(s, value_get(result, "compaction"));
     print_not_active(s, value_get(result, "not_active"));
 }
 

@@ -8,6 +8,7 @@
 #include "agent/change_log.h"
 #include "agent/confirmation.h"
 #include "agent/members.h"
+#include "agent/snapshot.h"
 #include "agent/state.h"
 #include "base/mem.h"
 
@@ -99,6 +100,16 @@ static void row_settle(struct history *h)
 
 void history_add(struct history *h, const struct change *c)
 {
+    history_add_at(h, c, 0);
+}
+
+uint64_t history_count(const struct history *h)
+{
+    return h->collected + h->n - h->remnants;
+}
+
+void history_add_at(struct history *h, const struct change *c, uint32_t at)
+{
     struct history_row row = {
         .id = c->id,
         .hlc = c->hlc,
@@ -107,8 +118,11 @@ void history_add(struct history *h, const struct change *c)
         .seq = c->seq,
         .author = author_copy(h, c->author),
         .objects = ids_new(h, c->ops_n),
-        .objects_n = c->ops_n,
+        .objects_n = (uint32_t)c->ops_n,
+        .remnant = c->notes ? at + 1 : 0,
     };
+    h->remnants += c->notes != NULL;
+    h->ops += c->notes ? 0 : c->ops_n;
     for (size_t i = 0; i < c->ops_n; i++)
         row.objects[i] = c->ops[i].object->id;
     uint64_t bytes = history_bytes(h, &c->origin) + change_length(c);
@@ -154,6 +168,11 @@ int history_prefix(
                 fix("give more digits"));
         found = &h->v[i];
     }
+    if (h->collected && (!found || found->remnant))
+        return err_set(e, ERR_NOT_FOUND,
+            what("change %.64s was collected%s", prefix, found ? "" : ", or never existed"),
+            why("changes older than the cluster's history_days can be neither shown nor undone"),
+            fix("karctl history lists the changes that are kept"));
     if (!found)
         return err_set(e, ERR_NOT_FOUND, what("there is no change %.64s", prefix), NULL,
             fix("karctl history lists the changes"));
@@ -184,14 +203,10 @@ void history_done(struct history *h)
 
 int history_load(struct agent *a, const struct history_row *row, struct change **ret, struct err *e)
 {
-    struct change at = {.origin = row->origin, .stream = row->stream, .seq = row->seq};
-    uint8_t key[CHANGE_KEY_BYTES];
-    struct buf b = BUF_INIT;
-    change_key(&at, key);
-    int r = a->store->ops->get(a->store, STORE_CHANGES, key, sizeof(key), &b, e);
-    if (r == 0)
-        r = change_decode(b.p, b.n, ret, e);
-    buf_done(&b);
+    const struct change_place at = {row->origin, row->stream, row->seq};
+    struct snapshot_reader from = {.store = a->store, .of = a->checkpoint, .at = row->remnant - 1};
+    int r = row->remnant ? snapshot_next(&from, ret, e) : stored_change(a->store, &at, ret, e);
+    snapshot_reader_done(&from);
     if (r == -ERR_NOT_FOUND)
         return err_set(e, ERR_STORE_CORRUPT,
             what("change %.*s is not in the store", SHORT, ID_TEXT(&row->id)), NULL,
@@ -199,21 +214,35 @@ int history_load(struct agent *a, const struct history_row *row, struct change *
     return r;
 }
 
+struct replay_into {
+    struct intent *intent;
+    const struct ledger *ledger;
+};
+
+static void replay(void *ctx, const struct change *c, uint32_t at)
+{
+    struct replay_into *x = ctx;
+    (void)at;
+    intent_apply_as(x->intent, c, ledger_standing(x->ledger, c));
+}
+
 int history_intent(struct agent *a, size_t n, struct intent **ret, struct err *e)
 {
-    struct intent *in = intent_new();
-    for (size_t i = 0; i < n; i++) {
-        struct change *c;
-        int r = history_load(a, &a->history->v[i], &c, e);
-        if (r < 0) {
-            intent_free(in);
-            return r;
-        }
-        intent_apply_as(in, c, ledger_standing(a->ledger, c));
+    struct replay_into x = {intent_new(), a->ledger};
+    int r = snapshot_each(a->store, a->checkpoint, replay, &x, e);
+    for (size_t i = 0; r == 0 && i < n; i++) {
+        struct change *c = NULL;
+        if (!a->history->v[i].remnant)
+            r = history_load(a, &a->history->v[i], &c, e);
+        if (c)
+            replay(&x, c, 0);
         change_free(c);
     }
-    *ret = in;
-    return 0;
+    if (r < 0)
+        intent_free(x.intent);
+    else
+        *ret = x.intent;
+    return r;
 }
 
 /* --- in short --------------------------------------------------------------------------------- */
@@ -241,7 +270,8 @@ int history_peek(
         x.index--;
     change_key(
         &(struct change){.origin = row->origin, .stream = row->stream, .seq = row->seq}, key);
-    a->store->ops->each(a->store, STORE_CHANGES, key, sizeof(key), peek_record, &x, NULL);
+    if (!row->remnant)
+        a->store->ops->each(a->store, STORE_CHANGES, key, sizeof(key), peek_record, &x, NULL);
     if (!x.change)
         return history_load(a, row, ret, NULL);
     *ret = x.change;

@@ -15,7 +15,8 @@ struct history_row {
     uint64_t stream, seq;
     const char *author; /* one copy per author, in `authors` */
     object_id *objects; /* that it made, edited or deleted */
-    size_t objects_n;
+    uint32_t objects_n;
+    uint32_t remnant; /* it is collected: where the snapshot keeps a part of it, + 1; else 0 */
 };
 
 struct history { /* in the order of (hlc, origin, stream, seq) */
@@ -28,21 +29,28 @@ struct history { /* in the order of (hlc, origin, stream, seq) */
     struct id_block *ids; /* where the rows' objects lie; the newest block */
     struct map authors;   /* text → the same text */
     struct map bytes;     /* node_id → of all changes that it made, as a pointer */
+    uint64_t collected;   /* changes, by the checkpoint */
+    size_t remnants;      /* of them, those that have a row */
+    uint64_t ops;         /* of the other rows */
 };
 
 void history_add(struct history *h, const struct change *c);
+/* The same for what may be a remnant, with its offset in the snapshot. */
+void history_add_at(struct history *h, const struct change *c, uint32_t at);
+/* All changes so far, collected or not. */
+uint64_t history_count(const struct history *h);
 /* How long all changes of this node are together. */
 uint64_t history_bytes(const struct history *h, const node_id *origin);
 /* Before rows are read by their place, or looked up. */
 void history_order(struct history *h);
 const struct history_row *history_find(const struct history *h, const change_id *id);
-/* By the start of its id. Errors: ERR_NOT_FOUND (none, or several). */
+/* By the start of its id. Errors: ERR_NOT_FOUND (none, several, or collected). */
 int history_prefix(
     struct history *h, const char *prefix, const struct history_row **ret, struct err *e);
 /* ret is the caller's. Errors: ERR_STORE_*. */
 int history_load(
     struct agent *a, const struct history_row *row, struct change **ret, struct err *e);
-/* The intent as it was after the first n changes. ret is the caller's. */
+/* The intent as it was after all collected changes and the first n rows. ret is the caller's. */
 int history_intent(struct agent *a, size_t n, struct intent **ret, struct err *e);
 /* As history_load, but only as much as change_head needs, and the operation on `object` (may be
  * NULL): a large change is not decoded for one line about it. */

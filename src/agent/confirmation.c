@@ -89,12 +89,13 @@ const struct confirmation *confirmation_settled_by(const struct agent *a, const 
 
 /* --- states ----------------------------------------------------------------------------------- */
 
-/* It is here, not refused by the ledger, and not from a removed node. */
+/* It is here, not refused by the ledger, and not from a removed node. A remnant was settled, by a
+ * step that may be gone. */
 static bool counts(const struct agent *a, const change_id *id)
 {
     const struct history_row *row = history_find(a->history, id);
     const struct decision *d = ledger_decision(a->ledger, id);
-    return row && (!d || d->granted) &&
+    return row && !row->remnant && (!d || d->granted) &&
            row->seq <= ledger_stream_limit(a->ledger, &row->origin, row->stream);
 }
 

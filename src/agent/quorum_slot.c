@@ -1,6 +1,7 @@
 /* quorum_slot.c: whether a slot that a member sends was decided by those who had to. */
 #include "agent/quorum.h"
 #include "agent/seat.h"
+#include "agent/snapshot.h"
 #include "gossip/bytes.h"
 
 /* A newcomer replays the past: it follows the lines that its sponsor has followed. */
@@ -53,20 +54,18 @@ int quorum_judge(const struct agent *a, const struct slot *s)
 
 bool quorum_has_slot(const struct agent *a, uint64_t number, const uint8_t hash[HASH_BYTES])
 {
-    uint8_t key[SLOT_KEY_BYTES], ours[HASH_BYTES] = {0};
-    struct buf b = BUF_INIT;
+    uint8_t ours[HASH_BYTES] = {0};
     struct slot s;
     if (number == ledger_last(a->ledger)) {
         ledger_next(a->ledger, &s);
         return memcmp(s.prev, hash, HASH_BYTES) == 0;
     }
-    slot_key(number, key);
-    if (a->store->ops->get(a->store, STORE_SLOTS, key, sizeof(key), &b, NULL) == 0 &&
-        slot_decode(b.p, b.n, &s, NULL) == 0) {
+    if (number == a->checkpoint->slot)
+        return memcmp(a->checkpoint->slot_hash.b, hash, HASH_BYTES) == 0;
+    if (stored_slot(a->store, a->checkpoint, number, &s, NULL) == 0) {
         slot_hash(&s, ours);
         slot_done(&s);
     }
-    buf_done(&b);
     return memcmp(ours, hash, HASH_BYTES) == 0;
 }
 

@@ -14,7 +14,7 @@ enum { START_AT = 8, MAC_AT = 12, SEAT_BYTES = 16 };
 /* Only what is durable counts, so a crash never takes it back. */
 static uint64_t progress(const struct agent *a)
 {
-    return a->seat->writes_durable + ledger_last(a->ledger) + a->history->n;
+    return a->seat->writes_durable + ledger_last(a->ledger) + history_count(a->history);
 }
 
 void seat_make(struct agent *a)

@@ -95,6 +95,8 @@ struct agent {
     struct seat *seat;                   /* seat.h */
     struct verdicts *verdicts;           /* of this node, for the intent as it is */
     struct history *history;             /* change_log.h */
+    struct checkpoint *checkpoint;       /* what is collected: intent/checkpoint.h */
+    struct compaction *compaction;       /* compaction.h */
 
     struct members *members;   /* members.h */
     struct gossip *gossip;     /* the protocol's step; NULL: this node is alone, or not ready */

@@ -145,6 +145,20 @@ void compare_again(struct replica *r, time_ms now, struct replica_out *out)
     }
 }
 
+void compare_anew(struct replica *r, time_ms now, struct replica_out *out)
+{
+    size_t asked = 0;
+    void *p;
+    r->informed = false;
+    for (size_t i = 0; map_each(&r->known, &i, NULL, NULL, &p);) {
+        struct known *k = p;
+        k->compare_at = now;
+        k->progress = true;
+        if (r->opt.peers.alive(r->opt.peers.ctx, &k->id) && asked++ < PULLS_MAX)
+            compare_start(r, k, now, out);
+    }
+}
+
 bool compare_goes_on(const struct replica *r)
 {
     bool informed = r->informed;

@@ -410,6 +410,9 @@ static void take_event(
     case GE_WANT:
         replica_want(g->replica, &ev->at, &ev->node, now, &g->replica_out);
         break;
+    case GE_COLLECTED:
+        replica_collected(g->replica, now, &g->replica_out);
+        break;
     case GE_TIMER:
         tick(g, now, ret);
         break;

@@ -12,6 +12,7 @@
 #include "gossip/bytes.h"
 #include "gossip/join_inner.h"
 #include "gossip/session_join.h"
+#include "intent/checkpoint.h"
 
 /* How a joiner is reached: itself, or through a member. */
 struct way {
@@ -182,7 +183,8 @@ static int request_take(struct joins *j, const struct sponsor_in *in, const stru
         return -ERR_SYNTAX;
     }
     const struct gossip_view *view = j->opt.view;
-    if (in->version < JOIN_VERSION && view->term_of && view->term_of(view->ctx, UINT64_MAX)) {
+    if ((in->version < LEDGER_FORMAT && view->term_of && view->term_of(view->ctx, UINT64_MAX)) ||
+        (in->version < CHECKPOINT_FORMAT && view->checkpoint && view->checkpoint->heads.n)) {
         static const char old[] =
             "this kard is too old for the cluster's ledger: upgrade it, then join";
         join_refusal_encode(-ERR_DENIED, (const uint8_t *)old, sizeof(old) - 1, &g->answer);

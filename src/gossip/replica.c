@@ -8,6 +8,7 @@
 #include "base/be64.h"
 #include "base/mem.h"
 #include "gossip/replica_inner.h"
+#include "intent/checkpoint.h"
 
 static const struct stream_key ledger_key;
 
@@ -101,18 +102,46 @@ struct stream *replica_stream(struct replica *r, const struct stream_key *key)
 
 /* --- start and end ---------------------------------------------------------------------------- */
 
+/* What is stored counts, however many streams it has. */
+static struct stream *stream_stored(struct replica *r, const struct stream_key *key)
+{
+    struct stream *s = vector_find(&r->have, key);
+    if (!s) {
+        s = vector_add(&r->have, key);
+        vector_limit(&r->have, s, replica_limit(r, key));
+    }
+    return s;
+}
+
+static void checkpoint_follow(struct replica *r)
+{
+    const struct checkpoint *k = r->opt.view->checkpoint;
+    for (size_t i = 0; k && i < k->heads.n; i++) {
+        const struct head *h = &k->heads.v[i];
+        const struct stream_key key = {h->at.origin, h->at.stream};
+        vector_collect(&r->have, stream_stored(r, &key), h->at.seq, &h->id, h->hlc);
+    }
+    if (k && k->slot)
+        vector_collect(&r->have, stream_stored(r, &ledger_key), k->slot, &k->slot_hash, 0);
+}
+
+void replica_collected(struct replica *r, time_ms now, struct replica_out *out)
+{
+    const struct fingerprint before = r->have.sum;
+    checkpoint_follow(r);
+    if (memcmp(&before, &r->have.sum, sizeof(before)) != 0)
+        compare_anew(r, now, out);
+}
+
 /* The order by hlc is the order of each stream too: take.c lets none in whose clock goes back. */
 static void replica_load(struct replica *r)
 {
     const struct gossip_view *view = r->opt.view;
     struct change_ref ref;
+    checkpoint_follow(r);
     for (size_t i = 0; view->change_each(view->ctx, &i, &ref);) {
         const struct stream_key key = {ref.origin, ref.stream};
-        struct stream *s = vector_find(&r->have, &key);
-        if (!s) { /* what is stored counts, however many streams it has */
-            s = vector_add(&r->have, &key);
-            vector_limit(&r->have, s, replica_limit(r, &key));
-        }
+        struct stream *s = stream_stored(r, &key);
         if (ref.seq == s->seq + 1)
             vector_count(&r->have, s, &ref.id, ref.hlc);
     }
@@ -124,7 +153,7 @@ static void replica_load(struct replica *r)
         slot_decode(bytes.p, bytes.n, &slot, NULL) == 0) {
         change_id id;
         slot_hash(&slot, id.b);
-        vector_restore(&r->have, vector_add(&r->have, &ledger_key), last, &id);
+        vector_restore(&r->have, stream_stored(r, &ledger_key), last, &id);
         slot_done(&slot);
     }
     buf_done(&bytes);

@@ -197,6 +197,8 @@ void replica_refused_slot(struct replica *r, const struct slot *s, time_ms now);
 int replica_admission(
     const struct replica *r, const uint8_t *p, size_t n, struct change **ret_change);
 
+/* GE_COLLECTED. */
+void replica_collected(struct replica *r, time_ms now, struct replica_out *out);
 /* GE_MEMBERS: keys, members and limits of streams are read again. */
 void replica_members(struct replica *r, time_ms now, struct replica_out *out);
 

@@ -221,6 +221,8 @@ int push_digest_heard(struct replica *r, const node_id *from, const uint8_t *p, 
 void compare_again(struct replica *r, time_ms now, struct replica_out *out);
 /* Whether such a comparison, or the first one, is still to come, or to be answered. */
 bool compare_goes_on(const struct replica *r);
+/* A snapshot has come: what comparing could not bring so far, it can now. */
+void compare_anew(struct replica *r, time_ms now, struct replica_out *out);
 void compare_sum(struct replica *r, const node_id *from, const struct fingerprint *sum, time_ms now,
     struct replica_out *out);
 int compare_message(struct replica *r, const node_id *from, const uint8_t *p, size_t n, time_ms now,

@@ -43,24 +43,25 @@ struct gossip_options {
 enum { EPOCH_STEP_MAX = 256 };
 
 enum gossip_event_type {
-    GE_DATAGRAM, /* bytes from an address */
-    GE_STREAM,   /* bytes of a stream; bytes_n 0: it ended */
-    GE_READ,     /* the answer to GA_READ, the same number and bytes: `read`, or code -ERR_* */
-    GE_STORED,   /* `change` or `slot` is durable and applied here, ours or taken */
-    GE_REFUSED,  /* the agent did not take it (`change` or `slot`; code): asked for again later */
-    GE_MEMBERS,  /* the view's members changed: read them again */
-    GE_FACT,     /* bytes: all that this node says about itself now */
-    GE_CALL,     /* ask `node`: bytes, number; comes back as GA_ANSWERED, once */
-    GE_ANSWER,   /* our answer to a GA_CALLED, the same node and number; code 0 or -ERR_* */
-    GE_REDEEMED, /* the answer to GA_REDEEM, the same number: code 0 and `change`, the durable
-                    admission (again for the same key: the same one); or -ERR_* and a line of text
-                    in bytes, which the joiner is told */
-    GE_CLOCK,    /* number: the wall clock less `now`, in ms, two's complement; told anew when that
-                    moves. It rides on probes, and nothing here goes by it */
-    GE_LEAVE,    /* say goodbye to all; nothing is probed afterwards */
-    GE_BALLOT,   /* bytes for `node`, sent once; number 1: by stream, which keeps the order */
-    GE_DECIDED,  /* `slot` has its votes: it is pushed at once, and comes back as GA_TAKE_SLOT */
-    GE_WANT,     /* `node` has the change or slot `at`: pull it */
+    GE_DATAGRAM,  /* bytes from an address */
+    GE_STREAM,    /* bytes of a stream; bytes_n 0: it ended */
+    GE_READ,      /* the answer to GA_READ, the same number and bytes: `read`, or code -ERR_* */
+    GE_STORED,    /* `change` or `slot` is durable and applied here, ours or taken */
+    GE_REFUSED,   /* the agent did not take it (`change` or `slot`; code): asked for again later */
+    GE_MEMBERS,   /* the view's members changed: read them again */
+    GE_FACT,      /* bytes: all that this node says about itself now */
+    GE_CALL,      /* ask `node`: bytes, number; comes back as GA_ANSWERED, once */
+    GE_ANSWER,    /* our answer to a GA_CALLED, the same node and number; code 0 or -ERR_* */
+    GE_REDEEMED,  /* the answer to GA_REDEEM, the same number: code 0 and `change`, the durable
+                     admission (again for the same key: the same one); or -ERR_* and a line of text
+                     in bytes, which the joiner is told */
+    GE_CLOCK,     /* number: the wall clock less `now`, in ms, two's complement; told anew when that
+                     moves. It rides on probes, and nothing here goes by it */
+    GE_LEAVE,     /* say goodbye to all; nothing is probed afterwards */
+    GE_BALLOT,    /* bytes for `node`, sent once; number 1: by stream, which keeps the order */
+    GE_DECIDED,   /* `slot` has its votes: it is pushed at once, and comes back as GA_TAKE_SLOT */
+    GE_WANT,      /* `node` has the change or slot `at`: pull it */
+    GE_COLLECTED, /* the view has another checkpoint */
     GE_TIMER,
 };
 

@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "gossip/replica_inner.h"
+#include "intent/checkpoint.h"
 
 /* A record read and found to be signed by whom it must be. */
 struct judged {
@@ -233,6 +234,8 @@ static void fork_halve(
         s->same = seq;
     else
         s->other = seq;
+    if (s->same < s->collected && s->collected < s->other) /* all members had the same there */
+        s->same = s->collected;
     s->suspect = 0;
     pull_check(r, &s->key, s->same + (s->other - s->same + 1) / 2, from);
 }
@@ -245,15 +248,28 @@ static void fork_found(struct replica *r, struct stream *s, const struct record 
     *ours = BUF_INIT;
     buf_add(&clone.theirs, rec->p, rec->n);
     VEC_PUSH(&out->clones, clone);
-    /* Former acceptors can sign another past at any time: that must not stop the present ones. */
+    /* Former acceptors can sign another past at any time: that must not stop the present ones.
+     * Nor does a fork in what is collected: all members have agreed on our branch. */
     const struct gossip_view *view = r->opt.view;
-    if (stream_key_is_ledger(&s->key) && view->term_of && view->term_of(view->ctx, UINT64_MAX)) {
+    if (rec->seq <= s->collected ||
+        (stream_key_is_ledger(&s->key) && view->term_of && view->term_of(view->ctx, UINT64_MAX))) {
         s->suspect = s->same = s->other = 0;
         return;
     }
     vector_fork(&r->have, s, rec->seq);
     r->forks++;
     evidence_keep(r, rec);
+}
+
+/* Of what is collected only the last one is known, and that none was made later. */
+static bool contradicts_checkpoint(
+    const struct replica *r, const struct record *rec, const struct judged *j)
+{
+    const struct checkpoint *k = r->opt.view->checkpoint;
+    const struct head *h = checkpoint_head(k, &rec->key.origin, rec->key.stream);
+    if (!h)
+        return rec->seq == k->slot && !ID_EQ(&j->id, &k->slot_hash);
+    return rec->seq == h->at.seq ? !ID_EQ(&j->id, &h->id) : j->hlc > h->hlc;
 }
 
 /* Somebody was said to have another change under this number: this is what it has. */
@@ -270,7 +286,11 @@ static int take_check(struct replica *r, const node_id *from, struct stream *s,
     int code = judge(r, rec, &j);
     if (code == -ERR_SIGNATURE || code == -ERR_SYNTAX)
         replica_strike(r, from, now);
-    if (code == 0 && stored_ids(r, rec, &ours, &id, &prev) == 0) {
+    if (code == 0 && rec->seq <= s->collected) {
+        code = contradicts_checkpoint(r, rec, &j);
+        if (code)
+            fork_found(r, s, rec, &ours, out);
+    } else if (code == 0 && stored_ids(r, rec, &ours, &id, &prev) == 0) {
         bool same = ID_EQ(&id, &j.id);
         code = !same && (rec->seq == s->same + 1 || ID_EQ(&prev, &j.prev));
         if (code)

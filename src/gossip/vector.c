@@ -121,11 +121,11 @@ void vector_count(struct vector *v, struct stream *s, const change_id *id, hlc a
 {
     vector_toggle(v, s);
     if (!stream_key_is_ledger(&s->key)) {
-        if (s->seq == s->hlcs_cap) {
+        if (s->seq - s->collected == s->hlcs_cap) {
             s->hlcs_cap = s->hlcs_cap ? s->hlcs_cap * 2 : 4;
             s->hlcs = mem_resize(s->hlcs, s->hlcs_cap * sizeof(*s->hlcs));
         }
-        s->hlcs[s->seq] = at;
+        s->hlcs[s->seq - s->collected] = at;
     }
     s->seq++;
     s->id = *id;
@@ -139,9 +139,32 @@ void vector_count(struct vector *v, struct stream *s, const change_id *id, hlc a
 
 void vector_restore(struct vector *v, struct stream *s, uint64_t seq, const change_id *id)
 {
-    assert(s->seq == 0 && stream_key_is_ledger(&s->key));
+    assert(stream_key_is_ledger(&s->key));
+    vector_toggle(v, s);
     s->seq = s->taken = seq;
     s->id = s->taken_id = *id;
+    vector_toggle(v, s);
+}
+
+void vector_collect(struct vector *v, struct stream *s, uint64_t seq, const change_id *id, hlc at)
+{
+    hlc *all = s->hlcs;
+    assert(seq >= s->collected);
+    s->hlcs_cap = all && s->seq > seq ? s->seq - seq : 0;
+    s->hlcs = s->hlcs_cap ? mem_dup(all + (seq - s->collected), s->hlcs_cap * sizeof(*all)) : NULL;
+    free(all);
+    s->collected = seq;
+    s->collected_hlc = at;
+    vector_toggle(v, s);
+    if (s->seq <= seq) {
+        s->seq = seq;
+        s->id = *id;
+    }
+    if (s->taken <= seq) {
+        s->taken = seq;
+        s->taken_id = *id;
+        s->taken_hlc = at;
+    }
     vector_toggle(v, s);
 }
 
@@ -178,5 +201,5 @@ bool vector_pause(struct vector *v, const node_id *origin, bool paused)
 hlc stream_hlc(const struct stream *s, uint64_t seq)
 {
     assert(seq >= 1 && seq <= s->seq);
-    return s->hlcs ? s->hlcs[seq - 1] : 0;
+    return s->hlcs && seq > s->collected ? s->hlcs[seq - s->collected - 1] : s->collected_hlc;
 }

@@ -28,9 +28,11 @@ bool stream_key_is_ledger(const struct stream_key *k);
 
 struct stream {
     struct stream_key key;
-    uint64_t seq; /* stored here */
-    change_id id; /* of that change; of a slot: slot_hash */
-    hlc *hlcs;    /* of each change, from the first; NULL for the ledger */
+    uint64_t seq;       /* stored here */
+    change_id id;       /* of that change; of a slot: slot_hash */
+    uint64_t collected; /* up to this number nothing can be served or compared */
+    hlc collected_hlc;
+    hlc *hlcs; /* of each change after that; NULL for the ledger */
     size_t hlcs_cap;
     uint64_t taken; /* on its way to the store: seq or greater */
     change_id taken_id;
@@ -64,6 +66,8 @@ size_t vector_bucket(const struct vector *v, unsigned bucket, size_t *ret_first)
 void vector_count(struct vector *v, struct stream *s, const change_id *id, hlc at);
 /* The ledger's stream as the store has it at the start, up to slot `seq`. */
 void vector_restore(struct vector *v, struct stream *s, uint64_t seq, const change_id *id);
+/* A snapshot stands for the stream up to this change, which need not have been here. */
+void vector_collect(struct vector *v, struct stream *s, uint64_t seq, const change_id *id, hlc at);
 void vector_limit(struct vector *v, struct stream *s, uint64_t limit);
 void vector_fork(struct vector *v, struct stream *s, uint64_t seq);
 /* Whether this origin has used up its share. true: that is new, and something of it is here. */

@@ -39,6 +39,7 @@ struct change_ref {
 };
 
 struct slot;
+struct checkpoint;
 
 struct gossip_view {
     void *ctx;
@@ -72,6 +73,8 @@ struct gossip_view {
     uint64_t (*term_of)(void *ctx, uint64_t number);
     /* Appends this node's mark (intent/ballot_message.h), or nothing. May be NULL. */
     void (*mark)(void *ctx, struct buf *ret);
+    /* What is collected, as of the last GE_COLLECTED. May be NULL. */
+    const struct checkpoint *checkpoint;
 };
 
 #endif

@@ -36,6 +36,7 @@ void change_free(struct change *c)
     }
     free(c->raws);
     free(c->ops);
+    free(c->notes);
     free(c->author);
     free(c->message);
     free(c);
@@ -108,7 +109,7 @@ void change_derive(struct change *c)
     for (size_t i = 0; i < c->ops_n; i++) {
         yield();
         struct op *op = &c->ops[i];
-        change_rev(&c->id, i, &op->rev);
+        change_rev(&c->id, op->note ? op->note->index : i, &op->rev);
         if (op->type == OP_PUT && ID_IS_ZERO(&op->object->id))
             memcpy(op->object->id.b, op->rev.b, ID_BYTES);
     }

@@ -29,6 +29,7 @@ enum {
     CHANGE_MESSAGE_MAX = 1024,
     CHANGE_BASES_MAX = 64,
     CHANGE_KEY_BYTES = 32,
+    REMNANT_BYTES_MAX = CHANGE_BYTES_MAX + 32 * CHANGE_OPS_MAX,
 };
 
 enum op_type { OP_PUT = 1, OP_DELETE = 2 };
@@ -36,6 +37,15 @@ enum op_type { OP_PUT = 1, OP_DELETE = 2 };
  * hold yet: it counts once the ledger has granted it, or, made so by its author's will, at once
  * until the ledger refuses it. */
 enum op_claims { OP_CLAIMS_NOTHING, OP_CLAIMS_WAITS = 1, OP_CLAIMS_PROVISIONAL = 2 };
+
+/* A remnant is what a snapshot keeps of a collected change: its header, and some of its operations,
+ * each with this note. */
+struct op_note {
+    uint32_t index; /* in the whole change */
+    bool live;      /* else it is not applied: it only tells of a member */
+    hlc created;    /* the rank of its object, whose creation may be gone */
+    node_id created_by;
+};
 
 struct op {
     enum op_type type;
@@ -48,6 +58,7 @@ struct op {
     rev_id rev;            /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */
     uint8_t *raw;          /* derived: the operation's bytes, what the leaf is made of */
     size_t raw_n;
+    const struct op_note *note; /* only in a remnant */
 };
 
 struct change {
@@ -62,7 +73,9 @@ struct change {
     char *message; /* may be empty */
     struct op *ops;
     size_t ops_n, ops_cap;
-    uint8_t *raws; /* the memory of every op.raw */
+    uint8_t *raws;         /* the memory of every op.raw */
+    struct op_note *notes; /* of a remnant, one for each operation; else NULL */
+    size_t ops_signed;     /* of a remnant: how many its header counts */
     uint8_t root[HASH_BYTES];
     uint8_t signature[SIGNATURE_BYTES];
 };
@@ -97,6 +110,11 @@ size_t change_length(const struct change *c);
  * signature is not checked (change_verify does). Only the one canonical form is accepted.
  * ret_change is the caller's. Errors: ERR_SYNTAX, ERR_LIMIT, ERR_KIND_UNKNOWN. */
 int change_decode(const uint8_t *p, size_t n, struct change **ret_change, struct err *e);
+
+/* The same for remnants. Their operations are not compared with the root, and `confirm` is left
+ * unread: what it was about is settled. */
+void remnant_encode(const struct change *c, struct buf *ret);
+int remnant_decode(const uint8_t *p, size_t n, struct change **ret_change, struct err *e);
 
 /* The id of a change, and that of the one before it, out of its header alone: for bytes that
  * change_decode took before. Errors: ERR_SYNTAX, ERR_LIMIT. */

@@ -37,7 +37,7 @@ void change_header_encode(const struct change *c, struct buf *ret)
     pack_uint(ret, c->hlc);
     pack_text(ret, c->author);
     pack_text(ret, c->message);
-    pack_uint(ret, c->ops_n);
+    pack_uint(ret, c->notes ? c->ops_signed : c->ops_n);
     pack_bin(ret, c->root, sizeof(c->root));
 }
 
@@ -84,6 +84,17 @@ void change_encode(const struct change *c, struct buf *ret)
         pack_bin(ret, c->ops[i].raw, c->ops[i].raw_n);
     }
     buf_done(&header);
+}
+
+void remnant_encode(const struct change *c, struct buf *ret)
+{
+    change_encode(c, ret);
+    for (size_t i = 0; i < c->ops_n; i++) {
+        pack_uint(ret, c->notes[i].index);
+        pack_bool(ret, c->notes[i].live);
+        pack_uint(ret, c->notes[i].created);
+        pack_bin(ret, c->notes[i].created_by.b, ID_BYTES);
+    }
 }
 
 static struct value *op_to_value(const struct op *op)
@@ -305,46 +316,81 @@ static int ops_decode(struct unpack *u, struct change *c, size_t ops_n, struct e
     return 0;
 }
 
-static int change_decode_into(struct change *c, const uint8_t *p, size_t n, struct err *e)
+/* One note behind the change for each of its operations. */
+static int notes_decode(struct unpack *u, struct change *c, size_t ops_signed, struct err *e)
 {
-    struct unpack u = {p, n, false};
+    c->notes = mem_alloc(c->ops_n * sizeof(*c->notes));
+    c->ops_signed = ops_signed;
+    for (size_t i = 0; i < c->ops_n; i++) {
+        struct op_note *note = &c->notes[i];
+        uint64_t index = unpack_uint(u);
+        u->bad |= index >= ops_signed || (i && index <= c->notes[i - 1].index);
+        note->index = (uint32_t)index;
+        note->live = unpack_bool(u);
+        note->created = unpack_uint(u);
+        unpack_id(u, note->created_by.b, ID_BYTES);
+        c->ops[i].note = note;
+        value_free(c->ops[i].confirm);
+        c->ops[i].confirm = NULL;
+    }
+    return unpack_end(u) ? 0 : change_syntax(e, "the notes of its operations have another form");
+}
+
+static int whole_check(const struct unpack *u, const struct change *c, struct err *e)
+{
+    uint8_t root[HASH_BYTES];
+    if (!unpack_end(u))
+        return change_syntax(e, "something follows its operations");
+    change_root(c, root);
+    if (memcmp(root, c->root, HASH_BYTES) != 0)
+        return change_syntax(e, "its operations are not those that its header was made over");
+    return 0;
+}
+
+static int change_decode_into(struct change *c, struct unpack *u, bool remnant, struct err *e)
+{
     size_t header_n = 0, ops_n = 0;
-    unpack_array_of(&u, 3);
-    const uint8_t *header = unpack_bin(&u, CHANGE_HEADER_MAX, &header_n);
-    unpack_id(&u, c->signature, sizeof(c->signature));
-    size_t listed = unpack_array(&u, CHANGE_OPS_MAX);
-    if (u.bad)
+    unpack_array_of(u, 3);
+    const uint8_t *header = unpack_bin(u, CHANGE_HEADER_MAX, &header_n);
+    unpack_id(u, c->signature, sizeof(c->signature));
+    size_t listed = unpack_array(u, CHANGE_OPS_MAX);
+    if (u->bad)
         return change_syntax(e, "its frame has another form, or too many operations");
     int r = header_decode(header, header_n, c, &ops_n, e);
     if (r < 0)
         return r;
-    if (ops_n != listed || ops_n == 0)
+    if ((ops_n != listed && !remnant) || listed == 0)
         return change_syntax(e, "it does not have the operations that its header counts");
-    r = ops_decode(&u, c, ops_n, e);
+    r = ops_decode(u, c, listed, e);
+    if (r == 0)
+        r = remnant ? notes_decode(u, c, ops_n, e) : whole_check(u, c, e);
+    if (r == 0)
+        change_derive(c);
+    return r;
+}
+
+static int decode(const uint8_t *p, size_t n, bool remnant, struct change **ret, struct err *e)
+{
+    if (n > (remnant ? REMNANT_BYTES_MAX : CHANGE_BYTES_MAX))
+        return err_set(e, ERR_LIMIT, what("a change of %zu bytes is too large", n),
+            why("at most %d are accepted", CHANGE_BYTES_MAX), NULL);
+    struct change *c = change_new();
+    int r = change_decode_into(c, &(struct unpack){p, n, false}, remnant, e);
     if (r < 0)
-        return r;
-    if (!unpack_end(&u))
-        return change_syntax(e, "something follows its operations");
-    uint8_t root[HASH_BYTES];
-    change_root(c, root);
-    if (memcmp(root, c->root, HASH_BYTES) != 0)
-        return change_syntax(e, "its operations are not those that its header was made over");
-    change_derive(c);
-    return 0;
+        change_free(c);
+    else
+        *ret = c;
+    return r;
 }
 
 int change_decode(const uint8_t *p, size_t n, struct change **ret_change, struct err *e)
 {
-    if (n > CHANGE_BYTES_MAX)
-        return err_set(e, ERR_LIMIT, what("a change of %zu bytes is too large", n),
-            why("at most %d are accepted", CHANGE_BYTES_MAX), NULL);
-    struct change *c = change_new();
-    int r = change_decode_into(c, p, n, e);
-    if (r < 0)
-        change_free(c);
-    else
-        *ret_change = c;
-    return r;
+    return decode(p, n, false, ret_change, e);
+}
+
+int remnant_decode(const uint8_t *p, size_t n, struct change **ret_change, struct err *e)
+{
+    return decode(p, n, true, ret_change, e);
 }
 
 int change_ids(const uint8_t *p, size_t n, change_id *ret_id, change_id *ret_prev)

@@ -81,6 +81,8 @@ static rev_id superseded_key(const object_id *id, enum kind kind, const rev_id *
 
 bool intent_superseded(const struct intent *in, const struct op *op)
 {
+    if (op->note && !op->note->live)
+        return true;
     rev_id key = superseded_key(&op->object->id, op->object->kind, &op->rev);
     return id_set_has(&in->superseded, &key);
 }
@@ -240,6 +242,13 @@ static uint8_t kind_made(const struct change *c, const struct op *op, bool creat
  * arrived, the oldest one that has. */
 static void item_date(struct item *it, const struct change *c, const struct op *op)
 {
+    if (op->note) {
+        item_set_kind(it, (uint8_t)op->object->kind);
+        it->pub.created = op->note->created;
+        it->pub.created_by = op->note->created_by;
+        it->created_known = true;
+        return;
+    }
     bool creates = op->type == OP_PUT && memcmp(op->rev.b, it->pub.id.b, ID_BYTES) == 0;
     bool first = it->pub.created == UINT64_MAX && hex_is_zero(it->pub.created_by.b, ID_BYTES);
     int order = c->hlc != it->pub.created ? (c->hlc < it->pub.created ? -1 : 1)
@@ -295,6 +304,8 @@ static void intent_apply_op(struct intent *in, const struct change *c, const str
 {
     if (op->type == OP_DELETE && op->object->kind == KIND_CLUSTER)
         return; /* it is there as long as the cluster */
+    if (op->note && !op->note->live)
+        return;
     size_t place = intent_place(in, &op->object->id);
     struct item *it = item_at(in, place);
     struct face was = item_face(it);

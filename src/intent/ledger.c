@@ -267,6 +267,22 @@ static void ledger_note(struct ledger *l, const struct slot *s)
     decision_set(own, s->change.b, decision_copy(&d));
 }
 
+void ledger_effects(struct ledger *l, const struct slot *s)
+{
+    if (s->acceptors.n)
+        VEC_PUSH(&l->terms, ((struct term){s->number, s->line, s->acceptors}));
+    if (!s->voted || !ID_IS_ZERO(&s->change))
+        ledger_note(l, s);
+    if (!s->granted)
+        return;
+    for (size_t i = 0; i < s->freed.n; i++)
+        ledger_give(l, &s->freed.v[i]);
+    for (size_t i = 0; i < s->claims.n; i++)
+        ledger_take(l, &s->claims.v[i]);
+    for (size_t i = 0; i < s->removals.n; i++)
+        ledger_remove(l, &s->removals.v[i], s->number);
+}
+
 int ledger_apply(struct ledger *l, const struct slot *s, struct err *e)
 {
     int r = slot_follows(l, s, e);
@@ -275,19 +291,15 @@ int ledger_apply(struct ledger *l, const struct slot *s, struct err *e)
     l->last = s->number;
     slot_hash(s, l->last_hash);
     l->last_proposer = s->acceptor;
-    if (s->acceptors.n)
-        VEC_PUSH(&l->terms, ((struct term){s->number, s->line, s->acceptors}));
-    if (!s->voted || !ID_IS_ZERO(&s->change))
-        ledger_note(l, s);
-    if (!s->granted)
-        return 0;
-    for (size_t i = 0; i < s->freed.n; i++)
-        ledger_give(l, &s->freed.v[i]);
-    for (size_t i = 0; i < s->claims.n; i++)
-        ledger_take(l, &s->claims.v[i]);
-    for (size_t i = 0; i < s->removals.n; i++)
-        ledger_remove(l, &s->removals.v[i], s->number);
+    ledger_effects(l, s);
     return 0;
+}
+
+void ledger_forget(struct ledger *l, const change_id *change)
+{
+    struct decision *d = map_remove(&l->decided->by_change, change->b, sizeof(change->b));
+    if (d)
+        decision_free(d);
 }
 
 const struct decision *ledger_decision(const struct ledger *l, const change_id *change)
@@ -388,7 +400,8 @@ bool change_removes(const struct change *c)
 
 enum standing ledger_standing(const struct ledger *l, const struct change *c)
 {
-    if (c->seq > ledger_stream_limit(l, &c->origin, c->stream))
+    /* No removal takes a remnant back: what it superseded is gone. */
+    if (!c->notes && c->seq > ledger_stream_limit(l, &c->origin, c->stream))
         return STANDING_OUT;
     const struct decision *d = ledger_decision(l, &c->id);
     if (d)

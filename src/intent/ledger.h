@@ -233,6 +233,24 @@ bool change_removes(const struct change *c);
 /* A provisional removal: it counts only by a slot that begins a new line. */
 bool change_begins_line(const struct change *c);
 
+/* --- ledger_dump.c: the ledger in a snapshot; only for one that was never forked --- */
+
+/* Drops the decision of a collected change. */
+void ledger_forget(struct ledger *l, const change_id *change);
+struct ledger_cursor {
+    size_t decision, claim;
+};
+/* Appends the next record of decisions and claims. false: there is none. */
+bool ledger_dump(const struct ledger *l, struct ledger_cursor *at, struct buf *ret);
+/* Takes such a record, which is hostile. Errors: ERR_SYNTAX. */
+int ledger_restore(struct ledger *l, const uint8_t *p, size_t n);
+/* Takes only the acceptors and removals of a slot. */
+void ledger_restore_members(struct ledger *l, const struct slot *s);
+/* The chain goes on behind this slot. */
+void ledger_resume(struct ledger *l, uint64_t last, const change_id *hash, const node_id *proposer);
+/* Swaps the contents of any two; the VNIs of other programs stay with `l`. */
+void ledger_exchange(struct ledger *l, struct ledger *other);
+
 /* --- slot.c: its bytes, drawn in docs/store.md --- */
 
 void slot_encode(const struct slot *s, struct buf *ret);

@@ -50,6 +50,9 @@ const struct holding *ledger_holding(const struct ledger *l, enum claim_type typ
 /* The first claim that an object holds; the others follow by next. */
 const struct holding *ledger_held(const struct ledger *l, const object_id *holder);
 
+/* What a slot does, wherever it stands in the chain. */
+void ledger_effects(struct ledger *l, const struct slot *s);
+
 void claims_add(struct claims *l, enum claim_type type, const char *key, const object_id *holder);
 
 #endif

@@ -15,6 +15,7 @@
 #include "agent/changes/ledger_queue.h"
 #include "agent/changes/ledger_vote.h"
 #include "agent/changes/preflight.h"
+#include "agent/compaction/round.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
@@ -198,6 +199,7 @@ static const struct agent_listener listeners[] = {
     {AE_NODES_CHANGED, self_hears}, /* somebody may have spoilt our own */
     {AE_INTENT_CHANGED, join_hears},
     {AE_INTENT_CHANGED, confirm_hears},
+    {AE_INTENT_CHANGED, compaction_hears},
     {AE_KERNEL_SEEN, health_hears},
     {AE_KERNEL_SEEN, self_hears},
     {AE_OBJECT_STATE, jobs_hear},
@@ -274,6 +276,10 @@ static const struct part parts[] = {
         .work = sampler_work,
         .deadline = sampler_deadline,
         .done = sampler_done},
+    {.make = compaction_make,
+        .work = compaction_work,
+        .deadline = compaction_deadline,
+        .done = compaction_free},
 };
 
 int agent_parts_load(struct agent *a, struct err *e)

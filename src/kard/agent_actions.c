@@ -9,6 +9,7 @@
 
 #include "agent/changes/commit.h"
 #include "agent/changes/ledger_vote.h"
+#include "agent/compaction/round.h"
 #include "agent/converge/published_state.h"
 #include "agent/members.h"
 #include "agent/membership/join.h"
@@ -86,12 +87,15 @@ static void act(struct agent *a, struct gossip_action *x)
         break;
     case GA_FACT:
         agent_fact_heard(a, &x->member, &x->bytes);
+        compaction_heard(a, &x->member);
         break;
     case GA_CALLED:
-        agent_call_serve(a, &x->member, x->number, &x->bytes);
+        if (!fetch_serve(a, &x->member, x->number, &x->bytes))
+            agent_call_serve(a, &x->member, x->number, &x->bytes);
         break;
     case GA_ANSWERED:
-        agent_call_answered(a, x->number, x->code, &x->bytes);
+        if (!fetch_answered(a, x->number, x->code, &x->bytes))
+            agent_call_answered(a, x->number, x->code, &x->bytes);
         break;
     case GA_REDEEM:
         agent_token_redeem(a, x->number, &x->bytes);

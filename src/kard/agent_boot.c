@@ -12,6 +12,7 @@
 #include "agent/changes/clock.h"
 #include "agent/changes/ledger_commit.h"
 #include "agent/changes/ledger_queue.h"
+#include "agent/compaction/round.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
@@ -19,6 +20,7 @@
 #include "agent/membership/leave.h"
 #include "agent/membership/removal.h"
 #include "agent/peers/protocol.h"
+#include "agent/snapshot.h"
 #include "agent/state.h"
 #include "base/be64.h"
 #include "base/mem.h"
@@ -98,13 +100,14 @@ struct load {
 static int change_in_chain(const struct load *l, const struct change *c, struct err *e)
 {
     bool continues = ID_EQ(&c->origin, &l->origin) && c->stream == l->stream;
-    uint64_t seq = continues ? l->seq + 1 : 1;
+    uint64_t seq = continues ? l->seq + 1
+                             : checkpoint_seq(l->a->checkpoint, &c->origin, c->stream) + 1;
     if (c->seq != seq)
         return err_set(e, ERR_STORE_CORRUPT,
             what("change %llu of a stream is missing", (unsigned long long)seq),
             why("change %llu follows in the store", (unsigned long long)c->seq),
             fix("restore the store from a backup"));
-    if (continues ? !ID_EQ(&c->prev, &l->prev) : !ID_IS_ZERO(&c->prev))
+    if (continues ? !ID_EQ(&c->prev, &l->prev) : seq == 1 && !ID_IS_ZERO(&c->prev))
         return err_set(e, ERR_STORE_CORRUPT,
             what("change %.8s does not follow the one before it", ID_TEXT(&c->id)),
             why("their hash chain is broken"), fix("restore the store from a backup"));
@@ -119,12 +122,44 @@ static int load_damaged(struct load *l, const char *where)
                why("%s", said.what), fix("restore the store from a backup"));
 }
 
+static void load_note(void *ctx, const struct change *c, uint32_t at)
+{
+    struct agent *a = ctx;
+    agent_ledger_load(a, c);
+    members_note(a->members, c);
+    history_add_at(a->history, c, at);
+    confirmations_note(a, c, true);
+}
+
+/* The clock and our own stream go on behind this change. */
+static void load_follow(struct agent *a, const struct change *c)
+{
+    agent_clock_follow(a, c);
+    if (ID_EQ(&c->origin, &a->is.self) && c->stream == a->is.stream) {
+        a->seq = c->seq;
+        a->prev = c->id;
+    }
+}
+
+/* Such records stay until they are swept. */
+static bool is_collected(const struct agent *a, const uint8_t *key, size_t n)
+{
+    node_id origin;
+    if (n != CHANGE_KEY_BYTES)
+        return n == SLOT_KEY_BYTES && get_be64(key) - 1 < a->checkpoint->slot;
+    memcpy(origin.b, key, ID_BYTES);
+    return get_be64(key + ID_BYTES + 8) - 1 <
+           checkpoint_seq(a->checkpoint, &origin, get_be64(key + ID_BYTES));
+}
+
 static bool load_change(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
 {
     struct load *l = ctx;
     struct agent *a = l->a;
     struct change *c = NULL;
     uint8_t own_key[CHANGE_KEY_BYTES];
+    if (is_collected(a, key, key_n))
+        return true;
     l->r = change_decode(value, value_n, &c, &l->e);
     if (l->r < 0) {
         load_damaged(l, "a change in the store");
@@ -142,15 +177,8 @@ static bool load_change(void *ctx, const void *key, size_t key_n, const void *va
         l->stream = c->stream;
         l->seq = c->seq;
         l->prev = c->id;
-        agent_ledger_load(a, c);
-        members_note(a->members, c);
-        history_add(a->history, c);
-        confirmations_note(a, c, true);
-        agent_clock_follow(a, c);
-        if (ID_EQ(&c->origin, &a->is.self) && c->stream == a->is.stream) {
-            a->seq = c->seq;
-            a->prev = c->id;
-        }
+        load_note(a, c, 0);
+        load_follow(a, c);
     }
     change_free(c);
     return l->r == 0;
@@ -158,9 +186,10 @@ static bool load_change(void *ctx, const void *key, size_t key_n, const void *va
 
 static bool load_slot(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
 {
-    (void)key, (void)key_n;
     struct load *l = ctx;
     struct slot s = {0};
+    if (is_collected(l->a, key, key_n))
+        return true;
     l->r = slot_decode(value, value_n, &s, &l->e);
     if (l->r == 0)
         l->r = ledger_apply(l->a->ledger, &s, &l->e);
@@ -182,6 +211,23 @@ static int load_table(struct agent *a, enum store_table table, store_each_fn eac
             *e = l.e;
     }
     return r;
+}
+
+/* The ledger comes first: it says which changes count. */
+static int load_history(struct agent *a, struct err *e)
+{
+    int r = compaction_load(a, e);
+    if (r == 0)
+        r = snapshot_ledger(a->store, a->checkpoint, a->ledger, e);
+    if (r == 0)
+        r = load_table(a, STORE_SLOTS, load_slot, e);
+    if (r == 0)
+        r = snapshot_each(a->store, a->checkpoint, load_note, a, e);
+    for (size_t i = 0; i < a->checkpoint->heads.n; i++) {
+        const struct change last = head_change(&a->checkpoint->heads.v[i]);
+        load_follow(a, &last);
+    }
+    return r < 0 ? r : load_table(a, STORE_CHANGES, load_change, e);
 }
 
 /* --- what was under way in the kernel --------------------------------------------------------- */
@@ -241,10 +287,8 @@ static int load_undos(struct agent *a, struct plan *ret_undo, bool *ret_found, s
 int agent_load(struct agent *a, struct err *e)
 {
     int r = load_identity(a, e);
-    if (r == 0) /* they say which changes count */
-        r = load_table(a, STORE_SLOTS, load_slot, e);
     if (r == 0)
-        r = load_table(a, STORE_CHANGES, load_change, e);
+        r = load_history(a, e);
     if (r == 0)
         r = load_table(a, STORE_BORROWED, load_loan, e);
     if (r == 0)

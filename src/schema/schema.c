@@ -78,6 +78,8 @@ static const struct field cluster_fields[] = {
     {"probe_targets", F_IP, LIST,
      .help = "addresses beyond the gateways, pinged through one that does not answer (the first four that its "
              "route leads to); if one answers, the interface is active"},
+    {"history_days", F_UINT, 0, {1, HISTORY_DAYS_MAX}, DEFAULT_INT(90),
+     .help = "days for which changes stay in the history and can be undone; older ones may be collected"},
     END_OF_FIELDS,
 };
 

@@ -14,7 +14,7 @@
 #include "base/err.h"
 
 enum {
-    STORE_FORMAT = 2,     /* the newest that this version reads */
+    STORE_FORMAT = 3,     /* the newest that this version reads */
     STORE_LINGER_MS = 10, /* the longest that a batch waits for another */
     STORE_KEY_MAX = 256,
     STORE_VALUE_MAX = 64 << 20, /* the largest change is 16 MiB; a plan's journal stays below */
@@ -30,6 +30,7 @@ enum store_table {
     STORE_SLOTS,    /* number 8 (big-endian) → encoded slot */
     STORE_JOURNAL,  /* plan number 8 → inverse plan of operations not yet verified (netcfg) */
     STORE_BORROWED, /* "eth0/mtu" → prior value of an attribute of a foreign interface */
+    STORE_SNAPSHOT, /* hash 32 → a piece of a snapshot (intent/checkpoint.h) */
     STORE_TABLES
 };
 
@@ -42,6 +43,9 @@ struct store_batch {
     struct store_write *v;
     size_t n, cap;
     bool lingers; /* another batch is about to follow: wait for it, and sync both at once */
+    /* Afterwards the file gives back its unused room, if that is much and the disk has room for a
+     * copy of the rest. Later batches wait for that. */
+    bool shrinks;
 };
 
 /* Copies key (1..STORE_KEY_MAX bytes) and value (at most STORE_VALUE_MAX). */
@@ -52,7 +56,7 @@ void store_put_taken(
     struct store_batch *b, enum store_table t, const void *key, size_t key_n, struct buf *value);
 void store_delete(struct store_batch *b, enum store_table t, const void *key, size_t key_n);
 /* A store has format 1 until this key of STORE_META is put, whose one byte then stands in its
- * header: from that commit on an older kard refuses the file. */
+ * header: from that commit on an older kard refuses the file. Only deleting the key lowers it. */
 #define STORE_FORMAT_KEY "format"
 void store_batch_done(struct store_batch *b);
 

@@ -15,6 +15,7 @@
  *   03 00 00 00 00 00 00 00 01                 95 01 …                  STORE_SLOTS
  *   04 plan number 8                           …                        STORE_JOURNAL
  *   05 "eth0/mtu"                              …                        STORE_BORROWED
+ *   06 hash 32                                 …                        STORE_SNAPSHOT
  *
  * The bytes are store_record.c's. The header changes with every commit, so that the records of a
  * file are together those of one commit, or the file does not open.
@@ -41,7 +42,9 @@
  *   damage        a torn, cut or overwritten file is found by store_check.c at open, before
  *                 anything of it is mapped
  *
- *   first start   the file is made as kard.mdb.new and renamed: kard.mdb is never half there */
+ *   first start   the file is made as kard.mdb.new and renamed: kard.mdb is never half there
+ *
+ *   shrinking     the same, with a copy that has passed the check; else the old file stays */
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -85,6 +88,7 @@ struct store_lmdb {
     uint64_t map_bytes;
     struct tally tally; /* of the last commit; the worker's after open */
     uint64_t commits;   /* groups written since open; the worker's */
+    bool renamed;       /* the file has a name that is not known to be durable */
     struct store_queue *queue;
     pthread_rwlock_t map_lock; /* readers: shared; who moves the map or the env: alone */
     pthread_mutex_t stats_lock;
@@ -94,25 +98,6 @@ struct store_lmdb {
 static struct store_lmdb *lmdb_of(struct store *s)
 {
     return (struct store_lmdb *)s;
-}
-
-/* --- checking at open --- */
-
-/* Reads the file wholly before it is mapped. */
-static int lmdb_check(struct store_lmdb *s, struct err *e)
-{
-    struct audit a = {.path = s->file.path};
-    int fd = open(s->file.path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return lmdb_file_err(&s->file, errno, "open", e);
-    uint64_t commit = 0;
-    int r = store_check_file(fd, s->file.path, audit_record, &a, &commit, e);
-    close(fd);
-    if (r == 0)
-        r = audit_end(&a, commit, e);
-    if (r < 0)
-        return r;
-    return 0;
 }
 
 /* --- the environment --- */
@@ -184,6 +169,22 @@ static int env_reopen(struct store_lmdb *s)
     int rc = env_open(s);
     pthread_rwlock_unlock(&s->map_lock);
     return rc;
+}
+
+/* Closing a large file that has lost its name takes long: readers do not wait for that. */
+static void env_shrink(struct store_lmdb *s)
+{
+    MDB_env *old = s->env;
+    if (!old || !lmdb_shrink(&s->file, old, s->dbi, &s->tally))
+        return;
+    s->renamed = true;
+    pthread_rwlock_wrlock(&s->map_lock);
+    s->env = NULL;
+    int rc = env_open(s);
+    pthread_rwlock_unlock(&s->map_lock);
+    mdb_env_close(old);
+    if (rc)
+        env_reopen(s);
 }
 
 static int env_map(struct store_lmdb *s, uint64_t bytes)
@@ -371,7 +372,10 @@ static int lmdb_write(void *ctx, const struct store_batch *const *batches, size_
     struct store_lmdb *s = ctx;
     struct attempt a = {.makes_room = n == 1 && batch_makes_room(batches[0])};
     struct tally before, wanted;
-    int rc;
+    int rc = s->renamed ? lmdb_file_sync_name(&s->file) : 0;
+    if (rc) /* a power cut could bring the old file back, without this commit */
+        return lmdb_file_err(&s->file, rc, "write to", e);
+    s->renamed = false;
     readers_look(s);
     map_renew(s, batches, n);
     do {
@@ -389,6 +393,9 @@ static int lmdb_write(void *ctx, const struct store_batch *const *batches, size_
         return lmdb_file_err(&s->file, rc, "write to", e);
     s->tally = wanted;
     env_stats(s);
+    for (size_t i = 0; i < n; i++)
+        if (batches[i]->shrinks)
+            env_shrink(s);
     return 0;
 }
 
@@ -525,6 +532,7 @@ static void lmdb_close(struct store *base)
     pthread_mutex_destroy(&s->stats_lock);
     pthread_rwlock_destroy(&s->map_lock);
     free(s->file.path);
+    free(s->file.path_new);
     free(s->file.dir);
     free(s);
 }
@@ -537,6 +545,7 @@ static int lmdb_prepare(struct store_lmdb *s, struct err *e)
         r = lmdb_file_lock(&s->file, &s->lock_fd, e);
     if (r < 0)
         return r;
+    unlink(s->file.path_new); /* what a crash left */
     if (stat(s->file.path, &st) < 0) {
         r = errno == ENOENT ? lmdb_file_create(&s->file, e)
                             : lmdb_file_err(&s->file, errno, "open", e);
@@ -545,12 +554,13 @@ static int lmdb_prepare(struct store_lmdb *s, struct err *e)
     while (r == 0 && s->map_bytes < 2 * (uint64_t)st.st_size && s->map_bytes < s->file.bytes_max)
         s->map_bytes = 2 * s->map_bytes < s->file.bytes_max ? 2 * s->map_bytes : s->file.bytes_max;
     if (r == 0)
-        r = lmdb_check(s, e);
+        r = lmdb_file_check(&s->file, s->file.path, e);
     if (r < 0)
         return r;
     int rc = env_open(s);
     if (rc)
         return lmdb_file_err(&s->file, rc, "open", e);
+    s->renamed = s->tally.upgrades >= 2; /* the last run may have ended while it shrank the file */
     return store_queue_new(lmdb_write, s, clock_monotonic_ns, &s->queue, e);
 }
 
@@ -571,6 +581,7 @@ int store_lmdb_open_limits(
     s->base.ops = &lmdb_ops;
     s->file.dir = mem_strdup(dir);
     s->file.path = mem_printf("%s/kard.mdb", dir);
+    s->file.path_new = mem_printf("%s/kard.mdb.new", dir);
     s->lock_fd = -1;
     s->file.bytes_max = limits->bytes_max;
     s->map_bytes = limits->bytes_first;

@@ -58,6 +58,18 @@ int lmdb_file_err(const struct lmdb_file *f, int rc, const char *verb, struct er
     }
 }
 
+int lmdb_file_check(const struct lmdb_file *f, const char *path, struct err *e)
+{
+    struct audit a = {.path = path};
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return lmdb_file_err(f, errno, "open", e);
+    uint64_t commit = 0;
+    int r = store_check_file(fd, path, audit_record, &a, &commit, e);
+    close(fd);
+    return r < 0 ? r : audit_end(&a, commit, e);
+}
+
 /* --- records --- */
 
 MDB_val lmdb_val(const void *p, size_t n)
@@ -140,9 +152,9 @@ int lmdb_file_readers(const struct lmdb_file *f)
 
 /* --- the first start --- */
 
-static int dir_sync(const char *dir)
+int lmdb_file_sync_name(const struct lmdb_file *f)
 {
-    int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    int fd = open(f->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     int rc = fd < 0 || fsync(fd) < 0 ? errno : 0;
     if (fd >= 0)
         close(fd);
@@ -179,15 +191,12 @@ static int empty_create(const char *path)
 
 int lmdb_file_create(const struct lmdb_file *f, struct err *e)
 {
-    char *path = mem_printf("%s.new", f->path);
-    unlink(path); /* what a crash left */
-    int rc = empty_create(path);
-    if (rc == 0 && rename(path, f->path) < 0)
+    int rc = empty_create(f->path_new);
+    if (rc == 0 && rename(f->path_new, f->path) < 0)
         rc = errno;
     if (rc)
-        unlink(path);
+        unlink(f->path_new);
     else
-        rc = dir_sync(f->dir);
-    free(path);
+        rc = lmdb_file_sync_name(f);
     return rc ? lmdb_file_err(f, rc, "create", e) : 0;
 }

@@ -1,5 +1,5 @@
 /* store_lmdb_file.h: the files of the store on disk: who may have them, how they come to be, and
- * what their failures are called. Between store_lmdb.c and store_lmdb_file.c only. */
+ * what their failures are called. Between the files store_lmdb*.c only. */
 #ifndef KAR_STORE_STORE_LMDB_FILE_H
 #define KAR_STORE_STORE_LMDB_FILE_H
 
@@ -8,7 +8,7 @@
 #include "store/store_record.h"
 
 struct lmdb_file {
-    char *dir, *path; /* DIR, DIR/kard.mdb */
+    char *dir, *path, *path_new; /* DIR, DIR/kard.mdb, DIR/kard.mdb.new */
     uint64_t bytes_max;
 };
 
@@ -22,6 +22,13 @@ int lmdb_file_lock(const struct lmdb_file *f, int *ret_fd, struct err *e);
 int lmdb_file_create(const struct lmdb_file *f, struct err *e);
 /* Makes the file of LMDB's readers anew. Returns 0 or errno. */
 int lmdb_file_readers(const struct lmdb_file *f);
+/* Makes a rename durable. Returns 0 or errno. */
+int lmdb_file_sync_name(const struct lmdb_file *f);
+/* Reads the file at `path` wholly, without mapping it. Errors: as store_check_file. */
+int lmdb_file_check(const struct lmdb_file *f, const char *path, struct err *e);
+/* store_lmdb_shrink.c. true: a smaller file with the same records has the name now, and `env` must
+ * not be written any more. false: nothing has changed. */
+bool lmdb_shrink(const struct lmdb_file *f, MDB_env *env, MDB_dbi dbi, const struct tally *t);
 
 MDB_val lmdb_val(const void *p, size_t n);
 /* Writes a record with its checksum in front; *ret_sum is the checksum as a number. */

@@ -83,9 +83,13 @@ static bool is_known(uint64_t format)
 
 void tally_format(struct tally *t, const struct store_write *w)
 {
-    if (w->table == STORE_META && w->key_n == strlen(STORE_FORMAT_KEY) &&
-        memcmp(w->key, STORE_FORMAT_KEY, w->key_n) == 0)
-        t->upgrades = w->value && w->value_n == 1 && is_known(w->value[0]) ? w->value[0] - 1U : 0;
+    if (w->table != STORE_META || w->key_n != strlen(STORE_FORMAT_KEY) ||
+        memcmp(w->key, STORE_FORMAT_KEY, w->key_n) != 0)
+        return;
+    if (!w->value)
+        t->upgrades = 0;
+    else if (w->value_n == 1 && is_known(w->value[0]) && w->value[0] > t->upgrades)
+        t->upgrades = w->value[0] - 1U;
 }
 
 void header_fill(uint8_t ret_header[HEADER_BYTES], const struct tally *t)

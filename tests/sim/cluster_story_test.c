@@ -133,12 +133,12 @@ static void a_change_goes_to_all(void **state)
     expect_trace(s, "3.04   n2 is asked for {'kind':'switch','name':'lan','nodes':'all'}\n"
                     "3.04 n2: has change 3 of n2\n"
                     "3.04 n2: switch lan is pending\n"
-                    "3.04 n1: has change 3 of n2\n"
                     "3.04 n3: has change 3 of n2\n"
                     "3.04 n3: switch lan is pending\n"
+                    "3.04 n1: has change 3 of n2\n"
                     "3.05 n1: switch lan is active\n"
-                    "3.05 n2: switch lan is active\n"
-                    "3.05 n3: switch lan is active\n");
+                    "3.05 n3: switch lan is active\n"
+                    "3.05 n2: switch lan is active\n");
     story_end(s);
 }
 
@@ -158,10 +158,10 @@ static void a_node_is_killed_and_comes_back(void **state)
     cnode_restart(&s->c.node[2]);
     story_run(s, 5000);
     expect_trace(s, "3.04 n3 dies\n"
-                    "4.77 n1: n3 is suspect\n"
-                    "4.77 n2: n3 is suspect\n"
-                    "7.77 n1: n3 is dead\n"
-                    "7.77 n2: n3 is dead\n"
+                    "4.83 n2: n3 is suspect\n"
+                    "4.83 n1: n3 is suspect\n"
+                    "7.83 n1: n3 is dead\n"
+                    "7.83 n2: n3 is dead\n"
                     "13.04   n1 is asked for "
                     "{'kind':'vlan','name':'v7','nodes':'n1','spec':{'parent':'eth1','tag':7}}\n"
                     "13.04 n1: has change 5 of n1\n"
@@ -190,14 +190,14 @@ static void a_split_heals(void **state)
     net_cut(&s->c.net, 0, 2, true);
     net_cut(&s->c.net, 1, 2, true);
     story_run(s, 60000);
-    expect_trace(s, "5.71 n1: n3 is suspect\n"
-                    "5.71 n2: n3 is suspect\n"
-                    "5.87 n3: n1 is suspect\n"
-                    "7.49 n3: n2 is suspect\n"
-                    "8.71 n1: n3 is dead\n"
-                    "8.71 n2: n3 is dead\n"
-                    "9.87 n3: n1 is dead\n"
-                    "11.49 n3: n2 is dead\n");
+    expect_trace(s, "5.92 n3: n2 is suspect\n"
+                    "6.74 n2: n3 is suspect\n"
+                    "6.74 n1: n3 is suspect\n"
+                    "7.55 n3: n1 is suspect\n"
+                    "9.74 n1: n3 is dead\n"
+                    "9.74 n2: n3 is dead\n"
+                    "9.92 n3: n2 is dead\n"
+                    "11.55 n3: n1 is dead\n");
     life_apply(
         &s->c.node[0], "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':400}}");
     life_apply(
@@ -207,20 +207,20 @@ static void a_split_heals(void **state)
                     "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':400}}\n"
                     "64.04   n3 is asked for "
                     "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':500}}\n"
-                    "64.04 n1: has change 6 of n1\n"
                     "64.04 n3: has change 3 of n3\n"
+                    "64.04 n1: has change 6 of n1\n"
                     "64.04 n2: has change 6 of n1\n");
     net_heal(&s->c.net);
     story_run(s, 8000);
-    expect_trace(s, "65.76 n1: n2 is suspect\n"
-                    "65.76 n1: n3 is alive\n"
-                    "65.76 n2: n3 is alive\n"
-                    "65.76 n3: n1 is alive\n"
-                    "65.77 n1: has change 3 of n3\n"
-                    "65.77 n3: has change 6 of n1\n"
-                    "65.79 n2: has change 3 of n3\n"
-                    "65.80 n1: n2 is alive\n"
-                    "65.80 n3: n2 is alive\n");
+    expect_trace(s, "65.12 n1: n3 is alive\n"
+                    "65.12 n1: n2 is suspect\n"
+                    "65.12 n2: n3 is alive\n"
+                    "65.12 n3: n1 is alive\n"
+                    "65.12 n3: has change 6 of n1\n"
+                    "65.12 n1: has change 3 of n3\n"
+                    "65.14 n1: n2 is alive\n"
+                    "65.14 n3: n2 is alive\n"
+                    "65.14 n2: has change 3 of n3\n");
     const struct object *lan = intent_find(
         s->c.node[1].t.agent->intent, KIND_SWITCH, "lan", NULL, NULL);
     assert_non_null(lan);
@@ -244,7 +244,7 @@ static void a_node_is_removed(void **state)
     expect_trace(s, "4.04   n2 removes n3: done\n"
                     "4.04 n2: has change 3 of n2\n"
                     "4.04 n1: has change 3 of n2\n"
-                    "4.05 n3: hears that it is removed\n");
+                    "4.04 n3: hears that it is removed\n");
     struct netstate now = {0};
     s->c.node[2].t.kernel_real->dump(s->c.node[2].t.kernel, false, &now, NULL);
     assert_non_null(netstate_link(&now, "v7"));
@@ -270,20 +270,22 @@ static void two_nodes_claim_one_vni(void **state)
         "{'kind':'overlay','name':'a','nodes':'all','spec':{'underlay':'eth2','vni':5001}}\n"
         "3.04   n3 is asked for "
         "{'kind':'overlay','name':'b','nodes':'all','spec':{'underlay':'eth2','vni':5001}}\n"
+        "3.04 n2: has change 3 of n2\n"
+        "3.04 n2: overlay a is pending\n"
         "3.04 n3: has change 3 of n3\n"
         "3.04 n3: overlay b is pending\n"
         "3.04 n1: has change 3 of n3\n"
-        "3.04 n2: has change 3 of n2\n"
-        "3.04 n2: overlay a is pending\n"
         "3.04 n2: has change 3 of n3\n"
         "3.04 n2: overlay b is pending\n"
-        "3.04 n1: overlay b is active\n"
+        "3.04 n3: has change 3 of n2\n"
+        "3.04 n3: overlay a is pending\n"
         "3.05 n1: has change 3 of n2\n"
-        "3.05 n1: overlay a is conflicted\n"
-        "3.05 n3: has change 3 of n2\n"
+        "3.05 n1: overlay a is pending\n"
         "3.05 n3: overlay b is active\n"
-        "3.05 n3: overlay a is conflicted\n"
+        "3.05 n1: overlay b is active\n"
+        "3.05 n1: overlay a is conflicted\n"
         "3.05 n2: overlay b is active\n"
+        "3.05 n3: overlay a is conflicted\n"
         "3.05 n2: overlay a is conflicted\n");
     story_end(s);
 }
@@ -425,12 +427,12 @@ static void an_orphan_is_taken_in(void **state)
     struct story *s = story_of_orphan(3);
     net_heal(&s->c.net);
     story_run(s, 4000);
-    expect_trace(s, "14.40 n1: n3 is alive\n"
-                    "14.40 n3: n1 is alive\n"
-                    "14.41 n1: has change 3 of n2\n"
-                    "14.41 n1: has change 4 of n2\n"
-                    "14.41 n1: has change 1 of n3\n"
-                    "14.41 n1: has change 2 of n3\n");
+    expect_trace(s, "13.45 n1: n3 is alive\n"
+                    "13.45 n3: n1 is alive\n"
+                    "13.46 n1: has change 3 of n2\n"
+                    "13.46 n1: has change 4 of n2\n"
+                    "13.46 n1: has change 1 of n3\n"
+                    "13.46 n1: has change 2 of n3\n");
     story_end(s);
 }
 
@@ -462,8 +464,8 @@ static void who_was_let_in_too_late_is_told(void **state)
     story_forget(s);
     net_heal(&s->c.net);
     story_run(s, 6000);
-    expect_trace(s, "15.56 n2: hears that it is removed\n"
-                    "16.06 n3: hears that it is removed\n");
+    expect_trace(s, "16.01 n2: hears that it is removed\n"
+                    "16.08 n3: hears that it is removed\n");
     assert_true(cluster_check(&s->c));
     assert_true(n3->lost);
     story_end(s);

@@ -24,6 +24,7 @@
 #include "agent/stream.h"
 #include "base/mem.h"
 #include "base/point.h"
+#include "intent/checkpoint.h"
 
 void intake_add(struct intake **t, struct agent *a, struct change *c, struct slot *s)
 {
@@ -81,7 +82,8 @@ bool introductions_end(struct agent *a)
         const struct member *by = members_find(a->members, &x->by);
         bool late = ledger_stream_limit(a->ledger, &x->by, x->stream) < x->seq;
         bool by_nobody = by && by->is.introduced && by->is.removed;
-        m->is.removed = late || by_nobody || history_has(a->history, x);
+        m->is.removed = late || by_nobody || history_has(a->history, x) ||
+                        x->seq <= checkpoint_seq(a->checkpoint, &x->by, x->stream);
         m->is.slot = late ? ledger_removed_by(a->ledger, &x->by) : by_nobody ? by->is.slot : 0;
         ended |= m->is.removed;
     }
@@ -113,6 +115,9 @@ static void intake_accept(struct intake *t)
     for (size_t i = 0; i < t->n; i++) {
         struct err e = {0};
         const struct intake_item *x = &t->v[i];
+        if (x->change ? CHECKPOINT_COVERS(a->checkpoint, x->change)
+                      : x->slot->number <= a->checkpoint->slot)
+            continue; /* a snapshot has overtaken it */
         if (x->change) {
             nodes |= members_note(a->members, x->change);
             if (ID_EQ(&x->change->origin, &a->is.self))

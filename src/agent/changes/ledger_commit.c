@@ -8,6 +8,7 @@
 #include "agent/converge/near.h"
 #include "agent/members.h"
 #include "agent/state.h"
+#include "intent/checkpoint.h"
 #include "intent/words.h"
 
 void agent_ledger_change(struct agent *a, const struct change *c)
@@ -39,7 +40,7 @@ static bool rebuild_change(
     struct change *c = NULL;
     (void)key, (void)key_n;
     x->r = change_decode(value, value_n, &c, NULL);
-    if (x->r == 0)
+    if (x->r == 0 && !CHECKPOINT_COVERS(x->a->checkpoint, c))
         intent_apply_as(x->in, c, ledger_standing(x->a->ledger, c));
     change_free(c);
     return x->r == 0;
@@ -49,9 +50,11 @@ static bool rebuild_change(
  * cannot be read: the next start reads it again. */
 static void intent_rebuild(struct agent *a)
 {
-    struct rebuild x = {.a = a, .in = intent_new()};
+    struct rebuild x = {.a = a};
     struct err e = {0};
-    int r = a->store->ops->each(a->store, STORE_CHANGES, NULL, 0, rebuild_change, &x, &e);
+    int r = history_intent(a, 0, &x.in, &e);
+    if (r == 0)
+        r = a->store->ops->each(a->store, STORE_CHANGES, NULL, 0, rebuild_change, &x, &e);
     if (r < 0 || x.r < 0) {
         agent_log(a, LOG_ERROR,
             "cannot take back what the ledger refused before the next start: %s",

@@ -62,6 +62,11 @@ static void requeue_successors(struct agent *a, const struct change *c)
     map_done(&objects);
 }
 
+void ledger_queue_add(struct agent *a, const change_id *id)
+{
+    VEC_PUSH(&a->queue->waiting, *id);
+}
+
 void ledger_queue_change(struct agent *a, const struct change *c)
 {
     if (ledger_decision(a->ledger, &c->id))

@@ -13,6 +13,8 @@ void ledger_queue_make(struct agent *a);
 void ledger_queue_done(struct agent *a);
 /* A change or slot was applied. `c`: the slot's change, NULL if it is not here. */
 void ledger_queue_change(struct agent *a, const struct change *c);
+/* The same for one that the caller knows to be undecided. */
+void ledger_queue_add(struct agent *a, const change_id *id);
 void ledger_queue_slot(struct agent *a, const struct slot *s, const struct change *c);
 /* About once a second: looks whether other acceptors would be better. */
 void ledger_queue_review(struct agent *a);

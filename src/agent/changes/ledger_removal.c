@@ -7,12 +7,7 @@
 #include "agent/quorum.h"
 #include "agent/seat.h"
 #include "base/mem.h"
-
-static int limit_cmp(const void *x, const void *y)
-{
-    const struct stream_limit *a = x, *b = y;
-    return (a->stream > b->stream) - (a->stream < b->stream);
-}
+#include "intent/checkpoint.h"
 
 /* Whether the other nodes may have another change under this number: the removed one ran twice. */
 static bool is_disputed(const struct agent *a, const struct history_row *row)
@@ -24,27 +19,20 @@ static bool is_disputed(const struct agent *a, const struct history_row *row)
 /* The last change of each stream that is durable here. */
 static void removal_limits(const struct agent *a, struct removal *m)
 {
-    struct map at = MAP_INIT; /* stream → its place in the limits, + 1 */
+    struct checkpoint last = {0};
+    for (size_t i = 0; i < a->checkpoint->heads.n; i++)
+        if (ID_EQ(&a->checkpoint->heads.v[i].at.origin, &m->node))
+            checkpoint_set(&last, &a->checkpoint->heads.v[i]);
     for (size_t i = 0; i < a->history->n; i++) {
         const struct history_row *row = &a->history->v[i];
-        if (!ID_EQ(&row->origin, &m->node) || is_disputed(a, row))
-            continue;
-        uintptr_t place = (uintptr_t)map_get(&at, &row->stream, sizeof(row->stream));
-        if (!place && m->limits_n < SLOT_STREAMS_MAX) {
-            if (m->limits_n == m->limits_cap) {
-                m->limits_cap = m->limits_cap ? 2 * m->limits_cap : 4;
-                m->limits = mem_resize(m->limits, m->limits_cap * sizeof(*m->limits));
-            }
-            m->limits[m->limits_n++] = (struct stream_limit){row->stream, 0};
-            place = m->limits_n;
-            map_set(&at, &row->stream, sizeof(row->stream), (void *)place);
-        }
-        if (place && m->limits[place - 1].seq < row->seq)
-            m->limits[place - 1].seq = row->seq;
+        if (ID_EQ(&row->origin, &m->node) && !is_disputed(a, row) && !CHECKPOINT_COVERS(&last, row))
+            checkpoint_set(&last, &(struct head){.at = {row->origin, row->stream, row->seq}});
     }
-    map_done(&at);
-    if (m->limits_n)
-        qsort(m->limits, m->limits_n, sizeof(*m->limits), limit_cmp);
+    m->limits_n = m->limits_cap = last.heads.n < SLOT_STREAMS_MAX ? last.heads.n : SLOT_STREAMS_MAX;
+    m->limits = m->limits_n ? mem_alloc(m->limits_n * sizeof(*m->limits)) : NULL;
+    for (size_t i = 0; i < m->limits_n; i++)
+        m->limits[i] = (struct stream_limit){last.heads.v[i].at.stream, last.heads.v[i].at.seq};
+    checkpoint_done(&last);
 }
 
 /* Whom the object let in, whatever somebody has written there since. The node object may be gone

@@ -7,6 +7,7 @@
 #include "agent/changes/ledger_queue.h"
 #include "agent/changes/ledger_vote_inner.h"
 #include "agent/peers/protocol.h"
+#include "intent/checkpoint.h"
 
 enum {
     RECALL_MS = 4000,  /* then a restarted acceptor goes on without those that have not answered */
@@ -109,7 +110,8 @@ static bool holds_change(const struct agent *a, const struct slot *s)
             if (t->v[i].change && ID_EQ(&t->v[i].change->id, &s->change))
                 return true;
     return ID_IS_ZERO(&s->change) || history_find(a->history, &s->change) ||
-           gossip_is_barred(a->gossip, &s->at);
+           gossip_is_barred(a->gossip, &s->at) ||
+           (s->at.seq && CHECKPOINT_COVERS(a->checkpoint, &s->at));
 }
 
 /* false: it came early; what it waits for is pulled. */
@@ -166,7 +168,8 @@ static void hear_state(struct agent *a, struct member *from, const struct ballot
         recall_look(a);
     }
     if (m->number == next || (m->number < next && a->voting->lookups++ < LOOKUPS_MAX))
-        from->diverged = !quorum_has_slot(a, m->number - 1, m->prev);
+        from->diverged = m->number > a->checkpoint->slot &&
+                         !quorum_has_slot(a, m->number - 1, m->prev);
     if (m->kind == BALLOT_STATE && from->invited) {
         from->invited = false;
         from->there_until = agent_now(a) + THERE_MS;

@@ -13,6 +13,7 @@
 #include "agent/change_log.h"
 #include "agent/changes/job.h"
 #include "agent/changes/offline_nodes.h"
+#include "agent/compaction.h"
 #include "agent/confirmation.h"
 #include "agent/elsewhere.h"
 #include "agent/peers/call.h"
@@ -164,13 +165,15 @@ static struct value *change_texts(const struct change *sealed)
     return list;
 }
 
-/* What we accepted last. What lies beyond the removal of its node is nowhere to be expected. */
+/* What we accepted last. What lies beyond the removal of its node is nowhere to be expected, and
+ * old changes may be collected there. */
 static struct value *recent_value(const struct agent *a)
 {
     struct value *list = value_list();
     for (size_t i = 0; i < CHECK_RECENT_MAX && i < a->checking->recent_n; i++) {
         const struct history_row *row = history_find(a->history, &a->checking->recent[i]);
-        if (row && row->seq <= ledger_stream_limit(a->ledger, &row->origin, row->stream))
+        if (row && hlc_wall(row->hlc) > agent_wall(a) - DAY_MS &&
+            row->seq <= ledger_stream_limit(a->ledger, &row->origin, row->stream))
             value_add(list, value_text(ID_TEXT(&row->id)));
     }
     return list;

@@ -4,13 +4,15 @@
  * reason?]…], more, vnis: [4096…], lacp}: classes only, no counters and no rates, so that it
  * changes when something happened. Objects in trouble come first; what does not fit is counted in
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
- * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: quorum.h. */
+ * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: quorum.h; `store`: compaction.h.
+ */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/compaction.h"
 #include "agent/converge/health.h"
 #include "agent/converge/lacp_ends.h"
 #include "agent/converge/published_objects.h"
@@ -98,6 +100,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     if (p->more)
         value_set_int(before, "more", p->more);
     value_set_bool(after, "pauses", true); /* it knows what paused_until means */
+    value_set(after, "store", compaction_fact(a));
     value_set_text(after, "version", KAR_VERSION);
     value_set(after, "vnis", agent_vnis_value(a));
     pack_map(ret, before->n + 1 + after->n);

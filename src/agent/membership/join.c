@@ -15,6 +15,7 @@
 
 #include "agent/catch_up.h"
 #include "agent/changes/job.h"
+#include "agent/compaction/round.h"
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
 #include "agent/members.h"
@@ -228,6 +229,7 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
             e ? why("%s", e->what) : NULL,
             fix("make room, make a new token, take this node out with karctl node remove %s",
                 j->name));
+        compaction_clear(a);
         join_fail(a, &failed);
         return;
     }
@@ -272,6 +274,7 @@ static void join_store(struct agent *a, const struct join_admission *adm)
     value_set(v, "members", admission_members(adm, j->name, &us));
     value_to_msgpack(v, &bytes);
     batch_identity(&b, j->identity);
+    compaction_join(a, &adm->change->origin, &b);
     meta_put(&b, META_JOINED, bytes.p, bytes.n);
     meta_put_u64(&b, META_HLC, a->hlc);
     buf_done(&bytes);

@@ -17,6 +17,7 @@
 #include "agent/changes/ledger_queue.h"
 #include "agent/changes/ledger_vote.h"
 #include "agent/changes/preflight.h"
+#include "agent/compaction/round.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
@@ -110,6 +111,7 @@ static void forget_cluster(struct agent *a)
     a->moves++;
     a->checking->recent_n = 0;
     converge_forget(a);
+    compaction_clear(a);
     intent_free(was); /* others are served meanwhile */
 }
 
@@ -220,7 +222,7 @@ bool agent_leave_work(struct agent *a)
         return true;
     }
     a->removed = true;
-    if (a->intakes || agent_ledger_committing(a) || !converge_is_idle(a) ||
+    if (a->intakes || a->compaction->writes || agent_ledger_committing(a) || !converge_is_idle(a) ||
         !agent_hold_is_idle(a)) { /* its commits name what we are about to forget */
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;

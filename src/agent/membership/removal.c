@@ -10,6 +10,7 @@
 #include "agent/changes/commit.h"
 #include "agent/members.h"
 #include "agent/quorum.h"
+#include "agent/snapshot.h"
 #include "agent/state.h"
 
 /* What stands in the store: the slot, or that this node went by itself. Version 0.1 wrote nothing
@@ -118,16 +119,8 @@ void agent_removal_proof(struct agent *a, const node_id *by, const struct buf *s
 static bool slot_of_ledger(struct agent *a, struct slot *ret)
 {
     const struct member *m = members_find(a->members, &a->is.self);
-    uint8_t key[SLOT_KEY_BYTES];
-    struct buf b = BUF_INIT;
-    if (!m || !m->is.removed || !m->is.slot)
-        return false;
-    slot_key(m->is.slot, key);
-    int r = a->store->ops->get(a->store, STORE_SLOTS, key, sizeof(key), &b, NULL);
-    if (r == 0)
-        r = slot_decode(b.p, b.n, ret, NULL);
-    buf_done(&b);
-    return r == 0;
+    return m && m->is.removed && m->is.slot &&
+           stored_slot(a->store, a->checkpoint, m->is.slot, ret, NULL) == 0;
 }
 
 void agent_removal_look(struct agent *a)

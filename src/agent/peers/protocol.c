@@ -6,10 +6,12 @@
 #include <string.h>
 
 #include "agent/change_log.h"
+#include "agent/compaction.h"
 #include "agent/members.h"
 #include "agent/quorum.h"
 #include "agent/seat.h"
 #include "agent/share.h"
+#include "agent/snapshot.h"
 #include "agent/state.h"
 #include "agent/stream.h"
 #include "agent/token_table.h"
@@ -84,9 +86,7 @@ static uint64_t view_slot_last(void *ctx)
 static int view_slot_bytes(void *ctx, uint64_t number, struct buf *ret)
 {
     struct agent *a = ctx;
-    uint8_t key[SLOT_KEY_BYTES];
-    slot_key(number, key);
-    return a->store->ops->get(a->store, STORE_SLOTS, key, sizeof(key), ret, NULL);
+    return stored_slot_bytes(a->store, a->checkpoint, number, ret, NULL);
 }
 
 static bool view_token_secret(void *ctx, const uint8_t id[8], uint8_t ret_secret[32])
@@ -100,9 +100,17 @@ static int admission_bytes(struct agent *a, const struct entry *made, struct buf
 {
     for (size_t i = 0; i < a->history->n; i++) {
         const struct history_row *row = &a->history->v[i];
-        if (row->hlc == made->created && ID_EQ(&row->origin, &made->created_by) &&
-            history_row_concerns(row, &made->id))
+        struct change *c;
+        if (row->hlc != made->created || !ID_EQ(&row->origin, &made->created_by) ||
+            !history_row_concerns(row, &made->id))
+            continue;
+        if (!row->remnant)
             return view_change_bytes(a, &row->origin, row->stream, row->seq, ret);
+        if (history_load(a, row, &c, NULL) < 0)
+            return -ERR_STORE_IO;
+        change_encode(c, ret);
+        change_free(c);
+        return 0;
     }
     return -ERR_NOT_FOUND;
 }
@@ -124,7 +132,10 @@ static int view_admission(void *ctx, unsigned n, struct buf *ret)
 
 static int view_slot_judge(void *ctx, const struct slot *s)
 {
-    return quorum_judge(ctx, s);
+    const struct agent *a = ctx;
+    if (a->compaction->behind && a->compaction->state == COMPACTION_INSTALLING)
+        return -ERR_BUSY; /* it has to follow the snapshot's ledger, not this one */
+    return quorum_judge(a, s);
 }
 
 static uint64_t view_term_of(void *ctx, uint64_t number)
@@ -159,6 +170,7 @@ static struct gossip_view view_of(struct agent *a)
         .slot_judge = view_slot_judge,
         .term_of = view_term_of,
         .mark = view_mark,
+        .checkpoint = a->checkpoint,
     };
 }
 

@@ -7,6 +7,7 @@
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
 #include "agent/changes/mtu.h"
+#include "agent/compaction.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
 #include "agent/converge/management.h"
@@ -305,6 +306,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     same_switches_checks(a, &l);
     agent_clock_checks(a, &l);
     check_store(a, &l);
+    compaction_checks(a, &l);
     check_members(a, &l);
     if (a->opt.network && a->opt.network->doctor)
         a->opt.network->doctor(a->opt.network->ctx, &l);

@@ -49,6 +49,8 @@ int agent_history_list(
     history_order(a->history);
     for (size_t i = a->history->n; i-- > 0 && list->n < ask->limit;) {
         struct change *c;
+        if (a->history->v[i].remnant)
+            continue;
         int r = history_load(a, &a->history->v[i], &c, e);
         if (r < 0) {
             value_free(list);

@@ -4,6 +4,7 @@
 #include "agent/catch_up.h"
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
+#include "agent/compaction.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
@@ -220,6 +221,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "catching_up", catch_up_value(a));
     value_set(v, "removed_says", denied_by(a));
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
+    value_set(v, "compaction", compaction_value(a));
     bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;
     for (size_t i = 0; i < nodes->n; i++)
         cloned |= value_get_bool(nodes->v[i], "cloned", false);

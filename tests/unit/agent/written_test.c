@@ -1,10 +1,12 @@
 /* written_test.c: what an older kard wrote (written*.txt) is read as it was meant, and written
  * again to the same byte: signatures and hashes are over these bytes, and nodes of both versions
  * run side by side. */
+#include "agent/change_log.h"
 #include "agent/quorum.h"
 #include "base/crypto.h"
 #include "gossip/outbox.h"
 #include "gossip/rumor.h"
+#include "intent/checkpoint.h"
 #include "test_agent.h"
 
 enum { WRITTEN_MAX = 100 };
@@ -30,17 +32,17 @@ static uint8_t *bytes_of(const char *hex, size_t *ret_n)
 static int read_file(const char *name)
 {
     const char *here = __FILE__, *slash = strrchr(here, '/');
-    char path[512], line[8192], kind[8], key[1024], value[8192];
+    char path[512], line[32768], kind[8], key[1024], value[32768];
     snprintf(path, sizeof(path), "%.*s/%s", (int)(slash - here), here, name);
     FILE *f = fopen(path, "r");
     while (f && fgets(line, sizeof(line), f) && all_n < WRITTEN_MAX) {
         struct written *w = &all[all_n];
         if (*line == '#')
             continue;
-        if (sscanf(line, "record %u %1023s %8191s", &w->table_or_type, key, value) == 3) {
+        if (sscanf(line, "record %u %1023s %32767s", &w->table_or_type, key, value) == 3) {
             w->record = true;
             w->key = bytes_of(key, &w->key_n);
-        } else if (sscanf(line, "%7s %u %8191s", kind, &w->table_or_type, value) != 3) {
+        } else if (sscanf(line, "%7s %u %32767s", kind, &w->table_or_type, value) != 3) {
             return -1;
         }
         w->p = bytes_of(value, &w->n);
@@ -59,6 +61,12 @@ static int read_written_2(void **state)
 {
     (void)state;
     return read_file("written2.txt");
+}
+
+static int read_written_3(void **state)
+{
+    (void)state;
+    return read_file("written3.txt");
 }
 
 static int free_written(void **state)
@@ -266,6 +274,27 @@ static void a_store_of_format_2_opens_and_verifies(void **state)
     test_agent_close(&t);
 }
 
+static void a_store_of_format_3_opens(void **state)
+{
+    (void)state;
+    struct test_agent t;
+    struct buf b = BUF_INIT;
+    open_written(&t);
+    const struct agent *a = t.agent;
+    expect_names(&t, "node", "n1 n2 n3");
+    expect_names(&t, "switch", "before after");
+    assert_non_null(ledger_holder(a->ledger, CLAIM_VNI, "5000"));
+    assert_null(ledger_holder(a->ledger, CLAIM_NAME, "tmp"));
+    assert_int_equal(ledger_term(a->ledger)->acceptors.n, 3);
+    assert_int_equal(ledger_last(a->ledger), a->checkpoint->slot + 1);
+    assert_int_equal(history_count(a->history), a->history->collected + 1);
+    assert_true(a->members->n == 4 && members_count(a->members) == 3);
+    assert_true(checkpoint_has_receipt(a->checkpoint, &a->is.key));
+    checkpoint_encode(a->checkpoint, &b);
+    expect_same(record_of("checkpoint"), 0, &b);
+    test_agent_close(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -273,6 +302,8 @@ int main(void)
         cmocka_unit_test(its_store_opens_whole),
     };
     const struct CMUnitTest second[] = {cmocka_unit_test(a_store_of_format_2_opens_and_verifies)};
+    const struct CMUnitTest third[] = {cmocka_unit_test(a_store_of_format_3_opens)};
     return cmocka_run_group_tests(tests, read_written, free_written) +
-           cmocka_run_group_tests(second, read_written_2, free_written);
+           cmocka_run_group_tests(second, read_written_2, free_written) +
+           cmocka_run_group_tests(third, read_written_3, free_written);
 }

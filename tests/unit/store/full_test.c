@@ -484,6 +484,38 @@ static void test_written_after_all(void **state)
     run_child(child_written_after_all);
 }
 
+/* Each write and sync of the copy fails in turn, until one run gets through. */
+static void child_shrink_faults(void)
+{
+    struct store *s = must_open();
+    struct store_batch b = {0};
+    struct store_stats st = {.bytes = UINT64_MAX};
+    char path[512];
+    uint32_t n = 0, large = UINT32_MAX;
+    MUST(put_block(s, large, 1 << 20, NULL) == 0);
+    store_delete(&b, STORE_CHANGES, &large, sizeof(large));
+    MUST(store_commit_wait(s, &b, NULL) == 0);
+    for (; st.bytes > 1 << 20; s->ops->stats(s, &st)) {
+        b.shrinks = true;
+        fault_arm((int)n / 2, 1, n % 2 ? ENOSPC : EIO, false);
+        store_commit_wait(s, &b, NULL);
+        atomic_store(&fault.armed, false);
+        MUST(put_block(s, n++, 100, NULL) == 0 && n < 100);
+        MUST(access(test_dir_file(&dir, "kard.mdb.new", path), F_OK) < 0);
+        s->ops->close(s);
+        s = must_open();
+        MUST(count_blocks(s) == n);
+    }
+    MUST(n > 10);
+    s->ops->close(s);
+}
+
+static void test_shrink_faults(void **state)
+{
+    (void)state;
+    run_child(child_shrink_faults);
+}
+
 static void test_faults(void **state)
 {
     (void)state;
@@ -550,6 +582,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_no_room_to_open, setup, teardown),
         cmocka_unit_test_setup_teardown(test_no_address_space, setup, teardown),
         cmocka_unit_test_setup_teardown(test_faults, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_shrink_faults, setup, teardown),
         cmocka_unit_test_setup_teardown(test_written_after_all, setup, teardown),
         cmocka_unit_test_setup_teardown(test_outage, setup, teardown),
         cmocka_unit_test_setup_teardown(test_group_commit, setup, teardown),

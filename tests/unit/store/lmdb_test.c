@@ -333,6 +333,56 @@ static uint8_t *find_header(uint8_t *file, size_t n)
     return last;
 }
 
+/* At first a directory stands in the copy's way. */
+static void test_file_shrinks(void **state)
+{
+    (void)state;
+    enum { RECORDS = 300, BYTES = 40000 }; /* what stays takes two transactions to copy */
+    static const uint8_t value[BYTES];
+    struct store *s = open_store();
+    struct store_batch b = {0};
+    struct buf before = BUF_INIT, after = BUF_INIT;
+    char path[512], copy[512];
+    struct stat st;
+    store_put(&b, STORE_META, STORE_FORMAT_KEY, strlen(STORE_FORMAT_KEY), &(uint8_t){3}, 1);
+    for (uint32_t i = 0; i < RECORDS; i++)
+        store_put(&b, STORE_CHANGES, &i, sizeof(i), value, BYTES);
+    assert_int_equal(commit(s, &b, NULL), 0);
+    for (uint32_t i = 0; i < RECORDS; i += 2)
+        store_delete(&b, STORE_CHANGES, &i, sizeof(i));
+    assert_int_equal(mkdir(test_dir_file(&dir, "kard.mdb.new", copy), 0700), 0);
+    for (int can = 0; can <= 1; can++) {
+        b.shrinks = true;
+        assert_int_equal(commit(s, &b, NULL), 0);
+        assert_int_equal(stat(test_dir_file(&dir, "kard.mdb", path), &st), 0);
+        assert_int_equal(st.st_size < RECORDS * BYTES * 6 / 10, can);
+        assert_int_equal(words_dump(s, can ? &after : &before, NULL), 0);
+        rmdir(copy);
+    }
+    assert_int_equal(st.st_mode & 07777, 0600);
+    assert_true(before.n == after.n && memcmp(before.p, after.p, after.n) == 0);
+    words_put(&b, STORE_META, "later", "value");
+    assert_int_equal(commit(s, &b, NULL), 0);
+    s->ops->close(s);
+    s = open_store();
+    assert_holds(s, "later", "value");
+    s->ops->close(s);
+    buf_done(&before);
+    buf_done(&after);
+}
+
+/* A slot that names acceptors puts format 2, also into a store that has a checkpoint. */
+static void test_format_is_not_lowered(void **state)
+{
+    (void)state;
+    struct tally t = {.upgrades = 2};
+    struct store_batch b = {0};
+    store_put(&b, STORE_META, STORE_FORMAT_KEY, strlen(STORE_FORMAT_KEY), &(uint8_t){2}, 1);
+    tally_format(&t, &b.v[0]);
+    assert_int_equal(t.upgrades, 2);
+    store_batch_done(&b);
+}
+
 static void test_format_is_raised_by_a_commit(void **state)
 {
     (void)state;
@@ -363,10 +413,10 @@ static void test_newer_and_foreign(void **state)
     uint8_t value[HEADER_BYTES];
     uint8_t *header = find_header(file, n);
     memcpy(value, header + CHECKSUM_BYTES, HEADER_BYTES);
-    value[11] = 3; /* as a later kard would write it */
+    value[11] = 4; /* as a later kard would write it */
     record_fill(header, &record_header_key, 1, value, HEADER_BYTES);
     file_write("kard.mdb", file, n);
-    assert_refused(ERR_STORE_FORMAT, "format 3");
+    assert_refused(ERR_STORE_FORMAT, "format 4");
 
     memcpy(file, intact, n);
     memcpy(find_header(file, n) + CHECKSUM_BYTES, "otherapp", 8);
@@ -594,6 +644,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_denied, setup, teardown),
         cmocka_unit_test_setup_teardown(test_files_that_are_no_store, setup, teardown),
         cmocka_unit_test_setup_teardown(test_format_is_raised_by_a_commit, setup, teardown),
+        cmocka_unit_test(test_format_is_not_lowered),
+        cmocka_unit_test_setup_teardown(test_file_shrinks, setup, teardown),
         cmocka_unit_test_setup_teardown(test_newer_and_foreign, setup, teardown),
         cmocka_unit_test_setup_teardown(test_half_made_file, setup, teardown),
         cmocka_unit_test_setup_teardown(test_map_grows_up_to_the_limit, setup, teardown),

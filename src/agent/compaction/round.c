@@ -1,0 +1,457 @@
+/* round.c: when compaction takes its next step. agent/compaction.h draws the states. */
+#include <stdlib.h>
+
+#include "agent/change_log.h"
+#include "agent/changes/job.h"
+#include "agent/changes/ledger_vote.h"
+#include "agent/compaction/inner.h"
+#include "agent/converge/published_state.h"
+#include "base/mem.h"
+#include "base/point.h"
+
+enum {
+    OPS_MIN = 1000, /* about half a MiB */
+    REST_MS = 600000,
+    READY_RESTS = 3, /* outlasts the rest of a member that has just built another */
+    LOOK_MS = 1000,
+    HEARD_MS = 20, /* facts that come together are looked at together */
+    ASK_AGAIN_MS = 250,
+    ASK_DOUBLINGS = 5,
+    SOURCE_MS = 60000, /* then the next member goes on, so that a slow one holds nobody */
+    STORE_AGAIN_MS = 5000,
+};
+
+/* --- life --- */
+
+void compaction_clear(struct agent *a)
+{
+    struct compaction *x = a->compaction;
+    struct build *build = x->build;
+    map_done(&x->stored);
+    checkpoint_done(&x->next);
+    checkpoint_done(a->checkpoint);
+    *x = (struct compaction){.ops_min = x->ops_min, .rest_ms = x->rest_ms, .look_at = TIME_NEVER};
+    build_free(build);
+}
+
+void compaction_make(struct agent *a)
+{
+    a->checkpoint = MEM_NEW(struct checkpoint);
+    a->compaction = MEM_NEW(struct compaction);
+    *a->compaction = (struct compaction){
+        .ops_min = OPS_MIN, .rest_ms = REST_MS, .look_at = TIME_NEVER};
+}
+
+void compaction_free(struct agent *a)
+{
+    compaction_clear(a);
+    free(a->compaction);
+    free(a->checkpoint);
+}
+
+/* Without the record `ret` is empty. */
+static int meta_read(struct agent *a, const char *key, struct buf *ret, struct err *e)
+{
+    buf_clear(ret);
+    int r = a->store->ops->get(a->store, STORE_META, key, strlen(key), ret, e);
+    return r == -ERR_NOT_FOUND ? 0 : r;
+}
+
+int compaction_load(struct agent *a, struct err *e)
+{
+    struct compaction *x = a->compaction;
+    struct buf b = BUF_INIT;
+    int r = meta_read(a, META_CHECKPOINT, &b, e);
+    if (b.n && checkpoint_decode(b.p, b.n, a->checkpoint) < 0)
+        r = err_set(e, ERR_STORE_CORRUPT, what("the checkpoint in the store cannot be read"), NULL,
+            fix("restore the store from a backup"));
+    a->history->collected = checkpoint_changes(a->checkpoint);
+    r = r < 0 ? r : meta_read(a, META_SWEEP, &b, e);
+    if (b.n)
+        x->state = COMPACTION_SWEEPING;
+    r = r < 0 ? r : meta_read(a, META_SPONSOR, &b, e);
+    x->newcomer = b.n == ID_BYTES;
+    if (x->newcomer)
+        memcpy(x->sponsor.b, b.p, ID_BYTES);
+    if (x->newcomer || x->state == COMPACTION_SWEEPING)
+        x->look_at = agent_now(a);
+    buf_done(&b);
+    return r;
+}
+
+void compaction_join(struct agent *a, const node_id *sponsor, struct store_batch *b)
+{
+    meta_put(b, META_SPONSOR, sponsor->b, ID_BYTES);
+    a->compaction->newcomer = true;
+    a->compaction->sponsor = *sponsor;
+    a->compaction->look_at = agent_now(a);
+}
+
+/* --- from state to state --- */
+
+static void on_written(void *ctx, int result, const struct err *e)
+{
+    struct compaction *x = ctx;
+    x->writes--;
+    if (result < 0) {
+        x->write_failed = true;
+        x->problem = *e;
+    }
+    POINT(x->state == COMPACTION_INSTALLING ? "compaction-decided" : "compaction-written");
+}
+
+void round_commit(struct agent *a, struct store_batch *b)
+{
+    a->compaction->writes++;
+    a->store->ops->commit(a->store, b, on_written, a->compaction);
+}
+
+static void enter(struct agent *a, enum compaction_state state)
+{
+    struct compaction *x = a->compaction;
+    struct build *build = x->build;
+    if (x->state >= COMPACTION_READY || state >= COMPACTION_READY)
+        agent_fact_again(a);
+    if (state != COMPACTION_IDLE && state != COMPACTION_ASKING)
+        x->problem.code = ERR_OK;
+    x->state = state;
+    x->attempt++;
+    x->cursor = x->asked = 0;
+    x->look_at = agent_now(a);
+    x->until = x->look_at + (state == COMPACTION_READY ? READY_RESTS * x->rest_ms : SOURCE_MS);
+    x->build = NULL;
+    map_done(&x->stored);
+    build_free(build);
+}
+
+void round_give_up(struct agent *a, const struct err *e)
+{
+    struct compaction *x = a->compaction;
+    if (e && strcmp(e->what, x->problem.what) != 0)
+        agent_log(a, LOG_NOTE, "%s: %s", e->what, e->why);
+    if (e)
+        x->problem = *e;
+    x->ask_at = agent_now(a) +
+                (ASK_AGAIN_MS << (x->failures < ASK_DOUBLINGS ? x->failures : ASK_DOUBLINGS));
+    x->failures++;
+    checkpoint_done(&x->next);
+    enter(a, COMPACTION_IDLE);
+}
+
+/* BUILDING or FETCHING. Pieces of abandoned attempts go first, so that they never add up. */
+static void begin(struct agent *a, enum compaction_state state)
+{
+    struct compaction *x = a->compaction;
+    struct err e;
+    if (!x->behind)
+        x->build_at = agent_now(a) + x->rest_ms;
+    x->fetched = 0;
+    x->bytes = x->next.bytes;
+    enter(a, state);
+    if (sweep_pieces(a, &e) < 0)
+        round_give_up(a, &e);
+}
+
+static bool may_build(const struct agent *a)
+{
+    const struct member *self = members_find(a->members, &a->is.self);
+    return self && !self->cloned && !a->join.told && a->compaction->build_at <= agent_now(a) &&
+           !compaction_waits(a, NULL);
+}
+
+void round_offered(struct agent *a)
+{
+    struct compaction *x = a->compaction;
+    bool agreed = x->installed_there && checkpoint_has_receipt(&x->next, &a->is.key), lacks = false;
+    struct err e;
+    int r = cut_fits(a, &x->next, &lacks, &e);
+    if (r == 0 && lacks && x->installed_there && !agreed)
+        r = trust_snapshot(a, &x->next, &e);
+    if (r == 0 && !lacks && !agreed && !cut_is_old(a, &x->next))
+        r = err_set(&e, ERR_CLOCK, what("old history is not collected yet"),
+            why("%s would collect changes that are younger than history_days by this node's clock",
+                members_name(a->members, &x->source)),
+            fix("set the clocks: timedatectl"));
+    x->behind = r == 0 && lacks && x->installed_there;
+    if (r < 0)
+        round_give_up(a, &e);
+    else if (!x->behind && (lacks || !may_build(a)))
+        round_give_up(a, NULL);
+    else
+        begin(a, x->behind || agreed ? COMPACTION_FETCHING : COMPACTION_BUILDING);
+}
+
+/* --- IDLE --- */
+
+/* NULL: this node. */
+static const struct member *proposer(const struct agent *a)
+{
+    const struct member *low = NULL;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        if (compaction_concerns(a, m) && ID_CMP(&m->is.id, low ? &low->is.id : &a->is.self) < 0)
+            low = m;
+    }
+    return low;
+}
+
+/* The proposer, if it is ready for a checkpoint that is new here. */
+static const struct member *proposing(const struct agent *a)
+{
+    const struct member *m = proposer(a);
+    snapshot_hash ready = m ? compaction_word_of(m).ready : (snapshot_hash){0};
+    bool known = ID_EQ(&ready, &a->checkpoint->hash) || ID_EQ(&ready, &a->compaction->next.hash);
+    return ID_IS_ZERO(&ready) || known ? NULL : m;
+}
+
+/* The next member in turn that has collected more than this node; a reached one, if there is one.
+ */
+static const struct member *next_ahead(struct agent *a)
+{
+    uint64_t collected = checkpoint_changes(a->checkpoint);
+    const struct member *found = NULL;
+    for (size_t i = 0; i < a->members->n && !member_is_reached(found); i++) {
+        const struct member *m = a->members->v[a->compaction->turn++ % a->members->n];
+        if (!m->is.removed && compaction_word_of(m).collected > collected)
+            found = m;
+    }
+    return found;
+}
+
+void compaction_heard(struct agent *a, const node_id *member)
+{
+    const struct member *m = members_find(a->members, member);
+    struct compaction_word w = m ? compaction_word_of(m) : (struct compaction_word){0};
+    time_ms soon = agent_now(a) + HEARD_MS;
+    if ((!ID_IS_ZERO(&w.ready) || w.collected > a->history->collected) &&
+        a->compaction->state <= COMPACTION_READY && soon < a->compaction->look_at)
+        a->compaction->look_at = soon;
+}
+
+void compaction_hears(struct agent *a, const struct agent_event *ev)
+{
+    int64_t days = cut_history_days(a);
+    (void)ev;
+    if (days != a->compaction->history_days)
+        a->compaction->survey_at = 0;
+    a->compaction->history_days = days;
+}
+
+static void settle(struct agent *a)
+{
+    struct store_batch b = {0};
+    a->compaction->newcomer = false;
+    store_delete(&b, STORE_META, META_SPONSOR, strlen(META_SPONSOR));
+    round_commit(a, &b);
+    agent_fact_again(a);
+}
+
+static time_ms survey_at(const struct agent *a)
+{
+    return a->history->ops >= a->compaction->ops_min ? a->compaction->survey_at : TIME_NEVER;
+}
+
+static void survey(struct agent *a, bool proposes)
+{
+    struct compaction *x = a->compaction;
+    x->survey_at = agent_now(a) + x->rest_ms;
+    x->due = cut_plan(a, &x->next);
+    if (!x->due || !proposes) {
+        checkpoint_done(&x->next);
+        return;
+    }
+    x->source = a->is.self;
+    x->installed_there = x->behind = false;
+    begin(a, COMPACTION_BUILDING);
+}
+
+static void idle(struct agent *a)
+{
+    struct compaction *x = a->compaction;
+    if (survey_at(a) <= agent_now(a))
+        survey(a, false);
+    if (x->newcomer && trust_is_level(a))
+        settle(a);
+    x->look_at = x->ask_at;
+    if (x->ask_at > agent_now(a))
+        return;
+    const struct member *m = proposing(a), *ahead = m && x->failures % 2 ? NULL : next_ahead(a);
+    m = ahead ? ahead : m;
+    x->look_at = m || x->due || x->newcomer ? agent_now(a) + LOOK_MS : TIME_NEVER;
+    x->behind &= m != NULL;
+    if (!m && !x->due)
+        x->problem.code = ERR_OK;
+    if (x->due && !proposer(a) && (!m || x->failures % 2) && may_build(a)) {
+        survey(a, true);
+    } else if (m) {
+        x->source = m->is.id;
+        x->installed_there = ahead != NULL;
+        x->wanted = ahead ? compaction_word_of(m).installed : compaction_word_of(m).ready;
+        enter(a, COMPACTION_ASKING);
+        fetch_offer(a);
+    }
+}
+
+/* --- the other states --- */
+
+static void prepared(struct agent *a, int r, struct err *e)
+{
+    struct compaction *x = a->compaction;
+    if (r == 0 && !ID_EQ(&x->source, &a->is.self) && !ID_EQ(&x->next.hash, &x->wanted))
+        r = err_set(e, ERR_CHAIN, what("old history is not collected"),
+            why("%s has computed another snapshot of it than this node",
+                members_name(a->members, &x->source)),
+            fix("if that lasts, compare karctl export on both; nothing was deleted here"));
+    if (r < 0)
+        round_give_up(a, e);
+    else if (r == 0)
+        enter(a, COMPACTION_READY);
+}
+
+static bool is_quiet(const struct agent *a)
+{
+    return !a->intakes && !jobs_committing(a) && !agent_ledger_committing(a);
+}
+
+static void receipts_gather(struct agent *a, struct checkpoint *k)
+{
+    struct compaction_word w;
+    buf_clear(&k->receipts);
+    checkpoint_receipt(k, &a->is.key, w.receipt);
+    buf_add(&k->receipts, w.receipt, RECEIPT_BYTES);
+    for (size_t i = 0; i < a->members->n; i++) {
+        w = compaction_word_of(a->members->v[i]);
+        if (compaction_concerns(a, a->members->v[i]))
+            buf_add(&k->receipts, w.receipt, RECEIPT_BYTES);
+    }
+}
+
+/* This one commit gives the old history up. */
+static void decide(struct agent *a)
+{
+    struct store_batch b = {0};
+    struct buf bytes = BUF_INIT;
+    checkpoint_encode(&a->compaction->next, &bytes);
+    meta_put(&b, META_CHECKPOINT, bytes.p, bytes.n);
+    meta_put(&b, META_SWEEP, &(uint8_t){1}, 1);
+    meta_put(&b, STORE_FORMAT_KEY, &(uint8_t){CHECKPOINT_FORMAT}, 1);
+    buf_done(&bytes);
+    enter(a, COMPACTION_INSTALLING);
+    round_commit(a, &b);
+}
+
+static void ready(struct agent *a)
+{
+    struct compaction *x = a->compaction;
+    struct err e;
+    bool lacks;
+    x->look_at = agent_now(a) + LOOK_MS;
+    if (x->behind) { /* records have come in since it was offered */
+        if (cut_fits(a, &x->next, &lacks, &e) < 0)
+            round_give_up(a, &e);
+        else
+            decide(a);
+    } else if (!compaction_waits(a, &e)) {
+        receipts_gather(a, &x->next);
+        decide(a);
+    } else if (x->until <= agent_now(a) || proposing(a)) {
+        round_give_up(a, &e);
+    }
+}
+
+/* After the decision there is no way back: what failed is tried again. */
+static void finish_later(struct agent *a)
+{
+    a->compaction->cursor = 0;
+    a->compaction->look_at = agent_now(a) + STORE_AGAIN_MS;
+}
+
+static void installing(struct agent *a)
+{
+    struct compaction *x = a->compaction;
+    bool behind = x->behind;
+    if (install(a, &x->problem) < 0) {
+        finish_later(a);
+        return;
+    }
+    agent_log(a, LOG_INFO, "%s a snapshot of %u KiB in place of %llu old changes",
+        behind ? "received" : "keeps", a->checkpoint->bytes >> 10,
+        (unsigned long long)a->history->collected);
+    x->due = false;
+    x->failures = 0;
+    x->survey_at = x->build_at = x->ask_at = 0;
+    enter(a, COMPACTION_SWEEPING);
+}
+
+static void sweeping(struct agent *a)
+{
+    int r = sweep_step(a, &a->compaction->problem);
+    if (r < 0)
+        finish_later(a);
+    else if (r == 0)
+        enter(a, COMPACTION_IDLE);
+}
+
+static void write_failed(struct agent *a)
+{
+    struct compaction *x = a->compaction;
+    x->write_failed = false;
+    if (x->state == COMPACTION_SWEEPING) {
+        finish_later(a);
+    } else if (x->state == COMPACTION_INSTALLING) {
+        /* A commit reported as failed may be on the disk after all: its pieces have to stay. */
+        x->undecided = true;
+        finish_later(a);
+    } else {
+        round_give_up(a, NULL);
+    }
+}
+
+static bool is_active(const struct agent *a)
+{
+    return a->founded && !a->removed && !a->stopping;
+}
+
+time_ms compaction_deadline(const struct agent *a)
+{
+    const struct compaction *x = a->compaction;
+    bool needs_quiet = x->state == COMPACTION_INSTALLING ||
+                       (x->state == COMPACTION_READY && x->behind);
+    if (!is_active(a) || x->writes || (needs_quiet && !is_quiet(a)))
+        return TIME_NEVER;
+    if (x->write_failed)
+        return agent_now(a);
+    if (x->state == COMPACTION_ASKING || x->state == COMPACTION_FETCHING)
+        return x->until;
+    return x->state == COMPACTION_IDLE && survey_at(a) < x->look_at ? survey_at(a) : x->look_at;
+}
+
+bool compaction_work(struct agent *a)
+{
+    struct compaction *x = a->compaction;
+    struct err e;
+    if (x->state == COMPACTION_FETCHING && is_active(a) && !x->write_failed &&
+        x->until > agent_now(a))
+        prepared(a, fetch_step(a, &e), &e);
+    if (compaction_deadline(a) > agent_now(a))
+        return false;
+    if (x->write_failed) {
+        write_failed(a);
+    } else if (x->undecided) {
+        x->undecided = false;
+        decide(a);
+    } else if (x->state == COMPACTION_IDLE) {
+        idle(a);
+    } else if (x->state == COMPACTION_BUILDING) {
+        prepared(a, build_step(a, &e), &e);
+    } else if (x->state == COMPACTION_READY) {
+        ready(a);
+    } else if (x->state == COMPACTION_INSTALLING) {
+        installing(a);
+    } else if (x->state == COMPACTION_SWEEPING) {
+        sweeping(a);
+    } else { /* the source has had its time */
+        round_give_up(a, NULL);
+    }
+    return true;
+}

@@ -1,0 +1,67 @@
+/* trust.c: whom a newcomer believes, and until when (docs/security.md, "Snapshots"). */
+#include "agent/compaction/inner.h"
+#include "agent/seat.h"
+
+enum { MEET_MS = 10000 }; /* after a start, until the living members have been heard */
+
+/* Its sponsor has installed it, or most of the established members that it reaches. */
+static bool is_vouched_for(const struct agent *a, const struct checkpoint *k)
+{
+    size_t reached = 0, vouch = 0;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        if (!compaction_concerns(a, m) || !member_is_reached(m))
+            continue;
+        struct compaction_word w = compaction_word_of(m);
+        bool has = ID_EQ(&w.installed, &k->hash);
+        if (has && a->compaction->newcomer && ID_EQ(&m->is.id, &a->compaction->sponsor))
+            return true;
+        reached += has || !w.newcomer;
+        vouch += has;
+    }
+    return 2 * vouch > reached && agent_now(a) - a->seat->began >= MEET_MS;
+}
+
+int trust_snapshot(const struct agent *a, const struct checkpoint *k, struct err *e)
+{
+    const struct member *self = members_find(a->members, &a->is.self);
+    const char *source = members_name(a->members, &a->compaction->source);
+    /* Whoever collects a node's admission knows that node, and needs its receipt. */
+    for (size_t i = 0; self && i < self->let_in.n; i++)
+        if (self->let_in.v[i].seq <=
+            checkpoint_seq(k, &self->let_in.v[i].by, self->let_in.v[i].stream))
+            return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken", source),
+                why("it needs the consent of this node, and does not have it"),
+                fix("if the other nodes say the same: karctl node remove %s", source));
+    if (!a->compaction->newcomer && !a->join.told && !a->opt.restored)
+        return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken", source),
+            why("this node never agreed to it"),
+            fix("if this node stays out of sync with the others, start it once with kard "
+                "--restored; else: karctl node remove %s",
+                source));
+    if (is_vouched_for(a, k))
+        return 0;
+    return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken yet", source),
+        why("neither the node that let this one in nor most of the others have it"),
+        fix("karctl node list shows who is reached"));
+}
+
+/* A member that agreed to a checkpoint without knowing us had all that it collects. So have we,
+ * once we are in sync with it. The others are heard too, since it may run on an old backup. */
+bool trust_is_level(const struct agent *a)
+{
+    uint64_t collected = checkpoint_changes(a->checkpoint);
+    size_t ahead = 0, level = 0;
+    bool in_sync = false;
+    for (size_t i = 0; a->gossip && i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        struct compaction_word w = compaction_word_of(m);
+        if (!compaction_concerns(a, m) || (w.newcomer && w.collected <= collected))
+            continue;
+        bool is_level = m->fact && w.collected <= collected;
+        level += is_level;
+        ahead += !is_level;
+        in_sync |= is_level && gossip_in_sync(a->gossip, &m->is.id);
+    }
+    return !a->join.told && in_sync && level > ahead;
+}
