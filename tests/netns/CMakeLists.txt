@@ -63,6 +63,10 @@ target_include_directories(http_crowd PRIVATE ../../bench)
 target_link_libraries(http_crowd PRIVATE base)
 kar_pkg(http_crowd gnutls)
 
+# The past of compaction_test.sh.
+add_executable(netns_old_history ../../bench/old_history.c)
+target_link_libraries(netns_old_history PRIVATE agent store_lmdb)
+
 # The random model test of tests/sim on this kernel.
 add_executable(netns_model_nl model_nl.c link_bytes.c kernel_lab.c)
 target_link_libraries(netns_model_nl PRIVATE model netcfg_nl)

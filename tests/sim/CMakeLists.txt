@@ -25,7 +25,7 @@ set_tests_properties(sim_model_test sim_model_routes sim_model_broken PROPERTIES
 # Whole agents on a simulated network (cluster.h). Some functions are wrapped by the linker: those
 # that the broken variants break or the checks watch, and, for thousands of lives, what keys cost.
 add_library(cluster OBJECT cluster_net.c cluster_node.c cluster_life.c cluster_backup.c cluster_check.c
-    cluster_slots.c cluster_broken.c export_check.c)
+    cluster_slots.c cluster_archive.c cluster_broken.c export_check.c)
 target_link_libraries(cluster PUBLIC agent)
 set(cluster_wrapped member_refute intent_apply_as replay_take session_open ledger_apply
     hold_pair agent_stream_look agent_stream_forked published_compose)
@@ -67,6 +67,24 @@ add_test(NAME sim_cluster_liar_broken COMMAND cluster_liar --broken)
 add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes ${cluster_nodes})
 set_tests_properties(sim_cluster sim_cluster_backups sim_cluster_broken sim_cluster_figures
     sim_cluster_liar sim_cluster_liar_broken PROPERTIES LABELS sim TIMEOUT 900)
+
+# Old history is collected (compaction.h): in random lives, and in scenarios.
+cluster_program(compaction_run
+    SOURCES cluster_crypto.c ledger_world.c compaction_scenarios.c compaction_run.c
+    WRAP ${cluster_cheap} compaction_fact compaction_waits cut_is_old keep_suffices remnant_encode
+    ledger_dump past_digest trust_snapshot piece_is)
+if(KAR_SANITIZE)
+    set(compacting_lives 6)
+else()
+    set(compacting_lives 100)
+    add_test(NAME sim_compaction_broken COMMAND compaction_run broken)
+    set_tests_properties(sim_compaction_broken PROPERTIES LABELS sim TIMEOUT 900)
+endif()
+add_test(NAME sim_compaction COMMAND cluster_run --compacts --runs ${compacting_lives})
+add_test(NAME sim_compaction_backups COMMAND cluster_run --compacts --backups --runs ${compacting_lives})
+add_test(NAME sim_compaction_scenarios COMMAND compaction_run scenarios 1)
+set_tests_properties(sim_compaction sim_compaction_backups sim_compaction_scenarios
+    PROPERTIES LABELS sim TIMEOUT 900)
 
 # Acceptors that die, leave, are restored or lost (ledger.h).
 cluster_program(ledger_run SOURCES cluster_crypto.c ledger_world.c ledger_scenarios.c ledger_run.c

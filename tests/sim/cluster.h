@@ -7,6 +7,7 @@
  *   cluster_backup stores that are copied and put back
  *   cluster_check  what must hold once everybody is at rest
  *   cluster_slots  what must hold whenever a slot is applied
+ *   cluster_archive all history that ever was, to compare compacted nodes with
  *   cluster_steps  a random life of a cluster, in steps that can be left out
  *   cluster_story  the same told line by line, for golden traces
  *   cluster_broken ways to break the product that the checks must notice */
@@ -64,6 +65,7 @@ struct cnode {
     unsigned fuse;         /* it dies before so many more packets and commits; 0: it does not */
     bool blown;            /* it has: nothing leaves it any more, until cnode_crash */
     uint64_t starts;
+    bool restored; /* its store was put back once */
 };
 
 /* One question of an operator. */
@@ -93,6 +95,7 @@ struct cluster {
     enum broken broken;
     bool trace;
     bool backups;       /* stores are put back; then nobody is removed */
+    bool compacts;      /* months pass, and every old change is worth collecting */
     bool between;       /* some datagrams come while an agent works */
     bool patient;       /* what does not hold is not noted */
     struct buf said;    /* the trace of a story */
@@ -107,14 +110,16 @@ struct cluster {
     } calls;
     bool provisional; /* something runs that may not have been granted */
     unsigned moves;
-    time_ms slept_ms;   /* all machines slept: their clocks went on, nothing happened */
-    struct map granted; /* struct granted → set: what the ledger ever granted */
+    time_ms slept_ms;      /* all machines slept: their clocks went on, nothing happened */
+    time_ms wall_ahead_ms; /* all wall clocks have jumped */
+    struct map granted;    /* struct granted → set: what the ledger ever granted */
 
-    struct map terms;   /* slot hash → struct term after it; by cluster_slots.c */
-    struct map decided; /* line ‖ number → slot hash; the same */
-    int64_t sync_us;    /* every disk takes exactly so long; 0: it is drawn */
-    struct map packets; /* that were taken, of all; by cluster_broken.c */
-    uint64_t arrivals;  /* for BROKEN_ORDER */
+    struct map terms;        /* slot hash → struct term after it; by cluster_slots.c */
+    struct map decided;      /* line ‖ number → slot hash; the same */
+    int64_t sync_us;         /* every disk takes exactly so long; 0: it is drawn */
+    struct map packets;      /* that were taken, of all; by cluster_broken.c */
+    uint64_t arrivals;       /* for BROKEN_ORDER */
+    struct archive *archive; /* with `compacts` */
 };
 
 /* --- cluster_node.c -----------------------------------------------------------------------------
@@ -181,6 +186,25 @@ bool copy_is_named(const struct cnode *at, const struct cnode *n);
 /* The copies are switched off; whose history has two ends is removed, as its users are told. */
 void copies_end(struct cluster *c);
 
+/* --- cluster_archive.c --- */
+
+enum { MONTHS_DAYS = 50, COMPACTION_REST_MS = 2000 }; /* history is kept for less than twice that */
+/* Of all clusters so far: commits of a checkpoint, and of them those of a received snapshot. */
+extern unsigned archive_compactions, archive_snapshots;
+
+/* Only the wall clocks move. */
+void months_pass(struct cluster *c);
+/* Sees every commit; checks those that give history up. */
+void archive_batch(struct cnode *n, const struct store_batch *b);
+void archive_free(struct archive *x);
+/* Whether the checkpoint on this node's disk stands for the change. */
+bool archive_is_collected(const struct cnode *n, const change_id *id);
+/* What the node would have if it had never compacted; both are the caller's. */
+bool archive_replay(struct cnode *n, struct intent **ret_intent, struct ledger **ret_ledger);
+/* Whether a restored node has edited an object whose delete it had forgotten. The object exists
+ * again either way, but without the tombstone it has another rank, and no conflict. */
+bool archive_has_revival(const struct cluster *c);
+
 /* --- cluster_check.c ----------------------------------------------------------------------------
  */
 
@@ -191,6 +215,8 @@ bool check_claims(struct cluster *c);
 /* When something was programmed: no end of a two-ended tunnel is there whose other end's disk does
  * not have it. */
 bool check_tunnels(struct cnode *n);
+/* At any time: compaction has changed no object, rank, conflict, verdict or claim. */
+bool check_compacted(struct cluster *c);
 /* At rest: members, replicas, verdicts, acknowledged changes, claims, plans. */
 bool cluster_check(struct cluster *c);
 /* Lets time pass until all of it holds. */

@@ -27,23 +27,6 @@ static void changes_on_disks(struct cluster *c, struct map *ret)
     }
 }
 
-static bool count_add(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
-{
-    (void)key;
-    (void)key_n;
-    (void)value;
-    (void)value_n;
-    ++*(size_t *)ctx;
-    return true;
-}
-
-static size_t slots_on_disk(const struct cnode *n)
-{
-    size_t count = 0;
-    n->t.store_real->each(n->t.store, STORE_SLOTS, NULL, 0, count_add, &count, NULL);
-    return count;
-}
-
 /* --- backups -------------------------------------------------------------------------------------
  */
 
@@ -79,7 +62,9 @@ static bool acceptor_may(struct cluster *c)
     }
     cluster_run_ms(c, CALM_MS);
     for (unsigned i = 1; i < c->net.n; i++) {
-        if (c->node[i].member && slots_on_disk(&c->node[i]) != slots_on_disk(&c->node[0]))
+        if (c->node[i].member &&
+            (c->node[i].dead || c->node[0].dead ||
+                ledger_last(c->node[i].t.agent->ledger) != ledger_last(c->node[0].t.agent->ledger)))
             return false;
     }
     return true;
@@ -91,6 +76,7 @@ static void store_replace(struct cnode *n, struct store *by)
     n->t.store->ops = n->t.store_real;
     n->t.store->ops->close(n->t.store);
     n->t.store = by;
+    n->restored = true;
     n->t.store->ops = &n->t.store_ops;
     test_agent_fill(&n->t, n->full);
 }
@@ -151,7 +137,7 @@ void copies_end(struct cluster *c)
     cluster_run_ms(c, 20000);
     for (unsigned i = 1; i < c->net.n; i++) {
         struct cnode *n = &c->node[i];
-        if (!n->member || !copy_is_named(&c->node[0], n))
+        if (!n->member || !(copy_is_named(&c->node[0], n) || (c->compacts && copy_is_named(n, n))))
             continue;
         if (!has_copy(n))
             cluster_fail(c, "%s is said to run twice", n->name);

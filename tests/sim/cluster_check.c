@@ -27,6 +27,8 @@ static void picture_object(
     value_free(doc);
     for (size_t i = 0; entry != NULL && i < entry->revs_n; i++)
         buf_printf(b, " rev %s", ID_TEXT(&entry->revs[i]->rev));
+    if (entry != NULL)
+        buf_printf(b, " since %llu", (unsigned long long)entry->created);
     if (said != NULL)
         buf_printf(b, " %s %s %s", verdict_texts[said->type], said->reason.what, said->reason.why);
     buf_printf(b, " vni %u\n", ledger_vni(a->ledger, &o->id));
@@ -55,9 +57,8 @@ static void picture_changes(struct buf *b, const struct agent *a)
 }
 
 /* Objects with all live revisions, verdicts, the ledger, and which changes are there. */
-static char *picture(const struct cnode *n)
+static char *picture(const struct cnode *n, const struct agent *a)
 {
-    const struct agent *a = n->t.agent;
     struct buf b = BUF_INIT;
     struct verdicts v;
     const struct object *o;
@@ -65,7 +66,8 @@ static char *picture(const struct cnode *n)
     buf_printf(&b, "ledger %llu\n", (unsigned long long)ledger_last(a->ledger));
     for (size_t i = 0; (o = intent_each(a->intent, -1, &i)) != NULL;)
         picture_object(&b, a, &v, o);
-    picture_changes(&b, a);
+    if (!n->c->compacts)
+        picture_changes(&b, a);
     admission_done(&v);
     return buf_take(&b);
 }
@@ -89,7 +91,7 @@ static bool check_equal(struct cluster *c)
         struct cnode *n = &c->node[i];
         if (!n->member || n->dead)
             continue;
-        char *is = picture(n), differ[2][300];
+        char *is = picture(n, n->t.agent), differ[2][300];
         if (expected != NULL && strcmp(is, expected) != 0) {
             first_difference(expected, is, differ);
             good = cluster_fail(c, "replicas differ:\n  %s has %s\n  %s has %s", first->name,
@@ -106,6 +108,59 @@ static bool check_equal(struct cluster *c)
     return good;
 }
 
+static bool same_objects(const struct intent *a, const struct intent *b)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(a, -1, &i));)
+        if (!intent_get(b, &o->id) || !value_equal(o->spec, intent_get(b, &o->id)->spec))
+            return false;
+    return intent_count(a) == intent_count(b);
+}
+
+/* With an empty intent every claim is an orphan. */
+static bool same_ledgers(const struct ledger *a, const struct ledger *b)
+{
+    struct intent *none = intent_new();
+    uint8_t hashes[2][HASH_BYTES];
+    for (int i = 0; i < 2; i++) {
+        const struct ledger *l = i ? a : b;
+        struct slot s;
+        ledger_next(l, &s);
+        ledger_free_orphans(l, none, &s);
+        s.acceptors = ledger_term(l)->acceptors;
+        s.acceptor = *ledger_last_proposer(l);
+        slot_hash(&s, hashes[i]);
+        slot_done(&s);
+    }
+    intent_free(none);
+    return memcmp(hashes[0], hashes[1], HASH_BYTES) == 0;
+}
+
+bool check_compacted(struct cluster *c)
+{
+    bool good = true;
+    for (struct cnode *n = c->node; good && n < c->node + c->net.n; n++) {
+        const struct agent *a = n->t.agent;
+        struct agent whole = {0};
+        if (n->dead || n->blown || !a->history->collected)
+            continue;
+        good = archive_replay(n, &whole.intent, &whole.ledger);
+        char *is = picture(n, a), *expected = picture(n, &whole), differ[2][300];
+        first_difference(is, expected, differ);
+        if (good && !same_ledgers(a->ledger, whole.ledger))
+            good = cluster_fail(c, "compaction has changed the ledger of %s", n->name);
+        if (good && (archive_has_revival(c) ? !same_objects(a->intent, whole.intent)
+                                            : strcmp(is, expected) != 0))
+            good = cluster_fail(c, "compaction has changed %s:\n  it has %s\n  instead of %s",
+                n->name, differ[0], differ[1]);
+        free(is);
+        free(expected);
+        intent_free(whole.intent);
+        ledger_free(whole.ledger);
+    }
+    return good;
+}
+
 /* --- promises -------------------------------------------------------------- */
 
 static bool check_acknowledged(struct cluster *c)
@@ -117,7 +172,7 @@ static bool check_acknowledged(struct cluster *c)
         for (unsigned j = 0; j < c->net.n; j++) {
             const struct cnode *n = &c->node[j];
             if (n->member && !n->dead && history_find(n->t.agent->history, &k->id) == NULL &&
-                !copy_is_named(n, &c->node[k->node]))
+                !archive_is_collected(n, &k->id) && !copy_is_named(n, &c->node[k->node]))
                 return cluster_fail(c, "%s acknowledged change %.12s, %s does not have it",
                     c->node[k->node].name, ID_TEXT(&k->id), n->name);
         }
@@ -204,7 +259,7 @@ static bool disk_has_change(const struct cnode *n, const struct history_row *row
     change_key(&at, key);
     int r = n->t.store_real->get(n->t.store, STORE_CHANGES, key, sizeof(key), &b, NULL);
     buf_done(&b);
-    return r == 0;
+    return r == 0 || archive_is_collected(n, &row->id);
 }
 
 /* Whether a change that put the object, as `n` knows them, is on the disk of `other`. */
@@ -317,6 +372,8 @@ static bool check_members(struct cluster *c)
                 continue;
             if (!gossip_member(a->t.agent->gossip, &b->t.agent->is.self, &life))
                 return cluster_fail(c, "%s does not know %s", a->name, b->name);
+            if (c->compacts && !gossip_in_sync(a->t.agent->gossip, &b->t.agent->is.self))
+                return cluster_fail(c, "%s and %s have different fingerprints", a->name, b->name);
             if (life.state != MEMBER_ALIVE)
                 return cluster_fail(c, "%s holds %s for %s", a->name, b->name,
                     life.state == MEMBER_DEAD ? "dead" : "not alive");
@@ -375,7 +432,7 @@ bool cluster_check(struct cluster *c)
 {
     look_for_lost(c);
     if (!check_members(c) || !check_gone(c) || !check_equal(c) || !check_acknowledged(c) ||
-        !check_claims(c) || !check_unique(c))
+        !check_claims(c) || !check_unique(c) || !check_compacted(c))
         return false;
     for (unsigned i = 0; i < c->net.n; i++) {
         if (c->node[i].member &&

@@ -1,6 +1,7 @@
 /* cluster_node.c: one agent between the simulated network, its disk and its clocks. */
 #include <stdarg.h>
 
+#include "agent/compaction.h"
 #include "base/yield.h"
 #include "cluster.h"
 
@@ -69,7 +70,8 @@ void cnode_enter(struct cnode *n)
 {
     the = n;
     n->t.now = mono_of(n, n->c->net.now_us);
-    n->t.wall = WALL_START + n->c->slept_ms + n->c->net.now_us / 1000 + n->wall_off;
+    n->t.wall = WALL_START + n->c->slept_ms + n->c->wall_ahead_ms + n->c->net.now_us / 1000 +
+                n->wall_off;
 }
 
 /* Whether the next packet or commit does not happen any more. */
@@ -116,6 +118,8 @@ static void disk_commit(struct store *s, struct store_batch *b, store_done_fn fn
         n->queued++;
     }
     broken_batch(n, b);
+    if (n->c->compacts)
+        archive_batch(n, b);
     if (n->c->broken == BROKEN_PERSIST && rng_below(&n->c->rng, 2) == 0) {
         n->t.store_real->commit(s, b, nobody, NULL);
         fn(ctx, 0, NULL);
@@ -267,6 +271,10 @@ static void start(struct cnode *n)
         n->dead = true;
         return;
     }
+    if (n->c->compacts) {
+        n->t.agent->compaction->ops_min = 1;
+        n->t.agent->compaction->rest_ms = COMPACTION_REST_MS;
+    }
     net_up(&n->c->net, n->i, true);
 }
 
@@ -291,8 +299,9 @@ static void open_node(struct cluster *c, struct cnode *n)
 void cluster_open(struct cluster *c, unsigned n, uint64_t seed)
 {
     enum broken broken = c->broken;
-    bool trace = c->trace, backups = c->backups;
-    *c = (struct cluster){.seed = seed, .broken = broken, .trace = trace, .backups = backups};
+    bool trace = c->trace, backups = c->backups, compacts = c->compacts;
+    *c = (struct cluster){
+        .seed = seed, .broken = broken, .trace = trace, .backups = backups, .compacts = compacts};
     rng_seed(&c->rng, seed);
     net_init(&c->net, &ops, rng_next(&c->rng));
     broken_watch(c);
@@ -340,6 +349,7 @@ void cluster_close(struct cluster *c)
     free(c->calls.v);
     map_done(&c->packets);
     map_done(&c->granted);
+    archive_free(c->archive);
 
     map_done_with(&c->terms, free);
     map_done_with(&c->decided, free);

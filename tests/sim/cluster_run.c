@@ -3,6 +3,7 @@
  *   cluster_run                      RUNS lives
  *   cluster_run --runs N --seed S    N lives from seed S on
  *   cluster_run --backups …          lives in which stores are put back from backups
+ *   cluster_run --compacts …         lives in which old history is collected
  *   cluster_run --replay S           one, step by step
  *   cluster_run --broken             breaks the product in every way of `enum broken` and expects
  *                                    each to be noticed */
@@ -62,7 +63,10 @@ static int run_many(struct cluster *c, uint64_t seed, uint64_t runs)
     }
     printf("%llu lives from seed %llu in %.1f s\n", (unsigned long long)runs,
         (unsigned long long)seed, (double)(clock_monotonic_ns() - start) / 1e9);
-    return 0;
+    if (c->compacts)
+        printf("nodes compacted %u times, and took %u snapshots\n", archive_compactions,
+            archive_snapshots);
+    return c->compacts && archive_compactions == 0;
 }
 
 static int run_broken(struct cluster *c)
@@ -99,11 +103,14 @@ int main(int argc, char **argv)
             return !steps_run(&c, seed, steps_of(seed), NULL);
         } else if (strcmp(argv[i], "--backups") == 0) {
             c.backups = true;
+        } else if (strcmp(argv[i], "--compacts") == 0) {
+            c.compacts = true;
         } else if (strcmp(argv[i], "--broken") == 0) {
             return run_broken(&c);
         } else {
             fprintf(stderr,
-                "usage: %s [--backups] [--runs N] [--seed S] | [--backups] --replay S | --broken\n",
+                "usage: %s [--backups] [--compacts] [--runs N] [--seed S | --replay S] | "
+                "--broken\n",
                 argv[0]);
             return 2;
         }

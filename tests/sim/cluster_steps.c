@@ -345,6 +345,24 @@ static void step_port(struct cluster *c)
             at->name, below(c, 4) ? "lan" : "ov", on, more[with]);
 }
 
+/* Compaction needs every member, so mostly all are back for it. One may die in its middle. */
+static void step_months(struct cluster *c)
+{
+    struct cnode *victim = any(c);
+    months_pass(c);
+    if (below(c, 4) == 0)
+        return;
+    net_heal(&c->net);
+    for (struct cnode *n = c->node; n < c->node + c->net.n; n++)
+        if (n->dead && n->copy_of == NULL)
+            cnode_restart(n);
+    victim->fuse = below(c, 3) ? 0 : 1 + (unsigned)below(c, 60);
+    cluster_run_ms(c, (time_ms)below(c, 4000));
+    victim->fuse = 0;
+    if (victim->blown)
+        cnode_restart(victim);
+}
+
 /* --- a life ---------------------------------------------------------------- */
 
 static const struct step {
@@ -383,6 +401,12 @@ static const struct step backup_steps[] = {
     {"work on a copy", 18, step_on_copy},
 };
 
+/* With cluster.compacts, the same. */
+static const struct step compaction_steps[] = {
+    {"months pass", 3, step_months},
+    {"a node joins", 2, step_join},
+};
+
 size_t steps_of(uint64_t seed)
 {
     return 8 + mix(seed, 77) % (STEPS_MAX - 8);
@@ -404,6 +428,8 @@ static void step_run(struct cluster *c)
     const struct step *s = step_pick(c, steps, ARRAY_LEN(steps));
     if (c->backups && (s->fn == step_remove || s->fn == step_leave || below(c, 4) == 0))
         s = step_pick(c, backup_steps, ARRAY_LEN(backup_steps));
+    if (c->compacts && below(c, 4) == 0)
+        s = step_pick(c, compaction_steps, ARRAY_LEN(compaction_steps));
     cluster_say(c, "%s", s->name);
     s->fn(c);
 }
@@ -457,6 +483,7 @@ bool steps_run(struct cluster *c, uint64_t seed, size_t n, const bool *skip)
         cluster_run_ms(c, (time_ms)below(c, 400));
         life_reap(c, false);
         check_claims(c);
+        check_compacted(c);
     }
     if (c->failure[0] == '\0')
         the_end(c);

@@ -1,0 +1,138 @@
+/* compaction_run.c: the scenarios of compaction, and broken variants that they have to notice.
+ *
+ *   compaction_run scenarios SEEDS | broken | NAME SEED */
+#include "agent/compaction/inner.h"
+#include "compaction.h"
+
+const struct cnode *unable_node;
+unsigned pieces_received;
+
+enum flaw { NO_FLAW, HASTY, AGELESS, TOMBSTONE, RANK, CLAIMS, UNREAD, GULLIBLE, UNCHECKED, FLAWS };
+static enum flaw flaw;
+
+static const struct {
+    const char *what, *scenario, *noticed_as;
+} flaws[FLAWS] = {
+    [HASTY] = {"no member is waited for", "member_away", "lacks"},
+    [AGELESS] = {"the proposer's clock is believed", "wrong_clocks", "not old"},
+    [TOMBSTONE] = {"a needed tombstone is collected", "conflict", "has changed"},
+    [RANK] = {"ranks are lost, and nothing is read back", "history", "has changed"},
+    [CLAIMS] = {"claims are lost, and nothing is read back", "history_days", "has changed"},
+    [UNREAD] = {"ranks are lost, so nothing is collected", "history", "all_is_collected"},
+    [GULLIBLE] = {"any snapshot is taken", "liar", "!collected"},
+    [UNCHECKED] = {"any piece is taken", "newcomer", "another hash"},
+};
+
+#define WRAP(type, name, parameters) \
+    type __real_##name parameters;   \
+    type __wrap_##name parameters;   \
+    type __wrap_##name parameters
+
+WRAP(struct value *, compaction_fact, (const struct agent *a))
+{
+    return cnode_running() == unable_node ? NULL : __real_compaction_fact(a);
+}
+
+WRAP(bool, compaction_waits, (const struct agent *a, struct err *e))
+{
+    return flaw != HASTY && __real_compaction_waits(a, e);
+}
+
+WRAP(bool, cut_is_old, (const struct agent *a, const struct checkpoint *k))
+{
+    return flaw == AGELESS || __real_cut_is_old(a, k);
+}
+
+WRAP(bool, keep_suffices, (const struct past *p, const struct change *c))
+{
+    return flaw == TOMBSTONE || __real_keep_suffices(p, c);
+}
+
+WRAP(void, remnant_encode, (const struct change *c, struct buf *ret))
+{
+    for (size_t i = 0; (flaw == RANK || flaw == UNREAD) && i < c->ops_n; i++)
+        c->notes[i].created = c->hlc;
+    __real_remnant_encode(c, ret);
+}
+
+WRAP(bool, ledger_dump, (const struct ledger *l, struct ledger_cursor *at, struct buf *ret))
+{
+    at->claim = flaw == CLAIMS ? SIZE_MAX : at->claim;
+    return __real_ledger_dump(l, at, ret);
+}
+
+WRAP(snapshot_hash, past_digest, (const struct past *p))
+{
+    return flaw == RANK || flaw == CLAIMS ? (snapshot_hash){0} : __real_past_digest(p);
+}
+
+WRAP(int, trust_snapshot, (const struct agent *a, const struct checkpoint *k, struct err *e))
+{
+    return flaw == GULLIBLE ? 0 : __real_trust_snapshot(a, k, e);
+}
+
+WRAP(bool, piece_is, (const struct piece *x, const uint8_t *p, size_t n))
+{
+    pieces_received++;
+    return flaw == UNCHECKED || __real_piece_is(x, p, n);
+}
+
+static struct cluster cluster = {.compacts = true};
+
+static bool run(const char *name, uint64_t seed)
+{
+    struct cluster *c = &cluster;
+    const struct scenario *s = compaction_scenarios;
+    while (s->name && strcmp(s->name, name) != 0)
+        s++;
+    if (!s->name)
+        return cluster_fail(c, "there is no such scenario");
+    world_found(c, s->nodes, seed);
+    world_rest(c);
+    s->run(c, c->node);
+    world_rest(c);
+    cluster_close(c);
+    return !c->failure[0];
+}
+
+static int run_broken(void)
+{
+    enum { SEEDS = 10 };
+    int missed = 0;
+    for (flaw = NO_FLAW + 1; flaw < FLAWS; flaw++) {
+        bool caught = false;
+        for (uint64_t seed = 1; seed <= SEEDS && !caught; seed++)
+            caught = !run(flaws[flaw].scenario, seed) &&
+                     strstr(cluster.failure, flaws[flaw].noticed_as);
+        printf("%s: %s %.*s\n", flaws[flaw].what, caught ? "noticed:" : "NOT NOTICED",
+            (int)strcspn(cluster.failure, "\n"), cluster.failure);
+        missed += !caught;
+    }
+    return missed != 0;
+}
+
+int main(int argc, char **argv)
+{
+    int failed = 0;
+    crypto_init();
+    if (argc == 2 && strcmp(argv[1], "broken") == 0)
+        return run_broken();
+    if (argc != 3) {
+        fprintf(stderr, "usage: %s scenarios SEEDS | broken | NAME SEED\n", argv[0]);
+        return 2;
+    }
+    uint64_t number = strtoull(argv[2], NULL, 10);
+    cluster.trace = strcmp(argv[1], "scenarios") != 0;
+    if (cluster.trace)
+        return !run(argv[1], number);
+    for (const struct scenario *s = compaction_scenarios; s->name; s++) {
+        uint64_t seed = 1;
+        while (seed <= number && run(s->name, seed))
+            seed++;
+        failed += seed <= number;
+        if (seed <= number)
+            printf(
+                "compaction_run %s %llu: %s\n", s->name, (unsigned long long)seed, cluster.failure);
+    }
+    return failed != 0;
+}
