@@ -28,6 +28,8 @@ static size_t peers_count(void *ctx)
 static size_t peers_draw(void *ctx, size_t n, const node_id * not, node_id *ret)
 {
     const struct gossip *g = ctx;
+    if (g->members->alive_n > DRAW_ANY_MAX && n <= RECENT_MAX)
+        return members_recent(g->members, n, not, ret);
     return members_random(g->members, n, not, ret);
 }
 

@@ -19,8 +19,9 @@ enum {
     WAIT_MS = 5000,        /* … for so long; then they are asked for again, or no longer true */
     STREAM_RETRY_MS = 500, /* a stream that led nowhere is tried again after this … */
     STREAM_RETRY_MAX_MS = 16000, /* … doubled, up to this */
-    SUMMARY_CLOCK_BYTES = 8,     /* of what rides on probes: the wall clock */
-    REMOVAL_AGAIN_MS = 1000,     /* who is out is told so again after this, if it speaks */
+    DRAW_ANY_MAX = 64,       /* among more members recent ones are drawn: they need no handshake */
+    SUMMARY_CLOCK_BYTES = 8, /* of what rides on probes: the wall clock */
+    REMOVAL_AGAIN_MS = 1000, /* who is out is told so again after this, if it speaks */
 };
 
 /* What is kept of a member while letters wait for it, or connections to it fail. */

@@ -14,7 +14,8 @@ struct peers {
     void *ctx;
     /* How many members are alive, ourselves not counted. */
     size_t (*count)(void *ctx);
-    /* Up to n different living members, drawn; never `not` (NULL: any). Returns how many. */
+    /* Up to n different living members, drawn (among many, from recent partners first); never `not`
+     * (NULL: any). Returns how many. */
     size_t (*draw)(void *ctx, size_t n, const node_id * not, node_id *ret);
     bool (*alive)(void *ctx, const node_id *id);
     enum member_state (*state)(void *ctx, const node_id *id);

@@ -1,7 +1,7 @@
 /* crowd_load.c: the limits that keep a crowd working when all nodes restart at once, when all turn
  * to one node, and when one origin floods.
  *
- *   crowd_load NODES [SEED]     prints the figures; 1 when one is out of bounds (from 300 nodes on)
+ *   crowd_load NODES [SEED]     prints the figures; 1 when one is out of bounds
  */
 #include <stdio.h>
 #include <stdlib.h>

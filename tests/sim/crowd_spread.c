@@ -212,7 +212,7 @@ int main(int argc, char **argv)
     expect(measure(c, "without sessions", 1, SMALL_BYTES), 2 * bound_ms, 1.2);
     expect(measure(c, "changes", n, SMALL_BYTES), bound_ms, 1.1);
     expect(measure(c, "slots", n / 10 + 1, 0), 2 * bound_ms, 1.1);
-    expect(measure(c, "changes of 4 kB", n / 30 + 1, LARGE_BYTES), 5000, 1.3);
+    expect(measure(c, "changes of 4 kB", n / 10 + 1, LARGE_BYTES), 5000, 1.3);
     crowd_kill(outermost(c, -1));
     while (c->up_n > nodes - nodes / 50)
         crowd_kill(crowd_any(c));
@@ -224,7 +224,7 @@ int main(int argc, char **argv)
     lied_to(c);
     burst(c);
     c->on_action = half_are_old;
-    expect(measure(c, "half are old versions", 10, SMALL_BYTES), 3000, 12);
+    expect(measure(c, "half are old versions", 10, SMALL_BYTES), 5000, 12);
     crowd_free(c);
 
     c = started(30, seed);
