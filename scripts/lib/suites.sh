@@ -48,7 +48,7 @@ suite_model() {
     suite_result $code "$log" "tests/model/run"
 }
 
-# The ledger's simulation with many more seeds, and larger crowds (8 GiB of memory).
+# The ledger's simulation with many more seeds, and larger crowds (5 GiB of memory).
 suite_simlong() {
     local code=0 run=build/release/tests/sim/ledger_run
     KAR_TESTS=ON build_preset release ledger_run crowd_spread crowd_load || return

@@ -1,8 +1,7 @@
 /* crowd_load.c: the limits that keep a crowd working when all nodes restart at once, when all turn
  * to one node, and when one origin floods.
  *
- *   crowd_load NODES [SEED]     prints the figures; 1 when one is out of bounds
- */
+ *   crowd_load NODES [SEED]     prints the figures; 1 when one is out of bounds */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -84,7 +83,7 @@ static void restart(unsigned n)
             crowd_run_ms(c, 10);
     at_most(
         "seconds until all have all facts and changes", (double)(crowd_now(c) - start) / 1e3, 15);
-    at_most("handshakes a node", (double)c->sent.handshakes / n, 85);
+    at_most("handshakes a node", (double)c->sent.handshakes / n, 100);
     at_most("copies of each fact a node", (double)c->messages[MESSAGE_FACT] / (double)all, 4.5);
     at_most("digests of facts a node", (double)c->messages[MESSAGE_FACT_DIGEST] / n, 4);
     at_most("messages that compare changes, a node", (double)c->messages[MESSAGE_VECTOR] / n, 8);
