@@ -70,12 +70,17 @@ enum {
     RESERVE_BYTES = 4 << 20, /* beyond the limit, for batches that make room */
     RESERVE_PUT_BYTES_MAX = 64 << 10,
     READERS_LOOK_COMMITS = 64,
-    RESIDENT_BYTES = 256 << 10, /* written, or read at once: then mapped pages are given back */
+    RESIDENT_BYTES = 256 << 10, /* written, or read: then mapped pages are given back */
 };
 
 static const struct store_limits store_limits_otherwise = {
     .bytes_first = 32ull << 20, /* of the address space, not of memory */
     .bytes_max = 16ull << 30,   /* 20,000 objects, each edited once, take 20 MB */
+};
+
+struct span { /* of the present map, around all that was read of it */
+    char *from, *to;
+    size_t bytes; /* read since its pages were last given back */
 };
 
 struct store_lmdb {
@@ -91,6 +96,7 @@ struct store_lmdb {
     bool renamed;       /* the file has a name that is not known to be durable */
     struct store_queue *queue;
     pthread_rwlock_t map_lock; /* readers: shared; who moves the map or the env: alone */
+    struct span read;          /* under map_lock, and for readers stats_lock too */
     pthread_mutex_t stats_lock;
     uint64_t stats_records, stats_bytes;
 };
@@ -101,6 +107,13 @@ static struct store_lmdb *lmdb_of(struct store *s)
 }
 
 /* --- the environment --- */
+
+/* Before the map moves. */
+static void map_lock_alone(struct store_lmdb *s)
+{
+    pthread_rwlock_wrlock(&s->map_lock);
+    s->read = (struct span){0};
+}
 
 static void env_stats(struct store_lmdb *s)
 {
@@ -162,7 +175,7 @@ static int env_open(struct store_lmdb *s)
 /* After a failure that the environment does not survive. */
 static int env_reopen(struct store_lmdb *s)
 {
-    pthread_rwlock_wrlock(&s->map_lock);
+    map_lock_alone(s);
     if (s->env)
         mdb_env_close(s->env);
     s->env = NULL;
@@ -178,7 +191,7 @@ static void env_shrink(struct store_lmdb *s)
     if (!old || !lmdb_shrink(&s->file, old, s->dbi, &s->tally))
         return;
     s->renamed = true;
-    pthread_rwlock_wrlock(&s->map_lock);
+    map_lock_alone(s);
     s->env = NULL;
     int rc = env_open(s);
     pthread_rwlock_unlock(&s->map_lock);
@@ -189,7 +202,7 @@ static void env_shrink(struct store_lmdb *s)
 
 static int env_map(struct store_lmdb *s, uint64_t bytes)
 {
-    pthread_rwlock_wrlock(&s->map_lock);
+    map_lock_alone(s);
     int rc = mdb_env_set_mapsize(s->env, bytes);
     pthread_rwlock_unlock(&s->map_lock);
     if (rc == 0) {
@@ -359,6 +372,7 @@ static void map_renew(struct store_lmdb *s, const struct store_batch *const *bat
     if (!s->env || s->written < RESIDENT_BYTES || pthread_rwlock_trywrlock(&s->map_lock) != 0)
         return;
     s->written = 0;
+    s->read = (struct span){0};
     if (mdb_env_set_mapsize(s->env, s->map_bytes) != 0) { /* LMDB has lost its map */
         mdb_env_close(s->env);
         s->env = NULL;
@@ -417,13 +431,21 @@ static void read_end(struct store_lmdb *s, MDB_txn *txn)
     pthread_rwlock_unlock(&s->map_lock);
 }
 
-/* The pages of a large record that was read leave the resident set. */
-static void pages_release(const MDB_val *v)
+/* Notes a record that was read. At times the pages of all of them leave the resident set. */
+static void pages_release(struct store_lmdb *s, const MDB_val *v)
 {
-    if (v->mv_size < RESIDENT_BYTES)
-        return;
-    size_t into = (uintptr_t)v->mv_data % (size_t)sysconf(_SC_PAGESIZE);
-    madvise((char *)v->mv_data - into, v->mv_size + into, MADV_DONTNEED);
+    struct span *all = &s->read;
+    char *from = v->mv_data, *to = from + v->mv_size;
+    pthread_mutex_lock(&s->stats_lock);
+    all->from = all->from && all->from < from ? all->from : from;
+    all->to = all->to && all->to > to ? all->to : to;
+    all->bytes += v->mv_size;
+    if (all->bytes >= RESIDENT_BYTES) {
+        all->from -= (uintptr_t)all->from % (size_t)sysconf(_SC_PAGESIZE);
+        madvise(all->from, (size_t)(all->to - all->from), MADV_DONTNEED);
+        all->bytes = 0;
+    }
+    pthread_mutex_unlock(&s->stats_lock);
 }
 
 static int lmdb_get(struct store *base, enum store_table t, const void *key, size_t key_n,
@@ -446,7 +468,7 @@ static int lmdb_get(struct store *base, enum store_table t, const void *key, siz
     else
         buf_add(ret, (uint8_t *)v.mv_data + CHECKSUM_BYTES, v.mv_size - CHECKSUM_BYTES);
     if (rc == 0)
-        pages_release(&v);
+        pages_release(s, &v);
     read_end(s, txn);
     return r;
 }
@@ -464,7 +486,7 @@ static int each_in(struct store_lmdb *s, MDB_cursor *cursor, const struct record
             return store_corrupt(e, s->file.path, "a record fails its checksum");
         bool more = fn(
             ctx, key + 1, k.mv_size - 1, value + CHECKSUM_BYTES, v.mv_size - CHECKSUM_BYTES);
-        pages_release(&v);
+        pages_release(s, &v);
         if (!more)
             return 0;
     }

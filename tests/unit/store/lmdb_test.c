@@ -630,6 +630,41 @@ static void test_memory(void **state)
     assert_true(after - before < 1024);
 }
 
+static long resident_kib(void)
+{
+    char line[1024];
+    bool in_store = false;
+    long kib = -1;
+    FILE *f = fopen("/proc/self/smaps", "r");
+    assert_non_null(f);
+    while (kib < 0 && fgets(line, sizeof(line), f)) {
+        in_store |= strstr(line, "/kard.mdb\n") != NULL;
+        if (in_store && strncmp(line, "Rss:", 4) == 0)
+            kib = strtol(line + 4, NULL, 10);
+    }
+    fclose(f);
+    return kib;
+}
+
+static void test_what_was_read_does_not_stay_resident(void **state)
+{
+    (void)state;
+    enum { RECORDS = 256, RECORD_KIB = 48 };
+    static const char value[RECORD_KIB << 10];
+    struct store *s = open_store();
+    struct store_batch b = {0};
+    for (int i = 0; i < RECORDS; i++)
+        store_put(&b, STORE_CHANGES, &i, sizeof(i), value, sizeof(value));
+    assert_int_equal(commit(s, &b, NULL), 0);
+    for (int i = 0; i < RECORDS; i++) {
+        struct buf got = BUF_INIT;
+        assert_int_equal(s->ops->get(s, STORE_CHANGES, &i, sizeof(i), &got, NULL), 0);
+        buf_done(&got);
+    }
+    assert_in_range(resident_kib(), 0, RECORDS * RECORD_KIB * 3 / 4);
+    s->ops->close(s);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -649,6 +684,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_newer_and_foreign, setup, teardown),
         cmocka_unit_test_setup_teardown(test_half_made_file, setup, teardown),
         cmocka_unit_test_setup_teardown(test_map_grows_up_to_the_limit, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_what_was_read_does_not_stay_resident, setup, teardown),
         cmocka_unit_test_setup_teardown(test_too_large_a_batch, setup, teardown),
         cmocka_unit_test_setup_teardown(test_reads_while_writing, setup, teardown),
     };
