@@ -23,7 +23,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 
-enum { READ_BYTES = 32 * 1024, SLOW_NS = 1000000, KEEPALIVE_S = 60 };
+enum { READ_BYTES = 32 * 1024, SLOW_NS = 2000000, SKIPS_SLOW = 4, SKIPS_MAX = 8, KEEPALIVE_S = 60 };
 
 struct tcp_stream {
     uv_tcp_t tcp; /* first: the handle is the stream */
@@ -34,8 +34,9 @@ struct tcp_stream {
     uint64_t opened_ms;
     size_t queued; /* bytes */
     bool incoming, spoke;
-    bool rests;  /* until the next turn of the loop */
-    bool ending; /* the agent closed it: ends once the queue is empty */
+    bool slow;      /* the agent took long over its last bytes */
+    unsigned skips; /* times in a row that it was not read */
+    bool ending;    /* the agent closed it: ends once the queue is empty */
 };
 
 struct ended { /* to be told */
@@ -50,6 +51,7 @@ struct tcp_streams {
     size_t n;
     struct map by_number; /* of those that are open to the agent */
     uint64_t last_in;
+    uint64_t slow_turn; /* the loop's time in the last turn with a slow read */
     struct {
         struct ended *v;
         size_t n, cap;
@@ -174,14 +176,17 @@ static struct tcp_stream *stream_new(struct tcp_streams *s)
 
 /* --- bytes in --------------------------------------------------------------------------------- */
 
-/* libuv reads on while the buffer gets full, and each may bring a hundred signatures to verify.
- * Without a buffer it reports UV_ENOBUFS, and comes back in the next turn. */
+/* One read may bring a hundred signatures to verify. So a turn of the loop has one slow read, and
+ * its stream then lets the others go first. Without a buffer libuv reports UV_ENOBUFS, and comes
+ * back in the next turn. */
 static void on_room(uv_handle_t *h, size_t wanted, uv_buf_t *ret)
 {
     (void)wanted;
     struct tcp_stream *st = (struct tcp_stream *)h;
-    *ret = uv_buf_init(st->all->read_space, st->rests ? 0 : READ_BYTES);
-    st->rests = false;
+    bool spent = st->all->slow_turn == uv_now(h->loop);
+    bool skip = st->skips < (spent ? SKIPS_MAX : st->slow ? SKIPS_SLOW : 0);
+    st->skips = skip ? st->skips + 1 : 0;
+    *ret = uv_buf_init(st->all->read_space, skip ? 0 : READ_BYTES);
 }
 
 static void on_bytes(uv_stream_t *h, ssize_t n, const uv_buf_t *buf)
@@ -198,7 +203,9 @@ static void on_bytes(uv_stream_t *h, ssize_t n, const uv_buf_t *buf)
     st->spoke = true;
     if (!st->ending && !s->closing)
         s->sink.stream(s->sink.ctx, st->number, &st->at, (const uint8_t *)buf->base, (size_t)n);
-    st->rests = n == READ_BYTES && uv_hrtime() - began > SLOW_NS;
+    st->slow = uv_hrtime() - began > SLOW_NS;
+    if (st->slow)
+        s->slow_turn = uv_now(s->loop);
 }
 
 /* --- bytes out -------------------------------------------------------------------------------- */
