@@ -61,6 +61,16 @@ void agent_calls_make(struct agent *a)
 
 /* --- asking ----------------------------------------------------------------------------------- */
 
+/* After a start, a member that has long been off is suspect at first. */
+static bool may_answer(const struct agent *a, const struct member *m)
+{
+    struct member_life life;
+    if (!member_is_reached(m))
+        return false;
+    return m->state == MEMBER_ALIVE ||
+           (a->gossip && gossip_member(a->gossip, &m->is.id, &life) && life.heard != TIME_NEVER);
+}
+
 bool agent_is_elsewhere(void *ctx, const char *node, bool reached)
 {
     const struct agent *a = ctx;
@@ -68,7 +78,7 @@ bool agent_is_elsewhere(void *ctx, const char *node, bool reached)
     const struct member *m = o ? members_named(a->members, o->name) : NULL;
     if (!o || strcmp(o->name, a->node) == 0)
         return false;
-    return !reached || member_is_reached(m);
+    return !reached || may_answer(a, m);
 }
 
 static int may_ask(const struct agent *a, const char *node, const struct member *m, struct err *e)

@@ -1,6 +1,7 @@
 /* catch_up_test.c: a node joins a cluster that has many objects. */
 #include <malloc.h>
 
+#include "agent/members.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
 
@@ -85,6 +86,20 @@ static void test_join_is_answered_when_all_is_here(void **state)
     free(params);
 }
 
+static void test_a_node_that_is_off_is_not_asked(void **state)
+{
+    (void)state;
+    make_ports(1, 1);
+    test_agent_stop(&c.node[2].t);
+    c.node[1].cut = true;
+    node_start(&c.node[2]);
+    const struct member *n2 = members_named(c.node[2].t.agent->members, "n2");
+    for (int i = 0; n2->state != MEMBER_SUSPECT && i < 30000; i++)
+        pass(1);
+    assert_int_equal(n2->state, MEMBER_SUSPECT);
+    does(2, "object.show", "{'kind':'port','name':'tap0i0','node':'n2'}");
+}
+
 /* What n3's agent gives back when it stops, after a change that makes it build all indexes. */
 static size_t agent_bytes(const char *change)
 {
@@ -113,6 +128,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         ALONE(test_join_is_answered_when_all_is_here),
+        THREE(test_a_node_that_is_off_is_not_asked),
         THREE(test_bytes_per_object),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
