@@ -26,7 +26,7 @@ enum {
     GAP_MS = 20,
     SETTLE_MS = 12000, /* after joining, until the acceptors are chosen */
     IDLE_MS = 130000,
-    KILLS = 15,
+    KILLS = 25,
     BUSY_PER_CPU = 4,
     BUSY_MAX = 128,
     STALLS = 4,

@@ -51,12 +51,15 @@ suite_model() {
 # The ledger's simulation with many more seeds, and larger crowds (5 GiB of memory).
 suite_simlong() {
     local code=0 run=build/release/tests/sim/ledger_run
-    KAR_TESTS=ON build_preset release ledger_run crowd_spread crowd_load || return
+    KAR_TESTS=ON build_preset release ledger_run crowd_spread crowd_load crowd_members || return
     { $run deaths 100000 && $run scenarios 200; } >"$log" 2>&1 || code=$?
     suite_result $code "$log" "ledger_run"
     code=0 run=build/release/tests/sim/crowd
     { ${run}_spread 10000 100 && ${run}_load 2000; } >>"$log" 2>&1 || code=$?
     suite_result $code "$log" "crowd_spread and crowd_load"
+    code=0
+    { ${run}_members detect 1000 60 && ${run}_members restart 1000 500; } >>"$log" 2>&1 || code=$?
+    suite_result $code "$log" "crowd_members"
 }
 
 # Every suite under the sanitizers, which make it three times as slow: fewer of what is random or many. An
