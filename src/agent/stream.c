@@ -8,6 +8,10 @@
 #include "agent/quorum.h"
 #include "agent/seat.h"
 
+/* Streams are limited (STREAMS_ORIGIN_MAX), and a member may be away for good. A node that has this
+ * many takes the word of a majority. */
+enum { STREAMS_MANY = 32 };
+
 void agent_stream_look(struct agent *a)
 {
     size_t same = 0, away = 0, others = members_count(a->members) - 1;
@@ -24,7 +28,9 @@ void agent_stream_look(struct agent *a)
         differs |= alive && !equal;
         away += m->state == MEMBER_DEAD || m->state == MEMBER_LEFT;
     }
-    a->stream_is_known |= !differs && 2 * (same + 1) > others + 1;
+    bool most = !differs && 2 * (same + 1) > others + 1;
+    a->stream_is_known |= same == others ||
+                          (most && gossip_streams(a->gossip, &a->is.self) >= STREAMS_MANY);
     a->ledger_is_known |= same > 0 || (away == others && others <= 1) || !a->opt.network;
 }
 

@@ -15,8 +15,9 @@
 
 struct checks;
 
-/* Whether the others have said since the start that they know no more than we do: of our changes, a
- * majority; of the ledger, one. Of two nodes the one that decides goes on without the other. */
+/* Whether the others have said since the start that they know no more than we do: of our changes,
+ * all, since a change may have reached only one; of the ledger, one. Of two nodes the one that
+ * decides goes on without the other. */
 void agent_stream_look(struct agent *a);
 /* The place of our next change. */
 void agent_stream_next(const struct agent *a, struct change *c);

@@ -463,6 +463,11 @@ time_ms gossip_agreed_at(const struct gossip *g, const node_id *id)
     return replica_agreed_at(g->replica, id);
 }
 
+size_t gossip_streams(const struct gossip *g, const node_id *origin)
+{
+    return replica_streams(g->replica, origin);
+}
+
 bool gossip_has_taken(const struct gossip *g, const struct change_place *at)
 {
     return replica_has_taken(g->replica, at);

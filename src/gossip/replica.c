@@ -294,6 +294,11 @@ time_ms replica_agreed_at(const struct replica *r, const node_id *id)
     return k ? k->agreed_at : TIME_NEVER;
 }
 
+size_t replica_streams(const struct replica *r, const node_id *origin)
+{
+    return vector_of(&r->have, origin);
+}
+
 bool replica_has_taken(const struct replica *r, const struct change_place *at)
 {
     const struct stream *s = vector_find(&r->have, &(struct stream_key){at->origin, at->stream});

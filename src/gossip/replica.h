@@ -164,6 +164,7 @@ uint64_t replica_forked(const struct replica *r, const node_id *origin, uint64_t
 
 /* As the functions of step.h with these names. */
 time_ms replica_agreed_at(const struct replica *r, const node_id *id);
+size_t replica_streams(const struct replica *r, const node_id *origin);
 bool replica_has_taken(const struct replica *r, const struct change_place *at);
 bool replica_is_barred(const struct replica *r, const struct change_place *at);
 void replica_backlog(const struct replica *r, struct gossip_backlog *ret);

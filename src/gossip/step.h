@@ -159,6 +159,8 @@ bool gossip_member(const struct gossip *g, const node_id *id, struct member_life
 bool gossip_in_sync(const struct gossip *g, const node_id *id);
 /* When a probe last showed the same fingerprint as ours; TIME_NEVER: none has. */
 time_ms gossip_agreed_at(const struct gossip *g, const node_id *id);
+/* How many streams of this origin are here. */
+size_t gossip_streams(const struct gossip *g, const node_id *origin);
 /* Whether this place of a stream is stored, or on its way to the store. */
 bool gossip_has_taken(const struct gossip *g, const struct change_place *at);
 /* Whether replication will not bring it: its stream has forked or ended, or its origin is paused.

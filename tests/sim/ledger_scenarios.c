@@ -233,6 +233,26 @@ static void restored_majority(struct cluster *c, struct cnode *n)
     claim(&n[1], 101);
 }
 
+/* The only member that has the last change of a restored node is away when it makes its next. */
+static void restored_without_its_witness(struct cluster *c, struct cnode *n)
+{
+    life_apply(&n[1], "{'kind':'switch','name':'first','nodes':['n2']}");
+    world_run(c, 2000);
+    backup_take(&n[1]);
+    world_split(c, 1);
+    life_apply(&n[1], "{'kind':'switch','name':'second','nodes':['n2']}");
+    world_run(c, 2000);
+    cnode_crash(&n[2]);
+    backup_force_back(&n[1]);
+    net_heal(&c->net);
+    world_run(c, 15000);
+    life_apply(&n[1], "{'kind':'switch','name':'third','nodes':['n2']}");
+    world_run(c, 2000);
+    cnode_restart(&n[2]);
+    AWAIT(c, 30000, intent_find(n[0].t.agent->intent, KIND_SWITCH, "second", "n2", NULL));
+    AWAIT(c, 30000, intent_find(n[2].t.agent->intent, KIND_SWITCH, "third", "n2", NULL));
+}
+
 static void restored_among_restarted(struct cluster *c, struct cnode *n)
 {
     backup_take(&n[0]);
@@ -461,6 +481,7 @@ const struct scenario scenarios[] = {
     {"away_and_replaced", 4, false, away_and_replaced},
     {"restored_acceptor", 3, false, restored_acceptor},
     {"restored_majority", 3, false, restored_majority},
+    {"restored_without_its_witness", 3, false, restored_without_its_witness},
     {"restored_among_restarted", 3, false, restored_among_restarted},
     {"restored_founder", 3, true, restored_founder},
     {"restored_only_acceptor", 2, false, restored_only_acceptor},
