@@ -22,17 +22,26 @@ static bool is_vouched_for(const struct agent *a, const struct checkpoint *k)
     return 2 * vouch > reached && agent_now(a) - a->seat->began >= MEET_MS;
 }
 
-int trust_snapshot(const struct agent *a, const struct checkpoint *k, struct err *e)
+/* Whoever collects a node's admission knows that node, and needs its receipt. This also keeps the
+ * change by which the node knows its name at the next start. */
+static bool collects_self(const struct agent *a, const struct checkpoint *k)
 {
     const struct member *self = members_find(a->members, &a->is.self);
+    for (size_t i = 0; self && i < self->let_in.n; i++) {
+        const struct admission *x = &self->let_in.v[i];
+        if (x->seq <= checkpoint_seq(k, &x->by, x->stream))
+            return true;
+    }
+    return !a->join.told && (!self || self->let_in.n == 0);
+}
+
+int trust_snapshot(const struct agent *a, const struct checkpoint *k, struct err *e)
+{
     const char *source = members_name(a->members, &a->compaction->source);
-    /* Whoever collects a node's admission knows that node, and needs its receipt. */
-    for (size_t i = 0; self && i < self->let_in.n; i++)
-        if (self->let_in.v[i].seq <=
-            checkpoint_seq(k, &self->let_in.v[i].by, self->let_in.v[i].stream))
-            return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken", source),
-                why("it needs the consent of this node, and does not have it"),
-                fix("if the other nodes say the same: karctl node remove %s", source));
+    if (collects_self(a, k))
+        return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken", source),
+            why("it needs the consent of this node, and does not have it"),
+            fix("if the other nodes say the same: karctl node remove %s", source));
     if (!a->compaction->newcomer && !a->join.told && !a->opt.restored)
         return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken", source),
             why("this node never agreed to it"),
