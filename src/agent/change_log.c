@@ -11,6 +11,7 @@
 #include "agent/snapshot.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "base/yield.h"
 
 enum {
     SHORT = 8,         /* digits of an id in messages */
@@ -142,6 +143,22 @@ void history_order(struct history *h)
         return;
     if (h->n)
         qsort(h->v, h->n, sizeof(*h->v), row_cmp);
+    rows_index(h);
+    h->in_order = true;
+}
+
+static int row_cmp_yielding(const void *x, const void *y)
+{
+    if (((const struct history_row *)x)->id.b[0] == 0) /* now and then */
+        yield();
+    return row_cmp(x, y);
+}
+
+void history_order_big(struct history *h)
+{
+    if (h->in_order || h->n == 0)
+        return;
+    qsort(h->v, h->n, sizeof(*h->v), row_cmp_yielding);
     rows_index(h);
     h->in_order = true;
 }

@@ -43,6 +43,8 @@ uint64_t history_count(const struct history *h);
 uint64_t history_bytes(const struct history *h, const node_id *origin);
 /* Before rows are read by their place, or looked up. */
 void history_order(struct history *h);
+/* The same, and it yields: nobody else may reach this history yet. */
+void history_order_big(struct history *h);
 const struct history_row *history_find(const struct history *h, const change_id *id);
 /* By the start of its id. Errors: ERR_NOT_FOUND (none, several, or collected). */
 int history_prefix(

@@ -6,8 +6,9 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/yield.h"
 
-enum { ID_SET_FIRST = 16 };
+enum { ID_SET_FIRST = 16, YIELD_EVERY = 1024 };
 
 /* Multiply and fold, each half with its own secret: enough against chosen ids, as long as the seed
  * is not known. */
@@ -31,15 +32,23 @@ static rev_id *id_set_find(const struct id_set *s, const rev_id *id)
     return &s->v[at];
 }
 
-static void id_set_grow(struct id_set *s)
+/* The old table stays whole until the new one is. */
+void id_set_reserve(struct id_set *s, size_t more)
 {
-    struct id_set old = *s;
-    s->cap = old.cap ? old.cap * 2 : ID_SET_FIRST;
-    s->v = mem_alloc(s->cap * sizeof(*s->v));
-    for (size_t i = 0; i < old.cap; i++)
-        if (!ID_IS_ZERO(&old.v[i]))
-            *id_set_find(s, &old.v[i]) = old.v[i];
-    free(old.v);
+    struct id_set grown = *s;
+    while ((s->n + more) * 2 > grown.cap)
+        grown.cap = grown.cap ? grown.cap * 2 : ID_SET_FIRST;
+    if (grown.cap == s->cap)
+        return;
+    grown.v = mem_alloc(grown.cap * sizeof(*grown.v));
+    for (size_t i = 0; i < s->cap; i++) {
+        if (i % YIELD_EVERY == YIELD_EVERY - 1)
+            yield();
+        if (!ID_IS_ZERO(&s->v[i]))
+            *id_set_find(&grown, &s->v[i]) = s->v[i];
+    }
+    free(s->v);
+    *s = grown;
 }
 
 void id_set_done(struct id_set *s)
@@ -61,8 +70,7 @@ void id_set_add(struct id_set *s, const rev_id *id)
         s->has_zero = true;
         return;
     }
-    if (s->n * 2 >= s->cap)
-        id_set_grow(s);
+    id_set_reserve(s, 1);
     rev_id *place = id_set_find(s, id);
     if (ID_IS_ZERO(place)) {
         *place = *id;

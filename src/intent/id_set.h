@@ -17,6 +17,8 @@ struct id_set {
 
 void id_set_done(struct id_set *s);
 bool id_set_has(const struct id_set *s, const rev_id *id);
+/* Growing yields: call this first where id_set_add must not. */
+void id_set_reserve(struct id_set *s, size_t more);
 void id_set_add(struct id_set *s, const rev_id *id);
 void id_set_copy(struct id_set *dst, const struct id_set *src);
 

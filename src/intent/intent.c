@@ -327,6 +327,7 @@ void intent_apply_as(struct intent *in, const struct change *c, enum standing st
     bool piecewise = c->ops_n <= 16 || c->ops_n <= in->n / 64; /* else to sort anew costs less */
     for (size_t i = 0; standing != STANDING_OUT && i < c->ops_n; i++) {
         yield();
+        id_set_reserve(&in->superseded, c->ops[i].bases_n);
         intent_apply_op(in, c, &c->ops[i], standing, piecewise);
     }
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/yield.h"
 #include "intent/ledger_inner.h"
 
 struct claim_key claim_key(enum claim_type type, const char *key)
@@ -170,6 +171,19 @@ void ledger_free(struct ledger *l)
     vni_set_done(&l->vnis);
     vni_set_done(&l->foreign);
     free(l);
+}
+
+static void decision_free_yielding(void *p)
+{
+    yield();
+    decision_free(p);
+}
+
+void ledger_free_big(struct ledger *l)
+{
+    if (l->decided->refs == 1)
+        map_done_with(&l->decided->by_change, decision_free_yielding);
+    ledger_free(l);
 }
 
 /* Without claims. */

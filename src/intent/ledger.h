@@ -103,6 +103,8 @@ struct ledger;
 
 struct ledger *ledger_new(void);
 void ledger_free(struct ledger *l);
+/* The same, and it yields: nobody else may still reach it. */
+void ledger_free_big(struct ledger *l);
 /* A copy, for trying a change beside intent_fork: plan shows the VNI that an overlay would get. */
 struct ledger *ledger_fork(const struct ledger *l);
 /* The same, of claims only those that these objects hold (ids are the keys). */

@@ -64,7 +64,7 @@ static int load_changes(struct fresh *f, const struct checkpoint *k, struct err 
             change_free(c);
         }
     }
-    history_order(&f->history);
+    history_order_big(&f->history);
     return r;
 }
 
@@ -105,6 +105,6 @@ int install(struct agent *a, struct err *e)
     }
     history_done(&f.history);
     intent_free(f.intent);
-    ledger_free(f.ledger);
+    ledger_free_big(f.ledger);
     return r;
 }

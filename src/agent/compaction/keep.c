@@ -14,7 +14,7 @@ void past_init(struct past *p)
 void past_done(struct past *p)
 {
     intent_free(p->intent);
-    ledger_free(p->ledger);
+    ledger_free_big(p->ledger);
     members_done(&p->members);
     map_done(&p->witnesses);
 }
