@@ -51,9 +51,13 @@ suite_model() {
 # The ledger's simulation with many more seeds, and larger crowds (5 GiB of memory).
 suite_simlong() {
     local code=0 run=build/release/tests/sim/ledger_run
-    KAR_TESTS=ON build_preset release ledger_run crowd_spread crowd_load crowd_members || return
+    KAR_TESTS=ON build_preset release ledger_run cluster_run compaction_run crowd_spread crowd_load crowd_members || return
     { $run deaths 100000 && $run scenarios 200; } >"$log" 2>&1 || code=$?
     suite_result $code "$log" "ledger_run"
+    code=0 run=build/release/tests/sim
+    { $run/cluster_run --compacts --runs 1000 && $run/cluster_run --compacts --backups --runs 1000 &&
+        $run/compaction_run scenarios 30; } >>"$log" 2>&1 || code=$?
+    suite_result $code "$log" "compaction"
     code=0 run=build/release/tests/sim/crowd
     { ${run}_spread 10000 100 && ${run}_load 2000; } >>"$log" 2>&1 || code=$?
     suite_result $code "$log" "crowd_spread and crowd_load"

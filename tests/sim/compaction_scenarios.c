@@ -347,7 +347,7 @@ static void newcomer(struct cluster *c, struct cnode *n)
     for (int i = 0; i < 3; i++)
         piece_write(&n[i], &hash, good.p, good.n);
     struct cnode *x = join_begin(&n[1], &k);
-    AWAIT(c, ROUND_MS, answers(x, "doctor", "{}", "another hash"));
+    AWAIT(c, ROUND_MS, answers(x, "doctor", "{}", "another hash") && records(x, STORE_SNAPSHOT));
     EXPECT(c, answers(x, "status", "{}", "\"unit\":\"bytes\"") && !collected(x));
     ccall_end(&k);
     cnode_crash(x);
@@ -363,6 +363,57 @@ static void newcomer(struct cluster *c, struct cnode *n)
     EXPECT(c, stored > 0 && pieces_received == pieces - stored);
     cnode_restart(&n[1]);
     buf_done(&good);
+}
+
+/* Being in sync with a restored sponsor does not make a newcomer level. If most members are
+ * restored it does, which is set by hand here; then the operator has a way out. */
+static void stranded(struct cluster *c, struct cnode *n)
+{
+    backup_take(&n[1]);
+    change(n, LAN("lan", 301));
+    collect(n);
+    cnode_crash(n);
+    backup_force_back(&n[1]);
+    struct cnode *x = world_join(c, &n[1]);
+    world_run(c, 10000);
+    EXPECT(c, x->t.agent->compaction->newcomer);
+    x->t.agent->compaction->newcomer = false;
+    cnode_restart(n);
+    AWAIT(c, 90000, answers(x, "doctor", "{}", "kard --restored"));
+    x->t.agent->opt.restored = true;
+    AWAIT(c, ROUND_MS, ageing_of(x, "lan") == 301);
+}
+
+/* The founder and the first line of the ledger are only in the snapshot. */
+static void new_line(struct cluster *c, struct cnode *n)
+{
+    claim(&n[1], 5000);
+    collect(n);
+    cnode_crash(n);
+    n->member = false;
+    world_run(c, QUORUM_LOST_MS + 15000);
+    EXPECT(c, answers(&n[1], "node.remove", "{'name':'n1','lost':true,'force':true}", "result"));
+    claim(world_join(c, &n[1]), 5001);
+    world_rest(c);
+    collect(&n[1]);
+    claim(world_join(c, &n[2]), 5002);
+    EXPECT(c, claim_is_held(&n[3], 5000));
+}
+
+/* A node that has used up its share can make changes again. */
+static void share(struct cluster *c, struct cnode *n)
+{
+    churn(&n[1]);
+    uint64_t bytes = history_bytes(n->t.agent->history, &n[1].t.agent->is.self);
+    for (int i = 0; i < 2; i++) {
+        test_agent_limit(&n[i].t, bytes * STORE_SHARES);
+        cnode_restart(&n[i]);
+    }
+    AWAIT(c, ROUND_MS, answers(n, "status", "{}", "share_used"));
+    grow_old(c);
+    AWAIT(c, ROUND_MS, all_is_collected(c));
+    change(&n[1], LAN("lan", 301));
+    AWAIT(c, ROUND_MS, ageing_of(n, "lan") == 301);
 }
 
 /* It says that its own stream is far longer, and that this is all that is left of it. */
@@ -425,6 +476,9 @@ const struct scenario compaction_scenarios[] = {
     {"cloned", 4, false, cloned},
     {"cloned_before", 4, false, cloned_before},
     {"newcomer", 3, false, newcomer},
+    {"stranded", 2, false, stranded},
+    {"new_line", 2, false, new_line},
+    {"share", 2, false, share},
     {"liar", 2, false, liar},
     {"lying_sponsor", 1, false, lying_sponsor},
     {NULL},
