@@ -17,6 +17,14 @@ if(TARGET kard AND TARGET karctl)
         KARCTL="$<TARGET_FILE:karctl>" KARD="$<TARGET_FILE:kard>")
     add_dependencies(bench_apply karctl kard)
 
+    add_executable(bench_old_history old_history.c)
+    target_link_libraries(bench_old_history PRIVATE agent store_lmdb)
+    add_executable(bench_compaction compaction.c bench.c)
+    target_link_libraries(bench_compaction PRIVATE schema)
+    target_compile_definitions(bench_compaction PRIVATE KARCTL="$<TARGET_FILE:karctl>"
+        KARD="$<TARGET_FILE:kard>" OLD_HISTORY="$<TARGET_FILE:bench_old_history>")
+    add_dependencies(bench_compaction karctl kard bench_old_history)
+
     add_executable(bench_agent agent.c agent_busy.c bench.c)
     target_link_libraries(bench_agent PRIVATE agent netcfg_nl)
     target_compile_definitions(bench_agent PRIVATE
