@@ -30,6 +30,12 @@ if(TARGET kard AND TARGET karctl)
     target_compile_definitions(bench_agent PRIVATE
         KARCTL="$<TARGET_FILE:karctl>" KARD="$<TARGET_FILE:kard>")
     add_dependencies(bench_agent karctl kard)
+
+    add_executable(bench_newcomer newcomer.c newcomer_past.c bench.c)
+    target_link_libraries(bench_newcomer PRIVATE agent store_lmdb)
+    target_compile_definitions(bench_newcomer PRIVATE
+        KARCTL="$<TARGET_FILE:karctl>" KARD="$<TARGET_FILE:kard>")
+    add_dependencies(bench_newcomer karctl kard)
 endif()
 
 add_executable(bench_vale_netdev vale_netdev.c netdev_rig.c bench.c)

@@ -7,8 +7,8 @@
 
 enum {
     CHANGES = 40,
-    PER_CHANGE = 50,
-    PORTS = CHANGES * PER_CHANGE,
+    SWITCHES = 4,
+    PORTS = 2000,
     OBJECT_BYTES_MAX = 600, /* 100,000 in 57 MiB */
 };
 
@@ -114,12 +114,12 @@ static void test_bytes_per_object(void **state)
 {
     (void)state;
     size_t idle = agent_bytes("{'docs':[{'kind':'switch','name':'a'}]}");
-    make_ports(CHANGES, PER_CHANGE);
+    make_ports(SWITCHES, PORTS / SWITCHES);
     node_start(&c.node[2]);
     pass(3000);
     assert_true(objects_on(2) > PORTS);
     size_t each = (agent_bytes("{'docs':[{'kind':'switch','name':'b'}]}") - idle) /
-                  (PORTS + CHANGES);
+                  (PORTS + SWITCHES);
     print_message("%zu bytes an object\n", each);
     assert_in_range(each, sizeof(struct object), OBJECT_BYTES_MAX);
 }
