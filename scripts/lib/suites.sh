@@ -33,7 +33,7 @@ suite_unit() {
 # Thousands of lives want optimised code. gcc sees more at -O2, too: the package has the rest of kard and
 # karctl compiled like that, warnings being errors.
 suite_sim() {
-    KAR_TESTS=ON build_preset release sim_model_test cluster_run cluster_figures cluster_story_test cluster_liar ledger_run crowd_spread crowd_load crowd_members || return
+    KAR_TESTS=ON build_preset release simulations || return
     ctest_run release "$jobs" -L '^sim$'
 }
 
@@ -51,7 +51,7 @@ suite_model() {
 # The ledger's simulation with many more seeds, and larger crowds (5 GiB of memory).
 suite_simlong() {
     local code=0 run=build/release/tests/sim/ledger_run
-    KAR_TESTS=ON build_preset release ledger_run cluster_run compaction_run crowd_spread crowd_load crowd_members || return
+    KAR_TESTS=ON build_preset release simulations || return
     { $run deaths 100000 && $run scenarios 200; } >"$log" 2>&1 || code=$?
     suite_result $code "$log" "ledger_run"
     code=0 run=build/release/tests/sim

@@ -132,3 +132,7 @@ else()
     add_test(NAME sim_crowd_members_restart COMMAND crowd_members restart 1000 1000)
 endif()
 set_tests_properties(sim_crowd_members sim_crowd_members_restart PROPERTIES LABELS sim TIMEOUT 900)
+
+get_directory_property(simulations BUILDSYSTEM_TARGETS)
+add_custom_target(simulations)
+add_dependencies(simulations ${simulations})
