@@ -140,7 +140,7 @@ int agent_pause_load(struct agent *a, struct err *e)
 
 const struct err *agent_paused(const struct agent *a)
 {
-    return a->pause.until ? &a->pause.reason : NULL;
+    return a->pause.reason.code ? &a->pause.reason : NULL;
 }
 
 void agent_pause_look(struct agent *a)
@@ -151,6 +151,9 @@ void agent_pause_look(struct agent *a)
     a->pause = (struct pause){.until = pause_until(a, o)};
     if (a->pause.until)
         reason_of(a, o, a->pause.until, &a->pause.reason);
+    else if (a->join.waiter) /* what has come so far may have been corrected long ago */
+        err_set(&a->pause.reason, ERR_BUSY, what("this node is catching up with the cluster"), NULL,
+            fix("wait; karctl status shows the progress"));
     if (a->pause.until == was.until && strcmp(a->pause.reason.what, was.reason.what) == 0 &&
         strcmp(a->pause.reason.fix, was.reason.fix) == 0)
         return;
@@ -158,8 +161,9 @@ void agent_pause_look(struct agent *a)
         const char *by = value_get_text(o->spec, BY);
         agent_log(a, LOG_NOTE, "paused until %s by %s: the kernel is left as it is",
             until_text(a, a->pause.until, &text), by ? by : "?");
-    } else if (!a->pause.until) {
-        agent_log(a, LOG_NOTE, "the pause is over: what waited is applied");
+    } else if (!agent_paused(a)) {
+        if (was.until)
+            agent_log(a, LOG_NOTE, "the pause is over: what waited is applied");
         a->holds->at = agent_now(a); /* the other ends of tunnels are asked again */
     }
     converge_pause(a, agent_paused(a));
@@ -186,7 +190,7 @@ void agent_pause_check(const struct agent *a, struct checks *l)
 {
     const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->is.self)) : NULL;
     const char *by = o ? value_get_text(o->spec, BY) : NULL;
-    if (agent_paused(a))
+    if (a->pause.until)
         checks_add(l, "paused", CHECK_WARN, what("%s by %s", a->pause.reason.what, by ? by : "?"),
             why("drift is not repaired and changes wait"),
             fix("to go on before: karctl node resume %s", a->node));

@@ -18,6 +18,7 @@
 #include "agent/compaction/round.h"
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/pause.h"
 #include "agent/members.h"
 #include "agent/membership/init.h"
 #include "agent/membership/leave.h"
@@ -344,6 +345,7 @@ static void join_answer(struct agent *a, bool caught_up)
     struct errand *x = a->join.waiter;
     struct value *v = agent_identity_value(a);
     a->join.waiter = NULL;
+    agent_pause_look(a);
     value_set_bool(v, "caught_up", caught_up);
     value_set_int(v, "members", (int64_t)members_count(a->members));
     value_set_int(v, "elapsed_ms", agent_now(a) - a->join.began);

@@ -1,6 +1,7 @@
 /* catch_up_test.c: a node joins a cluster that has many objects. */
 #include <malloc.h>
 
+#include "agent/converge/converge.h"
 #include "agent/members.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
@@ -86,6 +87,34 @@ static void test_join_is_answered_when_all_is_here(void **state)
     free(params);
 }
 
+/* n1's changes come first, and n2's correction a round trip later. */
+static void test_the_past_is_not_programmed(void **state)
+{
+    (void)state;
+    struct test_call k = {0};
+    does(0, "cluster.init", "{'cluster':'lab','node':'n1'}");
+    join(1, 0);
+    does(0, "change.apply",
+        "{'docs':[{'kind':'switch','name':'lan','nodes':'all','spec':{'mtu':1400}}]}");
+    does(1, "change.apply",
+        "{'yes':true,'docs':[{'op':'set','kind':'switch','name':'lan','spec':{'mtu':1450}}]}");
+    pass(1000);
+    c.node[1].cut = true;
+    pass(20000);
+    char *params = token_params(0, ",'name':'n3'");
+    const struct agent *a = c.node[2].t.agent;
+    test_begin(&c.node[2].t, &k, "cluster.join", params);
+    const struct netlink *lan = NULL;
+    for (int i = 0; !lan && i < 100; i++) {
+        slow_step();
+        lan = netstate_link(reconcile_actual(a->converge->reconcile), "lan");
+    }
+    assert_non_null(lan);
+    assert_int_equal(netlink_uint(lan, NA_MTU), 1450);
+    test_end(&k);
+    free(params);
+}
+
 static void test_a_node_that_is_off_is_not_asked(void **state)
 {
     (void)state;
@@ -128,6 +157,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         ALONE(test_join_is_answered_when_all_is_here),
+        ALONE(test_the_past_is_not_programmed),
         THREE(test_a_node_that_is_off_is_not_asked),
         THREE(test_bytes_per_object),
     };
