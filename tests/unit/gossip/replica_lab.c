@@ -313,6 +313,14 @@ void lab_members(struct lab *l)
     }
 }
 
+void lab_collect(struct lab *l, unsigned node, const struct checkpoint *k)
+{
+    LAB_OUT(out);
+    l->node[node].view.checkpoint = k;
+    replica_collected(l->node[node].replica, lab_now(l), &out);
+    lab_carry_out(&l->node[node], &out);
+}
+
 static void lab_store_slot(struct lab *l, unsigned node, const struct slot *s)
 {
     LAB_OUT(out);

@@ -94,6 +94,8 @@ void lab_restart(struct lab *l, unsigned node);
 void lab_run(struct lab *l, int64_t ms);
 /* Who knows whom has changed: they are told. */
 void lab_members(struct lab *l);
+/* The node has this checkpoint from now on; its store keeps what it has. */
+void lab_collect(struct lab *l, unsigned node, const struct checkpoint *k);
 /* Runs until all that are not deaf have the same fingerprint, at most so long. */
 bool lab_converges(struct lab *l, int64_t ms);
 bool lab_is_equal(const struct lab *l);
