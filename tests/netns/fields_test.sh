@@ -357,6 +357,7 @@ if behaviour cluster switches_per_node_max; then
     sweep
 fi
 tested[cluster.probe_targets]=1 # needs a router: ping_test.sh
+tested[cluster.history_days]=1  # needs old changes: compaction_test.sh
 behaviour cluster vlan_tags_unique # rules_test; on the kernel:
 if [ $has_vlan = 1 ]; then
     apply "$(doc vlan t110 '{"parent":"eth1","tag":110}')" "$(doc vlan u110 '{"parent":"eth2","tag":110}')"
