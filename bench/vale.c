@@ -6,12 +6,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/mem.h"
 #include "bench.h"
 #include "vale_load.h"
 
 enum { RUNS = 9, WARM_MS = 20, RUN_MS = 100, SIZES = 4 };
+
+/* A hypervisor moves CPUs between dies, which changes rates more than any switch does. A run of
+ * either side during which they were apart is repeated, whatever its result. */
+enum { ONE_CACHE_NS = 300, REPEATS_MAX = 100, REST_MS = 20 };
 
 static const unsigned sizes[SIZES] = {64, 512, 1500, 9000};
 
@@ -39,10 +44,13 @@ static const struct row {
     {"50,000 MACs", "2 MACs", {KAR, LIBKARVALE, 256, 2, PAIRS, 50000}, {KAR, LIBKARVALE, 256, 2, PAIRS, 2}, {SHOWN}},
     {"a third port floods", "no flood", {KAR, LIBKARVALE, 256, 3, FLOODED}, {KAR, LIBKARVALE, 256, 2}, {0.9, 0, 0.9}},
     {"payload used", "copier", {KAR, LIBKARVALE, 256, 2, PAYLOAD}, {COPIER, LIBKARVALE, 256, 2}, {0, 0, 0.7}},
+    {"payload used, 16 ports", "copier", {KAR, LIBKARVALE, 256, 16, PAYLOAD}, {COPIER, LIBKARVALE, 8 * 256, 2}, {0, 0, 0.7}},
     {"payload used", "memcpy", {KAR, LIBKARVALE, 256, 2, PAYLOAD}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
     {"payload used, 16 ports", "memcpy", {KAR, LIBKARVALE, 256, 16, PAYLOAD}, {MEMCPY, LIBKARVALE, 8 * 256, 2}, {0, 0, SHOWN}},
+    {"payload used, 1024", "memcpy", {KAR, LIBKARVALE, 1024, 2, PAYLOAD}, {MEMCPY, LIBKARVALE, 1024, 2}, {0, 0, SHOWN}},
     {"payload, no switch", "memcpy", {NOBODY, LIBKARVALE, 256, 2}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
     {"the copier itself", "memcpy", {COPIER, LIBKARVALE, 256, 2}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
+    {"copier, as 16 ports", "memcpy", {COPIER, LIBKARVALE, 8 * 256, 2}, {MEMCPY, LIBKARVALE, 8 * 256, 2}, {0, 0, SHOWN}},
 };
 /* clang-format on */
 
@@ -58,25 +66,31 @@ static int ascending(const void *a, const void *b)
     return (*x > *y) - (*x < *y);
 }
 
+/* Run i. Returns whether the CPUs shared a cache before and after it. */
+static bool run_once(struct rig *rig, unsigned i, struct result *ret)
+{
+    double cycles[2], frames[2], before_ns = floor_line_ns();
+    rig_run(rig, true);
+    load_rate(rig, WARM_MS);
+    rig_cycles(rig, &cycles[0], &frames[0]);
+    ret->mpps[i] = load_rate(rig, RUN_MS);
+    rig_cycles(rig, &cycles[1], &frames[1]);
+    rig_run(rig, false);
+    ret->line_ns[i] = floor_line_ns();
+    ret->cycles[i] = frames[1] > frames[0] ? (cycles[1] - cycles[0]) / (frames[1] - frames[0]) : 0;
+    return before_ns < ONE_CACHE_NS && ret->line_ns[i] < ONE_CACHE_NS;
+}
+
 static void measure(const struct setup setups[2], struct result ret[2])
 {
     struct rig rigs[2];
+    unsigned repeats = 0;
     for (unsigned k = 0; k < 2; k++)
         rig_open(&rigs[k], &setups[k]);
     for (unsigned i = 0; i < RUNS; i++)
-        for (unsigned k = 0; k < 2; k++) {
-            double cycles[2], frames[2];
-            rig_run(&rigs[k], true);
-            load_rate(&rigs[k], WARM_MS);
-            rig_cycles(&rigs[k], &cycles[0], &frames[0]);
-            ret[k].mpps[i] = load_rate(&rigs[k], RUN_MS);
-            rig_cycles(&rigs[k], &cycles[1], &frames[1]);
-            rig_run(&rigs[k], false);
-            ret[k].line_ns[i] = floor_line_ns();
-            ret[k].cycles[i] = frames[1] > frames[0]
-                                   ? (cycles[1] - cycles[0]) / (frames[1] - frames[0])
-                                   : 0;
-        }
+        for (unsigned k = 0; k < 2; k++)
+            while (!run_once(&rigs[k], i, &ret[k]) && repeats++ < REPEATS_MAX)
+                usleep(REST_MS * 1000); /* idle CPUs are placed anew */
     for (unsigned k = 0; k < 2; k++) {
         qsort(ret[k].mpps, RUNS, sizeof(double), ascending);
         qsort(ret[k].cycles, RUNS, sizeof(double), ascending);

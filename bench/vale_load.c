@@ -7,7 +7,7 @@
 #include "base/time.h"
 #include "bench.h"
 
-enum { BURST = 64, HEADER = 14, FLOODER = 2, PAYLOAD_MAX = 9000 };
+enum { BURST = 64, HEADER = 14, LINE = 64, FLOODER = 2, PAYLOAD_MAX = 9000 };
 
 static _Alignas(64) uint8_t payload[PAYLOAD_MAX];
 
@@ -21,7 +21,9 @@ void payload_write(uint8_t *frame, unsigned bytes)
 
 void payload_check(const uint8_t *frame, unsigned bytes)
 {
-    if (memcmp(frame + HEADER, payload + HEADER, bytes - HEADER) != 0)
+    /* In two parts, so that no load of the long one straddles cache lines. */
+    if (memcmp(frame + HEADER, payload + HEADER, LINE - HEADER) != 0 ||
+        memcmp(frame + LINE, payload + LINE, bytes - LINE) != 0)
         die("a frame arrived damaged");
 }
 
