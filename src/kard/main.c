@@ -302,6 +302,9 @@ static void keep_heap_small(void)
     mallopt(M_ARENA_MAX, 1);
     mallopt(M_MMAP_THRESHOLD, 32 << 20); /* the most that glibc takes */
     mallopt(M_TRIM_THRESHOLD, 256 << 20);
+    /* Small blocks are merged as they are freed. Left in fastbins, a million of them are merged by
+     * one later call, which cannot yield. */
+    mallopt(M_MXFAST, 0);
 }
 
 int main(int argc, char **argv)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/yield.h"
 #include "netcfg/netattr.h"
 #include "netcfg/plan_parts.h"
 
@@ -300,16 +301,19 @@ void plan_make(const struct netstate *desired, const struct netstate *actual,
 {
     struct netstate work = {0};
     struct plan out = {0};
+    yield();
     bool renamed = plan_rename(desired, actual, &work, &out);
     struct planner p = {
         .want = desired, .have = renamed ? &work : actual, .loans = borrowed, .out = &out};
     planner_init(&p);
     pair_all(&p);
+    yield();
     blocked_stay(&p);
     block_spread(&p);
     doom_spread(&p);
     block_spread(&p); /* what went with others took more */
     diff_complete(&p);
+    yield();
 
     plan_hostrows_home(&p);
     plan_rows_delete(&p);

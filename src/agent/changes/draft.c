@@ -510,7 +510,7 @@ void draft_done(struct draft *d)
     guests_done(&d->guests);
     free(d->doc_of_op);
     value_free_big(d->docs);
-    value_free(d->node);
+    value_free_big(d->node);
     errs_done(&d->errs);
     errs_done(&d->warnings);
     *d = (struct draft){0};
