@@ -15,7 +15,7 @@ enum {
     SECOND_NS = 1000000000,
     FLOOD_BURST_NS = SECOND_NS / 10,
     FLOOD_UNIT_BYTES = 2048, /* a larger frame counts as several */
-    WASTE_FRAME_NS = 1000,   /* some fifty times what it costs to drop one */
+    WASTE_FRAME_NS = 4000,   /* some hundred times what it costs to drop one */
     WASTE_UNIT_BYTES = 256,  /* checksummed in vain, which cost as much */
     WASTE_BURST_NS = 1000000,
     STALLED_NS = 1000000, /* a receiver that is merely slow has room again sooner */
