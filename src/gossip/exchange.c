@@ -73,6 +73,49 @@ bool announce_decode(const uint8_t *p, size_t n, struct record *ret)
     return true;
 }
 
+unsigned fragments_in(size_t bytes)
+{
+    return (unsigned)((bytes + FRAGMENT_BYTES - 1) / FRAGMENT_BYTES);
+}
+
+static size_t fragment_length(const struct record *r, unsigned index)
+{
+    size_t rest = r->n - (size_t)index * FRAGMENT_BYTES;
+    return rest < FRAGMENT_BYTES ? rest : FRAGMENT_BYTES;
+}
+
+void fragment_encode(struct buf *b, const struct record *r, unsigned index)
+{
+    announce_encode(b, r);
+    bytes_add_u8(b, (uint8_t)index);
+    buf_add(b, r->p + (size_t)index * FRAGMENT_BYTES, fragment_length(r, index));
+}
+
+bool fragment_decode(const uint8_t *p, size_t n, struct fragment *ret)
+{
+    if (n <= ANNOUNCE_BYTES || !announce_decode(p, ANNOUNCE_BYTES, &ret->head))
+        return false;
+    ret->index = p[ANNOUNCE_BYTES];
+    ret->p = p + ANNOUNCE_BYTES + 1;
+    ret->n = n - ANNOUNCE_BYTES - 1;
+    return ret->head.n <= FRAGMENTED_BYTES_MAX && ret->index < fragments_in(ret->head.n) &&
+           ret->n == fragment_length(&ret->head, ret->index);
+}
+
+void gaps_encode(struct buf *b, const struct record *head, uint16_t missing)
+{
+    announce_encode(b, head);
+    bytes_add_u16(b, missing);
+}
+
+bool gaps_decode(const uint8_t *p, size_t n, struct record *ret_head, uint16_t *ret_missing)
+{
+    struct bytes in = {p, n, false};
+    bytes_take(&in, ANNOUNCE_BYTES);
+    *ret_missing = bytes_u16(&in);
+    return bytes_end(&in) && announce_decode(p, ANNOUNCE_BYTES, ret_head);
+}
+
 void vector_entry_of(const struct stream *s, struct vector_entry *ret)
 {
     change_id id;

@@ -5,8 +5,9 @@
  *   CHANGE    flags (1) ‖ KEY ‖ seq (8) ‖ the change     flags: 1 its origin tells everybody itself
  *                                                        2 by the tree; above it: the depth
  *   SLOT      the same; KEY is the ledger's
- *   ANNOUNCE  flags (1) ‖ KEY ‖ seq (8) ‖ its length (4)
- *   RECEIPT   flags (1) ‖ KEY ‖ seq (8), as they came
+ *   ANNOUNCE  flags (1) ‖ KEY ‖ seq (8) ‖ its length (4)     flags 1 and 2: it was sent in
+ * fragments FRAGMENT  as ANNOUNCE ‖ index (1) ‖ FRAGMENT_BYTES of the record, or its rest GAPS as
+ * ANNOUNCE ‖ a bit for each missing fragment (2) RECEIPT   flags (1) ‖ KEY ‖ seq (8), as they came
  *   DIGEST    fingerprint (16) ‖ any number of (KEY ‖ seq (8))
  *   VECTOR    1 ‖ any number of (bucket (1) ‖ the first 8 bytes of its fingerprint), ascending
  *             2 ‖ n (2) ‖ n × (bucket (1) ‖ whole (1)) ‖ any number of entries, ascending
@@ -20,11 +21,13 @@
 
 #include "gossip/bytes.h"
 #include "gossip/outbox.h"
+#include "gossip/step.h"
 #include "gossip/vector.h"
 
 enum {
     RECORD_TO_ALL = 1, /* flags of CHANGE, SLOT, ANNOUNCE */
     RECORD_TREE = 2,
+    ANNOUNCE_FRAGMENTED = 1 | RECORD_TREE,
     RECORD_DEPTH_SHIFT = 2,
     VECTOR_BUCKETS_ASK = 1,
     VECTOR_ENTRIES_ASK = 2,
@@ -40,6 +43,10 @@ enum {
     BATCH_HEAD = 5,
     ITEM_HEAD = STREAM_KEY_BYTES + 20,
     RECORD_HEAD = 1 + STREAM_KEY_BYTES + 8,
+    ANNOUNCE_BYTES = RECORD_HEAD + 4,
+    FRAGMENT_BYTES = GOSSIP_PLAIN_MAX - MESSAGE_HEAD - ANNOUNCE_BYTES - 1,
+    FRAGMENTED_BYTES_MAX = 16 * 1024, /* of a record: 15 fragments */
+    FRAGMENTS_ALL = UINT16_MAX,
 };
 
 void stream_key_encode(struct buf *b, const struct stream_key *k);
@@ -60,6 +67,18 @@ bool record_decode(const uint8_t *p, size_t n, struct record *ret);
 /* n is the announced length; p is NULL. */
 void announce_encode(struct buf *b, const struct record *r);
 bool announce_decode(const uint8_t *p, size_t n, struct record *ret);
+
+struct fragment {
+    struct record head; /* as announced */
+    unsigned index;
+    const uint8_t *p;
+    size_t n;
+};
+unsigned fragments_in(size_t bytes);
+void fragment_encode(struct buf *b, const struct record *r, unsigned index);
+bool fragment_decode(const uint8_t *p, size_t n, struct fragment *ret);
+void gaps_encode(struct buf *b, const struct record *head, uint16_t missing);
+bool gaps_decode(const uint8_t *p, size_t n, struct record *ret_head, uint16_t *ret_missing);
 
 struct vector_entry {
     struct stream_key key;

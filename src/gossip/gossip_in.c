@@ -96,6 +96,8 @@ static int message_take(struct gossip *g, const node_id *from, const struct mess
     case MESSAGE_PULL:
     case MESSAGE_BATCH:
     case MESSAGE_RECEIPT:
+    case MESSAGE_FRAGMENT:
+    case MESSAGE_GAPS:
         return replica_message(g->replica, from, m, now, &g->replica_out);
     case MESSAGE_FACT:
     case MESSAGE_FACT_DIGEST:

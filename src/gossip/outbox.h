@@ -29,6 +29,9 @@ enum message_type {
     MESSAGE_RECEIPT = 23, /* tree.c */
     /* intent/ballot_message.h */
     MESSAGE_BALLOT = 24,
+    /* tree_fragment.c */
+    MESSAGE_FRAGMENT = 25,
+    MESSAGE_GAPS = 26,
     /* fact.c */
     MESSAGE_FACT = 32,
     MESSAGE_FACT_DIGEST = 33,

@@ -228,9 +228,12 @@ static int replica_dispatch(struct replica *r, const node_id *from, const struct
     case MESSAGE_ANNOUNCE:
         if (!announce_decode(msg->body, msg->n, &rec))
             return -ERR_SYNTAX;
-        tree_heard(r, from, &rec, now, out);
-        pull_news(r, &rec.key, rec.seq, from);
+        tree_announced(r, from, &rec, now, out);
         return 0;
+    case MESSAGE_FRAGMENT:
+        return fragment_heard(r, from, msg->body, msg->n, now, out);
+    case MESSAGE_GAPS:
+        return tree_gaps(r, from, msg->body, msg->n, out);
     case MESSAGE_RECEIPT:
         return tree_receipt(r, from, msg->body, msg->n);
     case MESSAGE_DIGEST:

@@ -145,7 +145,7 @@ void replica_out_done(struct replica_out *o);
 struct replica *replica_new(const struct replica_options *opt, time_ms now);
 void replica_free(struct replica *r);
 
-/* CHANGE, SLOT, ANNOUNCE, DIGEST, VECTOR, PULL or BATCH of an authenticated member.
+/* A message of exchange.h from an authenticated member.
  * Errors, for the caller's statistics only: ERR_SYNTAX (malformed), ERR_SIGNATURE (forged),
  * ERR_CHAIN (it does not follow what is here), ERR_KIND_UNKNOWN (a newer version made it),
  * ERR_LIMIT (dropped: too much of it). */

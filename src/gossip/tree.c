@@ -1,6 +1,6 @@
 /* tree.c: which records this node has to pass on, and when it can.
  *
- * A record that fits a datagram goes on as soon as it is verified, so that neither this node's disk
+ * A record of up to 16 KiB goes on as soon as it is verified, so that neither this node's disk
  * nor its backlog delays the others. A larger one is announced once it can be pulled from here. */
 #include <stdlib.h>
 
@@ -22,6 +22,7 @@ static void relay_free(void *p)
 {
     struct relay *x = p;
     buf_done(&x->body);
+    buf_done(&x->fragmented);
     free(x->branches.v);
     free(x);
 }
@@ -50,6 +51,7 @@ static struct relay *relay_get(struct replica *r, const struct stream_key *key)
 void tree_done(struct tree *t)
 {
     map_done_with(&t->relays, relay_free);
+    fragments_done(t);
 }
 
 uint64_t tree_last(const struct replica *r, const struct stream_key *key)
@@ -88,7 +90,7 @@ void tree_pass(struct replica *r, const struct record *rec, time_ms now, struct 
     x->until = now + RECENT_MS;
     if (!relay_is_news(x, rec->seq, x->depth) || x->last - rec->seq >= TREE_BURST_MAX)
         return;
-    if (rec->n > PUSH_CHANGE_MAX && rec->seq > vector_find(&r->have, &rec->key)->seq)
+    if (rec->n > FRAGMENTED_BYTES_MAX && rec->seq > vector_find(&r->have, &rec->key)->seq)
         return;
     x->sent = rec->seq;
     x->sent_depth = x->depth;
@@ -97,6 +99,9 @@ void tree_pass(struct replica *r, const struct record *rec, time_ms now, struct 
     x->body_seq = rec->seq;
     buf_clear(&x->body);
     x->type = push_encode(rec, &x->body);
+    buf_clear(&x->fragmented);
+    if (x->type == MESSAGE_ANNOUNCE && rec->n <= FRAGMENTED_BYTES_MAX)
+        buf_add(&x->fragmented, rec->p, rec->n);
     tree_due(&r->tree, branches_open(r, x, now, out));
 }
 
@@ -174,6 +179,33 @@ void tree_heard(struct replica *r, const node_id *from, const struct record *rec
             x->fetch_at = now + TREE_FETCH_MS;
         tree_due(&r->tree, x->fetch_at);
     }
+}
+
+void tree_announced(struct replica *r, const node_id *from, const struct record *head, time_ms now,
+    struct replica_out *out)
+{
+    const struct stream *s = vector_find(&r->have, &head->key);
+    uint64_t taken = s ? s->taken : 0;
+    if ((head->flags & ANNOUNCE_FRAGMENTED) == ANNOUNCE_FRAGMENTED && head->seq == taken + 1 &&
+        can_relay(r, head, taken, now)) {
+        fragments_ask(r, from, head, out);
+        return;
+    }
+    tree_heard(r, from, head, now, out);
+    pull_news(r, &head->key, head->seq, from);
+}
+
+int tree_gaps(
+    struct replica *r, const node_id *from, const uint8_t *p, size_t n, struct replica_out *out)
+{
+    struct record head;
+    uint16_t missing;
+    if (!gaps_decode(p, n, &head, &missing))
+        return -ERR_SYNTAX;
+    struct relay *x = relay_find(r, &head.key);
+    if (x && head.seq == x->body_seq && head.n == x->fragmented.n)
+        branches_repair(r, x, from, head.flags >> RECORD_DEPTH_SHIFT, missing, out);
+    return 0;
 }
 
 int tree_receipt(struct replica *r, const node_id *from, const uint8_t *p, size_t n)

@@ -58,17 +58,38 @@ static unsigned tries_before_stand_in(const struct branch *b)
     return b->depth == TREE_LEAF ? LEAF_TRIES : LEADER_TRIES;
 }
 
-static void branch_send(
-    struct replica *r, struct relay *x, const struct branch *b, struct replica_out *out)
+/* Of a record in fragments these are sent. With none it is announced: the member answers with those
+ * that it lacks, and a version without fragments pulls it. */
+static void branch_send(struct replica *r, struct relay *x, const struct branch *b,
+    uint16_t fragments, struct replica_out *out)
 {
-    x->body.p[0] = (uint8_t)(RECORD_TREE | b->depth << RECORD_DEPTH_SHIFT);
+    uint8_t flags = (uint8_t)(RECORD_TREE | b->depth << RECORD_DEPTH_SHIFT);
+    if (x->fragmented.n > 0 && fragments) {
+        const struct record rec = {flags, x->key, x->body_seq, x->fragmented.p, x->fragmented.n};
+        fragments_send(r, &b->to, &rec, fragments, out);
+        return;
+    }
+    x->body.p[0] = x->fragmented.n > 0 ? flags | ANNOUNCE_FRAGMENTED : flags;
     replica_send(r, out, &b->to, x->type, false, &x->body);
+}
+
+void branches_repair(struct replica *r, struct relay *x, const node_id *to, unsigned depth,
+    uint16_t missing, struct replica_out *out)
+{
+    for (size_t i = 0; i < x->branches.n; i++) {
+        struct branch *b = &x->branches.v[i];
+        if (!ID_EQ(&b->to, to) || b->depth != depth || b->repairs == TREE_REPAIRS_MAX)
+            continue;
+        b->repairs++;
+        b->tries = 1; /* it is not silent */
+        branch_send(r, x, b, missing, out);
+    }
 }
 
 /* A branch that awaits an earlier receipt keeps its timer, or a flood would hide a dead leader. */
 static void branch_add(struct replica *r, struct relay *x, struct branch b, struct replica_out *out)
 {
-    branch_send(r, x, &b, out);
+    branch_send(r, x, &b, FRAGMENTS_ALL, out);
     for (size_t i = 0; i < x->branches.n; i++) {
         struct branch *old = &x->branches.v[i];
         if (!ID_EQ(&old->to, &b.to) || old->depth != b.depth)
@@ -151,7 +172,7 @@ time_ms branches_retry(struct replica *r, struct relay *x, time_ms now, struct r
         }
         bool replace = b->tries == tries_before_stand_in(b);
         if (b->tries++ > 0 && !r->opt.peers.hurry(r->opt.peers.ctx, &b->to))
-            branch_send(r, x, b, out);
+            branch_send(r, x, b, 0, out);
         b->due = TIME_NEVER;
         if (replace) {
             replica_known(r, &b->to)->silent_until = now + TREE_SILENT_MS;

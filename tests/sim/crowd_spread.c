@@ -11,7 +11,7 @@
 #include "gossip/packet.h"
 #include "mouth.h"
 
-enum { SMALL_BYTES = 100, LARGE_BYTES = 4000, GIVE_UP_MS = 20000 };
+enum { SMALL_BYTES = 100, FRAGMENTED_BYTES = 4000, GIVE_UP_MS = 20000 };
 
 struct figures {
     double p99_ms, copies;
@@ -72,25 +72,27 @@ static void edit_records(const struct gossip_action *a, void (*edit)(uint8_t *he
     size_t n = a->bytes.n - PACKET_TRANSPORT_MORE;
     bool bad = false;
     for (struct message m; message_next(&p, &n, &m, &bad);)
-        if (m.type >= MESSAGE_CHANGE && m.type <= MESSAGE_ANNOUNCE)
+        if ((m.type >= MESSAGE_CHANGE && m.type <= MESSAGE_ANNOUNCE) || m.type == MESSAGE_FRAGMENT)
             edit(a->bytes.p + (m.body - a->bytes.p) - MESSAGE_HEAD);
-}
-
-static void clear_tree(uint8_t *head)
-{
-    head[MESSAGE_HEAD] &= RECORD_TO_ALL;
-}
-
-/* Versions without the tree neither read nor set its flags. */
-static void half_are_old(struct crowd_node *x, const struct gossip_action *a)
-{
-    if (x->index % 2 || a->to.ip.b[3] % 2)
-        edit_records(a, clear_tree);
 }
 
 static void make_unknown(uint8_t *head)
 {
     head[0] = UINT8_MAX;
+}
+
+static void clear_tree(uint8_t *head)
+{
+    head[MESSAGE_HEAD] &= RECORD_TO_ALL;
+    if (head[0] == MESSAGE_FRAGMENT)
+        make_unknown(head);
+}
+
+/* Versions without the tree neither read nor set its flags, and know no fragments. */
+static void half_are_old(struct crowd_node *x, const struct gossip_action *a)
+{
+    if (x->index % 2 || a->to.ip.b[3] % 2)
+        edit_records(a, clear_tree);
 }
 
 static void one_swallows(struct crowd_node *x, const struct gossip_action *a)
@@ -212,7 +214,9 @@ int main(int argc, char **argv)
     expect(measure(c, "without sessions", 1, SMALL_BYTES), 2 * bound_ms, 1.2);
     expect(measure(c, "changes", n, SMALL_BYTES), bound_ms, 1.1);
     expect(measure(c, "slots", n / 10 + 1, 0), 2 * bound_ms, 1.1);
-    expect(measure(c, "changes of 4 kB", n / 10 + 1, LARGE_BYTES), 5000, 1.3);
+    expect(measure(c, "changes of 4 kB", n / 10 + 1, FRAGMENTED_BYTES), bound_ms, 1.1);
+    expect(measure(c, "changes of 15 kB", n / 10 + 1, 15000), 2 * bound_ms, 1.1);
+    expect(measure(c, "changes of 20 kB", n / 50 + 1, 20000), 5000, 1.3);
     crowd_kill(outermost(c, -1));
     while (c->up_n > nodes - nodes / 50)
         crowd_kill(crowd_any(c));
@@ -225,6 +229,7 @@ int main(int argc, char **argv)
     burst(c);
     c->on_action = half_are_old;
     expect(measure(c, "half are old versions", 10, SMALL_BYTES), 5000, 12);
+    expect(measure(c, "the same, 4 kB", 10, FRAGMENTED_BYTES), 5000, 12);
     crowd_free(c);
 
     c = started(30, seed);

@@ -111,9 +111,12 @@ static void count_payloads(struct crowd *c, const struct message *m)
 {
     struct record rec;
     struct item item;
+    struct fragment fragment;
     if ((m->type == MESSAGE_CHANGE || m->type == MESSAGE_SLOT) &&
         record_decode(m->body, m->n, &rec))
         record_of(c, &rec.key.origin, rec.seq)->bytes_sent += rec.n;
+    if (m->type == MESSAGE_FRAGMENT && fragment_decode(m->body, m->n, &fragment))
+        record_of(c, &fragment.head.key.origin, fragment.head.seq)->bytes_sent += fragment.n;
     if (m->type != MESSAGE_BATCH)
         return;
     for (struct bytes in = {m->body + BATCH_HEAD, m->n - BATCH_HEAD, false}; item_next(&in, &item);)

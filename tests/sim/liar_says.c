@@ -154,6 +154,10 @@ static void say_record(struct mouth *m, enum message_type type)
     r.n = b.n;
     if (type == MESSAGE_ANNOUNCE)
         announce_encode(&m->body, &r);
+    else if (type == MESSAGE_FRAGMENT && r.n > 0)
+        fragment_encode(&m->body, &r, (unsigned)below(m, fragments_in(r.n)));
+    else if (type == MESSAGE_GAPS)
+        gaps_encode(&m->body, &r, (uint16_t)number(m, UINT16_MAX));
     else
         record_encode(&m->body, &r);
     buf_done(&b);
@@ -434,6 +438,8 @@ static const struct {
     {MESSAGE_PULL, say_pull},
     {MESSAGE_BATCH, say_batch},
     {MESSAGE_RECEIPT, say_receipt},
+    {MESSAGE_FRAGMENT, say_record},
+    {MESSAGE_GAPS, say_record},
     {MESSAGE_FACT, say_fact},
     {MESSAGE_FACT_DIGEST, say_fact_digest},
     {MESSAGE_FACT_PULL, say_fact_pull},
