@@ -28,7 +28,8 @@ export interface Summary {
   nodes: NodeStatus[];
   troubles: Trouble[];
   troubles_more?: number;
-  ledger?: { reason?: Problem };
+  ledger?: { reason?: Problem; pending?: (Omit<Trouble, "nodes"> & { change: string })[] };
+  catching_up?: { unit: string; done: number; total: number };
   layout: string;
   sets?: string[][];
   objects?: SummaryObject[];

@@ -3,7 +3,7 @@ import { batch, computed, effect, signal, type Signal } from "@preact/signals";
 import { call, session } from "../api/client";
 import type { Drift, Guest, Inventory, Nic, Summary, Trouble } from "../api/readings";
 import type { AgentInfo, NodeStatus, Problem } from "../api/types";
-import { findingsOf } from "../model/findings";
+import { findingsOf, type Unsettled } from "../model/findings";
 import { awayNodes, Health } from "../model/health";
 import { Network, placed, type Item } from "../model/network";
 import { isAsAsked } from "../model/states";
@@ -19,6 +19,7 @@ export const repairs = signal<Drift[]>([]);
 export const troublesLeftOut = signal(0);
 /** Why no names, VNIs or removals are granted. */
 export const ledgerProblem = signal<Problem>();
+const unsettled = signal<Unsettled>({});
 const troubles = signal<Trouble[]>([]);
 const away = signal<[string, string][]>([]);
 
@@ -26,7 +27,9 @@ export const standing = signal<Drift[]>([]);
 
 export const network = signal(new Network([]));
 export const health = computed(() => new Health(troubles.value, away.value));
-export const findings = computed(() => findingsOf(network.value, health.value, standing.value));
+export const findings = computed(() =>
+  findingsOf(network.value, health.value, standing.value, unsettled.value),
+);
 export const nodeCount = computed(() => nodes.value.length);
 /** A large cluster is drawn in racks, and is asked less often. */
 export const isLarge = computed(() => nodeCount.value > 12);
@@ -72,6 +75,7 @@ async function refreshSummary(signal?: AbortSignal) {
     nodes.value = summary.nodes;
     troublesLeftOut.value = summary.troubles_more ?? 0;
     update(ledgerProblem, summary.ledger?.reason);
+    update(unsettled, { edits: summary.ledger?.pending, backlog: summary.catching_up });
     objects.value = parts.objects;
     if (linked) network.value = linked;
   });

@@ -1,5 +1,5 @@
 // What is not as asked: one finding for each cause, however many objects suffer from it.
-import type { Drift, Trouble } from "../api/readings";
+import type { Drift, Summary, Trouble } from "../api/readings";
 import { capital, compareNames, count, kindName, someOf } from "./format";
 import type { Health } from "./health";
 import { groupBy, nodeItem, type Item, type Network } from "./network";
@@ -135,14 +135,63 @@ function ofDrift(network: Network, standing: Drift[]): Finding[] {
   }));
 }
 
+/** What no object's state shows: an undecided edit leaves its object running as it was. */
+export interface Unsettled {
+  edits?: NonNullable<Summary["ledger"]>["pending"];
+  backlog?: Summary["catching_up"];
+}
+
+function ofEdits(network: Network, edits: Unsettled["edits"] = []): Finding[] {
+  return [...groupBy(edits, (edit) => edit.change)].map(([change, [first, ...others]]) => {
+    const { id, kind, name, state, since, reason } = first!;
+    const item = kind === "node" ? nodeItem(name) : network.byId.get(id);
+    return {
+      id: change,
+      state,
+      item,
+      nodes: item?.on ?? [],
+      since,
+      what: `${capital(kindName(kind))} ${name}: ${reason?.what ?? state}`,
+      why: reason?.why,
+      fix: reason?.fix,
+      also: others.map((edit) => edit.name),
+    };
+  });
+}
+
+function ofBacklog(backlog: Unsettled["backlog"]): Finding[] {
+  if (!backlog) return [];
+  const progress = backlog.total ? `: ${Math.floor((100 * backlog.done) / backlog.total)} %` : "";
+  return [
+    {
+      id: "backlog",
+      state: "waiting",
+      nodes: [],
+      what: `This node is catching up${progress}`,
+      why: "Until it has all changes, this page may lack objects or show old settings",
+    },
+  ];
+}
+
 /** Worst first; what only lost its reserve after what cuts off VMs; then the oldest first. */
-export function findingsOf(network: Network, health: Health, standing: Drift[] = []) {
+export function findingsOf(
+  network: Network,
+  health: Health,
+  standing: Drift[] = [],
+  unsettled: Unsettled = {},
+) {
   const unexplained = standing.filter(
     ({ name, node }) =>
       !health.troubles.some((trouble) => trouble.name === name && trouble.nodes.includes(node)),
   );
 
-  return [...ofAwayNodes(health), ...ofTroubles(network, health), ...ofDrift(network, unexplained)].sort(
+  return [
+    ...ofAwayNodes(health),
+    ...ofTroubles(network, health),
+    ...ofDrift(network, unexplained),
+    ...ofBacklog(unsettled.backlog),
+    ...ofEdits(network, unsettled.edits),
+  ].sort(
     (a, b) => rankOf(a.state) - rankOf(b.state) || Date.parse(a.since ?? "") - Date.parse(b.since ?? "") || 0,
   );
 }

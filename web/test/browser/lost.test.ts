@@ -14,9 +14,14 @@ story(
           assert.equal(list.match(/"decides"/g)?.length, count);
         });
       await decide(3);
+      await lab.karctl("n1", "switch", "create", "blue", "--node", "n1");
       await lab.lab("kill", "n2");
       await lab.lab("kill", "n3");
       await eventually(() => lab.karctl("n1", "node", "remove", "n2", "n3", "--lost", "--dry-run"));
+      await lab.karctl("n1", "switch", "set", "blue", "--nodes", "all", "--yes", "--no-wait");
+      await user.open("Overview");
+      await user.see("blue: an edit of it waits for the nodes that decide");
+      await user.inspect("pending");
       await user.open("Nodes");
       await user.choose("n2", "Remove…");
       await page.getByLabel("Give up n2, n3 as lost").check();

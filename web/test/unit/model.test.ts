@@ -80,3 +80,12 @@ test("formulas, quotes and separators stay text in CSV", () => {
     `"'=1+1","'+a","'-a","'@a","' =a","'\ta"\r\n"a"",\nb",-1,\r\n`,
   );
 });
+
+test("a node that is catching up does not say that all is well", () => {
+  const titles = (done: number, total: number) =>
+    findingsOf(network, new Health([]), [], { backlog: { unit: "changes", done, total } }).map(
+      ({ what }) => what,
+    );
+  assert.ok(titles(999, 1000).includes("This node is catching up: 99 %"));
+  assert.ok(titles(0, 0).includes("This node is catching up"));
+});
