@@ -68,6 +68,22 @@ static void settle_text(
     memcpy(ret->fix, text.s, sizeof(ret->fix));
 }
 
+/* The larger side of a split may lose, which needs explaining. */
+static void name_acceptors(const struct judge *j, uint64_t slot, struct err *reason)
+{
+    const struct acceptors *l = &ledger_term_of(j->ledger, slot)->acceptors;
+    struct words names = {0};
+    struct err_text text;
+    if (l->n < 2)
+        return;
+    for (unsigned i = 0; i < l->n; i++) {
+        const struct object *node = intent_node(j->in, ID_TEXT(&l->v[i].id));
+        words_add(&names, node ? node->name : "a former member");
+    }
+    err_text_format(&text, "%s; decided by a majority of %s", reason->why, words_text(&names));
+    memcpy(reason->why, text.s, sizeof(reason->why));
+}
+
 /* What its change was told. */
 static bool change_lost(const struct judge *j, const struct object *o, struct verdict *v)
 {
@@ -89,6 +105,8 @@ static bool change_lost(const struct judge *j, const struct object *o, struct ve
             why("%s; a change gets all of its claims or none", first.s),
             fix("apply it again without that, or: %s", DELETE_OF(j->in, o)));
     }
+    if (v->lost_provisional)
+        name_acceptors(j, d->slot, &v->reason);
     return true;
 }
 

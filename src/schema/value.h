@@ -18,7 +18,7 @@ enum value_type { VALUE_NULL, VALUE_BOOL, VALUE_INT, VALUE_TEXT, VALUE_LIST, VAL
 
 enum {
     VALUE_DEPTH_MAX = 16,       /* nesting; our deepest document has 7 */
-    VALUE_NODES_MAX = 1 << 20,  /* values in one document: 100,000 objects fit */
+    VALUE_NODES_MAX = 1 << 20,  /* values in one document */
     VALUE_TEXT_MAX = 64 * 1024, /* bytes of one text */
 };
 

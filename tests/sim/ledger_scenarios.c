@@ -408,6 +408,17 @@ static void change_goes_astray(struct cluster *c, struct cnode *n)
 
 /* --- what operators are told --- */
 
+static void provisional_loses(struct cluster *c, struct cnode *n)
+{
+    world_split(c, 2);
+    world_run(c, 10000);
+    life_apply_provisional(&n[1], "{'kind':'switch','name':'lan','nodes':'all','spec':{}}");
+    life_apply(&n[0], "{'kind':'switch','name':'lan','nodes':'all','spec':{}}");
+    net_heal(&c->net);
+    world_run(c, 30000);
+    EXPECT(c, answers(&n[1], "conflicts.list", "{}", "decided by a majority of n"));
+}
+
 static void edits_wait(struct cluster *c, struct cnode *n)
 {
     life_apply(&n[1], "{'kind':'switch','name':'lan','nodes':'n2','spec':{}}");
@@ -491,6 +502,7 @@ const struct scenario scenarios[] = {
     {"lost_by_mistake", 4, false, lost_by_mistake},
     {"old_member", 3, true, old_member},
     {"change_goes_astray", 3, false, change_goes_astray},
+    {"provisional_loses", 3, false, provisional_loses},
     {"edits_wait", 3, false, edits_wait},
     {"founder_dies_early", 3, true, founder_dies_early},
     {"one_subnet", 5, false, one_subnet},
