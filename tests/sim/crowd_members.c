@@ -162,6 +162,7 @@ static void compare(void)
 {
     static const struct trial trials[] = {
         {"1 % loss", 1, true, 0},
+        {"1 % loss, stalls of 3 s", 1, false, 3000},
         {"10 % loss", 10, false, 0},
         {"5 % loss, stalls of 3 s", 5, false, 3000},
         {"5 % loss, stalls of 8 s", 5, false, 8000},
