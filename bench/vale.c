@@ -12,7 +12,9 @@
 #include "bench.h"
 #include "vale_load.h"
 
-enum { RUNS = 9, WARM_MS = 20, RUN_MS = 100, SIZES = 4 };
+/* Many short runs, so that both sides see the same speeds of the machine. DPDK's guests run longer:
+ * asking for their counters takes time from them. */
+enum { RUNS = 25, WARM_MS = 15, RUN_MS = 25, DPDK_RUN_MS = 100, SIZES = 4 };
 
 /* A hypervisor moves CPUs between dies, which changes rates more than any switch does. A run of
  * either side during which they were apart is repeated, whatever its result. */
@@ -48,6 +50,7 @@ static const struct row {
     {"payload used", "memcpy", {KAR, LIBKARVALE, 256, 2, PAYLOAD}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
     {"payload used, 16 ports", "memcpy", {KAR, LIBKARVALE, 256, 16, PAYLOAD}, {MEMCPY, LIBKARVALE, 8 * 256, 2}, {0, 0, SHOWN}},
     {"payload used, 1024", "memcpy", {KAR, LIBKARVALE, 1024, 2, PAYLOAD}, {MEMCPY, LIBKARVALE, 1024, 2}, {0, 0, SHOWN}},
+    {"payload, 16 of 1024", "memcpy", {KAR, LIBKARVALE, 1024, 16, PAYLOAD}, {MEMCPY, LIBKARVALE, 8 * 1024, 2}, {0, 0, 0.7}},
     {"payload, no switch", "memcpy", {NOBODY, LIBKARVALE, 256, 2}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
     {"the copier itself", "memcpy", {COPIER, LIBKARVALE, 256, 2}, {MEMCPY, LIBKARVALE, 256, 2}, {0, 0, SHOWN}},
     {"copier, as 16 ports", "memcpy", {COPIER, LIBKARVALE, 8 * 256, 2}, {MEMCPY, LIBKARVALE, 8 * 256, 2}, {0, 0, SHOWN}},
@@ -73,7 +76,7 @@ static bool run_once(struct rig *rig, unsigned i, struct result *ret)
     rig_run(rig, true);
     load_rate(rig, WARM_MS);
     rig_cycles(rig, &cycles[0], &frames[0]);
-    ret->mpps[i] = load_rate(rig, RUN_MS);
+    ret->mpps[i] = load_rate(rig, rig->is.guests == LIBKARVALE ? RUN_MS : DPDK_RUN_MS);
     rig_cycles(rig, &cycles[1], &frames[1]);
     rig_run(rig, false);
     ret->line_ns[i] = floor_line_ns();
