@@ -22,6 +22,7 @@ enum {
     SLOTS_MAX = 16384,
     FRAME_DEFAULT = 1522,
     LINE = 64,
+    SLOTS_PER_LINE = LINE / sizeof(struct memif_slot),
     ANSWER_MS = 5000,
     RETRY_MS = 100,
 };
@@ -79,13 +80,14 @@ static int add_ring(struct karvale *k, struct queue *q)
     return ask(k, &x, q->eventfd);
 }
 
-/* Hands the slots that were read back to the switch: not one by one, which would take their cache
- * line from it just before it needs that for the next frame. */
+/* Hands the slots that were read back to the switch, in whole cache lines unless the ring is tiny:
+ * writing to the line of the next frame's slot would take it from the switch. */
 static void refill(struct karvale *k)
 {
     struct memif_slot *slots = k->rx.ring->slots;
     unsigned mask = k->mask, head = k->rx.head, bytes = k->frame_bytes;
-    unsigned n = (uint16_t)(k->read + mask + 1 - head);
+    unsigned kept = mask < 63 ? 0 : k->read % SLOTS_PER_LINE;
+    unsigned n = (uint16_t)(k->read - kept + mask + 1 - head);
     if (n <= mask / 16)
         return;
     for (unsigned i = 0; i < n; i++)

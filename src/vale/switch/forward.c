@@ -210,7 +210,9 @@ enum turn forwarder_turn(struct forwarder *f, struct port *from, int64_t now_ns)
     struct sorting s;
     if (port_has_failed(from))
         return TURN_IDLE;
-    if (from->waste_ns > now_ns)
+    /* In whole periods: a few turns in a row disturb the others less than the same spread out. */
+    int64_t period_ns = now_ns - now_ns % WASTE_BURST_NS;
+    if (from->waste_ns > period_ns)
         return TURN_THROTTLED;
     s.n = from->ops->receive(from, &s.batch, f->config.batch);
     if (s.n == 0)
@@ -227,7 +229,7 @@ enum turn forwarder_turn(struct forwarder *f, struct port *from, int64_t now_ns)
     from->ops->release(from);
     uint64_t waste = s.wasted + (s.offloads ? s.bytes / WASTE_UNIT_BYTES : 0);
     if (s.wasted > s.n / 2) /* one stalled receiver does not slow what goes to many others */
-        spend(&from->waste_ns, (int64_t)waste * WASTE_FRAME_NS, now_ns - WASTE_BURST_NS);
+        spend(&from->waste_ns, (int64_t)waste * WASTE_FRAME_NS, period_ns - WASTE_BURST_NS);
     return TURN_FORWARDED;
 }
 
