@@ -19,10 +19,23 @@ _Noreturn void mem_exhausted(void)
     abort();
 }
 
-/* A request for no bytes gets one, so that NULL always means exhaustion. */
+/* A request for no bytes gets one, so that NULL always means exhaustion. Not inlined, or the
+ * compiler would make calloc of this and a memset. */
+__attribute__((noinline)) static void *allocate(size_t bytes)
+{
+    void *p = malloc(bytes ? bytes : 1);
+    if (!p)
+        mem_exhausted();
+    return p;
+}
+
+/* glibc's calloc passes by the thread's cache of small blocks, and takes a lock. */
 void *mem_alloc(size_t bytes)
 {
-    void *p = calloc(1, bytes ? bytes : 1);
+    enum { CACHED_BYTES_MAX = 1024 };
+    if (bytes <= CACHED_BYTES_MAX)
+        return memset(allocate(bytes), 0, bytes);
+    void *p = calloc(1, bytes);
     if (!p)
         mem_exhausted();
     return p;
@@ -38,7 +51,7 @@ void *mem_resize(void *p, size_t bytes)
 
 void *mem_dup(const void *p, size_t bytes)
 {
-    void *q = mem_alloc(bytes);
+    void *q = allocate(bytes);
     if (bytes)
         memcpy(q, p, bytes);
     return q;
