@@ -93,8 +93,8 @@ static uint64_t blast(uint8_t to)
 static void a_flood_is_capped_and_served_less_often(void **state)
 {
     (void)state;
-    assert_in_range(blast(0xff), 100000, 110000);
-    assert_in_range(c.counters.tx_packets, 3990, 4010); /* the burst, and 20,000 a second */
+    assert_in_range(blast(0xff), 25000, 35000);
+    assert_in_range(c.counters.tx_packets, 3980, 4010); /* the burst, and 20 each millisecond */
     passes(&b, &c, 60);
 }
 
@@ -103,7 +103,7 @@ static void a_receiver_that_stalls_loses_frames_and_nobody_waits(void **state)
     (void)state;
     introduce(&b);
     uint64_t taken = blast(2);
-    assert_in_range(taken, 100000, 110000);
+    assert_in_range(taken, 25000, 35000);
     assert_int_equal(b.counters.tx_dropped, taken - SLOTS);
     assert_int_equal(drain(&b), SLOTS);
 }

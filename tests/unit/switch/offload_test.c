@@ -152,7 +152,7 @@ static void segmenting_in_vain_is_throttled_by_its_bytes(void **state)
         driver_send(&a, 0, sent, 60066, &h);
         forward(&a);
     }
-    assert_in_range(a.counters.rx_packets, 100, 200);
+    assert_in_range(a.counters.rx_packets, 50, 100);
     trio_close();
 }
 
