@@ -95,7 +95,7 @@ foreach(t cli_test cli_vlan_test check_test)
     # Thousands of karctls that each look for leaks at their end take longer than all else here.
     set_property(TEST netns_${t} APPEND PROPERTY ENVIRONMENT "KAR_KARCTL=;ASAN_OPTIONS=detect_leaks=0")
 endforeach()
-set_tests_properties(netns_upgrade_test PROPERTIES SKIP_RETURN_CODE 77 COST 100)
+set_tests_properties(netns_upgrade_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
 # Who is busy is to be suspected for its own work only, not for that of a test beside it.
 set_tests_properties(netns_busy_test PROPERTIES RUN_SERIAL TRUE)
 # The longest ones first, so that none is left alone at the end.
