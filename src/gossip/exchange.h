@@ -5,9 +5,10 @@
  *   CHANGE    flags (1) ‖ KEY ‖ seq (8) ‖ the change     flags: 1 its origin tells everybody itself
  *                                                        2 by the tree; above it: the depth
  *   SLOT      the same; KEY is the ledger's
- *   ANNOUNCE  flags (1) ‖ KEY ‖ seq (8) ‖ its length (4)     flags 1 and 2: it was sent in
- * fragments FRAGMENT  as ANNOUNCE ‖ index (1) ‖ FRAGMENT_BYTES of the record, or its rest GAPS as
- * ANNOUNCE ‖ a bit for each missing fragment (2) RECEIPT   flags (1) ‖ KEY ‖ seq (8), as they came
+ *   ANNOUNCE  flags (1) ‖ KEY ‖ seq (8) ‖ its length (4)    flags 1 and 2: sent in fragments
+ *   FRAGMENT  as ANNOUNCE ‖ index (1) ‖ FRAGMENT_BYTES of the record, or its rest
+ *   GAPS      as ANNOUNCE ‖ a bit for each missing fragment (2)
+ *   RECEIPT   flags (1) ‖ KEY ‖ seq (8), as they came
  *   DIGEST    fingerprint (16) ‖ any number of (KEY ‖ seq (8))
  *   VECTOR    1 ‖ any number of (bucket (1) ‖ the first 8 bytes of its fingerprint), ascending
  *             2 ‖ n (2) ‖ n × (bucket (1) ‖ whole (1)) ‖ any number of entries, ascending
