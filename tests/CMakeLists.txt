@@ -9,7 +9,7 @@ kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/netcfg netcfg netcfg)
 target_link_libraries(netcfg_removal_test PRIVATE netcfg_nl)
 kar_pkg(netcfg_removal_test libnl-3.0)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/gossip gossip gossip)
-foreach(t replica replica_checkpoint replica_fork replica_fragment replica_share replica_spread)
+foreach(t replica replica_checkpoint replica_fork replica_fragment replica_run replica_share replica_spread)
     target_sources(gossip_${t}_test PRIVATE unit/gossip/replica_lab.c unit/gossip/replica_lab_queue.c)
 endforeach()
 foreach(costly crypto_dh crypto_dh_public) # counted

@@ -87,7 +87,8 @@ static void row_settle(struct history *h)
     size_t i = h->n - 1;
     struct history_row row = h->v[i];
     h->in_order = h->in_order || h->n == 1;
-    for (; i > 0 && h->n - i <= HISTORY_NEAR && row_cmp(&h->v[i - 1], &row) > 0; i--) {
+    for (; h->in_order && i > 0 && h->n - i <= HISTORY_NEAR && row_cmp(&h->v[i - 1], &row) > 0;
+         i--) {
         *entry_of(h, &h->v[i - 1].id) = (uint32_t)i + 1;
         h->v[i] = h->v[i - 1];
     }
@@ -203,6 +204,23 @@ bool history_row_concerns(const struct history_row *row, const object_id *id)
         if (ID_EQ(&row->objects[i], id))
             return true;
     return false;
+}
+
+size_t history_latest(
+    const struct history *h, const object_id *object, const struct history_row **ret, size_t max)
+{
+    size_t n = 0;
+    for (size_t i = h->n; i-- > 0 && !(h->in_order && n == max);) {
+        const struct history_row *row = &h->v[i];
+        if ((n == max && row_cmp(row, ret[n - 1]) <= 0) ||
+            (object && !history_row_concerns(row, object)))
+            continue;
+        size_t at = n < max ? n++ : n - 1;
+        for (; at > 0 && row_cmp(row, ret[at - 1]) > 0; at--)
+            ret[at] = ret[at - 1];
+        ret[at] = row;
+    }
+    return n;
 }
 
 void history_done(struct history *h)

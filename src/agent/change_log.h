@@ -45,6 +45,10 @@ uint64_t history_bytes(const struct history *h, const node_id *origin);
 void history_order(struct history *h);
 /* The same, and it yields: nobody else may reach this history yet. */
 void history_order_big(struct history *h);
+/* Up to `max` rows (at least 1) of an object, or of any if it is NULL, the newest first. Returns
+ * how many. Sorts nothing, so it stays cheap while old changes keep arriving. */
+size_t history_latest(
+    const struct history *h, const object_id *object, const struct history_row **ret, size_t max);
 const struct history_row *history_find(const struct history *h, const change_id *id);
 /* By the start of its id. Errors: ERR_NOT_FOUND (none, several, or collected). */
 int history_prefix(

@@ -15,6 +15,7 @@
  *             3 ‖ any number of entries, ascending
  *   entry     KEY ‖ seq (8) ‖ the first 16 bytes of the id ‖ flags (1): 1 it forked, under seq
  *   PULL      number (4) ‖ flags (1) ‖ n × (KEY ‖ after (8) ‖ offset (4))   flags: 1 by stream
+ *                                                                                  2 in runs
  *   BATCH     number (4) ‖ flags (1) ‖ any number of (KEY ‖ seq (8) ‖ total (4) ‖ offset (4) ‖
  *             n (4) ‖ n bytes)                      flags: 1 the last of the answer, 2 ask later */
 #ifndef KAR_GOSSIP_EXCHANGE_H
@@ -37,6 +38,7 @@ enum {
     ENTRY_BYTES = STREAM_KEY_BYTES + 8 + 16 + 1,
     BUCKET_SUM_BYTES = 8,
     PULL_BY_STREAM = 1,
+    PULL_IN_RUNS = 2,
     PULL_HEAD = 5,
     WANT_BYTES = STREAM_KEY_BYTES + 12,
     BATCH_LAST = 1,
@@ -62,6 +64,7 @@ struct record {
     const uint8_t *p;
     size_t n;
     struct replica_read *read; /* not on the wire: what the agent read in p; NULL: it did not */
+    bool proven;               /* not on the wire: by the signature that ends its run (run.c) */
 };
 void record_encode(struct buf *b, const struct record *r);
 bool record_decode(const uint8_t *p, size_t n, struct record *ret);

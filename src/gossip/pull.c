@@ -39,6 +39,17 @@ static bool goal_is_near(const struct replica *r, const struct goal *g)
     return g->target <= (s ? s->seq : 0) + PULL_FEW;
 }
 
+/* Who serves this goal in runs; NULL: nobody. */
+static const node_id *goal_sponsor(const struct replica *r, const struct goal *g)
+{
+    const struct gossip_view *view = r->opt.view;
+    const node_id *sponsor = view->sponsor ? view->sponsor(view->ctx) : NULL;
+    if (!sponsor || g->check)
+        return NULL;
+    const struct stream *s = vector_find(&r->have, &g->key);
+    return g->target >= (s ? s->taken : 0) + PULL_RUNS_MIN ? sponsor : NULL;
+}
+
 static void goal_drop(struct replica *r, struct goal *g)
 {
     struct place at = place_of(&g->key, 0);
@@ -118,8 +129,12 @@ bool pull_goal(struct replica *r, const struct stream_key *key, uint64_t seq, co
         g = goal_open(r, key, from);
     if (!g)
         return false;
+    bool is_new = g->target == 0;
     if (seq > g->target)
         g->target = seq;
+    const node_id *sponsor = is_new ? goal_sponsor(r, g) : NULL;
+    if (sponsor) /* it need not have said so yet */
+        goal_source(g, sponsor);
     goal_set_news(r, g, g->news && goal_is_near(r, g));
     goal_source(g, from);
     r->pull_look = true;
@@ -225,10 +240,22 @@ static bool pull_can_ask(struct replica *r, const node_id *peer, time_ms now)
     return r->opt.peers.alive(r->opt.peers.ctx, peer) && !replica_muted(r, peer, now);
 }
 
+/* The only member to ask for this goal, until it fails to serve it; NULL: any. */
+static const node_id *goal_reserved(struct replica *r, const struct goal *g, time_ms now)
+{
+    const node_id *sponsor = goal_sponsor(r, g);
+    return sponsor && goal_has_source(g, sponsor) && pull_can_ask(r, sponsor, now) ? sponsor : NULL;
+}
+
 /* A member to ask for this goal. false: none now; *ret_drop: and there will be none. */
 static bool goal_pick(
     struct replica *r, struct goal *g, time_ms now, node_id *ret_peer, bool *ret_drop)
 {
+    const node_id *reserved = goal_reserved(r, g, now);
+    if (reserved) {
+        *ret_peer = *reserved;
+        return !pull_of(r, reserved);
+    }
     for (size_t i = 0; i < g->from_n;) {
         *ret_peer = g->from[i];
         if (!pull_can_ask(r, ret_peer, now)) {
@@ -272,7 +299,7 @@ static void pull_send(struct replica *r, struct pull *q, const struct buf *wants
 {
     struct buf body = BUF_INIT;
     bytes_add_u32(&body, q->number);
-    bytes_add_u8(&body, stream ? PULL_BY_STREAM : 0);
+    bytes_add_u8(&body, (stream ? PULL_BY_STREAM : 0) | (q->in_runs ? PULL_IN_RUNS : 0));
     buf_add(&body, wants->p, wants->n);
     r->stats.pulls_out++;
     replica_send(r, out, &q->peer, MESSAGE_PULL, stream, &body);
@@ -295,6 +322,10 @@ static void pull_open(struct replica *r, struct pull *q, const node_id *peer, bo
         struct want w;
         if ((news && !g->news) || !goal_has_source(g, peer) || !goal_is_ready(r, g, now))
             continue;
+        const node_id *reserved = goal_reserved(r, g, now);
+        if (reserved && !ID_EQ(reserved, peer))
+            continue;
+        q->in_runs = q->in_runs || reserved;
         goal_want(r, g, &w);
         want_encode(&wants, &w);
         stream = stream || g->tries > 0 || g->target > w.after + PULL_FEW || w.offset > 0;
@@ -436,9 +467,9 @@ static int pull_piece(
 
 /* One item of a batch. q: the pull that it answers, NULL: none that is open. */
 static int pull_item(struct replica *r, const node_id *from, struct pull *q, const struct item *i,
-    time_ms now, struct replica_out *out)
+    bool proven, time_ms now, struct replica_out *out)
 {
-    struct record rec = {.key = i->key, .seq = i->seq, .p = i->p, .n = i->n};
+    struct record rec = {.key = i->key, .seq = i->seq, .p = i->p, .n = i->n, .proven = proven};
     struct buf whole = BUF_INIT;
     if (i->offset > 0 || i->n < i->total) {
         struct goal *g = goal_get(r, &i->key);
@@ -472,8 +503,10 @@ int pull_batch(struct replica *r, const node_id *from, const uint8_t *p, size_t 
         return -ERR_SYNTAX;
     if (q && q->number != number)
         q = NULL; /* late: what it brings is as good */
-    while (item_next(&in, &i)) {
-        code = pull_item(r, from, q, &i, now, out);
+    for (struct run run = {0}; item_next(&in, &i); run.left--) {
+        if (run.left == 0)
+            run = q && q->in_runs ? run_from(r, &i, in) : (struct run){.left = 1};
+        code = pull_item(r, from, q, &i, run.proven, now, out);
         if (code < 0)
             worst = code;
     }

@@ -59,6 +59,7 @@ enum {
     PARTIAL_MS_MAX = 60000,        /* for one change, however many answers it takes */
     PULL_AHEAD_BYTES = 256 << 10,  /* with the agent; decoded, they take five times as much */
     PULL_TRIES_MAX = 4,            /* then the next comparison must say again that it is there */
+    PULL_RUNS_MIN = 16,            /* a newcomer that lacks so many of a stream asks its sponsor */
     GOALS_MAX = 8192,              /* streams known to be behind … */
     GOALS_PEER_MAX = 2048,         /* … by what one member said */
     GOAL_SOURCES_MAX = 4,          /* members known to have more of one */
@@ -207,6 +208,7 @@ void replica_tick(struct replica *r, time_ms now, struct replica_out *out);
 time_ms replica_deadline(const struct replica *r);
 
 struct replica_stats {
+    uint64_t signatures;                          /* of changes, checked */
     uint64_t changes_in, changes_again, slots_in; /* taken; received but known */
     uint64_t messages_out, bytes_out;             /* all of MESSAGE_CHANGE … MESSAGE_BATCH */
     uint64_t vectors_out, pulls_out, pulls_served;

@@ -1,6 +1,5 @@
-/* replica_inner.h: between replica.c, take.c, read.c, share.c, push.c, compare.c, pull.c and
- * serve.c only.
- */
+/* replica_inner.h: between replica.c, take.c, read.c, run.c, share.c, push.c, compare.c, pull.c
+ * and serve.c only. */
 #ifndef KAR_GOSSIP_REPLICA_INNER_H
 #define KAR_GOSSIP_REPLICA_INNER_H
 
@@ -95,6 +94,7 @@ struct pull {
     uint32_t number; /* 0: free */
     node_id peer;
     bool progress;
+    bool in_runs;       /* a backlog, asked of our sponsor */
     time_ms due, until; /* given up; at the latest */
 };
 
@@ -173,6 +173,8 @@ uint64_t replica_limit(const struct replica *r, const struct stream_key *key);
  * be judged now. Errors: as replica_message; ERR_LIMIT is ours, no fault of who sent it. */
 int take_record(struct replica *r, const node_id *from, const struct record *rec,
     enum arrival arrival, time_ms now, struct replica_out *out);
+/* Whether it is well formed, in its place, and signed. It is not taken. */
+bool take_is_genuine(struct replica *r, const struct record *rec);
 /* Takes what was parked behind the last taken change of the stream. */
 void take_parked(
     struct replica *r, const struct stream_key *key, time_ms now, struct replica_out *out);
@@ -192,6 +194,15 @@ int read_begin(struct replica *r, const node_id *from, const struct record *rec,
     enum arrival arrival, struct replica_out *out);
 bool read_goes_on(const struct replica *r, const struct stream_key *key, uint64_t seq);
 size_t read_bytes(const struct replica *r); /* of all that the agent is decoding */
+
+/* --- run.c */
+/* Items of a batch, each of which has the hash of the one before it. */
+struct run {
+    size_t left; /* items */
+    bool proven; /* else each needs its own signature checked */
+};
+/* The longest run that begins with `first`, which is at least that item. */
+struct run run_from(struct replica *r, const struct item *first, struct bytes rest);
 
 /* --- share.c */
 /* Nothing more of this stream is taken: its origin has used up its share, and is no removed node of

@@ -1,9 +1,9 @@
 /* serve.c: answers a pull, in bounded time and bytes.
  *
  * The streams asked for are merged in the order (hlc, origin, stream, seq), slots first, so that an
- * admission comes before what the admitted says. The vector knows the hlc of every change, so only
- * what is sent is read from the store. What does not fit is asked for again from where it ended;
- * nothing is remembered between two pulls. */
+ * admission comes before what the admitted says; asked for in runs, they come one after the other.
+ * The vector knows the hlc of every change, so only what is sent is read from the store. What does
+ * not fit is asked for again from where it ended; nothing is remembered between two pulls. */
 #include "gossip/replica_inner.h"
 
 /* One stream that is asked for. */
@@ -21,7 +21,7 @@ struct serving {
     uint32_t number;
     size_t room; /* bytes of the answer */
     size_t items;
-    bool stream;
+    bool stream, in_runs;
 };
 
 bool serve_allow(struct known *k, size_t n, time_ms now)
@@ -118,10 +118,10 @@ static bool serve_next(struct serving *v, struct course *c)
 }
 
 /* Whether a's next comes before b's. */
-static bool course_before(const struct course *a, const struct course *b)
+static bool course_before(const struct serving *v, const struct course *a, const struct course *b)
 {
     hlc x = stream_hlc(a->s, a->next), y = stream_hlc(b->s, b->next);
-    return x != y ? x < y : stream_key_cmp(&a->s->key, &b->s->key) < 0;
+    return x != y && !v->in_runs ? x < y : stream_key_cmp(&a->s->key, &b->s->key) < 0;
 }
 
 static void serve_courses(struct serving *v, struct course *c, size_t n)
@@ -129,11 +129,13 @@ static void serve_courses(struct serving *v, struct course *c, size_t n)
     for (bool room = true; room;) {
         struct course *first = NULL;
         for (size_t i = 0; i < n; i++)
-            if (c[i].next <= stream_shown(c[i].s) && (!first || course_before(&c[i], first)))
+            if (c[i].next <= stream_shown(c[i].s) && (!first || course_before(v, &c[i], first)))
                 first = &c[i];
         if (!first)
             return;
-        room = serve_next(v, first);
+        do
+            room = serve_next(v, first);
+        while (room && v->in_runs && first->next <= stream_shown(first->s));
     }
 }
 
@@ -147,7 +149,9 @@ int serve_pull(struct replica *r, const node_id *from, const uint8_t *p, size_t 
     struct known *k = replica_known(r, from);
     struct serving v = {.r = r, .to = from, .out = out, .room = ANSWER_BYTES_MAX};
     v.number = bytes_u32(&in);
-    v.stream = bytes_u8(&in) & PULL_BY_STREAM;
+    uint8_t flags = bytes_u8(&in);
+    v.stream = flags & PULL_BY_STREAM;
+    v.in_runs = flags & PULL_IN_RUNS;
     if (in.bad || in.n > PULL_WANTS_MAX * WANT_BYTES)
         return -ERR_SYNTAX;
     while (want_next(&in, &w)) {

@@ -58,7 +58,8 @@ static int judge_change(struct replica *r, const struct record *rec, struct judg
         return -ERR_SYNTAX;
     if (!replica_origin(r, &c->origin, &origin))
         return -ERR_NODE_UNKNOWN;
-    if (!change_is_signed_by(c, &origin.key))
+    r->stats.signatures += !rec->proven;
+    if (!rec->proven && !change_is_signed_by(c, &origin.key))
         return -ERR_SIGNATURE;
     ret->id = c->id;
     ret->prev = c->prev;
@@ -71,6 +72,14 @@ static int judge(struct replica *r, const struct record *rec, struct judged *ret
 {
     *ret = (struct judged){0};
     return stream_key_is_ledger(&rec->key) ? judge_slot(r, rec, ret) : judge_change(r, rec, ret);
+}
+
+bool take_is_genuine(struct replica *r, const struct record *rec)
+{
+    struct judged j;
+    int code = judge(r, rec, &j);
+    judged_done(&j);
+    return code == 0;
 }
 
 /* --- passing ---------------------------------------------------------------------------------- */

@@ -73,6 +73,9 @@ struct gossip_view {
     uint64_t (*term_of)(void *ctx, uint64_t number);
     /* Appends this node's mark (intent/ballot_message.h), or nothing. May be NULL. */
     void (*mark)(void *ctx, struct buf *ret);
+    /* The member that let this node in, until this node has first been in sync; then NULL. The
+     * function may be NULL. */
+    const node_id *(*sponsor)(void *ctx);
     /* What is collected, as of the last GE_COLLECTED. May be NULL. */
     const struct checkpoint *checkpoint;
 };

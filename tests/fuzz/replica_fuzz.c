@@ -14,7 +14,7 @@
 #include "gossip/replica.h"
 #include "schema/value.h"
 
-enum { MEMBERS = 4, STREAM = 7, STORED_MAX = 256 };
+enum { MEMBERS = 4, SPONSOR = 3, STREAM = 7, STORED_MAX = 256 };
 
 static struct key_public keys[MEMBERS];
 static struct key_secret secrets[MEMBERS];
@@ -98,6 +98,12 @@ static int view_slot_bytes(void *ctx, uint64_t number, struct buf *ret)
         return -ERR_NOT_FOUND;
     buf_add(ret, d->slot[number - 1].p, d->slot[number - 1].n);
     return 0;
+}
+
+static const node_id *view_sponsor(void *ctx)
+{
+    (void)ctx;
+    return &ids[SPONSOR];
 }
 
 static int acceptor_verify(void *ctx, const struct slot *s, struct err *e)
@@ -250,6 +256,18 @@ struct machine {
     time_ms now;
 };
 
+/* Whether its origin has made it, whatever its signature is. */
+static bool is_genuine(const struct change *c)
+{
+    unsigned origin = 0;
+    while (origin < MEMBERS - 1 && !ID_EQ(&c->origin, &ids[origin]))
+        origin++;
+    struct change *made = change_make(origin, c->seq, &c->prev);
+    bool same = ID_EQ(&made->id, &c->id);
+    change_free(made);
+    return same;
+}
+
 /* What was taken is what somebody signed; it becomes durable. */
 static void check_takes(struct machine *m, struct replica_out *out)
 {
@@ -266,7 +284,8 @@ static void check_takes(struct machine *m, struct replica_out *out)
         FUZZ_CHECK(!t.change != !t.slot);
         if (t.change) {
             FUZZ_CHECK(view_member_get(NULL, &t.change->origin, &origin));
-            FUZZ_CHECK(change_verify(t.change, &origin.key, NULL) == 0);
+            FUZZ_CHECK(change_verify(t.change, &origin.key, NULL) == 0 ||
+                       (ID_EQ(&t.from, &ids[SPONSOR]) && is_genuine(t.change)));
             FUZZ_CHECK(t.change->seq <= view_stream_limit(NULL, &origin.id, t.change->stream));
             disk_add(&m->disk, t.change);
             replica_stored_change(m->replica, t.change, m->now, out);
@@ -334,7 +353,8 @@ static void machine_init(struct machine *m)
         .change_each = view_change_each,
         .change_bytes = view_change_bytes,
         .slot_last = view_slot_last,
-        .slot_bytes = view_slot_bytes};
+        .slot_bytes = view_slot_bytes,
+        .sponsor = view_sponsor};
     struct replica_options ro = {.self = ids[0],
         .view = &m->view,
         .peers = peers,

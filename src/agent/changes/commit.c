@@ -57,6 +57,8 @@ void agent_accept(struct agent *a, const struct change *c)
     history_add(a->history, c);
     confirmations_note(a, c, false);
     check_accepted(a, &c->id);
+    if (a->join.waiter && !ID_EQ(&c->origin, &a->is.self))
+        return; /* the cluster's past would use up the journal's rate limit */
     agent_log(a, LOG_INFO, "change %.8s by %s%s%s: %zu operation%s%s%s", ID_TEXT(&c->id), c->author,
         ID_EQ(&c->origin, &a->is.self) ? "" : " on ",
         ID_EQ(&c->origin, &a->is.self) ? "" : members_name(a->members, &c->origin), c->ops_n,

@@ -345,6 +345,8 @@ static void join_answer(struct agent *a, bool caught_up)
     struct errand *x = a->join.waiter;
     struct value *v = agent_identity_value(a);
     a->join.waiter = NULL;
+    agent_log(a, LOG_INFO, "%s with the cluster: %zu objects",
+        caught_up ? "caught up" : "still catching up", intent_count(a->intent));
     agent_pause_look(a);
     value_set_bool(v, "caught_up", caught_up);
     value_set_int(v, "members", (int64_t)members_count(a->members));

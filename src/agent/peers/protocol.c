@@ -153,6 +153,12 @@ static void view_mark(void *ctx, struct buf *ret)
     buf_add(ret, m.b, sizeof(m.b));
 }
 
+static const node_id *view_sponsor(void *ctx)
+{
+    const struct agent *a = ctx;
+    return a->compaction->newcomer ? &a->compaction->sponsor : NULL;
+}
+
 static struct gossip_view view_of(struct agent *a)
 {
     return (struct gossip_view){
@@ -170,6 +176,7 @@ static struct gossip_view view_of(struct agent *a)
         .slot_judge = view_slot_judge,
         .term_of = view_term_of,
         .mark = view_mark,
+        .sponsor = view_sponsor,
         .checkpoint = a->checkpoint,
     };
 }

@@ -80,11 +80,11 @@ static struct value *object_value_of(
 static struct value *object_history(struct agent *a, const struct object *o)
 {
     struct value *list = value_list();
-    history_order(a->history);
-    for (size_t i = a->history->n; i-- > 0 && list->n < HISTORY_SHOWN;) {
+    const struct history_row *rows[HISTORY_SHOWN];
+    size_t n = history_latest(a->history, &o->id, rows, HISTORY_SHOWN);
+    for (size_t i = 0; i < n; i++) {
         struct change *c;
-        if (!history_row_concerns(&a->history->v[i], &o->id) ||
-            history_peek(a, &a->history->v[i], &o->id, &c) < 0)
+        if (history_peek(a, rows[i], &o->id, &c) < 0)
             continue;
         struct value *v = value_add(list, change_head(a, c));
         for (size_t k = 0; k < c->ops_n; k++)

@@ -69,8 +69,8 @@ static enum object_state tally_worst(const struct tally *t)
 static struct value *last_change(struct agent *a)
 {
     struct change *c;
-    history_order(a->history);
-    if (a->history->n == 0 || history_peek(a, &a->history->v[a->history->n - 1], NULL, &c) < 0)
+    const struct history_row *row;
+    if (history_latest(a->history, NULL, &row, 1) == 0 || history_peek(a, row, NULL, &c) < 0)
         return value_null();
     struct value *v = change_head(a, c);
     change_free(c);

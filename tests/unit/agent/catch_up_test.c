@@ -1,6 +1,7 @@
 /* catch_up_test.c: a node joins a cluster that has many objects. */
 #include <malloc.h>
 
+#include "agent/change_log.h"
 #include "agent/converge/converge.h"
 #include "agent/members.h"
 #include "agent/state.h"
@@ -115,6 +116,38 @@ static void test_the_past_is_not_programmed(void **state)
     free(params);
 }
 
+static void same_on_n3(const char *method, const char *params, const char *member)
+{
+    struct value *there = value_clone(value_get(does(0, method, params), member));
+    assert_non_null(there);
+    assert_true(value_equal(there, value_get(does(2, method, params), member)));
+    value_free(there);
+}
+
+/* n1 and n2 edit one switch in turn, and n3 gets all edits of one before those of the other. */
+static void test_streams_come_one_after_the_other(void **state)
+{
+    (void)state;
+    const char *lan = "{'kind':'switch','name':'lan','node':'n1'}";
+    does(0, "cluster.init", "{'cluster':'lab','node':'n1'}");
+    join(1, 0);
+    does(0, "change.apply", "{'docs':[{'kind':'switch','name':'lan','nodes':'n1,n2'}]}");
+    for (unsigned i = 0; i < 4 * CHANGES; i++) {
+        char *edit = mem_printf(
+            "{'yes':true,'docs':[{'op':'set','kind':'switch','name':'lan','spec':{'mtu':%u}}]}",
+            1300 + i);
+        pass(5);
+        does(i % 2, "change.apply", edit);
+        free(edit);
+    }
+    join(2, 0);
+    pass(100);
+    same_on_n3("object.show", lan, "spec");
+    same_on_n3("object.show", lan, "history");
+    same_on_n3("status", NULL, "last_change");
+    assert_false(c.node[2].t.agent->history->in_order); /* none of these had to sort it */
+}
+
 static void test_a_node_that_is_off_is_not_asked(void **state)
 {
     (void)state;
@@ -158,6 +191,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         ALONE(test_join_is_answered_when_all_is_here),
         ALONE(test_the_past_is_not_programmed),
+        ALONE(test_streams_come_one_after_the_other),
         THREE(test_a_node_that_is_off_is_not_asked),
         THREE(test_bytes_per_object),
     };

@@ -48,6 +48,11 @@ static bool view_share_left(void *ctx, const node_id *origin, size_t more)
     return i < 0 || me->lab->share == 0 || me->takes_all || me->bytes[i] + more < me->lab->share;
 }
 
+static const node_id *view_sponsor(void *ctx)
+{
+    return ((const struct lab_node *)ctx)->sponsor;
+}
+
 static bool view_change_each(void *ctx, size_t *cursor, struct change_ref *ret)
 {
     const struct lab_node *me = ctx;
@@ -500,6 +505,7 @@ struct lab *lab_new(unsigned n, uint64_t seed)
             .member_get = view_member_get,
             .stream_limit = view_stream_limit,
             .share_left = view_share_left,
+            .sponsor = view_sponsor,
             .change_each = view_change_each,
             .change_bytes = view_change_bytes,
             .slot_last = view_slot_last,

@@ -38,6 +38,7 @@ struct lab_node {
     } slots;
     bool knows[LAB_NODES];                          /* whom it knows as a member */
     bool removed[LAB_NODES], introduced[LAB_NODES]; /* what it knows of them */
+    const node_id *sponsor;                         /* it is a newcomer */
     bool deaf;                                      /* it is cut off: neither hears nor is heard */
     bool full;                                      /* its store refuses */
     bool takes_all;                                 /* it knows no share */
