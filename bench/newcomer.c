@@ -290,15 +290,11 @@ static bool row(bool snapshot, size_t per_change)
     for (int node = 1; node <= NODES; node++)
         reap(pids[node]);
     run((const char *[]){"rm", "-rf", lab, NULL});
-    /* 100,000 signatures alone may take longer than the limit: it then holds for the rest. */
-    bool kept = f.join_s - (per_change == 1 ? verify : 0) <= JOIN_MAX_S &&
-                f.memory_mib <= MEMORY_MAX_MIB && f.held_ms <= HELD_MAX_MS;
+    bool kept = f.join_s <= JOIN_MAX_S && f.memory_mib <= MEMORY_MAX_MIB &&
+                f.held_ms <= HELD_MAX_MS;
     printf("%-8s %10zu %6.1f %7.2f %8.3f %6.0f %9.2f %11.1f %8.0f %8.2f%s\n",
         snapshot ? "snapshot" : "changes", per_change, (double)bytes / 1e6, f.join_s, floor,
-        f.join_s / floor, verify, f.memory_mib, f.held_ms, f.start_s,
-        !kept                   ? "  MISSED"
-        : f.join_s > JOIN_MAX_S ? "  over the limit, by its signatures"
-                                : "");
+        f.join_s / floor, verify, f.memory_mib, f.held_ms, f.start_s, kept ? "" : "  MISSED");
     return kept;
 }
 

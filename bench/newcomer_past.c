@@ -2,7 +2,7 @@
  *
  * Of every 100 objects 5 are VLANs, 5 are switches on them with an address, 2 are overlays over
  * three hosts, and 88 are ports with a MAC address, a VLAN and an owner. A change is signed by the
- * host of its first object. */
+ * host of its first object, and the hosts take turns. */
 #include "newcomer_past.h"
 
 #include <stdio.h>
@@ -179,16 +179,21 @@ static void add_hosts(struct past *p)
         admit(p, host);
 }
 
+static void add_change(struct past *p, size_t first, size_t n)
+{
+    struct change *c = change_new();
+    for (size_t i = first; i < first + n && i < PAST_OBJECTS; i++)
+        change_add_put(c, object_number((unsigned)i), NULL, 0);
+    commit(p, &p->hosts[first / PER_HOST], c);
+}
+
 static void add_objects(struct past *p, size_t per_change)
 {
     must(p->store->ops->each(p->store, STORE_SLOTS, NULL, 0, load_slot, p, &err));
-    for (unsigned i = 0; i < PAST_OBJECTS;) {
-        struct author *by = &p->hosts[i / PER_HOST];
-        struct change *c = change_new();
-        while (i < PAST_OBJECTS && c->ops_n < per_change)
-            change_add_put(c, object_number(i++), NULL, 0);
-        commit(p, by, c);
-    }
+    size_t share = per_change > PER_HOST ? per_change : PER_HOST;
+    for (size_t done = 0; done < share; done += per_change)
+        for (size_t first = 0; first + done < PAST_OBJECTS; first += share)
+            add_change(p, first + done, per_change < share - done ? per_change : share - done);
 }
 
 static size_t past_close(struct past *p)
