@@ -17,7 +17,16 @@ enum {
     SHORT = 8,         /* digits of an id in messages */
     HISTORY_NEAR = 64, /* rows from the end within which one is put in its place at once */
     BLOCK_IDS = 32,
+    INDEX_FIRST = 16,
+    YIELD_ROWS = 256,
 };
+
+/* For loops whose steps cost less than a look at the clock. */
+static void yield_at(size_t step)
+{
+    if (step % YIELD_ROWS == YIELD_ROWS - 1)
+        yield();
+}
 
 /* --- the index -------------------------------------------------------------------------------- */
 
@@ -60,15 +69,22 @@ static uint32_t *entry_of(const struct history *h, const change_id *id)
     return &h->by_id[at];
 }
 
-static void rows_index(struct history *h)
+/* Room for one more row. The new table is made aside: others go on finding rows meanwhile. */
+static void index_reserve(struct history *h)
 {
-    crypto_random(&h->seed, sizeof(h->seed)); /* nothing that comes out depends on it */
-    for (h->by_id_n = 16; h->by_id_n < 2 * h->n;)
-        h->by_id_n *= 2;
+    if (2 * (h->n + 1) <= h->by_id_n)
+        return;
+    struct history grown = {.v = h->v, .by_id_n = h->by_id_n ? 2 * h->by_id_n : INDEX_FIRST};
+    crypto_random(&grown.seed, sizeof(grown.seed)); /* nothing that comes out depends on it */
+    grown.by_id = mem_alloc(grown.by_id_n * sizeof(*grown.by_id));
+    for (size_t i = 0; i < h->n; i++) {
+        yield_at(i);
+        *entry_of(&grown, &h->v[i].id) = (uint32_t)i + 1;
+    }
     free(h->by_id);
-    h->by_id = mem_alloc(h->by_id_n * sizeof(*h->by_id));
-    for (size_t i = 0; i < h->n; i++)
-        *entry_of(h, &h->v[i].id) = (uint32_t)i + 1;
+    h->by_id = grown.by_id;
+    h->by_id_n = grown.by_id_n;
+    h->seed = grown.seed;
 }
 
 static int row_cmp(const void *x, const void *y)
@@ -94,10 +110,7 @@ static void row_settle(struct history *h)
     }
     h->v[i] = row;
     h->in_order = h->in_order && (i == 0 || row_cmp(&h->v[i - 1], &row) < 0);
-    if (2 * h->n > h->by_id_n)
-        rows_index(h);
-    else
-        *entry_of(h, &row.id) = (uint32_t)i + 1;
+    *entry_of(h, &row.id) = (uint32_t)i + 1;
 }
 
 void history_add(struct history *h, const struct change *c)
@@ -112,6 +125,7 @@ uint64_t history_count(const struct history *h)
 
 void history_add_at(struct history *h, const struct change *c, uint32_t at)
 {
+    index_reserve(h);
     struct history_row row = {
         .id = c->id,
         .hlc = c->hlc,
@@ -138,29 +152,44 @@ uint64_t history_bytes(const struct history *h, const node_id *origin)
     return (uintptr_t)map_get(&h->bytes, origin->b, sizeof(origin->b));
 }
 
+static int place_cmp(const void *x, const void *y, void *rows)
+{
+    const struct history_row *v = rows;
+    uint32_t a = *(const uint32_t *)x, b = *(const uint32_t *)y;
+    yield_at(a + b);
+    return row_cmp(&v[a], &v[b]);
+}
+
+static void rows_swap(struct history *h, uint32_t a, uint32_t b)
+{
+    const struct history_row row = h->v[a];
+    uint32_t *to_a = entry_of(h, &row.id), *to_b = entry_of(h, &h->v[b].id);
+    h->v[a] = h->v[b];
+    h->v[b] = row;
+    *to_a = b + 1;
+    *to_b = a + 1;
+}
+
+/* The places are sorted aside, then the rows are swapped into them: after each swap all are found.
+ */
 void history_order(struct history *h)
-{
-    if (h->in_order)
-        return;
-    if (h->n)
-        qsort(h->v, h->n, sizeof(*h->v), row_cmp);
-    rows_index(h);
-    h->in_order = true;
-}
-
-static int row_cmp_yielding(const void *x, const void *y)
-{
-    if (((const struct history_row *)x)->id.b[0] == 0) /* now and then */
-        yield();
-    return row_cmp(x, y);
-}
-
-void history_order_big(struct history *h)
 {
     if (h->in_order || h->n == 0)
         return;
-    qsort(h->v, h->n, sizeof(*h->v), row_cmp_yielding);
-    rows_index(h);
+    uint32_t *from = mem_alloc(h->n * sizeof(*from));
+    for (uint32_t i = 0; i < h->n; i++)
+        from[i] = i;
+    qsort_r(from, h->n, sizeof(*from), place_cmp, h->v);
+    for (uint32_t first = 0; first < h->n; first++) {
+        uint32_t at = first;
+        for (uint32_t next; (next = from[at]) != first; at = next) {
+            rows_swap(h, at, next);
+            from[at] = at;
+            yield_at(at);
+        }
+        from[at] = at;
+    }
+    free(from);
     h->in_order = true;
 }
 
@@ -177,6 +206,7 @@ int history_prefix(
     size_t n = strlen(prefix);
     history_order(h);
     for (size_t i = h->n; i-- > 0;) {
+        yield_at(i);
         if (strncasecmp(ID_TEXT(&h->v[i].id), prefix, n) != 0)
             continue;
         if (found)
@@ -203,6 +233,17 @@ bool history_row_concerns(const struct history_row *row, const object_id *id)
     for (size_t i = 0; i < row->objects_n; i++)
         if (ID_EQ(&row->objects[i], id))
             return true;
+    return false;
+}
+
+bool history_concerns(const struct history *h, size_t place, const struct map *objects)
+{
+    const struct history_row *row = &h->v[place];
+    for (size_t i = 0; i < row->objects_n; i++) {
+        yield_at(place + i);
+        if (map_get(objects, row->objects[i].b, ID_BYTES))
+            return true;
+    }
     return false;
 }
 
@@ -261,14 +302,18 @@ static void replay(void *ctx, const struct change *c, uint32_t at)
     intent_apply_as(x->intent, c, ledger_standing(x->ledger, c));
 }
 
-int history_intent(struct agent *a, size_t n, struct intent **ret, struct err *e)
+/* only: the objects that matter, NULL for all. Only then is the snapshot read as a whole. */
+static int replay_rows(
+    struct agent *a, size_t n, const struct map *only, struct intent **ret, struct err *e)
 {
+    const struct history *h = a->history;
     struct replay_into x = {intent_new(), a->ledger};
-    int r = snapshot_each(a->store, a->checkpoint, replay, &x, e);
-    for (size_t i = 0; r == 0 && i < n; i++) {
+    int r = only ? 0 : snapshot_each(a->store, a->checkpoint, replay, &x, e);
+    for (size_t i = 0; r == 0 && i < h->n; i++) {
         struct change *c = NULL;
-        if (!a->history->v[i].remnant)
-            r = history_load(a, &a->history->v[i], &c, e);
+        bool wanted = h->v[i].remnant ? only != NULL : i < n;
+        if (wanted && (!only || history_concerns(h, i, only)))
+            r = history_load(a, &h->v[i], &c, e);
         if (c)
             replay(&x, c, 0);
         change_free(c);
@@ -277,6 +322,22 @@ int history_intent(struct agent *a, size_t n, struct intent **ret, struct err *e
         intent_free(x.intent);
     else
         *ret = x.intent;
+    return r;
+}
+
+int history_intent(struct agent *a, size_t n, struct intent **ret, struct err *e)
+{
+    return replay_rows(a, n, NULL, ret, e);
+}
+
+int history_before(
+    struct agent *a, const struct history_row *row, struct intent **ret, struct err *e)
+{
+    struct map objects = MAP_INIT;
+    for (size_t i = 0; i < row->objects_n; i++)
+        map_set(&objects, row->objects[i].b, ID_BYTES, a);
+    int r = replay_rows(a, (size_t)(row - a->history->v), &objects, ret, e);
+    map_done(&objects);
     return r;
 }
 

@@ -34,6 +34,7 @@ struct history { /* in the order of (hlc, origin, stream, seq) */
     uint64_t ops;         /* of the other rows */
 };
 
+/* It may yield before the row is there. */
 void history_add(struct history *h, const struct change *c);
 /* The same for what may be a remnant, with its offset in the snapshot. */
 void history_add_at(struct history *h, const struct change *c, uint32_t at);
@@ -41,10 +42,8 @@ void history_add_at(struct history *h, const struct change *c, uint32_t at);
 uint64_t history_count(const struct history *h);
 /* How long all changes of this node are together. */
 uint64_t history_bytes(const struct history *h, const node_id *origin);
-/* Before rows are read by their place, or looked up. */
+/* Before rows are read by their place. It moves them, and yields. */
 void history_order(struct history *h);
-/* The same, and it yields: nobody else may reach this history yet. */
-void history_order_big(struct history *h);
 /* Up to `max` rows (at least 1) of an object, or of any if it is NULL, the newest first. Returns
  * how many. Sorts nothing, so it stays cheap while old changes keep arriving. */
 size_t history_latest(
@@ -58,11 +57,17 @@ int history_load(
     struct agent *a, const struct history_row *row, struct change **ret, struct err *e);
 /* The intent as it was after all collected changes and the first n rows. ret is the caller's. */
 int history_intent(struct agent *a, size_t n, struct intent **ret, struct err *e);
+/* The same before this row of the ordered history, but right only for the row's own objects: no
+ * change that has none of them is read. */
+int history_before(
+    struct agent *a, const struct history_row *row, struct intent **ret, struct err *e);
 /* As history_load, but only as much as change_head needs, and the operation on `object` (may be
  * NULL): a large change is not decoded for one line about it. */
 int history_peek(
     struct agent *a, const struct history_row *row, const object_id *object, struct change **ret);
 bool history_row_concerns(const struct history_row *row, const object_id *id);
+/* Whether the row at this place has one of the objects, whose ids are the map's keys. It yields. */
+bool history_concerns(const struct history *h, size_t place, const struct map *objects);
 void history_done(struct history *h);
 
 /* {change, at, origin, seq, author, message}, and [{op, kind, name}]. */

@@ -8,7 +8,7 @@
 
 #include "intent/intent.h"
 
-/* `before` is the intent that the change was made on (a replay of what came before it), `now` the
+/* `before` has the change's objects as it found them (a replay of what came before it), `now` the
  * intent as it is. ret_docs is the caller's: a list of documents as change.apply takes them,
  * deletions first, each with the revision it is based on; empty when nothing is left to undo.
  * A field that was set anew since is ERR_STALE, naming the later change, unless forced, and so is a

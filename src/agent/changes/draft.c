@@ -69,7 +69,7 @@ static int draft_undo(struct agent *a, const struct draft_ask *ask, struct draft
     if (r == 0)
         r = history_load(a, row, &c, &e);
     if (r == 0)
-        r = history_intent(a, (size_t)(row - a->history->v), &before, &e);
+        r = history_before(a, row, &before, &e);
     if (r < 0)
         draft_err(d, &e);
     else

@@ -53,10 +53,7 @@ static void requeue_successors(struct agent *a, const struct change *c)
             map_set(&objects, c->ops[i].object->id.b, ID_BYTES, a);
     for (size_t i = 0; objects.n && i < a->history->n; i++) {
         const struct history_row *row = &a->history->v[i];
-        bool concerns = false;
-        for (size_t k = 0; k < row->objects_n && !concerns; k++)
-            concerns = map_get(&objects, row->objects[k].b, ID_BYTES) != NULL;
-        if (concerns && !ledger_decision(a->ledger, &row->id))
+        if (history_concerns(a->history, i, &objects) && !ledger_decision(a->ledger, &row->id))
             VEC_PUSH(&a->queue->waiting, row->id);
     }
     map_done(&objects);

@@ -37,14 +37,6 @@ static void restore_object(const struct agent *a, const struct confirmation *x,
     change_add_put(ret, o, bases, intent_bases(a->intent, id, bases));
 }
 
-static bool row_concerns(const struct history_row *row, const struct map *objects)
-{
-    for (size_t i = 0; i < row->objects_n; i++)
-        if (map_get(objects, row->objects[i].b, ID_BYTES))
-            return true;
-    return false;
-}
-
 /* edits: object id → the operation that edited or deleted it. The first of its bases was in force
  * before. Those that are found in the history leave the map. */
 static int restore_edited(struct agent *a, const struct confirmation *x, struct map *edits,
@@ -53,7 +45,7 @@ static int restore_edited(struct agent *a, const struct confirmation *x, struct 
     history_order(a->history);
     for (size_t i = a->history->n; edits->n && i-- > 0;) {
         struct change *c;
-        if (!row_concerns(&a->history->v[i], edits))
+        if (!history_concerns(a->history, i, edits))
             continue;
         int r = history_load(a, &a->history->v[i], &c, e);
         if (r < 0)

@@ -64,7 +64,7 @@ static int load_changes(struct fresh *f, const struct checkpoint *k, struct err 
             change_free(c);
         }
     }
-    history_order_big(&f->history);
+    history_order(&f->history);
     return r;
 }
 

@@ -52,8 +52,7 @@ static bool view_share_left(void *ctx, const node_id *origin, size_t more)
 
 static bool view_change_each(void *ctx, size_t *cursor, struct change_ref *ret)
 {
-    struct agent *a = ctx;
-    history_order(a->history);
+    const struct agent *a = ctx;
     if (*cursor >= a->history->n)
         return false;
     const struct history_row *row = &a->history->v[(*cursor)++];
@@ -212,6 +211,7 @@ static void step_new(struct agent *a)
         .session = a->is.session,
         .epoch = a->protocol->epoch,
     };
+    history_order(a->history); /* for view_change_each: the step itself must not yield */
     members_refresh(a->members, a->intent, a->ledger, &a->is.cluster);
     a->protocol->share = agent_share(a);
     seat_begin(a);

@@ -277,20 +277,37 @@ static bool is_heard_behind(const struct why *y, const char *node)
     return false;
 }
 
-/* {found, steps} of what stands on a node that is silent; NULL: nothing that is meant does. */
-static struct value *silent_home(struct why *y, const struct survey *s, const struct member *m)
+static void note_meant(
+    const struct why *y, const struct object *o, const char *node, struct map *ret)
+{
+    if (!map_get_str(ret, node) && is_meant(y, o, node))
+        map_set_str(ret, node, (void *)(uintptr_t)o);
+}
+
+/* Node's name → the first object on it that is meant. */
+static void find_meant(const struct why *y, struct map *ret)
 {
     const struct agent *a = y->agent;
-    const struct object *o, *meant = NULL;
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
+        if (o->kind == KIND_NODE && strcmp(o->name, y->what) == 0)
+            note_meant(y, o, o->name, ret);
+        if (schema_kinds[o->kind].is_managed)
+            continue;
+        bool listed = o->nodes.type == NODES_LIST;
+        for (size_t k = 0; k < (listed ? o->nodes.n : a->members->n); k++) {
+            const char *node = listed ? o->nodes.names[k] : a->members->v[k]->name;
+            if (intent_on_node(a->intent, o, node))
+                note_meant(y, o, node, ret);
+        }
+    }
+}
+
+/* {found, steps} of a node that is silent; NULL: nothing that is meant is there. */
+static struct value *silent_home(struct why *y, const struct member *m, const struct object *meant)
+{
+    const struct agent *a = y->agent;
     struct err e;
-    if (m->is.removed || !survey_is_silent(s, m->name))
-        return NULL;
-    for (size_t i = 0; !meant && (o = intent_each(a->intent, -1, &i));)
-        if (o->kind == KIND_NODE
-                ? strcmp(o->name, m->name) == 0 && strcmp(o->name, y->what) == 0
-                : !schema_kinds[o->kind].is_managed && intent_on_node(a->intent, o, m->name) &&
-                      is_meant(y, o, m->name))
-            meant = o;
     if (!meant && !is_heard_behind(y, m->name))
         return NULL;
     struct value *v = value_map(), *steps = value_set(v, "steps", value_list());
@@ -315,9 +332,16 @@ static struct value *silent_home(struct why *y, const struct survey *s, const st
 
 static void add_silent_homes(struct why *y, const struct survey *s)
 {
+    struct map meant = MAP_INIT;
+    bool looked = false;
     for (size_t i = 0; i < y->agent->members->n; i++) {
         const struct member *m = y->agent->members->v[i];
-        struct value *v = silent_home(y, s, m);
+        if (m->is.removed || !survey_is_silent(s, m->name))
+            continue;
+        if (!looked)
+            find_meant(y, &meant);
+        looked = true;
+        struct value *v = silent_home(y, m, map_get_str(&meant, m->name));
         struct part *p = v ? part_of(y, m->name) : NULL;
         if (!p) {
             value_free(v);
@@ -326,6 +350,7 @@ static void add_silent_homes(struct why *y, const struct survey *s)
         p->said = v;
         p->home = p->broken = true;
     }
+    map_done(&meant);
 }
 
 /* --- the answer ------------------------------------------------------------------------------- */
