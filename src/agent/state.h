@@ -84,7 +84,11 @@ struct agent {
     change_id prev;
     bool stream_is_known; /* stream.h: nobody has more of it than we do */
     bool ledger_is_known; /* another member has the same, or the only other one is away */
-    bool store_is_old;    /* others gave back changes of ours */
+    struct {
+        size_t removed; /* members; when that number changes, … */
+        time_ms from;   /* … the others are heard anew */
+    } stream_asked;
+    bool store_is_old; /* others gave back changes of ours */
     hlc hlc;
 
     struct intent *intent;

@@ -12,20 +12,35 @@
  * many takes the word of a majority. */
 enum { STREAMS_MANY = 32 };
 
+/* Among many, changes come faster than all are heard, so it is enough that each has agreed once.
+ * Whoever had more of our stream at the start still has it then. Only a member that was removed
+ * unheard may have handed it to one that had agreed already. */
+static bool has_agreed(const struct agent *a, const struct member *m)
+{
+    if (!a->gossip)
+        return false;
+    time_ms at = gossip_agreed_at(a->gossip, &m->is.id);
+    return (at != TIME_NEVER && at > a->stream_asked.from) ||
+           (m->state == MEMBER_ALIVE && gossip_in_sync(a->gossip, &m->is.id));
+}
+
 void agent_stream_look(struct agent *a)
 {
-    size_t same = 0, away = 0, others = members_count(a->members) - 1;
-    bool differs = false;
     if (!a->founded || (a->stream_is_known && a->ledger_is_known))
         return;
+    size_t same = 0, away = 0, others = members_count(a->members) - 1;
+    size_t removed = a->members->n - others - 1;
+    bool differs = false;
+    if (removed != a->stream_asked.removed)
+        a->stream_asked.from = agent_now(a);
+    a->stream_asked.removed = removed;
     for (size_t i = 0; i < a->members->n; i++) {
         const struct member *m = a->members->v[i];
         if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
             continue;
-        bool alive = m->state == MEMBER_ALIVE;
-        bool equal = alive && a->gossip && gossip_in_sync(a->gossip, &m->is.id);
+        bool equal = has_agreed(a, m);
         same += equal;
-        differs |= alive && !equal;
+        differs |= m->state == MEMBER_ALIVE && !equal;
         away += m->state == MEMBER_DEAD || m->state == MEMBER_LEFT;
     }
     bool most = !differs && 2 * (same + 1) > others + 1;
