@@ -56,7 +56,7 @@ suite_simlong() {
     suite_result $code "$log" "ledger_run"
     code=0 run=build/release/tests/sim
     { $run/cluster_run --compacts --runs 1000 && $run/cluster_run --compacts --backups --runs 1000 &&
-        $run/compaction_run scenarios 30; } >>"$log" 2>&1 || code=$?
+        $run/compaction_run scenarios 30 && $run/compaction_run many 100; } >>"$log" 2>&1 || code=$?
     suite_result $code "$log" "compaction"
     code=0 run=build/release/tests/sim/crowd
     { ${run}_spread 10000 100 && ${run}_load 2000; } >>"$log" 2>&1 || code=$?

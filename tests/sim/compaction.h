@@ -14,4 +14,6 @@ extern const struct cnode *unable_node;
 /* Pieces that any node has received. */
 extern unsigned pieces_received;
 
+void compaction_among_many(struct cluster *c, struct cnode *n);
+
 #endif

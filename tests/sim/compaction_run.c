@@ -1,6 +1,6 @@
 /* compaction_run.c: the scenarios of compaction, and broken variants that they have to notice.
  *
- *   compaction_run scenarios SEEDS | broken | NAME SEED */
+ *   compaction_run scenarios SEEDS | broken | many NODES | NAME SEED */
 #include "agent/compaction/inner.h"
 #include "compaction.h"
 
@@ -79,20 +79,34 @@ WRAP(bool, piece_is, (const struct piece *x, const uint8_t *p, size_t n))
 
 static struct cluster cluster = {.compacts = true};
 
-static bool run(const char *name, uint64_t seed)
+static bool play(const struct scenario *s, uint64_t seed)
 {
     struct cluster *c = &cluster;
-    const struct scenario *s = compaction_scenarios;
-    while (s->name && strcmp(s->name, name) != 0)
-        s++;
-    if (!s->name)
-        return cluster_fail(c, "there is no such scenario");
     world_found(c, s->nodes, seed);
     world_rest(c);
     s->run(c, c->node);
     world_rest(c);
     cluster_close(c);
     return !c->failure[0];
+}
+
+static bool run(const char *name, uint64_t seed)
+{
+    const struct scenario *s = compaction_scenarios;
+    while (s->name && strcmp(s->name, name) != 0)
+        s++;
+    return s->name ? play(s, seed) : cluster_fail(&cluster, "there is no such scenario");
+}
+
+static int run_many(uint64_t nodes)
+{
+    if (nodes < 3 || nodes >= NET_NODES_MAX) {
+        fprintf(stderr, "compaction_run many: 3 to %d nodes\n", NET_NODES_MAX - 1);
+        return 2;
+    }
+    bool holds = play(&(struct scenario){"many", (unsigned)nodes, false, compaction_among_many}, 1);
+    printf("%u nodes: %s\n", (unsigned)nodes, holds ? "all have compacted" : cluster.failure);
+    return !holds;
 }
 
 static int run_broken(void)
@@ -118,10 +132,12 @@ int main(int argc, char **argv)
     if (argc == 2 && strcmp(argv[1], "broken") == 0)
         return run_broken();
     if (argc != 3) {
-        fprintf(stderr, "usage: %s scenarios SEEDS | broken | NAME SEED\n", argv[0]);
+        fprintf(stderr, "usage: %s scenarios SEEDS | broken | many NODES | NAME SEED\n", argv[0]);
         return 2;
     }
     uint64_t number = strtoull(argv[2], NULL, 10);
+    if (strcmp(argv[1], "many") == 0)
+        return run_many(number);
     cluster.trace = strcmp(argv[1], "scenarios") != 0;
     if (cluster.trace)
         return !run(argv[1], number);

@@ -461,6 +461,24 @@ static void lying_sponsor(struct cluster *c, struct cnode *n)
     cnode_restart(n);
 }
 
+/* All have to agree, so it is tried with many. One of them is away for a while. */
+void compaction_among_many(struct cluster *c, struct cnode *n)
+{
+    struct cnode *away = &n[c->net.n / 2];
+    change(&n[c->net.n - 1], LAN("lan", 301));
+    claim(n, 5000);
+    cnode_crash(away);
+    churn(n);
+    grow_old(c);
+    world_run(c, 10000);
+    EXPECT(c, !collected(n));
+    cnode_restart(away);
+    AWAIT(c, 2 * ROUND_MS, all_is_collected(c));
+    struct cnode *x = world_join(c, away);
+    AWAIT(c, ROUND_MS, collected(x) && ageing_of(x, "lan") == 301);
+    claim(x, 5001);
+}
+
 const struct scenario compaction_scenarios[] = {
     {"alone", 1, false, history},
     {"history", 3, false, history},

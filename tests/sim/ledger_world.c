@@ -80,7 +80,8 @@ void world_rest(struct cluster *c)
 {
     AWAIT(c, 90000, acceptors_are_complete(c));
     AWAIT(c, 30000, ledger_is_sound(c));
-    cluster_settle(c, 30000);
+    time_ms rounds_ms = 2000 * (time_ms)c->net.n; /* until each has probed all others */
+    cluster_settle(c, rounds_ms > 30000 ? rounds_ms : 30000);
 }
 
 void claim_ask(struct cnode *n, unsigned vni)
