@@ -48,3 +48,10 @@ struct value *catch_up_value(const struct agent *a)
     value_set_int(v, "objects", (int64_t)intent_count(a->intent));
     return v;
 }
+
+bool member_in_sync(const struct agent *a, const struct member *m)
+{
+    return gossip_in_sync(a->gossip, &m->is.id) ||
+           (m->state == MEMBER_ALIVE && value_get_bool(m->fact, "keeps_up", false) &&
+               !gossip_doubts(a->gossip, &m->is.id, agent_now(a)));
+}

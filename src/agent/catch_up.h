@@ -1,10 +1,11 @@
-/* catch_up.h: how far a node that is behind has come. */
+/* catch_up.h: who is behind, and how far this node has come. */
 #ifndef KAR_AGENT_CATCH_UP_H
 #define KAR_AGENT_CATCH_UP_H
 
 #include "schema/value.h"
 
 struct agent;
+struct member;
 
 struct catch_up {
     bool behind;
@@ -17,5 +18,10 @@ struct catch_up catch_up_of(const struct agent *a);
 /* {unit, done, total, objects}, the caller's. NULL unless the node is far behind, or a join waits.
  */
 struct value *catch_up_value(const struct agent *a);
+
+/* Whether another member has what this node has, as operators are told. A node meets about two
+ * members a second, so in a large cluster those that were not heard since the last change are taken
+ * at their own word. What has to be safe goes by gossip_in_sync instead. */
+bool member_in_sync(const struct agent *a, const struct member *m);
 
 #endif

@@ -119,18 +119,34 @@ void compare_sum(struct replica *r, const node_id *from, const struct fingerprin
     if (memcmp(sum, &r->have.sum, sizeof(*sum)) == 0 && k->pauses == r->pauses) {
         r->differs_since = k->differs_since = TIME_NEVER;
         k->agreed_at = now;
+        k->misses = 0;
+        r->agreed = true;
         k->asked_again = false;
         r->informed = true;
         k->gap_ms = VECTOR_GAP_MS;
         compare_again_set(r, k, false);
         return;
     }
+    if (k->misses < MISSES_BEHIND && now - r->stored_at >= DIFFER_MAX_MS)
+        k->misses++;
     if (k->differs_since == TIME_NEVER)
         k->differs_since = now;
     if (r->differs_since == TIME_NEVER)
         r->differs_since = now;
     if (compare_is_due(r, k, now))
         compare_start(r, k, now, out);
+}
+
+bool replica_keeps_up(const struct replica *r, time_ms now)
+{
+    return r->agreed && (r->differs_since == TIME_NEVER || now - r->differs_since < BEHIND_MS);
+}
+
+bool replica_doubts(const struct replica *r, const node_id *id, time_ms now)
+{
+    const struct known *k = map_get(&r->known, id->b, sizeof(id->b));
+    return r->opt.peers.count(r->opt.peers.ctx) <= PUSH_ALL_MAX || now - r->stored_at < SETTLE_MS ||
+           !replica_keeps_up(r, now) || (k && k->misses == MISSES_BEHIND);
 }
 
 void compare_again(struct replica *r, time_ms now, struct replica_out *out)

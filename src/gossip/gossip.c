@@ -458,6 +458,16 @@ bool gossip_in_sync(const struct gossip *g, const node_id *id)
     return replica_in_sync(g->replica, id);
 }
 
+bool gossip_keeps_up(const struct gossip *g, time_ms now)
+{
+    return replica_keeps_up(g->replica, now);
+}
+
+bool gossip_doubts(const struct gossip *g, const node_id *id, time_ms now)
+{
+    return replica_doubts(g->replica, id, now);
+}
+
 time_ms gossip_agreed_at(const struct gossip *g, const node_id *id)
 {
     return replica_agreed_at(g->replica, id);

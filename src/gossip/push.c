@@ -105,7 +105,7 @@ void push_stored(struct replica *r, const struct stream_key *key, uint64_t seq,
 
 void push_digest(struct replica *r, time_ms now, struct replica_out *out)
 {
-    node_id to[DIGEST_PEERS];
+    node_id to[PUSH_ALL_MAX];
     struct buf body = BUF_INIT;
     r->digest_due = TIME_NEVER;
     if (--r->digest_rounds > 0)
@@ -118,8 +118,10 @@ void push_digest(struct replica *r, time_ms now, struct replica_out *out)
         stream_key_encode(&body, &s->key);
         bytes_add_u64(&body, stream_shown(s));
     }
-    bool few = push_is_few(r);
-    size_t n = r->opt.peers.draw(r->opt.peers.ctx, few ? DIGEST_PEERS_FEW : DIGEST_PEERS, NULL, to);
+    size_t max = DIGEST_PEERS;
+    if (push_is_few(r)) /* by the last one all learn that this node is in sync */
+        max = r->digest_rounds > 0 ? DIGEST_PEERS_FEW : PUSH_ALL_MAX;
+    size_t n = r->opt.peers.draw(r->opt.peers.ctx, max, NULL, to);
     for (size_t i = 0; i < n; i++)
         replica_send(r, out, &to[i], MESSAGE_DIGEST, false, &body);
     buf_done(&body);

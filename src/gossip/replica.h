@@ -35,7 +35,7 @@ enum {
     DIGEST_MAX_MS = 30,   /* … what came lately is told … */
     DIGEST_PEERS = 4,     /* … to so many, and then once more: who was missed by the push (one
                              in e^5) and by eight digests (one in e^8) waits for a probe */
-    DIGEST_PEERS_FEW = 2, /* where the origin told all itself */
+    DIGEST_PEERS_FEW = 2, /* where the origin told all itself; the last round goes to all */
     DIGEST_ROUNDS = 2,
     DIGEST_RECENT_MAX = 16, /* streams that a digest names */
 
@@ -46,6 +46,8 @@ enum {
     VECTOR_GAP_MAX_MS = 60000, /* … up to this while they bring nothing */
     VECTOR_ENTRIES_MAX = 512,  /* in one message: 34 KiB */
     FORK_TELLS = 3,            /* how often a member is told where streams fork, if that is news */
+    BEHIND_MS = 5000,          /* a node that differs from everybody for so long is behind */
+    MISSES_BEHIND = 2,         /* so is a member that differed at so many quiet meetings in a row */
     STREAMS_MAX = 65536,
     STREAMS_ORIGIN_MAX = 1024, /* one node's: it opens one when it cannot ask for its last number */
 
@@ -160,6 +162,9 @@ int replica_summary_heard(struct replica *r, const node_id *from, const uint8_t 
     time_ms now, struct replica_out *out);
 /* Whether the fingerprint of `id`, when it was heard last, was what ours is. */
 bool replica_in_sync(const struct replica *r, const node_id *id);
+/* As gossip_keeps_up and gossip_doubts (step.h). */
+bool replica_keeps_up(const struct replica *r, time_ms now);
+bool replica_doubts(const struct replica *r, const node_id *id, time_ms now);
 /* The first number of this stream under which there are two changes; 0: none is known. */
 uint64_t replica_forked(const struct replica *r, const node_id *origin, uint64_t stream);
 

@@ -29,6 +29,7 @@ struct known {
     bool again;            /* comparing showed more than could be asked for: compare again soon */
     bool admitted;         /* members have changed since that was found */
     bool asked_again;      /* that comparison has begun, and is not answered yet */
+    unsigned misses;       /* meetings in a row at which it differed, with nothing on its way */
     time_ms differs_since; /* TIME_NEVER: it does not */
     time_ms agreed_at;     /* TIME_NEVER: not since the start */
     time_ms compare_at, gap_ms;
@@ -138,6 +139,7 @@ struct replica {
     struct evidence evidence[EVIDENCE_MAX];
     size_t evidence_n, evidence_bytes;
     bool compared;   /* with anybody, since the start */
+    bool agreed;     /* the same */
     bool informed;   /* a member has said what it has, since the start */
     unsigned pauses; /* how often an origin was found to have used up its share */
     unsigned forks;  /* how often a fork was found, or an earlier one of the same stream */

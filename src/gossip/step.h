@@ -157,6 +157,11 @@ struct member_life {
 bool gossip_member(const struct gossip *g, const node_id *id, struct member_life *ret);
 /* Whether this member's fingerprint was ours when it was heard last. */
 bool gossip_in_sync(const struct gossip *g, const node_id *id);
+/* Whether this node has agreed with a member, and has not differed from all since for BEHIND_MS. */
+bool gossip_keeps_up(const struct gossip *g, time_ms now);
+/* Whether a member's own word that it keeps up is not enough: the cluster is so small that all tell
+ * all, a change is on its way, this node is behind itself, or the two differed again and again. */
+bool gossip_doubts(const struct gossip *g, const node_id *id, time_ms now);
 /* When a probe last showed the same fingerprint as ours; TIME_NEVER: none has. */
 time_ms gossip_agreed_at(const struct gossip *g, const node_id *id);
 /* How many streams of this origin are here. */

@@ -1,6 +1,6 @@
 /* cluster_figures.c: a hundred agents, 0.5 to 1 ms apart, one packet of a hundred lost: what do
- * nodes in sync say to each other, and how long does it take two halves to be one again after a
- * month.
+ * nodes in sync say to each other, how soon does status tell who has a change, and how long does it
+ * take two halves to be one again after a month.
  *
  *   cluster_figures            prints the figures; 1 when one is out of bounds
  *   cluster_figures --nodes N */
@@ -13,9 +13,13 @@
 
 enum {
     NODES = 100,
+    NODES_MIN = 20, /* too many for all to tell all */
     QUIET_S = 60,
     DAYS = 30,
     BOUND_MERGE_MS = 10000,
+    BOUND_IN_SYNC_MS = 2000,
+    BOUND_BEHIND_MS = 10000,
+    LOOK_MS = 100,
 };
 
 static const struct net_weather lossy = {.loss_ppm = 10000, .hop_min_us = 500, .hop_max_us = 1000};
@@ -62,6 +66,77 @@ static bool figure_quiet(struct cluster *c)
         (double)(c->net.datagram_bytes - bytes) / node_s,
         (double)(c->net.stream_bytes - stream) / node_s);
     return said == 0;
+}
+
+/* --- who has a change --- */
+
+static void make_vlan(struct cnode *n, unsigned tag)
+{
+    life_apply(n, "{'kind':'vlan','name':'v%u','nodes':'%s','spec':{'parent':'eth1','tag':%u}}",
+        tag, n->name, tag);
+}
+
+/* Whether the status of `at` shows just this node as behind; NULL: none. */
+static bool shows_behind(struct cnode *at, const struct cnode *behind)
+{
+    struct ccall k;
+    ccall_begin(&k, at, "status", "{}");
+    const struct value *nodes = value_get(ccall_wait(&k, 1000), "nodes");
+    bool right = nodes && nodes->n == at->c->net.n;
+    for (size_t i = 0; right && i < nodes->n; i++)
+        right = value_get_bool(nodes->v[i], "in_sync", true) !=
+                (behind && strcmp(value_get_text(nodes->v[i], "name"), behind->name) == 0);
+    ccall_end(&k);
+    return right;
+}
+
+static bool all_show(
+    struct cluster *c, const struct cnode *behind, time_ms bound_ms, const char *what_)
+{
+    time_ms took = 0;
+    unsigned right = 0;
+    for (; right < c->net.n && took <= bound_ms; took += LOOK_MS) {
+        cluster_run_ms(c, LOOK_MS);
+        for (right = 0; right < c->net.n; right++)
+            if (&c->node[right] != behind && !shows_behind(&c->node[right], behind))
+                break;
+    }
+    printf("status on all nodes shows %s: %s %.1f s\n", what_,
+        right == c->net.n ? "after" : "NOT after", (double)took / 1000);
+    return right == c->net.n;
+}
+
+static bool figure_status(struct cluster *c)
+{
+    struct cnode *stuck = &c->node[c->net.n - 1];
+    make_vlan(&c->node[1], 10);
+    bool good = all_show(c, NULL, BOUND_IN_SYNC_MS, "that all have a change");
+    test_agent_fill(&stuck->t, stuck->full = true);
+    make_vlan(&c->node[1], 11);
+    good &= all_show(c, stuck, BOUND_BEHIND_MS, "who cannot store one");
+    test_agent_fill(&stuck->t, stuck->full = false);
+    return all_show(c, NULL, 2 * BOUND_BEHIND_MS, "that it has caught up") && good;
+}
+
+/* It hears one member after the other, and never all between two changes. */
+static bool figure_restart(struct cluster *c)
+{
+    struct cnode *n = &c->node[2];
+    make_vlan(n, 12);
+    cluster_run_ms(c, 1000);
+    size_t streams = gossip_streams(n->t.agent->gossip, &n->t.agent->is.self);
+    cnode_restart(n);
+    for (unsigned i = 0; i < c->net.n; i++) {
+        make_vlan(&c->node[1], 100 + i);
+        cluster_run_ms(c, 2500);
+    }
+    make_vlan(n, 13);
+    cluster_run_ms(c, 1000);
+    life_reap(c, true);
+    bool continues = gossip_streams(n->t.agent->gossip, &n->t.agent->is.self) == streams;
+    printf("a node that restarts amid changes %s its stream\n",
+        continues ? "continues" : "does NOT continue");
+    return continues;
 }
 
 /* --- a split --------------------------------------------------------------- */
@@ -112,10 +187,12 @@ int main(int argc, char **argv)
     if (argc == 3 && strcmp(argv[1], "--nodes") == 0)
         n = (unsigned)strtoul(argv[2], NULL, 10);
     int64_t start = clock_monotonic_ns();
-    grow(&c, n < 4 ? 4 : n > NET_NODES_MAX ? NET_NODES_MAX : n);
+    grow(&c, n < NODES_MIN ? NODES_MIN : n > NET_NODES_MAX ? NET_NODES_MAX : n);
     printf("%u agents, grown in %.1f s of virtual time\n", c.net.n, cluster_s(&c));
     c.net.weather = lossy;
     bool good = c.failure[0] == '\0' && figure_quiet(&c);
+    good &= figure_status(&c);
+    good &= figure_restart(&c);
     good &= figure_split(&c);
     if (c.failure[0] != '\0')
         printf("DOES NOT HOLD: %s\n", c.failure);

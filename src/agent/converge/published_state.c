@@ -4,8 +4,8 @@
  * reason?]…], more, vnis: [4096…], lacp}: classes only, no counters and no rates, so that it
  * changes when something happened. Objects in trouble come first; what does not fit is counted in
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
- * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: quorum.h; `store`: compaction.h.
- */
+ * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: quorum.h; `store`: compaction.h;
+ * `keeps_up`: catch_up.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -30,6 +30,7 @@ struct agent_fact {
     time_ms at;      /* when it is composed again; TIME_NEVER: it says what is so */
     struct buf said; /* what the others have, but for the time */
     struct published objects;
+    bool keeps_up; /* as it was said */
 };
 
 void agent_fact_make(struct agent *a)
@@ -94,6 +95,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     value_set(before, "counts", counts_value(p->counts));
     if (a->opt.hello)
         value_set_bool(before, "hello", true);
+    value_set_bool(before, "keeps_up", a->fact->keeps_up);
     value_set(before, "kinds", kinds_known());
     value_set(before, "lacp", lacp_ends_value(lacp_ends_here(a)));
     value_set(before, "ledger", quorum_fact(a));
@@ -165,8 +167,12 @@ bool agent_fact_work(struct agent *a)
 {
     if (agent_health_work(a))
         return true;
+    bool keeps_up = a->gossip && gossip_keeps_up(a->gossip, agent_now(a));
+    if (keeps_up != a->fact->keeps_up)
+        agent_fact_again(a);
     if (a->fact->at > agent_now(a))
         return false;
+    a->fact->keeps_up = keeps_up;
     a->fact->at = TIME_NEVER;
     if (!a->gossip)
         return true;

@@ -12,7 +12,7 @@
     X(agent_uptime_seconds, gauge, "", "Time since the agent started.") \
     X(gossip_members, gauge, "state", "Nodes of the cluster as this one sees them, itself included.") \
     X(gossip_peer_reached, gauge, "peer", "Whether this node hears the other one.") \
-    X(gossip_peers_out_of_sync, gauge, "", "Reached nodes that had other changes than this one when last heard.") \
+    X(gossip_peers_out_of_sync, gauge, "", "Reached nodes that are not in sync with this one.") \
     X(gossip_round_trip_max_seconds, gauge, "", "The longest of the last round trips to reached nodes.") \
     X(gossip_datagrams, counter, "direction", "Datagrams exchanged with other agents.") \
     X(gossip_bytes, counter, "direction", "Bytes exchanged with other agents.") \

@@ -2,6 +2,7 @@
  */
 #include <stdlib.h>
 
+#include "agent/catch_up.h"
 #include "agent/change_log.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
@@ -40,7 +41,7 @@ static void read_members(struct agent *a, struct exposition *x)
             exposition_add(x, M_gossip_peer_reached, member_is_reached(m), LABELS(m->name));
         if (!member_is_reached(m) || !a->gossip || !gossip_member(a->gossip, &m->is.id, &life))
             continue;
-        out_of_sync += !gossip_in_sync(a->gossip, &m->is.id);
+        out_of_sync += !member_in_sync(a, m);
         rtt = life.rtt > rtt ? life.rtt : rtt;
     }
     for (enum member_state s = 0; s < MEMBER_STATES; s++)

@@ -150,7 +150,7 @@ struct value *member_value(const struct agent *a, const struct member *m)
         value_set_int(v, "rtt_ms", life.rtt);
     if (life.at.ip.family)
         value_set_text(v, "at", ip_port_format(&life.at.ip, life.at.port, GOSSIP_PORT, at));
-    value_set_bool(v, "in_sync", gossip_in_sync(a->gossip, &m->is.id));
+    value_set_bool(v, "in_sync", member_in_sync(a, m));
     return v;
 }
 

@@ -380,6 +380,39 @@ static void equal_nodes_say_nothing(void **state)
     lab_free(l);
 }
 
+static void among_few_all_learn_at_once_who_has_a_change(void **state)
+{
+    (void)state;
+    struct lab *l = lab_new(PUSH_ALL_MAX, 41);
+    l->probes = false;
+    lab_make(l, N2, 1);
+    lab_run(l, 100);
+    for (unsigned i = 0; i < l->n; i++)
+        for (unsigned k = 0; k < l->n; k++)
+            assert_true(i == k || replica_in_sync(l->node[i].replica, &l->node[k].id));
+    lab_free(l);
+}
+
+static void among_many_a_member_that_keeps_differing_is_doubted(void **state)
+{
+    (void)state;
+    struct lab *l = lab_new(PUSH_ALL_MAX + 4, 42);
+    struct change *c[1];
+    l->node[N3].full = true;
+    lab_make_unheard(l, N2, c, 1);
+    for (unsigned i = 0; i < l->n; i++)
+        if (i != N2)
+            lab_give_change(l, i, N2, c[0]);
+    lab_run(l, 120000);
+    const struct replica *r = l->node[N1].replica;
+    assert_true(replica_keeps_up(r, lab_now(l)));
+    assert_false(replica_keeps_up(l->node[N3].replica, lab_now(l)));
+    assert_true(replica_doubts(r, &l->node[N3].id, lab_now(l)));
+    assert_false(replica_doubts(r, &l->node[N4].id, lab_now(l)));
+    lab_free_changes(c, 1);
+    lab_free(l);
+}
+
 static void two_halves_merge(void **state)
 {
     (void)state;
@@ -623,6 +656,8 @@ int main(void)
         cmocka_unit_test(a_newcomer_gets_everything),
         cmocka_unit_test(a_change_of_many_mebibytes_comes_in_pieces),
         cmocka_unit_test(equal_nodes_say_nothing),
+        cmocka_unit_test(among_few_all_learn_at_once_who_has_a_change),
+        cmocka_unit_test(among_many_a_member_that_keeps_differing_is_doubted),
         cmocka_unit_test(two_halves_merge),
         cmocka_unit_test(who_does_not_answer_is_replaced),
         cmocka_unit_test(what_the_agent_refuses_is_asked_for_again),
