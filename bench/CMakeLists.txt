@@ -31,11 +31,13 @@ if(TARGET kard AND TARGET karctl)
         KARCTL="$<TARGET_FILE:karctl>" KARD="$<TARGET_FILE:kard>")
     add_dependencies(bench_agent karctl kard)
 
-    add_executable(bench_newcomer newcomer.c newcomer_past.c bench.c)
-    target_link_libraries(bench_newcomer PRIVATE agent store_lmdb)
-    target_compile_definitions(bench_newcomer PRIVATE
-        KARCTL="$<TARGET_FILE:karctl>" KARD="$<TARGET_FILE:kard>")
-    add_dependencies(bench_newcomer karctl kard)
+    foreach(bench newcomer large)
+        add_executable(bench_${bench} ${bench}.c large_rig.c large_past.c bench.c)
+        target_link_libraries(bench_${bench} PRIVATE agent store_lmdb)
+        target_compile_definitions(bench_${bench} PRIVATE
+            KARCTL="$<TARGET_FILE:karctl>" KARD="$<TARGET_FILE:kard>")
+        add_dependencies(bench_${bench} karctl kard)
+    endforeach()
 endif()
 
 add_executable(bench_vale_netdev vale_netdev.c netdev_rig.c bench.c)

@@ -1,10 +1,11 @@
-/* newcomer_past.c: 100 hosts with 1,000 objects each.
+/* large_past.c: 100 hosts with 1,000 objects each.
  *
  * Of every 100 objects 5 are VLANs, 5 are switches on them with an address, 2 are overlays over
  * three hosts, and 88 are ports with a MAC address, a VLAN and an owner. A change is signed by the
  * host of its first object, and the hosts take turns. */
-#include "newcomer_past.h"
+#include "large_past.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,7 +40,7 @@ static void must(int r)
 {
     if (r >= 0)
         return;
-    fprintf(stderr, "bench_newcomer: %s (%s)\n", err.what, err.why);
+    fprintf(stderr, "%s: %s (%s)\n", program_invocation_short_name, err.what, err.why);
     exit(2);
 }
 

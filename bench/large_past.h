@@ -1,6 +1,6 @@
-/* newcomer_past.h: the history of a large cluster, written into the store of its founder. */
-#ifndef KAR_BENCH_NEWCOMER_PAST_H
-#define KAR_BENCH_NEWCOMER_PAST_H
+/* large_past.h: the history of a large cluster, written into the store of its founder. */
+#ifndef KAR_BENCH_LARGE_PAST_H
+#define KAR_BENCH_LARGE_PAST_H
 
 #include <stddef.h>
 
