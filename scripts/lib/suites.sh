@@ -35,7 +35,13 @@ suite_unit() {
 suite_sim() {
     KAR_TESTS=ON build_preset release simulations || return
     ctest_run release "$jobs" -L '^sim$'
+    suite_chosen asan || return 0
+    log=${log%.log}-asan.log
+    build_preset asan simulations && sim_under_asan
 }
+
+# They only compute, so in a run with the suite sim it is that one which has them.
+sim_under_asan() { KAR_SIM_PART=10 ctest_run asan "$jobs" -L '^sim$'; }
 
 # The ledger's model in spin: one slot, or with --long every setting and every broken variant.
 suite_model() {
@@ -70,10 +76,14 @@ suite_simlong() {
 # instrumented karctl takes ten times as long to start, which the tests of kard do thousands of times.
 suite_asan() {
     build_preset asan || return
-    KAR_SIM_PART=10 ctest_run asan "$jobs" -L "$unit_labels|^sim$"
+    KAR_SIM_PART=10 ctest_run asan "$jobs" -L "$unit_labels"
+    if ! suite_chosen sim; then
+        log=$log_dir/asan-sim.log
+        sim_under_asan
+    fi
     namespaces_allowed || return
     build_preset dev karctl || return
-    log=${log%.log}-netns.log
+    log=$log_dir/asan-netns.log
     KAR_KARCTL=$PWD/build/dev/cli/karctl KAR_SIM_PART=10 KAR_SIGKILL_ROUNDS=20 KAR_SCRIPTS=20 \
         KAR_POINTS_OF=2 KAR_POINTS_FIRST=0 \
         ctest_run asan $((3 * jobs)) -L '^netns$'

@@ -96,6 +96,8 @@ foreach(t cli_test cli_vlan_test check_test)
     set_property(TEST netns_${t} APPEND PROPERTY ENVIRONMENT "KAR_KARCTL=;ASAN_OPTIONS=detect_leaks=0")
 endforeach()
 set_tests_properties(netns_upgrade_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
+# The long ones first, so that none is left waiting alone at the end.
+set_tests_properties(netns_uplink_test netns_health_test netns_cluster_rules_test PROPERTIES COST 50)
 # Who is busy is to be suspected for its own work only, not for that of a test beside it.
 set_tests_properties(netns_busy_test PROPERTIES RUN_SERIAL TRUE)
 # The longest ones first, so that none is left alone at the end.

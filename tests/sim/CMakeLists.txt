@@ -1,3 +1,5 @@
+# In scripts/test they get only what other suites leave of the processors.
+set(sim_timeout 2400)
 # What cluster_crypto.c replaces.
 set(cluster_cheap crypto_sign_message crypto_verify crypto_dh crypto_dh_public)
 # With glibc's allocator the simulations take a third longer. Sanitizers bring their own.
@@ -20,7 +22,7 @@ endforeach()
 add_test(NAME sim_model_test COMMAND sim_model_test)
 add_test(NAME sim_model_routes COMMAND sim_model_test --routes)
 add_test(NAME sim_model_broken COMMAND sim_model_test --broken)
-set_tests_properties(sim_model_test sim_model_routes sim_model_broken PROPERTIES LABELS sim TIMEOUT 900)
+set_tests_properties(sim_model_test sim_model_routes sim_model_broken PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # Whole agents on a simulated network (cluster.h). Some functions are wrapped by the linker: those
 # that the broken variants break or the checks watch, and, for thousands of lives, what keys cost.
@@ -47,7 +49,7 @@ target_include_directories(cluster_liar PRIVATE ../unit/gossip)
 cluster_program(cluster_story_test SOURCES cluster_story.c cluster_story_test.c)
 kar_pkg(cluster_story_test cmocka)
 add_test(NAME sim_cluster_story_test COMMAND cluster_story_test)
-set_tests_properties(sim_cluster_story_test PROPERTIES LABELS sim TIMEOUT 300)
+set_tests_properties(sim_cluster_story_test PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 if(KAR_SANITIZE)
     set(cluster_lives 200)
     set(cluster_restored_lives 100)
@@ -66,7 +68,7 @@ add_test(NAME sim_cluster_liar COMMAND cluster_liar --runs ${cluster_liars})
 add_test(NAME sim_cluster_liar_broken COMMAND cluster_liar --broken)
 add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes ${cluster_nodes})
 set_tests_properties(sim_cluster sim_cluster_backups sim_cluster_broken sim_cluster_figures
-    sim_cluster_liar sim_cluster_liar_broken PROPERTIES LABELS sim TIMEOUT 900)
+    sim_cluster_liar sim_cluster_liar_broken PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # Old history is collected (compaction.h): in random lives, and in scenarios.
 cluster_program(compaction_run
@@ -79,13 +81,13 @@ else()
     set(compacting_lives 100)
     add_test(NAME sim_compaction_broken COMMAND compaction_run broken)
     add_test(NAME sim_compaction_many COMMAND compaction_run many 40)
-    set_tests_properties(sim_compaction_broken sim_compaction_many PROPERTIES LABELS sim TIMEOUT 900)
+    set_tests_properties(sim_compaction_broken sim_compaction_many PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 endif()
 add_test(NAME sim_compaction COMMAND cluster_run --compacts --runs ${compacting_lives})
 add_test(NAME sim_compaction_backups COMMAND cluster_run --compacts --backups --runs ${compacting_lives})
 add_test(NAME sim_compaction_scenarios COMMAND compaction_run scenarios 1)
 set_tests_properties(sim_compaction sim_compaction_backups sim_compaction_scenarios
-    PROPERTIES LABELS sim TIMEOUT 900)
+    PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # Acceptors that die, leave, are restored or lost (ledger.h).
 cluster_program(ledger_run SOURCES cluster_crypto.c ledger_world.c ledger_scenarios.c ledger_run.c
@@ -99,9 +101,9 @@ else()
     add_test(NAME sim_ledger_scenarios COMMAND ledger_run scenarios 10)
     add_test(NAME sim_ledger_broken COMMAND ledger_run broken)
     add_test(NAME sim_ledger_cost COMMAND ledger_run cost)
-    set_tests_properties(sim_ledger_broken sim_ledger_cost PROPERTIES LABELS sim TIMEOUT 900)
+    set_tests_properties(sim_ledger_broken sim_ledger_cost PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 endif()
-set_tests_properties(sim_ledger_deaths sim_ledger_scenarios PROPERTIES LABELS sim TIMEOUT 2400)
+set_tests_properties(sim_ledger_deaths sim_ledger_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # Thousands of gossip instances with null ciphers (crowd.h).
 add_library(crowd OBJECT crowd.c crowd_store.c crowd_crypto.c)
@@ -119,9 +121,9 @@ if(KAR_SANITIZE)
 else()
     add_test(NAME sim_crowd_spread COMMAND crowd_spread 1000 100)
     add_test(NAME sim_crowd_load COMMAND crowd_load 500)
-    set_tests_properties(sim_crowd_load PROPERTIES LABELS sim TIMEOUT 900)
+    set_tests_properties(sim_crowd_load PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 endif()
-set_tests_properties(sim_crowd_spread PROPERTIES LABELS sim TIMEOUT 900)
+set_tests_properties(sim_crowd_spread PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 add_executable(crowd_members crowd_members.c crowd_members_model.c)
 target_link_libraries(crowd_members PRIVATE crowd m ${sim_allocator})
@@ -132,7 +134,7 @@ else()
     add_test(NAME sim_crowd_members COMMAND crowd_members detect 1000 12)
     add_test(NAME sim_crowd_members_restart COMMAND crowd_members restart 1000 1000)
 endif()
-set_tests_properties(sim_crowd_members sim_crowd_members_restart PROPERTIES LABELS sim TIMEOUT 900)
+set_tests_properties(sim_crowd_members sim_crowd_members_restart PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 get_directory_property(simulations BUILDSYSTEM_TARGETS)
 add_custom_target(simulations)
