@@ -158,10 +158,10 @@ static void a_node_is_killed_and_comes_back(void **state)
     cnode_restart(&s->c.node[2]);
     story_run(s, 5000);
     expect_trace(s, "3.04 n3 dies\n"
-                    "4.83 n2: n3 is suspect\n"
-                    "4.83 n1: n3 is suspect\n"
-                    "7.83 n1: n3 is dead\n"
-                    "7.83 n2: n3 is dead\n"
+                    "4.76 n1: n3 is suspect\n"
+                    "4.77 n2: n3 is suspect\n"
+                    "7.76 n1: n3 is dead\n"
+                    "7.76 n2: n3 is dead\n"
                     "13.04   n1 is asked for "
                     "{'kind':'vlan','name':'v7','nodes':'n1','spec':{'parent':'eth1','tag':7}}\n"
                     "13.04 n1: has change 5 of n1\n"
@@ -190,14 +190,14 @@ static void a_split_heals(void **state)
     net_cut(&s->c.net, 0, 2, true);
     net_cut(&s->c.net, 1, 2, true);
     story_run(s, 60000);
-    expect_trace(s, "5.92 n3: n2 is suspect\n"
-                    "6.74 n2: n3 is suspect\n"
-                    "6.74 n1: n3 is suspect\n"
-                    "7.55 n3: n1 is suspect\n"
-                    "9.74 n1: n3 is dead\n"
-                    "9.74 n2: n3 is dead\n"
-                    "9.92 n3: n2 is dead\n"
-                    "11.55 n3: n1 is dead\n");
+    expect_trace(s, "5.74 n1: n3 is suspect\n"
+                    "5.74 n2: n3 is suspect\n"
+                    "5.84 n3: n2 is suspect\n"
+                    "7.53 n3: n1 is suspect\n"
+                    "8.74 n1: n3 is dead\n"
+                    "8.74 n2: n3 is dead\n"
+                    "9.84 n3: n2 is dead\n"
+                    "11.53 n3: n1 is dead\n");
     life_apply(
         &s->c.node[0], "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':400}}");
     life_apply(
@@ -212,15 +212,15 @@ static void a_split_heals(void **state)
                     "64.04 n2: has change 6 of n1\n");
     net_heal(&s->c.net);
     story_run(s, 8000);
-    expect_trace(s, "65.12 n1: n3 is alive\n"
-                    "65.12 n1: n2 is suspect\n"
-                    "65.12 n2: n3 is alive\n"
-                    "65.12 n3: n1 is alive\n"
-                    "65.12 n3: has change 6 of n1\n"
-                    "65.12 n1: has change 3 of n3\n"
-                    "65.14 n1: n2 is alive\n"
-                    "65.14 n3: n2 is alive\n"
-                    "65.14 n2: has change 3 of n3\n");
+    expect_trace(s, "65.22 n1: n2 is suspect\n"
+                    "65.22 n1: n3 is alive\n"
+                    "65.22 n3: n1 is alive\n"
+                    "65.22 n2: n3 is alive\n"
+                    "65.23 n3: has change 6 of n1\n"
+                    "65.23 n1: has change 3 of n3\n"
+                    "65.25 n2: has change 3 of n3\n"
+                    "65.26 n1: n2 is alive\n"
+                    "65.26 n3: n2 is alive\n");
     const struct object *lan = intent_find(
         s->c.node[1].t.agent->intent, KIND_SWITCH, "lan", NULL, NULL);
     assert_non_null(lan);
@@ -270,10 +270,10 @@ static void two_nodes_claim_one_vni(void **state)
         "{'kind':'overlay','name':'a','nodes':'all','spec':{'underlay':'eth2','vni':5001}}\n"
         "3.04   n3 is asked for "
         "{'kind':'overlay','name':'b','nodes':'all','spec':{'underlay':'eth2','vni':5001}}\n"
-        "3.04 n2: has change 3 of n2\n"
-        "3.04 n2: overlay a is pending\n"
         "3.04 n3: has change 3 of n3\n"
         "3.04 n3: overlay b is pending\n"
+        "3.04 n2: has change 3 of n2\n"
+        "3.04 n2: overlay a is pending\n"
         "3.04 n1: has change 3 of n3\n"
         "3.04 n2: has change 3 of n3\n"
         "3.04 n2: overlay b is pending\n"
@@ -281,12 +281,12 @@ static void two_nodes_claim_one_vni(void **state)
         "3.04 n3: overlay a is pending\n"
         "3.05 n1: has change 3 of n2\n"
         "3.05 n1: overlay a is pending\n"
-        "3.05 n3: overlay b is active\n"
+        "3.05 n2: overlay b is active\n"
         "3.05 n1: overlay b is active\n"
         "3.05 n1: overlay a is conflicted\n"
-        "3.05 n2: overlay b is active\n"
-        "3.05 n3: overlay a is conflicted\n"
-        "3.05 n2: overlay a is conflicted\n");
+        "3.05 n2: overlay a is conflicted\n"
+        "3.05 n3: overlay b is active\n"
+        "3.05 n3: overlay a is conflicted\n");
     story_end(s);
 }
 
