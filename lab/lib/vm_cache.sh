@@ -118,6 +118,17 @@ modules_copy() {
     done
 }
 
+# The files that scripts open most: common programs, their libraries and karctl's, and the links that
+# lead there. guest/init keeps them in the guest's memory. A list that has gone stale only costs time.
+hot_files() {
+    local programs
+    programs=$(PATH=/usr/sbin:/usr/bin type -P bash sed grep cat head tail cut sort diff sleep seq tr env \
+        rm mkdir mktemp ip bridge nsenter unshare gojq ping)
+    printf '%s\n' "$programs" /bin /sbin /lib /lib64 /etc/ld.so.cache /etc/iproute2/* \
+        /usr/lib/*/lib{jansson.so.4,yaml-0.so.2} /usr/lib/locale/C.utf8/LC_* /usr/lib/*/gconv/gconv-modules.cache
+    xargs ldd <<<"$programs" 2>/dev/null | sed -n 's|.*[[:space:]]\(/[^ ]*\) (.*|\1|p' | sort -u
+}
+
 initramfs_make() {
     local out work
     out=$vm_cache/initramfs-$({
@@ -131,6 +142,7 @@ initramfs_make() {
         cp "$vm_kernel/busybox" "$work/i/bin/busybox"
         cp "$vm_lab/guest/init" "$work/i/init"
         cp "$vm_vmlink" "$work/i/vmlink"
+        hot_files >"$work/i/hot"
         chmod 755 "$work/i/init" "$work/i/vmlink" "$work/i/bin/busybox"
         modules_copy "$work/i/modules/host" none "${vm_modules_host[@]}"
         modules_copy "$work/i/modules/disk" "$work/i/modules/host" "${vm_modules_disk[@]}"
