@@ -4,12 +4,15 @@
  * does not: what others add and delete meanwhile shifts the place at which it goes on, so that
  * entries that are there all the time are passed over, or come twice (seen on 6.18: 40 of 3,000
  * forwarding entries). So what was there before and is not in the list is looked for again, and
- * lost only when the next list lacks no less. Owns no socket: the caller makes the list. */
+ * lost only when the next list is the same, or several that differ do not have it: two in a row
+ * often break at the same place. Owns no socket: the caller makes the list. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "netcfg/kernel_nl.h"
+
+enum { FRUITLESS_MAX = 5 }; /* lists in a row that differ, and have nothing of what is lost */
 
 /* The rows of one class, out of the cache. */
 struct rows {
@@ -191,7 +194,7 @@ int class_list_whole(struct kernel_nl *k, enum netclass class, const struct link
     class_list_fn list, struct err *e)
 {
     struct rows before, seen = {0}, now, others;
-    size_t lost = SIZE_MAX, lacked, listed;
+    size_t lost = SIZE_MAX, listed = 0, fruitless = 0;
     int r;
     rows_take(&k->cache, class, &before);
     others = (struct rows){.size = before.size, .cmp = before.cmp};
@@ -199,16 +202,18 @@ int class_list_whole(struct kernel_nl *k, enum netclass class, const struct link
         rows_part(&before, of, &others);
     rows_tidy(&before);
     do {
-        lacked = lost;
+        size_t lacked = lost, listed_before = listed;
         r = list(k, class, of, e);
         rows_take(&k->cache, class, &now);
         rows_tidy(&now);
         listed = now.n;
         lost = r == 0 ? rows_lost(&before, &seen, &now) : 0;
+        bool same = listed == listed_before && now.n == listed;
+        fruitless = lost < lacked ? 0 : same ? FRUITLESS_MAX : fruitless + 1;
         free(seen.v);
         seen = now;
         rows_tidy(&seen);
-    } while (lost > 0 && lost < lacked);
+    } while (lost > 0 && fruitless < FRUITLESS_MAX);
     if (of != NULL)
         rows_moved(&k->cache, class, &before, &seen);
     free(before.v);

@@ -34,6 +34,7 @@ foreach(f IN LISTS netns_c_tests)
 endforeach()
 
 kar_pkg(netns_kernel_nl_test libnl-3.0)
+kar_pkg(netns_kernel_lists_test libnl-3.0)
 target_link_libraries(netns_echo_test PRIVATE transport)
 kar_pkg(netns_echo_test libuv)
 

@@ -6,6 +6,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/mem.h"
+#include "netcfg/kernel_nl.h"
+
 enum {
     ENTRIES = 9000, /* more than the cache follows one by one: each look lists them anew */
     OTHERS = 1000,
@@ -65,6 +68,47 @@ static void disturbed_lists_are_whole(void **state)
     sh("rm -r %s", dir);
 }
 
+/* The kernel's lists, as the last bytes of their addresses; the last one stays. */
+static const char *const *script;
+static unsigned lists_made;
+
+static int list_scripted(
+    struct kernel_nl *k, enum netclass class, const struct link_set *of, struct err *e)
+{
+    (void)class, (void)of, (void)e;
+    for (const char *c = *script; *c; c++)
+        VEC_PUSH(&k->cache.fdb, ((struct fdb_row){.index = 1, .fdb.mac.b[5] = (uint8_t)*c}));
+    script += script[1] != NULL;
+    lists_made++;
+    return 0;
+}
+
+/* The first list is the cache. Returns whether entry b is kept. */
+static bool keeps_b(const char *const *lists)
+{
+    struct kernel_nl *k = MEM_NEW(struct kernel_nl);
+    bool kept = false;
+    script = lists;
+    list_scripted(k, CLASS_FDB, NULL, NULL);
+    lists_made = 0;
+    assert_true(class_list_whole(k, CLASS_FDB, NULL, list_scripted, NULL) >= 0);
+    for (size_t i = 0; i < k->cache.fdb.n; i++)
+        kept |= k->cache.fdb.v[i].fdb.mac.b[5] == 'b';
+    free(k->cache.fdb.v);
+    free(k);
+    return kept;
+}
+
+static void two_disturbed_lists_may_pass_over_the_same_entry(void **state)
+{
+    (void)state;
+    assert_true(keeps_b((const char *[]){"abc", "acxy", "acx", "abc", NULL}));
+    assert_false(keeps_b((const char *[]){"abc", "ac", NULL}));
+    assert_int_equal(lists_made, 2);
+    assert_false(keeps_b((const char *[]){
+        "abc", "ac", "acx", "ac", "acx", "ac", "acx", "ac", "acx", "abc", NULL})); /* it ends */
+}
+
 /* What is really gone is gone with the next look. */
 static void the_deleted_is_gone(void **state)
 {
@@ -84,6 +128,7 @@ int main(int argc, char **argv)
     lab_begin(argv);
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(disturbed_lists_are_whole, lab_setup, lab_teardown),
+        cmocka_unit_test(two_disturbed_lists_may_pass_over_the_same_entry),
         cmocka_unit_test_setup_teardown(the_deleted_is_gone, lab_setup, lab_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
