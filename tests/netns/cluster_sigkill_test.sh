@@ -134,6 +134,9 @@ settle_began=${EPOCHREALTIME/./}
 nodes_settle 60
 check "all are alive, in sync and converged" "$nodes_lack" ""
 settled_ms=$(((${EPOCHREALTIME/./} - settle_began) / 1000))
+nodes_managed
+nodes_settle 60
+check "and again after the nodes' own changes" "$nodes_lack" ""
 
 # --- what there is -------------------------------------------------------------------------------
 

@@ -74,14 +74,20 @@ node_kill() { # number
 }
 
 nodes_join() {
-    local i token until=$((SECONDS + 60))
+    local i token
     for ((i = 1; i <= nodes_n; i++)); do node_start $i; done
     for ((i = 1; i <= nodes_n; i++)); do node_ready $i; done
     node 1 init --node n1 >/dev/null || exit 1
     for ((i = 2; i <= nodes_n; i++)); do
         read -r token < <(node 1 token create -o name) && node $i join "$token" --name n$i >/dev/null || exit 1
     done
-    # Each finds its management interface by itself, and says so a moment later: a change of its own.
+    nodes_managed
+}
+
+# Each finds its management interface by itself, and says so a moment later: a change of its own. It does
+# so again after a document has replaced its node object.
+nodes_managed() {
+    local until=$((SECONDS + 60))
     until [ "$(node 1 export -o json | gojq '[.[] | select(.kind == "node" and .spec.management)] | length')" = "$nodes_n" ]; do
         [ $SECONDS -lt $until ] || break
         sleep 0.1
