@@ -27,6 +27,7 @@
 
 void change_header_encode(const struct change *c, struct buf *ret)
 {
+    buf_reserve(ret, CHANGE_HEADER_FIXED + strlen(c->author) + strlen(c->message));
     pack_array(ret, 11);
     pack_uint(ret, CHANGE_FORMAT);
     pack_bin(ret, c->cluster.b, sizeof(c->cluster.b));
@@ -127,15 +128,6 @@ static struct value *op_to_value(const struct op *op)
     return map;
 }
 
-static size_t value_count(const struct value *v)
-{
-    size_t n = 1;
-    if (v->type == VALUE_LIST || v->type == VALUE_MAP)
-        for (size_t i = 0; i < v->n; i++)
-            n += value_count(v->v[i]);
-    return n;
-}
-
 static int op_limit(struct err *e, const char *noun, size_t max)
 {
     return err_set(e, ERR_LIMIT, what("an operation of the change has too many %s", noun),
@@ -167,9 +159,7 @@ static int header_decode(
     c->seq = unpack_uint(&u);
     unpack_id(&u, c->prev.b, sizeof(c->prev.b));
     c->hlc = unpack_uint(&u);
-    free(c->author);
     c->author = unpack_text(&u, CHANGE_AUTHOR_MAX);
-    free(c->message);
     c->message = unpack_text(&u, CHANGE_MESSAGE_MAX);
     uint64_t ops_n = unpack_uint(&u);
     unpack_id(&u, c->root, sizeof(c->root));
@@ -256,19 +246,19 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
     return r;
 }
 
-/* value_from_msgpack takes the canonical form only: whoever encodes it again has the same bytes. */
+/* Only the canonical form is taken: whoever encodes it again has the same bytes. */
 static int op_decode(const uint8_t *p, size_t n, struct op *op, size_t *values, struct err *e)
 {
-    struct value *v = NULL;
-    int r = value_from_msgpack(p, n, &v, e);
+    struct value_view v;
+    int r = value_view_msgpack(p, n, &v, e);
     if (r < 0)
         return r;
-    *values += value_count(v);
+    *values += v.values;
     if (*values > CHANGE_VALUES_MAX)
         r = op_limit(e, "values, those before it counted", CHANGE_VALUES_MAX);
     else
-        r = op_from_value(v, op, e);
-    value_free(v);
+        r = op_from_value(v.root, op, e);
+    value_view_done(&v);
     return r;
 }
 
@@ -374,7 +364,7 @@ static int decode(const uint8_t *p, size_t n, bool remnant, struct change **ret,
     if (n > (remnant ? REMNANT_BYTES_MAX : CHANGE_BYTES_MAX))
         return err_set(e, ERR_LIMIT, what("a change of %zu bytes is too large", n),
             why("at most %d are accepted", CHANGE_BYTES_MAX), NULL);
-    struct change *c = change_new();
+    struct change *c = MEM_NEW(struct change);
     int r = change_decode_into(c, &(struct unpack){p, n, false}, remnant, e);
     if (r < 0)
         change_free(c);
@@ -397,7 +387,7 @@ int change_ids(const uint8_t *p, size_t n, change_id *ret_id, change_id *ret_pre
 {
     struct unpack u = {p, n, false};
     size_t header_n = 0, ops_n;
-    struct change *c = change_new();
+    struct change *c = MEM_NEW(struct change);
     unpack_array_of(&u, 3);
     const uint8_t *header = unpack_bin(&u, CHANGE_HEADER_MAX, &header_n);
     int r = u.bad ? -ERR_SYNTAX : header_decode(header, header_n, c, &ops_n, NULL);
@@ -415,7 +405,7 @@ int change_peek(
     static const char of_node[] = "\xa4kind\xa4node"; /* msgpack has one form only */
     struct unpack u = {p, n, false};
     size_t header_n = 0, ops_n, values = 0;
-    struct change *c = change_new();
+    struct change *c = MEM_NEW(struct change);
     unpack_array_of(&u, 3);
     const uint8_t *header = unpack_bin(&u, CHANGE_HEADER_MAX, &header_n);
     unpack_id(&u, c->signature, sizeof(c->signature));

@@ -6,7 +6,9 @@
 
 enum {
     /* Fixed fields of at most 9 bytes each, five binaries, author and message. */
-    CHANGE_HEADER_MAX = 256 + CHANGE_AUTHOR_MAX + CHANGE_MESSAGE_MAX + SIGNATURE_BYTES,
+    CHANGE_HEADER_FIXED = 256, /* more than a header has beside its two texts */
+    CHANGE_HEADER_MAX = CHANGE_HEADER_FIXED + CHANGE_AUTHOR_MAX + CHANGE_MESSAGE_MAX +
+                        SIGNATURE_BYTES,
     CHANGE_OP_FRAME = 5, /* msgpack's head of a binary */
 };
 

@@ -163,18 +163,13 @@ struct value *value_add(struct value *list, struct value *child)
     return child;
 }
 
-struct value *value_append_n(struct value *map, const char *key, size_t n, struct value *child)
+struct value *value_append(struct value *map, const char *key, struct value *child)
 {
     assert(map->type == VALUE_MAP && child);
     value_reserve(map);
-    map->keys[map->n] = mem_strndup(key, n);
+    map->keys[map->n] = mem_strdup(key);
     map->v[map->n++] = child;
     return child;
-}
-
-struct value *value_append(struct value *map, const char *key, struct value *child)
-{
-    return value_append_n(map, key, strlen(key), child);
 }
 
 /* The place of a key, map->n when it is not there. */

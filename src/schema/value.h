@@ -60,7 +60,6 @@ struct value *value_add(struct value *list, struct value *child);
 struct value *value_set(struct value *map, const char *key, struct value *child);
 /* The same for a key that is not there yet, without looking: decoders, which have checked. */
 struct value *value_append(struct value *map, const char *key, struct value *child);
-struct value *value_append_n(struct value *map, const char *key, size_t n, struct value *child);
 /* Short forms for records. */
 void value_set_text(struct value *map, const char *key, const char *s); /* NULL: nothing is set */
 void value_set_int(struct value *map, const char *key, int64_t i);
@@ -94,5 +93,13 @@ void value_to_json(const struct value *v, unsigned indent, struct buf *ret);
  * ERR_LIMIT. */
 int value_from_msgpack(const uint8_t *p, size_t n, struct value **ret_value, struct err *e);
 void value_to_msgpack(const struct value *v, struct buf *ret);
+
+/* The same decoding for a reader that only looks: the whole tree is one allocation. */
+struct value_view {
+    const struct value *root;
+    size_t values; /* how many it has, itself too */
+};
+int value_view_msgpack(const uint8_t *p, size_t n, struct value_view *ret, struct err *e);
+void value_view_done(struct value_view *view);
 
 #endif

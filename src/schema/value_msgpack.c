@@ -12,6 +12,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "base/yield.h"
 #include "schema/pack.h"
 #include "schema/pack_head.h"
 #include "schema/value.h"
@@ -105,48 +106,61 @@ static bool check_value(struct check *c, unsigned depth)
 
 /* --- reading --- */
 
-static struct value *value_of(const msgpack_object *o);
+/* What is left of the one allocation that a tree is laid into. */
+struct room {
+    struct value *values;
+    void **pointers;
+    char *chars;
+};
 
 /* An empty text has no address in msgpack-c. */
-static const char *text_of(const msgpack_object_str *s)
+static char *text_of(const msgpack_object_str *s, struct room *room)
 {
-    return s->size ? s->ptr : "";
+    char *text = memcpy(room->chars, s->size ? s->ptr : "", s->size);
+    text[s->size] = 0;
+    room->chars += s->size + 1;
+    return text;
 }
 
-static struct value *list_of(const msgpack_object_array *a)
+static void *pointers_of(size_t n, struct room *room)
 {
-    struct value *list = value_list();
-    for (size_t i = 0; i < a->size; i++)
-        value_add(list, value_of(&a->ptr[i]));
-    return list;
+    room->pointers += n;
+    return room->pointers - n;
 }
 
-static struct value *map_of(const msgpack_object_map *m)
+static struct value *value_of(const msgpack_object *o, struct room *room)
 {
-    struct value *map = value_map();
-    for (size_t i = 0; i < m->size; i++) {
-        const msgpack_object_str *key = &m->ptr[i].key.via.str;
-        value_append_n(map, text_of(key), key->size, value_of(&m->ptr[i].val));
-    }
-    return map;
-}
-
-static struct value *value_of(const msgpack_object *o)
-{
+    struct value *v = room->values++;
     switch (o->type) {
     case MSGPACK_OBJECT_NIL:
-        return value_null();
+        *v = (struct value){.type = VALUE_NULL};
+        return v;
     case MSGPACK_OBJECT_BOOLEAN:
-        return value_bool(o->via.boolean);
+        *v = (struct value){.type = VALUE_BOOL, .b = o->via.boolean};
+        return v;
     case MSGPACK_OBJECT_POSITIVE_INTEGER:
     case MSGPACK_OBJECT_NEGATIVE_INTEGER:
-        return value_int(o->via.i64);
+        *v = (struct value){.type = VALUE_INT, .i = o->via.i64};
+        return v;
     case MSGPACK_OBJECT_STR:
-        return value_text_n(text_of(&o->via.str), o->via.str.size);
+        *v = (struct value){
+            .type = VALUE_TEXT, .s = text_of(&o->via.str, room), .s_n = o->via.str.size};
+        return v;
     case MSGPACK_OBJECT_ARRAY:
-        return list_of(&o->via.array);
+        *v = (struct value){.type = VALUE_LIST, .n = o->via.array.size};
+        v->v = pointers_of(v->n, room);
+        for (size_t i = 0; i < v->n; i++)
+            v->v[i] = value_of(&o->via.array.ptr[i], room);
+        return v;
     case MSGPACK_OBJECT_MAP:
-        return map_of(&o->via.map);
+        *v = (struct value){.type = VALUE_MAP, .n = o->via.map.size};
+        v->v = pointers_of(v->n, room);
+        v->keys = pointers_of(v->n, room);
+        for (size_t i = 0; i < v->n; i++) {
+            v->keys[i] = text_of(&o->via.map.ptr[i].key.via.str, room);
+            v->v[i] = value_of(&o->via.map.ptr[i].val, room);
+        }
+        return v;
     case MSGPACK_OBJECT_FLOAT32:
     case MSGPACK_OBJECT_FLOAT64:
     case MSGPACK_OBJECT_BIN:
@@ -155,6 +169,17 @@ static struct value *value_of(const msgpack_object *o)
     }
     assert(false && "the check has let through what no value is");
     return NULL;
+}
+
+/* Each value needs two pointers at most, and a text with its NUL is no longer than with its head.
+ */
+static struct value *view_of(const msgpack_object *tree, size_t n, size_t values)
+{
+    size_t bytes = values * (sizeof(struct value) + 2 * sizeof(void *)) + n;
+    struct room room = {.values = mem_resize(NULL, bytes)};
+    room.pointers = (void *)(room.values + values);
+    room.chars = (char *)(room.pointers + 2 * values);
+    return value_of(tree, &room);
 }
 
 /* Most records are small: msgpack-c's tree gets the room that it needs at most, a key and a value
@@ -170,16 +195,16 @@ static struct value *value_read(const uint8_t *p, size_t n, size_t values)
     if (r == MSGPACK_UNPACK_NOMEM_ERROR)
         mem_exhausted();
     assert(r == MSGPACK_UNPACK_SUCCESS);
-    struct value *v = value_of(&tree);
+    struct value *v = view_of(&tree, n, values);
     msgpack_zone_destroy(&zone);
     return v;
 }
 
-int value_from_msgpack(const uint8_t *p, size_t n, struct value **ret_value, struct err *e)
+int value_view_msgpack(const uint8_t *p, size_t n, struct value_view *ret, struct err *e)
 {
     struct check c = {.p = p, .n = n};
     if (check_value(&c, 0) && c.n == 0) {
-        *ret_value = value_read(p, n, c.values);
+        *ret = (struct value_view){value_read(p, n, c.values), c.values};
         return 0;
     }
     size_t at = (size_t)(c.p - p);
@@ -190,6 +215,25 @@ int value_from_msgpack(const uint8_t *p, size_t n, struct value **ret_value, str
             NULL);
     return err_set(e, ERR_SYNTAX, what("byte %zu: not a record of kar", at),
         "a value is cut off, too long, of a type that is not used, or not in its only form", NULL);
+}
+
+void value_view_done(struct value_view *view)
+{
+    free((void *)view->root);
+    *view = (struct value_view){0};
+}
+
+int value_from_msgpack(const uint8_t *p, size_t n, struct value **ret_value, struct err *e)
+{
+    struct value_view view;
+    int r = value_view_msgpack(p, n, &view, e);
+    if (r < 0)
+        return r;
+    yield_forbid(); /* callers decode into what others read */
+    *ret_value = value_clone(view.root);
+    yield_allow();
+    value_view_done(&view);
+    return 0;
 }
 
 /* --- writing --- */
