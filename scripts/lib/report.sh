@@ -39,17 +39,25 @@ beside_pids=()
 suites_begin() {
     local own=$log_dir/beside-${#beside_pids[@]}
     [ $# != 0 ] || return 0
-    set -m # a group of its own, which can be ended whole
-    {
-        renice -n 19 $BASHPID >/dev/null
-        # The largest build, which that suite finds done then; what fails in it is told there.
-        [ "${own##*-}" != 0 ] || ! suite_chosen asan || scripts/build asan >"$own-asan.log" 2>&1
-        suites_run "$@"
-        echo "$total_passed $total_failed $total_skipped" >"$own.counts"
-    } >"$own.log" 2>&1 </dev/null &
+    setsid bash -uc ". scripts/lib/report.sh; . scripts/lib/suites.sh; $(declare -p suites long jobs log_dir)"'
+        suites_beside "$@"' scripts/test "$own" "$@" >"$own.log" 2>&1 </dev/null &
     beside_pids+=($!)
-    set +m
     trap 'kill -TERM -- "${beside_pids[@]/#/-}" 2>/dev/null' EXIT
+}
+# In a session of its own, which can be ended whole. Where the kernel shares the processors between
+# sessions first (autogroups), nice alone would yield nothing to QEMU and Chromium, which have their own.
+suites_beside() { # the start of its files' names, suites
+    local own=$1
+    shift
+    renice -n 19 $$ >/dev/null
+    for _ in 1 2 3; do # the kernel takes ten of these a second
+        echo 19 2>/dev/null >/proc/$$/autogroup && break
+        sleep 0.2
+    done
+    # The largest build, which that suite finds done then; what fails in it is told there.
+    [ "${own##*-}" != 0 ] || ! suite_chosen asan || scripts/build asan >"$own-asan.log" 2>&1
+    suites_run "$@"
+    echo "$total_passed $total_failed $total_skipped" >"$own.counts"
 }
 suites_end() {
     local i passed failed skipped
