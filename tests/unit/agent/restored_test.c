@@ -1,5 +1,7 @@
 /* A node whose store is put back from a backup: what it changed since comes back from the others,
  * and what it changes from then on reaches them. */
+#include "agent/members.h"
+#include "agent/stream.h"
 #include "agent_cluster.h"
 
 enum { RESTORED = 2 }; /* n3 */
@@ -104,6 +106,28 @@ static void a_restart_opens_no_stream(void **state)
             value_get_int(l->v[i - 1], "seq", 0), value_get_int(l->v[i], "seq", 0) + 1);
 }
 
+/* n2 may have had more of n3's stream, and have handed it to n1 after that one agreed. In a cluster
+ * the removal and such changes come in one answer, so n3 is told of the removal by hand. */
+static void who_agreed_before_a_removal_is_asked_again(void **state)
+{
+    (void)state;
+    struct node *n3 = &c.node[RESTORED];
+    c.node[1].cut = true;
+    test_agent_stop(&n3->t);
+    node_start(n3);
+    pass(5000);
+    n3->cut = true;
+    pass(20000);
+    struct agent *a = n3->t.agent;
+    assert_true(gossip_agreed_at(a->gossip, &c.node[0].t.agent->is.self) != TIME_NEVER);
+    members_find(a->members, &c.node[1].t.agent->is.self)->is.removed = true;
+    agent_stream_look(a);
+    assert_false(a->stream_is_known);
+    n3->cut = c.node[1].cut = false;
+    pass(30000);
+    assert_true(a->stream_is_known);
+}
+
 static void make_underlay(void)
 {
     does(0, "change.apply",
@@ -204,6 +228,7 @@ int main(void)
         THREE(what_came_after_the_backup_comes_back),
         THREE(a_change_made_before_others_were_heard_counts),
         THREE(a_restart_opens_no_stream),
+        THREE(who_agreed_before_a_removal_is_asked_again),
         THREE(a_restored_founder_grants_nothing_twice),
         THREE(a_founder_that_reaches_nobody_waits),
         ALONE(a_node_that_runs_on_two_hosts_is_named),
