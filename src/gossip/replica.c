@@ -7,6 +7,7 @@
 
 #include "base/be64.h"
 #include "base/mem.h"
+#include "base/yield.h"
 #include "gossip/replica_inner.h"
 #include "intent/checkpoint.h"
 
@@ -140,6 +141,7 @@ static void replica_load(struct replica *r)
     struct change_ref ref;
     checkpoint_follow(r);
     for (size_t i = 0; view->change_each(view->ctx, &i, &ref);) {
+        yield(); /* nobody can reach the replica yet */
         const struct stream_key key = {ref.origin, ref.stream};
         struct stream *s = stream_stored(r, &key);
         if (ref.seq == s->seq + 1)

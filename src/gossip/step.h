@@ -133,7 +133,7 @@ struct gossip_actions {
 void gossip_actions_done(struct gossip_actions *l);
 void gossip_action_done(struct gossip_action *x);
 
-/* Loads members, vector and last slot through the view. */
+/* Loads members, vector and last slot through the view; yields meanwhile. */
 struct gossip *gossip_new(const struct gossip_options *opt, time_ms now);
 void gossip_free(struct gossip *g); /* wipes secrets */
 

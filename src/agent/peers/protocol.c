@@ -211,7 +211,7 @@ static void step_new(struct agent *a)
         .session = a->is.session,
         .epoch = a->protocol->epoch,
     };
-    history_order(a->history); /* for view_change_each: the step itself must not yield */
+    history_order(a->history); /* for view_change_each */
     members_refresh(a->members, a->intent, a->ledger, &a->is.cluster);
     a->protocol->share = agent_share(a);
     seat_begin(a);

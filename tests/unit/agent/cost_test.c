@@ -2,6 +2,7 @@
  * Nothing is timed: a loop over objects or changes yields at each step, and the steps are counted.
  */
 #include "agent/change_log.h"
+#include "agent/peers/protocol.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
 #include "base/rng.h"
@@ -91,6 +92,27 @@ static void test_why_walks_the_objects_once_for_all_silent_nodes(void **state)
     assert_in_range(steps_of_why_without(1), PORTS, one + PORTS / 2);
 }
 
+static void count_until_n1_speaks(void *ctx, int fd)
+{
+    const struct agent *a = c.node[0].t.agent;
+    if (a && !a->gossip && a->protocol->epoch)
+        count(ctx, fd);
+}
+
+static void test_a_start_serves_others_while_it_counts_its_changes(void **state)
+{
+    (void)state;
+    put_switch("lan", "n3", 60);
+    make_ports();
+    test_agent_stop(&c.node[0].t);
+    yields = 0;
+    yield_serve_by(&(struct yield_server){.serve = count_until_n1_speaks});
+    node_start(&c.node[0]);
+    yield_serve_by(NULL);
+    assert_non_null(c.node[0].t.agent->gossip);
+    assert_true(yields >= PORTS);
+}
+
 /* --- the index of changes --- */
 
 static struct history history;
@@ -139,6 +161,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         THREE(test_undo_reads_only_the_changes_of_its_objects),
         THREE(test_why_walks_the_objects_once_for_all_silent_nodes),
+        THREE(test_a_start_serves_others_while_it_counts_its_changes),
         cmocka_unit_test(test_history_stays_whole_while_it_grows_and_is_sorted),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
