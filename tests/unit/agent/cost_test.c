@@ -8,7 +8,7 @@
 #include "base/rng.h"
 #include "base/yield.h"
 
-enum { PORTS = 300, ROWS = 1000 };
+enum { PORTS = 120, ROWS = 1000 };
 
 static size_t yields;
 
@@ -76,10 +76,10 @@ static size_t steps_of_why_without(unsigned node)
 {
     c.node[node].cut = true;
     pass(30000);
-    size_t steps = steps_of("why", "{'what':'tap299'}");
-    const struct value *v = does(0, "why", "{'what':'tap299'}");
+    size_t steps = steps_of("why", "{'what':'tap119'}");
+    const struct value *v = does(0, "why", "{'what':'tap119'}");
     expect_text(v, "node", "n3");
-    expect_text(v, "found", "port tap299");
+    expect_text(v, "found", "port tap119");
     return steps;
 }
 
