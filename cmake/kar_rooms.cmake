@@ -33,5 +33,8 @@ function(kar_tests dir label)
         # a compiler cache may make __FILE__, by which some find their files, relative to here
         add_test(NAME ${t} COMMAND ${t} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
         set_tests_properties(${t} PROPERTIES LABELS ${label} TIMEOUT 300)
+        if(KAR_COVERAGE) # in scripts/test they get only what other suites leave of the processors
+            set_tests_properties(${t} PROPERTIES TIMEOUT 2400)
+        endif()
     endforeach()
 endfunction()

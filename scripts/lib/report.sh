@@ -54,8 +54,7 @@ suites_beside() { # the start of its files' names, suites
         echo 19 2>/dev/null >/proc/$$/autogroup && break
         sleep 0.2
     done
-    # The largest build, which that suite finds done then; what fails in it is told there.
-    [ "${own##*-}" != 0 ] || ! suite_chosen asan || scripts/build asan >"$own-asan.log" 2>&1
+    build_ahead "${own##*-}" >"$own-build.log" 2>&1
     suites_run "$@"
     echo "$total_passed $total_failed $total_skipped" >"$own.counts"
 }
@@ -93,14 +92,15 @@ suite_run() { # name
     total_skipped=$((total_skipped + suite_skipped))
 }
 
-# build_preset PRESET [TARGET…]: false, counted and shown when it does not build.
+# build_preset PRESET [TARGET…]: false, counted and shown when it does not build. Once a run.
 build_preset() {
     local from code=0
+    ! grep -qsxF "$*" "$log_dir/built" || return 0
     from=$(date +%s%N)
     local build_log=$log_dir/$suite-build-$1.log
     scripts/build "$@" >"$build_log" 2>&1 || code=$?
     note "build of $1: $(seconds_since "$from") s"
-    [ $code = 0 ] && return
+    [ $code = 0 ] && echo "$*" >>"$log_dir/built" && return
     suite_result $code "$build_log" "build of $1"
     return 1
 }

@@ -11,6 +11,27 @@ build_dev() {
     if suite_chosen asan; then build_preset dev plain; else build_preset dev; fi
 }
 
+fuzzers() { sed -n 's/^kar_fuzz(\([a-z_0-9]*\).*/\1_fuzz/p' tests/fuzz/CMakeLists.txt; }
+
+# The largest builds, one for each line beside the other suites. Their suites find them done, and tell
+# what fails in them.
+# shellcheck disable=SC2046
+build_ahead() { # the line's number
+    case $1 in
+    0) ! suite_chosen asan || scripts/build asan ;;
+    1) ! suite_chosen fuzz || scripts/build fuzz $(fuzzers) ;;
+    esac
+}
+
+# Noting the callers of each allocation takes up to half of a test's time. These tests do the same at
+# every run, so one that failed shows the callers when it is run by hand.
+ctest_asan_seeded() { # labels
+    local failed=$suite_failed
+    ASAN_OPTIONS=${ASAN_OPTIONS-malloc_context_size=2} KAR_SIM_PART=10 ctest_run asan "$jobs" -L "$1"
+    [ "$failed" = "$suite_failed" ] ||
+        note "to see who allocated and freed: KAR_SIM_PART=10 ctest --test-dir build/asan -V -R TEST"
+}
+
 # The rules of the house, and the proof that their checker sees a breach of each.
 suite_tidy() {
     build_dev || return
@@ -41,7 +62,7 @@ suite_sim() {
 }
 
 # They only compute, so in a run with the suite sim it is that one which has them.
-sim_under_asan() { KAR_SIM_PART=10 ctest_run asan "$jobs" -L '^sim$'; }
+sim_under_asan() { ctest_asan_seeded '^sim$'; }
 
 # The ledger's model in spin: one slot, or with --long every setting and every broken variant.
 suite_model() {
@@ -80,7 +101,7 @@ suite_simlong() {
 # instrumented karctl takes ten times as long to start, which the tests of kard do thousands of times.
 suite_asan() {
     build_preset asan || return
-    KAR_SIM_PART=10 ctest_run asan "$jobs" -L "$unit_labels"
+    ctest_asan_seeded "$unit_labels"
     if ! suite_chosen sim; then
         log=$log_dir/asan-sim.log
         sim_under_asan
@@ -161,12 +182,13 @@ suite_corpus() {
     ctest_run asan "$jobs" -L '^corpus$'
 }
 
-# Each for its seconds by the clock; with --long a core each, else a quarter of one.
+# Each for its seconds by the clock, so never on what others leave; with --long a core each, else a
+# sixth of one.
 # shellcheck disable=SC2046
 suite_fuzz() {
-    local beside=$((jobs * 4))
+    local beside=$((jobs * 6))
     [ -z "$long" ] || beside=$jobs
-    build_preset fuzz $(sed -n 's/^kar_fuzz(\([a-z_0-9]*\).*/\1_fuzz/p' tests/fuzz/CMakeLists.txt) || return
+    build_preset fuzz $(fuzzers) || return
     ctest_run fuzz "$beside" -L '^fuzz$'
 }
 

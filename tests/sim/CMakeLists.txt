@@ -21,8 +21,7 @@ foreach(f IN LISTS cluster_cheap)
 endforeach()
 add_test(NAME sim_model_test COMMAND sim_model_test)
 add_test(NAME sim_model_routes COMMAND sim_model_test --routes)
-add_test(NAME sim_model_broken COMMAND sim_model_test --broken)
-set_tests_properties(sim_model_test sim_model_routes sim_model_broken PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+set_tests_properties(sim_model_test sim_model_routes PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # Whole agents on a simulated network (cluster.h). Some functions are wrapped by the linker: those
 # that the broken variants break or the checks watch, and, for thousands of lives, what keys cost.
@@ -63,12 +62,19 @@ else()
 endif()
 add_test(NAME sim_cluster COMMAND cluster_run --runs ${cluster_lives})
 add_test(NAME sim_cluster_backups COMMAND cluster_run --backups --runs ${cluster_restored_lives})
-add_test(NAME sim_cluster_broken COMMAND cluster_run --broken)
 add_test(NAME sim_cluster_liar COMMAND cluster_liar --runs ${cluster_liars})
-add_test(NAME sim_cluster_liar_broken COMMAND cluster_liar --broken)
 add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes ${cluster_nodes})
-set_tests_properties(sim_cluster sim_cluster_backups sim_cluster_broken sim_cluster_figures
-    sim_cluster_liar sim_cluster_liar_broken PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+set_tests_properties(sim_cluster sim_cluster_backups sim_cluster_figures sim_cluster_liar
+    PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+
+# That the checks notice what is broken on purpose is the same with sanitizers.
+if(NOT KAR_SANITIZE)
+    add_test(NAME sim_model_broken COMMAND sim_model_test --broken)
+    add_test(NAME sim_cluster_broken COMMAND cluster_run --broken)
+    add_test(NAME sim_cluster_liar_broken COMMAND cluster_liar --broken)
+    set_tests_properties(sim_model_broken sim_cluster_broken sim_cluster_liar_broken
+        PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+endif()
 
 # Old history is collected (compaction.h): in random lives, and in scenarios.
 cluster_program(compaction_run
