@@ -68,7 +68,9 @@ kernel_has() { # kind: vlan, bond, dummy, …
 }
 
 kard_start() { # further arguments go to kard
-    "$KARD" "$@" >>"$LAB_DIR/kard.log" 2>&1 &
+    # In the VM two tests share one emulated processor: their scripts are not to hold kard up in the
+    # middle of moving an address.
+    ${KAR_HOST_LACKS_ONLY:+nice -n -15} "$KARD" "$@" >>"$LAB_DIR/kard.log" 2>&1 &
     kard_pid=$!
     for _ in $(seq 1 3000); do # the kernel lock that all namespaces share may be held for seconds
         karctl status >/dev/null 2>&1
