@@ -5,8 +5,7 @@
 #include "intent/change.h"
 
 enum {
-    /* Fixed fields of at most 9 bytes each, five binaries, author and message. */
-    CHANGE_HEADER_FIXED = 256, /* more than a header has beside its two texts */
+    CHANGE_HEADER_FIXED = 256, /* all but author and message: numbers of up to 9 bytes, binaries */
     CHANGE_HEADER_MAX = CHANGE_HEADER_FIXED + CHANGE_AUTHOR_MAX + CHANGE_MESSAGE_MAX +
                         SIGNATURE_BYTES,
     CHANGE_OP_FRAME = 5, /* msgpack's head of a binary */
