@@ -11,6 +11,7 @@ vm_cache=${KAR_CACHE:-${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/kar}/vm
 # Needed before the root is there, in this order of need; modprobe adds what each depends on.
 vm_modules_host=(virtio_pci virtio_console 9p 9pnet_virtio overlay)
 vm_modules_disk=(virtio_blk ext4)
+vm_modules_nics=(virtio_net)
 
 cache_lock() {
     mkdir -p "$vm_cache" || die "cannot make the cache $vm_cache" "set KAR_CACHE to a folder of yours"
@@ -132,7 +133,7 @@ hot_files() {
 initramfs_make() {
     local out work
     out=$vm_cache/initramfs-$({
-        echo "$vm_version ${vm_modules_host[*]} ${vm_modules_disk[*]}"
+        echo "$vm_version ${vm_modules_host[*]} ${vm_modules_disk[*]} ${vm_modules_nics[*]}"
         cat "$vm_lab/guest/init" "$vm_lab/lib/vm_cache.sh" "$vm_vmlink"
     } | sha256sum | cut -c1-16)
     if [ ! -f "$out" ]; then
@@ -146,6 +147,7 @@ initramfs_make() {
         chmod 755 "$work/i/init" "$work/i/vmlink" "$work/i/bin/busybox"
         modules_copy "$work/i/modules/host" none "${vm_modules_host[@]}"
         modules_copy "$work/i/modules/disk" "$work/i/modules/host" "${vm_modules_disk[@]}"
+        modules_copy "$work/i/modules/nics" "$work/i/modules/host" "${vm_modules_nics[@]}"
         (cd "$work/i" && find . | cpio -o -H newc -R 0:0 2>/dev/null) >"$work/cpio" ||
             die "cannot make the initramfs"
         mv "$work/cpio" "$out"

@@ -49,6 +49,8 @@ qemu_compose() {
     # The emulator keeps what it translated by address: where each program lies elsewhere at every start,
     # it translates anew, and a program takes twice as long to start.
     append+=" norandmaps"
+    # A fifth of a boot: the ciphers' self-tests, and patching the kernel's locks away for one processor.
+    append+=" cryptomgr.notests noreplace-smp"
     append+=" kar.modules=$vm_kernel/lib/modules/$vm_version"
     # A plain processor is emulated faster: with newer features the guest clears pages byte by byte
     # (ERMS), walks five levels of page tables and saves more registers.
