@@ -17,10 +17,10 @@ addr add 192.0.2.1/24 dev eth2
 link set eth2 up'
     mkdir -p "$KARD_ROOT"
     setsid "$KARD" >/run/kard.log 2>&1 </dev/null &
-    for ((i = 0; i < 600; i++)); do
+    for ((i = 0; i < 60; i++)); do
+        sleep 1 # each question takes the one emulated processor from kard
         karctl status >/dev/null 2>&1
         [ $? = 4 ] || return 0
-        sleep 0.05
     done
     cat /run/kard.log
     exit 1
