@@ -91,10 +91,6 @@ suite_simlong() {
     code=0
     { ${run}_members detect 1000 60 && ${run}_members restart 1000 500; } >>"$log" 2>&1 || code=$?
     suite_result $code "$log" "crowd_members"
-    code=0
-    build_preset asan cluster_liar || return
-    build/asan/tests/sim/cluster_liar --runs 500 >>"$log" 2>&1 || code=$?
-    suite_result $code "$log" "cluster_liar under ASan"
 }
 
 # Every suite under the sanitizers, which make it three times as slow: fewer of what is random or many. An

@@ -52,20 +52,20 @@ set_tests_properties(sim_cluster_story_test PROPERTIES LABELS sim TIMEOUT ${sim_
 if(KAR_SANITIZE)
     set(cluster_lives 100)
     set(cluster_restored_lives 50)
-    set(cluster_liars 50)
     set(cluster_nodes 20)
 else()
     set(cluster_lives 2000)
     set(cluster_restored_lives 500)
-    set(cluster_liars 500)
     set(cluster_nodes 40)
 endif()
 add_test(NAME sim_cluster COMMAND cluster_run --runs ${cluster_lives})
 add_test(NAME sim_cluster_backups COMMAND cluster_run --backups --runs ${cluster_restored_lives})
-add_test(NAME sim_cluster_liar COMMAND cluster_liar --runs ${cluster_liars})
+# In halves, so that under ASan one processor does not end the suite alone.
+add_test(NAME sim_cluster_liar COMMAND cluster_liar --runs 250)
+add_test(NAME sim_cluster_liar_more COMMAND cluster_liar --runs 250 --seed 251)
 add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes ${cluster_nodes})
 set_tests_properties(sim_cluster sim_cluster_backups sim_cluster_figures sim_cluster_liar
-    PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+    sim_cluster_liar_more PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # That the checks notice what is broken on purpose is the same with sanitizers.
 if(NOT KAR_SANITIZE)
