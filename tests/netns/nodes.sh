@@ -46,7 +46,11 @@ node_start() { # number
     node_pid[$1]=$!
 }
 
-node_lives() { kill -0 "${node_pid[$1]}" 2>/dev/null; }
+# Not by kill -0, to which a process lives until the shell has reaped it.
+node_lives() { # number
+    local stat
+    read -r stat 2>/dev/null <"/proc/${node_pid[$1]}/stat" && [[ ${stat##*) } != Z* ]]
+}
 
 # Whether it answers, whatever.
 node_answers() {
