@@ -23,9 +23,9 @@
 
 #include "base/mem.h"
 #include "base/rng.h"
-#include "netcfg/kernel.h"
-#include "netcfg/plan.h"
-#include "netcfg/reconcile.h"
+#include "netcfg/kernel/kernel.h"
+#include "netcfg/plan/plan.h"
+#include "netcfg/reconcile/reconcile.h"
 
 enum {
     PAIRS = 1000,

@@ -10,7 +10,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
-#include "netcfg/validate_texts.h"
+#include "netcfg/validate/validate_texts.h"
 #include "rules/table.h"
 #include "schema/schema.h"
 
@@ -68,7 +68,8 @@ static void rules_to_markdown(struct buf *ret)
     buf_add_str(ret,
         "# Rules\n\n"
         "<!-- Generated from the tables in src/rules/table.c and "
-        "src/netcfg/validate_texts.c: cmake --build --preset dev --target reference -->\n\n"
+        "src/netcfg/validate/validate_texts.c: cmake --build --preset dev --target reference "
+        "-->\n\n"
         "What is refused, and what is warned about, before a change is accepted. Search this page "
         "for the words of a message; `…` stands for names and numbers. A refused change has "
         "changed nothing, on any node. A warning that guests would notice waits for `--yes`. The "

@@ -25,10 +25,10 @@ kar_room(intent SOURCES ${intent_files} ROOMS schema)
 file(GLOB rules_files CONFIGURE_DEPENDS rules/*.c)
 kar_room(rules SOURCES ${rules_files} ROOMS intent)
 
-file(GLOB netcfg_files CONFIGURE_DEPENDS netcfg/*.c)
+file(GLOB netcfg_files CONFIGURE_DEPENDS netcfg/*/*.c)
 set(netcfg_nl ${netcfg_files})
-list(FILTER netcfg_files EXCLUDE REGEX "(kernel_nl[a-z_]*|link_[a-z]+)\\.c$")
-list(FILTER netcfg_nl INCLUDE REGEX "(kernel_nl[a-z_]*|link_[a-z]+)\\.c$")
+list(FILTER netcfg_files EXCLUDE REGEX "(/netlink/[a-z_]+|_nl)\\.c$")
+list(FILTER netcfg_nl INCLUDE REGEX "(/netlink/[a-z_]+|_nl)\\.c$")
 kar_room(netcfg SOURCES ${netcfg_files} ROOMS rules)
 kar_room(netcfg_nl SOURCES ${netcfg_nl} ROOMS netcfg PKG libnl-3.0)
 

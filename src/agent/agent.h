@@ -14,7 +14,7 @@
 #include "agent/network.h"
 #include "agent/vale_driver.h"
 #include "api/agent.h"
-#include "netcfg/kernel.h"
+#include "netcfg/kernel/kernel.h"
 #include "store/store.h"
 
 enum {

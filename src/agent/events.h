@@ -6,7 +6,7 @@
 #define KAR_AGENT_EVENTS_H
 
 #include "gossip/step.h"
-#include "netcfg/reconcile.h"
+#include "netcfg/reconcile/reconcile.h"
 
 struct agent;
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/nic.h"
 
 struct neighbor {
     struct lldp said;

@@ -4,7 +4,7 @@
  *       ▲                                                                      │ runs as its script
  *       └──────────────── descriptor 9: "bound 10.0.0.5 24 10.0.0.1 3600" ◄── kard (event)
  *
- * Nothing here decides anything: the line is checked where it is read (netcfg/lease.c). */
+ * Nothing here decides anything: the line is checked where it is read (netcfg/host/lease.c). */
 #include "kard/dhcp_child.h"
 
 #include <linux/capability.h>

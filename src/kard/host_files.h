@@ -2,7 +2,7 @@
 #ifndef KAR_KARD_HOST_FILES_H
 #define KAR_KARD_HOST_FILES_H
 
-#include "netcfg/maker.h"
+#include "netcfg/host/maker.h"
 
 /* Reads them below `root` ("" in earnest), bounded; what cannot be read is left empty. ret is the
  * caller's (host_files_done). */

@@ -21,7 +21,7 @@
 #include "base/mem.h"
 #include "gossip/step.h"
 #include "kard/transport_stream_uv.h"
-#include "netcfg/netstate.h"
+#include "netcfg/state/netstate.h"
 
 enum {
     DATAGRAM_ROOM = 2048, /* more than GOSSIP_DATAGRAM_MAX: a longer one is seen to be */

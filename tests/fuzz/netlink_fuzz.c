@@ -10,7 +10,7 @@
 
 #include "base/mem.h"
 #include "fuzz.h"
-#include "netcfg/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl.h"
 
 static void check_links(const struct netstate *s)
 {

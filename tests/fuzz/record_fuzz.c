@@ -12,7 +12,7 @@
 #include "intent/change.h"
 #include "intent/intent.h"
 #include "intent/ledger.h"
-#include "netcfg/plan.h"
+#include "netcfg/plan/plan.h"
 
 static void fuzz_change(const uint8_t *p, size_t n)
 {

@@ -8,7 +8,7 @@
  * Kinds that this kernel lacks are skipped by name here and run in the VM. */
 #include "base/mem.h"
 #include "kernel_lab.h"
-#include "netcfg/plan.h"
+#include "netcfg/plan/plan.h"
 
 struct attr_case {
     enum netattr attr;

@@ -13,9 +13,9 @@
 
 #include <cmocka.h>
 
-#include "netcfg/kernel.h"
-#include "netcfg/netattr.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/nic.h"
+#include "netcfg/kernel/kernel.h"
+#include "netcfg/state/netattr.h"
 
 struct lab {
     struct kernel *k;

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "netcfg/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl.h"
 
 enum {
     ENTRIES = 9000, /* more than the cache follows one by one: each look lists them anew */

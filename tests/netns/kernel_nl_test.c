@@ -12,7 +12,7 @@
 #include <errno.h>
 
 #include "base/mem.h"
-#include "netcfg/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl.h"
 
 /* --- what hangs on links --------------------------------------------------- */
 

@@ -24,7 +24,7 @@
 #include "kernel_lab.h"
 #include "link_bytes.h"
 #include "model.h"
-#include "netcfg/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl.h"
 
 enum { NICS = 3, PATIENCE_MS = 4000, RUNS = 300, RUNS_VM = 20, WORKERS = 6 };
 

@@ -9,9 +9,9 @@
 #include "base/id.h"
 #include "cluster.h"
 #include "export_check.h"
-#include "netcfg/netattr.h"
-#include "netcfg/plan.h"
-#include "netcfg/render.h"
+#include "netcfg/plan/plan.h"
+#include "netcfg/render/render.h"
+#include "netcfg/state/netattr.h"
 #include "rules/admission.h"
 
 /* --- the picture ----------------------------------------------------------- */

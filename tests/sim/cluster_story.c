@@ -6,7 +6,7 @@
 #include "agent/change_log.h"
 #include "agent/converge/converge.h"
 
-#include "netcfg/reconcile.h"
+#include "netcfg/reconcile/reconcile.h"
 
 void story_open(struct story *s, unsigned n, uint64_t seed)
 {

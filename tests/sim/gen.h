@@ -6,7 +6,7 @@
 #define KAR_SIM_GEN_H
 
 #include "base/rng.h"
-#include "netcfg/plan.h"
+#include "netcfg/plan/plan.h"
 #include "schema/schema.h"
 
 enum { GEN_NICS_MAX = 8, GEN_SPARES = 4, GEN_OBJECTS_MAX = 32 };

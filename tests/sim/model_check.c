@@ -6,7 +6,7 @@
 #include "base/time.h"
 #include "export_check.h"
 #include "model.h"
-#include "netcfg/netattr.h"
+#include "netcfg/state/netattr.h"
 #include "rules/admission.h"
 
 enum { SETTLE_ROUNDS = 400 };

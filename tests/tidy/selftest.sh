@@ -72,9 +72,9 @@ fi
 # The edges between the rooms, and the files that libraries are for.
 bad_line src/base/up.c '#include "schema/object.h"' 'src/base/up.c:2: "schema/object.h": this room includes only base'
 bad_line src/netcfg/side.c '#include "api/method.h"' 'src/netcfg/side.c:2: "api/method.h"'
-bad_line src/api/side.c '#include "netcfg/plan.h"' 'src/api/side.c:2: "netcfg/plan.h"'
+bad_line src/api/side.c '#include "netcfg/plan/plan.h"' 'src/api/side.c:2: "netcfg/plan/plan.h"'
 bad_line src/intent/up.c '#  include "kard/agent.h"' 'src/intent/up.c:2: "kard/agent.h"'
-bad_line cli/far.c '#include "netcfg/plan.h"' 'cli/far.c:2: "netcfg/plan.h"'
+bad_line cli/far.c '#include "netcfg/plan/plan.h"' 'cli/far.c:2: "netcfg/plan/plan.h"'
 for use in intent/loop:uv netcfg/render:netlink/netlink store/store:lmdb intent/hash:sodium netcfg/text:jansson \
     intent/slot:msgpack kard/config:yaml; do
     bad_line "src/${use%:*}.c" "#include <${use#*:}.h>" "src/${use%:*}.c:2: <${use#*:}.h> is included only by"
@@ -90,7 +90,7 @@ done
 bad_line src/base/two.c 'int x = f(/* not this: gets(b) */ "gets(c)") + gets (a);' "src/base/two.c:2: gets():"
 
 # What is about one kind of object stands in its own files.
-bad_line src/netcfg/plan.c 'bool is = o->kind == KIND_VLAN;' "src/netcfg/plan.c:2: KIND_VLAN:"
+bad_line src/netcfg/plan/plan.c 'bool is = o->kind == KIND_VLAN;' "src/netcfg/plan/plan.c:2: KIND_VLAN:"
 bad_line cli/kind_vlan.c 'unsigned kinds = K(VLAN) | K(OVERLAY);' "cli/kind_vlan.c:2: KIND_OVERLAY:"
 
 # Length, heads, words, paths.

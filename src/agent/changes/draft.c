@@ -28,7 +28,7 @@
 #include "intent/around.h"
 #include "intent/diff.h"
 #include "intent/undo.h"
-#include "netcfg/validate.h"
+#include "netcfg/validate/validate.h"
 #include "rules/admission.h"
 #include "rules/rules.h"
 

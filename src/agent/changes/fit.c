@@ -5,7 +5,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/state.h"
-#include "netcfg/hostrows.h"
+#include "netcfg/host/hostrows.h"
 
 /* --- who answers for it ----------------------------------------------------------------------- */
 

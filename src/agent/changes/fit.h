@@ -8,7 +8,7 @@
 #define KAR_AGENT_CHANGES_FIT_H
 
 #include "agent/changes/draft.h"
-#include "netcfg/render.h"
+#include "netcfg/render/render.h"
 
 /* Refuses the draft (d->errs, at its documents) where it makes an MTU too small for what is there,
  * or asks for what does not fit. What was so before refuses nothing. */

@@ -5,7 +5,7 @@
 
 #include "agent/state.h"
 #include "intent/words.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/nic.h"
 
 static bool differ(const struct nic *x, const struct nic *y)
 {

@@ -8,7 +8,7 @@
 #define KAR_AGENT_CHANGES_MTU_H
 
 #include "agent/host.h"
-#include "netcfg/netstate.h"
+#include "netcfg/state/netstate.h"
 
 struct agent;
 struct plan;

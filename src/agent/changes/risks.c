@@ -4,7 +4,7 @@
 #include "agent/changes/risks.h"
 
 #include "agent/converge/management.h"
-#include "netcfg/management.h"
+#include "netcfg/host/management.h"
 
 enum { STACK_DEPTH_MAX = 8, RISK_TYPES = 4 };
 

@@ -6,7 +6,7 @@
 #include "agent/state.h"
 #include "intent/command.h"
 #include "intent/words.h"
-#include "netcfg/hostrows.h"
+#include "netcfg/host/hostrows.h"
 
 enum { SILENT_S = 30 };
 

@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/words.h"
-#include "netcfg/guest.h"
+#include "netcfg/host/guest.h"
 
 static struct guest *guest_find(const struct guests *g, const object_id *port)
 {

@@ -8,7 +8,7 @@
 #define KAR_AGENT_CHANGES_VM_NAMES_H
 
 #include "intent/intent.h"
-#include "netcfg/netstate.h"
+#include "netcfg/state/netstate.h"
 
 struct agent;
 struct draft;
@@ -40,8 +40,8 @@ bool guests_take(
 struct value *guests_here(const struct agent *a, const struct value *ports);
 void guests_done(struct guests *g);
 
-/* Guests that other programs put into switches here (netcfg/guest.h) are no objects, so no rule
- * knows them: warns of those that the plan of a draft cuts off or touches. Returns
+/* Guests that other programs put into switches here (netcfg/host/guest.h) are no objects, so no
+ * rule knows them: warns of those that the plan of a draft cuts off or touches. Returns
  * [{port, name}] of them and of our own ports above a link that goes down, or NULL. */
 struct value *guests_warn(
     const struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *actual);

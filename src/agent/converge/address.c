@@ -7,8 +7,8 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/management.h"
 #include "agent/state.h"
-#include "netcfg/management.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/management.h"
+#include "netcfg/host/nic.h"
 
 enum { UNFIT = 1000 };
 

@@ -3,8 +3,8 @@
 #define KAR_AGENT_CONVERGE_CONVERGE_H
 
 #include "agent/state.h"
-#include "netcfg/part.h"
-#include "netcfg/reconcile.h"
+#include "netcfg/reconcile/reconcile.h"
+#include "netcfg/state/part.h"
 
 struct converge {
     struct reconcile *reconcile;

@@ -4,7 +4,7 @@
 #define KAR_AGENT_CONVERGE_DHCP_H
 
 #include "agent/agent.h"
-#include "netcfg/lease.h"
+#include "netcfg/host/lease.h"
 
 struct agent_dhcp {
     struct leases held;

@@ -7,7 +7,7 @@
 #define KAR_AGENT_CONVERGE_HEALTH_H
 
 #include "agent/host.h"
-#include "netcfg/reconcile.h"
+#include "netcfg/reconcile/reconcile.h"
 
 struct agent;
 

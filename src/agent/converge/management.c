@@ -10,7 +10,7 @@
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
 #include "agent/state.h"
-#include "netcfg/management.h"
+#include "netcfg/host/management.h"
 
 void agent_logged_in(void *ctx, const char *address)
 {

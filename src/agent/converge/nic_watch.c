@@ -2,7 +2,7 @@
 #include "agent/converge/nic_watch.h"
 
 #include "agent/state.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/nic.h"
 
 /* A link of ours that is not made by an object of its own (a veth's far end) is no nic either. */
 static bool is_nic(const struct netlink *l)

@@ -11,7 +11,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "netcfg/validate.h"
+#include "netcfg/validate/validate.h"
 #include "rules/admission.h"
 
 struct face { /* a digest */

@@ -9,7 +9,7 @@
 
 #include "agent/state.h"
 #include "base/mem.h"
-#include "netcfg/validate_far.h"
+#include "netcfg/validate/validate_far.h"
 
 struct asker {
     echo_heard_fn heard;

@@ -11,7 +11,7 @@
 #define KAR_AGENT_CONVERGE_TUNNEL_PAIR_H
 
 #include "api/agent.h"
-#include "netcfg/render.h"
+#include "netcfg/render/render.h"
 
 struct agent;
 

@@ -9,8 +9,8 @@
 #define KAR_AGENT_CONVERGE_VICINITY_H
 
 #include "agent/state.h"
-#include "netcfg/part.h"
-#include "netcfg/render.h"
+#include "netcfg/render/render.h"
+#include "netcfg/state/part.h"
 #include "rules/admission.h"
 
 struct vicinity {

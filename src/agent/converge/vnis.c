@@ -6,7 +6,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/vni_set.h"
-#include "netcfg/validate.h"
+#include "netcfg/validate/validate.h"
 
 struct agent_vnis {
     struct value *here;      /* a list; NULL: none */

@@ -2,7 +2,7 @@
  * drawn for an overlay: Docker Swarm, for one, begins where we do.
  *
  * Each node says in its fact which ones its kernel has. Where a number is named, or was drawn
- * before that was known, the node itself refuses it (netcfg/kind_overlay.c). */
+ * before that was known, the node itself refuses it (netcfg/kinds/kind_overlay.c). */
 #ifndef KAR_AGENT_CONVERGE_VNIS_H
 #define KAR_AGENT_CONVERGE_VNIS_H
 

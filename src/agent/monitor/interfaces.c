@@ -7,8 +7,8 @@
 #include "agent/converge/vale.h"
 #include "base/yield.h"
 #include "intent/vale.h"
-#include "netcfg/guest.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/guest.h"
+#include "netcfg/host/nic.h"
 
 static const struct netstate *links_of(const struct agent *a)
 {

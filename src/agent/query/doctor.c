@@ -23,8 +23,8 @@
 #include "agent/stream.h"
 #include "api/method.h"
 #include "intent/words.h"
-#include "netcfg/management.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/management.h"
+#include "netcfg/host/nic.h"
 
 enum {
     FULL_PERCENT = 90,

@@ -14,7 +14,7 @@
 #include "agent/reply.h"
 #include "base/mem.h"
 #include "intent/ends.h"
-#include "netcfg/altname.h"
+#include "netcfg/state/altname.h"
 
 enum {
     OWN_MAX = 1000,      /* of one node's own addresses: switches, tunnels, NICs */

@@ -8,8 +8,8 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/words.h"
-#include "netcfg/adopt.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/adopt.h"
+#include "netcfg/host/nic.h"
 
 void agent_host_files(const struct agent *a, struct host_files *ret)
 {

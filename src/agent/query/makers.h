@@ -3,7 +3,7 @@
 #define KAR_AGENT_QUERY_MAKERS_H
 
 #include "agent/host.h"
-#include "netcfg/maker.h"
+#include "netcfg/host/maker.h"
 
 struct agent;
 struct netstate;

@@ -8,10 +8,10 @@
 #include "agent/query/objects.h"
 #include "api/method.h"
 #include "base/mem.h"
-#include "netcfg/adopt.h"
-#include "netcfg/altname.h"
-#include "netcfg/management.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/adopt.h"
+#include "netcfg/host/management.h"
+#include "netcfg/host/nic.h"
+#include "netcfg/state/altname.h"
 
 /* The node's roles that mean this interface: "uplink". NULL: none. */
 static const char *role_of(const struct agent *a, const char *ifname)

@@ -1,8 +1,8 @@
 /* ping_path.c: from what a user names to the interface and the addresses of a ping. */
 #include "agent/converge/reachability.h"
 #include "agent/query/ping.h"
-#include "netcfg/altname.h"
-#include "netcfg/management.h"
+#include "netcfg/host/management.h"
+#include "netcfg/state/altname.h"
 #include "schema/hop.h"
 
 static int destination(const char *text, struct ip *ret, struct err *e)

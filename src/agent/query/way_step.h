@@ -6,7 +6,7 @@
 #include "agent/converge/management.h"
 #include "agent/query/macs.h"
 #include "agent/query/way.h"
-#include "netcfg/altname.h"
+#include "netcfg/state/altname.h"
 
 enum { WAY_DEPTH_MAX = 8, WAY_TITLE = OBJECT_NAME_MAX + 32 };
 

@@ -3,7 +3,7 @@
 #include "agent/converge/lacp.h"
 #include "agent/converge/object_state.h"
 #include "agent_cluster.h"
-#include "netcfg/nic.h"
+#include "netcfg/host/nic.h"
 
 #define BOND(more)                                                                  \
     "{'docs':[{'kind':'bond','name':'up0','nodes':['n1'],'spec':{'members':['eth1'" \

@@ -15,7 +15,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "kard/transport_uv.h"
-#include "netcfg/netstate.h"
+#include "netcfg/state/netstate.h"
 
 struct side { /* a node: what it was given, as text */
     struct config config;

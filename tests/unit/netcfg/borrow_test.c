@@ -1,5 +1,5 @@
 /* What is lent, until when, and how it is stored. */
-#include "netcfg/borrow.h"
+#include "netcfg/host/borrow.h"
 #include "state_text.h"
 
 static void the_value_before_ours_is_lent_once(void **state)

@@ -2,7 +2,7 @@
  * children, ports and addresses is checked against the real one by the native suite. */
 #include <errno.h>
 
-#include "netcfg/kernel.h"
+#include "netcfg/kernel/kernel.h"
 #include "state_text.h"
 
 static const char *const nics[] = {"eth0", "eth1"};

@@ -12,7 +12,7 @@
 #include <semaphore.h>
 
 #include "base/yield.h"
-#include "netcfg/kernel.h"
+#include "netcfg/kernel/kernel.h"
 
 /* The kernel in memory, whose apply lasts until somebody was served. */
 static const struct kernel_ops *real;

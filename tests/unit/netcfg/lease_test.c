@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "netcfg/lease.h"
+#include "netcfg/host/lease.h"
 
 static void lines(void **state)
 {

@@ -1,5 +1,5 @@
 /* management_test.c: where the address of the management interface stands, and on what. */
-#include "netcfg/management.h"
+#include "netcfg/host/management.h"
 #include "state_text.h"
 
 /*   vmbr0.20   br0 (foreign, with a guest)

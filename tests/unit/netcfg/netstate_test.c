@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "netcfg/netattr.h"
-#include "netcfg/netstate.h"
+#include "netcfg/state/netattr.h"
+#include "netcfg/state/netstate.h"
 
 static const object_id owner = {{0xab, 0xcd, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14}};
 

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "netcfg/nic.h"
+#include "netcfg/host/nic.h"
 
 /* lo, eth0 (free), eth1 in a foreign bond, eth2 in a switch of ours, wlan0, a foreign bridge. */
 static void host_make(struct netstate *s)

@@ -3,7 +3,7 @@
  *
  * SEED=n replays one; every failure prints its seed. */
 #include "base/rng.h"
-#include "netcfg/plan_parts.h"
+#include "netcfg/plan/plan_parts.h"
 #include "state_text.h"
 
 enum { ROUNDS = 10000 };

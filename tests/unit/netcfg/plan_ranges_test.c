@@ -1,5 +1,5 @@
 /* VLANs that follow each other are one operation, in a plan, its way back and its stored form. */
-#include "netcfg/plan_parts.h"
+#include "netcfg/plan/plan_parts.h"
 #include "state_text.h"
 
 #define BRIDGE "link lan bridge ours=A bridge.vlan_default_pvid=0\nlink t1 tap ours=T master=lan\n"

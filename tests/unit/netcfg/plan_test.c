@@ -1,6 +1,6 @@
 /* What a plan says for a desired and an actual state, line by line, and that carrying it out on the
  * model of a kernel leaves nothing to plan. */
-#include "netcfg/borrow.h"
+#include "netcfg/host/borrow.h"
 #include "state_text.h"
 
 /* Shorthands: what every desired link of ours says. */

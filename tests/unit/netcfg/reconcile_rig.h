@@ -5,7 +5,7 @@
 #ifndef KAR_TESTS_RECONCILE_RIG_H
 #define KAR_TESTS_RECONCILE_RIG_H
 
-#include "netcfg/reconcile.h"
+#include "netcfg/reconcile/reconcile.h"
 #include "state_text.h"
 
 struct rig {

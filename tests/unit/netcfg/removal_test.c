@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "netcfg/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl.h"
 
 enum { GROUP = 0x6b610007 };
 

@@ -3,7 +3,7 @@
 #define KAR_TESTS_RENDER_WORLD_H
 
 #include "../intent/test_change.h"
-#include "netcfg/render.h"
+#include "netcfg/render/render.h"
 #include "state_text.h"
 
 struct world {

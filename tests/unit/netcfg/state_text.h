@@ -24,10 +24,10 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "netcfg/altname.h"
-#include "netcfg/netattr.h"
-#include "netcfg/netvalue.h"
-#include "netcfg/plan.h"
+#include "netcfg/plan/plan.h"
+#include "netcfg/state/altname.h"
+#include "netcfg/state/netattr.h"
+#include "netcfg/state/netvalue.h"
 
 static const char *const state_kinds[] = {
     "nic", "bridge", "vlan", "vxlan", "tap", "veth", "bond", "dummy"};

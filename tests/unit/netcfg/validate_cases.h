@@ -4,7 +4,7 @@
 #define KAR_TESTS_VALIDATE_CASES_H
 
 #include "../rules/says.h"
-#include "netcfg/kernel.h"
+#include "netcfg/kernel/kernel.h"
 
 struct validate_case {
     const char *given, *change; /* lines of world.h */

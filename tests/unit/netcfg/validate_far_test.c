@@ -1,6 +1,6 @@
 /* validate_far_test.c: whom a near end asks. Lines of world.h and of state_text.h; n3 is away. */
 #include "../rules/world_random.h"
-#include "netcfg/validate_far.h"
+#include "netcfg/validate/validate_far.h"
 #include "state_text.h"
 
 #define WHERE                                                           \

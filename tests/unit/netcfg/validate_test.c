@@ -5,8 +5,8 @@
  * otherwise; those marked ours=A belong to the object of their name. */
 #include "../rules/lines.h"
 #include "../rules/world_random.h"
-#include "netcfg/validate.h"
-#include "netcfg/validate_texts.h"
+#include "netcfg/validate/validate.h"
+#include "netcfg/validate/validate_texts.h"
 #include "state_text.h"
 
 #include "validate_cases.h"

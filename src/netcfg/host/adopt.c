@@ -1,0 +1,140 @@
+/* adopt.c: from a live bridge, bond or VLAN interface to the spec of an object.
+ *
+ * Every field that the kernel tells is said, defaults too: what is said is kept so. Of the
+ * addresses only the static ones are; a lease stays with the client that holds it. */
+#include "netcfg/host/adopt.h"
+
+#include <string.h>
+
+#include "base/mem.h"
+#include "netcfg/host/nic.h"
+#include "netcfg/state/netattr.h"
+#include "rules/bond.h"
+
+enum { CENTISECONDS = 100, TPID_8021AD = 0x88a8, PORTS_MTU_NONE = 0 };
+
+/* The port that leads out of the bridge: hardware, or what stands on it; guests' do not. */
+static const struct netlink *uplink_of(const struct netstate *s, const struct netlink *bridge)
+{
+    const struct netlink *best = NULL;
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        bool hardware = l->kind == LINK_OTHER && l->kind_text[0] == '\0';
+        bool leads = hardware || l->kind == LINK_VLAN || strcmp(nic_type(l), "bond") == 0;
+        if (leads && strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0 &&
+            (!best || (l->carrier && !best->carrier)))
+            best = l;
+    }
+    return best;
+}
+
+/* What the kernel gives a bridge by itself: the smallest mtu of its ports. */
+static uint64_t mtu_of_ports(const struct netstate *s, const struct netlink *bridge)
+{
+    uint64_t mtu = PORTS_MTU_NONE;
+    for (size_t i = 0; i < s->links.n; i++) {
+        uint64_t of = netlink_uint(&s->links.v[i], NA_MTU);
+        if (strcmp(netlink_name(&s->links.v[i], NA_MASTER), bridge->name) == 0 &&
+            (mtu == PORTS_MTU_NONE || of < mtu))
+            mtu = of;
+    }
+    return mtu;
+}
+
+static void add_uint(struct value *spec, const char *field, const struct netlink *l, enum netattr a)
+{
+    if (netlink_has(l, a))
+        value_set_int(spec, field, (int64_t)l->attr[a].u);
+}
+
+static void switch_spec(const struct netstate *s, const struct netlink *l, struct value *spec)
+{
+    const struct netlink *uplink = uplink_of(s, l);
+    value_set_text(spec, "uplink", uplink ? uplink->name : NULL);
+    value_set_bool(spec, "stp", netlink_uint(l, NA_BR_STP) != 0);
+    add_uint(spec, "stp_priority", l, NA_BR_PRIORITY);
+    value_set_bool(spec, "vlan_filtering", netlink_uint(l, NA_BR_VLAN_FILTERING) != 0);
+    if (netlink_has(l, NA_BR_AGEING))
+        value_set_int(spec, "ageing_s", (int64_t)(l->attr[NA_BR_AGEING].u / CENTISECONDS));
+    add_uint(spec, "mac_table_max", l, NA_BR_FDB_MAX_LEARNED);
+    if (netlink_has(l, NA_BR_MCAST_SNOOPING))
+        value_set_bool(spec, "multicast_snooping", l->attr[NA_BR_MCAST_SNOOPING].u != 0);
+    if (netlink_uint(l, NA_MTU) != mtu_of_ports(s, l))
+        add_uint(spec, "mtu", l, NA_MTU);
+}
+
+static void vlan_spec(const struct netstate *s, const struct netlink *l, struct value *spec)
+{
+    const struct netlink *parent = netstate_link(s, netlink_name(l, NA_PARENT));
+    value_set_text(spec, "parent", netlink_name(l, NA_PARENT));
+    add_uint(spec, "tag", l, NA_VLAN_ID);
+    value_set_text(
+        spec, "protocol", netlink_uint(l, NA_VLAN_PROTOCOL) == TPID_8021AD ? "802.1ad" : "802.1Q");
+    if (!parent || netlink_uint(l, NA_MTU) != netlink_uint(parent, NA_MTU))
+        add_uint(spec, "mtu", l, NA_MTU);
+}
+
+/* What the mode has no use for, an object of that mode cannot say. */
+static void bond_spec(const struct netstate *s, const struct netlink *l, struct value *spec)
+{
+    static const struct {
+        const char *field;
+        enum netattr attr;
+    } words[] = {
+        {"hash_policy", NA_BOND_HASH_POLICY},
+        {"lacp", NA_BOND_LACP_ACTIVE},
+        {"lacp_rate", NA_BOND_LACP_RATE},
+    };
+    const char *mode = netattr_word(NA_BOND_MODE, netlink_uint(l, NA_BOND_MODE));
+    struct value *members = value_set(spec, "members", value_list());
+    for (size_t i = 0; i < s->links.n; i++)
+        if (strcmp(netlink_name(&s->links.v[i], NA_MASTER), l->name) == 0)
+            value_add(members, value_text(s->links.v[i].name));
+    value_set_text(spec, "mode", mode);
+    for (size_t i = 0; i < ARRAY_LEN(words); i++)
+        if (bond_mode_has(mode, words[i].field) && netlink_has(l, words[i].attr))
+            value_set_text(
+                spec, words[i].field, netattr_word(words[i].attr, l->attr[words[i].attr].u));
+    if (bond_mode_has(mode, "min_links"))
+        add_uint(spec, "min_links", l, NA_BOND_MIN_LINKS);
+    if (netlink_uint(l, NA_BOND_MIIMON) != 0) /* else it looks at its members in another way */
+        add_uint(spec, "miimon", l, NA_BOND_MIIMON);
+    add_uint(spec, "mtu", l, NA_MTU);
+}
+
+static void add_addresses(const struct netstate *s, const struct netlink *l, struct value *spec)
+{
+    struct value *list = value_list();
+    char text[PREFIX_TEXT];
+    for (size_t i = 0; i < s->addrs.n; i++)
+        if (strcmp(s->addrs.v[i].link, l->name) == 0 && netaddr_is_static(&s->addrs.v[i]))
+            value_add(list, value_text(prefix_format(&s->addrs.v[i].prefix, text)));
+    value_set(spec, "address", list->n ? list : NULL);
+    if (!list->n)
+        value_free(list);
+}
+
+struct value *adopt_document(const struct netstate *s, const struct netlink *l)
+{
+    static const struct {
+        enum linkkind of;
+        const char *kind;
+        void (*spec)(const struct netstate *s, const struct netlink *l, struct value *spec);
+    } rows[] = {
+        {LINK_BRIDGE, "switch", switch_spec},
+        {LINK_VLAN, "vlan", vlan_spec},
+        {LINK_BOND, "bond", bond_spec},
+    };
+    size_t i = 0;
+    while (i < ARRAY_LEN(rows) && rows[i].of != l->kind)
+        i++;
+    if (l->ours || netmark_alias(l->alias) || i == ARRAY_LEN(rows) || !ifname_valid(l->name))
+        return NULL;
+    struct value *doc = value_map(), *spec = value_map();
+    value_set_text(doc, "kind", rows[i].kind);
+    value_set_bool(spec, "adopt", true);
+    rows[i].spec(s, l, spec);
+    add_addresses(s, l, spec);
+    value_set(doc, "spec", spec);
+    return doc;
+}

@@ -1,0 +1,32 @@
+/* adopt.h: an interface that another program made becomes an object as it is, and is given back.
+ *
+ * An object with `adopt` takes over what has its name. Its link carries the role ADOPT_ROLE in its
+ * mark, so that it is left there, without the mark, when the object goes: also after a crash and by
+ * a kard that does not know the object any more. */
+#ifndef KAR_NETCFG_ADOPT_H
+#define KAR_NETCFG_ADOPT_H
+
+#include <string.h>
+
+#include "netcfg/state/netstate.h"
+#include "schema/object.h"
+
+#define ADOPT_ROLE "host"
+
+/* Whether the object takes over what has its name. */
+static inline bool object_adopts(const struct object *o)
+{
+    return object_is(o, "adopt", NULL);
+}
+
+static inline bool netlink_is_adopted(const struct netlink *l)
+{
+    return l->ours && strcmp(l->role, ADOPT_ROLE) == 0;
+}
+
+/* {kind, spec} of the switch, bond or VLAN that says of the interface what is so: the plan that
+ * makes it an object changes nothing but its mark. NULL: it is none that can be adopted. The
+ * caller's. */
+struct value *adopt_document(const struct netstate *s, const struct netlink *l);
+
+#endif

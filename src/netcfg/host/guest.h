@@ -1,0 +1,25 @@
+/* guest.h: ports that other programs (libvirt, systemd-nspawn, Podman) or a hand put into bridges
+ * of ours. No object names them; somebody's VM or container hangs on each all the same. Pure. */
+#ifndef KAR_NETCFG_GUEST_H
+#define KAR_NETCFG_GUEST_H
+
+#include "netcfg/state/netstate.h"
+
+/* The bridge of ours that the link is in without an object's doing; NULL: it is no guest. */
+const struct netlink *guest_bridge(
+    const struct netlink *l, const struct netstate *actual, const struct netstate *desired);
+
+struct guest_links { /* point into the actual state */
+    const struct netlink **v;
+    size_t n, cap;
+};
+/* All of them. */
+void guests_find(
+    const struct netstate *actual, const struct netstate *desired, struct guest_links *ret);
+/* Those of `all` whose frames go through `below`: a bridge, a port of one, or what such a port
+ * stands on. */
+void guests_above(const struct guest_links *all, const struct netlink *below,
+    const struct netstate *actual, struct guest_links *ret);
+void guest_links_done(struct guest_links *l);
+
+#endif

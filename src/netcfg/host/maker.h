@@ -1,0 +1,53 @@
+/* maker.h: which program of the host made an interface that is not kar's, or configures it, and
+ * what makes that program leave kar's interfaces alone.
+ *
+ * Pure: the files of these programs come in as texts (kard/host_files.c reads them). */
+#ifndef KAR_NETCFG_MAKER_H
+#define KAR_NETCFG_MAKER_H
+
+#include "base/buf.h"
+#include "netcfg/state/netstate.h"
+
+struct host_file {
+    char *path, *text; /* text "": it is there, but empty or not to be read */
+};
+struct host_files { /* sorted by path */
+    struct host_file *v;
+    size_t n, cap;
+};
+/* Copies both. */
+void host_files_add(struct host_files *l, const char *path, const char *text);
+void host_files_done(struct host_files *l);
+
+enum maker {
+    MAKER_UNKNOWN,
+    MAKER_PROXMOX, /* its bridges stand in ifupdown's file, which its own page writes */
+    MAKER_IFUPDOWN,
+    MAKER_NETPLAN, /* writes files for systemd-networkd */
+    MAKER_NETWORKD,
+    MAKER_NETWORKMANAGER,
+    MAKER_LIBVIRT,
+    MAKER_DOCKER,
+    MAKER_PODMAN,
+    MAKER_LXC,
+    MAKER_INCUS,
+    MAKER_COUNT
+};
+
+enum { MAKER_WHERE_MAX = 191 };
+
+struct made {
+    enum maker by;
+    bool only_sets;                  /* it configures what somebody else made, or the hardware is */
+    char where[MAKER_WHERE_MAX + 1]; /* the file that says so; "": its name does */
+};
+
+void maker_find(const struct host_files *f, const struct netlink *l, struct made *ret);
+
+const char *maker_text(enum maker m); /* "systemd-networkd" */
+
+/* Appends the drop-in or line that makes it leave kar's interfaces alone. `ours` are their names.
+ */
+void maker_keep_off(enum maker m, const char *const *ours, size_t ours_n, struct buf *ret);
+
+#endif

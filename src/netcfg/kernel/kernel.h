@@ -1,0 +1,158 @@
+/* kernel.h: what netcfg asks of a kernel. kernel_nl.c is the real one over netlink, kernel_fake.c
+ * one in memory for the simulation.
+ *
+ * Not thread safe; calls block for as long as the kernel works (microseconds an operation). */
+#ifndef KAR_NETCFG_KERNEL_H
+#define KAR_NETCFG_KERNEL_H
+
+#include "netcfg/plan/plan.h"
+#include "netcfg/state/netstate.h"
+
+/* Probed at start. An object that needs a missing one is blocked: "this kernel lacks 802.1Q
+ * (8021q)". */
+#define LINK_FEATURE(NAME, name, kernel, feature) KF_##NAME,
+enum kernel_feature {
+    LINKS(LINK_FEATURE) /* each sort of link */
+    KF_ALTNAME,
+    KF_ADDR_PROTO,
+    KF_BR_VLAN_FILTERING,
+    KF_BR_FDB_MAX,
+    KF_IPV6,
+    KF_COUNT
+};
+struct kernel_features {
+    bool has[KF_COUNT];
+    char release[65]; /* uname -r */
+};
+const char *kernel_feature_text(enum kernel_feature f); /* "802.1Q (8021q)" */
+
+struct kop_result {
+    int code;       /* 0 or -ERR_KERNEL, -ERR_KERNEL_LACKS */
+    int errno_;     /* the kernel's, positive */
+    char text[160]; /* its extended acknowledgement, or strerror */
+};
+
+/* What changed outside or by us; coalesced: the receiver dumps or asks again. */
+enum kernel_event_type {
+    KERNEL_CHANGED, /* netstate in the adapter's cache differs from before */
+    KERNEL_OVERRUN, /* events were lost: a full dump is needed */
+};
+
+struct kernel {
+    const struct kernel_ops *ops;
+};
+
+struct nic_hardware; /* nic.h */
+
+/* An address that a bridge learned, and the port behind which it is. */
+struct learned_mac {
+    struct mac mac;
+    char bridge[IFNAME_BYTES], port[IFNAME_BYTES];
+    uint32_t port_index;
+    struct ip end;   /* of a VXLAN port: the tunnel's end that it is behind; family 0: not known */
+    uint16_t vlan;   /* 0: none */
+    uint32_t idle_s; /* since it was last heard */
+};
+enum { LEARNED_MACS_MAX = 65536 };
+struct learned_macs {
+    struct learned_mac *v;
+    size_t n, cap;
+};
+
+/* An address of another machine, as this one reaches it on a link. */
+struct neighbour {
+    struct ip ip;
+    struct mac mac;
+    char link[IFNAME_BYTES];
+};
+enum { NEIGHBOURS_MAX = 65536 };
+struct neighbours {
+    struct neighbour *v;
+    size_t n, cap;
+};
+
+struct link_counter {
+    uint32_t index;
+    struct netlink_stats stats;
+};
+struct link_counters {
+    struct link_counter *v; /* sorted by link_counter_cmp */
+    size_t n, cap;
+};
+static inline int link_counter_cmp(const void *a, const void *b)
+{
+    const struct link_counter *x = a, *y = b;
+    return (x->index > y->index) - (x->index < y->index);
+}
+
+struct kernel_ops {
+    /* The whole state of this network namespace, sorted. With stats only when asked. ret is the
+     * caller's (netstate_done). Errors: ERR_KERNEL. */
+    int (*dump)(struct kernel *k, bool with_stats, struct netstate *ret, struct err *e);
+    /* The links of these names as they are now, with what hangs on them (addresses, forwarding
+     * entries, VLANs, routes through them), sorted; a name that is not there is left out. Costs no
+     * more than they are. *ret_more: something else in the state moved since the last dump or look,
+     * which only a dump tells; of a link that is down the kernel does not announce everything. What
+     * the first look after apply finds of these links is not reported as an event. ret is the
+     * caller's. Errors: ERR_KERNEL. */
+    int (*look)(struct kernel *k, const char *const *names, size_t n, struct netstate *ret,
+        bool *ret_more, struct err *e);
+    /* Carries n operations out in their order, many requests in flight; later ones run although an
+     * earlier one failed. ret_results has n rows. An operation whose work is already done (created
+     * exists as wanted, deleted is gone) succeeds. Errors: ERR_KERNEL when the socket itself fails;
+     * then nothing is known of the rest. */
+    int (*apply)(struct kernel *k, const struct kop *ops, size_t n, struct kop_result *ret_results,
+        struct err *e);
+    /* Descriptor readable when events wait; -1: none (fake). */
+    int (*fd)(struct kernel *k);
+    /* Drains the events. Returns a set of 1 << enum kernel_event_type; 0: nothing of interest. */
+    unsigned (*events)(struct kernel *k);
+    const struct kernel_features *(*features)(struct kernel *k);
+    void (*close)(struct kernel *k);
+    /* What the driver and the host's files tell of a link (nic.h): asked on request. NULL where a
+     * kernel has no hardware (kernel_fake.c). Errors: ERR_NOT_FOUND. */
+    int (*hardware)(
+        struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e);
+    /* What a bridge (NULL: every one) has learned, at most LEARNED_MACS_MAX, by bridge, port and
+     * address: asked on request. `v` of ret is the caller's to free. NULL where nothing is learned
+     * (kernel_fake.c). Errors: ERR_KERNEL. */
+    int (*macs)(
+        struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e);
+    /* The neighbour tables of IPv4 and IPv6, at most NEIGHBOURS_MAX; the same. */
+    int (*neighbours)(struct kernel *k, struct neighbours *ret, struct err *e);
+    /* The counters of all links, much cheaper than a dump; the same. */
+    int (*counters)(struct kernel *k, struct link_counters *ret, struct err *e);
+};
+
+/* The kernel of the calling thread's network namespace. Errors: ERR_DENIED, ERR_KERNEL. */
+int kernel_nl_open(struct kernel **ret_kernel, struct err *e);
+/* The same kernel, whose calls block a thread of their own while the caller's serves others
+ * (base/yield.h). `real` is taken over, unless it fails. Errors: ERR_KERNEL. */
+int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct err *e);
+
+/* What of a whole state a look for these names has, or, `others`, all the rest: sorted rows, the
+ * caller's. */
+void kernel_select(const struct netstate *s, const char *const *names, size_t n, bool others,
+    struct netstate *ret);
+
+/* An empty host with lo and the given foreign interfaces ("eth0", "eth1", …). */
+struct kernel *kernel_fake_open(const char *const *nics, size_t n);
+/* For tests: somebody's hand. Direct access to the state; the next events() reports it. */
+struct netstate *kernel_fake_state(struct kernel *k);
+/* Operation number `n` from now fails with this errno (0: never); the process "crashes" there: all
+ * later ones are not carried out. */
+void kernel_fake_fail(struct kernel *k, size_t n, int errno_, bool crash);
+void kernel_fake_feature(struct kernel *k, enum kernel_feature f, bool has);
+
+/* For those who carry out operations in order: names that somebody else took before a link of ours
+ * was made. Names are the operations'. */
+struct taken {
+    const char **v;
+    size_t n, cap;
+};
+void taken_note(struct taken *t, const struct kop *ops, size_t n, const struct kop_result *results);
+bool taken_has(const struct taken *t, const struct kop *op);
+void taken_refuse(struct kop_result *ret); /* the result of such an operation */
+void taken_done(struct taken *t);
+
+#endif

@@ -1,0 +1,17 @@
+/* kernel_feature.c: how a kernel feature is called in messages to operators. */
+#include "netcfg/state/linkkind.h"
+
+const char *kernel_feature_text(enum kernel_feature f)
+{
+    static const char *const text[KF_COUNT] = {
+        [KF_ALTNAME] = "alternative interface names (5.5)",
+        [KF_ADDR_PROTO] = "address protocols (5.18)",
+        [KF_BR_VLAN_FILTERING] = "VLAN filtering on bridges",
+        [KF_BR_FDB_MAX] = "a limit for a bridge's MAC table (6.7)",
+        [KF_IPV6] = "IPv6",
+    };
+    for (size_t k = 0; k < LINK_KINDS; k++)
+        if (linkkinds[k].needs == f)
+            return linkkinds[k].feature;
+    return text[f];
+}

@@ -1,0 +1,268 @@
+/* kernel_thread.c: a kernel whose calls block a thread of their own.
+ *
+ *   caller's thread                      kard-kernel
+ *   apply ──> the call ─ ─ ─ ─ ─ ─ ─ ─> the real kernel's apply
+ *   others are served (base/yield.h)          │ milliseconds, or minutes: the kernel has one
+ *   returns <─ ─ ─ ─ ─ eventfd <───────────────┘ lock for all network namespaces of the host
+ *
+ * To the caller it is any other kernel: one call at a time, which returns when it is done. So the
+ * real one is never entered twice. Reading events and features never blocks, and stays here. */
+#include <assert.h>
+#include <errno.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+#include "base/yield.h"
+#include "netcfg/kernel/kernel.h"
+
+enum { STACK_BYTES = 512 << 10 };
+
+struct kernel_thread;
+
+struct call { /* what one of the operations was called with */
+    void (*run)(struct kernel *real, struct call *c);
+    bool with_stats;
+    const char *const *names;
+    bool *ret_more;
+    struct netstate *state;
+    const struct kop *ops;
+    size_t n;
+    struct kop_result *results;
+    const struct netlink *link;
+    struct nic_hardware *hardware;
+    struct learned_macs *macs;
+    struct neighbours *neighbours;
+    struct link_counters *counters;
+    struct err *e;
+    int result;
+};
+
+struct kernel_thread {
+    struct kernel base;
+    struct kernel_ops ops; /* without what the real one lacks */
+    struct kernel *real;
+    pthread_t thread;
+    int done_fd;
+    pthread_mutex_t lock; /* guards all below */
+    pthread_cond_t wake;
+    struct call *call; /* to be carried out */
+    bool stop;
+};
+
+/* --- the thread ------------------------------------------------------------------------------- */
+
+static void *work(void *arg)
+{
+    struct kernel_thread *t = arg;
+    const uint64_t one = 1;
+    pthread_mutex_lock(&t->lock);
+    for (;;) {
+        while (t->call == NULL && !t->stop)
+            pthread_cond_wait(&t->wake, &t->lock);
+        if (t->call == NULL)
+            break;
+        struct call *c = t->call;
+        pthread_mutex_unlock(&t->lock);
+        c->run(t->real, c);
+        pthread_mutex_lock(&t->lock);
+        t->call = NULL;
+        ssize_t n = write(t->done_fd, &one, sizeof(one));
+        assert(n == sizeof(one));
+        (void)n;
+    }
+    pthread_mutex_unlock(&t->lock);
+    return NULL;
+}
+
+/* Signals are for the loop's thread. */
+static int thread_start(struct kernel_thread *t)
+{
+    sigset_t all, before;
+    pthread_attr_t attr;
+    sigfillset(&all);
+    pthread_attr_init(&attr);
+    pthread_attr_setstacksize(&attr, STACK_BYTES);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    int rc = pthread_create(&t->thread, &attr, work, t);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    pthread_attr_destroy(&attr);
+    if (rc == 0)
+        pthread_setname_np(t->thread, "kard-kernel");
+    return rc;
+}
+
+/* --- the caller ------------------------------------------------------------------------------- */
+
+static int call(struct kernel *k, struct call *c)
+{
+    struct kernel_thread *t = (struct kernel_thread *)k;
+    uint64_t count;
+    pthread_mutex_lock(&t->lock);
+    assert(t->call == NULL);
+    t->call = c;
+    pthread_cond_signal(&t->wake);
+    pthread_mutex_unlock(&t->lock);
+    yield_until_readable(t->done_fd);
+    while (read(t->done_fd, &count, sizeof(count)) < 0 && errno == EINTR)
+        continue;
+    pthread_mutex_lock(&t->lock); /* what the thread wrote is seen here */
+    int r = c->result;
+    pthread_mutex_unlock(&t->lock);
+    return r;
+}
+
+static void run_dump(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->dump(real, c->with_stats, c->state, c->e);
+}
+
+static int dump(struct kernel *k, bool with_stats, struct netstate *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_dump, .with_stats = with_stats, .state = ret, .e = e});
+}
+
+static void run_look(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->look(real, c->names, c->n, c->state, c->ret_more, c->e);
+}
+
+static int look(struct kernel *k, const char *const *names, size_t n, struct netstate *ret,
+    bool *ret_more, struct err *e)
+{
+    return call(k,
+        &(struct call){
+            .run = run_look, .names = names, .n = n, .state = ret, .ret_more = ret_more, .e = e});
+}
+
+static void run_apply(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->apply(real, c->ops, c->n, c->results, c->e);
+}
+
+static int apply(struct kernel *k, const struct kop *ops, size_t n, struct kop_result *ret_results,
+    struct err *e)
+{
+    return call(
+        k, &(struct call){.run = run_apply, .ops = ops, .n = n, .results = ret_results, .e = e});
+}
+
+static void run_hardware(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->hardware(real, c->link, c->hardware, c->e);
+}
+
+static int hardware(
+    struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_hardware, .link = l, .hardware = ret, .e = e});
+}
+
+static void run_macs(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->macs(real, c->link, c->macs, c->e);
+}
+
+static int macs(
+    struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_macs, .link = bridge, .macs = ret, .e = e});
+}
+
+static void run_neighbours(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->neighbours(real, c->neighbours, c->e);
+}
+
+static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_neighbours, .neighbours = ret, .e = e});
+}
+
+static void run_counters(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->counters(real, c->counters, c->e);
+}
+
+static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_counters, .counters = ret, .e = e});
+}
+
+/* --- what does not block ---------------------------------------------------------------------- */
+
+static int fd(struct kernel *k)
+{
+    struct kernel *real = ((struct kernel_thread *)k)->real;
+    return real->ops->fd(real);
+}
+
+static unsigned events(struct kernel *k)
+{
+    struct kernel *real = ((struct kernel_thread *)k)->real;
+    return real->ops->events(real);
+}
+
+static const struct kernel_features *features(struct kernel *k)
+{
+    struct kernel *real = ((struct kernel_thread *)k)->real;
+    return real->ops->features(real);
+}
+
+/* --- life ------------------------------------------------------------------------------------- */
+
+static void thread_free(struct kernel_thread *t)
+{
+    if (t->done_fd >= 0)
+        close(t->done_fd);
+    pthread_cond_destroy(&t->wake);
+    pthread_mutex_destroy(&t->lock);
+    free(t);
+}
+
+static void close_(struct kernel *k)
+{
+    struct kernel_thread *t = (struct kernel_thread *)k;
+    pthread_mutex_lock(&t->lock);
+    t->stop = true;
+    pthread_cond_signal(&t->wake);
+    pthread_mutex_unlock(&t->lock);
+    pthread_join(t->thread, NULL);
+    t->real->ops->close(t->real);
+    thread_free(t);
+}
+
+int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct err *e)
+{
+    struct kernel_thread *t = MEM_NEW(struct kernel_thread);
+    t->real = real;
+    t->ops = (struct kernel_ops){
+        .dump = dump,
+        .look = look,
+        .apply = apply,
+        .fd = fd,
+        .events = events,
+        .features = features,
+        .close = close_,
+        .hardware = real->ops->hardware != NULL ? hardware : NULL,
+        .macs = real->ops->macs != NULL ? macs : NULL,
+        .neighbours = real->ops->neighbours != NULL ? neighbours : NULL,
+        .counters = real->ops->counters != NULL ? counters : NULL,
+    };
+    t->base.ops = &t->ops;
+    pthread_mutex_init(&t->lock, NULL);
+    pthread_cond_init(&t->wake, NULL);
+    t->done_fd = eventfd(0, EFD_CLOEXEC);
+    int rc = t->done_fd < 0 ? errno : thread_start(t);
+    if (rc == 0) {
+        *ret_kernel = &t->base;
+        return 0;
+    }
+    thread_free(t);
+    return err_set(e, ERR_KERNEL, what("the kernel's thread cannot be started"),
+        why("%s", strerror(rc)), fix("raise the limits on threads and open files"));
+}

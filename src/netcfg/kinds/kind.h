@@ -1,0 +1,36 @@
+/* kind.h: what a kind of object is to the kernel: netcfg_of_KIND, in kind_KIND.c. Private to these,
+ * render*.c and validate*.c. */
+#ifndef KAR_NETCFG_KIND_H
+#define KAR_NETCFG_KIND_H
+
+#include "netcfg/render/render_parts.h"
+#include "netcfg/validate/validate_here.h"
+#include "netcfg/validate/validate_texts.h"
+
+struct kind_netcfg {
+    /* Puts what the object wants into r->out. false: it is left out, with a note. */
+    bool (*render)(struct renderer *r, const struct object *o);
+    /* Whether it stands on an object of the later kind `below`, and is rendered after those; NULL:
+     * none does. */
+    bool (*is_late)(const struct renderer *r, const struct object *o);
+    enum kind below;
+    /* Keeps what a left-out object has on links that are not its own; NULL: it has nothing there.
+     */
+    void (*hold)(struct renderer *r, const struct object *o);
+    /* How its interface is called; NULL: as the object. */
+    void (*ifname)(const object_id *id, char ret_name[IFNAME_BYTES]);
+    /* The object h->o against the live kernel: what only this kind has to fear; NULL: nothing. */
+    void (*validate)(struct here *h);
+    /* The kernel features without which it cannot be made (here_need); NULL: none. */
+    void (*needs)(struct here *h);
+    /* What these two say and no other kind does; ends with an empty row. */
+    const struct validate_text *texts;
+    /* Whether its interface is one that the host has, or will have, by itself; NULL: never. */
+    bool (*borrows)(const struct object *o, const char *node);
+    enum linkkind adopts; /* the interfaces that its field `adopt` can mean */
+};
+
+/* NULL for settings, which are no interface's: cluster and node. */
+const struct kind_netcfg *netcfg_of(enum kind kind);
+
+#endif

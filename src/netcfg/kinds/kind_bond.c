@@ -1,0 +1,227 @@
+/* kind_bond.c: several interfaces of the host as one: the bond is made, its members are borrowed.
+ *
+ * A member that is not there, or has no link, leaves a bond that works with the others. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ifname.h"
+#include "netcfg/host/nic.h"
+#include "netcfg/kinds/kind.h"
+#include "netcfg/state/netattr.h"
+
+enum { METRIC_BOND = 1024, MODE_8023AD = 4 }; /* BOND_MODE_8023AD */
+
+/* The number by which the kernel knows the word of a field. */
+static void set_word(
+    struct netlink *l, enum netattr a, const struct object *o, const char *field, const char *node)
+{
+    const char *text = object_text(o, field, node), *word;
+    for (uint64_t u = 0; text != NULL && (word = netattr_word(a, u)) != NULL; u++)
+        if (strcmp(word, text) == 0)
+            netlink_set_uint(l, a, u);
+}
+
+static const char *member(const struct value *members, size_t i)
+{
+    return value_is(members->v[i], VALUE_TEXT) ? members->v[i]->s : "";
+}
+
+/* --- memberships --- */
+
+/* Whether the bond is rendered at all, without saying why not. */
+static bool stands(const struct renderer *r, const struct object *o)
+{
+    const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &o->id) : NULL;
+    const struct netlink *l = netstate_link(r->host->actual, o->name);
+    return (v == NULL || v->type == VERDICT_ADMITTED) && render_refusal(r, o) == NULL &&
+           r->host->features->has[KF_BOND] && (l == NULL || l->ours || object_adopts(o));
+}
+
+void render_memberships(struct renderer *r)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_BOND, &i)) != NULL;) {
+        const struct value *members = object_value(o, "members", r->host->node);
+        for (size_t k = 0; value_is(members, VALUE_LIST) && k < members->n; k++) {
+            const char *name = render_ifname(r, member(members, k));
+            if (render_uplink(r, name) != NULL)
+                continue; /* rules and admission know better than to let two have it */
+            struct uplink *u = MEM_NEW(struct uplink);
+            *u = (struct uplink){.by = o, .held = !stands(r, o), .bond = true};
+            free(map_set_str(&r->uplinks, name, u));
+        }
+    }
+}
+
+/* --- what is wanted --- */
+
+struct lost { /* members that do not carry anything */
+    const char *gone, *unplugged;
+    size_t n;
+};
+
+static void tell_lost(struct renderer *r, const struct object *o, const struct lost *lost, size_t n)
+{
+    const char *node = r->host->node;
+    const char *left = lost->n < n ? "the bond works with the others" : "the bond has no other";
+    if (lost->gone != NULL)
+        render_gone(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN, lost->gone,
+            what("there is no interface %s on %s", lost->gone, node),
+            why("%s has it as a member; %s", TITLE_OF(o), left));
+    else if (lost->unplugged != NULL)
+        render_note(r, o, lost->n < n ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
+            what("%s has no link on %s", lost->unplugged, node),
+            why("%s has it as a member; %s", TITLE_OF(o), left),
+            fix("check its cable: karctl nic show %s --node %s", lost->unplugged, node));
+}
+
+static void render_members(struct renderer *r, const struct object *o, uint64_t mtu)
+{
+    const struct value *members = object_value(o, "members", r->host->node);
+    struct lost lost = {0};
+    size_t n = value_is(members, VALUE_LIST) ? members->n : 0;
+    for (size_t i = 0; i < n; i++) {
+        const char *name = render_ifname(r, member(members, i));
+        const struct netlink *live = render_live(r, name);
+        bool gone = live == NULL || live->ours, unplugged = !gone && render_is_unplugged(live);
+        lost.n += gone || unplugged;
+        if (gone && lost.gone == NULL)
+            lost.gone = member(members, i);
+        if (unplugged && lost.unplugged == NULL)
+            lost.unplugged = live->name;
+        if (gone)
+            continue;
+        struct netlink *l = render_borrow(r, o, name);
+        netlink_set_name(l, NA_MASTER, o->name);
+        netlink_set_uint(l, NA_UP, 1);
+        netlink_set_uint(l, NA_MTU, mtu);
+    }
+    tell_lost(r, o, &lost, n);
+}
+
+/* An adopted bond keeps what its object does not say. */
+static void keep_unsaid(struct netlink *l, const struct object *o)
+{
+    static const struct {
+        const char *field;
+        enum netattr attr;
+    } rows[] = {
+        {"hash_policy", NA_BOND_HASH_POLICY},
+        {"min_links", NA_BOND_MIN_LINKS},
+        {"miimon", NA_BOND_MIIMON},
+    };
+    for (size_t i = 0; object_adopts(o) && i < ARRAY_LEN(rows); i++)
+        if (value_get(o->spec, rows[i].field) == NULL)
+            l->set &= ~(1ULL << rows[i].attr);
+}
+
+static bool render_bond(struct renderer *r, const struct object *o)
+{
+    const char *node = r->host->node;
+    uint64_t mtu = object_uint(o, "mtu", node);
+    if (!render_needs(r, o, KF_BOND) || !render_name_is_free(r, o, o->name))
+        return false;
+    struct netlink *l = render_link(r, o, o->name, LINK_BOND, "");
+    netlink_set_uint(l, NA_MTU, mtu);
+    set_word(l, NA_BOND_MODE, o, "mode", node);
+    set_word(l, NA_BOND_HASH_POLICY, o, "hash_policy", node);
+    netlink_set_uint(l, NA_BOND_MIN_LINKS, object_uint(o, "min_links", node));
+    netlink_set_uint(l, NA_BOND_MIIMON, object_uint(o, "miimon", node));
+    if (netlink_uint(l, NA_BOND_MODE) == MODE_8023AD) { /* the kernel refuses them in others */
+        set_word(l, NA_BOND_LACP_ACTIVE, o, "lacp", node);
+        set_word(l, NA_BOND_LACP_RATE, o, "lacp_rate", node);
+    }
+    keep_unsaid(l, o);
+    render_addresses(r, o, o->name);
+    render_gateway(r, o, o->name, METRIC_BOND);
+    render_members(r, o, mtu);
+    return true;
+}
+
+/* The members of a bond that is left out stay in it. */
+static void hold_bond(struct renderer *r, const struct object *o)
+{
+    const struct netstate *s = r->host->actual;
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        const struct netlink *bond = netstate_link(s, netlink_name(l, NA_MASTER));
+        if (l->ours || bond == NULL || bond->kind != LINK_BOND || !bond->ours ||
+            !ID_EQ(&bond->owner, &o->id))
+            continue;
+        netlink_set_name(render_borrow(r, o, l->name), NA_MASTER, bond->name);
+        render_keep_loan(r, o, l->name, NA_UP);
+        render_keep_loan(r, o, l->name, NA_MTU);
+    }
+}
+
+/* --- against the live kernel --- */
+
+/* The host's addresses move with it, so it stays reachable; but not where only switches that were
+ * told so bundle the members. */
+static bool needs_bundling(const struct object *o)
+{
+    static const char *const modes[] = {"balance-rr", "balance-xor", "broadcast"};
+    const char *mode = object_text(o, "mode", NULL);
+    for (size_t i = 0; mode != NULL && i < ARRAY_LEN(modes); i++)
+        if (strcmp(mode, modes[i]) == 0)
+            return true;
+    return false;
+}
+
+static void check_member(struct here *h, const char *ref)
+{
+    const struct netlink *l = here_link(h, ref), *bond = h->own ? h->own : here_adopts(h);
+    if (site_maker(&h->site, ref) || (l && bond && here_master(h, l) == bond))
+        return; /* rules said it, or it is one already */
+    char use[OBJECT_TITLE + 32];
+    snprintf(use, sizeof(use), "be a member of %s", TITLE_OF(h->o));
+    const struct wanted w = {.field = "/spec/members",
+        .name = intent_ifname(h->in, h->node, ref),
+        .missing = ERR_REF_UNKNOWN,
+        .unable = ERR_REF_KIND,
+        .taken = ERR_UPLINK_TAKEN,
+        .inactive = ERR_NIC_INACTIVE,
+        .use = use};
+    if (!here_check_bare(h, &w, l))
+        return;
+    if (!nic_is(l) || l->kind == LINK_BOND) {
+        here_refuse(h, w.field, w.unable, what("%s cannot %s", l->name, use),
+            why("it is a %s", nic_type(l)), fix("name a NIC: karctl nic list --node %s", h->node));
+        return;
+    }
+    here_check_driver_mtu(h, l, l->name);
+    if (needs_bundling(h->o))
+        here_check_management(h, w.field, l->name,
+            "it becomes a member of a bond whose other end must bundle its cables, too");
+}
+
+static void validate_bond(struct here *h)
+{
+    const struct value *members = object_value(h->o, "members", h->node);
+    for (size_t i = 0; value_is(members, VALUE_LIST) && i < members->n; i++)
+        check_member(h, member(members, i));
+}
+
+static void bond_needs(struct here *h)
+{
+    here_need(h, KF_BOND, "");
+}
+
+/* clang-format off */
+static const struct validate_text texts[] = {
+    {K(BOND), .refuses = "… cannot be a member of …",
+        .why = "a member is a NIC that no other program uses"},
+    {0},
+};
+/* clang-format on */
+
+const struct kind_netcfg netcfg_of_bond = {
+    .adopts = LINK_BOND,
+    .render = render_bond,
+    .hold = hold_bond,
+    .validate = validate_bond,
+    .needs = bond_needs,
+    .texts = texts,
+};

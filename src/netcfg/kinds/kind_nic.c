@@ -1,0 +1,160 @@
+/* kind_nic.c: the settings of a physical interface: everything is borrowed, nothing is made. */
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ifname.h"
+#include "netcfg/host/nic.h"
+#include "netcfg/kinds/kind.h"
+#include "netcfg/state/altname.h"
+
+enum { METRIC_NIC = 1024 }; /* behind the host's own routes, before those of VLANs (adr/0005) */
+
+static bool render_nic(struct renderer *r, const struct object *o)
+{
+    const char *node = r->host->node, *name = render_ifname(r, o->name);
+    uint64_t mtu = object_uint(o, "mtu", node);
+    if (render_live(r, name) == NULL)
+        return render_gone(r, o, RENDER_WAITING, ERR_NOT_FOUND, o->name,
+            what("there is no interface %s on %s", name, node),
+            why("%s holds settings for it", TITLE_OF(o)));
+
+    size_t addrs = r->out->addrs.n, routes = r->out->routes.n;
+    render_addresses(r, o, name);
+    render_gateway(r, o, name, METRIC_NIC);
+    bool reached = r->out->addrs.n > addrs || r->out->routes.n > routes;
+    /* Without the protocol on an address nobody could tell ours from the operator's. */
+    if (r->out->addrs.n > addrs && !render_needs(r, o, KF_ADDR_PROTO)) {
+        r->out->addrs.n = addrs;
+        r->out->routes.n = routes;
+        return false;
+    }
+    struct netlink *l = render_borrow(r, o, name);
+    if (mtu != 0)
+        netlink_set_uint(l, NA_MTU, mtu);
+    if (reached)
+        netlink_set_uint(l, NA_UP, 1);
+    return true;
+}
+
+/* Two people set up one NIC at the same moment: the settings that stand decide alone. */
+static bool nic_is_anothers(const struct renderer *r, const struct object *o, const char *name)
+{
+    const struct object *x;
+    for (size_t i = 0; (x = intent_each_on(r->in, r->host->node, KIND_NIC, &i)) != NULL;) {
+        const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &x->id) : NULL;
+        if (x != o && (v == NULL || v->type == VERDICT_ADMITTED) &&
+            strcmp(render_ifname(r, x->name), name) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* What the settings of a nic put there: nothing of it carries a mark but its rows. */
+static void hold_nic(struct renderer *r, const struct object *o)
+{
+    const struct netstate *s = r->host->actual;
+    const char *name = render_ifname(r, o->name);
+    if (nic_is_anothers(r, o, name))
+        return;
+    render_keep_loan(r, o, name, NA_MTU);
+    render_keep_loan(r, o, name, NA_UP);
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        if (strcmp(s->addrs.v[i].link, name) == 0 && s->addrs.v[i].proto == NET_PROTO) {
+            VEC_PUSH(&r->out->addrs, s->addrs.v[i]);
+            r->out->addrs.v[r->out->addrs.n - 1].owner = o->id;
+        }
+    }
+    for (size_t i = 0; i < s->routes.n; i++) {
+        if (strcmp(s->routes.v[i].link, name) == 0 && netroute_is_gateway(&s->routes.v[i])) {
+            VEC_PUSH(&r->out->routes, s->routes.v[i]);
+            r->out->routes.v[r->out->routes.n - 1].owner = o->id;
+        }
+    }
+}
+
+/* --- against the live kernel --- */
+
+/* An interface may have its addresses from others; rules judge those of the object. */
+static void check_nic_gateway(struct here *h, const struct netlink *l)
+{
+    const char *text = object_text(h->o, "gateway", h->node), *why_ = NULL;
+    struct ip gateway;
+    struct err_text t;
+    bool reached = false;
+    if (!text || object_value(h->o, "address", h->node) || ip_parse(text, &gateway) < 0 ||
+        ip_is_link_local(&gateway))
+        return;
+    for (size_t i = 0; i < h->actual->addrs.n; i++) {
+        const struct netaddr *a = &h->actual->addrs.v[i];
+        bool on = strcmp(a->link, l->name) == 0;
+        if (ip_cmp(&a->prefix.ip, &gateway) == 0)
+            why_ = err_text_format(&t, "%s on %s has that address itself", a->link, h->node);
+        else if (on && prefix_is_edge(&a->prefix, &gateway))
+            why_ = "it is the first or last address of the subnet, which stand for all of it";
+        reached |= on && prefix_contains(&a->prefix, &gateway);
+    }
+    if (reached && !why_)
+        return;
+    here_refuse(h, "/spec/gateway", ERR_FIELD_CONFLICT,
+        what("gateway %s of %s cannot be reached", text, TITLE_OF(h->o)),
+        why_ ? why("%s", why_) : why("%s has no address in its subnet", l->name),
+        why_ ? fix("name the router's address: karctl explain nic.gateway")
+             : fix("karctl nic set %s --address PREFIX, or: karctl nic set %s --unset gateway",
+                   h->o->name, h->o->name));
+}
+
+static void validate_nic(struct here *h)
+{
+    const char *name = intent_ifname(h->in, h->node, h->o->name);
+    const struct netlink *l = here_link(h, name);
+    if (!l || !netlink_is_named(l, name)) {
+        here_refuse(h, "/name", ERR_REF_UNKNOWN,
+            what("there is no interface %s on %s", name, h->node),
+            why("a nic holds settings of an interface that the host has"),
+            fix("name one of: karctl nic list --node %s", h->node));
+        return;
+    }
+    struct nic nic;
+    nic_describe(h->actual, l, NULL, &nic);
+    if (!nic.editable) {
+        here_refuse(h, "/name", ERR_REF_KIND, what("%s of %s cannot be set", name, h->node),
+            why("%s", nic.why),
+            fix("name one that is editable: karctl nic list --node %s", h->node));
+        return;
+    }
+    here_check_management(h, "", name, "this changes its settings");
+    here_check_driver_mtu(h, l, name);
+    check_nic_gateway(h, l);
+}
+
+static void nic_needs(struct here *h)
+{
+    /* Without it nobody could tell ours from the operator's own on a foreign interface. */
+    if (object_value(h->o, "address", h->node))
+        here_need(h, KF_ADDR_PROTO, "/spec/address");
+}
+
+static bool borrows(const struct object *o, const char *node)
+{
+    (void)o, (void)node;
+    return true;
+}
+
+/* clang-format off */
+static const struct validate_text texts[] = {
+    {K(NIC), .refuses = "… of … cannot be set",
+        .why = "a nic holds settings of an interface of the host's own, not of one that kar or another program made"},
+    {K(NIC), .refuses = "gateway … of … cannot be reached",
+        .why = "a gateway is another host, in a subnet in which the interface has an address"},
+    {0},
+};
+/* clang-format on */
+
+const struct kind_netcfg netcfg_of_nic = {
+    .render = render_nic,
+    .hold = hold_nic,
+    .validate = validate_nic,
+    .needs = nic_needs,
+    .texts = texts,
+    .borrows = borrows,
+};

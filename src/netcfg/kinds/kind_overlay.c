@@ -1,0 +1,473 @@
+/* kind_overlay.c: a tunnel: its device, one forwarding entry for each other end (head-end
+ * replication, RFC 7348 §4.2 without multicast), and the switch that carries the overlay's name. */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ends.h"
+#include "intent/ifname.h"
+#include "intent/vni_set.h"
+#include "netcfg/kinds/kind.h"
+#include "netcfg/state/linkkind.h"
+
+/* --- encapsulations -------------------------------------------------------- */
+
+/* The kernel takes 0 for its default of 300 s (vxlan_config_validate); this is 136 years. */
+enum { AGEING_NEVER = UINT32_MAX };
+
+static bool learns(const struct renderer *r, const struct object *o)
+{
+    const char *learning = object_text(o, "learning", r->host->node);
+    return learning == NULL || strcmp(learning, "off") != 0;
+}
+
+static void fill_vxlan(
+    const struct renderer *r, const struct object *o, const struct ip *local, struct netlink *l)
+{
+    const char *node = r->host->node;
+    uint64_t ageing = object_uint(o, "ageing_s", node);
+    netlink_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, o));
+    netlink_set_ip(l, NA_VX_LOCAL, local);
+    netlink_set_uint(l, NA_VX_PORT, object_uint(o, "port", node));
+    netlink_set_uint(l, NA_VX_TTL, object_uint(o, "ttl", node));
+    netlink_set_uint(l, NA_VX_TOS, object_uint(o, "tos", node));
+    netlink_set_uint(l, NA_VX_LEARNING, learns(r, o));
+    netlink_set_uint(l, NA_VX_AGEING, ageing ? ageing : AGEING_NEVER);
+    netlink_set_uint(l, NA_VX_LIMIT, object_uint(o, "limit", node));
+}
+
+/* A row for each value of the field `encapsulation`. The kernel feature is that of the kind of link
+ * (linkkinds[]); the bytes that it adds to a frame are known to rules, too (ends_overhead). */
+static const struct encapsulation {
+    const char *name;
+    enum linkkind link;
+    void (*fill)(const struct renderer *r, const struct object *o, const struct ip *local,
+        struct netlink *l);
+} encapsulations[] = {
+    {"vxlan", LINK_VXLAN, fill_vxlan},
+};
+
+static const struct encapsulation *encapsulation_of(const struct object *o)
+{
+    const char *name = object_text(o, "encapsulation", NULL);
+    size_t i = ARRAY_LEN(encapsulations) - 1;
+    while (i > 0 && strcmp(encapsulations[i].name, name) != 0)
+        i--;
+    return &encapsulations[i];
+}
+
+/* --- this end -------------------------------------------------------------- */
+
+struct underlay {
+    char link[IFNAME_BYTES]; /* as the overlay names it */
+    struct ip local;
+    uint64_t mtu; /* of what goes through the tunnel */
+    bool routed;  /* any interface may lead to the other ends */
+};
+
+/* What this end stands on, false with a note when that is not there. */
+static bool find_underlay(
+    struct renderer *r, const struct object *o, const struct end *e, struct underlay *ret)
+{
+    const char *node = r->host->node;
+    const struct object *by = e != NULL ? end_carrier(r->in, e) : NULL;
+    if (e == NULL || e->under == NULL)
+        return render_note(r, o, RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
+            what("%s names nothing that carries it on %s", TITLE_OF(o), node), NULL,
+            fix("karctl overlay set %s --vlan NAME", o->name));
+    render_ref(r, e->under, ret->link);
+    if (!render_exists(r, ret->link))
+        return render_note(r, o, RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
+            what("%s is not there on %s", e->under, node), why("%s stands on it", TITLE_OF(o)),
+            fix("karctl overlay delete %s, or see why: karctl %s show %s", o->name,
+                by != NULL ? schema_kinds[by->kind].name : "nic", e->under));
+    const struct netlink *live = netstate_link(r->host->actual, ret->link);
+    const struct netlink *wanted = render_find(r, ret->link);
+    ret->routed = (live != NULL && netlink_is_routed(live)) ||
+                  (wanted != NULL && netlink_is_routed(wanted));
+    ret->local = e->address;
+    const char *ip_link = render_ip_link(r, ret->link);
+    if (ret->local.family == 0 && render_live(r, ret->link) != NULL) /* `underlay: eth1` */
+        ret->local = netstate_address(r->host->actual, ret->link);
+    if (ret->local.family == 0 && ip_link != ret->link)
+        ret->local = netstate_address(r->host->actual, ip_link);
+    if (ret->local.family == 0)
+        return render_note(r, o, RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
+            what("%s has no static address on %s", e->under, node),
+            why("%s needs one for its tunnels", TITLE_OF(o)),
+            fix("%s", end_address_command(r->in, e, &(struct err_text){{0}})));
+    return true;
+}
+
+/* The smallest on the ways to the other ends, which routes may change at any time. */
+static uint64_t mtu_of_ways(struct renderer *r, const struct ends *ends, const struct ip *local)
+{
+    enum { MTU_USUAL = 1500 }; /* until there is a way */
+    uint64_t least = 0;
+    r->notes->live = true;
+    for (size_t i = 0; r->host->mtu_to != NULL && i < ends->n; i++) {
+        const struct end *e = &ends->v[i];
+        if ((e->node != NULL && strcmp(e->node, r->host->node) == 0) ||
+            e->address.family != local->family)
+            continue;
+        uint64_t mtu = r->host->mtu_to(r->host->mtu_ctx, local, &e->address);
+        if (mtu != 0 && (least == 0 || mtu < least))
+            least = mtu;
+    }
+    return least != 0 ? least : MTU_USUAL;
+}
+
+static bool find_mtu(
+    struct renderer *r, const struct object *o, const struct ends *ends, struct underlay *u)
+{
+    uint64_t below = u->routed ? mtu_of_ways(r, ends, &u->local) : render_mtu_of(r, u->link);
+    uint64_t overhead = ends_overhead(o, u->local.family);
+    const struct value *v = object_value(o, "mtu", r->host->node);
+    uint64_t most = below > overhead ? below - overhead : 0;
+    u->mtu = value_is(v, VALUE_INT) ? (uint64_t)v->i : most;
+    if (u->mtu != 0 && u->mtu <= most)
+        return true;
+    return render_note(r, o, RENDER_BLOCKED, ERR_FIELD_RANGE,
+        what("MTU %u of %s does not fit on %s", (unsigned)u->mtu, TITLE_OF(o), r->host->node),
+        why("%s has MTU %u and a tunnel adds %u bytes",
+            u->routed ? "the way to its other ends" : u->link, (unsigned)below, (unsigned)overhead),
+        fix("karctl overlay set %s --mtu auto, or raise the MTU of %s", o->name,
+            u->routed ? "the interfaces on that way" : u->link));
+}
+
+/* --- the other ends -------------------------------------------------------- */
+
+/* Nothing is made of a two-ended tunnel that its other end does not hold: half of it would take
+ * frames and lose them (docs/adr/0019). false with a note that says so. */
+static bool pair_holds(struct renderer *r, const struct object *o, const struct ends *ends)
+{
+    const struct render_gate *g = r->host->gate;
+    const struct end *other = ends_other(ends, r->host->node);
+    struct render_note n = {.object = o->id, .pair = true};
+    enum render_pair is = PAIR_HELD;
+    if (g != NULL && other != NULL)
+        is = g->pair(g->ctx, o, other->node, &n.reason);
+    if (is == PAIR_HELD)
+        return true;
+    n.outcome = is == PAIR_ASKED ? RENDER_ASKED : RENDER_WAITING;
+    VEC_PUSH(r->notes, n);
+    return false;
+}
+
+static void render_ends(struct renderer *r, const struct object *o, const struct ends *ends,
+    const char *device, const struct ip *local)
+{
+    for (size_t i = 0; i < ends->n; i++) {
+        const struct end *e = &ends->v[i];
+        if (e->node != NULL && strcmp(e->node, r->host->node) == 0)
+            continue;
+        struct netfdb f = {.dst = e->address, .owner = o->id};
+        snprintf(f.link, sizeof(f.link), "%.*s", IFNAME_MAX, device);
+        if (e->address.family == local->family) {
+            VEC_PUSH(&r->out->fdb, f);
+            continue;
+        }
+        render_note(r, o, RENDER_WAITING, ERR_OVERLAY_ENDS,
+            e->address.family == 0
+                ? what("the end of %s on %s has no address yet", TITLE_OF(o), e->node)
+                : what("an end of %s has an address of the other family", TITLE_OF(o)),
+            why("frames to it are not sent"),
+            e->address.family || !e->under
+                ? fix("karctl explain overlay.endpoints")
+                : fix("%s%s", end_address_command(r->in, e, &(struct err_text){{0}}),
+                      e->on_vlan ? "" : ", also where it has that address already"));
+    }
+}
+
+/* --- the device and its switch --------------------------------------------- */
+
+static void render_device(
+    struct renderer *r, const struct object *o, const char *device, const struct underlay *u)
+{
+    const struct encapsulation *as = encapsulation_of(o);
+    struct mac mac = render_mac(r, &o->id, "");
+    struct netlink *l = render_link(r, o, device, as->link, "");
+    netlink_set_mac(l, &mac);
+    /* What has the address; bound to a loopback it would send nowhere else. */
+    netlink_set_name(l, NA_PARENT, u->routed ? "" : render_ip_link(r, u->link));
+    netlink_set_uint(l, NA_MTU, u->mtu);
+    as->fill(r, o, &u->local, l);
+    if (r->host->features->has[KF_IPV6])
+        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+    const struct uplink *led = render_uplink(r, device);
+    if (led == NULL)
+        netlink_set_name(l, NA_MASTER, o->name);
+    if (led == NULL || !led->held)
+        netlink_set_uint(l, NA_PORT_LEARNING, learns(r, o));
+}
+
+static bool render_overlay(struct renderer *r, const struct object *o)
+{
+    char device[IFNAME_BYTES];
+    struct ends ends;
+    struct underlay u = {{0}};
+    ifname_of_overlay(&o->id, device);
+    bool own_switch = render_uplink(r, device) == NULL;
+    if (!render_needs(r, o, linkkinds[encapsulation_of(o)->link].needs) ||
+        !render_needs(r, o, KF_BRIDGE) || !render_name_is_free(r, o, device) ||
+        (own_switch && !render_name_is_free(r, o, o->name)))
+        return false;
+    if (ledger_vni_of(r->l, o) == 0)
+        return render_note(r, o, RENDER_PENDING, ERR_VNI_TAKEN,
+            what("%s has no VNI yet", TITLE_OF(o)), why("the claim is not decided"), NULL);
+
+    ends_of(r->in, o, &ends);
+    bool found = find_underlay(r, o, ends_on_node(&ends, r->host->node), &u) &&
+                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends);
+    if (found) {
+        render_device(r, o, device, &u);
+        render_ends(r, o, &ends, device, &u.local);
+    }
+    if (found && own_switch) {
+        render_bridge_common(r, o, render_link(r, o, o->name, LINK_BRIDGE, "sw"));
+        render_leads(r, o->name, device);
+    }
+    ends_done(&ends);
+    return found;
+}
+
+/* --- against the live kernel --- */
+
+static const char *under_field(const struct end *e, char ret[64])
+{
+    if (e->index == ENDS_UNLISTED || !e->on_vlan)
+        snprintf(ret, 64, "/spec/%s", e->on_vlan ? "vlan" : "underlay");
+    else
+        snprintf(ret, 64, "/spec/endpoints/%d/vlan", e->index);
+    return ret;
+}
+
+/* A VLAN that this change makes or edits is judged by itself; one that was there must carry. */
+static void check_vlan(struct here *h, const struct end *e, const char *field)
+{
+    const struct object *vlan = site_maker(&h->site, e->under);
+    if (!vlan || vlan->kind != KIND_VLAN || map_get(&h->changed, vlan->id.b, sizeof(vlan->id.b)))
+        return;
+    const struct netlink *l = here_link(h, vlan->name);
+    bool made = l && l->ours && ID_EQ(&l->owner, &vlan->id);
+    if (made && netlink_is_up(l) && l->carrier)
+        return;
+    here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
+        what("%s is not active on %s", TITLE_OF(vlan), h->node),
+        !made              ? why("its interface is not there")
+        : netlink_is_up(l) ? why("its parent has no link")
+                           : why("it is down"),
+        fix("see why: karctl vlan show %s", vlan->name));
+}
+
+static void check_underlay_address(
+    struct here *h, const struct end *e, const struct netlink *l, const char *field)
+{
+    if (e->net.ip.family)
+        return; /* an address that the nic's settings give it */
+    bool any = false, dynamic = false, found = false;
+    for (size_t i = 0; i < h->actual->addrs.n; i++) {
+        const struct netaddr *a = &h->actual->addrs.v[i];
+        if (strcmp(a->link, l->name) != 0)
+            continue;
+        dynamic = dynamic || a->dynamic;
+        any = any || netaddr_is_static(a);
+        found = found ||
+                (netaddr_is_static(a) && e->given && ip_cmp(&a->prefix.ip, &e->address) == 0);
+    }
+    if (!any)
+        here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
+            what("%s has no static address on %s", l->name, h->node),
+            dynamic ? why("its addresses come from DHCP or router advertisements and may change")
+                    : why("the end of %s there needs one", TITLE_OF(h->o)),
+            l->loopback ? fix("ip address add ADDRESS/32 dev %s", l->name)
+                        : fix("karctl nic set %s --address PREFIX", l->name));
+    else if (e->given && !found)
+        here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
+            what("%s is not an address of %s on %s", ip_format(&e->address, (char[IP_TEXT]){0}),
+                l->name, h->node),
+            why("the end of %s there is bound to it", TITLE_OF(h->o)),
+            fix("leave the address out, or choose one of: karctl nic show %s", l->name));
+}
+
+static void check_underlay(struct here *h, const struct end *e, const char *field)
+{
+    if (site_maker(&h->site, e->under))
+        return; /* rules judged it */
+    const char *name = intent_ifname(h->in, h->node, e->under);
+    const struct netlink *l = here_link(h, name);
+    if (!l) {
+        here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
+            what("there is no interface %s on %s", name, h->node),
+            why("%s is to stand on it", TITLE_OF(h->o)),
+            fix("name one of: karctl nic list --node %s", h->node));
+        return;
+    }
+    if (!netlink_is_up(l) || (!l->carrier && !l->loopback)) {
+        here_refuse(h, field, ERR_OVERLAY_UNDERLAY, what("%s is inactive on %s", name, h->node),
+            netlink_is_up(l) ? why("it has no link") : why("it is down"),
+            netlink_is_up(l)
+                ? fix("check its cable (karctl nic show %s), or name another: karctl nic list "
+                      "--node %s",
+                      name, h->node)
+                : fix("ip link set %s up, or name another: karctl nic list --node %s", name,
+                      h->node));
+        return;
+    }
+    check_underlay_address(h, e, l, field);
+}
+
+/* The live MTU below the end; 0 when the intent sets one (rules compared it) or nothing is there.
+ */
+static uint64_t live_mtu(const struct here *h, const struct end *e, const char **ret_name)
+{
+    const char *name = e->under;
+    if (e->on_vlan) {
+        const struct object *vlan = site_maker(&h->site, e->under);
+        if (!vlan || vlan->kind != KIND_VLAN || object_uint(vlan, "mtu", h->node))
+            return 0;
+        name = object_text(vlan, "parent", h->node);
+    }
+    const struct object *nic = name ? ifname_carrier(h->in, h->node, name) : NULL;
+    const struct netlink *l = name ? here_link(h, name) : NULL;
+    if (!l || netlink_is_routed(l) || (nic && object_uint(nic, "mtu", h->node)) ||
+        !netlink_has(l, NA_MTU))
+        return 0;
+    *ret_name = l->name;
+    return l->attr[NA_MTU].u;
+}
+
+static void check_mtu(struct here *h, const struct end *e)
+{
+    const struct value *mtu = object_value(h->o, "mtu", h->node);
+    const char *name = NULL;
+    uint64_t below = value_is(mtu, VALUE_INT) ? live_mtu(h, e, &name) : 0;
+    unsigned overhead = ends_overhead(h->o, e->address.family);
+    if (!below || (uint64_t)mtu->i + overhead <= below)
+        return;
+    here_refuse(h, "/spec/mtu", ERR_OVERLAY_UNDERLAY,
+        what("MTU %lld of %s does not fit its underlay on %s", (long long)mtu->i, TITLE_OF(h->o),
+            h->node),
+        why("%s has MTU %u, and the tunnel adds %u bytes", name, (unsigned)below, overhead),
+        fix("karctl overlay set %s --mtu auto, or: karctl nic set %s --mtu %lld", h->o->name, name,
+            (long long)mtu->i + overhead));
+}
+
+/* --- tunnels of other programs ---------------------------------------------------------------- */
+
+static bool is_foreign(const struct netlink *l)
+{
+    return l->kind == LINK_VXLAN && !l->ours;
+}
+
+/* An "external" one takes every VNI that arrives at its port, and says that its own is 0. */
+static bool is_external(const struct netlink *l)
+{
+    return netlink_uint(l, NA_VX_ID) == 0;
+}
+
+/* Whether a tunnel that is not ours has this port: the kernel tells its tunnels apart by port, IP
+ * family and VNI (vxlan_vni_in_use), and an external one shares its port with none
+ * (vxlan_sock_add). Family 0: any. */
+static bool is_rival(const struct netlink *l, uint64_t port, uint8_t family)
+{
+    bool v6 = netlink_has(l, NA_VX_LOCAL) && l->attr[NA_VX_LOCAL].ip.family == 6;
+    return is_foreign(l) && netlink_uint(l, NA_VX_PORT) == port &&
+           (is_external(l) || family == 0 || v6 == (family == 6));
+}
+
+static unsigned port_without_rival(const struct here *h, unsigned port)
+{
+    for (size_t i = 0; i < h->actual->links.n && port < UINT16_MAX;)
+        if (is_rival(&h->actual->links.v[i], port, 0)) {
+            port++;
+            i = 0;
+        } else {
+            i++;
+        }
+    return port;
+}
+
+static void check_rivals(struct here *h, const struct end *e)
+{
+    unsigned port = (unsigned)object_uint(h->o, "port", h->node);
+    uint32_t vni = ledger_vni_of(h->site.ledger, h->o);
+    bool drawn = !value_is(object_value(h->o, "vni", NULL), VALUE_INT);
+    for (size_t i = 0; i < h->actual->links.n; i++) {
+        const struct netlink *l = &h->actual->links.v[i];
+        if (!is_rival(l, port, e->address.family) ||
+            (!is_external(l) && (vni == 0 || netlink_uint(l, NA_VX_ID) != vni)))
+            continue;
+        if (is_external(l))
+            here_refuse(h, "/spec/port", ERR_IN_USE,
+                what("UDP port %u is taken on %s", port, h->node),
+                why("%s takes every VNI there (external mode), and is not one of kar's", l->name),
+                fix("give %s another one: --port %u", TITLE_OF(h->o),
+                    port_without_rival(h, port + 1)));
+        else
+            here_refuse(h, "/spec/vni", ERR_VNI_TAKEN, what("VNI %u is taken on %s", vni, h->node),
+                why("%s has it on UDP port %u, and is not one of kar's", l->name, port),
+                drawn ? fix("try again: another is drawn now that it is known; or name one: --vni")
+                      : fix("choose another or auto, or give %s a port of its own: --port %u",
+                            TITLE_OF(h->o), port_without_rival(h, port + 1)));
+        return;
+    }
+}
+
+void validate_foreign_vnis(const struct netstate *actual, struct vni_set *ret)
+{
+    for (size_t i = 0; i < actual->links.n; i++) {
+        const struct netlink *l = &actual->links.v[i];
+        if (is_foreign(l) && !is_external(l))
+            vni_set_take(ret, (uint32_t)netlink_uint(l, NA_VX_ID));
+    }
+}
+
+/* --- the whole -------------------------------------------------------------------------------- */
+
+static void validate_overlay(struct here *h)
+{
+    struct ends ends;
+    ends_of_node(h->in, h->o, h->node, &ends);
+    for (size_t i = 0; i < ends.n; i++) {
+        const struct end *e = &ends.v[i];
+        char field[64];
+        if (!e->under)
+            continue;
+        if (!h->own && e->on_vlan)
+            check_vlan(h, e, under_field(e, field));
+        else if (!h->own)
+            check_underlay(h, e, under_field(e, field));
+        check_mtu(h, e);
+        check_rivals(h, e);
+    }
+    ends_done(&ends);
+}
+
+static void overlay_needs(struct here *h)
+{
+    here_need(h, KF_BRIDGE, "");
+    here_need(h, linkkinds[encapsulation_of(h->o)->link].needs, "");
+}
+
+/* clang-format off */
+static const struct validate_text texts[] = {
+    {K(OVERLAY), .refuses = "… is not active on …\n… is inactive on …",
+        .why = "a tunnel over it would carry nothing"},
+    {K(OVERLAY), .refuses = "… has no static address on …\n… is not an address of … on …",
+        .why = "the other ends send to the address of this one, which must therefore stay"},
+    {K(OVERLAY), .refuses = "MTU … of … does not fit its underlay on …",
+        .why = "the tunnel adds 50 bytes to each frame, 70 over IPv6"},
+    {K(OVERLAY), .refuses = "VNI … is taken on …\nUDP port … is taken on …",
+        .why = "a VXLAN interface that kar did not make receives there"},
+    {0},
+};
+/* clang-format on */
+
+const struct kind_netcfg netcfg_of_overlay = {
+    .render = render_overlay,
+    .ifname = render_overlay_device,
+    .validate = validate_overlay,
+    .needs = overlay_needs,
+    .texts = texts,
+};

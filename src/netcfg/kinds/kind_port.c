@@ -1,0 +1,329 @@
+/* kind_port.c: where a guest attaches: a TAP or veth of ours, or an interface that a hypervisor
+ * makes and of which only the membership is ours. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ifname.h"
+#include "intent/mtu.h"
+#include "intent/vale.h"
+#include "netcfg/kinds/kind.h"
+
+enum { MTU_OTHERWISE = 1500 };
+
+/* --- the switch ------------------------------------------------------------ */
+
+/* A bridge that another program made; its ports may be ours, it is left alone. */
+static bool find_foreign_bridge(
+    const struct renderer *r, const char *ref, char ret_name[IFNAME_BYTES])
+{
+    const struct netlink *b = netstate_link(
+        r->host->actual, intent_ifname(r->in, r->host->node, ref));
+    if (b == NULL || b->kind != LINK_BRIDGE || b->ours)
+        return false;
+    memcpy(ret_name, b->name, IFNAME_BYTES);
+    return true;
+}
+
+/* The bridge that a port's `switch` means here: a switch, an overlay's own one, the switch to which
+ * an overlay leads, or a bridge that is not kar's. false, with a note, when it is not there. */
+static bool find_bridge(struct renderer *r, const struct object *o, char ret_name[IFNAME_BYTES])
+{
+    const char *node = r->host->node, *ref = object_text(o, "switch", node);
+    char device[IFNAME_BYTES];
+    const struct object *s = ref ? intent_find(r->in, KIND_SWITCH, ref, node, NULL) : NULL;
+    const struct object *overlay = ref && !s ? intent_find(r->in, KIND_OVERLAY, ref, node, NULL)
+                                             : NULL;
+    const char *name = s != NULL ? s->name : ref;
+    if (overlay != NULL) {
+        const struct uplink *u = render_uplink(r, ifname_of_overlay(&overlay->id, device));
+        name = u != NULL ? u->by->name : overlay->name;
+    }
+    const struct netlink *b = name != NULL ? render_find(r, name) : NULL;
+    memset(ret_name, 0, IFNAME_BYTES);
+    if (ref != NULL && s == NULL && overlay == NULL && find_foreign_bridge(r, ref, ret_name))
+        return true;
+    if (b != NULL && b->kind == LINK_BRIDGE && !b->borrowed) {
+        memcpy(ret_name, b->name, IFNAME_BYTES);
+        return true;
+    }
+    if (s == NULL && overlay == NULL)
+        return render_note(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN,
+            what("%s does not exist on %s", name ? name : "its switch", node),
+            why("%s stands on it", TITLE_OF(o)),
+
+            fix("create it anew, or: karctl port delete %s/%s", node, o->name));
+    return render_note(r, o, overlay ? render_outcome_above(r, &overlay->id) : RENDER_BLOCKED,
+        ERR_REF_UNKNOWN, what("switch %s is not there on %s", name ? name : "", node),
+        why("%s belongs to it", TITLE_OF(o)),
+        fix("see why: karctl switch show %s, or: karctl port delete %s", name ? name : "NAME",
+            o->name));
+}
+
+/* false, with a note, when the name was given to something that cannot take the port. */
+static bool find_vale(struct renderer *r, const struct object *o)
+{
+    const struct object *vale = vale_of_port(r->in, o, r->host->node);
+    if (vale != NULL && vale_port_fits(o, vale))
+        return true;
+    return render_note(r, o, RENDER_BLOCKED, ERR_REF_KIND,
+        what("%s cannot carry %s", vale_named_by(o), TITLE_OF(o)),
+        vale ? why("its back end has no ports of this type") : why("it is not a vale"),
+        fix("karctl port set %s --vale OTHER", NAME_OF(r->in, o)));
+}
+
+/* What fits through the switch: its own mtu, else that of what leads out of it; 0: nothing says. */
+static uint64_t mtu_of_bridge(const struct renderer *r, const char *bridge)
+{
+    const struct netlink *b = render_find(r, bridge);
+    if (b == NULL) /* not kar's: what it has now */
+        return render_mtu_of(r, bridge);
+    if (netlink_has(b, NA_MTU))
+        return b->attr[NA_MTU].u;
+    const char *out = map_get_str(&r->leads, bridge);
+    return out != NULL ? render_mtu_of(r, out) : 0;
+}
+
+/* The same for any port. That of a vale is in no bridge, and follows the vale's parent. */
+static uint64_t mtu_through(const struct renderer *r, const struct object *o, const char *bridge)
+{
+    if (bridge[0] != '\0')
+        return mtu_of_bridge(r, bridge);
+    const struct object *vale = vale_of_port(r->in, o, r->host->node);
+    const struct object *vlan = vale ? vale_parent(r->in, vale, r->host->node) : NULL;
+    return vlan != NULL ? render_mtu_of(r, vlan->name) : 0;
+}
+
+/* most 0: no limit. */
+static uint64_t at_most(uint64_t mtu, uint64_t most)
+{
+    return most != 0 && mtu > most ? most : mtu;
+}
+
+/* --- the user of a TAP ----------------------------------------------------- */
+
+/* 0, root, unless the object names somebody: a TAP without an owner is open to everyone. */
+bool render_port_uid(const struct render_host *host, const struct object *port, uint32_t *ret_uid)
+{
+    const char *user = object_text(port, "user", host->node);
+    *ret_uid = 0;
+    if (user == NULL)
+        return true;
+    char *end;
+    unsigned long uid = strtoul(user, &end, 10);
+    if (user[0] >= '0' && user[0] <= '9' && *end == '\0' && uid < UINT32_MAX) {
+        *ret_uid = (uint32_t)uid;
+        return true;
+    }
+    return host->uid_of != NULL && host->uid_of(host->uid_ctx, user, ret_uid) == 0;
+}
+
+static bool find_user(struct renderer *r, const struct object *o, uint32_t *ret_uid)
+{
+    const char *user = object_text(o, "user", r->host->node);
+    if (render_port_uid(r->host, o, ret_uid))
+        return true;
+    return render_note(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN,
+        what("there is no user %s on %s", user, r->host->node),
+        why("%s is to be opened by them", TITLE_OF(o)),
+        fix("add the user, or: karctl port set %s --user NUMBER", o->name));
+}
+
+/* --- the kinds of port ----------------------------------------------------- */
+
+/* A vale takes all frames of its ports, so none of them may be an interface that the host uses. */
+static bool suits_vale(
+    const struct netstate *s, const struct netlink *l, const struct object *port, struct err *e)
+{
+    bool suits = l->kind == LINK_TAP || l->kind == LINK_VETH;
+    for (size_t i = 0; suits && i < s->addrs.n; i++)
+        suits = strcmp(s->addrs.v[i].link, l->name) != 0 ||
+                ip_is_link_local(&s->addrs.v[i].prefix.ip);
+    if (!suits)
+        err_set(e, ERR_REF_KIND,
+            what("%s cannot be attached to vale %s", l->name, vale_named_by(port)),
+            why("only a guest's TAP or veth without an address can; a NIC would lose its address"),
+            fix("lead out of the vale by a VLAN: karctl vale set %s --vlan VLAN",
+                vale_named_by(port)));
+    return suits;
+}
+
+static bool render_existing(struct renderer *r, const struct object *o, const char *bridge)
+{
+    uint64_t mtu = object_uint(o, "mtu", r->host->node);
+    const struct netlink *actual = render_live(r, o->name);
+    if (actual == NULL)
+        return render_note(r, o, RENDER_WAITING, ERR_NOT_FOUND,
+            what("there is no interface %s on %s yet", o->name, r->host->node),
+            why("%s attaches it as soon as it appears", TITLE_OF(o)),
+            fix("start the guest that makes it, or: karctl port delete %s", o->name));
+    struct err e;
+    if (vale_named_by(o) && !suits_vale(r->host->actual, actual, o, &e))
+        return render_note(r, o, RENDER_BLOCKED, e.code, e.what, e.why, e.fix);
+    struct netlink *l = render_borrow(r, o, o->name);
+    netlink_set_uint(l, NA_UP, 1);
+    netlink_set_name(l, NA_MASTER, bridge);
+    /* A hypervisor makes it with 1500, and a bridge has the least of its ports. */
+    if (mtu == 0)
+        mtu = at_most(mtu_through(r, o, bridge), actual->mtu_max);
+    if (mtu != 0)
+        netlink_set_uint(l, NA_MTU, mtu);
+    return true;
+}
+
+/* A far end that is to be made must find its name free. */
+static bool peer_is_free(struct renderer *r, const struct object *o, const char *peer)
+{
+    const struct netlink *l = netstate_link_of(r->host->actual, &o->id, o->name);
+    if (l == NULL)
+        l = netstate_link(r->host->actual, o->name);
+    if (l != NULL && l->kind != LINK_VETH) /* a pair of ours is among the inputs */
+        l = render_live(r, o->name);
+    bool made = l != NULL && l->ours &&
+                (!netlink_has(l, NA_VETH_PEER) || strcmp(l->attr[NA_VETH_PEER].s, peer) == 0);
+    return made || render_name_is_free(r, o, peer);
+}
+
+static bool render_made(struct renderer *r, const struct object *o, const char *bridge, bool veth)
+{
+    const char *node = r->host->node, *text = object_text(o, "mac", node);
+    char peer[IFNAME_BYTES];
+    uint64_t mtu = object_uint(o, "mtu", node);
+    uint64_t fits = at_most(mtu_through(r, o, bridge), veth ? 0 : TAP_MTU_MAX);
+    uint32_t uid = 0;
+    struct mac mac;
+    ifname_of_peer(o, peer);
+    if (!render_needs(r, o, veth ? KF_VETH : KF_TAP) || !render_name_is_free(r, o, o->name) ||
+        (veth ? !peer_is_free(r, o, peer) : !find_user(r, o, &uid)))
+        return false;
+    struct netlink *l = render_link(r, o, o->name, veth ? LINK_VETH : LINK_TAP, "");
+    netlink_set_name(l, NA_MASTER, bridge);
+    netlink_set_uint(l, NA_MTU, mtu != 0 ? mtu : fits != 0 ? fits : MTU_OTHERWISE);
+    if (text != NULL && mac_parse(text, &mac) == 0)
+        netlink_set_mac(l, &mac);
+    if (r->host->features->has[KF_IPV6])
+        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+    if (veth) {
+        netlink_set_name(l, NA_VETH_PEER, peer);
+    } else {
+        netlink_set_uint(l, NA_TUN_OWNER, uid);
+        netlink_set_uint(l, NA_TUN_MULTI_QUEUE, object_bool(o, "multi_queue", node));
+    }
+    return true;
+}
+
+static bool render_port(struct renderer *r, const struct object *o)
+{
+    const char *type = object_text(o, "type", r->host->node);
+    char bridge[IFNAME_BYTES] = "";
+    if (vale_named_by(o) ? !find_vale(r, o) : !find_bridge(r, o, bridge))
+        return false;
+    if (vale_named_by(o) && !vale_port_has_link(o))
+        return find_user(r, o, &(uint32_t){0});
+    if (type != NULL && strcmp(type, "existing") == 0)
+        return render_existing(r, o, bridge);
+    return render_made(r, o, bridge, type != NULL && strcmp(type, "veth") == 0);
+}
+
+/* --- against the live kernel --- */
+
+/* No object is called so: then it is to be a bridge that another program made. */
+static void check_foreign_bridge(struct here *h, const char *on)
+{
+    const struct netlink *l = here_link(h, on);
+    char title[OBJECT_TITLE];
+    object_title(h->o, title);
+    if (!l || l->ours)
+        here_refuse(h, "/spec/switch", ERR_REF_UNKNOWN,
+            what("there is no switch %s on %s", on, h->node),
+            why("%s is to be attached to it", title),
+            fix("karctl switch create %s --node %s", on, h->node));
+    else if (l->kind != LINK_BRIDGE)
+        here_refuse(h, "/spec/switch", ERR_REF_KIND, what("%s cannot be attached to %s", title, on),
+            why("it is no bridge"), fix("name one of: karctl switch list --node %s", h->node));
+    else if ((object_value(h->o, "vlan", h->node) || object_value(h->o, "trunk", h->node)) &&
+             !netlink_uint(l, NA_BR_VLAN_FILTERING))
+        here_refuse(h, object_value(h->o, "vlan", h->node) ? "/spec/vlan" : "/spec/trunk",
+            ERR_FIELD_CONFLICT, what("%s has VLANs, its bridge knows none", title),
+            why("%s on %s does not filter VLANs, and is not one of kar's", l->name, h->node),
+            fix("leave them out, or: ip link set %s type bridge vlan_filtering 1", l->name));
+}
+
+/* An interface that is there already when a port wants it; one to come is waited for. */
+static void validate_port(struct here *h)
+{
+    const char *bridge_name = object_text(h->o, "switch", h->node);
+    if (bridge_name && !site_maker(&h->site, bridge_name))
+        check_foreign_bridge(h, bridge_name);
+    const char *type = object_text(h->o, "type", h->node);
+    const char *on = vale_named_by(h->o) ? vale_named_by(h->o) : bridge_name;
+    const struct netlink *l = here_link(h, h->o->name);
+    if (!type || strcmp(type, "existing") != 0 || !on || !l || l->ours)
+        return;
+    struct err e;
+    if (vale_named_by(h->o) && !suits_vale(h->actual, l, h->o, &e)) {
+        here_refuse(h, "/name", e.code, e.what, e.why, e.fix);
+        return;
+    }
+    here_check_driver_mtu(h, l, l->name);
+    const struct netlink *master = here_master(h, l), *bridge = here_link(h, on);
+    if (master && master == bridge && bridge->ours)
+        return; /* it hangs there already */
+    char text[2 * IFNAME_KEY];
+    snprintf(text, sizeof(text), "on switch %.15s it no longer takes frames itself", on);
+    here_check_management(h, "/name", l->name, text);
+    if (l->kind == LINK_BRIDGE || !netlink_is_ethernet(l))
+        here_refuse(h, "/name", ERR_REF_KIND,
+            what("%s cannot be attached to switch %s", l->name, on),
+            l->kind == LINK_BRIDGE ? why("it is a bridge itself")
+            : l->loopback          ? why("it is the loopback of %s", h->node)
+                                   : why("it is not an Ethernet interface"),
+            fix("name the interface of a VM or container: karctl nic list --node %s", h->node));
+    else if (master && !master->ours)
+        here_refuse(h, "/name", ERR_UPLINK_TAKEN,
+            what("%s is attached elsewhere on %s", l->name, h->node),
+            why("it is a port of %s, which is not one of kar's", master->name),
+            fix("take it out of %s first: ip link set %s nomaster", master->name, l->name));
+}
+
+static bool is_of_type(const struct object *o, const char *node, const char *type)
+{
+    const char *is = object_text(o, "type", node);
+    return is && strcmp(is, type) == 0;
+}
+
+static void port_needs(struct here *h)
+{
+    if (is_of_type(h->o, h->node, "tap"))
+        here_need(h, KF_TAP, "/spec/type");
+    if (is_of_type(h->o, h->node, "veth"))
+        here_need(h, KF_VETH, "/spec/type");
+}
+
+static bool borrows(const struct object *o, const char *node)
+{
+    return is_of_type(o, node, "existing") || is_of_type(o, node, "netmap");
+}
+
+/* clang-format off */
+static const struct validate_text texts[] = {
+    {K(PORT), .refuses = "there is no switch … on …",
+        .why = "a port is attached to a switch, or to a bridge that is there already"},
+    {K(PORT), .refuses = "… cannot be attached to …",
+        .why = "the one is no bridge, or the other no interface of a guest"},
+    {K(PORT), .refuses = "… has VLANs, its bridge knows none",
+        .why = "the bridge is not kar's and does not filter VLANs"},
+    {K(PORT), .refuses = "… is attached elsewhere on …",
+        .why = "it is a port of a bridge that kar did not make"},
+    {0},
+};
+/* clang-format on */
+
+const struct kind_netcfg netcfg_of_port = {
+    .render = render_port,
+    .validate = validate_port,
+    .needs = port_needs,
+    .texts = texts,
+    .borrows = borrows,
+};

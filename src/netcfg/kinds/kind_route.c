@@ -1,0 +1,325 @@
+/* kind_route.c: a static route. It has no interface of its own: its routers are reached through
+ * those that have an address beside them.
+ *
+ * As long as one of several routers is behind an interface that works, the others are left out:
+ * the kernel would go on sending packets into a cable that was pulled. */
+#include <string.h>
+
+#include "base/mem.h"
+#include "netcfg/kinds/kind.h"
+#include "schema/hop.h"
+
+enum hop_state { HOP_WORKS, HOP_NO_LINK, HOP_DOWN, HOP_UNREACHED };
+
+struct found_hop {
+    struct hop hop;
+    struct nethop to;
+    enum hop_state state;
+};
+
+/* The place of the route among others: destination, table and metric. */
+static bool place_of(const struct object *o, const char *node, struct netroute *ret)
+{
+    const char *to = object_text(o, "to", node);
+    *ret = (struct netroute){.table = table_number(object_value(o, "table", node)),
+        .metric = (uint32_t)object_uint(o, "metric", node),
+        .proto = NET_PROTO,
+        .owner = o->id};
+    return to != NULL && prefix_parse(to, &ret->dst) == 0;
+}
+
+/* --- which interface leads to a router --- */
+
+struct beside { /* the interface with the longest prefix around an address */
+    const struct ip *ip;
+    const char *link;
+    unsigned len;
+};
+
+static void look_beside(struct beside *b, const struct prefix *p, const char *link)
+{
+    bool itself = ip_cmp(&p->ip, b->ip) == 0; /* the host is no router to itself */
+    if (!itself && prefix_contains(p, b->ip) && (b->link == NULL || p->len > b->len)) {
+        b->link = link;
+        b->len = p->len;
+    }
+}
+
+/* Among the addresses that will be there: those that objects give, and the host's own. `only`: on
+ * this link; NULL: on any. */
+static const char *link_beside(const struct renderer *r, const struct ip *ip, const char *only)
+{
+    const struct netstate *s = r->host->actual;
+    struct beside b = {.ip = ip};
+    for (size_t i = 0; i < r->out->addrs.n; i++) {
+        const struct netaddr *a = &r->out->addrs.v[i];
+        if (only == NULL || strcmp(a->link, only) == 0)
+            look_beside(&b, &a->prefix, a->link);
+    }
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        const struct netaddr *a = &s->addrs.v[i];
+        const char *link = render_ip_link(r, a->link);
+        if (!netaddr_is_ours(a) && (only == NULL || strcmp(link, only) == 0) &&
+            render_exists(r, link))
+            look_beside(&b, &a->prefix, link);
+    }
+    return b.link;
+}
+
+static enum hop_state state_of(const struct renderer *r, const char *link)
+{
+    const struct netlink *w = render_find(r, link), *l = netstate_link(r->host->actual, link);
+    bool up = w != NULL && netlink_has(w, NA_UP) ? netlink_uint(w, NA_UP) != 0
+                                                 : l != NULL && netlink_uint(l, NA_UP) != 0;
+    if (!up)
+        return HOP_DOWN;
+    /* One that is down is taken up first. */
+    return l != NULL && netlink_uint(l, NA_UP) != 0 && !l->carrier ? HOP_NO_LINK : HOP_WORKS;
+}
+
+static void find_hop(const struct renderer *r, struct found_hop *h)
+{
+    char name[IFNAME_BYTES] = "";
+    const char *link = NULL;
+    h->to = (struct nethop){.via = h->hop.ip, .weight = h->hop.weight};
+    h->state = HOP_UNREACHED;
+    if (h->hop.link[0] != '\0') {
+        render_ref(r, h->hop.link, name);
+        link = render_ip_link(r, name);
+        if (!render_exists(r, link))
+            return;
+        h->to.onlink = !ip_is_link_local(&h->hop.ip) && link_beside(r, &h->hop.ip, link) == NULL;
+    } else {
+        link = link_beside(r, &h->hop.ip, NULL);
+        if (link == NULL)
+            return;
+    }
+    strncpy(h->to.link, link, IFNAME_MAX);
+    h->state = state_of(r, link);
+}
+
+/* --- the route --- */
+
+/* Without another router the route is made all the same on an interface that is up, and waits. */
+static void say_link(
+    struct renderer *r, const struct object *o, const struct found_hop *h, bool works)
+{
+    const char *node = r->host->node, *link = h->to.link;
+    const struct netlink *l = render_find(r, link);
+    char ip[IP_TEXT];
+    bool bridge = l != NULL && l->kind == LINK_BRIDGE && !l->borrowed, down = h->state == HOP_DOWN;
+    render_note(r, o, works || down ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
+        what("%s %s on %s", link, down ? "is down" : "has no link", node),
+        why("%s has its router %s there", TITLE_OF(o), ip_format(&h->hop.ip, ip)),
+        down     ? fix("take it up: ip link set %s up", link)
+        : bridge ? fix("it has one as soon as something is attached to it: karctl port create")
+                 : fix("check its cable: karctl nic show %s --node %s", link, node));
+}
+
+static void say_hop(
+    struct renderer *r, const struct object *o, const struct found_hop *h, bool works)
+{
+    const char *node = r->host->node;
+    char ip[IP_TEXT];
+    ip_format(&h->hop.ip, ip);
+    if (h->state == HOP_UNREACHED && h->hop.link[0] != '\0')
+        render_note(r, o, RENDER_BLOCKED, ERR_NOT_FOUND,
+            what("there is no interface %s on %s", h->hop.link, node),
+            why("%s has its router %s there", TITLE_OF(o), ip),
+            fix("name one of: karctl nic list --node %s", node));
+    else if (h->state == HOP_UNREACHED)
+        render_note(r, o, RENDER_BLOCKED, ERR_UNREACHABLE,
+            what("no interface of %s reaches %s", node, ip),
+            why("%s leads there, and no interface has an address in its subnet", TITLE_OF(o)),
+            fix("give one such an address, or name the interface: karctl route set %s --via "
+                "%s%%INTERFACE",
+                o->name, ip));
+    else
+        say_link(r, o, h, works);
+}
+
+/* Somebody else's route in the same place. */
+static bool place_is_free(struct renderer *r, const struct object *o, const struct netroute *place)
+{
+    const struct netstate *s = r->host->actual;
+    for (size_t i = 0; i < s->routes.n; i++) {
+        const struct netroute *is = &s->routes.v[i];
+        if (is->proto == NET_PROTO || !netroute_same_place(is, place))
+            continue;
+        return render_note(r, o, RENDER_BLOCKED, ERR_IN_USE,
+            what("%s has a route to %s with metric %u already", r->host->node,
+                object_text(o, "to", r->host->node), place->metric),
+            why("it leads through %s, and it is not one of kar's", is->link),
+            fix("choose another metric, or remove that route: karctl route set %s --metric N",
+                o->name));
+    }
+    return true;
+}
+
+static void borrow_link(struct renderer *r, const struct object *o, const char *link)
+{
+    const struct netlink *l = netstate_link(r->host->actual, link);
+    if (render_find(r, link) == NULL && l != NULL && !l->ours)
+        render_borrow(r, o, link);
+}
+
+/* Those that work; where none does, those that will as soon as a cable is plugged in. */
+static size_t take_hops(
+    struct renderer *r, const struct object *o, struct found_hop *v, size_t n, struct netroute *ret)
+{
+    size_t taken = 0;
+    for (enum hop_state s = HOP_WORKS; s <= HOP_NO_LINK && taken == 0; s++) {
+        for (size_t i = 0; i < n; i++) {
+            if (v[i].state != s)
+                continue;
+            borrow_link(r, o, v[i].to.link);
+            if (taken++ > 0) {
+                (void)netroute_add_hop(ret, &v[i].to);
+                continue;
+            }
+            ret->via = v[i].to.via;
+            ret->weight = v[i].to.weight;
+            ret->onlink = v[i].to.onlink;
+            memcpy(ret->link, v[i].to.link, sizeof(ret->link));
+        }
+    }
+    return taken;
+}
+
+static bool render_route(struct renderer *r, const struct object *o)
+{
+    const char *node = r->host->node;
+    struct hop hops[HOPS_MAX];
+    struct found_hop found[HOPS_MAX];
+    struct netroute route;
+    size_t n = hops_of(object_value(o, "via", node), hops);
+    r->notes->live = true; /* the state of every link matters, also of ours */
+    if (!place_of(o, node, &route) || !place_is_free(r, o, &route))
+        return false;
+    bool works = false; /* one of them */
+    for (size_t i = 0; i < n; i++) {
+        found[i].hop = hops[i];
+        find_hop(r, &found[i]);
+        works |= found[i].state == HOP_WORKS;
+    }
+    for (size_t i = 0; i < n; i++)
+        if (found[i].state != HOP_WORKS)
+            say_hop(r, o, &found[i], works);
+    if (take_hops(r, o, found, n, &route) == 0)
+        return false;
+    if (route.more_n > 0)
+        netroute_sort_hops(&route);
+    VEC_PUSH(&r->out->routes, route);
+    return true;
+}
+
+/* Its route as it is, unless another object wants to have it. */
+static void hold_route(struct renderer *r, const struct object *o)
+{
+    struct netroute place, other;
+    const struct object *x;
+    if (!place_of(o, r->host->node, &place))
+        return;
+    for (size_t i = 0; (x = intent_each_on(r->in, r->host->node, KIND_ROUTE, &i)) != NULL;)
+        if (x != o && place_of(x, r->host->node, &other) && netroute_same_place(&other, &place))
+            return;
+    const struct netroute *is = netstate_route_at(r->host->actual, &place);
+    if (is == NULL || !render_exists(r, is->link))
+        return;
+    borrow_link(r, o, is->link);
+    VEC_PUSH(&r->out->routes, *is);
+    r->out->routes.v[r->out->routes.n - 1].owner = o->id;
+}
+
+/* --- against the live kernel --- */
+
+/* Whether one of the routers is behind this interface. */
+static bool leads_through(const struct here *h, const char *link)
+{
+    struct hop hops[HOPS_MAX];
+    size_t n = hops_of(object_value(h->o, "via", h->node), hops);
+    for (size_t i = 0; i < n; i++) {
+        const struct netlink *l = hops[i].link[0] ? here_link(h, hops[i].link) : NULL;
+        if (l && strcmp(l->name, link) == 0)
+            return true;
+        for (size_t k = 0; k < h->actual->addrs.n; k++) {
+            const struct netaddr *a = &h->actual->addrs.v[k];
+            if (strcmp(a->link, link) == 0 && prefix_contains(&a->prefix, &hops[i].ip))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* The answers to whoever administers the node may take another way from now on, and get nowhere. */
+static void check_way_back(struct here *h, const struct netroute *place)
+{
+    for (size_t i = 0; i < h->actual->routes.n; i++) {
+        const struct netroute *is = &h->actual->routes.v[i];
+        if (prefix_cmp(&is->dst, &place->dst) == 0 && is->table == place->table &&
+            is->metric > place->metric && is->proto != NET_PROTO && !leads_through(h, is->link))
+            here_check_management(
+                h, "/spec/metric", is->link, "the route goes before the one through it");
+    }
+    for (size_t i = 0; i < h->actual->addrs.n && place->table == TABLE_MAIN; i++) {
+        const struct netaddr *a = &h->actual->addrs.v[i];
+        if (place->dst.len > a->prefix.len && prefix_contains(&a->prefix, &place->dst.ip) &&
+            !leads_through(h, a->link))
+            here_check_management(
+                h, "/spec/to", a->link, "the route leads a part of its subnet elsewhere");
+    }
+}
+
+static void check_self(struct here *h)
+{
+    struct hop hops[HOPS_MAX];
+    char ip[IP_TEXT];
+    size_t n = hops_of(object_value(h->o, "via", h->node), hops);
+    for (size_t i = 0; i < n; i++) {
+        const struct netaddr *a = map_get_str(&h->addresses, ip_format(&hops[i].ip, ip));
+        if (a != NULL)
+            here_refuse(h, "/spec/via", ERR_FIELD_CONFLICT,
+                what("router %s of %s is %s itself", ip, TITLE_OF(h->o), h->node),
+                why("%s has that address", a->link),
+                fix("name the router's address: karctl explain route.via"));
+    }
+}
+
+static void validate_route(struct here *h)
+{
+    struct netroute place;
+    const char *to = object_text(h->o, "to", h->node);
+    if (!place_of(h->o, h->node, &place))
+        return;
+    check_self(h);
+    check_way_back(h, &place);
+    for (size_t i = 0; i < h->actual->routes.n; i++) {
+        const struct netroute *is = &h->actual->routes.v[i];
+        if (is->proto == NET_PROTO || !netroute_same_place(is, &place))
+            continue;
+        here_refuse(h, "/spec/metric", ERR_IN_USE,
+            what("%s has a route to %s with metric %u already", h->node, to, place.metric),
+            why("it leads through %s, and it is not one of kar's", is->link),
+            fix("choose another metric, or remove that one: ip route delete %s metric %u", to,
+                place.metric));
+        return;
+    }
+}
+
+/* clang-format off */
+static const struct validate_text texts[] = {
+    {K(ROUTE), .refuses = "… has a route to … with metric … already",
+        .why = "the kernel has one route to a destination in each table and metric, and that of somebody else "
+               "is left alone"},
+    {K(ROUTE), .refuses = "router … of … is … itself",
+        .why = "a router is another host"},
+    {0},
+};
+/* clang-format on */
+
+const struct kind_netcfg netcfg_of_route = {
+    .render = render_route,
+    .hold = hold_route,
+    .validate = validate_route,
+    .texts = texts,
+};

@@ -1,0 +1,222 @@
+/* kind_switch.c: bridges: their settings and their uplinks. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ifname.h"
+#include "netcfg/kinds/kind.h"
+
+enum { CENTISECONDS = 100, METRIC_SWITCH = 1024 };
+
+/* --- uplinks --------------------------------------------------------------- */
+
+const struct uplink *render_uplink(const struct renderer *r, const char *ifname)
+{
+    return map_get_str(&r->uplinks, ifname);
+}
+
+/* Whether the switch is rendered at all, without saying why not. */
+static bool stands(const struct renderer *r, const struct object *o)
+{
+    const char *node = r->host->node;
+    const struct kernel_features *f = r->host->features;
+    const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &o->id) : NULL;
+    const struct netlink *l = netstate_link(r->host->actual, o->name);
+    return (v == NULL || v->type == VERDICT_ADMITTED) && render_refusal(r, o) == NULL &&
+           f->has[KF_BRIDGE] && (l == NULL || l->ours) &&
+           (f->has[KF_BR_VLAN_FILTERING] || !object_bool(o, "vlan_filtering", node)) &&
+           (f->has[KF_BR_FDB_MAX] || object_uint(o, "mac_table_max", node) == 0);
+}
+
+void render_leads(struct renderer *r, const char *bridge, const char *ifname)
+{
+    free(map_set_str(&r->leads, bridge, mem_strdup(ifname)));
+}
+
+void render_uplinks(struct renderer *r)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_SWITCH, &i)) != NULL;) {
+        char name[IFNAME_BYTES];
+        const char *ref = object_text(o, "uplink", r->host->node);
+        if (ref == NULL)
+            continue;
+        render_ref(r, ref, name);
+        const struct uplink *there = render_uplink(r, name);
+        bool held = !stands(r, o);
+        if (there != NULL && (!there->held || held))
+            continue; /* rules and admission know better than to let two have it */
+        struct uplink *u = MEM_NEW(struct uplink);
+        *u = (struct uplink){.by = o, .held = held};
+        free(map_set_str(&r->uplinks, name, u));
+        render_leads(r, o->name, name);
+    }
+}
+
+static void render_uplink_of(struct renderer *r, const struct object *o)
+{
+    char name[IFNAME_BYTES];
+    const char *ref = object_text(o, "uplink", r->host->node);
+    if (ref == NULL)
+        return;
+    render_ref(r, ref, name);
+    const struct netlink *rendered = render_find(r, name);
+    const struct netlink *actual = netstate_link(r->host->actual, name);
+    if ((rendered == NULL || rendered->borrowed) && actual != NULL && !actual->ours) {
+        struct netlink *l = render_borrow(r, o, name);
+        netlink_set_name(l, NA_MASTER, o->name);
+        netlink_set_uint(l, NA_UP, 1);
+        render_cable(r, o, name);
+        return;
+    }
+    if (rendered != NULL) { /* its own object put it into the switch */
+        render_cable(r, o, name);
+        return;
+    }
+    const struct object *overlay = intent_find(r->in, KIND_OVERLAY, ref, r->host->node, NULL);
+    const struct object *vlan = intent_find(r->in, KIND_VLAN, ref, r->host->node, NULL);
+    const char *said = what(
+        "the uplink %s of %s is not there on %s", ref, TITLE_OF(o), r->host->node);
+    if (!overlay && !vlan)
+        render_gone(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN, ref, said, "the switch runs without it");
+    else
+        render_note(r, o, overlay ? render_outcome_above(r, &overlay->id) : RENDER_BLOCKED,
+            ERR_REF_UNKNOWN, said, "the switch runs without it",
+            fix("see why: karctl %s show %s", overlay ? "overlay" : "vlan", ref));
+}
+
+/* --- the bridge ------------------------------------------------------------ */
+
+void render_bridge_common(struct renderer *r, const struct object *o, struct netlink *l)
+{
+    const struct kernel_features *f = r->host->features;
+    struct mac mac = render_mac(r, &o->id, "sw");
+    netlink_set_mac(l, &mac); /* otherwise it is the lowest of its ports' and changes with them */
+    netlink_set_uint(l, NA_BR_STP, 0);
+    netlink_set_uint(l, NA_BR_AGEING, 300 * CENTISECONDS);
+    netlink_set_uint(l, NA_BR_PRIORITY, 32768);
+    if (f->has[KF_BR_VLAN_FILTERING]) {
+        netlink_set_uint(l, NA_BR_VLAN_FILTERING, 0);
+        netlink_set_uint(l, NA_BR_VLAN_DEFAULT_PVID, 0); /* every VLAN of a port is said */
+    }
+    netlink_set_uint(l, NA_BR_MCAST_SNOOPING, 1);
+    if (f->has[KF_BR_FDB_MAX])
+        netlink_set_uint(l, NA_BR_FDB_MAX_LEARNED, 0);
+    if (f->has[KF_IPV6])
+        netlink_set_uint(l, NA_ADDRGENMODE, 1); /* guests do not see a host that has no address */
+}
+
+static bool render_switch(struct renderer *r, const struct object *o)
+{
+    const char *node = r->host->node;
+    const struct kernel_features *f = r->host->features;
+    bool filtering = object_bool(o, "vlan_filtering", node);
+    uint64_t table = object_uint(o, "mac_table_max", node);
+    if (!render_needs(r, o, KF_BRIDGE) ||
+        (filtering && !render_needs(r, o, KF_BR_VLAN_FILTERING)) ||
+        (table != 0 && !render_needs(r, o, KF_BR_FDB_MAX)) || !render_name_is_free(r, o, o->name))
+        return false;
+    render_addresses(r, o, o->name);
+    render_gateway(r, o, o->name, METRIC_SWITCH);
+    render_lease_note(r, o, o->name);
+    struct netlink *l = render_link(r, o, o->name, LINK_BRIDGE, "");
+    render_bridge_common(r, o, l);
+    netlink_set_uint(l, NA_BR_STP, object_bool(o, "stp", node));
+    netlink_set_uint(l, NA_BR_PRIORITY, object_uint(o, "stp_priority", node));
+    netlink_set_uint(l, NA_BR_AGEING, object_uint(o, "ageing_s", node) * CENTISECONDS);
+    if (f->has[KF_BR_VLAN_FILTERING])
+        netlink_set_uint(l, NA_BR_VLAN_FILTERING, filtering);
+    if (f->has[KF_BR_FDB_MAX])
+        netlink_set_uint(l, NA_BR_FDB_MAX_LEARNED, table);
+    netlink_set_uint(l, NA_BR_MCAST_SNOOPING, object_bool(o, "multicast_snooping", node));
+    if (object_uint(o, "mtu", node) != 0)
+        netlink_set_uint(l, NA_MTU, object_uint(o, "mtu", node));
+    render_uplink_of(r, o);
+    return true;
+}
+
+/* --- against the live kernel --- */
+
+static bool is_port_of(const struct here *h, const struct netlink *l, const struct netlink *bridge)
+{
+    return l && bridge && here_master(h, l) == bridge;
+}
+
+/* Of one interface each object may name another name: rules see two, the kernel has one. */
+static const struct object *leads_by_other_name(const struct here *h, const struct netlink *l)
+{
+    const struct object *by = site_switch_on(&h->site, l->name);
+    for (size_t i = 0; i < ALTNAMES_KEPT && l->altnames[i][0] && (!by || by == h->o); i++)
+        by = site_switch_on(&h->site, l->altnames[i]);
+    return by == h->o ? NULL : by;
+}
+
+static void check_other_names(struct here *h, const struct netlink *l)
+{
+    const struct object *by = leads_by_other_name(h, l);
+    if (by)
+        here_refuse(h, "/spec/uplink", ERR_UPLINK_TAKEN,
+            what("%s is attached to another switch on %s", l->name, h->node),
+            why("%s has it as uplink, by another of its names", TITLE_OF(by)),
+            fix("choose another, or: karctl switch set %s --unset uplink", NAME_OF(h->in, by)));
+}
+
+static void validate_switch(struct here *h)
+{
+    const char *uplink = object_text(h->o, "uplink", h->node);
+    if (!uplink)
+        return;
+    const struct netlink *l = here_link(h, uplink);
+    if (is_port_of(h, l, h->own ? h->own : here_adopts(h)))
+        return; /* it hangs there already */
+    const char *name = intent_ifname(h->in, h->node, uplink);
+    char title[OBJECT_TITLE], text[OBJECT_TITLE + 64];
+    object_title(h->o, title);
+    if (site_maker(&h->site, uplink))
+        return;
+    snprintf(text, sizeof(text), "be the uplink of %s", title);
+    if (l && l->kind == LINK_BRIDGE) {
+        here_refuse(h, "/spec/uplink", ERR_REF_KIND, what("%s cannot %s", l->name, text),
+            why("it is a bridge itself"),
+            fix("name a NIC, VLAN or overlay: karctl nic list --node %s", h->node));
+        return;
+    }
+    const struct wanted w = {.field = "/spec/uplink",
+        .name = name,
+        .missing = ERR_REF_UNKNOWN,
+        .unable = ERR_REF_KIND,
+        .taken = ERR_UPLINK_TAKEN,
+        .inactive = ERR_NIC_INACTIVE,
+        .use = text};
+    if (here_check_bare(h, &w, l))
+        check_other_names(h, l);
+}
+
+static void switch_needs(struct here *h)
+{
+    here_need(h, KF_BRIDGE, "");
+    if (object_bool(h->o, "vlan_filtering", h->node))
+        here_need(h, KF_BR_VLAN_FILTERING, "/spec/vlan_filtering");
+    if (object_uint(h->o, "mac_table_max", h->node))
+        here_need(h, KF_BR_FDB_MAX, "/spec/mac_table_max");
+}
+
+/* clang-format off */
+static const struct validate_text texts[] = {
+    {K(SWITCH), .refuses = "… cannot be the uplink of …",
+        .why = "it is a bridge or the loopback, has no Ethernet frames, or is a port of a bridge that kar did "
+               "not make"},
+    {K(SWITCH), .refuses = "… is attached to another switch on …",
+        .why = "another switch has the interface as its uplink, by another of its names"},
+    {0},
+};
+/* clang-format on */
+
+const struct kind_netcfg netcfg_of_switch = {
+    .render = render_switch,
+    .validate = validate_switch,
+    .needs = switch_needs,
+    .texts = texts,
+    .adopts = LINK_BRIDGE,
+};

@@ -1,0 +1,172 @@
+/* kernel_nl.c: the kernel of this network namespace, over netlink.
+ *
+ * Happy path: two sockets. One asks, one listens. The first dump fills a cache, notifications keep
+ * its links current and mark everything else that changed, so that a later dump asks only for that.
+ * Failure modes: see kernel_nl_socket.c; lost notifications make the next dump a whole one. */
+#include <assert.h>
+#include <errno.h>
+#include <linux/if_bridge.h>
+#include <linux/if_link.h>
+#include <linux/neighbour.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <netlink/socket.h>
+
+#include "base/mem.h"
+#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_macs.h"
+
+/* One by one, more links than this part of all are read no faster than all. */
+enum { LINKS_APART_PART = 4 };
+
+/* The kernel tells of a carrier up to a second late, of some things never; what is found although
+ * no event asked for the list is news, since its event will find nothing new. */
+static int links_all(struct kernel_nl *k, bool with_stats, struct err *e)
+{
+    bool asked = k->cache.dirty[CLASS_LINK] || k->cache.again[CLASS_LINK].n > 0;
+    int r = links_list(k, with_stats, e);
+    if (r != 0 && !asked)
+        k->unreported |= 1U << KERNEL_CHANGED;
+    return r < 0 ? r : 0;
+}
+
+/* Those that are to be read again. */
+static int links_apart(struct kernel_nl *k, const struct link_set *of, struct err *e)
+{
+    int r = of->n > 0 ? links_read(k, NULL, of->v, of->n, NULL, e) : 0;
+    if (r == -ERR_BUSY)
+        return links_all(k, false, e);
+    if (r < 0)
+        return r;
+    if (r > 0)
+        k->unreported |= 1U << KERNEL_CHANGED;
+    k->cache.again[CLASS_LINK].n = 0;
+    return 0;
+}
+
+int links_refresh(struct kernel_nl *k, struct err *e)
+{
+    k->unreported |= notifications_drain(k);
+    return k->cache.dirty[CLASS_LINK] ? links_all(k, false, e)
+                                      : links_apart(k, &k->cache.again[CLASS_LINK], e);
+}
+
+/* What the kernel does to a link of ours that is down it does not always announce. */
+static int links_current(struct kernel_nl *k, bool with_stats, struct err *e)
+{
+    struct kernel_cache *c = &k->cache;
+    struct link_set of = {0};
+    if (c->dirty[CLASS_LINK])
+        return links_all(k, with_stats, e);
+    for (size_t i = 0; i < c->links.n; i++)
+        if (c->links.v[i].link.ours && c->links.v[i].link.attr[NA_UP].u == 0)
+            VEC_PUSH(&of, c->links.v[i].link.index);
+    for (size_t i = 0; i < c->again[CLASS_LINK].n; i++)
+        link_set_add(&of, c->again[CLASS_LINK].v[i]);
+    bool few = !with_stats && of.n <= c->links.n / LINKS_APART_PART;
+    int r = few ? links_apart(k, &of, e) : links_all(k, with_stats, e);
+    free(of.v);
+    return r;
+}
+
+/* Before Linux 5.18 an address says nothing of who gave it: what is fixed on a link of ours counts
+ * as given by us. */
+static void addresses_claim(struct netstate *s)
+{
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        struct netaddr *a = &s->addrs.v[i];
+        const struct netlink *l = netstate_link(s, a->link);
+        if (l != NULL && l->ours && netaddr_is_static(a))
+            a->proto = NET_PROTO;
+    }
+}
+
+void state_of_cache(const struct kernel_nl *k, const struct link_set *of, struct netstate *ret)
+{
+    memset(ret, 0, sizeof(*ret));
+    kernel_cache_to_netstate(&k->cache, of, ret);
+    if (!k->features.has[KF_ADDR_PROTO])
+        addresses_claim(ret);
+}
+
+int state_read(struct kernel_nl *k, bool with_stats, struct netstate *ret, struct err *e)
+{
+    k->unreported |= notifications_drain(k);
+    k->applied = false;
+    int r = links_current(k, with_stats, e);
+    for (int class = CLASS_LINK + 1; class < CLASSES && r == 0; class ++)
+        r = class_current(k, (enum netclass) class, e);
+    if (r == 0)
+        state_of_cache(k, NULL, ret);
+    return r;
+}
+
+static int adapter_dump(struct kernel *base, bool with_stats, struct netstate *ret, struct err *e)
+{
+    struct kernel_nl *k = (struct kernel_nl *)base;
+    int r = state_read(k, with_stats, ret, e);
+    if (r == 0)
+        kernel_cache_told(&k->cache);
+    return r;
+}
+
+static int adapter_fd(struct kernel *base)
+{
+    return nl_socket_get_fd(((struct kernel_nl *)base)->listen);
+}
+
+static unsigned adapter_events(struct kernel *base)
+{
+    struct kernel_nl *k = (struct kernel_nl *)base;
+    unsigned seen = k->unreported | notifications_drain(k);
+    k->unreported = 0;
+    return seen;
+}
+
+static const struct kernel_features *adapter_features(struct kernel *base)
+{
+    return &((struct kernel_nl *)base)->features;
+}
+
+static void adapter_close(struct kernel *base)
+{
+    struct kernel_nl *k = (struct kernel_nl *)base;
+    kernel_nl_sockets_close(k);
+    kernel_cache_done(&k->cache);
+    free(k);
+}
+
+int kernel_nl_open(struct kernel **ret_kernel, struct err *e)
+{
+    static const struct kernel_ops ops = {
+        .dump = adapter_dump,
+        .look = kernel_nl_look,
+        .apply = kernel_nl_apply,
+        .fd = adapter_fd,
+        .events = adapter_events,
+        .features = adapter_features,
+        .close = adapter_close,
+        .hardware = kernel_nl_hardware,
+        .macs = kernel_nl_macs,
+        .neighbours = kernel_nl_neighbours,
+        .counters = kernel_nl_counters,
+    };
+    static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "take_uint reads little-endian");
+    struct kernel_nl *k = MEM_NEW(struct kernel_nl);
+    k->base.ops = &ops;
+    k->ioctl_fd = -1;
+    for (size_t i = 0; i < CLASSES; i++)
+        k->cache.dirty[i] = true;
+    int r = kernel_nl_sockets_open(k, e);
+    if (r != 0) {
+        adapter_close(&k->base);
+        return r;
+    }
+    kernel_nl_probe(k);
+    k->removal_group = removal_group_new();
+    removal_forget(k);
+    *ret_kernel = &k->base;
+    return 0;
+}

@@ -1,0 +1,141 @@
+/* render.c: the intent of one node as the state that its kernel is to have.
+ *
+ * Kinds come in the order of admission, so that a link is there before what stands on it. What
+ * follows from several objects (the uplink of a switch is another object's link, a bridge's mtu its
+ * ports') is collected before and after. Each kind has its file: kind_<kind>.c. */
+#include "netcfg/render/render.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ifname.h"
+#include "netcfg/kinds/kind.h"
+
+bool render_notes_equal(const struct render_notes *a, const struct render_notes *b)
+{
+    if (a->n != b->n)
+        return false;
+    for (size_t i = 0; i < a->n; i++) {
+        if (!ID_EQ(&a->v[i].object, &b->v[i].object) || a->v[i].outcome != b->v[i].outcome ||
+            strcmp(a->v[i].reason.what, b->v[i].reason.what) != 0 ||
+            strcmp(a->v[i].reason.why, b->v[i].reason.why) != 0)
+            return false;
+    }
+    return true;
+}
+
+void render_notes_done(struct render_notes *n)
+{
+    free(n->v);
+    *n = (struct render_notes){0};
+}
+
+void render_overlay_device(const object_id *overlay, char ret_name[IFNAME_BYTES])
+{
+    ifname_of_overlay(overlay, ret_name);
+}
+
+/* Whether the object may stand; a note with the verdict's reason otherwise. */
+static bool admitted(struct renderer *r, const struct object *o)
+{
+    static const enum render_outcome outcomes[] = {
+        [VERDICT_BLOCKED] = RENDER_BLOCKED,
+        [VERDICT_CONFLICTED] = RENDER_CONFLICTED,
+        [VERDICT_PENDING] = RENDER_PENDING,
+    };
+    const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &o->id) : NULL;
+    if (v == NULL || v->type == VERDICT_ADMITTED)
+        return true;
+    struct render_note n = {.object = o->id, .outcome = outcomes[v->type], .reason = v->reason};
+    VEC_PUSH(r->notes, n);
+    return false;
+}
+
+/* Whether the live host lets it be; a note otherwise. */
+static bool welcome(struct renderer *r, const struct object *o)
+{
+    const struct err *refusal = render_refusal(r, o);
+    if (refusal == NULL)
+        return true;
+    struct render_note n = {.object = o->id, .outcome = RENDER_BLOCKED, .reason = *refusal};
+    VEC_PUSH(r->notes, n);
+    return false;
+}
+
+/* What ran before it was granted, and lost: it is taken down, unless a VM hangs on it. */
+static bool goes(const struct renderer *r, const struct object *o)
+{
+    const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &o->id) : NULL;
+    return v != NULL && v->lost_provisional && !render_carries_port(r, &o->id);
+}
+
+static void render_kind(struct renderer *r, enum kind k, bool late)
+{
+    const struct kind_netcfg *kind = netcfg_of(k);
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, (int)k, &i)) != NULL;) {
+        if (kind->is_late != NULL && kind->is_late(r, o) != late)
+            continue;
+        if ((!admitted(r, o) || !welcome(r, o) || !kind->render(r, o)) && !goes(r, o))
+            render_hold(r, o);
+    }
+}
+
+/* A link is there before what stands on it. */
+static void render_kinds(struct renderer *r)
+{
+    for (enum kind k = 0; k < KIND_COUNT; k++) {
+        if (netcfg_of(k) != NULL)
+            render_kind(r, k, false);
+        for (enum kind before = 0; before < k; before++) {
+            const struct kind_netcfg *late = netcfg_of(before);
+            if (late != NULL && late->is_late != NULL && late->below == k)
+                render_kind(r, before, true);
+        }
+    }
+}
+
+/* Two objects may ask for the same: a VLAN, and the switch that has the addresses of its uplink. */
+static void drop_doubles(struct netstate *s)
+{
+    size_t addrs = 0, routes = 0;
+    for (size_t i = 0; i < s->addrs.n; i++)
+        if (addrs == 0 || netaddr_cmp(&s->addrs.v[addrs - 1], &s->addrs.v[i]) != 0)
+            s->addrs.v[addrs++] = s->addrs.v[i];
+    for (size_t i = 0; i < s->routes.n; i++)
+        if (routes == 0 || netroute_cmp(&s->routes.v[routes - 1], &s->routes.v[i]) != 0)
+            s->routes.v[routes++] = s->routes.v[i];
+    s->addrs.n = addrs;
+    s->routes.n = routes;
+}
+
+void render_on(const struct intent *in, const struct ledger *l, const struct verdicts *v,
+    const struct render_host *host, struct netstate *ret_desired, struct render_notes *ret_notes)
+{
+    struct netstate out = {0};
+    struct render_notes notes = {0};
+    struct renderer r = {.in = in, .l = l, .v = v, .host = host, .out = &out, .notes = &notes};
+    render_uplinks(&r);
+    render_memberships(&r);
+    render_kinds(&r);
+    render_hostrows(&r);
+    render_bridges(&r);
+    render_adopted(&r);
+    netstate_sort(&out);
+    drop_doubles(&out);
+    map_done(&r.links);
+    map_done_with(&r.uplinks, free);
+    map_done_with(&r.leads, free);
+    *ret_desired = out;
+    *ret_notes = notes;
+}
+
+void render(const struct intent *in, const struct ledger *l, const struct verdicts *v,
+    const char *node, const cluster_id *cluster, const struct kernel_features *features,
+    const struct netstate *actual, struct netstate *ret_desired, struct render_notes *ret_notes)
+{
+    const struct render_host host = {
+        .node = node, .cluster = cluster, .features = features, .actual = actual};
+    render_on(in, l, v, &host, ret_desired, ret_notes);
+}

@@ -1,0 +1,20 @@
+/* render_adopt.c: of an adopted interface only what its object says is wanted; whatever else it has
+ * stays. Its hardware address is known to neighbours, its default VLAN to its ports, and a VLAN
+ * interface may be a port of somebody else's bridge. */
+#include "netcfg/render/render_parts.h"
+
+void render_adopted(struct renderer *r)
+{
+    const uint64_t own = 1ULL << NA_MAC | 1ULL << NA_ADDRGENMODE | 1ULL << NA_BR_VLAN_DEFAULT_PVID;
+    for (size_t i = 0; i < r->out->links.n; i++) {
+        struct netlink *l = &r->out->links.v[i];
+        const struct object *o = netlink_is_adopted(l) ? intent_get(r->in, &l->owner) : NULL;
+        if (o == NULL || l->set == 0) /* held: nothing of it is wanted anyway */
+            continue;
+        l->set &= ~own;
+        if (render_uplink(r, l->name) == NULL)
+            l->set &= ~(1ULL << NA_MASTER);
+        if (l->kind == LINK_BRIDGE && object_uint(o, "mtu", r->host->node) == 0)
+            l->set &= ~(1ULL << NA_MTU);
+    }
+}

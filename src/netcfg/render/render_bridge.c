@@ -1,0 +1,232 @@
+/* render_bridge.c: what follows from the ports of bridges, after all links are rendered: the MTU,
+ * with VLAN filtering which VLANs go where, and whether IPv6 fits. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "netcfg/render/render_parts.h"
+
+enum { MTU_ALONE = 1500, VLAN_NATIVE = 1, VLANS = 4095 };
+
+/* Whether no object decides which bridge the link is in. */
+static bool is_free(const struct renderer *r, const struct netlink *l)
+{
+    const struct netlink *w = l->ours ? NULL : render_find(r, l->name);
+    return !l->ours && (w == NULL || !netlink_has(w, NA_MASTER));
+}
+
+/* --- mtu ------------------------------------------------------------------- */
+
+/* The smallest of the ports', declared or not, as the kernel has it by itself until somebody sets
+ * it: said here so that it is so again after the field was removed. */
+static void mtu_note(struct renderer *r, const char *bridge, uint64_t mtu, uint64_t *min)
+{
+    const struct netlink *b = bridge[0] ? render_find(r, bridge) : NULL;
+    if (b == NULL || b->kind != LINK_BRIDGE || mtu == 0)
+        return;
+    uint64_t *of = &min[b - r->out->links.v];
+    *of = *of == 0 || mtu < *of ? mtu : *of;
+}
+
+static void render_mtus(struct renderer *r)
+{
+    uint64_t *min = mem_alloc((r->out->links.n + 1) * sizeof(*min));
+    for (size_t i = 0; i < r->out->links.n; i++) {
+        const struct netlink *l = &r->out->links.v[i];
+        if (netlink_name(l, NA_MASTER)[0] != '\0')
+            mtu_note(r, l->attr[NA_MASTER].s, render_mtu_of(r, l->name), min);
+    }
+    for (size_t i = 0; i < r->host->actual->links.n; i++) {
+        const struct netlink *l = &r->host->actual->links.v[i];
+        if (netlink_name(l, NA_MASTER)[0] && is_free(r, l))
+            mtu_note(r, l->attr[NA_MASTER].s, netlink_uint(l, NA_MTU), min);
+    }
+    for (size_t i = 0; i < r->out->links.n; i++) {
+        struct netlink *l = &r->out->links.v[i];
+        if (l->kind == LINK_BRIDGE && !l->borrowed && netlink_has(l, NA_UP) &&
+            !netlink_has(l, NA_MTU))
+            netlink_set_uint(l, NA_MTU, min[i] != 0 ? min[i] : MTU_ALONE);
+    }
+    free(min);
+}
+
+/* --- VLANs ----------------------------------------------------------------- */
+
+struct vlans_used { /* of one bridge: what its uplink has to carry */
+    bool used[VLANS];
+};
+
+static void add_vid(struct renderer *r, const struct netlink *l, const object_id *owner,
+    uint16_t vid, bool untagged, bool self)
+{
+    struct netvlan v = {
+        .vid = vid, .pvid = untagged, .untagged = untagged, .self = self, .owner = *owner};
+    memcpy(v.link, l->name, sizeof(v.link));
+    VEC_PUSH(&r->out->vlans, v);
+}
+
+static void add_port_vlans(struct renderer *r, const struct object *o, const struct netlink *l,
+    struct vlans_used *of_bridge)
+{
+    uint16_t access = (uint16_t)object_uint(o, "vlan", r->host->node);
+    const struct value *trunk = object_value(o, "trunk", r->host->node);
+    struct uint_range range;
+    bool tagged = false;
+    for (size_t i = 0; schema_vlans_each(trunk, &i, &range);) {
+        for (uint64_t vid = range.first; vid <= range.last && vid < VLANS; vid++) {
+            tagged = true;
+            of_bridge->used[vid] = true;
+            if (vid != access)
+                add_vid(r, l, &o->id, (uint16_t)vid, false, false);
+        }
+    }
+    if (access == 0 && tagged)
+        return; /* a trunk alone carries nothing untagged */
+    access = access != 0 ? access : VLAN_NATIVE;
+    of_bridge->used[access] = true;
+    add_vid(r, l, &o->id, access, true, false);
+}
+
+/* A bridge with filtering whose VLANs are decided here. */
+static const struct netlink *filtering_bridge(const struct renderer *r, const struct netlink *port)
+{
+    const char *name = netlink_name(port, NA_MASTER);
+    const struct netlink *b = name[0] ? render_find(r, name) : NULL;
+    return b != NULL && netlink_uint(b, NA_BR_VLAN_FILTERING) != 0 ? b : NULL;
+}
+
+/* On a bridge that is not kar's only the VLANs of a port that asks for some are decided. */
+static bool asks_foreign_vlans(
+    const struct renderer *r, const struct object *o, const struct netlink *port)
+{
+    const char *node = r->host->node, *name = netlink_name(port, NA_MASTER);
+    const struct netlink *b = name[0] && render_find(r, name) == NULL
+                                  ? netstate_link(r->host->actual, name)
+                                  : NULL;
+    return b != NULL && netlink_uint(b, NA_BR_VLAN_FILTERING) != 0 &&
+           (object_value(o, "vlan", node) != NULL || object_value(o, "trunk", node) != NULL);
+}
+
+static struct vlans_used *used_of(struct map *by_bridge, const struct netlink *bridge)
+{
+    struct vlans_used *u = map_get_str(by_bridge, bridge->name);
+    if (u == NULL) {
+        u = MEM_NEW(struct vlans_used);
+        map_set_str(by_bridge, bridge->name, u);
+    }
+    return u;
+}
+
+/* What other programs gave their guests has to get out, too. */
+static void add_guest_vlans(struct renderer *r, struct map *by_bridge)
+{
+    const struct netstate *s = r->host->actual;
+    const struct netlink *l = NULL, *b = NULL;
+    for (size_t i = 0; i < s->vlans.n; i++) {
+        const struct netvlan *v = &s->vlans.v[i];
+        if (l == NULL || strcmp(l->name, v->link) != 0) { /* rows of one link stand together */
+            l = netstate_link(s, v->link);
+            b = l != NULL && is_free(r, l) ? filtering_bridge(r, l) : NULL;
+        }
+        if (b != NULL && v->vid < VLANS)
+            used_of(by_bridge, b)->used[v->vid] = true;
+    }
+}
+
+/* The host in a VLAN of the switch: the bridge itself is a member, and the uplink carries it. */
+static void add_host_vlans(struct renderer *r, struct map *by_bridge)
+{
+    for (size_t i = 0; i < r->out->links.n; i++) {
+        const struct netlink *l = &r->out->links.v[i];
+        const char *parent = l->kind == LINK_VLAN ? netlink_name(l, NA_PARENT) : "";
+        const struct netlink *b = parent[0] ? render_find(r, parent) : NULL;
+        uint64_t vid = netlink_uint(l, NA_VLAN_ID);
+        if (b == NULL || b->kind != LINK_BRIDGE || netlink_uint(b, NA_BR_VLAN_FILTERING) == 0)
+            continue;
+        used_of(by_bridge, b)->used[vid % VLANS] = true;
+        if (vid != VLAN_NATIVE)
+            add_vid(r, b, &l->owner, (uint16_t)vid, false, true);
+    }
+}
+
+static void render_vlans(struct renderer *r)
+{
+    struct map by_bridge = MAP_INIT;
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_PORT, &i)) != NULL;) {
+        const struct netlink *l = render_find(r, o->name);
+        const struct netlink *b = l != NULL ? filtering_bridge(r, l) : NULL;
+        if (b != NULL && ID_EQ(&l->owner, &o->id))
+            add_port_vlans(r, o, l, used_of(&by_bridge, b));
+        else if (l != NULL && ID_EQ(&l->owner, &o->id) && asks_foreign_vlans(r, o, l))
+            add_port_vlans(r, o, l, &(struct vlans_used){{0}});
+    }
+    add_guest_vlans(r, &by_bridge);
+    add_host_vlans(r, &by_bridge);
+    for (size_t i = 0; i < r->out->links.n; i++) {
+        const struct netlink *l = &r->out->links.v[i];
+        if (l->kind == LINK_BRIDGE && netlink_uint(l, NA_BR_VLAN_FILTERING) != 0 &&
+            !netlink_is_adopted(l))
+            add_vid(r, l, &l->owner, VLAN_NATIVE, true, true);
+        const struct netlink *b = filtering_bridge(r, l);
+        const struct uplink *u = render_uplink(r, l->name);
+        if (b == NULL || u == NULL || strcmp(u->by->name, b->name) != 0)
+            continue;
+        if (!netlink_is_adopted(b)) /* it has what goes untagged */
+            add_vid(r, l, &u->by->id, VLAN_NATIVE, true, false);
+        const struct vlans_used *used = used_of(&by_bridge, b);
+        for (unsigned vid = VLAN_NATIVE + 1; vid < VLANS; vid++) {
+            if (used->used[vid])
+                add_vid(r, l, &u->by->id, (uint16_t)vid, false, false);
+        }
+    }
+    map_done_with(&by_bridge, free);
+}
+
+/* --- IPv6 ------------------------------------------------------------------ */
+
+static bool too_small(const struct renderer *r, const char *link, const struct ip *ip)
+{
+    uint64_t mtu = ip->family == 6 ? render_mtu_of(r, link) : 0;
+    return mtu != 0 && mtu < IPV6_MTU_MIN;
+}
+
+static void say_too_small(struct renderer *r, const struct netaddr *a)
+{
+    char text[PREFIX_TEXT];
+    const struct object *o = intent_get(r->in, &a->owner);
+    if (o != NULL)
+        render_note(r, o, RENDER_BLOCKED, ERR_FIELD_RANGE,
+            what("%s has no address %s on %s", TITLE_OF(o), prefix_format(&a->prefix, text),
+                r->host->node),
+            why("its MTU is %u and IPv6 needs %d", (unsigned)render_mtu_of(r, a->link),
+                IPV6_MTU_MIN),
+            fix("raise the MTU of %s and of what it stands on, or take the address off", a->link));
+}
+
+/* Only when all is rendered it is known how small a switch's ports make it. */
+static void render_ipv6(struct renderer *r)
+{
+    size_t addrs = 0, routes = 0;
+    for (size_t i = 0; i < r->out->addrs.n; i++) {
+        const struct netaddr *a = &r->out->addrs.v[i];
+        if (too_small(r, a->link, &a->prefix.ip))
+            say_too_small(r, a);
+        else
+            r->out->addrs.v[addrs++] = *a;
+    }
+    for (size_t i = 0; i < r->out->routes.n; i++) {
+        const struct netroute *route = &r->out->routes.v[i];
+        if (!too_small(r, route->link, &route->dst.ip))
+            r->out->routes.v[routes++] = *route;
+    }
+    r->out->addrs.n = addrs;
+    r->out->routes.n = routes;
+}
+
+void render_bridges(struct renderer *r)
+{
+    render_mtus(r);
+    render_vlans(r);
+    render_ipv6(r);
+}

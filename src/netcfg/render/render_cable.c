@@ -1,0 +1,35 @@
+/* render_cable.c: what stands on an interface without a link is made all the same, and waits. */
+#include <string.h>
+
+#include "netcfg/render/render_parts.h"
+
+bool render_is_unplugged(const struct netlink *l)
+{
+    return !l->ours && !l->loopback && !l->carrier && netlink_uint(l, NA_UP) != 0;
+}
+
+void render_cable_inputs(const struct netstate *s, struct buf *ret)
+{
+    for (size_t i = 0; i < s->links.n; i++)
+        if (render_is_unplugged(&s->links.v[i]))
+            buf_add_str(ret, s->links.v[i].name);
+}
+
+/* The host's own interface below a link: a VLAN of ours stands on one. */
+static const struct netlink *interface_below(const struct renderer *r, const char *name)
+{
+    const struct netlink *l = render_find(r, name);
+    if (l != NULL && l->kind == LINK_VLAN && !l->borrowed)
+        name = netlink_name(l, NA_PARENT);
+    return netstate_link(r->host->actual, name);
+}
+
+void render_cable(struct renderer *r, const struct object *o, const char *name)
+{
+    const struct netlink *l = interface_below(r, name);
+    if (l == NULL || !render_is_unplugged(l)) /* one that is down is taken up first */
+        return;
+    render_note(r, o, RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
+        what("%s has no link on %s", l->name, r->host->node), why("%s stands on it", TITLE_OF(o)),
+        fix("check its cable: karctl nic show %s --node %s", l->name, r->host->node));
+}

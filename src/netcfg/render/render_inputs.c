@@ -1,0 +1,109 @@
+/* render_inputs.c: what a rendering read of its host, so that the same host need not be rendered
+ * for again.
+ *
+ * Links of our own making are no input: that somebody deleted one changes nothing in what is
+ * wanted. Where render looks at one all the same, it says so in its notes (`live`). */
+#include <string.h>
+
+#include "netcfg/render/render_parts.h"
+
+#include "base/yield.h"
+
+static void add_text(struct buf *b, const char *s)
+{
+    buf_add(b, s, strlen(s) + 1);
+}
+
+/* Whether no object decides which bridge the link is in. */
+static bool is_free(const struct netlink *l, const struct netstate *desired)
+{
+    const struct netlink *wanted = l->ours ? NULL : netstate_link(desired, l->name);
+    return !l->ours && (wanted == NULL || !netlink_has(wanted, NA_MASTER));
+}
+
+/* A foreign link by everything that render asks of one; of a pair of ours the far end's name. Which
+ * bridge a link is in matters only as long as nobody wanted it there. */
+static void add_link(struct buf *b, const struct netlink *l, const struct netstate *desired)
+{
+    const uint64_t facts[] = {
+        l->kind, l->loopback, netlink_uint(l, NA_MTU), netlink_uint(l, NA_BR_VLAN_FILTERING)};
+    if (l->ours && l->kind != LINK_VETH)
+        return;
+    add_text(b, l->name);
+    add_text(b, netlink_name(l, NA_VETH_PEER));
+    if (l->ours)
+        return;
+    if (is_free(l, desired))
+        add_text(b, netlink_name(l, NA_MASTER));
+    buf_add(b, facts, sizeof(facts));
+    buf_add(b, l->altnames, sizeof(l->altnames));
+}
+
+/* What an uplink carries for guests of other programs. */
+static void add_vlans(struct buf *b, const struct netstate *s, const struct netstate *desired)
+{
+    const struct netlink *l = NULL;
+    bool guest = false;
+    for (size_t i = 0; i < s->vlans.n; i++) {
+        const struct netvlan *v = &s->vlans.v[i];
+        if (l == NULL || strcmp(l->name, v->link) != 0) { /* rows of one link stand together */
+            l = netstate_link(s, v->link);
+            guest = l != NULL && is_free(l, desired);
+            if (guest)
+                add_text(b, l->name);
+        }
+        if (guest)
+            buf_add(b, &v->vid, sizeof(v->vid));
+    }
+}
+
+static void add_address(struct buf *b, const struct netaddr *a)
+{
+    const uint8_t facts[] = {a->prefix.ip.family, a->prefix.len, a->dynamic, a->proto};
+    add_text(b, a->link);
+    buf_add(b, facts, sizeof(facts));
+    buf_add(b, a->prefix.ip.b, sizeof(a->prefix.ip.b));
+}
+
+static void add_route(struct buf *b, const struct netroute *r)
+{
+    const uint32_t facts[] = {r->dst.ip.family, r->dst.len, r->table, r->metric};
+    add_text(b, r->link);
+    buf_add(b, facts, sizeof(facts));
+    buf_add(b, r->dst.ip.b, sizeof(r->dst.ip.b));
+    buf_add(b, r->via.b, sizeof(r->via.b));
+}
+
+void render_inputs(const struct render_host *host, const struct netstate *desired, struct buf *ret)
+{
+    const struct netstate *s = host->actual;
+    buf_add(ret, host->features->has, sizeof(host->features->has));
+    render_cable_inputs(s, ret);
+    for (size_t i = 0; i < s->links.n; i++) {
+        yield();
+        add_link(ret, &s->links.v[i], desired);
+    }
+    add_vlans(ret, s, desired);
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        const struct netlink *l = netstate_link(s, s->addrs.v[i].link);
+        if ((l != NULL && !l->ours) || netaddr_is_hosts(&s->addrs.v[i]))
+            add_address(ret, &s->addrs.v[i]);
+    }
+    for (size_t i = 0; i < s->routes.n; i++)
+        if (netroute_is_hosts(&s->routes.v[i]))
+            add_route(ret, &s->routes.v[i]);
+    for (size_t i = 0; host->loans != NULL && i < host->loans->n; i++) {
+        const struct loan *l = &host->loans->v[i];
+        add_text(ret, l->link);
+        buf_add(ret, &l->attr, sizeof(l->attr));
+        if (l->attr == NA_MTU)
+            buf_add(ret, &l->prior.u, sizeof(l->prior.u));
+    }
+}
+
+const struct netlink *render_live(const struct renderer *r, const char *name)
+{
+    const struct netlink *l = netstate_link(r->host->actual, name);
+    r->notes->live |= l == NULL || l->ours;
+    return l;
+}

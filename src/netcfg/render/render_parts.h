@@ -1,0 +1,111 @@
+/* render_parts.h: what the kinds of render share. Private to render*.c and kind*.c. */
+#ifndef KAR_NETCFG_RENDER_PARTS_H
+#define KAR_NETCFG_RENDER_PARTS_H
+
+#include "base/map.h"
+#include "intent/words.h"
+#include "netcfg/host/adopt.h"
+#include "netcfg/render/render.h"
+
+struct renderer {
+    const struct intent *in;
+    const struct ledger *l;
+    const struct verdicts *v; /* NULL: all are admitted */
+    const struct render_host *host;
+    struct netstate *out;
+    struct render_notes *notes;
+    struct map links;          /* name → index + 1 in out->links */
+    struct map uplinks;        /* interface name → struct uplink */
+    struct map leads;          /* bridge → name of the interface that leads out of it */
+    char unused[IFNAME_BYTES]; /* of render_gone.c, once it is known */
+    bool unused_known;
+};
+
+/* An interface that leads out of a switch, or is a member of a bond. */
+struct uplink {
+    const struct object *by;
+    bool held; /* the switch or bond is left out: what the interface has stays */
+    bool bond;
+};
+
+/* kind_switch.c: which interface leads out of which switch, before anything is rendered. */
+void render_uplinks(struct renderer *r);
+/* kind_bond.c: the same of members of bonds. */
+void render_memberships(struct renderer *r);
+/* render_bridge.c: what follows from the ports of bridges (MTU, VLANs, whether IPv6 fits), after
+ * everything is rendered. */
+void render_bridges(struct renderer *r);
+/* render_adopt.c: takes out what the object of an adopted interface does not say, at the end. */
+void render_adopted(struct renderer *r);
+const struct uplink *render_uplink(const struct renderer *r, const char *ifname);
+void render_leads(struct renderer *r, const char *bridge, const char *ifname);
+/* What a switch has in common with an overlay's own one. */
+void render_bridge_common(struct renderer *r, const struct object *o, struct netlink *l);
+
+/* render_hostrows.c: the host's own addresses and routes, where they belong. */
+void render_hostrows(struct renderer *r);
+/* The link that has the addresses which an interface is given: the switch that it leads out of, the
+ * bond that it is a member of, or itself. */
+const char *render_ip_link(const struct renderer *r, const char *name);
+
+/* render_link.c */
+
+/* A link of the object's own: marked, up, in no bridge unless it is an uplink. The pointer ends
+ * with the next link. */
+struct netlink *render_link(struct renderer *r, const struct object *o, const char *name,
+    enum linkkind kind, const char *role);
+/* Any link, with nothing said of it yet. */
+struct netlink *render_put(struct renderer *r, const char *name, enum linkkind kind);
+/* A foreign link of which the object sets attributes; the first object that names it owns it. */
+struct netlink *render_borrow(struct renderer *r, const struct object *o, const char *name);
+/* A link that is rendered already, NULL when there is none. */
+struct netlink *render_find(const struct renderer *r, const char *name);
+/* The interface as the host has it, NULL when it has none. Where only a foreign one matters,
+ * netstate_link does: those are among the inputs (render_inputs.c). */
+const struct netlink *render_live(const struct renderer *r, const char *name);
+/* Whether there is or will be such an interface. */
+bool render_exists(const struct renderer *r, const char *name);
+/* A bare interface of the host's, by a role, its name or an alternative one, as it is called. */
+const char *render_ifname(const struct renderer *r, const char *ref);
+/* The interface that a reference means here: an object's, a role's, or a bare one. */
+void render_ref(const struct renderer *r, const char *ref, char ret_name[IFNAME_BYTES]);
+/* The mtu that a link will have, or has; 0: unknown. */
+uint64_t render_mtu_of(const struct renderer *r, const char *name);
+void render_addresses(struct renderer *r, const struct object *o, const char *link);
+/* Says that a lease is waited for, if the object asks for one. `where` is asked, in words. */
+void render_lease_note(struct renderer *r, const struct object *o, const char *where);
+void render_gateway(struct renderer *r, const struct object *o, const char *link, uint32_t metric);
+/* render_cable.c: whether an interface of the host is up and has no link. */
+bool render_is_unplugged(const struct netlink *l);
+/* Notes that the object waits while the interface below `name` has no link. */
+void render_cable(struct renderer *r, const struct object *o, const char *name);
+/* What it reads of the host. */
+void render_cable_inputs(const struct netstate *s, struct buf *ret);
+/* render_gone.c: a note that the interface is not there which the object names as `ref`, and how to
+ * say that it has another name now. Returns false for the caller to return. */
+bool render_gone(struct renderer *r, const struct object *o, enum render_outcome outcome,
+    enum err_code code, const char *ref, const char *what_, const char *why_);
+/* render_carry.c: whether a port hangs on what the object has in the kernel. */
+bool render_carries_port(const struct renderer *r, const object_id *owner);
+/* render_hold.c: keeps what the object has in the kernel as it is. */
+void render_hold(struct renderer *r, const struct object *o);
+/* An attribute that is on loan keeps the value that it has. */
+void render_keep_loan(
+    struct renderer *r, const struct object *o, const char *link, enum netattr attr);
+/* A unicast, locally administered address that is the same on every start. */
+struct mac render_mac(const struct renderer *r, const object_id *object, const char *role);
+
+/* Reasons. Both return false for the caller to return. */
+bool render_note(struct renderer *r, const struct object *o, enum render_outcome outcome,
+    enum err_code code, const char *what_, const char *why_, const char *fix_);
+/* Why an object is left out that stands on `id`, which is not rendered: it comes with it when that
+ * only waits for the other end of its tunnel. */
+enum render_outcome render_outcome_above(const struct renderer *r, const object_id *id);
+/* What the live host said against it; NULL: nothing. */
+const struct err *render_refusal(const struct renderer *r, const struct object *o);
+/* Whether the kernel has it; a note otherwise. */
+bool render_needs(struct renderer *r, const struct object *o, enum kernel_feature f);
+/* Whether the object may have an interface of this name; a note otherwise. */
+bool render_name_is_free(struct renderer *r, const struct object *o, const char *name);
+
+#endif

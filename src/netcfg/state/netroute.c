@@ -1,0 +1,133 @@
+/* netroute.c: routes whose packets several routers share.
+ *
+ * The first hop stands in the row itself, like that of every other route; the others follow in an
+ * order of their own, so that the row of a route does not depend on how it was written. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "netcfg/state/netstate.h"
+
+static unsigned weight_of(const struct nethop *h)
+{
+    return h->weight ? h->weight : 1;
+}
+
+struct nethop netroute_hop(const struct netroute *r, size_t i)
+{
+    if (i > 0)
+        return r->more[i - 1];
+    struct nethop h = {.via = r->via, .weight = r->weight, .onlink = r->onlink};
+    memcpy(h.link, r->link, sizeof(h.link));
+    return h;
+}
+
+static void set_hop(struct netroute *r, size_t i, const struct nethop *h)
+{
+    if (i > 0) {
+        r->more[i - 1] = *h;
+        return;
+    }
+    r->via = h->via;
+    r->weight = h->weight;
+    r->onlink = h->onlink;
+    memcpy(r->link, h->link, sizeof(r->link));
+}
+
+bool netroute_add_hop(struct netroute *r, const struct nethop *h)
+{
+    if (r->more_n == MORE_HOPS_MAX)
+        return false;
+    r->more[r->more_n++] = *h;
+    return true;
+}
+
+static int hop_cmp(const void *x, const void *y)
+{
+    const struct nethop *a = x, *b = y;
+    int c = strcmp(a->link, b->link);
+    return c != 0 ? c : ip_cmp(&a->via, &b->via);
+}
+
+void netroute_sort_hops(struct netroute *r)
+{
+    struct nethop all[MORE_HOPS_MAX + 1];
+    size_t n = r->more_n + 1u;
+    for (size_t i = 0; i < n; i++)
+        all[i] = netroute_hop(r, i);
+    qsort(all, n, sizeof(*all), hop_cmp);
+    for (size_t i = 0; i < n; i++)
+        set_hop(r, i, &all[i]);
+}
+
+bool netroute_same_hops(const struct netroute *a, const struct netroute *b)
+{
+    bool same = a->more_n == b->more_n && ip_cmp(&a->via, &b->via) == 0;
+    for (size_t i = 0; same && a->more_n > 0 && i <= a->more_n; i++) {
+        struct nethop x = netroute_hop(a, i), y = netroute_hop(b, i);
+        same = hop_cmp(&x, &y) == 0 && weight_of(&x) == weight_of(&y);
+    }
+    return same;
+}
+
+bool netroute_uses(const struct netroute *r, const char *link)
+{
+    bool uses = strcmp(r->link, link) == 0;
+    for (size_t i = 0; !uses && i < r->more_n; i++)
+        uses = strcmp(r->more[i].link, link) == 0;
+    return uses;
+}
+
+bool netroute_leave(struct netroute *r, const char *link)
+{
+    struct netroute left = *r;
+    size_t n = 0;
+    left.more_n = 0;
+    memset(left.more, 0, sizeof(left.more));
+    for (size_t i = 0; i <= r->more_n; i++) {
+        struct nethop h = netroute_hop(r, i);
+        if (strcmp(h.link, link) != 0)
+            set_hop(&left, n++, &h);
+    }
+    if (n == 0)
+        return false;
+    left.more_n = (uint8_t)(n - 1);
+    *r = left;
+    return true;
+}
+
+void netstate_leave_routes(struct netstate *s, const char *link, unsigned family)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < s->routes.n; i++) {
+        struct netroute r = s->routes.v[i];
+        bool meant = family == 0 || r.dst.ip.family == family;
+        if (!meant || netroute_leave(&r, link))
+            s->routes.v[kept++] = r;
+    }
+    s->routes.n = kept;
+    netstate_sort(s);
+}
+
+bool netroute_same_place(const struct netroute *a, const struct netroute *b)
+{
+    return ip_cmp(&a->dst.ip, &b->dst.ip) == 0 && a->dst.len == b->dst.len &&
+           a->table == b->table && a->metric == b->metric;
+}
+
+const struct netroute *netstate_route_at(const struct netstate *s, const struct netroute *at)
+{
+    struct netroute first = *at; /* before every link of that place */
+    memset(first.link, 0, sizeof(first.link));
+    size_t low = 0, high = s->routes.n;
+    while (low < high) {
+        size_t mid = low + (high - low) / 2;
+        if (netroute_cmp(&s->routes.v[mid], &first) < 0)
+            low = mid + 1;
+        else
+            high = mid;
+    }
+    for (; low < s->routes.n && netroute_same_place(&s->routes.v[low], at); low++)
+        if (s->routes.v[low].proto == NET_PROTO)
+            return &s->routes.v[low];
+    return NULL;
+}

@@ -1,0 +1,45 @@
+/* part.h: the network around a few links, cut out of a whole state and put back into it. Pure.
+ *
+ * A small change is rendered, planned and carried out against such a part, so that it costs what is
+ * around it and not what there is. */
+#ifndef KAR_NETCFG_PART_H
+#define KAR_NETCFG_PART_H
+
+#include "intent/intent.h"
+#include "netcfg/state/netstate.h"
+
+struct link_names { /* sorted by part_close */
+    char (*v)[IFNAME_BYTES];
+    size_t n, cap;
+};
+void link_names_add(struct link_names *l, const char *name);
+void link_names_done(struct link_names *l);
+bool link_names_have(const struct link_names *l, const char *name); /* after part_close */
+
+/* Links that are not ours, and what they hang on: who looks for them need not go through all links.
+ */
+struct strangers {
+    struct stranger {
+        char name[IFNAME_BYTES], master[IFNAME_BYTES], parent[IFNAME_BYTES];
+        bool named;  /* it has other names, too */
+        bool taking; /* it has a VLAN tag, a VNI or addresses, which then none of ours may have */
+    } * v;
+    size_t n, cap;
+};
+void strangers_of(const struct netstate *actual, struct strangers *ret);
+/* The same where a part of the state was read anew. */
+void strangers_renew(
+    struct strangers *s, const struct link_names *names, const struct netstate *part);
+void strangers_done(struct strangers *s);
+
+/* Adds what the links hang on and, of others' links, what hangs on them; where `taking`, also those
+ * that have a VLAN tag, a VNI or an address. */
+void part_close(struct link_names *names, const struct netstate *actual,
+    const struct strangers *strangers, bool taking);
+/* The links of these names and all that is theirs. ret is the caller's. */
+void part_cut(const struct netstate *s, const struct link_names *names, struct netstate *ret);
+/* In a sorted state, puts `is` in the place of `was` where they differ. false: a row that is to be
+ * replaced is not there as `was` has it; then nothing is changed. */
+bool part_replace(struct netstate *s, const struct netstate *was, const struct netstate *is);
+
+#endif

@@ -1,0 +1,280 @@
+/* validate.c: a change against this node's live kernel.
+ *
+ * Owns the walk over the operations and what holds for every kind: kernel features, names and
+ * addresses of foreign interfaces, the management interface. Pure over the dump; what the intent
+ * alone decides was said by rules. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/yield.h"
+#include "intent/ifname.h"
+#include "netcfg/host/adopt.h"
+#include "netcfg/host/management.h"
+#include "netcfg/kinds/kind.h"
+#include "netcfg/state/altname.h"
+
+/* --- report --- */
+
+void here_refuse(struct here *h, const char *field, enum err_code code, const char *what_,
+    const char *why_, const char *fix_)
+{
+    struct err *e = errs_add(h->errs);
+    int r = err_set(e, code, what_, why_, fix_);
+    err_at(e, "/docs/%zu%s", h->index, field);
+    if (!h->first)
+        h->first = r;
+}
+
+void here_warn(struct here *h, const char *field, enum err_code code, const char *what_,
+    const char *why_, const char *fix_)
+{
+    struct err *e = errs_add(h->warnings);
+    err_set(e, code, what_, why_, fix_);
+    err_at(e, "/docs/%zu%s", h->index, field);
+}
+
+/* --- the live interfaces --- */
+
+static void here_index(struct here *h)
+{
+    char key[IFNAME_KEY], ip[IP_TEXT];
+    for (size_t i = 0; i < h->actual->links.n; i++) {
+        struct netlink *l = &h->actual->links.v[i];
+        map_set_str(&h->links, ifname_key(l->name, key), l);
+        for (size_t k = 0; k < ALTNAMES_KEPT && l->altnames[k][0]; k++)
+            if (!map_get_str(&h->links, ifname_key(l->altnames[k], key)))
+                map_set_str(&h->links, key, l);
+        if (l->kind == LINK_VLAN && !l->ours && netlink_has(l, NA_VLAN_ID))
+            VEC_PUSH(&h->foreign_vlans, l);
+    }
+    for (size_t i = 0; i < h->actual->addrs.n; i++) {
+        struct netaddr *a = &h->actual->addrs.v[i];
+        if (a->proto != NET_PROTO && !ip_is_link_local(&a->prefix.ip))
+            map_set_str(&h->addresses, ip_format(&a->prefix.ip, ip), a);
+    }
+    for (size_t i = 0; i < h->ops_n; i++) {
+        object_id id = h->ops[i].object->id;
+        if (ID_IS_ZERO(&id))
+            memcpy(id.b, h->ops[i].rev.b, sizeof(id.b));
+        map_set(&h->changed, id.b, sizeof(id.b), (void *)(uintptr_t)&h->ops[i]);
+    }
+}
+
+const struct netlink *here_link(const struct here *h, const char *name_or_role)
+{
+    char key[IFNAME_KEY];
+    return map_get_str(&h->links, ifname_key(intent_ifname(h->in, h->node, name_or_role), key));
+}
+
+bool netlink_is_up(const struct netlink *l)
+{
+    return netlink_has(l, NA_UP) && l->attr[NA_UP].u;
+}
+
+bool netlink_is_ethernet(const struct netlink *l)
+{
+    return !l->loopback && netlink_has(l, NA_MAC);
+}
+
+const struct netlink *here_master(const struct here *h, const struct netlink *l)
+{
+    return netlink_has(l, NA_MASTER) && l->attr[NA_MASTER].s[0] ? here_link(h, l->attr[NA_MASTER].s)
+                                                                : NULL;
+}
+
+const struct netlink *here_adopts(const struct here *h)
+{
+    const struct netlink *l = object_adopts(h->o) ? here_link(h, h->o->name) : NULL;
+    return l && !l->ours && l->kind == netcfg_of(h->o->kind)->adopts ? l : NULL;
+}
+
+static bool link_is_of(const struct netlink *l, const object_id *id)
+{
+    return l && l->ours && ID_EQ(&l->owner, id);
+}
+
+/* --- management --- */
+
+/* The node object names it: found by itself, or set by the operator. The address may stand on a
+ * switch above it, and what it stands on carries it. */
+void here_check_management(struct here *h, const char *field, const char *link, const char *how)
+{
+    const char *real = intent_ifname(h->in, h->node, link);
+    const struct object *self = intent_node(h->in, h->node);
+    const char *named = self ? object_text(self, "management", NULL) : NULL;
+    named = named ? intent_ifname(h->in, h->node, named) : NULL;
+    const struct netlink *is = named ? management_link(h->actual, named) : NULL;
+    bool is_it = named && ifname_same(is ? is->name : named, real);
+    if (!named || (!is_it && !management_uses(h->actual, named, real)))
+        return;
+    here_warn(h, field, ERR_MANAGEMENT,
+        is_it ? what("%s is the management interface of %s", real, h->node)
+              : what("%s carries %s, the management interface of %s", real, is->name, h->node),
+        why("%s, which may cut the node off", how),
+        fix("choose another interface (karctl nic list), or accept it with --yes"));
+}
+
+static bool names_management(const struct here *h, const char *link)
+{
+    const struct object *self = intent_node(h->in, h->node);
+    const char *named = self ? object_text(self, "management", NULL) : NULL;
+    return named && ifname_same(intent_ifname(h->in, h->node, named), link);
+}
+
+/* A change or deletion of an interface of ours that is the management interface. */
+static void check_own_management(struct here *h, const struct op *op, const object_id *id)
+{
+    const struct netlink *own = here_link(h, op->object->name);
+    bool settings = !h->o && op->object->kind == KIND_NIC;
+    /* What a switch has from its uplink returns there with it, what a bond has from a member, too.
+     */
+    bool carries = op->object->kind == KIND_SWITCH || op->object->kind == KIND_BOND;
+    if (carries && !names_management(h, op->object->name))
+        return;
+    if (own && !h->o && netlink_is_adopted(own))
+        return; /* it stays */
+    if (own && (settings || link_is_of(own, id)))
+        here_check_management(h, "", own->name,
+            h->o       ? "this changes it"
+            : settings ? "this gives its settings back"
+                       : "this removes it");
+}
+
+/* --- features --- */
+
+void here_need(struct here *h, enum kernel_feature f, const char *field)
+{
+    if (h->features->has[f])
+        return;
+    here_refuse(h, field, ERR_KERNEL_LACKS, what("this kernel lacks %s", kernel_feature_text(f)),
+        why("%s needs it on %s, whose kernel is %s", TITLE_OF(h->o), h->node,
+            h->features->release[0] ? h->features->release : "unknown"),
+        fix("load the module, or boot a kernel that has it; what there is: karctl doctor"));
+}
+
+static bool has_ipv6(const struct object *o, const char *node)
+{
+    if (!schema_field(schema_kinds[o->kind].fields, "address"))
+        return false;
+    const struct value *list = object_value(o, "address", node);
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        if (value_is(list->v[i], VALUE_TEXT) && strchr(list->v[i]->s, ':'))
+            return true;
+    }
+    return false;
+}
+
+static void check_features(struct here *h)
+{
+    if (netcfg_of(h->o->kind)->needs)
+        netcfg_of(h->o->kind)->needs(h);
+    if (has_ipv6(h->o, h->node))
+        here_need(h, KF_IPV6, "/spec/address");
+}
+
+/* --- names and addresses of others --- */
+
+/* Whether the object's interface is the host's own. */
+static bool borrows(const struct here *h)
+{
+    const struct kind_netcfg *kind = netcfg_of(h->o->kind);
+    return kind->borrows && kind->borrows(h->o, h->node);
+}
+
+static void check_name(struct here *h, const struct take *t)
+{
+    const struct netlink *l = map_get_str(&h->links, take_text(t));
+    bool its_name = l && ifname_same(l->name, take_text(t));
+    if (!l || (l->ours && its_name))
+        return; /* one of ours: rules said whether another object has it, or plan removes it */
+    if (its_name && h->own && netlink_has(h->own, NA_VETH_PEER) &&
+        ifname_same(h->own->attr[NA_VETH_PEER].s, l->name))
+        return; /* the far end of this port's own pair, which carries no mark */
+    if (its_name && here_adopts(h) == l)
+        return;
+    here_refuse(h, t->field, ERR_NAME_TAKEN,
+        what("the name %s is taken on %s", its_name ? l->name : take_text(t), h->node),
+        its_name ? why("an interface of that name is there, and it is not one of kar's")
+                 : why("it is another name of %s", l->name),
+        fix("choose another name; those of the host: karctl nic list --node %s", h->node));
+}
+
+static void check_address(struct here *h, const struct take *t)
+{
+    const struct netaddr *a = map_get_str(&h->addresses, take_text(t));
+    const struct netlink *l = a ? here_link(h, a->link) : NULL;
+    if (!a || (l && (l->ours || here_adopts(h) == l)))
+        return;
+    if (borrows(h) && here_link(h, h->o->name) == l)
+        return; /* it has it already, and keeps it */
+    here_refuse(h, t->field, ERR_ADDRESS_TAKEN,
+        what("address %s is taken on %s", take_text(t), h->node),
+        why("interface %s has it, and it is not one of kar's", a->link),
+        fix("choose another address; those of the host: karctl nic list --node %s", h->node));
+}
+
+static void check_takes(struct here *h)
+{
+    bool is_the_hosts = borrows(h);
+    const struct take *t;
+    for (size_t i = 0; (t = site_take(&h->site, h->o, &i));) {
+        if (t->type == TAKE_NAME && !is_the_hosts)
+            check_name(h, t);
+        if (t->type == TAKE_ADDRESS)
+            check_address(h, t);
+    }
+}
+
+/* --- operations --- */
+
+static void validate_op(struct here *h, size_t index)
+{
+    const struct op *op = &h->ops[index];
+    object_id id = op->object->id;
+    if (ID_IS_ZERO(&id))
+        memcpy(id.b, op->rev.b, sizeof(id.b));
+    const struct object *o = intent_get(h->in, &id);
+    const struct kind_netcfg *kind = o ? netcfg_of(o->kind) : NULL;
+    bool here = kind && intent_on_node(h->in, o, h->node);
+    h->index = index;
+    h->o = here ? o : NULL;
+    h->own = NULL;
+    if (!o || kind)
+        check_own_management(h, op, &id);
+    if (!here)
+        return;
+    if (!ID_IS_ZERO(&op->object->id))
+        h->own = netstate_link_of(h->actual, &id, o->name);
+    check_features(h);
+    check_takes(h);
+    if (kind->validate)
+        kind->validate(h);
+}
+
+int validate_change(const struct intent *after, const struct ledger *l, const char *node,
+    const struct op *ops, size_t ops_n, const struct netstate *actual,
+    const struct kernel_features *features, struct errs *errs, struct errs *warnings)
+{
+    struct here h = {.in = after,
+        .node = node,
+        .actual = actual,
+        .features = features,
+        .ops = ops,
+        .ops_n = ops_n,
+        .errs = errs,
+        .warnings = warnings};
+    site_open(after, l, node, &h.site);
+    here_index(&h);
+    for (size_t i = 0; i < ops_n; i++) {
+        yield();
+        validate_op(&h, i);
+    }
+    site_done(&h.site);
+    map_done(&h.links);
+    map_done(&h.addresses);
+    map_done(&h.changed);
+    free(h.foreign_vlans.v);
+    return h.first;
+}

@@ -1,0 +1,40 @@
+/* validate_texts.c: the messages of validate*.c and kind_*.c as operators look them up: here those
+ * about objects of several kinds, in the file of the kind those about one. validate_test holds them
+ * to what is said. */
+#include "netcfg/validate/validate_texts.h"
+
+#include "base/mem.h"
+#include "netcfg/kinds/kind.h"
+
+/* clang-format off */
+static const struct validate_text texts[] = {
+    {K_INTERFACE | K(NIC), .refuses = "this kernel lacks …",
+        .why = "the object needs a feature that the kernel of that node does not have"},
+    {K_PLACED, .warns = "… is the management interface of …\n… carries …, the management interface of …",
+        .why = "the node is administered through it, and may be cut off"},
+    {K_INTERFACE, .refuses = "the name … is taken on …",
+        .why = "an interface that kar did not make has that name, perhaps as its other name"},
+    {K_ADDRESSED, .refuses = "address … is taken on …",
+        .why = "an interface that kar did not make has that address"},
+    {K(NIC) | K(BOND) | K(VLAN) | K(OVERLAY) | K(SWITCH), .refuses = "there is no interface … on …",
+        .why = "the object stands on an interface that the host must have"},
+    {K(BOND) | K(VLAN) | K(SWITCH), .warns = "… is inactive on …",
+        .why = "it is down or has no link; the object works as soon as it has one"},
+    {K(NIC) | K(BOND) | K(PORT), .refuses = "MTU … does not fit …",
+        .why = "the driver of the interface does not take it"},
+};
+/* clang-format on */
+
+const struct validate_text *validate_text(size_t n)
+{
+    const struct kind_netcfg *kind;
+    if (n < ARRAY_LEN(texts))
+        return &texts[n];
+    n -= ARRAY_LEN(texts);
+    for (enum kind k = 0; k < KIND_COUNT; k++)
+        for (const struct validate_text *t = (kind = netcfg_of(k)) ? kind->texts : NULL;
+             t && t->why; t++)
+            if (n-- == 0)
+                return t;
+    return NULL;
+}
