@@ -13,6 +13,7 @@ struct agent;
 enum agent_event_type {
     AE_GOSSIP_BEGAN,   /* this node speaks to others from now on */
     AE_GOSSIP_ACTIONS, /* the protocol's step wants them carried out: the listener frees them */
+    AE_SLOT_APPLIED,   /* this node decided a slot alone, and its ledger has it */
     AE_NODES_CHANGED,  /* node objects, and with them the members, may be others */
     AE_INTENT_CHANGED, /* changes or slots are in force, and so is what follows from them */
     AE_KERNEL_SEEN,    /* a new look at the kernel: the host's addresses may be others */
@@ -23,6 +24,7 @@ enum agent_event_type {
 struct agent_event {
     enum agent_event_type type;
     struct gossip_actions *actions; /* GOSSIP_ACTIONS */
+    bool nodes_changed;             /* SLOT_APPLIED: as agent_ledger_slot returns it */
     const struct object *object;    /* OBJECT_STATE … */
     enum object_state state;
     const struct err *reason; /* NULL: there is none */

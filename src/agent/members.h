@@ -54,7 +54,7 @@ struct member {
     struct value *fact;            /* what it says about itself; NULL: nothing */
     struct heard_objects *objects; /* and of its objects */
 
-    /* What the ledger needs to know of it (quorum.h, seat.h). */
+    /* What the ledger needs to know of it (ledger/quorum.h, ledger/seat.h). */
     time_ms moved_at;              /* since when it is reached, or away; 0: since our start */
     int64_t format;                /* of slots, by its last fact; 0: none came since our start */
     uint64_t seat, line;           /* by the same */

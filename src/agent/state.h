@@ -94,9 +94,9 @@ struct agent {
     struct intent *intent;
     struct ledger *ledger;
     struct confirmations *confirmations; /* confirmation.h */
-    struct ledger_queue *queue;          /* changes/ledger_queue.c */
-    struct voting *voting;               /* changes/ledger_vote.c */
-    struct seat *seat;                   /* seat.h */
+    struct ledger_queue *queue;          /* ledger/queue.c */
+    struct voting *voting;               /* ledger/vote.c */
+    struct seat *seat;                   /* ledger/seat.h */
     struct verdicts *verdicts;           /* of this node, for the intent as it is */
     struct history *history;             /* change_log.h */
     struct checkpoint *checkpoint;       /* what is collected: intent/checkpoint.h */

@@ -4,9 +4,9 @@
 
 #include <string.h>
 
+#include "agent/ledger/quorum.h"
+#include "agent/ledger/seat.h"
 #include "agent/members.h"
-#include "agent/quorum.h"
-#include "agent/seat.h"
 
 /* Streams are limited (STREAMS_ORIGIN_MAX), and a member may be away for good. A node that has this
  * many takes the word of a majority. */

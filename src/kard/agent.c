@@ -12,8 +12,6 @@
 #include "agent/changes/commit.h"
 #include "agent/changes/confirm.h"
 #include "agent/changes/job.h"
-#include "agent/changes/ledger_queue.h"
-#include "agent/changes/ledger_vote.h"
 #include "agent/changes/preflight.h"
 #include "agent/compaction/round.h"
 #include "agent/confirmation.h"
@@ -28,6 +26,9 @@
 #include "agent/converge/reachability.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
+#include "agent/ledger/queue.h"
+#include "agent/ledger/seat.h"
+#include "agent/ledger/vote.h"
 #include "agent/members.h"
 #include "agent/membership/init.h"
 #include "agent/membership/join.h"
@@ -48,7 +49,6 @@
 #include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
-#include "agent/seat.h"
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "kard/agent_actions.h"
@@ -192,10 +192,16 @@ static void jobs_hear(struct agent *a, const struct agent_event *ev)
         jobs_progress(a, ev->object, ev->state, ev->reason);
 }
 
+static void slot_hears(struct agent *a, const struct agent_event *ev)
+{
+    agent_moved(a, ev->nodes_changed);
+}
+
 static const struct agent_listener listeners[] = {
     {AE_GOSSIP_BEGAN, fact_hears},
     {AE_GOSSIP_BEGAN, self_hears},
     {AE_GOSSIP_ACTIONS, agent_actions_hear},
+    {AE_SLOT_APPLIED, slot_hears},
     {AE_NODES_CHANGED, self_hears}, /* somebody may have spoilt our own */
     {AE_INTENT_CHANGED, join_hears},
     {AE_INTENT_CHANGED, confirm_hears},
@@ -217,6 +223,11 @@ struct part {                      /* any of these may be NULL */
     void (*stop)(struct agent *a); /* who waits is told that the agent stops */
     void (*done)(struct agent *a); /* frees it, with store and kernel closed */
 };
+
+static bool vote_work(struct agent *a)
+{
+    return ledger_vote_work(a, jobs_committing(a));
+}
 
 /* In the order in which they work; stopped and freed in the opposite one. */
 static const struct part parts[] = {
@@ -247,7 +258,7 @@ static const struct part parts[] = {
     {.make = seat_make, .load = seat_load},
     {.make = ledger_queue_make, .done = ledger_queue_done},
     {.make = ledger_vote_make,
-        .work = ledger_vote_work,
+        .work = vote_work,
         .deadline = ledger_vote_deadline,
         .done = ledger_vote_done},
     {.work = agent_gossip_look},

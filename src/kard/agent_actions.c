@@ -8,9 +8,9 @@
 #include <stdlib.h>
 
 #include "agent/changes/commit.h"
-#include "agent/changes/ledger_vote.h"
 #include "agent/compaction/round.h"
 #include "agent/converge/published_state.h"
+#include "agent/ledger/vote.h"
 #include "agent/members.h"
 #include "agent/membership/join.h"
 #include "agent/membership/removal.h"

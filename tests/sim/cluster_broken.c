@@ -2,7 +2,7 @@
  * wrapped by the linker (CMakeLists.txt), the disk is by cluster_node.c. The checks must notice
  * each. Without one of them the wrappers do what they wrap. */
 #include "agent/converge/published_objects.h"
-#include "agent/quorum.h"
+#include "agent/ledger/quorum.h"
 #include "cluster.h"
 #include "gossip/replay.h"
 #include "gossip/session.h"

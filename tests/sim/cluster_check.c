@@ -5,7 +5,7 @@
 #include "agent/change_log.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/tunnel_pair.h"
-#include "agent/quorum.h"
+#include "agent/ledger/quorum.h"
 #include "base/id.h"
 #include "cluster.h"
 #include "export_check.h"

@@ -2,7 +2,7 @@
  */
 #include "agent/change_log.h"
 #include "agent/converge/published_state.h"
-#include "agent/seat.h"
+#include "agent/ledger/seat.h"
 #include "compaction.h"
 
 #define LAN(name, ageing) \

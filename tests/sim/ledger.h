@@ -6,7 +6,7 @@
 #ifndef KAR_SIM_LEDGER_H
 #define KAR_SIM_LEDGER_H
 
-#include "agent/quorum.h"
+#include "agent/ledger/quorum.h"
 #include "cluster.h"
 
 enum { GRANT_MS = 5000 }; /* claims are granted again within this, in virtual time */

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agent/seat.h"
+#include "agent/ledger/seat.h"
 #include "ledger.h"
 
 /* --- wrapped by the linker --- */

@@ -1,6 +1,6 @@
 /* ledger_scenarios.c: each begins with a cluster at rest, and is followed by a healed network and
  * world_rest. */
-#include "agent/seat.h"
+#include "agent/ledger/seat.h"
 #include "ledger.h"
 
 static void leave(struct cnode *n)

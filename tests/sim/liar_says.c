@@ -1,8 +1,8 @@
 /* liar_says.c: messages in their right form, with ids, numbers and bytes that may be anybody's. */
 #include "agent/change_log.h"
+#include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
-#include "agent/quorum.h"
 #include "gossip/exchange.h"
 #include "gossip/packet.h"
 #include "gossip/rumor.h"

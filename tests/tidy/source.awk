@@ -72,7 +72,7 @@ function check_include(line,   header, quoted, room, i) {
     if (!quoted || sub(/\/[^\/]*$/, "", room) == 0) # "agent/peers" is one, too
         return
     for (i = 1; i <= rooms; i++)
-        if (name ~ regex(room_files[i]) && !within(room, room_names[i]))
+        if (name ~ regex(room_files[i]) && !within(room, room_names[i]) && !within(header, room_names[i]))
             tell("includes", FNR, "\"" header "\": this room includes only " room_names[i])
 }
 

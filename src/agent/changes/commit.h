@@ -2,18 +2,8 @@
 #ifndef KAR_AGENT_CHANGES_COMMIT_H
 #define KAR_AGENT_CHANGES_COMMIT_H
 
+#include "agent/intake.h"
 #include "agent/state.h"
-
-/* Changes and slots that came together, in their order: one batch, one commit. */
-struct intake {
-    struct agent *agent;
-    struct intake *next; /* of those under way */
-    struct intake_item {
-        struct change *change; /* one of the two */
-        struct slot *slot;
-    } * v;
-    size_t n, cap;
-};
 
 /* Takes change or slot over. */
 void intake_add(struct intake **t, struct agent *a, struct change *c, struct slot *s);

@@ -2,8 +2,8 @@
 #include "agent/changes/draft_commit.h"
 
 #include "agent/changes/commit.h"
-#include "agent/changes/ledger_commit.h"
 #include "agent/converge/near.h"
+#include "agent/ledger/commit.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
 #include "agent/stream.h"

@@ -9,7 +9,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
-#include "agent/quorum.h"
+#include "agent/ledger/quorum.h"
 #include "api/method.h"
 #include "base/yield.h"
 

@@ -1,7 +1,7 @@
 /* cut.c: where history may be cut, by the index of changes alone. */
 #include "agent/change_log.h"
 #include "agent/compaction/inner.h"
-#include "agent/quorum.h"
+#include "agent/ledger/quorum.h"
 #include "agent/stream.h"
 #include "base/yield.h"
 

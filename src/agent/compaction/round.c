@@ -3,9 +3,9 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/job.h"
-#include "agent/changes/ledger_vote.h"
 #include "agent/compaction/inner.h"
 #include "agent/converge/published_state.h"
+#include "agent/ledger/vote.h"
 #include "base/mem.h"
 #include "base/point.h"
 

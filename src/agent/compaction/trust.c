@@ -1,6 +1,6 @@
 /* trust.c: whom a newcomer believes, and until when (docs/security.md, "Snapshots"). */
 #include "agent/compaction/inner.h"
-#include "agent/seat.h"
+#include "agent/ledger/seat.h"
 
 enum { MEET_MS = 10000 }; /* after a start, until the living members have been heard */
 

@@ -4,8 +4,8 @@
  * reason?]…], more, vnis: [4096…], lacp}: classes only, no counters and no rates, so that it
  * changes when something happened. Objects in trouble come first; what does not fit is counted in
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
- * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: quorum.h; `store`: compaction.h;
- * `keeps_up`: catch_up.h. */
+ * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: ledger/quorum.h; `store`:
+ * compaction.h; `keeps_up`: catch_up.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -18,9 +18,9 @@
 #include "agent/converge/published_objects.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vnis.h"
+#include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
-#include "agent/quorum.h"
 #include "agent/state.h"
 #include "api/method.h"
 #include "base/mem.h"

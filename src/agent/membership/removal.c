@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "agent/changes/commit.h"
+#include "agent/ledger/quorum.h"
 #include "agent/members.h"
-#include "agent/quorum.h"
 #include "agent/snapshot.h"
 #include "agent/state.h"
 

@@ -8,13 +8,13 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel_end.h"
+#include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/monitor/exposition.h"
 #include "agent/monitor/interfaces.h"
 #include "agent/monitor/monitor.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
-#include "agent/quorum.h"
 #include "base/mem.h"
 
 static void read_agent(struct agent *a, struct exposition *x)

@@ -7,9 +7,9 @@
 
 #include "agent/change_log.h"
 #include "agent/compaction.h"
+#include "agent/ledger/quorum.h"
+#include "agent/ledger/seat.h"
 #include "agent/members.h"
-#include "agent/quorum.h"
-#include "agent/seat.h"
 #include "agent/share.h"
 #include "agent/snapshot.h"
 #include "agent/state.h"

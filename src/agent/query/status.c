@@ -11,9 +11,9 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/vale.h"
+#include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/query/objects.h"
-#include "agent/quorum.h"
 #include "agent/share.h"
 #include "api/method.h"
 

@@ -1,5 +1,5 @@
 /* Three nodes that all decide. Faults are in tests/sim/ledger_scenarios.c. */
-#include "agent/quorum.h"
+#include "agent/ledger/quorum.h"
 #include "agent_cluster.h"
 
 static void await_acceptors(void)

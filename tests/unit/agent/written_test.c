@@ -2,7 +2,7 @@
  * again to the same byte: signatures and hashes are over these bytes, and nodes of both versions
  * run side by side. */
 #include "agent/change_log.h"
-#include "agent/quorum.h"
+#include "agent/ledger/quorum.h"
 #include "base/crypto.h"
 #include "gossip/outbox.h"
 #include "gossip/rumor.h"

@@ -1,12 +1,12 @@
-/* ledger_commit.h: what the ledger decides, and what becomes of changes by it.
+/* commit.h: what the ledger decides, and what becomes of changes by it.
  *
  *   change durable ──► counts │ waits │ refused │ out      (ledger_standing)
- *                        └─► ledger_queue.h ──► ledger_vote.h ──► slot
+ *                        └─► queue.h ──► vote.h ──► slot
  *   slot durable   ──► ledger ──► its change counts or is refused; what counted and must not any
  *                                 more: the intent is made anew from the store
  */
-#ifndef KAR_AGENT_CHANGES_LEDGER_COMMIT_H
-#define KAR_AGENT_CHANGES_LEDGER_COMMIT_H
+#ifndef KAR_AGENT_LEDGER_COMMIT_H
+#define KAR_AGENT_LEDGER_COMMIT_H
 
 #include "intent/ledger.h"
 #include "store/store.h"

@@ -4,8 +4,8 @@
  * show it the greatest mark of its other starts. One beyond where this start began proves a backup,
  * or a copy on another host. The node then draws a new seat, and is not seated until a slot names
  * it with that seat (intent/ballot.h). */
-#ifndef KAR_AGENT_SEAT_H
-#define KAR_AGENT_SEAT_H
+#ifndef KAR_AGENT_LEDGER_SEAT_H
+#define KAR_AGENT_LEDGER_SEAT_H
 
 #include "agent/members.h"
 #include "agent/state.h"

@@ -1,10 +1,8 @@
-/* ledger_vote.c: when this node proposes, and its pledge in the store. */
-#include "agent/changes/commit.h"
-#include "agent/changes/job.h"
-#include "agent/changes/ledger_commit.h"
-#include "agent/changes/ledger_queue.h"
-#include "agent/changes/ledger_vote_inner.h"
+/* vote.c: when this node proposes, and its pledge in the store. */
 #include "agent/converge/published_state.h"
+#include "agent/ledger/commit.h"
+#include "agent/ledger/queue.h"
+#include "agent/ledger/vote_inner.h"
 #include "agent/peers/protocol.h"
 #include "base/mem.h"
 #include "base/point.h"
@@ -265,18 +263,18 @@ static void on_decided(void *ctx, int result, const struct err *e)
         slot_hash(&v->slot, v->drawn);
         if (agent_ledger_slot(a, &v->slot, &nodes, &said) < 0)
             agent_log(a, LOG_ERROR, "the ledger does not take its own slot: %s", said.what);
-        agent_moved(a, nodes);
+        agent_announce(a, &(struct agent_event){.type = AE_SLOT_APPLIED, .nodes_changed = nodes});
         agent_gossip_stored(a, NULL, &v->slot);
         POINT("slot-told");
     }
     slot_done(&v->slot);
 }
 
-static bool decide_alone(struct agent *a)
+static bool decide_alone(struct agent *a, bool change_committing)
 {
     struct voting *v = a->voting;
     struct store_batch b = {0};
-    if (!ledger_queue_is_due(a) || v->committing || jobs_committing(a) || !agent_decides(a) ||
+    if (!ledger_queue_is_due(a) || v->committing || change_committing || !agent_decides(a) ||
         ledger_queue_lags(a))
         return false;
     if (ledger_queue_draw(a, &v->slot)) {
@@ -296,7 +294,7 @@ static bool is_active(const struct agent *a)
     return a->founded && !a->stopping && !a->join.wiping;
 }
 
-bool ledger_vote_work(struct agent *a)
+bool ledger_vote_work(struct agent *a, bool change_committing)
 {
     struct voting *v = a->voting;
     bool worked;
@@ -317,7 +315,7 @@ bool ledger_vote_work(struct agent *a)
             deliver(a);
         }
     } else {
-        worked = decide_alone(a);
+        worked = decide_alone(a, change_committing);
     }
     save(a);
     return worked;

@@ -1,6 +1,6 @@
 /* quorum_report.c: what status, doctor and waiting changes say about the nodes that decide. */
-#include "agent/quorum.h"
-#include "agent/seat.h"
+#include "agent/ledger/quorum.h"
+#include "agent/ledger/seat.h"
 #include "api/method.h"
 #include "intent/words.h"
 

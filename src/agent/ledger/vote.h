@@ -1,9 +1,9 @@
-/* ledger_vote.h: this node as an acceptor.
+/* vote.h: this node as an acceptor.
  *
  *   the only one:    queue -> slot, signed -> durable -> applied -> pushed
  *   one of several:  queue -> our turn -> intent/ballot.h -> pushed, and stored like any slot */
-#ifndef KAR_AGENT_CHANGES_LEDGER_VOTE_H
-#define KAR_AGENT_CHANGES_LEDGER_VOTE_H
+#ifndef KAR_AGENT_LEDGER_VOTE_H
+#define KAR_AGENT_LEDGER_VOTE_H
 
 #include "base/buf.h"
 #include "base/id.h"
@@ -13,8 +13,9 @@ struct agent;
 
 void ledger_vote_make(struct agent *a);
 void ledger_vote_done(struct agent *a);
-/* false: nothing was due. */
-bool ledger_vote_work(struct agent *a);
+/* change_committing: a change of this node is being stored, perhaps with the next slot.
+ * false: nothing was due. */
+bool ledger_vote_work(struct agent *a, bool change_committing);
 time_ms ledger_vote_deadline(const struct agent *a);
 /* GA_BALLOT and GA_MARK. Hostile input. */
 void ledger_vote_heard(struct agent *a, const node_id *from, const struct buf *part);

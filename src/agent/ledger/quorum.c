@@ -1,7 +1,7 @@
 /* quorum.c: the acceptors that the ledger names, joined with what gossip knows of them. */
-#include "agent/quorum.h"
+#include "agent/ledger/quorum.h"
 
-#include "agent/seat.h"
+#include "agent/ledger/seat.h"
 #include "base/be64.h"
 #include "base/mem.h"
 

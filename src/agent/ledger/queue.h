@@ -1,9 +1,9 @@
-/* ledger_queue.h: what waits for a slot, and the next slot that this node would propose.
+/* queue.h: what waits for a slot, and the next slot that this node would propose.
  *
  * Every node keeps the queue, since any may become an acceptor. It is rebuilt from the store at the
  * start, so a crash leaves a change either decided or queued again. */
-#ifndef KAR_AGENT_CHANGES_LEDGER_QUEUE_H
-#define KAR_AGENT_CHANGES_LEDGER_QUEUE_H
+#ifndef KAR_AGENT_LEDGER_QUEUE_H
+#define KAR_AGENT_LEDGER_QUEUE_H
 
 #include "intent/ledger.h"
 

@@ -1,6 +1,6 @@
 /* quorum.h: who decides claims and removals, and whether they can, as this node sees it. */
-#ifndef KAR_AGENT_QUORUM_H
-#define KAR_AGENT_QUORUM_H
+#ifndef KAR_AGENT_LEDGER_QUORUM_H
+#define KAR_AGENT_LEDGER_QUORUM_H
 
 #include "agent/members.h"
 #include "agent/state.h"

@@ -1,11 +1,11 @@
-/* ledger_commit.c: durable changes meet the ledger.
+/* commit.c: durable changes meet the ledger.
  *
  * A slot is in the store before it is applied. Knows nothing of how changes and slots came here. */
-#include "agent/changes/ledger_commit.h"
+#include "agent/ledger/commit.h"
 
 #include "agent/change_log.h"
-#include "agent/changes/ledger_queue.h"
 #include "agent/converge/near.h"
+#include "agent/ledger/queue.h"
 #include "agent/members.h"
 #include "agent/state.h"
 #include "intent/checkpoint.h"

@@ -1,6 +1,6 @@
-/* ledger_removal.h: what a slot says when its change removes nodes. */
-#ifndef KAR_AGENT_CHANGES_LEDGER_REMOVAL_H
-#define KAR_AGENT_CHANGES_LEDGER_REMOVAL_H
+/* removal.h: what a slot says when its change removes nodes. */
+#ifndef KAR_AGENT_LEDGER_REMOVAL_H
+#define KAR_AGENT_LEDGER_REMOVAL_H
 
 #include "intent/ledger.h"
 

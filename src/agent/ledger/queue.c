@@ -1,13 +1,13 @@
-/* ledger_queue.c: owns the changes that are durable and undecided, in the order in which they came.
+/* queue.c: owns the changes that are durable and undecided, in the order in which they came.
  * Knows nothing of votes. */
-#include "agent/changes/ledger_queue.h"
+#include "agent/ledger/queue.h"
 
 #include <stdlib.h>
 
 #include "agent/change_log.h"
-#include "agent/changes/commit.h"
-#include "agent/changes/ledger_removal.h"
-#include "agent/quorum.h"
+#include "agent/intake.h"
+#include "agent/ledger/quorum.h"
+#include "agent/ledger/removal.h"
 #include "base/mem.h"
 
 enum {

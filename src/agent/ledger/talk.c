@@ -1,11 +1,11 @@
-/* ledger_talk.c: ballot messages between gossip and the ballot.
+/* talk.c: ballot messages between gossip and the ballot.
  *
  * Only a message of an acceptor, about our next slot, with a valid slot whose change is here
  * reaches the ballot. To drop any other is safe: the network may lose it too. */
 #include "agent/change_log.h"
-#include "agent/changes/commit.h"
-#include "agent/changes/ledger_queue.h"
-#include "agent/changes/ledger_vote_inner.h"
+#include "agent/intake.h"
+#include "agent/ledger/queue.h"
+#include "agent/ledger/vote_inner.h"
 #include "agent/peers/protocol.h"
 #include "intent/checkpoint.h"
 

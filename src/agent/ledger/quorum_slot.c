@@ -1,6 +1,6 @@
 /* quorum_slot.c: whether a slot that a member sends was decided by those who had to. */
-#include "agent/quorum.h"
-#include "agent/seat.h"
+#include "agent/ledger/quorum.h"
+#include "agent/ledger/seat.h"
 #include "agent/snapshot.h"
 #include "gossip/bytes.h"
 

@@ -2,7 +2,7 @@
  *
  * The MAC is keyed with this node's secret key, so no member can unseat it with an invented mark.
  */
-#include "agent/seat.h"
+#include "agent/ledger/seat.h"
 
 #include "agent/change_log.h"
 #include "base/be64.h"

@@ -1,11 +1,11 @@
-/* ledger_removal.c: limits of removed nodes' streams, hand-over, and new lines. */
-#include "agent/changes/ledger_removal.h"
+/* removal.c: limits of removed nodes' streams, hand-over, and new lines. */
+#include "agent/ledger/removal.h"
 
 #include <stdlib.h>
 
 #include "agent/change_log.h"
-#include "agent/quorum.h"
-#include "agent/seat.h"
+#include "agent/ledger/quorum.h"
+#include "agent/ledger/seat.h"
 #include "base/mem.h"
 #include "intent/checkpoint.h"
 

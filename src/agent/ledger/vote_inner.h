@@ -1,10 +1,10 @@
-/* ledger_vote_inner.h: what ledger_vote.c and ledger_talk.c share. */
-#ifndef KAR_AGENT_CHANGES_LEDGER_VOTE_INNER_H
-#define KAR_AGENT_CHANGES_LEDGER_VOTE_INNER_H
+/* vote_inner.h: what vote.c and talk.c share. */
+#ifndef KAR_AGENT_LEDGER_VOTE_INNER_H
+#define KAR_AGENT_LEDGER_VOTE_INNER_H
 
-#include "agent/changes/ledger_vote.h"
-#include "agent/quorum.h"
-#include "agent/seat.h"
+#include "agent/ledger/quorum.h"
+#include "agent/ledger/seat.h"
+#include "agent/ledger/vote.h"
 #include "intent/ballot.h"
 
 struct voting {
