@@ -32,7 +32,6 @@ foreach(heard agent_call_answered agent_call_serve agent_fact_heard) # spoiled o
     target_link_options(agent_faulty_test PRIVATE "-Wl,--wrap=${heard}")
 endforeach()
 target_link_options(agent_published_test PRIVATE "-Wl,--wrap=object_status") # states as it likes
-target_link_options(agent_health_test PRIVATE "-Wl,--wrap=tunnels_refresh") # counted
 target_sources(agent_liar_test PRIVATE unit/gossip/mouth.c)
 target_include_directories(agent_liar_test PRIVATE unit/gossip)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/cli cli cli)

@@ -12,7 +12,7 @@
 
 void confirmations_make(struct agent *a)
 {
-    a->confirmations = MEM_NEW(struct confirmations);
+    a->confirmations = PART_NEW(a, struct confirmations);
     a->confirmations->look_at = TIME_NEVER;
 }
 
@@ -29,12 +29,6 @@ void confirmations_clear(struct agent *a)
     map_done(&l->by_change);
     map_done(&l->by_step);
     *l = (struct confirmations){.look_at = TIME_NEVER};
-}
-
-void confirmations_free(struct agent *a)
-{
-    confirmations_clear(a);
-    free(a->confirmations);
 }
 
 /* --- reading changes -------------------------------------------------------------------------- */

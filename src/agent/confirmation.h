@@ -51,7 +51,6 @@ struct confirmations {
 
 void confirmations_make(struct agent *a);
 void confirmations_clear(struct agent *a);
-void confirmations_free(struct agent *a);
 /* For every change that enters the history. Its member `confirm` is untrusted. */
 void confirmations_note(struct agent *a, const struct change *c, bool stored);
 

@@ -26,7 +26,7 @@ struct neighbors {
 
 void neighbors_make(struct agent *a)
 {
-    a->neighbors = MEM_NEW(struct neighbors);
+    a->neighbors = PART_NEW(a, struct neighbors);
 }
 
 static void ports_done(struct neighbors *l)
@@ -39,7 +39,6 @@ static void ports_done(struct neighbors *l)
 void neighbors_free(struct agent *a)
 {
     ports_done(a->neighbors);
-    free(a->neighbors);
 }
 
 static struct port *port_find(const struct neighbors *l, uint32_t link)

@@ -26,7 +26,7 @@ struct errands {
 
 void errands_make(struct agent *a)
 {
-    a->errands = MEM_NEW(struct errands);
+    a->errands = PART_NEW(a, struct errands);
 }
 
 struct agent_task *sink_fail(const struct agent_sink *sink, const struct err *e)
@@ -68,11 +68,6 @@ struct agent_task *errand_task(struct errand *e)
 struct agent *errand_agent(const struct errand *e)
 {
     return e->agent;
-}
-
-bool errand_is_heard(const struct errand *e)
-{
-    return e->task.heard;
 }
 
 void errand_named(struct errand *e, const char *name)

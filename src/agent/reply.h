@@ -10,8 +10,6 @@ void errands_make(struct agent *a);
 struct errand *errand_new(struct agent *a, const struct agent_sink *sink);
 struct agent_task *errand_task(struct errand *e);
 struct agent *errand_agent(const struct errand *e);
-/* Whether somebody still listens. */
-bool errand_is_heard(const struct errand *e);
 /* Takes the event over. */
 void errand_event(struct errand *e, struct value *event);
 /* Whom it is about, for messages. */

@@ -6,8 +6,16 @@
 
 #include "agent/members.h"
 #include "agent/stream.h"
+#include "base/mem.h"
 
 enum { LOG_TEXT = 1024 };
+
+void *agent_part_new(struct agent *a, size_t bytes)
+{
+    void *state = mem_alloc(bytes);
+    VEC_PUSH(&a->part_states, state);
+    return state;
+}
 
 time_ms agent_now(const struct agent *a)
 {

@@ -91,6 +91,10 @@ struct agent {
     bool store_is_old; /* others gave back changes of ours */
     hlc hlc;
 
+    struct {
+        void **v;
+        size_t n, cap;
+    } part_states; /* of PART_NEW */
     struct intent *intent;
     struct ledger *ledger;
     struct confirmations *confirmations; /* confirmation.h */
@@ -148,6 +152,11 @@ struct agent {
 };
 
 /* --- self.c ----------------------------------------------------------------------------- */
+
+/* A part's state, zeroed. The agent frees it after the `done` of every part, so a `done` may still
+ * read the others. */
+void *agent_part_new(struct agent *a, size_t bytes);
+#define PART_NEW(a, type) ((type *)agent_part_new(a, sizeof(type)))
 
 time_ms agent_now(const struct agent *a);
 time_ms agent_wall(const struct agent *a);

@@ -24,7 +24,7 @@ struct watches {
 
 void watches_make(struct agent *a)
 {
-    a->watches = MEM_NEW(struct watches);
+    a->watches = PART_NEW(a, struct watches);
 }
 
 static void sweep(struct agent *a)

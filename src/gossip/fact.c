@@ -614,11 +614,3 @@ time_ms facts_deadline(const struct facts *f)
     time_ms forget_at = f->gone.n > 0 ? f->forget_at : TIME_NEVER;
     return f->relay.n > 0 && f->relay.due < forget_at ? f->relay.due : forget_at;
 }
-
-const uint8_t *facts_get(const struct facts *f, const node_id *id, size_t *ret_n)
-{
-    const struct fact *x = facts_find(f, id);
-    if (x)
-        *ret_n = x->n;
-    return x ? x->p : NULL;
-}

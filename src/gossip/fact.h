@@ -74,7 +74,4 @@ void facts_members(struct facts *f, time_ms now, struct fact_news *news);
 void facts_tick(struct facts *f, time_ms now, struct outbox *out, struct fact_news *news);
 time_ms facts_deadline(const struct facts *f);
 
-/* What `id` said last; NULL: nothing. Holds until the next call. */
-const uint8_t *facts_get(const struct facts *f, const node_id *id, size_t *ret_n);
-
 #endif

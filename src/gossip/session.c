@@ -30,7 +30,7 @@ struct sessions *sessions_new(const struct session_options *opt)
     return s;
 }
 
-static void peer_wipe(struct sessions *s, struct session_peer *p)
+void sessions_peer_wipe(struct sessions *s, struct session_peer *p)
 {
     initiation_free(s, p);
     for (size_t i = 0; i < SESSION_KEYS_MAX; i++)
@@ -43,7 +43,7 @@ static void peer_wipe(struct sessions *s, struct session_peer *p)
 static void peer_free(struct sessions *s, struct session_peer *p)
 {
     map_remove(&s->peers, p->id.b, ID_BYTES);
-    peer_wipe(s, p);
+    sessions_peer_wipe(s, p);
     crypto_wipe(p, sizeof(*p));
     free(p);
 }
@@ -82,7 +82,7 @@ static bool member_get(const struct sessions *s, const node_id *id, struct membe
 
 static void peer_reset(struct sessions *s, struct session_peer *p, const struct member_record *m)
 {
-    peer_wipe(s, p);
+    sessions_peer_wipe(s, p);
     p->called = false;
     p->removed = m->removed;
     p->key = m->session;
@@ -148,13 +148,6 @@ void session_hurry(struct sessions *s, const node_id *peer, time_ms now)
         return;
     p->hurries++;
     initiation_send(s, p, now);
-}
-
-void session_drop(struct sessions *s, const node_id *peer)
-{
-    struct session_peer *p = peer_find(s, peer);
-    if (p)
-        peer_wipe(s, p);
 }
 
 /* --- what the parts share --------------------------------------------------------------------- */

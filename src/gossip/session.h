@@ -140,7 +140,5 @@ time_ms sessions_deadline(const struct sessions *s);
 bool session_up(const struct sessions *s, const node_id *peer, time_ms now);
 /* Sends an unanswered initiation again now, up to SESSION_HURRIES_MAX times between two retries. */
 void session_hurry(struct sessions *s, const node_id *peer, time_ms now);
-/* Wipes all that there is with a peer. */
-void session_drop(struct sessions *s, const node_id *peer);
 
 #endif

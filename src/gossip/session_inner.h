@@ -100,6 +100,8 @@ struct sessions {
 
 /* Made when it is first needed. NULL: no member. */
 struct session_peer *sessions_peer(struct sessions *s, const node_id *id);
+/* Wipes its keys and its handshake. */
+void sessions_peer_wipe(struct sessions *s, struct session_peer *p);
 void sessions_random(struct sessions *s, void *p, size_t n);
 /* A free index, from now on that peer's. */
 uint32_t sessions_index(struct sessions *s, struct session_peer *p);

@@ -49,7 +49,6 @@
 #include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
-#include "agent/token_table.h"
 #include "base/mem.h"
 #include "kard/agent_actions.h"
 #include "kard/agent_boot.h"
@@ -215,14 +214,33 @@ static const struct agent_listener listeners[] = {
 
 /* --- parts ------------------------------------------------------------------------------------ */
 
-struct part {                      /* any of these may be NULL */
-    void (*make)(struct agent *a); /* what it keeps in memory; agent_free frees that last */
+struct part {                                    /* any of these may be NULL */
+    void (*make)(struct agent *a);               /* allocates its state with PART_NEW */
     int (*load)(struct agent *a, struct err *e); /* what it keeps in the store */
     bool (*work)(struct agent *a);               /* one bounded piece; false: nothing was due */
     time_ms (*deadline)(const struct agent *a);
     void (*stop)(struct agent *a); /* who waits is told that the agent stops */
-    void (*done)(struct agent *a); /* frees it, with store and kernel closed */
+    void (*done)(struct agent *a); /* frees what its state owns, with store and kernel closed */
 };
+
+/* The state that all parts read. */
+static void shared_make(struct agent *a)
+{
+    a->members = PART_NEW(a, struct members);
+    a->history = PART_NEW(a, struct history);
+    a->verdicts = PART_NEW(a, struct verdicts);
+    a->intent = intent_new();
+    a->ledger = ledger_new();
+}
+
+static void shared_done(struct agent *a)
+{
+    members_done(a->members);
+    admission_done(a->verdicts);
+    intent_free(a->intent);
+    ledger_free(a->ledger);
+    history_done(a->history);
+}
 
 static bool vote_work(struct agent *a)
 {
@@ -231,17 +249,18 @@ static bool vote_work(struct agent *a)
 
 /* In the order in which they work; stopped and freed in the opposite one. */
 static const struct part parts[] = {
+    {.make = shared_make, .done = shared_done},
     {.make = errands_make, .stop = errands_done, .done = errands_done},
     {.stop = surveys_done},
     {.make = agent_echoes_make, .done = agent_echoes_done},
     {.work = pings_work, .deadline = pings_deadline, .stop = pings_stop},
     {.make = neighbors_make, .done = neighbors_free},
-    {.make = agent_dhcp_make, .load = agent_dhcp_load},
-    {.make = agent_token_make, .load = agent_token_load},
+    {.make = agent_dhcp_make, .load = agent_dhcp_load, .done = agent_dhcp_done},
+    {.make = agent_token_make, .load = agent_token_load, .done = agent_token_done},
     {.make = confirmations_make,
         .work = confirm_work,
         .deadline = confirm_deadline,
-        .done = confirmations_free},
+        .done = confirmations_clear},
     {.work = agent_pause_work, .deadline = agent_pause_deadline},
     {.make = converge_make,
         .load = hostrows_load,
@@ -279,7 +298,8 @@ static const struct part parts[] = {
     {.make = checking_make,
         .work = check_serve_work,
         .deadline = check_serve_deadline,
-        .stop = check_serve_done},
+        .stop = check_serve_done,
+        .done = checking_done},
     {.make = agent_calls_make, .stop = agent_calls_done},
     {.make = watches_make, .stop = watches_done},
     {.make = jobs_make, .work = jobs_work, .deadline = jobs_deadline, .stop = jobs_done},
@@ -290,7 +310,7 @@ static const struct part parts[] = {
     {.make = compaction_make,
         .work = compaction_work,
         .deadline = compaction_deadline,
-        .done = compaction_free},
+        .done = compaction_clear},
 };
 
 int agent_parts_load(struct agent *a, struct err *e)
@@ -316,40 +336,9 @@ static void agent_free(struct agent *a)
     for (size_t i = ARRAY_LEN(parts); i-- > 0;)
         if (parts[i].done)
             parts[i].done(a);
-    free(a->errands);
-    free(a->echoes);
-    free(a->trials);
-    free(a->queue);
-    free(a->voting);
-    free(a->seat);
-    free(a->calls);
-    free(a->watches);
-    free(a->converge);
-    free(a->vale);
-    free(a->holds);
-    free(a->protocol);
-    free(a->fact);
-    free(a->vnis);
-    free(a->health);
-    free(a->tunnels);
-    free(a->gateways);
-    free(a->duplicates);
-    free(a->lacp);
-    free(a->jobs);
-    tokens_done(a->tokens);
-    free(a->tokens);
-    members_done(a->members);
-    free(a->members);
-    leases_done(&a->dhcp->held);
-    free(a->dhcp);
-    admission_done(a->verdicts);
-    free(a->verdicts);
-    intent_free(a->intent);
-    ledger_free(a->ledger);
-    history_done(a->history);
-    free(a->history);
-    free(a->checking->asking.v);
-    free(a->checking);
+    for (size_t i = 0; i < a->part_states.n; i++)
+        free(a->part_states.v[i]);
+    free(a->part_states.v);
     crypto_wipe(&a->is, sizeof(a->is));
     free(a);
 }
@@ -367,11 +356,6 @@ int agent_open(const struct agent_options *opt, struct agent **ret, struct err *
     for (size_t i = 0; i < ARRAY_LEN(parts); i++)
         if (parts[i].make)
             parts[i].make(a);
-    a->members = MEM_NEW(struct members);
-    a->history = MEM_NEW(struct history);
-    a->verdicts = MEM_NEW(struct verdicts);
-    a->intent = intent_new();
-    a->ledger = ledger_new();
     a->join.until = a->self_at = TIME_NEVER;
     a->self_last = -AGENT_SELF_GAP_MS; /* long ago */
     int r = agent_load(a, e);

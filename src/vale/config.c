@@ -50,11 +50,6 @@ bool vale_port_equal(const struct vale_port_config *a, const struct vale_port_co
            a->ifindex == b->ifindex && a->uid == b->uid && a->direct == b->direct;
 }
 
-const char *vale_port_type_text(enum vale_port_type type)
-{
-    return type_texts[type];
-}
-
 const char *vale_port_state_text(enum vale_port_state state)
 {
     return state_texts[state];

@@ -65,7 +65,6 @@ struct vale_port_status {
 struct vale_switch_config vale_switch_defaults(const char *name);
 bool vale_switch_equal(const struct vale_switch_config *a, const struct vale_switch_config *b);
 bool vale_port_equal(const struct vale_port_config *a, const struct vale_port_config *b);
-const char *vale_port_type_text(enum vale_port_type type);
 const char *vale_port_state_text(enum vale_port_state state);
 
 /* Maps with the members' names; the caller frees them. Readers ignore members that they do not know

@@ -8,6 +8,7 @@
  * Nothing of it gets in: the agent is asked to take nothing, no answer is longer than what it
  * answers, and a member's question is answered afterwards. The node lives in the small world of the
  * unit tests; the peer is nothing but its sessions. gossip_fuzz is the member gone bad. */
+#include "../unit/gossip/session_drop.h"
 #include "../unit/gossip/world.h"
 
 #include "base/err.h"

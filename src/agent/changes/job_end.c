@@ -11,7 +11,7 @@
 
 void jobs_make(struct agent *a)
 {
-    a->jobs = MEM_NEW(struct jobs);
+    a->jobs = PART_NEW(a, struct jobs);
 }
 
 static const bool allowed[JOB_STATES][JOB_STATES] = {

@@ -141,7 +141,12 @@ static void on_unsaid(void *ctx, const struct errs *errs, const struct errs *war
 
 void checking_make(struct agent *a)
 {
-    a->checking = MEM_NEW(struct checking);
+    a->checking = PART_NEW(a, struct checking);
+}
+
+void checking_done(struct agent *a)
+{
+    free(a->checking->asking.v);
 }
 
 /* --- asking ----------------------------------------------------------------------------------- */

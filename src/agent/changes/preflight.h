@@ -85,6 +85,7 @@ struct checking { /* of the agent */
     size_t recent_n;                    /* ever accepted */
 };
 void checking_make(struct agent *a);
+void checking_done(struct agent *a);
 
 /* --- being asked (changes/preflight_serve.c)
  * -------------------------------------------------------- */

@@ -36,17 +36,10 @@ void compaction_clear(struct agent *a)
 
 void compaction_make(struct agent *a)
 {
-    a->checkpoint = MEM_NEW(struct checkpoint);
-    a->compaction = MEM_NEW(struct compaction);
+    a->checkpoint = PART_NEW(a, struct checkpoint);
+    a->compaction = PART_NEW(a, struct compaction);
     *a->compaction = (struct compaction){
         .ops_min = OPS_MIN, .rest_ms = REST_MS, .look_at = TIME_NEVER};
-}
-
-void compaction_free(struct agent *a)
-{
-    compaction_clear(a);
-    free(a->compaction);
-    free(a->checkpoint);
 }
 
 /* Without the record `ret` is empty. */

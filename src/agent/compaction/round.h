@@ -11,7 +11,6 @@ bool compaction_work(struct agent *a);
 time_ms compaction_deadline(const struct agent *a);
 /* The cluster is left. No commit of compaction may be under way. */
 void compaction_clear(struct agent *a);
-void compaction_free(struct agent *a);
 
 /* Adds to the commit that joins a cluster. */
 void compaction_join(struct agent *a, const node_id *sponsor, struct store_batch *b);

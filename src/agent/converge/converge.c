@@ -533,7 +533,7 @@ static void converge_begin(struct converge *g)
 
 void converge_make(struct agent *a)
 {
-    a->converge = MEM_NEW(struct converge);
+    a->converge = PART_NEW(a, struct converge);
     converge_begin(a->converge);
     near_make(a);
 }

@@ -19,7 +19,12 @@ static const char PREFIX[] = "lease/";
 
 void agent_dhcp_make(struct agent *a)
 {
-    a->dhcp = MEM_NEW(struct agent_dhcp);
+    a->dhcp = PART_NEW(a, struct agent_dhcp);
+}
+
+void agent_dhcp_done(struct agent *a)
+{
+    leases_done(&a->dhcp->held);
 }
 
 static void lease_key(const char *link, char ret_key[32])

@@ -11,6 +11,7 @@ struct agent_dhcp {
     bool moved; /* what is wanted may have changed since it was last asked for */
 };
 void agent_dhcp_make(struct agent *a);
+void agent_dhcp_done(struct agent *a);
 
 /* The links of this node that want a client now, at most max. false: nothing changed since the last
  * call, ret is untouched. */

@@ -18,7 +18,7 @@ struct duplicates {
 
 void duplicates_make(struct agent *a)
 {
-    a->duplicates = MEM_NEW(struct duplicates);
+    a->duplicates = PART_NEW(a, struct duplicates);
 }
 
 /* The object that gave it; NULL: none of ours. */

@@ -26,7 +26,7 @@ struct gateways {
 
 void gateways_make(struct agent *a)
 {
-    a->gateways = MEM_NEW(struct gateways);
+    a->gateways = PART_NEW(a, struct gateways);
 }
 
 struct target {

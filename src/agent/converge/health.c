@@ -30,7 +30,7 @@ enum { ASKED = K_PLACED & ~K(PORT) };
 
 void agent_health_make(struct agent *a)
 {
-    a->health = MEM_NEW(struct agent_health);
+    a->health = PART_NEW(a, struct agent_health);
     tunnels_make(a);
     gateways_make(a);
     duplicates_make(a);

@@ -30,7 +30,7 @@ struct lacp_watch {
 
 void lacp_make(struct agent *a)
 {
-    a->lacp = MEM_NEW(struct lacp_watch);
+    a->lacp = PART_NEW(a, struct lacp_watch);
 }
 
 const struct lacp_ends *lacp_ends_here(const struct agent *a)

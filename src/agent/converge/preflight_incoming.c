@@ -32,7 +32,7 @@ struct trials {
 
 void agent_trial_make(struct agent *a)
 {
-    a->trials = MEM_NEW(struct trials);
+    a->trials = PART_NEW(a, struct trials);
 }
 
 size_t agent_trials_refused(const struct agent *a)

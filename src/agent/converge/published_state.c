@@ -35,7 +35,7 @@ struct agent_fact {
 
 void agent_fact_make(struct agent *a)
 {
-    a->fact = MEM_NEW(struct agent_fact);
+    a->fact = PART_NEW(a, struct agent_fact);
     a->fact->at = TIME_NEVER;
     agent_vnis_make(a);
     agent_health_make(a);

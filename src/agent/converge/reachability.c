@@ -23,7 +23,7 @@ struct agent_echoes {
 
 void agent_echoes_make(struct agent *a)
 {
-    a->echoes = MEM_NEW(struct agent_echoes);
+    a->echoes = PART_NEW(a, struct agent_echoes);
 }
 
 uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn heard, void *ctx)

@@ -19,7 +19,7 @@
 
 void tunnels_make(struct agent *a)
 {
-    a->tunnels = MEM_NEW(struct tunnels);
+    a->tunnels = PART_NEW(a, struct tunnels);
 }
 
 /* --- which there are -------------------------------------------------------------------------- */

@@ -33,7 +33,7 @@ struct hold_commit {
 
 void agent_hold_make(struct agent *a)
 {
-    a->holds = MEM_NEW(struct holds);
+    a->holds = PART_NEW(a, struct holds);
     a->holds->at = TIME_NEVER;
 }
 

@@ -29,7 +29,7 @@ struct judged {
 
 void agent_vale_make(struct agent *a)
 {
-    a->vale = MEM_NEW(struct agent_vale);
+    a->vale = PART_NEW(a, struct agent_vale);
 }
 
 void agent_vale_done(struct agent *a)

@@ -15,7 +15,7 @@ struct agent_vnis {
 
 void agent_vnis_make(struct agent *a)
 {
-    a->vnis = MEM_NEW(struct agent_vnis);
+    a->vnis = PART_NEW(a, struct agent_vnis);
 }
 
 struct value *agent_vnis_value(const struct agent *a)

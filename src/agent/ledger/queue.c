@@ -32,7 +32,7 @@ struct ledger_queue {
 
 void ledger_queue_make(struct agent *a)
 {
-    a->queue = MEM_NEW(struct ledger_queue);
+    a->queue = PART_NEW(a, struct ledger_queue);
 }
 
 void ledger_queue_done(struct agent *a)

@@ -19,7 +19,7 @@ static uint64_t progress(const struct agent *a)
 
 void seat_make(struct agent *a)
 {
-    a->seat = MEM_NEW(struct seat);
+    a->seat = PART_NEW(a, struct seat);
 }
 
 int seat_load(struct agent *a, struct err *e)

@@ -23,7 +23,7 @@ static const char META_VOTE[] = "vote";
 
 void ledger_vote_make(struct agent *a)
 {
-    a->voting = MEM_NEW(struct voting);
+    a->voting = PART_NEW(a, struct voting);
 }
 
 void ledger_vote_done(struct agent *a)

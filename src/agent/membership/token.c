@@ -32,7 +32,12 @@ static const char *token_state(const struct token_row *t, time_ms wall)
 
 void agent_token_make(struct agent *a)
 {
-    a->tokens = MEM_NEW(struct tokens);
+    a->tokens = PART_NEW(a, struct tokens);
+}
+
+void agent_token_done(struct agent *a)
+{
+    tokens_done(a->tokens);
 }
 
 static const char *token_key(const uint8_t id[TOKEN_ID_BYTES], char ret_key[KEY_TEXT])

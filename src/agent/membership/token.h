@@ -14,6 +14,7 @@ enum {
 };
 
 void agent_token_make(struct agent *a);
+void agent_token_done(struct agent *a);
 /* At start. Errors: ERR_STORE_*. */
 int agent_token_load(struct agent *a, struct err *e);
 

@@ -124,7 +124,7 @@ const struct sampler *sampler_fresh(struct agent *a)
 
 void sampler_make(struct agent *a)
 {
-    a->sampler = MEM_NEW(struct sampler);
+    a->sampler = PART_NEW(a, struct sampler);
 }
 
 bool sampler_work(struct agent *a)
@@ -144,5 +144,4 @@ time_ms sampler_deadline(const struct agent *a)
 void sampler_done(struct agent *a)
 {
     map_done_with(&a->sampler->meters, meter_free);
-    free(a->sampler);
 }

@@ -56,7 +56,7 @@ struct agent_calls {
 
 void agent_calls_make(struct agent *a)
 {
-    a->calls = MEM_NEW(struct agent_calls);
+    a->calls = PART_NEW(a, struct agent_calls);
 }
 
 /* --- asking ----------------------------------------------------------------------------------- */

@@ -195,7 +195,7 @@ void agent_gossip_event(struct agent *a, const struct gossip_event *ev)
 
 void agent_gossip_make(struct agent *a)
 {
-    a->protocol = MEM_NEW(struct protocol);
+    a->protocol = PART_NEW(a, struct protocol);
     a->protocol->epoch_at = TIME_NEVER;
 }
 

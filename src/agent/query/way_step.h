@@ -1,5 +1,5 @@
 /* way_step.h: one step of a way: an interface with what is asked of it, what the tables say
- * and whether it works. Shared by agent_way*.c only. */
+ * and whether it works. Shared by way.c and way_step.c only. */
 #ifndef KAR_AGENT_QUERY_WAY_STEP_H
 #define KAR_AGENT_QUERY_WAY_STEP_H
 

@@ -22,20 +22,11 @@ static struct {
     } asked[64];
     size_t asked_n;
     unsigned number[NODES];
-    bool cut[NODES];    /* neither pings nor tunnels */
-    bool drops[NODES];  /* frames of tunnels that come to it */
-    bool mute[NODES];   /* pings to it are not answered */
-    bool twice;         /* another host has fd00::2, too */
-    unsigned refreshed; /* how often n1 looked which tunnels there are */
+    bool cut[NODES];   /* neither pings nor tunnels */
+    bool drops[NODES]; /* frames of tunnels that come to it */
+    bool mute[NODES];  /* pings to it are not answered */
+    bool twice;        /* another host has fd00::2, too */
 } w;
-
-void __real_tunnels_refresh(struct agent *a);
-void __wrap_tunnels_refresh(struct agent *a);
-void __wrap_tunnels_refresh(struct agent *a)
-{
-    w.refreshed += a == c.node[0].t.agent;
-    __real_tunnels_refresh(a);
-}
 
 /* --- the wire --------------------------------------------------------------------------------- */
 
@@ -369,26 +360,26 @@ static void test_two_things_wrong_with_one_object(void **state)
     expect_seen(1, "nic", "eth2", "n1", LOST, "its gateway 10.50.0.254");
 }
 
-/* What it asks about is looked up again when that has changed, and not for ports. */
-static void test_what_makes_it_look(void **state)
+/* News of a port, a NIC or an overlay does not make the node forget that a tunnel is lost. */
+static void test_news_of_objects_keeps_what_was_found(void **state)
 {
     (void)state;
     static const struct {
         enum kind kind;
         const char *name;
-        unsigned looks;
-    } cases[] = {{KIND_PORT, "tap7", 0}, {KIND_NIC, "eth2", 1}, {KIND_OVERLAY, "mesh", 1}};
+    } news[] = {{KIND_PORT, "tap7"}, {KIND_NIC, "eth2"}, {KIND_OVERLAY, "pair"}};
     struct agent *a = c.node[0].t.agent;
     apply("{'yes':true,'docs':[{'kind':'switch','name':'lan','nodes':'n1'},{'kind':'port','name':"
           "'tap7','nodes':'n1','spec':{'switch':'lan'}}]}");
-    wait_ms(1000);
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        const struct object *o = intent_find(a->intent, cases[i].kind, cases[i].name, "n1", NULL);
-        unsigned before = w.refreshed;
-        agent_fact_object(a, &o->id);
-        settle();
-        assert_int_equal(w.refreshed - before, cases[i].looks);
+    w.drops[0] = true;
+    wait_ms(7000);
+    unsigned told = count_logged(0, "pair is ");
+    for (size_t i = 0; i < ARRAY_LEN(news); i++) {
+        agent_fact_object(a, &intent_find(a->intent, news[i].kind, news[i].name, "n1", NULL)->id);
+        wait_ms(1000);
+        expect_seen(1, "overlay", "pair", "n1", LOST, "");
     }
+    assert_int_equal(count_logged(0, "pair is "), told);
 }
 
 /* Deleted while they are lost and pinged: nothing is left that speaks of them. */
@@ -416,7 +407,7 @@ int main(void)
         WATCHED(test_a_gateway),
         WATCHED(test_a_duplicate_address),
         WATCHED(test_two_things_wrong_with_one_object),
-        WATCHED(test_what_makes_it_look),
+        WATCHED(test_news_of_objects_keeps_what_was_found),
         WATCHED(test_deleted_while_lost),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

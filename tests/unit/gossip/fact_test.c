@@ -27,6 +27,7 @@ struct node {
     node_id id;
     struct gossip_view view;
     struct facts *facts;
+    struct buf knows[WORLD_NODES]; /* each node's fact, as the news have told it */
     size_t news, forgotten;
     bool member, deaf;
 };
@@ -103,6 +104,13 @@ static void entropy_fill(void *ctx, void *p, size_t n)
     rng_bytes(&w->rng, p, n);
 }
 
+static void node_forget(struct node *me)
+{
+    facts_free(me->facts);
+    for (unsigned i = 0; i < WORLD_NODES; i++)
+        buf_done(&me->knows[i]);
+}
+
 static void node_boot(struct node *me)
 {
     struct facts_options opt = {.self = me->id,
@@ -112,7 +120,7 @@ static void node_boot(struct node *me)
         .view = &me->view,
         .peers = {me, peers_count, peers_draw, .state = peers_state, .roster = peers_roster},
         .entropy = {me->w, entropy_fill}};
-    facts_free(me->facts);
+    node_forget(me);
     me->facts = facts_new(&opt, me->w->now);
 }
 
@@ -141,13 +149,16 @@ static struct world *world_new(unsigned n)
 static void world_free(struct world *w)
 {
     for (unsigned i = 0; i < w->n; i++)
-        facts_free(w->node[i].facts);
+        node_forget(&w->node[i]);
     free(w);
 }
 
 static void node_news(struct node *me, struct fact_news *news)
 {
     for (size_t i = 0; i < news->n; i++) {
+        struct buf *known = &me->knows[world_index(me->w, &news->v[i].member)];
+        buf_clear(known);
+        buf_add(known, news->v[i].bytes.p, news->v[i].bytes.n);
         me->news += news->v[i].bytes.n > 0;
         me->forgotten += news->v[i].bytes.n == 0;
     }
@@ -187,6 +198,8 @@ static void say(struct world *w, unsigned node, const char *text)
     struct outbox letters = {0};
     assert_int_equal(
         facts_set(w->node[node].facts, (const uint8_t *)text, strlen(text), w->now, &letters), 0);
+    buf_clear(&w->node[node].knows[node]);
+    buf_add(&w->node[node].knows[node], text, strlen(text));
     world_carry(w, node, &letters);
 }
 
@@ -210,17 +223,10 @@ static void probe_all(struct world *w)
         }
 }
 
-static void expect_says(const struct world *w, unsigned at, unsigned of, const char *text)
+static void expect_says(struct world *w, unsigned at, unsigned of, const char *text)
 {
-    size_t n = 0;
-    const uint8_t *p = facts_get(w->node[at].facts, &w->node[of].id, &n);
-    if (!text) {
-        assert_null(p);
-        return;
-    }
-    assert_non_null(p);
-    assert_int_equal(n, strlen(text));
-    assert_memory_equal(p, text, n);
+    struct buf *known = &w->node[at].knows[of];
+    assert_string_equal(buf_cstr(known), text ? text : "");
 }
 
 /* --- stories ---------------------------------------------------------------------------------- */
@@ -367,13 +373,13 @@ static void the_dead_are_forgotten_after_a_while(void **state)
         facts_member(w->node[i].facts, &w->node[N3].id, MEMBER_DEAD, w->now);
     w->node[N3].deaf = true;
     facts_tick(w->node[N1].facts, w->now + FACT_KEEP_MS - 1, &(struct outbox){0}, &news);
+    node_news(&w->node[N1], &news);
     expect_says(w, N1, N3, "here");
     assert_int_equal(facts_deadline(w->node[N1].facts), w->now + FACT_KEEP_MS);
     facts_tick(w->node[N1].facts, w->now + FACT_KEEP_MS, &(struct outbox){0}, &news);
-    expect_says(w, N1, N3, NULL);
     assert_int_equal(news.n, 1);
-    assert_int_equal(news.v[0].bytes.n, 0);
-    fact_news_done(&news);
+    node_news(&w->node[N1], &news);
+    expect_says(w, N1, N3, NULL);
     /* n2 still has it: n1 does not take it back, and they say nothing about it. */
     size_t letters = w->letters;
     probe_all(w);
@@ -400,7 +406,7 @@ static void who_is_no_member_is_forgotten_and_not_heard(void **state)
     w->node[N3].member = false;
     facts_members(w->node[N1].facts, w->now, &news);
     assert_int_equal(news.n, 1);
-    fact_news_done(&news);
+    node_news(&w->node[N1], &news);
     expect_says(w, N1, N3, NULL);
     fact_of(w, N3, "still here", &b);
     struct message m = {MESSAGE_FACT, b.p, b.n};
@@ -448,9 +454,7 @@ static void what_is_too_large_or_malformed_is_refused(void **state)
         facts_set(w->node[N1].facts, zeros, GOSSIP_FACT_MAX + 1, w->now, &letters), -ERR_LIMIT);
     assert_int_equal(facts_set(w->node[N1].facts, zeros, GOSSIP_FACT_MAX, w->now, &letters), 0);
     world_carry(w, N1, &letters);
-    size_t n = 0;
-    assert_non_null(facts_get(w->node[N2].facts, &w->node[N1].id, &n));
-    assert_int_equal(n, GOSSIP_FACT_MAX);
+    assert_int_equal(w->node[N2].knows[N1].n, GOSSIP_FACT_MAX);
     world_free(w);
 }
 

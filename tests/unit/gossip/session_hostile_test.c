@@ -1,5 +1,6 @@
 /* session_hostile_test.c: what strangers, eavesdroppers and floods get out of sessions: nothing. */
 #include "gossip/bytes.h"
+#include "session_drop.h"
 #include "session_world.h"
 
 /* One packet of each type, as it goes over the wire between nodes 0 and 1, not delivered. */
