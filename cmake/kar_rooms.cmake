@@ -9,6 +9,15 @@ function(kar_pkg target)
     endforeach()
 endfunction()
 
+# Not by pkg-config: Debian 12 has msgpack.pc and libmsgpackc, Debian 13 libmsgpack-c and a msgpack-c.pc
+# whose include path does not exist.
+function(kar_msgpack target)
+    find_path(MSGPACK_INCLUDE_DIR msgpack.h REQUIRED)
+    find_library(MSGPACK_LIBRARY NAMES msgpack-c msgpackc REQUIRED)
+    target_include_directories(${target} SYSTEM PRIVATE ${MSGPACK_INCLUDE_DIR})
+    target_link_libraries(${target} PRIVATE ${MSGPACK_LIBRARY})
+endfunction()
+
 function(kar_room name)
     cmake_parse_arguments(R "" "" "SOURCES;ROOMS;PKG" ${ARGN})
     if(NOT R_SOURCES) # a room that has only headers so far

@@ -15,6 +15,6 @@ need() { # tools
     local tool
     for tool in "$@"; do
         command -v "$tool" >/dev/null ||
-            die "$tool is not installed" "scripts/install-deps vm package"
+            die "$tool is not installed" "scripts/install-deps vm clean"
     done
 }

@@ -46,10 +46,10 @@ kernel_download() {
     say "vm: fetching package lists"
     apt_private apt-get -q update >"$log" 2>&1 || {
         tail -n 5 "$log" >&2
-        die "cannot fetch Debian's package lists" "connect this machine to a Debian 12 mirror (see /etc/apt/sources.list)"
+        die "cannot fetch Debian's package lists" "connect this machine to a Debian mirror (see /etc/apt/sources.list and sources.list.d)"
     }
     package=$(kernel_package apt_private apt-cache)
-    [ -n "$package" ] || die "apt knows no package linux-image-amd64" "use a Debian 12 mirror in /etc/apt/sources.list"
+    [ -n "$package" ] || die "apt knows no package linux-image-amd64" "add a Debian mirror to apt's sources"
     (cd "$1" && apt_private apt-get -q download "$package" busybox-static) >>"$log" 2>&1 || {
         tail -n 5 "$log" >&2
         die "cannot download $package" "look at the lines above, then try again"
@@ -68,6 +68,13 @@ kernel_extract() {
     cp "$1" "$2"
 }
 
+# package_file_move ROOT PATH TO: Debian 12's packages have PATH below /, those of 13 below /usr.
+package_file_move() {
+    local from=$1/usr/$2
+    [ -e "$from" ] || from=$1/$2
+    mv "$from" "$3" || die "the packages of the kernel and busybox have no /$2" "use Debian 12 or 13"
+}
+
 kernel_make() {
     local work version deb
     need dpkg-deb depmod xz cpio
@@ -80,8 +87,9 @@ kernel_make() {
     version=$(basename "$work"/x/boot/vmlinuz-*)
     version=${version#vmlinuz-}
     mkdir -p "$work/k/lib"
-    mv "$work/x/lib/modules" "$work/k/lib/modules"
-    mv "$work/x/bin/busybox" "$work/k/busybox"
+    ln -s . "$work/k/usr" # kmod looks in lib/modules or in usr/lib/modules, as it was built
+    package_file_move "$work/x" lib/modules "$work/k/lib/modules"
+    package_file_move "$work/x" bin/busybox "$work/k/busybox"
     depmod -b "$work/k" "$version" || die "depmod failed for $version"
     kernel_extract "$work/x/boot/vmlinuz-$version" "$work/k/vmlinux"
     echo "$version" >"$work/k/version"
@@ -105,17 +113,19 @@ vmlink_make() {
 }
 
 # modules_copy DIR LOADED MODULE…: each with what it depends on, numbered in the order to load them,
-# without those in the folder LOADED.
+# without those in the folder LOADED. Compressed ones (Debian 13) are unpacked.
 modules_copy() {
-    local dir=$1 loaded=$2 n=0 file
+    local dir=$1 loaded=$2 n=0 file name to
     shift 2
     mkdir -p "$dir"
     for file in $(for m in "$@"; do
         modprobe -d "$vm_kernel" -S "$vm_version" --show-depends "$m" | sed -n 's/^insmod \([^ ]*\).*/\1/p'
     done | awk '!seen[$0]++'); do
-        compgen -G "$loaded/*-${file##*/}" >/dev/null && continue
+        name=$(basename "$file" .xz)
+        compgen -G "$loaded/*-$name" >/dev/null && continue
         n=$((n + 1))
-        cp "$file" "$dir/$(printf %02d "$n")-${file##*/}"
+        to=$dir/$(printf %02d "$n")-$name
+        xz -dcf "$file" >"$to" || die "cannot unpack the module $file" "lab/vm fetch --refresh"
     done
 }
 
