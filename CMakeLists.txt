@@ -1,7 +1,10 @@
 # kar: one target per room; the link edges below are the only edges allowed
 # (base <- intent <- {netcfg, api, gossip} <- kard; cli sees base and intent). tests/tidy checks the includes.
 cmake_minimum_required(VERSION 3.25)
-project(kar VERSION 0.1.0 LANGUAGES C)
+file(STRINGS src/base/version.h release REGEX "^#define KAR_RELEASE ")
+string(REGEX MATCH "[0-9.]+" release "${release}")
+project(kar VERSION ${release} LANGUAGES C)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS src/base/version.h)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)
@@ -14,6 +17,7 @@ include(kar_bpf)
 include(kar_flags)
 include(kar_page)
 include(kar_rooms)
+include(kar_version)
 
 add_subdirectory(src)
 add_subdirectory(cli)

@@ -12,6 +12,7 @@
 enum { SOCKET_PATH = 512 };
 
 struct cli {
+    const char *version; /* kar_version */
     FILE *in;
     struct screen out; /* data */
     struct screen err; /* messages */

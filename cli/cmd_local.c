@@ -64,13 +64,13 @@ int run_version(struct cli *c, const struct invocation *in)
             agent = value_get_text(a.result, "version");
         client_close(&client);
     }
-    value_set_text(v, "karctl", KAR_VERSION);
+    value_set_text(v, "karctl", c->version);
     value_set_text(v, "kard", agent);
     if (!c->output->is_for_people) {
         c->output->print(&c->out, &view, v);
     } else {
         value_make_printable(v);
-        screen_printf(&c->out, "karctl %s\n", KAR_VERSION);
+        screen_printf(&c->out, "karctl %s\n", c->version);
         if (agent)
             screen_printf(&c->out, "kard %s\n", value_get_text(v, "kard"));
         else if (!given(in, O_VERSION))

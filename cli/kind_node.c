@@ -36,6 +36,13 @@ static void cell_decides(struct table *t, const struct row *r, const char *arg)
         t, STYLE_PLAIN, value_get_bool(value_get(r->thing, "member"), arg, false) ? "yes" : "");
 }
 
+static void cell_member_text(struct table *t, const struct row *r, const char *member)
+{
+    const char *text = value_get_text(value_get(r->thing, "member"), member);
+
+    table_add(t, STYLE_PLAIN, text ? text : "");
+}
+
 static void cell_paused(struct table *t, const struct row *r, const char *arg)
 {
     struct buf b = BUF_INIT;
@@ -57,6 +64,7 @@ static const struct column columns[] = {
     {"LABELS", 0, cell_field, "labels"},
     {"ROLES", COL_MAYBE | COL_SPARE, cell_field, "roles"},
     {"MANAGEMENT", COL_MAYBE | COL_SPARE, cell_field, "management"},
+    {"VERSION", COL_MAYBE | COL_SPARE, cell_member_text, "version"},
     {"ID", COL_WIDE, cell_id, "id"},
     {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},
     {"PAUSED", COL_MAYBE | COL_BELOW, cell_paused, NULL},

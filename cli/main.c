@@ -5,6 +5,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "base/version.h"
 #include "cli/browser.h"
 #include "cli/cli.h"
 #include "cli/login.h"
@@ -58,6 +59,7 @@ int main(int argc, char **argv)
     const char *no_color = getenv("NO_COLOR");
 
     signal(SIGPIPE, SIG_IGN); /* `karctl watch | head` ends quietly, see cmd_watch.c */
+    c.version = kar_version;
     c.in_terminal = isatty(STDIN_FILENO) == 1;
     c.no_color = (no_color && *no_color) || is_dumb();
     c.env_socket = getenv("KARD_SOCKET");

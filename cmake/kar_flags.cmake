@@ -11,7 +11,7 @@ if(KAR_POINTS AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
 endif()
 
 add_library(kar_flags INTERFACE)
-target_compile_definitions(kar_flags INTERFACE _GNU_SOURCE KAR_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(kar_flags INTERFACE _GNU_SOURCE)
 target_include_directories(kar_flags INTERFACE ${CMAKE_SOURCE_DIR}/src)
 target_compile_options(kar_flags INTERFACE
     -Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wwrite-strings

@@ -50,6 +50,7 @@ struct agent_options {
     size_t (*duplicates)(void *ctx, struct duplicate ret[DUPLICATES_MAX]);
     uint32_t (*mtu_to)(void *ctx, const struct ip *from, const struct ip *to);
     struct agent_clock clock;
+    const char *version;   /* kar_version; NULL: KAR_RELEASE */
     const char *node_name; /* of kard.yaml, for init; NULL: the host's name */
     const char *config_path, *store_path, *socket_path; /* for agent.info; may be NULL */
     const char *boot; /* another text after every start of the machine; NULL: it is never started */

@@ -9,6 +9,7 @@
 
 #include "api/methods.h"
 #include "base/mem.h"
+#include "base/version.h"
 
 struct api_call {
     struct agent_api *agent;
@@ -393,7 +394,7 @@ static int request_method(
     const struct method *m = method_find(name);
     if (!m)
         return err_set(e, ERR_METHOD_UNKNOWN, what("there is no method %.64s", name),
-            why("this agent is kard %s", KAR_VERSION), fix("use a karctl of the same version"));
+            why("this agent is kard %s", KAR_RELEASE), fix("use a karctl of the same version"));
     *ret_method = m;
     return 0;
 }

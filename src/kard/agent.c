@@ -50,6 +50,7 @@
 #include "agent/query/why.h"
 #include "agent/reply.h"
 #include "base/mem.h"
+#include "base/version.h"
 #include "kard/agent_actions.h"
 #include "kard/agent_boot.h"
 #include "rules/admission.h"
@@ -70,7 +71,7 @@ static int agent_info(void *ctx, struct value **ret, struct err *e)
     value_set_text(paths, "config", a->opt.config_path);
     value_set_text(paths, "store", a->opt.store_path);
     value_set_text(paths, "socket", a->opt.socket_path);
-    value_set_text(v, "version", KAR_VERSION);
+    value_set_text(v, "version", a->opt.version);
     value_set_int(v, "pid", a->opt.pid);
     value_set_int(v, "uptime_ms", agent_now(a) - a->started);
     value_set(v, "kernel", kernel);
@@ -347,6 +348,7 @@ int agent_open(const struct agent_options *opt, struct agent **ret, struct err *
 {
     struct agent *a = MEM_NEW(struct agent);
     a->opt = *opt;
+    a->opt.version = opt->version ? opt->version : KAR_RELEASE;
     a->store = opt->store;
     a->kernel = opt->kernel;
     a->api = api_table(a);

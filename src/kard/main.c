@@ -14,6 +14,7 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/version.h"
 #include "kard/address_linux.h"
 #include "kard/config.h"
 #include "kard/dhcp_child.h"
@@ -101,7 +102,7 @@ static int options_read(int argc, char **argv, struct options *o)
             o->check_config = true;
             break;
         case OPT_VERSION:
-            printf("kard %s\n", KAR_VERSION);
+            printf("kard %s\n", kar_version);
             return EXIT_DONE;
         case 'h':
             print_help();
@@ -226,6 +227,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .duplicates = address_duplicates,
         .mtu_to = address_mtu_to,
         .clock = {.monotonic = now, .wall = wall, .random = entropy},
+        .version = kar_version,
         .node_name = c->node[0] ? c->node : NULL,
         .config_path = p->config,
         .store_path = p->store_dir,
@@ -327,7 +329,7 @@ int main(int argc, char **argv)
         printf("%s is right\n", p.config);
     } else if (r == 0) {
         log_set_level(c.log_level);
-        log_line(LOG_INFO, "kard %s starts, pid %d", KAR_VERSION, (int)getpid());
+        log_line(LOG_INFO, "kard %s starts, pid %d", kar_version, (int)getpid());
         r = run(&p, &c, &e);
     }
     paths_done(&p);

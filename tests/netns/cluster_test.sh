@@ -108,6 +108,8 @@ check "n3 joins with a token of n2 ($(cat "$LAB_DIR/out"))" "$code" 0
 everywhere "three members" 3 count N node
 everywhere "all alive" "alive alive alive" \
     bash -c 'KARD_ROOT=$0/$1 "$KARCTL" node list -o json | gojq -r "[.[].member.member] | join(\" \")"' "$LAB_DIR" N
+everywhere "node list shows the version of each" 3 \
+    bash -c 'KARD_ROOT=$0/$1 "$KARCTL" node list | grep -cF " $2"' "$LAB_DIR" N "$("$KARD" --version | cut -d' ' -f2)"
 on n2 join "$token" >"$LAB_DIR/out" 2>&1
 check "a member cannot join again" $? 5
 

@@ -32,7 +32,12 @@ spec: {switch: lan, owner: web7}
 
 # --- options -------------------------------------------------------------------------------------
 check_has "--help teaches" "$("$KARD" --help)" "karctl --socket"
-check_has "--version" "$("$KARD" --version)" "kard 0"
+# Any commit: the checkout may have moved since the build.
+version=$("$KARD" --version | sed 's/^kard //')
+check "--version has release and commit" "$(sed -E 's/\+[0-9a-f]{7}(\.dirty)?$/+COMMIT/' <<<"$version")" \
+    "$("$lab_source/scripts/version" | sed 's/+.*/+COMMIT/')"
+check_has "karctl --version" "$("$KARCTL" --version)" "karctl ${version%+*}"
+check "kard-vale --version" "$("${KARD%/*}/kard-vale" --version)" "kard-vale $version"
 "$KARD" --nonsense >/dev/null 2>&1
 check "an unknown option is a usage error" $? 2
 "$KARD" start >/dev/null 2>&1

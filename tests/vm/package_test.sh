@@ -5,7 +5,7 @@
 . "$(dirname "$0")/lib.sh"
 
 deb=$(DEB_BUILD_OPTIONS=noautodbgsym DEB_CFLAGS_APPEND=-Werror "$lab_source/packaging/build-deb" "$vm_work") || exit 1
-version=$("$KARD" --version | sed 's/kard //')
+version=$("$KARD" --version | sed 's/kard //; s/+.*//')
 check "the package's version is the agent's" "$(dpkg-deb -f "$deb" Version)" "$version"
 
 # Libraries come with the image: the VM has no network to fetch them by.

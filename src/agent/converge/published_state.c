@@ -103,7 +103,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
         value_set_int(before, "more", p->more);
     value_set_bool(after, "pauses", true); /* it knows what paused_until means */
     value_set(after, "store", compaction_fact(a));
-    value_set_text(after, "version", KAR_VERSION);
+    value_set_text(after, "version", a->opt.version);
     value_set(after, "vnis", agent_vnis_value(a));
     pack_map(ret, before->n + 1 + after->n);
     pairs_write(before, ret);

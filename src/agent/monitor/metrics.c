@@ -21,7 +21,7 @@ static void read_agent(struct agent *a, struct exposition *x)
 {
     struct value *identity = agent_identity_value(a);
     exposition_add(x, M_agent_info, 1,
-        LABELS(KAR_VERSION, value_get_text(value_get(identity, "cluster"), "name"),
+        LABELS(a->opt.version, value_get_text(value_get(identity, "cluster"), "name"),
             a->founded ? a->node : NULL));
     exposition_add(x, M_agent_uptime_seconds, (uint64_t)(agent_now(a) - a->started), NULL);
     value_free(identity);

@@ -136,6 +136,7 @@ struct value *member_value(const struct agent *a, const struct member *m)
     value_set_text(v, "id", ID_TEXT(&m->is.id));
     value_set_bool(v, "self", self);
     value_set_text(v, "member", member_state_text(self ? MEMBER_ALIVE : m->state));
+    value_set_text(v, "version", self ? a->opt.version : value_get_text(m->fact, "version"));
     value_set(v, "paused", pause_value(a, ID_TEXT(&m->is.id)));
     if (m->cloned)
         value_set_bool(v, "cloned", true);
@@ -166,7 +167,6 @@ static void add_other(struct agent *a, const struct member *m, struct others *o)
     bool converged = value_get_bool(m->fact, "converged", false);
     value_set_text(v, "state", fact_worst(counts));
     value_set_bool(v, "converged", converged);
-    value_set_text(v, "version", value_get_text(m->fact, "version"));
     value_set(v, "objects", counts ? value_clone(counts) : value_map());
     add_counts(o->counts, counts);
     add_not_active(a, m, o->not_active);

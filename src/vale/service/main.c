@@ -17,6 +17,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/sd_notify.h"
+#include "base/version.h"
 #include "vale/control_unix.h"
 #include "vale/service/service.h"
 
@@ -49,7 +50,10 @@ static int read_options(struct service *s, int argc, char **argv)
     while ((c = getopt_long(argc, argv, "h", options, NULL)) == 'd' || c == 'c')
         *(c == 'd' ? &s->dir : &controller) = optarg;
     if (c == 'h' || c == 'V') {
-        fputs(c == 'h' ? usage : "kard-vale " KAR_VERSION "\n", stdout);
+        if (c == 'h')
+            fputs(usage, stdout);
+        else
+            fprintf(stdout, "kard-vale %s\n", kar_version);
         return EXIT_DONE;
     }
     if (c != -1 || optind < argc) {
@@ -172,7 +176,7 @@ int main(int argc, char **argv)
     if ((r = service_open(&s, &e)) < 0) {
         log_err(LOG_ERROR, "kard-vale does not start", &e);
     } else {
-        log_line(LOG_NOTE, "kard-vale %s serves %s", KAR_VERSION, s.dir);
+        log_line(LOG_NOTE, "kard-vale %s serves %s", kar_version, s.dir);
         sd_notify_send("READY=1");
         serve(&s);
     }

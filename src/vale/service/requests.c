@@ -4,6 +4,7 @@
 
 #include "base/addr.h"
 #include "base/mem.h"
+#include "base/version.h"
 #include "vale/control_unix.h"
 #include "vale/service/service.h"
 
@@ -21,7 +22,7 @@ struct request {
 
 static void hello(struct request *r)
 {
-    value_set_text(r->answer, "version", KAR_VERSION);
+    value_set_text(r->answer, "version", kar_version);
     value_set_int(r->answer, "pid", getpid());
     r->returned = (struct fds){{r->s->counters_fd}, 1};
 }
@@ -118,7 +119,7 @@ static void carry_out(struct request *r)
     r->port = map_get_str(&r->s->ports, name);
     if (!op)
         err_fill(&r->e, ERR_METHOD_UNKNOWN, what("kard-vale does not know %s", text_of(r, "op")),
-            why("it is of version %s", KAR_VERSION), fix("systemctl restart kard-vale"));
+            why("it is of version %s", kar_version), fix("systemctl restart kard-vale"));
     else if (op->needs_switch && !r->sw)
         err_fill(&r->e, ERR_NOT_FOUND, what("kard-vale has no vale %s", name), NULL, NULL);
     else

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/version.h"
 #include "vale/shared.h"
 #include "vale/switch/port_type.h"
 
@@ -30,7 +31,7 @@ static int memif_open(const struct vale_switch_config *sw, const struct vale_por
     m->socket = fds_take(fds, 0);
     m->log2_slots_max = (uint8_t)(31 - __builtin_clz(sw->ring));
     memcpy(m->name, config->name, sizeof(m->name));
-    snprintf(message.hello.name, sizeof(message.hello.name), "kard-vale %s", KAR_VERSION);
+    snprintf(message.hello.name, sizeof(message.hello.name), "kard-vale %s", KAR_RELEASE);
     message.hello.version_min = message.hello.version_max = MEMIF_VERSION;
     message.hello.last_region = GUEST_REGIONS_MAX - 1;
     message.hello.last_ring_to_client = message.hello.last_ring_to_server = PORT_QUEUES_MAX - 1;

@@ -236,6 +236,7 @@ static inline struct run run_argv(const struct run_around *around, int argc, cha
         .lines = around->terminal ? 24 : 0,
         .now = INT64_C(1769860800000)};
     struct cli c = {.out = screen, .err = screen, .in_terminal = around->terminal};
+    c.version = "1.2.3+abcdef0";
 
     c.no_color = true;
     c.login = around->login;
