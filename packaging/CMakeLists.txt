@@ -1,10 +1,10 @@
 # What stands beside the binaries on an installed system: manual pages, completion, unit, settings.
 # Completion comes out of karctl's command tree by running it; so do the commands and options of its
 # page, which a test compares (tests/unit/cli/tree_test.c).
-find_program(SCDOC scdoc)
-if(KAR_SANITIZE OR NOT SCDOC)
+if(KAR_SANITIZE)
     return()
 endif()
+find_program(SCDOC scdoc REQUIRED)
 set(out ${CMAKE_CURRENT_BINARY_DIR})
 
 foreach(page kard.8 kard-vale.8 kard.yaml.5 karctl.1)

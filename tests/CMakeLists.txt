@@ -35,9 +35,11 @@ target_link_options(agent_published_test PRIVATE "-Wl,--wrap=object_status") # s
 target_sources(agent_liar_test PRIVATE unit/gossip/mouth.c)
 target_include_directories(agent_liar_test PRIVATE unit/gossip)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/cli cli cli)
-# The longest ones first, so that none is left alone at the end.
-set_tests_properties(intent_change_test intent_reload_test rules_random_test store_crash_test
-    store_damage_test gossip_member_test netcfg_plan_random_test PROPERTIES COST 50)
+# The longest ones first, so that none is left alone at the end. scripts/test --quick leaves them out.
+set(slow intent_change_test intent_reload_test rules_random_test store_crash_test store_damage_test
+    gossip_member_test netcfg_plan_random_test)
+set_tests_properties(${slow} PROPERTIES COST 50)
+set_property(TEST ${slow} APPEND PROPERTY LABELS slow)
 # Those that do more without the sanitizers; the others need not run twice.
 set(plain agent_memory_test store_lmdb_test store_damage_test store_full_test gossip_replica_spread_test)
 foreach(t IN LISTS plain)
@@ -66,18 +68,21 @@ endforeach()
 # What a run of all suites wants of a build without the sanitizers: scripts/lib/suites.sh.
 if(NOT KAR_SANITIZE)
     get_property(netns_programs DIRECTORY netns PROPERTY BUILDSYSTEM_TARGETS)
-    add_custom_target(plain DEPENDS kard kard-vale karvale-ping karctl vmlink generate_docs headers_alone ${plain} ${netns_programs})
-    if(TARGET installed_files)
-        add_dependencies(plain installed_files)
-    endif()
+    add_custom_target(plain DEPENDS kard kard-vale karvale-ping karctl vmlink generate_docs headers_alone installed_files
+        ${plain} ${netns_programs})
+
+    # The programs of scripts/test --quick.
+    get_property(unit_programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
+    list(FILTER unit_programs INCLUDE REGEX "_test$")
+    list(REMOVE_ITEM unit_programs ${slow})
+    add_custom_target(quick DEPENDS kard kard-vale karctl generate_docs installed_files
+        ${unit_programs} cluster_run ledger_run sim_model_test)
 endif()
 
-# The manual pages, where somebody is there to judge them.
-find_program(MANDOC mandoc)
-if(MANDOC AND TARGET installed_files)
+# The manual pages. Without mandoc these tests fail.
+if(TARGET installed_files)
     foreach(page karctl.1 kard.8 kard-vale.8 kard.yaml.5)
-        add_test(NAME man_${page}
-            COMMAND ${MANDOC} -Tlint -W error ${CMAKE_BINARY_DIR}/packaging/${page})
+        add_test(NAME man_${page} COMMAND mandoc -Tlint -W error ${CMAKE_BINARY_DIR}/packaging/${page})
         set_tests_properties(man_${page} PROPERTIES LABELS tidy TIMEOUT 30)
     endforeach()
 endif()

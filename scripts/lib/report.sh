@@ -39,7 +39,7 @@ beside_pids=()
 suites_begin() {
     local own=$log_dir/beside-${#beside_pids[@]}
     [ $# != 0 ] || return 0
-    setsid bash -uc ". scripts/lib/report.sh; . scripts/lib/suites.sh; $(declare -p suites long jobs log_dir)"'
+    setsid bash -uc ". scripts/lib/report.sh; . scripts/lib/suites.sh; $(declare -p suites long quick jobs log_dir)"'
         suites_beside "$@"' scripts/test "$own" "$@" >"$own.log" 2>&1 </dev/null &
     beside_pids+=($!)
     trap 'kill -TERM -- "${beside_pids[@]/#/-}" 2>/dev/null' EXIT
@@ -137,11 +137,14 @@ ctest_show_failed() {
     [ -s "$log" ] || echo "ctest said nothing"
 }
 
-# "skipped WHAT: WHY" lines of the tests, one note a reason.
+# "skipped WHAT: WHY" lines of the tests, one note a reason; and cmocka's skip(), which gives none.
 ctest_skips() {
     local why count
     while read -r count why; do
         note "within tests, skipped $count: $why"
         suite_skipped=$((suite_skipped + count))
-    done < <(sed -n 's/^[0-9]*: *skipped [^:]*: \(.*\)/\1/p' "$log" | sort | uniq -c)
+    done < <({
+        sed -n 's/^[0-9]*: *skipped [^:]*: \(.*\)/\1/p' "$log"
+        grep -E '^[0-9]+: \[  SKIPPED \] [a-z_0-9]+$' "$log" | sort -u | sed 's/.*\] /the case /'
+    } | sort | uniq -c)
 }

@@ -3,12 +3,36 @@
 # shellcheck shell=bash
 
 unit_labels='^(base|schema|store|intent|rules|gossip|netcfg|vale|switch|api|agent|kard|cli|lab|netmap|docs)$'
-c_files() { git ls-files '*.c' '*.h'; }
+
+# The tracked files that match the patterns. With --quick only those that differ from the upstream branch
+# (else from main), or if none does, those of the last commit.
+checked_files() {
+    local base
+    if [ -z "$quick" ]; then
+        git ls-files -- "$@"
+        return
+    fi
+    base=$(git merge-base HEAD '@{upstream}' 2>/dev/null || git merge-base HEAD main 2>/dev/null) || base=HEAD
+    ! git diff --quiet "$base" -- || base=$(git rev-parse -q --verify HEAD~) || base=HEAD
+    git diff --name-only --diff-filter=d "$base" -- "$@"
+}
+
+# False, and a skip, in a tree that was unpacked from a tarball.
+in_git_checkout() {
+    [ -e .git ] || suite_skip "this is no git checkout, and git lists the files to check"
+    [ -e .git ]
+}
 
 # Tests that say the same with the sanitizers and without run once: in a run with asan the dev build has
 # only what is labelled plain, and the programs for the others.
 build_dev() {
-    if suite_chosen asan; then build_preset dev plain; else build_preset dev; fi
+    if [ -n "$quick" ]; then
+        build_preset dev quick
+    elif suite_chosen asan; then
+        build_preset dev plain
+    else
+        build_preset dev
+    fi
 }
 
 fuzzers() { sed -n 's/^kar_fuzz(\([a-z_0-9]*\).*/\1_fuzz/p' tests/fuzz/CMakeLists.txt; }
@@ -35,12 +59,13 @@ ctest_asan_seeded() { # labels
 # The rules of the house, and the proof that their checker sees a breach of each.
 suite_tidy() {
     build_dev || return
-    ctest_run dev "$jobs" -L '^tidy$'
+    ctest_run dev "$jobs" -L '^tidy$' ${quick:+-E '^tidy_selftest$'}
 }
 
 suite_format() {
     local code=0
-    c_files | xargs clang-format --dry-run -Werror >"$log" 2>&1 || code=$?
+    in_git_checkout || return
+    checked_files '*.c' '*.h' | xargs -r clang-format --dry-run -Werror >"$log" 2>&1 || code=$?
     suite_result $code "$log" "clang-format (clang-format -i FILE mends it)"
 }
 
@@ -48,21 +73,26 @@ suite_unit() {
     build_dev || return
     local labels=(-L "$unit_labels")
     ! suite_chosen asan || labels+=(-L '^plain$')
+    [ -z "$quick" ] || labels+=(-LE '^slow$')
     ctest_run dev "$jobs" "${labels[@]}"
 }
 
 # Thousands of lives want optimised code. gcc sees more at -O2, too: the package has the rest of kard and
 # karctl compiled like that, warnings being errors.
 suite_sim() {
+    if [ -n "$quick" ]; then
+        build_dev && ctest_run dev "$jobs" -L '^sim-quick$'
+        return
+    fi
     KAR_TESTS=ON build_preset release simulations || return
-    ctest_run release "$jobs" -L '^sim$'
+    ctest_run release "$jobs" -L "^sim${long:+(-long)?}\$"
     suite_chosen asan || return 0
     log=${log%.log}-asan.log
     build_preset asan simulations && sim_under_asan
 }
 
 # They only compute, so in a run with the suite sim it is that one which has them.
-sim_under_asan() { ctest_asan_seeded '^sim$'; }
+sim_under_asan() { ctest_asan_seeded "^sim${long:+(-long)?}\$"; }
 
 # The ledger's model in spin: one slot, or with --long every setting and every broken variant.
 suite_model() {
@@ -93,6 +123,9 @@ suite_simlong() {
     suite_result $code "$log" "crowd_members"
 }
 
+# How many of the random cluster scripts run under the sanitizers.
+asan_scripts() { if [ -n "$long" ]; then echo 20; else echo 8; fi; }
+
 # Every suite under the sanitizers, which make it three times as slow: fewer of what is random or many. An
 # instrumented karctl takes ten times as long to start, which the tests of kard do thousands of times.
 suite_asan() {
@@ -105,7 +138,7 @@ suite_asan() {
     namespaces_allowed || return
     build_preset dev karctl || return
     log=$log_dir/asan-netns.log
-    KAR_KARCTL=$PWD/build/dev/cli/karctl KAR_SIM_PART=10 KAR_SIGKILL_ROUNDS=20 KAR_SCRIPTS=20 \
+    KAR_KARCTL=$PWD/build/dev/cli/karctl KAR_SIM_PART=10 KAR_SIGKILL_ROUNDS=20 KAR_SCRIPTS=$(asan_scripts) \
         KAR_POINTS_OF=2 KAR_POINTS_FIRST=0 \
         ctest_run asan $((3 * jobs)) -L '^netns$'
 }
@@ -127,11 +160,13 @@ namespaces_allowed() {
 
 # Random scripts and named points that asan takes are not taken again.
 suite_netns() {
-    local labels=(-L '^netns$') scripts=${long:+400} first=1 of=1
+    local labels=(-L '^netns$') scripts=32 part=5 first=1 of=1
+    [ -z "$long" ] || scripts=400 part=1
+    [ -z "$quick" ] || labels=(-R '^netns_cluster_test$')
     if suite_chosen asan; then
         labels+=(-L '^plain$')
-        scripts=${long:+380} first=21 of=2
-        scripts=${scripts:-80}
+        first=$(($(asan_scripts) + 1)) of=2
+        scripts=$((scripts - first + 1))
     fi
     if ! namespaces_allowed; then
         suite_skip "namespaces may not be made here: run as root, or install uidmap and give this user a range in /etc/subuid"
@@ -139,7 +174,7 @@ suite_netns() {
     fi
     build_dev || return
     # They wait for each other's answers more than they compute.
-    KAR_SCRIPTS=$scripts KAR_SCRIPTS_FIRST=$first KAR_POINTS_OF=$of KAR_POINTS_FIRST=1 \
+    KAR_SCRIPTS=$scripts KAR_SCRIPTS_FIRST=$first KAR_POINTS_OF=$of KAR_POINTS_FIRST=1 KAR_SIM_PART=$part \
         ctest_run dev $((3 * jobs)) "${labels[@]}"
 }
 
@@ -192,13 +227,14 @@ suite_fuzz() {
 suite_lint() {
     local code=0 checks=(--checks='-clang-analyzer-*')
     [ -z "$long" ] || checks=()
+    in_git_checkout || return
     build_dev || return
-    git ls-files 'src/*.c' 'cli/*.c' | xargs -P "$jobs" -n 4 clang-tidy -p build/dev --quiet "${checks[@]}" >"$log" 2>"$log.err" || code=$?
+    checked_files 'src/*.c' 'cli/*.c' | xargs -r -P "$jobs" -n 4 clang-tidy -p build/dev --quiet "${checks[@]}" >"$log" 2>"$log.err" || code=$?
     grep -v 'warnings\? generated' "$log.err" >>"$log"
     suite_result $code "$log" "clang-tidy"
     code=0
-    { git ls-files | xargs grep -lE '^#!.*(sh|bash)$' && git ls-files '*.sh'; } | sort -u |
-        xargs shellcheck -x -S warning >"$log" 2>&1 || code=$?
+    { checked_files | xargs -r grep -lE '^#!.*(sh|bash)$'; checked_files '*.sh'; } | sort -u |
+        xargs -r shellcheck -x -S warning >"$log" 2>&1 || code=$?
     suite_result $code "$log" "shellcheck"
 }
 

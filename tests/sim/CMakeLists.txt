@@ -8,6 +8,17 @@ if(KAR_MIMALLOC AND NOT KAR_SANITIZE)
     set(sim_allocator ${KAR_MIMALLOC})
 endif()
 
+# sim_soak(NAME SHORT LONG COMMAND…): a test of many seeds; the word SEEDS in its command is their number.
+# NAME runs SHORT seeds. NAME_long (label sim-long, scripts/test --long) runs LONG seeds.
+function(sim_soak name short long)
+    list(TRANSFORM ARGN REPLACE "^SEEDS$" ${short} OUTPUT_VARIABLE short_command)
+    list(TRANSFORM ARGN REPLACE "^SEEDS$" ${long} OUTPUT_VARIABLE long_command)
+    add_test(NAME ${name} COMMAND ${short_command})
+    add_test(NAME ${name}_long COMMAND ${long_command})
+    set_tests_properties(${name} PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+    set_tests_properties(${name}_long PROPERTIES LABELS sim-long TIMEOUT ${sim_timeout})
+endfunction()
+
 # The random model test (model.h) but for the ground that it stands on: the fake kernel here, the
 # real one in tests/netns.
 add_library(model STATIC gen.c gen_hand.c model_world.c model_check.c model_addrs.c model_run.c
@@ -19,9 +30,13 @@ target_link_libraries(sim_model_test PRIVATE model ${sim_allocator})
 foreach(f IN LISTS cluster_cheap)
     target_link_options(sim_model_test PRIVATE -Wl,--wrap=${f})
 endforeach()
-add_test(NAME sim_model_test COMMAND sim_model_test)
-add_test(NAME sim_model_routes COMMAND sim_model_test --routes)
-set_tests_properties(sim_model_test sim_model_routes PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+if(KAR_SANITIZE)
+    sim_soak(sim_model_test 200 1000 sim_model_test --runs SEEDS)
+    sim_soak(sim_model_routes 50 260 sim_model_test --routes --runs SEEDS)
+else()
+    sim_soak(sim_model_test 1000 10000 sim_model_test --runs SEEDS)
+    sim_soak(sim_model_routes 300 2600 sim_model_test --routes --runs SEEDS)
+endif()
 
 # Whole agents on a simulated network (cluster.h). Some functions are wrapped by the linker: those
 # that the broken variants break or the checks watch, and, for thousands of lives, what keys cost.
@@ -50,22 +65,18 @@ kar_pkg(cluster_story_test cmocka)
 add_test(NAME sim_cluster_story_test COMMAND cluster_story_test)
 set_tests_properties(sim_cluster_story_test PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 if(KAR_SANITIZE)
-    set(cluster_lives 100)
-    set(cluster_restored_lives 50)
-    set(cluster_nodes 20)
+    sim_soak(sim_cluster 20 100 cluster_run --runs SEEDS)
+    sim_soak(sim_cluster_backups 10 50 cluster_run --backups --runs SEEDS)
+    add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes 20)
 else()
-    set(cluster_lives 2000)
-    set(cluster_restored_lives 500)
-    set(cluster_nodes 40)
+    sim_soak(sim_cluster 200 2000 cluster_run --runs SEEDS)
+    sim_soak(sim_cluster_backups 50 500 cluster_run --backups --runs SEEDS)
+    add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes 40)
 endif()
-add_test(NAME sim_cluster COMMAND cluster_run --runs ${cluster_lives})
-add_test(NAME sim_cluster_backups COMMAND cluster_run --backups --runs ${cluster_restored_lives})
+set_tests_properties(sim_cluster_figures PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 # In halves, so that under ASan one processor does not end the suite alone.
-add_test(NAME sim_cluster_liar COMMAND cluster_liar --runs 250)
-add_test(NAME sim_cluster_liar_more COMMAND cluster_liar --runs 250 --seed 251)
-add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes ${cluster_nodes})
-set_tests_properties(sim_cluster sim_cluster_backups sim_cluster_figures sim_cluster_liar
-    sim_cluster_liar_more PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+sim_soak(sim_cluster_liar 25 250 cluster_liar --runs SEEDS)
+sim_soak(sim_cluster_liar_more 25 250 cluster_liar --runs SEEDS --seed 251)
 
 # That the checks notice what is broken on purpose is the same with sanitizers.
 if(NOT KAR_SANITIZE)
@@ -82,29 +93,29 @@ cluster_program(compaction_run
     WRAP ${cluster_cheap} compaction_fact compaction_waits cut_is_old keep_suffices remnant_encode
     ledger_dump past_digest trust_snapshot piece_is)
 if(KAR_SANITIZE)
-    set(compacting_lives 6)
+    set(compacting_lives 2 6)
 else()
-    set(compacting_lives 100)
+    set(compacting_lives 20 100)
     add_test(NAME sim_compaction_broken COMMAND compaction_run broken)
     add_test(NAME sim_compaction_many COMMAND compaction_run many 40)
     set_tests_properties(sim_compaction_broken sim_compaction_many PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 endif()
-add_test(NAME sim_compaction COMMAND cluster_run --compacts --runs ${compacting_lives})
-add_test(NAME sim_compaction_backups COMMAND cluster_run --compacts --backups --runs ${compacting_lives})
+sim_soak(sim_compaction ${compacting_lives} cluster_run --compacts --runs SEEDS)
+sim_soak(sim_compaction_backups ${compacting_lives} cluster_run --compacts --backups --runs SEEDS)
 add_test(NAME sim_compaction_scenarios COMMAND compaction_run scenarios 1)
-set_tests_properties(sim_compaction sim_compaction_backups sim_compaction_scenarios
-    PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+set_tests_properties(sim_compaction_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # Acceptors that die, leave, are restored or lost (ledger.h).
 cluster_program(ledger_run SOURCES cluster_crypto.c ledger_world.c ledger_scenarios.c ledger_run.c
     WRAP ${cluster_cheap} quorum_fact ledger_decide ledger_term agent_decides seat_note gossip_is_barred
     agent_leave_work)
 if(KAR_SANITIZE)
-    add_test(NAME sim_ledger_deaths COMMAND ledger_run deaths 60)
+    sim_soak(sim_ledger_deaths 20 60 ledger_run deaths SEEDS)
     add_test(NAME sim_ledger_scenarios COMMAND ledger_run scenarios 1)
 else()
-    add_test(NAME sim_ledger_deaths COMMAND ledger_run deaths 5000)
-    add_test(NAME sim_ledger_scenarios COMMAND ledger_run scenarios 10)
+    # The suite simlong has many more seeds of both.
+    add_test(NAME sim_ledger_deaths COMMAND ledger_run deaths 500)
+    add_test(NAME sim_ledger_scenarios COMMAND ledger_run scenarios 2)
     add_test(NAME sim_ledger_broken COMMAND ledger_run broken)
     add_test(NAME sim_ledger_cost COMMAND ledger_run cost)
     set_tests_properties(sim_ledger_broken sim_ledger_cost PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
@@ -141,6 +152,13 @@ else()
     add_test(NAME sim_crowd_members_restart COMMAND crowd_members restart 1000 1000)
 endif()
 set_tests_properties(sim_crowd_members sim_crowd_members_restart PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+
+# For scripts/test --quick, which has only the dev build.
+add_test(NAME sim_quick_cluster COMMAND cluster_run --runs 50)
+add_test(NAME sim_quick_ledger COMMAND ledger_run deaths 100)
+add_test(NAME sim_quick_model COMMAND sim_model_test --runs 200)
+set_tests_properties(sim_quick_cluster sim_quick_ledger sim_quick_model
+    PROPERTIES LABELS sim-quick TIMEOUT ${sim_timeout})
 
 get_directory_property(simulations BUILDSYSTEM_TARGETS)
 add_custom_target(simulations)

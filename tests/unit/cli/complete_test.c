@@ -220,13 +220,14 @@ static void shell_end(struct shell *s)
     buf_done(&s->seen);
 }
 
-static bool have(const char *program)
+static void require(const char *program)
 {
     char *command = mem_printf("command -v %s >/dev/null 2>&1", program);
     int r = system(command);
 
     free(command);
-    return r == 0;
+    if (r != 0)
+        fail_msg("%s is not installed; fix: scripts/install-deps test", program);
 }
 
 static const struct fake_answer shell_script[] = {
@@ -269,8 +270,7 @@ static void bash_completes(void **state)
     struct shell s;
 
     (void)state;
-    if (!have("bash"))
-        skip();
+    require("bash");
     fake_start(&k, shell_script);
     shell_start(&s, k.path, argv);
     shell_type(&s, "bind 'set bell-style none'; source <(karctl completion bash)\r");
@@ -293,8 +293,7 @@ static void zsh_completes(void **state)
     struct shell s;
 
     (void)state;
-    if (!have("zsh"))
-        skip();
+    require("zsh");
     fake_start(&k, shell_script);
     shell_start(&s, k.path, argv);
     shell_type(&s, "autoload -U compinit; compinit -D -u; unsetopt beep zle_bracketed_paste; "
@@ -311,8 +310,7 @@ static void scripts_are_accepted_by_their_shells(void **state)
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(shells); i++) {
-        if (!have(shells[i]))
-            continue;
+        require(shells[i]);
         char *command = mem_printf("%s -n", shells[i]);
         FILE *f = popen(command, "w");
         fputs(completion_script(shells[i]), f);
