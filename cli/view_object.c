@@ -239,6 +239,16 @@ static void lines_of_device(struct table *t, const struct value *device)
     lines_phrases(t, "forwards", value_get(device, "fdb"));
 }
 
+/* One line where the arguments are the same for every QEMU, or the agent is older than 0.3. */
+static void lines_qemu(struct table *t, const struct value *live)
+{
+    const char *before = value_get_text(live, "qemu"), *since = value_get_text(live, "qemu_9_2");
+    bool differ = before && since && strcmp(before, since) != 0;
+
+    line_add(t, "qemu >= 9.2", STYLE_PLAIN, differ ? since : NULL);
+    line_add(t, differ ? "qemu < 9.2" : "qemu", STYLE_PLAIN, before);
+}
+
 static void lines_of_live(struct table *t, const struct value *live)
 {
     line_interface(t, "interface", live);
@@ -248,7 +258,7 @@ static void lines_of_live(struct table *t, const struct value *live)
     line_add(t, "refused", STYLE_WARN, value_get_text(live, "refused"));
     line_value(t, "guest pid", value_get(live, "pid"), NULL);
     line_value(t, "socket", value_get(live, "socket"), NULL);
-    line_value(t, "qemu", value_get(live, "qemu"), NULL);
+    lines_qemu(t, live);
     line_value(t, "mac", value_get(live, "mac"), NULL);
     line_value(t, "mtu", value_get(live, "mtu"), "bytes");
     line_guest(t, value_get(live, "guest"));

@@ -67,17 +67,21 @@ static void describe_port(const struct agent *a, const struct vale_item *x, stru
     a->opt.vale->traffic(a->opt.vale->ctx, x->port.name, to);
 }
 
-/* QEMU gives every guest the same MAC address unless it is told one, so one is made of the id. */
-static struct value *qemu_arguments(const struct object *port, const char *socket)
+/* QEMU gives every guest the same MAC address unless it is told one, so one is made of the id.
+ * The arguments of several ports can be concatenated: all ids differ, and the last -machine
+ * memory-backend wins. QEMU never touches the other back ends, so they take no memory. */
+static struct value *qemu_arguments(
+    const struct object *port, const char *socket, const char *reconnect)
 {
     const char *n = port->name;
     struct buf b = BUF_INIT;
     bool queues = object_bool(port, "multi_queue", NULL);
     if (vale_port_is(port, "vhost-user"))
         buf_printf(&b,
-            "-m 1G -object memory-backend-memfd,id=mem,size=1G,share=on -numa node,memdev=mem "
-            "-chardev socket,id=%s,path=%s,reconnect=1 -netdev vhost-user,id=%s,chardev=%s",
-            n, socket, n, n);
+            "-m 1G -object memory-backend-memfd,id=mem-%s,size=1G,share=on "
+            "-machine memory-backend=mem-%s "
+            "-chardev socket,id=%s,path=%s,%s -netdev vhost-user,id=%s,chardev=%s",
+            n, n, n, socket, reconnect, n, n);
     else if (vale_port_is(port, "tap"))
         buf_printf(&b, "-netdev tap,id=%s,ifname=%s,script=no,downscript=no%s", n, n,
             queues ? ",queues=2" : "");
@@ -120,6 +124,9 @@ void vale_live(const struct agent *a, const struct object *o, struct value *live
     } else if (x && ID_EQ(&x->object, &o->id) && vale_named_by(o)) {
         here = here ? here : value_set(live, a->node, value_map());
         describe_port(a, x, here);
-        value_set(here, "qemu", qemu_arguments(o, value_get_text(here, "socket")));
+        /* No spelling suits every QEMU: reconnect-ms came in 9.2, and 10.2 dropped reconnect. */
+        const char *socket = value_get_text(here, "socket");
+        value_set(here, "qemu", qemu_arguments(o, socket, "reconnect=1"));
+        value_set(here, "qemu_9_2", qemu_arguments(o, socket, "reconnect-ms=1000"));
     }
 }

@@ -125,6 +125,7 @@ export interface Live {
   connection?: string;
   socket?: string;
   qemu?: string;
+  qemu_9_2?: string;
   peer?: string;
   guest?: { fix: string };
   routes?: { dst: string; via?: string; metric: number }[];

@@ -89,7 +89,9 @@ function Kernel({ live, node }: { live: Live; node: string }) {
           Connection: live.connection,
           Socket: live.socket,
           Peer: live.peer,
-          QEMU: live.qemu && <code>{live.qemu}</code>,
+          ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu
+            ? { "QEMU ≥ 9.2": <code>{live.qemu_9_2}</code>, "QEMU < 9.2": <code>{live.qemu}</code> }
+            : { QEMU: live.qemu && <code>{live.qemu}</code> }),
           "To do": live.guest?.fix,
         }}
       />
