@@ -30,8 +30,7 @@ const struct holding *ledger_held(const struct ledger *l, const object_id *holde
     return map_get(&l->by_holder, holder->b, sizeof(holder->b));
 }
 
-/* The number of a VNI's key, 0 when it is not one. */
-static uint32_t vni_of(const struct claim *c)
+uint32_t claim_vni_number(const struct claim *c)
 {
     char *end;
     if (c->type != CLAIM_VNI || c->key[0] < '1' || c->key[0] > '9')
@@ -47,7 +46,7 @@ static void ledger_take(struct ledger *l, const struct claim *c)
         return; /* it stays with its holder */
     struct holding *h = MEM_NEW(struct holding);
     h->claim = (struct claim){c->type, mem_strdup(c->key), c->holder};
-    h->vni = vni_of(c);
+    h->vni = claim_vni_number(c);
     struct holding *first = map_get(&l->by_holder, c->holder.b, sizeof(c->holder.b));
     if (!first)
         map_set(&l->by_holder, c->holder.b, sizeof(c->holder.b), h);
@@ -170,6 +169,8 @@ void ledger_free(struct ledger *l)
     free(l->terms.v);
     vni_set_done(&l->vnis);
     vni_set_done(&l->foreign);
+    vni_set_done(&l->used);
+    vni_set_done(&l->unconfirmed);
     free(l);
 }
 
@@ -220,6 +221,10 @@ struct ledger *ledger_fork(const struct ledger *l)
 {
     struct ledger *f = fork_begin(l);
     void *held;
+    vni_set_copy(&f->used, &l->used);
+    vni_set_copy(&f->unconfirmed, &l->unconfirmed);
+    memcpy(f->recent, l->recent, sizeof(f->recent));
+    f->recent_n = l->recent_n;
     for (size_t i = 0; map_each(&l->by_key, &i, NULL, NULL, &held);)
         ledger_take(f, &((const struct holding *)held)->claim);
     return f;
@@ -240,6 +245,28 @@ void ledger_set_foreign(struct ledger *l, struct vni_set *taken)
     vni_set_done(&l->foreign);
     l->foreign = *taken;
     *taken = (struct vni_set){0};
+}
+
+bool ledger_is_foreign(const struct ledger *l, uint32_t vni)
+{
+    return vni_set_has(&l->foreign, vni);
+}
+
+void ledger_set_unconfirmed(struct ledger *l, struct vni_set *taken)
+{
+    vni_set_done(&l->unconfirmed);
+    l->unconfirmed = *taken;
+    *taken = (struct vni_set){0};
+}
+
+const struct vni_set *ledger_used_vnis(const struct ledger *l)
+{
+    return &l->used;
+}
+
+void ledger_add_used_vnis(struct ledger *l, const struct vni_set *used)
+{
+    vni_set_join(&l->used, used);
 }
 
 uint64_t ledger_last(const struct ledger *l)
@@ -291,8 +318,14 @@ void ledger_effects(struct ledger *l, const struct slot *s)
         return;
     for (size_t i = 0; i < s->freed.n; i++)
         ledger_give(l, &s->freed.v[i]);
-    for (size_t i = 0; i < s->claims.n; i++)
+    for (size_t i = 0; i < s->claims.n; i++) {
+        uint32_t vni = claim_vni_number(&s->claims.v[i]);
         ledger_take(l, &s->claims.v[i]);
+        if (vni) {
+            vni_set_take(&l->used, vni);
+            l->recent[l->recent_n++ % RECENT_VNIS] = vni;
+        }
+    }
     for (size_t i = 0; i < s->removals.n; i++)
         ledger_remove(l, &s->removals.v[i], s->number);
 }
@@ -433,4 +466,23 @@ const object_id *ledger_holder(const struct ledger *l, enum claim_type type, con
 {
     const struct holding *h = ledger_holding(l, type, key);
     return h ? &h->claim.holder : NULL;
+}
+
+const object_id *ledger_vni_holder(const struct ledger *l, uint32_t vni)
+{
+    char key[16];
+    snprintf(key, sizeof(key), "%u", vni);
+    return ledger_holder(l, CLAIM_VNI, key);
+}
+
+bool ledger_permits_vni(
+    const struct ledger *l, const struct intent *in, const object_id *overlay, uint32_t vni)
+{
+    const object_id *holder = ledger_vni_holder(l, vni);
+    if (holder)
+        return ID_EQ(holder, overlay);
+    const struct object *o = intent_get(in, overlay);
+    const struct revision *r = o ? intent_entry(in, overlay)->revs[0] : NULL;
+    return r && r->claims == OP_CLAIMS_PROVISIONAL && !ledger_decision(l, &r->change) &&
+           value_get_int(o->spec, "vni", 0) == vni;
 }

@@ -28,6 +28,9 @@ struct claim {
     object_id holder;
 };
 
+/* The number of a CLAIM_VNI; 0: it is none. */
+uint32_t claim_vni_number(const struct claim *c);
+
 struct claims {
     struct claim *v;
     size_t n, cap;
@@ -120,7 +123,7 @@ struct decision {
 const struct decision *ledger_decision(const struct ledger *l, const change_id *change);
 
 /* The claims that a sealed change's operations need and free, against the intent before it:
- *   a VNI      of every overlay: its number; or, when it has none yet, the lowest free one of the
+ *   a VNI      of every overlay: its number; or, when it has none yet, the next free one of the
  *              cluster's range or of its pool, picked after all explicit ones of the change; none
  *              that another program is known to have (ledger_set_foreign). The
  *              intent keeps "auto": ledger_vni tells what an overlay got, and it keeps that when
@@ -168,6 +171,12 @@ bool ledger_serves(const struct intent *in, const char *pool, uint64_t vni);
  * now on. In place of those told before; taken over, and empty afterwards. Who has one keeps it. */
 struct vni_set;
 void ledger_set_foreign(struct ledger *l, struct vni_set *taken);
+bool ledger_is_foreign(const struct ledger *l, uint32_t vni);
+/* The same for released VNIs that a member may keep for long: they are picked last. */
+void ledger_set_unconfirmed(struct ledger *l, struct vni_set *taken);
+/* The VNIs that were ever claimed; all others are picked first. A snapshot does not have them. */
+const struct vni_set *ledger_used_vnis(const struct ledger *l);
+void ledger_add_used_vnis(struct ledger *l, const struct vni_set *used);
 /* What becomes of a change, as far as the slots so far tell: a pure function of the two. */
 enum standing ledger_standing(const struct ledger *l, const struct change *c);
 
@@ -185,6 +194,12 @@ uint32_t ledger_vni(const struct ledger *l, const object_id *overlay);
 /* The one that its traffic carries once it is admitted: the number that it names, or what it was
  * given. 0: it has none yet. */
 uint32_t ledger_vni_of(const struct ledger *l, const struct object *overlay);
+/* The overlay that holds a VNI, NULL when none does. */
+const object_id *ledger_vni_holder(const struct ledger *l, uint32_t vni);
+/* Whether a tunnel of this overlay may use the VNI: the overlay holds it, or names it in a
+ * provisional change that is undecided while nobody holds it. */
+bool ledger_permits_vni(
+    const struct ledger *l, const struct intent *in, const object_id *overlay, uint32_t vni);
 /* Whether an object holds any claim. */
 bool ledger_holds(const struct ledger *l, const object_id *object);
 /* The holder of a claim, NULL when free. */
@@ -250,7 +265,7 @@ int ledger_restore(struct ledger *l, const uint8_t *p, size_t n);
 void ledger_restore_members(struct ledger *l, const struct slot *s);
 /* The chain goes on behind this slot. */
 void ledger_resume(struct ledger *l, uint64_t last, const change_id *hash, const node_id *proposer);
-/* Swaps the contents of any two; the VNIs of other programs stay with `l`. */
+/* Swaps the contents of any two; the VNIs that `l` avoids stay with it. */
 void ledger_exchange(struct ledger *l, struct ledger *other);
 
 /* --- slot.c: its bytes, drawn in docs/store.md --- */

@@ -60,4 +60,6 @@ void ledger_exchange(struct ledger *l, struct ledger *other)
     *l = *other;
     *other = was;
     ledger_set_foreign(l, &other->foreign);
+    ledger_set_unconfirmed(l, &other->unconfirmed);
+    ledger_add_used_vnis(l, &other->used);
 }

@@ -17,6 +17,8 @@ struct decided { /* what was decided of each change: long, and read only while s
     struct map by_change;
 };
 
+enum { RECENT_VNIS = 256 };
+
 struct ledger {
     uint64_t last;
     uint8_t last_hash[HASH_BYTES]; /* zeros before the first */
@@ -28,7 +30,11 @@ struct ledger {
     struct map by_key;    /* type and key → holding */
     struct map by_holder; /* object id → first holding */
     struct vni_set vnis;
-    struct vni_set foreign;  /* no claims: other programs have them, as far as is known here */
+    struct vni_set foreign;       /* no claims: other programs have them, as far as is known here */
+    struct vni_set used;          /* all that were ever claimed */
+    struct vni_set unconfirmed;   /* released, and some member may keep them for long */
+    uint32_t recent[RECENT_VNIS]; /* a ring of the last ones that were claimed */
+    size_t recent_n;
     struct decided *decided; /* shared with forks */
     struct map decisions;    /* change id → decision: those since, while it is shared */
     struct map removed;      /* node id → struct removed, in the order of their removal */

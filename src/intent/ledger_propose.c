@@ -17,10 +17,12 @@ struct proposal {
     const struct intent *before;
     const struct change *c;
     struct slot slot;
-    struct map freed, claimed; /* claim_key → what it is of in the slot (index + 1) */
-    struct map picked;         /* objects that got a number */
-    struct vni_set vnis;       /* taken, the slot applied so far */
-    struct refusal refusal;    /* the first thing that was not to be had */
+    struct map freed, claimed;        /* claim_key → what it is of in the slot (index + 1) */
+    struct map picked;                /* objects that got a number */
+    struct vni_set vnis;              /* taken, the slot applied so far */
+    struct vni_set not_free, not_new; /* `vnis`, and those that are picked last, and second */
+    bool picking;                     /* these two are filled */
+    struct refusal refusal;           /* the first thing that was not to be had */
     size_t refused_op;
 };
 
@@ -262,6 +264,57 @@ static int refuse_exhausted(struct proposal *p, const char *pool, const struct u
     return proposal_refuse(p, REFUSAL_EXHAUSTED, CLAIM_VNI, key, NULL);
 }
 
+static void picking_begin(struct proposal *p)
+{
+    if (p->picking)
+        return;
+    p->picking = true;
+    vni_set_join(&p->vnis, &p->l->foreign);
+    vni_set_copy(&p->not_free, &p->vnis);
+    vni_set_join(&p->not_free, &p->l->vnis); /* with those that this change releases */
+    vni_set_join(&p->not_free, &p->l->unconfirmed);
+    vni_set_copy(&p->not_new, &p->not_free);
+    vni_set_join(&p->not_new, &p->l->used);
+}
+
+/* The first number that is not in `taken`, from `from` to the range's end and then from its start.
+ */
+static uint32_t next_free(const struct vni_set *taken, struct uint_range range, uint64_t from)
+{
+    uint32_t number = vni_set_lowest_free(taken, (uint32_t)from, (uint32_t)range.last);
+    return number ? number
+                  : vni_set_lowest_free(taken, (uint32_t)range.first, (uint32_t)range.last);
+}
+
+static uint64_t after_last_claim(const struct ledger *l, struct uint_range range)
+{
+    for (size_t back = 1; back <= l->recent_n && back <= RECENT_VNIS; back++) {
+        uint32_t vni = l->recent[(l->recent_n - back) % RECENT_VNIS];
+        if (vni >= range.first && vni <= range.last)
+            return vni + 1;
+    }
+    return range.first;
+}
+
+/* Takes a VNI that was never used; else a free one; else one whose release is unconfirmed, for
+ * which the overlay then waits. from: where to look first; 0: forward through the range. Returns 0
+ * if all are taken. */
+static uint32_t pick_number(struct proposal *p, struct uint_range range, uint64_t from)
+{
+    picking_begin(p);
+    uint32_t number = next_free(&p->not_new, range, from ? from : range.first);
+    if (!number)
+        number = next_free(&p->not_free, range, from ? from : after_last_claim(p->l, range));
+    if (!number)
+        number = next_free(&p->vnis, range, range.first);
+    if (number) {
+        vni_set_take(&p->vnis, number);
+        vni_set_take(&p->not_free, number);
+        vni_set_take(&p->not_new, number);
+    }
+    return number;
+}
+
 static int pick_vni(struct proposal *p, const struct op *op)
 {
     struct uint_range range;
@@ -274,12 +327,11 @@ static int pick_vni(struct proposal *p, const struct op *op)
         return 0;
     if (pool_range(p, pool, &range) < 0)
         return proposal_refuse(p, REFUSAL_POOL_UNKNOWN, CLAIM_VNI, pool, NULL);
-    uint32_t number = vni_set_lowest_free(&p->vnis, (uint32_t)range.first, (uint32_t)range.last);
+    uint32_t number = pick_number(p, range, 0);
     if (!number)
         return refuse_exhausted(p, pool, &range);
     snprintf(text, sizeof(text), "%u", number);
     proposal_claim(p, CLAIM_VNI, text, &op->object->id);
-    vni_set_take(&p->vnis, number);
     map_set(&p->picked, op->object->id.b, sizeof(op->object->id.b), p);
     return 0;
 }
@@ -317,6 +369,8 @@ static void proposal_open(
 static void proposal_done(struct proposal *p)
 {
     vni_set_done(&p->vnis);
+    vni_set_done(&p->not_free);
+    vni_set_done(&p->not_new);
     map_done(&p->freed);
     map_done(&p->claimed);
     map_done(&p->picked);
@@ -330,7 +384,6 @@ static int proposal_make(struct proposal *p)
         free_unneeded(p, &p->c->ops[i]);
     }
     int r = each_op(p, claim_all_named);
-    vni_set_join(&p->vnis, &p->l->foreign);
     if (r == 0)
         r = each_op(p, pick_vni);
     return r;
@@ -471,7 +524,7 @@ bool ledger_claims(const struct ledger *l, const struct intent *before, const st
 }
 
 static uint32_t pick_apart(
-    const struct proposal *p, const struct object *o, const node_id *node, struct uint_range range)
+    struct proposal *p, const struct object *o, const node_id *node, struct uint_range range)
 {
     const struct crypto_piece pieces[] = {{node->b, sizeof(node->b)}, {o->name, strlen(o->name)}};
     uint8_t hash[16];
@@ -479,10 +532,7 @@ static uint32_t pick_apart(
     crypto_digest_pieces(hash, sizeof(hash), pieces, 2);
     for (size_t i = 0; i < 8; i++)
         at = at << 8 | hash[i];
-    at = range.first + at % (range.last - range.first + 1);
-    uint32_t number = vni_set_lowest_free(&p->vnis, (uint32_t)at, (uint32_t)range.last);
-    return number ? number
-                  : vni_set_lowest_free(&p->vnis, (uint32_t)range.first, (uint32_t)range.last);
+    return pick_number(p, range, range.first + at % (range.last - range.first + 1));
 }
 
 void ledger_pick_vnis(
@@ -490,7 +540,6 @@ void ledger_pick_vnis(
 {
     struct proposal p;
     proposal_open(&p, l, before, c);
-    vni_set_join(&p.vnis, &l->foreign);
     for (size_t i = 0; i < c->ops_n; i++) {
         const struct object *o = c->ops[i].object;
         bool overlay = c->ops[i].type == OP_PUT && o->kind == KIND_OVERLAY;
@@ -507,10 +556,8 @@ void ledger_pick_vnis(
             pool_range(&p, value_is(vni, VALUE_TEXT) ? vni->s : "auto", &range) < 0)
             continue;
         uint32_t number = pick_apart(&p, o, node, range);
-        if (number) {
+        if (number)
             value_set_int(o->spec, "vni", number);
-            vni_set_take(&p.vnis, number);
-        }
     }
     proposal_done(&p);
     slot_done(&p.slot);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "schema/value.h"
 
 enum { WORD = 64, WORDS = VNI_PAGE / WORD };
 
@@ -68,15 +69,26 @@ void vni_set_take(struct vni_set *s, uint32_t vni)
 
 uint32_t vni_set_next(const struct vni_set *s, uint32_t vni)
 {
-    while (vni / VNI_PAGE < s->pages_n && !vni_set_has(s, vni))
-        vni = page_of(s, vni) ? vni + 1 : (vni / VNI_PAGE + 1) * VNI_PAGE;
-    return vni / VNI_PAGE < s->pages_n ? vni : 0;
+    while (vni / VNI_PAGE < s->pages_n) {
+        struct vni_page *p = page_of(s, vni);
+        uint64_t bits = p ? *word_of(p, vni) & ~(bit_of(vni) - 1) : 0;
+        if (bits)
+            return vni / WORD * WORD + (uint32_t)__builtin_ctzll(bits);
+        vni = p ? (vni / WORD + 1) * WORD : (vni / VNI_PAGE + 1) * VNI_PAGE;
+    }
+    return 0;
 }
 
 void vni_set_join(struct vni_set *s, const struct vni_set *other)
 {
-    for (uint32_t vni = 0; (vni = vni_set_next(other, vni + 1));)
-        vni_set_take(s, vni);
+    for (uint32_t vni = 0; (vni = vni_set_next(other, vni + 1)); vni |= VNI_PAGE - 1) {
+        vni_set_take(s, vni); /* makes the page */
+        struct vni_page *to = page_of(s, vni), *from = page_of(other, vni);
+        for (size_t i = 0; i < WORDS; i++) {
+            to->taken += (uint32_t)__builtin_popcountll(from->bits[i] & ~to->bits[i]);
+            to->bits[i] |= from->bits[i];
+        }
+    }
 }
 
 void vni_set_give(struct vni_set *s, uint32_t vni)
@@ -109,4 +121,30 @@ uint32_t vni_set_lowest_free(const struct vni_set *s, uint32_t first, uint32_t l
         return vni <= end ? (uint32_t)vni : 0;
     }
     return 0;
+}
+
+struct value *vni_set_to_value(const struct vni_set *s)
+{
+    struct value *list = value_list();
+    for (uint32_t vni = 0; list->n / 2 < VNI_RANGES_MAX && (vni = vni_set_next(s, vni + 1));) {
+        uint32_t gap = vni_set_lowest_free(s, vni, VNI_MAX);
+        value_add(list, value_int(vni));
+        vni = gap ? gap - 1 : VNI_MAX;
+        value_add(list, value_int(vni));
+    }
+    return list;
+}
+
+void vni_set_from_value(struct vni_set *s, const struct value *list)
+{
+    int64_t done = 0;
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i + 1 < list->n; i += 2) {
+        const struct value *first = list->v[i], *last = list->v[i + 1];
+        if (!value_is(first, VALUE_INT) || !value_is(last, VALUE_INT) || first->i <= done ||
+            last->i < first->i || last->i > VNI_MAX)
+            return;
+        for (int64_t vni = first->i; vni <= last->i; vni++)
+            vni_set_take(s, (uint32_t)vni);
+        done = last->i;
+    }
 }

@@ -5,7 +5,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { VNI_MAX = 0xffffff, VNI_PAGE = 4096 };
+enum { VNI_MAX = 0xffffff, VNI_PAGE = 4096, VNI_RANGES_MAX = 65536 };
+
+struct value;
 
 struct vni_set {
     struct vni_page **pages; /* up to the highest that was ever used */
@@ -24,5 +26,10 @@ uint32_t vni_set_next(const struct vni_set *s, uint32_t vni);
 bool vni_set_has(const struct vni_set *s, uint32_t vni);
 /* The lowest free number in first..last, 0 when there is none (0 itself is never free). */
 uint32_t vni_set_lowest_free(const struct vni_set *s, uint32_t first, uint32_t last);
+
+/* [first, last, first, last, …], the lowest VNI_RANGES_MAX ranges. */
+struct value *vni_set_to_value(const struct vni_set *s);
+/* Takes the ranges of such a list (may be NULL), up to the first that is malformed. */
+void vni_set_from_value(struct vni_set *s, const struct value *list);
 
 #endif

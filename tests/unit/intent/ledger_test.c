@@ -226,7 +226,7 @@ static void test_frees(void **state)
     edit(&w, KIND_OVERLAY, "a2", "a2", "n1", "{\"vni\":\"auto\"}", text);
     assert_string_equal(text, ""); /* never renumbered */
     create(&w, KIND_OVERLAY, "c", "n1", "{}", text);
-    assert_string_equal(text, "+vni 4096 "); /* the lowest free one again */
+    assert_string_equal(text, "+vni 4098 "); /* not the one that was released */
     delete (&w, KIND_OVERLAY, "b", text);
     assert_true(strstr(text, "-name b ") && strstr(text, "-vni 4097 "));
     assert_null(ledger_holder(w.l, CLAIM_NAME, "b"));
@@ -609,7 +609,7 @@ static void test_scale(void **state)
         change_add_delete(c, &o->id, o->kind, o->name, bases, test_bases(w.in, &o->id, bases));
     assert_int_equal(submit(&w, test_change_end(&w.n1, c), NULL), 0);
     assert_int_equal(create(&w, KIND_OVERLAY, "again", "n1", "{}", NULL), 0);
-    assert_int_equal(vni_of(&w, "again"), 4096);
+    assert_int_equal(vni_of(&w, "again"), 4096 + OVERLAYS);
     world_close(&w);
 }
 
