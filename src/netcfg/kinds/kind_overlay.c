@@ -154,6 +154,27 @@ static bool pair_holds(struct renderer *r, const struct object *o, const struct 
     return false;
 }
 
+/* No tunnel is created while another overlay may still have one with its VNI (docs/adr/0031). One
+ * that exists stays. false with a note. */
+static bool vni_is_free(struct renderer *r, const struct object *o, const char *device)
+{
+    const struct render_gate *g = r->host->gate;
+    const struct netlink *l = netstate_link(r->host->actual, device);
+    uint32_t vni = ledger_vni_of(r->l, o);
+    struct render_note n = {.object = o->id};
+    if (g == NULL || g->vni == NULL)
+        return true;
+    n.outcome = g->vni(g->ctx, o, vni, &n.reason);
+    if (n.outcome == RENDER_DONE)
+        return true;
+    r->notes->live = true;
+    if (l != NULL && l->ours && netlink_uint(l, NA_VX_ID) == vni &&
+        ledger_permits_vni(r->l, r->in, &o->id, vni))
+        return true;
+    VEC_PUSH(r->notes, n);
+    return false;
+}
+
 static void render_ends(struct renderer *r, const struct object *o, const struct ends *ends,
     const char *device, const struct ip *local)
 {
@@ -218,7 +239,7 @@ static bool render_overlay(struct renderer *r, const struct object *o)
 
     ends_of(r->in, o, &ends);
     bool found = find_underlay(r, o, ends_on_node(&ends, r->host->node), &u) &&
-                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends);
+                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) && vni_is_free(r, o, device);
     if (found) {
         render_device(r, o, device, &u);
         render_ends(r, o, &ends, device, &u.local);

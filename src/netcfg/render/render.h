@@ -32,7 +32,7 @@ struct render_notes {
     bool live; /* what is wanted depends on more of the host than render_inputs says */
 };
 
-/* What speaks against making an object now beside intent and kernel. Both only look. */
+/* What speaks against making an object now beside intent and kernel. All only look. */
 enum render_pair {
     PAIR_HELD,  /* the other end holds it, too */
     PAIR_ASKED, /* it is about to say so */
@@ -47,6 +47,10 @@ struct render_gate {
     /* Why the live host refused the object as it is asked for now (validate.h); NULL: it did not.
      */
     const struct err *(*refusal)(void *ctx, const struct object *o);
+    /* Whether a tunnel may be created with this VNI: RENDER_DONE; else RENDER_ASKED or
+     * RENDER_WAITING, and why. NULL: it may. */
+    enum render_outcome (*vni)(
+        void *ctx, const struct object *overlay, uint32_t vni, struct err *ret_reason);
 };
 
 /* The host to render for. `actual` gives what depends on the live host: underlay MTU for overlays,
@@ -72,7 +76,8 @@ struct render_host {
  * kernel lacks, whose parent is missing, or which the gate holds back. Whatever a left-out object
  * has in the kernel already stays as it is (a verdict never removes what runs): it is in
  * the desired state as it is found. Only the links of a deleted object are not there, nor those of
- * a provisional one that lost and on which no port hangs. ret_desired is sorted.
+ * a provisional one that lost and on which no port hangs, nor a tunnel whose VNI the overlay has
+ * lost. ret_desired is sorted.
  *
  * The result depends on `actual`, so it is made anew from every dump, before reconcile sees it,
  * unless render_inputs says that it would be the same. */

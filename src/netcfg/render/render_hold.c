@@ -1,5 +1,5 @@
 /* render_hold.c: what a left-out object has in the kernel already stays as it is found: a verdict
- * never removes what runs. */
+ * never removes what runs, except a tunnel whose overlay has lost its VNI. */
 #include <string.h>
 
 #include "base/mem.h"
@@ -90,6 +90,13 @@ void render_keep_loan(
         netlink_set_uint(b, attr, netlink_uint(l, attr));
 }
 
+/* It would join the guests to those of the VNI's next holder. */
+static bool has_lost_vni(const struct renderer *r, const struct netlink *l)
+{
+    return l->kind == LINK_VXLAN &&
+           !ledger_permits_vni(r->l, r->in, &l->owner, (uint32_t)netlink_uint(l, NA_VX_ID));
+}
+
 void render_hold(struct renderer *r, const struct object *o)
 {
     const struct netstate *s = r->host->actual;
@@ -99,7 +106,7 @@ void render_hold(struct renderer *r, const struct object *o)
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *l = &s->links.v[i];
         if (!l->ours || !ID_EQ(&l->owner, &o->id) || render_find(r, l->name) != NULL ||
-            is_remnant(s, l))
+            is_remnant(s, l) || has_lost_vni(r, l))
             continue;
         struct netlink *held = render_put(r, l->name, l->kind);
         netlink_mark(held, &o->id, l->role, l->alias);

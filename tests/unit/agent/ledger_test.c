@@ -254,16 +254,16 @@ static void test_provisional_refused_with_a_vm(void **state)
     assert_false(kernel_has(&p->n2, "idle"));
     assert_true(kernel_has(&p->n2, "green"));
     const struct value *v = must(&p->n2, "status", NULL);
-    expect_text(v, "not_active/0/name", "red"); /* its number is in the kernel still */
-    expect_text(v, "not_active/1/name", "blue");
-    expect_text(v, "not_active/1/state", "held");
-    expect_text(v, "not_active/1/reason/what", "VNI 5 is taken");
-    expect_text(v, "not_active/2/name", "idle");
-    expect_text(v, "not_active/2/state", "conflicted");
+    assert_true(kernel_has(&p->n2, "red")); /* blue has lost its tunnel */
+    expect_text(v, "not_active/0/name", "blue");
+    expect_text(v, "not_active/0/state", "held");
+    expect_text(v, "not_active/0/reason/what", "VNI 5 is taken");
+    expect_text(v, "not_active/1/name", "idle");
+    expect_text(v, "not_active/1/state", "conflicted");
     expect_text(
-        v, "not_active/2/reason/why", "VNI 5 is taken; a change gets all of its claims or none");
+        v, "not_active/1/reason/why", "VNI 5 is taken; a change gets all of its claims or none");
 
-    /* One command makes room. */
+    /* One command gives it a tunnel again. */
     must(&p->n2, "change.apply",
         "{'yes':true,'docs':[{'op':'set','kind':'overlay','name':'blue',"
         "'spec':{'vni':'auto'}}]}");
