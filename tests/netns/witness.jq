@@ -46,8 +46,10 @@ $base[0] as $bases | answers as $all | range(0; $all | length; 9) as $first
       then "\(.kind) \(.nodes[0])/\(.name)" else "\(.kind) \(.name)" end;
   def state: .status[$node].state // "unknown";
   def reason: .status[$node].reason | if . == null then "" else ": \(.what // ""); \(.why // "")" end;
+  # An export has the VNI that was allocated.
+  def exported_spec: if .vni != null and (.spec.vni | type) != "number" then .spec + {vni} else .spec end;
   # What an object is, whatever it became since: a name may be there twice.
-  def same($o): .kind == $o.kind and .name == $o.name and .spec == $o.spec and
+  def same($o): .kind == $o.kind and .name == $o.name and exported_spec == ($o | exported_spec) and
       ((.nodes | if type == "array" then sort else . end) == ($o.nodes | if type == "array" then sort else . end));
 
   ($objects | map(select(.nodes | means($node)))) as $here

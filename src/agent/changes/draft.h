@@ -24,6 +24,8 @@ struct draft {
     struct value *node;       /* {node, operations, disruptive} of the answer */
     size_t operations_n;
     bool disruptive, provisional;
+    bool by_operator;        /* of documents or an undo, not of the agents */
+    bool undoes;             /* its documents are those of an undo */
     bool new_line;           /* it removes lost acceptors, and this node decides that alone */
     bool dry;                /* is not going to be committed: what it makes would have other ids */
     char plan[PLAN_ID_TEXT]; /* the same documents on the same state have the same */

@@ -324,6 +324,16 @@ static void spec_keep_vni(const struct doc *doc, struct value *spec)
         value_set(spec, "vni", value_clone(is));
 }
 
+/* An export names the VNI that was allocated. That is no edit of an overlay that holds it. */
+static void spec_keep_pool(const struct doc *doc, struct value *spec)
+{
+    const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
+    uint32_t held = doc->live ? ledger_vni(doc->a->ledger, &doc->live->id) : 0;
+    if (held && doc->op == DOC_PUT && !doc->d->undoes && !value_is(is, VALUE_INT) &&
+        value_get_int(spec, "vni", 0) == held)
+        value_set(spec, "vni", is ? value_clone(is) : NULL);
+}
+
 static void spec_keep_read_only(const struct doc *doc, struct value *spec)
 {
     for (const struct field *f = doc->kind->fields; f->name; f++) {
@@ -355,6 +365,7 @@ static struct value *doc_whole(const struct doc *doc)
     }
     spec_hide_read_only(doc, s);
     spec_keep_vni(doc, s);
+    spec_keep_pool(doc, s);
     struct value *ends = object_end_nodes(doc->kind, s);
     if (doc_has_nodes(doc))
         value_set(whole, "nodes", value_clone(value_get(doc->v, "nodes")));

@@ -5,6 +5,7 @@
 #include "agent/change_log.h"
 #include "agent/members.h"
 #include "agent/named.h"
+#include "agent/past_vnis.h"
 #include "agent/query/objects.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -147,14 +148,16 @@ int agent_history_diff(
 }
 
 /* An object as a document that apply takes: without what agents set, and without nodes where they
- * follow from the endpoints. */
-static struct value *object_to_document(const struct object *o)
+ * follow from the endpoints. vni: the one that it was allocated, 0 if none. */
+static struct value *object_to_document(const struct object *o, uint32_t vni)
 {
     const struct kind_info *kind = &schema_kinds[o->kind];
     struct value *doc = value_map(), *spec = value_clone(o->spec);
     for (const struct field *f = kind->fields; f->name; f++)
         if (f->flags & FIELD_READ_ONLY)
             value_set(spec, f->name, NULL);
+    if (vni && !value_is(value_get(spec, "vni"), VALUE_INT))
+        value_set_int(spec, "vni", vni);
     value_set_text(doc, "kind", kind->name);
     value_set_text(doc, "name", o->name);
     struct value *ends = object_end_nodes(kind, spec);
@@ -193,13 +196,35 @@ static bool object_is_exported(const struct intent *in, const struct object *o)
     return entry_standing(intent_entry(in, &o->id)) != STANDING_REFUSED && named_is(in, o);
 }
 
+/* The VNIs that overlays have released since the change `at`; none if it is NULL. */
+static int vnis_released_since(struct agent *a, const char *at, struct map *ret, struct err *e)
+{
+    const struct history_row *row = NULL;
+    uint64_t slot = 0;
+    int r = at ? history_prefix(a->history, at, &row, e) : 0;
+    if (r < 0 || !at)
+        return r;
+    for (const struct history_row *x = a->history->v; x <= row; x++) {
+        const struct decision *d = ledger_decision(a->ledger, &x->id);
+        yield();
+        slot = d && d->slot > slot ? d->slot : slot;
+    }
+    return past_vnis(a, slot + 1, ledger_last(a->ledger), ret, e);
+}
+
 int agent_history_export(void *ctx, const char *at, struct value **ret, struct err *e)
 {
     struct agent *a = ctx;
     struct intent *in = NULL;
+    struct map released = MAP_INIT;
     int r = intent_after(a, at, "at", &in, e);
-    if (r < 0)
+    if (r == 0)
+        r = vnis_released_since(a, at, &released, e);
+    if (r < 0) {
+        map_done(&released);
+        intent_free(in);
         return r;
+    }
     struct value *docs = value_list();
     struct exported l = {0};
     const struct object *o;
@@ -210,8 +235,10 @@ int agent_history_export(void *ctx, const char *at, struct value **ret, struct e
         qsort(l.v, l.n, sizeof(*l.v), exported_cmp);
     for (size_t i = 0; i < l.n; i++) {
         yield();
-        value_add(docs, object_to_document(l.v[i]));
+        uint32_t vni = past_vni(&released, &l.v[i]->id);
+        value_add(docs, object_to_document(l.v[i], vni ? vni : ledger_vni(a->ledger, &l.v[i]->id)));
     }
+    map_done(&released);
     free(l.v);
     intent_free(in);
     *ret = value_map();
