@@ -217,6 +217,18 @@ static void print_compaction(struct screen *s, const struct value *v)
     print_warning(s, value_get(v, "reason"));
 }
 
+static void print_released_vnis(struct screen *s, const struct value *v)
+{
+    enum { SHOWN = 5 };
+    const struct value *list = value_get(v, "vnis");
+    int64_t shown = 0, count = value_get_int(v, "count", 0);
+    while (value_is(list, VALUE_LIST) && (size_t)shown < list->n && shown < SHOWN)
+        print_warning(s, value_get(list->v[shown++], "reason"));
+    if (count > shown)
+        screen_printf(s, "%lld more VNIs are not free yet: karctl status -o json\n",
+            (long long)(count - shown));
+}
+
 static void print_status(struct screen *s, const struct value *result)
 {
     static const struct {
@@ -265,6 +277,7 @@ static void print_status(struct screen *s, const struct value *result)
     print_warning(s, value_get(value_get(result, "ledger"), "reason"));
     print_not_active(s, value_get(value_get(result, "ledger"), "pending"));
     print_compaction(s, value_get(result, "compaction"));
+    print_released_vnis(s, value_get(result, "released_vnis"));
     print_not_active(s, value_get(result, "not_active"));
 }
 

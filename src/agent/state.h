@@ -117,6 +117,7 @@ struct agent {
     struct agent_echoes *echoes; /* converge/reachability.c */
     struct agent_fact *fact;     /* converge/published_state.c */
     struct agent_vnis *vnis;     /* converge/vnis.c */
+    struct vni_reuse *vni_reuse; /* converge/vni_reuse.h */
     struct agent_health *health; /* converge/health.c, and its parts: */
     struct tunnels *tunnels;
     struct gateways *gateways;

@@ -26,6 +26,7 @@
 #include "agent/converge/reachability.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/queue.h"
 #include "agent/ledger/seat.h"
 #include "agent/ledger/vote.h"
@@ -203,6 +204,7 @@ static const struct agent_listener listeners[] = {
     {AE_GOSSIP_ACTIONS, agent_actions_hear},
     {AE_SLOT_APPLIED, slot_hears},
     {AE_NODES_CHANGED, self_hears}, /* somebody may have spoilt our own */
+    {AE_NODES_CHANGED, vni_reuse_hears},
     {AE_INTENT_CHANGED, join_hears},
     {AE_INTENT_CHANGED, confirm_hears},
     {AE_INTENT_CHANGED, compaction_hears},
@@ -211,6 +213,7 @@ static const struct agent_listener listeners[] = {
     {AE_OBJECT_STATE, jobs_hear},
     {AE_AT_REST, vale_hears}, /* before the jobs, which wait for what it orders */
     {AE_AT_REST, jobs_hear},
+    {AE_AT_REST, vni_reuse_hears},
 };
 
 /* --- parts ------------------------------------------------------------------------------------ */
@@ -275,6 +278,11 @@ static const struct part parts[] = {
         .work = agent_hold_work,
         .deadline = agent_hold_deadline,
         .done = agent_hold_done},
+    {.make = vni_reuse_make,
+        .load = vni_reuse_load,
+        .work = vni_reuse_work,
+        .deadline = vni_reuse_deadline,
+        .done = vni_reuse_done},
     {.make = seat_make, .load = seat_load},
     {.make = ledger_queue_make, .done = ledger_queue_done},
     {.make = ledger_vote_make,

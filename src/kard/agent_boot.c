@@ -14,6 +14,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/commit.h"
 #include "agent/ledger/queue.h"
 #include "agent/members.h"
@@ -126,6 +127,7 @@ static void load_note(void *ctx, const struct change *c, uint32_t at)
 {
     struct agent *a = ctx;
     agent_ledger_load(a, c);
+    vni_reuse_change(a, c);
     members_note(a->members, c);
     history_add_at(a->history, c, at);
     confirmations_note(a, c, true);
@@ -193,10 +195,12 @@ static bool load_slot(void *ctx, const void *key, size_t key_n, const void *valu
     l->r = slot_decode(value, value_n, &s, &l->e);
     if (l->r == 0)
         l->r = ledger_apply(l->a->ledger, &s, &l->e);
-    if (l->r < 0)
+    if (l->r < 0) {
         load_damaged(l, "a slot of the ledger in the store");
-    else
+    } else {
         ledger_queue_slot(l->a, &s, NULL);
+        vni_reuse_slot(l->a, &s, NULL);
+    }
     slot_done(&s);
     return l->r == 0;
 }

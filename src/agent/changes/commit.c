@@ -17,6 +17,7 @@
 #include "agent/converge/near.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/commit.h"
 #include "agent/ledger/queue.h"
 #include "agent/members.h"
@@ -51,6 +52,7 @@ void agent_accept(struct agent *a, const struct change *c)
 {
     near_change(a, c);
     agent_ledger_change(a, c);
+    vni_reuse_change(a, c);
     if (ID_EQ(&c->origin, &a->is.self) && ledger_standing(a->ledger, c) == STANDING_COUNTS)
         agent_trial_passed(a, c);
     agent_clock_follow(a, c);

@@ -19,8 +19,10 @@
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/vicinity.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/removal.h"
+#include "agent/past_vnis.h"
 #include "agent/share.h"
 #include "agent/stream.h"
 #include "base/mem.h"
@@ -56,6 +58,34 @@ void draft_at_docs(const struct draft *d, struct errs *l, size_t from)
 
 /* --- documents -------------------------------------------------------------------------------- */
 
+/* An overlay that is created again gets the VNI that it was allocated, if that is free: endpoints
+ * outside the cluster depend on it. `docs` has a "create" for each object that is gone, in order.
+ */
+static void undo_keep_vnis(
+    struct agent *a, const struct change *c, const struct intent *before, struct value *docs)
+{
+    const struct decision *d = ledger_decision(a->ledger, &c->id);
+    struct map vnis = MAP_INIT;
+    struct err ignored;
+    size_t next = 0;
+    if (d)
+        past_vnis(a, d->slot, d->slot, &vnis, &ignored);
+    for (size_t i = 0; vnis.n && i < c->ops_n; i++) {
+        const struct object *was = intent_get(before, &c->ops[i].object->id);
+        if (!was || intent_get(a->intent, &was->id))
+            continue;
+        while (next < docs->n && strcmp(value_get_text(docs->v[next], "op"), "create") != 0)
+            next++;
+        struct value *spec = next < docs->n ? value_get(docs->v[next++], "spec") : NULL;
+        const struct object anew = {.nodes = was->nodes, .spec = spec};
+        uint32_t vni = past_vni(&vnis, &was->id);
+        if (spec && vni && !ledger_vni_holder(a->ledger, vni) &&
+            !ledger_is_foreign(a->ledger, vni) && vni_reuse_check(a, &anew, vni, &ignored) == 0)
+            value_set_int(spec, "vni", vni);
+    }
+    map_done(&vnis);
+}
+
 static int draft_undo(struct agent *a, const struct draft_ask *ask, struct draft *d)
 {
     struct err e = {0};
@@ -74,8 +104,11 @@ static int draft_undo(struct agent *a, const struct draft_ask *ask, struct draft
         draft_err(d, &e);
     else
         r = undo_documents(c, before, a->intent, ask->force, &docs, &d->errs);
-    if (r == 0)
+    d->undoes = true;
+    if (r == 0) {
+        undo_keep_vnis(a, c, before, docs);
         draft_documents(a, docs, d);
+    }
     value_free(docs);
     intent_free(before);
     change_free(c);
@@ -157,6 +190,24 @@ static int draft_stamp(struct agent *a, struct draft *d)
     return 0;
 }
 
+/* A node of an older version would create the tunnel without waiting, so the claim is not made. */
+static int draft_vnis(struct agent *a, struct draft *d)
+{
+    struct err e = {0};
+    for (const struct claim *k = d->slot.claims.v; k && k < d->slot.claims.v + d->slot.claims.n;
+         k++) {
+        const struct object *o = claim_vni_number(k) ? intent_get(d->after, &k->holder) : NULL;
+        size_t op = 0;
+        if (!o || vni_reuse_check(a, o, claim_vni_number(k), &e) == 0)
+            continue;
+        while (!ID_EQ(&d->change->ops[op].object->id, &o->id))
+            op++;
+        err_at(&e, "/docs/%zu/spec/vni", d->doc_of_op[op]);
+        return draft_err(d, &e);
+    }
+    return 0;
+}
+
 static int draft_ledger(struct agent *a, struct draft *d)
 {
     struct err e = {0};
@@ -164,6 +215,8 @@ static int draft_ledger(struct agent *a, struct draft *d)
     int r = ledger_propose(a->ledger, a->intent, d->change, &d->slot, &e);
     if (r < 0)
         return draft_err(d, &e);
+    if (d->by_operator && (r = draft_vnis(a, d)) < 0)
+        return r;
     bool waits = d->change->ops_n && d->change->ops[0].claims != OP_CLAIMS_NOTHING;
     if (d->slot.claims.n == 0 && d->slot.freed.n == 0 && !waits) {
         d->slot.number = 0;
@@ -433,6 +486,7 @@ static int draft_marked(
     struct err e = {0};
     if (agent_is_member(a, &e) < 0 || agent_clock_gate(a, ask->force, &e) < 0)
         return draft_err(d, &e);
+    d->by_operator = true;
     d->provisional = ask->provisional;
     d->dry = ask->dry;
     draft_author(d, ask->author, ask->message);

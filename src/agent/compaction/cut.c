@@ -1,6 +1,7 @@
 /* cut.c: where history may be cut, by the index of changes alone. */
 #include "agent/change_log.h"
 #include "agent/compaction/inner.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
 #include "agent/stream.h"
 #include "base/yield.h"
@@ -69,7 +70,8 @@ bool cut_plan(struct agent *a, struct checkpoint *ret)
         if (d && d->slot > ret->slot)
             ret->slot = d->slot;
     }
-    return old >= a->compaction->ops_min && old * WORTH_ONE_IN >= all;
+    return old >= a->compaction->ops_min && old * WORTH_ONE_IN >= all &&
+           !vni_reuse_needs_slot(a, ret->slot);
 }
 
 static bool ledger_fits(const struct agent *a, const struct checkpoint *k)

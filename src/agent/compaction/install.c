@@ -7,6 +7,7 @@
 #include "agent/changes/clock.h"
 #include "agent/changes/commit.h"
 #include "agent/compaction/inner.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/queue.h"
 #include "agent/peers/protocol.h"
 #include "agent/snapshot.h"
@@ -42,8 +43,10 @@ static void load_change(void *ctx, const struct change *c, uint32_t at)
     struct fresh *f = ctx;
     intent_apply_as(f->intent, c, ledger_standing(f->ledger, c));
     history_add_at(&f->history, c, at);
-    if (c->notes && f->a->compaction->behind)
+    if (c->notes && f->a->compaction->behind) {
         members_note(f->a->members, c);
+        vni_reuse_change(f->a, c);
+    }
     if (ledger_concerns_now(f->ledger, c) && !ledger_decision(f->ledger, &c->id))
         ledger_queue_add(f->a, &c->id);
 }

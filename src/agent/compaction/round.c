@@ -5,6 +5,7 @@
 #include "agent/changes/job.h"
 #include "agent/compaction/inner.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/vote.h"
 #include "base/mem.h"
 #include "base/point.h"
@@ -165,6 +166,10 @@ void round_offered(struct agent *a)
             why("%s would collect changes that are younger than history_days by this node's clock",
                 members_name(a->members, &x->source)),
             fix("set the clocks: timedatectl"));
+    if (r == 0 && !lacks && !agreed && vni_reuse_needs_slot(a, x->next.slot))
+        r = err_set(&e, ERR_BUSY, what("old history is not collected yet"),
+            why("it released a VNI whose removal some node has not confirmed"),
+            fix("karctl status names the VNI and the node"));
     x->behind = r == 0 && lacks && x->installed_there;
     if (r < 0)
         round_give_up(a, &e);

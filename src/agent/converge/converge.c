@@ -24,6 +24,7 @@
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/converge/vnis.h"
 #include "agent/neighbors.h"
 #include "agent/state.h"
@@ -263,6 +264,14 @@ static const struct err *gate_refusal(void *ctx, const struct object *o)
     return agent_trial_refusal(ctx, o);
 }
 
+static enum render_outcome gate_vni(
+    void *ctx, const struct object *o, uint32_t vni, struct err *ret_reason)
+{
+    struct agent *a = ctx;
+    bool drafted = intent_get(a->intent, &o->id) != o || ledger_vni_of(a->ledger, o) != vni;
+    return drafted ? RENDER_DONE : vni_reuse_gate(a, o, vni, ret_reason);
+}
+
 /* A draft shows what it makes as it will be: it is judged apart, the other end is asked later. */
 static enum render_pair draft_pair(
     void *ctx, const struct object *o, const char *node, struct err *ret_reason)
@@ -300,8 +309,8 @@ void converge_render(struct agent *a, const struct intent *in, const struct ledg
 {
     struct render_host host = render_host_of(a, actual);
     const struct object *self = a->founded ? intent_node(in, ID_TEXT(&a->is.self)) : NULL;
-    const struct render_gate gate = {a, gate_pair, gate_refusal};
-    const struct render_gate draft = {a, draft_pair, draft_refusal};
+    const struct render_gate gate = {a, gate_pair, gate_refusal, gate_vni};
+    const struct render_gate draft = {a, draft_pair, draft_refusal, gate_vni};
     host.gate = in == a->intent ? &gate : &draft;
     host.node = self ? self->name : a->node; /* a draft may give us another name */
     render_on(in, l, v, &host, ret_desired, ret_notes);

@@ -5,7 +5,7 @@
  * changes when something happened. Objects in trouble come first; what does not fit is counted in
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
  * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: ledger/quorum.h; `store`:
- * compaction.h; `keeps_up`: catch_up.h. */
+ * compaction.h; `keeps_up`: catch_up.h; `tunnels`: intent/vni_report.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -17,6 +17,7 @@
 #include "agent/converge/lacp_ends.h"
 #include "agent/converge/published_objects.h"
 #include "agent/converge/tunnel_pair.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/converge/vnis.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
@@ -24,6 +25,7 @@
 #include "agent/state.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "intent/vni_report.h"
 #include "schema/pack.h"
 
 struct agent_fact {
@@ -42,7 +44,7 @@ void agent_fact_make(struct agent *a)
 }
 
 enum { /* for objects: the rest is the head */
-    FACT_ROOM = GOSSIP_FACT_MAX - 1024 - VNIS_BYTES - LACP_ENDS_BYTES
+    FACT_ROOM = GOSSIP_FACT_MAX - 1024 - VNIS_BYTES - LACP_ENDS_BYTES - VNI_REPORT_BYTES
 };
 
 /* --- ours ------------------------------------------------------------------------------------- */
@@ -103,6 +105,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
         value_set_int(before, "more", p->more);
     value_set_bool(after, "pauses", true); /* it knows what paused_until means */
     value_set(after, "store", compaction_fact(a));
+    value_set(after, "tunnels", vni_reuse_fact(a));
     value_set_text(after, "version", a->opt.version);
     value_set(after, "vnis", agent_vnis_value(a));
     pack_map(ret, before->n + 1 + after->n);
@@ -297,6 +300,7 @@ void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *by
     if (objects && watch_wants_objects(a))
         watch_heard(a, m, objects_were);
     agent_vnis_heard(a, was, v);
+    vni_reuse_member(a, m);
     value_free(was);
     heard_objects_free(objects_were);
 }
@@ -328,6 +332,7 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
         agent_log(a, state == MEMBER_ALIVE ? LOG_INFO : LOG_NOTE, "%s is %s",
             m->name[0] ? m->name : "a node", member_state_text(state));
     watch_member(a, m->name, member_state_text(state));
+    vni_reuse_member(a, m);
     if (state != MEMBER_SUSPECT)
         agent_hold_member(a, id);
 }

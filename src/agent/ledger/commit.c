@@ -5,6 +5,7 @@
 
 #include "agent/change_log.h"
 #include "agent/converge/near.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/queue.h"
 #include "agent/members.h"
 #include "agent/state.h"
@@ -142,6 +143,7 @@ int agent_ledger_slot(struct agent *a, const struct slot *s, bool *ret_nodes, st
         log_decision(a, s);
         log_acceptors(a, s);
         ledger_queue_slot(a, s, c);
+        vni_reuse_slot(a, s, c);
     }
     change_free(c);
     return r;

@@ -9,6 +9,7 @@
 #include "agent/changes/job.h"
 #include "agent/converge/address.h"
 #include "agent/converge/management.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/membership/init.h"
 #include "agent/membership/node.h"
 #include "base/crypto.h"
@@ -109,6 +110,7 @@ void identity_make(struct agent *a, struct identity *ret, struct key_public *ret
 void batch_identity(struct store_batch *b, const struct identity *is)
 {
     meta_put(b, META_CLUSTER, is->cluster.b, sizeof(is->cluster.b));
+    vni_reuse_put_first(b);
     meta_put(b, META_NODE, is->self.b, sizeof(is->self.b));
     meta_put(b, META_KEY, is->key.b, sizeof(is->key.b));
     meta_put(b, META_SESSION, is->session.b, sizeof(is->session.b));

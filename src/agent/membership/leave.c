@@ -22,6 +22,7 @@
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel_pair.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/queue.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/vote.h"
@@ -89,6 +90,7 @@ static void forget_cluster(struct agent *a)
     agent_hold_done(a);
     agent_trial_done(a);
     agent_fact_done(a);
+    vni_reuse_done(a);
     tokens_done(a->tokens);
     members_done(a->members);
     history_done(a->history);
@@ -223,6 +225,7 @@ bool agent_leave_work(struct agent *a)
     }
     a->removed = true;
     if (a->intakes || a->compaction->writes || agent_ledger_committing(a) || !converge_is_idle(a) ||
+        !vni_reuse_is_idle(a) ||
         !agent_hold_is_idle(a)) { /* its commits name what we are about to forget */
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;

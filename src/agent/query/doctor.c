@@ -14,6 +14,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/vale.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/query/makers.h"
@@ -308,6 +309,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_store(a, &l);
     compaction_checks(a, &l);
     check_members(a, &l);
+    vni_reuse_checks(a, &l);
     if (a->opt.network && a->opt.network->doctor)
         a->opt.network->doctor(a->opt.network->ctx, &l);
     maker_checks(a, s, &l);

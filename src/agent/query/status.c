@@ -11,6 +11,7 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/vale.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/query/objects.h"
@@ -221,6 +222,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "catching_up", catch_up_value(a));
     value_set(v, "removed_says", denied_by(a));
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
+    value_set(v, "released_vnis", vni_reuse_value(a));
     value_set(v, "compaction", compaction_value(a));
     bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;
     for (size_t i = 0; i < nodes->n; i++)
