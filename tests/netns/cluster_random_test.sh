@@ -3,7 +3,8 @@
 # and hands in the kernel. After each script everything is healed, and then: all nodes have the same
 # history and the same intent, an independent witness sees that every kernel is what is asked for and
 # that nothing is half-built (witness.jq), what was acknowledged counts and what was refused changed
-# nothing; last, all objects are deleted and every kernel is as before kar came.
+# nothing; last, all objects are deleted and every kernel is as before kar came. After every step
+# no two overlays share a VNI in devices that can reach each other.
 #
 #     cluster_random_test.sh --count 200 --seed 7    # scripts 7 to 206
 #     cluster_random_test.sh --count 1 --seed 42     # again the one that said seed 42
@@ -375,6 +376,69 @@ loss_end() {
     fi
 }
 
+# --- VNIs ----------------------------------------------------------------------------------------
+
+# Devices of two overlays that have one VNI, where one sends to the other. Cut wires do not count: they
+# are healed without kar. A device that has lost its mark to a hand is no overlay's.
+vnis_shared() {
+    local i
+    for i in 1 2 3; do
+        asked ip -n n$i -d -j link show
+        asked bridge -n n$i -j fdb show
+    done | gojq -rs "$answers"'[answers[][0]] as $of
+        | [range(3) as $i | $of[2 * $i + 1] as $fdb | $of[2 * $i][] | select(.linkinfo.info_kind == "vxlan")
+            | .ifname as $name | {node: "n\($i + 1)", overlay: (.altnames[]? | select(startswith("kard-"))),
+                alias: .ifalias, vni: .linkinfo.info_data.id, local: .linkinfo.info_data.local,
+                to: [$fdb[] | select(.ifname == $name).dst]}]
+        | .[] as $a | .[] | select(.vni == $a.vni and .overlay != $a.overlay and (.local | IN($a.to[])))
+        | "VNI \(.vni): \($a.alias) on \($a.node) sends to \(.alias) on \(.node)"'
+}
+# The kernels are not read at one moment, and a VNI may change hands meanwhile: it counts if seen twice.
+vnis_shared_twice() {
+    local first
+    first=$(vnis_shared) || return
+    [ -z "$first" ] || vnis_shared | found -Fx "$first"
+}
+
+# A node has an overlay and is killed, paused or cut off. The overlay is deleted, and the next one asks
+# for its VNI.
+step_handover() {
+    local on it how vni=$((7100 + ++handovers)) spec
+    [ ${#alive[@]} -gt 0 ] || revive
+    pick "${alive[@]}"
+    on=$picked it=$((picked % 3 + 1))
+    spec="kind: overlay, nodes: all, spec: {underlay: eth1, vni: $vni}"
+    change_n=$((change_n + 3))
+    change "$on" "{name: a$vni, $spec}" "c$script_seed-$change_n-0" || return
+    ip -n n$it -d link | grep -q "vxlan id $vni " || return
+    pick killed paused cut
+    how=$picked
+    case $how in
+    killed) [ -n "${node_dead[$it]:-}" ] || dead $it ;;
+    paused) paused[it]=1 && node "$on" node pause "${called[$it]:-n$it}" --timeout 2s >/dev/null 2>&1 ;;
+    cut) ip link set eth0-$it down ;;
+    esac
+    say "n$it is $how"
+    change "$on" "{op: delete, kind: overlay, name: a$vni}" "c$script_seed-$change_n-2" || return
+    change "$on" "{name: b$vni, $spec}" "c$script_seed-$change_n-4"
+    count_did "handovers-$how"
+}
+paused=() handovers=0
+pauses_end() {
+    local i
+    [ ${#paused[@]} != 0 ] || return
+    until_none 120 "$script_title: all know of the pauses" nodes_apart
+    for i in "${!paused[@]}"; do
+        say "n$i is resumed: $(node "$i" node resume 2>&1)"
+    done
+    paused=()
+}
+nodes_apart() {
+    local i
+    for i in "${!paused[@]}"; do node "$i" status -o json; done |
+        gojq -r '.nodes[] | select((.self | not) and (.member != "alive" or (.in_sync | not))).name'
+}
+
 # --- hands in the kernel -------------------------------------------------------------------------
 
 step_hand() {
@@ -512,8 +576,9 @@ script() { # seed
     alive=(1 2 3)
     check_none "$script_title: eth1 has an address on every node" nodes_address eth1 198.51.100
     for ((steps = RANDOM % 6 + 5; steps > 0; steps--)); do
-        pick change change change change both two two die kill start cut cut heal lose hand hand rename
+        pick change change change change both two two die kill start cut cut heal lose hand hand rename handover handover
         "step_$picked"
+        check_none "$script_title: no two overlays share a VNI" vnis_shared_twice
         dice 10
         [ $rolled -lt 7 ] || sleep 0.$rolled
     done
@@ -521,6 +586,7 @@ script() { # seed
     revive
     hands_off
     for i in 1 2 3; do node_ready $i; done
+    pauses_end
     names_back
     settle 120
     check "$script_title: healed, and every kernel is what is asked for" "$differs" ""

@@ -41,10 +41,11 @@ endif()
 # Whole agents on a simulated network (cluster.h). Some functions are wrapped by the linker: those
 # that the broken variants break or the checks watch, and, for thousands of lives, what keys cost.
 add_library(cluster OBJECT cluster_net.c cluster_node.c cluster_life.c cluster_backup.c cluster_check.c
-    cluster_slots.c cluster_archive.c cluster_broken.c export_check.c)
+    cluster_isolation.c cluster_slots.c cluster_archive.c cluster_broken.c export_check.c)
 target_link_libraries(cluster PUBLIC agent)
 set(cluster_wrapped member_refute intent_apply_as replay_take session_open ledger_apply
-    hold_pair agent_stream_look agent_stream_forked published_compose)
+    hold_pair agent_stream_look agent_stream_forked published_compose vni_releases_wait
+    ledger_permits_vni)
 function(cluster_program name)
     cmake_parse_arguments(C "" "" "SOURCES;WRAP" ${ARGN})
     add_executable(${name} ${C_SOURCES})
@@ -121,6 +122,12 @@ else()
     set_tests_properties(sim_ledger_broken sim_ledger_cost PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 endif()
 set_tests_properties(sim_ledger_deaths sim_ledger_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+
+# VNIs that change hands while nodes are stopped, paused, cut off or restored.
+cluster_program(vni_run SOURCES cluster_crypto.c ledger_world.c vni_run.c
+    WRAP ${cluster_cheap} vni_reuse_fact)
+add_test(NAME sim_vni_scenarios COMMAND vni_run 3)
+set_tests_properties(sim_vni_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # Thousands of gossip instances with null ciphers (crowd.h).
 add_library(crowd OBJECT crowd.c crowd_store.c crowd_crypto.c)

@@ -6,6 +6,7 @@
  *   cluster_life   founding, joining, changes: what operators do, through the API's own lines
  *   cluster_backup stores that are copied and put back
  *   cluster_check  what must hold once everybody is at rest
+ *   cluster_isolation what must hold between the kernels at any time
  *   cluster_slots  what must hold whenever a slot is applied
  *   cluster_archive all history that ever was, to compare compacted nodes with
  *   cluster_steps  a random life of a cluster, in steps that can be left out
@@ -31,6 +32,8 @@ enum broken {
     BROKEN_HOLD,       /* an end of a tunnel is made without asking the other */
     BROKEN_STREAM,     /* what came after a backup is not looked for */
     BROKEN_COPY,       /* nobody names a node that runs twice */
+    BROKEN_VNI,        /* a released VNI is used again without any confirmation */
+    BROKEN_HELD,       /* an overlay that has lost its VNI keeps its tunnel */
     BROKENS
 };
 extern const char *const broken_names[BROKENS];
@@ -41,6 +44,7 @@ struct cnode {
     struct cluster *c;
     unsigned i;
     char name[16];
+    node_id id; /* as check_isolation saw it last */
     struct test_agent t;
     struct network network;
     bool dead;        /* its process is gone: nothing it does counts */
@@ -96,7 +100,9 @@ struct cluster {
     bool trace;
     bool backups;       /* stores are put back; then nobody is removed */
     bool compacts;      /* months pass, and every old change is worth collecting */
+    bool isolates;      /* check_isolation runs whenever a kernel is programmed */
     bool between;       /* some datagrams come while an agent works */
+    bool excused;       /* the failure is one that docs/protocol.md allows */
     bool patient;       /* what does not hold is not noted */
     struct buf said;    /* the trace of a story */
     char failure[1024]; /* the first thing that did not hold */
@@ -212,6 +218,8 @@ enum { SETTLE_STEP_MS = 1000 };
 
 /* At any time: no VNI is programmed that was not granted. */
 bool check_claims(struct cluster *c);
+/* At any time: no two overlays share a VNI in devices that can reach each other. */
+bool check_isolation(struct cluster *c);
 /* When something was programmed: no end of a two-ended tunnel is there whose other end's disk does
  * not have it. */
 bool check_tunnels(struct cnode *n);

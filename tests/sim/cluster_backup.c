@@ -97,6 +97,7 @@ void backup_put_back(struct cnode *n)
         decides |= !c->node[i].dead && ledger_term(c->node[i].t.agent->ledger)->slot;
     if (decides && !acceptor_may(c))
         return;
+    n->t.restored = rng_below(&c->dice, 2);
     backup_force_back(n);
     if (decides)
         cluster_run_ms(c, 5000);

@@ -6,9 +6,10 @@
 #include "cluster.h"
 #include "gossip/replay.h"
 #include "gossip/session.h"
+#include "intent/vni_release.h"
 
-const char *const broken_names[BROKENS] = {
-    "nothing", "refutation", "persist", "order", "promise", "replay", "hold", "stream", "copy"};
+const char *const broken_names[BROKENS] = {"nothing", "refutation", "persist", "order", "promise",
+    "replay", "hold", "stream", "copy", "vni", "held"};
 
 static struct cluster *the;
 
@@ -95,6 +96,27 @@ void __wrap_agent_stream_forked(struct agent *a, const node_id *member)
 {
     if (!is(BROKEN_COPY))
         __real_agent_stream_forked(a, member);
+}
+
+enum vni_wait __real_vni_releases_wait(const struct vni_releases *r, uint32_t vni,
+    const struct object *overlay, const struct vni_member *m, time_ms now);
+enum vni_wait __wrap_vni_releases_wait(const struct vni_releases *r, uint32_t vni,
+    const struct object *overlay, const struct vni_member *m, time_ms now);
+enum vni_wait __wrap_vni_releases_wait(const struct vni_releases *r, uint32_t vni,
+    const struct object *overlay, const struct vni_member *m, time_ms now)
+{
+    return is(BROKEN_VNI) ? VNI_CONFIRMED : __real_vni_releases_wait(r, vni, overlay, m, now);
+}
+
+bool __real_ledger_permits_vni(
+    const struct ledger *l, const struct intent *in, const object_id *overlay, uint32_t vni);
+bool __wrap_ledger_permits_vni(
+    const struct ledger *l, const struct intent *in, const object_id *overlay, uint32_t vni);
+bool __wrap_ledger_permits_vni(
+    const struct ledger *l, const struct intent *in, const object_id *overlay, uint32_t vni)
+{
+    return (is(BROKEN_HELD) && intent_get(in, overlay)) ||
+           __real_ledger_permits_vni(l, in, overlay, vni);
 }
 
 /* --- watched --------------------------------------------------------------- */

@@ -115,7 +115,8 @@ static bool figure_status(struct cluster *c)
     make_vlan(&c->node[1], 11);
     good &= all_show(c, stuck, BOUND_BEHIND_MS, "who cannot store one");
     test_agent_fill(&stuck->t, stuck->full = false);
-    return all_show(c, NULL, 2 * BOUND_BEHIND_MS, "that it has caught up") && good;
+    /* A node that met it twice while it was behind doubts it until they meet again: two rounds. */
+    return all_show(c, NULL, 2000 * (time_ms)c->net.n, "that it has caught up") && good;
 }
 
 /* It hears one member after the other, and never all between two changes. */

@@ -149,6 +149,8 @@ static int host_apply(
 {
     int r = the->t.kernel_real->apply(k, ops, n, results, e);
     check_tunnels(the);
+    if (the->c->isolates)
+        check_isolation(the->c);
     return r;
 }
 

@@ -66,7 +66,13 @@ static int run_many(struct cluster *c, uint64_t seed, uint64_t runs)
     if (c->compacts)
         printf("nodes compacted %u times, and took %u snapshots\n", archive_compactions,
             archive_snapshots);
-    return c->compacts && archive_compactions == 0;
+    bool untried = c->compacts && archive_compactions == 0;
+    for (int i = 0; i < ABSENCES; i++) {
+        printf("a released VNI was asked for %u times while a node that had it was %s\n",
+            steps_handovers[i], absence_names[i]);
+        untried |= runs >= RUNS && steps_handovers[i] == 0;
+    }
+    return untried;
 }
 
 static int run_broken(struct cluster *c)

@@ -29,6 +29,16 @@ static void check_votes(
             (unsigned long long)s->number);
 }
 
+/* A clone that nobody has noticed yet may vote on both sides of a split. */
+static bool has_vote_of_clone(const struct cluster *c, const struct slot *s, const struct term *t)
+{
+    for (const struct cnode *n = c->node; n < c->node + c->net.n; n++)
+        for (unsigned i = 0; n->copy_of && i < s->votes_n; i++)
+            if ((int)s->votes[i].place == acceptors_place(&t->acceptors, &n->copy_of->id))
+                return true;
+    return false;
+}
+
 static void check_once(struct cnode *n, const struct slot *s)
 {
     struct cluster *c = n->c;
@@ -39,8 +49,10 @@ static void check_once(struct cnode *n, const struct slot *s)
     uint8_t hash[HASH_BYTES];
     slot_hash(s, hash);
     check_votes(n, s, &t, hash);
-    if (was && memcmp(was, hash, HASH_BYTES) != 0)
+    if (was && memcmp(was, hash, HASH_BYTES) != 0) {
+        c->excused |= !c->failure[0] && has_vote_of_clone(c, s, &t);
         cluster_fail(c, "slot %llu was decided twice", (unsigned long long)s->number);
+    }
     if (was)
         return;
     if (s->acceptors.n)

@@ -2,7 +2,11 @@
  *
  * Every step has dice of its own, so that a failing life still fails with steps left out. */
 #include "cluster_steps.h"
+#include "agent/converge/pause.h"
 #include "cluster.h"
+
+const char *const absence_names[ABSENCES] = {"stopped", "paused", "cut off"};
+unsigned steps_handovers[ABSENCES];
 
 static uint64_t below(struct cluster *c, uint64_t n)
 {
@@ -151,6 +155,26 @@ static void step_provisional(struct cluster *c)
     life_apply_provisional(n,
         "{'kind':'overlay','name':'pv%u','nodes':'all','spec':{'underlay':'eth2','vni':%u}}",
         (unsigned)below(c, 3), (unsigned)(5000 + below(c, 4)));
+}
+
+/* A node that is cut off gives a provisional overlay and its guest a VNI that the others grant to a
+ * rival. */
+static void step_contested_vni(struct cluster *c)
+{
+    struct cnode *n = any_member(c), *other = any_member(c);
+    unsigned name = (unsigned)below(c, 3), vni = (unsigned)(6000 + below(c, 4));
+    if (n == NULL || other == NULL || n == other)
+        return;
+    for (unsigned i = 0; i < c->net.n; i++)
+        net_cut(&c->net, i, n->i, i != n->i);
+    life_apply_provisional(n,
+        "{'kind':'overlay','name':'pv%u','nodes':'all','spec':{'underlay':'eth2','vni':%u}},"
+        "{'kind':'port','name':'pg%u','nodes':'%s','spec':{'switch':'pv%u'}}",
+        name, vni, name, n->name, name);
+    life_apply(other,
+        "{'kind':'overlay','name':'ra%u','nodes':'all','spec':{'underlay':'eth2','vni':%u}}", name,
+        vni);
+    cluster_run_ms(c, 4000);
 }
 
 /* Two nodes come with one token. */
@@ -345,6 +369,71 @@ static void step_port(struct cluster *c)
             at->name, below(c, 4) ? "lan" : "ov", on, more[with]);
 }
 
+static void set_paused(struct cnode *at, const struct cnode *n, bool paused)
+{
+    struct ccall k;
+    cluster_say(at->c, "  %s %s %s", at->name, paused ? "pauses" : "resumes", n->name);
+    ccall_begin(&k, at, paused ? "node.pause" : "node.resume",
+        "{'name':'%s','force':true,'timeout_ms':300}", n->name);
+    ccall_wait(&k, 1000);
+    ccall_end(&k);
+}
+
+static void step_resume(struct cluster *c)
+{
+    struct cnode *at = any_member(c);
+    for (struct cnode *n = c->node; at && n < c->node + c->net.n; n++)
+        if (n->member && pause_is(at->t.agent, at->t.agent->intent, n->name, NULL))
+            set_paused(at, n, false);
+}
+
+/* One of the node's tunnels whose overlay `at` knows; NULL: it has none. */
+static const struct netlink *any_tunnel(struct cluster *c, struct cnode *n, const struct cnode *at)
+{
+    const struct netstate *s = kernel_fake_state(n->t.kernel);
+    size_t first = below(c, s->links.n);
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[(first + i) % s->links.n];
+        if (l->kind == LINK_VXLAN && intent_get(at->t.agent->intent, &l->owner))
+            return l;
+    }
+    return NULL;
+}
+
+/* A node that has a tunnel is stopped, paused or cut off; then the overlay is deleted, and the next
+ * tenant asks for its VNI, at once or when the absence is known. */
+static void step_handover(struct cluster *c)
+{
+    struct cnode *at = any_member(c), *n = any_member(c);
+    if (at == NULL || n == NULL || at == n)
+        return;
+    if (any_tunnel(c, n, at) == NULL) {
+        life_apply(at, "{'kind':'overlay','name':'ov%u','nodes':'all','spec':{'underlay':'eth2'}}",
+            (unsigned)below(c, 5));
+        cluster_run_ms(c, 500);
+    }
+    const struct netlink *l = any_tunnel(c, n, at);
+    if (l == NULL)
+        return;
+    object_id old = l->owner;
+    unsigned vni = (unsigned)l->attr[NA_VX_ID].u, how = (unsigned)below(c, ABSENCES);
+    cluster_say(c, "  %s is %s", n->name, absence_names[how]);
+    if (how == ABSENT_STOPPED)
+        cnode_crash(n);
+    else if (how == ABSENT_PAUSED)
+        set_paused(at, n, true);
+    for (unsigned i = 0; how == ABSENT_CUT_OFF && i < c->net.n; i++)
+        net_cut(&c->net, i, n->i, i != n->i);
+    life_apply(at, "{'op':'delete','kind':'overlay','name':'%s'}", ID_TEXT(&old));
+    for (int i = 0; i < 30 && ledger_vni_holder(at->t.agent->ledger, vni); i++)
+        cluster_run_ms(c, 200);
+    steps_handovers[how] += !ledger_vni_holder(at->t.agent->ledger, vni);
+    cluster_run_ms(c, below(c, 3) ? 0 : (time_ms)below(c, 6000));
+    life_apply(at,
+        "{'kind':'overlay','name':'ov%u','nodes':'all','spec':{'underlay':'eth2','vni':%u}}",
+        (unsigned)below(c, 5), vni);
+}
+
 /* Compaction needs every member, so mostly all are back for it. One may die in its middle. */
 static void step_months(struct cluster *c)
 {
@@ -376,6 +465,9 @@ static const struct step {
     {"a guest's port", 16, step_port},
     {"rivals", 8, step_rivals},
     {"something provisional", 3, step_provisional},
+    {"a VNI changes hands", 8, step_handover},
+    {"a VNI is contested", 2, step_contested_vni},
+    {"pauses end", 2, step_resume},
     {"a node joins", 5, step_join},
     {"two nodes, one token", 2, step_token_race},
     {"a node leaves", 2, step_leave},
@@ -434,6 +526,22 @@ static void step_run(struct cluster *c)
     s->fn(c);
 }
 
+/* Returns whether any member knew of a pause. */
+static bool resume_all(struct cluster *c)
+{
+    bool any_paused = false;
+    for (struct cnode *at = c->node; at < c->node + c->net.n; at++) {
+        for (struct cnode *n = c->node; at->member && !at->dead && n < c->node + c->net.n; n++) {
+            const struct object *o = intent_node(at->t.agent->intent, n->name);
+            if (!n->member || at->t.agent->removed || !o || !value_get(o->spec, "paused_until"))
+                continue;
+            any_paused = true;
+            set_paused(at, n, false);
+        }
+    }
+    return any_paused;
+}
+
 /* All that is wrong ends: what is left is to come together. */
 static void the_end(struct cluster *c)
 {
@@ -451,7 +559,10 @@ static void the_end(struct cluster *c)
     cluster_run_ms(c, 3000);
     life_reap(c, true);
     copies_end(c);
+    for (time_ms waited = 0; waited < SETTLE_MS && resume_all(c); waited += SETTLE_STEP_MS)
+        cluster_run_ms(c, SETTLE_STEP_MS);
     cluster_settle(c, SETTLE_MS);
+    check_isolation(c);
 }
 
 /* Most of them are members from the beginning. */
@@ -460,7 +571,7 @@ static void begin(struct cluster *c, uint64_t seed)
     unsigned n = 5 + (c->backups ? 0 : (unsigned)(mix(seed, 1) % 5)),
              first = 3 + (unsigned)(mix(seed, 2) % (n - 2));
     cluster_open(c, n, seed);
-    c->between = true;
+    c->between = c->isolates = true;
     for (unsigned i = 0; i < n; i++)
         c->node[i].skew_ppm = (int64_t)(mix(seed, 100 + i) % 1000) - 500;
     life_found(&c->node[0]);
@@ -483,11 +594,12 @@ bool steps_run(struct cluster *c, uint64_t seed, size_t n, const bool *skip)
         cluster_run_ms(c, (time_ms)below(c, 400));
         life_reap(c, false);
         check_claims(c);
+        check_isolation(c);
         check_compacted(c);
     }
     if (c->failure[0] == '\0')
         the_end(c);
-    bool good = c->failure[0] == '\0';
+    bool good = c->failure[0] == '\0' || c->excused;
     cluster_close(c);
     return good;
 }

@@ -12,4 +12,10 @@ size_t steps_of(uint64_t seed);
  * else c->failure says what did not. The cluster is closed. */
 bool steps_run(struct cluster *c, uint64_t seed, size_t n, const bool *skip);
 
+enum { ABSENT_STOPPED, ABSENT_PAUSED, ABSENT_CUT_OFF, ABSENCES };
+extern const char *const absence_names[ABSENCES];
+/* Of all runs so far: how often a released VNI was asked for while a node that had it was absent.
+ */
+extern unsigned steps_handovers[ABSENCES];
+
 #endif

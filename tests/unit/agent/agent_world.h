@@ -23,6 +23,7 @@ struct test_agent {
     const struct kernel_ops *kernel_real;
     struct host host;
     const char *boot;               /* another one: the machine was started anew */
+    bool restored;                  /* it is started with --restored */
     const struct network *network;  /* NULL: it stays alone */
     const struct echo *echo;        /* NULL: far ends are not asked */
     const struct hello_wire *hello; /* NULL: tunnels are not watched */
@@ -137,6 +138,7 @@ static inline int test_agent_start(struct test_agent *t, struct err *e)
 {
     t->opt = (struct agent_options){
         .compares = true,
+        .restored = t->restored,
         .store = t->store,
         .kernel = t->kernel,
         .host = &t->host,
