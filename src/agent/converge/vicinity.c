@@ -55,6 +55,16 @@ static bool verdicts_hold(
     return true;
 }
 
+/* Whether its switch stays depends on its guests, which need not be in the part. */
+static bool any_lost_provisional(const struct verdicts *judged)
+{
+    void *v;
+    for (size_t i = 0; map_each(&judged->by_id, &i, NULL, NULL, &v);)
+        if (((const struct verdict *)v)->lost_provisional)
+            return true;
+    return false;
+}
+
 /* The same of what rendering had to say of them. What was left out may have a link under any name.
  */
 static bool notes_hold(const struct agent *a, const struct vicinity *v)
@@ -159,7 +169,7 @@ bool vicinity_open(struct agent *a, const struct intent *before, const struct le
         return false;
     admission_judge(before, held, a->node, &was);
     admission_judge(after, holds, a->node, &ret->verdicts);
-    bool near = verdicts_hold(a, before, &was);
+    bool near = verdicts_hold(a, before, &was) && !any_lost_provisional(&ret->verdicts);
     if (near)
         cut(a, before, after, ret);
     near = near && !has_leftovers(a, ret);

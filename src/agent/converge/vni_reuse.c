@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/near.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/vni_reuse_inner.h"
@@ -75,6 +76,9 @@ static void released(struct agent *a)
 void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *c)
 {
     struct vni_reuse *x = a->vni_reuse;
+    if (x->provisional && !c &&
+        s->claims.n) /* it may lose its VNI to a change that is not here yet */
+        near_beyond(a);
     if (vni_releases_slot(&x->releases, a->ledger, s, c, agent_now(a)))
         released(a);
     else if (x->gated.n || x->releases.by_vni.n) /* another member's report may apply now */

@@ -8,12 +8,13 @@
 struct vni_reuse {
     struct vni_releases releases;
     struct vni_report own, published;
-    bool scanned;   /* `own` is of this start */
-    bool announced; /* and so is `published` */
-    bool scan_due;  /* at the next rest */
-    bool urgent;    /* other members may be waiting for our next report */
-    bool had_stale; /* some member reported a stale tunnel at the last review */
-    bool restoring; /* started with --restored, and not in sync with a member since */
+    bool scanned;     /* `own` is of this start */
+    bool announced;   /* and so is `published` */
+    bool scan_due;    /* at the next rest */
+    bool urgent;      /* other members may be waiting for our next report */
+    bool had_stale;   /* some member reported a stale tunnel at the last review */
+    bool restoring;   /* started with --restored, and not in sync with a member since */
+    bool provisional; /* since the start, a tunnel was rendered on a VNI that nobody held */
     bool saving;
     struct map gated; /* object id of an overlay whose tunnel is withheld → why */
     struct buf saved; /* the record as it was last committed */

@@ -104,6 +104,7 @@ enum render_outcome vni_reuse_gate(
 {
     struct vni_reuse *x = a->vni_reuse;
     enum render_outcome outcome = judge(a, overlay, vni, ret_reason);
+    x->provisional |= !ledger_vni_holder(a->ledger, vni);
     /* The other endpoints wait for our report, whether or not we had the previous overlay. */
     if (vni_releases_concern(&x->releases, vni) && x->published.slot < x->own.slot)
         x->publish_at = agent_now(a);
