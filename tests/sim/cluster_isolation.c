@@ -36,11 +36,11 @@ static bool is_provisional(struct device d)
     return !holder || ID_EQ(holder, &d.link->owner);
 }
 
-/* Nobody waits for a removed node. A store that is restored without --restored brings its old
- * tunnels back until the node has heard the others. */
+/* Nobody waits for a removed node, and a clone confirms for its original. A store that is restored
+ * without --restored brings its old tunnels back until the node has heard the others. */
 static bool is_covered(const struct cnode *n)
 {
-    if (!n->member || n->copy_of || (n->restored && !n->t.restored))
+    if (!n->member || n->copy_of || has_copy(n) || (n->restored && !n->t.restored))
         return false;
     for (const struct cnode *m = n->c->node; m < n->c->node + n->c->net.n; m++)
         if (!m->dead && m->t.agent && ledger_removed_by(m->t.agent->ledger, &n->id))
