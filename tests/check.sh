@@ -9,6 +9,17 @@ sleep() { # seconds
     return 0
 }
 
+# A missing tool fails the test, also where its error is discarded or an empty result is expected. Bash
+# calls this in a subshell, so the name travels to check_end through a pipe. A test that can do without
+# a tool asks `command -v` and prints a skip.
+exec {missing_fd}<> <(:)
+command_not_found_handle() {
+    echo "$1: command not found" >&2
+    # A full pipe would block, and one name is enough to fail.
+    read -rt 0 -u "$missing_fd" || echo "$1" >&"$missing_fd"
+    return 127
+}
+
 check() { # what, actual, expected
     if [ "$2" = "$3" ]; then
         lab_passed=$((lab_passed + 1))
@@ -75,6 +86,10 @@ skip() { # what, why
 
 # The closing line; false unless something passed and nothing failed.
 check_end() {
+    local missing
+    while read -rt 0 -u "$missing_fd" && read -r -u "$missing_fd" missing; do
+        check "$missing is installed (fix: scripts/install-deps)" no yes
+    done
     echo "$lab_passed passed, $lab_failed failed, $lab_skipped skipped"
     [ "$lab_failed" = 0 ] && [ "$lab_passed" -gt 0 ]
 }
