@@ -1,25 +1,53 @@
 #!/usr/bin/env bash
-# The package on a clean Debian 12: installed by dpkg, started by systemd as user kard with three
-# capabilities, used once, and after a restart of the machine everything is back before anything else
-# is done. Also removed again: the network stays, the agent is gone.
+# The package on a clean Debian of this machine's release: installed by dpkg, started by systemd as user
+# kard with four capabilities, used once, and after a restart of the machine everything is back before
+# anything else is done. Also removed again: the network stays, the agent is gone.
+#
+#     package_test.sh [DEB IMAGE]    # of scripts/clean-build-check: a system in which apt installed DEB
 . "$(dirname "$0")/lib.sh"
 
-deb=$(DEB_BUILD_OPTIONS=noautodbgsym DEB_CFLAGS_APPEND=-Werror "$lab_source/packaging/build-deb" "$vm_work") || exit 1
-version=$("$KARD" --version | sed 's/kard //; s/+.*//')
-check "the package's version is the agent's" "$(dpkg-deb -f "$deb" Version)" "$version"
+deb=${1:-} image=${2:-$vm_work/debian.ext4}
+if [ -z "$deb" ]; then
+    deb=$(DEB_BUILD_OPTIONS=noautodbgsym DEB_CFLAGS_APPEND=-Werror DEBFULLNAME="A & B" DEBEMAIL=ab@example.org \
+        "$lab_source/packaging/build-deb" "$vm_work") || exit 1
+    check "the maintainer is the builder's" "$(dpkg-deb -f "$deb" Maintainer)" "A & B <ab@example.org>"
+    # Libraries come with the image: the VM has no network to fetch them by.
+    depends=$(dpkg-deb -f "$deb" Depends | tr ',' '\n' | sed 's/[(|].*//' | tr -d ' ' | grep -v '^systemd')
+    # shellcheck disable=SC2086
+    "$lab_source/lab/debian" image "$image" $depends man-db || exit 1
+fi
+check "the package's version" "$(dpkg-deb -f "$deb" Version)" "$("$lab_source/scripts/version" --debian)"
+check_has "it recommends nftables" "$(dpkg-deb -f "$deb" Recommends)" nftables
+check_none "lintian finds no error" lintian --allow-root --display-level '>=error' --fail-on error "$deb"
 
-# Libraries come with the image: the VM has no network to fetch them by.
-depends=$(dpkg-deb -f "$deb" Depends | tr ',' '\n' | sed 's/[(|].*//' | tr -d ' ' | grep -v '^systemd')
-# shellcheck disable=SC2086
-"$lab_source/lab/debian" image "$vm_work/debian.ext4" $depends man-db || exit 1
-vm_up --root "$vm_work/debian.ext4" --nics 2 --cpus 1
+copyright=$(dpkg-deb --fsys-tarfile "$deb" | tar -xO ./usr/share/doc/kar/copyright)
+bundled=$(gojq -r '.packages | to_entries[] | select(.key != "" and (.value.dev | not)).key' "$lab_source/web/package-lock.json")
+check_has "the web UI bundles npm packages" "$bundled" node_modules/preact
+for package in $bundled; do
+    check_has "copyright lists $package" "$copyright" "web/$package/*"
+    check_has "with its notice" "$copyright" "$(sed -n 's/^Copyright (c) /Copyright: /p' "$lab_source/web/$package/LICENSE")"
+done
+
+said=$(CC=false KAR_WEB=OFF "$lab_source/packaging/build-deb" "$vm_work/failed" 2>&1)
+check "a build that fails exits with 1" $? 1
+check_has "and shows the error" "$said" "is not able to compile a simple test program"
+check_none "not CMake's cache" found :INTERNAL= <<<"$said"
+
+vm_up --root "$image" --nics 2 --cpus 1
 # The host's own: systemd-networkd brings its interfaces up, as it would on a server.
 vm sh -c 'printf "[Match]\nName=eth*\n[Network]\nLinkLocalAddressing=no\n" >/etc/systemd/network/eth.network
     systemctl enable --now systemd-networkd' >"$vm_work/out" 2>&1 || cat "$vm_work/out"
 vm systemctl is-system-running --wait >/dev/null
 
+if [ $# != 0 ]; then
+    check "what apt installed starts at boot" "$(vm systemctl is-active kard)" active
+    check "purged, to install it while systemd runs" "$(vm dpkg -P kar >"$vm_work/out" 2>&1; echo $?)" 0
+fi
 check "installed" "$(vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1; echo $?)" 0
 check "the service runs" "$(vm systemctl is-active kard)" active
+for program in kard kard-vale karctl; do
+    check "$program --version" "$(vm $program --version)" "$program $("$lab_source/scripts/version")"
+done
 check "and is enabled" "$(vm systemctl is-enabled kard)" enabled
 check "as user kard" "$(vm ps -o user= -C kard | tr -d ' ')" kard
 # CAP_NET_BIND_SERVICE is 10, CAP_NET_ADMIN 12, CAP_NET_RAW 13, CAP_BPF 39.
