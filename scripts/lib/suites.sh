@@ -62,9 +62,15 @@ suite_tidy() {
     ctest_run dev "$jobs" -L '^tidy$' ${quick:+-E '^tidy_selftest$'}
 }
 
+# No setting makes versions 14 and 19 agree, for one on how the head of a `for` is continued.
 suite_format() {
-    local code=0
+    local code=0 version
     in_git_checkout || return
+    version=$(clang-format --version | sed -n 's/.*version \([0-9]*\).*/\1/p')
+    if [ -n "$version" ] && [ "$version" != 14 ]; then
+        suite_skip "the sources follow clang-format 14 (Debian 12), and version $version lays some lines out differently"
+        return
+    fi
     checked_files '*.c' '*.h' | xargs -r clang-format --dry-run -Werror >"$log" 2>&1 || code=$?
     suite_result $code "$log" "clang-format (clang-format -i FILE mends it)"
 }
@@ -263,9 +269,13 @@ suite_package() {
     ctest_run dev 1 -R '^package_test$'
 }
 
-# A clean clone in a clean Debian.
+# The README on clean Debian systems: both releases, or the one that KAR_DEBIAN names.
 suite_clean() {
-    local code=0
-    scripts/clean-build-check >"$log" 2>&1 || code=$?
-    suite_result $code "$log" "scripts/clean-build-check"
+    local code release line
+    for release in ${KAR_DEBIAN:-12 13}; do
+        code=0 log=$log_dir/clean-$release.log
+        scripts/clean-build-check "$release" >"$log" 2>&1 || code=$?
+        suite_result $code "$log" "scripts/clean-build-check $release"
+        while read -r line; do note "$line"; done < <(grep '^step [a-z]* on ' "$log")
+    done
 }

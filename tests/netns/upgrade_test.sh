@@ -17,6 +17,11 @@ if [ -z "${LAB_INSIDE:-}" ] && [ ! -e "$old/built" ]; then
     (
         flock 9
         [ ! -e "$old/built" ] || exit 0
+        # That commit asks pkg-config for msgpack, which Debian 13 calls msgpack-c.
+        if ! pkg-config --exists msgpack; then
+            printf 'Name: msgpack\nDescription: msgpack-c\nVersion: 0\nLibs: -lmsgpack-c\n' >"$old/msgpack.pc"
+            export PKG_CONFIG_PATH=$old
+        fi
         git -C "$source" archive $first | tar -x -C "$old" &&
             cmake -S "$old" -B "$old/out" -G Ninja -DCMAKE_BUILD_TYPE=None -DKAR_TESTS=OFF -DKAR_BENCH=OFF &&
             cmake --build "$old/out" -j 2 --target kard karctl && touch "$old/built"

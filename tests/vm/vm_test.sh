@@ -79,6 +79,6 @@ chmod +x "$vm_work/slow/setpriv"
 check "one shot" "$(KAR_VM_BOOT_S=30 PATH="$vm_work/slow:$PATH" \
     "$lab_source/lab/vm" run -- sh -c 'uname -r; exit 3' </dev/null >"$vm_work/out" 2>"$vm_work/err"; echo $?)" 3
 check_has "one shot: output" "$(cat "$vm_work/out")" "-amd64"
-check "one shot: a boot that hangs is tried again" "$(test -e "$vm_work/hung"; echo $?)" 0
+check "one shot: a boot that hangs is tried again" "$(ls "$vm_work/hung")" "$vm_work/hung"
 check "one shot: time limit" "$("$lab_source/lab/vm" run --timeout 1 -- sleep 60 2>/dev/null; echo $?)" 124
 vm_end
