@@ -126,8 +126,7 @@ set_tests_properties(sim_ledger_deaths sim_ledger_scenarios PROPERTIES LABELS si
 # VNIs that change hands while nodes are stopped, paused, cut off or restored.
 cluster_program(vni_run SOURCES cluster_crypto.c ledger_world.c vni_run.c
     WRAP ${cluster_cheap} vni_reuse_fact)
-add_test(NAME sim_vni_scenarios COMMAND vni_run 3)
-set_tests_properties(sim_vni_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+sim_soak(sim_vni_scenarios 1 10 vni_run SEEDS)
 
 # Thousands of gossip instances with null ciphers (crowd.h).
 add_library(crowd OBJECT crowd.c crowd_store.c crowd_crypto.c)

@@ -7,6 +7,7 @@
 
 #include "agent/change_log.h"
 #include "agent/converge/vni_reuse.h"
+#include "gossip/fact_relay.h"
 #include "ledger.h"
 
 #define MESH(name, nodes, more) \
@@ -379,6 +380,37 @@ static void compacted(struct cluster *c, struct cnode *n)
     expect_free(c, n);
 }
 
+/* The store of an older version has no confirmations. Its tunnels come back after a reboot all the
+ * same, with no other node to ask. */
+static void upgraded(struct cluster *c, struct cnode *n)
+{
+    struct store_batch b = {0};
+    apply(&n[0], MESH("old", ALL, V));
+    apply(&n[0], DELETE("old") "," MESH("new", ALL, V));
+    backup_take(&n[1]);
+    store_delete(&b, STORE_META, "vnis", 4);
+    EXPECT(c, store_commit_wait(n[1].backup, &b, NULL) == 0);
+    world_split(c, 2);
+    backup_force_back(&n[1]);
+    reboot(&n[1]);
+    AWAIT(c, 500, vni_on(&n[1], "new") == 5000);
+}
+
+/* There a node reports late unless somebody waits for it. */
+static void large_cluster(struct cluster *c, struct cnode *n)
+{
+    while (c->net.n <= FACT_DIRECT_MAX && !c->failure[0])
+        world_join(c, &n[0]);
+    world_rest(c);
+    apply(&n[0], MESH("old", N12, V));
+    apply(&n[0], DELETE("old"));
+    apply(&n[0], MESH("new", ALL, V));
+    EXPECT(c, runs_everywhere(c, "new", 5000));
+    apply(&n[0], DELETE("new"));
+    world_run(c, AWAY_MS);
+    EXPECT(c, !answers(&n[0], "status", "{}", "released_vnis"));
+}
+
 static void older_member(struct cluster *c, struct cnode *n)
 {
     paused(c, n);
@@ -413,13 +445,15 @@ static const struct {
     ROW(confirmed_then_down),
     ROW(restored),
     ROW(compacted),
+    ROW(upgraded),
     ROW(older_member),
+    ROW(large_cluster),
 };
 
 static bool scenario_run(struct cluster *c, size_t i, uint64_t seed)
 {
     c->compacts = all[i].run == compacted;
-    c->backups = all[i].run == restored;
+    c->backups = all[i].run == restored || all[i].run == upgraded;
     silent_nodes = all[i].run == older_member ? 4 : 0;
     world_found(c, 3, seed);
     c->isolates = true;
