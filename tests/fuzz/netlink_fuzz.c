@@ -59,10 +59,11 @@ static void know_two_links(struct kernel_cache *c)
 
 static void feed(struct kernel_cache *c, char what, struct nlmsghdr *h)
 {
-    static const char classes[CLASSES] = {'l', 'a', 'f', 'v', 'r'};
+    static const char classes[CLASSES] = {
+        [CLASS_LINK] = 'l', [ROW_ADDR] = 'a', [ROW_FDB] = 'f', [ROW_VLAN] = 'v', [ROW_ROUTE] = 'r'};
     const char *class = memchr(classes, what, sizeof(classes));
-    if (class != NULL) {
-        kernel_cache_dumped(c, (enum netclass)(class - classes), h);
+    if (class != NULL && what != '\0') {
+        kernel_cache_dumped(c, (unsigned)(class - classes), h);
         return;
     }
     bool dirty[CLASSES];

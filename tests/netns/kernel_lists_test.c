@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
 enum {
     ENTRIES = 9000, /* more than the cache follows one by one: each look lists them anew */
@@ -73,11 +73,12 @@ static const char *const *script;
 static unsigned lists_made;
 
 static int list_scripted(
-    struct kernel_nl *k, enum netclass class, const struct link_set *of, struct err *e)
+    struct kernel_nl *k, unsigned class, const struct link_set *of, struct err *e)
 {
     (void)class, (void)of, (void)e;
     for (const char *c = *script; *c; c++)
-        VEC_PUSH(&k->cache.fdb, ((struct fdb_row){.index = 1, .fdb.mac.b[5] = (uint8_t)*c}));
+        row_list_push(&k->cache.rows[ROW_FDB],
+            &(struct fdb_row){.index = 1, .fdb.mac.b[5] = (uint8_t)*c}, sizeof(struct fdb_row));
     script += script[1] != NULL;
     lists_made++;
     return 0;
@@ -89,12 +90,13 @@ static bool keeps_b(const char *const *lists)
     struct kernel_nl *k = MEM_NEW(struct kernel_nl);
     bool kept = false;
     script = lists;
-    list_scripted(k, CLASS_FDB, NULL, NULL);
+    list_scripted(k, ROW_FDB, NULL, NULL);
     lists_made = 0;
-    assert_true(class_list_whole(k, CLASS_FDB, NULL, list_scripted, NULL) >= 0);
-    for (size_t i = 0; i < k->cache.fdb.n; i++)
-        kept |= k->cache.fdb.v[i].fdb.mac.b[5] == 'b';
-    free(k->cache.fdb.v);
+    assert_true(class_list_whole(k, ROW_FDB, NULL, list_scripted, NULL) >= 0);
+    struct fdb_row *rows = k->cache.rows[ROW_FDB].v;
+    for (size_t i = 0; i < k->cache.rows[ROW_FDB].n; i++)
+        kept |= rows[i].fdb.mac.b[5] == 'b';
+    free(rows);
     free(k);
     return kept;
 }

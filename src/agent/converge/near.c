@@ -230,6 +230,7 @@ static bool wants_the_same(struct agent *a, const struct netstate *part)
     struct netstate desired;
     struct render_notes notes;
     converge_render(a, was->in, a->ledger, &was->verdicts, part, &desired, &notes);
+    part_drop_host_rows(&desired);
     bool same = netstate_equal(&desired, &was->desired) && render_notes_equal(&notes, &was->notes);
     netstate_done(&desired);
     render_notes_done(&notes);

@@ -181,6 +181,10 @@ bool vicinity_open(struct agent *a, const struct intent *before, const struct le
         converge_render(a, after, holds, &ret->verdicts, &ret->actual, &ret->is, &ret->notes_is);
     }
     admission_done(&was);
+    near = near &&
+           part_leaves_host_rows(reconcile_desired(a->converge->reconcile), &ret->was, &ret->is);
+    part_drop_host_rows(&ret->was);
+    part_drop_host_rows(&ret->is);
     return near && notes_hold(a, ret) && part_replace(&ret->desired, &ret->was, &ret->is);
 }
 

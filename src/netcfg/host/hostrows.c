@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "netcfg/state/netvalue.h"
+#include "netcfg/rows/row.h"
 
 void hostrows_done(struct hostrows *h)
 {
@@ -23,6 +23,11 @@ bool netaddr_is_hosts(const struct netaddr *a)
 bool netroute_is_hosts(const struct netroute *r)
 {
     return r->proto != NET_PROTO;
+}
+
+bool hostrow_follows_uplink(const char *home, const struct netlink *link)
+{
+    return strcmp(home, link->name) == 0 && netlink_name(link, NA_MASTER)[0] == '\0';
 }
 
 bool netaddr_same_anywhere(const struct netaddr *a, const struct netaddr *b)
@@ -101,9 +106,9 @@ struct value *hostrows_to_value(const struct hostrows *h)
     struct value *addrs = value_set(v, "addresses", value_list());
     struct value *routes = value_set(v, "routes", value_list());
     for (size_t i = 0; i < h->addrs.n; i++)
-        value_add(addrs, netaddr_to_value(&h->addrs.v[i]));
+        value_add(addrs, row_to_value(ROW_ADDR, &h->addrs.v[i]));
     for (size_t i = 0; i < h->routes.n; i++)
-        value_add(routes, netroute_to_value(&h->routes.v[i]));
+        value_add(routes, row_to_value(ROW_ROUTE, &h->routes.v[i]));
     return v;
 }
 
@@ -122,13 +127,13 @@ int hostrows_from_value(const struct value *v, struct hostrows *ret, struct err 
             why("they were written by another version of kard"), NULL);
     for (size_t i = 0; code == 0 && i < addrs->n; i++) {
         struct netaddr a;
-        code = netaddr_from_value(addrs->v[i], &a, e);
+        code = row_from_value(ROW_ADDR, addrs->v[i], &a, e);
         if (code == 0 && a.home[0])
             VEC_PUSH(&h.addrs, a);
     }
     for (size_t i = 0; code == 0 && i < routes->n; i++) {
         struct netroute r;
-        code = netroute_from_value(routes->v[i], &r, e);
+        code = row_from_value(ROW_ROUTE, routes->v[i], &r, e);
         if (code == 0 && r.home[0])
             VEC_PUSH(&h.routes, r);
     }

@@ -38,6 +38,8 @@ bool hostrows_equal(const struct hostrows *a, const struct hostrows *b);
 /* Whether others gave this to the interface, and it goes where the interface goes. */
 bool netaddr_is_hosts(const struct netaddr *a);
 bool netroute_is_hosts(const struct netroute *r);
+/* Whether a row with this `home` is deleted from `link` because that joins a switch now. */
+bool hostrow_follows_uplink(const char *home, const struct netlink *link);
 /* The same address or route, wherever it is. */
 bool netaddr_same_anywhere(const struct netaddr *a, const struct netaddr *b);
 bool netroute_same_anywhere(const struct netroute *a, const struct netroute *b);

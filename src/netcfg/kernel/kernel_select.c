@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "netcfg/kernel/kernel.h"
+#include "netcfg/rows/row.h"
 
 struct names {
     const char **v; /* sorted */
@@ -20,18 +21,14 @@ static bool is_named(const struct names *names, const char *link)
     return names->n > 0 && bsearch(&link, names->v, names->n, sizeof(*names->v), name_cmp) != NULL;
 }
 
-static bool route_is_named(const struct names *names, const struct netroute *r)
+static bool row_is_named(const struct names *names, enum row_kind k, const void *row)
 {
-    bool found = is_named(names, r->link);
-    for (size_t i = 0; i < r->more_n && !found; i++)
-        found = is_named(names, r->more[i].link);
-    return found;
+    const char *link;
+    for (size_t i = 0; (link = row_link(k, row, i)) != NULL; i++)
+        if (is_named(names, link))
+            return true;
+    return false;
 }
-
-#define SELECT(list, test)                    \
-    for (size_t i_ = 0; i_ < s->list.n; i_++) \
-        if ((test) != others)                 \
-            VEC_PUSH(&ret->list, s->list.v[i_]);
 
 void kernel_select(
     const struct netstate *s, const char *const *names, size_t n, bool others, struct netstate *ret)
@@ -41,11 +38,13 @@ void kernel_select(
         memcpy(sorted.v, names, n * sizeof(*sorted.v));
     qsort(sorted.v, n, sizeof(*sorted.v), name_cmp);
     memset(ret, 0, sizeof(*ret));
-    SELECT(links, is_named(&sorted, s->links.v[i_].name))
-    SELECT(addrs, is_named(&sorted, s->addrs.v[i_].link))
-    SELECT(fdb, is_named(&sorted, s->fdb.v[i_].link))
-    SELECT(vlans, is_named(&sorted, s->vlans.v[i_].link))
-    SELECT(routes, route_is_named(&sorted, &s->routes.v[i_]))
+    for (size_t i = 0; i < s->links.n; i++)
+        if (is_named(&sorted, s->links.v[i].name) != others)
+            VEC_PUSH(&ret->links, s->links.v[i]);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        for (size_t i = 0; i < s->rows[k].n; i++)
+            if (row_is_named(&sorted, k, row_at(s, k, i)) != others)
+                rows_push(ret, k, row_at(s, k, i));
     netstate_sort(ret);
     free(sorted.v);
 }

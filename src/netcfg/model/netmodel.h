@@ -12,6 +12,11 @@
  * Work that is already done succeeds. The state stays sorted. */
 int netmodel_apply(struct netstate *s, const struct kop *op);
 
+/* The row with this key, also in an unsorted state; NULL when there is none. */
+void *netmodel_row(const struct netstate *s, enum row_kind k, const void *key);
+/* Adds, replaces or deletes the operation's row, without side effects. */
+int netmodel_row_apply(struct netstate *s, const struct kop *op);
+
 /* Links (netmodel_link.c). */
 int netmodel_link_create(struct netstate *s, const struct netlink *wanted);
 int netmodel_link_delete(struct netstate *s, const char *name);

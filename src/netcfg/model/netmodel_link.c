@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "intent/mtu.h"
 #include "netcfg/model/netmodel.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/linkkind.h"
 #include "netcfg/state/netattr.h"
 
@@ -201,12 +202,6 @@ int netmodel_link_delete(struct netstate *s, const char *name_)
     return 0;
 }
 
-#define RENAME_ROWS(list, from, to)                     \
-    for (size_t i = 0; i < (list).n; i++) {             \
-        if (strcmp((list).v[i].link, from) == 0)        \
-            memcpy((list).v[i].link, to, IFNAME_BYTES); \
-    }
-
 int netmodel_link_rename(struct netstate *s, const char *from_, const char *to_)
 {
     char from[IFNAME_BYTES] = "", to[IFNAME_BYTES] = "";
@@ -226,18 +221,7 @@ int netmodel_link_rename(struct netstate *s, const char *from_, const char *to_)
                 netlink_set_name(other, refs[j], to);
         }
     }
-    RENAME_ROWS(s->addrs, from, to)
-    RENAME_ROWS(s->fdb, from, to)
-    RENAME_ROWS(s->vlans, from, to)
-    RENAME_ROWS(s->routes, from, to)
-    for (size_t i = 0; i < s->routes.n; i++) {
-        struct netroute *r = &s->routes.v[i];
-        for (size_t j = 0; j < r->more_n; j++)
-            if (strcmp(r->more[j].link, from) == 0)
-                memcpy(r->more[j].link, to, IFNAME_BYTES);
-        if (r->more_n > 0)
-            netroute_sort_hops(r);
-    }
+    rows_link_renamed(s, from, to);
     netstate_sort(s);
     return 0;
 }

@@ -15,8 +15,8 @@
 #include <netlink/socket.h>
 
 #include "base/mem.h"
-#include "netcfg/netlink/kernel_nl.h"
 #include "netcfg/netlink/kernel_nl_macs.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
 /* One by one, more links than this part of all are read no faster than all. */
 enum { LINKS_APART_PART = 4 };
@@ -96,8 +96,9 @@ int state_read(struct kernel_nl *k, bool with_stats, struct netstate *ret, struc
     k->unreported |= notifications_drain(k);
     k->applied = false;
     int r = links_current(k, with_stats, e);
-    for (int class = CLASS_LINK + 1; class < CLASSES && r == 0; class ++)
-        r = class_current(k, (enum netclass) class, e);
+    for (enum row_kind kind = 0; kind < ROW_KINDS && r == 0; kind++)
+        if (row_nls[kind] != NULL)
+            r = class_current(k, kind, e);
     if (r == 0)
         state_of_cache(k, NULL, ret);
     return r;

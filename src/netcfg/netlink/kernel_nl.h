@@ -1,4 +1,4 @@
-/* kernel_nl.h: private to the netlink adapter (kernel_nl*.c, link_*.c).
+/* kernel_nl.h: private to the rtnetlink driver.
  *
  *   kernel_nl.c         open, dump, events, close: the happy path
  *   kernel_nl_list.c    lists of a class of rows: all of them, or those of a few links
@@ -8,11 +8,12 @@
  *   kernel_nl_decode.c  messages → rows
  *   kernel_nl_cache.c   rows → cache, and what moved
  *   kernel_nl_state.c   cache → netstate; these three without a socket: fuzzed as they stand
- *   kernel_nl_apply.c   operations → requests, in runs: kernel_nl_link.c, kernel_nl_rows.c, and
+ *   kernel_nl_apply.c   operations → requests, in runs: kernel_nl_link.c, and
  *   kernel_nl_remove.c  links that go, together
  *   kernel_nl_fill.c    attributes of a message, by the table
  *   kernel_nl_probe.c   what this kernel has
  *   kernel_nl_nic.c     what an interface's driver tells
+ *   rows/row_<type>_nl.c  one row type, behind struct row_nl (kernel_nl_row.h)
  *   link_<kind>.c       what one kind of link adds, behind struct linkkind_ops */
 #ifndef KAR_NETCFG_KERNEL_NL_H
 #define KAR_NETCFG_KERNEL_NL_H
@@ -30,7 +31,9 @@
 
 /* --- cache ------------------------------------------------------------------------------------ */
 
-enum netclass { CLASS_LINK, CLASS_ADDR, CLASS_FDB, CLASS_VLAN, CLASS_ROUTE, CLASSES };
+/* A class is what is listed and cached together: the rows of a type (enum row_kind), or the links.
+ */
+enum { CLASS_LINK = ROW_KINDS, CLASSES };
 
 /* Rows carry indices; names are filled in when a netstate is made, so a rename costs nothing. */
 struct link_row {
@@ -42,26 +45,16 @@ struct link_rows {
     struct link_row *v; /* sorted by index */
     size_t n, cap;
 };
-struct addr_row {
+/* struct addr_row, struct fdb_row, …: a row with the index of its link. */
+#define ROW_CACHED(NAME, name, ...)        \
+    struct name##_row {                    \
+        uint32_t index;                    \
+        _Alignas(8) struct net##name name; \
+    };
+ROW_TABLE(ROW_CACHED)
+struct cached_row { /* the beginning of any of them */
     uint32_t index;
-    struct netaddr addr;
-};
-struct fdb_row {
-    uint32_t index;
-    struct netfdb fdb;
-};
-struct vlan_row {
-    uint32_t index;
-    struct netvlan vlan;
-};
-struct vlan_rows {
-    struct vlan_row *v;
-    size_t n, cap;
-};
-struct route_row {
-    uint32_t index, more_index[MORE_HOPS_MAX];
-    struct netroute route;
-    bool waits; /* others of its routers are on links that are down */
+    _Alignas(8) struct row_head row;
 };
 
 struct link_set {
@@ -69,6 +62,8 @@ struct link_set {
     size_t n, cap;
 };
 void link_set_add(struct link_set *s, uint32_t index);
+/* NULL is the set of all links. */
+bool link_set_covers(const struct link_set *s, uint32_t index);
 void link_set_drop(struct link_set *s, uint32_t index);
 bool link_set_has(const struct link_set *s, uint32_t index);
 
@@ -76,21 +71,9 @@ enum { LINKS_AGAIN_MAX = 256 }; /* of more, the whole class is listed */
 
 struct kernel_cache {
     struct link_rows links;
-    struct {
-        struct addr_row *v;
-        size_t n, cap;
-    } addrs;
-    struct {
-        struct fdb_row *v;
-        size_t n, cap;
-    } fdb;
-    struct vlan_rows vlans;
-    struct {
-        struct route_row *v;
-        size_t n, cap;
-    } routes;
-    bool dirty[CLASSES]; /* needs a dump before it can be read */
-    /* Of a class that is not: links whose rows must be read again. Of CLASS_ROUTE: those that went
+    struct row_list rows[ROW_KINDS]; /* unsorted, of row_nl.bytes each */
+    bool dirty[CLASSES];             /* needs a dump before it can be read */
+    /* Of a class that is not: links whose rows must be read again. Of ROW_ROUTE: those that went
      * down or up or lost an address, which says something of the routes over them only. */
     struct link_set again[CLASSES];
     struct { /* since the last reading, a dump or a look */
@@ -107,25 +90,22 @@ struct kernel_cache {
 void kernel_cache_done(struct kernel_cache *c);
 /* One message of a dump of this class: hostile bytes, already framed. Ignores what is not of
  * interest. */
-void kernel_cache_dumped(struct kernel_cache *c, enum netclass class, struct nlmsghdr *h);
+void kernel_cache_dumped(struct kernel_cache *c, unsigned class, struct nlmsghdr *h);
 /* Before a class's dump: forgets its rows. */
-void kernel_cache_dump_begin(struct kernel_cache *c, enum netclass class);
+void kernel_cache_dump_begin(struct kernel_cache *c, unsigned class);
 /* One notification. What it says wholly is taken in at once, what it only hints at makes its class
  * dirty. Returns whether the cache differs from before (or will). */
 bool kernel_cache_event(struct kernel_cache *c, struct nlmsghdr *h);
 /* All links were listed anew. Returns whether they differ from before. */
 bool kernel_cache_relisted(struct kernel_cache *c, const struct link_rows *before);
-/* The link that a message of any class but CLASS_ROUTE is about; 0: none. */
+/* The link that a message of any class but ROW_ROUTE is about; 0: none. */
 uint32_t message_link_index(struct nlmsghdr *h);
 /* Takes in what one link was read as. Returns whether it differs from before. */
 bool kernel_cache_put(struct kernel_cache *c, const struct link_row *row);
 /* Something was done to this link of which the kernel tells late or never. */
-void kernel_cache_again(struct kernel_cache *c, enum netclass class, uint32_t index);
+void kernel_cache_again(struct kernel_cache *c, unsigned class, uint32_t index);
 /* Something that hangs on the link was found to differ. */
 void kernel_cache_moved(struct kernel_cache *c, uint32_t index);
-/* Whether routes changed that the kernel does not announce: those over links that went down or up
- * or lost an address. */
-bool kernel_cache_routes_in_doubt(const struct kernel_cache *c);
 /* The caller is told the state, or of some links: what moved counts from here on. */
 void kernel_cache_told(struct kernel_cache *c);
 /* Whether another link than these moved since then; names: theirs, and of those that are gone. */
@@ -135,7 +115,9 @@ bool kernel_cache_others_moved(
  * not known is left out. */
 void kernel_cache_to_netstate(
     const struct kernel_cache *c, const struct link_set *of, struct netstate *ret);
-void kernel_cache_routes(const struct kernel_cache *c, struct netstate *ret); /* the same */
+void kernel_cache_rows(const struct kernel_cache *c, enum row_kind k, struct netstate *ret);
+/* false: there is no such link. */
+bool kernel_cache_name(const struct kernel_cache *c, uint32_t index, char ret[IFNAME_BYTES]);
 const struct link_row *kernel_cache_link(const struct kernel_cache *c, uint32_t index);
 /* The same as a netstate would have it, names filled in. False: there is no such link. */
 bool kernel_cache_named(const struct kernel_cache *c, uint32_t index, struct netlink *ret);
@@ -145,13 +127,11 @@ bool kernel_cache_named(const struct kernel_cache *c, uint32_t index, struct net
 /* Hostile bytes, already framed. False: not one of interest, or not sound. */
 bool link_decode(struct nlmsghdr *h, struct link_row *ret); /* RTM_NEWLINK, AF_UNSPEC */
 bool stats_decode(const struct nlattr *a, struct netlink_stats *ret);
-bool addr_decode(struct nlmsghdr *h, struct addr_row *ret);
+/* false: the attribute is absent, or has another length. */
+bool take_uint(const struct nlattr *a, size_t bytes, uint64_t *ret);
+bool take_ip(const struct nlattr *a, struct ip *ret);
 /* Of VTEPs only: the static ones, or those that the kernel learned from frames. */
 bool fdb_decode(struct nlmsghdr *h, bool learned, struct fdb_row *ret);
-enum { ROUTE_PROTOCOLS = 6 };
-extern const uint8_t route_protocols[ROUTE_PROTOCOLS]; /* of the routes that are read */
-bool route_is_read(struct nlmsghdr *h);
-bool route_decode(struct nlmsghdr *h, struct route_row *ret);
 
 /* An AF_BRIDGE message of a bridge or a port; its attributes point into the message. */
 struct bridge_message {
@@ -160,9 +140,8 @@ struct bridge_message {
 };
 bool bridge_message_decode(struct nlmsghdr *h, struct bridge_message *ret);
 void port_decode(struct netlink *l, const struct bridge_message *m);
-void vlans_decode(struct vlan_rows *rows, const struct bridge_message *m); /* appends */
-/* RTM_NEWVLAN: some VLANs of one link; self: it is the bridge. Appends. */
-void vlan_entries_decode(struct vlan_rows *rows, struct nlmsghdr *h, bool self);
+/* Whether the message announces other VLANs than the cache has; they are then read again. */
+bool vlans_announced(struct kernel_cache *c, const struct bridge_message *m, bool gone);
 
 /* --- socket ----------------------------------------------------------------------------------- */
 
@@ -234,18 +213,17 @@ unsigned notifications_drain(struct kernel_nl *k);
  * stays; NULL: all. Returns 1 when what two lists were made one of is to be read afresh next time.
  */
 typedef int (*class_list_fn)(
-    struct kernel_nl *k, enum netclass class, const struct link_set *of, struct err *e);
-int class_list_whole(struct kernel_nl *k, enum netclass class, const struct link_set *of,
+    struct kernel_nl *k, unsigned class, const struct link_set *of, struct err *e);
+int class_list_whole(struct kernel_nl *k, unsigned class, const struct link_set *of,
     class_list_fn list, struct err *e);
 /* Lists all links until that was not interrupted. Returns 1 when they differ from before. Errors:
  * ERR_KERNEL, ERR_BUSY. */
 int links_list(struct kernel_nl *k, bool with_stats, struct err *e);
 /* The same, of the addresses, forwarding entries or VLANs of some links, which need not be read
  * again then. */
-int class_refresh_of(
-    struct kernel_nl *k, enum netclass class, const struct link_set *of, struct err *e);
+int class_refresh_of(struct kernel_nl *k, unsigned class, const struct link_set *of, struct err *e);
 /* Brings a class other than the links up to date, with no more than that takes. */
-int class_current(struct kernel_nl *k, enum netclass class, struct err *e);
+int class_current(struct kernel_nl *k, unsigned class, struct err *e);
 
 /* Reads links by their names, or by their indices where names is NULL, many at once, into the
  * cache. ret_found (may be NULL) has those that are there. Returns 1 when one differs from before
@@ -352,27 +330,13 @@ int link_mark(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
 int link_rename(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
-int addr_change(
-    struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
 struct nl_msg *fdb_dump_message(uint32_t index); /* 0: of all links */
-int fdb_change(
-    struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
-int vlan_change(
-    struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
-int route_change(
-    struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
 /* A whole run of creations. */
 int links_create(struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results,
     struct err *e);
 /* A whole run of deletions. */
 int links_delete(struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results,
     struct err *e);
-/* What was learned of ends that these operations deleted is deleted, too. */
-int fdb_forget(struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results,
-    struct err *e);
-/* Adding an address or route that is there as wanted is success. */
-int rows_forgive_present(struct kernel_nl *k, const struct kop *ops, size_t n,
-    struct kop_result *results, struct err *e);
 
 int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
     struct kop_result *ret_results, struct err *e);

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
 enum { FRUITLESS_MAX = 5 }; /* lists in a row that differ, and have nothing of what is lost */
 
@@ -18,82 +18,24 @@ enum { FRUITLESS_MAX = 5 }; /* lists in a row that differ, and have nothing of w
 struct rows {
     char *v;
     size_t n, cap, size;
-    int (*cmp)(const void *, const void *);
+    enum row_kind kind;
 };
 
-static int index_cmp(uint32_t a, uint32_t b)
+static int rows_cmp(const void *a, const void *b, void *rows)
 {
-    return (a > b) - (a < b);
+    return cached_cmp(((const struct rows *)rows)->kind, a, b);
 }
 
-static int addr_cmp(const void *x, const void *y)
+static void rows_take(struct kernel_cache *c, enum row_kind k, struct rows *ret)
 {
-    const struct addr_row *a = x, *b = y;
-    int c = index_cmp(a->index, b->index);
-    return c != 0 ? c : netaddr_cmp(&a->addr, &b->addr);
+    *ret = (struct rows){c->rows[k].v, c->rows[k].n, c->rows[k].cap, row_nls[k]->bytes, k};
+    c->rows[k] = (struct row_list){0};
 }
 
-static int fdb_cmp(const void *x, const void *y)
+static void rows_put(struct kernel_cache *c, struct rows *r)
 {
-    const struct fdb_row *a = x, *b = y;
-    int c = index_cmp(a->index, b->index);
-    return c != 0 ? c : netfdb_cmp(&a->fdb, &b->fdb);
-}
-
-static int vlan_cmp(const void *x, const void *y)
-{
-    const struct vlan_row *a = x, *b = y;
-    int c = index_cmp(a->index, b->index);
-    return c != 0 ? c : index_cmp(a->vlan.vid, b->vlan.vid);
-}
-
-static int route_cmp(const void *x, const void *y)
-{
-    const struct route_row *a = x, *b = y;
-    int c = index_cmp(a->index, b->index);
-    if (c == 0)
-        c = netroute_cmp(&a->route, &b->route);
-    if (c == 0) /* of other programs, several may have the same key */
-        c = ip_cmp(&a->route.via, &b->route.via);
-    return c != 0 ? c : index_cmp(a->route.proto, b->route.proto);
-}
-
-#define TAKE(list, cmp_)                                                                       \
-    do {                                                                                       \
-        *ret = (struct rows){(char *)(list).v, (list).n, (list).cap, sizeof(*(list).v), cmp_}; \
-        (list).v = NULL;                                                                       \
-        (list).n = (list).cap = 0;                                                             \
-    } while (0)
-#define PUT(list)                \
-    do {                         \
-        free((list).v);          \
-        (list).v = (void *)r->v; \
-        (list).n = r->n;         \
-        (list).cap = r->cap;     \
-    } while (0)
-
-static void rows_take(struct kernel_cache *c, enum netclass class, struct rows *ret)
-{
-    if (class == CLASS_ADDR)
-        TAKE(c->addrs, addr_cmp);
-    else if (class == CLASS_FDB)
-        TAKE(c->fdb, fdb_cmp);
-    else if (class == CLASS_VLAN)
-        TAKE(c->vlans, vlan_cmp);
-    else
-        TAKE(c->routes, route_cmp);
-}
-
-static void rows_put(struct kernel_cache *c, enum netclass class, struct rows *r)
-{
-    if (class == CLASS_ADDR)
-        PUT(c->addrs);
-    else if (class == CLASS_FDB)
-        PUT(c->fdb);
-    else if (class == CLASS_VLAN)
-        PUT(c->vlans);
-    else
-        PUT(c->routes);
+    free(c->rows[r->kind].v);
+    c->rows[r->kind] = (struct row_list){r->v, r->n, r->cap};
 }
 
 /* In order, each once. */
@@ -102,9 +44,9 @@ static void rows_tidy(struct rows *r)
     size_t kept = 0;
     if (r->n == 0)
         return;
-    qsort(r->v, r->n, r->size, r->cmp);
+    qsort_r(r->v, r->n, r->size, rows_cmp, r);
     for (size_t i = 1; i < r->n; i++)
-        if (r->cmp(r->v + kept * r->size, r->v + i * r->size) != 0 && ++kept != i)
+        if (rows_cmp(r->v + kept * r->size, r->v + i * r->size, r) != 0 && ++kept != i)
             memcpy(r->v + kept * r->size, r->v + i * r->size, r->size);
     r->n = kept + 1;
 }
@@ -125,13 +67,13 @@ static size_t rows_lost(const struct rows *before, const struct rows *seen, stru
     size_t lost = 0, s = 0, k = 0, n = now->n;
     for (size_t i = 0; i < before->n; i++) {
         const char *row = before->v + i * before->size;
-        while (k < n && now->cmp(now->v + k * now->size, row) < 0)
+        while (k < n && rows_cmp(now->v + k * now->size, row, now) < 0)
             k++;
-        if (k < n && now->cmp(now->v + k * now->size, row) == 0)
+        if (k < n && rows_cmp(now->v + k * now->size, row, now) == 0)
             continue;
-        while (s < seen->n && now->cmp(seen->v + s * now->size, row) < 0)
+        while (s < seen->n && rows_cmp(seen->v + s * now->size, row, now) < 0)
             s++;
-        if (s < seen->n && now->cmp(seen->v + s * now->size, row) == 0)
+        if (s < seen->n && rows_cmp(seen->v + s * now->size, row, now) == 0)
             rows_add(now, seen->v + s * now->size);
         else
             lost++;
@@ -160,44 +102,29 @@ static void rows_part(struct rows *rows, const struct link_set *of, struct rows 
     rows->n = kept;
 }
 
-/* Of two rows of one key, whether they say the same. */
-static bool row_same(enum netclass class, const void *x, const void *y)
-{
-    if (class == CLASS_ADDR) {
-        const struct netaddr *a = &((const struct addr_row *)x)->addr;
-        const struct netaddr *b = &((const struct addr_row *)y)->addr;
-        return a->proto == b->proto && a->dynamic == b->dynamic;
-    }
-    if (class == CLASS_VLAN) {
-        const struct netvlan *a = &((const struct vlan_row *)x)->vlan;
-        const struct netvlan *b = &((const struct vlan_row *)y)->vlan;
-        return a->pvid == b->pvid && a->untagged == b->untagged;
-    }
-    return true;
-}
-
 /* Notes the links of rows that only one of two lists has. Both in order. */
 static void rows_moved(
-    struct kernel_cache *c, enum netclass class, const struct rows *before, const struct rows *now)
+    struct kernel_cache *c, unsigned class, const struct rows *before, const struct rows *now)
 {
     for (size_t b = 0, n = 0; b < before->n || n < now->n;) {
-        const char *was = before->v + b * before->size, *is = now->v + n * now->size;
-        int cmp = b == before->n ? 1 : n == now->n ? -1 : now->cmp(was, is);
-        if (cmp != 0 || !row_same(class, was, is))
-            kernel_cache_moved(c, index_of(cmp <= 0 ? was : is));
+        const struct cached_row *was = (const void *)(before->v + b * before->size);
+        const struct cached_row *is = (const void *)(now->v + n * now->size);
+        int cmp = b == before->n ? 1 : n == now->n ? -1 : cached_cmp(class, was, is);
+        if (cmp != 0 || !row_same(class, &was->row, &is->row))
+            kernel_cache_moved(c, (cmp <= 0 ? was : is)->index);
         b += cmp <= 0;
         n += cmp >= 0;
     }
 }
 
-int class_list_whole(struct kernel_nl *k, enum netclass class, const struct link_set *of,
+int class_list_whole(struct kernel_nl *k, unsigned class, const struct link_set *of,
     class_list_fn list, struct err *e)
 {
     struct rows before, seen = {0}, now, others;
     size_t lost = SIZE_MAX, listed = 0, fruitless = 0;
     int r;
     rows_take(&k->cache, class, &before);
-    others = (struct rows){.size = before.size, .cmp = before.cmp};
+    others = (struct rows){.size = before.size, .kind = before.kind};
     if (of != NULL)
         rows_part(&before, of, &others);
     rows_tidy(&before);
@@ -221,6 +148,6 @@ int class_list_whole(struct kernel_nl *k, enum netclass class, const struct link
     for (size_t i = 0; i < others.n; i++)
         rows_add(&seen, others.v + i * others.size);
     free(others.v);
-    rows_put(&k->cache, class, &seen);
+    rows_put(&k->cache, &seen);
     return r == 0 ? made_of_two : r;
 }

@@ -2,14 +2,14 @@
  *
  * Operations of one type that do not need each other's outcome form a run: their requests go out
  * together, and each answer finds its operation by its number. Links: kernel_nl_link.c and
- * kernel_nl_remove.c; what hangs on them: kernel_nl_rows.c. */
+ * kernel_nl_remove.c; what hangs on them: rows/row_*_nl.c. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "base/point.h"
-#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
 /* --- results ---------------------------------------------------------------------------------- */
 
@@ -58,21 +58,20 @@ void kop_result_no_device(struct kop_result *r, const char *name)
 /* The feature without which the operation cannot work; KF_COUNT: none in particular. */
 static enum kernel_feature feature_lacking(const struct kernel_features *f, const struct kop *op)
 {
-    bool vlans = op->type == KOP_VLAN_ADD;
+    enum kernel_feature needs = KF_COUNT;
+    if (kop_is_row(op) && kop_adds(op) && row_nls[kop_row_kind(op)]->needs != NULL)
+        needs = row_nls[kop_row_kind(op)]->needs(&op->row);
     if (op->type == KOP_LINK_CREATE || op->type == KOP_LINK_SET) {
-        enum kernel_feature needs = linkkinds[op->link->kind].needs;
+        needs = linkkinds[op->link->kind].needs;
         if (needs != KF_COUNT && !f->has[needs])
             return needs;
         if (op->link->ours && !f->has[KF_ALTNAME])
             return KF_ALTNAME;
-        vlans = netlink_uint(op->link, NA_BR_VLAN_FILTERING) != 0 ||
-                netlink_has(op->link, NA_BR_VLAN_DEFAULT_PVID);
+        if (netlink_uint(op->link, NA_BR_VLAN_FILTERING) != 0 ||
+            netlink_has(op->link, NA_BR_VLAN_DEFAULT_PVID))
+            needs = KF_BR_VLAN_FILTERING;
     }
-    if (vlans && !f->has[KF_BR_VLAN_FILTERING])
-        return KF_BR_VLAN_FILTERING;
-    if (op->type == KOP_ADDR_ADD && op->addr.prefix.ip.family == 6 && !f->has[KF_IPV6])
-        return KF_IPV6;
-    return KF_COUNT;
+    return needs != KF_COUNT && !f->has[needs] ? needs : KF_COUNT;
 }
 
 /* The kernel says "Unknown device type", or only EOPNOTSUPP: name what is missing. */
@@ -117,14 +116,6 @@ static size_t run_length(const struct kop *ops, size_t n, const struct taken *ta
     return i;
 }
 
-/* An IPv6 address is announced only when it is known to be nobody else's, a second later. */
-static void addresses_come_late(struct kernel_nl *k, const struct kop *ops, size_t n)
-{
-    for (size_t i = 0; i < n; i++)
-        if (i == 0 || strcmp(ops[i].addr.link, ops[i - 1].addr.link) != 0)
-            kernel_cache_again(&k->cache, CLASS_ADDR, link_index(ops[i].addr.link));
-}
-
 static int run_each(
     struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results, struct err *e)
 {
@@ -133,15 +124,8 @@ static int run_each(
         [KOP_LINK_SET] = link_set,
         [KOP_LINK_MARK] = link_mark,
         [KOP_LINK_RENAME] = link_rename,
-        [KOP_ADDR_ADD] = addr_change,
-        [KOP_ADDR_DELETE] = addr_change,
-        [KOP_FDB_ADD] = fdb_change,
-        [KOP_FDB_DELETE] = fdb_change,
-        [KOP_VLAN_ADD] = vlan_change,
-        [KOP_VLAN_DELETE] = vlan_change,
-        [KOP_ROUTE_ADD] = route_change,
-        [KOP_ROUTE_DELETE] = route_change,
     };
+    const struct row_nl *row = kop_is_row(ops) ? row_nls[kop_row_kind(ops)] : NULL;
     int r = 0;
     k->master.name[0] = '\0';
     k->master.index = 0;
@@ -151,15 +135,11 @@ static int run_each(
         r = links_delete(k, ops, n, results, e);
     else
         for (size_t i = 0; i < n && r == 0; i++)
-            r = one[ops[i].type](k, &ops[i], i, results, e);
+            r = (row != NULL ? row->change : one[ops[i].type])(k, &ops[i], i, results, e);
     if (r == 0)
         r = request_flush(k, results, e);
-    if (r == 0 && ops[0].type == KOP_FDB_DELETE)
-        r = fdb_forget(k, ops, n, results, e);
-    if (ops[0].type == KOP_ADDR_ADD)
-        addresses_come_late(k, ops, n);
-    if (r == 0 && (ops[0].type == KOP_ADDR_ADD || ops[0].type == KOP_ROUTE_ADD))
-        r = rows_forgive_present(k, ops, n, results, e);
+    if (r == 0 && row != NULL && row->after != NULL)
+        r = row->after(k, ops, n, results, e);
     return r;
 }
 

@@ -3,13 +3,14 @@
  *
  * Knows no socket. Rows carry indices as the messages do; names come in when a netstate is made
  * (kernel_nl_state.c). */
+#include <assert.h>
 #include <linux/if.h>
 #include <linux/if_bridge.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
-#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
 /* Longer lists are not searched for each event, but listed anew at the next dump. */
 enum { CACHE_ROWS_SEARCHED_MAX = 8192, LINKS_KEPT = 64, GONE_MAX = 8192 };
@@ -20,10 +21,8 @@ void kernel_cache_done(struct kernel_cache *c)
         free(c->again[i].v);
     free(c->moved.gone.v);
     free(c->links.v);
-    free(c->addrs.v);
-    free(c->fdb.v);
-    free(c->vlans.v);
-    free(c->routes.v);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        free(c->rows[k].v);
     memset(c, 0, sizeof(*c));
 }
 
@@ -46,6 +45,11 @@ bool link_set_has(const struct link_set *s, uint32_t index)
 {
     size_t i = set_place(s, index);
     return i < s->n && s->v[i] == index;
+}
+
+bool link_set_covers(const struct link_set *s, uint32_t index)
+{
+    return s == NULL || link_set_has(s, index);
 }
 
 void link_set_add(struct link_set *s, uint32_t index)
@@ -109,7 +113,7 @@ static void link_moved(struct kernel_cache *c, uint32_t index)
 }
 
 /* Its rows of this class are to be read again. */
-static bool mark_link(struct kernel_cache *c, enum netclass class, uint32_t index)
+static bool mark_link(struct kernel_cache *c, unsigned class, uint32_t index)
 {
     if (c->dirty[class])
         return true;
@@ -121,7 +125,7 @@ static bool mark_link(struct kernel_cache *c, enum netclass class, uint32_t inde
     return true;
 }
 
-void kernel_cache_again(struct kernel_cache *c, enum netclass class, uint32_t index)
+void kernel_cache_again(struct kernel_cache *c, unsigned class, uint32_t index)
 {
     if (index != 0)
         (void)mark_link(c, class, index);
@@ -165,7 +169,7 @@ static bool link_put(struct kernel_cache *c, const struct link_row *row)
         uint32_t moved = have->moved;
         bool same = link_row_equal(have, row);
         if (netlink_uint(&have->link, NA_UP) != netlink_uint(&row->link, NA_UP))
-            (void)mark_link(c, CLASS_ROUTE, row->link.index);
+            (void)mark_link(c, ROW_ROUTE, row->link.index);
         if (strcmp(have->link.name, row->link.name) != 0)
             link_renamed(c, have);
         *have = *row;
@@ -208,7 +212,7 @@ static bool link_drop(struct kernel_cache *c, uint32_t index)
 static void link_missing(struct kernel_cache *c, const struct link_row *was)
 {
     name_gone(c, was->link.name);
-    (void)mark_link(c, CLASS_ROUTE, was->link.index);
+    (void)mark_link(c, ROW_ROUTE, was->link.index);
 }
 
 /* Returns whether they differ. */
@@ -218,7 +222,7 @@ static bool link_compare(
     if (was != NULL && link_row_equal(was, row))
         return false;
     if (was != NULL && netlink_uint(&was->link, NA_UP) != netlink_uint(&row->link, NA_UP))
-        (void)mark_link(c, CLASS_ROUTE, row->link.index);
+        (void)mark_link(c, ROW_ROUTE, row->link.index);
     if (was != NULL && strcmp(was->link.name, row->link.name) != 0)
         c->moved.any = true;
     link_moved(c, row->link.index);
@@ -285,172 +289,69 @@ bool kernel_cache_others_moved(
            (c->moved.gone.n > 0 && others_gone(c, names, n));
 }
 
-/* The last thing known of it may be older than that it went down or up. */
-bool kernel_cache_routes_in_doubt(const struct kernel_cache *c)
-{
-    const struct link_set *links = &c->again[CLASS_ROUTE];
-    bool doubt = false;
-    for (size_t i = 0; i < c->routes.n && links->n > 0 && !doubt; i++) {
-        const struct route_row *row = &c->routes.v[i];
-        doubt = row->waits || link_set_has(links, row->index);
-        for (size_t j = 0; j < row->route.more_n && !doubt; j++)
-            doubt = link_set_has(links, row->more_index[j]);
-    }
-    return doubt;
-}
-
 /* --- dumps and events ------------------------------------------------------------------------- */
 
-void kernel_cache_dump_begin(struct kernel_cache *c, enum netclass class)
+void kernel_cache_dump_begin(struct kernel_cache *c, unsigned class)
 {
-    switch (class) {
-    case CLASS_LINK:
+    if (class == CLASS_LINK)
         c->links.n = 0;
-        break;
-    case CLASS_ADDR:
-        c->addrs.n = 0;
-        break;
-    case CLASS_FDB:
-        c->fdb.n = 0;
-        break;
-    case CLASS_VLAN:
-        c->vlans.n = 0;
-        break;
-    default:
-        c->routes.n = 0;
-    }
+    else
+        c->rows[class].n = 0;
 }
 
-void kernel_cache_dumped(struct kernel_cache *c, enum netclass class, struct nlmsghdr *h)
+union any_row {
+    struct cached_row cached;
+    char bytes[CACHED_ROW_BYTES_MAX];
+};
+
+static bool decode(enum row_kind k, struct nlmsghdr *h, union any_row *ret)
+{
+    assert(row_nls[k]->bytes <= sizeof(*ret));
+    memset(ret, 0, row_nls[k]->bytes);
+    return row_nls[k]->decode(h, ret);
+}
+
+void kernel_cache_dumped(struct kernel_cache *c, unsigned class, struct nlmsghdr *h)
 {
     struct link_row link;
-    struct addr_row addr;
-    struct fdb_row fdb;
-    struct bridge_message bridge;
-    struct route_row route;
-    switch (class) {
-    case CLASS_LINK:
+    union any_row row;
+    if (class == CLASS_LINK) {
         if (h->nlmsg_type == RTM_NEWLINK && link_decode(h, &link))
             (void)link_put(c, &link);
-        break;
-    case CLASS_ADDR:
-        if (h->nlmsg_type == RTM_NEWADDR && addr_decode(h, &addr))
-            VEC_PUSH(&c->addrs, addr);
-        break;
-    case CLASS_FDB:
-        if (h->nlmsg_type == RTM_NEWNEIGH && fdb_decode(h, false, &fdb))
-            VEC_PUSH(&c->fdb, fdb);
-        break;
-    case CLASS_VLAN:
-        if (h->nlmsg_type == RTM_NEWLINK && bridge_message_decode(h, &bridge))
-            vlans_decode(&c->vlans, &bridge);
-        if (h->nlmsg_type == RTM_NEWVLAN) {
-            const struct link_row *row = kernel_cache_link(c, message_link_index(h));
-            vlan_entries_decode(&c->vlans, h, row != NULL && row->link.kind == LINK_BRIDGE);
-        }
-        break;
-    default:
-        if (h->nlmsg_type == RTM_NEWROUTE && route_decode(h, &route))
-            VEC_PUSH(&c->routes, route);
+    } else if (row_nls[class]->decode_many != NULL) {
+        row_nls[class]->decode_many(c, h, &c->rows[class]);
+    } else if (h->nlmsg_type == row_nls[class]->added && decode(class, h, &row)) {
+        row_list_push(&c->rows[class], &row, row_nls[class]->bytes);
     }
 }
 
-static bool mark_dirty(struct kernel_cache *c, enum netclass class)
+static bool replaces(
+    enum row_kind k, const struct cached_row *announced, const struct cached_row *r)
 {
-    c->dirty[class] = true;
-    return true;
-}
-
-/* Takes the row of the same key out and, where it still exists, the new one in. Returns whether
- * that makes a difference. */
-#define ROW_EVENT(list, row, same_key, same, gone, ret_changed)                \
-    do {                                                                       \
-        size_t i_ = 0;                                                         \
-        while (i_ < (list)->n && !same_key(&(list)->v[i_], row))               \
-            i_++;                                                              \
-        bool known_ = i_ < (list)->n;                                          \
-        ret_changed = (gone) ? known_ : !known_ || !same(&(list)->v[i_], row); \
-        if (known_)                                                            \
-            (list)->v[i_] = (list)->v[--(list)->n];                            \
-        if (!(gone))                                                           \
-            VEC_PUSH(list, *(row));                                            \
-    } while (0)
-
-static bool addr_same_key(const struct addr_row *a, const struct addr_row *b)
-{
-    return a->index == b->index && netaddr_cmp(&a->addr, &b->addr) == 0;
-}
-
-static bool addr_same(const struct addr_row *a, const struct addr_row *b)
-{
-    return a->addr.proto == b->addr.proto && a->addr.dynamic == b->addr.dynamic;
-}
-
-/* With an address go, unannounced, the routes that send from it, and with the last one of a link
- * all over it. */
-static void addr_gone(struct kernel_cache *c, const struct addr_row *row)
-{
-    (void)mark_link(c, CLASS_ROUTE, row->index);
-    for (size_t i = 0; i < c->routes.n && !c->dirty[CLASS_ROUTE]; i++)
-        if (c->routes.v[i].route.src.family != 0 &&
-            ip_cmp(&c->routes.v[i].route.src, &row->addr.prefix.ip) == 0)
-            c->dirty[CLASS_ROUTE] = true;
-}
-
-static bool addr_event(struct kernel_cache *c, struct nlmsghdr *h)
-{
-    struct addr_row row;
-    bool changed, gone = h->nlmsg_type == RTM_DELADDR;
-    if (!addr_decode(h, &row))
+    if (announced->index != r->index)
         return false;
-    if (gone)
-        addr_gone(c, &row);
-    if (c->dirty[CLASS_ADDR] || c->addrs.n > CACHE_ROWS_SEARCHED_MAX)
-        return mark_link(c, CLASS_ADDR, row.index);
-    ROW_EVENT(&c->addrs, &row, addr_same_key, addr_same, gone, changed);
-    return changed;
+    return row_nls[k]->replaces != NULL ? row_nls[k]->replaces(&announced->row, &r->row)
+                                        : cached_cmp(k, announced, r) == 0;
 }
 
-/* A unicast address has one destination: a new one takes the former's place. */
-static bool fdb_same_key(const struct fdb_row *a, const struct fdb_row *b)
+bool kernel_cache_row_event(struct kernel_cache *c, enum row_kind k, struct nlmsghdr *h)
 {
-    return a->index == b->index &&
-           (mac_is_unicast(&b->fdb.mac) ? memcmp(&a->fdb.mac, &b->fdb.mac, 6) == 0
-                                        : netfdb_cmp(&a->fdb, &b->fdb) == 0);
-}
-
-static bool fdb_same(const struct fdb_row *a, const struct fdb_row *b)
-{
-    return netfdb_cmp(&a->fdb, &b->fdb) == 0;
-}
-
-static bool fdb_event(struct kernel_cache *c, struct nlmsghdr *h)
-{
-    struct fdb_row row;
-    bool changed;
-    if (!fdb_decode(h, false, &row))
+    struct row_list *l = &c->rows[k];
+    union any_row row;
+    if (!decode(k, h, &row))
         return false;
-    if (c->dirty[CLASS_FDB] || c->fdb.n > CACHE_ROWS_SEARCHED_MAX)
-        return mark_link(c, CLASS_FDB, row.index);
-    ROW_EVENT(&c->fdb, &row, fdb_same_key, fdb_same, h->nlmsg_type == RTM_DELNEIGH, changed);
+    if (c->dirty[k] || l->n > CACHE_ROWS_SEARCHED_MAX)
+        return mark_link(c, k, row.cached.index);
+    size_t i = 0;
+    while (i < l->n && !replaces(k, &row.cached, cached_at(l, k, i)))
+        i++;
+    bool known = i < l->n, gone = h->nlmsg_type == row_nls[k]->deleted;
+    bool changed = gone ? known : !known || !row_same(k, &cached_at(l, k, i)->row, &row.cached.row);
+    if (known)
+        memmove(cached_at(l, k, i), cached_at(l, k, --l->n), row_nls[k]->bytes);
+    if (!gone)
+        row_list_push(l, &row, row_nls[k]->bytes);
     return changed;
-}
-
-static bool vlan_rows_equal(
-    const struct kernel_cache *c, uint32_t index, const struct vlan_rows *rows)
-{
-    size_t known = 0, same = 0;
-    for (size_t i = 0; i < c->vlans.n; i++) {
-        const struct vlan_row *have = &c->vlans.v[i];
-        if (have->index != index)
-            continue;
-        known++;
-        for (size_t j = 0; j < rows->n; j++)
-            same += rows->v[j].vlan.vid == have->vlan.vid &&
-                    rows->v[j].vlan.pvid == have->vlan.pvid &&
-                    rows->v[j].vlan.untagged == have->vlan.untagged;
-    }
-    return known == rows->n && same == known;
 }
 
 /* Takes the port's settings from an AF_BRIDGE message, the only ones that announce a change made
@@ -476,15 +377,7 @@ static bool bridge_event(struct kernel_cache *c, struct nlmsghdr *h)
     if (!bridge_message_decode(h, &m))
         return false;
     bool changed = !c->dirty[CLASS_LINK] && port_event(c, &m, gone);
-    if (c->dirty[CLASS_VLAN] || (m.tb[IFLA_AF_SPEC] == NULL && !gone))
-        return changed; /* without a list of VLANs it says nothing about them */
-    struct vlan_rows rows = {0};
-    if (!gone)
-        vlans_decode(&rows, &m);
-    if (!vlan_rows_equal(c, m.index, &rows))
-        changed = mark_link(c, CLASS_VLAN, m.index);
-    free(rows.v);
-    return changed;
+    return vlans_announced(c, &m, gone) || changed;
 }
 
 /* The far end of a pair is announced before the pair is tied, and never again while it is down: it
@@ -503,14 +396,20 @@ static void peer_pair(struct kernel_cache *c, const struct netlink *l)
     }
 }
 
-#define DROP_OF_LINK(list, index_)                \
-    do {                                          \
-        size_t kept_ = 0;                         \
-        for (size_t i_ = 0; i_ < (list).n; i_++)  \
-            if ((list).v[i_].index != (index_))   \
-                (list).v[kept_++] = (list).v[i_]; \
-        (list).n = kept_;                         \
-    } while (0)
+/* Types that are listed as a whole notice by themselves. */
+static void rows_drop_of_link(struct kernel_cache *c, uint32_t index)
+{
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        struct row_list *l = &c->rows[k];
+        size_t kept = 0;
+        if (row_nls[k] == NULL || row_nls[k]->in_doubt != NULL)
+            continue;
+        for (size_t i = 0; i < l->n; i++)
+            if (cached_at(l, k, i)->index != index && kept++ != i)
+                memcpy(cached_at(l, k, kept - 1), cached_at(l, k, i), row_nls[k]->bytes);
+        l->n = kept;
+    }
+}
 
 /* A link that grew has its IPv6 settings only after that was announced. */
 static bool has_ipv6_anew(const struct kernel_cache *c, const struct netlink *l)
@@ -532,14 +431,14 @@ static bool link_event(struct kernel_cache *c, struct nlmsghdr *h)
         return false;
     uint32_t index = (uint32_t)ifi->ifi_index;
     if (c->dirty[CLASS_LINK]) {
-        c->dirty[CLASS_ROUTE] = true;
+        c->dirty[ROW_ROUTE] = true;
         return true;
     }
     /* What changes so of the routes over it the kernel does not announce; a new one has none. */
     const struct link_row *was = kernel_cache_link(c, index);
     if (was != NULL && (h->nlmsg_type == RTM_DELLINK || !(ifi->ifi_flags & IFF_UP) ||
                            netlink_uint(&was->link, NA_UP) == 0))
-        (void)mark_link(c, CLASS_ROUTE, index);
+        (void)mark_link(c, ROW_ROUTE, index);
     if (h->nlmsg_type == RTM_NEWLINK) {
         if (!link_decode(h, &row))
             return false;
@@ -550,9 +449,7 @@ static bool link_event(struct kernel_cache *c, struct nlmsghdr *h)
         peer_pair(c, &row.link);
         return true;
     }
-    DROP_OF_LINK(c->addrs, index);
-    DROP_OF_LINK(c->fdb, index);
-    DROP_OF_LINK(c->vlans, index);
+    rows_drop_of_link(c, index);
     return link_drop(c, index);
 }
 
@@ -566,33 +463,20 @@ uint32_t message_link_index(struct nlmsghdr *h)
     return index;
 }
 
-static bool event_take(struct kernel_cache *c, struct nlmsghdr *h)
-{
-    switch (h->nlmsg_type) {
-    case RTM_NEWLINK:
-    case RTM_DELLINK:
-        return link_event(c, h);
-    case RTM_NEWADDR:
-    case RTM_DELADDR:
-        return addr_event(c, h);
-    case RTM_NEWNEIGH:
-    case RTM_DELNEIGH:
-        return fdb_event(c, h);
-    case RTM_NEWVLAN:
-    case RTM_DELVLAN:
-        return message_link_index(h) != 0 && mark_link(c, CLASS_VLAN, message_link_index(h));
-    case RTM_NEWROUTE:
-    case RTM_DELROUTE:
-        return route_is_read(h) && mark_dirty(c, CLASS_ROUTE);
-    default:
-        return false;
-    }
-}
-
 bool kernel_cache_event(struct kernel_cache *c, struct nlmsghdr *h)
 {
-    bool changed = event_take(c, h);
-    if (changed && h->nlmsg_type != RTM_NEWROUTE && h->nlmsg_type != RTM_DELROUTE)
+    bool changed = (h->nlmsg_type == RTM_NEWLINK || h->nlmsg_type == RTM_DELLINK) &&
+                   link_event(c, h);
+    bool on_link = changed;
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        const struct row_nl *t = row_nls[k];
+        if (t == NULL || (h->nlmsg_type != t->added && h->nlmsg_type != t->deleted))
+            continue;
+        bool news = t->event != NULL ? t->event(c, h) : kernel_cache_row_event(c, k, h);
+        changed |= news;
+        on_link |= news && t->in_doubt == NULL;
+    }
+    if (on_link)
         link_moved(c, message_link_index(h));
     return changed;
 }

@@ -1,4 +1,4 @@
-/* kernel_nl_decode.c: netlink messages → rows of the cache.
+/* kernel_nl_decode.c: link messages → links of the cache.
  *
  * Knows no socket and keeps nothing. Every message is taken for hostile: an attribute that is too
  * short is as if it were absent, a link without a proper name is no link. */
@@ -18,11 +18,11 @@
 
 /* Wide enough for the numbers in netattrs (IFLA_BR_FDB_MAX_LEARNED is 49, newer than the
  * headers). */
-enum { INFO_MAX = 63, KAR_IFLA_BR_FDB_N_LEARNED = 48, ADDR_ATTR_MAX = 16, VLANS_MAX = 4094 };
+enum { INFO_MAX = 63, KAR_IFLA_BR_FDB_N_LEARNED = 48 };
 
 /* --- attributes ------------------------------------------------------------------------------- */
 
-static bool take_uint(const struct nlattr *a, size_t bytes, uint64_t *ret)
+bool take_uint(const struct nlattr *a, size_t bytes, uint64_t *ret)
 {
     if (a == NULL || nla_len(a) < (int)bytes)
         return false;
@@ -45,7 +45,7 @@ static bool take_text(const struct nlattr *a, char *ret, size_t cap)
     return true;
 }
 
-static bool take_ip(const struct nlattr *a, struct ip *ret)
+bool take_ip(const struct nlattr *a, struct ip *ret)
 {
     if (a == NULL || (nla_len(a) != 4 && nla_len(a) != 16))
         return false;
@@ -271,66 +271,7 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
     return true;
 }
 
-/* --- addresses, forwarding entries, VLANs, routes --------------------------------------------- */
-
-/* The kernel says "no end" as the largest number. */
-static void take_lifetime(struct netaddr *a, const struct nlattr *info)
-{
-    struct ifa_cacheinfo c;
-    if (!a->dynamic || info == NULL || nla_len(info) < (int)sizeof(c))
-        return;
-    memcpy(&c, nla_data(info), sizeof(c));
-    a->valid_s = c.ifa_valid == UINT32_MAX ? 0 : c.ifa_valid;
-    a->preferred_s = c.ifa_prefered == UINT32_MAX ? 0 : c.ifa_prefered;
-}
-
-bool addr_decode(struct nlmsghdr *h, struct addr_row *ret)
-{
-    struct nlattr *tb[ADDR_ATTR_MAX + 1];
-    uint64_t u = 0;
-    memset(ret, 0, sizeof(*ret));
-    if (nlmsg_parse(h, sizeof(struct ifaddrmsg), tb, ADDR_ATTR_MAX, NULL) < 0)
-        return false;
-    const struct ifaddrmsg *ifa = nlmsg_data(h);
-    const struct nlattr *ip = tb[IFA_LOCAL] ? tb[IFA_LOCAL] : tb[IFA_ADDRESS];
-    if (!take_ip(ip, &ret->addr.prefix.ip) || ifa->ifa_prefixlen > ip_bits(&ret->addr.prefix.ip))
-        return false;
-    ret->index = ifa->ifa_index;
-    ret->addr.prefix.len = ifa->ifa_prefixlen;
-    if (take_uint(tb[IFA_PROTO], 1, &u))
-        ret->addr.proto = (uint8_t)u;
-    u = ifa->ifa_flags;
-    (void)take_uint(tb[IFA_FLAGS], 4, &u);
-    ret->addr.dynamic = (u & IFA_F_PERMANENT) == 0;
-    ret->addr.secondary = ifa->ifa_family == AF_INET && (u & IFA_F_SECONDARY) != 0;
-    take_lifetime(&ret->addr, tb[IFA_CACHEINFO]);
-    return true;
-}
-
-/* What we program is static; what the kernel learned is neither that nor of a control plane. Both
- * are of the device itself and lead to a VTEP. */
-bool fdb_decode(struct nlmsghdr *h, bool learned, struct fdb_row *ret)
-{
-    struct nlattr *tb[NDA_MAX + 1];
-    uint64_t u;
-    memset(ret, 0, sizeof(*ret));
-    if (nlmsg_parse(h, sizeof(struct ndmsg), tb, NDA_MAX, NULL) < 0)
-        return false;
-    const struct ndmsg *nd = nlmsg_data(h);
-    bool fixed = (nd->ndm_state & (NUD_PERMANENT | NUD_NOARP)) != 0;
-    bool wanted = learned ? !fixed && !(nd->ndm_flags & NTF_EXT_LEARNED) : fixed;
-    if (nd->ndm_family != AF_BRIDGE || !(nd->ndm_flags & NTF_SELF) || !wanted ||
-        tb[NDA_LLADDR] == NULL || nla_len(tb[NDA_LLADDR]) != 6 ||
-        !take_ip(tb[NDA_DST], &ret->fdb.dst))
-        return false;
-    ret->index = (uint32_t)nd->ndm_ifindex;
-    memcpy(ret->fdb.mac.b, nla_data(tb[NDA_LLADDR]), 6);
-    if (take_uint(tb[NDA_PORT], 2, &u))
-        ret->fdb.port = ntohs((uint16_t)u);
-    if (take_uint(tb[NDA_VNI], 4, &u))
-        ret->fdb.vni = (uint32_t)u;
-    return true;
-}
+/* --- bridge ports ----------------------------------------------------------------------------- */
 
 bool bridge_message_decode(struct nlmsghdr *h, struct bridge_message *ret)
 {
@@ -347,157 +288,4 @@ void port_decode(struct netlink *l, const struct bridge_message *m)
     if (m->tb[IFLA_PROTINFO] != NULL &&
         nla_parse_nested(port, INFO_MAX, m->tb[IFLA_PROTINFO], NULL) == 0)
         take_attributes(l, AT_PORT, port, INFO_MAX);
-}
-
-void vlans_decode(struct vlan_rows *rows, const struct bridge_message *m)
-{
-    struct nlattr *a;
-    int left;
-    uint16_t first = 0;
-    size_t end = rows->n + VLANS_MAX; /* more is no list of VLANs */
-    uint64_t master = m->index;       /* a bridge says that it is its own (seen on 6.1) */
-    if (m->tb[IFLA_AF_SPEC] == NULL)
-        return;
-    (void)take_uint(m->tb[IFLA_MASTER], 4, &master);
-    nla_for_each_nested(a, m->tb[IFLA_AF_SPEC], left)
-    {
-        struct bridge_vlan_info v;
-        if (nla_type(a) != IFLA_BRIDGE_VLAN_INFO || nla_len(a) < (int)sizeof(v))
-            continue;
-        memcpy(&v, nla_data(a), sizeof(v));
-        if (v.vid == 0 || v.vid > VLANS_MAX)
-            continue;
-        if (v.flags & BRIDGE_VLAN_INFO_RANGE_BEGIN) {
-            first = v.vid;
-            continue;
-        }
-        if (!(v.flags & BRIDGE_VLAN_INFO_RANGE_END) || first == 0 || first > v.vid)
-            first = v.vid;
-        for (uint16_t vid = first; vid <= v.vid && rows->n < end; vid++) {
-            struct vlan_row row = {.index = m->index};
-            row.vlan.vid = vid;
-            row.vlan.pvid = (v.flags & BRIDGE_VLAN_INFO_PVID) != 0;
-            row.vlan.untagged = (v.flags & BRIDGE_VLAN_INFO_UNTAGGED) != 0;
-            row.vlan.self = master == m->index;
-            VEC_PUSH(rows, row);
-        }
-        first = 0;
-    }
-}
-
-void vlan_entries_decode(struct vlan_rows *rows, struct nlmsghdr *h, bool self)
-{
-    struct nlattr *a, *tb[BRIDGE_VLANDB_ENTRY_MAX + 1];
-    int left;
-    size_t end = rows->n + VLANS_MAX;
-    if (!nlmsg_valid_hdr(h, sizeof(struct br_vlan_msg)))
-        return;
-    nlmsg_for_each_attr(a, h, sizeof(struct br_vlan_msg), left)
-    {
-        struct bridge_vlan_info v;
-        uint64_t last;
-        if (nla_type(a) != BRIDGE_VLANDB_ENTRY ||
-            nla_parse_nested(tb, BRIDGE_VLANDB_ENTRY_MAX, a, NULL) < 0 ||
-            tb[BRIDGE_VLANDB_ENTRY_INFO] == NULL ||
-            nla_len(tb[BRIDGE_VLANDB_ENTRY_INFO]) < (int)sizeof(v))
-            continue;
-        memcpy(&v, nla_data(tb[BRIDGE_VLANDB_ENTRY_INFO]), sizeof(v));
-        if (!take_uint(tb[BRIDGE_VLANDB_ENTRY_RANGE], 2, &last))
-            last = v.vid;
-        for (uint16_t vid = v.vid; vid >= 1 && vid <= last && vid <= VLANS_MAX && rows->n < end;
-             vid++) {
-            struct vlan_row row = {.index = message_link_index(h)};
-            row.vlan.vid = vid;
-            row.vlan.pvid = (v.flags & BRIDGE_VLAN_INFO_PVID) != 0;
-            row.vlan.untagged = (v.flags & BRIDGE_VLAN_INFO_UNTAGGED) != 0;
-            row.vlan.self = self;
-            VEC_PUSH(rows, row);
-        }
-    }
-}
-
-/* Not those of routing daemons, which come by the hundred thousand and are set anew by them. */
-const uint8_t route_protocols[ROUTE_PROTOCOLS] = {
-    NET_PROTO, RTPROT_KERNEL, RTPROT_BOOT, RTPROT_STATIC, RTPROT_RA, RTPROT_DHCP};
-
-bool route_is_read(struct nlmsghdr *h)
-{
-    const struct rtmsg *rt = nlmsg_data(h);
-    if (!nlmsg_valid_hdr(h, sizeof(*rt)) ||
-        (rt->rtm_family != AF_INET && rt->rtm_family != AF_INET6))
-        return false;
-    return memchr(route_protocols, rt->rtm_protocol, sizeof(route_protocols)) != NULL;
-}
-
-/* The routers that share the packets of a route of ours; dead ones are on a link that is down. */
-static bool take_hops(const struct nlattr *a, struct route_row *ret)
-{
-    size_t n = 0, left = (size_t)nla_len(a);
-    struct rtnexthop rtnh;
-    for (const char *p = nla_data(a); left >= sizeof(rtnh); p += NLMSG_ALIGN(rtnh.rtnh_len)) {
-        memcpy(&rtnh, p, sizeof(rtnh));
-        if (rtnh.rtnh_len < sizeof(rtnh) || rtnh.rtnh_len > left || n > MORE_HOPS_MAX)
-            return false;
-        struct nlattr *tb[RTA_MAX + 1];
-        struct nethop hop = {.weight = (uint16_t)(rtnh.rtnh_hops + 1),
-            .onlink = (rtnh.rtnh_flags & RTNH_F_ONLINK) != 0};
-        if (nla_parse(tb, RTA_MAX, (struct nlattr *)(uintptr_t)(p + sizeof(rtnh)),
-                rtnh.rtnh_len - (int)sizeof(rtnh), NULL) < 0)
-            return false;
-        (void)take_ip(tb[RTA_GATEWAY], &hop.via);
-        left -= NLMSG_ALIGN(rtnh.rtnh_len) < left ? NLMSG_ALIGN(rtnh.rtnh_len) : left;
-        if (rtnh.rtnh_flags & RTNH_F_DEAD) {
-            ret->waits = true;
-            continue;
-        }
-        if (n == 0) {
-            ret->index = (uint32_t)rtnh.rtnh_ifindex;
-            ret->route.via = hop.via;
-            ret->route.weight = hop.weight;
-            ret->route.onlink = hop.onlink;
-        } else {
-            ret->more_index[n - 1] = (uint32_t)rtnh.rtnh_ifindex;
-            (void)netroute_add_hop(&ret->route, &hop);
-        }
-        n++;
-    }
-    return n > 0;
-}
-
-/* Through one link, or, of ours, through several. */
-static bool take_way(struct nlattr *const *tb, const struct rtmsg *rt, struct route_row *ret)
-{
-    uint64_t u;
-    if (tb[RTA_MULTIPATH] != NULL)
-        return rt->rtm_protocol == NET_PROTO && take_hops(tb[RTA_MULTIPATH], ret);
-    if (!take_uint(tb[RTA_OIF], 4, &u))
-        return false;
-    ret->index = (uint32_t)u;
-    (void)take_ip(tb[RTA_GATEWAY], &ret->route.via);
-    ret->route.onlink = (rt->rtm_flags & RTNH_F_ONLINK) != 0;
-    return true;
-}
-
-bool route_decode(struct nlmsghdr *h, struct route_row *ret)
-{
-    struct nlattr *tb[RTA_MAX + 1];
-    uint64_t u;
-    memset(ret, 0, sizeof(*ret));
-    if (!route_is_read(h) || nlmsg_parse(h, sizeof(struct rtmsg), tb, RTA_MAX, NULL) < 0)
-        return false;
-    const struct rtmsg *rt = nlmsg_data(h);
-    if (rt->rtm_type != RTN_UNICAST || (rt->rtm_flags & RTM_F_CLONED))
-        return false;
-    if (!take_ip(tb[RTA_DST], &ret->route.dst.ip))
-        ret->route.dst.ip.family = rt->rtm_family == AF_INET ? 4 : 6;
-    if (rt->rtm_dst_len > ip_bits(&ret->route.dst.ip) || !take_way(tb, rt, ret))
-        return false;
-    ret->route.dst.len = rt->rtm_dst_len;
-    ret->route.proto = rt->rtm_protocol;
-    ret->route.table = take_uint(tb[RTA_TABLE], 4, &u) ? (uint32_t)u : rt->rtm_table;
-    if (take_uint(tb[RTA_PRIORITY], 4, &u))
-        ret->route.metric = (uint32_t)u;
-    (void)take_ip(tb[RTA_PREFSRC], &ret->route.src);
-    /* The subnet of an address has a route that comes and goes with it. */
-    return rt->rtm_protocol != RTPROT_KERNEL || ret->route.via.family != 0;
 }

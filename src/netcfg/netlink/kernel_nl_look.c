@@ -14,7 +14,7 @@
 #include <netlink/socket.h>
 
 #include "base/mem.h"
-#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
 enum {
     LINKS_ASKED_AT_ONCE = 32, /* their answers, some KiB each, fit the smallest receive buffer */
@@ -153,7 +153,7 @@ static int links_asked(struct kernel_nl *k, const char *const *names, size_t n,
 
 /* A class that must be listed as a whole waits for a dump. */
 static int rows_current(
-    struct kernel_nl *k, enum netclass class, const struct link_set *found, struct err *e)
+    struct kernel_nl *k, unsigned class, const struct link_set *found, struct err *e)
 {
     if (k->cache.dirty[class] && found->n <= LINKS_AGAIN_MAX &&
         class_refresh_of(k, class, found, e) == 0)
@@ -162,18 +162,19 @@ static int rows_current(
 }
 
 /* All are listed, so it is known whether others changed. */
-static int routes_current(struct kernel_nl *k, const char *const *names, size_t n, struct err *e)
+static int whole_current(
+    struct kernel_nl *k, enum row_kind kind, const char *const *names, size_t n, struct err *e)
 {
     struct kernel_cache *c = &k->cache;
     bool any = c->moved.any;
     struct netstate all[2] = {0}, others[2];
-    if (!c->dirty[CLASS_ROUTE] && !kernel_cache_routes_in_doubt(c)) {
-        c->again[CLASS_ROUTE].n = 0;
+    if (!c->dirty[kind] && !row_nls[kind]->in_doubt(c)) {
+        c->again[kind].n = 0;
         return 0;
     }
-    kernel_cache_routes(c, &all[0]);
-    int r = class_current(k, CLASS_ROUTE, e);
-    kernel_cache_routes(c, &all[1]);
+    kernel_cache_rows(c, kind, &all[0]);
+    int r = class_current(k, kind, e);
+    kernel_cache_rows(c, kind, &all[1]);
     for (size_t i = 0; i < 2; i++) {
         kernel_select(&all[i], names, n, true, &others[i]);
         netstate_done(&all[i]);
@@ -216,10 +217,10 @@ static int look_at_few(struct kernel_nl *k, const char *const *names, size_t n,
     const struct link_set *found, struct netstate *ret, bool *ret_more, struct err *e)
 {
     int r = 0;
-    for (int class = CLASS_ADDR; class < CLASS_ROUTE && r == 0; class ++)
-        r = rows_current(k, (enum netclass) class, found, e);
-    if (r == 0)
-        r = routes_current(k, names, n, e);
+    for (enum row_kind kind = 0; kind < ROW_KINDS && r == 0; kind++)
+        if (row_nls[kind] != NULL)
+            r = row_nls[kind]->in_doubt != NULL ? whole_current(k, kind, names, n, e)
+                                                : rows_current(k, kind, found, e);
     if (r != 0)
         return r;
     state_of_cache(k, found, ret);

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/if_link.h>
-#include <linux/neighbour.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -19,40 +18,63 @@
 #include <netlink/socket.h>
 
 #include "base/mem.h"
-#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
-/* Learned forwarding entries, neighbours and other people's routes come by the thousand and mean
- * nothing to us. They do not even wake us: of neighbour messages only static entries of a device
- * itself pass (AF_BRIDGE, NTF_SELF, PERMANENT or NOARP), of routes only ours and those that an
- * administrator, a DHCP client or a router advertisement sets. Offsets are into the message:
- * nlmsg_type at 4; ndm_family at 16, ndm_state at 24, ndm_flags at 26; rtm_protocol at 21. Loads
- * are big-endian, fields are the host's: hence htons. */
+struct program {
+    struct sock_filter *v;
+    size_t n, cap;
+};
+
+/* Runs `wakes` for messages of two types; any other message continues after it. */
+static void filter_add(
+    struct program *p, uint16_t added, uint16_t deleted, const struct sock_filter *wakes, size_t n)
+{
+    static const struct sock_filter always[] = {WAKE_UP};
+    if (wakes == NULL) {
+        wakes = always;
+        n = ARRAY_LEN(always);
+    }
+    const struct sock_filter test[] = {
+        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, WAKE_U16(added), 1, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, WAKE_U16(deleted), 0, (uint8_t)n),
+    };
+    for (size_t i = 0; i < ARRAY_LEN(test); i++)
+        VEC_PUSH(p, test[i]);
+    for (size_t i = 0; i < n; i++)
+        VEC_PUSH(p, wakes[i]);
+}
+
+/* Learned forwarding entries, neighbours and the routes of routing daemons come by the thousand.
+ * They do not even wake kard: only link messages pass, and those that a row type asks for. */
 static int notifications_filter(int fd)
 {
-    struct sock_filter code[] = {
-        /*  0 */ BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 4),
-        /*  1 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWNEIGH), 4, 0),
-        /*  2 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELNEIGH), 3, 0),
-        /*  3 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWROUTE), 8, 0),
-        /*  4 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELROUTE), 7, 0),
-        /*  5 */ BPF_STMT(BPF_RET | BPF_K, 0xffffffff),
-        /*  6 */ BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 16),
-        /*  7 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AF_BRIDGE, 0, 11),
-        /*  8 */ BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 26),
-        /*  9 */ BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, NTF_SELF, 0, 9),
-        /* 10 */ BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 24),
-        /* 11 */ BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NUD_PERMANENT | NUD_NOARP), 6, 7),
-        /* 12 */ BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 21),
-        /* 13 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, NET_PROTO, 4, 0),
-        /* 14 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_BOOT, 3, 0),
-        /* 15 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_STATIC, 2, 0),
-        /* 16 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_RA, 1, 0),
-        /* 17 */ BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_DHCP, 0, 1),
-        /* 18 */ BPF_STMT(BPF_RET | BPF_K, 0xffffffff),
-        /* 19 */ BPF_STMT(BPF_RET | BPF_K, 0),
-    };
-    struct sock_fprog program = {.len = ARRAY_LEN(code), .filter = code};
-    return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
+    struct program p = {0};
+    filter_add(&p, RTM_NEWLINK, RTM_DELLINK, NULL, 0);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        const struct row_nl *t = row_nls[k];
+        if (t != NULL)
+            filter_add(&p, t->added, t->deleted, t->wakes, t->wakes_n);
+    }
+    VEC_PUSH(&p, ((struct sock_filter)BPF_STMT(BPF_RET | BPF_K, 0)));
+    struct sock_fprog program = {.len = (unsigned short)p.n, .filter = p.v};
+    int r = setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
+    free(p.v);
+    return r;
+}
+
+/* Returns a libnl error. */
+static int groups_join(struct nl_sock *s)
+{
+    int r = nl_socket_add_membership(s, RTNLGRP_LINK);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        const struct row_nl *t = row_nls[k];
+        for (size_t i = 0; r >= 0 && t != NULL && i < ROW_GROUPS_MAX && t->groups[i] != 0; i++) {
+            r = nl_socket_add_membership(s, t->groups[i]);
+            r = t->groups_optional ? 0 : r;
+        }
+    }
+    return r;
 }
 
 static int socket_open(struct nl_sock **ret_sock, struct err *e)
@@ -82,8 +104,6 @@ static int socket_open(struct nl_sock **ret_sock, struct err *e)
 
 int kernel_nl_sockets_open(struct kernel_nl *k, struct err *e)
 {
-    static const int groups[] = {RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR,
-        RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_NEIGH, RTNLGRP_BRVLAN};
     k->in = mem_alloc(NL_RECEIVE_BYTES);
     k->ioctl_fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     int r = socket_open(&k->ask, e);
@@ -93,13 +113,10 @@ int kernel_nl_sockets_open(struct kernel_nl *k, struct err *e)
         return r;
     (void)notifications_filter(nl_socket_get_fd(k->listen));
     (void)nl_socket_set_nonblocking(k->listen);
-    for (size_t i = 0; i < ARRAY_LEN(groups); i++) {
-        r = nl_socket_add_membership(k->listen, groups[i]);
-        /* RTNLGRP_BRVLAN is younger than the rest; VLAN changes come with link messages too. */
-        if (r < 0 && groups[i] != RTNLGRP_BRVLAN)
-            return err_set(e, ERR_KERNEL, what("cannot listen to the kernel's notifications"),
-                why("%s", nl_geterror(r)), NULL);
-    }
+    r = groups_join(k->listen);
+    if (r < 0)
+        return err_set(e, ERR_KERNEL, what("cannot listen to the kernel's notifications"),
+            why("%s", nl_geterror(r)), NULL);
     return 0;
 }
 

@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
-static bool name_of(const struct kernel_cache *c, uint32_t index, char ret[IFNAME_BYTES])
+bool kernel_cache_name(const struct kernel_cache *c, uint32_t index, char ret[IFNAME_BYTES])
 {
     const struct link_row *row = index ? kernel_cache_link(c, index) : NULL;
     if (row == NULL)
@@ -16,10 +16,11 @@ static bool name_of(const struct kernel_cache *c, uint32_t index, char ret[IFNAM
 static void names_fill(const struct kernel_cache *c, const struct link_row *row, struct netlink *l)
 {
     *l = row->link;
-    (void)name_of(c, row->master_index, l->attr[NA_MASTER].s);
+    (void)kernel_cache_name(c, row->master_index, l->attr[NA_MASTER].s);
     if (netlink_has(l, NA_PARENT))
-        (void)name_of(c, l->parent_index, l->attr[NA_PARENT].s);
-    if (netlink_has(l, NA_VETH_PEER) && !name_of(c, l->peer_index, l->attr[NA_VETH_PEER].s))
+        (void)kernel_cache_name(c, l->parent_index, l->attr[NA_PARENT].s);
+    if (netlink_has(l, NA_VETH_PEER) &&
+        !kernel_cache_name(c, l->peer_index, l->attr[NA_VETH_PEER].s))
         l->set &= ~(1ULL << NA_VETH_PEER);
 }
 
@@ -31,29 +32,16 @@ bool kernel_cache_named(const struct kernel_cache *c, uint32_t index, struct net
     return row != NULL;
 }
 
-static bool is_of(const struct link_set *of, uint32_t index)
+static void rows_to_netstate(
+    const struct kernel_cache *c, enum row_kind k, const struct link_set *of, struct netstate *ret)
 {
-    return of == NULL || link_set_has(of, index);
-}
-
-static void routes_to_netstate(
-    const struct kernel_cache *c, const struct link_set *of, struct netstate *ret)
-{
-    for (size_t i = 0; i < c->routes.n; i++) {
-        const struct route_row *row = &c->routes.v[i];
-        bool wanted = is_of(of, row->index);
-        for (size_t j = 0; j < row->route.more_n; j++)
-            wanted |= is_of(of, row->more_index[j]);
-        if (!wanted)
-            continue;
-        struct netroute r = row->route;
-        bool known = name_of(c, row->index, r.link);
-        for (size_t j = 0; j < r.more_n; j++)
-            known &= name_of(c, row->more_index[j], r.more[j].link);
-        if (r.more_n > 0)
-            netroute_sort_hops(&r);
-        if (known)
-            VEC_PUSH(&ret->routes, r);
+    for (size_t i = 0; i < c->rows[k].n; i++) {
+        const struct cached_row *cached = cached_at(&c->rows[k], k, i);
+        if (row_nls[k]->name != NULL)
+            row_nls[k]->name(c, cached, of, ret);
+        else if (link_set_covers(of, cached->index) &&
+                 !kernel_cache_name(c, cached->index, rows_push(ret, k, &cached->row)->link))
+            ret->rows[k].n--;
     }
 }
 
@@ -70,9 +58,9 @@ static void links_to_netstate(
     }
 }
 
-void kernel_cache_routes(const struct kernel_cache *c, struct netstate *ret)
+void kernel_cache_rows(const struct kernel_cache *c, enum row_kind k, struct netstate *ret)
 {
-    routes_to_netstate(c, NULL, ret);
+    rows_to_netstate(c, k, NULL, ret);
     netstate_sort(ret);
 }
 
@@ -80,18 +68,7 @@ void kernel_cache_to_netstate(
     const struct kernel_cache *c, const struct link_set *of, struct netstate *ret)
 {
     links_to_netstate(c, of, ret);
-#define ROWS(from, field, to)                                               \
-    for (size_t i = 0; i < c->from.n; i++) {                                \
-        if (!is_of(of, c->from.v[i].index))                                 \
-            continue;                                                       \
-        VEC_PUSH(&ret->to, c->from.v[i].field);                             \
-        if (!name_of(c, c->from.v[i].index, ret->to.v[ret->to.n - 1].link)) \
-            ret->to.n--;                                                    \
-    }
-    ROWS(addrs, addr, addrs)
-    ROWS(fdb, fdb, fdb)
-    ROWS(vlans, vlan, vlans)
-#undef ROWS
-    routes_to_netstate(c, of, ret);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        rows_to_netstate(c, k, of, ret);
     netstate_sort(ret);
 }

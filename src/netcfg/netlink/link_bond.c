@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "netcfg/host/hostrows.h"
-#include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/netlink/kernel_nl_row.h"
 
 enum { MOVE_REQUESTS = 6 }; /* down, attributes, master, up */
 
@@ -36,8 +36,7 @@ static int row_again(struct kernel_nl *k, const struct kop *add, size_t op,
     struct kop_result *results, struct err *e)
 {
     static const int any[REQUEST_TOLERATED] = {EEXIST, ENETUNREACH, EHOSTUNREACH, EACCES};
-    int r = add->type == KOP_ADDR_ADD ? addr_change(k, add, op, results, e)
-                                      : route_change(k, add, op, results, e);
+    int r = row_nls[kop_row_kind(add)]->change(k, add, op, results, e);
     if (r == 0 && k->pending.n > 0)
         memcpy(k->pending.v[k->pending.n - 1].tolerated, any, sizeof(any));
     return r;

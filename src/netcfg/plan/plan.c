@@ -42,11 +42,7 @@ __attribute__((format(printf, 2, 0))) static void reason_set(
 
 const char *kop_link(const struct kop *op)
 {
-    return op->type <= KOP_LINK_RENAME   ? op->link->name
-           : op->type <= KOP_ADDR_DELETE ? op->addr.link
-           : op->type <= KOP_FDB_DELETE  ? op->fdb.link
-           : op->type <= KOP_VLAN_DELETE ? op->vlan.link
-                                         : op->route.link;
+    return kop_is_row(op) ? op->row.link : op->link->name;
 }
 
 struct kop *plan_add(

@@ -11,6 +11,9 @@
 #include "netcfg/state/netstate.h"
 #include "schema/value.h"
 
+#define ROW_OPERATIONS(NAME, ...) KOP_##NAME##_ADD, KOP_##NAME##_DELETE,
+#define ROW_MEMBER(NAME, name, ...) struct net##name name;
+
 enum kop_type {
     KOP_LINK_CREATE, /* link: whole desired link incl. mark; the adapter sets what creation cannot
                         take */
@@ -18,15 +21,10 @@ enum kop_type {
     KOP_LINK_SET,    /* link.name and the attributes in link.set */
     KOP_LINK_MARK,   /* alias and altname only (adopting our own half-made link, renamed object) */
     KOP_LINK_RENAME, /* link.name → new_name */
-    KOP_ADDR_ADD,
-    KOP_ADDR_DELETE,
-    KOP_FDB_ADD,
-    KOP_FDB_DELETE,
-    KOP_VLAN_ADD,
-    KOP_VLAN_DELETE,
-    KOP_ROUTE_ADD,
-    KOP_ROUTE_DELETE,
+    /* clang-format off */
+    ROW_TABLE(ROW_OPERATIONS) /* KOP_ADDR_ADD, KOP_ADDR_DELETE, … */
     KOP_TYPES
+    /* clang-format on */
 };
 
 struct kop {
@@ -36,15 +34,31 @@ struct kop {
     char reason[160]; /* "vlan storage: mtu 1500 → 9000" */
     union {
         struct netlink *link; /* owned by the plan */
-        struct netaddr addr;
-        struct netfdb fdb;
-        struct netvlan vlan;
-        struct netroute route;
+        struct row_head row;  /* the beginning of any row */
+        ROW_TABLE(ROW_MEMBER) /* addr, route, … */
     };
     char new_name[IFNAME_BYTES];
     uint16_t vid_last; /* KOP_VLAN_*: all from vlan.vid to this one; 0: that one */
 };
-/* The name of the link that the operation is about. */
+
+static inline bool kop_is_row(const struct kop *op)
+{
+    return op->type > KOP_LINK_RENAME;
+}
+/* Of an operation on a row: its type, and whether it adds or deletes. */
+static inline enum row_kind kop_row_kind(const struct kop *op)
+{
+    return (enum row_kind)((op->type - KOP_LINK_RENAME - 1) / 2);
+}
+static inline bool kop_adds(const struct kop *op)
+{
+    return (op->type - KOP_LINK_RENAME - 1) % 2 == 0;
+}
+static inline enum kop_type kop_row_type(enum row_kind k, bool adds)
+{
+    return (enum kop_type)(KOP_LINK_RENAME + 1 + 2 * k + !adds);
+}
+/* The name of the link that the operation is about; "" for a host-wide row. */
 const char *kop_link(const struct kop *op);
 /* The last VLAN of an operation on VLANs. */
 uint16_t kop_vid_last(const struct kop *op);
@@ -84,6 +98,8 @@ void plan_add_copy(struct plan *dst, const struct kop *op);
 /* What one operation would do, as one line: "create bridge br0", "set eth1 mtu 9000". */
 enum { KOP_TEXT = 256 };
 char *kop_format(const struct kop *op, char ret_text[KOP_TEXT]);
+/* Appends to such a line; what does not fit is cut. */
+void kop_text_add(char text[KOP_TEXT], const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 const char *kop_type_text(enum kop_type t); /* "link-create" */
 

@@ -2,18 +2,15 @@
  * out.
  *
  * Operations come back in reverse, each as what was there before; what a deleted link carried is
- * collected and comes last, when all links are there again: VLANs, addresses, forwarding entries,
- * routes. */
-#include <assert.h>
-#include <stddef.h>
+ * collected and comes last, when all links are there again. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "base/yield.h"
-#include "netcfg/host/hostrows.h"
 #include "netcfg/plan/plan_parts.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/netattr.h"
 
 struct above { /* a link that names another one as its bridge or parent */
@@ -25,8 +22,8 @@ struct inverter {
     const struct plan *p;
     const struct netstate *before;
     struct plan *out;
-    struct plan vlans, addrs, fdb, routes; /* rows to come back */
-    struct plan leaving; /* the host's own, from where they had moved: last, as on the way there */
+    struct plan rows[ROW_KINDS]; /* UNDO_AFTER_LINKS */
+    struct plan last;            /* UNDO_LAST */
     struct {
         const char **v;
         size_t n, cap;
@@ -86,13 +83,16 @@ static const struct above *above_of(struct inverter *v, const char *name, size_t
     return v->above.n ? &v->above.v[low] : NULL;
 }
 
-/* Appends `row` as an operation of another type, on behalf of the object of `of`. */
-static void back(struct plan *to, enum kop_type type, const struct kop *of, struct kop row)
+void undo_add(struct inverter *v, enum undo_stage stage, enum kop_type type, const struct kop *of,
+    struct kop row)
 {
     row.type = type;
     row.object = of->object;
     row.disruptive = false;
     snprintf(row.reason, sizeof(row.reason), "undo of: %.140s", of->reason);
+    struct plan *to = stage == UNDO_IN_PLACE ? v->out
+                      : stage == UNDO_LAST   ? &v->last
+                                             : &v->rows[kop_row_kind(&row)];
     VEC_PUSH(to, row);
 }
 
@@ -106,95 +106,46 @@ static struct kop *back_link(
 
 /* --- rows ------------------------------------------------------------------ */
 
-static void addr_back(struct inverter *v, const struct netaddr *a, const struct kop *of)
+static void row_back(struct inverter *v, enum row_kind k, const void *row, const struct kop *of)
 {
-    back(&v->addrs, KOP_ADDR_ADD, of, (struct kop){.addr = *a});
+    struct kop op = {0};
+    memcpy(&op.row, row, row_bytes(k));
+    undo_add(v, row_type(k)->scope == ROW_ON_LINK ? UNDO_AFTER_LINKS : UNDO_IN_PLACE,
+        kop_row_type(k, true), of, op);
 }
 
-static void vlans_back(struct inverter *v, const char *link, const struct kop *of)
+static void kind_back(
+    struct inverter *v, enum row_kind k, const struct netlink *l, const struct kop *of)
 {
-    const struct netstate *s = v->before;
-    ROWS_OF_LINK(s->vlans, i, link)
-    back(&v->vlans, KOP_VLAN_ADD, of, (struct kop){.vlan = s->vlans.v[i]});
+    const struct row_type *t = row_type(k);
+    const struct row_head *row;
+    for (size_t i = 0; (row = rows_each_on(v->before, k, l->name, &i)) != NULL;)
+        if (t->is_restored == NULL || t->is_restored(row, l))
+            row_back(v, k, row, of);
 }
 
 /* What goes with a link, or with its being up. On somebody else's only what is ours: they may have
  * changed their mind since. */
 static void rows_back(struct inverter *v, const struct netlink *l, const struct kop *of)
 {
-    const struct netstate *s = v->before;
-    vlans_back(v, l->name, of);
-    ROWS_OF_LINK(s->addrs, i, l->name)
-    {
-        const struct netaddr *a = &s->addrs.v[i];
-        if (netaddr_is_ours(a) || (l->ours && netaddr_is_hosts(a)))
-            addr_back(v, a, of);
-    }
-    ROWS_OF_LINK(s->fdb, i, l->name)
-    back(&v->fdb, KOP_FDB_ADD, of, (struct kop){.fdb = s->fdb.v[i]});
-    for (size_t i = 0; i < s->routes.n; i++) {
-        bool ours = l->ours || s->routes.v[i].proto == NET_PROTO;
-        if (ours && strcmp(s->routes.v[i].link, l->name) == 0)
-            back(&v->routes, KOP_ROUTE_ADD, of, (struct kop){.route = s->routes.v[i]});
-    }
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        if (row_type(k)->scope == ROW_ON_LINK)
+            kind_back(v, k, l, of);
 }
 
-static_assert(offsetof(struct netvlan, link) == 0 && offsetof(struct netaddr, link) == 0 &&
-                  offsetof(struct netfdb, link) == 0,
-    "first_of reads the name at the beginning of a row");
-
-/* What came goes, unless it was there before: then it comes back as it was. */
 static void invert_row(struct inverter *v, const struct kop *op)
 {
-    const struct netaddr *a;
-    const struct netfdb *f;
-    const struct netvlan *n;
-    const struct netroute *r;
-    switch (op->type) {
-    case KOP_ADDR_ADD:
-        if ((a = netstate_addr(v->before, &op->addr)) != NULL)
-            addr_back(v, a, op);
-        else
-            back(op->addr.home[0] ? &v->leaving : v->out, KOP_ADDR_DELETE, op, *op);
-        break;
-    case KOP_ADDR_DELETE:
-        back(op->addr.home[0] ? v->out : &v->addrs, KOP_ADDR_ADD, op, *op);
-        break;
-    case KOP_FDB_ADD:
-        f = netstate_fdb(v->before, &op->fdb);
-        if (f == NULL)
-            back(v->out, KOP_FDB_DELETE, op, *op);
-        break;
-    case KOP_FDB_DELETE:
-        back(&v->fdb, KOP_FDB_ADD, op, *op);
-        break;
-    case KOP_VLAN_ADD:
-        for (struct kop one = *op; one.vlan.vid <= kop_vid_last(op); one.vlan.vid++) {
-            one.vid_last = 0;
-            if ((n = netstate_vlan(v->before, &one.vlan)) != NULL)
-                back(&v->vlans, KOP_VLAN_ADD, op, (struct kop){.vlan = *n});
-            else
-                back(v->out, KOP_VLAN_DELETE, op, one);
-        }
-        break;
-    case KOP_VLAN_DELETE:
-        back(&v->vlans, KOP_VLAN_ADD, op, *op);
-        break;
-    case KOP_ROUTE_ADD:
-        if ((r = netstate_route(v->before, &op->route)) != NULL)
-            back(&v->routes, KOP_ROUTE_ADD, op, (struct kop){.route = *r});
-        if (r == NULL || !netroute_same_hops(r, &op->route))
-            back(op->route.home[0] ? &v->leaving : v->out, KOP_ROUTE_DELETE, op, *op);
-        if (r == NULL && op->route.replaces &&
-            (r = netstate_route_at(v->before, &op->route)) != NULL)
-            back(&v->routes, KOP_ROUTE_ADD, op, (struct kop){.route = *r});
-        break;
-    case KOP_ROUTE_DELETE:
-        back(op->route.home[0] ? v->out : &v->routes, KOP_ROUTE_ADD, op, *op);
-        break;
-    default:
-        break;
+    enum row_kind k = kop_row_kind(op);
+    const struct row_type *t = row_type(k);
+    if (t->invert != NULL) {
+        t->invert(v, v->before, op);
+        return;
     }
+    const void *old = kop_adds(op) ? rows_find(v->before, k, &op->row) : &op->row;
+    if (old == NULL)
+        undo_add(v, UNDO_IN_PLACE, kop_row_type(k, false), op, *op);
+    else if (!kop_adds(op) || (t->same != NULL && !t->same(old, &op->row)))
+        row_back(v, k, old, op);
 }
 
 /* --- mtu of bridges -------------------------------------------------------- */
@@ -241,7 +192,7 @@ static void ports_back(struct inverter *v, const struct netlink *bridge, const s
         if (strcmp(netlink_name(port, NA_MASTER), bridge->name) != 0 || is_deleted(v, port->name))
             continue;
         back_link(v, KOP_LINK_SET, port, of)->link->set = 1ULL << NA_MASTER;
-        vlans_back(v, port->name, of);
+        kind_back(v, ROW_VLAN, port, of);
     }
 }
 
@@ -289,7 +240,7 @@ static void invert_set(struct inverter *v, const struct kop *op)
     if (falls)
         rows_back(v, l, op);
     else if (joins)
-        vlans_back(v, l->name, op);
+        kind_back(v, ROW_VLAN, l, op);
     if (netlink_has(op->link, NA_MTU))
         children_mtu_back(v, l, op);
 }
@@ -352,11 +303,9 @@ void plan_invert(const struct plan *p, const struct netstate *actual, struct pla
         invert_one(&v, &p->v[i]);
     }
     bridges_back(&v);
-    append(&out, &v.vlans);
-    append(&out, &v.addrs);
-    append(&out, &v.fdb);
-    append(&out, &v.routes);
-    append(&out, &v.leaving);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        append(&out, &v.rows[k]);
+    append(&out, &v.last);
     plan_join_vlans(&out, 0);
     free(v.deleted);
     free(v.above.v);

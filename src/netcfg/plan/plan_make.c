@@ -320,6 +320,7 @@ void plan_make(const struct netstate *desired, const struct netstate *actual,
     plan_links_delete(&p);
     plan_links_release(&p);
     plan_loans_return(&p);
+    plan_rows_independent(&p);
     plan_links_add(&p);
     plan_rows_add(&p);
     plan_hostrows_again(&p);

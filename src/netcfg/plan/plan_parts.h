@@ -1,4 +1,4 @@
-/* plan_parts.h: what the files that make a plan share. Private to plan_*.c. */
+/* plan_parts.h: what the files that make a plan share. Private to plan/ and rows/. */
 #ifndef KAR_NETCFG_PLAN_PARTS_H
 #define KAR_NETCFG_PLAN_PARTS_H
 
@@ -81,9 +81,32 @@ void plan_links_up(struct planner *p);
 void plan_bridges_mtu(struct planner *p, unsigned storey);
 void plan_loans_return(struct planner *p);
 
-/* plan_rows.c: addresses, forwarding entries, VLANs, routes. */
+/* plan_rows.c: rows on links before and after the link operations; between deleting and creating
+ * links, the rows that exist without a link. */
 void plan_rows_delete(struct planner *p);
+void plan_rows_independent(struct planner *p);
 void plan_rows_add(struct planner *p);
+/* The actual link of a row if what hangs on it is decided one by one: it stays and nothing blocks
+ * its object. */
+const struct netlink *plan_kept_link(const struct planner *p, const char *name, uint32_t *ret_have);
+/* The wanted link of a row; *ret_fresh: it is made in this plan, so everything on it comes. */
+const struct netlink *plan_wanted_link(
+    const struct planner *p, const char *name, uint32_t *ret_want, bool *ret_fresh);
+/* Whom a row that goes belongs to. On somebody else's interface addresses and routes are a nic
+ * object's; who merely uses the interface has nothing to do with them: nobody then, and reconcile
+ * may know who it was. */
+const struct netlink *plan_row_owner(const struct planner *p, uint32_t have);
+char *plan_owner_title(const struct planner *p, uint32_t have, char ret_text[NETMARK_TITLE]);
+
+/* plan_invert.c: appends `row` as an operation of `type` to the inverse of operation `of`. */
+enum undo_stage {
+    UNDO_IN_PLACE,    /* in the reverse order of the plan */
+    UNDO_AFTER_LINKS, /* when all links exist again, in the order of the row table */
+    UNDO_LAST,
+};
+struct inverter;
+void undo_add(struct inverter *v, enum undo_stage stage, enum kop_type type, const struct kop *of,
+    struct kop row);
 
 /* Whether an address of the same subnet goes from its link: it may be the primary, which takes the
  * others with it. */

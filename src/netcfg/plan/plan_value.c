@@ -5,9 +5,12 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "netcfg/plan/plan_parts.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/netvalue.h"
 
 enum { PLAN_OPS_MAX = 1 << 20 }; /* a journal with more was not written by us */
+
+#define ROW_NAMES(NAME, name, ...) #name "-add", #name "-delete",
 
 static const char *const type_names[KOP_TYPES] = {
     [KOP_LINK_CREATE] = "link-create",
@@ -15,14 +18,7 @@ static const char *const type_names[KOP_TYPES] = {
     [KOP_LINK_SET] = "link-set",
     [KOP_LINK_MARK] = "link-mark",
     [KOP_LINK_RENAME] = "link-rename",
-    [KOP_ADDR_ADD] = "addr-add",
-    [KOP_ADDR_DELETE] = "addr-delete",
-    [KOP_FDB_ADD] = "fdb-add",
-    [KOP_FDB_DELETE] = "fdb-delete",
-    [KOP_VLAN_ADD] = "vlan-add",
-    [KOP_VLAN_DELETE] = "vlan-delete",
-    [KOP_ROUTE_ADD] = "route-add",
-    [KOP_ROUTE_DELETE] = "route-delete",
+    ROW_TABLE(ROW_NAMES) /* "addr-add", "addr-delete", … */
 };
 
 const char *kop_type_text(enum kop_type t)
@@ -30,29 +26,9 @@ const char *kop_type_text(enum kop_type t)
     return t < KOP_TYPES ? type_names[t] : "?";
 }
 
-static void row_set(struct value *v, const struct kop *op)
+static struct value *operand_to_value(const struct kop *op)
 {
-    switch (op->type) {
-    case KOP_ADDR_ADD:
-    case KOP_ADDR_DELETE:
-        value_set(v, "row", netaddr_to_value(&op->addr));
-        break;
-    case KOP_FDB_ADD:
-    case KOP_FDB_DELETE:
-        value_set(v, "row", netfdb_to_value(&op->fdb));
-        break;
-    case KOP_VLAN_ADD:
-    case KOP_VLAN_DELETE:
-        value_set(v, "row", netvlan_to_value(&op->vlan));
-        break;
-    case KOP_ROUTE_ADD:
-    case KOP_ROUTE_DELETE:
-        value_set(v, "row", netroute_to_value(&op->route));
-        break;
-    default:
-        value_set(v, "row", netlink_to_value(op->link));
-        break;
-    }
+    return kop_is_row(op) ? row_to_value(kop_row_kind(op), &op->row) : netlink_to_value(op->link);
 }
 
 struct value *plan_to_value(const struct plan *p)
@@ -70,35 +46,21 @@ struct value *plan_to_value(const struct plan *p)
             value_set_text(v, "new_name", p->v[i].new_name);
         if (p->v[i].vid_last)
             value_set_int(v, "vid_last", p->v[i].vid_last);
-        row_set(v, &p->v[i]);
+        value_set(v, "row", operand_to_value(&p->v[i]));
         value_add(list, v);
     }
     return list;
 }
 
-static int row_get(const struct value *row, struct kop *op, struct err *e)
+static int operand_from_value(const struct value *row, struct kop *op, struct err *e)
 {
+    if (kop_is_row(op))
+        return row_from_value(kop_row_kind(op), row, &op->row, e);
     struct netlink l;
-    int code;
-    switch (op->type) {
-    case KOP_ADDR_ADD:
-    case KOP_ADDR_DELETE:
-        return netaddr_from_value(row, &op->addr, e);
-    case KOP_FDB_ADD:
-    case KOP_FDB_DELETE:
-        return netfdb_from_value(row, &op->fdb, e);
-    case KOP_VLAN_ADD:
-    case KOP_VLAN_DELETE:
-        return netvlan_from_value(row, &op->vlan, e);
-    case KOP_ROUTE_ADD:
-    case KOP_ROUTE_DELETE:
-        return netroute_from_value(row, &op->route, e);
-    default:
-        code = netlink_from_value(row, &l, e);
-        if (code == 0)
-            op->link = mem_dup(&l, sizeof(l));
-        return code;
-    }
+    int code = netlink_from_value(row, &l, e);
+    if (code == 0)
+        op->link = mem_dup(&l, sizeof(l));
+    return code;
 }
 
 static int kop_from_value(const struct value *v, struct kop *ret, struct err *e)
@@ -119,7 +81,7 @@ static int kop_from_value(const struct value *v, struct kop *ret, struct err *e)
     op.vid_last = (uint16_t)(value_get_int(v, "vid_last", 0) & 0xfff);
     int code = netid_get(v, "object", &op.object, e);
     if (code == 0)
-        code = row_get(value_get(v, "row"), &op, e);
+        code = operand_from_value(value_get(v, "row"), &op, e);
     if (code == 0)
         *ret = op;
     return code;

@@ -9,6 +9,7 @@
 
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/reconcile/reconcile_parts.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/netattr.h"
 
 static const char *short_name(enum netattr a)
@@ -143,72 +144,28 @@ static bool drift_of_link(const struct kop *op, const struct netstate *verified,
 
 /* --- rows ------------------------------------------------------------------ */
 
-struct row_drift {
-    const char *link;
-    bool comes, was, is; /* the operation adds it; it was verified; it is there */
-};
-
-static bool has_route(const struct netstate *s, const struct netroute *r)
+static bool has_row(const struct netstate *s, const struct kop *op)
 {
-    const struct netroute *is = netstate_route(s, r);
-    return is != NULL && (!r->replaces || netroute_same_hops(is, r));
-}
-
-static struct row_drift row_of(
-    const struct kop *op, const struct netstate *verified, const struct netstate *actual)
-{
-    switch (op->type) {
-    case KOP_ADDR_ADD:
-    case KOP_ADDR_DELETE:
-        return (struct row_drift){op->addr.link, op->type == KOP_ADDR_ADD,
-            netstate_addr(verified, &op->addr) != NULL, netstate_addr(actual, &op->addr) != NULL};
-    case KOP_FDB_ADD:
-    case KOP_FDB_DELETE:
-        return (struct row_drift){op->fdb.link, op->type == KOP_FDB_ADD,
-            netstate_fdb(verified, &op->fdb) != NULL, netstate_fdb(actual, &op->fdb) != NULL};
-    case KOP_VLAN_ADD:
-    case KOP_VLAN_DELETE:
-        return (struct row_drift){op->vlan.link, op->type == KOP_VLAN_ADD,
-            netstate_vlan(verified, &op->vlan) != NULL, netstate_vlan(actual, &op->vlan) != NULL};
-    default:
-        return (struct row_drift){op->route.link, op->type == KOP_ROUTE_ADD,
-            has_route(verified, &op->route), has_route(actual, &op->route)};
-    }
-}
-
-/* Whether the link lost what hangs on it by itself: gone, taken down, or out of its bridge. */
-static bool link_lost(const struct kop *op, const struct netlink *was, const struct netlink *is)
-{
-    bool fell = netlink_uint(is, NA_UP) == 0 && netlink_uint(was, NA_UP) != 0;
-    bool v6 = op->type == KOP_ADDR_ADD && op->addr.prefix.ip.family == 6;
-    bool vlan = op->type == KOP_VLAN_ADD && !op->vlan.self;
-    return (fell && (v6 || op->type == KOP_ROUTE_ADD)) ||
-           (vlan && strcmp(netlink_name(is, NA_MASTER), netlink_name(was, NA_MASTER)) != 0) ||
-           (v6 && netlink_uint(is, NA_MTU) < IPV6_MTU_MIN);
-}
-
-/* Whether it is the host's, and goes to the switch that its interface gets now (hostrows.h). */
-static bool goes_along(const struct kop *op, const struct netlink *was)
-{
-    const char *home = op->type == KOP_ADDR_DELETE    ? op->addr.home
-                       : op->type == KOP_ROUTE_DELETE ? op->route.home
-                                                      : "";
-    return strcmp(home, was->name) == 0 && netlink_name(was, NA_MASTER)[0] == '\0';
+    const struct row_type *t = row_type(kop_row_kind(op));
+    return t->is_present != NULL ? t->is_present(s, op)
+                                 : rows_find(s, kop_row_kind(op), &op->row) != NULL;
 }
 
 static bool drift_of_row(const struct kop *op, const struct netstate *verified,
     const struct netstate *actual, char text[DRIFT_TEXT])
 {
-    struct row_drift d = row_of(op, verified, actual);
-    const struct netlink *was = netstate_link(verified, d.link);
-    const struct netlink *is = netstate_link(actual, d.link);
+    const struct row_type *t = row_type(kop_row_kind(op));
+    bool adds = kop_adds(op);
     char done[KOP_TEXT];
-    if (was == NULL || is == NULL || d.was != d.comes || d.is == d.comes)
+    if (t->scope != ROW_HOST_WIDE && (netstate_link(verified, op->row.link) == NULL ||
+                                         netstate_link(actual, op->row.link) == NULL))
         return false;
-    if (d.comes ? link_lost(op, was, is) : goes_along(op, was))
+    if (has_row(verified, op) != adds || has_row(actual, op) == adds)
+        return false;
+    if (t->is_side_effect != NULL && t->is_side_effect(op, verified, actual))
         return false;
     struct kop hand = *op; /* what the hand did is the opposite of what repairs it */
-    hand.type = d.comes ? (enum kop_type)(op->type + 1) : (enum kop_type)(op->type - 1);
+    hand.type = kop_row_type(kop_row_kind(op), !adds);
     snprintf(text, DRIFT_TEXT, "by hand: %.140s", kop_format(&hand, done));
     return true;
 }

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "netcfg/reconcile/reconcile_parts.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/netattr.h"
 
 void held_done(struct held *h)
@@ -156,18 +157,18 @@ static bool rows_stay(const struct held *h, const struct netstate *s, const char
 }
 
 /* Rows of held objects as they are, the others as they are wanted. */
-#define FILTER_ROWS(list)                                       \
-    do {                                                        \
-        for (size_t i = 0; i < desired->list.n; i++) {          \
-            if (!held_is(h, &desired->list.v[i].owner) &&       \
-                !rows_stay(h, actual, desired->list.v[i].link)) \
-                VEC_PUSH(&ret->list, desired->list.v[i]);       \
-        }                                                       \
-        for (size_t i = 0; i < actual->list.n; i++) {           \
-            if (rows_stay(h, actual, actual->list.v[i].link))   \
-                VEC_PUSH(&ret->list, actual->list.v[i]);        \
-        }                                                       \
-    } while (0)
+static void filter_rows(const struct held *h, enum row_kind k, const struct netstate *desired,
+    const struct netstate *actual, struct netstate *ret)
+{
+    for (size_t i = 0; i < desired->rows[k].n; i++) {
+        const struct row_head *row = row_at(desired, k, i);
+        if (!held_is(h, &row->owner) && !rows_stay(h, actual, row->link))
+            rows_push(ret, k, row);
+    }
+    for (size_t i = 0; i < actual->rows[k].n; i++)
+        if (rows_stay(h, actual, row_at(actual, k, i)->link))
+            rows_push(ret, k, row_at(actual, k, i));
+}
 
 bool held_filter(const struct held *h, const struct netstate *desired,
     const struct netstate *actual, struct netstate *ret)
@@ -179,10 +180,8 @@ bool held_filter(const struct held *h, const struct netstate *desired,
         return false;
     *ret = (struct netstate){0};
     filter_links(h, desired, actual, ret);
-    FILTER_ROWS(addrs);
-    FILTER_ROWS(fdb);
-    FILTER_ROWS(vlans);
-    FILTER_ROWS(routes);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        filter_rows(h, k, desired, actual, ret);
     netstate_sort(ret);
     return true;
 }
@@ -213,6 +212,16 @@ static uint64_t mix_link(uint64_t hash, const struct netlink *l)
     return hash;
 }
 
+/* By its text, which omits values that change on their own, such as lifetimes. */
+static uint64_t mix_row(uint64_t hash, enum row_kind k, const void *row)
+{
+    struct kop op = {.type = kop_row_type(k, true)};
+    char text[KOP_TEXT];
+    memcpy(&op.row, row, row_bytes(k));
+    kop_format(&op, text);
+    return mix(hash, text, strlen(text) + 1);
+}
+
 uint64_t netstate_fingerprint(const struct netstate *s, const object_id *object)
 {
     uint64_t hash = 0xcbf29ce484222325u;
@@ -220,33 +229,9 @@ uint64_t netstate_fingerprint(const struct netstate *s, const object_id *object)
         if (ID_EQ(&s->links.v[i].owner, object))
             hash = mix_link(hash, &s->links.v[i]);
     }
-    for (size_t i = 0; i < s->addrs.n; i++) {
-        const struct netaddr *a = &s->addrs.v[i];
-        if (ID_EQ(&a->owner, object)) {
-            hash = mix(hash, a->prefix.ip.b, sizeof(a->prefix.ip.b));
-            hash = mix(hash, &a->prefix.len, sizeof(a->prefix.len));
-        }
-    }
-    for (size_t i = 0; i < s->fdb.n; i++) {
-        if (ID_EQ(&s->fdb.v[i].owner, object))
-            hash = mix(hash, s->fdb.v[i].dst.b, sizeof(s->fdb.v[i].dst.b));
-    }
-    for (size_t i = 0; i < s->vlans.n; i++) {
-        const struct netvlan *v = &s->vlans.v[i];
-        uint8_t flags = (uint8_t)(v->pvid | v->untagged << 1);
-        if (ID_EQ(&v->owner, object)) {
-            hash = mix(hash, &v->vid, sizeof(v->vid));
-            hash = mix(hash, &flags, sizeof(flags));
-        }
-    }
-    for (size_t i = 0; i < s->routes.n; i++) {
-        const struct netroute *r = &s->routes.v[i];
-        if (ID_EQ(&r->owner, object)) {
-            hash = mix(hash, r->via.b, sizeof(r->via.b));
-            hash = mix(hash, &r->metric, sizeof(r->metric));
-            for (size_t j = 0; j < r->more_n; j++)
-                hash = mix(hash, r->more[j].via.b, sizeof(r->more[j].via.b));
-        }
-    }
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        for (size_t i = 0; i < s->rows[k].n; i++)
+            if (ID_EQ(&row_at(s, k, i)->owner, object))
+                hash = mix_row(hash, k, row_at(s, k, i));
     return hash;
 }

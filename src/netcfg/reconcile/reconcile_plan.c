@@ -8,6 +8,7 @@
 #include "base/yield.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/reconcile/reconcile_cycle.h"
+#include "netcfg/rows/row.h"
 
 /* The state against which a hand shows, NULL when nothing was ever verified. */
 static const struct netstate *baseline(const struct reconcile *r)
@@ -27,22 +28,15 @@ static void drop(struct plan *p, size_t i)
 
 /* --- the difference -------------------------------------------------------- */
 
-/* An address or route that is left on a NIC belongs to who wanted it last. */
+/* A row that is deleted on nobody's behalf belongs to the object that wanted it last. */
 static void find_object(const struct reconcile *r, struct kop *op)
 {
     const struct netstate *base = baseline(r);
-    const struct netaddr *a = NULL;
-    const struct netroute *route = NULL;
-    if (base == NULL || !ID_IS_ZERO(&op->object))
+    if (base == NULL || !ID_IS_ZERO(&op->object) || !kop_is_row(op) || kop_adds(op))
         return;
-    if (op->type == KOP_ADDR_DELETE)
-        a = netstate_addr(base, &op->addr);
-    if (op->type == KOP_ROUTE_DELETE)
-        route = netstate_route(base, &op->route);
-    if (a != NULL)
-        op->object = a->owner;
-    else if (route != NULL)
-        op->object = route->owner;
+    const struct row_head *row = rows_find(base, kop_row_kind(op), &op->row);
+    if (row != NULL)
+        op->object = row->owner;
 }
 
 static void difference(struct reconcile *r)

@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/rows/row.h"
 
 bool render_notes_equal(const struct render_notes *a, const struct render_notes *b)
 {
@@ -96,20 +97,6 @@ static void render_kinds(struct renderer *r)
     }
 }
 
-/* Two objects may ask for the same: a VLAN, and the switch that has the addresses of its uplink. */
-static void drop_doubles(struct netstate *s)
-{
-    size_t addrs = 0, routes = 0;
-    for (size_t i = 0; i < s->addrs.n; i++)
-        if (addrs == 0 || netaddr_cmp(&s->addrs.v[addrs - 1], &s->addrs.v[i]) != 0)
-            s->addrs.v[addrs++] = s->addrs.v[i];
-    for (size_t i = 0; i < s->routes.n; i++)
-        if (routes == 0 || netroute_cmp(&s->routes.v[routes - 1], &s->routes.v[i]) != 0)
-            s->routes.v[routes++] = s->routes.v[i];
-    s->addrs.n = addrs;
-    s->routes.n = routes;
-}
-
 void render_on(const struct intent *in, const struct ledger *l, const struct verdicts *v,
     const struct render_host *host, struct netstate *ret_desired, struct render_notes *ret_notes)
 {
@@ -123,7 +110,9 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_bridges(&r);
     render_adopted(&r);
     netstate_sort(&out);
-    drop_doubles(&out);
+    /* Two objects may ask for the same: a VLAN, and the switch with the addresses of its uplink. */
+    rows_drop_duplicates(&out, ROW_ADDR);
+    rows_drop_duplicates(&out, ROW_ROUTE);
     map_done(&r.links);
     map_done_with(&r.uplinks, free);
     map_done_with(&r.leads, free);

@@ -69,15 +69,8 @@ bool netroute_same_hops(const struct netroute *a, const struct netroute *b)
     return same;
 }
 
-bool netroute_uses(const struct netroute *r, const char *link)
-{
-    bool uses = strcmp(r->link, link) == 0;
-    for (size_t i = 0; !uses && i < r->more_n; i++)
-        uses = strcmp(r->more[i].link, link) == 0;
-    return uses;
-}
-
-bool netroute_leave(struct netroute *r, const char *link)
+/* Without the hops on a link that is gone. false: none is left. */
+static bool netroute_leave(struct netroute *r, const char *link)
 {
     struct netroute left = *r;
     size_t n = 0;

@@ -1,7 +1,6 @@
-/* netstate.c: the lists of links, addresses, forwarding entries, VLANs and routes, and their order.
+/* netstate.c: the links of a state, and what is done to all of its lists at once.
  *
- * Knows nothing of what the rows mean to a kernel (netattr.c) or of what may become of them
- * (netstate_apply.c). */
+ * Row types are in netcfg/rows, link attributes in netattr.c. */
 #include "netcfg/state/netstate.h"
 
 #include <assert.h>
@@ -9,53 +8,14 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/netattr.h"
 
 /* --- order ----------------------------------------------------------------- */
 
-#define CMP(x, y) (((x) > (y)) - ((x) < (y)))
-
 int netlink_cmp(const struct netlink *a, const struct netlink *b)
 {
     return strcmp(a->name, b->name);
-}
-
-int netaddr_cmp(const struct netaddr *a, const struct netaddr *b)
-{
-    int c = strcmp(a->link, b->link);
-    if (c == 0)
-        c = ip_cmp(&a->prefix.ip, &b->prefix.ip);
-    return c != 0 ? c : CMP(a->prefix.len, b->prefix.len);
-}
-
-int netfdb_cmp(const struct netfdb *a, const struct netfdb *b)
-{
-    int c = strcmp(a->link, b->link);
-    if (c == 0)
-        c = memcmp(&a->mac, &b->mac, sizeof(a->mac));
-    if (c == 0)
-        c = ip_cmp(&a->dst, &b->dst);
-    if (c == 0)
-        c = CMP(a->port, b->port);
-    return c != 0 ? c : CMP(a->vni, b->vni);
-}
-
-int netvlan_cmp(const struct netvlan *a, const struct netvlan *b)
-{
-    int c = strcmp(a->link, b->link);
-    return c != 0 ? c : CMP(a->vid, b->vid);
-}
-
-int netroute_cmp(const struct netroute *a, const struct netroute *b)
-{
-    int c = ip_cmp(&a->dst.ip, &b->dst.ip);
-    if (c == 0)
-        c = CMP(a->dst.len, b->dst.len);
-    if (c == 0)
-        c = CMP(a->table, b->table);
-    if (c == 0)
-        c = CMP(a->metric, b->metric);
-    return c != 0 ? c : strcmp(a->link, b->link);
 }
 
 typedef int (*row_cmp)(const void *, const void *);
@@ -64,44 +24,23 @@ static int link_row_cmp(const void *a, const void *b)
 {
     return netlink_cmp(a, b);
 }
-static int addr_row_cmp(const void *a, const void *b)
-{
-    return netaddr_cmp(a, b);
-}
-static int fdb_row_cmp(const void *a, const void *b)
-{
-    return netfdb_cmp(a, b);
-}
-static int vlan_row_cmp(const void *a, const void *b)
-{
-    return netvlan_cmp(a, b);
-}
-static int route_row_cmp(const void *a, const void *b)
-{
-    return netroute_cmp(a, b);
-}
-
-static void rows_sort(void *v, size_t n, size_t row_bytes, row_cmp cmp)
+static void rows_sort(void *v, size_t n, size_t bytes, row_cmp cmp)
 {
     const char *p = v;
     for (size_t i = 1; i < n; i++) {
-        if (cmp(p + (i - 1) * row_bytes, p + i * row_bytes) > 0) {
-            qsort(v, n, row_bytes, cmp);
+        if (cmp(p + (i - 1) * bytes, p + i * bytes) > 0) {
+            qsort(v, n, bytes, cmp);
             return;
         }
     }
 }
 
-#define SORT(list, cmp) rows_sort((list).v, (list).n, sizeof(*(list).v), cmp)
-
 void netstate_sort(struct netstate *s)
 {
-    SORT(s->links, link_row_cmp);
+    rows_sort(s->links.v, s->links.n, sizeof(*s->links.v), link_row_cmp);
     s->links.sorted = true;
-    SORT(s->addrs, addr_row_cmp);
-    SORT(s->fdb, fdb_row_cmp);
-    SORT(s->vlans, vlan_row_cmp);
-    SORT(s->routes, route_row_cmp);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        rows_sort(s->rows[k].v, s->rows[k].n, row_bytes(k), row_type(k)->cmp);
 }
 
 /* --- whole states ---------------------------------------------------------- */
@@ -128,30 +67,26 @@ static void links_grow(struct netstate *s)
 void netstate_done(struct netstate *s)
 {
     links_free(s);
-    free(s->addrs.v);
-    free(s->fdb.v);
-    free(s->vlans.v);
-    free(s->routes.v);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        free(s->rows[k].v);
     *s = (struct netstate){0};
 }
 
-#define COPY(to, from)                                                \
-    do {                                                              \
-        (to) = (from);                                                \
-        (to).cap = (from).n;                                          \
-        (to).v = NULL;                                                \
-        if ((from).n > 0)                                             \
-            (to).v = mem_dup((from).v, (from).n * sizeof(*(from).v)); \
-    } while (0)
+static void *list_copy(const void *v, size_t bytes)
+{
+    return bytes > 0 ? mem_dup(v, bytes) : NULL;
+}
 
 void netstate_copy(struct netstate *dst, const struct netstate *src)
 {
-    COPY(dst->links, src->links);
+    *dst = *src;
+    dst->links.v = list_copy(src->links.v, src->links.n * sizeof(*src->links.v));
+    dst->links.cap = src->links.n;
     dst->links.front = 0;
-    COPY(dst->addrs, src->addrs);
-    COPY(dst->fdb, src->fdb);
-    COPY(dst->vlans, src->vlans);
-    COPY(dst->routes, src->routes);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        dst->rows[k].v = list_copy(src->rows[k].v, src->rows[k].n * row_bytes(k));
+        dst->rows[k].cap = src->rows[k].n;
+    }
 }
 
 bool netlink_same(const struct netlink *a, const struct netlink *b)
@@ -172,44 +107,14 @@ bool netlink_same(const struct netlink *a, const struct netlink *b)
     return true;
 }
 
-bool netaddr_same(const struct netaddr *a, const struct netaddr *b)
-{
-    return netaddr_cmp(a, b) == 0 && a->proto == b->proto && a->dynamic == b->dynamic &&
-           ID_EQ(&a->owner, &b->owner);
-}
-
-bool netfdb_same(const struct netfdb *a, const struct netfdb *b)
-{
-    return netfdb_cmp(a, b) == 0 && ID_EQ(&a->owner, &b->owner);
-}
-
-bool netvlan_same(const struct netvlan *a, const struct netvlan *b)
-{
-    return netvlan_cmp(a, b) == 0 && a->pvid == b->pvid && a->untagged == b->untagged &&
-           a->self == b->self && ID_EQ(&a->owner, &b->owner);
-}
-
-bool netroute_same(const struct netroute *a, const struct netroute *b)
-{
-    return netroute_cmp(a, b) == 0 && netroute_same_hops(a, b) && a->proto == b->proto &&
-           ID_EQ(&a->owner, &b->owner);
-}
-
-#define DIFFER(list, same)                       \
-    if (a->list.n != b->list.n)                  \
-        return false;                            \
-    for (size_t i = 0; i < a->list.n; i++)       \
-        if (!same(&a->list.v[i], &b->list.v[i])) \
-            return false;
-
 bool netstate_equal(const struct netstate *a, const struct netstate *b)
 {
-    DIFFER(links, netlink_same)
-    DIFFER(addrs, netaddr_same)
-    DIFFER(fdb, netfdb_same)
-    DIFFER(vlans, netvlan_same)
-    DIFFER(routes, netroute_same)
-    return true;
+    bool equal = a->links.n == b->links.n;
+    for (size_t i = 0; equal && i < a->links.n; i++)
+        equal = netlink_same(&a->links.v[i], &b->links.v[i]);
+    for (enum row_kind k = 0; equal && k < ROW_KINDS; k++)
+        equal = rows_equal(a, b, k);
+    return equal;
 }
 
 /* --- links ----------------------------------------------------------------- */
@@ -252,69 +157,6 @@ struct netlink *netstate_link_of(const struct netstate *s, const object_id *owne
             return &s->links.v[i];
     }
     return NULL;
-}
-
-struct netlink *netstate_link_by_index(const struct netstate *s, uint32_t index)
-{
-    for (size_t i = 0; i < s->links.n; i++) {
-        if (s->links.v[i].index == index)
-            return &s->links.v[i];
-    }
-    return NULL;
-}
-
-#define FIND(list, key, cmp) \
-    ((list).n > 0 ? bsearch(key, (list).v, (list).n, sizeof(*(list).v), cmp) : NULL)
-
-const struct netaddr *netstate_addr(const struct netstate *s, const struct netaddr *key)
-{
-    return FIND(s->addrs, key, addr_row_cmp);
-}
-const struct netfdb *netstate_fdb(const struct netstate *s, const struct netfdb *key)
-{
-    return FIND(s->fdb, key, fdb_row_cmp);
-}
-const struct netvlan *netstate_vlan(const struct netstate *s, const struct netvlan *key)
-{
-    return FIND(s->vlans, key, vlan_row_cmp);
-}
-const struct netroute *netstate_route(const struct netstate *s, const struct netroute *key)
-{
-    return FIND(s->routes, key, route_row_cmp);
-}
-
-bool netaddr_is_static(const struct netaddr *a)
-{
-    const struct ip *ip = &a->prefix.ip;
-    bool loop = ip->family == 4 ? ip->b[0] == 127
-                                : a->prefix.len == 128 && ip->b[15] == 1 &&
-                                      memcmp(ip->b, (uint8_t[15]){0}, 15) == 0;
-    return !a->dynamic && !loop && !ip_is_link_local(ip);
-}
-
-size_t netrows_first(const void *rows, size_t n, size_t row_bytes, const char *link)
-{
-    size_t low = 0, high = n;
-    while (low < high) {
-        size_t mid = low + (high - low) / 2;
-        if (strcmp((const char *)rows + mid * row_bytes, link) < 0)
-            low = mid + 1;
-        else
-            high = mid;
-    }
-    return low;
-}
-
-struct ip netstate_address(const struct netstate *s, const char *link)
-{
-    struct ip found = {0};
-    for (size_t i = 0; i < s->addrs.n; i++) {
-        const struct netaddr *a = &s->addrs.v[i];
-        if (strcmp(a->link, link) == 0 && netaddr_is_static(a) &&
-            (found.family == 0 || (found.family == 6 && a->prefix.ip.family == 4)))
-            found = a->prefix.ip;
-    }
-    return found;
 }
 
 struct netlink *netstate_add_link(struct netstate *s, const char *name, enum linkkind kind)
@@ -362,17 +204,6 @@ void netstate_erase_link(struct netstate *s, size_t at)
     s->links.n--;
 }
 
-/* Keeps the rows whose link is another one, in their order. */
-#define DROP(list, name)                             \
-    do {                                             \
-        size_t kept = 0;                             \
-        for (size_t i = 0; i < (list).n; i++) {      \
-            if (strcmp((list).v[i].link, name) != 0) \
-                (list).v[kept++] = (list).v[i];      \
-        }                                            \
-        (list).n = kept;                             \
-    } while (0)
-
 void netstate_remove_link(struct netstate *s, const char *name)
 {
     char gone[IFNAME_BYTES] = "";
@@ -383,10 +214,7 @@ void netstate_remove_link(struct netstate *s, const char *name)
         memmove(l, l + 1, after * sizeof(*l));
         s->links.n--;
     }
-    DROP(s->addrs, gone);
-    DROP(s->fdb, gone);
-    DROP(s->vlans, gone);
-    netstate_leave_routes(s, gone, 0);
+    rows_link_removed(s, gone);
 }
 
 /* --- attributes ------------------------------------------------------------ */

@@ -9,6 +9,7 @@
 #include "base/addr.h"
 #include "base/err.h"
 #include "base/id.h"
+#include "netcfg/rows/table.h"
 
 /* clang-format off */
 /* The sorts of links that kar makes: how people and how the kernel (IFLA_INFO_KIND) call one, and
@@ -147,64 +148,11 @@ struct netlink { /* one interface */
     struct netlink_stats stats;
 };
 
-struct netaddr { /* an address on a link; key: link, ip, length */
-    char link[IFNAME_BYTES];
-    struct prefix prefix;
-    uint8_t proto;                 /* IFA_PROTO: NET_PROTO where it is ours */
-    bool dynamic;                  /* has a lifetime (DHCP, SLAAC), never ours */
-    bool secondary;                /* actual: goes with the first IPv4 address of its subnet */
-    uint32_t valid_s, preferred_s; /* the lifetime that is left; 0: no end. Never compared */
-    object_id owner;               /* desired */
-    char home[IFNAME_BYTES];       /* desired: the host's own, of this interface (hostrows.h) */
-    bool leased;                   /* of such a one: an IPv4 lease, renewed by kar on the switch */
-};
-
-struct netfdb { /* forwarding entry of a vxlan; key: all of link, mac, dst, port, vni */
-    char link[IFNAME_BYTES];
-    struct mac mac; /* zero: head-end replication */
-    struct ip dst;
-    uint16_t port;   /* 0: the device's */
-    uint32_t vni;    /* 0: the device's */
-    object_id owner; /* desired */
-};
-
-struct netvlan { /* a VLAN of a bridge port, or of the bridge itself; key: link, vid */
-    char link[IFNAME_BYTES];
-    uint16_t vid;
-    bool pvid, untagged, self;
-    object_id owner; /* desired */
-};
-
-/* One of several routers that share the packets of a route. */
-struct nethop {
-    struct ip via;
-    char link[IFNAME_BYTES];
-    uint16_t weight; /* 0 stands for 1 */
-    bool onlink;
-};
-enum { MORE_HOPS_MAX = 7 }; /* of a route, beside the first */
-
-/* A unicast route, as a rule through one link: ours (RTPROT NET_PROTO), or one that the host's
- * administrator, its DHCP client or a router advertisement set. Those of routing daemons are not
- * read. Key: dst, table, metric, link. */
-struct netroute {
-    struct prefix dst; /* len 0: default */
-    struct ip via;     /* family 0: the destination is on the link */
-    struct ip src;     /* preferred source address; family 0: none */
-    char link[IFNAME_BYTES];
-    uint32_t table, metric;
-    uint8_t proto;
-    bool onlink;     /* the next hop is reached without an address of its subnet */
-    uint16_t weight; /* of the first hop */
-    uint8_t more_n;  /* ours only; in the order of netroute_sort_hops */
-    struct nethop more[MORE_HOPS_MAX];
-    bool replaces;           /* of an operation: in place of ours to this dst, table and metric */
-    object_id owner;         /* desired */
-    char home[IFNAME_BYTES]; /* desired: the host's own, of this interface (hostrows.h) */
-};
-
-/* Of addresses and routes that are ours; registered nowhere, shown by ip as a number. */
-enum { NET_PROTO = 86 };
+#define ROW_LIST(NAME, name, list, ...) \
+    struct {                            \
+        struct net##name *v;            \
+        size_t n, cap;                  \
+    } list;
 
 struct netstate {
     struct {
@@ -213,22 +161,12 @@ struct netstate {
         size_t front; /* free rows before v, left by netstate_insert_link and netstate_erase_link */
         bool sorted;  /* kept by netstate_add_link: lookups by name are binary searches */
     } links;          /* sorted by name after netstate_sort */
-    struct {
-        struct netaddr *v;
-        size_t n, cap;
-    } addrs; /* each list sorted by its key */
-    struct {
-        struct netfdb *v;
-        size_t n, cap;
-    } fdb;
-    struct {
-        struct netvlan *v;
-        size_t n, cap;
-    } vlans;
-    struct {
-        struct netroute *v;
-        size_t n, cap;
-    } routes;
+    union {           /* each list is sorted by its key after netstate_sort */
+        struct {
+            ROW_TABLE(ROW_LIST)
+        };
+        struct row_list rows[ROW_KINDS];
+    };
 };
 
 void netstate_done(struct netstate *s);
@@ -237,22 +175,16 @@ void netstate_copy(struct netstate *dst, const struct netstate *src);
 void netstate_sort(struct netstate *s);
 /* Whether two sorted states say the same, counters aside. */
 bool netstate_equal(const struct netstate *a, const struct netstate *b);
-/* The same of one row. */
+/* The same of one link. */
 bool netlink_same(const struct netlink *a, const struct netlink *b);
-bool netaddr_same(const struct netaddr *a, const struct netaddr *b);
-bool netfdb_same(const struct netfdb *a, const struct netfdb *b);
-bool netvlan_same(const struct netvlan *a, const struct netvlan *b);
-bool netroute_same(const struct netroute *a, const struct netroute *b);
 struct netlink *netstate_link(
     const struct netstate *s, const char *name); /* exact name; binary search when sorted */
 /* The link of ours that an object made for itself, under this name or the one that it had before it
  * was renamed. */
 struct netlink *netstate_link_of(
     const struct netstate *s, const object_id *owner, const char *name);
-struct netlink *netstate_link_by_index(const struct netstate *s, uint32_t index);
 /* The row of this key in a sorted state, NULL when it is not there. */
 const struct netaddr *netstate_addr(const struct netstate *s, const struct netaddr *key);
-const struct netfdb *netstate_fdb(const struct netstate *s, const struct netfdb *key);
 const struct netvlan *netstate_vlan(const struct netstate *s, const struct netvlan *key);
 const struct netroute *netstate_route(const struct netstate *s, const struct netroute *key);
 /* Whether kar gave it, wherever it is. What others gave to an interface of kar's is theirs. */
@@ -280,10 +212,10 @@ void netstate_remove_link(struct netstate *s, const char *name);
 
 /* The order of each list: its key, as the comments of the rows name it. */
 int netlink_cmp(const struct netlink *a, const struct netlink *b);
-int netaddr_cmp(const struct netaddr *a, const struct netaddr *b);
-int netfdb_cmp(const struct netfdb *a, const struct netfdb *b);
-int netvlan_cmp(const struct netvlan *a, const struct netvlan *b);
-int netroute_cmp(const struct netroute *a, const struct netroute *b);
+int netaddr_cmp(const void *a, const void *b);
+int netfdb_cmp(const void *a, const void *b);
+int netvlan_cmp(const void *a, const void *b);
+int netroute_cmp(const void *a, const void *b);
 
 /* Whether it is the gateway of an interface: all other routes of ours are objects (kind_route.c).
  */
@@ -305,10 +237,6 @@ bool netroute_same_hops(const struct netroute *a, const struct netroute *b);
 /* The kernel takes the hops on a link that is gone or down from all routes of a family (0: any),
  * and with the last one the route. */
 void netstate_leave_routes(struct netstate *s, const char *link, unsigned family);
-/* Whether any hop is on the link. */
-bool netroute_uses(const struct netroute *r, const char *link);
-/* Without the hops on a link that is gone. false: none is left. */
-bool netroute_leave(struct netroute *r, const char *link);
 /* The same destination, table and metric: the kernel has only one such route of ours. */
 bool netroute_same_place(const struct netroute *a, const struct netroute *b);
 /* Ours in that place, through whatever; NULL. The state is sorted. */
@@ -322,6 +250,10 @@ static inline bool netlink_has(const struct netlink *l, enum netattr a)
 static inline bool netlink_is_routed(const struct netlink *l)
 {
     return l->loopback || l->kind == LINK_DUMMY;
+}
+static inline bool netlink_went_down(const struct netlink *was, const struct netlink *is)
+{
+    return netlink_has(was, NA_UP) && was->attr[NA_UP].u != 0 && is->attr[NA_UP].u == 0;
 }
 /* The bits of an integer attribute, 0 when it is not set. */
 uint64_t netlink_uint(const struct netlink *l, enum netattr a);

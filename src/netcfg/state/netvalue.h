@@ -13,14 +13,19 @@ int netattr_from_name(const char *name, enum netattr *ret, struct err *e);
 
 struct value *netlink_to_value(const struct netlink *l);
 int netlink_from_value(const struct value *v, struct netlink *ret, struct err *e);
-struct value *netaddr_to_value(const struct netaddr *a);
-int netaddr_from_value(const struct value *v, struct netaddr *ret, struct err *e);
-struct value *netfdb_to_value(const struct netfdb *f);
-int netfdb_from_value(const struct value *v, struct netfdb *ret, struct err *e);
-struct value *netvlan_to_value(const struct netvlan *n);
-int netvlan_from_value(const struct value *v, struct netvlan *ret, struct err *e);
-struct value *netroute_to_value(const struct netroute *r);
-int netroute_from_value(const struct value *v, struct netroute *ret, struct err *e);
+
+/* Members of a stored map. An integer that is absent reads as 0, and an optional name is left as it
+ * is; any other member is required. Errors: ERR_SYNTAX. */
+int netvalue_uint(
+    const struct value *v, const char *key, uint64_t max, uint64_t *ret, struct err *e);
+int netvalue_name(const struct value *v, const char *key, char ret[IFNAME_BYTES], struct err *e);
+int netvalue_optional_name(
+    const struct value *v, const char *key, char ret[IFNAME_BYTES], struct err *e);
+int netvalue_ip(const struct value *v, const char *key, struct ip *ret, struct err *e);
+int netvalue_mac(const struct value *v, const char *key, struct mac *ret, struct err *e);
+int netvalue_prefix(const struct value *v, const char *key, struct prefix *ret, struct err *e);
+/* Returns -ERR_SYNTAX: a stored `text` cannot be read. */
+int netvalue_bad(struct err *e, const char *text);
 
 /* An id of 16 bytes; zero: nothing is set, and nothing set reads as zero. */
 void netid_set(struct value *map, const char *key, const object_id *id);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
 
 /* --- names ------------------------------------------------------------------------------------ */
@@ -150,30 +151,61 @@ void part_close(struct link_names *names, const struct netstate *actual,
 
 /* --- cutting ---------------------------------------------------------------------------------- */
 
+static bool spans(const struct link_names *names, enum row_kind k, const void *row)
+{
+    const char *link;
+    for (size_t i = 0; (link = row_link(k, row, i)) != NULL; i++)
+        if (link_names_have(names, link))
+            return true;
+    return false;
+}
+
+static void rows_cut(
+    const struct netstate *s, enum row_kind k, const struct link_names *names, struct netstate *ret)
+{
+    const struct row_head *row;
+    if (row_type(k)->other_links != NULL) { /* not sorted by link */
+        for (size_t i = 0; i < s->rows[k].n; i++)
+            if (spans(names, k, row_at(s, k, i)))
+                rows_push(ret, k, row_at(s, k, i));
+        return;
+    }
+    for (size_t n = 0; n < names->n && s->rows[k].n > 0; n++)
+        for (size_t i = 0; (row = rows_each_on(s, k, names->v[n], &i)) != NULL;)
+            rows_push(ret, k, row);
+}
+
 void part_cut(const struct netstate *s, const struct link_names *names, struct netstate *ret)
 {
     *ret = (struct netstate){0};
     for (size_t i = 0; i < names->n; i++) {
-        const char *name = names->v[i];
-        const struct netlink *l = netstate_link(s, name);
+        const struct netlink *l = netstate_link(s, names->v[i]);
         if (l != NULL)
             VEC_PUSH(&ret->links, *l);
-        ROWS_OF_LINK(s->addrs, k, name)
-        VEC_PUSH(&ret->addrs, s->addrs.v[k]);
-        ROWS_OF_LINK(s->fdb, k, name)
-        VEC_PUSH(&ret->fdb, s->fdb.v[k]);
-        ROWS_OF_LINK(s->vlans, k, name)
-        VEC_PUSH(&ret->vlans, s->vlans.v[k]);
     }
     ret->links.sorted = true;
-    for (size_t i = 0; i < s->routes.n; i++) {
-        const struct netroute *r = &s->routes.v[i];
-        bool has = names_have(names, names->n, r->link);
-        for (size_t k = 0; k < r->more_n && !has; k++)
-            has = names_have(names, names->n, r->more[k].link);
-        if (has)
-            VEC_PUSH(&ret->routes, *r);
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        rows_cut(s, k, names, ret);
+}
+
+bool part_leaves_host_rows(
+    const struct netstate *whole, const struct netstate *was, const struct netstate *is)
+{
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        const struct row_type *t = row_type(k);
+        if (t->scope == ROW_HOST_WIDE &&
+            (t->is_unaffected != NULL ? !t->is_unaffected(whole, was, is)
+                                      : was->rows[k].n + is->rows[k].n > 0))
+            return false;
     }
+    return true;
+}
+
+void part_drop_host_rows(struct netstate *part)
+{
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        if (row_type(k)->scope == ROW_HOST_WIDE)
+            part->rows[k].n = 0;
 }
 
 /* --- putting back ----------------------------------------------------------------------------- */
@@ -182,7 +214,7 @@ struct list { /* one of the lists of a state, whatever its rows are */
     void *v;
     size_t n, row_bytes;
     int (*cmp)(const void *a, const void *b);
-    bool (*same)(const void *a, const void *b);
+    enum row_kind kind; /* ROW_KINDS: the links */
 };
 
 struct edit { /* of a row: what was there, and what is to be there; NULL: none */
@@ -197,6 +229,11 @@ struct edits {
 static const void *row(const struct list *l, size_t i)
 {
     return i < l->n ? (const char *)l->v + i * l->row_bytes : NULL;
+}
+
+static bool same(const struct list *l, const void *a, const void *b)
+{
+    return l->kind == ROW_KINDS ? netlink_same(a, b) : row_same(l->kind, a, b);
 }
 
 /* Where the row of this key is, or belongs. */
@@ -223,7 +260,7 @@ static void edits_find(const struct list *was, const struct list *is, struct edi
         i += c <= 0;
         k += c >= 0;
         ret->added += c > 0;
-        if (c != 0 || !was->same(e.was, e.is))
+        if (c != 0 || !same(was, e.was, e.is))
             VEC_PUSH(ret, e);
     }
 }
@@ -234,7 +271,7 @@ static bool edits_fit(const struct list *in, const struct edits *edits)
         const struct edit *e = &edits->v[i];
         const void *key = e->was != NULL ? e->was : e->is, *there = row(in, place(in, key));
         there = there != NULL && in->cmp(there, key) == 0 ? there : NULL;
-        if (e->was == NULL ? there != NULL : there == NULL || !in->same(there, e->was))
+        if (e->was == NULL ? there != NULL : there == NULL || !same(in, there, e->was))
             return false;
     }
     return true;
@@ -256,49 +293,36 @@ static void edits_make(struct list *in, const struct edits *edits)
     }
 }
 
-#define ROWS_OF(Name, type)                                                 \
-    static int Name##_cmp(const void *a, const void *b)                     \
-    {                                                                       \
-        return type##_cmp((const struct type *)a, (const struct type *)b);  \
-    }                                                                       \
-    static bool Name##_same(const void *a, const void *b)                   \
-    {                                                                       \
-        return type##_same((const struct type *)a, (const struct type *)b); \
-    }
-ROWS_OF(link, netlink)
-ROWS_OF(addr, netaddr)
-ROWS_OF(fdb, netfdb)
-ROWS_OF(vlan, netvlan)
-ROWS_OF(route, netroute)
+static int link_cmp(const void *a, const void *b)
+{
+    return netlink_cmp(a, b);
+}
 
-#define LIST(s, list, name)                                                     \
-    {                                                                           \
-        (s)->list.v, (s)->list.n, sizeof(*(s)->list.v), name##_cmp, name##_same \
-    }
-#define LISTS(s)                                                                             \
-    {                                                                                        \
-        LIST(s, links, link), LIST(s, addrs, addr), LIST(s, fdb, fdb), LIST(s, vlans, vlan), \
-            LIST(s, routes, route)                                                           \
-    }
-enum { LISTS_N = 5 };
+static struct list list_of(const struct netstate *s, enum row_kind k)
+{
+    if (k == ROW_KINDS)
+        return (struct list){s->links.v, s->links.n, sizeof(*s->links.v), link_cmp, k};
+    return (struct list){s->rows[k].v, s->rows[k].n, row_bytes(k), row_type(k)->cmp, k};
+}
 
-#define MAKE(list, i)                                                            \
-    do {                                                                         \
-        size_t most_ = s->list.n + edits[i].added;                               \
-        if (most_ > s->list.cap) {                                               \
-            s->list.cap = most_ + most_ / 8;                                     \
-            s->list.v = mem_resize(s->list.v, s->list.cap * sizeof(*s->list.v)); \
-        }                                                                        \
-        in[i].v = s->list.v;                                                     \
-        edits_make(&in[i], &edits[i]);                                           \
-        s->list.n = in[i].n;                                                     \
-    } while (0)
+static void rows_edit(struct netstate *s, enum row_kind k, const struct edits *edits)
+{
+    struct row_list *rows = &s->rows[k];
+    size_t most = rows->n + edits->added;
+    if (most > rows->cap) {
+        rows->cap = most + most / 8;
+        rows->v = mem_resize(rows->v, rows->cap * row_bytes(k));
+    }
+    struct list in = list_of(s, k);
+    edits_make(&in, edits);
+    rows->n = in.n;
+}
 
 static void links_edit(struct netstate *s, const struct edits *edits)
 {
     for (size_t i = 0; i < edits->n; i++) {
         const struct netlink *was = edits->v[i].was, *is = edits->v[i].is;
-        const struct list in = LIST(s, links, link);
+        const struct list in = list_of(s, ROW_KINDS);
         size_t at = place(&in, was != NULL ? was : is);
         if (was == NULL)
             netstate_insert_link(s, at, is);
@@ -311,22 +335,18 @@ static void links_edit(struct netstate *s, const struct edits *edits)
 
 bool part_replace(struct netstate *s, const struct netstate *was, const struct netstate *is)
 {
-    struct list in[] = LISTS(s);
-    const struct list from[] = LISTS(was), to[] = LISTS(is);
-    struct edits edits[LISTS_N] = {0};
+    struct edits edits[ROW_KINDS + 1] = {0};
     bool fits = true;
-    for (size_t i = 0; i < LISTS_N && fits; i++) {
-        edits_find(&from[i], &to[i], &edits[i]);
-        fits = edits_fit(&in[i], &edits[i]);
+    for (enum row_kind k = 0; k <= ROW_KINDS && fits; k++) {
+        const struct list in = list_of(s, k), from = list_of(was, k), to = list_of(is, k);
+        edits_find(&from, &to, &edits[k]);
+        fits = edits_fit(&in, &edits[k]);
     }
-    if (fits) {
-        links_edit(s, &edits[0]);
-        MAKE(addrs, 1);
-        MAKE(fdb, 2);
-        MAKE(vlans, 3);
-        MAKE(routes, 4);
-    }
-    for (size_t i = 0; i < LISTS_N; i++)
-        free(edits[i].v);
+    if (fits)
+        links_edit(s, &edits[ROW_KINDS]);
+    for (enum row_kind k = 0; k < ROW_KINDS && fits; k++)
+        rows_edit(s, k, &edits[k]);
+    for (enum row_kind k = 0; k <= ROW_KINDS; k++)
+        free(edits[k].v);
     return fits;
 }

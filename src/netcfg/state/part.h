@@ -38,6 +38,12 @@ void part_close(struct link_names *names, const struct netstate *actual,
     const struct strangers *strangers, bool taking);
 /* The links of these names and all that is theirs. ret is the caller's. */
 void part_cut(const struct netstate *s, const struct link_names *names, struct netstate *ret);
+/* A part has no host-wide rows. Whether a change of a rendered part from `was` to `is` leaves those
+ * of the whole desired state as they are; if not, it needs the full path. */
+bool part_leaves_host_rows(
+    const struct netstate *whole, const struct netstate *was, const struct netstate *is);
+/* Removes them from a part that was rendered. */
+void part_drop_host_rows(struct netstate *part);
 /* In a sorted state, puts `is` in the place of `was` where they differ. false: a row that is to be
  * replaced is not there as `was` has it; then nothing is changed. */
 bool part_replace(struct netstate *s, const struct netstate *was, const struct netstate *is);

@@ -32,9 +32,11 @@ static struct {
 
 static const char *device_name(unsigned node, uint32_t index)
 {
-    const struct netlink *l = netstate_link_by_index(
-        kernel_fake_state(c.node[node].t.kernel), index);
-    return l ? l->name : "";
+    const struct netstate *s = kernel_fake_state(c.node[node].t.kernel);
+    for (size_t i = 0; i < s->links.n; i++)
+        if (s->links.v[i].index == index)
+            return s->links.v[i].name;
+    return "";
 }
 
 /* Every other end has the device of the same name. */

@@ -35,10 +35,8 @@ static void links_are_found_sorted_or_not(void **state)
     for (size_t i = 0; i < ARRAY_LEN(names); i++)
         netstate_add_link(&s, names[i], LINK_OTHER)->index = (uint32_t)i + 1;
     for (int sorted = 0; sorted < 2; sorted++) {
-        for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+        for (size_t i = 0; i < ARRAY_LEN(names); i++)
             assert_int_equal(netstate_link(&s, names[i])->index, i + 1);
-            assert_string_equal(netstate_link_by_index(&s, (uint32_t)i + 1)->name, names[i]);
-        }
         assert_null(netstate_link(&s, "eth"));
         assert_null(netstate_link(&s, "zz"));
         assert_null(netstate_link(&s, ""));

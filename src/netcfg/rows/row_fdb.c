@@ -1,0 +1,114 @@
+/* row_fdb.c: static forwarding entries of VXLAN devices. */
+#include <errno.h>
+#include <string.h>
+
+#include "netcfg/model/netmodel.h"
+#include "netcfg/plan/plan_parts.h"
+#include "netcfg/rows/row.h"
+#include "netcfg/state/netvalue.h"
+
+int netfdb_cmp(const void *x, const void *y)
+{
+    const struct netfdb *a = x, *b = y;
+    int c = strcmp(a->link, b->link);
+    if (c == 0)
+        c = memcmp(&a->mac, &b->mac, sizeof(a->mac));
+    if (c == 0)
+        c = ip_cmp(&a->dst, &b->dst);
+    if (c == 0)
+        c = CMP(a->port, b->port);
+    return c != 0 ? c : CMP(a->vni, b->vni);
+}
+
+/* --- plan ------------------------------------------------------------------------------------- */
+
+static void fdb_plan_delete(struct planner *p, const void *want, const void *have)
+{
+    const struct netfdb *f = have;
+    uint32_t h;
+    if (want != NULL)
+        return;
+    const struct netlink *l = plan_kept_link(p, f->link, &h);
+    if (l == NULL || !l->ours || l->kind != LINK_VXLAN)
+        return;
+    char title[NETMARK_TITLE], text[IP_TEXT];
+    plan_add(p->out, KOP_FDB_DELETE, &plan_row_owner(p, h)->owner, "%s: end %s not wanted",
+        plan_owner_title(p, h, title), ip_format(&f->dst, text))
+        ->fdb = *f;
+}
+
+static void fdb_plan_add(struct planner *p, const void *want, const void *have)
+{
+    const struct netfdb *f = want;
+    uint32_t w;
+    bool fresh;
+    if (f == NULL || (have != NULL && !p->disturbed))
+        return;
+    const struct netlink *l = plan_wanted_link(p, f->link, &w, &fresh);
+    if (l == NULL || (have != NULL && !fresh))
+        return;
+    char title[NETMARK_TITLE], text[IP_TEXT];
+    plan_add(p->out, KOP_FDB_ADD, &f->owner, "%s: end %s wanted", netmark_title(l, title),
+        ip_format(&f->dst, text))
+        ->fdb = *f;
+}
+
+/* --- journal and messages --------------------------------------------------------------------- */
+
+static void fdb_to_value(const void *row, struct value *v)
+{
+    const struct netfdb *f = row;
+    char mac[MAC_TEXT], ip[IP_TEXT];
+    value_set_text(v, "mac", mac_format(&f->mac, mac));
+    value_set_text(v, "dst", ip_format(&f->dst, ip));
+    value_set_int(v, "port", f->port);
+    value_set_int(v, "vni", f->vni);
+}
+
+static int fdb_from_value(const struct value *v, void *row, struct err *e)
+{
+    struct netfdb *f = row;
+    uint64_t port = 0, vni = 0;
+    int code = netvalue_mac(v, "mac", &f->mac, e);
+    if (code == 0)
+        code = netvalue_ip(v, "dst", &f->dst, e);
+    if (code == 0)
+        code = netvalue_uint(v, "port", UINT16_MAX, &port, e);
+    if (code == 0)
+        code = netvalue_uint(v, "vni", UINT32_MAX, &vni, e);
+    f->port = (uint16_t)port;
+    f->vni = (uint32_t)vni;
+    return code;
+}
+
+static void fdb_format(const struct kop *op, char text[KOP_TEXT])
+{
+    const struct netfdb *f = &op->fdb;
+    char mac[MAC_TEXT], ip[IP_TEXT];
+    kop_text_add(text, "%s forwarding of %s to %s on %s", kop_adds(op) ? "add" : "remove",
+        mac_format(&f->mac, mac), ip_format(&f->dst, ip), f->link);
+    if (f->port != 0)
+        kop_text_add(text, " port %u", f->port);
+    if (f->vni != 0)
+        kop_text_add(text, " vni %u", f->vni);
+}
+
+/* --- fake kernel ------------------------------------------------------------------------------ */
+
+static int fdb_model(struct netstate *s, const struct kop *op)
+{
+    const struct netlink *l = netstate_link(s, op->fdb.link);
+    return kop_adds(op) && l != NULL && l->kind != LINK_VXLAN ? EOPNOTSUPP
+                                                              : netmodel_row_apply(s, op);
+}
+
+const struct row_type row_fdb = {
+    .cmp = netfdb_cmp,
+    .plan_delete = fdb_plan_delete,
+    .plan_add = fdb_plan_add,
+    .is_preserved = row_always,
+    .to_value = fdb_to_value,
+    .from_value = fdb_from_value,
+    .format = fdb_format,
+    .model = fdb_model,
+};

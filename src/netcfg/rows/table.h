@@ -1,0 +1,84 @@
+/* table.h: the row types: all kernel state that kar manages, except links.
+ *
+ * A line here generates the type's struct, its list in struct netstate and its two operations. The
+ * rest of a type is in row_NAME.c (row.h) and in its driver (docs/new-kind.md). */
+#ifndef KAR_NETCFG_ROWS_TABLE_H
+#define KAR_NETCFG_ROWS_TABLE_H
+
+#include "base/addr.h"
+#include "base/id.h"
+
+/* One of several routers that share the packets of a route. */
+struct nethop {
+    struct ip via;
+    char link[IFNAME_BYTES];
+    uint16_t weight; /* 0 stands for 1 */
+    bool onlink;
+};
+enum { MORE_HOPS_MAX = 7 }; /* of a route, beside the first */
+
+/* Of addresses and routes that are ours; registered nowhere, shown by ip as a number. */
+enum { NET_PROTO = 86 };
+
+/* The kernel interfaces through which rows are read and written. */
+enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVERS };
+
+/* clang-format off */
+/* NAME, name, list in struct netstate, driver, members of struct netNAME after those of row_head.
+ * A plan adds rows in the order of the table and deletes them in reverse. */
+#define ROW_TABLE(X) \
+    /* A VLAN of a bridge port, or of the bridge itself. Key: link, vid. */ \
+    X(VLAN, vlan, vlans, RTNL, uint16_t vid; bool pvid, untagged, self;) \
+    /* An address. Key: link, prefix. */ \
+    X(ADDR, addr, addrs, RTNL, \
+        struct prefix prefix; \
+        uint8_t proto;                 /* IFA_PROTO: NET_PROTO where it is ours */ \
+        bool dynamic;                  /* has a lifetime (DHCP, SLAAC), never ours */ \
+        bool secondary;                /* actual: goes with the first IPv4 address of its subnet */ \
+        uint32_t valid_s, preferred_s; /* the lifetime that is left; 0: no end. Never compared */ \
+        char home[IFNAME_BYTES];       /* desired: the host's own, of this interface (hostrows.h) */ \
+        bool leased;                   /* of such a one: an IPv4 lease, renewed on the switch */) \
+    /* A forwarding entry of a VXLAN device. Key: all members. */ \
+    X(FDB, fdb, fdb, RTNL, \
+        struct mac mac; /* zero: head-end replication */ \
+        struct ip dst; \
+        uint16_t port;  /* 0: the device's */ \
+        uint32_t vni;   /* 0: the device's */) \
+    /* A unicast route: ours (NET_PROTO), or one that the host's administrator, its DHCP client or a \
+     * router advertisement set. Those of routing daemons are not read. \
+     * Key: dst, table, metric, link. */ \
+    X(ROUTE, route, routes, RTNL, \
+        struct prefix dst;       /* len 0: default */ \
+        struct ip via;           /* family 0: the destination is on the link */ \
+        struct ip src;           /* preferred source address; family 0: none */ \
+        uint32_t table, metric; \
+        uint8_t proto; \
+        bool onlink;             /* the next hop is reached without an address of its subnet */ \
+        uint16_t weight;         /* of the first hop */ \
+        uint8_t more_n;          /* ours only; in the order of netroute_sort_hops */ \
+        struct nethop more[MORE_HOPS_MAX]; \
+        bool replaces;           /* of an operation: in place of ours to this dst, table and metric */ \
+        char home[IFNAME_BYTES]; /* desired: the host's own, of this interface (hostrows.h) */)
+
+/* Every row begins with these. */
+#define ROW_HEAD \
+    char link[IFNAME_BYTES]; /* empty in a host-wide row */ \
+    object_id owner;         /* desired: the object that wants it */
+struct row_head { ROW_HEAD };
+
+#define ROW_STRUCT(NAME, name, list, driver, ...) struct net##name { ROW_HEAD __VA_ARGS__ };
+ROW_TABLE(ROW_STRUCT)
+
+#define ROW_NUMBER(NAME, ...) ROW_##NAME,
+enum row_kind {
+    ROW_TABLE(ROW_NUMBER)
+    ROW_KINDS
+};
+/* clang-format on */
+
+struct row_list { /* rows of one type, whichever it is */
+    void *v;
+    size_t n, cap;
+};
+
+#endif

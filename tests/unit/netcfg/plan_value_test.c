@@ -1,0 +1,62 @@
+/* A journal that version 0.2 wrote is replayed, and written again in the same form. */
+#include "netcfg/plan/plan.h"
+#include "state_text.h"
+
+#define OWNER "\"owner\":\"41000000000000000000000000000000\""
+
+static const char journal[] =
+    "[{\"op\":\"vlan-add\",\"reason\":\"\",\"vid_last\":12,\"row\":{\"link\":\"t1\",\"vid\":10,"
+    "\"pvid\":false,\"untagged\":false,\"self\":false," OWNER "}},"
+    "{\"op\":\"vlan-delete\",\"reason\":\"\",\"row\":{\"link\":\"t1\",\"vid\":11,\"pvid\":false,"
+    "\"untagged\":false,\"self\":false}},"
+    "{\"op\":\"addr-add\",\"reason\":\"\",\"row\":{\"link\":\"lan\",\"address\":\"10.0.0.1/24\","
+    "\"proto\":0," OWNER ",\"home\":\"eth0\",\"dynamic\":true,\"leased\":true,\"valid_s\":60,"
+    "\"preferred_s\":30}},"
+    "{\"op\":\"addr-delete\",\"reason\":\"\",\"row\":{\"link\":\"lan\",\"address\":\"fd00::1/64\","
+    "\"proto\":86}},"
+    "{\"op\":\"fdb-add\",\"reason\":\"\",\"row\":{\"link\":\"vx\",\"mac\":\"00:00:00:00:00:00\","
+    "\"dst\":\"192.0.2.2\",\"port\":4790,\"vni\":7," OWNER "}},"
+    "{\"op\":\"fdb-delete\",\"reason\":\"\",\"row\":{\"link\":\"vx\",\"mac\":\"00:00:00:00:00:00\","
+    "\"dst\":\"192.0.2.3\",\"port\":0,\"vni\":0}},"
+    "{\"op\":\"route-add\",\"reason\":\"\",\"row\":{\"link\":\"lan\",\"dst\":\"10.9.0.0/16\","
+    "\"via\":\"10.0.0.2\",\"table\":254,\"metric\":5,\"proto\":86," OWNER ",\"src\":\"10.0.0.1\","
+    "\"replaces\":true,\"weight\":2,\"more\":[{\"link\":\"lan\",\"via\":\"10.0.0.3\",\"weight\":1,"
+    "\"onlink\":true}]}},"
+    "{\"op\":\"route-delete\",\"reason\":\"\",\"row\":{\"link\":\"lan\",\"dst\":\"0.0.0.0/0\","
+    "\"table\":254,\"metric\":0,\"proto\":3,\"onlink\":true,\"home\":\"eth0\"}}]";
+
+static void an_old_journal_is_replayed(void **state)
+{
+    (void)state;
+    struct netstate s = state_of("link lan bridge ours=A up=1 mtu=1500\n"
+                                 "link t1 tap ours=T master=lan\n"
+                                 "link vx vxlan ours=V\n"
+                                 "addr lan fd00::1/64\n");
+    struct value *stored;
+    struct plan p;
+    assert_int_equal(value_from_json(journal, strlen(journal), &stored, NULL), 0);
+    assert_int_equal(plan_from_value(stored, &p, NULL), 0);
+    for (size_t i = 0; i < p.n; i++)
+        assert_int_equal(netstate_apply(&s, &p.v[i], NULL), 0);
+    assert_int_equal(s.vlans.n, 2);
+    assert_int_equal(s.vlans.v[1].vid, 12);
+    assert_int_equal(s.addrs.n, 1);
+    assert_int_equal(s.addrs.v[0].valid_s, 60);
+    assert_int_equal(s.fdb.n, 1);
+    assert_int_equal(s.fdb.v[0].port, 4790);
+    assert_int_equal(s.routes.n, 1);
+    assert_int_equal(s.routes.v[0].more_n, 1);
+
+    struct value *again = plan_to_value(&p);
+    assert_true(value_equal(stored, again));
+    value_free(again);
+    value_free(stored);
+    plan_done(&p);
+    netstate_done(&s);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(an_old_journal_is_replayed)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
