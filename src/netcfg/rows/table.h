@@ -44,6 +44,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVERS };
         struct ip dst; \
         uint16_t port;  /* 0: the device's */ \
         uint32_t vni;   /* 0: the device's */) \
+    X(NEIGH, neigh, neighs, RTNL, struct ip ip; struct mac mac;) /* Key: link, ip. */ \
     /* A unicast route: ours (NET_PROTO), or one that the host's administrator, its DHCP client or a \
      * router advertisement set. Those of routing daemons are not read. \
      * Key: dst, table, metric, link. */ \
