@@ -1,6 +1,6 @@
 /* netlink_fuzz.c: what the kernel's socket hands us. The first byte says what the rest is:
  *
- *   l a f v r   messages of a listing of links, addresses, forwarding entries, VLANs, routes
+ *   l a f v n r messages of a listing of links, addresses, FDB, VLANs, neighbours, routes
  *   e           notifications, taken in one after the other
  *   k           an acknowledgement
  *
@@ -59,8 +59,12 @@ static void know_two_links(struct kernel_cache *c)
 
 static void feed(struct kernel_cache *c, char what, struct nlmsghdr *h)
 {
-    static const char classes[CLASSES] = {
-        [CLASS_LINK] = 'l', [ROW_ADDR] = 'a', [ROW_FDB] = 'f', [ROW_VLAN] = 'v', [ROW_ROUTE] = 'r'};
+    static const char classes[CLASSES] = {[CLASS_LINK] = 'l',
+        [ROW_ADDR] = 'a',
+        [ROW_FDB] = 'f',
+        [ROW_VLAN] = 'v',
+        [ROW_NEIGH] = 'n',
+        [ROW_ROUTE] = 'r'};
     const char *class = memchr(classes, what, sizeof(classes));
     if (class != NULL && what != '\0') {
         kernel_cache_dumped(c, (unsigned)(class - classes), h);
