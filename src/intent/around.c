@@ -257,19 +257,30 @@ static bool depends_on_routes(const struct intent *in, const struct object *tunn
     return depends;
 }
 
+/* Whether the kind, and every field that the object sets, declare that the walk finds all that
+ * depends on them. A field of a newer version declares nothing. */
+static bool is_scoped(const struct object *o)
+{
+    bool scoped = K_NEAR & 1u << o->kind;
+    for (size_t i = 0; scoped && value_is(o->spec, VALUE_MAP) && i < o->spec->n; i++) {
+        const struct field *f = schema_field(schema_kinds[o->kind].fields, o->spec->keys[i]);
+        scoped = f != NULL && f->flags & FIELD_SCOPED;
+    }
+    return scoped;
+}
+
 static bool is_near(const struct intent *in, const struct object *o)
 {
-    bool may_lease = schema_field(schema_kinds[o->kind].fields, "dhcp");
-    bool near = K_NEAR & 1u << o->kind && !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
+    bool near = is_scoped(o) && !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
     const char *node;
     for (size_t i = 0; near && (node = node_each(in, o, &i));)
-        near = !(may_lease && object_bool(o, "dhcp", node)) && !moves_ways(in, o, node);
+        near = !moves_ways(in, o, node);
     return near;
 }
 
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node)
 {
-    bool is = K_NEAR & 1u << o->kind && !intent_on_node(in, o, node);
+    bool is = is_scoped(o) && !intent_on_node(in, o, node);
     return is && !moves_ways(in, o, node);
 }
 
