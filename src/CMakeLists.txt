@@ -28,8 +28,8 @@ kar_room(rules SOURCES ${rules_files} ROOMS intent)
 
 file(GLOB netcfg_files CONFIGURE_DEPENDS netcfg/*/*.c)
 set(netcfg_nl ${netcfg_files})
-list(FILTER netcfg_files EXCLUDE REGEX "(/netlink/[a-z_]+|_nl)\\.c$")
-list(FILTER netcfg_nl INCLUDE REGEX "(/netlink/[a-z_]+|_nl)\\.c$")
+list(FILTER netcfg_files EXCLUDE REGEX "(/netlink/[a-z_]+|_nl|_linux)\\.c$")
+list(FILTER netcfg_nl INCLUDE REGEX "(/netlink/[a-z_]+|_nl|_linux)\\.c$")
 kar_room(netcfg SOURCES ${netcfg_files} ROOMS rules)
 kar_room(netcfg_nl SOURCES ${netcfg_nl} ROOMS netcfg PKG libnl-3.0)
 

@@ -236,6 +236,9 @@ static const struct field overlay_fields[] = {
      .help = "type of service of the outer packet; 1: that of the inner one"},
     {"mtu", F_MTU, SCOPED, {MTU_MIN, MTU_MAX}, DEFAULT_TEXT("auto"), .unit = "bytes", .acts = "IFLA_MTU",
      .help = "largest inner packet; auto: the underlay's less 50 (IPv4) or 70 (IPv6)"},
+    {"filter", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
+     .help = "exchange tunnel packets only with the endpoints, and only over their VLAN or underlay; off: any "
+             "machine that can send UDP to a node can join the overlay"},
     END_OF_FIELDS,
 };
 

@@ -282,6 +282,7 @@ field overlay ov port "$o" 4790 4791 "info $dev .port" 4790 4791 4789
 field overlay ov learning "$o" '"off"' '"flood"' "info $dev .learning" false true true
 field overlay ov ageing_s "$o" 60 120 "info $dev .ageing" 60 120 300
 field overlay ov limit "$o" 100 200 "info $dev '.limit // 0'" 100 200 0
+field overlay ov filter "$o" false true "nft list ruleset | grep -c ' 0x1388 comment'" 0 1 1
 field overlay ov ttl "$o" 9 10 "info $dev '.ttl // 0'" 9 10 0
 field overlay ov tos "$o" 8 16 "info $dev '.tos // 0'" 0x8 0x10 0
 field overlay ov mtu "$o" 1300 1350 "link $dev .mtu" 1300 1350 1450

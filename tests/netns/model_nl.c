@@ -52,7 +52,7 @@ static struct kernel *adapter_open(void)
 {
     struct kernel *k = NULL;
     struct err e = {0};
-    must(kernel_nl_open(&k, &e) == 0, "no adapter", &e);
+    must(kernel_linux_open(&k, &e) == 0, "no adapter", &e);
     return k;
 }
 

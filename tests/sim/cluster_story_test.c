@@ -275,18 +275,18 @@ static void two_nodes_claim_one_vni(void **state)
         "3.04 n2: has change 3 of n2\n"
         "3.04 n2: overlay a is pending\n"
         "3.04 n1: has change 3 of n3\n"
+        "3.04 n1: has change 3 of n2\n"
+        "3.04 n1: overlay a is pending\n"
         "3.04 n2: has change 3 of n3\n"
         "3.04 n2: overlay b is pending\n"
         "3.04 n3: has change 3 of n2\n"
         "3.04 n3: overlay a is pending\n"
-        "3.05 n1: has change 3 of n2\n"
-        "3.05 n1: overlay a is pending\n"
-        "3.05 n2: overlay b is active\n"
         "3.05 n1: overlay b is active\n"
         "3.05 n1: overlay a is conflicted\n"
-        "3.05 n2: overlay a is conflicted\n"
         "3.05 n3: overlay b is active\n"
-        "3.05 n3: overlay a is conflicted\n");
+        "3.05 n3: overlay a is conflicted\n"
+        "3.05 n2: overlay b is active\n"
+        "3.05 n2: overlay a is conflicted\n");
     story_end(s);
 }
 

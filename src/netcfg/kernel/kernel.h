@@ -1,4 +1,4 @@
-/* kernel.h: what netcfg asks of a kernel. kernel_nl.c is the real one over netlink, kernel_fake.c
+/* kernel.h: what netcfg asks of a kernel. kernel_linux.c is the real one, kernel_fake.c
  * one in memory for the simulation.
  *
  * Not thread safe; calls block for as long as the kernel works (microseconds an operation). */
@@ -18,11 +18,13 @@ enum kernel_feature {
     KF_BR_VLAN_FILTERING,
     KF_BR_FDB_MAX,
     KF_IPV6,
+    KF_NFTABLES, /* nft(8) is installed, and it and the kernel accept the ruleset */
     KF_COUNT
 };
 struct kernel_features {
     bool has[KF_COUNT];
-    char release[65]; /* uname -r */
+    char release[65];         /* uname -r */
+    char nftables_error[160]; /* why KF_NFTABLES is missing */
 };
 const char *kernel_feature_text(enum kernel_feature f); /* "802.1Q (8021q)" */
 
@@ -125,6 +127,8 @@ struct kernel_ops {
 };
 
 /* The kernel of the calling thread's network namespace. Errors: ERR_DENIED, ERR_KERNEL. */
+int kernel_linux_open(struct kernel **ret_kernel, struct err *e);
+/* Its rtnetlink driver alone: links, and no rows of other drivers (driver.h). */
 int kernel_nl_open(struct kernel **ret_kernel, struct err *e);
 /* The same kernel, whose calls block a thread of their own while the caller's serves others
  * (base/yield.h). `real` is taken over, unless it fails. Errors: ERR_KERNEL. */

@@ -9,6 +9,7 @@ const char *kernel_feature_text(enum kernel_feature f)
         [KF_BR_VLAN_FILTERING] = "VLAN filtering on bridges",
         [KF_BR_FDB_MAX] = "a limit for a bridge's MAC table (6.7)",
         [KF_IPV6] = "IPv6",
+        [KF_NFTABLES] = "nftables",
     };
     for (size_t k = 0; k < LINK_KINDS; k++)
         if (linkkinds[k].needs == f)

@@ -8,6 +8,7 @@
 #include "netcfg/host/hostrows.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/reconcile/reconcile_cycle.h"
+#include "netcfg/rows/row.h"
 
 struct failures {
     const struct reconcile *r;
@@ -120,6 +121,12 @@ static bool is_a_strangers(const struct failures *f, const struct kop *op)
     return made > 0 && f->r->results[made - 1].errno_ == EEXIST;
 }
 
+static bool outlives_failure(const struct kop *op)
+{
+    const struct row_type *t = kop_is_row(op) && kop_adds(op) ? row_type(kop_row_kind(op)) : NULL;
+    return t != NULL && t->outlives_failure != NULL && t->outlives_failure(&op->row);
+}
+
 bool reconcile_fail(struct reconcile *r, time_ms now)
 {
     struct plan theirs = {0};
@@ -138,7 +145,7 @@ bool reconcile_fail(struct reconcile *r, time_ms now)
     for (size_t i = 0; i < r->plan.n; i++) {
         const object_id *object = &r->plan.v[i].object;
         if ((held_is(&r->held, object) || map_get(&f.late, object->b, ID_BYTES) != NULL) &&
-            !is_a_strangers(&f, &r->plan.v[i]))
+            !is_a_strangers(&f, &r->plan.v[i]) && !outlives_failure(&r->plan.v[i]))
             plan_add_copy(&theirs, &r->plan.v[i]);
     }
     failures_done(&f);

@@ -63,6 +63,11 @@ static bool may_drift(const struct reconcile *r, const struct kop *op)
     return r->held.n == 0 || held_find(&r->held, &op->object) == NULL;
 }
 
+static bool protects(const struct kop *op)
+{
+    return kop_is_row(op) && row_type(kop_row_kind(op))->protects;
+}
+
 static enum fight_verdict ask(
     struct reconcile *r, const struct kop *op, enum netattr attr, const char *text, time_ms now)
 {
@@ -107,7 +112,7 @@ static bool leave_fights(struct reconcile *r, const struct netstate *base, time_
         if (repairs && op->type == KOP_LINK_SET) {
             leave_contested(r, op, bits, now);
             stays = op->link->set != 0;
-        } else if (repairs && ask(r, op, NA_COUNT, text, now) != FIGHT_REPAIR) {
+        } else if (repairs && !protects(op) && ask(r, op, NA_COUNT, text, now) != FIGHT_REPAIR) {
             if (op->type <= KOP_LINK_RENAME) {
                 leave_object(r, op, now);
                 return true;
@@ -152,9 +157,21 @@ static bool is_new(const struct reconcile *r, const struct kop *op)
     return !r->desired_is_verified || held_find(&r->held, &op->object) != NULL;
 }
 
+/* Whether a protecting row of the whole host is missing, and with it the rows that it contains. */
+static bool lacks_protection(const struct reconcile *r)
+{
+    for (enum row_kind k = 0; k < ROW_KINDS; k++)
+        if (row_type(k)->scope == ROW_HOST_WIDE && row_type(k)->protects &&
+            !rows_equal(&r->desired, &r->actual, k))
+            return true;
+    return false;
+}
+
 void reconcile_plan(struct reconcile *r, time_ms now, struct reconcile_actions *out)
 {
     const struct netstate *base = baseline(r);
+    if (r->state == RS_DUMP && lacks_protection(r))
+        held_release(&r->held, TIME_NEVER); /* failed objects do not wait for their retry */
     fights_begin(&r->fights);
     guest_ports_note(&r->guests, &r->actual, &r->desired, &r->loans, now);
     difference(r);

@@ -113,6 +113,9 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     /* Two objects may ask for the same: a VLAN, and the switch with the addresses of its uplink. */
     rows_drop_duplicates(&out, ROW_ADDR);
     rows_drop_duplicates(&out, ROW_ROUTE);
+    render_filter(&r);
+    netstate_sort(&out);
+    rows_drop_duplicates(&out, ROW_FILTER);
     map_done(&r.links);
     map_done_with(&r.uplinks, free);
     map_done_with(&r.leads, free);

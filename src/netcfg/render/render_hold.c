@@ -5,28 +5,17 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/rows/row.h"
 
 /* The rows of a link, as they are, on behalf of its owner. */
 static void hold_rows(struct renderer *r, const struct netlink *l)
 {
-    const struct netstate *s = r->host->actual;
-    for (size_t i = 0; i < s->addrs.n; i++) {
-        if (strcmp(s->addrs.v[i].link, l->name) == 0 && netaddr_is_ours(&s->addrs.v[i])) {
-            VEC_PUSH(&r->out->addrs, s->addrs.v[i]);
-            r->out->addrs.v[r->out->addrs.n - 1].owner = l->owner;
-        }
-    }
-    for (size_t i = 0; i < s->fdb.n; i++) {
-        if (strcmp(s->fdb.v[i].link, l->name) == 0) {
-            VEC_PUSH(&r->out->fdb, s->fdb.v[i]);
-            r->out->fdb.v[r->out->fdb.n - 1].owner = l->owner;
-        }
-    }
-    for (size_t i = 0; i < s->routes.n; i++) {
-        if (strcmp(s->routes.v[i].link, l->name) == 0 && netroute_is_gateway(&s->routes.v[i])) {
-            VEC_PUSH(&r->out->routes, s->routes.v[i]);
-            r->out->routes.v[r->out->routes.n - 1].owner = l->owner;
-        }
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        bool (*is_preserved)(const void *) = row_type(k)->is_preserved;
+        const struct row_head *row;
+        for (size_t i = 0; is_preserved && (row = rows_each_on(r->host->actual, k, l->name, &i));)
+            if (is_preserved(row))
+                rows_push(r->out, k, row)->owner = l->owner;
     }
 }
 

@@ -86,7 +86,7 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
     add_vlans(ret, s, desired);
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netlink *l = netstate_link(s, s->addrs.v[i].link);
-        if ((l != NULL && !l->ours) || netaddr_is_hosts(&s->addrs.v[i]))
+        if ((l != NULL && !l->ours) || render_address_is_given(host->features, &s->addrs.v[i]))
             add_address(ret, &s->addrs.v[i]);
     }
     for (size_t i = 0; i < s->routes.n; i++)

@@ -35,6 +35,10 @@ void render_memberships(struct renderer *r);
 /* render_bridge.c: what follows from the ports of bridges (MTU, VLANs, whether IPv6 fits), after
  * everything is rendered. */
 void render_bridges(struct renderer *r);
+/* render_filter.c: the packet filter, when all else is rendered and sorted. */
+void render_filter(struct renderer *r);
+/* Whether another program gave the address, or a router advertisement did. */
+bool render_address_is_given(const struct kernel_features *f, const struct netaddr *a);
 /* render_adopt.c: takes out what the object of an adopted interface does not say, at the end. */
 void render_adopted(struct renderer *r);
 const struct uplink *render_uplink(const struct renderer *r, const char *ifname);

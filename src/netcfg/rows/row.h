@@ -24,6 +24,7 @@ enum row_scope {
 
 struct row_type {
     enum row_scope scope;
+    bool protects; /* its drift is repaired however often it recurs, and is never contested */
 
     /* --- state --- */
     /* Orders rows by their key, the link first unless other_links is set. */
@@ -44,6 +45,8 @@ struct row_type {
     void (*invert)(struct inverter *v, const struct netstate *before, const struct kop *op);
     /* Whether undoing the deletion of link `l` restores the row. NULL: always. */
     bool (*is_restored)(const void *row, const struct netlink *l);
+    /* Whether an added row stays when another operation of its object fails. NULL: never. */
+    bool (*outlives_failure)(const void *row);
     /* Whether an actual row stays wanted while its link's object is left out. NULL: never. */
     bool (*is_preserved)(const void *row);
     /* Host-wide rows: whether an incremental change from `was` to `is` leaves those of the whole

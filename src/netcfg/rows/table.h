@@ -20,13 +20,34 @@ enum { MORE_HOPS_MAX = 7 }; /* of a route, beside the first */
 /* Of addresses and routes that are ours; registered nowhere, shown by ip as a number. */
 enum { NET_PROTO = 86 };
 
+/* IFA_PROTO of the IPv6 addresses that the kernel configures (IFAPROT_KERNEL_…, since 5.18). */
+enum { ADDR_PROTO_ADVERTISED = 2, ADDR_PROTO_LINK_LOCAL = 3 };
+
+/* Their numbers are the journal's. Endpoints sort first, so that they are accepted before their VNI
+ * is restricted even where a transaction has to be split. */
+enum filter_role {
+    FILTER_ENDPOINT, /* a tunnel may exchange packets with `peer`, over `underlay` */
+    FILTER_VNI,      /* and with no other; `peer` has only its family */
+    FILTER_ISOLATE,  /* the host neither receives from this switch nor routes for it */
+    FILTER_ROLES
+};
+
 /* The kernel interfaces through which rows are read and written. */
-enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVERS };
+enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
 
 /* clang-format off */
 /* NAME, name, list in struct netstate, driver, members of struct netNAME after those of row_head.
  * A plan adds rows in the order of the table and deletes them in reverse. */
 #define ROW_TABLE(X) \
+    /* kar's nftables tables, at most one row. Not intact: incomplete, edited or of another version. */ \
+    X(RULESET, ruleset, rulesets, NFT, bool intact;) \
+    /* An entry of the packet filter for a tunnel or a switch. Key: link and all members. */ \
+    X(FILTER, filter, filters, NFT, \
+        enum filter_role role; \
+        uint16_t port; \
+        uint32_t vni; \
+        struct ip peer; \
+        char underlay[IFNAME_BYTES]; /* empty: any interface, as routes decide */) \
     /* A VLAN of a bridge port, or of the bridge itself. Key: link, vid. */ \
     X(VLAN, vlan, vlans, RTNL, uint16_t vid; bool pvid, untagged, self;) \
     /* An address. Key: link, prefix. */ \

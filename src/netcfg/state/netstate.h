@@ -187,6 +187,10 @@ struct netlink *netstate_link_of(
 const struct netaddr *netstate_addr(const struct netstate *s, const struct netaddr *key);
 const struct netvlan *netstate_vlan(const struct netstate *s, const struct netvlan *key);
 const struct netroute *netstate_route(const struct netstate *s, const struct netroute *key);
+static inline bool netstate_has_ruleset(const struct netstate *s)
+{
+    return s->rulesets.n > 0 && s->rulesets.v[0].intact;
+}
 /* Whether kar gave it, wherever it is. What others gave to an interface of kar's is theirs. */
 static inline bool netaddr_is_ours(const struct netaddr *a)
 {

@@ -134,7 +134,8 @@ static void test_plan_changes_nothing(void **state)
     const struct value *v = must(t, "change.plan", APPLY(LAN "," TAP7));
     expect_text(v, "docs/0/action", "create");
     assert_true(count_at(v, "nodes/0/operations") >= 3);
-    expect_text(v, "nodes/0/operations/0/kind", "switch");
+    expect_text(v, "nodes/0/operations/0/op", "ruleset-add");
+    expect_text(v, "nodes/0/operations/1/kind", "switch");
     assert_int_equal(strlen(text_at(v, "plan")), 4);
     char *plan = mem_strdup(text_at(v, "plan"));
     char *after = snapshot(t);

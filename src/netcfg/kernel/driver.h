@@ -1,0 +1,13 @@
+/* driver.h: the drivers of the real kernel, one for each enum row_driver.
+ *
+ * A driver is a struct kernel that knows only the row types that name it in rows/table.h; that of
+ * rtnetlink (kernel_nl_open) also has the links, and answers all other requests. */
+#ifndef KAR_NETCFG_KERNEL_DRIVER_H
+#define KAR_NETCFG_KERNEL_DRIVER_H
+
+#include "netcfg/kernel/kernel.h"
+
+/* Succeeds also on a host without nftables. */
+int nftables_driver_open(struct kernel **ret, struct err *e);
+
+#endif

@@ -1,0 +1,218 @@
+/* kernel_linux.c: the real kernel, made of its drivers (driver.h).
+ *
+ * A state is the union of theirs. Each run of consecutive operations goes to the driver of its row
+ * type, and one epoll descriptor stands for the notifications of all. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+#include "netcfg/kernel/driver.h"
+#include "netcfg/rows/row.h"
+
+static int (*const driver_open[ROW_DRIVERS])(struct kernel **, struct err *) = {
+    [ROW_DRIVER_RTNL] = kernel_nl_open,
+    [ROW_DRIVER_NFT] = nftables_driver_open,
+};
+
+struct kernel_linux {
+    struct kernel base;
+    struct kernel *drivers[ROW_DRIVERS];
+    struct kernel_features features;
+    int epoll_fd;
+};
+
+static struct kernel *driver(struct kernel *k, enum row_driver d)
+{
+    return ((struct kernel_linux *)k)->drivers[d];
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+/* Moves the lists of one driver into `to`, and frees the rest of `from`. */
+static void merge(struct netstate *to, struct netstate *from, enum row_driver d)
+{
+    if (d == ROW_DRIVER_RTNL) { /* the first */
+        *to = *from;
+        return;
+    }
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        if (row_infos[k].driver == d) {
+            to->rows[k] = from->rows[k];
+            from->rows[k] = (struct row_list){0};
+        }
+    }
+    netstate_done(from);
+}
+
+static int finish(int r, struct netstate *all, struct netstate *ret)
+{
+    if (r == 0)
+        *ret = *all;
+    else
+        netstate_done(all);
+    return r;
+}
+
+static int dump(struct kernel *k, bool with_stats, struct netstate *ret, struct err *e)
+{
+    struct netstate all = {0}, one;
+    int r = 0;
+    for (enum row_driver d = 0; d < ROW_DRIVERS && r == 0; d++) {
+        r = driver(k, d)->ops->dump(driver(k, d), with_stats, &one, e);
+        if (r == 0)
+            merge(&all, &one, d);
+    }
+    return finish(r, &all, ret);
+}
+
+static int look(struct kernel *k, const char *const *names, size_t n, struct netstate *ret,
+    bool *ret_more, struct err *e)
+{
+    struct netstate all = {0}, one;
+    int r = 0;
+    *ret_more = false;
+    for (enum row_driver d = 0; d < ROW_DRIVERS && r == 0; d++) {
+        bool more = false;
+        r = driver(k, d)->ops->look(driver(k, d), names, n, &one, &more, e);
+        if (r == 0)
+            merge(&all, &one, d);
+        *ret_more |= more;
+    }
+    return finish(r, &all, ret);
+}
+
+static int fd(struct kernel *k)
+{
+    return ((struct kernel_linux *)k)->epoll_fd;
+}
+
+static unsigned events(struct kernel *k)
+{
+    unsigned seen = 0;
+    for (enum row_driver d = 0; d < ROW_DRIVERS; d++)
+        seen |= driver(k, d)->ops->events(driver(k, d));
+    return seen;
+}
+
+static const struct kernel_features *features(struct kernel *k)
+{
+    return &((struct kernel_linux *)k)->features;
+}
+
+/* --- changing --------------------------------------------------------------------------------- */
+
+static enum row_driver driver_of(const struct kop *op)
+{
+    return kop_is_row(op) ? row_infos[kop_row_kind(op)].driver : ROW_DRIVER_RTNL;
+}
+
+static int apply(struct kernel *k, const struct kop *ops, size_t n, struct kop_result *ret_results,
+    struct err *e)
+{
+    int r = 0;
+    for (size_t from = 0, to = 0; from < n && r == 0; from = to) {
+        struct kernel *d = driver(k, driver_of(&ops[from]));
+        while (to < n && driver_of(&ops[to]) == driver_of(&ops[from]))
+            to++;
+        r = d->ops->apply(d, ops + from, to - from, ret_results + from, e);
+    }
+    return r;
+}
+
+/* --- requests for rtnetlink alone ------------------------------------------------------------- */
+
+static int hardware(
+    struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+{
+    struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
+    return rtnl->ops->hardware(rtnl, l, ret, e);
+}
+
+static int macs(
+    struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e)
+{
+    struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
+    return rtnl->ops->macs(rtnl, bridge, ret, e);
+}
+
+static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
+{
+    struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
+    return rtnl->ops->neighbours(rtnl, ret, e);
+}
+
+static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
+{
+    struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
+    return rtnl->ops->counters(rtnl, ret, e);
+}
+
+/* --- life ------------------------------------------------------------------------------------- */
+
+static void close_(struct kernel *base)
+{
+    struct kernel_linux *k = (struct kernel_linux *)base;
+    for (enum row_driver d = 0; d < ROW_DRIVERS; d++)
+        if (k->drivers[d] != NULL)
+            k->drivers[d]->ops->close(k->drivers[d]);
+    if (k->epoll_fd >= 0)
+        close(k->epoll_fd);
+    free(k);
+}
+
+static int cannot_wait(struct err *e)
+{
+    return err_set(e, ERR_KERNEL, what("cannot wait for the kernel's notifications"),
+        why("%s", strerror(errno)), fix("raise the limit on open files"));
+}
+
+static int add_driver(struct kernel_linux *k, enum row_driver d, struct err *e)
+{
+    int r = driver_open[d](&k->drivers[d], e);
+    if (r < 0)
+        return r;
+    const struct kernel_features *f = k->drivers[d]->ops->features(k->drivers[d]);
+    if (d == ROW_DRIVER_RTNL)
+        k->features = *f;
+    for (enum kernel_feature i = 0; i < KF_COUNT; i++)
+        k->features.has[i] |= f->has[i];
+    if (d == ROW_DRIVER_NFT)
+        memcpy(k->features.nftables_error, f->nftables_error, sizeof(f->nftables_error));
+    int events_fd = k->drivers[d]->ops->fd(k->drivers[d]);
+    struct epoll_event readable = {.events = EPOLLIN};
+    if (events_fd >= 0 && epoll_ctl(k->epoll_fd, EPOLL_CTL_ADD, events_fd, &readable) < 0)
+        return cannot_wait(e);
+    return 0;
+}
+
+int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
+{
+    static const struct kernel_ops ops = {
+        .dump = dump,
+        .look = look,
+        .apply = apply,
+        .fd = fd,
+        .events = events,
+        .features = features,
+        .close = close_,
+        .hardware = hardware,
+        .macs = macs,
+        .neighbours = neighbours,
+        .counters = counters,
+    };
+    struct kernel_linux *k = MEM_NEW(struct kernel_linux);
+    k->base.ops = &ops;
+    k->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+    int r = k->epoll_fd < 0 ? cannot_wait(e) : 0;
+    for (enum row_driver d = 0; d < ROW_DRIVERS && r == 0; d++)
+        r = add_driver(k, d, e);
+    if (r < 0) {
+        close_(&k->base);
+        return r;
+    }
+    *ret_kernel = &k->base;
+    return 0;
+}

@@ -1,0 +1,36 @@
+/* nft.h: how the nftables driver reaches the kernel: nft(8) for rules, netlink for all else.
+ * Private to nftables/. All calls block. */
+#ifndef KAR_NETCFG_NFTABLES_NFT_H
+#define KAR_NETCFG_NFTABLES_NFT_H
+
+#include "netcfg/kernel/kernel.h"
+#include "netcfg/nftables/ruleset.h"
+
+/* --- nft_linux.c --- */
+
+bool nft_is_installed(void);
+/* Runs a script as one transaction; with check_only the kernel validates and discards it. */
+void nft_run(const struct buf *script, bool check_only, struct kop_result *ret);
+
+/* --- socket_nl.c --- */
+
+struct nft_socket;
+
+/* Errors: ERR_KERNEL, where the kernel has no netfilter sockets. */
+int nft_socket_open(struct nft_socket **ret, struct err *e);
+void nft_socket_close(struct nft_socket *s);
+/* Readable when notifications wait. */
+int nft_socket_fd(const struct nft_socket *s);
+/* Drains them without blocking. Whether kar's tables may have been changed by anything but this
+ * socket. */
+bool nft_socket_changed(struct nft_socket *s);
+/* The ruleset and its entries, sorted. ret is the caller's. Errors: ERR_KERNEL; ERR_BUSY when
+ * another transaction interrupted the listing. */
+int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e);
+/* Deletes and then adds filter entries, in one transaction. Returns 0 or an errno. */
+int nft_socket_change(
+    struct nft_socket *s, const struct netstate *deleted, const struct netstate *added);
+/* Deletes the tables that exist. Returns 0 or an errno. */
+int nft_socket_delete_tables(struct nft_socket *s);
+
+#endif

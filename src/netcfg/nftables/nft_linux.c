@@ -1,0 +1,136 @@
+/* nft_linux.c: runs nft(8) as a child process.
+ *
+ * Happy path: the script is its standard input, and it exits with status 0.
+ * Failure modes: it is not installed, it or the kernel refuses the script (the first line of its
+ * message is the result), or it hangs and is killed after NFT_TIMEOUT_MS. */
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+#include "netcfg/nftables/nft.h"
+
+enum { NFT_TIMEOUT_MS = 120000, MESSAGE_BYTES = 512 };
+
+/* Not searched in PATH: the child has CAP_NET_ADMIN, and a user's PATH lacks sbin. */
+static const char *nft_path(void)
+{
+    static const char *const paths[] = {"/usr/sbin/nft", "/sbin/nft", "/usr/local/sbin/nft"};
+    for (size_t i = 0; i < ARRAY_LEN(paths); i++)
+        if (access(paths[i], X_OK) == 0)
+            return paths[i];
+    return NULL;
+}
+
+bool nft_is_installed(void)
+{
+    return nft_path() != NULL;
+}
+
+static void fail(struct kop_result *ret, int errno_, const char *text)
+{
+    *ret = (struct kop_result){.code = -ERR_KERNEL, .errno_ = errno_};
+    snprintf(ret->text, sizeof(ret->text), "nft: %.*s", (int)strcspn(text, "\n"), text);
+}
+
+/* A descriptor from which the script can be read, or -1. */
+static int script_open(const struct buf *script)
+{
+    int fd = memfd_create("ruleset", MFD_CLOEXEC);
+    if (fd >= 0 && pwrite(fd, script->p, script->n, 0) != (ssize_t)script->n) {
+        close(fd);
+        errno = ENOMEM;
+        return -1;
+    }
+    return fd;
+}
+
+/* Returns 0 or an errno. The calling thread blocks all signals; the child must not. */
+static int spawn(const char *path, bool check_only, int input, int output, pid_t *ret)
+{
+    const char *argv[] = {"nft", "--file", "-", check_only ? "--check" : NULL, NULL};
+    const char *envp[] = {"LC_ALL=C", NULL};
+    posix_spawn_file_actions_t files;
+    posix_spawnattr_t attr;
+    sigset_t none;
+    sigemptyset(&none);
+    posix_spawnattr_init(&attr);
+    posix_spawnattr_setsigmask(&attr, &none);
+    posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETSIGMASK);
+    posix_spawn_file_actions_init(&files);
+    posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
+    posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
+    posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
+    posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1); /* the store, above all */
+    int r = posix_spawn(ret, path, &files, &attr, (char *const *)argv, (char *const *)envp);
+    posix_spawn_file_actions_destroy(&files);
+    posix_spawnattr_destroy(&attr);
+    return r;
+}
+
+/* Reads until the child closes its output, and keeps the beginning. false: it hangs. */
+static bool read_message(int fd, char ret[MESSAGE_BYTES])
+{
+    char rest[MESSAGE_BYTES];
+    for (size_t n = 0;;) {
+        struct pollfd p = {.fd = fd, .events = POLLIN};
+        bool full = n == MESSAGE_BYTES - 1;
+        int ready = poll(&p, 1, NFT_TIMEOUT_MS);
+        ssize_t got = ready > 0
+                          ? read(fd, full ? rest : ret + n, MESSAGE_BYTES - 1 - (full ? 0 : n))
+                          : -1;
+        if (ready == 0 || got == 0 || (got < 0 && errno != EINTR))
+            return got == 0;
+        n += got > 0 && !full ? (size_t)got : 0;
+    }
+}
+
+static void collect(pid_t child, int output, struct kop_result *ret)
+{
+    char message[MESSAGE_BYTES] = "";
+    int status = -1;
+    bool ended = read_message(output, message);
+    if (!ended)
+        kill(child, SIGKILL);
+    while (waitpid(child, &status, 0) < 0 && errno == EINTR)
+        continue;
+    const char *error = strstr(message, "Error: ");
+    if (!ended)
+        fail(ret, ETIMEDOUT, "it did not finish");
+    else if (status != 0)
+        fail(ret, EINVAL, error ? error + strlen("Error: ") : message[0] ? message : "it failed");
+}
+
+void nft_run(const struct buf *script, bool check_only, struct kop_result *ret)
+{
+    const char *path = nft_path();
+    int output[2];
+    pid_t child;
+    *ret = (struct kop_result){0};
+    if (path == NULL) {
+        fail(ret, ENOENT, "the program is not installed");
+        return;
+    }
+    int input = script_open(script);
+    if (input < 0 || pipe2(output, O_CLOEXEC) < 0) {
+        fail(ret, errno, strerror(errno));
+        if (input >= 0)
+            close(input);
+        return;
+    }
+    int r = spawn(path, check_only, input, output[1], &child);
+    close(input);
+    close(output[1]);
+    if (r == 0)
+        collect(child, output[0], ret);
+    else
+        fail(ret, r, strerror(r));
+    close(output[0]);
+}

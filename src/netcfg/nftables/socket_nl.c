@@ -1,0 +1,325 @@
+/* socket_nl.c: kar's nftables tables over netlink: listings, notifications and set elements.
+ *
+ * Happy path: one socket asks and one listens. A transaction is one datagram, which the kernel
+ * commits or discards before send returns.
+ * Failure modes: a listing that another transaction interrupts is ERR_BUSY; lost notifications
+ * count as a change; without the right to a large buffer, a transaction that exceeds
+ * net.core.wmem_max is split. */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+#include <netlink/netlink.h>
+#include <netlink/socket.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/mem.h"
+#include "netcfg/nftables/listing.h"
+#include "netcfg/nftables/nft.h"
+
+enum {
+    RECEIVE_BYTES = 64 * 1024,
+    QUEUE_BYTES = 1 << 20,
+    TRANSACTION_BYTES = 128 << 20, /* a limit, not an allocation: two million elements */
+    MESSAGE_BYTES_MAX = 512,
+    TIMEOUT_S = 10,
+};
+
+struct nft_socket {
+    struct nl_sock *ask, *listen;
+    uint32_t seq;
+    size_t transaction_bytes_max;
+    uint8_t *in;
+};
+
+/* --- life ------------------------------------------------------------------------------------- */
+
+static void set_buffer(struct nl_sock *s, int forced, int option, int bytes)
+{
+    if (setsockopt(nl_socket_get_fd(s), SOL_SOCKET, forced, &bytes, sizeof(bytes)) != 0)
+        (void)setsockopt(nl_socket_get_fd(s), SOL_SOCKET, option, &bytes, sizeof(bytes));
+}
+
+static void configure_ask(struct nft_socket *s)
+{
+    int fd = nl_socket_get_fd(s->ask), bytes = 0, one = 1;
+    socklen_t size = sizeof(bytes);
+    struct timeval timeout = {.tv_sec = TIMEOUT_S};
+    (void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
+    (void)setsockopt(fd, SOL_NETLINK, NETLINK_CAP_ACK, &one, sizeof(one));
+    set_buffer(s->ask, SO_SNDBUFFORCE, SO_SNDBUF, TRANSACTION_BYTES);
+    (void)getsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, &size);
+    s->transaction_bytes_max = (size_t)bytes - 2 * (size_t)MESSAGE_BYTES_MAX;
+}
+
+/* The echoes of this socket's own transactions are dropped in the kernel. Returns a libnl error. */
+static int configure_listen(struct nft_socket *s)
+{
+    struct sock_filter code[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_pid)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htonl(nl_socket_get_local_port(s->ask)), 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, 0),
+        BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
+    };
+    struct sock_fprog program = {.len = ARRAY_LEN(code), .filter = code};
+    (void)setsockopt(
+        nl_socket_get_fd(s->listen), SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
+    set_buffer(s->listen, SO_RCVBUFFORCE, SO_RCVBUF, QUEUE_BYTES);
+    return nl_socket_add_membership(s->listen, NFNLGRP_NFTABLES);
+}
+
+int nft_socket_open(struct nft_socket **ret, struct err *e)
+{
+    struct nft_socket *s = MEM_NEW(struct nft_socket);
+    s->ask = nl_socket_alloc();
+    s->listen = nl_socket_alloc();
+    int r = s->ask != NULL && s->listen != NULL ? nl_connect(s->ask, NETLINK_NETFILTER)
+                                                : -NLE_NOMEM;
+    if (r >= 0)
+        r = nl_connect(s->listen, NETLINK_NETFILTER);
+    if (r >= 0)
+        r = configure_listen(s);
+    if (r < 0) {
+        nft_socket_close(s);
+        return err_set(
+            e, ERR_KERNEL, what("cannot open a netfilter socket"), why("%s", nl_geterror(r)), NULL);
+    }
+    configure_ask(s);
+    s->in = mem_resize(NULL, RECEIVE_BYTES);
+    *ret = s;
+    return 0;
+}
+
+void nft_socket_close(struct nft_socket *s)
+{
+    if (s == NULL)
+        return;
+    nl_socket_free(s->ask);
+    nl_socket_free(s->listen);
+    free(s->in);
+    free(s);
+}
+
+int nft_socket_fd(const struct nft_socket *s)
+{
+    return nl_socket_get_fd(s->listen);
+}
+
+/* --- messages --------------------------------------------------------------------------------- */
+
+static struct nl_msg *message(uint16_t type, uint16_t flags, uint8_t family)
+{
+    bool is_batch = type == NFNL_MSG_BATCH_BEGIN || type == NFNL_MSG_BATCH_END;
+    struct nfgenmsg head = {family, NFNETLINK_V0, is_batch ? htons(NFNL_SUBSYS_NFTABLES) : 0};
+    struct nl_msg *m = nlmsg_alloc_size(MESSAGE_BYTES_MAX);
+    if (m == NULL)
+        abort(); /* as base/mem: docs/adr/0001 */
+    nlmsg_put(m, 0, 0, type, 0, NLM_F_REQUEST | flags);
+    nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO);
+    return m;
+}
+
+/* About one of kar's tables, or about something in it. */
+static struct nl_msg *table_message(uint8_t type, uint16_t flags, enum ruleset_table t)
+{
+    struct nl_msg *m = message(
+        (uint16_t)(NFNL_SUBSYS_NFTABLES << 8 | type), flags, ruleset_families[t].number);
+    nla_put_string(m, NFTA_TABLE_NAME, RULESET_TABLE);
+    return m;
+}
+
+/* The length of the datagram in s->in, or -errno. */
+static int receive(struct nft_socket *s, struct nl_sock *from, int flags)
+{
+    ssize_t n;
+    do
+        n = recv(nl_socket_get_fd(from), s->in, RECEIVE_BYTES, flags | MSG_TRUNC);
+    while (n < 0 && errno == EINTR);
+    return n < 0 ? -errno : n > RECEIVE_BYTES ? -ENOBUFS : (int)n;
+}
+
+#define EACH_MESSAGE(h, s, left)                                                \
+    for (struct nlmsghdr * (h) = (struct nlmsghdr *)(s)->in; nlmsg_ok(h, left); \
+         (h) = nlmsg_next(h, &(left)))
+
+/* Of an acknowledgement or of the end of a dump. */
+static int errno_of(const struct nlmsghdr *h)
+{
+    int error = 0;
+    if (h->nlmsg_len >= NLMSG_HDRLEN + sizeof(error))
+        memcpy(&error, nlmsg_data(h), sizeof(error));
+    return error < 0 ? -error : 0;
+}
+
+bool nft_socket_changed(struct nft_socket *s)
+{
+    bool changed = false;
+    for (int left; (left = receive(s, s->listen, MSG_DONTWAIT)) > 0 || left == -ENOBUFS;) {
+        changed |= left == -ENOBUFS;
+        EACH_MESSAGE(h, s, left)
+        changed |= listing_is_ours(h);
+    }
+    return changed;
+}
+
+/* --- listing ---------------------------------------------------------------------------------- */
+
+/* Frees the request. Returns 0 or an errno; EAGAIN: interrupted. */
+static int dump(struct nft_socket *s, struct nl_msg *m, struct listing *l)
+{
+    struct nlmsghdr *request = nlmsg_hdr(m);
+    bool interrupted = false;
+    request->nlmsg_seq = ++s->seq;
+    int left = send(nl_socket_get_fd(s->ask), request, request->nlmsg_len, 0) < 0 ? -errno : 0;
+    nlmsg_free(m);
+    while (left >= 0 && (left = receive(s, s->ask, 0)) >= 0) {
+        EACH_MESSAGE(h, s, left)
+        {
+            if (h->nlmsg_seq != s->seq)
+                continue;
+            interrupted |= (h->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
+            if (h->nlmsg_type == NLMSG_DONE || h->nlmsg_type == NLMSG_ERROR)
+                return interrupted ? EAGAIN : errno_of(h);
+            listing_take(l, h);
+        }
+    }
+    return -left;
+}
+
+static int dump_table(struct nft_socket *s, enum ruleset_table t, struct listing *l)
+{
+    int r = dump(s, table_message(NFT_MSG_GETTABLE, NLM_F_DUMP, t), l);
+    if (r != 0 || !l->tables[t].exists)
+        return r;
+    r = dump(s, table_message(NFT_MSG_GETCHAIN, NLM_F_DUMP, t), l);
+    if (r == 0)
+        r = dump(s, table_message(NFT_MSG_GETRULE, NLM_F_DUMP, t), l);
+    for (size_t i = 0; i < RULESET_SETS && r == 0; i++) {
+        if (ruleset_sets[i].table != t)
+            continue;
+        struct nl_msg *m = table_message(NFT_MSG_GETSETELEM, NLM_F_DUMP, t);
+        nla_put_string(m, NFTA_SET_ELEM_LIST_SET, ruleset_sets[i].name);
+        r = dump(s, m, l);
+    }
+    l->damaged |= r == ENOENT; /* a set is missing */
+    return r == ENOENT ? 0 : r;
+}
+
+int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e)
+{
+    struct listing l = {0};
+    struct netstate rows;
+    int r = 0;
+    for (enum ruleset_table t = 0; t < RULESET_TABLES && r == 0; t++)
+        r = dump_table(s, t, &l);
+    listing_finish(&l, &rows);
+    if (r == 0) {
+        *ret = rows;
+        return 0;
+    }
+    netstate_done(&rows);
+    return err_set(e, r == EAGAIN ? ERR_BUSY : ERR_KERNEL, what("cannot list the nftables rules"),
+        why("%s", strerror(r)), NULL);
+}
+
+/* --- transactions ----------------------------------------------------------------------------- */
+
+struct transaction {
+    struct nft_socket *s;
+    struct buf out;
+    int errno_; /* the first one */
+};
+
+static void append(struct transaction *t, struct nl_msg *m)
+{
+    buf_add(&t->out, nlmsg_hdr(m), NLMSG_ALIGN(nlmsg_hdr(m)->nlmsg_len));
+    nlmsg_free(m);
+}
+
+/* No message asks for an acknowledgement: the kernel answers only those that it refuses. */
+static void commit(struct transaction *t)
+{
+    if (t->out.n == 0)
+        return;
+    append(t, message(NFNL_MSG_BATCH_END, 0, AF_UNSPEC));
+    if (send(nl_socket_get_fd(t->s->ask), t->out.p, t->out.n, 0) < 0)
+        t->errno_ = errno;
+    buf_done(&t->out);
+    for (int left; (left = receive(t->s, t->s->ask, MSG_DONTWAIT)) > 0 || left == -ENOBUFS;) {
+        int lost = left == -ENOBUFS ? ENOBUFS : 0;
+        EACH_MESSAGE(h, t->s, left)
+        if (h->nlmsg_type == NLMSG_ERROR && (t->errno_ == 0 || t->errno_ == ENOBUFS))
+            t->errno_ = errno_of(h);
+        t->errno_ = t->errno_ != 0 ? t->errno_ : lost;
+    }
+}
+
+static void add(struct transaction *t, struct nl_msg *m)
+{
+    if (t->out.n >= t->s->transaction_bytes_max)
+        commit(t);
+    if (t->errno_ != 0) {
+        nlmsg_free(m);
+        return;
+    }
+    if (t->out.n == 0)
+        append(t, message(NFNL_MSG_BATCH_BEGIN, 0, AF_UNSPEC));
+    append(t, m);
+}
+
+/* An addition is exclusive: an element that two entries shared would go with the first. */
+static struct nl_msg *element_message(
+    const struct ruleset_set *set, const struct netfilter *f, bool adds)
+{
+    uint8_t key[RULESET_KEY_MAX], comment[2 + IFNAME_BYTES] = {0, (uint8_t)(strlen(f->link) + 1)};
+    struct nl_msg *m = adds ? table_message(
+                                  NFT_MSG_NEWSETELEM, NLM_F_CREATE | NLM_F_EXCL, set->table)
+                            : table_message(NFT_MSG_DELSETELEM, 0, set->table);
+    nla_put_string(m, NFTA_SET_ELEM_LIST_SET, set->name);
+    struct nlattr *list = nla_nest_start(m, NLA_F_NESTED | NFTA_SET_ELEM_LIST_ELEMENTS);
+    struct nlattr *element = nla_nest_start(m, NLA_F_NESTED | NFTA_LIST_ELEM);
+    struct nlattr *data = nla_nest_start(m, NLA_F_NESTED | NFTA_SET_ELEM_KEY);
+    size_t key_bytes = ruleset_key_write(set, f, key);
+    nla_put(m, NFTA_DATA_VALUE, (int)key_bytes, key);
+    nla_nest_end(m, data);
+    memcpy(comment + 2, f->link, IFNAME_BYTES);
+    if (adds && f->role != FILTER_ISOLATE)
+        nla_put(m, NFTA_SET_ELEM_USERDATA, 2 + comment[1], comment);
+    nla_nest_end(m, element);
+    nla_nest_end(m, list);
+    return m;
+}
+
+static void add_entries(struct transaction *t, const struct netstate *entries, bool adds)
+{
+    for (size_t i = 0; i < entries->filters.n; i++)
+        for (size_t s = 0; s < RULESET_SETS; s++)
+            if (ruleset_set_has(&ruleset_sets[s], &entries->filters.v[i]))
+                add(t, element_message(&ruleset_sets[s], &entries->filters.v[i], adds));
+}
+
+int nft_socket_change(
+    struct nft_socket *s, const struct netstate *deleted, const struct netstate *added)
+{
+    struct transaction t = {.s = s};
+    add_entries(&t, deleted, false);
+    add_entries(&t, added, true);
+    commit(&t);
+    return t.errno_;
+}
+
+int nft_socket_delete_tables(struct nft_socket *s)
+{
+    struct transaction t = {.s = s};
+    for (enum ruleset_table table = 0; table < RULESET_TABLES; table++) {
+        add(&t, table_message(NFT_MSG_NEWTABLE, 0, table)); /* so that the deletion finds one */
+        add(&t, table_message(NFT_MSG_DELTABLE, 0, table));
+    }
+    commit(&t);
+    return t.errno_;
+}

@@ -1,0 +1,148 @@
+/* render_filter.c: the packet filter that follows from the rendered links (docs/isolation.md).
+ *
+ * A tunnel exchanges packets only with the endpoints of its overlay, over its underlay.
+ * The host is isolated from each switch on which it has no address and no route. */
+#include <linux/rtnetlink.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ends.h"
+#include "netcfg/render/render_parts.h"
+#include "netcfg/rows/row.h"
+
+static struct netfilter entry_of(const struct netlink *l, enum filter_role role)
+{
+    struct netfilter f = {.owner = l->owner, .role = role};
+    memcpy(f.link, l->name, sizeof(f.link));
+    return f;
+}
+
+/* --- tunnels ---------------------------------------------------------------------------------- */
+
+/* An overlay that was edited while a node was removed may still list that node. */
+static bool is_peer(const struct renderer *r, const struct end *e)
+{
+    return e->node == NULL ||
+           (strcmp(e->node, r->host->node) != 0 && intent_node(r->in, e->node) != NULL);
+}
+
+static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
+{
+    const struct object *o = intent_get(r->in, &wanted->owner);
+    /* The device of an object that is left out has no wanted attributes, and keeps its own. */
+    const struct netlink *l = wanted->set != 0 ? wanted : render_live(r, wanted->name);
+    if (o == NULL || l == NULL || !object_bool(o, "filter", r->host->node) ||
+        !netlink_has(l, NA_VX_LOCAL))
+        return;
+    struct netfilter f = entry_of(wanted, FILTER_VNI);
+    f.port = (uint16_t)netlink_uint(l, NA_VX_PORT);
+    f.vni = (uint32_t)netlink_uint(l, NA_VX_ID);
+    f.peer.family = l->attr[NA_VX_LOCAL].ip.family;
+    VEC_PUSH(&r->out->filters, f);
+    f.role = FILTER_ENDPOINT;
+    memcpy(f.underlay, netlink_name(l, NA_PARENT), sizeof(f.underlay));
+    struct ends ends;
+    ends_of(r->in, o, &ends);
+    for (size_t i = 0; i < ends.n; i++) {
+        if (ends.v[i].address.family != f.peer.family || !is_peer(r, &ends.v[i]))
+            continue;
+        f.peer = ends.v[i].address;
+        VEC_PUSH(&r->out->filters, f);
+    }
+    ends_done(&ends);
+}
+
+/* --- switches --------------------------------------------------------------------------------- */
+
+bool render_address_is_given(const struct kernel_features *f, const struct netaddr *a)
+{
+    if (a->prefix.ip.family == 6 && ip_is_link_local(&a->prefix.ip))
+        return f->has[KF_ADDR_PROTO] && a->proto != ADDR_PROTO_LINK_LOCAL;
+    return a->proto != NET_PROTO;
+}
+
+/* Router advertisements may come from a guest. Their addresses and routes count only on a bridge
+ * that another program set up, which may be configured by them alone. */
+static bool trusts_advertisements(const struct renderer *r, const char *link)
+{
+    const struct netlink *l = netstate_link(r->out, link);
+    return l != NULL && netlink_is_adopted(l);
+}
+
+static void add_route_links(struct map *links, const struct netroute *route)
+{
+    const char *link;
+    for (size_t i = 0; (link = row_link(ROW_ROUTE, route, i)) != NULL; i++)
+        map_set_str(links, link, links);
+}
+
+/* The links on which the host has, or is to have, an address or a route. The link by which the node
+ * is managed always counts: isolating that would lock the operator out. */
+static void find_host_links(const struct renderer *r, struct map *ret)
+{
+    const struct netstate *actual = r->host->actual;
+    for (size_t i = 0; i < r->out->addrs.n; i++)
+        map_set_str(ret, r->out->addrs.v[i].link, ret);
+    for (size_t i = 0; i < r->out->routes.n; i++)
+        add_route_links(ret, &r->out->routes.v[i]);
+    for (size_t i = 0; i < actual->addrs.n; i++) {
+        const struct netaddr *a = &actual->addrs.v[i];
+        if (render_address_is_given(r->host->features, a) &&
+            (a->proto != ADDR_PROTO_ADVERTISED || trusts_advertisements(r, a->link)))
+            map_set_str(ret, a->link, ret);
+    }
+    for (size_t i = 0; i < actual->routes.n; i++) {
+        const struct netroute *route = &actual->routes.v[i];
+        if (netroute_is_hosts(route) &&
+            (route->proto != RTPROT_RA || trusts_advertisements(r, route->link)))
+            add_route_links(ret, route);
+    }
+    const struct object *node = intent_node(r->in, r->host->node);
+    const char *management = node != NULL ? object_text(node, "management", NULL) : NULL;
+    if (management != NULL)
+        map_set_str(ret, render_ip_link(r, render_ifname(r, management)), ret);
+}
+
+static void filter_switch(struct renderer *r, const struct netlink *l, const struct map *host_links)
+{
+    const struct object *o = intent_get(r->in, &l->owner);
+    if (o != NULL && map_get_str(host_links, l->name) == NULL &&
+        !object_is(o, "dhcp", r->host->node))
+        VEC_PUSH(&r->out->filters, entry_of(l, FILTER_ISOLATE));
+}
+
+/* --- all -------------------------------------------------------------------------------------- */
+
+/* Links that were created for another cluster are left alone, and so is their protection. */
+static void keep_foreign_entries(struct renderer *r, const struct map *host_links)
+{
+    const struct netstate *actual = r->host->actual;
+    for (size_t i = 0; i < actual->filters.n; i++) {
+        const struct netfilter *f = &actual->filters.v[i];
+        const struct netlink *l = netstate_link(actual, f->link);
+        if (l == NULL || l->ours || !netmark_alias(l->alias))
+            continue;
+        r->notes->live = true;
+        if (f->role != FILTER_ISOLATE || map_get_str(host_links, f->link) == NULL)
+            VEC_PUSH(&r->out->filters, *f);
+    }
+}
+
+void render_filter(struct renderer *r)
+{
+    struct map host_links = MAP_INIT;
+    if (!r->host->features->has[KF_NFTABLES])
+        return;
+    find_host_links(r, &host_links);
+    for (size_t i = 0; i < r->out->links.n; i++) {
+        const struct netlink *l = &r->out->links.v[i];
+        if (l->kind == LINK_VXLAN && !l->borrowed)
+            filter_tunnel(r, l);
+        if (l->kind == LINK_BRIDGE && !l->borrowed)
+            filter_switch(r, l, &host_links);
+    }
+    keep_foreign_entries(r, &host_links);
+    map_done(&host_links);
+    if (r->out->filters.n > 0)
+        VEC_PUSH(&r->out->rulesets, ((struct netruleset){.intact = true}));
+}
