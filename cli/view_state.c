@@ -274,6 +274,7 @@ static void print_status(struct screen *s, const struct value *result)
             author ? author : "", message && *message ? ": " : "", message ? message : "");
     }
     confirm_print(s, value_get(result, "confirm"));
+    print_warning(s, value_get(result, "unprotected"));
     print_warning(s, value_get(value_get(result, "ledger"), "reason"));
     print_not_active(s, value_get(value_get(result, "ledger"), "pending"));
     print_compaction(s, value_get(result, "compaction"));

@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gets no new names or VNIs"
           description: Changes that need one stay pending. karctl status shows who is not reached.
+      - alert: KarUnprotected
+        expr: kar_unprotected == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Tenants are not isolated on {{ $labels.instance }}"
+          description: nftables is missing or unusable. karctl doctor there has the cause and the fix.
       - alert: KarDriftStanding
         expr: kar_drift_standing > 0 and kar_reconcile_paused == 0
         for: 10m

@@ -49,6 +49,7 @@ struct agent_options {
     /* Of address_linux.h, or a test's, called with clock.ctx. NULL: nothing is known. */
     size_t (*duplicates)(void *ctx, struct duplicate ret[DUPLICATES_MAX]);
     uint32_t (*mtu_to)(void *ctx, const struct ip *from, const struct ip *to);
+    uint32_t (*link_to)(void *ctx, const struct ip *from, const struct ip *to);
     struct agent_clock clock;
     const char *version;   /* kar_version; NULL: KAR_RELEASE */
     const char *node_name; /* of kard.yaml, for init; NULL: the host's name */

@@ -1,8 +1,9 @@
 /* address_linux.c: reads /proc/net/if_inet6, and asks the kernel's routes by connecting a datagram
- * socket, which sends nothing. What cannot be asked is not known. */
+ * socket, which sends nothing, or as `ip route get` does. What cannot be asked is not known. */
 #include "kard/address_linux.h"
 
 #include <linux/if_addr.h>
+#include <linux/rtnetlink.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
@@ -70,4 +71,50 @@ uint32_t address_mtu_to(void *ctx, const struct ip *from, const struct ip *to)
     if (fd >= 0)
         close(fd);
     return known && mtu > 0 ? (uint32_t)mtu : 0;
+}
+
+union route_message {
+    struct nlmsghdr head;
+    char bytes[1024];
+};
+
+static void add_address(union route_message *m, uint16_t type, const struct ip *ip)
+{
+    struct rtattr *a = (struct rtattr *)(m->bytes + m->head.nlmsg_len);
+    *a = (struct rtattr){(uint16_t)RTA_LENGTH(ip_bits(ip) / 8), type};
+    memcpy(RTA_DATA(a), ip->b, ip_bits(ip) / 8);
+    m->head.nlmsg_len += a->rta_len;
+}
+
+static uint32_t link_of(const union route_message *m, size_t n)
+{
+    uint32_t index = 0;
+    struct rtattr a;
+    if (n < NLMSG_SPACE(sizeof(struct rtmsg)) || m->head.nlmsg_type != RTM_NEWROUTE)
+        return 0;
+    for (size_t at = NLMSG_SPACE(sizeof(struct rtmsg)); at + RTA_LENGTH(sizeof(index)) <= n;
+         at += a.rta_len > sizeof(a) ? RTA_ALIGN(a.rta_len) : sizeof(a)) {
+        memcpy(&a, m->bytes + at, sizeof(a));
+        if (a.rta_type == RTA_OIF)
+            memcpy(&index, m->bytes + at + sizeof(a), sizeof(index));
+    }
+    return index;
+}
+
+/* The kernel answers before send returns. */
+uint32_t address_link_to(void *ctx, const struct ip *from, const struct ip *to)
+{
+    union route_message m = {{NLMSG_SPACE(sizeof(struct rtmsg)), RTM_GETROUTE, NLM_F_REQUEST}};
+    *(struct rtmsg *)NLMSG_DATA(&m.head) = (struct rtmsg){
+        .rtm_family = to->family == 4 ? AF_INET : AF_INET6,
+        .rtm_dst_len = (uint8_t)ip_bits(to),
+        .rtm_src_len = (uint8_t)ip_bits(from)};
+    add_address(&m, RTA_DST, to);
+    add_address(&m, RTA_SRC, from);
+    (void)ctx;
+    int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE);
+    ssize_t n = fd >= 0 && send(fd, &m, m.head.nlmsg_len, 0) > 0 ? recv(fd, &m, sizeof(m), 0) : -1;
+    if (fd >= 0)
+        close(fd);
+    return n > 0 ? link_of(&m, (size_t)n) : 0;
 }

@@ -199,7 +199,7 @@ static const char *boot_id(char ret[BOOT_ID_BYTES])
 static int kernel_open(struct kernel **ret, struct err *e)
 {
     struct kernel *real;
-    int r = kernel_nl_open(&real, e);
+    int r = kernel_linux_open(&real, e);
     if (r < 0)
         return r;
     r = kernel_thread_open(real, ret, e);
@@ -226,6 +226,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .vale = vale_thread_driver(vale),
         .duplicates = address_duplicates,
         .mtu_to = address_mtu_to,
+        .link_to = address_link_to,
         .clock = {.monotonic = now, .wall = wall, .random = entropy},
         .version = kar_version,
         .node_name = c->node[0] ? c->node : NULL,

@@ -59,11 +59,18 @@ static void on_answer(void *ctx, const struct echo_answer *answer)
     h->ever_answered |= answer->heard;
 }
 
+void far_host_route(struct far_host *h)
+{
+    const struct agent_options *opt = &h->agent->opt;
+    h->route_link = opt->link_to ? opt->link_to(opt->clock.ctx, &h->ask.from, &h->ask.to) : 0;
+}
+
 void far_host_ping(struct far_host *h)
 {
     time_ms now = agent_now(h->agent);
     if (h->ping || h->ping_at > now)
         return;
+    far_host_route(h);
     h->ping = echo_begin(h->agent, &h->ask, on_answer, h);
     if (h->ping)
         h->ping_at = now + (h->answers ? PING_EACH_MS : PING_SILENT_MS);

@@ -15,6 +15,7 @@
 #include "agent/compaction.h"
 #include "agent/converge/health.h"
 #include "agent/converge/lacp_ends.h"
+#include "agent/converge/protection.h"
 #include "agent/converge/published_objects.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vni_reuse.h"
@@ -106,6 +107,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     value_set_bool(after, "pauses", true); /* it knows what paused_until means */
     value_set(after, "store", compaction_fact(a));
     value_set(after, "tunnels", vni_reuse_fact(a));
+    value_set_text(after, "unprotected", protection_lacking(a));
     value_set_text(after, "version", a->opt.version);
     value_set(after, "vnis", agent_vnis_value(a));
     pack_map(ret, before->n + 1 + after->n);

@@ -106,6 +106,9 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
     t->local = device->attr[NA_VX_LOCAL].ip;
     t->port = (uint16_t)netlink_uint(device, NA_VX_PORT);
     memcpy(t->under, netlink_name(device, NA_PARENT), sizeof(t->under)); /* "": routes decide */
+    bool filtered = a->kernel->ops->features(a->kernel)->has[KF_NFTABLES] &&
+                    object_bool(o, "filter", a->node);
+    t->only_link = filtered ? device->parent_index : 0;
     tunnel_read(a, t, o);
     t->place = l->n;
     VEC_PUSH(l, t);

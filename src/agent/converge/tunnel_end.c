@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/converge/converge.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel.h"
 #include "agent/members.h"
@@ -49,12 +50,22 @@ bool end_is_late(const struct tunnel_end *e, time_ms now)
 
 /* --- the class -------------------------------------------------------------------------------- */
 
+/* The route to it leaves by another interface than the underlay, where the packet filter drops what
+ * the tunnel sends. Pings do not show that: they are bound to the underlay. */
+static bool is_misrouted(const struct tunnel_end *e)
+{
+    uint32_t only = e->tunnel->only_link, routed = e->host->route_link;
+    return only != 0 && routed != 0 && routed != only;
+}
+
 /* Nothing was heard of it for a while, and it was pinged since. */
 static enum end_class class_of_quiet(const struct tunnel_end *e)
 {
     const struct member *m = e->is_member ? members_find(e->agent->members, &e->node) : NULL;
     bool speaks = says_hello(e) &&
                   witness_saw(e->agent, &e->node, e->heard + HELLO_EACH_MS + HELLO_ASKS_MS);
+    if (is_misrouted(e))
+        return END_UNCARRIED;
     if (e->host->answers)
         return speaks ? END_UNCARRIED : END_WELL;
     if (e->host->ever_answered || speaks || (m && m->state == MEMBER_DEAD))
@@ -67,6 +78,8 @@ static bool class_look(struct tunnel_end *e, time_ms now)
     enum end_class was = e->class;
     if (now - e->heard < HELLO_SILENT_MS) {
         e->class = e->deaf_since && e->heard - e->deaf_since >= DEAF_MS ? END_DEAF : END_WELL;
+        if (e->class == END_DEAF && was != END_DEAF)
+            far_host_route(e->host);
         if (e->host->ping_at == 0)
             far_host_ping(e->host); /* once, to know what silence would mean */
         far_host_measure(e->host, now);
@@ -129,6 +142,15 @@ struct value *tunnel_ends_value(const struct agent *a, const object_id *overlay)
     return list;
 }
 
+static const char *name_of_link(const struct agent *a, uint32_t index)
+{
+    const struct netstate *s = reconcile_actual(a->converge->reconcile);
+    for (size_t i = 0; i < s->links.n; i++)
+        if (s->links.v[i].index == index)
+            return s->links.v[i].name;
+    return "another interface";
+}
+
 static void tell(const struct agent *a, const struct tunnel *t, const struct tunnel_end *e,
     size_t others, struct err *ret)
 {
@@ -137,7 +159,13 @@ static void tell(const struct agent *a, const struct tunnel *t, const struct tun
     ip_format(&e->at, at);
     if (others)
         snprintf(more, sizeof(more), " and %zu other end%s", others, others == 1 ? "" : "s");
-    if (e->class == END_SILENT)
+    if (is_misrouted(e))
+        err_set(ret, ERR_UNREACHABLE,
+            what("%s (%s)%s: not reached through %s", name, at, more, t->under),
+            why("the route to %s leaves by %s, and tunnel packets may leave only by %s", at,
+                name_of_link(a, e->host->route_link), t->under),
+            fix("route %s through %s; to see the route: ip route get %s", at, t->under, at));
+    else if (e->class == END_SILENT)
         err_set(ret, ERR_UNREACHABLE,
             what("%s (%s)%s: no answer through %s", name, at, more, t->under),
             why("frames to it are lost; neither the tunnel nor pings reach it"),

@@ -25,8 +25,9 @@ struct far_host {
     bool answers;       /* the last one */
     bool ever_answered; /* any: silence means something */
     bool used;
-    int64_t rtt_us;     /* of the last ping; 0: it was not answered */
-    uint64_t measuring; /* a ping under way that only renews rtt_us; 0: none */
+    uint32_t route_link; /* index of the interface that the route to it leaves by; 0: unknown */
+    int64_t rtt_us;      /* of the last ping; 0: it was not answered */
+    uint64_t measuring;  /* a ping under way that only renews rtt_us; 0: none */
     time_ms measured;
 };
 
@@ -53,6 +54,7 @@ struct tunnel {
     struct ip local;
     uint16_t port;
     char under[IFNAME_BYTES]; /* what carries it here */
+    uint32_t only_link;       /* its index, where the packet filter enforces it; otherwise 0 */
     struct tunnel_end **v;
     size_t n, cap;
     time_ms said; /* the last hello */
@@ -71,7 +73,9 @@ struct tunnels {
 
 /* The host of an address, as a tunnel reaches it. */
 struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const struct ip *to);
-/* Unless it was pinged a moment ago. */
+/* Looks route_link up. */
+void far_host_route(struct far_host *h);
+/* Unless it was pinged a moment ago; looks the route up, too. */
 void far_host_ping(struct far_host *h);
 /* Renews its round-trip time when that is old. */
 void far_host_measure(struct far_host *h, time_ms now);

@@ -34,6 +34,7 @@
     X(reconcile_apply_seconds, counter, "", "Time that the kernel took for them.") \
     X(drift_standing, gauge, "", "Differences between this node and what is asked of it.") \
     X(drift_repairs, counter, "", "Changes made outside kar that were repaired.") \
+    X(unprotected, gauge, "", "Whether this node has overlays or switches, and no nftables to isolate them.") \
     X(objects, gauge, "state", "Objects on this node.") \
     X(object_not_active, gauge, "kind name id state", "An object that is not active on this node; always 1.") \
     X(interface_connected, gauge, INTERFACE_LABELS, "Whether the interface has a link, or the port a guest.") \

@@ -6,6 +6,7 @@
 #include "agent/change_log.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
+#include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel_end.h"
 #include "agent/ledger/quorum.h"
@@ -105,6 +106,7 @@ static void read_reconcile(struct agent *a, struct exposition *x)
     exposition_add(x, M_reconcile_operations, g->applied.operations, NULL);
     exposition_add(x, M_reconcile_operation_failures, g->applied.failures, NULL);
     exposition_add(x, M_reconcile_apply_seconds, g->applied.ms, NULL);
+    exposition_add(x, M_unprotected, protection_lacking(a) != NULL, NULL);
     exposition_add(x, M_drift_repairs, g->drifts_n, NULL);
     if (agent_drift(a, &drift, &e) == 0)
         exposition_add(x, M_drift_standing, value_get(drift, "standing")->n, NULL);

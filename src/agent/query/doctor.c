@@ -13,6 +13,7 @@
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/protection.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
@@ -38,6 +39,8 @@ static void check_kernel(struct agent *a, struct checks *l)
 {
     const struct kernel_features *f = a->kernel->ops->features(a->kernel);
     for (int i = 0; i < KF_COUNT; i++) {
+        if (i == KF_NFTABLES)
+            continue; /* blocks nothing: protection_checks */
         const char *text = kernel_feature_text((enum kernel_feature)i);
         char name[CHECK_NAME_MAX + 1];
         snprintf(name, sizeof(name), "kernel: %s", text);
@@ -298,6 +301,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     agent_health_checks(a, &l);
     vale_checks(a, &l);
     check_kernel(a, &l);
+    protection_checks(a, &l);
     check_nics(a, s, &l);
     check_management(a, s, &l);
     check_others(s, &l);

@@ -9,6 +9,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
@@ -223,6 +224,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "removed_says", denied_by(a));
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
     value_set(v, "released_vnis", vni_reuse_value(a));
+    value_set(v, "unprotected", protection_value(a));
     value_set(v, "compaction", compaction_value(a));
     bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;
     for (size_t i = 0; i < nodes->n; i++)

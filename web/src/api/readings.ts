@@ -29,6 +29,7 @@ export interface Summary {
   troubles: Trouble[];
   troubles_more?: number;
   ledger?: { reason?: Problem; pending?: (Omit<Trouble, "nodes"> & { change: string })[] };
+  unprotected?: Problem;
   catching_up?: { unit: string; done: number; total: number };
   layout: string;
   sets?: string[][];

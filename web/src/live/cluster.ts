@@ -19,6 +19,8 @@ export const repairs = signal<Drift[]>([]);
 export const troublesLeftOut = signal(0);
 /** Why no names, VNIs or removals are granted. */
 export const ledgerProblem = signal<Problem>();
+/** The nodes that lack the packet filter. */
+export const unprotected = signal<Problem>();
 const unsettled = signal<Unsettled>({});
 const troubles = signal<Trouble[]>([]);
 const away = signal<[string, string][]>([]);
@@ -75,6 +77,7 @@ async function refreshSummary(signal?: AbortSignal) {
     nodes.value = summary.nodes;
     troublesLeftOut.value = summary.troubles_more ?? 0;
     update(ledgerProblem, summary.ledger?.reason);
+    update(unprotected, summary.unprotected);
     update(unsettled, { edits: summary.ledger?.pending, backlog: summary.catching_up });
     objects.value = parts.objects;
     if (linked) network.value = linked;

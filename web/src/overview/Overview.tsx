@@ -1,6 +1,7 @@
 // The title is the answer; then what is not as asked, the nodes, and what happened lately.
-import { findings, guests, isLarge, nodeCount, troublesLeftOut } from "../live/cluster";
+import { findings, guests, isLarge, nodeCount, troublesLeftOut, unprotected } from "../live/cluster";
 import { count, joined } from "../model/format";
+import { Callout } from "../ui/Callout";
 import { Head } from "../ui/Panel";
 import { Findings } from "./Findings";
 import { RecentChanges, Repairs } from "./Logs";
@@ -39,6 +40,7 @@ export function Overview() {
   return (
     <>
       <Answer />
+      <Callout problem={unprotected.value} warning />
       <div class="cols">
         <div class="stack">
           <Findings />

@@ -1,0 +1,54 @@
+/* protection.c: see converge/protection.h. */
+#include "agent/converge/protection.h"
+
+#include "agent/members.h"
+#include "api/method.h"
+#include "intent/words.h"
+#include "netcfg/kernel/kernel.h"
+
+static const char remedy[] = "apt install nftables && systemctl restart kard";
+static const char risk[] = "any machine can send into overlays, and guests reach the host";
+
+const char *protection_lacking(const struct agent *a)
+{
+    const struct kernel_features *f = a->kernel->ops->features(a->kernel);
+    for (int k = 0; a->founded && !f->has[KF_NFTABLES] && k < KIND_COUNT; k++)
+        if (K_SWITCHES & 1u << k && intent_count_on(a->intent, a->node, k) > 0)
+            return f->nftables_error;
+    return NULL;
+}
+
+struct value *protection_value(const struct agent *a)
+{
+    struct words names = {0};
+    const char *first = NULL;
+    struct err e;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        const char *cause = ID_EQ(&m->is.id, &a->is.self) ? protection_lacking(a)
+                                                          : value_get_text(m->fact, "unprotected");
+        if (cause == NULL || m->is.removed)
+            continue;
+        words_add(&names, m->name);
+        first = first != NULL ? first : cause;
+    }
+    if (first == NULL)
+        return NULL;
+    err_set(&e, ERR_KERNEL_LACKS,
+        what("overlays and switches are unprotected on %s", words_text(&names)),
+        why("without nftables, %s (%.100s)", risk, first), fix("on each such node: %s", remedy));
+    return err_to_value(&e);
+}
+
+void protection_checks(const struct agent *a, struct checks *l)
+{
+    const struct kernel_features *f = a->kernel->ops->features(a->kernel);
+    bool in_use = protection_lacking(a) != NULL;
+    if (f->has[KF_NFTABLES])
+        checks_add(
+            l, "isolation", CHECK_OK, what("nftables is available to isolate tenants"), NULL, NULL);
+    else
+        checks_add(l, "isolation", in_use ? CHECK_FAIL : CHECK_WARN,
+            what("overlays and switches %s unprotected", in_use ? "are" : "would be"),
+            why("without nftables, %s (%.100s)", risk, f->nftables_error), fix("%s", remedy));
+}
