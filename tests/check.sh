@@ -79,6 +79,11 @@ until_none() { # seconds, what, command…
 # grep for check_none: that no line matches is no failure, a file that cannot be read is.
 found() { grep "$@" || [ $? = 1 ]; }
 
+# For check_none and until_none: complains unless the command prints the text.
+lacks() { # text, command…
+    [[ $("${@:2}" 2>&1) == *"$1"* ]] || echo "no '$1'"
+}
+
 skip() { # what, why
     lab_skipped=$((lab_skipped + 1))
     printf 'skipped %s: %s\n' "$1" "$2"

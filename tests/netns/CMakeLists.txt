@@ -8,6 +8,7 @@ set(vm_cluster cluster_witness_test cluster_rules_test cluster_random_test)
 # nothing there that the suite asan does not say, too.
 set(plain cluster_random_test sigkill_test cluster_sigkill_test points_test model_nl busy_test install_test)
 list(APPEND vm_native vale_netdev_test) # each kernel's BPF verifier has its own limits
+list(APPEND vm_native isolation_host_test isolation_tunnel_test) # nftables of the oldest kernel
 list(APPEND vm_native lldp_test) # members of a bond
 function(kar_netns_labels name file)
     set(labels netns)
@@ -96,7 +97,7 @@ foreach(t cli_test cli_vlan_test check_test)
     # Thousands of karctls that each look for leaks at their end take longer than all else here.
     set_property(TEST netns_${t} APPEND PROPERTY ENVIRONMENT "KAR_KARCTL=;ASAN_OPTIONS=detect_leaks=0")
 endforeach()
-set_tests_properties(netns_upgrade_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
+set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
 # The long ones first, so that none is left waiting alone at the end.
 set_tests_properties(netns_uplink_test netns_health_test netns_cluster_rules_test PROPERTIES COST 50)
 # Who is busy is to be suspected for its own work only, not for that of a test beside it.

@@ -9,9 +9,6 @@ old_history=$(dirname "$KARD")/../tests/netns/netns_old_history
 
 store() { echo "$LAB_DIR/n$1/var/lib/kard/kard.mdb"; }
 up() { node_start "$1" && node_ready "$1"; }
-lacks() { # text, command…
-    [[ $("${@:2}" 2>&1) == *"$1"* ]] || echo "no '$1'"
-}
 not_compacted() { # node
     { node "$1" status -o json || true; } | gojq -cs '.[0].compaction | select(.state != "idle" or .collected != 1500)'
 }

@@ -3,34 +3,12 @@
 # dies in the middle of a ballot and is removed.
 #
 #      eth0 (bridge) --- n1, n2, n3;  n4 stays old, and tries to join
-#
-# The old kard and karctl are built from git, once, into build/.
-first=0b09f67
-source=$(cd "$(dirname "$0")/../.." && pwd)
-old=$source/build/$first
-if [ -z "${LAB_INSIDE:-}" ] && [ ! -e "$old/built" ]; then
-    if ! git -C "$source" cat-file -e "$first^{commit}" 2>/dev/null; then
-        echo "skipped the upgrade: this checkout has no commit $first"
-        exit 77
-    fi
-    mkdir -p "$old"
-    (
-        flock 9
-        [ ! -e "$old/built" ] || exit 0
-        # That commit asks pkg-config for msgpack, which Debian 13 calls msgpack-c.
-        if ! pkg-config --exists msgpack; then
-            printf 'Name: msgpack\nDescription: msgpack-c\nVersion: 0\nLibs: -lmsgpack-c\n' >"$old/msgpack.pc"
-            export PKG_CONFIG_PATH=$old
-        fi
-        git -C "$source" archive $first | tar -x -C "$old" &&
-            cmake -S "$old" -B "$old/out" -G Ninja -DCMAKE_BUILD_TYPE=None -DKAR_TESTS=OFF -DKAR_BENCH=OFF &&
-            cmake --build "$old/out" -j 2 --target kard karctl && touch "$old/built"
-    ) 9>"$old/lock" >>"$old/log" 2>&1 || { tail -n 30 "$old/log" && exit 1; }
-fi
+. "$(dirname "$0")/release.sh"
+release_build 0b09f67
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/nodes.sh"
-new_kard=$KARD new_karctl=$KARCTL old_kard=$old/out/src/kard
-KARD=$old_kard KARCTL=$old/out/cli/karctl
+new_kard=$KARD new_karctl=$KARCTL old_kard=$release_kard
+KARD=$old_kard KARCTL=$release_karctl
 
 restart() { # node, kard
     kill -TERM "${node_pid[$1]}"
@@ -60,9 +38,6 @@ three_more() {
 
 missing_on() { # node
     comm -23 <(sort "$LAB_DIR/acknowledged") <(ip -n "n$1" -j link | gojq -r '.[].ifname' | sort)
-}
-lacks() { # text, command…
-    [[ $("${@:2}" 2>&1) == *"$1"* ]] || echo "no '$1'"
 }
 
 nodes_make 4
