@@ -20,14 +20,14 @@
 
 enum { AWAY_MS = 8000 }; /* until a node that stopped is known to be away */
 
-/* Nodes (bits) that publish no report, as version 0.2. */
-static unsigned silent_nodes;
+/* n3 publishes no report, as version 0.2. */
+static bool n3_is_old;
 
 struct value *__real_vni_reuse_fact(const struct agent *a);
 struct value *__wrap_vni_reuse_fact(const struct agent *a);
 struct value *__wrap_vni_reuse_fact(const struct agent *a)
 {
-    return silent_nodes >> cnode_running()->i & 1 ? NULL : __real_vni_reuse_fact(a);
+    return n3_is_old && cnode_running()->i == 2 ? NULL : __real_vni_reuse_fact(a);
 }
 
 /* --- operators --- */
@@ -454,7 +454,7 @@ static bool scenario_run(struct cluster *c, size_t i, uint64_t seed)
 {
     c->compacts = all[i].run == compacted;
     c->backups = all[i].run == restored || all[i].run == upgraded;
-    silent_nodes = all[i].run == older_member ? 4 : 0;
+    n3_is_old = all[i].run == older_member;
     world_found(c, 3, seed);
     c->isolates = true;
     world_rest(c);
