@@ -53,9 +53,10 @@ kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/netmap netmap vale_linux)
 target_link_options(netmap_control_test PRIVATE "-Wl,--wrap=ioctl") # recorded, or replayed
 target_compile_definitions(netmap_control_test PRIVATE
     RECORDING="${CMAKE_CURRENT_SOURCE_DIR}/unit/netmap/recording.txt")
-# What tests in shell count with.
+# What tests in shell count with, and where the version comes from.
 add_test(NAME check_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_test.sh)
-set_tests_properties(check_test PROPERTIES LABELS tidy TIMEOUT 30)
+add_test(NAME version_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/version_test.sh)
+set_tests_properties(check_test version_test PROPERTIES LABELS tidy TIMEOUT 30)
 # The generated documents are what the table says.
 add_test(NAME reference COMMAND generate_docs --check ${CMAKE_SOURCE_DIR}/docs)
 set_tests_properties(reference PROPERTIES LABELS docs)
