@@ -34,8 +34,9 @@ check_has "and shows the error" "$said" "is not able to compile a simple test pr
 check_none "not CMake's cache" found :INTERNAL= <<<"$said"
 
 vm_up --root "$image" --nics 2 --cpus 1
-# The host's own: systemd-networkd brings its interfaces up, as it would on a server.
-vm sh -c 'printf "[Match]\nName=eth*\n[Network]\nLinkLocalAddressing=no\n" >/etc/systemd/network/eth.network
+# The host's own: systemd-networkd brings its interfaces up, as it would on a server. It waits for udev,
+# and without KeepMaster would then take the uplink out of the switch, even after kar was removed.
+vm sh -c 'printf "[Match]\nName=eth*\n[Network]\nLinkLocalAddressing=no\nKeepMaster=yes\n" >/etc/systemd/network/eth.network
     systemctl enable --now systemd-networkd' >"$vm_work/out" 2>&1 || cat "$vm_work/out"
 vm systemctl is-system-running --wait >/dev/null
 
@@ -107,10 +108,11 @@ YAML
 vm karctl apply --yes -f "/run/kar-vm/host$vm_work/net.yaml" >"$vm_work/out" 2>&1 || sed 's/^/  /' "$vm_work/out"
 check "apply: active" "$(grep -c active "$vm_work/out")" 1
 # Names, addresses, MACs, and whether they are up: not the carrier, which the kernel notices later.
+# Nor the TAP's MAC: none is configured, so udev sets it, on a busy machine minutes after the boot.
 network() {
     vm sh -c 'ip -br addr show dev storage; ip -br addr show dev lan; ip -br link show master lan' |
         sed 's/fe80[^ ]*//; s/ *$//; s/  */ /g; s/ \(UP\|DOWN\|UNKNOWN\|LOWERLAYERDOWN\) / /
-            s/NO-CARRIER,//; s/,LOWER_UP//' | cut -d' ' -f1,2,3 | sort
+            s/NO-CARRIER,//; s/,LOWER_UP//; s/^guest0 [^ ]*/guest0/' | cut -d' ' -f1,2,3 | sort
 }
 before=$(network)
 check_has "the VLAN is there" "$before" "storage@eth0 10.0.110.1/24"
