@@ -327,7 +327,8 @@ static void raise_to(uint64_t *slot, uint64_t to)
 
 /* Other members pass on what they found, because a member that confirmed may be down by now. That
  * is valid only for a ledger that is as long as theirs was. */
-static void settle(struct vni_releases *r, uint64_t last, const struct vni_members *all)
+static void settle(
+    struct vni_releases *r, uint64_t last, const struct vni_members *all, bool complete)
 {
     uint64_t least = r->newest;
     for (size_t i = 0; i < all->n; i++) {
@@ -339,7 +340,7 @@ static void settle(struct vni_releases *r, uint64_t last, const struct vni_membe
             raise_to(&r->cleared, x->cleared);
         }
     }
-    if (all->n)
+    if (complete)
         raise_to(&r->settled, least);
 }
 
@@ -354,12 +355,13 @@ static bool holder_waits(const struct vni_releases *r, const struct vni_release 
 
 /* Returns the first claim of the VNI that still waits, UINT64_MAX if none does. */
 static uint64_t review_vni(struct vni_releases *r, const struct intent *in, const struct ledger *l,
-    uint32_t vni, const struct vni_members *lagging)
+    uint32_t vni, const struct vni_members *lagging, bool complete)
 {
     uint64_t waiting = UINT64_MAX;
     for (struct vni_release *x = first_of(r, vni); x;) {
         const object_id *holder = x->claimed ? ledger_vni_holder(l, vni) : NULL;
-        if (!is_over(r, x) && (!holder || holder_waits(r, x, intent_get(in, holder), lagging))) {
+        if (!is_over(r, x) &&
+            (!holder || !complete || holder_waits(r, x, intent_get(in, holder), lagging))) {
             waiting = holder && x->claimed < waiting ? x->claimed : waiting;
             x = x->next;
             continue;
@@ -376,16 +378,16 @@ static uint64_t review_vni(struct vni_releases *r, const struct intent *in, cons
 }
 
 void vni_releases_review(struct vni_releases *r, const struct intent *in, const struct ledger *l,
-    const struct vni_members *all)
+    const struct vni_members *all, bool complete)
 {
     struct vni_members lagging;
     uint64_t waiting = UINT64_MAX;
     void *p;
     forget_former_members(r, all);
-    settle(r, ledger_last(l), all);
+    settle(r, ledger_last(l), all, complete);
     vni_releases_lagging(r, all, &lagging);
     for (size_t i = 0; map_each(&r->by_vni, &i, NULL, NULL, &p);) {
-        uint64_t slot = review_vni(r, in, l, ((struct vni_release *)p)->vni, &lagging);
+        uint64_t slot = review_vni(r, in, l, ((struct vni_release *)p)->vni, &lagging, complete);
         waiting = slot < waiting ? slot : waiting;
     }
     raise_to(&r->cleared, r->passed < waiting ? r->passed : waiting - 1);

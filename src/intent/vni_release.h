@@ -80,9 +80,10 @@ bool vni_releases_placed(
     const struct vni_releases *r, const object_id *overlay, const struct vni_member *m);
 
 /* Advances `settled` and `cleared`, and drops the releases that are over and the reports of former
- * members. all: every member, this node included. */
+ * members. all: every member, this node included. complete: `all` lacks none that is known
+ * elsewhere; if it may, only what others pass on is taken. */
 void vni_releases_review(struct vni_releases *r, const struct intent *in, const struct ledger *l,
-    const struct vni_members *all);
+    const struct vni_members *all, bool complete);
 /* Those of `all` that have not confirmed everything. ret is the caller's. */
 void vni_releases_lagging(
     const struct vni_releases *r, const struct vni_members *all, struct vni_members *ret);

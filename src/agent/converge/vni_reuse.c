@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/compaction.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/near.h"
 #include "agent/converge/pause.h"
@@ -18,6 +19,7 @@
 enum {
     SOON_MS = 2000,   /* for what nobody waits for: a record, news of `settled` */
     LAZY_MS = 300000, /* the same in a large cluster, where every fact is relayed by all */
+    CATCH_UP_LOOK_MS = 500,
     SAVE_AGAIN_MS = 60000,
     POLL_MS = 50, /* doubled while it brings no confirmation */
     POLL_MAX_MS = 4000,
@@ -348,6 +350,16 @@ static void render_again(struct agent *a)
     a->converge->quiet = false;
 }
 
+static bool has_caught_up(const struct agent *a)
+{
+    bool any = members_count(a->members) <= 1;
+    for (size_t i = 0; !any && a->gossip && i < a->members->n; i++)
+        any = member_is_reached(a->members->v[i]) &&
+              !ID_EQ(&a->members->v[i]->is.id, &a->is.self) &&
+              gossip_in_sync(a->gossip, &a->members->v[i]->is.id);
+    return any;
+}
+
 static void review(struct agent *a)
 {
     struct vni_reuse *x = a->vni_reuse;
@@ -356,9 +368,13 @@ static void review(struct agent *a)
     uint64_t cleared = x->releases.cleared;
     bool pending = x->releases.by_vni.n > 0;
     vni_reuse_members(a, &all);
-    vni_releases_review(&x->releases, a->intent, a->ledger, &all);
+    /* Slots arrive before the changes that admit members. */
+    bool complete = pending && !a->compaction->newcomer && has_caught_up(a);
+    vni_releases_review(&x->releases, a->intent, a->ledger, &all, complete);
     vni_releases_lagging(&x->releases, &all, &lagging);
     x->review_at = vni_releases_overdue(&x->releases, &lagging, agent_now(a), &overdue);
+    if (!complete && (x->releases.by_vni.n || x->gated.n))
+        not_later(&x->review_at, agent_now(a) + CATCH_UP_LOOK_MS);
     ledger_set_unconfirmed(a->ledger, &overdue);
     free(all.v);
     free(lagging.v);
@@ -374,16 +390,6 @@ static void review(struct agent *a)
     x->had_stale = x->releases.stale.pages_n > 0;
     x->scan_due |= x->releases.cleared > x->own.slot && x->releases.cleared != cleared;
     publish_when_due(a);
-}
-
-static bool has_caught_up(const struct agent *a)
-{
-    bool any = members_count(a->members) <= 1;
-    for (size_t i = 0; !any && a->gossip && i < a->members->n; i++)
-        any = member_is_reached(a->members->v[i]) &&
-              !ID_EQ(&a->members->v[i]->is.id, &a->is.self) &&
-              gossip_in_sync(a->gossip, &a->members->v[i]->is.id);
-    return any;
 }
 
 static bool is_active(const struct agent *a)

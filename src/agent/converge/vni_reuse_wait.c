@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/compaction.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/vni_reuse_inner.h"
 #include "agent/members.h"
@@ -87,6 +88,12 @@ static enum render_outcome judge(
     }
     if (!vni_releases_concern(&a->vni_reuse->releases, vni))
         return RENDER_DONE;
+    if (a->compaction->newcomer) {
+        err_set(ret_reason, ERR_BUSY, what("VNI %u may not be free yet", vni),
+            why("%s has just joined, and may not know every node that had it", a->node),
+            fix("none: the tunnel is created when %s has caught up", a->node));
+        return RENDER_ASKED;
+    }
     vni_reuse_lagging(a, &lagging);
     enum render_outcome outcome = wait_for_members(a, overlay, vni, &lagging, ret_reason);
     free(lagging.v);

@@ -58,7 +58,7 @@ static void erase(object_id id)
 
 static void review(void)
 {
-    vni_releases_review(&w.r, w.in, w.l, &w.all);
+    vni_releases_review(&w.r, w.in, w.l, &w.all, true);
 }
 
 /* stale: the overlay whose tunnel it still has, or NULL. */
@@ -232,6 +232,18 @@ static void test_what_others_pass_on(void **state)
     assert_string_equal(waits(NULL), "---");
 }
 
+/* A node that is catching up may not know yet of the member that still has the VNI. */
+static void test_nothing_is_settled_while_members_may_be_missing(void **state)
+{
+    (void)state;
+    erase(create(KIND_OVERLAY, "old", "all", SPEC));
+    object_id next = create(KIND_OVERLAY, "next", "all", SPEC);
+    vni_releases_report(&w.r, &w.member[N1].id, &(struct vni_report){ledger_last(w.l)});
+    vni_releases_review(&w.r, w.in, w.l, &(struct vni_members){w.member, 1}, false);
+    assert_int_equal(w.r.settled + w.r.cleared, 0);
+    assert_string_equal(waits(&next), "-ee");
+}
+
 static void test_reports_from_outside(void **state)
 {
     static const struct {
@@ -311,6 +323,7 @@ int main(void)
         T(test_a_stale_tunnel),
         T(test_a_refused_provisional_overlay),
         T(test_what_others_pass_on),
+        T(test_nothing_is_settled_while_members_may_be_missing),
         T(test_reports_from_outside),
         T(test_the_largest_report),
         T(test_used_vnis_as_ranges),
