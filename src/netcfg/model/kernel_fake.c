@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "netcfg/model/netmodel.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/linkkind.h"
 
 struct kernel_fake {
@@ -107,7 +108,8 @@ static int fake_apply(struct kernel *k, const struct kop *ops, size_t n,
             taken_refuse(r);
             continue;
         }
-        *r = (struct kop_result){.errno_ = apply_one(f, &ops[i])};
+        int aborted = kop_continues_transaction(ops, i) ? ret_results[i - 1].errno_ : 0;
+        *r = (struct kop_result){.errno_ = aborted != 0 ? aborted : apply_one(f, &ops[i])};
         if (r->errno_ != 0) {
             r->code = r->errno_ == EOPNOTSUPP ? -ERR_KERNEL_LACKS : -ERR_KERNEL;
             snprintf(r->text, sizeof(r->text), "%s", strerror(r->errno_));

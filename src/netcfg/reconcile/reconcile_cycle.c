@@ -125,12 +125,6 @@ static void pass_taken(struct reconcile *r)
         taken_refuse(&r->results[r->from]);
 }
 
-/* Consecutive operations on rows that are independent of links are one transaction. */
-static bool is_transactional(const struct kop *op)
-{
-    return kop_is_row(op) && row_type(kop_row_kind(op))->scope != ROW_ON_LINK;
-}
-
 void reconcile_slice(struct reconcile *r, const struct plan *p, struct reconcile_actions *out)
 {
     size_t left = p->n - r->from;
@@ -139,8 +133,7 @@ void reconcile_slice(struct reconcile *r, const struct plan *p, struct reconcile
     left = left < r->slice ? left : r->slice;
     for (r->n = 0; r->n < left && (p != &r->plan || !taken_has(&r->taken, &p->v[r->from + r->n]));)
         r->n++;
-    while (r->n > 0 && r->from + r->n < p->n && is_transactional(&p->v[r->from + r->n - 1]) &&
-           is_transactional(&p->v[r->from + r->n]))
+    while (r->n > 0 && r->from + r->n < p->n && kop_continues_transaction(p->v, r->from + r->n))
         r->n++;
     struct reconcile_action *a = action_add(out, RA_APPLY);
     a->plan = p;

@@ -140,6 +140,16 @@ void rows_link_renamed(struct netstate *s, const char *from, const char *to)
     }
 }
 
+static bool is_transactional(const struct kop *op)
+{
+    return kop_is_row(op) && row_type(kop_row_kind(op))->scope != ROW_ON_LINK;
+}
+
+bool kop_continues_transaction(const struct kop *ops, size_t i)
+{
+    return i > 0 && is_transactional(&ops[i - 1]) && is_transactional(&ops[i]);
+}
+
 /* --- values ----------------------------------------------------------------------------------- */
 
 struct value *row_to_value(enum row_kind k, const void *row)

@@ -119,6 +119,9 @@ bool rows_equal(const struct netstate *a, const struct netstate *b, enum row_kin
 void rows_link_removed(struct netstate *s, const char *link);
 void rows_link_renamed(struct netstate *s, const char *from, const char *to);
 
+/* Whether operation i is in one transaction with the one before it: consecutive operations on rows
+ * that are independent of links are. */
+bool kop_continues_transaction(const struct kop *ops, size_t i);
 /* For hooks that hold for every row. */
 bool row_always(const void *row);
 
