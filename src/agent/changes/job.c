@@ -509,7 +509,7 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
     }
     if (touched_wholly_unsettled(a, c) || vale_is_busy(a))
         return true;
-    const struct plan *pending = reconcile_pending(a->converge->reconcile);
+    const struct plan *pending = converge_pending(a);
     for (size_t i = 0; deletes && !agent_paused(a) && pending && i < pending->n; i++) {
         const struct op *op = job_op(j, &pending->v[i].object);
         if (op && op->type == OP_DELETE)

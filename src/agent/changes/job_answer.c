@@ -48,7 +48,7 @@ static void status_set(struct value *v, const struct object_status *s)
 /* Deleted, and still in the kernel: its node is paused. */
 static bool is_left(const struct agent *a, const object_id *id)
 {
-    const struct plan *pending = reconcile_pending(a->converge->reconcile);
+    const struct plan *pending = converge_pending(a);
     for (size_t i = 0; agent_paused(a) && i < pending->n; i++)
         if (ID_EQ(&pending->v[i].object, id))
             return true;

@@ -263,7 +263,7 @@ struct value *guests_warn(
     struct guest_links all = {0};
     struct map concerns = MAP_INIT;
     struct vm_list list = {.ports = MAP_INIT};
-    guests_find(actual, reconcile_desired(a->converge->reconcile), &all);
+    guests_find(actual, converge_desired(a), &all);
     if (all.n)
         concerns_find(&all, plan, actual, &concerns);
     for (size_t i = 0; concerns.n && i < d->change->ops_n; i++) {

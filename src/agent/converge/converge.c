@@ -500,6 +500,21 @@ int converge_actual(struct agent *a, const struct netstate **ret, struct err *e)
     return 0;
 }
 
+const struct netstate *converge_last_actual(const struct agent *a)
+{
+    return reconcile_actual(a->converge->reconcile);
+}
+
+const struct netstate *converge_desired(const struct agent *a)
+{
+    return reconcile_desired(a->converge->reconcile);
+}
+
+const struct plan *converge_pending(const struct agent *a)
+{
+    return reconcile_pending(a->converge->reconcile);
+}
+
 int converge_dump_stats(struct agent *a, struct netstate *ret, struct err *e)
 {
     return a->kernel->ops->dump(a->kernel, true, ret, e);

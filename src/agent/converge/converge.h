@@ -50,7 +50,12 @@ time_ms converge_deadline(const struct agent *a);
 /* The kernel's state now: reconcile's when nothing happened since, else a new look.
  * Valid until the next call. Errors: ERR_KERNEL. */
 int converge_actual(struct agent *a, const struct netstate **ret, struct err *e);
-/* The same with counters: a copy that is the caller's. */
+/* Without reading the kernel: its state at the last read, the desired one, and the difference that
+ * is left. */
+const struct netstate *converge_last_actual(const struct agent *a);
+const struct netstate *converge_desired(const struct agent *a);
+const struct plan *converge_pending(const struct agent *a);
+/* The kernel's state now, with counters: a copy that is the caller's. */
 int converge_dump_stats(struct agent *a, struct netstate *ret, struct err *e);
 /* What an intent asks of this node's kernel, as it is. Both ret_ are the caller's. */
 void converge_render(struct agent *a, const struct intent *in, const struct ledger *l,

@@ -12,7 +12,7 @@
 
 static const struct netstate *links_of(const struct agent *a)
 {
-    return reconcile_actual(a->converge->reconcile);
+    return converge_last_actual(a);
 }
 
 static const struct object *object_of(const struct agent *a, const struct netlink *l)
@@ -28,8 +28,7 @@ static bool is_hardware(const struct netlink *l)
 
 static bool is_foreign_port(const struct agent *a, const struct netlink *l)
 {
-    return !is_hardware(l) &&
-           guest_bridge(l, links_of(a), reconcile_desired(a->converge->reconcile));
+    return !is_hardware(l) && guest_bridge(l, links_of(a), converge_desired(a));
 }
 
 bool interface_is_of_guest(const struct agent *a, const struct netlink *l)

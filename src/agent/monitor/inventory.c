@@ -32,7 +32,7 @@ static void list_nics(struct agent *a, const char *member, struct value *to)
     for (size_t i = 0; nics && i < nics->n; i++) {
         struct value *nic = nics->v[i];
         const struct netlink *l = netstate_link(
-            reconcile_actual(a->converge->reconcile), value_get_text(nic, "name"));
+            converge_last_actual(a), value_get_text(nic, "name"));
         if (l && interface_is_of_guest(a, l))
             continue;
         size_t more = list_cut(value_get(nic, "used_by"), USERS_MAX);

@@ -246,7 +246,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
 static struct value *drift_standing(struct agent *a)
 {
     struct value *list = value_list();
-    const struct plan *pending = reconcile_pending(a->converge->reconcile);
+    const struct plan *pending = converge_pending(a);
     for (size_t i = 0; pending && i < pending->n; i++) {
         struct value *op = operation_to_value(&pending->v[i], a->intent);
         struct value *v = value_add(list, value_map());
