@@ -10,7 +10,7 @@ here=$(dirname "$0")
 . "$here/../tests/netns/lib.sh"
 . "$here/../tests/netns/nodes.sh"
 . "$here/../tests/netns/guests.sh"
-pairs=${1:-21} counts=("${@:2}")
+pairs=${1:-11} counts=("${@:2}")
 [ ${#counts[@]} -gt 0 ] || counts=(1 1000)
 command -v iperf3 >/dev/null || { echo "there is no iperf3; fix: scripts/install-deps bench" && exit 1; }
 
