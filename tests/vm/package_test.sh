@@ -14,7 +14,7 @@ if [ -z "$deb" ]; then
     # Libraries come with the image: the VM has no network to fetch them by.
     depends=$(dpkg-deb -f "$deb" Depends | tr ',' '\n' | sed 's/[(|].*//' | tr -d ' ' | grep -v '^systemd')
     # shellcheck disable=SC2086
-    "$lab_source/lab/debian" image "$image" $depends man-db || exit 1
+    "$lab_source/lab/debian" image "$image" $depends man-db nftables || exit 1
 fi
 check "the package's version" "$(dpkg-deb -f "$deb" Version)" "$("$lab_source/scripts/version" --debian)"
 check_has "it recommends nftables" "$(dpkg-deb -f "$deb" Recommends)" nftables
@@ -114,6 +114,12 @@ network() {
         sed 's/fe80[^ ]*//; s/ *$//; s/  */ /g; s/ \(UP\|DOWN\|UNKNOWN\|LOWERLAYERDOWN\) / /
             s/NO-CARRIER,//; s/,LOWER_UP//; s/^guest0 [^ ]*/guest0/' | cut -d' ' -f1,2,3 | sort
 }
+# nft has to work for user kard, inside the sandbox of its unit.
+isolated() { vm nft list set arp kar isolated | grep '"guests"'; }
+check "a switch for guests only" "$(vm karctl switch create guests >"$vm_work/out" 2>&1; echo $?)" 0
+check_has "is isolated from the host" "$(isolated)" guests
+vm nft flush ruleset
+check "also after a flush of the ruleset" "$(vm_wait 20 isolated; echo $?)" 0
 before=$(network)
 check_has "the VLAN is there" "$before" "storage@eth0 10.0.110.1/24"
 check_has "the switch is there" "$before" "lan 192.0.2.1/24"
@@ -143,6 +149,7 @@ vm systemctl is-system-running --wait >/dev/null
 check "after a restart of the machine: the network" "$(network)" "$before"
 vm_wait 20 vm karctl drift
 check "after a restart of the machine: the plan is empty" "$(vm karctl drift -o json | tr -d ' \n')" '{"standing":[],"repaired":[]}'
+check_has "after a restart of the machine: the isolation" "$(isolated)" guests
 check "after a restart of the machine: the vale" "$(vm ls /run/kard-vale/ports)" vm1.sock
 check_has "HTTPS, at an address that kard itself restores" "$(vm karctl web -o json)" "https://192.0.2.1:8748/"
 check "restored before network.target" \
@@ -156,4 +163,5 @@ check "the network stays" "$(network)" "$before"
 check "the store stays" "$(vm stat -c %U /var/lib/kard/kard.mdb)" kard
 check "purged" "$(vm dpkg -P kar >"$vm_work/out" 2>&1; echo $?)" 0
 check_none "with the node's secret key" vm find /var/lib /etc -maxdepth 1 -name kard
+check_none "and the nftables rules" vm nft list tables
 vm_end
