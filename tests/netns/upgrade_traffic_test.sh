@@ -74,7 +74,11 @@ for i in 1 2 3; do
     check "the cluster is in sync after n$i" "$nodes_lack" ""
     check_none "the pings go on after n$i" pings_go_on
     check "n$i refuses the stranger" "$(intrude stranger mesh$i id 5001 remote 198.51.100.$i)" none
-    [ $i != 1 ] || must 2 overlay create mixed --node all --underlay eth1 # on a node that is still old
+    [ $i = 1 ] || continue
+    must 2 overlay create mixed --node all --underlay eth1 # on a node that is still old
+    must 1 overlay set mixed --filter=false
+    nodes_settle 120
+    check "old nodes accept a field that they do not know" "$nodes_lack" ""
 done
 check_none "the pings go on" pings_go_on
 kill "${pings[@]}"
