@@ -24,6 +24,7 @@
 #include "kernel_lab.h"
 #include "link_bytes.h"
 #include "model.h"
+#include "netcfg/kernel/driver.h"
 #include "netcfg/netlink/kernel_nl.h"
 
 enum { NICS = 3, PATIENCE_MS = 4000, RUNS = 300, RUNS_VM = 20, WORKERS = 6 };
@@ -37,6 +38,7 @@ struct real {
     size_t fail_in;
     int fail_errno;
     bool fail_crashes, crashed;
+    struct kernel *filter;     /* only reads, so it lists again after each change */
     struct link_bytes foreign; /* of every link that is not ours */
 };
 
@@ -151,6 +153,7 @@ static void real_close(struct kernel *k)
     struct real *r = real_of(k);
     r->agents->ops->close(r->agents);
     r->hands->ops->close(r->hands);
+    r->filter->ops->close(r->filter);
     link_bytes_done(&r->foreign);
     free(r);
 }
@@ -168,7 +171,7 @@ static void ground_fail(struct model *m, size_t n, int errno_, bool crash)
 static void ground_feature(struct model *m, enum kernel_feature f, bool has)
 {
     struct real *r = m->host;
-    r->features.has[f] = has && r->hands->ops->features(r->hands)->has[f];
+    r->features.has[f] = has && r->agents->ops->features(r->agents)->has[f];
 }
 
 static void ground_reborn(struct model *m)
@@ -235,10 +238,11 @@ static struct kernel *ground_open(struct model *m, struct gen_options *ret_opt)
     struct real *r = MEM_NEW(struct real);
     m->host = r;
     r->kernel.ops = &ops;
-    r->hands = adapter_open();
+    must(kernel_nl_open(&r->hands, NULL) == 0, "no adapter", NULL);
+    must(nftables_driver_open(&r->filter, NULL) == 0, "no nftables driver", NULL);
     host_make(r);
     r->agents = adapter_open();
-    r->features = *r->hands->ops->features(r->hands);
+    r->features = *r->agents->ops->features(r->agents);
     link_bytes_read(&r->foreign);
     *ret_opt = (struct gen_options){.node = "n1",
         .nics = {nics[0], nics[1], nics[2]},
@@ -259,11 +263,14 @@ static struct netstate ground_look(struct model *m)
 {
     struct real *r = m->host;
     struct kernel_nl *hands = (struct kernel_nl *)r->hands;
-    struct netstate s = {0};
+    struct netstate s = {0}, filter = {0};
     struct err e = {0};
     for (size_t i = 0; i < CLASSES; i++)
         hands->cache.dirty[i] = true;
     must(r->hands->ops->dump(r->hands, false, &s, &e) == 0, "the kernel's state", &e);
+    must(r->filter->ops->dump(r->filter, false, &filter, &e) == 0, "the packet filter", &e);
+    s.rulesets = filter.rulesets;
+    s.filters = filter.filters;
     return s;
 }
 
