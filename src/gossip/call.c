@@ -323,6 +323,8 @@ static void served_tell(struct served *s, size_t offset, time_ms now, struct out
     bool again = s->sent && offset <= s->sent_offset;
     if (offset > s->answer.n || (again && now < s->sent_at + CALL_AGAIN_MS / 2))
         return;
+    if (again && s->answer.n - offset > GOSSIP_PLAIN_MAX / 2) /* its stream may be stalled */
+        send_answer(out, &s->from, s->number, ANSWER_WORKING);
     s->sent = true;
     s->sent_at = now;
     s->sent_offset = offset;

@@ -513,6 +513,28 @@ static void it_heard_but_never_answers(void **state)
 }
 
 /* It restarts between question and answer: the question is not asked again. */
+/* The connection that would carry a long answer is stalled, as after a restart of the asker. */
+static void a_stalled_stream_is_no_silent_member(void **state)
+{
+    (void)state;
+    static const uint8_t answer[2 * GOSSIP_PLAIN_MAX];
+    struct pair p;
+    pair_start(&p);
+    ask(&p, 1, "what?");
+    settle(&p);
+    calls_answer(p.other, &n1, p.asked.v[0].number, 0, answer, sizeof(answer), p.now, &p.to_asker);
+    for (time_ms end = p.now + 2 * CALL_SILENCE_MS; p.now < end; pass(&p, CALL_AGAIN_MS)) {
+        deliver(&p.to_other, p.other, &n1, p.now, &p.to_asker, &p.asked);
+        if (p.to_asker.n > 0 && p.to_asker.v[p.to_asker.n - 1].message.n > GOSSIP_PLAIN_MAX)
+            buf_done(&p.to_asker.v[--p.to_asker.n].message);
+        deliver(&p.to_asker, p.asker, &n2, p.now, &p.to_other, &p.answers);
+    }
+    settle(&p);
+    assert_int_equal(p.answers.n, 1);
+    assert_int_equal(p.answers.v[0].code, 0);
+    pair_done(&p);
+}
+
 static void it_restarts(void **state)
 {
     (void)state;
@@ -658,6 +680,7 @@ int main(void)
         cmocka_unit_test(asking_is_no_amplifier),
         cmocka_unit_test(nobody_there),
         cmocka_unit_test(it_heard_but_never_answers),
+        cmocka_unit_test(a_stalled_stream_is_no_silent_member),
         cmocka_unit_test(it_restarts),
         cmocka_unit_test(a_dead_member_ends_its_calls),
         cmocka_unit_test(questions_are_bounded),
