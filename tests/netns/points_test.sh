@@ -31,7 +31,8 @@ fi
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/nodes.sh"
 
-# Who dies, where, and what becomes of the change: kept, lost with who had it, or refused.
+# Who dies, where, and what becomes of the change: kept, lost with who had it, refused, or either
+# kept or refused.
 rows=(
     "asked check-asked     lost" # the other end was asked what it thinks of the change
     "asked check-said      lost" # and has answered
@@ -56,7 +57,7 @@ rows=(
     "asked plan-cleared    kept"
     "asked change-answer   kept" # active at both ends, nobody told
     "other check-heard     refused"
-    "other check-answered  kept"
+    "other check-answered  either" # its answer goes by stream, and may not have left
     "other change-heard    kept"
     "other change-taken    kept"
     "other slot-heard      kept"
@@ -187,6 +188,9 @@ row_run() { # role, point, kept or lost
 
     wait $waiter
     code=$?
+    if [ "$3" = either ] && [ $code != 0 ]; then # as if it had not answered
+        set -- "$1" check-heard refused
+    fi
     check_said "$1" "$2"
     for i in 1 2 3; do
         [ "$i" = "$n" ] || tunnel_becomes $i 10 none whole
@@ -206,7 +210,7 @@ row_run() { # role, point, kept or lost
     nodes_settle 30
     check "$row: all know the same again" "$nodes_lack" ""
 
-    if [ "$3" != kept ]; then
+    if [ "$3" = lost ] || [ "$3" = refused ]; then
         check "$row: nothing of it anywhere" "$(tunnel_of 1) $(tunnel_of 2) $(tunnel_of 3)" "none none none"
         tunnel_ask >"$LAB_DIR/said" 2>&1
         check "$row: it is made when asked again ($(cat "$LAB_DIR/said"))" $? 0
