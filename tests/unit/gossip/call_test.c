@@ -512,7 +512,6 @@ static void it_heard_but_never_answers(void **state)
     pair_done(&p);
 }
 
-/* It restarts between question and answer: the question is not asked again. */
 /* The connection that would carry a long answer is stalled, as after a restart of the asker. */
 static void a_stalled_stream_is_no_silent_member(void **state)
 {
@@ -535,6 +534,7 @@ static void a_stalled_stream_is_no_silent_member(void **state)
     pair_done(&p);
 }
 
+/* It restarts between question and answer: the question is not asked again. */
 static void it_restarts(void **state)
 {
     (void)state;
