@@ -52,10 +52,8 @@ bool vni_set_has(const struct vni_set *s, uint32_t vni)
     return p && (*word_of(p, vni) & bit_of(vni));
 }
 
-void vni_set_take(struct vni_set *s, uint32_t vni)
+static struct vni_page *page_make(struct vni_set *s, uint32_t vni)
 {
-    if (vni > VNI_MAX || vni_set_has(s, vni))
-        return;
     if (vni / VNI_PAGE >= s->pages_n)
         s->pages = mem_resize(s->pages, (vni / VNI_PAGE + 1) * sizeof(*s->pages));
     while (vni / VNI_PAGE >= s->pages_n)
@@ -63,8 +61,26 @@ void vni_set_take(struct vni_set *s, uint32_t vni)
     struct vni_page **p = &s->pages[vni / VNI_PAGE];
     if (!*p)
         *p = MEM_NEW(struct vni_page);
-    *word_of(*p, vni) |= bit_of(vni);
-    (*p)->taken++;
+    return *p;
+}
+
+/* Adds first to last, a word at a time: one stored range can hold all 16 million VNIs. */
+static void take_range(struct vni_set *s, uint32_t first, uint32_t last)
+{
+    for (uint32_t vni = first; vni <= last; vni = (vni / WORD + 1) * WORD) {
+        struct vni_page *p = page_make(s, vni);
+        uint64_t *word = word_of(p, vni), bits = ~(bit_of(vni) - 1);
+        if (last / WORD == vni / WORD)
+            bits &= bit_of(last) | (bit_of(last) - 1);
+        p->taken += (uint32_t)__builtin_popcountll(bits & ~*word);
+        *word |= bits;
+    }
+}
+
+void vni_set_take(struct vni_set *s, uint32_t vni)
+{
+    if (vni <= VNI_MAX)
+        take_range(s, vni, vni);
 }
 
 uint32_t vni_set_next(const struct vni_set *s, uint32_t vni)
@@ -82,8 +98,7 @@ uint32_t vni_set_next(const struct vni_set *s, uint32_t vni)
 void vni_set_join(struct vni_set *s, const struct vni_set *other)
 {
     for (uint32_t vni = 0; (vni = vni_set_next(other, vni + 1)); vni |= VNI_PAGE - 1) {
-        vni_set_take(s, vni); /* makes the page */
-        struct vni_page *to = page_of(s, vni), *from = page_of(other, vni);
+        struct vni_page *to = page_make(s, vni), *from = page_of(other, vni);
         for (size_t i = 0; i < WORDS; i++) {
             to->taken += (uint32_t)__builtin_popcountll(from->bits[i] & ~to->bits[i]);
             to->bits[i] |= from->bits[i];
@@ -143,8 +158,7 @@ void vni_set_from_value(struct vni_set *s, const struct value *list)
         if (!value_is(first, VALUE_INT) || !value_is(last, VALUE_INT) || first->i <= done ||
             last->i < first->i || last->i > VNI_MAX)
             return;
-        for (int64_t vni = first->i; vni <= last->i; vni++)
-            vni_set_take(s, (uint32_t)vni);
+        take_range(s, (uint32_t)first->i, (uint32_t)last->i);
         done = last->i;
     }
 }

@@ -312,6 +312,28 @@ static void test_used_vnis_as_ranges(void **state)
     vni_set_done(&s);
 }
 
+static void test_ranges_at_word_and_page_borders(void **state)
+{
+    static const uint32_t borders[] = {1, 2, 63, 64, 65, 127, 4095, 4096, 8192, VNI_MAX};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(borders); i++) {
+        for (size_t k = i; k < ARRAY_LEN(borders); k++) {
+            uint32_t first = borders[i], last = borders[k];
+            struct vni_set s = {0};
+            struct value *v = value_list();
+            value_add(v, value_int(first));
+            value_add(v, value_int(last));
+            vni_set_take(&s, last); /* a member that is added twice counts once */
+            vni_set_from_value(&s, v);
+            assert_int_equal(vni_set_next(&s, 0), first);
+            assert_int_equal(vni_set_next(&s, last + 1), 0);
+            assert_int_equal(vni_set_lowest_free(&s, first, VNI_MAX), (last + 1) & VNI_MAX);
+            value_free(v);
+            vni_set_done(&s);
+        }
+    }
+}
+
 int main(void)
 {
 #define T(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
@@ -327,6 +349,7 @@ int main(void)
         T(test_reports_from_outside),
         T(test_the_largest_report),
         T(test_used_vnis_as_ranges),
+        T(test_ranges_at_word_and_page_borders),
     };
     crypto_init();
     return cmocka_run_group_tests(tests, NULL, NULL);
