@@ -32,7 +32,7 @@ bool hostrow_follows_uplink(const char *home, const struct netlink *link)
 
 bool netaddr_same_anywhere(const struct netaddr *a, const struct netaddr *b)
 {
-    return a->prefix.len == b->prefix.len && ip_cmp(&a->prefix.ip, &b->prefix.ip) == 0;
+    return prefix_cmp(&a->prefix, &b->prefix) == 0 && ip_cmp(&a->peer, &b->peer) == 0;
 }
 
 bool netroute_same_anywhere(const struct netroute *a, const struct netroute *b)

@@ -17,7 +17,9 @@ int netaddr_cmp(const void *x, const void *y)
     int c = strcmp(a->link, b->link);
     if (c == 0)
         c = ip_cmp(&a->prefix.ip, &b->prefix.ip);
-    return c != 0 ? c : CMP(a->prefix.len, b->prefix.len);
+    if (c == 0)
+        c = CMP(a->prefix.len, b->prefix.len);
+    return c != 0 ? c : ip_cmp(&a->peer, &b->peer);
 }
 
 static bool addr_same(const void *x, const void *y)
@@ -29,6 +31,12 @@ static bool addr_same(const void *x, const void *y)
 const struct netaddr *netstate_addr(const struct netstate *s, const struct netaddr *key)
 {
     return rows_find(s, ROW_ADDR, key);
+}
+
+struct prefix netaddr_subnet(const struct netaddr *a)
+{
+    return (struct prefix){
+        .ip = a->peer.family != 0 ? a->peer : a->prefix.ip, .len = a->prefix.len};
 }
 
 bool netaddr_is_static(const struct netaddr *a)
@@ -150,6 +158,8 @@ static void addr_to_value(const void *row, struct value *v)
     char text[PREFIX_TEXT];
     value_set_text(v, "address", prefix_format(&a->prefix, text));
     value_set_int(v, "proto", a->proto);
+    if (a->peer.family != 0)
+        value_set_text(v, "peer", ip_format(&a->peer, text));
     if (a->home[0])
         value_set_text(v, "home", a->home);
     if (a->dynamic)
@@ -167,6 +177,8 @@ static int addr_from_value(const struct value *v, void *row, struct err *e)
     struct netaddr *a = row;
     uint64_t proto = 0, valid = 0, preferred = 0;
     int code = netvalue_prefix(v, "address", &a->prefix, e);
+    if (code == 0 && value_get(v, "peer") != NULL)
+        code = netvalue_ip(v, "peer", &a->peer, e);
     if (code == 0)
         code = netvalue_uint(v, "proto", UINT8_MAX, &proto, e);
     if (code == 0)
@@ -185,9 +197,14 @@ static int addr_from_value(const struct value *v, void *row, struct err *e)
 
 static void addr_format(const struct kop *op, char text[KOP_TEXT])
 {
-    char prefix[PREFIX_TEXT];
-    kop_text_add(text, "%s %s %s %s", kop_adds(op) ? "add" : "remove",
-        prefix_format(&op->addr.prefix, prefix), kop_adds(op) ? "to" : "from", op->addr.link);
+    const struct netaddr *a = &op->addr;
+    const struct prefix subnet = netaddr_subnet(a);
+    char prefix[PREFIX_TEXT], ip[IP_TEXT];
+    kop_text_add(text, "%s ", kop_adds(op) ? "add" : "remove");
+    if (a->peer.family != 0)
+        kop_text_add(text, "%s peer ", ip_format(&a->prefix.ip, ip));
+    kop_text_add(
+        text, "%s %s %s", prefix_format(&subnet, prefix), kop_adds(op) ? "to" : "from", a->link);
 }
 
 /* --- fake kernel ------------------------------------------------------------------------------ */

@@ -31,6 +31,10 @@ static bool addr_decode(struct nlmsghdr *h, void *cached)
     const struct nlattr *ip = tb[IFA_LOCAL] ? tb[IFA_LOCAL] : tb[IFA_ADDRESS];
     if (!take_ip(ip, &ret->addr.prefix.ip) || ifa->ifa_prefixlen > ip_bits(&ret->addr.prefix.ip))
         return false;
+    struct ip peer = {0};
+    if (take_ip(tb[IFA_ADDRESS], &peer) && ip_cmp(&peer, &ret->addr.prefix.ip) != 0 &&
+        peer.family == ret->addr.prefix.ip.family)
+        ret->addr.peer = peer;
     ret->index = ifa->ifa_index;
     ret->addr.prefix.len = ifa->ifa_prefixlen;
     if (take_uint(tb[IFA_PROTO], 1, &u))
@@ -96,8 +100,8 @@ static int addr_change(
         .ifa_index = index};
     nlmsg_append(m, &ifa, sizeof(ifa), NLMSG_ALIGNTO);
     put_ip(m, IFA_LOCAL, IFA_LOCAL, &a->prefix.ip);
-    put_ip(m, IFA_ADDRESS, IFA_ADDRESS, &a->prefix.ip);
-    if (add && a->prefix.ip.family == 4 && a->prefix.len < 31) {
+    put_ip(m, IFA_ADDRESS, IFA_ADDRESS, a->peer.family != 0 ? &a->peer : &a->prefix.ip);
+    if (add && a->prefix.ip.family == 4 && a->prefix.len < 31 && a->peer.family == 0) {
         uint32_t ip, broadcast;
         memcpy(&ip, a->prefix.ip.b, 4);
         broadcast = ip | htonl(0xffffffffU >> a->prefix.len);

@@ -286,7 +286,8 @@ static int hop_check(const struct netstate *s, const struct nethop *h)
     bool reachable = h->via.family == 0 || h->onlink || ip_is_link_local(&h->via);
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *a = &s->addrs.v[i];
-        reachable |= strcmp(a->link, h->link) == 0 && prefix_contains(&a->prefix, &h->via);
+        const struct prefix subnet = netaddr_subnet(a);
+        reachable |= strcmp(a->link, h->link) == 0 && prefix_contains(&subnet, &h->via);
     }
     return reachable ? 0 : ENETUNREACH;
 }

@@ -50,9 +50,10 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
         char underlay[IFNAME_BYTES]; /* empty: any interface, as routes decide */) \
     /* A VLAN of a bridge port, or of the bridge itself. Key: link, vid. */ \
     X(VLAN, vlan, vlans, RTNL, uint16_t vid; bool pvid, untagged, self;) \
-    /* An address. Key: link, prefix. */ \
+    /* An address. Key: link, prefix, peer. */ \
     X(ADDR, addr, addrs, RTNL, \
         struct prefix prefix; \
+        struct ip peer;                /* point-to-point: prefix.len is the peer's; family 0: none */ \
         uint8_t proto;                 /* IFA_PROTO: NET_PROTO where it is ours */ \
         bool dynamic;                  /* has a lifetime (DHCP, SLAAC), never ours */ \
         bool secondary;                /* actual: goes with the first IPv4 address of its subnet */ \

@@ -202,6 +202,8 @@ size_t netrows_first(const void *rows, size_t n, size_t row_bytes, const char *l
 #define ROWS_OF_LINK(list, i, link_)                                             \
     for (size_t i = netrows_first((list).v, (list).n, sizeof(*(list).v), link_); \
          i < (list).n && strcmp((list).v[i].link, link_) == 0; i++)
+/* The subnet that the address makes reachable on its link: its own, or its peer's. */
+struct prefix netaddr_subnet(const struct netaddr *a);
 /* Whether others can reach it, and it stays: no lease, not the loopback's own, not link-local. */
 bool netaddr_is_static(const struct netaddr *a);
 /* The first such address of a link, IPv4 before IPv6; family 0: none. */
