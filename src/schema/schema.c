@@ -96,8 +96,8 @@ static const struct field node_fields[] = {
     {"roles", F_IFNAME, MAP,
      .help = "names for interfaces that differ between hosts (uplink: eno1), used in place of theirs"},
     {"management", F_IFNAME, 0,
-     .help = "interface over which the node is administered, found by itself when unset; changes to it "
-             "ask for confirmation"},
+     .help = "preferred management interface, detected when unset; while it has no address, the interface "
+             "with the node's address is used instead"},
     {"paused_until", F_TEXT, READ_ONLY, {0, PAUSED_UNTIL_MAX},
      .help = "until when kard leaves the kernel of the node as it is (karctl node pause)"},
     {"paused_by", F_TEXT, READ_ONLY, {0, PAUSED_BY_MAX},

@@ -5,6 +5,7 @@
 
 #include "agent/converge/management.h"
 #include "netcfg/host/management.h"
+#include "schema/hop.h"
 
 enum { STACK_DEPTH_MAX = 8, RISK_TYPES = 4 };
 
@@ -82,15 +83,33 @@ static const char *way_to(const struct search *s, const struct ip *ip)
     return NULL;
 }
 
+/* Whether a new route over another link takes a part of a subnet of this one. */
+static bool diverts_subnet(const struct search *s, const char *link)
+{
+    for (size_t i = 0; s->reroutes && i < s->plan->n; i++) {
+        const struct kop *op = &s->plan->v[i];
+        if (op->type != KOP_ROUTE_ADD || op->route.table != TABLE_MAIN ||
+            strcmp(kop_link(op), link) == 0)
+            continue;
+        ROWS_OF_LINK(s->actual->addrs, k, link)
+        {
+            const struct prefix *own = &s->actual->addrs.v[k].prefix;
+            if (op->route.dst.len > own->len && prefix_contains(own, &op->route.dst.ip))
+                return true;
+        }
+    }
+    return false;
+}
+
 static const char *management(
     const struct search *s, const struct agent *a, const struct errs *warnings)
 {
-    const char *named = management_named(a);
+    const char *named = management_current(a, s->actual);
     const struct netlink *l = named ? management_link(s->actual, named) : NULL;
     for (size_t i = 0; l && i < warnings->n; i++)
         if (warnings->v[i].code == ERR_MANAGEMENT)
             return l->name;
-    return l && is_touched(s, l->name) ? l->name : NULL;
+    return l && (is_touched(s, l->name) || diverts_subnet(s, l->name)) ? l->name : NULL;
 }
 
 static bool touches_address(const struct search *s)

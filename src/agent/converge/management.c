@@ -2,7 +2,7 @@
  *
  * It is found when a cluster is founded or joined, and later while the node object names none: at
  * the first start with a version that looks for it, or when the host gets its default route late.
- * What an operator named stays. */
+ * The field is never overwritten: it counts only while its interface has an address. */
 #include "agent/converge/management.h"
 
 #include <string.h>
@@ -59,7 +59,10 @@ bool management_find(struct agent *a, char ret_name[IFNAME_BYTES])
 
 const char *management_named(const struct agent *a)
 {
-    const struct object *node = a->founded ? intent_node(a->intent, a->node) : NULL;
-    const char *name = node ? object_text(node, "management", a->node) : NULL;
-    return name ? intent_ifname(a->intent, a->node, name) : NULL;
+    return a->founded ? management_field(a->intent, a->node) : NULL;
+}
+
+const char *management_current(const struct agent *a, const struct netstate *s)
+{
+    return a->founded ? management_now(a->intent, a->node, s) : NULL;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/management.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "base/mem.h"
@@ -17,12 +18,14 @@ static void add_name(void *ctx, const char *name)
 }
 
 /* What must not be cut off is looked at with every change. */
-static void add_management(const struct agent *a, struct link_names *names)
+static void add_management(
+    const struct agent *a, const struct netstate *actual, struct link_names *names)
 {
-    const struct object *self = intent_node(a->intent, a->node);
-    const char *named = self ? object_text(self, "management", NULL) : NULL;
+    const char *named = management_named(a), *now = management_current(a, actual);
     if (named)
-        link_names_add(names, intent_ifname(a->intent, a->node, named));
+        link_names_add(names, named);
+    if (now)
+        link_names_add(names, now);
 }
 
 /* The loans of these links, and the bridges to which they may be given back. */
@@ -149,7 +152,7 @@ static void cut(
 {
     const struct converge *g = a->converge;
     const struct netstate *actual = reconcile_actual(g->reconcile);
-    add_management(a, &v->names);
+    add_management(a, actual, &v->names);
     intent_ifnames(before, a->node, add_name, &v->names);
     intent_ifnames(after, a->node, add_name, &v->names);
     part_close(&v->names, actual, &g->strangers, takes(a, before) || takes(a, after));

@@ -78,7 +78,7 @@ static void check_nics(struct agent *a, const struct netstate *s, struct checks 
 
 static void check_management(struct agent *a, const struct netstate *s, struct checks *l)
 {
-    const char *name = management_named(a);
+    const char *name = management_current(a, s);
     if (!a->founded)
         return;
     if (!name) {

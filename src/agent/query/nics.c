@@ -27,7 +27,7 @@ static const char *role_of(const struct agent *a, const char *ifname)
 /* Also of a NIC whose address has moved to the switch above it. */
 static bool is_management(const struct agent *a, const struct netstate *s, const char *ifname)
 {
-    const char *named = management_named(a);
+    const char *named = management_current(a, s);
     return named && management_uses(s, named, ifname);
 }
 

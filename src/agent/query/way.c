@@ -156,7 +156,7 @@ static bool home_by_name(struct way *w, struct home *h)
         err_text_format(&h->found, "the guest behind port %s", h->object->name);
         return true;
     }
-    const char *named = strcmp(w->t->what, w->a->node) == 0 ? management_named(w->a) : NULL;
+    const char *named = strcmp(w->t->what, w->a->node) == 0 ? management_current(w->a, w->s) : NULL;
     l = named ? netstate_named(w->s, named) : NULL;
     return l ? home_is(w, h, l, "a node, administered through ") : false;
 }

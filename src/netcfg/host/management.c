@@ -4,6 +4,9 @@
 
 #include <string.h>
 
+#include "intent/intent.h"
+#include "schema/hop.h"
+
 enum { MANAGEMENT_DEPTH_MAX = 8 }; /* VLAN on a switch on a VLAN on a bond: what people build */
 
 /* Ports of these take no frames themselves. An interface in a VRF does. */
@@ -41,13 +44,14 @@ static bool stands_on(
         return true;
     if (depth == 0)
         return false;
-    const char *parent = l->kind == LINK_VLAN ? netlink_name(l, NA_PARENT) : "";
+    const char *parent = l->kind != LINK_VETH ? netlink_name(l, NA_PARENT) : "";
     const struct netlink *below = parent[0] ? netstate_link(s, parent) : NULL;
     if (below)
         return stands_on(s, below, ifname, depth - 1);
     for (size_t i = 0; takes_frames_of_ports(l) && i < s->links.n; i++) {
         const struct netlink *port = &s->links.v[i];
-        if (leads_out(port) && strcmp(netlink_name(port, NA_MASTER), l->name) == 0 &&
+        if ((l->kind != LINK_BRIDGE || leads_out(port)) &&
+            strcmp(netlink_name(port, NA_MASTER), l->name) == 0 &&
             stands_on(s, port, ifname, depth - 1))
             return true;
     }
@@ -72,4 +76,78 @@ const char *management_name(const struct netstate *s, const char *found)
             return port->name;
     }
     return found;
+}
+
+/* --- where the host's address is now ---------------------------------------------------------- */
+
+const char *management_field(const struct intent *in, const char *node)
+{
+    const struct object *self = intent_node(in, node);
+    const char *name = self ? object_text(self, "management", NULL) : NULL;
+    return name ? intent_ifname(in, node, name) : NULL;
+}
+
+static bool has_address(const struct netstate *s, const struct netlink *l)
+{
+    for (size_t i = 0; l && i < s->addrs.n; i++)
+        if (strcmp(s->addrs.v[i].link, l->name) == 0 && !ip_is_link_local(&s->addrs.v[i].prefix.ip))
+            return true;
+    return false;
+}
+
+/* An address on a loopback interface does not show which link its packets arrive on. */
+static const struct netlink *link_with(const struct netstate *s, const struct ip *ip)
+{
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        const struct netaddr *a = &s->addrs.v[i];
+        const struct netlink *l = ip_cmp(&a->prefix.ip, ip) ? NULL : netstate_link(s, a->link);
+        if (l && !netlink_is_routed(l))
+            return l;
+    }
+    return NULL;
+}
+
+static const struct netlink *link_of_node(const struct netstate *s, const struct object *self)
+{
+    const struct value *at = self ? object_value(self, "addresses", NULL) : NULL;
+    const struct netlink *l = NULL;
+    for (size_t i = 0; !l && value_is(at, VALUE_LIST) && i < at->n; i++) {
+        struct ip ip;
+        uint16_t port;
+        if (value_is(at->v[i], VALUE_TEXT) && ip_port_parse(at->v[i]->s, 1, &ip, &port) == 0)
+            l = link_with(s, &ip);
+    }
+    return l;
+}
+
+/* IPv4 before IPv6, then the lowest metric. */
+static const struct netlink *link_of_default_route(const struct netstate *s)
+{
+    const struct netroute *best = NULL;
+    for (size_t i = 0; i < s->routes.n; i++) {
+        const struct netroute *r = &s->routes.v[i];
+        const struct netlink *l = r->dst.len ? NULL : netstate_link(s, r->link);
+        if (!l || netlink_is_routed(l) || r->table != TABLE_MAIN)
+            continue;
+        if (!best || r->dst.ip.family < best->dst.ip.family ||
+            (r->dst.ip.family == best->dst.ip.family && r->metric < best->metric))
+            best = r;
+    }
+    return best ? netstate_link(s, best->link) : NULL;
+}
+
+const char *management_now(const struct intent *in, const char *node, const struct netstate *s)
+{
+    const char *field = management_field(in, node);
+    if (field && has_address(s, management_link(s, field)))
+        return field;
+    const struct netlink *l = link_of_node(s, intent_node(in, node));
+    l = l ? l : link_of_default_route(s);
+    if (!l)
+        return field;
+    /* Only the switch's object tells an uplink that is a veth from a container's port. */
+    const struct object *o = l->kind == LINK_BRIDGE ? intent_get(in, &l->owner) : NULL;
+    const char *uplink = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", node) : NULL;
+    uplink = uplink ? intent_ifname(in, node, uplink) : NULL;
+    return uplink && management_link(s, uplink) == l ? uplink : l->name;
 }

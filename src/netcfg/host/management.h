@@ -1,12 +1,21 @@
 /* management.h: the interface through which a host is administered, and what it stands on.
  *
- * A node object names one interface; the address may stand higher: the address of a NIC that
- * becomes the uplink of a switch moves to the switch, which then is the management interface. So
- * ask where the address stands, not what the name is. Pure over a dump of the kernel. */
+ * It is derived from the kernel each time, because addresses move: to the switch or bond above the
+ * interface that the node object names, or to another interface. Pure over a dump of the kernel. */
 #ifndef KAR_NETCFG_MANAGEMENT_H
 #define KAR_NETCFG_MANAGEMENT_H
 
 #include "netcfg/state/netstate.h"
+
+struct intent;
+
+/* The node object's field `management`, with a role resolved. NULL: it is unset. */
+const char *management_field(const struct intent *in, const char *node);
+
+/* The `named` argument for the functions below. It is the field while that interface, or the switch
+ * or bond above it, has an address. Otherwise it leads to the interface that has one of the node's
+ * cluster addresses, else the default route; failing both it is the field, or NULL. */
+const char *management_now(const struct intent *in, const char *node, const struct netstate *s);
 
 /* What takes the frames of the interface of this name: itself, or the bridge or bond that it is a
  * port of. NULL: there is no such interface. */

@@ -97,17 +97,18 @@ static bool link_is_of(const struct netlink *l, const object_id *id)
 
 /* --- management --- */
 
-/* The node object names it: found by itself, or set by the operator. The address may stand on a
- * switch above it, and what it stands on carries it. */
+/* This warning stops a command without --yes, so it is limited to links that the node's field leads
+ * to. Where the address has moved elsewhere, the plan reports a risk, which stops no script. */
 void here_check_management(struct here *h, const char *field, const char *link, const char *how)
 {
     const char *real = intent_ifname(h->in, h->node, link);
-    const struct object *self = intent_node(h->in, h->node);
-    const char *named = self ? object_text(self, "management", NULL) : NULL;
-    named = named ? intent_ifname(h->in, h->node, named) : NULL;
-    const struct netlink *is = named ? management_link(h->actual, named) : NULL;
-    bool is_it = named && ifname_same(is ? is->name : named, real);
-    if (!named || (!is_it && !management_uses(h->actual, named, real)))
+    const char *named = management_field(h->in, h->node);
+    if (!named || (!ifname_same(named, real) && !management_uses(h->actual, named, real)))
+        return;
+    const char *now = management_now(h->in, h->node, h->actual);
+    const struct netlink *is = management_link(h->actual, now);
+    bool is_it = ifname_same(is ? is->name : now, real);
+    if (!is_it && !management_uses(h->actual, now, real))
         return;
     here_warn(h, field, ERR_MANAGEMENT,
         is_it ? what("%s is the management interface of %s", real, h->node)
@@ -118,9 +119,8 @@ void here_check_management(struct here *h, const char *field, const char *link, 
 
 static bool names_management(const struct here *h, const char *link)
 {
-    const struct object *self = intent_node(h->in, h->node);
-    const char *named = self ? object_text(self, "management", NULL) : NULL;
-    return named && ifname_same(intent_ifname(h->in, h->node, named), link);
+    const char *named = management_field(h->in, h->node);
+    return named && ifname_same(named, link);
 }
 
 /* A change or deletion of an interface of ours that is the management interface. */
