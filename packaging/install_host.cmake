@@ -19,7 +19,7 @@ if(prefix MATCHES "^/usr(/local)?$")
 endif()
 
 set(KARD "${prefix}/${KAR_SBINDIR}/kard")
-foreach(unit kard.service kard-vale.service)
+foreach(unit kard.service kard-helper.socket kard-helper@.service kard-vale.service)
     configure_file("${KAR_PACKAGING}/${unit}" "${KAR_MADE}/${unit}" @ONLY)
     file(INSTALL DESTINATION "${units}" TYPE FILE FILES "${KAR_MADE}/${unit}")
 endforeach()

@@ -62,6 +62,14 @@ kar_pkg(kard-vale libseccomp)
 install(TARGETS kard-vale DESTINATION ${CMAKE_INSTALL_SBINDIR})
 add_subdirectory(vale/client)
 
+# What kard needs root for.
+file(GLOB helper_files CONFIGURE_DEPENDS helper/*.c)
+list(FILTER helper_files EXCLUDE REGEX "main\\.c$")
+kar_room(helper SOURCES ${helper_files} ROOMS schema)
+add_executable(kard-helper helper/main.c)
+target_link_libraries(kard-helper PRIVATE helper version)
+install(TARGETS kard-helper DESTINATION ${CMAKE_INSTALL_SBINDIR})
+
 file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})
 list(FILTER api_files EXCLUDE REGEX "_(uv|mhd)\\.c$")

@@ -23,6 +23,7 @@ kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/switch switch guest_driver)
 target_link_libraries(switch_service_test PRIVATE karvale)
 target_compile_definitions(switch_service_test PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(switch_service_test kard-vale)
+kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/helper helper helper)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/api api api api_uv)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/agent agent agent transport)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/kard kard agent transport)
@@ -69,20 +70,20 @@ endforeach()
 # What a run of all suites wants of a build without the sanitizers: scripts/lib/suites.sh.
 if(NOT KAR_SANITIZE)
     get_property(netns_programs DIRECTORY netns PROPERTY BUILDSYSTEM_TARGETS)
-    add_custom_target(plain DEPENDS kard kard-vale karvale-ping karctl vmlink generate_docs headers_alone installed_files
+    add_custom_target(plain DEPENDS kard kard-helper kard-vale karvale-ping karctl vmlink generate_docs headers_alone installed_files
         ${plain} ${netns_programs})
 
     # The programs of scripts/test --quick.
     get_property(unit_programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
     list(FILTER unit_programs INCLUDE REGEX "_test$")
     list(REMOVE_ITEM unit_programs ${slow})
-    add_custom_target(quick DEPENDS kard kard-vale karctl generate_docs installed_files
+    add_custom_target(quick DEPENDS kard kard-helper kard-vale karctl generate_docs installed_files
         ${unit_programs} cluster_run ledger_run sim_model_test)
 endif()
 
 # The manual pages. Without mandoc these tests fail.
 if(TARGET installed_files)
-    foreach(page karctl.1 kard.8 kard-vale.8 kard.yaml.5)
+    foreach(page karctl.1 kard.8 kard-helper.8 kard-vale.8 kard.yaml.5)
         add_test(NAME man_${page} COMMAND mandoc -Tlint -W error ${CMAKE_BINARY_DIR}/packaging/${page})
         set_tests_properties(man_${page} PROPERTIES LABELS tidy TIMEOUT 30)
     endforeach()

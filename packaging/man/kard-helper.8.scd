@@ -1,0 +1,64 @@
+kard-helper(8)
+
+# NAME
+
+kard-helper - does what kard needs root for
+
+# SYNOPSIS
+
+*kard-helper* [*--root* _DIR_] [_VERB_ [_KEY_=_VALUE_]...]
+
+# DESCRIPTION
+
+*kard*(8) runs as its own user. It has name servers set and network managers reconfigured by
+kard-helper, which systemd starts as root for each connection to its socket. Only root and the user
+kard may connect.
+
+A request is one line: a verb and its arguments. A value is an interface name, an IP address or a
+domain, never a path or a command. The answer is one line of JSON. Every verb can safely be repeated.
+
+Operators use *karctl*(1). If kard does not run, root can give a request on the command line:
+
+	kard-helper release && kard-helper hand-back
+
+# VERBS
+
+*dns* [*link*=_NAME_ [*server*=_IP_]... [*search*=_DOMAIN_]... [*from*=_NAME_]...]...
+	Set these name servers and search domains in systemd-resolved, resolvconf or /etc/resolv.conf,
+	and remove all others that kar has set. With *from*, the link inherits the settings that
+	systemd-resolved has for another one.
+
+*take-over-check* [*link*=_NAME_]...
+	Report what *take-over* would do.
+
+*take-over* [*link*=_NAME_]...
+	Make ifupdown, ifupdown2, systemd-networkd, netplan and NetworkManager leave the links alone.
+
+*release* [*link*=_NAME_]...
+	Restore their files, for these links or for all.
+
+*hand-back*
+	Make the running managers configure the released links again.
+
+# OPTIONS
+
+*--root* _DIR_
+	Use the files and programs below _DIR_.
+
+*--version*, *--help*
+	Print the version, or the options, and exit.
+
+# FILES
+
+_/run/kard-helper.sock_
+	The socket, of the unit kard-helper.socket.
+
+_/var/lib/kard-helper/interfaces_
+	The interfaces that are taken over.
+
+_/run/kard-helper/dns/_
+	The interfaces that have name servers from kar.
+
+# SEE ALSO
+
+*karctl*(1), *kard*(8)

@@ -1,0 +1,13 @@
+/* domain.h: search domains of a resolver. */
+#ifndef KAR_BASE_DOMAIN_H
+#define KAR_BASE_DOMAIN_H
+
+#include <stdbool.h>
+
+enum { DOMAIN_MAX = 253 }; /* RFC 1035 */
+
+/* Labels of letters, digits, '-' and '_', of which none begins with '-'. A leading '~' makes it a
+ * routing domain of systemd-resolved, and "~." is the one that matches all names. */
+bool domain_valid(const char *text);
+
+#endif

@@ -1,0 +1,183 @@
+/* manager_networkd.c: systemd-networkd, also where netplan writes its files. kar only adds files:
+ * a .network that comes first and leaves the links unmanaged, and a drop-in for each .netdev that
+ * would create one of them. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "helper/manager.h"
+#include "helper/system.h"
+
+#define FOLDER "/etc/systemd/network"
+#define WAIT_ONLINE_FOLDER "/etc/systemd/system/systemd-networkd-wait-online.service.d"
+static const char NETWORK[] = FOLDER "/00-kar.network";
+static const char WAIT_ONLINE[] = WAIT_ONLINE_FOLDER "/zz-kar.conf";
+static const char STATES[] = "/run/systemd/netif/links";
+
+static bool is_in_use(void)
+{
+    return system_exists(STATES) || system_exists(NETWORK);
+}
+
+static bool state_is_managed(const char *state)
+{
+    return text_after(state, "NETWORK_FILE=/") && !text_after(state, "ADMIN_STATE=unmanaged");
+}
+
+/* The name of the program that configures the link now; NULL: networkd does not. */
+static const char *managed_by(const char *link)
+{
+    char *state = system_link_state(STATES, link);
+    const char *by = !state_is_managed(state)     ? NULL
+                     : strstr(state, "-netplan-") ? "netplan"
+                                                  : "systemd-networkd";
+    free(state);
+    return by;
+}
+
+static bool manages_any(const struct strings *links)
+{
+    for (size_t i = 0; i < links->n; i++)
+        if (managed_by(links->v[i]))
+            return true;
+    return false;
+}
+
+static bool manages_others(const struct strings *links)
+{
+    struct strings all = {0};
+    bool any = false;
+    system_glob("/sys/class/net/*/ifindex", &all);
+    for (size_t i = 0; i < all.n && !any; i++) {
+        const char *name = all.v[i] + strlen("/sys/class/net/");
+        char *link = mem_strndup(name, strcspn(name, "/"));
+        any = !strings_has(links, link) && managed_by(link);
+        free(link);
+    }
+    strings_done(&all);
+    return any;
+}
+
+static bool creates_one_of(const char *path, const struct strings *links)
+{
+    char *text = system_text(path);
+    struct strings name = {0};
+    const char *value = text_after(text_after(text, "[NetDev]"), "Name");
+    if (value)
+        strings_split(&name, value + strspn(value, " \t="));
+    bool creates = name.n && strings_has(links, name.v[0]);
+    strings_done(&name);
+    free(text);
+    return creates;
+}
+
+static void drop_ins(const struct strings *links, struct strings *ret)
+{
+    struct strings netdevs = {0};
+    system_glob(FOLDER "/*.netdev", &netdevs);
+    system_glob("/run/systemd/network/*.netdev", &netdevs);
+    system_glob("/usr/lib/systemd/network/*.netdev", &netdevs);
+    for (size_t i = 0; i < netdevs.n; i++)
+        if (creates_one_of(netdevs.v[i], links))
+            strings_add(ret, what(FOLDER "%s.d/zz-kar.conf", strrchr(netdevs.v[i], '/')));
+    strings_done(&netdevs);
+}
+
+static int inspect(const struct strings *links, struct findings *ret, struct err *e)
+{
+    (void)e;
+    for (size_t i = 0; i < links->n; i++)
+        if (managed_by(links->v[i]))
+            strings_add(&ret->managers, managed_by(links->v[i]));
+    if (!is_in_use())
+        return 0;
+    strings_add(&ret->files, NETWORK);
+    drop_ins(links, &ret->files);
+    if (!manages_others(links))
+        strings_add(&ret->files, WAIT_ONLINE);
+    return 0;
+}
+
+static int exclude_netdevs(const struct strings *links, struct err *e)
+{
+    struct strings wanted = {0}, present = {0};
+    int r = 0;
+    drop_ins(links, &wanted);
+    system_glob(FOLDER "/*.netdev.d/zz-kar.conf", &present);
+    for (size_t i = 0; r == 0 && i < wanted.n; i++)
+        r = system_write(wanted.v[i],
+            MANAGER_FILE_HEAD "# No host matches: kar creates this interface.\n"
+                              "[Match]\nHost=\nHost=!*\n",
+            e);
+    for (size_t i = 0; r == 0 && i < present.n; i++) {
+        if (strings_has(&wanted, present.v[i]))
+            continue;
+        r = system_remove(present.v[i], e);
+        *strrchr(present.v[i], '/') = '\0';
+        system_prune(present.v[i]);
+    }
+    strings_done(&wanted);
+    strings_done(&present);
+    return r;
+}
+
+/* With no link of its own left, systemd-networkd-wait-online would delay each boot by two minutes
+ * and fail. It waits for one of kar's instead. */
+static int redirect_wait_online(const struct strings *links, struct err *e)
+{
+    struct buf text = BUF_INIT;
+    int r;
+    if (links->n == 0 || manages_others(links)) {
+        r = system_remove(WAIT_ONLINE, e);
+        system_prune(WAIT_ONLINE_FOLDER);
+        return r;
+    }
+    buf_add_str(&text,
+        MANAGER_FILE_HEAD "[Service]\nExecStart=\n"
+                          "ExecStart=/lib/systemd/systemd-networkd-wait-online --any "
+                          "--operational-state=routable");
+    strings_join(links, " --interface=", &text);
+    buf_add_byte(&text, '\n');
+    r = system_write(WAIT_ONLINE, buf_cstr(&text), e);
+    buf_done(&text);
+    return r;
+}
+
+/* NETWORK is written first and removed last: it shows that the other files may exist. */
+static int exclude(const struct strings *links, struct err *e)
+{
+    struct buf text = BUF_INIT;
+    if (!is_in_use())
+        return 0;
+    buf_add_str(&text, MANAGER_FILE_HEAD "[Match]");
+    strings_join(links, "\nName=", &text);
+    buf_add_str(&text, "\n\n[Link]\nUnmanaged=yes\n");
+    int r = links->n ? system_write(NETWORK, buf_cstr(&text), e) : 0;
+    if (r == 0)
+        r = exclude_netdevs(links, e);
+    if (r == 0)
+        r = redirect_wait_online(links, e);
+    if (r == 0 && links->n == 0)
+        r = system_remove(NETWORK, e);
+    buf_done(&text);
+    return r;
+}
+
+static int restart(struct err *e)
+{
+    return system_run(ARGV("systemctl", "try-restart", "systemd-networkd.service"), NULL, NULL, e);
+}
+
+/* A reload would remove the addresses of a link that becomes unmanaged. A restart keeps them. */
+static int detach(const struct strings *links, struct err *e)
+{
+    return manages_any(links) ? restart(e) : 0;
+}
+
+static int attach(const struct strings *links, struct err *e)
+{
+    (void)links;
+    return system_exists(STATES) ? restart(e) : 0;
+}
+
+const struct manager manager_networkd = {inspect, exclude, detach, attach};

@@ -1,0 +1,15 @@
+/* verbs.c: everything that kard can have done as root. kard-helper(8) describes each verb. */
+#include "helper/dns.h"
+#include "helper/request.h"
+#include "helper/takeover.h"
+
+#define KEY(name) (1u << ARG_##name)
+
+const struct verb helper_verbs[] = {
+    {"dns", KEY(LINK) | KEY(FROM) | KEY(SERVER) | KEY(SEARCH), verb_dns},
+    {"take-over-check", KEY(LINK), verb_take_over_check},
+    {"take-over", KEY(LINK), verb_take_over},
+    {"release", KEY(LINK), verb_release},
+    {"hand-back", 0, verb_hand_back},
+    {NULL, 0, NULL},
+};

@@ -1,0 +1,64 @@
+/* helper_fuzz.c: what the root helper parses. An accepted request has only harmless values, and an
+ * edit of a configuration file can be undone. */
+#include <string.h>
+
+#include "base/mem.h"
+#include "fuzz.h"
+#include "helper/interfaces.h"
+#include "helper/request.h"
+#include "helper/resolv_conf.h"
+
+static void check_request(const uint8_t *p, size_t n)
+{
+    struct request q;
+    bool accepted = request_parse((const char *)p, n, &q, NULL) == 0;
+    for (size_t i = 0; accepted && i < q.n; i++) {
+        const char *value = q.v[i].value;
+        FUZZ_CHECK(q.verb->keys & 1u << q.v[i].key);
+        FUZZ_CHECK(value[0] && value[0] != '-' && value[0] != '.');
+        FUZZ_CHECK(!strpbrk(value, "/ \t\n#;*?[]$`'\"\\=,%"));
+    }
+    FUZZ_CHECK(q.n <= REQUEST_ARGS_MAX);
+    request_done(&q);
+}
+
+static void check_interfaces(const char *text)
+{
+    struct strings links = {0}, none = {0};
+    struct interfaces_notes notes = {0};
+    struct buf edited = BUF_INIT, restored = BUF_INIT;
+    strings_split(&links, "eth0 br0");
+    interfaces_edit(text, &links, &edited, &notes);
+    interfaces_edit(buf_cstr(&edited), &none, &restored, &notes);
+    FUZZ_CHECK(strstr(text, "#kar-") || strcmp(text, buf_cstr(&restored)) == 0);
+    interfaces_notes_done(&notes);
+    strings_done(&links);
+    buf_done(&edited);
+    buf_done(&restored);
+}
+
+static void check_resolv_conf(const char *text)
+{
+    struct strings servers = {0}, search = {0}, none = {0};
+    struct buf edited = BUF_INIT, restored = BUF_INIT;
+    strings_add(&servers, "192.0.2.53");
+    strings_add(&search, "example.org");
+    resolv_conf_edit(text, &servers, &search, &edited);
+    resolv_conf_edit(buf_cstr(&edited), &none, &none, &restored);
+    FUZZ_CHECK(strstr(text, "kar") ||
+               (text_starts(buf_cstr(&restored), text) && restored.n <= strlen(text) + 1));
+    strings_done(&servers);
+    strings_done(&search);
+    buf_done(&edited);
+    buf_done(&restored);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
+{
+    char *text = mem_strndup((const char *)p, n);
+    check_request(p, n);
+    check_interfaces(text);
+    check_resolv_conf(text);
+    free(text);
+    return 0;
+}
