@@ -230,7 +230,7 @@ static size_t count(const struct intent *in, const char *node, unsigned kinds)
 static bool is_addressed(const struct object *o)
 {
     return value_get(o->spec, "address") || value_get(o->spec, "gateway") ||
-           value_get(o->spec, "dhcp");
+           value_get(o->spec, "gateway6") || value_get(o->spec, "dhcp");
 }
 
 /* Whether what finds its way on the node may find another one by the object's addresses: routes

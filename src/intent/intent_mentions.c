@@ -102,6 +102,7 @@ void object_ips(const struct object *o, mention_fn fn, void *ctx)
         return;
     ips_of_value(value_get(o->spec, "address"), fn, ctx);
     ips_of_value(value_get(o->spec, "gateway"), fn, ctx);
+    ips_of_value(value_get(o->spec, "gateway6"), fn, ctx);
 }
 
 /* --- the index -------------------------------------------------------------------------------- */

@@ -15,10 +15,27 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "netcfg/host/lease.h"
+
 static const char *word(const char *variable, const char *otherwise)
 {
     const char *s = getenv(variable);
     return s != NULL && s[0] != '\0' ? s : otherwise;
+}
+
+/* Appends " key=A,B,C". The server chose the text: anything but a visible ASCII character becomes a
+ * separator or a question mark, and an item that does not fit is left out whole. */
+static void option_add(struct buf *line, const char *key, const char *variable, size_t bytes_max)
+{
+    const char *s = word(variable, "");
+    size_t n = strlen(s);
+    if (n > bytes_max)
+        for (n = bytes_max; n > 0 && s[n] != ' ';)
+            n--;
+    if (n > 0)
+        buf_printf(line, " %s=", key);
+    for (size_t i = 0; i < n; i++)
+        buf_printf(line, "%c", s[i] == ' ' ? ',' : s[i] > ' ' && s[i] <= '~' ? s[i] : '?');
 }
 
 /* udhcpc gives its script the event as argument and the lease in its environment, as far as the
@@ -27,14 +44,22 @@ static const char *word(const char *variable, const char *otherwise)
 static int event_say(const char *event)
 {
     const char *router = word("router", "-");
-    int bound = strcmp(event, "bound") == 0 || strcmp(event, "renew") == 0;
-    char line[256];
-    int n = bound ? snprintf(line, sizeof(line), "%s %s %s %.*s %s\n", event, word("ip", "-"),
-                        word("mask", "-"), (int)strcspn(router, " "), router, word("lease", "3600"))
-                  : snprintf(line, sizeof(line), "%s\n", event);
-    if (n < 0 || n >= (int)sizeof(line))
-        return 1;
-    return write(DHCP_CHILD_FD, line, (size_t)n) == n ? 0 : 1;
+    struct buf line = BUF_INIT;
+    buf_add_str(&line, event);
+    if (strcmp(event, "bound") == 0 || strcmp(event, "renew") == 0) {
+        buf_printf(&line, " %s %s %.*s %s", word("ip", "-"), word("mask", "-"),
+            (int)strcspn(router, " "), router, word("lease", "3600"));
+        option_add(&line, "mtu", "mtu", 8);
+        option_add(&line, "dns", "dns", LEASE_LINE_BYTES / 16);
+        option_add(&line, "search", "search", LEASE_LINE_BYTES / 4);
+        option_add(&line, "search", "domain", LEASE_DOMAIN_BYTES);
+        option_add(&line, "routes", "staticroutes", LEASE_LINE_BYTES / 2);
+    }
+    buf_add_str(&line, "\n");
+    bool said = line.n < LEASE_LINE_BYTES &&
+                write(DHCP_CHILD_FD, line.p, line.n) == (ssize_t)line.n;
+    buf_done(&line);
+    return said ? 0 : 1;
 }
 
 /* It reads what strangers send: raw packets and port 68 are all that it gets. As root the set that

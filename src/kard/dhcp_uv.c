@@ -22,21 +22,21 @@
 struct client {
     struct dhcp *owner;
     struct client *next;
-    char link[IFNAME_BYTES];
+    struct dhcp_job job;
     uv_process_t process;
     uv_pipe_t pipe;
     uv_timer_t again;
     int handles; /* open ones; the client is freed with the last */
     bool running, wanted, said_missing;
     bool due; /* to be started */
-    char line[DHCP_LINE_BYTES_MAX];
+    char line[LEASE_LINE_BYTES];
     size_t line_n;
 };
 
 struct heard { /* a line of a client, in the order in which they came */
     struct heard *next;
     char link[IFNAME_BYTES];
-    char line[DHCP_LINE_BYTES_MAX];
+    char line[LEASE_LINE_BYTES];
 };
 
 struct dhcp {
@@ -67,7 +67,7 @@ static void on_closed(uv_handle_t *h)
 static void line_take(struct client *c)
 {
     struct heard *x = MEM_NEW(struct heard), **at = &c->owner->heard;
-    memcpy(x->link, c->link, sizeof(x->link));
+    memcpy(x->link, c->job.link, sizeof(x->link));
     memcpy(x->line, c->line, c->line_n);
     while (*at != NULL)
         at = &(*at)->next;
@@ -91,7 +91,7 @@ static void tell_agent(struct dhcp *d)
 static void on_bytes(uv_stream_t *s, ssize_t n, const uv_buf_t *buf)
 {
     struct client *c = s->data;
-    for (ssize_t i = 0; i < n; i++) {
+    for (ssize_t i = 0; i < n && c->wanted; i++) { /* another client may have replaced it */
         if (buf->base[i] == '\n')
             line_take(c);
         else if (c->line_n + 1 < sizeof(c->line))
@@ -108,7 +108,7 @@ static void on_bytes(uv_stream_t *s, ssize_t n, const uv_buf_t *buf)
 static void on_room(uv_handle_t *h, size_t wanted, uv_buf_t *ret)
 {
     (void)h, (void)wanted;
-    *ret = uv_buf_init(mem_alloc(DHCP_LINE_BYTES_MAX), DHCP_LINE_BYTES_MAX);
+    *ret = uv_buf_init(mem_alloc(LEASE_LINE_BYTES), LEASE_LINE_BYTES);
 }
 
 static void client_finish(struct client *c)
@@ -132,8 +132,8 @@ static void on_exit_(uv_process_t *p, int64_t status, int signal_)
     uv_close((uv_handle_t *)&c->pipe, on_closed);
     if (status == DHCP_CHILD_NO_CLIENT) {
         if (!c->said_missing)
-            log_line(
-                LOG_ERROR, "there is no udhcpc: %s gets no address until it is installed", c->link);
+            log_line(LOG_ERROR, "there is no udhcpc: %s gets no address until it is installed",
+                c->job.link);
         c->owner->no_client = true;
     }
     c->said_missing = status == DHCP_CHILD_NO_CLIENT;
@@ -154,9 +154,10 @@ static void client_start(struct client *c)
     snprintf(path, sizeof(path), "PATH=%s",
         getenv("PATH") ? getenv("PATH") : "/usr/sbin:/sbin:/usr/bin:/bin");
     snprintf(parent, sizeof(parent), DHCP_CHILD_PARENT "=%ld", (long)getpid());
-    bool held = agent_dhcp_starts(c->owner->agent, c->link, request);
-    const char *args[] = {"udhcpc", "-f", "-i", c->link, "-s", self, "-t", "4", "-T", "2", "-A",
-        "10", held ? "-r" : NULL, held ? request : NULL, NULL};
+    bool held = agent_dhcp_starts(c->owner->agent, c->job.link, request);
+    const char *args[] = {"udhcpc", "-f", "-i", c->job.device, "-s", self, "-t", "4", "-T", "2",
+        "-A", "10", "-O", "mtu", "-O", "search", "-O", "staticroutes", held ? "-r" : NULL,
+        held ? request : NULL, NULL};
     const char *env[] = {path, DHCP_CHILD_VARIABLE "=" DHCP_CHILD_CLIENT, parent, NULL};
     uv_stdio_container_t io[DHCP_CHILD_FD + 1] = {0}; /* UV_IGNORE but for ours */
     io[DHCP_CHILD_FD].flags = UV_CREATE_PIPE | UV_WRITABLE_PIPE;
@@ -177,7 +178,7 @@ static void client_start(struct client *c)
         uv_read_start((uv_stream_t *)&c->pipe, on_room, on_bytes);
         return;
     }
-    log_line(LOG_ERROR, "cannot start a DHCP client for %s: %s", c->link, uv_strerror(r));
+    log_line(LOG_ERROR, "cannot start a DHCP client for %s: %s", c->job.link, uv_strerror(r));
     uv_close((uv_handle_t *)&c->process, on_closed);
     uv_close((uv_handle_t *)&c->pipe, on_closed);
     uv_timer_start(&c->again, on_again, DHCP_AGAIN_MS, 0);
@@ -193,18 +194,18 @@ static void client_stop(struct client *c)
         client_finish(c);
 }
 
-static struct client *client_find(struct dhcp *d, const char *link)
+static struct client *client_find(struct dhcp *d, const struct dhcp_job *job)
 {
     for (struct client *c = d->clients; c != NULL; c = c->next)
-        if (c->wanted && strcmp(c->link, link) == 0)
+        if (c->wanted && dhcp_job_equal(&c->job, job))
             return c;
     return NULL;
 }
 
-static void client_add(struct dhcp *d, const char *link)
+static void client_add(struct dhcp *d, const struct dhcp_job *job)
 {
     struct client *c = MEM_NEW(struct client);
-    memcpy(c->link, link, strnlen(link, IFNAME_MAX));
+    c->job = *job;
     c->owner = d;
     c->wanted = true;
     c->next = d->clients;
@@ -225,7 +226,7 @@ struct dhcp *dhcp_open(uv_loop_t *loop, struct agent *agent)
 
 void dhcp_follow(struct dhcp *d)
 {
-    char links[DHCP_LINKS_MAX][IFNAME_BYTES];
+    struct dhcp_job jobs[DHCP_LINKS_MAX];
     size_t n;
     tell_agent(d);
     for (struct client *c = d->clients; c != NULL; c = c->next) {
@@ -233,18 +234,18 @@ void dhcp_follow(struct dhcp *d)
             client_start(c);
         c->due = false;
     }
-    if (!agent_dhcp_wanted(d->agent, links, DHCP_LINKS_MAX, &n))
+    if (!agent_dhcp_wanted(d->agent, jobs, DHCP_LINKS_MAX, &n))
         return;
     for (struct client *c = d->clients; c != NULL; c = c->next) {
         bool wanted = false;
         for (size_t i = 0; i < n; i++)
-            wanted |= strcmp(links[i], c->link) == 0;
+            wanted |= dhcp_job_equal(&jobs[i], &c->job);
         if (c->wanted && !wanted)
             client_stop(c);
     }
     for (size_t i = 0; i < n; i++)
-        if (client_find(d, links[i]) == NULL)
-            client_add(d, links[i]);
+        if (client_find(d, &jobs[i]) == NULL)
+            client_add(d, &jobs[i]);
 }
 
 void dhcp_close(struct dhcp *d)

@@ -9,7 +9,6 @@
 enum {
     DHCP_LINKS_MAX = 256, /* clients at once; more is an operator's mistake */
     DHCP_AGAIN_MS = 5000, /* a client that ended is started again after this */
-    DHCP_LINE_BYTES_MAX = 256,
 };
 
 struct dhcp;

@@ -1,12 +1,14 @@
 /* address.c: addresses and gateways: what a host can have, and who has it already.
  *
- * On one node an address belongs to one object: site.h knows who. Over several nodes nobody can say
+ * On one node an address belongs to one object (site.h knows who), unless it is a /32 or /128.
+ * Over several nodes nobody can say
  * whether their networks meet, so that one given twice is told and accepted. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/addresses.h"
 #include "intent/command.h"
 #include "rules/kind.h"
 
@@ -15,12 +17,26 @@ static const char *kind_name(const struct object *o)
     return schema_kinds[o->kind].name;
 }
 
+/* A /32 or /128 brings no subnet route, so unnumbered interfaces can share one. */
+static const struct take *address_rival(
+    struct rules *r, const struct site *site, const struct take *t)
+{
+    const struct take *rival = rules_rival(r, site, t);
+    struct ip ip;
+    if (!rival || ip_parse(take_text(t), &ip) < 0 || !addresses_has_host_prefix(r->o, r->node, &ip))
+        return rival;
+    for (rival = NULL; (rival = site_rival(site, t, rival));)
+        if (!addresses_has_host_prefix(rival->by, r->node, &ip))
+            break;
+    return rival;
+}
+
 void rule_address(struct rules *r)
 {
     const struct site *site = rules_site(r, r->state);
     const struct take *t;
     for (size_t i = 0; (t = site_take(site, r->o, &i));) {
-        const struct take *rival = t->type == TAKE_ADDRESS ? rules_rival(r, site, t) : NULL;
+        const struct take *rival = t->type == TAKE_ADDRESS ? address_rival(r, site, t) : NULL;
         if (!rival)
             continue;
         rule_refuse(r, t->field, ERR_ADDRESS_TAKEN,
@@ -266,6 +282,29 @@ void rule_address_mtu(struct rules *r)
     }
 }
 
+/* --- peers --- */
+
+void rule_peer(struct rules *r)
+{
+    struct static_address a;
+    struct ip spare;
+    char text[IP_TEXT];
+    if (addresses_spare_peer(r->o, r->node, &spare))
+        rule_refuse(r, "/spec/peer", ERR_FIELD_CONFLICT,
+            what("peer %s of %s has no address on %s", ip_format(&spare, text), TITLE_OF(r->o),
+                r->node),
+            why("each IPv%u peer belongs to one IPv%u address", spare.family, spare.family),
+            fix("add the local address, or remove the peer: karctl explain %s.peer",
+                kind_name(r->o)));
+    for (size_t i = 0; addresses_each(r->o, r->node, &i, &a);)
+        if (ip_cmp(&a.peer, &a.prefix.ip) == 0)
+            rule_refuse(r, "/spec/peer", ERR_FIELD_CONFLICT,
+                what("peer %s of %s is its own address on %s", ip_format(&a.peer, text),
+                    TITLE_OF(r->o), r->node),
+                why("a peer is the other end of the link"),
+                fix("give the address of the other end: karctl explain %s.peer", kind_name(r->o)));
+}
+
 /* --- gateways --- */
 
 /* The first of the object's addresses in the gateway's subnet; its text for the message. */
@@ -283,14 +322,13 @@ static bool gateway_in_subnet(const struct value *list, const struct ip *gateway
     return in;
 }
 
-void rule_gateway(struct rules *r)
+static void check_gateway(struct rules *r, const struct static_gateway *g)
 {
-    const char *text = object_text(r->o, "gateway", r->node), *kind = kind_name(r->o);
+    const char *text = object_text(r->o, g->field, r->node), *kind = kind_name(r->o);
+    const char *at = strcmp(g->field, "gateway") == 0 ? "/spec/gateway" : "/spec/gateway6";
     const struct value *list = object_value(r->o, "address", r->node);
-    struct ip gateway;
+    struct ip gateway = g->ip;
     char key[IP_TEXT];
-    if (!text || ip_parse(text, &gateway) < 0)
-        return;
     bool has = value_is(list, VALUE_LIST) && list->n > 0, own = false;
     bool in = gateway_in_subnet(list, &gateway, &own), usable = !is_no_host(list, &gateway);
     const struct take *by = site_taker(
@@ -299,38 +337,64 @@ void rule_gateway(struct rules *r)
     if (has)
         command_value(list, &addresses);
     if (!has && schema_kinds[r->o->kind].is_interface && !object_is(r->o, "dhcp", r->node)) {
-        rule_refuse(r, "/spec/gateway", ERR_FIELD_CONFLICT,
+        rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("%s has a gateway but no address on %s", TITLE_OF(r->o), r->node),
             why("%s is reached from an address in its subnet only", text),
             schema_field(schema_kinds[r->o->kind].fields, "uplink") &&
                     object_text(r->o, "uplink", r->node)
-                ? fix("karctl %s set %s --address PREFIX --gateway %s; for an address of the "
+                ? fix("karctl %s set %s --address PREFIX --%s %s; for an address of the "
                       "host's own, set it where that is configured",
-                      kind, r->o->name, text)
+                      kind, r->o->name, g->field, text)
                 : fix("give it one as well: karctl explain %s.address", kind));
     } else if (own) {
-        rule_refuse(r, "/spec/gateway", ERR_FIELD_CONFLICT,
+        rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("gateway %s of %s is its own address on %s", text, TITLE_OF(r->o), r->node),
             why("it has %s there", buf_cstr(&addresses)),
-            fix("name the router's address: karctl explain %s.gateway", kind));
+            fix("name the router's address: karctl explain %s.%s", kind, g->field));
     } else if (by) {
-        rule_refuse(r, "/spec/gateway", ERR_FIELD_CONFLICT,
+        rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("gateway %s of %s is an address of %s itself", text, TITLE_OF(r->o), r->node),
             why("%s has it there", TITLE_OF(by->by)),
-            fix("name the router's address: karctl explain %s.gateway", kind));
+            fix("name the router's address: karctl explain %s.%s", kind, g->field));
     } else if (!usable) {
-        rule_refuse(r, "/spec/gateway", ERR_FIELD_CONFLICT,
+        rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("gateway %s of %s is no router's address on %s", text, TITLE_OF(r->o), r->node),
             why("it is the first or last of the subnet of %s, which stand for all of it",
                 buf_cstr(&addresses)),
-            fix("name the router's address: karctl explain %s.gateway", kind));
-    } else if (has && !in && !ip_is_link_local(&gateway)) {
-        rule_refuse(r, "/spec/gateway", ERR_FIELD_CONFLICT,
+            fix("name the router's address: karctl explain %s.%s", kind, g->field));
+    } else if (has && !in && !ip_is_link_local(&gateway) &&
+               !addresses_gateway_is_onlink(r->o, r->node, &gateway)) {
+        rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("gateway %s of %s is outside its subnet on %s", text, TITLE_OF(r->o), r->node),
             why("it has %s there", buf_cstr(&addresses)),
-            fix("name a gateway in that subnet: karctl explain %s.gateway", kind));
+            fix("name a gateway in that subnet, or add --onlink if it is on the same link: karctl "
+                "explain %s.onlink",
+                kind));
     }
     buf_done(&addresses);
+}
+
+void rule_gateway(struct rules *r)
+{
+    struct static_gateway g;
+    for (size_t i = 0; addresses_each_gateway(r->o, r->node, &i, &g);)
+        check_gateway(r, &g);
+}
+
+void rule_gateway6(struct rules *r)
+{
+    const char *first = object_text(r->o, "gateway", r->node);
+    const char *second = object_text(r->o, "gateway6", r->node);
+    if (second && !strchr(second, ':'))
+        rule_refuse(r, "/spec/gateway6", ERR_FIELD_RANGE,
+            what("gateway6 %s of %s is not an IPv6 address", second, TITLE_OF(r->o)),
+            why("gateway6 is the next hop of the IPv6 default route"),
+            fix("give it as gateway: karctl explain %s.gateway", kind_name(r->o)));
+    else if (second && first && strchr(first, ':'))
+        rule_refuse(r, "/spec/gateway6", ERR_FIELD_CONFLICT,
+            what("%s has two IPv6 gateways on %s", TITLE_OF(r->o), r->node),
+            why("gateway is %s and gateway6 is %s", first, second),
+            fix("keep one, or use both in a route: karctl explain route.via"));
 }
 
 /* --- DHCP --- */

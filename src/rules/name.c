@@ -95,7 +95,7 @@ static bool reference_takes(const struct user *u, enum kind kind)
     if (strcmp(u->field, "parent") != 0 && strcmp(u->field, "underlay") != 0)
         return true;
     const struct field *f = schema_field(schema_kinds[u->by->kind].fields, u->field);
-    return (f->refs & K_UNDERLAYS & 1u << kind) != 0;
+    return (f->refs & K_UNDERLAYS & ~(unsigned)K_SWITCHES & 1u << kind) != 0;
 }
 
 /* Whether it names the object since this change only: then it means the object, not an interface.

@@ -225,11 +225,47 @@ static void rule_overlay_underlay(struct rules *r)
         else if (by)
             rule_refuse(r, "/spec/underlay", ERR_REF_KIND,
                 what("%s cannot be the underlay of %s", e->under, TITLE_OF(r->o)),
-                why("it is %s; an underlay is a NIC, a bond or a loopback", TITLE_OF(by)),
+                why("it is %s; an underlay is a NIC, a bond, a switch or a loopback", TITLE_OF(by)),
                 by->kind == KIND_VLAN ? fix("name it as vlan: karctl explain overlay.vlan")
                                       : fix("name one of: karctl nic list --node %s", r->node));
     }
     ends_done(&ends);
+}
+
+enum { BELOW_DEPTH_MAX = 16 }; /* also ends the walk in a loop of other objects */
+
+/* The object through which the frames of this one leave the node; NULL: none. */
+static const struct object *lower_object(struct rules *r, const struct object *o)
+{
+    const struct field *fields = schema_kinds[o->kind].fields;
+    const char *name = NULL;
+    if (o->kind == KIND_OVERLAY) {
+        struct ends ends;
+        ends_of_node(r->in, o, r->node, &ends);
+        name = ends.n > 0 ? ends.v[0].under : NULL;
+        ends_done(&ends);
+    } else if (schema_field(fields, "uplink")) {
+        name = object_text(o, "uplink", r->node);
+    } else if (schema_field(fields, "parent")) {
+        name = object_text(o, "parent", r->node);
+    }
+    return name ? site_maker(rules_site(r, r->state), name) : NULL;
+}
+
+static void rule_overlay_loop(struct rules *r)
+{
+    const struct object *first = lower_object(r, r->o), *o = first;
+    bool is_overlay = r->o->kind == KIND_OVERLAY, tunnelled = is_overlay;
+    for (int depth = 0; o && o != r->o && depth < BELOW_DEPTH_MAX; depth++) {
+        tunnelled |= o->kind == KIND_OVERLAY;
+        o = lower_object(r, o);
+    }
+    if (o != r->o || !tunnelled)
+        return;
+    rule_refuse(r, is_overlay ? "/spec/underlay" : "/spec/uplink", ERR_OVERLAY_UNDERLAY,
+        what("%s would run over itself on %s", TITLE_OF(r->o), r->node),
+        why("its frames leave through %s, whose frames leave through it", TITLE_OF(first)),
+        fix("give the switch that carries the tunnel a NIC, bond or VLAN as its uplink"));
 }
 
 /* Members send to each other's addresses, so all of them must know these: one that only the live
@@ -477,8 +513,15 @@ static bool overlay_isolated(const struct judge *j, const struct object *o, stru
     ends_of_node(j->in, o, j->site->node, &ends);
     bool lost = false;
     for (size_t i = 0; i < ends.n && !lost; i++) {
-        if (ends.v[i].under && (ends.v[i].on_vlan || site_maker(j->site, ends.v[i].under)))
-            lost = judge_foundation(j, o, ends.v[i].under, v);
+        const struct end *e = &ends.v[i];
+        const struct object *by = e->under ? site_maker(j->site, e->under) : NULL;
+        if (by && e->on_vlan && by->kind == KIND_SWITCH) /* only `underlay` may name one */
+            lost = judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_KIND,
+                what("%s cannot carry %s on %s", e->under, TITLE_OF(o), j->site->node),
+                why("it is %s", TITLE_OF(by)),
+                fix("%s, and create it with --underlay %s", DELETE_OF(j->in, o), e->under));
+        else if (by || (e->under && e->on_vlan))
+            lost = judge_foundation(j, o, e->under, v);
     }
     ends_done(&ends);
     return lost;
@@ -520,8 +563,11 @@ static const struct rule rows[] = {
                    "… has no static address on …\n"
                    "… is not an address of … on …\n"
                    "… cannot be the underlay of …",
-        .why = "an end stands on a VLAN with a static address, or on a NIC, a bond or a loopback as its "
+        .why = "an end stands on a VLAN with a static address, or on a NIC, a bond, a switch or a loopback as its "
                "`underlay`"},
+    {"overlay-loop", RULE_SITE, K_SWITCHES, rule_overlay_loop,
+        .refuses = "… would run over itself on …",
+        .why = "an overlay cannot be the uplink of the switch that carries its tunnel packets"},
     {"overlay-bare-underlay", RULE_CHANGE, K(OVERLAY), rule_overlay_bare,
         .warns = "… stands on …, not on a VLAN",
         .why = "its frames share the interface with all other traffic there"},

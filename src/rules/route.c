@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "intent/addresses.h"
 #include "intent/ifname.h"
 #include "rules/kind.h"
 #include "schema/hop.h"
@@ -53,11 +54,11 @@ static void rule_route_taken(struct rules *r)
 static uint64_t gateway_metric(const struct object *o, const char *node, unsigned family)
 {
     const struct field *fields = schema_kinds[o->kind].fields;
-    const char *text = schema_field(fields, "gateway") ? object_text(o, "gateway", node) : NULL;
-    struct ip gateway;
-    if (!text || ip_parse(text, &gateway) < 0 || gateway.family != family)
-        return 0;
-    return GATEWAY_METRIC + (schema_field(fields, "tag") ? object_uint(o, "tag", node) : 0);
+    struct static_gateway g;
+    for (size_t i = 0; addresses_each_gateway(o, node, &i, &g);)
+        if (g.ip.family == family)
+            return GATEWAY_METRIC + (schema_field(fields, "tag") ? object_uint(o, "tag", node) : 0);
+    return 0;
 }
 
 static void rule_route_gateway(struct rules *r)
@@ -110,7 +111,7 @@ static void rule_route_family(struct rules *r)
     if (!destination(r->o, r->node, &to))
         return;
     for (size_t i = 0; i < n; i++) {
-        if (hops[i].ip.family == to.ip.family)
+        if (hops[i].ip.family == 0 || hops[i].ip.family == to.ip.family)
             continue;
         rule_refuse(r, "/spec/via", ERR_FIELD_CONFLICT,
             what("%s leads to IPv%u through IPv%u on %s", TITLE_OF(r->o), to.ip.family,
@@ -158,6 +159,15 @@ static void rule_route_via(struct rules *r)
             why("at most %d share the packets of one route", HOPS_MAX),
             fix("leave some out: karctl explain route.via"));
     for (size_t i = 0; i < n; i++) {
+        if (hops[i].ip.family == 0 && n > 1) {
+            rule_refuse(r, "/spec/via", ERR_FIELD_CONFLICT,
+                what("%s has the interface %s among several next hops on %s", TITLE_OF(r->o),
+                    hops[i].link, r->node),
+                why("a route without a router uses exactly one interface"),
+                fix("name only %s, or write a router on it as ADDRESS%%%s", hops[i].link,
+                    hops[i].link));
+            return;
+        }
         ip_format(&hops[i].ip, ip);
         if (ip_is_link_local(&hops[i].ip) && !hops[i].link[0])
             rule_refuse(r, "/spec/via", ERR_FIELD_MISSING,
@@ -214,7 +224,8 @@ static const struct rule rows[] = {
         .refuses = "router … of … is … itself",
         .why = "a router is another host"},
     {"route-via", RULE_SITE, K(ROUTE), rule_route_via,
-        .refuses = "… has … routers on …\n… names router … twice on …\nrouter … of … is without an interface on …",
+        .refuses = "… has … routers on …\n… names router … twice on …\nrouter … of … is without an interface on …\n"
+                   "… has the interface … among several next hops on …",
         .why = "each router has its share of the packets, and is found on one interface"},
 };
 /* clang-format on */

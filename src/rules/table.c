@@ -60,7 +60,7 @@ static const struct rule states[] = {
         .why = "it is a role of that node, which stands for one of its interfaces"},
     {"address", RULE_SITE, K_ADDRESSED, rule_address,
         .refuses = "address … is taken on …",
-        .why = "an address belongs to one object of a node"},
+        .why = "an address belongs to one object of a node; only a /32 or /128 may be on several"},
     {"address-host", RULE_OBJECT, K_ADDRESSED, rule_address_host,
         .refuses = "address … of … is no host's address",
         .why = "the first and the last address of an IPv4 subnet mean all of its hosts"},
@@ -73,14 +73,21 @@ static const struct rule states[] = {
     {"address-mtu", RULE_SITE, K_LEADS_OUT, rule_address_mtu,
         .refuses = "… has MTU … and the IPv6 address …",
         .why = "Linux has no IPv6 on an interface whose MTU is below 1280"},
+    {"peer", RULE_SITE, K_LEADS_OUT, rule_peer,
+        .refuses = "peer … of … has no address on …\npeer … of … is its own address on …",
+        .why = "a point-to-point address has a local and a remote end"},
     {"gateway", RULE_SITE, K_LEADS_OUT, rule_gateway,
         .refuses = "… has a gateway but no address on …\n"
                    "gateway … of … is its own address on …\n"
                    "gateway … of … is an address of … itself\n"
                    "gateway … of … is no router's address on …\n"
                    "gateway … of … is outside its subnet on …",
-        .why = "a gateway is another host, in a subnet in which the interface has an address"},
-    {"vlan-dhcp", RULE_SITE, K(VLAN) | K(SWITCH), rule_dhcp,
+        .why = "a gateway is another host, in a subnet in which the interface has an address, unless that is a "
+               "/32 or /128 or `onlink` is set"},
+    {"gateway6", RULE_SITE, K_LEADS_OUT, rule_gateway6,
+        .refuses = "gateway6 … of … is not an IPv6 address\n… has two IPv6 gateways on …",
+        .why = "an interface has one gateway for each IP family"},
+    {"vlan-dhcp", RULE_SITE, K_LEADS_OUT, rule_dhcp,
         .refuses = "… has both a static address and DHCP on …",
         .why = "an interface takes its address from the one or the other"},
 };

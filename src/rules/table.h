@@ -189,7 +189,9 @@ void rule_address_host(struct rules *r);
 void rule_address_shared(struct rules *r);
 void rule_address_twice(struct rules *r);
 void rule_address_mtu(struct rules *r);
+void rule_peer(struct rules *r);
 void rule_gateway(struct rules *r);
+void rule_gateway6(struct rules *r);
 void rule_dhcp(struct rules *r);
 void rules_addresses_done(struct map *addresses);
 

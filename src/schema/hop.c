@@ -29,6 +29,11 @@ int hop_parse(const char *text, struct hop *ret)
     char ip[IP_TEXT];
     struct hop h = {.weight = 1};
     size_t n = strcspn(text, "% ");
+    if (ifname_valid(text)) {
+        memcpy(h.link, text, n);
+        *ret = h;
+        return 0;
+    }
     if (n >= sizeof(ip))
         return -ERR_SYNTAX;
     memcpy(ip, text, n);
@@ -54,6 +59,10 @@ int hop_parse(const char *text, struct hop *ret)
 char *hop_format(const struct hop *h, char ret_text[HOP_TEXT])
 {
     char ip[IP_TEXT], weight[16] = "";
+    if (h->ip.family == 0) {
+        snprintf(ret_text, HOP_TEXT, "%s", h->link);
+        return ret_text;
+    }
     if (h->weight > 1)
         snprintf(weight, sizeof(weight), " weight %u", h->weight);
     snprintf(ret_text, HOP_TEXT, "%s%s%s%s", ip_format(&h->ip, ip), h->link[0] ? "%" : "", h->link,

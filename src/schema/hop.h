@@ -15,12 +15,12 @@ enum {
 };
 
 struct hop {
-    struct ip ip;
+    struct ip ip;            /* family 0: no router, the destination is on `link` */
     char link[IFNAME_BYTES]; /* an interface, an object's or a role's; "": where its subnet is */
     uint16_t weight;         /* 1..HOP_WEIGHT_MAX */
 };
 
-/* "10.0.1.1", "fe80::1%eth1", "10.0.1.1 weight 2". Errors: ERR_SYNTAX. */
+/* "10.0.1.1", "fe80::1%eth1", "10.0.1.1 weight 2", "eth1". Errors: ERR_SYNTAX. */
 int hop_parse(const char *text, struct hop *ret);
 char *hop_format(const struct hop *h, char ret_text[HOP_TEXT]);
 /* The hops of a field's value, at most HOPS_MAX; what cannot be read is left out. Returns how many.

@@ -67,6 +67,18 @@ static const char *const port_types[] = {
 static const char *const vale_backends[] = {"embedded", "netmap", NULL};
 
 /* clang-format off */
+/* The same in all kinds that have a gateway. */
+#define PEER_FIELD(flags) \
+    {"peer", F_IP, LIST | (flags), .acts = "RTM_NEWADDR, IFA_ADDRESS", \
+     .help = "other end of a point-to-point address; the nth peer of an IP family belongs to the nth address " \
+             "of that family, whose prefix length then applies to the peer"}
+#define GATEWAY6_FIELD(flags) \
+    {"gateway6", F_IP, flags, .acts = "RTM_NEWROUTE, RTA_GATEWAY", \
+     .help = "next hop of an IPv6 default route, in addition to an IPv4 gateway and with the same metric"}
+#define ONLINK_FIELD(flags) \
+    {"onlink", F_BOOL, flags, DEFAULT_BOOL(false), .acts = "RTNH_F_ONLINK", \
+     .help = "the gateway is on this link although it is outside the subnet; implied by a /32 or /128 address"}
+
 static const struct field cluster_fields[] = {
     {"vni_range", F_RANGE, 0, {1, VNI_MAX}, DEFAULT_TEXT("4096-16777215"),
      .help = "VNIs from which overlays with vni: auto are served"},
@@ -110,8 +122,13 @@ static const struct field nic_fields[] = {
      .help = "largest packet, at least 1280 for IPv6; the value before is given back when the object goes"},
     {"address", F_PREFIX, LIST, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .help = "static addresses with prefix length, beside those that the interface has"},
+    PEER_FIELD(0),
+    {"dhcp", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
+     .help = "take address and gateway from a DHCP server (RFC 2131) instead of address"},
     {"gateway", F_IP, 0, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .help = "next hop of a default route through this interface, metric 1024"},
+    GATEWAY6_FIELD(0),
+    ONLINK_FIELD(0),
     END_OF_FIELDS,
 };
 
@@ -133,8 +150,13 @@ static const struct field bond_fields[] = {
      .help = "how often the links of the members are looked at"},
     {"address", F_PREFIX, LIST | PER_NODE, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .help = "static addresses with prefix length"},
+    PEER_FIELD(PER_NODE),
+    {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
+     .help = "take address and gateway from a DHCP server (RFC 2131) instead of address"},
     {"gateway", F_IP, PER_NODE, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .help = "next hop of a default route through this bond, metric 1024"},
+    GATEWAY6_FIELD(PER_NODE),
+    ONLINK_FIELD(PER_NODE),
     {"mtu", F_UINT, 0, {MTU_MIN, MTU_MAX}, DEFAULT_INT(1500), .unit = "bytes", .acts = "IFLA_MTU",
      .help = "largest packet, of the bond and of its members"},
     {"adopt", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "IFLA_ALT_IFNAME",
@@ -152,10 +174,13 @@ static const struct field vlan_fields[] = {
      .help = "tag type: 802.1Q, or 802.1ad for the outer tag of stacked VLANs"},
     {"address", F_PREFIX, LIST | PER_NODE | SCOPED, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .help = "static addresses with prefix length"},
+    PEER_FIELD(PER_NODE | SCOPED),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .help = "take address and gateway from a DHCP server (RFC 2131) instead of address"},
     {"gateway", F_IP, PER_NODE | SCOPED, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .help = "next hop of a default route through this VLAN, metric 1024 + tag"},
+    GATEWAY6_FIELD(PER_NODE | SCOPED),
+    ONLINK_FIELD(PER_NODE | SCOPED),
     {"mtu", F_UINT, SCOPED, {MTU_MIN, MTU_MAX}, .unit = "bytes", .acts = "IFLA_MTU",
      .help = "largest packet, at most the parent's; unset: the parent's"},
     {"adopt", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "IFLA_ALT_IFNAME",
@@ -185,10 +210,13 @@ static const struct field switch_fields[] = {
      .help = "most learned MAC addresses; 0: no limit"},
     {"address", F_PREFIX, LIST | PER_NODE | SCOPED, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .help = "static addresses of the host on the switch"},
+    PEER_FIELD(PER_NODE | SCOPED),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .help = "take the host's address and gateway from a DHCP server (RFC 2131) instead of address"},
     {"gateway", F_IP, PER_NODE | SCOPED, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .help = "next hop of a default route through the switch, metric 1024"},
+    GATEWAY6_FIELD(PER_NODE | SCOPED),
+    ONLINK_FIELD(PER_NODE | SCOPED),
     {"multicast_snooping", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "IFLA_BR_MCAST_SNOOPING",
      .help = "multicast goes only to ports that asked for it (IGMP, MLD); off: to all"},
     {"mtu", F_UINT, SCOPED, {MTU_MIN, MTU_MAX}, .unit = "bytes", .acts = "IFLA_MTU",
@@ -301,7 +329,8 @@ static const struct field route_fields[] = {
     {"via", F_HOP, REQUIRED | LIST | PER_NODE,
      .acts = "RTA_GATEWAY, RTA_OIF; RTA_MULTIPATH",
      .help = "next routers, at most 8, which share the packets; with an interface where their address does not "
-             "say it (10.0.1.1%eth1), and a weight for a greater share (10.0.1.1 weight 2)"},
+             "say it (10.0.1.1%eth1), and a weight for a greater share (10.0.1.1 weight 2); or only an interface (eth1), "
+             "if the destination is directly on its link"},
     {"metric", F_UINT, 0, {1, UINT32_MAX}, DEFAULT_INT(1024), .acts = "RTA_PRIORITY",
      .help = "of several routes to one destination the one with the lowest metric is taken"},
     {"table", F_TABLE, 0, {1, UINT32_MAX}, DEFAULT_TEXT("main"), .acts = "RTA_TABLE",

@@ -11,7 +11,8 @@ static const char label_pattern[] = "^[A-Za-z0-9][A-Za-z0-9._/-]{0,62}$";
 static const char prefix_pattern[] = "^[0-9A-Fa-f:.]+/[0-9]{1,3}$";
 static const char range_pattern[] = "^[0-9]+(-[0-9]+)?$";
 static const char hop_pattern[] =
-    "^[0-9A-Fa-f:.]+(%[A-Za-z][A-Za-z0-9._-]{0,14})?( +weight +[0-9]{1,3})?$";
+    "^([0-9A-Fa-f:.]+(%[A-Za-z][A-Za-z0-9._-]{0,14})?( +weight +[0-9]{1,3})?"
+    "|[A-Za-z][A-Za-z0-9._-]{0,14})$";
 static const char key_pattern[] = "^[0-9A-Fa-f]{64}$";
 
 static struct value *type_of(const char *type)

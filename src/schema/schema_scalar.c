@@ -242,7 +242,7 @@ static struct value *check_hop(struct check *c, const struct field *f, const str
     char text[HOP_TEXT];
     if (v->type != VALUE_TEXT || hop_parse(v->s, &h) < 0)
         return check_wrong_type(c, f, v);
-    const char *reason = ip_is_no_host(&h.ip);
+    const char *reason = h.ip.family != 0 ? ip_is_no_host(&h.ip) : NULL;
     if (reason)
         return check_refuse(c, f, ERR_FIELD_RANGE,
             what("%s %s is no host's address", f->name, v->s), reason, "use the address of a host");

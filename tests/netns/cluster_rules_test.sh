@@ -502,7 +502,7 @@ END
     done_on 2 vlan delete outer
     refused gateway 3 "error: gateway 10.0.9.1 of vlan n2/other is outside its subnet on n2
 why: it has 10.0.8.2/24 there
-fix: name a gateway in that subnet: karctl explain vlan.gateway" \
+fix: name a gateway in that subnet, or add --onlink if it is on the same link: karctl explain vlan.onlink" \
         vlan create other --node n2 --parent eth2 --tag 5 --address 10.0.8.2/24 --gateway 10.0.9.1
     refused vlan-dhcp 3 "error: vlan n2/other has both a static address and DHCP on n2
 why: it takes its address from the one or the other

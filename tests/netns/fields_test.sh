@@ -227,6 +227,18 @@ field switch lan address '{}' '["10.1.0.1/24"]' '["10.1.0.2/24"]' 'addrs lan' 10
 field switch lan gateway '{"address":["10.1.0.1/24"]}' '"10.1.0.254"' '"10.1.0.253"' \
     'ip -j route show default dev lan | gojq -r "map(\"\(.gateway) \(.metric)\") | join(\" \")"' \
     "10.1.0.254 1024" "10.1.0.253 1024" ""
+# All kinds share the code of these fields; addresses_test and dhcp_test send packets over them.
+routers() { ip -j "$1" route show default dev "$2" | gojq -r 'map([.gateway, (.flags[] | select(. == "onlink"))] | join(" "))[]'; }
+for of in 'nic eth1 {}' "bond up0 $b" "vlan t110 $v" 'switch lan {}'; do
+    read -r kind name spec <<<"$of"
+    field "$kind" "$name" peer "$(with "$spec" address '["10.1.0.1/32"]')" '"10.2.0.1"' '"10.2.0.2"' \
+        "ip -j -4 addr show dev $name | gojq -r '.[0].addr_info[].address'" 10.2.0.1 10.2.0.2 null
+    spec=$(with "$spec" address '["10.1.0.1/24","fd00:1::1/64"]')
+    field "$kind" "$name" gateway6 "$spec" '"fd00:1::fe"' '"fe80::1"' "routers -6 $name" fd00:1::fe fe80::1 ""
+    field "$kind" "$name" onlink "$(with "$spec" gateway '"10.2.0.1"')" true true "routers -4 $name" \
+        "10.2.0.1 onlink" "10.2.0.1 onlink" -
+done
+tested[nic.dhcp]=1 tested[bond.dhcp]=1 # dhcp_test
 field switch lan multicast_snooping '{}' false true 'info lan .mcast_snooping' 0 1 1
 tested[switch.dhcp]=1
 if here_too; then

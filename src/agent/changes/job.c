@@ -446,7 +446,7 @@ static bool expects_lease(const struct agent *a, const struct object *o)
 {
     return !agent_paused(a) && schema_field(schema_kinds[o->kind].fields, "dhcp") &&
            intent_on_node(a->intent, o, a->node) && object_bool(o, "dhcp", a->node) &&
-           !leases_find(&a->dhcp->held, o->name) && !vale_above(a->intent, o, a->node);
+           !agent_dhcp_lease_of(a, o) && !vale_above(a->intent, o, a->node);
 }
 
 /* How long the answer waits for leases; 0: it expects none. */

@@ -1,4 +1,4 @@
-/* dhcp.c: leases of this node's VLANs: wanted by the intent, held by clients, kept in the
+/* dhcp.c: leases of this node's interfaces: wanted by the intent, held by clients, kept in the
  * store under META "lease/<link>".
  *
  * A client that starts says that it holds nothing before it asks; the lease of the one before it
@@ -7,13 +7,16 @@
 #include "agent/converge/dhcp.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/converge/converge.h"
 #include "agent/converge/hostrows.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/vale.h"
+#include "netcfg/state/altname.h"
 
 static const char PREFIX[] = "lease/";
 
@@ -54,12 +57,22 @@ static void lease_keep(struct agent *a, const char *link, const struct lease *l)
         if (l->gateway.family)
             value_set_text(v, "gateway", ip_format(&l->gateway, text));
         value_set_int(v, "expires", l->expires_wall);
+        lease_options_format(l, &bytes);
+        value_set_text(v, "options", buf_cstr(&bytes));
+        buf_clear(&bytes);
         value_to_msgpack(v, &bytes);
         store_put(&b, STORE_META, key, strlen(key), bytes.p, bytes.n);
         buf_done(&bytes);
         value_free(v);
     }
     a->store->ops->commit(a->store, &b, on_kept, a);
+}
+
+static void lease_moved(struct agent *a, const char *link, const struct lease *l)
+{
+    lease_keep(a, link, l);
+    a->converge->stale_desired = true;
+    a->converge->quiet = false;
 }
 
 static bool lease_read(void *ctx, const void *key, size_t key_n, const void *bytes, size_t n)
@@ -73,6 +86,8 @@ static bool lease_read(void *ctx, const void *key, size_t key_n, const void *byt
     const char *address = value_get_text(v, "address"), *gateway = value_get_text(v, "gateway");
     memcpy(l.link, (const char *)key + head, key_n - head);
     l.expires_wall = value_get_int(v, "expires", 0);
+    if (value_get_text(v, "options") != NULL)
+        (void)lease_options_parse(value_get_text(v, "options"), &l);
     if (address && prefix_parse(address, &l.address) == 0 &&
         (!gateway || ip_parse(gateway, &l.gateway) == 0))
         (void)leases_set(&a->dhcp->held, &l);
@@ -86,57 +101,110 @@ int agent_dhcp_load(struct agent *a, struct err *e)
     return a->store->ops->each(a->store, STORE_META, PREFIX, sizeof(PREFIX) - 1, lease_read, a, e);
 }
 
-/* Kinds whose objects may ask for a lease: a switch or bond also for that of the host's which moved
- * to it with an interface. */
-static const enum kind askers[] = {KIND_VLAN, KIND_SWITCH, KIND_BOND};
+/* The interface of an object; that of a nic may be named by a role or an alternative name. */
+static const char *link_of(const struct agent *a, const struct object *o)
+{
+    if (schema_kinds[o->kind].is_interface)
+        return o->name;
+    const char *name = intent_ifname(a->intent, a->node, o->name);
+    const struct netstate *actual = reconcile_actual(a->converge->reconcile);
+    const struct netlink *l = actual ? netstate_named(actual, name) : NULL;
+    return l != NULL ? l->name : name;
+}
 
+const struct lease *agent_dhcp_lease_of(const struct agent *a, const struct object *o)
+{
+    return leases_find(&a->dhcp->held, link_of(a, o));
+}
+
+/* For a lease of its own, or for the host's that moved to it with an interface. */
 static bool asks(const struct agent *a, const struct object *o)
 {
-    if (o == NULL || !intent_on_node(a->intent, o, a->node))
-        return false;
     return (object_is(o, "dhcp", a->node) && !vale_above(a->intent, o, a->node)) ||
            hostrows_lease(&a->converge->hostrows, o->name) != NULL;
 }
 
+struct askers {
+    const struct object **v;
+    size_t n, cap;
+};
+
+static struct askers askers_of(const struct agent *a)
+{
+    struct askers all = {0};
+    const struct object *o;
+    for (int k = 0; k < KIND_COUNT; k++)
+        for (size_t i = 0;
+             K_LEADS_OUT & 1u << k && (o = intent_each_on(a->intent, a->node, k, &i));)
+            if (asks(a, o))
+                VEC_PUSH(&all, o);
+    return all;
+}
+
+static bool is_asked_for(const struct agent *a, const struct askers *all, const char *link)
+{
+    for (size_t i = 0; i < all->n; i++)
+        if (strcmp(link_of(a, all->v[i]), link) == 0)
+            return true;
+    return false;
+}
+
 /* A lease that nobody wants any more would come back as an address with the next dhcp: true. */
-static void forget_unwanted(struct agent *a)
+static void forget_unwanted(struct agent *a, const struct askers *all)
 {
     for (size_t i = a->dhcp->held.n; i-- > 0;) {
         char link[IFNAME_BYTES];
         memcpy(link, a->dhcp->held.v[i].link, sizeof(link));
-        bool wanted = false;
-        for (size_t k = 0; k < ARRAY_LEN(askers); k++)
-            wanted |= asks(a, intent_find(a->intent, askers[k], link, a->node, NULL));
-        if (wanted)
+        if (is_asked_for(a, all, link))
             continue;
         (void)leases_drop(&a->dhcp->held, link);
-        lease_keep(a, link, NULL);
+        lease_moved(a, link, NULL);
     }
 }
 
-static void links_wanted(struct agent *a, enum kind k, const struct netstate *actual,
-    char (*ret_links)[IFNAME_BYTES], size_t max, size_t *ret_n)
+/* A client hears no server on a port of a bridge or on a member of a bond. */
+static const struct netlink *device_of(const struct netstate *actual, const struct netlink *l)
 {
-    const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, (int)k, &i));) {
-        if (!asks(a, o))
-            continue;
-        const struct netlink *l = actual ? netstate_link(actual, o->name) : NULL;
-        if (l != NULL && l->ours && ID_EQ(&l->owner, &o->id) && *ret_n < max)
-            memcpy(ret_links[(*ret_n)++], l->name, IFNAME_BYTES);
+    enum { NESTING_MAX = 8 };
+    for (int depth = 0; depth < NESTING_MAX; depth++) {
+        const struct netlink *master = netstate_link(actual, netlink_name(l, NA_MASTER));
+        if (master == NULL || !master->ours)
+            break;
+        l = master;
     }
+    return l;
 }
 
-bool agent_dhcp_wanted(struct agent *a, char (*ret_links)[IFNAME_BYTES], size_t max, size_t *ret_n)
+/* false: the object's interface does not exist yet. */
+static bool job_of(const struct agent *a, const struct object *o, struct dhcp_job *ret)
 {
     const struct netstate *actual = reconcile_actual(a->converge->reconcile);
+    const struct netlink *l = actual ? netstate_link(actual, link_of(a, o)) : NULL;
+    if (l == NULL || (schema_kinds[o->kind].is_interface && !(l->ours && ID_EQ(&l->owner, &o->id))))
+        return false;
+    *ret = (struct dhcp_job){0};
+    memcpy(ret->link, l->name, IFNAME_BYTES);
+    memcpy(ret->device, device_of(actual, l)->name, IFNAME_BYTES);
+    return true;
+}
+
+bool dhcp_job_equal(const struct dhcp_job *a, const struct dhcp_job *b)
+{
+    return strcmp(a->link, b->link) == 0 && strcmp(a->device, b->device) == 0;
+}
+
+bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, size_t *ret_n)
+{
     if (!a->dhcp->moved)
         return false;
     a->dhcp->moved = false;
     *ret_n = 0;
-    forget_unwanted(a);
-    for (size_t k = 0; a->founded && k < ARRAY_LEN(askers); k++)
-        links_wanted(a, askers[k], actual, ret_links, max, ret_n);
+    struct askers all = askers_of(a);
+    if (reconcile_actual(a->converge->reconcile) != NULL)
+        forget_unwanted(a, &all);
+    for (size_t i = 0; a->founded && i < all.n && *ret_n < max; i++)
+        *ret_n += job_of(a, all.v[i], &ret_jobs[*ret_n]);
+    free(all.v);
     return true;
 }
 
@@ -156,13 +224,6 @@ bool agent_dhcp_starts(struct agent *a, const char *link, char ret_ip[IP_TEXT])
     l->confirmed = false;
     ip_format(&l->address.ip, ret_ip);
     return true;
-}
-
-static void lease_moved(struct agent *a, const char *link, const struct lease *l)
-{
-    lease_keep(a, link, l);
-    a->converge->stale_desired = true;
-    a->converge->quiet = false;
 }
 
 static void client_set_missing(struct agent *a, bool missing)

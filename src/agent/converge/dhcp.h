@@ -13,9 +13,18 @@ struct agent_dhcp {
 void agent_dhcp_make(struct agent *a);
 void agent_dhcp_done(struct agent *a);
 
-/* The links of this node that want a client now, at most max. false: nothing changed since the last
- * call, ret is untouched. */
-bool agent_dhcp_wanted(struct agent *a, char (*ret_links)[IFNAME_BYTES], size_t max, size_t *ret_n);
+/* A client that is to run. */
+struct dhcp_job {
+    char link[IFNAME_BYTES];   /* the lease is kept under this name */
+    char device[IFNAME_BYTES]; /* where the client runs: the link, or the switch or bond above it */
+};
+bool dhcp_job_equal(const struct dhcp_job *a, const struct dhcp_job *b);
+
+/* The clients that are to run now, at most max. false: nothing changed since the last call, ret is
+ * untouched. */
+bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, size_t *ret_n);
+/* The lease that the object asked for; NULL: it has none. */
+const struct lease *agent_dhcp_lease_of(const struct agent *a, const struct object *o);
 /* A client is about to start: the address to ask for again, if one is held. */
 bool agent_dhcp_starts(struct agent *a, const char *link, char ret_ip[IP_TEXT]);
 /* A client could not even be started: there is no such program. The next line of one takes it back.

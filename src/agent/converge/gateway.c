@@ -69,14 +69,20 @@ static void gateway_free(struct gateway *g)
 
 /* --- which there are -------------------------------------------------------------------------- */
 
-/* Our address in the gateway's subnet. */
-static struct prefix address_beside(
-    const struct netstate *s, const char *link, const struct ip *via)
+/* Our address in the gateway's subnet; for an on-link gateway outside it, any of its family. */
+static struct prefix address_beside(const struct netstate *s, const struct nethop *h)
 {
-    for (size_t i = 0; i < s->addrs.n; i++)
-        if (strcmp(s->addrs.v[i].link, link) == 0 && prefix_contains(&s->addrs.v[i].prefix, via))
-            return s->addrs.v[i].prefix;
-    return (struct prefix){0};
+    struct prefix other = {0};
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        const struct prefix *p = &s->addrs.v[i].prefix;
+        if (strcmp(s->addrs.v[i].link, h->link) != 0)
+            continue;
+        if (prefix_contains(p, &h->via))
+            return *p;
+        if (h->onlink && p->ip.family == h->via.family && !ip_is_link_local(&p->ip))
+            other = *p;
+    }
+    return other;
 }
 
 static struct gateway *gateway_known(struct gateways *was, const struct gateway *g)
@@ -100,7 +106,7 @@ static void gateway_add(
     struct gateway g = {
         .agent = a, .object = r->owner, .ask = {.to = h->via}, .shares = r->more_n > 0};
     memcpy(g.ask.link, h->link, sizeof(g.ask.link));
-    g.subnet = address_beside(actual, h->link, &h->via);
+    g.subnet = address_beside(actual, h);
     g.ask.from = g.subnet.ip;
     if (ID_IS_ZERO(&r->owner) || h->via.family == 0 || g.ask.from.family == 0 ||
         reconcile_status(a->converge->reconcile, &r->owner, NULL, NULL) != OBJ_ACTIVE)

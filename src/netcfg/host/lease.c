@@ -5,9 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/id.h"
 #include "base/mem.h"
-
-enum { LINE_MAX_BYTES = 200 };
 
 static int malformed(struct err *e, const char *line)
 {
@@ -29,7 +28,8 @@ static int bound_parse(const char *link, const char *words, struct lease *ret)
     char ip[IP_TEXT], length[4], router[IP_TEXT], extra[2];
     unsigned bits = 0, seconds;
     struct lease l = {0};
-    if (sscanf(words, "%45s %3s %45s %u %1s", ip, length, router, &seconds, extra) != 4)
+    int end = 0;
+    if (sscanf(words, "%45s %3s %45s %u%n", ip, length, router, &seconds, &end) != 4)
         return -ERR_SYNTAX;
     if (ip_parse(ip, &l.address.ip) != 0 || l.address.ip.family != 4)
         return -ERR_SYNTAX;
@@ -40,6 +40,10 @@ static int bound_parse(const char *link, const char *words, struct lease *ret)
     if (bits < LEASE_BITS_MIN || bits > 32)
         return -ERR_SYNTAX;
     if (strcmp(router, "-") != 0 && (ip_parse(router, &l.gateway) != 0 || l.gateway.family != 4))
+        return -ERR_SYNTAX;
+    if (hex_is_zero(l.gateway.b, sizeof(l.gateway.b)) || ip_is_multicast(&l.gateway))
+        l.gateway = (struct ip){0};
+    if (!lease_options_parse(words + end, &l))
         return -ERR_SYNTAX;
     l.address.len = (uint8_t)bits;
     l.duration_s = seconds;
@@ -62,7 +66,7 @@ int lease_from_line(const char *link, const char *line, enum lease_event *ret_ev
         {"leasefail", LEASE_FAILED},
     };
     size_t n = strcspn(line, " ");
-    if (strlen(line) > LINE_MAX_BYTES)
+    if (strlen(line) >= LEASE_LINE_BYTES)
         return malformed(e, line);
     for (size_t i = 0; i < ARRAY_LEN(events); i++) {
         if (strlen(events[i].word) != n || memcmp(events[i].word, line, n) != 0)
@@ -90,8 +94,14 @@ bool leases_set(struct leases *l, const struct lease *lease)
         VEC_PUSH(l, *lease);
         return true;
     }
+    struct buf was = BUF_INIT, is = BUF_INIT;
+    lease_options_format(have, &was);
+    lease_options_format(lease, &is);
     bool same = prefix_cmp(&have->address, &lease->address) == 0 &&
-                ip_cmp(&have->gateway, &lease->gateway) == 0;
+                ip_cmp(&have->gateway, &lease->gateway) == 0 &&
+                strcmp(buf_cstr(&was), buf_cstr(&is)) == 0;
+    buf_done(&was);
+    buf_done(&is);
     *have = *lease;
     return !same;
 }

@@ -136,6 +136,7 @@ static bool render_bond(struct renderer *r, const struct object *o)
     keep_unsaid(l, o);
     render_addresses(r, o, o->name);
     render_gateway(r, o, o->name, METRIC_BOND);
+    render_lease_note(r, o, o->name, o->name);
     render_members(r, o, mtu);
     return true;
 }

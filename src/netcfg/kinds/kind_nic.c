@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/addresses.h"
 #include "intent/ifname.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/kinds/kind.h"
@@ -21,9 +22,10 @@ static bool render_nic(struct renderer *r, const struct object *o)
     size_t addrs = r->out->addrs.n, routes = r->out->routes.n;
     render_addresses(r, o, name);
     render_gateway(r, o, name, METRIC_NIC);
-    bool reached = r->out->addrs.n > addrs || r->out->routes.n > routes;
+    bool dhcp = object_bool(o, "dhcp", node);
+    bool reached = dhcp || r->out->addrs.n > addrs || r->out->routes.n > routes;
     /* Without the protocol on an address nobody could tell ours from the operator's. */
-    if (r->out->addrs.n > addrs && !render_needs(r, o, KF_ADDR_PROTO)) {
+    if ((dhcp || r->out->addrs.n > addrs) && !render_needs(r, o, KF_ADDR_PROTO)) {
         r->out->addrs.n = addrs;
         r->out->routes.n = routes;
         return false;
@@ -33,6 +35,7 @@ static bool render_nic(struct renderer *r, const struct object *o)
         netlink_set_uint(l, NA_MTU, mtu);
     if (reached)
         netlink_set_uint(l, NA_UP, 1);
+    render_lease_note(r, o, name, name);
     return true;
 }
 
@@ -75,14 +78,15 @@ static void hold_nic(struct renderer *r, const struct object *o)
 /* --- against the live kernel --- */
 
 /* An interface may have its addresses from others; rules judge those of the object. */
-static void check_nic_gateway(struct here *h, const struct netlink *l)
+static void check_nic_gateway(
+    struct here *h, const struct netlink *l, const struct static_gateway *g)
 {
-    const char *text = object_text(h->o, "gateway", h->node), *why_ = NULL;
-    struct ip gateway;
-    struct err_text t;
-    bool reached = false;
-    if (!text || object_value(h->o, "address", h->node) || ip_parse(text, &gateway) < 0 ||
-        ip_is_link_local(&gateway))
+    const char *text = object_text(h->o, g->field, h->node), *why_ = NULL;
+    struct ip gateway = g->ip;
+    struct err_text t, at;
+    bool reached = object_bool(h->o, "onlink", h->node) ||
+                   (gateway.family == 4 && object_bool(h->o, "dhcp", h->node));
+    if (object_value(h->o, "address", h->node) || ip_is_link_local(&gateway))
         return;
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
         const struct netaddr *a = &h->actual->addrs.v[i];
@@ -91,16 +95,18 @@ static void check_nic_gateway(struct here *h, const struct netlink *l)
             why_ = err_text_format(&t, "%s on %s has that address itself", a->link, h->node);
         else if (on && prefix_is_edge(&a->prefix, &gateway))
             why_ = "it is the first or last address of the subnet, which stand for all of it";
-        reached |= on && prefix_contains(&a->prefix, &gateway);
+        const struct prefix subnet = netaddr_subnet(a);
+        reached |= on && prefix_contains(&subnet, &gateway);
     }
     if (reached && !why_)
         return;
-    here_refuse(h, "/spec/gateway", ERR_FIELD_CONFLICT,
+    here_refuse(h, err_text_format(&at, "/spec/%s", g->field), ERR_FIELD_CONFLICT,
         what("gateway %s of %s cannot be reached", text, TITLE_OF(h->o)),
         why_ ? why("%s", why_) : why("%s has no address in its subnet", l->name),
         why_ ? fix("name the router's address: karctl explain nic.gateway")
-             : fix("karctl nic set %s --address PREFIX, or: karctl nic set %s --unset gateway",
-                   h->o->name, h->o->name));
+             : fix("karctl nic set %s --address PREFIX, or add --onlink if the gateway is on the "
+                   "same link",
+                   h->o->name));
 }
 
 static void validate_nic(struct here *h)
@@ -124,7 +130,9 @@ static void validate_nic(struct here *h)
     }
     here_check_management(h, "", name, "this changes its settings");
     here_check_driver_mtu(h, l, name);
-    check_nic_gateway(h, l);
+    struct static_gateway g;
+    for (size_t i = 0; addresses_each_gateway(h->o, h->node, &i, &g);)
+        check_nic_gateway(h, l, &g);
 }
 
 static void nic_needs(struct here *h)
@@ -132,6 +140,8 @@ static void nic_needs(struct here *h)
     /* Without it nobody could tell ours from the operator's own on a foreign interface. */
     if (object_value(h->o, "address", h->node))
         here_need(h, KF_ADDR_PROTO, "/spec/address");
+    if (object_bool(h->o, "dhcp", h->node))
+        here_need(h, KF_ADDR_PROTO, "/spec/dhcp");
 }
 
 static bool borrows(const struct object *o, const char *node)

@@ -117,10 +117,23 @@ static uint64_t mtu_of_ways(struct renderer *r, const struct ends *ends, const s
     return least != 0 ? least : MTU_USUAL;
 }
 
+/* A switch gets its MTU from its ports only after all links are rendered; its uplink is the port
+ * that tunnel packets use. */
+static uint64_t mtu_of_link(const struct renderer *r, const char *name)
+{
+    enum { MTU_ISOLATED = 1500 };
+    const struct netlink *l = render_find(r, name);
+    const char *uplink = map_get_str(&r->leads, name);
+    if (l == NULL || l->kind != LINK_BRIDGE || l->borrowed || netlink_has(l, NA_MTU))
+        return render_mtu_of(r, name);
+    uint64_t mtu = render_mtu_of(r, uplink != NULL ? uplink : name);
+    return mtu != 0 ? mtu : MTU_ISOLATED;
+}
+
 static bool find_mtu(
     struct renderer *r, const struct object *o, const struct ends *ends, struct underlay *u)
 {
-    uint64_t below = u->routed ? mtu_of_ways(r, ends, &u->local) : render_mtu_of(r, u->link);
+    uint64_t below = u->routed ? mtu_of_ways(r, ends, &u->local) : mtu_of_link(r, u->link);
     uint64_t overhead = ends_overhead(o, u->local.family);
     const struct value *v = object_value(o, "mtu", r->host->node);
     uint64_t most = below > overhead ? below - overhead : 0;
@@ -250,6 +263,17 @@ static bool render_overlay(struct renderer *r, const struct object *o)
     }
     ends_done(&ends);
     return found;
+}
+
+/* Whether its end is on a switch, or on a VLAN that is rendered after the switches. */
+static bool is_on_switch(const struct renderer *r, const struct object *o)
+{
+    struct ends ends;
+    ends_of_node(r->in, o, r->host->node, &ends);
+    const struct object *by = ends.n > 0 ? end_carrier(r->in, &ends.v[0]) : NULL;
+    ends_done(&ends);
+    return by != NULL && (by->kind == KIND_SWITCH ||
+                             (by->kind == KIND_VLAN && netcfg_of(KIND_VLAN)->is_late(r, by)));
 }
 
 /* --- against the live kernel --- */
@@ -487,6 +511,8 @@ static const struct validate_text texts[] = {
 
 const struct kind_netcfg netcfg_of_overlay = {
     .render = render_overlay,
+    .is_late = is_on_switch,
+    .below = KIND_SWITCH,
     .ifname = render_overlay_device,
     .validate = validate_overlay,
     .needs = overlay_needs,

@@ -34,36 +34,39 @@ struct beside { /* the interface with the longest prefix around an address */
     const struct ip *ip;
     const char *link;
     unsigned len;
+    bool is_peer; /* the router is the other end of a point-to-point address */
 };
 
-static void look_beside(struct beside *b, const struct prefix *p, const char *link)
+static void look_beside(struct beside *b, const struct netaddr *a, const char *link)
 {
-    bool itself = ip_cmp(&p->ip, b->ip) == 0; /* the host is no router to itself */
-    if (!itself && prefix_contains(p, b->ip) && (b->link == NULL || p->len > b->len)) {
+    const struct prefix subnet = netaddr_subnet(a);
+    bool itself = ip_cmp(&a->prefix.ip, b->ip) == 0; /* the host is no router to itself */
+    if (!itself && prefix_contains(&subnet, b->ip) && (b->link == NULL || subnet.len > b->len)) {
         b->link = link;
-        b->len = p->len;
+        b->len = subnet.len;
+        b->is_peer = a->peer.family != 0;
     }
 }
 
 /* Among the addresses that will be there: those that objects give, and the host's own. `only`: on
  * this link; NULL: on any. */
-static const char *link_beside(const struct renderer *r, const struct ip *ip, const char *only)
+static struct beside link_beside(const struct renderer *r, const struct ip *ip, const char *only)
 {
     const struct netstate *s = r->host->actual;
     struct beside b = {.ip = ip};
     for (size_t i = 0; i < r->out->addrs.n; i++) {
         const struct netaddr *a = &r->out->addrs.v[i];
         if (only == NULL || strcmp(a->link, only) == 0)
-            look_beside(&b, &a->prefix, a->link);
+            look_beside(&b, a, a->link);
     }
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *a = &s->addrs.v[i];
         const char *link = render_ip_link(r, a->link);
         if (!netaddr_is_ours(a) && (only == NULL || strcmp(link, only) == 0) &&
             render_exists(r, link))
-            look_beside(&b, &a->prefix, link);
+            look_beside(&b, a, link);
     }
-    return b.link;
+    return b;
 }
 
 static enum hop_state state_of(const struct renderer *r, const char *link)
@@ -81,6 +84,7 @@ static void find_hop(const struct renderer *r, struct found_hop *h)
 {
     char name[IFNAME_BYTES] = "";
     const char *link = NULL;
+    struct beside b;
     h->to = (struct nethop){.via = h->hop.ip, .weight = h->hop.weight};
     h->state = HOP_UNREACHED;
     if (h->hop.link[0] != '\0') {
@@ -88,17 +92,30 @@ static void find_hop(const struct renderer *r, struct found_hop *h)
         link = render_ip_link(r, name);
         if (!render_exists(r, link))
             return;
-        h->to.onlink = !ip_is_link_local(&h->hop.ip) && link_beside(r, &h->hop.ip, link) == NULL;
+        b = link_beside(r, &h->hop.ip, link);
     } else {
-        link = link_beside(r, &h->hop.ip, NULL);
+        b = link_beside(r, &h->hop.ip, NULL);
+        link = b.link;
         if (link == NULL)
             return;
     }
+    /* The kernel has a route to an IPv6 peer only after duplicate address detection. */
+    h->to.onlink = h->hop.ip.family != 0 && !ip_is_link_local(&h->hop.ip) &&
+                   (b.link == NULL || (b.is_peer && h->hop.ip.family == 6));
     strncpy(h->to.link, link, IFNAME_MAX);
     h->state = state_of(r, link);
 }
 
 /* --- the route --- */
+
+static const char *hop_reason(
+    const struct object *o, const struct found_hop *h, struct err_text *ret)
+{
+    char ip[IP_TEXT];
+    return h->hop.ip.family == 0 ? err_text_format(ret, "%s uses that interface", TITLE_OF(o))
+                                 : err_text_format(ret, "%s has its router %s there", TITLE_OF(o),
+                                       ip_format(&h->hop.ip, ip));
+}
 
 /* Without another router the route is made all the same on an interface that is up, and waits. */
 static void say_link(
@@ -106,11 +123,10 @@ static void say_link(
 {
     const char *node = r->host->node, *link = h->to.link;
     const struct netlink *l = render_find(r, link);
-    char ip[IP_TEXT];
     bool bridge = l != NULL && l->kind == LINK_BRIDGE && !l->borrowed, down = h->state == HOP_DOWN;
     render_note(r, o, works || down ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
         what("%s %s on %s", link, down ? "is down" : "has no link", node),
-        why("%s has its router %s there", TITLE_OF(o), ip_format(&h->hop.ip, ip)),
+        hop_reason(o, h, &(struct err_text){{0}}),
         down     ? fix("take it up: ip link set %s up", link)
         : bridge ? fix("it has one as soon as something is attached to it: karctl port create")
                  : fix("check its cable: karctl nic show %s --node %s", link, node));
@@ -125,7 +141,7 @@ static void say_hop(
     if (h->state == HOP_UNREACHED && h->hop.link[0] != '\0')
         render_note(r, o, RENDER_BLOCKED, ERR_NOT_FOUND,
             what("there is no interface %s on %s", h->hop.link, node),
-            why("%s has its router %s there", TITLE_OF(o), ip),
+            hop_reason(o, h, &(struct err_text){{0}}),
             fix("name one of: karctl nic list --node %s", node));
     else if (h->state == HOP_UNREACHED)
         render_note(r, o, RENDER_BLOCKED, ERR_UNREACHABLE,

@@ -86,6 +86,21 @@ static void render_uplink_of(struct renderer *r, const struct object *o)
             fix("see why: karctl %s show %s", overlay ? "overlay" : "vlan", ref));
 }
 
+static bool has_late_uplink(const struct renderer *r, const struct object *o)
+{
+    const char *node = r->host->node, *ref = object_text(o, "uplink", node);
+    const struct object *overlay = ref ? intent_find(r->in, KIND_OVERLAY, ref, node, NULL) : NULL;
+    return overlay != NULL && netcfg_of(KIND_OVERLAY)->is_late(r, overlay);
+}
+
+void render_late_uplinks(struct renderer *r)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_SWITCH, &i)) != NULL;)
+        if (has_late_uplink(r, o) && stands(r, o))
+            render_uplink_of(r, o);
+}
+
 /* --- the bridge ------------------------------------------------------------ */
 
 void render_bridge_common(struct renderer *r, const struct object *o, struct netlink *l)
@@ -119,7 +134,7 @@ static bool render_switch(struct renderer *r, const struct object *o)
         return false;
     render_addresses(r, o, o->name);
     render_gateway(r, o, o->name, METRIC_SWITCH);
-    render_lease_note(r, o, o->name);
+    render_lease_note(r, o, o->name, o->name);
     struct netlink *l = render_link(r, o, o->name, LINK_BRIDGE, "");
     render_bridge_common(r, o, l);
     netlink_set_uint(l, NA_BR_STP, object_bool(o, "stp", node));
@@ -132,7 +147,8 @@ static bool render_switch(struct renderer *r, const struct object *o)
     netlink_set_uint(l, NA_BR_MCAST_SNOOPING, object_bool(o, "multicast_snooping", node));
     if (object_uint(o, "mtu", node) != 0)
         netlink_set_uint(l, NA_MTU, object_uint(o, "mtu", node));
-    render_uplink_of(r, o);
+    if (!has_late_uplink(r, o))
+        render_uplink_of(r, o);
     return true;
 }
 

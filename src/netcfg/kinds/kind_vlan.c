@@ -31,7 +31,7 @@ static uint64_t find_mtu(struct renderer *r, const struct object *o, const char 
     if (most == 0)
         most = MTU_OTHERWISE;
     if (wanted == 0)
-        return most;
+        return render_lease_mtu(r, o->name, most);
     if (wanted <= most)
         return wanted;
     const struct netlink *below = render_find(r, parent);
@@ -78,7 +78,7 @@ static bool render_vlan(struct renderer *r, const struct object *o)
     err_text_format(&where, "tag %u of %s", (unsigned)tag, object_text(o, "parent", node));
     if (!is_under_vale(r, o)) {
         render_addresses(r, o, o->name);
-        render_lease_note(r, o, where.s);
+        render_lease_note(r, o, o->name, where.s);
         render_gateway(r, o, o->name, METRIC_VLAN + (uint32_t)tag);
     }
     render_cable(r, o, o->name);

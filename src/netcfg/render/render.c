@@ -105,8 +105,11 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     struct renderer r = {.in = in, .l = l, .v = v, .host = host, .out = &out, .notes = &notes};
     render_uplinks(&r);
     render_memberships(&r);
+    render_lease_mtus(&r);
     render_kinds(&r);
+    render_late_uplinks(&r);
     render_hostrows(&r);
+    render_leases(&r);
     render_bridges(&r);
     render_adopted(&r);
     netstate_sort(&out);
@@ -116,6 +119,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_filter(&r);
     netstate_sort(&out);
     rows_drop_duplicates(&out, ROW_FILTER);
+    free(r.leased.v);
     map_done(&r.links);
     map_done_with(&r.uplinks, free);
     map_done_with(&r.leads, free);

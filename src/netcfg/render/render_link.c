@@ -5,6 +5,7 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "intent/addresses.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/plan/plan.h"
@@ -183,65 +184,40 @@ static void add_address(
     VEC_PUSH(&r->out->addrs, a);
 }
 
-static void add_default_route(struct renderer *r, const struct object *o, const char *link,
-    const struct ip *via, uint32_t metric)
-{
-    struct netroute route = {
-        .via = *via, .table = TABLE_MAIN, .metric = metric, .proto = NET_PROTO, .owner = o->id};
-    route.dst.ip.family = via->family;
-    strncpy(route.link, link, IFNAME_MAX);
-    VEC_PUSH(&r->out->routes, route);
-}
-
-/* What the DHCP client of a link holds, if the object asks for one. */
-static const struct lease *lease_of(
-    const struct renderer *r, const struct object *o, const char *link)
-{
-    return object_is(o, "dhcp", r->host->node) ? leases_find(r->host->leases, link) : NULL;
-}
-
 void render_addresses(struct renderer *r, const struct object *o, const char *link_)
 {
-    const char *link = render_ip_link(r, link_);
-    const struct value *list = object_value(o, "address", r->host->node);
-    struct prefix p;
-    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
-        if (!value_is(list->v[i], VALUE_TEXT) || prefix_parse(list->v[i]->s, &p) != 0)
-            continue;
-        add_address(r, o, link, &p);
+    const char *link = render_ip_link(r, link_), *node = r->host->node;
+    struct static_address a;
+    for (size_t i = 0; addresses_each(o, node, &i, &a);) {
+        add_address(r, o, link, &a.prefix);
+        r->out->addrs.v[r->out->addrs.n - 1].peer = a.peer;
         if (object_adopts(o)) /* the interface keeps it when it is given back */
             r->out->addrs.v[r->out->addrs.n - 1].proto = 0;
     }
-    const struct lease *lease = lease_of(r, o, link_);
-    if (lease != NULL)
+    const struct lease *lease = leases_find(r->host->leases, link_);
+    if (lease != NULL && object_is(o, "dhcp", node))
         add_address(r, o, link, &lease->address);
 }
 
-void render_gateway(struct renderer *r, const struct object *o, const char *link_, uint32_t metric)
-{
-    const char *text = object_text(o, "gateway", r->host->node), *link = render_ip_link(r, link_);
-    const struct lease *lease = lease_of(r, o, link_);
-    struct ip via;
-    if (text != NULL && ip_parse(text, &via) == 0)
-        add_default_route(r, o, link, &via, metric);
-    else if (lease != NULL && lease->gateway.family != 0)
-        add_default_route(r, o, link, &lease->gateway, metric);
-}
-
-void render_lease_note(struct renderer *r, const struct object *o, const char *where)
+void render_gateway(struct renderer *r, const struct object *o, const char *link, uint32_t metric)
 {
     const char *node = r->host->node;
-    const struct leases *leases = r->host->leases;
-    if (!object_bool(o, "dhcp", node) || leases_find(leases, o->name) != NULL)
-        return;
-    if (leases != NULL && leases->no_client)
-        render_note(r, o, RENDER_WAITING, ERR_BUSY, what("%s has no DHCP client", TITLE_OF(o)),
-            why("udhcpc is not installed on %s", node),
-            fix("install the package udhcpc on %s; kard uses it within seconds", node));
-    else
-        render_note(r, o, RENDER_WAITING, ERR_BUSY, what("%s has no DHCP lease yet", TITLE_OF(o)),
-            why("no server has answered on %s", where),
-            fix("check the DHCP server and what leads to it, or: karctl %s set %s --no-dhcp "
-                "--address ADDRESS/LENGTH",
-                schema_kinds[o->kind].name, o->name));
+    const struct lease *lease = leases_find(r->host->leases, link);
+    bool dhcp = object_is(o, "dhcp", node);
+    struct static_gateway g;
+    for (size_t i = 0; addresses_each_gateway(o, node, &i, &g);) {
+        struct netroute route = {.dst.ip.family = g.ip.family,
+            .via = g.ip,
+            .onlink = addresses_gateway_is_onlink(o, node, &g.ip),
+            .table = TABLE_MAIN,
+            .metric = metric,
+            .proto = NET_PROTO,
+            .owner = o->id};
+        if (dhcp && g.ip.family == 4 && lease == NULL && !route.onlink)
+            continue; /* unreachable until there is an address */
+        strncpy(route.link, render_ip_link(r, link), IFNAME_MAX);
+        VEC_PUSH(&r->out->routes, route);
+    }
+    if (dhcp && lease != NULL)
+        VEC_PUSH(&r->leased, ((struct leased){.by = o, .lease = lease, .metric = metric}));
 }

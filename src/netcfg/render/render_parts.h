@@ -7,6 +7,13 @@
 #include "netcfg/host/adopt.h"
 #include "netcfg/render/render.h"
 
+/* A lease that an object asked for. */
+struct leased {
+    const struct object *by;
+    const struct lease *lease;
+    uint32_t metric; /* of its routes */
+};
+
 struct renderer {
     const struct intent *in;
     const struct ledger *l;
@@ -19,6 +26,10 @@ struct renderer {
     struct map leads;          /* bridge → name of the interface that leads out of it */
     char unused[IFNAME_BYTES]; /* of render_gone.c, once it is known */
     bool unused_known;
+    struct {
+        struct leased *v;
+        size_t n, cap;
+    } leased; /* collected for render_leases */
 };
 
 /* An interface that leads out of a switch, or is a member of a bond. */
@@ -30,6 +41,8 @@ struct uplink {
 
 /* kind_switch.c: which interface leads out of which switch, before anything is rendered. */
 void render_uplinks(struct renderer *r);
+/* kind_switch.c: checks the uplinks that are overlays rendered after the switches. */
+void render_late_uplinks(struct renderer *r);
 /* kind_bond.c: the same of members of bonds. */
 void render_memberships(struct renderer *r);
 /* render_bridge.c: what follows from the ports of bridges (MTU, VLANs, whether IPv6 fits), after
@@ -51,6 +64,20 @@ void render_hostrows(struct renderer *r);
 /* The link that has the addresses which an interface is given: the switch that it leads out of, the
  * bond that it is a member of, or itself. */
 const char *render_ip_link(const struct renderer *r, const char *name);
+
+/* render_lease.c */
+
+/* Gives the NICs beneath a lease its MTU, before any object is rendered: bonds, switches and VLANs
+ * derive theirs from it, and a field `mtu` overrides it. */
+void render_lease_mtus(struct renderer *r);
+/* The MTU of the lease that is used over `link`, at most `most`; `most` if it has none. */
+uint64_t render_lease_mtu(const struct renderer *r, const char *link, uint64_t most);
+/* Notes that the object waits for a lease on `link`, if it asks for one. `where`: for the message.
+ */
+void render_lease_note(
+    struct renderer *r, const struct object *o, const char *link, const char *where);
+/* The routes of all leases, after all other routes. */
+void render_leases(struct renderer *r);
 
 /* render_link.c */
 
@@ -76,8 +103,6 @@ void render_ref(const struct renderer *r, const char *ref, char ret_name[IFNAME_
 /* The mtu that a link will have, or has; 0: unknown. */
 uint64_t render_mtu_of(const struct renderer *r, const char *name);
 void render_addresses(struct renderer *r, const struct object *o, const char *link);
-/* Says that a lease is waited for, if the object asks for one. `where` is asked, in words. */
-void render_lease_note(struct renderer *r, const struct object *o, const char *where);
 void render_gateway(struct renderer *r, const struct object *o, const char *link, uint32_t metric);
 /* render_cable.c: whether an interface of the host is up and has no link. */
 bool render_is_unplugged(const struct netlink *l);

@@ -75,7 +75,7 @@ static char *way_text(const struct netroute *r, char ret_text[WAY_TEXT])
     if (r->more_n > 0)
         snprintf(more, sizeof(more), " and %u more", r->more_n);
     snprintf(ret_text, WAY_TEXT, "%s%s%svia %s%s", dst[0] ? "to " : "", dst, dst[0] ? " " : "",
-        ip_format(&r->via, via), more);
+        r->via.family != 0 ? ip_format(&r->via, via) : r->link, more);
     return ret_text;
 }
 
@@ -115,7 +115,7 @@ static void route_plan_add(struct planner *p, const void *want, const void *have
     const struct netlink *l = plan_wanted_link(p, r->link, &w, &fresh);
     if (l == NULL)
         return;
-    unsigned family_lost = r->via.family == 4 ? LOST_ADDR4 : LOST_ADDR6;
+    unsigned family_lost = r->dst.ip.family == 4 ? LOST_ADDR4 : LOST_ADDR6;
     bool lost = !fresh && same_via(r, have) && (p->lost[p->have_of[w]] & family_lost) != 0;
     if (same_via(r, have) && !fresh && !lost)
         return;

@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/addresses.h"
 #include "intent/ifname.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
@@ -209,6 +210,9 @@ static void check_address(struct here *h, const struct take *t)
         return;
     if (borrows(h) && here_link(h, h->o->name) == l)
         return; /* it has it already, and keeps it */
+    if (a->prefix.len == ip_bits(&a->prefix.ip) &&
+        addresses_has_host_prefix(h->o, h->node, &a->prefix.ip))
+        return; /* unnumbered interfaces share a /32 or /128 */
     here_refuse(h, t->field, ERR_ADDRESS_TAKEN,
         what("address %s is taken on %s", take_text(t), h->node),
         why("interface %s has it, and it is not one of kar's", a->link),

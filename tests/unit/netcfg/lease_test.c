@@ -81,8 +81,43 @@ static void news(void **state)
     leases_done(&l);
 }
 
+static void options(void **state)
+{
+    static const struct {
+        const char *words, *kept, *gateway;
+    } cases[] = {
+        {"mtu=1400 dns=10.0.0.2,10.0.0.3 search=a.example,b.example. search=a.example",
+            " mtu=1400 dns=10.0.0.2,10.0.0.3 search=a.example,b.example", "10.0.0.1"},
+        {"routes=10.9.1.7/16,10.0.0.9,0.0.0.0/0,192.0.2.1,192.0.2.1/32,0.0.0.0",
+            " routes=10.9.0.0/16,10.0.0.9,192.0.2.1/32,0.0.0.0", "192.0.2.1"},
+        {"routes=10.9.0.0/16,10.0.0.9", " routes=10.9.0.0/16,10.0.0.9", "10.0.0.1"},
+        {"mtu=576 mtu=70000 mtu=-1 mtu=1400x mtu=", "", "10.0.0.1"},
+        {"dns=0.0.0.0,127.0.0.1,224.0.0.1,::1,x,,10.0.0.2", " dns=10.0.0.2", "10.0.0.1"},
+        {"search=~.,~a,a;b,-x,a..b,.,$(id),ok", " search=ok", "10.0.0.1"},
+        {"search=a,b,c,d,e,f,g", " search=a,b,c,d,e,f", "10.0.0.1"},
+        {"routes=::/0,10.0.0.9,0.0.0.0/0,224.0.0.1,10.0.0.0/33,10.0.0.9,10.0.0.0/8", "",
+            "10.0.0.1"},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        enum lease_event event;
+        struct lease l;
+        struct err e = {0};
+        struct buf b = BUF_INIT;
+        char text[IP_TEXT];
+        buf_printf(&b, "bound 10.0.0.5 24 10.0.0.1 60 %s", cases[i].words);
+        assert_int_equal(lease_from_line("lan", buf_cstr(&b), &event, &l, &e), 0);
+        buf_clear(&b);
+        lease_options_format(&l, &b);
+        assert_string_equal(buf_cstr(&b), cases[i].kept);
+        assert_string_equal(ip_format(&l.gateway, text), cases[i].gateway);
+        buf_done(&b);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(lines), cmocka_unit_test(news)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(lines), cmocka_unit_test(options), cmocka_unit_test(news)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -297,7 +297,7 @@ static const struct validate_case validate_cases[] = {
         {"field-conflict", "/docs/0/spec/gateway",
             "gateway 198.51.100.1 of nic n1/eth0 cannot be reached",
             "eth0 has no address in its subnet",
-            "karctl nic set eth0 --address PREFIX, or: karctl nic set eth0 --unset gateway"}}},
+            "karctl nic set eth0 --address PREFIX, or add --onlink if the gateway is on the same link"}}},
 
     /* --- ports --- */
     {.given = "switch lan nodes=n1", .change = "port lo nodes=n1 switch=lan type=existing", .says = {

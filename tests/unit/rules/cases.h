@@ -253,7 +253,32 @@ static const struct rules_case rules_cases[] = {
         {"field-conflict", "/docs/0/spec/gateway",
             "gateway 10.0.111.254 of vlan n1/storage is outside its subnet on n1",
             "it has 10.0.110.1/24 there",
-            "name a gateway in that subnet: karctl explain vlan.gateway"}}},
+            "name a gateway in that subnet, or add --onlink if it is on the same link: karctl explain vlan.onlink"}}},
+    {"peer", NULL, "nic eth1 nodes=n1 address=10.0.0.1/32 peer=10.0.0.2,fd00::2", .says = {
+        {"field-conflict", "/docs/0/spec/peer",
+            "peer fd00::2 of nic n1/eth1 has no address on n1",
+            "each IPv6 peer belongs to one IPv6 address",
+            "add the local address, or remove the peer: karctl explain nic.peer"}}},
+    {"peer", NULL, "nic eth1 nodes=n1 address=10.0.0.1/32 peer=10.0.0.1", .says = {
+        {"field-conflict", "/docs/0/spec/peer",
+            "peer 10.0.0.1 of nic n1/eth1 is its own address on n1",
+            "a peer is the other end of the link",
+            "give the address of the other end: karctl explain nic.peer"}}},
+    {"gateway6", NULL, "switch lan nodes=n1 address=10.0.110.1/24 gateway6=10.0.110.254", .says = {
+        {"field-range", "/docs/0/spec/gateway6",
+            "gateway6 10.0.110.254 of switch n1/lan is not an IPv6 address",
+            "gateway6 is the next hop of the IPv6 default route",
+            "give it as gateway: karctl explain switch.gateway"}}},
+    {"gateway6", NULL, "switch lan nodes=n1 address=fd00::2/64 gateway=fd00::1 gateway6=fe80::1", .says = {
+        {"field-conflict", "/docs/0/spec/gateway6",
+            "switch n1/lan has two IPv6 gateways on n1",
+            "gateway is fd00::1 and gateway6 is fe80::1",
+            "keep one, or use both in a route: karctl explain route.via"}}},
+    {"route-via", NULL, "route guest nodes=n1 to=10.9.0.0/24 via=eth1,10.0.0.1", .says = {
+        {"field-conflict", "/docs/0/spec/via",
+            "route n1/guest has the interface eth1 among several next hops on n1",
+            "a route without a router uses exactly one interface",
+            "name only eth1, or write a router on it as ADDRESS%eth1"}}},
     {"gateway", NULL, "nic eth1 nodes=n1 address=10.0.110.1/24 gateway=10.0.110.1", .says = {
         {"field-conflict", "/docs/0/spec/gateway",
             "gateway 10.0.110.1 of nic n1/eth1 is its own address on n1",

@@ -87,8 +87,13 @@ static const struct rules_case rules_overlay_cases[] = {
     {"overlay-underlay", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24", "overlay blue nodes=n1 underlay=storage", .says = {
         {"ref-kind", "/docs/0/spec/underlay",
             "storage cannot be the underlay of overlay n1/blue",
-            "it is vlan n1/storage; an underlay is a NIC, a bond or a loopback",
+            "it is vlan n1/storage; an underlay is a NIC, a bond, a switch or a loopback",
             "name it as vlan: karctl explain overlay.vlan"}}},
+    {"overlay-loop", "switch lan nodes=n1 address=10.0.1.1/24\noverlay blue nodes=n1 underlay=lan", "switch lan nodes=n1 address=10.0.1.1/24 uplink=blue", .says = {
+        {"overlay-underlay", "/docs/0/spec/uplink",
+            "switch n1/lan would run over itself on n1",
+            "its frames leave through overlay n1/blue, whose frames leave through it",
+            "give the switch that carries the tunnel a NIC, bond or VLAN as its uplink"}}},
     {"overlay-underlay", "bond up0 nodes=n1 members=eth1 address=10.0.1.1/24", "overlay blue underlay=up0 endpoints=node=n1,address=10.0.1.7;address=10.0.1.9", .says = {
         {"overlay-underlay", "/docs/0/spec/endpoints/0/address",
             "10.0.1.7 is not an address of bond n1/up0 on n1",

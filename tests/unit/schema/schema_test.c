@@ -28,7 +28,7 @@ static void each_row(void (*fn)(const struct kind_info *k, const struct field *f
 
 static void row_is_sound(const struct kind_info *k, const struct field *f)
 {
-    assert_int_equal(strspn(f->name, "abcdefghijklmnopqrstuvwxyz_"), strlen(f->name));
+    assert_int_equal(strspn(f->name, "abcdefghijklmnopqrstuvwxyz_6"), strlen(f->name));
     assert_true(f->help && *f->help);
     assert_true(utf8_printable(f->help, strlen(f->help)));
     assert_int_not_equal(f->help[strlen(f->help) - 1], '.');
@@ -48,7 +48,8 @@ static void row_is_sound(const struct kind_info *k, const struct field *f)
      * host's place in a VLAN of a switch. */
     for (unsigned r = 0; r < KIND_COUNT; r++)
         if (f->refs & 1u << r)
-            assert_true(r < (unsigned)k->kind || (k->kind == KIND_VLAN && r == KIND_SWITCH));
+            assert_true(r < (unsigned)k->kind ||
+                        ((k->kind == KIND_VLAN || k->kind == KIND_OVERLAY) && r == KIND_SWITCH));
 }
 
 static void every_row_is_sound(void **state)
@@ -197,7 +198,7 @@ static const struct {
         "it is a map from field to value", "see: karctl explain switch"},
     {"switch", "{'uplnk': 'eth1'}", ERR_FIELD_UNKNOWN, "/spec/uplnk", "switch has no field uplnk",
         "its fields are: uplink, stp, stp_priority, vlan_filtering, ageing_s, mac_table_max, "
-        "address, dhcp, gateway, multicast_snooping, mtu, adopt",
+        "address, peer, dhcp, gateway, gateway6, onlink, multicast_snooping, mtu, adopt",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
         "remove it (karctl explain switch)"},
