@@ -53,6 +53,8 @@ int cli_fail_answer(struct cli *c, const struct request *r, const struct value *
 /* Whether somebody is there who can answer; and yes or no, which is what silence means. */
 bool cli_is_asked(const struct cli *c);
 bool cli_ask(struct cli *c, const char *question);
+/* The same with one more letter as a choice, unless that is 0. Returns 'y', 'n' or the letter. */
+char cli_choose(struct cli *c, const char *question, char other);
 
 /* Commands' functions, for rows of the tree. */
 int run_read(struct cli *c, const struct invocation *in);

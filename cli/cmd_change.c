@@ -5,11 +5,12 @@
  *               ^  └─> error                                 exit by its code, nothing changed
  *               └──── confirm-needed, a terminal, "y"
  *
- * What a pattern fits, and what a file no longer names, is shown before it is deleted. */
+ * consent.c shows and asks what has to be decided before the request is sent. */
 #include <string.h>
 
 #include "cli/change.h"
 #include "cli/confirm.h"
+#include "cli/consent.h"
 #include "cli/errors.h"
 #include "cli/interrupt.h"
 #include "cli/names.h"
@@ -87,51 +88,21 @@ static int rejected(struct cli *c, const struct request *r, const struct value *
 
 /* --- what it would do ------------------------------------------------------------------------ */
 
-static bool deletes(const struct value *docs)
-{
-    for (size_t i = 0; value_is(docs, VALUE_LIST) && i < docs->n; i++) {
-        const char *action = value_get_text(docs->v[i], "action");
-        if (action && strcmp(action, "delete") == 0)
-            return true;
-    }
-    return false;
-}
-
-/* Documents and warnings of the plan. Returns an exit code, or -1: the change is wanted. */
-static int show_first(
-    struct cli *c, struct client *client, struct request *r, enum change_shown shown)
+int change_plan(
+    struct cli *c, struct client *client, const struct request *r, struct value **ret_plan)
 {
     struct request dry = {.method = r->method, .params = value_clone(r->params)};
     struct answer a;
     struct err e;
-    int code = -1;
+    int code = EXIT_DONE;
 
     make_dry(&dry);
-    if (client_call(client, dry.method, dry.params, answer_wait(r), &a, &e) < 0) {
+    if (client_call(client, dry.method, dry.params, answer_wait(r), &a, &e) < 0)
         code = cli_fail(c, &e);
-    } else if (a.error) {
+    else if (a.error)
         code = rejected(c, r, a.error);
-    } else if (shown != SHOWN_DELETED ? documents_differing(value_get(a.result, "docs")) > 0
-                                      : deletes(value_get(a.result, "docs"))) {
-        value_make_printable(a.result);
-        r->warned = shown == SHOWN_PLAN;
-        if (r->warned)
-            view_plan.print(&c->out, a.result);
-        else
-            documents_print(&c->out, value_get(a.result, "docs"));
-        fflush(c->out.f);
-        if (cli_is_asked(c) && !value_get_bool(r->params, "yes", false)) {
-            if (shown != SHOWN_PLAN) /* which has them */
-                warnings_print(&c->err, value_get(a.result, "warnings"));
-            if (cli_ask(c, "continue?")) {
-                r->warned = true;
-                value_set_bool(r->params, "yes", true);
-            } else {
-                screen_printf(&c->err, "nothing was changed\n");
-                code = EXIT_REJECTED;
-            }
-        }
-    }
+    else
+        *ret_plan = value_clone(a.result);
     answer_done(&a);
     value_free(dry.params);
     return code;
@@ -160,9 +131,9 @@ static void after_words(struct cli *c, const struct request *r, const struct val
     }
 }
 
-static int finished(
-    struct cli *c, const struct request *r, struct report *report, struct value *result)
+static int finished(struct cli *c, struct request *r, struct report *report, struct value *result)
 {
+    consent_notify(c, r, result);
     if (!c->output->is_for_people) {
         c->output->print(&c->out, &view_apply, result);
         return view_apply.exit(result);
@@ -214,8 +185,10 @@ static int attempt(struct cli *c, struct client *client, struct request *r, bool
             break;
         if (a.event && c->output->is_for_people) {
             value_make_printable(a.event);
-            if (!report.started)
+            if (!report.started) { /* now: the change may cut this session off */
+                consent_notify(c, r, a.event);
                 interrupt_of(r, a.event);
+            }
             report_event(&report, a.event);
         } else if (a.result) {
             code = finished(c, r, &report, a.result);
@@ -240,28 +213,23 @@ static int attempt(struct cli *c, struct client *client, struct request *r, bool
     return code;
 }
 
-static int plan_only(struct cli *c, struct client *client, struct request *r)
+static int plan_only(struct cli *c, struct client *client, const struct request *r)
 {
-    struct answer a;
-    struct err e;
-    int code;
+    struct value *plan = NULL;
+    int code = change_plan(c, client, r, &plan);
 
-    make_dry(r);
-    if (client_call(client, r->method, r->params, answer_wait(r), &a, &e) < 0)
-        code = cli_fail(c, &e);
-    else
-        code = a.error ? rejected(c, r, a.error) : cli_print(c, &view_plan, a.result);
-    answer_done(&a);
+    if (code == EXIT_DONE)
+        code = cli_print(c, &view_plan, plan);
+    value_free(plan);
     return code;
 }
 
 int change_make(struct cli *c, struct client *client, struct request *r, enum change_shown shown)
 {
     bool again = false;
-    int code = shown != SHOWN_NOTHING && c->output->is_for_people ? show_first(c, client, r, shown)
-                                                                  : -1;
+    int code = consent_to_change(c, client, r, shown);
 
-    if (code >= 0)
+    if (code != CONSENT_GIVEN)
         return code;
     if (c->output->is_for_people)
         value_set_bool(r->params, "progress", true);

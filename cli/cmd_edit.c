@@ -68,6 +68,9 @@ static bool read_back(
     struct value *docs = value_set(r->params, "docs", value_list());
     struct err e;
 
+    /* What was accepted for an earlier text does not hold for this one. */
+    r->warned = r->notified = false;
+    value_set(r->params, "yes", r->yes ? value_bool(true) : NULL);
     input_done(&r->input);
     if (input_read(&r->input, path, c->in, docs, &r->errs) < 0) {
         errors_print(&c->err, &r->errs, &r->input);

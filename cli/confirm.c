@@ -75,8 +75,26 @@ void risks_print(struct screen *s, const struct value *risks)
         screen_printf(
             s, " on %s it %s\n", text_of(risks->v[i], "node"), text_of(risks->v[i], "text"));
     }
-    screen_printf(
-        s, "  with --confirm 60s a node that is cut off puts the change back by itself\n");
+}
+
+const char *unplugged_phrase(const struct value *guest, struct err_text *ret)
+{
+    const char *name = value_get_text(guest, "name");
+
+    return err_text_format(ret, "%s port %s of %s running guest%s%s on %s",
+        strcmp(text_of(guest, "action"), "delete") == 0 ? "deletes" : "moves",
+        text_of(guest, "port"), name ? "the" : "a", name ? " " : "", name ? name : "",
+        text_of(guest, "node"));
+}
+
+void unplugged_print(struct screen *s, const struct value *guests)
+{
+    struct err_text text;
+
+    for (size_t i = 0; value_is(guests, VALUE_LIST) && i < guests->n; i++) {
+        screen_style(s, STYLE_WARN, "warning:");
+        screen_printf(s, " this %s\n", unplugged_phrase(guests->v[i], &text));
+    }
 }
 
 static void print_confirm(struct screen *s, const struct value *result)

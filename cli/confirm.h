@@ -14,5 +14,8 @@ const char *confirm_phrase(const struct value *confirm, struct err_text *ret);
 void confirm_print(struct screen *s, const struct value *confirm);
 /* The `risks` of a plan. */
 void risks_print(struct screen *s, const struct value *risks);
+/* Its `unplugged`; and one entry as "deletes port db of the running guest db-1 on n1". */
+void unplugged_print(struct screen *s, const struct value *guests);
+const char *unplugged_phrase(const struct value *guest, struct err_text *ret);
 
 #endif

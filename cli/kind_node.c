@@ -85,7 +85,7 @@ static const struct command commands[] = {
         .help = "give a member another name, in all that names it",
         .example = "karctl node rename n3 db1",
         .arguments = {{"NAME", OF_OBJECT}, {"NEW", OF_NEW_NAME}},
-        .options = O_BIT(O_MESSAGE) | O_BIT(O_OUTPUT),
+        .options = O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.rename",
         .build = build_node_rename,
@@ -123,8 +123,8 @@ static const struct command commands[] = {
                  "kard is.\nWithout a name it is this node.",
         .example = "karctl node pause n2 --for 30m -m 'new cables'\nkarctl node pause",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
-        .options = O_BIT(O_FOR) | O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) |
-                   O_BIT(O_OUTPUT),
+        .options = O_BIT(O_FOR) | O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
+                   O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.pause",
         .build = build_node_pause,
@@ -134,23 +134,25 @@ static const struct command commands[] = {
         .about = "What waits is applied and drift is repaired; --dry-run shows it before.",
         .example = "karctl node resume n2 --dry-run\nkarctl node resume n2",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
-        .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
+        .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
+                   O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.resume",
         .build = build_node_pause,
         .view = &view_resumed},
     {.name = "remove",
         .help = "take a member out of the cluster, also one that is lost",
-        .about =
-            "It is locked out at once. What stood on it alone is deleted, lists of nodes lose "
-            "it; its\nhost's network stays as it is. Its name and what it held are free again.",
+        .about = "It is locked out at once. What stood on it alone is deleted, lists of nodes lose "
+                 "it; its\nhost's network stays as it is. Its name and what it held are free "
+                 "again.\nAsks "
+                 "on a terminal. Without one, a reachable node with guests needs --yes or --force.",
         .example = "karctl node remove n3 -m 'burnt'\n"
                    "karctl node remove n3 --dry-run\n"
                    "karctl node remove n3 --with-admitted -m 'somebody else had its key'\n"
                    "karctl node remove n1 n3 --lost --force",
         .arguments = {{"NAME", OF_OBJECT, .many = true}},
-        .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) | O_BIT(O_WITH_ADMITTED) |
-                   O_BIT(O_LOST) | O_BIT(O_OUTPUT),
+        .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
+                   O_BIT(O_WITH_ADMITTED) | O_BIT(O_LOST) | O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.remove",
         .build = build_node_remove,

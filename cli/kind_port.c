@@ -44,7 +44,9 @@ static const struct command commands[] = {
     {"edit", .example = "karctl port edit web1"},
     {"rename", .example = "karctl port rename web1 web2"},
     {"delete", .help = "detach and delete ports",
-        .about = "Several names, and patterns as in 'web*'; what a pattern fits is shown first.",
+        .about =
+            "Several names, and patterns as in 'web*'; what a pattern fits is shown first.\nAsks "
+            "on a terminal, unless --yes is given.",
         .example = "karctl port delete web1\nkarctl port delete web1 'db*'"},
     {NULL},
 };

@@ -11,6 +11,8 @@ struct request {
     bool wants_cluster;   /* the cluster's name goes where the object's name does */
     bool wants_unused;    /* its document stands for every vale that is unused */
     bool warned;          /* the operator has seen its warnings and goes on */
+    bool yes;             /* --yes was given */
+    bool notified;        /* its risks were printed */
     FILE *stdin_;
     struct input input;
     struct errs errs; /* what is wrong with the command line or the files; nothing is sent then */

@@ -1,8 +1,11 @@
 /* run.c: from argv to an exit code, and what all commands share on the way. */
+#include <ctype.h>
 #include <errno.h>
 #include <string.h>
+#include <strings.h>
 
 #include "cli/cli.h"
+#include "cli/consent.h"
 #include "cli/errors.h"
 #include "cli/help.h"
 
@@ -52,16 +55,29 @@ bool cli_is_asked(const struct cli *c)
     return c->in_terminal && c->err.is_terminal;
 }
 
-bool cli_ask(struct cli *c, const char *question)
+char cli_choose(struct cli *c, const char *question, char other)
 {
     char line[16];
 
     fflush(c->out.f);
-    screen_printf(&c->err, "%s [y/N] ", question);
+    screen_printf(&c->err, "%s [y/N%s] ", question, other ? (char[]){'/', other, 0} : "");
     fflush(c->err.f);
+    clearerr(c->in); /* documents typed on the terminal ended with Ctrl-D */
     if (!fgets(line, sizeof(line), c->in))
-        return false;
-    return strcmp(line, "y\n") == 0 || strcmp(line, "Y\n") == 0 || strcmp(line, "yes\n") == 0;
+        return 'n';
+    if (!strchr(line, '\n')) { /* the rest of a long line must not answer the next question */
+        for (int rest = 0; rest != '\n' && rest != EOF;)
+            rest = fgetc(c->in);
+        return 'n';
+    }
+    if (other && tolower((unsigned char)line[0]) == other && line[1] == '\n')
+        return other;
+    return strcasecmp(line, "y\n") == 0 || strcasecmp(line, "yes\n") == 0 ? 'y' : 'n';
+}
+
+bool cli_ask(struct cli *c, const char *question)
+{
+    return cli_choose(c, question, 0) == 'y';
 }
 
 /* --- a request ------------------------------------------------------------------------------- */
@@ -69,6 +85,7 @@ bool cli_ask(struct cli *c, const char *question)
 int cli_build(struct cli *c, const struct invocation *in, struct request *ret)
 {
     if (request_build(in, c->in, ret) == 0) {
+        ret->yes = given(in, O_YES);
         if (c->typed_by && command_takes(in->command, O_MESSAGE)) /* it makes a change */
             value_set_text(ret->params, "author", c->typed_by);
         return EXIT_DONE;
@@ -202,12 +219,34 @@ static int call_showing(struct cli *c, const struct view *v, const struct reques
     return code;
 }
 
+static int call_and_print(
+    struct cli *c, const struct invocation *in, struct request *r, struct client *client)
+{
+    struct value *risks;
+    struct answer a;
+    struct err e;
+    int code = consent_to_call(c, client, r, &risks);
+
+    if (code != CONSENT_GIVEN)
+        return code;
+    if (call_showing(c, in->command->view, r, client, &a, &e) < 0) {
+        code = cli_fail(c, &e);
+    } else if (a.error) {
+        code = cli_fail_answer(c, r, a.error);
+    } else {
+        if (risks && value_is(a.result, VALUE_MAP))
+            value_set(a.result, "risks", value_clone(risks));
+        code = print_answer(c, in, r, client, a.result);
+    }
+    value_free(risks);
+    answer_done(&a);
+    return code;
+}
+
 int run_read(struct cli *c, const struct invocation *in)
 {
     struct request r;
     struct client client;
-    struct answer a;
-    struct err e;
     int code = cli_build(c, in, &r);
 
     if (code == EXIT_DONE && given(in, O_WATCH)) {
@@ -220,13 +259,7 @@ int run_read(struct cli *c, const struct invocation *in)
         request_done(&r);
         return code;
     }
-    if (call_showing(c, in->command->view, &r, &client, &a, &e) < 0)
-        code = cli_fail(c, &e);
-    else if (a.error)
-        code = cli_fail_answer(c, &r, a.error);
-    else
-        code = print_answer(c, in, &r, &client, a.result);
-    answer_done(&a);
+    code = call_and_print(c, in, &r, &client);
     client_close(&client);
     request_done(&r);
     return code;

@@ -22,12 +22,14 @@ const struct option options[O_COUNT] = {
         "YAML or JSON, or a directory of them; - is standard input; may be repeated, and -f left "
         "out"},
     [O_PRUNE] = {"prune", 0, OF_NOTHING, false, NULL,
-        "delete what the same files asked for before and no longer name; it is shown first"},
+        "delete what the same files asked for before and no longer name; it is shown first, and "
+        "the "
+        "port of a running guest needs confirmation"},
     [O_LABEL] = {"label", 0, OF_TEXT, false, "NAME",
         "what the documents belong to for --prune, whatever file they come from (default: the "
         "file or directory on this host)"},
     [O_MESSAGE] = {"message", 'm', OF_TEXT, false, "TEXT", "why; kept in the history"},
-    [O_YES] = {"yes", 'y', OF_NOTHING, false, NULL, "accept the warnings without asking"},
+    [O_YES] = {"yes", 'y', OF_NOTHING, false, NULL, "accept warnings and risks without asking"},
     [O_FORCE] = {"force", 0, OF_NOTHING, false, NULL,
         "do also what is refused for good reasons, unless it is impossible"},
     [O_PROVISIONAL] = {"provisional", 0, OF_NOTHING, false, NULL,
@@ -135,7 +137,7 @@ const struct command token_commands[] = {
         .help = "make a token good for nothing",
         .example = "karctl token revoke 9f2c11d0",
         .arguments = {{"TOKEN", OF_TEXT}},
-        .options = O_BIT(O_TOKEN_NODE) | READING,
+        .options = O_BIT(O_TOKEN_NODE) | O_BIT(O_YES) | READING,
         .run = run_read,
         .method = "token.revoke",
         .build = build_token_revoke,
@@ -172,9 +174,9 @@ static const struct command before_kinds[] = {
     {.name = "leave",
         .help = "take this node out of its cluster",
         .about = "The others forget what stood on this node alone; this host's network stays as it "
-                 "is. The\nnode can join again with a new token.",
+                 "is. The\nnode can join again with a new token. Asks on a terminal.",
         .example = "karctl leave -m 'the host is retired'",
-        .options = O_BIT(O_MESSAGE) | O_BIT(O_FORCE) | READING,
+        .options = O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | READING,
         .run = run_read,
         .method = "cluster.leave",
         .build = build_leave,
@@ -210,8 +212,8 @@ static const struct command before_kinds[] = {
             "node\nputs the old state back when its time runs out, and all others follow.",
         .example = "karctl confirm\nkarctl confirm --prolong 1m\nkarctl confirm --put-back",
         .arguments = {{"CHANGE", OF_CHANGE, .optional = true}},
-        .options = O_BIT(O_PROLONG) | O_BIT(O_PUT_BACK) | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) |
-                   READING,
+        .options = O_BIT(O_PROLONG) | O_BIT(O_PUT_BACK) | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
+                   O_BIT(O_FORCE) | READING,
         .run = run_read,
         .method = "change.confirm",
         .build = build_confirm,

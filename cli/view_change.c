@@ -199,8 +199,12 @@ static void print_plan(struct screen *s, const struct value *plan)
     if (value_is(warnings, VALUE_LIST) && warnings->n > 0)
         screen_printf(s, "\n");
     warnings_print(s, warnings);
+    unplugged_print(s, value_get(plan, "unplugged"));
     notes_print(s, nodes);
     risks_print(s, value_get(plan, "risks"));
+    if (value_get(plan, "risks"))
+        screen_printf(
+            s, "  with --confirm 60s a node that is cut off puts the change back by itself\n");
 }
 
 const struct view view_plan = {.print = print_plan};

@@ -29,6 +29,8 @@ karctl vlan create storage --node n1 --parent eth1 --tag 110 --address 10.0.110.
 
 A change is checked as a whole before anything happens: all errors of all files are shown at once, with file and line, and a refused change changes nothing. What would be cut off by a change is told before; on a terminal *karctl* asks back, elsewhere *--yes* is needed.
 
+A change that touches the management interface, an SSH session, the default route or the path to other nodes prints *risk:* lines. If standard input and standard error are terminals, *karctl* asks first; the answer *c* applies the change with *--confirm 60s*. It also asks before it deletes a port, moves the port of a running guest, removes a node or leaves the cluster. *--yes* skips these questions. Without a terminal these commands go ahead, with two exceptions that need *--yes* or *--force*: *apply --prune* that deletes the port of a running guest, and *node remove* of a reachable node that has guests.
+
 # COMMANDS
 
 *karctl init \[options\]*
@@ -82,7 +84,7 @@ A change is checked as a whole before anything happens: all errors of all files 
 	Take this node out of its cluster.
 
 	The others forget what stood on this node alone; this host's network stays as it is\. The
-	node can join again with a new token\.
+	node can join again with a new token\. Asks on a terminal\.
 
 	```
 	karctl leave -m 'the host is retired'
@@ -699,6 +701,7 @@ A change is checked as a whole before anything happens: all errors of all files 
 	Detach and delete ports.
 
 	Several names, and patterns as in 'web\*'; what a pattern fits is shown first\.
+	Asks on a terminal, unless \-\-yes is given\.
 
 	```
 	karctl port delete web1
@@ -881,6 +884,7 @@ A change is checked as a whole before anything happens: all errors of all files 
 
 	It is locked out at once\. What stood on it alone is deleted, lists of nodes lose it; its
 	host's network stays as it is\. Its name and what it held are free again\.
+	Asks on a terminal\. Without one, a reachable node with guests needs \-\-yes or \-\-force\.
 
 	```
 	karctl node remove n3 -m 'burnt'
@@ -1094,7 +1098,7 @@ A change is checked as a whole before anything happens: all errors of all files 
 	YAML or JSON, or a directory of them; \- is standard input; may be repeated, and \-f left out.
 
 *\-\-prune*
-	Delete what the same files asked for before and no longer name; it is shown first.
+	Delete what the same files asked for before and no longer name; it is shown first, and the port of a running guest needs confirmation.
 
 *\-\-label* _NAME_
 	What the documents belong to for \-\-prune, whatever file they come from (default: the file or directory on this host).
@@ -1187,7 +1191,7 @@ A change is checked as a whole before anything happens: all errors of all files 
 	Why; kept in the history.
 
 *\-y*, *\-\-yes*
-	Accept the warnings without asking.
+	Accept warnings and risks without asking.
 
 *\-\-force*
 	Do also what is refused for good reasons, unless it is impossible.

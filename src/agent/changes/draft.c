@@ -318,6 +318,26 @@ static int draft_admit(struct agent *a, struct draft *d)
     return draft_verdicts(a, d, &d->verdicts);
 }
 
+/* validate_change sees only the state after the change, so it takes another node's eth0 for one
+ * that is being taken from this node. */
+static void drop_warnings_of_others(const struct agent *a, struct draft *d, size_t from)
+{
+    static const char head[] = "/docs/";
+    size_t kept = from;
+    for (size_t i = from; i < d->warnings.n; i++) {
+        const struct err *w = &d->warnings.v[i];
+        size_t op = w->code == ERR_MANAGEMENT ? strtoul(w->at + sizeof(head) - 1, NULL, 10)
+                                              : d->change->ops_n;
+        const object_id *id = op < d->change->ops_n ? &d->change->ops[op].object->id : NULL;
+        const struct object *was = id ? intent_get(a->intent, id) : NULL;
+        const struct object *is = id ? intent_get(d->after, id) : NULL;
+        if (!id || (was && intent_on_node(a->intent, was, a->node)) ||
+            (is && intent_on_node(d->after, is, draft_self(a, d))))
+            d->warnings.v[kept++] = *w;
+    }
+    d->warnings.n = kept;
+}
+
 /* near: of a draft that is judged by what is around it; NULL: by the whole. */
 static int kernel_judge(
     struct agent *a, struct draft *d, const struct netstate *host, struct vicinity *near)
@@ -326,6 +346,7 @@ static int kernel_judge(
     size_t errs = d->errs.n, warnings = d->warnings.n;
     int r = validate_change(d->after, d->ledger, draft_self(a, d), d->change->ops, d->change->ops_n,
         actual, a->kernel->ops->features(a->kernel), &d->errs, &d->warnings);
+    drop_warnings_of_others(a, d, warnings);
     draft_at_docs(d, &d->errs, errs);
     draft_at_docs(d, &d->warnings, warnings);
     if (r == 0)

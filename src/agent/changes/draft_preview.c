@@ -15,6 +15,7 @@
 #include "agent/changes/mtu.h"
 #include "agent/changes/risks.h"
 #include "agent/changes/stp.h"
+#include "agent/changes/unplugged.h"
 #include "agent/changes/vale_preview.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
@@ -230,6 +231,7 @@ void draft_preview(
     value_set(d->node, "vms", vms);
     value_set(d->node, "notes", mtu_notes(&plan, &desired));
     value_set(d->node, "risks", risks_find(a, d, &plan, host));
+    value_set(d->node, "unplugged", unplugged_find(a, d, host));
     if (pause_is(a, d->after, draft_self(a, d), &paused)) {
         value_set_text(d->node, "state", object_state_text(OBJ_WAITING));
         value_set(d->node, "reason", err_to_value(&paused));

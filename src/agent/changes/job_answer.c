@@ -5,13 +5,37 @@
 
 #include "agent/changes/affected_nodes.h"
 #include "agent/changes/risks.h"
+#include "agent/changes/unplugged.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/ledger/quorum.h"
 #include "api/method.h"
+#include "base/mem.h"
 #include "base/yield.h"
+
+static void notices_gather(struct value *nodes, struct value *answer)
+{
+    value_set(answer, "risks", risks_gather(nodes));
+    value_set(answer, "unplugged", unplugged_gather(nodes));
+}
+
+/* For a result: the same as its plan had, without copying the nodes' operations. */
+static void notices_set(const struct job *j, struct value *answer)
+{
+    static const char *const keys[] = {"node", "risks", "unplugged"};
+    struct value *nodes = value_list();
+    for (size_t i = 0; i <= j->asked.n; i++) {
+        const struct value *plan = i ? asked_plan(j, i - 1) : j->draft.node;
+        struct value *node = value_add(nodes, value_map());
+        for (size_t k = 0; k < ARRAY_LEN(keys); k++)
+            if (value_get(plan, keys[k]))
+                value_set(node, keys[k], value_clone(value_get(plan, keys[k])));
+    }
+    notices_gather(nodes, answer);
+    value_free(nodes);
+}
 
 struct value *job_plan_value(struct agent *a, const struct job *j)
 {
@@ -25,7 +49,7 @@ struct value *job_plan_value(struct agent *a, const struct job *j)
     asked_values(j, nodes);
     if (d->dry)
         guests_list(a, d, nodes);
-    value_set(v, "risks", risks_gather(nodes));
+    notices_gather(nodes, v);
     value_set(v, "nodes", nodes);
     value_set(v, "warnings", errs_to_value(&d->warnings));
     return v;
@@ -182,6 +206,8 @@ struct value *job_result_value(struct agent *a, const struct job *j, bool timed_
     others_values(j, nodes);
     value_set(v, "nodes", nodes);
     value_set(v, "warnings", errs_to_value(&d->warnings));
+    if (changed)
+        notices_set(j, v);
     change_id of;
     if (confirm_action_of(d->change, &of) != CONFIRM_NONE)
         value_set(v, "confirm", confirmation_value(a, confirmation_find(a, &of)));

@@ -114,6 +114,8 @@ static struct value *node_entry(const struct asked_node *c, const struct value *
     value_set(v, "notes", value_is(notes, VALUE_LIST) ? value_clone(notes) : NULL);
     const struct value *risks = value_get(said, "risks");
     value_set(v, "risks", risks ? value_clone(risks) : NULL);
+    const struct value *unplugged = value_get(said, "unplugged");
+    value_set(v, "unplugged", unplugged ? value_clone(unplugged) : NULL);
     return v;
 }
 
@@ -362,6 +364,11 @@ void asked_values(const struct job *j, struct value *nodes)
             draft_devices_show(&j->draft, value_get(v, "operations"));
         value_add(nodes, v);
     }
+}
+
+const struct value *asked_plan(const struct job *j, size_t i)
+{
+    return j->asked.v[i]->node;
 }
 
 bool asked_operations(const struct job *j, const char *node, size_t *ret)

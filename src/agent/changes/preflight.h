@@ -67,6 +67,8 @@ bool asked_work(struct agent *a);
 void asked_judge(struct agent *a, struct job *j);
 /* Entries of a plan's `nodes`, behind ours. */
 void asked_values(const struct job *j, struct value *nodes);
+/* The plan of the i-th node that was asked; NULL: it gave none. */
+const struct value *asked_plan(const struct job *j, size_t i);
 /* Operations planned on a node; false: it did not say. */
 bool asked_operations(const struct job *j, const char *node, size_t *ret);
 void asked_done(struct asked_nodes *l);

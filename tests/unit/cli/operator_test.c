@@ -59,7 +59,9 @@ static void what_a_pattern_fits_is_confirmed(void **state)
         "  - port web1 on n1\n", "continue? [y/N] nothing was changed\n");
     expect_run(ports_script, "karctl port delete 'web*'", "y\n", EXIT_DONE, "change.apply",
         "  - port web1 on n1\n", "continue? [y/N] ");
-    expect_run(ports_script, "karctl port delete web1", "n\n", EXIT_DONE,
+    expect_run(ports_script, "karctl port delete web1", "n\n", EXIT_REJECTED, "change.plan",
+        "  - port web1 on n1\n", "continue? [y/N] nothing was changed\n");
+    expect_run(ports_script, "karctl port delete web1 --yes", "n\n", EXIT_DONE,
         "change.apply {\"docs\":[{\"op\":\"delete\",\"kind\":\"port\",\"name\":\"web1\"}]", "", "");
 }
 

@@ -173,6 +173,7 @@ static void without_a_cluster_the_fix_is_init(void **state)
 static void apply_shows_each_node_as_it_finishes(void **state)
 {
     static const struct fake_answer script[] = {
+        {"change.plan", {"{\"id\":@,\"result\":{\"docs\":[],\"nodes\":[]}}"}},
         {"change.apply", {PLAN, IS("n1", "vlan", "storage", "pending", "9"),
                              IS("n1", "switch", "br0", "waiting", "9"),
                              IS("n1", "vlan", "storage", "active", "20"),
@@ -275,6 +276,7 @@ static void how_apply_ends_follows_the_states(void **state)
 /* --- warnings -------------------------------------------------------------------------------- */
 
 static const struct fake_answer warning_script[] = {
+    {"change.plan", {"{\"id\":@,\"result\":{\"docs\":[],\"nodes\":[]}}"}},
     {"change.apply",
         {"{\"id\":@,\"error\":{\"code\":\"confirm-needed\",\"what\":\"this needs a yes\",\"why\":"
          "\"\",\"fix\":\"\",\"at\":\"\",\"warnings\":[{\"code\":\"in-use\",\"what\":\"deleting "

@@ -1,0 +1,306 @@
+/* consent.c: see consent.h. */
+#include "cli/consent.h"
+
+#include <string.h>
+
+#include "base/mem.h"
+#include "cli/confirm.h"
+#include "cli/view_change.h"
+
+enum { OFFERED_CONFIRM_S = 60 };
+
+static bool text_is(const struct value *v, const char *key, const char *text)
+{
+    const char *is = value_get_text(v, key);
+
+    return is && strcmp(is, text) == 0;
+}
+
+/* The first entry of a list that has this text under `key`, or NULL. */
+static const struct value *entry_with(const struct value *list, const char *key, const char *text)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (text_is(list->v[i], key, text))
+            return list->v[i];
+    return NULL;
+}
+
+static bool is_interactive(const struct cli *c, const struct request *r)
+{
+    return cli_is_asked(c) && !r->yes;
+}
+
+static bool needs_yes(const struct cli *c, const struct request *r)
+{
+    return !cli_is_asked(c) && !r->yes && !value_get_bool(r->params, "force", false);
+}
+
+static void notices_print(struct cli *c, struct request *r, struct value *plan)
+{
+    fflush(c->out.f);
+    value_make_printable(plan);
+    unplugged_print(&c->err, value_get(plan, "unplugged"));
+    risks_print(&c->err, value_get(plan, "risks"));
+    fflush(c->err.f);
+    r->notified = true;
+}
+
+void consent_notify(struct cli *c, struct request *r, struct value *plan)
+{
+    struct value *notices = value_map();
+
+    if (!r->notified && !cli_speaks_json(c)) { /* copies: the result may be printed as data */
+        const struct value *unplugged = value_get(plan, "unplugged");
+        const struct value *risks = value_get(plan, "risks");
+        value_set(notices, "unplugged", unplugged ? value_clone(unplugged) : NULL);
+        value_set(notices, "risks", risks ? value_clone(risks) : NULL);
+        notices_print(c, r, notices);
+    }
+    value_free(notices);
+}
+
+static int declined(struct cli *c)
+{
+    screen_printf(&c->err, "nothing was changed\n");
+    return EXIT_REJECTED;
+}
+
+/* --- changes of objects ----------------------------------------------------------------------- */
+
+static bool deletes(const struct value *plan, const char *kind)
+{
+    const struct value *docs = value_get(plan, "docs");
+
+    for (size_t i = 0; value_is(docs, VALUE_LIST) && i < docs->n; i++)
+        if (text_is(docs->v[i], "action", "delete") && (!kind || text_is(docs->v[i], "kind", kind)))
+            return true;
+    return false;
+}
+
+static bool prunes(const struct request *r)
+{
+    return entry_with(value_get(r->params, "docs"), "op", "prune") != NULL;
+}
+
+static int ask_change(struct cli *c, struct request *r, const struct value *plan)
+{
+    bool offers = value_get(plan, "risks") && strncmp(r->method, "change.", 7) == 0 &&
+                  !value_get(r->params, "confirm_s");
+
+    if (offers)
+        screen_printf(&c->err,
+            "  c continues with --confirm %ds: the change rolls back unless karctl confirm "
+            "follows\n",
+            OFFERED_CONFIRM_S);
+    char answer = cli_choose(c, "continue?", offers ? 'c' : 0);
+    if (answer == 'n')
+        return declined(c);
+    if (answer == 'c')
+        value_set_int(r->params, "confirm_s", OFFERED_CONFIRM_S);
+    r->warned = true;
+    value_set_bool(r->params, "yes", true);
+    return CONSENT_GIVEN;
+}
+
+static int refuse_prune(struct cli *c, struct request *r, struct value *plan)
+{
+    const struct value *first = entry_with(value_get(plan, "unplugged"), "action", "delete");
+    struct err_text text;
+    struct err e;
+
+    if (!first)
+        return CONSENT_GIVEN;
+    consent_notify(c, r, plan);
+    err_set(&e, ERR_CONFIRM_NEEDED, "not confirmed, nothing was changed",
+        why("--prune %s", unplugged_phrase(first, &text)),
+        fix("restore the port's document or stop the guest; add --yes to unplug it"));
+    return cli_fail(c, &e);
+}
+
+static int judge_change(
+    struct cli *c, struct request *r, struct value *plan, enum change_shown shown)
+{
+    const struct value *docs = value_get(plan, "docs");
+    bool listed = shown == SHOWN_DELETED ? deletes(plan, NULL)
+                                         : shown != SHOWN_NOTHING && documents_differing(docs) > 0;
+    bool asks = is_interactive(c, r) && (listed || value_get(plan, "risks") ||
+                                            value_get(plan, "unplugged") || deletes(plan, "port"));
+    bool whole = shown == SHOWN_PLAN && listed && c->output->is_for_people;
+
+    value_make_printable(plan);
+    if (whole) {
+        view_plan.print(&c->out, plan);
+        r->warned = r->notified = true;
+    } else if (asks || (listed && c->output->is_for_people)) {
+        documents_print(c->output->is_for_people ? &c->out : &c->err, docs);
+    }
+    fflush(c->out.f);
+    if (!asks)
+        return prunes(r) && needs_yes(c, r) ? refuse_prune(c, r, plan) : CONSENT_GIVEN;
+    if (!whole) {
+        warnings_print(&c->err, value_get(plan, "warnings"));
+        notices_print(c, r, plan);
+    }
+    return ask_change(c, r, plan);
+}
+
+int consent_to_change(
+    struct cli *c, struct client *client, struct request *r, enum change_shown shown)
+{
+    struct value *plan = NULL;
+
+    if (!(shown != SHOWN_NOTHING && c->output->is_for_people) && !is_interactive(c, r) &&
+        !(prunes(r) && needs_yes(c, r)))
+        return CONSENT_GIVEN;
+    int code = change_plan(c, client, r, &plan);
+    if (code == EXIT_DONE)
+        code = judge_change(c, r, plan, shown);
+    value_free(plan);
+    return code;
+}
+
+/* --- changes of membership -------------------------------------------------------------------- */
+
+static const struct call {
+    const char *method;
+    const char *question; /* always asked on a terminal; NULL: only a risk asks */
+} calls[] = {
+    {"node.remove", "remove from the cluster? This cannot be undone."},
+    {"cluster.leave", "leave the cluster? This cannot be undone."},
+    {"node.resume", NULL},
+};
+
+/* Leaving has no dry run of its own: it is the removal of this node. */
+static int call_plan(
+    struct client *client, const struct request *r, struct answer *ret, struct err *e)
+{
+    struct value *params = value_clone(r->params);
+    const char *method = r->method;
+    int code = 0;
+
+    value_set_bool(params, "dry_run", true);
+    if (strcmp(method, "cluster.leave") == 0) {
+        method = "node.remove";
+        code = client_call(client, "agent.info", NULL, CLIENT_WAIT_MS, ret, e);
+        value_set_text(params, "name", value_get_text(value_get(ret->result, "node"), "name"));
+        answer_done(ret);
+    }
+    if (code == 0)
+        code = client_call(client, method, params, CLIENT_WAIT_MS, ret, e);
+    value_free(params);
+    return code;
+}
+
+/* {docs}: the deletion of the ports that a removal deletes. NULL: there are none. */
+static struct value *ports_deletion(const struct value *removal)
+{
+    const struct value *docs = value_get(removal, "docs");
+    struct value *params = NULL;
+
+    for (size_t i = 0; value_is(docs, VALUE_LIST) && i < docs->n; i++) {
+        if (!text_is(docs->v[i], "kind", "port") || !text_is(docs->v[i], "action", "delete"))
+            continue;
+        if (!params)
+            value_set(params = value_map(), "docs", value_list());
+        struct value *doc = value_add(value_get(params, "docs"), value_map());
+        value_set_text(doc, "op", "delete");
+        value_set_text(doc, "kind", "port");
+        value_set_text(doc, "name", value_get_text(docs->v[i], "name"));
+        value_set_text(doc, "node", value_get_text(docs->v[i], "node"));
+    }
+    return params;
+}
+
+/* In the plan of that deletion: a port with a running guest, or one with an owner on a node that
+ * answered. Returns its entry, which has `node`; NULL: there is none. */
+static const struct value *guest_in(const struct value *plan)
+{
+    const struct value *docs = value_get(plan, "docs");
+    const struct value *guest = entry_with(value_get(plan, "unplugged"), "action", "delete");
+
+    for (size_t i = 0; !guest && value_is(docs, VALUE_LIST) && i < docs->n; i++) {
+        const char *name = value_get_text(docs->v[i], "node");
+        const struct value *node = name ? entry_with(value_get(plan, "nodes"), "node", name) : NULL;
+        const struct value *reason = value_get(node, "reason");
+        if (node && (!reason || text_is(reason, "code", err_code_text(ERR_PAUSED))) &&
+            entry_with(value_get(docs->v[i], "changes"), "field", "spec.owner"))
+            guest = docs->v[i];
+    }
+    return guest;
+}
+
+/* The plan of a removal does not ask the node that goes; that of deleting its ports does. */
+static int refuse_removal(struct cli *c, struct client *client, const struct value *removal)
+{
+    struct value *params = ports_deletion(removal);
+    struct answer a = {0};
+    struct err e;
+    int code = CONSENT_GIVEN;
+
+    if (params && client_call(client, "change.plan", params, CLIENT_WAIT_MS, &a, &e) < 0)
+        code = cli_fail(c, &e);
+    const char *node = value_get_text(guest_in(a.result), "node");
+    if (node) {
+        err_set(&e, ERR_CONFIRM_NEEDED, "not confirmed, nothing was changed",
+            why("node %s is reachable and has guests; its removal cannot be undone", node),
+            fix("move the guests and delete their ports (karctl port list --node %s), or add --yes",
+                node));
+        code = cli_fail(c, &e);
+    }
+    answer_done(&a);
+    value_free(params);
+    return code;
+}
+
+/* plan NULL: the dry run failed, which does not prove that the command will. */
+static int judge_call(struct cli *c, struct client *client, struct request *r,
+    const struct call *call, struct value *plan)
+{
+    bool asks = is_interactive(c, r) && (call->question || value_get(plan, "risks"));
+    int code = CONSENT_GIVEN;
+
+    if (plan)
+        value_make_printable(plan);
+    if (plan && asks) {
+        documents_print(&c->err, value_get(plan, "docs"));
+        notices_print(c, r, plan);
+    }
+    if (asks)
+        return cli_ask(c, call->question ? call->question : "continue?") ? code : declined(c);
+    if (needs_yes(c, r) && strcmp(call->method, "node.remove") == 0)
+        code = refuse_removal(c, client, plan);
+    if (plan && code == CONSENT_GIVEN)
+        consent_notify(c, r, plan);
+    return code;
+}
+
+/* Errors of a dry run that the command itself would get too. */
+static bool is_final(const struct value *error)
+{
+    return text_is(error, "code", err_code_text(ERR_NODE_UNKNOWN));
+}
+
+int consent_to_call(
+    struct cli *c, struct client *client, struct request *r, struct value **ret_risks)
+{
+    const struct call *call = NULL;
+    struct answer a = {0};
+    struct err e;
+    int code;
+
+    *ret_risks = NULL;
+    for (size_t i = 0; i < ARRAY_LEN(calls); i++)
+        call = strcmp(calls[i].method, r->method) == 0 ? &calls[i] : call;
+    if (!call || value_get_bool(r->params, "dry_run", false))
+        return CONSENT_GIVEN;
+    if (call_plan(client, r, &a, &e) < 0)
+        code = cli_fail(c, &e);
+    else if (is_final(a.error))
+        code = cli_fail_answer(c, r, a.error);
+    else
+        code = judge_call(c, client, r, call, a.result);
+    if (code == CONSENT_GIVEN && value_get(a.result, "risks"))
+        *ret_risks = value_clone(value_get(a.result, "risks"));
+    answer_done(&a);
+    return code;
+}

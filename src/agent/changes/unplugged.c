@@ -1,0 +1,96 @@
+/* unplugged.c: see changes/unplugged.h. */
+#include "agent/changes/unplugged.h"
+
+#include <string.h>
+
+#include "agent/converge/vale.h"
+#include "base/yield.h"
+#include "vale/layout.h"
+
+/* A TAP has a carrier while a process holds it, a veth while its peer is up. */
+static bool is_running(const struct agent *a, const struct object *port, const struct netstate *s)
+{
+    const struct netlink *l = netstate_link(s, port->name);
+    if (l)
+        return l->carrier;
+    const struct vale_item *x = vale_layout_port(&vale_reported(a)->layout, port->name);
+    return x && x->outcome.made && x->outcome.state == VALE_CONNECTED;
+}
+
+static const char *switch_of(const struct object *port, const char *node)
+{
+    const char *name = object_text(port, "vale", node);
+    name = name ? name : object_text(port, "switch", node);
+    return name ? name : "";
+}
+
+static bool renames(const struct agent *a, const struct change *c, const char *from, const char *to)
+{
+    for (size_t i = 0; i < c->ops_n; i++) {
+        const struct object *is = c->ops[i].object;
+        const struct object *was = strcmp(is->name, to) ? NULL : intent_get(a->intent, &is->id);
+        if (was && strcmp(was->name, from) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* NULL: the port stays connected. */
+static const char *action_of(const struct agent *a, const struct draft *d, const struct object *was)
+{
+    const struct object *is = intent_get(d->after, &was->id);
+    const char *self = draft_self(a, d);
+    if (!is)
+        return "delete";
+    if (!intent_on_node(d->after, is, self))
+        return "move";
+    const char *from = switch_of(was, a->node), *to = switch_of(is, self);
+    return strcmp(from, to) == 0 || renames(a, d->change, from, to) ? NULL : "move";
+}
+
+static struct value *entry_add(
+    struct value **list, const char *port, const char *name, const char *action)
+{
+    *list = *list ? *list : value_list();
+    struct value *v = value_add(*list, value_map());
+    value_set_text(v, "port", port);
+    value_set_text(v, "name", name);
+    value_set_text(v, "action", action);
+    return v;
+}
+
+struct value *unplugged_find(
+    const struct agent *a, const struct draft *d, const struct netstate *actual)
+{
+    struct value *list = NULL;
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        yield();
+        const struct object *was = intent_get(a->intent, &d->change->ops[i].object->id);
+        if (!was || was->kind != KIND_PORT || !intent_on_node(a->intent, was, a->node) ||
+            !is_running(a, was, actual))
+            continue;
+        const char *action = action_of(a, d, was), *name = object_text(was, "owner", NULL);
+        if (action)
+            entry_add(&list, was->name,
+                name ? name : a->opt.host->vm_of(a->opt.host->ctx, was->name), action);
+    }
+    return list;
+}
+
+struct value *unplugged_gather(struct value *nodes)
+{
+    struct value *all = NULL;
+    for (size_t i = 0; i < nodes->n; i++) {
+        const struct value *l = value_get(nodes->v[i], "unplugged");
+        for (size_t k = 0; value_is(l, VALUE_LIST) && k < l->n && k < CHANGE_OPS_MAX; k++) {
+            const char *port = value_get_text(l->v[k], "port");
+            const char *action = value_get_text(l->v[k], "action");
+            if (!port || !action)
+                continue;
+            struct value *v = entry_add(&all, port, value_get_text(l->v[k], "name"), action);
+            value_set_text(v, "node", value_get_text(nodes->v[i], "node"));
+        }
+        value_set(nodes->v[i], "unplugged", NULL);
+    }
+    return all;
+}
