@@ -81,6 +81,7 @@ debian_tar() {
 }
 
 # debian_image FILE PACKAGE…: an ext4 image that lab/vm --root boots: systemd, no kernel, no password.
+# The directory that KAR_DEBIAN_FILES names is copied over its root.
 debian_image() {
     local file=$1 tar size=${KAR_VM_DISK_SIZE:-1G} work
     shift
@@ -90,9 +91,11 @@ debian_image() {
     truncate -s "$size" "$file"
     debian_as_root sh -c '
         mkdir "$1/root" && tar -C "$1/root" --numeric-owner -xf "$2" && : >"$1/root/etc/machine-id" &&
-        echo kar-debian >"$1/root/etc/hostname" && mke2fs -q -t ext4 -d "$1/root" "$3"
+        echo kar-debian >"$1/root/etc/hostname" &&
+        { [ -z "$4" ] || tar -C "$4" -c . | tar -C "$1/root" --no-same-owner --no-overwrite-dir --keep-directory-symlink -x; } &&
+        mke2fs -q -t ext4 -d "$1/root" "$3"
         code=$?
         rm -rf "$1/root"
-        exit $code' sh "$work" "$tar" "$file" || die "cannot make the image $file"
+        exit $code' sh "$work" "$tar" "$file" "${KAR_DEBIAN_FILES:-}" || die "cannot make the image $file"
     rmdir "$work"
 }

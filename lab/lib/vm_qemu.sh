@@ -42,7 +42,7 @@ disk_image() {
 
 # Options of every `up` and `run`: id, disk, root, mem, nics. Sets qemu_args.
 qemu_compose() {
-    local dir=$1 i append khz
+    local dir=$1 i append khz netdev
     append="console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0 no_timer_check tsc=reliable audit=0 net.ifnames=0"
     # Else the guest measures, and on a busy host errs: vmlink/tsc.c.
     khz=$("$vm_vmlink" tsc 2>/dev/null) && append+=" tsc_early_khz=$khz"
@@ -69,8 +69,10 @@ qemu_compose() {
         qemu_args+=(-drive "file=$vm_disk,if=none,id=disk,format=raw,cache=none,aio=threads"
             -device "virtio-blk-pci,drive=disk")
     fi
-    for ((i = 0; i < vm_nics; i++)); do # each on a segment of its own: a link, and nobody on it
-        qemu_args+=(-netdev "hubport,id=nic$i,hubid=$i"
+    for ((i = 0; i < vm_nics; i++)); do # each on an empty segment of its own, or on a TAP
+        netdev=hubport,hubid=$i
+        [ -z "$vm_taps" ] || netdev=tap,ifname=$vm_taps$i,script=no,downscript=no
+        qemu_args+=(-netdev "$netdev,id=nic$i"
             -device "virtio-net-pci,netdev=nic$i,mac=52:54:00:6b:00:0$i,romfile=")
     done
     [ "$vm_nics" -gt 0 ] && append+=" kar.nics=$vm_nics"
@@ -84,7 +86,7 @@ qemu_compose() {
 
 vm_settings_write() {
     printf '%s\n' "vm_mem=$vm_mem" "vm_nics=$vm_nics" "vm_root=$vm_root" "vm_disk=$(printf %q "$vm_disk")" \
-        "vm_cpus=$vm_cpus" >"$1/args"
+        "vm_cpus=$vm_cpus" "vm_taps=$vm_taps" >"$1/args"
 }
 
 # vm_start: boots $vm_id and waits until it answers. Dies with this shell when vm_bound is set.

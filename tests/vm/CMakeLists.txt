@@ -2,7 +2,7 @@
 # one processor busy, seldom its second one, so there run as many as there are processors; but for those
 # with three nodes in it, which would find each other silent.
 file(GLOB vm_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.sh)
-list(FILTER vm_tests EXCLUDE REGEX "(netmap|package|powercut)_test\\.sh$")
+list(FILTER vm_tests EXCLUDE REGEX "(boot|netmap|package|powercut)_test\\.sh$")
 
 function(kar_vm_test name file label timeout_s)
     add_test(NAME ${name} COMMAND ${file} ${ARGN})
@@ -19,6 +19,7 @@ foreach(f IN LISTS vm_tests)
     kar_vm_test(vm_${n} ${f} vm 1500)
 endforeach()
 kar_vm_test(vm_native_whole ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm-long 3600 --long)
+kar_vm_test(vm_boot_all ${CMAKE_CURRENT_SOURCE_DIR}/boot_test.sh vm-long 10800 --long)
 kar_vm_test(vm_vale_guests_nested ${CMAKE_CURRENT_SOURCE_DIR}/vale_guests_test.sh vm-long 3600 --nested)
 kar_vm_test(vm_netmap_test ${CMAKE_CURRENT_SOURCE_DIR}/netmap_test.sh vm-long 1500)
 set_tests_properties(vm_netmap_test PROPERTIES SKIP_RETURN_CODE 77)

@@ -1,0 +1,27 @@
+# modes.sh: the ways in which kar gets an interface that another manager configures.
+# shellcheck shell=bash
+# shellcheck disable=SC2034
+modes=(followed adopted)
+
+# The bridge over NIC number N in the manager's own configuration; nothing if it configures the NIC.
+mode_bridge() { # mode, N
+    [ "$1" != adopted ] || echo "br$2"
+}
+
+# The interface that has the addresses of NIC number N once kar has it.
+mode_interface() { # mode, N
+    case $1 in
+    followed) echo "sw$2" ;;
+    adopted) echo "br$2" ;;
+    esac
+}
+
+mode_apply() { # mode, N…
+    local n
+    for n in "${@:2}"; do
+        case $1 in
+        followed) vm karctl switch create "sw$n" --uplink "eth$n" --yes ;;
+        adopted) vm karctl adopt switch "br$n" --yes ;;
+        esac || return
+    done
+}

@@ -1,0 +1,30 @@
+# package.sh: the package that the boot tests install.
+# shellcheck shell=bash
+
+# package_from_build BUILD DIR: packages the programs of a build directory with the rules and maintainer
+# scripts of the release, and prints the path of the .deb.
+# shellcheck disable=SC2154
+package_from_build() (
+    mkdir -p "$2/kar" && cd "$2/kar" || exit 1
+    cp -r "$lab_source/packaging/debian" debian
+    (cd "$lab_source" && xargs cp --parents -t "$2/kar" <packaging/debian/docs)
+    sed -i '/^Source:/a Maintainer: unknown <unknown@unknown.invalid>' debian/control
+    printf 'kar (%s) unstable; urgency=medium\n\n  * Test build.\n\n -- unknown <unknown@unknown.invalid>  %s\n' \
+        "$("$lab_source/scripts/version" --debian)" "$(date -R)" >debian/changelog
+    printf '%s\n\t%s\n' >>debian/rules \
+        'override_dh_auto_configure override_dh_auto_build override_dh_dwz override_dh_strip_nondeterminism:' true \
+        override_dh_auto_install: "DESTDIR=debian/kar cmake --install '$1' --prefix /usr" \
+        override_dh_builddeb: 'dh_builddeb -- -Znone'
+    DEB_BUILD_OPTIONS=noautodbgsym DEB_RULES_REQUIRES_ROOT=no debian/rules binary >"$2/log" 2>&1 || {
+        tail -n 20 "$2/log" >&2
+        echo "cannot package $1; build all of it first: cmake --build $1" >&2
+        exit 1
+    }
+    ls "$2"/kar_*.deb
+)
+
+# The packages that it depends on or recommends. They come with the image: the VM reaches no mirror.
+package_needs() { # deb
+    { dpkg-deb -f "$1" Depends && dpkg-deb -f "$1" Recommends; } | tr ',' '\n' | sed 's/[(|].*//' | tr -d ' ' |
+        grep -v '^systemd'
+}
