@@ -28,3 +28,6 @@
 
 # Whether /metrics there can be read without signing in, as Prometheus needs.
 #web_metrics: false
+
+# How many seconds kard leaves an interface to the host's own network manager at boot, at most.
+#boot_wait_s: 60

@@ -45,6 +45,10 @@ concerns the network is not here but set with *karctl*(1).
 *web_metrics*: true or false
 	Whether /metrics can be read without signing in. Default: false.
 
+*boot_wait_s*: _SECONDS_
+	How long kard leaves an interface to ifupdown, systemd-networkd or NetworkManager at boot, at most;
+	0 to 3600. Default: 60.
+
 # EXAMPLE
 
 ```

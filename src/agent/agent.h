@@ -55,6 +55,7 @@ struct agent_options {
     const char *node_name; /* of kard.yaml, for init; NULL: the host's name */
     const char *config_path, *store_path, *socket_path; /* for agent.info; may be NULL */
     const char *boot; /* another text after every start of the machine; NULL: it is never started */
+    time_ms boot_wait_ms; /* the longest wait for another network manager */
     int64_t pid;
     bool restored; /* the operator says that the store is a backup */
     /* One line for the journal: changes, drift, failures (enum log_level). May be NULL. */

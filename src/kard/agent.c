@@ -15,6 +15,7 @@
 #include "agent/changes/preflight.h"
 #include "agent/compaction/round.h"
 #include "agent/confirmation.h"
+#include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/health.h"
@@ -271,6 +272,7 @@ static const struct part parts[] = {
         .work = converge_work,
         .deadline = converge_deadline,
         .done = converge_done},
+    {.load = boot_load, .work = boot_work, .deadline = boot_deadline},
     {.make = agent_vale_make, .work = agent_vale_work, .done = agent_vale_done},
     {.make = agent_trial_make, .done = agent_trial_done},
     {.make = agent_hold_make,

@@ -2,6 +2,7 @@
 #include "kard/config.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "api/http_site.h"
@@ -17,6 +18,7 @@ const struct config CONFIG_DEFAULT = {
     .log_level = LOG_INFO,
     .listen = {{.ip.family = 4, .port = GOSSIP_PORT}, {.ip.family = 6, .port = GOSSIP_PORT}},
     .listen_n = 2,
+    .boot_wait_s = 60,
     .web_listen = {.ip = {.family = 4, .b = {127, 0, 0, 1}}, .port = HTTP_PORT},
 };
 
@@ -133,11 +135,24 @@ static int read_web_metrics(struct config *c, const char *text, struct err *e)
     return 0;
 }
 
+static int read_boot_wait(struct config *c, const char *text, struct err *e)
+{
+    enum { BOOT_WAIT_S_MAX = 3600 };
+    char *end;
+    unsigned long s = strtoul(text, &end, 10);
+    if (text[0] < '0' || text[0] > '9' || *end != '\0' || s > BOOT_WAIT_S_MAX)
+        return err_set(e, ERR_FIELD_RANGE, what("boot_wait_s cannot be %.32s", text),
+            why("it is a number of seconds from 0 to %d", BOOT_WAIT_S_MAX), NULL);
+    c->boot_wait_s = (uint32_t)s;
+    return 0;
+}
+
 static const struct {
     const char *name, *otherwise, *help;
     int (*read)(struct config *c, const char *text, struct err *e);
-    bool many;    /* a list; read is called for each */
-    bool is_flag; /* read gets "true" or "false" for those */
+    bool many;      /* a list; read is called for each */
+    bool is_flag;   /* read gets "true" or "false" for those */
+    bool is_number; /* read gets its digits */
 } keys[] = {
     {"group", "kard", "its members may use the socket", read_group},
     {"read_group", "none", "its members may look, not change", read_read_group},
@@ -152,6 +167,8 @@ static const struct {
         read_web_listen},
     {"web_metrics", "false", "true: /metrics there needs no sign-in", read_web_metrics,
         .is_flag = true},
+    {"boot_wait_s", "60", "the longest wait for another network manager at boot", read_boot_wait,
+        .is_number = true},
 };
 
 void config_help(struct buf *ret)
@@ -168,6 +185,11 @@ static int read_key(struct config *c, const char *key, const struct value *v, st
             continue;
         if (keys[i].is_flag && value_is(v, VALUE_BOOL))
             return keys[i].read(c, v->b ? "true" : "false", e);
+        if (keys[i].is_number && value_is(v, VALUE_INT)) {
+            char digits[24];
+            snprintf(digits, sizeof(digits), "%lld", (long long)v->i);
+            return keys[i].read(c, digits, e);
+        }
         const struct value *const *v_each = &v;
         size_t n = 1;
         if (keys[i].many && value_is(v, VALUE_LIST)) {

@@ -27,6 +27,7 @@ struct config {
     size_t addresses_n;
     struct endpoint web_listen; /* family 0: no web server */
     bool web_metrics;           /* /metrics needs no session */
+    uint32_t boot_wait_s;       /* the longest wait for another network manager */
 };
 
 extern const struct config CONFIG_DEFAULT;

@@ -219,6 +219,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
 #endif
         .host = host,
         .boot = boot_id(boot),
+        .boot_wait_ms = c->boot_wait_s * INT64_C(1000),
         .network = transport_network(ret->transport),
         .echo = echo_uv_interface(ret->echo),
         .hello = hello,

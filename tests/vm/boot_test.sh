@@ -65,7 +65,7 @@ run_row() ( # row
         manager_configure "$files" "$network" "eth$nic" "$(mode_bridge "$mode" $nic)"
         nic=$((nic + 1))
     done
-    # shellcheck disable=SC2046,SC2154
+    # shellcheck disable=SC2046
     KAR_DEBIAN_FILES=$files "$lab_source/lab/debian" image "$image" $(package_needs "$deb") dbus iputils-ping \
         "${manager_packages[@]}" || exit 1
     [ "$(id -u)" = 0 ] || { map=(--map-root-user --map-auto) && export KAR_VM_RUN=$vm_work/run; }

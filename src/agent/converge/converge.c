@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/boot.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/near.h"
@@ -296,6 +297,7 @@ static struct render_host render_host_of(struct agent *a, const struct netstate 
         .leases = &a->dhcp->held,
         .loans = &a->converge->loans,
         .hostrows = &a->converge->hostrows,
+        .bootwaits = &a->converge->bootwaits,
         .uid_of = a->opt.host->uid_of,
         .uid_ctx = a->opt.host->ctx,
         .mtu_to = a->opt.mtu_to,
@@ -348,6 +350,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
         a->converge->stale_desired = false;
         return;
     }
+    boot_observe(a, actual);
     if (render_holds(a, actual))
         return;
     a->converge->stale_desired = false;
@@ -551,8 +554,10 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e)
 
 static void converge_begin(struct converge *g)
 {
-    *g = (struct converge){
-        .reconcile = reconcile_new(), .timer = TIME_NEVER, .clear_at = TIME_NEVER};
+    *g = (struct converge){.reconcile = reconcile_new(),
+        .timer = TIME_NEVER,
+        .clear_at = TIME_NEVER,
+        .bootwaits_retry = TIME_NEVER};
 }
 
 void converge_make(struct agent *a)
@@ -573,6 +578,8 @@ void converge_done(struct agent *a)
     borrowed_done(&g->loans_over);
     hostrows_done(&g->hostrows);
     hostrows_done(&g->hostrows_new);
+    bootwaits_done(&g->bootwaits);
+    buf_done(&g->bootwaits_stored);
     netstate_done(&g->look);
     strangers_done(&g->strangers);
     buf_done(&g->inputs);
@@ -659,6 +666,7 @@ bool converge_work(struct agent *a)
     }
     if (!g->quiet && converge_is_quiet(a)) {
         hostrows_rest(a);
+        boot_rest(a);
         netstate_done(&g->look); /* reconcile has a newer one */
         near_compare(a);
         g->quiet = true;

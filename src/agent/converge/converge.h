@@ -15,6 +15,9 @@ struct converge {
     struct borrowed loans_over;   /* settled, perhaps still there */
     struct hostrows hostrows;     /* the host's own rows that moved, as the store has them */
     struct hostrows hostrows_new; /* on their way there */
+    struct bootwaits bootwaits;   /* boot.c */
+    struct buf bootwaits_stored;  /* their record, as it was last read or written */
+    time_ms bootwaits_retry;      /* when a failed write is repeated, or TIME_NEVER */
     bool clear_due;               /* an undo that is not needed any more is perhaps still there */
     bool journal_waits;           /* the next undo is on its way there */
     unsigned clears;              /* commits under way that remove them */

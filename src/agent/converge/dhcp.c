@@ -121,6 +121,7 @@ const struct lease *agent_dhcp_lease_of(const struct agent *a, const struct obje
 static bool asks(const struct agent *a, const struct object *o)
 {
     return (object_is(o, "dhcp", a->node) && !vale_above(a->intent, o, a->node)) ||
+           bootwaits_need_lease(&a->converge->bootwaits, o->name) ||
            hostrows_lease(&a->converge->hostrows, o->name) != NULL;
 }
 

@@ -44,6 +44,8 @@ static bool find_bridge(struct renderer *r, const struct object *o, char ret_nam
     memset(ret_name, 0, IFNAME_BYTES);
     if (ref != NULL && s == NULL && overlay == NULL && find_foreign_bridge(r, ref, ret_name))
         return true;
+    if (s != NULL && render_boot_waits(r, o, s)) /* created in no bridge, then kept as it is */
+        return netstate_link(r->host->actual, o->name) == NULL;
     if (b != NULL && b->kind == LINK_BRIDGE && !b->borrowed) {
         memcpy(ret_name, b->name, IFNAME_BYTES);
         return true;

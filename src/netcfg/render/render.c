@@ -78,7 +78,8 @@ static void render_kind(struct renderer *r, enum kind k, bool late)
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, (int)k, &i)) != NULL;) {
         if (kind->is_late != NULL && kind->is_late(r, o) != late)
             continue;
-        if ((!admitted(r, o) || !welcome(r, o) || !kind->render(r, o)) && !goes(r, o))
+        bool allowed = admitted(r, o) && welcome(r, o) && !render_boot_waits(r, o, o);
+        if ((!allowed || !kind->render(r, o)) && !goes(r, o))
             render_hold(r, o);
     }
 }
@@ -105,9 +106,11 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     struct renderer r = {.in = in, .l = l, .v = v, .host = host, .out = &out, .notes = &notes};
     render_uplinks(&r);
     render_memberships(&r);
+    render_boot_hold(&r);
     render_lease_mtus(&r);
     render_kinds(&r);
     render_late_uplinks(&r);
+    render_boot(&r);
     render_hostrows(&r);
     render_leases(&r);
     render_bridges(&r);

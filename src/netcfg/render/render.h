@@ -4,6 +4,7 @@
 #define KAR_NETCFG_RENDER_H
 
 #include "base/buf.h"
+#include "netcfg/host/bootwait.h"
 #include "netcfg/host/borrow.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/host/lease.h"
@@ -64,6 +65,8 @@ struct render_host {
     const struct borrowed *loans; /* that stand: what is given back is not there to stay; or NULL */
     const struct hostrows *hostrows; /* of the host's own rows those that moved; or NULL */
     const struct render_gate *gate;  /* NULL: nothing speaks against anything */
+    /* The interfaces that other managers configure at boot; or NULL. */
+    const struct bootwaits *bootwaits;
     /* The uid of a user of this host, -ERR_NOT_FOUND when there is none; NULL: only numbers. */
     int (*uid_of)(void *ctx, const char *user, uint32_t *ret_uid);
     void *uid_ctx;

@@ -134,6 +134,7 @@ void render_filter(struct renderer *r)
     if (!r->host->features->has[KF_NFTABLES])
         return;
     find_host_links(r, &host_links);
+    render_boot_host_links(r, &host_links);
     for (size_t i = 0; i < r->out->links.n; i++) {
         const struct netlink *l = &r->out->links.v[i];
         if (l->kind == LINK_VXLAN && !l->borrowed)

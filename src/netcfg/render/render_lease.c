@@ -6,12 +6,17 @@
 #include "netcfg/render/render_parts.h"
 #include "schema/hop.h"
 
+bool render_wants_lease(const struct renderer *r, const struct object *o)
+{
+    return object_is(o, "dhcp", r->host->node) || bootwaits_need_lease(r->host->bootwaits, o->name);
+}
+
 void render_lease_note(
     struct renderer *r, const struct object *o, const char *link, const char *where)
 {
     const char *node = r->host->node;
     const struct leases *leases = r->host->leases;
-    if (!object_bool(o, "dhcp", node) || leases_find(leases, link) != NULL)
+    if (!render_wants_lease(r, o) || leases_find(leases, link) != NULL)
         return;
     if (leases != NULL && leases->no_client)
         render_note(r, o, RENDER_WAITING, ERR_BUSY, what("%s has no DHCP client", TITLE_OF(o)),

@@ -195,7 +195,7 @@ void render_addresses(struct renderer *r, const struct object *o, const char *li
             r->out->addrs.v[r->out->addrs.n - 1].proto = 0;
     }
     const struct lease *lease = leases_find(r->host->leases, link_);
-    if (lease != NULL && object_is(o, "dhcp", node))
+    if (lease != NULL && render_wants_lease(r, o))
         add_address(r, o, link, &lease->address);
 }
 
@@ -203,7 +203,7 @@ void render_gateway(struct renderer *r, const struct object *o, const char *link
 {
     const char *node = r->host->node;
     const struct lease *lease = leases_find(r->host->leases, link);
-    bool dhcp = object_is(o, "dhcp", node);
+    bool dhcp = render_wants_lease(r, o);
     struct static_gateway g;
     for (size_t i = 0; addresses_each_gateway(o, node, &i, &g);) {
         struct netroute route = {.dst.ip.family = g.ip.family,

@@ -37,6 +37,7 @@ struct uplink {
     const struct object *by;
     bool held; /* the switch or bond is left out: what the interface has stays */
     bool bond;
+    bool awaited; /* held until its manager has finished (render_boot.c) */
 };
 
 /* kind_switch.c: which interface leads out of which switch, before anything is rendered. */
@@ -72,12 +73,23 @@ const char *render_ip_link(const struct renderer *r, const char *name);
 void render_lease_mtus(struct renderer *r);
 /* The MTU of the lease that is used over `link`, at most `most`; `most` if it has none. */
 uint64_t render_lease_mtu(const struct renderer *r, const char *link, uint64_t most);
+/* Whether the object runs a DHCP client: its own, or one in place of the host's (render_boot.c). */
+bool render_wants_lease(const struct renderer *r, const struct object *o);
 /* Notes that the object waits for a lease on `link`, if it asks for one. `where`: for the message.
  */
 void render_lease_note(
     struct renderer *r, const struct object *o, const char *link, const char *where);
 /* The routes of all leases, after all other routes. */
 void render_leases(struct renderer *r);
+
+/* render_boot.c: holds the awaited uplinks and bond members, before the kinds are rendered. */
+void render_boot_hold(struct renderer *r);
+/* Whether the manager of `adopted` is awaited; if so, a note says that `o` waits for it. */
+bool render_boot_waits(struct renderer *r, const struct object *o, const struct object *adopted);
+/* After the kinds: takes back what they asked of the awaited interfaces. */
+void render_boot(struct renderer *r);
+/* Adds the links on which the host still expects a dynamic address. */
+void render_boot_host_links(const struct renderer *r, struct map *ret);
 
 /* render_link.c */
 

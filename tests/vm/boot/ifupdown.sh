@@ -2,7 +2,6 @@
 #   manager_packages, manager_units (the first one is restarted)
 #   manager_prepare ROOT, manager_configure ROOT ADDRESSING NIC BRIDGE (empty for none)
 # shellcheck shell=bash
-# shellcheck disable=SC2034
 manager_packages=(ifupdown isc-dhcp-client bridge-utils)
 manager_units=(networking.service)
 

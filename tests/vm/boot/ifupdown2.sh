@@ -1,5 +1,4 @@
 # ifupdown2.sh: Proxmox VE's manager. It reads the same file as ifupdown.
 # shellcheck shell=bash
-# shellcheck disable=SC2034
 . "$(dirname "${BASH_SOURCE[0]}")/ifupdown.sh"
 manager_packages=(ifupdown2 isc-dhcp-client)

@@ -1,6 +1,5 @@
 # modes.sh: the ways in which kar gets an interface that another manager configures.
 # shellcheck shell=bash
-# shellcheck disable=SC2034
 modes=(followed adopted)
 
 # The bridge over NIC number N in the manager's own configuration; nothing if it configures the NIC.

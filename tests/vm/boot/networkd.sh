@@ -1,6 +1,5 @@
 # networkd.sh: systemd-networkd with systemd-resolved.
 # shellcheck shell=bash
-# shellcheck disable=SC2034
 manager_packages=(systemd-resolved)
 manager_units=(systemd-networkd.service)
 

@@ -1,6 +1,5 @@
 # networkmanager.sh: NetworkManager, which writes /etc/resolv.conf itself.
 # shellcheck shell=bash
-# shellcheck disable=SC2034
 manager_packages=(network-manager)
 manager_units=(NetworkManager.service)
 

@@ -5,7 +5,6 @@ declare -A network_gateway=([static]=10.0.1.1 [dhcp]=10.0.2.1 [slaac]=2001:db8:3
 # Addresses behind the gateways, reachable only by a default route.
 declare -A network_remote=([static]=198.51.100.1 [dhcp]=198.51.100.2 [slaac]=2001:db8:ff::1)
 
-# shellcheck disable=SC2154
 network_start() { # network, TAP
     local gateway=${network_gateway[$1]} options=() address
     case $1 in

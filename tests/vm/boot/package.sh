@@ -3,7 +3,6 @@
 
 # package_from_build BUILD DIR: packages the programs of a build directory with the rules and maintainer
 # scripts of the release, and prints the path of the .deb.
-# shellcheck disable=SC2154
 package_from_build() (
     mkdir -p "$2/kar" && cd "$2/kar" || exit 1
     cp -r "$lab_source/packaging/debian" debian

@@ -4,6 +4,7 @@
 # restart of the manager.
 #
 #     row.sh IMAGE DEB MANAGER MODE ADDRESSING…
+# shellcheck disable=SC2317 # functions are called through vm_wait and none
 here=$(dirname "$(readlink -f "$0")")
 . "$here/../lib.sh"
 . "$here/modes.sh"
@@ -57,7 +58,6 @@ differences() {
 }
 
 diagnose() {
-    # shellcheck disable=SC2154
     vm sh -c "ip -br address; karctl status; grep -v '^#' /etc/resolv.conf
         journalctl -b -q -o short-monotonic -n 60 -u 'kar*' ${manager_units[*]/#/-u }" 2>&1 | sed 's/^/    /'
     tail -n 8 "$vm_work"/*.log | sed 's/^/    /'

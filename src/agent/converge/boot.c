@@ -1,0 +1,277 @@
+/* boot.c: keeps the record of what other managers configure under META "bootwait", and begins and
+ * ends the waits. A wait does not delay readiness: the manager's unit may be ordered after ours. */
+#include "agent/converge/boot.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/state.h"
+#include "base/mem.h"
+#include "netcfg/host/adopt.h"
+#include "netcfg/host/maker.h"
+
+static const char KEY[] = "bootwait";
+
+static const char *boot_of(const struct agent *a)
+{
+    return a->opt.boot != NULL ? a->opt.boot : "";
+}
+
+/* --- managers --------------------------------------------------------------------------------- */
+
+struct managers { /* their files, read when first needed */
+    struct host_files files;
+    bool read;
+};
+
+static const char *manager_of(const struct agent *a, struct managers *m, const struct netlink *l)
+{
+    struct made made;
+    if (!m->read && a->opt.host->files != NULL)
+        a->opt.host->files(a->opt.host->ctx, &m->files);
+    m->read = true;
+    maker_find(&m->files, l, &made);
+    return made.by != MAKER_UNKNOWN ? maker_text(made.by) : "";
+}
+
+static const char *manager_of_name(
+    const struct agent *a, struct managers *m, const struct bootwait *w)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    const struct netlink *l = actual != NULL ? netstate_link(actual, w->name) : NULL;
+    struct netlink absent = {.kind = w->adopted ? LINK_BRIDGE : LINK_OTHER};
+    memcpy(absent.name, w->name, sizeof(absent.name));
+    return manager_of(a, m, l != NULL ? l : &absent);
+}
+
+/* --- the record ------------------------------------------------------------------------------- */
+
+static void on_stored(void *ctx, int result, const struct err *e)
+{
+    struct agent *a = ctx;
+    a->converge->waiting--;
+    if (result == 0 || a->closing)
+        return;
+    agent_log(a, LOG_WARN, "cannot record which interfaces to wait for at the next boot: %s",
+        e ? e->what : "?");
+    a->converge->bootwaits_retry = agent_now(a) + RECONCILE_RETRY_MS_MAX;
+}
+
+static void encode(const struct agent *a, struct buf *ret)
+{
+    struct value *v = value_map();
+    value_set_text(v, "boot", boot_of(a));
+    value_set(v, "interfaces", bootwaits_to_value(&a->converge->bootwaits));
+    value_to_msgpack(v, ret);
+    value_free(v);
+}
+
+static void store_if_changed(struct agent *a)
+{
+    struct converge *g = a->converge;
+    struct buf bytes = BUF_INIT, *stored = &g->bootwaits_stored;
+    struct store_batch b = {0};
+    if (g->bootwaits.n == 0 && stored->n == 0)
+        return;
+    encode(a, &bytes);
+    bool same = bytes.n == stored->n && memcmp(bytes.p, stored->p, bytes.n) == 0;
+    buf_done(stored);
+    *stored = bytes;
+    if (same)
+        return;
+    store_put(&b, STORE_META, KEY, strlen(KEY), bytes.p, bytes.n);
+    g->waiting++;
+    a->store->ops->commit(a->store, &b, on_stored, a);
+}
+
+static void begin(struct agent *a, struct bootwait *w)
+{
+    bootwait_begin(w, agent_now(a), a->opt.boot_wait_ms);
+    agent_log(a, LOG_INFO, "waiting up to %lld s for %s to configure %s",
+        (long long)(a->opt.boot_wait_ms / 1000),
+        w->manager[0] ? w->manager : "the host's network manager", w->name);
+}
+
+/* Whether a manager is going to configure the interface in this boot. */
+static bool is_expected(const struct agent *a, struct managers *m, const struct bootwait *w)
+{
+    if (w->adopted)
+        return !w->abandoned || manager_of_name(a, m, w)[0] != '\0';
+    return w->expected.addresses[0] > 0 || w->expected.addresses[1] > 0;
+}
+
+int boot_load(struct agent *a, struct err *e)
+{
+    struct converge *g = a->converge;
+    struct buf *stored = &g->bootwaits_stored;
+    struct managers m = {0};
+    struct value *v = NULL;
+    int r = a->store->ops->get(a->store, STORE_META, KEY, strlen(KEY), stored, e);
+    if (r == 0)
+        r = value_from_msgpack(stored->p, stored->n, &v, e);
+    if (r < 0 && r != -ERR_NOT_FOUND)
+        agent_log(a, LOG_WARN, "cannot read which interfaces to wait for: %s", e->what);
+    if (r < 0)
+        return 0;
+    const char *boot = value_get_text(v, "boot");
+    bool rebooted = boot == NULL || strcmp(boot, boot_of(a)) != 0;
+    bootwaits_from_value(value_get(v, "interfaces"), &g->bootwaits);
+    for (size_t i = 0; i < g->bootwaits.n; i++) {
+        struct bootwait *w = &g->bootwaits.v[i];
+        if (w->waiting || (rebooted && is_expected(a, &m, w)))
+            begin(a, w);
+    }
+    host_files_done(&m.files);
+    value_free(v);
+    return 0;
+}
+
+static bool is_adopted(const struct agent *a, const char *name)
+{
+    for (enum kind k = 0; k < KIND_COUNT; k++) {
+        const struct object *o = schema_kinds[k].is_interface
+                                     ? intent_find(a->intent, k, name, a->node, NULL)
+                                     : NULL;
+        if (o != NULL && object_adopts(o) && intent_on_node(a->intent, o, a->node))
+            return true;
+    }
+    return false;
+}
+
+static bool is_attached(const struct agent *a, const char *name)
+{
+    const struct netlink *l = netstate_link(converge_desired(a), name);
+    return l != NULL && l->borrowed && netlink_name(l, NA_MASTER)[0] != '\0';
+}
+
+/* An uplink that is absent in this boot may be back in the next one. */
+static bool is_used(const struct agent *a, const struct bootwait *w)
+{
+    if (w->adopted)
+        return is_adopted(a, w->name);
+    return w->waiting || !w->exists || is_attached(a, w->name);
+}
+
+static void record(
+    struct agent *a, struct managers *m, const struct netstate *actual, const struct netlink *l)
+{
+    struct bootwaits *all = &a->converge->bootwaits;
+    if (l == NULL || all->n >= BOOTWAIT_MAX || bootwaits_find(all, l->name) != NULL)
+        return;
+    struct bootwait w = {.adopted = netlink_is_adopted(l)};
+    if (w.adopted ? !is_adopted(a, l->name) : !is_attached(a, l->name))
+        return;
+    memcpy(w.name, l->name, sizeof(w.name));
+    snprintf(w.manager, sizeof(w.manager), "%s", manager_of(a, m, l));
+    (void)bootwait_observe(&w, actual, &a->converge->hostrows, agent_now(a));
+    VEC_PUSH(all, w);
+}
+
+static void record_all(struct agent *a, const struct netstate *actual)
+{
+    const struct hostrows *moved = &a->converge->hostrows;
+    struct managers m = {0};
+    for (size_t i = 0; i < actual->links.n; i++)
+        if (netlink_is_adopted(&actual->links.v[i]))
+            record(a, &m, actual, &actual->links.v[i]);
+    for (size_t i = 0; i < moved->addrs.n; i++)
+        record(a, &m, actual, netstate_link(actual, moved->addrs.v[i].home));
+    host_files_done(&m.files);
+    store_if_changed(a);
+}
+
+void boot_rest(struct agent *a)
+{
+    struct converge *g = a->converge;
+    const struct netstate *actual = converge_last_actual(a);
+    size_t kept = 0;
+    if (!a->founded || actual == NULL)
+        return;
+    for (size_t i = 0; i < g->bootwaits.n; i++) {
+        const struct bootwait *w = &g->bootwaits.v[i];
+        if (is_used(a, w))
+            g->bootwaits.v[kept++] = *w;
+        else if (w->fallback[0] || w->fallback[1])
+            g->stale_desired = true;
+    }
+    g->bootwaits.n = kept;
+    record_all(a, actual);
+}
+
+/* --- the waits -------------------------------------------------------------------------------- */
+
+static bool renders_differently(const struct bootwait *x, const struct bootwait *y)
+{
+    bool fallback = x->fallback[0] || x->fallback[1];
+    return x->waiting != y->waiting || x->fallback[0] != y->fallback[0] ||
+           x->fallback[1] != y->fallback[1] || (fallback && strcmp(x->carrier, y->carrier) != 0) ||
+           (x->waiting && bootwait_missing(x) != bootwait_missing(y));
+}
+
+/* A known manager that takes its adopted interface down is restarting, and will configure it
+ * again. Without one, that is drift and is repaired at once. */
+void boot_observe(struct agent *a, const struct netstate *actual)
+{
+    struct converge *g = a->converge;
+    for (size_t i = 0; i < g->bootwaits.n; i++) {
+        struct bootwait *w = &g->bootwaits.v[i], was = *w;
+        if (bootwait_observe(w, actual, &g->hostrows, agent_now(a)) && w->manager[0] != '\0')
+            begin(a, w);
+        g->stale_desired |= renders_differently(&was, w);
+    }
+    record_all(a, actual);
+}
+
+bool boot_is_waiting(const struct agent *a)
+{
+    const struct bootwaits *all = &a->converge->bootwaits;
+    for (size_t i = 0; i < all->n; i++)
+        if (all->v[i].waiting)
+            return true;
+    return false;
+}
+
+static void end(struct agent *a, struct managers *m, struct bootwait *w)
+{
+    const char *missing = bootwait_missing(w);
+    bootwait_end(w, manager_of_name(a, m, w));
+    if (missing == NULL)
+        agent_log(a, LOG_INFO, "%s is configured: the wait is over", w->name);
+    else
+        agent_log(a, LOG_WARN, "stopped waiting for %s: %s is still missing%s", w->name, missing,
+            w->fallback[0] || w->fallback[1] ? "; the host keeps requesting an address" : "");
+}
+
+bool boot_work(struct agent *a)
+{
+    struct converge *g = a->converge;
+    struct managers m = {0};
+    if (boot_deadline(a) > agent_now(a))
+        return false;
+    if (g->bootwaits_retry <= agent_now(a)) {
+        g->bootwaits_retry = TIME_NEVER;
+        buf_add_str(&g->bootwaits_stored, "!"); /* differs from any record */
+    }
+    for (size_t i = 0; i < g->bootwaits.n; i++) {
+        if (bootwait_deadline(&g->bootwaits.v[i]) > agent_now(a))
+            continue;
+        end(a, &m, &g->bootwaits.v[i]);
+        g->stale_desired = true;
+        g->quiet = false;
+    }
+    host_files_done(&m.files);
+    store_if_changed(a);
+    return true;
+}
+
+time_ms boot_deadline(const struct agent *a)
+{
+    const struct converge *g = a->converge;
+    time_ms next = g->bootwaits_retry;
+    for (size_t i = 0; i < g->bootwaits.n; i++) {
+        time_ms at = bootwait_deadline(&g->bootwaits.v[i]);
+        next = at < next ? at : next;
+    }
+    return next;
+}

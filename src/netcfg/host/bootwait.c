@@ -1,0 +1,265 @@
+/* bootwait.c: compares what an interface has with what it had before the reboot. */
+#include "netcfg/host/bootwait.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "schema/value.h"
+
+enum { MASTERS_MAX = 4 }; /* a NIC in a bond in a bond in a switch */
+
+void bootwaits_done(struct bootwaits *l)
+{
+    free(l->v);
+    *l = (struct bootwaits){0};
+}
+
+struct bootwait *bootwaits_find(const struct bootwaits *l, const char *name)
+{
+    for (size_t i = 0; l != NULL && i < l->n; i++)
+        if (strcmp(l->v[i].name, name) == 0)
+            return &l->v[i];
+    return NULL;
+}
+
+/* On an adopted interface the manager's own client still hears the server. */
+bool bootwaits_need_lease(const struct bootwaits *l, const char *link)
+{
+    for (size_t i = 0; l != NULL && i < l->n; i++) {
+        const struct bootwait *w = &l->v[i];
+        if (w->fallback[0] && strcmp(w->carrier, link) == 0 && strcmp(w->name, link) != 0)
+            return true;
+    }
+    return false;
+}
+
+/* --- summaries -------------------------------------------------------------------------------- */
+
+static void count_address(struct bootwait_config *c, const struct netaddr *a)
+{
+    bool v6 = a->prefix.ip.family == 6;
+    c->addresses[v6]++;
+    c->dynamic[v6] |= a->dynamic || a->leased;
+}
+
+static void count_route(struct bootwait_config *c, const struct netroute *r)
+{
+    c->routes++;
+    c->gateway[r->dst.ip.family == 6] |= r->dst.len == 0;
+}
+
+static uint32_t larger(uint32_t a, uint32_t b)
+{
+    return a > b ? a : b;
+}
+
+static void config_widen(struct bootwait_config *c, const struct bootwait_config *by)
+{
+    for (int f = 0; f < 2; f++) {
+        c->addresses[f] = larger(c->addresses[f], by->addresses[f]);
+        c->gateway[f] |= by->gateway[f];
+        c->dynamic[f] |= by->dynamic[f];
+    }
+    c->routes = larger(c->routes, by->routes);
+    c->up |= by->up;
+    c->has_port |= by->has_port;
+}
+
+static bool config_covers(const struct bootwait_config *c, const struct bootwait_config *other)
+{
+    for (int f = 0; f < 2; f++)
+        if (c->addresses[f] < other->addresses[f] || c->gateway[f] < other->gateway[f])
+            return false;
+    return c->routes >= other->routes && c->up >= other->up && c->has_port >= other->has_port;
+}
+
+static bool has_port(const struct netstate *s, const struct netlink *master)
+{
+    for (size_t i = 0; master->kind != LINK_VLAN && i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        if (l->kind != LINK_TAP && strcmp(netlink_name(l, NA_MASTER), master->name) == 0)
+            return true;
+    }
+    return false;
+}
+
+static struct bootwait_config config_on(const struct netstate *s, const struct netlink *l)
+{
+    struct bootwait_config c = {.up = netlink_uint(l, NA_UP) != 0, .has_port = has_port(s, l)};
+    ROWS_OF_LINK(s->addrs, i, l->name)
+    if (netaddr_is_hosts(&s->addrs.v[i]))
+        count_address(&c, &s->addrs.v[i]);
+    for (size_t i = 0; i < s->routes.n; i++)
+        if (strcmp(s->routes.v[i].link, l->name) == 0 && netroute_is_hosts(&s->routes.v[i]))
+            count_route(&c, &s->routes.v[i]);
+    return c;
+}
+
+static struct bootwait_config config_moved(const struct hostrows *h, const char *home)
+{
+    struct bootwait_config c = {0};
+    for (size_t i = 0; i < h->addrs.n; i++)
+        if (strcmp(h->addrs.v[i].home, home) == 0)
+            count_address(&c, &h->addrs.v[i]);
+    for (size_t i = 0; i < h->routes.n; i++)
+        if (strcmp(h->routes.v[i].home, home) == 0)
+            count_route(&c, &h->routes.v[i]);
+    return c;
+}
+
+static const struct netlink *carrier_of(const struct netstate *s, const struct netlink *l)
+{
+    for (int i = 0; i < MASTERS_MAX; i++) {
+        const struct netlink *master = netstate_link(s, netlink_name(l, NA_MASTER));
+        if (master == NULL || !master->ours)
+            break;
+        l = master;
+    }
+    return l;
+}
+
+/* --- the wait --------------------------------------------------------------------------------- */
+
+void bootwait_begin(struct bootwait *w, time_ms now, time_ms limit)
+{
+    w->waiting = true;
+    w->fallback[0] = w->fallback[1] = false;
+    w->changed = now;
+    w->until = now + limit;
+}
+
+static bool has_address(const struct bootwait_config *c)
+{
+    return c->addresses[0] + c->addresses[1] > 0;
+}
+
+/* Outside a wait the record only grows: a manager that stops at shutdown must not erase it. */
+bool bootwait_observe(
+    struct bootwait *w, const struct netstate *actual, const struct hostrows *moved, time_ms now)
+{
+    const struct netlink *l = netstate_link(actual, w->name);
+    struct bootwait_config was = w->seen, is = {0};
+    if (l != NULL) {
+        struct bootwait_config away = config_moved(moved, w->name);
+        is = config_on(actual, l);
+        config_widen(&is, &away);
+    }
+    memcpy(w->carrier, l != NULL ? carrier_of(actual, l)->name : w->name, sizeof(w->carrier));
+    w->exists = l != NULL;
+    w->seen = is;
+    if (!config_covers(&is, &was) || !config_covers(&was, &is))
+        w->changed = now;
+    if (w->waiting && !w->adopted && strcmp(w->carrier, w->name) != 0)
+        w->until = now; /* attached already: the manager cannot work on it any more */
+    if (w->waiting)
+        return false;
+    config_widen(&w->expected, &is);
+    w->fallback[0] &= is.addresses[0] == 0;
+    w->fallback[1] &= !is.dynamic[1];
+    return w->adopted && ((was.up && !is.up) || (has_address(&was) && !has_address(&is)));
+}
+
+const char *bootwait_missing(const struct bootwait *w)
+{
+    static const char *const address[2][2] = {
+        {"an IPv4 address", "a DHCP lease"}, {"an IPv6 address", "a dynamic IPv6 address"}};
+    static const char *const gateway[2] = {"an IPv4 default route", "an IPv6 default route"};
+    if (!w->exists)
+        return "the interface";
+    for (int f = 0; f < 2; f++)
+        if (w->expected.addresses[f] > 0 && w->seen.addresses[f] == 0)
+            return address[f][w->expected.dynamic[f]];
+    for (int f = 0; f < 2; f++)
+        if (w->expected.gateway[f] && !w->seen.gateway[f])
+            return gateway[f];
+    return w->seen.up ? NULL : "the state up";
+}
+
+time_ms bootwait_deadline(const struct bootwait *w)
+{
+    if (!w->waiting)
+        return TIME_NEVER;
+    if (bootwait_missing(w) != NULL)
+        return w->until;
+    bool complete = config_covers(&w->seen, &w->expected);
+    time_ms settled = w->changed + (complete ? BOOTWAIT_SETTLE_MS : BOOTWAIT_LINGER_MS);
+    return settled < w->until ? settled : w->until;
+}
+
+/* The record starts over, so that what the manager no longer configures delays one boot only. A
+ * dynamic address stays expected while it has a manager: its server may just be down. */
+void bootwait_end(struct bootwait *w, const char *manager)
+{
+    bool unmanaged = w->manager[0] != '\0' && manager[0] == '\0' && w->exists;
+    struct bootwait_config was = w->expected;
+    if (manager[0] != '\0' || bootwait_missing(w) != NULL)
+        snprintf(w->manager, sizeof(w->manager), "%s", manager);
+    w->waiting = false;
+    w->abandoned = w->adopted && !w->exists;
+    w->expected = w->seen;
+    for (int f = 0; f < 2; f++) {
+        w->fallback[f] = was.dynamic[f] && w->seen.addresses[f] == 0 && !unmanaged;
+        if (!w->fallback[f])
+            continue;
+        w->expected.addresses[f] = 1;
+        w->expected.dynamic[f] = true;
+        w->expected.gateway[f] |= was.gateway[f];
+    }
+}
+
+/* --- stored form ------------------------------------------------------------------------------ */
+
+static const char *const FAMILIES[2] = {"ipv4", "ipv6"};
+
+struct value *bootwaits_to_value(const struct bootwaits *l)
+{
+    struct value *list = value_list();
+    for (size_t i = 0; i < l->n; i++) {
+        const struct bootwait *w = &l->v[i];
+        struct value *v = value_map();
+        value_add(list, v);
+        value_set_text(v, "name", w->name);
+        value_set_text(v, "manager", w->manager);
+        value_set_bool(v, "adopted", w->adopted);
+        value_set_bool(v, "abandoned", w->abandoned);
+        value_set_bool(v, "waiting", w->waiting);
+        value_set_bool(v, "has_port", w->expected.has_port);
+        value_set_int(v, "routes", w->expected.routes);
+        for (int f = 0; f < 2; f++) {
+            struct value *family = value_set(v, FAMILIES[f], value_map());
+            value_set_int(family, "addresses", w->expected.addresses[f]);
+            value_set_bool(family, "gateway", w->expected.gateway[f]);
+            value_set_bool(family, "dynamic", w->expected.dynamic[f]);
+            value_set_bool(family, "fallback", w->fallback[f]);
+        }
+    }
+    return list;
+}
+
+void bootwaits_from_value(const struct value *list, struct bootwaits *ret)
+{
+    *ret = (struct bootwaits){0};
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < BOOTWAIT_MAX; i++) {
+        const struct value *v = list->v[i];
+        const char *name = value_get_text(v, "name"), *manager = value_get_text(v, "manager");
+        if (name == NULL || manager == NULL || strlen(name) > IFNAME_MAX)
+            continue;
+        struct bootwait w = {.adopted = value_get_bool(v, "adopted", false),
+            .abandoned = value_get_bool(v, "abandoned", false),
+            .waiting = value_get_bool(v, "waiting", false),
+            .expected.has_port = value_get_bool(v, "has_port", false),
+            .expected.routes = (uint32_t)value_get_int(v, "routes", 0)};
+        snprintf(w.name, sizeof(w.name), "%s", name);
+        snprintf(w.manager, sizeof(w.manager), "%s", manager);
+        for (int f = 0; f < 2; f++) {
+            const struct value *family = value_get(v, FAMILIES[f]);
+            w.expected.addresses[f] = (uint32_t)value_get_int(family, "addresses", 0);
+            w.expected.gateway[f] = value_get_bool(family, "gateway", false);
+            w.expected.dynamic[f] = value_get_bool(family, "dynamic", false);
+            w.fallback[f] = value_get_bool(family, "fallback", false);
+        }
+        VEC_PUSH(ret, w);
+    }
+}
