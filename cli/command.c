@@ -108,6 +108,7 @@ const char *field_value(const struct field *f, char ret_text[FLAG_TEXT])
         [F_RANGE] = "FIRST-LAST",
         [F_NET] = "NETWORK/LENGTH",
         [F_HOP] = "ROUTER,ROUTER",
+        [F_DOMAIN] = "DOMAIN",
         [F_TABLE] = "main|default|N",
         [F_KEY] = "KEY",
     };

@@ -229,6 +229,22 @@ static void print_released_vnis(struct screen *s, const struct value *v)
             (long long)(count - shown));
 }
 
+static void print_name_servers(struct screen *s, const struct value *list)
+{
+    static const char *const keys[] = {"servers", "search"};
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        const char *link = value_get_text(list->v[i], "link");
+        screen_printf(s, "name servers of %s:", link ? link : "?");
+        for (size_t k = 0; k < 2; k++) {
+            const struct value *words = value_get(list->v[i], keys[k]);
+            for (size_t w = 0; value_is(words, VALUE_LIST) && w < words->n; w++)
+                screen_printf(s, "%s %s", k == 1 && w == 0 ? " search" : "",
+                    value_is(words->v[w], VALUE_TEXT) ? words->v[w]->s : "?");
+        }
+        screen_printf(s, "\n");
+    }
+}
+
 static void print_status(struct screen *s, const struct value *result)
 {
     static const struct {
@@ -273,6 +289,7 @@ static void print_status(struct screen *s, const struct value *result)
             age_of(s, value_get_text(change, "at"), age), author ? " by " : "",
             author ? author : "", message && *message ? ": " : "", message ? message : "");
     }
+    print_name_servers(s, value_get(result, "name_servers"));
     confirm_print(s, value_get(result, "confirm"));
     print_warning(s, value_get(result, "unprotected"));
     print_warning(s, value_get(value_get(result, "ledger"), "reason"));

@@ -96,5 +96,6 @@ if(kard_uv)
     target_link_libraries(kard PRIVATE agent transport api_uv api_mhd store_lmdb schema_yaml netcfg_nl version)
     kar_pkg(kard libuv gnutls)
     kar_page(kard)
+    add_dependencies(kard kard-helper) # tests start it from beside kard
     install(TARGETS kard DESTINATION ${CMAKE_INSTALL_SBINDIR})
 endif()

@@ -124,6 +124,8 @@ struct agent_node_ask { /* copied */
     time_ms timeout_ms;       /* pause, resume, replace: of waiting until the nodes have done it */
 };
 
+enum agent_take_over_step { STEP_CHECK, STEP_TAKE_OVER, STEP_RELEASE, STEP_HAND_BACK };
+
 /* Reads answer at once: 0 with *ret the caller's, or -ERR_* with *e filled. Texts may be NULL where
  * docs/api.md marks the parameter with `?`. */
 struct agent_api {
@@ -178,6 +180,9 @@ struct agent_api {
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*node_replace)(
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
+    /* `links`: a list of names, for the call; or NULL. */
+    struct agent_task *(*take_over)(void *ctx, enum agent_take_over_step step,
+        const struct value *links, const struct agent_sink *sink);
     /* `name` NULL: this node. */
     struct agent_task *(*node_pause)(
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);

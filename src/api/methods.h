@@ -12,6 +12,7 @@ extern const struct method method_conflicts_list, method_drift_list, method_stat
 extern const struct method method_doctor;
 extern const struct method method_history_diff, method_history_export, method_history_list,
     method_history_show;
+extern const struct method method_host_hand_back, method_host_release, method_host_take_over;
 extern const struct method method_inventory, method_metrics, method_rates, method_summary;
 extern const struct method method_nic_list, method_nic_show;
 extern const struct method method_node_pause, method_node_remove, method_node_rename,

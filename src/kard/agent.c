@@ -18,6 +18,7 @@
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
+#include "agent/converge/dns.h"
 #include "agent/converge/health.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/management.h"
@@ -38,6 +39,7 @@
 #include "agent/membership/node.h"
 #include "agent/membership/pause.h"
 #include "agent/membership/replace.h"
+#include "agent/membership/take_over.h"
 #include "agent/membership/token.h"
 #include "agent/monitor/monitor.h"
 #include "agent/monitor/sampler.h"
@@ -51,6 +53,7 @@
 #include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
+#include "agent/root_helper.h"
 #include "base/mem.h"
 #include "base/version.h"
 #include "kard/agent_actions.h"
@@ -135,6 +138,7 @@ static struct agent_api api_table(struct agent *a)
         .node_rename = agent_node_rename,
         .node_remove = agent_node_remove,
         .node_replace = agent_node_replace,
+        .take_over = agent_take_over,
         .node_pause = agent_node_pause,
         .node_resume = agent_node_resume,
         .overlay_hold = agent_overlay_hold,
@@ -215,6 +219,7 @@ static const struct agent_listener listeners[] = {
     {AE_AT_REST, vale_hears}, /* before the jobs, which wait for what it orders */
     {AE_AT_REST, jobs_hear},
     {AE_AT_REST, vni_reuse_hears},
+    {AE_AT_REST, dns_hears},
 };
 
 /* --- parts ------------------------------------------------------------------------------------ */
@@ -274,6 +279,9 @@ static const struct part parts[] = {
         .done = converge_done},
     {.load = boot_load, .work = boot_work, .deadline = boot_deadline},
     {.make = agent_vale_make, .work = agent_vale_work, .done = agent_vale_done},
+    {.make = helper_make, .stop = helper_stop},
+    {.make = dns_make, .work = dns_work, .deadline = dns_deadline, .done = dns_done},
+    {.work = take_over_work, .deadline = take_over_deadline},
     {.make = agent_trial_make, .done = agent_trial_done},
     {.make = agent_hold_make,
         .load = agent_hold_load,

@@ -32,6 +32,7 @@
 #include "base/time.h"
 #include "base/yield.h"
 #include "kard/dhcp_uv.h"
+#include "kard/helper_uv.h"
 
 enum {
     SLICE_MS = 5,               /* work between two looks at the descriptors */
@@ -57,6 +58,7 @@ struct loop {
     struct server_unix *server;
     struct web *web;
     struct dhcp *dhcp;
+    struct helper_uv *helper;
     struct transport *transport;
     struct echo_uv *echo;
     struct lldp_uv *lldp;
@@ -90,6 +92,8 @@ static void loop_stop(struct loop *l)
     lldp_uv_stop(l->lldp);
     if (l->dhcp != NULL)
         dhcp_close(l->dhcp);
+    if (l->helper != NULL)
+        helper_uv_close(l->helper);
     uv_handle_t *own[] = {(uv_handle_t *)&l->store_poll, (uv_handle_t *)&l->kernel_poll,
         (uv_handle_t *)&l->vale_poll, (uv_handle_t *)&l->timer, (uv_handle_t *)&l->watchdog,
         (uv_handle_t *)&l->trim, (uv_handle_t *)&l->term, (uv_handle_t *)&l->intr,
@@ -144,7 +148,8 @@ static bool take_in(struct loop *l)
 static bool work(struct loop *l)
 {
     bool any = take_in(l);
-    return agent_work(l->agent) || any;
+    any |= agent_work(l->agent);
+    return helper_uv_work(l->helper) || any;
 }
 
 /* Everything that is due, in slices. */
@@ -351,6 +356,7 @@ int loop_run(const struct loop_options *opt, struct err *e)
     } else {
         l.web = web_open(&l.uv, &opt->web, agent_api(opt->agent));
         l.dhcp = dhcp_open(&l.uv, opt->agent);
+        l.helper = helper_uv_open(&l.uv, opt->agent, opt->root);
         transport_start(opt->transport, &l.uv,
             &(struct transport_sink){
                 .ctx = opt->agent, .datagram = on_network_datagram, .stream = on_network_stream});

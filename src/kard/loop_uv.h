@@ -16,7 +16,8 @@ struct loop_options {
     struct transport *transport; /* to the other nodes */
     struct echo_uv *echo;
     struct lldp_uv *lldp;
-    int vale_fd; /* readable when the back ends of fast switches have news */
+    int vale_fd;      /* readable when the back ends of fast switches have news */
+    const char *root; /* of --root; "" for none */
     struct server_unix_options server;
     struct web_options web;
 };

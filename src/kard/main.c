@@ -25,7 +25,8 @@
 
 struct paths { /* each below root; owned */
     char *config, *store_dir, *run_dir, *socket, *vale_dir, *vale_record;
-    bool restored; /* the store there is a backup */
+    const char *root; /* not owned */
+    bool restored;    /* the store there is a backup */
 };
 
 struct options {
@@ -124,6 +125,7 @@ static void paths_make(const struct options *o, struct paths *ret)
 {
     const char *root = o->root ? o->root : "";
     ret->config = o->config ? mem_strdup(o->config) : mem_printf("%s/etc/kard/kard.yaml", root);
+    ret->root = root;
     ret->restored = o->restored;
     ret->store_dir = mem_printf("%s/var/lib/kard", root);
     ret->run_dir = mem_printf("%s/run/kard", root);
@@ -272,6 +274,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
         .transport = transport_new(c),
         .echo = echo_uv_new(),
         .lldp = lldp_uv_new(),
+        .root = p->root,
         .server = {.path = p->socket,
             .group = c->group[0] ? c->group : NULL,
             .read_group = c->read_group[0] ? c->read_group : NULL},

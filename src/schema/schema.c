@@ -79,6 +79,12 @@ static const char *const vale_backends[] = {"embedded", "netmap", NULL};
     {"onlink", F_BOOL, flags, DEFAULT_BOOL(false), .acts = "RTNH_F_ONLINK", \
      .help = "the gateway is on this link although it is outside the subnet; implied by a /32 or /128 address"}
 
+#define DNS_FIELDS(flags) \
+    {"dns", F_IP, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
+     .help = "name servers, of which the first 8 are used; they replace those of a DHCP lease or of the ports"}, \
+    {"dns_search", F_DOMAIN, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
+     .help = "search domains, of which the first 8 are used; ~DOMAIN is a routing domain of systemd-resolved"}
+
 static const struct field cluster_fields[] = {
     {"vni_range", F_RANGE, 0, {1, VNI_MAX}, DEFAULT_TEXT("4096-16777215"),
      .help = "VNIs from which overlays with vni: auto are served"},
@@ -129,6 +135,7 @@ static const struct field nic_fields[] = {
      .help = "next hop of a default route through this interface, metric 1024"},
     GATEWAY6_FIELD(0),
     ONLINK_FIELD(0),
+    DNS_FIELDS(0),
     END_OF_FIELDS,
 };
 
@@ -161,6 +168,7 @@ static const struct field bond_fields[] = {
      .help = "largest packet, of the bond and of its members"},
     {"adopt", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "IFLA_ALT_IFNAME",
      .help = "take over the bond that has this name as it is, and leave it there when the object goes"},
+    DNS_FIELDS(PER_NODE),
     END_OF_FIELDS,
 };
 
@@ -185,6 +193,7 @@ static const struct field vlan_fields[] = {
      .help = "largest packet, at most the parent's; unset: the parent's"},
     {"adopt", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "IFLA_ALT_IFNAME",
      .help = "take over the VLAN interface that has this name as it is, and leave it there when the object goes"},
+    DNS_FIELDS(PER_NODE),
     END_OF_FIELDS,
 };
 
@@ -223,6 +232,7 @@ static const struct field switch_fields[] = {
      .help = "largest packet; unset: the smallest of the ports', as the kernel has it"},
     {"adopt", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "IFLA_ALT_IFNAME",
      .help = "take over the bridge that has this name as it is, and leave it there when the object goes"},
+    DNS_FIELDS(PER_NODE),
     END_OF_FIELDS,
 };
 

@@ -39,6 +39,7 @@ enum field_type {
     F_NET,    /* destination of packets: 10.20.0.0/16, 0.0.0.0/0 */
     F_HOP,    /* next router: ADDRESS[%INTERFACE][ weight N] (schema/hop.h) */
     F_TABLE,  /* routing table: main, default, or range */
+    F_DOMAIN, /* search domain: example.org (base/domain.h) */
     F_KEY,    /* hexadecimal public key; set by the agents only */
 };
 

@@ -21,6 +21,7 @@ static const char *const type_names[] = {
     [F_NET] = "network",
     [F_HOP] = "hop",
     [F_TABLE] = "table",
+    [F_DOMAIN] = "domain",
     [F_KEY] = "key",
 };
 

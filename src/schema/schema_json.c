@@ -13,6 +13,7 @@ static const char range_pattern[] = "^[0-9]+(-[0-9]+)?$";
 static const char hop_pattern[] =
     "^([0-9A-Fa-f:.]+(%[A-Za-z][A-Za-z0-9._-]{0,14})?( +weight +[0-9]{1,3})?"
     "|[A-Za-z][A-Za-z0-9._-]{0,14})$";
+static const char domain_pattern[] = "^~?[A-Za-z0-9._-]{1,253}$";
 static const char key_pattern[] = "^[0-9A-Fa-f]{64}$";
 
 static struct value *type_of(const char *type)
@@ -130,6 +131,8 @@ static struct value *element_of(const struct field *f)
         return pattern_of(hop_pattern);
     case F_TABLE:
         return any_of(integer_of(f), enum_of(tables));
+    case F_DOMAIN:
+        return pattern_of(domain_pattern);
     case F_KEY:
         return pattern_of(key_pattern);
     }

@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "base/addr.h"
+#include "base/domain.h"
 #include "base/id.h"
 #include "base/mem.h"
 #include "base/nearest.h"
@@ -193,6 +194,11 @@ static struct value *check_ip(struct check *c, const struct field *f, const stru
         return check_refuse(c, f, ERR_FIELD_RANGE,
             what("%s %s is no host's address", f->name, v->s), reason, "use the address of a host");
     return value_text(ip_format(&a, text));
+}
+
+static struct value *check_domain(struct check *c, const struct field *f, const struct value *v)
+{
+    return v->type == VALUE_TEXT && domain_valid(v->s) ? value_clone(v) : check_wrong_type(c, f, v);
 }
 
 static struct value *check_prefix(struct check *c, const struct field *f, const struct value *v)
@@ -455,6 +461,7 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
         [F_NET] = check_net,
         [F_HOP] = check_hop,
         [F_TABLE] = check_table,
+        [F_DOMAIN] = check_domain,
         [F_KEY] = check_key,
     };
     assert((size_t)f->type < ARRAY_LEN(by_type) && by_type[f->type]);

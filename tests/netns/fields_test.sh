@@ -474,6 +474,8 @@ fi
 # --- every field of the table has been here ----------------------------------------------------------
 # Those of fast switches act in their back end: vale_test and vale_vlan_test have their cases.
 for f in vale.{vlan,cpu,batch,ring,spin_us,ageing_s,flood_pps,backend} port.{vale,direct}; do tested[$f]=1; done
+# Name servers act in the resolver: dns_test has their cases.
+for f in {nic,bond,vlan,switch}.{dns,dns_search}; do tested[$f]=1; done
 for f in "${fields[@]}"; do
     check "$f has a case" "${tested[$f]:-none}" 1
 done

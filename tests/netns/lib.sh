@@ -112,6 +112,13 @@ vale_start() { # the kard-vale beside $KARD, where kard looks for it
     done
 }
 
+helper_start() { # the kard-helper beside $KARD, confined to its root directory; socat stands in for systemd
+    local socket=$KARD_ROOT/run/kard-helper.sock
+    mkdir -p "$KARD_ROOT/run" && rm -f "$socket"
+    socat "UNIX-LISTEN:$socket,fork" "EXEC:$KARD-helper --root $KARD_ROOT,nofork" 2>>"$LAB_DIR/kard-helper.log" &
+    until [ -S "$socket" ]; do kill -0 $! && sleep 0.02 || exit 1; done
+}
+
 vale_kill() { # as a crash does
     kill -KILL "$vale_pid"
     wait "$vale_pid" 2>/dev/null

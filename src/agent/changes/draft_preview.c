@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/changes/dns_preview.h"
 #include "agent/changes/draft.h"
 #include "agent/changes/fit.h"
 #include "agent/changes/member_speeds.h"
@@ -224,6 +225,7 @@ void draft_preview(
         const struct vale_source after = {d->after, draft_self(a, d), &notes, actual, &desired};
         plan.disruptive |= vale_preview(a, d, &after, ops);
     }
+    dns_preview(a, d, actual, ops);
     d->node = value_map();
     value_set_text(d->node, "node", a->node);
     value_set(d->node, "operations", ops);

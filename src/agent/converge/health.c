@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/dns.h"
 #include "agent/converge/duplicate.h"
 #include "agent/converge/gateway.h"
 #include "agent/converge/lacp.h"
@@ -132,6 +133,7 @@ static void judge(struct agent *a)
     void *p;
     for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);)
         ((struct ailment *)p)->noted = (struct ill){.state = OBJ_PENDING};
+    dns_judge(a);
     duplicates_judge(a);
     gateways_judge(a);
     lacp_judge(a);
@@ -175,6 +177,7 @@ bool agent_health_work(struct agent *a)
     h->judge |= gateways_look(a);
     h->judge |= duplicates_look(a);
     h->judge |= lacp_look(a);
+    h->judge |= dns_look(a);
     if (!h->judge)
         return false;
     h->judge = false;

@@ -9,6 +9,7 @@
 #include "agent/changes/mtu.h"
 #include "agent/compaction.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/dns.h"
 #include "agent/converge/health.h"
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
@@ -316,6 +317,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     vni_reuse_checks(a, &l);
     if (a->opt.network && a->opt.network->doctor)
         a->opt.network->doctor(a->opt.network->ctx, &l);
+    dns_checks(a, &l);
     maker_checks(a, s, &l);
     a->opt.host->doctor(a->opt.host->ctx, &l);
     struct value *list = value_list();

@@ -7,6 +7,7 @@
 #include "agent/compaction.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/dns.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/protection.h"
@@ -225,6 +226,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
     value_set(v, "released_vnis", vni_reuse_value(a));
     value_set(v, "unprotected", protection_value(a));
+    value_set(v, "name_servers", dns_value(a));
     value_set(v, "compaction", compaction_value(a));
     bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;
     for (size_t i = 0; i < nodes->n; i++)

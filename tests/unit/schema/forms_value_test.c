@@ -73,6 +73,8 @@ static const struct spelling {
     {F_TABLE, "main", {"\"main\"", "Main", "254", "\"254\""},
         {{"local", "the host's own addresses"}, {"255", "the host's own addresses"},
             {"0", "it goes from 1"}, {"lan", "main, default, or integer"}}},
+    {F_DOMAIN, "example.org", {"\"example.org\"", "[example.org]"},
+        {{"example..org", "domain name"}, {"a.example b.example", "domain name"}}},
     {F_TABLE, "200", {"\"200\"", "0xc8"}, {{0}}},
     {F_KEY, "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa",
         {"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"}, {{"12", "key"}}},

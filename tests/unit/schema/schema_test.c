@@ -198,7 +198,8 @@ static const struct {
         "it is a map from field to value", "see: karctl explain switch"},
     {"switch", "{'uplnk': 'eth1'}", ERR_FIELD_UNKNOWN, "/spec/uplnk", "switch has no field uplnk",
         "its fields are: uplink, stp, stp_priority, vlan_filtering, ageing_s, mac_table_max, "
-        "address, peer, dhcp, gateway, gateway6, onlink, multicast_snooping, mtu, adopt",
+        "address, peer, dhcp, gateway, gateway6, onlink, multicast_snooping, mtu, adopt, dns, "
+        "dns_search",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
         "remove it (karctl explain switch)"},

@@ -1,0 +1,15 @@
+/* take_over.h: tells this host's other network managers to leave interfaces to kar, and undoes it.
+ * The root helper does the work; docs/take-over.md describes it. */
+#ifndef KAR_AGENT_MEMBERSHIP_TAKE_OVER_H
+#define KAR_AGENT_MEMBERSHIP_TAKE_OVER_H
+
+#include "agent/agent.h"
+
+struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
+    const struct value *links, const struct agent_sink *sink);
+
+/* Completes a release whose caller went away, or that a crash interrupted. */
+bool take_over_work(struct agent *a);
+time_ms take_over_deadline(const struct agent *a);
+
+#endif
