@@ -259,7 +259,7 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl bond show up0
 	```
 
-*karctl bond create NAME \-\-members NIC \[options\]*
+*karctl bond create NAME \-\-members NIC\|BOND \[options\]*
 	Make a bond.
 
 	Addresses and routes that the host has on a member move into the bond, and back when it is deleted\.
@@ -320,7 +320,7 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl vlan show storage
 	```
 
-*karctl vlan create NAME \-\-parent NIC\|BOND\|SWITCH \-\-tag N \[options\]*
+*karctl vlan create NAME \-\-parent NIC\|BOND\|VLAN\|SWITCH \-\-tag N \[options\]*
 	Make a VLAN interface.
 
 	```

@@ -21,6 +21,9 @@ static const struct value *members_of(const struct object *o, const char *node)
 
 /* --- settings and modes --- */
 
+#define ARP_MODES "active-backup balance-rr balance-xor broadcast"
+#define ARP_MODES_WHY "the kernel has no ARP monitor in 802.3ad, balance-tlb and balance-alb"
+
 static const struct {
     const char *field, *modes, *why;
 } settings[] = {
@@ -29,6 +32,11 @@ static const struct {
     {"lacp", "802.3ad", "only 802.3ad speaks LACP"},
     {"lacp_rate", "802.3ad", "only 802.3ad speaks LACP"},
     {"min_links", "802.3ad", "the kernel counts the links of 802.3ad only"},
+    {"primary", "active-backup balance-tlb balance-alb",
+        "only active-backup, balance-tlb and balance-alb have an active member"},
+    {"arp_interval", ARP_MODES, ARP_MODES_WHY},
+    {"arp_ip_target", ARP_MODES, ARP_MODES_WHY},
+    {"arp_validate", ARP_MODES, ARP_MODES_WHY},
 };
 
 bool bond_mode_has(const char *mode, const char *field)
@@ -54,6 +62,69 @@ static void rule_bond_fields(struct rules *r)
     }
 }
 
+/* --- link monitoring --- */
+
+static void refuse_monitor(struct rules *r, const char *field, const char *why_, const char *fix_)
+{
+    char at[64];
+    snprintf(at, sizeof(at), "/spec/%s", field);
+    rule_refuse(r, at, ERR_FIELD_CONFLICT,
+        what("%s of %s is invalid on %s", field, TITLE_OF(r->o), r->node), why_, fix_);
+}
+
+static bool is_unicast_ipv4(const char *text)
+{
+    enum { MULTICAST = 224 };
+    struct ip ip;
+    return ip_parse(text, &ip) == 0 && ip.family == 4 && ip.b[0] != 0 && ip.b[0] < MULTICAST;
+}
+
+static void check_arp_targets(struct rules *r)
+{
+    const struct value *targets = object_value(r->o, "arp_ip_target", r->node);
+    if (!targets && !object_bool(r->o, "adopt", NULL)) /* an adopted bond keeps its own */
+        refuse_monitor(r, "arp_interval", why("the ARP monitor has no address to query"),
+            fix("add --arp-ip-target ADDRESS, such as the gateway"));
+    if (targets && targets->n > BOND_ARP_TARGETS_MAX)
+        refuse_monitor(r, "arp_ip_target", why("it has %zu addresses", targets->n),
+            fix("name at most %d", BOND_ARP_TARGETS_MAX));
+    for (size_t i = 0; targets && i < targets->n && i < BOND_ARP_TARGETS_MAX; i++) {
+        bool twice = false;
+        for (size_t j = 0; j < i; j++)
+            twice |= value_equal(targets->v[j], targets->v[i]);
+        if (twice || !is_unicast_ipv4(targets->v[i]->s))
+            refuse_monitor(r, "arp_ip_target",
+                why("%s is %s", targets->v[i]->s,
+                    twice ? "named twice" : "not a unicast IPv4 address"),
+                fix("name each IPv4 address once"));
+    }
+}
+
+static void rule_bond_monitor(struct rules *r)
+{
+    static const char *const of_mii[] = {"updelay", "downdelay", "miimon"};
+    static const char *const of_arp[] = {"arp_ip_target", "arp_validate"};
+    uint64_t miimon = object_uint(r->o, "miimon", NULL);
+    bool arp = object_uint(r->o, "arp_interval", NULL) != 0;
+    if (arp)
+        check_arp_targets(r);
+    for (size_t i = 0; i < ARRAY_LEN(of_mii); i++) {
+        uint64_t ms = value_get(r->o->spec, of_mii[i]) ? object_uint(r->o, of_mii[i], NULL) : 0;
+        if (arp && ms != 0)
+            refuse_monitor(r, of_mii[i],
+                why("it belongs to the MII monitor, which arp_interval replaces"),
+                fix("remove one of them: --unset %s, or --unset arp_interval", of_mii[i]));
+        else if (ms % miimon != 0)
+            refuse_monitor(r, of_mii[i],
+                why("it is not a multiple of miimon (%u ms)", (unsigned)miimon),
+                fix("use %u", (unsigned)(ms - ms % miimon)));
+    }
+    for (size_t i = 0; !arp && i < ARRAY_LEN(of_arp); i++)
+        if (value_get(r->o->spec, of_arp[i]))
+            refuse_monitor(r, of_arp[i], why("the ARP monitor is off"),
+                fix("add --arp-interval MS, or: --unset %s", of_arp[i]));
+}
+
 /* --- members --- */
 
 static void refuse_member(struct rules *r, const char *name, const char *why_, const char *fix_)
@@ -72,12 +143,65 @@ static const struct user *other_user(
     return u;
 }
 
+static const struct object *bond_above(const struct site *site, const char *name)
+{
+    const struct user *u = site_user(site, name, NULL);
+    while (u && u->by->kind != KIND_BOND)
+        u = site_user(site, name, u);
+    return u ? u->by : NULL;
+}
+
+static bool has_bond_member(const struct rules *r, const struct site *site, const struct object *o)
+{
+    const struct value *members = members_of(o, r->node);
+    for (size_t i = 0; members && i < members->n; i++)
+        if (site_maker(site, member(members, i)))
+            return true;
+    return false;
+}
+
+/* A bond in a bond. The outer one sets its MAC address and MTU. */
+static void check_nesting(struct rules *r, const struct site *site, const struct object *outer,
+    const struct object *inner)
+{
+    const char *said = what(
+        "%s cannot be a member of %s on %s", inner->name, TITLE_OF(outer), r->node);
+    uint64_t mtu = object_uint(inner, "mtu", r->node), its = object_uint(outer, "mtu", r->node);
+    bool is_outer = outer == r->o;
+    if (has_bond_member(r, site, inner))
+        rule_refuse(r, "/spec/members", ERR_REF_KIND, said,
+            why("a bond in a bond has only NICs as members"),
+            fix("name NICs: karctl nic list --node %s", r->node));
+    else if (object_value(inner, "mac", r->node))
+        rule_refuse(r, is_outer ? "/spec/members" : "/spec/mac", ERR_FIELD_CONFLICT, said,
+            why("it sets mac, and a member has the MAC address of its bond"),
+            fix("set mac on %s instead", outer->name));
+    else if (mtu && its && mtu != its)
+        rule_refuse(r, "/spec/mtu", ERR_FIELD_CONFLICT, said,
+            why("it has MTU %u, and a member has the MTU of its bond, %u", (unsigned)mtu,
+                (unsigned)its),
+            fix("give both the same, or: karctl bond set %s --mtu auto", NAME_OF(r->in, inner)));
+}
+
+static void check_primary(struct rules *r, const struct value *members)
+{
+    const char *primary = object_text(r->o, "primary", r->node);
+    for (size_t i = 0; primary && members && i < members->n; i++)
+        if (ifname_same(intent_ifname(r->in, r->node, member(members, i)),
+                intent_ifname(r->in, r->node, primary)))
+            return;
+    if (primary)
+        rule_refuse(r, "/spec/primary", ERR_FIELD_CONFLICT,
+            what("%s cannot be the primary of %s on %s", primary, TITLE_OF(r->o), r->node),
+            why("it is not one of its members"), fix("name a member, or: --unset primary"));
+}
+
 static void check_member(struct rules *r, const struct site *site, const char *name)
 {
     const struct object *maker = site_maker(site, name), *nic = ifname_nic(r->in, r->node, name);
     const struct user *u = other_user(r, site, name);
-    if (maker)
-        refuse_member(r, name, why("it is %s, and a member is a NIC", TITLE_OF(maker)),
+    if (maker && maker->kind != KIND_BOND)
+        refuse_member(r, name, why("it is %s, and a member is a NIC or a bond", TITLE_OF(maker)),
             fix("name one of: karctl nic list --node %s", r->node));
     else if (u)
         refuse_member(r, name,
@@ -88,6 +212,8 @@ static void check_member(struct rules *r, const struct site *site, const char *n
         refuse_member(r, name,
             why("%s has settings, and a member has those of its bond", TITLE_OF(nic)),
             fix("choose another, or: %s", DELETE_OF(r->in, nic)));
+    else if (maker)
+        check_nesting(r, site, r->o, maker);
 }
 
 static void rule_bond_members(struct rules *r)
@@ -105,6 +231,10 @@ static void rule_bond_members(struct rules *r)
         else
             check_member(r, site, member(members, i));
     }
+    const struct object *outer = bond_above(site, r->o->name);
+    if (outer && !rules_subject(r, &outer->id))
+        check_nesting(r, site, outer, r->o);
+    check_primary(r, members);
     if (members && min_links > members->n)
         rule_refuse(r, "/spec/min_links", ERR_FIELD_RANGE,
             what("%s can never have a link on %s", TITLE_OF(r->o), r->node),
@@ -138,16 +268,14 @@ static void rule_member_used(struct rules *r)
 {
     const char *field, *name = used_by(r->o, r->node, &field);
     const struct site *site = rules_site(r, r->state);
-    const struct user *u = name ? site_user(site, name, NULL) : NULL;
-    while (u && u->by->kind != KIND_BOND)
-        u = site_user(site, name, u);
-    if (!u)
+    const struct object *bond = name ? bond_above(site, name) : NULL;
+    if (!bond)
         return;
     rule_refuse(r, field, ERR_UPLINK_TAKEN,
-        what("%s is a member of %s on %s", name, TITLE_OF(u->by), r->node),
+        what("%s is a member of %s on %s", name, TITLE_OF(bond), r->node),
         why("what it sends and receives is the bond's"),
         r->o->kind == KIND_NIC ? fix("set it on the bond: karctl explain bond")
-                               : fix("choose another, or the bond itself: %s", u->by->name));
+                               : fix("choose another, or the bond itself: %s", bond->name));
 }
 
 /* --- the kind --- */
@@ -163,6 +291,7 @@ static void takes_of_bond(struct site *s, const struct object *o)
         site_add_take(s, o, TAKE_SLAVE, TAKE_ITSELF, "/spec/members",
             ifname_key(intent_ifname(s->in, s->node, name), (char[IFNAME_KEY]){0}));
     }
+    site_add_user(s, o, "primary", object_text(o, "primary", s->node));
 }
 
 /* clang-format off */
@@ -170,10 +299,16 @@ static const struct rule rows[] = {
     {"bond-fields", RULE_OBJECT, K(BOND), rule_bond_fields,
         .refuses = "… in mode … takes no …",
         .why = "LACP and `min_links` belong to 802.3ad, `hash_policy` to the modes that choose a member by what "
-               "a frame says"},
+               "a frame says, `primary` to those with an active member; three modes have no ARP monitor"},
+    {"bond-monitor", RULE_SITE, K(BOND), rule_bond_monitor,
+        .refuses = "… of … is invalid on …",
+        .why = "a bond has the MII monitor, with delays that are multiples of `miimon`, or the ARP monitor, with "
+               "one to six IPv4 targets"},
     {"bond-members", RULE_SITE, K(BOND), rule_bond_members,
-        .refuses = "… cannot be a member of … on …\n… can never have a link on …",
-        .why = "a member is a NIC that nothing else uses or sets, and `min_links` is at most their number"},
+        .refuses = "… cannot be a member of … on …\n… can never have a link on …\n"
+                   "… cannot be the primary of … on …",
+        .why = "a member is a NIC, or a bond of NICs, that nothing else uses or sets; `min_links` is at most "
+               "their number, and `primary` is one of them"},
     {"member-used", RULE_SITE, K(NIC) | K(VLAN) | K(OVERLAY) | K(SWITCH) | K(PORT), rule_member_used,
         .refuses = "… is a member of … on …",
         .why = "what a member sends and receives is its bond's, so VLANs, switches and settings belong on the "

@@ -4,6 +4,11 @@
 
 #include <stdbool.h>
 
+enum {
+    BONDS_NESTED_MAX = 2, /* a bond of bonds of NICs */
+    BOND_ARP_TARGETS_MAX = 6,
+};
+
 /* Whether a bond of this mode has the field. mode NULL: one that kar does not know. */
 bool bond_mode_has(const char *mode, const char *field);
 

@@ -132,11 +132,27 @@ static void route_follows(const struct intent *in, const struct namings *l, cons
     hops_follow(value_get(value_get(by->spec, n->field), n->node), from, to);
 }
 
+/* Of a list of names, such as the members of a bond. */
+static void list_follows(struct value *list, const char *from, const char *to)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        if (!names_directly(list->v[i], from))
+            continue;
+        value_free(list->v[i]);
+        list->v[i] = value_text(to);
+    }
+}
+
 static int field_follows(const struct intent *in, const struct namings *l, const struct naming *n,
     struct object *by, const char *from, const char *to, struct err *e)
 {
     const struct field *f = schema_field(schema_kinds[by->kind].fields, n->field);
-    const struct value *v = value_get(by->spec, n->field);
+    struct value *v = value_get(by->spec, n->field);
+    if (f->type == F_REF && value_is(v, VALUE_LIST) && !names_everywhere(in, l, n->by)) {
+        spread(in, by, n->field);
+        v = value_get(by->spec, n->field);
+    }
+    list_follows(value_is(v, VALUE_MAP) ? value_get(v, n->node) : v, from, to);
     if (names_directly(v, from) && names_everywhere(in, l, n->by)) {
         value_set_text(by->spec, n->field, to);
         return 0;

@@ -4,13 +4,12 @@
 #include "intent/ifname.h"
 #include "intent/vale.h"
 #include "rules/kind.h"
+#include "rules/vlan.h"
 
 /* Whether the VLAN stands on a switch rather than on an interface. */
 static bool on_switch(struct rules *r, const struct object *vlan)
 {
-    const char *parent = object_text(vlan, "parent", r->node);
-    const struct object *maker = parent ? site_maker(rules_site(r, r->state), parent) : NULL;
-    return maker && maker->kind == KIND_SWITCH;
+    return vlan_stack_of(r->in, vlan, r->node).on_switch != NULL;
 }
 
 static void rule_uplink_kind(struct rules *r)
@@ -145,6 +144,15 @@ static void rule_switch_filtering(struct rules *r)
             NAME_OF(r->in, first)));
 }
 
+static void rule_uplink_vlans(struct rules *r)
+{
+    if (object_value(r->o, "uplink_vlans", NULL) && !object_bool(r->o, "vlan_filtering", NULL))
+        rule_refuse(r, "/spec/uplink_vlans", ERR_FIELD_CONFLICT,
+            what("%s has uplink_vlans without VLAN filtering", TITLE_OF(r->o)),
+            why("a switch that does not filter VLANs passes all of them"),
+            fix("add --vlan-filtering, or remove uplink_vlans"));
+}
+
 /* --- the kind --- */
 
 static void takes_of_switch(struct site *s, const struct object *o)
@@ -183,6 +191,9 @@ static const struct rule rows[] = {
     {"switch-filtering", RULE_SITE, K(SWITCH), rule_switch_filtering,
         .refuses = "… needs VLAN filtering on …",
         .why = "its ports have VLANs, which only a switch that filters VLANs can keep apart"},
+    {"uplink-vlans", RULE_OBJECT, K(SWITCH), rule_uplink_vlans,
+        .refuses = "… has uplink_vlans without VLAN filtering",
+        .why = "only a switch that filters VLANs can restrict them"},
 };
 /* clang-format on */
 

@@ -6,6 +6,7 @@
 #include "intent/ifname.h"
 #include "intent/vale.h"
 #include "rules/kind.h"
+#include "rules/vlan.h"
 
 /* --- names --- */
 
@@ -49,9 +50,8 @@ static void rule_vale_parent(struct rules *r)
                 r->node, r->node));
         return;
     }
-    const char *below = object_text(maker, "parent", r->node);
-    const struct object *on = below ? site_maker(site, below) : NULL;
-    if (on && on->kind == KIND_SWITCH)
+    const struct object *on = vlan_stack_of(r->in, maker, r->node).on_switch;
+    if (on)
         refuse_parent(r, ERR_REF_KIND, why("it is the host's own interface on %s", TITLE_OF(on)),
             fix("choose a VLAN on a NIC or a bond: karctl vlan list --node %s", r->node));
 }

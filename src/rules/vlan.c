@@ -1,12 +1,29 @@
 /* vlan.c: tags and parents of VLANs, and a switch beside them on one interface.
  *
  * Whether a parent exists and is up is the live kernel's to say: netcfg/validate. */
+#include "rules/vlan.h"
+
 #include <stdio.h>
 #include <string.h>
 
 #include "intent/command.h"
 #include "intent/ifname.h"
 #include "rules/kind.h"
+
+struct vlan_stack vlan_stack_of(const struct intent *in, const struct object *o, const char *node)
+{
+    struct vlan_stack stack = {0};
+    const char *parent;
+    while (stack.beneath < VLANS_STACKED_MAX && (parent = object_text(o, "parent", node))) {
+        o = intent_find(in, KIND_VLAN, parent, node, NULL);
+        if (!o || !intent_on_node(in, o, node)) {
+            stack.on_switch = intent_find(in, KIND_SWITCH, parent, node, NULL);
+            break;
+        }
+        stack.beneath++;
+    }
+    return stack;
+}
 
 static void rule_vlan_tag(struct rules *r)
 {
@@ -38,8 +55,13 @@ static const char *parent_refusal(struct rules *r, const struct object *maker, s
     if (ID_EQ(&maker->id, &r->o->id))
         return err_text_format(t, "that is its own name");
     if (!rules_carries(maker->kind, KIND_VLAN))
-        return err_text_format(t, "it is %s, not a NIC, a bond or a switch", TITLE_OF(maker));
-    const char *uplink = maker->kind == KIND_SWITCH ? object_text(maker, "uplink", r->node) : NULL;
+        return err_text_format(
+            t, "it is %s, not a NIC, a bond, a VLAN or a switch", TITLE_OF(maker));
+    struct vlan_stack stack = vlan_stack_of(r->in, r->o, r->node);
+    if (stack.beneath >= VLANS_STACKED_MAX)
+        return err_text_format(
+            t, "the parents form a loop, or stack more than %d VLANs", VLANS_STACKED_MAX);
+    const char *uplink = stack.on_switch ? object_text(stack.on_switch, "uplink", r->node) : NULL;
     if (uplink && site_maker(rules_site(r, r->state), uplink) == r->o)
         return err_text_format(t, "%s is its uplink", TITLE_OF(r->o));
     return NULL;
@@ -260,7 +282,7 @@ static const struct rule rows[] = {
                "`vlan_tags_unique: parent`"},
     {"vlan-parent", RULE_SITE, K(VLAN), rule_vlan_parent,
         .refuses = "… cannot carry … on …",
-        .why = "a VLAN stands on a NIC, a bond or a switch, but not on the switch whose uplink it is"},
+        .why = "a VLAN stands on a NIC, a bond, a VLAN (three deep at most) or a switch, but not on the switch whose uplink it is"},
     {"vlan-on-uplink", RULE_SITE, K(VLAN), rule_vlan_on_uplink,
         .warns = "VLAN … does not reach … on … any more",
         .why = "Linux gives tagged frames to a VLAN on the NIC before the switch on that NIC sees them, and "

@@ -49,7 +49,8 @@ enum {
     MTU_MAX = 65535,
     MIIMON_MAX = 10000, /* a member that is silent for longer is of no use */
     MIN_LINKS_MAX = 255,
-    TABLE_MAX = 1000000, /* entries of a forwarding table, and seconds of ageing */
+    BOND_DELAY_MAX = 600000, /* milliseconds */
+    TABLE_MAX = 1000000,     /* entries of a forwarding table, and seconds of ageing */
 };
 
 static const char *const bond_modes[] = {"active-backup", "802.3ad", "balance-xor", "balance-rr",
@@ -58,6 +59,8 @@ static const char *const hash_policies[] = {
     "layer2", "layer2+3", "layer3+4", "encap2+3", "encap3+4", "vlan+srcmac", NULL};
 static const char *const lacp_sides[] = {"active", "passive", NULL};
 static const char *const lacp_rates[] = {"slow", "fast", NULL};
+static const char *const arp_validations[] = {
+    "none", "active", "backup", "all", "filter", "filter_active", "filter_backup", NULL};
 static const char *const vlan_protocols[] = {"802.1Q", "802.1ad", NULL};
 static const char *const tag_scopes[] = {"node", "parent", NULL};
 static const char *const encapsulations[] = {"vxlan", NULL};
@@ -140,8 +143,8 @@ static const struct field nic_fields[] = {
 };
 
 static const struct field bond_fields[] = {
-    {"members", F_REF, REQUIRED | LIST | PER_NODE, .refs = K(NIC), .acts = "IFLA_MASTER of the members",
-     .help = "interfaces, or roles of them, that the bond joins to one; each is given back as it was"},
+    {"members", F_REF, REQUIRED | LIST | PER_NODE, .refs = K(NIC) | K(BOND), .acts = "IFLA_MASTER of the members",
+     .help = "NICs, roles of them, or bonds of NICs that the bond aggregates; each is restored when it leaves"},
     {"mode", F_ENUM, RECREATES, .of = bond_modes, DEFAULT_TEXT("active-backup"), .acts = "IFLA_BOND_MODE",
      .help = "how the members share the work; 802.3ad (LACP) needs a switch that takes part, and active-backup, "
              "balance-tlb and balance-alb need none"},
@@ -155,6 +158,21 @@ static const struct field bond_fields[] = {
      .help = "the bond has a link only while at least so many members work (802.3ad)"},
     {"miimon", F_UINT, 0, {1, MIIMON_MAX}, DEFAULT_INT(100), .unit = "ms", .acts = "IFLA_BOND_MIIMON",
      .help = "how often the links of the members are looked at"},
+    {"updelay", F_UINT, 0, {0, BOND_DELAY_MAX}, DEFAULT_INT(0), .unit = "ms", .acts = "IFLA_BOND_UPDELAY",
+     .help = "delay before a member is used after its link comes up; a multiple of miimon"},
+    {"downdelay", F_UINT, 0, {0, BOND_DELAY_MAX}, DEFAULT_INT(0), .unit = "ms", .acts = "IFLA_BOND_DOWNDELAY",
+     .help = "delay before a member is disabled after its link goes down; a multiple of miimon"},
+    {"arp_interval", F_UINT, 0, {1, BOND_DELAY_MAX}, .unit = "ms", .acts = "IFLA_BOND_ARP_INTERVAL",
+     .help = "monitor the members with ARP requests at this interval instead of miimon (not in 802.3ad, "
+             "balance-tlb, balance-alb)"},
+    {"arp_ip_target", F_IP, LIST | PER_NODE, .acts = "IFLA_BOND_ARP_IP_TARGET",
+     .help = "IPv4 addresses, at most 6, that the ARP monitor queries; a member is up while one answers"},
+    {"arp_validate", F_ENUM, 0, .of = arp_validations, DEFAULT_TEXT("none"), .acts = "IFLA_BOND_ARP_VALIDATE",
+     .help = "members on which only ARP traffic of the targets counts as proof of a working link"},
+    {"primary", F_REF, PER_NODE, .refs = K(NIC) | K(BOND), .acts = "IFLA_BOND_PRIMARY",
+     .help = "member that is active whenever it works (active-backup, balance-tlb, balance-alb)"},
+    {"mac", F_MAC, PER_NODE, .acts = "IFLA_ADDRESS",
+     .help = "MAC address; unset: that of the member with the host's addresses, else of the first member"},
     {"address", F_PREFIX, LIST | PER_NODE, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .help = "static addresses with prefix length"},
     PEER_FIELD(PER_NODE),
@@ -164,8 +182,8 @@ static const struct field bond_fields[] = {
      .help = "next hop of a default route through this bond, metric 1024"},
     GATEWAY6_FIELD(PER_NODE),
     ONLINK_FIELD(PER_NODE),
-    {"mtu", F_UINT, 0, {MTU_MIN, MTU_MAX}, DEFAULT_INT(1500), .unit = "bytes", .acts = "IFLA_MTU",
-     .help = "largest packet, of the bond and of its members"},
+    {"mtu", F_MTU, 0, {MTU_MIN, MTU_MAX}, DEFAULT_TEXT("auto"), .unit = "bytes", .acts = "IFLA_MTU",
+     .help = "largest packet, of the bond and of its members; auto: the smallest MTU of the members"},
     {"adopt", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "IFLA_ALT_IFNAME",
      .help = "take over the bond that has this name as it is, and leave it there when the object goes"},
     DNS_FIELDS(PER_NODE),
@@ -173,8 +191,8 @@ static const struct field bond_fields[] = {
 };
 
 static const struct field vlan_fields[] = {
-    {"parent", F_REF, REQUIRED | IMMUTABLE | PER_NODE | RECREATES | SCOPED, .refs = K(NIC) | K(BOND) | K(SWITCH), .acts = "IFLA_LINK",
-     .help = "interface, role of one, or bond that carries the tagged frames; or a switch, which the host joins in that VLAN"},
+    {"parent", F_REF, REQUIRED | IMMUTABLE | PER_NODE | RECREATES | SCOPED, .refs = K(NIC) | K(BOND) | K(VLAN) | K(SWITCH), .acts = "IFLA_LINK",
+     .help = "interface, role of one, bond or VLAN (QinQ) that carries the tagged frames; or a switch, which the host joins in that VLAN"},
     {"tag", F_UINT, REQUIRED | IMMUTABLE | RECREATES | SCOPED, {1, VLAN_MAX}, .acts = "IFLA_VLAN_ID",
      .help = "VLAN identifier"},
     {"protocol", F_ENUM, IMMUTABLE | RECREATES | SCOPED, .of = vlan_protocols, DEFAULT_TEXT("802.1Q"),
@@ -212,6 +230,10 @@ static const struct field switch_fields[] = {
      .help = "bridge priority in the spanning tree; the lowest becomes the root"},
     {"vlan_filtering", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "IFLA_BR_VLAN_FILTERING",
      .help = "ports have access and trunk VLANs (vlan and trunk of a port)"},
+    {"uplink_vlans", F_VLANS, SCOPED, {1, VLAN_MAX}, .acts = "IFLA_BRIDGE_VLAN_INFO of the uplink",
+     .help = "VLANs that the uplink admits tagged, with vlan_filtering; unset: those that the ports use"},
+    {"mac", F_MAC, PER_NODE | SCOPED, .acts = "IFLA_ADDRESS",
+     .help = "MAC address; unset: the uplink's while the host has an address on the switch, else a generated one"},
     {"ageing_s", F_UINT, SCOPED, {0, TABLE_MAX}, DEFAULT_INT(300), .unit = "s", .acts = "IFLA_BR_AGEING_TIME",
      .help = "how long a MAC address that is silent stays in the table"},
     {"mac_table_max", F_UINT, SCOPED, {0, TABLE_MAX}, DEFAULT_INT(0), .unit = "entries",

@@ -89,6 +89,15 @@ static const struct attr_case cases[] = {
         "slow"},
     {NA_BOND_MIN_LINKS, LINK_BOND, KF_COUNT, "1", "2", "0.linkinfo.info_data.min_links", "1", "2"},
     {NA_BOND_MIIMON, LINK_BOND, KF_COUNT, "50", "100", "0.linkinfo.info_data.miimon", "50", "100"},
+    {NA_BOND_UPDELAY, LINK_BOND, KF_COUNT, "200", "0", "0.linkinfo.info_data.updelay", "200", "0"},
+    {NA_BOND_DOWNDELAY, LINK_BOND, KF_COUNT, "200", "300", "0.linkinfo.info_data.downdelay", "200",
+        "300"},
+    {NA_BOND_ARP_INTERVAL, LINK_BOND, KF_COUNT, "500", "0", "0.linkinfo.info_data.arp_interval",
+        "500", "0"},
+    {NA_BOND_ARP_TARGETS, LINK_BOND, KF_COUNT, "192.0.2.1", "",
+        "0.linkinfo.info_data.arp_ip_target.0", "192.0.2.1", ""},
+    {NA_BOND_ARP_VALIDATE, LINK_BOND, KF_COUNT, "1", "3", "0.linkinfo.info_data.arp_validate",
+        "active", "all"},
     {NA_PORT_LEARNING, LINK_VETH, KF_COUNT, "0", "1", "0.linkinfo.info_slave_data.learning",
         "false", "true"},
     {NA_PORT_FLOOD, LINK_VXLAN, KF_COUNT, "0", "1", "0.linkinfo.info_slave_data.flood", "false",
@@ -128,7 +137,8 @@ static struct kop creation(const struct attr_case *c, const char *value)
         netlink_set_name(op.link, NA_VETH_PEER, "far");
         break;
     case LINK_BOND:
-        netlink_set_uint(op.link, NA_BOND_MODE, 4); /* the one that speaks LACP */
+        /* active-backup has an ARP monitor, 802.3ad speaks LACP */
+        netlink_set_uint(op.link, NA_BOND_MODE, c->attr >= NA_BOND_ARP_INTERVAL ? 1 : 4);
         break;
     default:
         break;
@@ -190,7 +200,7 @@ static void case_run(struct lab *l, const struct attr_case *c)
 static void each_attribute_is_created_and_changed(void **state)
 {
     struct lab *l = *state;
-    bool has_case[NA_COUNT] = {0};
+    bool has_case[NA_COUNT] = {[NA_BOND_PRIMARY] = true}; /* needs members: link_fields_test */
     sh("ip link add br0 type bridge; ip link add br1 type bridge;"
        "ip link add p0 type veth peer name q0; ip link add p1 type veth peer name q1;"
        "ip link set p0 up; ip link set q0 up; ip link set p1 up; ip link set q1 up");

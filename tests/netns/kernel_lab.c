@@ -215,6 +215,11 @@ void attr_from_text(struct netlink *l, enum netattr a, const char *text)
         assert_int_equal(ip_parse(text, &ip), 0);
         netlink_set_ip(l, a, &ip);
         break;
+    case W_TARGETS:
+        netlink_set_uint(l, a, 0);
+        if (ip_parse(text, &ip) == 0)
+            assert_true(netval_add_target(&l->attr[a], &ip));
+        break;
     default:
         netlink_set_uint(l, a, strtoull(text, NULL, 0));
     }

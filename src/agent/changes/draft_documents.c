@@ -334,6 +334,16 @@ static void spec_keep_pool(const struct doc *doc, struct value *spec)
         value_set(spec, "vni", is ? value_clone(is) : NULL);
 }
 
+/* A bond's default MTU is stored. Bonds of earlier versions have no such field and keep their
+ * default, 1500, until it is set. */
+static void spec_store_bond_mtu(const struct doc *doc, struct value *spec)
+{
+    const struct value *asked = value_get(spec, "mtu");
+    if (doc->kind->kind == KIND_BOND && (!asked || value_is(asked, VALUE_NULL)) &&
+        !doc->d->undoes && (!doc->live || value_get(doc->live->spec, "mtu")))
+        value_set_text(spec, "mtu", "auto");
+}
+
 static void spec_keep_read_only(const struct doc *doc, struct value *spec)
 {
     for (const struct field *f = doc->kind->fields; f->name; f++) {
@@ -366,6 +376,7 @@ static struct value *doc_whole(const struct doc *doc)
     spec_hide_read_only(doc, s);
     spec_keep_vni(doc, s);
     spec_keep_pool(doc, s);
+    spec_store_bond_mtu(doc, s);
     struct value *ends = object_end_nodes(doc->kind, s);
     if (doc_has_nodes(doc))
         value_set(whole, "nodes", value_clone(value_get(doc->v, "nodes")));

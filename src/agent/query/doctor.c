@@ -309,7 +309,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_switches(a, s, &l);
     check_macs(s, &l);
     mtu_doctor(a, s, &l);
-    same_switches_checks(a, &l);
+    same_switches_checks(a, s, &l);
     agent_clock_checks(a, &l);
     check_store(a, &l);
     compaction_checks(a, &l);

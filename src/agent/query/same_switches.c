@@ -21,14 +21,19 @@ enum { TAGS = 4096 };
 
 /* "mtu is 1500 here and 9000 there" */
 static void compare_settings(const struct object *o, const char *node, const struct object *far,
-    const char *far_node, struct words *ret)
+    const char *far_node, uint64_t mtu, struct words *ret)
 {
+    const struct value live_mtu = {.type = VALUE_INT, .i = (int64_t)mtu};
     static const char *const fields[] = {"lacp_rate", "hash_policy", "mtu"};
     for (size_t i = 0; i < ARRAY_LEN(fields); i++) {
         const struct value *x = object_value(o, fields[i], node);
         const struct value *y = object_value(far, fields[i], far_node);
         struct buf text = BUF_INIT;
-        if (x && y ? value_equal(x, y) : x == y)
+        bool is_mtu = strcmp(fields[i], "mtu") == 0;
+        if (is_mtu)
+            x = &live_mtu;
+        /* What auto means there is for the other node to compare. */
+        if ((is_mtu && !value_is(y, VALUE_INT)) || (x && y ? value_equal(x, y) : x == y))
             continue;
         buf_printf(&text, "%s is ", fields[i]);
         setting_add(x, &text);
@@ -63,17 +68,19 @@ static void compare_vlans(const struct agent *a, const struct object *o, const s
             words_add(ret, what("VLAN %zu is on %s only", tag, here[tag] ? a->node : far_node));
 }
 
-static void compare(const struct agent *a, const struct lacp_end *end, struct checks *ret)
+static void compare(
+    const struct agent *a, const struct netstate *s, const struct lacp_end *end, struct checks *ret)
 {
     const struct object *o = intent_get(a->intent, &end->bond);
+    const struct netlink *live = o ? netstate_link(s, o->name) : NULL;
     struct lacp_other other;
-    for (size_t i = 0; o && lacp_others_each(a, &i, &other);) {
+    for (size_t i = 0; live && lacp_others_each(a, &i, &other);) {
         const struct object *far = intent_get(a->intent, &other.end.bond);
         struct words differs = {0};
         if (!far || far->kind != o->kind ||
             memcmp(&other.end.partner, &end->partner, sizeof(end->partner)) != 0)
             continue;
-        compare_settings(o, a->node, far, other.node, &differs);
+        compare_settings(o, a->node, far, other.node, netlink_uint(live, NA_MTU), &differs);
         compare_vlans(a, o, far, other.node, &differs);
         if (!differs.n)
             continue;
@@ -86,10 +93,10 @@ static void compare(const struct agent *a, const struct lacp_end *end, struct ch
     }
 }
 
-void same_switches_checks(const struct agent *a, struct checks *ret)
+void same_switches_checks(const struct agent *a, const struct netstate *s, struct checks *ret)
 {
     const struct lacp_ends *l = lacp_ends_here(a);
     for (size_t i = 0; i < l->n; i++)
         if (mac_is_unicast(&l->v[i].partner))
-            compare(a, &l->v[i], ret);
+            compare(a, s, &l->v[i], ret);
 }

@@ -6,7 +6,9 @@
 struct agent;
 struct checks;
 
+struct netstate;
+
 /* For doctor: the settings in which a bond of this node differs from one of another. */
-void same_switches_checks(const struct agent *a, struct checks *ret);
+void same_switches_checks(const struct agent *a, const struct netstate *s, struct checks *ret);
 
 #endif

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/state/netattr.h"
+#include "netcfg/state/netvalue.h"
 #include "rules/bond.h"
 
 enum { CENTISECONDS = 100, TPID_8021AD = 0x88a8, PORTS_MTU_NONE = 0 };
@@ -74,6 +75,24 @@ static void vlan_spec(const struct netstate *s, const struct netlink *l, struct 
         add_uint(spec, "mtu", l, NA_MTU);
 }
 
+static void monitor_spec(const struct netlink *l, struct value *spec)
+{
+    const union netval *targets = &l->attr[NA_BOND_ARP_TARGETS];
+    if (netlink_uint(l, NA_BOND_MIIMON) != 0)
+        add_uint(spec, "miimon", l, NA_BOND_MIIMON);
+    if (netlink_uint(l, NA_BOND_UPDELAY) != 0)
+        add_uint(spec, "updelay", l, NA_BOND_UPDELAY);
+    if (netlink_uint(l, NA_BOND_DOWNDELAY) != 0)
+        add_uint(spec, "downdelay", l, NA_BOND_DOWNDELAY);
+    if (netlink_uint(l, NA_BOND_ARP_INTERVAL) == 0)
+        return;
+    add_uint(spec, "arp_interval", l, NA_BOND_ARP_INTERVAL);
+    if (netlink_has(l, NA_BOND_ARP_TARGETS) && netval_targets(targets) > 0)
+        value_set(spec, "arp_ip_target", netval_to_value(NA_BOND_ARP_TARGETS, targets));
+    value_set_text(spec, "arp_validate",
+        netattr_word(NA_BOND_ARP_VALIDATE, netlink_uint(l, NA_BOND_ARP_VALIDATE)));
+}
+
 /* What the mode has no use for, an object of that mode cannot say. */
 static void bond_spec(const struct netstate *s, const struct netlink *l, struct value *spec)
 {
@@ -97,8 +116,9 @@ static void bond_spec(const struct netstate *s, const struct netlink *l, struct 
                 spec, words[i].field, netattr_word(words[i].attr, l->attr[words[i].attr].u));
     if (bond_mode_has(mode, "min_links"))
         add_uint(spec, "min_links", l, NA_BOND_MIN_LINKS);
-    if (netlink_uint(l, NA_BOND_MIIMON) != 0) /* else it looks at its members in another way */
-        add_uint(spec, "miimon", l, NA_BOND_MIIMON);
+    monitor_spec(l, spec);
+    if (bond_mode_has(mode, "primary") && netlink_name(l, NA_BOND_PRIMARY)[0])
+        value_set_text(spec, "primary", netlink_name(l, NA_BOND_PRIMARY));
     add_uint(spec, "mtu", l, NA_MTU);
 }
 

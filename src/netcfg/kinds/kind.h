@@ -14,6 +14,8 @@ struct kind_netcfg {
      * none does. */
     bool (*is_late)(const struct renderer *r, const struct object *o);
     enum kind below;
+    /* How many objects of its own kind are beneath it: those are rendered first. NULL: none. */
+    unsigned (*depth)(const struct renderer *r, const struct object *o);
     /* Keeps what a left-out object has on links that are not its own; NULL: it has nothing there.
      */
     void (*hold)(struct renderer *r, const struct object *o);

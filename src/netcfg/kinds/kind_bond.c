@@ -9,9 +9,12 @@
 #include "intent/ifname.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/state/bond_options.h"
 #include "netcfg/state/netattr.h"
+#include "rules/bond.h"
 
-enum { METRIC_BOND = 1024, MODE_8023AD = 4 }; /* BOND_MODE_8023AD */
+enum { METRIC_BOND = 1024, MTU_ETHERNET = 1500 };
+_Static_assert((int)BOND_ARP_TARGETS_MAX == (int)ARP_TARGETS_MAX, "rules admit what fits");
 
 /* The number by which the kernel knows the word of a field. */
 static void set_word(
@@ -55,6 +58,53 @@ void render_memberships(struct renderer *r)
     }
 }
 
+const struct object *render_bond_named(const struct renderer *r, const char *name)
+{
+    const struct object *o = intent_find(r->in, KIND_BOND, name, r->host->node, NULL);
+    return o != NULL && intent_on_node(r->in, o, r->host->node) ? o : NULL;
+}
+
+static unsigned bonds_beneath(const struct renderer *r, const struct object *o)
+{
+    const struct value *members = object_value(o, "members", r->host->node);
+    for (size_t i = 0; value_is(members, VALUE_LIST) && i < members->n; i++)
+        if (render_bond_named(r, member(members, i)) != NULL)
+            return 1;
+    return 0;
+}
+
+/* --- MTU --- */
+
+/* `mtu`, or the smallest that a member has outside the bond; 0: no member is present. A spec
+ * without the field is of an earlier version, whose default it keeps (draft_documents.c). */
+static uint64_t own_mtu(const struct renderer *r, const struct object *o, unsigned depth)
+{
+    const struct value *members = object_value(o, "members", r->host->node);
+    uint64_t least = value_get(o->spec, "mtu") ? object_uint(o, "mtu", NULL) : MTU_ETHERNET;
+    if (least != 0 || depth == BONDS_NESTED_MAX)
+        return least;
+    for (size_t i = 0; value_is(members, VALUE_LIST) && i < members->n; i++) {
+        const char *name = render_ifname(r, member(members, i));
+        const struct object *inner = render_bond_named(r, name);
+        const struct netlink *nic = netstate_link(r->host->actual, name);
+        const struct loan *saved = r->host->loans ? borrowed_find(r->host->loans, name, NA_MTU)
+                                                  : NULL;
+        uint64_t mtu = inner != NULL   ? own_mtu(r, inner, depth + 1)
+                       : saved != NULL ? saved->prior.u
+                       : nic != NULL   ? netlink_uint(nic, NA_MTU)
+                                       : 0;
+        least = mtu != 0 && (least == 0 || mtu < least) ? mtu : least;
+    }
+    return least;
+}
+
+static uint64_t bond_mtu(const struct renderer *r, const struct object *o)
+{
+    const struct uplink *u = render_uplink(r, o->name);
+    uint64_t mtu = own_mtu(r, u != NULL && u->bond ? u->by : o, 0);
+    return mtu != 0 ? mtu : MTU_ETHERNET;
+}
+
 /* --- what is wanted --- */
 
 struct lost { /* members that do not carry anything */
@@ -84,6 +134,9 @@ static void render_members(struct renderer *r, const struct object *o, uint64_t 
     size_t n = value_is(members, VALUE_LIST) ? members->n : 0;
     for (size_t i = 0; i < n; i++) {
         const char *name = render_ifname(r, member(members, i));
+        const struct netlink *inner = render_find(r, name);
+        if (inner != NULL && inner->kind == LINK_BOND && !inner->borrowed)
+            continue; /* its own object put it into this one */
         const struct netlink *live = render_live(r, name);
         bool gone = live == NULL || live->ours, unplugged = !gone && render_is_unplugged(live);
         lost.n += gone || unplugged;
@@ -111,16 +164,49 @@ static void keep_unsaid(struct netlink *l, const struct object *o)
         {"hash_policy", NA_BOND_HASH_POLICY},
         {"min_links", NA_BOND_MIN_LINKS},
         {"miimon", NA_BOND_MIIMON},
+        {"updelay", NA_BOND_UPDELAY},
+        {"downdelay", NA_BOND_DOWNDELAY},
+        {"arp_ip_target", NA_BOND_ARP_TARGETS},
+        {"arp_validate", NA_BOND_ARP_VALIDATE},
+        {"primary", NA_BOND_PRIMARY},
     };
     for (size_t i = 0; object_adopts(o) && i < ARRAY_LEN(rows); i++)
         if (value_get(o->spec, rows[i].field) == NULL)
             l->set &= ~(1ULL << rows[i].attr);
+    if (netlink_uint(l, NA_BOND_UPDELAY) != 0 || netlink_uint(l, NA_BOND_DOWNDELAY) != 0)
+        l->set |= 1ULL << NA_BOND_MIIMON; /* delays are counted in its intervals */
+}
+
+static void set_monitor(struct netlink *l, const struct object *o, const char *node)
+{
+    const struct value *targets = object_value(o, "arp_ip_target", node);
+    uint64_t arp = object_uint(o, "arp_interval", node);
+    struct ip ip;
+    netlink_set_uint(l, NA_BOND_MIIMON, arp != 0 ? 0 : object_uint(o, "miimon", node));
+    netlink_set_uint(l, NA_BOND_UPDELAY, object_uint(o, "updelay", node));
+    netlink_set_uint(l, NA_BOND_DOWNDELAY, object_uint(o, "downdelay", node));
+    netlink_set_uint(l, NA_BOND_ARP_INTERVAL, arp);
+    set_word(l, NA_BOND_ARP_VALIDATE, o, "arp_validate", node);
+    l->set |= 1ULL << NA_BOND_ARP_TARGETS;
+    for (size_t i = 0; targets != NULL && i < targets->n; i++)
+        if (ip_parse(targets->v[i]->s, &ip) == 0)
+            (void)netval_add_target(&l->attr[NA_BOND_ARP_TARGETS], &ip);
+}
+
+/* The kernel reports the primary only while it is a member. */
+static void set_primary(struct renderer *r, struct netlink *l, const struct object *o)
+{
+    const char *ref = object_text(o, "primary", r->host->node);
+    const char *name = ref != NULL ? render_ifname(r, ref) : "";
+    const struct uplink *u = render_uplink(r, name);
+    if (ref == NULL || (u != NULL && u->by == o && render_exists(r, name)))
+        netlink_set_name(l, NA_BOND_PRIMARY, name);
 }
 
 static bool render_bond(struct renderer *r, const struct object *o)
 {
     const char *node = r->host->node;
-    uint64_t mtu = object_uint(o, "mtu", node);
+    uint64_t mtu = bond_mtu(r, o);
     if (!render_needs(r, o, KF_BOND) || !render_name_is_free(r, o, o->name))
         return false;
     struct netlink *l = render_link(r, o, o->name, LINK_BOND, "");
@@ -128,11 +214,11 @@ static bool render_bond(struct renderer *r, const struct object *o)
     set_word(l, NA_BOND_MODE, o, "mode", node);
     set_word(l, NA_BOND_HASH_POLICY, o, "hash_policy", node);
     netlink_set_uint(l, NA_BOND_MIN_LINKS, object_uint(o, "min_links", node));
-    netlink_set_uint(l, NA_BOND_MIIMON, object_uint(o, "miimon", node));
-    if (netlink_uint(l, NA_BOND_MODE) == MODE_8023AD) { /* the kernel refuses them in others */
-        set_word(l, NA_BOND_LACP_ACTIVE, o, "lacp", node);
-        set_word(l, NA_BOND_LACP_RATE, o, "lacp_rate", node);
-    }
+    set_word(l, NA_BOND_LACP_ACTIVE, o, "lacp", node);
+    set_word(l, NA_BOND_LACP_RATE, o, "lacp_rate", node);
+    set_monitor(l, o, node);
+    set_primary(r, l, o);
+    l->set = bond_accepted_attrs(l);
     keep_unsaid(l, o);
     render_addresses(r, o, o->name);
     render_gateway(r, o, o->name, METRIC_BOND);
@@ -187,7 +273,7 @@ static void check_member(struct here *h, const char *ref)
         .use = use};
     if (!here_check_bare(h, &w, l))
         return;
-    if (!nic_is(l) || l->kind == LINK_BOND) {
+    if (!nic_is(l)) {
         here_refuse(h, w.field, w.unable, what("%s cannot %s", l->name, use),
             why("it is a %s", nic_type(l)), fix("name a NIC: karctl nic list --node %s", h->node));
         return;
@@ -213,7 +299,7 @@ static void bond_needs(struct here *h)
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K(BOND), .refuses = "… cannot be a member of …",
-        .why = "a member is a NIC that no other program uses"},
+        .why = "a member is a NIC or a bond that no other program uses"},
     {0},
 };
 /* clang-format on */
@@ -221,6 +307,7 @@ static const struct validate_text texts[] = {
 const struct kind_netcfg netcfg_of_bond = {
     .adopts = LINK_BOND,
     .render = render_bond,
+    .depth = bonds_beneath,
     .hold = hold_bond,
     .validate = validate_bond,
     .needs = bond_needs,

@@ -24,7 +24,7 @@ static bool stands(const struct renderer *r, const struct object *o)
     const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &o->id) : NULL;
     const struct netlink *l = netstate_link(r->host->actual, o->name);
     return (v == NULL || v->type == VERDICT_ADMITTED) && render_refusal(r, o) == NULL &&
-           f->has[KF_BRIDGE] && (l == NULL || l->ours) &&
+           f->has[KF_BRIDGE] && (l == NULL || l->ours || object_adopts(o)) &&
            (f->has[KF_BR_VLAN_FILTERING] || !object_bool(o, "vlan_filtering", node)) &&
            (f->has[KF_BR_FDB_MAX] || object_uint(o, "mac_table_max", node) == 0);
 }

@@ -5,6 +5,7 @@
 #include "intent/ifname.h"
 #include "intent/vale.h"
 #include "netcfg/kinds/kind.h"
+#include "rules/vlan.h"
 
 enum { METRIC_VLAN = 1024, MTU_OTHERWISE = 1500, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8 };
 
@@ -35,13 +36,14 @@ static uint64_t find_mtu(struct renderer *r, const struct object *o, const char 
     if (wanted <= most)
         return wanted;
     const struct netlink *below = render_find(r, parent);
-    bool bond = below != NULL && below->kind == LINK_BOND && !below->borrowed;
+    const struct object *maker = below && !below->borrowed ? intent_get(r->in, &below->owner)
+                                                           : NULL;
     render_note(r, o, RENDER_BLOCKED, ERR_FIELD_RANGE,
         what("MTU %u of %s is above that of its parent on %s", (unsigned)wanted, TITLE_OF(o),
             r->host->node),
         why("%s has MTU %u", parent, (unsigned)most),
         fix("karctl vlan set %s --mtu %u, or: karctl %s set %s --mtu %u", o->name, (unsigned)most,
-            bond ? "bond" : "nic", parent, (unsigned)wanted));
+            maker != NULL ? schema_kinds[maker->kind].name : "nic", parent, (unsigned)wanted));
     return 0;
 }
 
@@ -153,8 +155,12 @@ static void vlan_needs(struct here *h)
 /* The host's place in a VLAN of a switch comes after the switch. */
 static bool is_on_switch(const struct renderer *r, const struct object *o)
 {
-    const char *parent = object_text(o, "parent", r->host->node);
-    return parent != NULL && intent_find(r->in, KIND_SWITCH, parent, r->host->node, NULL) != NULL;
+    return vlan_stack_of(r->in, o, r->host->node).on_switch != NULL;
+}
+
+static unsigned vlans_beneath(const struct renderer *r, const struct object *o)
+{
+    return vlan_stack_of(r->in, o, r->host->node).beneath;
 }
 
 /* clang-format off */
@@ -174,6 +180,7 @@ const struct kind_netcfg netcfg_of_vlan = {
     .render = render_vlan,
     .is_late = is_on_switch, /* the host's place in a VLAN of a switch */
     .below = KIND_SWITCH,
+    .depth = vlans_beneath,
     .validate = validate_vlan,
     .needs = vlan_needs,
     .texts = texts,

@@ -38,7 +38,7 @@ enum { CLASS_LINK = ROW_KINDS, CLASSES };
 /* Rows carry indices; names are filled in when a netstate is made, so a rename costs nothing. */
 struct link_row {
     struct netlink link;
-    uint32_t master_index;
+    uint32_t master_index, primary_index;
     uint32_t moved; /* number of the reading, from 1 on, before which it changed last */
 };
 struct link_rows {
@@ -260,6 +260,11 @@ struct linkkind_ops {
 extern const struct linkkind_ops link_vlan, link_vxlan, link_tap, link_veth;
 /* NULL for LINK_OTHER. */
 const struct linkkind_ops *linkkind_of(enum linkkind kind);
+
+/* link_bond_options.c: a bond's IFLA_INFO_DATA, parsed into `data` (numbers up to `max`) and from a
+ * desired bond. */
+void bond_decode(struct link_row *row, struct nlattr *const *data, unsigned max);
+void bond_fill_info(struct nl_msg *m, const struct netlink *l, bool create);
 
 /* link_bond.c. Before a link gets another master: what joins a bond is taken down, and what joins
  * or leaves one will be up as it was, unless `l` says otherwise. ret_had: what there was before, if

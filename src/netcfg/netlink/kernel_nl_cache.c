@@ -94,6 +94,7 @@ const struct link_row *kernel_cache_link(const struct kernel_cache *c, uint32_t 
 static bool link_row_equal(const struct link_row *a, const struct link_row *b)
 {
     return netlink_same(&a->link, &b->link) && a->master_index == b->master_index &&
+           a->primary_index == b->primary_index &&
            memcmp(a->link.altnames, b->link.altnames, sizeof(a->link.altnames)) == 0;
 }
 

@@ -79,7 +79,8 @@ static void take_attribute(
         break;
     case W_IFNAME:
     case W_FLAG:
-        return; /* through indices and flags */
+    case W_TARGETS:
+        return; /* through indices, flags and bond_decode */
     default:
         if (!take_uint(a, bytes[row->width], &v.u))
             return;
@@ -128,6 +129,8 @@ static void take_member(struct bond_member *m, struct nlattr *const *data)
         m->actor = (uint8_t)u;
     if (take_uint(data[IFLA_BOND_SLAVE_AD_PARTNER_OPER_PORT_STATE], 2, &u))
         m->partner = (uint8_t)u;
+    if (take_uint(data[IFLA_BOND_SLAVE_PERM_HWADDR], sizeof(m->own_mac), &u))
+        memcpy(&m->own_mac, &u, sizeof(m->own_mac));
 }
 
 static void take_lacp(struct bond_lacp *l, struct nlattr *info)
@@ -163,8 +166,10 @@ static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
         l->macs_learned = (int64_t)u;
     if (l->kind == LINK_VXLAN && take_uint(data[IFLA_VXLAN_LINK], 4, &u))
         l->parent_index = (uint32_t)u;
-    if (l->kind == LINK_BOND)
+    if (l->kind == LINK_BOND) {
         take_lacp(&l->lacp, data[IFLA_BOND_AD_INFO]);
+        bond_decode(row, data, INFO_MAX);
+    }
     take_text(info[IFLA_INFO_SLAVE_KIND], slave, sizeof(slave));
     if (info[IFLA_INFO_SLAVE_DATA] == NULL ||
         nla_parse_nested(data, INFO_MAX, info[IFLA_INFO_SLAVE_DATA], NULL) < 0)

@@ -36,7 +36,7 @@ static int put_attribute(struct nl_msg *m, const struct netattr_info *row, const
 static bool attribute_fits(const struct netlink *l, size_t i, enum netattr_place place)
 {
     return netlink_has(l, (enum netattr)i) && netattrs[i].place == place &&
-           netattrs[i].width != W_IFNAME && netattrs[i].width != W_FLAG &&
+           (netattrs[i].width != W_IFNAME || place == AT_INFO) && netattrs[i].width != W_FLAG &&
            (netattrs[i].kind == LINK_OTHER || netattrs[i].kind == l->kind);
 }
 
@@ -80,7 +80,10 @@ void fill_info(struct nl_msg *m, const struct netlink *l, bool create)
     struct nlattr *info = nla_nest_start(m, IFLA_LINKINFO);
     nla_put_string(m, IFLA_INFO_KIND, linkkinds[l->kind].kernel);
     struct nlattr *data = nla_nest_start(m, IFLA_INFO_DATA);
-    (void)fill_attributes(m, l, AT_INFO);
+    if (l->kind == LINK_BOND)
+        bond_fill_info(m, l, create);
+    else
+        (void)fill_attributes(m, l, AT_INFO);
     if (create && kind->fill_info != NULL)
         (void)kind->fill_info(m, l);
     nla_nest_end(m, data);

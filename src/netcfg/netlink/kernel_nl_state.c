@@ -17,6 +17,8 @@ static void names_fill(const struct kernel_cache *c, const struct link_row *row,
 {
     *l = row->link;
     (void)kernel_cache_name(c, row->master_index, l->attr[NA_MASTER].s);
+    if (netlink_has(l, NA_BOND_PRIMARY))
+        (void)kernel_cache_name(c, row->primary_index, l->attr[NA_BOND_PRIMARY].s);
     if (netlink_has(l, NA_PARENT))
         (void)kernel_cache_name(c, l->parent_index, l->attr[NA_PARENT].s);
     if (netlink_has(l, NA_VETH_PEER) &&

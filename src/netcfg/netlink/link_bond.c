@@ -10,7 +10,7 @@
 #include "netcfg/host/hostrows.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
-enum { MOVE_REQUESTS = 6 }; /* down, attributes, master, up */
+enum { MOVE_REQUESTS = 7 }; /* release, down, attributes, master, up */
 
 static bool is_bond(const struct kernel_cache *c, uint32_t index)
 {
@@ -93,6 +93,11 @@ int bond_member_moves(struct kernel_nl *k, struct netlink *l, uint32_t index, si
         r = state_read(k, false, ret_had, e);
     if (r == 0)
         r = request_room(k, MOVE_REQUESTS + rows_falling(ret_had, l->name), results, e);
+    if (r == 0 && leaves) { /* first: the kernel then restores its MTU and MAC address */
+        struct nl_msg *release = message_link(RTM_NEWLINK, 0, index);
+        nla_put_u32(release, IFLA_MASTER, 0);
+        r = request_add(k, release, op, NULL, results, e);
+    }
     if (!joins || r != 0)
         return r;
     struct netlink down = {0};

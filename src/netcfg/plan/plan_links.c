@@ -182,6 +182,7 @@ static void create_one(struct planner *p, uint32_t w)
         p->out, KOP_LINK_CREATE, l, "%s: %s", title, anew ? "made anew" : "wanted");
     op->link->set &= bits_now(l) & ~(is_up_last(l) ? 1ULL << NA_UP : 0);
     op->disruptive = anew;
+    plan_bond_inherit(p, w, op->link);
 }
 
 void plan_links_up(struct planner *p)

@@ -313,6 +313,7 @@ void plan_make(const struct netstate *desired, const struct netstate *actual,
     doom_spread(&p);
     block_spread(&p); /* what went with others took more */
     diff_complete(&p);
+    plan_bonds_diff(&p);
     yield();
 
     plan_hostrows_home(&p);
@@ -322,6 +323,7 @@ void plan_make(const struct netstate *desired, const struct netstate *actual,
     plan_loans_return(&p);
     plan_rows_independent(&p);
     plan_links_add(&p);
+    plan_bonds_finish(&p);
     plan_rows_add(&p);
     plan_hostrows_again(&p);
     plan_links_up(&p);

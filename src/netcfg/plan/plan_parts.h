@@ -81,6 +81,12 @@ void plan_links_up(struct planner *p);
 void plan_bridges_mtu(struct planner *p, unsigned storey);
 void plan_loans_return(struct planner *p);
 
+/* plan_bond.c: what the kernel changes on a bond as a side effect: further differences; the
+ * settings that a recreated bond inherits; the operations that must follow its members'. */
+void plan_bonds_diff(struct planner *p);
+void plan_bond_inherit(const struct planner *p, uint32_t want, struct netlink *created);
+void plan_bonds_finish(struct planner *p);
+
 /* plan_rows.c: rows on links before and after the link operations; between deleting and creating
  * links, the rows that exist without a link. */
 void plan_rows_delete(struct planner *p);

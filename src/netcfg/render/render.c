@@ -75,12 +75,16 @@ static void render_kind(struct renderer *r, enum kind k, bool late)
 {
     const struct kind_netcfg *kind = netcfg_of(k);
     const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, (int)k, &i)) != NULL;) {
-        if (kind->is_late != NULL && kind->is_late(r, o) != late)
-            continue;
-        bool allowed = admitted(r, o) && welcome(r, o) && !render_boot_waits(r, o, o);
-        if ((!allowed || !kind->render(r, o)) && !goes(r, o))
-            render_hold(r, o);
+    for (unsigned depth = 0, deepest = 0; depth <= deepest; depth++) {
+        for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, (int)k, &i)) != NULL;) {
+            unsigned its = kind->depth != NULL ? kind->depth(r, o) : 0;
+            deepest = its > deepest ? its : deepest;
+            if (its != depth || (kind->is_late != NULL && kind->is_late(r, o) != late))
+                continue;
+            bool allowed = admitted(r, o) && welcome(r, o) && !render_boot_waits(r, o, o);
+            if ((!allowed || !kind->render(r, o)) && !goes(r, o))
+                render_hold(r, o);
+        }
     }
 }
 
@@ -115,6 +119,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_leases(&r);
     render_bridges(&r);
     render_adopted(&r);
+    render_macs(&r);
     netstate_sort(&out);
     /* Two objects may ask for the same: a VLAN, and the switch with the addresses of its uplink. */
     rows_drop_duplicates(&out, ROW_ADDR);

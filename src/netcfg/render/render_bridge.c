@@ -149,6 +149,47 @@ static void add_host_vlans(struct renderer *r, struct map *by_bridge)
     }
 }
 
+/* The uplink of an adopted bridge keeps its untagged VLANs. */
+static void keep_untagged(
+    struct renderer *r, const struct netlink *l, const object_id *owner, struct vlans_used *tagged)
+{
+    ROWS_OF_LINK(r->host->actual->vlans, i, l->name)
+    {
+        struct netvlan v = r->host->actual->vlans.v[i];
+        if (!v.untagged && !v.pvid)
+            continue;
+        v.owner = *owner;
+        VEC_PUSH(&r->out->vlans, v);
+        tagged->used[v.vid % VLANS] = false;
+    }
+    r->notes->live = true;
+}
+
+/* `uplink_vlans`, or else the VLANs in use on the switch. */
+static void add_uplink_vlans(struct renderer *r, const struct object *o, struct netlink *l,
+    const struct netlink *bridge, struct vlans_used *tagged)
+{
+    const struct value *admitted = object_value(o, "uplink_vlans", r->host->node);
+    const struct netlink *is = netstate_link(r->host->actual, l->name);
+    bool attached = is != NULL && strcmp(netlink_name(is, NA_MASTER), bridge->name) == 0;
+    struct uint_range range;
+    if (admitted != NULL)
+        *tagged = (struct vlans_used){{0}};
+    for (size_t i = 0; schema_vlans_each(admitted, &i, &range);)
+        for (uint64_t vid = range.first; vid <= range.last && vid < VLANS; vid++)
+            tagged->used[vid] = true;
+    l->exact_vlans = admitted != NULL;
+    if (!netlink_is_adopted(bridge) || (l->exact_vlans && !attached))
+        add_vid(r, l, &o->id, VLAN_NATIVE, true, false);
+    if (netlink_is_adopted(bridge) && l->exact_vlans && attached)
+        keep_untagged(r, l, &o->id, tagged);
+    else
+        tagged->used[VLAN_NATIVE] = false;
+    for (unsigned vid = VLAN_NATIVE; vid < VLANS; vid++)
+        if (tagged->used[vid])
+            add_vid(r, l, &o->id, (uint16_t)vid, false, false);
+}
+
 static void render_vlans(struct renderer *r)
 {
     struct map by_bridge = MAP_INIT;
@@ -164,21 +205,14 @@ static void render_vlans(struct renderer *r)
     add_guest_vlans(r, &by_bridge);
     add_host_vlans(r, &by_bridge);
     for (size_t i = 0; i < r->out->links.n; i++) {
-        const struct netlink *l = &r->out->links.v[i];
+        struct netlink *l = &r->out->links.v[i];
         if (l->kind == LINK_BRIDGE && netlink_uint(l, NA_BR_VLAN_FILTERING) != 0 &&
             !netlink_is_adopted(l))
             add_vid(r, l, &l->owner, VLAN_NATIVE, true, true);
         const struct netlink *b = filtering_bridge(r, l);
         const struct uplink *u = render_uplink(r, l->name);
-        if (b == NULL || u == NULL || strcmp(u->by->name, b->name) != 0)
-            continue;
-        if (!netlink_is_adopted(b)) /* it has what goes untagged */
-            add_vid(r, l, &u->by->id, VLAN_NATIVE, true, false);
-        const struct vlans_used *used = used_of(&by_bridge, b);
-        for (unsigned vid = VLAN_NATIVE + 1; vid < VLANS; vid++) {
-            if (used->used[vid])
-                add_vid(r, l, &u->by->id, (uint16_t)vid, false, false);
-        }
+        if (b != NULL && u != NULL && strcmp(u->by->name, b->name) == 0)
+            add_uplink_vlans(r, u->by, l, b, used_of(&by_bridge, b));
     }
     map_done_with(&by_bridge, free);
 }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "netcfg/render/render_parts.h"
+#include "rules/vlan.h"
 
 bool render_is_unplugged(const struct netlink *l)
 {
@@ -19,8 +20,10 @@ void render_cable_inputs(const struct netstate *s, struct buf *ret)
 static const struct netlink *interface_below(const struct renderer *r, const char *name)
 {
     const struct netlink *l = render_find(r, name);
-    if (l != NULL && l->kind == LINK_VLAN && !l->borrowed)
+    for (unsigned i = 0; i < VLANS_STACKED_MAX && l && l->kind == LINK_VLAN && !l->borrowed; i++) {
         name = netlink_name(l, NA_PARENT);
+        l = render_find(r, name);
+    }
     return netstate_link(r->host->actual, name);
 }
 

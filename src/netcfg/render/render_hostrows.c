@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/render/render_parts.h"
+#include "rules/bond.h"
 
 /* What an interface leads to in the end: of a member of a bond that leads out of a switch, the
  * switch. *ret_by: the interface that is in it. */
@@ -18,11 +19,15 @@ static const struct uplink *last_uplink(
     const struct renderer *r, const char *name, const char **ret_by)
 {
     const struct uplink *u = render_uplink(r, name);
-    const struct uplink *above = u != NULL && u->bond && !u->held ? render_uplink(r, u->by->name)
-                                                                  : NULL;
-    bool leads = above != NULL && !above->bond;
-    *ret_by = leads ? u->by->name : name;
-    return leads ? above : u;
+    *ret_by = name;
+    for (unsigned i = 0; i < BONDS_NESTED_MAX && u != NULL && u->bond && !u->held; i++) {
+        const struct uplink *above = render_uplink(r, u->by->name);
+        if (above == NULL)
+            break;
+        *ret_by = u->by->name;
+        u = above;
+    }
+    return u;
 }
 
 const char *render_ip_link(const struct renderer *r, const char *name)
@@ -235,18 +240,6 @@ static void take_moved(struct renderer *r)
 
 /* --- the links that have them ---------------------------------------------- */
 
-/* The switch answers with the hardware address that the neighbours know. Once it is there it keeps
- * the one that it has: its guests know that. */
-static void fit_switch(struct renderer *r, struct netlink *l, const char *home)
-{
-    const struct netlink *nic = netstate_link(r->host->actual, home);
-    const struct netlink *is = netstate_link(r->host->actual, l->name);
-    if (is != NULL && is->ours && netlink_has(is, NA_MAC))
-        netlink_set_mac(l, &is->attr[NA_MAC].mac);
-    else if (nic != NULL && netlink_has(nic, NA_MAC))
-        netlink_set_mac(l, &nic->attr[NA_MAC].mac);
-}
-
 /* An interface that only has its own back is wanted by nobody, and named so that it gets them. */
 static void fit_home(struct renderer *r, const char *home)
 {
@@ -261,9 +254,7 @@ static void fit(struct renderer *r, const char *home, const char *link)
     bool carries = l != NULL && (l->kind == LINK_BRIDGE || l->kind == LINK_BOND) && !l->borrowed;
     if (carries && netlink_has(l, NA_ADDRGENMODE))
         netlink_set_uint(l, NA_ADDRGENMODE, 0); /* with an address it speaks IPv6, too */
-    if (home[0] && carries && strcmp(home, link) != 0)
-        fit_switch(r, l, home);
-    else if (home[0])
+    if (home[0] && (!carries || strcmp(home, link) == 0))
         fit_home(r, home);
 }
 

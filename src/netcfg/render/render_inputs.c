@@ -27,6 +27,8 @@ static void add_link(struct buf *b, const struct netlink *l, const struct netsta
 {
     const uint64_t facts[] = {
         l->kind, l->loopback, netlink_uint(l, NA_MTU), netlink_uint(l, NA_BR_VLAN_FILTERING)};
+    if (!l->ours || l->kind == LINK_BOND || netlink_is_adopted(l))
+        buf_add(b, netlink_own_mac(l), sizeof(struct mac));
     if (l->ours && l->kind != LINK_VETH)
         return;
     add_text(b, l->name);

@@ -96,7 +96,7 @@ struct netlink *render_link(struct renderer *r, const struct object *o, const ch
     netlink_mark(l, &o->id, role[0] == '\0' && object_adopts(o) ? ADOPT_ROLE : role, alias);
     netlink_set_uint(l, NA_UP, 1);
     const struct uplink *u = render_uplink(r, name);
-    if (u == NULL || u->bond) /* whose members are the host's */
+    if (u == NULL || (u->bond && kind != LINK_BOND)) /* its members are NICs and bonds */
         netlink_set_name(l, NA_MASTER, "");
     else if (!u->held)
         netlink_set_name(l, NA_MASTER, u->by->name);

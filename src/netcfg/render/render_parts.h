@@ -55,6 +55,10 @@ void render_filter(struct renderer *r);
 bool render_address_is_given(const struct kernel_features *f, const struct netaddr *a);
 /* render_adopt.c: takes out what the object of an adopted interface does not say, at the end. */
 void render_adopted(struct renderer *r);
+/* render_mac.c: the MAC addresses of bonds and switches, when it is known where addresses go. */
+void render_macs(struct renderer *r);
+/* kind_bond.c: the bond object of this name on the node, NULL when there is none. */
+const struct object *render_bond_named(const struct renderer *r, const char *name);
 const struct uplink *render_uplink(const struct renderer *r, const char *ifname);
 void render_leads(struct renderer *r, const char *bridge, const char *ifname);
 /* What a switch has in common with an overlay's own one. */

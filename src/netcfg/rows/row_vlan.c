@@ -50,7 +50,7 @@ static bool has_wanted_vlans(const struct planner *p, uint32_t w)
     for (size_t i = 0; port && i < p->want->vlans.n; i++)
         if (strcmp(p->want->vlans.v[i].link, l->name) == 0)
             return true;
-    return false;
+    return l->exact_vlans;
 }
 
 /* The kernel takes a VLAN away by itself: the port leaves its bridge, or it was the default one and
@@ -73,7 +73,7 @@ static const struct netlink *vlan_owner(const struct planner *p, uint32_t w)
     const struct netlink *l = &p->want->links.v[w];
     const char *kind = strrchr(l->alias, ':');
     bool port = !l->borrowed || (kind != NULL && strncmp(kind, ":port/", 6) == 0);
-    return port ? l : &p->want->links.v[deciding_bridge(p, w)];
+    return port ? l : &p->want->links.v[plan_link_index(p->want, netlink_name(l, NA_MASTER))];
 }
 
 static void vlan_plan_delete(struct planner *p, const void *want, const void *have)

@@ -30,6 +30,12 @@ static const struct linkkind_default bond[] = {
     {NA_BOND_LACP_RATE, 0},
     {NA_BOND_MIN_LINKS, 0},
     {NA_BOND_MIIMON, 0},
+    {NA_BOND_UPDELAY, 0},
+    {NA_BOND_DOWNDELAY, 0},
+    {NA_BOND_ARP_INTERVAL, 0},
+    {NA_BOND_ARP_TARGETS, 0},
+    {NA_BOND_ARP_VALIDATE, 0},
+    {NA_BOND_PRIMARY, 0},
 };
 
 static const struct linkkind_default vlan[] = {

@@ -82,6 +82,13 @@ const struct netattr_info netattrs[NA_COUNT] = {
     BOND(NA_BOND_LACP_RATE, "bond.lacp_rate", W_U8, IFLA_BOND_AD_LACP_RATE, NETATTR_RECREATE),
     BOND(NA_BOND_MIN_LINKS, "bond.min_links", W_U32, IFLA_BOND_MIN_LINKS, 0),
     BOND(NA_BOND_MIIMON, "bond.miimon", W_U32, IFLA_BOND_MIIMON, 0),
+    BOND(NA_BOND_UPDELAY, "bond.updelay", W_U32, IFLA_BOND_UPDELAY, 0),
+    BOND(NA_BOND_DOWNDELAY, "bond.downdelay", W_U32, IFLA_BOND_DOWNDELAY, 0),
+    BOND(NA_BOND_ARP_INTERVAL, "bond.arp_interval", W_U32, IFLA_BOND_ARP_INTERVAL, 0),
+    BOND(NA_BOND_ARP_TARGETS, "bond.arp_ip_target", W_TARGETS, IFLA_BOND_ARP_IP_TARGET, 0),
+    BOND(NA_BOND_ARP_VALIDATE, "bond.arp_validate", W_U32, IFLA_BOND_ARP_VALIDATE, 0),
+    /* Reported only while that interface is a member: link_bond_options.c. */
+    BOND(NA_BOND_PRIMARY, "bond.primary", W_IFNAME, IFLA_BOND_PRIMARY, 0),
 
     PORT(NA_PORT_LEARNING, "port.learning", IFLA_BRPORT_LEARNING),
     PORT(NA_PORT_FLOOD, "port.flood", IFLA_BRPORT_UNICAST_FLOOD),
@@ -89,6 +96,43 @@ const struct netattr_info netattrs[NA_COUNT] = {
     PORT(NA_PORT_ISOLATED, "port.isolated", IFLA_BRPORT_ISOLATED),
     PORT(NA_PORT_HAIRPIN, "port.hairpin", IFLA_BRPORT_MODE),
 };
+
+size_t netval_targets(const union netval *v)
+{
+    static const uint8_t unused[4];
+    size_t n = 0;
+    while (n < ARP_TARGETS_MAX && memcmp(v->targets[n], unused, sizeof(unused)) != 0)
+        n++;
+    return n;
+}
+
+struct ip netval_target(const union netval *v, size_t i)
+{
+    struct ip ip = {.family = 4};
+    memcpy(ip.b, v->targets[i], sizeof(v->targets[i]));
+    return ip;
+}
+
+bool netval_add_target(union netval *v, const struct ip *ip)
+{
+    size_t n = netval_targets(v);
+    if (ip->family != 4 || n == ARP_TARGETS_MAX)
+        return false;
+    memcpy(v->targets[n], ip->b, sizeof(v->targets[n]));
+    return true;
+}
+
+static void targets_format(const union netval *v, char ret_text[NETATTR_TEXT])
+{
+    char text[IP_TEXT];
+    int at = 0;
+    snprintf(ret_text, NETATTR_TEXT, "none");
+    for (size_t i = 0; i < netval_targets(v); i++) {
+        struct ip ip = netval_target(v, i);
+        at += snprintf(ret_text + at, (size_t)(NETATTR_TEXT - at), "%s%.15s", i > 0 ? "," : "",
+            ip_format(&ip, text));
+    }
+}
 
 bool netattr_equal(enum netattr a, const union netval *x, const union netval *y)
 {
@@ -99,6 +143,8 @@ bool netattr_equal(enum netattr a, const union netval *x, const union netval *y)
         return strcmp(x->s, y->s) == 0;
     case W_IP:
         return ip_cmp(&x->ip, &y->ip) == 0;
+    case W_TARGETS:
+        return memcmp(x->targets, y->targets, sizeof(x->targets)) == 0;
     default:
         return x->u == y->u;
     }
@@ -111,6 +157,8 @@ const char *netattr_word(enum netattr a, uint64_t u)
     static const char *const hash_policies[] = {
         "layer2", "layer3+4", "layer2+3", "encap2+3", "encap3+4", "vlan+srcmac"};
     static const char *const sides[] = {"passive", "active"}, *const rates[] = {"slow", "fast"};
+    static const char *const validations[] = {
+        "none", "active", "backup", "all", "filter", "filter_active", "filter_backup"};
     static const struct {
         enum netattr attr;
         size_t n;
@@ -120,6 +168,7 @@ const char *netattr_word(enum netattr a, uint64_t u)
         {NA_BOND_HASH_POLICY, ARRAY_LEN(hash_policies), hash_policies},
         {NA_BOND_LACP_ACTIVE, ARRAY_LEN(sides), sides},
         {NA_BOND_LACP_RATE, ARRAY_LEN(rates), rates},
+        {NA_BOND_ARP_VALIDATE, ARRAY_LEN(validations), validations},
     };
     for (size_t i = 0; i < ARRAY_LEN(rows); i++)
         if (rows[i].attr == a)
@@ -138,6 +187,9 @@ char *netattr_format(enum netattr a, const union netval *v, char ret_text[NETATT
         break;
     case W_IP:
         ip_format(&v->ip, ret_text);
+        break;
+    case W_TARGETS:
+        targets_format(v, ret_text);
         break;
     case W_FLAG:
         snprintf(ret_text, NETATTR_TEXT, "%s", v->u ? "yes" : "no");

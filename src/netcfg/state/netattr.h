@@ -23,7 +23,8 @@ enum netattr_width {
     W_FLAG,
     W_MAC,
     W_IFNAME /* ↔ ifindex */,
-    W_IP /* v4 and v6 numbers */
+    W_IP /* v4 and v6 numbers */,
+    W_TARGETS /* a nest of IPv4 addresses */
 };
 
 enum netattr_flags {
@@ -48,7 +49,13 @@ bool netattr_equal(enum netattr a, const union netval *x, const union netval *y)
  */
 const char *netattr_word(enum netattr a, uint64_t u);
 /* "9000", "aa:bb:…", "br0": in a buffer of the caller. */
-enum { NETATTR_TEXT = 64 };
+enum { NETATTR_TEXT = 16 * ARP_TARGETS_MAX };
 char *netattr_format(enum netattr a, const union netval *v, char ret_text[NETATTR_TEXT]);
+
+/* The addresses of a W_TARGETS value: how many there are, and one of them. */
+size_t netval_targets(const union netval *v);
+struct ip netval_target(const union netval *v, size_t i);
+/* Appends one; false: it is no IPv4 address, or the value is full. */
+bool netval_add_target(union netval *v, const struct ip *ip);
 
 #endif

@@ -100,6 +100,10 @@ bool netlink_same(const struct netlink *a, const struct netlink *b)
         a->mtu_max != b->mtu_max || strcmp(a->kind_text, b->kind_text) != 0 ||
         strcmp(a->driver, b->driver) != 0)
         return false;
+    if (a->exact_vlans != b->exact_vlans ||
+        (a->kind == LINK_BOND &&
+            memcmp(&a->bond_options, &b->bond_options, sizeof(a->bond_options)) != 0))
+        return false;
     for (enum netattr i = 0; i < NA_COUNT; i++) {
         if (netlink_has(a, i) && !netattr_equal(i, &a->attr[i], &b->attr[i]))
             return false;

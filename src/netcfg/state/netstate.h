@@ -76,7 +76,13 @@ enum netattr {
     NA_BOND_LACP_ACTIVE,
     NA_BOND_LACP_RATE,
     NA_BOND_MIN_LINKS,
-    NA_BOND_MIIMON, /* milliseconds */
+    NA_BOND_MIIMON, /* milliseconds, as the next three */
+    NA_BOND_UPDELAY,
+    NA_BOND_DOWNDELAY,
+    NA_BOND_ARP_INTERVAL,
+    NA_BOND_ARP_TARGETS,
+    NA_BOND_ARP_VALIDATE,
+    NA_BOND_PRIMARY, /* name of a member; empty: none */
     /* bridge port */
     NA_PORT_LEARNING,
     NA_PORT_FLOOD,
@@ -86,11 +92,14 @@ enum netattr {
     NA_COUNT
 };
 
+enum { ARP_TARGETS_MAX = 6 };
+
 union netval {
     uint64_t u;
     char s[IFNAME_BYTES]; /* names */
     struct mac mac;
     struct ip ip;
+    uint8_t targets[ARP_TARGETS_MAX][4]; /* IPv4 addresses; unused ones are zero */
 };
 
 struct netlink_stats { /* rtnl_link_stats64 */
@@ -109,12 +118,19 @@ struct bond_member {
     uint32_t failures;      /* how often it lost its link */
     uint16_t aggregator;    /* the group of members that LACP put it into; 0: none */
     uint8_t actor, partner; /* states of both ends: LACP_… */
+    struct mac own_mac;     /* its address before it joined, and after it leaves */
 };
 enum { LACP_ACTIVE = 1 << 0, LACP_SYNCHRONIZED = 1 << 3 }; /* IEEE 802.1AX, 6.4.2.3 */
 
 struct bond_lacp { /* what a bond agreed on with the other end */
     uint16_t aggregator, members;
     struct mac partner; /* zero: nobody answers */
+};
+
+/* The options of a bond that are no attribute and differ from the kernel's default, as the kernel
+ * reported them: number, length, payload, one after the other (bond_options.h). */
+struct bond_options {
+    uint8_t n, bytes[127];
 };
 
 struct netlink { /* one interface */
@@ -125,7 +141,8 @@ struct netlink { /* one interface */
     /* ownership mark: altname "kard-<object id>[-role]" and ifalias "kar:<cluster>:<kind>/<name>"
      */
     bool ours;
-    bool borrowed; /* desired: a foreign link of which attributes are set */
+    bool borrowed;    /* desired: a foreign link of which attributes are set */
+    bool exact_vlans; /* desired: as a bridge port it has no VLANs but the desired ones */
     object_id owner;
     char role[8];              /* "" or "sw", "peer": an object's further interfaces */
     char alias[ALIAS_MAX + 1]; /* of ours; a foreign link's is only read */
@@ -144,7 +161,8 @@ struct netlink { /* one interface */
     int64_t
         macs_learned; /* bridge: dynamic entries of its MAC table; -1: the kernel does not say */
     struct bond_member member;
-    struct bond_lacp lacp; /* of a bond in mode 802.3ad */
+    struct bond_lacp lacp;            /* of a bond in mode 802.3ad */
+    struct bond_options bond_options; /* also in an operation that recreates the bond */
     struct netlink_stats stats;
 };
 
@@ -256,6 +274,11 @@ static inline bool netlink_has(const struct netlink *l, enum netattr a)
 static inline bool netlink_is_routed(const struct netlink *l)
 {
     return l->loopback || l->kind == LINK_DUMMY;
+}
+/* The MAC address that it has outside a bond. */
+static inline const struct mac *netlink_own_mac(const struct netlink *l)
+{
+    return l->member.is ? &l->member.own_mac : &l->attr[NA_MAC].mac;
 }
 static inline bool netlink_went_down(const struct netlink *was, const struct netlink *is)
 {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/state/bond_options.h"
 #include "netcfg/state/netattr.h"
 
 int netvalue_bad(struct err *e, const char *text)
@@ -80,6 +81,28 @@ int netid_get(const struct value *map, const char *key, object_id *ret, struct e
 
 /* --- attributes ------------------------------------------------------------ */
 
+static struct value *targets_to_value(const union netval *v)
+{
+    char text[IP_TEXT];
+    struct value *list = value_list();
+    for (size_t i = 0; i < netval_targets(v); i++) {
+        struct ip ip = netval_target(v, i);
+        value_add(list, value_text(ip_format(&ip, text)));
+    }
+    return list;
+}
+
+static bool targets_from_value(const struct value *list, union netval *ret)
+{
+    struct ip ip;
+    memset(ret, 0, sizeof(*ret));
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (!value_is(list->v[i], VALUE_TEXT) || ip_parse(list->v[i]->s, &ip) != 0 ||
+            !netval_add_target(ret, &ip))
+            return false;
+    return value_is(list, VALUE_LIST);
+}
+
 struct value *netval_to_value(enum netattr a, const union netval *v)
 {
     char text[IP_TEXT];
@@ -90,6 +113,8 @@ struct value *netval_to_value(enum netattr a, const union netval *v)
         return value_text(v->s);
     case W_IP:
         return value_text(v->ip.family != 0 ? ip_format(&v->ip, text) : "");
+    case W_TARGETS:
+        return targets_to_value(v);
     default:
         return value_int((int64_t)v->u);
     }
@@ -98,6 +123,8 @@ struct value *netval_to_value(enum netattr a, const union netval *v)
 int netval_from_value(enum netattr a, const struct value *v, union netval *ret, struct err *e)
 {
     union netval out = {0};
+    if (netattrs[a].width == W_TARGETS)
+        return targets_from_value(v, ret) ? 0 : netvalue_bad(e, netattrs[a].name);
     bool number = netattrs[a].width != W_MAC && netattrs[a].width != W_IFNAME &&
                   netattrs[a].width != W_IP;
     if (!value_is(v, number ? VALUE_INT : VALUE_TEXT))
@@ -149,6 +176,7 @@ struct value *netlink_to_value(const struct netlink *l)
             value_set(attrs, netattrs[a].name, netval_to_value(a, &l->attr[a]));
     }
     value_set(v, "attrs", attrs);
+    value_set(v, "bond_options", bond_options_to_value(&l->bond_options));
     return v;
 }
 
@@ -183,6 +211,8 @@ int netlink_from_value(const struct value *v, struct netlink *ret, struct err *e
         code = netvalue_bad(e, "mark");
     if (code == 0)
         code = attrs_from_value(value_get(v, "attrs"), &l, e);
+    if (code == 0 && !bond_options_from_value(value_get(v, "bond_options"), &l.bond_options))
+        code = netvalue_bad(e, "bond");
     if (code != 0)
         return code;
     l.kind = (enum linkkind)kind;

@@ -62,8 +62,11 @@ static void hears(unsigned node, uint8_t partner)
     bond->lacp = (struct bond_lacp){.aggregator = 1, .members = 1};
     if (partner)
         bond->lacp.partner = (struct mac){{2, 0, 0, 0, 0, partner}};
-    netstate_link(s, "eth1")->member = (struct bond_member){
-        .is = true, .link = true, .aggregator = 1, .partner = partner ? LACP_SYNCHRONIZED : 0};
+    netstate_link(s, "eth1")->member = (struct bond_member){.is = true,
+        .link = true,
+        .aggregator = 1,
+        .partner = partner ? LACP_SYNCHRONIZED : 0,
+        .own_mac = bond->attr[NA_MAC].mac};
 }
 
 static void speaks(unsigned node, const char *side, uint8_t partner)

@@ -20,7 +20,7 @@ static void test_limits_defaults_and_flags(void **state)
     } rows[] = {
         {"{'kind':'vlan'}", "\"min\":1,\"max\":4094,\"required\":true,\"immutable\":true"},
         {"{'kind':'vlan'}", "\"choices\":[\"802.1Q\",\"802.1ad\"],\"default\":\"802.1Q\""},
-        {"{'kind':'vlan'}", "\"refers\":[\"nic\",\"bond\",\"switch\"]"},
+        {"{'kind':'vlan'}", "\"refers\":[\"nic\",\"bond\",\"vlan\",\"switch\"]"},
         {"{'kind':'vlan'}", "\"per_node\":true,\"list\":true"},
         {"{'kind':'switch'}", "\"unit\":\"s\",\"min\":0,\"max\":1000000,\"default\":300"},
         {"{'kind':'vxlan'}", "\"fields\":[{\"name\":\"node\",\"type\":\"node\""},

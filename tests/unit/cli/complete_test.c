@@ -72,7 +72,7 @@ static void every_place_has_its_candidates(void **state)
         {"node|set|", "node1|node2"},
         {"vlan|create|", ""},
         {"vlan|create|s|--pa", "--parent"},
-        {"vlan|create|s|--parent|", "nic1|nic2|bond1|bond2|switch1|switch2"},
+        {"vlan|create|s|--parent|", "nic1|nic2|bond1|bond2|vlan1|vlan2|switch1|switch2"},
         {"vlan|create|s|--parent|nic1|--ta", "--tag"},
         {"vlan|create|s|--protocol|", "802.1Q|802.1ad"},
         {"vlan|create|s|--protocol=802.1a", "--protocol=802.1ad"}, /* zsh: one word */

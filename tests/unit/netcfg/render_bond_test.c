@@ -29,7 +29,7 @@ static void members_are_borrowed(void **state)
     expect(&w,
         "eth1 nic borrowed bond/up0" MEMBER "eth2 nic borrowed bond/up0" MEMBER BOND
         " bond.mode=802.3ad bond.hash_policy=layer3+4 bond.lacp_active=passive bond.lacp_rate=fast"
-        " bond.min_links=1 bond.miimon=50\n"
+        " bond.min_links=1 bond.miimon=50 bond.updelay=0 bond.downdelay=0\n"
         "addr up0 10.0.0.1/24\nroute up0 10.0.0.254 metric 1024\n");
     world_converge(&w);
     world_close(&w);
@@ -43,9 +43,31 @@ static void other_modes_say_nothing_of_lacp(void **state)
     world_open(&w, HOST);
     world_add(&w, KIND_BOND, "up0", "n1", "{\"members\": [\"eth1\"], \"mode\": \"balance-alb\"}");
     expect(&w, "eth1 nic borrowed bond/up0" MEMBER BOND
-               " bond.mode=balance-alb bond.hash_policy=layer2 bond.min_links=0 bond.miimon=100\n");
+               " bond.mode=balance-alb bond.hash_policy=layer2 bond.min_links=0 bond.miimon=100"
+               " bond.updelay=0 bond.downdelay=0 bond.primary=none\n");
     world_converge(&w);
     world_close(&w);
+}
+
+static uint64_t mtu_over_jumbo_nics(const char *spec)
+{
+    struct world w;
+    world_open(&w, HOST);
+    netlink_set_uint(netstate_link(&w.actual, "eth1"), NA_MTU, 9000);
+    netlink_set_uint(netstate_link(&w.actual, "eth2"), NA_MTU, 8000);
+    world_add(&w, KIND_BOND, "up0", "n1", spec);
+    world_converge(&w);
+    uint64_t mtu = netlink_uint(netstate_link(&w.actual, "up0"), NA_MTU);
+    world_close(&w);
+    return mtu;
+}
+
+static void a_bond_of_an_earlier_version_keeps_its_mtu(void **state)
+{
+    (void)state;
+    assert_int_equal(mtu_over_jumbo_nics("{\"members\": [\"eth1\", \"eth2\"]}"), 1500);
+    assert_int_equal(
+        mtu_over_jumbo_nics("{\"members\": [\"eth1\", \"eth2\"], \"mtu\": \"auto\"}"), 8000);
 }
 
 static void a_member_that_is_lost_leaves_the_others(void **state)
@@ -149,6 +171,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(members_are_borrowed),
         cmocka_unit_test(other_modes_say_nothing_of_lacp),
+        cmocka_unit_test(a_bond_of_an_earlier_version_keeps_its_mtu),
         cmocka_unit_test(a_member_that_is_lost_leaves_the_others),
         cmocka_unit_test(a_member_without_a_link_is_told),
         cmocka_unit_test(what_is_left_out_stays),

@@ -337,6 +337,66 @@ static const struct rules_case rules_cases[] = {
             "bond n1/up0 in mode active-backup takes no lacp_rate",
             "only 802.3ad speaks LACP",
             "leave it out, or choose another mode: karctl explain bond.mode"}}},
+    {"bond-monitor", NULL, "bond up0 nodes=n1 members=eth1 updelay=250", .says = {
+        {"field-conflict", "/docs/0/spec/updelay",
+            "updelay of bond n1/up0 is invalid on n1",
+            "it is not a multiple of miimon (100 ms)",
+            "use 200"}}},
+    {"bond-monitor", NULL, "bond up0 nodes=n1 members=eth1 arp_interval=500", .says = {
+        {"field-conflict", "/docs/0/spec/arp_interval",
+            "arp_interval of bond n1/up0 is invalid on n1",
+            "the ARP monitor has no address to query",
+            "add --arp-ip-target ADDRESS, such as the gateway"}}},
+    {"bond-monitor", NULL, "bond up0 nodes=n1 members=eth1 arp_interval=500 arp_ip_target=fd00::1", .says = {
+        {"field-conflict", "/docs/0/spec/arp_ip_target",
+            "arp_ip_target of bond n1/up0 is invalid on n1",
+            "fd00::1 is not a unicast IPv4 address",
+            "name each IPv4 address once"}}},
+    {"bond-monitor", NULL, "bond up0 nodes=n1 members=eth1 arp_interval=500 arp_ip_target=10.0.0.1,10.0.0.2,10.0.0.3,10.0.0.4,10.0.0.5,10.0.0.6,10.0.0.7", .says = {
+        {"field-conflict", "/docs/0/spec/arp_ip_target",
+            "arp_ip_target of bond n1/up0 is invalid on n1",
+            "it has 7 addresses",
+            "name at most 6"}}},
+    {"bond-monitor", NULL, "bond up0 nodes=n1 members=eth1 arp_interval=500 arp_ip_target=10.0.0.1 miimon=100", .says = {
+        {"field-conflict", "/docs/0/spec/miimon",
+            "miimon of bond n1/up0 is invalid on n1",
+            "it belongs to the MII monitor, which arp_interval replaces",
+            "remove one of them: --unset miimon, or --unset arp_interval"}}},
+    {"bond-monitor", NULL, "bond up0 nodes=n1 members=eth1 arp_validate=all", .says = {
+        {"field-conflict", "/docs/0/spec/arp_validate",
+            "arp_validate of bond n1/up0 is invalid on n1",
+            "the ARP monitor is off",
+            "add --arp-interval MS, or: --unset arp_validate"}}},
+    {"bond-members", NULL, "bond up0 nodes=n1 members=eth1 primary=eth2", .says = {
+        {"field-conflict", "/docs/0/spec/primary",
+            "eth2 cannot be the primary of bond n1/up0 on n1",
+            "it is not one of its members",
+            "name a member, or: --unset primary"}}},
+    {"bond-members", "bond in0 nodes=n1 members=eth1\nbond up0 nodes=n1 members=in0", "bond up1 nodes=n1 members=up0", .says = {
+        {"ref-kind", "/docs/0/spec/members",
+            "up0 cannot be a member of bond n1/up1 on n1",
+            "a bond in a bond has only NICs as members",
+            "name NICs: karctl nic list --node n1"}}},
+    {"bond-members", "bond up0 nodes=n1 members=eth1\nbond up1 nodes=n1 members=up0", "set bond up0 mac=02:00:00:00:00:01", .says = {
+        {"field-conflict", "/docs/0/spec/mac",
+            "up0 cannot be a member of bond n1/up1 on n1",
+            "it sets mac, and a member has the MAC address of its bond",
+            "set mac on up1 instead"}}},
+    {"bond-members", "bond up0 nodes=n1 members=eth1 mtu=9000", "bond up1 nodes=n1 members=up0 mtu=1500", .says = {
+        {"field-conflict", "/docs/0/spec/mtu",
+            "up0 cannot be a member of bond n1/up1 on n1",
+            "it has MTU 9000, and a member has the MTU of its bond, 1500",
+            "give both the same, or: karctl bond set up0 --mtu auto"}}},
+    {"uplink-vlans", NULL, "switch lan nodes=n1 uplink=eth1 uplink_vlans=10", .says = {
+        {"field-conflict", "/docs/0/spec/uplink_vlans",
+            "switch n1/lan has uplink_vlans without VLAN filtering",
+            "a switch that does not filter VLANs passes all of them",
+            "add --vlan-filtering, or remove uplink_vlans"}}},
+    {"vlan-parent", "vlan a nodes=n1 parent=eth1 tag=1\nvlan b nodes=n1 parent=a tag=2\nvlan c nodes=n1 parent=b tag=3", "vlan d nodes=n1 parent=c tag=4", .says = {
+        {"vlan-parent", "/docs/0/spec/parent",
+            "c cannot carry vlan n1/d on n1",
+            "the parents form a loop, or stack more than 3 VLANs",
+            "name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond list, karctl switch list"}}},
     {"bond-members", "vlan storage nodes=n1 parent=eth1 tag=110", "bond up0 nodes=n1 members=eth1,eth2", .says = {
         {"uplink-taken", "/docs/0/spec/members",
             "eth1 cannot be a member of bond n1/up0 on n1",
@@ -355,7 +415,7 @@ static const struct rules_case rules_cases[] = {
     {"bond-members", "switch lan nodes=n1", "bond up0 nodes=n1 members=lan", .says = {
         {"uplink-taken", "/docs/0/spec/members",
             "lan cannot be a member of bond n1/up0 on n1",
-            "it is switch n1/lan, and a member is a NIC",
+            "it is switch n1/lan, and a member is a NIC or a bond",
             "name one of: karctl nic list --node n1"}}},
     {"bond-members", "set node n1 roles=uplink=eth1", "bond up0 nodes=n1 members=eth1,uplink", .says = {
         {"uplink-taken", "/docs/0/spec/members",
@@ -382,7 +442,7 @@ static const struct rules_case rules_cases[] = {
             "eth1 is a member of bond n1/up0 on n1",
             "what it sends and receives is the bond's",
             "set it on the bond: karctl explain bond"}}},
-    {"vlan-mtu", "bond up0 nodes=n1 members=eth1", "vlan storage nodes=n1 parent=up0 tag=110 mtu=9000", .says = {
+    {"vlan-mtu", "bond up0 nodes=n1 members=eth1 mtu=1500", "vlan storage nodes=n1 parent=up0 tag=110 mtu=9000", .says = {
         {"field-range", "/docs/0/spec/mtu",
             "MTU 9000 of vlan n1/storage is above that of its parent on n1",
             "bond n1/up0 has MTU 1500",
@@ -390,7 +450,7 @@ static const struct rules_case rules_cases[] = {
     {"vlan-parent", "switch lan nodes=n1\nport tap1 nodes=n1 switch=lan", "vlan storage nodes=n1 parent=tap1 tag=110", .says = {
         {"vlan-parent", "/docs/0/spec/parent",
             "tap1 cannot carry vlan n1/storage on n1",
-            "it is port n1/tap1, not a NIC, a bond or a switch",
+            "it is port n1/tap1, not a NIC, a bond, a VLAN or a switch",
             "name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond list, karctl switch list"}}},
     {"uplink-kind", "switch lan nodes=n1\nvlan host20 nodes=n1 parent=lan tag=20", "switch wan nodes=n1 uplink=host20", .says = {
         {"ref-kind", "/docs/0/spec/uplink",

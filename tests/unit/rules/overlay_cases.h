@@ -193,7 +193,7 @@ static const struct rules_case rules_overlay_cases[] = {
     {"vlan-parent", "loopback ends nodes=n1 address=10.255.0.1/32", "vlan storage nodes=n1 parent=ends tag=110", .says = {
         {"vlan-parent", "/docs/0/spec/parent",
             "ends cannot carry vlan n1/storage on n1",
-            "it is loopback n1/ends, not a NIC, a bond or a switch",
+            "it is loopback n1/ends, not a NIC, a bond, a VLAN or a switch",
             "name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond list, karctl switch list"}}},
     {"moves-ends", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue nodes=n1 vlan=storage", "set vlan storage address=10.0.110.5/24", .says = {
         {"W in-use", "/docs/0/spec/address",

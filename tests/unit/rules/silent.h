@@ -9,6 +9,8 @@ static const struct rules_case rules_silent_cases[] = {
     {"vale-address", "vlan v nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\nvale fast nodes=n1 vlan=v\nport vm1 nodes=n1 vale=fast",
         "set vale fast batch=8 cpu=1\nport vnet-0 nodes=n1 vale=fast type=existing\nvale two nodes=n1"},
     {"bond-fields", NULL, "bond up0 nodes=n1 members=eth1 mode=balance-xor hash_policy=layer3+4"},
+    {"bond-monitor", NULL, "bond up0 nodes=n1 members=eth1 arp_interval=500 arp_ip_target=10.0.0.1\nbond up1 nodes=n1 members=eth2 updelay=200"},
+    {"uplink-vlans", NULL, "switch lan nodes=n1 uplink=eth1 vlan_filtering=true uplink_vlans=2-4094"},
     {"bond-members", "bond up0 nodes=n1 members=eth1", "set bond up0 members=eth1,eth2\nbond up0@n2 nodes=n2 members=eth1"},
     {"member-used", "bond up0 nodes=n1 members=eth1 address=10.0.0.1/24",
         "vlan storage nodes=n1 parent=up0 tag=110\nswitch lan nodes=n1 uplink=up0"},

@@ -45,11 +45,12 @@ static void row_is_sound(const struct kind_info *k, const struct field *f)
                 (!(f->flags & FIELD_MAP) && f->type != F_STRUCT && f->type != F_VLANS));
     assert_true(!(f->flags & FIELD_REQUIRED) || !f->otherwise);
     /* A kind refers to earlier ones, an overlay to VLANs: the order of admission. But for the
-     * host's place in a VLAN of a switch. */
+     * host's place in a VLAN of a switch, and for stacked VLANs and bonds. */
     for (unsigned r = 0; r < KIND_COUNT; r++)
         if (f->refs & 1u << r)
             assert_true(r < (unsigned)k->kind ||
-                        ((k->kind == KIND_VLAN || k->kind == KIND_OVERLAY) && r == KIND_SWITCH));
+                        ((k->kind == KIND_VLAN || k->kind == KIND_OVERLAY) && r == KIND_SWITCH) ||
+                        (r == k->kind && (r == KIND_VLAN || r == KIND_BOND)));
 }
 
 static void every_row_is_sound(void **state)
@@ -197,15 +198,16 @@ static const struct {
     {"switch", "[]", ERR_FIELD_TYPE, "/spec", "spec cannot be a list",
         "it is a map from field to value", "see: karctl explain switch"},
     {"switch", "{'uplnk': 'eth1'}", ERR_FIELD_UNKNOWN, "/spec/uplnk", "switch has no field uplnk",
-        "its fields are: uplink, stp, stp_priority, vlan_filtering, ageing_s, mac_table_max, "
+        "its fields are: uplink, stp, stp_priority, vlan_filtering, uplink_vlans, mac, ageing_s, "
+        "mac_table_max, "
         "address, peer, dhcp, gateway, gateway6, onlink, multicast_snooping, mtu, adopt, dns, "
         "dns_search",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
         "remove it (karctl explain switch)"},
     {"vlan", "{'tag': 110}", ERR_FIELD_MISSING, "/spec/parent", "parent is missing",
-        "interface, role of one, or bond that carries the tagged frames; or a switch, which "
-        "the host joins in that VLAN",
+        "interface, role of one, bond or VLAN (QinQ) that carries the tagged frames; or a switch, "
+        "which the host joins in that VLAN",
         "set it (karctl explain vlan.parent)"},
     {"vlan", "{'parent': {}, 'tag': 110}", ERR_FIELD_MISSING, "/spec/parent", "parent is missing",
         NULL, NULL},

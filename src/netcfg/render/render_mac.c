@@ -1,0 +1,196 @@
+/* render_mac.c: the MAC addresses of bonds and switches.
+ *
+ * Upstream switches and DHCP servers know a host by the MAC address of its NIC. The choice depends
+ * on the configuration and on where the host's addresses came from, not on the order in which
+ * programs started:
+ *
+ *   bond    `mac`, else that of the first member that had host addresses, else the first member's
+ *   switch  `mac`, else the uplink's while the host is on the switch, else a generated one
+ *
+ * A running bond keeps its address while that belongs to a member, and an adopted interface keeps
+ * its own. Neither keeps the address of an interface that it releases. */
+#include <string.h>
+
+#include "netcfg/render/render_parts.h"
+#include "netcfg/state/bond_options.h"
+#include "rules/bond.h"
+#include "rules/vlan.h"
+
+static bool same(const struct mac *a, const struct mac *b)
+{
+    return memcmp(a, b, sizeof(*a)) == 0;
+}
+
+static bool set_given(const struct renderer *r, const struct object *o, struct netlink *l)
+{
+    const char *text = object_text(o, "mac", r->host->node);
+    struct mac mac;
+    if (text == NULL || mac_parse(text, &mac) != 0)
+        return false;
+    netlink_set_mac(l, &mac);
+    return true;
+}
+
+/* The object's interface, if it exists and is rendered rather than held. */
+static struct netlink *rendered(const struct renderer *r, const struct object *o)
+{
+    struct netlink *l = render_find(r, o->name);
+    return l != NULL && !l->borrowed && l->set != 0 && ID_EQ(&l->owner, &o->id) ? l : NULL;
+}
+
+static const struct netlink *existing(const struct renderer *r, const struct netlink *l)
+{
+    const struct netlink *is = netstate_link(r->host->actual, l->name);
+    if (is == NULL) /* it may be about to be renamed */
+        is = netstate_link_of(r->host->actual, &l->owner, l->name);
+    return is != NULL && is->kind == l->kind && netlink_has(is, NA_MAC) ? is : NULL;
+}
+
+/* --- bonds --- */
+
+struct candidates { /* among the NICs of a bond */
+    const struct mac *current, *first, *of_host;
+    bool has_current, incomplete;
+};
+
+static bool had_addresses(const struct renderer *r, const char *nic)
+{
+    for (size_t i = 0; i < r->out->addrs.n; i++)
+        if (strcmp(r->out->addrs.v[i].home, nic) == 0)
+            return true;
+    return false;
+}
+
+static void gather(
+    const struct renderer *r, const struct object *bond, unsigned depth, struct candidates *c)
+{
+    const struct value *members = object_value(bond, "members", r->host->node);
+    for (size_t i = 0; members != NULL && i < members->n && depth < BONDS_NESTED_MAX; i++) {
+        const char *name = render_ifname(r, members->v[i]->s);
+        const struct object *inner = render_bond_named(r, name);
+        const struct netlink *nic = netstate_link(r->host->actual, name);
+        if (inner != NULL) {
+            if (c->of_host == NULL && nic != NULL && had_addresses(r, name))
+                c->of_host = netlink_own_mac(nic);
+            gather(r, inner, depth + 1, c);
+        } else if (nic == NULL || nic->ours || !netlink_has(nic, NA_MAC)) {
+            c->incomplete = true;
+        } else {
+            const struct mac *mac = netlink_own_mac(nic);
+            c->first = c->first != NULL ? c->first : mac;
+            c->of_host = c->of_host == NULL && had_addresses(r, name) ? mac : c->of_host;
+            c->has_current |= c->current != NULL && same(c->current, mac);
+        }
+    }
+}
+
+/* Whether a NIC of the host has the address as its own. A macvlan or VLAN only inherits one. */
+static bool is_of_a_nic(const struct renderer *r, const struct mac *mac)
+{
+    for (size_t i = 0; i < r->host->actual->links.n; i++) {
+        const struct netlink *l = &r->host->actual->links.v[i];
+        bool nic = l->kind == LINK_VETH || (l->kind == LINK_OTHER && l->kind_text[0] == '\0');
+        if (nic && !l->ours && same(netlink_own_mac(l), mac))
+            return true;
+    }
+    return false;
+}
+
+static void choose_for_bond(struct renderer *r, const struct object *o, struct netlink *l)
+{
+    const struct netlink *is = existing(r, l);
+    struct candidates c = {.current = is != NULL ? netlink_own_mac(is) : NULL};
+    gather(r, o, 0, &c);
+    bool released = is != NULL && !c.has_current && is_of_a_nic(r, c.current);
+    if (is != NULL && netlink_is_adopted(l) && (!released || bond_follows_active_mac(is)))
+        return;
+    const struct mac *mac = c.first;
+    if (c.of_host != NULL)
+        mac = c.of_host;
+    else if (is != NULL && !released && (c.has_current || c.incomplete))
+        mac = c.current;
+    struct mac generated = render_mac(r, &o->id, "bond");
+    netlink_set_mac(l, mac != NULL ? mac : &generated);
+}
+
+/* --- switches --- */
+
+/* Of the NIC or bond at the bottom of an uplink; NULL: there is none, as under an overlay. */
+static const struct mac *mac_beneath(const struct renderer *r, const char *name)
+{
+    const struct netlink *l = render_find(r, name);
+    for (unsigned i = 0; i < VLANS_STACKED_MAX && l && l->kind == LINK_VLAN && !l->borrowed; i++) {
+        name = netlink_name(l, NA_PARENT);
+        l = render_find(r, name);
+    }
+    if (l != NULL && l->kind == LINK_BOND && netlink_has(l, NA_MAC))
+        return &l->attr[NA_MAC].mac;
+    const struct netlink *is = netstate_link(r->host->actual, name);
+    bool usable = is != NULL && (!is->ours || is->kind == LINK_BOND) && netlink_has(is, NA_MAC);
+    return usable ? netlink_own_mac(is) : NULL;
+}
+
+/* The interfaces that have addresses, or will have a lease. */
+static void find_addressed(const struct renderer *r, struct map *ret)
+{
+    const struct object *o;
+    for (size_t i = 0; i < r->out->addrs.n; i++)
+        map_set_str(ret, r->out->addrs.v[i].link, ret);
+    for (int k = 0; k < KIND_COUNT; k++)
+        for (size_t i = 0;
+             K_LEADS_OUT & 1u << k && (o = intent_each_on(r->in, r->host->node, k, &i)) != NULL;)
+            if (object_is(o, "dhcp", r->host->node))
+                map_set_str(ret, render_ip_link(r, render_ifname(r, o->name)), ret);
+}
+
+/* Earlier versions left the generated address on a switch with `address` or `dhcp`. Its neighbours
+ * and its DHCP server know that one, so it stays until the switch is created again. */
+static bool runs_with_generated(
+    const struct renderer *r, const struct netlink *l, const struct netlink *is, const char *uplink)
+{
+    const struct netlink *port = netstate_link(r->host->actual, uplink);
+    bool in_use = false;
+    if (!same(&is->attr[NA_MAC].mac, &l->attr[NA_MAC].mac) || port == NULL ||
+        strcmp(netlink_name(port, NA_MASTER), is->name) != 0)
+        return false;
+    ROWS_OF_LINK(r->host->actual->addrs, i, is->name)
+    {
+        in_use |= netaddr_is_ours(&r->host->actual->addrs.v[i]);
+    }
+    return in_use;
+}
+
+static void choose_for_switch(
+    struct renderer *r, const struct object *o, struct netlink *l, bool has_host)
+{
+    const char *uplink = map_get_str(&r->leads, o->name);
+    bool adopted = netlink_is_adopted(l);
+    if (!adopted && (!has_host || uplink == NULL))
+        return; /* render_bridge_common generated one */
+    const struct netlink *is = existing(r, l);
+    if (is != NULL && (adopted || runs_with_generated(r, l, is, uplink)))
+        return;
+    const struct mac *mac = uplink != NULL ? mac_beneath(r, uplink) : NULL;
+    struct mac generated = render_mac(r, &o->id, "sw");
+    if (mac == NULL && is != NULL && !render_exists(r, uplink))
+        mac = &is->attr[NA_MAC].mac; /* the NIC may come back */
+    netlink_set_mac(l, mac != NULL ? mac : &generated);
+}
+
+void render_macs(struct renderer *r)
+{
+    const struct object *o;
+    struct netlink *l;
+    struct map addressed = MAP_INIT;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_BOND, &i)) != NULL;) {
+        const struct uplink *u = render_uplink(r, o->name);
+        bool is_member = u != NULL && u->bond; /* the kernel gives it its bond's */
+        if (!is_member && (l = rendered(r, o)) != NULL && !set_given(r, o, l))
+            choose_for_bond(r, o, l);
+    }
+    find_addressed(r, &addressed);
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_SWITCH, &i)) != NULL;)
+        if ((l = rendered(r, o)) != NULL && !set_given(r, o, l))
+            choose_for_switch(r, o, l, map_get_str(&addressed, o->name) != NULL);
+    map_done(&addressed);
+}
