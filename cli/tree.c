@@ -239,6 +239,17 @@ static const struct command before_kinds[] = {
         .method = "change.plan",
         .build = build_apply,
         .view = &view_plan_diff},
+    {.name = "import",
+        .help = "print the host's live network configuration as documents",
+        .about = "Bonds, VLANs, bridges, addresses, gateways and routes. Applying the documents "
+                 "adopts the\ninterfaces without interrupting traffic. Settings that they cannot "
+                 "express are listed on\nstandard error.",
+        .example = "karctl import > host.yaml\nkarctl import --node n2 -o json",
+        .options = O_BIT(O_OF_NODE) | READING,
+        .run = run_read,
+        .method = "host.import",
+        .build = build_of_node,
+        .view = &view_import},
     {.name = "adopt",
         .help = "take over a bridge, bond or VLAN that another program made, as it is",
         .children = adopt_commands},

@@ -53,7 +53,7 @@ extern const struct view view_bonds, view_vlans, view_switches, view_overlays, v
 extern const struct view view_macs, view_nics, view_nic, view_why;
 extern const struct view view_vales, view_vale_stats, view_vale_macs;
 extern const struct view view_status, view_drift, view_doctor, view_conflicts;
-extern const struct view view_history, view_change, view_history_diff, view_documents;
+extern const struct view view_history, view_change, view_history_diff, view_documents, view_import;
 extern const struct view view_plan, view_plan_diff, view_apply;
 extern const struct view view_web_link;
 extern const struct view view_token, view_tokens, view_revoked, view_joined, view_left,

@@ -144,6 +144,18 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl diff -f net.yaml && echo up to date
 	```
 
+*karctl import \[options\]*
+	Print the host's live network configuration as documents.
+
+	Bonds, VLANs, bridges, addresses, gateways and routes\. Applying the documents adopts the
+	interfaces without interrupting traffic\. Settings that they cannot express are listed on
+	standard error\.
+
+	```
+	karctl import > host.yaml
+	karctl import --node n2 -o json
+	```
+
 *karctl adopt switch NAME \[options\]*
 	Take over a bridge that another program made.
 

@@ -43,6 +43,7 @@ const struct method *const api_methods[] = {
     &method_history_list,
     &method_history_show,
     &method_host_hand_back,
+    &method_host_import,
     &method_host_release,
     &method_host_take_over,
     &method_inventory,

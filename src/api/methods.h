@@ -14,7 +14,7 @@ extern const struct method method_history_diff, method_history_export, method_hi
     method_history_show;
 extern const struct method method_host_hand_back, method_host_release, method_host_take_over;
 extern const struct method method_inventory, method_metrics, method_rates, method_summary;
-extern const struct method method_nic_list, method_nic_show;
+extern const struct method method_nic_list, method_nic_show, method_host_import;
 extern const struct method method_node_pause, method_node_remove, method_node_rename,
     method_node_replace, method_node_resume;
 extern const struct method method_token_create, method_token_list, method_token_revoke;

@@ -116,6 +116,7 @@ static struct agent_api api_table(struct agent *a)
         .object_show = agent_object_show,
         .nic_list = agent_nic_list,
         .nic_show = agent_nic_show,
+        .import = agent_import,
         .status = agent_status,
         .summary = agent_summary,
         .inventory = agent_inventory,

@@ -24,6 +24,7 @@ static const struct {
     {"change.state", false},
     {"doctor", false},
     {"drift.list", false},
+    {"host.import", false},
     {"inventory", false},
     {"nic.list", false},
     {"nic.show", false},

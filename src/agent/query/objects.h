@@ -33,6 +33,7 @@ int agent_history_export(void *ctx, const char *at, struct value **ret, struct e
 int agent_nic_list(void *ctx, const char *node, struct value **ret, struct err *e);
 int agent_nic_show(
     void *ctx, const char *name, const char *node, bool stats, struct value **ret, struct err *e);
+int agent_import(void *ctx, struct value **ret, struct err *e);
 int agent_status(void *ctx, struct value **ret, struct err *e);
 int agent_drift(void *ctx, struct value **ret, struct err *e);
 int agent_conflicts(void *ctx, struct value **ret, struct err *e);

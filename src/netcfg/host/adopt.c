@@ -7,12 +7,18 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "netcfg/host/nic.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
 #include "rules/bond.h"
 
 enum { CENTISECONDS = 100, TPID_8021AD = 0x88a8, PORTS_MTU_NONE = 0 };
+
+bool adopt_may_be_uplink(const struct netlink *l)
+{
+    bool hardware = l->kind == LINK_OTHER && l->kind_text[0] == '\0';
+    bool of_container = l->kind == LINK_VETH && strncmp(l->name, "eth", strlen("eth")) == 0;
+    return hardware || of_container || l->kind == LINK_VLAN || l->kind == LINK_BOND;
+}
 
 /* The port that leads out of the bridge: hardware, or what stands on it; guests' do not. */
 static const struct netlink *uplink_of(const struct netstate *s, const struct netlink *bridge)
@@ -20,9 +26,7 @@ static const struct netlink *uplink_of(const struct netstate *s, const struct ne
     const struct netlink *best = NULL;
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *l = &s->links.v[i];
-        bool hardware = l->kind == LINK_OTHER && l->kind_text[0] == '\0';
-        bool leads = hardware || l->kind == LINK_VLAN || strcmp(nic_type(l), "bond") == 0;
-        if (leads && strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0 &&
+        if (adopt_may_be_uplink(l) && strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0 &&
             (!best || (l->carrier && !best->carrier)))
             best = l;
     }

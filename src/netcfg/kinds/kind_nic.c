@@ -122,7 +122,10 @@ static void validate_nic(struct here *h)
     }
     struct nic nic;
     nic_describe(h->actual, l, NULL, &nic);
-    if (!nic.editable) {
+    const struct netlink *master = here_master(h, l);
+    bool is_adopted_now = master && master->kind == LINK_BRIDGE && !master->ours &&
+                          site_maker(&h->site, master->name);
+    if (!nic.editable && !is_adopted_now) {
         here_refuse(h, "/name", ERR_REF_KIND, what("%s of %s cannot be set", name, h->node),
             why("%s", nic.why),
             fix("name one that is editable: karctl nic list --node %s", h->node));

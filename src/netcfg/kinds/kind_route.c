@@ -154,13 +154,23 @@ static void say_hop(
         say_link(r, o, h, works);
 }
 
+/* Another program's route that the object describes, as after an import: it serves for as long as
+ * it is there. */
+static bool is_described(const struct object *o, const char *node, const struct netroute *is)
+{
+    struct hop hops[HOPS_MAX];
+    return hops_of(object_value(o, "via", node), hops) == 1 && is->more_n == 0 &&
+           ip_cmp(&hops[0].ip, &is->via) == 0 && strcmp(hops[0].link, is->link) == 0;
+}
+
 /* Somebody else's route in the same place. */
 static bool place_is_free(struct renderer *r, const struct object *o, const struct netroute *place)
 {
     const struct netstate *s = r->host->actual;
     for (size_t i = 0; i < s->routes.n; i++) {
         const struct netroute *is = &s->routes.v[i];
-        if (is->proto == NET_PROTO || !netroute_same_place(is, place))
+        if (is->proto == NET_PROTO || !netroute_same_place(is, place) ||
+            is_described(o, r->host->node, is))
             continue;
         return render_note(r, o, RENDER_BLOCKED, ERR_IN_USE,
             what("%s has a route to %s with metric %u already", r->host->node,
@@ -311,7 +321,8 @@ static void validate_route(struct here *h)
     check_way_back(h, &place);
     for (size_t i = 0; i < h->actual->routes.n; i++) {
         const struct netroute *is = &h->actual->routes.v[i];
-        if (is->proto == NET_PROTO || !netroute_same_place(is, &place))
+        if (is->proto == NET_PROTO || !netroute_same_place(is, &place) ||
+            is_described(h->o, h->node, is))
             continue;
         here_refuse(h, "/spec/metric", ERR_IN_USE,
             what("%s has a route to %s with metric %u already", h->node, to, place.metric),

@@ -132,7 +132,7 @@ static void validate_vlan(struct here *h)
         .taken = ERR_VLAN_PARENT,
         .inactive = ERR_VLAN_PARENT,
         .use = use};
-    if (!h->own && here_check_bare(h, &w, l))
+    if (!h->own && !here_adopts(h) && here_check_bare(h, &w, l))
         check_foreign_tag(h, l);
 
     uint64_t mtu = object_uint(h->o, "mtu", h->node);

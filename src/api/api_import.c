@@ -1,0 +1,26 @@
+/* api_import.c: the live network of a node as documents. */
+#include "api/methods.h"
+#include "schema/object.h"
+
+static const struct method_param params[] = {
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the node to read; default: this one"},
+    {NULL},
+};
+
+static void run(struct api_call *call, struct value *given)
+{
+    struct agent_api *a = api_agent(call);
+    struct value *v = NULL;
+    struct err e = {0};
+    (void)given; /* a question for another node was passed on */
+    int r = a->import(a->ctx, &v, &e);
+    api_answer(call, r, v, &e);
+}
+
+const struct method method_host_import = {
+    .name = "host.import",
+    .at = AT_NODE,
+    .help = "the live interfaces, addresses and routes as documents, and what they omit",
+    .params = params,
+    .run = run,
+};

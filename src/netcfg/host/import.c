@@ -1,0 +1,315 @@
+/* import.c: which interfaces become documents, and their link-level settings. */
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ifname.h"
+#include "netcfg/host/adopt.h"
+#include "netcfg/host/hostrows.h"
+#include "netcfg/host/import_parts.h"
+#include "netcfg/state/bond_options.h"
+#include "rules/bond.h"
+
+enum { MTU_ETHERNET = 1500, VLAN_NATIVE = 1 };
+
+void import_add(struct importer *im, const char *kind, const char *name, struct value *spec)
+{
+    struct value *doc = value_add(im->docs, value_map());
+    value_set_text(doc, "kind", kind);
+    value_set_text(doc, "name", name);
+    if (!schema_kind(kind)->is_managed)
+        value_add(value_set(doc, "nodes", value_list()), value_text(im->host->node));
+    value_set(doc, "spec", spec);
+}
+
+void import_omit(struct importer *im, const char *interface, const char *what_, const char *why_)
+{
+    struct value *v = value_add(im->omitted, value_map());
+    value_set_text(v, "interface", interface);
+    value_set_text(v, "what", what_);
+    value_set_text(v, "why", why_);
+}
+
+static bool is_in(const struct netlink *l, const struct netlink *master)
+{
+    return strcmp(netlink_name(l, NA_MASTER), master->name) == 0;
+}
+
+static bool same_mac(const struct mac *a, const struct mac *b)
+{
+    return memcmp(a, b, sizeof(*a)) == 0;
+}
+
+/* --- bonds --- */
+
+static bool brings_mac(
+    const struct netstate *s, const struct netlink *l, const struct mac *mac, unsigned depth)
+{
+    if (l->kind != LINK_BOND)
+        return same_mac(netlink_own_mac(l), mac);
+    for (size_t i = 0; depth < BONDS_NESTED_MAX && i < s->links.n; i++)
+        if (is_in(&s->links.v[i], l) && brings_mac(s, &s->links.v[i], mac, depth + 1))
+            return true;
+    return false;
+}
+
+static void set_mac(struct value *spec, const struct netlink *l)
+{
+    char text[MAC_TEXT];
+    value_set_text(spec, "mac", mac_format(&l->attr[NA_MAC].mac, text));
+}
+
+/* A new bond takes the MAC address of its first member, so the one that provides it comes first. */
+static void bond_details(struct importer *im, const struct netlink *l, struct value *spec)
+{
+    struct value *members = value_get(spec, "members");
+    struct bond_option option;
+    size_t i = 0;
+    while (i < members->n &&
+           !brings_mac(im->s, netstate_link(im->s, members->v[i]->s), &l->attr[NA_MAC].mac, 0))
+        i++;
+    if (i < members->n) {
+        struct value *first = members->v[0];
+        members->v[0] = members->v[i];
+        members->v[i] = first;
+    } else if (!l->member.is) {
+        set_mac(spec, l);
+    }
+    for (size_t at = 0; bond_options_each(&l->bond_options, &at, &option);)
+        import_omit(im, l->name, what("option %s of bond %s", option.name, l->name),
+            "kar has no field for it; it is kept while the bond exists, but not across a reboot");
+}
+
+/* --- bridges --- */
+
+static bool is_tagged(const struct netvlan *v)
+{
+    return !v->untagged && !v->pvid;
+}
+
+static void uplink_vlans(struct importer *im, const struct netlink *uplink, struct value *spec)
+{
+    const struct netstate *s = im->s;
+    struct value *list = NULL;
+    unsigned first = 0;
+    ROWS_OF_LINK(s->vlans, i, uplink->name)
+    {
+        const struct netvlan *v = &s->vlans.v[i];
+        if (!is_tagged(v) && v->vid != VLAN_NATIVE)
+            import_omit(im, uplink->name, what("untagged VLAN %u of %s", v->vid, uplink->name),
+                "the untagged VLAN of an uplink is 1");
+        if (!is_tagged(v))
+            continue;
+        first = first != 0 ? first : v->vid;
+        if (i + 1 < s->vlans.n && strcmp(v[1].link, v->link) == 0 && is_tagged(&v[1]) &&
+            v[1].vid == v->vid + 1)
+            continue;
+        list = list != NULL ? list : value_set(spec, "uplink_vlans", value_list());
+        value_add(list, first == v->vid ? value_int(first) : value_printf("%u-%u", first, v->vid));
+        first = 0;
+    }
+}
+
+static bool has_vlan_on_it(const struct netstate *s, const struct netlink *l)
+{
+    for (size_t i = 0; i < s->links.n; i++)
+        if (strcmp(netlink_name(&s->links.v[i], NA_PARENT), l->name) == 0)
+            return true;
+    return false;
+}
+
+static void bridge_details(struct importer *im, const struct netlink *l, struct value *spec)
+{
+    enum { FORWARD_DELAY = 1500, HELLO = 200, MAX_AGE = 2000 };
+    const char *name = value_get_text(spec, "uplink");
+    const struct netlink *uplink = name != NULL ? netstate_link(im->s, name) : NULL;
+    bool has_host = value_get(spec, "address") || value_get(spec, "dhcp") ||
+                    has_vlan_on_it(im->s, l);
+    if (has_host && (!uplink || !same_mac(&uplink->attr[NA_MAC].mac, &l->attr[NA_MAC].mac)))
+        set_mac(spec, l);
+    if (uplink != NULL && netlink_uint(l, NA_BR_VLAN_FILTERING) != 0)
+        uplink_vlans(im, uplink, spec);
+    if (netlink_uint(l, NA_BR_STP) != 0 &&
+        (netlink_uint(l, NA_BR_FORWARD_DELAY) != FORWARD_DELAY ||
+            netlink_uint(l, NA_BR_HELLO) != HELLO || netlink_uint(l, NA_BR_MAX_AGE) != MAX_AGE))
+        import_omit(
+            im, l->name, what("the STP timers of %s", l->name), "kar has no field for them");
+    for (size_t i = 0; i < im->s->links.n; i++) {
+        const struct netlink *port = &im->s->links.v[i];
+        if (is_in(port, l) && port != uplink && adopt_may_be_uplink(port))
+            import_omit(im, port->name, what("port %s of %s", port->name, l->name),
+                "a switch has one uplink");
+    }
+}
+
+/* --- which interfaces --- */
+
+/* Programs that create their bridges when they start, and expect to own them. */
+static const char *runtime_of(const struct importer *im, const struct netlink *l)
+{
+    struct made made;
+    maker_find(im->host->files, l, &made);
+    if (strncmp(l->name, "fwbr", strlen("fwbr")) == 0) /* the firewall bridge of one guest */
+        return maker_text(MAKER_PROXMOX);
+    return made.by >= MAKER_LIBVIRT && !made.only_sets ? maker_text(made.by) : NULL;
+}
+
+static bool has_host_rows(const struct netstate *s, const char *link)
+{
+    ROWS_OF_LINK(s->addrs, i, link)
+    {
+        if (netaddr_is_hosts(&s->addrs.v[i]) && !ip_is_loopback(&s->addrs.v[i].prefix.ip))
+            return true;
+    }
+    return false;
+}
+
+static void leave(struct importer *im, const struct netlink *l, const char *why_)
+{
+    import_omit(
+        im, l->name, what("%s %s", l->kind_text[0] ? l->kind_text : "interface", l->name), why_);
+    map_set_str(&im->left, l->name, im);
+}
+
+static void add_interface(struct importer *im, const struct netlink *l, const char *kind,
+    const char *name, struct value *spec)
+{
+    import_add(im, kind, name, spec);
+    map_set_str(&im->specs, l->name, spec);
+}
+
+static void import_made(struct importer *im, const struct netlink *l)
+{
+    const char *runtime = runtime_of(im, l);
+    struct value *doc = adopt_document(im->s, l);
+    const struct value *members = value_get(value_get(doc, "spec"), "members");
+    const char *refusal = NULL;
+    if (runtime != NULL)
+        refusal = why("%s manages it", runtime);
+    else if (doc == NULL)
+        refusal = "kar does not accept its name, or another cluster has it";
+    else if (netlink_uint(l, NA_UP) == 0)
+        refusal = "it is down, and kar would bring it up";
+    else if (members != NULL && members->n == 0)
+        refusal = "it has no members";
+    else if (l->kind == LINK_VLAN && !netlink_name(l, NA_PARENT)[0])
+        refusal = "its parent is in another network namespace";
+    if (refusal != NULL) {
+        leave(im, l, refusal);
+        value_free(doc);
+        return;
+    }
+    struct value *spec = value_clone(value_get(doc, "spec"));
+    const struct netlink *parent = netstate_link(im->s, netlink_name(l, NA_PARENT));
+    value_set(spec, "address", NULL);
+    import_addresses(im, l, spec);
+    if (l->kind == LINK_BOND)
+        bond_details(im, l, spec);
+    else if (l->kind == LINK_BRIDGE)
+        bridge_details(im, l, spec);
+    else if (parent != NULL && !same_mac(&parent->attr[NA_MAC].mac, &l->attr[NA_MAC].mac))
+        import_omit(im, l->name, what("the MAC address of %s", l->name),
+            "a VLAN has the MAC address of its parent");
+    add_interface(im, l, value_get_text(doc, "kind"), l->name, spec);
+    value_free(doc);
+}
+
+/* An interface of kar's that was adopted, or that has addresses of another program. */
+static void import_object(struct importer *im, const struct netlink *l)
+{
+    const struct object *o = intent_get(im->host->intent, &l->owner);
+    if (o == NULL || (!netlink_is_adopted(l) && !has_host_rows(im->s, l->name)))
+        return;
+    if (!(K_LEADS_OUT & 1u << o->kind) || !nodes_is_local(&o->nodes)) {
+        leave(
+            im, l, "its object is on several nodes or has no addresses; edit that object instead");
+        return;
+    }
+    struct value *spec = value_clone(o->spec);
+    import_addresses(im, l, spec);
+    add_interface(im, l, schema_kinds[o->kind].name, o->name, spec);
+}
+
+static void import_nic(struct importer *im, const struct netlink *l)
+{
+    const struct object *o = ifname_nic(im->host->intent, im->host->node, l->name);
+    struct value *spec = o != NULL ? value_clone(o->spec) : value_map();
+    const struct netlink *master = netstate_link(im->s, netlink_name(l, NA_MASTER));
+    bool is_member = master != NULL && master->kind == LINK_BOND;
+    bool is_free = master == NULL || (!is_member && map_get_str(&im->specs, master->name));
+    import_addresses(im, l, spec);
+    if (is_free && netlink_uint(l, NA_MTU) != MTU_ETHERNET && netlink_uint(l, NA_UP) != 0 &&
+        (master != NULL || adopt_may_be_uplink(l) || spec->n > 0))
+        value_set_int(spec, "mtu", (int64_t)netlink_uint(l, NA_MTU));
+    if (spec->n > 0)
+        add_interface(im, l, "nic", o != NULL ? o->name : l->name, spec);
+    else
+        value_free(spec);
+}
+
+static void import_other(struct importer *im, const struct netlink *l)
+{
+    bool has_rows = has_host_rows(im->s, l->name);
+    bool is_ethernet = !l->loopback && netlink_has(l, NA_MAC);
+    bool is_guests = l->kind == LINK_TAP || (l->kind == LINK_VETH && !adopt_may_be_uplink(l));
+    bool is_nic = l->kind == LINK_VETH || l->kind_text[0] == '\0';
+    if (is_guests && !has_rows)
+        return; /* the hypervisor creates it with its guest */
+    if (l->loopback && has_rows)
+        import_omit(im, l->name, what("the addresses of %s", l->name),
+            "kar keeps such addresses on an interface of its own: karctl explain loopback");
+    else if (is_nic && is_ethernet && ifname_valid(l->name))
+        import_nic(im, l);
+    else if (!l->loopback && (has_rows || netlink_uint(l, NA_UP) != 0))
+        leave(im, l, "kar cannot adopt an interface of this type");
+}
+
+/* The default allows a tag once on a node. */
+static void import_tag_scope(struct importer *im)
+{
+    enum { TAGS = 4096 };
+    bool seen[TAGS] = {0}, twice = false;
+    size_t at = 0;
+    const struct object *cluster = intent_each(im->host->intent, KIND_CLUSTER, &at);
+    for (size_t i = 0; i < im->s->links.n; i++) {
+        const struct netlink *l = &im->s->links.v[i];
+        if (l->kind != LINK_VLAN || (!l->ours && !map_get_str(&im->specs, l->name)))
+            continue;
+        twice |= seen[netlink_uint(l, NA_VLAN_ID) % TAGS];
+        seen[netlink_uint(l, NA_VLAN_ID) % TAGS] = true;
+    }
+    if (!twice || cluster == NULL ||
+        strcmp(object_text(cluster, "vlan_tags_unique", NULL), "parent") == 0)
+        return;
+    struct value *spec = value_clone(cluster->spec);
+    value_set_text(spec, "vlan_tags_unique", "parent");
+    import_add(im, "cluster", cluster->name, spec);
+}
+
+struct value *import_documents(const struct import_host *host)
+{
+    static const enum linkkind adoptable[] = {LINK_BOND, LINK_VLAN, LINK_BRIDGE};
+    struct value *result = value_map();
+    struct importer im = {.host = host, .s = host->state};
+    value_set_text(result, "node", host->node);
+    im.docs = value_set(result, "docs", value_list());
+    im.omitted = value_set(result, "omitted", value_list());
+    for (size_t k = 0; k < ARRAY_LEN(adoptable); k++) {
+        for (size_t i = 0; i < im.s->links.n; i++) {
+            const struct netlink *l = &im.s->links.v[i];
+            if (l->kind == adoptable[k] && l->ours)
+                import_object(&im, l);
+            else if (l->kind == adoptable[k])
+                import_made(&im, l);
+        }
+    }
+    for (size_t i = 0; i < im.s->links.n; i++) {
+        const struct netlink *l = &im.s->links.v[i];
+        if (!l->ours && l->kind != LINK_BOND && l->kind != LINK_VLAN && l->kind != LINK_BRIDGE)
+            import_other(&im, l);
+    }
+    import_routes(&im);
+    import_tag_scope(&im);
+    map_done(&im.specs);
+    map_done(&im.left);
+    return result;
+}

@@ -1,0 +1,21 @@
+/* import.h: the live network of a host as documents. Pure.
+ *
+ * Applied to the same host, the documents adopt its interfaces and interrupt no traffic. Applied to
+ * its bare NICs, they build the same network. */
+#ifndef KAR_NETCFG_IMPORT_H
+#define KAR_NETCFG_IMPORT_H
+
+#include "intent/intent.h"
+#include "netcfg/host/maker.h"
+
+struct import_host {
+    const char *node;
+    const struct intent *intent;  /* existing objects are extended, not replaced */
+    const struct netstate *state; /* sorted */
+    const struct host_files *files;
+};
+
+/* {node, docs: [document], omitted: [{interface?, what, why}]}; the caller's. */
+struct value *import_documents(const struct import_host *host);
+
+#endif

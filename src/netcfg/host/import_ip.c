@@ -1,0 +1,204 @@
+/* import_ip.c: the addresses, leases, gateways and routes of an import.
+ *
+ * What a DHCP server or a router advertisement provides is not copied: it is provided again. */
+#include <linux/rtnetlink.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/crypto.h"
+#include "netcfg/host/hostrows.h"
+#include "netcfg/host/import_parts.h"
+#include "schema/hop.h"
+
+static bool is_listed(const struct value *list, const char *text)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (value_is(list->v[i], VALUE_TEXT) && strcmp(list->v[i]->s, text) == 0)
+            return true;
+    return false;
+}
+
+static void insert(struct value *spec, const char *field, const char *text, bool first)
+{
+    struct value *list = value_get(spec, field);
+    if (!value_is(list, VALUE_LIST))
+        list = value_set(spec, field, value_list());
+    struct value *added = value_add(list, value_text(text));
+    if (first) {
+        memmove(&list->v[1], &list->v[0], (list->n - 1) * sizeof(struct value *));
+        list->v[0] = added;
+    }
+}
+
+/* The nth peer belongs to the nth address, so those with a peer come first. */
+static void add_address(struct value *spec, const struct netaddr *a, const char *text)
+{
+    char peer[IP_TEXT];
+    if (is_listed(value_get(spec, "address"), text))
+        return;
+    insert(spec, "address", text, a->peer.family != 0);
+    if (a->peer.family != 0)
+        insert(spec, "peer", ip_format(&a->peer, peer), true);
+}
+
+static bool is_lease(const struct netaddr *a)
+{
+    return netaddr_is_hosts(a) && a->dynamic && a->prefix.ip.family == 4;
+}
+
+/* The primary address of a subnet is the source of its packets. Rows are in ascending order. */
+static bool has_lower_secondary(const struct netstate *s, const struct netaddr *a)
+{
+    for (const struct netaddr *o = s->addrs.v; !a->secondary && o < a; o++)
+        if (o->secondary && strcmp(o->link, a->link) == 0 && o->prefix.len == a->prefix.len &&
+            prefix_same_subnet(&o->prefix, &a->prefix))
+            return true;
+    return false;
+}
+
+static void import_address(
+    struct importer *im, const struct netlink *l, const struct netaddr *a, struct value *spec)
+{
+    char text[PREFIX_TEXT];
+    const char *refusal = NULL;
+    prefix_format(&a->prefix, text);
+    if (netlink_name(l, NA_MASTER)[0] != '\0')
+        refusal = why("the interface is a port of %s", netlink_name(l, NA_MASTER));
+    else if (a->dynamic && a->prefix.len == 128)
+        refusal = "kar has no DHCPv6 client";
+    else if (!a->dynamic && value_get_bool(spec, "dhcp", false))
+        refusal = "an interface has either DHCP or static addresses";
+    else if (!a->dynamic && ip_is_link_local(&a->prefix.ip))
+        refusal = "it is link-local";
+    else if (!a->dynamic)
+        add_address(spec, a, text);
+    if (refusal != NULL)
+        import_omit(im, l->name, what("address %s of %s", text, l->name), refusal);
+    else if (has_lower_secondary(im->s, a))
+        import_omit(im, l->name, what("the choice of %s as primary address", text),
+            "after a reboot the lowest address of a subnet is the primary one");
+}
+
+void import_addresses(struct importer *im, const struct netlink *l, struct value *spec)
+{
+    bool is_port = netlink_name(l, NA_MASTER)[0] != '\0', dhcp = false;
+    ROWS_OF_LINK(im->s->addrs, i, l->name)
+    {
+        dhcp |= !is_port && is_lease(&im->s->addrs.v[i]);
+    }
+    if (dhcp)
+        value_set_bool(spec, "dhcp", true);
+    ROWS_OF_LINK(im->s->addrs, i, l->name)
+    {
+        if (netaddr_is_hosts(&im->s->addrs.v[i]))
+            import_address(im, l, &im->s->addrs.v[i], spec);
+    }
+}
+
+/* --- routes --- */
+
+/* dhclient's routes have the protocol "boot". */
+static bool is_provided(const struct importer *im, const struct netroute *r)
+{
+    if (r->proto == RTPROT_RA || r->proto == RTPROT_DHCP || r->proto == RTPROT_KERNEL)
+        return true;
+    return r->dst.len == 0 && r->dst.ip.family == 4 && r->table == TABLE_MAIN &&
+           value_get_bool(map_get_str(&im->specs, r->link), "dhcp", false);
+}
+
+/* Several default routes become route documents, whose metrics keep their order. */
+static bool is_only_default(const struct netstate *s, const struct netroute *r)
+{
+    for (size_t i = 0; i < s->routes.n; i++) {
+        const struct netroute *o = &s->routes.v[i];
+        if (o != r && netroute_is_hosts(o) && o->proto != RTPROT_RA && o->dst.len == 0 &&
+            o->table == TABLE_MAIN && o->dst.ip.family == r->dst.ip.family)
+            return false;
+    }
+    return r->dst.len == 0 && r->table == TABLE_MAIN;
+}
+
+static bool is_in_subnet(const struct netstate *s, const struct netroute *r)
+{
+    ROWS_OF_LINK(s->addrs, i, r->link)
+    {
+        struct prefix subnet = netaddr_subnet(&s->addrs.v[i]);
+        if (prefix_contains(&subnet, &r->via))
+            return true;
+    }
+    return ip_is_link_local(&r->via);
+}
+
+static bool import_gateway(struct importer *im, const struct netroute *r)
+{
+    struct value *spec = map_get_str(&im->specs, r->link);
+    char text[IP_TEXT];
+    if (r->via.family != r->dst.ip.family || !is_only_default(im->s, r) ||
+        !value_get(spec, "address"))
+        return false;
+    const char *first = value_get_text(spec, "gateway");
+    const char *field = r->via.family == 6 && !(first && strchr(first, ':')) ? "gateway6"
+                                                                             : "gateway";
+    const char *is = value_get_text(spec, field);
+    ip_format(&r->via, text);
+    if (is != NULL)
+        return strcmp(is, text) == 0;
+    value_set_text(spec, field, text);
+    if (!is_in_subnet(im->s, r))
+        value_set_bool(spec, "onlink", true);
+    return true;
+}
+
+/* A name has 15 characters. This one is the same in every import: "route-" and a hash of the key.
+ */
+static void route_name(const struct netroute *r, char ret[IFNAME_BYTES])
+{
+    char dst[PREFIX_TEXT], key[PREFIX_TEXT + 32], hex[9];
+    uint8_t hash[16];
+    snprintf(key, sizeof(key), "%s %u %u", prefix_format(&r->dst, dst), r->table, r->metric);
+    crypto_digest(hash, sizeof(hash), key, strlen(key));
+    snprintf(ret, IFNAME_BYTES, "route-%s", hex_encode(hash, 4, hex));
+}
+
+static void add_route(struct importer *im, const struct netroute *r)
+{
+    char dst[PREFIX_TEXT], text[HOP_TEXT], name[IFNAME_BYTES];
+    struct hop hop = {.ip = r->via, .weight = 1};
+    struct value *spec = value_map();
+    memcpy(hop.link, r->link, sizeof(hop.link));
+    value_set_text(spec, "to", prefix_format(&r->dst, dst));
+    insert(spec, "via", hop_format(&hop, text), false);
+    value_set_int(spec, "metric", r->metric != 0 ? r->metric : 1); /* kar's least */
+    if (r->table != TABLE_MAIN)
+        value_set_int(spec, "table", r->table);
+    route_name(r, name);
+    import_add(im, "route", name, spec);
+}
+
+void import_routes(struct importer *im)
+{
+    char dst[PREFIX_TEXT], src[IP_TEXT];
+    const struct netroute *last = NULL;
+    for (size_t i = 0; i < im->s->routes.n; i++) {
+        const struct netroute *r = &im->s->routes.v[i];
+        const char *refusal = NULL;
+        if (!netroute_is_hosts(r) || is_provided(im, r) || map_get_str(&im->left, r->link))
+            continue;
+        prefix_format(&r->dst, dst);
+        if (last != NULL && netroute_same_place(last, r))
+            refusal = "another route has the same destination, table and metric";
+        else if (!ifname_valid(r->link))
+            refusal = "kar does not accept the name of its interface";
+        if (refusal != NULL) {
+            import_omit(im, r->link, what("route to %s over %s", dst, r->link), refusal);
+            continue;
+        }
+        last = r;
+        if (r->src.family != 0)
+            import_omit(im, r->link,
+                what("source address %s of the route to %s", ip_format(&r->src, src), dst),
+                "kar has no field for it");
+        if (!import_gateway(im, r))
+            add_route(im, r);
+    }
+}

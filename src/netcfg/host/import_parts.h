@@ -1,0 +1,25 @@
+/* import_parts.h: what the files of the import share. Private to import*.c. */
+#ifndef KAR_NETCFG_IMPORT_PARTS_H
+#define KAR_NETCFG_IMPORT_PARTS_H
+
+#include "base/map.h"
+#include "netcfg/host/import.h"
+
+struct importer {
+    const struct import_host *host;
+    const struct netstate *s;
+    struct value *docs, *omitted;
+    struct map specs; /* interface name → spec of its document, which `docs` owns */
+    struct map left;  /* names of interfaces that are omitted with all that they have */
+};
+
+/* import.c. Appends a document for this node, and takes over `spec`. */
+void import_add(struct importer *im, const char *kind, const char *name, struct value *spec);
+/* `interface` may be NULL. */
+void import_omit(struct importer *im, const char *interface, const char *what_, const char *why_);
+
+/* import_ip.c: addresses, leases and gateways into the interfaces' specs; routes as documents. */
+void import_addresses(struct importer *im, const struct netlink *l, struct value *spec);
+void import_routes(struct importer *im);
+
+#endif
