@@ -40,6 +40,9 @@ Operators use *karctl*(1). If kard does not run, root can give a request on the 
 *hand-back*
 	Make the running managers configure the released links again.
 
+*dhcpcd-duid*
+	Report the DUID of *dhcpcd*(8), with which kar continues its lease on a switch or bond.
+
 # OPTIONS
 
 *--root* _DIR_

@@ -63,6 +63,8 @@ struct host {
     /* The files by which other programs tell what interfaces are theirs (maker.h); ret is the
      * caller's. NULL: there are no other programs. */
     void (*files)(void *ctx, struct host_files *ret);
+    /* The same of its DHCP clients for one interface (dhcp_identity.h). May be NULL. */
+    void (*dhcp_files)(void *ctx, const char *link, uint32_t index, struct host_files *ret);
     /* Adds what can be seen of the host: limits, clock, disk. */
     void (*doctor)(void *ctx, struct checks *ret);
 };

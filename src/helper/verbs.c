@@ -1,4 +1,5 @@
 /* verbs.c: everything that kard can have done as root. kard-helper(8) describes each verb. */
+#include "helper/dhcpcd.h"
 #include "helper/dns.h"
 #include "helper/request.h"
 #include "helper/takeover.h"
@@ -11,5 +12,6 @@ const struct verb helper_verbs[] = {
     {"take-over", KEY(LINK), verb_take_over},
     {"release", KEY(LINK), verb_release},
     {"hand-back", 0, verb_hand_back},
+    {"dhcpcd-duid", 0, verb_dhcpcd_duid},
     {NULL, 0, NULL},
 };

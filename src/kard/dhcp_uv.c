@@ -146,7 +146,7 @@ static void on_exit_(uv_process_t *p, int64_t status, int signal_)
 /* The environment that udhcpc gets: a PATH to find it, and the role of this binary. */
 static void client_start(struct client *c)
 {
-    char self[4096], path[4200], parent[40], request[IP_TEXT];
+    char self[4096], path[4200], parent[40], request[IP_TEXT], id[DHCP_ID_TEXT + 8];
     ssize_t n = readlink("/proc/self/exe", self, sizeof(self) - 1);
     if (n < 0)
         return;
@@ -155,9 +155,22 @@ static void client_start(struct client *c)
         getenv("PATH") ? getenv("PATH") : "/usr/sbin:/sbin:/usr/bin:/bin");
     snprintf(parent, sizeof(parent), DHCP_CHILD_PARENT "=%ld", (long)getpid());
     bool held = agent_dhcp_starts(c->owner->agent, c->job.link, request);
-    const char *args[] = {"udhcpc", "-f", "-i", c->job.device, "-s", self, "-t", "4", "-T", "2",
-        "-A", "10", "-O", "mtu", "-O", "search", "-O", "staticroutes", held ? "-r" : NULL,
-        held ? request : NULL, NULL};
+    snprintf(id, sizeof(id), "0x3d:%s", hex_encode(c->job.id.b, c->job.id.n, (char[DHCP_ID_TEXT]){0}));
+    const char *args[24] = {"udhcpc", "-f", "-i", c->job.device, "-s", self, "-t", "4", "-T", "2",
+        "-A", "10", "-O", "mtu", "-O", "search", "-O", "staticroutes"};
+    const char **more = args;
+    while (*more != NULL)
+        more++;
+    if (held) {
+        *more++ = "-r";
+        *more++ = request;
+    }
+    if (c->job.id.n > 0) {
+        *more++ = "-x";
+        *more = id;
+    } else if (c->job.has_id) {
+        *more = "-C"; /* no identifier */
+    }
     const char *env[] = {path, DHCP_CHILD_VARIABLE "=" DHCP_CHILD_CLIENT, parent, NULL};
     uv_stdio_container_t io[DHCP_CHILD_FD + 1] = {0}; /* UV_IGNORE but for ours */
     io[DHCP_CHILD_FD].flags = UV_CREATE_PIPE | UV_WRITABLE_PIPE;

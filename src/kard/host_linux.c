@@ -16,6 +16,7 @@
 #include "agent/host.h"
 #include "base/mem.h"
 #include "base/time.h"
+#include "kard/dhcp_files.h"
 #include "kard/host_files.h"
 #include "kard/vm_proc.h"
 
@@ -295,6 +296,12 @@ static void files(void *ctx, struct host_files *ret)
     host_files_read("", ret);
 }
 
+static void dhcp_files(void *ctx, const char *link, uint32_t index, struct host_files *ret)
+{
+    (void)ctx;
+    dhcp_files_read(link, index, ret);
+}
+
 static void doctor(void *ctx, struct checks *ret)
 {
     const struct linux_host *h = ctx;
@@ -319,6 +326,7 @@ struct host *host_linux_new(const char *store_dir)
         .mtu_of = mtu_of,
         .uid_of = uid_of,
         .files = files,
+        .dhcp_files = dhcp_files,
         .doctor = doctor,
     };
     return &h->host;

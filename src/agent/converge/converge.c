@@ -357,6 +357,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
     agent_trial_run(a, actual);
     converge_render(a, a->intent, a->ledger, a->verdicts, actual, &desired, &notes);
     agent_hold_rendered(a, &notes);
+    agent_dhcp_rendered(a, actual, &desired);
     a->converge->rendered_live = notes.live;
     converge_feed(
         a, &(struct reconcile_event){.type = RE_DESIRED, .state = &desired, .notes = &notes});

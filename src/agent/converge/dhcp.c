@@ -28,6 +28,7 @@ void agent_dhcp_make(struct agent *a)
 void agent_dhcp_done(struct agent *a)
 {
     leases_done(&a->dhcp->held);
+    free(a->dhcp->clients.v);
 }
 
 static void lease_key(const char *link, char ret_key[32])
@@ -98,7 +99,8 @@ static bool lease_read(void *ctx, const void *key, size_t key_n, const void *byt
 int agent_dhcp_load(struct agent *a, struct err *e)
 {
     a->dhcp->moved = true;
-    return a->store->ops->each(a->store, STORE_META, PREFIX, sizeof(PREFIX) - 1, lease_read, a, e);
+    int r = a->store->ops->each(a->store, STORE_META, PREFIX, sizeof(PREFIX) - 1, lease_read, a, e);
+    return r < 0 ? r : dhcp_clients_load(a, e);
 }
 
 /* The interface of an object; that of a nic may be named by a role or an alternative name. */
@@ -117,12 +119,95 @@ const struct lease *agent_dhcp_lease_of(const struct agent *a, const struct obje
     return leases_find(&a->dhcp->held, link_of(a, o));
 }
 
+/* --- leases of the host's own clients ----------------------------------------------------------- */
+
+static bool has_moved(const struct netaddr *row)
+{
+    return row->prefix.ip.family == 4 && row->home[0] && strcmp(row->home, row->link) != 0;
+}
+
+/* The row among these that holds the host's lease on `link`; NULL: none. */
+static const struct netaddr *moved_lease(
+    const struct agent *a, const struct netaddr *rows, size_t n, const char *link)
+{
+    const struct dhcp_client *c = dhcp_client_of(a, link);
+    for (const struct netaddr *row = rows; n > 0; row++, n--)
+        if (has_moved(row) && strcmp(row->link, link) == 0 &&
+            (row->leased || (c && c->is_static && prefix_cmp(&c->inherited, &row->prefix) == 0)))
+            return row;
+    return NULL;
+}
+
+static const struct netaddr *hosts_lease(const struct agent *a, const char *link)
+{
+    const struct hostrows *h = &a->converge->hostrows;
+    return moved_lease(a, h->addrs.v, h->addrs.n, link);
+}
+
+/* It goes on from one switch or bond to another. */
+static void pass_on(struct agent *a, const struct netaddr *row)
+{
+    for (size_t i = 0; i < a->dhcp->held.n; i++) {
+        struct lease l = a->dhcp->held.v[i];
+        const struct dhcp_client *was = dhcp_client_of(a, l.link);
+        if (was == NULL || prefix_cmp(&l.address, &row->prefix) != 0)
+            continue;
+        struct dhcp_client c = *was;
+        memcpy(c.link, row->link, sizeof(c.link));
+        memcpy(l.link, row->link, sizeof(l.link));
+        dhcp_client_put(a, &c);
+        (void)leases_set(&a->dhcp->held, &l);
+        lease_keep(a, l.link, &l);
+        return;
+    }
+}
+
+static void notice_move(struct agent *a, const struct netstate *actual, const struct netaddr *row)
+{
+    const struct dhcp_client *c = dhcp_client_of(a, row->link);
+    const struct lease *held = leases_find(&a->dhcp->held, row->link);
+    const struct netlink *home = netstate_link(actual, row->home);
+    struct netaddr key = *row;
+    memcpy(key.link, row->home, sizeof(key.link));
+    const struct netaddr *there = home != NULL ? netstate_addr(actual, &key) : NULL;
+    if (there == NULL && c == NULL)
+        pass_on(a, row);
+    else if (there != NULL && (held == NULL || !held->confirmed) &&
+             (c == NULL || (row->leased && prefix_cmp(&c->inherited, &row->prefix) != 0)))
+        dhcp_client_inherit(a, row->link, home, there);
+}
+
+/* An object asks for DHCP on an interface where the host's client has a lease already. */
+static void notice_in_place(struct agent *a, const struct netstate *actual, const struct netaddr *row)
+{
+    const struct netlink *l = netstate_link(actual, row->link);
+    if (l == NULL || dhcp_client_of(a, l->name) || leases_find(&a->dhcp->held, l->name))
+        return;
+    const struct object *o = l->ours ? intent_get(a->intent, &l->owner)
+                                     : ifname_nic(a->intent, a->node, l->name);
+    if (o != NULL && object_is(o, "dhcp", a->node))
+        dhcp_client_inherit(a, l->name, l, row);
+}
+
+void agent_dhcp_rendered(
+    struct agent *a, const struct netstate *actual, const struct netstate *desired)
+{
+    for (size_t i = 0; i < desired->addrs.n; i++)
+        if (has_moved(&desired->addrs.v[i]))
+            notice_move(a, actual, &desired->addrs.v[i]);
+    for (size_t i = 0; i < actual->addrs.n; i++)
+        if (actual->addrs.v[i].dynamic && actual->addrs.v[i].prefix.ip.family == 4)
+            notice_in_place(a, actual, &actual->addrs.v[i]);
+}
+
+/* --- which clients run -------------------------------------------------------------------------- */
+
 /* For a lease of its own, or for the host's that moved to it with an interface. */
 static bool asks(const struct agent *a, const struct object *o)
 {
     return (object_is(o, "dhcp", a->node) && !vale_above(a->intent, o, a->node)) ||
            bootwaits_need_lease(&a->converge->bootwaits, o->name) ||
-           hostrows_lease(&a->converge->hostrows, o->name) != NULL;
+           hosts_lease(a, o->name) != NULL;
 }
 
 struct askers {
@@ -147,7 +232,8 @@ static bool is_asked_for(const struct agent *a, const struct askers *all, const 
     for (size_t i = 0; i < all->n; i++)
         if (strcmp(link_of(a, all->v[i]), link) == 0)
             return true;
-    return false;
+    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
+    return moved_lease(a, desired->addrs.v, desired->addrs.n, link) != NULL; /* about to move */
 }
 
 /* A lease that nobody wants any more would come back as an address with the next dhcp: true. */
@@ -161,6 +247,9 @@ static void forget_unwanted(struct agent *a, const struct askers *all)
         (void)leases_drop(&a->dhcp->held, link);
         lease_moved(a, link, NULL);
     }
+    for (size_t i = a->dhcp->clients.n; i-- > 0;)
+        if (!is_asked_for(a, all, a->dhcp->clients.v[i].link))
+            dhcp_client_drop(a, a->dhcp->clients.v[i].link);
 }
 
 /* A client hears no server on a port of a bridge or on a member of a bond. */
@@ -176,14 +265,17 @@ static const struct netlink *device_of(const struct netstate *actual, const stru
     return l;
 }
 
-/* false: the object's interface does not exist yet. */
+/* false: the object's interface does not exist yet, or its identifier is not known yet. */
 static bool job_of(const struct agent *a, const struct object *o, struct dhcp_job *ret)
 {
     const struct netstate *actual = reconcile_actual(a->converge->reconcile);
     const struct netlink *l = actual ? netstate_link(actual, link_of(a, o)) : NULL;
     if (l == NULL || (schema_kinds[o->kind].is_interface && !(l->ours && ID_EQ(&l->owner, &o->id))))
         return false;
-    *ret = (struct dhcp_job){0};
+    const struct dhcp_client *c = dhcp_client_of(a, l->name);
+    if (c != NULL && c->waits)
+        return false;
+    *ret = c != NULL ? (struct dhcp_job){.has_id = true, .id = c->id} : (struct dhcp_job){0};
     memcpy(ret->link, l->name, IFNAME_BYTES);
     memcpy(ret->device, device_of(actual, l)->name, IFNAME_BYTES);
     return true;
@@ -191,7 +283,8 @@ static bool job_of(const struct agent *a, const struct object *o, struct dhcp_jo
 
 bool dhcp_job_equal(const struct dhcp_job *a, const struct dhcp_job *b)
 {
-    return strcmp(a->link, b->link) == 0 && strcmp(a->device, b->device) == 0;
+    return strcmp(a->link, b->link) == 0 && strcmp(a->device, b->device) == 0 &&
+ a->has_id == b->has_id && dhcp_id_equal(&a->id, &b->id);
 }
 
 bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, size_t *ret_n)
@@ -209,16 +302,35 @@ bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, s
     return true;
 }
 
+/* --- what the clients say ----------------------------------------------------------------------- */
+
+/* The lease of the host's client is held until the server has confirmed it. */
+static void hold_inherited(struct agent *a, const char *link)
+{
+    const struct dhcp_client *c = dhcp_client_of(a, link);
+    const struct netaddr *moved = hosts_lease(a, link);
+    const struct lease *held = leases_find(&a->dhcp->held, link);
+    struct lease had = {0};
+    if (c != NULL && c->inherited.ip.family != 0) {
+        had.address = c->inherited;
+        had.expires_wall = c->is_static ? TIME_NEVER : c->inherited_until;
+    } else if (held == NULL && moved != NULL) {
+        had.address = moved->prefix;
+        had.expires_wall = agent_wall(a) + moved->valid_s * INT64_C(1000);
+    } else {
+        return;
+    }
+    if (held != NULL && prefix_cmp(&held->address, &had.address) == 0 &&
+        (held->expires_wall >= had.expires_wall || c->is_static))
+        return;
+    snprintf(had.link, sizeof(had.link), "%s", link);
+    (void)leases_set(&a->dhcp->held, &had);
+    lease_keep(a, link, &had);
+}
+
 bool agent_dhcp_starts(struct agent *a, const char *link, char ret_ip[IP_TEXT])
 {
-    const struct netaddr *moved = hostrows_lease(&a->converge->hostrows, link);
-    if (leases_find(&a->dhcp->held, link) == NULL && moved != NULL) { /* the host's client had it */
-        struct lease had = {.address = moved->prefix,
-            .duration_s = moved->valid_s,
-            .expires_wall = agent_wall(a) + moved->valid_s * INT64_C(1000)};
-        memcpy(had.link, moved->link, sizeof(had.link));
-        (void)leases_set(&a->dhcp->held, &had);
-    }
+    hold_inherited(a, link);
     struct lease *l = (struct lease *)leases_find(&a->dhcp->held, link);
     if (l == NULL)
         return false;
@@ -241,32 +353,89 @@ void agent_dhcp_no_client(struct agent *a)
     client_set_missing(a, true);
 }
 
+static void lease_hold(struct agent *a, const struct lease *l)
+{
+    if (leases_set(&a->dhcp->held, l))
+        lease_moved(a, l->link, l);
+    else
+        lease_keep(a, l->link, l);
+}
+
+/* The server takes kar's client for a new one and grants another address. The inherited one is
+ * still the host's, so it stays until the last renewal before it expires. */
+static bool keeps_inherited(struct agent *a, const struct lease *held, const struct lease *granted)
+{
+    enum { MARGIN_MS = 10000 };
+    const struct dhcp_client *c = dhcp_client_of(a, granted->link);
+    if (c == NULL || c->inherited.ip.family == 0 || held == NULL ||
+        ip_cmp(&c->inherited.ip, &granted->address.ip) == 0)
+        return false;
+    if (!held->confirmed && dhcp_client_try_next(a, granted->link))
+        return true;
+    time_ms renewal = agent_wall(a) + granted->duration_s * 1000 / 2;
+    if (!c->is_static && (renewal + MARGIN_MS > c->inherited_until))
+        return false;
+    struct lease l = *held;
+    l.offered = granted->address.ip;
+    lease_hold(a, &l);
+    return true;
+}
+
+static void lease_granted(struct agent *a, struct lease *l)
+{
+    const struct lease *held = leases_find(&a->dhcp->held, l->link);
+    struct dhcp_client *c = dhcp_client_of(a, l->link);
+    char text[PREFIX_TEXT];
+    if (keeps_inherited(a, held, l))
+        return;
+    if (c != NULL && c->inherited.ip.family != 0 && !c->is_static) {
+        c->inherited = (struct prefix){0};
+        c->guesses_n = 0;
+        dhcp_client_put(a, c);
+    }
+    bool is_new = held == NULL || prefix_cmp(&held->address, &l->address) != 0;
+    if (held != NULL) {
+        l->former_address = is_new ? held->address : held->former_address;
+        l->former_gateway = ip_cmp(&held->gateway, &l->gateway) != 0 ? held->gateway
+                                                                     : held->former_gateway;
+    }
+    if (is_new || !held->confirmed)
+        agent_log(a, LOG_INFO, "%s has the lease %s", l->link, prefix_format(&l->address, text));
+    l->confirmed = true;
+    l->expires_wall = agent_wall(a) + l->duration_s * 1000;
+    hostrows_renewed(a, l->link, l->duration_s);
+    lease_hold(a, l);
+}
+
+/* The host's own client cannot get a new address on a port of a switch, so the old one stays until
+ * the server grants another. */
+static void lease_ended(struct agent *a, const struct lease *held)
+{
+    struct lease l = *held;
+    if (!l.lapsed)
+        agent_log(a, LOG_WARN, "%s has lost its lease", l.link);
+    if (hosts_lease(a, l.link) != NULL) {
+        l.lapsed = true;
+        lease_hold(a, &l);
+        return;
+    }
+    (void)leases_drop(&a->dhcp->held, l.link);
+    lease_moved(a, l.link, NULL);
+}
+
 int agent_dhcp_line(struct agent *a, const char *link, const char *line, struct err *e)
 {
     enum lease_event event;
     struct lease l;
-    char text[PREFIX_TEXT];
     int r = lease_from_line(link, line, &event, &l, e);
     if (r < 0)
         return r;
     client_set_missing(a, false);
     const struct lease *held = leases_find(&a->dhcp->held, link);
-    if (event == LEASE_BOUND) {
-        l.confirmed = true;
-        l.expires_wall = agent_wall(a) + l.duration_s * 1000;
-        hostrows_renewed(a, link, l.duration_s);
-        if (leases_set(&a->dhcp->held, &l)) {
-            agent_log(a, LOG_INFO, "%s has the lease %s", link, prefix_format(&l.address, text));
-            lease_moved(a, link, &l);
-        } else {
-            lease_keep(a, link, &l);
-        }
-    } else if (held &&
-               (agent_wall(a) >= held->expires_wall || (event == LEASE_LOST && held->confirmed))) {
-        agent_log(a, LOG_WARN, "%s has lost its lease", link);
-        (void)leases_drop(&a->dhcp->held, link);
-        hostrows_lease_lost(a, link);
-        lease_moved(a, link, NULL);
-    }
+    if (event == LEASE_BOUND)
+        lease_granted(a, &l);
+    else if (held &&
+             (agent_wall(a) >= held->expires_wall || (event == LEASE_LOST && held->confirmed)))
+        lease_ended(a, held);
     return 0;
 }

@@ -4,10 +4,12 @@
 #define KAR_AGENT_CONVERGE_DHCP_H
 
 #include "agent/agent.h"
+#include "agent/converge/dhcp_client.h"
 #include "netcfg/host/lease.h"
 
 struct agent_dhcp {
     struct leases held;
+    struct dhcp_clients clients;
     bool moved; /* what is wanted may have changed since it was last asked for */
 };
 void agent_dhcp_make(struct agent *a);
@@ -17,9 +19,14 @@ void agent_dhcp_done(struct agent *a);
 struct dhcp_job {
     char link[IFNAME_BYTES];   /* the lease is kept under this name */
     char device[IFNAME_BYTES]; /* where the client runs: the link, or the switch or bond above it */
+    bool has_id;               /* false: the client's default, the MAC address */
+    struct dhcp_id id;
 };
 bool dhcp_job_equal(const struct dhcp_job *a, const struct dhcp_job *b);
 
+/* Notes the leases of the host's own clients that `desired` is about to continue. */
+void agent_dhcp_rendered(
+    struct agent *a, const struct netstate *actual, const struct netstate *desired);
 /* The clients that are to run now, at most max. false: nothing changed since the last call, ret is
  * untouched. */
 bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, size_t *ret_n);

@@ -41,6 +41,12 @@ struct lease {
     int64_t duration_s;   /* as granted */
     bool confirmed;       /* granted to the client that runs now, not to one before it */
     time_ms expires_wall; /* set by the caller: a client that restarts must not lose it earlier */
+    /* Of a lease that moved here from the host's own client, whose address is never given up: */
+    bool lapsed;       /* it has expired or was refused, and the server has granted no other */
+    struct ip offered; /* the server grants this address instead; family 0: it does not */
+    /* What the host's routes may still refer to; family 0: unchanged so far. */
+    struct prefix former_address;
+    struct ip former_gateway;
 };
 
 struct leases { /* one a link, at most */

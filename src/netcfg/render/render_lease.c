@@ -32,10 +32,11 @@ void render_lease_note(
 
 /* --- MTU -------------------------------------------------------------------------------------- */
 
+enum { NESTING_MAX = 8 }; /* bonds in bonds in a switch */
+
 /* Whether a switch or bond above the link has an MTU of its own, or is not rendered. */
 static bool is_fixed_above(const struct renderer *r, const char *link)
 {
-    enum { NESTING_MAX = 8 };
     const struct uplink *u;
     for (int depth = 0; depth < NESTING_MAX && (u = render_uplink(r, link)) != NULL; depth++) {
         if (u->held || value_get(u->by->spec, "mtu") != NULL)
@@ -112,7 +113,7 @@ static void add_route(struct renderer *r, const struct leased *x, const struct l
         route.via = (struct ip){0};
     else if (route.via.family != 0 && prefix_is_edge(address, &route.via))
         return;
-    strncpy(route.link, render_ip_link(r, x->lease->link), IFNAME_MAX);
+    strncpy(route.link, render_ip_link(r, x->link), IFNAME_MAX);
     for (size_t i = 0; i < r->out->routes.n; i++)
         if (same_destination(&r->out->routes.v[i], &route) &&
             strcmp(r->out->routes.v[i].link, route.link) == 0)
@@ -122,14 +123,91 @@ static void add_route(struct renderer *r, const struct leased *x, const struct l
     VEC_PUSH(&r->out->routes, route);
 }
 
+static void add_classless_routes(struct renderer *r, const struct leased *x)
+{
+    for (size_t i = 0; i < x->lease->options.routes_n; i++)
+        add_route(r, x, &x->lease->options.routes[i]);
+}
+
+/* --- the MAC address -------------------------------------------------------------------------- */
+
+/* The server may know the client by its MAC address alone. So a switch or bond takes the address
+ * under which the lease is used now, even if it had another before, and then keeps it. */
+static void keep_mac(struct renderer *r, const char *home)
+{
+    const struct netstate *s = r->host->actual;
+    struct netlink *to = render_find(r, render_ip_link(r, home));
+    const struct object *o = to != NULL && !to->borrowed ? intent_get(r->in, &to->owner) : NULL;
+    const struct netlink *now = netstate_link(s, home), *master;
+    if (o == NULL || strcmp(to->name, home) == 0 || !netlink_has(to, NA_UP) || object_adopts(o) ||
+        value_get(o->spec, "mac") != NULL)
+        return;
+    r->notes->live = true;
+    for (int depth = 0; now != NULL && strcmp(now->name, to->name) != 0 && depth < NESTING_MAX &&
+                        (master = netstate_link(s, netlink_name(now, NA_MASTER))) != NULL;
+         depth++)
+        now = master;
+    if (now != NULL && netlink_has(now, NA_MAC))
+        netlink_set_mac(to, &now->attr[NA_MAC].mac);
+}
+
+/* --- a lease of the host's that has moved ------------------------------------------------------- */
+
+static void note_trouble(struct renderer *r, const struct object *o, const struct lease *l)
+{
+    char had[IP_TEXT], offered[IP_TEXT];
+    ip_format(&l->address.ip, had);
+    if (l->offered.family != 0)
+        render_note(r, o, RENDER_WAITING, ERR_ADDRESS_TAKEN,
+            what("the DHCP server offers %s instead of %s on %s", ip_format(&l->offered, offered),
+                had, l->link),
+            why("it does not renew the host's lease; %s keeps %s while that lease lasts",
+                r->host->node, had),
+            fix("reserve %s for this host's MAC address on the DHCP server, or expect %s", had,
+                offered));
+    else if (l->lapsed)
+        render_note(r, o, RENDER_WAITING, ERR_BUSY,
+            what("the DHCP lease of %s on %s has ended", had, l->link),
+            why("no server has granted another; %s keeps the address until one does",
+                r->host->node),
+            fix("check the DHCP server and the path to it"));
+}
+
+static void render_moved_lease(struct renderer *r, const struct lease *l, const struct netaddr *row)
+{
+    enum { METRIC_MOVED = 1024 };
+    struct leased x = {.by = intent_get(r->in, &row->owner), .lease = l, .metric = METRIC_MOVED};
+    if (x.by == NULL)
+        return;
+    memcpy(x.link, l->link, sizeof(x.link));
+    add_classless_routes(r, &x);
+    if (!object_is(x.by, "dhcp", r->host->node))
+        note_trouble(r, x.by, l);
+}
+
+/* --- all -------------------------------------------------------------------------------------- */
+
 void render_leases(struct renderer *r)
 {
+    for (size_t i = 0; i < r->out->addrs.n; i++) {
+        const struct netaddr *row = &r->out->addrs.v[i];
+        if (!row->home[0] || strcmp(row->home, row->link) == 0)
+            continue;
+        const struct lease *l = leases_find(r->host->leases, row->link);
+        bool is_held = l != NULL && prefix_cmp(&l->address, &row->prefix) == 0;
+        if (row->leased || is_held)
+            keep_mac(r, row->home);
+        if (is_held)
+            render_moved_lease(r, l, row);
+    }
     for (size_t i = 0; i < r->leased.n; i++) {
         const struct leased *x = &r->leased.v[i];
-        const struct lease *l = x->lease;
-        if (l->gateway.family != 0)
-            add_route(r, x, &(struct lease_route){.dst.ip.family = 4, .via = l->gateway});
-        for (size_t k = 0; k < l->options.routes_n; k++)
-            add_route(r, x, &l->options.routes[k]);
+        keep_mac(r, x->link);
+        if (x->lease == NULL)
+            continue;
+        if (x->lease->gateway.family != 0)
+            add_route(r, x, &(struct lease_route){.dst.ip.family = 4, .via = x->lease->gateway});
+        add_classless_routes(r, x);
+        note_trouble(r, x->by, x->lease);
     }
 }
