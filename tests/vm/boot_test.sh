@@ -14,13 +14,10 @@ here=$(dirname "$(readlink -f "$0")")
 . "$here/lib.sh"
 . "$here/boot/modes.sh"
 . "$here/boot/package.sh"
+. "$here/boot/trim.sh"
 
 managers=(ifupdown ifupdown2 networkd networkmanager)
 addressings=(static dhcp slaac)
-# Unrelated to the network, and slow under emulation.
-masked=(getty.target timers.target {e2scrub_reap,ldconfig,modprobe@,kmod-static-nodes,systemd-{logind,binfmt,pstore}}.service
-    systemd-{journal-catalog-update,journal-flush,update-utmp,update-utmp-runlevel,random-seed}.service
-    {dev-{hugepages,mqueue},sys-kernel-{debug,tracing,config},sys-fs-fuse-connections}.mount)
 any_of() { (IFS='|' && echo "($*)"); }
 row_pattern="^$(any_of "${managers[@]}")-$(any_of "${modes[@]}")(-$(any_of "${addressings[@]}"))?\$"
 
@@ -52,13 +49,12 @@ fi
 run_row() ( # row
     [[ $1 =~ $row_pattern ]]
     local manager=${BASH_REMATCH[1]} mode=${BASH_REMATCH[2]} networks=${BASH_REMATCH[4]:-${addressings[*]}}
-    local files=$vm_work/files image=$vm_work/debian.ext4 nic=0 network unit map=()
+    local files=$vm_work/files image=$vm_work/debian.ext4 nic=0 network map=()
     # shellcheck source=/dev/null
     . "$here/boot/$manager.sh"
     rm -rf "$files" "$image"
     umask 022
-    mkdir -p "$files/etc/systemd/system"
-    for unit in "${masked[@]}"; do ln -s /dev/null "$files/etc/systemd/system/$unit"; done
+    trim_boot "$files"
     : >"$files/etc/resolv.conf"
     manager_prepare "$files"
     for network in $networks; do

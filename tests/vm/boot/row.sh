@@ -95,7 +95,7 @@ for n in "${!networks[@]}"; do
     bridge=$(mode_bridge "$mode" "$n")
     interfaces+=("${bridge:-eth$n}")
 done
-vm_up --root "$image" --nics ${#networks[@]} --taps tap --cpus 1
+vm_up --root "$image" --nics ${#networks[@]} --taps tap --cpus 1 --mem 512M
 step "the boot without kar completes" booted
 step "the manager alone configures the host" vm_wait "$patience" reference_is_complete
 [ -z "${LAB_VERBOSE:-}" ] || echo "$reference"
