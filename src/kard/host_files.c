@@ -49,7 +49,7 @@ static void add_folder(const char *root, const char *path, struct host_files *re
 void host_files_read(const char *root, struct host_files *ret)
 {
     static const char *const files[] = {
-        "/etc/network/interfaces", "/etc/pve", "/run/network/ifstate"};
+        "/etc/network/interfaces", "/etc/pve", "/run/network/ifstate", MAKER_TAKEN_OVER};
     static const char *const folders[] = {
         "/etc/network/interfaces.d",
         "/etc/systemd/network",

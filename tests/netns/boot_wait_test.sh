@@ -26,7 +26,7 @@ mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
 reboot() { # boot_wait_s
     kard_stop
     local name
-    for name in vmbr0 br0 other guest0; do ip link delete $name 2>/dev/null; done
+    for name in vmbr0 br0 imported other guest0; do ip link delete $name 2>/dev/null; done
     ip address flush dev eth1
     ip link set eth1 down
     cat /proc/sys/kernel/random/uuid >/run/boot_id
@@ -128,4 +128,16 @@ until_none 60 "a deleted bridge is left to its manager" lacks "waiting for ifupd
 check_none "which can create it again" ifup
 is_active "after a restart of the manager" br0
 until_none 30 "the default route works" reaches br0
+
+mount -t tmpfs none /var/lib
+mkdir /var/lib/kard-helper && echo "taken br0" >/var/lib/kard-helper/interfaces
+reboot 600
+is_active "an interface that was taken over is restored at once" br0
+ip link delete br0
+until_none 60 "and repaired at once" lacks br0 ifname_of br0
+
+karctl apply --yes -f - >/dev/null <<<'{kind: switch, name: imported, nodes: [n1], spec: {adopt: true}}'
+is_active "kar creates an interface that is to be adopted and is not there" imported
+reboot 600
+is_active "and does not wait for a manager of it" imported
 lab_end

@@ -25,13 +25,18 @@ struct managers { /* their files, read when first needed */
     bool read;
 };
 
-static const char *manager_of(const struct agent *a, struct managers *m, const struct netlink *l)
+static const struct host_files *files_of(const struct agent *a, struct managers *m)
 {
-    struct made made;
     if (!m->read && a->opt.host->files != NULL)
         a->opt.host->files(a->opt.host->ctx, &m->files);
     m->read = true;
-    maker_find(&m->files, l, &made);
+    return &m->files;
+}
+
+static const char *manager_of(const struct agent *a, struct managers *m, const struct netlink *l)
+{
+    struct made made;
+    maker_find(files_of(a, m), l, &made);
     return made.by != MAKER_UNKNOWN ? maker_text(made.by) : "";
 }
 
@@ -119,7 +124,9 @@ int boot_load(struct agent *a, struct err *e)
     bootwaits_from_value(value_get(v, "interfaces"), &g->bootwaits);
     for (size_t i = 0; i < g->bootwaits.n; i++) {
         struct bootwait *w = &g->bootwaits.v[i];
-        if (w->waiting || (rebooted && is_expected(a, &m, w)))
+        if (maker_is_taken_over(files_of(a, &m), w->name))
+            bootwait_reset(w);
+        else if (w->waiting || (rebooted && is_expected(a, &m, w)))
             begin(a, w);
     }
     host_files_done(&m.files);
@@ -214,13 +221,31 @@ static bool renders_differently(const struct bootwait *x, const struct bootwait 
 void boot_observe(struct agent *a, const struct netstate *actual)
 {
     struct converge *g = a->converge;
+    struct managers m = {0};
     for (size_t i = 0; i < g->bootwaits.n; i++) {
         struct bootwait *w = &g->bootwaits.v[i], was = *w;
-        if (bootwait_observe(w, actual, &g->hostrows, agent_now(a)) && w->manager[0] != '\0')
+        if (bootwait_observe(w, actual, &g->hostrows, agent_now(a)) && w->manager[0] != '\0' &&
+            !maker_is_taken_over(files_of(a, &m), w->name))
             begin(a, w);
         g->stale_desired |= renders_differently(&was, w);
     }
+    host_files_done(&m.files);
     record_all(a, actual);
+}
+
+void boot_rendered(struct agent *a, const struct netstate *actual)
+{
+    const struct netstate *desired = converge_desired(a);
+    struct bootwaits *all = &a->converge->bootwaits;
+    for (size_t i = 0; i < desired->links.n && all->n < BOOTWAIT_MAX; i++) {
+        const struct netlink *l = &desired->links.v[i];
+        if (!netlink_is_adopted(l) || netstate_link(actual, l->name) != NULL ||
+            bootwaits_find(all, l->name) != NULL)
+            continue;
+        struct bootwait w = {.adopted = true, .abandoned = true};
+        memcpy(w.name, l->name, sizeof(w.name));
+        VEC_PUSH(all, w);
+    }
 }
 
 bool boot_is_waiting(const struct agent *a)

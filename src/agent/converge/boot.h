@@ -9,6 +9,8 @@
 int boot_load(struct agent *a, struct err *e);
 /* Before each rendering, with the state that it renders for. */
 void boot_observe(struct agent *a, const struct netstate *actual);
+/* After it: an interface to be adopted that kar has to create has no manager to wait for. */
+void boot_rendered(struct agent *a, const struct netstate *actual);
 /* When the kernel is at rest: drops the interfaces that kar no longer uses. */
 void boot_rest(struct agent *a);
 bool boot_is_waiting(const struct agent *a);

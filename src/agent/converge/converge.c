@@ -361,6 +361,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
     a->converge->rendered_live = notes.live;
     converge_feed(
         a, &(struct reconcile_event){.type = RE_DESIRED, .state = &desired, .notes = &notes});
+    boot_rendered(a, actual);
     buf_clear(&a->converge->inputs);
     converge_inputs(a, actual, &a->converge->inputs);
     netstate_done(&desired);

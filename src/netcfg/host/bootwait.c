@@ -130,6 +130,12 @@ void bootwait_begin(struct bootwait *w, time_ms now, time_ms limit)
     w->until = now + limit;
 }
 
+void bootwait_reset(struct bootwait *w)
+{
+    w->waiting = w->fallback[0] = w->fallback[1] = false;
+    w->expected = (struct bootwait_config){0};
+}
+
 static bool has_address(const struct bootwait_config *c)
 {
     return c->addresses[0] + c->addresses[1] > 0;
@@ -194,10 +200,10 @@ void bootwait_end(struct bootwait *w, const char *manager)
 {
     bool unmanaged = w->manager[0] != '\0' && manager[0] == '\0' && w->exists;
     struct bootwait_config was = w->expected;
+    w->abandoned = w->adopted && !w->exists && w->manager[0] == '\0';
     if (manager[0] != '\0' || bootwait_missing(w) != NULL)
         snprintf(w->manager, sizeof(w->manager), "%s", manager);
     w->waiting = false;
-    w->abandoned = w->adopted && !w->exists;
     w->expected = w->seen;
     for (int f = 0; f < 2; f++) {
         w->fallback[f] = was.dynamic[f] && w->seen.addresses[f] == 0 && !unmanaged;

@@ -28,7 +28,7 @@ struct bootwait {
     char name[IFNAME_BYTES];
     char manager[BOOTWAIT_MANAGER_BYTES]; /* as its files tell; "": unknown */
     bool adopted;
-    bool abandoned; /* adopted, and its manager did not create it during the last wait */
+    bool abandoned; /* adopted, and kar had to create it although no manager was known */
     bool waiting;
     bool fallback[2]; /* the wait ended without the dynamic address: kar obtains one itself */
     struct bootwait_config expected;
@@ -50,6 +50,8 @@ struct bootwait *bootwaits_find(const struct bootwaits *l, const char *name); /*
 bool bootwaits_need_lease(const struct bootwaits *l, const char *link);
 
 void bootwait_begin(struct bootwait *w, time_ms now, time_ms limit);
+/* No manager configures the interface in this boot. */
+void bootwait_reset(struct bootwait *w);
 /* Takes note of the kernel's state, and of the rows that moved away from the interface. Returns
  * whether an adopted interface was just deleted, set down or left without an address. */
 bool bootwait_observe(

@@ -259,6 +259,13 @@ void maker_find(const struct host_files *f, const struct netlink *l, struct made
         by_networkd(f, l, ret);
 }
 
+bool maker_is_taken_over(const struct host_files *f, const char *ifname)
+{
+    char line[LINE_BYTES];
+    snprintf(line, sizeof(line), "taken %s", ifname);
+    return has_line(text_of(f, MAKER_TAKEN_OVER), line);
+}
+
 /* --- what keeps them off ---------------------------------------------------------------------- */
 
 const char *maker_text(enum maker m)

@@ -44,6 +44,11 @@ struct made {
 
 void maker_find(const struct host_files *f, const struct netlink *l, struct made *ret);
 
+/* kard-helper's record of the interfaces that `karctl import --take-over` took from their managers.
+ */
+#define MAKER_TAKEN_OVER "/var/lib/kard-helper/interfaces"
+bool maker_is_taken_over(const struct host_files *f, const char *ifname);
+
 const char *maker_text(enum maker m); /* "systemd-networkd" */
 
 /* Appends the drop-in or line that makes it leave kar's interfaces alone. `ours` are their names.

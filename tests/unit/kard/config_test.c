@@ -95,6 +95,9 @@ static void test_mistakes(void **state)
         {"listen: [10.0.0.1, 10.0.0.256]\n", ERR_SYNTAX, "k.yaml:1: 10.0.0.256 is no address"},
         {"listen: [10.0.0.1, 7]\n", ERR_FIELD_TYPE, "k.yaml:1: listen is not a text"},
         {"web_listen: hv1\n", ERR_SYNTAX, "k.yaml:1: the web server cannot listen at hv1"},
+        {"boot_wait_s: 3601\n", ERR_FIELD_RANGE, "k.yaml:1: boot_wait_s cannot be 3601"},
+        {"boot_wait_s: -1\n", ERR_FIELD_RANGE, "k.yaml:1: boot_wait_s cannot be -1"},
+        {"boot_wait_s: 1m\n", ERR_FIELD_RANGE, "k.yaml:1: boot_wait_s cannot be 1m"},
         {"web_metrics: maybe\n", ERR_FIELD_TYPE, "k.yaml:1: web_metrics cannot be maybe"},
         {"listen: 239.0.0.1\n", ERR_SYNTAX, "k.yaml:1: 239.0.0.1 is no address"},
         {"listen: [1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, "
