@@ -168,6 +168,7 @@ static const struct call {
     {"node.remove", "remove from the cluster? This cannot be undone."},
     {"cluster.leave", "leave the cluster? This cannot be undone."},
     {"node.resume", NULL},
+    {"cluster.join", NULL},
 };
 
 /* Leaving has no dry run of its own: it is the removal of this node. */
@@ -275,9 +276,12 @@ static int judge_call(struct cli *c, struct client *client, struct request *r,
 }
 
 /* Errors of a dry run that the command itself would get too. */
-static bool is_final(const struct value *error)
+static bool is_final(const struct request *r, const struct value *error)
 {
-    return text_is(error, "code", err_code_text(ERR_NODE_UNKNOWN));
+    return text_is(error, "code", err_code_text(ERR_NODE_UNKNOWN)) ||
+           (strcmp(r->method, "cluster.join") == 0 &&
+               (text_is(error, "code", err_code_text(ERR_UNREACHABLE)) ||
+                   text_is(error, "code", err_code_text(ERR_SIGNATURE))));
 }
 
 int consent_to_call(
@@ -295,7 +299,7 @@ int consent_to_call(
         return CONSENT_GIVEN;
     if (call_plan(client, r, &a, &e) < 0)
         code = cli_fail(c, &e);
-    else if (is_final(a.error))
+    else if (is_final(r, a.error))
         code = cli_fail_answer(c, r, a.error);
     else
         code = judge_call(c, client, r, call, a.result);

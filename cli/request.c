@@ -128,6 +128,8 @@ void build_join(const struct invocation *in, struct request *r)
     }
     value_set_text(r->params, "token", token);
     value_set_text(r->params, "name", given_text(in, O_JOIN_NAME));
+    if (given(in, O_DRY_RUN))
+        value_set_bool(r->params, "dry_run", true);
 }
 
 void build_leave(const struct invocation *in, struct request *r)

@@ -163,10 +163,13 @@ static const struct command before_kinds[] = {
             "Asks the node that made the token, directly or through another one. The token's "
             "secret is\nnever sent. This host's network stays as it is until the cluster asks "
             "something of it.\n- reads the token from standard input: other users of this host see "
-            "the arguments of programs.",
-        .example = "karctl join KARD1-4ce1…\nkarctl join - --name n2",
+            "the arguments of programs.\n--dry-run shows what the cluster would do to this host; "
+            "the "
+            "token stays valid.",
+        .example =
+            "karctl join KARD1-4ce1… --dry-run\nkarctl join KARD1-4ce1…\nkarctl join - --name n2",
         .arguments = {{"TOKEN", OF_TEXT}},
-        .options = O_BIT(O_JOIN_NAME) | READING,
+        .options = O_BIT(O_JOIN_NAME) | O_BIT(O_DRY_RUN) | O_BIT(O_YES) | READING,
         .run = run_read,
         .method = "cluster.join",
         .build = build_join,

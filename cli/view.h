@@ -131,4 +131,6 @@ void object_nodes(const struct value *object, struct node_names *ret);
 /* A line for the member `catching_up` of a status or an event, if it has one. */
 void catching_up_print(struct screen *s, const struct value *of);
 
+extern const struct view view_plan_untimed; /* of a command that has no --confirm */
+
 #endif

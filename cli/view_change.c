@@ -202,12 +202,18 @@ static void print_plan(struct screen *s, const struct value *plan)
     unplugged_print(s, value_get(plan, "unplugged"));
     notes_print(s, nodes);
     risks_print(s, value_get(plan, "risks"));
+}
+
+static void print_plan_with_timer(struct screen *s, const struct value *plan)
+{
+    print_plan(s, plan);
     if (value_get(plan, "risks"))
         screen_printf(
             s, "  with --confirm 60s a node that is cut off puts the change back by itself\n");
 }
 
-const struct view view_plan = {.print = print_plan};
+const struct view view_plan = {.print = print_plan_with_timer};
+const struct view view_plan_untimed = {.print = print_plan};
 
 /* --- diff ------------------------------------------------------------------------------------ */
 

@@ -74,8 +74,10 @@ A change that touches the management interface, an SSH session, the default rout
 	Asks the node that made the token, directly or through another one\. The token's secret is
 	never sent\. This host's network stays as it is until the cluster asks something of it\.
 	\- reads the token from standard input: other users of this host see the arguments of programs\.
+	\-\-dry\-run shows what the cluster would do to this host; the token stays valid\.
 
 	```
+	karctl join KARD1-4ce1… --dry-run
 	karctl join KARD1-4ce1…
 	karctl join - --name n2
 	```

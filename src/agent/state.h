@@ -40,6 +40,7 @@ struct agent_join {
     struct identity *identity; /* who we are to be */
     char *name;
     struct errand *errand;  /* who waits for it: joining or leaving */
+    bool dry;               /* only a preview is asked for */
     bool storing;           /* the admission is on its way to the store */
     bool told;              /* META "joined" is in the store: members that we were told of */
     bool leaving;           /* our removal is made, somebody has still to hear it */

@@ -11,6 +11,7 @@ struct token_row { /* under META "token/<id>" */
     time_ms created, expires; /* wall */
     bool revoked, used;
     bool revoking, redeeming; /* on its way to the store: in memory only */
+    unsigned previews;        /* since kard started */
     node_id used_by;
     change_id admission; /* what it was used for */
 };

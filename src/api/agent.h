@@ -169,7 +169,7 @@ struct agent_api {
     struct agent_task *(*init)(
         void *ctx, const char *cluster, const char *node, const struct agent_sink *sink);
     struct agent_task *(*join)(
-        void *ctx, const char *token, const char *name, const struct agent_sink *sink);
+        void *ctx, const char *token, const char *name, bool dry, const struct agent_sink *sink);
     struct agent_task *(*leave)(
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*token_create)(

@@ -45,6 +45,7 @@ static const struct method_param join_params[] = {
     {"login", VALUE_TEXT, false, 1, IP_TEXT - 1,
         "address of this host that the caller is logged in at: its interface is the management "
         "one"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "only show what the cluster would do to this host"},
     {NULL},
 };
 
@@ -60,8 +61,8 @@ static void run_join(struct api_call *call, struct value *params)
     struct agent_api *a = api_agent(call);
     struct agent_sink sink = api_sink(call);
     tell_login(a, params);
-    api_wait(call,
-        a->join(a->ctx, value_get_text(params, "token"), value_get_text(params, "name"), &sink));
+    api_wait(call, a->join(a->ctx, value_get_text(params, "token"), value_get_text(params, "name"),
+                       value_get_bool(params, "dry_run", false), &sink));
 }
 
 static void run_leave(struct api_call *call, struct value *params)

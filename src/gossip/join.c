@@ -32,6 +32,7 @@ struct join {
     struct buf request; /* REQUEST, to be sent again */
     struct buf answer;  /* what came so far */
     struct join_admission admission;
+    struct change *preview;
 };
 
 struct join *join_new(const struct join_options *opt, time_ms now)
@@ -58,6 +59,7 @@ void join_free(struct join *j)
         return;
     joiner_free(j->joiner);
     change_free(j->admission.change);
+    change_free(j->preview);
     buf_done(&j->request);
     buf_done(&j->answer);
     crypto_wipe(j, sizeof(*j));
@@ -74,6 +76,11 @@ enum join_state join_state(const struct join *j, struct err *e)
 const struct join_admission *join_admission(const struct join *j)
 {
     return j->state == JOIN_ADMITTED ? &j->admission : NULL;
+}
+
+const struct change *join_previewed(const struct join *j)
+{
+    return j->state == JOIN_PREVIEWED ? j->preview : NULL;
 }
 
 static void send_bytes(const struct endpoint *to, struct buf *taken, struct gossip_actions *ret)
@@ -126,7 +133,7 @@ static void send_more(struct join *j, time_ms now, struct gossip_actions *ret)
 
 static void make_request(struct join *j)
 {
-    struct join_request r = {.key = j->opt.key, .at_n = j->opt.at_n};
+    struct join_request r = {.key = j->opt.key, .at_n = j->opt.at_n, .preview = j->opt.preview};
     struct dh_public session;
     struct buf plea = BUF_INIT;
     memcpy(r.name, j->name, sizeof(r.name));
@@ -172,7 +179,10 @@ static void fail_refused(struct join *j, const struct join_refusal *r)
     for (size_t i = 0; i < n; i++) /* no control characters into a terminal */
         text[i] = r->text[i] >= 0x20 && r->text[i] != 0x7f ? (char)r->text[i] : ' ';
     j->state = JOIN_FAILED;
-    err_set(&j->why, r->code, what("the cluster refuses this node"), why("%s", text),
+    err_set(&j->why, r->code,
+        j->opt.preview && r->code == ERR_LIMIT ? what("the cluster refuses the dry run")
+                                               : what("the cluster refuses this node"),
+        why("%s", text),
         r->code == ERR_NAME_TAKEN
             ? fix("join under another name: karctl join TOKEN --name NAME; if this host takes the "
                   "place of %s, which is gone, then: karctl node replace %s",
@@ -226,10 +236,34 @@ static void judge(struct join *j, struct join_admission *taken)
     change_free(taken->change);
 }
 
+static void take_preview(struct join *j)
+{
+    struct join_refusal refusal;
+    int r = join_preview_decode(j->answer.p, j->answer.n, &j->preview, &refusal);
+    j->state = JOIN_FAILED;
+    if (r == 0 && ID_EQ(&j->preview->cluster, &j->opt.token.cluster))
+        j->state = JOIN_PREVIEWED;
+    else if (r != -ERR_DENIED)
+        err_set(&j->why, ERR_SYNTAX, what("the cluster's answer to the dry run cannot be read"),
+            why("it is malformed, or has a kind of object that this version does not know"),
+            fix("upgrade kar on this host to the cluster's version"));
+    else if (refusal.code == ERR_SYNTAX)
+        err_set(&j->why, ERR_KERNEL_LACKS,
+            what("the node that created the token does not support join --dry-run"),
+            why("it runs a version before 0.3; the token is still valid"),
+            fix("upgrade that node, or create a token on an upgraded one"));
+    else
+        fail_refused(j, &refusal);
+}
+
 static void take_answer(struct join *j)
 {
     struct join_admission a;
     struct join_refusal refusal;
+    if (j->opt.preview) {
+        take_preview(j);
+        return;
+    }
     switch (join_answer_decode(j->answer.p, j->answer.n, &a, &refusal)) {
     case 0:
         judge(j, &a);

@@ -7,6 +7,9 @@
  *   s, se, psk: join_request ► ─────────────────────────► GA_REDEEM … GE_REDEEMED
  *            ◄──────────────────────────────────────────  admission, in parts that are asked for
  *
+ * A request for a preview is answered with the objects that the joiner would get, and admits
+ * nobody.
+ *
  * The secret is only mixed into keys. The joiner is no member yet: it has no gossip, so this side
  * is a machine of its own, run like one: events in (GE_DATAGRAM, GE_TIMER), actions out (GA_SEND
  * only). The agent listens with its transport as it will as a member, gives every datagram to
@@ -25,6 +28,7 @@ enum {
     JOIN_AGAIN_MS = 400,   /* … and once there is an answer, packets are sent again after this */
     JOIN_TIMEOUT_MS = 15000, /* … until this */
     JOIN_ANSWER_MAX = 64 * 1024,
+    JOIN_PREVIEW_MAX = JOIN_ANSWER_MAX - 2, /* of its change, after the code */
 };
 
 /* What a joiner asks for: the bytes of GA_REDEEM. */
@@ -37,6 +41,7 @@ struct join_request {
     struct endpoint at[MEMBER_ENDPOINTS_MAX]; /* where it listens; may be none */
     size_t at_n;
     struct endpoint from; /* where its packets came from, as the creator or the relay saw it */
+    bool preview;
 };
 void join_request_encode(const struct join_request *r, struct buf *ret);
 /* Errors: ERR_SYNTAX. */
@@ -58,11 +63,12 @@ struct join_options {
     const char *name; /* at most JOIN_NAME_MAX */
     struct endpoint at[MEMBER_ENDPOINTS_MAX];
     size_t at_n;
+    bool preview; /* ends with JOIN_PREVIEWED instead of JOIN_ADMITTED */
     void *random_ctx;
     void (*random)(void *ctx, void *p, size_t n);
 };
 
-enum join_state { JOIN_ASKING, JOIN_ADMITTED, JOIN_FAILED };
+enum join_state { JOIN_ASKING, JOIN_ADMITTED, JOIN_FAILED, JOIN_PREVIEWED };
 
 /* What a new node begins with. */
 struct join_admission {
@@ -87,5 +93,8 @@ time_ms join_deadline(const struct join *j);
 enum join_state join_state(const struct join *j, struct err *e);
 /* Of an admitted one; join's own. */
 const struct join_admission *join_admission(const struct join *j);
+/* Of JOIN_PREVIEWED, else NULL: an unsigned change of the token's cluster that only puts objects;
+ * join's own. A creator that is too old for previews gives JOIN_FAILED with ERR_KERNEL_LACKS. */
+const struct change *join_previewed(const struct join *j);
 
 #endif

@@ -70,6 +70,8 @@ void join_plea_encode(const struct join_request *r, struct buf *ret)
     bytes_add_u8(ret, (uint8_t)name_n);
     buf_add(ret, r->name, name_n);
     add_endpoints(ret, r->at, r->at_n);
+    if (r->preview)
+        bytes_add_u8(ret, 1);
 }
 
 /* A name is for the agent to judge; here it only has to be text. */
@@ -92,6 +94,9 @@ static void take_plea(struct bytes *in, struct join_request *ret)
     bytes_copy(in, ret->session_signature, sizeof(ret->session_signature));
     take_name(in, ret->name);
     take_endpoints(in, ret->at, &ret->at_n);
+    ret->preview = !in->bad && in->n > 0;
+    if (ret->preview && bytes_u8(in) != 1)
+        in->bad = true;
 }
 
 int join_plea_decode(const uint8_t *p, size_t n, struct join_request *ret)
@@ -165,20 +170,27 @@ void join_refusal_encode(int code, const uint8_t *text, size_t n, struct buf *re
     buf_add(ret, text, n < JOIN_TEXT_MAX ? n : JOIN_TEXT_MAX);
 }
 
+static int take_code(struct bytes *in, struct join_refusal *ret_refusal)
+{
+    unsigned code = bytes_u16(in);
+    if (in->bad || code >= ERR_COUNT)
+        return -ERR_SYNTAX;
+    if (code == 0)
+        return 0;
+    ret_refusal->code = (enum err_code)code;
+    ret_refusal->text = in->p;
+    ret_refusal->n = in->n;
+    return -ERR_DENIED;
+}
+
 int join_answer_decode(
     const uint8_t *p, size_t n, struct join_admission *ret, struct join_refusal *ret_refusal)
 {
     struct join_admission a = {0};
     struct bytes in = {.p = p, .n = n};
-    unsigned code = bytes_u16(&in);
-    if (in.bad || code >= ERR_COUNT)
-        return -ERR_SYNTAX;
-    if (code != 0) {
-        ret_refusal->code = (enum err_code)code;
-        ret_refusal->text = in.p;
-        ret_refusal->n = in.n;
-        return -ERR_DENIED;
-    }
+    int r = take_code(&in, ret_refusal);
+    if (r < 0)
+        return r;
     bytes_copy(&in, a.genesis.b, sizeof(a.genesis.b));
     crypto_digest(a.cluster.b, sizeof(a.cluster.b), a.genesis.b, sizeof(a.genesis.b));
     size_t change_n = bytes_u32(&in);
@@ -191,5 +203,31 @@ int join_answer_decode(
     if (!bytes_end(&in) || change_decode(change, change_n, &a.change, NULL) < 0)
         return -ERR_SYNTAX;
     *ret = a;
+    return 0;
+}
+
+void join_preview_encode(const struct change *offer, struct buf *ret)
+{
+    bytes_add_u16(ret, 0);
+    change_encode(offer, ret);
+}
+
+int join_preview_decode(
+    const uint8_t *p, size_t n, struct change **ret, struct join_refusal *ret_refusal)
+{
+    struct bytes in = {.p = p, .n = n};
+    struct change *c;
+    int r = take_code(&in, ret_refusal);
+    if (r < 0)
+        return r;
+    if (change_decode(in.p, in.n, &c, NULL) < 0)
+        return -ERR_SYNTAX;
+    for (size_t i = 0; i < c->ops_n; i++) {
+        if (c->ops[i].type != OP_PUT) {
+            change_free(c);
+            return -ERR_SYNTAX;
+        }
+    }
+    *ret = c;
     return 0;
 }

@@ -7,7 +7,9 @@
 
 node_id join_node_id(const struct key_public *key);
 
-/* What message 3 carries: key ‖ signature of the session key ‖ name ‖ endpoints. */
+/* What message 3 carries: key ‖ signature of the session key ‖ name ‖ endpoints, and the byte 1 for
+ * a preview. Version 0.2 refuses that byte as malformed, and so never takes a preview for a join.
+ */
 void join_plea_encode(const struct join_request *r, struct buf *ret);
 int join_plea_decode(const uint8_t *p, size_t n, struct join_request *ret); /* ERR_SYNTAX */
 
@@ -25,5 +27,10 @@ void join_refusal_encode(int code, const uint8_t *text, size_t n, struct buf *re
  * is verified. */
 int join_answer_decode(
     const uint8_t *p, size_t n, struct join_admission *ret, struct join_refusal *ret_refusal);
+/* The answer to a request for a preview: code (2) ‖ a change that only puts objects, or a text.
+ * The same errors; *ret is the caller's. */
+void join_preview_encode(const struct change *offer, struct buf *ret);
+int join_preview_decode(
+    const uint8_t *p, size_t n, struct change **ret, struct join_refusal *ret_refusal);
 
 #endif

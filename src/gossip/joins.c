@@ -25,7 +25,7 @@ struct guest {
     uint32_t join;   /* session_join's number */
     uint64_t number; /* of GA_REDEEM */
     struct way way;
-    bool answered;
+    bool answered, preview;
     struct buf answer;
     time_ms due;
 };
@@ -195,6 +195,7 @@ static int request_take(struct joins *j, const struct sponsor_in *in, const stru
     memcpy(r.token, in->token, sizeof(r.token));
     r.session = in->session;
     r.from = w->at;
+    g->preview = r.preview;
     struct gossip_action a = {.type = GA_REDEEM, .number = g->number};
     join_request_encode(&r, &a.bytes);
     VEC_PUSH(ret, a);
@@ -271,7 +272,9 @@ void joins_redeemed(struct joins *j, const struct gossip_event *ev, time_ms now,
             g = &j->guests.v[i];
     if (!g || g->answered)
         return;
-    if (ev->code == 0 && ev->change)
+    if (ev->code == 0 && ev->change && g->preview)
+        join_preview_encode(ev->change, &g->answer);
+    else if (ev->code == 0 && ev->change)
         admission_encode(j, ev->change, &g->answer);
     else
         join_refusal_encode(ev->code, ev->bytes, ev->bytes_n, &g->answer);

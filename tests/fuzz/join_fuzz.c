@@ -51,6 +51,24 @@ static void answer(const uint8_t *p, size_t n)
     buf_done(&b);
 }
 
+static void preview(const uint8_t *p, size_t n)
+{
+    struct change *c;
+    struct join_refusal refusal;
+    struct buf b = BUF_INIT;
+    int r = join_preview_decode(p, n, &c, &refusal);
+    FUZZ_CHECK(r == 0 || r == -ERR_SYNTAX || r == -ERR_DENIED);
+    FUZZ_CHECK(r != -ERR_DENIED || refusal.text + refusal.n == p + n);
+    if (r < 0)
+        return;
+    for (size_t i = 0; i < c->ops_n; i++)
+        FUZZ_CHECK(c->ops[i].type == OP_PUT && c->ops[i].object->spec);
+    join_preview_encode(c, &b);
+    FUZZ_CHECK(b.n == n && memcmp(b.p, p, n) == 0);
+    change_free(c);
+    buf_done(&b);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
 {
     if (n < 1)
@@ -61,5 +79,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
         request(p + 1, n - 1);
     else
         answer(p + 1, n - 1);
+    if (p[0] % 3 == 2)
+        preview(p + 1, n - 1);
     return 0;
 }

@@ -98,7 +98,8 @@ foreach(t cli_test cli_vlan_test check_test)
     # Thousands of karctls that each look for leaks at their end take longer than all else here.
     set_property(TEST netns_${t} APPEND PROPERTY ENVIRONMENT "KAR_KARCTL=;ASAN_OPTIONS=detect_leaks=0")
 endforeach()
-set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
+set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test netns_upgrade_join_test
+    PROPERTIES SKIP_RETURN_CODE 77 COST 300)
 # The long ones first, so that none is left waiting alone at the end.
 set_tests_properties(netns_uplink_test netns_health_test netns_cluster_rules_test PROPERTIES COST 50)
 # Who is busy is to be suspected for its own work only, not for that of a test beside it.

@@ -24,6 +24,8 @@ check "it follows the address" "$(marked)" eth1
 check "so does the risk" "$(risk nic set eth1 --mtu 1400)" eth1
 check "also of a route that takes a part of its subnet" \
     "$(risk route create part --to 192.0.2.128/25 --via 198.51.100.9)" eth1
+node 1 switch create lan >/dev/null
+check "or of a port that takes it" "$(risk port create eth1 --switch lan --type existing --force)" eth1
 check_none "the old interface is no risk" risk nic set eth0 --mtu 1400
 check_none "and needs no --yes" warned nic set eth0 --mtu 1400
 check_has "doctor" "$(node 1 doctor)" "eth1 is the management interface"

@@ -1,9 +1,9 @@
 /* risks.c: see changes/risks.h.
  *
- * A link is touched by an operation on it or on anything below it. Ports of guests are left out. */
+ * A link is touched by an operation on it or on anything below it. Ports of guests are left out,
+ * unless the port is an interface that the host itself uses. */
 #include "agent/changes/risks.h"
 
-#include "agent/converge/management.h"
 #include "netcfg/host/management.h"
 #include "schema/hop.h"
 
@@ -12,8 +12,11 @@ enum { STACK_DEPTH_MAX = 8, RISK_TYPES = 4 };
 struct search {
     const struct plan *plan;
     const struct netstate *actual;
-    struct map touched; /* names of existing links */
-    bool reroutes;      /* a route or an address comes or goes */
+    const struct intent *members; /* has the node objects */
+    const char *self;             /* this node's name there */
+    const char *management;       /* management_now() */
+    struct map touched;           /* names of existing links */
+    bool reroutes;                /* a route or an address comes or goes */
     struct value *found;
 };
 
@@ -36,13 +39,22 @@ static const struct prefix *rerouted(const struct kop *op)
     return op->type == KOP_ADDR_ADD || op->type == KOP_ADDR_DELETE ? &op->addr.prefix : NULL;
 }
 
+static bool is_hosts(const struct search *s, const char *link)
+{
+    const struct netlink *l = netstate_link(s->actual, link);
+    if (!l || l->ours)
+        return false;
+    return netstate_address(s->actual, link).family ||
+           (s->management && management_uses(s->actual, s->management, link));
+}
+
 static void touch_planned(struct search *s, const struct intent *before, const struct intent *after)
 {
     for (size_t i = 0; i < s->plan->n; i++) {
         const struct kop *op = &s->plan->v[i];
         const struct object *o = intent_get(after, &op->object);
         o = o ? o : intent_get(before, &op->object);
-        if (op->type == KOP_LINK_MARK || (o && o->kind == KIND_PORT))
+        if (op->type == KOP_LINK_MARK || (o && o->kind == KIND_PORT && !is_hosts(s, kop_link(op))))
             continue;
         s->reroutes |= rerouted(op) != NULL;
         touch(s, kop_link(op));
@@ -101,11 +113,9 @@ static bool diverts_subnet(const struct search *s, const char *link)
     return false;
 }
 
-static const char *management(
-    const struct search *s, const struct agent *a, const struct errs *warnings)
+static const char *management(const struct search *s, const struct errs *warnings)
 {
-    const char *named = management_current(a, s->actual);
-    const struct netlink *l = named ? management_link(s->actual, named) : NULL;
+    const struct netlink *l = s->management ? management_link(s->actual, s->management) : NULL;
     for (size_t i = 0; l && i < warnings->n; i++)
         if (warnings->v[i].code == ERR_MANAGEMENT)
             return l->name;
@@ -160,14 +170,14 @@ static const char *cluster(const struct search *s, const struct agent *a)
     const struct object *node;
     const char *link = NULL;
     size_t i = 0;
-    while ((node = intent_each(a->intent, KIND_NODE, &i))) {
+    while ((node = intent_each(s->members, KIND_NODE, &i))) {
         const struct value *at = object_value(node, "addresses", NULL);
         struct ip ip;
         uint16_t port;
         if (!link && at && at->n && ip_port_parse(at->v[0]->s, GOSSIP_PORT, &ip, &port) == 0)
-            link = strcmp(node->name, a->node) == 0 ? own_address(s, &ip) : way_to(s, &ip);
+            link = strcmp(node->name, s->self) == 0 ? own_address(s, &ip) : way_to(s, &ip);
     }
-    return i > 1 ? link : NULL;
+    return i > 1 || !a->founded ? link : NULL;
 }
 
 /* --- the list --------------------------------------------------------------------------------- */
@@ -189,19 +199,33 @@ static void report(struct search *s, const char *type, const char *link, const c
         risk_add(&s->found, type, link, what("touches %s (%s)", noun, link));
 }
 
+static struct value *find(const struct agent *a, const struct draft *d, struct search *s)
+{
+    s->touched = MAP_INIT;
+    s->management = management_now(s->members, s->self, s->actual);
+    touch_planned(s, a->intent, d->after);
+    if (s->touched.n || s->reroutes) {
+        report(s, "management", management(s, &d->warnings), "the management interface");
+        report(s, "ssh", ssh(s, a), "the way of an SSH session");
+        report(s, "default-route", default_route(s), "the default route");
+        report(s, "cluster", cluster(s, a), "the way to other nodes");
+    }
+    map_done(&s->touched);
+    return s->found;
+}
+
 struct value *risks_find(const struct agent *a, const struct draft *d, const struct plan *plan,
     const struct netstate *actual)
 {
-    struct search s = {.plan = plan, .actual = actual, .touched = MAP_INIT};
-    touch_planned(&s, a->intent, d->after);
-    if (s.touched.n || s.reroutes) {
-        report(&s, "management", management(&s, a, &d->warnings), "the management interface");
-        report(&s, "ssh", ssh(&s, a), "the way of an SSH session");
-        report(&s, "default-route", default_route(&s), "the default route");
-        report(&s, "cluster", cluster(&s, a), "the way to other nodes");
-    }
-    map_done(&s.touched);
-    return s.found;
+    struct search s = {.plan = plan, .actual = actual, .members = a->intent, .self = a->node};
+    return find(a, d, &s);
+}
+
+struct value *risks_of_joining(const struct agent *a, const struct draft *d, const char *node,
+    const struct plan *plan, const struct netstate *actual)
+{
+    struct search s = {.plan = plan, .actual = actual, .members = d->after, .self = node};
+    return find(a, d, &s);
 }
 
 struct value *risks_gather(struct value *nodes)

@@ -9,6 +9,9 @@
  * whole host. */
 struct value *risks_find(const struct agent *a, const struct draft *d, const struct plan *plan,
     const struct netstate *actual);
+/* The same for a host that is about to join as `node`; d->after has its node object. */
+struct value *risks_of_joining(const struct agent *a, const struct draft *d, const char *node,
+    const struct plan *plan, const struct netstate *actual);
 /* Moves the `risks` of each of a plan's nodes, which are untrusted, into one list, with `node`. The
  * caller's; NULL: none. */
 struct value *risks_gather(struct value *nodes);

@@ -305,6 +305,11 @@ static struct render_host render_host_of(struct agent *a, const struct netstate 
     };
 }
 
+struct render_host converge_host(struct agent *a, const struct netstate *actual)
+{
+    return render_host_of(a, actual);
+}
+
 void converge_render(struct agent *a, const struct intent *in, const struct ledger *l,
     const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
     struct render_notes *ret_notes)
@@ -401,9 +406,14 @@ static void disown_rows(struct netstate *s, const char *our_alias)
 
 void converge_disown(const struct agent *a, struct netstate *s)
 {
+    converge_disown_for(&a->is.cluster, s);
+}
+
+void converge_disown_for(const cluster_id *cluster, struct netstate *s)
+{
     char our_alias[32];
     bool any = false;
-    snprintf(our_alias, sizeof(our_alias), "kar:%.8s:", ID_TEXT(&a->is.cluster));
+    snprintf(our_alias, sizeof(our_alias), "kar:%.8s:", ID_TEXT(cluster));
     for (size_t i = 0; i < s->links.n && !any; i++)
         any = is_of_another(&s->links.v[i], our_alias);
     if (!any)

@@ -72,6 +72,9 @@ void agent_intent_moved(struct agent *a);
 void converge_feed(struct agent *a, struct reconcile_event *ev);
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
 void converge_disown(const struct agent *a, struct netstate *s);
+/* For the dry run of a join, which renders for a cluster that this node is not in. */
+void converge_disown_for(const cluster_id *cluster, struct netstate *s);
+struct render_host converge_host(struct agent *a, const struct netstate *actual);
 /* Tell the log, watchers, jobs and other nodes of a new state (reason may be NULL), or a repair. */
 void converge_tell_status(
     struct agent *a, const object_id *id, enum object_state is, const struct err *reason);

@@ -21,6 +21,7 @@
 #include "agent/converge/pause.h"
 #include "agent/members.h"
 #include "agent/membership/init.h"
+#include "agent/membership/join_preview.h"
 #include "agent/membership/leave.h"
 #include "agent/membership/node.h"
 #include "agent/membership/removal.h"
@@ -142,7 +143,7 @@ static void join_progress(struct agent *a, const char *text)
 }
 
 struct agent_task *agent_join(
-    void *ctx, const char *token, const char *name, const struct agent_sink *sink)
+    void *ctx, const char *token, const char *name, bool dry, const struct agent_sink *sink)
 {
     struct agent *a = ctx;
     struct agent_join *j = &a->join;
@@ -170,12 +171,13 @@ struct agent_task *agent_join(
     agent_addresses(a, &at);
     memcpy(opt.at, at.v, sizeof(opt.at));
     opt.at_n = at.n;
+    opt.preview = j->dry = dry;
     j->name = mem_strdup(opt.name);
     j->began = agent_now(a);
     j->step = join_new(&opt, agent_now(a));
     j->errand = errand_new(a, sink);
     crypto_wipe(&opt, sizeof(opt));
-    join_progress(a, "asking to be let in");
+    join_progress(a, dry ? "asking for a dry run" : "asking to be let in");
     agent_join_event(a, &(struct gossip_event){.type = GE_TIMER});
     return j->errand ? errand_task(j->errand) : NULL;
 }
@@ -185,7 +187,8 @@ static void join_fail(struct agent *a, const struct err *e)
     struct errand *x = a->join.errand;
     a->join.errand = NULL;
     join_reset(a);
-    agent_log(a, LOG_ERROR, "this node did not join: %s (%s)", e->what, e->why);
+    if (!a->join.dry)
+        agent_log(a, LOG_ERROR, "this node did not join: %s (%s)", e->what, e->why);
     if (x)
         errand_fail(x, e);
 }
@@ -390,9 +393,29 @@ void agent_join_moved(struct agent *a)
     a->store->ops->commit(a->store, &b, on_forgotten, a);
 }
 
+/* Not from within the step, because reading the kernel yields. */
+static void preview_answer(struct agent *a)
+{
+    struct agent_join *j = &a->join;
+    struct value *plan;
+    struct err e = {0};
+    if (join_preview_plan(a, join_previewed(j->step), j->name, &plan, &e) < 0) {
+        join_fail(a, &e);
+        return;
+    }
+    struct errand *x = j->errand;
+    j->errand = NULL;
+    join_reset(a);
+    errand_done(x, plan);
+}
+
 bool agent_join_work(struct agent *a)
 {
     struct agent_join *j = &a->join;
+    if (j->step && join_previewed(j->step)) {
+        preview_answer(a);
+        return true;
+    }
     if (j->step && !j->storing && join_deadline(j->step) <= agent_now(a))
         return agent_join_event(a, &(struct gossip_event){.type = GE_TIMER});
     if (j->waiter && waiter_work(a))
@@ -404,6 +427,8 @@ time_ms agent_join_deadline(const struct agent *a)
 {
     const struct agent_join *j = &a->join;
     time_ms at = j->step && !j->storing ? join_deadline(j->step) : TIME_NEVER;
+    if (j->step && join_previewed(j->step))
+        return agent_now(a);
     if (j->waiter && j->report_at < at)
         at = j->report_at;
     return j->leaving && j->until < at ? j->until : at;

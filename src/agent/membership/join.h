@@ -23,7 +23,7 @@ void agent_join_done(struct agent *a);
 
 /* The API's functions. */
 struct agent_task *agent_join(
-    void *ctx, const char *token, const char *name, const struct agent_sink *sink);
+    void *ctx, const char *token, const char *name, bool dry, const struct agent_sink *sink);
 
 /* A datagram while joining. false: none of this is under way. */
 bool agent_join_event(struct agent *a, const struct gossip_event *ev);

@@ -13,6 +13,7 @@
 #include "agent/changes/job.h"
 #include "agent/converge/address.h"
 #include "agent/members.h"
+#include "agent/membership/join_offer.h"
 #include "agent/membership/node.h"
 #include "agent/peers/protocol.h"
 #include "agent/reply.h"
@@ -351,6 +352,7 @@ struct redeem { /* what a joiner asked for, until it is decided */
     struct agent *agent;
     uint64_t number;
     struct join_request request;
+    struct change *offer; /* of a preview */
 };
 
 static void redeem_refuse(struct agent *a, uint64_t number, const struct err *e)
@@ -393,25 +395,30 @@ static int token_usable(const struct agent *a, const struct token_row *t, struct
     return err_set(e, ERR_DENIED, what("the token is %s", state), NULL, NULL);
 }
 
-/* The admission, and the end of the token, in one batch. */
-static int redeem_make(
-    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
+static int redeem_draft(struct agent *a, struct draft *d, const struct redeem *r, struct err *e)
 {
-    const struct redeem *r = ctx;
-    struct token_row *t = token_find(a->tokens, r->request.token);
     struct member_record is = {.key = r->request.key, .session = r->request.session};
-    int code = token_usable(a, t, e);
+    int code = token_usable(a, token_find(a->tokens, r->request.token), e);
     for (size_t i = 0; i < r->request.at_n; i++)
         is.at[is.at_n++] = r->request.at[i];
     if (is.at_n == 0 && r->request.from.ip.family) /* it does not know: as it is seen */
         is.at[is.at_n++] = r->request.from;
     if (code == 0)
         code = draft_admission(a, d, &is, r->request.session_signature, r->request.name, e);
+    return code;
+}
+
+/* The admission, and the end of the token, in one batch. */
+static int redeem_make(
+    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
+{
+    const struct redeem *r = ctx;
+    int code = redeem_draft(a, d, r, e);
     if (code < 0)
         return code;
-    struct token_row after = *t;
+    struct token_row *t = token_find(a->tokens, r->request.token), after = *t;
     after.used = true;
-    crypto_digest(after.used_by.b, ID_BYTES, is.key.b, sizeof(is.key.b));
+    crypto_digest(after.used_by.b, ID_BYTES, r->request.key.b, sizeof(r->request.key.b));
     after.admission = d->change->id;
     batch_token(b, &after);
     crypto_wipe(&after, sizeof(after));
@@ -446,6 +453,55 @@ static void redeem_fail(void *ctx, const struct errs *errs, const struct errs *w
     redeem_refuse(r->agent, r->number, &errs->v[0]);
 }
 
+/* --- previewing ------------------------------------------------------------------------------- */
+
+/* Drafts the admission aside and leaves the job's own draft empty, so that nothing is committed. */
+static int preview_make(
+    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
+{
+    struct redeem *r = ctx;
+    struct token_row *t = token_find(a->tokens, r->request.token);
+    (void)d, (void)b;
+    if (t && t->previews >= TOKEN_PREVIEWS_MAX)
+        return err_set(e, ERR_LIMIT,
+            what("this token was used for %d dry runs", TOKEN_PREVIEWS_MAX),
+            why("it can still join; further dry runs need a new token"), NULL);
+    if (t)
+        t->previews++;
+    struct draft admission = {.change = change_new()};
+    int code = redeem_draft(a, &admission, r, e);
+    if (code == 0)
+        code = join_offer_make(a, &admission, r->request.name, &r->offer, e);
+    draft_done(&admission);
+    return code;
+}
+
+static void preview_done(void *ctx, struct value *result)
+{
+    const struct redeem *r = ctx;
+    char id[2 * TOKEN_ID_BYTES + 1], from[IP_TEXT];
+    value_free(result);
+    agent_log(r->agent, LOG_INFO, "token %s was used for a dry run of joining as %s, from %s",
+        hex_encode(r->request.token, TOKEN_ID_BYTES, id), r->request.name,
+        ip_format(&r->request.from.ip, from));
+    agent_gossip_event(r->agent,
+        &(struct gossip_event){.type = GE_REDEEMED, .number = r->number, .change = r->offer});
+}
+
+static void preview_fail(void *ctx, const struct errs *errs, const struct errs *warnings)
+{
+    const struct redeem *r = ctx;
+    (void)warnings;
+    redeem_refuse(r->agent, r->number, &errs->v[0]);
+}
+
+static void preview_free(void *ctx)
+{
+    struct redeem *r = ctx;
+    change_free(r->offer);
+    free(r);
+}
+
 void agent_token_redeem(struct agent *a, uint64_t number, const struct buf *request)
 {
     struct redeem *r = MEM_NEW(struct redeem);
@@ -455,6 +511,12 @@ void agent_token_redeem(struct agent *a, uint64_t number, const struct buf *requ
         .ctx = r, .event = sink_skips, .done = redeem_done, .fail = redeem_fail};
     if (join_request_decode(request->p, request->n, &r->request) < 0) {
         free(r);
+        return;
+    }
+    if (r->request.preview) {
+        sink.done = preview_done;
+        sink.fail = preview_fail;
+        job_make(a, preview_make, r, preview_free, &sink);
         return;
     }
     node_id who;

@@ -10,7 +10,8 @@ enum {
     TOKENS_MAX = 1024, /* remembered by one node */
     TOKEN_EXPIRES_MS = 24 * 3600 * 1000,
     TOKEN_EXPIRES_S_MAX = 30 * 24 * 3600,
-    TOKEN_KEEP_DAYS = 7, /* after it expired: who comes late is told why it is refused */
+    TOKEN_PREVIEWS_MAX = 32, /* dry runs of a join: each costs work, and tries one node name */
+    TOKEN_KEEP_DAYS = 7,     /* after it expired: who comes late is told why it is refused */
 };
 
 void agent_token_make(struct agent *a);

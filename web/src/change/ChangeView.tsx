@@ -60,7 +60,7 @@ function PlanPanel({ review, mistakes }: { review: Review; mistakes: Problem[] }
         <p class="pad">To fill in: {code === "field-missing" ? what : at?.split("/").pop()}</p>
       ))}
       {plan ? (
-        <PlanView plan={plan} />
+        <PlanView plan={plan} timed />
       ) : (
         <p class="pad mute">
           The plan comes by itself {mistakes[0] ? "when that is mended" : "as you write"}. No node has been

@@ -70,12 +70,14 @@ function Steps({ names, operations, reason, notes = [] }: ReturnType<typeof grou
   );
 }
 
-export function PlanView({ plan }: { plan: Plan }) {
+/** `timed`: the change gets a confirmation timer if it is risky. */
+export function PlanView({ plan, timed }: { plan: Plan; timed?: boolean }) {
   const [groups, more] = useSome(groupsOf(plan));
-  if (!changesAnything(plan)) return <p class="pad mute">Nothing would change: it is so already.</p>;
+  if (!changesAnything(plan) && !plan.risks?.length)
+    return <p class="pad mute">Nothing would change: it is so already.</p>;
   const risk = plan.risks?.length && {
     code: "management",
-    what: "This may cut you off, so the countdown stays on",
+    what: timed ? "This may cut you off, so the countdown stays on" : "This may cut you off",
     why: someOf(plan.risks.map(({ node, text }) => `${node}: ${text}`)),
   };
   return (

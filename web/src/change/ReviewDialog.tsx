@@ -65,7 +65,7 @@ export function ReviewDialog({
         {children}
         {review.checking && <State state="applying">asking the nodes</State>}
         <Problems of={review.errors} />
-        {plan && <PlanView plan={plan} />}
+        {plan && <PlanView plan={plan} timed={review.canCount} />}
         {docs && <Diff docs={docs} />}
         <p class="mute">{note}</p>
         {mustType && <Text label={`Type ${mustType} to go on`} value={typed} onChange={setTyped} />}

@@ -3,11 +3,20 @@ import { useState } from "preact/hooks";
 import { call, problemOf } from "../api/client";
 import type { Problem } from "../api/types";
 import { Action, Text } from "../change/inputs";
+import { PlanView } from "../change/PlanView";
+import type { Plan } from "../change/types";
 import { refreshCluster } from "../live/cluster";
 import { Callout } from "../ui/Callout";
 import { State } from "../ui/State";
 import { Step } from "./Step";
 
+const planOfJoining = (params: object) =>
+  call<Plan>("cluster.join", { ...params, dry_run: true }).then(
+    (plan) => ({ plan, problem: undefined }),
+    (error) => ({ plan: undefined, problem: problemOf(error) }),
+  );
+
+/** A risky join stops at its plan and needs a second click. An older cluster has no dry run. */
 export function Found() {
   const [node, setNode] = useState("");
   const [cluster, setCluster] = useState("");
@@ -17,15 +26,28 @@ export function Found() {
   async function run(method: string, params: object) {
     setProgress("asking the agent");
     const onEvent = ({ text }: { text: string }) => setProgress(text);
-    setProblem(
-      await call(method, params, { onEvent })
-        .then(() => refreshCluster())
-        .then(() => undefined, problemOf),
-    );
+    const done = call(method, params, { onEvent }).then(() => refreshCluster());
+    setProblem(await done.then(() => undefined, problemOf));
     setProgress("");
   }
   const name = node.trim() || undefined;
   const token = /KARD[^\s'"]+/.exec(line)?.[0] ?? line;
+  const key = JSON.stringify([name, token]);
+  const [preview, setPreview] = useState<{ key: string; plan: Plan }>();
+  const plan = preview?.key === key ? preview.plan : undefined;
+  async function dryRun() {
+    setProgress("asking the cluster");
+    setProblem(undefined);
+    const answer = await planOfJoining({ name, token });
+    setProgress("");
+    setPreview(answer.plan && { key, plan: answer.plan });
+    return answer;
+  }
+  async function join() {
+    const first = plan ? undefined : await dryRun();
+    if (first?.problem?.code === "unreachable") setProblem(first.problem);
+    else if (!first?.plan?.risks?.length) await run("cluster.join", { name, token });
+  }
   return (
     <div class="gate wide review">
       <h1>This host is in no cluster yet</h1>
@@ -49,15 +71,15 @@ export function Found() {
           note="Copy the line from Nodes on its page. This host then makes the networks that the cluster has on all nodes."
         >
           <Text label="Join line" hint="karctl join KARD1-…" value={line} onChange={setLine} />
-          <Action
-            look={line && "go"}
-            disabled={!!progress || !line}
-            onClick={() => run("cluster.join", { name, token })}
-          >
-            Join the cluster
+          <Action disabled={!!progress || !line} onClick={async () => setProblem((await dryRun()).problem)}>
+            Preview
+          </Action>
+          <Action look={line && "go"} disabled={!!progress || !line} onClick={join}>
+            {plan?.risks?.length ? "Join despite the risks" : "Join the cluster"}
           </Action>
         </Step>
       </ul>
+      <div aria-live="polite">{plan && <PlanView plan={plan} />}</div>
       <div role="alert">
         {progress ? <State state="applying">{progress}</State> : <Callout problem={problem} />}
       </div>
