@@ -17,15 +17,17 @@ patience=${KAR_BOOT_PATIENCE:-120} # seconds for each step
 
 # Prints the global addresses, the MAC address that has them, and the routes of all tables. The interface
 # that should have the addresses of a network is printed as that network, so any other one is a difference.
+# An advertised prefix has no metric here: on a switch the kernel adds that route, always with 256.
 configuration() {
     vm sh -c 'ip -j address; ip -j -4 route show table all; ip -j -6 route show table all' |
         gojq -rs --arg interfaces "${interfaces[*]}" --arg networks "${networks[*]}" '
             def role: . as $name | ($interfaces | split(" ") | index($name)) as $i |
                 if $i then ($networks | split(" "))[$i] else "interface \($name)" end;
+            def metric: if .dst == "2001:db8:3::/64" then "any" else .metric // 0 end;
             (.[0][] | . as $link | .addr_info[] | select(.scope == "global") |
                 "\($link.ifname | role): address \(.local)/\(.prefixlen) at \($link.address)"),
             (.[1:][][] | select(.table != "local" and .dst != "fe80::/64") |
-                "\(.dev | role): route \(.dst) via \(.gateway // "-") metric \(.metric // 0) table \(.table // "main")")' |
+                "\(.dev | role): route \(.dst) via \(.gateway // "-") metric \(metric) table \(.table // "main")")' |
         sort
 }
 
