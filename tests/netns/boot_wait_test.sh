@@ -87,6 +87,8 @@ reboot 1
 until_none 60 "without a server the switch asks for a lease itself" lacks "no DHCP lease yet" karctl switch show vmbr0
 reboot 1
 until_none 60 "also in the next boot" lacks "no DHCP lease yet" karctl switch show vmbr0
+mac_of() { ip -j link show dev "$1" | gojq -r '.[0].address'; }
+check "with the MAC address that the server knows" "$(mac_of vmbr0)" "$(mac_of eth1)"
 ip netns exec far dnsmasq --no-daemon --conf-file=/dev/null --port=0 --interface=eth1-far --no-ping \
     --dhcp-leasefile="$LAB_DIR/leases" --dhcp-authoritative --dhcp-range=192.0.2.50,192.0.2.60,1h \
     --dhcp-range=2001:db8::,ra-only --ra-param=eth1-far,5 >"$LAB_DIR/dnsmasq.log" 2>&1 &

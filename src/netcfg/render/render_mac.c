@@ -58,7 +58,8 @@ static bool had_addresses(const struct renderer *r, const char *nic)
     for (size_t i = 0; i < r->out->addrs.n; i++)
         if (strcmp(r->out->addrs.v[i].home, nic) == 0)
             return true;
-    return false;
+    const struct bootwait *w = bootwaits_find(r->host->bootwaits, nic);
+    return w != NULL && (w->fallback[0] || w->fallback[1]);
 }
 
 static void gather(
@@ -189,6 +190,7 @@ void render_macs(struct renderer *r)
             choose_for_bond(r, o, l);
     }
     find_addressed(r, &addressed);
+    render_boot_host_links(r, &addressed);
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_SWITCH, &i)) != NULL;)
         if ((l = rendered(r, o)) != NULL && !set_given(r, o, l))
             choose_for_switch(r, o, l, map_get_str(&addressed, o->name) != NULL);

@@ -15,6 +15,7 @@ struct world {
     struct leases leases;
     struct borrowed loans;
     struct hostrows hostrows; /* that moved, as the agent stores them */
+    const struct bootwaits *bootwaits;
     const struct render_gate *gate;
     time_ms wall;
     /* of the last render */
@@ -92,6 +93,7 @@ static inline void world_render(struct world *w)
         .leases = &w->leases,
         .loans = &w->loans,
         .hostrows = &w->hostrows,
+        .bootwaits = w->bootwaits,
         .gate = w->gate,
         .uid_of = world_uid};
     netstate_done(&w->desired);
