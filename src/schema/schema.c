@@ -62,6 +62,7 @@ static const char *const lacp_rates[] = {"slow", "fast", NULL};
 static const char *const arp_validations[] = {
     "none", "active", "backup", "all", "filter", "filter_active", "filter_backup", NULL};
 static const char *const vlan_protocols[] = {"802.1Q", "802.1ad", NULL};
+static const char *const ip_families[] = {"ipv4", "ipv6", NULL};
 static const char *const tag_scopes[] = {"node", "parent", NULL};
 static const char *const encapsulations[] = {"vxlan", NULL};
 static const char *const learnings[] = {"flood", "off", NULL};
@@ -75,6 +76,9 @@ static const char *const vale_backends[] = {"embedded", "netmap", NULL};
     {"peer", F_IP, LIST | (flags), .acts = "RTM_NEWADDR, IFA_ADDRESS", \
      .help = "other end of a point-to-point address; the nth peer of an IP family belongs to the nth address " \
              "of that family, whose prefix length then applies to the peer"}
+#define FORWARDING_FIELD(flags) \
+    {"forwarding", F_ENUM, LIST | (flags), .of = ip_families, .acts = "net.ipv4.conf.all.forwarding, net.ipv6.conf.all.forwarding", \
+     .help = "turn on IP forwarding for the whole host and keep it on; unset: it is left as it is"}
 #define GATEWAY6_FIELD(flags) \
     {"gateway6", F_IP, flags, .acts = "RTM_NEWROUTE, RTA_GATEWAY", \
      .help = "next hop of an IPv6 default route, in addition to an IPv4 gateway and with the same metric"}
@@ -138,6 +142,7 @@ static const struct field nic_fields[] = {
      .help = "next hop of a default route through this interface, metric 1024"},
     GATEWAY6_FIELD(0),
     ONLINK_FIELD(0),
+    FORWARDING_FIELD(0),
     DNS_FIELDS(0),
     END_OF_FIELDS,
 };
@@ -182,6 +187,7 @@ static const struct field bond_fields[] = {
      .help = "next hop of a default route through this bond, metric 1024"},
     GATEWAY6_FIELD(PER_NODE),
     ONLINK_FIELD(PER_NODE),
+    FORWARDING_FIELD(PER_NODE),
     {"mtu", F_MTU, 0, {MTU_MIN, MTU_MAX}, DEFAULT_TEXT("auto"), .unit = "bytes", .acts = "IFLA_MTU",
      .help = "largest packet, of the bond and of its members; auto: the smallest MTU of the members"},
     {"adopt", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "IFLA_ALT_IFNAME",
@@ -207,6 +213,7 @@ static const struct field vlan_fields[] = {
      .help = "next hop of a default route through this VLAN, metric 1024 + tag"},
     GATEWAY6_FIELD(PER_NODE | SCOPED),
     ONLINK_FIELD(PER_NODE | SCOPED),
+    FORWARDING_FIELD(PER_NODE),
     {"mtu", F_UINT, SCOPED, {MTU_MIN, MTU_MAX}, .unit = "bytes", .acts = "IFLA_MTU",
      .help = "largest packet, at most the parent's; unset: the parent's"},
     {"adopt", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "IFLA_ALT_IFNAME",
@@ -248,6 +255,7 @@ static const struct field switch_fields[] = {
      .help = "next hop of a default route through the switch, metric 1024"},
     GATEWAY6_FIELD(PER_NODE | SCOPED),
     ONLINK_FIELD(PER_NODE | SCOPED),
+    FORWARDING_FIELD(PER_NODE),
     {"multicast_snooping", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "IFLA_BR_MCAST_SNOOPING",
      .help = "multicast goes only to ports that asked for it (IGMP, MLD); off: to all"},
     {"mtu", F_UINT, SCOPED, {MTU_MIN, MTU_MAX}, .unit = "bytes", .acts = "IFLA_MTU",

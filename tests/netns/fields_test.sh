@@ -238,6 +238,7 @@ for of in 'nic eth1 {}' "bond up0 $b" "vlan t110 $v" 'switch lan {}'; do
     field "$kind" "$name" onlink "$(with "$spec" gateway '"10.2.0.1"')" true true "routers -4 $name" \
         "10.2.0.1 onlink" "10.2.0.1 onlink" -
 done
+for kind in nic bond vlan switch; do tested[$kind.forwarding]=1; done # examples_pve_test
 tested[nic.dhcp]=1 tested[bond.dhcp]=1 # dhcp_test
 field switch lan multicast_snooping '{}' false true 'info lan .mcast_snooping' 0 1 1
 tested[switch.dhcp]=1

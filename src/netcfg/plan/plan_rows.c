@@ -14,7 +14,7 @@ static void merge(
     struct planner *p, enum row_kind k, void (*fn)(struct planner *, const void *, const void *))
 {
     size_t want_n = p->want->rows[k].n, have_n = p->have->rows[k].n;
-    for (size_t w = 0, h = 0; w < want_n || h < have_n;) {
+    for (size_t w = 0, h = 0; fn != NULL && (w < want_n || h < have_n);) {
         const void *want = w < want_n ? row_at(p->want, k, w) : NULL;
         const void *have = h < have_n ? row_at(p->have, k, h) : NULL;
         int c = !want ? 1 : !have ? -1 : row_type(k)->cmp(want, have);

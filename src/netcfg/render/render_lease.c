@@ -151,7 +151,8 @@ static void keep_mac(struct renderer *r, const char *home)
         netlink_set_mac(to, &now->attr[NA_MAC].mac);
 }
 
-/* --- a lease of the host's that has moved ------------------------------------------------------- */
+/* --- a lease of the host's that has moved -------------------------------------------------------
+ */
 
 static void note_trouble(struct renderer *r, const struct object *o, const struct lease *l)
 {
@@ -173,6 +174,19 @@ static void note_trouble(struct renderer *r, const struct object *o, const struc
             fix("check the DHCP server and the path to it"));
 }
 
+/* dhcpcd adds its address to the NIC again as soon as it is removed, without end. That copy does no
+ * harm, since it brings no route, so it is left there once the switch has the address. */
+static void tolerate_copy(struct renderer *r, const struct netaddr *moved)
+{
+    const struct netstate *s = r->host->actual;
+    struct netaddr key = *moved;
+    memcpy(key.link, moved->home, sizeof(key.link));
+    const struct netaddr *copy = netstate_addr(s, &key);
+    r->notes->live |= copy != NULL;
+    if (copy != NULL && copy->dynamic && copy->no_prefix_route && netstate_addr(s, moved) != NULL)
+        VEC_PUSH(&r->out->addrs, *copy);
+}
+
 static void render_moved_lease(struct renderer *r, const struct lease *l, const struct netaddr *row)
 {
     enum { METRIC_MOVED = 1024 };
@@ -190,9 +204,13 @@ static void render_moved_lease(struct renderer *r, const struct lease *l, const 
 void render_leases(struct renderer *r)
 {
     for (size_t i = 0; i < r->out->addrs.n; i++) {
-        const struct netaddr *row = &r->out->addrs.v[i];
-        if (!row->home[0] || strcmp(row->home, row->link) == 0)
+        if (!r->out->addrs.v[i].home[0])
             continue;
+        const struct netaddr moved = r->out->addrs.v[i], *row = &moved; /* the list may grow */
+        if (strcmp(row->home, row->link) == 0)
+            continue;
+        if (row->leased)
+            tolerate_copy(r, row);
         const struct lease *l = leases_find(r->host->leases, row->link);
         bool is_held = l != NULL && prefix_cmp(&l->address, &row->prefix) == 0;
         if (row->leased || is_held)

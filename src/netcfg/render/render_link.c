@@ -184,6 +184,19 @@ static void add_address(
     VEC_PUSH(&r->out->addrs, a);
 }
 
+static void add_forwarding(struct renderer *r, const struct object *o)
+{
+    const struct value *list = schema_field(schema_kinds[o->kind].fields, "forwarding")
+                                   ? object_value(o, "forwarding", r->host->node)
+                                   : NULL;
+    for (size_t i = 0; list != NULL && i < list->n; i++) {
+        bool six = strcmp(list->v[i]->s, "ipv6") == 0;
+        struct netforwarding row = {.family = six ? 6 : 4, .owner = o->id};
+        if (six ? render_needs(r, o, KF_IPV6) : strcmp(list->v[i]->s, "ipv4") == 0)
+            VEC_PUSH(&r->out->forwardings, row);
+    }
+}
+
 void render_addresses(struct renderer *r, const struct object *o, const char *link_)
 {
     const char *link = render_ip_link(r, link_), *node = r->host->node;
@@ -194,6 +207,7 @@ void render_addresses(struct renderer *r, const struct object *o, const char *li
         if (object_adopts(o)) /* the interface keeps it when it is given back */
             r->out->addrs.v[r->out->addrs.n - 1].proto = 0;
     }
+    add_forwarding(r, o);
     const struct lease *lease = leases_find(r->host->leases, link_);
     if (lease != NULL && render_wants_lease(r, o))
         add_address(r, o, link, &lease->address);

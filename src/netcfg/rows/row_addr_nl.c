@@ -41,6 +41,7 @@ static bool addr_decode(struct nlmsghdr *h, void *cached)
         ret->addr.proto = (uint8_t)u;
     u = ifa->ifa_flags;
     (void)take_uint(tb[IFA_FLAGS], 4, &u);
+    ret->addr.no_prefix_route = (u & IFA_F_NOPREFIXROUTE) != 0;
     ret->addr.dynamic = (u & IFA_F_PERMANENT) == 0;
     ret->addr.secondary = ifa->ifa_family == AF_INET && (u & IFA_F_SECONDARY) != 0;
     take_lifetime(&ret->addr, tb[IFA_CACHEINFO]);

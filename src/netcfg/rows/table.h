@@ -39,6 +39,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
 /* NAME, name, list in struct netstate, driver, members of struct netNAME after those of row_head.
  * A plan adds rows in the order of the table and deletes them in reverse. */
 #define ROW_TABLE(X) \
+    X(FORWARDING, forwarding, forwardings, RTNL, uint8_t family;) /* The host routes this IP family. */ \
     /* kar's nftables tables, at most one row. Not intact: incomplete, edited or of another version. */ \
     X(RULESET, ruleset, rulesets, NFT, bool intact;) \
     /* An entry of the packet filter for a tunnel or a switch. Key: link and all members. */ \
@@ -55,6 +56,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
         struct prefix prefix; \
         struct ip peer;                /* point-to-point: prefix.len is the peer's; family 0: none */ \
         uint8_t proto;                 /* IFA_PROTO: NET_PROTO where it is ours */ \
+        bool no_prefix_route;          /* actual: the kernel adds no route to its subnet */ \
         bool dynamic;                  /* has a lifetime (DHCP, SLAAC), never ours */ \
         bool secondary;                /* actual: goes with the first IPv4 address of its subnet */ \
         uint32_t valid_s, preferred_s; /* the lifetime that is left; 0: no end. Never compared */ \
