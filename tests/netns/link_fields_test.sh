@@ -9,6 +9,7 @@ lab_nics eth1 eth2 eth3
 ip netns add far
 ip -n far -batch - <<<'link add sw type bridge forward_delay 0
 addr add 192.0.2.1/24 dev sw
+addr add 2001:db8::1/64 dev sw nodad
 link set sw up'
 for i in 1 2 3; do ip link set eth$i-far netns far && ip -n far link set eth$i-far mtu 9000 master sw up; done
 kard_start
@@ -37,7 +38,14 @@ check "a switch without the host does not use the NIC's MAC address" "$([ "$gene
 ip addr add 192.0.2.3/24 dev eth1
 eventually "it does when the host's address arrives later" "$mac1" sys vmbr0/address
 reaches "the gateway" 192.0.2.1
+ip addr add 2001:db8::3/64 dev vmbr0 nodad
+reaches "and over IPv6" 2001:db8::1
+ip -n far -batch - <<<"neigh replace 192.0.2.3 dev sw lladdr $mac1 nud reachable
+neigh replace 2001:db8::3 dev sw lladdr $mac1 nud reachable"
+sleep 1.1 # Linux ignores an update within a second of the last one
 run switch set vmbr0 --mac 02:00:00:00:46:01
+known() { ip -n far -j neigh | gojq -r 'map(select(.dst | IN("192.0.2.3", "2001:db8::3")).lladdr) | join(" ")'; }
+eventually "neighbours are told the new MAC address" "02:00:00:00:46:01 02:00:00:00:46:01" known
 check "switch.mac" "$(sys vmbr0/address)" 02:00:00:00:46:01
 run switch delete vmbr0
 ip addr flush dev eth1

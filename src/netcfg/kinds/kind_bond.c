@@ -284,8 +284,33 @@ static void check_member(struct here *h, const char *ref)
             "it becomes a member of a bond whose other end must bundle its cables, too");
 }
 
+/* A member gets its own MAC address back when it leaves. */
+static void check_released_mac(struct here *h)
+{
+    const char *text = object_text(h->o, "mac", h->node);
+    struct mac mac;
+    if (!h->own || !text || mac_parse(text, &mac) != 0)
+        return;
+    for (size_t i = 0; i < h->actual->links.n; i++) {
+        const struct netlink *l = &h->actual->links.v[i];
+        if (l->ours || here_master(h, l) != h->own ||
+            memcmp(netlink_own_mac(l), &mac, sizeof(mac)) != 0)
+            continue;
+        const struct value *members = object_value(h->o, "members", h->node);
+        bool stays = false;
+        for (size_t k = 0; members && k < members->n; k++)
+            stays |= here_link(h, member(members, k)) == l;
+        if (!stays)
+            here_refuse(h, "/spec/mac", ERR_FIELD_CONFLICT,
+                what("%s would share its MAC address with %s", TITLE_OF(h->o), l->name),
+                why("%s leaves the bond, and %s is its own address", l->name, text),
+                fix("add --unset mac, or choose another address"));
+    }
+}
+
 static void validate_bond(struct here *h)
 {
+    check_released_mac(h);
     const struct value *members = object_value(h->o, "members", h->node);
     for (size_t i = 0; value_is(members, VALUE_LIST) && i < members->n; i++)
         check_member(h, member(members, i));
@@ -300,6 +325,8 @@ static void bond_needs(struct here *h)
 static const struct validate_text texts[] = {
     {K(BOND), .refuses = "… cannot be a member of …",
         .why = "a member is a NIC or a bond that no other program uses"},
+    {K(BOND), .refuses = "… would share its MAC address with …",
+        .why = "`mac` is the own address of a member that leaves the bond"},
     {0},
 };
 /* clang-format on */

@@ -261,6 +261,10 @@ extern const struct linkkind_ops link_vlan, link_vxlan, link_tap, link_veth;
 /* NULL for LINK_OTHER. */
 const struct linkkind_ops *linkkind_of(enum linkkind kind);
 
+/* kernel_nl_announce.c: after operations that changed the MAC address of a bond or bridge. */
+void macs_announce(
+    struct kernel_nl *k, const struct kop *ops, size_t n, const struct kop_result *results);
+
 /* link_bond_options.c: a bond's IFLA_INFO_DATA, parsed into `data` (numbers up to `max`) and from a
  * desired bond. */
 void bond_decode(struct link_row *row, struct nlattr *const *data, unsigned max);

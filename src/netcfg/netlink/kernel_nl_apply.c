@@ -200,6 +200,8 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
         from += run;
     }
     taken_done(&taken);
+    if (r == 0)
+        macs_announce(k, ops, n, ret_results);
     k->applied = true;
     return r;
 }

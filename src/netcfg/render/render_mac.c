@@ -50,16 +50,26 @@ static const struct netlink *existing(const struct renderer *r, const struct net
 
 struct candidates { /* among the NICs of a bond */
     const struct mac *current, *first, *of_host;
+    enum host_claim { NO_ADDRESS, ADVERTISED, CONFIGURED } claim; /* of of_host */
     bool has_current, incomplete;
 };
 
-static bool had_addresses(const struct renderer *r, const char *nic)
+/* Any NIC that is up for a moment may get an address from a router advertisement. */
+static void weigh(const struct renderer *r, const struct netlink *member, struct candidates *c)
 {
-    for (size_t i = 0; i < r->out->addrs.n; i++)
-        if (strcmp(r->out->addrs.v[i].home, nic) == 0)
-            return true;
-    const struct bootwait *w = bootwaits_find(r->host->bootwaits, nic);
-    return w != NULL && (w->fallback[0] || w->fallback[1]);
+    for (size_t i = 0; i < r->out->addrs.n; i++) {
+        const struct netaddr *a = &r->out->addrs.v[i];
+        enum host_claim claim = a->dynamic && a->prefix.ip.family == 6 ? ADVERTISED : CONFIGURED;
+        if (claim > c->claim && strcmp(a->home, member->name) == 0) {
+            c->claim = claim;
+            c->of_host = netlink_own_mac(member);
+        }
+    }
+    const struct bootwait *w = bootwaits_find(r->host->bootwaits, member->name);
+    if (w != NULL && (w->fallback[0] || w->fallback[1]) && c->claim < CONFIGURED) {
+        c->claim = CONFIGURED;
+        c->of_host = netlink_own_mac(member);
+    }
 }
 
 static void gather(
@@ -71,15 +81,15 @@ static void gather(
         const struct object *inner = render_bond_named(r, name);
         const struct netlink *nic = netstate_link(r->host->actual, name);
         if (inner != NULL) {
-            if (c->of_host == NULL && nic != NULL && had_addresses(r, name))
-                c->of_host = netlink_own_mac(nic);
+            if (nic != NULL)
+                weigh(r, nic, c);
             gather(r, inner, depth + 1, c);
         } else if (nic == NULL || nic->ours || !netlink_has(nic, NA_MAC)) {
             c->incomplete = true;
         } else {
             const struct mac *mac = netlink_own_mac(nic);
             c->first = c->first != NULL ? c->first : mac;
-            c->of_host = c->of_host == NULL && had_addresses(r, name) ? mac : c->of_host;
+            weigh(r, nic, c);
             c->has_current |= c->current != NULL && same(c->current, mac);
         }
     }

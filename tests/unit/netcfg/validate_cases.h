@@ -102,6 +102,12 @@ static const struct validate_case validate_cases[] = {
             "eth0 is the management interface of n1",
             "it becomes a member of a bond whose other end must bundle its cables, too, which may cut the node off",
             "choose another interface (karctl nic list), or accept it with --yes"}}},
+    {.given = "bond up0 nodes=n1 members=eth1,eth2 mac=52:54:00:00:00:00", .change = "set bond up0 members=eth2",
+        .state = "link eth1 nic up=1 master=up0\nlink eth2 nic up=1 master=up0\nlink up0 bond ours=A up=1", .says = {
+        {"field-conflict", "/docs/0/spec/mac",
+            "bond n1/up0 would share its MAC address with eth1",
+            "eth1 leaves the bond, and 52:54:00:00:00:00 is its own address",
+            "add --unset mac, or choose another address"}}},
     {.change = "bond up0 nodes=n1 members=br9", .state = HOST "link br9 bridge up=1", .says = {
         {"ref-kind", "/docs/0/spec/members",
             "br9 cannot be a member of bond n1/up0",
