@@ -11,6 +11,7 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
+#include "agent/changes/known_kinds.h"
 #include "agent/named.h"
 #include "base/map.h"
 #include "base/mem.h"
@@ -335,12 +336,13 @@ static void spec_keep_pool(const struct doc *doc, struct value *spec)
 }
 
 /* A bond's default MTU is stored. Bonds of earlier versions have no such field and keep their
- * default, 1500, until it is set. */
+ * default, 1500, until it is set. So do new ones while such a version is in the cluster. */
 static void spec_store_bond_mtu(const struct doc *doc, struct value *spec)
 {
     const struct value *asked = value_get(spec, "mtu");
     if (doc->kind->kind == KIND_BOND && (!asked || value_is(asked, VALUE_NULL)) &&
-        !doc->d->undoes && (!doc->live || value_get(doc->live->spec, "mtu")))
+        !doc->d->undoes && (!doc->live || value_get(doc->live->spec, "mtu")) &&
+        known_everywhere_auto_mtu(doc->a))
         value_set_text(spec, "mtu", "auto");
 }
 

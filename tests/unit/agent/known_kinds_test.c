@@ -40,10 +40,25 @@ static void test_members_of_this_version_know_it(void **state)
     does(0, "change.apply", SWITCH);
 }
 
+static void test_new_fields_are_not_given_to_an_older_node(void **state)
+{
+    (void)state;
+    n2_says("{\"version\":\"0.1.0\",\"kinds\":[\"bond\"]}");
+    expect_error(refuses(0, "change.apply",
+                     "{'docs':[{'kind':'switch','name':'lan','nodes':['n2'],'spec':{'mac':"
+                     "'02:00:00:00:00:01'}}]}"),
+        "field-unknown", "/docs/0/spec/mac", "n2 does not support the field mac");
+    does(0, "change.apply", BOND);
+    const struct value *bond = does(0, "object.show", "{'kind':'bond','name':'up0'}");
+    assert_non_null(value_get(value_get(bond, "spec"), "members"));
+    assert_null(value_get(value_get(bond, "spec"), "mtu")); /* n2 could not edit it otherwise */
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_an_older_member_is_named),
+        THREE(test_new_fields_are_not_given_to_an_older_node),
         THREE(test_members_of_this_version_know_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
