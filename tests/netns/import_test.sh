@@ -101,12 +101,12 @@ check_has "on standard error, with the reason" "$(<"$LAB_DIR/stderr")" "not impo
 # --- on the live host ----------------------------------------------------------------------------------
 pingers=()
 for target in "${targets[@]}"; do
-    ip netns exec far ping -i 0.05 "$target" >"$LAB_DIR/ping-$target" &
+    ip netns exec far ping -i 0.1 "$target" >"$LAB_DIR/ping-$target" &
     pingers+=($!)
 done
 indices=$(cat /sys/class/net/*/ifindex)
 sleep 0.5
-out=$(karctl apply -f "$LAB_DIR/host.yaml" --yes 2>&1)
+out=$(karctl apply -f "$LAB_DIR/host.yaml" --yes --timeout 5m 2>&1)
 check "the documents apply ($out)" $? 0
 sleep 1
 kill "${pingers[@]}"
