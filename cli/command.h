@@ -72,6 +72,8 @@ enum option_id { /* in the order in which help shows them */
     O_PING_INTERVAL,
     O_READ_ONLY,
     O_NO_OPEN,
+    O_TAKE_OVER,
+    O_KEEP_OBJECTS,
     O_DRY_RUN,
     O_MESSAGE,
     O_YES,

@@ -241,7 +241,7 @@ void build_watch(const struct invocation *in, struct request *r)
 
 /* How long to wait, and what the operator accepts; only what was said, so that kard's defaults
  * hold. */
-static void set_consent(const struct invocation *in, struct request *r)
+void request_set_consent(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "message", given_text(in, O_MESSAGE));
     if (given(in, O_YES))
@@ -277,7 +277,7 @@ void build_files(const struct invocation *in, struct request *r)
         stdin_read = stdin_read || is_stdin;
         input_read(&r->input, path, r->stdin_, docs, &r->errs);
     }
-    set_consent(in, r);
+    request_set_consent(in, r);
 }
 
 static void set_field(
@@ -384,7 +384,7 @@ void build_object(const struct invocation *in, struct request *r)
             fix("karctl %s --help shows its fields", in->path));
     }
     value_free(spec);
-    set_consent(in, r);
+    request_set_consent(in, r);
 }
 
 void build_settle(const struct invocation *in, struct request *r)
@@ -397,14 +397,14 @@ void build_settle(const struct invocation *in, struct request *r)
     set_name(in, r, doc, argument(in, 1));
     value_set_text(doc, "take", given_text(in, O_TAKE));
     input_add_typed(&r->input, docs, doc);
-    set_consent(in, r);
+    request_set_consent(in, r);
 }
 
 void build_node_replace(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "name", argument(in, 0));
     value_set_text(r->params, "by", argument(in, 1));
-    set_consent(in, r);
+    request_set_consent(in, r);
 }
 
 void build_node_label(const struct invocation *in, struct request *r)
@@ -421,11 +421,11 @@ void build_node_label(const struct invocation *in, struct request *r)
             *errs_add(&r->errs) = e;
     value_set(doc, "spec", spec);
     input_add_typed(&r->input, docs, doc);
-    set_consent(in, r);
+    request_set_consent(in, r);
 }
 
 void build_undo(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "change", argument(in, 0));
-    set_consent(in, r);
+    request_set_consent(in, r);
 }

@@ -22,6 +22,8 @@ struct request {
  * error. */
 int request_build(const struct invocation *in, FILE *stdin_, struct request *ret);
 void request_name_cluster(struct request *r, const char *name);
+/* --message, --yes, --force, --timeout and the like, into the parameters of a change. */
+void request_set_consent(const struct invocation *in, struct request *r);
 void request_done(struct request *r);
 
 /* For rows of the tree. */

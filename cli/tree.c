@@ -6,6 +6,7 @@
 #include "cli/confirm.h"
 #include "cli/kind.h"
 #include "cli/ping.h"
+#include "cli/take_over.h"
 #include "cli/traffic.h"
 
 const struct option options[O_COUNT] = {
@@ -49,6 +50,10 @@ const struct option options[O_COUNT] = {
         "end as soon as the change is durable, before the nodes have applied it"},
     [O_TIMEOUT] = {"timeout", 0, OF_DURATION, false, "TIME",
         "how long to wait for the nodes: 30s (default), 2m, 500ms"},
+    [O_TAKE_OVER] = {"take-over", 0, OF_NOTHING, false, NULL,
+        "apply the documents, and make the host's network manager leave the interfaces alone"},
+    [O_KEEP_OBJECTS] = {"keep-objects", 0, OF_NOTHING, false, NULL,
+        "do not delete the imported objects: both programs configure the interfaces"},
     [O_DRY_RUN] = {"dry-run", 0, OF_NOTHING, false, NULL, "show the plan and change nothing"},
     [O_NODE_FILTER] = {"node", 0, OF_NODE, false, "NODE", "list only what is on this node"},
     [O_NODE_OF] = {"node", 0, OF_NODE, false, "NODE",
@@ -246,10 +251,13 @@ static const struct command before_kinds[] = {
         .help = "print the host's live network configuration as documents",
         .about = "Bonds, VLANs, bridges, addresses, gateways and routes. Applying the documents "
                  "adopts the\ninterfaces without interrupting traffic. Settings that they cannot "
-                 "express are listed on\nstandard error.",
-        .example = "karctl import > host.yaml\nkarctl import --node n2 -o json",
-        .options = O_BIT(O_OF_NODE) | READING,
-        .run = run_read,
+                 "express are listed on\nstandard error. With --take-over, kar becomes the only "
+                 "program that configures them.",
+        .example = "karctl import > host.yaml\nkarctl import --node n2 -o json\n"
+                   "karctl import --take-over --dry-run",
+        .options = O_BIT(O_OF_NODE) | O_BIT(O_TAKE_OVER) | O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) |
+                   O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_TIMEOUT) | READING,
+        .run = run_import,
         .method = "host.import",
         .build = build_of_node,
         .view = &view_import},
@@ -257,7 +265,15 @@ static const struct command before_kinds[] = {
         .help = "take over a bridge, bond or VLAN that another program made, as it is",
         .children = adopt_commands},
     {.name = "release",
-        .help = "give back what was adopted: it goes on without kar",
+        .help = "give interfaces back that were taken over or adopted",
+        .about = "Without a command it undoes karctl import --take-over on this host: it restores "
+                 "the network\nmanager's files, deletes the imported objects, and has the manager "
+                 "configure the interfaces.",
+        .example = "karctl release --dry-run\nkarctl release",
+        .options = O_BIT(O_KEEP_OBJECTS) | O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
+                   O_BIT(O_TIMEOUT) | READING,
+        .run = run_release_host,
+        .build = build_nothing,
         .children = release_commands},
 };
 

@@ -151,11 +151,12 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Bonds, VLANs, bridges, addresses, gateways and routes\. Applying the documents adopts the
 	interfaces without interrupting traffic\. Settings that they cannot express are listed on
-	standard error\.
+	standard error\. With \-\-take\-over, kar becomes the only program that configures them\.
 
 	```
 	karctl import > host.yaml
 	karctl import --node n2 -o json
+	karctl import --take-over --dry-run
 	```
 
 *karctl adopt switch NAME \[options\]*
@@ -185,6 +186,17 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl adopt vlan eno1.50
+	```
+
+*karctl release \[COMMAND\] \[options\]*
+	Give interfaces back that were taken over or adopted.
+
+	Without a command it undoes karctl import \-\-take\-over on this host: it restores the network
+	manager's files, deletes the imported objects, and has the manager configure the interfaces\.
+
+	```
+	karctl release --dry-run
+	karctl release
 	```
 
 *karctl release switch NAME \[options\]*
@@ -1197,6 +1209,12 @@ A change that touches the management interface, an SSH session, the default rout
 
 *\-\-no\-open*
 	Only print the link.
+
+*\-\-take\-over*
+	Apply the documents, and make the host's network manager leave the interfaces alone.
+
+*\-\-keep\-objects*
+	Do not delete the imported objects: both programs configure the interfaces.
 
 *\-\-dry\-run*
 	Show the plan and change nothing.

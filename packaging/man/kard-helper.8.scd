@@ -23,10 +23,10 @@ Operators use *karctl*(1). If kard does not run, root can give a request on the 
 
 # VERBS
 
-*dns* [*link*=_NAME_ [*server*=_IP_]... [*search*=_DOMAIN_]... [*from*=_NAME_]...]...
+*dns* [*link*=_NAME_ [*server*=_IP_]... [*search*=_DOMAIN_]... [*from*|*port*=_NAME_]...]...
 	Set these name servers and search domains in systemd-resolved, resolvconf or /etc/resolv.conf,
-	and remove all others that kar has set. With *from*, the link inherits the settings that
-	systemd-resolved has for another one.
+	and remove all others that kar has set. *from* and *port* name the link's ports, whose settings
+	in systemd-resolved are restored when they leave it. With *from*, the link also inherits them.
 
 *take-over-check* [*link*=_NAME_]...
 	Report what *take-over* would do.
@@ -59,8 +59,8 @@ _/run/kard-helper.sock_
 _/var/lib/kard-helper/interfaces_
 	The interfaces that are taken over.
 
-_/run/kard-helper/dns/_
-	The interfaces that have name servers from kar.
+_/run/kard-helper/_
+	The interfaces that have name servers from kar, and the settings of their ports.
 
 # SEE ALSO
 

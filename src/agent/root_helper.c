@@ -18,6 +18,7 @@ struct root_helper {
     bool attached;
     struct helper_request queue[HELPER_QUEUE_MAX];
     size_t n;
+    struct value *taken;
 };
 
 void helper_make(struct agent *a)
@@ -28,6 +29,8 @@ void helper_make(struct agent *a)
 void helper_stop(struct agent *a)
 {
     a->helper->attached = false;
+    value_free(a->helper->taken);
+    a->helper->taken = NULL;
     while (a->helper->n)
         free(a->helper->queue[--a->helper->n].line);
 }
@@ -54,6 +57,20 @@ int helper_ask(struct agent *a, const char *request, helper_done_fn *done, void 
     return 0;
 }
 
+const struct value *helper_taken(const struct agent *a)
+{
+    return a->helper->taken;
+}
+
+bool helper_has_taken(const struct agent *a, const char *link)
+{
+    const struct value *l = a->helper->taken;
+    for (size_t i = 0; l && i < l->n; i++)
+        if (value_is(l->v[i], VALUE_TEXT) && strcmp(l->v[i]->s, link) == 0)
+            return true;
+    return false;
+}
+
 const char *helper_next(const struct agent *a)
 {
     return a->helper->n ? a->helper->queue[0].line : NULL;
@@ -67,6 +84,11 @@ static void finish(struct agent *a, const struct value *result, const struct err
     struct helper_request first = h->queue[0];
     memmove(h->queue, h->queue + 1, --h->n * sizeof(first));
     free(first.line);
+    const struct value *taken = value_get(result, "taken");
+    if (value_is(taken, VALUE_LIST)) {
+        value_free(h->taken);
+        h->taken = taken->n ? value_clone(taken) : NULL;
+    }
     first.done(a, first.ctx, result, e);
 }
 

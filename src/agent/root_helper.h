@@ -21,6 +21,10 @@ bool helper_is_attached(const struct agent *a);
 int helper_ask(
     struct agent *a, const char *request, helper_done_fn *done, void *ctx, struct err *e);
 
+/* The interfaces that are taken over, as the helper last listed them; NULL: none. */
+const struct value *helper_taken(const struct agent *a);
+bool helper_has_taken(const struct agent *a, const char *link);
+
 /* For the carrier. */
 void helper_attach(struct agent *a);
 const char *helper_next(const struct agent *a); /* NULL: none waits */

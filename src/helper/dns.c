@@ -17,11 +17,12 @@
 #include "helper/system.h"
 
 static const char RESOLV_CONF[] = "/etc/resolv.conf";
-static const char RECORDS[] = "/run/kard-helper/dns"; /* a file for each interface */
+static const char RECORDS[] = "/run/kard-helper/dns";     /* an empty file for each interface */
+static const char PORTS[] = "/run/kard-helper/dns-ports"; /* the last settings of each port */
 
 struct link_dns {
     const char *link;
-    struct strings from, servers, search;
+    struct strings ports, from, servers, search; /* `from` are among the ports */
     struct err error;
 };
 struct wanted {
@@ -51,6 +52,11 @@ static enum resolver resolver_find(void)
 static bool resolved_runs(void)
 {
     return system_exists("/run/systemd/resolve/io.systemd.Resolve");
+}
+
+static bool link_exists(const char *link)
+{
+    return system_exists(what("/sys/class/net/%s/ifindex", link));
 }
 
 static const char *record_path(const char *link, char ret[PATH_MAX])
@@ -90,37 +96,80 @@ static int resolved_set(
     return r;
 }
 
-/* A port's own manager forgets servers that it learned from DHCP or router advertisements, since it
- * no longer hears them. The last ones that it had are kept in the record. */
-static int inherit(struct link_dns *l, struct err *e)
+static void port_read(const char *port, struct strings *ret_servers, struct strings *ret_search)
+{
+    char *text = system_text(what("%s/%s", PORTS, port));
+    strings_split(ret_servers, text_after(text, "servers"));
+    strings_split(ret_search, text_after(text, "search"));
+    free(text);
+}
+
+/* Saves the settings of a port while it has any, and says whether it does. Its manager forgets
+ * those that it learned from DHCP or router advertisements, since it no longer hears them. */
+static int port_save(const char *port, bool *ret_current, struct err *e)
 {
     struct strings servers = {0}, search = {0};
-    struct buf record = BUF_INIT;
-    char path[PATH_MAX], *old = system_text(record_path(l->link, path));
+    struct buf text = BUF_INIT;
+    int r = resolved_get("dns", port, &servers, e);
+    *ret_current = servers.n > 0;
+    if (r == 0 && servers.n)
+        r = resolved_get("domain", port, &search, e);
+    buf_add_str(&text, "servers");
+    strings_join(&servers, " ", &text);
+    buf_add_str(&text, "\nsearch");
+    strings_join(&search, " ", &text);
+    buf_add_byte(&text, '\n');
+    if (r == 0 && servers.n)
+        r = system_write(what("%s/%s", PORTS, port), buf_cstr(&text), e);
+    strings_done(&servers);
+    strings_done(&search);
+    buf_done(&text);
+    return r;
+}
+
+/* systemd-resolved takes a port that leaves a bridge for a deleted link. It drops its settings, and
+ * the addresses that it had by then, which it learns again only when it starts. */
+static int resolved_repair(const char *port, struct err *e)
+{
+    struct strings now = {0}, servers = {0}, search = {0};
+    struct buf status = BUF_INIT;
+    port_read(port, &servers, &search);
+    int r = resolved_get("dns", port, &now, e);
+    if (r == 0 && now.n == 0)
+        r = resolved_set("dns", port, &servers, e);
+    if (r == 0 && now.n == 0)
+        r = resolved_set("domain", port, &search, e);
+    if (r == 0)
+        r = system_run(ARGV("resolvectl", "status", port), NULL, &status, e);
+    if (r == 0 && strstr(buf_cstr(&status), "Current Scopes: none"))
+        r = system_run(ARGV("systemctl", "try-restart", "systemd-resolved.service"), NULL, NULL, e);
+    strings_done(&now);
+    strings_done(&servers);
+    strings_done(&search);
+    buf_done(&status);
+    return r;
+}
+
+static int port_restore(const char *port, struct err *e)
+{
+    int r = resolved_runs() && link_exists(port) ? resolved_repair(port, e) : 0;
+    return r < 0 ? r : system_remove(what("%s/%s", PORTS, port), e);
+}
+
+/* Inherited servers come first. Those that a port no longer has give way to a lease's. */
+static int inherit(struct link_dns *l, struct err *e)
+{
+    struct strings servers = {0};
     int r = 0;
-    for (size_t i = 0; r == 0 && i < l->from.n; i++) {
-        r = resolved_get("dns", l->from.v[i], &servers, e);
-        if (r == 0)
-            r = resolved_get("domain", l->from.v[i], &search, e);
+    for (size_t i = 0; r == 0 && i < l->ports.n; i++) {
+        bool current;
+        r = port_save(l->ports.v[i], &current, e);
+        if (strings_has(&l->from, l->ports.v[i]) && (current || l->servers.n == 0))
+            port_read(l->ports.v[i], &servers, &l->search);
     }
-    if (l->from.n && servers.n == 0 && l->servers.n == 0) {
-        strings_split(&servers, text_after(old, "servers"));
-        strings_split(&search, text_after(old, "search"));
-    }
-    buf_add_str(&record, "servers");
-    strings_join(&servers, " ", &record);
-    buf_add_str(&record, "\nsearch");
-    strings_join(&search, " ", &record);
-    buf_add_byte(&record, '\n');
-    strings_merge(&servers, &l->servers); /* the inherited ones come first */
+    strings_merge(&servers, &l->servers);
     strings_done(&l->servers);
     l->servers = servers;
-    strings_merge(&l->search, &search);
-    if (r == 0 && (old || l->servers.n || l->search.n))
-        r = system_write(path, buf_cstr(&record), e);
-    strings_done(&search);
-    buf_done(&record);
-    free(old);
     return r;
 }
 
@@ -128,6 +177,8 @@ static int resolved_apply(struct link_dns *l, struct err *e)
 {
     char path[PATH_MAX];
     int r = inherit(l, e);
+    if (r == 0 && (l->servers.n || l->search.n))
+        r = system_write(record_path(l->link, path), "", e);
     if (r < 0 || !system_exists(record_path(l->link, path)))
         return r;
     r = resolved_set("dns", l->link, &l->servers, e);
@@ -157,7 +208,7 @@ static int resolvconf_apply(const struct link_dns *l, struct err *e)
     char path[PATH_MAX], *name = mem_printf("%s.kar", l->link);
     add_scoped(l, &servers);
     resolv_conf_lines(&servers, &l->search, &lines);
-    int r = system_exists(record_path(l->link, path)) ? 0 : system_write(path, "", e);
+    int r = system_write(record_path(l->link, path), "", e);
     if (r == 0)
         r = system_run(ARGV("resolvconf", "-a", name), buf_cstr(&lines), NULL, e);
     strings_done(&servers);
@@ -199,12 +250,13 @@ static int wanted_read(const struct request *q, struct wanted *ret, struct err *
                 NULL, fix("see kard-helper(8)"));
         if (a->key == ARG_LINK)
             VEC_PUSH(ret, ((struct link_dns){.link = a->value}));
-        else if (a->key == ARG_FROM)
-            strings_add(&ret->v[ret->n - 1].from, a->value);
-        else if (a->key == ARG_SERVER)
-            strings_add(&ret->v[ret->n - 1].servers, a->value);
-        else
-            strings_add(&ret->v[ret->n - 1].search, a->value);
+        struct link_dns *l = &ret->v[ret->n - 1];
+        if (a->key == ARG_FROM)
+            strings_add(&l->from, a->value);
+        if (a->key == ARG_FROM || a->key == ARG_PORT)
+            strings_add(&l->ports, a->value);
+        if (a->key == ARG_SERVER || a->key == ARG_SEARCH)
+            strings_add(a->key == ARG_SERVER ? &l->servers : &l->search, a->value);
     }
     return 0;
 }
@@ -213,8 +265,7 @@ static int withdraw(const char *link, enum resolver by, struct err *e)
 {
     char path[PATH_MAX], *name = mem_printf("%s.kar", link);
     int r = 0;
-    snprintf(path, sizeof(path), "/sys/class/net/%s/ifindex", link);
-    if (resolved_runs() && system_exists(path))
+    if (resolved_runs() && link_exists(link))
         r = system_run(ARGV("resolvectl", "revert", link), NULL, NULL, e);
     if (by == BY_RESOLVCONF) /* openresolv fails if it has no such record */
         system_run(ARGV("resolvconf", "-d", name), NULL, NULL, NULL);
@@ -234,6 +285,23 @@ static int withdraw_unwanted(const struct wanted *w, enum resolver by, struct er
             r = withdraw(link, by, e);
     }
     strings_done(&records);
+    return r;
+}
+
+static int restore_former_ports(const struct wanted *w, struct err *e)
+{
+    struct strings records = {0}, ports = {0};
+    int r = 0;
+    for (size_t i = 0; i < w->n; i++)
+        strings_merge(&ports, &w->v[i].ports);
+    system_glob(what("%s/*", PORTS), &records);
+    for (size_t i = 0; r == 0 && i < records.n; i++) {
+        const char *port = strrchr(records.v[i], '/') + 1;
+        if (request_link_valid(port) && !strings_has(&ports, port))
+            r = port_restore(port, e);
+    }
+    strings_done(&records);
+    strings_done(&ports);
     return r;
 }
 
@@ -269,6 +337,8 @@ int verb_dns(const struct request *q, struct value *result, struct err *e)
         r = apply(&w, by, e);
     if (r == 0)
         r = withdraw_unwanted(&w, by, e);
+    if (r == 0)
+        r = restore_former_ports(&w, e);
     value_set_text(result, "resolver", names[by]);
     struct value *links = value_set(result, "links", value_map());
     for (size_t i = 0; i < w.n; i++) {
@@ -279,6 +349,7 @@ int verb_dns(const struct request *q, struct value *result, struct err *e)
         if (l->error.code)
             text_sanitize(
                 value_set(v, "error", value_printf("%s: %s", l->error.what, l->error.why))->s);
+        strings_done(&l->ports);
         strings_done(&l->from);
         strings_done(&l->servers);
         strings_done(&l->search);

@@ -6,8 +6,9 @@
 #include "helper/text.h"
 
 /* The request lists everything that is wanted: each link= is followed by its server=, search= and
- * from= (an interface whose settings in systemd-resolved it inherits). Whatever an earlier request
- * set beyond that is removed. Result: {resolver, links: {NAME: {servers, search, error}}}. */
+ * its ports: from= if it inherits their settings in systemd-resolved, else port=. Whatever an
+ * earlier request set beyond that is removed. Result: {resolver, links: {NAME: {servers, search,
+ * error}}}. */
 int verb_dns(const struct request *q, struct value *result, struct err *e);
 
 /* Adds the name servers and domains that systemd-resolved or resolvconf has for an interface. */

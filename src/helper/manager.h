@@ -26,6 +26,9 @@ struct manager {
 
 extern const struct manager manager_ifupdown, manager_networkd, manager_networkmanager;
 
+/* Adds the name servers and domains that NetworkManager has for a link that it manages. */
+void networkmanager_dns(const char *link, struct strings *ret_servers, struct strings *ret_search);
+
 #define MANAGER_FILE_HEAD \
     "# Written by \"karctl import --take-over\". \"karctl release\" removes it.\n"
 

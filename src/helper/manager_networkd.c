@@ -163,9 +163,13 @@ static int exclude(const struct strings *links, struct err *e)
     return r;
 }
 
+/* systemd restarts the wait-online unit with it, and has to know its drop-in by then. */
 static int restart(struct err *e)
 {
-    return system_run(ARGV("systemctl", "try-restart", "systemd-networkd.service"), NULL, NULL, e);
+    int r = system_run(ARGV("systemctl", "daemon-reload"), NULL, NULL, e);
+    return r < 0 ? r
+                 : system_run(
+                       ARGV("systemctl", "try-restart", "systemd-networkd.service"), NULL, NULL, e);
 }
 
 /* A reload would remove the addresses of a link that becomes unmanaged. A restart keeps them. */

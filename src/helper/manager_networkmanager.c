@@ -1,6 +1,7 @@
 /* manager_networkmanager.c: NetworkManager, also where netplan writes its profiles. The file is
  * written wherever it is installed: it would claim a NIC that ifupdown no longer lists. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "helper/manager.h"
 #include "helper/system.h"
@@ -13,15 +14,38 @@ static bool is_installed(void)
     return system_exists("/etc/NetworkManager/conf.d");
 }
 
+static bool manages(const char *link)
+{
+    char *state = system_link_state(STATES, link);
+    bool managed = text_after(state, "managed=true") != NULL;
+    free(state);
+    return managed;
+}
+
 static bool manages_any(const struct strings *links)
 {
-    bool any = false;
-    for (size_t i = 0; i < links->n && !any; i++) {
-        char *state = system_link_state(STATES, links->v[i]);
-        any = text_after(state, "managed=true") != NULL;
-        free(state);
+    for (size_t i = 0; i < links->n; i++)
+        if (manages(links->v[i]))
+            return true;
+    return false;
+}
+
+/* nmcli prints lines such as "IP4.DNS[1]:192.0.2.53". */
+void networkmanager_dns(const char *link, struct strings *ret_servers, struct strings *ret_search)
+{
+    struct buf out = BUF_INIT;
+    if (manages(link))
+        system_run(ARGV("nmcli", "--terse", "--escape", "no", "--fields", "IP4,IP6", "device",
+                       "show", link),
+            NULL, &out, NULL);
+    for (const char *p = buf_cstr(&out); *p; p += text_line_bytes(p)) {
+        const char *field = p + strcspn(p, ".\n"), *value = p + strcspn(p, ":\n");
+        if (*value == ':' && text_starts(field, ".DNS["))
+            strings_split(ret_servers, value + 1);
+        if (*value == ':' && (text_starts(field, ".DOMAIN[") || text_starts(field, ".SEARCHES[")))
+            strings_split(ret_search, value + 1);
     }
-    return any;
+    buf_done(&out);
 }
 
 static int inspect(const struct strings *links, struct findings *ret, struct err *e)
@@ -57,14 +81,49 @@ static int detach(const struct strings *links, struct err *e)
     return system_run(ARGV("systemctl", "try-restart", "NetworkManager.service"), NULL, NULL, e);
 }
 
-/* After a restart it would only observe a device that has addresses, and renew no lease. */
+/* Activates the first profile that names the link and would be activated at boot. */
+static int activate(const char *link, const struct strings *profiles, struct err *e)
+{
+    for (size_t i = 0; i < profiles->n; i++) {
+        struct buf out = BUF_INIT;
+        system_run(ARGV("nmcli", "--get-values", "connection.interface-name,connection.autoconnect",
+                       "connection", "show", "uuid", profiles->v[i]),
+            NULL, &out, NULL);
+        bool matches = strcmp(buf_cstr(&out), what("%s\nyes\n", link)) == 0;
+        buf_done(&out);
+        if (matches)
+            return system_run(
+                ARGV("nmcli", "--wait", "0", "connection", "up", "uuid", profiles->v[i]), NULL,
+                NULL, e);
+    }
+    return 0;
+}
+
+/* It claims a NIC by itself, but only observes a bridge, bond or VLAN that exists already, and
+ * removes its addresses. Their profiles have to be activated. */
 static int attach(const struct strings *links, struct err *e)
 {
-    (void)links;
+    struct strings profiles = {0};
+    struct buf out = BUF_INIT;
     if (!system_exists(STATES))
         return 0;
-    return system_run(
+    int r = system_run(
         ARGV("systemctl", "try-reload-or-restart", "NetworkManager.service"), NULL, NULL, e);
+    if (r == 0) /* it fails if NetworkManager is stopped */
+        system_run(ARGV("nmcli", "--get-values", "UUID", "connection", "show"), NULL, &out, NULL);
+    for (const char *p = buf_cstr(&out); *p; p += text_line_bytes(p))
+        strings_split(&profiles, p);
+    for (size_t i = 0; i < links->n; i++) {
+        char *uevent = system_text(what("/sys/class/net/%s/uevent", links->v[i]));
+        int failed = text_after(uevent, "DEVTYPE=")
+                         ? activate(links->v[i], &profiles, r < 0 ? NULL : e)
+                         : 0;
+        r = r < 0 ? r : failed;
+        free(uevent);
+    }
+    strings_done(&profiles);
+    buf_done(&out);
+    return r;
 }
 
 const struct manager manager_networkmanager = {inspect, exclude, detach, attach};

@@ -27,6 +27,7 @@ static const struct {
 } keys[ARG_KEYS] = {
     [ARG_LINK] = {"link", request_link_valid},
     [ARG_FROM] = {"from", request_link_valid},
+    [ARG_PORT] = {"port", request_link_valid},
     [ARG_SERVER] = {"server", ip_valid},
     [ARG_SEARCH] = {"search", domain_valid},
 };

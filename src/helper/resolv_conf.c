@@ -72,11 +72,12 @@ void resolv_conf_edit(
 {
     const struct strings none = {0};
     struct strings own_servers = {0}, domains = {0};
-    if (servers->n)
-        add_block(servers, &none, ret);
-    strip(text, ret);
     strings_merge(&domains, search);
     resolv_conf_read(text, &own_servers, &domains);
+    const struct strings first = {own_servers.v, own_servers.n < servers->n ? 0 : servers->n};
+    if (!strings_equal(&first, servers)) /* duplicates would use up the three that are asked */
+        add_block(servers, &none, ret);
+    strip(text, ret);
     if (search->n)
         add_block(&none, &domains, ret);
     strings_done(&own_servers);

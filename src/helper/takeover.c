@@ -91,6 +91,7 @@ static int inspect(const struct strings *links, struct value *result, struct err
     for (size_t i = 0; r == 0 && links->n && i < ARRAY_LEN(managers); i++)
         r = managers[i]->inspect(links, &f, e);
     slaac_inspect(links, &f);
+    value_set(result, "links", strings_value(links));
     value_set(result, "managers", strings_value(&f.managers));
     value_set(result, "files", strings_value(&f.files));
     value_set(result, "warnings", strings_value(&f.warnings));
@@ -104,6 +105,8 @@ static struct value *dns_value(const struct strings *links)
     for (size_t i = 0; i < links->n; i++) {
         struct strings servers = {0}, search = {0};
         dns_current(links->v[i], &servers, &search);
+        if (servers.n == 0)
+            networkmanager_dns(links->v[i], &servers, &search);
         struct value *v = value_set(all, links->v[i], value_map());
         value_set(v, "servers", strings_value(&servers));
         value_set(v, "search", strings_value(&search));
@@ -177,6 +180,7 @@ int verb_release(const struct request *q, struct value *result, struct err *e)
         r = exclude(&after.taken, e);
     if (r == 0)
         r = record_write(&after, e);
+    value_set(result, "taken", strings_value(&after.taken));
     value_set(result, "released", strings_value(&after.released));
     strings_done(&links);
     record_done(&before);
@@ -184,20 +188,23 @@ int verb_release(const struct request *q, struct value *result, struct err *e)
     return r;
 }
 
-/* One manager that fails does not keep the others from their links. */
+/* One manager that fails does not keep the others from their links. It is not tried again: it has
+ * its files back, and may fail on them every time. */
 int verb_hand_back(const struct request *q, struct value *result, struct err *e)
 {
     struct record rec = {0};
     (void)q;
     int r = record_read(&rec, e);
+    if (r < 0)
+        return r;
     for (size_t i = 0; rec.released.n && i < ARRAY_LEN(managers); i++) {
         int failed = managers[i]->attach(&rec.released, r < 0 ? NULL : e);
         r = r < 0 ? r : failed;
     }
+    value_set(result, "taken", strings_value(&rec.taken));
     value_set(result, "released", strings_value(&rec.released));
     strings_done(&rec.released);
-    if (r == 0)
-        r = record_write(&rec, e);
+    int written = record_write(&rec, r < 0 ? NULL : e);
     record_done(&rec);
-    return r;
+    return r < 0 ? r : written;
 }

@@ -7,7 +7,7 @@
 #define KEY(name) (1u << ARG_##name)
 
 const struct verb helper_verbs[] = {
-    {"dns", KEY(LINK) | KEY(FROM) | KEY(SERVER) | KEY(SEARCH), verb_dns},
+    {"dns", KEY(LINK) | KEY(FROM) | KEY(PORT) | KEY(SERVER) | KEY(SEARCH), verb_dns},
     {"take-over-check", KEY(LINK), verb_take_over_check},
     {"take-over", KEY(LINK), verb_take_over},
     {"release", KEY(LINK), verb_release},

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Name servers in a plain resolv.conf below kard's root directory, through the real root helper.
-# tests/vm/resolver_test.sh has systemd-resolved and resolvconf.
+# resolver_test.sh has systemd-resolved and resolvconf.
 here=$(dirname "$0")
 . "$here/lib.sh"
 
@@ -59,6 +59,9 @@ each_kind() { # kind, name, arguments that create it
     karctl "$1" set "$2" --unset dns --unset dns_search >/dev/null
     becomes "and loses them" "$untouched"
 }
+ip link add br0 up type bridge
+karctl adopt switch br0 >/dev/null
+each_kind switch br0 set br0
 each_kind nic eth2 set eth2 --mtu 1400
 if kernel_has vlan; then each_kind vlan t7 create t7 --parent eth2 --tag 7; else skip vlan "this kernel lacks 802.1Q"; fi
 if kernel_has bond; then

@@ -6,7 +6,7 @@
 #
 # A row is MANAGER-MODE, with one NIC for each kind of addressing, or MANAGER-MODE-ADDRESSING with one NIC:
 #     MANAGER      ifupdown, ifupdown2, networkd, networkmanager     (boot/MANAGER.sh)
-#     MODE         followed, adopted                                 (boot/modes.sh)
+#     MODE         followed, adopted, taken                          (boot/modes.sh)
 #     ADDRESSING   static, dhcp, slaac
 # --dev packages the programs of the build directory instead of compiling a release.
 # KAR_BOOT_HOLD=SECONDS keeps the VM of a failed step that long, for `lab/vm shell --id ID`.

@@ -16,6 +16,7 @@
 #include "agent/changes/mtu.h"
 #include "agent/changes/risks.h"
 #include "agent/changes/stp.h"
+#include "agent/changes/taken_links.h"
 #include "agent/changes/unplugged.h"
 #include "agent/changes/vale_preview.h"
 #include "agent/converge/converge.h"
@@ -207,6 +208,7 @@ void draft_preview(
         warn_disruptive(a, d, &plan, actual);
     struct value *vms = guests_warn(a, d, &plan, actual);
     stp_warn(a, d, &plan, &desired, actual);
+    taken_links_warn(a, d);
     member_speeds_warn(a, d, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);
     struct value *ops = value_list();

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "netcfg/host/adopt.h"
+#include "netcfg/state/altname.h"
 
 enum { MASTERS_MAX = 4 }; /* a NIC in a bond in a bond in a switch */
 
@@ -110,10 +111,12 @@ static void add_fields(const struct source *s, const struct object *o, struct dn
     const struct value *search = dns_field(o, "dns_search", s->node);
     if (!servers && !search)
         return;
-    const struct netlink *l = schema_kinds[o->kind].is_interface
-                                  ? netstate_link_of(s->actual, &o->id, o->name)
-                                  : netstate_link(
-                                        s->actual, intent_ifname(s->in, s->node, o->name));
+    bool is_nic = !schema_kinds[o->kind].is_interface;
+    const struct netlink *l = is_nic ? netstate_named(
+                                           s->actual, intent_ifname(s->in, s->node, o->name))
+                                     : netstate_link(s->actual, o->name);
+    if (!l || !(is_nic || (l->ours && ID_EQ(&l->owner, &o->id))))
+        return;
     struct dns_link *x = entry_of(ret, outermost(s->actual, l), &o->id);
     if (!x)
         return;
@@ -127,15 +130,15 @@ static void add_ports(const struct source *s, const struct object *o, struct dns
 {
     const char *name;
     for (size_t i = 0; i < DNS_VALUES_MAX && (name = dns_port_of(s->in, o, s->node, i)); i++) {
-        const struct netlink *port = netstate_link(s->actual, name);
+        const struct netlink *port = netstate_named(s->actual, name);
         if (!port || (port->ours && !netlink_is_adopted(port)) || !ifname_valid(port->name))
             continue;
         const struct netlink *top = outermost(s->actual, port);
         if (top == port || !dns_link_has_address(s->actual, top->name))
             continue;
         struct dns_link *x = entry_of(ret, top, &top->owner);
-        if (x && !x->has_server_field)
-            buf_printf(&x->inherited, " from=%s", port->name);
+        if (x)
+            buf_printf(&x->inherited, " %s=%s", x->has_server_field ? "port" : "from", port->name);
     }
 }
 

@@ -7,14 +7,43 @@
  * the agent does the hand-back itself if karctl does not ask for it. */
 #include "agent/membership/take_over.h"
 
+#include <string.h>
+
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/dhcp.h"
+#include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/reply.h"
 #include "agent/root_helper.h"
 #include "agent/state.h"
+#include "intent/ifname.h"
+#include "netcfg/host/maker.h"
 
-enum { HAND_BACK_AFTER_MS = 60000, LINKS_MAX = 2048 };
+enum { HAND_BACK_AFTER_MS = 60000, LINKS_MAX = 2048, MASTERS_MAX = 4 };
+
+/* The manager itself may be what makes an object contested, and an unplugged cable is no reason. */
+static int check_link(struct agent *a, const char *name, struct err *e)
+{
+    const struct netlink *l = netstate_link(converge_desired(a), name);
+    const struct object *o = ifname_nic(a->intent, a->node, name);
+    struct object_status s;
+    o = o || !l ? o : intent_get(a->intent, &l->owner);
+    if (!l || !o)
+        return err_set(e, ERR_NOT_FOUND, what("no object configures %s", name),
+            why("it would stay down after a reboot"), fix("karctl import --take-over"));
+    object_status(a, o, &s);
+    if (!object_state_is_settled(s.state) || object_state_cmp(s.state, OBJ_CONTESTED) > 0)
+        return err_set(e, object_state_is_settled(s.state) ? ERR_BLOCKED : ERR_BUSY,
+            what("the object of %s is %s", name, object_state_text(s.state)), s.reason.what,
+            fix("karctl status says why; then try again"));
+    const struct lease *lease = agent_dhcp_lease_of(a, o);
+    if (object_is(o, "dhcp", a->node) && !(lease && lease->confirmed))
+        return err_set(e, ERR_BUSY, what("kar has no DHCP lease for %s yet", name),
+            why("the host would lose its address when the present lease expires"),
+            fix("check that udhcpc is installed and the server answers; then try again"));
+    return 0;
+}
 
 /* kar alone will configure the links, so it must have all that it needs for that, for good. */
 static int check_ready(struct agent *a, const struct value *links, struct err *e)
@@ -26,11 +55,42 @@ static int check_ready(struct agent *a, const struct value *links, struct err *e
         return err_set(e, ERR_BUSY, what("a change is waiting for its confirmation"),
             why("a rollback could leave the interfaces without any configuration"),
             fix("karctl confirm, then try again"));
-    for (size_t i = 0; links && i < links->n; i++)
-        if (!netstate_link(converge_desired(a), links->v[i]->s))
-            return err_set(e, ERR_NOT_FOUND, what("no object configures %s", links->v[i]->s),
-                why("it would stay down after a reboot"), fix("karctl import --take-over"));
-    return 0;
+    for (size_t i = 0; r == 0 && links && i < links->n; i++)
+        r = check_link(a, links->v[i]->s, e);
+    return r;
+}
+
+static bool has_address_of_others(const struct netstate *s, const struct netlink *l)
+{
+    for (int depth = 0; l && depth < MASTERS_MAX; depth++) {
+        ROWS_OF_LINK(s->addrs, i, l->name)
+        {
+            if (!netaddr_is_ours(&s->addrs.v[i]) && !ip_is_link_local(&s->addrs.v[i].prefix.ip))
+                return true;
+        }
+        l = netstate_link(s, netlink_name(l, NA_MASTER));
+    }
+    return false;
+}
+
+/* Uplinks and members that kar has already, and of which there is nothing to import. */
+static void add_attached(struct agent *a, struct buf *request)
+{
+    const struct netstate *desired = converge_desired(a), *actual = converge_last_actual(a);
+    struct host_files files = {0};
+    struct made made;
+    if (a->opt.host->files)
+        a->opt.host->files(a->opt.host->ctx, &files);
+    for (size_t i = 0; desired && actual && i < desired->links.n; i++) {
+        const struct netlink *want = &desired->links.v[i], *l = netstate_link(actual, want->name);
+        if (!l || !want->borrowed || !netlink_name(want, NA_MASTER)[0] || !ifname_valid(l->name) ||
+            has_address_of_others(actual, l))
+            continue;
+        maker_find(&files, l, &made);
+        if (made.only_sets)
+            buf_printf(request, " link=%s", l->name);
+    }
+    host_files_done(&files);
 }
 
 static int add_links(const struct value *links, struct buf *request, struct err *e)
@@ -73,6 +133,8 @@ struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
     if (r == 0 && (step == STEP_TAKE_OVER || step == STEP_RELEASE) && agent_paused(a))
         r = err_set(&e, ERR_PAUSED, what("this node is paused"), agent_paused(a)->what,
             fix("karctl node resume"));
+    if (r == 0 && step == STEP_CHECK && links)
+        add_attached(a, &request);
     if (r == 0 && step == STEP_TAKE_OVER)
         r = check_ready(a, links, &e);
     struct errand *errand = errand_new(a, sink);

@@ -5,8 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/converge.h"
+#include "agent/root_helper.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/nic.h"
@@ -97,6 +100,51 @@ static void check_program(const struct host_files *f, const struct netstate *s, 
     buf_done(&keep_off);
 }
 
+/* A NIC or an adopted interface that both kar and a network manager configure. */
+static void check_shared(
+    const struct agent *a, const struct host_files *f, const struct netstate *s, struct checks *l)
+{
+    const struct netstate *desired = converge_desired(a);
+    struct words shared = {0};
+    struct made made;
+    for (size_t i = 0; desired && i < desired->links.n; i++) {
+        const struct netlink *want = &desired->links.v[i], *link = netstate_link(s, want->name);
+        if (!link || !(netlink_is_adopted(want) ||
+                         (want->borrowed && (netlink_name(want, NA_MASTER)[0] ||
+                                                ifname_nic(a->intent, a->node, want->name)))))
+            continue;
+        maker_find(f, link, &made);
+        if (made.by >= MAKER_IFUPDOWN && made.by <= MAKER_NETWORKMANAGER)
+            words_add(&shared, what("%s (%s)", link->name, maker_text(made.by)));
+    }
+    if (shared.n)
+        checks_add(l, "shared-interfaces", CHECK_WARN,
+            what("kar and another program both configure %s", words_text(&shared)),
+            why("kar waits for that program at boot, and its restart interrupts traffic"),
+            fix("karctl import --take-over --dry-run shows how kar becomes the only one"));
+}
+
+static void check_taken(const struct agent *a, struct checks *l)
+{
+    const struct value *list = helper_taken(a);
+    const struct netstate *desired = converge_desired(a);
+    struct words all = {0}, orphans = {0};
+    for (size_t i = 0; list && i < list->n; i++) {
+        const char *name = value_is(list->v[i], VALUE_TEXT) ? list->v[i]->s : "?";
+        words_add(&all, name);
+        if (!desired || !netstate_link(desired, name))
+            words_add(&orphans, name);
+    }
+    if (orphans.n)
+        checks_add(l, "take-over", CHECK_WARN,
+            what("nothing configures %s at boot", words_text(&orphans)),
+            why("they were taken over, and no object uses them"),
+            fix("create objects for them, or: karctl release"));
+    else if (all.n)
+        checks_add(l, "take-over", CHECK_OK,
+            what("taken over from the host's network manager: %s", words_text(&all)), NULL, NULL);
+}
+
 void maker_checks(const struct agent *a, const struct netstate *s, struct checks *l)
 {
     static const enum maker programs[] = {MAKER_IFUPDOWN, MAKER_NETWORKD, MAKER_NETWORKMANAGER};
@@ -107,6 +155,8 @@ void maker_checks(const struct agent *a, const struct netstate *s, struct checks
     names_of_ours(s, &ours);
     for (size_t i = 0; i < ARRAY_LEN(programs); i++)
         check_program(&f, s, programs[i], &ours, l);
+    check_shared(a, &f, s, l);
+    check_taken(a, l);
     if (l->n == before)
         checks_add(
             l, "managers", CHECK_OK, what("nothing else manages interfaces here"), NULL, NULL);

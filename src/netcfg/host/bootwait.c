@@ -132,8 +132,10 @@ void bootwait_begin(struct bootwait *w, time_ms now, time_ms limit)
 
 void bootwait_reset(struct bootwait *w)
 {
-    w->waiting = w->fallback[0] = w->fallback[1] = false;
-    w->expected = (struct bootwait_config){0};
+    bool advertised = w->expected.dynamic[1]; /* no field asks for such an address */
+    w->waiting = w->fallback[0] = false;
+    w->fallback[1] = advertised;
+    w->expected = (struct bootwait_config){.addresses[1] = advertised, .dynamic[1] = advertised};
 }
 
 static bool has_address(const struct bootwait_config *c)

@@ -124,6 +124,10 @@ static void bridge_details(struct importer *im, const struct netlink *l, struct 
     const struct netlink *uplink = name != NULL ? netstate_link(im->s, name) : NULL;
     bool has_host = value_get(spec, "address") || value_get(spec, "dhcp") ||
                     has_vlan_on_it(im->s, l);
+    ROWS_OF_LINK(im->s->addrs, i, l->name)
+    {
+        has_host |= !ip_is_link_local(&im->s->addrs.v[i].prefix.ip); /* SLAAC has no field */
+    }
     if (has_host && (!uplink || !same_mac(&uplink->attr[NA_MAC].mac, &l->attr[NA_MAC].mac)))
         set_mac(spec, l);
     if (uplink != NULL && netlink_uint(l, NA_BR_VLAN_FILTERING) != 0)
@@ -136,8 +140,8 @@ static void bridge_details(struct importer *im, const struct netlink *l, struct 
     for (size_t i = 0; i < im->s->links.n; i++) {
         const struct netlink *port = &im->s->links.v[i];
         if (is_in(port, l) && port != uplink && adopt_may_be_uplink(port))
-            import_omit(im, port->name, what("port %s of %s", port->name, l->name),
-                "a switch has one uplink");
+            import_omit(
+                im, l->name, what("port %s of %s", port->name, l->name), "a switch has one uplink");
     }
 }
 

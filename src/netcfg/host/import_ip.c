@@ -97,10 +97,11 @@ void import_addresses(struct importer *im, const struct netlink *l, struct value
 
 /* --- routes --- */
 
-/* dhclient's routes have the protocol "boot". */
+/* dhclient's routes have the protocol "boot", and ifupdown2's gateways the protocol "kernel". */
 static bool is_provided(const struct importer *im, const struct netroute *r)
 {
-    if (r->proto == RTPROT_RA || r->proto == RTPROT_DHCP || r->proto == RTPROT_KERNEL)
+    if (r->proto == RTPROT_RA || r->proto == RTPROT_DHCP ||
+        (r->proto == RTPROT_KERNEL && r->via.family == 0))
         return true;
     return r->dst.len == 0 && r->dst.ip.family == 4 && r->table == TABLE_MAIN &&
            value_get_bool(map_get_str(&im->specs, r->link), "dhcp", false);

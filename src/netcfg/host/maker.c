@@ -250,6 +250,8 @@ void maker_find(const struct host_files *f, const struct netlink *l, struct made
 {
     bool is_made = l->kind != LINK_OTHER || l->kind_text[0]; /* hardware only gets settings */
     *ret = (struct made){0};
+    if (maker_is_taken_over(f, l->name))
+        return;
     if (is_made && (by_networkmanager(f, l, true, ret) || by_netdev(f, l, ret) ||
                        by_ifupdown(f, l, true, ret) || by_libvirt(f, l, ret) || by_name(l, ret)))
         return;

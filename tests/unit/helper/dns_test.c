@@ -1,4 +1,4 @@
-/* dns_test.c: name servers in a plain resolv.conf. tests/vm has the other resolvers. */
+/* dns_test.c: name servers in a plain resolv.conf. tests/netns has the other resolvers. */
 #include <sys/stat.h>
 
 #include "root.h"
@@ -21,6 +21,8 @@ static void adds_and_restores(void **state)
     assert_int_equal(ask("dns link=br1 server=192.0.2.54"), 0);
     assert_file("/etc/resolv.conf", BEGIN "nameserver 192.0.2.54\n" END OWN);
     assert_int_equal(ask("dns"), 0);
+    assert_file("/etc/resolv.conf", OWN);
+    assert_int_equal(ask("dns link=br1 server=192.0.2.1"), 0);
     assert_file("/etc/resolv.conf", OWN);
 }
 

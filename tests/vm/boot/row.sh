@@ -9,6 +9,7 @@ here=$(dirname "$(readlink -f "$0")")
 . "$here/../lib.sh"
 . "$here/modes.sh"
 . "$here/networks.sh"
+. "$here/take_over.sh"
 image=$1 deb=$2 manager=$3 mode=$4 networks=("${@:5}")
 # shellcheck source=/dev/null
 . "$here/$manager.sh"
@@ -28,7 +29,7 @@ configuration() {
                 "\($link.ifname | role): address \(.local)/\(.prefixlen) at \($link.address)"),
             (.[1:][][] | select(.table != "local" and .dst != "fe80::/64") |
                 "\(.dev | role): route \(.dst) via \(.gateway // "-") metric \(metric) table \(.table // "main")")' |
-        sort
+        if [ "$mode" = taken ]; then taken_routes | sort -u; else sort; fi
 }
 
 # Prints for each network whether an address behind its gateway answers, and whether its name resolves.
@@ -55,7 +56,7 @@ reference_is_complete() {
 # Prints what differs from the reference, and the objects that are not active.
 differences() {
     diff <(echo "$reference") <(observe) | grep '^[<>]'
-    vm karctl switch list -o json | gojq -r '.[] | select(.status.n1.state != "active") | "\(.name) is \(.status.n1.state)"'
+    [ -n "${removed:-}" ] || vm karctl switch list -o json | gojq -r '.[] | select(.status.n1.state != "active") | "\(.name) is \(.status.n1.state)"'
     return 0
 }
 
@@ -123,4 +124,5 @@ else
 fi
 sleep 5
 verify "restart of $manager"
+[ "$mode" != taken ] || give_back
 vm_end

@@ -1,0 +1,11 @@
+/* taken_links.h: a change that leaves an interface which was taken over without any manager. */
+#ifndef KAR_AGENT_CHANGES_TAKEN_LINKS_H
+#define KAR_AGENT_CHANGES_TAKEN_LINKS_H
+
+#include "agent/changes/draft.h"
+
+/* Warns in d->warnings of each such NIC or adopted interface whose object the draft deletes: it
+ * may go on working until the next reboot, and no longer. */
+void taken_links_warn(const struct agent *a, struct draft *d);
+
+#endif

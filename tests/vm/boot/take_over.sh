@@ -1,0 +1,45 @@
+# take_over.sh: the steps of the mode "taken", for row.sh.
+# shellcheck shell=bash disable=SC2154
+
+# Routes that a DHCP server or a router provides get kar's or the kernel's metric instead of the manager's.
+# systemd-networkd also adds a route to the DHCP server, within its subnet.
+taken_routes() { sed -E '/^(dhcp|slaac): route/s/ metric [0-9]+//; /^dhcp: route 10\.0\.2\.1 via -/d'; }
+
+manager_files() {
+    vm sh -c 'find /etc/network /etc/netplan /etc/NetworkManager /etc/systemd/network /etc/sysctl.d \
+        /etc/systemd/system/*wait-online* -type f 2>/dev/null | sort | xargs md5sum'
+}
+
+# The host's addresses are pinged from outside meanwhile. A lost packet leaves a gap in the replies.
+take_over() {
+    local address pingers=() code
+    files_before=$(manager_files)
+    while read -r address; do
+        setpriv --pdeathsig KILL ping -i 0.05 "$address" >"$vm_work/ping-$address" &
+        pingers+=($!)
+    done < <(sed -n 's|.*: address \([^/]*\)/.*|\1|p' <<<"$reference")
+    vm karctl import --take-over --timeout 2m
+    code=$?
+    sleep 10
+    kill "${pingers[@]}" && wait "${pingers[@]}"
+    for address in "$vm_work"/ping-*; do
+        check "no packet to ${address##*ping-} is lost" "$(awk -F 'icmp_seq=' \
+            '/bytes from/ { n++; if ($2 + 0 > last) last = $2 + 0 } END { print (n > 100), last - n }' "$address")" "1 0"
+    done
+    return $code
+}
+
+give_back() {
+    check_none "no other DHCP client runs" vm sh -c '! pidof dhclient'
+    check_none "doctor finds no shared interface" found shared-interfaces <<<"$(vm karctl doctor)"
+    step "release" vm karctl release --timeout 2m
+    check "release restores the manager's files" "$(manager_files)" "$files_before"
+    verify "released"
+
+    step "the second take-over" vm karctl import --take-over --timeout 2m
+    step "the package is removed" vm dpkg -r kar
+    check "removing it restores the manager's files" "$(manager_files)" "$files_before"
+    # shellcheck disable=SC2034 # row.sh reads it
+    removed=1
+    verify "removed"
+}
