@@ -97,6 +97,9 @@ until_none 120 "the host gets a lease when the server is back" reaches vmbr0
 until_none 120 "and an IPv6 address when the router is" lacks 2001:db8: ip -6 address show dev vmbr0
 until_none 30 "which works" reaches vmbr0 2001:db8::1
 kill $server
+ip address add 192.0.2.70/24 dev eth1 valid_lft 3600 preferred_lft 3600
+ipv4_addresses() { ip -j -4 address | gojq -c '[.[] | "\(.ifname) \(.addr_info[].local)" | select(test(" 192"))]'; }
+until_none 30 "a late lease of the manager's client replaces kar's" lacks '["vmbr0 192.0.2.70"]' ipv4_addresses
 karctl switch delete vmbr0 --yes >/dev/null 2>&1
 
 # --- an adopted bridge ---------------------------------------------------------------------------

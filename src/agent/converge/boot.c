@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/dhcp.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"
@@ -227,6 +228,8 @@ void boot_observe(struct agent *a, const struct netstate *actual)
         if (bootwait_observe(w, actual, &g->hostrows, agent_now(a)) && w->manager[0] != '\0' &&
             !maker_is_taken_over(files_of(a, &m), w->name))
             begin(a, w);
+        if (was.fallback[0] && !w->fallback[0] && !w->adopted)
+            agent_dhcp_forget(a, w->carrier); /* the manager's address replaces kar's lease */
         g->stale_desired |= renders_differently(&was, w);
     }
     host_files_done(&m.files);

@@ -119,7 +119,8 @@ const struct lease *agent_dhcp_lease_of(const struct agent *a, const struct obje
     return leases_find(&a->dhcp->held, link_of(a, o));
 }
 
-/* --- leases of the host's own clients ----------------------------------------------------------- */
+/* --- leases of the host's own clients -----------------------------------------------------------
+ */
 
 static bool has_moved(const struct netaddr *row)
 {
@@ -178,7 +179,8 @@ static void notice_move(struct agent *a, const struct netstate *actual, const st
 }
 
 /* An object asks for DHCP on an interface where the host's client has a lease already. */
-static void notice_in_place(struct agent *a, const struct netstate *actual, const struct netaddr *row)
+static void notice_in_place(
+    struct agent *a, const struct netstate *actual, const struct netaddr *row)
 {
     const struct netlink *l = netstate_link(actual, row->link);
     if (l == NULL || dhcp_client_of(a, l->name) || leases_find(&a->dhcp->held, l->name))
@@ -200,7 +202,8 @@ void agent_dhcp_rendered(
             notice_in_place(a, actual, &actual->addrs.v[i]);
 }
 
-/* --- which clients run -------------------------------------------------------------------------- */
+/* --- which clients run --------------------------------------------------------------------------
+ */
 
 /* For a lease of its own, or for the host's that moved to it with an interface. */
 static bool asks(const struct agent *a, const struct object *o)
@@ -236,16 +239,20 @@ static bool is_asked_for(const struct agent *a, const struct askers *all, const 
     return moved_lease(a, desired->addrs.v, desired->addrs.n, link) != NULL; /* about to move */
 }
 
+void agent_dhcp_forget(struct agent *a, const char *link)
+{
+    if (leases_drop(&a->dhcp->held, link))
+        lease_moved(a, link, NULL);
+}
+
 /* A lease that nobody wants any more would come back as an address with the next dhcp: true. */
 static void forget_unwanted(struct agent *a, const struct askers *all)
 {
     for (size_t i = a->dhcp->held.n; i-- > 0;) {
         char link[IFNAME_BYTES];
         memcpy(link, a->dhcp->held.v[i].link, sizeof(link));
-        if (is_asked_for(a, all, link))
-            continue;
-        (void)leases_drop(&a->dhcp->held, link);
-        lease_moved(a, link, NULL);
+        if (!is_asked_for(a, all, link))
+            agent_dhcp_forget(a, link);
     }
     for (size_t i = a->dhcp->clients.n; i-- > 0;)
         if (!is_asked_for(a, all, a->dhcp->clients.v[i].link))
@@ -284,7 +291,7 @@ static bool job_of(const struct agent *a, const struct object *o, struct dhcp_jo
 bool dhcp_job_equal(const struct dhcp_job *a, const struct dhcp_job *b)
 {
     return strcmp(a->link, b->link) == 0 && strcmp(a->device, b->device) == 0 &&
- a->has_id == b->has_id && dhcp_id_equal(&a->id, &b->id);
+           a->has_id == b->has_id && dhcp_id_equal(&a->id, &b->id);
 }
 
 bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, size_t *ret_n)
@@ -302,7 +309,8 @@ bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, s
     return true;
 }
 
-/* --- what the clients say ----------------------------------------------------------------------- */
+/* --- what the clients say -----------------------------------------------------------------------
+ */
 
 /* The lease of the host's client is held until the server has confirmed it. */
 static void hold_inherited(struct agent *a, const char *link)

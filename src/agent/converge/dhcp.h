@@ -34,6 +34,8 @@ bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, s
 const struct lease *agent_dhcp_lease_of(const struct agent *a, const struct object *o);
 /* A client is about to start: the address to ask for again, if one is held. */
 bool agent_dhcp_starts(struct agent *a, const char *link, char ret_ip[IP_TEXT]);
+/* Drops the lease that is held for the link, if any. */
+void agent_dhcp_forget(struct agent *a, const char *link);
 /* A client could not even be started: there is no such program. The next line of one takes it back.
  */
 void agent_dhcp_no_client(struct agent *a);
