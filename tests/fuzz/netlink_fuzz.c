@@ -1,6 +1,7 @@
 /* netlink_fuzz.c: what the kernel's socket hands us. The first byte says what the rest is:
  *
  *   l a f v n r messages of a listing of links, addresses, FDB, VLANs, neighbours, routes
+ *   o           the same of other programs' nexthops, neighbours and rules
  *   e           notifications, taken in one after the other
  *   k           an acknowledgement
  *
@@ -44,6 +45,9 @@ static void check_rows(const struct netstate *s)
     for (size_t i = 0; i < s->routes.n; i++)
         FUZZ_CHECK(netstate_link(s, s->routes.v[i].link) != NULL &&
                    s->routes.v[i].dst.len <= ip_bits(&s->routes.v[i].dst.ip));
+    for (size_t i = 0; i < s->entries.n; i++)
+        FUZZ_CHECK(s->entries.v[i].link[0] != '\0' && s->entries.v[i].message.n > 0 &&
+                   s->entries.v[i].message.n <= NETMESSAGE_BYTES);
 }
 
 /* Rows hang on links: two known ones. */
@@ -64,6 +68,7 @@ static void feed(struct kernel_cache *c, char what, struct nlmsghdr *h)
         [ROW_FDB] = 'f',
         [ROW_VLAN] = 'v',
         [ROW_NEIGH] = 'n',
+        [ROW_ENTRY] = 'o',
         [ROW_ROUTE] = 'r'};
     const char *class = memchr(classes, what, sizeof(classes));
     if (class != NULL && what != '\0') {

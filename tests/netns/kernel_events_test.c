@@ -93,9 +93,9 @@ static void noise_does_not_wake(void **state)
         "bridge fdb add 02:00:00:00:00:0a dst 192.0.2.5 dev vx0 self dynamic;"
         /* Without "dynamic" bridge asks for a permanent entry's end, and 6.1 tells of one. */
         "bridge fdb del 02:00:00:00:00:0a dst 192.0.2.5 dev vx0 self dynamic",
-        "ip neigh add 10.3.0.9 lladdr 02:00:00:00:00:09 dev lan;"
+        "ip neigh replace 10.3.0.9 lladdr 02:00:00:00:00:09 dev lan nud stale;"
         "ip neigh replace 10.3.0.9 lladdr 02:00:00:00:00:0b dev lan nud reachable;"
-        "ip neigh del 10.3.0.9 dev lan",
+        "ping -c 1 -W 4 10.3.0.8 >/dev/null || true", /* fails after three probes */
         "ip route add 10.50.0.0/16 via 10.3.0.9 proto bird; ip route del 10.50.0.0/16",
     };
     sh("ip link add p0 type veth peer name q0; ip link set q0 up");

@@ -1,4 +1,4 @@
-/* hostrows.c: the list of the host's own rows, and telling them from others. */
+/* hostrows.c: the list of the host's rows that moved, and its stored form. */
 #include "netcfg/host/hostrows.h"
 
 #include <stdlib.h>
@@ -7,84 +7,73 @@
 #include "base/mem.h"
 #include "netcfg/rows/row.h"
 
+static const void *row_of(const struct row_list *l, enum row_kind k, size_t i)
+{
+    return (const char *)l->v + i * row_bytes(k);
+}
+
 void hostrows_done(struct hostrows *h)
 {
-    free(h->addrs.v);
-    free(h->routes.v);
+    for (size_t n = 0; n < HOSTROW_KINDS; n++)
+        free(h->rows[hostrow_kinds[n]].v);
     *h = (struct hostrows){0};
-}
-
-bool netaddr_is_hosts(const struct netaddr *a)
-{
-    bool kernels = a->prefix.ip.family == 6 && ip_is_link_local(&a->prefix.ip);
-    return a->proto != NET_PROTO && !kernels;
-}
-
-bool netroute_is_hosts(const struct netroute *r)
-{
-    return r->proto != NET_PROTO;
-}
-
-bool hostrow_follows_uplink(const char *home, const struct netlink *link)
-{
-    return strcmp(home, link->name) == 0 && netlink_name(link, NA_MASTER)[0] == '\0';
-}
-
-bool netaddr_same_anywhere(const struct netaddr *a, const struct netaddr *b)
-{
-    return prefix_cmp(&a->prefix, &b->prefix) == 0 && ip_cmp(&a->peer, &b->peer) == 0;
-}
-
-bool netroute_same_anywhere(const struct netroute *a, const struct netroute *b)
-{
-    return a->dst.len == b->dst.len && ip_cmp(&a->dst.ip, &b->dst.ip) == 0 &&
-           a->table == b->table && a->metric == b->metric && ip_cmp(&a->via, &b->via) == 0;
 }
 
 void hostrows_of(const struct netstate *desired, struct hostrows *ret)
 {
     *ret = (struct hostrows){0};
-    for (size_t i = 0; i < desired->addrs.n; i++)
-        if (desired->addrs.v[i].home[0])
-            VEC_PUSH(&ret->addrs, desired->addrs.v[i]);
-    for (size_t i = 0; i < desired->routes.n; i++)
-        if (desired->routes.v[i].home[0])
-            VEC_PUSH(&ret->routes, desired->routes.v[i]);
+    for (size_t n = 0; n < HOSTROW_KINDS; n++) {
+        enum row_kind k = hostrow_kinds[n];
+        for (size_t i = 0; i < desired->rows[k].n; i++)
+            if (hostrow_home(k, row_at(desired, k, i), 0)[0])
+                row_list_push(&ret->rows[k], row_at(desired, k, i), row_bytes(k));
+    }
 }
 
-static bool has_addr(const struct hostrows *h, const struct netaddr *a)
+static bool index_has(const struct hostrow_index *x, enum row_kind k, const void *row)
 {
-    for (size_t i = 0; i < h->addrs.n; i++)
-        if (netaddr_same_anywhere(&h->addrs.v[i], a) && strcmp(h->addrs.v[i].home, a->home) == 0)
+    uint64_t identity = hostrow_identity(k, row);
+    const void *other;
+    for (size_t i = 0; (other = hostrow_index_each(x, identity, &i)) != NULL;)
+        if (strcmp(hostrow_home(k, other, 0), hostrow_home(k, row, 0)) == 0)
             return true;
     return false;
 }
 
-static bool has_route(const struct hostrows *h, const struct netroute *r)
+/* The rows of `from` that `h` lacks; the caller frees v. */
+static struct row_list beyond(
+    const struct hostrows *h, const struct hostrows *from, enum row_kind k)
 {
-    for (size_t i = 0; i < h->routes.n; i++)
-        if (netroute_same_anywhere(&h->routes.v[i], r) && strcmp(h->routes.v[i].home, r->home) == 0)
-            return true;
-    return false;
+    struct hostrow_index known;
+    struct row_list more = {0};
+    hostrow_index_make(&h->rows[k], k, &known);
+    for (size_t i = 0; i < from->rows[k].n; i++)
+        if (!index_has(&known, k, row_of(&from->rows[k], k, i)))
+            row_list_push(&more, row_of(&from->rows[k], k, i), row_bytes(k));
+    free(known.v);
+    return more;
 }
 
 void hostrows_merge(struct hostrows *h, const struct hostrows *from)
 {
-    for (size_t i = 0; i < from->addrs.n; i++)
-        if (!has_addr(h, &from->addrs.v[i]))
-            VEC_PUSH(&h->addrs, from->addrs.v[i]);
-    for (size_t i = 0; i < from->routes.n; i++)
-        if (!has_route(h, &from->routes.v[i]))
-            VEC_PUSH(&h->routes, from->routes.v[i]);
+    for (size_t n = 0; n < HOSTROW_KINDS; n++) {
+        enum row_kind k = hostrow_kinds[n];
+        struct row_list more = beyond(h, from, k);
+        for (size_t i = 0; i < more.n; i++)
+            row_list_push(&h->rows[k], row_of(&more, k, i), row_bytes(k));
+        free(more.v);
+    }
 }
 
 bool hostrows_equal(const struct hostrows *a, const struct hostrows *b)
 {
-    bool same = a->addrs.n == b->addrs.n && a->routes.n == b->routes.n;
-    for (size_t i = 0; same && i < a->addrs.n; i++)
-        same = has_addr(b, &a->addrs.v[i]);
-    for (size_t i = 0; same && i < a->routes.n; i++)
-        same = has_route(b, &a->routes.v[i]);
+    bool same = true;
+    for (size_t n = 0; same && n < HOSTROW_KINDS; n++) {
+        enum row_kind k = hostrow_kinds[n];
+        struct row_list more = beyond(b, a, k);
+        same = a->rows[k].n == b->rows[k].n && more.n == 0;
+        free(more.v);
+    }
     return same;
 }
 
@@ -100,42 +89,46 @@ const struct netaddr *hostrows_lease(const struct hostrows *h, const char *link)
 
 /* --- stored form ----------------------------------------------------------- */
 
+static const char *const list_names[ROW_KINDS] = {
+    [ROW_ADDR] = "addresses", [ROW_ENTRY] = "entries", [ROW_ROUTE] = "routes"};
+
 struct value *hostrows_to_value(const struct hostrows *h)
 {
     struct value *v = value_map();
-    struct value *addrs = value_set(v, "addresses", value_list());
-    struct value *routes = value_set(v, "routes", value_list());
-    for (size_t i = 0; i < h->addrs.n; i++)
-        value_add(addrs, row_to_value(ROW_ADDR, &h->addrs.v[i]));
-    for (size_t i = 0; i < h->routes.n; i++)
-        value_add(routes, row_to_value(ROW_ROUTE, &h->routes.v[i]));
+    for (size_t n = 0; n < HOSTROW_KINDS; n++) {
+        enum row_kind k = hostrow_kinds[n];
+        struct value *list = value_set(v, list_names[k], value_list());
+        for (size_t i = 0; i < h->rows[k].n; i++)
+            value_add(list, row_to_value(k, row_of(&h->rows[k], k, i)));
+    }
     return v;
 }
 
-static bool is_list(const struct value *v)
+static int list_from_value(
+    const struct value *list, enum row_kind k, struct row_list *ret, struct err *e)
 {
-    return value_is(v, VALUE_LIST) && v->n <= HOSTROWS_MAX;
+    int code = 0;
+    if (list == NULL && k == ROW_ENTRY)
+        return 0; /* version 0.2 has none */
+    if (!value_is(list, VALUE_LIST) || list->n > HOSTROWS_MAX)
+        return err_set(e, ERR_SYNTAX, what("stored addresses of the host cannot be read"),
+            why("they were written by another version of kard"), NULL);
+    for (size_t i = 0; code == 0 && i < list->n; i++) {
+        union hostrow row;
+        code = row_from_value(k, list->v[i], &row, e);
+        if (code == 0 && hostrow_home(k, &row, 0)[0])
+            row_list_push(ret, &row, row_bytes(k));
+    }
+    return code;
 }
 
 int hostrows_from_value(const struct value *v, struct hostrows *ret, struct err *e)
 {
     struct hostrows h = {0};
-    const struct value *addrs = value_get(v, "addresses"), *routes = value_get(v, "routes");
     int code = 0;
-    if (!is_list(addrs) || !is_list(routes))
-        return err_set(e, ERR_SYNTAX, what("stored addresses of the host cannot be read"),
-            why("they were written by another version of kard"), NULL);
-    for (size_t i = 0; code == 0 && i < addrs->n; i++) {
-        struct netaddr a;
-        code = row_from_value(ROW_ADDR, addrs->v[i], &a, e);
-        if (code == 0 && a.home[0])
-            VEC_PUSH(&h.addrs, a);
-    }
-    for (size_t i = 0; code == 0 && i < routes->n; i++) {
-        struct netroute r;
-        code = row_from_value(ROW_ROUTE, routes->v[i], &r, e);
-        if (code == 0 && r.home[0])
-            VEC_PUSH(&h.routes, r);
+    for (size_t n = 0; code == 0 && n < HOSTROW_KINDS; n++) {
+        enum row_kind k = hostrow_kinds[n];
+        code = list_from_value(value_get(v, list_names[k]), k, &h.rows[k], e);
     }
     if (code == 0)
         *ret = h;

@@ -1,31 +1,78 @@
-/* hostrows.h: the host's own addresses and routes that follow an interface into a switch, or into a
- * bond of which it becomes a member: all that is said of switches here holds for bonds. Pure.
+/* hostrows.h: the host's own addresses, routes, nexthops, neighbours and rules, which follow an
+ * interface into a switch or bond and back. Pure.
  *
- * A port of a bridge no longer receives IP: what the host had on an interface that becomes the
- * uplink of a switch works on only on the switch. So the addresses and routes that others gave to
- * the interface (ifupdown, a DHCP client, a hand) move to the switch, and back when the switch goes
- * or lets go of the interface. render (render_hostrows.c) says where they belong; such a row of a
- * netstate names its interface as `home`. An IPv4 lease moves too: the host's own client hears no
- * server on a port of a bridge, so kar renews it on the switch. What moved is stored before the
- * first operation, so that a switch that somebody deletes by hand comes back with the host's
- * address. */
+ * A bridge port or bond member no longer receives IP, so whatever other programs configured on it
+ * only works on the switch or bond. render_hostrows.c decides where each row belongs; in a desired
+ * state such a row names its original interface as `home`. Rows travel as the kernel's own messages
+ * (struct netmessage). An IPv4 lease moves too, and kar renews it. The moved rows are stored before
+ * the first operation, so a switch that is deleted by hand comes back with them. */
 #ifndef KAR_NETCFG_HOSTROWS_H
 #define KAR_NETCFG_HOSTROWS_H
 
 #include "netcfg/state/netstate.h"
 
-enum { HOSTROWS_MAX = 4096 }; /* of each list; a stored one with more was not written by us */
+enum { HOSTROWS_MAX = 65536 }; /* of each type; a change that would move more is refused */
 
-struct hostrows {
-    struct {
-        struct netaddr *v;
-        size_t n, cap;
-    } addrs;
-    struct {
-        struct netroute *v;
-        size_t n, cap;
-    } routes;
+enum { HOSTROW_KINDS = 3 };
+extern const enum row_kind hostrow_kinds[HOSTROW_KINDS];
+
+union hostrow {
+    struct row_head head;
+    struct netaddr addr;
+    struct netentry entry;
+    struct netroute route;
 };
+
+struct hostrows { /* unsorted; only the lists of hostrow_kinds are used */
+    union {
+        struct {
+            ROW_TABLE(ROW_LIST)
+        };
+        struct row_list rows[ROW_KINDS];
+    };
+};
+
+/* --- one row --- */
+
+/* Whether another program configured it, and it shows that the host uses the interface. */
+bool netaddr_is_hosts(const struct netaddr *a);
+bool netroute_is_hosts(const struct netroute *r);
+/* Whether it follows its interface: those above, configured link-local addresses, and entries. */
+bool hostrow_is_carried(enum row_kind k, const void *row);
+/* Interface number i of a row, and its home; NULL after the last. Both point into the row. */
+char *hostrow_link(enum row_kind k, const void *row, size_t i);
+char *hostrow_home(enum row_kind k, const void *row, size_t i);
+/* Whether all its interfaces are their homes. */
+bool hostrow_is_home(enum row_kind k, const void *row);
+/* Whether adding it on another link moves it there, so that no old row is left to delete. */
+bool hostrow_moves_in_place(enum row_kind k, const void *row);
+/* Whether the kernel removes it from a link that goes down. */
+bool hostrow_falls(enum row_kind k, const void *row);
+/* Whether a row with this `home` is deleted from `link` because that joins a switch now. */
+bool hostrow_follows_uplink(const char *home, const struct netlink *link);
+/* A hash of the row without its interfaces: equal for the same row wherever it is. */
+uint64_t hostrow_identity(enum row_kind k, const void *row);
+bool netaddr_same_anywhere(const struct netaddr *a, const struct netaddr *b);
+
+/* Whether an interface of this kind (IFLA_INFO_KIND) takes the frames of its parent, as a bridge or
+ * bond does of a port. Linux allows only one such user per interface. */
+bool link_kind_claims_parent(const char *kind);
+
+/* --- finding rows by identity --- */
+
+struct hostrow_index {
+    struct hostrow_place {
+        uint64_t identity;
+        const void *row;
+    } * v;
+    size_t n, cap;
+};
+/* Of the rows that are carried or have a home. Valid while the list is unchanged; free ret->v. */
+void hostrow_index_make(const struct row_list *l, enum row_kind k, struct hostrow_index *ret);
+/* for (size_t i = 0; (row = hostrow_index_each(x, identity, &i));) */
+const void *hostrow_index_each(const struct hostrow_index *x, uint64_t identity, size_t *cursor);
+
+/* --- the list of moved rows --- */
 
 void hostrows_done(struct hostrows *h);
 /* Those of a desired state. ret is the caller's (hostrows_done). */
@@ -34,15 +81,6 @@ void hostrows_of(const struct netstate *desired, struct hostrows *ret);
 void hostrows_merge(struct hostrows *h, const struct hostrows *from);
 /* Whether both have the same rows with the same homes; where the rows are now does not matter. */
 bool hostrows_equal(const struct hostrows *a, const struct hostrows *b);
-
-/* Whether others gave this to the interface, and it goes where the interface goes. */
-bool netaddr_is_hosts(const struct netaddr *a);
-bool netroute_is_hosts(const struct netroute *r);
-/* Whether a row with this `home` is deleted from `link` because that joins a switch now. */
-bool hostrow_follows_uplink(const char *home, const struct netlink *link);
-/* The same address or route, wherever it is. */
-bool netaddr_same_anywhere(const struct netaddr *a, const struct netaddr *b);
-bool netroute_same_anywhere(const struct netroute *a, const struct netroute *b);
 
 /* The lease that moved to this switch, NULL when there is none. */
 const struct netaddr *hostrows_lease(const struct hostrows *h, const char *link);

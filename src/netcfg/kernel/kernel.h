@@ -73,6 +73,14 @@ struct neighbours {
     size_t n, cap;
 };
 
+/* What depends on a link and is in no state. */
+struct link_dependents {
+    size_t daemon_routes;
+    uint8_t daemon_protocol;    /* of the first of them */
+    char stacked[IFNAME_BYTES]; /* a macvlan or the like in another network namespace; "": none */
+    char stacked_kind[IFNAME_BYTES];
+};
+
 struct link_counter {
     uint32_t index;
     struct netlink_stats stats;
@@ -122,6 +130,9 @@ struct kernel_ops {
         struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e);
     /* The neighbour tables of IPv4 and IPv6, at most NEIGHBOURS_MAX; the same. */
     int (*neighbours)(struct kernel *k, struct neighbours *ret, struct err *e);
+    /* Asked on request: it walks all routes. NULL in kernel_fake.c. Errors: ERR_KERNEL. */
+    int (*dependents)(
+        struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e);
     /* The counters of all links, much cheaper than a dump; the same. */
     int (*counters)(struct kernel *k, struct link_counters *ret, struct err *e);
 };

@@ -144,6 +144,13 @@ static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
     return rtnl->ops->neighbours(rtnl, ret, e);
 }
 
+static int dependents(
+    struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e)
+{
+    struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
+    return rtnl->ops->dependents(rtnl, l, ret, e);
+}
+
 static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
 {
     struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
@@ -201,6 +208,7 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
         .hardware = hardware,
         .macs = macs,
         .neighbours = neighbours,
+        .dependents = dependents,
         .counters = counters,
     };
     struct kernel_linux *k = MEM_NEW(struct kernel_linux);

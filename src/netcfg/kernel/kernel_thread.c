@@ -37,6 +37,7 @@ struct call { /* what one of the operations was called with */
     struct nic_hardware *hardware;
     struct learned_macs *macs;
     struct neighbours *neighbours;
+    struct link_dependents *dependents;
     struct link_counters *counters;
     struct err *e;
     int result;
@@ -183,6 +184,17 @@ static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
     return call(k, &(struct call){.run = run_neighbours, .neighbours = ret, .e = e});
 }
 
+static void run_dependents(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->dependents(real, c->link, c->dependents, c->e);
+}
+
+static int dependents(
+    struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_dependents, .link = l, .dependents = ret, .e = e});
+}
+
 static void run_counters(struct kernel *real, struct call *c)
 {
     c->result = real->ops->counters(real, c->counters, c->e);
@@ -251,6 +263,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .hardware = real->ops->hardware != NULL ? hardware : NULL,
         .macs = real->ops->macs != NULL ? macs : NULL,
         .neighbours = real->ops->neighbours != NULL ? neighbours : NULL,
+        .dependents = real->ops->dependents != NULL ? dependents : NULL,
         .counters = real->ops->counters != NULL ? counters : NULL,
     };
     t->base.ops = &t->ops;

@@ -96,9 +96,12 @@ int state_read(struct kernel_nl *k, bool with_stats, struct netstate *ret, struc
     k->unreported |= notifications_drain(k);
     k->applied = false;
     int r = links_current(k, with_stats, e);
-    for (enum row_kind kind = 0; kind < ROW_KINDS && r == 0; kind++)
-        if (row_nls[kind] != NULL)
+    for (enum row_kind kind = 0; kind < ROW_KINDS && r == 0; kind++) {
+        if (row_nls[kind] != NULL && row_nls[kind]->poll != NULL)
+            r = row_nls[kind]->poll(k, e);
+        if (row_nls[kind] != NULL && r == 0)
             r = class_current(k, kind, e);
+    }
     if (r == 0)
         state_of_cache(k, NULL, ret);
     return r;
@@ -136,6 +139,7 @@ static void adapter_close(struct kernel *base)
     struct kernel_nl *k = (struct kernel_nl *)base;
     kernel_nl_sockets_close(k);
     kernel_cache_done(&k->cache);
+    buf_done(&k->sysctls);
     free(k);
 }
 
@@ -152,6 +156,7 @@ int kernel_nl_open(struct kernel **ret_kernel, struct err *e)
         .hardware = kernel_nl_hardware,
         .macs = kernel_nl_macs,
         .neighbours = kernel_nl_neighbours,
+        .dependents = kernel_nl_dependents,
         .counters = kernel_nl_counters,
     };
     static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "take_uint reads little-endian");

@@ -11,6 +11,7 @@
  *   kernel_nl_apply.c   operations → requests, in runs: kernel_nl_link.c, and
  *   kernel_nl_remove.c  links that go, together
  *   kernel_nl_fill.c    attributes of a message, by the table
+ *   kernel_nl_message.c messages about other programs' rows, kept and sent again
  *   kernel_nl_probe.c   what this kernel has
  *   kernel_nl_nic.c     what an interface's driver tells
  *   rows/row_<type>_nl.c  one row type, behind struct row_nl (kernel_nl_row.h)
@@ -151,6 +152,7 @@ struct request {
     uint32_t seq;
     size_t op;                        /* index of the operation it belongs to */
     int tolerated[REQUEST_TOLERATED]; /* errnos that count as success */
+    bool optional;                    /* any errno does */
     bool *ret_done;                   /* set when the kernel has done it; may be NULL */
 };
 
@@ -170,6 +172,8 @@ struct kernel_nl {
     unsigned unreported; /* what a dump drained or found before events() was asked */
     bool applied;        /* nothing was read since the last operations */
     struct kernel_features features;
+    uint64_t proxies_hash;  /* of the proxy neighbours, which the kernel does not announce */
+    struct buf sysctls;     /* saved for links that are being recreated (row_sysctl_nl.c) */
     uint32_t removal_group; /* the next to be tried */
     struct {                /* the bridge that was last asked for in this run of operations */
         char name[IFNAME_BYTES];
@@ -272,11 +276,16 @@ void bond_fill_info(struct nl_msg *m, const struct netlink *l, bool create);
 
 /* link_bond.c. Before a link gets another master: what joins a bond is taken down, and what joins
  * or leaves one will be up as it was, unless `l` says otherwise. ret_had: what there was before, if
- * the link goes down on the way, for bond_rows_again; the caller's, zero before. */
+ * the link goes down on the way, for fallen_rows_add; the caller's, zero before. */
 int bond_member_moves(struct kernel_nl *k, struct netlink *l, uint32_t index, size_t op,
     struct netstate *ret_had, struct kop_result *results, struct err *e);
-/* After the requests that take a link up again: what others gave it, and fell with it. */
-int bond_rows_again(struct kernel_nl *k, const struct netstate *had, const char *link, size_t op,
+/* kernel_nl_fallen.c. After the requests that take a link up again: the rows of other programs that
+ * it and the VLANs on it lost. fallen_rows_add queues at most fallen_rows_count requests;
+ * fallen_rows_finish sends them, and adds the rows that have to wait for the kernel. */
+size_t fallen_rows_count(const struct netstate *had, const char *link);
+int fallen_rows_add(struct kernel_nl *k, const struct netstate *had, const char *link, size_t op,
+    struct kop_result *results, struct err *e);
+int fallen_rows_finish(struct kernel_nl *k, const struct netstate *had, const char *link, size_t op,
     struct kop_result *results, struct err *e);
 /* After the request that deletes a bond: its members are up again, with what they had; and how many
  * requests that takes. */
@@ -351,6 +360,8 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
     struct kop_result *ret_results, struct err *e);
 void kernel_nl_probe(struct kernel_nl *k);
 int kernel_nl_counters(struct kernel *base, struct link_counters *ret, struct err *e);
+int kernel_nl_dependents(
+    struct kernel *base, const struct netlink *l, struct link_dependents *ret, struct err *e);
 int kernel_nl_hardware(
     struct kernel *base, const struct netlink *l, struct nic_hardware *ret, struct err *e);
 /* Fills a result from an errno (positive) and the kernel's own text (may be empty). */

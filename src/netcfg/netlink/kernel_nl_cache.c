@@ -471,7 +471,7 @@ bool kernel_cache_event(struct kernel_cache *c, struct nlmsghdr *h)
     bool on_link = changed;
     for (enum row_kind k = 0; k < ROW_KINDS; k++) {
         const struct row_nl *t = row_nls[k];
-        if (t == NULL || (h->nlmsg_type != t->added && h->nlmsg_type != t->deleted))
+        if (t == NULL || !row_nl_hears(t, h->nlmsg_type))
             continue;
         bool news = t->event != NULL ? t->event(c, h) : kernel_cache_row_event(c, k, h);
         changed |= news;

@@ -424,7 +424,9 @@ int link_set(
     if (r == 0)
         r = attributes_add(k, &with, index, WITH_LINK | WITH_INFO, i, results, e);
     if (r == 0 && netlink_uint(&with, NA_UP) != 0)
-        r = bond_rows_again(k, &had, l->name, i, results, e);
+        r = fallen_rows_add(k, &had, l->name, i, results, e);
+    if (r == 0 && netlink_uint(&with, NA_UP) != 0)
+        r = fallen_rows_finish(k, &had, l->name, i, results, e);
     netstate_done(&had);
     return r;
 }

@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "netcfg/host/hostrows.h"
+
 #define ROW_NL_RTNL(name) &row_##name##_nl
 #define ROW_NL_NFT(name) NULL
 #define ROW_NL(NAME, name, list, driver, ...) [ROW_##NAME] = ROW_NL_##driver(name),
@@ -48,4 +50,32 @@ int rows_forgive_present(struct kernel_nl *k, const struct kop *ops, size_t n,
     }
     netstate_done(&now);
     return r;
+}
+
+int rows_confirm_deleted(
+    struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results, struct err *e)
+{
+    enum row_kind kind = kop_row_kind(ops);
+    struct netstate now = {0};
+    bool any = false;
+    for (size_t i = 0; i < n && !any && !kop_adds(ops); i++)
+        any = hostrow_is_carried(kind, &ops[i].row);
+    k->cache.dirty[kind] |= any;
+    int r = any ? state_read(k, false, &now, e) : 0;
+    for (size_t i = 0; any && r == 0 && i < n; i++) {
+        const void *left = rows_find(&now, kind, &ops[i].row);
+        if (results[i].code == 0 && left != NULL && hostrow_is_carried(kind, left) &&
+            hostrow_is_carried(kind, &ops[i].row))
+            kop_result_set(&results[i], ESRCH, "the kernel did not delete it");
+    }
+    netstate_done(&now);
+    return r;
+}
+
+bool row_nl_hears(const struct row_nl *t, uint16_t type)
+{
+    bool hears = t->added != 0 && (type == t->added || type == t->deleted);
+    for (size_t i = 0; i < ROW_MORE_MESSAGES_MAX && t->more_added[i] != 0; i++)
+        hears |= type == t->more_added[i] || type == t->more_added[i] + 1;
+    return hears;
 }

@@ -9,7 +9,7 @@
 #include "netcfg/netlink/kernel_nl.h"
 #include "netcfg/rows/row.h"
 
-enum { CACHED_ROW_BYTES_MAX = 1024, ROW_GROUPS_MAX = 2 };
+enum { CACHED_ROW_BYTES_MAX = 1024, ROW_GROUPS_MAX = 4, ROW_MORE_MESSAGES_MAX = 2 };
 
 /* For `wakes`. Loads are big-endian and netlink fields are not: see WAKE_U16. */
 #define WAKE_LOAD(size, header, member) \
@@ -41,6 +41,10 @@ struct row_nl {
     int groups[ROW_GROUPS_MAX]; /* RTNLGRP_… */
     bool groups_optional;       /* older kernels lack them */
     uint16_t added, deleted;    /* RTM_NEW…, RTM_DEL… */
+    /* Further RTM_NEW… of the type, each followed by its RTM_DEL…. They need the hook `event`. */
+    uint16_t more_added[ROW_MORE_MESSAGES_MAX];
+    /* Before each dump: marks the class dirty if it may have changed unannounced. May be NULL. */
+    int (*poll)(struct kernel_nl *k, struct err *e);
     /* Socket filter for these messages: reaches WAKE_UP for those of interest, and runs past its
      * end for the others. NULL: all are of interest. */
     const struct sock_filter *wakes;
@@ -89,5 +93,36 @@ extern const int row_is_gone[REQUEST_TOLERATED]; /* errnos of a deletion that ha
 int rows_forgive_present(struct kernel_nl *k, const struct kop *ops, size_t n,
     bool (*matches)(const void *have, const void *want), const char *conflict,
     struct kop_result *results, struct err *e);
+/* Fails each deletion of a row of the host's that the kernel still has: it matched nothing. */
+int rows_confirm_deleted(struct kernel_nl *k, const struct kop *ops, size_t n,
+    struct kop_result *results, struct err *e);
+/* Whether the type wants to hear of this RTM_… message. */
+bool row_nl_hears(const struct row_nl *t, uint16_t type);
+/* Clears IFA_F_NODAD again on the IPv6 addresses that these operations carried to a link. */
+int addresses_settle(struct kernel_nl *k, const struct kop *ops, size_t n, struct err *e);
+/* Whether the route's protocol is one that is listed; all others belong to routing daemons. */
+bool route_protocol_is_read(uint8_t protocol);
+
+/* --- kernel_nl_message.c: the kernel's own messages, kept and sent again -----------------------
+ */
+
+#define ATTRIBUTE_BIT(type) (1ULL << (type))
+/* Keeps the family header of `header_bytes` and all attributes but those of the set `dropped`.
+ * false: it does not fit, and ret->n is 0. */
+bool message_save(
+    struct nlmsghdr *h, size_t header_bytes, uint64_t dropped, struct netmessage *ret);
+/* Appends an attribute to a kept message. false: it does not fit. */
+bool message_keep(struct netmessage *m, uint16_t type, const void *data, size_t n);
+/* for (size_t at = 0; (a = message_each(m, header_bytes, &at));) */
+const struct nlattr *message_each(const struct netmessage *m, size_t header_bytes, size_t *cursor);
+const struct nlattr *message_find(const struct netmessage *m, size_t header_bytes, int type);
+/* Appends the kept attributes to a request, except those of the set `skipped`. */
+void message_replay(
+    struct nl_msg *to, const struct netmessage *m, size_t header_bytes, uint64_t skipped);
+/* The rest of a lifetime that was read with the message; at least 1 s unless it was 0. */
+uint32_t message_lifetime(const struct netmessage *m, uint32_t seconds);
+/* Blocks the calling thread for a moment; for waiting on the kernel's own deferred work. */
+enum { KERNEL_PAUSE_MS = 2 };
+void kernel_pause(void);
 
 #endif

@@ -53,8 +53,11 @@ static int notifications_filter(int fd)
     filter_add(&p, RTM_NEWLINK, RTM_DELLINK, NULL, 0);
     for (enum row_kind k = 0; k < ROW_KINDS; k++) {
         const struct row_nl *t = row_nls[k];
-        if (t != NULL)
-            filter_add(&p, t->added, t->deleted, t->wakes, t->wakes_n);
+        if (t == NULL || t->added == 0)
+            continue;
+        filter_add(&p, t->added, t->deleted, t->wakes, t->wakes_n);
+        for (size_t i = 0; i < ROW_MORE_MESSAGES_MAX && t->more_added[i] != 0; i++)
+            filter_add(&p, t->more_added[i], t->more_added[i] + 1, t->wakes, t->wakes_n);
     }
     VEC_PUSH(&p, ((struct sock_filter)BPF_STMT(BPF_RET | BPF_K, 0)));
     struct sock_fprog program = {.len = (unsigned short)p.n, .filter = p.v};
@@ -212,7 +215,7 @@ static void request_answered(
     for (size_t t = 0; t < ARRAY_LEN(r->tolerated); t++)
         if (failed == r->tolerated[t])
             failed = 0;
-    if (failed != 0 && results != NULL && results[r->op].code == 0)
+    if (failed != 0 && !r->optional && results != NULL && results[r->op].code == 0)
         kop_result_set(&results[r->op], failed, netlink_ack_text(h));
 }
 

@@ -1,90 +1,123 @@
-/* plan_hostrows.c: what others gave to interfaces: it moves with them (hostrows.h), and what the
- * kernel takes along with something of ours comes again.
+/* plan_hostrows.c: the host's own rows move with their interface (hostrows.h), and those that the
+ * kernel removes as a side effect of a plan are added again.
  *
- * Addresses and routes that move stand on both interfaces for a moment, so that no packet finds
- * neither: into a switch they come with its other rows and leave the interface last; back they come
- * first of all, before the switch goes. */
+ * A row that moves is on both interfaces for a moment, so that no packet finds neither. Into a
+ * switch it comes with the other rows and leaves the interface last; back it comes first of all,
+ * before the switch is deleted. */
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "netcfg/host/advertised.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/plan/plan_parts.h"
+#include "netcfg/rows/row.h"
+
+enum { VLAN_DEPTH_MAX = 8, ROW_TEXT = ENTRY_TEXT + 16 };
+
+static const char *row_text(enum row_kind k, const void *row, char text[ROW_TEXT])
+{
+    char prefix[PREFIX_TEXT] = "anywhere";
+    if (k == ROW_ENTRY)
+        return ((const struct netentry *)row)->text;
+    const struct prefix *p = k == ROW_ADDR ? &((const struct netaddr *)row)->prefix
+                                           : &((const struct netroute *)row)->dst;
+    if (p->len > 0 || k == ROW_ADDR)
+        prefix_format(p, prefix);
+    snprintf(text, ROW_TEXT, "%s %s", k == ROW_ADDR ? "address" : "route to", prefix);
+    return text;
+}
+
+static struct kop *emit(
+    struct planner *p, enum row_kind k, bool adds, const void *row, const char *reason)
+{
+    const struct row_head *head = row;
+    char text[ROW_TEXT];
+    struct kop *op = plan_add(p->out, kop_row_type(k, adds), &head->owner, "%s: the host's %s %s",
+        head->link, row_text(k, row, text), reason);
+    memcpy(&op->row, row, row_bytes(k));
+    return op;
+}
+
+static bool is_rule(enum row_kind k, const void *row)
+{
+    return k == ROW_ENTRY && ((const struct netentry *)row)->type == ENTRY_RULE;
+}
 
 /* --- moves ----------------------------------------------------------------- */
 
-/* The interface is there and stays, so it can have its own back before anything else. */
-static bool is_home_first(const struct planner *p, const char *home, const char *link)
+bool plan_hostrow_is_home(const struct planner *p, enum row_kind k, const void *row)
 {
-    uint32_t h = home[0] && strcmp(home, link) == 0 ? plan_link_index(p->have, home) : LINK_NONE;
-    return h != LINK_NONE && !have_is_doomed(p, h);
-}
-
-bool plan_addr_is_home(const struct planner *p, const struct netaddr *a)
-{
-    return is_home_first(p, a->home, a->link);
-}
-
-bool plan_route_is_home(const struct planner *p, const struct netroute *r)
-{
-    return is_home_first(p, r->home, r->link);
-}
-
-static void addr_add(struct planner *p, const struct netaddr *a, const char *why_)
-{
-    char text[PREFIX_TEXT];
-    plan_add(p->out, KOP_ADDR_ADD, &a->owner, "%s: the host's address %s %s", a->link,
-        prefix_format(&a->prefix, text), why_)
-        ->addr = *a;
-}
-
-static void route_add(struct planner *p, const struct netroute *r, const char *why_)
-{
-    char text[PREFIX_TEXT];
-    plan_add(p->out, KOP_ROUTE_ADD, &r->owner, "%s: the host's route to %s %s", r->link,
-        r->dst.len ? prefix_format(&r->dst, text) : "anywhere", why_)
-        ->route = *r;
+    const char *link;
+    for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
+        uint32_t h = strcmp(link, hostrow_home(k, row, i)) == 0 ? plan_link_index(p->have, link)
+                                                                : LINK_NONE;
+        if (h == LINK_NONE || have_is_doomed(p, h))
+            return false;
+    }
+    return true;
 }
 
 void plan_hostrows_home(struct planner *p)
 {
-    for (size_t i = 0; i < p->want->addrs.n; i++) {
-        const struct netaddr *a = &p->want->addrs.v[i];
-        if (plan_addr_is_home(p, a) && netstate_addr(p->have, a) == NULL)
-            addr_add(p, a, "comes back");
-    }
-    for (int gateways = 0; gateways <= 1; gateways++) { /* what leads to a gateway before it */
-        for (size_t i = 0; i < p->want->routes.n; i++) {
-            const struct netroute *r = &p->want->routes.v[i];
-            if (plan_route_is_home(p, r) && (r->via.family != 0) == gateways &&
-                netstate_route(p->have, r) == NULL)
-                route_add(p, r, "comes back");
+    size_t first = p->out->n;
+    for (size_t n = 0; n < HOSTROW_KINDS; n++) {
+        enum row_kind k = hostrow_kinds[n];
+        for (size_t i = 0; i < p->want->rows[k].n; i++) {
+            const void *row = row_at(p->want, k, i);
+            if (plan_hostrow_is_home(p, k, row) && rows_find(p->have, k, row) == NULL)
+                emit(p, k, true, row, "comes back");
         }
     }
+    plan_hostrows_order(p->out, first);
 }
 
-/* Whether a row of the host on `link` is the old self of one that is wanted on another link: on the
- * interface that it belongs to, or on a switch of ours that it leaves. Two interfaces may have the
- * same: what one leaves behind the other may want there. */
-static bool is_left(const struct planner *p, const char *link, const char *home, const char *to)
+/* Whether `old` is what `wanted` leaves behind: on its home interface, or on a link of ours. Two
+ * interfaces may have the same row, and an interface keeps its link-local addresses. */
+static bool is_left(const struct planner *p, enum row_kind k, const void *old, const void *wanted)
 {
-    uint32_t h = plan_link_index(p->have, link);
-    return home[0] && strcmp(link, to) != 0 && h != LINK_NONE && !have_is_doomed(p, h) &&
-           (strcmp(link, home) == 0 || p->have->links.v[h].ours);
-}
-
-static void routes_leave(struct planner *p, const struct netroute *w)
-{
-    char text[PREFIX_TEXT];
-    for (size_t i = 0; i < p->have->routes.n; i++) {
-        const struct netroute *r = &p->have->routes.v[i];
-        if (!netroute_is_hosts(r) || !netroute_same_anywhere(r, w) ||
-            !is_left(p, r->link, w->home, w->link) || netstate_route(p->want, r) != NULL)
+    const char *link;
+    bool differs = false;
+    for (size_t i = 0; (link = hostrow_link(k, old, i)) != NULL; i++) {
+        const char *to = hostrow_link(k, wanted, i);
+        if (to != NULL && strcmp(link, to) == 0)
             continue;
-        struct kop *op = plan_add(p->out, KOP_ROUTE_DELETE, &w->owner,
-            "%s: the host's route to %s moved to %s", r->link,
-            r->dst.len ? prefix_format(&r->dst, text) : "anywhere", w->link);
-        op->route = *r;
-        memcpy(op->route.home, w->home, sizeof(w->home));
+        uint32_t h = plan_link_index(p->have, link);
+        if (to == NULL || h == LINK_NONE || (have_is_doomed(p, h) && !is_rule(k, old)))
+            return false;
+        bool at_home = strcmp(link, hostrow_home(k, wanted, i)) == 0;
+        if (at_home ? k == ROW_ADDR && !netaddr_is_hosts(old) : !p->have->links.v[h].ours)
+            return false;
+        differs = true;
     }
+    return differs && rows_find(p->want, k, old) == NULL;
+}
+
+static void kind_leave(struct planner *p, enum row_kind k)
+{
+    struct hostrow_index have = {0};
+    bool indexed = false;
+    for (size_t i = 0; i < p->want->rows[k].n; i++) {
+        const struct row_head *w = row_at(p->want, k, i), *old;
+        char reason[IFNAME_BYTES + 16];
+        if (!hostrow_home(k, w, 0)[0] || hostrow_moves_in_place(k, w))
+            continue;
+        if (!indexed)
+            hostrow_index_make(&p->have->rows[k], k, &have);
+        indexed = true;
+        snprintf(reason, sizeof(reason), "moved to %s", w->link);
+        uint64_t identity = hostrow_identity(k, w);
+        for (size_t at = 0; (old = hostrow_index_each(&have, identity, &at)) != NULL;) {
+            if (!is_left(p, k, old, w))
+                continue;
+            struct kop *op = emit(p, k, false, old, reason);
+            op->object = w->owner;
+            memcpy(hostrow_home(k, &op->row, 0), hostrow_home(k, w, 0), IFNAME_BYTES);
+            if (k == ROW_ADDR)
+                p->addr_goes[(const struct netaddr *)old - p->have->addrs.v] = 1;
+        }
+    }
+    free(have.v);
 }
 
 /* The kernel takes the other addresses of a subnet along with its first one. */
@@ -92,76 +125,155 @@ static void secondaries_again(struct planner *p)
 {
     for (size_t i = 0; i < p->have->addrs.n; i++) {
         const struct netaddr *a = &p->have->addrs.v[i];
-        const struct netaddr *w = netstate_addr(p->want, a);
+        const struct netaddr *w = a->secondary ? netstate_addr(p->want, a) : NULL;
         bool stays = w != NULL || (!p->addr_goes[i] && netaddr_is_hosts(a));
         if (a->secondary && stays && plan_goes_with_primary(p, a))
-            addr_add(p, w != NULL ? w : a, "goes with the one before it, and comes again");
-    }
-}
-
-static void addrs_leave(struct planner *p, const struct netaddr *w)
-{
-    char text[PREFIX_TEXT];
-    for (size_t i = 0; i < p->have->addrs.n; i++) {
-        const struct netaddr *a = &p->have->addrs.v[i];
-        if (!netaddr_is_hosts(a) || !netaddr_same_anywhere(a, w) ||
-            !is_left(p, a->link, w->home, w->link) || netstate_addr(p->want, a) != NULL)
-            continue;
-        struct kop *op = plan_add(p->out, KOP_ADDR_DELETE, &w->owner,
-            "%s: the host's address %s moved to %s", a->link, prefix_format(&a->prefix, text),
-            w->link);
-        op->addr = *a;
-        memcpy(op->addr.home, w->home, sizeof(w->home));
-        p->addr_goes[i] = 1;
+            emit(p, ROW_ADDR, true, w != NULL ? w : a,
+                "goes with the one before it, and comes again");
     }
 }
 
 void plan_hostrows_leave(struct planner *p)
 {
-    for (size_t i = 0; i < p->want->routes.n; i++)
-        if (p->want->routes.v[i].home[0])
-            routes_leave(p, &p->want->routes.v[i]);
+    size_t first = p->out->n;
     memset(p->addr_goes, 0, p->have->addrs.n); /* what went before came again already */
-    bool any = false;
-    for (size_t i = 0; i < p->want->addrs.n; i++) {
-        if (p->want->addrs.v[i].home[0])
-            addrs_leave(p, &p->want->addrs.v[i]);
-        any |= p->want->addrs.v[i].home[0] != '\0';
-    }
-    if (any)
+    for (size_t n = 0; n < HOSTROW_KINDS; n++)
+        kind_leave(p, hostrow_kinds[n]);
+    plan_hostrows_order(p->out, first);
+    if (p->out->n > first)
         secondaries_again(p);
+    for (size_t i = 0; i < p->have->routes.n; i++)
+        if (advertised_is_superseded(p->have, &p->have->routes.v[i]))
+            emit(p, ROW_ROUTE, false, &p->have->routes.v[i], "was advertised again");
+}
+
+bool plan_invert_in_place(struct inverter *v, const struct netstate *before, const struct kop *op)
+{
+    enum row_kind k = kop_row_kind(op);
+    if (!hostrow_moves_in_place(k, &op->row))
+        return false;
+    uint64_t identity = hostrow_identity(k, &op->row);
+    for (size_t i = 0; i < before->rows[k].n; i++) {
+        const struct row_head *old = row_at(before, k, i);
+        struct kop back = {0};
+        if ((k == ROW_ROUTE && prefix_cmp(&before->routes.v[i].dst, &op->route.dst) != 0) ||
+            hostrow_identity(k, old) != identity)
+            continue;
+        memcpy(&back.row, old, row_bytes(k));
+        undo_add(v, UNDO_AFTER_LINKS, kop_row_type(k, true), op, back);
+        break;
+    }
+    return true;
 }
 
 /* --- what is lost on the way ------------------------------------------------ */
 
-/* Whether the kernel takes this along: its link is made anew, or an address goes that may be the
- * first of its subnet (net.ipv4.conf.*.promote_secondaries is off unless somebody set it). */
-static bool is_lost(const struct planner *p, const char *link, unsigned family, bool *ret_anew)
+static bool is_recreated(const struct planner *p, uint32_t h)
 {
-    uint32_t h = plan_link_index(p->have, link);
-    uint32_t w = h != LINK_NONE ? p->want_of[h] : LINK_NONE;
-    *ret_anew = h != LINK_NONE && p->have_fate[h] == HAVE_RECREATE && w != LINK_NONE &&
-                want_will_be(p, w);
-    return *ret_anew || (h != LINK_NONE && !have_is_doomed(p, h) &&
-                            (p->lost[h] & (family == 4 ? LOST_ADDR4 : LOST_ADDR6)) != 0);
+    return p->have_fate[h] == HAVE_RECREATE && p->want_of[h] != LINK_NONE &&
+           want_will_be(p, p->want_of[h]);
+}
+
+/* Whether the kernel takes the row along: a link of it is recreated, or an address goes that may be
+ * the first of its subnet (net.ipv4.conf.*.promote_secondaries is off unless somebody set it). */
+static bool is_lost(const struct planner *p, enum row_kind k, const void *row)
+{
+    const struct netaddr *a = k == ROW_ADDR ? row : NULL;
+    const struct netroute *r = k == ROW_ROUTE ? row : NULL;
+    const char *link;
+    bool lost = false;
+    for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
+        uint32_t h = plan_link_index(p->have, link);
+        if (h == LINK_NONE || (have_is_doomed(p, h) && !is_recreated(p, h)))
+            return false;
+        lost |= is_recreated(p, h);
+        lost |= r != NULL && (p->lost[h] & (r->dst.ip.family == 4 ? LOST_ADDR4 : LOST_ADDR6));
+        lost |= a != NULL && (p->lost[h] & LOST_ADDR4) && a->secondary &&
+                plan_goes_with_primary(p, a);
+    }
+    return lost && !is_rule(k, row);
 }
 
 void plan_hostrows_again(struct planner *p)
 {
-    bool anew;
-    for (size_t i = 0; p->disturbed && i < p->have->addrs.n; i++) {
-        const struct netaddr *a = &p->have->addrs.v[i];
-        if (netaddr_is_hosts(a) && netstate_addr(p->want, a) == NULL &&
-            is_lost(p, a->link, a->prefix.ip.family, &anew) &&
-            (anew || (a->secondary && plan_goes_with_primary(p, a))))
-            addr_add(p, a, "goes with one of kar's, and comes again");
+    for (size_t n = 0; p->disturbed && n < HOSTROW_KINDS; n++) {
+        enum row_kind k = hostrow_kinds[n];
+        for (size_t i = 0; i < p->have->rows[k].n; i++) {
+            const void *row = row_at(p->have, k, i);
+            if (hostrow_is_carried(k, row) && rows_find(p->want, k, row) == NULL &&
+                is_lost(p, k, row))
+                emit(p, k, true, row,
+                    k == ROW_ADDR ? "goes with one of kar's, and comes again"
+                                  : "goes with an address, and comes again");
+        }
     }
-    for (int gateways = 0; p->disturbed && gateways <= 1; gateways++) {
-        for (size_t i = 0; i < p->have->routes.n; i++) {
-            const struct netroute *r = &p->have->routes.v[i];
-            if (netroute_is_hosts(r) && netstate_route(p->want, r) == NULL &&
-                (r->via.family != 0) == gateways && is_lost(p, r->link, r->dst.ip.family, &anew))
-                route_add(p, r, "goes with an address, and comes again");
+}
+
+/* --- renamed links ---------------------------------------------------------- */
+
+/* The link of `before` as it is after the renames; NULL: it is gone. */
+static const struct netlink *link_now(const struct planner *p, const struct netlink *was)
+{
+    const struct netlink *same = netstate_link(p->have, was->name);
+    if (!was->ours || (same != NULL && ID_EQ(&same->owner, &was->owner)))
+        return same;
+    for (size_t i = 0; i < p->have->links.n; i++) {
+        const struct netlink *l = &p->have->links.v[i];
+        if (l->ours && ID_EQ(&l->owner, &was->owner) && strcmp(l->role, was->role) == 0)
+            return l;
+    }
+    return NULL;
+}
+
+/* A VLAN goes down with its parent. */
+static bool went_down(const struct planner *p, const struct netstate *before, const char *name)
+{
+    const struct netlink *l = netstate_link(before, name);
+    for (int depth = 0; l != NULL && depth < VLAN_DEPTH_MAX; depth++) {
+        const struct netlink *now = link_now(p, l);
+        if (now != NULL && strcmp(now->name, l->name) != 0)
+            return true;
+        l = l->kind == LINK_VLAN ? netstate_link(before, netlink_name(l, NA_PARENT)) : NULL;
+    }
+    return false;
+}
+
+/* Gives the row the new names. false: none of its links went down, or one is deleted. */
+static bool row_rename(
+    const struct planner *p, const struct netstate *before, enum row_kind k, void *row)
+{
+    char *link;
+    bool down = false;
+    for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
+        const struct netlink *was = netstate_link(before, link);
+        const struct netlink *now = was != NULL ? link_now(p, was) : NULL;
+        uint32_t h = now != NULL ? plan_link_index(p->have, now->name) : LINK_NONE;
+        if (h == LINK_NONE || (have_is_doomed(p, h) && !is_recreated(p, h)))
+            return false;
+        down |= went_down(p, before, link);
+        memcpy(link, now->name, IFNAME_BYTES);
+    }
+    return down;
+}
+
+/* A rule names its interface, so it does not follow a rename by itself. */
+void plan_hostrows_renamed(struct planner *p, const struct netstate *before)
+{
+    for (size_t n = 0; n < HOSTROW_KINDS; n++) {
+        enum row_kind k = hostrow_kinds[n];
+        for (size_t i = 0; i < before->rows[k].n; i++) {
+            const struct row_head *old = row_at(before, k, i);
+            union hostrow row;
+            memcpy(&row, old, row_bytes(k));
+            if (!hostrow_is_carried(k, old) || !row_rename(p, before, k, &row))
+                continue;
+            bool planned = k != ROW_ENTRY && rows_find(p->want, k, &row) != NULL;
+            if (is_rule(k, old) && row_type(k)->cmp(old, &row) != 0) {
+                emit(p, k, false, old, "names a link that is renamed");
+                emit(p, k, true, &row, "follows the renamed link");
+            } else if (hostrow_falls(k, old) && !planned) {
+                emit(p, k, true, &row, "is lost while the link is down, and is added again");
+            }
         }
     }
 }

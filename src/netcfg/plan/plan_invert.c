@@ -303,8 +303,10 @@ void plan_invert(const struct plan *p, const struct netstate *actual, struct pla
         invert_one(&v, &p->v[i]);
     }
     bridges_back(&v);
+    size_t first_row = out.n;
     for (enum row_kind k = 0; k < ROW_KINDS; k++)
         append(&out, &v.rows[k]);
+    plan_hostrows_order(&out, first_row);
     append(&out, &v.last);
     plan_join_vlans(&out, 0);
     free(v.deleted);

@@ -318,14 +318,20 @@ void plan_make(const struct netstate *desired, const struct netstate *actual,
 
     plan_hostrows_home(&p);
     plan_rows_delete(&p);
+    plan_sysctls_save(&p);
     plan_links_delete(&p);
     plan_links_release(&p);
     plan_loans_return(&p);
     plan_rows_independent(&p);
     plan_links_add(&p);
     plan_bonds_finish(&p);
+    size_t first_row = out.n;
+    plan_sysctls_copy(&p);
     plan_rows_add(&p);
     plan_hostrows_again(&p);
+    if (renamed)
+        plan_hostrows_renamed(&p, actual);
+    plan_hostrows_order(&out, first_row);
     plan_links_up(&p);
     plan_hostrows_leave(&p);
     plan_join_vlans(&out, 0);

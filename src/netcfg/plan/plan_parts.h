@@ -124,9 +124,20 @@ bool plan_goes_with_primary(const struct planner *p, const struct netaddr *a);
 void plan_hostrows_home(struct planner *p);
 void plan_hostrows_again(struct planner *p);
 void plan_hostrows_leave(struct planner *p);
-/* Whether plan_hostrows_home brings it. */
-bool plan_addr_is_home(const struct planner *p, const struct netaddr *a);
-bool plan_route_is_home(const struct planner *p, const struct netroute *r);
+/* Whether plan_hostrows_home adds it. */
+bool plan_hostrow_is_home(const struct planner *p, enum row_kind k, const void *row);
+/* Adds the host's rows again that were on a renamed link, or on a VLAN above it. */
+void plan_hostrows_renamed(struct planner *p, const struct netstate *before);
+/* Sorts the row operations from number `from` on as the kernel needs them, if any is the host's:
+ * addresses by rank, on-link routes, nexthops, then routes through gateways. Deletions in reverse.
+ */
+void plan_hostrows_order(struct plan *out, size_t from);
+/* Appends the inverse of an operation on a row that moves in place; false: it is no such row. */
+bool plan_invert_in_place(struct inverter *v, const struct netstate *before, const struct kop *op);
+
+/* row_sysctl.c: before links are deleted, and before addresses are added. */
+void plan_sysctls_save(struct planner *p);
+void plan_sysctls_copy(struct planner *p);
 
 /* plan_rename.c: links of one object and role that are there under another name get theirs. *work
  * becomes a copy of `have` with the operations carried out, when there are any. */

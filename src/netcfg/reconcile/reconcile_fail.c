@@ -105,7 +105,8 @@ static void routes_again(const struct netstate *before, struct plan *way_back)
             continue;
         for (size_t k = 0; k < before->routes.n; k++) {
             const struct netroute *r = &before->routes.v[k];
-            if (strcmp(r->link, a.link) == 0 && r->dst.ip.family == 4 && netroute_is_hosts(r))
+            if (strcmp(r->link, a.link) == 0 && r->dst.ip.family == 4 &&
+                hostrow_is_carried(ROW_ROUTE, r))
                 plan_add(way_back, KOP_ROUTE_ADD, &way_back->v[i].object,
                     "%s: the host's route goes with an address, and comes again", r->link)
                     ->route = *r;

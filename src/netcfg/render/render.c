@@ -123,6 +123,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     netstate_sort(&out);
     /* Two objects may ask for the same: a VLAN, and the switch with the addresses of its uplink. */
     rows_drop_duplicates(&out, ROW_ADDR);
+    rows_drop_duplicates(&out, ROW_ENTRY);
     rows_drop_duplicates(&out, ROW_ROUTE);
     rows_drop_duplicates(&out, ROW_FORWARDING);
     render_filter(&r);

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "intent/ends.h"
+#include "netcfg/host/advertised.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/rows/row.h"
 
@@ -94,7 +95,7 @@ static void find_host_links(const struct renderer *r, struct map *ret)
     for (size_t i = 0; i < actual->routes.n; i++) {
         const struct netroute *route = &actual->routes.v[i];
         if (netroute_is_hosts(route) &&
-            (route->proto != RTPROT_RA || trusts_advertisements(r, route->link)))
+            (!netroute_is_advertised(route) || trusts_advertisements(r, route->link)))
             add_route_links(ret, route);
     }
     const struct object *node = intent_node(r->in, r->host->node);

@@ -1,4 +1,4 @@
-/* render_hostrows.c: where the host's own addresses and routes belong (hostrows.h): on the switch
+/* render_hostrows.c: where the host's own rows belong (hostrows.h): on the switch
  * whose uplink their interface is, on the bond whose member it is, else on the interface itself.
  *
  *     eth0 192.0.2.3/24            eth0 ──master──► vmbr0 192.0.2.3/24
@@ -6,11 +6,14 @@
  *
  * What stands is not defended: an address that its owner takes off the switch, or whose lease ends,
  * is gone. It comes back only with a switch that was deleted. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/host/advertised.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/render/render_parts.h"
+#include "netcfg/rows/row.h"
 #include "rules/bond.h"
 
 /* What an interface leads to in the end: of a member of a bond that leads out of a switch, the
@@ -97,34 +100,6 @@ static void fit_lease(
         row->prefix = l->address;
 }
 
-static void want_addr(struct renderer *r, const struct netaddr *a, const char *home)
-{
-    const char *where = render_ip_link(r, home);
-    struct netaddr row = *a;
-    if (a->leased || (a->dynamic && a->prefix.ip.family == 4))
-        fit_lease(r, &row, strcmp(where, home) == 0, where);
-    copy_name(row.home, home);
-    copy_name(row.link, where);
-    row.owner = owner_of(r, home, where);
-    for (size_t i = 0; i < r->out->addrs.n; i++)
-        if (netaddr_cmp(&r->out->addrs.v[i], &row) == 0)
-            return; /* an object asks for the same */
-    VEC_PUSH(&r->out->addrs, row);
-}
-
-static void want_route(struct renderer *r, const struct netroute *route, const char *home)
-{
-    const char *where = render_ip_link(r, home);
-    struct netroute row = *route;
-    copy_name(row.home, home);
-    copy_name(row.link, where);
-    row.owner = owner_of(r, home, where);
-    for (size_t i = 0; i < r->out->routes.n; i++)
-        if (netroute_cmp(&r->out->routes.v[i], &row) == 0)
-            return;
-    VEC_PUSH(&r->out->routes, row);
-}
-
 /* Whether there is, or will be, an interface that has them: one of ours as long as it is wanted. */
 static bool is_home(const struct renderer *r, const char *name)
 {
@@ -138,39 +113,186 @@ static bool leaves(const struct renderer *r, const char *link)
     return strcmp(render_ip_link(r, link), link) != 0 && is_home(r, link);
 }
 
+/* --- rows of one type ------------------------------------------------------ */
+
+struct mover {
+    struct renderer *r;
+    enum row_kind kind;
+    struct hostrow_index actual, stored;
+    size_t of_objects; /* how many rows objects asked for */
+};
+
+/* Whether the row is on these links. */
+static bool same_links(enum row_kind k, const void *a, const void *b)
+{
+    const char *link;
+    for (size_t i = 0; (link = hostrow_link(k, a, i)) != NULL; i++)
+        if (hostrow_link(k, b, i) == NULL || strcmp(link, hostrow_link(k, b, i)) != 0)
+            return false;
+    return true;
+}
+
+/* The route as the new link has it already, else as its interim route. */
+static void fit_advertised(const struct mover *m, struct netroute *row)
+{
+    const struct netroute *is, *found = NULL, wanted = *row;
+    uint64_t identity = hostrow_identity(ROW_ROUTE, row);
+    for (size_t i = 0; (is = hostrow_index_each(&m->actual, identity, &i)) != NULL;)
+        if (strcmp(is->link, row->link) == 0 && (found == NULL || is->proto != NET_PROTO_INTERIM))
+            found = is;
+    if (found == NULL) {
+        advertised_make_interim(row);
+        return;
+    }
+    *row = *found;
+    row->owner = wanted.owner;
+    for (size_t i = 0; i <= row->more_n; i++)
+        copy_name(hostrow_home(ROW_ROUTE, row, i), wanted.home);
+}
+
+/* Wants a row, whose homes are set, where those lead. */
+static void want(const struct mover *m, union hostrow *row)
+{
+    struct renderer *r = m->r;
+    enum row_kind k = m->kind;
+    char *link;
+    row->head.owner = (object_id){{0}};
+    for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
+        const char *home = hostrow_home(k, row, i);
+        copy_name(link, render_ip_link(r, home));
+        if (ID_IS_ZERO(&row->head.owner))
+            row->head.owner = owner_of(r, home, link);
+    }
+    struct netaddr *a = k == ROW_ADDR ? &row->addr : NULL;
+    if (a != NULL && (a->leased || (a->dynamic && a->prefix.ip.family == 4)))
+        fit_lease(r, a, strcmp(a->link, a->home) == 0, a->link);
+    if (k == ROW_ROUTE && netroute_is_advertised(&row->route))
+        fit_advertised(m, &row->route);
+    for (size_t i = 0; i < m->of_objects; i++)
+        if (row_type(k)->cmp(row_at(r->out, k, i), row) == 0)
+            return; /* an object asks for the same */
+    rows_push(r->out, k, row);
+}
+
+/* --- a bond keeps them ----------------------------------------------------- */
+
+/* Whether a member of this bond is called so. */
+static bool is_member(const struct renderer *r, const char *name, const char *bond)
+{
+    const struct uplink *u = render_uplink(r, name);
+    return u != NULL && u->bond && strcmp(u->by->name, bond) == 0;
+}
+
+/* A member that stays in the bond which `home` is leaving, preferably one with a carrier; NULL. */
+static const char *remaining_member(const struct renderer *r, const char *home)
+{
+    const struct netstate *s = r->host->actual;
+    const struct netlink *leaving = netstate_link(s, home), *found = NULL;
+    const struct netlink *bond = leaving ? netstate_link(s, netlink_name(leaving, NA_MASTER))
+                                         : NULL;
+    if (bond == NULL || bond->kind != LINK_BOND || !bond->ours)
+        return NULL;
+    const struct object *o = intent_get(r->in, &bond->owner);
+    if (o == NULL || is_member(r, home, o->name))
+        return NULL;
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        if (!l->ours && is_member(r, l->name, o->name) &&
+            (found == NULL || (l->carrier && !found->carrier)))
+            found = l;
+    }
+    return found != NULL ? found->name : NULL;
+}
+
+/* Whether the row was handed to another member already: both forms are stored until the plan that
+ * releases the member is verified. */
+static bool was_handed_over(const struct mover *m, const struct row_head *row)
+{
+    const char *home = hostrow_home(m->kind, row, 0);
+    const struct row_head *other;
+    if (strcmp(row->link, home) == 0 || strcmp(render_ip_link(m->r, home), row->link) == 0)
+        return false;
+    uint64_t identity = hostrow_identity(m->kind, row);
+    for (size_t i = 0; (other = hostrow_index_each(&m->stored, identity, &i)) != NULL;) {
+        const char *other_home = hostrow_home(m->kind, other, 0);
+        const struct uplink *u = other != row ? render_uplink(m->r, other_home) : NULL;
+        if (u != NULL && u->bond && strcmp(render_ip_link(m->r, other_home), row->link) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void hand_over(const struct mover *m, union hostrow *row)
+{
+    for (size_t i = 0; hostrow_link(m->kind, row, i) != NULL; i++) {
+        const char *member = remaining_member(m->r, hostrow_home(m->kind, row, i));
+        if (member != NULL)
+            copy_name(hostrow_home(m->kind, row, i), member);
+    }
+}
+
 /* --- what the interfaces have now ------------------------------------------ */
 
-/* What moved into a bond goes on into the switch above it, and belongs where it came from. */
-static const char *addr_home(const struct renderer *r, const struct netaddr *a)
+/* The home of the addresses that moved to this link; NULL: none did. */
+static const char *home_behind(const struct renderer *r, const char *link)
 {
     const struct hostrows *h = r->host->hostrows;
     for (size_t i = 0; h != NULL && i < h->addrs.n; i++)
-        if (netaddr_cmp(&h->addrs.v[i], a) == 0)
+        if (strcmp(h->addrs.v[i].link, link) == 0 && strcmp(h->addrs.v[i].home, link) != 0 &&
+            is_home(r, h->addrs.v[i].home))
             return h->addrs.v[i].home;
-    return a->link;
+    return NULL;
 }
 
-static const char *route_home(const struct renderer *r, const struct netroute *route)
+/* A link-local address follows only where the host has other addresses, too. */
+static bool has_company(const struct renderer *r, const struct netaddr *a)
 {
-    const struct hostrows *h = r->host->hostrows;
-    for (size_t i = 0; h != NULL && i < h->routes.n; i++)
-        if (netroute_cmp(&h->routes.v[i], route) == 0)
-            return h->routes.v[i].home;
-    return route->link;
+    ROWS_OF_LINK(r->host->actual->addrs, i, a->link)
+    if (netaddr_is_hosts(&r->host->actual->addrs.v[i]))
+        return true;
+    return false;
 }
 
-static void take_present(struct renderer *r)
+static bool is_stored(const struct mover *m, const void *row)
 {
-    const struct netstate *s = r->host->actual;
-    for (size_t i = 0; i < s->addrs.n; i++) {
-        const struct netaddr *a = &s->addrs.v[i];
-        if (netaddr_is_hosts(a) && leaves(r, a->link))
-            want_addr(r, a, addr_home(r, a));
+    uint64_t identity = hostrow_identity(m->kind, row);
+    const void *stored;
+    for (size_t i = 0; (stored = hostrow_index_each(&m->stored, identity, &i)) != NULL;)
+        if (same_links(m->kind, stored, row))
+            return true;
+    return false;
+}
+
+/* Gives a row its homes. false: it stays where it is. What a router advertised to a switch belongs
+ * to the interface whose addresses the switch has. */
+static bool find_homes(const struct mover *m, union hostrow *row)
+{
+    enum row_kind k = m->kind;
+    bool advertised = k == ROW_ADDR ? netaddr_is_advertised(&row->addr)
+                                    : k == ROW_ROUTE && netroute_is_advertised(&row->route);
+    bool moves = false;
+    const char *link;
+    for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
+        const char *behind = advertised ? home_behind(m->r, link) : NULL;
+        copy_name(hostrow_home(k, row, i), behind != NULL ? behind : link);
+        moves |= behind != NULL || leaves(m->r, link);
     }
-    for (size_t i = 0; i < s->routes.n; i++) {
-        const struct netroute *route = &s->routes.v[i];
-        if (netroute_is_hosts(route) && leaves(r, route->link))
-            want_route(r, route, route_home(r, route));
+    return moves &&
+           (k != ROW_ADDR || netaddr_is_hosts(&row->addr) || has_company(m->r, &row->addr));
+}
+
+static void take_present(const struct mover *m)
+{
+    const struct netstate *s = m->r->host->actual;
+    for (size_t i = 0; i < s->rows[m->kind].n; i++) {
+        union hostrow row;
+        if (!hostrow_is_carried(m->kind, row_at(s, m->kind, i)))
+            continue;
+        memcpy(&row, row_at(s, m->kind, i), row_bytes(m->kind));
+        if (!find_homes(m, &row) || is_stored(m, &row))
+            continue;
+        hand_over(m, &row);
+        want(m, &row);
     }
 }
 
@@ -178,64 +300,107 @@ static void take_present(struct renderer *r)
 
 struct found { /* of a row that moved */
     bool home, where, elsewhere;
-    bool put;   /* it is where kar put it last */
-    bool falls; /* the kernel takes it from a link that is set down */
+    bool put;                     /* it is where kar put it last */
+    const struct row_head *fresh; /* the kernel's copy, which its owner may have edited */
 };
 
-static void found_note(
-    const struct renderer *r, struct found *f, const char *link, const char *home, const char *put)
+/* An equal entry on an unrelated link is not the one that moved. */
+static void keep_bystander(const struct mover *m, const struct row_head *is)
 {
-    const char *where = called_now(r, home, render_ip_link(r, home));
-    f->where |= strcmp(link, where) == 0;
-    f->home |= strcmp(link, home) == 0;
-    f->elsewhere |= strcmp(link, where) != 0;
-    f->put |= strcmp(link, put) == 0;
+    const struct netlink *l = netstate_link(m->r->host->actual, is->link);
+    if (l != NULL && l->ours && !leaves(m->r, is->link))
+        rows_push(m->r->out, m->kind, is);
+}
+
+static void found_note(const struct mover *m, const struct row_head *stored,
+    const struct row_head *is, struct found *f)
+{
+    enum row_kind k = m->kind;
+    bool where = true, home = true, put = same_links(k, stored, is);
+    for (size_t i = 0; hostrow_link(k, stored, i) != NULL; i++) {
+        const char *at = hostrow_home(k, stored, i), *link = hostrow_link(k, is, i);
+        where &= link != NULL && strcmp(link, called_now(m->r, at, render_ip_link(m->r, at))) == 0;
+        home &= link != NULL && strcmp(link, at) == 0;
+    }
+    if (k == ROW_ENTRY && !where && !home && !put) {
+        keep_bystander(m, is);
+        return;
+    }
+    f->where |= where;
+    f->home |= home;
+    f->elsewhere |= !where;
+    f->put |= put;
+    if (put || (f->fresh == NULL && (where || home)))
+        f->fresh = is;
 }
 
 /* Settled at home it is the host's affair again; on the switch it stays one that moved. */
-static bool still_moved(
-    const struct renderer *r, const char *home, const struct found *f, bool leased)
+static bool still_moved(const struct mover *m, const union hostrow *row, const struct found *f)
 {
-    const char *where = render_ip_link(r, home);
-    if (!is_home(r, home))
-        return false;
-    if (strcmp(where, home) == 0)
+    const struct renderer *r = m->r;
+    enum row_kind k = m->kind;
+    bool goes_home = true, standing = true;
+    for (size_t i = 0; hostrow_link(k, row, i) != NULL; i++) {
+        const char *home = hostrow_home(k, row, i), *where = render_ip_link(r, home);
+        if (!is_home(r, home))
+            return false;
+        if (strcmp(where, home) == 0)
+            continue;
+        goes_home = false;
+        standing &= stands(r, home, called_now(r, home, where), hostrow_falls(k, row));
+    }
+    if (goes_home)
         return !f->home || f->elsewhere;
-    if (leased || f->where || f->home || f->put)
+    if ((k == ROW_ADDR && row->addr.leased) || f->where || f->home || f->put)
         return true;
     r->notes->live = true; /* the switch may be gone at the next look */
-    return !stands(r, home, called_now(r, home, where), f->falls);
+    return !standing;
 }
 
-static void take_moved(struct renderer *r)
+/* Takes the lifetimes and attributes that the row has now. */
+static void refresh(enum row_kind k, union hostrow *row, const void *fresh)
 {
-    const struct netstate *s = r->host->actual;
-    const struct hostrows *h = r->host->hostrows;
-    for (size_t i = 0; h != NULL && i < h->addrs.n; i++) {
-        struct netaddr a = h->addrs.v[i];
-        struct found f = {.falls = a.prefix.ip.family == 6};
-        for (size_t j = 0; j < s->addrs.n; j++) {
-            const struct netaddr *is = &s->addrs.v[j];
-            if (!netaddr_same_anywhere(is, &a) || !netaddr_is_hosts(is))
-                continue;
-            found_note(r, &f, is->link, a.home, a.link);
-            if (!a.leased) { /* renewed, or run down, since */
-                a.valid_s = is->valid_s;
-                a.preferred_s = is->preferred_s;
-            }
-        }
-        if (still_moved(r, a.home, &f, a.leased))
-            want_addr(r, &a, a.home);
+    const union hostrow stored = *row;
+    if (fresh == NULL || (k == ROW_ADDR && row->addr.leased) || !hostrow_is_carried(k, fresh) ||
+        (k == ROW_ROUTE && ((const struct netroute *)fresh)->more_n != row->route.more_n))
+        return;
+    memcpy(row, fresh, row_bytes(k));
+    for (size_t i = 0; hostrow_link(k, row, i) != NULL; i++)
+        copy_name(hostrow_home(k, row, i), hostrow_home(k, &stored, i));
+}
+
+static void take_moved(const struct mover *m)
+{
+    const struct hostrows *h = m->r->host->hostrows;
+    enum row_kind k = m->kind;
+    for (size_t i = 0; h != NULL && i < h->rows[k].n; i++) {
+        const void *stored = (const char *)h->rows[k].v + i * row_bytes(k), *is;
+        union hostrow row = {0};
+        struct found f = {0};
+        if (was_handed_over(m, stored))
+            continue;
+        memcpy(&row, stored, row_bytes(k));
+        hand_over(m, &row);
+        uint64_t identity = hostrow_identity(k, stored);
+        for (size_t at = 0; (is = hostrow_index_each(&m->actual, identity, &at)) != NULL;)
+            found_note(m, &row.head, is, &f);
+        if (!still_moved(m, &row, &f))
+            continue;
+        refresh(k, &row, f.fresh);
+        want(m, &row);
     }
-    for (size_t i = 0; h != NULL && i < h->routes.n; i++) {
-        const struct netroute *route = &h->routes.v[i];
-        struct found f = {.falls = true};
-        for (size_t j = 0; j < s->routes.n; j++)
-            if (netroute_same_anywhere(&s->routes.v[j], route))
-                found_note(r, &f, s->routes.v[j].link, route->home, route->link);
-        if (still_moved(r, route->home, &f, false))
-            want_route(r, route, route->home);
-    }
+}
+
+static void take_kind(struct renderer *r, enum row_kind k)
+{
+    struct mover m = {.r = r, .kind = k, .of_objects = r->out->rows[k].n};
+    hostrow_index_make(&r->host->actual->rows[k], k, &m.actual);
+    if (r->host->hostrows != NULL)
+        hostrow_index_make(&r->host->hostrows->rows[k], k, &m.stored);
+    take_present(&m);
+    take_moved(&m);
+    free(m.actual.v);
+    free(m.stored.v);
 }
 
 /* --- the links that have them ---------------------------------------------- */
@@ -258,9 +423,16 @@ static void fit(struct renderer *r, const char *home, const char *link)
         fit_home(r, home);
 }
 
-static bool reaches(const struct netaddr *a, const struct netroute *route)
+static bool address_reaches(const struct netaddr *a, const struct netroute *route)
 {
-    return strcmp(a->link, route->link) == 0 && prefix_contains(&a->prefix, &route->via);
+    const struct prefix subnet = netaddr_subnet(a);
+    return strcmp(a->link, route->link) == 0 && prefix_contains(&subnet, &route->via);
+}
+
+static bool route_reaches(const struct netroute *on_link, const struct netroute *route)
+{
+    return on_link->via.family == 0 && strcmp(on_link->link, route->link) == 0 &&
+           prefix_contains(&on_link->dst, &route->via);
 }
 
 /* The kernel keeps a route whose gateway's subnet lost its address; it takes one anew only if told
@@ -268,23 +440,31 @@ static bool reaches(const struct netaddr *a, const struct netroute *route)
 static void fit_route(const struct renderer *r, struct netroute *route)
 {
     const struct netstate *s = r->host->actual;
-    bool reached = route->via.family == 0 || ip_is_link_local(&route->via);
+    bool reached = route->via.family == 0 || ip_is_link_local(&route->via) || route->onlink ||
+                   route->nexthop != 0;
     for (size_t i = 0; !reached && i < r->out->addrs.n; i++)
-        reached = reaches(&r->out->addrs.v[i], route);
+        reached = address_reaches(&r->out->addrs.v[i], route);
     for (size_t i = 0; !reached && i < s->addrs.n; i++)
-        reached = netaddr_is_hosts(&s->addrs.v[i]) && reaches(&s->addrs.v[i], route);
+        reached = netaddr_is_hosts(&s->addrs.v[i]) && address_reaches(&s->addrs.v[i], route);
+    for (size_t i = 0; !reached && i < r->out->routes.n; i++)
+        reached = route_reaches(&r->out->routes.v[i], route);
+    for (size_t i = 0; !reached && i < s->routes.n; i++)
+        reached = route_reaches(&s->routes.v[i], route);
     route->onlink |= !reached;
 }
 
 void render_hostrows(struct renderer *r)
 {
-    take_present(r);
-    take_moved(r);
+    for (size_t n = 0; n < HOSTROW_KINDS; n++)
+        take_kind(r, hostrow_kinds[n]);
     for (size_t i = 0; i < r->out->routes.n; i++)
         if (r->out->routes.v[i].home[0])
             fit_route(r, &r->out->routes.v[i]);
     for (size_t i = 0; i < r->out->addrs.n; i++)
         fit(r, r->out->addrs.v[i].home, r->out->addrs.v[i].link);
-    for (size_t i = 0; i < r->out->routes.n; i++)
-        fit(r, r->out->routes.v[i].home, r->out->routes.v[i].link);
+    for (size_t i = 0; i < r->out->routes.n; i++) {
+        const struct netroute *route = &r->out->routes.v[i];
+        for (size_t k = 0; k <= (route->home[0] ? route->more_n : 0); k++)
+            fit(r, hostrow_home(ROW_ROUTE, route, k), hostrow_link(ROW_ROUTE, route, k));
+    }
 }

@@ -65,15 +65,17 @@ static void add_address(struct buf *b, const struct netaddr *a)
     add_text(b, a->link);
     buf_add(b, facts, sizeof(facts));
     buf_add(b, a->prefix.ip.b, sizeof(a->prefix.ip.b));
+    buf_add(b, a->peer.b, sizeof(a->peer.b));
 }
 
-static void add_route(struct buf *b, const struct netroute *r)
+static void add_hostrow(struct buf *b, enum row_kind k, const void *row)
 {
-    const uint32_t facts[] = {r->dst.ip.family, r->dst.len, r->table, r->metric};
-    add_text(b, r->link);
+    const uint64_t facts[] = {
+        hostrow_identity(k, row), k == ROW_ROUTE ? ((const struct netroute *)row)->proto : 0};
+    const char *link;
+    for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++)
+        add_text(b, link);
     buf_add(b, facts, sizeof(facts));
-    buf_add(b, r->dst.ip.b, sizeof(r->dst.ip.b));
-    buf_add(b, r->via.b, sizeof(r->via.b));
 }
 
 void render_inputs(const struct render_host *host, const struct netstate *desired, struct buf *ret)
@@ -93,7 +95,9 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
     }
     for (size_t i = 0; i < s->routes.n; i++)
         if (netroute_is_hosts(&s->routes.v[i]))
-            add_route(ret, &s->routes.v[i]);
+            add_hostrow(ret, ROW_ROUTE, &s->routes.v[i]);
+    for (size_t i = 0; i < s->entries.n; i++)
+        add_hostrow(ret, ROW_ENTRY, &s->entries.v[i]);
     for (size_t i = 0; host->loans != NULL && i < host->loans->n; i++) {
         const struct loan *l = &host->loans->v[i];
         add_text(ret, l->link);

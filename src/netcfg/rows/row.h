@@ -37,7 +37,8 @@ struct row_type {
     void (*other_link_changed)(struct netstate *s, const char *from, const char *to);
 
     /* --- plan --- */
-    /* Called for each key of either state; `want` or `have` is NULL where a state lacks it. */
+    /* Called for each key of either state; `want` or `have` is NULL where a state lacks it.
+     * NULL: the type has no such operations of its own. */
     void (*plan_delete)(struct planner *p, const void *want, const void *have);
     void (*plan_add)(struct planner *p, const void *want, const void *have);
     /* Appends the inverse of an operation with undo_add. NULL: an added row is deleted, or restored

@@ -96,7 +96,7 @@ static void addr_plan_add(struct planner *p, const void *want, const void *have)
     const struct netaddr *a = want;
     uint32_t w;
     bool fresh;
-    if (a == NULL || (have != NULL && !p->disturbed) || plan_addr_is_home(p, a))
+    if (a == NULL || (have != NULL && !p->disturbed) || plan_hostrow_is_home(p, ROW_ADDR, a))
         return;
     const struct netlink *l = plan_wanted_link(p, a->link, &w, &fresh);
     if (l == NULL)
@@ -129,7 +129,7 @@ static void addr_invert(struct inverter *v, const struct netstate *before, const
 
 static bool addr_is_restored(const void *row, const struct netlink *l)
 {
-    return netaddr_is_ours(row) || (l->ours && netaddr_is_hosts(row));
+    return netaddr_is_ours(row) || (l->ours && hostrow_is_carried(ROW_ADDR, row));
 }
 
 static bool addr_is_preserved(const void *row)
@@ -170,6 +170,13 @@ static void addr_to_value(const void *row, struct value *v)
         value_set_int(v, "valid_s", a->valid_s);
         value_set_int(v, "preferred_s", a->preferred_s);
     }
+    if (a->temporary)
+        value_set_bool(v, "temporary", true);
+    if (a->message.n > 0) {
+        value_set_int(v, "label_name_bytes", a->label_name_bytes);
+        value_set_int(v, "order", a->order);
+    }
+    netmessage_set(v, &a->message);
 }
 
 static int addr_from_value(const struct value *v, void *row, struct err *e)
@@ -187,6 +194,11 @@ static int addr_from_value(const struct value *v, void *row, struct err *e)
         code = netvalue_uint(v, "valid_s", UINT32_MAX, &valid, e);
     if (code == 0)
         code = netvalue_uint(v, "preferred_s", UINT32_MAX, &preferred, e);
+    if (code == 0)
+        code = netmessage_get(v, &a->message, e);
+    a->label_name_bytes = (uint8_t)value_get_int(v, "label_name_bytes", 0);
+    a->order = (uint32_t)value_get_int(v, "order", 0);
+    a->temporary = value_get_bool(v, "temporary", false);
     a->dynamic = value_get_bool(v, "dynamic", false);
     a->leased = value_get_bool(v, "leased", false);
     a->proto = (uint8_t)proto;

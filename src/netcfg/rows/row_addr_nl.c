@@ -1,11 +1,17 @@
 /* row_addr_nl.c: IP addresses over rtnetlink. */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
+#include "netcfg/host/hostrows.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
-enum { ADDR_ATTR_MAX = 16 };
+enum { ADDR_ATTR_MAX = 16, ADDR_HEADER = sizeof(struct ifaddrmsg), SETTLE_TRIES = 500 };
+
+/* The flags that a program can set; the others are the kernel's state. */
+static const uint32_t CONFIGURED_FLAGS = IFA_F_NODAD | IFA_F_HOMEADDRESS | IFA_F_MANAGETEMPADDR |
+                                         IFA_F_NOPREFIXROUTE | IFA_F_MCAUTOJOIN;
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
@@ -44,8 +50,40 @@ static bool addr_decode(struct nlmsghdr *h, void *cached)
     ret->addr.no_prefix_route = (u & IFA_F_NOPREFIXROUTE) != 0;
     ret->addr.dynamic = (u & IFA_F_PERMANENT) == 0;
     ret->addr.secondary = ifa->ifa_family == AF_INET && (u & IFA_F_SECONDARY) != 0;
+    ret->addr.temporary = ifa->ifa_family == AF_INET6 && (u & IFA_F_TEMPORARY) != 0;
     take_lifetime(&ret->addr, tb[IFA_CACHEINFO]);
+    if (hostrow_is_carried(ROW_ADDR, &ret->addr))
+        (void)message_save(h, ADDR_HEADER, 0, &ret->addr.message);
     return true;
+}
+
+/* The order of a link's addresses decides which one is the source of packets. The kernel lists IPv4
+ * addresses oldest first, and IPv6 addresses newest first. */
+static void addr_listed(const struct kernel_cache *c, struct nlmsghdr *h, struct row_list *ret)
+{
+    struct addr_row row = {0};
+    (void)c;
+    if (h->nlmsg_type != RTM_NEWADDR || !addr_decode(h, &row))
+        return;
+    if (row.addr.message.n > 0)
+        row.addr.order = row.addr.prefix.ip.family == 4 ? (uint32_t)ret->n
+                                                        : UINT32_MAX - (uint32_t)ret->n;
+    row_list_push(ret, &row, sizeof(row));
+}
+
+static void addr_name(const struct kernel_cache *c, const void *cached, const struct link_set *of,
+    struct netstate *ret)
+{
+    const struct addr_row *from = cached;
+    char link[IFNAME_BYTES];
+    if (!link_set_covers(of, from->index) || !kernel_cache_name(c, from->index, link))
+        return;
+    struct netaddr *a = (struct netaddr *)rows_push(ret, ROW_ADDR, &from->addr);
+    const struct nlattr *label = message_find(&a->message, ADDR_HEADER, IFA_LABEL);
+    size_t n = strlen(link);
+    memcpy(a->link, link, sizeof(link));
+    if (label != NULL && (size_t)nla_len(label) > n && memcmp(nla_data(label), link, n) == 0)
+        a->label_name_bytes = (uint8_t)n;
 }
 
 static int addrs_dump(struct kernel_nl *k, uint32_t of, struct err *e)
@@ -63,8 +101,11 @@ static int addrs_dump(struct kernel_nl *k, uint32_t of, struct err *e)
 static bool addr_event(struct kernel_cache *c, struct nlmsghdr *h)
 {
     struct addr_row row = {0};
-    if (h->nlmsg_type == RTM_DELADDR && addr_decode(h, &row))
+    bool known = addr_decode(h, &row);
+    if (known && h->nlmsg_type == RTM_DELADDR)
         routes_address_deleted(c, &row);
+    else if (known && row.addr.message.n > 0)
+        kernel_cache_again(c, ROW_ADDR, row.index); /* only a list tells its rank */
     return kernel_cache_row_event(c, ROW_ADDR, h);
 }
 
@@ -86,6 +127,110 @@ static void fill_carried(struct nl_msg *m, const struct netaddr *a)
     }
 }
 
+static uint32_t kept_flags(const struct netaddr *a)
+{
+    uint64_t flags = a->message.b[offsetof(struct ifaddrmsg, ifa_flags)];
+    (void)take_uint(message_find(&a->message, ADDR_HEADER, IFA_FLAGS), 4, &flags);
+    return (uint32_t)flags;
+}
+
+/* Whether its message can be sent again: a lease may have become another address. */
+static bool is_replayed(const struct netaddr *a)
+{
+    const struct nlattr *local = message_find(&a->message, ADDR_HEADER, IFA_LOCAL);
+    struct ip ip = {0};
+    return take_ip(local ? local : message_find(&a->message, ADDR_HEADER, IFA_ADDRESS), &ip) &&
+           ip_cmp(&ip, &a->prefix.ip) == 0 &&
+           a->message.b[offsetof(struct ifaddrmsg, ifa_prefixlen)] == a->prefix.len;
+}
+
+/* "eth0:web" becomes "vmbr0:web", unless that is too long. */
+static void replay_label(struct nl_msg *m, const struct netaddr *a)
+{
+    const struct nlattr *kept = message_find(&a->message, ADDR_HEADER, IFA_LABEL);
+    char old[IFNAME_BYTES] = "", label[2 * IFNAME_BYTES];
+    if (kept == NULL)
+        return;
+    nla_strlcpy(old, kept, sizeof(old));
+    bool renamed = a->label_name_bytes > 0 && a->label_name_bytes <= strlen(old) &&
+                   snprintf(label, sizeof(label), "%s%s", a->link, old + a->label_name_bytes) <=
+                       IFNAME_MAX;
+    nla_put_string(m, IFA_LABEL, renamed ? label : old);
+}
+
+static void replay_lifetime(struct nl_msg *m, const struct netaddr *a)
+{
+    const struct nlattr *kept = message_find(&a->message, ADDR_HEADER, IFA_CACHEINFO);
+    struct ifa_cacheinfo life = {.ifa_valid = UINT32_MAX, .ifa_prefered = UINT32_MAX};
+    if (a->leased) {
+        fill_carried(m, a);
+        return;
+    }
+    if (kept != NULL && nla_len(kept) >= (int)sizeof(life))
+        memcpy(&life, nla_data(kept), sizeof(life));
+    life = (struct ifa_cacheinfo){.ifa_valid = message_lifetime(&a->message, life.ifa_valid),
+        .ifa_prefered = kept_flags(a) & IFA_F_DEPRECATED
+                            ? 0
+                            : message_lifetime(&a->message, life.ifa_prefered)};
+    life.ifa_valid += life.ifa_valid == 0;
+    nla_put(m, IFA_CACHEINFO, sizeof(life), &life);
+}
+
+static struct nl_msg *replay(
+    const struct netaddr *a, uint32_t index, uint16_t how, uint32_t more_flags)
+{
+    struct nl_msg *m = message_new(RTM_NEWADDR, how);
+    struct ifaddrmsg ifa;
+    memcpy(&ifa, a->message.b, sizeof(ifa));
+    ifa.ifa_index = index;
+    ifa.ifa_flags = 0;
+    nlmsg_append(m, &ifa, sizeof(ifa), NLMSG_ALIGNTO);
+    message_replay(m, &a->message, ADDR_HEADER,
+        ATTRIBUTE_BIT(IFA_LABEL) | ATTRIBUTE_BIT(IFA_FLAGS) | ATTRIBUTE_BIT(IFA_CACHEINFO) |
+            ATTRIBUTE_BIT(IFA_PROTO));
+    nla_put_u32(m, IFA_FLAGS, (kept_flags(a) & CONFIGURED_FLAGS) | more_flags);
+    if (a->proto != 0)
+        nla_put_u8(m, IFA_PROTO, a->proto);
+    replay_label(m, a);
+    replay_lifetime(m, a);
+    return m;
+}
+
+static bool is_tentative(const struct kernel_cache *c, uint32_t index, const struct netaddr *a)
+{
+    const struct addr_row *rows = c->rows[ROW_ADDR].v;
+    for (size_t i = 0; i < c->rows[ROW_ADDR].n; i++)
+        if (rows[i].index == index && netaddr_same_anywhere(&rows[i].addr, a))
+            return (kept_flags(&rows[i].addr) & IFA_F_TENTATIVE) != 0;
+    return true;
+}
+
+static int settle_one(struct kernel_nl *k, const struct netaddr *a, int *tries, struct err *e)
+{
+    uint32_t index = link_index(a->link);
+    const struct link_set link = {.v = &index, .n = 1};
+    int r = index != 0 ? links_refresh(k, e) : 0;
+    while (index != 0 && r == 0 && is_tentative(&k->cache, index, a) && (*tries)++ < SETTLE_TRIES) {
+        kernel_pause();
+        r = class_refresh_of(k, ROW_ADDR, &link, e);
+    }
+    if (index == 0 || r != 0 || is_tentative(&k->cache, index, a) || (kept_flags(a) & IFA_F_NODAD))
+        return r == -ERR_BUSY ? 0 : r;
+    return request_add(k, replay(a, index, NLM_F_REPLACE, 0), 0, NULL, NULL, e);
+}
+
+/* A carried address skips duplicate detection, which would silence it for a second. Even so the
+ * kernel makes it usable from a work queue, and refuses it as a route's source until then. */
+int addresses_settle(struct kernel_nl *k, const struct kop *ops, size_t n, struct err *e)
+{
+    int r = 0, tries = 0;
+    for (size_t i = 0; i < n && r == 0; i++)
+        if (ops[i].type == KOP_ADDR_ADD && ops[i].addr.prefix.ip.family == 6 &&
+            is_replayed(&ops[i].addr))
+            r = settle_one(k, &ops[i].addr, &tries, e);
+    return r == 0 ? request_flush(k, NULL, e) : r;
+}
+
 static int addr_change(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
 {
@@ -94,6 +239,10 @@ static int addr_change(
     uint32_t index = row_link_index(op, &results[i]);
     if (index == 0)
         return 0;
+    if (add && is_replayed(a))
+        return request_add(k,
+            replay(a, index, NLM_F_CREATE | NLM_F_EXCL, a->prefix.ip.family == 6 ? IFA_F_NODAD : 0),
+            i, NULL, results, e);
     struct nl_msg *m = add ? message_new(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL)
                            : message_new(RTM_DELADDR, 0);
     struct ifaddrmsg ifa = {.ifa_family = a->prefix.ip.family == 4 ? AF_INET : AF_INET6,
@@ -133,10 +282,14 @@ static bool addr_matches(const void *have, const void *want)
 static int addr_after(
     struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results, struct err *e)
 {
-    if (kop_adds(ops))
-        addresses_come_late(k, ops, n);
-    return rows_forgive_present(k, ops, n, addr_matches,
-        "the interface has this address with another length or lifetime", results, e);
+    if (!kop_adds(ops))
+        return rows_confirm_deleted(k, ops, n, results, e);
+    int r = addresses_settle(k, ops, n, e);
+    addresses_come_late(k, ops, n);
+    return r != 0
+               ? r
+               : rows_forgive_present(k, ops, n, addr_matches,
+                     "the interface has this address with another length or lifetime", results, e);
 }
 
 static enum kernel_feature addr_needs(const void *row)
@@ -148,6 +301,8 @@ const struct row_nl row_addr_nl = {
     .bytes = sizeof(struct addr_row),
     .list = addrs_dump,
     .decode = addr_decode,
+    .decode_many = addr_listed,
+    .name = addr_name,
     .groups = {RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR},
     .added = RTM_NEWADDR,
     .deleted = RTM_DELADDR,

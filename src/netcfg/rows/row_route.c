@@ -12,6 +12,21 @@
 #include "netcfg/state/netvalue.h"
 #include "schema/hop.h"
 
+/* Other programs may have several routes in one place and over one link. */
+static int variant_cmp(const struct netroute *a, const struct netroute *b)
+{
+    int c = ip_cmp(&a->via, &b->via);
+    c = c != 0 ? c : prefix_cmp(&a->from, &b->from);
+    c = c != 0 ? c : CMP(a->tos, b->tos);
+    c = c != 0 ? c : CMP(a->type, b->type);
+    c = c != 0 ? c : CMP(a->more_n, b->more_n);
+    for (size_t i = 0; c == 0 && i < a->more_n; i++) {
+        c = strcmp(a->more[i].link, b->more[i].link);
+        c = c != 0 ? c : ip_cmp(&a->more[i].via, &b->more[i].via);
+    }
+    return c;
+}
+
 int netroute_cmp(const void *x, const void *y)
 {
     const struct netroute *a = x, *b = y;
@@ -22,7 +37,9 @@ int netroute_cmp(const void *x, const void *y)
         c = CMP(a->table, b->table);
     if (c == 0)
         c = CMP(a->metric, b->metric);
-    return c != 0 ? c : strcmp(a->link, b->link);
+    if (c == 0)
+        c = strcmp(a->link, b->link);
+    return c == 0 && a->proto != NET_PROTO && b->proto != NET_PROTO ? variant_cmp(a, b) : c;
 }
 
 static bool route_same(const void *x, const void *y)
@@ -110,11 +127,17 @@ static void route_plan_add(struct planner *p, const void *want, const void *have
     const struct netroute *r = want;
     uint32_t w;
     bool fresh;
-    if (r == NULL || (same_via(r, have) && !p->disturbed) || plan_route_is_home(p, r))
+    if (r == NULL || (same_via(r, have) && !p->disturbed) || plan_hostrow_is_home(p, ROW_ROUTE, r))
         return;
     const struct netlink *l = plan_wanted_link(p, r->link, &w, &fresh);
     if (l == NULL)
         return;
+    for (size_t i = 0; r->home[0] && i < r->more_n; i++) {
+        uint32_t hop;
+        bool hop_fresh = false;
+        (void)plan_wanted_link(p, r->more[i].link, &hop, &hop_fresh);
+        fresh |= hop_fresh;
+    }
     unsigned family_lost = r->dst.ip.family == 4 ? LOST_ADDR4 : LOST_ADDR6;
     bool lost = !fresh && same_via(r, have) && (p->lost[p->have_of[w]] & family_lost) != 0;
     if (same_via(r, have) && !fresh && !lost)
@@ -136,6 +159,8 @@ static void route_invert(struct inverter *v, const struct netstate *before, cons
 {
     const struct netroute *old = netstate_route(before, &op->route);
     bool moves = op->route.home[0] != '\0';
+    if (plan_invert_in_place(v, before, op))
+        return;
     if (!kop_adds(op)) {
         undo_add(v, moves ? UNDO_IN_PLACE : UNDO_AFTER_LINKS, KOP_ROUTE_ADD, op, *op);
         return;
@@ -150,7 +175,7 @@ static void route_invert(struct inverter *v, const struct netstate *before, cons
 
 static bool route_is_restored(const void *row, const struct netlink *l)
 {
-    return l->ours || !netroute_is_hosts(row);
+    return netroute_is_hosts(row) ? l->ours && hostrow_is_carried(ROW_ROUTE, row) : true;
 }
 
 static bool route_is_preserved(const void *row)
@@ -189,9 +214,12 @@ static void set_hops(struct value *v, const struct netroute *r)
         const struct nethop *h = &r->more[i];
         struct value *one = value_add(list, value_map());
         value_set_text(one, "link", h->link);
-        value_set_text(one, "via", ip_format(&h->via, via));
+        if (h->via.family != 0)
+            value_set_text(one, "via", ip_format(&h->via, via));
         value_set_int(one, "weight", h->weight);
         value_set_bool(one, "onlink", h->onlink);
+        if (h->home[0])
+            value_set_text(one, "home", h->home);
     }
 }
 
@@ -209,10 +237,40 @@ static int get_hops(const struct value *v, struct netroute *r, struct err *e)
         if (code == 0)
             code = netvalue_uint(list->v[i], "weight", UINT16_MAX, &weight, e);
         h.weight = (uint16_t)weight;
-        if (code == 0 && (via == NULL || ip_parse(via, &h.via) != 0 || !netroute_add_hop(r, &h)))
+        if (code == 0)
+            code = netvalue_optional_name(list->v[i], "home", h.home, e);
+        if (code == 0 && ((via != NULL && ip_parse(via, &h.via) != 0) || !netroute_add_hop(r, &h)))
             code = netvalue_bad(e, "route");
     }
     return code;
+}
+
+/* Members that only the routes of other programs have. */
+static void set_foreign(struct value *v, const struct netroute *r)
+{
+    char from[PREFIX_TEXT];
+    if (r->expires_s != 0)
+        value_set_int(v, "expires_s", r->expires_s);
+    if (r->from.len > 0)
+        value_set_text(v, "from", prefix_format(&r->from, from));
+    if (r->message.n == 0)
+        return;
+    value_set_int(v, "tos", r->tos);
+    value_set_int(v, "type", r->type);
+    value_set_int(v, "nexthop", r->nexthop);
+    value_set_int(v, "order", r->order);
+    netmessage_set(v, &r->message);
+}
+
+static int get_foreign(const struct value *v, struct netroute *r, struct err *e)
+{
+    r->tos = (uint8_t)value_get_int(v, "tos", 0);
+    r->type = (uint8_t)value_get_int(v, "type", 0);
+    r->nexthop = (uint32_t)value_get_int(v, "nexthop", 0);
+    r->order = (int32_t)value_get_int(v, "order", 0);
+    r->expires_s = (uint32_t)value_get_int(v, "expires_s", 0);
+    int code = value_get(v, "from") != NULL ? netvalue_prefix(v, "from", &r->from, e) : 0;
+    return code == 0 ? netmessage_get(v, &r->message, e) : code;
 }
 
 static void route_to_value(const void *row, struct value *v)
@@ -232,6 +290,7 @@ static void route_to_value(const void *row, struct value *v)
     if (r->home[0])
         value_set_text(v, "home", r->home);
     set_hops(v, r);
+    set_foreign(v, r);
 }
 
 static int route_from_value(const struct value *v, void *row, struct err *e)
@@ -255,6 +314,8 @@ static int route_from_value(const struct value *v, void *row, struct err *e)
     r->table = (uint32_t)table;
     r->metric = (uint32_t)metric;
     r->proto = (uint8_t)proto;
+    if (code == 0)
+        code = get_foreign(v, r, e);
     return code == 0 ? get_hops(v, r, e) : code;
 }
 
@@ -270,8 +331,12 @@ static void route_format(const struct kop *op, char text[KOP_TEXT])
         kop_text_add(text, " and via %s dev %s", ip_format(&r->more[i].via, via), r->more[i].link);
     if (r->metric != 0)
         kop_text_add(text, " metric %u", r->metric);
-    if (r->proto == NET_PROTO && r->table != TABLE_MAIN)
+    if (r->table != TABLE_MAIN && (r->proto == NET_PROTO || r->message.n > 0))
         kop_text_add(text, " table %u", r->table);
+    if (r->from.len > 0)
+        kop_text_add(text, " from %s", prefix_format(&r->from, dst));
+    if (r->nexthop != 0)
+        kop_text_add(text, " nhid %u", r->nexthop);
 }
 
 /* --- fake kernel ------------------------------------------------------------------------------ */
@@ -308,7 +373,8 @@ static int route_add(struct netstate *s, const struct netroute *r)
     struct netroute added = *r;
     added.owner = (object_id){{0}};
     added.replaces = false;
-    memset(added.home, 0, sizeof(added.home));
+    for (size_t i = 0; i <= added.more_n; i++)
+        memset(hostrow_home(ROW_ROUTE, &added, i), 0, IFNAME_BYTES);
     VEC_PUSH(&s->routes, added);
     netstate_sort(s);
     return 0;

@@ -14,11 +14,27 @@ struct nethop {
     char link[IFNAME_BYTES];
     uint16_t weight; /* 0 stands for 1 */
     bool onlink;
+    char home[IFNAME_BYTES]; /* as `home` of the route, for this hop */
 };
 enum { MORE_HOPS_MAX = 7 }; /* of a route, beside the first */
 
 /* Of addresses and routes that are ours; registered nowhere, shown by ip as a number. */
 enum { NET_PROTO = 86 };
+/* Of a route that stands in for an advertised one until the next router advertisement. */
+enum { NET_PROTO_INTERIM = 87 };
+
+/* The kernel's own message about a row that another program made, without the netlink header. The
+ * driver sends it again with only the interface replaced. n == 0: the row's members say it all. */
+enum { NETMESSAGE_BYTES = 252 };
+struct netmessage {
+    uint32_t n;
+    uint32_t read_s; /* monotonic clock: lifetimes count from here */
+    uint8_t b[NETMESSAGE_BYTES];
+};
+
+/* Their numbers are the journal's, and the order in which they are added. */
+enum entry_type { ENTRY_NEXTHOP, ENTRY_NEXTHOP_GROUP, ENTRY_NEIGHBOUR, ENTRY_RULE, ENTRY_TYPES };
+enum { ENTRY_TEXT = 72 };
 
 /* IFA_PROTO of the IPv6 addresses that the kernel configures (IFAPROT_KERNEL_…, since 5.18). */
 enum { ADDR_PROTO_ADVERTISED = 2, ADDR_PROTO_LINK_LOCAL = 3 };
@@ -51,6 +67,12 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
         char underlay[IFNAME_BYTES]; /* empty: any interface, as routes decide */) \
     /* A VLAN of a bridge port, or of the bridge itself. Key: link, vid. */ \
     X(VLAN, vlan, vlans, RTNL, uint16_t vid; bool pvid, untagged, self;) \
+    /* Only in operations: an addition copies the sysctls of `from`; a deletion saves those of a \
+     * link that is about to be recreated, for an addition whose `from` is the link itself. */ \
+    X(SYSCTL, sysctl, sysctls, RTNL, \
+        char from[IFNAME_BYTES]; \
+        bool advertised; /* the link must accept router advertisements */ \
+        struct ip token; /* interface identifier for SLAAC; family 0: from the MAC address */) \
     /* An address. Key: link, prefix, peer. */ \
     X(ADDR, addr, addrs, RTNL, \
         struct prefix prefix; \
@@ -61,7 +83,11 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
         bool secondary;                /* actual: goes with the first IPv4 address of its subnet */ \
         uint32_t valid_s, preferred_s; /* the lifetime that is left; 0: no end. Never compared */ \
         char home[IFNAME_BYTES];       /* desired: the host's own, of this interface (hostrows.h) */ \
-        bool leased;                   /* of such a one: an IPv4 lease, renewed on the switch */) \
+        bool leased;                   /* of such a one: an IPv4 lease, renewed on the switch */ \
+        bool temporary;                /* an IPv6 privacy address */ \
+        uint8_t label_name_bytes;      /* its label begins with the link's name, of this length */ \
+        uint32_t order;                /* adding a link's addresses in this order keeps their rank */ \
+        struct netmessage message;) \
     /* A forwarding entry of a VXLAN device. Key: all members. */ \
     X(FDB, fdb, fdb, RTNL, \
         struct mac mac; /* zero: head-end replication */ \
@@ -69,9 +95,17 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
         uint16_t port;  /* 0: the device's */ \
         uint32_t vni;   /* 0: the device's */) \
     X(NEIGH, neigh, neighs, RTNL, struct ip ip; struct mac mac;) /* Key: link, ip. */ \
-    /* A unicast route: ours (NET_PROTO), or one that the host's administrator, its DHCP client or a \
+    /* A nexthop object, static or proxy neighbour or policy rule of another program. A nexthop \
+     * group has a row for each link of its members. Key: link, type, other, message. */ \
+    X(ENTRY, entry, entries, RTNL, \
+        enum entry_type type; \
+        char other[IFNAME_BYTES]; /* the second interface of a rule that names two */ \
+        char home[IFNAME_BYTES], other_home[IFNAME_BYTES]; /* desired: as of an address */ \
+        char text[ENTRY_TEXT];    /* "nexthop 7", for messages */ \
+        struct netmessage message;) \
+    /* A route: ours (NET_PROTO), or one that the host's administrator, its DHCP client or a \
      * router advertisement set. Those of routing daemons are not read. \
-     * Key: dst, table, metric, link. */ \
+     * Key: dst, table, metric, link; among those of other programs also selectors and next hops. */ \
     X(ROUTE, route, routes, RTNL, \
         struct prefix dst;       /* len 0: default */ \
         struct ip via;           /* family 0: the destination is on the link */ \
@@ -80,10 +114,18 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
         uint8_t proto; \
         bool onlink;             /* the next hop is reached without an address of its subnet */ \
         uint16_t weight;         /* of the first hop */ \
-        uint8_t more_n;          /* ours only; in the order of netroute_sort_hops */ \
+        uint8_t more_n;          /* sorted (netroute_sort_hops), or as in the message */ \
         struct nethop more[MORE_HOPS_MAX]; \
         bool replaces;           /* of an operation: in place of ours to this dst, table and metric */ \
-        char home[IFNAME_BYTES]; /* desired: the host's own, of this interface (hostrows.h) */)
+        char home[IFNAME_BYTES]; /* desired: the host's own, of this interface (hostrows.h) */ \
+        struct prefix from;      /* of a source-specific route; len 0: none */ \
+        uint8_t tos; \
+        uint8_t type;            /* RTN_…, unless it is unicast: then 0 */ \
+        bool immovable;          /* too large to carry, or a next hop is down */ \
+        uint32_t nexthop;        /* id of its nexthop object; 0: none */ \
+        uint32_t expires_s;      /* 0: never. Never compared */ \
+        int32_t order;           /* among routes in one place: added in this order, up to 0 in front */ \
+        struct netmessage message;)
 
 /* Every row begins with these. */
 #define ROW_HEAD \

@@ -18,6 +18,7 @@ struct nethop netroute_hop(const struct netroute *r, size_t i)
         return r->more[i - 1];
     struct nethop h = {.via = r->via, .weight = r->weight, .onlink = r->onlink};
     memcpy(h.link, r->link, sizeof(h.link));
+    memcpy(h.home, r->home, sizeof(h.home));
     return h;
 }
 
@@ -31,6 +32,7 @@ static void set_hop(struct netroute *r, size_t i, const struct nethop *h)
     r->weight = h->weight;
     r->onlink = h->onlink;
     memcpy(r->link, h->link, sizeof(r->link));
+    memcpy(r->home, h->home, sizeof(r->home));
 }
 
 bool netroute_add_hop(struct netroute *r, const struct nethop *h)
@@ -52,6 +54,8 @@ void netroute_sort_hops(struct netroute *r)
 {
     struct nethop all[MORE_HOPS_MAX + 1];
     size_t n = r->more_n + 1u;
+    if (r->message.n > 0)
+        return; /* they keep the order of the message */
     for (size_t i = 0; i < n; i++)
         all[i] = netroute_hop(r, i);
     qsort(all, n, sizeof(*all), hop_cmp);

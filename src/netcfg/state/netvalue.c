@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/base64.h"
 #include "base/mem.h"
 #include "netcfg/state/bond_options.h"
 #include "netcfg/state/netattr.h"
@@ -222,4 +223,34 @@ int netlink_from_value(const struct value *v, struct netlink *ret, struct err *e
         memcpy(l.alias, alias, strlen(alias));
     *ret = l;
     return 0;
+}
+
+void netmessage_set(struct value *map, const struct netmessage *m)
+{
+    struct buf text = BUF_INIT;
+    if (m->n == 0)
+        return;
+    base64_encode(m->b, m->n, &text);
+    value_set_text(map, "message", buf_cstr(&text));
+    value_set_int(map, "read_s", m->read_s);
+    buf_done(&text);
+}
+
+int netmessage_get(const struct value *map, struct netmessage *ret, struct err *e)
+{
+    const char *text = value_get_text(map, "message");
+    struct buf bytes = BUF_INIT;
+    uint64_t read_s = 0;
+    if (text == NULL)
+        return 0;
+    int code = netvalue_uint(map, "read_s", UINT32_MAX, &read_s, e);
+    if (code == 0 &&
+        (base64_decode(text, strlen(text), &bytes) < 0 || bytes.n == 0 || bytes.n > sizeof(ret->b)))
+        code = netvalue_bad(e, "message");
+    if (code == 0) {
+        *ret = (struct netmessage){.n = (uint32_t)bytes.n, .read_s = (uint32_t)read_s};
+        memcpy(ret->b, bytes.p, bytes.n);
+    }
+    buf_done(&bytes);
+    return code;
 }

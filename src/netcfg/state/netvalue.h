@@ -24,6 +24,9 @@ int netvalue_optional_name(
 int netvalue_ip(const struct value *v, const char *key, struct ip *ret, struct err *e);
 int netvalue_mac(const struct value *v, const char *key, struct mac *ret, struct err *e);
 int netvalue_prefix(const struct value *v, const char *key, struct prefix *ret, struct err *e);
+/* The members "message" and "read_s"; both are absent where a row has no message. */
+void netmessage_set(struct value *map, const struct netmessage *m);
+int netmessage_get(const struct value *map, struct netmessage *ret, struct err *e);
 /* Returns -ERR_SYNTAX: a stored `text` cannot be read. */
 int netvalue_bad(struct err *e, const char *text);
 

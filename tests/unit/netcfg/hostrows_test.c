@@ -7,7 +7,7 @@
     "link eth0 nic up=1 mtu=1500 master=\nlink eth1 nic up=1 mtu=1500 "                    \
     "master=\n"                                                                            \
     "addr eth0 192.0.2.3/24\naddr eth0 192.0.2.4/24 secondary\naddr eth0 2001:db8::3/64\n" \
-    "addr eth0 fe80::3/64\nroute eth0 192.0.2.1 proto=3\n"
+    "addr eth0 fe80::3/64 proto=3\nroute eth0 192.0.2.1 proto=3\n"
 
 static char *plan_now(struct world *w)
 {
@@ -71,6 +71,7 @@ static void they_come_with_the_uplink_and_are_never_nowhere(void **state)
     open_with_switch(&w);
     expect_plan(&w, "create bridge vmbr0\n"
                     "set eth0 master vmbr0\n"
+                    "copy the sysctls of eth0 to vmbr0\n"
                     "add 192.0.2.3/24 to vmbr0\n"
                     "add 192.0.2.4/24 to vmbr0\n"
                     "add 2001:db8::3/64 to vmbr0\n"
@@ -199,14 +200,14 @@ static void what_is_on_the_switch_itself_stays_there(void **state)
 static void every_prefix_of_the_plan_can_be_undone(void **state)
 {
     (void)state;
-    for (size_t n = 0; n <= 10; n++) {
+    for (size_t n = 0; n <= 11; n++) {
         struct world w;
         struct plan p, undo;
         open_with_switch(&w);
         world_render(&w);
         plan_make(&w.desired, &w.actual, NULL, &p);
         plan_invert(&p, &w.actual, &undo);
-        assert_int_equal(p.n, 10);
+        assert_int_equal(p.n, 11);
         for (size_t i = 0; i < n; i++) {
             assert_int_equal(netstate_apply(&w.actual, &p.v[i], NULL), 0);
             size_t there = 0;
@@ -341,6 +342,41 @@ static void a_lease_is_renewed_on_the_switch(void **state)
     world_close(&w);
 }
 
+static void set_members(struct world *w, const char *spec)
+{
+    struct change *c = test_edit(&w->n1, ++w->wall, w->in, &world_find(w, KIND_BOND, "up0")->id,
+        test_object(KIND_BOND, "up0", "n1", spec));
+    intent_apply(w->in, c);
+    change_free(c);
+}
+
+/* The member that brought them is removed, in one case while a switch is above the bond. */
+static void they_stay_on_a_bond_while_a_member_is_left(void **state)
+{
+    (void)state;
+    for (int in_switch = 0; in_switch <= 1; in_switch++) {
+        const char *top = in_switch ? "vmbr0" : "up0";
+        struct world w;
+        world_open(&w, HOST);
+        world_add(&w, KIND_BOND, "up0", "n1", "{\"members\": [\"eth0\", \"eth1\"]}");
+        if (in_switch)
+            world_add(&w, KIND_SWITCH, "vmbr0", "n1", "{\"uplink\": \"up0\"}");
+        world_converge(&w);
+        set_members(&w, "{\"members\": [\"eth1\"]}");
+        world_converge(&w);
+        netlink_set_name(netstate_link(&w.actual, "eth0"), NA_MASTER, ""); /* as its loan ends */
+        world_converge(&w);
+        expect_at(&w, "192.0.2.3/24", top);
+        expect_at(&w, "192.0.2.1", top);
+        if (in_switch)
+            world_delete(&w, KIND_SWITCH, "vmbr0");
+        world_delete(&w, KIND_BOND, "up0");
+        world_converge(&w);
+        expect_at(&w, "192.0.2.3/24", "eth1");
+        world_close(&w);
+    }
+}
+
 static void they_survive_the_store(void **state)
 {
     (void)state;
@@ -380,6 +416,7 @@ int main(void)
         cmocka_unit_test(a_blocked_switch_keeps_them),
         cmocka_unit_test(what_a_vlan_leaves_behind_stays),
         cmocka_unit_test(a_lease_is_renewed_on_the_switch),
+        cmocka_unit_test(they_stay_on_a_bond_while_a_member_is_left),
         cmocka_unit_test(they_survive_the_store),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -154,10 +154,12 @@ static void a_new_tag_makes_the_vlan_and_the_overlay_on_it_anew(void **state)
         "link storage vlan ours=B parent=eth1 vlan.id=120 up=1 master=\n" BLUE, ETH1,
         STORAGE "\n" BLUE);
     expect(&s,
+        "save the sysctls of storage  # storage: the link is recreated\n"
         "!delete vxlan vx-1  # vxlan D: stands on storage, which is made anew\n"
         "!delete vlan storage  # vlan B: id 110 → 120, needs a new link\n"
         "!create vlan storage parent eth1 id 120  # vlan B: made anew\n"
         "!create vxlan vx-1 parent storage id 4096 master blue mtu 1450  # vxlan D: made anew\n"
+        "restore the sysctls of storage  # storage: the link was recreated\n"
         "add 10.0.110.1/24 to storage  # vlan B: address 10.0.110.1/24 wanted\n"
         "add forwarding of 00:00:00:00:00:00 to 10.0.110.2 on vx-1"
         "  # vxlan D: end 10.0.110.2 wanted\n"
@@ -299,10 +301,10 @@ static void a_primary_address_that_goes_takes_others_so_they_come_again(void **s
     expect(&s,
         "remove 10.0.0.1/24 from storage  # vlan B: address 10.0.0.1/24 not wanted\n"
         "add 10.0.0.2/24 to storage  # vlan B: address 10.0.0.2/24 goes with the one before it\n"
-        "add route default via 10.0.0.254 dev storage metric 1134"
-        "  # vlan B: route via 10.0.0.254 goes with an address\n"
         "add 10.0.0.9/24 to storage"
-        "  # storage: the host's address 10.0.0.9/24 goes with one of kar's, and comes again\n");
+        "  # storage: the host's address 10.0.0.9/24 goes with one of kar's, and comes again\n"
+        "add route default via 10.0.0.254 dev storage metric 1134"
+        "  # vlan B: route via 10.0.0.254 goes with an address\n");
     step_done(&s);
 }
 

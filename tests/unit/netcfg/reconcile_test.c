@@ -323,17 +323,20 @@ static void an_update_that_fails_leaves_the_old_one(void **state)
     rig_open(&g);
     rig_want(&g, VLAN "addr storage 10.0.0.1/24 owner=V\n");
     forget(&g);
-    kernel_fake_fail(g.k, 3, EBUSY, false); /* after deletion and creation */
+    kernel_fake_fail(g.k, 5, EBUSY, false); /* after deletion and creation */
     rig_want(&g, "link storage vlan ours=V parent=eth1 vlan.id=120 up=1 mtu=1500 master=\n"
                  "addr storage 10.0.0.2/24 owner=V\n");
     expect(&g, "100 V applying\n"
                "100 journal, 0 loans\n"
+               "100   save the sysctls of storage\n"
                "100   delete vlan storage\n"
                "100   create vlan storage parent eth1 id 120 mtu 1500\n"
+               "100   restore the sysctls of storage\n"
                "100   add 10.0.0.2/24 to storage -> Device or resource busy\n"
                "100   remove 10.0.0.2/24 from storage\n"
                "100   delete vlan storage\n"
                "100   create vlan storage parent eth1 id 110 mtu 1500\n"
+               "100   restore the sysctls of storage\n"
                "100   add 10.0.0.1/24 to storage\n"
                "100 clear, 0 loans\n"
                "100 V failed: cannot add 10.0.0.2/24 to storage: Device or resource busy\n");

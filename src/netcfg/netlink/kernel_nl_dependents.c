@@ -1,0 +1,93 @@
+/* kernel_nl_dependents.c: what depends on a link and is not cached: the routes of routing daemons,
+ * and interfaces on it that were moved into containers. */
+#include <linux/net_namespace.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "netcfg/host/hostrows.h"
+#include "netcfg/netlink/kernel_nl_row.h"
+
+struct search {
+    uint32_t index;
+    struct link_dependents *found;
+    struct {
+        uint32_t *v;
+        size_t n, cap;
+    } namespaces;
+};
+
+static void note_route(void *ctx, struct nlmsghdr *h)
+{
+    struct search *s = ctx;
+    uint64_t link = s->index; /* the kernel has filtered multipath routes */
+    if (h->nlmsg_type != RTM_NEWROUTE || !nlmsg_valid_hdr(h, sizeof(struct rtmsg)))
+        return;
+    const struct rtmsg *rt = nlmsg_data(h);
+    (void)take_uint(nlmsg_find_attr(h, sizeof(*rt), RTA_OIF), 4, &link);
+    if (link != s->index || route_protocol_is_read(rt->rtm_protocol) ||
+        (rt->rtm_flags & RTM_F_CLONED))
+        return;
+    if (s->found->daemon_routes++ == 0)
+        s->found->daemon_protocol = rt->rtm_protocol;
+}
+
+static int routes_count(struct kernel_nl *k, struct search *s, uint8_t family, struct err *e)
+{
+    struct nl_msg *m = message_new(RTM_GETROUTE, 0);
+    struct rtmsg rt = {.rtm_family = family};
+    nlmsg_append(m, &rt, sizeof(rt), NLMSG_ALIGNTO);
+    nla_put_u32(m, RTA_OIF, s->index);
+    int r = dump_ask(k, m, note_route, s, e);
+    return r == -ERR_BUSY ? 0 : r; /* an approximate number will do */
+}
+
+static void note_namespace(void *ctx, struct nlmsghdr *h)
+{
+    struct search *s = ctx;
+    uint64_t id;
+    if (h->nlmsg_type == RTM_NEWNSID && nlmsg_valid_hdr(h, sizeof(struct rtgenmsg)) &&
+        take_uint(nlmsg_find_attr(h, sizeof(struct rtgenmsg), NETNSA_NSID), 4, &id))
+        VEC_PUSH(&s->namespaces, (uint32_t)id);
+}
+
+static void note_link(void *ctx, struct nlmsghdr *h)
+{
+    struct search *s = ctx;
+    struct link_row row;
+    if (h->nlmsg_type != RTM_NEWLINK || !link_decode(h, &row) ||
+        row.link.parent_index != s->index || !link_kind_claims_parent(row.link.kind_text) ||
+        nlmsg_find_attr(h, sizeof(struct ifinfomsg), IFLA_LINK_NETNSID) == NULL)
+        return;
+    memcpy(s->found->stacked, row.link.name, sizeof(s->found->stacked));
+    memcpy(s->found->stacked_kind, row.link.kind_text, sizeof(s->found->stacked_kind));
+}
+
+/* A namespace that kard may not look into is passed over. */
+static void namespaces_search(struct kernel_nl *k, struct search *s)
+{
+    struct nl_msg *m = message_new(RTM_GETNSID, 0);
+    struct rtgenmsg any = {.rtgen_family = AF_UNSPEC};
+    nlmsg_append(m, &any, sizeof(any), NLMSG_ALIGNTO);
+    (void)dump_ask(k, m, note_namespace, s, NULL);
+    for (size_t i = 0; i < s->namespaces.n && !s->found->stacked[0]; i++) {
+        m = link_dump_message(false);
+        nla_put_u32(m, IFLA_TARGET_NETNSID, s->namespaces.v[i]);
+        (void)dump_ask(k, m, note_link, s, NULL);
+    }
+    free(s->namespaces.v);
+}
+
+int kernel_nl_dependents(
+    struct kernel *base, const struct netlink *l, struct link_dependents *ret, struct err *e)
+{
+    struct kernel_nl *k = (struct kernel_nl *)base;
+    struct search s = {.index = l->index, .found = ret};
+    *ret = (struct link_dependents){0};
+    int r = routes_count(k, &s, AF_INET, e);
+    if (r == 0 && k->features.has[KF_IPV6])
+        r = routes_count(k, &s, AF_INET6, e);
+    if (r == 0)
+        namespaces_search(k, &s);
+    return r;
+}
