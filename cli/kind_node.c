@@ -140,6 +140,19 @@ static const struct command commands[] = {
         .method = "node.resume",
         .build = build_node_pause,
         .view = &view_resumed},
+    {.name = "retry",
+        .help = "apply the changes again that a member has rolled back",
+        .about =
+            "A node rolls back a change that cuts it off, and keeps the previous configuration "
+            "until the\nobject is edited or this command is run. The new attempt is checked "
+            "too, unless --force is\ngiven. Without a name it is this node.",
+        .example = "karctl node retry n2\nkarctl node retry n2 --force",
+        .arguments = {{"NAME", OF_OBJECT, .optional = true}},
+        .options = O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
+        .run = run_read,
+        .method = "node.retry",
+        .build = build_node_retry,
+        .view = &view_retried},
     {.name = "remove",
         .help = "take a member out of the cluster, also one that is lost",
         .about = "It is locked out at once. What stood on it alone is deleted, lists of nodes lose "

@@ -188,6 +188,13 @@ void build_node_pause(const struct invocation *in, struct request *r)
     build_leave(in, r);
 }
 
+void build_node_retry(const struct invocation *in, struct request *r)
+{
+    value_set_text(r->params, "node", argument(in, 0));
+    if (given(in, O_FORCE))
+        value_set_bool(r->params, "force", true);
+}
+
 void build_of_node(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "node", given_text(in, O_OF_NODE));

@@ -44,6 +44,7 @@ void build_node_rename(const struct invocation *in, struct request *r);
 void build_node_label(const struct invocation *in, struct request *r);
 void build_node_replace(const struct invocation *in, struct request *r);
 void build_node_pause(const struct invocation *in, struct request *r);
+void build_node_retry(const struct invocation *in, struct request *r);
 void build_node_remove(const struct invocation *in, struct request *r);
 void build_of_node(const struct invocation *in, struct request *r); /* doctor, drift */
 void build_history(const struct invocation *in, struct request *r);

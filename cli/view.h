@@ -57,7 +57,7 @@ extern const struct view view_history, view_change, view_history_diff, view_docu
 extern const struct view view_plan, view_plan_diff, view_apply;
 extern const struct view view_web_link;
 extern const struct view view_token, view_tokens, view_revoked, view_joined, view_left,
-    view_member_changed, view_paused, view_resumed;
+    view_member_changed, view_paused, view_resumed, view_retried;
 
 /* --- what views share ------------------------------------------------------------------------ */
 

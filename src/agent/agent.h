@@ -12,6 +12,7 @@
 #include "agent/host.h"
 #include "agent/lldp.h"
 #include "agent/network.h"
+#include "agent/probe.h"
 #include "agent/vale_driver.h"
 #include "api/agent.h"
 #include "netcfg/kernel/kernel.h"
@@ -40,6 +41,8 @@ struct agent_options {
     const struct network *network;
     /* Whether far ends answer; must outlive the agent. NULL: nobody is asked. */
     const struct echo *echo;
+    /* Must outlive the agent. NULL: risky changes are not guarded. */
+    const struct probe_wire *probe;
     /* Through tunnels; must outlive the agent. NULL: tunnels are not watched. */
     const struct hello_wire *hello;
     /* Must outlive the agent. NULL: NICs have no neighbors. */

@@ -17,6 +17,7 @@ enum agent_event_type {
     AE_NODES_CHANGED,  /* node objects, and with them the members, may be others */
     AE_INTENT_CHANGED, /* changes or slots are in force, and so is what follows from them */
     AE_KERNEL_SEEN,    /* a new look at the kernel: the host's addresses may be others */
+    AE_PLAN_MADE,      /* a plan is about to be journalled and applied */
     AE_OBJECT_STATE,   /* an object here has another state */
     AE_AT_REST,        /* nothing more happens in the kernel until something new comes */
 };
@@ -25,6 +26,7 @@ struct agent_event {
     enum agent_event_type type;
     struct gossip_actions *actions; /* GOSSIP_ACTIONS */
     bool nodes_changed;             /* SLOT_APPLIED: as agent_ledger_slot returns it */
+    const struct plan *plan;        /* PLAN_MADE */
     const struct object *object;    /* OBJECT_STATE … */
     enum object_state state;
     const struct err *reason; /* NULL: there is none */

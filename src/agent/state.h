@@ -140,6 +140,8 @@ struct agent {
     struct ip login; /* converge/management.c: where who set this node up is logged in */
 
     struct converge *converge;  /* converge/converge.h */
+    struct baseline *baseline;  /* converge/baseline.h */
+    struct guard *guard;        /* changes/guard.c */
     struct holds *holds;        /* converge/tunnel_pair.h */
     struct trials *trials;      /* converge/preflight_incoming.c */
     struct agent_dhcp *dhcp;    /* converge/dhcp.h */

@@ -154,6 +154,7 @@ struct agent_api {
     int (*conflicts)(void *ctx, struct value **ret, struct err *e);
     int (*doctor)(void *ctx, struct value **ret, struct err *e);
 
+    int (*node_retry)(void *ctx, const char *node, bool force, struct value **ret, struct err *e);
     int (*token_list)(void *ctx, struct value **ret, struct err *e);
 
     /* What another node answers: whether `node` is another one (and reached now), and a method

@@ -52,6 +52,12 @@ static const struct method_param resume_params[] = {
     {NULL},
 };
 
+static const struct method_param retry_params[] = {
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the member; default: this one"},
+    {"force", VALUE_BOOL, false, 0, 0, "keep the change even if it cuts the node off"},
+    {NULL},
+};
+
 static const struct method_param replace_params[] = {
     {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "the member that is gone, or its id"},
     {"by", VALUE_TEXT, false, 1, NODE_NAME_MAX, "who takes its place; default: this one"},
@@ -125,6 +131,27 @@ static void run_replace(struct api_call *call, struct value *params)
     struct agent_node_ask ask = ask_of(call, params);
     api_wait(call, a->node_replace(a->ctx, &ask, &sink));
 }
+
+static void run_retry(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct value *result = NULL;
+    struct err e = {0};
+    if (a->node_retry(a->ctx, value_get_text(params, "node"),
+            value_get_bool(params, "force", false), &result, &e) < 0)
+        api_fail(call, &e);
+    else
+        api_reply(call, result);
+}
+
+const struct method method_node_retry = {
+    .name = "node.retry",
+    .writes = true,
+    .at = AT_NODE,
+    .help = "apply the changes again that a member has rolled back",
+    .params = retry_params,
+    .run = run_retry,
+};
 
 const struct method method_node_replace = {
     .name = "node.replace",

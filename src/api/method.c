@@ -55,6 +55,7 @@ const struct method *const api_methods[] = {
     &method_node_rename,
     &method_node_replace,
     &method_node_resume,
+    &method_node_retry,
     &method_object_list,
     &method_object_show,
     &method_overlay_hold,

@@ -83,6 +83,7 @@ enum exit_code {
     X(BLOCKED, "blocked", EXIT_DIFFERS)                              \
     X(IO, "io", EXIT_DIFFERS)                                        \
     X(INTERNAL, "internal", EXIT_DIFFERS)                            \
+    X(ROLLED_BACK, "rolled-back", EXIT_DIFFERS)                      \
     X(PAUSED, "paused", EXIT_DIFFERS)
 
 enum err_code {

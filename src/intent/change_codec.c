@@ -119,6 +119,8 @@ static struct value *op_to_value(const struct op *op)
         value_set_int(map, "claims", op->claims);
     if (op->confirm)
         value_set(map, "confirm", value_clone(op->confirm));
+    if (op->forced)
+        value_set_bool(map, "forced", true);
     value_set(map, "object", object);
     if (op->bases_n) {
         struct value *bases = value_set(map, "bases", value_list());
@@ -237,6 +239,7 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
         return r;
     if (value_is(value_get(v, "confirm"), VALUE_MAP))
         op->confirm = value_clone(value_get(v, "confirm"));
+    op->forced = value_get_bool(v, "forced", false);
     if (op->type == OP_DELETE)
         return deleted_decode(object, &op->object, e);
     const struct value *id = value_get(object, "id");

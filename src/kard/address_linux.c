@@ -4,6 +4,7 @@
 
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
@@ -86,35 +87,74 @@ static void add_address(union route_message *m, uint16_t type, const struct ip *
     m->head.nlmsg_len += a->rta_len;
 }
 
-static uint32_t link_of(const union route_message *m, size_t n)
+struct route_answer {
+    uint32_t index; /* 0: there is no route */
+    uint8_t type;   /* RTN_… */
+    struct ip via, source;
+};
+
+static struct ip ip_of(const char *bytes, size_t n)
 {
-    uint32_t index = 0;
-    struct rtattr a;
-    if (n < NLMSG_SPACE(sizeof(struct rtmsg)) || m->head.nlmsg_type != RTM_NEWROUTE)
-        return 0;
-    for (size_t at = NLMSG_SPACE(sizeof(struct rtmsg)); at + RTA_LENGTH(sizeof(index)) <= n;
-         at += a.rta_len > sizeof(a) ? RTA_ALIGN(a.rta_len) : sizeof(a)) {
-        memcpy(&a, m->bytes + at, sizeof(a));
-        if (a.rta_type == RTA_OIF)
-            memcpy(&index, m->bytes + at + sizeof(a), sizeof(index));
-    }
-    return index;
+    struct ip ip = {.family = n == 4 ? 4 : n == sizeof(ip.b) ? 6 : 0};
+    if (ip.family)
+        memcpy(ip.b, bytes, n);
+    return ip;
 }
 
-/* The kernel answers before send returns. */
-uint32_t address_link_to(void *ctx, const struct ip *from, const struct ip *to)
+static struct route_answer route_of(const union route_message *m, size_t n)
+{
+    struct route_answer r = {0};
+    struct rtattr a;
+    if (n < NLMSG_SPACE(sizeof(struct rtmsg)) || m->head.nlmsg_type != RTM_NEWROUTE)
+        return r;
+    r.type = ((const struct rtmsg *)NLMSG_DATA(&m->head))->rtm_type;
+    for (size_t at = NLMSG_SPACE(sizeof(struct rtmsg)); at + sizeof(a) <= n;
+         at += RTA_ALIGN(a.rta_len)) {
+        memcpy(&a, m->bytes + at, sizeof(a));
+        if (a.rta_len < sizeof(a) || at + a.rta_len > n)
+            break;
+        const char *data = m->bytes + at + sizeof(a);
+        size_t len = a.rta_len - sizeof(a);
+        if (a.rta_type == RTA_OIF && len == sizeof(r.index))
+            memcpy(&r.index, data, len);
+        else if (a.rta_type == RTA_PREFSRC)
+            r.source = ip_of(data, len);
+        else if (a.rta_type == RTA_GATEWAY)
+            r.via = ip_of(data, len);
+        else if (a.rta_type == RTA_VIA && len > sizeof(struct rtvia))
+            r.via = ip_of(data + sizeof(struct rtvia), len - sizeof(struct rtvia));
+    }
+    return r;
+}
+
+/* from may be NULL. The kernel answers before send returns. */
+static struct route_answer route_get(const struct ip *from, const struct ip *to)
 {
     union route_message m = {{NLMSG_SPACE(sizeof(struct rtmsg)), RTM_GETROUTE, NLM_F_REQUEST}};
     *(struct rtmsg *)NLMSG_DATA(&m.head) = (struct rtmsg){
         .rtm_family = to->family == 4 ? AF_INET : AF_INET6,
         .rtm_dst_len = (uint8_t)ip_bits(to),
-        .rtm_src_len = (uint8_t)ip_bits(from)};
+        .rtm_src_len = from ? (uint8_t)ip_bits(from) : 0};
     add_address(&m, RTA_DST, to);
-    add_address(&m, RTA_SRC, from);
-    (void)ctx;
+    if (from)
+        add_address(&m, RTA_SRC, from);
     int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE);
     ssize_t n = fd >= 0 && send(fd, &m, m.head.nlmsg_len, 0) > 0 ? recv(fd, &m, sizeof(m), 0) : -1;
     if (fd >= 0)
         close(fd);
-    return n > 0 ? link_of(&m, (size_t)n) : 0;
+    return route_of(&m, n > 0 ? (size_t)n : 0);
+}
+
+uint32_t address_link_to(void *ctx, const struct ip *from, const struct ip *to)
+{
+    (void)ctx;
+    return route_get(from, to).index;
+}
+
+bool address_route(void *ctx, const struct ip *to, struct probe_route *ret)
+{
+    struct route_answer r = route_get(NULL, to);
+    (void)ctx;
+    *ret = (struct probe_route){.via = r.via, .source = r.source};
+    return r.index && r.type == RTN_UNICAST && if_indextoname(r.index, ret->link);
 }

@@ -11,10 +11,12 @@
 #include "agent/change_log.h"
 #include "agent/changes/commit.h"
 #include "agent/changes/confirm.h"
+#include "agent/changes/guard.h"
 #include "agent/changes/job.h"
 #include "agent/changes/preflight.h"
 #include "agent/compaction/round.h"
 #include "agent/confirmation.h"
+#include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
@@ -26,6 +28,7 @@
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/reachability.h"
+#include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
@@ -142,6 +145,7 @@ static struct agent_api api_table(struct agent *a)
         .take_over = agent_take_over,
         .node_pause = agent_node_pause,
         .node_resume = agent_node_resume,
+        .node_retry = agent_node_retry,
         .overlay_hold = agent_overlay_hold,
         .object_elsewhere = agent_object_elsewhere,
         .switch_macs = agent_switch_macs,
@@ -216,7 +220,9 @@ static const struct agent_listener listeners[] = {
     {AE_INTENT_CHANGED, compaction_hears},
     {AE_KERNEL_SEEN, health_hears},
     {AE_KERNEL_SEEN, self_hears},
+    {AE_PLAN_MADE, guard_hears},
     {AE_OBJECT_STATE, jobs_hear},
+    {AE_AT_REST, baseline_hears},
     {AE_AT_REST, vale_hears}, /* before the jobs, which wait for what it orders */
     {AE_AT_REST, jobs_hear},
     {AE_AT_REST, vni_reuse_hears},
@@ -273,12 +279,18 @@ static const struct part parts[] = {
         .deadline = confirm_deadline,
         .done = confirmations_clear},
     {.work = agent_pause_work, .deadline = agent_pause_deadline},
+    {.make = baseline_make,
+        .load = baseline_load,
+        .work = baseline_work,
+        .deadline = baseline_deadline,
+        .done = baseline_done},
     {.make = converge_make,
         .load = hostrows_load,
         .work = converge_work,
         .deadline = converge_deadline,
         .done = converge_done},
     {.load = boot_load, .work = boot_work, .deadline = boot_deadline},
+    {.make = guard_make, .work = guard_work, .deadline = guard_deadline, .stop = guard_stop},
     {.make = agent_vale_make, .work = agent_vale_work, .done = agent_vale_done},
     {.make = helper_make, .stop = helper_stop},
     {.make = dns_make, .work = dns_work, .deadline = dns_deadline, .done = dns_done},

@@ -20,6 +20,7 @@
 #include "kard/dhcp_child.h"
 #include "kard/loop_uv.h"
 #include "kard/privileges.h"
+#include "kard/probe_linux.h"
 #include "kard/vale_thread.h"
 #include "vale/control_unix.h"
 
@@ -215,6 +216,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
     struct err *e) /* transport, echo and lldp of ret are there */
 {
     static char boot[BOOT_ID_BYTES]; /* as long as the agent */
+    static struct probe_linux probe;
     struct agent_options opt = {
 #ifdef KAR_POINTS
         .compares = true,
@@ -224,6 +226,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .boot_wait_ms = c->boot_wait_s * INT64_C(1000),
         .network = transport_network(ret->transport),
         .echo = echo_uv_interface(ret->echo),
+        .probe = probe_linux_init(&probe),
         .hello = hello,
         .lldp = lldp_uv_wire(ret->lldp),
         .vale = vale_thread_driver(vale),

@@ -71,7 +71,7 @@ there=0
 for ((round = 1; round <= rounds; round++)); do
     [ $there = 0 ] && verb="create up0 --members eth1,eth2" || verb="delete up0"
     # shellcheck disable=SC2086
-    killed_during $round karctl bond $verb
+    killed_during $round karctl bond $verb --force # else the restart rolls it back
     there=$(karctl bond list -o name | grep -c up0)
     [ "$there" = 1 ] && want=up0 || want=eth1
     check "round $round: address and default route are where they belong" \

@@ -89,7 +89,7 @@ there=0
 for ((round = 1; round <= rounds; round++)); do
     [ $there = 0 ] && verb="create vmbr0 --uplink eth1" || verb="delete vmbr0"
     # shellcheck disable=SC2086
-    killed_during $round karctl switch $verb
+    killed_during $round karctl switch $verb --force # else the restart rolls it back
     there=$(karctl switch list -o name | grep -c vmbr0)
     [ "$there" = 1 ] && want=vmbr0 || want=eth1
     check "round $round: the address is where it belongs" "$(where 192.0.2.3)" $want

@@ -521,6 +521,8 @@ static int draft_marked(
         return -(int)d->errs.v[0].code;
     if (d->change->ops_n && !d->dry && confirmation_gate(a, &e) < 0)
         return draft_err(d, &e);
+    if (d->change->ops_n)
+        d->change->ops[0].forced = ask->force;
     if (d->change->ops_n && request)
         d->change->ops[0].confirm = value_clone(request);
     return draft_judge(a, d);

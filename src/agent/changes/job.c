@@ -17,6 +17,7 @@
 #include "agent/converge/dhcp.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/seat.h"
@@ -495,6 +496,9 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
         yield();
         const struct object *o = intent_get(a->intent, &c->ops[i].object->id);
         struct object_status s;
+        if (rollback_status(a, &c->ops[i].object->id, &s.state, &s.reason, &s.since) &&
+            s.state == OBJ_APPLYING)
+            return true;
         if (!o) {
             deletes = true;
             continue;

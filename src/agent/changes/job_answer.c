@@ -10,6 +10,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/rollback.h"
 #include "agent/ledger/quorum.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -86,6 +87,10 @@ static struct value *op_state(
     const struct object *o = intent_get(a->intent, &op->object->id);
     value_set_text(v, "kind", schema_kinds[op->object->kind].name);
     value_set_text(v, "name", op->object->name);
+    if (rollback_status(a, &op->object->id, &ret->state, &ret->reason, &ret->since)) {
+        status_set(v, ret);
+        return v;
+    }
     if (!o && is_left(a, &op->object->id)) {
         ret->state = OBJ_WAITING;
         ret->reason = *agent_paused(a);

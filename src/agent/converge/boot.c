@@ -7,6 +7,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
+#include "agent/converge/rollback.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"
@@ -137,11 +138,12 @@ int boot_load(struct agent *a, struct err *e)
 
 static bool is_adopted(const struct agent *a, const char *name)
 {
+    const struct intent *in = rollback_intent(a);
     for (enum kind k = 0; k < KIND_COUNT; k++) {
         const struct object *o = schema_kinds[k].is_interface
-                                     ? intent_find(a->intent, k, name, a->node, NULL)
+                                     ? intent_find(in, k, name, a->node, NULL)
                                      : NULL;
-        if (o != NULL && object_adopts(o) && intent_on_node(a->intent, o, a->node))
+        if (o != NULL && object_adopts(o) && intent_on_node(in, o, a->node))
             return true;
     }
     return false;

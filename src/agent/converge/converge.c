@@ -23,6 +23,7 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
@@ -174,8 +175,12 @@ void converge_tell_status(
     struct agent *a, const object_id *id, enum object_state is, const struct err *reason)
 {
     const struct object *o = intent_get(a->intent, id);
+    struct err guarded;
+    time_ms since;
     if (!o)
         return;
+    if (rollback_status(a, id, &is, &guarded, &since))
+        reason = &guarded;
     const char *state = object_state_text(is);
     if (is == OBJ_FAILED || is == OBJ_CONTESTED || is == OBJ_BLOCKED) {
         char title[OBJECT_TITLE];
@@ -221,6 +226,7 @@ static void act(struct agent *a, const struct reconcile_action *x)
         VEC_PUSH(&g->due, *x);
         break;
     case RA_JOURNAL:
+        agent_announce(a, &(struct agent_event){.type = AE_PLAN_MADE, .plan = converge_pending(a)});
         journal_write(a, x->plan, x->loans);
         break;
     case RA_JOURNAL_CLEAR:
@@ -262,14 +268,16 @@ static enum render_pair gate_pair(
 
 static const struct err *gate_refusal(void *ctx, const struct object *o)
 {
-    return agent_trial_refusal(ctx, o);
+    const struct agent *a = ctx;
+    return intent_get(a->intent, &o->id) == o ? agent_trial_refusal(a, o) : NULL;
 }
 
 static enum render_outcome gate_vni(
     void *ctx, const struct object *o, uint32_t vni, struct err *ret_reason)
 {
     struct agent *a = ctx;
-    bool drafted = intent_get(a->intent, &o->id) != o || ledger_vni_of(a->ledger, o) != vni;
+    bool drafted = intent_get(rollback_intent(a), &o->id) != o ||
+                   ledger_vni_of(a->ledger, o) != vni;
     return drafted ? RENDER_DONE : vni_reuse_gate(a, o, vni, ret_reason);
 }
 
@@ -279,12 +287,6 @@ static enum render_pair draft_pair(
 {
     struct agent *a = ctx;
     return intent_get(a->intent, &o->id) ? hold_pair(a, o, node, ret_reason) : PAIR_HELD;
-}
-
-static const struct err *draft_refusal(void *ctx, const struct object *o)
-{
-    const struct agent *a = ctx;
-    return intent_get(a->intent, &o->id) == o ? agent_trial_refusal(a, o) : NULL;
 }
 
 static struct render_host render_host_of(struct agent *a, const struct netstate *actual)
@@ -317,10 +319,17 @@ void converge_render(struct agent *a, const struct intent *in, const struct ledg
     struct render_host host = render_host_of(a, actual);
     const struct object *self = a->founded ? intent_node(in, ID_TEXT(&a->is.self)) : NULL;
     const struct render_gate gate = {a, gate_pair, gate_refusal, gate_vni};
-    const struct render_gate draft = {a, draft_pair, draft_refusal, gate_vni};
+    const struct render_gate draft = {a, draft_pair, gate_refusal, gate_vni};
     host.gate = in == a->intent ? &gate : &draft;
     host.node = self ? self->name : a->node; /* a draft may give us another name */
-    render_on(in, l, v, &host, ret_desired, ret_notes);
+    struct intent *drafted = in == a->intent ? NULL : rollback_apply(a, in);
+    const struct intent *effective = in == a->intent ? rollback_intent(a) : drafted ? drafted : in;
+    struct verdicts judged = {0};
+    if (effective != in)
+        admission_judge(effective, l, host.node, &judged);
+    render_on(effective, l, effective != in ? &judged : v, &host, ret_desired, ret_notes);
+    admission_done(&judged);
+    intent_free(drafted);
 }
 
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret)
@@ -382,45 +391,6 @@ static bool kernel_moved(struct agent *a)
         return false;
     a->converge->fresh_actual = false;
     return true;
-}
-
-/* A mark names its cluster. What another one made here (its store was lost, or another agent works
- * in this namespace) is foreign to us: it may carry guests, and nobody here knows of them. */
-static bool is_of_another(const struct netlink *l, const char *our_alias)
-{
-    return l && l->ours && netmark_alias(l->alias) &&
-           strncmp(l->alias, our_alias, strlen(our_alias)) != 0;
-}
-
-static void disown_rows(struct netstate *s, const char *our_alias)
-{
-    size_t kept = 0;
-    for (size_t i = 0; i < s->addrs.n; i++)
-        if (is_of_another(netstate_link(s, s->addrs.v[i].link), our_alias))
-            s->addrs.v[i].proto = 0;
-    for (size_t i = 0; i < s->routes.n; i++)
-        if (!is_of_another(netstate_link(s, s->routes.v[i].link), our_alias))
-            s->routes.v[kept++] = s->routes.v[i];
-    s->routes.n = kept;
-}
-
-void converge_disown(const struct agent *a, struct netstate *s)
-{
-    converge_disown_for(&a->is.cluster, s);
-}
-
-void converge_disown_for(const cluster_id *cluster, struct netstate *s)
-{
-    char our_alias[32];
-    bool any = false;
-    snprintf(our_alias, sizeof(our_alias), "kar:%.8s:", ID_TEXT(cluster));
-    for (size_t i = 0; i < s->links.n && !any; i++)
-        any = is_of_another(&s->links.v[i], our_alias);
-    if (!any)
-        return;
-    disown_rows(s, our_alias);
-    for (size_t i = 0; i < s->links.n; i++)
-        s->links.v[i].ours &= !is_of_another(&s->links.v[i], our_alias);
 }
 
 static int look(struct agent *a, struct netstate *ret, struct err *e)
@@ -542,6 +512,11 @@ void converge_pause(struct agent *a, const struct err *reason)
     converge_feed(a, &(struct reconcile_event){.type = RE_PAUSE, .reason = reason});
 }
 
+void converge_hold(struct agent *a, bool held)
+{
+    a->converge->hold_until = held ? TIME_NEVER : 0;
+}
+
 int converge_start(struct agent *a, struct plan *undo, struct err *e)
 {
     struct converge *g = a->converge;
@@ -555,6 +530,7 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e)
         admission_judge(a->intent, a->ledger, a->node, a->verdicts);
         agent_trial_start(a);
     }
+    rollback_start(a);
     agent_pause_look(a);
     converge_feed(a, &(struct reconcile_event){.type = RE_START, .undo = undo, .borrowed = &loans});
     g->stale_desired = true;
@@ -602,6 +578,7 @@ void agent_intent_moved(struct agent *a)
 {
     struct verdicts verdicts;
     a->moves++;
+    rollback_moved(a);
     if (near_moved(a))
         return;
     agent_fact_touch(a);

@@ -22,7 +22,7 @@ struct converge {
     bool journal_waits;           /* the next undo is on its way there */
     unsigned clears;              /* commits under way that remove them */
     time_ms clear_at;             /* when it is tried again; TIME_NEVER: need not */
-    time_ms hold_until;           /* the kernel could not be read: not again before */
+    time_ms hold_until;           /* nothing that is due is carried out before */
     uint64_t journal;             /* key of the undo in the store */
     unsigned waiting;             /* commits of ours that are not durable yet */
     time_ms timer;
@@ -47,6 +47,8 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e);
 void converge_done(struct agent *a);
 /* The kernel is left as it is from now on, and `reason` said of what waits; NULL: it goes on. */
 void converge_pause(struct agent *a, const struct err *reason);
+/* Holds back the kernel operations that are due, or releases them. */
+void converge_hold(struct agent *a, bool held);
 /* One bounded piece of work; false: nothing was due. */
 bool converge_work(struct agent *a);
 time_ms converge_deadline(const struct agent *a);

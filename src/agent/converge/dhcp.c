@@ -12,6 +12,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/hostrows.h"
+#include "agent/converge/rollback.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
@@ -108,7 +109,7 @@ static const char *link_of(const struct agent *a, const struct object *o)
 {
     if (schema_kinds[o->kind].is_interface)
         return o->name;
-    const char *name = intent_ifname(a->intent, a->node, o->name);
+    const char *name = intent_ifname(rollback_intent(a), a->node, o->name);
     const struct netstate *actual = reconcile_actual(a->converge->reconcile);
     const struct netlink *l = actual ? netstate_named(actual, name) : NULL;
     return l != NULL ? l->name : name;
@@ -220,11 +221,11 @@ struct askers {
 
 static struct askers askers_of(const struct agent *a)
 {
+    const struct intent *in = rollback_intent(a);
     struct askers all = {0};
     const struct object *o;
     for (int k = 0; k < KIND_COUNT; k++)
-        for (size_t i = 0;
-             K_LEADS_OUT & 1u << k && (o = intent_each_on(a->intent, a->node, k, &i));)
+        for (size_t i = 0; K_LEADS_OUT & 1u << k && (o = intent_each_on(in, a->node, k, &i));)
             if (asks(a, o))
                 VEC_PUSH(&all, o);
     return all;

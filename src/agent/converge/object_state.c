@@ -2,8 +2,10 @@
  * what is seen of it at work. */
 #include "agent/converge/object_state.h"
 
+#include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
+#include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/state.h"
 #include "rules/admission.h"
@@ -63,6 +65,8 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     *ret = (struct object_status){
         .state = OBJ_PENDING, .since = changed_at(a, o), .since_mono = TIME_NEVER};
     time_ms since = 0;
+    if (rollback_status(a, &o->id, &ret->state, &ret->reason, &ret->since))
+        return;
     if (!schema_kinds[o->kind].is_managed)
         ret->state = reconcile_status(a->converge->reconcile, &o->id, &ret->reason, &since);
     const struct verdict *v = admission_verdict(a->verdicts, &o->id);
@@ -91,5 +95,6 @@ void object_status(struct agent *a, const struct object *o, struct object_status
 bool agent_is_converged(const struct agent *a)
 {
     return !a->founded ||
-           (!a->converge->stale_desired && reconcile_converged(a->converge->reconcile));
+           (!a->converge->stale_desired && reconcile_converged(a->converge->reconcile) &&
+               !a->baseline->on_trial && !a->baseline->rolled_back);
 }

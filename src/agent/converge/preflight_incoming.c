@@ -87,6 +87,12 @@ static struct face face_of(const struct agent *a, const struct object *o)
     return face;
 }
 
+void agent_object_digest(const struct agent *a, const struct object *o, uint8_t ret[ID_BYTES])
+{
+    struct face face = face_of(a, o);
+    memcpy(ret, face.b, sizeof(face.b));
+}
+
 static void trial_set(
     struct agent *a, const object_id *id, const rev_id *rev, const struct err *refusal)
 {

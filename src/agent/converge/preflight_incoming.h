@@ -13,6 +13,7 @@
 #include <stddef.h>
 
 #include "base/err.h"
+#include "base/id.h"
 
 struct agent;
 struct change;
@@ -38,5 +39,7 @@ void agent_trial_part(struct agent *a, const struct intent *part, const struct v
 const struct err *agent_trial_refusal(const struct agent *a, const struct object *o);
 /* How many are refused now. */
 size_t agent_trials_refused(const struct agent *a);
+/* A digest of what the object configures on this node, independent of the names of nodes. */
+void agent_object_digest(const struct agent *a, const struct object *o, uint8_t ret[ID_BYTES]);
 
 #endif

@@ -5,7 +5,8 @@
  * changes when something happened. Objects in trouble come first; what does not fit is counted in
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
  * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: ledger/quorum.h; `store`:
- * compaction.h; `keeps_up`: catch_up.h; `tunnels`: intent/vni_report.h. */
+ * compaction.h; `keeps_up`: catch_up.h; `tunnels`: intent/vni_report.h; `rolled_back`:
+ * converge/rollback.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -13,10 +14,12 @@
 #include <string.h>
 
 #include "agent/compaction.h"
+#include "agent/converge/baseline.h"
 #include "agent/converge/health.h"
 #include "agent/converge/lacp_ends.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_objects.h"
+#include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/converge/vnis.h"
@@ -105,6 +108,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     if (p->more)
         value_set_int(before, "more", p->more);
     value_set_bool(after, "pauses", true); /* it knows what paused_until means */
+    value_set(after, "rolled_back", rollback_removed(a));
     value_set(after, "store", compaction_fact(a));
     value_set(after, "tunnels", vni_reuse_fact(a));
     value_set_text(after, "unprotected", protection_lacking(a));
@@ -182,7 +186,8 @@ bool agent_fact_work(struct agent *a)
     if (!a->gossip)
         return true;
     struct buf b = BUF_INIT;
-    published_compose(a, &a->fact->objects, FACT_ROOM);
+    size_t removed = a->baseline->rolled_back ? ROLLBACK_REMOVED_MAX * sizeof(struct err) : 0;
+    published_compose(a, &a->fact->objects, FACT_ROOM - removed);
     fact_write(a, &a->fact->objects, &b);
     bool same = b.n == a->fact->said.n && memcmp(b.p, a->fact->said.p, b.n) == 0;
     buf_done(&a->fact->said);

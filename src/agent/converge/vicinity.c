@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/management.h"
@@ -128,7 +129,7 @@ static bool is_still(const struct agent *a)
     const struct converge *g = a->converge;
     return a->founded && g->fresh_actual && converge_is_quiet(a) &&
            reconcile_is_still(g->reconcile) && !agent_paused(a) && !boot_is_waiting(a) &&
-           !agent_trials_refused(a);
+           !agent_trials_refused(a) && !a->baseline->rolled_back;
 }
 
 static void add_objects(const struct agent *a, const struct intent *part, struct map *ret)

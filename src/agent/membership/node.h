@@ -18,8 +18,6 @@ int node_find(const struct agent *a, const char *name, const struct object **ret
 /* The object as it is to be, over all its revisions; taken over. */
 void draft_put(const struct agent *a, struct draft *d, struct object *taken);
 void draft_delete(const struct agent *a, struct draft *d, const struct object *o);
-/* Puts `to` (NULL: nothing) where the object names the node. false: it does not. */
-bool node_renamed_in(struct object *o, const char *name, const char *to);
 
 enum {
     AGENT_SELF_SOON_MS = 1000, /* what moves together is looked at together */

@@ -17,6 +17,7 @@
 #include "agent/reply.h"
 #include "base/mem.h"
 #include "intent/ends.h"
+#include "intent/node_rename.h"
 #include "intent/words.h"
 
 struct replace_job { /* what is asked for, until its turn comes */

@@ -32,6 +32,8 @@
     X(reconcile_operations, counter, "", "Operations sent to the kernel.") \
     X(reconcile_operation_failures, counter, "", "Operations that the kernel refused.") \
     X(reconcile_apply_seconds, counter, "", "Time that the kernel took for them.") \
+    X(rolled_back_objects, gauge, "", "Objects whose change this node has rolled back and not applied again.") \
+    X(rollbacks, counter, "", "Automatic rollbacks of changes that cut this node off.") \
     X(drift_standing, gauge, "", "Differences between this node and what is asked of it.") \
     X(drift_repairs, counter, "", "Changes made outside kar that were repaired.") \
     X(unprotected, gauge, "", "Whether this node has overlays or switches, and no nftables to isolate them.") \

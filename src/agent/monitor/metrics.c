@@ -4,10 +4,12 @@
 
 #include "agent/catch_up.h"
 #include "agent/change_log.h"
+#include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_end.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
@@ -106,6 +108,8 @@ static void read_reconcile(struct agent *a, struct exposition *x)
     exposition_add(x, M_reconcile_operations, g->applied.operations, NULL);
     exposition_add(x, M_reconcile_operation_failures, g->applied.failures, NULL);
     exposition_add(x, M_reconcile_apply_seconds, g->applied.ms, NULL);
+    exposition_add(x, M_rolled_back_objects, a->baseline->rolled_back, NULL);
+    exposition_add(x, M_rollbacks, a->baseline->rollbacks, NULL);
     exposition_add(x, M_unprotected, protection_lacking(a) != NULL, NULL);
     exposition_add(x, M_drift_repairs, g->drifts_n, NULL);
     if (agent_drift(a, &drift, &e) == 0)
@@ -128,6 +132,12 @@ static void read_health(struct agent *a, struct exposition *x)
                 LABELS(schema_kinds[o->kind].name, o->name, ID_TEXT(&o->id),
                     object_state_text(s.state)));
     }
+    struct value *removed = rollback_removed(a);
+    for (size_t i = 0; removed && i < removed->n; i++, states[OBJ_ROLLED_BACK]++)
+        exposition_add(x, M_object_not_active, 1,
+            LABELS(value_get_text(removed->v[i], "kind"), value_get_text(removed->v[i], "name"),
+                value_get_text(removed->v[i], "id"), object_state_text(OBJ_ROLLED_BACK)));
+    value_free(removed);
     for (enum object_state s = 0; s < OBJ_STATES; s++)
         exposition_add(x, M_objects, states[s], LABELS(object_state_text(s)));
 }

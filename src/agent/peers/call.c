@@ -28,6 +28,7 @@ static const struct {
     {"inventory", false},
     {"nic.list", false},
     {"nic.show", false},
+    {"node.retry", true},
     {"object.list", false},
     {"object.show", false},
     {"overlay.hold", false},

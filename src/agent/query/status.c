@@ -12,6 +12,7 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
@@ -19,6 +20,7 @@
 #include "agent/query/objects.h"
 #include "agent/share.h"
 #include "api/method.h"
+#include "base/mem.h"
 
 struct tally { /* of objects on this node, per state */
     int64_t n[OBJ_STATES];
@@ -43,12 +45,36 @@ static void tally_object(struct agent *a, const struct object *o, struct tally *
     value_set(v, "since", time_value(s.since));
 }
 
+/* `removed` (rollback_removed) may come from another node. Returns how many were added. */
+static int64_t add_rolled_back(const struct value *removed, const char *node, struct value *list)
+{
+    int64_t n = 0;
+    for (size_t i = 0; value_is(removed, VALUE_LIST) && i < removed->n; i++) {
+        static const char *const texts[] = {"kind", "name", "id", "since"};
+        const struct value *x = removed->v[i], *reason = value_get(x, "reason");
+        if (n == ROLLBACK_REMOVED_MAX || !value_get_text(x, "id") || !value_get_text(x, "kind") ||
+            !value_get_text(x, "name"))
+            continue;
+        struct value *v = value_add(list, value_map());
+        for (size_t k = 0; k < ARRAY_LEN(texts); k++)
+            value_set_text(v, texts[k], value_get_text(x, texts[k]));
+        value_set_text(v, "node", node);
+        value_set_text(v, "state", object_state_text(OBJ_ROLLED_BACK));
+        value_set(v, "reason", value_is(reason, VALUE_MAP) ? value_clone(reason) : NULL);
+        n++;
+    }
+    return n;
+}
+
 static void tally_all(struct agent *a, struct tally *t)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));)
         if (!schema_kinds[o->kind].is_managed)
             tally_object(a, o, t);
+    struct value *removed = rollback_removed(a);
+    t->n[OBJ_ROLLED_BACK] += add_rolled_back(removed, a->node, t->not_active);
+    value_free(removed);
 }
 
 static struct value *tally_counts(const struct tally *t)
@@ -168,10 +194,15 @@ static void add_other(struct agent *a, const struct member *m, struct others *o)
         return;
     }
     bool converged = value_get_bool(m->fact, "converged", false);
-    value_set_text(v, "state", fact_worst(counts));
+    struct value *all = value_is(counts, VALUE_MAP) ? value_clone(counts) : value_map();
+    const char *rolled_back = object_state_text(OBJ_ROLLED_BACK);
+    int64_t removed = add_rolled_back(value_get(m->fact, "rolled_back"), m->name, o->not_active);
+    if (removed)
+        value_set_int(all, rolled_back, removed + (int32_t)value_get_int(all, rolled_back, 0));
+    value_set_text(v, "state", fact_worst(all));
     value_set_bool(v, "converged", converged);
-    value_set(v, "objects", counts ? value_clone(counts) : value_map());
-    add_counts(o->counts, counts);
+    value_set(v, "objects", all);
+    add_counts(o->counts, all);
     add_not_active(a, m, o->not_active);
     o->converged = o->converged && converged && value_get_bool(v, "in_sync", true);
 }

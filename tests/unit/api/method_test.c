@@ -355,7 +355,7 @@ static void test_writers_are_marked(void **state)
     static const char *const writers[] = {"change.apply", "change.confirm", "change.undo",
         "cluster.init", "cluster.join", "cluster.leave", "host.hand_back", "host.release",
         "host.take_over", "node.pause", "node.remove", "node.rename", "node.replace", "node.resume",
-        "token.create", "token.revoke", "web.revoke"}; /* plan only reads */
+        "node.retry", "token.create", "token.revoke", "web.revoke"}; /* plan only reads */
     size_t n = 0;
     for (const struct method *const *m = api_methods; *m; m++) {
         bool writes = false;

@@ -5,6 +5,7 @@ import type { Action } from "../details/actions";
 import { nodes } from "../live/cluster";
 import { Leave, Pause, Remove, Rename, Replace, Resume } from "./dialogs";
 import { Doctor } from "./Doctor";
+import { Retry } from "./Retry";
 import { TokenList } from "./Tokens";
 
 export function nodeActions(name: string): Action[] {
@@ -21,6 +22,7 @@ export function nodeActions(name: string): Action[] {
     { text: "Edit", writes: true, run: () => openEdit({ kind: "node", name }) },
     ask("Rename…", Rename),
     node?.paused ? ask("Resume…", Resume) : ask("Pause…", Pause),
+    ...(node?.objects?.["rolled-back"] ? [ask("Retry…", Retry)] : []),
     ...(node?.self
       ? [ask("Leave…", Leave, true)]
       : [ask("Replace…", Replace, true), ask("Remove…", Remove, true)]),

@@ -1,0 +1,143 @@
+/* guard.c: see changes/guard.h. */
+#include "agent/changes/guard.h"
+
+#include "agent/changes/guard_plan.h"
+#include "agent/changes/guard_witnesses.h"
+#include "agent/converge/baseline.h"
+#include "agent/converge/converge.h"
+#include "agent/converge/published_state.h"
+#include "agent/converge/rollback.h"
+
+enum guard_phase { GUARD_IDLE, GUARD_ASKING, GUARD_APPLYING, GUARD_VERIFYING };
+
+struct guard {
+    enum guard_phase phase;
+    struct guard_witnesses witnesses;
+    time_ms window;  /* how long the witnesses may stay silent */
+    time_ms until;   /* the end of APPLYING or VERIFYING */
+    time_ms ask_at;  /* the next round of requests */
+    time_ms poll_at; /* the next read of replies */
+    unsigned rounds;
+};
+
+void guard_make(struct agent *a)
+{
+    a->guard = PART_NEW(a, struct guard);
+}
+
+void guard_stop(struct agent *a)
+{
+    guard_witnesses_done(a, &a->guard->witnesses);
+    *a->guard = (struct guard){0};
+}
+
+static void enter(struct agent *a, enum guard_phase phase, time_ms first_round_in, time_ms lasts)
+{
+    struct guard *g = a->guard;
+    g->phase = phase;
+    g->rounds = 0;
+    g->poll_at = agent_now(a);
+    g->ask_at = g->poll_at + first_round_in;
+    g->until = g->poll_at + lasts;
+}
+
+static void finish(struct agent *a, const char *what_, const char *why_)
+{
+    if (a->guard->phase == GUARD_ASKING)
+        converge_hold(a, false);
+    guard_stop(a);
+    rollback_decide(a, what_, why_);
+}
+
+/* The trial is committed before the plan's journal, so it is durable before the first operation. */
+void guard_hears(struct agent *a, const struct agent_event *ev)
+{
+    struct guard *g = a->guard;
+    struct guard_plan p;
+    baseline_review(a);
+    if (!a->baseline->unsettled || !guard_plan_open(a, ev->plan, &p))
+        return;
+    guard_witnesses_collect(a, &g->witnesses, p.risks, p.from_elsewhere);
+    if (g->witnesses.n) {
+        for (size_t i = 0; i < p.suspects.n; i++)
+            baseline_set(p.suspects.v[i], BASELINE_ON_TRIAL);
+        baseline_save(a, false);
+        agent_fact_touch(a);
+        g->window = p.window > g->window ? p.window : g->window;
+        converge_hold(a, true);
+        enter(a, GUARD_ASKING, 0, 0);
+    }
+    guard_plan_done(&p);
+}
+
+static bool round_is_due(struct agent *a, time_ms each)
+{
+    struct guard *g = a->guard;
+    if (g->ask_at > agent_now(a))
+        return false;
+    g->ask_at = agent_now(a) + each;
+    g->rounds++;
+    return true;
+}
+
+static void ask_before(struct agent *a)
+{
+    struct guard *g = a->guard;
+    bool due = round_is_due(a, GUARD_ASK_EACH_MS);
+    if (!guard_witnesses_complete(&g->witnesses) && g->rounds <= GUARD_ASK_ROUNDS) {
+        if (due)
+            guard_witnesses_ask(a, &g->witnesses, false);
+        return;
+    }
+    guard_witnesses_confirm(a, &g->witnesses);
+    if (g->witnesses.n == 0) {
+        agent_log(a, LOG_NOTE, "no neighbour answers: the risky change is applied unguarded");
+        finish(a, NULL, NULL);
+        return;
+    }
+    converge_hold(a, false);
+    enter(a, GUARD_APPLYING, 0, GUARD_APPLY_MS);
+}
+
+static void verify(struct agent *a)
+{
+    struct guard *g = a->guard;
+    struct err silent;
+    if (!guard_witnesses_silent(&g->witnesses, g->window, &silent)) {
+        agent_log(a, LOG_INFO, "this node is still reachable after the risky change");
+        finish(a, NULL, NULL);
+    } else if (g->until <= agent_now(a) && g->rounds > GUARD_VERIFY_ROUNDS_MIN) {
+        finish(a, silent.what, silent.why);
+    } else if (round_is_due(a, GUARD_VERIFY_EACH_MS)) {
+        guard_witnesses_ask(a, &g->witnesses, true);
+    }
+}
+
+bool guard_work(struct agent *a)
+{
+    struct guard *g = a->guard;
+    if (g->phase == GUARD_IDLE || g->poll_at > agent_now(a))
+        return false;
+    g->poll_at = agent_now(a) + GUARD_POLL_MS;
+    if (!a->founded || a->removed) {
+        guard_stop(a);
+        return true;
+    }
+    guard_witnesses_receive(a, &g->witnesses);
+    if (!a->baseline->on_trial) { /* undone, or replaced by a forced change */
+        finish(a, NULL, NULL);
+    } else if (g->phase == GUARD_ASKING) {
+        ask_before(a);
+    } else if (g->phase == GUARD_VERIFYING) {
+        verify(a);
+    } else if (converge_at_rest(a) || g->until <= agent_now(a)) {
+        guard_witnesses_reset(a, &g->witnesses);
+        enter(a, GUARD_VERIFYING, GUARD_VERIFY_EACH_MS, g->window);
+    }
+    return true;
+}
+
+time_ms guard_deadline(const struct agent *a)
+{
+    return a->guard->phase == GUARD_IDLE ? TIME_NEVER : a->guard->poll_at;
+}

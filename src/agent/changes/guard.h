@@ -1,0 +1,30 @@
+/* guard.h: the automatic rollback of a change that cuts this node off (docs/rollback.md).
+ *
+ *   IDLE ── risky plan ──► ASKING ──► APPLYING ── kernel at rest ──► VERIFYING
+ *    ▲                       │ nobody answers                          │ │
+ *    ├───────────────────────┘                  every class answers    │ │ time is up: roll back
+ *    └─────────────────────────────────────────────────────────────────┴─┘
+ *
+ * The plan is held back only while ASKING. Another risky plan joins the trial and restarts it. */
+#ifndef KAR_AGENT_CHANGES_GUARD_H
+#define KAR_AGENT_CHANGES_GUARD_H
+
+#include "agent/state.h"
+
+enum {
+    GUARD_POLL_MS = 20,
+    GUARD_ASK_ROUNDS = 4, /* before the change */
+    GUARD_ASK_EACH_MS = 150,
+    GUARD_APPLY_MS = 60000,      /* verifying starts then even if the kernel is not at rest */
+    GUARD_VERIFY_EACH_MS = 500,  /* also the delay before the first round */
+    GUARD_VERIFY_ROUNDS_MIN = 8, /* however late a busy agent sends them */
+};
+
+void guard_make(struct agent *a);
+void guard_hears(struct agent *a, const struct agent_event *ev); /* AE_PLAN_MADE */
+bool guard_work(struct agent *a);
+time_ms guard_deadline(const struct agent *a);
+/* A trial that is under way stays in the store. */
+void guard_stop(struct agent *a);
+
+#endif

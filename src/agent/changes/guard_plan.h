@@ -1,0 +1,30 @@
+/* guard_plan.h: whether a plan needs a trial (changes/guard.h), of which objects, and how long. */
+#ifndef KAR_AGENT_CHANGES_GUARD_PLAN_H
+#define KAR_AGENT_CHANGES_GUARD_PLAN_H
+
+#include "agent/converge/baseline.h"
+
+enum {
+    GUARD_WINDOW_MS = 15000,
+    /* The link may go down and up: negotiation, then 30 s of STP on the physical switch. */
+    GUARD_WINDOW_LINK_MS = 45000,
+    /* A partner with the slow LACP rate keeps its old state for 90 s. */
+    GUARD_WINDOW_LACP_MS = 120000,
+};
+
+struct guard_plan {
+    struct {
+        struct baseline_entry **v;
+        size_t n, cap;
+    } suspects;
+    struct value *risks; /* as risks_find returns them */
+    time_ms window;
+    bool from_elsewhere; /* a suspect was changed on another node */
+};
+
+/* false: the plan needs none, and there is nothing to free. Also notes in the baseline which
+ * objects the plan applies, and which of them --force or --confirm exempts. */
+bool guard_plan_open(struct agent *a, const struct plan *plan, struct guard_plan *ret);
+void guard_plan_done(struct guard_plan *p);
+
+#endif

@@ -1,0 +1,35 @@
+/* guard_witnesses.h: the hosts whose answers show that this node is still reachable.
+ *
+ * Every request follows the routing table as it is at that moment: ARP or neighbour discovery for a
+ * host on a link, a ping for one behind a gateway. A member may also answer an RPC. After the
+ * change, the gateways are whichever the default routes use then. */
+#ifndef KAR_AGENT_CHANGES_GUARD_WITNESSES_H
+#define KAR_AGENT_CHANGES_GUARD_WITNESSES_H
+
+#include "agent/state.h"
+
+enum { GUARD_MEMBERS_MAX = 8, GUARD_NEIGHBOURS_MAX = 32 };
+
+struct guard_witnesses {
+    struct guard_witness **v;
+    size_t n, cap;
+};
+
+/* Adds the candidates on the interfaces and paths that `risks` (risks.h) names. trust_gossip: other
+ * members may be applying the same change, so being alive counts as their first answer. */
+void guard_witnesses_collect(
+    struct agent *a, struct guard_witnesses *l, const struct value *risks, bool trust_gossip);
+/* One round of requests: to the new candidates, or `after` the change to the silent classes. */
+void guard_witnesses_ask(struct agent *a, struct guard_witnesses *l, bool after);
+void guard_witnesses_receive(struct agent *a, struct guard_witnesses *l);
+/* Whether every new candidate has answered. */
+bool guard_witnesses_complete(const struct guard_witnesses *l);
+/* Candidates that have answered become witnesses; the others are dropped. */
+void guard_witnesses_confirm(struct agent *a, struct guard_witnesses *l);
+/* Forgets all answers, including those on their way. */
+void guard_witnesses_reset(struct agent *a, struct guard_witnesses *l);
+/* Whether a whole class has not answered since the reset; then ret says which. */
+bool guard_witnesses_silent(const struct guard_witnesses *l, time_ms window, struct err *ret);
+void guard_witnesses_done(struct agent *a, struct guard_witnesses *l);
+
+#endif

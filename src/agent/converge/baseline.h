@@ -1,0 +1,77 @@
+/* baseline.h: the last configuration of this node that is known not to cut it off, kept in the
+ * store, and how the intent differs from it. Vales, and ports that kar creates, are left out.
+ *
+ *   SETTLED ──► CHANGED ──► ON_TRIAL ──► ROLLED_BACK
+ *      ▲          │ ▲ ▲        │            │
+ *      └──────────┘ │ └────────┘ passed     │
+ *        applied    └───────────────────────┘ edited, or `node retry`
+ *
+ * changes/guard.h runs the trial, converge/rollback.h applies what is rolled back. Without
+ * agent_options.probe there are no entries. */
+#ifndef KAR_AGENT_CONVERGE_BASELINE_H
+#define KAR_AGENT_CONVERGE_BASELINE_H
+
+#include "agent/state.h"
+
+enum baseline_state { BASELINE_SETTLED, BASELINE_CHANGED, BASELINE_ON_TRIAL, BASELINE_ROLLED_BACK };
+
+struct digest { /* of what an object configures on this node; zero: it is not here */
+    uint8_t b[ID_BYTES];
+};
+
+struct baseline_entry {
+    object_id id;
+    enum baseline_state state;
+    struct object *good;    /* what a rollback restores; NULL: the object was not on this node */
+    rev_id rev;             /* the revision in the intent; zero: it is not on this node */
+    struct digest wanted;   /* of that revision */
+    struct digest rejected; /* of the last one that was rolled back */
+    time_ms since;          /* ROLLED_BACK: wall; the same for all objects of one rollback */
+    char *what, *why;       /* ROLLED_BACK: the reason */
+    bool fresh;             /* changed since the kernel was last at rest */
+    bool planned;           /* a plan had operations for this revision */
+    bool waived;            /* needs no trial until the kernel is at rest */
+    bool dirty;             /* the store has something else */
+};
+
+struct baseline {
+    struct map entries;           /* object id → struct baseline_entry */
+    char node[NODE_NAME_MAX + 1]; /* our name in the `good` objects; "": nothing is stored yet */
+    uint64_t moves;               /* agent.moves at the last review */
+    size_t unsettled, on_trial, rolled_back; /* entries, as of the last review or save */
+    bool rewrite;                            /* the next commit replaces all records */
+    time_ms retry_at;                        /* of a commit that failed */
+    struct intent *effective;                /* cache of rollback_intent, valid for: */
+    uint64_t effective_moves;
+    uint64_t rollbacks; /* since the start */
+};
+
+void baseline_make(struct agent *a);
+int baseline_load(struct agent *a, struct err *e);
+/* At the start, and after leaving a cluster. A store without a baseline takes the intent as it is.
+ */
+void baseline_start(struct agent *a);
+bool baseline_work(struct agent *a);
+time_ms baseline_deadline(const struct agent *a);
+void baseline_done(struct agent *a);
+
+struct baseline_entry *baseline_find(const struct agent *a, const object_id *id);
+/* for (size_t i = 0; (x = baseline_each(a, state, &i));) */
+struct baseline_entry *baseline_each(const struct agent *a, enum baseline_state s, size_t *cursor);
+/* The object in `in` if it is on this node, else NULL. */
+const struct object *baseline_object(
+    const struct agent *a, const struct intent *in, const object_id *id);
+/* Whether `in` ends the rollback that began at `since`: it has another configuration for one of its
+ * objects, or a new object with the name of a deleted one. */
+bool baseline_supersedes(const struct agent *a, const struct intent *in, time_ms since);
+
+/* Compares the entries with the intent, if that has moved. */
+void baseline_review(struct agent *a);
+void baseline_set(struct baseline_entry *x, enum baseline_state s);
+/* Changed objects that the kernel has become part of the baseline. */
+void baseline_settle(struct agent *a);
+void baseline_hears(struct agent *a, const struct agent_event *ev); /* AE_AT_REST */
+/* Commits what is dirty. awaited: the kernel is not at rest until that is durable. */
+void baseline_save(struct agent *a, bool awaited);
+
+#endif

@@ -1,0 +1,44 @@
+/* disown.c: links that carry the ownership tag of another cluster are treated as foreign. */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+
+/* A mark names its cluster. What another one made here (its store was lost, or another agent works
+ * in this namespace) is foreign to us: it may carry guests, and nobody here knows of them. */
+static bool is_of_another(const struct netlink *l, const char *our_alias)
+{
+    return l && l->ours && netmark_alias(l->alias) &&
+           strncmp(l->alias, our_alias, strlen(our_alias)) != 0;
+}
+
+static void disown_rows(struct netstate *s, const char *our_alias)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < s->addrs.n; i++)
+        if (is_of_another(netstate_link(s, s->addrs.v[i].link), our_alias))
+            s->addrs.v[i].proto = 0;
+    for (size_t i = 0; i < s->routes.n; i++)
+        if (!is_of_another(netstate_link(s, s->routes.v[i].link), our_alias))
+            s->routes.v[kept++] = s->routes.v[i];
+    s->routes.n = kept;
+}
+
+void converge_disown(const struct agent *a, struct netstate *s)
+{
+    converge_disown_for(&a->is.cluster, s);
+}
+
+void converge_disown_for(const cluster_id *cluster, struct netstate *s)
+{
+    char our_alias[32];
+    bool any = false;
+    snprintf(our_alias, sizeof(our_alias), "kar:%.8s:", ID_TEXT(cluster));
+    for (size_t i = 0; i < s->links.n && !any; i++)
+        any = is_of_another(&s->links.v[i], our_alias);
+    if (!any)
+        return;
+    disown_rows(s, our_alias);
+    for (size_t i = 0; i < s->links.n; i++)
+        s->links.v[i].ours &= !is_of_another(&s->links.v[i], our_alias);
+}

@@ -1,0 +1,268 @@
+/* rollback.c: see converge/rollback.h. */
+#include "agent/converge/rollback.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/baseline.h"
+#include "agent/converge/converge.h"
+#include "agent/converge/near.h"
+#include "agent/converge/published_state.h"
+#include "api/method.h"
+#include "base/mem.h"
+
+/* --- states ----------------------------------------------------------------------------------- */
+
+bool rollback_status(const struct agent *a, const object_id *id, enum object_state *ret_state,
+    struct err *ret_reason, time_ms *ret_since)
+{
+    const struct baseline *b = a->baseline;
+    const struct baseline_entry *x = b->on_trial || b->rolled_back ? baseline_find(a, id) : NULL;
+    if (!x || x->state < BASELINE_ON_TRIAL)
+        return false;
+    if (x->state == BASELINE_ON_TRIAL) {
+        *ret_state = OBJ_APPLYING;
+        err_set(ret_reason, ERR_BUSY, what("checking that %s is still reachable", a->node), NULL,
+            fix("wait; the change is rolled back automatically if the check fails"));
+        return true;
+    }
+    *ret_state = OBJ_ROLLED_BACK;
+    *ret_since = x->since;
+    err_set(ret_reason, ERR_ROLLED_BACK, x->what, x->why,
+        fix("correct or undo the change; to apply it again: karctl node retry %s (--force skips "
+            "the check)",
+            a->node));
+    return true;
+}
+
+/* Kind and name; NULL for an object that was created and deleted again. */
+static const struct object *object_of(const struct agent *a, const struct baseline_entry *x)
+{
+    const struct object *o = intent_get(a->intent, &x->id);
+    return o ? o : x->good;
+}
+
+static struct value *name_value(const struct object *o)
+{
+    struct value *v = value_map();
+    value_set_text(v, "kind", schema_kinds[o->kind].name);
+    value_set_text(v, "name", o->name);
+    value_set_text(v, "id", ID_TEXT(&o->id));
+    return v;
+}
+
+struct value *rollback_removed(const struct agent *a)
+{
+    const struct baseline_entry *x;
+    struct value *list = NULL;
+    for (size_t i = 0;
+         a->baseline->rolled_back && (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
+        const struct object *here = baseline_object(a, a->intent, &x->id);
+        enum object_state state;
+        struct err reason;
+        time_ms since = 0;
+        if (!x->good || (here && here->kind != KIND_NODE) ||
+            (list && list->n == ROLLBACK_REMOVED_MAX) ||
+            !rollback_status(a, &x->id, &state, &reason, &since))
+            continue;
+        list = list ? list : value_list();
+        struct value *v = value_add(list, name_value(x->good));
+        value_set(v, "reason", err_to_value(&reason));
+        value_set(v, "since", time_value(since));
+    }
+    return list;
+}
+
+/* --- the intent that is rendered -------------------------------------------------------------- */
+
+/* Of the node's own object only the roles are restored. Other objects become local, so that they
+ * need no claims in the ledger, which their new revision may have released. */
+static struct object *restored(
+    const struct agent *a, const struct intent *in, const struct object *good)
+{
+    if (good->kind == KIND_NODE) {
+        const struct value *roles = value_get(good->spec, "roles");
+        const struct object *is = intent_get(in, &good->id);
+        struct object *o = object_clone(is ? is : good);
+        value_set(o->spec, "roles", roles ? value_clone(roles) : NULL);
+        return o;
+    }
+    struct object *o = object_clone(good);
+    struct value *name = value_text(a->node);
+    struct nodes here;
+    if (!(K_TUNNELS & 1u << o->kind) && nodes_parse(name, &here, NULL) == 0) {
+        nodes_done(&o->nodes);
+        o->nodes = here;
+    }
+    value_free(name);
+    return o;
+}
+
+static void restore(const struct agent *a, const struct intent *in, const struct baseline_entry *x,
+    struct change *c)
+{
+    rev_id bases[CHANGE_BASES_MAX];
+    size_t n = intent_bases(in, &x->id, bases);
+    const struct object *is = intent_get(in, &x->id);
+    struct op *op = x->good ? change_add_put(c, restored(a, in, x->good), bases, n)
+                    : is    ? change_add_delete(c, &x->id, is->kind, is->name, bases, n)
+                            : NULL;
+    if (op) /* a revision that no real change has */
+        memset(op->rev.b, 0xff, sizeof(op->rev.b));
+}
+
+struct intent *rollback_apply(const struct agent *a, const struct intent *in)
+{
+    const struct baseline_entry *x;
+    struct intent *out = NULL;
+    time_ms checked = 0;
+    bool superseded = false;
+    if (!a->baseline->rolled_back)
+        return NULL;
+    struct change *c = change_new();
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
+        if (x->since != checked)
+            superseded = baseline_supersedes(a, in, checked = x->since);
+        if (!superseded)
+            restore(a, in, x, c);
+    }
+    if (c->ops_n) {
+        out = intent_fork(in);
+        intent_apply(out, c);
+    }
+    change_free(c);
+    return out;
+}
+
+const struct intent *rollback_intent(const struct agent *a)
+{
+    struct baseline *b = a->baseline;
+    if (b->effective && (b->effective_moves != a->moves || !b->rolled_back)) {
+        struct intent *stale = b->effective;
+        b->effective = NULL;
+        intent_free(stale);
+    }
+    if (!b->effective) {
+        b->effective = rollback_apply(a, a->intent);
+        b->effective_moves = a->moves;
+    }
+    return b->effective ? b->effective : a->intent;
+}
+
+/* --- transitions ------------------------------------------------------------------------------ */
+
+static bool roles_differ(const struct object *x, const struct object *y)
+{
+    const struct value *p = value_get(x->spec, "roles"), *q = value_get(y->spec, "roles");
+    return p && q ? !value_equal(p, q) : p != q;
+}
+
+static void roll_back(struct agent *a, const char *what_, const char *why_)
+{
+    struct baseline_entry *x;
+    time_ms now = agent_wall(a);
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ON_TRIAL, &i));) {
+        const struct object *o = object_of(a, x);
+        if (!o || (o->kind == KIND_NODE && (!x->good || !roles_differ(o, x->good)))) {
+            baseline_set(x, BASELINE_CHANGED);
+            continue;
+        }
+        baseline_set(x, BASELINE_ROLLED_BACK);
+        free(x->what);
+        free(x->why);
+        x->what = mem_strdup(what_);
+        x->why = mem_strdup(why_);
+        x->since = now;
+        x->rejected = x->wanted;
+        agent_log(a, LOG_WARN, "rolling back %s %s: %s (%s)", schema_kinds[o->kind].name, o->name,
+            what_, why_);
+    }
+    a->baseline->rollbacks++;
+}
+
+static void render_all(struct agent *a)
+{
+    near_beyond(a);
+    agent_intent_moved(a);
+}
+
+void rollback_start(struct agent *a)
+{
+    baseline_start(a);
+    if (!a->baseline->on_trial)
+        return;
+    roll_back(a, "the connectivity check of the change was interrupted",
+        "kard or the host stopped before the node was known to be reachable");
+    baseline_save(a, false);
+}
+
+void rollback_moved(struct agent *a)
+{
+    if (!a->baseline->rolled_back)
+        return;
+    near_beyond(a);
+    baseline_review(a);
+}
+
+void rollback_decide(struct agent *a, const char *what_, const char *why_)
+{
+    struct {
+        object_id *v;
+        size_t n, cap;
+    } decided = {0};
+    struct baseline_entry *x;
+    baseline_review(a);
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ON_TRIAL, &i));) {
+        VEC_PUSH(&decided, x->id);
+        if (what_)
+            continue;
+        baseline_set(x, BASELINE_CHANGED);
+        x->waived = true;
+    }
+    if (what_)
+        roll_back(a, what_, why_);
+    else if (converge_at_rest(a) && !a->pause.reason.code)
+        baseline_settle(a);
+    baseline_save(a, true);
+    a->converge->quiet = false;
+    if (what_)
+        render_all(a);
+    for (size_t i = 0; i < decided.n; i++) {
+        struct err reason = {0};
+        enum object_state s = reconcile_status(
+            a->converge->reconcile, &decided.v[i], &reason, NULL);
+        if (what_ || s != OBJ_PENDING)
+            converge_tell_status(a, &decided.v[i], s, reason.what[0] ? &reason : NULL);
+    }
+    agent_fact_touch(a);
+    free(decided.v);
+}
+
+int agent_node_retry(void *ctx, const char *node, bool force, struct value **ret, struct err *e)
+{
+    struct agent *a = ctx;
+    struct baseline_entry *x;
+    int r = agent_is_member(a, e);
+    if (r == 0)
+        r = agent_node_known(a, node, e);
+    if (r < 0)
+        return r;
+    *ret = value_map();
+    value_set_text(*ret, "node", a->node);
+    struct value *objects = value_set(*ret, "objects", value_list());
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
+        if (object_of(a, x))
+            value_add(objects, name_value(object_of(a, x)));
+        baseline_set(x, BASELINE_CHANGED);
+        x->fresh = true;
+        x->planned = false;
+        x->waived = force;
+    }
+    if (!a->baseline->rolled_back)
+        return 0;
+    agent_log(a, LOG_NOTE, "applying %zu rolled-back object%s again%s", objects->n,
+        objects->n == 1 ? "" : "s", force ? ", without a connectivity check" : "");
+    baseline_save(a, true);
+    render_all(a);
+    return 0;
+}

@@ -1,0 +1,32 @@
+/* rollback.h: objects that this node keeps at their baseline (converge/baseline.h) because their
+ * current revision cut it off. The intent is not changed: the node renders a copy of it. */
+#ifndef KAR_AGENT_CONVERGE_ROLLBACK_H
+#define KAR_AGENT_CONVERGE_ROLLBACK_H
+
+#include "agent/state.h"
+
+enum { ROLLBACK_REMOVED_MAX = 4 }; /* entries in rollback_removed */
+
+/* At the start, before the first rendering: a trial that did not finish is rolled back. */
+void rollback_start(struct agent *a);
+/* The intent moved: ends the rollbacks that it supersedes. */
+void rollback_moved(struct agent *a);
+/* Ends the trial: its objects are rolled back, or accepted if `what_` is NULL. */
+void rollback_decide(struct agent *a, const char *what_, const char *why_);
+
+/* `in` with the rollbacks that it does not supersede; the caller's. NULL: there are none. */
+struct intent *rollback_apply(const struct agent *a, const struct intent *in);
+/* The intent that this node's kernel follows. Valid until the intent moves. */
+const struct intent *rollback_intent(const struct agent *a);
+
+/* Whether the object is on trial or rolled back; then its state, reason and wall time. */
+bool rollback_status(const struct agent *a, const object_id *id, enum object_state *ret_state,
+    struct err *ret_reason, time_ms *ret_since);
+/* Rolled-back objects that the intent does not place on this node, such as deleted ones, as entries
+ * of `not_active` (docs/api.md). The caller's; NULL: none. */
+struct value *rollback_removed(const struct agent *a);
+
+/* The method node.retry. force: without another trial. */
+int agent_node_retry(void *ctx, const char *node, bool force, struct value **ret, struct err *e);
+
+#endif

@@ -1,0 +1,134 @@
+# rollback.sh: the network and the verdicts of the rollback tests. Sourced after lib.sh and nodes.sh.
+#
+#      n1, n2, … eth0 ──┬── desk    192.0.2.200, 2001:db8::200: the operator's machine
+#                       └── router  192.0.2.254, 2001:db8::fe; behind it 203.0.113.1, 2001:db8:f::1
+#      n1, n2, … eth1 ───── another network, on which nobody answers
+#
+# A scenario is a function scenario_NAME. Each runs in namespaces of its own, all at the same time,
+# because they mostly wait. `TEST NAME…` runs only these.
+# shellcheck shell=bash
+
+host() { # name, addresses…
+    local name=$1 address
+    ip netns add "$name" && ip link add "to-$name" up master eth0 type veth peer name eth0 netns "$name" || exit 1
+    shift
+    {
+        echo "link set lo up"
+        echo "link set eth0 up"
+        for address; do
+            [[ $address == *:* ]] && echo "addr add $address dev eth0 nodad" || echo "addr add $address dev eth0"
+        done
+    } | ip -n "$name" -batch - || exit 1
+}
+
+inside() { nsenter --net="/run/netns/$1" -- "${@:2}"; }
+
+network() { # number of nodes
+    local i
+    nodes_make "$1"
+    nodes_wire eth1
+    for ((i = 1; i <= $1; i++)); do echo "node: n$i" >"$LAB_DIR/n$i/etc/kard/kard.yaml"; done
+    host desk 192.0.2.200/24 2001:db8::200/64
+    host router 192.0.2.254/24 2001:db8::fe/64
+    ip -n router -batch - <<<'addr add 203.0.113.1/32 dev lo
+addr add 2001:db8:f::1/128 dev lo'
+}
+
+# Hosts whose address and default route come from their own configuration.
+cluster() { # number of nodes
+    local i
+    network "$1"
+    for ((i = 1; i <= $1; i++)); do ip -n n$i route add default via 192.0.2.254 metric 2000; done
+    nodes_join
+    for ((i = 1; i <= $1; i++)); do until_none 60 "the desk reaches n$i at first" unreached desk 192.0.2.$i; done
+}
+
+# One host whose whole configuration is kar's.
+single() { # documents
+    [ "$nodes_n" -gt 0 ] || network 1
+    node_start 1
+    node_ready 1
+    node 1 init --node n1 >/dev/null
+    ip -n n1 addr flush dev eth0 scope global
+    printf '%s\n---\n' "$@" | node 1 apply --yes --force --timeout 2m -f - >/dev/null 2>&1
+    check "the first configuration is accepted" $? 0
+}
+nic='{kind: nic, name: eth0, spec: {address: [192.0.2.1/24], gateway: 192.0.2.254}}'
+switch='{kind: switch, name: br0, spec: {uplink: eth0, address: [192.0.2.1/24], gateway: 192.0.2.254}}'
+
+# Whether a ping from outside the cluster is answered. "far" is behind the router.
+pings() { # count, a host or far, address
+    local from=("$2" ping)
+    [[ $2 == far ]] && from=(router ping -I 203.0.113.1)
+    [[ $2 == far && $3 == *:* ]] && from=(router ping -I 2001:db8:f::1)
+    inside "${from[@]}" -q -c "$1" -i 0.5 -W 1 "$3" >/dev/null 2>&1
+}
+# For until_none. One lost ping is not a cut.
+unreached() { pings 1 "$@" || { echo "$1 does not reach $2" && sleep 1; }; }
+still_reached() { ! pings 3 "$@" || echo "$1 reaches $2"; }
+
+status_lacks() { # node, text
+    [[ $(node "$1" status 2>&1) == *"$2"* ]] || { echo "no '$2' in the status of n$1" && sleep 1; }
+}
+
+# The command runs on n1 in the background; `answer` waits for $said and $code.
+ask() {
+    node 1 "$@" --yes --timeout 5m >"$LAB_DIR/said" 2>&1 <&0 &
+    asking=$!
+}
+answer() {
+    wait "$asking"
+    code=$? said=$(<"$LAB_DIR/said")
+}
+
+cut_begins() { # a host or far, address, karctl's arguments
+    until_none 60 "reached before the change" unreached "$1" "$2"
+    ask "${@:3}"
+    until_none 60 "the change cuts the node off" still_reached "$1" "$2"
+}
+
+rolls_back() { # a host or far, address, karctl's arguments
+    cut_begins "$@"
+    answer
+    check_has "karctl reports it" "$code $said" "rolled-back"
+    check "and fails" "$code" 1
+    until_none 60 "reached again" unreached "$1" "$2"
+    until_none 60 "status shows it" status_lacks 1 "karctl node retry n1"
+}
+
+# The guard must have run: an unguarded change would stay too.
+has_stayed() { # a host or far, address afterwards
+    answer
+    check "the change succeeds: $said" "$code" 0
+    check_has "the node checked it" "$(<"$LAB_DIR/n1.log")" "still reachable after the risky change"
+    check_none "and did not roll back" found -h "rolling back" "$LAB_DIR"/n*.log
+    until_none 60 "reached after the change" unreached "$1" "$2"
+}
+
+stays() { # a host or far, address afterwards, karctl's arguments
+    ask "${@:3}"
+    has_stayed "$1" "$2"
+}
+
+scenarios_run() { # names; none: all
+    local name names=("$@") pids=() i
+    if [ -n "${ROLLBACK_SCENARIO:-}" ]; then
+        "scenario_$ROLLBACK_SCENARIO"
+        check_none "no faults in the logs" nodes_log_faults
+        [ "$lab_failed" = 0 ] || tail -n 15 "$LAB_DIR"/said "$LAB_DIR"/n*.log
+        lab_end
+    fi
+    [ $# -gt 0 ] || mapfile -t names < <(compgen -A function scenario_ | sed 's/^scenario_//')
+    for name in "${names[@]}"; do
+        LAB_INSIDE="" ROLLBACK_SCENARIO=$name bash "$0" >"$LAB_DIR/$name" 2>&1 </dev/null &
+        pids+=($!)
+        sleep 0.3
+    done
+    for i in "${!names[@]}"; do
+        wait "${pids[i]}"
+        code=$?
+        check "${names[i]}" $code 0
+        [ $code = 0 ] || sed 's/^/    /' "$LAB_DIR/${names[i]}"
+    done
+    lab_end
+}

@@ -1,0 +1,78 @@
+#!/usr/bin/env bash
+# As rollback_test.sh, for the changes that need VLANs or bonds.
+# shellcheck disable=SC2317 # scenarios are called by name
+here=$(dirname "$0")
+. "$here/lib.sh"
+. "$here/nodes.sh"
+. "$here/rollback.sh"
+
+if [ -z "${ROLLBACK_SCENARIO:-}" ] && ! { kernel_has vlan && kernel_has vlan_filtering && kernel_has bond; }; then
+    skip "rollback of VLANs and bonds" "this kernel lacks 802.1Q, VLAN filtering or bonding"
+    exit 0
+fi
+
+# The desk is in the VLANs with these tags, and no longer in the untagged network.
+desk_tagged() {
+    local tag
+    {
+        echo "addr flush dev eth0 scope global"
+        echo "link add br0 up type bridge"
+        echo "addr add 192.0.2.200/24 dev br0"
+        for tag; do echo "link add link eth0 name v$tag up master br0 type vlan id $tag"; done
+    } | ip -n desk -batch -
+}
+mgmt='{kind: vlan, name: mgmt, spec: {parent: eth0, tag: 10, address: [192.0.2.1/24]}}'
+
+scenario_tag() {
+    network 1
+    desk_tagged 10 20
+    single "$mgmt"
+    rolls_back desk 192.0.2.1 vlan set mgmt --tag 11
+    stays_after_rollback desk 192.0.2.1 vlan set mgmt --tag 20
+}
+
+stays_after_rollback() {
+    : >"$LAB_DIR/n1.log"
+    stays "$@"
+}
+
+# The host's own VLAN interface stands on the switch, which kar does not know to carry that VLAN.
+scenario_vlan_filtering() {
+    network 1
+    desk_tagged 10
+    single '{kind: switch, name: br0, spec: {uplink: eth0}}'
+    ip -n n1 -batch - <<<'link add link br0 name own up type vlan id 10
+addr add 192.0.2.1/24 dev own
+route add default via 192.0.2.254'
+    rolls_back desk 192.0.2.1 switch set br0 --vlan-filtering
+}
+
+scenario_wrong_bond_member() {
+    cluster 1
+    node 1 bond create bond0 --members eth1 --timeout 2m >/dev/null 2>&1
+    rolls_back desk 192.0.2.1 bond set bond0 --members eth1,eth0
+}
+
+scenario_bond() {
+    cluster 1
+    stays far 192.0.2.1 bond create bond0 --members eth0
+}
+
+# The physical switch starts LACP on that port only after the window of other bonds has passed.
+scenario_slow_lacp() {
+    single "$nic"
+    ip link set eth1-1 nomaster
+    cut_begins desk 192.0.2.1 apply -f - <<<'{kind: nic, name: eth0, spec: {}}
+---
+{kind: bond, name: bond0, spec: {members: [eth1], mode: 802.3ad, lacp_rate: slow, address: [192.0.2.1/24], gateway: 192.0.2.254}}'
+    sleep 45
+    ip -batch - <<<'link add lag type bond mode 802.3ad miimon 100 lacp_rate slow
+link set eth1-1 down
+link set eth1-1 master lag
+link set lag up master eth0'
+    until_none 120 "the node's check passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
+    until_none 120 "reached over the bond" unreached far 192.0.2.1
+    check_none "without a rollback" found -h "rolling back" "$LAB_DIR/n1.log"
+}
+
+scenarios_run "$@"

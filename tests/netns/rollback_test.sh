@@ -1,0 +1,270 @@
+#!/usr/bin/env bash
+# Changes that cut a node off are rolled back, and harmless risky ones stay. rollback.sh has the
+# network; rollback_link_test.sh has the changes that need VLANs or bonds.
+# shellcheck disable=SC2317 # scenarios are called by name
+here=$(dirname "$0")
+. "$here/lib.sh"
+. "$here/nodes.sh"
+. "$here/rollback.sh"
+
+nic6='{kind: nic, name: eth0, spec: {address: ["2001:db8::1/64"], gateway: "2001:db8::fe"}}'
+metric() { node 1 metrics | sed -n "s/^kar_$1 //p"; }
+restart() {
+    node_kill 1
+    node_start 1
+    node_ready 1
+}
+
+# --- changes that cut the node off ------------------------------------------------------------------
+
+scenario_wrong_gateway() {
+    single "$nic"
+    rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
+    check_has "the reason" "$said" "cut the node off from its gateway"
+    check "metrics" "$(metric rolled_back_objects) $(metric rollbacks_total)" "1 1"
+    node 1 switch create lan >/dev/null
+    check "another change is not blocked" "$? $(ifname_of lan -n n1)" "0 lan"
+    check_none "nor is it shown as risky" found risk <(node 1 switch create lan2 --dry-run)
+    restart
+    until_none 60 "still rolled back after a restart" status_lacks 1 "cut the node off"
+    check_has "and not applied again" "$(ip -n n1 route show default)" 192.0.2.254
+    node 1 nic set eth0 --gateway 192.0.2.254 --yes >/dev/null 2>&1
+    until_none 60 "an edit ends it" status_lacks 1 converged
+    check "in the metric too" "$(metric rolled_back_objects)" 0
+}
+
+scenario_retry() {
+    single "$nic"
+    rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
+    check_has "retry names the object" "$(node 1 node retry)" eth0
+    until_none 60 "it is applied again" still_reached far 192.0.2.1
+    until_none 90 "and rolled back again" unreached far 192.0.2.1
+    ip -n router addr add 192.0.2.99/24 dev eth0
+    node 1 node retry n1 >/dev/null
+    until_none 60 "it stays once the gateway exists" status_lacks 1 converged
+    check_has "with that gateway" "$(ip -n n1 route show default)" 192.0.2.99
+    check_has "nothing is left" "$(node 1 node retry)" "nothing to retry"
+}
+
+scenario_retry_forced() {
+    single "$nic"
+    rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
+    node 1 node retry --force >/dev/null
+    until_none 60 "it stays" lacks 192.0.2.99 ip -n n1 route show default
+    sleep 25 # longer than the guard would wait
+    check "after one rollback" "$(metric rollbacks_total) $(metric rolled_back_objects)" "1 0"
+}
+
+scenario_wrong_gateway_ipv6() {
+    single "$nic6"
+    rolls_back far 2001:db8::1 nic set eth0 --gateway 2001:db8::99
+}
+
+scenario_gateway_does_not_route() {
+    single "$nic"
+    node 1 cluster set --probe-targets 203.0.113.1 --yes >/dev/null
+    rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.200
+}
+
+scenario_gateway_removed() {
+    single "$nic"
+    rolls_back far 192.0.2.1 nic set eth0 --gateway ''
+}
+
+scenario_address_removed() {
+    single "$nic"
+    rolls_back desk 192.0.2.1 nic set eth0 --address '' --gateway ''
+}
+
+scenario_wrong_subnet() {
+    single '{kind: nic, name: eth0, spec: {address: [192.0.2.1/24]}}'
+    rolls_back desk 192.0.2.1 nic set eth0 --address 192.0.2.1/25
+    check_has "the reason" "$said" "recent neighbours"
+}
+
+scenario_uplink_moved() {
+    single "$switch"
+    rolls_back desk 192.0.2.1 switch set br0 --uplink eth1
+}
+
+# A guest answers throughout, and must not hide the loss of the desk.
+scenario_uplink_removed() {
+    single '{kind: switch, name: br0, spec: {uplink: eth0, address: [192.0.2.1/24]}}' \
+        '{kind: port, name: vm, spec: {switch: br0, type: veth, peer: vm-in}}'
+    ip netns add guest && ip -n n1 link set vm-in netns guest && ip -n guest link set vm-in up
+    ip -n guest addr add 192.0.2.50/24 dev vm-in
+    until_none 60 "the guest reaches the host" lacks "1 received" inside guest ping -c1 -W1 192.0.2.1
+    rolls_back desk 192.0.2.1 switch set br0 --uplink ''
+}
+
+scenario_switch_deleted() {
+    single '{kind: switch, name: br0, nodes: all, spec: {uplink: eth0, address: {n1: [192.0.2.1/24]}}}'
+    rolls_back desk 192.0.2.1 switch delete br0
+    check_has "the alert fires" "$(node 1 metrics)" 'state="rolled-back"} 1'
+    node 1 node rename n1 other >/dev/null
+    restart
+    until_none 60 "a new name changes nothing" status_lacks 1 "karctl node retry other"
+    check_none "for the network" unreached desk 192.0.2.1
+}
+
+scenario_role_changed() {
+    single '{kind: node, name: n1, spec: {roles: {up: eth0}}}' "${switch/eth0/up}"
+    rolls_back desk 192.0.2.1 node set n1 --roles up=eth1
+}
+
+scenario_port_takes_nic() {
+    cluster 1
+    node 1 switch create lan >/dev/null
+    rolls_back desk 192.0.2.1 port create eth0 --switch lan --type existing
+}
+
+scenario_default_route_replaced() {
+    cluster 1
+    rolls_back far 192.0.2.1 route create out --to 0.0.0.0/0 --via 192.0.2.99 --metric 5
+}
+
+# Requested on another node, which shows the result and can retry it.
+scenario_members_lost() {
+    cluster 2
+    host laptop 192.0.2.3/24
+    cut_begins laptop 192.0.2.2 route create astray --node n2 --to 192.0.2.0/25 --via 192.0.2.199
+    until_none 90 "reached again" unreached laptop 192.0.2.2
+    until_none 120 "n1 shows it" status_lacks 1 "cut the node off from the other members"
+    check_has "and retries it" "$(node 1 node retry n2)" "n2 applies these again"
+    until_none 60 "on n2" still_reached laptop 192.0.2.2
+}
+
+# The --force of a change that is older than the node does not count. Harmless changes stay.
+scenario_join() {
+    network 2
+    ip -n n2 route add default via 192.0.2.254 metric 2000
+    node_start 1 && node_start 2 && node_ready 1 && node_ready 2
+    node 1 init --node n1 >/dev/null
+    node 1 switch create lan --node all >/dev/null
+    node 1 route create out --node all --to 0.0.0.0/0 --via 192.0.2.99 --metric 5 --yes --force >/dev/null 2>&1
+    check_none "reached before" unreached far 192.0.2.2
+    node 2 join "$(node 1 token create -o name)" --name n2 >/dev/null
+    until_none 60 "the cluster's route cuts it off" still_reached far 192.0.2.2
+    until_none 90 "reached again" unreached far 192.0.2.2
+    until_none 60 "n1 shows it" status_lacks 1 "karctl node retry n2"
+    check "the switch stays" "$(ifname_of lan -n n2)" lan
+}
+
+scenario_killed() {
+    single "$switch"
+    cut_begins desk 192.0.2.1 switch set br0 --uplink eth1
+    restart
+    until_none 60 "reached again" unreached desk 192.0.2.1
+    until_none 60 "status tells why" status_lacks 1 "was interrupted"
+}
+
+scenario_killed_while_paused() {
+    single "$nic"
+    node 1 node pause >/dev/null
+    node 1 nic set eth0 --gateway 192.0.2.99 --yes >/dev/null 2>&1
+    restart
+    node 1 node resume >/dev/null
+    until_none 60 "the change cuts the node off" still_reached far 192.0.2.1
+    until_none 90 "reached again" unreached far 192.0.2.1
+}
+
+scenario_other_change_meanwhile() {
+    single "$nic"
+    cut_begins far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
+    node 1 switch create lan >/dev/null
+    check "it is applied" "$? $(ifname_of lan -n n1)" "0 lan"
+    until_none 90 "reached again" unreached far 192.0.2.1
+    check "and is not rolled back" "$(ifname_of lan -n n1) $(metric rolled_back_objects)" "lan 1"
+}
+
+# --- options that replace the guard -----------------------------------------------------------------
+
+unguarded() { # option…
+    cluster 2
+    node 1 route create out --node n2 --to 0.0.0.0/0 --via 192.0.2.99 --metric 5 --yes "$@" >/dev/null 2>&1
+    until_none 60 "the change cuts n2 off" still_reached far 192.0.2.2
+    sleep 25 # longer than the guard would wait
+    check_none "and stays" still_reached far 192.0.2.2
+    check_none "without a rollback" found -h "rolling back" "$LAB_DIR/n2.log"
+}
+scenario_force() { unguarded --force; }
+scenario_confirm() { unguarded --confirm 1h; }
+
+# --- harmless changes -------------------------------------------------------------------------------
+
+scenario_switch_on_uplink() {
+    cluster 3
+    stays far 192.0.2.2 switch create br0 --node all --uplink eth0
+}
+
+scenario_switch_removed() {
+    cluster 1
+    node 1 switch create br0 --uplink eth0 --yes --force >/dev/null 2>&1
+    stays far 192.0.2.1 switch delete br0
+}
+
+scenario_new_address() {
+    single "$nic"
+    stays far 192.0.2.7 nic set eth0 --address 192.0.2.7/24
+}
+
+scenario_new_address_ipv6() {
+    single "$nic6"
+    until_none 60 "duplicate address detection is over" unreached far 2001:db8::1
+    stays far 2001:db8::7 nic set eth0 --address 2001:db8::7/64
+}
+
+# The old gateway is out of reach afterwards, and the desk is behind the new one.
+scenario_new_subnet() {
+    single "$nic"
+    ip -n router addr add 198.51.100.254/24 dev eth0
+    inside router sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
+    ip -n desk route add default via 192.0.2.254
+    until_none 60 "the desk is a neighbour" unreached desk 192.0.2.1
+    stays desk 198.51.100.1 nic set eth0 --address 198.51.100.1/24 --gateway 198.51.100.254
+}
+
+scenario_other_gateway() {
+    single "$nic"
+    ip -n router addr add 192.0.2.253/24 dev eth0
+    stays far 192.0.2.1 nic set eth0 --gateway 192.0.2.253
+}
+
+scenario_mtu() {
+    cluster 1
+    stays far 192.0.2.1 nic set eth0 --mtu 1400
+}
+
+scenario_other_cable() {
+    single "$switch"
+    ip link set eth1-1 master eth0
+    until_none 60 "the desk is a neighbour" unreached desk 192.0.2.1
+    stays desk 192.0.2.1 switch set br0 --uplink eth1
+}
+
+scenario_witnesses_drop_pings() {
+    cluster 1
+    for name in desk router; do inside "$name" sh -c 'echo 1 >/proc/sys/net/ipv4/icmp_echo_ignore_all'; done
+    stays far 192.0.2.1 switch create br0 --uplink eth0
+}
+
+# The port forwards only after 30 s.
+scenario_stp() {
+    cluster 1
+    stays far 192.0.2.1 switch create br0 --uplink eth0 --stp
+}
+
+# STP keeps the check open until n3 and a neighbour are gone.
+scenario_peer_dies() {
+    cluster 3
+    host laptop 192.0.2.201/24
+    inside laptop ping -qc1 -W5 192.0.2.1 >/dev/null
+    ask switch create br0 --uplink eth0 --stp
+    until_none 60 "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
+    node_kill 3
+    ip link del eth0-3
+    ip link del to-laptop
+    has_stayed far 192.0.2.1
+}
+
+scenarios_run "$@"

@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# rollback_power_guest.sh cut|boot: the inside of rollback_power_test.sh, run in the VM.
+#
+#      wire0 ── desk 192.0.2.200          wire1 ── nobody
+set -u
+export LC_ALL=C NO_COLOR=1 KARD_ROOT=/disk/kard
+
+soon() { # command
+    local until=$((SECONDS + 120))
+    until "$@" >/dev/null 2>&1; do
+        [ $SECONDS -lt $until ] || { cat /run/kard.log && exit 1; }
+        sleep 1
+    done
+}
+answers() { "$KARCTL" status || [ $? != 4 ]; }
+reached() { ip netns exec desk ping -qc2 -W1 192.0.2.1; }
+cut_off() { ! reached; }
+state() { "$KARCTL" status -o json | gojq -r '.not_active[0].state'; }
+
+ip -batch - <<<'netns add desk
+link add wire0 up type veth peer name eth0 netns desk
+link add wire1 up type veth peer name nobody
+link set nobody up'
+ip -n desk -batch - <<<'addr add 192.0.2.200/24 dev eth0
+link set eth0 up'
+mkdir -p "$KARD_ROOT"
+setsid "$KARD" >/run/kard.log 2>&1 </dev/null &
+soon answers
+
+if [ "$1" = boot ]; then
+    soon reached
+    echo "reached, $(state)"
+    exit
+fi
+"$KARCTL" init --node n1 >/dev/null
+"$KARCTL" bond create bond0 --members wire0 --address 192.0.2.1/24 --gateway 192.0.2.200 --yes >/dev/null 2>&1
+soon reached
+# A bond's check lasts 45 s, long enough for a slow machine to lose its power in it.
+"$KARCTL" bond set bond0 --members wire1 --yes --no-wait >/dev/null 2>&1
+soon cut_off
+echo "reached, cut off, $(state)"
