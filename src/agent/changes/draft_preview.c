@@ -16,6 +16,7 @@
 #include "agent/changes/mtu.h"
 #include "agent/changes/risks.h"
 #include "agent/changes/stp.h"
+#include "agent/changes/stranded.h"
 #include "agent/changes/taken_links.h"
 #include "agent/changes/unplugged.h"
 #include "agent/changes/vale_preview.h"
@@ -210,6 +211,7 @@ void draft_preview(
     stp_warn(a, d, &plan, &desired, actual);
     taken_links_warn(a, d);
     member_speeds_warn(a, d, &desired, actual);
+    stranded_check(a, d, &plan, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);
     struct value *ops = value_list();
     struct words_map devices = {.to = MAP_INIT};

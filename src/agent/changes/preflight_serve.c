@@ -51,6 +51,7 @@ void check_node_start(struct agent *a, struct draft *draft, bool force, struct n
     void (*done)(void *ctx), void *ctx)
 {
     *x = (struct node_check){.agent = a, .draft = draft, .force = force, .done = done, .ctx = ctx};
+    draft->forced = force;
     if (draft_kernel(a, draft) == 0)
         x->far = far_ends(x);
     if (!x->far)
