@@ -4,7 +4,11 @@
 #include <linux/rtnetlink.h>
 #include <string.h>
 
-enum { SLAAC_PREFIX_BITS = 64, ROUTER_LIFETIME_DEFAULT_S = 1800 /* RFC 4861, 6.2.1 */ };
+enum {
+    SLAAC_PREFIX_BITS = 64,
+    KERNEL_PREFIX_METRIC = 256,
+    ROUTER_LIFETIME_DEFAULT_S = 1800 /* RFC 4861, 6.2.1 */
+};
 
 bool ip_is_eui64(const struct ip *ip)
 {
@@ -41,6 +45,18 @@ static bool is_learned(const struct netroute *r, const struct netroute *interim)
            strcmp(r->link, interim->link) == 0 && ip_cmp(&r->via, &interim->via) == 0;
 }
 
+/* The kernel's prefix route for a permanent address is in no state. */
+static bool is_static_prefix(const struct netstate *s, const struct netroute *r)
+{
+    ROWS_OF_LINK(s->addrs, i, r->link)
+    {
+        const struct netaddr *a = &s->addrs.v[i];
+        if (!a->dynamic && a->prefix.len == r->dst.len && prefix_contains(&r->dst, &a->prefix.ip))
+            return r->via.family == 0 && r->metric == KERNEL_PREFIX_METRIC + 1;
+    }
+    return false;
+}
+
 bool advertised_is_superseded(const struct netstate *s, const struct netroute *r)
 {
     const struct netroute *first = r, *end = s->routes.v + s->routes.n;
@@ -51,7 +67,7 @@ bool advertised_is_superseded(const struct netstate *s, const struct netroute *r
     for (; first < end && prefix_cmp(&first->dst, &r->dst) == 0; first++)
         if (is_learned(first, r))
             return true;
-    return false;
+    return is_static_prefix(s, r);
 }
 
 static bool is_from_mac(const struct ip *ip, const struct netlink *l)
