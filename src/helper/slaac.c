@@ -91,13 +91,26 @@ int slaac_keep(const struct strings *links, struct err *e)
     return r;
 }
 
+/* systemd-networkd leaves its default route behind, with the metric 1024. The kernel would fail to
+ * add its own, and then ignore the prefixes of the advertisement: the address would expire. */
+static int avoid_managers_route(const char *link, struct err *e)
+{
+    const char *path = what("/proc/sys/net/ipv6/conf/%s/ra_defrtr_metric", link);
+    char *accepts = system_text(PROC_FILE(link));
+    bool off = accepts && accepts[0] == '0';
+    free(accepts);
+    return off && system_exists(path) ? system_sysctl(path, "1025\n", e) : 0;
+}
+
 int slaac_apply(const struct strings *links, struct err *e)
 {
     char *text = system_text(SYSCTL_CONF);
     int r = 0;
     for (size_t i = 0; r == 0 && i < links->n; i++) {
         const char *value = text_after(text, SETTING(links->v[i]));
-        if (value && system_exists(PROC_FILE(links->v[i])))
+        if (value && value[0] != '0')
+            r = avoid_managers_route(links->v[i], e);
+        if (r == 0 && value && system_exists(PROC_FILE(links->v[i])))
             r = system_sysctl(PROC_FILE(links->v[i]), what("%c\n", value[0]), e);
     }
     free(text);

@@ -58,6 +58,7 @@ check "the fast switch runs as its own user" "$(vm ps -o user:20= -C kard-vale |
 check "without a capability" "$(vm sh -c 'grep CapBnd /proc/$(pidof kard-vale)/status' | tr -d '\t ')" "CapBnd:0000000000000000"
 check "socket" "$(vm stat -c '%a %U %G' /run/kard/kard.sock)" "660 kard kard"
 check "folder of the socket" "$(vm stat -c '%a %U %G' /run/kard)" "750 kard kard"
+check "the root helper serves only kard" "$(vm stat -c '%a %U' /run/kard-helper.sock)" "600 kard"
 check "store" "$(vm stat -c '%a %U' /var/lib/kard)" "700 kard"
 check "settings are a conffile" "$(vm dpkg-query -W -f '${Conffiles}' kar | grep -c kard.yaml)" 1
 check "settings are right" "$(vm kard --check-config)" "/etc/kard/kard.yaml is right"

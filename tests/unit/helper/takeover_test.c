@@ -151,12 +151,14 @@ static void the_kernel_continues_slaac(void **state)
 {
     (void)state;
     put("/proc/sys/net/ipv6/conf/eth0/accept_ra", "0\n");
+    put("/proc/sys/net/ipv6/conf/eth0/ra_defrtr_metric", "1024\n");
     put("/proc/sys/net/ipv6/conf/br0/accept_ra", "0\n");
     put("/proc/net/if_inet6", "20010db8000000001111222233334444 02 40 00 00     eth0\n"
                               "20010db8000100000000000000000002 03 40 00 80      br0\n");
     assert_int_equal(ask("take-over link=eth0 link=br0"), 0);
     assert_answer_has("eth0 has a dynamic IPv6 address");
     assert_file("/proc/sys/net/ipv6/conf/eth0/accept_ra", "2\n");
+    assert_file("/proc/sys/net/ipv6/conf/eth0/ra_defrtr_metric", "1025\n");
     assert_file("/etc/sysctl.d/90-kar.conf",
         MANAGER_FILE_HEAD "-net/ipv6/conf/eth0/accept_ra = 2\n-net/ipv6/conf/br0/accept_ra = 0\n");
     assert_int_equal(ask("release"), 0);
