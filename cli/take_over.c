@@ -201,6 +201,18 @@ static int refuse_losses(struct session *s)
     return cli_fail(s->c, &e);
 }
 
+/* An object is degraded until its DHCP server answers. If the documents are stored, the agent
+ * decides whether the take-over can go on, and waits for the lease. */
+static bool is_stored(struct session *s)
+{
+    struct value *plan = NULL;
+    value_set(s->request.params, "progress", NULL);
+    bool stored = change_plan(s->c, &s->client, &s->request, &plan) == EXIT_DONE &&
+                  documents_differing(value_get(plan, "docs")) == 0;
+    value_free(plan);
+    return stored;
+}
+
 static int take_over(struct session *s)
 {
     struct value *done = NULL;
@@ -222,7 +234,9 @@ static int take_over(struct session *s)
         code = ask(s, "take them over?");
     if (code == EXIT_DONE)
         code = change(s);
-    if (code != EXIT_DONE || given(s->in, O_DRY_RUN))
+    if (given(s->in, O_DRY_RUN))
+        return code;
+    if (code != EXIT_DONE && !(code == EXIT_DIFFERS && is_stored(s)))
         return code;
     code = call_with_links(s, value_get(s->result, "links"), false, &done);
     copy(s->result, done, "taken");

@@ -95,6 +95,20 @@ check_has "the bridge keeps its address" "$(ip -br address show br0)" 192.0.2.2/
 check_has "and its guest" "$(ip -br link show master br0)" vm1
 check_has "nothing is left to release" "$(karctl release)" "no interface was taken over"
 
+# A lease of the manager's client, from a server that answers kar only later.
+lab_nics eth3
+ip link set eth3-far netns far up && ip -n far address add 10.7.0.254/24 dev eth3-far || exit 1
+ip address add 10.7.0.50/24 dev eth3 valid_lft 3600 preferred_lft 3600
+echo 'iface eth3 inet dhcp' >>"$interfaces"
+said=$(karctl import --take-over --force --timeout 3s 2>&1)
+check "without a lease of its own kar leaves the manager in place" "$? $(stanzas)" "1 lo br0 eth2 eth3 "
+check_has "and says why" "$said" "kar has no DHCP lease for eth3 yet"
+ip netns exec far /usr/sbin/dnsmasq --no-daemon --user=root --conf-file=/dev/null --port=0 --no-ping --leasefile-ro \
+    --dhcp-authoritative --dhcp-range=10.7.0.50,10.7.0.50 >/dev/null 2>&1 &
+said=$(karctl import --take-over --force --timeout 2m 2>&1)
+check "it waits for the lease ($said)" "$? $(stanzas)" "0 lo eth2 "
+karctl release >/dev/null 2>&1
+
 echo "released br0" >"$KARD_ROOT/var/lib/kard-helper/interfaces"
 kard_kill
 kard_start
