@@ -148,7 +148,7 @@ static const struct command commands[] = {
             "too, unless --force is\ngiven. Without a name it is this node.",
         .example = "karctl node retry n2\nkarctl node retry n2 --force",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
-        .options = O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
+        .options = O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.retry",
         .build = build_node_retry,

@@ -905,6 +905,18 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl node resume n2
 	```
 
+*karctl node retry \[NAME\] \[options\]*
+	Apply the changes again that a member has rolled back.
+
+	A node rolls back a change that cuts it off, and keeps the previous configuration until the
+	object is edited or this command is run\. The new attempt is checked too, unless \-\-force is
+	given\. Without a name it is this node\.
+
+	```
+	karctl node retry n2
+	karctl node retry n2 --force
+	```
+
 *karctl node remove NAME… \[options\]*
 	Take a member out of the cluster, also one that is lost.
 

@@ -72,6 +72,7 @@ static void setting_a_node_up_tells_the_login(void **state)
     }
     assert_string_equal(fake_asked(&k),
         "cluster.init {\"login\":\"192.0.2.1\"}\n"
+        "cluster.join {\"token\":\"KARD1-x\",\"login\":\"192.0.2.1\",\"dry_run\":true}\n"
         "cluster.join {\"token\":\"KARD1-x\",\"login\":\"192.0.2.1\"}\n"
         "nic.list {}\n");
     fake_stop(&k);
