@@ -64,7 +64,7 @@ needs_identifier=("--dhcp-match=set:identified,61" "--dhcp-ignore=tag:!identifie
 own_lease() { # kind, name, further arguments of its creation
     new_server "$pool" --dhcp-option=26,1400 --dhcp-option=3,192.0.2.77 \
         --dhcp-option=121,10.98.0.0/24,192.0.2.2,0.0.0.0/0,198.51.100.1
-    does "$1 with DHCP" "$1" "${@:3}" "$2" --dhcp
+    does "$1 with DHCP" "$1" "${@:3}" "$2" --dhcp --no-wait
     becomes "$1: the address" "$2 192.0.2.100/24" addresses
     becomes "$1: option 121 replaces the router" "via 198.51.100.1 dev $2" router default
     becomes "$1: a router outside the subnet" yes answers 10.99.0.1
@@ -223,7 +223,28 @@ server --dhcp-range=192.0.2.0,static
 renew
 becomes "a refused lease is reported" "degraded: the DHCP lease of 192.0.2.100 on up0 has ended" state switch up0
 check "and the host keeps its address" "$(answers 10.99.0.1)" yes
+routes() { ip -4 route show table all | sed -n 's/ *$//; / via /p'; }
+lease_is() { # what, address, router
+    becomes "$1: the address" "up0 $2/24" addresses
+    becomes "$1: the routes" "10.98.0.0/24 via 192.0.2.2 dev up0 table 7 src $2
+default via $3 dev up0 proto dhcp src $2 metric 1024 mtu 1300" routes
+    becomes "$1: packets pass" yes answers 10.99.0.1
+    becomes "$1: the state" active state switch up0
+}
+server --dhcp-range=192.0.2.150,192.0.2.150,1h
+renew
+lease_is "a new address" 192.0.2.150 192.0.2.1
+server --dhcp-range=192.0.2.150,192.0.2.150,1h --dhcp-option=3,192.0.2.2
+renew
+lease_is "a new router" 192.0.2.150 192.0.2.2
+ip route delete 10.98.0.0/24 table 7
+server --dhcp-range=198.51.100.50,198.51.100.50,1h
+renew
+becomes "a new subnet: the address" "up0 198.51.100.50/24" addresses
+becomes "a new subnet: the route" "default via 198.51.100.1 dev up0 proto dhcp src 198.51.100.50 metric 1024 mtu 1300" routes
 does delete switch delete up0
+check "the NIC gets the new lease" "$(addresses) $(router default)" "eth1 198.51.100.50/24 via 198.51.100.1 dev eth1"
+becomes "and packets pass" yes answers 10.99.0.1
 ip -4 address flush dev eth1
 
 # --- a server that does not recognise kar's client -----------------------------------------------------

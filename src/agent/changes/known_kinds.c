@@ -36,7 +36,9 @@ bool known_everywhere_auto_mtu(const struct agent *a)
 static const char *new_field(const struct object *o, const char *node)
 {
     static const char *const fields[] = {"mac", "primary", "updelay", "downdelay", "arp_interval",
-        "uplink_vlans", "peer", "gateway6", "onlink", "dns", "dns_search"};
+        "uplink_vlans", "peer", "gateway6", "onlink", "forwarding", "dns", "dns_search"};
+    if ((o->kind == KIND_NIC || o->kind == KIND_BOND) && object_bool(o, "dhcp", node))
+        return "dhcp";
     for (size_t i = 0; K_LEADS_OUT & 1u << o->kind && i < ARRAY_LEN(fields); i++)
         if (value_get(o->spec, fields[i]) &&
             schema_field(schema_kinds[o->kind].fields, fields[i]) &&

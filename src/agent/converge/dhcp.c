@@ -58,6 +58,10 @@ static void lease_keep(struct agent *a, const char *link, const struct lease *l)
         value_set_text(v, "address", prefix_format(&l->address, text));
         if (l->gateway.family)
             value_set_text(v, "gateway", ip_format(&l->gateway, text));
+        if (l->former_address.ip.family)
+            value_set_text(v, "former_address", prefix_format(&l->former_address, text));
+        if (l->former_gateway.family)
+            value_set_text(v, "former_gateway", ip_format(&l->former_gateway, text));
         value_set_int(v, "expires", l->expires_wall);
         lease_options_format(l, &bytes);
         value_set_text(v, "options", buf_cstr(&bytes));
@@ -88,6 +92,10 @@ static bool lease_read(void *ctx, const void *key, size_t key_n, const void *byt
     const char *address = value_get_text(v, "address"), *gateway = value_get_text(v, "gateway");
     memcpy(l.link, (const char *)key + head, key_n - head);
     l.expires_wall = value_get_int(v, "expires", 0);
+    if (value_get_text(v, "former_address") != NULL)
+        (void)prefix_parse(value_get_text(v, "former_address"), &l.former_address);
+    if (value_get_text(v, "former_gateway") != NULL)
+        (void)ip_parse(value_get_text(v, "former_gateway"), &l.former_gateway);
     if (value_get_text(v, "options") != NULL)
         (void)lease_options_parse(value_get_text(v, "options"), &l);
     if (address && prefix_parse(address, &l.address) == 0 &&
@@ -172,6 +180,8 @@ static void notice_move(struct agent *a, const struct netstate *actual, const st
     struct netaddr key = *row;
     memcpy(key.link, row->home, sizeof(key.link));
     const struct netaddr *there = home != NULL ? netstate_addr(actual, &key) : NULL;
+    if (c != NULL && netstate_addr(actual, row) != NULL)
+        return; /* it has moved; the host's client may have added it to the NIC again */
     if (there == NULL && c == NULL)
         pass_on(a, row);
     else if (there != NULL && (held == NULL || !held->confirmed) &&

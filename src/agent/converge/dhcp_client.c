@@ -109,7 +109,8 @@ void dhcp_client_drop(struct agent *a, const char *link)
     a->store->ops->commit(a->store, &b, on_stored, a);
 }
 
-/* --- the lease of the host's client ------------------------------------------------------------- */
+/* --- the lease of the host's client -------------------------------------------------------------
+ */
 
 static void add_guess(struct dhcp_client *c, const struct dhcp_id *id)
 {
@@ -152,6 +153,12 @@ void dhcp_client_inherit(
     host_files_done(&files);
     if (!address->dynamic && !found.is_untimed)
         return;
+    const struct dhcp_client *was = dhcp_client_of(a, link);
+    if (found.lacks_duid && was != NULL && was->id.n > found.id.n &&
+        memcmp(was->id.b, found.id.b, found.id.n) == 0) {
+        found.id = was->id; /* known from before the reboot; the helper may not be up yet */
+        found.lacks_duid = false;
+    }
 
     struct dhcp_client c = {.id = found.lacks_duid ? none : found.id,
         .inherited = address->prefix,

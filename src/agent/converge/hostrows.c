@@ -100,19 +100,6 @@ void hostrows_renewed(struct agent *a, const char *link, int64_t duration_s)
         l->valid_s = l->preferred_s = duration_s < UINT32_MAX ? (uint32_t)duration_s : 0;
 }
 
-void hostrows_lease_lost(struct agent *a, const char *link)
-{
-    struct hostrows *h = &a->converge->hostrows;
-    const struct netaddr *l = hostrows_lease(h, link);
-    struct store_batch b = {0};
-    if (l == NULL)
-        return;
-    size_t i = (size_t)(l - h->addrs.v);
-    h->addrs.v[i] = h->addrs.v[--h->addrs.n];
-    put(a, &b, h);
-    commit(a, &b);
-}
-
 void hostrows_settle(struct agent *a, struct store_batch *b)
 {
     struct converge *g = a->converge;

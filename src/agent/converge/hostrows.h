@@ -13,7 +13,6 @@ void hostrows_journalled(struct agent *a);
 void hostrows_settle(struct agent *a, struct store_batch *b);
 /* What the client of a switch to which a lease of the host's moved has to say. */
 void hostrows_renewed(struct agent *a, const char *link, int64_t duration_s);
-void hostrows_lease_lost(struct agent *a, const char *link);
 /* The kernel is as it is wanted: what its owner took off a switch meanwhile is forgotten. */
 void hostrows_rest(struct agent *a);
 

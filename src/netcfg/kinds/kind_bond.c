@@ -93,6 +93,9 @@ static uint64_t own_mtu(const struct renderer *r, const struct object *o, unsign
                        : saved != NULL ? saved->prior.u
                        : nic != NULL   ? netlink_uint(nic, NA_MTU)
                                        : 0;
+        uint64_t leased = render_lease_mtu(r, name, UINT64_MAX); /* DHCP option 26 */
+        if (nic != NULL && leased <= (nic->mtu_max != 0 ? nic->mtu_max : UINT16_MAX))
+            mtu = leased;
         least = mtu != 0 && (least == 0 || mtu < least) ? mtu : least;
     }
     return least;

@@ -191,7 +191,7 @@ static bool is_lost(const struct planner *p, enum row_kind k, const void *row)
         lost |= a != NULL && (p->lost[h] & LOST_ADDR4) && a->secondary &&
                 plan_goes_with_primary(p, a);
     }
-    return lost && !is_rule(k, row);
+    return lost && !is_rule(k, row) && !(r != NULL && plan_route_has_new_router(p, r));
 }
 
 void plan_hostrows_again(struct planner *p)

@@ -1,5 +1,5 @@
-/* render_lease.c: what a DHCP lease configures in addition to its address: routes, the MTU, and the
- * MAC address of the switch or bond that uses it. */
+/* render_lease.c: what a DHCP lease configures in addition to its address: routes and the MTU. */
+#include <linux/rtnetlink.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -39,7 +39,7 @@ static bool is_fixed_above(const struct renderer *r, const char *link)
 {
     const struct uplink *u;
     for (int depth = 0; depth < NESTING_MAX && (u = render_uplink(r, link)) != NULL; depth++) {
-        if (u->held || value_get(u->by->spec, "mtu") != NULL)
+        if (u->held || object_uint(u->by, "mtu", r->host->node) != 0)
             return true;
         link = u->by->name;
     }
@@ -113,7 +113,7 @@ static void add_route(struct renderer *r, const struct leased *x, const struct l
         route.via = (struct ip){0};
     else if (route.via.family != 0 && prefix_is_edge(address, &route.via))
         return;
-    strncpy(route.link, render_ip_link(r, x->link), IFNAME_MAX);
+    strncpy(route.link, render_ip_link(r, x->lease->link), IFNAME_MAX);
     for (size_t i = 0; i < r->out->routes.n; i++)
         if (same_destination(&r->out->routes.v[i], &route) &&
             strcmp(r->out->routes.v[i].link, route.link) == 0)
@@ -127,28 +127,6 @@ static void add_classless_routes(struct renderer *r, const struct leased *x)
 {
     for (size_t i = 0; i < x->lease->options.routes_n; i++)
         add_route(r, x, &x->lease->options.routes[i]);
-}
-
-/* --- the MAC address -------------------------------------------------------------------------- */
-
-/* The server may know the client by its MAC address alone. So a switch or bond takes the address
- * under which the lease is used now, even if it had another before, and then keeps it. */
-static void keep_mac(struct renderer *r, const char *home)
-{
-    const struct netstate *s = r->host->actual;
-    struct netlink *to = render_find(r, render_ip_link(r, home));
-    const struct object *o = to != NULL && !to->borrowed ? intent_get(r->in, &to->owner) : NULL;
-    const struct netlink *now = netstate_link(s, home), *master;
-    if (o == NULL || strcmp(to->name, home) == 0 || !netlink_has(to, NA_UP) || object_adopts(o) ||
-        value_get(o->spec, "mac") != NULL)
-        return;
-    r->notes->live = true;
-    for (int depth = 0; now != NULL && strcmp(now->name, to->name) != 0 && depth < NESTING_MAX &&
-                        (master = netstate_link(s, netlink_name(now, NA_MASTER))) != NULL;
-         depth++)
-        now = master;
-    if (now != NULL && netlink_has(now, NA_MAC))
-        netlink_set_mac(to, &now->attr[NA_MAC].mac);
 }
 
 /* --- a lease of the host's that has moved -------------------------------------------------------
@@ -187,13 +165,47 @@ static void tolerate_copy(struct renderer *r, const struct netaddr *moved)
         VEC_PUSH(&r->out->addrs, *copy);
 }
 
+/* The router that the lease now has for a route of the host's; NULL: the route is not its matter.
+ */
+static const struct ip *router_for(const struct lease *l, const struct netroute *route)
+{
+    bool from_server = route->proto == RTPROT_DHCP;
+    bool left_behind = prefix_contains(&l->former_address, &route->via) &&
+                       !prefix_contains(&l->address, &route->via);
+    for (size_t i = 0; (from_server || left_behind) && i < l->options.routes_n; i++)
+        if (prefix_cmp(&l->options.routes[i].dst, &route->dst) == 0)
+            return &l->options.routes[i].via;
+    bool was_gateway = ip_cmp(&route->via, &l->former_gateway) == 0;
+    return was_gateway || (route->dst.len == 0 && (from_server || left_behind)) ? &l->gateway
+                                                                                : NULL;
+}
+
+/* The kernel deletes a route with the address that it names as its source. */
+static void follow_lease(const struct lease *l, struct netroute *route)
+{
+    if (route->src.family == 4 && ip_cmp(&route->src, &l->former_address.ip) == 0)
+        route->src = l->address.ip;
+    bool has_one_router = route->via.family == 4 && route->more_n == 0 && route->nexthop == 0;
+    const struct ip *via = has_one_router && strcmp(route->link, l->link) == 0
+                               ? router_for(l, route)
+                               : NULL;
+    if (via == NULL || via->family == 0 || ip_cmp(via, &route->via) == 0 ||
+        prefix_is_edge(&l->address, via) || ip_cmp(via, &l->address.ip) == 0)
+        return;
+    route->via = *via;
+    route->onlink = !prefix_contains(&l->address, via);
+    route->replaces = true;
+}
+
 static void render_moved_lease(struct renderer *r, const struct lease *l, const struct netaddr *row)
 {
     enum { METRIC_MOVED = 1024 };
     struct leased x = {.by = intent_get(r->in, &row->owner), .lease = l, .metric = METRIC_MOVED};
     if (x.by == NULL)
         return;
-    memcpy(x.link, l->link, sizeof(x.link));
+    for (size_t i = 0; i < r->out->routes.n; i++)
+        if (r->out->routes.v[i].home[0])
+            follow_lease(l, &r->out->routes.v[i]);
     add_classless_routes(r, &x);
     if (!object_is(x.by, "dhcp", r->host->node))
         note_trouble(r, x.by, l);
@@ -212,17 +224,11 @@ void render_leases(struct renderer *r)
         if (row->leased)
             tolerate_copy(r, row);
         const struct lease *l = leases_find(r->host->leases, row->link);
-        bool is_held = l != NULL && prefix_cmp(&l->address, &row->prefix) == 0;
-        if (row->leased || is_held)
-            keep_mac(r, row->home);
-        if (is_held)
+        if (l != NULL && prefix_cmp(&l->address, &row->prefix) == 0)
             render_moved_lease(r, l, row);
     }
     for (size_t i = 0; i < r->leased.n; i++) {
         const struct leased *x = &r->leased.v[i];
-        keep_mac(r, x->link);
-        if (x->lease == NULL)
-            continue;
         if (x->lease->gateway.family != 0)
             add_route(r, x, &(struct lease_route){.dst.ip.family = 4, .via = x->lease->gateway});
         add_classless_routes(r, x);

@@ -232,9 +232,6 @@ void render_gateway(struct renderer *r, const struct object *o, const char *link
         strncpy(route.link, render_ip_link(r, link), IFNAME_MAX);
         VEC_PUSH(&r->out->routes, route);
     }
-    if (!dhcp)
-        return;
-    struct leased leased = {.by = o, .lease = lease, .metric = metric};
-    strncpy(leased.link, link, IFNAME_MAX);
-    VEC_PUSH(&r->leased, leased);
+    if (dhcp && lease != NULL)
+        VEC_PUSH(&r->leased, ((struct leased){.by = o, .lease = lease, .metric = metric}));
 }

@@ -10,8 +10,7 @@
 /* A lease that an object asked for. */
 struct leased {
     const struct object *by;
-    char link[IFNAME_BYTES];
-    const struct lease *lease; /* NULL: none yet */
+    const struct lease *lease;
     uint32_t metric; /* of its routes */
 };
 
@@ -84,7 +83,7 @@ bool render_wants_lease(const struct renderer *r, const struct object *o);
  */
 void render_lease_note(
     struct renderer *r, const struct object *o, const char *link, const char *where);
-/* The routes of all leases and the MAC addresses that they depend on, after the host's rows. */
+/* The routes of all leases, after the host's rows. */
 void render_leases(struct renderer *r);
 
 /* render_boot.c: holds the awaited uplinks and bond members, before the kinds are rendered. */

@@ -113,8 +113,8 @@ static void route_plan_delete(struct planner *p, const void *want, const void *h
 {
     const struct netroute *r = have;
     uint32_t h;
-    if (r == NULL || r->proto != NET_PROTO || same_via(want, r) ||
-        plan_kept_link(p, r->link, &h) == NULL || is_replaced(p, r))
+    if (r == NULL || (r->proto != NET_PROTO && !plan_route_has_new_router(p, r)) ||
+        same_via(want, r) || plan_kept_link(p, r->link, &h) == NULL || is_replaced(p, r))
         return;
     char title[NETMARK_TITLE], text[WAY_TEXT];
     plan_add(p->out, KOP_ROUTE_DELETE, &plan_row_owner(p, h)->owner, "%s: route %s not wanted",

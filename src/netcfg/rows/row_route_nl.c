@@ -403,7 +403,11 @@ static struct nl_msg *replay(const struct netroute *t, uint32_t index, bool add)
     memcpy(&rt, t->message.b, sizeof(rt));
     rt.rtm_flags = t->onlink && t->nexthop == 0 && !multipath ? RTNH_F_ONLINK : 0;
     nlmsg_append(m, &rt, sizeof(rt), NLMSG_ALIGNTO);
-    message_replay(m, &t->message, ROUTE_HEADER, 0);
+    /* A DHCP server may have changed the router since the message was read. */
+    bool has_router = t->via.family == 4 && t->dst.ip.family == 4 && !multipath && t->nexthop == 0;
+    message_replay(m, &t->message, ROUTE_HEADER, has_router ? ATTRIBUTE_BIT(RTA_GATEWAY) : 0);
+    if (has_router)
+        put_ip(m, RTA_GATEWAY, RTA_GATEWAY, &t->via);
     if (!multipath && t->nexthop == 0)
         nla_put_u32(m, RTA_OIF, index);
     if (t->src.family != 0 && add)
