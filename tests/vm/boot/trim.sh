@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 trim_boot() { # root
     local etc=$1/etc name
-    mkdir -p "$etc"/{modprobe.d,systemd/{journald.conf.d,system-generators,system/systemd-udev-trigger.service.d}}
+    mkdir -p "$etc"/{modprobe.d,modules-load.d,systemd/{journald.conf.d,system-generators,system/systemd-udev-trigger.service.d}}
     for name in getty.target timers.target {e2scrub_reap,ldconfig,modprobe@,kmod-static-nodes}.service \
         systemd-{logind,binfmt,pstore,journal-catalog-update,journal-flush,update-utmp{,-runlevel},random-seed}.service \
         {dev-{hugepages,mqueue},sys-kernel-{debug,tracing,config},sys-fs-fuse-connections}.mount; do
@@ -16,5 +16,7 @@ trim_boot() { # root
     printf '[Service]\nExecStart=\nExecStart=udevadm trigger --action=add --subsystem-match=virtio --subsystem-match=net\n' \
         >"$etc/systemd/system/systemd-udev-trigger.service.d/trim.conf"
     printf '[Journal]\nStorage=volatile\nReadKMsg=no\n' >"$etc/systemd/journald.conf.d/trim.conf"
-    echo 'install cfg80211 /bin/false' >"$etc/modprobe.d/trim.conf"
+    # systemd-networkd probes these while it creates its bridges, and gives up on those after 25 s.
+    printf 'blacklist %s\n' cfg80211 wireguard fou l2tp_netlink macsec batman_adv >"$etc/modprobe.d/trim.conf"
+    echo bridge >"$etc/modules-load.d/trim.conf"
 }
