@@ -104,13 +104,16 @@ karctl switch delete vmbr0 --yes >/dev/null 2>&1
 
 # --- an adopted bridge ---------------------------------------------------------------------------
 ifup() { ip link add br0 type bridge && ip link set eth1 master br0 up && configure br0; }
+ip link set eth1 down # drops the advertised routes
 ip address flush dev eth1
 ifup
 karctl adopt switch br0 --yes >/dev/null 2>&1
+karctl switch set br0 --uplink eth1 --yes >/dev/null 2>&1
 karctl port create guest0 --switch br0 >/dev/null
 reboot 600
 until_none 60 "the adopted switch waits" lacks waiting state_of switch br0
 until_none 60 "its port is there for the guest" lacks guest0 ifname_of guest0
+check_none "its uplink stays down" ip -o link show dev eth1 up
 check_none "its manager can create it" ifup
 is_active "then it is kar's again" br0
 until_none 30 "with its port" lacks br0 master_of guest0

@@ -88,6 +88,18 @@ static void want_nothing(const struct renderer *r, struct netlink *l)
     }
 }
 
+/* The ports of an awaited adopted interface are its manager's, too. */
+static void leave_ports_alone(struct renderer *r)
+{
+    const struct netstate *s = r->host->actual;
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        const struct uplink *u = l->ours ? NULL : render_uplink(r, l->name);
+        if (u != NULL && awaited_object(r, u->by) != NULL)
+            want_nothing(r, render_borrow(r, u->by, l->name));
+    }
+}
+
 static void leave_alone(struct renderer *r)
 {
     struct netstate *s = r->out;
@@ -116,8 +128,10 @@ void render_boot(struct renderer *r)
             netlink_set_uint(above, NA_ADDRGENMODE, 0); /* to solicit the routers */
         waiting |= w->waiting;
     }
-    if (waiting)
-        leave_alone(r);
+    if (!waiting)
+        return;
+    leave_ports_alone(r);
+    leave_alone(r);
 }
 
 void render_boot_host_links(const struct renderer *r, struct map *ret)
