@@ -25,9 +25,9 @@ ip netns exec far sysctl -qw net.ipv4.conf.all.arp_ignore=1
 kard_start
 karctl init --node n1 >/dev/null || exit 1
 
-does() { # what, arguments of karctl
+does() { # what, arguments of karctl; forced, since removing a gateway would be rolled back
     local out code=0
-    out=$(karctl "${@:2}" --yes 2>&1) || code=$?
+    out=$(karctl "${@:2}" --yes --force 2>&1) || code=$?
     check "$1 ($out)" $code 0
 }
 refused() { # what, part of the message, arguments of karctl
