@@ -9,6 +9,7 @@
 
 #include <string.h>
 
+#include "agent/changes/guard.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
@@ -51,6 +52,10 @@ static int check_ready(struct agent *a, const struct value *links, struct err *e
     int r = agent_is_member(a, e);
     if (r < 0)
         return r;
+    if (guard_deadline(a) != TIME_NEVER)
+        return err_set(e, ERR_BUSY, what("this node is still verifying a risky change"),
+            why("a rollback could leave the interfaces without any configuration"),
+            fix("try again in a minute"));
     if (confirmation_waiting(a))
         return err_set(e, ERR_BUSY, what("a change is waiting for its confirmation"),
             why("a rollback could leave the interfaces without any configuration"),
