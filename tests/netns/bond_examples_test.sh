@@ -33,7 +33,8 @@ begin() { # EXAMPLE
 }
 end() { # interfaces of far to remove
     local name
-    karctl apply -f - --label example --prune --yes --force >/dev/null <<<'{kind: switch, name: none, spec: {}}'
+    karctl apply -f - --label example --prune --yes --force --timeout 5m >"$LAB_DIR/out" 2>&1 \
+        <<<'{kind: switch, name: none, spec: {}}' || check "$example is removed" "$(<"$LAB_DIR/out")" ""
     for name in "$@"; do ip -n far link delete "$name"; done
 }
 guest() { # NAME SWITCH ADDRESS [VLAN]: attached as a hypervisor does it

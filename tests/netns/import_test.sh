@@ -26,14 +26,19 @@ route add default via 2001:db8::1
 route add 10.20.0.0/16 via 192.0.2.1 metric 50
 route add 10.21.0.0/16 via 192.0.2.1 src 192.0.2.2 table 7
 route add 2001:db8:1::/48 via 2001:db8::1
+route add 10.22.0.0/16 metric 9 nexthop via 192.0.2.9 weight 2 nexthop via 192.0.2.1
+route add 10.23.0.0/16 via 192.0.2.1 mtu 1400
+route add 10.24.0.0/16 via inet6 2001:db8::1
+rule add iif eth2 table 7 priority 70
 addr add 203.0.113.10 peer 198.51.100.1 dev eth2
 route add 203.0.113.64/28 dev eth2 metric 5
 link add docker0 up type bridge
 addr add 172.17.0.1/16 dev docker0
 link add vx9 up type vxlan id 9 dstport 4789' || exit 1
 targets=(192.0.2.3 2001:db8::3 203.0.113.10) made=(vmbr0)
-omitted="bridge docker0, source address 192.0.2.2 of the route to 10.21.0.0/16"
-omitted+=", the choice of 192.0.2.3/24 as primary address, vxlan vx9"
+omitted=("bridge docker0" "vxlan vx9" "the choice of 192.0.2.3/24 as primary address" "IPv4 rule 70 on eth2"
+    "source address 192.0.2.2 of the route to 10.21.0.0/16" "MTU and TCP options of the route to 10.23.0.0/16"
+    "route to 10.24.0.0/16 over vmbr0")
 if kernel_has bond && kernel_has vlan && kernel_has vlan_filtering; then
     ip -n far -batch - <<<'link add sw up type bridge forward_delay 0
 link set eth3-far master sw
@@ -60,7 +65,7 @@ addr add 10.1.10.3/24 dev trunk.10' || exit 1
 vlan add dev eth5 vid 20-29
 vlan add dev trunk vid 10 self'
     targets+=(10.0.10.3 10.1.10.3) made+=(trunk br-mgmt bond0)
-    omitted="bridge docker0, option resend_igmp of bond bond0, ${omitted#*, }"
+    omitted+=("option resend_igmp of bond bond0")
 else
     skip "import of bonds and VLANs" "this kernel lacks bonding, 802.1Q or VLAN filtering"
 fi
@@ -72,7 +77,8 @@ network() {
             settings: (.linkinfo.info_data // {} | {mode, miimon, updelay, primary, id, vlan_filtering}),
             addresses: [.addr_info[] | select(.scope == "global") | {local, address, prefixlen}] | sort})
             | sort_by(.ifname)),
-        (.[1] + .[2] | map(select(.protocol != "kernel" and .type == null) | {dst, gateway, dev, table}) | unique),
+        (.[1] + .[2] | map(select(.protocol != "kernel" and .type == null) | {dst, gateway, dev, table, nexthops: (.nexthops // [] | sort_by(.gateway))})
+            | map(select(.dst != "10.24.0.0/16")) | unique),
         (.[3] | map(select(.ifname | IN("eth5", "trunk"))) | sort_by(.ifname))'
 }
 all_reached() {
@@ -95,7 +101,8 @@ karctl init --node n1 >/dev/null || exit 1
 karctl import >"$LAB_DIR/host.yaml" 2>"$LAB_DIR/stderr"
 check "import succeeds" $? 0
 [ -z "${LAB_VERBOSE:-}" ] || cat "$LAB_DIR/host.yaml" "$LAB_DIR/stderr"
-check "it names what it cannot express" "$(karctl import -o json | gojq -r '[.omitted[].what] | sort | join(", ")')" "$omitted"
+check "it names what it cannot express" "$(karctl import -o json | gojq -r '.omitted[].what' | sort)" \
+    "$(printf '%s\n' "${omitted[@]}" | sort)"
 check_has "on standard error, with the reason" "$(<"$LAB_DIR/stderr")" "not imported: bridge docker0: Docker manages it"
 
 # --- on the live host ----------------------------------------------------------------------------------

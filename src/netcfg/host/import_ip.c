@@ -100,8 +100,8 @@ void import_addresses(struct importer *im, const struct netlink *l, struct value
 /* dhclient's routes have the protocol "boot", and ifupdown2's gateways the protocol "kernel". */
 static bool is_provided(const struct importer *im, const struct netroute *r)
 {
-    if (r->proto == RTPROT_RA || r->proto == RTPROT_DHCP ||
-        (r->proto == RTPROT_KERNEL && r->via.family == 0))
+    if (r->proto == RTPROT_RA || r->proto == RTPROT_DHCP || r->proto == NET_PROTO_INTERIM ||
+        r->expires_s != 0 || (r->proto == RTPROT_KERNEL && r->via.family == 0))
         return true;
     return r->dst.len == 0 && r->dst.ip.family == 4 && r->table == TABLE_MAIN &&
            value_get_bool(map_get_str(&im->specs, r->link), "dhcp", false);
@@ -112,8 +112,9 @@ static bool is_only_default(const struct netstate *s, const struct netroute *r)
 {
     for (size_t i = 0; i < s->routes.n; i++) {
         const struct netroute *o = &s->routes.v[i];
-        if (o != r && netroute_is_hosts(o) && o->proto != RTPROT_RA && o->dst.len == 0 &&
-            o->table == TABLE_MAIN && o->dst.ip.family == r->dst.ip.family)
+        if (o != r && netroute_is_hosts(o) && o->proto != RTPROT_RA &&
+            o->proto != NET_PROTO_INTERIM && o->dst.len == 0 && o->table == TABLE_MAIN &&
+            o->dst.ip.family == r->dst.ip.family)
             return false;
     }
     return r->dst.len == 0 && r->table == TABLE_MAIN;
@@ -134,7 +135,7 @@ static bool import_gateway(struct importer *im, const struct netroute *r)
 {
     struct value *spec = map_get_str(&im->specs, r->link);
     char text[IP_TEXT];
-    if (r->via.family != r->dst.ip.family || !is_only_default(im->s, r) ||
+    if (r->via.family == 0 || r->more_n > 0 || !is_only_default(im->s, r) ||
         !value_get(spec, "address"))
         return false;
     const char *first = value_get_text(spec, "gateway");
@@ -164,11 +165,14 @@ static void route_name(const struct netroute *r, char ret[IFNAME_BYTES])
 static void add_route(struct importer *im, const struct netroute *r)
 {
     char dst[PREFIX_TEXT], text[HOP_TEXT], name[IFNAME_BYTES];
-    struct hop hop = {.ip = r->via, .weight = 1};
     struct value *spec = value_map();
-    memcpy(hop.link, r->link, sizeof(hop.link));
     value_set_text(spec, "to", prefix_format(&r->dst, dst));
-    insert(spec, "via", hop_format(&hop, text), false);
+    for (size_t i = 0; i <= r->more_n; i++) {
+        struct nethop is = netroute_hop(r, i);
+        struct hop hop = {.ip = is.via, .weight = is.weight != 0 ? is.weight : 1};
+        memcpy(hop.link, is.link, sizeof(hop.link));
+        insert(spec, "via", hop_format(&hop, text), false);
+    }
     value_set_int(spec, "metric", r->metric != 0 ? r->metric : 1); /* kar's least */
     if (r->table != TABLE_MAIN)
         value_set_int(spec, "table", r->table);
@@ -176,20 +180,59 @@ static void add_route(struct importer *im, const struct netroute *r)
     import_add(im, "route", name, spec);
 }
 
+static bool has_attribute(const struct netroute *r, unsigned type)
+{
+    struct rtattr a;
+    for (size_t at = NLMSG_ALIGN(sizeof(struct rtmsg)); at + sizeof(a) <= r->message.n;) {
+        memcpy(&a, &r->message.b[at], sizeof(a));
+        if ((a.rta_type & NLA_TYPE_MASK) == type || a.rta_len < sizeof(a))
+            return a.rta_len >= sizeof(a);
+        at += RTA_ALIGN(a.rta_len);
+    }
+    return false;
+}
+
+/* Why no route document can stand for it; NULL: one can. */
+static const char *route_refusal(const struct netroute *r)
+{
+    if (r->type != 0)
+        return "it is not a unicast route";
+    if (r->from.len != 0 || r->tos != 0)
+        return "it selects packets by source or type of service";
+    if (r->nexthop != 0)
+        return "it uses a nexthop object";
+    if (has_attribute(r, RTA_ENCAP))
+        return "it encapsulates packets";
+    if (r->immovable)
+        return "it has too many next hops, or one of them is down";
+    for (size_t i = 0; i <= r->more_n; i++) {
+        struct nethop hop = netroute_hop(r, i);
+        if (hop.via.family != 0 ? hop.via.family != r->dst.ip.family : r->more_n > 0)
+            return "a next hop has no address of the destination's IP family";
+        if (!ifname_valid(hop.link))
+            return "kar does not accept the name of its interface";
+    }
+    return NULL;
+}
+
 void import_routes(struct importer *im)
 {
     char dst[PREFIX_TEXT], src[IP_TEXT];
     const struct netroute *last = NULL;
+    for (size_t i = 0; i < im->s->entries.n; i++) {
+        const struct netentry *entry = &im->s->entries.v[i];
+        if (!map_get_str(&im->left, entry->link))
+            import_omit(im, entry->link, what("%s on %s", entry->text, entry->link),
+                "kar has no objects for policy rules, nexthops and static neighbours");
+    }
     for (size_t i = 0; i < im->s->routes.n; i++) {
         const struct netroute *r = &im->s->routes.v[i];
-        const char *refusal = NULL;
         if (!netroute_is_hosts(r) || is_provided(im, r) || map_get_str(&im->left, r->link))
             continue;
+        const char *refusal = route_refusal(r);
         prefix_format(&r->dst, dst);
-        if (last != NULL && netroute_same_place(last, r))
-            refusal = "another route has the same destination, table and metric";
-        else if (!ifname_valid(r->link))
-            refusal = "kar does not accept the name of its interface";
+        if (refusal == NULL && last != NULL && netroute_same_place(last, r))
+            refusal = "another route or next hop has the same destination, table and metric";
         if (refusal != NULL) {
             import_omit(im, r->link, what("route to %s over %s", dst, r->link), refusal);
             continue;
@@ -199,6 +242,9 @@ void import_routes(struct importer *im)
             import_omit(im, r->link,
                 what("source address %s of the route to %s", ip_format(&r->src, src), dst),
                 "kar has no field for it");
+        if (has_attribute(r, RTA_METRICS))
+            import_omit(im, r->link, what("MTU and TCP options of the route to %s", dst),
+                "kar has no field for them");
         if (!import_gateway(im, r))
             add_route(im, r);
     }

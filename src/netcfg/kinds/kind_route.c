@@ -159,8 +159,13 @@ static void say_hop(
 static bool is_described(const struct object *o, const char *node, const struct netroute *is)
 {
     struct hop hops[HOPS_MAX];
-    return hops_of(object_value(o, "via", node), hops) == 1 && is->more_n == 0 &&
-           ip_cmp(&hops[0].ip, &is->via) == 0 && strcmp(hops[0].link, is->link) == 0;
+    size_t n = hops_of(object_value(o, "via", node), hops);
+    bool same = n == is->more_n + 1u;
+    for (size_t i = 0; same && i < n; i++) {
+        struct nethop hop = netroute_hop(is, i);
+        same = ip_cmp(&hops[i].ip, &hop.via) == 0 && strcmp(hops[i].link, hop.link) == 0;
+    }
+    return same;
 }
 
 /* Somebody else's route in the same place. */
@@ -233,7 +238,12 @@ static bool render_route(struct renderer *r, const struct object *o)
             say_hop(r, o, &found[i], works);
     if (take_hops(r, o, found, n, &route) == 0)
         return false;
-    if (route.more_n > 0)
+    bool described = false; /* another program's route keeps the order of its hops */
+    for (size_t i = 0; route.more_n > 0 && i < r->host->actual->routes.n; i++) {
+        const struct netroute *is = &r->host->actual->routes.v[i];
+        described |= is->proto != NET_PROTO && netroute_same_place(is, &route);
+    }
+    if (route.more_n > 0 && !described)
         netroute_sort_hops(&route);
     VEC_PUSH(&r->out->routes, route);
     return true;
