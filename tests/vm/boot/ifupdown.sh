@@ -4,6 +4,7 @@
 # shellcheck shell=bash
 manager_packages=(ifupdown isc-dhcp-client bridge-utils)
 manager_units=(networking.service)
+slaac_method=auto
 
 manager_prepare() {
     mkdir -p "$1/etc/network" "$1/etc/sysctl.d"
@@ -17,7 +18,7 @@ manager_configure() {
         case $2 in
         static) printf 'iface %s inet static\n    address 10.0.1.10/24\n    gateway 10.0.1.1\n    metric 100\n' "$name" ;;
         dhcp) printf 'iface %s inet dhcp\n' "$name" ;;
-        slaac) printf 'iface %s inet6 auto\n' "$name" ;;
+        slaac) printf 'iface %s inet6 %s\n' "$name" "$slaac_method" ;;
         esac
         [ -z "$4" ] || printf '    bridge_ports %s\n    bridge_stp off\n    bridge_fd 0\n' "$3"
     } >>"$1/etc/network/interfaces"

@@ -2,3 +2,4 @@
 # shellcheck shell=bash
 . "$(dirname "${BASH_SOURCE[0]}")/ifupdown.sh"
 manager_packages=(ifupdown2 isc-dhcp-client)
+slaac_method=manual # it has no method auto; the kernel autoconfigures the interface
