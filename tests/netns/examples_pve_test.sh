@@ -38,15 +38,18 @@ END
 for n in 1 2; do KARD_ROOT=$LAB_DIR/n$n helper_start; done
 nodes_join
 
-inactive() { node 1 status -o json | gojq -r '.nodes[] | .name as $n | .objects | del(.active)
-    | to_entries[] | select(.value > 0) | "\($n): \(.value) \(.key)"'; }
+inactive() { # prints the status, with its reasons, unless all objects are active
+    local n
+    n=$(node 1 status -o json | gojq '[.nodes[].objects | del(.active)[]] | add // 0')
+    [ "$n" = 0 ] || node 1 status
+}
 apply() { # example
     local out
     out=$(node 1 apply -f "$lab_source/lab/examples/$1.yaml" --yes --force --timeout 2m 2>&1)
     case $? in 2 | 3 | 4) check "$1 is accepted" "$out" ""; lab_end ;; esac
 }
 active() { until_none 120 "$1: all objects are active" inactive; }
-silent() { inside "$1" ping -c 1 -W 2 "${@:2}" >/dev/null 2>&1 || echo "no answer"; }
+silent() { inside "$1" ping -c 1 -w 10 "${@:2}" >/dev/null 2>&1 || echo "no answer"; }
 reaches() { until_none 120 "$1 reaches ${*:2}" silent "$@"; }
 remove() { # kind and names, ...
     local what out
@@ -83,10 +86,10 @@ fi
 
 if kernel_has vlan && kernel_has dummy; then
     apply pve-sdn-fabric
-    active pve-sdn-fabric
     for n in 1 2; do ip -n n$n address add 10.66.0.$n/24 dev vnvx1; done
     reaches n1 10.80.80.2
     reaches n2 10.66.0.1 -M "do" -s 1422
+    active pve-sdn-fabric
     remove "overlay vnvx1" "route fabric" "vlan p81" "loopback fab1"
 else
     skip pve-sdn-fabric "this kernel lacks 802.1Q or dummy interfaces"
@@ -94,13 +97,13 @@ fi
 
 if kernel_has bond; then
     apply pve-campus
-    active pve-campus
     for n in 1 2; do
         reaches n$n 10.99.0.1
         reaches n$n fd00:99::1
     done
     reaches n1 10.0.0.12 -M "do" -s 1522
     reaches n1 172.30.0.102 -M "do" -s 1472
+    active pve-campus # only now: the tunnel has no connectivity while LACP negotiates
     check_has "the name server is set" "$(<"$LAB_DIR/n2/etc/resolv.conf")" "nameserver 198.51.100.53"
 else
     skip pve-campus "this kernel lacks bonding"
