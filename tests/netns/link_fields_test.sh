@@ -7,7 +7,7 @@ here=$(dirname "$0")
 
 lab_nics eth1 eth2 eth3
 ip netns add far
-ip -n far -batch - <<<'link add sw type bridge forward_delay 0
+ip -n far -batch - <<<'link add sw address 02:00:00:00:46:ff type bridge forward_delay 0
 addr add 192.0.2.1/24 dev sw
 addr add 2001:db8::1/64 dev sw nodad
 link set sw up'
