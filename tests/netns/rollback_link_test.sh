@@ -23,17 +23,28 @@ desk_tagged() {
 }
 mgmt='{kind: vlan, name: mgmt, spec: {parent: eth0, tag: 10, address: [192.0.2.1/24]}}'
 
-scenario_tag() {
+# A tag is immutable, so the address moves to a new VLAN.
+moved_to() { # tag
+    echo "{kind: vlan, name: mgmt, spec: {parent: eth0, tag: 10}}"
+    echo "---"
+    echo "{kind: vlan, name: new, spec: {parent: eth0, tag: $1, address: [192.0.2.1/24]}}"
+}
+
+scenario_wrong_tag() {
+    network 1
+    desk_tagged 10
+    single "$mgmt"
+    moved_to 11 >"$LAB_DIR/change.yaml"
+    rolls_back desk 192.0.2.1 apply -f "$LAB_DIR/change.yaml"
+}
+
+scenario_other_tag() {
     network 1
     desk_tagged 10 20
     single "$mgmt"
-    rolls_back desk 192.0.2.1 vlan set mgmt --tag 11
-    stays_after_rollback desk 192.0.2.1 vlan set mgmt --tag 20
-}
-
-stays_after_rollback() {
-    : >"$LAB_DIR/n1.log"
-    stays "$@"
+    moved_to 20 >"$LAB_DIR/change.yaml"
+    until_none 60 "the desk is a neighbour" unreached desk 192.0.2.1
+    stays desk 192.0.2.1 apply -f "$LAB_DIR/change.yaml"
 }
 
 # The host's own VLAN interface stands on the switch, which kar does not know to carry that VLAN.
