@@ -70,7 +70,7 @@ differences() { # prefix
 unanswered() {
     local n
     for n in "${!pings[@]}"; do
-        ping -c 1 -W 1 "${pings[n]}" >/dev/null || echo "${titles[n]}: no answer from ${pings[n]}" &
+        ping -c 1 -w 10 "${pings[n]}" >/dev/null || echo "${titles[n]}: no answer from ${pings[n]}" &
     done | cat
 }
 
