@@ -183,6 +183,31 @@ static bool is_member(const struct renderer *r, const char *name, const char *bo
     return u != NULL && u->bond && strcmp(u->by->name, bond) == 0;
 }
 
+/* Whether the interface is about to join a bond that has other members already. */
+static bool joins_running_bond(const struct renderer *r, const char *name)
+{
+    const struct netstate *s = r->host->actual;
+    const struct uplink *u = render_uplink(r, name);
+    const struct netlink *l = netstate_link(s, name);
+    if (u == NULL || !u->bond || l == NULL || netlink_name(l, NA_MASTER)[0])
+        return false;
+    for (size_t i = 0; i < s->links.n; i++)
+        if (strcmp(netlink_name(&s->links.v[i], NA_MASTER), u->by->name) == 0)
+            return true;
+    return false;
+}
+
+/* Removing such a member again is how that change is rolled back: the other members may be cabled
+ * to another network. So it takes its addresses along, unless it has lost its carrier. */
+static bool takes_addresses_back(const struct renderer *r, const struct netlink *member)
+{
+    const struct hostrows *h = r->host->hostrows;
+    for (size_t i = 0; h != NULL && member->carrier && i < h->addrs.n; i++)
+        if (h->addrs.v[i].joined_later && strcmp(h->addrs.v[i].home, member->name) == 0)
+            return true;
+    return false;
+}
+
 /* A member that stays in the bond which `home` is leaving, preferably one with a carrier; NULL. */
 static const char *remaining_member(const struct renderer *r, const char *home)
 {
@@ -193,7 +218,7 @@ static const char *remaining_member(const struct renderer *r, const char *home)
     if (bond == NULL || bond->kind != LINK_BOND || !bond->ours)
         return NULL;
     const struct object *o = intent_get(r->in, &bond->owner);
-    if (o == NULL || is_member(r, home, o->name))
+    if (o == NULL || is_member(r, home, o->name) || takes_addresses_back(r, leaving))
         return NULL;
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *l = &s->links.v[i];
@@ -228,6 +253,8 @@ static void hand_over(const struct mover *m, union hostrow *row)
         const char *member = remaining_member(m->r, hostrow_home(m->kind, row, i));
         if (member != NULL)
             copy_name(hostrow_home(m->kind, row, i), member);
+        if (member != NULL && m->kind == ROW_ADDR)
+            row->addr.joined_later = false;
     }
 }
 
@@ -291,6 +318,8 @@ static void take_present(const struct mover *m)
         memcpy(&row, row_at(s, m->kind, i), row_bytes(m->kind));
         if (!find_homes(m, &row) || is_stored(m, &row))
             continue;
+        if (m->kind == ROW_ADDR)
+            row.addr.joined_later = joins_running_bond(m->r, row.addr.link);
         hand_over(m, &row);
         want(m, &row);
     }
@@ -365,6 +394,8 @@ static void refresh(enum row_kind k, union hostrow *row, const void *fresh)
         (k == ROW_ROUTE && ((const struct netroute *)fresh)->more_n != row->route.more_n))
         return;
     memcpy(row, fresh, row_bytes(k));
+    if (k == ROW_ADDR)
+        row->addr.joined_later = stored.addr.joined_later;
     for (size_t i = 0; hostrow_link(k, row, i) != NULL; i++)
         copy_name(hostrow_home(k, row, i), hostrow_home(k, &stored, i));
 }

@@ -170,6 +170,8 @@ static void addr_to_value(const void *row, struct value *v)
         value_set_int(v, "valid_s", a->valid_s);
         value_set_int(v, "preferred_s", a->preferred_s);
     }
+    if (a->joined_later)
+        value_set_bool(v, "joined_later", true);
     if (a->temporary)
         value_set_bool(v, "temporary", true);
     if (a->message.n > 0) {
@@ -198,6 +200,7 @@ static int addr_from_value(const struct value *v, void *row, struct err *e)
         code = netmessage_get(v, &a->message, e);
     a->label_name_bytes = (uint8_t)value_get_int(v, "label_name_bytes", 0);
     a->order = (uint32_t)value_get_int(v, "order", 0);
+    a->joined_later = value_get_bool(v, "joined_later", false);
     a->temporary = value_get_bool(v, "temporary", false);
     a->dynamic = value_get_bool(v, "dynamic", false);
     a->leased = value_get_bool(v, "leased", false);

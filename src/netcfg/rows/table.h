@@ -72,6 +72,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
     X(SYSCTL, sysctl, sysctls, RTNL, \
         char from[IFNAME_BYTES]; \
         bool advertised; /* the link must accept router advertisements */ \
+        uint32_t metric; /* of its advertised default route; 0: none */ \
         struct ip token; /* interface identifier for SLAAC; family 0: from the MAC address */) \
     /* An address. Key: link, prefix, peer. */ \
     X(ADDR, addr, addrs, RTNL, \
@@ -84,6 +85,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
         uint32_t valid_s, preferred_s; /* the lifetime that is left; 0: no end. Never compared */ \
         char home[IFNAME_BYTES];       /* desired: the host's own, of this interface (hostrows.h) */ \
         bool leased;                   /* of such a one: an IPv4 lease, renewed on the switch */ \
+        bool joined_later;             /* desired: `home` joined a bond that had other members */ \
         bool temporary;                /* an IPv6 privacy address */ \
         uint8_t label_name_bytes;      /* its label begins with the link's name, of this length */ \
         uint32_t order;                /* adding a link's addresses in this order keeps their rank */ \

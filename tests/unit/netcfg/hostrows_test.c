@@ -377,6 +377,29 @@ static void they_stay_on_a_bond_while_a_member_is_left(void **state)
     }
 }
 
+/* As a rollback does: the other member may be cabled to another network. */
+static void a_member_that_joined_later_takes_them_back(void **state)
+{
+    (void)state;
+    for (int carrier = 0; carrier <= 1; carrier++) {
+        struct world w;
+        world_open(&w, HOST);
+        world_add(&w, KIND_BOND, "up0", "n1", "{\"members\": [\"eth1\"]}");
+        world_converge(&w);
+        set_members(&w, "{\"members\": [\"eth1\", \"eth0\"]}");
+        world_converge(&w);
+        expect_at(&w, "192.0.2.3/24", "up0");
+        netstate_link(&w.actual, "eth0")->carrier = carrier;
+        set_members(&w, "{\"members\": [\"eth1\"]}");
+        world_carry_out(&w);
+        netlink_set_name(netstate_link(&w.actual, "eth0"), NA_MASTER, ""); /* as its loan ends */
+        world_converge(&w);
+        expect_at(&w, "192.0.2.3/24", carrier ? "eth0" : "up0");
+        expect_at(&w, "192.0.2.1", carrier ? "eth0" : "up0");
+        world_close(&w);
+    }
+}
+
 static void they_survive_the_store(void **state)
 {
     (void)state;
@@ -417,6 +440,7 @@ int main(void)
         cmocka_unit_test(what_a_vlan_leaves_behind_stays),
         cmocka_unit_test(a_lease_is_renewed_on_the_switch),
         cmocka_unit_test(they_stay_on_a_bond_while_a_member_is_left),
+        cmocka_unit_test(a_member_that_joined_later_takes_them_back),
         cmocka_unit_test(they_survive_the_store),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
