@@ -36,7 +36,7 @@ on_link() { ip -j -6 route show "2001:db8:$1::/64" | gojq -r '[.[].dev] | join("
 answers() { ping -c 1 -W 1 "$1" >/dev/null && echo yes; }
 advertised() { advertise "$1" "$2" "$3" && "${@:4}"; }
 
-slaac() { # situation, NIC, NET, who installs the routes: kernel or manager
+slaac() { # situation, NIC, NET, who installs the routes (kernel or manager), their metric
     local what=$1 nic=$2 net=$3 had
     ip -n router address add "2001:db8:$net::1/64" dev "$nic" nodad
     ip -n router address add "fd00::$net/128" dev lo
@@ -48,6 +48,7 @@ slaac() { # situation, NIC, NET, who installs the routes: kernel or manager
     check "$what: the address has moved" "$(addresses "$net")" "${had% *} sw$net"
     soon "$what: packets pass before the next advertisement" yes answers "fd00::$net"
     soon "$what: the switch learns the route" "sw$net ra" advertised "$nic" "$net" 08 routers
+    check_has "$what: with the metric that it had" "$(ip -6 route show default)" "metric ${5:-1024} "
     soon "$what: the address is renewed" 8 lifetime "$net"
     check "$what: and is still the only one" "$(addresses "$net")" "${had% *} sw$net"
     soon "$what: the prefix is on the switch alone" "sw$net" on_link "$net"
@@ -75,7 +76,7 @@ echo 0 >/proc/sys/net/ipv6/conf/eth3/accept_ra
 ip address add 2001:db8:13::a1b2:c3d4:e5f6:789/64 dev eth3 noprefixroute nodad valid_lft 1000 preferred_lft 1000
 ip route add 2001:db8:13::/64 dev eth3 proto ra metric 100
 ip route add default via fe80::1 dev eth3 proto ra metric 100
-slaac "a manager's stable-privacy address" eth3 13 manager
+slaac "a manager's stable-privacy address" eth3 13 manager 100
 
 # --- a renamed switch ---------------------------------------------------------------------------------
 configuration() { # of this interface, with its name hidden

@@ -85,8 +85,11 @@ void advertised_settings(
     bool from_mac = false;
     for (size_t i = 0; i < desired->routes.n; i++) {
         const struct netroute *r = &desired->routes.v[i];
-        ret->advertised |= strcmp(r->link, l->name) == 0 && r->via.family != 0 &&
-                           netroute_is_advertised(r);
+        if (strcmp(r->link, l->name) != 0 || r->via.family == 0 || !netroute_is_advertised(r))
+            continue;
+        ret->advertised = true;
+        if (r->dst.len == 0 && ret->metric == 0)
+            ret->metric = r->metric - (r->proto == NET_PROTO_INTERIM ? 1 + (uint32_t)r->order : 0);
     }
     ROWS_OF_LINK(desired->addrs, i, l->name)
     {

@@ -20,7 +20,8 @@ bool netroute_is_advertised(const struct netroute *r);
 void advertised_make_interim(struct netroute *r);
 /* Whether it is an interim route whose link has learned that route. The state is sorted. */
 bool advertised_is_superseded(const struct netstate *s, const struct netroute *r);
-/* Sets `advertised` and `token` from the host's rows that a sorted desired state has on a link. */
+/* Sets `advertised`, `metric` and `token` from the host's rows that a sorted desired state has on a
+ * link. */
 void advertised_settings(
     const struct netstate *desired, const struct netlink *l, struct netsysctl *ret);
 

@@ -116,6 +116,7 @@ static void sysctl_to_value(const void *row, struct value *v)
     char token[IP_TEXT];
     value_set_text(v, "from", x->from);
     value_set_bool(v, "advertised", x->advertised);
+    value_set_int(v, "metric", x->metric);
     if (x->token.family != 0)
         value_set_text(v, "token", ip_format(&x->token, token));
 }
@@ -124,6 +125,7 @@ static int sysctl_from_value(const struct value *v, void *row, struct err *e)
 {
     struct netsysctl *x = row;
     int code = netvalue_name(v, "from", x->from, e);
+    x->metric = (uint32_t)value_get_int(v, "metric", 0);
     x->advertised = value_get_bool(v, "advertised", false);
     return code == 0 && value_get(v, "token") != NULL ? netvalue_ip(v, "token", &x->token, e)
                                                       : code;

@@ -129,12 +129,16 @@ static void fail(struct kop_result *ret, int errno_, const char *name)
 /* A network manager that handles advertisements itself has turned them off in the kernel, and does
  * not listen on the new link. A link that was up without a link-local address gets one only when
  * addr_gen_mode changes. */
-static void accept_advertisements(const char *link, struct kop_result *ret)
+static void accept_advertisements(const struct netsysctl *x, struct kop_result *ret)
 {
-    char accept[VALUE_BYTES], forwarding[VALUE_BYTES];
+    const char *link = x->link;
+    char metric[VALUE_BYTES], accept[VALUE_BYTES], forwarding[VALUE_BYTES];
     if (!setting_read(link, IPV6_CONF, "accept_ra", accept) ||
         !setting_read(link, IPV6_CONF, "forwarding", forwarding))
         return;
+    snprintf(metric, sizeof(metric), "%u", x->metric);
+    if (strcmp(accept, "0") == 0 && x->metric != 0)
+        fail(ret, setting_write(link, IPV6_CONF, "ra_defrtr_metric", metric), "ra_defrtr_metric");
     if (strcmp(accept, "0") == 0 || strcmp(forwarding, "0") != 0)
         fail(ret, setting_write(link, IPV6_CONF, "accept_ra", "2"), "accept_ra");
     if (setting_write(link, IPV6_CONF, "addr_gen_mode", "1") == 0)
@@ -179,7 +183,7 @@ static int sysctl_change(
     }
     buf_done(&settings);
     if (x->advertised)
-        accept_advertisements(x->link, &results[i]);
+        accept_advertisements(x, &results[i]);
     return x->token.family == 6 ? token_set(k, x, index, i, results, e) : 0;
 }
 
