@@ -18,7 +18,10 @@ desk_tagged() {
         echo "addr flush dev eth0 scope global"
         echo "link add br0 up type bridge"
         echo "addr add 192.0.2.200/24 dev br0"
-        for tag; do echo "link add link eth0 name v$tag up master br0 type vlan id $tag"; done
+        for tag; do
+            echo "link add link eth0 name v$tag up master br0 type vlan id $tag"
+            echo "link set v$tag type bridge_slave isolated on" # or frames would return to the wire
+        done
     } | ip -n desk -batch -
 }
 mgmt='{kind: vlan, name: mgmt, spec: {parent: eth0, tag: 10, address: [192.0.2.1/24]}}'
