@@ -155,7 +155,8 @@ static void client_start(struct client *c)
         getenv("PATH") ? getenv("PATH") : "/usr/sbin:/sbin:/usr/bin:/bin");
     snprintf(parent, sizeof(parent), DHCP_CHILD_PARENT "=%ld", (long)getpid());
     bool held = agent_dhcp_starts(c->owner->agent, c->job.link, request);
-    snprintf(id, sizeof(id), "0x3d:%s", hex_encode(c->job.id.b, c->job.id.n, (char[DHCP_ID_TEXT]){0}));
+    snprintf(
+        id, sizeof(id), "0x3d:%s", hex_encode(c->job.id.b, c->job.id.n, (char[DHCP_ID_TEXT]){0}));
     const char *args[24] = {"udhcpc", "-f", "-i", c->job.device, "-s", self, "-t", "4", "-T", "2",
         "-A", "10", "-O", "mtu", "-O", "search", "-O", "staticroutes"};
     const char **more = args;

@@ -1,5 +1,5 @@
-/* dhcp_client.h: who kar's DHCP client is to the server. One that continues a lease of the host's own
- * client uses that client's identifier. Kept in the store under META "dhcp-client/<link>". */
+/* dhcp_client.h: who kar's DHCP client is to the server. One that continues a lease of the host's
+ * own client uses that client's identifier. Kept in the store under META "dhcp-client/<link>". */
 #ifndef KAR_AGENT_CONVERGE_DHCP_CLIENT_H
 #define KAR_AGENT_CONVERGE_DHCP_CLIENT_H
 
@@ -16,7 +16,7 @@ struct dhcp_client {
     /* If the server does not know `id`, these are tried from the last to the first. */
     struct dhcp_id guesses[2];
     uint8_t guesses_n;
-    bool waits; /* for the root helper; not stored */
+    bool waits;             /* for the root helper; not stored */
     struct dhcp_id partial; /* what the helper's answer completes */
 };
 

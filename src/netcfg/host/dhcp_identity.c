@@ -1,4 +1,5 @@
-/* dhcp_identity.c: reads the state of systemd-networkd, NetworkManager, udhcpc, dhcpcd and dhclient.
+/* dhcp_identity.c: reads the state of systemd-networkd, NetworkManager, udhcpc, dhcpcd and
+ * dhclient.
  */
 #include "netcfg/host/dhcp_identity.h"
 
@@ -155,7 +156,7 @@ static const char *link_setting(const struct search *s, const char *text, const 
     return own != NULL ? own : common;
 }
 
-/* --- the clients: each returns whether the lease is its own -------------------------------------- */
+/* --- the clients: each returns whether the lease is its own ----------------------------------- */
 
 static bool from_state_file(const struct search *s, const char *text, const char *address_key,
     const char *id_key, struct dhcp_identity *ret)

@@ -17,9 +17,9 @@ struct dhcp_id {
 struct dhcp_identity {
     const char *program; /* NULL: no client was recognised, and `id` is empty */
     struct dhcp_id id;
-    bool is_certain;  /* recorded by the client, not derived from its configuration */
-    bool lacks_duid;  /* `id` is incomplete: dhcpcd's DUID, which only root can read, must follow */
-    bool is_untimed;  /* the client may have configured the address without a lifetime */
+    bool is_certain; /* recorded by the client, not derived from its configuration */
+    bool lacks_duid; /* `id` is incomplete: dhcpcd's DUID, which only root can read, must follow */
+    bool is_untimed; /* the client may have configured the address without a lifetime */
 };
 
 /* The files that are looked at; %s is the interface's name and %u its index. */

@@ -98,8 +98,8 @@ bool leases_set(struct leases *l, const struct lease *lease)
     lease_options_format(have, &was);
     lease_options_format(lease, &is);
     bool same = prefix_cmp(&have->address, &lease->address) == 0 &&
-                ip_cmp(&have->gateway, &lease->gateway) == 0 &&
-                have->lapsed == lease->lapsed && ip_cmp(&have->offered, &lease->offered) == 0 &&
+                ip_cmp(&have->gateway, &lease->gateway) == 0 && have->lapsed == lease->lapsed &&
+                ip_cmp(&have->offered, &lease->offered) == 0 &&
                 strcmp(buf_cstr(&was), buf_cstr(&is)) == 0;
     buf_done(&was);
     buf_done(&is);
