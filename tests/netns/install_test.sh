@@ -17,7 +17,7 @@ exec_start() { sed -n 's/^ExecStart=//p' "$LAB_DIR/host/$1"; }
 
 check_has "--prefix /usr: settings where kard reads them" "$(installed /usr)" "./etc/kard/kard.yaml"
 check "--prefix /usr: a unit that starts it" "$(exec_start lib/systemd/system/kard.service)" /usr/sbin/kard
-check "--prefix /usr: one for the root helper" "$(exec_start lib/systemd/system/kard-helper@.service)" /usr/sbin/kard-helper
+check "--prefix /usr: one for the root helper" "$(exec_start lib/systemd/system/kard-helper@.service)" -/usr/sbin/kard-helper
 check "--prefix /usr: one for the fast switch" "$(exec_start lib/systemd/system/kard-vale.service)" /usr/sbin/kard-vale
 check "--prefix /usr: its user" "$(grep -c '^u kard ' "$LAB_DIR/host/usr/lib/sysusers.d/kar.conf")" 1
 check_has "--prefix /usr: alerts and dashboard" "$(cd "$LAB_DIR/host/usr/share/kar" && echo *)" "alerts.yaml dashboard.json"
