@@ -208,8 +208,7 @@ static void print_plan_with_timer(struct screen *s, const struct value *plan)
 {
     print_plan(s, plan);
     if (value_get(plan, "risks"))
-        screen_printf(
-            s, "  with --confirm 60s a node that is cut off puts the change back by itself\n");
+        screen_printf(s, "  with --confirm 60s the change is rolled back unless it is confirmed\n");
 }
 
 const struct view view_plan = {.print = print_plan_with_timer};

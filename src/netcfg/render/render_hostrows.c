@@ -75,7 +75,7 @@ static bool stands(const struct renderer *r, const char *home, const char *where
 static void copy_name(char to[IFNAME_BYTES], const char *from)
 {
     char name[IFNAME_BYTES] = "";
-    strncpy(name, from, IFNAME_MAX);
+    memcpy(name, from, strnlen(from, IFNAME_MAX));
     memcpy(to, name, sizeof(name));
 }
 
