@@ -52,11 +52,6 @@ unnoticed "a switch on the bond" karctl switch create vmbr0 --uplink up0
 check "the address is on the switch" "$(where 192.0.2.3) $(route_to default)" "vmbr0 vmbr0 0"
 unnoticed "switch delete vmbr0" karctl switch delete vmbr0
 check "the address is on the bond again" "$(where 192.0.2.3) $(route_to default)" "up0 up0 0"
-unnoticed "its NIC leaves the bond" karctl bond set up0 --members eth2
-check "the address goes with it" "$(where 192.0.2.3) $(route_to default)" "eth1 eth1 0"
-# The bond sends by the other cable now: the far switch learns that with the next frame.
-karctl bond set up0 --members eth1,eth2 >/dev/null
-check "the address is back on the bond" "$(where 192.0.2.3) $(route_to default)" "up0 up0 0"
 ip link delete up0
 for _ in $(seq 1 200); do [ "$(where 192.0.2.3)" = up0 ] && kard_settled && break; sleep 0.05; done
 check "deleted by hand, the bond comes back with the address" "$(where 192.0.2.3) $(route_to default)" "up0 up0 0"
@@ -79,6 +74,16 @@ for ((round = 1; round <= rounds; round++)); do
 done
 [ "$there" = 0 ] || karctl bond delete up0 >/dev/null
 session_lives "killed $rounds times"
+
+# --- its NIC leaves the bond ---------------------------------------------------------------------
+karctl bond create up0 --members eth1,eth2 >/dev/null
+karctl bond set up0 --members eth2 >/dev/null
+check "the address stays on the bond" "$(where 192.0.2.3) $(route_to default)" "up0 up0 0"
+for _ in $(seq 1 30); do ping -c 1 -W 1 192.0.2.1 >/dev/null && break; done
+check "which reaches the gateway by the other member" "$(ping -c 1 -W 5 192.0.2.1 >/dev/null && echo yes)" yes
+karctl bond delete up0 >/dev/null
+check "and returns the address to that one" "$(where 192.0.2.3) $(route_to default)" "eth2 eth2 0"
+ip addr flush dev eth2 scope global
 
 # --- an address by DHCP --------------------------------------------------------------------------
 ip addr flush dev eth1

@@ -43,7 +43,7 @@ check "create: exit ($err)" "$code" 0
 check "create: members" "$(members_of up0)" "eth1 eth2"
 check "create: the kernel" "$(info up0 '[.mode, .xmit_hash_policy, .ad_lacp_rate, .min_links, .miimon]')" \
     '["802.3ad","layer3+4","fast",1,50]'
-check "create: members are up, with the bond's MTU" "$(ends | gojq -c 'map([.mtu, .up]) | unique')" '[[1500,true]]'
+check "create: members are up, with the smaller of their MTUs" "$(ends | gojq -c 'map([.mtu, .up]) | unique')" '[[1400,true]]'
 check "create: its address" "$(ip -j -4 addr show dev up0 | gojq -r '.[0].addr_info[0].local')" 10.7.0.1
 
 # --- changed: what the kernel takes at once, and what only a new bond can have -----------------------
