@@ -526,9 +526,9 @@ fix: name one of: karctl nic list --node n3" vlan create other --node n3 --paren
     refused host 2 "error: lo cannot carry vlan n3/other
 why: it is the loopback of n3
 fix: name one of: karctl nic list --node n3" vlan create other --node n3 --parent lo --tag 5
-    refused vlan-parent 3 "error: storage cannot carry vlan n2/other on n2
-why: it is vlan storage, not a NIC, a bond or a switch
-fix: name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond list, karctl switch list" vlan create other --node n2 --parent storage --tag 5
+    refused vlan-parent 3 "error: other cannot carry vlan n2/other on n2
+why: that is its own name
+fix: name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond list, karctl switch list" vlan create other --node n2 --parent other --tag 5
     ip link set eth2-3 down
     until_carrier 3 eth2 0
     done_on 1 vlan create other --node n1,n3 --parent eth2 --tag 5 --yes
