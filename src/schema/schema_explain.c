@@ -47,8 +47,9 @@ void schema_element_text(const struct field *f, struct buf *ret)
         [F_NODE] = "name of a node",
         [F_VLANS] = "list of VLANs and ranges such as [10, 20-30]",
         [F_NET] = "destination with prefix length such as 10.20.0.0/16",
-        [F_HOP] = "address of a router such as 10.0.1.1, 10.0.1.1%eth1 or 10.0.1.1 weight 2, or an "
-                  "interface",
+        [F_HOP] =
+            ("address of a router such as 10.0.1.1, 10.0.1.1%eth1 or 10.0.1.1 weight 2, or an "
+             "interface"),
         [F_DOMAIN] = "domain name such as example.org",
         [F_KEY] = "public key of 64 hexadecimal digits",
     };

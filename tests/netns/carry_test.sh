@@ -81,7 +81,7 @@ expect_on() { # prefix, situation
     for n in "${!titles[@]}"; do
         found=""
         while IFS= read -r line; do
-            [[ $line != *[a-z]$n[\"/:v]* ]] || found+=$'\n'$line
+            [[ $line != *[a-z]${n}[\"/:v]* ]] || found+=$'\n'$line
         done <<<"$others"
         check "$2: ${titles[n]}" "as before$found" "as before"
     done

@@ -36,9 +36,7 @@ static void entry_invert(struct inverter *v, const struct netstate *before, cons
 {
     if (plan_invert_in_place(v, before, op))
         return;
-    if (!kop_adds(op))
-        undo_add(v, UNDO_AFTER_LINKS, KOP_ENTRY_ADD, op, *op);
-    else if (rows_find(before, ROW_ENTRY, &op->entry) == NULL)
+    if (kop_adds(op) && rows_find(before, ROW_ENTRY, &op->entry) == NULL)
         undo_add(v, UNDO_LAST, KOP_ENTRY_DELETE, op, *op);
     else
         undo_add(v, UNDO_AFTER_LINKS, KOP_ENTRY_ADD, op, *op);
