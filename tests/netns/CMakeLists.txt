@@ -102,6 +102,7 @@ foreach(t cli_test cli_vlan_test check_test)
 endforeach()
 set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test netns_upgrade_join_test
     PROPERTIES SKIP_RETURN_CODE 77 COST 300)
+set_tests_properties(netns_bond_examples_test netns_rollback_link_test PROPERTIES SKIP_RETURN_CODE 77)
 # The long ones first, so that none is left waiting alone at the end.
 set_tests_properties(netns_uplink_test netns_health_test netns_cluster_rules_test PROPERTIES COST 50)
 # Who is busy is to be suspected for its own work only, not for that of a test beside it.

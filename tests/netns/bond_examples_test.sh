@@ -7,7 +7,7 @@ here=$(dirname "$0")
 
 if ! kernel_has bond || ! kernel_has vlan || ! kernel_has vlan_filtering; then
     skip "the examples with bonds" "this kernel lacks bonding, 802.1Q or VLAN filtering"
-    lab_end
+    exit 77
 fi
 lab_nics eth1 eth2 eth3 eth4
 ip netns add far

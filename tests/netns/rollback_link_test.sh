@@ -8,7 +8,7 @@ here=$(dirname "$0")
 
 if [ -z "${ROLLBACK_SCENARIO:-}" ] && ! { kernel_has vlan && kernel_has vlan_filtering && kernel_has bond; }; then
     skip "rollback of VLANs and bonds" "this kernel lacks 802.1Q, VLAN filtering or bonding"
-    exit 0
+    exit 77
 fi
 
 # The desk is in the VLANs with these tags, and no longer in the untagged network.
