@@ -187,8 +187,9 @@ static void import_made(struct importer *im, const struct netlink *l)
     struct value *doc = adopt_document(im->s, l);
     const struct value *members = value_get(value_get(doc, "spec"), "members");
     const char *refusal = NULL;
+    struct err_text text;
     if (runtime != NULL)
-        refusal = why("%s manages it", runtime);
+        refusal = err_text_format(&text, "%s manages it", runtime);
     else if (doc == NULL)
         refusal = "kar does not accept its name, or another cluster has it";
     else if (netlink_uint(l, NA_UP) == 0)

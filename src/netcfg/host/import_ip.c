@@ -60,10 +60,12 @@ static void import_address(
     struct importer *im, const struct netlink *l, const struct netaddr *a, struct value *spec)
 {
     char text[PREFIX_TEXT];
+    struct err_text reason;
     const char *refusal = NULL;
     prefix_format(&a->prefix, text);
     if (netlink_name(l, NA_MASTER)[0] != '\0')
-        refusal = why("the interface is a port of %s", netlink_name(l, NA_MASTER));
+        refusal = err_text_format(
+            &reason, "the interface is a port of %s", netlink_name(l, NA_MASTER));
     else if (a->dynamic && a->prefix.len == 128)
         refusal = "kar has no DHCPv6 client";
     else if (!a->dynamic && value_get_bool(spec, "dhcp", false))
