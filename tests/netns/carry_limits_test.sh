@@ -42,6 +42,7 @@ slaac() { # situation, NIC, NET, who installs the routes (kernel or manager), th
     ip -n router address add "fd00::$net/128" dev lo
     [ "$4" = manager ] || soon "$what: the host has a router" "$nic ra" advertised "$nic" "$net" 04 routers
     soon "$what: and reaches it" yes answers "fd00::$net"
+    soon "$what: duplicate detection is over" "" ip -6 address show dev "$nic" tentative
     had=$(addresses "$net")
     karctl switch create "sw$net" --uplink "$nic" --yes >/dev/null 2>&1
     check "$what: the switch is active" $? 0

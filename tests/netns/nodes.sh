@@ -172,7 +172,8 @@ nodes_empty() { # number
         gojq -r '.[] | "\(.kind) \(.id)"') || return
     while read -r kind id; do
         [ -n "$id" ] || continue
-        { node "$1" "$kind" delete "$id" --yes --force --no-wait >/dev/null; } 2>&1 </dev/null
+        { node "$1" "$kind" delete "$id" --yes --force --no-wait >/dev/null; } 2>&1 </dev/null |
+            sed '/^warning: this deletes port .* of a running guest/d'
     done <<<"$ids"
     for _ in 1 2 3; do # settings that lost a NIC to others have it once those are gone
         ids=$(node "$1" export -o json | gojq -r '.[] | select(.kind == "nic") | "\([.nodes] | flatten | first)/\(.name)"')
