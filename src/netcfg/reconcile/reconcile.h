@@ -50,7 +50,9 @@ enum {
     RECONCILE_RETRY_MS_MAX = 60000,
     RECONCILE_FIGHTS_MAX = 5, /* repairs of one attribute within FIGHTS_MS: then contested */
     RECONCILE_FIGHTS_MS = 10000,
-    RECONCILE_CONTESTED_MS_MIN = 60000, /* then it is tried again; doubles each time */
+    /* Then it is tried again; doubles each time. The first pause is short because most fights end
+     * by themselves: systemd-networkd reconfigures a NIC each time that it leaves a bridge. */
+    RECONCILE_CONTESTED_MS_MIN = 3000,
     RECONCILE_CONTESTED_MS_MAX = 3600000,
     RECONCILE_UNDO_TRIES = 3, /* then the journal is given up: what is marked is repaired anyway */
 };

@@ -110,12 +110,12 @@ static void a_fight_is_left_alone_after_five_rounds(void **state)
     expect(&g, "");
     /* After its pause it is tried again. */
     rig_wait(&g, RECONCILE_CONTESTED_MS_MIN);
-    expect(&g, "65102 A drift: mtu set by hand to 1300\n"
-               "65102 journal, 0 loans\n"
-               "65102   set lan mtu 1500\n"
-               "65102 clear, 0 loans\n"
-               "65102 A active\n"
-               "65102 converged\n");
+    expect(&g, "8102 A drift: mtu set by hand to 1300\n"
+               "8102 journal, 0 loans\n"
+               "8102   set lan mtu 1500\n"
+               "8102 clear, 0 loans\n"
+               "8102 A active\n"
+               "8102 converged\n");
     rig_close(&g);
 }
 
