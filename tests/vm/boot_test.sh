@@ -5,8 +5,8 @@
 #     boot_test.sh [--dev | --deb FILE] --long      # every manager in every mode
 #
 # A row is MANAGER-MODE, with one NIC for each kind of addressing, or MANAGER-MODE-ADDRESSING with one NIC:
-#     MANAGER      ifupdown, ifupdown2, networkd, networkmanager     (boot/MANAGER.sh)
-#     MODE         followed, adopted, taken                          (boot/modes.sh)
+#     MANAGER      ifupdown, ifupdown2, networkd, netplan, networkmanager     (boot/MANAGER.sh)
+#     MODE         followed, adopted, taken                                   (boot/modes.sh)
 #     ADDRESSING   static, dhcp, slaac
 # --dev packages the programs of the build directory instead of compiling a release.
 # KAR_BOOT_HOLD=SECONDS keeps the VM of a failed step that long, for `lab/vm shell --id ID`.
@@ -16,7 +16,7 @@ here=$(dirname "$(readlink -f "$0")")
 . "$here/boot/package.sh"
 . "$here/boot/trim.sh"
 
-managers=(ifupdown ifupdown2 networkd networkmanager)
+managers=(ifupdown ifupdown2 networkd netplan networkmanager)
 addressings=(static dhcp slaac)
 any_of() { (IFS='|' && echo "($*)"); }
 row_pattern="^$(any_of "${managers[@]}")-$(any_of "${modes[@]}")(-$(any_of "${addressings[@]}"))?\$"
@@ -49,7 +49,7 @@ fi
 run_row() ( # row
     [[ $1 =~ $row_pattern ]]
     local manager=${BASH_REMATCH[1]} mode=${BASH_REMATCH[2]} networks=${BASH_REMATCH[4]:-${addressings[*]}}
-    local files=$vm_work/files image=$vm_work/debian.ext4 nic=0 network map=()
+    local files=$vm_work/files image=$vm_work/debian.ext4 nic=0 network port map=()
     # shellcheck source=/dev/null
     . "$here/boot/$manager.sh"
     rm -rf "$files" "$image"
@@ -58,7 +58,9 @@ run_row() ( # row
     : >"$files/etc/resolv.conf"
     manager_prepare "$files"
     for network in $networks; do
-        manager_configure "$files" "$network" "eth$nic" "$(mode_bridge "$mode" $nic)"
+        port=eth$nic
+        if mode_has_bond "$mode" $nic; then manager_bond "$files" $port && port=bond0; fi
+        manager_configure "$files" "$network" $port "$(mode_bridge "$mode" $nic)"
         nic=$((nic + 1))
     done
     # shellcheck disable=SC2046

@@ -1,14 +1,30 @@
 # ifupdown.sh: Debian's default. Every manager's file sets the same variables and functions:
 #   manager_packages, manager_units (the first one is restarted)
 #   manager_prepare ROOT, manager_configure ROOT ADDRESSING NIC BRIDGE (empty for none)
+#   manager_bond ROOT NIC: bond0 over the NIC, with the VLAN bond0.10. manager_configure follows for bond0.
 # shellcheck shell=bash
-manager_packages=(ifupdown isc-dhcp-client bridge-utils)
+manager_packages=(ifupdown isc-dhcp-client bridge-utils ifenslave)
 manager_units=(networking.service)
 slaac_method=auto
 
 manager_prepare() {
     mkdir -p "$1/etc/network" "$1/etc/sysctl.d"
     printf 'source /etc/network/interfaces.d/*\n\nauto lo\niface lo inet loopback\n' >"$1/etc/network/interfaces"
+}
+
+manager_bond() {
+    cat >>"$1/etc/network/interfaces" <<EOF
+
+auto bond0
+iface bond0 inet manual
+    bond-slaves $2
+    bond-mode active-backup
+    bond-miimon 100
+
+auto bond0.10
+iface bond0.10 inet static
+    address 10.0.10.10/24
+EOF
 }
 
 manager_configure() {

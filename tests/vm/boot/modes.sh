@@ -7,6 +7,9 @@ mode_bridge() { # mode, N
     case $1$2 in adopted* | taken[02]) echo "br$2" ;; esac
 }
 
+# Whether the manager has bond0 between NIC number N and its bridge.
+mode_has_bond() { [ "$1$2" = taken0 ]; } # mode, N
+
 # The interface that has the addresses of NIC number N once kar has it.
 mode_interface() { # mode, N
     case $1 in

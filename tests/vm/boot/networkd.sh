@@ -11,6 +11,16 @@ manager_prepare() {
     ln -sf ../run/systemd/resolve/stub-resolv.conf "$1/etc/resolv.conf"
 }
 
+manager_bond() {
+    local dir=$1/etc/systemd/network
+    mkdir "$dir/bond0.network.d"
+    printf '[NetDev]\nName=bond0\nKind=bond\n[Bond]\nMode=active-backup\nMIIMonitorSec=100ms\n' >"$dir/bond0.netdev"
+    printf '[Match]\nName=%s\n[Network]\nBond=bond0\n' "$2" >"$dir/$2.network"
+    printf '[NetDev]\nName=bond0.10\nKind=vlan\n[VLAN]\nId=10\n' >"$dir/bond0.10.netdev"
+    printf '[Network]\nVLAN=bond0.10\n' >"$dir/bond0.network.d/vlan.conf"
+    printf '[Match]\nName=bond0.10\n[Network]\nAddress=10.0.10.10/24\n' >"$dir/bond0.10.network"
+}
+
 manager_configure() {
     local dir=$1/etc/systemd/network name=${4:-$3}
     if [ -n "$4" ]; then

@@ -48,7 +48,8 @@ observe() { configuration && traffic; }
 
 reference_is_complete() {
     reference=$(observe)
-    [ "$(grep -c ': address ' <<<"$reference")" -ge ${#networks[@]} ] &&
+    [ "$(grep -c '^[a-z]*: address ' <<<"$reference")" -ge ${#networks[@]} ] &&
+        { ! mode_has_bond "$mode" 0 || [[ $reference = *"bond0.10: address"* ]]; } &&
         [ "$(grep -c ': route default ' <<<"$reference")" = ${#networks[@]} ] &&
         [ "$(grep -c 'gateway forwards' <<<"$reference")" = ${#networks[@]} ] && [[ $reference = *"name resolves"* ]]
 }

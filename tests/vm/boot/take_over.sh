@@ -17,7 +17,7 @@ take_over() {
     while read -r address; do
         setpriv --pdeathsig KILL ping -i 0.05 "$address" >"$vm_work/ping-$address" &
         pingers+=($!)
-    done < <(sed -n 's|.*: address \([^/]*\)/.*|\1|p' <<<"$reference")
+    done < <(sed -n '/^interface/!s|.*: address \([^/]*\)/.*|\1|p' <<<"$reference")
     vm karctl import --take-over --timeout 2m
     code=$?
     sleep 10

@@ -18,5 +18,6 @@ trim_boot() { # root
     printf '[Journal]\nStorage=volatile\nReadKMsg=no\n' >"$etc/systemd/journald.conf.d/trim.conf"
     # systemd-networkd probes these while it creates its bridges, and gives up on those after 25 s.
     printf 'blacklist %s\n' cfg80211 wireguard fou l2tp_netlink macsec batman_adv >"$etc/modprobe.d/trim.conf"
-    echo bridge >"$etc/modules-load.d/trim.conf"
+    echo 'options bonding max_bonds=0' >>"$etc/modprobe.d/trim.conf"
+    printf '%s\n' bridge bonding 8021q >"$etc/modules-load.d/trim.conf"
 }
