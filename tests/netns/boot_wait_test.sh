@@ -82,7 +82,10 @@ ip link set eth1 up
 ip address add 192.0.2.50/24 dev eth1 valid_lft 3600 preferred_lft 3600
 ip address add 2001:db8::50/64 dev eth1 valid_lft 3600 preferred_lft 3600 nodad
 ip route add default via 192.0.2.1
+mkdir -p /run/systemd/netif/leases
+printf 'ADDRESS=192.0.2.50\nCLIENTID=ff0102030405\n' >"/run/systemd/netif/leases/$(ip -j link show dev eth1 | gojq '.[0].ifindex')"
 karctl switch create vmbr0 --uplink eth1 --yes >/dev/null 2>&1
+rm -r /run/systemd/netif
 reboot 1
 until_none 60 "without a server the switch asks for a lease itself" lacks "no DHCP lease yet" karctl switch show vmbr0
 reboot 1
@@ -94,6 +97,7 @@ ip netns exec far dnsmasq --no-daemon --conf-file=/dev/null --port=0 --interface
     --dhcp-range=2001:db8::,ra-only --ra-param=eth1-far,5 >"$LAB_DIR/dnsmasq.log" 2>&1 &
 server=$!
 until_none 120 "the host gets a lease when the server is back" reaches vmbr0
+until_none 30 "with the manager's client identifier" lacks ff:01:02:03:04:05 cat "$LAB_DIR/leases"
 until_none 120 "and an IPv6 address when the router is" lacks 2001:db8: ip -6 address show dev vmbr0
 until_none 30 "which works" reaches vmbr0 2001:db8::1
 kill $server

@@ -262,6 +262,15 @@ bool boot_is_waiting(const struct agent *a)
     return false;
 }
 
+bool boot_may_need_lease(const struct agent *a)
+{
+    const struct bootwaits *all = &a->converge->bootwaits;
+    for (size_t i = 0; i < all->n; i++)
+        if (all->v[i].fallback[0] || (all->v[i].waiting && all->v[i].expected.dynamic[0]))
+            return true;
+    return false;
+}
+
 static void end(struct agent *a, struct managers *m, struct bootwait *w)
 {
     const char *missing = bootwait_missing(w);

@@ -14,6 +14,8 @@ void boot_rendered(struct agent *a, const struct netstate *actual);
 /* When the kernel is at rest: drops the interfaces that kar no longer uses. */
 void boot_rest(struct agent *a);
 bool boot_is_waiting(const struct agent *a);
+/* Whether a manager has not delivered a DHCP lease that it had before the reboot. */
+bool boot_may_need_lease(const struct agent *a);
 bool boot_work(struct agent *a);
 time_ms boot_deadline(const struct agent *a);
 

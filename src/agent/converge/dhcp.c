@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/rollback.h"
@@ -256,6 +257,17 @@ void agent_dhcp_forget(struct agent *a, const char *link)
         lease_moved(a, link, NULL);
 }
 
+/* If the manager gets no lease in this boot, kar asks for one with the manager's identifier. */
+static void retire_client(struct agent *a, struct dhcp_client *c)
+{
+    if (c->is_static || !boot_may_need_lease(a)) {
+        dhcp_client_drop(a, c->link);
+    } else if (c->inherited.ip.family != 0) {
+        c->inherited = (struct prefix){0};
+        dhcp_client_put(a, c);
+    }
+}
+
 /* A lease that nobody wants any more would come back as an address with the next dhcp: true. */
 static void forget_unwanted(struct agent *a, const struct askers *all)
 {
@@ -267,7 +279,7 @@ static void forget_unwanted(struct agent *a, const struct askers *all)
     }
     for (size_t i = a->dhcp->clients.n; i-- > 0;)
         if (!is_asked_for(a, all, a->dhcp->clients.v[i].link))
-            dhcp_client_drop(a, a->dhcp->clients.v[i].link);
+            retire_client(a, &a->dhcp->clients.v[i]);
 }
 
 /* A client hears no server on a port of a bridge or on a member of a bond. */
