@@ -41,6 +41,8 @@ const char *confirm_phrase(const struct value *confirm, struct err_text *ret)
 
     if (!confirm)
         return "";
+    if (state_is(confirm, "waiting") && value_get_int(confirm, "left_ms", 0) <= 0)
+        return "was not confirmed in time, and its rollback is pending";
     if (state_is(confirm, "waiting"))
         return err_text_format(ret, "is put back in %s unless it is confirmed",
             age_format(value_get_int(confirm, "left_ms", 0), left));
@@ -62,8 +64,23 @@ void confirm_print(struct screen *s, const struct value *confirm)
         return;
     screen_style(s, waits ? STYLE_WARN : STYLE_PLAIN, "change %s %s\n",
         id_short(value_get_text(confirm, "change"), id), confirm_phrase(confirm, &text));
-    if (waits)
-        screen_printf(s, "  to keep it: karctl confirm; or add --prolong 1m, or --put-back\n");
+    if (value_get(confirm, "reason")) {
+        screen_printf(s, "  %s\n", text_of(value_get(confirm, "reason"), "what"));
+        reason_print(s, value_get(confirm, "reason"), 4);
+    } else if (waits && value_get_int(confirm, "left_ms", 0) > 0) {
+        screen_printf(
+            s, "  to keep it: karctl confirm %s; or add --prolong 1m, or --put-back\n", id);
+    }
+}
+
+void confirms_print(struct screen *s, const struct value *status)
+{
+    const struct value *all = value_get(status, "confirms");
+
+    if (!value_is(all, VALUE_LIST))
+        confirm_print(s, value_get(status, "confirm"));
+    for (size_t i = 0; value_is(all, VALUE_LIST) && i < all->n; i++)
+        confirm_print(s, all->v[i]);
 }
 
 void risks_print(struct screen *s, const struct value *risks)
@@ -103,6 +120,7 @@ static void print_confirm(struct screen *s, const struct value *result)
 
     confirm_print(s, value_get(result, "confirm"));
     documents_print(s, value_get(result, "docs"));
+    warnings_print(s, value_get(result, "warnings"));
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
         if (!state_is(nodes->v[i], "active"))
             node_result_print(s, nodes->v[i], 0);

@@ -12,6 +12,8 @@ extern const struct view view_confirm;
 const char *confirm_phrase(const struct value *confirm, struct err_text *ret);
 /* The same as a line, and while it waits, what to do. */
 void confirm_print(struct screen *s, const struct value *confirm);
+/* Every change that waits, of the answer of status. */
+void confirms_print(struct screen *s, const struct value *status);
 /* The `risks` of a plan. */
 void risks_print(struct screen *s, const struct value *risks);
 /* Its `unplugged`; and one entry as "deletes port db of the running guest db-1 on n1". */

@@ -290,7 +290,7 @@ static void print_status(struct screen *s, const struct value *result)
             author ? author : "", message && *message ? ": " : "", message ? message : "");
     }
     print_name_servers(s, value_get(result, "name_servers"));
-    confirm_print(s, value_get(result, "confirm"));
+    confirms_print(s, result);
     print_warning(s, value_get(result, "unprotected"));
     print_warning(s, value_get(value_get(result, "ledger"), "reason"));
     print_not_active(s, value_get(value_get(result, "ledger"), "pending"));

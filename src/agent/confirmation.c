@@ -8,12 +8,13 @@
 
 #include "agent/change_log.h"
 #include "agent/members.h"
+#include "api/method.h"
 #include "base/mem.h"
 
 void confirmations_make(struct agent *a)
 {
     a->confirmations = PART_NEW(a, struct confirmations);
-    a->confirmations->look_at = TIME_NEVER;
+    a->confirmations->look_at = a->confirmations->repair_since = TIME_NEVER;
 }
 
 void confirmations_clear(struct agent *a)
@@ -28,7 +29,7 @@ void confirmations_clear(struct agent *a)
     free(l->v);
     map_done(&l->by_change);
     map_done(&l->by_step);
-    *l = (struct confirmations){.look_at = TIME_NEVER};
+    *l = (struct confirmations){.look_at = TIME_NEVER, .repair_since = TIME_NEVER};
 }
 
 /* --- reading changes -------------------------------------------------------------------------- */
@@ -62,7 +63,14 @@ void confirmations_note(struct agent *a, const struct change *c, bool stored)
     if (for_s > x->for_s && for_s <= CONFIRM_S_MAX)
         x->for_s = for_s;
     if (action != CONFIRM_REQUEST) {
-        struct confirm_step step = {c->id, c->hlc, action, value_get_bool(mark, "expired", false)};
+        struct confirm_step step = {.change = c->id,
+            .origin = c->origin,
+            .hlc = c->hlc,
+            .action = action,
+            .expired = value_get_bool(mark, "expired", false),
+            .answered = value_get_bool(mark, "answered", false),
+            .late = value_get_bool(mark, "late", false),
+            .rolled_back = value_get_bool(mark, "rolled_back", false)};
         VEC_PUSH(&x->steps, step);
         map_set(&a->confirmations->by_step, c->id.b, sizeof(c->id.b), x);
     } else if (!x->request) {
@@ -72,6 +80,8 @@ void confirmations_note(struct agent *a, const struct change *c, bool stored)
         x->began = agent_now(a) - (stored && at > 0 && at < wall ? wall - at : 0);
         x->stored = stored;
     }
+    if (!stored && confirmation_needs_reapply(a, x))
+        a->confirmations->defer_until = agent_now(a) + CONFIRM_DEFER_MS;
     a->confirmations->look_at = agent_now(a);
 }
 
@@ -93,24 +103,69 @@ static bool counts(const struct agent *a, const change_id *id)
            row->seq <= ledger_stream_limit(a->ledger, &row->origin, row->stream);
 }
 
+static bool is_before(const struct confirm_step *s, const struct confirm_step *other)
+{
+    return !other || s->hlc < other->hlc ||
+           (s->hlc == other->hlc && ID_CMP(&s->change, &other->change) < 0);
+}
+
 const struct confirm_step *confirmation_step(
     const struct agent *a, const struct confirmation *x, enum confirm_action action)
 {
     const struct confirm_step *first = NULL;
     for (size_t i = 0; i < x->steps.n; i++) {
         const struct confirm_step *s = &x->steps.v[i];
-        bool earlier = !first || s->hlc < first->hlc ||
-                       (s->hlc == first->hlc && ID_CMP(&s->change, &first->change) < 0);
-        if (s->action == action && earlier && counts(a, &s->change))
+        if (s->action == action && is_before(s, first) && counts(a, &s->change))
             first = s;
     }
     return first;
 }
 
+const struct confirm_step *confirmation_step_of(
+    const struct confirmation *x, const struct revision *r)
+{
+    for (size_t i = 0; i < x->steps.n; i++)
+        if (ID_EQ(&x->steps.v[i].change, &r->change))
+            return &x->steps.v[i];
+    return NULL;
+}
+
+size_t confirmation_refusals(const struct agent *a, const struct confirmation *x)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < x->steps.n; i++) {
+        const struct decision *d = ledger_decision(a->ledger, &x->steps.v[i].change);
+        n += x->steps.v[i].action == CONFIRM_BACK && d && !d->granted;
+    }
+    return n;
+}
+
+/* An expired timer stands against a confirmation only if the change may have cut its node off: the
+ * change touches the node, and the node was not asked before the confirmation. */
+static bool is_overridden(
+    const struct agent *a, const struct confirmation *x, const struct confirm_step *back)
+{
+    bool touched = confirmation_place(x, "nodes", &back->origin) >= 0;
+    bool asked = confirmation_place(x, "away", &back->origin) < 0;
+    for (size_t i = 0; back->expired && i < x->steps.n; i++) {
+        const struct confirm_step *s = &x->steps.v[i];
+        if (s->action == CONFIRM_KEEP && !s->late && (!touched || (asked && s->answered)) &&
+            counts(a, &s->change))
+            return true;
+    }
+    return false;
+}
+
 static const struct confirm_step *deciding_step(const struct agent *a, const struct confirmation *x)
 {
-    const struct confirm_step *s = confirmation_step(a, x, CONFIRM_BACK);
-    return s ? s : confirmation_step(a, x, CONFIRM_KEEP);
+    const struct confirm_step *back = NULL;
+    for (size_t i = 0; i < x->steps.n; i++) {
+        const struct confirm_step *s = &x->steps.v[i];
+        if (s->action == CONFIRM_BACK && is_before(s, back) && counts(a, &s->change) &&
+            !is_overridden(a, x, s))
+            back = s;
+    }
+    return back ? back : confirmation_step(a, x, CONFIRM_KEEP);
 }
 
 enum confirm_state confirmation_state(const struct agent *a, const struct confirmation *x)
@@ -138,16 +193,15 @@ const struct confirmation *confirmation_waiting(const struct agent *a)
     return first;
 }
 
-int confirmation_gate(const struct agent *a, struct err *e)
+bool confirmation_waits_here(const struct agent *a)
 {
-    const struct confirmation *x = confirmation_waiting(a);
-    if (!x)
-        return 0;
-    return err_set(e, ERR_BUSY,
-        what("change %.8s by %s waits for confirmation", ID_TEXT(&x->change),
-            history_find(a->history, &x->change)->author),
-        why("a change on top of it could keep it from being put back"),
-        fix("karctl confirm, or: karctl confirm --put-back"));
+    for (size_t i = 0; i < a->confirmations->n; i++) {
+        const struct confirmation *x = a->confirmations->v[i];
+        if (confirmation_state(a, x) == CONFIRM_WAITING &&
+            confirmation_place(x, "nodes", &a->is.self) >= 0)
+            return true;
+    }
+    return false;
 }
 
 int confirmation_place(const struct confirmation *x, const char *list, const node_id *node)
@@ -158,6 +212,92 @@ int confirmation_place(const struct confirmation *x, const char *list, const nod
         if (value_is(l->v[i], VALUE_TEXT) && strcmp(l->v[i]->s, id) == 0)
             return (int)i;
     return -1;
+}
+
+/* --- a put-back that arrives after the confirmation ------------------------------------------- */
+
+bool confirmation_overrides(
+    const struct agent *a, const struct confirmation *x, const struct revision *r)
+{
+    const struct confirm_step *s = confirmation_step_of(x, r);
+    return s && (s->action == CONFIRM_BACK || s->rolled_back) && r->standing == STANDING_COUNTS &&
+           confirmation_state(a, x) == CONFIRM_CONFIRMED;
+}
+
+bool confirmation_needs_reapply(const struct agent *a, const struct confirmation *x)
+{
+    if (!confirmation_step(a, x, CONFIRM_BACK) || confirmation_state(a, x) != CONFIRM_CONFIRMED)
+        return false;
+    const struct history_row *row = history_find(a->history, &x->change);
+    for (size_t i = 0; i < row->objects_n; i++) {
+        const struct entry *entry = intent_entry(a->intent, &row->objects[i]);
+        for (size_t k = 0; entry && k < entry->revs_n; k++)
+            if (confirmation_overrides(a, x, entry->revs[k]))
+                return true;
+    }
+    return false;
+}
+
+bool confirmations_defer_rendering(const struct agent *a)
+{
+    return a->confirmations->defer_until && a->confirmations->defer_until > agent_now(a);
+}
+
+/* --- which node may act ----------------------------------------------------------------------- */
+
+static bool is_reached_peer(const struct agent *a, const struct member *m)
+{
+    return member_is_reached(m) && !ID_EQ(&m->is.id, &a->is.self);
+}
+
+bool confirmation_in_sync(const struct agent *a)
+{
+    for (size_t i = 0; a->gossip && i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        if (is_reached_peer(a, m) && gossip_in_sync(a->gossip, &m->is.id))
+            return true;
+    }
+    return members_count(a->members) <= 1;
+}
+
+bool confirmation_speaks_for_cluster(const struct agent *a)
+{
+    size_t peers = 0;
+    for (size_t i = 0; i < a->members->n; i++)
+        peers += is_reached_peer(a, a->members->v[i]);
+    return !a->join.told && 2 * (peers + 1) >= members_count(a->members) &&
+           (peers == 0 || confirmation_in_sync(a));
+}
+
+int confirmation_may_expire(const struct agent *a, const struct confirmation *x, struct err *e)
+{
+    const char *why_;
+    if (a->opt.restored && x->stored && !a->confirmations->caught_up)
+        why_ = "its store is restored from a backup, and the change may have been confirmed since";
+    else if (confirmation_place(x, "nodes", &a->is.self) < 0 && !confirmation_speaks_for_cluster(a))
+        why_ = "the change does not touch it, and it is not in sync with half of the cluster";
+    else
+        return 0;
+    const char *id = ID_TEXT(&x->change);
+    return err_set(e, ERR_UNREACHABLE, what("%s does not roll change %.8s back yet", a->node, id),
+        why("%s", why_),
+        fix("reconnect the nodes, or decide here: karctl confirm %.8s --put-back, or karctl "
+            "confirm %.8s --force",
+            id, id));
+}
+
+/* --- values ----------------------------------------------------------------------------------- */
+
+struct value *confirmations_value(const struct agent *a)
+{
+    struct value *list = value_list();
+    for (size_t i = 0; i < a->confirmations->n; i++)
+        if (confirmation_state(a, a->confirmations->v[i]) == CONFIRM_WAITING)
+            value_add(list, confirmation_value(a, a->confirmations->v[i]));
+    if (list->n > 1)
+        return list;
+    value_free(list);
+    return NULL;
 }
 
 struct value *confirmation_value(const struct agent *a, const struct confirmation *x)
@@ -183,6 +323,9 @@ struct value *confirmation_value(const struct agent *a, const struct confirmatio
         value_set(v, "until", time_value(agent_wall(a) + left));
         value_set_int(v, "left_ms", left > 0 ? left : 0);
         value_set_int(v, "total_ms", x->for_s * 1000);
+        struct err e;
+        if (left <= 0 && confirmation_may_expire(a, x, &e) < 0)
+            value_set(v, "reason", err_to_value(&e));
         return v;
     }
     row = history_find(a->history, &step->change);

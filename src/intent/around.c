@@ -431,6 +431,24 @@ void around_done(struct around *a)
 
 /* --- names ------------------------------------------------------------------------------------ */
 
+struct search {
+    const char *name;
+    bool found;
+};
+
+static void search_name(void *ctx, const char *name)
+{
+    struct search *s = ctx;
+    s->found |= ifname_same(name, s->name);
+}
+
+bool object_refers_to(const struct object *o, const char *name)
+{
+    struct search s = {name, false};
+    object_mentions(o, search_name, &s);
+    return s.found;
+}
+
 struct telling {
     const struct walk *names;
     void (*fn)(void *ctx, const char *name);

@@ -29,6 +29,8 @@ bool intent_is_elsewhere(const struct intent *in, const struct object *o, const 
 /* An intent of these, as they are now, and of all nodes and the cluster's settings. Revisions are
  * shared with `in`. New changes can be applied to it; of what was superseded it knows nothing. */
 struct intent *intent_part(const struct intent *in, const struct around *a);
+/* Whether a field of the object names this interface. */
+bool object_refers_to(const struct object *o, const char *name);
 /* The names of all interfaces that objects on the node have or mention; one may come several times.
  */
 void intent_ifnames(

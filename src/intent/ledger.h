@@ -138,10 +138,14 @@ const struct decision *ledger_decision(const struct ledger *l, const change_id *
  * ERR_REF_UNKNOWN (no such pool); ERR_FIELD_RANGE. */
 int ledger_propose(const struct ledger *l, const struct intent *before, const struct change *c,
     struct slot *ret_slot, struct err *e);
-/* The same as the acceptor decides it: always a slot, one that is not granted when something is not
- * to be had. `in` may have the change applied already; operations that were superseded meanwhile
- * claim nothing. The caller adds removals (ledger_removes), and signs. Returns whether a slot is
- * needed: the change waits for one, or moves claims, or is refused. */
+/* Whether ledger_propose would fail, and at which operation. The change need not be sealed if all
+ * its objects have ids. */
+bool ledger_refuses(
+    const struct ledger *l, const struct intent *before, const struct change *c, size_t *ret_op);
+/* ledger_propose as the acceptor decides it: always a slot, one that is not granted when something
+ * is not to be had. `in` may have the change applied already; operations that were superseded
+ * meanwhile claim nothing. The caller adds removals (ledger_removes), and signs. Returns whether a
+ * slot is needed: the change waits for one, or moves claims, or is refused. */
 bool ledger_decide(
     const struct ledger *l, const struct intent *in, const struct change *c, struct slot *ret_slot);
 /* Whether the object needs this claim as it is. */

@@ -408,6 +408,19 @@ int ledger_propose(const struct ledger *l, const struct intent *before, const st
     return r;
 }
 
+bool ledger_refuses(
+    const struct ledger *l, const struct intent *before, const struct change *c, size_t *ret_op)
+{
+    struct proposal p;
+    proposal_open(&p, l, before, c);
+    bool refused = proposal_make(&p) < 0;
+    proposal_done(&p);
+    *ret_op = p.refused_op;
+    free(p.refusal.claim.key);
+    slot_done(&p.slot);
+    return refused;
+}
+
 bool ledger_decide(
     const struct ledger *l, const struct intent *in, const struct change *c, struct slot *ret_slot)
 {

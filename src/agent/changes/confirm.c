@@ -22,13 +22,13 @@ static void check_version(const struct member *m, struct errs *ret_old)
             fix("upgrade kar on %s, or accept that with --force", m->name));
 }
 
-/* Object id → VNI, of the overlays that the change deletes. */
-static struct value *deleted_vnis(const struct agent *a, const struct change *c)
+/* Object id → VNI, of the overlays that the change deletes, or of those that it puts. */
+static struct value *vnis_of(const struct agent *a, const struct change *c, enum op_type type)
 {
     struct value *vnis = value_map();
     for (size_t i = 0; i < c->ops_n; i++) {
         const object_id *id = &c->ops[i].object->id;
-        if (c->ops[i].type == OP_DELETE && ledger_vni(a->ledger, id))
+        if (c->ops[i].type == type && ledger_vni(a->ledger, id))
             value_set_int(vnis, ID_TEXT(id), ledger_vni(a->ledger, id));
     }
     return vnis;
@@ -44,7 +44,7 @@ struct value *confirm_request(
     value_set_text(v, "action", confirm_action_text(CONFIRM_REQUEST));
     value_set_int(v, "at", agent_wall(a));
     value_set_int(v, "for_s", for_s);
-    value_set(v, "vnis", deleted_vnis(a, d->change));
+    value_set(v, "vnis", vnis_of(a, d->change, OP_DELETE));
     value_add(nodes, value_text(ID_TEXT(&a->is.self)));
     touched_others(a, d->change, d->after, &names);
     for (size_t i = 0; i < names.n; i++) {
@@ -91,7 +91,11 @@ static int step_check(
         return err_set(e, ERR_STALE, what("change %.8s is confirmed already", id),
             why("its countdown has ended"), fix("to take it back: karctl undo %.8s", id));
     bool over = confirmation_until(x) <= agent_now(a);
-    if (state == CONFIRM_PUT_BACK || (over && s->action != CONFIRM_BACK && !s->force))
+    bool too_late = over && s->action != CONFIRM_BACK && !s->force;
+    int r = too_late && state == CONFIRM_WAITING ? confirmation_may_expire(a, x, e) : 0;
+    if (r < 0)
+        return r;
+    if (state == CONFIRM_PUT_BACK || too_late)
         return err_set(e, ERR_STALE,
             what("change %.8s %s put back", id, state == CONFIRM_PUT_BACK ? "was" : "is being"),
             why("it was not confirmed in time"), fix("make the change again"));
@@ -100,7 +104,7 @@ static int step_check(
     if (s->action == CONFIRM_PROLONG && x->for_s + s->for_s > CONFIRM_S_MAX)
         return err_set(e, ERR_LIMIT, what("change %.8s cannot wait that long", id),
             why("a change waits %d hours at most", CONFIRM_S_MAX / 3600),
-            fix("karctl confirm, or: karctl confirm --put-back"));
+            fix("karctl confirm %.8s, or: karctl confirm %.8s --put-back", id, id));
     return 0;
 }
 
@@ -117,41 +121,99 @@ static const char *step_text(const struct step *s, struct err_text *ret)
         ret, "change %.8s is put back%s", id, s->expired ? ": not confirmed in time" : "");
 }
 
+/* What other nodes need to weigh the confirmation against a put-back that did not know of it. */
+static int mark_keep(struct agent *a, const struct step *s, const struct confirmation *x,
+    struct value *mark, struct err *e)
+{
+    struct change *c;
+    int r = history_load(a, history_find(a->history, &x->change), &c, e);
+    if (r < 0)
+        return r;
+    if (!s->force)
+        value_set_bool(mark, "answered", true);
+    if (confirmation_until(x) <= agent_now(a))
+        value_set_bool(mark, "late", true);
+    value_set(mark, "vnis", vnis_of(a, c, OP_PUT));
+    change_free(c);
+    return 0;
+}
+
 static int step_make(
     struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
 {
     const struct step *s = ctx;
     const struct confirmation *x = confirmation_find(a, &s->of);
-    struct err_text text;
+    struct words skipped = {0};
+    struct err_text text, longer;
     (void)b;
     int r = step_check(a, s, x, e);
     if (r == 0 && s->action == CONFIRM_BACK)
-        r = put_back_operations(a, x, d->change, e);
+        r = put_back_operations(a, x, confirmation_speaks_for_cluster(a), d->change, &skipped, e);
     if (r < 0)
         return r;
     struct value *mark = confirm_mark(d->change, s->action, &s->of);
+    if (s->action == CONFIRM_KEEP && (r = mark_keep(a, s, x, mark, e)) < 0)
+        return r;
     if (s->action == CONFIRM_PROLONG)
         value_set_int(mark, "for_s", x->for_s + s->for_s);
     if (s->expired)
         value_set_bool(mark, "expired", true);
+    const char *message = step_text(s, &text);
+    if (skipped.n) {
+        const char *names = words_text(&skipped);
+        message = err_text_format(&longer, "%.100s; not restored: %s", message, names);
+        err_set(errs_add(&d->warnings), ERR_NAME_TAKEN, what("not restored: %s", names),
+            why("another object has taken a name, VNI or tunnel that is needed, or the earlier "
+                "revision is lost"),
+            fix("karctl history shows the earlier settings"));
+    }
     d->provisional = true; /* the ledger may be out of reach */
-    r = draft_managed(a, d, s->author, step_text(s, &text), e);
+    r = draft_managed(a, d, s->author, message, e);
     if (r == 0 && s->action == CONFIRM_BACK)
         draft_managed_docs(a, d);
     return r;
 }
 
-static int change_meant(struct agent *a, const char *prefix, change_id *ret, struct err *e)
+/* The only waiting change; of several, the only one that this author made on this node. */
+static int only_waiting(const struct agent *a, const char *author, change_id *ret, struct err *e)
 {
-    const struct confirmation *x = confirmation_waiting(a);
-    const struct history_row *row = NULL;
-    if (!prefix && !x)
+    const struct confirmation *any = NULL, *own = NULL;
+    struct words ids = {0};
+    size_t n = 0, own_n = 0;
+    for (size_t i = 0; i < a->confirmations->n; i++) {
+        const struct confirmation *x = a->confirmations->v[i];
+        if (confirmation_state(a, x) != CONFIRM_WAITING)
+            continue;
+        const struct history_row *row = history_find(a->history, &x->change);
+        words_add(&ids, what("%.8s", ID_TEXT(&x->change)));
+        any = x;
+        n++;
+        if (ID_EQ(&row->origin, &a->is.self) && strcmp(row->author, author) == 0) {
+            own = x;
+            own_n++;
+        }
+    }
+    if (!any)
         return err_set(e, ERR_NOT_FOUND, what("no change waits for confirmation"),
             why("none was made with --confirm, or it is confirmed or put back already"),
             fix("karctl history shows what became of it"));
-    int r = prefix ? history_prefix(a->history, prefix, &row, e) : 0;
+    if (n > 1 && own_n != 1)
+        return err_set(e, ERR_USAGE, what("%zu changes wait for confirmation", n),
+            why("their ids are %s", words_text(&ids)),
+            fix("name one: karctl confirm %.8s", ID_TEXT(&any->change)));
+    *ret = (own ? own : any)->change;
+    return 0;
+}
+
+static int change_meant(
+    struct agent *a, const struct agent_confirm_ask *ask, change_id *ret, struct err *e)
+{
+    const struct history_row *row = NULL;
+    if (!ask->change)
+        return only_waiting(a, ask->author, ret, e);
+    int r = history_prefix(a->history, ask->change, &row, e);
     if (r == 0)
-        *ret = prefix ? row->id : x->change;
+        *ret = row->id;
     return r;
 }
 
@@ -161,7 +223,7 @@ struct agent_task *agent_confirm(
     struct agent *a = ctx;
     struct step s = {.action = ask->action, .for_s = ask->for_s, .force = ask->force};
     struct err e = {0};
-    if (agent_is_member(a, &e) < 0 || change_meant(a, ask->change, &s.of, &e) < 0)
+    if (agent_is_member(a, &e) < 0 || change_meant(a, ask, &s.of, &e) < 0)
         return sink_fail(sink, &e);
     s.author = mem_strdup(ask->author);
     s.message = ask->message && ask->message[0] ? mem_strdup(ask->message) : NULL;
@@ -178,21 +240,52 @@ struct agent_task *agent_confirm(
 static const char AUTHOR[] = "kard";
 
 /* The nodes take turns, twice as many each time, so that a connected cluster makes one change and
- * not one for each node. After a start the node first listens for what it has missed. */
+ * not one for each node. */
+static time_ms turn_ms(size_t place)
+{
+    time_ms ms = CONFIRM_TURN_MS;
+    for (; place > 0; place /= 2)
+        ms += CONFIRM_TURN_MS;
+    return ms;
+}
+
+/* For work that another node has left undone, the reachable members take turns by their ids. */
+static time_ms standby_ms(const struct agent *a)
+{
+    size_t place = 0;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        place += member_is_reached(m) && ID_CMP(&m->is.id, &a->is.self) < 0;
+    }
+    return CONFIRM_STANDBY_MS + turn_ms(place);
+}
+
+/* The touched nodes come first. After a start the node first listens for what it has missed. */
 static time_ms put_back_at(const struct agent *a, const struct confirmation *x)
 {
+    const struct value *nodes = value_get(x->request, "nodes");
     int place = confirmation_place(x, "nodes", &a->is.self);
     time_ms at = confirmation_until(x);
-    if (place < 0)
-        return TIME_NEVER;
     if (members_count(a->members) == 1)
         return at;
     time_ms listen = at < a->started ? x->for_s * 1000 : 0;
     listen = listen < CONFIRM_LISTEN_MS_MIN ? CONFIRM_LISTEN_MS_MIN : listen;
     listen = listen > CONFIRM_LISTEN_MS ? CONFIRM_LISTEN_MS : listen;
-    for (at += CONFIRM_TURN_MS; place > 0; place /= 2)
-        at += CONFIRM_TURN_MS;
+    if (place >= 0)
+        at += turn_ms((size_t)place);
+    else
+        at += turn_ms(value_is(nodes, VALUE_LIST) ? nodes->n : 0) + standby_ms(a);
     return x->stored && at < a->started + listen ? a->started + listen : at;
+}
+
+/* After a put-back that the ledger refused the change is in effect again. Its timer expires now,
+ * and the turns start over. */
+static void expire_if_refused(struct agent *a, struct confirmation *x)
+{
+    size_t refusals = confirmation_refusals(a, x);
+    if (refusals > x->refusals)
+        x->began = agent_now(a) - x->for_s * 1000;
+    x->refusals = refusals;
 }
 
 static void own_done(void *ctx, struct value *result)
@@ -222,25 +315,68 @@ static void own_start(struct agent *a, job_make_fn make, struct step *s)
     job_make(a, make, s, s ? step_free : NULL, &sink);
 }
 
-static int merge_make(
-    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
+static int merge_draft(struct agent *a, struct draft *d, bool any_turn, struct err *e)
 {
-    const struct confirmation *x = put_back_merge(a, d->change);
-    (void)b, (void)ctx;
+    const struct confirmation *x = put_back_merge(a, any_turn, d->change);
     if (!x)
         return 0;
-    confirm_mark(d->change, CONFIRM_MERGE, &x->change);
+    const char *id = ID_TEXT(&x->change);
+    const char *message =
+        confirmation_needs_reapply(a, x)
+            ? what("change %.8s is reapplied: a node that missed its confirmation put it back", id)
+            : what("several nodes put change %.8s back: their edits are merged", id);
+    struct value *mark = confirm_mark(d->change, CONFIRM_MERGE, &x->change);
+    if (confirmation_state(a, x) == CONFIRM_PUT_BACK)
+        value_set_bool(mark, "rolled_back", true);
     d->provisional = true;
-    return draft_managed(a, d, AUTHOR,
-        what("several nodes put change %.8s back: their edits are merged", ID_TEXT(&x->change)), e);
+    return draft_managed(a, d, AUTHOR, message, e);
 }
 
-static bool merge_is_due(const struct agent *a)
+static int merge_own_make(
+    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
+{
+    (void)b, (void)ctx;
+    return merge_draft(a, d, false, e);
+}
+
+static int merge_any_make(
+    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
+{
+    (void)b, (void)ctx;
+    return merge_draft(a, d, true, e);
+}
+
+static bool merge_is_due(struct agent *a, bool any_turn)
 {
     struct change *c = change_new();
-    bool due = put_back_merge(a, c) != NULL;
+    bool due = put_back_merge(a, any_turn, c) != NULL;
     change_free(c);
     return due;
+}
+
+static void look_by(struct confirmations *l, time_ms at)
+{
+    l->look_at = at < l->look_at ? at : l->look_at;
+}
+
+/* The node whose turn it is merges at once; any other if that has not happened after a while. */
+static void merge_work(struct agent *a)
+{
+    struct confirmations *l = a->confirmations;
+    time_ms now = agent_now(a);
+    if (!merge_is_due(a, true)) {
+        l->repair_since = TIME_NEVER;
+        return;
+    }
+    if (l->repair_since == TIME_NEVER)
+        l->repair_since = now;
+    bool own = merge_is_due(a, false);
+    if (own || (now >= l->repair_since + standby_ms(a) && confirmation_speaks_for_cluster(a))) {
+        l->repair_since = TIME_NEVER;
+        own_start(a, own ? merge_own_make : merge_any_make, NULL);
+    } else {
+        look_by(l, now + CONFIRM_TURN_MS);
+    }
 }
 
 static void tell(struct agent *a, struct confirmation *x, enum confirm_state state)
@@ -263,27 +399,53 @@ time_ms confirm_deadline(const struct agent *a)
     return a->confirmations->working || a->stopping ? TIME_NEVER : a->confirmations->look_at;
 }
 
-bool confirm_work(struct agent *a)
+/* Returns a change that this node has to put back now; NULL: none. */
+static const struct confirmation *timers_look(struct agent *a)
 {
     struct confirmations *l = a->confirmations;
-    const struct confirmation *next = NULL;
+    const struct confirmation *due = NULL;
+    time_ms now = agent_now(a);
+    bool reapplies = false;
+    l->caught_up = l->caught_up || confirmation_in_sync(a);
+    for (size_t i = 0; i < l->n; i++) {
+        struct confirmation *x = l->v[i];
+        enum confirm_state state = confirmation_state(a, x);
+        struct err ignored;
+        reapplies |= confirmation_needs_reapply(a, x);
+        tell(a, x, state);
+        if (state != CONFIRM_WAITING)
+            continue;
+        expire_if_refused(a, x);
+        time_ms at = put_back_at(a, x);
+        if (at > now)
+            look_by(l, at);
+        else if (confirmation_may_expire(a, x, &ignored) < 0)
+            look_by(l, now + CONFIRM_TURN_MS);
+        else if (!due || confirmation_until(x) < confirmation_until(due))
+            due = x;
+        if (a->opt.restored && !l->caught_up)
+            look_by(l, now + CONFIRM_TURN_MS);
+    }
+    if (!reapplies)
+        l->defer_until = 0;
+    else if (l->defer_until > now)
+        look_by(l, l->defer_until);
+    return due;
+}
+
+bool confirm_work(struct agent *a)
+{
     if (confirm_deadline(a) > agent_now(a))
         return false;
-    l->look_at = TIME_NEVER;
-    for (size_t i = 0; !a->removed && i < l->n; i++) {
-        enum confirm_state state = confirmation_state(a, l->v[i]);
-        time_ms at = state == CONFIRM_WAITING ? put_back_at(a, l->v[i]) : TIME_NEVER;
-        tell(a, l->v[i], state);
-        if (at < l->look_at) {
-            l->look_at = at;
-            next = l->v[i];
-        }
-    }
-    if (next && l->look_at <= agent_now(a)) {
-        struct step s = {next->change, CONFIRM_BACK, .expired = true, .author = mem_strdup(AUTHOR)};
+    a->confirmations->look_at = TIME_NEVER;
+    if (a->removed)
+        return true;
+    const struct confirmation *due = timers_look(a);
+    if (due) {
+        struct step s = {due->change, CONFIRM_BACK, .expired = true, .author = mem_strdup(AUTHOR)};
         own_start(a, step_make, mem_dup(&s, sizeof(s)));
-    } else if (!a->removed && merge_is_due(a)) {
-        own_start(a, merge_make, NULL);
+    } else {
+        merge_work(a);
     }
     return true;
 }

@@ -10,6 +10,7 @@ enum {
     CONFIRM_LISTEN_MS = 60000, /* at most, after a start: links and spanning tree come up */
     CONFIRM_LISTEN_MS_MIN = 3000,
     CONFIRM_RETRY_MS = 5000,
+    CONFIRM_STANDBY_MS = 3000, /* after the last turn, before any other node steps in */
 };
 
 /* The member `confirm` for a judged draft, the caller's. Touched nodes that are too old to put it

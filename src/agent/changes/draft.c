@@ -14,9 +14,9 @@
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
 #include "agent/changes/confirm.h"
+#include "agent/changes/confirm_gate.h"
 #include "agent/changes/known_kinds.h"
 #include "agent/changes/lacp_sides.h"
-#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/vicinity.h"
 #include "agent/converge/vni_reuse.h"
@@ -519,13 +519,15 @@ static int draft_marked(
         known_kinds_check(a, d);
     if (d->errs.n)
         return -(int)d->errs.v[0].code;
-    if (d->change->ops_n && !d->dry && confirmation_gate(a, &e) < 0)
-        return draft_err(d, &e);
     if (d->change->ops_n)
         d->change->ops[0].forced = ask->force;
     if (d->change->ops_n && request)
         d->change->ops[0].confirm = value_clone(request);
-    return draft_judge(a, d);
+    int r = draft_judge(a, d);
+    /* With a request it is the second draft of the same documents. */
+    if (r == 0 && !d->dry && !request && confirm_gate(a, d->change, &e) < 0)
+        return draft_err(d, &e);
+    return r;
 }
 
 /* A request for confirmation names the touched nodes and is signed with the change. Only a sealed

@@ -25,6 +25,7 @@ struct draft {
     size_t operations_n;
     bool disruptive, provisional;
     bool by_operator;        /* of documents or an undo, not of the agents */
+    bool gated;              /* of an agent's own change: it passes changes/confirm_gate.h */
     bool forced;             /* --force, once a node checks it against its kernel */
     bool undoes;             /* its documents are those of an undo */
     bool new_line;           /* it removes lost acceptors, and this node decides that alone */

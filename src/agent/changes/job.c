@@ -9,6 +9,7 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/affected_nodes.h"
+#include "agent/changes/confirm_gate.h"
 #include "agent/changes/draft_commit.h"
 #include "agent/changes/job_answer.h"
 #include "agent/changes/job_end.h"
@@ -154,6 +155,8 @@ static int job_draft_made(struct agent *a, struct job *j, struct store_batch *b)
     struct err e = {0};
     j->draft = (struct draft){.change = change_new(), .docs = value_list(), .plan = "0000"};
     int r = j->make(a, &j->draft, b, j->make_ctx, &e);
+    if (r == 0 && j->draft.gated && !j->ask.dry)
+        r = confirm_gate(a, j->draft.change, &e);
     if (r < 0 && j->draft.errs.n == 0)
         *errs_add(&j->draft.errs) = e;
     return r;

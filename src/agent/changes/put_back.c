@@ -1,9 +1,75 @@
 /* put_back.c: see changes/put_back.h. */
 #include "agent/changes/put_back.h"
 
+#include <stdlib.h>
+
 #include "agent/change_log.h"
+#include "base/mem.h"
 #include "base/yield.h"
+#include "intent/around.h"
 #include "intent/undo.h"
+
+/* --- claims that were taken meanwhile --------------------------------------------------------- */
+
+/* The object as it is in effect: one that only a refused revision has is not. */
+static const struct object *in_effect(const struct agent *a, const object_id *id)
+{
+    const struct entry *entry = intent_entry(a->intent, id);
+    return entry && entry_standing(entry) != STANDING_REFUSED ? intent_get(a->intent, id) : NULL;
+}
+
+/* Whether the operation would attach its object to whichever object has this name now. */
+static bool attaches_to(const struct agent *a, const struct op *op, const struct object *lost)
+{
+    const struct object *is = in_effect(a, &op->object->id);
+    return op->type == OP_PUT && object_refers_to(op->object, lost->name) &&
+           !(is && object_refers_to(is, lost->name));
+}
+
+static struct object *op_take(struct change *c, size_t i)
+{
+    struct object *o = c->ops[i].object;
+    free(c->ops[i].bases);
+    memmove(&c->ops[i], &c->ops[i + 1], (--c->ops_n - i) * sizeof(*c->ops));
+    return o;
+}
+
+static void skip_with_dependents(
+    const struct agent *a, struct change *c, size_t index, struct words *ret_skipped)
+{
+    struct {
+        struct object **v;
+        size_t n, cap;
+    } lost = {0};
+    VEC_PUSH(&lost, op_take(c, index));
+    for (size_t k = 0; k < lost.n; k++) {
+        for (size_t i = c->ops_n; i-- > 0;)
+            if (attaches_to(a, &c->ops[i], lost.v[k]))
+                VEC_PUSH(&lost, op_take(c, i));
+        if (ret_skipped)
+            words_add(ret_skipped, TITLE_OF(lost.v[k]));
+        object_free(lost.v[k]);
+        yield();
+    }
+    free(lost.v);
+}
+
+/* The ledger refuses a change as a whole, so one lost claim would keep all objects from being
+ * restored. */
+static void skip_unclaimable(const struct agent *a, struct change *c, struct words *ret_skipped)
+{
+    size_t index;
+    while (c->ops_n && ledger_refuses(a->ledger, a->intent, c, &index))
+        skip_with_dependents(a, c, index, ret_skipped);
+}
+
+/* The ledger may be out of reach, and all ends need the same number. */
+static void pin_vni(const struct value *mark, struct object *o)
+{
+    int64_t vni = value_get_int(value_get(mark, "vnis"), ID_TEXT(&o->id), 0);
+    if (vni > 0)
+        value_set_int(o->spec, "vni", vni);
+}
 
 /* --- restoring -------------------------------------------------------------------------------- */
 
@@ -30,10 +96,8 @@ static void restore_object(const struct agent *a, const struct confirmation *x,
         return; /* deleted by a later change */
     struct object *o = made->type == OP_PUT ? undo_object(was->object, made->object, is)
                                             : object_clone(was->object);
-    /* The ledger may be out of reach, and all ends need the same number. */
-    int64_t vni = value_get_int(value_get(x->request, "vnis"), ID_TEXT(id), 0);
-    if (!is && vni > 0)
-        value_set_int(o->spec, "vni", vni);
+    if (!in_effect(a, id))
+        pin_vni(x->request, o);
     change_add_put(ret, o, bases, intent_bases(a->intent, id, bases));
 }
 
@@ -60,16 +124,25 @@ static int restore_edited(struct agent *a, const struct confirmation *x, struct 
         }
         change_free(c);
     }
-    if (edits->n == 0)
-        return 0;
-    return err_set(e, ERR_BUSY,
-        what("%s does not know what change %.8s replaced", a->node, ID_TEXT(&x->change)),
-        why("an earlier change has not arrived here"),
-        fix("on another node: karctl confirm --put-back"));
+    return 0;
 }
 
-int put_back_operations(
-    struct agent *a, const struct confirmation *x, struct change *ret, struct err *e)
+static int skip_unknown(const struct agent *a, const struct confirmation *x,
+    const struct map *edits, bool partial, struct words *ret_skipped, struct err *e)
+{
+    void *made;
+    if (edits->n && !partial)
+        return err_set(e, ERR_BUSY,
+            what("%s does not know what change %.8s replaced", a->node, ID_TEXT(&x->change)),
+            why("an earlier change has not arrived here"),
+            fix("on another node: karctl confirm %.8s --put-back", ID_TEXT(&x->change)));
+    for (size_t i = 0; ret_skipped && map_each(edits, &i, NULL, NULL, &made);)
+        words_add(ret_skipped, TITLE_OF(((const struct op *)made)->object));
+    return 0;
+}
+
+int put_back_operations(struct agent *a, const struct confirmation *x, bool partial,
+    struct change *ret, struct words *ret_skipped, struct err *e)
 {
     struct map edits = MAP_INIT;
     struct change *c;
@@ -87,6 +160,10 @@ int put_back_operations(
             remove_object(a, &op->object->id, ret);
     }
     r = restore_edited(a, x, &edits, ret, e);
+    if (r == 0)
+        r = skip_unknown(a, x, &edits, partial, ret_skipped, e);
+    if (r == 0)
+        skip_unclaimable(a, ret, ret_skipped);
     for (size_t i = 0; reclaims && i < ret->ops_n; i++)
         ret->ops[i].claims = OP_CLAIMS_PROVISIONAL;
     map_done(&edits);
@@ -94,14 +171,105 @@ int put_back_operations(
     return r;
 }
 
+/* --- reapplying ------------------------------------------------------------------------------- */
+
+static void add_revision(
+    struct change *ret, enum op_type type, const struct object *o, const rev_id *bases, size_t n)
+{
+    if (type == OP_PUT)
+        change_add_put(ret, object_clone(o), bases, n);
+    else
+        change_add_delete(ret, &o->id, o->kind, o->name, bases, n);
+}
+
+/* The live revisions of an object that the confirmation overrides. */
+struct overridden {
+    rev_id bases[CHANGE_BASES_MAX];
+    size_t n;
+    const struct revision *first;
+    const struct revision *other; /* the best that counts and is not overridden; among the bases */
+};
+
+static void overridden_find(const struct agent *a, const struct confirmation *x,
+    const object_id *id, struct overridden *ret)
+{
+    const struct entry *entry = intent_entry(a->intent, id);
+    *ret = (struct overridden){0};
+    for (size_t i = 0; entry && i < entry->revs_n && ret->n < CHANGE_BASES_MAX; i++) {
+        const struct revision *r = entry->revs[i];
+        if (confirmation_overrides(a, x, r))
+            ret->first = ret->first ? ret->first : r;
+        else if (!ret->other && r->standing == STANDING_COUNTS)
+            ret->other = r;
+        else
+            continue;
+        ret->bases[ret->n++] = r->rev;
+    }
+}
+
+/* A later edit that the put-back did not know of stays; otherwise the confirmed revision returns.
+ */
+static void reapply_object(const struct agent *a, const struct confirmation *x,
+    const struct value *keep, const struct op *made, struct change *ret)
+{
+    struct overridden l;
+    overridden_find(a, x, &made->object->id, &l);
+    if (l.first && l.other) {
+        add_revision(ret, l.other->type, l.other->object, l.bases, l.n);
+    } else if (l.first) {
+        add_revision(ret, made->type, made->object, l.bases, l.n);
+        if (made->type == OP_PUT && l.first->type == OP_DELETE)
+            pin_vni(keep, ret->ops[ret->ops_n - 1].object);
+    }
+}
+
+/* An object that cannot be reapplied gets a revision all the same. It would otherwise return
+ * whenever its name or VNI is released. */
+static void close_skipped(
+    const struct agent *a, const struct confirmation *x, const struct change *c, struct change *ret)
+{
+    struct map done = MAP_INIT;
+    struct overridden l;
+    for (size_t i = 0; i < ret->ops_n; i++)
+        map_set(&done, ret->ops[i].object->id.b, ID_BYTES, ret);
+    for (size_t i = 0; i < c->ops_n; i++) {
+        overridden_find(a, x, &c->ops[i].object->id, &l);
+        if (l.first && !map_get(&done, c->ops[i].object->id.b, ID_BYTES))
+            add_revision(ret, l.first->type, l.first->object, l.bases, l.n);
+    }
+    map_done(&done);
+}
+
+/* It is the turn of the node that confirmed. */
+static void reapply(
+    struct agent *a, const struct confirmation *x, bool any_turn, struct change *ret)
+{
+    const struct confirm_step *s = confirmation_step(a, x, CONFIRM_KEEP);
+    struct change *c = NULL, *keep = NULL;
+    if ((any_turn || ID_EQ(&s->origin, &a->is.self)) &&
+        history_load(a, history_find(a->history, &s->change), &keep, NULL) == 0 &&
+        history_load(a, history_find(a->history, &x->change), &c, NULL) == 0) {
+        for (size_t i = 0; i < c->ops_n; i++)
+            reapply_object(a, x, keep->ops[0].confirm, &c->ops[i], ret);
+        skip_unclaimable(a, ret, NULL);
+        close_skipped(a, x, c, ret);
+    }
+    /* The entry that releases the claims of the put-back's deletions may still be on its way. */
+    bool reclaims = false;
+    for (size_t i = 0; i < ret->ops_n; i++)
+        reclaims |= ledger_holds(a->ledger, &ret->ops[i].object->id);
+    for (size_t i = 0; reclaims && i < ret->ops_n; i++)
+        ret->ops[i].claims = OP_CLAIMS_PROVISIONAL;
+    change_free(c);
+    change_free(keep);
+}
+
 /* --- merging ---------------------------------------------------------------------------------- */
 
 static enum confirm_action action_of(const struct confirmation *x, const struct revision *r)
 {
-    for (size_t i = 0; i < x->steps.n; i++)
-        if (ID_EQ(&x->steps.v[i].change, &r->change))
-            return x->steps.v[i].action;
-    return CONFIRM_NONE;
+    const struct confirm_step *s = confirmation_step_of(x, r);
+    return s ? s->action : CONFIRM_NONE;
 }
 
 /* Of the confirmations whose steps made revisions of this object, the one put back first. */
@@ -145,7 +313,7 @@ static const struct revision *survivor(
 /* It is the turn of the node that made the first revision of a step. Conflicts between edits of
  * operators stay. */
 static void merge_entry(const struct agent *a, const struct confirmation *x,
-    const struct entry *entry, const struct revision *stays, struct change *ret)
+    const struct entry *entry, const struct revision *stays, bool any_turn, struct change *ret)
 {
     rev_id bases[CHANGE_BASES_MAX] = {stays->rev};
     const node_id *turn = NULL;
@@ -158,26 +326,32 @@ static void merge_entry(const struct agent *a, const struct confirmation *x,
         if (r != stays)
             bases[n++] = r->rev;
     }
-    if (n == 1 || !ID_EQ(turn, &a->is.self))
-        return;
-    if (stays->type == OP_PUT)
-        change_add_put(ret, object_clone(stays->object), bases, n);
-    else
-        change_add_delete(ret, &entry->id, stays->object->kind, stays->object->name, bases, n);
+    if (n > 1 && (any_turn || ID_EQ(turn, &a->is.self)))
+        add_revision(ret, stays->type, stays->object, bases, n);
 }
 
-const struct confirmation *put_back_merge(const struct agent *a, struct change *ret)
+const struct confirmation *put_back_merge(struct agent *a, bool any_turn, struct change *ret)
 {
     const struct confirmation *of = NULL;
     const struct entry *entry;
+    for (size_t i = 0; i < a->confirmations->n; i++) {
+        const struct confirmation *x = a->confirmations->v[i];
+        if (!confirmation_needs_reapply(a, x))
+            continue;
+        reapply(a, x, any_turn, ret);
+        return ret->ops_n ? x : NULL;
+    }
     for (size_t i = 0; (entry = intent_each_conflict(a->intent, &i));) {
         hlc at = 0;
         const struct confirmation *x = first_put_back(a, entry, &at);
+        if (confirmation_state(a, x) == CONFIRM_CONFIRMED)
+            at = 0; /* every edit is later than the confirmed change */
         const struct revision *stays = x && (!of || x == of) ? survivor(x, entry, at) : NULL;
         if (!stays)
             continue;
-        merge_entry(a, x, entry, stays, ret);
+        merge_entry(a, x, entry, stays, any_turn, ret);
         of = ret->ops_n ? x : NULL;
     }
-    return of;
+    skip_unclaimable(a, ret, NULL);
+    return ret->ops_n ? of : NULL;
 }

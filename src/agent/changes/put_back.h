@@ -6,14 +6,18 @@
 #define KAR_AGENT_CHANGES_PUT_BACK_H
 
 #include "agent/confirmation.h"
+#include "intent/words.h"
 
-/* Appends them to the unsealed change `ret`. Errors: ERR_STORE_*, ERR_BUSY (a replaced revision has
- * not arrived here). */
-int put_back_operations(
-    struct agent *a, const struct confirmation *x, struct change *ret, struct err *e);
+/* Appends them to the unsealed change `ret`. An object whose name, VNI or tunnel another object has
+ * taken since is left as it is, and so are the objects that would be attached to it: `ret_skipped`
+ * (may be NULL) names them. With `partial`, so is an object whose replaced revision is not known
+ * here. Errors: ERR_STORE_*, ERR_BUSY (that revision has not arrived). */
+int put_back_operations(struct agent *a, const struct confirmation *x, bool partial,
+    struct change *ret, struct words *ret_skipped, struct err *e);
 
-/* Where such nodes left several revisions of an object and it is this node's turn, appends the
- * operations that make one of them. Returns the confirmation that they belong to; NULL: none. */
-const struct confirmation *put_back_merge(const struct agent *a, struct change *ret);
+/* Appends the operations that reapply a confirmed change after a put-back that it overrides, or
+ * that make one revision of those which several nodes left. Without `any_turn`, only where it is
+ * this node's turn. Returns the confirmation that they belong to; NULL: none. */
+const struct confirmation *put_back_merge(struct agent *a, bool any_turn, struct change *ret);
 
 #endif

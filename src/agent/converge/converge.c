@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/confirmation.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/hostrows.h"
@@ -365,7 +366,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
         return;
     }
     boot_observe(a, actual);
-    if (render_holds(a, actual))
+    if (confirmations_defer_rendering(a) || render_holds(a, actual))
         return;
     a->converge->stale_desired = false;
     agent_trial_run(a, actual);
@@ -579,6 +580,8 @@ void agent_intent_moved(struct agent *a)
     struct verdicts verdicts;
     a->moves++;
     rollback_moved(a);
+    if (confirmations_defer_rendering(a))
+        near_beyond(a);
     if (near_moved(a))
         return;
     agent_fact_touch(a);
@@ -633,7 +636,7 @@ bool converge_work(struct agent *a)
         return true;
     if (g->due.n == 0 && kernel_moved(a)) /* else a look follows, and sees it */
         converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
-    if (g->stale_desired) {
+    if (g->stale_desired && !confirmations_defer_rendering(a)) {
         const struct netstate *actual;
         struct err e = {0};
         reconcile_widen(g->reconcile); /* what is wanted of all links ends a small change */

@@ -308,7 +308,7 @@ void agent_hold_moved(struct agent *a)
         const struct object *o = intent_get(a->intent, &h->object);
         if (o && intent_on_node(a->intent, o, a->node))
             continue;
-        if (h->held && confirmation_waiting(a))
+        if (h->held && (confirmation_waiting(a) || confirmations_defer_rendering(a)))
             continue; /* it may be put back while the other end cannot be asked */
         if (h->held)
             forget_record(&gone, &h->object);

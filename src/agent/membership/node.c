@@ -11,7 +11,6 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
-#include "agent/confirmation.h"
 #include "agent/members.h"
 #include "agent/reply.h"
 #include "base/mem.h"
@@ -141,6 +140,7 @@ static int rename_make(
             object_free(after);
     }
     const char *said = what("node %.63s is renamed to %.63s", node->name, j->to);
+    d->gated = true;
     return draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
 }
 
@@ -284,6 +284,7 @@ static int remove_make(
     VEC_PUSH(&l, spoilt ? spoilt : node);
     r = add_named(a, j->also, &l, e);
     d->new_line = j->lost;
+    d->gated = true;
     for (size_t i = 0; j->with_admitted && i < l.n; i++)
         add_admitted(a, l.v[i], &l);
     if (r == 0)
@@ -313,7 +314,7 @@ static struct agent_task *node_job_begin(struct agent *a, const struct agent_nod
     job_make_fn make, const struct agent_sink *sink)
 {
     struct err e = {0};
-    if (agent_is_member(a, &e) < 0 || (!ask->dry && confirmation_gate(a, &e) < 0))
+    if (agent_is_member(a, &e) < 0)
         return sink_fail(sink, &e);
     struct node_job *j = MEM_NEW(struct node_job);
     j->name = copy(ask->name);

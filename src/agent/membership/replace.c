@@ -10,7 +10,6 @@
 
 #include "agent/changes/clock.h"
 #include "agent/changes/job.h"
-#include "agent/confirmation.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/membership/node.h"
@@ -186,6 +185,7 @@ static int replace_make(
     put_new(a, d, old, new);
     put_followers(a, d, old->name, new->name);
     warn_of_two(d, old, new);
+    d->gated = true;
     r = draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
     return r < 0 ? r : fits(a, d, old->name, new->name, e);
 }
@@ -195,7 +195,7 @@ struct agent_task *agent_node_replace(
 {
     struct agent *a = ctx;
     struct err e = {0};
-    if (agent_is_member(a, &e) < 0 || (!ask->dry && confirmation_gate(a, &e) < 0))
+    if (agent_is_member(a, &e) < 0)
         return sink_fail(sink, &e);
     struct replace_job *j = MEM_NEW(struct replace_job);
     j->name = mem_strdup(ask->name);

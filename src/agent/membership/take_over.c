@@ -56,7 +56,7 @@ static int check_ready(struct agent *a, const struct value *links, struct err *e
         return err_set(e, ERR_BUSY, what("this node is still verifying a risky change"),
             why("a rollback could leave the interfaces without any configuration"),
             fix("try again in a minute"));
-    if (confirmation_waiting(a))
+    if (confirmation_waits_here(a))
         return err_set(e, ERR_BUSY, what("a change is waiting for its confirmation"),
             why("a rollback could leave the interfaces without any configuration"),
             fix("karctl confirm, then try again"));

@@ -268,6 +268,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "objects", others.counts);
     value_set(v, "not_active", t.not_active);
     value_set(v, "confirm", confirmation_value(a, confirmation_waiting(a)));
+    value_set(v, "confirms", confirmations_value(a));
     value_set(v, "last_change", last_change(a));
     *ret = v;
     return 0;
