@@ -54,7 +54,7 @@ function(cluster_program name)
         target_link_options(${name} PRIVATE -Wl,--wrap=${f})
     endforeach()
 endfunction()
-cluster_program(cluster_run SOURCES cluster_crypto.c cluster_steps.c cluster_run.c
+cluster_program(cluster_run SOURCES cluster_crypto.c cluster_steps.c cluster_timers.c cluster_run.c
     WRAP ${cluster_cheap})
 cluster_program(cluster_figures SOURCES cluster_crypto.c cluster_figures.c WRAP ${cluster_cheap})
 cluster_program(cluster_liar
@@ -68,10 +68,12 @@ set_tests_properties(sim_cluster_story_test PROPERTIES LABELS sim TIMEOUT ${sim_
 if(KAR_SANITIZE)
     sim_soak(sim_cluster 20 100 cluster_run --runs SEEDS)
     sim_soak(sim_cluster_backups 10 50 cluster_run --backups --runs SEEDS)
+    sim_soak(sim_cluster_timers 4 20 cluster_run --timers --runs SEEDS)
     add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes 20)
 else()
     sim_soak(sim_cluster 200 2000 cluster_run --runs SEEDS)
     sim_soak(sim_cluster_backups 50 500 cluster_run --backups --runs SEEDS)
+    sim_soak(sim_cluster_timers 30 500 cluster_run --timers --runs SEEDS)
     add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes 40)
 endif()
 set_tests_properties(sim_cluster_figures PROPERTIES LABELS sim TIMEOUT ${sim_timeout})

@@ -10,6 +10,7 @@
  *   cluster_slots  what must hold whenever a slot is applied
  *   cluster_archive all history that ever was, to compare compacted nodes with
  *   cluster_steps  a random life of a cluster, in steps that can be left out
+ *   cluster_timers its steps and checks for confirmation timers
  *   cluster_story  the same told line by line, for golden traces
  *   cluster_broken ways to break the product that the checks must notice */
 #ifndef KAR_SIM_CLUSTER_H
@@ -90,6 +91,14 @@ struct granted {
     object_id holder;
 };
 
+struct timer { /* a change with a confirmation timer */
+    change_id change, keep;
+    unsigned number;
+    bool everywhere;  /* its switch is on all nodes */
+    bool kept;        /* `keep` was acknowledged, without --force */
+    bool rolled_back; /* an operator asked for that */
+};
+
 struct cluster {
     struct net net;
     struct cnode *node; /* net.n of them */
@@ -100,6 +109,7 @@ struct cluster {
     bool trace;
     bool backups;       /* stores are put back; then nobody is removed */
     bool compacts;      /* months pass, and every old change is worth collecting */
+    bool timers;        /* changes have confirmation timers; stores are restored meanwhile */
     bool isolates;      /* check_isolation runs whenever a kernel is programmed */
     bool between;       /* some datagrams come while an agent works */
     bool excused;       /* the failure is one that docs/protocol.md allows */
@@ -114,6 +124,11 @@ struct cluster {
         struct ccall **v; /* not answered yet */
         size_t n, cap;
     } calls;
+    struct {
+        struct timer *v;
+        size_t n, cap;
+    } timed;
+    unsigned timers_made;
     bool provisional; /* something runs that may not have been granted */
     unsigned moves;
     time_ms slept_ms;      /* all machines slept: their clocks went on, nothing happened */
@@ -182,7 +197,9 @@ void life_reap(struct cluster *c, bool all);
 void backup_take(struct cnode *n);
 /* Its host is put back to the backup. What nobody else has then is lost: no promise covers it. */
 void backup_put_back(struct cnode *n);
-/* The same at once, whatever the others know. */
+/* Heals everything. Returns whether all members then have the whole ledger. */
+bool backup_is_safe(struct cluster *c);
+/* backup_put_back at once, whatever the others know. */
 void backup_force_back(struct cnode *n);
 /* Starts another host with the backup, beside the one that it is of. */
 void backup_copy(struct cnode *n);

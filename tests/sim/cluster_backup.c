@@ -51,7 +51,7 @@ static void promises_end(struct cluster *c)
 }
 
 /* Who decides the claims may lose only what all others have: they are reached before and after. */
-static bool acceptor_may(struct cluster *c)
+bool backup_is_safe(struct cluster *c)
 {
     enum { CALM_MS = 10000 };
     net_heal(&c->net);
@@ -95,7 +95,7 @@ void backup_put_back(struct cnode *n)
     bool decides = n->i == 0;
     for (unsigned i = 0; i < c->net.n; i++)
         decides |= !c->node[i].dead && ledger_term(c->node[i].t.agent->ledger)->slot;
-    if (decides && !acceptor_may(c))
+    if (decides && !backup_is_safe(c))
         return;
     n->t.restored = rng_below(&c->dice, 2);
     backup_force_back(n);

@@ -280,7 +280,7 @@ static bool check_tunnel(struct cnode *n, const struct netlink *l)
     if (o == NULL || !hold_peer_of(a, o, &peer))
         return true; /* a mesh; or deleted, and about to go */
     struct cnode *other = node_of(n->c, &peer);
-    if (other == NULL || disk_has(other, n, &o->id) || n->c->backups)
+    if (other == NULL || disk_has(other, n, &o->id) || n->c->backups || n->c->timers)
         return true; /* a store that was put back gets it again from the others */
     return cluster_fail(
         n->c, "%s has an end of %s, %s does not hold it", n->name, l->alias, other->name);

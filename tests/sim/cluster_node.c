@@ -301,9 +301,13 @@ static void open_node(struct cluster *c, struct cnode *n)
 void cluster_open(struct cluster *c, unsigned n, uint64_t seed)
 {
     enum broken broken = c->broken;
-    bool trace = c->trace, backups = c->backups, compacts = c->compacts;
-    *c = (struct cluster){
-        .seed = seed, .broken = broken, .trace = trace, .backups = backups, .compacts = compacts};
+    bool trace = c->trace, backups = c->backups, compacts = c->compacts, timers = c->timers;
+    *c = (struct cluster){.seed = seed,
+        .broken = broken,
+        .trace = trace,
+        .backups = backups,
+        .compacts = compacts,
+        .timers = timers};
     rng_seed(&c->rng, seed);
     net_init(&c->net, &ops, rng_next(&c->rng));
     broken_watch(c);
@@ -348,6 +352,7 @@ void cluster_close(struct cluster *c)
     net_done(&c->net);
     free(c->node);
     free(c->acks.v);
+    free(c->timed.v);
     free(c->calls.v);
     map_done(&c->packets);
     map_done(&c->granted);

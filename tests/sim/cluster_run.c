@@ -4,6 +4,7 @@
  *   cluster_run --runs N --seed S    N lives from seed S on
  *   cluster_run --backups …          lives in which stores are put back from backups
  *   cluster_run --compacts …         lives in which old history is collected
+ *   cluster_run --timers …           runs with confirmation timers and restores
  *   cluster_run --replay S           one, step by step
  *   cluster_run --broken             breaks the product in every way of `enum broken` and expects
  *                                    each to be noticed */
@@ -72,6 +73,10 @@ static int run_many(struct cluster *c, uint64_t seed, uint64_t runs)
             steps_handovers[i], absence_names[i]);
         untried |= runs >= RUNS && steps_handovers[i] == 0;
     }
+    for (int i = 0; c->timers && i < TIMER_EVENTS; i++) {
+        printf("%u changes were %s\n", timer_events[i], timer_event_names[i]);
+        untried |= runs >= RUNS && timer_events[i] == 0;
+    }
     return untried;
 }
 
@@ -111,12 +116,14 @@ int main(int argc, char **argv)
             c.backups = true;
         } else if (strcmp(argv[i], "--compacts") == 0) {
             c.compacts = true;
+        } else if (strcmp(argv[i], "--timers") == 0) {
+            c.timers = true;
         } else if (strcmp(argv[i], "--broken") == 0) {
             return run_broken(&c);
         } else {
             fprintf(stderr,
-                "usage: %s [--backups] [--compacts] [--runs N] [--seed S | --replay S] | "
-                "--broken\n",
+                "usage: %s [--backups] [--compacts] [--timers] [--runs N] "
+                "[--seed S | --replay S] | --broken\n",
                 argv[0]);
             return 2;
         }

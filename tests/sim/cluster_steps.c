@@ -499,6 +499,19 @@ static const struct step compaction_steps[] = {
     {"a node joins", 2, step_join},
 };
 
+/* With cluster.timers, the same. */
+static const struct step timer_steps[] = {
+    {"a change with a timer", 10, timers_step_change},
+    {"an answer to it", 6, timers_step_answer},
+    {"timers run", 3, timers_step_expire},
+    {"a deleted name is taken", 1, timers_step_name_taken},
+    {"a backup of a countdown is restored", 2, timers_step_restore},
+    {"a split", 2, step_split},
+    {"a node joins", 2, step_join},
+    {"a node leaves", 1, step_leave},
+    {"a node is removed", 1, step_remove},
+};
+
 size_t steps_of(uint64_t seed)
 {
     return 8 + mix(seed, 77) % (STEPS_MAX - 8);
@@ -522,6 +535,8 @@ static void step_run(struct cluster *c)
         s = step_pick(c, backup_steps, ARRAY_LEN(backup_steps));
     if (c->compacts && below(c, 4) == 0)
         s = step_pick(c, compaction_steps, ARRAY_LEN(compaction_steps));
+    if (c->timers && below(c, 2) == 0)
+        s = step_pick(c, timer_steps, ARRAY_LEN(timer_steps));
     cluster_say(c, "%s", s->name);
     s->fn(c);
 }
@@ -561,6 +576,8 @@ static void the_end(struct cluster *c)
     copies_end(c);
     for (time_ms waited = 0; waited < SETTLE_MS && resume_all(c); waited += SETTLE_STEP_MS)
         cluster_run_ms(c, SETTLE_STEP_MS);
+    if (c->timers)
+        timers_end(c);
     cluster_settle(c, SETTLE_MS);
     check_isolation(c);
 }
@@ -568,7 +585,7 @@ static void the_end(struct cluster *c)
 /* Most of them are members from the beginning. */
 static void begin(struct cluster *c, uint64_t seed)
 {
-    unsigned n = 5 + (c->backups ? 0 : (unsigned)(mix(seed, 1) % 5)),
+    unsigned n = 5 + (c->backups || c->timers ? 0 : (unsigned)(mix(seed, 1) % 5)),
              first = 3 + (unsigned)(mix(seed, 2) % (n - 2));
     cluster_open(c, n, seed);
     c->between = c->isolates = true;

@@ -18,4 +18,26 @@ extern const char *const absence_names[ABSENCES];
  */
 extern unsigned steps_handovers[ABSENCES];
 
+/* --- cluster_timers.c --- */
+
+enum timer_event {
+    TIMER_CONFIRMED,
+    TIMER_ROLLED_BACK,
+    TIMER_BY_UNTOUCHED,
+    TIMER_REFUSED,
+    TIMER_OVERRIDDEN,
+    TIMER_EVENTS
+};
+extern const char *const timer_event_names[TIMER_EVENTS];
+extern unsigned timer_events[TIMER_EVENTS]; /* of all runs so far */
+
+void timers_step_change(struct cluster *c);
+void timers_step_answer(struct cluster *c);
+void timers_step_expire(struct cluster *c);
+void timers_step_name_taken(struct cluster *c);
+void timers_step_restore(struct cluster *c);
+/* After healing: no change waits, status is the same on all nodes, each outcome shows in the
+ * kernel, and the ledger grants with any one node down. */
+void timers_end(struct cluster *c);
+
 #endif
