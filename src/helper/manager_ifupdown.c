@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "helper/interfaces.h"
 #include "helper/manager.h"
+#include "helper/request.h"
 #include "helper/system.h"
 
 enum { SOURCED_FILES_MAX = 4096 };
@@ -184,23 +185,49 @@ static int detach(const struct strings *links, struct err *e)
     return r;
 }
 
+/* ifenslave sets each member down and relies on the bond to set it up when it joins. One that is a
+ * member already would stay down. */
+static void add_member_releases(const struct strings *links, struct strings *command)
+{
+    struct strings members = {0};
+    for (size_t i = 0; i < links->n; i++) {
+        char *text = system_text(what("/sys/class/net/%s/bonding/slaves", links->v[i]));
+        strings_split(&members, text);
+        free(text);
+    }
+    for (size_t i = 0; i < members.n; i++)
+        if (request_link_valid(members.v[i]))
+            strings_add(command,
+                what("--property=ExecStartPre=-ip link set dev %s nomaster", members.v[i]));
+    strings_done(&members);
+}
+
 /* ifup runs in a unit of its own, so that its DHCP clients outlive the helper. It finds links and
  * addresses that exist already, which ifupdown counts as errors. */
+static int run_ifup(const struct strings *links, struct err *e)
+{
+    struct strings head = {0};
+    strings_split(
+        &head, "systemd-run --quiet --collect --service-type=oneshot --property=KillMode=process");
+    if (!is_ifupdown2())
+        add_member_releases(links, &head);
+    strings_add(&head, "/sbin/ifup");
+    strings_add(&head, is_ifupdown2() ? "--force" : "--ignore-errors");
+    const char **argv = mem_alloc((head.n + links->n + 1) * sizeof(*argv));
+    for (size_t i = 0; i < head.n + links->n; i++)
+        argv[i] = i < head.n ? head.v[i] : links->v[i - head.n];
+    int r = system_run(argv, NULL, NULL, e);
+    free(argv);
+    strings_done(&head);
+    return r;
+}
+
 static int attach(const struct strings *links, struct err *e)
 {
     struct strings own;
     int r = configured(links, &own, e);
-    if (r == 0 && own.n && system_has_program("ifup")) {
-        const char *const head[] = {"systemd-run", "--quiet", "--collect", "--service-type=oneshot",
-            "--property=KillMode=process", "/sbin/ifup",
-            is_ifupdown2() ? "--force" : "--ignore-errors"};
-        const char **argv = mem_alloc(sizeof(head) + (own.n + 1) * sizeof(*argv));
-        memcpy(argv, head, sizeof(head));
-        for (size_t i = 0; i < own.n; i++)
-            argv[ARRAY_LEN(head) + i] = own.v[i];
-        r = system_run(argv, NULL, NULL, e);
-        free(argv);
-    }
+    if (r == 0 && own.n && system_has_program("ifup"))
+        r = run_ifup(&own, e);
     strings_done(&own);
     return r;
 }
