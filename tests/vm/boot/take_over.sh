@@ -2,8 +2,10 @@
 # shellcheck shell=bash disable=SC2154
 
 # Routes that a DHCP server or a router provides get kar's or the kernel's metric instead of the manager's.
-# systemd-networkd also adds a route to the DHCP server, within its subnet.
-taken_routes() { sed -E '/^(dhcp|slaac): route/s/ metric [0-9]+//; /^dhcp: route 10\.0\.2\.1 via -/d'; }
+# So does the route to an interface's own subnet. systemd-networkd also adds a route to the DHCP server.
+taken_routes() {
+    sed -E '/^(dhcp|slaac): route|\.0\/24 via -/s/ metric [0-9]+//; /^dhcp: route 10\.0\.2\.1 via -/d'
+}
 
 manager_files() {
     vm sh -c 'find /etc/network /etc/netplan /etc/NetworkManager /etc/systemd/network /etc/sysctl.d \
