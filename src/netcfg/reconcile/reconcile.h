@@ -48,8 +48,8 @@ enum {
     RECONCILE_COALESCE_MS = 2, /* events that come together are one repair */
     RECONCILE_RETRY_MS_MIN = 500,
     RECONCILE_RETRY_MS_MAX = 60000,
-    RECONCILE_FIGHTS_MAX = 5, /* repairs of one attribute within FIGHTS_MS: then contested */
-    RECONCILE_FIGHTS_MS = 10000,
+    RECONCILE_FIGHTS_MAX = 5,    /* repairs of one attribute within FIGHTS_MS: then contested */
+    RECONCILE_FIGHTS_MS = 30000, /* on a busy host a round takes seconds */
     /* Then it is tried again; doubles each time. The first pause is short because most fights end
      * by themselves: systemd-networkd reconfigures a NIC each time that it leaves a bridge. */
     RECONCILE_CONTESTED_MS_MIN = 3000,

@@ -119,6 +119,25 @@ static void a_fight_is_left_alone_after_five_rounds(void **state)
     rig_close(&g);
 }
 
+/* On a busy host the other program needs seconds for each round. */
+static void a_slow_fight_is_interrupted_too(void **state)
+{
+    (void)state;
+    struct rig g;
+    object_id a = state_object('A');
+    rig_open(&g);
+    rig_want(&g, "link lan bridge ours=A up=1 mtu=1500 master=\n");
+    for (int i = 0; i <= RECONCILE_FIGHTS_MAX; i++) {
+        rig_wait(&g, 4000);
+        hand(&g, KOP_LINK_SET, "link lan bridge mtu=1400\n");
+    }
+    rig_wait(&g, 100);
+    assert_int_equal(reconcile_status(g.r, &a, NULL, NULL), OBJ_CONTESTED);
+    rig_wait(&g, RECONCILE_CONTESTED_MS_MIN);
+    assert_true(reconcile_converged(g.r));
+    rig_close(&g);
+}
+
 static void an_edit_ends_a_fight(void **state)
 {
     (void)state;
@@ -659,6 +678,7 @@ int main(void)
         cmocka_unit_test(many_operations_go_in_slices),
         cmocka_unit_test(thousands_fail_at_once),
         cmocka_unit_test(a_fight_is_left_alone_after_five_rounds),
+        cmocka_unit_test(a_slow_fight_is_interrupted_too),
         cmocka_unit_test(an_edit_ends_a_fight),
         cmocka_unit_test(a_failed_object_is_undone_and_others_go_on),
         cmocka_unit_test(a_stranger_that_takes_the_name_first_stays),
