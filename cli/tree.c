@@ -182,7 +182,8 @@ static const struct command before_kinds[] = {
     {.name = "leave",
         .help = "take this node out of its cluster",
         .about = "The others forget what stood on this node alone; this host's network stays as it "
-                 "is. The\nnode can join again with a new token. Asks on a terminal.",
+                 "is. The\nnode can join again with a new token. Asks on a terminal. Needs --force "
+                 "while no other\nnode is known to have the changes that were made here.",
         .example = "karctl leave -m 'the host is retired'",
         .options = O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | READING,
         .run = run_read,

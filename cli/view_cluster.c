@@ -88,6 +88,10 @@ static void print_left(struct screen *s, const struct value *result)
     if (value_get_bool(result, "not_handed_over", false))
         screen_style(s, STYLE_WARN,
             "it decided claims, and nobody has taken that over: see karctl status on the others\n");
+    else if (value_get_bool(result, "not_announced", false))
+        screen_style(s, STYLE_WARN,
+            "no other node has confirmed that; if they still list it: karctl node remove %s\n",
+            name ? name : "NAME");
 }
 
 const struct view view_left = {.print = print_left};

@@ -86,7 +86,8 @@ A change that touches the management interface, an SSH session, the default rout
 	Take this node out of its cluster.
 
 	The others forget what stood on this node alone; this host's network stays as it is\. The
-	node can join again with a new token\. Asks on a terminal\.
+	node can join again with a new token\. Asks on a terminal\. Needs \-\-force while no other
+	node is known to have the changes that were made here\.
 
 	```
 	karctl leave -m 'the host is retired'

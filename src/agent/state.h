@@ -44,6 +44,8 @@ struct agent_join {
     bool storing;           /* the admission is on its way to the store */
     bool told;              /* META "joined" is in the store: members that we were told of */
     bool leaving;           /* our removal is made, somebody has still to hear it */
+    struct value *asked;    /* author and message of a leave that waits for replication */
+    bool announces;         /* the others have yet to learn that it leaves */
     bool wiping;            /* the store is being emptied */
     bool forced;            /* it leaves also if nobody takes its place as acceptor */
     struct acceptors heirs; /* named by our removal, which we voted for: they must hear of it */
@@ -90,6 +92,8 @@ struct agent {
         time_ms from;   /* … the others are heard anew */
     } stream_asked;
     bool store_is_old; /* others gave back changes of ours */
+    time_ms edited_at; /* an operator's last change on this node; 0: none since the start */
+    hlc hlc_at_start;  /* of the store, when gossip began */
     hlc hlc;
 
     struct {
@@ -133,8 +137,6 @@ struct agent {
     time_ms pause_cut;          /* wall: the pause until then ended with a reboot */
     time_ms self_at, self_last; /* node_self.c: our own object is looked at; was changed */
     struct {
-        rev_id rev;      /* the last revision that kard made of it in this start */
-        rev_id from;     /* the revision of somebody else on which that is built */
         unsigned merges; /* in a row */
     } self_edit;
     struct ip login; /* converge/management.c: where who set this node up is logged in */

@@ -4,13 +4,30 @@
 
 #include <string.h>
 
+#include "agent/change_log.h"
+#include "agent/compaction.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/seat.h"
 #include "agent/members.h"
+#include "gossip/replica.h"
+#include "intent/words.h"
 
 /* Streams are limited (STREAMS_ORIGIN_MAX), and a member may be away for good. A node that has this
  * many takes the word of a majority. */
 enum { STREAMS_MANY = 32 };
+/* So are the streams of all nodes together. Half of them are shared out among the members. */
+enum { STREAMS_SHARED = STREAMS_MAX / 2, SAMPLE_MEMBERS = 16 };
+
+/* Among thousands, hearing a majority takes an hour, and nearly every start would open a stream. A
+ * node that has used its share takes the word of a sample, unless it is known to be restored. */
+bool stream_may_continue(const struct stream_poll *p)
+{
+    size_t share = STREAMS_SHARED / (p->others + 1);
+    bool most = !p->differs && 2 * (p->same + 1) > p->others + 1;
+    bool sample = share < STREAMS_MANY && p->same >= SAMPLE_MEMBERS && !p->restored;
+    return p->same == p->others || (most && p->streams >= STREAMS_MANY) ||
+           (sample && p->streams >= share);
+}
 
 /* Among many, changes come faster than all are heard, so it is enough that each has agreed once.
  * Whoever had more of our stream at the start still has it then. Only a member that was removed
@@ -43,9 +60,11 @@ void agent_stream_look(struct agent *a)
         differs |= m->state == MEMBER_ALIVE && !equal;
         away += m->state == MEMBER_DEAD || m->state == MEMBER_LEFT;
     }
-    bool most = !differs && 2 * (same + 1) > others + 1;
-    a->stream_is_known |= same == others ||
-                          (most && gossip_streams(a->gossip, &a->is.self) >= STREAMS_MANY);
+    a->stream_is_known |= stream_may_continue(&(struct stream_poll){.others = others,
+        .same = same,
+        .streams = a->gossip ? gossip_streams(a->gossip, &a->is.self) : 0,
+        .differs = differs,
+        .restored = a->opt.restored || a->store_is_old});
     a->ledger_is_known |= same > 0 || (away == others && others <= 1) || !a->opt.network;
 }
 
@@ -61,12 +80,19 @@ void agent_stream_next(const struct agent *a, struct change *c)
     c->prev = (change_id){0};
 }
 
+static bool is_operators(const struct agent *a, const char *author, const node_id *origin)
+{
+    return ID_EQ(origin, &a->is.self) && strcmp(author, "kard") != 0;
+}
+
 void agent_stream_made(struct agent *a, const struct change *c)
 {
     a->is.stream = c->stream;
     a->seq = c->seq;
     a->prev = c->id;
     a->stream_is_known = true;
+    if (is_operators(a, c->author, &c->origin))
+        a->edited_at = agent_now(a);
 }
 
 void agent_stream_returned(struct agent *a, const struct change *c)
@@ -82,6 +108,58 @@ void agent_stream_returned(struct agent *a, const struct change *c)
         return;
     a->seq = c->seq;
     a->prev = c->id;
+}
+
+/* --- what the others have --------------------------------------------------------------------- */
+
+/* Whether a member has had exactly our changes, now or at a moment after `since`. */
+static bool was_in_sync(const struct agent *a, time_ms since)
+{
+    for (size_t i = 0; a->gossip && i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
+            continue;
+        time_ms at = gossip_agreed_at(a->gossip, &m->is.id);
+        if ((at != TIME_NEVER && at > since) || gossip_in_sync(a->gossip, &m->is.id))
+            return true;
+    }
+    return false;
+}
+
+const struct history_row *agent_stream_unreplicated(const struct agent *a)
+{
+    const struct history_row *last = NULL;
+    if (was_in_sync(a, a->edited_at))
+        return NULL;
+    for (const struct history_row *row = a->history->v; row < a->history->v + a->history->n; row++)
+        if (!row->remnant && is_operators(a, row->author, &row->origin) &&
+            (!last || row->hlc > last->hlc))
+            last = row;
+    return last;
+}
+
+int agent_stream_outdated(const struct agent *a, const struct change *c, struct err *e)
+{
+    enum { CUT_MARGIN_MS = 3600000 };
+    /* history_days may have been lowered since a backup was taken. */
+    const struct object *cluster = intent_each(a->intent, KIND_CLUSTER, &(size_t){0});
+    const struct value *kept = cluster ? object_value(cluster, "history_days", NULL) : NULL;
+    bool known = value_is(kept, VALUE_INT) && kept->i >= 1 && kept->i <= HISTORY_DAYS_MAX;
+    int64_t days = known && !a->opt.restored ? kept->i : 1;
+    const struct op *op = c->ops, *end = c->ops + c->ops_n;
+    while (op < end && (op->type != OP_PUT || !op->bases_n || op->object->kind <= KIND_NODE))
+        op++;
+    if (op == end || members_count(a->members) < 2 || !a->hlc_at_start ||
+        agent_wall(a) - hlc_wall(a->hlc_at_start) < days * DAY_MS - CUT_MARGIN_MS ||
+        was_in_sync(a, 0))
+        return 0;
+    return err_set(e, ERR_STALE, what("%s may have been deleted elsewhere", TITLE_OF(op->object)),
+        why("%s has not been in sync since it started on an old store; this edit would create "
+            "the object again",
+            a->node),
+        a->opt.restored
+            ? fix("wait until karctl status shows another node in sync, or use --force")
+            : fix("if the store is from a backup, check the object once %s is in sync", a->node));
 }
 
 /* --- one key on two hosts --------------------------------------------------------------------- */

@@ -15,6 +15,17 @@
 
 struct checks;
 
+struct history_row;
+
+struct stream_poll {
+    size_t others, same; /* members; those of them that have agreed with us since the start */
+    size_t streams;      /* of this node */
+    bool differs;        /* a living member has not agreed */
+    bool restored;
+};
+/* Whether enough members have agreed to continue the stream that the store names. */
+bool stream_may_continue(const struct stream_poll *p);
+
 /* Whether the others have said since the start that they know no more than we do: of our changes,
  * all, since a change may have reached only one; of the ledger, one. Of two nodes the one that
  * decides goes on without the other. */
@@ -24,6 +35,12 @@ void agent_stream_next(const struct agent *a, struct change *c);
 /* A change of ours is durable: one that was just made, or one that others gave back. */
 void agent_stream_made(struct agent *a, const struct change *c);
 void agent_stream_returned(struct agent *a, const struct change *c);
+
+/* The last change that an operator made here, unless another member is known to have it. */
+const struct history_row *agent_stream_unreplicated(const struct agent *a);
+/* A restored store may hold objects whose deletion the others have compacted away, so that an edit
+ * would revive them without a conflict. Errors: ERR_STALE: `c` may do that. */
+int agent_stream_outdated(const struct agent *a, const struct change *c, struct err *e);
 
 /* Two changes of `member` have one number, or two slots of the ledger (zero): its store runs on two
  * hosts. What either of them changes from then on may reach nobody. */

@@ -137,6 +137,17 @@ void compare_sum(struct replica *r, const node_id *from, const struct fingerprin
         compare_start(r, k, now, out);
 }
 
+void replica_returned(struct replica *r, const node_id *id, time_ms now, struct replica_out *out)
+{
+    struct known *k = replica_known(r, id);
+    bool many = r->opt.peers.count(r->opt.peers.ctx) > PUSH_ALL_MAX;
+    k->gap_ms = VECTOR_GAP_MS;
+    k->compare_at = now;
+    if (k->heard && !replica_in_sync(r, id) && !replica_muted(r, id, now) &&
+        (!many || now - r->compared_at >= VECTOR_GAP_MS))
+        compare_start(r, k, now, out);
+}
+
 bool replica_keeps_up(const struct replica *r, time_ms now)
 {
     return r->agreed && (r->differs_since == TIME_NEVER || now - r->differs_since < BEHIND_MS);

@@ -61,6 +61,7 @@ struct facts {
     struct map gone;  /* node_id → struct gone * */
     struct map peers; /* node_id → struct fact_peer * */
     uint8_t sum[FACTS_SUMMARY_BYTES];
+    uint64_t version; /* the last one of our own fact */
     size_t bytes;
     bool asked;           /* anybody, since the start */
     struct fact **sorted; /* by node; NULL: sorted when it is needed */
@@ -166,6 +167,7 @@ struct facts *facts_new(const struct facts_options *opt, time_ms now)
     f->digest_at = now - FACT_GAP_MS;
     f->heard_at = now - FACT_SETTLE_MS;
     f->forget_at = TIME_NEVER;
+    f->version = (uint64_t)now; /* a restored store may repeat an epoch, but hardly this too */
     opt->entropy.fill(opt->entropy.ctx, seed, sizeof(seed));
     f->opt = *opt;
     f->of = MAP_INIT_SEEDED(seed[0]);
@@ -274,20 +276,14 @@ static void fact_forward(struct facts *f, struct fact *x, time_ms now, struct ou
     facts_relay(f, now, out);
 }
 
-int facts_set(struct facts *f, const uint8_t *p, size_t n, time_ms now, struct outbox *out)
+/* Signs these bytes as the next version of our own fact, and sends it. */
+static void fact_publish(
+    struct facts *f, struct fact *x, const uint8_t *p, size_t n, time_ms now, struct outbox *out)
 {
     node_id to[FACT_DIRECT_MAX];
-    struct fact *x = facts_find(f, &f->opt.self);
-    struct fact said = {.node = f->opt.self, .epoch = f->opt.epoch, .version = 1, .n = n};
+    struct fact said = {
+        .node = f->opt.self, .epoch = f->opt.epoch, .version = ++f->version, .n = n};
     struct buf b = BUF_INIT;
-    if (n > GOSSIP_FACT_MAX)
-        return -ERR_LIMIT;
-    if (x && x->n == n && (n == 0 || memcmp(x->p, p, n) == 0))
-        return 0;
-    if (x)
-        said.version = x->version + 1;
-    else
-        x = fact_add(f, &f->opt.self, now);
     said.p = mem_dup(p, n);
     fact_signed_bytes(f, &said, &b);
     crypto_sign_message(&f->opt.identity, b.p, b.n, said.signature);
@@ -298,6 +294,16 @@ int facts_set(struct facts *f, const uint8_t *p, size_t n, time_ms now, struct o
         fact_forward(f, x, now, out);
     else
         fact_send(x, to, f->opt.peers.draw(f->opt.peers.ctx, FACT_DIRECT_MAX, NULL, to), out);
+}
+
+int facts_set(struct facts *f, const uint8_t *p, size_t n, time_ms now, struct outbox *out)
+{
+    struct fact *x = facts_find(f, &f->opt.self);
+    if (n > GOSSIP_FACT_MAX)
+        return -ERR_LIMIT;
+    if (x && x->n == n && (n == 0 || memcmp(x->p, p, n) == 0))
+        return 0;
+    fact_publish(f, x ? x : fact_add(f, &f->opt.self, now), p, n, now, out);
     return 0;
 }
 
@@ -326,6 +332,29 @@ static struct fact_peer *fact_peer(struct facts *f, const node_id *id)
     return p;
 }
 
+/* After a restore the members hold a fact of ours with a later version, and would ignore ours. So
+ * we continue from that version. Only we can have signed it. */
+static int own_fact_heard(struct facts *f, const struct fact *said, time_ms now, struct outbox *out,
+    struct fact_news *news)
+{
+    struct fact *x = facts_find(f, &f->opt.self);
+    struct key_public key;
+    if (fact_order(said, f->opt.epoch, f->version) <= 0)
+        return 0;
+    if (x && !fact_has_room(x, now))
+        return -ERR_LIMIT;
+    crypto_key_public(&f->opt.identity, &key);
+    if (!fact_is_signed(f, said, &key))
+        return -ERR_SIGNATURE;
+    if (said->epoch > f->opt.epoch)
+        news->own_epoch = said->epoch;
+    f->opt.epoch = said->epoch;
+    f->version = said->version;
+    if (x)
+        fact_publish(f, x, x->p, x->n, now, out);
+    return 0;
+}
+
 static int fact_heard(struct facts *f, const node_id *from, const uint8_t *p, size_t n, time_ms now,
     struct outbox *out, struct fact_news *news)
 {
@@ -333,8 +362,10 @@ static int fact_heard(struct facts *f, const node_id *from, const uint8_t *p, si
     struct member_record m;
     if (!fact_decode(p, n, &said))
         return -ERR_SYNTAX;
+    if (ID_EQ(&said.node, &f->opt.self))
+        return own_fact_heard(f, &said, now, out, news);
     struct fact *x = facts_find(f, &said.node);
-    if (ID_EQ(&said.node, &f->opt.self) || (x && fact_order(x, said.epoch, said.version) >= 0) ||
+    if ((x && fact_order(x, said.epoch, said.version) >= 0) ||
         map_get(&f->gone, said.node.b, sizeof(said.node.b)) ||
         !f->opt.view->member_get(f->opt.view->ctx, &said.node, &m) || m.removed)
         return 0;
@@ -462,7 +493,7 @@ static void digest_row(struct facts *f, struct fact_peer *k, const struct fact *
     int order = x ? fact_order(x, row->epoch, row->version) : -1;
     if (order > 0 && fact_allow(k, FACT_HEAD + x->n, now))
         fact_send(x, &k->id, 1, out);
-    if (order < 0 && pull->n < FACT_PULL_MAX * ID_BYTES && !ID_EQ(&row->node, &f->opt.self) &&
+    if (order < 0 && pull->n < FACT_PULL_MAX * ID_BYTES &&
         !map_get(&f->gone, row->node.b, sizeof(row->node.b)))
         buf_add(pull, row->node.b, sizeof(row->node.b));
 }

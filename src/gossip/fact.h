@@ -46,6 +46,7 @@ struct fact_news {
         struct buf bytes; /* the caller may take it over */
     } * v;
     size_t n, cap;
+    uint32_t own_epoch; /* for GA_EPOCH; 0: none */
 };
 void fact_news_done(struct fact_news *l);
 

@@ -71,6 +71,17 @@ void streams_close_peer(struct streams *s, const node_id *peer, struct gossip_ac
             streams_close(s, &s->v[i], ret);
 }
 
+void streams_close_unanswered(
+    struct streams *s, const node_id *peer, time_ms now, struct gossip_actions *ret)
+{
+    for (size_t i = s->n; i-- > 0;) {
+        struct stream *st = &s->v[i];
+        if (!st->known && !is_in(st) && ID_EQ(&st->peer, peer) &&
+            now - st->opened > STREAM_CONNECT_MS)
+            streams_close(s, st, ret);
+    }
+}
+
 void streams_ended(struct streams *s, uint64_t number)
 {
     struct stream *st = stream_find(s, number);

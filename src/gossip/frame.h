@@ -20,6 +20,7 @@ enum {
     STREAM_IDLE_MS = 60000,    /* an unused one is closed by who opened it, … */
     STREAM_IDLE_IN_MS = 90000, /* … else by the other */
     STREAM_DOUBLE_MS = 2000,   /* the same for the one that is not needed */
+    STREAM_CONNECT_MS = 200,   /* a younger one may still be connecting, without any loss */
 };
 
 struct stream {
@@ -66,6 +67,10 @@ void stream_send(
 /* Asks the transport to close it, and forgets it. */
 void streams_close(struct streams *s, struct stream *st, struct gossip_actions *ret);
 void streams_close_peer(struct streams *s, const node_id *peer, struct gossip_actions *ret);
+/* Closes those of ours to a member that are older than STREAM_CONNECT_MS and have brought nothing.
+ */
+void streams_close_unanswered(
+    struct streams *s, const node_id *peer, time_ms now, struct gossip_actions *ret);
 /* The transport says that it ended. */
 void streams_ended(struct streams *s, uint64_t number);
 void streams_tick(struct streams *s, time_ms now, struct gossip_actions *ret);

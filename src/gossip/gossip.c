@@ -292,6 +292,18 @@ static void tick(struct gossip *g, time_ms now, struct gossip_actions *ret)
 
 /* --- what the agent is told ------------------------------------------------------------------- */
 
+/* TCP's retransmissions back off for as long as a split lasts, and so do our own attempts to
+ * connect and to compare. None of that may delay a member that is back. */
+static void member_returned(
+    struct gossip *g, const node_id *id, time_ms now, struct gossip_actions *ret)
+{
+    struct member_life life;
+    streams_close_unanswered(&g->streams, id, now, ret);
+    gossip_stream_retry(g, id);
+    if (members_life(g->members, id, &life) && life.heard == now) /* not on a mere rumor */
+        replica_returned(g->replica, id, now, &g->replica_out);
+}
+
 static void tell_members(struct gossip *g, time_ms now, struct gossip_actions *ret)
 {
     for (size_t i = 0; i < g->member_news.n; i++) {
@@ -305,6 +317,10 @@ static void tell_members(struct gossip *g, time_ms now, struct gossip_actions *r
         facts_member(g->facts, &a.member, a.state, now);
         if (a.state == MEMBER_DEAD || a.state == MEMBER_LEFT)
             calls_forget(g->calls, &a.member, ret);
+        else if (new->was_dead)
+            member_returned(g, &a.member, now, ret);
+        if (a.state == MEMBER_DEAD)
+            streams_close_peer(&g->streams, &a.member, ret);
     }
     g->member_news.n = 0;
 }
@@ -347,6 +363,9 @@ static void tell_facts(struct gossip *g, struct gossip_actions *ret)
         VEC_PUSH(ret, a);
     }
     g->fact_news.n = 0;
+    if (g->fact_news.own_epoch)
+        VEC_PUSH(ret, ((struct gossip_action){.type = GA_EPOCH, .number = g->fact_news.own_epoch}));
+    g->fact_news.own_epoch = 0;
 }
 
 static void tell_introduced(struct gossip *g, struct gossip_actions *ret)

@@ -105,6 +105,8 @@ void gossip_up(struct gossip *g, const node_id *peer);
 /* A stream of ours led nowhere: another way, later. */
 void gossip_stream_failed(struct gossip *g, const node_id *peer, time_ms now);
 void gossip_stream_worked(struct gossip *g, const node_id *peer);
+/* The next stream to it may be opened at once. */
+void gossip_stream_retry(struct gossip *g, const node_id *peer);
 /* Forgets what is kept for sending to it. */
 void gossip_peer_forget(struct gossip *g, const node_id *peer);
 /* Joins letters to packets, seals them, and sends what there is a session for. */

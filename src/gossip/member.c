@@ -78,7 +78,9 @@ static bool take(struct members *m, struct member *x, const struct rumor *r, tim
         member_watch_start(m, x, flapping, now);
     }
     if (r->state != was)
-        VEC_PUSH(news, ((struct member_new){.member = r->member, .state = r->state}));
+        VEC_PUSH(
+            news, ((struct member_new){
+                      .member = r->member, .state = r->state, .was_dead = was == MEMBER_DEAD}));
     return true;
 }
 

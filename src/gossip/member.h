@@ -39,6 +39,8 @@ enum {
     RETRY_MAX_MS = 4000,   /* … up to this, so that a healed split is noticed soon; in a cluster
                               of more than 80 alive 50 ms for each, as they all ask … */
     RETRY_TOP_MS = 60000,  /* … and never less often than this. Who said goodbye, always so */
+    RETRY_FEW = 32,        /* among up to so many members, dead ones included, … */
+    RETRY_FEW_MS = 1350,   /* … always after this; 3/4 of it outlast the probe before */
     ASK_BURST_MAX = 8,     /* members asked in one tick besides the round … */
     ASK_GAP_MS = 20,       /* … and the time to the next such tick */
     START_ASKS_MAX = 32,   /* members asked at once after the start; the round finds the others */
@@ -118,6 +120,7 @@ struct member_new {
     node_id member;
     enum member_state state;
     bool two_hosts; /* it runs on two; its state is as it was */
+    bool was_dead;
 };
 struct member_news {
     struct member_new *v;

@@ -111,7 +111,10 @@ static time_ms retry_cap(const struct members *m)
 static void retry_later(struct members *m, struct member_watch *w, time_ms ms, time_ms now)
 {
     time_ms cap = retry_cap(m);
-    w->retry_ms = m->table[w->member].goodbye ? RETRY_TOP_MS : ms < cap ? ms : cap;
+    if (m->table[w->member].goodbye)
+        w->retry_ms = RETRY_TOP_MS;
+    else
+        w->retry_ms = m->n <= RETRY_FEW ? RETRY_FEW_MS : ms < cap ? ms : cap;
     schedule(m, w, now + w->retry_ms - (time_ms)members_draw_below(m, (size_t)w->retry_ms / 4));
 }
 

@@ -124,6 +124,7 @@ bool pull_goal(struct replica *r, const struct stream_key *key, uint64_t seq, co
         return true;
     if (!s && !stream_key_is_ledger(key) && !replica_origin(r, &key->origin, &origin))
         return false;
+    const node_id *instead = replica_instead(r, key, from);
     struct goal *g = goal_get(r, key);
     if (!g)
         g = goal_open(r, key, from);
@@ -136,7 +137,7 @@ bool pull_goal(struct replica *r, const struct stream_key *key, uint64_t seq, co
     if (sponsor) /* it need not have said so yet */
         goal_source(g, sponsor);
     goal_set_news(r, g, g->news && goal_is_near(r, g));
-    goal_source(g, from);
+    goal_source(g, instead ? instead : from);
     r->pull_look = true;
     return true;
 }

@@ -89,6 +89,14 @@ uint64_t replica_limit(const struct replica *r, const struct stream_key *key)
     return r->opt.view->stream_limit(r->opt.view->ctx, &key->origin, key->stream);
 }
 
+const node_id *replica_instead(
+    const struct replica *r, const struct stream_key *key, const node_id *from)
+{
+    const struct gossip_view *view = r->opt.view;
+    return stream_key_is_ledger(key) && view->slots_instead ? view->slots_instead(view->ctx, from)
+                                                            : NULL;
+}
+
 struct stream *replica_stream(struct replica *r, const struct stream_key *key)
 {
     struct stream *s = vector_find(&r->have, key);

@@ -160,6 +160,8 @@ void replica_summary(const struct replica *r, struct buf *ret);
 /* What rode on a PING or ACK of `from`. Errors: ERR_SYNTAX (not REPLICA_SUMMARY_BYTES long). */
 int replica_summary_heard(struct replica *r, const node_id *from, const uint8_t *p, size_t n,
     time_ms now, struct replica_out *out);
+/* A member that was held for dead has spoken: compares with it at once, if it differs. */
+void replica_returned(struct replica *r, const node_id *id, time_ms now, struct replica_out *out);
 /* Whether the fingerprint of `id`, when it was heard last, was what ours is. */
 bool replica_in_sync(const struct replica *r, const node_id *id);
 /* As gossip_keeps_up and gossip_doubts (step.h). */

@@ -163,6 +163,9 @@ uint32_t replica_draw(struct replica *r, uint32_t below); /* 0 <= x < below */
 /* Its stored bytes, appended. */
 int replica_bytes(
     const struct replica *r, const struct stream_key *key, uint64_t seq, struct buf *ret);
+/* The member to take this stream from in place of `from`; NULL: `from` may supply it. */
+const node_id *replica_instead(
+    const struct replica *r, const struct stream_key *key, const node_id *from);
 /* The stream, made when new. NULL: there may be no more (STREAMS_MAX, STREAMS_ORIGIN_MAX). */
 struct stream *replica_stream(struct replica *r, const struct stream_key *key);
 /* Who may make changes that are taken here: who was let in by a change that is here. */

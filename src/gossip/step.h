@@ -101,6 +101,7 @@ enum gossip_action_type {
     GA_BALLOT,     /* bytes of `member`, unchecked */
     GA_MARK,       /* bytes: the mark that rode on a probe of `member` */
     GA_PROOF,      /* as GA_REMOVED, with slots in bytes, unchecked: each behind its length (4) */
+    GA_EPOCH, /* `number`: an earlier start of ours had this epoch, which exceeds the store's */
 };
 
 enum member_state {

@@ -445,6 +445,10 @@ static int take_one(struct replica *r, const node_id *from, const struct record 
         return take_again(r, from, s, rec, now, out);
     if (rec->seq > limit || (s && s->forked) || share_used(r, &rec->key))
         return 0;
+    if (replica_instead(r, &rec->key, from)) {
+        pull_goal(r, &rec->key, rec->seq, from);
+        return 0;
+    }
     if (rec->seq == taken + 1)
         return take_next(r, from, rec, arrival, now, out);
     int code = parked_add(r, from, rec, arrival);

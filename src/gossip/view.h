@@ -76,6 +76,9 @@ struct gossip_view {
     /* The member that let this node in, until this node has first been in sync; then NULL. The
      * function may be NULL. */
     const node_id *(*sponsor)(void *ctx);
+    /* The member to ask for slots in place of `from`, whose slots are ignored; NULL: they are not.
+     * The function may be NULL. */
+    const node_id *(*slots_instead)(void *ctx, const node_id *from);
     /* What is collected, as of the last GE_COLLECTED. May be NULL. */
     const struct checkpoint *checkpoint;
 };

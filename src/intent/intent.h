@@ -80,7 +80,9 @@ const struct object *intent_find(const struct intent *in, enum kind kind, const 
     const char *node, bool *ret_ambiguous);
 const struct object *intent_get(const struct intent *in, const object_id *id);
 const struct entry *intent_entry(const struct intent *in, const object_id *id);
-/* Every live revision of it, the winner first: what an edit supersedes. Returns how many. */
+/* Every live revision of it, the winner first: what an edit supersedes. Returns how many. A
+ * node's pending removal is left out: the ledger carries it out regardless, and the object has to
+ * go with the member. */
 size_t intent_bases(const struct intent *in, const object_id *id, rev_id ret[CHANGE_BASES_MAX]);
 
 /* Every existing object, ordered by kind (admission order), then rank (created HLC, origin), id.
@@ -100,6 +102,14 @@ const struct entry *intent_each_conflict(const struct intent *in, size_t *cursor
 /* The node object of this name, or of this node id in hexadecimal (the hash of its key); its spec
  * holds key, labels, roles. NULL when unknown. */
 const struct object *intent_node(const struct intent *in, const char *name);
+/* Nodes that joined on two sides of a split may share a name, which then means the oldest of them.
+ * If `o` is a local object that one of the others created for itself, returns that node; else
+ * NULL. */
+const struct object *intent_namesake_owner(const struct intent *in, const struct object *o);
+/* For a local `o`, a spanning interface object of any kind that has its name on its node; for a
+ * spanning `o`, such a local one. Only those count that `accept` accepts. NULL: none. */
+const struct object *intent_name_rival(const struct intent *in, const struct object *o,
+    bool (*accept)(const struct object *rival, const void *ctx), const void *ctx);
 /* Whether an object stands on the node (all, list, or selector over the node's labels). */
 bool intent_on_node(const struct intent *in, const struct object *o, const char *node);
 /* A role of the node (uplink: eno1) to the interface's name; other names as they are. */

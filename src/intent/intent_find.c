@@ -69,8 +69,12 @@ size_t intent_bases(const struct intent *in, const object_id *id, rev_id ret[CHA
 {
     const struct entry *e = intent_entry(in, id);
     size_t n = 0;
-    for (; e && n < e->revs_n && n < CHANGE_BASES_MAX; n++)
-        ret[n] = e->revs[n]->rev;
+    for (size_t i = 0; e && i < e->revs_n && n < CHANGE_BASES_MAX; i++) {
+        const struct revision *r = e->revs[i];
+        bool removal = r->type == OP_DELETE && r->object->kind == KIND_NODE;
+        if (!removal || r->standing != STANDING_WAITS)
+            ret[n++] = r->rev;
+    }
     return n;
 }
 
@@ -79,6 +83,55 @@ const struct object *intent_node(const struct intent *in, const char *name)
     const struct item *it = names_find(in, SCOPE_SPAN, KIND_NODE, name, NULL, NULL, NULL);
     if (!it)
         it = names_find(in, SCOPE_NODE_ID, KIND_NODE, name, NULL, NULL, NULL);
+    return object_or_null(it);
+}
+
+struct creator {
+    const struct object *first;
+    const struct object *made;
+};
+
+static bool is_other_creator(const struct intent *in, const struct object *node, const void *ctx)
+{
+    const struct creator *c = ctx;
+    const struct entry *made = node != c->first ? intent_entry(in, &c->made->id) : NULL;
+    node_id id;
+    return made && object_node_id(node, &id, NULL) && ID_EQ(&id, &made->created_by);
+}
+
+const struct object *intent_namesake_owner(const struct intent *in, const struct object *o)
+{
+    if (!nodes_is_local(&o->nodes))
+        return NULL;
+    const char *name = o->nodes.names[0];
+    const struct creator c = {intent_node(in, name), o};
+    return object_or_null(names_find(in, SCOPE_SPAN, KIND_NODE, name, NULL, is_other_creator, &c));
+}
+
+struct rivalry {
+    const struct object *of;
+    bool (*accept)(const struct object *rival, const void *ctx);
+    const void *ctx;
+};
+
+static bool is_rival(const struct intent *in, const struct object *x, const void *ctx)
+{
+    const struct rivalry *r = ctx;
+    const struct object *local = nodes_is_local(&x->nodes) ? x : r->of;
+    return !ID_EQ(&x->id, &r->of->id) &&
+           intent_on_node(in, local == x ? r->of : x, local->nodes.names[0]) &&
+           r->accept(x, r->ctx);
+}
+
+const struct object *intent_name_rival(const struct intent *in, const struct object *o,
+    bool (*accept)(const struct object *rival, const void *ctx), const void *ctx)
+{
+    const struct rivalry r = {o, accept, ctx};
+    enum scope scope = nodes_is_local(&o->nodes) ? SCOPE_SPAN : SCOPE_SOME_LOCAL;
+    const struct item *it = NULL;
+    for (int kind = 0; !it && kind < KIND_COUNT; kind++)
+        if (schema_kinds[kind].is_interface)
+            it = names_find(in, scope, (enum kind)kind, o->name, NULL, is_rival, &r);
     return object_or_null(it);
 }
 

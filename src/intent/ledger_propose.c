@@ -205,6 +205,33 @@ static int claim_all_named(struct proposal *p, const struct op *op)
     return r;
 }
 
+/* --- local names --- */
+
+/* Whether the ledger has granted it something, and this change does not edit or delete it. */
+static bool is_established(const struct object *rival, const void *ctx)
+{
+    const struct proposal *p = ctx;
+    if (!ledger_held(p->l, &rival->id))
+        return false;
+    for (size_t i = 0; i < p->c->ops_n; i++)
+        if (ID_EQ(&p->c->ops[i].object->id, &rival->id))
+            return false;
+    return true;
+}
+
+/* A local object claims no name, so no claim collides when it meets a spanning object of the same
+ * name. Of two such new objects that both wait for the ledger, the second is refused. */
+static int check_local_name(struct proposal *p, const struct op *op)
+{
+    const struct object *o = op->object;
+    char key[IFNAME_KEY];
+    if (op->type != OP_PUT || op->bases_n || op->claims != OP_CLAIMS_WAITS ||
+        !schema_kinds[o->kind].is_interface)
+        return 0;
+    const struct object *rival = intent_name_rival(p->before, o, is_established, p);
+    return rival ? claim_refuse(p, CLAIM_NAME, ifname_key(o->name, key), &rival->id) : 0;
+}
+
 /* --- picking --- */
 
 /* The settings as this change leaves them. */
@@ -426,7 +453,7 @@ bool ledger_decide(
 {
     struct proposal p;
     proposal_open(&p, l, in, c);
-    bool refused = proposal_make(&p) < 0;
+    bool refused = proposal_make(&p) < 0 || each_op(&p, check_local_name) < 0;
     proposal_done(&p);
     bool waits = c->ops[0].claims != OP_CLAIMS_NOTHING || change_removes(c);
     bool needed = refused || waits || p.slot.claims.n || p.slot.freed.n;
@@ -441,7 +468,7 @@ bool ledger_needs(const struct intent *in, const struct object *o, const struct 
     const struct proposal p = {.before = in};
     struct need need;
     need_of(&p, o, &need);
-    bool needs = need_keeps(&need, c);
+    bool needs = need_keeps(&need, c) || (c->type == CLAIM_NAME && ifname_same(o->name, c->key));
     need_done(&need);
     return needs;
 }

@@ -53,7 +53,9 @@ static int taken(
             fix("choose another or auto%s", delete));
     case CLAIM_NAME:
         return err_set(e, ERR_NAME_TAKEN, what("the name %s is taken", key),
-            why("%s has it in the whole cluster", title), fix("choose another%s", delete));
+            o && nodes_is_local(&o->nodes) ? why("%s has it on %s", title, o->nodes.names[0])
+                                           : why("%s has it in the whole cluster", title),
+            fix("choose another%s", delete));
     case CLAIM_TUNNEL:
         break;
     }

@@ -118,6 +118,9 @@ static void act(struct agent *a, struct gossip_action *x)
     case GA_INTRODUCED:
         introduced(a, x->change);
         break;
+    case GA_EPOCH:
+        agent_epoch_raise(a, x->number);
+        break;
     case GA_READ:
         read_change(a, x);
         break;

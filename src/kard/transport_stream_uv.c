@@ -6,6 +6,7 @@
  *
  * Failure modes, each with its bound:
  *   - it cannot connect, or is reset: the agent is told that it ended (n 0);
+ *   - nothing is acknowledged for UNACKED_MS: it ends, instead of backing off for minutes;
  *   - the other side reads too slowly: beyond NETWORK_STREAM_QUEUE_MAX it ends;
  *   - strangers connect and say nothing: closed after TRANSPORT_SILENT_MS. An address (of IPv6 its
  *     /64) has TRANSPORT_SOURCE_MAX of them, all NETWORK_STREAMS_MAX; beyond that the longest
@@ -17,6 +18,7 @@
 
 #include <assert.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,6 +26,7 @@
 #include "base/mem.h"
 
 enum { READ_BYTES = 32 * 1024, SLOW_NS = 2000000, SKIPS_SLOW = 4, SKIPS_MAX = 8, KEEPALIVE_S = 60 };
+enum { UNACKED_MS = 8000 };
 
 struct tcp_stream {
     uv_tcp_t tcp; /* first: the handle is the stream */
@@ -174,6 +177,17 @@ static struct tcp_stream *stream_new(struct tcp_streams *s)
     return st;
 }
 
+/* Once it has a socket. */
+static void stream_set_options(struct tcp_stream *st)
+{
+    const unsigned timeout_ms = UNACKED_MS;
+    uv_os_fd_t fd;
+    uv_tcp_nodelay(&st->tcp, 1);
+    uv_tcp_keepalive(&st->tcp, 1, KEEPALIVE_S);
+    if (uv_fileno((uv_handle_t *)&st->tcp, &fd) == 0)
+        setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
+}
+
 /* --- bytes in --------------------------------------------------------------------------------- */
 
 /* One read may bring a hundred signatures to verify. So a turn of the loop has one slow read, and
@@ -253,8 +267,6 @@ static void on_connected(uv_connect_t *req, int status)
         stream_end(st);
         return;
     }
-    uv_tcp_nodelay(&st->tcp, 1);
-    uv_tcp_keepalive(&st->tcp, 1, KEEPALIVE_S);
     if (st->ending && st->queued == 0)
         stream_end(st);
 }
@@ -275,8 +287,10 @@ static struct tcp_stream *stream_connect(
     map_set(&s->by_number, &number, sizeof(number), st);
     c->stream = st;
     endpoint_to_sockaddr(to, &sa);
-    if (uv_tcp_connect(&c->req, &st->tcp, (struct sockaddr *)&sa, on_connected) == 0)
+    if (uv_tcp_connect(&c->req, &st->tcp, (struct sockaddr *)&sa, on_connected) == 0) {
+        stream_set_options(st);
         return st;
+    }
     free(c);
     stream_end(st);
     return NULL;
@@ -369,8 +383,7 @@ void tcp_streams_accept(struct tcp_streams *s, uv_tcp_t *listener)
         return;
     }
     map_set(&s->by_number, &st->number, sizeof(st->number), st);
-    uv_tcp_nodelay(&st->tcp, 1);
-    uv_tcp_keepalive(&st->tcp, 1, KEEPALIVE_S);
+    stream_set_options(st);
     if (!uv_is_active((uv_handle_t *)&s->silence))
         uv_timer_start(&s->silence, on_silence, TRANSPORT_SILENT_MS, TRANSPORT_SILENT_MS / 2);
 }

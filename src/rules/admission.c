@@ -124,10 +124,23 @@ bool judge_claim(const struct judge *j, const struct object *o, enum claim_type 
     return !is_provisional(j, o) && judge_undecided(j, o, v);
 }
 
+/* Its node's name means another host now, which must not create it. */
+static bool made_on_namesake(const struct judge *j, const struct object *o, struct verdict *v)
+{
+    const struct object *owner = intent_namesake_owner(j->in, o);
+    node_id id;
+    if (!owner || !object_node_id(owner, &id, NULL))
+        return false;
+    return judge_keeps_out(v, VERDICT_BLOCKED, ERR_NAME_TAKEN,
+        what("%s belongs to another node named %s", TITLE_OF(o), owner->name),
+        why("it was created on node %.8s, which joined under the same name", ID_TEXT(&id)),
+        fix("karctl node rename %s NEW-NAME", ID_TEXT(&id)));
+}
+
 static bool claims_lost(const struct judge *j, const struct object *o, struct verdict *v)
 {
     char key[IFNAME_KEY];
-    if (change_lost(j, o, v))
+    if (change_lost(j, o, v) || made_on_namesake(j, o, v))
         return true;
     if (schema_kinds[o->kind].is_interface && !nodes_is_local(&o->nodes) &&
         judge_claim(j, o, CLAIM_NAME, ifname_key(o->name, key), ERR_NAME_TAKEN,

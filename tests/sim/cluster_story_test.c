@@ -212,15 +212,15 @@ static void a_split_heals(void **state)
                     "64.04 n2: has change 6 of n1\n");
     net_heal(&s->c.net);
     story_run(s, 8000);
-    expect_trace(s, "65.22 n1: n2 is suspect\n"
-                    "65.22 n1: n3 is alive\n"
-                    "65.22 n3: n1 is alive\n"
-                    "65.22 n2: n3 is alive\n"
-                    "65.23 n3: has change 6 of n1\n"
-                    "65.23 n1: has change 3 of n3\n"
-                    "65.25 n2: has change 3 of n3\n"
-                    "65.26 n1: n2 is alive\n"
-                    "65.26 n3: n2 is alive\n");
+    expect_trace(s, "65.18 n1: n2 is suspect\n"
+                    "65.18 n1: n3 is alive\n"
+                    "65.18 n3: n1 is alive\n"
+                    "65.18 n2: n3 is alive\n"
+                    "65.18 n3: has change 6 of n1\n"
+                    "65.18 n1: has change 3 of n3\n"
+                    "65.20 n3: n2 is alive\n"
+                    "65.20 n1: n2 is alive\n"
+                    "65.20 n2: has change 3 of n3\n");
     const struct object *lan = intent_find(
         s->c.node[1].t.agent->intent, KIND_SWITCH, "lan", NULL, NULL);
     assert_non_null(lan);
@@ -427,12 +427,12 @@ static void an_orphan_is_taken_in(void **state)
     struct story *s = story_of_orphan(3);
     net_heal(&s->c.net);
     story_run(s, 4000);
-    expect_trace(s, "13.45 n1: n3 is alive\n"
-                    "13.45 n3: n1 is alive\n"
-                    "13.46 n1: has change 3 of n2\n"
-                    "13.46 n1: has change 4 of n2\n"
-                    "13.46 n1: has change 1 of n3\n"
-                    "13.46 n1: has change 2 of n3\n");
+    expect_trace(s, "13.75 n1: n3 is alive\n"
+                    "13.75 n3: n1 is alive\n"
+                    "13.76 n1: has change 3 of n2\n"
+                    "13.76 n1: has change 4 of n2\n"
+                    "13.76 n1: has change 1 of n3\n"
+                    "13.76 n1: has change 2 of n3\n");
     story_end(s);
 }
 
@@ -464,8 +464,8 @@ static void who_was_let_in_too_late_is_told(void **state)
     story_forget(s);
     net_heal(&s->c.net);
     story_run(s, 6000);
-    expect_trace(s, "16.01 n2: hears that it is removed\n"
-                    "16.08 n3: hears that it is removed\n");
+    expect_trace(s, "15.18 n3: hears that it is removed\n"
+                    "16.26 n2: hears that it is removed\n");
     assert_true(cluster_check(&s->c));
     assert_true(n3->lost);
     story_end(s);

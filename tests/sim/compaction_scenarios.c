@@ -259,6 +259,30 @@ static void restored(struct cluster *c, struct cnode *n)
     claim(&n[2], 5000);
 }
 
+/* The tombstone is gone, so the edit would bring the object back without a conflict. */
+static void revival(struct cluster *c, struct cnode *n)
+{
+    static const char EDIT[] = "{'yes':true,'wait':false,'docs':[" LAN("old", 302) "]}";
+    change(n, LAN("old", 301));
+    backup_take(&n[2]);
+    change(n, DELETE("old"));
+    collect(n);
+    world_split(c, 4);
+    backup_force_back(&n[2]);
+    EXPECT(c, answers(&n[2], "change.plan", "{'docs':[" LAN("old", 302) "]}", "have been deleted"));
+    n[2].t.restored = true;
+    backup_force_back(&n[2]);
+    world_run(c, 10000);
+    EXPECT(c, answers(&n[2], "change.apply", EDIT, "have been deleted"));
+    EXPECT(c, ageing_of(&n[2], "old") == 301);
+    net_heal(&c->net);
+    AWAIT(c, 90000, !ageing_of(&n[2], "old"));
+    world_rest(c);
+    change(n, LAN("old", 301));
+    EXPECT(c, !answers(&n[2], "change.apply", EDIT, "have been deleted"));
+    AWAIT(c, 10000, ageing_of(n, "old") == 302);
+}
+
 /* The branches part right behind the checkpoint. */
 static void cloned(struct cluster *c, struct cnode *n)
 {
@@ -491,6 +515,7 @@ const struct scenario compaction_scenarios[] = {
     {"crashes", 3, false, crashes},
     {"full_disk", 2, false, full_disk},
     {"restored", 3, false, restored},
+    {"revival", 3, false, revival},
     {"cloned", 4, false, cloned},
     {"cloned_before", 4, false, cloned_before},
     {"newcomer", 3, false, newcomer},

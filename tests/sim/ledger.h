@@ -2,6 +2,7 @@
  *
  *   ledger_world      operators' steps, and what holds at rest
  *   ledger_scenarios  what happens to the cluster
+ *   member_scenarios  more of these: restores, splits, leaving and joining again
  *   ledger_run        seeds, deaths at every point, the cost of a claim, broken variants */
 #ifndef KAR_SIM_LEDGER_H
 #define KAR_SIM_LEDGER_H
@@ -46,6 +47,17 @@ struct scenario {
     void (*run)(struct cluster *c, struct cnode *n); /* n: the nodes */
 };
 extern const struct scenario scenarios[]; /* ends with name NULL */
+/* member_scenarios.c */
+void restored_after_restarts(struct cluster *c, struct cnode *n);
+void lost_nodes_rejoin(struct cluster *c, struct cnode *n);
+void split_heals_quickly(struct cluster *c, struct cnode *n);
+void leave_keeps_the_only_copy(struct cluster *c, struct cnode *n);
+void edited_while_being_removed(struct cluster *c, struct cnode *n);
+void relabelled_while_joining(struct cluster *c, struct cnode *n);
+void one_name_local_and_spanning(struct cluster *c, struct cnode *n);
+void namesake_is_renamed(struct cluster *c, struct cnode *n);
+void namesake_leaves(struct cluster *c, struct cnode *n);
+
 /* Nodes (bits) whose facts are those of a kard that knows format 1 only. */
 extern unsigned old_nodes;
 

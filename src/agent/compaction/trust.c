@@ -1,5 +1,6 @@
 /* trust.c: whom a newcomer believes, and until when (docs/security.md, "Snapshots"). */
 #include "agent/compaction/inner.h"
+#include "agent/ledger/quorum.h"
 #include "agent/ledger/seat.h"
 
 enum { MEET_MS = 10000 }; /* after a start, until the living members have been heard */
@@ -72,5 +73,5 @@ bool trust_is_level(const struct agent *a)
         ahead += !is_level;
         in_sync |= is_level && gossip_in_sync(a->gossip, &m->is.id);
     }
-    return !a->join.told && in_sync && level > ahead;
+    return !a->join.told && in_sync && level > ahead && !quorum_trails_sponsor(a);
 }

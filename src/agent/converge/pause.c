@@ -151,6 +151,10 @@ void agent_pause_look(struct agent *a)
     a->pause = (struct pause){.until = pause_until(a, o)};
     if (a->pause.until)
         reason_of(a, o, a->pause.until, &a->pause.reason);
+    else if (o && intent_node(a->intent, o->name) != o) /* it would create the other's objects */
+        err_set(&a->pause.reason, ERR_NAME_TAKEN, what("another node is named %s too", o->name),
+            why("that one joined first, so this node leaves its kernel unchanged"),
+            fix("karctl node rename %s NEW-NAME", ID_TEXT(&a->is.self)));
     else if (a->join.waiter) /* what has come so far may have been corrected long ago */
         err_set(&a->pause.reason, ERR_BUSY, what("this node is catching up with the cluster"), NULL,
             fix("wait; karctl status shows the progress"));

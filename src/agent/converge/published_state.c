@@ -165,10 +165,12 @@ void agent_fact_rest(struct agent *a)
     agent_fact_again(a);
 }
 
-/* Alone there is nobody to tell; the first who joins moves the intent, which asks again. */
+/* Alone there is nobody to tell; the first who joins moves the intent, which asks again. A fact
+ * that was published earlier is kept current, since a newcomer is given it at once. */
 void agent_fact_again(struct agent *a)
 {
-    if (a->gossip && a->fact->at == TIME_NEVER && members_count(a->members) > 1)
+    if (a->gossip && a->fact->at == TIME_NEVER &&
+        (a->fact->said.n || members_count(a->members) > 1))
         a->fact->at = agent_now(a) + FACT_COALESCE_MS;
 }
 

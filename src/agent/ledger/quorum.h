@@ -43,6 +43,10 @@ void quorum_fact_heard(struct member *m);
 
 /* gossip_view.slot_judge. */
 int quorum_judge(const struct agent *a, const struct slot *s);
+/* Whether this node has just joined, and may not have reached its sponsor's line of the ledger. */
+bool quorum_trails_sponsor(const struct agent *a);
+/* gossip_view.slots_instead. */
+const node_id *quorum_slots_instead(const struct agent *a, const node_id *from);
 /* Whether our slot of this number has this hash. */
 bool quorum_has_slot(const struct agent *a, uint64_t number, const uint8_t hash[HASH_BYTES]);
 /* The last slot of a PROOF, if the slots before it lead there from our ledger. *ret is the
@@ -53,6 +57,8 @@ bool quorum_gives_up(const struct agent *a, const uint8_t *p, size_t n);
 
 /* --- quorum_report.c --- */
 
+/* Whether members have another ledger than this node, or have given it up with --lost. */
+bool quorum_is_split(const struct agent *a);
 /* Why a change still waits for its slot. */
 void quorum_explain(const struct agent *a, struct err *ret);
 /* `ledger` of status. */

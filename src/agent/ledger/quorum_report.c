@@ -99,6 +99,12 @@ static bool is_given_up(const struct agent *a, struct err *ret)
     return by.n > 0;
 }
 
+bool quorum_is_split(const struct agent *a)
+{
+    struct err e;
+    return is_given_up(a, &e) || is_split(a, &e);
+}
+
 static bool has_trouble(const struct agent *a, struct err *ret)
 {
     if (a->removed || a->join.told)

@@ -1,18 +1,46 @@
 /* quorum_slot.c: whether a slot that a member sends was decided by those who had to. */
+#include "agent/compaction.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/seat.h"
 #include "agent/snapshot.h"
 #include "gossip/bytes.h"
 
+enum { SPONSOR_FACT_MS = 3000 };
+
+static const struct member *sponsor_of(const struct agent *a)
+{
+    return a->compaction->newcomer ? members_find(a->members, &a->compaction->sponsor) : NULL;
+}
+
 /* A newcomer replays the past: it follows the lines that its sponsor has followed. */
 static bool replays_line(const struct agent *a)
 {
-    const struct member *self = members_find(a->members, &a->is.self);
-    const struct member *sponsor = self && self->let_in.n
-                                       ? members_find(a->members, &self->let_in.v[0].by)
-                                       : NULL;
-    return a->seat->newcomer && !a->ledger_is_known && sponsor && sponsor->line &&
-           sponsor->line != ledger_term(a->ledger)->line;
+    const struct member *sponsor = sponsor_of(a);
+    return sponsor && sponsor->line && sponsor->line != ledger_term(a->ledger)->line;
+}
+
+bool quorum_trails_sponsor(const struct agent *a)
+{
+    const struct member *sponsor = sponsor_of(a);
+    if (!sponsor || sponsor->is.removed)
+        return false;
+    return sponsor->format ? replays_line(a)
+                           : sponsor->state != MEMBER_DEAD && sponsor->state != MEMBER_LEFT;
+}
+
+/* Nodes that were given up with --lost may still run. Up to the slot that removes them they look
+ * like members, and they offer another, validly signed slot under its number. */
+const node_id *quorum_slots_instead(const struct agent *a, const node_id *from)
+{
+    const struct member *sponsor = sponsor_of(a), *m = members_find(a->members, from);
+    if (!sponsor)
+        return NULL;
+    /* The first fact of an older version's sponsor may still name the line before --lost. */
+    bool early = member_is_reached(sponsor) && agent_now(a) - a->seat->began < SPONSOR_FACT_MS;
+    if (!early && !quorum_trails_sponsor(a))
+        return NULL;
+    bool same_line = !early && m && m->format && sponsor->format && m->line == sponsor->line;
+    return m == sponsor || same_line ? NULL : &sponsor->is.id;
 }
 
 /* Any member can sign the first slot of a line. It counts only where the acceptors are missed too.

@@ -44,7 +44,6 @@ void seat_begin(struct agent *a)
 {
     a->seat->began = agent_now(a);
     a->seat->start = (uint32_t)(a->epoch << 20 ^ (uint64_t)agent_wall(a));
-    a->seat->newcomer = a->join.told;
 }
 
 void seat_save(struct agent *a, struct store_batch *b)

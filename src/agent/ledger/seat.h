@@ -20,7 +20,6 @@ struct seat {
     bool recalled;            /* the other acceptors have answered since, or had time to */
     bool in_doubt;            /* restored, and not yet in sync with every member */
     bool signing;             /* a slot that this node decided alone is on its way to the store */
-    bool newcomer;            /* it joined in this start */
     time_ms fork_shown_until; /* a member has another slot under one of our numbers */
 };
 

@@ -113,6 +113,7 @@ static void join_reset(struct agent *a)
 void agent_join_done(struct agent *a)
 {
     join_reset(a);
+    agent_leave_done(a);
 }
 
 static int may_join(const struct agent *a, struct err *e)
@@ -420,7 +421,7 @@ bool agent_join_work(struct agent *a)
         return agent_join_event(a, &(struct gossip_event){.type = GE_TIMER});
     if (j->waiter && waiter_work(a))
         return true;
-    return j->leaving && agent_leave_work(a);
+    return (j->leaving || j->asked) && agent_leave_work(a);
 }
 
 time_ms agent_join_deadline(const struct agent *a)
@@ -431,5 +432,5 @@ time_ms agent_join_deadline(const struct agent *a)
         return agent_now(a);
     if (j->waiter && j->report_at < at)
         at = j->report_at;
-    return j->leaving && j->until < at ? j->until : at;
+    return (j->leaving || j->asked) && j->until < at ? j->until : at;
 }

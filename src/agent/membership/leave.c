@@ -1,5 +1,6 @@
 /* leave.c: a node leaves its cluster.
  *
+ * Unless it is forced, it first waits until another member has its operators' changes.
  * Who leaves makes its own removal like that of any node, waits until a member has it (or nobody
  * does for LEAVE_TELL_MS), says goodbye and forgets the cluster: store, intent, identity. Who was
  * removed keeps all that, to be looked at, until it is told to leave. Either way the kernel keeps
@@ -32,6 +33,7 @@
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
 #include "agent/reply.h"
+#include "agent/stream.h"
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "rules/admission.h"
@@ -107,7 +109,8 @@ static void forget_cluster(struct agent *a)
     a->founded = a->removed = a->join.leaving = a->join.told = false;
     a->join.until = a->self_at = TIME_NEVER;
     a->node[0] = '\0';
-    a->seq = a->epoch = 0;
+    a->seq = a->epoch = a->hlc_at_start = 0;
+    a->edited_at = 0;
     a->prev = (change_id){0};
     a->stream_is_known = a->ledger_is_known = a->store_is_old = false;
     a->moves++;
@@ -128,6 +131,18 @@ static void stay(struct agent *a)
     agent_intent_moved(a);
 }
 
+/* Somebody who stays knows that we do not. */
+static bool is_heard(const struct agent *a)
+{
+    for (size_t i = 0; a->gossip && i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        if (m->knows_us_out ||
+            (!m->is.removed && m->state == MEMBER_ALIVE && gossip_in_sync(a->gossip, &m->is.id)))
+            return true;
+    }
+    return false;
+}
+
 static void on_wiped(void *ctx, int result, const struct err *e)
 {
     struct errand *x = ctx;
@@ -146,6 +161,8 @@ static void on_wiped(void *ctx, int result, const struct err *e)
     value_set_text(v, "left", a->node);
     if (!has_handed_over(a))
         value_set_bool(v, "not_handed_over", true);
+    if (a->join.announces && !is_heard(a))
+        value_set_bool(v, "not_announced", true);
     if (!a->closing)
         forget_cluster(a);
     errand_done(x, v);
@@ -177,18 +194,6 @@ static void wipe(struct agent *a, struct errand *x)
 
 /* --- leaving ---------------------------------------------------------------------------------- */
 
-/* Somebody who stays knows that we do not. */
-static bool is_heard(const struct agent *a)
-{
-    for (size_t i = 0; a->gossip && i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (m->knows_us_out ||
-            (!m->is.removed && m->state == MEMBER_ALIVE && gossip_in_sync(a->gossip, &m->is.id)))
-            return true;
-    }
-    return false;
-}
-
 enum { HAND_OVER_MS = 7000 }; /* time for the others to replace a proposer that has died */
 
 static void fail_hand_over(struct agent *a)
@@ -208,11 +213,91 @@ static void fail_hand_over(struct agent *a)
     errand_fail(x, &e);
 }
 
+static void removal_done(void *ctx, struct value *result)
+{
+    struct agent *a = ctx;
+    value_free(result);
+    a->join.leaving = true;
+    a->join.began = a->join.until = agent_now(a);
+    bool waits = may_be_named(a) && !(a->join.forced && !quorum_is_reached(a));
+    if (!agent_is_acceptor(a) && !waits)
+        agent_removal_own(a);
+}
+
+static void go_unannounced(struct agent *a)
+{
+    a->join.leaving = a->removed = true;
+    a->join.until = agent_now(a);
+    a->join.began = agent_now(a) - LEAVE_TELL_MS; /* there is nobody to hear */
+}
+
+static void removal_fail(void *ctx, const struct errs *errs, const struct errs *warnings)
+{
+    struct agent *a = ctx;
+    struct errand *x = a->join.errand;
+    (void)warnings;
+    /* The last acceptor of a ledger that the others have abandoned finds no successor. */
+    if (x && a->join.forced && errs->v[0].code == ERR_IN_USE && quorum_is_split(a)) {
+        go_unannounced(a);
+        return;
+    }
+    a->join.errand = NULL;
+    if (x)
+        errand_fail(x, &errs->v[0]);
+}
+
+static void removal_begin(struct agent *a, const struct agent_node_ask *ask)
+{
+    struct agent_node_ask own = *ask;
+    own.name = ID_TEXT(&a->is.self); /* the name may mean another node */
+    agent_node_remove(a, &own,
+        &(struct agent_sink){
+            .ctx = a, .event = sink_skips, .done = removal_done, .fail = removal_fail});
+}
+
+void agent_leave_done(struct agent *a)
+{
+    value_free(a->join.asked);
+    a->join.asked = NULL;
+}
+
+/* Leaving erases the store, so the removal is not made before the changes are safe. */
+static void await_replication(struct agent *a)
+{
+    struct agent_join *j = &a->join;
+    const struct history_row *row = agent_stream_unreplicated(a);
+    struct errand *x = j->errand;
+    struct err e;
+    j->until = agent_now(a) + LEAVE_LOOK_MS;
+    if (row && agent_now(a) < j->began + LEAVE_REPLICATE_MS)
+        return;
+    struct value *asked = j->asked;
+    j->asked = NULL;
+    j->until = TIME_NEVER;
+    if (row) {
+        err_set(&e, ERR_UNREACHABLE,
+            what("no other node is known to have change %.8s of %s", ID_TEXT(&row->id), a->node),
+            why("leaving erases this node's store, which may hold the only copy"),
+            fix("leave again when another node is in sync; or save karctl export, then use "
+                "--force"));
+        j->errand = NULL;
+        errand_fail(x, &e);
+    } else {
+        removal_begin(a, &(struct agent_node_ask){.author = value_get_text(asked, "author"),
+                             .message = value_get_text(asked, "message")});
+    }
+    value_free(asked);
+}
+
 bool agent_leave_work(struct agent *a)
 {
     struct agent_join *j = &a->join;
     if (j->until > agent_now(a) || !j->errand)
         return false;
+    if (j->asked) {
+        await_replication(a);
+        return true;
+    }
     bool handed = a->removed && (!j->heirs.n || has_handed_over(a));
     if (!handed && !j->forced && agent_now(a) >= j->began + HAND_OVER_MS) {
         fail_hand_over(a);
@@ -233,27 +318,6 @@ bool agent_leave_work(struct agent *a)
     agent_gossip_event(a, &(struct gossip_event){.type = GE_LEAVE});
     wipe(a, j->errand);
     return true;
-}
-
-static void removal_done(void *ctx, struct value *result)
-{
-    struct agent *a = ctx;
-    value_free(result);
-    a->join.leaving = true;
-    a->join.began = a->join.until = agent_now(a);
-    bool waits = may_be_named(a) && !(a->join.forced && !quorum_is_reached(a));
-    if (!agent_is_acceptor(a) && !waits)
-        agent_removal_own(a);
-}
-
-static void removal_fail(void *ctx, const struct errs *errs, const struct errs *warnings)
-{
-    struct agent *a = ctx;
-    struct errand *x = a->join.errand;
-    (void)warnings;
-    a->join.errand = NULL;
-    if (x)
-        errand_fail(x, &errs->v[0]);
 }
 
 static int may_leave(
@@ -282,18 +346,18 @@ struct agent_task *agent_leave(
         return sink_fail(sink, &e);
     struct errand *x = a->join.errand = errand_new(a, sink);
     a->join.forced = ask->force;
+    a->join.announces = !alone && !a->removed;
     a->join.began = agent_now(a);
     /* An acceptor that reaches no majority cannot make its removal count. */
     if (alone || a->removed || (ask->force && agent_is_acceptor(a) && !quorum_is_reached(a))) {
-        a->join.leaving = a->removed = true;
+        go_unannounced(a);
+    } else if (!ask->force && agent_stream_unreplicated(a)) {
+        a->join.asked = value_map();
+        value_set_text(a->join.asked, "author", ask->author);
+        value_set_text(a->join.asked, "message", ask->message);
         a->join.until = agent_now(a);
-        a->join.began -= LEAVE_TELL_MS; /* there is nobody to hear */
     } else {
-        struct agent_node_ask own = *ask;
-        own.name = a->node;
-        agent_node_remove(a, &own,
-            &(struct agent_sink){
-                .ctx = a, .event = sink_skips, .done = removal_done, .fail = removal_fail});
+        removal_begin(a, ask);
     }
     return a->join.errand ? errand_task(x) : NULL;
 }

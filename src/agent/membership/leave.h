@@ -7,14 +7,16 @@
 struct agent;
 
 enum {
-    LEAVE_TELL_MS = 3000, /* who leaves waits so long for somebody to have heard it */
-    LEAVE_LOOK_MS = 50,   /* between two looks whether somebody has */
+    LEAVE_TELL_MS = 3000,      /* who leaves waits so long for somebody to have heard it */
+    LEAVE_REPLICATE_MS = 5000, /* and before that, for a member to have its changes */
+    LEAVE_LOOK_MS = 50,        /* between two looks whether somebody has */
 };
 
 /* The API's function. */
 struct agent_task *agent_leave(
     void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
-/* While join.leaving. */
+/* While join.leaving or join.asked. */
 bool agent_leave_work(struct agent *a);
+void agent_leave_done(struct agent *a);
 
 #endif

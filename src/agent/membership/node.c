@@ -107,6 +107,16 @@ int node_find(const struct agent *a, const char *name, const struct object **ret
     return r;
 }
 
+/* Whether the node's name means this node where the object uses it. Of nodes that share a name,
+ * each has the local objects that it created, and the oldest has all others. */
+static bool is_meant_in(const struct agent *a, const struct object *node, const struct object *o)
+{
+    const struct object *meant = intent_namesake_owner(a->intent, o);
+    if (!meant)
+        meant = intent_node(a->intent, node->name);
+    return !meant || ID_EQ(&meant->id, &node->id);
+}
+
 static int rename_make(
     struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
 {
@@ -130,11 +140,10 @@ static int rename_make(
     free(renamed->name);
     renamed->name = mem_strdup(j->to);
     draft_put(a, d, renamed);
-    /* Of two nodes that came under one name, the objects are of the one that keeps it. */
-    bool meant = intent_node(a->intent, node->name) == node;
-    for (size_t i = 0; meant && (o = intent_each(a->intent, -1, &i));) {
+    for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
         struct object *after = object_clone(o);
-        if (o->kind != KIND_NODE && node_renamed_in(after, node->name, j->to))
+        if (o->kind != KIND_NODE && is_meant_in(a, node, o) &&
+            node_renamed_in(after, node->name, j->to))
             draft_put(a, d, after);
         else
             object_free(after);
@@ -177,7 +186,7 @@ static bool is_pair_with(const struct agent *a, const struct object *o, const st
         return false;
     ends_of(a->intent, o, &ends);
     for (size_t i = 0; ends_are_pair(&ends) && i < l->n; i++)
-        is |= ends_on_node(&ends, l->v[i]->name) != NULL;
+        is |= ends_on_node(&ends, l->v[i]->name) && is_meant_in(a, l->v[i], o);
     ends_done(&ends);
     return is;
 }
@@ -218,7 +227,7 @@ static void add_without(
     struct object *after = object_clone(o);
     bool named = false;
     for (size_t i = 0; i < l->n; i++)
-        named |= node_renamed_in(after, l->v[i]->name, NULL);
+        named |= is_meant_in(a, l->v[i], o) && node_renamed_in(after, l->v[i]->name, NULL);
     if (named && (is_pair_with(a, o, l) || stands_nowhere(o, l))) {
         draft_delete(a, d, o);
         object_free(after);

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
 #include "agent/changes/job.h"
 #include "agent/converge/address.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
 #include "agent/members.h"
+#include "agent/membership/self_edits.h"
 #include "agent/reply.h"
 #include "agent/token_table.h"
 #include "base/mem.h"
@@ -75,19 +75,12 @@ static const struct revision *self_rival(struct agent *a)
     const struct entry *x = o ? intent_entry(a->intent, &o->id) : NULL;
     if (!x || x->revs_n != 2 || a->self_edit.merges >= MERGES_MAX)
         return NULL;
-    bool ours_wins = ID_EQ(&x->revs[0]->rev, &a->self_edit.rev), only_ours = false;
+    bool ours_wins = ID_EQ(&x->revs[0]->origin, &a->is.self);
     const struct revision *ours = x->revs[!ours_wins], *rival = x->revs[ours_wins];
-    const struct history_row *row = history_find(a->history, &rival->change);
-    struct change *c = NULL;
-    if (!ID_EQ(&ours->rev, &a->self_edit.rev) || rival->type != OP_PUT ||
-        rival->standing != STANDING_COUNTS || rival->object->kind != KIND_NODE || !row ||
-        history_load(a, row, &c, NULL) < 0)
+    if (!ID_EQ(&ours->origin, &a->is.self) || rival->type != OP_PUT ||
+        rival->standing != STANDING_COUNTS || rival->object->kind != KIND_NODE)
         return NULL;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
-        for (size_t i = 0; ID_EQ(&op->rev, &rival->rev) && i < op->bases_n; i++)
-            only_ours |= ID_EQ(&op->bases[i], &a->self_edit.from);
-    change_free(c);
-    return only_ours ? rival : NULL;
+    return self_edits_are_automatic(a, &x->id, &ours->rev, &rival->rev) ? rival : NULL;
 }
 
 /* What our object should say; false: it does, or nothing better is known. ret_management: "" where
@@ -136,15 +129,6 @@ static struct object *self_object(const struct agent *a, const struct member_rec
     return ret;
 }
 
-static void self_edit_note(struct agent *a, const struct op *op, const struct revision *rival)
-{
-    const struct entry *x = intent_entry(a->intent, &op->object->id);
-    const struct revision *from = rival ? rival : x && x->revs_n ? x->revs[0] : NULL;
-    if (from && !ID_EQ(&from->rev, &a->self_edit.rev))
-        a->self_edit.from = from->rev;
-    a->self_edit.rev = op->rev;
-}
-
 static int self_make(
     struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
 {
@@ -172,10 +156,7 @@ static int self_make(
     if (pause_is_over(a) && !rival) /* that may be a new pause */
         pause_forget(after->spec);
     draft_put(a, d, after);
-    int r = draft_managed(a, d, "kard", said, e);
-    if (r == 0)
-        self_edit_note(a, &d->change->ops[0], rival);
-    return r;
+    return draft_managed(a, d, "kard", said, e);
 }
 
 static void self_done(void *ctx, struct value *result)

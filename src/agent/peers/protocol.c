@@ -158,6 +158,11 @@ static const node_id *view_sponsor(void *ctx)
     return a->compaction->newcomer ? &a->compaction->sponsor : NULL;
 }
 
+static const node_id *view_slots_instead(void *ctx, const node_id *from)
+{
+    return quorum_slots_instead(ctx, from);
+}
+
 static struct gossip_view view_of(struct agent *a)
 {
     return (struct gossip_view){
@@ -176,6 +181,7 @@ static struct gossip_view view_of(struct agent *a)
         .term_of = view_term_of,
         .mark = view_mark,
         .sponsor = view_sponsor,
+        .slots_instead = view_slots_instead,
         .checkpoint = a->checkpoint,
     };
 }
@@ -243,6 +249,7 @@ static void on_epoch(void *ctx, int result, const struct err *e)
 
 void agent_gossip_start(struct agent *a)
 {
+    a->hlc_at_start = a->hlc;
     a->protocol->epoch_at = a->founded && a->opt.network ? agent_now(a) : TIME_NEVER;
 }
 
@@ -261,6 +268,23 @@ static bool epoch_work(struct agent *a)
     meta_put(&b, META_SESSION, a->is.session.b, sizeof(a->is.session.b));
     a->store->ops->commit(a->store, &b, on_epoch, a);
     return true;
+}
+
+static void on_epoch_raised(void *ctx, int result, const struct err *e)
+{
+    struct agent *a = ctx;
+    if (result < 0 && !a->closing) /* the next start learns it from the members again */
+        agent_log(a, LOG_WARN, "cannot store this node's epoch: %s", e ? e->what : "?");
+}
+
+void agent_epoch_raise(struct agent *a, uint64_t epoch)
+{
+    struct store_batch b = {0};
+    if (epoch <= a->epoch || a->removed || a->stopping)
+        return;
+    a->epoch = epoch;
+    meta_put_u64(&b, META_EPOCH, epoch);
+    a->store->ops->commit(a->store, &b, on_epoch_raised, a);
 }
 
 void agent_gossip_done(struct agent *a)

@@ -32,6 +32,8 @@ void agent_gossip_make(struct agent *a);
 /* A cluster is there: after the start, founding or joining. */
 void agent_gossip_start(struct agent *a);
 void agent_gossip_done(struct agent *a);
+/* GA_EPOCH: stores it, so that the next start has a greater one. */
+void agent_epoch_raise(struct agent *a, uint64_t epoch);
 /* Gives it an event; what follows is carried out at once, or soon. Does nothing while it has not
  * begun. */
 void agent_gossip_event(struct agent *a, const struct gossip_event *ev);

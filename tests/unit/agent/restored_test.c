@@ -3,6 +3,7 @@
 #include "agent/members.h"
 #include "agent/stream.h"
 #include "agent_cluster.h"
+#include "gossip/replica.h"
 
 enum { RESTORED = 2 }; /* n3 */
 
@@ -128,6 +129,21 @@ static void who_agreed_before_a_removal_is_asked_again(void **state)
     assert_true(a->stream_is_known);
 }
 
+/* Each node is restarted again and again, and makes a change after a minute, when it has heard 60
+ * members. */
+static void ten_thousand_nodes_do_not_use_up_the_streams(void **state)
+{
+    (void)state;
+    struct stream_poll p = {.others = 9999, .same = 60, .streams = 1, .differs = true};
+    for (int start = 0; start < 100; start++)
+        p.streams += !stream_may_continue(&p);
+    assert_true(p.streams * (p.others + 1) < STREAMS_MAX);
+    p.restored = true;
+    assert_false(stream_may_continue(&p));
+    p = (struct stream_poll){.others = 99, .same = 60, .streams = 31, .differs = true};
+    assert_false(stream_may_continue(&p));
+}
+
 static void make_underlay(void)
 {
     does(0, "change.apply",
@@ -229,6 +245,7 @@ int main(void)
         THREE(a_change_made_before_others_were_heard_counts),
         THREE(a_restart_opens_no_stream),
         THREE(who_agreed_before_a_removal_is_asked_again),
+        cmocka_unit_test(ten_thousand_nodes_do_not_use_up_the_streams),
         THREE(a_restored_founder_grants_nothing_twice),
         THREE(a_founder_that_reaches_nobody_waits),
         ALONE(a_node_that_runs_on_two_hosts_is_named),
