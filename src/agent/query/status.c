@@ -95,11 +95,16 @@ static enum object_state tally_worst(const struct tally *t)
     return worst;
 }
 
+/* The last changes of a removed node may have reached only some members, and do not count. */
 static struct value *last_change(struct agent *a)
 {
     struct change *c;
-    const struct history_row *row;
-    if (history_latest(a->history, NULL, &row, 1) == 0 || history_peek(a, row, NULL, &c) < 0)
+    const struct history_row *rows[32];
+    size_t n = history_latest(a->history, NULL, rows, ARRAY_LEN(rows)), i = 0;
+    while (i + 1 < n &&
+           rows[i]->seq > ledger_stream_limit(a->ledger, &rows[i]->origin, rows[i]->stream))
+        i++;
+    if (n == 0 || history_peek(a, rows[i], NULL, &c) < 0)
         return value_null();
     struct value *v = change_head(a, c);
     change_free(c);
