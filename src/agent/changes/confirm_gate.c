@@ -4,6 +4,7 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/put_back.h"
+#include "base/mem.h"
 #include "base/yield.h"
 #include "intent/around.h"
 #include "rules/admission.h"
@@ -97,9 +98,28 @@ static void add_not_admitted(const struct verdicts *all, const struct change *c,
     }
 }
 
+/* The one node that has all objects of the change, as with a guest's ports; NULL: there is none. */
+static const char *only_node(const struct intent *in, const struct change *c)
+{
+    const struct nodes *first = NULL;
+    for (size_t i = 0; i < c->ops_n; i++) {
+        const struct op *op = &c->ops[i];
+        const struct object *both[] = {
+            intent_get(in, &op->object->id), op->type == OP_PUT ? op->object : NULL};
+        for (size_t k = 0; k < ARRAY_LEN(both); k++) {
+            if (!both[k])
+                continue;
+            first = first ? first : &both[k]->nodes;
+            if (!nodes_is_local(first) || !nodes_equal(first, &both[k]->nodes))
+                return NULL;
+        }
+    }
+    return first ? first->names[0] : NULL;
+}
+
 /* Adds what is wrong after the change and then the rollback. Either may be NULL. */
-static void try_both(
-    const struct agent *a, const struct change *c, const struct change *rollback, struct errs *ret)
+static void try_both(const struct agent *a, const char *node, const struct change *c,
+    const struct change *rollback, struct errs *ret)
 {
     struct intent *in = intent_fork(a->intent);
     struct ledger *l = ledger_fork(a->ledger);
@@ -119,7 +139,7 @@ static void try_both(
         intent_free(in);
         in = after;
     }
-    admission_judge(in, l, NULL, &verdicts);
+    admission_judge(in, l, node, &verdicts);
     add_not_admitted(&verdicts, c, ret);
     add_not_admitted(&verdicts, rollback, ret);
     admission_done(&verdicts);
@@ -139,6 +159,7 @@ static bool is_among(const struct errs *l, const struct err *e)
 static int check_rollback(const struct agent *a, const struct confirmation *x,
     const struct change *c, const struct change *rollback, struct err *e)
 {
+    const char *node = only_node(a->intent, c);
     struct errs together = {0}, alone = {0};
     const struct object *o = removed_under(a->intent, rollback, c);
     int r = 0;
@@ -146,10 +167,10 @@ static int check_rollback(const struct agent *a, const struct confirmation *x,
         return refuse(a, x, why("its rollback would remove %s", TITLE_OF(o)), e);
     if ((o = removed_under(a->intent, c, rollback)))
         return refuse(a, x, why("its rollback needs %s", TITLE_OF(o)), e);
-    try_both(a, c, rollback, &together);
+    try_both(a, node, c, rollback, &together);
     if (together.n) {
-        try_both(a, c, NULL, &alone);
-        try_both(a, NULL, rollback, &alone);
+        try_both(a, node, c, NULL, &alone);
+        try_both(a, node, NULL, rollback, &alone);
     }
     for (size_t i = 0; r == 0 && i < together.n; i++)
         if (!is_among(&alone, &together.v[i]))
