@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gets no new names or VNIs"
           description: Changes that need one stay pending. karctl status shows who is not reached.
+      - alert: KarRollbackOverdue
+        expr: kar_overdue_rollbacks > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} still runs a change that was not confirmed in time"
+          description: karctl status there shows why it is not rolled back, and how to decide.
       - alert: KarUnprotected
         expr: kar_unprotected == 1
         for: 2m

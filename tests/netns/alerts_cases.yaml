@@ -9,6 +9,7 @@ tests:
       - {series: 'kar_object_not_active{state="failed"}', values: 1+0x30}
       - {series: 'kar_object_not_active{state="degraded"}', values: 1+0x30}
       - {series: 'kar_ledger_available', values: 0+0x30}
+      - {series: 'kar_overdue_rollbacks', values: 1+0x30}
       - {series: 'kar_unprotected', values: 1+0x30}
       - {series: 'kar_drift_standing', values: 1+0x30}
       - {series: 'kar_reconcile_paused', values: 0+0x30}
@@ -29,6 +30,7 @@ tests:
           - {labels: '{alertname="KarObjectDown"}', value: 1}
           - {labels: '{alertname="KarObjectImpaired"}', value: 1}
           - {labels: '{alertname="KarLedgerUnavailable"}', value: 1}
+          - {labels: '{alertname="KarRollbackOverdue"}', value: 1}
           - {labels: '{alertname="KarUnprotected"}', value: 1}
           - {labels: '{alertname="KarDriftStanding"}', value: 1}
           - {labels: '{alertname="KarDriftRepeats"}', value: 1}
@@ -43,6 +45,7 @@ tests:
       - {series: 'kar_gossip_peer_reached{peer="n3"}', values: 1+0x30}
       - {series: 'kar_object_not_active{state="waiting"}', values: 1+0x30}
       - {series: 'kar_ledger_available', values: 1+0x30}
+      - {series: 'kar_overdue_rollbacks', values: 0+0x30}
       - {series: 'kar_unprotected', values: 0+0x30}
       - {series: 'kar_drift_standing', values: 1+0x30}
       - {series: 'kar_reconcile_paused', values: 1+0x30}

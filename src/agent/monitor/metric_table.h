@@ -27,6 +27,8 @@
     X(ledger_slot, gauge, "", "Number of the last decision on names and VNIs that this node has.") \
     X(ledger_available, gauge, "", "Whether new names and VNIs can be granted, as far as this node sees.") \
     X(ledger_pending_objects, gauge, "", "Objects with a change that waits for the ledger.") \
+    X(unconfirmed_changes, gauge, "", "Changes that wait for confirmation.") \
+    X(overdue_rollbacks, gauge, "", "Changes whose confirmation timer has expired and that are not rolled back yet.") \
     X(reconcile_converged, gauge, "", "Whether the kernel has all that is asked of this node.") \
     X(reconcile_paused, gauge, "", "Whether this node is paused.") \
     X(reconcile_operations, counter, "", "Operations sent to the kernel.") \

@@ -4,6 +4,7 @@
 
 #include "agent/catch_up.h"
 #include "agent/change_log.h"
+#include "agent/confirmation.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
@@ -96,6 +97,19 @@ static void read_ledger(struct agent *a, struct exposition *x)
     exposition_add(x, M_ledger_slot, ledger_last(a->ledger), NULL);
     exposition_add(x, M_ledger_available, quorum_is_reached(a), NULL);
     exposition_add(x, M_ledger_pending_objects, pending, NULL);
+}
+
+static void read_confirmations(struct agent *a, struct exposition *x)
+{
+    uint64_t waiting = 0, overdue = 0;
+    for (size_t i = 0; i < a->confirmations->n; i++) {
+        const struct confirmation *timer = a->confirmations->v[i];
+        bool waits = confirmation_state(a, timer) == CONFIRM_WAITING;
+        waiting += waits;
+        overdue += waits && confirmation_until(timer) <= agent_now(a);
+    }
+    exposition_add(x, M_unconfirmed_changes, waiting, NULL);
+    exposition_add(x, M_overdue_rollbacks, overdue, NULL);
 }
 
 static void read_reconcile(struct agent *a, struct exposition *x)
@@ -230,8 +244,8 @@ static void read_vales(struct agent *a, struct exposition *x)
 struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
-        read_gossip, read_ledger, read_reconcile, read_health, read_interfaces, read_tunnels,
-        read_switches, read_vales};
+        read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
+        read_tunnels, read_switches, read_vales};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

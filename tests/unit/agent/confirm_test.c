@@ -393,6 +393,10 @@ static void test_an_isolated_untouched_node_does_not_roll_back(void **state)
     does(0, "change.confirm", NULL);
     seconds(60);
     expect_text(does(2, "status", NULL), "confirm/reason/code", "unreachable");
+    struct buf metrics = BUF_INIT;
+    value_to_json(does(2, "metrics", NULL), 0, &metrics);
+    assert_non_null(strstr(buf_cstr(&metrics), "kar_overdue_rollbacks 1"));
+    buf_done(&metrics);
     expect_agreement("confirmed", 1500);
     assert_int_equal(count_at(does(0, "history.list", "{'name':'own'}"), "changes"), 1);
 }
