@@ -5,6 +5,7 @@ import { info } from "../live/cluster";
 import { keepFresh } from "../live/query";
 import { announcement } from "../ui/announce";
 import { showProblem } from "./dialog";
+import { rollout } from "./rollout";
 import type { Confirmation } from "./types";
 
 export const waiting = signal<Confirmation>();
@@ -15,7 +16,9 @@ export const timeLeft = computed(
 );
 
 async function refresh() {
-  waiting.value = (await call<{ confirm?: Confirmation }>("status")).confirm;
+  const status = await call<{ confirm?: Confirmation; confirms?: Confirmation[] }>("status");
+  // Of several, the one that was made in this tab comes first.
+  waiting.value = status.confirms?.find((c) => c.change === rollout.value?.change) ?? status.confirm;
 }
 
 export function followConfirmation() {
