@@ -21,6 +21,7 @@
 #include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/map.h"
 #include "base/mem.h"
@@ -271,6 +272,26 @@ static void on_connected(uv_connect_t *req, int status)
         stream_end(st);
 }
 
+void tcp_limit_segments(uv_tcp_t *tcp)
+{
+    const int bytes = 1220; /* IPv6's least MTU without the IPv6 and TCP headers */
+    uv_os_fd_t fd;
+    if (uv_fileno((uv_handle_t *)tcp, &fd) == 0)
+        (void)setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &bytes, sizeof(bytes));
+}
+
+/* uv_tcp_connect would create the socket too late for the option. */
+static int socket_open(uv_tcp_t *tcp, int family)
+{
+    int fd = socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int r = fd < 0 ? -1 : uv_tcp_open(tcp, fd);
+    if (r == 0)
+        tcp_limit_segments(tcp);
+    else if (fd >= 0)
+        close(fd);
+    return r;
+}
+
 /* NULL: there is none, and the agent will be told. */
 static struct tcp_stream *stream_connect(
     struct tcp_streams *s, uint64_t number, const struct endpoint *to)
@@ -287,7 +308,8 @@ static struct tcp_stream *stream_connect(
     map_set(&s->by_number, &number, sizeof(number), st);
     c->stream = st;
     endpoint_to_sockaddr(to, &sa);
-    if (uv_tcp_connect(&c->req, &st->tcp, (struct sockaddr *)&sa, on_connected) == 0) {
+    if (socket_open(&st->tcp, sa.ss_family) == 0 &&
+        uv_tcp_connect(&c->req, &st->tcp, (struct sockaddr *)&sa, on_connected) == 0) {
         stream_set_options(st);
         return st;
     }

@@ -14,6 +14,9 @@ struct tcp_streams *tcp_streams_new(uv_loop_t *loop, const struct transport_sink
 void tcp_streams_close(struct tcp_streams *s);
 /* A connection waits at the listening socket. */
 void tcp_streams_accept(struct tcp_streams *s, uv_tcp_t *listener);
+/* Before connect or listen. When a node lowers its MTU, its link drops larger segments without an
+ * ICMP error, and a connection that agreed on them would hang. */
+void tcp_limit_segments(uv_tcp_t *tcp);
 /* network.stream. */
 void tcp_streams_write(
     struct tcp_streams *s, uint64_t number, const struct endpoint *to, struct buf *bytes);

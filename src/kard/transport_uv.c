@@ -165,6 +165,7 @@ static int open_tcp(struct transport *t, struct listener *l, const struct sockad
     l->tcp_open = true;
     l->tcp.data = t;
     set_freebind((uv_handle_t *)&l->tcp, l->at.ip.family);
+    tcp_limit_segments(&l->tcp);
     r = uv_tcp_bind(&l->tcp, sa, sa->sa_family == AF_INET6 ? UV_TCP_IPV6ONLY : 0);
     return r < 0 ? r : uv_listen((uv_stream_t *)&l->tcp, LISTEN_BACKLOG, on_connection);
 }
