@@ -1,10 +1,14 @@
 /* known_kinds.c: no object is made of which a member of an older version cannot read. */
 #include "agent/changes/known_kinds.h"
 
+#include <string.h>
+
 #include "agent/converge/published_state.h"
 #include "agent/members.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "intent/addresses.h"
+#include "schema/hop.h"
 
 static const struct member *who_does_not_know(const struct agent *a, enum kind kind)
 {
@@ -47,22 +51,100 @@ static const char *new_field(const struct object *o, const char *node)
     return NULL;
 }
 
-/* An older node would ignore the field, and report the object as active. */
+struct use { /* of an object on a node */
+    const struct agent *agent;
+    const struct change *change;
+    const struct object *object;
+    const char *node;
+};
+
+/* Whether the name is that of an object of this kind, already or by the same change. */
+static bool names_kind(const struct use *u, const struct value *name, enum kind kind)
+{
+    const struct intent *in = u->agent->intent;
+    if (!value_is(name, VALUE_TEXT))
+        return false;
+    const char *real = intent_ifname(in, u->node, name->s);
+    for (size_t i = 0; i < u->change->ops_n; i++) {
+        const struct op *op = &u->change->ops[i];
+        if (op->type == OP_PUT && op->object->kind == kind && strcmp(op->object->name, real) == 0 &&
+            intent_on_node(in, op->object, u->node))
+            return true;
+    }
+    return intent_find(in, kind, real, u->node, NULL) != NULL;
+}
+
+static bool refers_to(const struct use *u, enum kind from, const char *field, enum kind to)
+{
+    const struct value *v = u->object->kind == from ? object_value(u->object, field, u->node)
+                                                    : NULL;
+    for (size_t i = 0; value_is(v, VALUE_LIST) && i < v->n; i++)
+        if (names_kind(u, v->v[i], to))
+            return true;
+    return names_kind(u, v, to);
+}
+
+static bool has_interface_hop(const struct use *u)
+{
+    struct hop hops[HOPS_MAX];
+    size_t n = u->object->kind == KIND_ROUTE
+                   ? hops_of(object_value(u->object, "via", u->node), hops)
+                   : 0;
+    while (n > 0 && hops[n - 1].ip.family != 0)
+        n--;
+    return n > 0;
+}
+
+static bool has_onlink_gateway(const struct use *u)
+{
+    struct static_gateway g;
+    for (size_t i = 0; addresses_each_gateway(u->object, u->node, &i, &g);)
+        if (!ip_is_link_local(&g.ip) && addresses_gateway_is_onlink(u->object, u->node, &g.ip))
+            return true;
+    return false;
+}
+
+struct feature {
+    const char *field, *text; /* text NULL: the field itself is new */
+};
+
+/* What the object needs of version 0.3. field NULL: nothing. */
+static struct feature new_feature(const struct use *u)
+{
+    const char *field = new_field(u->object, u->node);
+    if (field)
+        return (struct feature){field, NULL};
+    if (has_interface_hop(u))
+        return (struct feature){"via", "a route without a next hop"};
+    if (has_onlink_gateway(u))
+        return (struct feature){"gateway", "a gateway outside the subnet"};
+    if (refers_to(u, KIND_BOND, "members", KIND_BOND))
+        return (struct feature){"members", "a bond of bonds"};
+    if (refers_to(u, KIND_VLAN, "parent", KIND_VLAN))
+        return (struct feature){"parent", "a VLAN on a VLAN"};
+    if (refers_to(u, KIND_OVERLAY, "underlay", KIND_SWITCH))
+        return (struct feature){"underlay", "an overlay on a switch"};
+    return (struct feature){NULL, NULL};
+}
+
+/* An older node would ignore the field and report the object as active, or block the object. */
 static void check_fields(const struct agent *a, struct draft *d, size_t op)
 {
     const struct object *o = d->change->ops[op].object;
     for (size_t i = 0; d->change->ops[op].type == OP_PUT && i < a->members->n; i++) {
         const struct member *m = a->members->v[i];
-        const char *field = is_before_0_3(a, m) && intent_on_node(a->intent, o, m->name)
-                                ? new_field(o, m->name)
-                                : NULL;
-        if (!field)
+        if (!is_before_0_3(a, m) || !intent_on_node(a->intent, o, m->name))
+            continue;
+        struct feature f = new_feature(&(struct use){a, d->change, o, m->name});
+        if (!f.field)
             continue;
         struct err *e = errs_add(&d->errs);
-        err_set(e, ERR_FIELD_UNKNOWN, what("%s does not support the field %s", m->name, field),
-            why("its version of kar is older than 0.3, and would ignore the field"),
+        err_set(e, ERR_FIELD_UNKNOWN,
+            what("%s does not support %s%s", m->name, f.text ? "" : "the field ",
+                f.text ? f.text : f.field),
+            why("its version of kar is older than 0.3, and would not apply it"),
             fix("upgrade kar on %s, then repeat the change", m->name));
-        err_at(e, "/docs/%zu/spec/%s", d->doc_of_op[op], field);
+        err_at(e, "/docs/%zu/spec/%s", d->doc_of_op[op], f.field);
         return;
     }
 }
