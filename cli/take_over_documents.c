@@ -113,7 +113,8 @@ void take_over_add_omitted(
     for (size_t i = 0; i < count(omitted); i++) {
         const char *text = value_get_text(omitted->v[i], "what");
         const char *reason = value_get_text(omitted->v[i], "why");
-        if (text && is_listed(links, value_get_text(omitted->v[i], "interface")))
+        const char *link = value_get_text(omitted->v[i], "interface");
+        if (text && (!link || is_listed(links, link)))
             add_once(warnings, what("%s is not imported: %s", text, reason ? reason : ""));
     }
 }

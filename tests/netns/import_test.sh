@@ -29,6 +29,9 @@ route add 2001:db8:1::/48 via 2001:db8::1
 route add 10.22.0.0/16 metric 9 nexthop via 192.0.2.9 weight 2 nexthop via 192.0.2.1
 route add 10.23.0.0/16 via 192.0.2.1 mtu 1400
 route add 10.24.0.0/16 via inet6 2001:db8::1
+route add blackhole 10.25.0.0/16
+route add unreachable 2001:db8:2::/48
+route add 10.26.0.0/16 via 192.0.2.1 proto bgp
 rule add iif eth2 table 7 priority 70
 addr add 203.0.113.10 peer 198.51.100.1 dev eth2
 route add 203.0.113.64/28 dev eth2 metric 5
@@ -38,7 +41,9 @@ link add vx9 up type vxlan id 9 dstport 4789' || exit 1
 targets=(192.0.2.3 2001:db8::3 203.0.113.10) made=(vmbr0)
 omitted=("bridge docker0" "vxlan vx9" "the choice of 192.0.2.3/24 as primary address" "IPv4 rule 70 on eth2"
     "source address 192.0.2.2 of the route to 10.21.0.0/16" "MTU and TCP options of the route to 10.23.0.0/16"
-    "route to 10.24.0.0/16 over vmbr0")
+    "route to 10.24.0.0/16 over vmbr0" "blackhole or unreachable route to 10.25.0.0/16 and 1 more"
+    "1 route of a routing daemon")
+echo 1 >/proc/sys/net/ipv4/ip_forward
 if kernel_has bond && kernel_has vlan && kernel_has vlan_filtering; then
     ip -n far -batch - <<<'link add sw up type bridge forward_delay 0
 link set eth3-far master sw
@@ -78,7 +83,7 @@ network() {
             addresses: [.addr_info[] | select(.scope == "global") | {local, address, prefixlen}] | sort})
             | sort_by(.ifname)),
         (.[1] + .[2] | map(select(.protocol != "kernel" and .type == null) | {dst, gateway, dev, table, nexthops: (.nexthops // [] | sort_by(.gateway))})
-            | map(select(.dst != "10.24.0.0/16")) | unique),
+            | map(select(.dst | IN("10.24.0.0/16", "10.26.0.0/16") | not)) | unique),
         (.[3] | map(select(.ifname | IN("eth5", "trunk"))) | sort_by(.ifname))'
 }
 all_reached() {
@@ -131,6 +136,7 @@ check "a second import changes nothing ($out)" $? 0
 kard_stop
 for name in "${made[@]}"; do ip link delete "$name"; done
 ip addr flush dev eth2
+echo 0 >/proc/sys/net/ipv4/ip_forward
 for i in 1 3 4; do ip link set eth$i mtu 1500; done
 kard_start
 check "the rebuilt host works" "$(all_reached)" yes
@@ -138,4 +144,5 @@ until=$((SECONDS + 60))
 until kard_settled || [ $SECONDS -ge $until ]; do sleep 0.2; done
 network >"$LAB_DIR/rebuilt"
 check_none "and has the same network" diff "$LAB_DIR/before" "$LAB_DIR/rebuilt"
+check "and forwards again" "$(</proc/sys/net/ipv4/ip_forward)" 1
 lab_end

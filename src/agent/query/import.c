@@ -14,12 +14,16 @@ int agent_import(void *ctx, struct value **ret, struct err *e)
     if (!a->founded)
         return err_set(e, ERR_NO_CLUSTER, what("this node is in no cluster"),
             why("the documents name the node"), fix("karctl init, or: karctl join TOKEN"));
-    int r = converge_dump_stats(a, &state, e);
+    struct import_host host = {.node = a->node, .state = &state, .files = &files};
+    struct kernel *k = a->kernel;
+    int r = k->ops->dependents ? k->ops->dependents(k, NULL, &host.unread, e) : 0;
+    if (r == 0)
+        r = converge_dump_stats(a, &state, e);
     if (r < 0)
         return r;
     agent_host_files(a, &files);
-    *ret = import_documents(&(struct import_host){
-        .node = a->node, .intent = a->intent, .state = &state, .files = &files});
+    host.intent = a->intent;
+    *ret = import_documents(&host);
     host_files_done(&files);
     netstate_done(&state);
     return 0;

@@ -313,6 +313,7 @@ struct value *import_documents(const struct import_host *host)
             import_other(&im, l);
     }
     import_routes(&im);
+    import_forwarding(&im);
     import_tag_scope(&im);
     map_done(&im.specs);
     map_done(&im.left);

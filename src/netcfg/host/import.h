@@ -7,12 +7,14 @@
 
 #include "intent/intent.h"
 #include "netcfg/host/maker.h"
+#include "netcfg/kernel/kernel.h"
 
 struct import_host {
     const char *node;
     const struct intent *intent;  /* existing objects are extended, not replaced */
     const struct netstate *state; /* sorted */
     const struct host_files *files;
+    struct link_dependents unread; /* of the whole host */
 };
 
 /* {node, docs: [document], omitted: [{interface?, what, why}]}; the caller's. */

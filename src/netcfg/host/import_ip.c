@@ -217,10 +217,28 @@ static const char *route_refusal(const struct netroute *r)
     return NULL;
 }
 
+static void omit_unread(struct importer *im)
+{
+    const struct link_dependents *u = &im->host->unread;
+    char dst[PREFIX_TEXT];
+    if (u->discard_routes > 0)
+        import_omit(im, NULL,
+            what("blackhole or unreachable route to %s%s", prefix_format(&u->discard_dst, dst),
+                u->discard_routes > 1 ? what(" and %zu more", u->discard_routes - 1) : ""),
+            "kar's routes have a next hop or an interface");
+    if (u->daemon_routes > 0)
+        import_omit(im, NULL,
+            what("%zu route%s of a routing daemon", u->daemon_routes,
+                u->daemon_routes == 1 ? "" : "s"),
+            why("the daemon maintains them; to list them: ip route show table all proto %u",
+                u->daemon_protocol));
+}
+
 void import_routes(struct importer *im)
 {
     char dst[PREFIX_TEXT], src[IP_TEXT];
     const struct netroute *last = NULL;
+    omit_unread(im);
     for (size_t i = 0; i < im->s->entries.n; i++) {
         const struct netentry *entry = &im->s->entries.v[i];
         if (!map_get_str(&im->left, entry->link))
@@ -249,5 +267,38 @@ void import_routes(struct importer *im)
                 "kar has no field for them");
         if (!import_gateway(im, r))
             add_route(im, r);
+    }
+}
+
+/* --- forwarding --- */
+
+static bool is_forwarded_by_object(const struct import_host *host, const char *family)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(host->intent, host->node, -1, &i));)
+        if (K_LEADS_OUT & 1u << o->kind &&
+            is_listed(object_value(o, "forwarding", host->node), family))
+            return true;
+    return false;
+}
+
+/* The setting is host-wide, and goes into the first document that has an address. */
+void import_forwarding(struct importer *im)
+{
+    struct value *spec = NULL;
+    for (size_t i = 0; spec == NULL && i < im->docs->n; i++) {
+        struct value *s = value_get(im->docs->v[i], "spec");
+        spec = value_get(s, "address") || value_get_bool(s, "dhcp", false) ? s : NULL;
+    }
+    for (size_t i = 0; i < im->s->forwardings.n; i++) {
+        unsigned version = im->s->forwardings.v[i].family;
+        const char *family = version == 6 ? "ipv6" : "ipv4";
+        if (is_forwarded_by_object(im->host, family))
+            continue;
+        if (spec != NULL)
+            insert(spec, "forwarding", family, false);
+        else
+            import_omit(im, NULL, what("IPv%u forwarding", version),
+                "it is a field of an interface with an address, and none is imported");
     }
 }

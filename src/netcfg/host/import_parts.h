@@ -21,5 +21,6 @@ void import_omit(struct importer *im, const char *interface, const char *what_, 
 /* import_ip.c: addresses, leases and gateways into the interfaces' specs; routes as documents. */
 void import_addresses(struct importer *im, const struct netlink *l, struct value *spec);
 void import_routes(struct importer *im);
+void import_forwarding(struct importer *im);
 
 #endif

@@ -79,6 +79,8 @@ struct link_dependents {
     uint8_t daemon_protocol;    /* of the first of them */
     char stacked[IFNAME_BYTES]; /* a macvlan or the like in another network namespace; "": none */
     char stacked_kind[IFNAME_BYTES];
+    size_t discard_routes;     /* blackhole, unreachable, prohibit, throw: they have no link */
+    struct prefix discard_dst; /* of the first of them */
 };
 
 struct link_counter {
@@ -130,7 +132,8 @@ struct kernel_ops {
         struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e);
     /* The neighbour tables of IPv4 and IPv6, at most NEIGHBOURS_MAX; the same. */
     int (*neighbours)(struct kernel *k, struct neighbours *ret, struct err *e);
-    /* Asked on request: it walks all routes. NULL in kernel_fake.c. Errors: ERR_KERNEL. */
+    /* Asked on request: it walks all routes. l NULL: the routes of the whole host. NULL in
+     * kernel_fake.c. Errors: ERR_KERNEL. */
     int (*dependents)(
         struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e);
     /* The counters of all links, much cheaper than a dump; the same. */

@@ -9,13 +9,29 @@
 #include "netcfg/netlink/kernel_nl_row.h"
 
 struct search {
-    uint32_t index;
+    uint32_t index; /* 0: the whole host */
     struct link_dependents *found;
     struct {
         uint32_t *v;
         size_t n, cap;
     } namespaces;
 };
+
+static bool discards(const struct rtmsg *rt)
+{
+    return rt->rtm_type >= RTN_BLACKHOLE && rt->rtm_type <= RTN_THROW &&
+           rt->rtm_protocol != RTPROT_KERNEL;
+}
+
+static void note_discard(struct link_dependents *found, struct nlmsghdr *h)
+{
+    const struct rtmsg *rt = nlmsg_data(h);
+    if (found->discard_routes++ > 0)
+        return;
+    if (!take_ip(nlmsg_find_attr(h, sizeof(*rt), RTA_DST), &found->discard_dst.ip))
+        found->discard_dst.ip.family = rt->rtm_family == AF_INET ? 4 : 6;
+    found->discard_dst.len = rt->rtm_dst_len;
+}
 
 static void note_route(void *ctx, struct nlmsghdr *h)
 {
@@ -25,11 +41,14 @@ static void note_route(void *ctx, struct nlmsghdr *h)
         return;
     const struct rtmsg *rt = nlmsg_data(h);
     (void)take_uint(nlmsg_find_attr(h, sizeof(*rt), RTA_OIF), 4, &link);
-    if (link != s->index || route_protocol_is_read(rt->rtm_protocol) ||
-        (rt->rtm_flags & RTM_F_CLONED))
+    if ((s->index != 0 && link != s->index) || (rt->rtm_flags & RTM_F_CLONED))
         return;
-    if (s->found->daemon_routes++ == 0)
-        s->found->daemon_protocol = rt->rtm_protocol;
+    if (!route_protocol_is_read(rt->rtm_protocol)) {
+        if (s->found->daemon_routes++ == 0)
+            s->found->daemon_protocol = rt->rtm_protocol;
+    } else if (discards(rt)) {
+        note_discard(s->found, h);
+    }
 }
 
 static int routes_count(struct kernel_nl *k, struct search *s, uint8_t family, struct err *e)
@@ -37,7 +56,8 @@ static int routes_count(struct kernel_nl *k, struct search *s, uint8_t family, s
     struct nl_msg *m = message_new(RTM_GETROUTE, 0);
     struct rtmsg rt = {.rtm_family = family};
     nlmsg_append(m, &rt, sizeof(rt), NLMSG_ALIGNTO);
-    nla_put_u32(m, RTA_OIF, s->index);
+    if (s->index != 0)
+        nla_put_u32(m, RTA_OIF, s->index);
     int r = dump_ask(k, m, note_route, s, e);
     return r == -ERR_BUSY ? 0 : r; /* an approximate number will do */
 }
@@ -82,12 +102,12 @@ int kernel_nl_dependents(
     struct kernel *base, const struct netlink *l, struct link_dependents *ret, struct err *e)
 {
     struct kernel_nl *k = (struct kernel_nl *)base;
-    struct search s = {.index = l->index, .found = ret};
+    struct search s = {.index = l != NULL ? l->index : 0, .found = ret};
     *ret = (struct link_dependents){0};
     int r = routes_count(k, &s, AF_INET, e);
     if (r == 0 && k->features.has[KF_IPV6])
         r = routes_count(k, &s, AF_INET6, e);
-    if (r == 0)
+    if (r == 0 && l != NULL)
         namespaces_search(k, &s);
     return r;
 }
