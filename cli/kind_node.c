@@ -43,6 +43,15 @@ static void cell_member_text(struct table *t, const struct row *r, const char *m
     table_add(t, STYLE_PLAIN, text ? text : "");
 }
 
+/* An older kard reports only the field. */
+static void cell_management(struct table *t, const struct row *r, const char *member)
+{
+    if (value_get_text(value_get(r->thing, "member"), member))
+        cell_member_text(t, r, member);
+    else
+        cell_field(t, r, member);
+}
+
 static void cell_paused(struct table *t, const struct row *r, const char *arg)
 {
     struct buf b = BUF_INIT;
@@ -63,7 +72,7 @@ static const struct column columns[] = {
     {"ADDRESSES", 0, cell_field, "addresses"},
     {"LABELS", 0, cell_field, "labels"},
     {"ROLES", COL_MAYBE | COL_SPARE, cell_field, "roles"},
-    {"MANAGEMENT", COL_MAYBE | COL_SPARE, cell_field, "management"},
+    {"MANAGEMENT", COL_MAYBE | COL_SPARE, cell_management, "management"},
     {"VERSION", COL_MAYBE | COL_SPARE, cell_member_text, "version"},
     {"ID", COL_WIDE, cell_id, "id"},
     {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},

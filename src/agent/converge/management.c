@@ -66,3 +66,11 @@ const char *management_current(const struct agent *a, const struct netstate *s)
 {
     return a->founded ? management_now(a->intent, a->node, s) : NULL;
 }
+
+const char *management_moved(const struct agent *a)
+{
+    const struct netstate *s = converge_last_actual(a);
+    const char *now = management_current(a, s), *named = management_named(a);
+    const struct netlink *l = now ? management_link(s, now) : NULL;
+    return l && !(named && strcmp(named, l->name) == 0) ? l->name : NULL;
+}

@@ -17,6 +17,8 @@ bool management_find(struct agent *a, char ret_name[IFNAME_BYTES]);
 const char *management_named(const struct agent *a);
 /* management_now() of this node: use this to ask what the management interface is. */
 const char *management_current(const struct agent *a, const struct netstate *s);
+/* The interface that has the address now, unless the node object names that one. Else NULL. */
+const char *management_moved(const struct agent *a);
 
 /* The API's function: an address of this host at which whoever sets it up is logged in. */
 void agent_logged_in(void *ctx, const char *address);

@@ -6,7 +6,7 @@
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
  * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: ledger/quorum.h; `store`:
  * compaction.h; `keeps_up`: catch_up.h; `tunnels`: intent/vni_report.h; `rolled_back`:
- * converge/rollback.h. */
+ * converge/rollback.h; `management`: converge/management.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -17,6 +17,7 @@
 #include "agent/converge/baseline.h"
 #include "agent/converge/health.h"
 #include "agent/converge/lacp_ends.h"
+#include "agent/converge/management.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_objects.h"
 #include "agent/converge/rollback.h"
@@ -105,6 +106,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     value_set(before, "kinds", kinds_known());
     value_set(before, "lacp", lacp_ends_value(lacp_ends_here(a)));
     value_set(before, "ledger", quorum_fact(a));
+    value_set_text(before, "management", management_moved(a));
     if (p->more)
         value_set_int(before, "more", p->more);
     value_set_bool(after, "pauses", true); /* it knows what paused_until means */

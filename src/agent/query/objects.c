@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "agent/change_log.h"
+#include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
 #include "agent/members.h"
@@ -10,6 +11,7 @@
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
+#include "netcfg/host/management.h"
 
 enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */
 
@@ -43,7 +45,14 @@ static struct value *status_value(struct agent *a, const struct object *o)
 static struct value *node_member(const struct agent *a, const struct object *o)
 {
     const struct member *m = members_named(a->members, o->name);
-    return m ? member_value(a, m) : NULL;
+    if (!m)
+        return NULL;
+    struct value *v = member_value(a, m);
+    const char *now = ID_EQ(&m->is.id, &a->is.self) ? management_moved(a)
+                                                    : value_get_text(m->fact, "management");
+    value_set_text(
+        v, "management", now && ifname_valid(now) ? now : management_field(a->intent, o->name));
+    return v;
 }
 
 /* --- one object ------------------------------------------------------------------------------- */
