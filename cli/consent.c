@@ -159,16 +159,20 @@ int consent_to_change(
     return code;
 }
 
-/* --- changes of membership -------------------------------------------------------------------- */
+/* --- other methods ---------------------------------------------------------------------------- */
 
 static const struct call {
     const char *method;
     const char *question; /* always asked on a terminal; NULL: only a risk asks */
+    const char *action;   /* NULL: whichever the request has */
 } calls[] = {
-    {"node.remove", "remove from the cluster? This cannot be undone."},
-    {"cluster.leave", "leave the cluster? This cannot be undone."},
-    {"node.resume", NULL},
-    {"cluster.join", NULL},
+    {"node.remove", .question = "remove from the cluster? This cannot be undone."},
+    {"cluster.leave", .question = "leave the cluster? This cannot be undone."},
+    {.method = "node.resume"},
+    {.method = "node.rename"},
+    {.method = "node.retry"},
+    {.method = "cluster.join"},
+    {"change.confirm", .action = "put-back"},
 };
 
 /* Leaving has no dry run of its own: it is the removal of this node. */
@@ -295,7 +299,8 @@ int consent_to_call(
     *ret_risks = NULL;
     for (size_t i = 0; i < ARRAY_LEN(calls); i++)
         call = strcmp(calls[i].method, r->method) == 0 ? &calls[i] : call;
-    if (!call || value_get_bool(r->params, "dry_run", false))
+    if (!call || value_get_bool(r->params, "dry_run", false) ||
+        (call->action && !text_is(r->params, "action", call->action)))
         return CONSENT_GIVEN;
     if (call_plan(client, r, &a, &e) < 0)
         code = cli_fail(c, &e);

@@ -42,7 +42,7 @@ struct agent_confirm_ask { /* copied */
     const char *change;    /* hexadecimal prefix; NULL: the one that waits */
     enum confirm_action action;
     int64_t for_s; /* prolong: by how much */
-    bool force;
+    bool force, dry;
     const char *author, *message;
     time_ms timeout_ms;
 };
@@ -154,7 +154,8 @@ struct agent_api {
     int (*conflicts)(void *ctx, struct value **ret, struct err *e);
     int (*doctor)(void *ctx, struct value **ret, struct err *e);
 
-    int (*node_retry)(void *ctx, const char *node, bool force, struct value **ret, struct err *e);
+    int (*node_retry)(
+        void *ctx, const char *node, bool force, bool dry, struct value **ret, struct err *e);
     int (*token_list)(void *ctx, struct value **ret, struct err *e);
 
     /* What another node answers: whether `node` is another one (and reached now), and a method

@@ -13,6 +13,7 @@ enum { NODE_WAIT_MS = 20000, NODE_WAIT_MS_MAX = 3600000 };
 static const struct method_param rename_params[] = {
     {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "the member, or its id"},
     {"to", VALUE_TEXT, true, 1, NODE_NAME_MAX, "its name from now on"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
     PARAMS_OF_ANY,
     {NULL},
 };
@@ -55,6 +56,7 @@ static const struct method_param resume_params[] = {
 static const struct method_param retry_params[] = {
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the member; default: this one"},
     {"force", VALUE_BOOL, false, 0, 0, "keep the change even if it cuts the node off"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
     {NULL},
 };
 
@@ -138,7 +140,8 @@ static void run_retry(struct api_call *call, struct value *params)
     struct value *result = NULL;
     struct err e = {0};
     if (a->node_retry(a->ctx, value_get_text(params, "node"),
-            value_get_bool(params, "force", false), &result, &e) < 0)
+            value_get_bool(params, "force", false), value_get_bool(params, "dry_run", false),
+            &result, &e) < 0)
         api_fail(call, &e);
     else
         api_reply(call, result);

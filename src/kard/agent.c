@@ -14,6 +14,7 @@
 #include "agent/changes/guard.h"
 #include "agent/changes/job.h"
 #include "agent/changes/preflight.h"
+#include "agent/changes/retry.h"
 #include "agent/compaction/round.h"
 #include "agent/confirmation.h"
 #include "agent/converge/baseline.h"

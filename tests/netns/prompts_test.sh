@@ -52,7 +52,12 @@ typed c 1 "${uplink[@]}"
 asks "c applies it" "0 1"
 check "with a timer" "$(master) $(node 1 status -o json | gojq .confirm.total_ms)" "br 60000"
 check "the risk is printed once" "$(grep -c "$risk" <<<"$out")" 1
+until_none 60 "node list shows where the address of n2 is" lacks " br " node 1 node list
+typed n 1 confirm --put-back
+asks "putting it back asks" "3 1"
+check "and leaves it" "$(master)" br
 unattended 1 confirm --put-back --yes
+check_has "or prints the risk" "$out" "$risk"
 check "confirm takes --yes" "$code $(master)" "0 null"
 typed y 1 "${uplink[@]}"
 check "y applies it without a timer" "$code $(master) $(node 1 status -o json | gojq .confirm)" "0 br null"
@@ -79,6 +84,10 @@ typed n 1 node resume n2
 asks "resume asks when what waits is risky" "3 1"
 check "the node stays paused" "$(mtu)" 1600
 check_has "resume -o json" "$(node 1 node resume n2 -o json </dev/null | risks)" "n2 management"
+
+unattended 1 node rename n3 third
+check "a rename as such is no risk" "$code $(grep -c risk: <<<"$out")" "0 0"
+unattended 1 node rename third n3
 
 # --- guests -----------------------------------------------------------------------------------------
 echo '{kind: switch, name: lan, nodes: n2, spec: {address: 10.1.0.1/24}}' >"$LAB_DIR/lan.yaml"

@@ -6,7 +6,18 @@
 #
 # A scenario is a function scenario_NAME. Each runs in namespaces of its own, all at the same time,
 # because they mostly wait. `TEST NAME…` runs only these.
+#
+# A prefix interrupts the check of a scenario that uses rolls_back:
+#     killed:NAME   kard is killed and started again
+#     power:NAME    kard is frozen, with its store in $ROLLBACK_DISK, until the VM loses its power
+#     boot:NAME     the same network is wired again, and kard starts from that store
 # shellcheck shell=bash
+
+# The changes that are also interrupted, of rollback_test.sh and of rollback_link_test.sh.
+cuts=(wrong_gateway wrong_gateway_ipv6 gateway_does_not_route gateway_removed address_removed wrong_subnet
+    uplink_moved uplink_removed switch_deleted role_changed port_takes_nic default_route_replaced)
+link_cuts=(wrong_tag vlan_filtering wrong_bond_member)
+interruption=""
 
 host() { # name, addresses…
     local name=$1 address
@@ -28,10 +39,19 @@ network() { # number of nodes
     nodes_make "$1"
     nodes_wire eth1
     for ((i = 1; i <= $1; i++)); do echo "node: n$i" >"$LAB_DIR/n$i/etc/kard/kard.yaml"; done
+    if [ -n "${ROLLBACK_DISK:-}" ]; then
+        mkdir -p "$ROLLBACK_DISK" "$LAB_DIR/n1/var" && mount --bind "$ROLLBACK_DISK" "$LAB_DIR/n1/var" || exit 1
+    fi
     host desk 192.0.2.200/24 2001:db8::200/64
     host router 192.0.2.254/24 2001:db8::fe/64
     ip -n router -batch - <<<'addr add 203.0.113.1/32 dev lo
 addr add 2001:db8:f::1/128 dev lo'
+}
+
+boot() {
+    node_start 1
+    node_ready 1
+    until_none 120 "the kernel is configured" lacks '"standing": []' node 1 drift -o json
 }
 
 # Hosts whose address and default route come from their own configuration.
@@ -39,6 +59,7 @@ cluster() { # number of nodes
     local i
     network "$1"
     for ((i = 1; i <= $1; i++)); do ip -n n$i route add default via 192.0.2.254 metric 2000; done
+    [ "$interruption" != boot ] || { boot && return; }
     nodes_join
     for ((i = 1; i <= $1; i++)); do until_none 60 "the desk reaches n$i at first" unreached desk 192.0.2.$i; done
 }
@@ -46,6 +67,7 @@ cluster() { # number of nodes
 # One host whose whole configuration is kar's.
 single() { # documents
     [ "$nodes_n" -gt 0 ] || network 1
+    [ "$interruption" != boot ] || { ip -n n1 addr flush dev eth0 scope global && boot && return; }
     node_start 1
     node_ready 1
     node 1 init --node n1 >/dev/null
@@ -87,7 +109,34 @@ cut_begins() { # a host or far, address, karctl's arguments
     until_none 60 "the change cuts the node off" still_reached "$1" "$2"
 }
 
+restart() {
+    node_kill 1
+    node_start 1
+    node_ready 1
+}
+
+# kard is stopped at the first lost ping, so that its check cannot end on a slow machine.
+frozen_in_cut() { # a host or far, address, karctl's arguments
+    local until=$((SECONDS + 120))
+    until_none 60 "reached before the change" unreached "$1" "$2"
+    ask "${@:3}"
+    while pings 1 "$1" "$2" && [ $SECONDS -lt $until ]; do sleep 0.2; done
+    kill -STOP "${node_pid[1]}"
+    check_none "the change cuts the node off" still_reached "$1" "$2"
+}
+
+# Ends the scenario.
+interrupted() { # a host or far, address, karctl's arguments
+    [ "$interruption" = boot ] || frozen_in_cut "$@"
+    [ "$interruption" != power ] || { echo "frozen, $lab_failed failed" && command sleep infinity; }
+    [ "$interruption" != killed ] || restart
+    until_none 60 "reached again" unreached "$1" "$2"
+    until_none 60 "status tells why" status_lacks 1 "was interrupted"
+    end_scenario
+}
+
 rolls_back() { # a host or far, address, karctl's arguments
+    [ -z "$interruption" ] || interrupted "$@"
     cut_begins "$@"
     answer
     check_has "karctl reports it" "$code $said" "rolled-back"
@@ -110,15 +159,26 @@ stays() { # a host or far, address afterwards, karctl's arguments
     has_stayed "$1" "$2"
 }
 
+end_scenario() {
+    check_none "no faults in the logs" nodes_log_faults
+    [ "$lab_failed" = 0 ] || tail -n 15 "$LAB_DIR"/said "$LAB_DIR"/n*.log
+    [ -z "${ROLLBACK_DISK:-}" ] || umount -l "$LAB_DIR/n1/var"
+    lab_end
+}
+
 scenarios_run() { # names; none: all
     local name names=("$@") pids=() i
     if [ -n "${ROLLBACK_SCENARIO:-}" ]; then
-        "scenario_$ROLLBACK_SCENARIO"
-        check_none "no faults in the logs" nodes_log_faults
-        [ "$lab_failed" = 0 ] || tail -n 15 "$LAB_DIR"/said "$LAB_DIR"/n*.log
-        lab_end
+        [[ $ROLLBACK_SCENARIO != *:* ]] || interruption=${ROLLBACK_SCENARIO%:*}
+        "scenario_${ROLLBACK_SCENARIO#*:}"
+        end_scenario
     fi
-    [ $# -gt 0 ] || mapfile -t names < <(compgen -A function scenario_ | sed 's/^scenario_//')
+    if [ $# = 0 ]; then
+        mapfile -t names < <(compgen -A function scenario_ | sed 's/^scenario_//')
+        for name in "${cuts[@]}" "${link_cuts[@]}"; do
+            ! declare -F "scenario_$name" >/dev/null || names+=("killed:$name")
+        done
+    fi
     for name in "${names[@]}"; do
         LAB_INSIDE="" ROLLBACK_SCENARIO=$name bash "$0" >"$LAB_DIR/$name" 2>&1 </dev/null &
         pids+=($!)

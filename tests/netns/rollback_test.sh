@@ -9,11 +9,6 @@ here=$(dirname "$0")
 
 nic6='{kind: nic, name: eth0, spec: {address: ["2001:db8::1/64"], gateway: "2001:db8::fe"}}'
 metric() { node 1 metrics | sed -n "s/^kar_$1 //p"; }
-restart() {
-    node_kill 1
-    node_start 1
-    node_ready 1
-}
 
 # --- changes that cut the node off ------------------------------------------------------------------
 
@@ -36,7 +31,9 @@ scenario_wrong_gateway() {
 scenario_retry() {
     single "$nic"
     rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
-    check_has "retry names the object" "$(node 1 node retry)" eth0
+    said=$(node 1 node retry 2>&1)
+    check_has "retry names the object" "$said" "nic eth0"
+    check_has "and the risk" "$said" "risk: on n1 it touches the default route"
     until_none 60 "it is applied again" still_reached far 192.0.2.1
     until_none 90 "and rolled back again" unreached far 192.0.2.1
     ip -n router addr add 192.0.2.99/24 dev eth0
@@ -49,7 +46,9 @@ scenario_retry() {
 scenario_retry_forced() {
     single "$nic"
     rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
-    node 1 node retry --force >/dev/null
+    TERM=dumb script -qec "$KARCTL --socket $LAB_DIR/n1/run/kard/kard.sock node retry --force" /dev/null <<<n >/dev/null
+    check "a terminal is asked first" "$? $(metric rolled_back_objects)" "3 1"
+    node 1 node retry --force >/dev/null 2>&1
     until_none 60 "it stays" lacks 192.0.2.99 ip -n n1 route show default
     sleep 25 # longer than the guard would wait
     check "after one rollback" "$(metric rollbacks_total) $(metric rolled_back_objects)" "1 0"
@@ -97,6 +96,23 @@ scenario_uplink_removed() {
     rolls_back desk 192.0.2.1 switch set br0 --uplink ''
 }
 
+# The same with a guest whose veth another program has created.
+scenario_container_answers() {
+    single '{kind: switch, name: br0, spec: {uplink: eth0, address: [192.0.2.1/24]}}'
+    ip netns add guest && ip -n n1 link add veth100i0 up master br0 type veth peer name eth0 netns guest
+    ip -n guest -batch - <<<$'link set eth0 up\naddr add 192.0.2.50/24 dev eth0'
+    until_none 60 "the guest reaches the host" unreached guest 192.0.2.1
+    rolls_back desk 192.0.2.1 switch set br0 --uplink ''
+}
+
+# The host had no address at init, and has no default route: nothing names a management interface.
+scenario_only_switch_deleted() {
+    network 1
+    ip -n n1 addr flush dev eth0 scope global
+    single '{kind: switch, name: br0, spec: {uplink: eth0, address: [192.0.2.1/24]}}'
+    rolls_back desk 192.0.2.1 switch delete br0
+}
+
 scenario_switch_deleted() {
     single '{kind: switch, name: br0, nodes: all, spec: {uplink: eth0, address: {n1: [192.0.2.1/24]}}}'
     rolls_back desk 192.0.2.1 switch delete br0
@@ -121,6 +137,15 @@ scenario_port_takes_nic() {
 scenario_default_route_replaced() {
     cluster 1
     rolls_back far 192.0.2.1 route create out --to 0.0.0.0/0 --via 192.0.2.99 --metric 5
+}
+
+# Two halves override the default route without touching it or its interface.
+scenario_default_route_overridden() {
+    cluster 1
+    ip -n n1 addr add 198.51.100.1/24 dev eth1
+    rolls_back far 192.0.2.1 apply -f - <<<'{kind: route, name: low, spec: {to: 0.0.0.0/1, via: 198.51.100.9}}
+---
+{kind: route, name: high, spec: {to: 128.0.0.0/1, via: 198.51.100.9}}'
 }
 
 # Requested on another node, which shows the result and can retry it.
@@ -150,12 +175,19 @@ scenario_join() {
     check "the switch stays" "$(ifname_of lan -n n2)" lan
 }
 
-scenario_killed() {
-    single "$switch"
-    cut_begins desk 192.0.2.1 switch set br0 --uplink eth1
-    restart
-    until_none 60 "reached again" unreached desk 192.0.2.1
-    until_none 60 "status tells why" status_lacks 1 "was interrupted"
+# STP keeps the check of a harmless change open. Its success must not cover the edit that waits.
+scenario_edited_during_check() {
+    single "$nic"
+    ask apply -f - <<<"{kind: nic, name: eth0, spec: {}}
+---
+${switch/uplink:/stp: true, uplink:}"
+    until_none 60 "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
+    node 1 node pause >/dev/null
+    node 1 switch set br0 --gateway 192.0.2.99 --yes --no-wait >/dev/null 2>&1
+    until_none 90 "the check passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
+    node 1 node resume >/dev/null 2>&1 &
+    until_none 60 "the edit cuts the node off" still_reached far 192.0.2.1
+    until_none 120 "reached again" unreached far 192.0.2.1
 }
 
 scenario_killed_while_paused() {
@@ -235,6 +267,29 @@ scenario_mtu() {
     stays far 192.0.2.1 nic set eth0 --mtu 1400
 }
 
+# A TCP stream between the nodes is open, and n1 still has the larger MTU. Without GSO a veth drops
+# what is too large, as a NIC does.
+scenario_mtu_under_stream() {
+    cluster 2
+    ip -n n1 link set eth0 gso_max_segs 1
+    for i in {1..20}; do echo "{kind: switch, name: s$i, nodes: n2, spec: {}}"$'\n---'; done >"$LAB_DIR/large.yaml"
+    until_none 60 "n2 checks a large change" lacks s20 checked_by_n2
+    node 1 nic set n2/eth0 --mtu 1280 --yes --timeout 2m >/dev/null 2>&1
+    check "the MTU is lowered" "$? $(inside n2 ip -j link show eth0 | gojq '.[0].mtu')" "0 1280"
+    check_has "n2 still checks it" "$(checked_by_n2)" s20
+}
+checked_by_n2() { node 1 plan -f "$LAB_DIR/large.yaml" -o json | gojq -r '.nodes[].operations[].name'; }
+
+scenario_new_mac() {
+    single "$switch"
+    stays far 192.0.2.1 switch set br0 --mac 02:00:00:00:00:27
+}
+
+scenario_switch_renamed() {
+    single "$switch"
+    stays far 192.0.2.1 switch rename br0 lan
+}
+
 scenario_other_cable() {
     single "$switch"
     ip link set eth1-1 master eth0
@@ -265,6 +320,20 @@ scenario_peer_dies() {
     ip link del eth0-3
     ip link del to-laptop
     has_stayed far 192.0.2.1
+}
+
+# n1 cannot tell the death of its only peer from a cut. It rolls back, and a retry needs no --force.
+scenario_only_peer_dies() {
+    cluster 2
+    ask switch create br0 --uplink eth0 --stp
+    until_none 60 "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
+    node_kill 2
+    ip link del eth0-2
+    until_none 120 "it is rolled back" status_lacks 1 "cut the node off from the other members"
+    node 1 node retry >/dev/null 2>&1
+    until_none 120 "the retry passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
+    check_has "and stays" "$(ip -n n1 link show dev eth0)" "master br0"
+    until_none 60 "reached over the switch" unreached far 192.0.2.1
 }
 
 scenarios_run "$@"

@@ -66,7 +66,7 @@ struct step { /* what is asked for, until its turn comes */
     change_id of;
     enum confirm_action action;
     int64_t for_s;
-    bool force, expired;
+    bool force, expired, dry;
     char *author, *message;
 };
 
@@ -169,7 +169,7 @@ static int step_make(
     }
     d->provisional = true; /* the ledger may be out of reach */
     r = draft_managed(a, d, s->author, message, e);
-    if (r == 0 && s->action == CONFIRM_BACK)
+    if (r == 0 && s->action == CONFIRM_BACK && !s->dry)
         draft_managed_docs(a, d);
     return r;
 }
@@ -228,6 +228,9 @@ struct agent_task *agent_confirm(
     s.author = mem_strdup(ask->author);
     s.message = ask->message && ask->message[0] ? mem_strdup(ask->message) : NULL;
     struct step *queued = mem_dup(&s, sizeof(s));
+    queued->dry = ask->dry;
+    if (ask->dry)
+        return job_plan(a, step_make, queued, step_free, sink);
     if (s.action == CONFIRM_BACK || s.force)
         return job_make_awaited(a, step_make, queued, step_free, ask->timeout_ms, sink);
     /* Every node that counts down has to answer first (changes/preflight.c). */

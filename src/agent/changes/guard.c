@@ -60,12 +60,14 @@ void guard_hears(struct agent *a, const struct agent_event *ev)
     guard_witnesses_collect(a, &g->witnesses, p.risks, p.from_elsewhere);
     if (g->witnesses.n) {
         for (size_t i = 0; i < p.suspects.n; i++)
-            baseline_set(p.suspects.v[i], BASELINE_ON_TRIAL);
+            baseline_try(a, p.suspects.v[i]);
         baseline_save(a, false);
         agent_fact_touch(a);
         g->window = p.window > g->window ? p.window : g->window;
         converge_hold(a, true);
         enter(a, GUARD_ASKING, 0, 0);
+    } else {
+        agent_log(a, LOG_INFO, "no neighbour is known: the risky change is applied unguarded");
     }
     guard_plan_done(&p);
 }

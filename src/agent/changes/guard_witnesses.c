@@ -9,11 +9,13 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/management.h"
 #include "agent/converge/reachability.h"
 #include "agent/members.h"
 #include "agent/peers/call.h"
 #include "agent/reply.h"
 #include "base/mem.h"
+#include "netcfg/host/adopt.h"
 
 enum witness_class { CLASS_GATEWAY, CLASS_MEMBER, CLASS_NEIGHBOUR, CLASS_REMOTE };
 
@@ -160,6 +162,13 @@ static void add_named_hosts(struct agent *a, struct guard_witnesses *l, const st
             add_host(a, l, risks, "", &ip);
 }
 
+/* A veth is an uplink only where the host itself is a container. */
+static bool is_uplink(const struct agent *a, const struct netlink *veth)
+{
+    const char *named = management_current(a, converge_last_actual(a));
+    return !veth->ours && (adopt_may_be_uplink(veth) || (named && strcmp(named, veth->name) == 0));
+}
+
 /* A guest of this host answers even when the uplink is lost. */
 static bool is_guest(const struct agent *a, const struct learned_macs *macs, const struct mac *mac)
 {
@@ -168,7 +177,7 @@ static bool is_guest(const struct agent *a, const struct learned_macs *macs, con
         if (memcmp(&macs->v[i].mac, mac, sizeof(*mac)) != 0)
             continue;
         const struct netlink *port = netstate_link(actual, macs->v[i].port);
-        if (port && (port->kind == LINK_TAP || (port->kind == LINK_VETH && port->ours)))
+        if (port && (port->kind == LINK_TAP || (port->kind == LINK_VETH && !is_uplink(a, port))))
             return true;
     }
     return false;

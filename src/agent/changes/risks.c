@@ -146,16 +146,22 @@ static const char *ssh(const struct search *s, const struct agent *a)
     return link;
 }
 
+/* Halves such as 0.0.0.0/1, and 2000::/3, override a default route. */
+static bool covers_internet(const struct prefix *p)
+{
+    return p->len <= (p->ip.family == 6 ? 3 : 1);
+}
+
 static const char *default_route(const struct search *s)
 {
     for (size_t i = 0; i < s->plan->n; i++) {
         const struct prefix *p = rerouted(&s->plan->v[i]);
-        if (p && p->len == 0)
+        if (p && covers_internet(p))
             return kop_link(&s->plan->v[i]);
     }
     for (size_t i = 0; i < s->actual->routes.n; i++) {
         const struct netroute *r = &s->actual->routes.v[i];
-        for (size_t k = 0; r->dst.len == 0 && k <= r->more_n; k++) {
+        for (size_t k = 0; covers_internet(&r->dst) && k <= r->more_n; k++) {
             const char *link = k ? r->more[k - 1].link : r->link;
             if (is_touched(s, link))
                 return link;

@@ -21,6 +21,7 @@ static void entry_free(void *p)
 {
     struct baseline_entry *x = p;
     object_free(x->good);
+    object_free(x->tried);
     free(x->what);
     free(x->why);
     free(x);
@@ -51,6 +52,28 @@ void baseline_set(struct baseline_entry *x, enum baseline_state s)
 {
     x->dirty |= s >= BASELINE_ON_TRIAL || x->state >= BASELINE_ON_TRIAL;
     x->state = s;
+    object_free(x->tried);
+    x->tried = NULL;
+}
+
+void baseline_try(const struct agent *a, struct baseline_entry *x)
+{
+    const struct object *o = baseline_object(a, a->intent, &x->id);
+    baseline_set(x, BASELINE_ON_TRIAL);
+    x->tried = o ? object_share(o) : NULL;
+}
+
+/* The other objects of the trial settle now, so a rollback of the edit must return to the version
+ * that worked with them. */
+void baseline_pass(struct baseline_entry *x)
+{
+    x->waived = x->planned || !x->fresh;
+    if (!x->waived) {
+        object_free(x->good);
+        x->good = x->tried;
+        x->tried = NULL;
+    }
+    baseline_set(x, BASELINE_CHANGED);
 }
 
 /* --- comparing -------------------------------------------------------------------------------- */
@@ -134,7 +157,7 @@ static void accept_entry(const struct agent *a, struct baseline_entry *x)
     const struct object *o = baseline_object(a, a->intent, &x->id);
     object_free(x->good);
     x->good = o ? object_share(o) : NULL;
-    x->state = BASELINE_SETTLED;
+    baseline_set(x, BASELINE_SETTLED);
     x->dirty = true;
 }
 
@@ -175,18 +198,24 @@ static void track(struct agent *a, const struct object *o)
     map_set(&a->baseline->entries, o->id.b, sizeof(o->id.b), x);
 }
 
+static void rename_in(struct object **kept, const char *from, const char *to)
+{
+    struct object *o = *kept ? object_clone(*kept) : NULL;
+    if (o && node_renamed_in(o, from, to)) {
+        object_free(*kept);
+        *kept = object_share(o);
+    }
+    object_free(o);
+}
+
 static void follow_rename(struct agent *a)
 {
     struct baseline *b = a->baseline;
     void *p;
     for (size_t i = 0; map_each(&b->entries, &i, NULL, NULL, &p);) {
         struct baseline_entry *x = p;
-        struct object *o = x->good ? object_clone(x->good) : NULL;
-        if (o && node_renamed_in(o, b->node, a->node)) {
-            object_free(x->good);
-            x->good = object_share(o);
-        }
-        object_free(o);
+        rename_in(&x->good, b->node, a->node);
+        rename_in(&x->tried, b->node, a->node);
     }
     snprintf(b->node, sizeof(b->node), "%s", a->node);
     b->rewrite = true;

@@ -23,6 +23,7 @@ struct baseline_entry {
     object_id id;
     enum baseline_state state;
     struct object *good;    /* what a rollback restores; NULL: the object was not on this node */
+    struct object *tried;   /* ON_TRIAL: the version that is being checked */
     rev_id rev;             /* the revision in the intent; zero: it is not on this node */
     struct digest wanted;   /* of that revision */
     struct digest rejected; /* of the last one that was rolled back */
@@ -68,6 +69,10 @@ bool baseline_supersedes(const struct agent *a, const struct intent *in, time_ms
 /* Compares the entries with the intent, if that has moved. */
 void baseline_review(struct agent *a);
 void baseline_set(struct baseline_entry *x, enum baseline_state s);
+/* Puts the object on trial as it is in the intent. */
+void baseline_try(const struct agent *a, struct baseline_entry *x);
+/* Its trial has passed. An edit that has not been applied yet needs a trial of its own. */
+void baseline_pass(struct baseline_entry *x);
 /* Changed objects that the kernel has become part of the baseline. */
 void baseline_settle(struct agent *a);
 void baseline_hears(struct agent *a, const struct agent_event *ev); /* AE_AT_REST */

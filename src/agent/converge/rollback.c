@@ -214,10 +214,8 @@ void rollback_decide(struct agent *a, const char *what_, const char *why_)
     baseline_review(a);
     for (size_t i = 0; (x = baseline_each(a, BASELINE_ON_TRIAL, &i));) {
         VEC_PUSH(&decided, x->id);
-        if (what_)
-            continue;
-        baseline_set(x, BASELINE_CHANGED);
-        x->waived = true;
+        if (!what_)
+            baseline_pass(x);
     }
     if (what_)
         roll_back(a, what_, why_);
@@ -238,31 +236,30 @@ void rollback_decide(struct agent *a, const char *what_, const char *why_)
     free(decided.v);
 }
 
-int agent_node_retry(void *ctx, const char *node, bool force, struct value **ret, struct err *e)
+struct value *rollback_objects(const struct agent *a)
 {
-    struct agent *a = ctx;
-    struct baseline_entry *x;
-    int r = agent_is_member(a, e);
-    if (r == 0)
-        r = agent_node_known(a, node, e);
-    if (r < 0)
-        return r;
-    *ret = value_map();
-    value_set_text(*ret, "node", a->node);
-    struct value *objects = value_set(*ret, "objects", value_list());
-    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
+    const struct baseline_entry *x;
+    struct value *objects = value_list();
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));)
         if (object_of(a, x))
             value_add(objects, name_value(object_of(a, x)));
+    return objects;
+}
+
+void rollback_retry(struct agent *a, bool force)
+{
+    struct baseline_entry *x;
+    size_t n = a->baseline->rolled_back;
+    if (n == 0)
+        return;
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
         baseline_set(x, BASELINE_CHANGED);
         x->fresh = true;
         x->planned = false;
         x->waived = force;
     }
-    if (!a->baseline->rolled_back)
-        return 0;
-    agent_log(a, LOG_NOTE, "applying %zu rolled-back object%s again%s", objects->n,
-        objects->n == 1 ? "" : "s", force ? ", without a connectivity check" : "");
+    agent_log(a, LOG_NOTE, "applying %zu rolled-back object%s again%s", n, n == 1 ? "" : "s",
+        force ? ", without a connectivity check" : "");
     baseline_save(a, true);
     render_all(a);
-    return 0;
 }

@@ -26,7 +26,9 @@ bool rollback_status(const struct agent *a, const object_id *id, enum object_sta
  * of `not_active` (docs/api.md). The caller's; NULL: none. */
 struct value *rollback_removed(const struct agent *a);
 
-/* The method node.retry. force: without another trial. */
-int agent_node_retry(void *ctx, const char *node, bool force, struct value **ret, struct err *e);
+/* [{kind, name, id}] of all that is rolled back; the caller's. */
+struct value *rollback_objects(const struct agent *a);
+/* Applies them again. force: without another trial. */
+void rollback_retry(struct agent *a, bool force);
 
 #endif

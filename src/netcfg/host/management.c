@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "intent/intent.h"
+#include "netcfg/host/adopt.h"
 #include "schema/hop.h"
 
 enum { MANAGEMENT_DEPTH_MAX = 8 }; /* VLAN on a switch on a VLAN on a bond: what people build */
@@ -136,6 +137,24 @@ static const struct netlink *link_of_default_route(const struct netstate *s)
     return best ? netstate_link(s, best->link) : NULL;
 }
 
+/* NULL: no interface that leads out of the host has an address, or several have. */
+static const struct netlink *only_addressed_link(const struct netstate *s)
+{
+    const struct netlink *found = NULL;
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *way = &s->links.v[i];
+        if (!adopt_may_be_uplink(way) || netlink_is_routed(way))
+            continue;
+        const struct netlink *l = management_link(s, way->name);
+        if (l == found || !has_address(s, l))
+            continue;
+        if (found)
+            return NULL;
+        found = l;
+    }
+    return found;
+}
+
 const char *management_now(const struct intent *in, const char *node, const struct netstate *s)
 {
     const char *field = management_field(in, node);
@@ -143,6 +162,7 @@ const char *management_now(const struct intent *in, const char *node, const stru
         return field;
     const struct netlink *l = link_of_node(s, intent_node(in, node));
     l = l ? l : link_of_default_route(s);
+    l = l ? l : only_addressed_link(s);
     if (!l)
         return field;
     /* Only the switch's object tells an uplink that is a veth from a container's port. */

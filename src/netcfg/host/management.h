@@ -14,7 +14,8 @@ const char *management_field(const struct intent *in, const char *node);
 
 /* The `named` argument for the functions below. It is the field while that interface, or the switch
  * or bond above it, has an address. Otherwise it leads to the interface that has one of the node's
- * cluster addresses, else the default route; failing both it is the field, or NULL. */
+ * cluster addresses, else the default route, else the host's only address; failing these it is the
+ * field, or NULL. */
 const char *management_now(const struct intent *in, const char *node, const struct netstate *s);
 
 /* What takes the frames of the interface of this name: itself, or the bridge or bond that it is a

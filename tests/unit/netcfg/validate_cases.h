@@ -261,13 +261,13 @@ static const struct validate_case validate_cases[] = {
             "on switch lan it no longer takes frames itself, which may cut the node off",
             "choose another interface (karctl nic list), or accept it with --yes"}}},
     {.given = "vlan mgmt nodes=n1 parent=eth1 tag=10\nset node n1 management=mgmt", .change = "delete vlan mgmt",
-        .state = HOST "link mgmt vlan ours=A parent=eth1 vlan.id=10 up=1", .says = {
+        .state = HOST "link mgmt vlan ours=A parent=eth1 vlan.id=10 up=1\naddr mgmt 10.0.10.1/24", .says = {
         {"W management", "/docs/0",
             "mgmt is the management interface of n1",
             "this removes it, which may cut the node off",
             "choose another interface (karctl nic list), or accept it with --yes"}}},
     {.given = "vlan mgmt nodes=n1 parent=eth1 tag=10\nset node n1 management=mgmt", .change = "set vlan mgmt mtu=1400",
-        .state = HOST "link mgmt vlan ours=A parent=eth1 vlan.id=10 up=1", .says = {
+        .state = HOST "link mgmt vlan ours=A parent=eth1 vlan.id=10 up=1\naddr mgmt 10.0.10.1/24", .says = {
         {"W management", "/docs/0",
             "mgmt is the management interface of n1",
             "this changes it, which may cut the node off",

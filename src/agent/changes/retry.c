@@ -1,0 +1,48 @@
+/* retry.c: see changes/retry.h. */
+#include "agent/changes/retry.h"
+
+#include "agent/changes/risks.h"
+#include "agent/converge/converge.h"
+#include "agent/converge/rollback.h"
+
+/* Of the plan that leads to the intent without any rollback. The caller's; NULL: none. */
+static struct value *retry_risks(struct agent *a)
+{
+    const struct netstate *actual;
+    struct netstate desired = {0};
+    struct render_notes notes = {0};
+    struct plan plan = {0};
+    struct err e;
+    if (converge_actual(a, &actual, &e) < 0)
+        return NULL;
+    struct render_host host = converge_host(a, actual);
+    render_on(a->intent, a->ledger, a->verdicts, &host, &desired, &notes);
+    plan_make(&desired, actual, &a->converge->loans, &plan);
+    struct value *nodes = value_list(), *here = value_add(nodes, value_map());
+    value_set_text(here, "node", a->node);
+    value_set(here, "risks", risks_find(a, &(struct draft){.after = a->intent}, &plan, actual));
+    struct value *risks = risks_gather(nodes);
+    value_free(nodes);
+    plan_done(&plan);
+    netstate_done(&desired);
+    render_notes_done(&notes);
+    return risks;
+}
+
+int agent_node_retry(
+    void *ctx, const char *node, bool force, bool dry, struct value **ret, struct err *e)
+{
+    struct agent *a = ctx;
+    int r = agent_is_member(a, e);
+    if (r == 0)
+        r = agent_node_known(a, node, e);
+    if (r < 0)
+        return r;
+    *ret = value_map();
+    value_set_text(*ret, "node", a->node);
+    if (value_set(*ret, "objects", rollback_objects(a))->n > 0)
+        value_set(*ret, "risks", retry_risks(a));
+    if (!dry)
+        rollback_retry(a, force);
+    return 0;
+}
