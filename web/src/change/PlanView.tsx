@@ -70,20 +70,22 @@ function Steps({ names, operations, reason, notes = [] }: ReturnType<typeof grou
   );
 }
 
+export function Risks({ of, timed }: { of: Plan["risks"]; timed?: boolean }) {
+  if (!of?.length) return null;
+  const what = timed ? "This may cut you off, so the countdown stays on" : "This may cut you off";
+  const why = someOf(of.map(({ node, text }) => `${node}: ${text}`));
+  return <Callout problem={{ code: "management", what, why }} warning />;
+}
+
 /** `timed`: the change gets a confirmation timer if it is risky. */
 export function PlanView({ plan, timed }: { plan: Plan; timed?: boolean }) {
   const [groups, more] = useSome(groupsOf(plan));
   if (!changesAnything(plan) && !plan.risks?.length)
     return <p class="pad mute">Nothing would change: it is so already.</p>;
-  const risk = plan.risks?.length && {
-    code: "management",
-    what: timed ? "This may cut you off, so the countdown stays on" : "This may cut you off",
-    why: someOf(plan.risks.map(({ node, text }) => `${node}: ${text}`)),
-  };
   return (
     <>
       <Interrupted plan={plan} />
-      {risk ? <Callout problem={risk} warning /> : null}
+      <Risks of={plan.risks} timed={timed} />
       <Problems of={warningsOf(plan)} warning />
       <ul class="plan">
         {groups.map((group) => (

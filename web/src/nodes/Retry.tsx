@@ -3,10 +3,21 @@ import { useState } from "preact/hooks";
 import { call } from "../api/client";
 import { closeDialog, showProblem } from "../change/dialog";
 import { Action, Check } from "../change/inputs";
+import { Risks } from "../change/PlanView";
+import type { Plan } from "../change/types";
+import { useQuery } from "../live/query";
+import { someOf } from "../model/format";
+import { Callout } from "../ui/Callout";
 import { Dialog } from "../ui/Dialog";
+
+interface Retried extends Pick<Plan, "risks"> {
+  objects: { kind: string; name: string }[];
+}
 
 export function Retry({ name }: { name: string }) {
   const [force, setForce] = useState(false);
+  const { data, problem } = useQuery<Retried>("node.retry", { node: name, dry_run: true });
+  const objects = someOf(data?.objects.map((one) => `${one.kind} ${one.name}`) ?? []);
   const retry = () => call("node.retry", { node: name, force }).then(closeDialog, showProblem);
   const actions = (
     <>
@@ -21,7 +32,12 @@ export function Retry({ name }: { name: string }) {
   return (
     <Dialog title={`Retry on ${name}?`} onClose={closeDialog} actions={actions}>
       <div class="review">
-        <p>{name} applies its rolled-back changes again, and rolls them back if they still cut it off.</p>
+        <p>
+          {name} applies its rolled-back changes again{objects && ` (${objects})`}
+          {force ? ", without a check." : ", and rolls them back if they still cut it off."}
+        </p>
+        <Risks of={data?.risks} />
+        <Callout problem={problem} />
         <Check label={`Keep them even if ${name} is cut off`} value={force} onChange={setForce} />
       </div>
     </Dialog>
