@@ -1,5 +1,5 @@
 // A host that is in no cluster founds one, or joins one.
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { call, problemOf } from "../api/client";
 import type { Problem } from "../api/types";
 import { Action, Text } from "../change/inputs";
@@ -15,6 +15,19 @@ const planOfJoining = (params: object) =>
     (plan) => ({ plan, problem: undefined }),
     (error) => ({ plan: undefined, problem: problemOf(error) }),
   );
+
+/** Scrolls into view: on a phone the risks begin below the edge of the screen. */
+function Preview({ plan }: { plan?: Plan }) {
+  const box = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (plan) box.current?.scrollIntoView({ block: "nearest" });
+  }, [plan]);
+  return (
+    <div aria-live="polite" ref={box}>
+      {plan && <PlanView plan={plan} />}
+    </div>
+  );
+}
 
 /** A risky join stops at its plan and needs a second click. An older cluster has no dry run. */
 export function Found() {
@@ -79,7 +92,7 @@ export function Found() {
           </Action>
         </Step>
       </ul>
-      <div aria-live="polite">{plan && <PlanView plan={plan} />}</div>
+      <Preview plan={plan} />
       <div role="alert">
         {progress ? <State state="applying">{progress}</State> : <Callout problem={problem} />}
       </div>
