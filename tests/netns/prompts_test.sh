@@ -85,6 +85,15 @@ asks "resume asks when what waits is risky" "3 1"
 check "the node stays paused" "$(mtu)" 1600
 check_has "resume -o json" "$(node 1 node resume n2 -o json </dev/null | risks)" "n2 management"
 
+unattended 1 switch create both --node n2,n3 --uplink eth0 --yes --confirm 10m
+kill -STOP "${node_pid[3]}"
+typed n 1 confirm --put-back
+kill -CONT "${node_pid[3]}"
+check_has "a silent node does not hide the risks of the others" "$out" "$risk"
+nodes_settle 60
+unattended 1 confirm --put-back
+check "the switch is gone again" "$code $(master)" "0 null"
+
 unattended 1 node rename n3 third
 check "a rename as such is no risk" "$code $(grep -c risk: <<<"$out")" "0 0"
 unattended 1 node rename third n3

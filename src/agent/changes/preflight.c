@@ -322,6 +322,7 @@ void asked_judge(struct agent *a, struct job *j)
 {
     struct draft *d = &j->draft;
     struct node_names away = {0};
+    change_id of;
     judge_guests(a, j);
     draft_at_docs(d, &j->asked.here.errs, 0);
     draft_at_docs(d, &j->asked.here.warnings, 0);
@@ -333,7 +334,8 @@ void asked_judge(struct agent *a, struct job *j)
         errs_merge(&d->warnings, &c->warnings);
         if (c->state != ASKED_AWAY)
             continue;
-        if (confirmation_settled_by(a, d->change))
+        if (confirmation_settled_by(a, d->change) &&
+            confirm_action_of(d->change, &of) != CONFIRM_BACK)
             refuse_confirmation(d, c);
         else if (c->reason.code == ERR_UNREACHABLE)
             node_names_add(&away, c->name);
