@@ -80,15 +80,15 @@ void lost_nodes_rejoin(struct cluster *c, struct cnode *n)
 /* The splits differ in length, so that they end at any point of a retry interval. */
 void split_heals_quickly(struct cluster *c, struct cnode *n)
 {
-    static const time_ms splits_ms[] = {20000, 58000, 61300, 200000};
-    for (unsigned i = 0; i < ARRAY_LEN(splits_ms); i++) {
+    enum { SPLITS = 40, LONG_MS = 200000 }; /* the first one outlasts the session keys */
+    for (unsigned i = 0; i < SPLITS; i++) {
         char left[16], right[16];
         snprintf(left, sizeof(left), "a%u", i);
         snprintf(right, sizeof(right), "b%u", i);
         world_split(c, 1);
         create_switch(&n[0], left);
         create_switch(&n[1], right);
-        world_run(c, splits_ms[i] + (time_ms)rng_below(&c->dice, 4000));
+        world_run(c, (i ? 20000 : LONG_MS) + (time_ms)rng_below(&c->dice, 4000));
         net_heal(&c->net);
         AWAIT(c, 1500, has_switch(&n[1], left) && has_switch(&n[0], right));
         world_rest(c);
@@ -134,6 +134,7 @@ void relabelled_while_joining(struct cluster *c, struct cnode *n)
 {
     world_join(c, &n[0]);
     world_split(c, 1);
+    n[1].wall_off = 15000; /* kard's edit is the later one, and hides the labels */
     set_label(&n[0], "n2", "r6");
     world_run(c, 5000);
     set_label(&n[0], "n2", "r7");
@@ -160,8 +161,9 @@ void relabelled_while_joining(struct cluster *c, struct cnode *n)
 static void overlay_begin(struct ccall *k, struct cnode *n, unsigned number, const char *nodes)
 {
     ccall_begin(k, n, "change.apply",
-        "{'docs':[{'kind':'overlay','name':'x%u','nodes':%s,'spec':{'underlay':'eth2'}}]}", number,
-        nodes);
+        "{'docs':[{'op':'create','kind':'overlay','name':'x%u','nodes':%s,"
+        "'spec':{'underlay':'eth2'}}]}",
+        number, nodes);
 }
 
 static unsigned overlays_named(const struct cnode *n, const char *name)
