@@ -166,20 +166,9 @@ end_scenario() {
     lab_end
 }
 
-scenarios_run() { # names; none: all
+run_together() { # names
     local name names=("$@") pids=() i
-    if [ -n "${ROLLBACK_SCENARIO:-}" ]; then
-        [[ $ROLLBACK_SCENARIO != *:* ]] || interruption=${ROLLBACK_SCENARIO%:*}
-        "scenario_${ROLLBACK_SCENARIO#*:}"
-        end_scenario
-    fi
-    if [ $# = 0 ]; then
-        mapfile -t names < <(compgen -A function scenario_ | sed 's/^scenario_//')
-        for name in "${cuts[@]}" "${link_cuts[@]}"; do
-            ! declare -F "scenario_$name" >/dev/null || names+=("killed:$name")
-        done
-    fi
-    for name in "${names[@]}"; do
+    for name; do
         LAB_INSIDE="" ROLLBACK_SCENARIO=$name bash "$0" >"$LAB_DIR/$name" 2>&1 </dev/null &
         pids+=($!)
         sleep 0.3
@@ -190,5 +179,23 @@ scenarios_run() { # names; none: all
         check "${names[i]}" $code 0
         [ $code = 0 ] || sed 's/^/    /' "$LAB_DIR/${names[i]}"
     done
+}
+
+# The kills come second, because a VM cannot start that many kards at once. Its short run omits them.
+scenarios_run() { # names; none: all
+    local name names=("$@") kills=()
+    if [ -n "${ROLLBACK_SCENARIO:-}" ]; then
+        [[ $ROLLBACK_SCENARIO != *:* ]] || interruption=${ROLLBACK_SCENARIO%:*}
+        "scenario_${ROLLBACK_SCENARIO#*:}"
+        end_scenario
+    fi
+    if [ $# = 0 ]; then
+        mapfile -t names < <(compgen -A function scenario_ | sed 's/^scenario_//')
+        for name in "${cuts[@]}" "${link_cuts[@]}"; do
+            ! declare -F "scenario_$name" >/dev/null || kills+=("killed:$name")
+        done
+    fi
+    run_together "${names[@]}"
+    [ -n "${KAR_HOST_LACKS_ONLY:-}" ] || run_together "${kills[@]}"
     lab_end
 }
