@@ -1,10 +1,12 @@
 # take_over.sh: the steps of the mode "taken", for row.sh.
 # shellcheck shell=bash disable=SC2154
 
+released_filter=''
+
 # Routes that a DHCP server or a router provides get kar's or the kernel's metric instead of the manager's.
 # So does the route to an interface's own subnet. systemd-networkd also adds a route to the DHCP server.
 taken_routes() {
-    sed -E '/^(dhcp|slaac): route|\.0\/24 via -/s/ metric [0-9]+//; /^dhcp: route 10\.0\.2\.1 via -/d'
+    sed -E "$released_filter"'/^(dhcp|slaac): route|\.0\/24 via -/s/ metric [0-9]+//; /^dhcp: route 10\.0\.2\.1 via -/d'
 }
 
 manager_files() {
@@ -36,6 +38,10 @@ give_back() {
     check_none "doctor finds no shared interface" found shared-interfaces <<<"$(vm karctl doctor)"
     step "release" vm karctl release --timeout 2m
     check "release restores the manager's files" "$(manager_files)" "$files_before"
+    if [ "$manager" = networkmanager ]; then # it resets the bond's MAC address (docs/take-over.md)
+        released_filter='/^interface bond0/s/ at .*//;'
+        reference=$(taken_routes <<<"$reference")
+    fi
     verify "released"
 
     step "the second take-over" vm karctl import --take-over --timeout 2m
