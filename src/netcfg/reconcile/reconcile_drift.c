@@ -68,6 +68,14 @@ struct moved {
     const struct netstate *verified, *actual;
 };
 
+/* A bridge port's attributes go with its bridge, also when kar itself moves the port. */
+static bool changes_bridge(const struct netlink *op, const struct moved *m)
+{
+    return follows(NA_MASTER, m->was, m->verified, m->actual) ||
+           (netlink_has(op, NA_MASTER) &&
+               strcmp(netlink_name(op, NA_MASTER), netlink_name(m->was, NA_MASTER)) != 0);
+}
+
 static uint64_t drifted_bits(const struct netlink *op, uint64_t candidates, const struct moved *m)
 {
     uint64_t bits = 0;
@@ -76,6 +84,8 @@ static uint64_t drifted_bits(const struct netlink *op, uint64_t candidates, cons
         bool wanted_then = netlink_has(m->was, a) && netlink_has(op, a) &&
                            netattr_equal(a, &m->was->attr[a], &op->attr[a]);
         bool is_so = netlink_has(m->is, a) && netattr_equal(a, &m->is->attr[a], &op->attr[a]);
+        if (netattrs[a].place == AT_PORT && changes_bridge(op, m))
+            continue;
         if (wanted_then && !is_so && !follows(a, m->was, m->verified, m->actual))
             bits |= 1ULL << a;
     }
