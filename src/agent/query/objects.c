@@ -17,6 +17,28 @@ enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */
 
 /* --- state ------------------------------------------------------------------------------------ */
 
+/* What a node said before it fell silent may no longer be true. */
+static struct value *status_on(const struct agent *a, const struct member *m, const object_id *id)
+{
+    struct value *said = member_object_status(a, m->name, id);
+    if (m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
+        return said;
+    struct value *v = value_map();
+    struct err e;
+    err_set(&e, ERR_UNREACHABLE,
+        m->state == MEMBER_DEAD ? what("%s is unreachable", m->name)
+                                : what("kard is stopped on %s", m->name),
+        why("the state of its objects is unknown; they may still forward traffic"),
+        fix("check the host, and on it: systemctl status kard"));
+    value_set_text(v, "state", member_state_text(m->state));
+    value_set_text(v, "last_state", value_get_text(said, "state"));
+    value_set(v, "reason", err_to_value(&e));
+    if (m->moved_at)
+        value_set(v, "since", time_value(agent_wall(a) - (agent_now(a) - m->moved_at)));
+    value_free(said);
+    return v;
+}
+
 static struct value *status_value(struct agent *a, const struct object *o)
 {
     struct value *v = value_map();
@@ -26,7 +48,7 @@ static struct value *status_value(struct agent *a, const struct object *o)
         if (m->is.removed || strcmp(m->name, a->node) == 0 || schema_kinds[o->kind].is_managed ||
             !intent_on_node(a->intent, o, m->name))
             continue;
-        struct value *there = member_object_status(a, m->name, &o->id);
+        struct value *there = status_on(a, m, &o->id);
         if (there)
             value_set(v, m->name, there);
     }
