@@ -25,6 +25,7 @@ enum {
     PARTS_MAX = 64, /* kept of other nodes' parts */
     WAYS_SHOWN = 8, /* of them shown, those with a break first */
     FOUND_MAX = 200,
+    VNI_DIGITS_MAX = 8,
 };
 
 struct part { /* what one node said */
@@ -388,7 +389,7 @@ static int refuse_unknown(const struct why *y, const struct survey *s, struct er
     bool is_ip = ip_parse(y->what, &ip) == 0;
     const char *looked = is_ip       ? "objects, interfaces and neighbour tables"
                          : y->is_mac ? "ports, interfaces and MAC tables"
-                                     : "names of objects, interfaces and guests";
+                                     : "VNIs and names of objects, interfaces and guests";
     const char *next = is_ip ? "a host knows a guest's address once they have spoken: ping it "
                                "from a host that has an "
                                "address on its network, or name the guest or its MAC address"
@@ -490,6 +491,16 @@ static void why_free(void *ctx)
 
 /* --- the question ----------------------------------------------------------------------------- */
 
+/* NULL: the text is no VNI that an overlay has. */
+static const struct object *overlay_of_vni(const struct agent *a, const char *text)
+{
+    size_t digits = strspn(text, "0123456789");
+    if (digits == 0 || digits > VNI_DIGITS_MAX || text[digits] != '\0')
+        return NULL;
+    const object_id *id = ledger_vni_holder(a->ledger, (uint32_t)strtoul(text, NULL, 10));
+    return id ? intent_get(a->intent, id) : NULL;
+}
+
 /* "n1/lan": what n1 calls lan. */
 static void read_what(struct why *y, const struct agent_why_ask *ask)
 {
@@ -504,6 +515,9 @@ static void read_what(struct why *y, const struct agent_why_ask *ask)
     if (node)
         snprintf(y->node, sizeof(y->node), "%s", node->name);
     snprintf(y->what, sizeof(y->what), "%s", node ? slash + 1 : ask->what);
+    const struct object *overlay = overlay_of_vni(y->agent, y->what);
+    if (overlay)
+        snprintf(y->what, sizeof(y->what), "%s", overlay->name);
     if (mac_parse(y->what, &mac) == 0) {
         mac_format(&mac, y->mac);
         memcpy(y->what, y->mac, sizeof(y->mac));
