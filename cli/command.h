@@ -70,6 +70,7 @@ enum option_id { /* in the order in which help shows them */
     O_FROM,
     O_PING_COUNT,
     O_PING_INTERVAL,
+    O_PING_SIZE,
     O_READ_ONLY,
     O_NO_OPEN,
     O_TAKE_OVER,

@@ -18,6 +18,8 @@ void build_ping(const struct invocation *in, struct request *r)
         value_set_int(r->params, "count", given_number(in, O_PING_COUNT, 0));
     if (given(in, O_PING_INTERVAL))
         value_set_int(r->params, "interval_ms", given_number(in, O_PING_INTERVAL, 0));
+    if (given(in, O_PING_SIZE))
+        value_set_int(r->params, "size", given_number(in, O_PING_SIZE, 0));
 }
 
 static double ms_of(const struct value *v, const char *key)
@@ -43,6 +45,8 @@ static void print_ping(struct screen *s, const struct value *result)
     add_text(&head, " from ", result, "source");
     add_text(&head, " through ", result, "interface");
     add_text(&head, " on ", result, "node");
+    if (value_get(result, "size"))
+        buf_printf(&head, ", %lld bytes", (long long)value_get_int(result, "size", 0));
     screen_style(s, STYLE_STRONG, "%s\n", buf_cstr(&head));
     buf_done(&head);
     for (size_t i = 0; value_is(replies, VALUE_LIST) && i < replies->n; i++) {
@@ -81,6 +85,11 @@ static void lines_of_list(struct table *t, const char *label, const struct value
         if (value_get_int(v, "lost", 0))
             buf_printf(&b, ", %lld of %lld checks failed", (long long)value_get_int(v, "lost", 0),
                 (long long)value_get_int(v, "sent", 0));
+        add_text(&b, "; ARP or neighbour discovery: ", v, "neighbor");
+        if (value_get_int(v, "loss_percent", 0))
+            buf_printf(&b, ", %lld %% loss", (long long)value_get_int(v, "loss_percent", 0));
+        if (value_get(v, "path_mtu"))
+            buf_printf(&b, ", path MTU %lld", (long long)value_get_int(v, "path_mtu", 0));
         line_add(t, label, STYLE_PLAIN, buf_cstr(&b));
         buf_done(&b);
         lines_of_list(t, "probe target", value_get(v, "targets"));

@@ -96,6 +96,8 @@ const struct option options[O_COUNT] = {
         "how many requests: 5 (default), up to 100"},
     [O_PING_INTERVAL] = {"interval", 0, OF_DURATION, false, "TIME",
         "between two requests: 200ms (default), 10ms to 1s"},
+    [O_PING_SIZE] = {"size", 0, OF_UINT, false, "BYTES",
+        "of each IP packet, as in an MTU: 80 to 65535; it is not fragmented"},
     [O_FOR] = {"for", 0, OF_LIFETIME, false, "TIME",
         "how long: 1h (default), 30m; at most 7 days (168h)", "168h"},
     [O_OF_NODE] = {"node", 0, OF_NODE, false, "NODE", "ask this node (default: this one)"},
@@ -393,12 +395,12 @@ static const struct command after_kinds[] = {
         .view = &view_doctor},
     {.name = "why",
         .help = "follow the way to an address, a guest or an object, and say where it breaks",
-        .about =
-            "WHAT is a MAC or IP address, or the name of an object, an interface, a guest or a "
-            "node; also\nNODE/NAME. From what has it through port, switch, tunnel and VLAN to "
-            "the wire, then from there\nto the switches of other nodes: what is asked for, "
-            "what the forwarding tables know, and whether\nit works. Ends with 1 where the "
-            "way breaks.",
+        .about = "WHAT is a MAC or IP address, a VNI, or the name of an object, an interface, a "
+                 "guest or a "
+                 "node; also\nNODE/NAME. From what has it through port, switch, tunnel and VLAN to "
+                 "the wire, then from there\nto the switches of other nodes: what is asked for, "
+                 "what the forwarding tables know, and whether\nit works. Ends with 1 where the "
+                 "way breaks.",
         .example = "karctl why 52:54:00:12:34:56\nkarctl why 10.0.110.2\nkarctl why web1",
         .arguments = {{"WHAT", OF_TEXT}},
         .options = READING,
@@ -412,7 +414,7 @@ static const struct command after_kinds[] = {
         .example = "karctl ping --from n2/storage\nkarctl ping fd00::1 --node n2 --count 20",
         .arguments = {{"ADDRESS", OF_TEXT, .optional = true}},
         .options = O_BIT(O_OF_NODE) | O_BIT(O_FROM) | O_BIT(O_PING_COUNT) | O_BIT(O_PING_INTERVAL) |
-                   READING,
+                   O_BIT(O_PING_SIZE) | READING,
         .run = run_read,
         .method = "ping",
         .build = build_ping,

@@ -43,6 +43,8 @@ struct agent_options {
     const struct echo *echo;
     /* Must outlive the agent. NULL: risky changes are not guarded. */
     const struct probe_wire *probe;
+    /* Another one, for gateways. NULL: they are judged by pings alone. */
+    const struct probe_wire *gateway_probe;
     /* Through tunnels; must outlive the agent. NULL: tunnels are not watched. */
     const struct hello_wire *hello;
     /* Must outlive the agent. NULL: NICs have no neighbors. */

@@ -12,12 +12,15 @@ enum {
     ECHO_REQUESTS = 4,  /* sent before an address is called silent, */
     ECHO_EACH_MS = 250, /* so far apart: the first ones may be lost to ARP */
     ECHO_ASKED_MAX = 256,
+    ECHO_SIZE_MIN = 80, /* an IPv6 header, an ICMP header and a random body */
 };
 
 struct echo_ask {
     char link[IFNAME_BYTES]; /* out of this interface and in by it; "": any */
     struct ip from, to;      /* of one family; from may be none */
     bool once;               /* a single request, waited for as long as several */
+    bool may_fragment; /* of a request with a size; otherwise it is sent whole or not at all */
+    uint16_t size;     /* of the IP packet; 0, or below ECHO_SIZE_MIN: small */
 };
 
 struct echo_answer {

@@ -27,6 +27,8 @@ struct hello {
     bool asks;                          /* wants an answer at once */
     node_id unheard[HELLO_UNHEARD_MAX]; /* ends of which the sender hears nothing */
     size_t unheard_n;
+    bool has_sequence; /* version 0.2 sends none */
+    uint16_t sequence;
 };
 
 struct hello_frame {

@@ -107,6 +107,7 @@ enum { API_PING_COUNT_MAX = 100, API_PING_MS_MAX = 15000 };
 struct agent_ping_ask {           /* for the call */
     const char *node, *from, *to; /* each may be NULL */
     unsigned count;
+    uint16_t size; /* of the IP packets; 0: small */
     time_ms interval_ms;
 };
 

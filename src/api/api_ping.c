@@ -2,6 +2,7 @@
 #include "api/methods.h"
 
 enum { COUNT = 5, INTERVAL_MS = 200, INTERVAL_MS_MIN = 10, INTERVAL_MS_MAX = 1000, TO_MAX = 255 };
+enum { PACKET_BYTES_MIN = 80, PACKET_BYTES_MAX = 65535 };
 
 static const struct method_param ping_params[] = {
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "from this node; default: the one that is asked"},
@@ -9,6 +10,8 @@ static const struct method_param ping_params[] = {
     {"to", VALUE_TEXT, false, 1, TO_MAX, "IPv4 or IPv6 address; default: the gateway"},
     {"count", VALUE_INT, false, 1, API_PING_COUNT_MAX, "how many requests"},
     {"interval_ms", VALUE_INT, false, INTERVAL_MS_MIN, INTERVAL_MS_MAX, "between two requests"},
+    {"size", VALUE_INT, false, PACKET_BYTES_MIN, PACKET_BYTES_MAX,
+        "bytes of each IP packet, which is not fragmented"},
     {NULL},
 };
 
@@ -21,6 +24,7 @@ static void run_ping(struct api_call *call, struct value *params)
         .from = value_get_text(params, "from"),
         .to = value_get_text(params, "to"),
         .count = (unsigned)value_get_int(params, "count", COUNT),
+        .size = (uint16_t)value_get_int(params, "size", 0),
     };
     time_ms longest = API_PING_MS_MAX / ask.count;
     ask.interval_ms = value_get_int(

@@ -105,22 +105,26 @@ static uint16_t checksum(const uint8_t *p, size_t n) /* RFC 1071, of an even num
 
 static void send_request(struct question *q)
 {
-    uint8_t p[HEAD_BYTES + BODY_BYTES] = {0};
+    enum { IPV4_HEAD_BYTES = 20, IPV6_HEAD_BYTES = 40 };
+    size_t ip_head = q->ask.to.family == 4 ? IPV4_HEAD_BYTES : IPV6_HEAD_BYTES;
+    size_t bytes = q->ask.size >= ECHO_SIZE_MIN ? q->ask.size - ip_head : HEAD_BYTES + BODY_BYTES;
+    uint8_t *p = mem_alloc(bytes); /* padded with zeroes, which add nothing to the checksum */
     struct sockaddr_storage to;
     p[0] = q->ask.to.family == 4 ? ICMP_ECHO : ICMP6_ECHO_REQUEST;
     memcpy(p + 4, q->body, 2); /* identifier */
     p[7] = (uint8_t)++q->sent; /* sequence number */
     memcpy(p + HEAD_BYTES, q->body, BODY_BYTES);
     if (q->ask.to.family == 4) { /* the kernel does it for IPv6 */
-        uint16_t sum = checksum(p, sizeof(p));
+        uint16_t sum = checksum(p, HEAD_BYTES + BODY_BYTES);
         p[2] = (uint8_t)(sum >> 8);
         p[3] = (uint8_t)sum;
     }
     endpoint_to_sockaddr(&(struct endpoint){.ip = q->ask.to}, &to);
     q->sent_ns[q->sent - 1] = clock_monotonic_ns();
-    ssize_t n = sendto(q->fd, p, sizeof(p), MSG_DONTWAIT | MSG_NOSIGNAL, (struct sockaddr *)&to,
+    ssize_t n = sendto(q->fd, p, bytes, MSG_DONTWAIT | MSG_NOSIGNAL, (struct sockaddr *)&to,
         q->ask.to.family == 4 ? sizeof(struct sockaddr_in) : sizeof(struct sockaddr_in6));
     q->answer.error = n < 0 ? errno : 0;
+    free(p);
 }
 
 /* A raw IPv4 socket gives the IP header too; its length is the packet's own word.
@@ -170,6 +174,15 @@ static void on_timer(uv_timer_t *t)
 
 /* --- a question ------------------------------------------------------------------------------- */
 
+static int set_fragmentation(int fd, const struct echo_ask *ask)
+{
+    int v4 = ask->may_fragment ? IP_PMTUDISC_DONT : IP_PMTUDISC_DO, v6 = !ask->may_fragment;
+    if (ask->size == 0)
+        return 0;
+    return ask->to.family == 4 ? setsockopt(fd, IPPROTO_IP, IP_MTU_DISCOVER, &v4, sizeof(v4))
+                               : setsockopt(fd, IPPROTO_IPV6, IPV6_DONTFRAG, &v6, sizeof(v6));
+}
+
 static int open_socket(const struct echo_ask *ask)
 {
     bool v4 = ask->to.family == 4;
@@ -188,6 +201,7 @@ static int open_socket(const struct echo_ask *ask)
             (socklen_t)strnlen(ask->link, IFNAME_BYTES)) == 0 &&
         (v4 ? setsockopt(fd, SOL_RAW, ICMP_FILTER, &only4, sizeof(only4))
             : setsockopt(fd, IPPROTO_ICMPV6, ICMP6_FILTER, &only6, sizeof(only6))) == 0 &&
+        set_fragmentation(fd, ask) == 0 &&
         bind(fd, (struct sockaddr *)&from,
             v4 ? sizeof(struct sockaddr_in) : sizeof(struct sockaddr_in6)) == 0)
         return fd;

@@ -216,7 +216,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
     struct err *e) /* transport, echo and lldp of ret are there */
 {
     static char boot[BOOT_ID_BYTES]; /* as long as the agent */
-    static struct probe_linux probe;
+    static struct probe_linux probe, gateway_probe;
     struct agent_options opt = {
 #ifdef KAR_POINTS
         .compares = true,
@@ -227,6 +227,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .network = transport_network(ret->transport),
         .echo = echo_uv_interface(ret->echo),
         .probe = probe_linux_init(&probe),
+        .gateway_probe = probe_linux_init(&gateway_probe),
         .hello = hello,
         .lldp = lldp_uv_wire(ret->lldp),
         .vale = vale_thread_driver(vale),

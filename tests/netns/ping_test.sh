@@ -37,6 +37,9 @@ check "to the gateway" "$(pings '[.node, .interface, .source, .to, .gateway, .se
     '["n2","lan","198.51.100.2","198.51.100.254",true,5,0]'
 check "figures are those of the replies" "$(pings '[.min_us, .avg_us, .max_us] ==
     (.replies | map(.rtt_us) | [min, (add / length | floor), max])')" true
+check "a packet of the full MTU" "$(pings '[.size, .lost]' --from lan --size 1500)" '[1500,0]'
+check "a larger one is not fragmented" "$(pings '.replies[0].error' --from lan --size 1501)" '"Message too long"'
+check "nor with IPv6" "$(pings .lost fd00:1::fe --from lan --size 1500) $(pings .lost fd00:1::fe --from lan --size 1501)" "0 5"
 check "an uplink sends through its switch" "$(pings .interface --from eth1)" '"lan"'
 check "as routes lead" "$(pings .received 203.0.113.1 -c 100)" 100
 check "IPv6" "$(pings '[.source, .received]' fd00:1::fe --from lan)" '["fd00:1::2",5]'
@@ -59,8 +62,8 @@ check_has "show tells" "$(node 1 overlay show red)" "n2 10.9.0.2 reached, "
 ip netns exec n2 nft 'add table inet t; add chain inet t in { type filter hook input priority 0; }
     add rule inet t in udp dport 4789 drop'
 router_drops ip daddr 198.51.100.254
-until_none 60 "without targets a silent gateway is no connectivity" holds switch lan \
-    '.status.n2.state == "no-connectivity" and (.live.n2.gateways[0] | .lost > 0 and .targets == null)'
+until_none 60 "a gateway that only drops pings is fine" holds switch lan \
+    '.status.n2.state == "active" and (.live.n2.gateways[0] | .lost > 1 and .neighbor == "answers" and .targets == null)'
 node 1 cluster set --probe-targets 203.0.113.1,198.51.100.1,fd00:2::1 >/dev/null
 until_none 60 "a target behind it answers: active" holds switch lan '.status.n2.state == "active" and
     (.live.n2.gateways[0] | [.state, .class, (.targets[]? | .address, .state)]) ==

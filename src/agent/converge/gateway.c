@@ -1,8 +1,8 @@
 /* gateway.c: pings the gateways that this node's routes lead through, in turn.
  *
- * One that never answered may drop pings: only one that did, or of which the kernel says that it is
- * not on its link, is called silent. Where the cluster has external targets that the route leads
- * to, they decide instead whenever the gateway does not answer. */
+ * One that does not answer may only drop pings, so ARP or neighbour discovery decides. On a link
+ * without them, only a gateway that answered before is called silent. Where the cluster has
+ * external targets that the route leads to, they decide instead. */
 #include "agent/converge/gateway.h"
 
 #include <errno.h>
@@ -16,6 +16,8 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "schema/hop.h"
+
+enum { SOLICITS = 3, SOLICIT_EACH_MS = 300, REPLIES_MAX = 4096 };
 
 struct gateways {
     struct gateway **v;
@@ -44,6 +46,10 @@ struct gateway {
     uint64_t ping; /* under way; 0: none */
     time_ms at;    /* of the next one */
     bool ever_answered, silent;
+    bool resolving;            /* it is being asked by ARP or neighbour discovery */
+    unsigned solicits;         /* sent so far in this check */
+    time_ms solicit_at;        /* of the next one, or of the verdict */
+    const char *neighbor;      /* the last verdict: "answers" or "silent"; NULL: not asked */
     bool shares;               /* the packets with others: the route goes on without it */
     struct prefix dst, subnet; /* of its route; of our address beside it */
     struct echo_answer last;
@@ -138,8 +144,9 @@ void gateways_refresh(struct agent *a)
         if (was.v[i])
             gateway_free(was.v[i]);
     free(was.v);
-    for (size_t i = 0; i < l->n; i++)
-        l->at = l->v[i]->at < l->at ? l->v[i]->at : l->at;
+    l->at = agent_now(a);
+    if (l->n == 0 && a->opt.gateway_probe)
+        a->opt.gateway_probe->close(a->opt.gateway_probe->ctx);
 }
 
 /* --- pings ------------------------------------------------------------------------------------ */
@@ -189,6 +196,58 @@ static void targets_ping(struct gateway *g)
     }
 }
 
+/* --- ARP and neighbour discovery -------------------------------------------------------------- */
+
+static bool solicit(struct gateway *g)
+{
+    const struct probe_wire *w = g->agent->opt.gateway_probe;
+    g->solicits++;
+    g->solicit_at = agent_now(g->agent) + SOLICIT_EACH_MS;
+    return w && w->solicit(w->ctx, g->ask.link, &g->ask.from, &g->ask.to);
+}
+
+static void resolved(struct gateway *g, bool answers)
+{
+    g->resolving = false;
+    g->neighbor = answers ? "answers" : "silent";
+    if (g->targets_n == 0)
+        set_silent(g, !answers);
+}
+
+static void replies_read(struct agent *a)
+{
+    const struct probe_wire *w = a->opt.gateway_probe;
+    char link[IFNAME_BYTES];
+    struct ip ip;
+    for (int n = 0; w && n < REPLIES_MAX && w->receive(w->ctx, link, &ip); n++) {
+        for (size_t i = 0; i < a->gateways->n; i++) {
+            struct gateway *g = a->gateways->v[i];
+            if (g->resolving && ip_cmp(&g->ask.to, &ip) == 0 && strcmp(g->ask.link, link) == 0)
+                resolved(g, true);
+        }
+    }
+}
+
+static void resolve_begin(struct gateway *g)
+{
+    struct gateways *l = g->agent->gateways;
+    replies_read(g->agent); /* those to earlier requests prove nothing now */
+    g->solicits = 0;
+    g->resolving = solicit(g);
+    if (g->resolving && g->solicit_at < l->at)
+        l->at = g->solicit_at;
+}
+
+static void resolve_continue(struct gateway *g)
+{
+    if (g->solicits < SOLICITS)
+        (void)solicit(g);
+    else
+        resolved(g, false);
+}
+
+/* --- checks ----------------------------------------------------------------------------------- */
+
 static void ping_answered(void *ctx, const struct echo_answer *answer)
 {
     struct gateway *g = ctx;
@@ -202,11 +261,16 @@ static void ping_answered(void *ctx, const struct echo_answer *answer)
         g->lost += lost;
         g->last = *answer;
     }
-    if (lost)
+    g->resolving = false;
+    if (lost) {
         targets_ping(g);
-    else
+        resolve_begin(g);
+    } else {
         targets_forget(g);
-    if (g->targets_n == 0)
+    }
+    if (!g->resolving)
+        g->neighbor = NULL;
+    if (g->targets_n == 0 && !g->resolving)
         set_silent(g, lost && gone);
 }
 
@@ -215,24 +279,38 @@ time_ms gateways_deadline(const struct agent *a)
     return a->gateways->n ? a->gateways->at : TIME_NEVER;
 }
 
-bool gateways_look(struct agent *a)
+static void checks_run(struct agent *a)
 {
     struct gateways *l = a->gateways;
-    time_ms now = agent_now(a), next = TIME_NEVER;
-    bool news = l->news;
-    l->news = false;
-    if (l->n == 0 || l->at > now)
-        return news;
+    const struct probe_wire *w = a->opt.gateway_probe;
+    time_ms now = agent_now(a);
+    bool soliciting = false;
+    replies_read(a);
+    l->at = TIME_NEVER;
     for (size_t i = 0; i < l->n; i++) {
         struct gateway *g = l->v[i];
+        if (g->resolving && g->solicit_at <= now)
+            resolve_continue(g);
         if (g->at <= now) {
             g->at = now + GATEWAY_EACH_MS;
             if (!g->ping)
                 g->ping = echo_begin(a, &g->ask, ping_answered, g);
         }
-        next = g->at < next ? g->at : next;
+        time_ms next = g->resolving && g->solicit_at < g->at ? g->solicit_at : g->at;
+        l->at = next < l->at ? next : l->at;
+        soliciting |= g->resolving || g->neighbor != NULL;
     }
-    l->at = next;
+    if (w && !soliciting)
+        w->close(w->ctx);
+}
+
+bool gateways_look(struct agent *a)
+{
+    struct gateways *l = a->gateways;
+    if (l->n > 0 && l->at <= agent_now(a))
+        checks_run(a);
+    bool news = l->news;
+    l->news = false;
     return news;
 }
 
@@ -276,6 +354,7 @@ struct value *gateways_value(const struct agent *a, const object_id *object)
         list = list ? list : value_list();
         struct value *v = value_add(list, result_value(&g->ask.to, g->sent > 0, &g->last));
         value_set_text(v, "interface", g->ask.link);
+        value_set_text(v, "neighbor", g->neighbor);
         value_set(v, "since", g->sent ? time_value(g->since) : NULL);
         value_set_int(v, "sent", g->sent);
         value_set_int(v, "lost", g->lost);

@@ -104,6 +104,7 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
     t->mtu = (uint32_t)netlink_uint(device, NA_MTU);
     t->mac = device->attr[NA_MAC].mac;
     t->local = device->attr[NA_VX_LOCAL].ip;
+    t->overhead = ends_overhead(o, t->local.family);
     t->port = (uint16_t)netlink_uint(device, NA_VX_PORT);
     memcpy(t->under, netlink_name(device, NA_PARENT), sizeof(t->under)); /* "": routes decide */
     bool filtered = a->kernel->ops->features(a->kernel)->has[KF_NFTABLES] &&
@@ -214,6 +215,8 @@ static void say_hello(struct post *p, struct tunnel *t)
     t->said = now;
     if (!members)
         return; /* ends outside the cluster understand none */
+    h.has_sequence = true;
+    h.sequence = t->sequence++;
     hello_write(&h, t->link, &p->v[p->n++]);
     if (p->n == HELLO_BATCH)
         post_send(p);

@@ -27,6 +27,8 @@ void end_hears(struct tunnel_end *e, const struct hello *h)
     e->deaf_since = !deaf ? 0 : e->deaf_since ? e->deaf_since : now;
     e->heard = now;
     e->mtu = h->mtu;
+    if (h->has_sequence)
+        loss_note(&e->loss, h->sequence);
 }
 
 /* Whether it would say hello if it could: its agent knows how, and has its end of the tunnel. */
@@ -103,10 +105,33 @@ static bool mtu_look(struct tunnel_end *e, time_ms now)
     return e->unlike != was;
 }
 
+/* Where the MTUs of the ends differ, that is the fault to report. */
+static bool path_look(struct tunnel_end *e, time_ms now)
+{
+    const struct tunnel *t = e->tunnel;
+    uint32_t size = (e->mtu && e->mtu < t->mtu ? e->mtu : t->mtu) + t->overhead;
+    uint16_t was = e->path_limit;
+    far_host_check_path(e->host, (uint16_t)(size < UINT16_MAX ? size : UINT16_MAX), now);
+    e->path_limit = e->host->path.result < size ? e->host->path.result : 0;
+    return e->path_limit != was;
+}
+
+/* The figure in the state follows only large changes: each is sent to all nodes. */
+static bool loss_look(struct tunnel_end *e)
+{
+    enum { STEP_PERCENT = 20 };
+    unsigned is = e->loss.lossy ? loss_percent(&e->loss) : 0, was = e->reported_loss;
+    if ((is == 0) != (was == 0) || is >= was + STEP_PERCENT || was >= is + STEP_PERCENT)
+        e->reported_loss = is;
+    return e->reported_loss != was;
+}
+
 bool end_look(struct tunnel_end *e, time_ms now)
 {
     bool moved = class_look(e, now);
-    return mtu_look(e, now) || moved;
+    moved |= mtu_look(e, now);
+    moved |= path_look(e, now);
+    return loss_look(e) || moved;
 }
 
 /* --- in words --------------------------------------------------------------------------------- */
@@ -138,6 +163,10 @@ struct value *tunnel_ends_value(const struct agent *a, const object_id *overlay)
             value_set_int(v, "heard_ms", now - e->heard);
             value_set_int(v, "mtu", e->mtu);
         }
+        if (e->loss.n)
+            value_set_int(v, "loss_percent", loss_percent(&e->loss));
+        if (e->path_limit)
+            value_set_int(v, "path_mtu", e->path_limit);
     }
     return list;
 }
@@ -196,10 +225,39 @@ static void tell_mtu(
             o ? o->name : "NAME", least));
 }
 
+static void tell_loss(
+    const struct agent *a, const struct tunnel *t, const struct tunnel_end *e, struct err *ret)
+{
+    char at[IP_TEXT];
+    ip_format(&e->at, at);
+    err_set(ret, ERR_UNREACHABLE,
+        what("packet loss of about %u %% from %s (%s)", e->reported_loss,
+            members_name(a->members, &e->node), at),
+        why("that share of its keepalives does not arrive through the tunnel"),
+        fix("check %s at both ends and the switches between them for errors and congestion; to "
+            "measure it: karctl ping %s --node %s --count 50",
+            t->under[0] ? t->under : "the underlay", at, a->node));
+}
+
+static void tell_path_mtu(
+    const struct agent *a, const struct tunnel *t, const struct tunnel_end *e, struct err *ret)
+{
+    const struct object *o = intent_get(a->intent, &t->overlay);
+    unsigned fits = e->path_limit > t->overhead ? e->path_limit - t->overhead : 0;
+    char at[IP_TEXT];
+    err_set(ret, ERR_FIELD_RANGE,
+        what("the path MTU to %s (%s) is %u, and the tunnel needs %u",
+            e->is_member ? members_name(a->members, &e->node) : "the endpoint",
+            ip_format(&e->at, at), e->path_limit, (unsigned)t->mtu + t->overhead),
+        why("the network drops larger packets, so frames of more than %u bytes are lost", fits),
+        fix("raise the MTU of the switches between the hosts, or: karctl overlay set %s --mtu %u",
+            o ? o->name : "NAME", fits));
+}
+
 bool tunnel_is_ill(
     struct agent *a, const struct tunnel *t, enum object_state *ret_state, struct err *ret_reason)
 {
-    const struct tunnel_end *lost = NULL, *unlike = NULL;
+    const struct tunnel_end *lost = NULL, *unlike = NULL, *lossy = NULL, *narrow = NULL;
     size_t n = 0;
     for (size_t i = 0; i < t->n; i++) {
         const struct tunnel_end *e = t->v[i];
@@ -209,11 +267,19 @@ bool tunnel_is_ill(
             lost = e;
         if (!is_lost && e->unlike && !unlike)
             unlike = e;
+        if (e->reported_loss && !lossy)
+            lossy = e;
+        if (e->path_limit && !narrow)
+            narrow = e;
     }
     *ret_state = lost && n == t->n ? OBJ_NO_CONNECTIVITY : OBJ_DEGRADED;
     if (lost)
         tell(a, t, lost, n - 1, ret_reason);
     else if (unlike)
         tell_mtu(a, t, unlike, ret_reason);
-    return lost || unlike;
+    else if (lossy)
+        tell_loss(a, t, lossy, ret_reason);
+    else if (narrow)
+        tell_path_mtu(a, t, narrow, ret_reason);
+    return lost || unlike || lossy || narrow;
 }

@@ -3,6 +3,8 @@
 #ifndef KAR_AGENT_CONVERGE_TUNNEL_END_H
 #define KAR_AGENT_CONVERGE_TUNNEL_END_H
 
+#include "agent/converge/loss.h"
+#include "agent/converge/path_mtu.h"
 #include "agent/hello.h"
 #include "agent/state.h"
 
@@ -29,6 +31,10 @@ struct far_host {
     int64_t rtt_us;      /* of the last ping; 0: it was not answered */
     uint64_t measuring;  /* a ping under way that only renews rtt_us; 0: none */
     time_ms measured;
+    struct path_mtu path;
+    uint16_t needed;  /* the largest packet of its tunnels, since the last search began */
+    uint64_t probing; /* a probe of the path MTU under way; 0: none */
+    time_ms search_at;
 };
 
 struct tunnel_end {
@@ -43,6 +49,9 @@ struct tunnel_end {
     uint32_t mtu;         /* there; 0: it has not said */
     time_ms unlike_since; /* it differs from ours; 0: it does not */
     bool unlike;          /* and has done so for longer than a change takes to reach both ends */
+    struct loss loss;
+    unsigned reported_loss; /* percent, as its state says; 0: it is not lossy */
+    uint16_t path_limit;    /* the path MTU, if the tunnel's packets exceed it; otherwise 0 */
     struct far_host *host;
 };
 
@@ -52,7 +61,8 @@ struct tunnel {
     uint32_t link, mtu; /* of its device */
     struct mac mac;
     struct ip local;
-    uint16_t port;
+    uint16_t port, sequence;  /* the latter of the next hello */
+    unsigned overhead;        /* bytes that its packets have beyond `mtu` */
     char under[IFNAME_BYTES]; /* what carries it here */
     uint32_t only_link;       /* its index, where the packet filter enforces it; otherwise 0 */
     struct tunnel_end **v;
@@ -68,6 +78,7 @@ struct tunnels {
     struct map by_overlay; /* object id → tunnel */
     struct map agents;     /* node → whether its agent answers */
     struct map hosts;      /* what is pinged → whether it answers */
+    unsigned searches;     /* for a path MTU, under way */
     time_ms at;            /* of the next look */
 };
 
@@ -79,6 +90,8 @@ void far_host_route(struct far_host *h);
 void far_host_ping(struct far_host *h);
 /* Renews its round-trip time when that is old. */
 void far_host_measure(struct far_host *h, time_ms now);
+/* Checks from time to time that packets of this size reach it. */
+void far_host_check_path(struct far_host *h, uint16_t size, time_ms now);
 /* Forgets those that no tunnel has used since the last time. */
 void far_hosts_sweep(struct agent *a);
 
@@ -88,7 +101,7 @@ bool end_is_late(const struct tunnel_end *e, time_ms now);
 /* Doubts, asks, decides. true: something about it changed. */
 bool end_look(struct tunnel_end *e, time_ms now);
 
-/* false: all its ends are reached, with one MTU. */
+/* false: all its ends are reached, without loss, and with one MTU that their paths carry. */
 bool tunnel_is_ill(
     struct agent *a, const struct tunnel *t, enum object_state *ret_state, struct err *ret_reason);
 

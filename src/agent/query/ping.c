@@ -52,7 +52,7 @@ struct agent_task *agent_ping(
     void *ctx, const struct agent_ping_ask *ask, const struct agent_sink *sink)
 {
     struct agent *a = ctx;
-    struct echo_ask echo = {.once = true};
+    struct echo_ask echo = {.once = true, .size = ask->size};
     const struct netstate *actual;
     struct err e = {0};
     size_t n = 0;
@@ -114,6 +114,8 @@ static void ping_answer(struct agent *a, struct ping *p)
     value_set_text(v, "interface", p->ask.link[0] ? p->ask.link : NULL);
     value_set_text(v, "source", p->ask.from.family ? ip_format(&p->ask.from, text) : NULL);
     value_set_text(v, "to", ip_format(&p->ask.to, text));
+    if (p->ask.size)
+        value_set_int(v, "size", p->ask.size);
     if (p->to_gateway)
         value_set_bool(v, "gateway", true);
     statistics_set(v, p);

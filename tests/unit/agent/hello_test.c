@@ -15,7 +15,9 @@ static const struct hello full = {.mac = {{2, 1, 2, 3, 4, 5}},
     .mtu = 8950,
     .asks = true,
     .unheard = {{{1}}, {{2}}},
-    .unheard_n = 2};
+    .unheard_n = 2,
+    .has_sequence = true,
+    .sequence = 0x1234};
 
 static void test_there_and_back(void **state)
 {
@@ -32,6 +34,8 @@ static void test_there_and_back(void **state)
         assert_true(ID_EQ(&h.from, &cases[i].from));
         assert_int_equal(h.mtu, cases[i].mtu);
         assert_int_equal(h.asks, cases[i].asks);
+        assert_int_equal(h.has_sequence, cases[i].has_sequence);
+        assert_int_equal(h.sequence, cases[i].sequence);
         assert_int_equal(h.unheard_n, cases[i].unheard_n);
         assert_memory_equal(h.unheard, cases[i].unheard, h.unheard_n * sizeof(h.unheard[0]));
     }
