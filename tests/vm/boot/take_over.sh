@@ -5,8 +5,11 @@ released_filter=''
 
 # Routes that a DHCP server or a router provides get kar's or the kernel's metric instead of the manager's.
 # So does the route to an interface's own subnet. systemd-networkd also adds a route to the DHCP server.
+# A host's only default route becomes a gateway, which has kar's metric too.
 taken_routes() {
-    sed -E "$released_filter"'/^(dhcp|slaac): route|\.0\/24 via -/s/ metric [0-9]+//; /^dhcp: route 10\.0\.2\.1 via -/d'
+    local only=''
+    [ ${#networks[@]} != 1 ] || only='/route default/s/ metric [0-9]+//;'
+    sed -E "$released_filter$only"'/^(dhcp|slaac): route|\.0\/24 via -/s/ metric [0-9]+//; /^dhcp: route 10\.0\.2\.1 via -/d'
 }
 
 manager_files() {
