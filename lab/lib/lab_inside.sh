@@ -75,6 +75,7 @@ wires_make() {
             echo "link add name $segment type bridge mcast_snooping 0"
             echo "link set dev $segment up"
         done
+        [ -z "$topo_gateway" ] || echo "addr add $topo_gateway dev management"
         for i in "${!end_node[@]}"; do
             echo "link add name ${end_port[i]} type veth peer name ${end_link[i]} address ${end_mac[i]} netns ${end_node[i]}"
             [ -z "${end_segment[i]}" ] || echo "link set dev ${end_port[i]} master ${end_segment[i]}"

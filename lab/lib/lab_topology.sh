@@ -7,6 +7,7 @@
 #                                        eth0 being 0
 #   management PREFIX                    eth0 of every node, which carries what the kards say to each
 #                                        other; the first node has the first address
+#   gateway ADDRESS/LENGTH               the management switch answers to this address
 #   nodes NAME COUNT                     NAME1, NAME2, …; --nodes says another COUNT
 #   node NAME [ADDRESS/LENGTH]           one, with an address of its loopback
 #   segment NAME LINK [PREFIX] [NODE…]   a switch to which LINK of these nodes, else of all, is connected
@@ -22,7 +23,7 @@ topo_ifname_max=15
 # Each is a kard and some namespaces; a machine of 1 GiB holds about 32.
 topo_nodes_max=128
 
-topo_about="" topo_macs=02:4b:00 topo_management=""
+topo_about="" topo_macs=02:4b:00 topo_management="" topo_gateway=""
 topo_needs=() topo_nodes=() topo_forwarding=() topo_routes=() topo_segments=()
 declare -A topo_loopback=() # node → address
 declare -A topo_number=()   # node → its place, from 1
@@ -120,6 +121,7 @@ topo_statement() { # words
             "three octets, the first one's second digit 2, 6, a or e (locally administered)"
         topo_macs=$1
         ;;
+    gateway:1) topo_gateway=$1 ;;
     management:1)
         topo_prefix "$1"
         topo_management=$1
