@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Random scripts of changes on random ones of three nodes, with cut wires, lost packets, kills, restarts
-# and hands in the kernel. After each script everything is healed, and then: all nodes have the same
-# history and the same intent, an independent witness sees that every kernel is what is asked for and
-# that nothing is half-built (witness.jq), what was acknowledged counts and what was refused changed
-# nothing; last, all objects are deleted and every kernel is as before kar came. After every step
-# no two overlays share a VNI in devices that can reach each other.
+# Random scripts of changes on random ones of three nodes, with confirmation timers, cut wires, lost
+# packets, kills, restarts, restores and hands in the kernel. After each script everything is healed,
+# and then: no timer is left, all nodes have the same history and the same intent, an independent witness
+# sees that every kernel is what is asked for and that nothing is half-built (witness.jq), what was
+# acknowledged counts and what was refused changed nothing; last, all objects are deleted and every kernel
+# is as before kar came. After every step no two overlays share a VNI in devices that can reach each other.
 #
 #     cluster_random_test.sh --count 200 --seed 7    # scripts 7 to 206
 #     cluster_random_test.sh --count 1 --seed 42     # again the one that said seed 42
@@ -205,13 +205,13 @@ remember() {
     [ -z "$takes" ] || unset "known[$takes]"
 }
 
-# change NODE DOCUMENTS LABEL: asks for it; a line "outcome change label" in $LAB_DIR/made. True when it
+# change NODE DOCUMENTS LABEL [OPTION…]: asks for it; a line "outcome change label" in $LAB_DIR/made. True when it
 # may be so now.
 change() {
     local answer code outcome=refused id=- wait="--no-wait"
     case $3 in *[02468]) wait="--timeout 2s" ;; esac
     # shellcheck disable=SC2086
-    answer=$(node "$1" apply --yes $wait -m "$3" -o json -f - 2>&1 <<<"$2")
+    answer=$(node "$1" apply --yes $wait -m "$3" "${@:4}" -o json -f - 2>&1 <<<"$2")
     code=$?
     if [[ $answer =~ \"change\":\ *\"([0-9a-f]{64})\" ]]; then
         outcome=acked id=${BASH_REMATCH[1]}
@@ -427,16 +427,81 @@ paused=() handovers=0
 pauses_end() {
     local i
     [ ${#paused[@]} != 0 ] || return
-    until_none 120 "$script_title: all know of the pauses" nodes_apart
+    until_none 120 "$script_title: all know of the pauses" nodes_apart "${!paused[@]}"
     for i in "${!paused[@]}"; do
         say "n$i is resumed: $(node "$i" node resume 2>&1)"
     done
     paused=()
 }
-nodes_apart() {
+nodes_apart() { # numbers: whom these do not hear, or differ from
     local i
-    for i in "${!paused[@]}"; do node "$i" status -o json; done |
+    for i in "$@"; do node "$i" status -o json || true; done |
         gojq -r '.nodes[] | select((.self | not) and (.member != "alive" or (.in_sync | not))).name'
+}
+
+# --- confirmation timers -------------------------------------------------------------------------
+
+# Like until_none, but one empty answer is enough: a timer may make the next change at any moment.
+seen_none() { # what, command
+    local until=$((SECONDS + 120))
+    until none "${@:2}"; do
+        [ $SECONDS -lt $until ] || { check_none "$script_title: $1" "${@:2}"; return; }
+        sleep 0.2
+    done
+}
+
+# A change with a timer. It is answered on any node, or left to expire, also with its node dead.
+step_timer() {
+    local on
+    [ ${#alive[@]} -gt 0 ] || revive
+    pick "${alive[@]}"
+    on=$picked
+    document
+    change_n=$((change_n + 1))
+    dice 3
+    change "$on" "$doc" "c$script_seed-$change_n" --confirm $((rolled + 1))s || return
+    remember
+    count_did timers
+    pick "" "" --force --put-back "--prolong=1s" expires expires dies
+    case $picked in
+    expires) ;;
+    dies) dead "$on" ;;
+    *)
+        # shellcheck disable=SC2086
+        say "confirm $picked: $(node $((RANDOM % 3 + 1)) confirm $picked 2>&1 | head -n 1)"
+        ;;
+    esac
+}
+
+# A node is restored, while it is cut off, from a backup that was taken during a countdown.
+step_restore() {
+    local it on store
+    [ -z "$renamed" ] && [ ${#paused[@]} = 0 ] || return
+    step_heal
+    revive
+    for on in 1 2 3; do node_ready $on; done
+    seen_none "all are in sync before a backup" nodes_apart 1 2 3
+    pick 1 2 3
+    it=$picked on=$((picked % 3 + 1)) store=$LAB_DIR/n$picked/var/lib/kard
+    change_n=$((change_n + 1))
+    change $on "{kind: switch, name: r$change_n, nodes: all}" "c$script_seed-$change_n-0" --confirm 3s || return
+    kill -STOP "${node_pid[$it]}"
+    cp -a "$store" "$LAB_DIR/backup"
+    kill -CONT "${node_pid[$it]}"
+    say "confirm: $(node $on confirm 2>&1 | head -n 1)"
+    seen_none "all are in sync before a restore" nodes_apart 1 2 3
+    node_kill "$it" || died+="n$it "
+    ip link set "eth0-$it" down
+    rm -r "$store" && mv "$LAB_DIR/backup" "$store"
+    node_start "$it" --restored
+    say "n$it is cut off and restored"
+    count_did restores
+}
+
+timers_waiting() { # a node that is behind may have yet to hear of one
+    local i
+    nodes_apart 1 2 3
+    for i in 1 2 3; do node $i status -o json || true; done | gojq -r '.confirm.change // empty'
 }
 
 # --- hands in the kernel -------------------------------------------------------------------------
@@ -576,7 +641,8 @@ script() { # seed
     alive=(1 2 3)
     check_none "$script_title: eth1 has an address on every node" nodes_address eth1 198.51.100
     for ((steps = RANDOM % 6 + 5; steps > 0; steps--)); do
-        pick change change change change both two two die kill start cut cut heal lose hand hand rename handover handover
+        pick change change change change both two two die kill start cut cut heal lose hand hand rename handover handover \
+            timer timer timer restore
         "step_$picked"
         check_none "$script_title: no two overlays share a VNI" vnis_shared_twice
         dice 10
@@ -586,6 +652,7 @@ script() { # seed
     revive
     hands_off
     for i in 1 2 3; do node_ready $i; done
+    seen_none "every timer ends without an operator" timers_waiting
     pauses_end
     names_back
     settle 120

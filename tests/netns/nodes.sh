@@ -40,9 +40,9 @@ node() { # number, karctl's arguments
     "$KARCTL" --socket "$LAB_DIR/n$i/run/kard/kard.sock" "$@"
 }
 
-node_start() { # number
+node_start() { # number, options of kard
     # A namespace is entered with nsenter: `ip netns exec` would mount /sys anew each time.
-    nsenter --net="/run/netns/n$1" -- "$KARD" --root "$LAB_DIR/n$1" >>"$LAB_DIR/n$1.log" 2>&1 &
+    nsenter --net="/run/netns/n$1" -- "$KARD" --root "$LAB_DIR/n$1" "${@:2}" >>"$LAB_DIR/n$1.log" 2>&1 &
     node_pid[$1]=$!
 }
 

@@ -45,7 +45,8 @@ ip link set eth0-3 up
 until_none 120 "the change is reapplied" unheard "is reapplied"
 until_none 120 "on n3 too" lacks 3 lan
 check "the switch and its port on n1 were not touched" "$(links)" "$before"
-until_none 120 "all agree" nodes_lacking
+nodes_settle 120
+check "all agree" "$nodes_lack" ""
 check "no conflict is left" "$(node 3 conflicts -o json | gojq -c '[.[][]]')" "[]"
 
 nodes_stop

@@ -372,7 +372,8 @@ static bool check_members(struct cluster *c)
                 continue;
             if (!gossip_member(a->t.agent->gossip, &b->t.agent->is.self, &life))
                 return cluster_fail(c, "%s does not know %s", a->name, b->name);
-            if (c->compacts && !gossip_in_sync(a->t.agent->gossip, &b->t.agent->is.self))
+            if ((c->compacts || c->timers) &&
+                !gossip_in_sync(a->t.agent->gossip, &b->t.agent->is.self))
                 return cluster_fail(c, "%s and %s have different fingerprints", a->name, b->name);
             if (life.state != MEMBER_ALIVE)
                 return cluster_fail(c, "%s holds %s for %s", a->name, b->name,
