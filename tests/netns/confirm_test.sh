@@ -31,6 +31,9 @@ ip netns exec n1 socat -u TCP:198.51.100.2:22,retry=600,interval=0.1 /dev/null &
 until_none 60 "somebody is connected to port 22" has_session
 check "that session" "$(risks nic set n2/eth1 --mtu 1400)" "n2 ssh"
 
+node 1 node rename n2 n2 >/dev/null
+check "the plan of a rename that changes nothing" $? 0
+
 # --- kept, prolonged, put back ----------------------------------------------------------------------
 check_has "it waits" "$(node 1 switch create lan --node all --confirm 1h)" "to keep it: karctl confirm"
 check_has "status elsewhere" "$(node 2 status)" "unless it is confirmed"

@@ -491,6 +491,8 @@ void draft_managed_docs(struct agent *a, struct draft *d)
 
 void draft_managed_show(struct agent *a, struct draft *d)
 {
+    if (!d->after) /* there was nothing to change */
+        after_whole(a, d);
     d->dry = true;
     d->doc_of_op = mem_alloc((d->change->ops_n + 1) * sizeof(*d->doc_of_op));
     for (size_t i = 0; i < d->change->ops_n; i++)
