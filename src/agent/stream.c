@@ -154,12 +154,10 @@ int agent_stream_outdated(const struct agent *a, const struct change *c, struct 
         was_in_sync(a, 0))
         return 0;
     return err_set(e, ERR_STALE, what("%s may have been deleted elsewhere", TITLE_OF(op->object)),
-        why("%s has not been in sync since it started on an old store; this edit would create "
+        why("%s has not been in sync since it started on an old store; this edit creates "
             "the object again",
             a->node),
-        a->opt.restored
-            ? fix("wait until karctl status shows another node in sync, or use --force")
-            : fix("if the store is from a backup, check the object once %s is in sync", a->node));
+        fix("if the store is from a backup, check the object once %s is in sync", a->node));
 }
 
 /* --- one key on two hosts --------------------------------------------------------------------- */

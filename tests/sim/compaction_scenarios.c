@@ -273,8 +273,7 @@ static void revival(struct cluster *c, struct cnode *n)
     n[2].t.restored = true;
     backup_force_back(&n[2]);
     world_run(c, 10000);
-    EXPECT(c, answers(&n[2], "change.apply", EDIT, "have been deleted"));
-    EXPECT(c, ageing_of(&n[2], "old") == 301);
+    EXPECT(c, answers(&n[2], "change.plan", "{'docs':[" LAN("old", 302) "]}", "have been deleted"));
     net_heal(&c->net);
     AWAIT(c, 90000, !ageing_of(&n[2], "old"));
     world_rest(c);

@@ -521,11 +521,8 @@ static int draft_marked(
         known_kinds_check(a, d);
     if (d->errs.n)
         return -(int)d->errs.v[0].code;
-    if (agent_stream_outdated(a, d->change, &e) < 0) {
-        if (a->opt.restored && !ask->force)
-            return draft_err(d, &e);
+    if (agent_stream_outdated(a, d->change, &e) < 0)
         *errs_add(&d->warnings) = e;
-    }
     if (d->change->ops_n)
         d->change->ops[0].forced = ask->force;
     if (d->change->ops_n && request)
