@@ -49,6 +49,7 @@ function Result({ ping }: { ping: Ping }) {
 
 export function PingTab({ item, node, live }: Subject) {
   const [typed, setTyped] = useState<string>();
+  const [size, setSize] = useState("");
   const [outcome, setOutcome] = useState<{ running?: boolean; ping?: Ping; problem?: Problem }>({});
   const targets = [
     ...(live?.gateways ?? []),
@@ -67,7 +68,12 @@ export function PingTab({ item, node, live }: Subject) {
     if (outcome.running) return;
     setOutcome({ running: true });
     setOutcome(
-      await call<Ping>("ping", { node, from, to: to.trim() || undefined }).then(
+      await call<Ping>("ping", {
+        node,
+        from,
+        to: to.trim() || undefined,
+        size: size ? Number(size) : undefined,
+      }).then(
         (ping) => ({ ping }),
         (error) => ({ problem: problemOf(error) }),
       ),
@@ -92,6 +98,16 @@ export function PingTab({ item, node, live }: Subject) {
               <option value={target.address}>{target.node}</option>
             ))}
           </datalist>
+          <input
+            class="in grow"
+            type="number"
+            min={80}
+            max={65535}
+            aria-label="Packet size in bytes"
+            placeholder="size in bytes"
+            value={size}
+            onInput={(event) => setSize(event.currentTarget.value)}
+          />
           <button class="btn" disabled={!!lostSince.value}>
             Ping
           </button>

@@ -104,6 +104,9 @@ await test("a switch has its nodes, routes, an hour of traffic, ping and YAML", 
       assert.match(await side.innerText(), answer);
     });
   }
+  await side.getByLabel("Packet size in bytes").fill("20000");
+  await button(side, "Ping").click();
+  await says(side.locator("[aria-live]"), "Message too long");
   await tab.inspect("3-ping");
   await openTab("YAML");
   await says(side.locator("pre"), "kind: switch", "uplink: eth3");
