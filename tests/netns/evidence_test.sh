@@ -14,6 +14,7 @@ state() { # kind, name, node
         | first // "active: "'
 }
 becomes() { until_none 120 "$1" lacks "$2" state "${@:3}"; } # what, text, kind, name, node
+metric() { node 1 metrics | sed -n "s/^kar_$1{.*} //p"; }
 passes() { ip netns exec n1 ping -c 1 -W 2 -M "do" -s $(($1 - 28)) 10.9.0.2 >/dev/null 2>&1 && echo yes || echo no; }
 
 nodes_make 3
@@ -29,10 +30,12 @@ becomes "a wrong IPv6 gateway" "no-connectivity: its gateway fd00:1::fe" nic eth
 node_kill 1 2>/dev/null
 node_start 1 && node_ready 1
 becomes "also after a restart" "no-connectivity: its gateway 198.51.100.254" nic eth1 n1
+check "its metric" "$(metric gateway_reached)" 0
 nft -f - <<<'table inet t { chain in { type filter hook input priority 0; icmp type echo-request drop; icmpv6 type echo-request drop; }; }'
 ip addr add 198.51.100.254/24 dev eth1
 ip addr add fd00:1::fe/64 dev eth1 nodad
 becomes "one that answers ARP and drops pings" "active: " nic eth1 n1
+check "its metric now" "$(metric gateway_reached)" 1
 becomes "one that answers neighbour discovery and drops pings" "active: " nic eth1 n3
 
 # --- path MTU ----------------------------------------------------------------------------------------
@@ -44,6 +47,7 @@ ip link set eth1-2 mtu 1300 # a veth passes 4 bytes more, for a VLAN tag
 check "now they do not" "$(passes 1450)" no
 becomes "the path MTU is found" "degraded: the path MTU to n2 (198.51.100.2) is 1304, and the tunnel needs 1500" overlay red n1
 check_has "with the MTU that works" "$(node 1 overlay show red)" "karctl overlay set red --mtu 1254"
+check "and as a metric" "$(metric tunnel_path_mtu_bytes)" 1304
 check "which is exact" "$(passes 1254) $(passes 1255)" "yes no"
 node 1 overlay set red --mtu 1254 --yes >/dev/null 2>&1
 becomes "the fix works" "active: " overlay red n1
@@ -52,6 +56,7 @@ ip link set eth1-2 mtu 1500
 # --- loss --------------------------------------------------------------------------------------------
 ip netns exec n1 nft -f - <<<'table inet t { chain in { type filter hook input priority 0; udp dport 4789 numgen inc mod 2 0 drop; }; }'
 becomes "a tunnel that loses every second packet" "degraded: packet loss of about" overlay red n1
+check "the loss is a metric" "$(($(metric tunnel_loss_percent) >= 15))" 1
 ip netns exec n1 nft delete table inet t
 
 # --- kar's own work is no drift ------------------------------------------------------------------------

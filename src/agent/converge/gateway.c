@@ -366,6 +366,17 @@ struct value *gateways_value(const struct agent *a, const object_id *object)
     return list;
 }
 
+bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *ret)
+{
+    while (*cursor < a->gateways->n) {
+        const struct gateway *g = a->gateways->v[(*cursor)++];
+        *ret = (struct gateway_check){g->ask.link, g->ask.to, !g->silent, g->last.rtt_us};
+        if (g->sent > 0)
+            return true;
+    }
+    return false;
+}
+
 void gateways_done(struct agent *a)
 {
     struct gateways *l = a->gateways;

@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+#include "base/addr.h"
 #include "base/id.h"
 #include "base/time.h"
 #include "schema/value.h"
@@ -23,6 +24,14 @@ time_ms gateways_deadline(const struct agent *a);
 void gateways_judge(struct agent *a);
 /* `gateways` of an object's `live` (docs/api.md), the caller's; NULL: it has none. */
 struct value *gateways_value(const struct agent *a, const object_id *object);
+struct gateway_check {
+    const char *link; /* valid until the gateways are refreshed */
+    struct ip address;
+    bool reached;
+    int64_t rtt_us; /* 0: it did not answer the last ping */
+};
+/* for (size_t i = 0; gateways_each(a, &i, &g);): those that have been checked, once per route. */
+bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *ret);
 void gateways_done(struct agent *a);
 
 #endif

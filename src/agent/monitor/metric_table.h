@@ -53,6 +53,11 @@
     X(port_info, gauge, "name switch vm", "The owner of a port; always 1.") \
     X(tunnel_ends, gauge, "name device", "Other ends of an overlay.") \
     X(tunnel_ends_unreached, gauge, "name device", "Other ends that are known not to be reached.") \
+    X(tunnel_loss_percent, gauge, "name device", "Packet loss from the worst of the other ends, over its last 32 keepalives.") \
+    X(tunnel_round_trip_max_seconds, gauge, "name device", "The longest of the last round trips to the other ends, over the underlay.") \
+    X(tunnel_path_mtu_bytes, gauge, "name device", "The smallest path MTU, if a path drops the largest packets of the tunnel.") \
+    X(gateway_reached, gauge, "device address", "Whether a gateway or next hop works, by the last check.") \
+    X(gateway_round_trip_seconds, gauge, "device address", "Its last round trip, if it answers pings.") \
     X(switch_ports, gauge, "name", "Ports of a switch or overlay, its uplink or tunnel included.") \
     X(switch_macs, gauge, "name", "Learned MAC addresses, where the kernel counts them.") \
     X(switch_macs_limit, gauge, "name", "The most it may learn, if it has a limit.") \

@@ -1,5 +1,6 @@
 /* metrics.c: the method `metrics`: reads the values for monitor/metric_table.h, of this node only.
  */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "agent/catch_up.h"
@@ -7,6 +8,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/gateway.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
@@ -182,6 +184,46 @@ static void read_interfaces(struct agent *a, struct exposition *x)
     free(counters.v);
 }
 
+static uint64_t ms_rounded_up(int64_t us)
+{
+    return (uint64_t)(us + 999) / 1000;
+}
+
+static void read_paths(const struct tunnel *t, const char *const *labels, struct exposition *x)
+{
+    unsigned loss = 0, mtu = 0;
+    int64_t rtt_us = 0;
+    for (size_t i = 0; i < t->n; i++) {
+        const struct tunnel_end *e = t->v[i];
+        loss = loss_percent(&e->loss) > loss ? loss_percent(&e->loss) : loss;
+        rtt_us = e->host->rtt_us > rtt_us ? e->host->rtt_us : rtt_us;
+        mtu = e->path_limit && (mtu == 0 || e->path_limit < mtu) ? e->path_limit : mtu;
+    }
+    exposition_add(x, M_tunnel_loss_percent, loss, labels);
+    if (rtt_us)
+        exposition_add(x, M_tunnel_round_trip_max_seconds, ms_rounded_up(rtt_us), labels);
+    if (mtu)
+        exposition_add(x, M_tunnel_path_mtu_bytes, mtu, labels);
+}
+
+/* Many routes may share a next hop, which gets one sample. */
+static void read_gateways(struct agent *a, struct exposition *x)
+{
+    struct map seen = MAP_INIT;
+    struct gateway_check g;
+    char address[IP_TEXT], key[IFNAME_BYTES + IP_TEXT];
+    for (size_t i = 0; gateways_each(a, &i, &g);) {
+        snprintf(key, sizeof(key), "%s %s", g.link, ip_format(&g.address, address));
+        if (map_set_str(&seen, key, a))
+            continue;
+        exposition_add(x, M_gateway_reached, g.reached, LABELS(g.link, address));
+        if (g.rtt_us)
+            exposition_add(
+                x, M_gateway_round_trip_seconds, ms_rounded_up(g.rtt_us), LABELS(g.link, address));
+    }
+    map_done(&seen);
+}
+
 static void read_tunnels(struct agent *a, struct exposition *x)
 {
     for (size_t i = 0; i < a->tunnels->n; i++) {
@@ -196,6 +238,7 @@ static void read_tunnels(struct agent *a, struct exposition *x)
         render_overlay_device(&o->id, device);
         exposition_add(x, M_tunnel_ends, t->n, LABELS(o->name, device));
         exposition_add(x, M_tunnel_ends_unreached, unreached, LABELS(o->name, device));
+        read_paths(t, LABELS(o->name, device), x);
     }
 }
 
@@ -245,7 +288,7 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_tunnels, read_switches, read_vales};
+        read_tunnels, read_gateways, read_switches, read_vales};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();
