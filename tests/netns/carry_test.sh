@@ -95,7 +95,7 @@ apply() { # situation, a document in which N is each number
     for n in "${!titles[@]}"; do printf -- '---\n%s\n' "${2//N/$n}"; done |
         karctl apply --yes --force --timeout 5m -f - >"$LAB_DIR/said" 2>&1
     local code=$?
-    check "$1: kar succeeds ($(grep -v ' active' "$LAB_DIR/said" | tail -n 12))" $code 0
+    check "$1: kar succeeds ($(grep -v ' active\|is interrupted$\|say --yes' "$LAB_DIR/said" | tail -n 12))" $code 0
 }
 
 delete() { # kind, prefix

@@ -30,7 +30,9 @@ mount -t sysfs sys /sys
 for module in /modules/*; do insmod $module; done
 exec </dev/ttyS1 >/dev/ttyS1 2>&1
 stty raw -echo
-while echo "@done $?" && read -r command; do eval "$command" </dev/null; done
+# Not as process 1: the SIGCHLD of an orphan would make read drop the start of its line.
+(while echo "@done $?" && read -r command; do eval "$command" </dev/null; done)
+exit
 INIT
     chmod +x "$root/init"
     (cd "$root" && find . | cpio --quiet -o -H newc -R 0:0) >"$root.cpio"
