@@ -108,7 +108,9 @@ delete() { # kind, prefix
 
 ip netns add router && ip -n router link set lo up || exit 1
 read_configurations
-lab_nics other
+ip link add other up type veth peer name other-far netns router || exit 1
+ip -n router -batch - <<<$'link set other-far up\naddress add 10.250.0.1/24 dev other-far
+address add 2001:db8:250::1/64 dev other-far nodad' || exit 1
 ip -batch "$LAB_DIR/links" && ip -n router -batch "$LAB_DIR/router" || exit 1
 ip address add 10.250.0.2/24 dev other && ip address add 2001:db8:250::2/64 dev other nodad || exit 1
 while read -r path value; do [ -z "$path" ] || echo "$value" >"/proc/sys/net/$path" || exit 1; done <<<"$late"

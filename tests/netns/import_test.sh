@@ -11,6 +11,7 @@ lab_nics eth1 eth2 eth3 eth4 eth5
 ip netns add far
 for i in 1 2 3 4 5; do ip link set eth$i-far netns far && ip -n far link set eth$i-far mtu 9000 up; done
 ip -n far -batch - <<<'addr add 192.0.2.1/24 dev eth1-far
+addr add 192.0.2.9/24 dev eth1-far
 addr add 2001:db8::1/64 dev eth1-far nodad
 addr add 198.51.100.1 peer 203.0.113.10 dev eth2-far'
 ip -batch - <<<'link set eth1 mtu 9000
