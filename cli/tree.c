@@ -397,9 +397,9 @@ static const struct command after_kinds[] = {
         .help = "follow the way to an address, a guest or an object, and say where it breaks",
         .about = "WHAT is a MAC or IP address, a VNI, or the name of an object, an interface, a "
                  "guest or a "
-                 "node; also\nNODE/NAME. From what has it through port, switch, tunnel and VLAN to "
-                 "the wire, then from there\nto the switches of other nodes: what is asked for, "
-                 "what the forwarding tables know, and whether\nit works. Ends with 1 where the "
+                 "node;\nalso NODE/NAME. From what has it through port, switch, tunnel and VLAN to "
+                 "the wire, then from\nthere to the switches of other nodes: what is asked for, "
+                 "what the forwarding tables know, and\nwhether it works. Ends with 1 where the "
                  "way breaks.",
         .example = "karctl why 52:54:00:12:34:56\nkarctl why 10.0.110.2\nkarctl why web1",
         .arguments = {{"WHAT", OF_TEXT}},

@@ -1079,10 +1079,10 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl why WHAT \[options\]*
 	Follow the way to an address, a guest or an object, and say where it breaks.
 
-	WHAT is a MAC or IP address, or the name of an object, an interface, a guest or a node; also
-	NODE/NAME\. From what has it through port, switch, tunnel and VLAN to the wire, then from there
-	to the switches of other nodes: what is asked for, what the forwarding tables know, and whether
-	it works\. Ends with 1 where the way breaks\.
+	WHAT is a MAC or IP address, a VNI, or the name of an object, an interface, a guest or a node;
+	also NODE/NAME\. From what has it through port, switch, tunnel and VLAN to the wire, then from
+	there to the switches of other nodes: what is asked for, what the forwarding tables know, and
+	whether it works\. Ends with 1 where the way breaks\.
 
 	```
 	karctl why 52:54:00:12:34:56
@@ -1216,6 +1216,9 @@ A change that touches the management interface, an SSH session, the default rout
 
 *\-\-interval* _TIME_
 	Between two requests: 200ms (default), 10ms to 1s.
+
+*\-\-size* _BYTES_
+	Of each IP packet, as in an MTU: 80 to 65535; it is not fragmented.
 
 *\-\-read\-only*
 	The link's user may look, not change.
