@@ -47,17 +47,22 @@ function Result({ ping }: { ping: Ping }) {
   );
 }
 
-export function PingTab({ item, node, live }: Subject) {
-  const [typed, setTyped] = useState<string>();
-  const [size, setSize] = useState("");
-  const [outcome, setOutcome] = useState<{ running?: boolean; ping?: Ping; problem?: Problem }>({});
-  const targets = [
+function targetsOf({ item, node, live }: Subject) {
+  return [
     ...(live?.gateways ?? []),
     ...(live?.ends ?? []),
     ...item.on
       .filter((other) => other !== node)
       .map((other) => ({ node: other, address: addressesOn(item, other).split("/")[0]! })),
   ].filter(({ address }) => /[.:]/.test(address));
+}
+
+export function PingTab(subject: Subject) {
+  const { item, node } = subject;
+  const [typed, setTyped] = useState<string>();
+  const [size, setSize] = useState("");
+  const [outcome, setOutcome] = useState<{ running?: boolean; ping?: Ping; problem?: Problem }>({});
+  const targets = targetsOf(subject);
   const to = typed ?? targets[0]?.address ?? "";
   // An overlay has no address: its ends are reached through what carries it.
   const from =
