@@ -326,7 +326,8 @@ static int merge_draft(struct agent *a, struct draft *d, bool any_turn, struct e
     const char *id = ID_TEXT(&x->change);
     const char *message =
         confirmation_needs_reapply(a, x)
-            ? what("change %.8s is reapplied: a node that missed its confirmation put it back", id)
+            ? what("change %.8s is reapplied: a node that missed its confirmation rolled it back",
+                  id)
             : what("several nodes put change %.8s back: their edits are merged", id);
     struct value *mark = confirm_mark(d->change, CONFIRM_MERGE, &x->change);
     if (confirmation_state(a, x) == CONFIRM_PUT_BACK)
@@ -402,7 +403,7 @@ time_ms confirm_deadline(const struct agent *a)
     return a->confirmations->working || a->stopping ? TIME_NEVER : a->confirmations->look_at;
 }
 
-/* Returns a change that this node has to put back now; NULL: none. */
+/* Returns a change that this node has to roll back now; NULL: none. */
 static const struct confirmation *timers_look(struct agent *a)
 {
     struct confirmations *l = a->confirmations;
