@@ -107,6 +107,7 @@ struct option {
     const char *value; /* how help calls the value; NULL with OF_NOTHING */
     const char *help;
     const char *longest; /* OF_LIFETIME: the most that the agent takes */
+    const char *example; /* OF_UINT: a valid value; NULL: 20 */
 };
 
 extern const struct option options[O_COUNT];

@@ -236,7 +236,7 @@ static int check_value(const struct parser *p, const struct option *o, const cha
     case OF_UINT:
         if (*text < '0' || *text > '9' || strlen(text) > 9 || (strtoul(text, &end, 10), *end))
             return err_set(p->e, ERR_USAGE, what("--%s cannot be %s", o->name, text),
-                why("it is a number"), fix("--%s 20", o->name));
+                why("it is a number"), fix("--%s %s", o->name, o->example ? o->example : "20"));
         return 0;
     case OF_DURATION:
         switch (duration_parse(text, &ms)) {

@@ -97,7 +97,7 @@ const struct option options[O_COUNT] = {
     [O_PING_INTERVAL] = {"interval", 0, OF_DURATION, false, "TIME",
         "between two requests: 200ms (default), 10ms to 1s"},
     [O_PING_SIZE] = {"size", 0, OF_UINT, false, "BYTES",
-        "of each IP packet, as in an MTU: 80 to 65535; it is not fragmented"},
+        "of each IP packet, as in an MTU: 80 to 65535; it is not fragmented", .example = "1500"},
     [O_FOR] = {"for", 0, OF_LIFETIME, false, "TIME",
         "how long: 1h (default), 30m; at most 7 days (168h)", "168h"},
     [O_OF_NODE] = {"node", 0, OF_NODE, false, "NODE", "ask this node (default: this one)"},
