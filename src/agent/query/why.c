@@ -390,12 +390,13 @@ static int refuse_unknown(const struct why *y, const struct survey *s, struct er
     const char *looked = is_ip       ? "objects, interfaces and neighbour tables"
                          : y->is_mac ? "ports, interfaces and MAC tables"
                                      : "VNIs and names of objects, interfaces and guests";
-    const char *next = is_ip ? "a host knows a guest's address once they have spoken: ping it "
-                               "from a host that has an "
-                               "address on its network, or name the guest or its MAC address"
-                       : y->is_mac
-                           ? "a switch forgets who is silent: let it send a frame, then ask again"
-                           : "karctl switch list, karctl port list and karctl node list show names";
+    const char *next =
+        is_ip       ? "a host knows a guest's address once they have spoken: ping it "
+                      "from a host that has an "
+                      "address on its network, or name the guest or its MAC address"
+        : y->is_mac ? "a switch forgets who is silent: let it send a frame, then ask again"
+                    : "karctl overlay list shows VNIs; karctl switch list, karctl port list and "
+                      "karctl node list show names";
     int r = err_set(e, ERR_NOT_FOUND, what("nobody knows %s", y->what),
         silent ? why("looked at %s; %zu of the nodes did not answer, the first is %s", looked,
                      silent->n, value_get_text(silent->v[0], "node"))
