@@ -29,7 +29,7 @@ struct confirm_step {
     bool expired;     /* put-back: made by the timer */
     bool answered;    /* keep: the nodes that count down answered first */
     bool late;        /* keep: forced after the timer had expired */
-    bool rolled_back; /* merge: made while the change counted as put back */
+    bool rolled_back; /* merge: made while the change counted as rolled back */
 };
 
 struct confirmation {

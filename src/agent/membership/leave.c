@@ -131,7 +131,7 @@ static void stay(struct agent *a)
     agent_intent_moved(a);
 }
 
-/* Somebody who stays knows that we do not. */
+/* Whether a remaining member has received this node's removal. */
 static bool is_heard(const struct agent *a)
 {
     for (size_t i = 0; a->gossip && i < a->members->n; i++) {
