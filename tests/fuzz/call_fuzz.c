@@ -76,7 +76,8 @@ static void hear(struct life *l, enum message_type type, const node_id *from, st
     buf_add(&body, zeroes, bytes_u16(in));
     struct message m = {.type = type, .body = body.p, .n = body.n};
     calls_message(l->calls, from, &m, l->now, &l->out, &l->actions);
-    FUZZ_CHECK(l->out.n <= 1); /* one word for one word */
+    /* One reply; a repeated part that needs a stream follows a bare acknowledgement. */
+    FUZZ_CHECK(l->out.n <= 1 || (l->out.n == 2 && l->out.v[0].message.n <= PART_MORE));
     buf_done(&body);
 }
 
