@@ -6,6 +6,7 @@
 
 #ifdef KAR_POINTS
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,9 +39,15 @@ void point_reach(const char *name)
         memcpy(armed, text, sizeof(armed));
         times = 0;
     }
-    unsigned long wanted = text[n] == ' ' ? strtoul(text + n, NULL, 10) : 1;
+    char *rest = text + n;
+    unsigned long wanted = *rest == ' ' ? strtoul(rest, &rest, 10) : 1;
     if (++times != wanted)
         return;
+    if (*rest == ' ') {
+        dprintf(STDERR_FILENO, "point %s: stalls here\n", text);
+        (void)poll(NULL, 0, (int)strtol(rest, NULL, 10));
+        return;
+    }
     dprintf(STDERR_FILENO, "point %s: dies here\n", text);
     kill(getpid(), SIGKILL);
 }

@@ -9,7 +9,8 @@
 #define POINT(name) point_reach(name)
 /* Dies by SIGKILL, saying so on standard error, when the file that the environment variable
  * KAR_POINT names holds "NAME" or "NAME N": the N-th time that the point is reached since it was
- * written there. A point may be reached by any thread, one name by one thread only. */
+ * written there. With "NAME N MS" it stalls for that many milliseconds instead, as on an
+ * overloaded host. A point may be reached by any thread, one name by one thread only. */
 void point_reach(const char *name);
 #else
 #define POINT(name) ((void)sizeof(name))

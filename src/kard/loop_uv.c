@@ -28,6 +28,7 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/point.h"
 #include "base/sd_notify.h"
 #include "base/time.h"
 #include "base/yield.h"
@@ -323,12 +324,26 @@ static int start_handles(struct loop *l, const struct loop_options *opt)
     return r;
 }
 
+/* Not UV_RUN_ONCE: libuv 1.44 runs overdue timers first and then blocks, so the work that they
+ * announce would wait for an unrelated event. */
+static void wait_for_events(struct loop *l)
+{
+    struct pollfd backend = {.fd = uv_backend_fd(&l->uv), .events = POLLIN};
+    uv_update_time(&l->uv);
+    int ms = uv_backend_timeout(&l->uv);
+    if (ms != 0)
+        (void)poll(&backend, 1, ms);
+}
+
 static void work_until_stopped(struct loop *l)
 {
     yield_serve_by(&(struct yield_server){.ctx = l, .serve = serve});
     for (pump(l); !l->stopped; pump(l)) {
+        POINT("loop-waits");
+        if (!l->is_busy)
+            wait_for_events(l);
         yield_forbid();
-        uv_run(&l->uv, l->is_busy ? UV_RUN_NOWAIT : UV_RUN_ONCE);
+        uv_run(&l->uv, UV_RUN_NOWAIT);
         yield_allow();
     }
     yield_serve_by(NULL);

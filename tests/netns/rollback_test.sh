@@ -28,6 +28,16 @@ scenario_wrong_gateway() {
     check "in the metric too" "$(metric rolled_back_objects)" 0
 }
 
+# All timers are overdue when the loop turns again, and nothing else wakes a single host.
+scenario_stalled() {
+    export KAR_POINT=$LAB_DIR/point
+    single "$nic"
+    cut_begins far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
+    echo "loop-waits 1 4000" >"$KAR_POINT"
+    until_none 90 "reached again" unreached far 192.0.2.1
+    check_has "kard was stalled" "$(<"$LAB_DIR/n1.log")" "stalls here"
+}
+
 scenario_retry() {
     single "$nic"
     rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
