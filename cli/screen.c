@@ -60,6 +60,8 @@ static const struct state_look {
     {"contested", STYLE_WARN, "!", "!"},
     {"paused", STYLE_WARN, "!", "!"},
     {"warn", STYLE_WARN, "!", "!"},
+    {"stopped", STYLE_WARN, "!", "!"},
+    {"conflict", STYLE_BAD, "✗", "x"},
     {"blocked", STYLE_BAD, "✗", "x"},
     {"conflicted", STYLE_BAD, "✗", "x"},
     {"failed", STYLE_BAD, "✗", "x"},

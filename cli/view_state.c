@@ -3,6 +3,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "cli/causes.h"
 #include "cli/confirm.h"
 #include "cli/human.h"
 #include "cli/view.h"
@@ -74,6 +75,8 @@ static enum level status_level(const struct value *result)
     bool removed = value_get_bool(result, "removed", false);
     enum level worst = value_get(value_get(result, "ledger"), "pending") ? LEVEL_WAITS : LEVEL_WELL;
 
+    if (value_get_int(result, "conflicts", 0) > 0)
+        return LEVEL_ILL;
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++) {
         enum level is = level_of(node_state(nodes->v[i], removed));
         worst = is > worst ? is : worst;
@@ -137,7 +140,8 @@ static void print_status_nodes(struct screen *s, const struct value *nodes, bool
         const char *state = node_state(n, removed), *member = value_get_text(n, "member");
         struct buf paused = BUF_INIT;
         screen_printf(s, " %s %s ", name_of(n), state_mark(s, state));
-        screen_style(s, state_style(state), "%s", state);
+        screen_style(
+            s, value_get_bool(n, "affected", false) ? STYLE_DIM : state_style(state), "%s", state);
         screen_printf(s, "%s  ", value_get_bool(n, "self", false) ? " (this node)" : "");
         if (is_reached(n))
             print_reached(s, n, member);
@@ -147,7 +151,10 @@ static void print_status_nodes(struct screen *s, const struct value *nodes, bool
             screen_printf(s, "; its key is on two hosts: karctl doctor");
         print_share(s, value_get(n, "share_used"));
         pause_to_phrase(s, value_get(n, "paused"), &paused);
-        screen_printf(s, "%s%s\n", paused.n ? "; paused " : "", buf_cstr(&paused));
+        screen_printf(s, "%s%s", paused.n ? "; paused " : "", buf_cstr(&paused));
+        if (value_get_bool(n, "at_fault", false))
+            screen_style(s, STYLE_BAD, "  <- at fault");
+        screen_printf(s, "\n");
         buf_done(&paused);
     }
 }
@@ -296,7 +303,10 @@ static void print_status(struct screen *s, const struct value *result)
     print_not_active(s, value_get(value_get(result, "ledger"), "pending"));
     print_compaction(s, value_get(result, "compaction"));
     print_released_vnis(s, value_get(result, "released_vnis"));
-    print_not_active(s, value_get(result, "not_active"));
+    if (value_get(result, "causes"))
+        causes_print(s, result);
+    else /* an older kard */
+        print_not_active(s, value_get(result, "not_active"));
 }
 
 static int exit_of_status(const struct value *result)

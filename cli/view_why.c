@@ -1,6 +1,7 @@
 /* view_why.c: a way through the cluster, a step a line, and the place where it breaks. */
 #include <string.h>
 
+#include "cli/causes.h"
 #include "cli/view.h"
 
 static void title_of(const struct value *step, struct buf *ret)
@@ -46,11 +47,18 @@ static void print_header(struct screen *s, const struct value *result)
         screen_printf(s, " (%s)", mac);
     if (node)
         screen_printf(s, ": %s, on %s\n", found ? found : "known", node);
-    else
+    else if (mac)
         screen_printf(s, ": on no node of the cluster, but these know it\n");
+    else
+        screen_printf(s, ": on no node of the cluster, and the route to it fails\n");
 }
 
-static void print_break(struct screen *s, const struct value *step)
+static bool same_what(const struct value *a, const struct value *b)
+{
+    return strcmp(reason_what(value_get(a, "reason")), reason_what(value_get(b, "reason"))) == 0;
+}
+
+static void print_break(struct screen *s, const struct value *step, const struct value *causes)
 {
     const struct value *reason = value_get(step, "reason");
     const char *node = value_get_text(step, "node"), *state = value_get_text(step, "state");
@@ -62,8 +70,33 @@ static void print_break(struct screen *s, const struct value *step)
         buf_printf(&title, " on %s", node);
     screen_style(s, STYLE_BAD, "it breaks at %s", buf_cstr(&title));
     screen_printf(s, ": %s\n", *reason_what(reason) ? reason_what(reason) : state ? state : "?");
-    reason_print(s, reason, 2);
     buf_done(&title);
+    size_t n = value_is(causes, VALUE_LIST) ? causes->n : 0;
+    bool is_cause = n > 0 && same_what(step, causes->v[0]);
+    reason_print(s, reason, 2);
+    for (size_t i = is_cause; i < n; i++) {
+        screen_printf(s, "cause: ");
+        cause_print(s, causes->v[i], 2);
+    }
+}
+
+static void print_unchecked(struct screen *s, const struct value *steps)
+{
+    size_t said = 0;
+
+    for (size_t i = 0; value_is(steps, VALUE_LIST) && i < steps->n; i++) {
+        const char *text = value_get_text(steps->v[i], "unchecked");
+        struct buf title = BUF_INIT;
+        if (!text)
+            continue;
+        if (said++ == 0)
+            screen_style(s, STYLE_WARN, "no fault was found, but this could not be checked:\n");
+        thing_to_title(steps->v[i], &title);
+        screen_printf(s, "  %s: %s\n", buf_cstr(&title), text);
+        buf_done(&title);
+    }
+    if (said == 0)
+        screen_printf(s, "nothing is broken on this way\n");
 }
 
 static void print_why(struct screen *s, const struct value *result)
@@ -92,9 +125,9 @@ static void print_why(struct screen *s, const struct value *result)
     if (more > 0)
         screen_printf(s, " and %lld more nodes\n", (long long)more);
     if (value_is(steps, VALUE_LIST) && broken >= 0 && (size_t)broken < steps->n)
-        print_break(s, steps->v[broken]);
+        print_break(s, steps->v[broken], value_get(result, "causes"));
     else
-        screen_printf(s, "nothing is broken on this way\n");
+        print_unchecked(s, steps);
 }
 
 static int exit_of_why(const struct value *result)

@@ -8,6 +8,7 @@
 #define KAR_AGENT_AGENT_H
 
 #include "agent/echo.h"
+#include "agent/guest_probe.h"
 #include "agent/hello.h"
 #include "agent/host.h"
 #include "agent/lldp.h"
@@ -45,6 +46,8 @@ struct agent_options {
     const struct probe_wire *probe;
     /* Another one, for gateways. NULL: they are judged by pings alone. */
     const struct probe_wire *gateway_probe;
+    /* Must outlive the agent. NULL: guests are not asked for their addresses. */
+    const struct guest_wire *guest_probe;
     /* Through tunnels; must outlive the agent. NULL: tunnels are not watched. */
     const struct hello_wire *hello;
     /* Must outlive the agent. NULL: NICs have no neighbors. */

@@ -141,23 +141,24 @@ struct agent {
     } self_edit;
     struct ip login; /* converge/management.c: where who set this node up is logged in */
 
-    struct converge *converge;  /* converge/converge.h */
-    struct baseline *baseline;  /* converge/baseline.h */
-    struct guard *guard;        /* changes/guard.c */
-    struct holds *holds;        /* converge/tunnel_pair.h */
-    struct trials *trials;      /* converge/preflight_incoming.c */
-    struct agent_dhcp *dhcp;    /* converge/dhcp.h */
-    struct agent_dns *dns;      /* converge/dns.c */
-    struct root_helper *helper; /* root_helper.c */
-    time_ms hand_back_at;       /* membership/take_over.c */
-    struct agent_vale *vale;    /* converge/vale.c */
-    struct jobs *jobs;          /* changes/job.h */
-    bool jobs_look;             /* one may be over already */
-    struct sampler *sampler;    /* monitor/sampler.h */
-    struct watches *watches;    /* watch.c */
-    struct errands *errands;    /* reply.c */
-    struct ping *pings;         /* query/ping.c: under way */
-    struct survey *surveys;     /* peers/survey.c: under way */
+    struct converge *converge;             /* converge/converge.h */
+    struct baseline *baseline;             /* converge/baseline.h */
+    struct guard *guard;                   /* changes/guard.c */
+    struct holds *holds;                   /* converge/tunnel_pair.h */
+    struct trials *trials;                 /* converge/preflight_incoming.c */
+    struct agent_dhcp *dhcp;               /* converge/dhcp.h */
+    struct agent_dns *dns;                 /* converge/dns.c */
+    struct root_helper *helper;            /* root_helper.c */
+    time_ms hand_back_at;                  /* membership/take_over.c */
+    struct agent_vale *vale;               /* converge/vale.c */
+    struct jobs *jobs;                     /* changes/job.h */
+    bool jobs_look;                        /* one may be over already */
+    struct sampler *sampler;               /* monitor/sampler.h */
+    struct watches *watches;               /* watch.c */
+    struct errands *errands;               /* reply.c */
+    struct ping *pings;                    /* query/ping.c: under way */
+    struct guest_searches *guest_searches; /* query/guest_search.c */
+    struct survey *surveys;                /* peers/survey.c: under way */
 };
 
 /* --- self.c ----------------------------------------------------------------------------- */

@@ -51,6 +51,7 @@
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
 #include "agent/peers/survey.h"
+#include "agent/query/guest_search.h"
 #include "agent/query/macs.h"
 #include "agent/query/objects.h"
 #include "agent/query/ping.h"
@@ -272,6 +273,7 @@ static const struct part parts[] = {
     {.stop = surveys_done},
     {.make = agent_echoes_make, .done = agent_echoes_done},
     {.work = pings_work, .deadline = pings_deadline, .stop = pings_stop},
+    {.make = guest_searches_make, .work = guest_searches_work, .deadline = guest_searches_deadline},
     {.make = neighbors_make, .done = neighbors_free},
     {.make = agent_dhcp_make, .load = agent_dhcp_load, .done = agent_dhcp_done},
     {.make = agent_token_make, .load = agent_token_load, .done = agent_token_done},

@@ -39,6 +39,7 @@ struct linux_host {
     struct host host;
     char *store_dir;
     struct vms vms;
+    unsigned long long drops_at_start;
     struct map users; /* name → struct user */
 };
 
@@ -234,25 +235,32 @@ static void check_bridge_netfilter(struct checks *l)
             what("bridged frames do not pass through the host's IP firewall"), NULL, NULL);
 }
 
-/* Column 2 of softnet_stat: frames dropped because a CPU's queue was full. */
-static void check_backlog(struct checks *l)
+/* Column 2 of softnet_stat: frames dropped since boot because a CPU's queue was full. */
+static unsigned long long backlog_drops(void)
 {
     char line[LINE_BYTES];
     unsigned long long dropped = 0;
     FILE *f = fopen("/proc/net/softnet_stat", "re");
     if (!f)
-        return;
+        return 0;
     while (fgets(line, sizeof(line), f)) {
         unsigned long n = 0;
         if (sscanf(line, "%*x %lx", &n) == 1)
             dropped += n;
     }
     fclose(f);
+    return dropped;
+}
+
+static void check_backlog(const struct linux_host *h, struct checks *l)
+{
+    unsigned long long now = backlog_drops();
+    unsigned long long dropped = now > h->drops_at_start ? now - h->drops_at_start : 0;
     long long max = 0;
     read_number("/proc/sys/net/core/netdev_max_backlog", &max);
     if (dropped)
         checks_add(l, "netdev", CHECK_WARN,
-            what("%llu frames were dropped since boot before a CPU could take them", dropped),
+            what("%llu frames were dropped from a full CPU backlog since kard started", dropped),
             why("net.core.netdev_max_backlog is %lld", max),
             fix("sysctl net.core.netdev_max_backlog=%lld", max > 0 ? 4 * max : 4096));
     else
@@ -267,9 +275,9 @@ static void check_clock(struct checks *l)
     if (state < 0)
         return;
     if (state == TIME_ERROR || (t.status & STA_UNSYNC))
-        checks_add(l, "clock-sync", CHECK_WARN, what("the clock is not synchronised"),
-            why("the order of changes made on several nodes follows their clocks"),
-            fix("timedatectl set-ntp true, or install chrony"));
+        checks_add(l, "clock-sync", CHECK_OK,
+            what("no time service runs; kar compares the clock with those of the other nodes"),
+            NULL, NULL);
     else
         checks_add(l, "clock-sync", CHECK_OK, what("the clock is synchronised"), NULL, NULL);
 }
@@ -308,7 +316,7 @@ static void doctor(void *ctx, struct checks *ret)
     check_limits(ret);
     check_tun(ret);
     check_bridge_netfilter(ret);
-    check_backlog(ret);
+    check_backlog(h, ret);
     check_clock(ret);
     check_disk(h, ret);
 }
@@ -317,6 +325,7 @@ struct host *host_linux_new(const char *store_dir)
 {
     struct linux_host *h = MEM_NEW(struct linux_host);
     h->store_dir = mem_strdup(store_dir);
+    h->drops_at_start = backlog_drops();
     h->host = (struct host){
         .ctx = h,
         .hostname = hostname,

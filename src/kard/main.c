@@ -18,6 +18,7 @@
 #include "kard/address_linux.h"
 #include "kard/config.h"
 #include "kard/dhcp_child.h"
+#include "kard/guest_probe_linux.h"
 #include "kard/loop_uv.h"
 #include "kard/privileges.h"
 #include "kard/probe_linux.h"
@@ -217,6 +218,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
 {
     static char boot[BOOT_ID_BYTES]; /* as long as the agent */
     static struct probe_linux probe, gateway_probe;
+    static struct guest_probe_linux guest_probe;
     struct agent_options opt = {
 #ifdef KAR_POINTS
         .compares = true,
@@ -228,6 +230,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .echo = echo_uv_interface(ret->echo),
         .probe = probe_linux_init(&probe),
         .gateway_probe = probe_linux_init(&gateway_probe),
+        .guest_probe = guest_probe_linux_init(&guest_probe),
         .hello = hello,
         .lldp = lldp_uv_wire(ret->lldp),
         .vale = vale_thread_driver(vale),

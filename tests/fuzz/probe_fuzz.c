@@ -1,6 +1,8 @@
-/* probe_fuzz.c: ARP and ICMPv6 packets. An accepted reply yields an address out of the packet. */
+/* probe_fuzz.c: ARP and ICMPv6 packets, also in frames. An accepted reply yields an address out of
+ * the packet. */
 #include <string.h>
 
+#include "agent/guest_probe.h"
 #include "agent/probe.h"
 #include "fuzz.h"
 
@@ -11,5 +13,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
         if (probe_reply(family, p, n, &ip))
             FUZZ_CHECK(ip.family == family && memmem(p, n, ip.b, ip_bits(&ip) / 8));
     }
+    struct guest_frame f = {.n = n < GUEST_FRAME_MAX ? n : GUEST_FRAME_MAX};
+    struct mac mac;
+    struct ip ip;
+    if (n)
+        memcpy(f.bytes, p, f.n);
+    if (guest_reply(&f, &ip, &mac))
+        FUZZ_CHECK(memmem(p, f.n, ip.b, ip_bits(&ip) / 8) && mac_is_unicast(&mac));
     return 0;
 }

@@ -121,6 +121,7 @@ check_has "as a table" "$(node 1 switch show own)" "52:54:00:00:00:05"
 check_has "what it shows can be applied" "$(node 1 switch show lan -o yaml | node 1 plan -f -)" "nothing to change"
 
 # --- why -------------------------------------------------------------------------------------------
+until_none 30 "the new tunnels are probed" lacks "nothing is broken" node 1 why web1
 ask 1 why 52:54:00:00:00:02
 check "the way to a MAC address, from another node" "$code: $(head -n 1 <<<"$out")" "0: 52:54:00:00:00:02: behind port web1, on n2"
 check "from its port to the wire, from there to the switch here" \
@@ -142,9 +143,16 @@ ask 1 why "$(ip -j link show eth2 | gojq -r '.[0].address')"
 check "a machine outside the cluster" "$code: $(head -n 1 <<<"$out" | cut -d' ' -f 2-)" "0: on no node of the cluster, but these know it"
 check "what each host has of its own is not one thing" \
     "$(node 2 why eth0 -o json | gojq -r '.node, (.also_on | sort[])' | paste -sd' ')" "n2 n1 n3"
+check_has "an uplink's network is not probed, and why says so" "$(node 1 why cache)" "nic eth2 on n3: the network behind it"
+check_none "and does not call it whole" found "nothing is broken" <<<"$(node 1 why cache)"
 ask 1 why 10.9.0.2
-check "a guest's address that no host knows" "$code" 5
-check_has "what was looked at" "$err" "neighbour tables"
+check "a guest's address that no host knows" "$code: $(head -n 1 <<<"$out")" "0: 10.9.0.2 (52:54:00:00:00:02): a guest behind port web1, on n2"
+ip -n g-web1 addr add fd00:9::2/64 dev eth0 nodad
+check "its IPv6 address" "$(node 2 why fd00:9::2 -o json | gojq -r '"\(.node) \(.mac)"')" "n2 52:54:00:00:00:02"
+check "a guest in a VLAN of a switch without uplink" "$(node 1 why 10.7.0.5 -o json | gojq -r .found)" "a guest behind port far"
+ask 1 why 10.9.0.99
+check "an address that nobody has" "$code" 5
+check_has "what was looked at" "$err" "guests and neighbour tables"
 ip -n n3 addr add 10.9.0.33/24 dev red
 nsenter --net=/run/netns/n3 ping -c 1 -W 5 10.9.0.2 >/dev/null
 check "one that a host has spoken with" "$(node 1 why 10.9.0.2 -o json | gojq -r '"\(.node) \(.mac)"')" "n2 52:54:00:00:00:02"
@@ -164,6 +172,7 @@ becomes "it is whole again" nowhere broken 1 web1
 
 ip -n g-web1 link set eth0 down
 becomes "a guest that is down" "n2 port web1" broken 3 web1
+check "also by the address that it had" "$(broken 3 10.9.0.2)" "n2 port web1"
 ip -n g-web1 link set eth0 up
 becomes "and up" nowhere broken 3 web1
 
@@ -190,6 +199,11 @@ becomes "an uplink that is gone" "n3 switch lan" broken 1 cache
 
 node_kill 2 2>/dev/null
 becomes "a node that is away" "n2 node n2" broken 1 far
+cause() { node 1 "$@" -o json | gojq -r '[.causes[]? | .reason.what | select(test("n2"))] | join(";")'; }
+becomes "it is the cause for a guest elsewhere on its overlay" "n2 is unreachable" cause why db1
+check "and once in status" "$(cause status)" "n2 is unreachable"
+check_has "which marks it" "$(node 1 status | grep '^ n2')" "at fault"
+check_has "doctor names it too" "$(node 1 doctor)" "n2 is unreachable"
 check "also for who was heard there" "$(node 3 why 52:54:00:00:00:02 -o json | gojq -r '"\(.node): \(.found)"')" "n2: behind a port"
 ask 1 switch macs
 check "tables without it" "$code" 0

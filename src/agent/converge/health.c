@@ -219,16 +219,3 @@ bool health_of(const struct agent *a, const object_id *object, enum object_state
     *ret_since = x->since;
     return true;
 }
-
-void agent_health_checks(struct agent *a, struct checks *ret)
-{
-    void *p;
-    for (size_t i = 0; map_each(&a->health->ailments, &i, NULL, NULL, &p);) {
-        const struct ailment *x = p;
-        const struct object *o = intent_get(a->intent, &x->object);
-        char title[OBJECT_TITLE];
-        if (o)
-            checks_add(ret, object_title(o, title), CHECK_WARN, what("%s", x->is.reason.what),
-                why("%s", x->is.reason.why), fix("%s", x->is.reason.fix));
-    }
-}

@@ -30,7 +30,5 @@ void health_note(
 /* What is wrong with an object; false: nothing is. ret_since is monotonic. */
 bool health_of(const struct agent *a, const object_id *object, enum object_state *ret_state,
     struct err *ret_reason, time_ms *ret_since);
-/* For doctor: each with its reason and what mends it. */
-void agent_health_checks(struct agent *a, struct checks *ret);
 
 #endif

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/query/carriers.h"
 #include "agent/query/vale_live.h"
 #include "base/mem.h"
-#include "intent/ends.h"
 
 enum { SPEC_ENTRIES_MAX = 12 }; /* a longer list or map is left out of a spec */
 
@@ -82,36 +82,6 @@ void layout_done(struct layout *l)
 
 typedef struct value *(*property_fn)(
     const struct intent *in, const struct object *o, const struct object *node);
-
-static void carrier_add(struct value *list, const struct object *node, const char *name)
-{
-    const char *ifname = value_get_text(value_get(node->spec, "roles"), name);
-    value_add(list, value_text(ifname ? ifname : name));
-}
-
-/* Every reference in a spec names something that the object stands on. */
-static struct value *carriers(
-    const struct intent *in, const struct object *o, const struct object *node)
-{
-    struct value *list = value_list();
-    if (o->kind == KIND_OVERLAY && value_get(o->spec, "endpoints")) {
-        struct ends ends = {0};
-        ends_of_node(in, o, node->name, &ends);
-        if (ends.n && ends.v[0].under)
-            carrier_add(list, node, ends.v[0].under);
-        ends_done(&ends);
-        return list;
-    }
-    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++) {
-        const struct value *v = f->type == F_REF ? object_value(o, f->name, node->name) : NULL;
-        if (value_is(v, VALUE_TEXT))
-            carrier_add(list, node, v->s);
-        for (size_t i = 0; value_is(v, VALUE_LIST) && i < v->n; i++)
-            if (value_is(v->v[i], VALUE_TEXT))
-                carrier_add(list, node, v->v[i]->s);
-    }
-    return list;
-}
 
 static struct value *label(
     const struct intent *in, const struct object *vale, const struct object *node)
@@ -193,7 +163,7 @@ void layout_describe(struct layout *l, const struct ledger *ledger, struct value
         value_set_text(v, "kind", schema_kinds[o->kind].name);
         value_set_text(v, "name", o->name);
         value_set_int(v, "set", set->number);
-        set_property(l->intent, o, set, carriers, "on", "on_by_node", v);
+        set_property(l->intent, o, set, carriers_of, "on", "on_by_node", v);
         if (o->kind == KIND_VALE)
             set_property(l->intent, o, set, label, "label", "label_by_node", v);
         if (vni)

@@ -35,7 +35,7 @@ struct survey {
         struct silent_node *v;
         size_t n, cap;
     } silent; /* of all rounds */
-    bool stepping, again;
+    bool stepping, again, suspended;
 };
 
 struct agent *survey_agent(const struct survey *s)
@@ -172,6 +172,10 @@ static bool survey_step(struct survey *s)
         }
         result = s->form.end(s->ctx, s, &e);
     } while (s->again);
+    if (s->suspended) {
+        s->stepping = false;
+        return false;
+    }
     if (result)
         s->task.sink.done(s->task.sink.ctx, result);
     else
@@ -194,6 +198,17 @@ void survey_again(struct survey *s, const struct value *params, const struct nod
         snprintf(x->name, sizeof(x->name), "%s", nodes->v[i]);
         VEC_PUSH(s, x);
     }
+}
+
+void survey_suspend(struct survey *s)
+{
+    s->suspended = true;
+}
+
+void survey_resume(struct survey *s)
+{
+    s->suspended = false;
+    survey_step(s);
 }
 
 struct agent_task *survey_start(struct agent *a, const struct survey_form *form, void *ctx,

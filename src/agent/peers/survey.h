@@ -29,6 +29,9 @@ struct agent_task *survey_start(struct agent *a, const struct survey_form *form,
     const struct value *params, const struct node_names *nodes, const struct agent_sink *sink);
 /* For `end`: another round with another question. Who did not answer is not asked again. */
 void survey_again(struct survey *s, const struct value *params, const struct node_names *nodes);
+/* For `end`, which then returns NULL: it is called again by survey_resume. */
+void survey_suspend(struct survey *s);
+void survey_resume(struct survey *s);
 struct agent *survey_agent(const struct survey *s);
 /* [{node, reason}] of those that did not answer, in natural order; NULL: all have. The caller's. */
 struct value *survey_silent(const struct survey *s);

@@ -103,6 +103,33 @@ static struct value *edits(const struct agent *a, bool waiting)
     return list;
 }
 
+void conflicts_add_open(const struct agent *a, struct value *list)
+{
+    const struct entry *entry;
+    for (size_t i = 0; (entry = intent_each_conflict(a->intent, &i));) {
+        const struct object *o = entry->revs[0]->object;
+        const struct revision *loser = NULL;
+        struct err e;
+        for (size_t k = 1; k < entry->revs_n && !loser; k++)
+            loser = entry->revs[k]->standing != STANDING_WAITS ? entry->revs[k] : NULL;
+        if (!loser)
+            continue;
+        err_set(&e, ERR_FIELD_CONFLICT,
+            loser->standing == STANDING_REFUSED ? what("an edit of %s was refused", TITLE_OF(o))
+                                                : what("%s has concurrent edits", TITLE_OF(o)),
+            why("one version is in effect and another is set aside; karctl conflicts shows both"),
+            fix("to keep the one in effect: karctl conflicts settle %s %s",
+                schema_kinds[o->kind].name, NAME_OF(a->intent, o)));
+        struct value *v = value_add(list, value_map());
+        value_set_text(v, "kind", schema_kinds[o->kind].name);
+        value_set_text(v, "name", o->name);
+        value_set_text(v, "id", ID_TEXT(&o->id));
+        value_set_text(v, "state", "conflict");
+        value_set(v, "reason", err_to_value(&e));
+        value_set(v, "since", time_value(hlc_wall(entry->revs[0]->hlc)));
+    }
+}
+
 /* --- objects ---------------------------------------------------------------------------------- */
 
 static void state_set(

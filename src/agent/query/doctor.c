@@ -10,7 +10,6 @@
 #include "agent/compaction.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dns.h"
-#include "agent/converge/health.h"
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
@@ -19,6 +18,7 @@
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
+#include "agent/query/causes.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
 #include "agent/query/same_switches.h"
@@ -36,7 +36,21 @@ enum {
 
 /* --- kernel ----------------------------------------------------------------------------------- */
 
-static void check_kernel(struct agent *a, struct checks *l)
+/* Whether an object on this node is blocked for lack of the feature. */
+static bool is_missed(const struct agent *a, const struct value *status, const char *feature)
+{
+    const struct value *rows = value_get(status, "not_active");
+    for (size_t i = 0; i < rows->n; i++) {
+        struct err e;
+        err_from_value(value_get(rows->v[i], "reason"), &e);
+        if (e.code == ERR_KERNEL_LACKS && strstr(e.what, feature) &&
+            strcmp(value_get_text(rows->v[i], "node"), a->node) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void check_kernel(struct agent *a, const struct value *status, struct checks *l)
 {
     const struct kernel_features *f = a->kernel->ops->features(a->kernel);
     for (int i = 0; i < KF_COUNT; i++) {
@@ -47,10 +61,14 @@ static void check_kernel(struct agent *a, struct checks *l)
         snprintf(name, sizeof(name), "kernel: %s", text);
         if (f->has[i])
             checks_add(l, name, CHECK_OK, what("Linux %s has it", f->release), NULL, NULL);
+        else if (i != KF_ALTNAME && !is_missed(a, status, text)) /* every link has an altname */
+            checks_add(l, name, CHECK_OK,
+                what("Linux %s lacks it, and no object here needs it", f->release), NULL, NULL);
         else
             checks_add(l, name, CHECK_WARN, what("Linux %s lacks it", f->release),
                 why("objects that need it are blocked"),
-                fix("load its module with modprobe, or start a kernel that has it"));
+                i < KF_ALTNAME ? fix("load its module with modprobe, or boot a kernel that has it")
+                               : fix("boot a kernel that has it"));
     }
 }
 
@@ -192,29 +210,21 @@ static void check_denials(struct agent *a, struct checks *l)
     value_free(by);
 }
 
-/* Who is away delays nothing here, but what stands on it waits. */
+/* Unreachable members are among the causes. */
 static void check_members(struct agent *a, struct checks *l)
 {
     size_t all = 0, away = 0;
-    struct words names = {0};
     for (size_t i = 0; i < a->members->n; i++) {
         const struct member *m = a->members->v[i];
         if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
             continue;
         all++;
-        if (member_is_reached(m))
-            continue;
-        away++;
-        words_add(&names, m->name);
+        away += !member_is_reached(m) || !m->fact;
     }
     agent_stream_check(a, l);
     agent_share_checks(a, l);
     quorum_checks(a, l);
-    if (away)
-        checks_add(l, "cluster: members", CHECK_WARN, what("%s not reached", words_text(&names)),
-            why("%zu of %zu other nodes; their changes and ours meet when they return", away, all),
-            fix("start kard there, look at the wire; lost for good: karctl node remove NAME"));
-    else if (all)
+    if (all && !away)
         checks_add(
             l, "cluster: members", CHECK_OK, what("%zu other nodes are reached", all), NULL, NULL);
     if (a->founded && a->opt.network && !a->gossip)
@@ -284,6 +294,71 @@ static void check_objects(struct agent *a, struct checks *l)
             NULL);
 }
 
+/* --- causes ----------------------------------------------------------------------------------- */
+
+/* `row` is a cause, or the same object on this node. */
+static void check_cause(
+    struct agent *a, const struct value *row, const char *name, struct checks *l)
+{
+    const char *id = value_get_text(row, "id"), *node = value_get_text(row, "node");
+    const struct value *nodes = value_get(row, "nodes");
+    const struct object *o = NULL;
+    struct err_text title;
+    object_id binary;
+    struct err e;
+    if (!value_get(row, "reason"))
+        return; /* it is being applied */
+    if (id && hex_decode(id, binary.b, sizeof(binary.b)) == 0)
+        o = intent_get(a->intent, &binary);
+    err_from_value(value_get(row, "reason"), &e);
+    if (o && !node && nodes->n && !nodes_is_local(&o->nodes))
+        err_text_format(&title, "%s on %s", TITLE_OF(o), nodes->v[0]->s);
+    else if (o)
+        err_text_format(&title, "%s", TITLE_OF(o));
+    else
+        err_text_format(&title, "%s %s", value_get_text(row, "kind"), value_get_text(row, "name"));
+    const char *state = value_get_text(row, "state"); /* these reasons describe the symptom */
+    bool is_plain = name || strcmp(state, object_state_text(OBJ_DEGRADED)) == 0 ||
+                    strcmp(state, object_state_text(OBJ_NO_CONNECTIVITY)) == 0;
+    checks_add(l, name ? name : title.s, CHECK_WARN,
+        is_plain ? e.what : what("%s: %s", state, e.what), e.why, e.fix);
+}
+
+static bool is_on(const struct value *cause, const char *node)
+{
+    const struct value *nodes = value_get(cause, "nodes");
+    for (size_t i = 0; i < nodes->n; i++)
+        if (strcmp(nodes->v[i]->s, node) == 0)
+            return true;
+    return false;
+}
+
+/* The causes of this node's objects, wherever they are, and those that concern every node. */
+static void check_causes(struct agent *a, const struct value *status, struct checks *l)
+{
+    const struct value *causes = value_get(status, "causes"),
+                       *rows = value_get(status, "not_active");
+    const struct value *shown[CAUSES_MAX] = {0};
+    for (size_t i = 0; i < rows->n; i++) {
+        const struct value *row = rows->v[i];
+        int64_t k = value_get_int(row, "cause", -1);
+        if (k < 0 || strcmp(value_get_text(row, "node"), a->node) != 0)
+            continue;
+        if (is_on(causes->v[k], a->node) &&
+            value_equal(value_get(row, "name"), value_get(causes->v[k], "name")))
+            shown[k] = row;
+        else if (!shown[k])
+            shown[k] = causes->v[k];
+    }
+    for (size_t k = 0; k < causes->n; k++) {
+        const struct value *cause = causes->v[k];
+        if (!value_get(cause, "id"))
+            check_cause(a, cause, "cluster: members", l);
+        else if (shown[k] || value_get(cause, "nodes")->n == 0)
+            check_cause(a, shown[k] ? shown[k] : cause, NULL, l);
+    }
+}
+
 static const char *result_text(enum check_result r)
 {
     return r == CHECK_OK ? "ok" : r == CHECK_WARN ? "warn" : "fail";
@@ -294,14 +369,18 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     struct agent *a = ctx;
     const struct netstate *s;
     struct checks l = {0};
+    struct value *status;
     int r = converge_actual(a, &s, e);
+    if (r == 0)
+        r = agent_status(a, &status, e);
     if (r < 0)
         return r;
     agent_pause_check(a, &l);
     check_objects(a, &l);
-    agent_health_checks(a, &l);
+    check_causes(a, status, &l);
     vale_checks(a, &l);
-    check_kernel(a, &l);
+    check_kernel(a, status, &l);
+    value_free(status);
     protection_checks(a, &l);
     check_nics(a, s, &l);
     check_management(a, s, &l);

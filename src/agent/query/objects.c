@@ -17,24 +17,34 @@ enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */
 
 /* --- state ------------------------------------------------------------------------------------ */
 
+struct value *member_absence(const struct agent *a, const struct member *m)
+{
+    bool gone = m->state == MEMBER_DEAD || m->state == MEMBER_LEFT;
+    struct value *v = value_map();
+    struct err e;
+    err_set(&e, ERR_UNREACHABLE,
+        m->state == MEMBER_DEAD ? what("%s is unreachable", m->name)
+        : gone                  ? what("kard is stopped on %s", m->name)
+                                : what("%s has not reported yet", m->name),
+        why("the state of its objects is unknown; they may still forward traffic"),
+        fix("check the host, and on it: systemctl status kard; if it is lost for good: karctl node "
+            "remove %s",
+            m->name));
+    value_set_text(v, "state", member_state_text(gone ? m->state : MEMBER_UNKNOWN));
+    value_set(v, "reason", err_to_value(&e));
+    if (m->moved_at)
+        value_set(v, "since", time_value(agent_wall(a) - (agent_now(a) - m->moved_at)));
+    return v;
+}
+
 /* What a node said before it fell silent may no longer be true. */
 static struct value *status_on(const struct agent *a, const struct member *m, const object_id *id)
 {
     struct value *said = member_object_status(a, m->name, id);
     if (m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
         return said;
-    struct value *v = value_map();
-    struct err e;
-    err_set(&e, ERR_UNREACHABLE,
-        m->state == MEMBER_DEAD ? what("%s is unreachable", m->name)
-                                : what("kard is stopped on %s", m->name),
-        why("the state of its objects is unknown; they may still forward traffic"),
-        fix("check the host, and on it: systemctl status kard"));
-    value_set_text(v, "state", member_state_text(m->state));
+    struct value *v = member_absence(a, m);
     value_set_text(v, "last_state", value_get_text(said, "state"));
-    value_set(v, "reason", err_to_value(&e));
-    if (m->moved_at)
-        value_set(v, "since", time_value(agent_wall(a) - (agent_now(a) - m->moved_at)));
     value_free(said);
     return v;
 }

@@ -14,6 +14,11 @@ enum { DENIAL_SHOWN_MS = 10 * 60 * 1000 }; /* since it was said last */
 /* The names of those who say without proof that we are out; NULL: nobody does. */
 struct value *denied_by(const struct agent *a);
 
+/* {state, reason, since?} of a member that is unreachable, stopped or not heard from yet. */
+struct value *member_absence(const struct agent *a, const struct member *m);
+/* query/conflicts.c: adds a row like those of `not_active` for each open conflict. */
+void conflicts_add_open(const struct agent *a, struct value *list);
+
 /* The API's functions. */
 /* An object as the API shows it, without `live`. */
 struct value *object_with_status(struct agent *a, const struct object *o);

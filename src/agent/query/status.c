@@ -17,6 +17,7 @@
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
+#include "agent/query/causes.h"
 #include "agent/query/objects.h"
 #include "agent/share.h"
 #include "api/method.h"
@@ -116,6 +117,7 @@ static struct value *last_change(struct agent *a)
 struct others { /* what the other members say, and what is known of them */
     bool converged;
     struct value *counts, *not_active, *nodes;
+    struct value *faults; /* unreachable nodes and open conflicts */
 };
 
 static void add_counts(struct value *sum, const struct value *counts)
@@ -194,6 +196,10 @@ static void add_other(struct agent *a, const struct member *m, struct others *o)
     struct value *v = value_add(o->nodes, member_value(a, m));
     const struct value *counts = value_get(m->fact, "counts");
     if (!member_is_reached(m) || !m->fact) {
+        struct value *fault = value_add(o->faults, member_absence(a, m));
+        value_set_text(fault, "kind", schema_kinds[KIND_NODE].name);
+        value_set_text(fault, "name", m->name);
+        value_set_text(fault, "node", m->name);
         value_set_text(v, "state", "waiting");
         o->converged = false;
         return;
@@ -249,7 +255,12 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
         value_set_bool(n, "converged", converged);
         value_set(n, "objects", tally_counts(&t));
     }
-    struct others others = {converged, tally_counts(&t), t.not_active, nodes};
+    struct others others = {converged, tally_counts(&t), t.not_active, nodes, value_list()};
+    conflicts_add_open(a, others.faults);
+    if (others.faults->n) {
+        value_set_int(v, "conflicts", (int64_t)others.faults->n);
+        others.converged = false;
+    }
     for (size_t i = 0; a->founded && i < a->members->n; i++) {
         const struct member *m = a->members->v[i];
         if (!m->is.removed && !ID_EQ(&m->is.id, &a->is.self))
@@ -272,6 +283,8 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "nodes", nodes);
     value_set(v, "objects", others.counts);
     value_set(v, "not_active", t.not_active);
+    causes_derive(a->intent, others.faults, v);
+    value_free(others.faults);
     value_set(v, "confirm", confirmation_value(a, confirmation_waiting(a)));
     value_set(v, "confirms", confirmations_value(a));
     value_set(v, "last_change", last_change(a));

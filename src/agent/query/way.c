@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/gateway.h"
+#include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
 #include "base/mem.h"
 #include "intent/vale.h"
@@ -105,7 +107,9 @@ static bool home_by_ip(struct way *w, struct home *h)
             &h->found, "asked for as an address of %s %s", schema_kinds[o->kind].name, o->name);
         return true;
     }
-    return false;
+    const struct netlink *port = guest_search_result(w->a, w->s, &w->t->ip, &w->t->mac);
+    w->t->is_mac |= port != NULL;
+    return port && home_is(w, h, port, port->carrier ? "a guest behind " : "last seen behind ");
 }
 
 /* A port of that guest: what its object says, or the host sees. */
@@ -156,8 +160,14 @@ static bool home_by_name(struct way *w, struct home *h)
         err_text_format(&h->found, "the guest behind port %s", h->object->name);
         return true;
     }
+    h->object = intent_find(in, KIND_ROUTE, w->t->what, w->a->node, NULL);
+    if (h->object) {
+        err_text_format(&h->found, "route %s", h->object->name);
+        return true;
+    }
     const char *named = strcmp(w->t->what, w->a->node) == 0 ? management_current(w->a, w->s) : NULL;
     l = named ? netstate_named(w->s, named) : NULL;
+    w->probed = l != NULL; /* it answers this question */
     return l ? home_is(w, h, l, "a node, administered through ") : false;
 }
 
@@ -173,13 +183,27 @@ static const struct netlink *link_below(const struct way *w, const struct netlin
     return netstate_link(w->s, netlink_name(l, NA_PARENT));
 }
 
-/* Down to the wire. */
+static bool gateway_answers(const struct way *w, const char *link)
+{
+    struct gateway_check g;
+    for (size_t i = 0; gateways_each(w->a, &i, &g);)
+        if (g.reached && strcmp(g.link, link) == 0)
+            return true;
+    return false;
+}
+
+/* Down to the wire. Only a tunnel's keepalives or a gateway's answers show that it carries frames.
+ */
 static void follow_down(struct way *w, const struct netlink *l)
 {
+    bool probed = w->probed || !l || l->kind == LINK_DUMMY;
     for (unsigned depth = 0; l && depth < WAY_DEPTH_MAX; depth++) {
         way_step(w, l);
+        probed |= l->kind == LINK_VXLAN || gateway_answers(w, l->name);
         l = link_below(w, l);
     }
+    if (!probed)
+        way_unchecked(w, "the network behind it; only its link state is known");
 }
 
 /* A switch and all that leads out of it; true: something does. */
@@ -258,6 +282,44 @@ static void home_value(struct way *w, const struct home *h, struct value *ret)
         value_set_text(ret, "segment", ID_TEXT(&bridge->owner));
 }
 
+static bool any_fails(const struct value *steps)
+{
+    for (size_t i = 0; i < steps->n; i++)
+        if (strcmp(value_get_text(steps->v[i], "state"), object_state_text(OBJ_ACTIVE)) != 0)
+            return true;
+    return false;
+}
+
+/* The route object with the longest prefix that has the target; NULL: none. */
+static const struct object *route_to(const struct way *w)
+{
+    const struct object *o, *best = NULL;
+    struct prefix to, longest = {0};
+    for (size_t i = 0; (o = intent_each_on(w->a->intent, w->a->node, KIND_ROUTE, &i));) {
+        const char *text = object_text(o, "to", w->a->node);
+        if (!text || prefix_parse(text, &to) < 0 || !prefix_contains(&to, &w->t->ip) ||
+            (best && to.len <= longest.len))
+            continue;
+        best = o;
+        longest = to;
+    }
+    return best;
+}
+
+/* Nobody knows the address, but there is always some route to it: true only if that fails. */
+static bool follow_route(struct way *w)
+{
+    const struct probe_wire *kernel = w->a->opt.gateway_probe;
+    const struct object *route = route_to(w);
+    struct probe_route r;
+    bool routed = kernel && kernel->route(kernel->ctx, &w->t->ip, &r);
+    if (route && (!routed || r.via.family))
+        way_step_object(w, route);
+    if (routed)
+        follow_down(w, netstate_link(w->s, r.link));
+    return any_fails(w->steps);
+}
+
 /* How this host reaches what is elsewhere. false: it has nothing to do with it. */
 static bool way_value(struct way *w, struct value *ret)
 {
@@ -278,7 +340,7 @@ static bool way_value(struct way *w, struct value *ret)
     }
     n = way_neighbour(w);
     if (!n)
-        return false;
+        return w->t->is_ip && !w->t->is_mac && follow_route(w);
     follow_down(w, netstate_link(w->s, n->link));
     value_set_text(ret, "mac", mac_format(&n->mac, text));
     return true;
@@ -292,6 +354,7 @@ struct value *way_here(struct agent *a, const struct value *params)
     struct value *v = value_map();
     way_target_read(params, &t);
     value_set_text(v, "role", "none");
+    value_set_bool(v, "tells_unchecked", true);
     w.steps = value_set(v, "steps", value_list());
     if (converge_actual(a, &w.s, NULL) < 0)
         return v;

@@ -17,7 +17,8 @@ struct way_target {
 };
 void way_target_read(const struct value *params, struct way_target *ret);
 
-/* {role, found?, object?, mac?, segment?, behind?, steps: [{kind, name, state, note?, reason?}]}.
+/* {role, found?, object?, mac?, segment?, behind?, tells_unchecked, steps: [{kind, name, state,
+ * note?, reason?, unchecked?}]}. `unchecked` names what no probe has shown to work.
  * `role`: "home" (it is here), "way" (this host can reach it, or sends to everybody), "none".
  * `steps` begin at what has the address, or at the switch that knows it, and end at the wire.
  * `found` says in words what it is here, `object` the id of what has it; `mac` is what it is

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/converge/object_state.h"
+#include "agent/converge/tunnel.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
 #include "intent/ends.h"
@@ -268,6 +269,30 @@ static bool is_judged_by_object(const struct netlink *l, const struct object *o)
     return o && (o->kind != KIND_OVERLAY || l->kind == LINK_VXLAN);
 }
 
+void way_unchecked(struct way *w, const char *text)
+{
+    if (w->steps->n)
+        value_set_text(w->steps->v[w->steps->n - 1], "unchecked", text);
+}
+
+/* Ends outside the cluster, and nodes of older versions, send no keepalives. */
+static void check_ends(struct way *w, const struct object *overlay)
+{
+    struct value *ends = tunnel_ends_value(w->a, &overlay->id);
+    struct words names = {{0}};
+    for (size_t i = 0; ends && i < ends->n; i++) {
+        const char *node = value_get_text(ends->v[i], "node");
+        if (!node || strcmp(value_get_text(ends->v[i], "state"), "reached") != 0)
+            words_add(&names, node ? node : value_get_text(ends->v[i], "address"));
+    }
+    if (!ends)
+        way_unchecked(w, "its tunnel, which is not monitored yet");
+    else if (names.n)
+        way_unchecked(
+            w, what("the tunnel to %.180s, from which no keepalive came", words_text(&names)));
+    value_free(ends);
+}
+
 void way_step(struct way *w, const struct netlink *l)
 {
     const struct object *o = way_object_of(w, l);
@@ -281,6 +306,13 @@ void way_step(struct way *w, const struct netlink *l)
         s.state = OBJ_NO_CONNECTIVITY;
     step_state(v, s.state, &s.reason);
     value_set(v, "note", note_of(w, l));
+    if (s.state != OBJ_ACTIVE)
+        return;
+    if (o && l->kind == LINK_VXLAN)
+        check_ends(w, o);
+    else if (strcmp(kind_of(w, l), schema_kinds[KIND_PORT].name) == 0 &&
+             !way_learned_behind(w, l->name))
+        way_unchecked(w, "its guest, which has sent no frame lately");
 }
 
 void way_step_object(struct way *w, const struct object *o)
@@ -288,7 +320,9 @@ void way_step_object(struct way *w, const struct object *o)
     struct object_status s;
     object_status(w->a, o, &s);
     struct value *v = step_add(w, schema_kinds[o->kind].name, o->name);
-    if (s.state == OBJ_ACTIVE) { /* there was one a moment ago */
+    if (o->kind == KIND_ROUTE) {
+        way_unchecked(w, "the network behind its next hops");
+    } else if (s.state == OBJ_ACTIVE) { /* there was one a moment ago */
         s.state = OBJ_APPLYING;
         err_set(&s.reason, ERR_BUSY, what("its interface is not there"), NULL,
             fix("karctl drift --node %s", w->a->node));

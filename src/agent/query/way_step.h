@@ -17,6 +17,7 @@ struct way {
     struct learned_macs macs;
     struct neighbours neighbours;
     struct value *steps;
+    bool probed; /* packets are known to pass */
 };
 
 /* Reads the kernel's tables; what cannot be read is empty. */
@@ -42,6 +43,8 @@ const struct netlink *way_segment(const struct way *w);
 const struct neighbour *way_neighbour(const struct way *w);
 
 void way_step(struct way *w, const struct netlink *l);
+/* Names what was not probed at the last step. */
+void way_unchecked(struct way *w, const char *text);
 /* What has no interface: its state says why. */
 void way_step_object(struct way *w, const struct object *o);
 /* A fast switch or a port on one, as its back end has it. */

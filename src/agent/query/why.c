@@ -4,7 +4,8 @@
  *   round 2   how do you reach that address     the others say their part, from the wire to the
  *             on that switch?                   switch that knows it
  *
- * An IP address that only neighbour tables know takes one round more: they say its MAC address. */
+ * Before a node answers for an IP address, it asks its guests (query/guest_search.h). An address
+ * that only neighbour tables know takes one round more: they say its MAC address. */
 #include "agent/query/why.h"
 
 #include <stdio.h>
@@ -12,10 +13,11 @@
 #include <string.h>
 
 #include "agent/members.h"
-#include "agent/peers/call.h"
 #include "agent/peers/survey.h"
+#include "agent/query/guest_search.h"
 #include "agent/query/objects.h"
 #include "agent/query/way.h"
+#include "agent/query/why_causes.h"
 #include "agent/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -46,7 +48,12 @@ struct why {
     char asked_mac[MAC_TEXT], asked_segment[ID_HEX + 1];
     bool is_mac; /* `what` is a MAC address */
     bool for_node;
-    struct value *raw; /* for another node, as it is */
+    struct value *raw;          /* for another node, as it is */
+    struct value *first_params; /* of the first round; NULL: it has begun */
+    struct node_names first_nodes;
+    struct guest_search *search; /* under way before the first round */
+    struct survey *survey;       /* that waits for it */
+    bool asks_guests;
 };
 
 /* --- reading what a node said: it may say anything -------------------------------------------- */
@@ -67,6 +74,7 @@ static struct value *step_read(const char *node, const struct value *said)
     copy_text(v, said, "name", OBJECT_NAME_MAX);
     copy_text(v, said, "state", OBJECT_NAME_MAX);
     copy_text(v, said, "note", WAY_NOTE_MAX);
+    copy_text(v, said, "unchecked", WAY_NOTE_MAX);
     if (reason) {
         struct err e;
         err_from_value(reason, &e);
@@ -96,6 +104,8 @@ static struct value *part_read(
     copy_text(v, said, "behind", NODE_NAME_MAX);
     for (size_t i = 0; value_is(steps, VALUE_LIST) && i < steps->n && i < WAY_STEPS_MAX; i++)
         *ret_broken |= !is_active(value_add(list, step_read(node, steps->v[i])));
+    if (list->n && !value_get_bool(said, "tells_unchecked", false))
+        value_set_text(list->v[0], "unchecked", "its kard is too old to report what it has probed");
     return v;
 }
 
@@ -307,21 +317,10 @@ static void find_meant(const struct why *y, struct map *ret)
 /* {found, steps} of a node that is silent; NULL: nothing that is meant is there. */
 static struct value *silent_home(struct why *y, const struct member *m, const struct object *meant)
 {
-    const struct agent *a = y->agent;
-    struct err e;
     if (!meant && !is_heard_behind(y, m->name))
         return NULL;
     struct value *v = value_map(), *steps = value_set(v, "steps", value_list());
-    struct value *step = value_add(steps, value_map());
-    agent_call_unanswered(a, m->name, -ERR_UNREACHABLE, &e);
-    snprintf(e.fix, sizeof(e.fix),
-        "see whether its host and its kard run; its network may all the "
-        "same: karctl node list");
-    value_set_text(step, "node", m->name);
-    value_set_text(step, "kind", "node");
-    value_set_text(step, "name", m->name);
-    value_set_text(step, "state", "unreachable");
-    value_set(step, "reason", err_to_value(&e));
+    value_add(steps, why_silent_step(y->agent, m->name));
     if (!meant)
         value_set_text(v, "found", "behind a port");
     else if (meant->kind != KIND_NODE)
@@ -387,13 +386,12 @@ static int refuse_unknown(const struct why *y, const struct survey *s, struct er
     struct value *silent = survey_silent(s);
     struct ip ip;
     bool is_ip = ip_parse(y->what, &ip) == 0;
-    const char *looked = is_ip       ? "objects, interfaces and neighbour tables"
+    const char *looked = is_ip       ? "objects, interfaces, guests and neighbour tables"
                          : y->is_mac ? "ports, interfaces and MAC tables"
                                      : "VNIs and names of objects, interfaces and guests";
     const char *next =
-        is_ip       ? "a host knows a guest's address once they have spoken: ping it "
-                      "from a host that has an "
-                      "address on its network, or name the guest or its MAC address"
+        is_ip ? "name the guest or its MAC address: a guest is not found by IP address if it is "
+                "down, tags its own VLAN or is on a vale"
         : y->is_mac ? "a switch forgets who is silent: let it send a frame, then ask again"
                     : "karctl overlay list shows VNIs; karctl switch list, karctl port list and "
                       "karctl node list show names";
@@ -416,11 +414,14 @@ static struct value *conclude(struct why *y, struct survey *s, struct err *e)
     }
     compare(y);
     qsort(y->parts + 1, y->n - 1, sizeof(y->parts[0]), part_cmp);
-    struct value *v = value_map(), *steps = value_list();
+    struct value *v = value_map(), *steps = value_list(), *status;
     const struct part *home = &y->parts[0];
     size_t shown = y->n < WAYS_SHOWN + 1 ? y->n : WAYS_SHOWN + 1;
     for (size_t i = 0; i < shown; i++)
         add_steps(&y->parts[i], i > 0 || !home->home, steps);
+    (void)agent_status(y->agent, &status, NULL);
+    why_add_unhealthy(s, status, home->object, steps);
+    why_add_unhealthy(s, status, y->segment, steps);
     int64_t broken = first_break(steps, home->home ? value_get(home->said, "steps")->n : 0);
     value_set_text(v, "what", y->what);
     value_set_text(v, "mac", y->mac[0] ? y->mac : NULL);
@@ -431,6 +432,8 @@ static struct value *conclude(struct why *y, struct survey *s, struct err *e)
     value_set(v, "steps", steps);
     if (broken >= 0)
         value_set_int(v, "broken", broken);
+    value_set(v, "causes", why_causes(status, steps, broken));
+    value_free(status);
     if (y->n + y->left_out > shown)
         value_set_int(v, "nodes_more", (int64_t)(y->n + y->left_out - shown));
     for (size_t i = 0; i < y->namesakes.n; i++)
@@ -462,9 +465,36 @@ static void ask_others(struct why *y, struct survey *s)
     value_free(params);
 }
 
+static void guests_asked(void *ctx)
+{
+    struct why *y = ctx;
+    y->search = NULL;
+    survey_resume(y->survey);
+}
+
+static void begin(struct why *y, struct survey *s)
+{
+    struct ip ip;
+    if (y->asks_guests && ip_parse(y->what, &ip) == 0)
+        y->search = guest_search_begin(y->agent, &ip, guests_asked, y);
+    y->asks_guests = false;
+    y->survey = s;
+    if (y->search) {
+        survey_suspend(s);
+        return;
+    }
+    survey_again(s, y->first_params, &y->first_nodes);
+    value_free(y->first_params);
+    y->first_params = NULL;
+}
+
 static struct value *end(void *ctx, struct survey *s, struct err *e)
 {
     struct why *y = ctx;
+    if (y->first_params) {
+        begin(y, s);
+        return NULL;
+    }
     if (y->for_node) {
         struct value *raw = y->raw;
         y->raw = NULL;
@@ -486,6 +516,9 @@ static void why_free(void *ctx)
     for (size_t i = 0; i < y->n; i++)
         value_free(y->parts[i].said);
     value_free(y->raw);
+    value_free(y->first_params);
+    guest_search_forget(y->agent, y->search);
+    node_names_done(&y->first_nodes);
     node_names_done(&y->namesakes);
     free(y);
 }
@@ -534,27 +567,23 @@ struct agent_task *agent_why(
         .method = "why", .here = way_here, .take = take, .end = end, .free = why_free};
     struct agent *a = ctx;
     struct err e;
-    struct node_names nodes = {0};
-    struct value *params = value_map();
-    if (agent_founded(a, &e) < 0) {
-        value_free(params);
+    if (agent_founded(a, &e) < 0)
         return sink_fail(sink, &e);
-    }
     struct why *y = MEM_NEW(struct why);
+    struct value *params = y->first_params = value_map();
     y->agent = a;
     y->for_node = ask->here;
+    y->asks_guests = !ask->mac && !ask->segment;
     read_what(y, ask);
     value_set_text(params, "what", y->what);
     value_set_text(params, "mac", ask->mac);
     value_set_text(params, "segment", ask->segment);
     if (ask->here)
-        node_names_add(&nodes, a->node);
+        node_names_add(&y->first_nodes, a->node);
     else if (y->node[0])
-        node_names_add(&nodes, y->node);
+        node_names_add(&y->first_nodes, y->node);
     else
-        survey_everyone(a, &nodes);
-    struct agent_task *task = survey_start(a, &form, y, params, &nodes, sink);
-    node_names_done(&nodes);
-    value_free(params);
-    return task;
+        survey_everyone(a, &y->first_nodes);
+    return survey_start(
+        a, &form, y, params, &(struct node_names){0}, sink); /* goes on in begin() */
 }

@@ -398,10 +398,11 @@ static void test_missing_feature(void **state)
         t, "change.apply", APPLY("{'kind':'vlan','name':'v','spec':{'parent':'eth1','tag':7}}"));
     expect_error(e, "kernel-lacks", "/docs/0", "8021q");
     const struct value *checks = at(must(t, "doctor", NULL), "checks");
-    bool said = false;
+    bool said = false; /* and no warning, since no object needs it */
     for (size_t i = 0; i < checks->n; i++)
         said |= strstr(text_at(checks->v[i], "name"), "8021q") &&
-                strcmp(text_at(checks->v[i], "result"), "warn") == 0;
+                strstr(text_at(checks->v[i], "what"), "lacks it") &&
+                strcmp(text_at(checks->v[i], "result"), "ok") == 0;
     assert_true(said);
 }
 

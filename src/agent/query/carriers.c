@@ -1,0 +1,34 @@
+/* carriers.c: see query/carriers.h. */
+#include "agent/query/carriers.h"
+
+#include "intent/ends.h"
+
+static void carrier_add(struct value *list, const struct object *node, const char *name)
+{
+    const char *ifname = value_get_text(value_get(node->spec, "roles"), name);
+    value_add(list, value_text(ifname ? ifname : name));
+}
+
+/* Every reference in a spec names something that the object stands on. */
+struct value *carriers_of(
+    const struct intent *in, const struct object *o, const struct object *node)
+{
+    struct value *list = value_list();
+    if (o->kind == KIND_OVERLAY && value_get(o->spec, "endpoints")) {
+        struct ends ends = {0};
+        ends_of_node(in, o, node->name, &ends);
+        if (ends.n && ends.v[0].under)
+            carrier_add(list, node, ends.v[0].under);
+        ends_done(&ends);
+        return list;
+    }
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++) {
+        const struct value *v = f->type == F_REF ? object_value(o, f->name, node->name) : NULL;
+        if (value_is(v, VALUE_TEXT))
+            carrier_add(list, node, v->s);
+        for (size_t i = 0; value_is(v, VALUE_LIST) && i < v->n; i++)
+            if (value_is(v->v[i], VALUE_TEXT))
+                carrier_add(list, node, v->v[i]->s);
+    }
+    return list;
+}

@@ -1,0 +1,530 @@
+/* causes.c: see query/causes.h. Sorts the rows once; every other step is linear in their number.
+ *
+ * Rows come from other nodes, also of older versions, so any member may be missing. */
+#include "agent/query/causes.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/object_state.h"
+#include "agent/query/carriers.h"
+#include "base/map.h"
+#include "base/mem.h"
+#include "intent/ends.h"
+#include "intent/ifname.h"
+#include "intent/words.h"
+
+enum { DEPTH_MAX = 16 }; /* of a stack of interfaces, and of a chain of victims */
+
+struct trouble { /* one object on one node */
+    struct value *row;
+    const struct object *object; /* NULL: a node, or an object that is deleted */
+    const char *kind, *name, *node, *state, *what, *why, *fix;
+    enum err_code code;
+    const char *peer;       /* the other node that its reason names; NULL: none */
+    struct trouble *parent; /* that explains it; NULL: it is a root */
+    bool from_below;        /* the parent is on the same node */
+    struct cause *cause;
+};
+
+struct cause {
+    struct trouble *head;
+    struct {
+        struct trouble **v;
+        size_t n, cap;
+    } troubles;
+    size_t order;
+};
+
+struct graph {
+    const struct intent *intent;
+    struct trouble *v;
+    size_t n;
+    struct map by_place;   /* object id and node → trouble */
+    struct map away;       /* node → trouble */
+    struct map accusers;   /* node → the number of nodes whose reasons name it */
+    struct map first_ends; /* object id → the first node of a mesh, or "" */
+    struct map causes;     /* key → cause */
+};
+
+static bool same(const char *a, const char *b)
+{
+    return strcmp(a, b) == 0;
+}
+
+static bool is(const struct trouble *t, enum object_state state)
+{
+    return same(t->state, object_state_text(state));
+}
+
+static bool is_node(const struct trouble *t)
+{
+    return same(t->kind, schema_kinds[KIND_NODE].name) && t->node[0];
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static const char *text_of(const struct value *map, const char *key)
+{
+    const char *s = value_get_text(map, key);
+    return s ? s : "";
+}
+
+/* The length of the word at `s`, or 1 for any other character. */
+static size_t word_length(const char *s)
+{
+    size_t n = 0;
+    while (isalnum((unsigned char)s[n]) || (s[n] && strchr("._-", s[n])))
+        n++;
+    return n ? n : 1;
+}
+
+static const char *peer_named(const struct intent *in, const struct trouble *t)
+{
+    char word[NODE_NAME_MAX + 1];
+    if (!t->object || (t->code != ERR_UNREACHABLE && t->object->kind != KIND_OVERLAY))
+        return NULL;
+    for (const char *s = t->what; *s; s += word_length(s)) {
+        size_t n = word_length(s);
+        if (n > NODE_NAME_MAX)
+            continue;
+        memcpy(word, s, n);
+        word[n] = '\0';
+        const struct object *node = intent_node(in, word);
+        if (node && !same(node->name, t->node) && intent_on_node(in, t->object, node->name))
+            return node->name;
+    }
+    return NULL;
+}
+
+static void trouble_read(const struct intent *in, struct value *row, struct trouble *ret)
+{
+    const struct value *reason = value_get(row, "reason");
+    object_id id;
+    *ret = (struct trouble){.row = row,
+        .kind = text_of(row, "kind"),
+        .name = text_of(row, "name"),
+        .node = text_of(row, "node"),
+        .state = text_of(row, "state"),
+        .what = text_of(reason, "what"),
+        .why = text_of(reason, "why"),
+        .fix = text_of(reason, "fix"),
+        .code = reason ? err_code_from_text(text_of(reason, "code")) : ERR_OK};
+    if (ret->node[0] && hex_decode(text_of(row, "id"), id.b, sizeof(id.b)) == 0)
+        ret->object = intent_get(in, &id);
+    ret->peer = peer_named(in, ret);
+}
+
+/* Lower layers first, and the same on every node. */
+static int trouble_cmp(const void *x, const void *y)
+{
+    const struct trouble *a = x, *b = y;
+    int c = (a->object ? (int)a->object->kind : -1) - (b->object ? (int)b->object->kind : -1);
+    c = c ? c : strverscmp(a->name, b->name);
+    c = c ? c : strverscmp(a->node, b->node);
+    return c ? c : strcmp(text_of(a->row, "id"), text_of(b->row, "id"));
+}
+
+struct place {
+    object_id id;
+    char node[NODE_NAME_MAX + 1];
+};
+
+static struct place place_of(const struct object *o, const char *node)
+{
+    struct place p = {.id = o->id};
+    memcpy(p.node, node, strnlen(node, NODE_NAME_MAX));
+    return p;
+}
+
+static struct trouble *trouble_at(const struct graph *g, const struct object *o, const char *node)
+{
+    struct place p = place_of(o, node);
+    return map_get(&g->by_place, &p, sizeof(p));
+}
+
+static void graph_read(struct graph *g, struct value *others, struct value *not_active)
+{
+    g->v = mem_alloc((others->n + not_active->n) * sizeof(*g->v));
+    for (size_t i = 0; i < others->n; i++)
+        trouble_read(g->intent, others->v[i], &g->v[g->n++]);
+    for (size_t i = 0; i < not_active->n; i++)
+        trouble_read(g->intent, not_active->v[i], &g->v[g->n++]);
+    qsort(g->v, g->n, sizeof(*g->v), trouble_cmp);
+    for (struct trouble *t = g->v; t < g->v + g->n; t++) {
+        if (is_node(t)) {
+            map_set_str(&g->away, t->node, t);
+        } else if (t->object) {
+            struct place p = place_of(t->object, t->node);
+            map_set(&g->by_place, &p, sizeof(p), t);
+        }
+    }
+}
+
+/* --- victims of the interface below ----------------------------------------------------------- */
+
+static bool explains(const struct trouble *below, const struct trouble *t)
+{
+    if (is(below, OBJ_DEGRADED))
+        return false;
+    if (t->code == ERR_NIC_INACTIVE)
+        return below->code != ERR_UNREACHABLE;
+    if (t->code == ERR_BLOCKED || t->code == ERR_REF_UNKNOWN)
+        return !is(below, OBJ_NO_CONNECTIVITY) && below->code != ERR_NIC_INACTIVE;
+    return t->code == ERR_UNREACHABLE;
+}
+
+static const struct object *interface_named(
+    const struct intent *in, const char *name, const char *node)
+{
+    const struct object *o = NULL;
+    for (int k = 0; k < KIND_COUNT && !o; k++)
+        if (schema_kinds[k].is_interface)
+            o = intent_find(in, (enum kind)k, name, node, NULL);
+    return o ? o : ifname_nic(in, node, name);
+}
+
+/* The nearest trouble below `o` on the node that explains `t`. `budget` bounds the search. */
+static struct trouble *trouble_below(const struct graph *g, const struct trouble *t,
+    const struct object *o, const char *node, unsigned *budget)
+{
+    const struct object *host = intent_node(g->intent, node);
+    struct value *names = host ? carriers_of(g->intent, o, host) : value_list();
+    struct trouble *found = NULL;
+    for (size_t i = 0; i < names->n && !found && *budget > 0; i++) {
+        const struct object *carrier = interface_named(g->intent, names->v[i]->s, node);
+        if (!carrier || carrier == o)
+            continue;
+        --*budget;
+        found = trouble_at(g, carrier, node);
+        if (!found || !explains(found, t))
+            found = trouble_below(g, t, carrier, node, budget);
+    }
+    value_free(names);
+    return found;
+}
+
+static void link_below(struct graph *g)
+{
+    for (struct trouble *t = g->v; t < g->v + g->n; t++) {
+        if (t->object && t->code)
+            t->parent = trouble_below(g, t, t->object, t->node, &(unsigned){DEPTH_MAX});
+        t->from_below = t->parent != NULL;
+    }
+}
+
+/* --- victims of another node ------------------------------------------------------------------ */
+
+/* A fault that the peer knows of itself. */
+static struct trouble *fault_of_peer(const struct graph *g, const struct trouble *t)
+{
+    struct trouble *far = map_get_str(&g->away, t->peer);
+    if (far || t->code != ERR_UNREACHABLE)
+        return far;
+    far = trouble_at(g, t->object, t->peer);
+    if (!far)
+        return trouble_below(g, t, t->object, t->peer, &(unsigned){DEPTH_MAX});
+    return far->from_below || (!far->peer && !is(far, OBJ_DEGRADED)) ? far : NULL;
+}
+
+static uintptr_t accusers_of(const struct graph *g, const char *node)
+{
+    return (uintptr_t)map_get_str(&g->accusers, node);
+}
+
+static void count_accusers(struct graph *g)
+{
+    struct map seen = MAP_INIT;
+    struct buf pair = BUF_INIT;
+    for (struct trouble *t = g->v; t < g->v + g->n; t++) {
+        if (t->parent || !t->peer)
+            continue;
+        buf_clear(&pair);
+        buf_printf(&pair, "%s %s", t->node, t->peer);
+        if (!map_set(&seen, pair.p, pair.n, t))
+            map_set_str(&g->accusers, t->peer, (void *)(accusers_of(g, t->peer) + 1));
+    }
+    buf_done(&pair);
+    map_done(&seen);
+}
+
+/* A reason names only the first end that fails. When all ends of a mesh fail, every node names the
+ * same one, which proves nothing against it. */
+static bool names_first_end(struct graph *g, const struct trouble *t)
+{
+    const char *first = map_get(&g->first_ends, t->object->id.b, ID_BYTES);
+    if (!first) {
+        struct ends ends = {0};
+        if (t->object->kind == KIND_OVERLAY)
+            ends_of(g->intent, t->object, &ends);
+        first = ends.n > 2 && ends.v[0].node ? ends.v[0].node : "";
+        map_set(&g->first_ends, t->object->id.b, ID_BYTES, (void *)(uintptr_t)first);
+        ends_done(&ends);
+    }
+    return same(first, t->peer);
+}
+
+/* Two ends blame each other: the one that is cut off from more nodes is at fault. */
+static struct trouble *worse_end(struct graph *g, const struct trouble *t)
+{
+    struct trouble *far = trouble_at(g, t->object, t->peer);
+    if (!far || far->code != t->code)
+        return NULL;
+    if (!same(far->state, t->state))
+        return is(far, OBJ_NO_CONNECTIVITY) ? far : NULL;
+    bool outvoted = accusers_of(g, t->peer) > accusers_of(g, t->node);
+    return outvoted && !names_first_end(g, t) ? far : NULL;
+}
+
+static void link_peers(struct graph *g)
+{
+    for (struct trouble *t = g->v; t < g->v + g->n; t++)
+        if (!t->parent && t->peer)
+            t->parent = fault_of_peer(g, t);
+    count_accusers(g);
+    for (struct trouble *t = g->v; t < g->v + g->n; t++)
+        if (!t->parent && t->peer)
+            t->parent = worse_end(g, t);
+}
+
+/* --- grouping --------------------------------------------------------------------------------- */
+
+static struct trouble *root_of(struct trouble *t)
+{
+    struct trouble *root = t;
+    for (unsigned i = 0; i < DEPTH_MAX && root->parent; i++)
+        root = root->parent;
+    return root->parent ? t : root; /* objects in conflict can form a cycle */
+}
+
+static void add_without_node(const char *text, const char *node, struct buf *ret)
+{
+    for (const char *s = text; *s; s += word_length(s))
+        if (word_length(s) != strlen(node) || strncmp(s, node, strlen(node)) != 0)
+            buf_add(ret, s, word_length(s));
+    buf_add_byte(ret, '\n');
+}
+
+/* The ends of a tunnel name each other in `what` and `fix`, but agree on `why`. */
+static void key_of(const struct trouble *root, struct buf *ret)
+{
+    buf_clear(ret);
+    buf_printf(ret, "%d %s\n", (int)root->code, root->code ? "" : root->state);
+    add_without_node(root->peer ? root->why : root->what, root->node, ret);
+    if (!root->peer)
+        add_without_node(root->fix, root->node, ret);
+}
+
+static void group(struct graph *g)
+{
+    struct buf key = BUF_INIT;
+    for (struct trouble *t = g->v; t < g->v + g->n; t++) {
+        struct trouble *root = root_of(t);
+        key_of(root, &key);
+        struct cause *c = map_get(&g->causes, key.p, key.n);
+        if (!c) {
+            c = MEM_NEW(struct cause);
+            *c = (struct cause){.head = root, .order = g->causes.n};
+            map_set(&g->causes, key.p, key.n, c);
+        }
+        if (root->peer && c->head->peer &&
+            accusers_of(g, root->peer) > accusers_of(g, c->head->peer))
+            c->head = root;
+        t->cause = c;
+        VEC_PUSH(&c->troubles, t);
+    }
+    buf_done(&key);
+}
+
+/* OBJ_STATES: of a node, or of a later version. */
+static enum object_state state_of(const struct trouble *t)
+{
+    int s = 0;
+    while (s < OBJ_STATES && !is(t, (enum object_state)s))
+        s++;
+    return (enum object_state)s;
+}
+
+/* The worst first. */
+static int cause_cmp(const void *x, const void *y)
+{
+    const struct cause *a = *(struct cause *const *)x, *b = *(struct cause *const *)y;
+    enum object_state sa = state_of(a->head), sb = state_of(b->head);
+    int c = sa == OBJ_STATES || sb == OBJ_STATES ? (sb == OBJ_STATES) - (sa == OBJ_STATES)
+                                                 : object_state_cmp(sb, sa);
+    return c ? c : a->order < b->order ? -1 : 1;
+}
+
+/* --- the answer ------------------------------------------------------------------------------- */
+
+/* The cause's own object, or its namesake on another node. */
+static bool is_head(const struct trouble *t)
+{
+    const struct trouble *head = t->cause->head;
+    return t == head ||
+           (!t->parent && same(t->kind, head->kind) && (is_node(t) || same(t->name, head->name)));
+}
+
+static struct value *title_value(const struct trouble *t)
+{
+    struct value *v = value_map();
+    value_set_text(v, "kind", t->kind);
+    value_set_text(v, "name", t->name);
+    value_set_text(v, "id", value_get_text(t->row, "id"));
+    value_set_text(v, "state", t->state);
+    value_set(v, "nodes", value_list());
+    return v;
+}
+
+static void add_victims(const struct cause *c, struct value *to)
+{
+    struct value *list = value_set(to, "victims", value_list());
+    struct map rows = MAP_INIT;
+    struct buf key = BUF_INIT;
+    int64_t more = 0;
+    for (size_t i = 0; i < c->troubles.n; i++) {
+        const struct trouble *t = c->troubles.v[i];
+        if (is_head(t))
+            continue;
+        buf_clear(&key);
+        buf_printf(&key, "%s %s %s", t->kind, t->name, t->state);
+        struct value *row = map_get(&rows, key.p, key.n);
+        if (!row && list->n == CAUSE_VICTIMS_MAX) {
+            more++;
+            continue;
+        }
+        if (!row) {
+            row = value_add(list, title_value(t));
+            if (t->what[0] && !same(t->what, c->head->what))
+                value_set_text(row, "what", t->what);
+            map_set(&rows, key.p, key.n, row);
+        }
+        value_add(value_get(row, "nodes"), value_text(t->node));
+    }
+    if (more)
+        value_set_int(to, "victims_more", more);
+    buf_done(&key);
+    map_done(&rows);
+}
+
+/* The first node's reason, reworded where it would exclude the others. */
+static struct value *reason_for(const struct trouble *head, const struct value *nodes)
+{
+    struct value *reason = value_clone(value_get(head->row, "reason"));
+    size_t n = strlen(head->what), tail = strlen(" on ") + strlen(head->node);
+    struct words names = {0};
+    if (nodes->n > 1 && is_node(head)) {
+        for (size_t i = 0; i < nodes->n; i++)
+            words_add(&names, nodes->v[i]->s);
+        value_set(reason, "what", value_printf("%s are %s", words_text(&names), head->state));
+    } else if (nodes->n > 1 && n > tail && strncmp(head->what + n - tail, " on ", 4) == 0 &&
+               same(head->what + n - tail + 4, head->node)) {
+        value_set(reason, "what", value_text_n(head->what, n - tail));
+    }
+    return reason;
+}
+
+static struct value *cause_value(const struct cause *c)
+{
+    struct value *v = title_value(c->head), *nodes = value_get(v, "nodes");
+    const char *since = NULL;
+    for (size_t i = 0; i < c->troubles.n; i++) {
+        const struct trouble *t = c->troubles.v[i];
+        const char *at = is_head(t) ? value_get_text(t->row, "since") : NULL;
+        if (is_head(t) && t->node[0])
+            value_add(nodes, value_text(t->node));
+        since = at && (!since || strcmp(at, since) < 0) ? at : since;
+    }
+    value_set_text(v, "since", since);
+    if (value_is(value_get(c->head->row, "reason"), VALUE_MAP))
+        value_set(v, "reason", reason_for(c->head, nodes));
+    add_victims(c, v);
+    return v;
+}
+
+/* An object that fails alike on all of its nodes is wrong itself; none of them is at fault. */
+static bool is_everywhere(const struct graph *g, const struct cause *c)
+{
+    const struct object *o = c->head->object, *node;
+    size_t failing = 0, all = 0;
+    for (size_t i = 0; i < c->troubles.n; i++)
+        failing += is_head(c->troubles.v[i]);
+    if (!o || failing < 2)
+        return false;
+    for (size_t i = 0; all <= failing && (node = intent_each(g->intent, KIND_NODE, &i));)
+        all += !map_get_str(&g->away, node->name) &&
+               intent_find(g->intent, o->kind, o->name, node->name, NULL);
+    return all <= failing;
+}
+
+static void mark_nodes(const struct graph *g, struct value *nodes)
+{
+    struct map at_fault = MAP_INIT, affected = MAP_INIT;
+    void *p;
+    for (size_t i = 0; map_each(&g->causes, &i, NULL, NULL, &p);) {
+        const struct cause *c = p;
+        bool blames = c->head->code && !is_everywhere(g, c);
+        for (size_t k = 0; k < c->troubles.n; k++) {
+            struct trouble *t = c->troubles.v[k];
+            if (c->head->code)
+                map_set_str(blames && !t->parent ? &at_fault : &affected, t->node, t);
+        }
+    }
+    for (size_t i = 0; i < nodes->n; i++) {
+        const char *name = value_get_text(nodes->v[i], "name");
+        if (name && map_get_str(&at_fault, name))
+            value_set_bool(nodes->v[i], "at_fault", true);
+        else if (name && map_get_str(&affected, name))
+            value_set_bool(nodes->v[i], "affected", true);
+    }
+    map_done(&at_fault);
+    map_done(&affected);
+}
+
+static void add_causes(const struct graph *g, struct value *status)
+{
+    struct value *list = value_get(status, "causes");
+    struct cause **sorted = mem_alloc(g->causes.n * sizeof(struct cause *));
+    size_t n = 0;
+    void *p;
+    for (size_t i = 0; map_each(&g->causes, &i, NULL, NULL, &p);)
+        sorted[n++] = p;
+    qsort(sorted, n, sizeof(struct cause *), cause_cmp);
+    for (size_t i = 0; i < n && i < CAUSES_MAX; i++) {
+        value_add(list, cause_value(sorted[i]));
+        for (size_t k = 0; k < sorted[i]->troubles.n; k++)
+            value_set_int(sorted[i]->troubles.v[k]->row, "cause", (int64_t)i);
+    }
+    if (n > CAUSES_MAX)
+        value_set_int(status, "causes_more", (int64_t)(n - CAUSES_MAX));
+    free(sorted);
+}
+
+static void cause_free(void *p)
+{
+    struct cause *c = p;
+    free(c->troubles.v);
+    free(c);
+}
+
+void causes_derive(const struct intent *in, struct value *others, struct value *status)
+{
+    struct value *not_active = value_get(status, "not_active");
+    struct graph g = {.intent = in};
+    value_set(status, "causes", value_list());
+    if (others->n + not_active->n == 0)
+        return;
+    graph_read(&g, others, not_active);
+    link_below(&g);
+    link_peers(&g);
+    group(&g);
+    add_causes(&g, status);
+    mark_nodes(&g, value_get(status, "nodes"));
+    map_done_with(&g.causes, cause_free);
+    map_done(&g.by_place);
+    map_done(&g.away);
+    map_done(&g.accusers);
+    map_done(&g.first_ends);
+    free(g.v);
+}

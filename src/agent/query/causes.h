@@ -1,0 +1,19 @@
+/* causes.h: groups unhealthy objects by root cause. Pure.
+ *
+ * An object is a victim of the interface below it, of the remote end of its tunnel, or of an
+ * unreachable node. The remaining objects are one cause if they give the same reason, on one node
+ * or on many. */
+#ifndef KAR_AGENT_QUERY_CAUSES_H
+#define KAR_AGENT_QUERY_CAUSES_H
+
+#include "intent/intent.h"
+
+enum { CAUSES_MAX = 500, CAUSE_VICTIMS_MAX = 500 };
+
+/* Completes the answer of the method `status` (docs/api.md): reads `not_active` and `nodes`, and
+ * sets `causes`, `causes_more`, `cause` of each object, and `at_fault` and `affected` of nodes.
+ * `others` has further rows like those of `not_active`: unreachable nodes, with the kind "node",
+ * and faults that are on no particular node. */
+void causes_derive(const struct intent *in, struct value *others, struct value *status);
+
+#endif

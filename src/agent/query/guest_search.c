@@ -1,0 +1,178 @@
+/* guest_search.c: see query/guest_search.h. */
+#include "agent/query/guest_search.h"
+
+#include "agent/converge/converge.h"
+#include "agent/guest_probe.h"
+#include "agent/query/macs.h"
+
+enum {
+    SEARCHES_MAX = 16,
+    ANSWERS_KEPT = 64,
+    REPLIES_MAX = 4096, /* read at once */
+    LOOK_MS = 50,
+    REPEAT_LOOK = 3, /* the request is sent again at this look, and given up at the last */
+    LAST_LOOK = 8,
+};
+
+struct guest_search {
+    void (*done)(void *ctx); /* NULL: the slot is free */
+    void *ctx;
+    struct ip ip;
+    unsigned looks;
+};
+
+struct answer {
+    struct ip ip;
+    struct mac mac;
+    uint32_t port;
+    bool current; /* it answered the last search */
+};
+
+struct guest_searches {
+    struct guest_search v[SEARCHES_MAX];
+    size_t running;
+    time_ms at; /* of the next look */
+    struct answer answers[ANSWERS_KEPT];
+    size_t oldest;
+};
+
+void guest_searches_make(struct agent *a)
+{
+    a->guest_searches = PART_NEW(a, struct guest_searches);
+}
+
+static struct answer *answer_for(struct guest_searches *l, const struct ip *ip)
+{
+    for (size_t i = 0; i < ANSWERS_KEPT; i++)
+        if (ip_cmp(&l->answers[i].ip, ip) == 0)
+            return &l->answers[i];
+    return NULL;
+}
+
+static const struct netlink *link_at(const struct netstate *s, uint32_t index)
+{
+    for (size_t i = 0; i < s->links.n; i++)
+        if (s->links.v[i].index == index)
+            return &s->links.v[i];
+    return NULL;
+}
+
+/* A port of kar, or another program's in a switch of kar. */
+static bool is_guest_port(const struct agent *a, const struct netstate *s, const struct netlink *l)
+{
+    const struct netlink *bridge = netstate_link(s, netlink_name(l, NA_MASTER));
+    return bridge && bridge->kind == LINK_BRIDGE && (l->ours || bridge->ours) &&
+           mac_from_port(a, s, l) == MAC_FROM_PORT;
+}
+
+/* The reply goes to the port's own MAC address, so the switch does not forward it. */
+static bool ask_guests(struct agent *a, const struct ip *ip)
+{
+    const struct guest_wire *w = a->opt.guest_probe;
+    const struct netstate *s;
+    bool sent = false;
+    if (converge_actual(a, &s, NULL) < 0)
+        return false;
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        struct guest_frame f = {.link = l->index};
+        if (!l->carrier || !netlink_has(l, NA_MAC) || !is_guest_port(a, s, l))
+            continue;
+        guest_request(&l->attr[NA_MAC].mac, ip, &f);
+        sent |= w->send(w->ctx, &f);
+    }
+    return sent;
+}
+
+static bool is_searched(const struct guest_searches *l, const struct ip *ip)
+{
+    for (size_t i = 0; i < SEARCHES_MAX; i++)
+        if (l->v[i].done && ip_cmp(&l->v[i].ip, ip) == 0)
+            return true;
+    return false;
+}
+
+static void read_replies(struct agent *a)
+{
+    const struct guest_wire *w = a->opt.guest_probe;
+    const struct netstate *s = reconcile_actual(a->converge->reconcile);
+    struct guest_searches *l = a->guest_searches;
+    struct guest_frame f;
+    for (int n = 0; n < REPLIES_MAX && w->receive(w->ctx, &f); n++) {
+        struct answer heard = {.port = f.link, .current = true};
+        if (!guest_reply(&f, &heard.ip, &heard.mac) || !is_searched(l, &heard.ip))
+            continue;
+        const struct netlink *port = link_at(s, f.link);
+        struct answer *known = answer_for(l, &heard.ip);
+        if (port && is_guest_port(a, s, port))
+            *(known ? known : &l->answers[l->oldest++ % ANSWERS_KEPT]) = heard;
+    }
+}
+
+struct guest_search *guest_search_begin(
+    struct agent *a, const struct ip *ip, void (*done)(void *ctx), void *ctx)
+{
+    struct guest_searches *l = a->guest_searches;
+    struct answer *known = answer_for(l, ip);
+    struct guest_search *s = l->v;
+    if (!a->opt.guest_probe || l->running == SEARCHES_MAX)
+        return NULL;
+    if (known && !is_searched(l, ip))
+        known->current = false;
+    while (s->done)
+        s++;
+    *s = (struct guest_search){.done = done, .ctx = ctx, .ip = *ip};
+    if (l->running++ == 0)
+        l->at = agent_now(a) + LOOK_MS;
+    if (ask_guests(a, ip))
+        return s;
+    guest_search_forget(a, s);
+    return NULL;
+}
+
+void guest_search_forget(struct agent *a, struct guest_search *s)
+{
+    if (!s)
+        return;
+    s->done = NULL;
+    if (--a->guest_searches->running == 0)
+        a->opt.guest_probe->close(a->opt.guest_probe->ctx);
+}
+
+bool guest_searches_work(struct agent *a)
+{
+    struct guest_searches *l = a->guest_searches;
+    if (guest_searches_deadline(a) > agent_now(a))
+        return false;
+    l->at = agent_now(a) + LOOK_MS;
+    read_replies(a);
+    for (struct guest_search *s = l->v; s < l->v + SEARCHES_MAX; s++) {
+        if (!s->done)
+            continue;
+        const struct answer *known = answer_for(l, &s->ip);
+        struct guest_search over = *s;
+        if ((known && known->current) || ++s->looks == LAST_LOOK) {
+            guest_search_forget(a, s);
+            over.done(over.ctx);
+        } else if (s->looks == REPEAT_LOOK) {
+            (void)ask_guests(a, &s->ip);
+        }
+    }
+    return true;
+}
+
+time_ms guest_searches_deadline(const struct agent *a)
+{
+    return a->guest_searches->running ? a->guest_searches->at : TIME_NEVER;
+}
+
+const struct netlink *guest_search_result(
+    const struct agent *a, const struct netstate *s, const struct ip *ip, struct mac *ret_mac)
+{
+    const struct answer *known = answer_for(a->guest_searches, ip);
+    const struct netlink *port = known ? link_at(s, known->port) : NULL;
+    if (!port || (!known->current && port->carrier))
+        return NULL;
+    *ret_mac = known->mac;
+    return port;
+}

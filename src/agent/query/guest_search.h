@@ -1,0 +1,27 @@
+/* guest_search.h: finds the guest of this host that has an IP address, by asking behind every
+ * port (agent/guest_probe.h). */
+#ifndef KAR_AGENT_QUERY_GUEST_SEARCH_H
+#define KAR_AGENT_QUERY_GUEST_SEARCH_H
+
+#include "agent/state.h"
+
+struct guest_search;
+struct netstate;
+
+void guest_searches_make(struct agent *a);
+bool guest_searches_work(struct agent *a);
+time_ms guest_searches_deadline(const struct agent *a);
+
+/* `done` is called once, later, when a guest has answered or none will. NULL: there is nobody to
+ * ask, or too many searches are under way; `done` is not called. */
+struct guest_search *guest_search_begin(
+    struct agent *a, const struct ip *ip, void (*done)(void *ctx), void *ctx);
+/* `done` is not called. NULL is fine. */
+void guest_search_forget(struct agent *a, struct guest_search *s);
+
+/* The port behind which the address answered the last search; or an earlier one, if that port has
+ * lost its carrier since. NULL: none. */
+const struct netlink *guest_search_result(
+    const struct agent *a, const struct netstate *s, const struct ip *ip, struct mac *ret_mac);
+
+#endif
