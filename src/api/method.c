@@ -324,7 +324,7 @@ static int param_check(
     if (v->type != p->type)
         return err_set(e, ERR_FIELD_TYPE,
             what("%s: %s is not %s", m->name, p->name, type_text(p->type)),
-            why("it is %s", type_text(v->type)), NULL);
+            why("it is %s", type_text(v->type)), fix("give %s as %s", p->name, type_text(p->type)));
     if (p->max == 0)
         return 0;
     int64_t size = v->type == VALUE_INT    ? v->i
@@ -335,7 +335,12 @@ static int param_check(
     const char *of = v->type == VALUE_INT ? "" : v->type == VALUE_TEXT ? "length " : "count ";
     return err_set(e, v->type == VALUE_INT ? ERR_FIELD_RANGE : ERR_LIMIT,
         what("%s: %s has %s%lld", m->name, p->name, of, (long long)size),
-        why("allowed is %lld to %lld", (long long)p->min, (long long)p->max), NULL);
+        why("allowed is %lld to %lld", (long long)p->min, (long long)p->max),
+        fix("%s %s: at %s %lld%s", size < p->min ? "increase" : "reduce", p->name,
+            size < p->min ? "least" : "most", (long long)(size < p->min ? p->min : p->max),
+            v->type == VALUE_INT    ? ""
+            : v->type == VALUE_TEXT ? " bytes"
+                                    : " entries"));
 }
 
 static int params_check(const struct method *m, const struct value *params, struct err *e)
@@ -345,7 +350,8 @@ static int params_check(const struct method *m, const struct value *params, stru
         int r = 0;
         if (!p)
             r = err_set(e, ERR_FIELD_UNKNOWN,
-                what("%s takes no parameter %.64s", m->name, params->keys[i]), NULL, NULL);
+                what("%s takes no parameter %.64s", m->name, params->keys[i]), NULL,
+                fix("leave it out, or upgrade kard if it is older than the client"));
         else if (params->v[i]->type != VALUE_NULL)
             r = param_check(m, p, params->v[i], e);
         if (r) {
@@ -357,7 +363,7 @@ static int params_check(const struct method *m, const struct value *params, stru
         const struct value *v = value_get(params, p->name);
         if (p->required && (!v || v->type == VALUE_NULL)) {
             int r = err_set(e, ERR_FIELD_MISSING, what("%s needs %s", m->name, p->name),
-                why("%s", p->help), NULL);
+                why("%s", p->help), fix("add %s", p->name));
             err_at(e, "/%s", p->name);
             return r;
         }
@@ -379,7 +385,7 @@ static int request_id(struct api_call *call, const struct value *request, struct
             e, ERR_SYNTAX, what("a request has an id, an integer or a text"), NULL, NULL);
     if (id->type == VALUE_TEXT && id->s_n > API_ID_MAX)
         return err_set(e, ERR_LIMIT, what("a request's id has at most %d bytes", API_ID_MAX),
-            why("this one has %zu", id->s_n), NULL);
+            why("this one has %zu", id->s_n), fix("use a shorter id"));
     call->id = value_clone(id);
     return 0;
 }
