@@ -16,6 +16,34 @@ groups:
         annotations:
           summary: "{{ $labels.peer }} is not reached by {{ $value }} of the nodes"
           description: Changes for it wait. Check the host and its management network.
+      - alert: KarNodeOutOfSync
+        expr: kar_gossip_peers_out_of_sync > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not have the same changes as all nodes that it reaches"
+          description: karctl status names them. Check their disks and TCP port 8747.
+      - alert: KarNodeCloned
+        expr: kar_gossip_members_cloned > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} sees one node's key on two hosts"
+          description: karctl status names the node. Stop the copy.
+      - alert: KarNodeRemoved
+        expr: kar_agent_removed == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} was removed from its cluster and still runs"
+          description: It gets no changes. Run karctl leave there.
+      - alert: KarLinkDown
+        expr: kar_link_down
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} has no link"
+          description: Check its cable and the switch port. karctl status shows what depends on it.
       - alert: KarObjectDown
         expr: kar_object_not_active{state=~"failed|blocked|rolled-back|no-connectivity"}
         for: 2m
@@ -30,6 +58,27 @@ groups:
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} is {{ $labels.state }}"
           description: karctl status has the reason and the fix.
+      - alert: KarObjectWaiting
+        expr: kar_object_not_active{state="waiting",kind!="port"} # a port may wait for its VM
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} is waiting"
+          description: karctl status shows for what.
+      - alert: KarConflictOpen
+        expr: kar_conflicts > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has edits that contradict each other"
+          description: karctl conflicts shows them, and how to settle them.
+      - alert: KarChangePending
+        expr: kar_ledger_pending_objects > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A change on {{ $labels.instance }} waits for a majority"
+          description: karctl conflicts shows it; karctl status shows who is not reached.
       - alert: KarLedgerUnavailable
         expr: kar_ledger_available == 0
         for: 10m

@@ -8,6 +8,13 @@ tests:
       - {series: 'kar_gossip_peer_reached{peer="n3"}', values: 0+0x30}
       - {series: 'kar_object_not_active{state="failed"}', values: 1+0x30}
       - {series: 'kar_object_not_active{state="degraded"}', values: 1+0x30}
+      - {series: 'kar_gossip_peers_out_of_sync', values: 1+0x30}
+      - {series: 'kar_gossip_members_cloned', values: 1+0x30}
+      - {series: 'kar_agent_removed', values: 1+0x30}
+      - {series: 'kar_conflicts', values: 1+0x30}
+      - {series: 'kar_ledger_pending_objects', values: 1+0x30}
+      - {series: 'kar_link_down{name="eth1"}', values: 1+0x30}
+      - {series: 'kar_object_not_active{state="waiting",kind="switch"}', values: 1+0x30}
       - {series: 'kar_ledger_available', values: 0+0x30}
       - {series: 'kar_overdue_rollbacks', values: 1+0x30}
       - {series: 'kar_unprotected', values: 1+0x30}
@@ -27,6 +34,13 @@ tests:
         exp_samples:
           - {labels: '{alertname="KarAgentDown"}', value: 1}
           - {labels: '{alertname="KarNodeUnreachable"}', value: 1}
+          - {labels: '{alertname="KarNodeOutOfSync"}', value: 1}
+          - {labels: '{alertname="KarNodeCloned"}', value: 1}
+          - {labels: '{alertname="KarNodeRemoved"}', value: 1}
+          - {labels: '{alertname="KarLinkDown"}', value: 1}
+          - {labels: '{alertname="KarObjectWaiting"}', value: 1}
+          - {labels: '{alertname="KarConflictOpen"}', value: 1}
+          - {labels: '{alertname="KarChangePending"}', value: 1}
           - {labels: '{alertname="KarObjectDown"}', value: 1}
           - {labels: '{alertname="KarObjectImpaired"}', value: 1}
           - {labels: '{alertname="KarLedgerUnavailable"}', value: 1}
@@ -43,7 +57,12 @@ tests:
     input_series:
       - {series: 'up{job="kar"}', values: 1+0x30}
       - {series: 'kar_gossip_peer_reached{peer="n3"}', values: 1+0x30}
-      - {series: 'kar_object_not_active{state="waiting"}', values: 1+0x30}
+      - {series: 'kar_object_not_active{state="waiting",kind="port"}', values: 1+0x30}
+      - {series: 'kar_gossip_peers_out_of_sync', values: 0+0x30}
+      - {series: 'kar_gossip_members_cloned', values: 0+0x30}
+      - {series: 'kar_agent_removed', values: 0+0x30}
+      - {series: 'kar_conflicts', values: 0+0x30}
+      - {series: 'kar_ledger_pending_objects', values: 0+0x30}
       - {series: 'kar_ledger_available', values: 1+0x30}
       - {series: 'kar_overdue_rollbacks', values: 0+0x30}
       - {series: 'kar_unprotected', values: 0+0x30}

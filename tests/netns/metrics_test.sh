@@ -68,6 +68,9 @@ check "-w reads again without an event" "$(timeout 120 "$KARCTL" port show a -w 
 
 # --- metrics ---
 karctl metrics >"$LAB_DIR/metrics"
+for state in $(sed -n 's/^kar_objects{state="\(.*\)"}.*/\1/p' "$LAB_DIR/metrics" | grep -vx active); do
+    check "an alert covers the state $state" "$(grep -cE "kar_object_not_active.*[\"|]${state}[\"|]" "$monitoring/alerts.yaml")" 1
+done
 promtool check metrics <"$LAB_DIR/metrics"
 promtool check rules "$monitoring/alerts.yaml"
 promtool test rules "$here/alerts_cases.yaml"

@@ -10,9 +10,11 @@
 #define METRICS(X) \
     X(agent_info, gauge, "version cluster node", "Which agent this is; always 1.") \
     X(agent_uptime_seconds, gauge, "", "Time since the agent started.") \
+    X(agent_removed, gauge, "", "Whether this node was removed from its cluster.") \
     X(gossip_members, gauge, "state", "Nodes of the cluster as this one sees them, itself included.") \
     X(gossip_peer_reached, gauge, "peer", "Whether this node hears the other one.") \
     X(gossip_peers_out_of_sync, gauge, "", "Reached nodes that are not in sync with this one.") \
+    X(gossip_members_cloned, gauge, "", "Nodes whose key is in use on two hosts.") \
     X(gossip_round_trip_max_seconds, gauge, "", "The longest of the last round trips to reached nodes.") \
     X(gossip_datagrams, counter, "direction", "Datagrams exchanged with other agents.") \
     X(gossip_bytes, counter, "direction", "Bytes exchanged with other agents.") \
@@ -27,6 +29,7 @@
     X(ledger_slot, gauge, "", "Number of the last decision on names and VNIs that this node has.") \
     X(ledger_available, gauge, "", "Whether new names and VNIs can be granted, as far as this node sees.") \
     X(ledger_pending_objects, gauge, "", "Objects with a change that waits for the ledger.") \
+    X(conflicts, gauge, "", "Objects with concurrent edits that nobody has settled.") \
     X(unconfirmed_changes, gauge, "", "Changes that wait for confirmation.") \
     X(overdue_rollbacks, gauge, "", "Changes whose confirmation timer has expired and that are not rolled back yet.") \
     X(reconcile_converged, gauge, "", "Whether the kernel has all that is asked of this node.") \
@@ -42,6 +45,7 @@
     X(objects, gauge, "state", "Objects on this node.") \
     X(object_not_active, gauge, "kind name id state", "An object that is not active on this node; always 1.") \
     X(interface_connected, gauge, INTERFACE_LABELS, "Whether the interface has a link, or the port a guest.") \
+    X(link_down, gauge, "kind name", "A NIC or bond that is in use and has no link; always 1.") \
     X(interface_receive_bytes, counter, INTERFACE_LABELS, "Bytes that the host received on the interface.") \
     X(interface_receive_packets, counter, INTERFACE_LABELS, "Packets received.") \
     X(interface_receive_errors, counter, INTERFACE_LABELS, "Errors in receiving.") \

@@ -30,16 +30,18 @@ static void read_agent(struct agent *a, struct exposition *x)
         LABELS(a->opt.version, value_get_text(value_get(identity, "cluster"), "name"),
             a->founded ? a->node : NULL));
     exposition_add(x, M_agent_uptime_seconds, (uint64_t)(agent_now(a) - a->started), NULL);
+    exposition_add(x, M_agent_removed, a->removed, NULL);
     value_free(identity);
 }
 
 static void read_members(struct agent *a, struct exposition *x)
 {
-    uint64_t states[MEMBER_STATES] = {[MEMBER_ALIVE] = 1}, out_of_sync = 0;
+    uint64_t states[MEMBER_STATES] = {[MEMBER_ALIVE] = 1}, out_of_sync = 0, cloned = 0;
     time_ms rtt = -1;
     for (size_t i = 0; i < a->members->n; i++) {
         const struct member *m = a->members->v[i];
         struct member_life life;
+        cloned += m->cloned && !m->is.removed;
         if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
             continue;
         states[m->state]++;
@@ -53,6 +55,7 @@ static void read_members(struct agent *a, struct exposition *x)
     for (enum member_state s = 0; s < MEMBER_STATES; s++)
         exposition_add(x, M_gossip_members, states[s], LABELS(member_state_text(s)));
     exposition_add(x, M_gossip_peers_out_of_sync, out_of_sync, NULL);
+    exposition_add(x, M_gossip_members_cloned, cloned, NULL);
     if (rtt >= 0)
         exposition_add(x, M_gossip_round_trip_max_seconds, (uint64_t)rtt, NULL);
 }
@@ -88,17 +91,21 @@ static void read_store(struct agent *a, struct exposition *x)
 static void read_ledger(struct agent *a, struct exposition *x)
 {
     const struct object *o;
-    uint64_t pending = 0;
+    uint64_t pending = 0, conflicts = 0;
     for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
         const struct entry *entry = intent_entry(a->intent, &o->id);
-        bool waits = false;
-        for (size_t k = 0; k < entry->revs_n; k++)
+        bool waits = false, lost = false;
+        for (size_t k = 0; k < entry->revs_n; k++) {
             waits |= entry->revs[k]->standing == STANDING_WAITS;
+            lost |= k > 0 && entry->revs[k]->standing != STANDING_WAITS;
+        }
         pending += waits;
+        conflicts += lost;
     }
     exposition_add(x, M_ledger_slot, ledger_last(a->ledger), NULL);
     exposition_add(x, M_ledger_available, quorum_is_reached(a), NULL);
     exposition_add(x, M_ledger_pending_objects, pending, NULL);
+    exposition_add(x, M_conflicts, conflicts, NULL);
 }
 
 static void read_confirmations(struct agent *a, struct exposition *x)
@@ -182,6 +189,20 @@ static void read_interfaces(struct agent *a, struct exposition *x)
     interfaces_count(a, &counters);
     interfaces_each(a, &counters, read_interface, x);
     free(counters.v);
+}
+
+static void read_links_down(struct agent *a, struct exposition *x)
+{
+    const struct netstate *s = converge_last_actual(a);
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        const struct object *o = l->ours ? intent_get(a->intent, &l->owner) : NULL;
+        if (l->carrier)
+            continue;
+        if (o ? o->kind == KIND_BOND : !l->ours && agent_nic_is_used(a, s, l))
+            exposition_add(
+                x, M_link_down, 1, LABELS(schema_kinds[o ? KIND_BOND : KIND_NIC].name, l->name));
+    }
 }
 
 static uint64_t ms_rounded_up(int64_t us)
@@ -288,7 +309,7 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_tunnels, read_gateways, read_switches, read_vales};
+        read_links_down, read_tunnels, read_gateways, read_switches, read_vales};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

@@ -156,6 +156,18 @@ static bool is_listed(const struct netlink *l)
     return !l->ours && nic_is_listed(l) && !(netmark_alias(l->alias) && !nic_is(l));
 }
 
+bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netlink *l)
+{
+    const struct object *o;
+    if (!is_listed(l))
+        return false;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));)
+        if (uses(a, o, l))
+            return true;
+    bool configured = settings_of(a, l) && netlink_uint(l, NA_UP);
+    return configured || is_management(a, s, l->name);
+}
+
 /* Another node's interfaces are its own to tell. */
 static int nics_here(struct agent *a, const char *node, struct err *e)
 {

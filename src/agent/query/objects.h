@@ -38,6 +38,8 @@ int agent_history_export(void *ctx, const char *at, struct value **ret, struct e
 int agent_nic_list(void *ctx, const char *node, struct value **ret, struct err *e);
 int agent_nic_show(
     void *ctx, const char *name, const char *node, bool stats, struct value **ret, struct err *e);
+/* Whether the host's link `l` of `s` carries an object or the management traffic. */
+bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netlink *l);
 int agent_import(void *ctx, struct value **ret, struct err *e);
 int agent_status(void *ctx, struct value **ret, struct err *e);
 int agent_drift(void *ctx, struct value **ret, struct err *e);
