@@ -11,6 +11,7 @@ list(APPEND vm_native vale_netdev_test) # each kernel's BPF verifier has its own
 list(APPEND vm_native link_fields_test bond_examples_test)
 list(APPEND vm_native carry_test) # into bonds, and under VLANs
 list(APPEND vm_native rollback_link_test)
+list(APPEND vm_native faults_test) # its labs with bonds and VLANs
 list(APPEND vm_native lldp_test) # members of a bond
 list(APPEND vm_native dhcp_test examples_pve_test) # bonds and VLANs
 function(kar_netns_labels name file)
@@ -102,13 +103,14 @@ foreach(t cli_test cli_vlan_test check_test)
 endforeach()
 set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test netns_upgrade_join_test
     netns_upgrade_confirm_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
-set_tests_properties(netns_bond_examples_test netns_rollback_link_test PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(netns_bond_examples_test netns_rollback_link_test netns_faults_test
+    PROPERTIES SKIP_RETURN_CODE 77)
 # The long ones first, so that none is left waiting alone at the end.
 set_tests_properties(netns_uplink_test netns_health_test netns_cluster_rules_test PROPERTIES COST 50)
 # Who is busy is to be suspected for its own work only, not for that of a test beside it.
 set_tests_properties(netns_busy_test PROPERTIES RUN_SERIAL TRUE)
 # The longest ones first, so that none is left alone at the end.
-set_tests_properties(netns_cluster_random_test PROPERTIES COST 300)
+set_tests_properties(netns_cluster_random_test netns_faults_test PROPERTIES COST 300)
 foreach(t cluster_rules cluster_sigkill cluster_witness fields hostile lab points sigkill)
     set_tests_properties(netns_${t}_test PROPERTIES COST 100)
 endforeach()

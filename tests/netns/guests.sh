@@ -15,9 +15,10 @@ must() {
     exit 1
 }
 
-guest_make() { # node, name, switch, addresses…
-    local address
-    must "$1" port create "$2" --switch "$3" --type veth
+guest_make() { # node, name, switch or --vale=NAME, addresses…
+    local address on=--switch=$3
+    [[ $3 != --* ]] || on=$3
+    must "$1" port create "$2" "$on" --type veth
     ip netns add "$2"
     on "$2" sh -c 'echo 0 >/proc/sys/net/ipv6/conf/default/accept_dad'
     ip -n "n$1" link set "$2-gst" netns "$2" &&

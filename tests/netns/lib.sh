@@ -97,10 +97,12 @@ kard_stop() {
     return $r
 }
 
-vale_start() { # the kard-vale beside $KARD, where kard looks for it
+# The kard-vale beside $KARD, where kard looks for it.
+# shellcheck disable=SC2120
+vale_start() { # a command that runs it, if any
     local dir=$KARD_ROOT/run/kard-vale until=$((SECONDS + 60))
     mkdir -p "$dir" && rm -f "$dir/control"
-    "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
+    "$@" "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
     vale_pid=$!
     until [ -S "$dir/control" ]; do
         if ! kill -0 "$vale_pid" 2>/dev/null || [ $SECONDS -ge $until ]; then
