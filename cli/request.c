@@ -70,6 +70,8 @@ void build_list(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "kind", in->command->kind->name);
     value_set_text(r->params, "node", given_text(in, O_NODE_FILTER));
+    if (!given(in, O_NODE_FILTER) && !in->command->kind->is_managed)
+        value_set_bool(r->params, "everywhere", true);
 }
 
 void build_show(const struct invocation *in, struct request *r)

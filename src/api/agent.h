@@ -205,6 +205,9 @@ struct agent_api {
      * stands have in their kernels. */
     struct agent_task *(*object_elsewhere)(
         void *ctx, struct value *object, const struct agent_sink *sink);
+    /* The same for what object_list said of this kind. */
+    struct agent_task *(*list_elsewhere)(
+        void *ctx, const struct kind_info *kind, struct value *list, const struct agent_sink *sink);
     /* What switches have learned, on all nodes at once. */
     struct agent_task *(*switch_macs)(
         void *ctx, const struct agent_macs_ask *ask, const struct agent_sink *sink);

@@ -5,6 +5,8 @@
 static const struct method_param list_params[] = {
     {"kind", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this kind"},
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only what stands on this node"},
+    {"everywhere", VALUE_BOOL, false, 0, 0,
+        "with `kind`: ask the other nodes for their live state"},
     {NULL},
 };
 
@@ -23,7 +25,14 @@ static void run_list(struct api_call *call, struct value *params)
     struct agent_api *a = api_agent(call);
     struct value *v = NULL;
     struct err e = {0};
-    int r = a->object_list(a->ctx, kind, value_get_text(params, "node"), &v, &e);
+    const char *node = value_get_text(params, "node");
+    int r = a->object_list(a->ctx, kind, node, &v, &e);
+    if (r == 0 && kind && !node && value_get_bool(params, "everywhere", false) &&
+        !api_peer(call)->is_node) {
+        struct agent_sink sink = api_sink(call);
+        api_wait(call, a->list_elsewhere(a->ctx, kind, v, &sink));
+        return;
+    }
     api_answer(call, r, v, &e);
 }
 

@@ -150,6 +150,7 @@ static struct agent_api api_table(struct agent *a)
         .node_retry = agent_node_retry,
         .overlay_hold = agent_overlay_hold,
         .object_elsewhere = agent_object_elsewhere,
+        .list_elsewhere = agent_list_elsewhere,
         .switch_macs = agent_switch_macs,
         .vale_survey = agent_vale_survey,
         .is_elsewhere = agent_is_elsewhere,

@@ -117,6 +117,7 @@ check "show has the MAC table of a switch on another node" \
     "$(node 1 switch show own -o json | gojq -r '.live.n2.macs[] | select(.mac == "52:54:00:00:00:05") | .port')" far
 check "and of every node of one that spans them" \
     "$(node 1 switch show lan -o json | gojq -r '[.live | to_entries[] | select(.value.macs) | .key] | sort | join(" ")')" "n1 n2 n3"
+check "a list has the port count of another node's switch" "$(node 1 switch list | awk '$1 == "own" {print $2, $4}')" "n2 1"
 check_has "as a table" "$(node 1 switch show own)" "52:54:00:00:00:05"
 check_has "what it shows can be applied" "$(node 1 switch show lan -o yaml | node 1 plan -f -)" "nothing to change"
 

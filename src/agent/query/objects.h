@@ -29,6 +29,8 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
 /* query/objects_elsewhere.c */
 struct agent_task *agent_object_elsewhere(
     void *ctx, struct value *object, const struct agent_sink *sink);
+struct agent_task *agent_list_elsewhere(
+    void *ctx, const struct kind_info *kind, struct value *list, const struct agent_sink *sink);
 int agent_history_list(
     void *ctx, const struct agent_history_ask *ask, struct value **ret, struct err *e);
 int agent_history_show(void *ctx, const char *change, struct value **ret, struct err *e);

@@ -98,3 +98,82 @@ struct agent_task *agent_object_elsewhere(
     value_free(params);
     return task;
 }
+
+/* --- lists ------------------------------------------------------------------------------------ */
+
+enum { LISTED_FAR_MAX = 32 }; /* nodes: each answers with all of its objects of the kind */
+
+struct listing {
+    struct value *answer;
+    struct map live; /* object id → its `live` */
+};
+
+static void listing_take(void *ctx, const char *node, const struct value *said)
+{
+    const struct listing *x = ctx;
+    const struct value *objects = value_get(said, "objects");
+    for (size_t i = 0; value_is(objects, VALUE_LIST) && i < objects->n; i++) {
+        const char *id = value_get_text(objects->v[i], "id");
+        const struct value *there = value_get(value_get(objects->v[i], "live"), node);
+        struct value *live = id ? map_get_str(&x->live, id) : NULL;
+        if (live && value_is(there, VALUE_MAP))
+            value_set(live, node, value_clone(there));
+    }
+}
+
+static struct value *listing_end(void *ctx, struct survey *s, struct err *e)
+{
+    struct listing *x = ctx;
+    struct value *answer = x->answer;
+    (void)e;
+    value_set(answer, "silent", survey_silent(s));
+    x->answer = NULL;
+    return answer;
+}
+
+static void listing_free(void *ctx)
+{
+    struct listing *x = ctx;
+    value_free(x->answer);
+    map_done(&x->live);
+    free(x);
+}
+
+struct agent_task *agent_list_elsewhere(
+    void *ctx, const struct kind_info *kind, struct value *list, const struct agent_sink *sink)
+{
+    static const struct survey_form form = {.method = "object.list",
+        .here = nothing_here,
+        .take = listing_take,
+        .end = listing_end,
+        .free = listing_free};
+    struct agent *a = ctx;
+    struct listing *x = MEM_NEW(struct listing);
+    const struct value *objects = value_get(list, "objects");
+    struct value *params = value_map();
+    struct node_names nodes = {0}, asked = {0};
+    int64_t left_out = 0;
+    x->answer = list;
+    for (size_t i = 0; i < objects->n; i++)
+        map_set_str(
+            &x->live, value_get_text(objects->v[i], "id"), value_get(objects->v[i], "live"));
+    survey_everyone(a, &nodes);
+    qsort(nodes.v, nodes.n, sizeof(*nodes.v), name_cmp);
+    for (size_t i = 0; !kind->is_managed && i < nodes.n; i++) {
+        if (strcmp(nodes.v[i], a->node) == 0 ||
+            intent_count_on(a->intent, nodes.v[i], (int)kind->kind) == 0)
+            continue;
+        if (asked.n < LISTED_FAR_MAX)
+            node_names_add(&asked, nodes.v[i]);
+        else
+            left_out++;
+    }
+    if (left_out)
+        value_set_int(list, "nodes_not_asked", left_out);
+    value_set_text(params, "kind", kind->name);
+    struct agent_task *task = survey_start(a, &form, x, params, &asked, sink);
+    node_names_done(&nodes);
+    node_names_done(&asked);
+    value_free(params);
+    return task;
+}

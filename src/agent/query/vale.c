@@ -86,12 +86,14 @@ static void count(struct value *map, const char *member, int64_t n)
     value_set_int(map, member, value_get_int(map, member, 0) + n);
 }
 
-static void add_totals(struct value *totals, const struct value *object, const char *node)
+/* The last state of a node that does not answer may no longer be true. */
+static void add_totals(
+    struct value *totals, const struct value *object, const char *node, bool answered)
 {
     const struct value *live = value_get(value_get(object, "live"), node);
     const char *state = value_get_text(value_get(value_get(object, "status"), node), "state");
     count(totals, "vales", live != NULL);
-    count(totals, "active", state && strcmp(state, object_state_text(OBJ_ACTIVE)) == 0);
+    count(totals, "active", answered && state && strcmp(state, object_state_text(OBJ_ACTIVE)) == 0);
     count(totals, "ports", live ? (int64_t)value_get(live, "ports")->n : 0);
     count(totals, "taps", value_get_int(live, "taps", 0));
     vale_traffic_add(totals, live);
@@ -135,7 +137,7 @@ static struct value *end(void *ctx, struct survey *s, struct err *e)
         count(v, "total", 0);
     } else {
         totals = value_set(v, "totals", value_map());
-        add_totals(totals, NULL, "");
+        add_totals(totals, NULL, "", false);
     }
     if (q->question == ASK_VALE_STATS)
         ports = value_set(v, "ports", value_list());
@@ -146,7 +148,7 @@ static struct value *end(void *ctx, struct survey *s, struct err *e)
         const struct value *object = q->objects->v[i], *live = value_get(object, "live");
         for (size_t k = 0; k < live->n; k++) {
             if (totals)
-                add_totals(totals, object, live->keys[k]);
+                add_totals(totals, object, live->keys[k], !survey_is_silent(s, live->keys[k]));
             else
                 add_macs(v, object, live->keys[k], q->limit);
             if (ports)

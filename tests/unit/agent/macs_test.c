@@ -107,6 +107,21 @@ static void test_show_asks_where_it_stands(void **state)
     expect_text(v, "silent/0/node", "n3");
 }
 
+static void test_a_list_asks_where_its_objects_stand(void **state)
+{
+    (void)state;
+    does(0, "change.apply", APPLY("{'kind':'switch','name':'far','nodes':['n3'],'spec':{}}"));
+    assert_int_equal(count_at(does(0, "object.list", "{'kind':'switch'}"), "objects/0/live"), 0);
+    c.node[1].cut = true; /* it has no switch */
+    const struct value *v = does(0, "object.list", "{'kind':'switch','everywhere':true}");
+    expect_text(v, "objects/0/live/n3/ifname", "far");
+    assert_null(value_get(v, "silent"));
+    c.node[2].cut = true;
+    v = does(0, "object.list", "{'kind':'switch','everywhere':true}");
+    assert_int_equal(count_at(v, "objects/0/live"), 0);
+    expect_text(v, "silent/0/node", "n3");
+}
+
 static void test_a_way_over_two_nodes(void **state)
 {
     (void)state;
@@ -179,6 +194,7 @@ int main(void)
         THREE(test_what_is_no_row),
         THREE(test_silent_nodes_are_named),
         THREE(test_show_asks_where_it_stands),
+        THREE(test_a_list_asks_where_its_objects_stand),
         THREE(test_a_way_over_two_nodes),
         THREE(test_a_false_way),
         THREE(test_the_asker_leaves),

@@ -79,9 +79,9 @@ static void reading_asks_for_what_was_named(void **state)
 {
     static const struct request_case cases[] = {
         {"karctl status", "status {}"},
-        {"karctl vlan list", "object.list {\"kind\":\"vlan\"}"},
+        {"karctl vlan list", "object.list {\"kind\":\"vlan\",\"everywhere\":true}"},
         {"karctl vlan list --node n1", "object.list {\"kind\":\"vlan\",\"node\":\"n1\"}"},
-        {"karctl vxlan list", "object.list {\"kind\":\"overlay\"}"},
+        {"karctl vxlan list", "object.list {\"kind\":\"overlay\",\"everywhere\":true}"},
         {"karctl vlan show storage", "object.show {\"kind\":\"vlan\",\"name\":\"storage\"}"},
         {"karctl vlan show n1/storage",
             "object.show {\"kind\":\"vlan\",\"node\":\"n1\",\"name\":\"storage\"}"},
@@ -102,8 +102,9 @@ static void reading_asks_for_what_was_named(void **state)
         {"karctl history diff 7f3a 91bb", "history.diff {\"from\":\"7f3a\",\"to\":\"91bb\"}"},
         {"karctl export --at 7f3a", "history.export {\"at\":\"7f3a\"}"},
         {"karctl watch --kind vlan --kind vxlan", "watch {\"kinds\":[\"vlan\",\"overlay\"]}"},
-        {"karctl -o json vlan list", "object.list {\"kind\":\"vlan\"}"},
-        {"karctl --socket /tmp/s vlan -ojson list -w", "object.list {\"kind\":\"vlan\"}"},
+        {"karctl -o json vlan list", "object.list {\"kind\":\"vlan\",\"everywhere\":true}"},
+        {"karctl --socket /tmp/s vlan -ojson list -w",
+            "object.list {\"kind\":\"vlan\",\"everywhere\":true}"},
         {"karctl drift", "drift.list {}"},
         {"karctl conflicts", "conflicts.list {}"},
         {"karctl node remove n3 --dry-run", "node.remove {\"name\":\"n3\",\"dry_run\":true}"},
