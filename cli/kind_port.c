@@ -7,6 +7,12 @@ static void cell_switch(struct table *t, const struct row *r, const char *arg)
     cell_field(t, r, value_get(value_get(r->thing, "spec"), "vale") ? "vale" : "switch");
 }
 
+static void cell_guest(struct table *t, const struct row *r, const char *arg)
+{
+    (void)arg;
+    table_add(t, STYLE_PLAIN, guest_text(r->live));
+}
+
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"NODE", 0, cell_node, NULL},
@@ -21,6 +27,8 @@ static const struct column columns[] = {
     {"RX", COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},
     {"TX", COL_WIDE | COL_RIGHT, cell_bytes, "tx_bytes"},
     {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},
+    {"STP", COL_MAYBE, cell_live, "stp"},
+    {"GUEST", COL_MAYBE, cell_guest, NULL},
     {"STATUS", 0, cell_state, NULL},
     {"REASON", COL_MAYBE | COL_BELOW, cell_reason, NULL},
     {NULL},

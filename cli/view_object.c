@@ -249,9 +249,18 @@ static void lines_qemu(struct table *t, const struct value *live)
     line_add(t, differ ? "qemu < 9.2" : "qemu", STYLE_PLAIN, before);
 }
 
+const char *guest_text(const struct value *live)
+{
+    if (!value_get(live, "connected"))
+        return NULL;
+    return value_get_bool(live, "connected", false) ? "connected" : "disconnected";
+}
+
 static void lines_of_live(struct table *t, const struct value *live)
 {
     line_interface(t, "interface", live);
+    line_add(t, "guest", STYLE_PLAIN, guest_text(live));
+    line_value(t, "stp state", value_get(live, "stp"), NULL);
     line_value(t, "label", value_get(live, "label"), NULL);
     line_value(t, "vale port", value_get(live, "vale_name"), NULL);
     line_value(t, "connection", value_get(live, "connection"), NULL);

@@ -8,6 +8,7 @@
 #define KAR_AGENT_AGENT_H
 
 #include "agent/echo.h"
+#include "agent/frames.h"
 #include "agent/guest_probe.h"
 #include "agent/hello.h"
 #include "agent/host.h"
@@ -50,6 +51,8 @@ struct agent_options {
     const struct guest_wire *guest_probe;
     /* Through tunnels; must outlive the agent. NULL: tunnels are not watched. */
     const struct hello_wire *hello;
+    /* Must outlive the agent. NULL: IPv4 addresses and VLANs are not probed. */
+    const struct frame_wire *frames;
     /* Must outlive the agent. NULL: NICs have no neighbors. */
     const struct lldp_wire *lldp;
     /* To the back ends of fast switches; must outlive the agent. NULL: vales stay blocked. */

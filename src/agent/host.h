@@ -58,6 +58,8 @@ struct host {
     const char *(*vm_of)(void *ctx, const char *ifname);
     /* The MTU that the guest behind an interface has or was told; 0: unknown. May be NULL. */
     uint32_t (*mtu_of)(void *ctx, const char *ifname);
+    /* Whether the network namespace of this id still exists. May be NULL. */
+    bool (*netns_exists)(void *ctx, uint32_t id);
     /* The uid of a user of this host. Errors: ERR_NOT_FOUND. */
     int (*uid_of)(void *ctx, const char *user, uint32_t *ret_uid);
     /* The files by which other programs tell what interfaces are theirs (maker.h); ret is the

@@ -128,6 +128,10 @@ struct agent {
     struct gateways *gateways;
     struct duplicates *duplicates;
     struct lacp_watch *lacp;
+    struct carriers *carriers;
+    struct lost_nics *lost_nics;
+    struct arp_watch *arp;
+    struct vlan_watches *vlan_watches;
     struct neighbors *neighbors; /* neighbors.c */
     struct checking *checking;   /* changes/preflight.h */
     uint64_t moves;              /* how often intent or ledger changed */

@@ -113,6 +113,12 @@ static uint32_t mtu_of(void *ctx, const char *ifname)
     return vms_mtu_of(&h->vms, ifname, clock_monotonic());
 }
 
+static bool netns_exists(void *ctx, uint32_t id)
+{
+    (void)ctx;
+    return container_exists(id);
+}
+
 /* --- SSH sessions ----------------------------------------------------------------------------- */
 
 enum { SSH_PORT = 22, STATE_ESTABLISHED = 1, SOCKETS_READ_MAX = 20000 };
@@ -333,6 +339,7 @@ struct host *host_linux_new(const char *store_dir)
         .ssh_sessions = ssh_sessions,
         .vm_of = vm_of,
         .mtu_of = mtu_of,
+        .netns_exists = netns_exists,
         .uid_of = uid_of,
         .files = files,
         .dhcp_files = dhcp_files,

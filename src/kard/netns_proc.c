@@ -77,17 +77,18 @@ static int number_of_link(int fd, const char *ifname)
     return link_attribute(fd, -1, (int)if_nametoindex(ifname), IFLA_LINK_NETNSID);
 }
 
-static int number_of_process(int fd, unsigned pid)
+/* by: NETNSA_PID, or NETNSA_NSID to see whether a number is in use. */
+static int number_by(int fd, unsigned short by, unsigned key)
 {
     struct {
         struct nlmsghdr h;
         struct rtgenmsg g;
         char pad[NLMSG_ALIGN(sizeof(struct rtgenmsg)) - sizeof(struct rtgenmsg)];
         struct rtattr a;
-        unsigned pid;
+        unsigned key;
     } q = {.h = {.nlmsg_len = sizeof(q), .nlmsg_type = RTM_GETNSID},
-        .a = {.rta_len = RTA_LENGTH(sizeof(pid)), .rta_type = NETNSA_PID},
-        .pid = pid};
+        .a = {.rta_len = RTA_LENGTH(sizeof(key)), .rta_type = by},
+        .key = key};
     return ask(fd, &q.h, NETNSA_NSID, sizeof(q.g));
 }
 
@@ -185,7 +186,7 @@ static void walk(int fd, struct map *by_number)
     while (d && seen.n < NAMESPACES_MAX && (row = readdir(d))) {
         if (!isdigit((unsigned char)row->d_name[0]) || !is_first(row->d_name, &seen))
             continue;
-        int number = number_of_process(fd, (unsigned)strtoul(row->d_name, NULL, 10));
+        int number = number_by(fd, NETNSA_PID, (unsigned)strtoul(row->d_name, NULL, 10));
         if (number >= 0)
             free(map_set(by_number, &number, sizeof(number), name_of_process(row->d_name)));
     }
@@ -216,6 +217,16 @@ uint32_t container_mtu_of(const char *ifname)
     int mtu = link_attribute(fd, number_of_link(fd, ifname), far, IFLA_MTU);
     close(fd);
     return mtu > 0 ? (uint32_t)mtu : 0;
+}
+
+bool container_exists(uint32_t number)
+{
+    int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+    if (fd < 0)
+        return false;
+    bool exists = number_by(fd, NETNSA_NSID, number) >= 0;
+    close(fd);
+    return exists;
 }
 
 void containers_done(struct containers *c)

@@ -16,6 +16,8 @@ struct containers {
 const char *container_of(struct containers *c, const char *ifname);
 /* The MTU of the far end of an interface, wherever it is; 0: it has none, or we may not look. */
 uint32_t container_mtu_of(const char *ifname);
+/* Whether the network namespace of this number still exists. */
+bool container_exists(uint32_t number);
 void containers_done(struct containers *c);
 
 /* The container's name out of /proc/PID/cgroup: a machine's name (systemd-nspawn, LXC), else the

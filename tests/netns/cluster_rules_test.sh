@@ -195,7 +195,7 @@ fix: name one of: karctl nic list --node n3" switch create third --node n3 --upl
     until_carrier 3 eth2 0
     done_on 1 switch create third --node n3 --uplink eth2 --yes
     check_has "without a link it is prepared" "$err" "eth2 is inactive on n3"
-    until_is "it waits for the cable" waiting state_of 2 switch third n3
+    until_is "it waits for the cable" no-connectivity state_of 2 switch third n3
     ip link set eth2-3 up
     until_carrier 3 eth2 1
     until_is "and works with it" active state_of 2 switch third n3
@@ -533,7 +533,7 @@ fix: name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond l
     until_carrier 3 eth2 0
     done_on 1 vlan create other --node n1,n3 --parent eth2 --tag 5 --yes
     check_has "without a link it is prepared" "$err" "eth2 is inactive on n3"
-    until_is "it waits for the cable" "active waiting" \
+    until_is "it waits for the cable" "active no-connectivity" \
         eval 'echo "$(state_of 2 vlan other n1) $(state_of 2 vlan other n3)"'
     ip link set eth2-3 up
     until_carrier 3 eth2 1

@@ -189,8 +189,8 @@ lan_is() { # state; within half a minute
 }
 unplugged() {
     ip link set eth2-3 down
-    lan_is waiting
-    check "without a cable the switch waits" $? 0
+    lan_is no-connectivity
+    check "without a cable the switch has no connectivity" $? 0
     check_none "without a cable every kernel has it" witness_all
     ip link set eth2-3 up
     lan_is active

@@ -76,7 +76,7 @@ fi
 # --- a cut wire ------------------------------------------------------------------------------------
 ip link set eth1-3 down
 becomes "a cut wire is noticed" "no-connectivity: n3 (198.51.100.3): no answer through eth1" seen overlay blue n2
-becomes "at the cut end, too" "no-connectivity: n2 (198.51.100.2): no answer through eth1" seen overlay blue n3
+becomes "the cut end names its NIC" "no-connectivity: eth1 has no link on n3" seen overlay blue n3
 ip link set eth1-3 up
 becomes "it is whole again" "active" seen overlay blue n2
 

@@ -53,10 +53,10 @@ $base[0] as $bases | answers as $all | range(0; $all | length; 9) as $first
       ((.nodes | if type == "array" then sort else . end) == ($o.nodes | if type == "array" then sort else . end));
 
   ($objects | map(select(.nodes | means($node)))) as $here
-  # What stands on an interface without a link is made all the same, and waits for it.
-| def unplugged: (.kind == "switch" or .kind == "vlan") and state == "waiting"
-      and ((val("uplink") // val("parent") // "") as $n | ($self.roles[$n] // $n) as $n
-        | any($links[]; .ifname == $n and (.flags | index("UP") != null and index("LOWER_UP") == null)));
+  # What stands on an interface without a link is made all the same, and names it.
+| def unplugged: state == "no-connectivity" and (reason as $reason | any($links[];
+      (.ifname as $n | $reason | startswith(": \($n) has no link on "))
+      and (.flags | index("UP") != null and index("LOWER_UP") == null)));
   ($here | map(select(state == "active" or unplugged))) as $whole
   # A switch whose uplink was deleted runs without it, and says that it is degraded.
 | def alone: .kind == "switch" and state == "degraded"

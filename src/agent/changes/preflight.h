@@ -32,6 +32,7 @@ struct node_check {
     bool force;
     bool over;
     struct far_check *far;      /* under way; NULL: none */
+    struct arp_check *arp;      /* the same */
     struct errs errs, warnings; /* what was found by trying; at = "/docs/<operation>…" */
     void (*done)(void *ctx);
     void *ctx;

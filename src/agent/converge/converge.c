@@ -19,6 +19,7 @@
 #include "agent/converge/boot.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/hostrows.h"
+#include "agent/converge/lost_nic.h"
 #include "agent/converge/near.h"
 #include "agent/converge/nic_watch.h"
 #include "agent/converge/pause.h"
@@ -416,6 +417,7 @@ static bool do_dump(struct agent *a)
     if (look(a, &actual, &e) < 0)
         return false;
     watch_nics(a, reconcile_actual(a->converge->reconcile), &actual);
+    lost_nics_kernel(a, reconcile_actual(a->converge->reconcile), &actual);
     agent_vnis_kernel(a, &actual);
     neighbors_kernel(a, &actual);
     render_again(a, &actual);

@@ -8,10 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/carrier.h"
+#include "agent/converge/converge.h"
 #include "agent/converge/dns.h"
 #include "agent/converge/duplicate.h"
 #include "agent/converge/gateway.h"
 #include "agent/converge/lacp.h"
+#include "agent/converge/lost_nic.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel.h"
@@ -23,10 +26,11 @@ struct agent_health {
     bool moved;          /* what is made may have changed: the parts look which objects there are */
     struct map tunnels;  /* that may have changed alone */
     bool kernel;         /* so may what is beside our objects, once it is at rest */
+    bool links;          /* the links are to be scanned, once the kernel is at rest */
     bool judge;          /* a part has news */
 };
 
-/* No part asks about ports. */
+/* Ports matter only while a link is down. */
 enum { ASKED = K_PLACED & ~K(PORT) };
 
 void agent_health_make(struct agent *a)
@@ -36,6 +40,8 @@ void agent_health_make(struct agent *a)
     gateways_make(a);
     duplicates_make(a);
     lacp_make(a);
+    carriers_make(a);
+    lost_nics_make(a);
 }
 
 struct ill {
@@ -52,11 +58,12 @@ struct ailment {
 
 void agent_health_touch(struct agent *a)
 {
-    a->health->moved = true;
+    a->health->moved = a->health->links = true;
 }
 
 void agent_health_touch_object(struct agent *a, const object_id *id, enum kind kind)
 {
+    a->health->links |= (ASKED & ~K_TUNNELS & 1u << kind) != 0 || carriers_any_down(a);
     if (K_TUNNELS & 1u << kind)
         map_set(&a->health->tunnels, id->b, sizeof(id->b), a);
     else
@@ -65,14 +72,28 @@ void agent_health_touch_object(struct agent *a, const object_id *id, enum kind k
 
 void agent_health_kernel(struct agent *a)
 {
-    a->health->kernel = true;
+    a->health->kernel = a->health->links = true;
+}
+
+/* In the middle of a plan links are down or missing on purpose. true: there is news. */
+static bool links_look(struct agent *a)
+{
+    bool scan = a->health->links;
+    if (a->removed || !a->founded || a->stopping || !converge_at_rest(a))
+        return false;
+    a->health->links = false;
+    bool news = scan && carriers_scan(a);
+    if (scan || lost_nics_deadline(a) <= agent_now(a))
+        news |= lost_nics_look(a);
+    return news;
 }
 
 void agent_health_rest(struct agent *a)
 {
     a->health->moved |= a->health->kernel;
     a->health->kernel = false;
-    if (lacp_forget_released(a)) { /* before the change that mended the bond is answered */
+    bool news = links_look(a);
+    if (lacp_forget_released(a) || news) { /* before the change that caused it is answered */
         a->health->judge = true;
         agent_health_work(a);
     }
@@ -106,8 +127,9 @@ static void tell(struct agent *a, const struct ailment *x)
     else
         agent_log(a, LOG_WARN, "%s is %s: %s (%s)", object_title(o, title),
             object_state_text(x->is.state), x->is.reason.what, x->is.reason.why);
-    watch_object(
-        a, o, object_state_text(well ? OBJ_ACTIVE : x->is.state), well ? NULL : &x->is.reason);
+    struct object_status s; /* a bond may still be degraded, for example */
+    object_status(a, o, &s);
+    watch_object(a, o, object_state_text(s.state), s.reason.what[0] ? &s.reason : NULL);
 }
 
 /* What was noted is so from now on. */
@@ -133,6 +155,8 @@ static void judge(struct agent *a)
     void *p;
     for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);)
         ((struct ailment *)p)->noted = (struct ill){.state = OBJ_PENDING};
+    lost_nics_judge(a); /* of equal states the first counts: causes before their effects */
+    carriers_judge(a);
     dns_judge(a);
     duplicates_judge(a);
     gateways_judge(a);
@@ -173,6 +197,7 @@ bool agent_health_work(struct agent *a)
     if (a->removed || !a->founded || a->stopping)
         return false;
     refresh(a);
+    h->judge |= links_look(a);
     h->judge |= tunnels_look(a);
     h->judge |= gateways_look(a);
     h->judge |= duplicates_look(a);
@@ -189,8 +214,8 @@ time_ms agent_health_deadline(const struct agent *a)
 {
     if (a->removed || !a->founded || a->stopping)
         return TIME_NEVER;
-    const time_ms looks[] = {
-        tunnels_deadline(a), gateways_deadline(a), duplicates_deadline(a), lacp_deadline(a)};
+    const time_ms looks[] = {tunnels_deadline(a), gateways_deadline(a), duplicates_deadline(a),
+        lacp_deadline(a), lost_nics_deadline(a)};
     time_ms next = TIME_NEVER;
     for (size_t i = 0; i < ARRAY_LEN(looks); i++)
         next = looks[i] < next ? looks[i] : next;
@@ -201,6 +226,8 @@ void agent_health_done(struct agent *a)
 {
     tunnels_done(a);
     gateways_done(a);
+    carriers_done(a);
+    lost_nics_done(a);
     map_done_with(&a->health->ailments, free);
     map_done(&a->health->tunnels);
     a->health->ailments = a->health->tunnels = MAP_INIT;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/lost_nic.h"
 #include "agent/converge/nic_watch.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
@@ -257,6 +258,7 @@ static void answer(struct agent *a, struct netstate *part, bool more)
 {
     struct converge *g = a->converge;
     watch_nics(a, reconcile_actual_near(g->reconcile), part);
+    lost_nics_kernel(a, reconcile_actual_near(g->reconcile), part);
     strangers_renew(&g->strangers, reconcile_names(g->reconcile), part);
     g->fresh_actual = !more;
     if (more)

@@ -72,8 +72,9 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     const struct verdict *v = admission_verdict(a->verdicts, &o->id);
     if (!v && (ret->state == OBJ_ACTIVE || ret->state == OBJ_PENDING))
         vale_state_of(a, o, &ret->state, &ret->reason, &since);
-    if (ret->state ==
-        OBJ_ACTIVE) /* made as it is wanted; whether it also works is another matter */
+    bool unplugged = ret->state == OBJ_WAITING && ret->reason.code == ERR_NIC_INACTIVE;
+    /* Made as it is wanted; whether it also works is another matter. */
+    if (ret->state == OBJ_ACTIVE || unplugged)
         (void)health_of(a, &o->id, &ret->state, &ret->reason, &since);
     if (ret->state != OBJ_PENDING) {
         ret->since = agent_wall(a) - (agent_now(a) - since);

@@ -248,6 +248,16 @@ static void set_list(struct value *v, const char *member, struct value *list)
         value_free(list);
 }
 
+/* NULL: the link is no port of a bridge that runs STP. */
+static const char *stp_state(const struct live *l, const struct netlink *link)
+{
+    static const char *const texts[] = {
+        "disabled", "listening", "learning", "forwarding", "blocking"};
+    const struct netlink *bridge = netstate_link(&l->state, netlink_name(link, NA_MASTER));
+    bool runs = bridge && netlink_uint(bridge, NA_BR_STP) != 0;
+    return runs && link->port_state < ARRAY_LEN(texts) ? texts[link->port_state] : NULL;
+}
+
 struct value *live_link(const struct live *l, const struct netlink *link)
 {
     char text[MAC_TEXT];
@@ -263,6 +273,7 @@ struct value *live_link(const struct live *l, const struct netlink *link)
     set_name(v, "parent", link, NA_PARENT);
     set_name(v, "master", link, NA_MASTER);
     set_name(v, "peer", link, NA_VETH_PEER);
+    value_set_text(v, "stp", stp_state(l, link));
     if (link->kind == LINK_BRIDGE) {
         value_set(v, "ports", live_ports(l, link->name));
         value_set(v, "mac_table", live_mac_table(link));
@@ -320,8 +331,10 @@ struct value *live_object(const struct agent *a, const struct live *l, const str
     struct value *here = value_set(v, a->node, live_link(l, link));
     value_set(here, "gateways", gateways);
     value_set(here, "ends", tunnel_ends_value(a, &o->id));
-    if (o->kind == KIND_PORT)
+    if (o->kind == KIND_PORT) {
         value_set(here, "guest", mtu_of_guest(a, &l->state, link));
+        value_set_bool(here, "connected", link->carrier);
+    }
     if (o->kind == KIND_OVERLAY)
         value_set(here, "device", live_device(l, o));
     if (l->in_full && link->kind == LINK_BRIDGE)

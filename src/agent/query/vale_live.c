@@ -124,6 +124,9 @@ void vale_live(const struct agent *a, const struct object *o, struct value *live
     } else if (x && ID_EQ(&x->object, &o->id) && vale_named_by(o)) {
         here = here ? here : value_set(live, a->node, value_map());
         describe_port(a, x, here);
+        if (x->role != VALE_ROLE_PERSISTENT)
+            value_set_bool(here, "connected",
+                strcmp(connection(a, x), vale_port_state_text(VALE_CONNECTED)) == 0);
         /* No spelling suits every QEMU: reconnect-ms came in 9.2, and 10.2 dropped reconnect. */
         const char *socket = value_get_text(here, "socket");
         value_set(here, "qemu", qemu_arguments(o, socket, "reconnect=1"));

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "intent/ifname.h"
+#include "intent/words.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/bond_options.h"
@@ -111,11 +112,12 @@ static uint64_t bond_mtu(const struct renderer *r, const struct object *o)
 /* --- what is wanted --- */
 
 struct lost { /* members that do not carry anything */
-    const char *gone, *unplugged;
+    const char *gone;
+    struct words unplugged;
     size_t n;
 };
 
-static void tell_lost(struct renderer *r, const struct object *o, const struct lost *lost, size_t n)
+static void tell_lost(struct renderer *r, const struct object *o, struct lost *lost, size_t n)
 {
     const char *node = r->host->node;
     const char *left = lost->n < n ? "the bond works with the others" : "the bond has no other";
@@ -123,11 +125,16 @@ static void tell_lost(struct renderer *r, const struct object *o, const struct l
         render_gone(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN, lost->gone,
             what("there is no interface %s on %s", lost->gone, node),
             why("%s has it as a member; %s", TITLE_OF(o), left));
-    else if (lost->unplugged != NULL)
+    else if (lost->unplugged.n > 1)
         render_note(r, o, lost->n < n ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
-            what("%s has no link on %s", lost->unplugged, node),
+            what("%s have no link on %s", words_text(&lost->unplugged), node),
+            why("%s has them as members; %s", TITLE_OF(o), left),
+            fix("check their cables: karctl nic list --node %s", node));
+    else if (lost->unplugged.n == 1)
+        render_note(r, o, lost->n < n ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
+            what("%s has no link on %s", lost->unplugged.text, node),
             why("%s has it as a member; %s", TITLE_OF(o), left),
-            fix("check its cable: karctl nic show %s --node %s", lost->unplugged, node));
+            fix("check its cable: karctl nic show %s --node %s", lost->unplugged.text, node));
 }
 
 static void render_members(struct renderer *r, const struct object *o, uint64_t mtu)
@@ -145,8 +152,8 @@ static void render_members(struct renderer *r, const struct object *o, uint64_t 
         lost.n += gone || unplugged;
         if (gone && lost.gone == NULL)
             lost.gone = member(members, i);
-        if (unplugged && lost.unplugged == NULL)
-            lost.unplugged = live->name;
+        if (unplugged)
+            words_add(&lost.unplugged, live->name);
         if (gone)
             continue;
         struct netlink *l = render_borrow(r, o, name);

@@ -366,7 +366,9 @@ static bool port_event(struct kernel_cache *c, const struct bridge_message *m, b
     for (size_t a = 0; a < NA_COUNT; a++)
         if (gone && netattrs[a].place == AT_PORT)
             row.link.set &= ~(1ULL << a);
-    if (!gone)
+    if (gone)
+        row.link.port_state = PORT_DISABLED;
+    else
         port_decode(&row.link, m);
     return link_put(c, &row);
 }

@@ -148,6 +148,14 @@ static void take_lacp(struct bond_lacp *l, struct nlattr *info)
         memcpy(&l->partner, nla_data(mac), sizeof(l->partner));
 }
 
+static void take_port(struct netlink *l, struct nlattr **port)
+{
+    uint64_t state;
+    take_attributes(l, AT_PORT, port, INFO_MAX);
+    if (take_uint(port[IFLA_BRPORT_STATE], 1, &state))
+        l->port_state = (uint8_t)state;
+}
+
 static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
 {
     struct netlink *l = &row->link;
@@ -175,7 +183,7 @@ static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
         nla_parse_nested(data, INFO_MAX, info[IFLA_INFO_SLAVE_DATA], NULL) < 0)
         return;
     if (strcmp(slave, "bridge") == 0)
-        take_attributes(l, AT_PORT, data, INFO_MAX);
+        take_port(l, data);
     if (strcmp(slave, "bond") == 0)
         take_member(&l->member, data);
 }
@@ -224,7 +232,7 @@ bool stats_decode(const struct nlattr *a, struct netlink_stats *ret)
 static void take_indices(struct link_row *row, struct nlattr *const *tb)
 {
     struct netlink *l = &row->link;
-    uint64_t link = 0, master = 0;
+    uint64_t link = 0, master = 0, netns;
     (void)take_uint(tb[IFLA_LINK], 4, &link);
     (void)take_uint(tb[IFLA_MASTER], 4, &master);
     row->master_index = (uint32_t)master;
@@ -232,6 +240,8 @@ static void take_indices(struct link_row *row, struct nlattr *const *tb)
     bool elsewhere = tb[IFLA_LINK_NETNSID] != NULL;
     if (l->kind == LINK_VETH) {
         l->peer_index = (uint32_t)link;
+        if (take_uint(tb[IFLA_LINK_NETNSID], 4, &netns))
+            l->peer_netns = (uint32_t)netns + 1;
         if (!elsewhere)
             l->set |= 1ULL << NA_VETH_PEER;
     } else {
@@ -292,5 +302,5 @@ void port_decode(struct netlink *l, const struct bridge_message *m)
     struct nlattr *port[INFO_MAX + 1];
     if (m->tb[IFLA_PROTINFO] != NULL &&
         nla_parse_nested(port, INFO_MAX, m->tb[IFLA_PROTINFO], NULL) == 0)
-        take_attributes(l, AT_PORT, port, INFO_MAX);
+        take_port(l, port);
 }

@@ -100,6 +100,8 @@ bool netlink_same(const struct netlink *a, const struct netlink *b)
         a->mtu_max != b->mtu_max || strcmp(a->kind_text, b->kind_text) != 0 ||
         strcmp(a->driver, b->driver) != 0)
         return false;
+    if ((a->port_state == PORT_BLOCKING) != (b->port_state == PORT_BLOCKING))
+        return false; /* the other states pass by themselves, and are read on request */
     if (a->exact_vlans != b->exact_vlans ||
         (a->kind == LINK_BOND &&
             memcmp(&a->bond_options, &b->bond_options, sizeof(a->bond_options)) != 0))

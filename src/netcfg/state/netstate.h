@@ -122,6 +122,9 @@ struct bond_member {
 };
 enum { LACP_ACTIVE = 1 << 0, LACP_SYNCHRONIZED = 1 << 3 }; /* IEEE 802.1AX, 6.4.2.3 */
 
+/* STP states of a bridge port, numbered as the kernel's BR_STATE_*. */
+enum port_state { PORT_DISABLED, PORT_LISTENING, PORT_LEARNING, PORT_FORWARDING, PORT_BLOCKING };
+
 struct bond_lacp { /* what a bond agreed on with the other end */
     uint16_t aggregator, members;
     struct mac partner; /* zero: nobody answers */
@@ -156,6 +159,8 @@ struct netlink { /* one interface */
      * each new link look changed once more. */
     bool carrier;
     bool loopback;
+    uint8_t port_state;  /* as a bridge port: enum port_state */
+    uint32_t peer_netns; /* veth: 1 + the id of its peer's network namespace; 0: this one */
     uint32_t mtu_min, mtu_max;
     bool mtu_pinned; /* kernel_fake only: a bridge whose mtu was set no longer follows its ports */
     int64_t

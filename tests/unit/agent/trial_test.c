@@ -51,7 +51,7 @@ static void test_a_parent_without_a_cable(void **state)
         away(i == 0);
         does(0, "change.apply", V7(""));
         away(false);
-        expect_state(1, KIND_VLAN, "v7", OBJ_WAITING, "eth1 has no link on n2");
+        expect_state(1, KIND_VLAN, "v7", OBJ_NO_CONNECTIVITY, "eth1 has no link on n2");
         assert_non_null(link_of(1, "v7"));
     }
     link_of(1, "eth1")->carrier = true;

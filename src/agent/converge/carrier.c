@@ -1,0 +1,325 @@
+/* carrier.c: follows each object's interface down to the link that cuts it off, its root.
+ *
+ * The carrier of an upper interface proves nothing: a bridge has one while any guest runs, and a
+ * VXLAN device always has one. */
+#include "agent/converge/carrier.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/converge/health.h"
+#include "agent/state.h"
+#include "base/mem.h"
+#include "intent/ifname.h"
+#include "intent/vale.h"
+#include "intent/words.h"
+
+struct finding {
+    object_id object;
+    struct err reason;
+};
+
+struct carriers {
+    struct finding *v;
+    size_t n, cap;
+    bool bridge_down; /* a new port may be attached to it */
+};
+
+struct vertex { /* one per link */
+    const struct netlink *root;
+    struct vertex *first, *next; /* its bond members or bridge ports; its next sibling */
+    bool visited;
+    bool is_cause; /* the root of another object */
+};
+
+struct scan {
+    struct agent *agent;
+    const struct netstate *actual, *desired;
+    struct vertex *v;
+};
+
+void carriers_make(struct agent *a)
+{
+    a->carriers = PART_NEW(a, struct carriers);
+}
+
+static struct vertex *vertex_of(const struct scan *s, const struct netlink *l)
+{
+    return &s->v[l - s->actual->links.v];
+}
+
+static const struct netlink *link_of(const struct scan *s, const struct vertex *v)
+{
+    return &s->actual->links.v[v - s->v];
+}
+
+static const struct netlink *named(const struct scan *s, const char *name)
+{
+    return name && name[0] ? netstate_link(s->actual, name) : NULL;
+}
+
+/* --- roots ------------------------------------------------------------------------------------ */
+
+static const struct netlink *root_of(struct scan *s, const struct netlink *l);
+
+static bool is_hardware(const struct netlink *l)
+{
+    return l->kind == LINK_OTHER && !l->kind_text[0];
+}
+
+static bool is_uplink(
+    const struct scan *s, const struct netlink *port, const struct netlink *bridge)
+{
+    const struct agent *a = s->agent;
+    if (port->kind != LINK_VETH && port->kind != LINK_OTHER)
+        return port->kind == LINK_VLAN || port->kind == LINK_BOND || port->kind == LINK_VXLAN;
+    const struct object *o = bridge->ours ? intent_get(a->intent, &bridge->owner) : NULL;
+    const char *ref = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", a->node) : NULL;
+    return is_hardware(port) ||
+           (ref && strcmp(intent_ifname(a->intent, a->node, ref), port->name) == 0);
+}
+
+/* A bridge without an uplink is isolated on purpose. */
+static const struct netlink *root_of_bridge(struct scan *s, const struct netlink *bridge)
+{
+    const struct netlink *root = NULL;
+    for (const struct vertex *p = vertex_of(s, bridge)->first; p; p = p->next)
+        if (is_uplink(s, link_of(s, p), bridge) && !(root = root_of(s, link_of(s, p))))
+            break;
+    return root;
+}
+
+static size_t members_up(struct scan *s, const struct netlink *bond)
+{
+    size_t n = 0;
+    for (const struct vertex *m = vertex_of(s, bond)->first; m; m = m->next)
+        n += root_of(s, link_of(s, m)) == NULL;
+    return n;
+}
+
+/* A new bond lacks its carrier for a moment, so that alone does not count. */
+static bool bond_is_down(struct scan *s, const struct netlink *bond)
+{
+    size_t up = members_up(s, bond);
+    return up == 0 || (!bond->carrier && (up < netlink_uint(bond, NA_BOND_MIN_LINKS) ||
+                                             netlink_uint(bond, NA_BOND_ARP_INTERVAL) != 0));
+}
+
+static const struct netlink *root_find(struct scan *s, const struct netlink *l)
+{
+    const struct netlink *parent = named(s, netlink_name(l, NA_PARENT));
+    const struct netlink *below = root_of(s, parent);
+    if (below || netlink_is_routed(l))
+        return below;
+    if (!netlink_uint(l, NA_UP))
+        return l;
+    if (l->kind == LINK_BRIDGE)
+        return root_of_bridge(s, l);
+    if (l->kind == LINK_BOND)
+        return bond_is_down(s, l) ? l : NULL;
+    return parent || l->kind == LINK_VXLAN || l->carrier ? NULL : l;
+}
+
+/* NULL: the link works, as far as this host can tell. */
+static const struct netlink *root_of(struct scan *s, const struct netlink *l)
+{
+    struct vertex *v = l ? vertex_of(s, l) : NULL;
+    if (v && !v->visited) {
+        v->visited = true;
+        v->root = root_find(s, l);
+    }
+    return v ? v->root : NULL;
+}
+
+/* --- reasons ---------------------------------------------------------------------------------- */
+
+static void explain_bond(
+    struct scan *s, const struct netlink *bond, const char *why_, struct err *e)
+{
+    const char *node = s->agent->node;
+    struct words down = {{0}};
+    for (const struct vertex *m = vertex_of(s, bond)->first; m; m = m->next)
+        if (m->root)
+            words_add(&down, link_of(s, m)->name);
+    size_t up = members_up(s, bond), least = netlink_uint(bond, NA_BOND_MIN_LINKS);
+    const char *names = words_text(&down);
+    const char *cause = up + down.n == 0 ? what("it has no members")
+                        : up == 0        ? what("all its members are down (%s)", names)
+                        : up < least
+                            ? what("min_links is %zu, and %zu of its members are up", least, up)
+                            : what("no ARP target answers");
+    err_set(e, ERR_NIC_INACTIVE, what("%s has no link on %s: %s", bond->name, node, cause), why_,
+        down.n ? fix("check the cables of %s: karctl nic list --node %s", names, node)
+               : fix("check its members and its monitor: karctl bond show %s --node %s", bond->name,
+                     node));
+}
+
+static struct err *finding_add(const struct scan *s, const struct object *o)
+{
+    struct carriers *c = s->agent->carriers;
+    VEC_PUSH(c, ((struct finding){.object = o->id}));
+    return &c->v[c->n - 1].reason;
+}
+
+static void cut_off(struct scan *s, const struct object *o, const struct netlink *root)
+{
+    const char *node = s->agent->node, *name = root->name;
+    bool itself = o->kind == KIND_NIC || strcmp(o->name, name) == 0;
+    const char *why_ = itself ? why("no packets pass through it")
+                              : why("%s depends on it", TITLE_OF(o));
+    struct err *e = finding_add(s, o);
+    vertex_of(s, root)->is_cause = true;
+    if (!netlink_uint(root, NA_UP))
+        err_set(e, ERR_NIC_INACTIVE, what("%s is down on %s", name, node), why_,
+            fix("on %s: ip link set %s up", node, name));
+    else if (root->kind == LINK_BOND)
+        explain_bond(s, root, why_, e);
+    else
+        err_set(e, ERR_NIC_INACTIVE, what("%s has no link on %s", name, node), why_,
+            fix("check its cable: karctl nic show %s --node %s", name, node));
+}
+
+/* --- objects ---------------------------------------------------------------------------------- */
+
+static const struct netlink *parent_of_vale(const struct scan *s, const struct object *vale)
+{
+    const struct object *vlan = vale ? vale_parent(s->agent->intent, vale, s->agent->node) : NULL;
+    return vlan ? named(s, vlan->name) : NULL;
+}
+
+static const struct netlink *master_of(const struct scan *s, const struct netlink *l)
+{
+    return l ? named(s, netlink_name(l, NA_MASTER)) : NULL;
+}
+
+/* The link through which the object's packets leave. A port's own carrier is its guest's affair. */
+static const struct netlink *exit_of(const struct scan *s, const struct object *o)
+{
+    char device[IFNAME_BYTES];
+    if (o->kind == KIND_VALE)
+        return parent_of_vale(s, o);
+    if (vale_named_by(o))
+        return parent_of_vale(s, vale_of_port(s->agent->intent, o, s->agent->node));
+    if (o->kind == KIND_PORT)
+        return master_of(s, named(s, o->name));
+    const struct netlink *l = named(
+        s, o->kind == KIND_OVERLAY ? ifname_of_overlay(&o->id, device) : o->name);
+    return l && l->ours && ID_EQ(&l->owner, &o->id) ? l : NULL;
+}
+
+static void scan_objects(struct scan *s)
+{
+    const struct agent *a = s->agent;
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));) {
+        const struct netlink *root = schema_kinds[o->kind].is_managed ? NULL
+                                                                      : root_of(s, exit_of(s, o));
+        if (root)
+            cut_off(s, o, root);
+    }
+}
+
+/* A route with another working next hop is degraded, which rendering reports. */
+static void scan_routes(struct scan *s)
+{
+    for (size_t i = 0; i < s->desired->routes.n; i++) {
+        const struct netroute *r = &s->desired->routes.v[i];
+        const struct netlink *root = root_of(s, named(s, r->link));
+        for (size_t k = 1; root && k <= r->more_n; k++) {
+            struct nethop hop = netroute_hop(r, k);
+            root = root_of(s, named(s, hop.link)) ? root : NULL;
+        }
+        const struct object *o = root ? intent_get(s->agent->intent, &r->owner) : NULL;
+        if (o && o->kind == KIND_ROUTE)
+            cut_off(s, o, root);
+    }
+}
+
+/* A spare NIC with settings, but without an address or a user, needs no cable. */
+static void scan_nics(struct scan *s)
+{
+    const struct agent *a = s->agent;
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_NIC, &i));) {
+        const struct netlink *l = named(s, intent_ifname(a->intent, a->node, o->name));
+        const struct netlink *root = root_of(s, l);
+        const struct value *addresses = object_value(o, "address", a->node);
+        if (root && netlink_uint(l, NA_UP) &&
+            (vertex_of(s, l)->is_cause || (addresses && addresses->n)))
+            cut_off(s, o, root);
+    }
+}
+
+/* A second NIC that STP blocks is a standby path, and no fault. */
+static void scan_blocked(struct scan *s, const struct netlink *l, const struct netlink *bridge)
+{
+    const struct agent *a = s->agent;
+    const struct object *o = intent_find(a->intent, KIND_PORT, l->name, a->node, NULL);
+    if (is_uplink(s, l, bridge)) {
+        o = bridge->ours ? intent_get(a->intent, &bridge->owner) : NULL;
+        for (const struct vertex *p = vertex_of(s, bridge)->first; p; p = p->next)
+            if (link_of(s, p)->port_state != PORT_BLOCKING && is_uplink(s, link_of(s, p), bridge))
+                return;
+    }
+    if (o)
+        err_set(finding_add(s, o), ERR_BLOCKED,
+            what("STP blocks %s in switch %s on %s", l->name, bridge->name, a->node),
+            why("it closes a loop: another port of the switch leads to the same network"),
+            fix("remove the second path, such as a guest that bridges two of its NICs; the ports: "
+                "karctl switch show %s --node %s",
+                bridge->name, a->node));
+}
+
+static void scan_links(struct scan *s)
+{
+    const struct netlink *links = s->actual->links.v;
+    for (size_t i = s->actual->links.n; i-- > 0;) {
+        const struct netlink *master = master_of(s, &links[i]);
+        if (!master)
+            continue;
+        s->v[i].next = vertex_of(s, master)->first;
+        vertex_of(s, master)->first = &s->v[i];
+    }
+    for (size_t i = 0; i < s->actual->links.n; i++) {
+        const struct netlink *l = &links[i];
+        if (l->kind == LINK_BRIDGE && netlink_uint(l, NA_UP) && root_of(s, l))
+            s->agent->carriers->bridge_down = true;
+        if (l->port_state == PORT_BLOCKING && master_of(s, l))
+            scan_blocked(s, l, master_of(s, l));
+    }
+}
+
+bool carriers_scan(struct agent *a)
+{
+    struct carriers *c = a->carriers, was = *c;
+    struct scan s = {a, converge_last_actual(a), converge_desired(a), NULL};
+    *c = (struct carriers){0};
+    s.v = mem_alloc((s.actual->links.n + 1) * sizeof(*s.v));
+    scan_links(&s);
+    scan_objects(&s);
+    scan_routes(&s);
+    scan_nics(&s);
+    free(s.v);
+    bool news = c->n != was.n || (c->n && memcmp(c->v, was.v, c->n * sizeof(*c->v)) != 0);
+    free(was.v);
+    return news;
+}
+
+bool carriers_any_down(const struct agent *a)
+{
+    return a->carriers->n > 0 || a->carriers->bridge_down;
+}
+
+void carriers_judge(struct agent *a)
+{
+    const struct carriers *c = a->carriers;
+    for (size_t i = 0; i < c->n; i++)
+        health_note(a, &c->v[i].object, OBJ_NO_CONNECTIVITY, &c->v[i].reason);
+}
+
+void carriers_done(struct agent *a)
+{
+    free(a->carriers->v);
+    *a->carriers = (struct carriers){0};
+}
