@@ -18,6 +18,7 @@
 #include "kard/address_linux.h"
 #include "kard/config.h"
 #include "kard/dhcp_child.h"
+#include "kard/frames_linux.h"
 #include "kard/guest_probe_linux.h"
 #include "kard/loop_uv.h"
 #include "kard/privileges.h"
@@ -217,6 +218,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
     struct err *e) /* transport, echo and lldp of ret are there */
 {
     static char boot[BOOT_ID_BYTES]; /* as long as the agent */
+    static struct frames_linux frames;
     static struct probe_linux probe, gateway_probe;
     static struct guest_probe_linux guest_probe;
     struct agent_options opt = {
@@ -232,6 +234,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .gateway_probe = probe_linux_init(&gateway_probe),
         .guest_probe = guest_probe_linux_init(&guest_probe),
         .hello = hello,
+        .frames = frames_linux_init(&frames),
         .lldp = lldp_uv_wire(ret->lldp),
         .vale = vale_thread_driver(vale),
         .duplicates = address_duplicates,

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/change_log.h"
+#include "agent/changes/arp_check.h"
 #include "agent/changes/preflight.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/reachability.h"
@@ -21,8 +22,10 @@
 
 /* --- this node's own judgement ---------------------------------------------------------------- */
 
-static void node_over(struct node_check *x)
+static void node_look(struct node_check *x)
 {
+    if (x->far || x->arp)
+        return;
     x->over = true;
     if (x->done)
         x->done(x->ctx);
@@ -32,19 +35,28 @@ static void on_far_ends(void *ctx)
 {
     struct node_check *x = ctx;
     x->far = NULL;
-    node_over(x);
+    node_look(x);
 }
 
-/* What only a packet can tell: whether the other ends of new tunnels answer. */
-static struct far_check *far_ends(struct node_check *x)
+static void on_addresses(void *ctx)
+{
+    struct node_check *x = ctx;
+    x->arp = NULL;
+    node_look(x);
+}
+
+/* What only a packet can tell: whether the other ends of new tunnels answer, and whether new
+ * addresses are in use. */
+static void packets_send(struct node_check *x)
 {
     const struct change *c = x->draft->change;
     const struct netstate *actual;
     struct err e;
     if (converge_actual(x->agent, &actual, &e) < 0)
-        return NULL; /* it is read a second time; draft_kernel said it */
-    return far_check_start(x->agent, x->draft->after, c->ops, c->ops_n, actual, x->force, &x->errs,
-        &x->warnings, on_far_ends, x);
+        return; /* it is read a second time; draft_kernel said it */
+    x->far = far_check_start(x->agent, x->draft->after, c->ops, c->ops_n, actual, x->force,
+        &x->errs, &x->warnings, on_far_ends, x);
+    x->arp = arp_check_start(x->agent, x->draft, actual, &x->warnings, on_addresses, x);
 }
 
 void check_node_start(struct agent *a, struct draft *draft, bool force, struct node_check *x,
@@ -53,14 +65,14 @@ void check_node_start(struct agent *a, struct draft *draft, bool force, struct n
     *x = (struct node_check){.agent = a, .draft = draft, .force = force, .done = done, .ctx = ctx};
     draft->forced = force;
     if (draft_kernel(a, draft) == 0)
-        x->far = far_ends(x);
-    if (!x->far)
-        node_over(x);
+        packets_send(x);
+    node_look(x);
 }
 
 void check_node_forget(struct node_check *x)
 {
     far_check_forget(x->far);
+    arp_check_forget(x->arp);
     errs_done(&x->errs);
     errs_done(&x->warnings);
     *x = (struct node_check){0};

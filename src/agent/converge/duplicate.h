@@ -1,4 +1,5 @@
-/* duplicate.h: addresses that objects gave to this node, and that another host has too. */
+/* duplicate.h: IPv6 addresses that objects gave to this node, and that another host has too.
+ * IPv4: arp_watch.h. */
 #ifndef KAR_AGENT_CONVERGE_DUPLICATE_H
 #define KAR_AGENT_CONVERGE_DUPLICATE_H
 

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/arp_watch.h"
 #include "agent/converge/carrier.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dns.h"
@@ -18,6 +19,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel.h"
+#include "agent/converge/vlan_watch.h"
 #include "agent/state.h"
 #include "base/mem.h"
 
@@ -42,6 +44,8 @@ void agent_health_make(struct agent *a)
     lacp_make(a);
     carriers_make(a);
     lost_nics_make(a);
+    arp_watch_make(a);
+    vlan_watches_make(a);
 }
 
 struct ill {
@@ -82,7 +86,12 @@ static bool links_look(struct agent *a)
     if (a->removed || !a->founded || a->stopping || !converge_at_rest(a))
         return false;
     a->health->links = false;
-    bool news = scan && carriers_scan(a);
+    bool news = false;
+    if (scan) {
+        news |= carriers_scan(a);
+        news |= arp_watch_refresh(a);
+        news |= vlan_watches_refresh(a);
+    }
     if (scan || lost_nics_deadline(a) <= agent_now(a))
         news |= lost_nics_look(a);
     return news;
@@ -157,6 +166,8 @@ static void judge(struct agent *a)
         ((struct ailment *)p)->noted = (struct ill){.state = OBJ_PENDING};
     lost_nics_judge(a); /* of equal states the first counts: causes before their effects */
     carriers_judge(a);
+    vlan_watches_judge(a);
+    arp_watch_judge(a);
     dns_judge(a);
     duplicates_judge(a);
     gateways_judge(a);
@@ -201,6 +212,8 @@ bool agent_health_work(struct agent *a)
     h->judge |= tunnels_look(a);
     h->judge |= gateways_look(a);
     h->judge |= duplicates_look(a);
+    h->judge |= arp_watch_look(a);
+    h->judge |= vlan_watches_look(a);
     h->judge |= lacp_look(a);
     h->judge |= dns_look(a);
     if (!h->judge)
@@ -215,7 +228,7 @@ time_ms agent_health_deadline(const struct agent *a)
     if (a->removed || !a->founded || a->stopping)
         return TIME_NEVER;
     const time_ms looks[] = {tunnels_deadline(a), gateways_deadline(a), duplicates_deadline(a),
-        lacp_deadline(a), lost_nics_deadline(a)};
+        lacp_deadline(a), lost_nics_deadline(a), arp_watch_deadline(a), vlan_watches_deadline(a)};
     time_ms next = TIME_NEVER;
     for (size_t i = 0; i < ARRAY_LEN(looks); i++)
         next = looks[i] < next ? looks[i] : next;
@@ -228,6 +241,8 @@ void agent_health_done(struct agent *a)
     gateways_done(a);
     carriers_done(a);
     lost_nics_done(a);
+    arp_watch_done(a);
+    vlan_watches_done(a);
     map_done_with(&a->health->ailments, free);
     map_done(&a->health->tunnels);
     a->health->ailments = a->health->tunnels = MAP_INIT;

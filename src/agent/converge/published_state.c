@@ -115,6 +115,8 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     value_set(after, "tunnels", vni_reuse_fact(a));
     value_set_text(after, "unprotected", protection_lacking(a));
     value_set_text(after, "version", a->opt.version);
+    if (a->opt.frames)
+        value_set_bool(after, "vlan_beacons", true);
     value_set(after, "vnis", agent_vnis_value(a));
     pack_map(ret, before->n + 1 + after->n);
     pairs_write(before, ret);

@@ -1,0 +1,225 @@
+/* VLAN beacons: who is reported, who is not, and how many frames that takes. */
+#include "agent/converge/converge.h"
+#include "agent/converge/object_state.h"
+#include "agent/state.h"
+#include "agent_cluster.h"
+
+enum { QUEUE_MAX = 4096, SETTLES_MS = 15000, LONG_MS = 45000 };
+
+/* A switch behind eth1 of the three hosts. */
+static struct {
+    struct frame_wire wire[NODES];
+    unsigned number[NODES];
+    struct frame queue[NODES][QUEUE_MAX];
+    size_t first[NODES], last[NODES];
+    unsigned rack[NODES];  /* frames stay within one */
+    bool untrunked[NODES]; /* its port passes only untagged frames */
+    size_t sent;
+} w;
+
+static struct netstate *links_of(unsigned node)
+{
+    return kernel_fake_state(c.node[node].t.kernel);
+}
+
+static void wire_send(void *ctx, const struct frame *f)
+{
+    unsigned from = *(unsigned *)ctx;
+    const struct netstate *s = converge_last_actual(c.node[from].t.agent);
+    struct frame copy = *f;
+    struct beacon b;
+    if (!beacon_read(f, &b))
+        return;
+    w.sent++;
+    for (size_t i = 0; i < s->links.n; i++)
+        if (s->links.v[i].index == f->link)
+            copy.tag = (uint16_t)netlink_uint(&s->links.v[i], NA_VLAN_ID);
+    for (unsigned to = 0; to < NODES; to++) {
+        if (to == from || !c.node[to].t.agent || w.rack[to] != w.rack[from] ||
+            (copy.tag && (w.untrunked[from] || w.untrunked[to])))
+            continue;
+        copy.link = netstate_link(converge_last_actual(c.node[to].t.agent), "eth1")->index;
+        w.queue[to][w.last[to]++ % QUEUE_MAX] = copy;
+    }
+}
+
+static bool wire_receive(void *ctx, enum frame_class class, struct frame *ret)
+{
+    unsigned node = *(unsigned *)ctx;
+    if (class != FRAME_BEACON || w.first[node] == w.last[node])
+        return false;
+    *ret = w.queue[node][w.first[node]++ % QUEUE_MAX];
+    return true;
+}
+
+static void watch_arp(void *ctx, const struct ip *v, size_t n)
+{
+    (void)ctx, (void)v, (void)n;
+}
+
+static bool watch_beacons(void *ctx, const uint32_t *links, size_t n)
+{
+    (void)ctx, (void)links, (void)n;
+    return true;
+}
+
+/* Hosts do not tick in step. */
+static void restart(unsigned node, bool sends_beacons)
+{
+    test_agent_stop(&c.node[node].t);
+    w.number[node] = node;
+    w.wire[node] = (struct frame_wire){
+        &w.number[node], wire_send, watch_arp, watch_beacons, wire_receive};
+    c.node[node].t.frames = sends_beacons ? &w.wire[node] : NULL;
+    node_start(&c.node[node]);
+    pass(1130);
+}
+
+static int open_wired(void **state)
+{
+    memset(&w, 0, sizeof(w));
+    open_cluster(state);
+    for (unsigned i = 0; i < NODES; i++)
+        restart(i, true);
+    pass(3000);
+    return 0;
+}
+
+#define VLAN(nodes, more)                                                   \
+    does(0, "change.apply",                                                 \
+        "{'yes':true,'docs':[{'kind':'vlan','name':'v7','nodes':" nodes "," \
+        "'spec':{'parent':'eth1','tag':7" more "}}]}")
+#define PAIR(second) VLAN("['n1','n2']", ",'address':{'n1':['10.7.0.1/24'],'n2':['" second "']}")
+
+static struct object_status status_on(unsigned node)
+{
+    struct agent *a = c.node[node].t.agent;
+    struct object_status s = {0};
+    const struct object *o = a ? intent_find(a->intent, KIND_VLAN, "v7", a->node, NULL) : NULL;
+    if (o)
+        object_status(a, o, &s);
+    return s;
+}
+
+/* "2 3": the nodes that report the VLAN at any moment of this time. */
+static const char *reported_within(time_ms ms)
+{
+    static char text[2 * NODES + 1];
+    bool seen[NODES] = {0};
+    size_t n = 0;
+    for (time_ms t = 0; t < ms; t += 250) {
+        pass(250);
+        for (unsigned i = 0; i < NODES; i++)
+            seen[i] |= strstr(status_on(i).reason.what, "no other member is heard") != NULL;
+    }
+    for (unsigned i = 0; i < NODES; i++)
+        n += seen[i] ? (size_t)snprintf(text + n, sizeof(text) - n, "%u ", i + 1) : 0;
+    text[n ? n - 1 : 0] = '\0';
+    return text;
+}
+
+static void test_the_node_that_hears_nobody(void **state)
+{
+    (void)state;
+    w.untrunked[2] = true;
+    VLAN("'all'", "");
+    assert_string_equal(reported_within(SETTLES_MS), "3");
+    assert_non_null(strstr(status_on(2).reason.why, "have the VLAN too and report no fault"));
+    w.untrunked[2] = false;
+    pass(5000);
+    assert_string_equal(reported_within(SETTLES_MS), "");
+}
+
+/* Nothing at all passes between the two: the shared subnet is the only evidence. */
+static void test_two_members_in_one_subnet(void **state)
+{
+    (void)state;
+    w.rack[1] = 1;
+    PAIR("10.7.0.2/24");
+    assert_string_equal(reported_within(SETTLES_MS), "1 2");
+    assert_non_null(strstr(status_on(0).reason.why, "either end"));
+}
+
+static void test_a_segment_for_each_rack(void **state)
+{
+    (void)state;
+    w.rack[2] = 1;
+    VLAN("'all'", "");
+    assert_string_equal(reported_within(LONG_MS), "");
+}
+
+static void test_a_subnet_for_each_rack(void **state)
+{
+    (void)state;
+    w.untrunked[1] = true;
+    PAIR("10.8.0.2/24");
+    assert_string_equal(reported_within(LONG_MS), "");
+}
+
+static void test_a_member_of_an_older_version(void **state)
+{
+    (void)state;
+    restart(1, false);
+    PAIR("10.7.0.2/24");
+    assert_string_equal(reported_within(LONG_MS), "");
+}
+
+static void test_a_member_that_dies(void **state)
+{
+    (void)state;
+    PAIR("10.7.0.2/24");
+    pass(5000);
+    c.node[1].cut = true;
+    test_agent_stop(&c.node[1].t);
+    assert_string_equal(reported_within(LONG_MS), "");
+    node_start(&c.node[1]);
+}
+
+static void test_a_member_without_a_cable(void **state)
+{
+    (void)state;
+    PAIR("10.7.0.2/24");
+    pass(5000);
+    w.rack[1] = 1;
+    netstate_link(links_of(1), "eth1")->carrier = false;
+    assert_string_equal(reported_within(LONG_MS), "");
+    assert_string_equal(status_on(1).reason.what, "eth1 has no link on n2");
+}
+
+static void test_many_vlans_take_few_frames(void **state)
+{
+    enum { VLANS = 500, SECONDS = 30, FRAMES_PER_SECOND_MAX = 100 };
+    struct buf b = BUF_INIT;
+    (void)state;
+    buf_add_str(&b, "{'yes':true,'docs':[");
+    for (int tag = 2; tag < 2 + VLANS; tag++)
+        buf_printf(&b,
+            "%s{'kind':'vlan','name':'v%d','nodes':'all','spec':{'parent':'eth1','tag':%d}}",
+            tag > 2 ? "," : "", tag, tag);
+    buf_add_str(&b, "]}");
+    does(0, "change.apply", buf_cstr(&b));
+    buf_done(&b);
+    assert_string_equal(reported_within(SETTLES_MS), "");
+    w.sent = 0;
+    assert_string_equal(reported_within((time_ms)SECONDS * 1000), "");
+    assert_in_range(w.sent, VLANS, SECONDS * FRAMES_PER_SECOND_MAX);
+    assert_int_equal(count_at(does(0, "status", NULL), "not_active"), 0);
+    w.untrunked[2] = true;
+    assert_string_equal(reported_within((time_ms)2 * LONG_MS), "3");
+}
+
+int main(void)
+{
+#define WIRED(f) cmocka_unit_test_setup_teardown(f, open_wired, close_all)
+    const struct CMUnitTest tests[] = {
+        WIRED(test_the_node_that_hears_nobody),
+        WIRED(test_two_members_in_one_subnet),
+        WIRED(test_a_segment_for_each_rack),
+        WIRED(test_a_subnet_for_each_rack),
+        WIRED(test_a_member_of_an_older_version),
+        WIRED(test_a_member_that_dies),
+        WIRED(test_a_member_without_a_cable),
+        WIRED(test_many_vlans_take_few_frames),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
