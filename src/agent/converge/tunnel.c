@@ -100,6 +100,9 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
         t = MEM_NEW(struct tunnel);
         t->overlay = o->id;
     }
+    const rev_id *revision = &intent_entry(a->intent, &o->id)->revs[0]->rev;
+    bool changed = !ID_EQ(revision, &t->revision) || t->mtu != netlink_uint(device, NA_MTU);
+    t->revision = *revision;
     t->link = device->index;
     t->mtu = (uint32_t)netlink_uint(device, NA_MTU);
     t->mac = device->attr[NA_MAC].mac;
@@ -111,6 +114,8 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
                     object_bool(o, "filter", a->node);
     t->only_link = filtered ? device->parent_index : 0;
     tunnel_read(a, t, o);
+    for (size_t i = 0; changed && i < t->n; i++)
+        end_reconfigured(t->v[i]);
     t->place = l->n;
     VEC_PUSH(l, t);
     map_set(&l->by_overlay, t->overlay.b, ID_BYTES, t);

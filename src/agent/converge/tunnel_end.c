@@ -126,6 +126,14 @@ static bool loss_look(struct tunnel_end *e)
     return e->reported_loss != was;
 }
 
+void end_reconfigured(struct tunnel_end *e)
+{
+    e->unlike = false;
+    e->unlike_since = 0;
+    if (e->path_limit >= e->tunnel->mtu + e->tunnel->overhead)
+        e->path_limit = 0;
+}
+
 bool end_look(struct tunnel_end *e, time_ms now)
 {
     bool moved = class_look(e, now);

@@ -57,6 +57,7 @@ struct tunnel_end {
 
 struct tunnel {
     object_id overlay;
+    rev_id revision;    /* of the overlay */
     size_t place;       /* in the list of all */
     uint32_t link, mtu; /* of its device */
     struct mac mac;
@@ -98,6 +99,8 @@ void far_hosts_sweep(struct agent *a);
 void end_hears(struct tunnel_end *e, const struct hello *h);
 /* Whether a hello is overdue, but not so long that there is none to come. */
 bool end_is_late(const struct tunnel_end *e, time_ms now);
+/* The overlay was changed, perhaps as its state advised: verdicts about the old MTU end. */
+void end_reconfigured(struct tunnel_end *e);
 /* Doubts, asks, decides. true: something about it changed. */
 bool end_look(struct tunnel_end *e, time_ms now);
 

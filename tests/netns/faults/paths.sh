@@ -7,6 +7,12 @@ fault packet_loss packets="r1 10.1.0.2" why=r2 \
     metric=^kar_tunnel_loss_percent alert=KarObjectImpaired \
     offer="for errors and congestion" fix="firewall_off n2"
 
+fault mtu_differs packets="r1 10.1.0.2 -M do -s 1422" why=r2 \
+    inject="node 1 nic set eth1 --node n2 --mtu 1400 --yes --force --no-wait" cause="its MTU is 1350 here and 1450" \
+    metric='^kar_object_not_active.*"red"' alert=KarObjectImpaired \
+    offer="karctl overlay set red --mtu 1350" after="r1 10.1.0.2 -M do -s 1322" \
+    teardown="must 1 nic set eth1 --node n2 --mtu 1500 && must 1 overlay set red --unset mtu"
+
 # A veth passes 4 bytes more than its MTU, for a VLAN tag.
 fault path_mtu packets="r1 10.1.0.2 -M do -s 1422" why=r2 \
     inject="ip link set eth1-2 mtu 1300" cause="is 1304, and the tunnel needs 1500" \
