@@ -213,6 +213,52 @@ static void render_ends(struct renderer *r, const struct object *o, const struct
     }
 }
 
+/* --- tunnels of other programs ---------------------------------------------------------------- */
+
+static bool is_foreign(const struct netlink *l)
+{
+    return l->kind == LINK_VXLAN && !l->ours;
+}
+
+/* An "external" one takes every VNI that arrives at its port, and says that its own is 0. */
+static bool is_external(const struct netlink *l)
+{
+    return netlink_uint(l, NA_VX_ID) == 0;
+}
+
+/* Whether a tunnel that is not ours has this port: the kernel tells its tunnels apart by port, IP
+ * family and VNI (vxlan_vni_in_use), and an external one shares its port with none
+ * (vxlan_sock_add). Family 0: any. */
+static bool is_rival(const struct netlink *l, uint64_t port, uint8_t family)
+{
+    bool v6 = netlink_has(l, NA_VX_LOCAL) && l->attr[NA_VX_LOCAL].ip.family == 6;
+    return is_foreign(l) && netlink_uint(l, NA_VX_PORT) == port &&
+           (is_external(l) || family == 0 || v6 == (family == 6));
+}
+
+/* Another program took the VNI while the tunnel was absent, such as during a boot. false with a
+ * note that names its device, which the kernel's error would not. */
+static bool has_no_rival(
+    struct renderer *r, const struct object *o, const char *device, const struct underlay *u)
+{
+    const struct netstate *s = r->host->actual;
+    unsigned port = (unsigned)object_uint(o, "port", r->host->node);
+    uint32_t vni = ledger_vni_of(r->l, o);
+    if (netstate_link(s, device) != NULL)
+        return true;
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        if (!is_rival(l, port, u->local.family) || netlink_uint(l, NA_VX_ID) != vni)
+            continue;
+        r->notes->live = true;
+        return render_note(r, o, RENDER_BLOCKED, ERR_VNI_TAKEN,
+            what("VNI %u is taken by %s on %s", vni, l->name, r->host->node),
+            why("%s has it on UDP port %u, and is not one of kar's", l->name, port),
+            fix("stop the program that made it, then: ip link delete %s", l->name));
+    }
+    return true;
+}
+
 /* --- the device and its switch --------------------------------------------- */
 
 static void render_device(
@@ -252,7 +298,8 @@ static bool render_overlay(struct renderer *r, const struct object *o)
 
     ends_of(r->in, o, &ends);
     bool found = find_underlay(r, o, ends_on_node(&ends, r->host->node), &u) &&
-                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) && vni_is_free(r, o, device);
+                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) &&
+                 vni_is_free(r, o, device) && has_no_rival(r, o, device, &u);
     if (found) {
         render_device(r, o, device, &u);
         render_ends(r, o, &ends, device, &u.local);
@@ -398,28 +445,7 @@ static void check_mtu(struct here *h, const struct end *e)
             (long long)mtu->i + overhead));
 }
 
-/* --- tunnels of other programs ---------------------------------------------------------------- */
-
-static bool is_foreign(const struct netlink *l)
-{
-    return l->kind == LINK_VXLAN && !l->ours;
-}
-
-/* An "external" one takes every VNI that arrives at its port, and says that its own is 0. */
-static bool is_external(const struct netlink *l)
-{
-    return netlink_uint(l, NA_VX_ID) == 0;
-}
-
-/* Whether a tunnel that is not ours has this port: the kernel tells its tunnels apart by port, IP
- * family and VNI (vxlan_vni_in_use), and an external one shares its port with none
- * (vxlan_sock_add). Family 0: any. */
-static bool is_rival(const struct netlink *l, uint64_t port, uint8_t family)
-{
-    bool v6 = netlink_has(l, NA_VX_LOCAL) && l->attr[NA_VX_LOCAL].ip.family == 6;
-    return is_foreign(l) && netlink_uint(l, NA_VX_PORT) == port &&
-           (is_external(l) || family == 0 || v6 == (family == 6));
-}
+/* --- against tunnels of other programs -------------------------------------------------------- */
 
 static unsigned port_without_rival(const struct here *h, unsigned port)
 {
