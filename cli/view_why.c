@@ -80,7 +80,8 @@ static void print_break(struct screen *s, const struct value *step, const struct
     }
 }
 
-static void print_unchecked(struct screen *s, const struct value *steps)
+static void print_unchecked(
+    struct screen *s, const struct value *steps, const struct value *conflicts)
 {
     size_t said = 0;
 
@@ -95,7 +96,11 @@ static void print_unchecked(struct screen *s, const struct value *steps)
         screen_printf(s, "  %s: %s\n", buf_cstr(&title), text);
         buf_done(&title);
     }
-    if (said == 0)
+    if (value_is(conflicts, VALUE_LIST) && conflicts->n > 0) {
+        screen_style(s, STYLE_WARN, "an object on this path may not be as you want it:\n");
+        for (size_t i = 0; i < conflicts->n; i++)
+            cause_print(s, conflicts->v[i], 2);
+    } else if (said == 0)
         screen_printf(s, "nothing is broken on this way\n");
 }
 
@@ -127,7 +132,7 @@ static void print_why(struct screen *s, const struct value *result)
     if (value_is(steps, VALUE_LIST) && broken >= 0 && (size_t)broken < steps->n)
         print_break(s, steps->v[broken], value_get(result, "causes"));
     else
-        print_unchecked(s, steps);
+        print_unchecked(s, steps, value_get(result, "causes"));
 }
 
 static int exit_of_why(const struct value *result)

@@ -101,19 +101,44 @@ static const struct value *cause_of(const struct value *status, const struct val
     return i >= 0 ? causes->v[i] : NULL;
 }
 
+/* An open conflict leaves its object active, but the version in effect may not be the wanted one.
+ */
+static const struct value *conflict_of(const struct value *status, const struct value *step)
+{
+    const struct value *causes = value_get(status, "causes");
+    for (size_t i = 0; i < causes->n; i++) {
+        const char *state = value_get_text(causes->v[i], "state");
+        if (state && strcmp(state, "conflict") == 0 && same_text(causes->v[i], step, "kind") &&
+            same_text(causes->v[i], step, "name"))
+            return causes->v[i];
+    }
+    return NULL;
+}
+
+struct shown {
+    const struct value *v[CAUSES_SHOWN];
+    size_t n;
+};
+
+static void show(struct shown *s, const struct value *cause)
+{
+    for (size_t i = 0; i < s->n; i++)
+        if (s->v[i] == cause)
+            return;
+    if (cause && s->n < CAUSES_SHOWN)
+        s->v[s->n++] = cause;
+}
+
 struct value *why_causes(const struct value *status, const struct value *steps, int64_t broken)
 {
-    const struct value *seen[CAUSES_SHOWN];
-    struct value *list = NULL;
-    for (size_t i = 0, n = 0; broken >= 0 && i < steps->n && n < CAUSES_SHOWN; i++) {
-        const struct value *cause = cause_of(status, steps->v[((size_t)broken + i) % steps->n]);
-        for (size_t k = 0; k < n; k++)
-            cause = seen[k] == cause ? NULL : cause;
-        if (!cause)
-            continue;
-        seen[n++] = cause;
-        list = list ? list : value_list();
-        struct value *v = value_add(list, value_clone(cause));
+    struct shown shown = {0};
+    for (size_t i = 0; broken >= 0 && i < steps->n; i++)
+        show(&shown, cause_of(status, steps->v[((size_t)broken + i) % steps->n]));
+    for (size_t i = 0; i < steps->n; i++)
+        show(&shown, conflict_of(status, steps->v[i]));
+    struct value *list = shown.n ? value_list() : NULL;
+    for (size_t i = 0; i < shown.n; i++) {
+        struct value *v = value_add(list, value_clone(shown.v[i]));
         value_set(v, "victims", NULL);
         value_set(v, "victims_more", NULL);
     }

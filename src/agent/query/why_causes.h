@@ -10,7 +10,8 @@ struct value *why_silent_step(const struct agent *a, const char *node);
  * that does not answer, unless `steps` has it. `status` is the answer of that method. */
 void why_add_unhealthy(
     const struct survey *s, const struct value *status, const char *id, struct value *steps);
-/* `causes` of the answer: those of the steps, first that of the step `broken`. NULL: none. */
+/* `causes` of the answer: those of the steps, first that of the step `broken`, then open conflicts
+ * of their objects. NULL: none. */
 struct value *why_causes(const struct value *status, const struct value *steps, int64_t broken);
 
 #endif

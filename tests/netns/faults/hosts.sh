@@ -19,16 +19,30 @@ fault nic_unplugged packets="l1 10.2.0.2" why=l2 setup="ip netns add shelf" \
 
 power() { for wire in eth0 eth1 eth2; do ip link set "$wire-2" "$1"; done; }
 fault host_dead packets="r1 10.1.0.2" why=r2 at=1 \
-    inject="node_kill 2 && power down" cause="n2" \
+    inject="node_kill 2 && power down" cause="n2 is unreachable" \
     metric='^kar_gossip_peer_reached.*peer="n2"' alert=KarNodeUnreachable \
-    offer="n2" fix="power up && node_start 2 && node_ready 2"
+    offer="systemctl status kard" fix="power up && node_start 2 && node_ready 2"
 
 fault agent_dead_and_drift packets="l1 10.2.0.2" why=l2 at=1 \
-    inject="node_kill 2 && ip -n n2 link set lan down" cause="n2" \
+    inject="node_kill 2 && ip -n n2 link set lan down" cause="n2 is unreachable" \
     metric='^up' alert=KarAgentDown \
-    offer="n2" fix="node_start 2 && node_ready 2"
+    offer="systemctl status kard" fix="node_start 2 && node_ready 2"
 
 fault paused_and_drift packets="l1 10.2.0.2" why=l2 \
     inject="must 2 node pause n2 && ip -n n2 link set lan down" cause="paused until" \
     metric='^kar_drift_standing' alert=KarObjectWaiting \
     offer="karctl node resume n2"
+
+# Two operators edit one switch on the two sides of a split. The later edit wins.
+edit_apart() {
+    ip link set eth0-2 nomaster
+    node 1 switch set lan --ageing-s 100 --yes --force --no-wait --timeout 2m &&
+        node 2 switch set lan --unset uplink --yes --force --no-wait --timeout 2m && ip link set eth0-2 master eth0
+}
+take_first_edit() {
+    as_typed 2 "karctl conflicts settle switch lan --take $(node 2 conflicts -o json | gojq -r '.conflicts[0].losers[0].change')"
+}
+fault conflicting_edits packets="l1 10.2.0.2" why=l2 \
+    inject=edit_apart cause="switch lan has concurrent edits" \
+    metric=^kar_conflicts alert=KarConflictOpen \
+    offer="karctl conflicts settle switch lan" fix=take_first_edit
