@@ -207,6 +207,11 @@ suite_web() {
     note "screenshots: ${log_dir#"$PWD"/}/screenshots"
 }
 
+suite_soak() {
+    build_preset dev || return
+    ctest_run dev 1 -L '^soak$'
+}
+
 # The netns suites in the VM, all and whole, which takes an emulated machine ten minutes.
 suite_vmlong() {
     build_preset dev || return

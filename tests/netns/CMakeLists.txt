@@ -95,6 +95,9 @@ foreach(f IN LISTS netns_tests)
         ENVIRONMENT "KARD=$<TARGET_FILE:kard>;KARCTL=$<TARGET_FILE:karctl>")
     kar_netns_labels(netns_${n} ${n})
 endforeach()
+add_test(NAME netns_quiet_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/quiet_soak.sh)
+set_tests_properties(netns_quiet_soak PROPERTIES TIMEOUT 1200 LABELS soak RUN_SERIAL TRUE
+    ENVIRONMENT "KARD=$<TARGET_FILE:kard>;KARCTL=$<TARGET_FILE:karctl>")
 set_property(TEST netns_web_test APPEND PROPERTY ENVIRONMENT "KAR_WEB=${KAR_WEB}")
 # karctl itself is tried here, and not replaced by a quicker one (lib.sh).
 foreach(t cli_test cli_vlan_test check_test)
