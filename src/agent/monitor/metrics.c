@@ -197,11 +197,11 @@ static void read_links_down(struct agent *a, struct exposition *x)
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *l = &s->links.v[i];
         const struct object *o = l->ours ? intent_get(a->intent, &l->owner) : NULL;
+        const struct kind_info *kind = &schema_kinds[o ? o->kind : KIND_NIC];
         if (l->carrier)
             continue;
-        if (o ? o->kind == KIND_BOND : !l->ours && agent_nic_is_used(a, s, l))
-            exposition_add(
-                x, M_link_down, 1, LABELS(schema_kinds[o ? KIND_BOND : KIND_NIC].name, l->name));
+        if (o ? schema_field(kind->fields, "members") != NULL : agent_nic_is_used(a, s, l))
+            exposition_add(x, M_link_down, 1, LABELS(kind->name, l->name));
     }
 }
 
