@@ -151,6 +151,10 @@ else()
 endif()
 set_tests_properties(sim_crowd_spread PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
+add_executable(crowd_split crowd_split.c)
+target_link_libraries(crowd_split PRIVATE crowd ${sim_allocator})
+sim_soak(sim_crowd_split 40 200 crowd_split SEEDS) # the number is that of the nodes
+
 add_executable(crowd_members crowd_members.c crowd_members_model.c)
 target_link_libraries(crowd_members PRIVATE crowd m ${sim_allocator})
 if(KAR_SANITIZE)
