@@ -17,6 +17,9 @@
 enum { STREAMS_MANY = 32 };
 /* So are the streams of all nodes together. Half of them are shared out among the members. */
 enum { STREAMS_SHARED = STREAMS_MAX / 2, SAMPLE_MEMBERS = 16 };
+/* The last quarter is for nodes that join or are restored: no node takes a change beyond the limit.
+ */
+enum { STREAMS_SCARCE = STREAMS_MAX / 4 * 3 };
 
 /* Among thousands, hearing a majority takes an hour, and nearly every start would open a stream. A
  * node that has used its share takes the word of a sample, unless it is known to be restored. */
@@ -26,7 +29,7 @@ bool stream_may_continue(const struct stream_poll *p)
     bool most = !p->differs && 2 * (p->same + 1) > p->others + 1;
     bool sample = share < STREAMS_MANY && p->same >= SAMPLE_MEMBERS && !p->restored;
     return p->same == p->others || (most && p->streams >= STREAMS_MANY) ||
-           (sample && p->streams >= share);
+           (sample && p->streams >= share) || (p->all_streams >= STREAMS_SCARCE && !p->restored);
 }
 
 /* Among many, changes come faster than all are heard, so it is enough that each has agreed once.
@@ -63,6 +66,7 @@ void agent_stream_look(struct agent *a)
     a->stream_is_known |= stream_may_continue(&(struct stream_poll){.others = others,
         .same = same,
         .streams = a->gossip ? gossip_streams(a->gossip, &a->is.self) : 0,
+        .all_streams = a->gossip ? gossip_streams(a->gossip, NULL) : 0,
         .differs = differs,
         .restored = a->opt.restored || a->store_is_old});
     a->ledger_is_known |= same > 0 || (away == others && others <= 1) || !a->opt.network;
@@ -154,10 +158,10 @@ int agent_stream_outdated(const struct agent *a, const struct change *c, struct 
         was_in_sync(a, 0))
         return 0;
     return err_set(e, ERR_STALE, what("%s may have been deleted elsewhere", TITLE_OF(op->object)),
-        why("%s has not been in sync since it started on an old store; this edit creates "
-            "the object again",
+        why("%s has not been in sync since it started on an old store; if the object "
+            "was deleted, this edit becomes a conflict",
             a->node),
-        fix("if the store is from a backup, check the object once %s is in sync", a->node));
+        fix("if the store is from a backup, run karctl conflicts once %s is in sync", a->node));
 }
 
 /* --- one key on two hosts --------------------------------------------------------------------- */

@@ -20,6 +20,7 @@ struct history_row;
 struct stream_poll {
     size_t others, same; /* members; those of them that have agreed with us since the start */
     size_t streams;      /* of this node */
+    size_t all_streams;  /* of all nodes */
     bool differs;        /* a living member has not agreed */
     bool restored;
 };
@@ -39,7 +40,7 @@ void agent_stream_returned(struct agent *a, const struct change *c);
 /* The last change that an operator made here, unless another member is known to have it. */
 const struct history_row *agent_stream_unreplicated(const struct agent *a);
 /* A restored store may hold objects whose deletion the others have compacted away, so that an edit
- * would revive them without a conflict. Errors: ERR_STALE: `c` may do that. */
+ * becomes a conflict (intent/lineage.h). Errors: ERR_STALE: `c` may be such an edit. */
 int agent_stream_outdated(const struct agent *a, const struct change *c, struct err *e);
 
 /* Two changes of `member` have one number, or two slots of the ledger (zero): its store runs on two

@@ -309,7 +309,7 @@ time_ms replica_agreed_at(const struct replica *r, const node_id *id)
 
 size_t replica_streams(const struct replica *r, const node_id *origin)
 {
-    return vector_of(&r->have, origin);
+    return origin ? vector_of(&r->have, origin) : r->have.n;
 }
 
 bool replica_has_taken(const struct replica *r, const struct change_place *at)

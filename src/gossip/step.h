@@ -165,7 +165,7 @@ bool gossip_keeps_up(const struct gossip *g, time_ms now);
 bool gossip_doubts(const struct gossip *g, const node_id *id, time_ms now);
 /* When a probe last showed the same fingerprint as ours; TIME_NEVER: none has. */
 time_ms gossip_agreed_at(const struct gossip *g, const node_id *id);
-/* How many streams of this origin are here. */
+/* How many streams of this origin are here; NULL: of all. */
 size_t gossip_streams(const struct gossip *g, const node_id *origin);
 /* Whether this place of a stream is stored, or on its way to the store. */
 bool gossip_has_taken(const struct gossip *g, const struct change_place *at);

@@ -144,6 +144,21 @@ static void ten_thousand_nodes_do_not_use_up_the_streams(void **state)
     assert_false(stream_may_continue(&p));
 }
 
+/* Guests get their ports at boot, before any member is heard. */
+static void nor_do_they_with_a_change_at_every_start(void **state)
+{
+    (void)state;
+    enum { MEMBERS = 10000, STARTS = 20 };
+    struct stream_poll p = {.others = MEMBERS - 1, .all_streams = MEMBERS};
+    for (size_t start = 0; start < (size_t)MEMBERS * STARTS; start++) {
+        p.streams = p.all_streams / MEMBERS;
+        p.all_streams += !stream_may_continue(&p);
+    }
+    assert_true(p.all_streams + MEMBERS < STREAMS_MAX);
+    p.restored = true;
+    assert_false(stream_may_continue(&p));
+}
+
 static void make_underlay(void)
 {
     does(0, "change.apply",
@@ -246,6 +261,7 @@ int main(void)
         THREE(a_restart_opens_no_stream),
         THREE(who_agreed_before_a_removal_is_asked_again),
         cmocka_unit_test(ten_thousand_nodes_do_not_use_up_the_streams),
+        cmocka_unit_test(nor_do_they_with_a_change_at_every_start),
         THREE(a_restored_founder_grants_nothing_twice),
         THREE(a_founder_that_reaches_nobody_waits),
         ALONE(a_node_that_runs_on_two_hosts_is_named),
