@@ -20,6 +20,7 @@
 #include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/deferral.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/dns.h"
 #include "agent/converge/health.h"
@@ -294,6 +295,7 @@ static const struct part parts[] = {
         .deadline = converge_deadline,
         .done = converge_done},
     {.load = boot_load, .work = boot_work, .deadline = boot_deadline},
+    {.work = deferral_work, .deadline = deferral_deadline},
     {.make = guard_make, .work = guard_work, .deadline = guard_deadline, .stop = guard_stop},
     {.make = agent_vale_make, .work = agent_vale_work, .done = agent_vale_done},
     {.make = helper_make, .stop = helper_stop},

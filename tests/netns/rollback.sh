@@ -12,6 +12,7 @@
 #     power:NAME    kard is frozen, with its store in $ROLLBACK_DISK, until the VM loses its power
 #     boot:NAME     the same network is wired again, and kard starts from that store
 # shellcheck shell=bash
+. "$lab_source/tests/netns/scenarios.sh"
 
 # The changes that are also interrupted, of rollback_test.sh and of rollback_link_test.sh.
 cuts=(wrong_gateway wrong_gateway_ipv6 gateway_does_not_route gateway_removed address_removed wrong_subnet
@@ -166,31 +167,16 @@ end_scenario() {
     lab_end
 }
 
-run_together() { # names
-    local name names=("$@") pids=() i
-    for name; do
-        LAB_INSIDE="" ROLLBACK_SCENARIO=$name bash "$0" >"$LAB_DIR/$name" 2>&1 </dev/null &
-        pids+=($!)
-        sleep 0.3
-    done
-    for i in "${!names[@]}"; do
-        wait "${pids[i]}"
-        code=$?
-        check "${names[i]}" $code 0
-        [ $code = 0 ] || sed 's/^/    /' "$LAB_DIR/${names[i]}"
-    done
-}
-
 # The kills come second, because a VM cannot start that many kards at once. Its short run omits them.
 scenarios_run() { # names; none: all
     local name names=("$@") kills=()
-    if [ -n "${ROLLBACK_SCENARIO:-}" ]; then
-        [[ $ROLLBACK_SCENARIO != *:* ]] || interruption=${ROLLBACK_SCENARIO%:*}
-        "scenario_${ROLLBACK_SCENARIO#*:}"
+    if [ -n "${SCENARIO:-}" ]; then
+        [[ $SCENARIO != *:* ]] || interruption=${SCENARIO%:*}
+        "scenario_${SCENARIO#*:}"
         end_scenario
     fi
     if [ $# = 0 ]; then
-        mapfile -t names < <(compgen -A function scenario_ | sed 's/^scenario_//')
+        mapfile -t names < <(all_scenarios)
         for name in "${cuts[@]}" "${link_cuts[@]}"; do
             ! declare -F "scenario_$name" >/dev/null || kills+=("killed:$name")
         done

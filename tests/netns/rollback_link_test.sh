@@ -6,7 +6,7 @@ here=$(dirname "$0")
 . "$here/nodes.sh"
 . "$here/rollback.sh"
 
-if [ -z "${ROLLBACK_SCENARIO:-}" ] && ! { kernel_has vlan && kernel_has vlan_filtering && kernel_has bond; }; then
+if [ -z "${SCENARIO:-}" ] && ! { kernel_has vlan && kernel_has vlan_filtering && kernel_has bond; }; then
     skip "rollback of VLANs and bonds" "this kernel lacks 802.1Q, VLAN filtering or bonding"
     exit 77
 fi

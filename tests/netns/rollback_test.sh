@@ -210,6 +210,24 @@ scenario_killed_while_paused() {
     until_none 90 "reached again" unreached far 192.0.2.1
 }
 
+# The host comes up with another boot id, and without its address and route.
+scenario_rebooted_while_paused() {
+    echo first >/run/boot_id && mount --bind /run/boot_id /proc/sys/kernel/random/boot_id || exit 1
+    single "$nic"
+    node 1 node pause >/dev/null
+    node 1 nic set eth0 --gateway 192.0.2.99 --yes >/dev/null 2>&1
+    node 1 switch create lan >/dev/null 2>&1
+    node_kill 1
+    ip -n n1 addr flush dev eth0 scope global
+    echo second >/run/boot_id
+    node_start 1
+    node_ready 1
+    until_none 60 "the guests' switch is created" lacks lan ip -n n1 link
+    restart
+    until_none 150 "the other change is checked, and rolled back" status_lacks 1 "cut the node off"
+    until_none 60 "reached again" unreached far 192.0.2.1
+}
+
 scenario_other_change_meanwhile() {
     single "$nic"
     cut_begins far 192.0.2.1 nic set eth0 --gateway 192.0.2.99

@@ -13,7 +13,7 @@ guest() { vm "$lab_source/tests/vm/rollback_power_guest.sh" "$1"; }
 scenario_command() { # power or boot, name
     local script=rollback_test.sh
     [[ " ${link_cuts[*]} " != *" $2 "* ]] || script=rollback_link_test.sh
-    command=(env "KARD=$KARD" "KARCTL=$KARCTL" "ROLLBACK_SCENARIO=$1:$2" "ROLLBACK_DISK=/disk/$2"
+    command=(env "KARD=$KARD" "KARCTL=$KARCTL" "SCENARIO=$1:$2" "ROLLBACK_DISK=/disk/$2"
         "$lab_source/tests/netns/$script")
 }
 

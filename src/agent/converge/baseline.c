@@ -52,6 +52,7 @@ void baseline_set(struct baseline_entry *x, enum baseline_state s)
 {
     x->dirty |= s >= BASELINE_ON_TRIAL || x->state >= BASELINE_ON_TRIAL;
     x->state = s;
+    x->deferred = false;
     object_free(x->tried);
     x->tried = NULL;
 }

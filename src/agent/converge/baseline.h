@@ -32,6 +32,7 @@ struct baseline_entry {
     bool fresh;             /* changed since the kernel was last at rest */
     bool planned;           /* a plan had operations for this revision */
     bool waived;            /* needs no trial until the kernel is at rest */
+    bool deferred;          /* ROLLED_BACK: only until it can be checked (converge/deferral.h) */
     bool dirty;             /* the store has something else */
 };
 
@@ -40,6 +41,9 @@ struct baseline {
     char node[NODE_NAME_MAX + 1]; /* our name in the `good` objects; "": nothing is stored yet */
     uint64_t moves;               /* agent.moves at the last review */
     size_t unsettled, on_trial, rolled_back; /* entries, as of the last review or save */
+    size_t deferred;                         /* of those that are rolled back */
+    time_ms deferral_at;                     /* when to look at them next */
+    bool booted_paused;                      /* the host rebooted during a pause of this node */
     bool rewrite;                            /* the next commit replaces all records */
     time_ms retry_at;                        /* of a commit that failed */
     struct intent *effective;                /* cache of rollback_intent, valid for: */

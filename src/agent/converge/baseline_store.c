@@ -30,6 +30,7 @@ static void entry_from_value(const struct value *v, struct baseline_entry *x)
     if (reason && detail) {
         x->state = BASELINE_ROLLED_BACK;
         x->since = value_get_int(v, "since", 0);
+        x->deferred = value_get_bool(v, "deferred", false);
         x->what = mem_strdup(reason);
         x->why = mem_strdup(detail);
     } else if (value_get_bool(v, "on_trial", false)) {
@@ -96,6 +97,8 @@ static struct value *entry_to_value(const struct baseline_entry *x)
         value_set_text(v, "what", x->what);
         value_set_text(v, "why", x->why);
     }
+    if (x->deferred)
+        value_set_bool(v, "deferred", true);
     return v;
 }
 
@@ -156,12 +159,13 @@ void baseline_save(struct agent *a, bool awaited)
         a->store->ops->each(a->store, STORE_META, PREFIX, PREFIX_N, record_delete, &b, NULL);
         meta_put(&b, HEAD, all->node, strlen(all->node));
     }
-    all->unsettled = all->on_trial = all->rolled_back = 0;
+    all->unsettled = all->on_trial = all->rolled_back = all->deferred = 0;
     for (size_t i = 0; map_each(&all->entries, &i, NULL, NULL, &p);) {
         struct baseline_entry *x = p;
         all->unsettled += x->state == BASELINE_CHANGED || x->state == BASELINE_ON_TRIAL;
         all->on_trial += x->state == BASELINE_ON_TRIAL;
         all->rolled_back += x->state == BASELINE_ROLLED_BACK;
+        all->deferred += x->deferred;
         if (x->dirty || all->rewrite)
             entry_write(a, x, &b);
     }

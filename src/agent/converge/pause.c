@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/state.h"
@@ -122,9 +123,11 @@ int agent_pause_load(struct agent *a, struct err *e)
     const char *was = r == 0 ? buf_cstr(&b) : boot;
     size_t n = strcspn(was, " ");
     bool same = n == strlen(boot) && memcmp(was, boot, n) == 0;
+    const struct object *self = intent_node(a->intent, a->node);
+    a->baseline->booted_paused = !same && self && value_get(self->spec, UNTIL);
     if (same)
         a->pause_cut = was[n] ? strtoll(was + n, NULL, 10) : 0;
-    else if ((a->pause_cut = pause_until(a, intent_node(a->intent, a->node))) != 0)
+    else if ((a->pause_cut = pause_until(a, self)) != 0)
         agent_log(a, LOG_NOTE, "the host was started anew: the pause is over");
     if (r == -ERR_NOT_FOUND || (r == 0 && !same)) {
         struct store_batch batch = {0};

@@ -6,6 +6,7 @@
 
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/deferral.h"
 #include "agent/converge/near.h"
 #include "agent/converge/published_state.h"
 #include "api/method.h"
@@ -26,8 +27,13 @@ bool rollback_status(const struct agent *a, const object_id *id, enum object_sta
             fix("wait; the change is rolled back automatically if the check fails"));
         return true;
     }
-    *ret_state = OBJ_ROLLED_BACK;
+    *ret_state = x->deferred ? OBJ_WAITING : OBJ_ROLLED_BACK;
     *ret_since = x->since;
+    if (x->deferred) {
+        err_set(ret_reason, ERR_BUSY, x->what, x->why,
+            fix("wait, or apply it now: karctl node retry %s", a->node));
+        return true;
+    }
     err_set(ret_reason, ERR_ROLLED_BACK, x->what, x->why,
         fix("correct or undo the change; to apply it again: karctl node retry %s (--force skips "
             "the check)",
@@ -61,7 +67,7 @@ struct value *rollback_removed(const struct agent *a)
         enum object_state state;
         struct err reason;
         time_ms since = 0;
-        if (!x->good || (here && here->kind != KIND_NODE) ||
+        if (!x->good || x->deferred || (here && here->kind != KIND_NODE) ||
             (list && list->n == ROLLBACK_REMOVED_MAX) ||
             !rollback_status(a, &x->id, &state, &reason, &since))
             continue;
@@ -189,6 +195,7 @@ static void render_all(struct agent *a)
 void rollback_start(struct agent *a)
 {
     baseline_start(a);
+    deferral_start(a);
     if (!a->baseline->on_trial)
         return;
     roll_back(a, "the connectivity check of the change was interrupted",
@@ -246,18 +253,33 @@ struct value *rollback_objects(const struct agent *a)
     return objects;
 }
 
+static void apply_again(struct baseline_entry *x, bool force)
+{
+    baseline_set(x, BASELINE_CHANGED);
+    x->fresh = true;
+    x->planned = false;
+    x->waived = force;
+}
+
+void rollback_end_deferral(struct agent *a)
+{
+    struct baseline_entry *x;
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));)
+        if (x->deferred)
+            apply_again(x, false);
+    agent_log(a, LOG_NOTE, "applying the changes that were made during the pause");
+    baseline_save(a, true);
+    render_all(a);
+}
+
 void rollback_retry(struct agent *a, bool force)
 {
     struct baseline_entry *x;
     size_t n = a->baseline->rolled_back;
     if (n == 0)
         return;
-    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
-        baseline_set(x, BASELINE_CHANGED);
-        x->fresh = true;
-        x->planned = false;
-        x->waived = force;
-    }
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));)
+        apply_again(x, force);
     agent_log(a, LOG_NOTE, "applying %zu rolled-back object%s again%s", n, n == 1 ? "" : "s",
         force ? ", without a connectivity check" : "");
     baseline_save(a, true);

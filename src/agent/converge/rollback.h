@@ -28,6 +28,8 @@ struct value *rollback_removed(const struct agent *a);
 
 /* [{kind, name, id}] of all that is rolled back; the caller's. */
 struct value *rollback_objects(const struct agent *a);
+/* Applies those that converge/deferral.h has held back. */
+void rollback_end_deferral(struct agent *a);
 /* Applies them again. force: without another trial. */
 void rollback_retry(struct agent *a, bool force);
 

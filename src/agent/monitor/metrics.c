@@ -131,7 +131,8 @@ static void read_reconcile(struct agent *a, struct exposition *x)
     exposition_add(x, M_reconcile_operations, g->applied.operations, NULL);
     exposition_add(x, M_reconcile_operation_failures, g->applied.failures, NULL);
     exposition_add(x, M_reconcile_apply_seconds, g->applied.ms, NULL);
-    exposition_add(x, M_rolled_back_objects, a->baseline->rolled_back, NULL);
+    exposition_add(
+        x, M_rolled_back_objects, a->baseline->rolled_back - a->baseline->deferred, NULL);
     exposition_add(x, M_rollbacks, a->baseline->rollbacks, NULL);
     exposition_add(x, M_unprotected, protection_lacking(a) != NULL, NULL);
     exposition_add(x, M_drift_repairs, g->drifts_n, NULL);

@@ -1,0 +1,82 @@
+/* deferral.c: see converge/deferral.h. */
+#include "agent/converge/deferral.h"
+
+#include <stdlib.h>
+
+#include "agent/converge/baseline.h"
+#include "agent/converge/boot.h"
+#include "agent/converge/converge.h"
+#include "agent/converge/rollback.h"
+#include "agent/members.h"
+#include "base/mem.h"
+
+enum {
+    LOOK_MS = 500,
+    ALONE_MS = 30000, /* without a member that answers: links, leases and STP take that long */
+    WAIT_MAX_MS = 180000,
+};
+
+/* Guests start as soon as kard is ready, and may need it. */
+static bool is_new_guest_network(const struct agent *a, const struct baseline_entry *x)
+{
+    const struct object *o = x->good ? NULL : baseline_object(a, a->intent, &x->id);
+    return o && (o->kind == KIND_OVERLAY ||
+                    (o->kind == KIND_SWITCH && !object_value(o, "uplink", a->node) &&
+                        !object_value(o, "address", a->node)));
+}
+
+static void defer(struct agent *a, struct baseline_entry *x)
+{
+    baseline_set(x, BASELINE_ROLLED_BACK);
+    free(x->what);
+    free(x->why);
+    x->what = mem_strdup("the change waits until the node is reachable after its reboot");
+    x->why = mem_strdup("it was made during a pause, and its connectivity check needs witnesses");
+    x->since = agent_wall(a);
+    x->deferred = true;
+}
+
+void deferral_start(struct agent *a)
+{
+    struct baseline *b = a->baseline;
+    struct baseline_entry *x;
+    for (size_t i = 0; b->booted_paused && (x = baseline_each(a, BASELINE_CHANGED, &i));) {
+        const struct object *o = x->good ? x->good : baseline_object(a, a->intent, &x->id);
+        if (o && (x->good || o->kind != KIND_NODE) && !is_new_guest_network(a, x))
+            defer(a, x);
+    }
+    if (b->booted_paused)
+        baseline_save(a, false);
+    b->booted_paused = false;
+    b->deferral_at = agent_now(a);
+}
+
+static bool has_witness(const struct agent *a)
+{
+    time_ms waited = agent_now(a) - a->started;
+    if (waited >= WAIT_MAX_MS)
+        return true;
+    if (!converge_at_rest(a) || boot_is_waiting(a))
+        return false;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct member *m = a->members->v[i];
+        if (!m->is.removed && m->state == MEMBER_ALIVE && m->fact && !ID_EQ(&m->is.id, &a->is.self))
+            return true;
+    }
+    return waited >= ALONE_MS;
+}
+
+bool deferral_work(struct agent *a)
+{
+    if (deferral_deadline(a) > agent_now(a))
+        return false;
+    a->baseline->deferral_at = agent_now(a) + LOOK_MS;
+    if (has_witness(a))
+        rollback_end_deferral(a);
+    return true;
+}
+
+time_ms deferral_deadline(const struct agent *a)
+{
+    return a->baseline->deferred && !a->stopping ? a->baseline->deferral_at : TIME_NEVER;
+}
