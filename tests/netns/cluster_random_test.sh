@@ -1,19 +1,23 @@
 #!/usr/bin/env bash
 # Random scripts of changes on random ones of three nodes, with confirmation timers, cut wires, lost
-# packets, kills, restarts, restores and hands in the kernel. After each script everything is healed,
-# and then: no timer is left, all nodes have the same history and the same intent, an independent witness
-# sees that every kernel is what is asked for and that nothing is half-built (witness.jq), what was
-# acknowledged counts and what was refused changed nothing; last, all objects are deleted and every kernel
-# is as before kar came. After every step no two overlays share a VNI in devices that can reach each other.
+# packets, kills, restarts, restores, leaves, removals, joins and hands in the kernel. After each script
+# everything is healed, and then: no timer is left, all nodes have the same history, intent and status, an
+# independent witness sees that every kernel is what is asked for and that nothing is half-built
+# (witness.jq), what was acknowledged counts and what was refused changed nothing, every node accepts a
+# change, and a name is granted while a node is down; last, all objects are deleted and every kernel is as
+# before kar came. After every step no two overlays share a VNI in devices that can reach each other.
 #
 #     cluster_random_test.sh --count 200 --seed 7    # scripts 7 to 206
 #     cluster_random_test.sh --count 1 --seed 42     # again the one that said seed 42
+#     cluster_random_test.sh --long                  # 400 scripts, after each of which every node is down once
 #
 # Several clusters go on beside each other (--beside), each with its part of the scripts: they wait for
 # each other's answers more than they compute. KAR_SCRIPTS and KAR_SCRIPTS_FIRST are --count and --seed.
 count=${KAR_SCRIPTS:-} seed=${KAR_SCRIPTS_FIRST:-} beside=""
-while [ $# -gt 1 ]; do
+long_count=400
+while [ $# -gt 1 ] || [ "${1:-}" = --long ]; do
     case $1 in
+    --long) count=$long_count && shift && continue ;;
     --count) count=$2 ;;
     --seed) seed=$2 ;;
     --beside) beside=$2 ;;
@@ -21,7 +25,7 @@ while [ $# -gt 1 ]; do
     esac
     shift 2
 done
-[ $# = 0 ] || { echo "usage: $0 [--count N] [--seed N] [--beside N]" >&2 && exit 2; }
+[ $# = 0 ] || { echo "usage: $0 [--long] [--count N] [--seed N] [--beside N]" >&2 && exit 2; }
 export RANDOM_PART
 
 # --- several clusters ----------------------------------------------------------------------------
@@ -220,7 +224,7 @@ change() {
     elif [ $code = 4 ]; then
         outcome="cut"
     fi
-    echo "$outcome $id $3" >>"$LAB_DIR/made"
+    echo "$outcome $id $3 n$1" >>"$LAB_DIR/made"
     say "$3 on n$1: $outcome ($code) ${2//$'\n'/ }"
     [ $outcome != refused ] || say "    ${answer//$'\n'/ }"
     [ $outcome != refused ]
@@ -238,6 +242,7 @@ step_change() {
 # A node gets another name, or the one that it has; documents go on naming it as before.
 step_rename() {
     local on it was answer
+    [ -z "$departed" ] || return
     pick 1 2 3
     on=$picked
     pick 1 2 3
@@ -383,6 +388,9 @@ loss_end() {
 vnis_shared() {
     local i
     for i in 1 2 3; do
+        if [ $i = "$departed" ]; then # it keeps its tunnels, and the members' filters drop its frames
+            asked echo "[]" && asked echo "[]" && continue
+        fi
         asked ip -n n$i -d -j link show
         asked bridge -n n$i -j fdb show
     done | gojq -rs "$answers"'[answers[][0]] as $of
@@ -411,7 +419,7 @@ step_handover() {
     change_n=$((change_n + 3))
     change "$on" "{name: a$vni, $spec}" "c$script_seed-$change_n-0" || return
     ip -n n$it -d link | grep -q "vxlan id $vni " || return
-    pick killed paused cut
+    pick killed "$([ -z "$departed" ] && echo paused || echo killed)" cut
     how=$picked
     case $how in
     killed) [ -n "${node_dead[$it]:-}" ] || dead $it ;;
@@ -476,7 +484,7 @@ step_timer() {
 # A node is restored, while it is cut off, from a backup that was taken during a countdown.
 step_restore() {
     local it on store
-    [ -z "$renamed" ] && [ ${#paused[@]} = 0 ] || return
+    [ -z "$renamed$departed" ] && [ ${#paused[@]} = 0 ] || return
     step_heal
     revive
     for on in 1 2 3; do node_ready $on; done
@@ -502,6 +510,108 @@ timers_waiting() { # a node that is behind may have yet to hear of one
     local i
     nodes_apart 1 2 3
     for i in 1 2 3; do node $i status -o json || true; done | gojq -r '.confirm.change // empty'
+}
+
+# --- membership ----------------------------------------------------------------------------------
+
+# The node that has left or was removed, or may have. One a script, so that two members remain.
+departed="" departures=0
+members() { node "$1" status -o json 2>/dev/null | gojq -r '.nodes[].name'; }
+others_of() { others=($(($1 % 3 + 1)) $((($1 + 1) % 3 + 1))); }
+
+# A node leaves or is removed among whatever faults there are, mostly while a timer of its own runs.
+step_depart() {
+    local it on answer
+    [ $departures = 0 ] && [ -z "$renamed" ] && [ ${#paused[@]} = 0 ] || return
+    [ ${#alive[@]} -gt 0 ] || revive
+    pick "${alive[@]}"
+    on=$picked
+    node_ready "$on"
+    pick "$on" 1 2 3
+    it=$picked departed=$picked departures=1
+    dice 3
+    if [ $rolled != 0 ]; then
+        document
+        change_n=$((change_n + 1))
+        change "$it" "$doc" "c$script_seed-$change_n" --confirm 3s && remember && count_did timers-at-a-departure
+    fi
+    if [ "$on" = "$it" ]; then
+        answer=$(node "$it" leave --yes 2>&1) && count_did leaves
+        say "n$it leaves: $answer"
+    else
+        answer=$(node "$on" node remove "n$it" --yes --force 2>&1) && count_did removals
+        say "n$it is removed on n$on: $answer"
+        removed=$it
+    fi
+}
+
+# The kernel keeps what a node had when it left, so the host is reinstalled.
+host_reset() { # number
+    local name
+    node_kill "$1" || died+="n$1 "
+    for name in $(ip -n "n$1" -j link | gojq -r '.[].ifname | select(test("^(lo|eth[012])$") | not)'); do
+        ip -n "n$1" link delete "$name" 2>/dev/null # or it went with its peer or parent
+    done
+    for name in eth1 eth2; do
+        ip -n "n$1" -batch - <<<"link set $name up mtu 1500"$'\n'"address flush dev $name scope global"
+    done
+    node_start "$1"
+    node_ready "$1"
+}
+
+# A removal does not wait for the node's changes, as `leave` does.
+changes_may_be_lost() { sed -i "s/^acked \(.* n$1\)\$/unreplicated \1/" "$LAB_DIR/made"; }
+
+# One attempt, as an operator makes it: the node leaves unless it has, and joins through the sponsor.
+rejoin() { # sponsor
+    local token answer
+    if [ -n "$(members "$departed")" ]; then
+        answer=$(node "$departed" leave --yes 2>&1) || { say "n$departed does not leave: $answer" && return 1; }
+    fi
+    if members "$1" | grep -qx "n$departed"; then
+        say "n$departed is removed on n$1: $(node "$1" node remove "n$departed" --yes --force 2>&1)"
+    fi
+    host_reset "$departed"
+    [ -z "$removed" ] || changes_may_be_lost "$removed"
+    read -r token < <(node "$1" token create -o name 2>&1)
+    answer=$(node "$departed" join "$token" --name "n$departed" --yes 2>&1)
+    set -- "$1" $?
+    say "n$departed joins through n$1: $answer"
+    [ "$2" = 0 ] || return
+    say "$(node "$1" node label "n$departed" side=$((departed % 2)) --yes --no-wait 2>&1)"
+    departed="" removed="" rejoined=1
+}
+
+# The third node may be dead or cut off meanwhile.
+step_join() {
+    [ -n "$departed" ] || { step_depart && return; }
+    [ -n "$departed" ] || return
+    others_of "$departed"
+    pick "${others[@]}"
+    [ -z "${node_dead[$departed]:-}${node_dead[$picked]:-}" ] || return
+    ip link set "eth0-$departed" up && ip link set "eth0-$picked" up
+    node_ready "$departed"
+    node_ready "$picked"
+    rejoin "$picked" && count_did joins-among-faults
+}
+
+members_busy() { # numbers
+    local i
+    for i; do node "$i" status -o json || true; done | gojq -r --arg out "n$departed" '.confirm.change // empty,
+        (.nodes[] | select(.name != $out and (.self | not) and (.member != "alive" or (.in_sync | not))).name)'
+}
+
+# After healing, the remaining members end all timers before anybody helps them.
+departed_returns() {
+    local until=$((SECONDS + 120))
+    [ -n "$departed" ] || return
+    others_of "$departed"
+    seen_none "every timer ends without n$departed" members_busy "${others[@]}"
+    until rejoin "${others[0]}"; do
+        [ $SECONDS -lt $until ] || { check "$script_title: n$departed joins again" no yes && return; }
+        sleep 1
+    done
+    count_did joins
 }
 
 # --- hands in the kernel -------------------------------------------------------------------------
@@ -601,8 +711,10 @@ history_differs() {
         def few: if length > 20 then .[:20] + ["…"] else . end | tojson;
         def told($outcome): $made | split("\n")[] | split(" ") | select(.[0] == $outcome);
         [answers[][0]] as $all
+        # The last changes of a removed node may have reached only some members, and do not count.
         # Since when something is not admitted, and what it is where it runs, each says for itself.
-        | [range(0; 9; 3) | $all[.:. + 3] | .[2].not_admitted[]? |= {kind, name, node}] as $of
+        | [range(0; 9; 3) | $all[.:. + 3] | .[2].not_admitted[]? |= {kind, name, node}
+            | .[0] |= (if . then map(select(.standing != "too-late")) else . end)] as $of
         | (range(3) as $i | range(3) as $what | $of[$i][$what] as $it | $of[0][$what] as $first
             | "n\($i + 1)\u0027s \(["history", "export", "conflicts"][$what])"
             | if $it == null then . + ": no answer"
@@ -615,6 +727,49 @@ history_differs() {
             | told("refused") | select(.[2] as $label | $labels | index([$label]))
             | "refused, and in the history: \(.[2])")'
 }
+
+# What status says of the cluster, without times and the view of one node.
+status_differs() {
+    local i
+    for i in 1 2 3; do asked node $i status -o json; done | gojq -rs "$answers"'
+        [answers[][0] | {converged, objects, confirm, last: .last_change.change, acceptors: .ledger.acceptors,
+            nodes: ([.nodes[]? | {id, name, member, state, decides, objects}] | sort),
+            not_active: ([.not_active[]? | {id, node, state}] | sort)}] as $of
+        | range(1; 3) as $i | $of[0] | keys[] | select($of[0][.] != $of[$i][.])
+        | "\(.): n1 has \($of[0][.]), n\($i + 1) \($of[$i][.])"'
+}
+
+# A change of each node's own, with a name that no script uses.
+nodes_refusing() {
+    local i
+    for i in 1 2 3; do { node $i switch create free$i --yes --no-wait >/dev/null; } 2>&1; done
+}
+
+not_granted() { # number, name
+    node "$1" history --limit 10 -o json | gojq -r --arg name "$2" \
+        'map(select(.message == $name)) | if length == 0 then "no such change" else .[].standing // empty end'
+}
+# A switch on all nodes needs its name from the ledger.
+grants_without() { # number
+    others_of "$1"
+    node_kill "$1" || died+="n$1 "
+    say "n$1 is down: $(node "${others[0]}" switch create "down$1" --node all -m "down$1" --yes --force --no-wait 2>&1)"
+    seen_none "a name is granted while n$1 is down" not_granted "${others[0]}" "down$1"
+    node_start "$1"
+    node_ready "$1"
+    seen_none "n$1 is back" nodes_apart 1 2 3
+}
+cluster_works() {
+    local i down=($((script_seed % 3 + 1)))
+    [ "$count" -lt $long_count ] || down=(1 2 3)
+    nodes_acceptors 3
+    check "$script_title: three nodes vote" $? 0
+    seen_none "status is the same on every node" status_differs
+    check_none "$script_title: no node is busy" nodes_refusing
+    for i in "${down[@]}"; do grants_without "$i"; done
+    nodes_settle 120
+}
+
 made_by_operators() {
     node 2 export -o json | gojq -r '.[] | select(.kind != "node" and .kind != "cluster") | .kind + " " + .name'
 }
@@ -633,7 +788,7 @@ everything_goes() {
 script() { # seed
     local failed=$lab_failed steps outcome
     script_seed=$1 script_title="seed $1" script_began=${EPOCHREALTIME/./} change_n=0 died=""
-    known=()
+    known=() departures=0 removed="" rejoined=""
     RANDOM=$1
     : >"$LAB_DIR/script"
     : >"$LAB_DIR/made"
@@ -642,7 +797,7 @@ script() { # seed
     check_none "$script_title: eth1 has an address on every node" nodes_address eth1 198.51.100
     for ((steps = RANDOM % 6 + 5; steps > 0; steps--)); do
         pick change change change change both two two die kill start cut cut heal lose hand hand rename handover handover \
-            timer timer timer restore
+            timer timer timer restore depart join
         "step_$picked"
         check_none "$script_title: no two overlays share a VNI" vnis_shared_twice
         dice 10
@@ -652,12 +807,15 @@ script() { # seed
     revive
     hands_off
     for i in 1 2 3; do node_ready $i; done
+    departed_returns
     seen_none "every timer ends without an operator" timers_waiting
+    [ -z "$rejoined" ] || say "n1 gives eth1 its addresses: $(nodes_address eth1 198.51.100)"
     pauses_end
     names_back
     settle 120
     check "$script_title: healed, and every kernel is what is asked for" "$differs" ""
     check_none "$script_title: all know the same, and what operators were told" history_differs
+    [ $lab_failed != "$failed" ] || cluster_works
     check "$script_title: nobody died but by our hand" "$died" ""
     while read -r outcome _; do count_did "changes-$outcome"; done <"$LAB_DIR/made"
     [ $lab_failed != "$failed" ] || everything_goes

@@ -506,6 +506,7 @@ static const struct step timer_steps[] = {
     {"timers run", 3, timers_step_expire},
     {"a deleted name is taken", 1, timers_step_name_taken},
     {"a backup of a countdown is restored", 2, timers_step_restore},
+    {"the members change during a countdown", 4, timers_step_membership},
     {"a split", 2, step_split},
     {"a node joins", 2, step_join},
     {"a node leaves", 1, step_leave},

@@ -26,6 +26,9 @@ enum timer_event {
     TIMER_BY_UNTOUCHED,
     TIMER_REFUSED,
     TIMER_OVERRIDDEN,
+    TIMER_JOIN,
+    TIMER_LEAVE,
+    TIMER_REMOVAL,
     TIMER_EVENTS
 };
 extern const char *const timer_event_names[TIMER_EVENTS];
@@ -36,6 +39,7 @@ void timers_step_answer(struct cluster *c);
 void timers_step_expire(struct cluster *c);
 void timers_step_name_taken(struct cluster *c);
 void timers_step_restore(struct cluster *c);
+void timers_step_membership(struct cluster *c);
 /* After healing: no change waits, status is the same on all nodes, each outcome shows in the
  * kernel, and the ledger grants with any one node down. */
 void timers_end(struct cluster *c);

@@ -9,7 +9,8 @@ enum { ANSWER_MS = 8000, TIMER_S_MAX = 30, EXPIRY_MS = 180000, GRANT_MS = 60000 
 
 const char *const timer_event_names[TIMER_EVENTS] = {"confirmed", "rolled back",
     "rolled back by an untouched node", "refused a rollback by the ledger",
-    "confirmed and rolled back late"};
+    "confirmed and rolled back late", "waiting while a node joined",
+    "waiting while their node left", "waiting while their node was removed"};
 unsigned timer_events[TIMER_EVENTS];
 
 static unsigned below(struct cluster *c, unsigned n)
@@ -148,12 +149,54 @@ void timers_step_restore(struct cluster *c)
     cluster_run_ms(c, 5000);
 }
 
+static unsigned members_of(const struct cluster *c)
+{
+    unsigned members = 0;
+    for (unsigned i = 0; i < c->net.n; i++)
+        members += c->node[i].member;
+    return members;
+}
+
+/* A node joins, or the one that counts down goes. The checks need n1, and three members. */
+void timers_step_membership(struct cluster *c)
+{
+    struct cnode *n = any_member(c), *other = &c->node[below(c, c->net.n)];
+    bool joins = !other->member;
+    if (n == NULL || n == other || other->dead || (!joins && (n->i == 0 || members_of(c) <= 3)))
+        return;
+    if (!timer_start(n, below(c, 2) ? "all" : n->name, ""))
+        return;
+    if (joins) {
+        timer_events[TIMER_JOIN] += life_join(other, n, ANSWER_MS);
+    } else if (below(c, 2)) {
+        life_leave(n, false, ANSWER_MS);
+        timer_events[TIMER_LEAVE] += !n->member;
+    } else {
+        life_remove(other, n);
+        timer_events[TIMER_REMOVAL] += n->gone;
+    }
+}
+
 /* --- after healing ---------------------------------------------------------------------------- */
 
 static void copy_member(struct value *to, const struct value *from, const char *key)
 {
     if (value_get(from, key))
         value_set(to, key, value_clone(value_get(from, key)));
+}
+
+/* Each node lists itself first, so the entries go into a map, by their id and node. */
+static void copy_entries(struct value *to, const struct value *from, const char *list)
+{
+    static const char *const keys[] = {"name", "member", "state", "decides", "objects"};
+    const struct value *l = value_get(from, list);
+    for (size_t i = 0; l && i < l->n; i++) {
+        const char *node = value_get_text(l->v[i], "node");
+        struct value *x = value_set(to,
+            what("%s %s %s", list, value_get_text(l->v[i], "id"), node ? node : ""), value_map());
+        for (size_t k = 0; k < ARRAY_LEN(keys); k++)
+            copy_member(x, l->v[i], keys[k]);
+    }
 }
 
 /* What status says of the whole cluster, and how each timer ended. The caller's. */
@@ -167,6 +210,9 @@ static struct value *summary(struct cnode *n)
     copy_member(ret, v, "converged");
     copy_member(ret, v, "objects");
     copy_member(ret, value_get(v, "last_change"), "change");
+    copy_member(ret, value_get(v, "ledger"), "acceptors");
+    copy_entries(ret, v, "nodes");
+    copy_entries(ret, v, "not_active");
     bool waits = !v || value_get(v, "confirm");
     ccall_end(&k);
     for (size_t i = 0; i < n->c->timed.n; i++) {
@@ -272,10 +318,7 @@ static struct cnode *next_member(struct cluster *c, const struct cnode *after)
 /* Each member is asked once, and each is down once. Of two nodes only one votes. */
 static void check_any_one_down(struct cluster *c)
 {
-    unsigned members = 0;
-    for (unsigned i = 0; i < c->net.n; i++)
-        members += c->node[i].member;
-    if (members < 3)
+    if (members_of(c) < 3)
         return;
     cluster_run_ms(c, ACCEPTOR_STEADY_MS + 2000);
     for (struct cnode *n = c->node; n < c->node + c->net.n && !c->failure[0]; n++) {
