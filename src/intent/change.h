@@ -47,6 +47,14 @@ struct op_note {
     node_id created_by;
 };
 
+/* The stamps of a put (lineage.h); 0: it has none. */
+struct lineage {
+    int64_t created; /* an edit: the HLC at which its object was created */
+    /* A port: identifies its switch, overlay or vale, by when that was created. Such an object: it
+     * also takes the ports whose `network` is at most this. */
+    int64_t network;
+};
+
 struct op {
     enum op_type type;
     enum op_claims claims;
@@ -54,6 +62,7 @@ struct op {
                               delete: id, kind and name only, spec NULL. Immutable once decoded */
     rev_id *bases;         /* the revisions that this edit knows and supersedes */
     size_t bases_n;
+    struct lineage lineage;
     struct value *confirm; /* owned; confirm_mark.h; NULL: none */
     bool forced;           /* first operation only: made with --force, so no node guards it */
     rev_id rev;            /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */

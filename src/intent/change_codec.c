@@ -121,6 +121,10 @@ static struct value *op_to_value(const struct op *op)
         value_set(map, "confirm", value_clone(op->confirm));
     if (op->forced)
         value_set_bool(map, "forced", true);
+    if (op->lineage.created)
+        value_set_int(map, "created", op->lineage.created);
+    if (op->lineage.network)
+        value_set_int(map, "network", op->lineage.network);
     value_set(map, "object", object);
     if (op->bases_n) {
         struct value *bases = value_set(map, "bases", value_list());
@@ -242,6 +246,8 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
     op->forced = value_get_bool(v, "forced", false);
     if (op->type == OP_DELETE)
         return deleted_decode(object, &op->object, e);
+    op->lineage = (struct lineage){
+        .created = value_get_int(v, "created", 0), .network = value_get_int(v, "network", 0)};
     const struct value *id = value_get(object, "id");
     r = object_from_value(object, &op->object, e);
     if (r == 0 && id && ID_IS_ZERO(&op->object->id))

@@ -18,6 +18,7 @@
 #include "base/yield.h"
 #include "intent/around.h"
 #include "intent/intent_inner.h"
+#include "intent/lineage.h"
 
 enum { IDS_FIRST = 64, ITEMS_MAX = 1 << 28 };
 
@@ -42,6 +43,7 @@ static struct revision *rev_new(const struct change *c, const struct op *op, enu
         .change = c->id,
         .origin = c->origin,
         .hlc = c->hlc,
+        .lineage = lineage_of(c, op),
         .standing = standing,
         .claims = op->claims};
     return r;

@@ -28,6 +28,7 @@ struct revision {
     change_id change;
     node_id origin;
     hlc hlc;
+    struct lineage lineage;
     enum op_type type : 8;
     enum standing standing : 8;
     enum op_claims claims : 8;

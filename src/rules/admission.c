@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/ifname.h"
+#include "intent/lineage.h"
 #include "intent/words.h"
 #include "rules/kind.h"
 
@@ -137,10 +138,25 @@ static bool made_on_namesake(const struct judge *j, const struct object *o, stru
         fix("karctl node rename %s NEW-NAME", ID_TEXT(&id)));
 }
 
+/* The deletion holds in the kernel until an operator decides. */
+static bool revived(const struct judge *j, const struct object *o, struct verdict *v)
+{
+    if (!lineage_is_revived(j->in, o))
+        return false;
+    const struct object *node = intent_node(
+        j->in, ID_TEXT(&intent_entry(j->in, &o->id)->created_by));
+    v->lost_provisional = true;
+    return judge_keeps_out(v, VERDICT_CONFLICTED, ERR_STALE,
+        what("%s was edited after its deletion", TITLE_OF(o)),
+        why("%s edited it in a store from before the deletion, such as a restored backup",
+            node ? node->name : "a former member"),
+        fix("%s; to keep it, apply or edit it again", DELETE_OF(j->in, o)));
+}
+
 static bool claims_lost(const struct judge *j, const struct object *o, struct verdict *v)
 {
     char key[IFNAME_KEY];
-    if (change_lost(j, o, v) || made_on_namesake(j, o, v))
+    if (revived(j, o, v) || change_lost(j, o, v) || made_on_namesake(j, o, v))
         return true;
     if (schema_kinds[o->kind].is_interface && !nodes_is_local(&o->nodes) &&
         judge_claim(j, o, CLAIM_NAME, ifname_key(o->name, key), ERR_NAME_TAKEN,

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
+#include "intent/lineage.h"
 #include "intent/mtu.h"
 #include "intent/vale.h"
 #include "rules/kind.h"
@@ -154,13 +155,31 @@ static void takes_of_port(struct site *s, const struct object *o)
     }
 }
 
+/* The guest would end up in a network that nobody chose for it. */
+static bool port_misplaced(
+    const struct judge *j, const struct object *o, const char *name, struct verdict *v)
+{
+    const struct object *target = site_maker(j->site, name);
+    if (!lineage_is_misplaced(j->in, o, target))
+        return false;
+    return judge_keeps_out(v, VERDICT_BLOCKED, ERR_NAME_TAKEN,
+        what("%s was attached to another object named %s", TITLE_OF(o), name),
+        why("that one was deleted or lost the name in a concurrent change; the present %s may be "
+            "another network",
+            TITLE_OF(target)),
+        fix("to attach it there: karctl port set %s --%s %s; or: %s", NAME_OF(j->in, o),
+            vale_named_by(o) ? "vale" : "switch", name, DELETE_OF(j->in, o)));
+}
+
 static bool port_isolated(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const char *on = object_text(o, "switch", j->site->node);
     if (vale_named_by(o))
-        return judge_foundation(j, o, vale_named_by(o), v);
+        return judge_foundation(j, o, vale_named_by(o), v) ||
+               port_misplaced(j, o, vale_named_by(o), v);
     /* No object: perhaps a bridge of another program, which only the node knows. */
-    return on && site_maker(j->site, on) && judge_foundation(j, o, on, v);
+    return on && site_maker(j->site, on) &&
+           (judge_foundation(j, o, on, v) || port_misplaced(j, o, on, v));
 }
 
 /* clang-format off */

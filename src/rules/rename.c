@@ -10,6 +10,7 @@
 
 #include "base/mem.h"
 #include "intent/ifname.h"
+#include "intent/lineage.h"
 #include "intent/words.h"
 #include "rules/site.h"
 #include "schema/hop.h"
@@ -40,7 +41,7 @@ static void namings_on(const struct intent *in, const struct ledger *l, const st
     bool meant = site_maker(&site, o->name) == o;
     for (const struct user *u = NULL; meant && (u = site_user(&site, o->name, u));) {
         struct naming n = {u->by, u->field, node};
-        if (u->by != o)
+        if (u->by != o && !lineage_is_misplaced(in, u->by, o))
             VEC_PUSH(ret, n);
     }
     site_done(&site);

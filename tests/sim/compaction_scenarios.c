@@ -259,13 +259,23 @@ static void restored(struct cluster *c, struct cnode *n)
     claim(&n[2], 5000);
 }
 
-/* The tombstone is gone, so the edit would bring the object back without a conflict. */
+static bool runs(const struct cnode *n, const char *name)
+{
+    return netstate_link(kernel_fake_state(n->t.kernel), name) != NULL;
+}
+
+static bool shows_revival(struct cnode *n, const char *name)
+{
+    return answers(
+        n, "conflicts.list", "{}", what("switch %s was edited after its deletion", name));
+}
+
+/* The tombstones are gone, so the edits meet nothing that they conflict with. */
 static void revival(struct cluster *c, struct cnode *n)
 {
-    static const char EDIT[] = "{'yes':true,'wait':false,'docs':[" LAN("old", 302) "]}";
-    change(n, LAN("old", 301));
+    change(n, LAN("old", 301) "," LAN("wanted", 301) "," LAN("kept", 301));
     backup_take(&n[2]);
-    change(n, DELETE("old"));
+    change(n, DELETE("old") "," DELETE("wanted"));
     collect(n);
     world_split(c, 4);
     backup_force_back(&n[2]);
@@ -273,13 +283,21 @@ static void revival(struct cluster *c, struct cnode *n)
     n[2].t.restored = true;
     backup_force_back(&n[2]);
     world_run(c, 10000);
-    EXPECT(c, answers(&n[2], "change.plan", "{'docs':[" LAN("old", 302) "]}", "have been deleted"));
+    change(&n[2], LAN("old", 302) "," LAN("wanted", 302) "," LAN("kept", 302));
+    change(&n[2], LAN("old", 303));
     net_heal(&c->net);
-    AWAIT(c, 90000, !ageing_of(&n[2], "old"));
+    AWAIT(c, 90000, ageing_of(n, "old") == 303 && !runs(&n[2], "old"));
     world_rest(c);
-    change(n, LAN("old", 301));
-    EXPECT(c, !answers(&n[2], "change.apply", EDIT, "have been deleted"));
-    AWAIT(c, 10000, ageing_of(n, "old") == 302);
+    collect(n); /* the conflict outlives the next compaction */
+    for (unsigned i = 0; i < 3; i++) {
+        EXPECT(c, shows_revival(&n[i], "old") && shows_revival(&n[i], "wanted"));
+        EXPECT(c, !runs(&n[i], "old") && !runs(&n[i], "wanted"));
+        EXPECT(c, !shows_revival(&n[i], "kept") && ageing_of(&n[i], "kept") == 302);
+    }
+    change(n, DELETE("old") "," LAN("wanted", 302));
+    world_run(c, 3000);
+    for (unsigned i = 0; i < 3; i++)
+        EXPECT(c, !ageing_of(&n[i], "old") && runs(&n[i], "wanted"));
 }
 
 /* The branches part right behind the checkpoint. */

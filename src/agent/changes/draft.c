@@ -29,6 +29,7 @@
 #include "base/yield.h"
 #include "intent/around.h"
 #include "intent/diff.h"
+#include "intent/lineage.h"
 #include "intent/undo.h"
 #include "netcfg/validate/validate.h"
 #include "rules/admission.h"
@@ -178,6 +179,7 @@ static int draft_stamp(struct agent *a, struct draft *d)
         return draft_err(d, &e);
     if (ledger_claims(a->ledger, a->intent, c))
         draft_claims(a, d);
+    lineage_stamp(a->intent, c, d->by_operator, agent_wall(a));
     d->hlc = a->hlc;
     c->cluster = a->is.cluster;
     c->origin = a->is.self;

@@ -18,6 +18,7 @@
 #include "base/nearest.h"
 #include "base/yield.h"
 #include "intent/diff.h"
+#include "intent/lineage.h"
 #include "intent/words.h"
 #include "rules/rename.h"
 #include "schema/patch.h"
@@ -424,7 +425,7 @@ static bool doc_changes_nothing(const struct doc *doc, const struct object *o)
                  (!doc->live || !doc->live->source || strcmp(doc->live->source, o->source) != 0);
     return entry && !moves && entry->revs_n == 1 && entry_standing(entry) != STANDING_REFUSED &&
            strcmp(o->name, doc->live->name) == 0 && nodes_equal(&o->nodes, &doc->live->nodes) &&
-           value_equal(o->spec, doc->live->spec);
+           value_equal(o->spec, doc->live->spec) && !lineage_needs_put(doc->a->intent, doc->live);
 }
 
 /* An edit that waits would be gone without a word: this one names it and does not have what it

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/around.h"
+#include "intent/lineage.h"
 #include "intent/undo.h"
 
 /* --- claims that were taken meanwhile --------------------------------------------------------- */
@@ -81,9 +82,9 @@ static void remove_object(const struct agent *a, const object_id *id, struct cha
         change_add_delete(ret, id, is->kind, is->name, bases, intent_bases(a->intent, id, bases));
 }
 
-/* `made` replaced `was`. */
+/* `made` replaced `was`, an operation of `earlier`. */
 static void restore_object(const struct agent *a, const struct confirmation *x,
-    const struct op *was, const struct op *made, struct change *ret)
+    const struct change *earlier, const struct op *was, const struct op *made, struct change *ret)
 {
     rev_id bases[CHANGE_BASES_MAX];
     const object_id *id = &made->object->id;
@@ -98,7 +99,9 @@ static void restore_object(const struct agent *a, const struct confirmation *x,
                                             : object_clone(was->object);
     if (!in_effect(a, id))
         pin_vni(x->request, o);
-    change_add_put(ret, o, bases, intent_bases(a->intent, id, bases));
+    struct op *op = change_add_put(ret, o, bases, intent_bases(a->intent, id, bases));
+    if (!is || value_equal(o->spec, was->object->spec))
+        op->lineage = lineage_of(earlier, was);
 }
 
 /* edits: object id → the operation that edited or deleted it. The first of its bases was in force
@@ -119,7 +122,7 @@ static int restore_edited(struct agent *a, const struct confirmation *x, struct 
             yield();
             if (!made || !ID_EQ(&made->bases[0], &was->rev))
                 continue;
-            restore_object(a, x, was, made, ret);
+            restore_object(a, x, c, was, made, ret);
             map_remove(edits, was->object->id.b, ID_BYTES);
         }
         change_free(c);
@@ -174,10 +177,11 @@ int put_back_operations(struct agent *a, const struct confirmation *x, bool part
 /* --- reapplying ------------------------------------------------------------------------------- */
 
 static void add_revision(
-    struct change *ret, enum op_type type, const struct object *o, const rev_id *bases, size_t n)
+    struct change *ret, const struct revision *r, const rev_id *bases, size_t n)
 {
-    if (type == OP_PUT)
-        change_add_put(ret, object_clone(o), bases, n);
+    const struct object *o = r->object;
+    if (r->type == OP_PUT)
+        change_add_put(ret, object_clone(o), bases, n)->lineage = r->lineage;
     else
         change_add_delete(ret, &o->id, o->kind, o->name, bases, n);
 }
@@ -210,14 +214,16 @@ static void overridden_find(const struct agent *a, const struct confirmation *x,
 /* A later edit that the put-back did not know of stays; otherwise the confirmed revision returns.
  */
 static void reapply_object(const struct agent *a, const struct confirmation *x,
-    const struct value *keep, const struct op *made, struct change *ret)
+    const struct value *keep, const struct change *c, const struct op *made, struct change *ret)
 {
     struct overridden l;
     overridden_find(a, x, &made->object->id, &l);
     if (l.first && l.other) {
-        add_revision(ret, l.other->type, l.other->object, l.bases, l.n);
+        add_revision(ret, l.other, l.bases, l.n);
     } else if (l.first) {
-        add_revision(ret, made->type, made->object, l.bases, l.n);
+        const struct revision confirmed = {
+            .type = made->type, .object = made->object, .lineage = lineage_of(c, made)};
+        add_revision(ret, &confirmed, l.bases, l.n);
         if (made->type == OP_PUT && l.first->type == OP_DELETE)
             pin_vni(keep, ret->ops[ret->ops_n - 1].object);
     }
@@ -235,7 +241,7 @@ static void close_skipped(
     for (size_t i = 0; i < c->ops_n; i++) {
         overridden_find(a, x, &c->ops[i].object->id, &l);
         if (l.first && !map_get(&done, c->ops[i].object->id.b, ID_BYTES))
-            add_revision(ret, l.first->type, l.first->object, l.bases, l.n);
+            add_revision(ret, l.first, l.bases, l.n);
     }
     map_done(&done);
 }
@@ -250,7 +256,7 @@ static void reapply(
         history_load(a, history_find(a->history, &s->change), &keep, NULL) == 0 &&
         history_load(a, history_find(a->history, &x->change), &c, NULL) == 0) {
         for (size_t i = 0; i < c->ops_n; i++)
-            reapply_object(a, x, keep->ops[0].confirm, &c->ops[i], ret);
+            reapply_object(a, x, keep->ops[0].confirm, c, &c->ops[i], ret);
         skip_unclaimable(a, ret, NULL);
         close_skipped(a, x, c, ret);
     }
@@ -327,7 +333,7 @@ static void merge_entry(const struct agent *a, const struct confirmation *x,
             bases[n++] = r->rev;
     }
     if (n > 1 && (any_turn || ID_EQ(turn, &a->is.self)))
-        add_revision(ret, stays->type, stays->object, bases, n);
+        add_revision(ret, stays, bases, n);
 }
 
 const struct confirmation *put_back_merge(struct agent *a, bool any_turn, struct change *ret)

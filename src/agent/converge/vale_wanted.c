@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "intent/lineage.h"
 #include "intent/vale.h"
 
 static bool is_left_out(const struct vale_source *from, const struct object *o)
@@ -76,7 +77,7 @@ static void add_port(const struct agent *a, const struct vale_source *from, cons
 {
     const struct object *vale = vale_of_port(from->in, o, from->node);
     const struct vale_item *sw = vale ? vale_layout_switch(l, vale->name) : NULL;
-    if (!sw)
+    if (!sw || lineage_is_misplaced(from->in, o, intent_get(from->in, &sw->object)))
         return;
     const struct render_host host = {
         .node = from->node, .uid_of = a->opt.host->uid_of, .uid_ctx = a->opt.host->ctx};

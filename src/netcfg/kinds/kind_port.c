@@ -26,6 +26,16 @@ static bool find_foreign_bridge(
     return true;
 }
 
+/* Whether the bridge is held for an object that lost its name. `leads_to`: the switch of which the
+ * port's overlay is the uplink, or NULL. */
+static bool is_of_rival(
+    const struct renderer *r, const struct netlink *b, const struct object *leads_to)
+{
+    if (leads_to != NULL)
+        return !ID_EQ(&b->owner, &leads_to->id);
+    return r->v != NULL && admission_verdict(r->v, &b->owner) != NULL;
+}
+
 /* The bridge that a port's `switch` means here: a switch, an overlay's own one, the switch to which
  * an overlay leads, or a bridge that is not kar's. false, with a note, when it is not there. */
 static bool find_bridge(struct renderer *r, const struct object *o, char ret_name[IFNAME_BYTES])
@@ -36,11 +46,14 @@ static bool find_bridge(struct renderer *r, const struct object *o, char ret_nam
     const struct object *overlay = ref && !s ? intent_find(r->in, KIND_OVERLAY, ref, node, NULL)
                                              : NULL;
     const char *name = s != NULL ? s->name : ref;
+    const struct uplink *u = NULL;
     if (overlay != NULL) {
-        const struct uplink *u = render_uplink(r, ifname_of_overlay(&overlay->id, device));
+        u = render_uplink(r, ifname_of_overlay(&overlay->id, device));
         name = u != NULL ? u->by->name : overlay->name;
     }
     const struct netlink *b = name != NULL ? render_find(r, name) : NULL;
+    if (b != NULL && is_of_rival(r, b, u != NULL ? u->by : NULL))
+        b = NULL;
     memset(ret_name, 0, IFNAME_BYTES);
     if (ref != NULL && s == NULL && overlay == NULL && find_foreign_bridge(r, ref, ret_name))
         return true;

@@ -103,10 +103,24 @@ void render_late_uplinks(struct renderer *r)
 
 /* --- the bridge ------------------------------------------------------------ */
 
+/* Whether the bridge of this name belongs to an object that lost the name and still exists. Its
+ * guests must not get into the winner's network. */
+static bool replaces_rival(const struct renderer *r, const struct netlink *l)
+{
+    const struct netlink *is = netstate_link(r->host->actual, l->name);
+    bool other = is != NULL && is->ours && !ID_EQ(&is->owner, &l->owner) &&
+                 !netlink_is_adopted(is) && !netlink_is_adopted(l);
+    const struct object *rival = other ? intent_get(r->in, &is->owner) : NULL;
+    return rival != NULL && strcmp(rival->name, l->name) == 0 &&
+           intent_on_node(r->in, rival, r->host->node);
+}
+
 void render_bridge_common(struct renderer *r, const struct object *o, struct netlink *l)
 {
     const struct kernel_features *f = r->host->features;
     struct mac mac = render_mac(r, &o->id, "sw");
+    l->evicts = replaces_rival(r, l);
+    r->notes->live |= l->evicts;
     netlink_set_mac(l, &mac); /* otherwise it is the lowest of its ports' and changes with them */
     netlink_set_uint(l, NA_BR_STP, 0);
     netlink_set_uint(l, NA_BR_AGEING, 300 * CENTISECONDS);

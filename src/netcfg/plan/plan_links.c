@@ -55,6 +55,9 @@ static void delete_one(struct planner *p, uint32_t h, uint64_t recreate_bits)
     } else if (p->want->links.v[w].kind != l->kind) {
         op = plan_add_link(
             p->out, KOP_LINK_DELETE, l, "%s: its name is to be another kind of link's", title);
+    } else if (p->want->links.v[w].evicts) {
+        op = plan_add_link(
+            p->out, KOP_LINK_DELETE, l, "%s: another object has won its name", title);
     } else {
         plan_changes_text(
             &p->want->links.v[w], l, p->diff[w] & recreate_bits, changes, sizeof(changes));

@@ -164,7 +164,8 @@ void guest_ports_plan(
         const struct guest_port *p = &g->v[i];
         const struct netlink *bridge = netstate_link(desired, p->bridge);
         bool anew = links > 0 && is_made(plan, p->bridge);
-        if (bridge == NULL || !bridge->ours || (!anew && p->left_at != 0))
+        if (bridge == NULL || !bridge->ours || (!anew && p->left_at != 0) ||
+            (anew && bridge->evicts))
             continue;
         if (anew)
             put_back(p, bridge, plan);

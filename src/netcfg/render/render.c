@@ -68,6 +68,8 @@ static bool welcome(struct renderer *r, const struct object *o)
 static bool goes(const struct renderer *r, const struct object *o)
 {
     const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &o->id) : NULL;
+    if (o->kind == KIND_PORT && object_value(o, "switch", r->host->node) != NULL)
+        return false; /* also when it had to leave its bridge, a VM may have it open */
     return v != NULL && v->lost_provisional && !render_carries_port(r, &o->id);
 }
 

@@ -1,9 +1,11 @@
 /* render_hold.c: what a left-out object has in the kernel already stays as it is found: a verdict
- * never removes what runs, except a tunnel whose overlay has lost its VNI. */
+ * never removes what runs, except a tunnel whose overlay has lost its VNI. A port leaves a bridge
+ * that has passed to another object. */
 #include <string.h>
 
 #include "base/mem.h"
 #include "intent/ifname.h"
+#include "intent/lineage.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/rows/row.h"
 
@@ -86,6 +88,18 @@ static bool has_lost_vni(const struct renderer *r, const struct netlink *l)
            !ledger_permits_vni(r->l, r->in, &l->owner, (uint32_t)netlink_uint(l, NA_VX_ID));
 }
 
+/* Whether the port would stay in a bridge that belongs to another object now. */
+static bool has_lost_bridge(
+    const struct renderer *r, const struct object *port, const struct netlink *l)
+{
+    const char *name = netlink_name(l, NA_MASTER);
+    const struct netlink *is = netstate_link(r->host->actual, name), *next = render_find(r, name);
+    if (is == NULL || next == NULL || !is->ours || !next->ours)
+        return false;
+    return !ID_EQ(&is->owner, &next->owner) ||
+           lineage_is_misplaced(r->in, port, intent_get(r->in, &next->owner));
+}
+
 void render_hold(struct renderer *r, const struct object *o)
 {
     const struct netstate *s = r->host->actual;
@@ -99,7 +113,10 @@ void render_hold(struct renderer *r, const struct object *o)
             continue;
         struct netlink *held = render_put(r, l->name, l->kind);
         netlink_mark(held, &o->id, l->role, l->alias);
-        hold_rows(r, l);
+        if (o->kind == KIND_PORT && has_lost_bridge(r, o, l))
+            netlink_set_name(held, NA_MASTER, "");
+        else
+            hold_rows(r, l);
         if (l->kind == LINK_VLAN) /* which is up only above one that is */
             render_keep_loan(r, o, netlink_name(l, NA_PARENT), NA_UP);
         if (l->kind == LINK_BRIDGE)

@@ -146,6 +146,7 @@ struct netlink { /* one interface */
     bool ours;
     bool borrowed;    /* desired: a foreign link of which attributes are set */
     bool exact_vlans; /* desired: as a bridge port it has no VLANs but the desired ones */
+    bool evicts;      /* desired: a bridge that replaces another object's, without its ports */
     object_id owner;
     char role[8];              /* "" or "sw", "peer": an object's further interfaces */
     char alias[ALIAS_MAX + 1]; /* of ours; a foreign link's is only read */

@@ -11,7 +11,7 @@ enum {
     CHANGES = 40,
     SWITCHES = 4,
     PORTS = 2000,
-    OBJECT_BYTES_MAX = 600, /* 100,000 in 57 MiB */
+    OBJECT_BYTES_MAX = 620, /* 100,000 in 59 MiB */
 };
 
 #ifdef __SANITIZE_ADDRESS__

@@ -254,14 +254,16 @@ static void test_provisional_refused_with_a_vm(void **state)
     assert_false(kernel_has(&p->n2, "idle"));
     assert_true(kernel_has(&p->n2, "green"));
     const struct value *v = must(&p->n2, "status", NULL);
-    assert_true(kernel_has(&p->n2, "red")); /* blue has lost its tunnel */
-    expect_text(v, "not_active/0/name", "blue");
-    expect_text(v, "not_active/0/state", "held");
-    expect_text(v, "not_active/0/reason/what", "VNI 5 is taken");
-    expect_text(v, "not_active/1/name", "idle");
-    expect_text(v, "not_active/1/state", "conflicted");
-    expect_text(
-        v, "not_active/1/reason/why", "VNI 5 is taken; a change gets all of its claims or none");
+    assert_true(kernel_has(&p->n2, "red"));                /* blue has lost its tunnel */
+    const struct value *both = value_get(v, "not_active"); /* of one change: ordered by their ids */
+    bool idle_first = strcmp(value_get_text(both->v[0], "name"), "idle") == 0;
+    const struct value *blue = both->v[idle_first], *idle = both->v[!idle_first];
+    expect_text(blue, "name", "blue");
+    expect_text(blue, "state", "held");
+    expect_text(blue, "reason/what", "VNI 5 is taken");
+    expect_text(idle, "name", "idle");
+    expect_text(idle, "state", "conflicted");
+    expect_text(idle, "reason/why", "VNI 5 is taken; a change gets all of its claims or none");
 
     /* One command gives it a tunnel again. */
     must(&p->n2, "change.apply",
