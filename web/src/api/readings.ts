@@ -11,6 +11,12 @@ export interface Trouble {
   reason?: Problem;
 }
 
+/** A root cause. One of the kind "node" has no `id`, and an open conflict no `nodes`. */
+export interface Cause extends Omit<Trouble, "id"> {
+  id?: string;
+  victims: Pick<Trouble, "id" | "kind" | "name" | "state" | "nodes">[];
+}
+
 export interface SummaryObject {
   id: string;
   kind: string;
@@ -28,6 +34,7 @@ export interface Summary {
   nodes: NodeStatus[];
   troubles: Trouble[];
   troubles_more?: number;
+  causes: Cause[];
   ledger?: { reason?: Problem; pending?: (Omit<Trouble, "nodes"> & { change: string })[] };
   unprotected?: Problem;
   catching_up?: { unit: string; done: number; total: number };
@@ -112,6 +119,7 @@ export interface Probe {
   state: string;
   node?: string;
   rtt_us?: number;
+  loss_percent?: number;
   targets?: Probe[];
 }
 
@@ -124,6 +132,7 @@ export interface Live {
   stats?: Counters;
   label?: string;
   connection?: string;
+  stp?: string;
   socket?: string;
   qemu?: string;
   qemu_9_2?: string;

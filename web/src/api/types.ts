@@ -60,6 +60,8 @@ export interface NodeStatus {
   at?: string;
   in_sync?: boolean;
   decides?: boolean;
+  /** Its objects are unhealthy, but the cause is elsewhere or in their configuration. */
+  affected?: boolean;
   version?: string;
   paused?: { until: string; by: string };
 }

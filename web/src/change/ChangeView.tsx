@@ -16,6 +16,7 @@ import { Outdated } from "./Outdated";
 import { consequence, mayLockOut, vmsOf } from "./plan";
 import { PlanView, Problems } from "./PlanView";
 import { useReview, type Review } from "./review";
+import { Taken, takenIn } from "./Taken";
 import { valueAt } from "./values";
 import { lineOfError, YamlEditor } from "./YamlEditor";
 
@@ -87,9 +88,10 @@ export function ChangeView() {
 
   const { plan } = review;
   const mistakes = problem ? [problem] : review.errors.filter((error) => !isBlank(error));
+  const taken = takenIn(plan);
   const submit = () => review.submit(message, closeDraft);
   function onKeyDown(event: KeyboardEvent) {
-    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || !plan) return;
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || !plan || taken) return;
     const panel = columns.current!.lastElementChild!;
     const { top } = panel.getBoundingClientRect();
     if (top < 0 || top > innerHeight / 2) panel.scrollIntoView();
@@ -115,6 +117,7 @@ export function ChangeView() {
         const base = baseFor(doc, docs, bases);
         return base && <Outdated base={base} index={index} />;
       })}
+      {taken && <Taken {...taken} />}
       <div class="edit" ref={columns}>
         <Form errors={mistakes} />
         <YamlEditor errors={mistakes} />
@@ -127,7 +130,7 @@ export function ChangeView() {
         <button class="btn" disabled={!text} onClick={closeDraft}>
           Discard
         </button>
-        <Action look="go verb" disabled={!review.ready} onClick={submit}>
+        <Action look="go verb" disabled={!review.ready || !!taken} onClick={submit}>
           {consequence("Apply", plan)}
         </Action>
       </div>

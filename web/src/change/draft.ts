@@ -16,6 +16,8 @@ export interface Draft {
   label?: string;
   prune?: boolean;
   provisional?: boolean;
+  /** It was begun with New, so it must not replace an object unasked. */
+  creates?: boolean;
   /** The draft that was last applied or discarded, in case it is wanted again. */
   previous?: Draft;
 }
@@ -83,6 +85,8 @@ export async function readDraft() {
 }
 
 let edits = Promise.resolve();
+
+export const afterEdits = (run: () => void) => void edits.then(run);
 
 /** Sets or removes a member of a document, or with an empty path removes the document. */
 export function editDraft(index: number, path: Path, value?: Json) {

@@ -23,6 +23,7 @@ export function openYaml(yaml: string) {
 export function openCreate(kind: string, preset: Spec = {}) {
   loadKinds().then(() => {
     const nodes = kindOf(kind)?.single_node ? info.value!.node!.name : "all";
+    if (!preset.name) updateDraft({ creates: true });
     openYaml(toYaml({ kind, name: "", nodes, spec: {}, ...preset }));
   }, showProblem);
 }

@@ -5,8 +5,8 @@ import type { Live, Nic, Probe } from "../api/readings";
 import { select } from "../frame/selection";
 import { health, network, nodes } from "../live/cluster";
 import { rateKey } from "../live/rates";
-import { labelsOf, linkOf, neighborsOf } from "../model/describe";
-import { joined, kindName, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
+import { guestOf, labelsOf, linkOf, neighborsOf } from "../model/describe";
+import { joined, kindName, percent, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
 import { byName, carriersOn, type Item } from "../model/network";
 import { toneOf } from "../model/states";
 import { Age } from "../ui/Age";
@@ -87,6 +87,7 @@ function Kernel({ live, node }: { live: Live; node: string }) {
             table &&
             `${table.used ?? live.macs?.length ?? UNKNOWN} learned, ${table.max ? `at most ${table.max}` : "no limit"}, ageing ${table.ageing_s} s`,
           Connection: live.connection,
+          STP: live.stp,
           Socket: live.socket,
           Peer: live.peer,
           ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu
@@ -111,7 +112,10 @@ function Kernel({ live, node }: { live: Live; node: string }) {
         heads={["Route", "Via", "Metric"]}
         rows={live.routes?.map((route) => [route.dst, route.via, route.metric])}
       />
-      <SmallTable heads={["Tunnel to", "State", "Round trip"]} rows={live.ends?.map(probeRow)} />
+      <SmallTable
+        heads={["Tunnel to", "State", "Round trip", "Lost"]}
+        rows={live.ends?.map((end) => [...probeRow(end), percent(end.loss_percent)])}
+      />
     </section>
   );
 }
@@ -149,6 +153,7 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
             State: <ItemState item={item} node={chosen} />,
             Kind: joined([kindName(item.nic?.type ?? item.kind), ...labelsOf(item)]),
             VM: item.vm,
+            Guest: guestOf(item),
             Tag: plain(item.spec.tag),
             VNI: item.vni,
             To: plain(item.spec.to),

@@ -1,8 +1,9 @@
-// The frame of every view: top bar, at most one strip, the view.
+// The frame of every view: top bar, strips, the view.
 import { computed } from "@preact/signals";
 import { session } from "../api/client";
 import { ChangeStrip } from "../change/Countdown";
 import { dialog } from "../change/dialog";
+import { RolledBackStrip } from "../change/RolledBack";
 import { info, nodes, objects } from "../live/cluster";
 import { lostSince } from "../live/connection";
 import { Empty } from "../session/Empty";
@@ -35,6 +36,7 @@ export function App() {
     <>
       <TopBar />
       {offline ? <OfflineStrip since={offline} /> : session.value && <ChangeStrip />}
+      {session.value && info.value?.cluster && <RolledBackStrip />}
       <main class={offline ? "stale" : ""} tabIndex={-1}>
         <Content />
       </main>

@@ -26,7 +26,7 @@ function useAnnouncedFindings() {
 }
 
 function Navigation() {
-  const sick = network.value.items.filter((item) => health.value.isSick(item));
+  const sick = network.value.items.filter((item) => health.value.isCause(item));
   useAnnouncedFindings();
   // Leaving a view scrolls to the top. On a phone the bar scrolls to the new one.
   useLayoutEffect(() => () => scrollTo(0, 0), [view.value]);

@@ -1,7 +1,7 @@
 // Interfaces: the physical ones by node; bonds, VLANs and loopbacks; the ports of VMs; routes.
 import { href, params } from "../frame/router";
 import { health, network } from "../live/cluster";
-import { addressesOn, linkOf, neighborsOf } from "../model/describe";
+import { addressesOn, guestOf, linkOf, neighborsOf } from "../model/describe";
 import { count, joined, kindName, plain, someOf } from "../model/format";
 import {
   carriersOf,
@@ -86,10 +86,11 @@ const LISTS: Record<string, Omit<ListProps, "title">> = {
     hint: "Name, VM, MAC, node",
     kinds: ["port"],
     columns: [
-      { ...stateColumn, width: 140 },
-      textColumn("VM", 160, 1, (item) => item.vm),
-      textColumn("On", 104, 2, carriersOf),
-      nodesColumn,
+      { ...stateColumn, width: 152 },
+      textColumn("VM", 128, 1, (item) => item.vm),
+      textColumn("Guest", 116, 2, guestOf),
+      textColumn("On", 96, 2, carriersOf),
+      { ...nodesColumn, width: 104 },
       specColumn("Type", 5, "tap"),
       ...trafficColumns(),
     ],

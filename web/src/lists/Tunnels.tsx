@@ -2,7 +2,7 @@
 import type { LiveObject } from "../api/readings";
 import { isLarge } from "../live/cluster";
 import { useQuery } from "../live/query";
-import { roundTrip, UNKNOWN } from "../model/format";
+import { percent, roundTrip, UNKNOWN } from "../model/format";
 import type { Item } from "../model/network";
 import {
   carriersOf,
@@ -15,26 +15,28 @@ import {
 import { List } from "../table/List";
 
 export function Tunnels() {
-  // What this node measures. In a large cluster it is an end of few overlays; the details ask any node.
+  // The worst that any end measures. In a large cluster only the details ask the nodes.
   const { data } = useQuery<{ objects: LiveObject[] }>(
     "object.list",
-    isLarge.value ? undefined : { kind: "overlay" },
+    isLarge.value ? undefined : { kind: "overlay", everywhere: true },
     { on: ["object"], everyMs: 10_000 },
   );
-  const liveOf = (item: Item) => Object.values(data?.objects.find(({ id }) => id === item.id)?.live ?? {})[0];
-  const slowest = (item: Item) =>
-    liveOf(item)
-      ?.ends?.flatMap((end) => end.rtt_us ?? [])
+  const livesOf = (item: Item) => Object.values(data?.objects.find(({ id }) => id === item.id)?.live ?? {});
+  const worst = (item: Item, measure: "rtt_us" | "loss_percent") =>
+    livesOf(item)
+      .flatMap((live) => live.ends ?? [])
+      .flatMap((end) => end[measure] ?? [])
       .sort((a, b) => b - a)[0];
   const measured = [
-    numberColumn("Round trip", 92, 3, (item) => roundTrip(slowest(item))),
-    numberColumn("MTU", 64, 5, (item) => liveOf(item)?.mtu ?? UNKNOWN),
+    numberColumn("Round trip", 92, 3, (item) => roundTrip(worst(item, "rtt_us"))),
+    numberColumn("Lost", 60, 2, (item) => percent(worst(item, "loss_percent"))),
+    numberColumn("MTU", 64, 5, (item) => livesOf(item)[0]?.mtu ?? UNKNOWN),
   ];
   const columns = [
     stateColumn,
     numberColumn("VNI", 80, 1, (item) => item.vni),
-    textColumn("Over", 96, 2, carriersOf),
-    { ...nodesColumn, title: "Between" },
+    textColumn("Over", 88, 2, carriersOf),
+    { ...nodesColumn, title: "Between", width: 104 },
     ...(isLarge.value ? [] : measured),
     ...trafficColumns("tunnel"),
   ];

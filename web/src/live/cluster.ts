@@ -1,7 +1,7 @@
 // The cluster as the page knows it: its nodes, its objects and their states.
 import { batch, computed, effect, signal, type Signal } from "@preact/signals";
 import { call, session } from "../api/client";
-import type { Drift, Guest, Inventory, Nic, Summary, Trouble } from "../api/readings";
+import type { Cause, Drift, Guest, Inventory, Nic, Summary, Trouble } from "../api/readings";
 import type { AgentInfo, NodeStatus, Problem } from "../api/types";
 import { findingsOf, type Unsettled } from "../model/findings";
 import { awayNodes, Health } from "../model/health";
@@ -23,12 +23,14 @@ export const ledgerProblem = signal<Problem>();
 export const unprotected = signal<Problem>();
 const unsettled = signal<Unsettled>({});
 const troubles = signal<Trouble[]>([]);
+const causes = signal<Cause[]>([]);
+const affected = signal<string[]>([]);
 const away = signal<[string, string][]>([]);
 
 export const standing = signal<Drift[]>([]);
 
 export const network = signal(new Network([]));
-export const health = computed(() => new Health(troubles.value, away.value));
+export const health = computed(() => new Health(troubles.value, away.value, causes.value, affected.value));
 export const findings = computed(() =>
   findingsOf(network.value, health.value, standing.value, unsettled.value),
 );
@@ -72,6 +74,11 @@ async function refreshSummary(signal?: AbortSignal) {
     update(
       troubles,
       summary.troubles.filter((trouble) => !isAsAsked(trouble.state)),
+    );
+    update(causes, summary.causes);
+    update(
+      affected,
+      summary.nodes.filter((node) => node.affected).map((node) => node.name),
     );
     update(away, awayNodes(summary.nodes));
     nodes.value = summary.nodes;

@@ -53,3 +53,7 @@ export const searchText = (item: Item) =>
     ],
     " ",
   ).toLowerCase();
+
+/** Of a port, once its node has listed it. */
+export const guestOf = ({ connected }: Item) =>
+  connected === undefined ? undefined : connected ? "connected" : "disconnected";

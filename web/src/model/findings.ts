@@ -1,9 +1,9 @@
 // What is not as asked: one finding for each cause, however many objects suffer from it.
-import type { Drift, Summary, Trouble } from "../api/readings";
+import type { Cause, Drift, Summary } from "../api/readings";
 import { capital, compareNames, count, kindName, someOf } from "./format";
-import type { Health } from "./health";
+import { stateOfFault, type Health } from "./health";
 import { groupBy, nodeItem, type Item, type Network } from "./network";
-import { rankOf, worstOf } from "./states";
+import { rankOf } from "./states";
 
 export interface Finding {
   id: string;
@@ -17,6 +17,8 @@ export interface Finding {
   /** The other objects that suffer from it, and the VMs behind it. */
   also?: string[];
   vms?: string[];
+  /** VMs that would be behind it if they were connected. */
+  idle?: string[];
 }
 
 const AWAY: Record<string, [what: string, fix: string]> = {
@@ -24,6 +26,11 @@ const AWAY: Record<string, [what: string, fix: string]> = {
   stopped: ["kard is stopped on", "start it there: systemctl start kard"],
   unknown: ["No states have come yet from", "wait a moment, then check the node under Nodes"],
 };
+
+/** The other objects that suffer from a cause; ports are listed as VMs. */
+const victimsOf = (cause?: Cause) => [
+  ...new Set(cause?.victims.filter(({ kind }) => kind !== "port").map(({ name }) => name)),
+];
 
 function ofAwayNodes(health: Health): Finding[] {
   return [...groupBy(health.away.keys(), (node) => health.away.get(node)!)].map(([state, nodes]) => {
@@ -36,89 +43,92 @@ function ofAwayNodes(health: Health): Finding[] {
       what: `${what} ${someOf(nodes)}`,
       why: "While a host runs, its network goes on as it was. Changes wait for it",
       fix,
+      also: victimsOf(health.causes.find((cause) => !cause.id && cause.state === state)),
     };
   });
 }
 
-const isTunnelFault = (trouble: Trouble) =>
-  trouble.kind === "overlay" && trouble.reason?.code === "unreachable";
-
 /** Cables that are needed and have no link. A bond reports its members itself. */
-function cableTroubles(network: Network, health: Health): Trouble[] {
-  return network
+const deadCables = (network: Network, health: Health) =>
+  network
     .ofKind("nic")
     .filter(
       (nic) =>
         health.stateOn(nic, nic.node!) === "no link" &&
         !network.usersOf(nic).some((user) => user.kind === "bond"),
-    )
-    .map(({ id, kind, name, on }) => ({
-      id,
-      kind,
-      name,
-      nodes: on,
-      state: "no link",
-      reason: { code: "nic-inactive", what: `${name} has no link`, fix: "check its cable" },
-    }));
-}
+    );
 
-/** The trouble nearest to the cable that explains this one. A tunnel also fails with its far end. */
-function causeOf(trouble: Trouble, network: Network, byItem: Map<Item | undefined, Trouble[]>) {
-  const item = network.byId.get(trouble.id);
-  if (!item) return trouble;
-  const tunnel = isTunnelFault(trouble);
-  const explains = (other: Trouble) =>
-    other.state !== "degraded" &&
-    (tunnel
-      ? other.nodes.some((node) => item.on.includes(node))
-      : trouble.nodes.every((node) => other.nodes.includes(node)));
-  const way = network.towardsCable(item, tunnel ? item.on : trouble.nodes);
-  return (
-    way
-      .flatMap((step) => byItem.get(step) ?? [])
-      .filter(explains)
-      .pop() ?? trouble
-  );
-}
-
-function titleOf({ kind, name, nodes, state, reason }: Trouble) {
+function titleOf({ kind, name, nodes, state, reason }: Omit<Cause, "victims">) {
+  if (!nodes.length) return capital(reason?.what ?? state);
   const where = ` on ${nodes.length > 3 ? count(nodes.length, "node") : someOf(nodes)}`;
   const what = reason?.what ?? state;
-  const rest = what.endsWith(where) ? what.slice(0, -where.length) : what;
+  const rest = what.endsWith(where) ? what.slice(0, -where.length) : what.replace(`${where}:`, ":");
   return `${capital(kindName(kind))} ${name}${where}${rest.startsWith(`${name} `) ? rest.slice(name.length) : `: ${rest}`}`;
 }
 
-function ofTroubles(network: Network, health: Health): Finding[] {
-  // A tunnel to a node that is away is covered by the finding of that node. Its reason begins with the far end.
-  const leadsAway = (trouble: Trouble) =>
-    isTunnelFault(trouble) && health.away.has(/^(\S+) \(\S+\):/.exec(trouble.reason!.what)?.[1] ?? "");
-  const troubles = [
-    ...health.troubles.filter((trouble) => !leadsAway(trouble)),
-    ...cableTroubles(network, health),
-  ];
-  const byItem = groupBy(troubles, ({ id }) => network.byId.get(id));
-  const traced = troubles.map((trouble) => ({ trouble, cause: causeOf(trouble, network, byItem) }));
-  const groups = groupBy(
-    traced,
-    ({ cause }) => cause.state + (cause.reason ? cause.reason.what + cause.nodes.join() : ""),
+/** Most NICs have no object, so the agent names the first object above a dead one. */
+function atCable(cause: Cause, network: Network, cables: Item[]): Cause {
+  const item = network.byId.get(cause.id ?? "");
+  if (!item || item.kind === "nic" || stateOfFault(cause) !== "no link") return cause;
+  const cable = network.towardsCable(item, cause.nodes).find((step) => cables.includes(step));
+  if (!cable) return cause;
+  const victims = [{ ...cause, id: item.id }, ...cause.victims];
+  const reason = { ...cause.reason!, why: undefined };
+  return { ...cause, id: cable.id, kind: cable.kind, name: cable.name, reason, victims };
+}
+
+/** The agent's causes, and what only the page knows: dead cables without objects, unreported objects. */
+function causesOf(network: Network, health: Health): Cause[] {
+  const cables = deadCables(network, health);
+  const causes = health.causes.filter(({ id }) => id).map((cause) => atCable(cause, network, cables));
+  const named = new Set(
+    [...causes, ...health.causes.flatMap(({ victims }) => victims)].flatMap(({ name, nodes }) =>
+      nodes.map((node) => `${name}@${node}`),
+    ),
   );
-  return [...groups.values()].map((group) => {
-    const { id, state, nodes, since = group[0]!.trouble.since, reason } = group[0]!.cause;
-    const vms = group.flatMap(({ cause }) => {
-      const item = network.byId.get(cause.id);
-      return item ? network.towardsVms(item, cause.nodes).flatMap((user) => user.vm ?? []) : [];
-    });
+  const [first, ...others] = health.troubles.filter(({ state, since }) => state === "pending" && !since);
+  return [
+    ...causes,
+    ...cables
+      .filter(({ name, node }) => !named.has(`${name}@${node}`))
+      .map(({ id, kind, name, on }) => ({
+        id,
+        kind,
+        name,
+        nodes: on,
+        state: "no link",
+        reason: { code: "nic-inactive", what: `${name} has no link`, fix: "check its cable" },
+        victims: [],
+      })),
+    ...(first ? [{ ...first, victims: others }] : []),
+  ];
+}
+
+function ofCauses(network: Network, health: Health): Finding[] {
+  return causesOf(network, health).map((cause) => {
+    const { id, kind, name, state, nodes, since, reason } = cause;
+    const item = network.byId.get(id!);
+    const ports = nodes
+      .flatMap((node) => {
+        const here = kind === "route" ? undefined : network.find(name, node);
+        return here ? network.towardsVms(here, [node]) : [];
+      })
+      .filter((user) => user.vm);
+    const vmsOf = (some: Item[]) => [...new Set(some.map((port) => port.vm!))].sort(compareNames);
+    const running = vmsOf(ports.filter((port) => port.connected !== false));
+    const idle = vmsOf(ports).filter((vm) => !running.includes(vm));
     return {
       id: id + state,
-      state: worstOf(group.map(({ trouble }) => trouble.state)),
-      item: network.byId.get(id),
+      state: stateOfFault(cause),
+      item,
       nodes,
       since,
-      what: titleOf(group[0]!.cause),
+      what: titleOf(cause),
       why: reason?.why,
       fix: reason?.fix,
-      also: [...new Set(group.filter(({ trouble }) => trouble.id !== id).map(({ trouble }) => trouble.name))],
-      vms: [...new Set(vms)].sort(compareNames),
+      also: victimsOf(cause).filter((other) => other !== name),
+      vms: running,
+      idle,
     };
   });
 }
@@ -187,7 +197,7 @@ export function findingsOf(
 
   return [
     ...ofAwayNodes(health),
-    ...ofTroubles(network, health),
+    ...ofCauses(network, health),
     ...ofDrift(network, unexplained),
     ...ofBacklog(unsettled.backlog),
     ...ofEdits(network, unsettled.edits),

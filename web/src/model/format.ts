@@ -58,3 +58,5 @@ export const quantity = (n: number | null | undefined, unit?: string, scale = sc
 export const roundTrip = (us?: number) => (us === undefined ? UNKNOWN : `${threeDigits(us, 1)} ms`);
 
 export const capital = (text: string) => text.replace(/./, (first) => first.toUpperCase());
+
+export const percent = (n?: number) => (n === undefined ? UNKNOWN : `${n} %`);

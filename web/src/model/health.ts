@@ -1,5 +1,5 @@
 // The state of any item on any node.
-import type { Nic, Trouble } from "../api/readings";
+import type { Cause, Nic, Trouble } from "../api/readings";
 import type { NodeStatus } from "../api/types";
 import { groupBy, type Item } from "./network";
 import { isAsAsked, worstOf } from "./states";
@@ -20,14 +20,27 @@ function nicState(nic?: Nic) {
   return nic.used_by.length || nic.management ? "no link" : "no cable";
 }
 
+/** A dead NIC or bond is worse than its state says. */
+export const stateOfFault = ({ state, reason }: Pick<Trouble, "state" | "reason">) =>
+  reason?.code === "nic-inactive" && ["no-connectivity", "waiting"].includes(state) ? "no link" : state;
+
+const placeOf = ({ kind, name }: Pick<Item, "kind" | "name">, node: string) => `${kind}/${name}@${node}`;
+
 export class Health {
   readonly away: Map<string, string>;
   readonly #byObject: Map<string | undefined, Trouble[]>;
+  readonly #victims: Set<string>;
 
+  /** `affected` names the nodes that are unhealthy and not at fault. */
   constructor(
     readonly troubles: Trouble[],
     away: [string, string][] = [],
+    readonly causes: Cause[] = [],
+    readonly affected: string[] = [],
   ) {
+    this.#victims = new Set(
+      causes.flatMap(({ victims }) => victims.flatMap((one) => one.nodes.map((node) => placeOf(one, node)))),
+    );
     this.away = new Map(away);
     this.#byObject = groupBy(troubles, (trouble) => trouble.id);
   }
@@ -37,13 +50,25 @@ export class Health {
     return node ? all.filter((trouble) => trouble.nodes.includes(node)) : all;
   }
 
+  /** A node has the state of its own faults. */
+  #nodeState(node: string) {
+    if (this.affected.includes(node)) return "affected";
+    const all = this.troubles.filter((trouble) => trouble.nodes.includes(node));
+    const own = all.filter((trouble) => !this.#victims.has(placeOf(trouble, node)));
+    return worstOf((own.length ? own : all).map(stateOfFault));
+  }
+
   stateOn(item: Item, node: string) {
+    if (this.away.has(node) || item.kind === "node") return this.away.get(node) ?? this.#nodeState(node);
     const troubles = this.troublesOf(item, node);
-    const state =
-      item.kind === "nic" && !troubles.length
-        ? nicState(item.nic)
-        : worstOf(troubles.map((trouble) => trouble.state));
-    return this.away.get(node) ?? state;
+    if (item.kind === "nic" && !troubles.length) return nicState(item.nic);
+    const isLink = item.kind === "nic" || item.kind === "bond";
+    return worstOf(troubles.map((trouble) => (isLink ? stateOfFault(trouble) : trouble.state)));
+  }
+
+  /** As `stateOn`, but "affected" for the victim of another fault, so that the cause stands out. */
+  emphasisOn(item: Item, node: string) {
+    return this.#victims.has(placeOf(item, node)) ? "affected" : this.stateOn(item, node);
   }
 
   /** The worst state, and the words for it: "degraded on 1 of 3". */
@@ -55,6 +80,12 @@ export class Health {
       state,
       text: item.node || isAsAsked(state) ? state : `${state} on ${times} of ${states.length}`,
     };
+  }
+
+  /** Whether it is unhealthy, and not only as a victim. */
+  isCause(item: Item) {
+    const nodes = this.troublesOf(item).flatMap((trouble) => trouble.nodes);
+    return this.isSick(item) && !(nodes[0] && nodes.every((node) => this.#victims.has(placeOf(item, node))));
   }
 
   /** Whether it has a fault of its own. A node that is away is that node's fault. */

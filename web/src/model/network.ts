@@ -17,6 +17,8 @@ export interface Item extends Pick<
   objectId?: string;
   nic?: Nic;
   vm?: string;
+  /** Of a port: whether a guest is attached and up. */
+  connected?: boolean;
 }
 
 export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
@@ -40,6 +42,7 @@ export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
       on,
       node,
       vm,
+      connected: undefined,
     };
   });
 
@@ -89,10 +92,10 @@ export class Network {
       const id = object.kind === "nic" ? `nic/${object.name}@${object.node}` : object.id;
       this.#add({ ...object, id });
     }
-    for (const { node, port, on, vm, foreign } of guests) {
+    for (const { node, port, on, vm, connected, foreign } of guests) {
       const item = this.find(port, node);
-      if (item) item.vm ??= vm;
-      else if (foreign) this.#add({ ...localItem("port", port, node), carriers: [on], vm });
+      if (item) Object.assign(item, { vm: item.vm ?? vm, connected });
+      else if (foreign) this.#add({ ...localItem("port", port, node), carriers: [on], vm, connected });
     }
     for (const nic of nics) {
       const item = this.#findOrAddNic(nic.name, nic.node);

@@ -1,7 +1,7 @@
-// The API's states in five classes, and which of several is the worst.
+// The API's states in six classes, and which of several is the worst.
 
-/** Worst first: not known, stopped, needs a look, under way, as asked. */
-const TONES = ["gone", "stop", "look", "move", "ok"] as const;
+/** Worst first: not known, stopped, needs a look, under way, victim of a fault elsewhere, as asked. */
+const TONES = ["gone", "stop", "look", "move", "calm", "ok"] as const;
 export type Tone = (typeof TONES)[number];
 
 const STATES: Record<Tone, string[]> = {
@@ -9,6 +9,7 @@ const STATES: Record<Tone, string[]> = {
   stop: ["failed", "blocked", "rolled-back", "no link", "refused", "fail"],
   look: [],
   move: ["pending", "waiting", "applying"],
+  calm: ["affected"],
   ok: ["active", "repaired", "alive", "up", "ok", "backup", "answers", "reached"],
 };
 

@@ -13,7 +13,7 @@ import { useSteady } from "../ui/steady";
 const STEP = 8;
 
 function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
-  const { state, since, what, why, fix, item, nodes, also = [], vms = [] } = finding;
+  const { state, since, what, why, fix, item, nodes, also = [], vms = [], idle = [] } = finding;
   const silentMs = item?.kind === "node" && members.value.find(({ name }) => name === item.name)?.heard_ms;
   const tab = state === "no-connectivity" ? "Ping" : "Stats";
   return (
@@ -35,6 +35,7 @@ function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
             [
               also[0] && `It also affects ${someOf(also)}.`,
               vms[0] && `VMs behind it: ${someOf(vms.map(isolate), 6)}.`,
+              idle[0] && `Behind it, but not connected: ${someOf(idle.map(isolate))}.`,
             ],
             " ",
           )}

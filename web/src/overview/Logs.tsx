@@ -1,5 +1,5 @@
 // What people changed lately, and what kar put right by itself.
-import type { Change } from "../api/types";
+import type { ChangeRecord } from "../change/types";
 import { href } from "../frame/router";
 import { deedsOf, headline } from "../history/words";
 import { repairs } from "../live/cluster";
@@ -9,14 +9,20 @@ import { capital, kindName } from "../model/format";
 import { groupBy } from "../model/network";
 import { Age } from "../ui/Age";
 import { Panel } from "../ui/Panel";
+import { State } from "../ui/State";
 import { useSteady } from "../ui/steady";
 
 const ENTRIES = 5;
 
+const isRolledBack = ({ confirm }: ChangeRecord) => confirm?.state === "put-back";
+
 export function RecentChanges() {
   const changes =
-    useQuery<{ changes: Change[] }>("history.list", { limit: 4 * ENTRIES }, { on: ["change"] }).data
-      ?.changes ?? [];
+    useQuery<{ changes: ChangeRecord[] }>(
+      "history.list",
+      { limit: 4 * ENTRIES },
+      { on: ["change", "confirm"] },
+    ).data?.changes ?? [];
   // The agents' own records of their addresses are left to History.
   const { ref, rows, offer } = useSteady(
     changes
@@ -46,9 +52,12 @@ export function RecentChanges() {
                 <div class="by">
                   <bdi>{change.author}</bdi> on {change.origin} {change.message && deedsOf(change)}
                 </div>
+                {isRolledBack(change) && <State state="rolled back" />}
               </div>
               <a class="btn sm" href={href("history", { change: change.id })}>
-                {canWrite.value && change.docs.some((doc) => !["node", "cluster"].includes(doc.kind))
+                {canWrite.value &&
+                !isRolledBack(change) &&
+                change.docs.some((doc) => !["node", "cluster"].includes(doc.kind))
                   ? "Undo…"
                   : "Show"}
               </a>

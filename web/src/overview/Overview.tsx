@@ -1,5 +1,15 @@
 // The title is the answer; then what is not as asked, the nodes, and what happened lately.
-import { findings, guests, isLarge, nodeCount, troublesLeftOut, unprotected } from "../live/cluster";
+import type { Guest } from "../api/readings";
+import {
+  findings,
+  guests,
+  health,
+  isLarge,
+  network,
+  nodeCount,
+  troublesLeftOut,
+  unprotected,
+} from "../live/cluster";
 import { count, joined } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { Head } from "../ui/Panel";
@@ -8,13 +18,18 @@ import { RecentChanges, Repairs } from "./Logs";
 import { Racks } from "./Racks";
 import { BusiestVms, NodeTable } from "./Traffic";
 
+function isCutOff({ port, node }: Guest) {
+  const item = network.value.find(port, node);
+  return !!item && health.value.stateOn(item, node) === "no-connectivity";
+}
+
 function Answer() {
   const things = findings.value.length;
   const connected =
     guests.value &&
     new Set(
       guests.value
-        .filter((guest) => guest.connected)
+        .filter((guest) => guest.connected && !isCutOff(guest))
         .map((guest) => `${guest.vm ?? guest.port}@${guest.node}`),
     ).size;
   const note = joined(

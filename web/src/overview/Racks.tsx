@@ -4,7 +4,7 @@ import { params, setParams } from "../frame/router";
 import { topologyLink } from "../frame/selection";
 import { health, nodes } from "../live/cluster";
 import { bothWays, current } from "../live/rates";
-import { quantity } from "../model/format";
+import { quantity, someOf } from "../model/format";
 import { nodeItem } from "../model/network";
 import { toneOf } from "../model/states";
 import { racksOf, type Rack } from "../topology/columns";
@@ -60,11 +60,18 @@ function field(node: string, index: number) {
   );
 }
 
+function Culprits({ rack }: { rack: Rack }) {
+  const names = rack.nodes.filter(
+    (node) => !["ok", "calm"].includes(toneOf(health.value.stateOn(nodeItem(node), node))),
+  );
+  return names.length ? <small>{someOf(names)}</small> : null;
+}
+
 export function Racks() {
   return (
     <Panel
       title="Nodes"
-      note="One field for each node. Without a sign, all is as asked. Totals come every 10 s."
+      note="One field for each node. A grey sign means that the cause is elsewhere. Totals come every 10 s."
       action={<GroupBy />}
     >
       <div class="racks" onKeyDown={moveFocus}>
@@ -75,6 +82,7 @@ export function Racks() {
               <RackTraffic rack={rack} />
             </h3>
             <div class="hosts">{rack.nodes.map(field)}</div>
+            <Culprits rack={rack} />
           </div>
         ))}
       </div>

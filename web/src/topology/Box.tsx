@@ -30,17 +30,19 @@ export function Box({
   calm = <Traffic of={rateKey(item, node)} />,
 }: Props) {
   const state = health.value.stateOn(item, node);
-  const tone = toneOf(state);
+  const tone = toneOf(health.value.emphasisOn(item, node));
+  const idle = item.connected === false;
   return (
     <button
-      class={`${look} ${tone === "ok" && isTraced(item, node) ? "on" : tone}`}
+      class={`${look} ${tone === "ok" && isTraced(item, node) ? "on" : tone}${idle ? " idle" : ""}`}
+      title={idle ? "Its guest is disconnected" : undefined}
       tabIndex={-1}
       data-sel={item.id}
       data-node={node}
       onClick={() => select(item, node)}
     >
       <span class="sr">
-        {item.vm ?? item.name} on {node}, {state},
+        {item.vm ?? item.name} on {node}, {state},{idle && " guest disconnected"}
       </span>
       <span class="drawn" aria-hidden="true">
         {children}

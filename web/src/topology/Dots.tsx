@@ -20,6 +20,7 @@ const MARKS: Record<Tone, string> = {
   ok: "h0",
   move: RING + "m0 4h0",
   gone: RING,
+  calm: "m0-3.5 3.5 6.5h-7z",
   look: "m0-5 5 9h-10z",
   stop: "m-4.5-4.5h9v9h-9z",
 };
@@ -70,8 +71,13 @@ export function Dots({ row }: { row: Row }) {
   const sickPorts = ports.filter((port) => health.value.isSick(port));
   const stateOn = (node: string) =>
     worstOf([row.cells.get(node)!, ...sickPorts].map((item) => health.value.stateOn(item, node)));
-  const byTone = groupBy(nodes, (node) => toneOf(stateOn(node)));
-  const asAsked = byTone.get("ok")?.length ?? 0;
+  const emphasisOn = (node: string) =>
+    worstOf([row.cells.get(node)!, ...sickPorts].map((item) => health.value.emphasisOn(item, node)));
+  const byTone = groupBy(nodes, (node) => toneOf(emphasisOn(node)));
+  // A mesh that has only lost another node's end still works here.
+  const asAsked =
+    (byTone.get("ok")?.length ?? 0) +
+    (byTone.get("calm")?.filter((node) => stateOn(node) === "degraded").length ?? 0);
   const tally = `${asAsked} of ${nodes.length}`;
 
   function open(event: MouseEvent) {
@@ -97,7 +103,7 @@ export function Dots({ row }: { row: Row }) {
           aria-label={
             row.cells.has(chosen)
               ? `${row.name} on ${chosen}, ${stateOn(chosen)}`
-              : `${row.name}, as asked on ${tally} nodes`
+              : `${row.name}, works on ${tally} nodes`
           }
           onClick={open}
           onKeyDown={step}

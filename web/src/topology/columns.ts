@@ -43,7 +43,7 @@ function runsOf(rack: Rack, stateOf: (node: string) => string) {
     if (runs.at(-1)?.state === state) runs.at(-1)!.nodes.push(node);
     else runs.push({ rack: rack.name, state, nodes: [node] });
   }
-  return runs.filter(({ state }) => !isAsAsked(state));
+  return runs.filter(({ state }) => !isAsAsked(state) && state !== "affected");
 }
 
 /** Names above the nodes that differ, on two lines. The worst choose first; what fits on neither is left out. */

@@ -8,6 +8,7 @@ const SHAPES = {
   move: RING + "M6 3.4V6l1.8 1.2",
   spin: "M6 1.4A4.6 4.6 0 1 1 1.4 6",
   look: "M6 .9 11.6 11H.4z",
+  calm: "M6 2.6 10 10H2z",
   stop: "M1.5 1.5h9v9h-9z",
   gone: RING,
 };

@@ -165,6 +165,41 @@ await test("without its agent the page stays readable, writes nothing, and goes 
   await rowsAre("aab", "aac", "aad");
 });
 
+await test("New with a name that is taken does not replace that object", async () => {
+  await show(page, "switches");
+  await button(page, "New switch").click();
+  await page.getByLabel("name", { exact: true }).fill("lan");
+  await page
+    .getByLabel("YAML", { exact: true })
+    .fill("{kind: switch, name: lan, nodes: all, spec: {mtu: 1400}}");
+  await says(page.getByRole("alert"), "Switch lan exists already");
+  assert.ok(await button(page, /^Apply/).isDisabled());
+  await tab.inspect("name-taken");
+  await button(page, "Edit it instead").click();
+  await eventually(async () =>
+    assert.match(await page.getByLabel("YAML", { exact: true }).inputValue(), /^kind: switch\nname: lan\n/),
+  );
+  await button(page, "Discard").click();
+});
+
+await test("a port says whether its guest is connected", async () => {
+  await show(page, "interfaces?list=Ports");
+  await says(rowOf(page, "p0"), "disconnected");
+  await says(rowOf(page, "p2"), /(?<!dis)connected/);
+});
+
+await test("a change that the timer rolls back leaves a notice until it is dismissed", async () => {
+  await show(page, "overview");
+  await lab.karctl("n1", "switch", "set", "aab", "--ageing-s", "50", "--confirm", "2s", "--yes", "--no-wait");
+  const notice = page.getByRole("region", { name: "Change rolled back" });
+  await says(notice, "aab", "nobody confirmed it");
+  await page.reload();
+  await says(page.locator(".log li"), "rolled back");
+  await tab.inspect("rolled-back-notice");
+  await button(notice, "Dismiss").click();
+  await notice.waitFor({ state: "detached" });
+});
+
 await test("a node that is gone is announced, and its rates are unknown, not 0", async () => {
   await show(page, "overview");
   await says(page.locator("tr"), "n2", "active", "b/s");

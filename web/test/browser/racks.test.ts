@@ -16,6 +16,8 @@ await test("Overview: a field for each node, and an entry for each cause", async
   await page.getByRole("link", { name: "r01-h07: unreachable" }).waitFor();
   assert.equal(await page.locator(".hosts a").count(), nodes);
   await says(page.locator(".todo li"), "eth1 on r01-h05 has no link", "prod-r01");
+  await page.getByRole("link", { name: "r01-h05: no link" }).waitFor();
+  await page.getByRole("link", { name: "r01-h02: affected" }).waitFor();
 });
 
 await test("every view fits; those that look different with many nodes pass axe-core", () =>

@@ -132,7 +132,7 @@ await test("Switches: VALE has its labels and totals; a MAC address leads to its
 
 await test("Tunnels: each end with its state, each property with its default", async () => {
   await show(page, "tunnels");
-  await says(rowOf(page, "blue"), "eth1", "hv1, hv3", "1450");
+  await says(rowOf(page, "blue"), "eth1", "hv1, hv3", " %", "1450");
   await button(page, "red").click();
   await says(side.locator("tr"), "hv2", "reached");
   await side.getByText("All properties").click();

@@ -1,11 +1,12 @@
 // Findings, states, numbers and CSV.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Trouble } from "../../src/api/readings";
+import type { Cause, Trouble } from "../../src/api/readings";
 import { toCsv } from "../../src/model/csv";
 import { findingsOf } from "../../src/model/findings";
 import { quantity } from "../../src/model/format";
 import { Health } from "../../src/model/health";
+import { nodeItem } from "../../src/model/network";
 import { network } from "./network";
 
 function trouble(name: string, node: string, state: string, code = "kernel", since?: string): Trouble {
@@ -13,48 +14,53 @@ function trouble(name: string, node: string, state: string, code = "kernel", sin
   return { id, kind, name, state, nodes: [node], since, reason: { code, what: `fault of ${name}` } };
 }
 
-const found = (troubles: Trouble[], away?: [string, string][]) =>
-  findingsOf(network, new Health(troubles, away));
+const cause = (head: Trouble, ...victims: Trouble[]): Cause => ({ ...head, victims });
+
+const found = (causes: Cause[], away?: [string, string][]) =>
+  findingsOf(network, new Health([], away, causes));
 const names = (...args: Parameters<typeof found>) => found(...args).map(({ item }) => item?.name);
 
-test("one cause is one finding, also at the far end of a tunnel", () => {
-  const findings = found([
-    trouble("red", "n1", "degraded", "unreachable"),
-    trouble("red", "n3", "no-connectivity", "unreachable"),
-    trouble("bond0", "n3", "waiting"),
-  ]);
+const deadBond = cause(
+  trouble("bond0", "n3", "no-connectivity", "nic-inactive"),
+  trouble("red", "n1", "degraded", "unreachable"),
+  trouble("red", "n3", "no-connectivity", "nic-inactive"),
+);
+
+test("one cause is one finding, with its victims and VMs", () => {
   assert.deepEqual(
-    findings.map(({ what, state, also, vms }) => [what, state, also, vms]),
-    [["Bond bond0 on n3: fault of bond0", "no-connectivity", ["red"], ["db"]]],
+    found([deadBond]).map(({ what, state, also, vms }) => [what, state, also, vms]),
+    [["Bond bond0 on n3: fault of bond0", "no link", ["red"], ["db"]]],
   );
 });
 
-test("a tunnel to a node that is away is no finding of its own", () => {
-  const tunnel = trouble("red", "n1", "no-connectivity", "unreachable");
-  tunnel.reason!.what = "n3 (10.0.0.3): no answer through v9";
-  assert.deepEqual(names([tunnel], [["n3", "unreachable"]]), ["n3"]);
-  assert.deepEqual(names([tunnel], [["n2", "unreachable"]]), ["n2", "red"]);
+test("the cause and its node stand out, victims and their nodes are quiet", () => {
+  const health = new Health([deadBond as Trouble, ...deadBond.victims], [], [deadBond], ["n1"]);
+  const emphasis = (name: string, node: string) => health.emphasisOn(network.find(name, node)!, node);
+  assert.deepEqual([emphasis("bond0", "n3"), emphasis("red", "n1")], ["no link", "affected"]);
+  assert.equal(health.stateOn(network.find("red", "n1")!, "n1"), "degraded");
+  assert.deepEqual(
+    ["n1", "n2", "n3"].map((node) => health.stateOn(nodeItem(node), node)),
+    ["affected", "active", "no link"],
+  );
 });
 
-test("a fault is not blamed on another node, nor on a lost reserve", () => {
+test("a node that is away is one finding, with the tunnels that lead to it", () => {
+  const victims = [trouble("red", "n1", "no-connectivity", "unreachable")];
+  const away = { kind: "node", name: "n3", state: "unreachable", nodes: ["n3"], victims };
   assert.deepEqual(
-    names([
-      trouble("lan", "n1", "failed"),
-      trouble("v9", "n2", "failed"),
-      trouble("bond0", "n1", "degraded"),
-    ]),
-    ["lan", "v9", "bond0"],
+    found([away], [["n3", "unreachable"]]).map(({ what, also }) => [what, also]),
+    [["No answer from n3", ["red"]]],
   );
 });
 
 test("nodes come first, then stopped, cut off, without reserve; each with the oldest first", () => {
-  const troubles = [
+  const causes = [
     trouble("bond0", "n1", "degraded"),
     trouble("v9", "n1", "no-connectivity", "", "2026-02-01"),
     trouble("v10", "n1", "no-connectivity", "", "2026-01-01"),
     trouble("dmz", "n1", "blocked"),
-  ];
-  assert.deepEqual(names(troubles, [["n2", "unreachable"]]), ["n2", "dmz", "v10", "v9", "bond0"]);
+  ].map((head) => cause(head));
+  assert.deepEqual(names(causes, [["n2", "unreachable"]]), ["n2", "dmz", "v10", "v9", "bond0"]);
 });
 
 test("a row has its worst state, and nothing is active on a node that is away", () => {
