@@ -399,7 +399,9 @@ static int refuse_unknown(const struct why *y, const struct survey *s, struct er
         silent ? why("looked at %s; %zu of the nodes did not answer, the first is %s", looked,
                      silent->n, value_get_text(silent->v[0], "node"))
                : why("looked at %s of %s", looked, y->node[0] ? y->node : "all nodes"),
-        fix("%s", next));
+        silent ? fix("it may be on a node that did not answer: karctl why %s; otherwise %s",
+                     value_get_text(silent->v[0], "node"), next)
+               : fix("%s", next));
     value_free(silent);
     return r;
 }

@@ -72,6 +72,17 @@ static void ids_of(struct test_agent *t, const char *show, object_id *ret_id, re
     assert_int_equal(hex_decode(text_at(v, "rev"), ret_rev->b, sizeof(ret_rev->b)), 0);
 }
 
+/* The one check of doctor that warns under this name; NULL: none does. */
+static const struct value *warning_of(struct test_agent *t, const char *name)
+{
+    const struct value *checks = at(must(t, "doctor", NULL), "checks");
+    for (size_t i = 0; i < checks->n; i++)
+        if (strstr(text_at(checks->v[i], "name"), name) &&
+            strcmp(text_at(checks->v[i], "result"), "warn") == 0)
+            return checks->v[i];
+    return NULL;
+}
+
 /* Both sides edited lan: the later one is in force, the other is kept until an edit knows both. */
 static void test_edits_at_once(void **state)
 {
@@ -92,10 +103,28 @@ static void test_edits_at_once(void **state)
     expect_text(v, "conflicts/0/losers/0/rev", ID_TEXT(&ours));
     expect_text(v, "conflicts/0/losers/0/node", "n1");
 
+    v = must(t, "status", NULL);
+    assert_false(value_get_bool(v, "converged", true));
+    expect_text(v, "causes/0/reason/what", "switch n1/lan has concurrent edits");
+    assert_non_null(strstr(text_at(warning_of(t, "lan"), "fix"), "conflicts settle switch lan"));
+
     /* The same document as the one in force is an edit now: it settles the matter. */
     v = must(t, "change.apply", APPLY("{'kind':'switch','name':'lan','spec':{'ageing_s':3}}"));
     assert_int_equal(strlen(text_at(v, "change")), 64);
     assert_int_equal(count_at(must(t, "conflicts.list", NULL), "conflicts"), 0);
+    assert_true(value_get_bool(must(t, "status", NULL), "converged", false));
+    assert_null(warning_of(t, "lan"));
+}
+
+/* The other side could not know that this kernel lacks 802.1Q. */
+static void test_a_missing_feature_is_needed(void **state)
+{
+    struct test_agent *t = *state;
+    kernel_fake_feature(t->kernel, KF_VLAN, false);
+    assert_null(warning_of(t, "8021q"));
+    other_side(t, "{'kind':'vlan','name':'v','spec':{'parent':'eth1','tag':7}}", NULL, NULL, 0);
+    assert_non_null(warning_of(t, "8021q"));
+    assert_non_null(strstr(text_at(warning_of(t, "vlan n1/v"), "what"), "blocked: "));
 }
 
 /* Both sides took eth1: the older switch has it, the other one waits for somebody to choose. */
@@ -114,6 +143,7 @@ static void test_same_uplink(void **state)
     v = must(t, "status", NULL);
     expect_text(v, "not_active/0/name", "two");
     expect_text(v, "not_active/0/state", "conflicted");
+    assert_non_null(strstr(text_at(warning_of(t, "two"), "what"), "conflicted: "));
 
     must(t, "change.apply", APPLY("{'op':'delete','kind':'switch','name':'lan'}"));
     assert_int_equal(count_at(must(t, "conflicts.list", NULL), "not_admitted"), 0);
@@ -126,6 +156,7 @@ int main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup_founded, teardown)
     const struct CMUnitTest tests[] = {
         TEST(test_edits_at_once),
+        TEST(test_a_missing_feature_is_needed),
         TEST(test_same_uplink),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
