@@ -171,7 +171,8 @@ static void said_print(
     struct screen *s, const struct value *list, enum style style, const char *head)
 {
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
-        screen_style(s, style, "%s:", head);
+        bool warns = value_get_bool(list->v[i], "warning", false);
+        screen_style(s, warns ? STYLE_WARN : style, "%s:", warns ? "warning" : head);
         screen_printf(s, " %s\n", reason_what(list->v[i]));
         reason_print(s, list->v[i], 2);
     }

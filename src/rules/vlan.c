@@ -128,13 +128,12 @@ static const char *onto_switch(
     return ret->s;
 }
 
-/* Linux gives a tagged frame to the VLAN on the NIC before the bridge sees it. */
+/* Linux gives a tagged frame to a VLAN on the uplink before the bridge sees it. */
 static void rule_vlan_on_uplink(struct rules *r)
 {
     const struct site *site = rules_site(r, r->state);
     const char *parent = object_text(r->o, "parent", r->node);
-    const struct object *on = parent && !site_maker(site, parent) ? site_switch_on(site, parent)
-                                                                  : NULL;
+    const struct object *on = parent ? site_switch_on(site, parent) : NULL;
     const struct subject *s = on ? rules_subject(r, &on->id) : NULL;
     if (!on || (s && !s->before) || kept_here(r, "parent"))
         return; /* both in one change: the switch is told */
@@ -155,7 +154,7 @@ void rule_uplink_carries_vlans(struct rules *r)
 {
     const struct site *site = rules_site(r, r->state);
     const char *uplink = object_text(r->o, "uplink", r->node);
-    if (!uplink || site_maker(site, uplink) || kept_here(r, "uplink"))
+    if (!uplink || kept_here(r, "uplink"))
         return;
     for (const struct user *u = NULL; (u = site_user(site, uplink, u));) {
         if (u->by->kind != KIND_VLAN)
@@ -179,7 +178,7 @@ void rule_port_gets_no_vlan(struct rules *r)
     const struct object *on = site_bridge_of(site, r->o);
     const char *uplink = on && on->kind == KIND_SWITCH ? object_text(on, "uplink", r->node) : NULL;
     const struct subject *s = uplink ? rules_subject(r, &on->id) : NULL;
-    if (!uplink || site_maker(site, uplink) || (s && !s->before) ||
+    if (!uplink || (s && !s->before) ||
         (kept_here(r, "switch") && kept_here(r, "vlan") && kept_here(r, "trunk")))
         return; /* a new switch is told itself */
     for (const struct user *u = NULL; (u = site_user(site, uplink, u));) {

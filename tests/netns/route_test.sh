@@ -101,6 +101,14 @@ becomes "IPv6: there again" fd20::/32 "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2"
 
 # --- a router that nobody reaches, and one that is reached later ---------------------------------------
 out=$(karctl route create far --to 10.40.0.0/16 --via 10.0.7.1 --no-wait 2>&1)
+check "a next hop on no subnet is refused" $? 3
+check_has "and named" "$out" "next hop 10.0.7.1 of route n1/far is on no subnet of n1"
+out=$(karctl route set spine --via 10.0.1.1,10.0.7.1 --dry-run 2>&1)
+check "also as one of several, and in a plan" $? 3
+karctl route create far --to 10.40.0.0/16 --via 10.0.7.1 --no-wait --force >/dev/null 2>&1
+karctl route set far --metric 1025 --no-wait >/dev/null 2>&1
+check "a stored one can be edited" "$(karctl route show far -o json | gojq .spec.metric)" 1025
+karctl route set far --unset metric --no-wait >/dev/null 2>&1
 state_becomes "no interface reaches the router" far "blocked: no interface of n1 reaches 10.0.7.1"
 ip addr add 10.0.7.3/24 dev eth2
 becomes "an address beside it comes" 10.40.0.0/16 "1024 86 10.0.7.1%eth2"

@@ -14,9 +14,11 @@
 #include "agent/changes/fit.h"
 #include "agent/changes/member_speeds.h"
 #include "agent/changes/mtu.h"
+#include "agent/changes/next_hops.h"
 #include "agent/changes/risks.h"
 #include "agent/changes/stp.h"
 #include "agent/changes/stranded.h"
+#include "agent/changes/subnets.h"
 #include "agent/changes/taken_links.h"
 #include "agent/changes/unplugged.h"
 #include "agent/changes/vale_preview.h"
@@ -213,6 +215,7 @@ void draft_preview(
     member_speeds_warn(a, d, &desired, actual);
     stranded_check(a, d, &plan, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);
+    next_hops_check(a, d, &notes);
     struct value *ops = value_list();
     struct words_map devices = {.to = MAP_INIT};
     if (d->dry)
@@ -236,6 +239,7 @@ void draft_preview(
     value_set_bool(d->node, "disruptive", plan.disruptive);
     value_set(d->node, "vms", vms);
     value_set(d->node, "notes", mtu_notes(&plan, &desired));
+    subnets_warn(a, d, &plan, host);
     value_set(d->node, "risks", risks_find(a, d, &plan, host));
     value_set(d->node, "unplugged", unplugged_find(a, d, host));
     if (pause_is(a, d->after, draft_self(a, d), &paused)) {

@@ -7,6 +7,7 @@
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
 #include "agent/changes/mtu.h"
+#include "agent/changes/subnets.h"
 #include "agent/compaction.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dns.h"
@@ -388,6 +389,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_switches(a, s, &l);
     check_macs(s, &l);
     mtu_doctor(a, s, &l);
+    subnets_doctor(a, s, &l);
     same_switches_checks(a, s, &l);
     agent_clock_checks(a, &l);
     check_store(a, &l);

@@ -91,8 +91,9 @@ static bool find_underlay(
         ret->local = netstate_address(r->host->actual, ret->link);
     if (ret->local.family == 0 && ip_link != ret->link)
         ret->local = netstate_address(r->host->actual, ip_link);
-    if (ret->local.family == 0)
-        return render_note(r, o, RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
+    bool per_node = by != NULL && value_is(value_get(by->spec, "address"), VALUE_MAP);
+    if (ret->local.family == 0) /* per node: as after a join, this node's is yet to be given */
+        return render_note(r, o, per_node ? RENDER_WAITING : RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
             what("%s has no static address on %s", e->under, node),
             why("%s needs one for its tunnels", TITLE_OF(o)),
             fix("%s", end_address_command(r->in, e, &(struct err_text){{0}})));

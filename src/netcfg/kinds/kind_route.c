@@ -132,24 +132,38 @@ static void say_link(
                  : fix("check its cable: karctl nic show %s --node %s", link, node));
 }
 
-static void say_hop(
-    struct renderer *r, const struct object *o, const struct found_hop *h, bool works)
+static void say_off_link(struct renderer *r, const struct object *o, const struct ip *hop)
 {
     const char *node = r->host->node;
+    const struct object *x;
     char ip[IP_TEXT];
-    ip_format(&h->hop.ip, ip);
-    if (h->state == HOP_UNREACHED && h->hop.link[0] != '\0')
-        render_note(r, o, RENDER_BLOCKED, ERR_NOT_FOUND,
-            what("there is no interface %s on %s", h->hop.link, node),
-            hop_reason(o, h, &(struct err_text){{0}}),
-            fix("name one of: karctl nic list --node %s", node));
-    else if (h->state == HOP_UNREACHED)
+    for (size_t i = 0; (x = intent_each_on(r->in, node, -1, &i)) != NULL;)
+        if (K_LEADS_OUT & 1u << x->kind && render_lacks_address(r, x, hop))
+            break;
+    ip_format(hop, ip);
+    if (x != NULL)
+        render_await_address(r, o, x, RENDER_WAITING, hop);
+    else
         render_note(r, o, RENDER_BLOCKED, ERR_UNREACHABLE,
             what("no interface of %s reaches %s", node, ip),
             why("%s leads there, and no interface has an address in its subnet", TITLE_OF(o)),
             fix("give one such an address, or name the interface: karctl route set %s --via "
                 "%s%%INTERFACE",
                 o->name, ip));
+    r->notes->v[r->notes->n - 1].off_link = *hop;
+}
+
+static void say_hop(
+    struct renderer *r, const struct object *o, const struct found_hop *h, bool works)
+{
+    const char *node = r->host->node;
+    if (h->state == HOP_UNREACHED && h->hop.link[0] != '\0')
+        render_note(r, o, RENDER_BLOCKED, ERR_NOT_FOUND,
+            what("there is no interface %s on %s", h->hop.link, node),
+            hop_reason(o, h, &(struct err_text){{0}}),
+            fix("name one of: karctl nic list --node %s", node));
+    else if (h->state == HOP_UNREACHED)
+        say_off_link(r, o, &h->hop.ip);
     else
         say_link(r, o, h, works);
 }

@@ -98,7 +98,7 @@ static bool tags_are_per_parent(const struct here *h)
 }
 
 /* A tag is used once, the operator's own VLAN interfaces included. */
-static void check_foreign_tag(struct here *h, const struct netlink *parent)
+static void check_foreign_tag(struct here *h, const char *parent)
 {
     uint64_t tag = object_uint(h->o, "tag", h->node);
     for (size_t i = 0; i < h->foreign_vlans.n; i++) {
@@ -106,7 +106,7 @@ static void check_foreign_tag(struct here *h, const struct netlink *parent)
         if (l->attr[NA_VLAN_ID].u != tag || l == here_adopts(h))
             continue;
         const char *on = netlink_has(l, NA_PARENT) ? l->attr[NA_PARENT].s : "";
-        bool same = strcmp(on, parent->name) == 0;
+        bool same = strcmp(on, parent) == 0;
         if (!same && tags_are_per_parent(h))
             continue;
         here_refuse(h, "/spec/tag", ERR_VLAN_TAG_TAKEN,
@@ -120,7 +120,10 @@ static void check_foreign_tag(struct here *h, const struct netlink *parent)
 static void validate_vlan(struct here *h)
 {
     const char *parent = object_text(h->o, "parent", h->node);
-    if (!parent || site_maker(&h->site, parent))
+    const struct object *maker = parent ? site_maker(&h->site, parent) : NULL;
+    if (maker && !h->own && !here_adopts(h))
+        check_foreign_tag(h, maker->name);
+    if (!parent || maker)
         return;
     const struct netlink *l = here_link(h, parent);
     char title[OBJECT_TITLE], use[OBJECT_TITLE + 16];
@@ -133,7 +136,7 @@ static void validate_vlan(struct here *h)
         .inactive = ERR_VLAN_PARENT,
         .use = use};
     if (!h->own && !here_adopts(h) && here_check_bare(h, &w, l))
-        check_foreign_tag(h, l);
+        check_foreign_tag(h, l->name);
 
     uint64_t mtu = object_uint(h->o, "mtu", h->node);
     const struct object *nic = ifname_carrier(h->in, h->node, parent);

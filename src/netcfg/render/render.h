@@ -25,7 +25,8 @@ struct render_note {
     object_id object;
     enum render_outcome outcome;
     struct err reason;
-    bool pair; /* made here but for the other end of the tunnel (struct render_gate) */
+    bool pair;          /* made here but for the other end of the tunnel (struct render_gate) */
+    struct ip off_link; /* a next hop that is on no subnet of the node; family 0: none */
 };
 struct render_notes {
     struct render_note *v;

@@ -213,6 +213,46 @@ void render_addresses(struct renderer *r, const struct object *o, const char *li
         add_address(r, o, link, &lease->address);
 }
 
+bool render_lacks_address(const struct renderer *r, const struct object *o, const struct ip *ip)
+{
+    const struct value *all = value_get(o->spec, "address");
+    struct static_address a;
+    if (!value_is(all, VALUE_MAP) || value_get(all, r->host->node) != NULL)
+        return false;
+    for (size_t i = 0; i < all->n; i++)
+        for (size_t k = 0; addresses_each(o, all->keys[i], &k, &a);)
+            if (prefix_contains(&a.prefix, ip))
+                return true;
+    return false;
+}
+
+void render_await_address(struct renderer *r, const struct object *waiting,
+    const struct object *lacking, enum render_outcome outcome, const struct ip *next_hop)
+{
+    const char *node = r->host->node;
+    char ip[IP_TEXT];
+    render_note(r, waiting, outcome, ERR_FIELD_MISSING,
+        what("%s has no address on %s", TITLE_OF(lacking), node),
+        why("its addresses are given per node, and %s needs one to reach %s", node,
+            ip_format(next_hop, ip)),
+        fix("karctl %s set %s --address %s=PREFIX", schema_kinds[lacking->kind].name,
+            NAME_OF(r->in, lacking), node));
+}
+
+/* Whether another program gave the interface an address from which `ip` is reached. */
+static bool host_reaches(struct renderer *r, const char *link, const struct ip *ip)
+{
+    const struct netstate *s = r->host->actual;
+    r->notes->live = true;
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        const struct netaddr *a = &s->addrs.v[i];
+        if (!netaddr_is_ours(a) && prefix_contains(&a->prefix, ip) &&
+            strcmp(render_ip_link(r, a->link), render_ip_link(r, link)) == 0)
+            return true;
+    }
+    return false;
+}
+
 void render_gateway(struct renderer *r, const struct object *o, const char *link, uint32_t metric)
 {
     const char *node = r->host->node;
@@ -229,6 +269,11 @@ void render_gateway(struct renderer *r, const struct object *o, const char *link
             .owner = o->id};
         if (dhcp && g.ip.family == 4 && lease == NULL && !route.onlink)
             continue; /* unreachable until there is an address */
+        if (!dhcp && !route.onlink && !ip_is_link_local(&g.ip) &&
+            render_lacks_address(r, o, &g.ip) && !host_reaches(r, link, &g.ip)) {
+            render_await_address(r, o, o, RENDER_UNPLUGGED, &g.ip);
+            continue;
+        }
         strncpy(route.link, render_ip_link(r, link), IFNAME_MAX);
         VEC_PUSH(&r->out->routes, route);
     }

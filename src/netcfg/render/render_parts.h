@@ -119,6 +119,11 @@ void render_ref(const struct renderer *r, const char *ref, char ret_name[IFNAME_
 /* The mtu that a link will have, or has; 0: unknown. */
 uint64_t render_mtu_of(const struct renderer *r, const char *name);
 void render_addresses(struct renderer *r, const struct object *o, const char *link);
+/* Whether the object has addresses for other nodes only, one of them in the subnet of `ip`. */
+bool render_lacks_address(const struct renderer *r, const struct object *o, const struct ip *ip);
+/* Notes that `waiting` needs the address that `lacking` does not have on this node yet. */
+void render_await_address(struct renderer *r, const struct object *waiting,
+    const struct object *lacking, enum render_outcome outcome, const struct ip *next_hop);
 void render_gateway(struct renderer *r, const struct object *o, const char *link, uint32_t metric);
 /* render_cable.c: whether an interface of the host is up and has no link. */
 bool render_is_unplugged(const struct netlink *l);

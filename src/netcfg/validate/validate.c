@@ -202,11 +202,28 @@ static void check_name(struct here *h, const struct take *t)
         fix("choose another name; those of the host: karctl nic list --node %s", h->node));
 }
 
+/* Whether an address of the host's, which has followed its NIC into the bond or switch `l`, stays
+ * there beside the one that the object asks for. */
+static bool stays_on(const struct here *h, const struct netaddr *a, const struct netlink *l)
+{
+    const struct netlink *own = here_link(h, h->o->name);
+    if (netlink_is_adopted(l) || map_get(&h->changed, l->owner.b, sizeof(l->owner.b)))
+        return false;
+    if (own == NULL)
+        return true;
+    ROWS_OF_LINK(h->actual->addrs, i, own->name)
+    {
+        if (ip_cmp(&h->actual->addrs.v[i].prefix.ip, &a->prefix.ip) == 0)
+            return false;
+    }
+    return management_link(h->actual, own->name) != l;
+}
+
 static void check_address(struct here *h, const struct take *t)
 {
     const struct netaddr *a = map_get_str(&h->addresses, take_text(t));
     const struct netlink *l = a ? here_link(h, a->link) : NULL;
-    if (!a || (l && (l->ours || here_adopts(h) == l)))
+    if (!a || (l && (l->ours ? !stays_on(h, a, l) : here_adopts(h) == l)))
         return;
     if (borrows(h) && here_link(h, h->o->name) == l)
         return; /* it has it already, and keeps it */
@@ -215,7 +232,8 @@ static void check_address(struct here *h, const struct take *t)
         return; /* unnumbered interfaces share a /32 or /128 */
     here_refuse(h, t->field, ERR_ADDRESS_TAKEN,
         what("address %s is taken on %s", take_text(t), h->node),
-        why("interface %s has it, and it is not one of kar's", a->link),
+        l && l->ours ? why("%s has it, and kar did not assign it", a->link)
+                     : why("interface %s has it, and it is not one of kar's", a->link),
         fix("choose another address; those of the host: karctl nic list --node %s", h->node));
 }
 

@@ -172,6 +172,11 @@ static const struct validate_case validate_cases[] = {
             "VLAN tag 110 is taken on n1",
             "interface eth0.110 on eth0 has it, and it is not one of kar's",
             "choose another tag, or remove that one: ip link delete eth0.110"}}},
+    {.change = "switch lan nodes=n1\nvlan storage nodes=n1 parent=lan tag=110", .state = HOST "link eth0.110 vlan parent=eth0 vlan.id=110 up=1", .says = {
+        {"vlan-tag-taken", "/docs/1/spec/tag",
+            "VLAN tag 110 is taken on n1",
+            "interface eth0.110 on eth0 has it, and it is not one of kar's",
+            "choose another tag, or remove that one: ip link delete eth0.110"}}},
     {.change = "vlan storage nodes=n1 parent=eth1 tag=110 mtu=9000", .says = {
         {"field-range", "/docs/0/spec/mtu",
             "MTU 9000 of vlan n1/storage is above that of its parent on n1",

@@ -472,6 +472,22 @@ static const struct rules_case rules_cases[] = {
         {"W parent-carries-switch", "/docs/0/spec/trunk", "VLAN 110 does not reach port n1/vm1 on n1",
             "vlan n1/storage takes its frames before switch n1/lan sees them",
             "put the host's VLAN on the switch: karctl vlan delete storage && karctl vlan create storage --node n1 --parent lan --tag 110"}}},
+    {"vlan-on-uplink", "bond bond0 nodes=n1 members=eth1,eth2\nswitch lan nodes=n1 uplink=bond0 vlan_filtering=true\nport vm1 nodes=n1 switch=lan vlan=110",
+        "vlan storage nodes=n1 parent=bond0 tag=110", .says = {
+        {"W in-use", "/docs/0/spec/tag",
+            "VLAN 110 does not reach switch n1/lan on n1 any more",
+            "vlan n1/storage on the same interface takes its frames first, and port n1/vm1 uses it",
+            "put the host's VLAN on the switch: karctl vlan create storage --node n1 --parent lan --tag 110, or accept it with --yes"}}},
+    {"port-gets-no-vlan", "bond bond0 nodes=n1 members=eth1,eth2\nswitch lan nodes=n1 uplink=bond0 vlan_filtering=true\nvlan storage nodes=n1 parent=bond0 tag=110", "port vm1 nodes=n1 switch=lan vlan=110", .says = {
+        {"W parent-carries-switch", "/docs/0/spec/vlan", "VLAN 110 does not reach port n1/vm1 on n1",
+            "vlan n1/storage takes its frames before switch n1/lan sees them",
+            "put the host's VLAN on the switch: karctl vlan delete storage && karctl vlan create storage --node n1 --parent lan --tag 110"}}},
+    {"uplink-carries-vlans", "vlan outer nodes=n1 parent=eth1 tag=5\nvlan storage nodes=n1 parent=outer tag=110",
+        "switch lan nodes=n1 uplink=outer vlan_filtering=true\nport vm1 nodes=n1 switch=lan trunk=100-120", .says = {
+        {"W parent-carries-switch", "/docs/0/spec/uplink",
+            "VLAN 110 does not reach switch n1/lan on n1",
+            "vlan n1/storage on the same interface takes its frames first, and port n1/vm1 uses it",
+            "put the host's VLAN on the switch: karctl vlan delete storage && karctl vlan create storage --node n1 --parent lan --tag 110"}}},
     {"vlan-mtu", "nic eth1 nodes=n1 mtu=1500", "vlan storage nodes=n1 parent=eth1 tag=110 mtu=9000", .says = {
         {"field-range", "/docs/0/spec/mtu",
             "MTU 9000 of vlan n1/storage is above that of its parent on n1",
