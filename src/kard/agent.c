@@ -30,6 +30,7 @@
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/reachability.h"
+#include "agent/converge/repair_log.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
@@ -294,6 +295,7 @@ static const struct part parts[] = {
         .work = converge_work,
         .deadline = converge_deadline,
         .done = converge_done},
+    {.load = repair_log_load},
     {.load = boot_load, .work = boot_work, .deadline = boot_deadline},
     {.work = deferral_work, .deadline = deferral_deadline},
     {.make = guard_make, .work = guard_work, .deadline = guard_deadline, .stop = guard_stop},
@@ -342,6 +344,7 @@ static const struct part parts[] = {
     {.make = watches_make, .stop = watches_done},
     {.make = jobs_make, .work = jobs_work, .deadline = jobs_deadline, .stop = jobs_done},
     {.make = sampler_make,
+        .load = sampler_load,
         .work = sampler_work,
         .deadline = sampler_deadline,
         .done = sampler_done},

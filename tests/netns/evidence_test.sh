@@ -63,7 +63,7 @@ ip netns exec n1 nft delete table inet t
 node 1 overlay create blue --node all --underlay eth1 --yes >/dev/null 2>&1
 node 1 switch create over --node all --uplink blue --yes >/dev/null 2>&1 && node 1 switch delete over --yes >/dev/null 2>&1
 check "a switch is put over an overlay and deleted" $? 0
-check_none "nothing was repaired" found "by hand" <<<"$(node 3 drift)"
+check_none "nothing was repaired" found external <<<"$(node 3 drift)"
 
 # --- a dead node -------------------------------------------------------------------------------------
 listed() { node 1 overlay show blue -o json | gojq -r '.status.n3 | "\(.state) \(.last_state)"'; }

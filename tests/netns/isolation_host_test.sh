@@ -37,7 +37,7 @@ is_exposed() { [ "$(exposure)" = "arp input forward" ] || echo "the guest does n
 watch_input() { on n1 nft 'table inet seen { chain input { type filter hook input priority 100; }; }'; }
 rules() { on n1 nft -s list table inet kar && on n1 nft -s list table arp kar; }
 rules_differ() { diff <(rules 2>&1 | tr -s ',{} \t' '\n' | sort) <(tr -s ',{} \t' '\n' <"$LAB_DIR/rules" | sort); }
-tables() { on n1 nft list tables | found kar; }
+tables() { on n1 nft list tables | found -w kar; }
 standing() { node 1 drift -o json | gojq -r '.standing[].text'; }
 repairs() { node 1 drift -o json | gojq -r '.repaired[].text'; }
 
@@ -110,7 +110,7 @@ rules >"$LAB_DIR/rules"
 device=$(ip -n n1 -j link show type vxlan | gojq -r '.[0].ifname')
 on n1 nft flush ruleset
 until_none 20 "a flushed ruleset is restored" rules_differ
-check "and reported once" "$(repairs)" "by hand: remove the nftables rules of kar"
+check "and reported once" "$(repairs)" "external change: remove the nftables rules of kar"
 for damage in "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" \
     "delete table arp kar" "flush chain inet kar input" "insert rule inet kar input accept" \
     "add table inet kar { flags dormant; }" "add chain inet kar extra" \

@@ -44,7 +44,7 @@ check_has "doctor too" "$(node 2 doctor)" "! paused: paused until "
 check_has "drift too" "$(node 1 drift --node n2)" "paused until "
 
 ip -n n2 link set lan mtu 1400
-until_is "a hand is seen" "drift: mtu set by hand to 1400" \
+until_is "a hand is seen" "drift: mtu set externally to 1400" \
     sh -c '"$KARCTL" --socket "$0" drift -o json | gojq -r ".standing[0].text"' "$LAB_DIR/n2/run/kard/kard.sock"
 text=$(said 1 switch create red --node all)
 check_has "a change is made where it can" "$text" " n1 + active"

@@ -72,7 +72,7 @@ check_none "all is as before" diff "$LAB_DIR/before" "$LAB_DIR/after"
 karctl nic set eth1 --mtu 1500 --yes >/dev/null
 karctl switch create vmbr0 --uplink eth1 >/dev/null
 check "the address has moved" "$(where 192.0.2.3)" vmbr0
-check_none "which is nobody's doing by hand" eval "karctl drift | found 'by hand: add'"
+check_none "which is nobody's doing by hand" eval "karctl drift | found 'external change: add'"
 karctl switch delete vmbr0 >/dev/null
 karctl nic delete eth1 --yes >/dev/null
 

@@ -25,6 +25,7 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/repair_log.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
@@ -111,6 +112,7 @@ static void journal_write(struct agent *a, const struct plan *undo, const struct
         store_value(&b, STORE_BORROWED, name, strlen(name), loan_to_value(&loans->v[i]));
     }
     hostrows_journal(a, &b);
+    repair_log_put(a, &b);
     borrowed_done(&a->converge->loans_new);
     borrowed_copy(&a->converge->loans_new, loans);
     a->converge->journal_waits = true;
@@ -195,18 +197,27 @@ void converge_tell_status(
         &(struct agent_event){.type = AE_OBJECT_STATE, .object = o, .state = is, .reason = reason});
 }
 
+static void on_note_stored(void *ctx, int result, const struct err *e)
+{
+    const struct agent *a = ctx;
+    if (result < 0 && !a->closing)
+        agent_log(
+            a, LOG_WARN, "cannot store a record about external changes: %s", e ? e->what : "?");
+}
+
+void converge_store_note(struct agent *a, struct store_batch *b)
+{
+    if (a->founded && !a->join.wiping)
+        a->store->ops->commit(a->store, b, on_note_stored, a);
+    store_batch_done(b);
+}
+
 void converge_tell_drift(struct agent *a, const object_id *id, const struct err *reason)
 {
-    struct converge *g = a->converge;
-    struct drift *d = &g->drifts[g->drifts_n++ % AGENT_DRIFT_MAX];
-    const struct object *o = intent_get(a->intent, id);
-    *d = (struct drift){.object = *id, .wall = agent_wall(a), .said = *reason};
-    if (o) {
-        snprintf(d->kind, sizeof(d->kind), "%s", schema_kinds[o->kind].name);
-        snprintf(d->name, sizeof(d->name), "%s", o->name);
-    }
-    agent_log(a, LOG_NOTE, "drift repaired: %s", reason->what);
-    watch_drift(a, d, false);
+    struct store_batch b = {0};
+    repair_log_add(a, id, reason);
+    repair_log_put(a, &b);
+    converge_store_note(a, &b);
 }
 
 /* A port of a vale is not active before its back end has it, too. */
@@ -241,7 +252,7 @@ static void act(struct agent *a, const struct reconcile_action *x)
         tell_status(a, x);
         break;
     case RA_DRIFT:
-        converge_tell_drift(a, &x->object, x->reason);
+        repair_log_add(a, &x->object, x->reason); /* stored with the journal of its plan */
         break;
     case RA_CONVERGED:
         break; /* quiet says more: also what did not converge has come to rest */

@@ -36,7 +36,8 @@ struct converge {
     bool quiet;           /* nothing is under way: told to the jobs when it becomes true */
     struct netstate look; /* the last dump that was not asked for by reconcile */
     struct drift drifts[AGENT_DRIFT_MAX];
-    size_t drifts_n; /* ever seen; the ring holds the last ones */
+    size_t drifts_n;   /* ever seen; the ring holds the last ones */
+    size_t drifts_put; /* how many of them were given to the store (repair_log.h) */
     struct {
         uint64_t operations, failures, ms;
     } applied; /* since the start */
@@ -81,6 +82,8 @@ struct render_host converge_host(struct agent *a, const struct netstate *actual)
 void converge_tell_status(
     struct agent *a, const object_id *id, enum object_state is, const struct err *reason);
 void converge_tell_drift(struct agent *a, const object_id *id, const struct err *reason);
+/* Commits records whose loss is harmless, and empties the batch. Nothing waits for them. */
+void converge_store_note(struct agent *a, struct store_batch *b);
 /* Whether no commit of its own is under way. */
 bool converge_is_idle(const struct agent *a);
 /* The cluster is left: nothing is wanted, nothing is ours any more. */

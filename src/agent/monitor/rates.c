@@ -1,7 +1,8 @@
 /* rates.c: the method `rates`: meters of many nodes, summed and ranked.
  *
- * Each node answers {total, rows: [text]}. A row is "KEY ON NUMBER…": the figures, then their
- * histories, -1 for unknown. One text is far cheaper to parse than a JSON value for each number. */
+ * Each node answers {total, lost?, rows: [text]}. `lost` is the number of steps, from the oldest
+ * on, that it lost by a restart. A row is "KEY ON NUMBER…": the figures, then their histories, -1
+ * for unknown. One text is far cheaper to parse than a JSON value for each number. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,6 +17,7 @@
 
 enum {
     ROWS_OTHERWISE = 1000,
+    LACKS_UNNOTICED_PART = 20,                         /* a sum may lack a twentieth */
     NUMBERS_MAX = FIGURES * (1 + SERIES_COARSE_STEPS), /* of one row */
     ANSWER_NUMBERS_MAX =
         400000, /* of one node's answer: fits CALL_ANSWER_MAX and VALUE_NODES_MAX */
@@ -35,8 +37,8 @@ struct question {
 
 struct row {
     char key[ROW_KEY_BYTES], on[IFNAME_BYTES];
-    int64_t nodes; /* in the sum; 0: the row is one node's */
-    int64_t numbers[];
+    int64_t nodes;     /* in the sum; 0: the row is one node's */
+    int64_t numbers[]; /* a sum has as many again: an estimate of what each lacks */
 };
 
 struct gathering {
@@ -114,6 +116,13 @@ static struct value *meter_text(const struct question *q, const struct meter *m,
     return v;
 }
 
+static size_t steps_lost(const struct sampler *s, const struct question *q)
+{
+    time_ms step = series_step_ms(q->span_ms);
+    size_t measured = s->at > s->first ? (size_t)((s->at - 1) / step - s->first / step + 1) : 0;
+    return s->restarted && measured < q->steps ? q->steps - measured : 0;
+}
+
 static struct value *rates_here(struct agent *a, const struct value *params)
 {
     const struct sampler *s = sampler_fresh(a);
@@ -132,6 +141,8 @@ static struct value *rates_here(struct agent *a, const struct value *params)
         if (i < q.limit || wanted(&q, found[i]->key, a->node) & WANTED_SUMMED)
             value_add(rows, meter_text(&q, found[i], s->at));
     value_set_int(v, "total", (int64_t)n);
+    if (steps_lost(s, &q))
+        value_set_int(v, "lost", (int64_t)steps_lost(s, &q));
     free(found);
     free(q.v);
     return v;
@@ -166,8 +177,30 @@ static struct row *row_parse(const struct question *q, const struct value *text)
     return NULL;
 }
 
-/* A sum is unknown only where all of its terms are. */
-static void sum_add(struct gathering *g, const struct row *r)
+/* A restarted node is missing from the first `lost` steps of a sum. Its highest value since then
+ * estimates by how much; until it has one, any amount is possible. */
+static void sum_lacks(const struct question *q, struct row *sum, const struct row *r, size_t lost)
+{
+    for (size_t at = FIGURES; lost > 0 && at < q->numbers; at += q->steps) {
+        int64_t highest = FIGURE_UNKNOWN, *lacks = sum->numbers + q->numbers + at;
+        for (size_t i = 0; i < q->steps; i++)
+            highest = r->numbers[at + i] > highest ? r->numbers[at + i] : highest;
+        for (size_t i = 0; i < lost; i++)
+            lacks[i] = highest < 0 || lacks[i] + highest > FIGURE_MAX ? FIGURE_MAX
+                                                                      : lacks[i] + highest;
+    }
+}
+
+/* A step that lacks a noticeable part is a gap: a lower value would look like less traffic. */
+static void sum_finish(const struct question *q, struct row *sum)
+{
+    for (size_t i = FIGURES; i < q->numbers; i++)
+        if (sum->numbers[q->numbers + i] > sum->numbers[i] / LACKS_UNNOTICED_PART)
+            sum->numbers[i] = FIGURE_UNKNOWN;
+}
+
+/* Apart from sum_finish, a sum is unknown only where all of its terms are. */
+static void sum_add(struct gathering *g, const struct row *r, size_t lost)
 {
     struct row *sum = map_get_str(&g->sums, r->key);
     size_t n = g->question.numbers;
@@ -178,13 +211,16 @@ static void sum_add(struct gathering *g, const struct row *r)
         }
         sum->nodes++;
     } else if (g->sums.n < g->question.rows_max) {
-        sum = mem_dup(r, sizeof(*r) + n * sizeof(*r->numbers));
+        sum = mem_alloc(sizeof(*r) + 2 * n * sizeof(*r->numbers));
+        memcpy(sum, r, sizeof(*r) + n * sizeof(*r->numbers));
         sum->nodes = 1;
         sum->on[0] = '\0';
         map_set_str(&g->sums, r->key, sum);
     } else {
         g->left_out++;
+        return;
     }
+    sum_lacks(&g->question, sum, r, lost);
 }
 
 static int row_cmp(const void *a, const void *b)
@@ -205,7 +241,9 @@ static void take(void *ctx, const char *node, const struct value *said)
 {
     struct gathering *g = ctx;
     const struct value *rows = value_get(said, "rows");
-    int64_t total = value_get_int(said, "total", 0);
+    int64_t total = value_get_int(said, "total", 0), lost = value_get_int(said, "lost", 0);
+    if (lost < 0 || lost > (int64_t)g->question.steps)
+        lost = 0;
     if (!value_is(rows, VALUE_LIST) || rows->n > g->question.rows_max)
         return;
     if (total > (int64_t)rows->n && total < INT32_MAX)
@@ -214,7 +252,7 @@ static void take(void *ctx, const char *node, const struct value *said)
         struct row *r = row_parse(&g->question, rows->v[i]);
         unsigned how = r ? wanted(&g->question, r->key, node) : 0;
         if (how & WANTED_SUMMED)
-            sum_add(g, r);
+            sum_add(g, r, (size_t)lost);
         if (how & WANTED_ALONE) {
             size_t n = strlen(r->key);
             snprintf(r->key + n, sizeof(r->key) - n, "@%s", node);
@@ -268,8 +306,10 @@ static struct value *end(void *ctx, struct survey *s, struct err *e)
     time_ms now = agent_wall(survey_agent(s)), step = series_step_ms(g->question.span_ms);
     void *sum;
     (void)e;
-    for (size_t i = 0; map_each(&g->sums, &i, NULL, NULL, &sum);)
+    for (size_t i = 0; map_each(&g->sums, &i, NULL, NULL, &sum);) {
+        sum_finish(&g->question, sum);
         VEC_PUSH(g, map_remove_str(&g->sums, ((struct row *)sum)->key));
+    }
     keep_busiest(g);
     for (size_t i = 0; i < g->n; i++)
         row_add(survey_agent(s), &g->question, g->v[i], rows);

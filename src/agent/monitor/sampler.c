@@ -98,6 +98,7 @@ static void sample(struct agent *a)
     if (from == 0)
         s->lead = agent_wall(a) - now;
     s->at = now + s->lead;
+    s->first = from == 0 ? s->at : s->first;
     s->due = now + SAMPLE_EACH_MS;
     interfaces_each(a, &counters, count, s);
     free(counters.v);
@@ -125,6 +126,13 @@ const struct sampler *sampler_fresh(struct agent *a)
 void sampler_make(struct agent *a)
 {
     a->sampler = PART_NEW(a, struct sampler);
+}
+
+int sampler_load(struct agent *a, struct err *e)
+{
+    (void)e;
+    a->sampler->restarted = a->founded;
+    return 0;
 }
 
 bool sampler_work(struct agent *a)

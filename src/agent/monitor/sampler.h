@@ -37,13 +37,16 @@ struct sampler {
     /* Samples are timed by the monotonic clock plus the wall clock's lead at the first one, so that
      * steps begin together on all nodes and a clock that is set distorts nothing. */
     time_ms lead, at;
-    time_ms due; /* monotonic */
+    time_ms due;    /* monotonic */
+    bool restarted; /* the node was in a cluster before kard started, and its history is lost */
+    time_ms first;  /* the time of the first sample */
 };
 
 /* The meters, sampled now unless they are fresh. */
 const struct sampler *sampler_fresh(struct agent *a);
 
 void sampler_make(struct agent *a);
+int sampler_load(struct agent *a, struct err *e);
 bool sampler_work(struct agent *a);
 time_ms sampler_deadline(const struct agent *a);
 void sampler_done(struct agent *a);

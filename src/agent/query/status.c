@@ -318,6 +318,8 @@ static struct value *drift_repaired(struct agent *a)
     size_t kept = g->drifts_n < AGENT_DRIFT_MAX ? g->drifts_n : AGENT_DRIFT_MAX;
     for (size_t i = 0; i < kept; i++) { /* the newest first */
         const struct drift *d = &g->drifts[(g->drifts_n - 1 - i) % AGENT_DRIFT_MAX];
+        if (!d->said.what[0]) /* the disk was full when it was to be stored */
+            continue;
         struct value *v = value_add(list, value_map());
         value_set_text(v, "node", a->node);
         if (d->kind[0]) {

@@ -91,9 +91,24 @@ void state_of_cache(const struct kernel_nl *k, const struct link_set *of, struct
         addresses_claim(ret);
 }
 
+/* A deletion announces that the link is down some milliseconds before it announces that it is gone,
+ * and reading does not wait for it. A request to change a link does, even one that names none. */
+static void await_deletion(struct kernel_nl *k)
+{
+    struct kop_result ignored = {0};
+    struct err e;
+    if (!k->cache.went_down)
+        return;
+    if (request_add(k, message_link(RTM_SETLINK, 0, INT32_MAX), 0, NULL, &ignored, &e) == 0)
+        (void)request_flush(k, &ignored, &e);
+    k->unreported |= notifications_drain(k);
+    k->cache.went_down = false;
+}
+
 int state_read(struct kernel_nl *k, bool with_stats, struct netstate *ret, struct err *e)
 {
     k->unreported |= notifications_drain(k);
+    await_deletion(k);
     k->applied = false;
     int r = links_current(k, with_stats, e);
     for (enum row_kind kind = 0; kind < ROW_KINDS && r == 0; kind++) {

@@ -40,7 +40,8 @@ enum { CLASS_LINK = ROW_KINDS, CLASSES };
 struct link_row {
     struct netlink link;
     uint32_t master_index, primary_index;
-    uint32_t moved; /* number of the reading, from 1 on, before which it changed last */
+    bool fast_ageing; /* the message had the short ageing time of an STP topology change */
+    uint32_t moved;   /* number of the reading, from 1 on, before which it changed last */
 };
 struct link_rows {
     struct link_row *v; /* sorted by index */
@@ -71,6 +72,7 @@ bool link_set_has(const struct link_set *s, uint32_t index);
 enum { LINKS_AGAIN_MAX = 256 }; /* of more, the whole class is listed */
 
 struct kernel_cache {
+    bool went_down; /* a link did since the last dump: it may be in the middle of its deletion */
     struct link_rows links;
     struct row_list rows[ROW_KINDS]; /* unsorted, of row_nl.bytes each */
     bool dirty[CLASSES];             /* needs a dump before it can be read */
@@ -103,6 +105,8 @@ bool kernel_cache_relisted(struct kernel_cache *c, const struct link_rows *befor
 uint32_t message_link_index(struct nlmsghdr *h);
 /* Takes in what one link was read as. Returns whether it differs from before. */
 bool kernel_cache_put(struct kernel_cache *c, const struct link_row *row);
+/* kar has set the ageing time of a bridge; the kernel's answer alone may not show that. */
+void kernel_cache_set_ageing(struct kernel_cache *c, const struct netlink *set);
 /* Something was done to this link of which the kernel tells late or never. */
 void kernel_cache_again(struct kernel_cache *c, unsigned class, uint32_t index);
 /* Something that hangs on the link was found to differ. */

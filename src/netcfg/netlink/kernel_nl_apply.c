@@ -196,6 +196,9 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
         taken_note(&taken, ops + from, run, ret_results + from);
         name_what_is_missing(&k->features, ops + from, run, ret_results + from);
         (void)notifications_drain(k); /* our own echoes: the caller dumps after applying */
+        for (size_t i = from; i < from + run; i++)
+            if (ops[i].type == KOP_LINK_SET && ret_results[i].code == 0)
+                kernel_cache_set_ageing(&k->cache, ops[i].link);
         note_unannounced(k, ops + from, ret_results + from, run, n - from - run);
         from += run;
     }

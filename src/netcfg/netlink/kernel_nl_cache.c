@@ -163,9 +163,28 @@ static void link_renamed(struct kernel_cache *c, const struct link_row *was)
     }
 }
 
+/* The configured ageing time is the one that was last seen outside a topology change. */
+static void keep_ageing(const struct link_row *was, struct link_row *row)
+{
+    if (row->fast_ageing)
+        row->link.attr[NA_BR_AGEING] = was->link.attr[NA_BR_AGEING];
+}
+
+void kernel_cache_set_ageing(struct kernel_cache *c, const struct netlink *set)
+{
+    for (size_t i = 0; netlink_has(set, NA_BR_AGEING) && i < c->links.n; i++)
+        if (strcmp(c->links.v[i].link.name, set->name) == 0)
+            c->links.v[i].link.attr[NA_BR_AGEING] = set->attr[NA_BR_AGEING];
+}
+
 static bool link_put(struct kernel_cache *c, const struct link_row *row)
 {
-    struct link_row *have = link_row_of(c, row->link.index);
+    struct link_row *have = link_row_of(c, row->link.index), kept;
+    if (have != NULL && row->fast_ageing) {
+        kept = *row;
+        keep_ageing(have, &kept);
+        row = &kept;
+    }
     if (have != NULL) {
         uint32_t moved = have->moved;
         bool same = link_row_equal(have, row);
@@ -240,6 +259,8 @@ bool kernel_cache_relisted(struct kernel_cache *c, const struct link_rows *befor
         for (; b < before->n && before->v[b].link.index < row->link.index; b++, differ = true)
             link_missing(c, &before->v[b]);
         bool known = b < before->n && before->v[b].link.index == row->link.index;
+        if (known)
+            keep_ageing(&before->v[b], row);
         row->moved = known ? before->v[b].moved : 0;
         c->moved.links += row->moved == c->moved.readings + 1;
         differ |= link_compare(c, known ? &before->v[b++] : NULL, row);
@@ -445,6 +466,7 @@ static bool link_event(struct kernel_cache *c, struct nlmsghdr *h)
     if (h->nlmsg_type == RTM_NEWLINK) {
         if (!link_decode(h, &row))
             return false;
+        c->went_down |= was != NULL && netlink_went_down(&was->link, &row.link);
         if (has_ipv6_anew(c, &row.link))
             (void)mark_link(c, CLASS_LINK, index);
         if (!link_put(c, &row))

@@ -156,6 +156,16 @@ static void take_port(struct netlink *l, struct nlattr **port)
         l->port_state = (uint8_t)state;
 }
 
+/* During a topology change the kernel reports twice the forward delay in place of the configured
+ * ageing time. Both are rounded from jiffies. */
+static bool has_fast_ageing(const struct netlink *l, struct nlattr *const *data)
+{
+    uint64_t changing, ageing = netlink_uint(l, NA_BR_AGEING);
+    uint64_t fast = 2 * netlink_uint(l, NA_BR_FORWARD_DELAY);
+    return netlink_uint(l, NA_BR_STP) && take_uint(data[IFLA_BR_TOPOLOGY_CHANGE], 1, &changing) &&
+           changing && ageing + 2 >= fast && ageing <= fast + 2;
+}
+
 static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
 {
     struct netlink *l = &row->link;
@@ -172,6 +182,7 @@ static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
     uint64_t u;
     if (l->kind == LINK_BRIDGE && take_uint(data[KAR_IFLA_BR_FDB_N_LEARNED], 4, &u))
         l->macs_learned = (int64_t)u;
+    row->fast_ageing = l->kind == LINK_BRIDGE && has_fast_ageing(l, data);
     if (l->kind == LINK_VXLAN && take_uint(data[IFLA_VXLAN_LINK], 4, &u))
         l->parent_index = (uint32_t)u;
     if (l->kind == LINK_BOND) {

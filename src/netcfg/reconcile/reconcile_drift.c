@@ -1,5 +1,5 @@
-/* reconcile_drift.c: tells somebody's hand from a new wish: what was verified, is still wanted, and
- * is not so any more.
+/* reconcile_drift.c: tells an external change from a new wish: what was verified, is still wanted,
+ * and is not so any more.
  *
  * What follows from another change is not reported again: the addresses of a link that was deleted,
  * a port whose bridge is gone, what a plan makes anew with its parent. */
@@ -42,11 +42,15 @@ static bool follows(enum netattr a, const struct netlink *was, const struct nets
 {
     if (a == NA_MTU)
         return lost_a_port(was, verified, actual);
+    if (a == NA_BR_AGEING) { /* stays short if STP is turned off during a topology change */
+        const struct netlink *is = netstate_link(actual, was->name);
+        return is != NULL && netlink_uint(was, NA_BR_STP) && !netlink_uint(is, NA_BR_STP);
+    }
     return netattrs[a].width == W_IFNAME && was->attr[a].s[0] != '\0' &&
            netstate_link(actual, was->attr[a].s) == NULL;
 }
 
-/* "mtu set by hand to 1400, up set by hand to no" */
+/* "mtu set externally to 1400, up set externally to no" */
 static void say_bits(const struct netlink *is, uint64_t bits, char *text, size_t n)
 {
     size_t at = 0;
@@ -56,8 +60,8 @@ static void say_bits(const struct netlink *is, uint64_t bits, char *text, size_t
         char value[NETATTR_TEXT] = "nothing";
         if (netlink_has(is, a))
             netattr_format(a, &is->attr[a], value);
-        int wrote = snprintf(
-            text + at, n - at, "%s%s set by hand to %s", at > 0 ? ", " : "", short_name(a), value);
+        int wrote = snprintf(text + at, n - at, "%s%s set externally to %s", at > 0 ? ", " : "",
+            short_name(a), value);
         at += wrote > 0 ? (size_t)wrote : 0;
     }
 }
@@ -114,11 +118,11 @@ static bool drift_of_create(const struct kop *op, const struct moved *m, char te
     if (m->is == NULL) { /* with its parent or far end, it is they who were deleted */
         if (netlink_has(m->was, NA_PARENT) && follows(NA_PARENT, m->was, m->verified, m->actual))
             return false;
-        snprintf(text, DRIFT_TEXT, "%s deleted by hand", op->link->name);
+        snprintf(text, DRIFT_TEXT, "%s deleted externally", op->link->name);
         return true;
     }
     if (m->is->kind != op->link->kind) {
-        snprintf(text, DRIFT_TEXT, "%s replaced by hand", op->link->name);
+        snprintf(text, DRIFT_TEXT, "%s replaced externally", op->link->name);
         return true;
     }
     uint64_t bits = drifted_bits(op->link, netattr_recreate_bits() & op->link->set, m);
@@ -139,13 +143,13 @@ static bool drift_of_link(const struct kop *op, const struct netstate *verified,
     case KOP_LINK_MARK:
         if (was == NULL || !same_owner(was, op->link) || strcmp(was->alias, op->link->alias) != 0)
             return false;
-        snprintf(text, DRIFT_TEXT, "mark of %s changed by hand", op->link->name);
+        snprintf(text, DRIFT_TEXT, "mark of %s changed externally", op->link->name);
         return true;
     case KOP_LINK_RENAME:
         was = netstate_link(verified, op->new_name);
         if (was == NULL || !ID_EQ(&was->owner, &op->link->owner))
             return false;
-        snprintf(text, DRIFT_TEXT, "%s renamed by hand to %s", op->new_name, op->link->name);
+        snprintf(text, DRIFT_TEXT, "%s renamed externally to %s", op->new_name, op->link->name);
         return true;
     default:
         return false;
@@ -176,7 +180,7 @@ static bool drift_of_row(const struct kop *op, const struct netstate *verified,
         return false;
     struct kop hand = *op; /* what the hand did is the opposite of what repairs it */
     hand.type = kop_row_type(kop_row_kind(op), !adds);
-    snprintf(text, DRIFT_TEXT, "by hand: %.140s", kop_format(&hand, done));
+    snprintf(text, DRIFT_TEXT, "external change: %.130s", kop_format(&hand, done));
     return true;
 }
 

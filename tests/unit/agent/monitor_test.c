@@ -176,6 +176,21 @@ static void test_counters_that_start_anew(void **state)
     expect(does(0, "rates", web), "rows", "[]");
 }
 
+static void test_a_restart_leaves_a_gap_in_sums(void **state)
+{
+    static const char sum[] = "{'of':['nic/eth1'],'history_s':50}";
+    (void)state;
+    traffic();
+    pass(6 * (time_ms)SAMPLE_EACH_MS);
+    expect(does(0, "rates", sum), "rows/0/history/rx_bps", "[24000,24000,24000,24000,24000]");
+    test_agent_stop(&c.node[1].t);
+    node_start(&c.node[1]);
+    pass(2 * (time_ms)SAMPLE_EACH_MS);
+    expect(does(0, "rates", sum), "rows/0/history/rx_bps", "[null,null,24000,24000,24000]");
+    pass(3 * (time_ms)SAMPLE_EACH_MS);
+    expect(does(0, "rates", sum), "rows/0/history/rx_bps", "[24000,24000,24000,24000,24000]");
+}
+
 static void test_only_nodes_concerned_are_asked(void **state)
 {
     (void)state;
@@ -256,6 +271,7 @@ int main(void)
         THREE(test_inventory),
         THREE(test_rates_and_sums),
         THREE(test_counters_that_start_anew),
+        THREE(test_a_restart_leaves_a_gap_in_sums),
         THREE(test_only_nodes_concerned_are_asked),
         THREE(test_selectors_are_checked),
         THREE(test_malformed_answers_are_skipped),

@@ -49,7 +49,7 @@ static void test_drift_is_shown_and_repaired_later(void **state)
     set_mtu(t, "storage", 1400);
     assert_int_equal(mtu_of(t, "storage"), 1400);
     const struct value *v = must(t, "drift.list", NULL);
-    expect_text(v, "standing/0/text", "drift: mtu set by hand to 1400");
+    expect_text(v, "standing/0/text", "drift: mtu set externally to 1400");
     assert_int_equal(count_at(v, "repaired"), 0);
     test_agent_wait(t, 3590 * 1000);
     assert_int_equal(mtu_of(t, "storage"), 1400);

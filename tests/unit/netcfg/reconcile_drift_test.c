@@ -17,7 +17,7 @@ static void somebody_s_hand_is_named_and_repaired(void **state)
     expect(&g, "");
     assert_int_equal(g.timer, 5000 + RECONCILE_COALESCE_MS);
     rig_wait(&g, 10);
-    expect(&g, "5002 V drift: mtu set by hand to 1400\n"
+    expect(&g, "5002 V drift: mtu set externally to 1400\n"
                "5002 journal, 0 loans\n"
                "5002   set storage mtu 1500\n"
                "5002 clear, 0 loans\n"
@@ -25,7 +25,7 @@ static void somebody_s_hand_is_named_and_repaired(void **state)
     hand(&g, KOP_ADDR_DELETE, "addr storage 10.0.0.1/24\n");
     hand(&g, KOP_ADDR_ADD, "addr lan 10.9.0.1/24\n");
     rig_wait(&g, 10);
-    expect(&g, "5012 V drift: by hand: remove 10.0.0.1/24 from storage\n"
+    expect(&g, "5012 V drift: external change: remove 10.0.0.1/24 from storage\n"
                "5012 journal, 0 loans\n"
                "5012   add 10.0.0.1/24 to storage\n"
                "5012 clear, 0 loans\n"
@@ -42,7 +42,7 @@ static void a_deleted_bridge_comes_back_with_its_ports(void **state)
     forget(&g);
     hand(&g, KOP_LINK_DELETE, "link lan bridge\n");
     rig_wait(&g, 10);
-    expect(&g, "102 A drift: lan deleted by hand\n"
+    expect(&g, "102 A drift: lan deleted externally\n"
                "102 journal, 0 loans\n"
                "102   create bridge lan\n"
                "102   set t1 master lan\n"
@@ -63,7 +63,7 @@ static void a_deleted_port_is_the_only_hand(void **state)
     forget(&g);
     hand(&g, KOP_LINK_DELETE, "link vx vxlan\n");
     rig_wait(&g, 10);
-    expect(&g, "102 A drift: vx deleted by hand\n"
+    expect(&g, "102 A drift: vx deleted externally\n"
                "102 journal, 0 loans\n"
                "102   create vxlan vx id 5 master blue mtu 1450\n"
                "102   set blue mtu 1450\n"
@@ -72,7 +72,7 @@ static void a_deleted_port_is_the_only_hand(void **state)
                "102 converged\n");
     hand(&g, KOP_LINK_SET, "link blue bridge mtu=1400\n");
     rig_wait(&g, 10);
-    assert_non_null(strstr(buf_cstr(&g.trace), "mtu set by hand to 1400"));
+    assert_non_null(strstr(buf_cstr(&g.trace), "mtu set externally to 1400"));
     rig_close(&g);
 }
 
@@ -107,7 +107,7 @@ static void an_address_that_goes_along_is_no_drift(void **state)
     forget(&g);
     hand(&g, KOP_ADDR_ADD, "addr eth1 10.9.0.1/24\n");
     rig_wait(&g, 10);
-    assert_non_null(strstr(buf_cstr(&g.trace), "drift: by hand: add 10.9.0.1/24 to eth1"));
+    assert_non_null(strstr(buf_cstr(&g.trace), "drift: external change: add 10.9.0.1/24 to eth1"));
     rig_close(&g);
 }
 

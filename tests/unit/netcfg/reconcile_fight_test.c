@@ -17,11 +17,11 @@ static void a_fight_is_left_alone_after_five_rounds(void **state)
     forget(&g);
     hand(&g, KOP_LINK_SET, "link lan bridge mtu=1400 bridge.stp=1\n");
     rig_wait(&g, 1000);
-    expect(&g, "5102 A drift: stp set by hand to 1\n" /* which nobody fought over yet */
+    expect(&g, "5102 A drift: stp set externally to 1\n" /* which nobody fought over yet */
                "5102 journal, 0 loans\n"
                "5102   set lan stp 0\n"
                "5102 clear, 0 loans\n"
-               "5102 A contested: contested: mtu set by hand to 1400\n");
+               "5102 A contested: contested: mtu set externally to 1400\n");
     assert_false(reconcile_converged(g.r));
     /* Left alone, whatever else happens. */
     hand(&g, KOP_LINK_SET, "link lan bridge mtu=1300\n");
@@ -29,7 +29,7 @@ static void a_fight_is_left_alone_after_five_rounds(void **state)
     expect(&g, "");
     /* After its pause it is tried again. */
     rig_wait(&g, RECONCILE_CONTESTED_MS_MIN);
-    expect(&g, "8102 A drift: mtu set by hand to 1300\n"
+    expect(&g, "8102 A drift: mtu set externally to 1300\n"
                "8102 journal, 0 loans\n"
                "8102   set lan mtu 1500\n"
                "8102 clear, 0 loans\n"

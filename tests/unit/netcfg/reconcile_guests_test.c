@@ -25,7 +25,7 @@ static void a_guest_comes_back_with_its_bridge(void **state)
     expect(&g, "");
     hand(&g, KOP_LINK_DELETE, "link lan bridge\n");
     rig_wait(&g, 10);
-    expect(&g, "5212 A drift: lan deleted by hand\n"
+    expect(&g, "5212 A drift: lan deleted externally\n"
                "5212 journal, 0 loans\n"
                "5212   create bridge lan\n"
                "5212   set vnet0 master lan\n"

@@ -56,15 +56,15 @@ static void a_hand_is_shown_and_repaired_afterwards(void **state)
     hand(&g, KOP_LINK_SET, "link storage vlan mtu=1400\n");
     rig_wait(&g, 10);
     expect(&g, "102 V waiting: paused\n");
-    assert_string_equal(reconcile_pending(g.r)->v[0].reason, "drift: mtu set by hand to 1400");
+    assert_string_equal(reconcile_pending(g.r)->v[0].reason, "drift: mtu set externally to 1400");
     for (int i = 0; i < 2 * RECONCILE_FIGHTS_MAX; i++) {
         hand(&g, KOP_LINK_SET, i % 2 ? "link lan bridge mtu=1400\n" : "link lan bridge mtu=1300\n");
         rig_wait(&g, 10);
     }
     expect(&g, "112 A waiting: paused\n");
     pause_for(&g, NULL);
-    expect(&g, "210 V drift: mtu set by hand to 1400\n"
-               "210 A drift: mtu set by hand to 1400\n"
+    expect(&g, "210 V drift: mtu set externally to 1400\n"
+               "210 A drift: mtu set externally to 1400\n"
                "210 journal, 0 loans\n"
                "210   set storage mtu 1500\n"
                "210   set lan mtu 1500\n"

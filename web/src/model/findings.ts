@@ -136,7 +136,7 @@ function ofCauses(network: Network, health: Health): Finding[] {
 function ofDrift(network: Network, standing: Drift[]): Finding[] {
   return [...groupBy(standing, (drift) => drift.node)].map(([node, drifts]) => ({
     id: `drift@${node}`,
-    state: "changed by hand",
+    state: "changed externally",
     item: network.find(drifts[0]!.name, node),
     nodes: [node],
     what: `The network of ${node} was changed outside kar`,

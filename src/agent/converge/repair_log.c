@@ -1,0 +1,83 @@
+/* repair_log.c: see converge/repair_log.h. */
+#include "agent/converge/repair_log.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/record.h"
+
+static const char PREFIX[] = "repair/";
+
+static void copy_text(char *ret, size_t bytes, const struct value *v, const char *key)
+{
+    const char *text = value_get_text(v, key);
+    snprintf(ret, bytes, "%s", text ? text : "");
+}
+
+static bool repair_read(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
+{
+    struct converge *g = ctx;
+    struct value *v = NULL;
+    struct err ignored;
+    (void)key, (void)key_n;
+    if (value_from_msgpack(value, value_n, &v, &ignored) < 0)
+        return true;
+    int64_t number = value_get_int(v, "number", -1);
+    if (number >= 0) {
+        struct drift *d = &g->drifts[number % AGENT_DRIFT_MAX];
+        d->wall = value_get_int(v, "at", 0);
+        copy_text(d->kind, sizeof(d->kind), v, "kind");
+        copy_text(d->name, sizeof(d->name), v, "name");
+        copy_text(d->said.what, sizeof(d->said.what), v, "text");
+        g->drifts_n = (size_t)number >= g->drifts_n ? (size_t)number + 1 : g->drifts_n;
+    }
+    value_free(v);
+    return true;
+}
+
+int repair_log_load(struct agent *a, struct err *e)
+{
+    struct converge *g = a->converge;
+    int r = a->store->ops->each(a->store, STORE_META, PREFIX, strlen(PREFIX), repair_read, g, e);
+    g->drifts_put = g->drifts_n;
+    return r;
+}
+
+void repair_log_add(struct agent *a, const object_id *id, const struct err *reason)
+{
+    struct converge *g = a->converge;
+    struct drift *d = &g->drifts[g->drifts_n++ % AGENT_DRIFT_MAX];
+    const struct object *o = intent_get(a->intent, id);
+    *d = (struct drift){.object = *id, .wall = agent_wall(a), .said = *reason};
+    if (o) {
+        snprintf(d->kind, sizeof(d->kind), "%s", schema_kinds[o->kind].name);
+        snprintf(d->name, sizeof(d->name), "%s", o->name);
+    }
+    agent_log(a, LOG_NOTE, "drift repaired: %s", reason->what);
+    watch_drift(a, d, false);
+}
+
+void repair_log_put(struct agent *a, struct store_batch *b)
+{
+    struct converge *g = a->converge;
+    if (g->drifts_n - g->drifts_put > AGENT_DRIFT_MAX)
+        g->drifts_put = g->drifts_n - AGENT_DRIFT_MAX;
+    for (; g->drifts_put < g->drifts_n; g->drifts_put++) {
+        unsigned place = (unsigned)(g->drifts_put % AGENT_DRIFT_MAX);
+        const struct drift *d = &g->drifts[place];
+        struct value *v = value_map();
+        struct buf bytes = BUF_INIT;
+        char key[sizeof(PREFIX) + 10];
+        snprintf(key, sizeof(key), "%s%03u", PREFIX, place);
+        value_set_int(v, "number", (int64_t)g->drifts_put);
+        value_set_int(v, "at", d->wall);
+        value_set_text(v, "kind", d->kind);
+        value_set_text(v, "name", d->name);
+        value_set_text(v, "text", d->said.what);
+        value_to_msgpack(v, &bytes);
+        meta_put(b, key, bytes.p, bytes.n);
+        buf_done(&bytes);
+        value_free(v);
+    }
+}

@@ -1,0 +1,16 @@
+/* repair_log.h: the last AGENT_DRIFT_MAX repairs of external changes, kept across restarts.
+ *
+ * Each is a record "repair/NNN" of STORE_META, in a ring. Older versions ignore them. */
+#ifndef KAR_AGENT_CONVERGE_REPAIR_LOG_H
+#define KAR_AGENT_CONVERGE_REPAIR_LOG_H
+
+#include "agent/state.h"
+
+/* Skips records that it cannot read. */
+int repair_log_load(struct agent *a, struct err *e);
+/* Adds a repair in memory, and tells the log and the watchers. */
+void repair_log_add(struct agent *a, const object_id *id, const struct err *reason);
+/* Adds the repairs that are in no batch yet to this one. */
+void repair_log_put(struct agent *a, struct store_batch *b);
+
+#endif
