@@ -146,6 +146,8 @@ struct agent {
     struct ip login; /* converge/management.c: where who set this node up is logged in */
 
     struct converge *converge;             /* converge/converge.h */
+    struct firewall_watch *firewall;       /* converge/firewall.c */
+    struct detached_ports *detached;       /* converge/detached.c */
     struct baseline *baseline;             /* converge/baseline.h */
     struct guard *guard;                   /* changes/guard.c */
     struct holds *holds;                   /* converge/tunnel_pair.h */

@@ -37,11 +37,10 @@ void command_value(const struct value *v, struct buf *ret)
     }
 }
 
-static void add_word(struct buf *ret, const char *word)
+void command_word(const char *word, struct buf *ret)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
                                 "._:,/=@+-";
-    buf_add_byte(ret, ' ');
     if (*word && strspn(word, plain) == strlen(word)) {
         buf_add_str(ret, word);
         return;
@@ -53,6 +52,12 @@ static void add_word(struct buf *ret, const char *word)
         buf_add_byte(ret, (uint8_t)*p);
     }
     buf_add_byte(ret, '\'');
+}
+
+static void add_word(struct buf *ret, const char *word)
+{
+    buf_add_byte(ret, ' ');
+    command_word(word, ret);
 }
 
 /* entries: a flag adds one entry, and is the field in the singular. */

@@ -18,5 +18,7 @@ const char *command_instead_of_pair(
 
 /* A value as it would be typed after a flag: 10,20-30; n1=10.0.0.1/24,n2=10.0.0.2/24. */
 void command_value(const struct value *v, struct buf *ret);
+/* One word, quoted for a shell where needed. */
+void command_word(const char *word, struct buf *ret);
 
 #endif

@@ -21,8 +21,10 @@
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/deferral.h"
+#include "agent/converge/detached.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/dns.h"
+#include "agent/converge/firewall.h"
 #include "agent/converge/health.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/management.h"
@@ -296,6 +298,11 @@ static const struct part parts[] = {
         .deadline = converge_deadline,
         .done = converge_done},
     {.load = repair_log_load},
+    {.make = detached_make, .load = detached_load, .done = detached_done},
+    {.make = firewall_make,
+        .work = firewall_work,
+        .deadline = firewall_deadline,
+        .done = firewall_done},
     {.load = boot_load, .work = boot_work, .deadline = boot_deadline},
     {.work = deferral_work, .deadline = deferral_deadline},
     {.make = guard_make, .work = guard_work, .deadline = guard_deadline, .stop = guard_stop},

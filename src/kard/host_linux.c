@@ -226,21 +226,6 @@ static bool read_number(const char *path, long long *ret)
     return ok;
 }
 
-static void check_bridge_netfilter(struct checks *l)
-{
-    long long on = 0;
-    if (!read_number("/proc/sys/net/bridge/bridge-nf-call-iptables", &on))
-        return; /* br_netfilter is not loaded: frames are left alone */
-    if (on)
-        checks_add(l, "bridge-netfilter", CHECK_WARN,
-            what("bridged frames pass through the host's IP firewall"),
-            why("bridge-nf-call-iptables is 1: a FORWARD policy of DROP isolates guests"),
-            fix("sysctl net.bridge.bridge-nf-call-iptables=0, if no other software needs it"));
-    else
-        checks_add(l, "bridge-netfilter", CHECK_OK,
-            what("bridged frames do not pass through the host's IP firewall"), NULL, NULL);
-}
-
 /* Column 2 of softnet_stat: frames dropped since boot because a CPU's queue was full. */
 static unsigned long long backlog_drops(void)
 {
@@ -321,7 +306,6 @@ static void doctor(void *ctx, struct checks *ret)
     const struct linux_host *h = ctx;
     check_limits(ret);
     check_tun(ret);
-    check_bridge_netfilter(ret);
     check_backlog(h, ret);
     check_clock(ret);
     check_disk(h, ret);

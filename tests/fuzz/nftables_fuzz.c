@@ -3,10 +3,12 @@
  * Whatever comes, each entry belongs to a set, and no name in it changes the structure of the
  * script that would install it again. */
 #include <netlink/msg.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "fuzz.h"
+#include "netcfg/nftables/bridged.h"
 #include "netcfg/nftables/listing.h"
 
 static size_t count(const struct buf *b, char c)
@@ -35,6 +37,22 @@ static void check_entries(const struct netstate *s)
     buf_done(&empty);
 }
 
+/* The names of chains are printed in shell commands. */
+static void check_bridged(void *bytes, int left)
+{
+    struct forward_listing l = {0};
+    struct bridged_counts counts = {0};
+    for (struct nlmsghdr *h = bytes; nlmsg_ok(h, left); h = nlmsg_next(h, &left)) {
+        bridged_take_chain(&l, h);
+        bridged_take_counts(&counts, h);
+    }
+    for (const struct forward_chain *c = l.others.v; c < l.others.v + l.others.n; c++)
+        FUZZ_CHECK(!strpbrk(c->table, " ;$'\"`\n") && !strpbrk(c->name, " ;$'\"`\n"));
+    for (size_t i = 0; i < counts.n; i++)
+        FUZZ_CHECK(!counts.v[i].bridge[IFNAME_MAX]);
+    free(counts.v);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
 {
     if (n < sizeof(struct nlmsghdr))
@@ -43,6 +61,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     void *bytes = mem_dup(p, n); /* aligned, and an overrun is seen */
     struct listing l = {0};
     struct netstate s;
+    check_bridged(bytes, left);
     for (struct nlmsghdr *h = bytes; nlmsg_ok(h, left); h = nlmsg_next(h, &left))
         listing_take(&l, h);
     check_entries(&l.tables[TABLE_INET].entries);

@@ -11,8 +11,10 @@
 #include "agent/converge/arp_watch.h"
 #include "agent/converge/carrier.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/detached.h"
 #include "agent/converge/dns.h"
 #include "agent/converge/duplicate.h"
+#include "agent/converge/firewall.h"
 #include "agent/converge/gateway.h"
 #include "agent/converge/lacp.h"
 #include "agent/converge/lost_nic.h"
@@ -166,6 +168,8 @@ static void judge(struct agent *a)
         ((struct ailment *)p)->noted = (struct ill){.state = OBJ_PENDING};
     lost_nics_judge(a); /* of equal states the first counts: causes before their effects */
     carriers_judge(a);
+    firewall_judge(a);
+    detached_judge(a);
     vlan_watches_judge(a);
     arp_watch_judge(a);
     dns_judge(a);
@@ -197,6 +201,7 @@ static void refresh(struct agent *a)
     if (!h->moved)
         return;
     h->moved = false;
+    detached_refresh(a);
     gateways_refresh(a);
     duplicates_refresh(a);
     lacp_refresh(a);
@@ -216,6 +221,7 @@ bool agent_health_work(struct agent *a)
     h->judge |= vlan_watches_look(a);
     h->judge |= lacp_look(a);
     h->judge |= dns_look(a);
+    h->judge |= detached_look(a);
     if (!h->judge)
         return false;
     h->judge = false;
@@ -228,7 +234,8 @@ time_ms agent_health_deadline(const struct agent *a)
     if (a->removed || !a->founded || a->stopping)
         return TIME_NEVER;
     const time_ms looks[] = {tunnels_deadline(a), gateways_deadline(a), duplicates_deadline(a),
-        lacp_deadline(a), lost_nics_deadline(a), arp_watch_deadline(a), vlan_watches_deadline(a)};
+        lacp_deadline(a), lost_nics_deadline(a), arp_watch_deadline(a), vlan_watches_deadline(a),
+        detached_deadline(a)};
     time_ms next = TIME_NEVER;
     for (size_t i = 0; i < ARRAY_LEN(looks); i++)
         next = looks[i] < next ? looks[i] : next;

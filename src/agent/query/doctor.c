@@ -11,6 +11,7 @@
 #include "agent/compaction.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dns.h"
+#include "agent/converge/firewall.h"
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
@@ -390,6 +391,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_macs(s, &l);
     mtu_doctor(a, s, &l);
     subnets_doctor(a, s, &l);
+    firewall_checks(a, &l);
     same_switches_checks(a, s, &l);
     agent_clock_checks(a, &l);
     check_store(a, &l);

@@ -5,6 +5,7 @@
 #ifndef KAR_NETCFG_KERNEL_H
 #define KAR_NETCFG_KERNEL_H
 
+#include "netcfg/kernel/bridge_firewall.h"
 #include "netcfg/plan/plan.h"
 #include "netcfg/state/netstate.h"
 
@@ -138,6 +139,9 @@ struct kernel_ops {
         struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e);
     /* The counters of all links, much cheaper than a dump; the same. */
     int (*counters)(struct kernel *k, struct link_counters *ret, struct err *e);
+    /* Measures the host's firewall. Its counters are installed only while `count` is true and they
+     * can show something. NULL in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
+    int (*firewall)(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e);
 };
 
 /* The kernel of the calling thread's network namespace. Errors: ERR_DENIED, ERR_KERNEL. */

@@ -157,6 +157,14 @@ static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
     return rtnl->ops->counters(rtnl, ret, e);
 }
 
+/* --- requests for nftables alone -------------------------------------------------------------- */
+
+static int firewall(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e)
+{
+    struct kernel *nft = driver(k, ROW_DRIVER_NFT);
+    return nft->ops->firewall(nft, count, ret, e);
+}
+
 /* --- life ------------------------------------------------------------------------------------- */
 
 static void close_(struct kernel *base)
@@ -210,6 +218,7 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
         .neighbours = neighbours,
         .dependents = dependents,
         .counters = counters,
+        .firewall = firewall,
     };
     struct kernel_linux *k = MEM_NEW(struct kernel_linux);
     k->base.ops = &ops;

@@ -39,6 +39,8 @@ struct call { /* what one of the operations was called with */
     struct neighbours *neighbours;
     struct link_dependents *dependents;
     struct link_counters *counters;
+    struct bridge_firewall *firewall;
+    bool count;
     struct err *e;
     int result;
 };
@@ -205,6 +207,16 @@ static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
     return call(k, &(struct call){.run = run_counters, .counters = ret, .e = e});
 }
 
+static void run_firewall(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->firewall(real, c->count, c->firewall, c->e);
+}
+
+static int firewall(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_firewall, .count = count, .firewall = ret, .e = e});
+}
+
 /* --- what does not block ---------------------------------------------------------------------- */
 
 static int fd(struct kernel *k)
@@ -265,6 +277,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .neighbours = real->ops->neighbours != NULL ? neighbours : NULL,
         .dependents = real->ops->dependents != NULL ? dependents : NULL,
         .counters = real->ops->counters != NULL ? counters : NULL,
+        .firewall = real->ops->firewall != NULL ? firewall : NULL,
     };
     t->base.ops = &t->ops;
     pthread_mutex_init(&t->lock, NULL);

@@ -25,6 +25,7 @@ struct nft_driver {
     bool unreported; /* a change that events() has not returned yet */
     bool untold;     /* a change since the last dump or look */
     struct kernel_features features;
+    struct firewall_counters firewall;
 };
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -212,9 +213,17 @@ static const struct kernel_features *driver_features(struct kernel *base)
     return &((struct nft_driver *)base)->features;
 }
 
+static int driver_firewall(
+    struct kernel *base, bool count, struct bridge_firewall *ret, struct err *e)
+{
+    struct nft_driver *d = (struct nft_driver *)base;
+    return firewall_measure(&d->firewall, d->socket, count, ret, e);
+}
+
 static void driver_close(struct kernel *base)
 {
     struct nft_driver *d = (struct nft_driver *)base;
+    firewall_counters_remove(&d->firewall, d->socket);
     nft_socket_close(d->socket);
     netstate_done(&d->cache);
     free(d);
@@ -244,6 +253,7 @@ int nftables_driver_open(struct kernel **ret, struct err *e)
         .events = driver_events,
         .features = driver_features,
         .close = driver_close,
+        .firewall = driver_firewall,
     };
     struct nft_driver *d = MEM_NEW(struct nft_driver);
     struct err lacking = {0};

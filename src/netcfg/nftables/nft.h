@@ -4,6 +4,7 @@
 #define KAR_NETCFG_NFTABLES_NFT_H
 
 #include "netcfg/kernel/kernel.h"
+#include "netcfg/nftables/bridged.h"
 #include "netcfg/nftables/ruleset.h"
 
 /* --- nft_linux.c --- */
@@ -32,5 +33,28 @@ int nft_socket_change(
     struct nft_socket *s, const struct netstate *deleted, const struct netstate *added);
 /* Deletes the tables that exist. Returns 0 or an errno. */
 int nft_socket_delete_tables(struct nft_socket *s);
+/* Grows with each notification that nft_socket_changed has drained. */
+uint64_t nft_socket_generation(const struct nft_socket *s);
+
+/* These three return 0 or an errno; EAGAIN: another transaction interrupted the listing. */
+typedef void (*nft_take_fn)(void *ctx, struct nlmsghdr *h);
+int nft_socket_list_chains(struct nft_socket *s, nft_take_fn take, void *ctx);
+int nft_socket_list_set(
+    struct nft_socket *s, const char *inet_table, const char *set, nft_take_fn take, void *ctx);
+int nft_socket_delete_inet_table(struct nft_socket *s, const char *table);
+
+/* --- firewall_linux.c --- */
+
+struct firewall_counters { /* zero at first */
+    struct forward_listing chains;
+    uint64_t generation; /* of the rules when they were listed */
+    bool listed;
+    bool refused; /* the counters could not be installed under these rules */
+};
+
+/* The operation `firewall` of kernel.h. s is NULL where the kernel has no nftables. */
+int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool count,
+    struct bridge_firewall *ret, struct err *e);
+void firewall_counters_remove(struct firewall_counters *c, struct nft_socket *s);
 
 #endif

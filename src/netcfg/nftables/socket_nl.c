@@ -8,6 +8,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <linux/filter.h>
+#include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <netlink/attr.h>
@@ -33,6 +34,7 @@ enum {
 struct nft_socket {
     struct nl_sock *ask, *listen;
     uint32_t seq;
+    uint64_t generation;
     size_t transaction_bytes_max;
     uint8_t *in;
 };
@@ -160,6 +162,7 @@ bool nft_socket_changed(struct nft_socket *s)
 {
     bool changed = false;
     for (int left; (left = receive(s, s->listen, MSG_DONTWAIT)) > 0 || left == -ENOBUFS;) {
+        s->generation++;
         changed |= left == -ENOBUFS;
         EACH_MESSAGE(h, s, left)
         changed |= listing_is_ours(h);
@@ -167,10 +170,15 @@ bool nft_socket_changed(struct nft_socket *s)
     return changed;
 }
 
+uint64_t nft_socket_generation(const struct nft_socket *s)
+{
+    return s->generation;
+}
+
 /* --- listing ---------------------------------------------------------------------------------- */
 
 /* Frees the request. Returns 0 or an errno; EAGAIN: interrupted. */
-static int dump(struct nft_socket *s, struct nl_msg *m, struct listing *l)
+static int dump_to(struct nft_socket *s, struct nl_msg *m, nft_take_fn take, void *ctx)
 {
     struct nlmsghdr *request = nlmsg_hdr(m);
     bool interrupted = false;
@@ -185,10 +193,37 @@ static int dump(struct nft_socket *s, struct nl_msg *m, struct listing *l)
             interrupted |= (h->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
             if (h->nlmsg_type == NLMSG_DONE || h->nlmsg_type == NLMSG_ERROR)
                 return interrupted ? EAGAIN : errno_of(h);
-            listing_take(l, h);
+            take(ctx, h);
         }
     }
     return -left;
+}
+
+static void take_listed(void *listing, struct nlmsghdr *h)
+{
+    listing_take(listing, h);
+}
+
+static int dump(struct nft_socket *s, struct nl_msg *m, struct listing *l)
+{
+    return dump_to(s, m, take_listed, l);
+}
+
+int nft_socket_list_chains(struct nft_socket *s, nft_take_fn take, void *ctx)
+{
+    return dump_to(s,
+        message(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETCHAIN, NLM_F_DUMP, NFPROTO_UNSPEC), take,
+        ctx);
+}
+
+int nft_socket_list_set(
+    struct nft_socket *s, const char *inet_table, const char *set, nft_take_fn take, void *ctx)
+{
+    struct nl_msg *m = message(
+        NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETSETELEM, NLM_F_DUMP, NFPROTO_INET);
+    nla_put_string(m, NFTA_SET_ELEM_LIST_TABLE, inet_table);
+    nla_put_string(m, NFTA_SET_ELEM_LIST_SET, set);
+    return dump_to(s, m, take, ctx);
 }
 
 static int dump_table(struct nft_socket *s, enum ruleset_table t, struct listing *l)
@@ -322,4 +357,14 @@ int nft_socket_delete_tables(struct nft_socket *s)
     }
     commit(&t);
     return t.errno_;
+}
+
+int nft_socket_delete_inet_table(struct nft_socket *s, const char *table)
+{
+    struct transaction t = {.s = s};
+    struct nl_msg *m = message(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_DELTABLE, 0, NFPROTO_INET);
+    nla_put_string(m, NFTA_TABLE_NAME, table);
+    add(&t, m);
+    commit(&t);
+    return t.errno_ == ENOENT ? 0 : t.errno_;
 }

@@ -1,0 +1,122 @@
+/* bridged_nl.c: see nftables/bridged.h. */
+#include "netcfg/nftables/bridged.h"
+
+#include <arpa/inet.h>
+#include <endian.h>
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "netcfg/nftables/ruleset.h"
+
+/* clang-format off */
+/* Other broadcasts and multicasts are left out: firewalls drop them routinely. */
+#define COUNTER(name, priority) \
+    "set " name " { type nf_proto . ifname . ifname; size 65535; flags dynamic, timeout; timeout 1h; }\n" \
+    "chain " name " {\n" \
+    "type filter hook forward priority " priority "\n" \
+    "meta iifkind != \"bridge\" accept\n" \
+    "meta pkttype { broadcast, multicast } udp dport 67 " UPDATE(name) \
+    "meta pkttype != { broadcast, multicast } " UPDATE(name) \
+    "}\n"
+#define UPDATE(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter }\n"
+
+/* The first counter comes just after kar's own filter, whose drops are not the firewall's. */
+const char bridged_script[] =
+    "add table inet " BRIDGED_TABLE "\n"
+    "delete table inet " BRIDGED_TABLE "\n"
+    "table inet " BRIDGED_TABLE " {\n"
+    COUNTER(BRIDGED_ENTERED, "-9")
+    COUNTER(BRIDGED_PASSED, "1000000")
+    "}\n";
+/* clang-format on */
+
+enum { KEY_IN = 4, KEY_OUT = KEY_IN + IFNAME_BYTES, KEY_BYTES = KEY_OUT + IFNAME_BYTES };
+
+static struct nlattr *attr_of(struct nlmsghdr *h, int type)
+{
+    return nlmsg_find_attr(h, sizeof(struct nfgenmsg), type);
+}
+
+static struct nlattr *nested(const struct nlattr *a, int type)
+{
+    return a != NULL ? nla_find(nla_data(a), nla_len(a), type) : NULL;
+}
+
+static bool is_be32(const struct nlattr *a, uint32_t value)
+{
+    return a != NULL && nla_len(a) >= 4 && ntohl(nla_get_u32(a)) == value;
+}
+
+static bool is_message(struct nlmsghdr *h, int type)
+{
+    return h->nlmsg_type == (NFNL_SUBSYS_NFTABLES << 8 | type) &&
+           nlmsg_valid_hdr(h, sizeof(struct nfgenmsg));
+}
+
+/* These names become part of a shell command, so only plain ones are taken. */
+static bool take_name(const struct nlattr *a, char ret[FORWARD_NAME_BYTES])
+{
+    size_t n = a != NULL ? strnlen(nla_data(a), (size_t)nla_len(a)) : 0;
+    if (n == 0 || n >= FORWARD_NAME_BYTES)
+        return false;
+    memset(ret, 0, FORWARD_NAME_BYTES);
+    memcpy(ret, nla_data(a), n);
+    return strspn(ret, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789./_-") == n;
+}
+
+void bridged_take_chain(void *listing, struct nlmsghdr *h)
+{
+    struct forward_listing *l = listing;
+    if (!is_message(h, NFT_MSG_NEWCHAIN) ||
+        !is_be32(nested(attr_of(h, NFTA_CHAIN_HOOK), NFTA_HOOK_HOOKNUM), NF_INET_FORWARD))
+        return;
+    uint8_t family = ((const struct nfgenmsg *)nlmsg_data(h))->nfgen_family;
+    struct forward_chain c = {
+        .family = family == NFPROTO_IPV4   ? 4
+                  : family == NFPROTO_IPV6 ? 6
+                                           : 0,
+        .drops = is_be32(attr_of(h, NFTA_CHAIN_POLICY), NF_DROP),
+    };
+    if ((c.family == 0 && family != NFPROTO_INET) ||
+        !take_name(attr_of(h, NFTA_CHAIN_TABLE), c.table) ||
+        !take_name(attr_of(h, NFTA_CHAIN_NAME), c.name))
+        return;
+    if (c.family == 0 && strcmp(c.table, BRIDGED_TABLE) == 0)
+        l->ours++;
+    else if ((c.family != 0 || strcmp(c.table, RULESET_TABLE) != 0) &&
+             l->others.n < FORWARD_CHAINS_MAX)
+        l->others.v[l->others.n++] = c;
+}
+
+/* A packet that leaves through another bridge than it came from was routed. */
+static void take_count(struct bridged_counts *l, const struct nlattr *element)
+{
+    const struct nlattr *key = nested(nested(element, NFTA_SET_ELEM_KEY), NFTA_DATA_VALUE);
+    const struct nlattr *packets = nested(
+        nested(nested(element, NFTA_SET_ELEM_EXPR), NFTA_EXPR_DATA), NFTA_COUNTER_PACKETS);
+    if (key == NULL || nla_len(key) != KEY_BYTES || packets == NULL || nla_len(packets) < 8)
+        return;
+    const char *k = nla_data(key);
+    struct bridged_count c = {
+        .family = k[0] == NFPROTO_IPV6 ? 6 : 4, .packets = be64toh(nla_get_u64(packets))};
+    memcpy(c.bridge, k + KEY_IN, IFNAME_MAX);
+    if (memcmp(k + KEY_IN, k + KEY_OUT, IFNAME_BYTES) == 0)
+        VEC_PUSH(l, c);
+}
+
+void bridged_take_counts(void *counts, struct nlmsghdr *h)
+{
+    struct nlattr *list = is_message(h, NFT_MSG_NEWSETELEM)
+                              ? attr_of(h, NFTA_SET_ELEM_LIST_ELEMENTS)
+                              : NULL;
+    struct nlattr *element;
+    int left;
+    if (list == NULL)
+        return;
+    nla_for_each_nested(element, list, left) take_count(counts, element);
+}

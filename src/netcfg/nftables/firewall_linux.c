@@ -1,0 +1,109 @@
+/* firewall_linux.c: measures what the host's firewall does to bridged packets.
+ *
+ * Happy path: the counters exist only while br_netfilter is on, so other hosts pay nothing. They do
+ * not wait for a firewall, or they would miss its first drops. Chains are listed again only after a
+ * notification. Failure modes: counters that cannot be installed are tried again when the rules
+ * next change. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "netcfg/nftables/nft.h"
+
+/* Whether a file has this line; -1 if it cannot be read. */
+static int has_line(const char *path, const char *wanted)
+{
+    char line[64];
+    bool found = false;
+    FILE *f = fopen(path, "re");
+    if (f == NULL)
+        return -1;
+    while (!found && fgets(line, sizeof(line), f) != NULL)
+        found = strcmp(line, wanted) == 0;
+    fclose(f);
+    return found;
+}
+
+/* Only root may read the list of tables. Asking through a socket would load the module. */
+static bool has_legacy_filter(const char *tables, const char *module)
+{
+    int listed = has_line(tables, "filter\n");
+    return listed < 0 ? access(module, F_OK) == 0 : listed;
+}
+
+static void read_settings(struct bridge_firewall *ret)
+{
+    ret->filters[0] = has_line("/proc/sys/net/bridge/bridge-nf-call-iptables", "1\n") > 0;
+    ret->filters[1] = has_line("/proc/sys/net/bridge/bridge-nf-call-ip6tables", "1\n") > 0;
+    ret->legacy[0] = ret->filters[0] &&
+                     has_legacy_filter("/proc/net/ip_tables_names", "/sys/module/iptable_filter");
+    ret->legacy[1] = ret->filters[1] &&
+                     has_legacy_filter("/proc/net/ip6_tables_names", "/sys/module/ip6table_filter");
+}
+
+static int list_chains(struct firewall_counters *c, struct nft_socket *s)
+{
+    struct forward_listing l = {0};
+    if (c->listed && c->generation == nft_socket_generation(s))
+        return 0;
+    int r = nft_socket_list_chains(s, bridged_take_chain, &l);
+    if (r == 0)
+        *c = (struct firewall_counters){l, nft_socket_generation(s), .listed = true};
+    return r;
+}
+
+static void install(struct firewall_counters *c)
+{
+    struct buf script = BUF_INIT;
+    struct kop_result result;
+    if (c->chains.ours == BRIDGED_CHAINS || c->refused)
+        return;
+    buf_add_str(&script, bridged_script);
+    nft_run(&script, false, &result);
+    buf_done(&script);
+    c->refused = result.code != 0;
+    c->chains.ours = c->refused ? c->chains.ours : BRIDGED_CHAINS;
+}
+
+void firewall_counters_remove(struct firewall_counters *c, struct nft_socket *s)
+{
+    if (c->chains.ours > 0 && nft_socket_delete_inet_table(s, BRIDGED_TABLE) == 0)
+        c->chains.ours = 0;
+}
+
+/* In this order, a packet that is on its way between the two counters does not look dropped. */
+static int read_counts(struct nft_socket *s, struct bridge_firewall *ret)
+{
+    int r = nft_socket_list_set(
+        s, BRIDGED_TABLE, BRIDGED_ENTERED, bridged_take_counts, &ret->entered);
+    return r != 0 ? r
+                  : nft_socket_list_set(
+                        s, BRIDGED_TABLE, BRIDGED_PASSED, bridged_take_counts, &ret->passed);
+}
+
+int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool count,
+    struct bridge_firewall *ret, struct err *e)
+{
+    *ret = (struct bridge_firewall){0};
+    read_settings(ret);
+    bool filters = ret->filters[0] || ret->filters[1];
+    int r = s != NULL && (filters || !c->listed) ? list_chains(c, s) : 0;
+    ret->chains = c->chains.others;
+    ret->generation = c->generation;
+    ret->applies = filters && (ret->chains.n > 0 || ret->legacy[0] || ret->legacy[1]);
+    if (s != NULL && r == 0 && count && filters)
+        install(c);
+    else if (s != NULL && r == 0)
+        firewall_counters_remove(c, s);
+    ret->counting = c->chains.ours == BRIDGED_CHAINS;
+    if (r == 0 && ret->counting)
+        r = read_counts(s, ret);
+    if (r == 0)
+        return 0;
+    free(ret->entered.v);
+    free(ret->passed.v);
+    return err_set(e, r == EAGAIN ? ERR_BUSY : ERR_KERNEL,
+        what("cannot read the counters of bridged packets"), why("%s", strerror(r)), NULL);
+}

@@ -1,0 +1,82 @@
+# Other programs of the host that cut guests off: firewalls, and tools that empty a bridge.
+# shellcheck shell=bash disable=SC2016 # the commands of a row are expanded when they run
+[ -z "${KAR_HOST_LACKS_ONLY:-}" ] || modprobe br_netfilter # only in the VM, whose kernel is the test's own
+faults_lab
+
+doctor_says() { # node, check
+    node "$1" doctor -o json | gojq -r --arg name "$2" '.checks[] | select(.name == $name) | "\(.result): \(.what)"'
+}
+counters_of() { on "$1" nft list tables | found kar_bridged; }
+lacks_counters() { [ -n "$(counters_of "$1")" ] || echo "no counters"; }
+# Longer than any of kar's grace periods.
+stays_healthy() { # what, namespace, address
+    on "$2" ping -q -c 25 -i 0.2 "$3" >/dev/null
+    check_none "$1" unhealthy
+}
+
+firewall_rows() {
+    local dropped="the firewall of n2 drops the IPv4 packets bridged by" i
+    on n2 sysctl -qw net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1
+    until_none 60 "with br_netfilter kar counts" lacks_counters n2
+
+    fault docker packets="l1 10.2.0.2" why=l2 \
+        inject="on n2 iptables-nft -P FORWARD DROP" cause="$dropped lan" \
+        metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
+        offer="iptables-nft -I FORWARD -i lan -o lan -j ACCEPT"
+    stays_healthy "a firewall that accepts the switch's packets is no fault" l1 10.2.0.2
+    check_has "nor a warning" "$(doctor_says 2 bridge-netfilter)" "ok: "
+    on n2 nft delete table ip filter
+
+    fault firewall_legacy packets="r1 10.1.0.2" why=r2 \
+        inject="on n2 iptables-legacy -P FORWARD DROP" cause="$dropped red" \
+        metric='^kar_object_not_active.*"red"' alert=KarObjectDown \
+        offer="iptables-legacy -I FORWARD -i red -o red -j ACCEPT" \
+        teardown="on n2 iptables-legacy -P FORWARD ACCEPT"
+
+    # A rule drops, not the policy, and only IPv6. kard is restarted meanwhile.
+    for i in 1 2; do ip -n l$i address add fd00:2::$i/64 dev eth0 nodad; done
+    fault firewall_nftables packets="l1 fd00:2::2" why=l2 \
+        inject='on n2 nft "table inet host { chain pass { type filter hook forward priority 0; meta nfproto ipv6 drop; }; }" &&
+            node_kill 2 && node_start 2 && node_ready 2 && { on l1 ping -q -c 100 -i 0.2 fd00:2::2 & }' \
+        cause="the firewall of n2 drops the IPv6 packets bridged by lan" \
+        metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
+        offer="nft insert rule inet host pass 'iifname \"lan\" oifname \"lan\" accept'"
+
+    on n2 sysctl -qw net.bridge.bridge-nf-call-iptables=0 net.bridge.bridge-nf-call-ip6tables=0
+    until_none 60 "without br_netfilter the counters are removed" counters_of n2
+}
+if on n2 test -e /proc/sys/net/bridge/bridge-nf-call-iptables; then
+    firewall_rows
+else
+    skip "the faults of firewalls" "br_netfilter is not loaded"
+fi
+
+hypervisor_port() { # name of the port, address of the guest vm-NAME
+    ip netns add "vm-$1" && ip -n n2 link add "$1" up master lan type veth peer name eth0 netns "vm-$1" &&
+        ip -n "vm-$1" link set eth0 up && ip -n "vm-$1" address add "$2/24" dev eth0
+}
+fault port_detached packets="l1 10.2.0.50" why=lan \
+    setup="hypervisor_port vnet0 10.2.0.50" inject="ip -n n2 link set vnet0 nomaster" \
+    cause="vnet0 was taken out of lan on n2" metric='^kar_object_not_active.*"lan"' alert=KarObjectImpaired \
+    offer="ip link set vnet0 master lan"
+
+name=port_detached # for expect
+ip -n n2 link set vnet0 nomaster
+expect "it is found again" unsaid "vnet0 was taken out" 2 status
+node 2 switch set lan --ageing-s 200 --yes >/dev/null 2>&1 # durable only after all that was stored before
+node_kill 2 && node_start 2 && node_ready 2
+expect "also after a restart" unsaid "vnet0 was taken out" 2 status
+ip -n n2 link set vnet0 down
+expect "a port that is set down is no fault" unhealthy
+
+for i in 1 2 3; do hypervisor_port vnet$i 10.2.0.5$i; done
+stays_healthy "ports that a hypervisor attaches are no fault" l1 10.2.0.51
+ip -n n2 -batch - <<'END'
+link set vnet1 nomaster
+link delete vnet1
+link set vnet2 nomaster
+link set vnet2 master red
+link set vnet3 nomaster
+link set vnet3 down
+END
+stays_healthy "nor those that it deletes, moves or sets down" l1 10.2.0.2
