@@ -148,6 +148,24 @@ scenario_replaced_switch() {
     check "one that is created again gets the known ports" "$(reaches blue 10.1.0.102)" yes
 }
 
+# A hypervisor attaches the interface itself, and its hook creates the port.
+scenario_replaced_under_a_hypervisor() {
+    cluster 3
+    must 1 switch create lan --node all
+    nodes_settle 60
+    split 3
+    foreign_guest 3 pink 10.1.0.2/24
+    must 3 port create pink --switch lan --type existing
+    must 1 switch delete lan --force
+    must 1 switch create lan --node all
+    local winner
+    winner=$(switch_id 1)
+    heal 3
+    others_are_apart "$winner" pink
+    must 3 port set pink --switch lan
+    check "until it is attached on request" "$(reaches pink 10.1.0.101)" yes
+}
+
 # --- membership -------------------------------------------------------------------------------------
 
 scenario_two_hosts_one_name() {

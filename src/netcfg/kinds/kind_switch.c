@@ -108,8 +108,7 @@ void render_late_uplinks(struct renderer *r)
 static bool replaces_rival(const struct renderer *r, const struct netlink *l)
 {
     const struct netlink *is = netstate_link(r->host->actual, l->name);
-    bool other = is != NULL && is->ours && !ID_EQ(&is->owner, &l->owner) &&
-                 !netlink_is_adopted(is) && !netlink_is_adopted(l);
+    bool other = is != NULL && is->ours && !ID_EQ(&is->owner, &l->owner);
     const struct object *rival = other ? intent_get(r->in, &is->owner) : NULL;
     return rival != NULL && strcmp(rival->name, l->name) == 0 &&
            intent_on_node(r->in, rival, r->host->node);

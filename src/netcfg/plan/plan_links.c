@@ -55,7 +55,7 @@ static void delete_one(struct planner *p, uint32_t h, uint64_t recreate_bits)
     } else if (p->want->links.v[w].kind != l->kind) {
         op = plan_add_link(
             p->out, KOP_LINK_DELETE, l, "%s: its name is to be another kind of link's", title);
-    } else if (p->want->links.v[w].evicts) {
+    } else if (p->want->links.v[w].evicts && !ID_EQ(&p->want->links.v[w].owner, &l->owner)) {
         op = plan_add_link(
             p->out, KOP_LINK_DELETE, l, "%s: another object has won its name", title);
     } else {

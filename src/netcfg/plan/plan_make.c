@@ -88,8 +88,9 @@ static void pair(struct planner *p, uint32_t w, uint32_t h, uint64_t recreate_bi
         block(p, w, "is the name of somebody else's interface", wanted->name);
         return;
     }
-    bool recreate = !wanted->borrowed &&
-                    (differs || (wanted->evicts && !ID_EQ(&wanted->owner, &actual->owner)));
+    bool evicts = wanted->evicts && !ID_EQ(&wanted->owner, &actual->owner) &&
+                  !netlink_is_adopted(wanted) && !netlink_is_adopted(actual);
+    bool recreate = !wanted->borrowed && (differs || evicts);
     p->want_fate[w] = recreate ? WANT_RECREATE : WANT_KEEP;
     p->have_fate[h] = recreate ? HAVE_RECREATE : HAVE_KEEP;
     p->doomed |= recreate;

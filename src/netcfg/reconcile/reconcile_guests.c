@@ -25,6 +25,7 @@ enum {
 struct guest_port {
     uint32_t index; /* names are given again, indices are not */
     char name[IFNAME_BYTES], bridge[IFNAME_BYTES];
+    object_id owner;            /* of the bridge */
     time_ms left_at;            /* outside since then; 0: inside */
     time_ms unwanted_at;        /* nobody wants the bridge since then; 0: it is wanted */
     time_ms bare_at;            /* without the VLANs that it had since then; 0: with them */
@@ -66,7 +67,7 @@ static void keep_in(struct guest_ports *now, const struct netlink *port, const c
     const struct guest_port *was, const struct guest_ports *g, const struct netstate *actual,
     time_ms at)
 {
-    struct guest_port p = {.index = port->index};
+    struct guest_port p = {.index = port->index, .owner = netstate_link(actual, bridge)->owner};
     size_t from = netrows_first(
                actual->vlans.v, actual->vlans.n, sizeof(*actual->vlans.v), port->name),
            to = from;
@@ -164,8 +165,9 @@ void guest_ports_plan(
         const struct guest_port *p = &g->v[i];
         const struct netlink *bridge = netstate_link(desired, p->bridge);
         bool anew = links > 0 && is_made(plan, p->bridge);
-        if (bridge == NULL || !bridge->ours || (!anew && p->left_at != 0) ||
-            (anew && bridge->evicts))
+        if (bridge == NULL || !bridge->ours || (!anew && p->left_at != 0))
+            continue;
+        if (anew && bridge->evicts && !ID_EQ(&bridge->owner, &p->owner))
             continue;
         if (anew)
             put_back(p, bridge, plan);

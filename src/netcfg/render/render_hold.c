@@ -100,10 +100,23 @@ static bool has_lost_bridge(
            lineage_is_misplaced(r->in, port, intent_get(r->in, &next->owner));
 }
 
+/* A port that was attached to another switch of this name shows that the guests of that one were
+ * not meant for the present one. A hypervisor may have put the port's interface there itself. */
+static void evict_guests(struct renderer *r, const struct object *port)
+{
+    const char *name = object_text(port, "switch", r->host->node);
+    struct netlink *bridge = name != NULL ? render_find(r, name) : NULL;
+    if (bridge != NULL && bridge->ours && bridge->kind == LINK_BRIDGE &&
+        lineage_is_misplaced(r->in, port, intent_get(r->in, &bridge->owner)))
+        bridge->evicts = true;
+}
+
 void render_hold(struct renderer *r, const struct object *o)
 {
     const struct netstate *s = r->host->actual;
     r->notes->live = true;
+    if (o->kind == KIND_PORT)
+        evict_guests(r, o);
     if (netcfg_of(o->kind)->hold != NULL)
         netcfg_of(o->kind)->hold(r, o);
     for (size_t i = 0; i < s->links.n; i++) {
