@@ -565,8 +565,12 @@ changes_may_be_lost() { sed -i "s/^acked \(.* n$1\)\$/unreplicated \1/" "$LAB_DI
 # One attempt, as an operator makes it: the node leaves unless it has, and joins through the sponsor.
 rejoin() { # sponsor
     local token answer
-    if [ -n "$(members "$departed")" ]; then
-        answer=$(node "$departed" leave --yes 2>&1) || { say "n$departed does not leave: $answer" && return 1; }
+    if [ -n "$(members "$departed")" ] && ! answer=$(node "$departed" leave --yes 2>&1); then
+        say "n$departed does not leave: $answer"
+        [[ $answer == *"is an end of"* ]] || return
+        say "it is removed with its tunnel: $(node "$1" node remove "n$departed" --yes --force 2>&1)"
+        removed=$departed
+        return 1
     fi
     if members "$1" | grep -qx "n$departed"; then
         say "n$departed is removed on n$1: $(node "$1" node remove "n$departed" --yes --force 2>&1)"
