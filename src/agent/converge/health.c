@@ -34,7 +34,7 @@ struct agent_health {
     bool judge;          /* a part has news */
 };
 
-/* Ports matter only while a link is down. */
+/* Ports matter only while a link is down or a guest has lost its NIC. */
 enum { ASKED = K_PLACED & ~K(PORT) };
 
 void agent_health_make(struct agent *a)
@@ -69,7 +69,8 @@ void agent_health_touch(struct agent *a)
 
 void agent_health_touch_object(struct agent *a, const object_id *id, enum kind kind)
 {
-    a->health->links |= (ASKED & ~K_TUNNELS & 1u << kind) != 0 || carriers_any_down(a);
+    a->health->links |= (ASKED & ~K_TUNNELS & 1u << kind) != 0 || carriers_any_down(a) ||
+                        lost_nics_any(a);
     if (K_TUNNELS & 1u << kind)
         map_set(&a->health->tunnels, id->b, sizeof(id->b), a);
     else

@@ -140,10 +140,18 @@ bool lost_nics_look(struct agent *a)
             l->v[kept++] = x;
     }
     l->n = kept;
-    l->at = agent_now(a) + LOST_NICS_EACH_MS;
+    l->at = TIME_NEVER; /* only the end of a namespace is not announced */
+    for (size_t i = 0; i < l->n; i++)
+        if (l->v[i].peer_netns)
+            l->at = agent_now(a) + LOST_NICS_EACH_MS;
     if (news)
         store(a);
     return news || (first && l->n > 0);
+}
+
+bool lost_nics_any(const struct agent *a)
+{
+    return a->lost_nics->n > 0;
 }
 
 time_ms lost_nics_deadline(const struct agent *a)
