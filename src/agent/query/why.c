@@ -363,6 +363,13 @@ static void add_steps(const struct part *p, bool reversed, struct value *ret)
         value_add(ret, value_clone(steps->v[reversed ? steps->n - 1 - i : i]));
 }
 
+static bool same_reason(const struct value *x, const struct value *y)
+{
+    const char *first = value_get_text(value_get(x, "reason"), "what");
+    const char *second = value_get_text(value_get(y, "reason"), "what");
+    return first && second && strcmp(first, second) == 0;
+}
+
 /* The first step that does not work at all, else the first that works in part. -1: none. Of the
  * first `home` steps, which lead down to the wire, the cause is the last one of a run. */
 static int64_t first_break(const struct value *steps, size_t home)
@@ -371,6 +378,8 @@ static int64_t first_break(const struct value *steps, size_t home)
     for (size_t i = 0; i < steps->n; i++) {
         if (is_active(steps->v[i]))
             continue;
+        for (size_t k = i + 1; k < home; k++) /* an overlay's switch works above a dead link */
+            i = same_reason(steps->v[i], steps->v[k]) ? k : i;
         while (i + 1 < home && !is_active(steps->v[i + 1]))
             i++;
         const char *state = value_get_text(steps->v[i], "state");
