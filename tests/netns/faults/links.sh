@@ -28,8 +28,9 @@ fault stack_cut packets="l1 10.2.0.2" why=l2 \
 
 # --- guests ------------------------------------------------------------------------------------------
 name=guests
+must 2 port create vm1 --switch lan --type tap
 guest_of() { node 2 port show "$1" -o json | gojq -r '"\(.status.n2.state) \(.live.n2.connected)"'; }
-check "a VM that is off is no fault" "$(guest_of deep)" "active false"
+check "a VM that is off is no fault" "$(guest_of vm1)" "active false"
 check_has "the list shows it" "$(node 2 port list | tr -s ' ')" " disconnected active"
 check "a running guest" "$(guest_of l2)" "active true"
 guest_make 2 brief lan 10.2.0.9/24
@@ -40,17 +41,17 @@ expect "a container that ends takes its veth along, and is no fault" lacks "acti
 if command -v qemu-system-x86_64 >/dev/null; then
     vm_start() {
         nsenter --net=/run/netns/n2 -- qemu-system-x86_64 -machine none -nodefaults -display none \
-            -netdev tap,id=n,ifname=deep,script=no,downscript=no 2>/dev/null &
+            -netdev tap,id=n,ifname=vm1,script=no,downscript=no 2>/dev/null &
         vm=$!
-        expect "a VM has its TAP" lacks "active true" guest_of deep
+        expect "a VM has its TAP" lacks "active true" guest_of vm1
     }
     vm_start
-    ip -n n2 link delete deep
-    expect "its TAP is recreated" lacks "no-connectivity false" guest_of deep
+    ip -n n2 link delete vm1
+    expect "its TAP is recreated" lacks "no-connectivity false" guest_of vm1
     kill $vm && wait $vm
     vm_start
     kill $vm && wait $vm
-    expect "a VM that stops is no fault" lacks "active false" guest_of deep
+    expect "a VM that stops is no fault" lacks "active false" guest_of vm1
 else
     skip "a VM that loses its TAP" "QEMU is not installed"
 fi
