@@ -302,6 +302,10 @@ static void member_refresh(struct member *m, const struct intent *in, const stru
     m->leaving = !entry || is_leaving(entry);
     /* An acceptor is not locked out early: its vote may be needed for its own removal. */
     m->is.removed = !decides && (m->is.slot || m->leaving);
+    /* A former member keeps the name of its removal, in whatever order its changes arrived. */
+    const struct revision *last = !o && entry && entry->revs_n ? entry->revs[0] : NULL;
+    if (last && last->type == OP_DELETE && schema_node_name_valid(last->object->name))
+        o = last->object;
     if (!o)
         return;
     m->named = true;

@@ -209,6 +209,22 @@ scenario_edit_during_removal() {
 }
 exported_nodes() { node "$1" export -o json | gojq -r 'map(select(.kind == "node").name) | sort | join(" ")'; }
 
+origin_of() { node "$1" history -o json | gojq -r --arg m "$2" '.[] | select(.message == $m).origin'; }
+scenario_rename_during_removal() {
+    cluster 3
+    must 3 switch create mine -m mine
+    nodes_acceptors 3
+    nodes_settle 60
+    split 2 3
+    node 1 node remove n3 --yes >/dev/null 2>&1
+    must 2 node rename n3 other
+    heal 2 3
+    for i in 1 2; do
+        until_none 120 "n$i knows of the removal" differs "n1 n2" node_names $i
+        until_none 60 "and names the former member as the others do" differs n3 origin_of $i mine
+    done
+}
+
 scenario_cut_off_node_leaves() {
     cluster 2
     split 2
