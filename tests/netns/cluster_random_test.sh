@@ -763,14 +763,21 @@ grants_without() { # number
     node_ready "$1"
     seen_none "n$1 is back" nodes_apart 1 2 3
 }
+# A restored node's vote counts only after the others have seated it again.
+votes_missing() {
+    local i
+    for i in 1 2 3; do lacks "needed: 2, reached: 3" node $i doctor -o json; done
+}
 cluster_works() {
     local i down=($((script_seed % 3 + 1)))
     [ "$count" -lt $long_count ] || down=(1 2 3)
-    nodes_acceptors 3
-    check "$script_title: three nodes vote" $? 0
+    seen_none "three nodes vote" votes_missing
     seen_none "status is the same on every node" status_differs
     check_none "$script_title: no node is busy" nodes_refusing
-    for i in "${down[@]}"; do grants_without "$i"; done
+    for i in "${down[@]}"; do
+        seen_none "all votes count" votes_missing
+        grants_without "$i"
+    done
     nodes_settle 120
 }
 
