@@ -161,6 +161,8 @@ ask 2 why nobody
 check "an unknown name" "$code: $(head -n 1 <<<"$err")" "5: error: nobody knows nobody"
 
 # --- where it breaks -------------------------------------------------------------------------------
+check "a healthy lab's doctor has no warning, except of the machine that runs it" \
+    "$(node 1 doctor -o json | gojq -r '.checks[] | select(.result != "ok" and (.name | IN("disk", "limits", "netdev", "tun") | not)).what')" ""
 check "a way that works" "$(broken 3 web1)" nowhere
 ip link set eth1-2 down
 becomes "a cut cable is found, not only the tunnel above it" "n2 nic eth1" broken 1 web1
