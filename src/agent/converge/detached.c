@@ -7,6 +7,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
+#include "agent/converge/repair_log.h"
 #include "agent/record.h"
 #include "base/mem.h"
 #include "intent/command.h"
@@ -15,15 +16,19 @@
 #include "netcfg/host/guest.h"
 #include "netcfg/host/maker.h"
 
-enum { GRACE_MS = 3000 }; /* for a hypervisor to finish detaching or moving its port */
+enum {
+    GRACE_MS = 3000,                 /* for a hypervisor to finish detaching or moving its port */
+    SAME_EVENT_MS = GRACE_MS + 5000, /* a repair of the switch is related if it is this recent */
+};
 
-static const char KEY[] = "detached"; /* [{port, index, switch}] */
+static const char KEY[] = "detached"; /* [{port, index, switch, down}] */
 
 struct hypervisor_port {
     char name[IFNAME_BYTES], bridge[IFNAME_BYTES];
     uint32_t index;
     time_ms report_at; /* TIME_NEVER: it is attached */
     bool reported;
+    bool forced_down; /* by a program that reconfigured the whole switch */
 };
 
 struct detached_ports {
@@ -70,8 +75,11 @@ int detached_load(struct agent *a, struct err *e)
         const char *name = value_get_text(list->v[i], "port");
         const char *bridge = value_get_text(list->v[i], "switch");
         uint32_t index = (uint32_t)value_get_int(list->v[i], "index", 0);
-        if (name && bridge && strlen(name) <= IFNAME_MAX)
-            port_attached(a->detached, name, index, bridge)->reported = true;
+        if (!name || !bridge || strlen(name) > IFNAME_MAX)
+            continue;
+        struct hypervisor_port *p = port_attached(a->detached, name, index, bridge);
+        p->reported = true;
+        p->forced_down = value_get_bool(list->v[i], "down", false);
     }
     value_free(list);
     buf_done(&bytes);
@@ -92,6 +100,7 @@ static void save(struct agent *a)
         value_set_text(v, "port", p->name);
         value_set_int(v, "index", p->index);
         value_set_text(v, "switch", p->bridge);
+        value_set_bool(v, "down", p->forced_down);
     }
     value_to_msgpack(list, &bytes);
     meta_put(&b, KEY, bytes.p, bytes.n);
@@ -110,14 +119,33 @@ static bool is_hypervisors(const struct agent *a, const struct netlink *l)
            !netstate_link(converge_desired(a), l->name);
 }
 
-/* A port with an address of its own serves a routed guest. */
+/* A port with an address of its own serves a routed guest. One that is down is a candidate until
+ * its grace period ends. */
 static bool is_cut_off(const struct agent *a, const struct hypervisor_port *p)
 {
     const struct netstate *actual = converge_last_actual(a);
     const struct netlink *l = netstate_link(actual, p->name);
     const struct netlink *bridge = netstate_link(actual, p->bridge);
-    return l && l->index == p->index && l->carrier && !netlink_name(l, NA_MASTER)[0] && bridge &&
-           bridge->ours && is_hypervisors(a, l) && !netstate_address(actual, l->name).family;
+    if (!l || l->index != p->index || netlink_name(l, NA_MASTER)[0] || !bridge || !bridge->ours ||
+        !is_hypervisors(a, l) || netstate_address(actual, l->name).family)
+        return false;
+    return netlink_uint(l, NA_UP) ? l->carrier : !p->reported || p->forced_down;
+}
+
+/* ifreload sets the ports that it removes down, as a hypervisor may. Unlike a hypervisor, it also
+ * changes the switch, which kar has then repaired. */
+static void end_grace(struct agent *a, struct hypervisor_port *p)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    if (!is_cut_off(a, p))
+        return;
+    bool down = !netlink_uint(netstate_link(actual, p->name), NA_UP);
+    p->forced_down = down && repair_log_has(a, &netstate_link(actual, p->bridge)->owner,
+                                 agent_wall(a) - SAME_EVENT_MS);
+    p->reported = !down || p->forced_down;
+    a->detached->changed |= p->reported;
+    if (!p->reported)
+        free(map_remove_str(&a->detached->by_name, p->name));
 }
 
 void detached_refresh(struct agent *a)
@@ -157,8 +185,8 @@ bool detached_look(struct agent *a)
     if (d->due <= agent_now(a)) {
         for (size_t i = 0; map_each(&d->by_name, &i, NULL, NULL, &x);) {
             struct hypervisor_port *p = x;
-            d->changed |= !p->reported && p->report_at <= agent_now(a);
-            p->reported |= p->report_at <= agent_now(a);
+            if (!p->reported && p->report_at <= agent_now(a))
+                end_grace(a, p);
         }
         detached_refresh(a);
     }
@@ -202,20 +230,22 @@ static const char *prevention(const struct host_files *files, const struct netli
 
 /* One note for the switch: it names all of its detached ports, and gives the fix for `first`. */
 static void note(struct agent *a, const struct host_files *files, const struct netlink *bridge,
-    const char *first, struct words *ports)
+    const struct hypervisor_port *first, struct words *ports)
 {
-    struct err_text word, more;
+    struct err_text word, more, dismiss = {""};
     struct err e;
     bool one = ports->n == 1;
-    shell_word(first, &word);
+    shell_word(first->name, &word);
+    if (!first->forced_down)
+        err_text_format(&dismiss, "; if it was intended: ip link set %s down", word.s);
     err_set(&e, ERR_BLOCKED,
         what("%s %s taken out of %s on %s", words_text(ports), one ? "was" : "were", bridge->name,
             a->node),
-        why("another program removed %s still running and now cut off",
+        why("another program removed %s now cut off",
             one ? "the port, whose guest is" : "the ports, whose guests are"),
-        fix("ip link set %s master %s%s%s; if it was intended: ip link set %s down", word.s,
-            bridge->name, one ? "" : ", and the same for the others",
-            prevention(files, bridge, first, &more), word.s));
+        fix("ip link set %s up master %s%s%s%s", word.s, bridge->name,
+            one ? "" : ", and the same for the others",
+            prevention(files, bridge, first->name, &more), dismiss.s));
     health_note(a, &bridge->owner, OBJ_DEGRADED, &e);
 }
 
@@ -248,7 +278,7 @@ void detached_judge(struct agent *a)
         struct words ports = {0};
         while (end < l.n && strcmp(l.v[end].bridge, l.v[i].bridge) == 0)
             words_add(&ports, l.v[end++].name);
-        note(a, &files, netstate_link(converge_last_actual(a), l.v[i].bridge), l.v[i].name, &ports);
+        note(a, &files, netstate_link(converge_last_actual(a), l.v[i].bridge), &l.v[i], &ports);
     }
     host_files_done(&files);
     free(l.v);

@@ -2,7 +2,8 @@
  * ifreload does, while its guest still runs.
  *
  * A hypervisor that detaches a port deletes it, sets it down or attaches it elsewhere. None of that
- * is a fault. kar does not reattach a port: no object says where it belongs. */
+ * is a fault, unless the switch itself was changed at the same time. kar does not reattach a port:
+ * no object says where it belongs. */
 #ifndef KAR_AGENT_CONVERGE_DETACHED_H
 #define KAR_AGENT_CONVERGE_DETACHED_H
 

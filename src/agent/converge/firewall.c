@@ -93,9 +93,9 @@ static void flow_update(const struct firewall_watch *w, struct flow *f, time_ms 
         entered -= passed;
         passed = 0;
     }
-    if (!w->measured) { /* the counters are from before a crash, of unknown age */
-        f->dropped = 0;
-    } else if (passed > 0) {
+    if (!w->measured) /* the counters are from before a crash, of unknown age */
+        entered = passed = 0;
+    if (passed > 0) {
         f->partial_at = f->blocked ? 0 : mostly_dropped ? now : f->partial_at;
         f->has_passed = true;
         f->dropped = 0;

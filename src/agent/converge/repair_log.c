@@ -58,6 +58,15 @@ void repair_log_add(struct agent *a, const object_id *id, const struct err *reas
     watch_drift(a, d, false);
 }
 
+bool repair_log_has(const struct agent *a, const object_id *id, time_ms since)
+{
+    const struct drift *all = a->converge->drifts;
+    for (const struct drift *d = all; d < all + AGENT_DRIFT_MAX; d++)
+        if (d->wall >= since && ID_EQ(&d->object, id))
+            return true;
+    return false;
+}
+
 void repair_log_put(struct agent *a, struct store_batch *b)
 {
     struct converge *g = a->converge;

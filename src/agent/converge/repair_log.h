@@ -10,6 +10,8 @@
 int repair_log_load(struct agent *a, struct err *e);
 /* Adds a repair in memory, and tells the log and the watchers. */
 void repair_log_add(struct agent *a, const object_id *id, const struct err *reason);
+/* Whether the object was repaired at this wall time or later, since kard started. */
+bool repair_log_has(const struct agent *a, const object_id *id, time_ms since);
 /* Adds the repairs that are in no batch yet to this one. */
 void repair_log_put(struct agent *a, struct store_batch *b);
 

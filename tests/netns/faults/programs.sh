@@ -1,6 +1,5 @@
 # Other programs of the host that cut guests off: firewalls, and tools that empty a bridge.
 # shellcheck shell=bash disable=SC2016 # the commands of a row are expanded when they run
-[ -z "${KAR_HOST_LACKS_ONLY:-}" ] || modprobe br_netfilter # only in the VM, whose kernel is the test's own
 faults_lab
 
 doctor_says() { # node, check
@@ -58,7 +57,7 @@ hypervisor_port() { # name of the port, address of the guest vm-NAME
 fault port_detached packets="l1 10.2.0.50" why=lan \
     setup="hypervisor_port vnet0 10.2.0.50" inject="ip -n n2 link set vnet0 nomaster" \
     cause="vnet0 was taken out of lan on n2" metric='^kar_object_not_active.*"lan"' alert=KarObjectImpaired \
-    offer="ip link set vnet0 master lan"
+    offer="ip link set vnet0 up master lan"
 
 name=port_detached # for expect
 ip -n n2 link set vnet0 nomaster
@@ -80,3 +79,9 @@ link set vnet3 nomaster
 link set vnet3 down
 END
 stays_healthy "nor those that it deletes, moves or sets down" l1 10.2.0.2
+
+# As ifreload does it: the port is also set down, and the bridge loses its alias.
+fault port_reloaded packets="l1 10.2.0.54" why=lan setup="hypervisor_port vnet4 10.2.0.54" \
+    inject='ip -n n2 link set vnet4 nomaster down && ip -n n2 link set lan alias ""' \
+    cause="vnet4 was taken out of lan on n2" metric='^kar_object_not_active.*"lan"' alert=KarObjectImpaired \
+    offer="ip link set vnet4 up master lan"
