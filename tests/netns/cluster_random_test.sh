@@ -821,6 +821,10 @@ script() { # seed
     departed_returns
     seen_none "every timer ends without an operator" timers_waiting
     [ -z "$rejoined" ] || say "n1 gives eth1 its addresses: $(nodes_address eth1 198.51.100)"
+    if [ -n "$rejoined" ]; then # it edits its own node object a moment after the join
+        nodes_managed
+        seen_none "all have the edits of the node that joined" history_differs
+    fi
     pauses_end
     names_back
     settle 120
