@@ -9,10 +9,15 @@
 /* What every command takes. */
 static const uint64_t options_common = O_BIT(O_HELP) | O_BIT(O_SOCKET) | O_BIT(O_COLOR);
 
+static bool is_named(const char *name, const char *word)
+{
+    return name && strcmp(name, word) == 0;
+}
+
 const struct command *command_child(const struct command *c, const char *word)
 {
     for (const struct command *k = c->children; k && k->name; k++)
-        if (strcmp(k->name, word) == 0 || (k->alias && strcmp(k->alias, word) == 0))
+        if (is_named(k->name, word) || is_named(k->alias, word) || is_named(k->former, word))
             return k;
     return NULL;
 }
@@ -27,7 +32,8 @@ const struct option *command_option(const struct command *c, const char *name, c
     for (unsigned id = 0; id < O_COUNT; id++) {
         if (!command_takes(c, id))
             continue;
-        if (name ? strcmp(options[id].name, name) == 0 : options[id].letter == letter)
+        if (name ? is_named(options[id].name, name) || is_named(options[id].former, name)
+                 : options[id].letter == letter)
             return &options[id];
     }
     return NULL;

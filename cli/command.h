@@ -108,6 +108,7 @@ struct option {
     const char *help;
     const char *longest; /* OF_LIFETIME: the most that the agent takes */
     const char *example; /* OF_UINT: a valid value; NULL: 20 */
+    const char *former;  /* an earlier name, which is accepted but not shown */
 };
 
 extern const struct option options[O_COUNT];
@@ -124,7 +125,8 @@ typedef int (*command_fn)(struct cli *cli, const struct invocation *in); /* an e
 
 struct command {
     const char *name, *alias;
-    const char *help;    /* one line, as a command: "make a VLAN interface" */
+    const char *former;  /* an earlier name, which is accepted but not shown */
+    const char *help;    /* one line, as a command: "create a VLAN interface" */
     const char *about;   /* what else help and man page say; may be NULL */
     const char *example; /* lines that can be typed as they are, "karctl …" */
     struct argument arguments[ARGUMENTS_MAX + 1];

@@ -9,8 +9,8 @@
 void build_confirm(const struct invocation *in, struct request *r)
 {
     if (given(in, O_PROLONG) && given(in, O_PUT_BACK))
-        err_set(errs_add(&r->errs), ERR_USAGE, "--prolong and --put-back are both given",
-            "a change either waits longer or is put back", "leave one of them out");
+        err_set(errs_add(&r->errs), ERR_USAGE, "--extend and --rollback cannot be combined",
+            "a change is either given more time or rolled back", "omit one of them");
     value_set_text(r->params, "change", argument(in, 0));
     value_set_text(r->params, "message", given_text(in, O_MESSAGE));
     if (given(in, O_PUT_BACK))
@@ -21,6 +21,12 @@ void build_confirm(const struct invocation *in, struct request *r)
     }
     if (given(in, O_FORCE))
         value_set_bool(r->params, "force", true);
+}
+
+void build_rollback(const struct invocation *in, struct request *r)
+{
+    build_confirm(in, r);
+    value_set_text(r->params, "action", "put-back");
 }
 
 static const char *text_of(const struct value *v, const char *key)
@@ -44,13 +50,13 @@ const char *confirm_phrase(const struct value *confirm, struct err_text *ret)
     if (state_is(confirm, "waiting") && value_get_int(confirm, "left_ms", 0) <= 0)
         return "was not confirmed in time, and its rollback is pending";
     if (state_is(confirm, "waiting"))
-        return err_text_format(ret, "is put back in %s unless it is confirmed",
+        return err_text_format(ret, "is rolled back in %s unless it is confirmed",
             age_format(value_get_int(confirm, "left_ms", 0), left));
     if (value_get_bool(confirm, "expired", false))
         return err_text_format(
-            ret, "was put back by %s: not confirmed in time", text_of(confirm, "on"));
+            ret, "was rolled back by %s: not confirmed in time", text_of(confirm, "on"));
     return err_text_format(ret, "was %s by %s on %s",
-        state_is(confirm, "confirmed") ? "confirmed" : "put back", text_of(confirm, "by"),
+        state_is(confirm, "confirmed") ? "confirmed" : "rolled back", text_of(confirm, "by"),
         text_of(confirm, "on"));
 }
 
@@ -68,8 +74,10 @@ void confirm_print(struct screen *s, const struct value *confirm)
         screen_printf(s, "  %s\n", text_of(value_get(confirm, "reason"), "what"));
         reason_print(s, value_get(confirm, "reason"), 4);
     } else if (waits && value_get_int(confirm, "left_ms", 0) > 0) {
-        screen_printf(
-            s, "  to keep it: karctl confirm %s; or add --prolong 1m, or --put-back\n", id);
+        screen_printf(s,
+            "  to keep it: karctl confirm %s; for more time add --extend 1m; or: karctl rollback "
+            "%s\n",
+            id, id);
     }
 }
 

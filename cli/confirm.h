@@ -6,6 +6,7 @@
 #include "cli/view.h"
 
 void build_confirm(const struct invocation *in, struct request *r);
+void build_rollback(const struct invocation *in, struct request *r);
 extern const struct view view_confirm;
 
 /* "is put back in 47s unless it is confirmed", of the API's `confirm`; "" when that is absent. */

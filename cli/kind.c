@@ -25,7 +25,7 @@ static const struct command common[] = {
         .method = "object.list",
         .build = build_list},
     {.name = "show",
-        .help = "show ONE in full",
+        .help = "show the details of ONE",
         .arguments = {{"NAME", OF_OBJECT}},
         .options = SHOWING,
         .run = run_read,
@@ -33,7 +33,7 @@ static const struct command common[] = {
         .build = build_show,
         .view = &view_object},
     {.name = "create",
-        .help = "make ONE",
+        .help = "create ONE",
         .arguments = {{"NAME", OF_NEW_NAME}},
         .options = CHANGING | O_BIT(O_NODE_ON),
         .fields = FIELDS_CREATE,
@@ -51,9 +51,9 @@ static const struct command common[] = {
         .build = build_object,
         .op = "set"},
     {.name = "edit",
-        .help = "edit ONE as a text",
-        .about = "VISUAL or EDITOR names the editor. What it changes is shown first; a text that "
-                 "is refused is\nkept.",
+        .help = "edit ONE in a text editor",
+        .about = "Uses the editor in VISUAL or EDITOR, and shows the changes before applying them. "
+                 "If they are rejected, the edited file is kept.",
         .arguments = {{"NAME", OF_OBJECT}},
         .options = EDITING | O_BIT(O_NODE_OF),
         .run = run_edit,
@@ -61,9 +61,9 @@ static const struct command common[] = {
         .build = build_object,
         .op = "set"},
     {.name = "rename",
-        .help = "give ONE another name",
-        .about = "It stays the same object with the same interface, and what names it follows "
-                 "in the same change.",
+        .help = "rename ONE",
+        .about =
+            "The interface is kept, and references to the object are updated in the same change.",
         .arguments = {{"NAME", OF_OBJECT}, {"NEW", OF_NEW_NAME}},
         .options = CHANGING | O_BIT(O_NODE_OF),
         .run = run_change,

@@ -30,8 +30,8 @@ static const struct command commands[] = {
     {"list", .example = "karctl bond list\nkarctl bond list --node n1 -o wide"},
     {"show", .example = "karctl bond show up0"},
     {"create",
-        .about = "Addresses and routes that the host has on a member move into the bond, and back "
-                 "when it is deleted.",
+        .about = "The host's addresses and routes on a member move to the bond, and move back when "
+                 "the bond is deleted.",
         .example = "karctl bond create up0 --node n1 --members eth1,eth2\n"
                    "karctl bond create up0 --node n1,n2 --members eth1,eth2 --mode 802.3ad "
                    "--hash-policy layer3+4 --lacp-rate fast"},
@@ -39,13 +39,13 @@ static const struct command commands[] = {
                        "karctl bond set up0 --mode active-backup"},
     {"edit", .example = "karctl bond edit up0"},
     {"rename", .example = "karctl bond rename up0 trunk0"},
-    {"delete", .about = "Its members are given back as they were.",
+    {"delete", .about = "The members' original settings are restored.",
         .example = "karctl bond delete up0"},
     {NULL},
 };
 
 const struct kind_cli cli_of_bond = {
-    .help = "several interfaces as one (bonding)",
+    .help = "bonds (link aggregation and failover)",
     .one = "a bond",
     .many = "bonds",
     .list = &view_bonds,

@@ -20,7 +20,7 @@ static const struct command commands[] = {
         .build = build_object,
         .op = "set"},
     {.name = "edit",
-        .help = "edit the cluster's settings as a text",
+        .help = "edit the cluster's settings in a text editor",
         .example = "karctl cluster edit",
         .options = EDITING,
         .run = run_edit,
@@ -28,7 +28,7 @@ static const struct command commands[] = {
         .build = build_object,
         .op = "set"},
     {.name = "rename",
-        .help = "give the cluster another name",
+        .help = "rename the cluster",
         .example = "karctl cluster rename production",
         .arguments = {{"NEW", OF_NEW_NAME}},
         .options = CHANGING,
@@ -39,6 +39,6 @@ static const struct command commands[] = {
     {NULL},
 };
 const struct kind_cli cli_of_cluster = {
-    .help = "the cluster's settings",
+    .help = "cluster-wide settings",
     .commands = commands,
 };

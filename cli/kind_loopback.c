@@ -20,24 +20,23 @@ const struct view view_loopbacks = {.noun = "loopback",
 
 static const struct command commands[] = {
     {"list", .example = "karctl loopback list\nkarctl loopback list --node n1 -o json"},
-    {"show", .example = "karctl loopback show ends"},
+    {"show", .example = "karctl loopback show vtep"},
     {"create",
-        .about = "Others reach its addresses by routes, which kar's own can be (karctl route "
-                 "create) or those of a\nrouting daemon. Tunnels stand on it: karctl overlay "
-                 "create blue --node n1,n2 "
-                 "--underlay ends",
-        .example = "karctl loopback create ends --node n1,n2 --address n1=10.255.0.1/32 "
-                   "--address n2=10.255.0.2/32"},
-    {"set", .example = "karctl loopback set ends --address n1=10.255.0.1/32,2001:db8::1/128"},
-    {"edit", .example = "karctl loopback edit ends"},
-    {"rename", .example = "karctl loopback rename ends vtep"},
-    {"delete", .about = "Warns with the names of the overlays that lose their ends.",
-        .example = "karctl loopback delete ends"},
+        .about = "Other hosts need routes to its addresses, from karctl route create or from a "
+                 "routing daemon. To use it as the underlay of an overlay: karctl overlay create "
+                 "blue --node n1,n2 --underlay vtep",
+        .example = "karctl loopback create vtep --node n1,n2 --address n1=10.255.0.1/32 --address "
+                   "n2=10.255.0.2/32"},
+    {"set", .example = "karctl loopback set vtep --address n1=10.255.0.1/32,2001:db8::1/128"},
+    {"edit", .example = "karctl loopback edit vtep"},
+    {"rename", .example = "karctl loopback rename vtep vtep0"},
+    {"delete", .about = "Warns about overlays that would lose an endpoint.",
+        .example = "karctl loopback delete vtep"},
     {NULL},
 };
 
 const struct kind_cli cli_of_loopback = {
-    .help = "addresses of a host that all of its interfaces lead to",
+    .help = "loopback interfaces (for example VTEP addresses)",
     .one = "a loopback",
     .many = "loopbacks",
     .list = &view_loopbacks,

@@ -3,7 +3,7 @@
 
 static const struct command commands[] = {
     {.name = "list",
-        .help = "list physical interfaces as they are",
+        .help = "list the host's own interfaces and their state",
         .example = "karctl nic list\nkarctl nic list -o wide",
         .options = LISTING,
         .run = run_read,
@@ -11,7 +11,7 @@ static const struct command commands[] = {
         .build = build_nic_list,
         .view = &view_nics},
     {.name = "show",
-        .help = "show a physical interface in full",
+        .help = "show the details of a physical interface",
         .example = "karctl nic show eth1 --stats",
         .arguments = {{"NAME", OF_OBJECT}},
         .options = SHOWING | O_BIT(O_STATS),
@@ -19,19 +19,19 @@ static const struct command commands[] = {
         .method = "nic.show",
         .build = build_nic_show,
         .view = &view_nic},
-    {"set", .help = "set MTU and addresses of a physical interface",
-        .about = "kar borrows what it sets: --unset gives back the value that was there before.",
+    {"set", .help = "set the MTU and addresses of a physical interface",
+        .about = "kar saves the original value of each setting, and --unset restores it.",
         .example = "karctl nic set eth1 --mtu 9000\nkarctl nic set eth1 --unset mtu"},
-    {"edit", .help = "edit the settings of a physical interface as a text",
+    {"edit", .help = "edit the settings of a physical interface in a text editor",
         .example = "karctl nic edit eth1"},
-    {"delete", .help = "give back everything that was set on physical interfaces",
-        .about = "The interface stays; it gets back what it had before kar set anything.",
+    {"delete", .help = "restore the original settings of physical interfaces",
+        .about = "Deletes only kar's settings, never the interface.",
         .example = "karctl nic delete eth1"},
     {NULL},
 };
 
 const struct kind_cli cli_of_nic = {
-    .help = "interfaces that the host had before kar",
+    .help = "physical NICs and other interfaces that kar did not create",
     .one = "a physical interface",
     .many = "physical interfaces",
     .commands = commands,

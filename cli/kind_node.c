@@ -84,14 +84,14 @@ const struct view view_nodes = {
     .noun = "node", .nouns = "nodes", .list = "objects", .columns = columns, .by_name = true};
 
 static const struct command commands[] = {
-    {"list", .help = "list the members of the cluster", .example = "karctl node list"},
+    {"list", .help = "list the nodes of the cluster", .example = "karctl node list"},
     {"show", .example = "karctl node show n1"},
-    {"set", .help = "set labels, roles and the management interface of a member",
+    {"set", .help = "set a node's labels, roles and management interface",
         .example = "karctl node set n1 --label rack=a --role uplink=eno1"},
-    {"edit", .help = "edit labels, roles and management interface of a member as a text",
+    {"edit", .help = "edit a node's labels, roles and management interface in a text editor",
         .example = "karctl node edit n1"},
     {.name = "rename",
-        .help = "give a member another name, in all that names it",
+        .help = "rename a node and update all references to it",
         .example = "karctl node rename n3 db1",
         .arguments = {{"NAME", OF_OBJECT}, {"NEW", OF_NEW_NAME}},
         .options = O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_OUTPUT),
@@ -100,8 +100,8 @@ static const struct command commands[] = {
         .build = build_node_rename,
         .view = &view_member_changed},
     {.name = "label",
-        .help = "set or take away labels of a member",
-        .about = "The same as node set --label; an empty value takes a label away.",
+        .help = "set or remove labels of a node",
+        .about = "Equivalent to node set --label. An empty value removes the label.",
         .example = "karctl node label n1 rack=a tier=db\nkarctl node label n1 rack=",
         .arguments = {{"NAME", OF_OBJECT}, {"LABEL=VALUE", OF_TEXT, .many = true}},
         .options = CHANGING,
@@ -110,13 +110,12 @@ static const struct command commands[] = {
         .build = build_node_label,
         .view = &view_apply},
     {.name = "replace",
-        .help = "let a new host take the place of one that is gone",
+        .help = "replace a lost node with a new host",
         .about =
-            "The new host joins under a name of its own. Then it gets the other one's name, "
-            "labels and\nroles, and all objects that name it: VLANs, switches, ports, ends of "
-            "tunnels. What would\nbe done is shown first. Without NEW it is this node. The old "
-            "one is locked out, and must be\nswitched off: its host would go on with the same "
-            "addresses.",
+            "First join the new host under a temporary name. This command then gives it the old "
+            "node's name, labels, roles and objects: VLANs, switches, ports and tunnel endpoints. "
+            "It shows the plan first. NEW defaults to this node.\n\nThe old node's access is "
+            "revoked. Keep that host powered off, or it continues to use the same addresses.",
         .example = "karctl node replace n3 --dry-run\nkarctl node replace n3 -m 'new mainboard'",
         .arguments = {{"OLD", OF_OBJECT}, {"NEW", OF_OBJECT, .optional = true}},
         .options = CHANGING & ~(O_BIT(O_PROVISIONAL) | O_BIT(O_CONFIRM)),
@@ -126,10 +125,10 @@ static const struct command commands[] = {
         .build = build_node_replace,
         .view = &view_apply},
     {.name = "pause",
-        .help = "leave a member's kernel as it is for a while",
-        .about = "For work by hand: kard shows drift there and does not repair it, and changes are "
-                 "kept and\nwait. It ends by itself, also when the host is started anew; not when "
-                 "kard is.\nWithout a name it is this node.",
+        .help = "suspend changes and drift repair on a node",
+        .about = "Use this for manual maintenance. kard reports drift without repairing it, and "
+                 "new changes wait. The pause ends at its timeout or at a reboot. Restarting kard "
+                 "does not end it. NAME defaults to this node.",
         .example = "karctl node pause n2 --for 30m -m 'new cables'\nkarctl node pause",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
         .options = O_BIT(O_FOR) | O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
@@ -139,8 +138,8 @@ static const struct command commands[] = {
         .build = build_node_pause,
         .view = &view_paused},
     {.name = "resume",
-        .help = "end a pause now",
-        .about = "What waits is applied and drift is repaired; --dry-run shows it before.",
+        .help = "end the pause of a node",
+        .about = "Applies the waiting changes and repairs drift. --dry-run shows the operations.",
         .example = "karctl node resume n2 --dry-run\nkarctl node resume n2",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
         .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
@@ -150,11 +149,10 @@ static const struct command commands[] = {
         .build = build_node_pause,
         .view = &view_resumed},
     {.name = "retry",
-        .help = "apply the changes again that a member has rolled back",
-        .about =
-            "A node rolls back a change that cuts it off, and keeps the previous configuration "
-            "until the\nobject is edited or this command is run. The new attempt is checked "
-            "too, unless --force is\ngiven. Without a name it is this node.",
+        .help = "reapply the changes that a node has rolled back",
+        .about = "A node rolls back a change that cuts it off, and keeps the previous "
+                 "configuration until the object is edited or this command is run. The new attempt "
+                 "is checked too, unless --force is given. NAME defaults to this node.",
         .example = "karctl node retry n2\nkarctl node retry n2 --force",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
         .options = O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
@@ -163,15 +161,14 @@ static const struct command commands[] = {
         .build = build_node_retry,
         .view = &view_retried},
     {.name = "remove",
-        .help = "take a member out of the cluster, also one that is lost",
-        .about = "It is locked out at once. What stood on it alone is deleted, lists of nodes lose "
-                 "it; its\nhost's network stays as it is. Its name and what it held are free "
-                 "again.\nAsks "
-                 "on a terminal. Without one, a reachable node with guests needs --yes or --force.",
-        .example = "karctl node remove n3 -m 'burnt'\n"
-                   "karctl node remove n3 --dry-run\n"
-                   "karctl node remove n3 --with-admitted -m 'somebody else had its key'\n"
-                   "karctl node remove n1 n3 --lost --force",
+        .help = "remove a node from the cluster, even if it is unreachable",
+        .about = "Revokes the node's access immediately, deletes the objects that exist only on "
+                 "it, and removes it from node lists. Its name and VNIs become available again. "
+                 "The host's network is left unchanged. Asks for confirmation on a terminal. "
+                 "Without a terminal, a reachable node with guests requires --yes or --force.",
+        .example = "karctl node remove n3 -m 'hardware failure'\nkarctl node remove n3 "
+                   "--dry-run\nkarctl node remove n3 --with-admitted -m 'key compromised'\nkarctl "
+                   "node remove n1 n3 --lost --force",
         .arguments = {{"NAME", OF_OBJECT, .many = true}},
         .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
                    O_BIT(O_WITH_ADMITTED) | O_BIT(O_LOST) | O_BIT(O_OUTPUT),
@@ -183,9 +180,9 @@ static const struct command commands[] = {
 };
 
 const struct kind_cli cli_of_node = {
-    .help = "the members of the cluster",
-    .one = "a member",
-    .many = "members",
+    .help = "nodes of the cluster",
+    .one = "a node",
+    .many = "nodes",
     .list = &view_nodes,
     .commands = commands,
 };

@@ -90,13 +90,13 @@ const struct view view_overlays = {.noun = "overlay",
 static const struct command commands[] = {
     {"list", .example = "karctl overlay list"},
     {"show", .example = "karctl overlay show tenant1"},
-    {"create", .help = "make an overlay and its switch",
-        .about = "An end without a node is outside the cluster and known by its address.",
+    {"create", .help = "create an overlay and its switch",
+        .about = "An endpoint with an address but no node is a VTEP outside the cluster.",
         .example = "karctl overlay create tenant1 --vni 5001 --endpoint node=n1,vlan=storage "
                    "--endpoint address=10.0.110.9"},
     {"set", .example = "karctl overlay set tenant1 --mtu 1400"},
     {"edit", .example = "karctl overlay edit tenant1"},
-    {"rename", .help = "give an overlay and its switch another name",
+    {"rename", .help = "rename an overlay and its switch",
         .example = "karctl overlay rename tenant1 red"},
     {"delete", .help = "delete overlays and their switches",
         .example = "karctl overlay delete tenant1"},
@@ -104,7 +104,7 @@ static const struct command commands[] = {
 };
 
 const struct kind_cli cli_of_overlay = {
-    .help = "tunnels between nodes (VXLAN)",
+    .help = "VXLAN networks between nodes",
     .one = "an overlay",
     .many = "overlays",
     .list = &view_overlays,

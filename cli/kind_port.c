@@ -52,15 +52,14 @@ static const struct command commands[] = {
     {"edit", .example = "karctl port edit web1"},
     {"rename", .example = "karctl port rename web1 web2"},
     {"delete", .help = "detach and delete ports",
-        .about =
-            "Several names, and patterns as in 'web*'; what a pattern fits is shown first.\nAsks "
-            "on a terminal, unless --yes is given.",
+        .about = "Accepts several names and patterns such as 'web*', and lists the matches first. "
+                 "Asks for confirmation on a terminal, unless --yes is given.",
         .example = "karctl port delete web1\nkarctl port delete web1 'db*'"},
     {NULL},
 };
 
 const struct kind_cli cli_of_port = {
-    .help = "attachments of VMs and containers to switches",
+    .help = "switch ports for VMs and containers",
     .one = "a port",
     .many = "ports",
     .list = &view_ports,

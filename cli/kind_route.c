@@ -25,21 +25,22 @@ static const struct command commands[] = {
     {"list", .example = "karctl route list\nkarctl route list --node n1 -o json"},
     {"show", .example = "karctl route show spine"},
     {"create",
-        .about = "Several routers share the packets; one whose interface has no link is left out "
-                 "until it has one.",
+        .about = "Several next hops give an ECMP route. A next hop is not used while its interface "
+                 "has no link.",
         .example = "karctl route create lab --to 10.20.0.0/16 --via 10.0.1.254\n"
                    "karctl route create spine --to 10.20.0.0/16 --via 10.0.1.1,10.0.2.1 "
                    "--metric 100\n"
                    "karctl route create spine6 --to fd20::/32 --via fe80::1%eth1"},
     {"set", .example = "karctl route set spine --metric 200\nkarctl route set spine --unset table"},
     {"edit", .example = "karctl route edit spine"},
-    {"rename", .about = "It stays the same object.", .example = "karctl route rename spine fabric"},
+    {"rename", .about = "The kernel route is not changed.",
+        .example = "karctl route rename spine fabric"},
     {"delete", .example = "karctl route delete spine"},
     {NULL},
 };
 
 const struct kind_cli cli_of_route = {
-    .help = "static routes, through one router or several",
+    .help = "static routes, with one or more next hops",
     .one = "a route",
     .many = "routes",
     .list = &view_routes,

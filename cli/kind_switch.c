@@ -59,11 +59,10 @@ static const struct command commands[] = {
     {"show", .help = "show a virtual switch with its ports and MAC table",
         .example = "karctl switch show br0"},
     {.name = "macs",
-        .help = "show which MAC addresses switches have learned, on all nodes",
-        .about =
-            "Behind which port of which node each is, and who that is: a guest's own port, the "
-            "network on the\nuplink, or the node at the other end of a tunnel. Switches of "
-            "overlays have tables, too. Nodes\nthat do not answer are named.",
+        .help = "show the MAC tables of the switches on all nodes",
+        .about = "Shows the node and port on which each address was learned: a guest's port, the "
+                 "uplink, or the tunnel to another node. Includes the switches of overlays. Nodes "
+                 "that do not respond are listed.",
         .example = "karctl switch macs\nkarctl switch macs lan --node n2\n"
                    "karctl switch macs --limit 10000 -o json",
         .arguments = {{"SWITCH", OF_OBJECT, .optional = true}},
@@ -72,14 +71,14 @@ static const struct command commands[] = {
         .method = "switch.macs",
         .build = build_macs,
         .view = &view_macs},
-    {"create", .about = "Without an uplink it is an isolated segment.",
+    {"create", .about = "A switch without an uplink is an isolated segment.",
         .example = "karctl switch create br0 --uplink storage --dry-run\n"
                    "karctl switch create br0 --uplink storage"},
     {"set", .example = "karctl switch set br0 --stp --stp-priority 4096\n"
                        "karctl switch set br0 --unset uplink"},
     {"edit", .example = "karctl switch edit lan"},
     {"rename", .example = "karctl switch rename lan office"},
-    {"delete", .about = "Warns with the names of the VMs that are attached.",
+    {"delete", .about = "Warns about the attached VMs.",
         .example = "karctl switch delete br0\nkarctl switch delete 'test-*'"},
     {NULL},
 };

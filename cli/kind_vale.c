@@ -13,9 +13,8 @@ static void build_unused(const struct invocation *in, struct request *r)
 static const struct command commands[] = {
     {.name = "list",
         .help = "list fast switches with labels, rates and totals",
-        .about =
-            "Fully Connected: it has guest ports and a parent VLAN. Isolated: guest ports only. "
-            "Unused: no\nguest ports.",
+        .about = "A switch is labelled Fully Connected if it has guest ports and a parent VLAN, "
+                 "Isolated if it has only guest ports, and Unused if it has none.",
         .example = "karctl vale list\nkarctl vale list --node n2 -o wide",
         .options = LISTING,
         .run = run_read,
@@ -26,7 +25,7 @@ static const struct command commands[] = {
     {.name = "stats",
         .help = "show counters and rates of the ports of fast switches",
         .about =
-            "RX is what the switch received from the port. Rates are those of the last second.",
+            "RX is traffic that the switch received from the port. Rates cover the last second.",
         .example = "karctl vale stats\nkarctl vale stats fast -o wide",
         .arguments = {{"VALE", OF_OBJECT, .optional = true}},
         .options = LISTING,
@@ -35,7 +34,7 @@ static const struct command commands[] = {
         .build = build_macs,
         .view = &view_vale_stats},
     {.name = "macs",
-        .help = "show which MAC addresses fast switches have learned",
+        .help = "show the MAC tables of fast switches",
         .example = "karctl vale macs\nkarctl vale macs fast --node n2",
         .arguments = {{"VALE", OF_OBJECT, .optional = true}},
         .options = LISTING | O_BIT(O_MACS_LIMIT),
@@ -43,19 +42,19 @@ static const struct command commands[] = {
         .method = "vale.macs",
         .build = build_macs,
         .view = &view_vale_macs},
-    {"create", .about = "Without a parent VLAN its guests reach only each other.",
+    {"create", .about = "Without a parent VLAN, the guests can reach only each other.",
         .example = "karctl vale create fast\nkarctl vale create fast --vlan guests --cpu 1"},
     {"set", .example = "karctl vale set fast --vlan guests\nkarctl vale set fast --unset vlan"},
     {"edit", .example = "karctl vale edit fast"},
-    {"rename", .about = "Its ports follow in the same change; guests on sockets have to reconnect.",
+    {"rename",
+        .about = "Its ports are updated in the same change. Guests on vhost-user or memif sockets "
+                 "must reconnect.",
         .example = "karctl vale rename fast lane"},
-    {"delete", .about = "Warns with the names of the VMs that are attached.",
-        .example = "karctl vale delete fast"},
+    {"delete", .about = "Warns about the attached VMs.", .example = "karctl vale delete fast"},
     {.name = "destroy-unused",
         .help = "delete all fast switches that have no guest ports",
-        .about =
-            "They are shown first. A vale on several nodes is deleted only if it is unused on all "
-            "of them,\nand not with --node.",
+        .about = "Lists them first. A fast switch on several nodes is deleted only if it is unused "
+                 "on all of them, and never with --node.",
         .example = "karctl vale destroy-unused --dry-run\nkarctl vale destroy-unused --node n2",
         .options = CHANGING | O_BIT(O_NODE_FILTER),
         .run = run_change,
@@ -66,7 +65,7 @@ static const struct command commands[] = {
 };
 
 const struct kind_cli cli_of_vale = {
-    .help = "fast switches between the guests of one host",
+    .help = "fast switches (VALE) for the guests of one host",
     .one = "a fast switch",
     .many = "fast switches",
     .commands = commands,

@@ -38,14 +38,13 @@ static const struct command commands[] = {
         .example = "karctl vlan set storage --mtu 9000\nkarctl vlan set storage --unset gateway"},
     {"edit", .example = "karctl vlan edit storage"},
     {"rename", .example = "karctl vlan rename storage san"},
-    {"delete",
-        .about = "Warns with the names of the switches, overlays and VMs that lose their uplink.",
+    {"delete", .about = "Warns about the switches, overlays and VMs that would lose their uplink.",
         .example = "karctl vlan delete storage"},
     {NULL},
 };
 
 const struct kind_cli cli_of_vlan = {
-    .help = "802.1Q and 802.1ad interfaces",
+    .help = "VLAN interfaces (802.1Q and 802.1ad)",
     .one = "a VLAN interface",
     .many = "VLAN interfaces",
     .list = &view_vlans,

@@ -2,7 +2,7 @@ karctl(1)
 
 # NAME
 
-karctl - keep the network of a group of Linux hosts as it was asked to be
+karctl - manage the network configuration of a cluster of Linux hosts
 
 # SYNOPSIS
 
@@ -12,9 +12,9 @@ karctl - keep the network of a group of Linux hosts as it was asked to be
 
 # DESCRIPTION
 
-*karctl* speaks to the agent *kard*(8) of this host over its socket. Whatever the agent can do can be done through it; there is no file to edit behind its back.
+*karctl* connects to the agent *kard*(8) on this host through its UNIX socket. All network configuration is changed this way or in the web UI; it is not kept in editable files.
 
-Objects are VLANs, switches, overlays, ports, physical interfaces, nodes and the cluster itself. Each is wanted by a document (YAML or JSON) or by flags, which say the same:
+The configuration consists of objects: NIC settings, bonds, VLANs, loopbacks, switches, overlays, fast switches, ports, routes, nodes and the cluster itself. An object is described by a YAML or JSON document, or by the equivalent options:
 
 ```
 kind: vlan
@@ -27,7 +27,7 @@ karctl vlan create storage --node n1 --parent eth1 --tag 110 --address 10.0.110.
 
 *karctl explain* lists the kinds, *karctl explain vlan* the fields of one. Every command has *--help* with an example.
 
-A change is checked as a whole before anything happens: all errors of all files are shown at once, with file and line, and a refused change changes nothing. What would be cut off by a change is told before; on a terminal *karctl* asks back, elsewhere *--yes* is needed.
+A change is validated as a whole before it is applied. All errors are reported together, with file and line, and a rejected change has no effect. If a change would disconnect guests, *karctl* warns and asks for confirmation; without a terminal it requires *--yes*.
 
 A change that touches the management interface, an SSH session, the default route or the path to other nodes prints *risk:* lines. If standard input and standard error are terminals, *karctl* asks first; the answer *c* applies the change with *--confirm 60s*. It also asks before it deletes a port, moves the port of a running guest, removes a node or leaves the cluster. *--yes* skips these questions. Without a terminal these commands go ahead, with two exceptions that need *--yes* or *--force*: *apply --prune* that deletes the port of a running guest, and *node remove* of a reachable node that has guests. A node rolls back a change that cuts it off, unless *--force* or *--confirm* was given.
 
@@ -1294,59 +1294,59 @@ A change that touches the management interface, an SSH session, the default rout
 Data goes to standard output, messages to standard error.
 
 |[ *table*
-:< aligned columns, figures made readable (the default)
+:< aligned columns with human-readable numbers (the default)
 |  *wide*
 :  the same with more columns
 |  *json*
-:  what the agent answered, exact; errors are JSON on standard error
+:  the agent's exact response; errors are JSON on standard error
 |  *yaml*
-:  the same as YAML; *karctl apply -f -* takes it back
+:  the same as YAML; *karctl apply -f -* accepts it
 |  *name*
-:  names only, one a line
+:  names only, one per line
 
-Colour is used on a terminal only, and never says anything that the words do not say.
+Colour is used only on a terminal, and carries no information of its own.
 
 # EXIT STATUS
 
 |[ 0
-:< done; also when nodes will apply a change later (pending, waiting)
+:< success; also when nodes will apply a change later (pending, waiting)
 |  1
-:  differs (*diff*, *history diff*, *drift*), something is to be mended (*status*, *doctor*, *conflicts*), or a node could not apply a change (blocked, failed, rolled-back)
+:  a difference was found (*diff*, *history diff*, *drift*), a problem was found (*status*, *doctor*, *conflicts*), or a node could not apply a change (blocked, failed, rolled-back)
 |  2
-:  the command line is not understood
+:  usage error
 |  3
-:  refused by a rule, or not confirmed
+:  rejected by validation, or not confirmed
 |  4
 :  the agent cannot be reached
 |  5
 :  not found, or in conflict with another edit
 |  6
-:  not finished in the time given; the agent goes on by itself
+:  timed out; the agent continues to apply the change
 |  7
-:  denied
+:  permission denied
 
 # ENVIRONMENT
 
 *KARD_SOCKET*
-	The agent's socket. *--socket* goes before it.
+	The agent's socket. *--socket* takes precedence.
 
 *KARD_ROOT*
-	Where the agent was told to live: the socket is _KARD_ROOT_/run/kard/kard.sock.
+	The agent's root directory: the socket is _KARD_ROOT_/run/kard/kard.sock.
 
 *VISUAL*, *EDITOR*
-	The editor of *edit*: the first one that is set, otherwise vi.
+	The editor for *edit*: the first one that is set, otherwise vi.
 
 *BROWSER*
 	The program that *web* opens its link with, through a private file in *XDG_RUNTIME_DIR*.
 
 *TMPDIR*
-	Where *edit* puts the text (default: _/tmp_). One that was refused is kept there.
+	The directory for the file that *edit* opens (default: _/tmp_). A rejected file is kept there.
 
 *NO_COLOR*
 	When set and not empty: no colour.
 
 *LC_ALL*, *LC_CTYPE*, *LANG*
-	Where the first one that is set names UTF-8, marks are ✓ and ✗, otherwise + and x.
+	If the first of these that is set selects UTF-8, status symbols are ✓ and ✗; otherwise + and x.
 
 # FILES
 

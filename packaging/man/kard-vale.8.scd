@@ -2,7 +2,7 @@ kard-vale(8)
 
 # NAME
 
-kard-vale - the fast switch between the guests of one host
+kard-vale - fast switch for the guests of one host
 
 # SYNOPSIS
 
@@ -12,39 +12,38 @@ kard-vale - the fast switch between the guests of one host
 
 kard-vale forwards Ethernet frames for the objects of kind vale: between vhost-user guests, memif
 programs, TAP and veth interfaces, and a parent VLAN. It has no settings of its own. Operators use
-*karctl vale*, and *kard*(8) tells it its switches and ports.
+*karctl vale*, and *kard*(8) configures its switches and ports.
 
-It goes on forwarding while kard is stopped. After a restart it has its switches and sockets again,
-guests reconnect, and kard attaches the interfaces again. It runs without capabilities and under a
+Forwarding continues while kard is stopped. After a restart, kard-vale restores its switches and
+sockets, guests reconnect, and kard reattaches the interfaces. It runs without capabilities and under a
 seccomp filter.
 
 # OPTIONS
 
 *--dir* _DIR_
-	Keep sockets and state here instead of /run/kard-vale. *vale_dir* of *kard.yaml*(5) must say the
-	same.
+	Keep sockets and state in _DIR_ instead of /run/kard-vale. *vale_dir* in *kard.yaml*(5) must match.
 
 *--controller* _USER_
-	Who may control it, beside root and its own user. Default: kard.
+	The user who may control the service, in addition to root and its own user. Default: kard.
 
 *--version*, *--help*
-	Print the version, or the options, and end.
+	Print the version or the options, and exit.
 
 # FILES
 
 _/run/kard-vale/ports/NAME.sock_
-	Where the guest of a vhost-user or memif port connects, as root or as the port's *user*.
+	The socket of a vhost-user or memif port. Root and the port's *user* may connect.
 
 _/run/kard-vale/control_
-	Where kard connects.
+	The control socket, used by kard.
 
 _/run/kard-vale/state.json_
-	What it restores after a restart.
+	The state that is restored after a restart.
 
 # SIGNALS
 
 *SIGTERM*, *SIGINT*
-	Stop. The state stays.
+	Exit, keeping the state.
 
 # SEE ALSO
 

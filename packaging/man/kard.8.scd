@@ -2,7 +2,7 @@ kard(8)
 
 # NAME
 
-kard - keeps this host's network as its operators asked for
+kard - network agent for Linux virtualization hosts
 
 # SYNOPSIS
 
@@ -10,69 +10,71 @@ kard - keeps this host's network as its operators asked for
 
 # DESCRIPTION
 
-kard holds what operators asked for with *karctl*(1), makes the kernel agree, and keeps it so: what
-somebody else changes on an interface of its own is put back, and everything is restored after a
-crash or a reboot. Interfaces that it did not make are never changed or deleted, except for the
-settings that an object of kind nic names; these get their earlier value back when the object is
-deleted. Stopping kard leaves the network as it is.
+kard stores the configuration that operators make with *karctl*(1), applies it to the kernel, repairs
+drift, and restores it after a crash or a reboot. Stopping kard leaves the network unchanged.
 
-The agents of a cluster speak to each other by UDP and TCP, port 8747, in encrypted sessions; who was
-not let in with a token is not answered. A host that is in no cluster, or alone in one, listens and
-sends nothing.
+kard changes an interface that it did not create only if an object refers to it: as a nic, an uplink, a
+bond member, a port of type existing, or an adopted interface. The addresses and routes of an uplink or
+member move to its switch or bond. The original settings are restored when the object is deleted. kard
+also reattaches a guest's interface when it recreates a switch. It never deletes such an interface.
 
-It serves a web page and metrics at 127.0.0.1:8748; *karctl web* prints a link that signs in.
+The agents of a cluster communicate over UDP and TCP port 8747, in encrypted sessions. Packets from
+non-members are ignored, except for joining with a token. A host that is not in a cluster, or is its
+only node, listens but sends no cluster traffic.
 
-It works in the network namespace that it is started in and needs the capability CAP_NET_ADMIN, to ask
-whether other hosts answer CAP_NET_RAW, to renew DHCP leases CAP_NET_BIND_SERVICE, and to forward between
-the TAPs of a fast switch in the kernel CAP_BPF. Its systemd unit gives these four to the user kard.
+kard serves the web UI and metrics at 127.0.0.1:8748. *karctl web* prints a sign-in link.
+
+kard manages the network namespace in which it is started. It requires CAP_NET_ADMIN, and also
+CAP_NET_RAW for connectivity checks, CAP_NET_BIND_SERVICE for DHCP, and CAP_BPF for the kernel fast path
+of fast switches. Its systemd unit grants these four capabilities to the user kard.
 
 # OPTIONS
 
 *--root* _DIR_
-	Put etc/kard, var/lib/kard and run/kard below _DIR_. The variable KARD_ROOT means the same.
+	Use etc/kard, var/lib/kard and run/kard below _DIR_. The variable KARD_ROOT has the same effect.
 
 *--config* _FILE_
-	Read this instead of /etc/kard/kard.yaml.
+	Read _FILE_ instead of /etc/kard/kard.yaml.
 
 *--socket* _PATH_
-	Listen here instead of /run/kard/kard.sock.
+	Listen on _PATH_ instead of /run/kard/kard.sock.
 
 *--restored*
-	The store was put back from a backup. Give it at the first start afterwards:
-	the node then relies on none of its earlier votes. Without it the other nodes
-	notice a backup too, unless all of them restarted meanwhile.
+	Use this option at the first start after the database was restored from a backup.
+	The node then discards its earlier votes. Without the option, the other nodes
+	detect the restore, unless all of them have restarted since.
 
 *--check-config*
-	Read the settings, say whether they are right, and end.
+	Validate the configuration file and exit.
 
 *--version*, *--help*
-	Print the version, or the options, and end.
+	Print the version or the options, and exit.
 
 # FILES
 
 _/etc/kard/kard.yaml_
-	Settings of this node alone, see *kard.yaml*(5).
+	This node's settings; see *kard.yaml*(5).
 
 _/var/lib/kard_
-	The store: what was asked for, its history, and what is to be undone after a crash.
+	The database: the configuration, its history, and the undo journal.
 
 _/run/kard/kard.sock_
 	The socket of *karctl*(1). Root and the members of group kard may use it.
 
 _/var/lib/kard/web-cert.pem_, _/var/lib/kard/web-key.pem_
-	Certificate and key for HTTPS. Made when first needed; they may be replaced by your own.
+	Certificate and key for HTTPS. They are generated when first needed; you can replace them.
 
 _/run/kard/web-sessions.json_
-	The sessions of browsers.
+	Sessions of the web UI.
 
 # SIGNALS
 
 *SIGTERM*, *SIGINT*
-	Stop. The network stays.
+	Exit, leaving the network unchanged.
 
 # EXIT STATUS
 
-0 after an orderly stop; otherwise the code of *karctl*(1) for the error that is printed.
+0 after a clean shutdown; otherwise the exit status that *karctl*(1) uses for the printed error.
 
 # SEE ALSO
 
