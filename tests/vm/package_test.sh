@@ -20,6 +20,7 @@ check "the package's version" "$(dpkg-deb -f "$deb" Version)" "$("$lab_source/sc
 check_has "it recommends nftables" "$(dpkg-deb -f "$deb" Recommends)" nftables
 check_none "lintian finds no error" lintian --allow-root --display-level '>=error' --fail-on error "$deb"
 
+check_has "it has the manual" "$(dpkg-deb --fsys-tarfile "$deb" | tar -xO ./usr/share/doc/kar/docs/concepts.md)" "# Concepts"
 copyright=$(dpkg-deb --fsys-tarfile "$deb" | tar -xO ./usr/share/doc/kar/copyright)
 bundled=$(gojq -r '.packages | to_entries[] | select(.key != "" and (.value.dev | not)).key' "$lab_source/web/package-lock.json")
 check_has "the web UI bundles npm packages" "$bundled" node_modules/preact
