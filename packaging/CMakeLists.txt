@@ -26,7 +26,8 @@ install(FILES ${out}/karctl.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${out}/karctl.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME karctl)
 install(FILES ${out}/_karctl DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 install(FILES monitoring/alerts.yaml monitoring/dashboard.json DESTINATION ${CMAKE_INSTALL_DATADIR}/kar)
-foreach(page tutorial concepts requirements guide troubleshooting maintenance web metrics import host boot
+foreach(page tutorial concepts comparison
+        requirements guide troubleshooting maintenance web metrics import host boot
         take-over rollback isolation security vale reference rules api)
     install(FILES ../docs/${page}.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/kar/docs)
 endforeach()
