@@ -206,11 +206,7 @@ static void check_tun(struct checks *l)
     if (fd >= 0) {
         close(fd);
         checks_add(l, "tun", CHECK_OK, what("TAP interfaces can be made"), NULL, NULL);
-    } else if (errno == ENOENT || errno == ENXIO || errno == ENODEV) {
-        checks_add(l, "tun", CHECK_WARN, what("there is no /dev/net/tun"),
-            why("ports of type tap cannot be made"),
-            fix("modprobe tun, and in a container pass the device in"));
-    } else {
+    } else if (errno != ENOENT && errno != ENXIO && errno != ENODEV) { /* those: a kernel feature */
         checks_add(l, "tun", CHECK_WARN, what("kard may not open /dev/net/tun"),
             why("%s: ports of type tap cannot be made", strerror(errno)),
             fix("chmod 0666 /dev/net/tun, as udev does"));
