@@ -281,7 +281,7 @@ int confirmation_may_expire(const struct agent *a, const struct confirmation *x,
     const char *id = ID_TEXT(&x->change);
     return err_set(e, ERR_UNREACHABLE, what("%s does not roll change %.8s back yet", a->node, id),
         why("%s", why_),
-        fix("reconnect the nodes, or decide here: karctl confirm %.8s --put-back, or karctl "
+        fix("reconnect the nodes, or decide here: karctl rollback %.8s, or karctl "
             "confirm %.8s --force",
             id, id));
 }

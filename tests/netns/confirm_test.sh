@@ -37,11 +37,11 @@ check "the plan of a rename that changes nothing" $? 0
 # --- kept, prolonged, put back ----------------------------------------------------------------------
 check_has "it waits" "$(node 1 switch create lan --node all --confirm 1h)" "to keep it: karctl confirm"
 check_has "status elsewhere" "$(node 2 status)" "unless it is confirmed"
-check "prolonged" "$(node 2 confirm --prolong 1h -o json | gojq .confirm.total_ms)" 7200000
+check "prolonged" "$(node 2 confirm --extend 1h -o json | gojq .confirm.total_ms)" 7200000
 check_has "kept" "$(node 2 confirm)" "was confirmed by $(id -un) on n2"
 node 1 switch delete lan --confirm 1h >/dev/null
 check_none "deleted" ifname_of lan -n n2
-check_has "put back now" "$(node 2 confirm --put-back)" "+ switch lan"
+check_has "rolled back now" "$(node 2 rollback)" "+ switch lan"
 check "and there again" "$(ifname_of lan -n n2)" lan
 check_has "history tells" "$(node 2 history)" " put-back"
 

@@ -87,7 +87,7 @@ check_has "resume -o json" "$(node 1 node resume n2 -o json </dev/null | risks)"
 
 unattended 1 switch create both --node n2,n3 --uplink eth0 --yes --confirm 10m
 kill -STOP "${node_pid[3]}"
-typed n 1 confirm --put-back
+typed n 1 rollback
 kill -CONT "${node_pid[3]}"
 check_has "a silent node does not hide the risks of the others" "$out" "$risk"
 nodes_settle 60

@@ -85,8 +85,8 @@ static int step_check(
     enum confirm_state state = confirmation_state(a, x);
     if (state == CONFIRM_VOID)
         return err_set(e, ERR_NOT_FOUND, what("change %.8s does not wait for confirmation", id),
-            why("it was made without a confirmation time, or refused"),
-            fix("karctl status shows what waits"));
+            why("it was made without --confirm, or was rejected"),
+            fix("karctl status lists waiting changes; to revert this one: karctl undo %.8s", id));
     if (state == CONFIRM_CONFIRMED)
         return err_set(e, ERR_STALE, what("change %.8s is confirmed already", id),
             why("its countdown has ended"), fix("to take it back: karctl undo %.8s", id));
@@ -104,7 +104,7 @@ static int step_check(
     if (s->action == CONFIRM_PROLONG && x->for_s + s->for_s > CONFIRM_S_MAX)
         return err_set(e, ERR_LIMIT, what("change %.8s cannot wait that long", id),
             why("a change waits %d hours at most", CONFIRM_S_MAX / 3600),
-            fix("karctl confirm %.8s, or: karctl confirm %.8s --put-back", id, id));
+            fix("karctl confirm %.8s, or: karctl rollback %.8s", id, id));
     return 0;
 }
 
@@ -195,8 +195,8 @@ static int only_waiting(const struct agent *a, const char *author, change_id *re
     }
     if (!any)
         return err_set(e, ERR_NOT_FOUND, what("no change waits for confirmation"),
-            why("none was made with --confirm, or it is confirmed or put back already"),
-            fix("karctl history shows what became of it"));
+            why("none was made with --confirm, or it is already confirmed or rolled back"),
+            fix("karctl history lists earlier changes, and karctl undo reverts one"));
     if (n > 1 && own_n != 1)
         return err_set(e, ERR_USAGE, what("%zu changes wait for confirmation", n),
             why("their ids are %s", words_text(&ids)),

@@ -19,9 +19,8 @@ static int refuse(
         what("change %.8s by %s waits for confirmation", id,
             history_find(a->history, &x->change)->author),
         why("%s", reason),
-        expired
-            ? fix("its timer has expired; to roll it back now: karctl confirm %.8s --put-back", id)
-            : fix("karctl confirm %.8s, or: karctl confirm %.8s --put-back", id, id));
+        expired ? fix("its timer has expired; to roll it back now: karctl rollback %.8s", id)
+                : fix("karctl confirm %.8s, or: karctl rollback %.8s", id, id));
 }
 
 /* An object that both changes edit; NULL: none. */

@@ -68,7 +68,7 @@ static struct value *title_value(const struct object *o)
 static void settle_set(const struct agent *a, const struct object *o, struct value *v)
 {
     value_set_text(v, "fix",
-        fix("karctl conflicts settle %s %s", schema_kinds[o->kind].name, NAME_OF(a->intent, o)));
+        fix("karctl conflicts resolve %s %s", schema_kinds[o->kind].name, NAME_OF(a->intent, o)));
 }
 
 /* One object's other revisions: those that lost, or those that wait. NULL: it has none. */
@@ -118,7 +118,7 @@ void conflicts_add_open(const struct agent *a, struct value *list)
             loser->standing == STANDING_REFUSED ? what("an edit of %s was refused", TITLE_OF(o))
                                                 : what("%s has concurrent edits", TITLE_OF(o)),
             why("one version is in effect and another is set aside; karctl conflicts shows both"),
-            fix("to keep the one in effect: karctl conflicts settle %s %s",
+            fix("to keep the one in effect: karctl conflicts resolve %s %s",
                 schema_kinds[o->kind].name, NAME_OF(a->intent, o)));
         struct value *v = value_add(list, value_map());
         value_set_text(v, "kind", schema_kinds[o->kind].name);

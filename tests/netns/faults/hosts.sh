@@ -40,9 +40,9 @@ edit_apart() {
         node 2 switch set lan --unset uplink --yes --force --no-wait --timeout 2m && ip link set eth0-2 master eth0
 }
 take_first_edit() {
-    as_typed 2 "karctl conflicts settle switch lan --take $(node 2 conflicts -o json | gojq -r '.conflicts[0].losers[0].change')"
+    as_typed 2 "karctl conflicts resolve switch lan --take $(node 2 conflicts -o json | gojq -r '.conflicts[0].losers[0].change')"
 }
 fault conflicting_edits packets="l1 10.2.0.2" why=l2 \
     inject=edit_apart cause="switch lan has concurrent edits" \
     metric=^kar_conflicts alert=KarConflictOpen \
-    offer="karctl conflicts settle switch lan" fix=take_first_edit
+    offer="karctl conflicts resolve switch lan" fix=take_first_edit

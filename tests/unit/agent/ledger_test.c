@@ -119,7 +119,7 @@ static void test_a_refused_edit_is_settled(void **state)
     v = must(&p->n2, "conflicts.list", NULL);
     assert_int_equal(count_at(v, "pending"), 0);
     assert_int_equal(count_at(v, "conflicts"), 1);
-    expect_text(v, "conflicts/0/fix", "karctl conflicts settle switch n2/lan");
+    expect_text(v, "conflicts/0/fix", "karctl conflicts resolve switch n2/lan");
     expect_text(v, "conflicts/0/losers/0/standing", "refused");
     expect_text(v, "conflicts/0/losers/0/reason/code", "name-taken");
     v = must(&p->n2, "history.list", "{'kind':'switch','name':'lan'}");
