@@ -112,7 +112,8 @@ static void the_author_is_who_typed_it(void **state)
     r = run_line(&(struct run_around){.socket = k.path, .typed_by = "alice"}, "karctl port list");
     run_done(&r);
     assert_non_null(strstr(fake_asked(&k), "\"author\":\"alice\""));
-    assert_non_null(strstr(fake_asked(&k), "object.list {\"kind\":\"port\",\"everywhere\":true}\n"));
+    assert_non_null(
+        strstr(fake_asked(&k), "object.list {\"kind\":\"port\",\"everywhere\":true}\n"));
     fake_stop(&k);
 }
 
