@@ -144,13 +144,16 @@ check "and the network is as before" "$(network)" "$before"
 
 check_has "a browser is still signed in" "$(http 'GET /session' "$session" '')" '"user":"member","role":"write"'
 
+vm_wait 20 vm karctl drift
+drift=$(vm karctl drift -o json)
+check_has "the flush is in the repair log" "$drift" "nftables"
 vm sh -c 'echo "web_listen: 192.0.2.1" >>/etc/kard/kard.yaml'
 vm_tool reboot 2>&1 | sed 's/^/  /'
 # The agent is ready (Type=notify) before network.target is reached: nothing is waited for but that.
 vm systemctl is-system-running --wait >/dev/null
 check "after a restart of the machine: the network" "$(network)" "$before"
 vm_wait 20 vm karctl drift
-check "after a restart of the machine: the plan is empty" "$(vm karctl drift -o json | tr -d ' \n')" '{"standing":[],"repaired":[]}'
+check "after a restart of the machine: no drift, and the same repair log" "$(vm karctl drift -o json)" "$drift"
 check_has "after a restart of the machine: the isolation" "$(isolated)" guests
 check "after a restart of the machine: the vale" "$(vm ls /run/kard-vale/ports)" vm1.sock
 check_has "HTTPS, at an address that kard itself restores" "$(vm karctl web -o json)" "https://192.0.2.1:8748/"
@@ -158,6 +161,15 @@ check "restored before network.target" \
     "$(vm sh -c 'test $(systemctl show -P ActiveEnterTimestampMonotonic kard) -le $(systemctl show -P ActiveEnterTimestampMonotonic network.target); echo $?')" 0
 check_none "no unit failed" vm systemctl --failed --no-legend
 check_none "no error in its journal" vm journalctl -u kard -u kard-vale -p err -q --no-pager
+
+# The restore as the manual gives it.
+vm sh -c 'systemctl stop kard && cp /var/lib/kard/kard.mdb /tmp/backup.mdb && systemctl start kard'
+check "a change after the backup" "$(vm karctl switch create later >"$vm_work/out" 2>&1; echo $?)" 0
+restore=$(sed -n '/^## Restore/,/^## Lost/{/^systemctl stop/,/^rm /p}' "$lab_source/docs/maintenance.md")
+check "restored" "$(vm sh -ec "cd /tmp; $restore" 2>&1; echo $?)" 0
+check_has "kard runs with the option" "$(vm ps -o args= -C kard)" "--restored"
+check "the later change is gone" "$(vm karctl switch show later >"$vm_work/out" 2>&1; echo $?)" 5
+check "a restored single node makes changes" "$(vm karctl switch create later >"$vm_work/out" 2>&1; echo $?)" 0
 
 check "removed" "$(vm dpkg -r kar >"$vm_work/out" 2>&1; echo $?)" 0
 check "the agent is gone" "$(vm pidof kard kard-vale; echo $?)" 1
