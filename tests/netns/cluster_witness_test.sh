@@ -255,6 +255,7 @@ if [ -z "${KAR_HOST_LACKS_ONLY:-}" ]; then
     witness_witnessed
 fi
 if kernel_has vlan && kernel_has vlan_filtering; then
+    ip link add link eth2 name gateway up type vlan id 120 && ip address add 10.0.120.254/24 dev gateway || exit 1
     over=vlan bare="" mesh_over="vlan: storage" uplink=""
     turn 1 2 3
     turn 2 3 1
