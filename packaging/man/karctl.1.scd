@@ -34,19 +34,18 @@ A change that touches the management interface, an SSH session, the default rout
 # COMMANDS
 
 *karctl init \[options\]*
-	Found a cluster on this node.
+	Create a cluster on this node.
 
-	Makes the node's key, the cluster and its first member\. The node works alone from then on;
-	others join with a token\.
+	Generates the node's key and creates a cluster with this node as its first member\. A single node is fully functional; other nodes join with a token\.
 
 	```
 	karctl init --cluster lab --node n1
 	```
 
 *karctl token create \[options\]*
-	Make a token with which one node can join.
+	Create a join token for one node.
 
-	It is good once\. Who has it can join: hand it on as you would a password\.
+	The token is single\-use\. Anyone who has it can join the cluster, so treat it like a password\.
 
 	```
 	karctl token create
@@ -54,7 +53,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl token list \[options\]*
-	List the tokens that a node made, without their secrets.
+	List a node's join tokens, without their secrets.
 
 	```
 	karctl token list
@@ -62,7 +61,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl token revoke TOKEN \[options\]*
-	Make a token good for nothing.
+	Revoke a join token.
 
 	```
 	karctl token revoke 9f2c11d0
@@ -71,10 +70,9 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl join TOKEN \[options\]*
 	Join a cluster with a token.
 
-	Asks the node that made the token, directly or through another one\. The token's secret is
-	never sent\. This host's network stays as it is until the cluster asks something of it\.
-	\- reads the token from standard input: other users of this host see the arguments of programs\.
-	\-\-dry\-run shows what the cluster would do to this host; the token stays valid\.
+	Contacts the node that created the token, directly or through another member\. The token's secret is never sent\. The host's network changes only if objects of the cluster apply to this node; \-\-dry\-run shows those changes and leaves the token valid\.
+	
+	Give \- as TOKEN to read it from standard input, because other users of the host can see command arguments\.
 
 	```
 	karctl join KARD1-4ce1… --dry-run
@@ -83,20 +81,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl leave \[options\]*
-	Take this node out of its cluster.
+	Remove this node from its cluster.
 
-	The others forget what stood on this node alone; this host's network stays as it is\. The
-	node can join again with a new token\. Asks on a terminal\. Needs \-\-force while no other
-	node is known to have the changes that were made here\.
+	Objects that exist only on this node are deleted from the cluster, but the host's network is left unchanged\. The node can join again with a new token\. Asks for confirmation on a terminal\. Requires \-\-force if changes made on this node have not reached another node\.
 
 	```
 	karctl leave -m 'the host is retired'
 	```
 
 *karctl status \[options\]*
-	Show how the cluster is, and what is not as it should be.
+	Show the health of the cluster and the cause of each problem.
 
-	Ends with 1 when an object is blocked, failed or otherwise in trouble\.
+	Exits with 1 if an object is unhealthy, for example degraded, blocked or failed\.
 
 	```
 	karctl status
@@ -104,11 +100,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl apply \-f FILE \[options\]*
-	Make the network as files say.
+	Create or update objects from files.
 
-	Checks all documents at once, keeps the change durably, then shows each node's result\.
-	Objects that the files do not name stay as they are\. A refused file changes nothing\.
-	A directory is all \*\.yaml, \*\.yml and \*\.json in it\.
+	Validates all documents together, stores them as one change, and shows each node's result\. If any document is invalid, nothing is changed\. Objects that are not in the files are left unchanged\. A directory stands for its \*\.yaml, \*\.yml and \*\.json files\.
 
 	```
 	karctl apply -f net.yaml -m 'storage network'
@@ -117,31 +111,38 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl confirm \[CHANGE\] \[options\]*
-	Keep a change that was made with \-\-confirm.
+	Confirm a change that was made with \-\-confirm.
 
-	Works on any node\. Refused while a node that the change touches does not answer: that node
-	puts the old state back when its time runs out, and all others follow\.
+	Stops the rollback timer\. Works on any node\. Refused while an affected node is unreachable: that node rolls the change back when the timer expires, and the others follow\.
 
 	```
 	karctl confirm
-	karctl confirm --prolong 1m
-	karctl confirm --put-back
+	karctl confirm --extend 1m
+	```
+
+*karctl rollback \[CHANGE\] \[options\]*
+	Roll back a change that is waiting for confirmation.
+
+	Restores the previous configuration now, without waiting for the timer of \-\-confirm\. To revert any other change, use karctl undo\.
+
+	```
+	karctl rollback
+	karctl rollback 7f3a12c0 -m 'storage is unreachable'
 	```
 
 *karctl plan \-f FILE \[options\]*
-	Show what apply would do, operation by operation.
+	Show the operations that apply would perform.
 
-	Every node that is touched computes its own kernel operations against its live kernel\.
-	Nothing is changed\.
+	Each affected node computes its kernel operations from its live state\. Nothing is changed\.
 
 	```
 	karctl plan -f net.yaml
 	```
 
 *karctl diff \-f FILE \[options\]*
-	Show what differs between files and what is asked for now.
+	Compare files with the current configuration.
 
-	Ends with 0 when nothing does, with 1 when something does\.
+	Exits with 0 if there is no difference, and with 1 otherwise\.
 
 	```
 	karctl diff -f net.yaml && echo up to date
@@ -150,9 +151,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl import \[options\]*
 	Print the host's live network configuration as documents.
 
-	Bonds, VLANs, bridges, addresses, gateways and routes\. Applying the documents adopts the
-	interfaces without interrupting traffic\. Settings that they cannot express are listed on
-	standard error\. With \-\-take\-over, kar becomes the only program that configures them\.
+	Covers bonds, VLANs, bridges, addresses, gateways and routes\. Applying the documents adopts the interfaces without interrupting traffic\. Unsupported settings are listed on standard error\. With \-\-take\-over, kar becomes the only program that configures these interfaces\.
 
 	```
 	karctl import > host.yaml
@@ -161,10 +160,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl adopt switch NAME \[options\]*
-	Take over a bridge that another program made.
+	Manage an existing bridge as a switch.
 
-	The bridge becomes a switch as it is, with its ports, addresses and guests: no packet is
-	lost\. The program that made it may make it again at each start\.
+	The bridge keeps its ports, addresses and guests, and traffic is not interrupted\. The program that created it may continue to create it at boot\.
 
 	```
 	karctl adopt switch vmbr0
@@ -172,28 +170,27 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl adopt bond NAME \[options\]*
-	Take over a bond that another program made.
+	Manage an existing bond.
 
-	The interface becomes a bond as it is, with its members and addresses\.
+	The bond keeps its members and addresses\.
 
 	```
 	karctl adopt bond bond0
 	```
 
 *karctl adopt vlan NAME \[options\]*
-	Take over a VLAN interface that another program made.
+	Manage an existing VLAN interface.
 
-	The interface becomes a VLAN as it is, with its addresses\.
+	The interface keeps its addresses\.
 
 	```
 	karctl adopt vlan eno1.50
 	```
 
 *karctl release \[COMMAND\] \[options\]*
-	Give interfaces back that were taken over or adopted.
+	Stop managing interfaces that were taken over or adopted.
 
-	Without a command it undoes karctl import \-\-take\-over on this host: it restores the network
-	manager's files, deletes the imported objects, and has the manager configure the interfaces\.
+	Without a subcommand, undoes karctl import \-\-take\-over on this host: restores the network manager's files, deletes the imported objects, and has the manager configure the interfaces again\.
 
 	```
 	karctl release --dry-run
@@ -201,34 +198,34 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl release switch NAME \[options\]*
-	Give an adopted bridge back.
+	Stop managing an adopted bridge.
 
-	It goes on as it is, without kar\.
+	The interface remains in the kernel, unchanged\.
 
 	```
 	karctl release switch vmbr0
 	```
 
 *karctl release bond NAME \[options\]*
-	Give an adopted bond back.
+	Stop managing an adopted bond.
 
-	It goes on as it is, without kar\.
+	The interface remains in the kernel, unchanged\.
 
 	```
 	karctl release bond bond0
 	```
 
 *karctl release vlan NAME \[options\]*
-	Give an adopted VLAN interface back.
+	Stop managing an adopted VLAN interface.
 
-	It goes on as it is, without kar\.
+	The interface remains in the kernel, unchanged\.
 
 	```
 	karctl release vlan eno1.50
 	```
 
 *karctl nic list \[options\]*
-	List physical interfaces as they are.
+	List the host's own interfaces and their state.
 
 	```
 	karctl nic list
@@ -236,16 +233,16 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl nic show NAME \[options\]*
-	Show a physical interface in full.
+	Show the details of a physical interface.
 
 	```
 	karctl nic show eth1 --stats
 	```
 
 *karctl nic set NAME \[options\]*
-	Set MTU and addresses of a physical interface.
+	Set the MTU and addresses of a physical interface.
 
-	kar borrows what it sets: \-\-unset gives back the value that was there before\.
+	kar saves the original value of each setting, and \-\-unset restores it\.
 
 	```
 	karctl nic set eth1 --mtu 9000
@@ -253,19 +250,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl nic edit NAME \[options\]*
-	Edit the settings of a physical interface as a text.
+	Edit the settings of a physical interface in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl nic edit eth1
 	```
 
 *karctl nic delete NAME… \[options\]*
-	Give back everything that was set on physical interfaces.
+	Restore the original settings of physical interfaces.
 
-	The interface stays; it gets back what it had before kar set anything\.
+	Deletes only kar's settings, never the interface\.
 
 	```
 	karctl nic delete eth1
@@ -280,16 +276,16 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl bond show NAME \[options\]*
-	Show a bond in full.
+	Show the details of a bond.
 
 	```
 	karctl bond show up0
 	```
 
 *karctl bond create NAME \-\-members NIC\|BOND \[options\]*
-	Make a bond.
+	Create a bond.
 
-	Addresses and routes that the host has on a member move into the bond, and back when it is deleted\.
+	The host's addresses and routes on a member move to the bond, and move back when the bond is deleted\.
 
 	```
 	karctl bond create up0 --node n1 --members eth1,eth2
@@ -305,19 +301,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl bond edit NAME \[options\]*
-	Edit a bond as a text.
+	Edit a bond in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl bond edit up0
 	```
 
 *karctl bond rename NAME NEW \[options\]*
-	Give a bond another name.
+	Rename a bond.
 
-	It stays the same object with the same interface, and what names it follows in the same change\.
+	The interface is kept, and references to the object are updated in the same change\.
 
 	```
 	karctl bond rename up0 trunk0
@@ -326,7 +321,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl bond delete NAME… \[options\]*
 	Delete bonds.
 
-	Its members are given back as they were\.
+	The members' original settings are restored\.
 
 	```
 	karctl bond delete up0
@@ -341,14 +336,14 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl vlan show NAME \[options\]*
-	Show a VLAN interface in full.
+	Show the details of a VLAN interface.
 
 	```
 	karctl vlan show storage
 	```
 
 *karctl vlan create NAME \-\-parent NIC\|BOND\|VLAN\|SWITCH \-\-tag N \[options\]*
-	Make a VLAN interface.
+	Create a VLAN interface.
 
 	```
 	karctl vlan create storage --parent eth1 --tag 110 --address 10.0.110.1/24
@@ -364,19 +359,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl vlan edit NAME \[options\]*
-	Edit a VLAN interface as a text.
+	Edit a VLAN interface in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl vlan edit storage
 	```
 
 *karctl vlan rename NAME NEW \[options\]*
-	Give a VLAN interface another name.
+	Rename a VLAN interface.
 
-	It stays the same object with the same interface, and what names it follows in the same change\.
+	The interface is kept, and references to the object are updated in the same change\.
 
 	```
 	karctl vlan rename storage san
@@ -385,7 +379,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vlan delete NAME… \[options\]*
 	Delete VLAN interfaces.
 
-	Warns with the names of the switches, overlays and VMs that lose their uplink\.
+	Warns about the switches, overlays and VMs that would lose their uplink\.
 
 	```
 	karctl vlan delete storage
@@ -400,55 +394,53 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl loopback show NAME \[options\]*
-	Show a loopback in full.
+	Show the details of a loopback.
 
 	```
-	karctl loopback show ends
+	karctl loopback show vtep
 	```
 
 *karctl loopback create NAME \[options\]*
-	Make a loopback.
+	Create a loopback.
 
-	Others reach its addresses by routes, which kar's own can be (karctl route create) or those of a
-	routing daemon\. Tunnels stand on it: karctl overlay create blue \-\-node n1,n2 \-\-underlay ends
+	Other hosts need routes to its addresses, from karctl route create or from a routing daemon\. To use it as the underlay of an overlay: karctl overlay create blue \-\-node n1,n2 \-\-underlay vtep
 
 	```
-	karctl loopback create ends --node n1,n2 --address n1=10.255.0.1/32 --address n2=10.255.0.2/32
+	karctl loopback create vtep --node n1,n2 --address n1=10.255.0.1/32 --address n2=10.255.0.2/32
 	```
 
 *karctl loopback set NAME \[options\]*
 	Change a loopback.
 
 	```
-	karctl loopback set ends --address n1=10.255.0.1/32,2001:db8::1/128
+	karctl loopback set vtep --address n1=10.255.0.1/32,2001:db8::1/128
 	```
 
 *karctl loopback edit NAME \[options\]*
-	Edit a loopback as a text.
+	Edit a loopback in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
-	karctl loopback edit ends
+	karctl loopback edit vtep
 	```
 
 *karctl loopback rename NAME NEW \[options\]*
-	Give a loopback another name.
+	Rename a loopback.
 
-	It stays the same object with the same interface, and what names it follows in the same change\.
+	The interface is kept, and references to the object are updated in the same change\.
 
 	```
-	karctl loopback rename ends vtep
+	karctl loopback rename vtep vtep0
 	```
 
 *karctl loopback delete NAME… \[options\]*
 	Delete loopbacks.
 
-	Warns with the names of the overlays that lose their ends\.
+	Warns about overlays that would lose an endpoint\.
 
 	```
-	karctl loopback delete ends
+	karctl loopback delete vtep
 	```
 
 *karctl overlay list \[options\]*
@@ -459,16 +451,16 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl overlay show NAME \[options\]*
-	Show an overlay in full.
+	Show the details of an overlay.
 
 	```
 	karctl overlay show tenant1
 	```
 
 *karctl overlay create NAME \[options\]*
-	Make an overlay and its switch.
+	Create an overlay and its switch.
 
-	An end without a node is outside the cluster and known by its address\.
+	An endpoint with an address but no node is a VTEP outside the cluster\.
 
 	```
 	karctl overlay create tenant1 --vni 5001 --endpoint node=n1,vlan=storage --endpoint address=10.0.110.9
@@ -482,19 +474,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl overlay edit NAME \[options\]*
-	Edit an overlay as a text.
+	Edit an overlay in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl overlay edit tenant1
 	```
 
 *karctl overlay rename NAME NEW \[options\]*
-	Give an overlay and its switch another name.
+	Rename an overlay and its switch.
 
-	It stays the same object with the same interface, and what names it follows in the same change\.
+	The interface is kept, and references to the object are updated in the same change\.
 
 	```
 	karctl overlay rename tenant1 red
@@ -523,11 +514,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl switch macs \[SWITCH\] \[options\]*
-	Show which MAC addresses switches have learned, on all nodes.
+	Show the MAC tables of the switches on all nodes.
 
-	Behind which port of which node each is, and who that is: a guest's own port, the network on the
-	uplink, or the node at the other end of a tunnel\. Switches of overlays have tables, too\. Nodes
-	that do not answer are named\.
+	Shows the node and port on which each address was learned: a guest's port, the uplink, or the tunnel to another node\. Includes the switches of overlays\. Nodes that do not respond are listed\.
 
 	```
 	karctl switch macs
@@ -536,9 +525,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl switch create NAME \[options\]*
-	Make a virtual switch.
+	Create a virtual switch.
 
-	Without an uplink it is an isolated segment\.
+	A switch without an uplink is an isolated segment\.
 
 	```
 	karctl switch create br0 --uplink storage --dry-run
@@ -554,19 +543,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl switch edit NAME \[options\]*
-	Edit a virtual switch as a text.
+	Edit a virtual switch in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl switch edit lan
 	```
 
 *karctl switch rename NAME NEW \[options\]*
-	Give a virtual switch another name.
+	Rename a virtual switch.
 
-	It stays the same object with the same interface, and what names it follows in the same change\.
+	The interface is kept, and references to the object are updated in the same change\.
 
 	```
 	karctl switch rename lan office
@@ -575,7 +563,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl switch delete NAME… \[options\]*
 	Delete virtual switches.
 
-	Warns with the names of the VMs that are attached\.
+	Warns about the attached VMs\.
 
 	```
 	karctl switch delete br0
@@ -585,8 +573,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vale list \[options\]*
 	List fast switches with labels, rates and totals.
 
-	Fully Connected: it has guest ports and a parent VLAN\. Isolated: guest ports only\. Unused: no
-	guest ports\.
+	A switch is labelled Fully Connected if it has guest ports and a parent VLAN, Isolated if it has only guest ports, and Unused if it has none\.
 
 	```
 	karctl vale list
@@ -603,7 +590,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vale stats \[VALE\] \[options\]*
 	Show counters and rates of the ports of fast switches.
 
-	RX is what the switch received from the port\. Rates are those of the last second\.
+	RX is traffic that the switch received from the port\. Rates cover the last second\.
 
 	```
 	karctl vale stats
@@ -611,7 +598,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl vale macs \[VALE\] \[options\]*
-	Show which MAC addresses fast switches have learned.
+	Show the MAC tables of fast switches.
 
 	```
 	karctl vale macs
@@ -619,9 +606,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl vale create NAME \[options\]*
-	Make a fast switch.
+	Create a fast switch.
 
-	Without a parent VLAN its guests reach only each other\.
+	Without a parent VLAN, the guests can reach only each other\.
 
 	```
 	karctl vale create fast
@@ -637,19 +624,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl vale edit NAME \[options\]*
-	Edit a fast switch as a text.
+	Edit a fast switch in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl vale edit fast
 	```
 
 *karctl vale rename NAME NEW \[options\]*
-	Give a fast switch another name.
+	Rename a fast switch.
 
-	Its ports follow in the same change; guests on sockets have to reconnect\.
+	Its ports are updated in the same change\. Guests on vhost\-user or memif sockets must reconnect\.
 
 	```
 	karctl vale rename fast lane
@@ -658,7 +644,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vale delete NAME… \[options\]*
 	Delete fast switches.
 
-	Warns with the names of the VMs that are attached\.
+	Warns about the attached VMs\.
 
 	```
 	karctl vale delete fast
@@ -667,8 +653,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vale destroy\-unused \[options\]*
 	Delete all fast switches that have no guest ports.
 
-	They are shown first\. A vale on several nodes is deleted only if it is unused on all of them,
-	and not with \-\-node\.
+	Lists them first\. A fast switch on several nodes is deleted only if it is unused on all of them, and never with \-\-node\.
 
 	```
 	karctl vale destroy-unused --dry-run
@@ -683,7 +668,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl port show NAME \[options\]*
-	Show a port in full.
+	Show the details of a port.
 
 	```
 	karctl port show web1
@@ -706,19 +691,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl port edit NAME \[options\]*
-	Edit a port as a text.
+	Edit a port in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl port edit web1
 	```
 
 *karctl port rename NAME NEW \[options\]*
-	Give a port another name.
+	Rename a port.
 
-	It stays the same object with the same interface, and what names it follows in the same change\.
+	The interface is kept, and references to the object are updated in the same change\.
 
 	```
 	karctl port rename web1 web2
@@ -727,8 +711,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl port delete NAME… \[options\]*
 	Detach and delete ports.
 
-	Several names, and patterns as in 'web\*'; what a pattern fits is shown first\.
-	Asks on a terminal, unless \-\-yes is given\.
+	Accepts several names and patterns such as 'web\*', and lists the matches first\. Asks for confirmation on a terminal, unless \-\-yes is given\.
 
 	```
 	karctl port delete web1
@@ -744,16 +727,16 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl route show NAME \[options\]*
-	Show a route in full.
+	Show the details of a route.
 
 	```
 	karctl route show spine
 	```
 
 *karctl route create NAME \-\-to NETWORK/LENGTH \-\-via ROUTER,ROUTER \[options\]*
-	Make a route.
+	Create a route.
 
-	Several routers share the packets; one whose interface has no link is left out until it has one\.
+	Several next hops give an ECMP route\. A next hop is not used while its interface has no link\.
 
 	```
 	karctl route create lab --to 10.20.0.0/16 --via 10.0.1.254
@@ -770,19 +753,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl route edit NAME \[options\]*
-	Edit a route as a text.
+	Edit a route in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl route edit spine
 	```
 
 *karctl route rename NAME NEW \[options\]*
-	Give a route another name.
+	Rename a route.
 
-	It stays the same object\.
+	The kernel route is not changed\.
 
 	```
 	karctl route rename spine fabric
@@ -810,61 +792,60 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl cluster edit \[options\]*
-	Edit the cluster's settings as a text.
+	Edit the cluster's settings in a text editor.
 
 	```
 	karctl cluster edit
 	```
 
 *karctl cluster rename NEW \[options\]*
-	Give the cluster another name.
+	Rename the cluster.
 
 	```
 	karctl cluster rename production
 	```
 
 *karctl node list \[options\]*
-	List the members of the cluster.
+	List the nodes of the cluster.
 
 	```
 	karctl node list
 	```
 
 *karctl node show NAME \[options\]*
-	Show a member in full.
+	Show the details of a node.
 
 	```
 	karctl node show n1
 	```
 
 *karctl node set NAME \[options\]*
-	Set labels, roles and the management interface of a member.
+	Set a node's labels, roles and management interface.
 
 	```
 	karctl node set n1 --label rack=a --role uplink=eno1
 	```
 
 *karctl node edit NAME \[options\]*
-	Edit labels, roles and management interface of a member as a text.
+	Edit a node's labels, roles and management interface in a text editor.
 
-	VISUAL or EDITOR names the editor\. What it changes is shown first; a text that is refused is
-	kept\.
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
 	```
 	karctl node edit n1
 	```
 
 *karctl node rename NAME NEW \[options\]*
-	Give a member another name, in all that names it.
+	Rename a node and update all references to it.
 
 	```
 	karctl node rename n3 db1
 	```
 
 *karctl node label NAME LABEL=VALUE… \[options\]*
-	Set or take away labels of a member.
+	Set or remove labels of a node.
 
-	The same as node set \-\-label; an empty value takes a label away\.
+	Equivalent to node set \-\-label\. An empty value removes the label\.
 
 	```
 	karctl node label n1 rack=a tier=db
@@ -872,12 +853,11 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl node replace OLD \[NEW\] \[options\]*
-	Let a new host take the place of one that is gone.
+	Replace a lost node with a new host.
 
-	The new host joins under a name of its own\. Then it gets the other one's name, labels and
-	roles, and all objects that name it: VLANs, switches, ports, ends of tunnels\. What would
-	be done is shown first\. Without NEW it is this node\. The old one is locked out, and must be
-	switched off: its host would go on with the same addresses\.
+	First join the new host under a temporary name\. This command then gives it the old node's name, labels, roles and objects: VLANs, switches, ports and tunnel endpoints\. It shows the plan first\. NEW defaults to this node\.
+	
+	The old node's access is revoked\. Keep that host powered off, or it continues to use the same addresses\.
 
 	```
 	karctl node replace n3 --dry-run
@@ -885,11 +865,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl node pause \[NAME\] \[options\]*
-	Leave a member's kernel as it is for a while.
+	Suspend changes and drift repair on a node.
 
-	For work by hand: kard shows drift there and does not repair it, and changes are kept and
-	wait\. It ends by itself, also when the host is started anew; not when kard is\.
-	Without a name it is this node\.
+	Use this for manual maintenance\. kard reports drift without repairing it, and new changes wait\. The pause ends at its timeout or at a reboot\. Restarting kard does not end it\. NAME defaults to this node\.
 
 	```
 	karctl node pause n2 --for 30m -m 'new cables'
@@ -897,9 +875,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl node resume \[NAME\] \[options\]*
-	End a pause now.
+	End the pause of a node.
 
-	What waits is applied and drift is repaired; \-\-dry\-run shows it before\.
+	Applies the waiting changes and repairs drift\. \-\-dry\-run shows the operations\.
 
 	```
 	karctl node resume n2 --dry-run
@@ -907,11 +885,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl node retry \[NAME\] \[options\]*
-	Apply the changes again that a member has rolled back.
+	Reapply the changes that a node has rolled back.
 
-	A node rolls back a change that cuts it off, and keeps the previous configuration until the
-	object is edited or this command is run\. The new attempt is checked too, unless \-\-force is
-	given\. Without a name it is this node\.
+	A node rolls back a change that cuts it off, and keeps the previous configuration until the object is edited or this command is run\. The new attempt is checked too, unless \-\-force is given\. NAME defaults to this node\.
 
 	```
 	karctl node retry n2
@@ -919,23 +895,21 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl node remove NAME… \[options\]*
-	Take a member out of the cluster, also one that is lost.
+	Remove a node from the cluster, even if it is unreachable.
 
-	It is locked out at once\. What stood on it alone is deleted, lists of nodes lose it; its
-	host's network stays as it is\. Its name and what it held are free again\.
-	Asks on a terminal\. Without one, a reachable node with guests needs \-\-yes or \-\-force\.
+	Revokes the node's access immediately, deletes the objects that exist only on it, and removes it from node lists\. Its name and VNIs become available again\. The host's network is left unchanged\. Asks for confirmation on a terminal\. Without a terminal, a reachable node with guests requires \-\-yes or \-\-force\.
 
 	```
-	karctl node remove n3 -m 'burnt'
+	karctl node remove n3 -m 'hardware failure'
 	karctl node remove n3 --dry-run
-	karctl node remove n3 --with-admitted -m 'somebody else had its key'
+	karctl node remove n3 --with-admitted -m 'key compromised'
 	karctl node remove n1 n3 --lost --force
 	```
 
 *karctl drift \[options\]*
-	Show where somebody changed the kernel behind kar's back.
+	Show drift: changes made to the kernel outside kar.
 
-	Standing differences and those repaired lately\. Ends with 1 when one stands\.
+	Lists unresolved and recently repaired drift\. Exits with 1 if any is unresolved\.
 
 	```
 	karctl drift
@@ -957,9 +931,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl history diff FROM \[TO\] \[options\]*
-	Show what differs between two moments.
+	Compare the configuration after two changes.
 
-	Without the second change: between the first and now\. Ends with 1 when something differs\.
+	TO defaults to the current configuration\. Exits with 1 if there is a difference\.
 
 	```
 	karctl history diff 7f3a12c0
@@ -967,20 +941,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl undo CHANGE \[options\]*
-	Take one change back.
+	Revert an earlier change.
 
-	What it set becomes what it was before, as a new change; what others set since stays\.
-	Refused when something that it set was set anew since, unless \-\-force\.
+	Records a new change that restores the previous values of the fields that CHANGE set\. Other fields keep their current values\. Requires \-\-force if one of these fields was changed again since\.
 
 	```
 	karctl undo 7f3a12c0 -m 'wrong parent'
 	```
 
 *karctl export \[KIND\]… \[options\]*
-	Print objects as documents that apply takes.
+	Print objects as documents for karctl apply.
 
-	All of them, or those of the kinds named; in the order of kind and name, so that two
-	exports can be compared\. Without cluster and node it fits another cluster\.
+	Prints all objects, or those of the given kinds\. They are sorted by kind and name, so that exports can be compared\. To reuse an export in another cluster, omit the kinds cluster and node\.
 
 	```
 	karctl export > net.yaml
@@ -989,7 +961,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl watch \[options\]*
-	Show changes, states, drift and links as they happen.
+	Stream changes, state transitions, drift and link events.
 
 	```
 	karctl watch
@@ -999,8 +971,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl top \[KIND\] \[NAME\] \[options\]*
 	Show the busiest interfaces, switches and VMs of the cluster.
 
-	On a terminal it is drawn anew every 2 s\. KIND may also be tunnel, the VXLAN device of an
-	overlay\. A port receives what its VM receives, and a switch what its ports receive\.
+	Refreshes every 2 s on a terminal\. KIND can also be tunnel, the VXLAN device of an overlay\. RX of a port is traffic to its VM, and RX of a switch is the sum over its ports\.
 
 	```
 	karctl top
@@ -1012,8 +983,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl traffic KIND \[NAME\] \[options\]*
 	Show the traffic of the last hour.
 
-	In steps of a minute; of 10 s for the last 5 minutes\. Without \-\-node it is summed over all
-	nodes\. KIND is as for top\.
+	Shows one value per minute, or per 10 s with \-\-last 5m\. Without \-\-node, values are summed over all nodes\. KIND is the same as for karctl top\.
 
 	```
 	karctl traffic vlan storage
@@ -1022,7 +992,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl metrics \[options\]*
-	Print this node's metrics as Prometheus reads them.
+	Print this node's metrics in the Prometheus format.
 
 	```
 	karctl metrics
@@ -1030,30 +1000,28 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl conflicts \[COMMAND\] \[options\]*
-	Show edits that were made at once, claims that were lost, what a node left over.
+	List concurrent edits, name and VNI collisions, and references to removed nodes.
 
-	Each with the command that settles it\. Edits that wait for the ledger are shown, too\.
-	Ends with 1 when there is something to settle\.
+	Shows the command that resolves each conflict, and the edits that wait for the quorum\. Exits with 1 if a conflict is unresolved\.
 
 	```
 	karctl conflicts
 	```
 
-*karctl conflicts settle KIND NAME \[options\]*
-	Keep what is in force of edits that were made at once, or take another of them.
+*karctl conflicts resolve KIND NAME \[options\]*
+	Resolve concurrent edits: keep the current version or choose another.
 
-	Makes one edit that knows them all\. Every one of them stays in the history\.
+	Records one change that supersedes all conflicting edits\. They remain in the history\.
 
 	```
-	karctl conflicts settle vlan storage
-	karctl conflicts settle vlan storage --take 91bb0d2e
+	karctl conflicts resolve vlan storage
+	karctl conflicts resolve vlan storage --take 91bb0d2e
 	```
 
 *karctl web \[COMMAND\] \[options\]*
-	Print and open a one\-time link to this node's web page.
+	Print and open a single\-use sign\-in link for the web UI.
 
-	The link signs one browser in for 12 hours, with your name and your rights\. On a
-	terminal it is opened by the program in BROWSER, or on a desktop by xdg\-open\.
+	The link signs one browser in for 12 hours, with your user name and permissions\. On a terminal it is opened with the program in BROWSER, or with xdg\-open on a desktop\.
 
 	```
 	karctl web
@@ -1068,21 +1036,18 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl doctor \[options\]*
-	Check this node: kernel, store, rights, neighbours of kar.
+	Check this node: kernel, database, permissions, other network managers.
 
-	Ends with 1 when a check fails\. Each finding comes with what to do\.
+	Prints a fix for each finding\. Exits with 1 if a check fails\.
 
 	```
 	karctl doctor
 	```
 
 *karctl why WHAT \[options\]*
-	Follow the way to an address, a guest or an object, and say where it breaks.
+	Trace the path to an address, guest or object, and show where it breaks.
 
-	WHAT is a MAC or IP address, a VNI, or the name of an object, an interface, a guest or a node;
-	also NODE/NAME\. From what has it through port, switch, tunnel and VLAN to the wire, then from
-	there to the switches of other nodes: what is asked for, what the forwarding tables know, and
-	whether it works\. Ends with 1 where the way breaks\.
+	WHAT is a MAC address, IP address or VNI, or the name of an object, interface, guest or node (also NODE/NAME)\. Traces the path from its owner through port, switch, tunnel and VLAN to the NIC, and on to the switches of other nodes\. Each step shows its state and its forwarding entry\. Exits with 1 if the path is broken\.
 
 	```
 	karctl why 52:54:00:12:34:56
@@ -1093,7 +1058,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl ping \[ADDRESS\] \[options\]*
 	Ping a gateway or any address, from an interface of any node.
 
-	Without ADDRESS: the gateway\. Ends with 1 when no reply came\.
+	The default ADDRESS is the gateway\. Exits with 1 if there is no reply\.
 
 	```
 	karctl ping --from n2/storage
@@ -1101,7 +1066,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl explain \[KIND\[\.FIELD\]\] \[options\]*
-	Explain a kind of object or one of its fields.
+	Describe a kind of object or one of its fields.
 
 	```
 	karctl explain
@@ -1117,7 +1082,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl completion SHELL*
-	Print the completion script of a shell.
+	Print a shell completion script.
 
 	```
 	source <(karctl completion bash)
@@ -1134,37 +1099,37 @@ A change that touches the management interface, an SSH session, the default rout
 # OPTIONS
 
 *\-f*, *\-\-file* _FILE_
-	YAML or JSON, or a directory of them; \- is standard input; may be repeated, and \-f left out.
+	A YAML or JSON file, a directory of them, or \- for standard input; may be repeated; \-f is optional.
 
 *\-\-prune*
-	Delete what the same files asked for before and no longer name; it is shown first, and the port of a running guest needs confirmation.
+	Delete objects that were applied from the same files and are no longer in them; lists them first, and asks about ports of running guests.
 
 *\-\-label* _NAME_
-	What the documents belong to for \-\-prune, whatever file they come from (default: the file or directory on this host).
+	The set that \-\-prune compares with (default: the path of the file or directory on this host).
 
 *\-\-node* _NODE_
-	List only what is on this node.
+	List only objects on NODE.
 
 *\-\-node* _NODE_
-	The node that has it alone (also: NODE/NAME); needed where several have one of that name; of interfaces it is this node otherwise.
+	The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
 *\-\-node* _NODE_
-	Where it shall be: a node, n1,n2, all, or labels as in rack=a (default: this node).
+	Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
 *\-\-nodes* _NODES_
-	Where it shall be from now on: n1,n2, all, or labels as in rack=a.
+	Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
 
 *\-\-unset* _FIELD_
-	Take a field's value away, so that its default holds; may be repeated.
+	Reset a field to its default; may be repeated.
 
 *\-\-stats*
-	With packets, bytes, errors and drops.
+	Include packet, byte, error and drop counters.
 
 *\-\-at* _CHANGE_
-	As it was right after this change.
+	Use the configuration as it was right after CHANGE.
 
 *\-\-limit* _N_
-	At most the last N.
+	Show only the last N changes.
 
 *\-\-limit* _N_
 	At most N addresses, up to 10000 (default: 1000).
@@ -1176,97 +1141,97 @@ A change that touches the management interface, an SSH session, the default rout
 	One row for each name, summed over the nodes.
 
 *\-\-last* _TIME_
-	How far back: 5m, 1h (default, and the most).
+	The period to show: 5m, or 1h (default and maximum).
 
 *\-\-openmetrics*
-	In the OpenMetrics format.
+	Use the OpenMetrics format.
 
 *\-\-kind* _KIND_
 	Only this kind of object.
 
 *\-\-name* _NAME_
-	Only the object of this name.
+	Only the object with this name.
 
 *\-\-cluster* _NAME_
 	The cluster's name (default: kar).
 
 *\-\-node* _NAME_
-	This node's name (default: the host's).
+	This node's name (default: the host name).
 
 *\-\-name* _NAME_
-	This node's name in the cluster (default: the host's).
+	This node's name in the cluster (default: the host name).
 
 *\-\-expires* _TIME_
-	How long the token is good for: 24h (default), 30m.
+	How long the token is valid: 24h (default), 30m.
 
 *\-\-node* _NODE_
-	The node that made the token (default: this one).
+	The node that created the token (default: this node).
 
 *\-\-node* _NODE_
-	Ask this node (default: this one).
+	Run on NODE (default: this node).
 
 *\-\-for* _TIME_
-	How long: 1h (default), 30m; at most 7 days (168h).
+	Duration of the pause, up to 168h (default: 1h).
 
 *\-\-from* _NAME_
-	Interface or object to send from; also NODE/NAME (default: as routes lead).
+	Source interface or object, also as NODE/NAME (default: chosen by the routing table).
 
 *\-c*, *\-\-count* _N_
-	How many requests: 5 (default), up to 100.
+	Number of requests, up to 100 (default: 5).
 
 *\-\-interval* _TIME_
-	Between two requests: 200ms (default), 10ms to 1s.
+	Time between requests, 10ms to 1s (default: 200ms).
 
 *\-\-size* _BYTES_
-	Of each IP packet, as in an MTU: 80 to 65535; it is not fragmented.
+	IP packet size including headers, 80 to 65535; packets are not fragmented.
 
 *\-\-read\-only*
-	The link's user may look, not change.
+	Give read\-only access.
 
 *\-\-no\-open*
-	Only print the link.
+	Print the link without opening a browser.
 
 *\-\-take\-over*
-	Apply the documents, and make the host's network manager leave the interfaces alone.
+	Apply the documents, and stop the host's network manager from configuring the interfaces.
 
 *\-\-keep\-objects*
-	Do not delete the imported objects: both programs configure the interfaces.
+	Keep the imported objects; both programs then configure the interfaces.
 
 *\-\-dry\-run*
 	Show the plan and change nothing.
 
 *\-m*, *\-\-message* _TEXT_
-	Why; kept in the history.
+	The reason for the change, recorded in the history.
 
 *\-y*, *\-\-yes*
 	Accept warnings and risks without asking.
 
 *\-\-force*
-	Do also what is refused for good reasons, unless it is impossible.
+	Override safety checks.
 
 *\-\-provisional*
-	Do not wait for names and VNIs to be granted; may end conflicted, and is taken down then.
+	Do not wait for the quorum to grant names and VNIs; if one turns out to be taken, the object is marked conflicted and taken down.
 
 *\-\-confirm* _TIME_
-	Put the change back unless karctl confirm follows within this time: 60s, 5m.
+	Roll the change back unless karctl confirm is run within TIME: 60s, 5m.
 
-*\-\-prolong* _TIME_
-	Let it wait so much longer instead.
+*\-\-extend* _TIME_
+	Extend the rollback timer by TIME instead.
 
-*\-\-put\-back*
-	Put the old state back now instead.
+*\-\-rollback*
+	Roll the change back now, as karctl rollback does.
 
 *\-\-take* _CHANGE_
-	What this change made of it, instead of what is in force.
+	Use the version from CHANGE instead of the current one.
 
 *\-\-with\-admitted*
-	And every node that it let in, and those that they did.
+	Also remove all nodes that it admitted, recursively.
 
 *\-\-lost*
-	Go on although most of the nodes that decide are gone for good.
+	Proceed although the quorum is permanently lost.
 
 *\-\-no\-wait*
-	End as soon as the change is durable, before the nodes have applied it.
+	Exit when the change is stored, without waiting for the nodes to apply it.
 
 *\-\-timeout* _TIME_
 	How long to wait for the nodes: 30s (default), 2m, 500ms.
@@ -1275,16 +1240,16 @@ A change that touches the management interface, an SSH session, the default rout
 	Table, wide, json, yaml or name.
 
 *\-w*, *\-\-watch*
-	Show it again whenever it changes.
+	Keep the output up to date.
 
 *\-\-version*
 	Show karctl's version.
 
 *\-\-color* _WHEN_
-	Auto, always or never; NO\_COLOR in the environment means never.
+	Auto, always or never; setting NO\_COLOR means never.
 
 *\-\-socket* _PATH_
-	Speak to the agent that listens there (default: KARD\_SOCKET, else KARD\_ROOT/run/kard/kard\.sock).
+	The agent's socket (default: KARD\_SOCKET, or KARD\_ROOT/run/kard/kard\.sock).
 
 *\-h*, *\-\-help*
 	Show this help.

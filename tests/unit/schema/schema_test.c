@@ -207,8 +207,8 @@ static const struct {
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
         "remove it (karctl explain switch)"},
     {"vlan", "{'tag': 110}", ERR_FIELD_MISSING, "/spec/parent", "parent is missing",
-        "interface, role of one, bond or VLAN (QinQ) that carries the tagged frames; or a switch, "
-        "which the host joins in that VLAN",
+        "parent interface: a NIC, NIC role, bond or VLAN (QinQ); or a switch, to connect the host "
+        "to that VLAN of the switch",
         "set it (karctl explain vlan.parent)"},
     {"vlan", "{'parent': {}, 'tag': 110}", ERR_FIELD_MISSING, "/spec/parent", "parent is missing",
         NULL, NULL},
