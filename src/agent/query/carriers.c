@@ -9,7 +9,7 @@ static void carrier_add(struct value *list, const struct object *node, const cha
     value_add(list, value_text(ifname ? ifname : name));
 }
 
-/* Every reference in a spec names something that the object stands on. */
+/* Every reference in a spec is to something that the object depends on. */
 struct value *carriers_of(
     const struct intent *in, const struct object *o, const struct object *node)
 {
