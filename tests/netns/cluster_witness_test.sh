@@ -10,10 +10,10 @@
 . "$(dirname "$0")/nodes.sh"
 . "$(dirname "$0")/witness.sh"
 
-# typed WHAT NODE: documents from standard input are applied there; all kernels are as they say at once.
+# typed WHAT NODE [OPTION]: documents from standard input are applied there; all kernels are as they say at once.
 typed() {
     local answer code
-    answer=$(node "$2" apply --yes --timeout 5m -f - 2>&1) # an emulated machine on a busy one
+    answer=$(node "$2" apply --yes --timeout 5m "${@:3}" -f - 2>&1) # an emulated machine on a busy one
     code=$?
     check "$1, typed on n$2: exit ($answer)" $code 0
     [[ $answer != *waiting* && $answer != *pending* ]] || nodes_settle 120 # so slow that nobody answered in time
@@ -151,7 +151,9 @@ turn() { # typed on, another, the third
     guests_speak "a mesh over $over" "$1" "$2"
     guests_speak "a mesh over $over" "$2" "$3"
     guests_speak "a mesh over $over" "$3" "$1"
-    typed "changed over $over" "$1" < <(changed "$1" "$2" "$3")
+    local force=()
+    [ "$over" != vlan ] || force=(--force) # or the removal of a working gateway is rolled back
+    typed "changed over $over" "$1" "${force[@]}" < <(changed "$1" "$2" "$3")
     guests_speak "without the third" "$1" "$2"
     typed "changed back over $over" "$1" < <(back "$1" "$2" "$3")
     guests_speak "with the third again" "$1" "$3"
