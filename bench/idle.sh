@@ -26,7 +26,7 @@ NET
 [ "$(karctl status -o json | gojq .converged)" = true ] || { echo "not converged"; exit 1; }
 sleep 2
 
-cpu_ns() { cat /proc/"$kard_pid"/task/*/schedstat | awk '{n += $1} END {printf "%d", n}'; }
+cpu_ns() { cat /proc/"$kard_pid"/task/*/schedstat | awk '{n += $1} END {printf "%.0f", n}'; }
 rss_kib() { awk '/^Rss(Anon|Shmem):/ {n += $2} END {print n}' "/proc/$kard_pid/status"; }
 wakeups() { awk '/^(non)?voluntary_ctxt_switches/ {n += $2} END {print n}' /proc/"$kard_pid"/task/*/status; }
 

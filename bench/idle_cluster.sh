@@ -12,7 +12,7 @@ seconds=${1:-30}
 nodes=10 cpu_percent_max=0.3 memory_kib_max=12288
 pids=()
 
-cpu_ns() { cat /proc/"$1"/task/*/schedstat | awk '{n += $1} END {printf "%d", n}'; }
+cpu_ns() { cat /proc/"$1"/task/*/schedstat | awk '{n += $1} END {printf "%.0f", n}'; }
 rss_kib() { awk '/^Rss(Anon|Shmem):/ {n += $2} END {print n}' "/proc/$1/status"; }
 wire_bytes() { awk '$1 == "lo:" {print $2}' /proc/net/dev; }
 

@@ -14,7 +14,7 @@ seconds=${1:-30} tunnels=${2:-1000}
 
 cpu_percent_max=1 pings=50
 
-cpu_ns() { cat /proc/"$1"/task/*/schedstat 2>/dev/null | awk '{n += $1} END {printf "%d", n}'; }
+cpu_ns() { cat /proc/"$1"/task/*/schedstat 2>/dev/null | awk '{n += $1} END {printf "%.0f", n}'; }
 lost() { node 1 status -o json | gojq '.objects["no-connectivity"] // 0'; }
 
 nodes_make 2
