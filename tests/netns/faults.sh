@@ -132,7 +132,7 @@ unsaid() { # text, node, karctl's arguments
 still_said() { [[ $(node "${@:2}" 2>&1) != *"$1"* ]] || echo "still '$1'"; }
 
 # A row's first failure ends the lab: later checks would only wait for their deadlines.
-# While you write a row, FAULT_PATIENCE=SECONDS shortens them and goes on.
+# While you write a row, FAULT_PATIENCE=SECONDS shortens them and continues after a failure.
 expect() { # what, command for check_none
     local until=$((SECONDS + fault_patience))
     until none "${@:2}"; do

@@ -53,7 +53,7 @@ $base[0] as $bases | answers as $all | range(0; $all | length; 9) as $first
       ((.nodes | if type == "array" then sort else . end) == ($o.nodes | if type == "array" then sort else . end));
 
   ($objects | map(select(.nodes | means($node)))) as $here
-  # What stands on an interface without a link is made all the same, and names it.
+  # An object above an interface without a link is still created, and its reason names that link.
 | def unplugged: state == "no-connectivity" and (reason as $reason | any($links[];
       (.ifname as $n | $reason | startswith(": \($n) has no link on "))
       and (.flags | index("UP") != null and index("LOWER_UP") == null)));
