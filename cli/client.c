@@ -32,7 +32,7 @@ int client_path(const char *given, const char *env_socket, const char *env_root,
     if (len <= 0 || (size_t)len >= n || (size_t)len >= sizeof(((struct sockaddr_un *)0)->sun_path))
         return err_set(e, ERR_USAGE, "the path of the socket is empty or too long",
             why("it has at most %zu bytes", sizeof(((struct sockaddr_un *)0)->sun_path) - 1),
-            "name a shorter one with --socket");
+            fix("name a shorter one with --socket"));
     return 0;
 }
 
@@ -43,22 +43,22 @@ static int open_failed(const char *path, int cause, struct err *e)
     case ENOTDIR:
         return err_set(e, ERR_UNREACHABLE, "kard is not running",
             why("there is no socket %s", path),
-            "systemctl start kard, or name another agent with --socket");
+            fix("systemctl start kard, or name another agent with --socket"));
     case ECONNREFUSED:
         return err_set(e, ERR_UNREACHABLE, "kard is not running",
             why("nobody listens on %s any more", path),
-            "systemctl restart kard, and see: journalctl -u kard");
+            fix("systemctl restart kard, and see: journalctl -u kard"));
     case EACCES:
     case EPERM:
         return err_set(e, ERR_DENIED, "you may not speak to kard",
             why("%s is for root and the group kard", path),
-            "use sudo, or join the group: sudo usermod -aG kard $USER, then log in again");
+            fix("use sudo, or join the group: sudo usermod -aG kard $USER, then log in again"));
     case EAGAIN:
         return err_set(e, ERR_UNREACHABLE, "kard does not take connections",
-            why("too many wait on %s", path), "try again, and see: systemctl status kard");
+            why("too many wait on %s", path), fix("try again, and see: systemctl status kard"));
     default:
         return err_set(e, ERR_UNREACHABLE, what("cannot reach kard on %s", path),
-            why("%s", strerror(cause)), "see: systemctl status kard");
+            why("%s", strerror(cause)), fix("see: systemctl status kard"));
     }
 }
 
@@ -145,7 +145,8 @@ static int read_line(
         c->scanned = c->in.n;
         if (c->in.n > CLIENT_LINE_MAX)
             return err_set(e, ERR_LIMIT, "kard's answer is too long",
-                why("a line has at most %d MiB", CLIENT_LINE_MAX >> 20), "ask for less at once");
+                why("a line has at most %d MiB", CLIENT_LINE_MAX >> 20),
+                fix("ask for less at once"));
 
         time_ms left = deadline == TIME_NEVER ? -1 : deadline - clock_monotonic();
         struct pollfd p = {.fd = c->fd, .events = POLLIN};
@@ -157,7 +158,7 @@ static int read_line(
         if (n == 0 && deadline != TIME_NEVER && clock_monotonic() >= deadline)
             return err_set(e, ERR_TIMEOUT, "kard did not answer in time",
                 why("%s is silent", c->path),
-                "see: systemctl status kard; a change may have been taken: karctl history");
+                fix("see: systemctl status kard; a change may have been taken: karctl history"));
         if (n <= 0)
             continue;
 
@@ -189,7 +190,8 @@ int client_receive(struct client *c, time_ms wait_ms, struct answer *ret, struct
         if (r < 0 || !value_is(v, VALUE_MAP)) {
             value_free(v);
             return err_set(e, ERR_UNREACHABLE, what("what answers on %s is not kard", c->path),
-                r < 0 ? cause.what : "its line is no JSON object", "name kard's socket: --socket");
+                r < 0 ? cause.what : "its line is no JSON object",
+                fix("name kard's socket: --socket"));
         }
         const struct value *id = value_get(v, "id");
         bool ours = value_is(id, VALUE_INT) && id->i == c->id_last;

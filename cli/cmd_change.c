@@ -71,7 +71,7 @@ static int not_confirmed(struct cli *c, const struct value *error)
         return cli_fail_answer(c, NULL, error);
     err_set(&e, ERR_CONFIRM_NEEDED, "not confirmed, nothing was changed",
         n ? why("%zu warning%s above", n, n == 1 ? "" : "s") : NULL,
-        n == 1 ? "add --yes to accept it" : "add --yes to accept them");
+        fix("%s", n == 1 ? "add --yes to accept it" : "add --yes to accept them"));
     return cli_fail(c, &e);
 }
 

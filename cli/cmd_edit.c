@@ -49,12 +49,12 @@ static char *text_of(const struct value *object)
 /* The edited document means this very object, at the revision that was shown. */
 static void aim(struct value *doc, const struct value *object)
 {
-    const char *was = value_get_text(object, "name"), *is = value_get_text(doc, "name");
+    const char *before = value_get_text(object, "name"), *after = value_get_text(doc, "name");
     const struct value *nodes = value_get(object, "nodes");
 
-    if (was && is && strcmp(was, is) != 0) {
-        value_set_text(doc, "to", is);
-        value_set_text(doc, "name", was);
+    if (before && after && strcmp(before, after) != 0) {
+        value_set_text(doc, "to", after);
+        value_set_text(doc, "name", before);
     }
     value_set_text(doc, "rev", value_get_text(object, "rev"));
     if (value_is(nodes, VALUE_LIST) && nodes->n == 1 && value_is(nodes->v[0], VALUE_TEXT))
@@ -79,7 +79,7 @@ static bool read_back(
     }
     if (docs->n != 1) {
         err_set(&e, ERR_USAGE, what("the text has %zu documents", docs->n),
-            "one object is edited at a time", "several: karctl apply -f FILE");
+            "one object is edited at a time", fix("several: karctl apply -f FILE"));
         cli_fail(c, &e);
         return false;
     }

@@ -110,7 +110,7 @@ int run_completion(struct cli *c, const struct invocation *in)
 
     if (!script) {
         err_set(&e, ERR_USAGE, what("there is no completion for %s", argument(in, 0)),
-            "it is bash or zsh", "karctl completion bash");
+            "it is bash or zsh", fix("karctl completion bash"));
         return cli_fail(c, &e);
     }
     fputs(script, c->out.f);

@@ -10,7 +10,7 @@ void build_confirm(const struct invocation *in, struct request *r)
 {
     if (given(in, O_PROLONG) && given(in, O_PUT_BACK))
         err_set(errs_add(&r->errs), ERR_USAGE, "--extend and --rollback cannot be combined",
-            "a change is either given more time or rolled back", "omit one of them");
+            "a change is either given more time or rolled back", fix("omit one of them"));
     value_set_text(r->params, "change", argument(in, 0));
     value_set_text(r->params, "message", given_text(in, O_MESSAGE));
     if (given(in, O_PUT_BACK))

@@ -21,7 +21,7 @@ enum { WORDS_MAX = 16, STATUS_NO_EDITOR = 127 };
 static int file_failed(const char *path, struct err *e)
 {
     return err_set(e, ERR_IO, what("cannot write %s", path), strerror(errno),
-        "make room there, or name another directory: TMPDIR");
+        fix("make room there, or name another directory: TMPDIR"));
 }
 
 static int write_text(const char *text, char **ret_path, struct err *e)
@@ -66,8 +66,8 @@ int editor_run(const char *editor, const char *text, char **ret_path, struct err
 
     if (!editor)
         return err_set(e, ERR_USAGE, "there is no terminal to edit in", NULL,
-            "name an editor that needs none (EDITOR=…), or: karctl export >FILE, then apply -f "
-            "FILE");
+            fix("name an editor that needs none (EDITOR=…), or: karctl export >FILE, then apply -f "
+                "FILE"));
     int r = write_text(text, &path, e);
     if (r < 0)
         return r;
@@ -85,9 +85,9 @@ int editor_run(const char *editor, const char *text, char **ret_path, struct err
     editor_drop(path);
     if (pid > 0 && WIFEXITED(status) && WEXITSTATUS(status) == STATUS_NO_EDITOR)
         return err_set(e, ERR_NOT_FOUND, what("there is no editor %s", editor), NULL,
-            "name one that is installed: EDITOR=nano karctl …");
+            fix("name one that is installed: EDITOR=nano karctl …"));
     return err_set(e, ERR_CONFIRM_NEEDED, what("%s ended with an error", editor),
-        "nothing was changed", "edit it again, and save it");
+        "nothing was changed", fix("edit it again, and save it"));
 }
 
 void editor_drop(char *path)

@@ -1,5 +1,7 @@
 /* errors.c: see errors.h. */
 #include "cli/errors.h"
+#include "schema/action.h"
+#include "schema/err_value.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -32,7 +34,7 @@ static void error_print(struct screen *s, const struct err *e, const struct inpu
     screen_printf(s, " %s\n", *text ? text : err_code_text(e->code));
     part(s, "at", place_of(e, in, place));
     part(s, "why", e->why);
-    part(s, "fix", e->fix);
+    part(s, "fix", e->fix.text);
 }
 
 void errors_print(struct screen *s, const struct errs *errs, const struct input *in)
@@ -52,7 +54,8 @@ static struct value *error_to_value(const struct err *e, const struct input *in)
     value_set_text(v, "code", err_code_text(e->code));
     value_set_text(v, "what", e->what);
     value_set_text(v, "why", e->why);
-    value_set_text(v, "fix", e->fix);
+    value_set_text(v, "fix", e->fix.text);
+    fix_to_value(&e->fix, true, v);
     value_set_text(v, "at", e->at[0] == '@' ? "" : e->at);
     if (*place_of(e, in, place))
         value_set_text(v, "where", place);
@@ -104,23 +107,12 @@ void error_answer_print_json(struct screen *s, const struct value *error, const 
     print_whole(s, copy);
 }
 
-static void error_from_value(const struct value *v, struct errs *ret)
-{
-    struct err *e = errs_add(ret);
-    const char *code = value_get_text(v, "code"), *at = value_get_text(v, "at");
-
-    err_set(e, code ? err_code_from_text(code) : ERR_INTERNAL, value_get_text(v, "what"),
-        value_get_text(v, "why"), value_get_text(v, "fix"));
-    if (at)
-        err_at(e, "%s", at);
-}
-
 void errors_from_value(const struct value *error, struct errs *ret)
 {
     const struct value *all = value_get(error, "errors");
 
     if (!value_is(all, VALUE_LIST) || all->n == 0)
-        error_from_value(error, ret);
+        err_from_value(error, errs_add(ret));
     for (size_t i = 0; value_is(all, VALUE_LIST) && i < all->n; i++)
-        error_from_value(all->v[i], ret);
+        err_from_value(all->v[i], errs_add(ret));
 }

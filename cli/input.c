@@ -32,7 +32,7 @@ static int read_stream(FILE *f, size_t max, struct buf *ret, struct err *e)
         if (ret->n > max)
             return err_set(e, ERR_LIMIT, "the input is too long",
                 why("all files of one command have at most %d MiB", INPUT_BYTES_MAX >> 20),
-                "apply it in parts");
+                fix("apply it in parts"));
     }
     if (ferror(f))
         return err_set(e, ERR_IO, "cannot read standard input", strerror(errno), NULL);
@@ -116,7 +116,7 @@ static int take_documents(
     if (r == 0 && docs->n == before) {
         struct err e;
         err_set(&e, ERR_SYNTAX, "there is no object in the file", why_nothing(read, in->text),
-            "karctl explain shows what there can be");
+            fix("karctl explain shows what there can be"));
         return add_error(errs, &e, in->files.v[in->files.n - 1].name);
     }
     return r;
@@ -137,7 +137,8 @@ static int read_file(struct input *in, const char *path, const char *from, FILE 
         free(file.name);
         free(file.from);
         err_set(&e, ERR_LIMIT, what("more than %d files", INPUT_FILES_MAX),
-            "a command reads no more", "apply them in parts, or join some with --- between them");
+            "a command reads no more",
+            fix("apply them in parts, or join some with --- between them"));
         return add_error(errs, &e, NULL);
     }
     VEC_PUSH(&in->files, file);
@@ -184,7 +185,7 @@ static int read_directory(
     if (n == 0) {
         err_set(&e, ERR_NOT_FOUND, what("there is no file to apply in %s", path),
             "of a directory, its *.yaml, *.yml and *.json are read, not those of directories in it",
-            "name the files, or another directory");
+            fix("name the files, or another directory"));
         r = add_error(errs, &e, NULL);
     }
     for (int i = 0; i < n; i++) {

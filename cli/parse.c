@@ -37,9 +37,9 @@ static int word_unknown(const struct parser *p, const char *word)
     for (const struct command *k = in->command->children; k->name; k++)
         if (!k->hidden)
             nearest_try(&s, k->name);
-    const char *fix_ = s.best ? err_text_format(&t, "did you mean: karctl %s%s%s", in->path,
-                                    *in->path ? " " : "", s.best)
-                              : help_of(in, &t);
+    const struct fix *fix_ = s.best ? fix("did you mean: karctl %s%s%s", in->path,
+                                          *in->path ? " " : "", s.best)
+                                    : fix("%s", help_of(in, &t));
     if (*in->path)
         return err_set(
             p->e, ERR_USAGE, what("karctl %s has no command %s", in->path, word), NULL, fix_);
@@ -62,7 +62,7 @@ static int flag_unknown(const struct parser *p, const char *flag)
         nearest_try(&s, field_flag(f, names[names_n++]) + 2);
     return err_set(p->e, ERR_USAGE,
         what("karctl%s%s has no option --%s", *p->in->path ? " " : "", p->in->path, flag), NULL,
-        s.best ? err_text_format(&t, "did you mean: --%s", s.best) : help_of(p->in, &t));
+        fix("%s", s.best ? err_text_format(&t, "did you mean: --%s", s.best) : help_of(p->in, &t)));
 }
 
 /* The option of this name in any command, to know whether it takes a value. */
@@ -163,7 +163,7 @@ static int take_letters(struct parser *p, const char *letters)
             return err_set(p->e, ERR_USAGE,
                 what(
                     "karctl%s%s has no option -%c", *p->in->path ? " " : "", p->in->path, *letters),
-                NULL, help_of(p->in, &t));
+                NULL, fix("%s", help_of(p->in, &t)));
         if (o->takes != OF_NOTHING)
             return take_option(p, o, letters[1] ? letters + 1 : NULL);
         int r = take_option(p, o, NULL);
@@ -283,15 +283,16 @@ static int check_arguments(const struct parser *p)
     for (; a->name; a++) {
         if (i >= in->arguments.n && !a->optional)
             return err_set(p->e, ERR_USAGE, what("karctl %s needs a %s", in->path, a->name), NULL,
-                help_of(in, &t));
+                fix("%s", help_of(in, &t)));
         i = a->many ? in->arguments.n : i + 1;
     }
     if (i < in->arguments.n) {
         const char *extra = in->arguments.v[i];
         return err_set(p->e, ERR_USAGE,
             what("karctl %s does not know what to do with %s", in->path, extra), NULL,
-            is_yes_or_no(extra) ? "a yes-or-no option takes its value after =, as in --stp=false"
-                                : help_of(in, &t));
+            fix("%s", is_yes_or_no(extra)
+                          ? "a yes-or-no option takes its value after =, as in --stp=false"
+                          : help_of(in, &t)));
     }
     return 0;
 }
@@ -308,7 +309,7 @@ static int check_command(const struct parser *p)
         if (!k->hidden)
             n += (size_t)snprintf(list.s + n, sizeof(list.s) - n, "%s%s", n ? ", " : "", k->name);
     if (!*in->path)
-        return err_set(p->e, ERR_USAGE, "karctl needs a command", NULL, "karctl --help");
+        return err_set(p->e, ERR_USAGE, "karctl needs a command", NULL, fix("karctl --help"));
     return err_set(p->e, ERR_USAGE, what("karctl %s needs a command", in->path),
         why("it is one of %s", list.s), fix("karctl %s --help", in->path));
 }

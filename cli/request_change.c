@@ -59,7 +59,8 @@ static void set_sources(const struct invocation *in, struct request *r)
     }
     if (given(in, O_PRUNE) && prune->n == 0)
         err_set(errs_add(&r->errs), ERR_USAGE, "nothing says what standard input had before",
-            "--prune deletes what the same file or label no longer names", "name it: --label NAME");
+            "--prune deletes what the same file or label no longer names",
+            fix("name it: --label NAME"));
     for (size_t i = 0; given(in, O_PRUNE) && i < prune->n; i++)
         value_add(docs, value_clone(prune->v[i]));
     value_free(prune);

@@ -107,7 +107,7 @@ static int name_cluster(struct cli *c, struct client *client, struct request *r)
         code = cli_fail_answer(c, NULL, a.error);
     } else if (!name) {
         err_set(&e, ERR_NO_CLUSTER, "this node is in no cluster", NULL,
-            "found one: karctl init --cluster NAME");
+            fix("found one: karctl init --cluster NAME"));
         code = cli_fail(c, &e);
     } else {
         request_name_cluster(r, name);

@@ -197,7 +197,7 @@ static int refuse_losses(struct session *s)
     err_set(&e, ERR_CONFIRM_NEEDED, "the take-over would lose settings; nothing was changed",
         why("%s%s", value_is(warnings->v[0], VALUE_TEXT) ? warnings->v[0]->s : "",
             warnings->n > 1 ? what(" (and %zu more)", warnings->n - 1) : ""),
-        "configure them by other means, then add --force");
+        fix("configure them by other means, then add --force"));
     return cli_fail(s->c, &e);
 }
 
@@ -255,7 +255,7 @@ int run_import(struct cli *c, const struct invocation *in)
     struct err e;
     if (given(in, O_TAKE_OVER) && given(in, O_OF_NODE)) {
         err_set(&e, ERR_USAGE, "--take-over cannot be combined with --node",
-            "it edits files of the host on which it runs", "run it on that node");
+            "it edits files of the host on which it runs", fix("run it on that node"));
         return cli_fail(c, &e);
     }
     if (given(in, O_TAKE_OVER))
@@ -265,7 +265,7 @@ int run_import(struct cli *c, const struct invocation *in)
             continue;
         err_set(&e, ERR_USAGE, what("--%s needs --take-over", options[needs_take_over[i]].name),
             "karctl import alone only prints documents",
-            "add --take-over, or leave the option out");
+            fix("add --take-over, or leave the option out"));
         return cli_fail(c, &e);
     }
     return run_read(c, in);
@@ -300,7 +300,7 @@ static int find_deletions(struct session *s)
     int code = call(s, "agent.info", NULL, 0, &info);
     const char *node = value_get_text(value_get(info, "node"), "name");
     for (int k = 0; node && code == EXIT_DONE && k < KIND_COUNT; k++)
-        if (k == KIND_ROUTE || (K_LEADS_OUT & 1u << k))
+        if (k == KIND_ROUTE || (K_WITH_GATEWAY & 1u << k))
             code = add_deletions(s, &schema_kinds[k], node);
     value_free(info);
     return code;

@@ -36,7 +36,7 @@ static bool has_addresses(const struct value *doc)
 {
     const char *name = value_get_text(doc, "kind");
     const struct kind_info *kind = name ? schema_kind(name) : NULL;
-    return kind && (K_LEADS_OUT & 1u << kind->kind);
+    return kind && (K_WITH_GATEWAY & 1u << kind->kind);
 }
 
 /* Its own interface, then its uplink or members. */

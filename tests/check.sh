@@ -56,9 +56,13 @@ none() {
 }
 
 check_none() { # what, command…
+    none "${@:2}"
+    none_report "$1"
+}
+
+none_report() { # what; of the last call of none
     local what=$1
-    shift
-    if none "$@"; then
+    if [ "$none_code" = 0 ] && [ -z "$none_said" ]; then
         lab_passed=$((lab_passed + 1))
         [ -z "${LAB_VERBOSE:-}" ] || printf 'ok      %s\n' "$what"
     else
@@ -73,7 +77,7 @@ until_none() { # seconds, what, command…
     local until=$((SECONDS + $1)) what=$2
     shift 2
     until none "$@" || [ $SECONDS -ge $until ]; do sleep 0.1; done
-    check_none "$what" "$@"
+    none_report "$what" # not a second call: the state may have changed again
 }
 
 # grep for check_none: that no line matches is no failure, a file that cannot be read is.

@@ -73,7 +73,7 @@ struct agent_options {
     void (*log)(void *ctx, int level, const char *text);
     void *log_ctx;
     /* For tests: what is judged by a part of the intent is judged by the whole, too
-     * (converge/vicinity.h), and the process ends where they differ. */
+     * (converge/scope_render.h), and the process ends where they differ. */
     bool compares;
 };
 

@@ -10,9 +10,9 @@ enum { FAR_RECORDS = 32, FAR_BYTES = 256 * 1024 };
 /* Pulling brings nothing of what is collected: only the sponsor's fact tells a newcomer of that. */
 static bool may_need_snapshot(const struct agent *a)
 {
-    const struct member *m = a->compaction->newcomer
-                                 ? members_find(a->members, &a->compaction->sponsor)
-                                 : NULL;
+    const struct cluster_member *m = a->compaction->newcomer
+                                         ? members_find(a->members, &a->compaction->sponsor)
+                                         : NULL;
     return a->gossip && member_is_reached(m) && !gossip_in_sync(a->gossip, &m->is.id) &&
            (!m->fact || compaction_word_of(m).collected > checkpoint_changes(a->checkpoint));
 }
@@ -49,7 +49,7 @@ struct value *catch_up_value(const struct agent *a)
     return v;
 }
 
-bool member_in_sync(const struct agent *a, const struct member *m)
+bool member_in_sync(const struct agent *a, const struct cluster_member *m)
 {
     return gossip_in_sync(a->gossip, &m->is.id) ||
            (m->state == MEMBER_ALIVE && value_get_bool(m->fact, "keeps_up", false) &&

@@ -5,7 +5,7 @@
 #include "schema/value.h"
 
 struct agent;
-struct member;
+struct cluster_member;
 
 struct catch_up {
     bool behind;
@@ -22,6 +22,6 @@ struct value *catch_up_value(const struct agent *a);
 /* Whether another member has what this node has, as operators are told. A node meets about two
  * members a second, so in a large cluster those that were not heard since the last change are taken
  * at their own word. What has to be safe goes by gossip_in_sync instead. */
-bool member_in_sync(const struct agent *a, const struct member *m);
+bool member_in_sync(const struct agent *a, const struct cluster_member *m);
 
 #endif

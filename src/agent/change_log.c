@@ -299,7 +299,7 @@ static void replay(void *ctx, const struct change *c, uint32_t at)
 {
     struct replay_into *x = ctx;
     (void)at;
-    intent_apply_as(x->intent, c, ledger_standing(x->ledger, c));
+    intent_apply_as(x->intent, c, ledger_change_status(x->ledger, c));
 }
 
 /* only: the objects that matter, NULL for all. Only then is the snapshot read as a whole. */
@@ -402,14 +402,14 @@ static const char *origin_name(const struct agent *a, const node_id *origin)
 static const char *standing_text(const struct agent *a, const struct change *c)
 {
     static const char *const texts[] = {
-        [STANDING_WAITS] = "pending",
-        [STANDING_REFUSED] = "refused",
-        [STANDING_OUT] = "too-late", /* of a node that was removed */
+        [CHANGE_PENDING] = "pending",
+        [CHANGE_REFUSED] = "refused",
+        [CHANGE_DISCARDED] = "too-late", /* of a node that was removed */
     };
-    enum standing s = ledger_standing(a->ledger, c);
+    enum change_status s = ledger_change_status(a->ledger, c);
     bool provisional = c->ops_n && c->ops[0].claims == OP_CLAIMS_PROVISIONAL &&
                        !ledger_decision(a->ledger, &c->id);
-    return s != STANDING_COUNTS ? texts[s] : provisional ? "provisional" : NULL;
+    return s != CHANGE_COMMITTED ? texts[s] : provisional ? "provisional" : NULL;
 }
 
 struct value *change_head(const struct agent *a, const struct change *c)

@@ -6,7 +6,7 @@
 #include "base/mem.h"
 
 void checks_add(struct checks *l, const char *name, enum check_result result, const char *what_,
-    const char *why_, const char *fix_)
+    const char *why_, const struct fix *fix_)
 {
     struct check c = {.result = result};
     snprintf(c.name, sizeof(c.name), "%s", name);

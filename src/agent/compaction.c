@@ -4,16 +4,16 @@
 #include "api/method.h"
 #include "intent/words.h"
 
-bool compaction_concerns(const struct agent *a, const struct member *m)
+bool compaction_concerns(const struct agent *a, const struct cluster_member *m)
 {
     bool undecided = m->seen && m->let_in.n && !m->is.slot; /* a removal may yet be refused */
-    return !ID_EQ(&m->is.id, &a->is.self) && (!m->is.removed || undecided);
+    return !ID_EQ(&m->is.id, &a->identity.self) && (!m->is.removed || undecided);
 }
 
 /* Equal on nodes that know the same members: none is overlooked that only some have heard of. */
 static node_id members_sum(const struct agent *a)
 {
-    node_id sum = a->is.self;
+    node_id sum = a->identity.self;
     for (size_t i = 0; i < a->members->n; i++)
         if (compaction_concerns(a, a->members->v[i]))
             for (size_t k = 0; k < ID_BYTES; k++)
@@ -44,7 +44,7 @@ struct value *compaction_fact(const struct agent *a)
         value_set_text(v, "members", ID_TEXT(&sum));
     }
     if (ready || a->checkpoint->heads.n) {
-        checkpoint_receipt(ready ? &x->next : a->checkpoint, &a->is.key, receipt.b);
+        checkpoint_receipt(ready ? &x->next : a->checkpoint, &a->identity.key, receipt.b);
         value_set_text(v, "receipt", ID_TEXT(&receipt));
     }
     return v;
@@ -57,7 +57,7 @@ static void hex_get(const struct value *v, const char *key, uint8_t *ret, size_t
         memset(ret, 0, n);
 }
 
-struct compaction_word compaction_word_of(const struct member *m)
+struct compaction_word compaction_word_of(const struct cluster_member *m)
 {
     const struct value *v = value_get(m->fact, "store");
     struct compaction_word w = {.able = value_get_int(v, "format", 0) >= CHECKPOINT_FORMAT,
@@ -74,7 +74,7 @@ struct compaction_word compaction_word_of(const struct member *m)
 enum hindrance { HINDERS_NOT, HINDERS_UNREADY, HINDERS_SPLIT, HINDERS_OLD, HINDERS_AWAY };
 
 static enum hindrance hindrance_of(
-    const struct agent *a, const struct member *m, const node_id *sum)
+    const struct agent *a, const struct cluster_member *m, const node_id *sum)
 {
     const struct compaction *x = a->compaction;
     struct compaction_word w = compaction_word_of(m);
@@ -103,7 +103,7 @@ bool compaction_waits(const struct agent *a, struct err *ret)
     struct words names = {0};
     node_id sum = members_sum(a);
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         enum hindrance h = compaction_concerns(a, m) ? hindrance_of(a, m, &sum) : HINDERS_NOT;
         if (h > worst) {
             worst = h;
@@ -116,7 +116,7 @@ bool compaction_waits(const struct agent *a, struct err *ret)
         err_set(ret, ERR_BUSY, what("collecting old history waits for %s", words_text(&names)),
             why("every member has to agree, and %s %s", names.n > 1 ? "each of these" : "this one",
                 texts[worst][0]),
-            texts[worst][1]);
+            fix("%s", texts[worst][1]));
     return worst != HINDERS_NOT;
 }
 
@@ -152,5 +152,5 @@ void compaction_checks(const struct agent *a, struct checks *l)
     struct err e;
     if (reason_of(a, &e))
         checks_add(l, "store: compaction", a->compaction->behind ? CHECK_FAIL : CHECK_WARN, e.what,
-            e.why, e.fix);
+            e.why, &e.fix);
 }

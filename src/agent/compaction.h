@@ -65,11 +65,11 @@ struct compaction_word {
     snapshot_hash ready;
     uint8_t receipt[RECEIPT_BYTES]; /* of `ready`, else of `installed` */
 };
-struct compaction_word compaction_word_of(const struct member *m);
+struct compaction_word compaction_word_of(const struct cluster_member *m);
 struct value *compaction_fact(const struct agent *a);
 
 /* Whether it is another node, and a member still or possibly again. */
-bool compaction_concerns(const struct agent *a, const struct member *m);
+bool compaction_concerns(const struct agent *a, const struct cluster_member *m);
 /* Whether some member holds compaction up; *ret (may be NULL) names it. In READY that includes
  * those who have not agreed to `next`. */
 bool compaction_waits(const struct agent *a, struct err *ret);

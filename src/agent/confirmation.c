@@ -198,7 +198,7 @@ bool confirmation_waits_here(const struct agent *a)
     for (size_t i = 0; i < a->confirmations->n; i++) {
         const struct confirmation *x = a->confirmations->v[i];
         if (confirmation_state(a, x) == CONFIRM_WAITING &&
-            confirmation_place(x, "nodes", &a->is.self) >= 0)
+            confirmation_place(x, "nodes", &a->identity.self) >= 0)
             return true;
     }
     return false;
@@ -220,7 +220,7 @@ bool confirmation_overrides(
     const struct agent *a, const struct confirmation *x, const struct revision *r)
 {
     const struct confirm_step *s = confirmation_step_of(x, r);
-    return s && (s->action == CONFIRM_BACK || s->rolled_back) && r->standing == STANDING_COUNTS &&
+    return s && (s->action == CONFIRM_BACK || s->rolled_back) && r->standing == CHANGE_COMMITTED &&
            confirmation_state(a, x) == CONFIRM_CONFIRMED;
 }
 
@@ -245,15 +245,15 @@ bool confirmations_defer_rendering(const struct agent *a)
 
 /* --- which node may act ----------------------------------------------------------------------- */
 
-static bool is_reached_peer(const struct agent *a, const struct member *m)
+static bool is_reached_peer(const struct agent *a, const struct cluster_member *m)
 {
-    return member_is_reached(m) && !ID_EQ(&m->is.id, &a->is.self);
+    return member_is_reached(m) && !ID_EQ(&m->is.id, &a->identity.self);
 }
 
 bool confirmation_in_sync(const struct agent *a)
 {
     for (size_t i = 0; a->gossip && i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (is_reached_peer(a, m) && gossip_in_sync(a->gossip, &m->is.id))
             return true;
     }
@@ -274,7 +274,8 @@ int confirmation_may_expire(const struct agent *a, const struct confirmation *x,
     const char *why_;
     if (a->opt.restored && x->stored && !a->confirmations->caught_up)
         why_ = "its store is restored from a backup, and the change may have been confirmed since";
-    else if (confirmation_place(x, "nodes", &a->is.self) < 0 && !confirmation_speaks_for_cluster(a))
+    else if (confirmation_place(x, "nodes", &a->identity.self) < 0 &&
+             !confirmation_speaks_for_cluster(a))
         why_ = "the change does not touch it, and it is not in sync with half of the cluster";
     else
         return 0;

@@ -12,7 +12,7 @@ void fix_elsewhere(struct err *e, const char *node)
     static const char *const about[] = {
         "karctl nic set ", "karctl nic show ", "karctl nic delete "};
     struct buf b = BUF_INIT;
-    for (const char *p = e->fix; *p;) {
+    for (const char *p = e->fix.text; *p;) {
         size_t i = 0, n = 0;
         while (i < ARRAY_LEN(about) && strncmp(p, about[i], strlen(about[i])) != 0)
             i++;
@@ -29,6 +29,6 @@ void fix_elsewhere(struct err *e, const char *node)
             buf_add_byte(&b, (uint8_t)*p++);
         }
     }
-    snprintf(e->fix, sizeof(e->fix), "%s", buf_cstr(&b));
+    snprintf(e->fix.text, sizeof(e->fix.text), "%s", buf_cstr(&b));
     buf_done(&b);
 }

@@ -26,7 +26,7 @@ struct checks {
 };
 /* what("…"), why("…"), fix("…") of err.h; NULL leaves a sentence empty. */
 void checks_add(struct checks *l, const char *name, enum check_result result, const char *what_,
-    const char *why_, const char *fix_);
+    const char *why_, const struct fix *fix_);
 void checks_done(struct checks *l);
 
 enum { HOST_NAME_BYTES = 256 };

@@ -12,7 +12,7 @@
 #include "base/mem.h"
 #include "gossip/join.h"
 
-static void member_free(struct member *m)
+static void member_free(struct cluster_member *m)
 {
     value_free(m->fact);
     heard_objects_free(m->objects);
@@ -31,20 +31,20 @@ void members_done(struct members *l)
     *l = (struct members){0};
 }
 
-struct member *members_find(const struct members *l, const node_id *id)
+struct cluster_member *members_find(const struct members *l, const node_id *id)
 {
     return map_get(&l->by_id, id->b, sizeof(id->b));
 }
 
 /* NULL when there is no room: beyond the protocol's own limit nobody is let in. */
-static struct member *members_add(struct members *l, const struct key_public *key)
+static struct cluster_member *members_add(struct members *l, const struct key_public *key)
 {
     node_id id;
     crypto_digest(id.b, sizeof(id.b), key->b, sizeof(key->b));
-    struct member *m = members_find(l, &id);
+    struct cluster_member *m = members_find(l, &id);
     if (m || l->n >= GOSSIP_MEMBERS_MAX)
         return m;
-    m = MEM_NEW(struct member);
+    m = MEM_NEW(struct cluster_member);
     m->is.id = id;
     m->is.key = *key;
     VEC_PUSH(l, m);
@@ -52,12 +52,13 @@ static struct member *members_add(struct members *l, const struct key_public *ke
     return m;
 }
 
-struct member *members_of_object(const struct members *l, const object_id *object)
+struct cluster_member *members_of_object(const struct members *l, const object_id *object)
 {
     return map_get(&l->by_object, object->b, sizeof(object->b));
 }
 
-static void let_in(struct members *l, struct member *m, const struct change *c, const struct op *op)
+static void let_in(
+    struct members *l, struct cluster_member *m, const struct change *c, const struct op *op)
 {
     struct admission x = {c->origin, c->stream, c->seq, op->object->id};
     if (memcmp(op->rev.b, x.object.b, ID_BYTES) != 0)
@@ -79,7 +80,8 @@ static int word_cmp(const struct word *a, const struct word *b)
 }
 
 /* Where it is reached, and by which key: a good key only, and the member's own word first. */
-static void member_hears(struct member *m, const struct change *c, const struct member_record *r)
+static void member_hears(
+    struct cluster_member *m, const struct change *c, const struct member_record *r)
 {
     struct word w = {ID_EQ(&c->origin, &m->is.id), c->hlc, c->id};
     if (ID_IS_ZERO(&r->session) || (!ID_IS_ZERO(&m->word.change) && word_cmp(&w, &m->word) <= 0))
@@ -102,10 +104,10 @@ bool members_may_let_in(const struct members *l, const node_id *by, const cluste
 }
 
 /* The member that a change speaks of. NULL: it is a new one, and there is no room for it. */
-static struct member *member_noted(
+static struct cluster_member *member_noted(
     struct members *l, const struct change *c, const struct member_record *r)
 {
-    struct member *m = members_find(l, &r->id);
+    struct cluster_member *m = members_find(l, &r->id);
     if (m || !members_may_let_in(l, &c->origin, &c->cluster))
         return m;
     map_set(&l->made, c->origin.b, sizeof(c->origin.b), (void *)(made_by(l, &c->origin) + 1));
@@ -121,7 +123,7 @@ bool members_note(struct members *l, const struct change *c)
         concerns |= o->kind == KIND_NODE || members_of_object(l, &o->id);
         if (o->kind != KIND_NODE || c->ops[i].type != OP_PUT || !member_from_spec(o->spec, &r))
             continue;
-        struct member *m = member_noted(l, c, &r);
+        struct cluster_member *m = member_noted(l, c, &r);
         if (!m)
             continue;
         let_in(l, m, c, &c->ops[i]);
@@ -134,9 +136,10 @@ bool members_note(struct members *l, const struct change *c)
     return concerns;
 }
 
-struct member *members_tell(struct members *l, const struct member_record *r, const char *name)
+struct cluster_member *members_tell(
+    struct members *l, const struct member_record *r, const char *name)
 {
-    struct member *m = members_add(l, &r->key);
+    struct cluster_member *m = members_add(l, &r->key);
     if (!m || m->seen)
         return m;
     node_id id = m->is.id;
@@ -164,7 +167,7 @@ bool members_introduce(struct members *l, const struct change *c)
             members_find(l, &r.id) || ID_CMP(&c->ops[i].rev, &o->id) != 0 ||
             introduced_by(l, &c->origin) == INTRODUCED_BY_ONE_MAX)
             continue;
-        struct member *m = members_add(l, &r.key);
+        struct cluster_member *m = members_add(l, &r.key);
         if (!m)
             continue;
         m->is = r;
@@ -176,10 +179,10 @@ bool members_introduce(struct members *l, const struct change *c)
     return added;
 }
 
-struct member *members_each_introduced(const struct members *l, size_t *cursor)
+struct cluster_member *members_each_introduced(const struct members *l, size_t *cursor)
 {
     while (*cursor < l->n) {
-        struct member *m = l->v[(*cursor)++];
+        struct cluster_member *m = l->v[(*cursor)++];
         if (m->is.introduced && !m->is.removed)
             return m;
     }
@@ -190,7 +193,7 @@ struct member *members_each_introduced(const struct members *l, size_t *cursor)
 static bool is_leaving(const struct entry *entry)
 {
     for (size_t i = 0; i < entry->revs_n; i++)
-        if (entry->revs[i]->type == OP_DELETE && entry->revs[i]->standing == STANDING_WAITS)
+        if (entry->revs[i]->type == OP_DELETE && entry->revs[i]->standing == CHANGE_PENDING)
             return true;
     return false;
 }
@@ -213,11 +216,11 @@ static uint64_t admission_cut(
 
 /* By an admission that counts, of somebody who is in. */
 static bool is_let_in(const struct members *l, const struct ledger *g, const struct slot *more,
-    const struct member *m)
+    const struct cluster_member *m)
 {
     for (size_t i = 0; i < m->let_in.n; i++) {
         const struct admission *x = &m->let_in.v[i];
-        const struct member *by = members_find(l, &x->by);
+        const struct cluster_member *by = members_find(l, &x->by);
         if ((!by || by->in) && !admission_cut(g, more, x))
             return true;
     }
@@ -225,11 +228,11 @@ static bool is_let_in(const struct members *l, const struct ledger *g, const str
 }
 
 static uint64_t slot_why(const struct members *l, const struct ledger *g, const struct slot *more,
-    const struct member *m)
+    const struct cluster_member *m)
 {
     uint64_t slot = 0;
     for (size_t i = 0; i < m->let_in.n && !slot; i++) {
-        const struct member *by = members_find(l, &m->let_in.v[i].by);
+        const struct cluster_member *by = members_find(l, &m->let_in.v[i].by);
         slot = admission_cut(g, more, &m->let_in.v[i]);
         slot = slot || !by ? slot : by->left_out;
     }
@@ -256,7 +259,7 @@ static void members_judge(const struct members *l, const struct ledger *g, const
     for (bool more_out = !all; more_out;) {
         more_out = false;
         for (size_t i = 0; i < l->n; i++) {
-            struct member *m = l->v[i];
+            struct cluster_member *m = l->v[i];
             if (m->in || m->left_out)
                 continue;
             m->left_out = slot_why(l, g, more, m);
@@ -268,7 +271,7 @@ static void members_judge(const struct members *l, const struct ledger *g, const
 uint64_t members_left_out(const struct members *l, const struct ledger *ledger,
     const struct slot *more, const node_id *id)
 {
-    const struct member *m = members_find(l, id);
+    const struct cluster_member *m = members_find(l, id);
     members_judge(l, ledger, more);
     return m ? m->left_out : 0;
 }
@@ -278,7 +281,7 @@ bool members_leave_out(const struct members *l, struct ledger *ledger, const nod
     bool news = false;
     members_judge(l, ledger, NULL);
     for (size_t i = 0; i < l->n; i++) {
-        const struct member *m = l->v[i];
+        const struct cluster_member *m = l->v[i];
         if (m->seen && !ID_EQ(&m->is.id, self))
             news |= ledger_leave_out(ledger, &m->is.id, m->left_out);
     }
@@ -289,8 +292,8 @@ bool members_leave_out(const struct members *l, struct ledger *ledger, const nod
 
 /* The node object is the one that names the node's key. Where somebody has spoilt that, it is still
  * the object that let the node in. */
-static void member_refresh(struct member *m, const struct intent *in, const struct ledger *ledger,
-    const cluster_id *cluster)
+static void member_refresh(struct cluster_member *m, const struct intent *in,
+    const struct ledger *ledger, const cluster_id *cluster)
 {
     bool decides = ledger_is_acceptor(ledger, cluster, &m->is.id);
     const struct object *o = intent_node(in, ID_TEXT(&m->is.id));
@@ -321,7 +324,7 @@ void members_refresh(struct members *l, const struct intent *in, const struct le
             member_refresh(l->v[i], in, ledger, cluster);
 }
 
-struct member *members_named(const struct members *l, const char *name)
+struct cluster_member *members_named(const struct members *l, const char *name)
 {
     for (size_t i = 0; i < l->n; i++)
         if (!l->v[i]->is.removed && strcmp(l->v[i]->name, name) == 0)
@@ -329,7 +332,7 @@ struct member *members_named(const struct members *l, const char *name)
     return NULL;
 }
 
-bool member_is_reached(const struct member *m)
+bool member_is_reached(const struct cluster_member *m)
 {
     return m && !m->is.removed && (m->state == MEMBER_ALIVE || m->state == MEMBER_SUSPECT);
 }
@@ -344,7 +347,7 @@ size_t members_count(const struct members *l)
 
 const char *members_name(const struct members *l, const node_id *id)
 {
-    const struct member *m = members_find(l, id);
+    const struct cluster_member *m = members_find(l, id);
     return m && m->name[0] ? m->name : "?";
 }
 

@@ -34,7 +34,7 @@ struct word {
     change_id change;
 };
 
-struct member {
+struct cluster_member {
     struct member_record is;
     char name[NODE_NAME_MAX + 1]; /* the last that it had */
     bool named;                   /* by the intent as it is */
@@ -54,21 +54,21 @@ struct member {
     struct value *fact;            /* what it says about itself; NULL: nothing */
     struct heard_objects *objects; /* and of its objects */
 
-    /* What the ledger needs to know of it (ledger/quorum.h, ledger/seat.h). */
-    time_ms moved_at;              /* since when it is reached, or away; 0: since our start */
-    int64_t format;                /* of slots, by its last fact; 0: none came since our start */
-    uint64_t seat, line;           /* by the same */
-    struct mark mark, mark_before; /* the greatest of its present start, and of all others */
-    bool recalled;                 /* it has told us what it remembers of us */
-    bool invited;                  /* it is asked whether it is there, to be named an acceptor */
-    time_ms there_until;           /* how long its answer to that counts */
-    bool diverged;                 /* its ledger is not ours */
-    bool leaving;                  /* its removal waits for the ledger */
+    /* What the ledger needs to know of it (ledger/quorum.h, ledger/voter_incarnation.h). */
+    time_ms moved_at;                 /* since when it is reached, or away; 0: since our start */
+    int64_t format;                   /* of slots, by its last fact; 0: none came since our start */
+    uint64_t voter_incarnation, line; /* by the same */
+    struct mark mark, mark_before;    /* the greatest of its present start, and of all others */
+    bool recalled;                    /* it has told us what it remembers of us */
+    bool invited;                     /* it is asked whether it is there, to be named an acceptor */
+    time_ms there_until;              /* how long its answer to that counts */
+    bool diverged;                    /* its ledger is not ours */
+    bool leaving;                     /* its removal waits for the ledger */
     time_ms gave_up_until; /* so long it is shown that it says we were removed with --lost */
     bool knows_us_out;     /* it has shown the slot that removes us */
 };
 struct members { /* in the order in which they became known */
-    struct member **v;
+    struct cluster_member **v;
     size_t n, cap;
     struct map by_id;
     struct map by_object; /* whom a node object let in */
@@ -81,15 +81,16 @@ bool members_note(struct members *l, const struct change *c);
 /* Whether there is room for one more that this node lets in: no member alone fills the table. */
 bool members_may_let_in(const struct members *l, const node_id *by, const cluster_id *cluster);
 /* Told of by whom we join: counts until changes speak of it. */
-struct member *members_tell(struct members *l, const struct member_record *r, const char *name);
+struct cluster_member *members_tell(
+    struct members *l, const struct member_record *r, const char *name);
 /* Who is let in by a change that was shown, and is not here yet: counts until that has come. false:
  * nobody that is not known already. */
 bool members_introduce(struct members *l, const struct change *c);
 /* The member who was introduced and of whom no change here speaks yet, from *cursor on. NULL: no
  * more. */
-struct member *members_each_introduced(const struct members *l, size_t *cursor);
+struct cluster_member *members_each_introduced(const struct members *l, size_t *cursor);
 /* The one that this node object let in. NULL: nobody. */
-struct member *members_of_object(const struct members *l, const object_id *object);
+struct cluster_member *members_of_object(const struct members *l, const object_id *object);
 /* The slot by which nothing counts that let a node in: it removed who did so, or who let that one
  * in. By the ledger, and by one more slot of it (may be NULL). 0: it was let in. */
 uint64_t members_left_out(const struct members *l, const struct ledger *ledger,
@@ -100,11 +101,11 @@ bool members_leave_out(const struct members *l, struct ledger *ledger, const nod
 /* What intent and ledger say of each now. */
 void members_refresh(struct members *l, const struct intent *in, const struct ledger *ledger,
     const cluster_id *cluster);
-struct member *members_find(const struct members *l, const node_id *id);
+struct cluster_member *members_find(const struct members *l, const node_id *id);
 /* A member of now, by its name. NULL: there is none. */
-struct member *members_named(const struct members *l, const char *name);
+struct cluster_member *members_named(const struct members *l, const char *name);
 /* Whether it is heard now, and still a member; m may be NULL. */
-bool member_is_reached(const struct member *m);
+bool member_is_reached(const struct cluster_member *m);
 /* How many there are now, we included. */
 size_t members_count(const struct members *l);
 /* The name to show; "?" for who was never heard of. */

@@ -9,7 +9,7 @@
 
 #include "base/mem.h"
 
-struct errand {
+struct deferred_reply {
     struct agent_task task; /* first */
     struct agent *agent;
     char name[NODE_NAME_MAX + 1];
@@ -19,14 +19,14 @@ struct errand {
     void *then_ctx;
 };
 
-struct errands {
-    struct errand **v;
+struct deferred_replies {
+    struct deferred_reply **v;
     size_t n, cap;
 };
 
-void errands_make(struct agent *a)
+void deferred_replies_make(struct agent *a)
 {
-    a->errands = PART_NEW(a, struct errands);
+    a->deferred_replies = PART_NEW(a, struct deferred_replies);
 }
 
 struct agent_task *sink_fail(const struct agent_sink *sink, const struct err *e)
@@ -51,36 +51,36 @@ void store_failed(int result, const struct err *e, struct err *ret)
         err_set(ret, (enum err_code) - result, what("the store failed"), NULL, NULL);
 }
 
-struct errand *errand_new(struct agent *a, const struct agent_sink *sink)
+struct deferred_reply *deferred_reply_new(struct agent *a, const struct agent_sink *sink)
 {
-    struct errand *e = MEM_NEW(struct errand);
+    struct deferred_reply *e = MEM_NEW(struct deferred_reply);
     e->task = (struct agent_task){.type = TASK_ERRAND, .sink = *sink, .heard = true};
     e->agent = a;
-    VEC_PUSH(a->errands, e);
+    VEC_PUSH(a->deferred_replies, e);
     return e;
 }
 
-struct agent_task *errand_task(struct errand *e)
+struct agent_task *deferred_reply_task(struct deferred_reply *e)
 {
     return &e->task;
 }
 
-struct agent *errand_agent(const struct errand *e)
+struct agent *deferred_reply_agent(const struct deferred_reply *e)
 {
     return e->agent;
 }
 
-void errand_named(struct errand *e, const char *name)
+void deferred_reply_named(struct deferred_reply *e, const char *name)
 {
     snprintf(e->name, sizeof(e->name), "%s", name);
 }
 
-const char *errand_name(const struct errand *e)
+const char *deferred_reply_name(const struct deferred_reply *e)
 {
     return e->name;
 }
 
-void errand_event(struct errand *e, struct value *event)
+void deferred_reply_event(struct deferred_reply *e, struct value *event)
 {
     if (e->task.heard)
         e->task.sink.event(e->task.sink.ctx, event);
@@ -88,57 +88,57 @@ void errand_event(struct errand *e, struct value *event)
         value_free(event);
 }
 
-static void errand_free(struct errand *e)
+static void deferred_reply_free(struct deferred_reply *e)
 {
-    struct errands *l = e->agent->errands;
+    struct deferred_replies *l = e->agent->deferred_replies;
     size_t i = 0;
     while (l->v[i] != e)
         i++;
-    memmove(&l->v[i], &l->v[i + 1], (l->n - i - 1) * sizeof(struct errand *));
+    memmove(&l->v[i], &l->v[i + 1], (l->n - i - 1) * sizeof(struct deferred_reply *));
     l->n--;
     value_free(e->result);
     free(e);
 }
 
-void errand_done(struct errand *e, struct value *result)
+void deferred_reply_done(struct deferred_reply *e, struct value *result)
 {
     if (e->task.heard)
         e->task.sink.done(e->task.sink.ctx, result);
     else
         value_free(result);
-    errand_free(e);
+    deferred_reply_free(e);
 }
 
-void errand_fail(struct errand *e, const struct err *err)
+void deferred_reply_fail(struct deferred_reply *e, const struct err *err)
 {
     if (e->task.heard)
         sink_fail(&e->task.sink, err);
-    errand_free(e);
+    deferred_reply_free(e);
 }
 
 static void on_durable(void *ctx, int result, const struct err *err)
 {
-    struct errand *e = ctx;
+    struct deferred_reply *e = ctx;
     struct value *v = e->result;
     e->result = NULL;
     if (result == 0) {
         if (e->then)
             e->then(e->agent, e->then_ctx);
-        errand_done(e, v);
+        deferred_reply_done(e, v);
         return;
     }
     struct err failed = {0};
     store_failed(result, err, &failed);
     value_free(v);
-    errand_fail(e, &failed);
+    deferred_reply_fail(e, &failed);
 }
 
-void errand_is_committed(struct errand *e)
+void deferred_reply_is_committed(struct deferred_reply *e)
 {
     e->committing = true;
 }
 
-void errand_commit(struct errand *e, struct store_batch *b, struct value *result,
+void deferred_reply_commit(struct deferred_reply *e, struct store_batch *b, struct value *result,
     void (*then)(struct agent *a, void *ctx), void *ctx)
 {
     e->committing = true;
@@ -148,26 +148,26 @@ void errand_commit(struct errand *e, struct store_batch *b, struct value *result
     e->agent->store->ops->commit(e->agent->store, b, on_durable, e);
 }
 
-void errand_forget(struct errand *e)
+void deferred_reply_forget(struct deferred_reply *e)
 {
     e->task.heard = false;
 }
 
 /* The store is closed, so no completion is to come, or the agent is about to stop: what waits for
  * the store is left to it. */
-void errands_done(struct agent *a)
+void deferred_replies_done(struct agent *a)
 {
     struct err e;
     err_set(&e, ERR_UNREACHABLE, what("the agent stops"), NULL, fix("try again when it runs"));
-    for (size_t i = 0; i < a->errands->n;) {
-        struct errand *x = a->errands->v[i];
+    for (size_t i = 0; i < a->deferred_replies->n;) {
+        struct deferred_reply *x = a->deferred_replies->v[i];
         if (x->committing)
             i++;
         else
-            errand_fail(x, &e);
+            deferred_reply_fail(x, &e);
     }
-    if (a->errands->n == 0) {
-        free(a->errands->v);
-        *a->errands = (struct errands){0};
+    if (a->deferred_replies->n == 0) {
+        free(a->deferred_replies->v);
+        *a->deferred_replies = (struct deferred_replies){0};
     }
 }

@@ -77,8 +77,9 @@ int agent_node_known(const struct agent *a, const char *node, struct err *e)
 
 void agent_name_read(struct agent *a)
 {
-    const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->is.self)) : NULL;
-    const struct member *m = a->founded ? members_find(a->members, &a->is.self) : NULL;
+    const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->identity.self)) : NULL;
+    const struct cluster_member *m = a->founded ? members_find(a->members, &a->identity.self)
+                                                : NULL;
     if (o)
         snprintf(a->node, sizeof(a->node), "%s", o->name);
     else if (!a->node[0] && m) /* somebody spoilt our object: we keep the name that we had */
@@ -105,9 +106,10 @@ struct value *agent_identity_value(const struct agent *a)
     struct value *v = value_map();
     size_t i = 0;
     const struct object *cluster = a->founded ? intent_each(a->intent, KIND_CLUSTER, &i) : NULL;
+    value_set(v, "cluster",
+        cluster ? name_and_id(cluster->name, ID_TEXT(&a->identity.cluster)) : value_null());
     value_set(
-        v, "cluster", cluster ? name_and_id(cluster->name, ID_TEXT(&a->is.cluster)) : value_null());
-    value_set(v, "node", a->founded ? name_and_id(a->node, ID_TEXT(&a->is.self)) : value_null());
+        v, "node", a->founded ? name_and_id(a->node, ID_TEXT(&a->identity.self)) : value_null());
     return v;
 }
 

@@ -24,7 +24,7 @@ static unsigned long long kib(uint64_t bytes)
 
 int agent_share_left(const struct agent *a, struct err *e)
 {
-    uint64_t bytes = history_bytes(a->history, &a->is.self);
+    uint64_t bytes = history_bytes(a->history, &a->identity.self);
     if (bytes < agent_share(a))
         return 0;
     return err_set(e, ERR_LIMIT,
@@ -37,14 +37,14 @@ int agent_share_left(const struct agent *a, struct err *e)
 }
 
 /* What an operator does about it.  */
-static const char *fix_of(const struct member *m, char ret[FIX_BYTES])
+static const char *fix_of(const struct cluster_member *m, char ret[FIX_BYTES])
 {
 
     snprintf(ret, FIX_BYTES, "karctl node remove %s", m->name);
     return ret;
 }
 
-struct value *agent_share_value(const struct agent *a, const struct member *m)
+struct value *agent_share_value(const struct agent *a, const struct cluster_member *m)
 {
     uint64_t bytes = history_bytes(a->history, &m->is.id);
     if (m->is.removed || bytes < agent_share(a))
@@ -74,7 +74,7 @@ void agent_share_checks(const struct agent *a, struct checks *l)
 {
     uint64_t share = agent_share(a);
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         uint64_t bytes = history_bytes(a->history, &m->is.id);
         if (m->is.removed || bytes < share / 100 * SHARE_WARN_PERCENT)
             continue;

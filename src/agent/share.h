@@ -13,7 +13,7 @@
 
 struct agent;
 struct checks;
-struct member;
+struct cluster_member;
 struct value;
 
 enum { SHARE_WARN_PERCENT = 90 };
@@ -23,7 +23,7 @@ uint64_t agent_share(const struct agent *a);
 /* Whether the others would take one more change of this node. Errors: ERR_LIMIT. */
 int agent_share_left(const struct agent *a, struct err *e);
 /* {bytes, fix}; NULL: this member has not used up its share. */
-struct value *agent_share_value(const struct agent *a, const struct member *m);
+struct value *agent_share_value(const struct agent *a, const struct cluster_member *m);
 /* Who made the most changes, and how long they are; before a cluster is founded nobody, "?". */
 const char *agent_share_most(const struct agent *a, uint64_t *ret_bytes);
 /* The doctor's: who has, or nearly so. */

@@ -21,7 +21,7 @@ struct agent_task {
     bool heard; /* somebody listens */
 };
 
-struct errand;
+struct deferred_reply;
 struct watch;
 
 /* --- what is told of ------------------------------------------------------------------------- */
@@ -39,19 +39,20 @@ struct agent_join {
     struct join *step;         /* under way; NULL: none */
     struct identity *identity; /* who we are to be */
     char *name;
-    struct errand *errand;  /* who waits for it: joining or leaving */
-    bool dry;               /* only a preview is asked for */
-    bool storing;           /* the admission is on its way to the store */
-    bool told;              /* META "joined" is in the store: members that we were told of */
-    bool leaving;           /* our removal is made, somebody has still to hear it */
-    struct value *asked;    /* author and message of a leave that waits for replication */
-    bool announces;         /* the others have yet to learn that it leaves */
-    bool wiping;            /* the store is being emptied */
-    bool forced;            /* it leaves also if nobody takes its place as acceptor */
-    struct acceptors heirs; /* named by our removal, which we voted for: they must hear of it */
-    time_ms until;          /* of leaving */
+    struct deferred_reply *deferred_reply; /* who waits for it: joining or leaving */
+    bool dry;                              /* only a preview is asked for */
+    bool storing;                          /* the admission is on its way to the store */
+    bool told;           /* META "joined" is in the store: members that we were told of */
+    bool leaving;        /* our removal is made, somebody has still to hear it */
+    struct value *asked; /* author and message of a leave that waits for replication */
+    bool announces;      /* the others have yet to learn that it leaves */
+    bool wiping;         /* the store is being emptied */
+    bool forced;         /* it leaves also if nobody takes its place as acceptor */
+    struct acceptors
+        successors; /* named by our removal, which we voted for: they must hear of it */
+    time_ms until;  /* of leaving */
     time_ms began;
-    struct errand *waiter;          /* the caller of join, while the node catches up; NULL: none */
+    struct deferred_reply *waiter;  /* the caller of join, while the node catches up; NULL: none */
     time_ms report_at, advanced_at; /* the next event for it; when `done` last changed */
     uint64_t done;                  /* as in struct catch_up */
 };
@@ -81,7 +82,7 @@ struct agent {
     bool closing;  /* what comes back is only noted */
 
     bool founded; /* a cluster is there; before that `is` is zero */
-    struct identity is;
+    struct identity identity;
     char node[NODE_NAME_MAX + 1];
     uint64_t seq; /* our last durable change in our stream */
     change_id prev;
@@ -102,14 +103,14 @@ struct agent {
     } part_states; /* of PART_NEW */
     struct intent *intent;
     struct ledger *ledger;
-    struct confirmations *confirmations; /* confirmation.h */
-    struct ledger_queue *queue;          /* ledger/queue.c */
-    struct voting *voting;               /* ledger/vote.c */
-    struct seat *seat;                   /* ledger/seat.h */
-    struct verdicts *verdicts;           /* of this node, for the intent as it is */
-    struct history *history;             /* change_log.h */
-    struct checkpoint *checkpoint;       /* what is collected: intent/checkpoint.h */
-    struct compaction *compaction;       /* compaction.h */
+    struct confirmations *confirmations;         /* confirmation.h */
+    struct ledger_queue *queue;                  /* ledger/queue.c */
+    struct voting *voting;                       /* ledger/vote.c */
+    struct voter_incarnation *voter_incarnation; /* ledger/voter_incarnation.h */
+    struct verdicts *verdicts;                   /* of this node, for the intent as it is */
+    struct history *history;                     /* change_log.h */
+    struct checkpoint *checkpoint;               /* what is collected: intent/checkpoint.h */
+    struct compaction *compaction;               /* compaction.h */
 
     struct members *members;   /* members.h */
     struct gossip *gossip;     /* the protocol's step; NULL: this node is alone, or not ready */
@@ -134,7 +135,7 @@ struct agent {
     struct vlan_watches *vlan_watches;
     struct neighbors *neighbors; /* neighbors.c */
     struct checking *checking;   /* changes/preflight.h */
-    uint64_t moves;              /* how often intent or ledger changed */
+    uint64_t generation;         /* how often intent or ledger changed */
     bool removed;                /* from the cluster: the kernel is left as it is */
     struct pause pause;
     time_ms pause_at;           /* the wall clock is looked at again */
@@ -145,26 +146,26 @@ struct agent {
     } self_edit;
     struct ip login; /* converge/management.c: where who set this node up is logged in */
 
-    struct converge *converge;             /* converge/converge.h */
-    struct firewall_watch *firewall;       /* converge/firewall.c */
-    struct detached_ports *detached;       /* converge/detached.c */
-    struct baseline *baseline;             /* converge/baseline.h */
-    struct guard *guard;                   /* changes/guard.c */
-    struct holds *holds;                   /* converge/tunnel_pair.h */
-    struct trials *trials;                 /* converge/preflight_incoming.c */
-    struct agent_dhcp *dhcp;               /* converge/dhcp.h */
-    struct agent_dns *dns;                 /* converge/dns.c */
-    struct root_helper *helper;            /* root_helper.c */
-    time_ms hand_back_at;                  /* membership/take_over.c */
-    struct agent_vale *vale;               /* converge/vale.c */
-    struct jobs *jobs;                     /* changes/job.h */
-    bool jobs_look;                        /* one may be over already */
-    struct sampler *sampler;               /* monitor/sampler.h */
-    struct watches *watches;               /* watch.c */
-    struct errands *errands;               /* reply.c */
-    struct ping *pings;                    /* query/ping.c: under way */
-    struct guest_searches *guest_searches; /* query/guest_search.c */
-    struct survey *surveys;                /* peers/survey.c: under way */
+    struct converge *converge;                       /* converge/converge.h */
+    struct firewall_watch *firewall;                 /* converge/firewall.c */
+    struct detached_ports *detached;                 /* converge/detached.c */
+    struct baseline *baseline;                       /* converge/baseline.h */
+    struct guard *guard;                             /* changes/guard.c */
+    struct tunnel_pairs *tunnel_pairs;               /* converge/tunnel_pair.h */
+    struct incoming_preflights *incoming_preflights; /* converge/preflight_incoming.c */
+    struct agent_dhcp *dhcp;                         /* converge/dhcp.h */
+    struct agent_dns *dns;                           /* converge/dns.c */
+    struct root_helper *helper;                      /* root_helper.c */
+    time_ms hand_back_at;                            /* membership/take_over.c */
+    struct agent_vale *vale;                         /* converge/vale.c */
+    struct jobs *jobs;                               /* changes/job.h */
+    bool jobs_look;                                  /* one may be over already */
+    struct sampler *sampler;                         /* monitor/sampler.h */
+    struct watches *watches;                         /* watch.c */
+    struct deferred_replies *deferred_replies;       /* reply.c */
+    struct ping *pings;                              /* query/ping.c: under way */
+    struct guest_searches *guest_searches;           /* query/guest_search.c */
+    struct survey *surveys;                          /* peers/survey.c: under way */
 };
 
 /* --- self.c ----------------------------------------------------------------------------- */

@@ -7,7 +7,7 @@
 #include "agent/change_log.h"
 #include "agent/compaction.h"
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "agent/members.h"
 #include "gossip/replica.h"
 #include "intent/words.h"
@@ -35,7 +35,7 @@ bool stream_may_continue(const struct stream_poll *p)
 /* Among many, changes come faster than all are heard, so it is enough that each has agreed once.
  * Whoever had more of our stream at the start still has it then. Only a member that was removed
  * unheard may have handed it to one that had agreed already. */
-static bool has_agreed(const struct agent *a, const struct member *m)
+static bool has_agreed(const struct agent *a, const struct cluster_member *m)
 {
     if (!a->gossip)
         return false;
@@ -55,8 +55,8 @@ void agent_stream_look(struct agent *a)
         a->stream_asked.from = agent_now(a);
     a->stream_asked.removed = removed;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
+        const struct cluster_member *m = a->members->v[i];
+        if (m->is.removed || ID_EQ(&m->is.id, &a->identity.self))
             continue;
         bool equal = has_agreed(a, m);
         same += equal;
@@ -65,7 +65,7 @@ void agent_stream_look(struct agent *a)
     }
     a->stream_is_known |= stream_may_continue(&(struct stream_poll){.others = others,
         .same = same,
-        .streams = a->gossip ? gossip_streams(a->gossip, &a->is.self) : 0,
+        .streams = a->gossip ? gossip_streams(a->gossip, &a->identity.self) : 0,
         .all_streams = a->gossip ? gossip_streams(a->gossip, NULL) : 0,
         .differs = differs,
         .restored = a->opt.restored || a->store_is_old});
@@ -74,7 +74,7 @@ void agent_stream_look(struct agent *a)
 
 void agent_stream_next(const struct agent *a, struct change *c)
 {
-    c->stream = a->is.stream;
+    c->stream = a->identity.stream;
     c->seq = a->seq + 1;
     c->prev = a->prev;
     if (a->stream_is_known)
@@ -86,12 +86,12 @@ void agent_stream_next(const struct agent *a, struct change *c)
 
 static bool is_operators(const struct agent *a, const char *author, const node_id *origin)
 {
-    return ID_EQ(origin, &a->is.self) && strcmp(author, "kard") != 0;
+    return ID_EQ(origin, &a->identity.self) && strcmp(author, "kard") != 0;
 }
 
 void agent_stream_made(struct agent *a, const struct change *c)
 {
-    a->is.stream = c->stream;
+    a->identity.stream = c->stream;
     a->seq = c->seq;
     a->prev = c->id;
     a->stream_is_known = true;
@@ -106,9 +106,9 @@ void agent_stream_returned(struct agent *a, const struct change *c)
             "the store is older than what other nodes have of this one: was a backup put back? "
             "What was changed here since then comes back from them");
     if (!a->store_is_old)
-        seat_give_up(a);
+        voter_incarnation_give_up(a);
     a->store_is_old = true;
-    if (c->stream != a->is.stream || c->seq <= a->seq)
+    if (c->stream != a->identity.stream || c->seq <= a->seq)
         return;
     a->seq = c->seq;
     a->prev = c->id;
@@ -120,8 +120,8 @@ void agent_stream_returned(struct agent *a, const struct change *c)
 static bool was_in_sync(const struct agent *a, time_ms since)
 {
     for (size_t i = 0; a->gossip && i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
+        const struct cluster_member *m = a->members->v[i];
+        if (m->is.removed || ID_EQ(&m->is.id, &a->identity.self))
             continue;
         time_ms at = gossip_agreed_at(a->gossip, &m->is.id);
         if ((at != TIME_NEVER && at > since) || gossip_in_sync(a->gossip, &m->is.id))
@@ -173,12 +173,12 @@ static const char CLONED_WHY[] =
 void agent_stream_forked(struct agent *a, const node_id *member)
 {
     if (ID_IS_ZERO(member) && ledger_term(a->ledger)->slot) {
-        a->seat->fork_shown_until = agent_now(a) + QUORUM_FORK_SHOWN_MS;
+        a->voter_incarnation->fork_shown_until = agent_now(a) + QUORUM_FORK_SHOWN_MS;
         return;
     }
     node_id founder;
-    memcpy(founder.b, a->is.cluster.b, sizeof(founder.b));
-    struct member *m = members_find(a->members, ID_IS_ZERO(member) ? &founder : member);
+    memcpy(founder.b, a->identity.cluster.b, sizeof(founder.b));
+    struct cluster_member *m = members_find(a->members, ID_IS_ZERO(member) ? &founder : member);
     if (!m || m->cloned)
         return;
     m->cloned = true;
@@ -188,7 +188,7 @@ void agent_stream_forked(struct agent *a, const node_id *member)
 
 int agent_stream_alone(const struct agent *a, struct err *e)
 {
-    const struct member *m = members_find(a->members, &a->is.self);
+    const struct cluster_member *m = members_find(a->members, &a->identity.self);
     if (!m || !m->cloned || agent_is_only_acceptor(a))
         return 0;
     return err_set(e, ERR_DENIED, what("%s runs on two hosts with one key", a->node),
@@ -201,11 +201,11 @@ int agent_stream_alone(const struct agent *a, struct err *e)
 void agent_stream_check(const struct agent *a, struct checks *l)
 {
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (!m->cloned || m->is.removed)
             continue;
         bool alone = ledger_term(a->ledger)->acceptors.n <= 1 &&
-                     ledger_is_acceptor(a->ledger, &a->is.cluster, &m->is.id);
+                     ledger_is_acceptor(a->ledger, &a->identity.cluster, &m->is.id);
         checks_add(l, "cluster: clones", CHECK_FAIL,
             what("%s runs on two hosts with one key", m->name), why("%s", CLONED_WHY),
             alone ? fix("stop kard on the copy, delete /var/lib/kard there, and join it anew")

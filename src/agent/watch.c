@@ -155,7 +155,7 @@ void watch_object_at(struct agent *a, const struct object *o, const char *node, 
     value_set_text(v, "node", node);
     value_set_text(v, "state", state);
     if (reason)
-        value_set(v, "reason", value_clone(reason));
+        value_set(v, "reason", err_value_expand(reason));
     tell_all(a, AGENT_WATCH_OBJECT, (int)o->kind, v);
 }
 

@@ -18,10 +18,10 @@ static struct http_site *site_of(struct api_call *call)
     struct err e;
     if (api_peer(call)->is_node || api_peer(call)->is_browser)
         err_set(&e, ERR_DENIED, "access to the page is managed on the node itself",
-            "only its socket knows the caller's user and groups", "run karctl web there");
+            "only its socket knows the caller's user and groups", fix("run karctl web there"));
     else if (!api_agent(call)->site)
         err_set(&e, ERR_NOT_FOUND, "this node has no web server", "kard.yaml has web_listen: none",
-            "remove that line and restart kard, or use another node");
+            fix("remove that line and restart kard, or use another node"));
     else
         return api_agent(call)->site;
     api_fail(call, &e);

@@ -25,11 +25,11 @@ static int parts_join(const struct value *parts, struct buf *ret, struct err *e)
         const struct value *part = parts->v[i];
         if (!value_is(part, VALUE_TEXT))
             return err_set(e, ERR_FIELD_TYPE, what("yaml.parse: part %zu is not a text", i),
-                "the parts are joined and read as one file", "send a list of texts");
+                "the parts are joined and read as one file", fix("send a list of texts"));
         if (ret->n + part->s_n > YAML_BYTES_MAX)
             return err_set(e, ERR_LIMIT, "the YAML is too long",
                 why("the agent reads at most %d MiB of it", YAML_BYTES_MAX >> 20),
-                "apply it in parts, or with karctl apply -f");
+                fix("apply it in parts, or with karctl apply -f"));
         buf_add(ret, part->s, part->s_n);
     }
     return 0;

@@ -65,7 +65,7 @@ void http_exchange_reply(struct http_exchange *x, unsigned status, struct value 
 }
 
 void http_exchange_refuse(struct http_exchange *x, unsigned status, enum err_code code,
-    const char *what_, const char *why_, const char *fix_)
+    const char *what_, const char *why_, const struct fix *fix_)
 {
     struct err e;
     struct value *v = value_map();
@@ -78,13 +78,13 @@ void http_exchange_refuse_signed_out(struct http_exchange *x)
 {
     http_exchange_refuse(x, 401, ERR_DENIED, "you are not signed in",
         "the request has no session, or its session has ended",
-        "run karctl web on this node and open the link");
+        fix("run karctl web on this node and open the link"));
 }
 
 static void refuse_full(struct http_exchange *x)
 {
     http_exchange_refuse(x, 503, ERR_BUSY, "the web server has no room for this request now",
-        "other requests and answers fill its buffers", "try again");
+        "other requests and answers fill its buffers", fix("try again"));
 }
 
 void http_exchange_headers(const struct http_exchange *x,

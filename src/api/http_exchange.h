@@ -71,7 +71,7 @@ bool http_exchanges_wait(const struct http_site *s);
 /* Each completes the response. `json` is taken over. */
 void http_exchange_reply(struct http_exchange *x, unsigned status, struct value *json);
 void http_exchange_refuse(struct http_exchange *x, unsigned status, enum err_code code,
-    const char *what_, const char *why_, const char *fix_);
+    const char *what_, const char *why_, const struct fix *fix_);
 void http_exchange_refuse_signed_out(struct http_exchange *x);
 /* Queues the API request `line`, or with NULL the request's body. `format` gets x as its ctx. */
 void http_exchange_call(struct http_exchange *x, const char *line, api_format_fn format);

@@ -36,14 +36,14 @@ static void run_file(struct http_exchange *x, const struct http_request *r)
     const struct http_file *f = x->site->opt.files;
     if (!f->path) {
         http_exchange_refuse(x, 404, ERR_NOT_FOUND, "this kard has no page",
-            "it was built with -DKAR_WEB=OFF", "use another node, or build it with the page");
+            "it was built with -DKAR_WEB=OFF", fix("use another node, or build it with the page"));
         return;
     }
     while (f->path && strcmp(f->path, path) != 0)
         f++;
     if (!f->path) {
         http_exchange_refuse(
-            x, 404, ERR_NOT_FOUND, "there is nothing at this path", NULL, "the page is at /");
+            x, 404, ERR_NOT_FOUND, "there is nothing at this path", NULL, fix("the page is at /"));
         return;
     }
     x->file = f;
@@ -97,12 +97,12 @@ static void run_sign_in(struct http_exchange *x, const struct http_request *r)
     const char *ticket = is_json ? value_get_text(body, "ticket") : NULL;
     if (!ticket) {
         http_exchange_refuse(x, 400, ERR_SYNTAX, "the request has no ticket", NULL,
-            "send {\"ticket\": …} with the end of the link that karctl web prints");
+            fix("send {\"ticket\": …} with the end of the link that karctl web prints"));
     } else if (!http_site_sign_in(x->site, ticket, csrf)) {
         http_exchange_refuse(x, 401, ERR_DENIED, "this link is not valid",
             why("a link works once, within %d minutes, on the node that made it",
                 HTTP_TICKET_MS / 60000),
-            "run karctl web on this node for a new one");
+            fix("run karctl web on this node for a new one"));
     } else {
         http_site_sign_out(x->site, x->secret); /* the browser overwrites that cookie */
         http_session_secret(csrf, x->secret);
@@ -204,7 +204,7 @@ static void check_head(struct http_exchange *x, const struct http_request *r)
     else if (!http_host_is_ours(r))
         http_exchange_refuse(x, 403, ERR_DENIED, "the request is for another host",
             "without HTTPS only localhost and loopback addresses are served",
-            "use the address in the link of karctl web");
+            fix("use the address in the link of karctl web"));
 }
 
 static void check_route(struct http_exchange *x, const struct http_request *r)
@@ -240,16 +240,17 @@ static void check_access(struct http_exchange *x, const struct http_request *r)
     identify(x, r);
     if (x->route->access >= SAME_ORIGIN && !same_origin)
         http_exchange_refuse(x, 403, ERR_DENIED, "the request comes from another site",
-            "only this node's own page may ask it", "open the link of karctl web");
+            "only this node's own page may ask it", fix("open the link of karctl web"));
     else if (x->route->access == SCRAPER && !x->secret[0] && !x->site->opt.metrics)
         http_exchange_refuse(x, 401, ERR_DENIED, "metrics are not public on this node",
-            "they are off by default", "put web_metrics: true into kard.yaml and restart kard");
+            "they are off by default",
+            fix("put web_metrics: true into kard.yaml and restart kard"));
     else if (x->route->access >= SESSION && !x->secret[0])
         http_exchange_refuse_signed_out(x);
     else if (x->route->access == SESSION_AND_TOKEN && !has_token(x, r))
         http_exchange_refuse(x, 403, ERR_DENIED, "the request lacks the CSRF token of its session",
             "X-CSRF-Token must be the csrf that POST /session answered",
-            "run karctl web on this node and open the link");
+            fix("run karctl web on this node and open the link"));
 }
 
 static void check_body(struct http_exchange *x, const struct http_request *r)
@@ -260,13 +261,13 @@ static void check_body(struct http_exchange *x, const struct http_request *r)
         max = READER_BODY_MAX;
     if (r->transfer_encoding || !http_body_bytes(r, &bytes))
         http_exchange_refuse(x, 411, ERR_SYNTAX, "the request does not say how long its body is",
-            NULL, "send Content-Length, and no Transfer-Encoding");
+            NULL, fix("send Content-Length, and no Transfer-Encoding"));
     else if (bytes > max)
         http_exchange_refuse(x, 413, ERR_LIMIT, "the request is too large",
-            why("its body may have %zu bytes", max), "send less at once");
+            why("its body may have %zu bytes", max), fix("send less at once"));
     else if (max > 0 && !http_body_is_json(r))
         http_exchange_refuse(x, 415, ERR_SYNTAX, "the body is not declared as JSON", NULL,
-            "send Content-Type: application/json");
+            fix("send Content-Type: application/json"));
     else
         x->in_max = (size_t)bytes;
 }

@@ -89,39 +89,6 @@ static const struct method *method_find(const char *name)
 
 /* --- answers ---------------------------------------------------------------------------------- */
 
-struct value *err_to_value(const struct err *e)
-{
-    struct value *v = value_map();
-    value_set_text(v, "code", err_code_text(e->code));
-    value_set_text(v, "what", e->what);
-    if (e->why[0])
-        value_set_text(v, "why", e->why);
-    if (e->fix[0])
-        value_set_text(v, "fix", e->fix);
-    if (e->at[0])
-        value_set_text(v, "at", e->at);
-    return v;
-}
-
-void err_from_value(const struct value *v, struct err *ret)
-{
-    const char *code = value_get_text(v, "code"), *w = value_get_text(v, "what");
-    const char *y = value_get_text(v, "why"), *f = value_get_text(v, "fix");
-    const char *at = value_get_text(v, "at");
-    err_set(ret, code ? err_code_from_text(code) : ERR_INTERNAL,
-        what("%s", w ? w : "it failed there"), y ? why("%s", y) : NULL, f ? fix("%s", f) : NULL);
-    if (at)
-        err_at(ret, "%s", at);
-}
-
-struct value *errs_to_value(const struct errs *l)
-{
-    struct value *list = value_list();
-    for (size_t i = 0; i < l->n; i++)
-        value_add(list, err_to_value(&l->v[i]));
-    return list;
-}
-
 static void line_write(
     const struct value *id, const char *member, struct value *body, struct buf *ret)
 {

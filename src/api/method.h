@@ -9,7 +9,7 @@
 #include "api/agent.h"
 #include "base/addr.h"
 #include "base/id.h"
-#include "schema/value.h"
+#include "schema/err_value.h"
 
 enum {
     API_LINE_MAX = 16 << 20,   /* bytes of one request: 20,000 objects fit */
@@ -108,10 +108,5 @@ void api_wait(struct api_call *call, struct agent_task *task);
  * and returns false. */
 bool api_kind(struct api_call *call, const struct value *params, const char *param,
     const struct kind_info **ret_kind);
-
-struct value *err_to_value(const struct err *e); /* {code, what, why?, fix?, at?} */
-/* The same read back from another node's answer: hostile; what is missing is made up for. */
-void err_from_value(const struct value *v, struct err *ret);
-struct value *errs_to_value(const struct errs *l);
 
 #endif

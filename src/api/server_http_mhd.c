@@ -375,7 +375,8 @@ int server_http_open(const struct server_http_options *opt, struct server_http *
         close(s->epoll_fd);
         free(s);
         return err_set(e, ERR_IO, "the web server cannot start",
-            "libmicrohttpd lacks memory or file descriptors", "check kard's limits and restart it");
+            "libmicrohttpd lacks memory or file descriptors",
+            fix("check kard's limits and restart it"));
     }
     *ret = s;
     return 0;

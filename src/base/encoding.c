@@ -78,11 +78,11 @@ static int not_text(const struct reader *r, struct err *e)
     if (r->is.width > 1)
         return err_set(e, ERR_SYNTAX,
             what("line %zu, column %zu: not %s", r->line, r->column, r->is.name),
-            "the file is damaged or cut off", "save it as UTF-8 text");
+            "the file is damaged or cut off", fix("save it as UTF-8 text"));
     return err_set(e, ERR_SYNTAX,
         what("line %zu, column %zu: the byte 0x%02x is not UTF-8", r->line, r->column, r->p[r->i]),
         "the file is saved in an older encoding, such as Windows-1252 or GBK, or is damaged",
-        "save it as UTF-8 in the program that made it, or: iconv -f ENCODING -t UTF-8 FILE");
+        fix("save it as UTF-8 in the program that made it, or: iconv -f ENCODING -t UTF-8 FILE"));
 }
 
 static uint32_t unit_at(const struct reader *r, size_t i)
@@ -121,7 +121,7 @@ static int check_char(const struct reader *r, uint32_t c, struct err *e)
         if (c >= refused[i].first && c <= refused[i].last)
             return err_set(e, ERR_SYNTAX,
                 what("line %zu, column %zu: %s (U+%04X)", r->line, r->column, refused[i].name, c),
-                refused[i].reason, refused[i].todo);
+                refused[i].reason, fix("%s", refused[i].todo));
     return 0;
 }
 

@@ -85,17 +85,50 @@ const char *err_text_format(struct err_text *t, const char *fmt, ...)
     return t->s;
 }
 
+struct fix *fix_format(struct fix *f, const char *fmt, ...)
+{
+    struct err_text t;
+    va_list ap;
+    va_start(ap, fmt);
+    vsnprintf(t.s, sizeof(t.s), fmt, ap);
+    va_end(ap);
+    err_trim(t.s, sizeof(t.s));
+    err_copy(f->text, sizeof(f->text), t.s);
+    f->advice_n = (unsigned)strlen(f->text);
+    f->actions[0] = 0;
+    return f;
+}
+
 void err_fill(
-    struct err *e, enum err_code code, const char *what_, const char *why_, const char *fix_)
+    struct err *e, enum err_code code, const char *what_, const char *why_, const struct fix *fix_)
 {
     assert(code > ERR_OK && code < ERR_COUNT);
     if (e) {
         e->code = code;
         err_copy(e->what, sizeof(e->what), what_);
         err_copy(e->why, sizeof(e->why), why_);
-        err_copy(e->fix, sizeof(e->fix), fix_);
-        e->at[0] = 0;
+        e->fix = fix_ ? *fix_ : (struct fix){.advice_n = 0};
+        e->at[0] = e->detail[0] = e->node[0] = e->peer[0] = 0;
+        e->line = 0;
     }
+}
+
+void err_detail(struct err *e, const char *detail)
+{
+    if (e)
+        err_copy(e->detail, sizeof(e->detail), detail);
+}
+
+void err_node(struct err *e, const char *node)
+{
+    if (e)
+        err_copy(e->node, sizeof(e->node), node);
+}
+
+void err_peer(struct err *e, const char *peer)
+{
+    if (e)
+        err_copy(e->peer, sizeof(e->peer), peer);
 }
 
 void err_at(struct err *e, const char *fmt, ...)

@@ -1,4 +1,4 @@
-/* err.h: what went wrong, as one value that travels up and reaches the operator as three sentences.
+/* err.h: an error as one value: a code, what happened, why, and how to fix it.
  *
  * A function that can fail returns 0 or a negative enum err_code and, where the reason matters,
  * fills a struct err. It either logs or returns the error, never both. */
@@ -94,15 +94,32 @@ enum err_code {
         ERR_COUNT
 };
 
-enum { ERR_TEXT_MAX = 384, ERR_AT_MAX = 160 };
+enum {
+    ERR_TEXT_MAX = 384,
+    ERR_AT_MAX = 160,
+    ERR_ACTIONS_MAX = 640,
+    ERR_NODE_MAX = 64,
+    ERR_DETAIL_MAX = 32,
+};
 
+/* What to do: advice in words, and the actions that carry it out (schema/action.h). */
+struct fix {
+    char text[ERR_TEXT_MAX];       /* the advice, then the actions as commands; may be empty */
+    unsigned advice_n;             /* the bytes of `text` that are advice */
+    char actions[ERR_ACTIONS_MAX]; /* a JSON list; empty: none */
+};
+
+/* Programs read the members, never the sentences. All but `code` and `what` may be empty. */
 struct err {
     enum err_code code;
     char what[ERR_TEXT_MAX]; /* what happened */
-    char why[ERR_TEXT_MAX];  /* why, naming the conflicting object; may be empty */
-    char fix[ERR_TEXT_MAX];  /* what to do; may be empty */
-    char at[ERR_AT_MAX]; /* where: a JSON pointer into the request (/docs/0/spec/tag); may be empty
-                          */
+    char why[ERR_TEXT_MAX];  /* why, naming the conflicting object */
+    struct fix fix;
+    char at[ERR_AT_MAX];         /* a JSON pointer into the request: /docs/0/spec/tag */
+    char detail[ERR_DETAIL_MAX]; /* a stable name that tells cases of one code apart */
+    char node[ERR_NODE_MAX];     /* the node on which it happened */
+    char peer[ERR_NODE_MAX];     /* the remote node, for a fault between two nodes */
+    unsigned line;               /* of a syntax error, from 1 */
 };
 
 struct err_text {
@@ -115,20 +132,25 @@ const char *err_text_format(struct err_text *t, const char *fmt, ...)
  * parent). */
 #define what(...) err_text_format(&(struct err_text){{0}}, __VA_ARGS__)
 #define why(...) err_text_format(&(struct err_text){{0}}, __VA_ARGS__)
-#define fix(...) err_text_format(&(struct err_text){{0}}, __VA_ARGS__)
+#define fix(...) fix_format(&(struct fix){.advice_n = 0}, __VA_ARGS__)
+struct fix *fix_format(struct fix *f, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
-/* Fills *e (NULL is fine) and returns -code. NULL for a sentence leaves it empty. `at` is cleared.
- * Inline, so that compilers and clang-tidy see that an error is always negative. */
+/* Fills *e (NULL is fine) and returns -code. NULL for a sentence leaves it empty. The rest is
+ * cleared. Inline, so that compilers and clang-tidy see that an error is always negative. */
 void err_fill(
-    struct err *e, enum err_code code, const char *what_, const char *why_, const char *fix_);
+    struct err *e, enum err_code code, const char *what_, const char *why_, const struct fix *fix_);
 static inline int err_set(
-    struct err *e, enum err_code code, const char *what_, const char *why_, const char *fix_)
+    struct err *e, enum err_code code, const char *what_, const char *why_, const struct fix *fix_)
 {
     err_fill(e, code, what_, why_, fix_);
     return -(int)code;
 }
 /* Sets where it happened; printf-like. */
 void err_at(struct err *e, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Set the member of the same name. NULL is fine for both parameters. */
+void err_detail(struct err *e, const char *detail);
+void err_node(struct err *e, const char *node);
+void err_peer(struct err *e, const char *peer);
 /* Puts "context: " before the first sentence on the way up. */
 void err_prefix(struct err *e, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 

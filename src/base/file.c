@@ -37,7 +37,7 @@ static int file_err(struct err *e, const char *verb, const char *path, int errno
         remedy = "make room on the file system";
         break;
     }
-    return err_set(e, code, what("cannot %s %s", verb, path), strerror(errno_), remedy);
+    return err_set(e, code, what("cannot %s %s", verb, path), strerror(errno_), fix("%s", remedy));
 }
 
 static int file_read_fd(int fd, const char *path, size_t max, struct buf *ret, struct err *e)

@@ -88,8 +88,8 @@ void log_err(enum log_level level, const char *context, const struct err *e)
     buf_add_str(&b, e->what);
     if (e->why[0])
         buf_printf(&b, ": %s", e->why);
-    if (e->fix[0])
-        buf_printf(&b, "; %s", e->fix);
+    if (e->fix.text[0])
+        buf_printf(&b, "; %s", e->fix.text);
     if (e->at[0])
         buf_printf(&b, " (at %s)", e->at);
     buf_printf(&b, " [%s]", err_code_text(e->code));

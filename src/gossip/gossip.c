@@ -36,14 +36,14 @@ static size_t peers_draw(void *ctx, size_t n, const node_id * not, node_id *ret)
 static bool peers_alive(void *ctx, const node_id *id)
 {
     const struct gossip *g = ctx;
-    const struct member *m = members_get(g->members, id);
+    const struct swim_member *m = members_get(g->members, id);
     return m && (m->state == MEMBER_ALIVE || m->state == MEMBER_SUSPECT);
 }
 
 static enum member_state peers_state(void *ctx, const node_id *id)
 {
     const struct gossip *g = ctx;
-    const struct member *m = members_get(g->members, id);
+    const struct swim_member *m = members_get(g->members, id);
     return m ? m->state : MEMBER_LEFT;
 }
 
@@ -241,7 +241,7 @@ static void members_changed(struct gossip *g, time_ms now, struct gossip_actions
 static void ask(
     struct gossip *g, const struct gossip_event *ev, time_ms now, struct gossip_actions *ret)
 {
-    const struct member *m = members_get(g->members, &ev->node);
+    const struct swim_member *m = members_get(g->members, &ev->node);
     if (m && m->state != MEMBER_DEAD && m->state != MEMBER_LEFT) {
         calls_ask(g->calls, &ev->node, ev->number, ev->bytes, ev->bytes_n, now, &g->out, ret);
         return;

@@ -21,7 +21,7 @@ struct way {
     struct endpoint at;
 };
 /* A joiner whose request was authentic. */
-struct guest {
+struct joiner {
     uint32_t join;   /* session_join's number */
     uint64_t number; /* of GA_REDEEM */
     struct way way;
@@ -41,9 +41,9 @@ struct joins {
     struct sponsor *sponsor;
     uint64_t last; /* number of the last GA_REDEEM */
     struct {
-        struct guest *v;
+        struct joiner *v;
         size_t n, cap;
-    } guests;
+    } joiners;
     struct {
         struct relay *v;
         size_t n, cap;
@@ -87,19 +87,19 @@ struct joins *joins_new(const struct joins_options *opt, time_ms now)
     return j;
 }
 
-static void guest_remove(struct joins *j, struct guest *g)
+static void guest_remove(struct joins *j, struct joiner *g)
 {
     buf_done(&g->answer);
-    *g = j->guests.v[--j->guests.n];
+    *g = j->joiners.v[--j->joiners.n];
 }
 
 void joins_free(struct joins *j)
 {
     if (!j)
         return;
-    while (j->guests.n > 0)
-        guest_remove(j, &j->guests.v[0]);
-    free(j->guests.v);
+    while (j->joiners.n > 0)
+        guest_remove(j, &j->joiners.v[0]);
+    free(j->joiners.v);
     free(j->relays.v);
     sponsor_free(j->sponsor);
     crypto_wipe(j, sizeof(*j));
@@ -126,16 +126,16 @@ static void way_send(
 
 /* --- the sponsor ------------------------------------------------------------------------------ */
 
-static struct guest *guest_find(struct joins *j, uint32_t join)
+static struct joiner *guest_find(struct joins *j, uint32_t join)
 {
-    for (size_t i = 0; i < j->guests.n; i++)
-        if (j->guests.v[i].join == join)
-            return &j->guests.v[i];
+    for (size_t i = 0; i < j->joiners.n; i++)
+        if (j->joiners.v[i].join == join)
+            return &j->joiners.v[i];
     return NULL;
 }
 
 /* The answer from `offset` on, one part of it. */
-static void guest_tell(struct joins *j, const struct guest *g, size_t offset, struct outbox *out,
+static void guest_tell(struct joins *j, const struct joiner *g, size_t offset, struct outbox *out,
     struct gossip_actions *ret)
 {
     struct buf plain = BUF_INIT, packet = BUF_INIT;
@@ -151,20 +151,21 @@ static void guest_tell(struct joins *j, const struct guest *g, size_t offset, st
     buf_done(&packet);
 }
 
-static struct guest *guest_add(struct joins *j, uint32_t join, const struct way *w, time_ms now)
+static struct joiner *guest_add(struct joins *j, uint32_t join, const struct way *w, time_ms now)
 {
-    struct guest *g = guest_find(j, join);
+    struct joiner *g = guest_find(j, join);
     if (g)
         guest_remove(j, g); /* its number was given anew */
-    if (j->guests.n == SPONSOR_JOINS_MAX) {
-        g = &j->guests.v[0];
-        for (size_t i = 1; i < j->guests.n; i++)
-            g = j->guests.v[i].due < g->due ? &j->guests.v[i] : g;
+    if (j->joiners.n == SPONSOR_JOINS_MAX) {
+        g = &j->joiners.v[0];
+        for (size_t i = 1; i < j->joiners.n; i++)
+            g = j->joiners.v[i].due < g->due ? &j->joiners.v[i] : g;
         guest_remove(j, g);
     }
-    struct guest new = {.join = join, .number = ++j->last, .way = *w, .due = now + SPONSOR_JOIN_MS};
-    VEC_PUSH(&j->guests, new);
-    return &j->guests.v[j->guests.n - 1];
+    struct joiner new = {
+        .join = join, .number = ++j->last, .way = *w, .due = now + SPONSOR_JOIN_MS};
+    VEC_PUSH(&j->joiners, new);
+    return &j->joiners.v[j->joiners.n - 1];
 }
 
 /* It knew the secret: what it asks for goes to the agent, when it is in order. */
@@ -173,7 +174,7 @@ static int request_take(struct joins *j, const struct sponsor_in *in, const stru
 {
     static const char malformed[] = "its request is malformed";
     struct join_request r;
-    struct guest *g = guest_add(j, in->join, w, now);
+    struct joiner *g = guest_add(j, in->join, w, now);
     if (join_plea_decode(in->plain, in->n, &r) < 0 ||
         !session_key_verify(&r.key, &in->session, r.session_signature)) {
         join_refusal_encode(
@@ -215,7 +216,7 @@ static int sponsor_take(struct joins *j, const struct way *w, const uint8_t *p, 
         return r;
     if (in.request)
         return request_take(j, &in, w, now, out, ret);
-    struct guest *g = in.again || in.packet ? guest_find(j, in.join) : NULL;
+    struct joiner *g = in.again || in.packet ? guest_find(j, in.join) : NULL;
     struct bytes more = {.p = in.plain, .n = in.n};
     uint32_t offset = in.packet ? bytes_u32(&more) : 0;
     if (in.packet && !bytes_end(&more))
@@ -266,10 +267,10 @@ static void admission_encode(const struct joins *j, const struct change *c, stru
 void joins_redeemed(struct joins *j, const struct gossip_event *ev, time_ms now, struct outbox *out,
     struct gossip_actions *ret)
 {
-    struct guest *g = NULL;
-    for (size_t i = 0; i < j->guests.n && !g; i++)
-        if (j->guests.v[i].number == ev->number)
-            g = &j->guests.v[i];
+    struct joiner *g = NULL;
+    for (size_t i = 0; i < j->joiners.n && !g; i++)
+        if (j->joiners.v[i].number == ev->number)
+            g = &j->joiners.v[i];
     if (!g || g->answered)
         return;
     if (ev->code == 0 && ev->change && g->preview)
@@ -397,9 +398,9 @@ int joins_message(struct joins *j, const node_id *from, const struct message *ms
 void joins_tick(struct joins *j, time_ms now)
 {
     sponsor_tick(j->sponsor, now);
-    for (size_t i = j->guests.n; i-- > 0;)
-        if (now >= j->guests.v[i].due)
-            guest_remove(j, &j->guests.v[i]);
+    for (size_t i = j->joiners.n; i-- > 0;)
+        if (now >= j->joiners.v[i].due)
+            guest_remove(j, &j->joiners.v[i]);
     for (size_t i = j->relays.n; i-- > 0;)
         if (now >= j->relays.v[i].due)
             j->relays.v[i] = j->relays.v[--j->relays.n];
@@ -408,8 +409,8 @@ void joins_tick(struct joins *j, time_ms now)
 time_ms joins_deadline(const struct joins *j)
 {
     time_ms due = sponsor_deadline(j->sponsor);
-    for (size_t i = 0; i < j->guests.n; i++)
-        due = j->guests.v[i].due < due ? j->guests.v[i].due : due;
+    for (size_t i = 0; i < j->joiners.n; i++)
+        due = j->joiners.v[i].due < due ? j->joiners.v[i].due : due;
     for (size_t i = 0; i < j->relays.n; i++)
         due = j->relays.v[i].due < due ? j->relays.v[i].due : due;
     return due;

@@ -16,7 +16,7 @@ static const enum needs allowed[MEMBER_STATES][MEMBER_STATES] = {
     [MEMBER_LEFT] = {NO, EPOCH, EPOCH, EPOCH, EPOCH},
 };
 
-static bool may_become(const struct member *x, const struct rumor *r)
+static bool may_become(const struct swim_member *x, const struct rumor *r)
 {
     bool epoch = r->epoch > x->epoch;
     bool higher = epoch || (r->epoch == x->epoch && r->incarnation > x->incarnation);
@@ -43,7 +43,7 @@ static bool is_last(uint32_t epoch, uint32_t incarnation)
 /* Whether its own word counts although others have said what it cannot refute. Not at once: its
  * older packets may still be under way. */
 static bool outranks(
-    const struct members *m, const struct member *x, const struct rumor *r, time_ms now)
+    const struct members *m, const struct swim_member *x, const struct rumor *r, time_ms now)
 {
     bool differs = r->epoch != x->epoch || r->incarnation != x->incarnation;
     return (uint32_t)now - member_contact(m, x)->moved >= ECHO_MS &&
@@ -56,7 +56,7 @@ void member_news_done(struct member_news *l)
     *l = (struct member_news){0};
 }
 
-static bool take(struct members *m, struct member *x, const struct rumor *r, time_ms now,
+static bool take(struct members *m, struct swim_member *x, const struct rumor *r, time_ms now,
     struct member_news *news)
 {
     enum member_state was = x->state;
@@ -86,7 +86,7 @@ static bool take(struct members *m, struct member *x, const struct rumor *r, tim
 
 bool member_believe(struct members *m, const struct rumor *r, time_ms now, struct member_news *news)
 {
-    struct member *x = member_of(m, &r->member);
+    struct swim_member *x = member_of(m, &r->member);
     if (x == NULL || !may_become(x, r))
         return false;
     x->goodbye = false;
@@ -109,7 +109,8 @@ struct member_turns {
 /* Whether it has now fallen back often enough to show that two hosts run with its key. A packet
  * that was overtaken shows nothing, however late we find it because we slept, nor does a node that
  * was started with an old backup, or several times: it does not come back to the same epoch. */
-static bool takes_turns(struct members *m, struct member *x, const struct rumor *r, time_ms now)
+static bool takes_turns(
+    struct members *m, struct swim_member *x, const struct rumor *r, time_ms now)
 {
     struct member_contact *c = member_contact_make(m, x);
     uint16_t number = member_number(m, x);
@@ -140,7 +141,7 @@ static bool takes_turns(struct members *m, struct member *x, const struct rumor 
 
 bool member_hear(struct members *m, const struct rumor *r, time_ms now, struct member_news *news)
 {
-    struct member *x = member_of(m, &r->member);
+    struct swim_member *x = member_of(m, &r->member);
     if (x == NULL)
         return false;
     if (takes_turns(m, x, r, now))
@@ -165,7 +166,8 @@ static bool is_far(const struct member_contact *c, const struct rumor *r)
            (r->epoch >= c->own_epoch && r->incarnation > incarnation + AHEAD_MAX);
 }
 
-bool member_knows_better(const struct members *m, const struct member *x, const struct rumor *r)
+bool member_knows_better(
+    const struct members *m, const struct swim_member *x, const struct rumor *r)
 {
     const struct member_contact *c = member_contact(m, x);
     bool higher = is_less(x->epoch, x->incarnation, r->epoch, r->incarnation);
@@ -203,7 +205,7 @@ bool member_refute(struct members *m, const struct rumor *r)
     return true;
 }
 
-struct rumor member_rumor(const struct members *m, const struct member *x)
+struct rumor member_rumor(const struct members *m, const struct swim_member *x)
 {
     return (struct rumor){.member = *member_id(m, x),
         .by = m->opt.self,
@@ -224,7 +226,7 @@ struct rumor member_self_rumor(const struct members *m)
 
 void members_heard(struct members *m, const node_id *from, const struct endpoint *at, time_ms now)
 {
-    struct member *x = member_of(m, from);
+    struct swim_member *x = member_of(m, from);
     if (x == NULL)
         return;
     member_contact_make(m, x)->heard = now;
@@ -239,7 +241,7 @@ void members_heard(struct members *m, const node_id *from, const struct endpoint
 
 void members_clock(struct members *m, const node_id *id, time_ms clock)
 {
-    struct member *x = member_of(m, id);
+    struct swim_member *x = member_of(m, id);
     if (x == NULL)
         return;
     x->clocked = true;

@@ -72,7 +72,7 @@ struct member_names {
 };
 void member_names_done(struct member_names *names);
 
-struct member {
+struct swim_member {
     uint32_t epoch, incarnation;
     uint16_t place;     /* in members.living, while ALIVE or SUSPECT */
     uint16_t contact;   /* 1 + its index in members.contacts; 0: none */
@@ -100,7 +100,7 @@ struct member_contact {
     uint16_t heard_at, hint;             /* endpoints: of its last packet; what others say */
     int32_t rtt;                         /* -1: none */
 };
-_Static_assert(sizeof(struct member) + sizeof(struct member_contact) + sizeof(uint16_t) <= 64,
+_Static_assert(sizeof(struct swim_member) + sizeof(struct member_contact) + sizeof(uint16_t) <= 64,
     "a member's entry, with its place among the living");
 
 struct member_options {
@@ -131,9 +131,9 @@ void member_news_done(struct member_news *l);
 struct members {
     struct member_options opt;
     struct member_names own_names;
-    struct member *table; /* by the number of the id; ourselves not among them */
-    size_t table_n, n;    /* entries; those present */
-    uint16_t *living;     /* the numbers of ALIVE and SUSPECT members, in any order */
+    struct swim_member *table; /* by the number of the id; ourselves not among them */
+    size_t table_n, n;         /* entries; those present */
+    uint16_t *living;          /* the numbers of ALIVE and SUSPECT members, in any order */
     size_t alive_n;
     struct {
         struct member_contact *v;
@@ -200,10 +200,10 @@ void members_leave(struct members *m, struct outbox *out);
 
 /* --- what others ask -------------------------------------------------------------------------- */
 
-const struct member *members_get(const struct members *m, const node_id *id); /* NULL: none */
+const struct swim_member *members_get(const struct members *m, const node_id *id); /* NULL: none */
 /* In a fixed order. NULL: no more. */
-struct member *members_each(const struct members *m, size_t *cursor);
-const node_id *member_id(const struct members *m, const struct member *x);
+struct swim_member *members_each(const struct members *m, size_t *cursor);
+const node_id *member_id(const struct members *m, const struct swim_member *x);
 bool members_life(const struct members *m, const node_id *id, struct member_life *ret);
 /* Where to send to it now. false: nowhere is known. */
 bool members_endpoint(const struct members *m, const node_id *id, struct endpoint *ret);

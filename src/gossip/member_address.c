@@ -29,13 +29,14 @@ static void refer(struct members *m, uint16_t *number, const struct endpoint *at
     numbering_release(all, before, sizeof(key));
 }
 
-static void record_of(const struct members *m, const struct member *x, struct member_record *ret)
+static void record_of(
+    const struct members *m, const struct swim_member *x, struct member_record *ret)
 {
     if (!m->opt.view->member_get(m->opt.view->ctx, member_id(m, x), ret))
         ret->at_n = 0;
 }
 
-struct endpoint member_address(const struct members *m, const struct member *x)
+struct endpoint member_address(const struct members *m, const struct swim_member *x)
 {
     struct member_record r;
     if (x->at != 0)
@@ -49,14 +50,14 @@ struct endpoint member_address(const struct members *m, const struct member *x)
 
 bool members_endpoint(const struct members *m, const node_id *id, struct endpoint *ret)
 {
-    const struct member *x = member_of(m, id);
+    const struct swim_member *x = member_of(m, id);
     struct endpoint at = x ? member_address(m, x) : (struct endpoint){0};
     if (at.ip.family != 0)
         *ret = at;
     return at.ip.family != 0;
 }
 
-void member_turn(struct members *m, struct member *x)
+void member_turn(struct members *m, struct swim_member *x)
 {
     struct endpoint all[TURNS] = {0}, in_use = member_address(m, x);
     struct member_record r;
@@ -74,14 +75,14 @@ void member_turn(struct members *m, struct member *x)
     }
 }
 
-void member_address_heard(struct members *m, struct member *x, const struct endpoint *at)
+void member_address_heard(struct members *m, struct swim_member *x, const struct endpoint *at)
 {
     refer(m, &member_contact_make(m, x)->heard_at, at);
     refer(m, &x->at, at);
     x->turn = TURN_HEARD;
 }
 
-void member_address_hint(struct members *m, struct member *x, const struct endpoint *at)
+void member_address_hint(struct members *m, struct swim_member *x, const struct endpoint *at)
 {
     struct endpoint in_use = member_address(m, x);
     if (!endpoint_eq(at, &in_use))
@@ -90,7 +91,7 @@ void member_address_hint(struct members *m, struct member *x, const struct endpo
 
 /* The address in use stays if the member was heard there: a packet is better evidence than what
  * somebody wrote. */
-void member_address_check(struct members *m, struct member *x, const struct member_record *r)
+void member_address_check(struct members *m, struct swim_member *x, const struct member_record *r)
 {
     if (x->at == 0 || x->at == member_contact(m, x)->heard_at)
         return;
@@ -105,7 +106,7 @@ void member_address_check(struct members *m, struct member *x, const struct memb
     refer(m, &x->at, NULL);
 }
 
-void member_address_forget(struct members *m, struct member *x)
+void member_address_forget(struct members *m, struct swim_member *x)
 {
     refer(m, &x->at, NULL);
     if (x->contact == 0)

@@ -21,7 +21,7 @@ static void take_about_self(const struct member_reading *in, const struct rumor 
 }
 
 /* SUSPECT or DEAD, said by another member. */
-static void take_accusation(const struct member_reading *in, struct member *x, struct rumor r)
+static void take_accusation(const struct member_reading *in, struct swim_member *x, struct rumor r)
 {
     struct members *m = in->m;
     bool verdict = r.state == MEMBER_DEAD;
@@ -57,7 +57,7 @@ static void take_accusation(const struct member_reading *in, struct member *x, s
 void member_take_rumor(const struct member_reading *in, struct rumor r)
 {
     struct members *m = in->m;
-    struct member *x = member_of(m, &r.member);
+    struct swim_member *x = member_of(m, &r.member);
     if (ID_EQ(&r.member, &m->opt.self))
         take_about_self(in, &r);
     if (x == NULL)

@@ -18,7 +18,7 @@
 static void pack_rumors(struct members *m, const node_id *to, struct buf *b)
 {
     struct rumor r[RUMORS_RIDING_MAX];
-    struct member *x = member_of(m, to);
+    struct swim_member *x = member_of(m, to);
     size_t n_max = RUMORS_RIDING_MAX;
     if (x != NULL && x->state != MEMBER_ALIVE && x->state != MEMBER_UNKNOWN) {
         struct rumor own = member_rumor(m, x);
@@ -48,7 +48,7 @@ static void send(struct outbox *out, const node_id *to, enum message_type type, 
     buf_done(b);
 }
 
-void member_send_ping(struct members *m, struct member *x, uint32_t number, struct outbox *out)
+void member_send_ping(struct members *m, struct swim_member *x, uint32_t number, struct outbox *out)
 {
     struct buf b = BUF_INIT;
     pack_uint(&b, number);
@@ -109,7 +109,7 @@ static int read_rumors(struct unpack *u, struct rumor *ret, size_t n_max, size_t
 static void take_life(
     const struct member_reading *in, const node_id *id, uint32_t epoch, uint32_t inc)
 {
-    struct member *x = member_of(in->m, id);
+    struct swim_member *x = member_of(in->m, id);
     if (x == NULL)
         return;
     struct rumor r = {.member = *id,
@@ -189,7 +189,7 @@ static void on_nack(const struct member_reading *in, const struct question *q)
 static void on_ping_req(const struct member_reading *in, const struct question *q)
 {
     struct members *m = in->m;
-    struct member *x = member_of(m, &q->subject);
+    struct swim_member *x = member_of(m, &q->subject);
     if (ID_EQ(&q->subject, &m->opt.self)) {
         struct rumor self = member_self_rumor(m);
         send_ack(m, member_id(m, in->from), q->number, &self, in->out);
@@ -232,7 +232,7 @@ int members_message(struct members *m, const node_id *from, const struct message
     int rc = read_question(msg, &q);
     if (rc != 0)
         return rc;
-    const struct member before = *in.from;
+    const struct swim_member before = *in.from;
     for (size_t i = 0; i < q.rumors_n; i++)
         member_take_rumor(&in, q.rumors[i]);
     if (msg->type == MESSAGE_PING)

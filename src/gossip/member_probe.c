@@ -12,7 +12,7 @@
 
 enum { SKIPS_MAX = 64 }; /* entries that one tick passes over */
 
-static bool is_dead(const struct member *x)
+static bool is_dead(const struct swim_member *x)
 {
     return x->state == MEMBER_DEAD || x->state == MEMBER_LEFT;
 }
@@ -31,9 +31,9 @@ time_ms members_stretch(const struct members *m, time_ms ms)
     return ms * (1 + m->health);
 }
 
-void member_answered(struct members *m, struct probe *q, struct member *from, time_ms now)
+void member_answered(struct members *m, struct probe *q, struct swim_member *from, time_ms now)
 {
-    struct member *x = member_of(m, &q->target);
+    struct swim_member *x = member_of(m, &q->target);
     time_ms took = now - q->sent;
     /* Karn's rule: an answer to what was sent twice tells no round trip. */
     if (q->stage == 0 && from == x)
@@ -52,7 +52,8 @@ void member_answered(struct members *m, struct probe *q, struct member *from, ti
 
 /* --- silence ---------------------------------------------------------------------------------- */
 
-static void ask_for_help(struct members *m, struct probe *q, struct member *x, struct outbox *out)
+static void ask_for_help(
+    struct members *m, struct probe *q, struct swim_member *x, struct outbox *out)
 {
     node_id helpers[PROBE_HELPERS];
     size_t n = members_recent(m, PROBE_HELPERS, &q->target, helpers);
@@ -66,7 +67,7 @@ static void ask_for_help(struct members *m, struct probe *q, struct member *x, s
 static void accuse(struct members *m, const struct probe *q, time_ms now, struct outbox *out,
     struct member_news *news)
 {
-    struct member *x = member_of(m, &q->target);
+    struct swim_member *x = member_of(m, &q->target);
     struct rumor r = member_rumor(m, x);
     bool unheard = q->helped && q->nacks.n == 0; /* the fault may well be ours */
     r.state = MEMBER_SUSPECT;
@@ -120,7 +121,7 @@ static void tick_probes(
             i++;
             continue;
         }
-        struct member *x = member_of(m, &q->target);
+        struct swim_member *x = member_of(m, &q->target);
         if (q->kind == PROBE_OWN)
             accuse(m, q, now, out, news);
         if (q->kind != PROBE_CARRIED && x->state != MEMBER_ALIVE)
@@ -131,12 +132,12 @@ static void tick_probes(
 
 /* --- asking ----------------------------------------------------------------------------------- */
 
-static bool is_asked(const struct members *m, const struct member *x)
+static bool is_asked(const struct members *m, const struct swim_member *x)
 {
     return probes_asks(&m->probes, member_id(m, x));
 }
 
-static void probe(struct members *m, struct member *x, time_ms now, struct outbox *out)
+static void probe(struct members *m, struct swim_member *x, time_ms now, struct outbox *out)
 {
     enum probe_kind kind = is_dead(x) ? PROBE_ONCE : PROBE_OWN;
     time_ms wait = kind == PROBE_ONCE ? PROBE_INTERVAL_MS : members_stretch(m, PROBE_DIRECT_MS);
@@ -144,7 +145,7 @@ static void probe(struct members *m, struct member *x, time_ms now, struct outbo
     member_send_ping(m, x, q->number, out);
 }
 
-void member_ask(struct members *m, struct member *x)
+void member_ask(struct members *m, struct swim_member *x)
 {
     if (x->ask || m->asks.n - m->asks.next >= 2 * m->table_n || is_asked(m, x))
         return;
@@ -160,7 +161,7 @@ static void tick_asks(struct members *m, time_ms now, struct outbox *out)
     /* The other half of the open probes is left to the round and to those carried for others. */
     size_t burst = m->probes.n < PROBE_OPEN_MAX / 2 ? ASK_BURST_MAX / (1 + m->health) : 0;
     for (int i = 0; i < SKIPS_MAX && burst > 0 && m->asks.next < m->asks.n; i++) {
-        struct member *x = &m->table[m->asks.v[m->asks.next++]];
+        struct swim_member *x = &m->table[m->asks.v[m->asks.next++]];
         if (x->ask && !is_asked(m, x)) {
             probe(m, x, now, out);
             burst--;
@@ -176,9 +177,9 @@ static void tick_asks(struct members *m, time_ms now, struct outbox *out)
 
 /* The next of the round that is neither dead nor asked already. Among mostly dead members, a
  * random living one. */
-static struct member *next_of_round(struct members *m)
+static struct swim_member *next_of_round(struct members *m)
 {
-    struct member *x;
+    struct swim_member *x;
     size_t number;
     for (size_t i = 0; m->n > 0 && i < SKIPS_MAX && i <= 2 * m->table_n; i++) {
         if (!probes_next(&m->probes, &number)) {
@@ -200,7 +201,7 @@ static void tick_round(struct members *m, time_ms now, struct outbox *out)
         return;
     /* A tenth by chance, so that nodes that start together do not ask in step. */
     m->probe_due = now + PROBE_INTERVAL_MS - (time_ms)members_draw_below(m, PROBE_INTERVAL_MS / 10);
-    struct member *x = next_of_round(m);
+    struct swim_member *x = next_of_round(m);
     if (x != NULL)
         probe(m, x, now, out);
 }

@@ -42,7 +42,7 @@ void member_sync_tick(struct members *m, time_ms now, struct outbox *out)
 {
     if (m->sync.to == 0 || now < m->sync.due)
         return;
-    const struct member *to = &m->table[m->sync.to];
+    const struct swim_member *to = &m->table[m->sync.to];
     struct buf b = BUF_INIT;
     struct rumor r = member_self_rumor(m);
     time_ms rows = 1;
@@ -51,7 +51,7 @@ void member_sync_tick(struct members *m, time_ms now, struct outbox *out)
     /* Passing over an empty entry is cheap, but bounded too. */
     for (int i = 0; i < 8 * RUMORS_MESSAGE_MAX && rows < RUMORS_MESSAGE_MAX && m->sync.left > 0;
          i++) {
-        const struct member *x = &m->table[m->sync.next++ % m->table_n];
+        const struct swim_member *x = &m->table[m->sync.next++ % m->table_n];
         m->sync.left--;
         if (x->state == MEMBER_UNKNOWN || x == to)
             continue;

@@ -38,26 +38,26 @@ uint64_t members_digest(const struct members *m)
 
 /* --- entries ---------------------------------------------------------------------------------- */
 
-struct member *member_of(const struct members *m, const node_id *id)
+struct swim_member *member_of(const struct members *m, const node_id *id)
 {
     uint16_t number = numbering_find(&m->opt.names->ids, id, sizeof(*id));
     return number < m->table_n && m->table[number].present ? &m->table[number] : NULL;
 }
 
-const struct member *members_get(const struct members *m, const node_id *id)
+const struct swim_member *members_get(const struct members *m, const node_id *id)
 {
     return member_of(m, id);
 }
 
-const node_id *member_id(const struct members *m, const struct member *x)
+const node_id *member_id(const struct members *m, const struct swim_member *x)
 {
     return numbering_key(&m->opt.names->ids, member_number(m, x));
 }
 
-struct member *members_each(const struct members *m, size_t *cursor)
+struct swim_member *members_each(const struct members *m, size_t *cursor)
 {
     while (*cursor < m->table_n) {
-        struct member *x = &m->table[(*cursor)++];
+        struct swim_member *x = &m->table[(*cursor)++];
         if (x->present)
             return x;
     }
@@ -66,12 +66,12 @@ struct member *members_each(const struct members *m, size_t *cursor)
 
 static const struct member_contact blank = {.heard = TIME_NEVER, .rtt = -1};
 
-const struct member_contact *member_contact(const struct members *m, const struct member *x)
+const struct member_contact *member_contact(const struct members *m, const struct swim_member *x)
 {
     return x->contact ? &m->contacts.v[x->contact - 1] : &blank;
 }
 
-struct member_contact *member_contact_make(struct members *m, struct member *x)
+struct member_contact *member_contact_make(struct members *m, struct swim_member *x)
 {
     if (x->contact != 0)
         return &m->contacts.v[x->contact - 1];
@@ -87,8 +87,8 @@ struct member_contact *member_contact_make(struct members *m, struct member *x)
     return c;
 }
 
-void member_set_state(struct members *m, struct member *x, enum member_state state, uint32_t epoch,
-    uint32_t incarnation)
+void member_set_state(struct members *m, struct swim_member *x, enum member_state state,
+    uint32_t epoch, uint32_t incarnation)
 {
     const node_id *id = member_id(m, x);
     bool lived = member_lives(x);
@@ -109,7 +109,7 @@ void member_set_state(struct members *m, struct member *x, enum member_state sta
 
 bool members_life(const struct members *m, const node_id *id, struct member_life *ret)
 {
-    const struct member *x = member_of(m, id);
+    const struct swim_member *x = member_of(m, id);
     if (x == NULL)
         return false;
     const struct member_contact *c = member_contact(m, x);
@@ -126,13 +126,13 @@ bool members_life(const struct members *m, const node_id *id, struct member_life
 
 /* --- what the view says ----------------------------------------------------------------------- */
 
-static void release_names(struct members *m, struct member *x)
+static void release_names(struct members *m, struct swim_member *x)
 {
     member_address_forget(m, x);
     numbering_release(&m->opt.names->ids, member_number(m, x), sizeof(node_id));
 }
 
-static void forget(struct members *m, struct member *x)
+static void forget(struct members *m, struct swim_member *x)
 {
     uint16_t number = member_number(m, x);
     member_set_state(m, x, MEMBER_UNKNOWN, 0, 0);
@@ -145,7 +145,7 @@ static void forget(struct members *m, struct member *x)
         m->sync.to = 0;
     if (x->contact != 0) /* stays with the entry, for its next member */
         *member_contact_make(m, x) = blank;
-    *x = (struct member){.contact = x->contact};
+    *x = (struct swim_member){.contact = x->contact};
     m->n--;
 }
 
@@ -160,12 +160,12 @@ static void grow(struct members *m)
 }
 
 /* Finds or makes its entry. NULL: there is no room. */
-static struct member *enter(struct members *m, const node_id *id, uint16_t guess)
+static struct swim_member *enter(struct members *m, const node_id *id, uint16_t guess)
 {
     uint16_t number = numbering_take(&m->opt.names->ids, id, sizeof(*id), guess);
     if (number >= m->table_n)
         grow(m);
-    struct member *x = &m->table[number];
+    struct swim_member *x = &m->table[number];
     if (number == 0 || x->present || m->n == GOSSIP_MEMBERS_MAX) {
         numbering_release(&m->opt.names->ids, number, sizeof(*id));
         return x->present ? x : NULL;
@@ -193,7 +193,7 @@ void members_set(struct members *m, time_ms now)
         size_t n, cap;
     } added = {0};
     struct member_record r;
-    struct member *x;
+    struct swim_member *x;
     uint16_t last = 0;
     if (m->n == 0 && m->probe_due < now) /* the round rests while there is nobody to ask */
         m->probe_due = now;
@@ -243,7 +243,7 @@ void member_names_done(struct member_names *names)
 
 void members_free(struct members *m)
 {
-    struct member *x;
+    struct swim_member *x;
     if (m == NULL)
         return;
     for (size_t i = 0; (x = members_each(m, &i));)
@@ -271,7 +271,7 @@ size_t members_draw_below(const struct members *m, size_t n)
 }
 
 /* Step i of a Fisher-Yates shuffle of the living. */
-static const struct member *draw_living(struct members *m, size_t i)
+static const struct swim_member *draw_living(struct members *m, size_t i)
 {
     size_t k = i + members_draw_below(m, m->alive_n - i);
     uint16_t drawn = m->living[k], other = m->living[i];
@@ -293,7 +293,7 @@ size_t members_random(struct members *m, size_t n, const node_id * not, node_id 
     return got;
 }
 
-static bool is_recent(const struct members *m, const struct member *x)
+static bool is_recent(const struct members *m, const struct swim_member *x)
 {
     for (size_t i = 0; i < RECENT_MAX; i++) {
         if (m->recent[i] == member_number(m, x))
@@ -302,7 +302,7 @@ static bool is_recent(const struct members *m, const struct member *x)
     return false;
 }
 
-void member_note_recent(struct members *m, const struct member *x)
+void member_note_recent(struct members *m, const struct swim_member *x)
 {
     if (!is_recent(m, x))
         m->recent[m->recent_next++ % RECENT_MAX] = member_number(m, x);
@@ -312,16 +312,16 @@ size_t members_recent(struct members *m, size_t n, const node_id * not, node_id 
 {
     if (m->alive_n == 0)
         return 0;
-    const struct member *unwanted = not ? member_of(m, not ) : NULL;
+    const struct swim_member *unwanted = not ? member_of(m, not ) : NULL;
     size_t got = 0, first = members_draw_below(m, RECENT_MAX);
     assert(n <= RECENT_MAX);
     for (size_t i = 0; got < n && i < RECENT_MAX; i++) {
-        const struct member *x = &m->table[m->recent[(first + i) % RECENT_MAX]];
+        const struct swim_member *x = &m->table[m->recent[(first + i) % RECENT_MAX]];
         if (x->state == MEMBER_ALIVE && x != unwanted)
             ret[got++] = *member_id(m, x);
     }
     for (size_t i = 0; got < n && i < m->alive_n && i < n + RECENT_MAX; i++) {
-        const struct member *x = draw_living(m, i);
+        const struct swim_member *x = draw_living(m, i);
         if (x->state == MEMBER_ALIVE && x != unwanted && !is_recent(m, x))
             ret[got++] = *member_id(m, x);
     }

@@ -29,13 +29,13 @@ static void schedule(struct members *m, struct member_watch *w, time_ms due)
     put(m, w, i);
 }
 
-struct member_watch *member_watch(const struct members *m, const struct member *x)
+struct member_watch *member_watch(const struct members *m, const struct swim_member *x)
 {
     uint16_t number = member_number(m, x);
     return map_get(&m->watches.of, &number, sizeof(number));
 }
 
-void member_watch_end(struct members *m, const struct member *x)
+void member_watch_end(struct members *m, const struct swim_member *x)
 {
     uint16_t number = member_number(m, x);
     struct member_watch *w = map_remove(&m->watches.of, &number, sizeof(number));
@@ -76,7 +76,7 @@ void member_watch_review(struct members *m, struct member_watch *w, time_ms now)
 static void tick_suspect(struct members *m, struct member_watch *w, time_ms now, struct outbox *out,
     struct member_news *news)
 {
-    struct member *x = &m->table[w->member];
+    struct swim_member *x = &m->table[w->member];
     const struct suspicion *s = &w->suspicion;
     if (now - w->due > STALL_MS) {
         schedule(m, w, now + PROBE_DIRECT_MS); /* its refutation may lie unread */
@@ -118,7 +118,7 @@ static void retry_later(struct members *m, struct member_watch *w, time_ms ms, t
     schedule(m, w, now + w->retry_ms - (time_ms)members_draw_below(m, (size_t)w->retry_ms / 4));
 }
 
-void member_watch_start(struct members *m, struct member *x, bool flapping, time_ms now)
+void member_watch_start(struct members *m, struct swim_member *x, bool flapping, time_ms now)
 {
     struct member_watch *w = member_watch(m, x);
     if (w == NULL) {

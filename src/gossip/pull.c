@@ -33,7 +33,7 @@ static void goal_set_news(struct replica *r, struct goal *g, bool news)
     g->news = news;
 }
 
-static bool goal_is_near(const struct replica *r, const struct goal *g)
+static bool goal_is_incremental(const struct replica *r, const struct goal *g)
 {
     const struct stream *s = vector_find(&r->have, &g->key);
     return g->target <= (s ? s->seq : 0) + PULL_FEW;
@@ -136,7 +136,7 @@ bool pull_goal(struct replica *r, const struct stream_key *key, uint64_t seq, co
     const node_id *sponsor = is_new ? goal_sponsor(r, g) : NULL;
     if (sponsor) /* it need not have said so yet */
         goal_source(g, sponsor);
-    goal_set_news(r, g, g->news && goal_is_near(r, g));
+    goal_set_news(r, g, g->news && goal_is_incremental(r, g));
     goal_source(g, instead ? instead : from);
     r->pull_look = true;
     return true;
@@ -146,7 +146,7 @@ void pull_news(struct replica *r, const struct stream_key *key, uint64_t seq, co
 {
     struct goal *g = pull_goal(r, key, seq, from) ? goal_get(r, key) : NULL;
     if (g)
-        goal_set_news(r, g, goal_is_near(r, g));
+        goal_set_news(r, g, goal_is_incremental(r, g));
 }
 
 /* Only this member is said to have the other one. */

@@ -13,7 +13,7 @@
 #include "gossip/bytes.h"
 #include "gossip/session_join_inner.h"
 
-struct guest {
+struct joiner {
     uint32_t local, remote; /* local 0: free */
     bool joining;
     uint8_t version;
@@ -31,7 +31,7 @@ struct sponsor {
     bool busy; /* there may be guests; every step asks for the deadline */
     struct sponsor_options opt;
     uint8_t payload[ANSWER_PAYLOAD_MAX];
-    struct guest guests[SPONSOR_JOINS_MAX];
+    struct joiner joiners[SPONSOR_JOINS_MAX];
     uint8_t plain[GOSSIP_DATAGRAM_MAX];
 };
 
@@ -45,7 +45,7 @@ struct sponsor *sponsor_new(const struct sponsor_options *opt)
     return s;
 }
 
-static void guest_free(struct guest *e)
+static void guest_free(struct joiner *e)
 {
     buf_done(&e->answer);
     crypto_wipe(e, sizeof(*e));
@@ -56,27 +56,27 @@ void sponsor_free(struct sponsor *s)
     if (!s)
         return;
     for (size_t i = 0; i < SPONSOR_JOINS_MAX; i++)
-        guest_free(&s->guests[i]);
+        guest_free(&s->joiners[i]);
     crypto_wipe(s, sizeof(*s));
     free(s);
 }
 
-static struct guest *guest_find(struct sponsor *s, uint32_t local)
+static struct joiner *guest_find(struct sponsor *s, uint32_t local)
 {
     for (size_t i = 0; local != 0 && i < SPONSOR_JOINS_MAX; i++)
-        if (s->guests[i].local == local)
-            return &s->guests[i];
+        if (s->joiners[i].local == local)
+            return &s->joiners[i];
     return NULL;
 }
 
 /* A free place. The oldest that only greeted gives way: first of this token if that has its share,
  * then of any; one that proved it knows the secret gives way last. */
-static struct guest *guest_room(struct sponsor *s, const uint8_t token[TOKEN_ID_BYTES])
+static struct joiner *guest_room(struct sponsor *s, const uint8_t token[TOKEN_ID_BYTES])
 {
-    struct guest *empty = NULL, *of_token = NULL, *oldest = NULL;
+    struct joiner *empty = NULL, *of_token = NULL, *oldest = NULL;
     size_t n = 0;
     for (size_t i = 0; i < SPONSOR_JOINS_MAX; i++) {
-        struct guest *e = &s->guests[i];
+        struct joiner *e = &s->joiners[i];
         if (e->local == 0) {
             empty = e;
             continue;
@@ -90,7 +90,7 @@ static struct guest *guest_room(struct sponsor *s, const uint8_t token[TOKEN_ID_
             (e->joining == oldest->joining && e->born < oldest->born))
             oldest = e;
     }
-    struct guest *e = n >= SPONSOR_TOKEN_MAX ? of_token : empty ? empty : oldest;
+    struct joiner *e = n >= SPONSOR_TOKEN_MAX ? of_token : empty ? empty : oldest;
     guest_free(e);
     return e;
 }
@@ -105,7 +105,7 @@ static uint32_t guest_index(struct sponsor *s)
 }
 
 /* e, ee, s, es and our payload; kept with the guest. */
-static int answer_make(struct sponsor *s, struct guest *e)
+static int answer_make(struct sponsor *s, struct joiner *e)
 {
     struct dh_secret key;
     join_head_add(&e->answer, PACKET_ANSWER, &s->opt.self);
@@ -124,7 +124,7 @@ static bool hello_again(
     struct sponsor *s, const uint8_t digest[HASH_BYTES], struct sponsor_in *ret, struct buf *reply)
 {
     for (size_t i = 0; i < SPONSOR_JOINS_MAX; i++) {
-        struct guest *e = &s->guests[i];
+        struct joiner *e = &s->joiners[i];
         if (e->local == 0 || memcmp(e->hello, digest, HASH_BYTES) != 0)
             continue;
         ret->join = e->local;
@@ -135,11 +135,11 @@ static bool hello_again(
 }
 
 /* A place for who sent this HELLO, with its answer; NULL: its key is none. */
-static struct guest *guest_greet(
+static struct joiner *guest_greet(
     struct sponsor *s, const struct join_context *context, const uint8_t *p, size_t n, time_ms now)
 {
     const uint8_t *token = p + HELLO_TOKEN_AT;
-    struct guest *e = NULL;
+    struct joiner *e = NULL;
     struct handshake h;
     struct buf payload = BUF_INIT;
     join_handshake_begin(&h, false, context, &s->opt.key);
@@ -173,7 +173,7 @@ static int hello_answer(struct sponsor *s, const struct join_context *context, c
     crypto_digest(digest, sizeof(digest), p, n);
     if (hello_again(s, digest, ret, reply))
         return 0;
-    struct guest *e = guest_greet(s, context, p, n, now);
+    struct joiner *e = guest_greet(s, context, p, n, now);
     if (!e)
         return -ERR_SIGNATURE;
     memcpy(e->hello, digest, sizeof(digest));
@@ -201,7 +201,7 @@ static int hello_open(struct sponsor *s, const uint8_t *p, size_t n, time_ms now
     return r;
 }
 
-static void guest_show(struct sponsor *s, const struct guest *e, size_t n, struct sponsor_in *ret)
+static void guest_show(struct sponsor *s, const struct joiner *e, size_t n, struct sponsor_in *ret)
 {
     ret->join = e->local;
     ret->session = e->session;
@@ -212,8 +212,8 @@ static void guest_show(struct sponsor *s, const struct guest *e, size_t n, struc
 }
 
 /* s, se, psk and the joiner's payload: it knows the secret. */
-static int request_read(struct sponsor *s, struct guest *e, const uint8_t *p, size_t n, time_ms now,
-    struct sponsor_in *ret)
+static int request_read(struct sponsor *s, struct joiner *e, const uint8_t *p, size_t n,
+    time_ms now, struct sponsor_in *ret)
 {
     struct buf payload = BUF_INIT;
     int r = handshake_read(
@@ -238,7 +238,7 @@ static int request_read(struct sponsor *s, struct guest *e, const uint8_t *p, si
 static int request_open(
     struct sponsor *s, const uint8_t *p, size_t n, time_ms now, struct sponsor_in *ret)
 {
-    struct guest *e = guest_find(s, join_index(p + PACKET_JOIN_HEAD));
+    struct joiner *e = guest_find(s, join_index(p + PACKET_JOIN_HEAD));
     uint8_t digest[HASH_BYTES];
     if (!e)
         return -ERR_STALE;
@@ -260,7 +260,7 @@ static int request_open(
 
 static int joined_in(struct sponsor *s, const uint8_t *p, size_t n, struct sponsor_in *ret)
 {
-    struct guest *e = guest_find(s, join_index(p + PACKET_JOIN_HEAD));
+    struct joiner *e = guest_find(s, join_index(p + PACKET_JOIN_HEAD));
     if (!e || !e->joining)
         return -ERR_STALE;
     int r = joined_open(&e->keys, p, n, s->plain);
@@ -294,7 +294,7 @@ int sponsor_open(struct sponsor *s, const uint8_t *p, size_t n, time_ms now, str
 
 int sponsor_seal(struct sponsor *s, uint32_t join, const uint8_t *plain, size_t n, struct buf *ret)
 {
-    struct guest *e = guest_find(s, join);
+    struct joiner *e = guest_find(s, join);
     if (!e || !e->joining)
         return -ERR_NOT_FOUND;
     joined_seal(&e->keys, &s->opt.self, e->remote, plain, n, ret);
@@ -304,8 +304,8 @@ int sponsor_seal(struct sponsor *s, uint32_t join, const uint8_t *plain, size_t 
 void sponsor_tick(struct sponsor *s, time_ms now)
 {
     for (size_t i = 0; s->busy && i < SPONSOR_JOINS_MAX; i++)
-        if (s->guests[i].local != 0 && s->guests[i].end <= now)
-            guest_free(&s->guests[i]);
+        if (s->joiners[i].local != 0 && s->joiners[i].end <= now)
+            guest_free(&s->joiners[i]);
     s->busy = sponsor_deadline(s) != TIME_NEVER;
 }
 
@@ -313,7 +313,7 @@ time_ms sponsor_deadline(const struct sponsor *s)
 {
     time_ms next = TIME_NEVER;
     for (size_t i = 0; s->busy && i < SPONSOR_JOINS_MAX; i++)
-        if (s->guests[i].local != 0 && s->guests[i].end < next)
-            next = s->guests[i].end;
+        if (s->joiners[i].local != 0 && s->joiners[i].end < next)
+            next = s->joiners[i].end;
     return next;
 }

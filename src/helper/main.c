@@ -79,7 +79,7 @@ static struct value *error_value(struct err *e)
     value_set_text(v, "code", err_code_text(e->code));
     value_set_text(v, "what", text_sanitize(e->what));
     value_set_text(v, "why", text_sanitize(e->why));
-    value_set_text(v, "fix", text_sanitize(e->fix));
+    value_set_text(v, "fix", text_sanitize(e->fix.text));
     return v;
 }
 
@@ -98,7 +98,7 @@ static int serve(char **words)
     if (r < 0) {
         value_set(answer, "result", NULL);
         value_set(answer, "error", error_value(&e));
-        fprintf(stderr, "kard-helper: %s\n  why: %s\n  fix: %s\n", e.what, e.why, e.fix);
+        fprintf(stderr, "kard-helper: %s\n  why: %s\n  fix: %s\n", e.what, e.why, e.fix.text);
     }
     value_to_json(answer, 0, &out);
     puts(buf_cstr(&out));

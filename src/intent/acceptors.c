@@ -104,7 +104,8 @@ bool acceptors_improve(
         if (place < 0)
             continue;
         c.of[place] = &v[i];
-        if (v[i].reached && !v[i].unfit && v[i].is.seat != now->v[place].seat) {
+        if (v[i].reached && !v[i].unfit &&
+            v[i].is.voter_incarnation != now->v[place].voter_incarnation) {
             c.list.v[place] = v[i].is;
             changed = true;
         }

@@ -15,7 +15,8 @@ enum {
 struct acceptor {
     node_id id; /* the hash of the key */
     struct key_public key;
-    uint64_t seat; /* the node draws a new one when it finds its store restored from a backup */
+    uint64_t voter_incarnation; /* the node draws a new one when it finds its store restored from a
+                                   backup */
 };
 
 struct acceptors {

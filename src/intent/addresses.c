@@ -69,7 +69,7 @@ bool addresses_each_gateway(
     const struct object *o, const char *node, size_t *cursor, struct static_gateway *ret)
 {
     static const char *const fields[] = {"gateway", "gateway6"};
-    while (K_LEADS_OUT & 1u << o->kind && *cursor < ARRAY_LEN(fields)) {
+    while (K_WITH_GATEWAY & 1u << o->kind && *cursor < ARRAY_LEN(fields)) {
         ret->field = fields[(*cursor)++];
         const char *text = object_text(o, ret->field, node);
         if (text != NULL && ip_parse(text, &ret->ip) == 0)

@@ -6,7 +6,7 @@
 
 void ballot_done(struct ballot *b)
 {
-    buf_done(&b->pledge.vote);
+    buf_done(&b->acceptor_state.vote);
     buf_done(&b->value);
     *b = (struct ballot){0};
 }
@@ -48,7 +48,8 @@ static void phase_begin(struct ballot *b, enum ballot_state state, time_ms now)
 
 void ballot_propose(struct ballot *b, const struct buf *body, time_ms now)
 {
-    uint64_t top = b->highest > b->pledge.promised ? b->highest : b->pledge.promised;
+    uint64_t top = b->highest > b->acceptor_state.promised ? b->highest
+                                                           : b->acceptor_state.promised;
     bool skip = b->may_skip_asking && top == 0;
     b->may_skip_asking = b->adopted = false;
     b->round = b->highest = skip ? 0
@@ -72,10 +73,10 @@ static void round_seen(struct ballot *b, uint64_t round)
 }
 
 /* Returns whether the answers so far are enough. */
-static bool count(struct ballot *b, unsigned from, bool seated)
+static bool count(struct ballot *b, unsigned from, bool eligible)
 {
     b->answered |= 1U << from;
-    b->trusted |= (unsigned)(seated && b->seated) << from;
+    b->trusted |= (unsigned)(eligible && b->eligible) << from;
     return acceptors_quorum(&b->acceptors, b->answered, b->trusted);
 }
 
@@ -88,7 +89,7 @@ static void hear_promise(
         b->adopted_round = m->vote_round;
     }
     /* Our own promise is durable first, or a restart could use this round again. */
-    if (count(b, from, m->seated) && (b->answered & 1U << b->self))
+    if (count(b, from, m->eligible) && (b->answered & 1U << b->self))
         phase_begin(b, BALLOT_OFFERED, now);
 }
 
@@ -100,7 +101,7 @@ static void hear_vote(struct ballot *b, unsigned from, const struct ballot_messa
         !vote_verify(&b->cluster, b->round, hash, &b->acceptors.v[from].key, m->body))
         return;
     memcpy(b->peer[from].signature, m->body, SIGNATURE_BYTES);
-    if (count(b, from, m->seated))
+    if (count(b, from, m->eligible))
         b->state = BALLOT_DECIDED;
 }
 
@@ -131,21 +132,21 @@ static bool owns(const struct ballot *b, unsigned place, const struct ballot_mes
 /* A peer that is truly far ahead repeats itself, and is believed one step further each time. */
 static bool is_in_reach(struct ballot *b, unsigned from, uint64_t round)
 {
-    uint64_t promised = b->pledge.promised;
-    bool near = from == b->self || round <= promised ||
-                (round - promised) / BALLOT_ROUND_STEP <= b->peer[from].leaps;
-    b->peer[from].leaps = near ? 0 : b->peer[from].leaps + 1;
-    return near;
+    uint64_t promised = b->acceptor_state.promised;
+    bool incremental = from == b->self || round <= promised ||
+                       (round - promised) / BALLOT_ROUND_STEP <= b->peer[from].leaps;
+    b->peer[from].leaps = incremental ? 0 : b->peer[from].leaps + 1;
+    return incremental;
 }
 
-static bool has_voted_in(const struct pledge *p, uint64_t round)
+static bool has_voted_in(const struct acceptor_state *p, uint64_t round)
 {
     return p->vote.n && p->vote_round == round;
 }
 
 static void hear_request(struct ballot *b, unsigned from, const struct ballot_message *m)
 {
-    struct pledge *p = &b->pledge;
+    struct acceptor_state *p = &b->acceptor_state;
     b->peer[from].asked = m->kind;
     b->peer[from].round = m->round;
     round_seen(b, m->round);
@@ -163,10 +164,10 @@ static void hear_request(struct ballot *b, unsigned from, const struct ballot_me
 /* From the pledge as it is now, which is durable. */
 static void answer(struct ballot *b, unsigned to, struct ballot_letter *ret)
 {
-    const struct pledge *p = &b->pledge;
+    const struct acceptor_state *p = &b->acceptor_state;
     struct ballot_message *m = &ret->message;
     ret->to = to;
-    *m = (struct ballot_message){.kind = BALLOT_NO, .seated = b->seated, .round = p->promised};
+    *m = (struct ballot_message){.kind = BALLOT_NO, .eligible = b->eligible, .round = p->promised};
     if (b->peer[to].asked == BALLOT_ASK && b->peer[to].round == p->promised) {
         m->kind = BALLOT_PROMISE;
         m->vote_round = p->vote_round;
@@ -213,7 +214,7 @@ bool ballot_next(struct ballot *b, time_ms now, struct ballot_letter *ret)
         ret->to = (unsigned)__builtin_ctz(b->unsent);
         b->unsent &= b->unsent - 1;
         ret->message = (struct ballot_message){.kind = offers ? BALLOT_OFFER : BALLOT_ASK,
-            .seated = b->seated,
+            .eligible = b->eligible,
             .round = b->round,
             .body = b->value.p,
             .body_n = offers ? b->value.n : 0};

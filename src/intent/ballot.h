@@ -24,7 +24,7 @@ enum {
 };
 
 /* What an acceptor must not forget. */
-struct pledge {
+struct acceptor_state {
     uint64_t promised;
     uint64_t vote_round;
     struct buf vote; /* the body of the slot; empty: it has not voted */
@@ -40,9 +40,9 @@ struct ballot {
     unsigned self;        /* our place */
     int first;            /* the place that owns round 0; -1: none */
     bool may_skip_asking; /* that is us, and we have not offered in it, also before a restart */
-    bool seated;
+    bool eligible;
 
-    struct pledge pledge;
+    struct acceptor_state acceptor_state;
     uint64_t version, durable;
     struct {
         enum ballot_kind asked; /* ASK or OFFER that is not answered yet */

@@ -10,7 +10,7 @@ void ballot_message_encode(const struct ballot_message *m, struct buf *ret)
     pack_bin(ret, m->prev, HASH_BYTES);
     pack_bin(ret, m->mine.b, MARK_BYTES);
     pack_bin(ret, m->yours.b, MARK_BYTES);
-    pack_bool(ret, m->seated);
+    pack_bool(ret, m->eligible);
     pack_uint(ret, m->round);
     pack_uint(ret, m->vote_round);
     pack_bin(ret, m->body, m->body_n);
@@ -25,7 +25,7 @@ bool ballot_message_decode(const uint8_t *p, size_t n, struct ballot_message *re
     unpack_id(&u, m.prev, HASH_BYTES);
     unpack_id(&u, m.mine.b, MARK_BYTES);
     unpack_id(&u, m.yours.b, MARK_BYTES);
-    m.seated = unpack_bool(&u);
+    m.eligible = unpack_bool(&u);
     m.round = unpack_uint(&u);
     m.vote_round = unpack_uint(&u);
     m.body = unpack_bin(&u, SLOT_BYTES_MAX, &m.body_n);

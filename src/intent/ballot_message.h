@@ -10,7 +10,8 @@ enum {
     BALLOT_BYTES_MAX = SLOT_OFFER_BYTES_MAX + 256,
 };
 
-/* How far a node's store has come (agent/ledger/seat.h). Others show it back after a restart. */
+/* How far a node's store has come (agent/ledger/voter_incarnation.h). Others show it back after a
+ * restart. */
 struct mark {
     uint8_t b[MARK_BYTES];
 };
@@ -32,7 +33,7 @@ struct ballot_message {
     uint64_t number;          /* the sender's next slot */
     uint8_t prev[HASH_BYTES]; /* the hash of its last */
     struct mark mine, yours;
-    bool seated; /* the sender has forgotten no promise */
+    bool eligible; /* the sender has forgotten no promise */
     uint64_t round;
     uint64_t vote_round; /* PROMISE with a body */
     /* Borrowed. OFFER: a slot's body; PROMISE: the one voted for last, if any; VOTE: a signature.

@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "schema/command_line.h"
 #include "schema/object.h"
 
 /* "karctl vlan create storage --node n1 --parent eth1 --tag 110": every field that is set and that
@@ -15,10 +16,5 @@ void command_create(const struct object *o, struct buf *ret);
  * one that it names is free. or_delete: ", or: karctl overlay delete blue", or "". */
 const char *command_instead_of_pair(
     const struct object *overlay, bool vni, const char *or_delete, struct err_text *ret);
-
-/* A value as it would be typed after a flag: 10,20-30; n1=10.0.0.1/24,n2=10.0.0.2/24. */
-void command_value(const struct value *v, struct buf *ret);
-/* One word, quoted for a shell where needed. */
-void command_word(const char *word, struct buf *ret);
 
 #endif

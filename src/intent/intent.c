@@ -16,9 +16,9 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/around.h"
 #include "intent/intent_inner.h"
 #include "intent/lineage.h"
+#include "intent/scope.h"
 
 enum { IDS_FIRST = 64, ITEMS_MAX = 1 << 28 };
 
@@ -32,7 +32,8 @@ static void rev_drop(struct revision *r)
     free(r);
 }
 
-static struct revision *rev_new(const struct change *c, const struct op *op, enum standing standing)
+static struct revision *rev_new(
+    const struct change *c, const struct op *op, enum change_status standing)
 {
     struct revision *r = MEM_NEW(struct revision);
     const struct object *o = op->object, gone = {.id = o->id, .kind = o->kind, .name = o->name};
@@ -52,7 +53,7 @@ static struct revision *rev_new(const struct change *c, const struct op *op, enu
 /* A node that is removed is so whatever it said of itself meanwhile. */
 static bool rev_is_final(const struct revision *r)
 {
-    return r->type == OP_DELETE && r->object->kind == KIND_NODE && r->standing == STANDING_COUNTS;
+    return r->type == OP_DELETE && r->object->kind == KIND_NODE && r->standing == CHANGE_COMMITTED;
 }
 
 /* < 0: a stands before b. A put wins over a delete, what counts over what does not, then the later
@@ -99,7 +100,7 @@ bool intent_fits(const struct intent *in, const struct op *op)
 
 int item_rank(const struct item *a, const struct item *b)
 {
-    enum standing x = entry_standing(&a->pub), y = entry_standing(&b->pub);
+    enum change_status x = entry_status(&a->pub), y = entry_status(&b->pub);
     if (x != y)
         return x < y ? -1 : 1;
     if (a->pub.created != b->pub.created)
@@ -268,11 +269,11 @@ static void item_date(struct item *it, const struct change *c, const struct op *
 }
 
 static void item_apply(struct intent *in, struct item *it, const struct change *c,
-    const struct op *op, enum standing standing)
+    const struct op *op, enum change_status standing)
 {
     enum kind kind = op->object->kind;
     item_date(it, c, op);
-    for (size_t i = 0; standing == STANDING_COUNTS && i < op->bases_n; i++) {
+    for (size_t i = 0; standing == CHANGE_COMMITTED && i < op->bases_n; i++) {
         rev_id key = superseded_key(&it->pub.id, kind, &op->bases[i]);
         id_set_add(&in->superseded, &key);
         item_remove(it, kind, &op->bases[i]);
@@ -281,7 +282,7 @@ static void item_apply(struct intent *in, struct item *it, const struct change *
         return;
     size_t at = item_rev(it, kind, &op->rev);
     const struct revision *was = at < item_held(it) ? it->pub.revs[at] : NULL;
-    if (was && (was->standing == standing || was->standing == STANDING_COUNTS))
+    if (was && (was->standing == standing || was->standing == CHANGE_COMMITTED))
         return;
     if (was) /* it is shared with forks: another one takes its place */
         item_remove(it, kind, &op->rev);
@@ -294,7 +295,7 @@ struct face item_face(const struct item *it)
     struct face f = {.kind = o ? (int)o->kind : -1,
         .created = it->pub.created,
         .created_by = it->pub.created_by,
-        .standing = entry_standing(&it->pub),
+        .standing = entry_status(&it->pub),
         .conflict = o && it->pub.revs_n > 1};
     if (o)
         f.rev = it->pub.revs[0]->rev;
@@ -302,7 +303,7 @@ struct face item_face(const struct item *it)
 }
 
 static void intent_apply_op(struct intent *in, const struct change *c, const struct op *op,
-    enum standing standing, bool piecewise)
+    enum change_status standing, bool piecewise)
 {
     if (op->type == OP_DELETE && op->object->kind == KIND_CLUSTER)
         return; /* it is there as long as the cluster */
@@ -324,10 +325,10 @@ static void intent_apply_op(struct intent *in, const struct change *c, const str
     orders_follow(in, place, &was, piecewise);
 }
 
-void intent_apply_as(struct intent *in, const struct change *c, enum standing standing)
+void intent_apply_as(struct intent *in, const struct change *c, enum change_status standing)
 {
     bool piecewise = c->ops_n <= 16 || c->ops_n <= in->n / 64; /* else to sort anew costs less */
-    for (size_t i = 0; standing != STANDING_OUT && i < c->ops_n; i++) {
+    for (size_t i = 0; standing != CHANGE_DISCARDED && i < c->ops_n; i++) {
         yield();
         id_set_reserve(&in->superseded, c->ops[i].bases_n);
         intent_apply_op(in, c, &c->ops[i], standing, piecewise);
@@ -336,7 +337,7 @@ void intent_apply_as(struct intent *in, const struct change *c, enum standing st
 
 void intent_apply(struct intent *in, const struct change *c)
 {
-    intent_apply_as(in, c, STANDING_COUNTS);
+    intent_apply_as(in, c, CHANGE_COMMITTED);
 }
 
 /* --- the whole --- */
@@ -429,7 +430,7 @@ static void part_add(struct intent *part, const struct item *from)
     part->existing++;
 }
 
-struct intent *intent_part(const struct intent *in, const struct around *a)
+struct intent *intent_of_scope(const struct intent *in, const struct change_scope *a)
 {
     struct intent *part = intent_new();
     const struct object *o;

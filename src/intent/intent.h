@@ -14,12 +14,12 @@
 
 #include "intent/change.h"
 
-/* What becomes of a change, from the ledger (ledger_standing). */
-enum standing {
-    STANDING_COUNTS,
-    STANDING_WAITS,   /* for its slot */
-    STANDING_REFUSED, /* kept and shown, nothing more */
-    STANDING_OUT,     /* of a removed node, beyond what counts: never applied */
+/* What becomes of a change, from the ledger (ledger_change_status). */
+enum change_status {
+    CHANGE_COMMITTED,
+    CHANGE_PENDING,   /* for its slot */
+    CHANGE_REFUSED,   /* kept and shown, nothing more */
+    CHANGE_DISCARDED, /* of a removed node, beyond what counts: never applied */
 };
 
 struct revision {
@@ -30,7 +30,7 @@ struct revision {
     hlc hlc;
     struct lineage lineage;
     enum op_type type : 8;
-    enum standing standing : 8;
+    enum change_status standing : 8;
     enum op_claims claims : 8;
     uint32_t refs; /* forks share revisions */
 };
@@ -47,9 +47,9 @@ struct entry { /* one object: its live revisions, the winner first, deletes behi
 };
 
 /* The standing of the object: that of the revision which stands for it. */
-static inline enum standing entry_standing(const struct entry *e)
+static inline enum change_status entry_status(const struct entry *e)
 {
-    return e->revs_n ? e->revs[0]->standing : STANDING_COUNTS;
+    return e->revs_n ? e->revs[0]->standing : CHANGE_COMMITTED;
 }
 
 struct intent;
@@ -65,7 +65,7 @@ struct intent *intent_fork(const struct intent *in);
 void intent_apply(struct intent *in, const struct change *c);
 /* The same with its standing; again when that became known: what waited counts now or is refused.
  * What counted cannot be taken back here: build the intent anew. */
-void intent_apply_as(struct intent *in, const struct change *c, enum standing standing);
+void intent_apply_as(struct intent *in, const struct change *c, enum change_status standing);
 /* Whether an operation that counts has named the revision that this one makes. */
 bool intent_superseded(const struct intent *in, const struct op *op);
 /* Whether the object, if it is known, is of the kind that this operation takes it for. Else the

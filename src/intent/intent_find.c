@@ -72,7 +72,7 @@ size_t intent_bases(const struct intent *in, const object_id *id, rev_id ret[CHA
     for (size_t i = 0; e && i < e->revs_n && n < CHANGE_BASES_MAX; i++) {
         const struct revision *r = e->revs[i];
         bool removal = r->type == OP_DELETE && r->object->kind == KIND_NODE;
-        if (!removal || r->standing != STANDING_WAITS)
+        if (!removal || r->standing != CHANGE_PENDING)
             ret[n++] = r->rev;
     }
     return n;

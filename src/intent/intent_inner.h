@@ -53,7 +53,7 @@ struct face {
     rev_id rev; /* that stands for it */
     hlc created;
     node_id created_by;
-    enum standing standing;
+    enum change_status standing;
     bool conflict;
 };
 

@@ -76,48 +76,50 @@ void orders_done(struct intent *in)
     free(in->orders);
 }
 
-static void order_follow(
-    const struct intent *in, struct order *o, uint32_t place, bool was, bool is, bool piecewise)
+static void order_follow(const struct intent *in, struct order *o, uint32_t place, bool before,
+    bool after, bool piecewise)
 {
-    if (!o->valid || (!was && !is))
+    if (!o->valid || (!before && !after))
         return;
     if (!piecewise) {
         o->valid = false;
         return;
     }
-    if (was)
+    if (before)
         order_remove(o, place);
-    if (is)
+    if (after)
         order_insert(in, o, place);
 }
 
-static void nodes_follow(const struct intent *in, uint32_t place, const struct face *was,
-    const struct face *is, bool piecewise)
+static void nodes_follow(const struct intent *in, uint32_t place, const struct face *before,
+    const struct face *after, bool piecewise)
 {
     const struct object *o = item_object(item_at(in, place));
     /* Labels and names of nodes say where others stand. */
-    bool settled = was->kind != KIND_NODE && is->kind != KIND_NODE;
+    bool settled = before->kind != KIND_NODE && after->kind != KIND_NODE;
     for (size_t i = 0; i < NODE_ORDERS; i++) {
         struct node_order *on = &in->orders->on[i];
         bool now = on->order.valid && settled && o && intent_on_node(in, o, on->node);
-        order_follow(in, &on->order, place, was->kind >= 0 || !settled, now, piecewise && settled);
+        order_follow(
+            in, &on->order, place, before->kind >= 0 || !settled, now, piecewise && settled);
     }
 }
 
-void orders_follow(struct intent *in, size_t at, const struct face *was, bool piecewise)
+void orders_follow(struct intent *in, size_t at, const struct face *before, bool piecewise)
 {
-    struct face is = item_face(item_at(in, at));
+    struct face after = item_face(item_at(in, at));
     uint32_t place = (uint32_t)at;
-    bool moved = was->kind != is.kind || was->created != is.created ||
-                 !ID_EQ(&was->created_by, &is.created_by) || was->standing != is.standing;
+    bool moved = before->kind != after.kind || before->created != after.created ||
+                 !ID_EQ(&before->created_by, &after.created_by) ||
+                 before->standing != after.standing;
     for (size_t k = 0; moved && k < KIND_COUNT; k++)
         order_follow(
-            in, &in->orders->of[k], place, was->kind == (int)k, is.kind == (int)k, piecewise);
-    if (moved || was->conflict != is.conflict)
-        order_follow(
-            in, &in->orders->of[ORDER_CONFLICTS], place, was->conflict, is.conflict, piecewise);
-    if (moved || !ID_EQ(&was->rev, &is.rev))
-        nodes_follow(in, place, was, &is, piecewise);
+            in, &in->orders->of[k], place, before->kind == (int)k, after.kind == (int)k, piecewise);
+    if (moved || before->conflict != after.conflict)
+        order_follow(in, &in->orders->of[ORDER_CONFLICTS], place, before->conflict, after.conflict,
+            piecewise);
+    if (moved || !ID_EQ(&before->rev, &after.rev))
+        nodes_follow(in, place, before, &after, piecewise);
 }
 
 static bool order_holds(size_t which, const struct item *it)

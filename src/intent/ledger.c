@@ -27,7 +27,7 @@ const struct holding *ledger_holding(const struct ledger *l, enum claim_type typ
 
 const struct holding *ledger_held(const struct ledger *l, const object_id *holder)
 {
-    return map_get(&l->by_holder, holder->b, sizeof(holder->b));
+    return map_get(&l->by_owner, holder->b, sizeof(holder->b));
 }
 
 uint32_t claim_vni_number(const struct claim *c)
@@ -47,9 +47,9 @@ static void ledger_take(struct ledger *l, const struct claim *c)
     struct holding *h = MEM_NEW(struct holding);
     h->claim = (struct claim){c->type, mem_strdup(c->key), c->holder};
     h->vni = claim_vni_number(c);
-    struct holding *first = map_get(&l->by_holder, c->holder.b, sizeof(c->holder.b));
+    struct holding *first = map_get(&l->by_owner, c->holder.b, sizeof(c->holder.b));
     if (!first)
-        map_set(&l->by_holder, c->holder.b, sizeof(c->holder.b), h);
+        map_set(&l->by_owner, c->holder.b, sizeof(c->holder.b), h);
     for (; first; first = first->next) { /* behind the others: what was taken first stays first */
         if (!first->next) {
             first->next = h;
@@ -76,11 +76,11 @@ static void ledger_give(struct ledger *l, const struct claim *c)
     if (!h || !ID_EQ(&h->claim.holder, &c->holder))
         return; /* not his to free */
     map_remove(&l->by_key, k.b, k.n);
-    struct holding *first = map_get(&l->by_holder, c->holder.b, sizeof(c->holder.b));
+    struct holding *first = map_get(&l->by_owner, c->holder.b, sizeof(c->holder.b));
     if (first == h && !h->next) {
-        map_remove(&l->by_holder, c->holder.b, sizeof(c->holder.b));
+        map_remove(&l->by_owner, c->holder.b, sizeof(c->holder.b));
     } else if (first == h) {
-        map_set(&l->by_holder, c->holder.b, sizeof(c->holder.b), h->next);
+        map_set(&l->by_owner, c->holder.b, sizeof(c->holder.b), h->next);
     } else {
         while (first->next != h)
             first = first->next;
@@ -144,7 +144,7 @@ struct ledger *ledger_new(void)
     uint64_t seed; /* keys are names that others chose; nothing that comes out depends on it */
     crypto_random(&seed, sizeof(seed));
     l->by_key = MAP_INIT_SEEDED(seed);
-    l->by_holder = MAP_INIT_SEEDED(seed);
+    l->by_owner = MAP_INIT_SEEDED(seed);
     l->decisions = MAP_INIT_SEEDED(seed);
     l->removed = MAP_INIT_SEEDED(seed);
     l->left_out = MAP_INIT_SEEDED(seed);
@@ -158,7 +158,7 @@ void ledger_free(struct ledger *l)
     if (!l)
         return;
     map_done_with(&l->by_key, holding_free);
-    map_done(&l->by_holder);
+    map_done(&l->by_owner);
     map_done_with(&l->decisions, decision_free);
     if (--l->decided->refs == 0) {
         map_done_with(&l->decided->by_change, decision_free);
@@ -213,7 +213,7 @@ static struct ledger *fork_begin(const struct ledger *l)
         map_set(&f->left_out, key, n, value);
     vni_set_copy(&f->foreign, &l->foreign);
     f->by_key = MAP_INIT_SEEDED(l->by_key.seed);
-    f->by_holder = MAP_INIT_SEEDED(l->by_holder.seed);
+    f->by_owner = MAP_INIT_SEEDED(l->by_owner.seed);
     return f;
 }
 
@@ -235,7 +235,7 @@ struct ledger *ledger_part(const struct ledger *l, const struct map *objects)
     struct ledger *f = fork_begin(l);
     const void *id;
     for (size_t i = 0; map_each(objects, &i, &id, NULL, NULL);)
-        for (const struct holding *h = map_get(&l->by_holder, id, ID_BYTES); h; h = h->next)
+        for (const struct holding *h = map_get(&l->by_owner, id, ID_BYTES); h; h = h->next)
             ledger_take(f, &h->claim);
     return f;
 }
@@ -445,16 +445,16 @@ bool change_removes(const struct change *c)
     return removes;
 }
 
-enum standing ledger_standing(const struct ledger *l, const struct change *c)
+enum change_status ledger_change_status(const struct ledger *l, const struct change *c)
 {
     /* No removal takes a remnant back: what it superseded is gone. */
     if (!c->notes && c->seq > ledger_stream_limit(l, &c->origin, c->stream))
-        return STANDING_OUT;
+        return CHANGE_DISCARDED;
     const struct decision *d = ledger_decision(l, &c->id);
     if (d)
-        return d->granted ? STANDING_COUNTS : STANDING_REFUSED;
+        return d->granted ? CHANGE_COMMITTED : CHANGE_REFUSED;
     bool waits = c->ops_n && c->ops[0].claims == OP_CLAIMS_WAITS;
-    return waits || change_removes(c) ? STANDING_WAITS : STANDING_COUNTS;
+    return waits || change_removes(c) ? CHANGE_PENDING : CHANGE_COMMITTED;
 }
 
 bool ledger_holds(const struct ledger *l, const object_id *object)
@@ -462,23 +462,23 @@ bool ledger_holds(const struct ledger *l, const object_id *object)
     return ledger_held(l, object) != NULL;
 }
 
-const object_id *ledger_holder(const struct ledger *l, enum claim_type type, const char *key)
+const object_id *ledger_claim_owner(const struct ledger *l, enum claim_type type, const char *key)
 {
     const struct holding *h = ledger_holding(l, type, key);
     return h ? &h->claim.holder : NULL;
 }
 
-const object_id *ledger_vni_holder(const struct ledger *l, uint32_t vni)
+const object_id *ledger_vni_owner(const struct ledger *l, uint32_t vni)
 {
     char key[16];
     snprintf(key, sizeof(key), "%u", vni);
-    return ledger_holder(l, CLAIM_VNI, key);
+    return ledger_claim_owner(l, CLAIM_VNI, key);
 }
 
 bool ledger_permits_vni(
     const struct ledger *l, const struct intent *in, const object_id *overlay, uint32_t vni)
 {
-    const object_id *holder = ledger_vni_holder(l, vni);
+    const object_id *holder = ledger_vni_owner(l, vni);
     if (holder)
         return ID_EQ(holder, overlay);
     const struct object *o = intent_get(in, overlay);

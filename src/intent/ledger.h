@@ -182,7 +182,7 @@ void ledger_set_unconfirmed(struct ledger *l, struct vni_set *taken);
 const struct vni_set *ledger_used_vnis(const struct ledger *l);
 void ledger_add_used_vnis(struct ledger *l, const struct vni_set *used);
 /* What becomes of a change, as far as the slots so far tell: a pure function of the two. */
-enum standing ledger_standing(const struct ledger *l, const struct change *c);
+enum change_status ledger_change_status(const struct ledger *l, const struct change *c);
 
 /* Why something was refused, in words that name the holder as `in` knows it; op, when not NULL, is
  * the change in which it may be, too. Fills *e and returns its negative code. */
@@ -199,7 +199,7 @@ uint32_t ledger_vni(const struct ledger *l, const object_id *overlay);
  * given. 0: it has none yet. */
 uint32_t ledger_vni_of(const struct ledger *l, const struct object *overlay);
 /* The overlay that holds a VNI, NULL when none does. */
-const object_id *ledger_vni_holder(const struct ledger *l, uint32_t vni);
+const object_id *ledger_vni_owner(const struct ledger *l, uint32_t vni);
 /* Whether a tunnel of this overlay may use the VNI: the overlay holds it, or names it in a
  * provisional change that is undecided while nobody holds it. */
 bool ledger_permits_vni(
@@ -207,7 +207,7 @@ bool ledger_permits_vni(
 /* Whether an object holds any claim. */
 bool ledger_holds(const struct ledger *l, const object_id *object);
 /* The holder of a claim, NULL when free. */
-const object_id *ledger_holder(const struct ledger *l, enum claim_type type, const char *key);
+const object_id *ledger_claim_owner(const struct ledger *l, enum claim_type type, const char *key);
 
 /* Whether a node was removed, and the key that it had (ret_key may be NULL). */
 bool ledger_removed(const struct ledger *l, const node_id *node, struct key_public *ret_key);

@@ -26,9 +26,9 @@ struct ledger {
     struct {
         struct term *v;
         size_t n, cap;
-    } terms;              /* ascending */
-    struct map by_key;    /* type and key → holding */
-    struct map by_holder; /* object id → first holding */
+    } terms;             /* ascending */
+    struct map by_key;   /* type and key → holding */
+    struct map by_owner; /* object id → first holding */
     struct vni_set vnis;
     struct vni_set foreign;       /* no claims: other programs have them, as far as is known here */
     struct vni_set used;          /* all that were ever claimed */

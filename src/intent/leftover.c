@@ -12,7 +12,7 @@ static bool is_member(const struct intent *in, const char *node)
     return o && strcmp(o->name, node) == 0; /* not by its id */
 }
 
-static bool say(const struct object *o, const char *node, const char *fix_, struct err *ret)
+static bool say(const struct object *o, const char *node, const struct fix *fix_, struct err *ret)
 {
     err_set(ret, ERR_NODE_UNKNOWN, what("%s names node %.63s", TITLE_OF(o), node),
         why("it is no member: it was removed, or renamed, while this was written"), fix_);
@@ -42,7 +42,7 @@ static bool in_nodes(const struct intent *in, const struct object *o, struct err
             continue;
         bool derived = o->kind == KIND_OVERLAY && value_get(o->spec, "endpoints");
         if (derived || !*remaining(in, &o->nodes, &rest))
-            return say(o, o->nodes.names[i], DELETE_OF(in, o), ret);
+            return say(o, o->nodes.names[i], fix("%s", DELETE_OF(in, o)), ret);
         return say(o, o->nodes.names[i],
             fix("karctl %s set %s --nodes %s", kind, NAME_OF(in, o), rest.s), ret);
     }
@@ -75,7 +75,7 @@ static bool in_ends(const struct intent *in, const struct object *o, struct err 
     for (size_t i = 0; value_is(ends, VALUE_LIST) && i < ends->n; i++) {
         const char *node = value_get_text(ends->v[i], "node");
         if (node && !is_member(in, node))
-            return say(o, node, DELETE_OF(in, o), ret);
+            return say(o, node, fix("%s", DELETE_OF(in, o)), ret);
     }
     return false;
 }

@@ -6,9 +6,9 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/around.h"
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
+#include "intent/scope.h"
 #include "intent/vale.h"
 
 enum {
@@ -173,7 +173,7 @@ static void inherit_ports_of(struct stamping *s, const struct object *target)
 static void inherit_ports(struct stamping *s, const struct change *c)
 {
     const struct object *port;
-    if (c->ops_n <= AROUND_OPS_MAX) {
+    if (c->ops_n <= SCOPE_OPS_MAX) {
         for (size_t i = 0; i < c->ops_n; i++)
             if (c->ops[i].type == OP_PUT && is_target(c->ops[i].object))
                 inherit_ports_of(s, c->ops[i].object);

@@ -134,7 +134,7 @@ void slot_body_encode(const struct slot *s, struct buf *ret)
     for (unsigned i = 0; i < s->acceptors.n; i++) {
         pack_array(ret, 2);
         pack_bin(ret, s->acceptors.v[i].key.b, KEY_PUBLIC_BYTES);
-        pack_uint(ret, s->acceptors.v[i].seat);
+        pack_uint(ret, s->acceptors.v[i].voter_incarnation);
     }
 }
 
@@ -231,7 +231,7 @@ static void acceptors_decode(struct unpack *u, struct acceptors *ret)
         struct acceptor *x = &ret->v[ret->n];
         unpack_array_of(u, 2);
         unpack_id(u, x->key.b, sizeof(x->key.b));
-        x->seat = unpack_uint(u);
+        x->voter_incarnation = unpack_uint(u);
         crypto_digest(x->id.b, sizeof(x->id.b), x->key.b, sizeof(x->key.b));
         u->bad |= acceptors_place(ret, &x->id) >= 0;
     }

@@ -72,35 +72,35 @@ static struct value *take_back(const struct turn *t, const char **ret_edited)
 }
 
 /* What the agents set is not the operator's to put back: it stays as it is. */
-static struct value *spec_of_operator(const struct object *was, const struct object *made,
-    const struct object *is, const char **ret_edited)
+static struct value *spec_of_operator(const struct object *before, const struct object *made,
+    const struct object *after, const char **ret_edited)
 {
-    struct turn t = {was->spec, made ? made->spec : NULL, is ? is->spec : NULL};
-    struct value *spec = is && made ? take_back(&t, ret_edited) : copy(was->spec);
+    struct turn t = {before->spec, made ? made->spec : NULL, after ? after->spec : NULL};
+    struct value *spec = after && made ? take_back(&t, ret_edited) : copy(before->spec);
     spec = spec ? spec : value_map();
-    for (const struct field *f = schema_kinds[was->kind].fields; f->name; f++) {
+    for (const struct field *f = schema_kinds[before->kind].fields; f->name; f++) {
         if (!(f->flags & FIELD_READ_ONLY))
             continue;
-        const struct value *v = is ? value_get(is->spec, f->name) : NULL;
+        const struct value *v = after ? value_get(after->spec, f->name) : NULL;
         value_set(spec, f->name, copy(v));
     }
     return spec;
 }
 
 struct object *undo_object(
-    const struct object *was, const struct object *made, const struct object *is)
+    const struct object *before, const struct object *made, const struct object *after)
 {
     const char *edited = NULL;
-    struct object *o = object_clone(was);
+    struct object *o = object_clone(before);
     value_free(o->spec);
-    o->spec = spec_of_operator(was, made, is, &edited);
-    if (strcmp(was->name, made->name) == 0) {
+    o->spec = spec_of_operator(before, made, after, &edited);
+    if (strcmp(before->name, made->name) == 0) {
         free(o->name);
-        o->name = mem_strdup(is->name);
+        o->name = mem_strdup(after->name);
     }
-    if (nodes_equal(&was->nodes, &made->nodes)) {
+    if (nodes_equal(&before->nodes, &made->nodes)) {
         nodes_done(&o->nodes);
-        nodes_copy(&o->nodes, &is->nodes);
+        nodes_copy(&o->nodes, &after->nodes);
     }
     return o;
 }
@@ -125,32 +125,33 @@ static void document_aim(struct value *doc, const struct object *live, const str
 }
 
 /* made: what the change made of it; is: as it is now; either is NULL when it is made anew. */
-static void document_fill(struct value *doc, const struct object *was, const struct object *made,
-    const struct object *is, const char **ret_edited)
+static void document_fill(struct value *doc, const struct object *before, const struct object *made,
+    const struct object *after, const char **ret_edited)
 {
-    if (!schema_kinds[was->kind].is_managed) {
-        struct value *nodes[] = {nodes_to_value(&was->nodes),
-            made ? nodes_to_value(&made->nodes) : NULL, is ? nodes_to_value(&is->nodes) : NULL};
+    if (!schema_kinds[before->kind].is_managed) {
+        struct value *nodes[] = {nodes_to_value(&before->nodes),
+            made ? nodes_to_value(&made->nodes) : NULL,
+            after ? nodes_to_value(&after->nodes) : NULL};
         const char *edited = NULL;
         struct turn t = {nodes[0], nodes[1], nodes[2]};
-        value_set(doc, "nodes", made && is ? take_back(&t, &edited) : copy(nodes[0]));
+        value_set(doc, "nodes", made && after ? take_back(&t, &edited) : copy(nodes[0]));
         if (edited)
             *ret_edited = "nodes";
         for (size_t i = 0; i < ARRAY_LEN(nodes); i++)
             value_free(nodes[i]);
     }
-    value_set(doc, "spec", spec_of_operator(was, made, is, ret_edited));
-    value_set_text(doc, "source", was->source);
+    value_set(doc, "spec", spec_of_operator(before, made, after, ret_edited));
+    value_set_text(doc, "source", before->source);
 }
 
 /* Its name as it was, if the change gave it the one that it has. */
-static void document_rename(struct value *doc, const struct object *was, const struct object *made,
-    const struct object *is, const char **ret_edited)
+static void document_rename(struct value *doc, const struct object *before,
+    const struct object *made, const struct object *after, const char **ret_edited)
 {
-    if (strcmp(is->name, was->name) == 0 || strcmp(made->name, was->name) == 0)
+    if (strcmp(after->name, before->name) == 0 || strcmp(made->name, before->name) == 0)
         return;
-    value_set_text(doc, "to", was->name);
-    if (strcmp(is->name, made->name) != 0)
+    value_set_text(doc, "to", before->name);
+    if (strcmp(after->name, made->name) != 0)
         *ret_edited = "name";
 }
 

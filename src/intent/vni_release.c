@@ -136,7 +136,7 @@ static bool provisional_lost(
         int64_t vni = overlay ? value_get_int(o->spec, "vni", 0) : 0;
         if (vni < 1 || vni > VNI_MAX)
             continue;
-        const object_id *holder = ledger_vni_holder(l, (uint32_t)vni);
+        const object_id *holder = ledger_vni_owner(l, (uint32_t)vni);
         if (holder && ID_EQ(holder, &o->id))
             continue;
         struct vni_release *x = release_add(r, (uint32_t)vni, &o->id, d->slot, now);
@@ -359,7 +359,7 @@ static uint64_t review_vni(struct vni_releases *r, const struct intent *in, cons
 {
     uint64_t waiting = UINT64_MAX;
     for (struct vni_release *x = first_of(r, vni); x;) {
-        const object_id *holder = x->claimed ? ledger_vni_holder(l, vni) : NULL;
+        const object_id *holder = x->claimed ? ledger_vni_owner(l, vni) : NULL;
         if (!is_over(r, x) &&
             (!holder || !complete || holder_waits(r, x, intent_get(in, holder), lagging))) {
             waiting = holder && x->claimed < waiting ? x->claimed : waiting;

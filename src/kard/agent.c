@@ -38,8 +38,8 @@
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/queue.h"
-#include "agent/ledger/seat.h"
 #include "agent/ledger/vote.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "agent/members.h"
 #include "agent/membership/init.h"
 #include "agent/membership/join.h"
@@ -102,7 +102,7 @@ static void forget(void *ctx, struct agent_task *task)
     if (task->type == TASK_WATCH)
         watch_forget(a, (struct watch *)task);
     else if (task->type == TASK_ERRAND)
-        errand_forget((struct errand *)task);
+        deferred_reply_forget((struct deferred_reply *)task);
     else if (task->type == TASK_SURVEY)
         survey_forget((struct survey *)task);
     else if (task->type == TASK_PING)
@@ -274,7 +274,7 @@ static bool vote_work(struct agent *a)
 /* In the order in which they work; stopped and freed in the opposite one. */
 static const struct part parts[] = {
     {.make = shared_make, .done = shared_done},
-    {.make = errands_make, .stop = errands_done, .done = errands_done},
+    {.make = deferred_replies_make, .stop = deferred_replies_done, .done = deferred_replies_done},
     {.stop = surveys_done},
     {.make = agent_echoes_make, .done = agent_echoes_done},
     {.work = pings_work, .deadline = pings_deadline, .stop = pings_stop},
@@ -310,18 +310,18 @@ static const struct part parts[] = {
     {.make = helper_make, .stop = helper_stop},
     {.make = dns_make, .work = dns_work, .deadline = dns_deadline, .done = dns_done},
     {.work = take_over_work, .deadline = take_over_deadline},
-    {.make = agent_trial_make, .done = agent_trial_done},
-    {.make = agent_hold_make,
-        .load = agent_hold_load,
-        .work = agent_hold_work,
-        .deadline = agent_hold_deadline,
-        .done = agent_hold_done},
+    {.make = incoming_preflight_make, .done = incoming_preflight_done},
+    {.make = tunnel_pair_make,
+        .load = tunnel_pair_load,
+        .work = tunnel_pair_work,
+        .deadline = tunnel_pair_deadline,
+        .done = tunnel_pair_done},
     {.make = vni_reuse_make,
         .load = vni_reuse_load,
         .work = vni_reuse_work,
         .deadline = vni_reuse_deadline,
         .done = vni_reuse_done},
-    {.make = seat_make, .load = seat_load},
+    {.make = voter_incarnation_make, .load = voter_incarnation_load},
     {.make = ledger_queue_make, .done = ledger_queue_done},
     {.make = ledger_vote_make,
         .work = vote_work,
@@ -387,7 +387,7 @@ static void agent_free(struct agent *a)
     for (size_t i = 0; i < a->part_states.n; i++)
         free(a->part_states.v[i]);
     free(a->part_states.v);
-    crypto_wipe(&a->is, sizeof(a->is));
+    crypto_wipe(&a->identity, sizeof(a->identity));
     free(a);
 }
 

@@ -55,7 +55,7 @@ static void introduced(struct agent *a, const struct change *c)
 {
     if (!members_introduce(a->members, c))
         return;
-    const struct member *m = a->members->v[a->members->n - 1];
+    const struct cluster_member *m = a->members->v[a->members->n - 1];
     const char *by = members_name(a->members, &c->origin);
     introductions_end(a);
     if (m->is.removed)

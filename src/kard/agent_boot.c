@@ -52,23 +52,23 @@ static int load_session(struct agent *a, struct err *e)
     if (r == 0)
         a->epoch = get_be64(epoch);
     if (r == 0 || r == -ERR_NOT_FOUND)
-        r = meta_get(a, META_SESSION, a->is.session.b, sizeof(a->is.session.b), e);
+        r = meta_get(a, META_SESSION, a->identity.session.b, sizeof(a->identity.session.b), e);
     if (r != -ERR_NOT_FOUND)
         return r;
-    a->opt.clock.random(a->opt.clock.ctx, &a->is.session, sizeof(a->is.session));
+    a->opt.clock.random(a->opt.clock.ctx, &a->identity.session, sizeof(a->identity.session));
     return 0;
 }
 
 static int load_identity(struct agent *a, struct err *e)
 {
     uint8_t stream[8], last[8];
-    int r = meta_get(a, META_CLUSTER, a->is.cluster.b, sizeof(a->is.cluster.b), e);
+    int r = meta_get(a, META_CLUSTER, a->identity.cluster.b, sizeof(a->identity.cluster.b), e);
     if (r == -ERR_NOT_FOUND)
         return 0; /* no cluster yet */
     if (r == 0)
-        r = meta_get(a, META_NODE, a->is.self.b, sizeof(a->is.self.b), e);
+        r = meta_get(a, META_NODE, a->identity.self.b, sizeof(a->identity.self.b), e);
     if (r == 0)
-        r = meta_get(a, META_KEY, a->is.key.b, sizeof(a->is.key.b), e);
+        r = meta_get(a, META_KEY, a->identity.key.b, sizeof(a->identity.key.b), e);
     if (r == 0)
         r = meta_get(a, META_STREAM, stream, sizeof(stream), e);
     if (r == 0)
@@ -81,7 +81,7 @@ static int load_identity(struct agent *a, struct err *e)
     r = load_session(a, e);
     if (r < 0)
         return r;
-    a->is.stream = get_be64(stream);
+    a->identity.stream = get_be64(stream);
     a->hlc = get_be64(last);
     a->founded = true;
     return 0;
@@ -137,7 +137,7 @@ static void load_note(void *ctx, const struct change *c, uint32_t at)
 static void load_follow(struct agent *a, const struct change *c)
 {
     agent_clock_follow(a, c);
-    if (ID_EQ(&c->origin, &a->is.self) && c->stream == a->is.stream) {
+    if (ID_EQ(&c->origin, &a->identity.self) && c->stream == a->identity.stream) {
         a->seq = c->seq;
         a->prev = c->id;
     }
@@ -301,13 +301,13 @@ int agent_load(struct agent *a, struct err *e)
         return r;
     history_order(a->history);
     agent_ledger_members(a);
-    members_refresh(a->members, a->intent, a->ledger, &a->is.cluster);
+    members_refresh(a->members, a->intent, a->ledger, &a->identity.cluster);
     if ((r = agent_removal_load(a, e)) < 0)
         return r;
     agent_name_read(a);
     if (a->founded && !a->node[0])
         return err_set(e, ERR_STORE_CORRUPT, what("the store has no node object of ours"),
-            why("node %s is in no change", ID_TEXT(&a->is.self)),
+            why("node %s is in no change", ID_TEXT(&a->identity.self)),
             fix("restore the store from a backup"));
     struct plan undo = {0};
     bool found = false;

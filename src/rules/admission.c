@@ -19,7 +19,7 @@
 #include "rules/kind.h"
 
 bool judge_keeps_out(struct verdict *v, enum verdict_type type, enum err_code code,
-    const char *what_, const char *why_, const char *fix_)
+    const char *what_, const char *why_, const struct fix *fix_)
 {
     v->type = type;
     err_set(&v->reason, code, what_, why_, fix_);
@@ -66,7 +66,7 @@ static void settle_text(
         err_text_format(&text, "%s, and make it anew under another name", delete);
     else
         err_text_format(&text, "%s", delete);
-    memcpy(ret->fix, text.s, sizeof(ret->fix));
+    memcpy(ret->fix.text, text.s, sizeof(ret->fix.text));
 }
 
 /* The larger side of a split may lose, which needs explaining. */
@@ -89,10 +89,10 @@ static void name_acceptors(const struct judge *j, uint64_t slot, struct err *rea
 static bool change_lost(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const struct revision *r = intent_entry(j->in, &o->id)->revs[0];
-    if (r->standing == STANDING_WAITS)
+    if (r->standing == CHANGE_PENDING)
         return judge_undecided(j, o, v);
     const struct decision *d = ledger_decision(j->ledger, &r->change);
-    if (r->standing != STANDING_REFUSED || !d)
+    if (r->standing != CHANGE_REFUSED || !d)
         return false;
     v->type = VERDICT_CONFLICTED;
     v->lost_provisional = r->claims == OP_CLAIMS_PROVISIONAL;
@@ -115,7 +115,7 @@ static bool change_lost(const struct judge *j, const struct object *o, struct ve
 bool judge_claim(const struct judge *j, const struct object *o, enum claim_type type,
     const char *key, enum err_code code, const char *what_, struct verdict *v)
 {
-    const object_id *holder = ledger_holder(j->ledger, type, key);
+    const object_id *holder = ledger_claim_owner(j->ledger, type, key);
     if (holder && ID_EQ(holder, &o->id))
         return false;
     const struct object *winner = holder ? intent_get(j->in, holder) : NULL;
@@ -240,7 +240,7 @@ bool judge_foundation(
     if (below && below->type != VERDICT_ADMITTED)
         return judge_keeps_out(v, VERDICT_BLOCKED, below->reason.code,
             what("%s waits for %s", TITLE_OF(o), TITLE_OF(under)), why("%s", below->reason.what),
-            below->reason.fix);
+            &below->reason.fix);
     return false;
 }
 

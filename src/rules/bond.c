@@ -64,7 +64,8 @@ static void rule_bond_fields(struct rules *r)
 
 /* --- link monitoring --- */
 
-static void refuse_monitor(struct rules *r, const char *field, const char *why_, const char *fix_)
+static void refuse_monitor(
+    struct rules *r, const char *field, const char *why_, const struct fix *fix_)
 {
     char at[64];
     snprintf(at, sizeof(at), "/spec/%s", field);
@@ -127,7 +128,8 @@ static void rule_bond_monitor(struct rules *r)
 
 /* --- members --- */
 
-static void refuse_member(struct rules *r, const char *name, const char *why_, const char *fix_)
+static void refuse_member(
+    struct rules *r, const char *name, const char *why_, const struct fix *fix_)
 {
     rule_refuse(r, "/spec/members", ERR_UPLINK_TAKEN,
         what("%s cannot be a member of %s on %s", name, TITLE_OF(r->o), r->node), why_, fix_);

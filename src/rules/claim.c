@@ -21,7 +21,7 @@ static bool vni_is_free(struct rules *r, uint64_t number)
     snprintf(key, sizeof(key), "%llu", (unsigned long long)number);
     if (site_taker(rules_cluster(r), TAKE_VNI, key))
         return false;
-    const object_id *holder = ledger_holder(r->ledger, CLAIM_VNI, key);
+    const object_id *holder = ledger_claim_owner(r->ledger, CLAIM_VNI, key);
     return !holder || !intent_get(r->in, holder);
 }
 

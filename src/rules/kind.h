@@ -49,7 +49,7 @@ struct judge {
 
 /* Each returns whether the object is kept out, with the reason in the verdict. */
 bool judge_keeps_out(struct verdict *v, enum verdict_type type, enum err_code code,
-    const char *what_, const char *why_, const char *fix_);
+    const char *what_, const char *why_, const struct fix *fix_);
 bool judge_undecided(const struct judge *j, const struct object *o, struct verdict *v);
 /* A claim that is held by another object, or by nobody yet. */
 bool judge_claim(const struct judge *j, const struct object *o, enum claim_type type,

@@ -55,23 +55,23 @@ static void rule_pool_used(struct rules *r)
 {
     if (!r->s->before || !r->s->after)
         return;
-    const struct value *was = value_get(r->s->before->spec, "vni_pools");
-    const struct value *is = value_get(r->s->after->spec, "vni_pools");
-    for (size_t i = 0; value_is(was, VALUE_MAP) && i < was->n; i++) {
-        if (value_get(is, was->keys[i]))
+    const struct value *before = value_get(r->s->before->spec, "vni_pools");
+    const struct value *after = value_get(r->s->after->spec, "vni_pools");
+    for (size_t i = 0; value_is(before, VALUE_MAP) && i < before->n; i++) {
+        if (value_get(after, before->keys[i]))
             continue;
         struct words users = {0};
         const struct object *o;
         for (size_t k = 0; (o = intent_each(r->in, KIND_OVERLAY, &k));) {
             const char *pool = value_get_text(o->spec, "vni");
-            if (pool && strcmp(pool, was->keys[i]) == 0)
+            if (pool && strcmp(pool, before->keys[i]) == 0)
                 words_add(&users, TITLE_OF(o));
         }
         if (users.n == 0)
             continue;
         char at[ERR_AT_MAX];
-        snprintf(at, sizeof(at), "/spec/vni_pools/%s", was->keys[i]);
-        rule_warn(r, at, ERR_FIELD_CONFLICT, what("VNI pool %s is in use", was->keys[i]),
+        snprintf(at, sizeof(at), "/spec/vni_pools/%s", before->keys[i]);
+        rule_warn(r, at, ERR_FIELD_CONFLICT, what("VNI pool %s is in use", before->keys[i]),
             why("%s took a VNI from it and keeps it; made anew it would find no pool",
                 words_text(&users)),
             fix("keep the pool if it is to be made anew one day"));
@@ -84,13 +84,13 @@ static void rule_limit_lowered(struct rules *r)
 {
     if (!r->s->before || !r->s->after)
         return;
-    uint64_t was = object_uint(r->s->before, "switches_per_node_max", NULL);
-    uint64_t is = object_uint(r->s->after, "switches_per_node_max", NULL);
-    unsigned there = is < was ? rules_site(r, AFTER)->switches : 0;
-    if (there <= is)
+    uint64_t before = object_uint(r->s->before, "switches_per_node_max", NULL);
+    uint64_t after = object_uint(r->s->after, "switches_per_node_max", NULL);
+    unsigned there = after < before ? rules_site(r, AFTER)->switches : 0;
+    if (there <= after)
         return;
     rule_warn(r, "/spec/switches_per_node_max", ERR_SWITCHES_MAX,
-        what("%s has %u switches, more than %u", r->node, there, (unsigned)is),
+        what("%s has %u switches, more than %u", r->node, there, (unsigned)after),
         why("none is removed, and none can be added there"),
         fix("delete some of: karctl switch list --node %s", r->node));
 }
@@ -166,13 +166,13 @@ static void rule_labels(struct rules *r)
         value_equal(
             value_get(r->s->before->spec, "labels"), value_get(r->s->after->spec, "labels")))
         return;
-    const struct site *was = rules_site(r, BEFORE), *is = rules_site(r, AFTER);
-    for (size_t i = 0; i < was->objects.n; i++) {
-        const struct object *o = intent_get(r->intents[AFTER], &was->objects.v[i]->id);
+    const struct site *before = rules_site(r, BEFORE), *after = rules_site(r, AFTER);
+    for (size_t i = 0; i < before->objects.n; i++) {
+        const struct object *o = intent_get(r->intents[AFTER], &before->objects.v[i]->id);
         if (!o || o->nodes.type != NODES_SELECTOR || intent_on_node(r->intents[AFTER], o, r->node))
             continue;
         rules_gather(r, o);
-        for (const struct user *u = NULL; (u = site_user(is, o->name, u));) {
+        for (const struct user *u = NULL; (u = site_user(after, o->name, u));) {
             if (u->by->kind == KIND_PORT)
                 rules_gather(r, u->by);
         }

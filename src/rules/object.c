@@ -78,14 +78,14 @@ static const struct object *meant(
 }
 
 bool rules_means_same(
-    const struct rules *r, unsigned kinds, const char *was, const char *is, const char *node)
+    const struct rules *r, unsigned kinds, const char *before, const char *after, const char *node)
 {
-    const struct object *a = meant(r->intents[BEFORE], kinds, was, node);
-    const struct object *b = meant(r->intents[AFTER], kinds, is, node);
+    const struct object *a = meant(r->intents[BEFORE], kinds, before, node);
+    const struct object *b = meant(r->intents[AFTER], kinds, after, node);
     if (a && b)
         return ID_EQ(&a->id, &b->id);
-    return ifname_same(
-        intent_ifname(r->intents[BEFORE], node, was), intent_ifname(r->intents[AFTER], node, is));
+    return ifname_same(intent_ifname(r->intents[BEFORE], node, before),
+        intent_ifname(r->intents[AFTER], node, after));
 }
 
 /* A value that is given per node may gain and lose nodes; on each one it stays. */
@@ -103,11 +103,11 @@ static bool field_kept(const struct rules *r, const struct field *f)
         if (!intent_on_node(r->intents[BEFORE], a, node->name) ||
             !intent_on_node(r->in, b, node->name))
             continue;
-        const struct value *was = schema_value(kind, a->spec, f->name, node->name);
-        const struct value *is = schema_value(kind, b->spec, f->name, node->name);
-        bool names = f->refs && value_is(was, VALUE_TEXT) && value_is(is, VALUE_TEXT);
-        if (!value_equal(was, is) &&
-            !(names && rules_means_same(r, f->refs, was->s, is->s, node->name)))
+        const struct value *before = schema_value(kind, a->spec, f->name, node->name);
+        const struct value *after = schema_value(kind, b->spec, f->name, node->name);
+        bool names = f->refs && value_is(before, VALUE_TEXT) && value_is(after, VALUE_TEXT);
+        if (!value_equal(before, after) &&
+            !(names && rules_means_same(r, f->refs, before->s, after->s, node->name)))
             return false;
     }
     return true;
@@ -117,7 +117,7 @@ bool rules_stood_before(const struct rules *r)
 {
     const struct object *before = r->s->before;
     const struct entry *e = before ? intent_entry(r->intents[BEFORE], &before->id) : NULL;
-    return e && entry_standing(e) == STANDING_COUNTS;
+    return e && entry_status(e) == CHANGE_COMMITTED;
 }
 
 /* An interface that is named otherwise on one node may be the same one, renamed there: a role says
@@ -128,9 +128,10 @@ static void say_renamed(const struct rules *r, const char *field, struct buf *re
     if (!(schema_field(schema_kinds[b->kind].fields, field)->refs & 1u << KIND_NIC))
         return;
     for (size_t i = 0; (node = intent_each(r->in, KIND_NODE, &i));) {
-        const char *was = object_text(a, field, node->name),
-                   *is = object_text(b, field, node->name);
-        if (!was || !is || strcmp(was, is) == 0 || !intent_on_node(r->in, b, node->name))
+        const char *before = object_text(a, field, node->name),
+                   *after = object_text(b, field, node->name);
+        if (!before || !after || strcmp(before, after) == 0 ||
+            !intent_on_node(r->in, b, node->name))
             continue;
         if (only)
             return;

@@ -310,7 +310,7 @@ static bool leaves_by_underlay(const struct rules *r, const char *underlay)
     for (size_t i = 0; i < ends.n && !by; i++)
         by = end_carrier(r->in, &ends.v[i]);
     ends_done(&ends);
-    return by ? (K_LEADS_OUT & 1u << by->kind) != 0 : strcmp(underlay, "lo") != 0;
+    return by ? (K_WITH_GATEWAY & 1u << by->kind) != 0 : strcmp(underlay, "lo") != 0;
 }
 
 /* Where it stands. */
@@ -326,17 +326,17 @@ static bool names_vlan(const struct rules *r, const char *underlay)
 
 static void rule_overlay_bare(struct rules *r)
 {
-    const char *is = r->o ? object_text(r->o, "underlay", NULL) : NULL;
-    const char *was = r->s->before ? object_text(r->s->before, "underlay", NULL) : NULL;
-    if (!is || object_text(r->o, "vlan", NULL) || (was && strcmp(is, was) == 0))
+    const char *after = r->o ? object_text(r->o, "underlay", NULL) : NULL;
+    const char *before = r->s->before ? object_text(r->s->before, "underlay", NULL) : NULL;
+    if (!after || object_text(r->o, "vlan", NULL) || (before && strcmp(after, before) == 0))
         return; /* what is refused needs no warning */
-    if (names_vlan(r, is) || !leaves_by_underlay(r, is))
+    if (names_vlan(r, after) || !leaves_by_underlay(r, after))
         return;
     rule_warn(r, "/spec/underlay", ERR_OVERLAY_UNDERLAY,
-        what("%s stands on %s, not on a VLAN", TITLE_OF(r->o), is),
-        why("its frames share %s with everything else there", is),
+        what("%s stands on %s, not on a VLAN", TITLE_OF(r->o), after),
+        why("its frames share %s with everything else there", after),
         fix("karctl vlan create NAME --parent %s --tag TAG --address PREFIX and name it as vlan",
-            is));
+            after));
 }
 
 /* What the intent knows of the MTU below an end; 0: nothing. */
@@ -422,21 +422,22 @@ static unsigned carriers(bool vlan)
     return vlan ? K(VLAN) : K_UNDERLAYS;
 }
 
-static bool under_kept(const struct rules *r, const struct end *was, const struct end *is)
+static bool under_kept(const struct rules *r, const struct end *before, const struct end *after)
 {
-    if (!was->under || !is->under)
-        return was->under == is->under;
-    return was->on_vlan == is->on_vlan && (was->node ? rules_means_same(r, carriers(was->on_vlan),
-                                                           was->under, is->under, was->node)
-                                                     : strcmp(was->under, is->under) == 0);
+    if (!before->under || !after->under)
+        return before->under == after->under;
+    return before->on_vlan == after->on_vlan &&
+           (before->node ? rules_means_same(r, carriers(before->on_vlan), before->under,
+                               after->under, before->node)
+                         : strcmp(before->under, after->under) == 0);
 }
 
 /* The same ends in the same order; what carries them may have another name. */
-static bool ends_same(const struct rules *r, const struct ends *was, const struct ends *is)
+static bool ends_same(const struct rules *r, const struct ends *before, const struct ends *after)
 {
-    bool same = was->n == is->n;
-    for (size_t i = 0; same && i < was->n; i++) {
-        const struct end *a = &was->v[i], *b = &is->v[i];
+    bool same = before->n == after->n;
+    for (size_t i = 0; same && i < before->n; i++) {
+        const struct end *a = &before->v[i], *b = &after->v[i];
         same = !a->node == !b->node && (!a->node || strcmp(a->node, b->node) == 0) &&
                a->given == b->given && (!a->given || ip_cmp(&a->address, &b->address) == 0) &&
                under_kept(r, a, b);
@@ -451,32 +452,32 @@ static bool ends_kept(const struct rules *r)
     const struct value *b = value_get(r->s->after->spec, "endpoints");
     if (value_equal(a, b) || (list_length(a) == 0 && list_length(b) == 0))
         return true;
-    struct ends was, is;
-    ends_of(r->intents[BEFORE], r->s->before, &was);
-    ends_of(r->intents[AFTER], r->s->after, &is);
+    struct ends before, after;
+    ends_of(r->intents[BEFORE], r->s->before, &before);
+    ends_of(r->intents[AFTER], r->s->after, &after);
     bool kept = list_length(a) > 2 && list_length(b) > 2;
-    for (size_t i = 0; i < was.n && kept; i++) {
-        const struct end *e = was.v[i].node ? ends_on_node(&is, was.v[i].node) : NULL;
-        kept = !e || !e->under || !was.v[i].under || under_kept(r, &was.v[i], e);
+    for (size_t i = 0; i < before.n && kept; i++) {
+        const struct end *e = before.v[i].node ? ends_on_node(&after, before.v[i].node) : NULL;
+        kept = !e || !e->under || !before.v[i].under || under_kept(r, &before.v[i], e);
     }
-    kept = kept || ends_same(r, &was, &is);
-    ends_done(&was);
-    ends_done(&is);
+    kept = kept || ends_same(r, &before, &after);
+    ends_done(&before);
+    ends_done(&after);
     return kept;
 }
 
 /* A VLAN or an interface that all ends share. */
 static bool shared_kept(const struct rules *r, const char *field)
 {
-    const char *was = object_text(r->s->before, field, NULL);
-    const char *is = object_text(r->s->after, field, NULL);
+    const char *before = object_text(r->s->before, field, NULL);
+    const char *after = object_text(r->s->after, field, NULL);
     unsigned kinds = carriers(strcmp(field, "vlan") == 0);
     const struct object *node;
-    if (!was || !is)
-        return was == is;
+    if (!before || !after)
+        return before == after;
     for (size_t i = 0; (node = intent_each(r->in, KIND_NODE, &i));)
         if (intent_on_node(r->intents[BEFORE], r->s->before, node->name) &&
-            !rules_means_same(r, kinds, was, is, node->name))
+            !rules_means_same(r, kinds, before, after, node->name))
             return false;
     return true;
 }
@@ -576,7 +577,7 @@ static const struct rule rows[] = {
         .warns = "the cluster knows no address of … on …",
         .why = "ends send to each other's addresses, so all nodes must know them: a tunnel of two ends is "
                "refused without, one of more begins without that end"},
-    {"overlay-mtu", RULE_SITE, K(OVERLAY) | (K_CARRIERS & K_LEADS_OUT), rule_overlay_mtu,
+    {"overlay-mtu", RULE_SITE, K(OVERLAY) | (K_CARRIERS & K_WITH_GATEWAY), rule_overlay_mtu,
         .refuses = "MTU … of … does not fit its underlay on …",
         .why = "the tunnel adds 50 bytes to each frame, 70 over IPv6"},
     {"overlay-vni", RULE_OBJECT, K(OVERLAY), rule_overlay_vni,

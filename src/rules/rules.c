@@ -12,7 +12,7 @@
 /* --- what was found --- */
 
 static void finding_add(struct rules *r, bool warning, const char *field, enum err_code code,
-    const char *what_, const char *why_, const char *fix_)
+    const char *what_, const char *why_, const struct fix *fix_)
 {
     struct findings *l = r->found;
     if (l->n == FINDINGS_MAX) {
@@ -26,13 +26,13 @@ static void finding_add(struct rules *r, bool warning, const char *field, enum e
 }
 
 void rule_refuse(struct rules *r, const char *field, enum err_code code, const char *what_,
-    const char *why_, const char *fix_)
+    const char *why_, const struct fix *fix_)
 {
     finding_add(r, false, field, code, what_, why_, fix_);
 }
 
 void rule_warn(struct rules *r, const char *field, enum err_code code, const char *what_,
-    const char *why_, const char *fix_)
+    const char *why_, const struct fix *fix_)
 {
     finding_add(r, true, field, code, what_, why_, fix_);
 }
@@ -113,26 +113,27 @@ static void judge(struct rules *r, enum state state, struct findings *found)
 /* A rule on a state speaks only of what the change makes so. */
 static void judge_state(struct rules *r)
 {
-    struct findings is = {0}, was = {0};
-    judge(r, AFTER, &is);
-    if (is.n > 0 && r->s->before && (!r->node || stands(r->intents[BEFORE], r->s->before, r->node)))
-        judge(r, BEFORE, &was);
-    for (size_t i = 0; i < is.n; i++) {
+    struct findings after = {0}, before = {0};
+    judge(r, AFTER, &after);
+    if (after.n > 0 && r->s->before &&
+        (!r->node || stands(r->intents[BEFORE], r->s->before, r->node)))
+        judge(r, BEFORE, &before);
+    for (size_t i = 0; i < after.n; i++) {
         bool old = false;
-        for (size_t j = 0; j < was.n && !old; j++)
-            old = finding_same(&is.v[i], &was.v[j]);
+        for (size_t j = 0; j < before.n && !old; j++)
+            old = finding_same(&after.v[i], &before.v[j]);
         if (old)
             continue;
-        is.v[i].number = r->found->n;
+        after.v[i].number = r->found->n;
         if (r->found->n < FINDINGS_MAX)
-            VEC_PUSH(r->found, is.v[i]);
+            VEC_PUSH(r->found, after.v[i]);
         else
-            *(is.v[i].warning ? &r->found->warnings_dropped : &r->found->errors_dropped) += 1;
+            *(after.v[i].warning ? &r->found->warnings_dropped : &r->found->errors_dropped) += 1;
     }
-    r->found->errors_dropped += is.errors_dropped;
-    r->found->warnings_dropped += is.warnings_dropped;
-    free(is.v);
-    free(was.v);
+    r->found->errors_dropped += after.errors_dropped;
+    r->found->warnings_dropped += after.warnings_dropped;
+    free(after.v);
+    free(before.v);
 }
 
 /* Every subject under the rules of two types, one on both states and one on the state after. */

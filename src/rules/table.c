@@ -70,13 +70,13 @@ static const struct rule states[] = {
     {"address-twice", RULE_OBJECT, K_ADDRESSED, rule_address_twice,
         .warns = "address … of … is on … too",
         .why = "it is a duplicate if the networks of the two nodes meet"},
-    {"address-mtu", RULE_SITE, K_LEADS_OUT, rule_address_mtu,
+    {"address-mtu", RULE_SITE, K_WITH_GATEWAY, rule_address_mtu,
         .refuses = "… has MTU … and the IPv6 address …",
         .why = "Linux has no IPv6 on an interface whose MTU is below 1280"},
-    {"peer", RULE_SITE, K_LEADS_OUT, rule_peer,
+    {"peer", RULE_SITE, K_WITH_GATEWAY, rule_peer,
         .refuses = "peer … of … has no address on …\npeer … of … is its own address on …",
         .why = "a point-to-point address has a local and a remote end"},
-    {"gateway", RULE_SITE, K_LEADS_OUT, rule_gateway,
+    {"gateway", RULE_SITE, K_WITH_GATEWAY, rule_gateway,
         .refuses = "… has a gateway but no address on …\n"
                    "gateway … of … is its own address on …\n"
                    "gateway … of … is an address of … itself\n"
@@ -84,10 +84,10 @@ static const struct rule states[] = {
                    "gateway … of … is outside its subnet on …",
         .why = "a gateway is another host, in a subnet in which the interface has an address, unless that is a "
                "/32 or /128 or `onlink` is set"},
-    {"gateway6", RULE_SITE, K_LEADS_OUT, rule_gateway6,
+    {"gateway6", RULE_SITE, K_WITH_GATEWAY, rule_gateway6,
         .refuses = "gateway6 … of … is not an IPv6 address\n… has two IPv6 gateways on …",
         .why = "an interface has one gateway for each IP family"},
-    {"vlan-dhcp", RULE_SITE, K_LEADS_OUT, rule_dhcp,
+    {"vlan-dhcp", RULE_SITE, K_WITH_GATEWAY, rule_dhcp,
         .refuses = "… has both a static address and DHCP on …",
         .why = "an interface takes its address from the one or the other"},
 };

@@ -135,9 +135,9 @@ int rules_run(const struct rule *only, const struct intent *before, const struct
 
 /* Report. field: below the document ("/spec/tag"); "" is the document itself. */
 void rule_refuse(struct rules *r, const char *field, enum err_code code, const char *what_,
-    const char *why_, const char *fix_);
+    const char *why_, const struct fix *fix_);
 void rule_warn(struct rules *r, const char *field, enum err_code code, const char *what_,
-    const char *why_, const char *fix_);
+    const char *why_, const struct fix *fix_);
 
 /* The indexes of the state that is judged, made when first asked for. */
 const struct site *rules_site(struct rules *r, enum state state);
@@ -178,7 +178,7 @@ void rules_refuse_immutable(struct rules *r, const char *field);
 /* Whether a name before and a name after mean one and the same on the node: what is renamed stays
  * what it is, and one of them may be a role. kinds: of the objects that can be meant, 1 << kind. */
 bool rules_means_same(
-    const struct rules *r, unsigned kinds, const char *was, const char *is, const char *node);
+    const struct rules *r, unsigned kinds, const char *before, const char *after, const char *node);
 /* Whether the object was there and counted: what waits for the ledger, or was refused, never ran,
  * and anything of it may be changed. */
 bool rules_stood_before(const struct rules *r);

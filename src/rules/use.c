@@ -30,18 +30,19 @@ static bool on_node(const struct rules *r, enum state state, const struct object
 
 void rule_isolates(struct rules *r)
 {
-    const struct object *was = r->s->before, *is = r->s->after;
-    if (!on_node(r, BEFORE, was))
+    const struct object *before = r->s->before, *after = r->s->after;
+    if (!on_node(r, BEFORE, before))
         return;
-    if (on_node(r, AFTER, is) && ifname_same(was->name, is->name))
+    if (on_node(r, AFTER, after) && ifname_same(before->name, after->name))
         return;
     /* An adopted bridge or bond stays, with what hangs on it. */
-    if ((was->kind == KIND_SWITCH || was->kind == KIND_BOND) && object_bool(was, "adopt", r->node))
+    if ((before->kind == KIND_SWITCH || before->kind == KIND_BOND) &&
+        object_bool(before, "adopt", r->node))
         return;
     /* Another object of this change takes the place, and who refers to the name is served. */
-    if (site_maker(rules_site(r, AFTER), was->name))
+    if (site_maker(rules_site(r, AFTER), before->name))
         return;
-    gather_users(r, was->name, 1);
+    gather_users(r, before->name, 1);
 }
 
 /* "switch br0, overlay blue, VM web1, VM db1" */
@@ -106,15 +107,15 @@ static bool is_unnoticed(const struct field *f)
 /* The fields that guests notice and whose value on some node differs; node NULL: on any. */
 static bool fields_changed(const struct rules *r, const char *node, struct words *ret_fields)
 {
-    const struct object *was = r->s->before, *is = r->s->after;
-    const struct kind_info *kind = &schema_kinds[is->kind];
+    const struct object *before = r->s->before, *after = r->s->after;
+    const struct kind_info *kind = &schema_kinds[after->kind];
     bool any = false;
     for (const struct field *f = kind->fields; f->name; f++) {
         if (is_unnoticed(f))
             continue;
-        if (node ? value_equal(schema_value(kind, was->spec, f->name, node),
-                       schema_value(kind, is->spec, f->name, node))
-                 : value_equal(value_get(was->spec, f->name), value_get(is->spec, f->name)))
+        if (node ? value_equal(schema_value(kind, before->spec, f->name, node),
+                       schema_value(kind, after->spec, f->name, node))
+                 : value_equal(value_get(before->spec, f->name), value_get(after->spec, f->name)))
             continue;
         any = true;
         if (ret_fields)
@@ -133,12 +134,13 @@ static void gather_attached(struct rules *r, const char *name)
 
 void rule_touches_vms(struct rules *r)
 {
-    const struct object *was = r->s->before, *is = r->s->after;
-    if (!on_node(r, BEFORE, was) || !on_node(r, AFTER, is) || !fields_changed(r, r->node, NULL))
+    const struct object *before = r->s->before, *after = r->s->after;
+    if (!on_node(r, BEFORE, before) || !on_node(r, AFTER, after) ||
+        !fields_changed(r, r->node, NULL))
         return;
-    gather_attached(r, is->name);
+    gather_attached(r, after->name);
     /* What is attached to the overlay that leads out of a switch hangs on the switch. */
-    const char *uplink = is->kind == KIND_SWITCH ? object_text(is, "uplink", r->node) : NULL;
+    const char *uplink = after->kind == KIND_SWITCH ? object_text(after, "uplink", r->node) : NULL;
     const struct object *maker = uplink ? site_maker(rules_site(r, AFTER), uplink) : NULL;
     if (maker && rules_carries(maker->kind, KIND_PORT))
         gather_attached(r, maker->name);

@@ -26,7 +26,8 @@ static void rule_vale_name(struct rules *r)
 
 /* --- the parent --- */
 
-static void refuse_parent(struct rules *r, enum err_code code, const char *why_, const char *fix_)
+static void refuse_parent(
+    struct rules *r, enum err_code code, const char *why_, const struct fix *fix_)
 {
     rule_refuse(r, "/spec/vlan", code,
         what("%s cannot be the parent of %s on %s", object_text(r->o, "vlan", r->node),

@@ -40,7 +40,7 @@ int alias_copy(
     if (!v)
         return err_set(e, ERR_NOT_FOUND, what("*%.64s stands for nothing", name),
             why("no value before it in this document is named &%.64s", name),
-            "name one; a name does not reach beyond the next ---");
+            fix("name one; a name does not reach beyond the next ---"));
     weigh(v, depth, &w);
     if (w.depth > VALUE_DEPTH_MAX)
         return err_set(e, ERR_LIMIT,
@@ -52,7 +52,7 @@ int alias_copy(
         return err_set(e, ERR_LIMIT, "the file becomes too large where it repeats values",
             why("aliases may add %d values or %d MiB, *%.64s goes beyond", ALIAS_VALUES_MAX,
                 ALIAS_BYTES_MAX >> 20, name),
-            "repeat less, or split the file");
+            fix("repeat less, or split the file"));
     *ret_value = value_clone(v);
     return 0;
 }

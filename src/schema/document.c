@@ -39,7 +39,7 @@ int document_from_file(const struct value *v, struct value **ret_doc, struct err
     if (!value_is(v, VALUE_MAP))
         return err_set(e, ERR_SYNTAX, "a document is not an object",
             why("it is %s, and has no kind, name and spec", what_it_is(v, &is)),
-            "karctl explain vlan shows one");
+            fix("karctl explain vlan shows one"));
     const struct value *op = value_get(v, "op");
     struct value *doc = value_map();
     value_append(doc, "op", op ? value_clone(op) : value_text("put"));

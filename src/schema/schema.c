@@ -456,7 +456,7 @@ int schema_kind_unknown(const char *name, struct err *e)
     }
     int r = err_set(e, ERR_KIND_UNKNOWN, what("there is no kind %.64s", name),
         why("the kinds are: %s", buf_cstr(&all)),
-        near.best ? fix("did you mean %s?", near.best) : "choose one of them");
+        near.best ? fix("did you mean %s?", near.best) : fix("choose one of them"));
     buf_done(&all);
     return r;
 }

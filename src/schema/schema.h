@@ -51,7 +51,7 @@ enum field_flags {
     FIELD_MAP = 1 << 4,       /* a map from free names to values (labels, roles, pools) */
     FIELD_READ_ONLY = 1 << 5, /* set by the agents, shown; rules refuse a user's change of it */
     FIELD_RECREATES = 1 << 6, /* the kernel can only take it at creation: the plan is disruptive */
-    /* Declares that the field affects only the objects that intent/around.h finds, on the nodes of
+    /* Declares that the field affects only the objects that intent/scope.h finds, on the nodes of
      * its object. A change of an object that sets any other field takes the full path on all nodes.
      */
     FIELD_SCOPED = 1 << 7,

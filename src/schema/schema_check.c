@@ -33,8 +33,8 @@ const char *check_shown(const struct value *v, struct shown *ret)
     return ret->s;
 }
 
-void check_fail(
-    struct check *c, enum err_code code, const char *what_, const char *why_, const char *fix_)
+void check_fail(struct check *c, enum err_code code, const char *what_, const char *why_,
+    const struct fix *fix_)
 {
     struct err *e = errs_add(c->errs);
     int r = err_set(e, code, what_, why_, fix_);

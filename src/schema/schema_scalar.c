@@ -154,7 +154,7 @@ static struct value *check_enum(struct check *c, const struct field *f, const st
     }
     check_refuse(c, f, v->type == VALUE_TEXT ? ERR_FIELD_RANGE : ERR_FIELD_TYPE,
         what("%s cannot be %s", f->name, SHOWN(v)), why("it is one of: %s", buf_cstr(&all)),
-        near.best ? fix("did you mean %s?", near.best) : "choose one of them");
+        near.best ? what("did you mean %s?", near.best) : "choose one of them");
     buf_done(&all);
     return NULL;
 }
@@ -209,7 +209,7 @@ static struct value *check_prefix(struct check *c, const struct field *f, const 
     if (v->type == VALUE_TEXT && ip_parse(v->s, &plain) == 0)
         return check_refuse(c, f, ERR_FIELD_TYPE, what("%s %s has no prefix length", f->name, v->s),
             "the subnet must be known",
-            fix("write for example %s/%d", v->s, plain.family == 4 ? 24 : 64));
+            what("write for example %s/%d", v->s, plain.family == 4 ? 24 : 64));
     if (v->type != VALUE_TEXT || prefix_parse(v->s, &p) < 0)
         return check_wrong_type(c, f, v);
     const char *reason = p.len == 0 ? "it is without a subnet" : ip_is_no_host(&p.ip);
@@ -233,7 +233,7 @@ static struct value *check_net(struct check *c, const struct field *f, const str
     if (v->type == VALUE_TEXT && ip_parse(v->s, &plain) == 0)
         return check_refuse(c, f, ERR_FIELD_TYPE, what("%s %s has no prefix length", f->name, v->s),
             "it says how many addresses are meant",
-            fix("write %s/%u for this one alone", v->s, ip_bits(&plain)));
+            what("write %s/%u for this one alone", v->s, ip_bits(&plain)));
     if (v->type == VALUE_TEXT && strcasecmp(v->s, "default") == 0)
         return check_refuse(c, f, ERR_FIELD_TYPE, what("%s cannot be %s", f->name, v->s),
             "IPv4 and IPv6 have a default route each", "write 0.0.0.0/0, or ::/0 for IPv6");

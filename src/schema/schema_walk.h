@@ -15,8 +15,8 @@ struct check {
 };
 
 /* Adds an error at the place where the walk stands. */
-void check_fail(
-    struct check *c, enum err_code code, const char *what_, const char *why_, const char *fix_);
+void check_fail(struct check *c, enum err_code code, const char *what_, const char *why_,
+    const struct fix *fix_);
 /* The same about a field, which `todo` names a way out of; NULL. */
 struct value *check_refuse(struct check *c, const struct field *f, enum err_code code,
     const char *what_, const char *why_, const char *todo);

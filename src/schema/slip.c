@@ -151,10 +151,10 @@ static bool find_character(const struct line *l, size_t at, struct err *e)
     char c = at < l->n ? l->s[at] : 0;
     if (c == '\t')
         err_set(e, ERR_SYNTAX, "a tab", "YAML indents with spaces only",
-            "replace each tab at the beginning of a line with spaces");
+            fix("replace each tab at the beginning of a line with spaces"));
     else if (c && strchr("@`%", c))
         err_set(e, ERR_SYNTAX, what("%c cannot begin a text", c), "YAML keeps it for itself",
-            "put the text in quotes");
+            fix("put the text in quotes"));
     else
         return false;
     return true;
@@ -197,7 +197,7 @@ static bool find_in_line(const char *text, size_t n, size_t line, struct slip *r
             continue;
         ret->line = line;
         ret->column = characters(l.s, at);
-        err_set(&ret->err, ERR_SYNTAX, lines[i].what_, lines[i].why_, lines[i].fix_);
+        err_set(&ret->err, ERR_SYNTAX, lines[i].what_, lines[i].why_, fix("%s", lines[i].fix_));
         return true;
     }
     return false;
@@ -256,7 +256,7 @@ static bool find_stray(const char *s, bool key, struct slip *ret)
         ret->column = characters(s, i);
         if (i == 0 && is_quotation_mark(c)) {
             err_set(&ret->err, ERR_SYNTAX, "typographic quotation marks",
-                "YAML takes them for a part of the text", "type \" or ' instead");
+                "YAML takes them for a part of the text", fix("type \" or ' instead"));
             return true;
         }
         if (!is_stray(s, n, i, bytes, c, key))
@@ -265,7 +265,7 @@ static bool find_stray(const char *s, bool key, struct slip *ret)
             what("%s (U+%04X)", c == 0xa0 ? "a no-break space" : "an invisible character", c),
             i > 0 && s[i - 1] == ':' ? "only a space ends the name before a colon"
                                      : "it would be a part of the text",
-            "delete it, and type a space if one belongs there");
+            fix("delete it, and type a space if one belongs there"));
         return true;
     }
     return false;
@@ -279,6 +279,6 @@ bool slip_in_text(const char *s, enum slip_place place, struct slip *ret)
         return place != SLIP_QUOTED && find_stray(s, place == SLIP_KEY, ret);
     ret->column = characters(s, (size_t)(escape - s));
     err_set(&ret->err, ERR_SYNTAX, what("the escape %.6s outside of double quotes", escape),
-        "YAML takes it for the text itself", "put the text in double quotes");
+        "YAML takes it for the text itself", fix("put the text in double quotes"));
     return true;
 }

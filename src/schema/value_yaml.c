@@ -29,7 +29,7 @@ struct loader {
 };
 
 static int yaml_refuse(struct loader *l, enum err_code code, const yaml_mark_t *at,
-    const char *what_, const char *why_, const char *fix_)
+    const char *what_, const char *why_, const struct fix *fix_)
 {
     return err_set(l->e, code,
         what("line %zu, column %zu: %s", l->line + at->line + 1, at->column + 1, what_), why_,
@@ -39,7 +39,7 @@ static int yaml_refuse(struct loader *l, enum err_code code, const yaml_mark_t *
 static int yaml_refuse_slip(struct loader *l, const struct slip *s)
 {
     const yaml_mark_t at = {.line = s->line, .column = s->column};
-    return yaml_refuse(l, ERR_SYNTAX, &at, s->err.what, s->err.why, s->err.fix);
+    return yaml_refuse(l, ERR_SYNTAX, &at, s->err.what, s->err.why, &s->err.fix);
 }
 
 /* More at each call: where documents are a line each, a parser reads little beyond its own. */
@@ -99,7 +99,8 @@ static int yaml_broken(struct loader *l)
         p->context ? why("%s that begins in line %zu, column %zu", p->context,
                          l->line + from->line + 1, from->column + 1)
                    : "what stands before it goes on, or is indented otherwise",
-        "close what is open there, indent members alike, and quote texts with special characters");
+        fix("close what is open there, indent members alike, and quote texts with special "
+            "characters"));
 }
 
 /* The next event, or what is wrong with the text. */
@@ -150,10 +151,10 @@ static int yaml_check_node(struct loader *l, const yaml_mark_t *at, const yaml_c
 {
     if (tag)
         return yaml_refuse(l, ERR_SYNTAX, at, "tags are not accepted",
-            "the field says what a value is", "remove the tag, quote texts");
+            "the field says what a value is", fix("remove the tag, quote texts"));
     if (++l->nodes > VALUE_NODES_MAX)
         return yaml_refuse(l, ERR_LIMIT, at, "the file holds too many values",
-            why("at most %d are accepted", VALUE_NODES_MAX), "split the file");
+            why("at most %d are accepted", VALUE_NODES_MAX), fix("split the file"));
     return 0;
 }
 
@@ -167,10 +168,10 @@ static int yaml_check_text(struct loader *l, const yaml_event_t *ev, bool key)
     if (n > VALUE_TEXT_MAX)
         return yaml_refuse(l, ERR_LIMIT, &ev->start_mark,
             what("a text of %zu bytes is longer than %d", n, VALUE_TEXT_MAX),
-            "perhaps a quotation mark is not closed", "shorten it");
+            "perhaps a quotation mark is not closed", fix("shorten it"));
     if (memchr(s, 0, n))
         return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "a text holds a zero byte",
-            "no field takes one", "remove \\0 or \\u0000");
+            "no field takes one", fix("remove \\0 or \\u0000"));
     if (style != YAML_DOUBLE_QUOTED_SCALAR_STYLE && slip_in_text(s,
                                                         !plain ? SLIP_QUOTED
                                                         : key  ? SLIP_KEY
@@ -179,7 +180,7 @@ static int yaml_check_text(struct loader *l, const yaml_event_t *ev, bool key)
         yaml_mark_t at = ev->start_mark;
         if (at.line == ev->end_mark.line || strcspn(s, " ") >= slip.column)
             at.column += slip.column + !plain;
-        return yaml_refuse(l, ERR_SYNTAX, &at, slip.err.what, slip.err.why, slip.err.fix);
+        return yaml_refuse(l, ERR_SYNTAX, &at, slip.err.what, slip.err.why, &slip.err.fix);
     }
     return 0;
 }
@@ -217,7 +218,8 @@ static int yaml_check_key(struct loader *l, const yaml_event_t *ev, struct pairs
 {
     if (ev->type != YAML_SCALAR_EVENT)
         return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "a key is not a text",
-            "it is the name of a member", "write KEY: VALUE; a template has to be filled in first");
+            "it is the name of a member",
+            fix("write KEY: VALUE; a template has to be filled in first"));
     int r = yaml_check_node(l, &ev->start_mark, ev->data.scalar.tag);
     if (r == 0)
         r = yaml_check_text(l, ev, true);
@@ -225,8 +227,8 @@ static int yaml_check_key(struct loader *l, const yaml_event_t *ev, struct pairs
     if (r == 0 && map_set_str(&p->seen, key, p))
         r = yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, what("the key %.64s comes twice", key),
             strcmp(key, "kind") == 0 ? "a document describes one object" : "one would be lost",
-            strcmp(key, "kind") == 0 ? "write a line --- between two documents"
-                                     : "keep one of them");
+            fix("%s", strcmp(key, "kind") == 0 ? "write a line --- between two documents"
+                                               : "keep one of them"));
     return r;
 }
 
@@ -254,7 +256,7 @@ static int yaml_read_pair(struct loader *l, const yaml_event_t *ev, unsigned dep
     if (alias_can_merge(v))
         return 0;
     return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "<< takes a map, or a list of maps",
-        "it adds their members to this one", "write for example <<: *name");
+        "it adds their members to this one", fix("write for example <<: *name"));
 }
 
 static int yaml_read_map(struct loader *l, unsigned depth, struct value *map)
@@ -303,7 +305,7 @@ static int yaml_read_collection(
     if (depth >= VALUE_DEPTH_MAX)
         return yaml_refuse(l, ERR_LIMIT, &ev->start_mark,
             what("the values are nested deeper than %d levels", VALUE_DEPTH_MAX),
-            "a document has 7 at most", "close what is open before it");
+            "a document has 7 at most", fix("close what is open before it"));
     struct value *v = map ? value_map() : value_list();
     r = map ? yaml_read_map(l, depth, v) : yaml_read_list(l, depth, v);
     if (r < 0)
@@ -321,7 +323,7 @@ static int yaml_read_alias(
     if (r == 0)
         return 0;
     return yaml_refuse(
-        l, r == -ERR_LIMIT ? ERR_LIMIT : ERR_SYNTAX, &ev->start_mark, e.what, e.why, e.fix);
+        l, r == -ERR_LIMIT ? ERR_LIMIT : ERR_SYNTAX, &ev->start_mark, e.what, e.why, &e.fix);
 }
 
 /* The name (&name) that the value of an event is given, or NULL. */

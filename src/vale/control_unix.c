@@ -63,7 +63,7 @@ int vale_control_refusal(const struct value *answer, struct err *e)
     if (!x)
         return 0;
     return err_set(e, code ? code : ERR_INTERNAL, value_get_text(x, "what"),
-        value_get_text(x, "why"), value_get_text(x, "fix"));
+        value_get_text(x, "why"), fix("%s", value_get_text(x, "fix")));
 }
 
 int vale_control_call(int fd, const char *op, struct value *request, const struct fds *fds,

@@ -50,7 +50,7 @@ static void say_all(struct test_agent *t, const char *p, size_t n)
         struct said *s = &said[calls++];
         bool node = len > 0 && *p == '!';
         struct api_peer other = {
-            .user = "n2", .may_read = true, .is_node = true, .node = t->agent->is.self};
+            .user = "n2", .may_read = true, .is_node = true, .node = t->agent->identity.self};
         s->call = api_line(
             agent_api(t->agent), node ? &other : &t->peer, p + node, len - node, take, s);
         FUZZ_CHECK(s->over == (s->call == NULL));

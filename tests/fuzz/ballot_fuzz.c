@@ -18,22 +18,24 @@ static void slot_again(
 
 static void hear(struct ballot *b, unsigned from, const struct ballot_message *m, time_ms now)
 {
-    struct pledge was = {.promised = b->pledge.promised, .vote_round = b->pledge.vote_round};
+    struct acceptor_state was = {
+        .promised = b->acceptor_state.promised, .vote_round = b->acceptor_state.vote_round};
     struct ballot_letter l;
     struct slot s;
     if (slot_body_decode(m->body, m->body_n, &s) == 0)
         slot_again(&s, slot_body_encode, m->body, m->body_n);
-    buf_add(&was.vote, b->pledge.vote.p, b->pledge.vote.n);
+    buf_add(&was.vote, b->acceptor_state.vote.p, b->acceptor_state.vote.n);
     if (b->state == BALLOT_IDLE)
         ballot_propose(b, &(struct buf){(uint8_t[]){1}, 1, 0}, now);
     ballot_hear(b, from, m, now);
     for (b->durable = b->version; ballot_next(b, now, &l); b->durable = b->version)
         if (l.to == b->self)
             ballot_hear(b, l.to, &l.message, now);
-    FUZZ_CHECK(b->pledge.promised >= was.promised && b->pledge.promised < UINT64_MAX / 2);
     FUZZ_CHECK(
-        !was.vote.n || b->pledge.vote_round > was.vote_round ||
-        (b->pledge.vote.n == was.vote.n && memcmp(b->pledge.vote.p, was.vote.p, was.vote.n) == 0));
+        b->acceptor_state.promised >= was.promised && b->acceptor_state.promised < UINT64_MAX / 2);
+    FUZZ_CHECK(!was.vote.n || b->acceptor_state.vote_round > was.vote_round ||
+               (b->acceptor_state.vote.n == was.vote.n &&
+                   memcmp(b->acceptor_state.vote.p, was.vote.p, was.vote.n) == 0));
     FUZZ_CHECK(b->state != BALLOT_DECIDED); /* nobody has the others' keys */
     buf_done(&was.vote);
 }
@@ -41,7 +43,7 @@ static void hear(struct ballot *b, unsigned from, const struct ballot_message *m
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct key_secret key;
-    struct ballot b = {.key = &key, .acceptors.n = 3, .self = 2, .seated = true};
+    struct ballot b = {.key = &key, .acceptors.n = 3, .self = 2, .eligible = true};
     struct bytes in = {data, size, false};
     struct buf whole = BUF_INIT;
     FUZZ_CHECK(crypto_init() == 0);

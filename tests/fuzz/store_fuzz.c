@@ -51,7 +51,7 @@ static bool passes(const uint8_t *p, size_t n)
         r = audit_end(&a, commit, &e);
     close(fd);
     FUZZ_CHECK(r == 0 || r == -ERR_STORE_CORRUPT || r == -ERR_STORE_FORMAT);
-    FUZZ_CHECK(r == 0 || (e.code == (enum err_code)(-r) && e.what[0] && e.why[0] && e.fix[0]));
+    FUZZ_CHECK(r == 0 || (e.code == (enum err_code)(-r) && e.what[0] && e.why[0] && e.fix.text[0]));
     return r == 0;
 }
 

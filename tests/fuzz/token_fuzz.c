@@ -14,7 +14,7 @@ static void try_text(const char *text)
     struct buf again = BUF_INIT;
     struct err e = {0};
     if (token_parse(text, &t, &e) < 0) {
-        FUZZ_CHECK(e.code == ERR_SYNTAX && e.what[0] && e.why[0] && e.fix[0]);
+        FUZZ_CHECK(e.code == ERR_SYNTAX && e.what[0] && e.why[0] && e.fix.text[0]);
         FUZZ_CHECK(hex_is_zero(t.secret, sizeof(t.secret)));
         return;
     }

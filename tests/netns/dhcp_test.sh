@@ -44,6 +44,7 @@ renew() { kill -USR1 "$(pgrep -P "$kard_pid" udhcpc)"; }
 server_pid=""
 server() { # options of dnsmasq; it remembers its leases
     [ -z "$server_pid" ] || { kill "$server_pid" && wait "$server_pid"; }
+    : >"$LAB_DIR/dnsmasq.log" # or the wait below finds the last server's line
     ip netns exec far dnsmasq -d -C /dev/null --port=0 --interface=eth1-far --no-ping --dhcp-authoritative \
         --dhcp-leasefile="$LAB_DIR/leases" "$@" >"$LAB_DIR/dnsmasq.log" 2>&1 &
     server_pid=$!

@@ -148,7 +148,15 @@ expect() { # what, command for check_none
 }
 
 step() { # what, commands
-    eval "$2" >"$LAB_DIR/step" 2>&1 </dev/null && return
+    local out
+    exec {out}>&1
+    # shellcheck disable=SC2064 # a command of the step may exit, with its output redirected
+    trap "cat \"\$LAB_DIR/step\" >&$out; rm -rf \"\$LAB_DIR\"" EXIT
+    eval "$2" >"$LAB_DIR/step" 2>&1 </dev/null
+    local code=$?
+    trap 'rm -rf "$LAB_DIR"' EXIT
+    exec {out}>&-
+    [ $code != 0 ] || return 0
     check "$name: $1" "$(<"$LAB_DIR/step")" "exit code 0"
     lab_end
 }

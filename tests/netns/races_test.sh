@@ -104,6 +104,8 @@ scenario_provisional_switch() {
     heal 3
     others_are_apart "$winner" red pink
     until_none 60 "every node tells why" lacks "attached to another object named lan" node 1 status
+    sleep 4 # the grace period of a port that another program detached
+    check_none "no other program is blamed" found "pink" <(node 3 status)
     must 1 switch set "$winner" --stp-priority 4096
     node_kill 3
     node_start 3

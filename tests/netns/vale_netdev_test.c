@@ -371,7 +371,7 @@ static void filters_of_others_stay(void **state)
     assert_int_equal(vale_netdev_detach(ifindex, &e), 0);
     sh("tc filter add dev tap0 ingress prio 1 bpf bytecode '1,6 0 0 0'");
     assert_int_equal(vale_netdev_attach(ifindex, &fds, NULL, &e), -ERR_IN_USE);
-    assert_non_null(strstr(e.fix, "tc filter show dev tap0"));
+    assert_non_null(strstr(e.fix.text, "tc filter show dev tap0"));
 
     assert_int_equal(vale_netdev_attach(999, &fds, NULL, &e), -ERR_NOT_FOUND);
     assert_int_equal(vale_netdev_isolate(999, &e), -ERR_NOT_FOUND);

@@ -44,7 +44,7 @@ add_library(cluster OBJECT cluster_net.c cluster_node.c cluster_life.c cluster_b
     cluster_isolation.c cluster_slots.c cluster_archive.c cluster_broken.c export_check.c)
 target_link_libraries(cluster PUBLIC agent)
 set(cluster_wrapped member_refute intent_apply_as replay_take session_open ledger_apply
-    hold_pair agent_stream_look agent_stream_forked published_compose vni_releases_wait
+    tunnel_pair_of agent_stream_look agent_stream_forked published_compose vni_releases_wait
     ledger_permits_vni)
 function(cluster_program name)
     cmake_parse_arguments(C "" "" "SOURCES;WRAP" ${ARGN})
@@ -111,7 +111,7 @@ set_tests_properties(sim_compaction_scenarios PROPERTIES LABELS sim TIMEOUT ${si
 # Acceptors that die, leave, are restored or lost (ledger.h).
 cluster_program(ledger_run
     SOURCES cluster_crypto.c ledger_world.c ledger_scenarios.c member_scenarios.c ledger_run.c
-    WRAP ${cluster_cheap} quorum_fact ledger_decide ledger_term agent_decides seat_note gossip_is_barred
+    WRAP ${cluster_cheap} quorum_fact ledger_decide ledger_term agent_decides voter_incarnation_note gossip_is_barred
     agent_leave_work)
 if(KAR_SANITIZE)
     sim_soak(sim_ledger_deaths 20 60 ledger_run deaths SEEDS)

@@ -163,16 +163,16 @@ bool archive_replay(struct cnode *n, struct intent **ret_intent, struct ledger *
     struct slot next;
     ledger_next(a->ledger, &next);
     bool good = slots_replay(x, next.prev, l);
-    members_leave_out(a->members, l, &a->is.self);
+    members_leave_out(a->members, l, &a->identity.self);
     for (size_t i = 0; i < a->checkpoint->heads.n; i++) {
         const change_id *id = &a->checkpoint->heads.v[i].id;
         for (; (c = map_get(&x->changes, id->b, HASH_BYTES)); id = &c->prev, count++)
-            intent_apply_as(in, c, ledger_standing(l, c));
+            intent_apply_as(in, c, ledger_change_status(l, c));
     }
     for (size_t i = 0; i < a->history->n; i++) {
         c = map_get(&x->changes, a->history->v[i].id.b, HASH_BYTES);
         if (c && !a->history->v[i].remnant) {
-            intent_apply_as(in, c, ledger_standing(l, c));
+            intent_apply_as(in, c, ledger_change_status(l, c));
             count++;
         }
     }

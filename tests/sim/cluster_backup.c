@@ -126,7 +126,7 @@ bool copy_is_named(const struct cnode *at, const struct cnode *n)
 {
     const struct agent *a = at->t.agent;
     const struct cnode *it = n->copy_of != NULL ? n->copy_of : n;
-    const struct member *m = members_find(a->members, &it->t.agent->is.self);
+    const struct cluster_member *m = members_find(a->members, &it->t.agent->identity.self);
     return m != NULL && m->cloned;
 }
 

@@ -50,9 +50,9 @@ bool __wrap_member_refute(struct members *m, const struct rumor *r)
     return !is(BROKEN_REFUTATION) && __real_member_refute(m, r);
 }
 
-void __real_intent_apply_as(struct intent *in, const struct change *c, enum standing standing);
-void __wrap_intent_apply_as(struct intent *in, const struct change *c, enum standing standing);
-void __wrap_intent_apply_as(struct intent *in, const struct change *c, enum standing standing)
+void __real_intent_apply_as(struct intent *in, const struct change *c, enum change_status standing);
+void __wrap_intent_apply_as(struct intent *in, const struct change *c, enum change_status standing);
+void __wrap_intent_apply_as(struct intent *in, const struct change *c, enum change_status standing)
 {
     struct change late = *c;
     if (is(BROKEN_ORDER))
@@ -70,14 +70,14 @@ bool __wrap_replay_take(struct replay *r, uint64_t n)
     return newest;
 }
 
-enum render_pair __real_hold_pair(
+enum render_pair __real_tunnel_pair_of(
     struct agent *a, const struct object *o, const char *node, struct err *ret_reason);
-enum render_pair __wrap_hold_pair(
+enum render_pair __wrap_tunnel_pair_of(
     struct agent *a, const struct object *o, const char *node, struct err *ret_reason);
-enum render_pair __wrap_hold_pair(
+enum render_pair __wrap_tunnel_pair_of(
     struct agent *a, const struct object *o, const char *node, struct err *ret_reason)
 {
-    return is(BROKEN_HOLD) ? PAIR_HELD : __real_hold_pair(a, o, node, ret_reason);
+    return is(BROKEN_HOLD) ? PAIR_HELD : __real_tunnel_pair_of(a, o, node, ret_reason);
 }
 
 void __real_agent_stream_look(struct agent *a);

@@ -277,7 +277,7 @@ static bool check_tunnel(struct cnode *n, const struct netlink *l)
     const struct agent *a = n->t.agent;
     const struct object *o = intent_get(a->intent, &l->owner);
     node_id peer;
-    if (o == NULL || !hold_peer_of(a, o, &peer))
+    if (o == NULL || !tunnel_pair_peer_of(a, o, &peer))
         return true; /* a mesh; or deleted, and about to go */
     struct cnode *other = node_of(n->c, &peer);
     if (other == NULL || disk_has(other, n, &o->id) || n->c->backups || n->c->timers)
@@ -304,12 +304,12 @@ static bool check_waits(struct cnode *n, const struct render_notes *notes)
     for (size_t i = 0; i < notes->n; i++) {
         const struct object *o = intent_get(a->intent, &notes->v[i].object);
         node_id peer;
-        if (!notes->v[i].pair || o == NULL || !hold_peer_of(a, o, &peer))
+        if (!notes->v[i].pair || o == NULL || !tunnel_pair_peer_of(a, o, &peer))
             continue;
         struct cnode *other = node_of(n->c, &peer);
-        const struct hold *there = other != NULL && other->member
-                                       ? hold_find(other->t.agent, &o->id)
-                                       : NULL;
+        const struct tunnel_pair *there = other != NULL && other->member
+                                              ? tunnel_pair_find(other->t.agent, &o->id)
+                                              : NULL;
         if (there != NULL && (there->ready || there->held))
             return cluster_fail(
                 n->c, "%s: %s (%s)", n->name, notes->v[i].reason.what, notes->v[i].reason.why);
@@ -351,7 +351,7 @@ static void look_for_lost(struct cluster *c)
         if (!n->member || n->dead || !n->sponsor || c->node[0].dead || !genesis->gossip)
             continue;
         if ((n->sponsor->gone || n->sponsor->lost) && n->t.agent->removed &&
-            !gossip_member(genesis->gossip, &n->t.agent->is.self, &life)) {
+            !gossip_member(genesis->gossip, &n->t.agent->identity.self, &life)) {
             n->member = false;
             n->lost = true;
         }
@@ -370,10 +370,10 @@ static bool check_members(struct cluster *c)
             struct member_life life = {0};
             if (i == j || !a->member || !b->member)
                 continue;
-            if (!gossip_member(a->t.agent->gossip, &b->t.agent->is.self, &life))
+            if (!gossip_member(a->t.agent->gossip, &b->t.agent->identity.self, &life))
                 return cluster_fail(c, "%s does not know %s", a->name, b->name);
             if ((c->compacts || c->timers) &&
-                !gossip_in_sync(a->t.agent->gossip, &b->t.agent->is.self))
+                !gossip_in_sync(a->t.agent->gossip, &b->t.agent->identity.self))
                 return cluster_fail(c, "%s and %s have different fingerprints", a->name, b->name);
             if (life.state != MEMBER_ALIVE)
                 return cluster_fail(c, "%s holds %s for %s", a->name, b->name,
@@ -395,7 +395,8 @@ static bool check_gone(struct cluster *c)
         for (unsigned j = 0; j < c->net.n; j++) {
             const struct cnode *other = &c->node[j];
             struct member_life life;
-            if (other->member && gossip_member(other->t.agent->gossip, &n->t.agent->is.self, &life))
+            if (other->member &&
+                gossip_member(other->t.agent->gossip, &n->t.agent->identity.self, &life))
                 return cluster_fail(
                     c, "%s is removed, %s holds it for a member", n->name, other->name);
         }
@@ -423,7 +424,7 @@ static bool check_decided(struct cnode *n)
     for (size_t i = 0; (o = intent_each(a->intent, -1, &i));) {
         const struct entry *x = intent_entry(a->intent, &o->id);
         for (size_t k = 0; k < x->revs_n; k++)
-            if (x->revs[k]->standing == STANDING_WAITS)
+            if (x->revs[k]->standing == CHANGE_PENDING)
                 return cluster_fail(n->c, "%s is still pending on %s", o->name, n->name);
     }
     return true;

@@ -125,7 +125,7 @@ static bool figure_restart(struct cluster *c)
     struct cnode *n = &c->node[2];
     make_vlan(n, 12);
     cluster_run_ms(c, 1000);
-    size_t streams = gossip_streams(n->t.agent->gossip, &n->t.agent->is.self);
+    size_t streams = gossip_streams(n->t.agent->gossip, &n->t.agent->identity.self);
     cnode_restart(n);
     for (unsigned i = 0; i < c->net.n; i++) {
         make_vlan(&c->node[1], 100 + i);
@@ -134,7 +134,7 @@ static bool figure_restart(struct cluster *c)
     make_vlan(n, 13);
     cluster_run_ms(c, 1000);
     life_reap(c, true);
-    bool continues = gossip_streams(n->t.agent->gossip, &n->t.agent->is.self) == streams;
+    bool continues = gossip_streams(n->t.agent->gossip, &n->t.agent->identity.self) == streams;
     printf("a node that restarts amid changes %s its stream\n",
         continues ? "continues" : "does NOT continue");
     return continues;

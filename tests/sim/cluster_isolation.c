@@ -32,7 +32,7 @@ static bool is_provisional(struct device d)
     if (d.n->dead || d.n->full || agent_paused(a) || !converge_at_rest(a) ||
         !netstate_link(reconcile_desired(a->converge->reconcile), d.link->name))
         return true;
-    const object_id *holder = ledger_vni_holder(a->ledger, (uint32_t)d.link->attr[NA_VX_ID].u);
+    const object_id *holder = ledger_vni_owner(a->ledger, (uint32_t)d.link->attr[NA_VX_ID].u);
     return !holder || ID_EQ(holder, &d.link->owner);
 }
 
@@ -68,7 +68,7 @@ bool check_isolation(struct cluster *c)
     for (struct cnode *n = c->node; n < c->node + c->net.n; n++) {
         const struct netstate *s = kernel_fake_state(n->t.kernel);
         if (!n->dead && n->t.agent && n->t.agent->founded)
-            n->id = n->t.agent->is.self;
+            n->id = n->t.agent->identity.self;
         for (size_t i = 0; i < s->links.n; i++)
             if (s->links.v[i].kind == LINK_VXLAN)
                 VEC_PUSH(&all, ((struct device){n, &s->links.v[i]}));

@@ -35,7 +35,7 @@ void __wrap_agent_removal_heard(struct agent *a, const node_id *by, const struct
         __real_agent_removal_heard(a, by, slot);
 }
 
-struct member;
+struct cluster_member;
 struct members;
 struct rumor;
 struct member_news;
@@ -43,11 +43,11 @@ bool member_believe(
     struct members *m, const struct rumor *r, time_ms now, struct member_news *news);
 
 bool __real_member_knows_better(
-    const struct members *m, const struct member *x, const struct rumor *r);
+    const struct members *m, const struct cluster_member *x, const struct rumor *r);
 bool __wrap_member_knows_better(
-    const struct members *m, const struct member *x, const struct rumor *r);
+    const struct members *m, const struct cluster_member *x, const struct rumor *r);
 bool __wrap_member_knows_better(
-    const struct members *m, const struct member *x, const struct rumor *r)
+    const struct members *m, const struct cluster_member *x, const struct rumor *r)
 {
     return without != OWN_WORD && __real_member_knows_better(m, x, r);
 }
@@ -86,7 +86,7 @@ static bool hold_each_other(struct cluster *c, const struct cnode *liar)
             if (i == j || a == liar || b == liar)
                 continue;
             if (!a->t.agent->gossip ||
-                !gossip_member(a->t.agent->gossip, &b->t.agent->is.self, &life) ||
+                !gossip_member(a->t.agent->gossip, &b->t.agent->identity.self, &life) ||
                 life.state != MEMBER_ALIVE)
                 return cluster_fail(c, "%s does not hold %s for alive", a->name, b->name);
         }
@@ -97,7 +97,7 @@ static bool hold_each_other(struct cluster *c, const struct cnode *liar)
 static bool hold_a_share(struct cluster *c, const struct cnode *liar)
 {
     for (unsigned i = 0; i < c->net.n; i++) {
-        uint64_t bytes = history_bytes(c->node[i].t.agent->history, &liar->t.agent->is.self);
+        uint64_t bytes = history_bytes(c->node[i].t.agent->history, &liar->t.agent->identity.self);
         if (&c->node[i] != liar && bytes > SHARE + 2 * LIAR_FLOOD_BYTES)
             return cluster_fail(c, "%s holds %llu bytes of the liar's changes", c->node[i].name,
                 (unsigned long long)bytes);
@@ -208,7 +208,7 @@ static void remove_it(struct cluster *c, struct cnode *liar)
 {
     struct ccall k;
     ccall_begin(&k, &c->node[0], "node.remove", "{'name':'%s','force':true}",
-        ID_TEXT(&liar->t.agent->is.self));
+        ID_TEXT(&liar->t.agent->identity.self));
     liar->gone = ccall_wait(&k, OTHERS_MS) != NULL;
     liar->member = false;
     if (!liar->gone)

@@ -20,11 +20,11 @@ static void check_votes(
     for (unsigned i = 0; i < s->votes_n; i++) {
         const struct vote *v = &s->votes[i];
         if (v->place < l->n &&
-            vote_verify(&a->is.cluster, s->round, hash, &l->v[v->place].key, v->signature))
+            vote_verify(&a->identity.cluster, s->round, hash, &l->v[v->place].key, v->signature))
             places |= 1U << v->place;
     }
     if (l->n ? 2 * (unsigned)__builtin_popcount(places) <= l->n
-             : !ID_EQ(&s->acceptor, &a->is.cluster))
+             : !ID_EQ(&s->acceptor, &a->identity.cluster))
         cluster_fail(n->c, "%s applies slot %llu without a majority", n->name,
             (unsigned long long)s->number);
 }
@@ -71,7 +71,7 @@ static void check_holders(struct cnode *n, const struct slot *s)
     for (size_t i = 0; s->granted && i < s->claims.n; i++) {
         const struct claim *x = &s->claims.v[i];
         const struct granted g = {strtoull(x->key, NULL, 10), x->holder};
-        if (!ID_EQ(ledger_holder(n->t.agent->ledger, x->type, x->key), &x->holder))
+        if (!ID_EQ(ledger_claim_owner(n->t.agent->ledger, x->type, x->key), &x->holder))
             cluster_fail(n->c, "%s is granted while another object holds it", x->key);
         if (x->type == CLAIM_VNI)
             map_set(&n->c->granted, &g, sizeof(g), n->c);

@@ -425,9 +425,9 @@ static void step_handover(struct cluster *c)
     for (unsigned i = 0; how == ABSENT_CUT_OFF && i < c->net.n; i++)
         net_cut(&c->net, i, n->i, i != n->i);
     life_apply(at, "{'op':'delete','kind':'overlay','name':'%s'}", ID_TEXT(&old));
-    for (int i = 0; i < 30 && ledger_vni_holder(at->t.agent->ledger, vni); i++)
+    for (int i = 0; i < 30 && ledger_vni_owner(at->t.agent->ledger, vni); i++)
         cluster_run_ms(c, 200);
-    steps_handovers[how] += !ledger_vni_holder(at->t.agent->ledger, vni);
+    steps_handovers[how] += !ledger_vni_owner(at->t.agent->ledger, vni);
     cluster_run_ms(c, below(c, 3) ? 0 : (time_ms)below(c, 6000));
     life_apply(at,
         "{'kind':'overlay','name':'ov%u','nodes':'all','spec':{'underlay':'eth2','vni':%u}}",

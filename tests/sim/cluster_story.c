@@ -84,7 +84,7 @@ static void look(struct story *s)
         if (!s->seen[i].founded)
             cluster_say(&s->c, "%s: is in the cluster", n->name);
         s->seen[i].founded = true;
-        s->seen[i].id = n->t.agent->is.self;
+        s->seen[i].id = n->t.agent->identity.self;
         if (n->t.agent->removed && !s->seen[i].removed)
             cluster_say(&s->c, "%s: hears that it is removed", n->name);
         s->seen[i].removed = n->t.agent->removed;

@@ -298,7 +298,7 @@ static void check_grants(struct cnode *at, unsigned number, const char *down)
     if (!ccall_wait(&k, GRANT_MS))
         cluster_fail(c, "%s refuses a change while %s is down: %s", at->name, down, ccall_code(&k));
     ccall_end(&k);
-    for (time_ms t = 0; !ledger_holder(at->t.agent->ledger, CLAIM_NAME, name); t += 100) {
+    for (time_ms t = 0; !ledger_claim_owner(at->t.agent->ledger, CLAIM_NAME, name); t += 100) {
         if (t >= GRANT_MS || c->failure[0]) {
             cluster_fail(c, "nothing is granted to %s while %s is down", at->name, down);
             return;

@@ -2,7 +2,7 @@
  */
 #include "agent/change_log.h"
 #include "agent/converge/published_state.h"
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "compaction.h"
 
 #define LAN(name, ageing) \
@@ -108,7 +108,8 @@ static void history(struct cluster *c, struct cnode *n)
     EXPECT(c, answers(n, "status", "{}", "\"collected\""));
     cnode_restart(n);
     world_run(c, 5000);
-    EXPECT(c, n->t.agent->seat->number == 0); /* its shorter history is not taken for a backup */
+    EXPECT(c, n->t.agent->voter_incarnation->number ==
+                  0); /* its shorter history is not taken for a backup */
     change_id young = change(n, LAN("lan", 303));
     EXPECT(c,
         answers(n, "change.undo", what("{'change':'%s','yes':true}", ID_TEXT(&young)), "result"));
@@ -131,7 +132,9 @@ static void history_days(struct cluster *c, struct cnode *n)
 /* Two of three clocks are wrong, that of the proposer among them. */
 static void wrong_clocks(struct cluster *c, struct cnode *n)
 {
-    struct cnode *right = ID_CMP(&n[0].t.agent->is.self, &n[1].t.agent->is.self) > 0 ? n : n + 1;
+    struct cnode *right = ID_CMP(&n[0].t.agent->identity.self, &n[1].t.agent->identity.self) > 0
+                              ? n
+                              : n + 1;
     for (unsigned i = 0; i < c->net.n; i++)
         n[i].wall_off = &n[i] == right ? 0 : 100LL * DAY_MS;
     AWAIT(c, ROUND_MS, answers(right, "doctor", "{}", "younger than history_days"));
@@ -310,7 +313,7 @@ static void cloned(struct cluster *c, struct cnode *n)
     world_split(c, 0x12);
     for (int i = 0; i < 6; i++)
         change(&n[3 + i % 2], what("{'kind':'switch','name':'s%d','nodes':'n4','spec':{}}", i));
-    const struct identity is = n[3].t.agent->is;
+    const struct identity is = n[3].t.agent->identity;
     uint64_t last = checkpoint_seq(n->t.agent->checkpoint, &is.self, is.stream);
     world_run(c, 8000);
     net_heal(&c->net);
@@ -326,7 +329,7 @@ static void cloned_before(struct cluster *c, struct cnode *n)
     backup_take(&n[3]);
     change(&n[3], LAN("lan", 301));
     collect(n);
-    const node_id id = n[3].t.agent->is.self;
+    const node_id id = n[3].t.agent->identity.self;
     cnode_crash(&n[3]);
     world_split(c, 8);
     backup_force_back(&n[3]);
@@ -445,7 +448,7 @@ static void new_line(struct cluster *c, struct cnode *n)
 static void share(struct cluster *c, struct cnode *n)
 {
     churn(&n[1]);
-    uint64_t bytes = history_bytes(n->t.agent->history, &n[1].t.agent->is.self);
+    uint64_t bytes = history_bytes(n->t.agent->history, &n[1].t.agent->identity.self);
     for (int i = 0; i < 2; i++) {
         test_agent_limit(&n[i].t, bytes * STORE_SHARES);
         cnode_restart(&n[i]);
@@ -464,7 +467,8 @@ static void lie(struct cnode *n, const char *snapshot)
     struct checkpoint k = {.bytes = (uint32_t)strlen(snapshot)};
     struct piece part = {0};
     struct buf b = BUF_INIT;
-    checkpoint_set(&k, &(struct head){{a->is.self, a->is.stream + k.bytes, 1000}, .hlc = a->hlc});
+    checkpoint_set(
+        &k, &(struct head){{a->identity.self, a->identity.stream + k.bytes, 1000}, .hlc = a->hlc});
     crypto_digest(part.hash.b, HASH_BYTES, snapshot, k.bytes);
     if (k.bytes)
         VEC_PUSH(&k.pieces, part);

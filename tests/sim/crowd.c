@@ -329,7 +329,7 @@ void crowd_start_all(struct crowd *c, time_ms over_ms)
 void crowd_start_warm(struct crowd *c)
 {
     for (unsigned i = 0; i < c->n; i++) {
-        struct member *x;
+        struct swim_member *x;
         crowd_start(&c->node[i]);
         struct members *m = c->node[i].g->members;
         for (size_t k = 0; (x = members_each(m, &k));) {

@@ -58,7 +58,8 @@ void tally_note(
 static void on_action(struct crowd_node *x, const struct gossip_action *a)
 {
     struct crowd *c = x->crowd;
-    const struct member *now = a->type == GA_MEMBER ? members_get(x->g->members, &a->member) : NULL;
+    const struct swim_member *now = a->type == GA_MEMBER ? members_get(x->g->members, &a->member)
+                                                         : NULL;
     if (now && now->state == a->state)
         tally_note(
             c->ctx, crowd_find(c, &a->member)->index, a->state, now->incarnation, crowd_now(c));

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "ledger.h"
 
 /* --- wrapped by the linker --- */
@@ -54,13 +54,14 @@ WRAP(const struct term *, ledger_term, const struct ledger *l)
 
 WRAP(bool, agent_decides, const struct agent *a)
 {
-    return (variant == FOUNDER && ID_EQ(&a->is.self, &a->is.cluster)) || __real_agent_decides(a);
+    return (variant == FOUNDER && ID_EQ(&a->identity.self, &a->identity.cluster)) ||
+           __real_agent_decides(a);
 }
 
-WRAP(void, seat_note, struct member *m, const struct mark *its)
+WRAP(void, voter_incarnation_note, struct cluster_member *m, const struct mark *its)
 {
     if (variant != BACKUP)
-        __real_seat_note(m, its);
+        __real_voter_incarnation_note(m, its);
 }
 
 WRAP(bool, gossip_is_barred, const struct gossip *g, const struct change_place *at)
@@ -71,7 +72,7 @@ WRAP(bool, gossip_is_barred, const struct gossip *g, const struct change_place *
 WRAP(bool, agent_leave_work, struct agent *a)
 {
     if (variant == HAND_OVER)
-        a->join.heirs.n = 0;
+        a->join.successors.n = 0;
     return __real_agent_leave_work(a);
 }
 

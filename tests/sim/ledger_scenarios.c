@@ -1,6 +1,6 @@
 /* ledger_scenarios.c: each begins with a cluster at rest, and is followed by a healed network and
  * world_rest. */
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "ledger.h"
 
 static void leave(struct cnode *n)
@@ -78,7 +78,7 @@ static void candidates_cut_off(struct cluster *c, struct cnode *n)
 /* Two nodes are named, do not hear of it, and are told to leave. The majority needs them. */
 static void named_unawares(struct cluster *c, struct cnode *n)
 {
-    for (unsigned i = 0; i < 200000 && !n[0].t.agent->seat->signing; i++)
+    for (unsigned i = 0; i < 200000 && !n[0].t.agent->voter_incarnation->signing; i++)
         net_run(&c->net, c->net.now_us + SYNC_MIN_US / 2);
     world_split(c, 1);
     for (unsigned i = 1; i < 3; i++) {
@@ -117,7 +117,7 @@ static void restarts(struct cluster *c, struct cnode *n)
         claim(&n[i % 3], 200 + i);
     }
     for (unsigned k = 0; k < 3; k++)
-        EXPECT(c, n[k].t.agent->seat->number == 0); /* a crash is no restore */
+        EXPECT(c, n[k].t.agent->voter_incarnation->number == 0); /* a crash is no restore */
 }
 
 static void full_disk(struct cluster *c, struct cnode *n)
@@ -296,8 +296,9 @@ static void cloned_acceptor(struct cluster *c, struct cnode *n)
 {
     backup_take(&n[0]);
     backup_copy(&n[0]);
-    for (unsigned i = 0; i < 60 && ledger_is_acceptor(n[1].t.agent->ledger,
-                                       &n[1].t.agent->is.cluster, &n[0].t.agent->is.self);
+    for (unsigned i = 0;
+         i < 60 && ledger_is_acceptor(n[1].t.agent->ledger, &n[1].t.agent->identity.cluster,
+                       &n[0].t.agent->identity.self);
          i++) {
         claim(&n[1 + i % 3], 100 + i);
         world_run(c, 10000);

@@ -1,5 +1,5 @@
 /* ledger_world.c: what operators do in the ledger's scenarios, and what holds at rest. */
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "ledger.h"
 
 struct cnode *world_join(struct cluster *c, struct cnode *sponsor)
@@ -36,25 +36,26 @@ void world_split(struct cluster *c, unsigned side)
             net_cut(&c->net, a, b, (side >> a ^ side >> b) & 1);
 }
 
-static bool is_seated(const struct cnode *n)
+static bool is_eligible(const struct cnode *n)
 {
     const struct agent *a = n->t.agent;
     struct acceptors l = quorum_acceptors(a);
-    int place = acceptors_place(&l, &a->is.self);
-    return place >= 0 && (l.n == 1 ? agent_decides(a) : l.v[place].seat == a->seat->number);
+    int place = acceptors_place(&l, &a->identity.self);
+    return place >= 0 && (l.n == 1 ? agent_decides(a)
+                                   : l.v[place].voter_incarnation == a->voter_incarnation->number);
 }
 
 static bool acceptors_are_complete(const struct cluster *c)
 {
-    unsigned members = 0, seated = 0, listed = 0;
+    unsigned members = 0, eligible = 0, listed = 0;
     for (const struct cnode *n = c->node; n < c->node + c->net.n; n++) {
         if (!n->member || n->dead)
             continue;
         members++;
-        seated += is_seated(n);
+        eligible += is_eligible(n);
         listed = quorum_acceptors(n->t.agent).n;
     }
-    return seated == listed && listed == (members < 3 ? 1 : members < 5 ? 3 : 5);
+    return eligible == listed && listed == (members < 3 ? 1 : members < 5 ? 3 : 5);
 }
 
 /* Every member reaches a majority, and no claim is held by an object that nobody has. */
@@ -93,7 +94,7 @@ void claim_ask(struct cnode *n, unsigned vni)
 
 bool claim_is_held(const struct cnode *n, unsigned vni)
 {
-    return !n->dead && ledger_holder(n->t.agent->ledger, CLAIM_VNI, what("%u", vni));
+    return !n->dead && ledger_claim_owner(n->t.agent->ledger, CLAIM_VNI, what("%u", vni));
 }
 
 void claim(struct cnode *n, unsigned vni)

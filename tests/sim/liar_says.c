@@ -51,7 +51,7 @@ static node_id node(struct mouth *m)
     const struct cnode *x = &c->node[below(m, c->net.n)];
     node_id id = {{0}};
     if (x->t.agent != NULL && below(m, 10) != 0)
-        return x->t.agent->is.self;
+        return x->t.agent->identity.self;
     if (below(m, 2))
         rng_bytes(m->dice, id.b, sizeof(id.b));
     return id;
@@ -80,7 +80,7 @@ static struct stream_key stream(struct mouth *m)
     if (below(m, 8) == 0)
         key = (struct stream_key){0}; /* the ledger */
     else if (ID_IS_ZERO(&key.origin))
-        key.origin = m->n->t.agent->is.self;
+        key.origin = m->n->t.agent->identity.self;
     return key;
 }
 
@@ -148,7 +148,7 @@ static void say_record(struct mouth *m, enum message_type type)
     if (type == MESSAGE_SLOT)
         r.key = (struct stream_key){0};
     else if (stream_key_is_ledger(&r.key))
-        r.key.origin = m->n->t.agent->is.self;
+        r.key.origin = m->n->t.agent->identity.self;
     struct buf b = stored(m, &r.key, 1 + below(m, 20));
     r.p = b.p;
     r.n = b.n;
@@ -262,11 +262,11 @@ static void say_fact(struct mouth *m, enum message_type type)
     const struct agent *a = m->n->t.agent;
     uint8_t signature[SIGNATURE_BYTES];
     struct buf b = BUF_INIT;
-    node_id id = below(m, 4) ? a->is.self : node(m);
+    node_id id = below(m, 4) ? a->identity.self : node(m);
     (void)type;
     version(m, &id);
     buf_add(&b, context, sizeof(context));
-    buf_add(&b, a->is.cluster.b, sizeof(a->is.cluster.b));
+    buf_add(&b, a->identity.cluster.b, sizeof(a->identity.cluster.b));
     buf_add(&b, m->body.p, m->body.n);
     struct value *v = value_map();
     value_set_int(v, below(m, 2) ? "objects" : "vnis", (int64_t)number(m, INT64_MAX));
@@ -274,7 +274,7 @@ static void say_fact(struct mouth *m, enum message_type type)
     value_to_msgpack(v, &blob);
     value_free(v);
     buf_add(&b, blob.p, blob.n);
-    crypto_sign_message(&a->is.key, b.p, b.n, signature);
+    crypto_sign_message(&a->identity.key, b.p, b.n, signature);
     buf_add(&m->body, signature, sizeof(signature));
     buf_add(&m->body, blob.p, blob.n);
     buf_done(&blob);
@@ -355,9 +355,9 @@ static void say_removed(struct mouth *m, enum message_type type)
         buf_done(&b);
         return;
     }
-    const struct member *x = a->members->v[below(m, a->members->n)];
+    const struct cluster_member *x = a->members->v[below(m, a->members->n)];
     VEC_PUSH(&s.removals, ((struct removal){.node = x->is.id, .key = x->is.key}));
-    slot_sign(&s, &a->is.self, &a->is.key);
+    slot_sign(&s, &a->identity.self, &a->identity.key);
     slot_encode(&s, &m->body);
     slot_done(&s);
 }
@@ -368,17 +368,17 @@ static void say_removed(struct mouth *m, enum message_type type)
 static void usurp(struct mouth *m, struct slot *ret)
 {
     const struct agent *a = m->n->t.agent;
-    const struct member *x = a->members->v[below(m, a->members->n)];
+    const struct cluster_member *x = a->members->v[below(m, a->members->n)];
     ledger_next(a->ledger, ret);
     ret->voted = true;
     ret->line = below(m, 2);
     ret->acceptors.n = 1;
-    crypto_key_public(&a->is.key, &ret->acceptors.v[0].key);
+    crypto_key_public(&a->identity.key, &ret->acceptors.v[0].key);
     if (below(m, 2)) {
         rng_bytes(m->dice, ret->change.b, HASH_BYTES);
         VEC_PUSH(&ret->removals, ((struct removal){.node = x->is.id, .key = x->is.key}));
     }
-    slot_decide_alone(ret, &a->is.cluster, &a->is.self, &a->is.key);
+    slot_decide_alone(ret, &a->identity.cluster, &a->identity.self, &a->identity.key);
 }
 
 static void say_usurped(struct mouth *m, enum message_type type)
@@ -401,7 +401,7 @@ static void say_ballot(struct mouth *m, enum message_type type)
 {
     struct buf body = BUF_INIT, whole = BUF_INIT;
     struct slot s;
-    struct ballot_message x = {.kind = 1 + (unsigned)below(m, BALLOT_KINDS - 1), .seated = true};
+    struct ballot_message x = {.kind = 1 + (unsigned)below(m, BALLOT_KINDS - 1), .eligible = true};
     (void)type;
     usurp(m, &s);
     slot_body_encode(&s, &body);
@@ -464,7 +464,7 @@ void liar_says(struct cnode *n)
     size_t i = below(&m, ARRAY_LEN(messages));
     cnode_enter(n);
     messages[i].say(&m, messages[i].type);
-    mouth_adds(m.g, &to->t.agent->is.self, messages[i].type, m.body.p, m.body.n);
+    mouth_adds(m.g, &to->t.agent->identity.self, messages[i].type, m.body.p, m.body.n);
     buf_done(&m.body);
     agent_gossip_event(n->t.agent, &(struct gossip_event){.type = GE_TIMER});
     net_wake(&c->net, n->i);

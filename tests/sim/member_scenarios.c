@@ -1,6 +1,6 @@
 /* member_scenarios.c: scenarios about restores, splits, and nodes that leave or join again. They
  * are listed in ledger_scenarios.c. */
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "ledger.h"
 
 static struct intent *intent_of(const struct cnode *n)
@@ -42,8 +42,9 @@ void restored_after_restarts(struct cluster *c, struct cnode *n)
     n[2].t.restored = true;
     backup_force_back(&n[2]);
     n[2].t.restored = false;
-    const struct member *seen = members_find(n[0].t.agent->members, &n[2].t.agent->is.self);
-    AWAIT(c, 5000, seen->seat == n[2].t.agent->seat->number);
+    const struct cluster_member *seen = members_find(
+        n[0].t.agent->members, &n[2].t.agent->identity.self);
+    AWAIT(c, 5000, seen->voter_incarnation == n[2].t.agent->voter_incarnation->number);
     world_rest(c);
     cnode_crash(&n[1]);
     claim(&n[0], 100);
@@ -223,7 +224,7 @@ static struct cnode *join_namesakes(struct cluster *c, struct cnode *n)
 void namesake_is_renamed(struct cluster *c, struct cnode *n)
 {
     struct cnode *second = join_namesakes(c, n);
-    const char *params = what("{'name':'%s','to':'n5'}", ID_TEXT(&second->t.agent->is.self));
+    const char *params = what("{'name':'%s','to':'n5'}", ID_TEXT(&second->t.agent->identity.self));
     EXPECT(c, answers(&n[0], "node.rename", params, "result"));
     snprintf(second->name, sizeof(second->name), "%s", "n5");
     world_run(c, 3000);

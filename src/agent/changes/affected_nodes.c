@@ -90,7 +90,7 @@ static void touch_far(struct touched *t, const struct intent *after, const objec
 static void touch_counting(struct touched *t, const struct confirmation *x)
 {
     for (size_t i = 0; x && i < t->a->members->n; i++) {
-        const struct member *m = t->a->members->v[i];
+        const struct cluster_member *m = t->a->members->v[i];
         if (confirmation_place(x, "nodes", &m->is.id) >= 0 &&
             (member_is_reached(m) || confirmation_place(x, "away", &m->is.id) < 0))
             touch_named(t, m->name);
@@ -102,8 +102,8 @@ void touched_others(const struct agent *a, const struct change *c, const struct 
 {
     struct touched t = {.a = a, .names = MAP_INIT, .is = mem_alloc(a->members->n + 1)};
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
+        const struct cluster_member *m = a->members->v[i];
+        if (m->is.removed || ID_EQ(&m->is.id, &a->identity.self))
             continue;
         if (after && !intent_node(after, ID_TEXT(&m->is.id)))
             continue; /* who is taken out does nothing for it: its network stays as it is */
@@ -168,7 +168,7 @@ bool touched_wholly(const struct agent *a, const struct change *c)
             continue;
         removes |= op->type == OP_DELETE && strcmp(op->object->name, a->node) == 0;
         renames |= op->type == OP_PUT && object_node_id(op->object, &id, NULL) &&
-                   ID_EQ(&id, &a->is.self);
+                   ID_EQ(&id, &a->identity.self);
     }
     return removes && renames;
 }

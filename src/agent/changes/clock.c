@@ -29,7 +29,7 @@ time_ms clock_median(const time_ms *v, size_t n)
 }
 
 /* What the clock of this member is ahead of ours. */
-static bool member_ahead(const struct agent *a, const struct member *m, time_ms *ret)
+static bool member_ahead(const struct agent *a, const struct cluster_member *m, time_ms *ret)
 {
     struct member_life life;
     if (!member_is_reached(m) || !gossip_member(a->gossip, &m->is.id, &life) || !life.clocked)
@@ -76,7 +76,7 @@ int agent_clock_gate(const struct agent *a, bool force, struct err *e)
 void agent_clock_follow(struct agent *a, const struct change *c)
 {
     time_ms stamp = hlc_wall(c->hlc), latest = agent_wall(a) + CLOCK_FOLLOW_MS, behind;
-    bool ours = ID_EQ(&c->origin, &a->is.self);
+    bool ours = ID_EQ(&c->origin, &a->identity.self);
     if (ours || stamp <= latest || hlc_wall(a->hlc) > latest /* our own clock is not set */ ||
         (agent_clock_behind(a, &behind) && stamp <= latest + behind))
         hlc_seen(&a->hlc, c->hlc);

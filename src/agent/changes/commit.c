@@ -14,7 +14,7 @@
 #include "agent/changes/preflight.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/near.h"
+#include "agent/converge/incremental.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/vni_reuse.h"
@@ -50,20 +50,21 @@ static void intake_free(struct intake *t)
 
 void agent_accept(struct agent *a, const struct change *c)
 {
-    near_change(a, c);
+    incremental_change(a, c);
     agent_ledger_change(a, c);
     vni_reuse_change(a, c);
-    if (ID_EQ(&c->origin, &a->is.self) && ledger_standing(a->ledger, c) == STANDING_COUNTS)
-        agent_trial_passed(a, c);
+    if (ID_EQ(&c->origin, &a->identity.self) &&
+        ledger_change_status(a->ledger, c) == CHANGE_COMMITTED)
+        incoming_preflight_passed(a, c);
     agent_clock_follow(a, c);
     history_add(a->history, c);
     confirmations_note(a, c, false);
     check_accepted(a, &c->id);
-    if (a->join.waiter && !ID_EQ(&c->origin, &a->is.self))
+    if (a->join.waiter && !ID_EQ(&c->origin, &a->identity.self))
         return; /* the cluster's past would use up the journal's rate limit */
     agent_log(a, LOG_INFO, "change %.8s by %s%s%s: %zu operation%s%s%s", ID_TEXT(&c->id), c->author,
-        ID_EQ(&c->origin, &a->is.self) ? "" : " on ",
-        ID_EQ(&c->origin, &a->is.self) ? "" : members_name(a->members, &c->origin), c->ops_n,
+        ID_EQ(&c->origin, &a->identity.self) ? "" : " on ",
+        ID_EQ(&c->origin, &a->identity.self) ? "" : members_name(a->members, &c->origin), c->ops_n,
         c->ops_n == 1 ? "" : "s", c->message[0] ? ": " : "", c->message);
 }
 
@@ -80,10 +81,10 @@ static bool history_has(const struct history *h, const struct admission *x)
 bool introductions_end(struct agent *a)
 {
     bool ended = false;
-    struct member *m;
+    struct cluster_member *m;
     for (size_t i = 0; (m = members_each_introduced(a->members, &i));) {
         const struct admission *x = &m->let_in.v[0];
-        const struct member *by = members_find(a->members, &x->by);
+        const struct cluster_member *by = members_find(a->members, &x->by);
         bool late = ledger_stream_limit(a->ledger, &x->by, x->stream) < x->seq;
         bool by_nobody = by && by->is.introduced && by->is.removed;
         m->is.removed = late || by_nobody || history_has(a->history, x) ||
@@ -98,14 +99,14 @@ void agent_moved(struct agent *a, bool nodes_changed)
 {
     nodes_changed |= introductions_end(a);
     if (nodes_changed) {
-        near_beyond(a);
+        incremental_invalidate(a);
         agent_ledger_members(a);
-        members_refresh(a->members, a->intent, a->ledger, &a->is.cluster);
+        members_refresh(a->members, a->intent, a->ledger, &a->identity.cluster);
         agent_name_read(a);
         agent_gossip_members(a);
         agent_announce(a, &(struct agent_event){.type = AE_NODES_CHANGED});
     }
-    agent_intent_moved(a);
+    agent_intent_changed(a);
     jobs_arrived(a);
     agent_announce(a, &(struct agent_event){.type = AE_INTENT_CHANGED});
 }
@@ -124,7 +125,7 @@ static void intake_accept(struct intake *t)
             continue; /* a snapshot has overtaken it */
         if (x->change) {
             nodes |= members_note(a->members, x->change);
-            if (ID_EQ(&x->change->origin, &a->is.self))
+            if (ID_EQ(&x->change->origin, &a->identity.self))
                 agent_stream_returned(a, x->change);
             agent_accept(a, x->change);
         } else {

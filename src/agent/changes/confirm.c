@@ -13,7 +13,7 @@
 
 /* --- the request ------------------------------------------------------------------------------ */
 
-static void check_version(const struct member *m, struct errs *ret_old)
+static void check_version(const struct cluster_member *m, struct errs *ret_old)
 {
     if (m->fact && !value_get_bool(m->fact, "confirms", false))
         err_set(errs_add(ret_old), ERR_KERNEL_LACKS,
@@ -45,10 +45,10 @@ struct value *confirm_request(
     value_set_int(v, "at", agent_wall(a));
     value_set_int(v, "for_s", for_s);
     value_set(v, "vnis", vnis_of(a, d->change, OP_DELETE));
-    value_add(nodes, value_text(ID_TEXT(&a->is.self)));
+    value_add(nodes, value_text(ID_TEXT(&a->identity.self)));
     touched_others(a, d->change, d->after, &names);
     for (size_t i = 0; i < names.n; i++) {
-        const struct member *m = members_named(a->members, names.v[i]);
+        const struct cluster_member *m = members_named(a->members, names.v[i]);
         if (!m)
             continue;
         value_add(nodes, value_text(ID_TEXT(&m->is.id)));
@@ -188,7 +188,7 @@ static int only_waiting(const struct agent *a, const char *author, change_id *re
         words_add(&ids, what("%.8s", ID_TEXT(&x->change)));
         any = x;
         n++;
-        if (ID_EQ(&row->origin, &a->is.self) && strcmp(row->author, author) == 0) {
+        if (ID_EQ(&row->origin, &a->identity.self) && strcmp(row->author, author) == 0) {
             own = x;
             own_n++;
         }
@@ -257,8 +257,8 @@ static time_ms standby_ms(const struct agent *a)
 {
     size_t place = 0;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        place += member_is_reached(m) && ID_CMP(&m->is.id, &a->is.self) < 0;
+        const struct cluster_member *m = a->members->v[i];
+        place += member_is_reached(m) && ID_CMP(&m->is.id, &a->identity.self) < 0;
     }
     return CONFIRM_STANDBY_MS + turn_ms(place);
 }
@@ -267,7 +267,7 @@ static time_ms standby_ms(const struct agent *a)
 static time_ms put_back_at(const struct agent *a, const struct confirmation *x)
 {
     const struct value *nodes = value_get(x->request, "nodes");
-    int place = confirmation_place(x, "nodes", &a->is.self);
+    int place = confirmation_place(x, "nodes", &a->identity.self);
     time_ms at = confirmation_until(x);
     if (members_count(a->members) == 1)
         return at;

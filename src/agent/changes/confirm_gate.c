@@ -6,7 +6,7 @@
 #include "agent/changes/put_back.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/around.h"
+#include "intent/scope.h"
 #include "rules/admission.h"
 #include "rules/rules.h"
 

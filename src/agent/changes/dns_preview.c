@@ -24,14 +24,15 @@ static void add_step(const struct edit *x, const char *op, const char *text, con
 static void compare_field(
     const struct edit *x, const char *node, const char *field, const char *noun)
 {
-    const struct value *was = dns_field(x->was, field, node), *is = dns_field(x->is, field, node);
+    const struct value *before = dns_field(x->was, field, node),
+                       *after = dns_field(x->is, field, node);
     struct buf list = BUF_INIT;
-    for (size_t i = 0; value_is(is, VALUE_LIST) && i < is->n && i < DNS_VALUES_MAX; i++)
-        buf_printf(&list, " %s", value_is(is->v[i], VALUE_TEXT) ? is->v[i]->s : "?");
-    if (was && !is)
+    for (size_t i = 0; value_is(after, VALUE_LIST) && i < after->n && i < DNS_VALUES_MAX; i++)
+        buf_printf(&list, " %s", value_is(after->v[i], VALUE_TEXT) ? after->v[i]->s : "?");
+    if (before && !after)
         add_step(x, "dns-delete", what("remove the %s of %s", noun, x->object->name),
             "no longer wanted");
-    else if (is && !(was && value_equal(was, is)))
+    else if (after && !(before && value_equal(before, after)))
         add_step(x, "dns-set", what("set the %s of %s:%s", noun, x->object->name, buf_cstr(&list)),
             "wanted");
     buf_done(&list);
@@ -43,7 +44,7 @@ void dns_preview(const struct agent *a, const struct draft *d, const struct nets
     for (size_t i = 0; a->founded && i < d->change->ops_n; i++) {
         struct edit x = {.object = d->change->ops[i].object, .operations = operations};
         const char *port;
-        if (!(K_LEADS_OUT & 1u << x.object->kind))
+        if (!(K_WITH_GATEWAY & 1u << x.object->kind))
             continue;
         x.was = intent_get(a->intent, &x.object->id);
         x.is = intent_get(d->after, &x.object->id);

@@ -18,7 +18,7 @@
 #include "agent/changes/known_kinds.h"
 #include "agent/changes/lacp_sides.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/vicinity.h"
+#include "agent/converge/scope_render.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/removal.h"
@@ -27,9 +27,9 @@
 #include "agent/stream.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/around.h"
 #include "intent/diff.h"
 #include "intent/lineage.h"
+#include "intent/scope.h"
 #include "intent/undo.h"
 #include "netcfg/validate/validate.h"
 #include "rules/admission.h"
@@ -80,7 +80,7 @@ static void undo_keep_vnis(
         struct value *spec = next < docs->n ? value_get(docs->v[next++], "spec") : NULL;
         const struct object anew = {.nodes = was->nodes, .spec = spec};
         uint32_t vni = past_vni(&vnis, &was->id);
-        if (spec && vni && !ledger_vni_holder(a->ledger, vni) &&
+        if (spec && vni && !ledger_vni_owner(a->ledger, vni) &&
             !ledger_is_foreign(a->ledger, vni) && vni_reuse_check(a, &anew, vni, &ignored) == 0)
             value_set_int(spec, "vni", vni);
     }
@@ -133,16 +133,16 @@ static void after_whole(const struct agent *a, struct draft *d)
 /* A small change is judged by what is around it. */
 static void after_make(const struct agent *a, struct draft *d)
 {
-    struct around around;
-    if (!intent_around(a->intent, a->ledger, d->change, &around)) {
+    struct change_scope scope;
+    if (!change_scope_find(a->intent, a->ledger, d->change, &scope)) {
         after_whole(a, d);
         return;
     }
-    d->before = intent_part(a->intent, &around);
-    d->after = intent_part(a->intent, &around);
-    d->ledger = ledger_part(a->ledger, &around.ids);
+    d->before = intent_of_scope(a->intent, &scope);
+    d->after = intent_of_scope(a->intent, &scope);
+    d->ledger = ledger_part(a->ledger, &scope.ids);
     intent_apply(d->after, d->change);
-    around_done(&around);
+    change_scope_done(&scope);
 }
 
 int draft_seal(struct draft *d, const struct key_secret *key, struct err *e)
@@ -166,7 +166,7 @@ static void draft_claims(const struct agent *a, struct draft *d)
 {
     struct change *c = d->change;
     if (d->provisional)
-        ledger_pick_vnis(a->ledger, a->intent, &a->is.self, c);
+        ledger_pick_vnis(a->ledger, a->intent, &a->identity.self, c);
     for (size_t i = 0; i < c->ops_n; i++)
         c->ops[i].claims = d->provisional || d->new_line ? OP_CLAIMS_PROVISIONAL : OP_CLAIMS_WAITS;
 }
@@ -181,11 +181,11 @@ static int draft_stamp(struct agent *a, struct draft *d)
         draft_claims(a, d);
     lineage_stamp(a->intent, c, d->by_operator, agent_wall(a));
     d->hlc = a->hlc;
-    c->cluster = a->is.cluster;
-    c->origin = a->is.self;
+    c->cluster = a->identity.cluster;
+    c->origin = a->identity.self;
     agent_stream_next(a, c);
     c->hlc = hlc_now(&d->hlc, agent_wall(a));
-    int r = draft_seal(d, &a->is.key, &e);
+    int r = draft_seal(d, &a->identity.key, &e);
     if (r < 0)
         return draft_err(d, &e);
     hex_encode(d->change->root, 2, d->plan);
@@ -233,7 +233,7 @@ static int draft_ledger(struct agent *a, struct draft *d)
     /* Our own removal goes through the queue: its limits have to include this change. */
     bool decides = r == 0 && (d->new_line || (agent_decides(a) && !d->slot.acceptors.n));
     if (decides)
-        slot_decide_alone(&d->slot, &a->is.cluster, &a->is.self, &a->is.key);
+        slot_decide_alone(&d->slot, &a->identity.cluster, &a->identity.self, &a->identity.key);
     if (r == 0)
         r = ledger_apply(d->ledger, &d->slot, &e);
     if (!decides) /* judged as if it were granted; that is decided elsewhere, or later */
@@ -251,11 +251,12 @@ static int draft_verdicts(struct agent *a, struct draft *d, const struct verdict
         if (op->type != OP_PUT)
             continue;
         object_id id = op->object->id;
-        const struct verdict *is = admission_verdict(v, &id);
-        const struct verdict *was = admission_verdict(a->verdicts, &id);
-        if (!is || is->type == VERDICT_ADMITTED || (was && was->type != VERDICT_ADMITTED))
+        const struct verdict *after = admission_verdict(v, &id);
+        const struct verdict *before = admission_verdict(a->verdicts, &id);
+        if (!after || after->type == VERDICT_ADMITTED ||
+            (before && before->type != VERDICT_ADMITTED))
             continue;
-        struct err e = is->reason;
+        struct err e = after->reason;
         err_at(&e, "/docs/%zu", d->doc_of_op[i]);
         int r = draft_err(d, &e);
         first = first ? first : r;
@@ -309,7 +310,7 @@ void draft_rules_again(struct agent *a, struct draft *d)
 
 const char *draft_self(const struct agent *a, const struct draft *d)
 {
-    const struct object *o = a->founded ? intent_node(d->after, ID_TEXT(&a->is.self)) : NULL;
+    const struct object *o = a->founded ? intent_node(d->after, ID_TEXT(&a->identity.self)) : NULL;
     return o ? o->name : a->node;
 }
 
@@ -331,10 +332,10 @@ static void drop_warnings_of_others(const struct agent *a, struct draft *d, size
         size_t op = w->code == ERR_MANAGEMENT ? strtoul(w->at + sizeof(head) - 1, NULL, 10)
                                               : d->change->ops_n;
         const object_id *id = op < d->change->ops_n ? &d->change->ops[op].object->id : NULL;
-        const struct object *was = id ? intent_get(a->intent, id) : NULL;
-        const struct object *is = id ? intent_get(d->after, id) : NULL;
-        if (!id || (was && intent_on_node(a->intent, was, a->node)) ||
-            (is && intent_on_node(d->after, is, draft_self(a, d))))
+        const struct object *before = id ? intent_get(a->intent, id) : NULL;
+        const struct object *after = id ? intent_get(d->after, id) : NULL;
+        if (!id || (before && intent_on_node(a->intent, before, a->node)) ||
+            (after && intent_on_node(d->after, after, draft_self(a, d))))
             d->warnings.v[kept++] = *w;
     }
     d->warnings.n = kept;
@@ -342,9 +343,9 @@ static void drop_warnings_of_others(const struct agent *a, struct draft *d, size
 
 /* near: of a draft that is judged by what is around it; NULL: by the whole. */
 static int kernel_judge(
-    struct agent *a, struct draft *d, const struct netstate *host, struct vicinity *near)
+    struct agent *a, struct draft *d, const struct netstate *host, struct scope_render *incremental)
 {
-    const struct netstate *actual = near ? &near->actual : host;
+    const struct netstate *actual = incremental ? &incremental->actual : host;
     size_t errs = d->errs.n, warnings = d->warnings.n;
     int r = validate_change(d->after, d->ledger, draft_self(a, d), d->change->ops, d->change->ops_n,
         actual, a->kernel->ops->features(a->kernel), &d->errs, &d->warnings);
@@ -354,7 +355,7 @@ static int kernel_judge(
     if (r == 0)
         r = lacp_sides_check(a, d);
     if (r == 0)
-        draft_preview(a, d, host, near);
+        draft_preview(a, d, host, incremental);
     return r;
 }
 
@@ -400,19 +401,19 @@ static void compare(struct agent *a, const struct draft *d, size_t errs, size_t 
 
 int draft_kernel(struct agent *a, struct draft *d)
 {
-    struct vicinity near = {0};
+    struct scope_render incremental = {0};
     const struct netstate *actual;
     struct err e = {0};
     size_t errs = d->errs.n, warnings = d->warnings.n;
     if (d->before && converge_actual(a, &actual, &e) == 0 &&
-        vicinity_open(a, d->before, a->ledger, d->after, d->ledger, false, &near)) {
-        int r = kernel_judge(a, d, actual, &near);
-        vicinity_done(&near);
+        scope_render_open(a, d->before, a->ledger, d->after, d->ledger, false, &incremental)) {
+        int r = kernel_judge(a, d, actual, &incremental);
+        scope_render_done(&incremental);
         if (a->opt.compares)
             compare(a, d, errs, warnings);
         return r;
     }
-    vicinity_done(&near);
+    scope_render_done(&incremental);
     if (d->before) {
         after_whole(a, d);
         int r = draft_ledger(a, d);

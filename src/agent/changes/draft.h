@@ -83,9 +83,9 @@ int draft_seal(struct draft *d, const struct key_secret *key, struct err *e);
 /* changes/draft_documents.c: documents to operations of d->change. */
 void draft_documents(struct agent *a, const struct value *docs, struct draft *d);
 /* changes/draft_preview.c: the plan of the change against the live kernel. */
-struct vicinity;
+struct scope_render;
 void draft_preview(struct agent *a, struct draft *d, const struct netstate *host,
-    struct vicinity *near); /* NULL: of a draft that has all of the intent */
+    struct scope_render *incremental); /* NULL: of a draft that has all of the intent */
 /* In a list of another node's operations, "vx-<NAME>" with the device's name: that of a draft which
  * is going to be committed is known by now. */
 void draft_devices_show(const struct draft *d, struct value *operations);

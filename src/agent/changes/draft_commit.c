@@ -2,7 +2,7 @@
 #include "agent/changes/draft_commit.h"
 
 #include "agent/changes/commit.h"
-#include "agent/converge/near.h"
+#include "agent/converge/incremental.h"
 #include "agent/ledger/commit.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
@@ -22,7 +22,7 @@ void draft_accept(struct agent *a, struct draft *d)
     struct change *c = d->change;
     struct err e;
     bool decided = false;
-    near_change(a, c); /* while the ledger is as it was */
+    incremental_change(a, c); /* while the ledger is as it was */
     /* Proposed on this very ledger, and nothing comes between, unless others hold slots of ours
      * that we do not: an old store was put back. */
     if (d->slot.number && agent_ledger_slot(a, &d->slot, &decided, &e) < 0)

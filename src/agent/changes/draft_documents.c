@@ -77,15 +77,15 @@ static bool doc_unknown_member(struct doc *doc, const char *at, const char *key)
 {
     const char *name = value_get_text(doc->v, "kind");
     const struct kind_info *kind = name ? schema_kind(name) : NULL;
-    struct nearest near = {.word = key};
+    struct nearest incremental = {.word = key};
     for (size_t i = 0; i < ARRAY_LEN(doc_members); i++)
-        nearest_try(&near, doc_members[i].name);
+        nearest_try(&incremental, doc_members[i].name);
     if (kind && schema_field(kind->fields, key))
-        near.best = NULL;
+        incremental.best = NULL;
     doc_refuse(doc, at, ERR_FIELD_UNKNOWN, what("a document has no member %.64s", key),
         why("it has kind, name, nodes and spec, and op, node, rev, take, to and source"),
-        near.best ? fix("did you mean %s?", near.best)
-                  : fix("fields of the object stand below spec"));
+        incremental.best ? fix("did you mean %s?", incremental.best)
+                         : fix("fields of the object stand below spec"));
     return false;
 }
 
@@ -320,7 +320,7 @@ static void spec_keep_vni(const struct doc *doc, struct value *spec)
     const struct value *asked = value_get(spec, "vni");
     bool any = !asked || value_is(asked, VALUE_NULL) || value_is(asked, VALUE_TEXT);
     if (doc->kind->kind == KIND_OVERLAY && doc->op == DOC_PUT && value_is(is, VALUE_INT) && any &&
-        entry_standing(intent_entry(doc->a->intent, &doc->live->id)) == STANDING_COUNTS &&
+        entry_status(intent_entry(doc->a->intent, &doc->live->id)) == CHANGE_COMMITTED &&
         ledger_serves(
             doc->a->intent, value_is(asked, VALUE_TEXT) ? asked->s : "auto", (uint64_t)is->i))
         value_set(spec, "vni", value_clone(is));
@@ -423,7 +423,7 @@ static bool doc_changes_nothing(const struct doc *doc, const struct object *o)
     const struct entry *entry = doc->live ? intent_entry(doc->a->intent, &doc->live->id) : NULL;
     bool moves = doc->prunes && o->source &&
                  (!doc->live || !doc->live->source || strcmp(doc->live->source, o->source) != 0);
-    return entry && !moves && entry->revs_n == 1 && entry_standing(entry) != STANDING_REFUSED &&
+    return entry && !moves && entry->revs_n == 1 && entry_status(entry) != CHANGE_REFUSED &&
            strcmp(o->name, doc->live->name) == 0 && nodes_equal(&o->nodes, &doc->live->nodes) &&
            value_equal(o->spec, doc->live->spec) && !lineage_needs_put(doc->a->intent, doc->live);
 }
@@ -436,7 +436,7 @@ static void warn_of_waiting(struct doc *doc)
     char title[OBJECT_TITLE];
     for (size_t i = 1; entry && i < entry->revs_n; i++) {
         const struct revision *r = entry->revs[i];
-        if (r->standing != STANDING_WAITS || r->type != OP_PUT || r->object == doc->taken)
+        if (r->standing != CHANGE_PENDING || r->type != OP_PUT || r->object == doc->taken)
             continue;
         struct err *w = errs_add(&doc->d->warnings);
         err_set(w, ERR_BUSY,

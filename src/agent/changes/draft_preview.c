@@ -24,7 +24,7 @@
 #include "agent/changes/vale_preview.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
-#include "agent/converge/vicinity.h"
+#include "agent/converge/scope_render.h"
 #include "api/method.h"
 #include "base/map.h"
 #include "base/mem.h"
@@ -185,24 +185,24 @@ static void warn_disruptive(
 /* A node object that a faulty member has spoilt is not found before the change either. */
 static bool removes_self(const struct agent *a, const struct draft *d)
 {
-    const char *self = ID_TEXT(&a->is.self);
+    const char *self = ID_TEXT(&a->identity.self);
     return a->founded && intent_node(a->intent, self) && !intent_node(d->after, self);
 }
 
 void draft_preview(
-    struct agent *a, struct draft *d, const struct netstate *host, struct vicinity *near)
+    struct agent *a, struct draft *d, const struct netstate *host, struct scope_render *incremental)
 {
-    const struct netstate *actual = near ? &near->actual : host;
+    const struct netstate *actual = incremental ? &incremental->actual : host;
     struct netstate desired = {0};
     struct render_notes notes = {0};
     struct plan plan = {0};
     struct err paused;
-    if (near) {
-        desired = near->desired;
-        notes = near->notes_is;
-        near->desired = (struct netstate){0};
-        near->notes_is = (struct render_notes){0};
-        plan_make(&desired, actual, &near->loans, &plan);
+    if (incremental) {
+        desired = incremental->desired;
+        notes = incremental->notes_after;
+        incremental->desired = (struct netstate){0};
+        incremental->notes_after = (struct render_notes){0};
+        plan_make(&desired, actual, &incremental->loans, &plan);
     } else if (!removes_self(a, d)) {
         converge_render(a, d->after, d->ledger, &d->verdicts, actual, &desired, &notes);
         plan_make(&desired, actual, &a->converge->loans, &plan);
@@ -228,7 +228,7 @@ void draft_preview(
         value_add(ops, op);
     }
     words_map_done(&devices);
-    if (!near && a->founded && intent_node(d->after, ID_TEXT(&a->is.self))) {
+    if (!incremental && a->founded && intent_node(d->after, ID_TEXT(&a->identity.self))) {
         const struct vale_source after = {d->after, draft_self(a, d), &notes, actual, &desired};
         plan.disruptive |= vale_preview(a, d, &after, ops);
     }

@@ -39,7 +39,7 @@ static size_t blamed(const struct agent *a, const struct draft *d, const object_
 }
 
 static void refuse(struct agent *a, struct draft *d, const object_id *object, const char *what_,
-    const char *why_, const char *fix_)
+    const char *why_, const struct fix *fix_)
 {
     size_t op = blamed(a, d, object);
     if (op == d->change->ops_n)
@@ -106,7 +106,7 @@ static void check_note(struct agent *a, struct draft *d, const struct render_not
         return;
     reconcile_status(a->converge->reconcile, &n->object, &was, NULL);
     if (strcmp(was.what, n->reason.what) != 0)
-        refuse(a, d, &n->object, n->reason.what, n->reason.why, n->reason.fix);
+        refuse(a, d, &n->object, n->reason.what, n->reason.why, &n->reason.fix);
 }
 
 void fit_check(struct agent *a, struct draft *d, const struct plan *plan,

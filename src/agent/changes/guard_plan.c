@@ -41,7 +41,7 @@ static struct value *risks_of(const struct agent *a, const struct plan *plan)
 
 static const struct entry *own_entry(const struct agent *a)
 {
-    const struct object *self = intent_node(a->intent, ID_TEXT(&a->is.self));
+    const struct object *self = intent_node(a->intent, ID_TEXT(&a->identity.self));
     return self ? intent_entry(a->intent, &self->id) : NULL;
 }
 
@@ -66,7 +66,7 @@ static void read_options(struct agent *a, const struct revision *cause, struct g
     const struct entry *self = own_entry(a);
     struct change *c = NULL;
     change_id of;
-    g->elsewhere = !ID_EQ(&cause->origin, &a->is.self);
+    g->elsewhere = !ID_EQ(&cause->origin, &a->identity.self);
     if (!row || !self || cause->hlc < self->created || history_peek(a, row, NULL, &c) < 0)
         return;
     enum confirm_action action = confirm_action_of(c, &of);

@@ -117,9 +117,9 @@ static void add_members(
 {
     size_t added = 0, tried = 0, n = a->members->n;
     for (size_t i = 0; i < 2 * n && added < GUARD_MEMBERS_MAX && tried < MEMBERS_TRIED_MAX; i++) {
-        const struct member *m = a->members->v[i % n];
+        const struct cluster_member *m = a->members->v[i % n];
         struct probe_route r;
-        if (m->is.removed || !m->is.at_n || ID_EQ(&m->is.id, &a->is.self) ||
+        if (m->is.removed || !m->is.at_n || ID_EQ(&m->is.id, &a->identity.self) ||
             member_is_reached(m) != (i < n))
             continue;
         tried++;
@@ -268,7 +268,7 @@ static void ask_address(struct agent *a, struct guard_witness *w, const struct i
 /* The RPC finds a member whose addresses have changed too. */
 static void ask_member(struct agent *a, struct guard_witness *w, bool after)
 {
-    const struct member *m = members_find(a->members, &w->member);
+    const struct cluster_member *m = members_find(a->members, &w->member);
     for (size_t i = 0; m && i < m->is.at_n; i++)
         ask_address(a, w, &m->is.at[i].ip);
     if (!after || !m || m->is.removed || w->call)
@@ -335,7 +335,7 @@ static void forget_requests(struct agent *a, struct guard_witness *w)
 {
     echo_forget(a, w->ping);
     if (w->call)
-        errand_forget((struct errand *)w->call);
+        deferred_reply_forget((struct deferred_reply *)w->call);
     w->ping = 0;
     w->call = NULL;
     w->paths_n = 0;

@@ -21,8 +21,8 @@
 #include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/seat.h"
 #include "agent/ledger/vote.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "agent/peers/protocol.h"
 #include "agent/reply.h"
 #include "api/method.h"
@@ -49,18 +49,18 @@ static void job_progress_plan(struct agent *a, struct job *j)
 
 /* A removal is answered once it is decided, if that is a matter of a moment: the next command may
  * build on it. */
-static bool removal_is_near(const struct agent *a, const struct job *j)
+static bool removal_is_incremental(const struct agent *a, const struct job *j)
 {
     const struct change *c = j->draft.change;
-    return ledger_standing(a->ledger, c) == STANDING_WAITS && change_removes(c) &&
-           ledger_term(a->ledger)->slot && !a->join.errand && quorum_is_reached(a);
+    return ledger_change_status(a->ledger, c) == CHANGE_PENDING && change_removes(c) &&
+           ledger_term(a->ledger)->slot && !a->join.deferred_reply && quorum_is_reached(a);
 }
 
 static void on_committed(void *ctx, int result, const struct err *e)
 {
     struct job *j = ctx;
     struct agent *a = j->agent;
-    a->seat->signing = false;
+    a->voter_incarnation->signing = false;
     if (result < 0) {
         struct err failed = {0};
         store_failed(result, e, &failed);
@@ -72,7 +72,7 @@ static void on_committed(void *ctx, int result, const struct err *e)
     job_enter(j, JOB_CONVERGING);
     j->committed = agent_now(a);
     if (j->founding) {
-        a->is = *j->founding;
+        a->identity = *j->founding;
         a->founded = true;
     }
     if (!a->closing) /* first: a small change reports progress as soon as it is accepted */
@@ -84,7 +84,7 @@ static void on_committed(void *ctx, int result, const struct err *e)
     if (a->closing)
         return; /* jobs_done answers */
     if (!j->ask.wait) {
-        if (removal_is_near(a, j))
+        if (removal_is_incremental(a, j))
             j->deadline = j->committed + JOB_REMOVAL_MS;
         else
             job_done(a, j, false);
@@ -115,7 +115,7 @@ static void job_commit(struct agent *a, struct job *j, struct store_batch *b)
     if (j->ask.wait)
         others_find(a, j, j->draft.after);
     batch_draft(b, &j->draft);
-    a->seat->signing = j->draft.slot.number != 0;
+    a->voter_incarnation->signing = j->draft.slot.number != 0;
     POINT("change-drafted");
     a->store->ops->commit(a->store, b, on_committed, j);
 }
@@ -186,7 +186,7 @@ static int job_draft(struct agent *a, struct job *j)
         .dry = j->ask.dry,
         .confirm_s = j->ask.confirm_s,
     };
-    j->moves = a->moves;
+    j->generation = a->generation;
     return j->make ? job_draft_judged(a, j) : draft_make(a, &ask, &j->draft);
 }
 
@@ -227,7 +227,7 @@ static bool job_draft_again(struct agent *a, struct job *j)
 static bool job_checked(struct agent *a, struct job *j)
 {
     struct draft *d = &j->draft;
-    if (!j->ask.dry && j->moves != a->moves && !job_draft_again(a, j))
+    if (!j->ask.dry && j->generation != a->generation && !job_draft_again(a, j))
         return true;
     asked_judge(a, j);
     if (d->errs.n) {
@@ -491,7 +491,7 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
 {
     const struct change *c = j->draft.change;
     bool deletes = false;
-    if (ledger_standing(a->ledger, c) == STANDING_WAITS)
+    if (ledger_change_status(a->ledger, c) == CHANGE_PENDING)
         return quorum_is_reached(a); /* else nobody knows how long it takes */
     if (quorum_is_reached(a) && ledger_owes_release(a->ledger, a->intent, c))
         return true; /* the next change may claim the same */
@@ -529,9 +529,9 @@ static bool job_is_over(struct agent *a, const struct job *j)
 {
     if (j->state == JOB_CONVERGING && !j->ask.wait && ID_IS_ZERO(&j->awaits) &&
         j->deadline != TIME_NEVER)
-        return !removal_is_near(a, j);
+        return !removal_is_incremental(a, j);
     if (j->state == JOB_CONVERGING && !quorum_is_reached(a) &&
-        ledger_standing(a->ledger, j->draft.change) == STANDING_WAITS)
+        ledger_change_status(a->ledger, j->draft.change) == CHANGE_PENDING)
         return true; /* nobody can say more now */
     return j->state == JOB_CONVERGING && others_settled(j) && !job_is_unsettled(a, j);
 }

@@ -46,7 +46,7 @@ struct job {
     void (*make_free)(void *ctx);
     struct agent_change_ask ask; /* with its own copies of all texts */
     struct draft draft;
-    uint64_t moves;           /* of the agent, when it was drafted */
+    uint64_t generation;      /* of the agent, when it was drafted */
     struct asked_nodes asked; /* what the nodes that it touches say of it */
     change_id awaits;         /* the change that is asked about; zero: it is our own */
     struct others others;     /* the other nodes that it touches */

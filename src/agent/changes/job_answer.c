@@ -81,7 +81,7 @@ static bool is_left(const struct agent *a, const object_id *id)
 }
 
 static struct value *op_state(
-    struct agent *a, const struct op *op, enum standing standing, struct object_status *ret)
+    struct agent *a, const struct op *op, enum change_status standing, struct object_status *ret)
 {
     struct value *v = value_map();
     const struct object *o = intent_get(a->intent, &op->object->id);
@@ -102,7 +102,7 @@ static struct value *op_state(
         value_set_text(v, "state", "deleted");
         return v;
     }
-    if (standing == STANDING_WAITS)
+    if (standing == CHANGE_PENDING)
         op_waits(a, ret);
     else
         object_status(a, o, ret);
@@ -112,7 +112,7 @@ static struct value *op_state(
 
 /* Nothing of the change is here; its tunnels' far ends are elsewhere and perhaps moved. */
 static enum object_state riders_add(
-    struct agent *a, const struct change *c, enum standing standing, struct value *objects)
+    struct agent *a, const struct change *c, enum change_status standing, struct value *objects)
 {
     enum object_state worst = OBJ_ACTIVE;
     const struct object *o;
@@ -121,7 +121,7 @@ static enum object_state riders_add(
             continue;
         struct value *v = value_map();
         struct object_status s = {0};
-        if (standing == STANDING_WAITS)
+        if (standing == CHANGE_PENDING)
             op_waits(a, &s);
         else
             object_status(a, o, &s);
@@ -159,8 +159,8 @@ static struct value *node_value(struct agent *a, const struct job *j)
 {
     struct value *v = value_map(), *objects = value_list();
     enum object_state worst = OBJ_ACTIVE;
-    enum standing standing = ledger_standing(a->ledger, j->draft.change);
-    bool takes = standing != STANDING_WAITS && touched_wholly(a, j->draft.change);
+    enum change_status standing = ledger_change_status(a->ledger, j->draft.change);
+    bool takes = standing != CHANGE_PENDING && touched_wholly(a, j->draft.change);
     if (takes)
         worst = taken_add(a, objects);
     for (size_t i = 0; !takes && i < j->draft.change->ops_n; i++) {

@@ -10,11 +10,11 @@
 #include "intent/addresses.h"
 #include "schema/hop.h"
 
-static const struct member *who_does_not_know(const struct agent *a, enum kind kind)
+static const struct cluster_member *who_does_not_know(const struct agent *a, enum kind kind)
 {
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (!m->is.removed && !ID_EQ(&m->is.id, &a->is.self) && m->fact &&
+        const struct cluster_member *m = a->members->v[i];
+        if (!m->is.removed && !ID_EQ(&m->is.id, &a->identity.self) && m->fact &&
             !fact_knows_kind(m->fact, kind))
             return m;
     }
@@ -22,9 +22,9 @@ static const struct member *who_does_not_know(const struct agent *a, enum kind k
 }
 
 /* Nodes report their tunnels since version 0.3. */
-static bool is_before_0_3(const struct agent *a, const struct member *m)
+static bool is_before_0_3(const struct agent *a, const struct cluster_member *m)
 {
-    return !m->is.removed && !ID_EQ(&m->is.id, &a->is.self) && m->fact &&
+    return !m->is.removed && !ID_EQ(&m->is.id, &a->identity.self) && m->fact &&
            !value_get(m->fact, "tunnels");
 }
 
@@ -43,7 +43,7 @@ static const char *new_field(const struct object *o, const char *node)
         "uplink_vlans", "peer", "gateway6", "onlink", "forwarding", "dns", "dns_search"};
     if ((o->kind == KIND_NIC || o->kind == KIND_BOND) && object_bool(o, "dhcp", node))
         return "dhcp";
-    for (size_t i = 0; K_LEADS_OUT & 1u << o->kind && i < ARRAY_LEN(fields); i++)
+    for (size_t i = 0; K_WITH_GATEWAY & 1u << o->kind && i < ARRAY_LEN(fields); i++)
         if (value_get(o->spec, fields[i]) &&
             schema_field(schema_kinds[o->kind].fields, fields[i]) &&
             object_value(o, fields[i], node))
@@ -132,7 +132,7 @@ static void check_fields(const struct agent *a, struct draft *d, size_t op)
 {
     const struct object *o = d->change->ops[op].object;
     for (size_t i = 0; d->change->ops[op].type == OP_PUT && i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (!is_before_0_3(a, m) || !intent_on_node(a->intent, o, m->name))
             continue;
         struct feature f = new_feature(&(struct use){a, d->change, o, m->name});
@@ -153,7 +153,8 @@ void known_kinds_check(const struct agent *a, struct draft *d)
 {
     for (size_t i = 0; i < d->change->ops_n; i++) {
         const struct op *op = &d->change->ops[i];
-        const struct member *m = op->type == OP_PUT ? who_does_not_know(a, op->object->kind) : NULL;
+        const struct cluster_member *m = op->type == OP_PUT ? who_does_not_know(a, op->object->kind)
+                                                            : NULL;
         if (!m) {
             check_fields(a, d, i);
             continue;

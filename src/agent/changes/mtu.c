@@ -71,7 +71,7 @@ void mtu_doctor(const struct agent *a, const struct netstate *actual, struct che
         checks_add(ret, "guests: MTU", CHECK_WARN,
             what("large packets of %s may be lost", words_text(&names)),
             why("their switch carries %u bytes, and they were not told", (unsigned)least),
-            how_to_tell(least, &text));
+            fix("%s", how_to_tell(least, &text)));
     else if (guests)
         checks_add(ret, "guests: MTU", CHECK_OK,
             what("no guest sends more than its switch carries"), NULL, NULL);

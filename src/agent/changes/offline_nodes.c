@@ -13,7 +13,7 @@
 /* How long ago it was heard; false: not since this agent started. */
 static bool heard_ago(const struct agent *a, const char *node, time_ms *ret_ms)
 {
-    const struct member *m = members_named(a->members, node);
+    const struct cluster_member *m = members_named(a->members, node);
     struct member_life life;
     if (!m || !a->gossip || !gossip_member(a->gossip, &m->is.id, &life) || life.heard == TIME_NEVER)
         return false;

@@ -389,7 +389,7 @@ static void asked_free(struct asked_node *c)
 {
     struct checking *g = c->job->agent->checking;
     if (c->task)
-        errand_forget((struct errand *)c->task);
+        deferred_reply_forget((struct deferred_reply *)c->task);
     for (size_t i = 0; i < g->asking.n; i++)
         if (g->asking.v[i] == c)
             g->asking.v[i--] = g->asking.v[--g->asking.n];

@@ -89,15 +89,15 @@ void check_accepted(struct agent *a, const change_id *id)
 /* --- one question ----------------------------------------------------------------------------- */
 
 struct served_check {
-    struct errand *errand;
+    struct deferred_reply *deferred_reply;
     struct served_check *next, **link; /* of a->checking->served */
     change_id recent[CHECK_RECENT_MAX];
     size_t recent_n;
     uint64_t slot;
     bool force, judging;
     time_ms until;
-    uint64_t moves; /* of the agent, when it was looked at last */
-    bool known;     /* what the asker knows is here */
+    uint64_t generation; /* of the agent, when it was looked at last */
+    bool known;          /* what the asker knows is here */
     struct draft draft;
     struct value *vms; /* of the ports that it asks about */
     struct node_check check;
@@ -105,7 +105,7 @@ struct served_check {
 
 static void served_free(struct served_check *x)
 {
-    struct agent *a = errand_agent(x->errand);
+    struct agent *a = deferred_reply_agent(x->deferred_reply);
     *x->link = x->next;
     if (x->next)
         x->next->link = x->link;
@@ -150,7 +150,7 @@ static int parse_recent(const struct value *list, struct served_check *x, struct
 static int may_ask(
     const struct agent *a, const struct agent_check_ask *ask, const struct change *c, struct err *e)
 {
-    if (ID_EQ(&c->origin, ask->from) && ID_EQ(&c->cluster, &a->is.cluster))
+    if (ID_EQ(&c->origin, ask->from) && ID_EQ(&c->cluster, &a->identity.cluster))
         return 0;
     return err_set(e, ERR_DENIED, what("this change is not of who asks about it"), NULL, NULL);
 }
@@ -181,23 +181,23 @@ struct agent_task *agent_change_check(
     x->vms = guests_here(a, ask->ports);
     x->force = ask->force;
     x->until = agent_now(a) + CHECK_KNOWN_MS;
-    x->moves = a->moves - 1;
-    x->errand = errand_new(a, sink);
+    x->generation = a->generation - 1;
+    x->deferred_reply = deferred_reply_new(a, sink);
     for (x->link = &g->served; *x->link;) /* the first one first */
         x->link = &(*x->link)->next;
     *x->link = x;
     g->served_n++;
     POINT("check-heard");
-    return errand_task(x->errand);
+    return deferred_reply_task(x->deferred_reply);
 }
 
 /* --- judging ---------------------------------------------------------------------------------- */
 
 static bool knows_all(const struct agent *a, struct served_check *x)
 {
-    if (x->known || x->moves == a->moves)
+    if (x->known || x->generation == a->generation)
         return x->known;
-    x->moves = a->moves;
+    x->generation = a->generation;
     for (size_t i = 0; i < x->recent_n; i++)
         if (!history_find(a->history, &x->recent[i]))
             return false;
@@ -217,9 +217,9 @@ static void on_judged(void *ctx)
     value_set(v, "node", d->node ? value_clone(d->node) : value_map());
     value_set(v, "errors", errs_to_value(&d->errs));
     value_set(v, "warnings", errs_to_value(&d->warnings));
-    struct errand *errand = x->errand;
+    struct deferred_reply *deferred_reply = x->deferred_reply;
     served_free(x);
-    errand_done(errand, v);
+    deferred_reply_done(deferred_reply, v);
     POINT("check-answered");
 }
 
@@ -227,11 +227,11 @@ static void judge(struct agent *a, struct served_check *x)
 {
     struct err e;
     if (!x->known) {
-        struct errand *errand = x->errand;
+        struct deferred_reply *deferred_reply = x->deferred_reply;
         err_set(&e, ERR_BUSY, what("%s does not know yet what was changed before", a->node),
             why("it waited %d s for it", CHECK_KNOWN_MS / 1000), fix("try again in a moment"));
         served_free(x);
-        errand_fail(errand, &e);
+        deferred_reply_fail(deferred_reply, &e);
         return;
     }
     x->judging = true;
@@ -272,7 +272,7 @@ time_ms check_serve_deadline(const struct agent *a)
     return at;
 }
 
-/* Their errands are answered by whoever ends the agent's (errands_done). */
+/* Their errands are answered by whoever ends the agent's (deferred_replies_done). */
 void check_serve_done(struct agent *a)
 {
     while (a->checking->served)

@@ -6,8 +6,8 @@
 #include "agent/change_log.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/around.h"
 #include "intent/lineage.h"
+#include "intent/scope.h"
 #include "intent/undo.h"
 
 /* --- claims that were taken meanwhile --------------------------------------------------------- */
@@ -16,7 +16,7 @@
 static const struct object *in_effect(const struct agent *a, const object_id *id)
 {
     const struct entry *entry = intent_entry(a->intent, id);
-    return entry && entry_standing(entry) != STANDING_REFUSED ? intent_get(a->intent, id) : NULL;
+    return entry && entry_status(entry) != CHANGE_REFUSED ? intent_get(a->intent, id) : NULL;
 }
 
 /* Whether the operation would attach its object to whichever object has this name now. */
@@ -84,24 +84,25 @@ static void remove_object(const struct agent *a, const object_id *id, struct cha
 
 /* `made` replaced `was`, an operation of `earlier`. */
 static void restore_object(const struct agent *a, const struct confirmation *x,
-    const struct change *earlier, const struct op *was, const struct op *made, struct change *ret)
+    const struct change *earlier, const struct op *before, const struct op *made,
+    struct change *ret)
 {
     rev_id bases[CHANGE_BASES_MAX];
     const object_id *id = &made->object->id;
-    const struct object *is = intent_get(a->intent, id);
-    if (was->type == OP_DELETE) {
+    const struct object *after = intent_get(a->intent, id);
+    if (before->type == OP_DELETE) {
         remove_object(a, id, ret);
         return;
     }
-    if (!is && (made->type == OP_PUT || made->object->kind == KIND_NODE))
+    if (!after && (made->type == OP_PUT || made->object->kind == KIND_NODE))
         return; /* deleted by a later change */
-    struct object *o = made->type == OP_PUT ? undo_object(was->object, made->object, is)
-                                            : object_clone(was->object);
+    struct object *o = made->type == OP_PUT ? undo_object(before->object, made->object, after)
+                                            : object_clone(before->object);
     if (!in_effect(a, id))
         pin_vni(x->request, o);
     struct op *op = change_add_put(ret, o, bases, intent_bases(a->intent, id, bases));
-    if (!is || value_equal(o->spec, was->object->spec))
-        op->lineage = lineage_of(earlier, was);
+    if (!after || value_equal(o->spec, before->object->spec))
+        op->lineage = lineage_of(earlier, before);
 }
 
 /* edits: object id → the operation that edited or deleted it. The first of its bases was in force
@@ -203,7 +204,7 @@ static void overridden_find(const struct agent *a, const struct confirmation *x,
         const struct revision *r = entry->revs[i];
         if (confirmation_overrides(a, x, r))
             ret->first = ret->first ? ret->first : r;
-        else if (!ret->other && r->standing == STANDING_COUNTS)
+        else if (!ret->other && r->standing == CHANGE_COMMITTED)
             ret->other = r;
         else
             continue;
@@ -252,7 +253,7 @@ static void reapply(
 {
     const struct confirm_step *s = confirmation_step(a, x, CONFIRM_KEEP);
     struct change *c = NULL, *keep = NULL;
-    if ((any_turn || ID_EQ(&s->origin, &a->is.self)) &&
+    if ((any_turn || ID_EQ(&s->origin, &a->identity.self)) &&
         history_load(a, history_find(a->history, &s->change), &keep, NULL) == 0 &&
         history_load(a, history_find(a->history, &x->change), &c, NULL) == 0) {
         for (size_t i = 0; i < c->ops_n; i++)
@@ -304,7 +305,7 @@ static const struct revision *survivor(
     for (size_t i = 0; i < entry->revs_n; i++) {
         const struct revision *r = entry->revs[i];
         enum confirm_action action = action_of(x, r);
-        if (r->standing != STANDING_COUNTS)
+        if (r->standing != CHANGE_COMMITTED)
             continue;
         if (action == CONFIRM_NONE && r->hlc > put_back_at)
             return r;
@@ -332,7 +333,7 @@ static void merge_entry(const struct agent *a, const struct confirmation *x,
         if (r != stays)
             bases[n++] = r->rev;
     }
-    if (n > 1 && (any_turn || ID_EQ(turn, &a->is.self)))
+    if (n > 1 && (any_turn || ID_EQ(turn, &a->identity.self)))
         add_revision(ret, stays, bases, n);
 }
 

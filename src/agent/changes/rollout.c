@@ -145,7 +145,7 @@ bool others_settled(const struct job *j)
 
 void others_values(const struct job *j, struct value *nodes)
 {
-    enum standing standing = ledger_standing(j->agent->ledger, j->draft.change);
+    enum change_status standing = ledger_change_status(j->agent->ledger, j->draft.change);
     for (size_t i = 0; i < j->others.n; i++) {
         const struct other *o = j->others.v[i];
         struct value *v = o->answer ? value_clone(o->answer) : value_map();
@@ -153,7 +153,7 @@ void others_values(const struct job *j, struct value *nodes)
         if (!o->answer) {
             value_set_text(v, "node", o->name);
             value_set_text(v, "state",
-                object_state_text(standing == STANDING_WAITS ? OBJ_PENDING : OBJ_APPLYING));
+                object_state_text(standing == CHANGE_PENDING ? OBJ_PENDING : OBJ_APPLYING));
             value_set(v, "objects", value_list());
         }
         if (asked_operations(j, o->name, &operations))
@@ -166,7 +166,7 @@ void others_done(struct others *l)
 {
     for (size_t i = 0; i < l->n; i++) {
         if (l->v[i]->task)
-            errand_forget((struct errand *)l->v[i]->task);
+            deferred_reply_forget((struct deferred_reply *)l->v[i]->task);
         value_free(l->v[i]->answer);
         free(l->v[i]);
     }

@@ -71,7 +71,7 @@ static void warn(
             SILENT_S),
         why("%s has spanning tree: %s listens and learns before it carries anything", TITLE_OF(o),
             uplink),
-        way_round(a, o, &way));
+        fix("%s", way_round(a, o, &way)));
     err_at(w, "/docs/%zu/spec/stp", d->doc_of_op[op]);
 }
 

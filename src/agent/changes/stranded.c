@@ -17,7 +17,8 @@ struct move {
     size_t doc;
 };
 
-static void refuse(const struct move *m, const char *what_, const char *why_, const char *fix_)
+static void refuse(
+    const struct move *m, const char *what_, const char *why_, const struct fix *fix_)
 {
     struct err *e = errs_add(&m->draft->errs);
     err_set(e, ERR_IN_USE, what_, why_, fix_);

@@ -170,6 +170,6 @@ void subnets_doctor(const struct agent *a, const struct netstate *host, struct c
     }
     overlaps_find(a->node, &l, &found);
     for (size_t i = 0; i < found.n; i++)
-        checks_add(ret, "subnets", CHECK_WARN, found.v[i].what, found.v[i].why, found.v[i].fix);
+        checks_add(ret, "subnets", CHECK_WARN, found.v[i].what, found.v[i].why, &found.v[i].fix);
     errs_done(&found);
 }

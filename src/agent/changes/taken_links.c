@@ -10,7 +10,7 @@ void taken_links_warn(const struct agent *a, struct draft *d)
         const object_id *id = &d->change->ops[i].object->id;
         const struct object *o = intent_get(a->intent, id);
         if (!o || intent_get(d->after, id) || !intent_on_node(a->intent, o, a->node) ||
-            !(K_LEADS_OUT & 1u << o->kind) || !helper_has_taken(a, o->name) ||
+            !(K_WITH_GATEWAY & 1u << o->kind) || !helper_has_taken(a, o->name) ||
             (schema_kinds[o->kind].is_interface && !object_adopts(o)))
             continue;
         struct err *w = errs_add(&d->warnings);

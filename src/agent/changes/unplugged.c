@@ -27,24 +27,26 @@ static const char *switch_of(const struct object *port, const char *node)
 static bool renames(const struct agent *a, const struct change *c, const char *from, const char *to)
 {
     for (size_t i = 0; i < c->ops_n; i++) {
-        const struct object *is = c->ops[i].object;
-        const struct object *was = strcmp(is->name, to) ? NULL : intent_get(a->intent, &is->id);
-        if (was && strcmp(was->name, from) == 0)
+        const struct object *after = c->ops[i].object;
+        const struct object *before = strcmp(after->name, to) ? NULL
+                                                              : intent_get(a->intent, &after->id);
+        if (before && strcmp(before->name, from) == 0)
             return true;
     }
     return false;
 }
 
 /* NULL: the port stays connected. */
-static const char *action_of(const struct agent *a, const struct draft *d, const struct object *was)
+static const char *action_of(
+    const struct agent *a, const struct draft *d, const struct object *before)
 {
-    const struct object *is = intent_get(d->after, &was->id);
+    const struct object *after = intent_get(d->after, &before->id);
     const char *self = draft_self(a, d);
-    if (!is)
+    if (!after)
         return "delete";
-    if (!intent_on_node(d->after, is, self))
+    if (!intent_on_node(d->after, after, self))
         return "move";
-    const char *from = switch_of(was, a->node), *to = switch_of(is, self);
+    const char *from = switch_of(before, a->node), *to = switch_of(after, self);
     return strcmp(from, to) == 0 || renames(a, d->change, from, to) ? NULL : "move";
 }
 

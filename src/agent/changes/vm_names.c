@@ -11,7 +11,7 @@
 #include "intent/words.h"
 #include "netcfg/host/guest.h"
 
-static struct guest *guest_find(const struct guests *g, const object_id *port)
+static struct vm *guest_find(const struct guests *g, const object_id *port)
 {
     for (size_t i = 0; i < g->n; i++)
         if (ID_EQ(&g->v[i].port, port))
@@ -21,11 +21,11 @@ static struct guest *guest_find(const struct guests *g, const object_id *port)
 
 const char *guests_vm(struct guests *g, const struct agent *a, const struct object *port)
 {
-    const struct guest *known = guest_find(g, &port->id);
+    const struct vm *known = guest_find(g, &port->id);
     if (intent_on_node(a->intent, port, a->node))
         return a->opt.host->vm_of(a->opt.host->ctx, port->name);
     if (!known && g->n < GUESTS_ASKED_MAX)
-        VEC_PUSH(g, ((struct guest){.port = port->id}));
+        VEC_PUSH(g, ((struct vm){.port = port->id}));
     return known ? known->vm : NULL;
 }
 
@@ -105,7 +105,7 @@ static void vm_list_add_port(struct vm_list *l, const struct agent *a, const str
     if (!port || port->kind != KIND_PORT || !intent_on_node(a->intent, port, node))
         return;
     const char *name = object_text(port, "owner", NULL);
-    const struct guest *known = name ? NULL : guest_find(&d->guests, id);
+    const struct vm *known = name ? NULL : guest_find(&d->guests, id);
     if (known)
         name = known->vm;
     if (!name && intent_on_node(a->intent, port, a->node))

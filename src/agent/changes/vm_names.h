@@ -16,12 +16,12 @@ struct plan;
 
 enum { GUESTS_ASKED_MAX = 256 }; /* of one node: more than a sentence has room for */
 
-struct guest {
+struct vm {
     object_id port;
     char *vm; /* NULL: not known (yet) */
 };
 struct guests { /* of ports that stand elsewhere */
-    struct guest *v;
+    struct vm *v;
     size_t n, cap;
     struct { /* the ports that the rules warned of, on any node; one may come twice */
         object_id *v;

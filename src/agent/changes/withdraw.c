@@ -31,14 +31,14 @@ static void take_back(const struct agent *a, const struct op *op, struct change 
 {
     const struct entry *entry = intent_entry(a->intent, &op->object->id);
     const struct revision *refused = revision_of(entry, &op->rev);
-    if (!refused || refused->standing != STANDING_REFUSED)
+    if (!refused || refused->standing != CHANGE_REFUSED)
         return; /* somebody settled it already */
     const struct revision *first = entry->revs[0];
     const rev_id bases[] = {first->rev, refused->rev};
     if (first == refused)
         change_add_delete(
             ret, &entry->id, refused->object->kind, refused->object->name, &refused->rev, 1);
-    else if (first->type == OP_PUT && first->standing == STANDING_COUNTS)
+    else if (first->type == OP_PUT && first->standing == CHANGE_COMMITTED)
         change_add_put(ret, object_clone(first->object), bases, 2);
 }
 

@@ -183,9 +183,9 @@ static int not_yet(const struct build *b, const struct change *c, const char *re
 static bool is_final(const struct build *b, const struct change *c)
 {
     const struct agent *a = b->a;
-    enum standing standing = ledger_standing(b->past.ledger, c);
+    enum change_status standing = ledger_change_status(b->past.ledger, c);
     change_id of;
-    if (standing == STANDING_WAITS || standing == STANDING_OUT ||
+    if (standing == CHANGE_PENDING || standing == CHANGE_DISCARDED ||
         (c->ops[0].claims && !ledger_decision(b->past.ledger, &c->id)))
         return false;
     if (a->compaction->installed_there)
@@ -197,7 +197,7 @@ static bool is_final(const struct build *b, const struct change *c)
             (state != CONFIRM_VOID && !CHECKPOINT_COVERS(b->k, request)))
             return false;
     }
-    return standing == ledger_standing(a->ledger, c);
+    return standing == ledger_change_status(a->ledger, c);
 }
 
 static int merge(struct build *b, struct err *e)

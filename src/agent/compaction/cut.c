@@ -97,7 +97,7 @@ int cut_fits(struct agent *a, const struct checkpoint *k, bool *ret_behind, stru
         fits = row->seq < h->at.seq ? row->hlc <= h->hlc
                                     : row->hlc == h->hlc && ID_EQ(&row->id, &h->id);
         here++;
-        if (!fits && checkpoint_has_receipt(k, &a->is.key)) /* so both branches are real */
+        if (!fits && checkpoint_has_receipt(k, &a->identity.key)) /* so both branches are real */
             agent_stream_forked(a, &row->origin);
     }
     if (!fits)

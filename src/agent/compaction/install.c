@@ -34,14 +34,14 @@ static int load_ledger(struct fresh *f, const struct checkpoint *k, struct err *
         ledger_queue_slot(a, &s, NULL);
         slot_done(&s);
     }
-    members_leave_out(a->members, f->ledger, &a->is.self);
+    members_leave_out(a->members, f->ledger, &a->identity.self);
     return r;
 }
 
 static void load_change(void *ctx, const struct change *c, uint32_t at)
 {
     struct fresh *f = ctx;
-    intent_apply_as(f->intent, c, ledger_standing(f->ledger, c));
+    intent_apply_as(f->intent, c, ledger_change_status(f->ledger, c));
     history_add_at(&f->history, c, at);
     if (c->notes && f->a->compaction->behind) {
         members_note(f->a->members, c);
@@ -78,7 +78,8 @@ static void heads_follow(struct agent *a)
         const struct head *h = &a->checkpoint->heads.v[i];
         const struct change c = head_change(h);
         agent_clock_follow(a, &c);
-        if (ID_EQ(&c.origin, &a->is.self) && a->gossip && !gossip_has_taken(a->gossip, &h->at))
+        if (ID_EQ(&c.origin, &a->identity.self) && a->gossip &&
+            !gossip_has_taken(a->gossip, &h->at))
             agent_stream_returned(a, &c);
     }
 }

@@ -22,7 +22,7 @@ void past_done(struct past *p)
 void past_apply(struct past *p, const struct change *c)
 {
     size_t known = p->members.n;
-    intent_apply_as(p->intent, c, ledger_standing(p->ledger, c));
+    intent_apply_as(p->intent, c, ledger_change_status(p->ledger, c));
     members_note(&p->members, c);
     if (p->members.n > known)
         map_set(&p->witnesses, c->id.b, HASH_BYTES, p);
@@ -124,7 +124,7 @@ snapshot_hash past_digest(const struct past *p)
     for (struct ledger_cursor at = {0}; ledger_dump(p->ledger, &at, &b);)
         digest_add(&sum, &b);
     for (size_t i = 0; i < p->members.n; i++) {
-        const struct member *m = p->members.v[i];
+        const struct cluster_member *m = p->members.v[i];
         const uint64_t facts[] = {m->let_in.n, ledger_removed_by(p->ledger, &m->is.id)};
         buf_add(&b, m->word.change.b, HASH_BYTES);
         buf_add(&b, facts, sizeof(facts));

@@ -148,7 +148,7 @@ static void begin(struct agent *a, enum compaction_state state)
 
 static bool may_build(const struct agent *a)
 {
-    const struct member *self = members_find(a->members, &a->is.self);
+    const struct cluster_member *self = members_find(a->members, &a->identity.self);
     return self && !self->cloned && !a->join.told && a->compaction->build_at <= agent_now(a) &&
            !compaction_waits(a, NULL);
 }
@@ -156,7 +156,8 @@ static bool may_build(const struct agent *a)
 void round_offered(struct agent *a)
 {
     struct compaction *x = a->compaction;
-    bool agreed = x->installed_there && checkpoint_has_receipt(&x->next, &a->is.key), lacks = false;
+    bool agreed = x->installed_there && checkpoint_has_receipt(&x->next, &a->identity.key),
+         lacks = false;
     struct err e;
     int r = cut_fits(a, &x->next, &lacks, &e);
     if (r == 0 && lacks && x->installed_there && !agreed)
@@ -182,21 +183,22 @@ void round_offered(struct agent *a)
 /* --- IDLE --- */
 
 /* NULL: this node. */
-static const struct member *proposer(const struct agent *a)
+static const struct cluster_member *proposer(const struct agent *a)
 {
-    const struct member *low = NULL;
+    const struct cluster_member *low = NULL;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (compaction_concerns(a, m) && ID_CMP(&m->is.id, low ? &low->is.id : &a->is.self) < 0)
+        const struct cluster_member *m = a->members->v[i];
+        if (compaction_concerns(a, m) &&
+            ID_CMP(&m->is.id, low ? &low->is.id : &a->identity.self) < 0)
             low = m;
     }
     return low;
 }
 
 /* The proposer, if it is ready for a checkpoint that is new here. */
-static const struct member *proposing(const struct agent *a)
+static const struct cluster_member *proposing(const struct agent *a)
 {
-    const struct member *m = proposer(a);
+    const struct cluster_member *m = proposer(a);
     snapshot_hash ready = m ? compaction_word_of(m).ready : (snapshot_hash){0};
     bool known = ID_EQ(&ready, &a->checkpoint->hash) || ID_EQ(&ready, &a->compaction->next.hash);
     return ID_IS_ZERO(&ready) || known ? NULL : m;
@@ -204,12 +206,12 @@ static const struct member *proposing(const struct agent *a)
 
 /* The next member in turn that has collected more than this node; a reached one, if there is one.
  */
-static const struct member *next_ahead(struct agent *a)
+static const struct cluster_member *next_ahead(struct agent *a)
 {
     uint64_t collected = checkpoint_changes(a->checkpoint);
-    const struct member *found = NULL;
+    const struct cluster_member *found = NULL;
     for (size_t i = 0; i < a->members->n && !member_is_reached(found); i++) {
-        const struct member *m = a->members->v[a->compaction->turn++ % a->members->n];
+        const struct cluster_member *m = a->members->v[a->compaction->turn++ % a->members->n];
         if (!m->is.removed && compaction_word_of(m).collected > collected)
             found = m;
     }
@@ -218,7 +220,7 @@ static const struct member *next_ahead(struct agent *a)
 
 void compaction_heard(struct agent *a, const node_id *member)
 {
-    const struct member *m = members_find(a->members, member);
+    const struct cluster_member *m = members_find(a->members, member);
     struct compaction_word w = m ? compaction_word_of(m) : (struct compaction_word){0};
     time_ms soon = agent_now(a) + HEARD_MS;
     if ((!ID_IS_ZERO(&w.ready) || w.collected > a->history->collected) &&
@@ -258,7 +260,7 @@ static void survey(struct agent *a, bool proposes)
         checkpoint_done(&x->next);
         return;
     }
-    x->source = a->is.self;
+    x->source = a->identity.self;
     x->installed_there = x->behind = false;
     begin(a, COMPACTION_BUILDING);
 }
@@ -273,7 +275,8 @@ static void idle(struct agent *a)
     x->look_at = x->ask_at;
     if (x->ask_at > agent_now(a))
         return;
-    const struct member *m = proposing(a), *ahead = m && x->failures % 2 ? NULL : next_ahead(a);
+    const struct cluster_member *m = proposing(a),
+                                *ahead = m && x->failures % 2 ? NULL : next_ahead(a);
     m = ahead ? ahead : m;
     x->look_at = m || x->due || x->newcomer ? agent_now(a) + LOOK_MS : TIME_NEVER;
     x->behind &= m != NULL;
@@ -295,7 +298,7 @@ static void idle(struct agent *a)
 static void prepared(struct agent *a, int r, struct err *e)
 {
     struct compaction *x = a->compaction;
-    if (r == 0 && !ID_EQ(&x->source, &a->is.self) && !ID_EQ(&x->next.hash, &x->wanted))
+    if (r == 0 && !ID_EQ(&x->source, &a->identity.self) && !ID_EQ(&x->next.hash, &x->wanted))
         r = err_set(e, ERR_CHAIN, what("old history is not collected"),
             why("%s has computed another snapshot of it than this node",
                 members_name(a->members, &x->source)),
@@ -315,7 +318,7 @@ static void receipts_gather(struct agent *a, struct checkpoint *k)
 {
     struct compaction_word w;
     buf_clear(&k->receipts);
-    checkpoint_receipt(k, &a->is.key, w.receipt);
+    checkpoint_receipt(k, &a->identity.key, w.receipt);
     buf_add(&k->receipts, w.receipt, RECEIPT_BYTES);
     for (size_t i = 0; i < a->members->n; i++) {
         w = compaction_word_of(a->members->v[i]);

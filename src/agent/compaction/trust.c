@@ -1,7 +1,7 @@
 /* trust.c: whom a newcomer believes, and until when (docs/security.md, "Snapshots"). */
 #include "agent/compaction/inner.h"
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 
 enum { MEET_MS = 10000 }; /* after a start, until the living members have been heard */
 
@@ -10,7 +10,7 @@ static bool is_vouched_for(const struct agent *a, const struct checkpoint *k)
 {
     size_t reached = 0, vouch = 0;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (!compaction_concerns(a, m) || !member_is_reached(m))
             continue;
         struct compaction_word w = compaction_word_of(m);
@@ -20,14 +20,14 @@ static bool is_vouched_for(const struct agent *a, const struct checkpoint *k)
         reached += has || !w.newcomer;
         vouch += has;
     }
-    return 2 * vouch > reached && agent_now(a) - a->seat->began >= MEET_MS;
+    return 2 * vouch > reached && agent_now(a) - a->voter_incarnation->began >= MEET_MS;
 }
 
 /* Whoever collects a node's admission knows that node, and needs its receipt. This also keeps the
  * change by which the node knows its name at the next start. */
 static bool collects_self(const struct agent *a, const struct checkpoint *k)
 {
-    const struct member *self = members_find(a->members, &a->is.self);
+    const struct cluster_member *self = members_find(a->members, &a->identity.self);
     for (size_t i = 0; self && i < self->let_in.n; i++) {
         const struct admission *x = &self->let_in.v[i];
         if (x->seq <= checkpoint_seq(k, &x->by, x->stream))
@@ -64,7 +64,7 @@ bool trust_is_level(const struct agent *a)
     size_t ahead = 0, level = 0;
     bool in_sync = false;
     for (size_t i = 0; a->gossip && i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         struct compaction_word w = compaction_word_of(m);
         if (!compaction_concerns(a, m) || (w.newcomer && w.collected <= collected))
             continue;

@@ -226,11 +226,11 @@ static void review(struct agent *a)
 {
     const struct object *o;
     void *p;
-    a->baseline->moves = a->moves;
+    a->baseline->generation = a->generation;
     if (strcmp(a->baseline->node, a->node) != 0)
         follow_rename(a);
     release_superseded(a);
-    track(a, intent_node(a->intent, ID_TEXT(&a->is.self))); /* for its labels and roles */
+    track(a, intent_node(a->intent, ID_TEXT(&a->identity.self))); /* for its labels and roles */
     for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));)
         if (!schema_kinds[o->kind].is_managed)
             track(a, o);
@@ -240,7 +240,7 @@ static void review(struct agent *a)
 
 void baseline_review(struct agent *a)
 {
-    if (!a->opt.probe || !a->founded || a->baseline->moves == a->moves)
+    if (!a->opt.probe || !a->founded || a->baseline->generation == a->generation)
         return;
     review(a);
     baseline_save(a, false);

@@ -39,7 +39,7 @@ struct baseline_entry {
 struct baseline {
     struct map entries;           /* object id → struct baseline_entry */
     char node[NODE_NAME_MAX + 1]; /* our name in the `good` objects; "": nothing is stored yet */
-    uint64_t moves;               /* agent.moves at the last review */
+    uint64_t generation;          /* agent.generation at the last review */
     size_t unsettled, on_trial, rolled_back; /* entries, as of the last review or save */
     size_t deferred;                         /* of those that are rolled back */
     time_ms deferral_at;                     /* when to look at them next */
@@ -47,7 +47,7 @@ struct baseline {
     bool rewrite;                            /* the next commit replaces all records */
     time_ms retry_at;                        /* of a commit that failed */
     struct intent *effective;                /* cache of rollback_intent, valid for: */
-    uint64_t effective_moves;
+    uint64_t effective_generation;
     uint64_t rollbacks; /* since the start */
 };
 

@@ -19,8 +19,8 @@
 #include "agent/converge/boot.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/hostrows.h"
+#include "agent/converge/incremental.h"
 #include "agent/converge/lost_nic.h"
-#include "agent/converge/near.h"
 #include "agent/converge/nic_watch.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
@@ -276,13 +276,13 @@ void converge_feed(struct agent *a, struct reconcile_event *ev)
 static enum render_pair gate_pair(
     void *ctx, const struct object *o, const char *node, struct err *ret_reason)
 {
-    return hold_pair(ctx, o, node, ret_reason);
+    return tunnel_pair_of(ctx, o, node, ret_reason);
 }
 
 static const struct err *gate_refusal(void *ctx, const struct object *o)
 {
     const struct agent *a = ctx;
-    return intent_get(a->intent, &o->id) == o ? agent_trial_refusal(a, o) : NULL;
+    return intent_get(a->intent, &o->id) == o ? incoming_preflight_refusal(a, o) : NULL;
 }
 
 static enum render_outcome gate_vni(
@@ -299,14 +299,14 @@ static enum render_pair draft_pair(
     void *ctx, const struct object *o, const char *node, struct err *ret_reason)
 {
     struct agent *a = ctx;
-    return intent_get(a->intent, &o->id) ? hold_pair(a, o, node, ret_reason) : PAIR_HELD;
+    return intent_get(a->intent, &o->id) ? tunnel_pair_of(a, o, node, ret_reason) : PAIR_HELD;
 }
 
 static struct render_host render_host_of(struct agent *a, const struct netstate *actual)
 {
     return (struct render_host){
         .node = a->node,
-        .cluster = &a->is.cluster,
+        .cluster = &a->identity.cluster,
         .features = a->kernel->ops->features(a->kernel),
         .actual = actual,
         .leases = &a->dhcp->held,
@@ -330,7 +330,7 @@ void converge_render(struct agent *a, const struct intent *in, const struct ledg
     struct render_notes *ret_notes)
 {
     struct render_host host = render_host_of(a, actual);
-    const struct object *self = a->founded ? intent_node(in, ID_TEXT(&a->is.self)) : NULL;
+    const struct object *self = a->founded ? intent_node(in, ID_TEXT(&a->identity.self)) : NULL;
     const struct render_gate gate = {a, gate_pair, gate_refusal, gate_vni};
     const struct render_gate draft = {a, draft_pair, gate_refusal, gate_vni};
     host.gate = in == a->intent ? &gate : &draft;
@@ -381,9 +381,9 @@ static void render_again(struct agent *a, const struct netstate *actual)
     if (confirmations_defer_rendering(a) || render_holds(a, actual))
         return;
     a->converge->stale_desired = false;
-    agent_trial_run(a, actual);
+    incoming_preflight_run(a, actual);
     converge_render(a, a->intent, a->ledger, a->verdicts, actual, &desired, &notes);
-    agent_hold_rendered(a, &notes);
+    tunnel_pair_rendered(a, &notes);
     agent_dhcp_rendered(a, actual, &desired);
     a->converge->rendered_live = notes.live;
     converge_feed(
@@ -421,9 +421,9 @@ static bool do_dump(struct agent *a)
 {
     struct netstate actual = {0};
     struct err e = {0};
-    int near = near_look(a);
-    if (near != 0)
-        return near > 0;
+    int incremental = incremental_look(a);
+    if (incremental != 0)
+        return incremental > 0;
     kernel_moved(a); /* what is queued is older than what we are about to read */
     if (look(a, &actual, &e) < 0)
         return false;
@@ -433,8 +433,8 @@ static bool do_dump(struct agent *a)
     neighbors_kernel(a, &actual);
     render_again(a, &actual);
     a->converge->fresh_actual = true;
-    strangers_done(&a->converge->strangers);
-    strangers_of(&actual, &a->converge->strangers);
+    foreign_links_done(&a->converge->foreign_links);
+    foreign_links_of(&actual, &a->converge->foreign_links);
     agent_announce(a, &(struct agent_event){.type = AE_KERNEL_SEEN});
     converge_feed(a, &(struct reconcile_event){.type = RE_ACTUAL, .state = &actual});
     netstate_done(&actual);
@@ -464,16 +464,16 @@ static void do_apply(struct agent *a, const struct reconcile_action *x)
 static bool do_due(struct agent *a)
 {
     struct converge *g = a->converge;
-    if (g->done == g->due.n || g->hold_until > agent_now(a))
+    if (g->done == g->due.n || g->retry_at > agent_now(a))
         return false;
     struct reconcile_action x = g->due.v[g->done];
-    g->hold_until = 0;
+    g->retry_at = 0;
     if (++g->done == g->due.n)
         g->done = g->due.n = 0;
     if (x.type == RA_APPLY) {
         do_apply(a, &x);
     } else if (!do_dump(a)) {
-        g->hold_until = agent_now(a) + RECONCILE_RETRY_MS_MIN;
+        g->retry_at = agent_now(a) + RECONCILE_RETRY_MS_MIN;
         VEC_PUSH(&g->due, x);
     }
     return true;
@@ -528,7 +528,7 @@ void converge_pause(struct agent *a, const struct err *reason)
 
 void converge_hold(struct agent *a, bool held)
 {
-    a->converge->hold_until = held ? TIME_NEVER : 0;
+    a->converge->retry_at = held ? TIME_NEVER : 0;
 }
 
 int converge_start(struct agent *a, struct plan *undo, struct err *e)
@@ -542,7 +542,7 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e)
     borrowed_copy(&loans, &g->loans);
     if (a->founded) {
         admission_judge(a->intent, a->ledger, a->node, a->verdicts);
-        agent_trial_start(a);
+        incoming_preflight_start(a);
     }
     rollback_start(a);
     agent_pause_look(a);
@@ -566,13 +566,13 @@ void converge_make(struct agent *a)
 {
     a->converge = PART_NEW(a, struct converge);
     converge_begin(a->converge);
-    near_make(a);
+    incremental_make(a);
 }
 
 void converge_done(struct agent *a)
 {
     struct converge *g = a->converge;
-    near_done(a);
+    incremental_done(a);
     reconcile_free(g->reconcile);
     free(g->due.v);
     borrowed_done(&g->loans);
@@ -583,26 +583,26 @@ void converge_done(struct agent *a)
     bootwaits_done(&g->bootwaits);
     buf_done(&g->bootwaits_stored);
     netstate_done(&g->look);
-    strangers_done(&g->strangers);
+    foreign_links_done(&g->foreign_links);
     buf_done(&g->inputs);
 }
 
 /* The intent moved: judged at once, so that states answer for it; rendered against a fresh look. */
-void agent_intent_moved(struct agent *a)
+void agent_intent_changed(struct agent *a)
 {
     struct verdicts verdicts;
-    a->moves++;
+    a->generation++;
     rollback_moved(a);
     if (confirmations_defer_rendering(a))
-        near_beyond(a);
-    if (near_moved(a))
+        incremental_invalidate(a);
+    if (incremental_try(a))
         return;
     agent_fact_touch(a);
     admission_judge(a->intent, a->ledger, a->node, &verdicts);
     admission_done(a->verdicts);
     *a->verdicts = verdicts;
-    agent_hold_moved(a);
-    agent_trial_moved(a);
+    tunnel_pair_changed(a);
+    incoming_preflight_changed(a);
     a->converge->stale_desired = true;
     a->converge->quiet = false;
     agent_pause_look(a);
@@ -631,7 +631,7 @@ void converge_forget(struct agent *a)
     struct err e = {0};
     converge_done(a);
     converge_begin(a->converge);
-    near_make(a);
+    incremental_make(a);
     a->converge->restored = true;
     if (converge_start(a, NULL, &e) < 0)
         agent_log(a, LOG_ERROR, "cannot read the kernel's network: %s (%s)", e.what, e.why);
@@ -673,7 +673,7 @@ bool converge_work(struct agent *a)
         hostrows_rest(a);
         boot_rest(a);
         netstate_done(&g->look); /* reconcile has a newer one */
-        near_compare(a);
+        incremental_compare(a);
         g->quiet = true;
         g->restored = true;
         agent_fact_rest(a);
@@ -688,5 +688,5 @@ time_ms converge_deadline(const struct agent *a)
     if (a->removed)
         return TIME_NEVER;
     time_ms next = g->clear_at < g->timer ? g->clear_at : g->timer;
-    return g->due.n && g->hold_until < next ? g->hold_until : next;
+    return g->due.n && g->retry_at < next ? g->retry_at : next;
 }

@@ -4,7 +4,7 @@
 
 #include "agent/state.h"
 #include "netcfg/reconcile/reconcile.h"
-#include "netcfg/state/part.h"
+#include "netcfg/state/link_scope.h"
 
 struct converge {
     struct reconcile *reconcile;
@@ -22,15 +22,15 @@ struct converge {
     bool journal_waits;           /* the next undo is on its way there */
     unsigned clears;              /* commits under way that remove them */
     time_ms clear_at;             /* when it is tried again; TIME_NEVER: need not */
-    time_ms hold_until;           /* nothing that is due is carried out before */
+    time_ms retry_at;             /* nothing that is due is carried out before */
     uint64_t journal;             /* key of the undo in the store */
     unsigned waiting;             /* commits of ours that are not durable yet */
     time_ms timer;
-    bool stale_desired;         /* the intent moved: render before anything else */
-    struct buf inputs;          /* of the last rendering (render_inputs) */
-    bool rendered_live;         /* and it depends on more than these */
-    struct near *near;          /* near.h */
-    struct strangers strangers; /* of reconcile's actual state */
+    bool stale_desired;                 /* the intent moved: render before anything else */
+    struct buf inputs;                  /* of the last rendering (render_inputs) */
+    bool rendered_live;                 /* and it depends on more than these */
+    struct incremental *incremental;    /* incremental.h */
+    struct foreign_links foreign_links; /* of reconcile's actual state */
     bool fresh_actual;    /* reconcile's actual state is the kernel's, as far as events tell */
     bool restored;        /* quiet once since the start */
     bool quiet;           /* nothing is under way: told to the jobs when it becomes true */
@@ -69,9 +69,9 @@ void converge_render(struct agent *a, const struct intent *in, const struct ledg
     struct render_notes *ret_notes);
 /* The intent or the ledger changed: what follows from them is taken again. Whoever publishes states
  * is told of it, wholly or of the objects that a small change names. */
-void agent_intent_moved(struct agent *a);
-/* For near.c: an event for reconcile, whose actions are carried out; what rendering reads of the
- * host; what another cluster made here is foreign. */
+void agent_intent_changed(struct agent *a);
+/* For incremental.c: an event for reconcile, whose actions are carried out; what rendering reads of
+ * the host; what another cluster made here is foreign. */
 void converge_feed(struct agent *a, struct reconcile_event *ev);
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
 void converge_disown(const struct agent *a, struct netstate *s);

@@ -59,8 +59,9 @@ static bool has_witness(const struct agent *a)
     if (!converge_at_rest(a) || boot_is_waiting(a))
         return false;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (!m->is.removed && m->state == MEMBER_ALIVE && m->fact && !ID_EQ(&m->is.id, &a->is.self))
+        const struct cluster_member *m = a->members->v[i];
+        if (!m->is.removed && m->state == MEMBER_ALIVE && m->fact &&
+            !ID_EQ(&m->is.id, &a->identity.self))
             return true;
     }
     return waited >= ALONE_MS;

@@ -26,6 +26,7 @@ static const char KEY[] = "detached"; /* [{port, index, switch, down}] */
 struct hypervisor_port {
     char name[IFNAME_BYTES], bridge[IFNAME_BYTES];
     uint32_t index;
+    object_id owner;   /* of the bridge; zero after a restart */
     time_ms report_at; /* TIME_NEVER: it is attached */
     bool reported;
     bool forced_down; /* by a program that reconfigured the whole switch */
@@ -129,6 +130,9 @@ static bool is_cut_off(const struct agent *a, const struct hypervisor_port *p)
     if (!l || l->index != p->index || netlink_name(l, NA_MASTER)[0] || !bridge || !bridge->ours ||
         !is_hypervisors(a, l) || netstate_address(actual, l->name).family)
         return false;
+    /* kar itself keeps the ports of one switch out of another switch of the same name. */
+    if (!ID_EQ(&p->owner, &(object_id){0}) && !ID_EQ(&p->owner, &bridge->owner))
+        return false;
     return netlink_uint(l, NA_UP) ? l->carrier : !p->reported || p->forced_down;
 }
 
@@ -169,7 +173,7 @@ void detached_refresh(struct agent *a)
     for (size_t i = 0; i < actual->links.n; i++) {
         const struct netlink *l = &actual->links.v[i], *bridge = guest_bridge(l, actual, desired);
         if (bridge && is_hypervisors(a, l))
-            port_attached(d, l->name, l->index, bridge->name);
+            port_attached(d, l->name, l->index, bridge->name)->owner = bridge->owner;
     }
 }
 

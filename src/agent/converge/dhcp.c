@@ -236,7 +236,7 @@ static struct askers askers_of(const struct agent *a)
     struct askers all = {0};
     const struct object *o;
     for (int k = 0; k < KIND_COUNT; k++)
-        for (size_t i = 0; K_LEADS_OUT & 1u << k && (o = intent_each_on(in, a->node, k, &i));)
+        for (size_t i = 0; K_WITH_GATEWAY & 1u << k && (o = intent_each_on(in, a->node, k, &i));)
             if (asks(a, o))
                 VEC_PUSH(&all, o);
     return all;
@@ -336,7 +336,7 @@ bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, s
  */
 
 /* The lease of the host's client is held until the server has confirmed it. */
-static void hold_inherited(struct agent *a, const char *link)
+static void preserve_inherited(struct agent *a, const char *link)
 {
     const struct dhcp_client *c = dhcp_client_of(a, link);
     const struct netaddr *moved = hosts_lease(a, link);
@@ -361,7 +361,7 @@ static void hold_inherited(struct agent *a, const char *link)
 
 bool agent_dhcp_starts(struct agent *a, const char *link, char ret_ip[IP_TEXT])
 {
-    hold_inherited(a, link);
+    preserve_inherited(a, link);
     struct lease *l = (struct lease *)leases_find(&a->dhcp->held, link);
     if (l == NULL)
         return false;

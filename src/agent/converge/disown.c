@@ -26,7 +26,7 @@ static void disown_rows(struct netstate *s, const char *our_alias)
 
 void converge_disown(const struct agent *a, struct netstate *s)
 {
-    converge_disown_for(&a->is.cluster, s);
+    converge_disown_for(&a->identity.cluster, s);
 }
 
 void converge_disown_for(const cluster_id *cluster, struct netstate *s)

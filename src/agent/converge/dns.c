@@ -92,7 +92,8 @@ static bool failure_of(const struct agent_dns *d, const struct dns_link *x, stru
         return false;
     err_set(ret, ERR_IO, what("the name servers of %s are not set", x->link),
         d->error.code ? why("%s: %s", d->error.what, d->error.why) : said,
-        d->error.fix[0] ? d->error.fix : "check the host's resolver; kar keeps trying");
+        fix("%s", d->error.fix.text[0] ? d->error.fix.text
+                                       : "check the host's resolver; kar keeps trying"));
     return true;
 }
 
@@ -215,7 +216,7 @@ void dns_checks(const struct agent *a, struct checks *l)
         needed |= is_needed(d, &d->wanted.v[i]);
     if (d->error.code && (needed || d->error.code != ERR_UNREACHABLE))
         checks_add(l, "name-servers", CHECK_WARN, what("name servers are not updated"),
-            why("%s: %s", d->error.what, d->error.why), d->error.fix);
+            why("%s: %s", d->error.what, d->error.why), &d->error.fix);
     else if (needed && value_get_text(d->result, "resolver"))
         checks_add(l, "name-servers", CHECK_OK,
             what("name servers are set in %s", value_get_text(d->result, "resolver")), NULL, NULL);

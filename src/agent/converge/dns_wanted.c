@@ -147,7 +147,8 @@ static void each_object(const struct source *s, struct dns_links *ret,
 {
     const struct object *o;
     for (int k = 0; k < KIND_COUNT; k++)
-        for (size_t i = 0; (K_LEADS_OUT & 1u << k) && (o = intent_each_on(s->in, s->node, k, &i));)
+        for (size_t i = 0;
+             (K_WITH_GATEWAY & 1u << k) && (o = intent_each_on(s->in, s->node, k, &i));)
             add(s, o, ret);
 }
 

@@ -119,6 +119,7 @@ void far_host_check_path(struct far_host *h, uint16_t size, time_ms now)
     if (h->path.probe == 0 && h->search_at <= now && all->searches < SEARCHES_MAX) {
         path_mtu_begin(&h->path, h->needed);
         h->needed = 0;
+        h->searches++;
         all->searches++;
     }
     if (h->path.probe == 0 || h->probing)

@@ -239,7 +239,7 @@ void firewall_judge(struct agent *a)
                     f->key.bridge),
                 why("br_netfilter sends them through the host's forward chains, and none gets "
                     "past them; Docker sets this up when it starts"),
-                accept_rules(&w->last, &f->key, &rules));
+                fix("%s", accept_rules(&w->last, &f->key, &rules)));
             health_note(a, &f->owner, OBJ_NO_CONNECTIVITY, &e);
         }
     }

@@ -151,7 +151,7 @@ static void settle(struct agent *a, struct ailment *x)
     bool turned = x->is.state != x->noted.state;
     bool news = turned || strcmp(was->what, reason->what) != 0 ||
                 strcmp(was->why, reason->why) != 0;
-    if (!news && strcmp(was->fix, reason->fix) == 0)
+    if (!news && strcmp(was->fix.text, reason->fix.text) == 0)
         return;
     if (turned)
         x->since = agent_now(a);

@@ -51,7 +51,7 @@ bool lacp_others_each(const struct agent *a, size_t *cursor, struct lacp_other *
         size_t member = *cursor / LACP_ENDS_MAX, i = *cursor % LACP_ENDS_MAX;
         if (member >= a->members->n)
             return false;
-        const struct member *m = a->members->v[member];
+        const struct cluster_member *m = a->members->v[member];
         const struct value *list = value_get(m->fact, "lacp");
         if (m->is.removed || !value_is(list, VALUE_LIST) || i >= list->n ||
             !end_read(list->v[i], &ret->end))

@@ -69,7 +69,7 @@ struct value *pause_value(const struct agent *a, const char *node)
 
 bool pause_is_over(const struct agent *a)
 {
-    const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->is.self)) : NULL;
+    const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->identity.self)) : NULL;
     return o && value_get(o->spec, UNTIL) && !pause_until(a, o);
 }
 
@@ -148,7 +148,7 @@ const struct err *agent_paused(const struct agent *a)
 
 void agent_pause_look(struct agent *a)
 {
-    const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->is.self)) : NULL;
+    const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->identity.self)) : NULL;
     struct pause was = a->pause;
     struct err_text text;
     a->pause = (struct pause){.until = pause_until(a, o)};
@@ -157,12 +157,12 @@ void agent_pause_look(struct agent *a)
     else if (o && intent_node(a->intent, o->name) != o) /* it would create the other's objects */
         err_set(&a->pause.reason, ERR_NAME_TAKEN, what("another node is named %s too", o->name),
             why("that one joined first, so this node leaves its kernel unchanged"),
-            fix("karctl node rename %s NEW-NAME", ID_TEXT(&a->is.self)));
+            fix("karctl node rename %s NEW-NAME", ID_TEXT(&a->identity.self)));
     else if (a->join.waiter) /* what has come so far may have been corrected long ago */
         err_set(&a->pause.reason, ERR_BUSY, what("this node is catching up with the cluster"), NULL,
             fix("wait; karctl status shows the progress"));
     if (a->pause.until == was.until && strcmp(a->pause.reason.what, was.reason.what) == 0 &&
-        strcmp(a->pause.reason.fix, was.reason.fix) == 0)
+        strcmp(a->pause.reason.fix.text, was.reason.fix.text) == 0)
         return;
     if (a->pause.until && a->pause.until != was.until) {
         const char *by = value_get_text(o->spec, BY);
@@ -171,7 +171,7 @@ void agent_pause_look(struct agent *a)
     } else if (!agent_paused(a)) {
         if (was.until)
             agent_log(a, LOG_NOTE, "the pause is over: what waited is applied");
-        a->holds->at = agent_now(a); /* the other ends of tunnels are asked again */
+        a->tunnel_pairs->at = agent_now(a); /* the other ends of tunnels are asked again */
     }
     converge_pause(a, agent_paused(a));
 }
@@ -195,7 +195,7 @@ time_ms agent_pause_deadline(const struct agent *a)
 
 void agent_pause_check(const struct agent *a, struct checks *l)
 {
-    const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->is.self)) : NULL;
+    const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->identity.self)) : NULL;
     const char *by = o ? value_get_text(o->spec, BY) : NULL;
     if (a->pause.until)
         checks_add(l, "paused", CHECK_WARN, what("%s by %s", a->pause.reason.what, by ? by : "?"),

@@ -18,38 +18,38 @@ struct face { /* a digest */
     uint8_t b[ID_BYTES];
 };
 
-struct trial {
+struct incoming_preflight {
     rev_id rev;          /* that was tried */
     struct face face;    /* what it said of this node */
     struct err *refusal; /* NULL: it passed */
 };
 
-struct trials {
+struct incoming_preflights {
     struct map by_object; /* object id → struct trial */
     size_t refused;
     bool moved; /* there may be something new to try */
 };
 
-void agent_trial_make(struct agent *a)
+void incoming_preflight_make(struct agent *a)
 {
-    a->trials = PART_NEW(a, struct trials);
+    a->incoming_preflights = PART_NEW(a, struct incoming_preflights);
 }
 
-size_t agent_trials_refused(const struct agent *a)
+size_t incoming_preflights_refused(const struct agent *a)
 {
-    return a->trials->refused;
+    return a->incoming_preflights->refused;
 }
 
-static void trial_free(void *p)
+static void preflight_free(void *p)
 {
-    struct trial *t = p;
+    struct incoming_preflight *t = p;
     free(t->refusal);
     free(t);
 }
 
-static struct trial *trial_find(const struct agent *a, const object_id *id)
+static struct incoming_preflight *preflight_find(const struct agent *a, const object_id *id)
 {
-    return map_get(&a->trials->by_object, id->b, sizeof(id->b));
+    return map_get(&a->incoming_preflights->by_object, id->b, sizeof(id->b));
 }
 
 static void add_ends(const struct agent *a, const struct value *ends, struct buf *b)
@@ -93,16 +93,16 @@ void agent_object_digest(const struct agent *a, const struct object *o, uint8_t 
     memcpy(ret, face.b, sizeof(face.b));
 }
 
-static void trial_set(
+static void preflight_set(
     struct agent *a, const object_id *id, const rev_id *rev, const struct err *refusal)
 {
-    struct trial *t = trial_find(a, id);
+    struct incoming_preflight *t = preflight_find(a, id);
     if (!t) {
-        t = MEM_NEW(struct trial);
-        map_set(&a->trials->by_object, id->b, sizeof(id->b), t);
+        t = MEM_NEW(struct incoming_preflight);
+        map_set(&a->incoming_preflights->by_object, id->b, sizeof(id->b), t);
     }
-    a->trials->refused -= t->refusal != NULL;
-    a->trials->refused += refusal != NULL;
+    a->incoming_preflights->refused -= t->refusal != NULL;
+    a->incoming_preflights->refused += refusal != NULL;
     const struct object *o = intent_get(a->intent, id);
     t->rev = *rev;
     t->face = o ? face_of(a, o) : (struct face){{0}};
@@ -115,28 +115,28 @@ static bool is_tried(const struct agent *a, const struct object *o)
     return !schema_kinds[o->kind].is_managed && intent_on_node(a->intent, o, a->node);
 }
 
-void agent_trial_start(struct agent *a)
+void incoming_preflight_start(struct agent *a)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));)
         if (is_tried(a, o))
-            trial_set(a, &o->id, &intent_entry(a->intent, &o->id)->revs[0]->rev, NULL);
+            preflight_set(a, &o->id, &intent_entry(a->intent, &o->id)->revs[0]->rev, NULL);
 }
 
-void agent_trial_done(struct agent *a)
+void incoming_preflight_done(struct agent *a)
 {
-    map_done_with(&a->trials->by_object, trial_free);
-    *a->trials = (struct trials){0};
+    map_done_with(&a->incoming_preflights->by_object, preflight_free);
+    *a->incoming_preflights = (struct incoming_preflights){0};
 }
 
-void agent_trial_passed(struct agent *a, const struct change *c)
+void incoming_preflight_passed(struct agent *a, const struct change *c)
 {
     for (size_t i = 0; i < c->ops_n; i++) {
         yield();
         const struct op *op = &c->ops[i];
         const struct object *o = op->type == OP_PUT ? intent_get(a->intent, &op->object->id) : NULL;
         if (o && is_tried(a, o))
-            trial_set(a, &o->id, &op->rev, NULL);
+            preflight_set(a, &o->id, &op->rev, NULL);
     }
 }
 
@@ -145,30 +145,31 @@ static void forget_gone(struct agent *a)
 {
     void *p;
     const void *key;
-    if (a->trials->by_object.n <= 2 * intent_count(a->intent))
+    if (a->incoming_preflights->by_object.n <= 2 * intent_count(a->intent))
         return;
-    for (size_t i = 0; map_each(&a->trials->by_object, &i, &key, NULL, &p);) {
+    for (size_t i = 0; map_each(&a->incoming_preflights->by_object, &i, &key, NULL, &p);) {
         object_id id;
-        struct trial *t = p;
+        struct incoming_preflight *t = p;
         yield();
         memcpy(id.b, key, sizeof(id.b));
         if (intent_get(a->intent, &id))
             continue;
-        a->trials->refused -= t->refusal != NULL;
-        map_remove(&a->trials->by_object, id.b, sizeof(id.b));
-        trial_free(t);
+        a->incoming_preflights->refused -= t->refusal != NULL;
+        map_remove(&a->incoming_preflights->by_object, id.b, sizeof(id.b));
+        preflight_free(t);
     }
 }
 
-void agent_trial_moved(struct agent *a)
+void incoming_preflight_changed(struct agent *a)
 {
-    a->trials->moved = true;
+    a->incoming_preflights->moved = true;
     forget_gone(a);
 }
 
-const struct err *agent_trial_refusal(const struct agent *a, const struct object *o)
+const struct err *incoming_preflight_refusal(const struct agent *a, const struct object *o)
 {
-    const struct trial *t = a->trials->refused ? trial_find(a, &o->id) : NULL;
+    const struct incoming_preflight *t = a->incoming_preflights->refused ? preflight_find(a, &o->id)
+                                                                         : NULL;
     return t ? t->refusal : NULL;
 }
 
@@ -183,7 +184,7 @@ struct due {
 static bool is_due(const struct agent *a, const struct verdicts *judged, const struct object *o,
     const struct revision *rev)
 {
-    struct trial *t = trial_find(a, &o->id);
+    struct incoming_preflight *t = preflight_find(a, &o->id);
     if (t && !t->refusal && !ID_EQ(&t->rev, &rev->rev)) {
         struct face face = face_of(a, o);
         t->rev = ID_EQ(&t->face, &face) ? rev->rev : t->rev;
@@ -191,7 +192,7 @@ static bool is_due(const struct agent *a, const struct verdicts *judged, const s
     if (t && !t->refusal && ID_EQ(&t->rev, &rev->rev))
         return false;
     const struct verdict *v = admission_verdict(judged, &o->id);
-    return rev->standing == STANDING_COUNTS && (!v || v->type == VERDICT_ADMITTED);
+    return rev->standing == CHANGE_COMMITTED && (!v || v->type == VERDICT_ADMITTED);
 }
 
 static void due_find(
@@ -238,7 +239,7 @@ static bool due_judge(
         }
         struct err refusal = *said;
         refusal.at[0] = '\0'; /* there is no document here */
-        trial_set(a, &d->v[i].object->id, &d->v[i].rev, &refusal);
+        preflight_set(a, &d->v[i].object->id, &d->v[i].rev, &refusal);
     }
     bool all = errs.dropped == 0 || kept == d->n;
     d->n = kept;
@@ -247,22 +248,22 @@ static bool due_judge(
     return all;
 }
 
-void agent_trial_run(struct agent *a, const struct netstate *actual)
+void incoming_preflight_run(struct agent *a, const struct netstate *actual)
 {
-    if (!a->trials->moved && a->trials->refused == 0)
+    if (!a->incoming_preflights->moved && a->incoming_preflights->refused == 0)
         return;
-    a->trials->moved = false;
-    agent_trial_part(a, a->intent, a->verdicts, actual);
+    a->incoming_preflights->moved = false;
+    incoming_preflight_scope(a, a->intent, a->verdicts, actual);
 }
 
-void agent_trial_part(struct agent *a, const struct intent *part, const struct verdicts *judged,
-    const struct netstate *actual)
+void incoming_preflight_scope(struct agent *a, const struct intent *part,
+    const struct verdicts *judged, const struct netstate *actual)
 {
     struct due due = {0};
     due_find(a, part, judged, &due);
     while (due.n && !due_judge(a, part, actual, &due))
         ;
     for (size_t i = 0; i < due.n; i++)
-        trial_set(a, &due.v[i].object->id, &due.v[i].rev, NULL);
+        preflight_set(a, &due.v[i].object->id, &due.v[i].rev, NULL);
     free(due.v);
 }

@@ -20,25 +20,25 @@ struct change;
 struct netstate;
 struct object;
 
-void agent_trial_make(struct agent *a);
+void incoming_preflight_make(struct agent *a);
 /* At a start: what is there has been tried. */
-void agent_trial_start(struct agent *a);
-void agent_trial_done(struct agent *a);
+void incoming_preflight_start(struct agent *a);
+void incoming_preflight_done(struct agent *a);
 /* A change that was validated here as a draft counts now. */
-void agent_trial_passed(struct agent *a, const struct change *c);
+void incoming_preflight_passed(struct agent *a, const struct change *c);
 /* The intent moved. */
-void agent_trial_moved(struct agent *a);
+void incoming_preflight_changed(struct agent *a);
 /* Before a rendering: tries what is new, and what was refused. */
-void agent_trial_run(struct agent *a, const struct netstate *actual);
+void incoming_preflight_run(struct agent *a, const struct netstate *actual);
 /* The same of a part of the intent, with its verdicts, that a small change reached. */
 struct intent;
 struct verdicts;
-void agent_trial_part(struct agent *a, const struct intent *part, const struct verdicts *judged,
-    const struct netstate *actual);
+void incoming_preflight_scope(struct agent *a, const struct intent *part,
+    const struct verdicts *judged, const struct netstate *actual);
 /* Why the object is not programmed as it is asked for now; NULL: nothing speaks against it. */
-const struct err *agent_trial_refusal(const struct agent *a, const struct object *o);
+const struct err *incoming_preflight_refusal(const struct agent *a, const struct object *o);
 /* How many are refused now. */
-size_t agent_trials_refused(const struct agent *a);
+size_t incoming_preflights_refused(const struct agent *a);
 /* A digest of what the object configures on this node, independent of the names of nodes. */
 void agent_object_digest(const struct agent *a, const struct object *o, uint8_t ret[ID_BYTES]);
 

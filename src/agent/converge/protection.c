@@ -24,9 +24,10 @@ struct value *protection_value(const struct agent *a)
     const char *first = NULL;
     struct err e;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        const char *cause = ID_EQ(&m->is.id, &a->is.self) ? protection_lacking(a)
-                                                          : value_get_text(m->fact, "unprotected");
+        const struct cluster_member *m = a->members->v[i];
+        const char *cause = ID_EQ(&m->is.id, &a->identity.self)
+                                ? protection_lacking(a)
+                                : value_get_text(m->fact, "unprotected");
         if (cause == NULL || m->is.removed)
             continue;
         words_add(&names, m->name);

@@ -114,7 +114,7 @@ static bool write_entry(
     value_add(v, value_text(object_state_text(s->state)));
     value_add(v, value_int(since / 1000));
     if (s->reason.what[0])
-        value_add(v, err_to_value(&s->reason));
+        value_add(v, err_to_short_value(&s->reason));
     value_to_msgpack(v, &p->bytes);
     value_free(v);
     if (p->bytes.n <= room)

@@ -48,6 +48,8 @@ void agent_fact_make(struct agent *a)
     agent_health_make(a);
 }
 
+enum { REMOVED_ROW_BYTES = 1400 }; /* one row of rollback_removed, with its reason */
+
 enum { /* for objects: the rest is the head */
     FACT_ROOM = GOSSIP_FACT_MAX - 1024 - VNIS_BYTES - LACP_ENDS_BYTES - VNI_REPORT_BYTES
 };
@@ -192,7 +194,7 @@ bool agent_fact_work(struct agent *a)
     if (!a->gossip)
         return true;
     struct buf b = BUF_INIT;
-    size_t removed = a->baseline->rolled_back ? ROLLBACK_REMOVED_MAX * sizeof(struct err) : 0;
+    size_t removed = a->baseline->rolled_back ? ROLLBACK_REMOVED_MAX * REMOVED_ROW_BYTES : 0;
     published_compose(a, &a->fact->objects, FACT_ROOM - removed);
     fact_write(a, &a->fact->objects, &b);
     bool same = b.n == a->fact->said.n && memcmp(b.p, a->fact->said.p, b.n) == 0;
@@ -238,14 +240,14 @@ static const struct value *heard_object(struct heard_objects *objects, const obj
 
 struct value *member_object_status(const struct agent *a, const char *node, const object_id *id)
 {
-    const struct member *m = members_named(a->members, node);
+    const struct cluster_member *m = members_named(a->members, node);
     const struct value *x = m ? heard_object(m->objects, id) : NULL;
     if (!x)
         return NULL;
     struct value *v = value_map();
     value_set_text(v, "state", x->v[1]->s);
     if (x->n > 3 && value_is(x->v[3], VALUE_MAP))
-        value_set(v, "reason", value_clone(x->v[3]));
+        value_set(v, "reason", err_value_expand(x->v[3]));
     value_set(v, "since", time_value(x->v[2]->i * 1000));
     return v;
 }
@@ -259,7 +261,7 @@ bool fact_knows_kind(const struct value *fact, enum kind kind)
     return known;
 }
 
-bool member_says_hello(const struct member *m, const object_id *overlay)
+bool member_says_hello(const struct cluster_member *m, const object_id *overlay)
 {
     static const enum object_state made[] = {
         OBJ_ACTIVE, OBJ_NO_CONNECTIVITY, OBJ_DEGRADED, OBJ_HELD, OBJ_CONTESTED};
@@ -273,7 +275,7 @@ bool member_says_hello(const struct member *m, const object_id *overlay)
 }
 
 /* A state that is new to us is an event, as one of ours is. */
-static void watch_heard(struct agent *a, const struct member *m, struct heard_objects *was)
+static void watch_heard(struct agent *a, const struct cluster_member *m, struct heard_objects *was)
 {
     const struct value *l = heard_objects_list(m->objects);
     for (size_t i = 0; value_is(l, VALUE_LIST) && i < l->n; i++) {
@@ -291,10 +293,10 @@ static void watch_heard(struct agent *a, const struct member *m, struct heard_ob
 
 void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *bytes)
 {
-    struct member *m = members_find(a->members, from);
+    struct cluster_member *m = members_find(a->members, from);
     struct value *v = NULL;
     struct buf rest = BUF_INIT;
-    if (!m || ID_EQ(from, &a->is.self))
+    if (!m || ID_EQ(from, &a->identity.self))
         return;
     struct heard_objects *objects = heard_objects_take(bytes, &rest);
     bool good = rest.n == 0 ||
@@ -333,7 +335,7 @@ const char *member_state_text(enum member_state s)
 
 void agent_member_moved(struct agent *a, const node_id *id, enum member_state state)
 {
-    struct member *m = members_find(a->members, id);
+    struct cluster_member *m = members_find(a->members, id);
     if (!m || m->state == state)
         return;
     bool reached = member_is_reached(m);
@@ -347,5 +349,5 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
     watch_member(a, m->name, member_state_text(state));
     vni_reuse_member(a, m);
     if (state != MEMBER_SUSPECT)
-        agent_hold_member(a, id);
+        tunnel_pair_member(a, id);
 }

@@ -8,7 +8,7 @@
 #include "schema/schema.h"
 
 struct agent;
-struct member;
+struct cluster_member;
 struct object;
 struct value;
 
@@ -46,6 +46,6 @@ struct value *member_object_status(const struct agent *a, const char *node, cons
 /* Whether, by its own fact, a member is of a version that knows the kind. */
 bool fact_knows_kind(const struct value *fact, enum kind kind);
 /* Whether, by its own fact, a member has its end of a tunnel and says hello through it. */
-bool member_says_hello(const struct member *m, const object_id *overlay);
+bool member_says_hello(const struct cluster_member *m, const object_id *overlay);
 
 #endif

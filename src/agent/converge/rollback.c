@@ -7,7 +7,7 @@
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/deferral.h"
-#include "agent/converge/near.h"
+#include "agent/converge/incremental.h"
 #include "agent/converge/published_state.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -143,14 +143,14 @@ struct intent *rollback_apply(const struct agent *a, const struct intent *in)
 const struct intent *rollback_intent(const struct agent *a)
 {
     struct baseline *b = a->baseline;
-    if (b->effective && (b->effective_moves != a->moves || !b->rolled_back)) {
+    if (b->effective && (b->effective_generation != a->generation || !b->rolled_back)) {
         struct intent *stale = b->effective;
         b->effective = NULL;
         intent_free(stale);
     }
     if (!b->effective) {
         b->effective = rollback_apply(a, a->intent);
-        b->effective_moves = a->moves;
+        b->effective_generation = a->generation;
     }
     return b->effective ? b->effective : a->intent;
 }
@@ -188,8 +188,8 @@ static void roll_back(struct agent *a, const char *what_, const char *why_)
 
 static void render_all(struct agent *a)
 {
-    near_beyond(a);
-    agent_intent_moved(a);
+    incremental_invalidate(a);
+    agent_intent_changed(a);
 }
 
 void rollback_start(struct agent *a)
@@ -207,7 +207,7 @@ void rollback_moved(struct agent *a)
 {
     if (!a->baseline->rolled_back)
         return;
-    near_beyond(a);
+    incremental_invalidate(a);
     baseline_review(a);
 }
 

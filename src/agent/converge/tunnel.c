@@ -34,7 +34,7 @@ static void tunnel_free(struct tunnel *t)
 
 static struct tunnel_end *end_of(struct agent *a, const struct tunnel *was, const struct end *e)
 {
-    const struct member *m = e->node ? members_named(a->members, e->node) : NULL;
+    const struct cluster_member *m = e->node ? members_named(a->members, e->node) : NULL;
     for (size_t i = 0; was && i < was->n; i++) {
         struct tunnel_end *x = was->v[i];
         bool same = x && x->is_member == (m != NULL) && ip_cmp(&x->at, &e->address) == 0 &&
@@ -207,7 +207,7 @@ static void post_send(struct post *p)
 static void say_hello(struct post *p, struct tunnel *t)
 {
     time_ms now = agent_now(p->agent);
-    struct hello h = {.mac = t->mac, .from = p->agent->is.self, .mtu = t->mtu};
+    struct hello h = {.mac = t->mac, .from = p->agent->identity.self, .mtu = t->mtu};
     bool members = false;
     for (size_t i = 0; i < t->n; i++) {
         const struct tunnel_end *e = t->v[i];

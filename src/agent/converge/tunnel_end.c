@@ -22,7 +22,7 @@ void end_hears(struct tunnel_end *e, const struct hello *h)
     time_ms now = agent_now(e->agent);
     bool deaf = false;
     for (size_t i = 0; i < h->unheard_n && !deaf; i++)
-        deaf = ID_EQ(&h->unheard[i], &e->agent->is.self);
+        deaf = ID_EQ(&h->unheard[i], &e->agent->identity.self);
     e->tunnel->answers |= now - e->heard >= HELLO_SILENT_MS; /* it is told that it is heard again */
     e->deaf_since = !deaf ? 0 : e->deaf_since ? e->deaf_since : now;
     e->heard = now;
@@ -34,7 +34,8 @@ void end_hears(struct tunnel_end *e, const struct hello *h)
 /* Whether it would say hello if it could: its agent knows how, and has its end of the tunnel. */
 static bool says_hello(const struct tunnel_end *e)
 {
-    const struct member *m = e->is_member ? members_find(e->agent->members, &e->node) : NULL;
+    const struct cluster_member *m = e->is_member ? members_find(e->agent->members, &e->node)
+                                                  : NULL;
     return m && member_says_hello(m, &e->tunnel->overlay);
 }
 
@@ -63,7 +64,8 @@ static bool is_misrouted(const struct tunnel_end *e)
 /* Nothing was heard of it for a while, and it was pinged since. */
 static enum end_class class_of_quiet(const struct tunnel_end *e)
 {
-    const struct member *m = e->is_member ? members_find(e->agent->members, &e->node) : NULL;
+    const struct cluster_member *m = e->is_member ? members_find(e->agent->members, &e->node)
+                                                  : NULL;
     bool speaks = says_hello(e) &&
                   witness_saw(e->agent, &e->node, e->heard + HELLO_EACH_MS + HELLO_ASKS_MS);
     if (is_misrouted(e))
@@ -111,8 +113,16 @@ static bool path_look(struct tunnel_end *e, time_ms now)
     const struct tunnel *t = e->tunnel;
     uint32_t size = (e->mtu && e->mtu < t->mtu ? e->mtu : t->mtu) + t->overhead;
     uint16_t was = e->path_limit;
-    far_host_check_path(e->host, (uint16_t)(size < UINT16_MAX ? size : UINT16_MAX), now);
-    e->path_limit = e->host->path.result < size ? e->host->path.result : 0;
+    struct far_host *h = e->host;
+    /* An MTU is raised after the path was widened, so an earlier result is out of date. */
+    if (e->path_size && size > e->path_size && h->path.result && !e->path_limit) {
+        e->path_search = h->searches + 1;
+        h->search_at = now;
+    }
+    e->path_size = size;
+    far_host_check_path(h, (uint16_t)(size < UINT16_MAX ? size : UINT16_MAX), now);
+    bool current = h->searches - (h->path.probe != 0) >= e->path_search;
+    e->path_limit = current && h->path.result < size ? h->path.result : 0;
     return e->path_limit != was;
 }
 
@@ -120,10 +130,11 @@ static bool path_look(struct tunnel_end *e, time_ms now)
 static bool loss_look(struct tunnel_end *e)
 {
     enum { STEP_PERCENT = 20 };
-    unsigned is = e->loss.lossy ? loss_percent(&e->loss) : 0, was = e->reported_loss;
-    if ((is == 0) != (was == 0) || is >= was + STEP_PERCENT || was >= is + STEP_PERCENT)
-        e->reported_loss = is;
-    return e->reported_loss != was;
+    unsigned after = e->loss.lossy ? loss_percent(&e->loss) : 0, before = e->reported_loss;
+    if ((after == 0) != (before == 0) || after >= before + STEP_PERCENT ||
+        before >= after + STEP_PERCENT)
+        e->reported_loss = after;
+    return e->reported_loss != before;
 }
 
 void end_reconfigured(struct tunnel_end *e)

@@ -32,8 +32,9 @@ struct far_host {
     uint64_t measuring;  /* a ping under way that only renews rtt_us; 0: none */
     time_ms measured;
     struct path_mtu path;
-    uint16_t needed;  /* the largest packet of its tunnels, since the last search began */
-    uint64_t probing; /* a probe of the path MTU under way; 0: none */
+    uint32_t searches; /* for the path MTU, begun so far */
+    uint16_t needed;   /* the largest packet of its tunnels, since the last search began */
+    uint64_t probing;  /* a probe of the path MTU under way; 0: none */
     time_ms search_at;
 };
 
@@ -51,6 +52,8 @@ struct tunnel_end {
     bool unlike;          /* and has done so for longer than a change takes to reach both ends */
     struct loss loss;
     unsigned reported_loss; /* percent, as its state says; 0: it is not lossy */
+    uint32_t path_size;     /* of its largest packets, when the path was last checked */
+    uint32_t path_search;   /* the first of the host's searches that counts for this size */
     uint16_t path_limit;    /* the path MTU, if the tunnel's packets exceed it; otherwise 0 */
     struct far_host *host;
 };

@@ -21,9 +21,9 @@
 static const char PREFIX[] = "held/";
 enum { KEY_TEXT = sizeof(PREFIX) + 2 * ID_BYTES };
 
-struct hold_commit {
+struct tunnel_pair_commit {
     struct agent *agent;
-    struct hold_commit *next, **link;
+    struct tunnel_pair_commit *next, **link;
     node_id peer;
     object_id *v;
     size_t n;
@@ -31,33 +31,35 @@ struct hold_commit {
 
 /* --- the table -------------------------------------------------------------------------------- */
 
-void agent_hold_make(struct agent *a)
+void tunnel_pair_make(struct agent *a)
 {
-    a->holds = PART_NEW(a, struct holds);
-    a->holds->at = TIME_NEVER;
+    a->tunnel_pairs = PART_NEW(a, struct tunnel_pairs);
+    a->tunnel_pairs->at = TIME_NEVER;
 }
 
-struct hold *hold_find(const struct agent *a, const object_id *id)
+struct tunnel_pair *tunnel_pair_find(const struct agent *a, const object_id *id)
 {
-    return map_get(&a->holds->by_object, id->b, sizeof(id->b));
+    return map_get(&a->tunnel_pairs->by_object, id->b, sizeof(id->b));
 }
 
-static struct hold *hold_add(struct agent *a, const object_id *id, const node_id *peer)
+static struct tunnel_pair *tunnel_pair_add(
+    struct agent *a, const object_id *id, const node_id *peer)
 {
-    struct hold *h = MEM_NEW(struct hold);
-    *h = (struct hold){.object = *id, .peer = *peer, .at = TIME_NEVER, .pause = HOLD_AGAIN_MS_MIN};
-    map_set(&a->holds->by_object, id->b, sizeof(id->b), h);
+    struct tunnel_pair *h = MEM_NEW(struct tunnel_pair);
+    *h = (struct tunnel_pair){
+        .object = *id, .peer = *peer, .at = TIME_NEVER, .pause = TUNNEL_PAIR_AGAIN_MS_MIN};
+    map_set(&a->tunnel_pairs->by_object, id->b, sizeof(id->b), h);
     return h;
 }
 
-static void hold_free(void *p)
+static void tunnel_pair_free(void *p)
 {
-    struct hold *h = p;
+    struct tunnel_pair *h = p;
     free(h->reason);
     free(h);
 }
 
-static void hold_say(struct hold *h, const struct err *reason)
+static void tunnel_pair_say(struct tunnel_pair *h, const struct err *reason)
 {
     struct err *kept = reason ? mem_dup(reason, sizeof(*reason)) : NULL;
     free(h->reason);
@@ -66,8 +68,8 @@ static void hold_say(struct hold *h, const struct err *reason)
 
 static void wake(struct agent *a, time_ms at)
 {
-    if (at < a->holds->at)
-        a->holds->at = at;
+    if (at < a->tunnel_pairs->at)
+        a->tunnel_pairs->at = at;
 }
 
 /* What rendering would say is another thing now. */
@@ -77,7 +79,7 @@ static void render_anew(struct agent *a)
     a->converge->quiet = false;
 }
 
-bool hold_peer_of(const struct agent *a, const struct object *overlay, node_id *ret_peer)
+bool tunnel_pair_peer_of(const struct agent *a, const struct object *overlay, node_id *ret_peer)
 {
     struct ends ends;
     bool found = false;
@@ -94,7 +96,7 @@ bool hold_peer_of(const struct agent *a, const struct object *overlay, node_id *
 
 /* --- the store -------------------------------------------------------------------------------- */
 
-static size_t hold_key(const object_id *id, char ret_key[KEY_TEXT])
+static size_t tunnel_pair_key(const object_id *id, char ret_key[KEY_TEXT])
 {
     memcpy(ret_key, PREFIX, sizeof(PREFIX));
     hex_encode(id->b, sizeof(id->b), ret_key + sizeof(PREFIX) - 1);
@@ -112,11 +114,11 @@ static void on_forgotten(void *ctx, int result, const struct err *e)
 static void forget_record(struct store_batch *b, const object_id *id)
 {
     char key[KEY_TEXT];
-    size_t n = hold_key(id, key);
+    size_t n = tunnel_pair_key(id, key);
     store_delete(b, STORE_META, key, n);
 }
 
-static bool hold_read(void *ctx, const void *key, size_t key_n, const void *bytes, size_t n)
+static bool tunnel_pair_read(void *ctx, const void *key, size_t key_n, const void *bytes, size_t n)
 {
     struct agent *a = ctx;
     char text[2 * ID_BYTES + 1] = {0};
@@ -126,18 +128,19 @@ static bool hold_read(void *ctx, const void *key, size_t key_n, const void *byte
         return true;
     memcpy(text, (const char *)key + sizeof(PREFIX) - 1, sizeof(text) - 1);
     memcpy(peer.b, bytes, sizeof(peer.b));
-    if (hex_decode(text, id.b, sizeof(id.b)) == 0 && !hold_find(a, &id))
-        hold_add(a, &id, &peer)->held = true;
+    if (hex_decode(text, id.b, sizeof(id.b)) == 0 && !tunnel_pair_find(a, &id))
+        tunnel_pair_add(a, &id, &peer)->held = true;
     return true;
 }
 
-int agent_hold_load(struct agent *a, struct err *e)
+int tunnel_pair_load(struct agent *a, struct err *e)
 {
-    a->holds->at = TIME_NEVER;
-    return a->store->ops->each(a->store, STORE_META, PREFIX, sizeof(PREFIX) - 1, hold_read, a, e);
+    a->tunnel_pairs->at = TIME_NEVER;
+    return a->store->ops->each(
+        a->store, STORE_META, PREFIX, sizeof(PREFIX) - 1, tunnel_pair_read, a, e);
 }
 
-static void commit_free(struct hold_commit *c)
+static void commit_free(struct tunnel_pair_commit *c)
 {
     *c->link = c->next;
     if (c->next)
@@ -148,23 +151,24 @@ static void commit_free(struct hold_commit *c)
 
 /* The journal behind the records has failed with them, so nothing was made: they are asked again.
  */
-static void not_recorded(struct agent *a, const struct hold_commit *c, const struct err *failed)
+static void not_recorded(
+    struct agent *a, const struct tunnel_pair_commit *c, const struct err *failed)
 {
     agent_log(a, LOG_ERROR, "cannot keep that %s holds its end of a tunnel: %s",
         members_name(a->members, &c->peer), failed->what);
     for (size_t i = 0; i < c->n; i++) {
-        struct hold *h = hold_find(a, &c->v[i]);
+        struct tunnel_pair *h = tunnel_pair_find(a, &c->v[i]);
         if (!h || !h->held)
             continue;
         h->held = false;
         h->ready = true;
-        hold_again(a, h, failed, false);
+        tunnel_pair_again(a, h, failed, false);
     }
 }
 
 static void on_recorded(void *ctx, int result, const struct err *e)
 {
-    struct hold_commit *c = ctx;
+    struct tunnel_pair_commit *c = ctx;
     struct err failed = {0};
     if (result < 0) {
         store_failed(result, e, &failed);
@@ -175,25 +179,25 @@ static void on_recorded(void *ctx, int result, const struct err *e)
     commit_free(c);
 }
 
-void hold_record(struct agent *a, const node_id *peer, const object_id *v, size_t n)
+void tunnel_pair_record(struct agent *a, const node_id *peer, const object_id *v, size_t n)
 {
-    struct hold_commit *c = MEM_NEW(struct hold_commit);
+    struct tunnel_pair_commit *c = MEM_NEW(struct tunnel_pair_commit);
     struct store_batch b = {.lingers = true};
-    *c = (struct hold_commit){.agent = a, .peer = *peer, .n = n};
+    *c = (struct tunnel_pair_commit){.agent = a, .peer = *peer, .n = n};
     c->v = mem_dup(v, n * sizeof(*v));
-    c->next = a->holds->commits;
-    c->link = &a->holds->commits;
+    c->next = a->tunnel_pairs->commits;
+    c->link = &a->tunnel_pairs->commits;
     if (c->next)
         c->next->link = &c->next;
-    a->holds->commits = c;
+    a->tunnel_pairs->commits = c;
     for (size_t i = 0; i < n; i++) {
         char key[KEY_TEXT];
-        struct hold *h = hold_find(a, &v[i]);
+        struct tunnel_pair *h = tunnel_pair_find(a, &v[i]);
         h->held = true;
         h->waits = false;
         h->at = TIME_NEVER;
-        hold_say(h, NULL);
-        hold_key(&v[i], key);
+        tunnel_pair_say(h, NULL);
+        tunnel_pair_key(&v[i], key);
         meta_put(&b, key, peer->b, sizeof(peer->b));
     }
     render_anew(a);
@@ -201,36 +205,36 @@ void hold_record(struct agent *a, const node_id *peer, const object_id *v, size_
     a->store->ops->commit(a->store, &b, on_recorded, c);
 }
 
-bool agent_hold_is_idle(const struct agent *a)
+bool tunnel_pair_is_idle(const struct agent *a)
 {
-    return a->holds->commits == NULL;
+    return a->tunnel_pairs->commits == NULL;
 }
 
 /* With the store closed, or idle: what was never decided is lost, as after a power cut. */
-void agent_hold_done(struct agent *a)
+void tunnel_pair_done(struct agent *a)
 {
-    while (a->holds->commits)
-        commit_free(a->holds->commits);
-    hold_asks_done(a);
-    map_done_with(&a->holds->by_object, hold_free);
-    *a->holds = (struct holds){.at = TIME_NEVER};
+    while (a->tunnel_pairs->commits)
+        commit_free(a->tunnel_pairs->commits);
+    tunnel_pair_asks_done(a);
+    map_done_with(&a->tunnel_pairs->by_object, tunnel_pair_free);
+    *a->tunnel_pairs = (struct tunnel_pairs){.at = TIME_NEVER};
 }
 
 /* --- what rendering is told ------------------------------------------------------------------- */
 
-static void say_waits(
-    const struct object *o, const char *node, struct err *ret, const char *why_, const char *fix_)
+static void say_waits(const struct object *o, const char *node, struct err *ret, const char *why_,
+    const struct fix *fix_)
 {
     char title[OBJECT_TITLE];
     err_set(ret, ERR_OVERLAY_ENDS, what("%s waits for its end on %s", object_title(o, title), node),
         why_, fix_);
 }
 
-enum render_pair hold_pair(
+enum render_pair tunnel_pair_of(
     struct agent *a, const struct object *o, const char *node, struct err *ret_reason)
 {
     const struct object *other = intent_node(a->intent, node);
-    const struct hold *h = hold_find(a, &o->id);
+    const struct tunnel_pair *h = tunnel_pair_find(a, &o->id);
     char title[OBJECT_TITLE];
     node_id peer;
     bool known = other && object_node_id(other, &peer, NULL);
@@ -258,53 +262,53 @@ enum render_pair hold_pair(
         !h->reason ? why("%s has not said yet that it holds it", node)
         : h->said  ? why("%s says: %.300s", node, h->reason->what)
                    : why("%s", h->reason->what),
-        h->reason && h->reason->fix[0] ? fix("%s", h->reason->fix)
-                                       : fix("see why: karctl overlay show %s", o->name));
+        h->reason && h->reason->fix.text[0] ? fix("%s", h->reason->fix.text)
+                                            : fix("see why: karctl overlay show %s", o->name));
     return PAIR_WAITS;
 }
 
 /* --- what moves it ---------------------------------------------------------------------------- */
 
-static void now_ready(struct agent *a, struct hold *h, const node_id *peer)
+static void now_ready(struct agent *a, struct tunnel_pair *h, const node_id *peer)
 {
     h->peer = *peer;
     h->ready = true;
     h->held = h->waits = false;
     h->since = h->at = agent_now(a);
-    h->pause = HOLD_AGAIN_MS_MIN;
-    hold_say(h, NULL);
+    h->pause = TUNNEL_PAIR_AGAIN_MS_MIN;
+    tunnel_pair_say(h, NULL);
     wake(a, h->at);
 }
 
-void agent_hold_rendered(struct agent *a, const struct render_notes *notes)
+void tunnel_pair_rendered(struct agent *a, const struct render_notes *notes)
 {
     struct map ready = MAP_INIT; /* object id → set */
     void *p;
     for (size_t i = 0; i < notes->n; i++)
         if (notes->v[i].pair)
             map_set(&ready, notes->v[i].object.b, ID_BYTES, a);
-    for (size_t i = 0; map_each(&a->holds->by_object, &i, NULL, NULL, &p);) {
-        struct hold *h = p;
+    for (size_t i = 0; map_each(&a->tunnel_pairs->by_object, &i, NULL, NULL, &p);) {
+        struct tunnel_pair *h = p;
         h->ready &= map_get(&ready, h->object.b, ID_BYTES) != NULL;
     }
     map_done(&ready);
     for (size_t i = 0; i < notes->n; i++) {
         const object_id *id = &notes->v[i].object;
         const struct object *o = notes->v[i].pair ? intent_get(a->intent, id) : NULL;
-        struct hold *h = hold_find(a, id);
+        struct tunnel_pair *h = tunnel_pair_find(a, id);
         node_id peer;
-        if (!o || !hold_peer_of(a, o, &peer) || (h && h->ready && ID_EQ(&h->peer, &peer)))
+        if (!o || !tunnel_pair_peer_of(a, o, &peer) || (h && h->ready && ID_EQ(&h->peer, &peer)))
             continue;
-        now_ready(a, h ? h : hold_add(a, id, &peer), &peer);
+        now_ready(a, h ? h : tunnel_pair_add(a, id, &peer), &peer);
     }
 }
 
-void agent_hold_moved(struct agent *a)
+void tunnel_pair_changed(struct agent *a)
 {
     struct store_batch gone = {0};
     void *p;
-    for (size_t i = 0; map_each(&a->holds->by_object, &i, NULL, NULL, &p);) {
-        struct hold *h = p;
+    for (size_t i = 0; map_each(&a->tunnel_pairs->by_object, &i, NULL, NULL, &p);) {
+        struct tunnel_pair *h = p;
         const struct object *o = intent_get(a->intent, &h->object);
         if (o && intent_on_node(a->intent, o, a->node))
             continue;
@@ -313,19 +317,19 @@ void agent_hold_moved(struct agent *a)
         if (h->held)
             forget_record(&gone, &h->object);
         object_id id = h->object;
-        map_remove(&a->holds->by_object, id.b, sizeof(id.b));
-        hold_free(h);
+        map_remove(&a->tunnel_pairs->by_object, id.b, sizeof(id.b));
+        tunnel_pair_free(h);
     }
     if (gone.n)
         a->store->ops->commit(a->store, &gone, on_forgotten, a);
 }
 
-void agent_hold_member(struct agent *a, const node_id *id)
+void tunnel_pair_member(struct agent *a, const node_id *id)
 {
     bool reached = member_is_reached(members_find(a->members, id)), any = false;
     void *p;
-    for (size_t i = 0; map_each(&a->holds->by_object, &i, NULL, NULL, &p);) {
-        struct hold *h = p;
+    for (size_t i = 0; map_each(&a->tunnel_pairs->by_object, &i, NULL, NULL, &p);) {
+        struct tunnel_pair *h = p;
         if (h->held || !h->ready || !ID_EQ(&h->peer, id))
             continue;
         if (reached)
@@ -336,27 +340,28 @@ void agent_hold_member(struct agent *a, const node_id *id)
         render_anew(a);
 }
 
-void hold_again(struct agent *a, struct hold *h, const struct err *why_not, bool said)
+void tunnel_pair_again(struct agent *a, struct tunnel_pair *h, const struct err *why_not, bool said)
 {
     bool same = why_not && h->waits && h->reason && strcmp(h->reason->what, why_not->what) == 0;
     h->at = agent_now(a) + h->pause;
-    h->pause = 2 * h->pause < HOLD_AGAIN_MS_MAX ? 2 * h->pause : HOLD_AGAIN_MS_MAX;
+    h->pause = 2 * h->pause < TUNNEL_PAIR_AGAIN_MS_MAX ? 2 * h->pause : TUNNEL_PAIR_AGAIN_MS_MAX;
     wake(a, h->at);
     if (!why_not || same)
         return; /* nothing new to tell */
     h->waits = true;
     h->said = said;
-    hold_say(h, why_not);
+    tunnel_pair_say(h, why_not);
     render_anew(a);
 }
 
 /* When it is asked about again, or has been `applying` for long enough. */
-static time_ms hold_due(struct agent *a, struct hold *h)
+static time_ms tunnel_pair_due(struct agent *a, struct tunnel_pair *h)
 {
-    time_ms patience = h->since + HOLD_GRACE_MS;
+    time_ms patience = h->since + TUNNEL_PAIR_GRACE_MS;
     if (h->held || !h->ready || !member_is_reached(members_find(a->members, &h->peer)))
         return TIME_NEVER;
-    time_ms at = hold_is_asked(a, &h->peer) ? TIME_NEVER : h->at; /* else when that is over */
+    time_ms at = tunnel_pair_is_asked(a, &h->peer) ? TIME_NEVER
+                                                   : h->at; /* else when that is over */
     if (!h->waits && patience > agent_now(a))
         return patience < at ? patience : at;
     if (!h->waits)
@@ -365,23 +370,23 @@ static time_ms hold_due(struct agent *a, struct hold *h)
     return at;
 }
 
-bool agent_hold_work(struct agent *a)
+bool tunnel_pair_work(struct agent *a)
 {
     void *p;
-    if (a->holds->at > agent_now(a))
+    if (a->tunnel_pairs->at > agent_now(a))
         return false;
-    a->holds->at = TIME_NEVER;
+    a->tunnel_pairs->at = TIME_NEVER;
     if (a->removed || a->stopping || a->join.leaving || !a->gossip || agent_paused(a)) {
-        a->holds->at = agent_now(a) + HOLD_AGAIN_MS_MAX;
+        a->tunnel_pairs->at = agent_now(a) + TUNNEL_PAIR_AGAIN_MS_MAX;
         return false;
     }
-    hold_ask(a);
-    for (size_t i = 0; map_each(&a->holds->by_object, &i, NULL, NULL, &p);)
-        wake(a, hold_due(a, p));
+    tunnel_pair_ask(a);
+    for (size_t i = 0; map_each(&a->tunnel_pairs->by_object, &i, NULL, NULL, &p);)
+        wake(a, tunnel_pair_due(a, p));
     return true;
 }
 
-time_ms agent_hold_deadline(const struct agent *a)
+time_ms tunnel_pair_deadline(const struct agent *a)
 {
-    return a->holds->at;
+    return a->tunnel_pairs->at;
 }

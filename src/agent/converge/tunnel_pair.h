@@ -16,13 +16,13 @@
 struct agent;
 
 enum {
-    HOLD_ASK_MAX = 256,        /* tunnels of one question: 9 KiB */
-    HOLD_AGAIN_MS_MIN = 250,   /* until a no is asked again … */
-    HOLD_AGAIN_MS_MAX = 30000, /* … doubled, up to this */
-    HOLD_GRACE_MS = 5000,      /* so long a tunnel is said to be applied, then to be waiting */
+    TUNNEL_PAIR_ASK_MAX = 256,        /* tunnels of one question: 9 KiB */
+    TUNNEL_PAIR_AGAIN_MS_MIN = 250,   /* until a no is asked again … */
+    TUNNEL_PAIR_AGAIN_MS_MAX = 30000, /* … doubled, up to this */
+    TUNNEL_PAIR_GRACE_MS = 5000, /* so long a tunnel is said to be applied, then to be waiting */
 };
 
-struct hold { /* a tunnel with one end here */
+struct tunnel_pair { /* a tunnel with one end here */
     object_id object;
     node_id peer; /* where the other one is */
     bool held;    /* by both */
@@ -34,33 +34,33 @@ struct hold { /* a tunnel with one end here */
     time_ms at, pause; /* when it is asked about again */
 };
 
-struct hold_commit;
-struct holds {
-    struct map by_object;        /* object id → struct hold */
-    struct map peers;            /* node id → the question under way there */
-    struct hold_commit *commits; /* records under way to the store */
-    time_ms at;                  /* when something is due; TIME_NEVER: nothing is */
+struct tunnel_pair_commit;
+struct tunnel_pairs {
+    struct map by_object;               /* object id → struct tunnel_pair */
+    struct map peers;                   /* node id → the question under way there */
+    struct tunnel_pair_commit *commits; /* records under way to the store */
+    time_ms at;                         /* when something is due; TIME_NEVER: nothing is */
 };
-void agent_hold_make(struct agent *a);
+void tunnel_pair_make(struct agent *a);
 
 /* The records in the store. Errors: ERR_STORE_*. */
-int agent_hold_load(struct agent *a, struct err *e);
-void agent_hold_done(struct agent *a);
+int tunnel_pair_load(struct agent *a, struct err *e);
+void tunnel_pair_done(struct agent *a);
 
 /* For rendering: the other end, as far as it is known (struct render_gate). */
-enum render_pair hold_pair(
+enum render_pair tunnel_pair_of(
     struct agent *a, const struct object *overlay, const char *node, struct err *ret_reason);
 /* After a rendering: which tunnels are ready. */
-void agent_hold_rendered(struct agent *a, const struct render_notes *notes);
+void tunnel_pair_rendered(struct agent *a, const struct render_notes *notes);
 /* The intent moved: what is known of tunnels that are gone goes, too. */
-void agent_hold_moved(struct agent *a);
+void tunnel_pair_changed(struct agent *a);
 /* A member is reached, or is not any more. */
-void agent_hold_member(struct agent *a, const node_id *id);
+void tunnel_pair_member(struct agent *a, const node_id *id);
 /* One bounded piece of work; false: nothing was due. */
-bool agent_hold_work(struct agent *a);
-time_ms agent_hold_deadline(const struct agent *a);
+bool tunnel_pair_work(struct agent *a);
+time_ms tunnel_pair_deadline(const struct agent *a);
 /* Whether no commit of its own is under way. */
-bool agent_hold_is_idle(const struct agent *a);
+bool tunnel_pair_is_idle(const struct agent *a);
 
 /* The API's function: another node is ready for these tunnels; for each, whether this one is. */
 struct agent_task *agent_overlay_hold(
@@ -69,20 +69,21 @@ struct agent_task *agent_overlay_hold(
 /* --- between converge/tunnel_pair.c and converge/tunnel_pair_ask.c
  * ------------------------------------------------ */
 
-struct hold *hold_find(const struct agent *a, const object_id *id);
+struct tunnel_pair *tunnel_pair_find(const struct agent *a, const object_id *id);
 /* Who has the other end of a tunnel with one end here. false: it is no such tunnel. */
-bool hold_peer_of(const struct agent *a, const struct object *overlay, node_id *ret_peer);
+bool tunnel_pair_peer_of(const struct agent *a, const struct object *overlay, node_id *ret_peer);
 /* `peer` holds these tunnels, which are ready here. They are planned at once; the journal of that
  * plan is committed behind the records, and shares their sync. */
-void hold_record(struct agent *a, const node_id *peer, const object_id *v, size_t n);
+void tunnel_pair_record(struct agent *a, const node_id *peer, const object_id *v, size_t n);
 /* Not now: asked about again after a pause; `why_not` (NULL: none to tell), which the other end
  * said or not, is going to last. */
-void hold_again(struct agent *a, struct hold *h, const struct err *why_not, bool said);
+void tunnel_pair_again(
+    struct agent *a, struct tunnel_pair *h, const struct err *why_not, bool said);
 
 /* converge/tunnel_pair_ask.c: asks each member that is reached about what is due. */
-void hold_ask(struct agent *a);
+void tunnel_pair_ask(struct agent *a);
 /* Whether a question to this member is under way. */
-bool hold_is_asked(const struct agent *a, const node_id *peer);
-void hold_asks_done(struct agent *a);
+bool tunnel_pair_is_asked(const struct agent *a, const node_id *peer);
+void tunnel_pair_asks_done(struct agent *a);
 
 #endif

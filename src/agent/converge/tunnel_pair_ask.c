@@ -20,7 +20,7 @@
 #include "base/point.h"
 #include "rules/admission.h"
 
-struct hold_ask {
+struct tunnel_pair_ask {
     struct agent *agent;
     node_id peer;
     struct agent_task *task; /* NULL: no question is under way */
@@ -30,34 +30,34 @@ struct hold_ask {
 
 /* --- asking ----------------------------------------------------------------------------------- */
 
-static struct hold_ask *ask_of(const struct agent *a, const node_id *peer)
+static struct tunnel_pair_ask *ask_of(const struct agent *a, const node_id *peer)
 {
-    return map_get(&a->holds->peers, peer->b, sizeof(peer->b));
+    return map_get(&a->tunnel_pairs->peers, peer->b, sizeof(peer->b));
 }
 
-bool hold_is_asked(const struct agent *a, const node_id *peer)
+bool tunnel_pair_is_asked(const struct agent *a, const node_id *peer)
 {
-    const struct hold_ask *q = ask_of(a, peer);
+    const struct tunnel_pair_ask *q = ask_of(a, peer);
     return q && q->task;
 }
 
-static void ask_over(struct hold_ask *q)
+static void ask_over(struct tunnel_pair_ask *q)
 {
     q->task = NULL;
     q->n = 0;
-    if (q->agent->holds->at > agent_now(q->agent))
-        q->agent->holds->at = agent_now(q->agent); /* there may be more to ask */
+    if (q->agent->tunnel_pairs->at > agent_now(q->agent))
+        q->agent->tunnel_pairs->at = agent_now(q->agent); /* there may be more to ask */
 }
 
 /* One that is still as it was when it was asked about. */
-static struct hold *still_ready(const struct hold_ask *q, const object_id *id)
+static struct tunnel_pair *still_ready(const struct tunnel_pair_ask *q, const object_id *id)
 {
-    struct hold *h = hold_find(q->agent, id);
+    struct tunnel_pair *h = tunnel_pair_find(q->agent, id);
     return h && h->ready && !h->held && ID_EQ(&h->peer, &q->peer) ? h : NULL;
 }
 
 /* Its row of the answer; an answer that is not about what was asked is a "not yet". */
-static bool row_holds(const struct value *rows, size_t i, const object_id *id, struct err *ret)
+static bool row_matches(const struct value *rows, size_t i, const object_id *id, struct err *ret)
 {
     const struct value *row = value_is(rows, VALUE_LIST) && i < rows->n ? rows->v[i] : NULL;
     const char *object = value_get_text(row, "object");
@@ -72,41 +72,41 @@ static bool row_holds(const struct value *rows, size_t i, const object_id *id, s
 
 static void ask_done(void *ctx, struct value *result)
 {
-    struct hold_ask *q = ctx;
+    struct tunnel_pair_ask *q = ctx;
     const struct value *rows = value_get(result, "objects");
     size_t held = 0;
     for (size_t i = 0; i < q->n; i++) {
-        struct hold *h = still_ready(q, &q->v[i]);
+        struct tunnel_pair *h = still_ready(q, &q->v[i]);
         struct err no;
         if (!h)
             continue;
-        if (row_holds(rows, i, &q->v[i], &no))
+        if (row_matches(rows, i, &q->v[i], &no))
             q->v[held++] = q->v[i];
         else
-            hold_again(q->agent, h, no.code == ERR_BUSY ? NULL : &no, true);
+            tunnel_pair_again(q->agent, h, no.code == ERR_BUSY ? NULL : &no, true);
     }
     if (held)
-        hold_record(q->agent, &q->peer, q->v, held);
+        tunnel_pair_record(q->agent, &q->peer, q->v, held);
     value_free(result);
     ask_over(q);
 }
 
 static void ask_fail(void *ctx, const struct errs *errs, const struct errs *warnings)
 {
-    struct hold_ask *q = ctx;
+    struct tunnel_pair_ask *q = ctx;
     (void)warnings;
     q->task = NULL;
     if (q->agent->closing)
         return;
     for (size_t i = 0; i < q->n; i++) {
-        struct hold *h = still_ready(q, &q->v[i]);
+        struct tunnel_pair *h = still_ready(q, &q->v[i]);
         if (h)
-            hold_again(q->agent, h, errs->v[0].code == ERR_BUSY ? NULL : &errs->v[0], false);
+            tunnel_pair_again(q->agent, h, errs->v[0].code == ERR_BUSY ? NULL : &errs->v[0], false);
     }
     ask_over(q);
 }
 
-static void ask_send(struct hold_ask *q)
+static void ask_send(struct tunnel_pair_ask *q)
 {
     struct value *params = value_map(), *objects = value_list();
     for (size_t i = 0; i < q->n; i++)
@@ -119,32 +119,32 @@ static void ask_send(struct hold_ask *q)
 }
 
 /* Into the next question to its peer, if that can be asked now. */
-static void ask_about(struct agent *a, const struct hold *h)
+static void ask_about(struct agent *a, const struct tunnel_pair *h)
 {
-    const struct member *m = members_find(a->members, &h->peer);
-    struct hold_ask *q = ask_of(a, &h->peer);
+    const struct cluster_member *m = members_find(a->members, &h->peer);
+    struct tunnel_pair_ask *q = ask_of(a, &h->peer);
     if (!member_is_reached(m))
         return;
     if (!q) {
-        q = MEM_NEW(struct hold_ask);
+        q = MEM_NEW(struct tunnel_pair_ask);
         q->agent = a;
         q->peer = h->peer;
-        map_set(&a->holds->peers, q->peer.b, sizeof(q->peer.b), q);
+        map_set(&a->tunnel_pairs->peers, q->peer.b, sizeof(q->peer.b), q);
     }
-    if (!q->task && q->n < HOLD_ASK_MAX)
+    if (!q->task && q->n < TUNNEL_PAIR_ASK_MAX)
         VEC_PUSH(q, h->object);
 }
 
-void hold_ask(struct agent *a)
+void tunnel_pair_ask(struct agent *a)
 {
     void *p;
-    for (size_t i = 0; map_each(&a->holds->by_object, &i, NULL, NULL, &p);) {
-        const struct hold *h = p;
+    for (size_t i = 0; map_each(&a->tunnel_pairs->by_object, &i, NULL, NULL, &p);) {
+        const struct tunnel_pair *h = p;
         if (h->ready && !h->held && h->at <= agent_now(a))
             ask_about(a, h);
     }
-    for (size_t i = 0; map_each(&a->holds->peers, &i, NULL, NULL, &p);) {
-        struct hold_ask *q = p;
+    for (size_t i = 0; map_each(&a->tunnel_pairs->peers, &i, NULL, NULL, &p);) {
+        struct tunnel_pair_ask *q = p;
         if (!q->task && q->n > 0)
             ask_send(q);
     }
@@ -152,17 +152,17 @@ void hold_ask(struct agent *a)
 
 static void ask_free(void *p)
 {
-    struct hold_ask *q = p;
+    struct tunnel_pair_ask *q = p;
     if (q->task)
-        errand_forget((struct errand *)q->task);
+        deferred_reply_forget((struct deferred_reply *)q->task);
     free(q->v);
     free(q);
 }
 
-void hold_asks_done(struct agent *a)
+void tunnel_pair_asks_done(struct agent *a)
 {
-    map_done_with(&a->holds->peers, ask_free);
-    a->holds->peers = MAP_INIT;
+    map_done_with(&a->tunnel_pairs->peers, ask_free);
+    a->tunnel_pairs->peers = MAP_INIT;
 }
 
 /* --- answering -------------------------------------------------------------------------------- */
@@ -181,14 +181,14 @@ static enum answer judge(
 {
     const struct object *o = intent_get(a->intent, id);
     const struct entry *entry = o ? intent_entry(a->intent, id) : NULL;
-    const struct hold *h = hold_find(a, id);
+    const struct tunnel_pair *h = tunnel_pair_find(a, id);
     const struct verdict *v = admission_verdict(a->verdicts, id);
     struct object_status s = {0};
     char title[OBJECT_TITLE];
     node_id peer;
-    if (!entry || entry_standing(entry) != STANDING_COUNTS || a->removed || a->join.leaving)
+    if (!entry || entry_status(entry) != CHANGE_COMMITTED || a->removed || a->join.leaving)
         return say_not_yet(a, ret_reason);
-    if (!hold_peer_of(a, o, &peer) || !ID_EQ(&peer, from)) {
+    if (!tunnel_pair_peer_of(a, o, &peer) || !ID_EQ(&peer, from)) {
         err_set(ret_reason, ERR_OVERLAY_ENDS,
             what("%s does not join %s and %s", object_title(o, title),
                 members_name(a->members, from), a->node),
@@ -250,7 +250,7 @@ static void answer(struct agent *a, const node_id *from, const object_id *ids, s
     }
     value_set(v, "objects", rows);
     if (record_n)
-        hold_record(a, from, record, record_n);
+        tunnel_pair_record(a, from, record, record_n);
     sink->done(sink->ctx, v);
     free(record);
 }

@@ -142,22 +142,23 @@ void vale_state_of(const struct agent *a, const struct object *o, enum object_st
 void agent_vale_rest(struct agent *a)
 {
     const struct reconcile *r = a->converge->reconcile;
-    struct vale_order *was = &a->vale->order, is = {.number = was->number + 1, .look_only = true};
+    struct vale_order *before = &a->vale->order,
+                      after = {.number = before->number + 1, .look_only = true};
     if (a->founded && !a->removed) {
         const struct vale_source from = {
             a->intent, a->node, reconcile_notes(r), reconcile_actual(r)};
-        is.cluster = a->is.cluster;
-        is.look_only = agent_paused(a) != NULL;
-        vale_wanted(a, &from, &is.layout);
+        after.cluster = a->identity.cluster;
+        after.look_only = agent_paused(a) != NULL;
+        vale_wanted(a, &from, &after.layout);
     }
-    if (is.look_only == was->look_only && ID_EQ(&is.cluster, &was->cluster) &&
-        vale_layout_equal(&is.layout, &was->layout)) {
-        vale_layout_done(&is.layout);
+    if (after.look_only == before->look_only && ID_EQ(&after.cluster, &before->cluster) &&
+        vale_layout_equal(&after.layout, &before->layout)) {
+        vale_layout_done(&after.layout);
     } else {
-        vale_layout_done(&was->layout);
-        *was = is;
+        vale_layout_done(&before->layout);
+        *before = after;
         if (a->opt.vale)
-            a->opt.vale->order(a->opt.vale->ctx, was);
+            a->opt.vale->order(a->opt.vale->ctx, before);
     }
     judge(a);
 }
@@ -244,7 +245,7 @@ void vale_checks(const struct agent *a, struct checks *ret)
         const struct err *e = &x->outcome.error;
         if (e->code && !map_set_str(&said, e->what, ret))
             checks_add(
-                ret, "vale", x->outcome.made ? CHECK_WARN : CHECK_FAIL, e->what, e->why, e->fix);
+                ret, "vale", x->outcome.made ? CHECK_WARN : CHECK_FAIL, e->what, e->why, &e->fix);
         well = well && x->outcome.made && !e->code;
         slow = x->outcome.slow[0] ? x : slow;
     }

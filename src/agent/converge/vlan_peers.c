@@ -37,7 +37,8 @@ static bool is_state(const struct value *status, enum object_state state)
 }
 
 /* A member with many objects publishes only some of their states. */
-static enum peer_state state_of(const struct agent *a, const struct member *m, const object_id *id)
+static enum peer_state state_of(
+    const struct agent *a, const struct cluster_member *m, const object_id *id)
 {
     const struct value *counts = value_get(m->fact, "counts");
     struct value *status = member_object_status(a, m->name, id);
@@ -56,7 +57,8 @@ static enum peer_state state_of(const struct agent *a, const struct member *m, c
     return state;
 }
 
-static void peer_add(const struct agent *a, const struct member *m, bool well, struct vlan_peers *l)
+static void peer_add(
+    const struct agent *a, const struct cluster_member *m, bool well, struct vlan_peers *l)
 {
     struct member_life life;
     words_add(&l->names, m->name);
@@ -72,8 +74,8 @@ void vlan_peers_find(const struct agent *a, const struct object *vlan, const str
     const struct value *ours = object_value(vlan, "address", a->node);
     *ret = (struct vlan_peers){0};
     for (size_t i = 0; i < a->members->n && ret->names.n < VLAN_PEERS_MAX; i++) {
-        const struct member *m = a->members->v[i];
-        if (m->is.removed || m->state != MEMBER_ALIVE || ID_EQ(&m->is.id, &a->is.self) ||
+        const struct cluster_member *m = a->members->v[i];
+        if (m->is.removed || m->state != MEMBER_ALIVE || ID_EQ(&m->is.id, &a->identity.self) ||
             !value_get_bool(m->fact, "vlan_beacons", false) ||
             !intent_on_node(a->intent, vlan, m->name))
             continue;

@@ -169,7 +169,7 @@ static void beacon_heard(struct agent *a, const struct frame *f, const struct be
     struct parent *p = map_get(&l->parents, &f->link, sizeof(f->link));
     struct vlan_watch *w = map_get(&l->vlans, b->vlan.b, ID_BYTES);
     time_ms now = agent_now(a), half = interval(l) / 2;
-    if (!p || ID_EQ(&b->node, &a->is.self) || !members_find(a->members, &b->node))
+    if (!p || ID_EQ(&b->node, &a->identity.self) || !members_find(a->members, &b->node))
         return;
     adjacent_note(p, &b->node, now);
     if (!w || w->parent != p)
@@ -208,7 +208,7 @@ static void beacon_send(const struct agent *a, const struct vlan_watch *w, struc
 {
     const struct parent *p = w->parent;
     struct frame f;
-    b.node = a->is.self;
+    b.node = a->identity.self;
     b.vlan = w->object;
     beacon_write(&b, b.untagged ? &p->mac : &w->mac, b.untagged ? p->link : w->link, &f);
     a->opt.frames->send(a->opt.frames->ctx, &f);

@@ -5,7 +5,7 @@
 
 #include "agent/compaction.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/near.h"
+#include "agent/converge/incremental.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/vni_reuse_inner.h"
@@ -47,13 +47,13 @@ void vni_reuse_members(const struct agent *a, struct vni_members *ret)
 {
     *ret = (struct vni_members){0};
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (m->is.removed && (m->is.slot || !m->seen)) /* else its removal is not decided yet */
             continue;
         struct vni_member x = {.id = m->is.id, .name = m->name};
         if (m->let_in.n == 1)
             x.object = m->let_in.v[0].object;
-        x.absent = (!ID_EQ(&m->is.id, &a->is.self) && !member_is_reached(m)) ||
+        x.absent = (!ID_EQ(&m->is.id, &a->identity.self) && !member_is_reached(m)) ||
                    pause_until(a, intent_get(a->intent, &x.object));
         VEC_PUSH(ret, x);
     }
@@ -80,7 +80,7 @@ void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *
     struct vni_reuse *x = a->vni_reuse;
     if (x->provisional && !c &&
         s->claims.n) /* it may lose its VNI to a change that is not here yet */
-        near_beyond(a);
+        incremental_invalidate(a);
     if (vni_releases_slot(&x->releases, a->ledger, s, c, agent_now(a)))
         released(a);
     else if (x->gated.n || x->releases.by_vni.n) /* another member's report may apply now */
@@ -96,7 +96,7 @@ void vni_reuse_change(struct agent *a, const struct change *c)
         review_soon(a);
 }
 
-void vni_reuse_member(struct agent *a, const struct member *m)
+void vni_reuse_member(struct agent *a, const struct cluster_member *m)
 {
     struct vni_reuse *x = a->vni_reuse;
     struct vni_report report;
@@ -137,8 +137,8 @@ static bool may_scan(const struct agent *a)
 static bool is_awaited(const struct agent *a)
 {
     const struct vni_reuse *x = a->vni_reuse;
-    const struct member *m = members_find(a->members, &a->is.self);
-    struct vni_member self = {.id = a->is.self};
+    const struct cluster_member *m = members_find(a->members, &a->identity.self);
+    struct vni_member self = {.id = a->identity.self};
     void *p;
     if (m && m->let_in.n == 1)
         self.object = m->let_in.v[0].object;
@@ -168,7 +168,7 @@ static void scan(struct agent *a)
     vni_report_done(&x->own);
     x->own = now;
     x->scanned = true;
-    vni_releases_report(&x->releases, &a->is.self, &x->own);
+    vni_releases_report(&x->releases, &a->identity.self, &x->own);
     x->review_at = agent_now(a);
 }
 
@@ -251,7 +251,7 @@ static void poll_next(struct agent *a)
     bool any = false;
     x->poll.at = TIME_NEVER;
     for (size_t i = 0; a->gossip && x->releases.by_vni.n && i < a->members->n; i++) {
-        const struct member *m = a->members->v[x->poll.turn++ % a->members->n];
+        const struct cluster_member *m = a->members->v[x->poll.turn++ % a->members->n];
         if (!member_is_reached(m) || !m->fact || value_get(m->fact, "tunnels") ||
             vni_releases_reported(&x->releases, &m->is.id) >= x->releases.newest)
             continue;
@@ -355,7 +355,7 @@ static bool has_caught_up(const struct agent *a)
     bool any = members_count(a->members) <= 1;
     for (size_t i = 0; !any && a->gossip && i < a->members->n; i++)
         any = member_is_reached(a->members->v[i]) &&
-              !ID_EQ(&a->members->v[i]->is.id, &a->is.self) &&
+              !ID_EQ(&a->members->v[i]->is.id, &a->identity.self) &&
               gossip_in_sync(a->gossip, &a->members->v[i]->is.id);
     return any;
 }

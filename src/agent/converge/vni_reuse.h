@@ -10,7 +10,7 @@
 #include "agent/state.h"
 #include "netcfg/render/render.h"
 
-struct member;
+struct cluster_member;
 
 enum { VNIS_SHOWN_MAX = 100 }; /* in status */
 
@@ -30,7 +30,7 @@ void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *
 /* A change is durable here. */
 void vni_reuse_change(struct agent *a, const struct change *c);
 /* A member's fact or state changed. */
-void vni_reuse_member(struct agent *a, const struct member *m);
+void vni_reuse_member(struct agent *a, const struct cluster_member *m);
 /* AE_NODES_CHANGED, AE_AT_REST. */
 void vni_reuse_hears(struct agent *a, const struct agent_event *ev);
 /* This node's report, for its fact. */

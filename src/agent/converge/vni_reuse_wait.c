@@ -67,7 +67,7 @@ static enum render_outcome judge(
     const struct agent *a, const struct object *overlay, uint32_t vni, struct err *ret_reason)
 {
     struct vni_members lagging;
-    const object_id *holder = ledger_vni_holder(a->ledger, vni);
+    const object_id *holder = ledger_vni_owner(a->ledger, vni);
     if (a->vni_reuse->restoring) {
         err_set(ret_reason, ERR_BUSY,
             what("the tunnel of %s is not created yet", TITLE_OF(overlay)),
@@ -111,7 +111,7 @@ enum render_outcome vni_reuse_gate(
 {
     struct vni_reuse *x = a->vni_reuse;
     enum render_outcome outcome = judge(a, overlay, vni, ret_reason);
-    x->provisional |= !ledger_vni_holder(a->ledger, vni);
+    x->provisional |= !ledger_vni_owner(a->ledger, vni);
     /* The other endpoints wait for our report, whether or not we had the previous overlay. */
     if (vni_releases_concern(&x->releases, vni) && x->published.slot < x->own.slot)
         x->publish_at = agent_now(a);
@@ -130,7 +130,8 @@ bool vni_reuse_gates_changed(const struct agent *a)
         const struct object *overlay = intent_get(a->intent, id);
         struct err reason;
         if (!overlay || judge(a, overlay, was->vni, &reason) != was->outcome ||
-            strcmp(reason.why, was->reason.why) != 0 || strcmp(reason.fix, was->reason.fix) != 0)
+            strcmp(reason.why, was->reason.why) != 0 ||
+            strcmp(reason.fix.text, was->reason.fix.text) != 0)
             return true;
     }
     return false;
@@ -142,7 +143,7 @@ int vni_reuse_check(
     const struct agent *a, const struct object *overlay, uint32_t vni, struct err *e)
 {
     const struct vni_releases *r = &a->vni_reuse->releases;
-    const object_id *holder = ledger_vni_holder(a->ledger, vni);
+    const object_id *holder = ledger_vni_owner(a->ledger, vni);
     struct waiters w = {0};
     struct vni_members all;
     if (!holder && !vni_releases_concern(r, vni))
@@ -169,7 +170,7 @@ int vni_reuse_check(
 static void overdue_from(const struct agent *a, uint32_t vni, const struct vni_members *lagging,
     struct waiters *ret, struct value *ret_nodes)
 {
-    const object_id *holder = ledger_vni_holder(a->ledger, vni);
+    const object_id *holder = ledger_vni_owner(a->ledger, vni);
     const struct object *overlay = holder ? intent_get(a->intent, holder) : NULL;
     *ret = (struct waiters){0};
     for (const struct vni_member *m = lagging->v; m && m < lagging->v + lagging->n; m++) {
@@ -235,7 +236,7 @@ void vni_reuse_checks(const struct agent *a, struct checks *l)
     checks_add(l, "cluster: VNIs", CHECK_WARN,
         what("%lld released VNI%s not free yet; karctl status lists %s", count,
             count == 1 ? " is" : "s are", count == 1 ? "it" : "them"),
-        value_get_text(reason, "why"), value_get_text(reason, "fix"));
+        value_get_text(reason, "why"), fix("%s", value_get_text(reason, "fix")));
     value_free(v);
 }
 

@@ -22,7 +22,7 @@ struct value *agent_vnis_value(const struct agent *a);
 /* The kernel was looked at. */
 void agent_vnis_kernel(struct agent *a, const struct netstate *actual);
 /* Another node's fact changed; NULL: it had none, or has none. */
-void agent_vnis_heard(struct agent *a, const struct value *was, const struct value *is);
+void agent_vnis_heard(struct agent *a, const struct value *before, const struct value *after);
 void agent_vnis_done(struct agent *a);
 
 #endif

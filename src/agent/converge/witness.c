@@ -68,7 +68,7 @@ static void witness_free(void *p)
 {
     struct witness *w = p;
     if (w->task)
-        errand_forget((struct errand *)w->task);
+        deferred_reply_forget((struct deferred_reply *)w->task);
     free(w);
 }
 

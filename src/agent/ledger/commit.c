@@ -4,7 +4,7 @@
 #include "agent/ledger/commit.h"
 
 #include "agent/change_log.h"
-#include "agent/converge/near.h"
+#include "agent/converge/incremental.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/queue.h"
 #include "agent/members.h"
@@ -14,7 +14,7 @@
 
 void agent_ledger_change(struct agent *a, const struct change *c)
 {
-    enum standing standing = ledger_standing(a->ledger, c);
+    enum change_status standing = ledger_change_status(a->ledger, c);
     intent_apply_as(a->intent, c, standing);
     ledger_queue_change(a, c);
 }
@@ -25,7 +25,7 @@ void agent_ledger_load(struct agent *a, const struct change *c)
     if (ledger_concerns_now(a->ledger, c) && !ledger_decision(a->ledger, &c->id))
         agent_ledger_change(a, c);
     else
-        intent_apply_as(a->intent, c, ledger_standing(a->ledger, c));
+        intent_apply_as(a->intent, c, ledger_change_status(a->ledger, c));
 }
 
 struct rebuild {
@@ -42,7 +42,7 @@ static bool rebuild_change(
     (void)key, (void)key_n;
     x->r = change_decode(value, value_n, &c, NULL);
     if (x->r == 0 && !CHECKPOINT_COVERS(x->a->checkpoint, c))
-        intent_apply_as(x->in, c, ledger_standing(x->a->ledger, c));
+        intent_apply_as(x->in, c, ledger_change_status(x->a->ledger, c));
     change_free(c);
     return x->r == 0;
 }
@@ -70,7 +70,7 @@ static void intent_rebuild(struct agent *a)
 
 void agent_ledger_members(struct agent *a)
 {
-    if (members_leave_out(a->members, a->ledger, &a->is.self))
+    if (members_leave_out(a->members, a->ledger, &a->identity.self))
         intent_rebuild(a);
 }
 
@@ -130,16 +130,16 @@ static bool writes_nodes(const struct change *c)
 int agent_ledger_slot(struct agent *a, const struct slot *s, bool *ret_nodes, struct err *e)
 {
     struct change *c = change_of(a, s);
-    enum standing was = c ? ledger_standing(a->ledger, c) : STANDING_OUT;
+    enum change_status before = c ? ledger_change_status(a->ledger, c) : CHANGE_DISCARDED;
     *ret_nodes = writes_nodes(c) || s->removals.n > 0 || s->acceptors.n > 0;
-    near_slot(a, s, c);
+    incremental_slot(a, s, c);
     int r = ledger_apply(a->ledger, s, e);
     if (r == 0) {
-        enum standing is = c ? ledger_standing(a->ledger, c) : STANDING_OUT;
-        if ((was == STANDING_COUNTS && is != STANDING_COUNTS) || removal_cuts(a, s))
+        enum change_status after = c ? ledger_change_status(a->ledger, c) : CHANGE_DISCARDED;
+        if ((before == CHANGE_COMMITTED && after != CHANGE_COMMITTED) || removal_cuts(a, s))
             intent_rebuild(a);
-        else if (c && was != is)
-            intent_apply_as(a->intent, c, is);
+        else if (c && before != after)
+            intent_apply_as(a->intent, c, after);
         log_decision(a, s);
         log_acceptors(a, s);
         ledger_queue_slot(a, s, c);

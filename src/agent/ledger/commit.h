@@ -1,6 +1,6 @@
 /* commit.h: what the ledger decides, and what becomes of changes by it.
  *
- *   change durable ──► counts │ waits │ refused │ out      (ledger_standing)
+ *   change durable ──► counts │ waits │ refused │ out      (ledger_change_status)
  *                        └─► queue.h ──► vote.h ──► slot
  *   slot durable   ──► ledger ──► its change counts or is refused; what counted and must not any
  *                                 more: the intent is made anew from the store
@@ -14,7 +14,8 @@
 struct agent;
 
 /* A change that is durable becomes true here as far as the ledger lets it; the acceptors will
- * decide it if they have to. What follows from the intent is the caller's (agent_intent_moved). */
+ * decide it if they have to. What follows from the intent is the caller's (agent_intent_changed).
+ */
 void agent_ledger_change(struct agent *a, const struct change *c);
 /* The same at the start, when all slots are loaded. */
 void agent_ledger_load(struct agent *a, const struct change *c);

@@ -68,7 +68,8 @@ void ledger_queue_change(struct agent *a, const struct change *c)
 {
     if (ledger_decision(a->ledger, &c->id))
         requeue_successors(a, c);
-    else if (ledger_standing(a->ledger, c) != STANDING_OUT && ledger_concerns_now(a->ledger, c))
+    else if (ledger_change_status(a->ledger, c) != CHANGE_DISCARDED &&
+             ledger_concerns_now(a->ledger, c))
         VEC_PUSH(&a->queue->waiting, c->id);
 }
 
@@ -111,7 +112,7 @@ static bool newcomers_answered(
     for (unsigned i = 0; i < next->n; i++) {
         if (acceptors_place(now, &next->v[i].id) >= 0)
             continue;
-        struct member *m = members_find(a->members, &next->v[i].id);
+        struct cluster_member *m = members_find(a->members, &next->v[i].id);
         m->invited = agent_now(a) >= m->there_until;
         all &= !m->invited;
     }
@@ -180,9 +181,9 @@ const struct change *ledger_queue_arriving(struct agent *a)
     const struct intake *t = a->intakes;
     const struct change *c = t && !t->next && t->n == 1 ? t->v[0].change : NULL;
     /* A change of our own that comes back proves a restore, which has to be noticed first. */
-    if (!c || ID_EQ(&c->origin, &a->is.self) || !agent_is_acceptor(a) || has_waiting(a))
+    if (!c || ID_EQ(&c->origin, &a->identity.self) || !agent_is_acceptor(a) || has_waiting(a))
         return NULL;
-    return ledger_standing(a->ledger, c) == STANDING_WAITS && only_creates(a, c) ? c : NULL;
+    return ledger_change_status(a->ledger, c) == CHANGE_PENDING && only_creates(a, c) ? c : NULL;
 }
 
 bool ledger_queue_is_due(struct agent *a)
@@ -201,7 +202,7 @@ static void refuse_oversize(struct slot *s)
 
 static bool draw_change(struct agent *a, const struct change *c, struct slot *ret)
 {
-    if (ledger_standing(a->ledger, c) == STANDING_OUT ||
+    if (ledger_change_status(a->ledger, c) == CHANGE_DISCARDED ||
         !ledger_decide(a->ledger, a->intent, c, ret))
         return false;
     ledger_removals(a, c, ret);
@@ -242,7 +243,7 @@ bool ledger_queue_draw(struct agent *a, struct slot *ret)
         if (!drawn)
             drop_first(q);
     }
-    ret->acceptor = a->is.self;
+    ret->acceptor = a->identity.self;
     if (!drawn)
         slot_done(ret);
     return drawn;

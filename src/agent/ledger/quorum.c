@@ -1,7 +1,7 @@
 /* quorum.c: the acceptors that the ledger names, joined with what gossip knows of them. */
 #include "agent/ledger/quorum.h"
 
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "base/be64.h"
 #include "base/mem.h"
 
@@ -11,8 +11,9 @@ struct acceptors quorum_acceptors_of(const struct agent *a, uint64_t number)
     if (l.n)
         return l;
     l.n = 1;
-    memcpy(l.v[0].id.b, a->is.cluster.b, ID_BYTES); /* both are the hash of the founder's key */
-    const struct member *founder = members_find(a->members, &l.v[0].id);
+    memcpy(
+        l.v[0].id.b, a->identity.cluster.b, ID_BYTES); /* both are the hash of the founder's key */
+    const struct cluster_member *founder = members_find(a->members, &l.v[0].id);
     if (founder)
         l.v[0].key = founder->is.key;
     return l;
@@ -25,7 +26,7 @@ struct acceptors quorum_acceptors(const struct agent *a)
 
 bool agent_is_acceptor(const struct agent *a)
 {
-    return a->founded && ledger_is_acceptor(a->ledger, &a->is.cluster, &a->is.self);
+    return a->founded && ledger_is_acceptor(a->ledger, &a->identity.cluster, &a->identity.self);
 }
 
 bool agent_is_only_acceptor(const struct agent *a)
@@ -38,33 +39,35 @@ bool agent_decides(const struct agent *a)
     const struct change_place next = {.seq = ledger_last(a->ledger) + 1};
     if (!agent_is_only_acceptor(a) || !a->ledger_is_known || a->removed)
         return false;
-    return !a->gossip || !(a->seat->in_doubt || gossip_has_taken(a->gossip, &next) ||
+    return !a->gossip || !(a->voter_incarnation->in_doubt || gossip_has_taken(a->gossip, &next) ||
                              gossip_forked(a->gossip, &next.origin, 0));
 }
 
 bool quorum_hears(const struct agent *a, const node_id *id)
 {
-    const struct member *m = members_find(a->members, id);
-    return ID_EQ(id, &a->is.self) || (member_is_reached(m) && !m->diverged);
+    const struct cluster_member *m = members_find(a->members, id);
+    return ID_EQ(id, &a->identity.self) || (member_is_reached(m) && !m->diverged);
 }
 
-static uint64_t seat_of(const struct agent *a, const struct member *m, uint64_t unknown)
+static uint64_t voter_incarnation_of(
+    const struct agent *a, const struct cluster_member *m, uint64_t unknown)
 {
-    return ID_EQ(&m->is.id, &a->is.self) ? a->seat->number
-           : m->format >= LEDGER_FORMAT  ? m->seat
-                                         : unknown;
+    return ID_EQ(&m->is.id, &a->identity.self) ? a->voter_incarnation->number
+           : m->format >= LEDGER_FORMAT        ? m->voter_incarnation
+                                               : unknown;
 }
 
 bool quorum_trusts(const struct agent *a, const struct acceptor *x)
 {
-    const struct member *m = members_find(a->members, &x->id);
-    return m && !m->cloned && seat_of(a, m, x->seat) == x->seat;
+    const struct cluster_member *m = members_find(a->members, &x->id);
+    return m && !m->cloned &&
+           voter_incarnation_of(a, m, x->voter_incarnation) == x->voter_incarnation;
 }
 
 /* How long it has been reached, or away. */
-static time_ms steady_ms(const struct agent *a, const struct member *m)
+static time_ms steady_ms(const struct agent *a, const struct cluster_member *m)
 {
-    return agent_now(a) - (m && m->moved_at ? m->moved_at : a->seat->began);
+    return agent_now(a) - (m && m->moved_at ? m->moved_at : a->voter_incarnation->began);
 }
 
 static bool heard_within(const struct agent *a, time_ms ms)
@@ -97,21 +100,22 @@ bool quorum_is_lost(const struct agent *a)
 
 /* --- candidates --- */
 
-uint64_t quorum_subnet(const struct member *m)
+uint64_t quorum_subnet(const struct cluster_member *m)
 {
     const struct ip *ip = &m->is.at[0].ip;
     return ip->family == 4 ? get_be64(ip->b) >> 40 : get_be64(ip->b);
 }
 
 static struct candidate candidate_of(
-    const struct agent *a, const struct acceptors *now, const struct member *m)
+    const struct agent *a, const struct acceptors *now, const struct cluster_member *m)
 {
     int place = acceptors_place(now, &m->is.id);
-    bool self = ID_EQ(&m->is.id, &a->is.self);
+    bool self = ID_EQ(&m->is.id, &a->identity.self);
     time_ms agreed = a->gossip ? gossip_agreed_at(a->gossip, &m->is.id) : TIME_NEVER;
     struct member_life life;
     struct candidate c = {
-        .is = {m->is.id, m->is.key, seat_of(a, m, place < 0 ? 0 : now->v[place].seat)},
+        .is = {m->is.id, m->is.key,
+            voter_incarnation_of(a, m, place < 0 ? 0 : now->v[place].voter_incarnation)},
         .reached = quorum_hears(a, &m->is.id),
         .current = self || (m->format >= LEDGER_FORMAT && agreed != TIME_NEVER &&
                                agent_now(a) - agreed < ACCEPTOR_AWAY_MS),
@@ -126,7 +130,7 @@ static struct candidate candidate_of(
     return c;
 }
 
-static bool stays(const struct member *m, const struct slot *removal)
+static bool stays(const struct cluster_member *m, const struct slot *removal)
 {
     return !m->is.removed && !(removal && slot_removes(removal, &m->is.id));
 }
@@ -136,20 +140,20 @@ size_t quorum_candidates(const struct agent *a, const struct slot *removal, stru
     struct acceptors now = quorum_acceptors(a);
     size_t n = 0;
     *ret = mem_alloc((a->members->n + 1) * sizeof(**ret));
-    members_left_out(a->members, a->ledger, removal, &a->is.self); /* sets left_out of all */
+    members_left_out(a->members, a->ledger, removal, &a->identity.self); /* sets left_out of all */
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (m->seen && stays(m, removal) && !m->left_out)
             (*ret)[n++] = candidate_of(a, &now, m);
     }
     return n;
 }
 
-const struct member *quorum_laggard(const struct agent *a, const struct slot *removal)
+const struct cluster_member *quorum_laggard(const struct agent *a, const struct slot *removal)
 {
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (stays(m, removal) && !ID_EQ(&m->is.id, &a->is.self) && m->format < LEDGER_FORMAT)
+        const struct cluster_member *m = a->members->v[i];
+        if (stays(m, removal) && !ID_EQ(&m->is.id, &a->identity.self) && m->format < LEDGER_FORMAT)
             return m;
     }
     return NULL;
@@ -162,16 +166,16 @@ struct value *quorum_fact(const struct agent *a)
     struct value *v = value_map();
     value_set_int(v, "format", LEDGER_FORMAT);
     value_set_int(v, "line", (int64_t)ledger_term(a->ledger)->line);
-    value_set_int(v, "seat", (int64_t)a->seat->number);
+    value_set_int(v, "seat", (int64_t)a->voter_incarnation->number);
     return v;
 }
 
-void quorum_fact_heard(struct member *m)
+void quorum_fact_heard(struct cluster_member *m)
 {
     const struct value *v = value_get(m->fact, "ledger");
     if (!m->fact)
         return; /* forgotten while it is away: what it said last still holds */
     m->format = value_get_int(v, "format", 1);
     m->line = (uint64_t)value_get_int(v, "line", 0);
-    m->seat = (uint64_t)value_get_int(v, "seat", 0);
+    m->voter_incarnation = (uint64_t)value_get_int(v, "seat", 0);
 }

@@ -28,16 +28,16 @@ bool quorum_hears(const struct agent *a, const node_id *id);
 bool quorum_trusts(const struct agent *a, const struct acceptor *x);
 
 /* Its /24 or /64. */
-uint64_t quorum_subnet(const struct member *m);
+uint64_t quorum_subnet(const struct cluster_member *m);
 /* The members that stay after `removal` (may be NULL), for intent/acceptors.h. *ret is the
  * caller's. */
 size_t quorum_candidates(const struct agent *a, const struct slot *removal, struct candidate **ret);
 /* A member that stays and is not known to read slots of format 2. NULL: there is none. */
-const struct member *quorum_laggard(const struct agent *a, const struct slot *removal);
+const struct cluster_member *quorum_laggard(const struct agent *a, const struct slot *removal);
 
 /* Adds to this node's fact; reads a member's. */
 struct value *quorum_fact(const struct agent *a);
-void quorum_fact_heard(struct member *m);
+void quorum_fact_heard(struct cluster_member *m);
 
 /* --- quorum_slot.c --- */
 

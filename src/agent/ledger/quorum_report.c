@@ -1,6 +1,6 @@
 /* quorum_report.c: what status, doctor and waiting changes say about the nodes that decide. */
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "api/method.h"
 #include "intent/words.h"
 
@@ -32,7 +32,7 @@ static void explain_stall(const struct agent *a, const char *what_, struct err *
     if (agent_is_only_acceptor(a))
         err_set(ret, ERR_BUSY, what_,
             why("%s decides alone, and has to compare its ledger with %s first", a->node,
-                a->seat->in_doubt ? "every member" : "a member"),
+                a->voter_incarnation->in_doubt ? "every member" : "a member"),
             fix("start the nodes that karctl node list shows as away; %s", LOST));
     else if (r.list.n == 1)
         err_set(ret, ERR_BUSY, what_,
@@ -52,7 +52,8 @@ void quorum_explain(const struct agent *a, struct err *ret)
 {
     static const char WAITS[] = "it waits for its claims to be granted";
     struct roll r = roll_call(a);
-    if (quorum_is_reached(a) && r.list.n > 1 && agent_is_acceptor(a) && !a->seat->recalled)
+    if (quorum_is_reached(a) && r.list.n > 1 && agent_is_acceptor(a) &&
+        !a->voter_incarnation->recalled)
         err_set(ret, ERR_BUSY, WAITS,
             why("%s has just started, and asks the others what they remember of it", a->node),
             fix("nothing: that takes 5 s at most"));
@@ -70,12 +71,12 @@ static bool is_split(const struct agent *a, struct err *ret)
     static const node_id ledger;
     struct words others = {0};
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (member_is_reached(m) && (m->diverged || (m->format >= LEDGER_FORMAT &&
                                                         m->line != ledger_term(a->ledger)->line)))
             words_add(&others, m->name);
     }
-    if (!others.n && agent_now(a) >= a->seat->fork_shown_until &&
+    if (!others.n && agent_now(a) >= a->voter_incarnation->fork_shown_until &&
         !(a->gossip && gossip_forked(a->gossip, &ledger, 0)))
         return false;
     err_set(ret, ERR_CHAIN,
@@ -124,14 +125,14 @@ static struct value *pending_edit(
     struct err waits = {0}, e = {0};
     node_id id;
     bool decides = o->kind == KIND_NODE && object_node_id(o, &id, NULL) &&
-                   ledger_is_acceptor(a->ledger, &a->is.cluster, &id);
+                   ledger_is_acceptor(a->ledger, &a->identity.cluster, &id);
     quorum_explain(a, &waits);
     err_set(&e, ERR_BUSY,
         r->type == OP_PUT ? what("an edit of it waits for the nodes that decide")
         : decides
             ? what("it is one of the nodes that decide; it is locked out when they have agreed")
             : what("its removal waits for the nodes that decide"),
-        waits.why, waits.fix);
+        waits.why, &waits.fix);
     value_set_text(v, "kind", schema_kinds[o->kind].name);
     value_set_text(v, "name", o->name);
     value_set_text(v, "id", ID_TEXT(&o->id));
@@ -150,7 +151,7 @@ static struct value *pending_edits(const struct agent *a)
     const struct entry *x;
     for (size_t i = 0; !a->removed && (x = intent_each_conflict(a->intent, &i));)
         for (size_t k = 1; k < x->revs_n && list->n < SHOWN_MAX; k++)
-            if (x->revs[k]->standing == STANDING_WAITS)
+            if (x->revs[k]->standing == CHANGE_PENDING)
                 value_add(list, pending_edit(a, x->revs[0]->object, x->revs[k]));
     if (list->n)
         return list;
@@ -180,7 +181,7 @@ static void check_versions(const struct agent *a, struct checks *l)
     bool named = ledger_term(a->ledger)->slot != 0;
     struct words old = {0};
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (!m->is.removed &&
             (m->format == 1 || (!named && !m->format && !quorum_hears(a, &m->is.id))))
             words_add(&old, m->name);
@@ -201,11 +202,11 @@ static void check_versions(const struct agent *a, struct checks *l)
 static void check_subnet(const struct agent *a, const struct acceptors *list, struct checks *l)
 {
     for (unsigned place = 0; list->n > 1 && place < list->n; place++) {
-        const struct member *first = members_find(a->members, &list->v[place].id);
+        const struct cluster_member *first = members_find(a->members, &list->v[place].id);
         struct words deciding = {0};
         size_t outside = 0;
         for (size_t i = 0; first && i < a->members->n; i++) {
-            const struct member *m = a->members->v[i];
+            const struct cluster_member *m = a->members->v[i];
             if (quorum_subnet(m) != quorum_subnet(first))
                 outside += !m->is.removed;
             else if (acceptors_place(list, &m->is.id) >= 0)
@@ -232,7 +233,7 @@ void quorum_checks(const struct agent *a, struct checks *l)
     check_versions(a, l);
     check_subnet(a, &r.list, l);
     if (has_trouble(a, &e))
-        checks_add(l, CHECK, e.code == ERR_CHAIN ? CHECK_FAIL : CHECK_WARN, e.what, e.why, e.fix);
+        checks_add(l, CHECK, e.code == ERR_CHAIN ? CHECK_FAIL : CHECK_WARN, e.what, e.why, &e.fix);
     else if (r.doubted.n)
         checks_add(l, CHECK, CHECK_WARN,
             what("the votes of %s do not count", words_text(&r.doubted)),

@@ -1,13 +1,13 @@
 /* quorum_slot.c: whether a slot that a member sends was decided by those who had to. */
 #include "agent/compaction.h"
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "agent/snapshot.h"
 #include "gossip/bytes.h"
 
 enum { SPONSOR_FACT_MS = 3000 };
 
-static const struct member *sponsor_of(const struct agent *a)
+static const struct cluster_member *sponsor_of(const struct agent *a)
 {
     return a->compaction->newcomer ? members_find(a->members, &a->compaction->sponsor) : NULL;
 }
@@ -15,13 +15,13 @@ static const struct member *sponsor_of(const struct agent *a)
 /* A newcomer replays the past: it follows the lines that its sponsor has followed. */
 static bool replays_line(const struct agent *a)
 {
-    const struct member *sponsor = sponsor_of(a);
+    const struct cluster_member *sponsor = sponsor_of(a);
     return sponsor && sponsor->line && sponsor->line != ledger_term(a->ledger)->line;
 }
 
 bool quorum_trails_sponsor(const struct agent *a)
 {
-    const struct member *sponsor = sponsor_of(a);
+    const struct cluster_member *sponsor = sponsor_of(a);
     if (!sponsor || sponsor->is.removed)
         return false;
     return sponsor->format ? replays_line(a)
@@ -32,11 +32,12 @@ bool quorum_trails_sponsor(const struct agent *a)
  * like members, and they offer another, validly signed slot under its number. */
 const node_id *quorum_slots_instead(const struct agent *a, const node_id *from)
 {
-    const struct member *sponsor = sponsor_of(a), *m = members_find(a->members, from);
+    const struct cluster_member *sponsor = sponsor_of(a), *m = members_find(a->members, from);
     if (!sponsor)
         return NULL;
     /* The first fact of an older version's sponsor may still name the line before --lost. */
-    bool early = member_is_reached(sponsor) && agent_now(a) - a->seat->began < SPONSOR_FACT_MS;
+    bool early = member_is_reached(sponsor) &&
+                 agent_now(a) - a->voter_incarnation->began < SPONSOR_FACT_MS;
     if (!early && !quorum_trails_sponsor(a))
         return NULL;
     bool same_line = !early && m && m->format && sponsor->format && m->line == sponsor->line;
@@ -47,12 +48,12 @@ const node_id *quorum_slots_instead(const struct agent *a, const node_id *from)
  */
 static int judge_line(const struct agent *a, const struct slot *s)
 {
-    const struct member *by = members_find(a->members, &s->acceptor);
+    const struct cluster_member *by = members_find(a->members, &s->acceptor);
     if (!s->line || s->acceptors.n != 1 || !ID_EQ(&s->acceptors.v[0].id, &s->acceptor) ||
-        !slot_has_majority(s, &a->is.cluster, &s->acceptors))
+        !slot_has_majority(s, &a->identity.cluster, &s->acceptors))
         return -ERR_SIGNATURE;
     bool follows = s->number == ledger_last(a->ledger) + 1 && by && by->seen && !by->is.slot &&
-                   !slot_removes(s, &a->is.self) && (replays_line(a) || quorum_is_lost(a));
+                   !slot_removes(s, &a->identity.self) && (replays_line(a) || quorum_is_lost(a));
     return follows ? 0 : -ERR_BUSY;
 }
 
@@ -69,13 +70,13 @@ int quorum_judge(const struct agent *a, const struct slot *s)
 {
     const struct term *t = ledger_term_of(a->ledger, s->number);
     struct acceptors l = quorum_acceptors_of(a, s->number);
-    if (a->join.wiping || a->seat->signing) /* it would be stored over ours */
+    if (a->join.wiping || a->voter_incarnation->signing) /* it would be stored over ours */
         return -ERR_BUSY;
     if (!s->voted)
         return t->slot ? -ERR_SIGNATURE : slot_verify(s, &l.v[0].key, NULL);
     if (s->line != t->line)
         return judge_line(a, s);
-    if ((!t->slot && !s->acceptors.n) || !slot_has_majority(s, &a->is.cluster, &l))
+    if ((!t->slot && !s->acceptors.n) || !slot_has_majority(s, &a->identity.cluster, &l))
         return -ERR_SIGNATURE;
     return awaits_change(a, s) ? -ERR_BUSY : 0;
 }
@@ -112,12 +113,13 @@ bool quorum_proof(const struct agent *a, const uint8_t *p, size_t n, struct slot
         good = !in.bad && slot_decode(bytes, length, &s, NULL) == 0 && s.number > before;
         if (good && s.number > ledger_last(a->ledger)) {
             good = s.line == ledger_term(a->ledger)->line &&
-                   slot_has_majority(&s, &a->is.cluster, &l);
+                   slot_has_majority(&s, &a->identity.cluster, &l);
             l = s.acceptors;
         } else if (good && in.n == 0) {
             slot_hash(&s, hash);
             l = quorum_acceptors_of(a, s.number);
-            good = slot_has_majority(&s, &a->is.cluster, &l) && quorum_has_slot(a, s.number, hash);
+            good = slot_has_majority(&s, &a->identity.cluster, &l) &&
+                   quorum_has_slot(a, s.number, hash);
         }
     }
     if (good)
@@ -137,7 +139,7 @@ bool quorum_gives_up(const struct agent *a, const uint8_t *p, size_t n)
     }
     if (in.bad || n == 0 || slot_decode(p, n, &s, NULL) < 0)
         return false;
-    bool does = s.line != ledger_term(a->ledger)->line && slot_removes(&s, &a->is.self);
+    bool does = s.line != ledger_term(a->ledger)->line && slot_removes(&s, &a->identity.self);
     slot_done(&s);
     return does;
 }

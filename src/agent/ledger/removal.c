@@ -5,7 +5,7 @@
 
 #include "agent/change_log.h"
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "base/mem.h"
 #include "intent/checkpoint.h"
 
@@ -39,7 +39,7 @@ static void removal_limits(const struct agent *a, struct removal *m)
  * from the intent already, if the change counts by now. */
 static bool removed_node(const struct agent *a, const object_id *id, struct removal *ret)
 {
-    const struct member *m = members_of_object(a->members, id);
+    const struct cluster_member *m = members_of_object(a->members, id);
     if (m) {
         ret->node = m->is.id;
         ret->key = m->is.key;
@@ -67,7 +67,7 @@ static void removals_add(const struct agent *a, const struct change *c, struct s
 }
 
 /* An acceptor that the slot removes or leaves out. NULL: none. */
-static const struct member *acceptor_gone(
+static const struct cluster_member *acceptor_gone(
     const struct agent *a, const struct acceptors *now, const struct slot *s)
 {
     for (unsigned i = 0; s->removals.n && i < now->n; i++)
@@ -91,7 +91,7 @@ void ledger_removals(const struct agent *a, const struct change *c, struct slot 
         return;
     }
     removals_add(a, c, s);
-    const struct member *gone = acceptor_gone(a, &now, s);
+    const struct cluster_member *gone = acceptor_gone(a, &now, s);
     if (!gone)
         return;
     size_t n = quorum_candidates(a, s, &v);
@@ -110,16 +110,16 @@ static int line_allowed(const struct agent *a, const struct slot *s, struct err 
             why("this node has not missed a majority of them for %d s", QUORUM_LOST_MS / 1000),
             fix("remove the node without --lost, or wait"));
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         bool named = slot_removes(s, &m->is.id), heard = quorum_hears(a, &m->is.id);
         if (named && heard)
             return err_set(e, ERR_DENIED, what("%s is not lost", m->name), why("it is reached"),
                 fix("name only nodes that are gone for good"));
-        if (!named && !heard && ledger_is_acceptor(a->ledger, &a->is.cluster, &m->is.id))
+        if (!named && !heard && ledger_is_acceptor(a->ledger, &a->identity.cluster, &m->is.id))
             return err_set(e, ERR_DENIED, what("%s is not reached and not named", m->name),
                 why("it decides, and may know of grants that this node does not"),
                 fix("start it, or name it too"));
-        if (!heard || ID_EQ(&m->is.id, &a->is.self))
+        if (!heard || ID_EQ(&m->is.id, &a->identity.self))
             continue;
         if (m->format < LEDGER_FORMAT)
             return err_set(e, ERR_DENIED, what("kard is too old on %s", m->name),
@@ -140,8 +140,9 @@ int ledger_begin_line(const struct agent *a, const struct change *c, struct slot
     a->opt.clock.random(a->opt.clock.ctx, &s->line, sizeof(s->line));
     s->line |= 1;
     s->voted = true;
-    s->acceptors = (struct acceptors){.v = {{.id = a->is.self, .seat = a->seat->number}}, .n = 1};
-    crypto_key_public(&a->is.key, &s->acceptors.v[0].key);
+    s->acceptors = (struct acceptors){
+        .v = {{.id = a->identity.self, .voter_incarnation = a->voter_incarnation->number}}, .n = 1};
+    crypto_key_public(&a->identity.key, &s->acceptors.v[0].key);
     ledger_free_orphans(a->ledger, a->intent, s);
     return 0;
 }

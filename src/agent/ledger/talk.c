@@ -18,7 +18,7 @@ enum {
 
 void talk_send(struct agent *a, const node_id *to, struct ballot_message *m)
 {
-    const struct member *peer = members_find(a->members, to);
+    const struct cluster_member *peer = members_find(a->members, to);
     struct buf whole = BUF_INIT, part = BUF_INIT;
     struct slot next;
     if (!peer)
@@ -26,7 +26,7 @@ void talk_send(struct agent *a, const node_id *to, struct ballot_message *m)
     ledger_next(a->ledger, &next);
     m->number = next.number;
     memcpy(m->prev, next.prev, HASH_BYTES);
-    m->mine = seat_mark(a);
+    m->mine = voter_incarnation_mark(a);
     m->yours = peer->mark_before;
     ballot_message_encode(m, &whole);
     for (size_t offset = 0; offset < whole.n; offset += BALLOT_PART_BYTES) {
@@ -42,7 +42,7 @@ void talk_send(struct agent *a, const node_id *to, struct ballot_message *m)
     buf_done(&part);
 }
 
-static void pull(struct agent *a, const struct member *from, struct change_place at)
+static void pull(struct agent *a, const struct cluster_member *from, struct change_place at)
 {
     agent_gossip_event(a, &(struct gossip_event){.type = GE_WANT, .node = from->is.id, .at = at});
 }
@@ -54,10 +54,11 @@ static void recall_look(struct agent *a)
     const struct acceptors *l = &ledger_term(a->ledger)->acceptors;
     bool all = l->n > 1;
     for (unsigned i = 0; i < l->n; i++) {
-        const struct member *m = members_find(a->members, &l->v[i].id);
-        all &= ID_EQ(&l->v[i].id, &a->is.self) || (m && m->recalled);
+        const struct cluster_member *m = members_find(a->members, &l->v[i].id);
+        all &= ID_EQ(&l->v[i].id, &a->identity.self) || (m && m->recalled);
     }
-    a->seat->recalled |= all || agent_now(a) - a->seat->began >= RECALL_MS;
+    a->voter_incarnation->recalled |= all ||
+                                      agent_now(a) - a->voter_incarnation->began >= RECALL_MS;
 }
 
 void talk_review(struct agent *a)
@@ -68,35 +69,35 @@ void talk_review(struct agent *a)
     a->voting->lookups = 0;
     recall_look(a);
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
+        const struct cluster_member *m = a->members->v[i];
+        if (m->is.removed || ID_EQ(&m->is.id, &a->identity.self))
             continue;
         bool reached = member_is_reached(m);
         bool asked = acceptors_place(&t->acceptors, &m->is.id) >= 0
-                         ? reached || !a->seat->recalled
+                         ? reached || !a->voter_incarnation->recalled
                          : reached && others++ < RECALL_OTHERS;
         if ((recalls && asked && !m->recalled) || (reached && (m->diverged || m->invited)))
             talk_send(a, &m->is.id, &(struct ballot_message){.kind = BALLOT_RECALL});
         if (reached && m->line && m->line != t->line)
             pull(a, m, (struct change_place){.seq = ledger_last(a->ledger) + 1});
-        all_agree = all_agree && a->seat->in_doubt &&
+        all_agree = all_agree && a->voter_incarnation->in_doubt &&
                     gossip_agreed_at(a->gossip, &m->is.id) != TIME_NEVER;
     }
     /* A slot that names our new seat was decided after all that we have forgotten. */
-    int place = acceptors_place(&t->acceptors, &a->is.self);
-    if (place >= 0 && a->seat->in_doubt)
-        all_agree |= t->acceptors.v[place].seat == a->seat->number;
-    a->seat->in_doubt &= !all_agree;
+    int place = acceptors_place(&t->acceptors, &a->identity.self);
+    if (place >= 0 && a->voter_incarnation->in_doubt)
+        all_agree |= t->acceptors.v[place].voter_incarnation == a->voter_incarnation->number;
+    a->voter_incarnation->in_doubt &= !all_agree;
 }
 
 void ledger_vote_mark(struct agent *a, const node_id *from, const struct buf *mark)
 {
-    struct member *m = members_find(a->members, from);
+    struct cluster_member *m = members_find(a->members, from);
     struct mark its;
     if (!m || mark->n != MARK_BYTES)
         return;
     memcpy(its.b, mark->p, MARK_BYTES);
-    seat_note(m, &its);
+    voter_incarnation_note(m, &its);
 }
 
 /* --- what comes in --- */
@@ -115,7 +116,7 @@ static bool holds_change(const struct agent *a, const struct slot *s)
 }
 
 /* false: it came early; what it waits for is pulled. */
-static bool to_ballot(struct agent *a, const struct member *from, struct ballot_message *m)
+static bool to_ballot(struct agent *a, const struct cluster_member *from, struct ballot_message *m)
 {
     struct voting *v = a->voting;
     struct slot s;
@@ -136,7 +137,7 @@ static bool to_ballot(struct agent *a, const struct member *from, struct ballot_
         if (!valid || early)
             return !early;
     }
-    m->seated = m->seated && !from->cloned && !seat_is_behind(from, &m->mine);
+    m->eligible = m->eligible && !from->cloned && !voter_incarnation_is_behind(from, &m->mine);
     ballot_hear(&v->ballot, (unsigned)place, m, agent_now(a));
     return true;
 }
@@ -144,25 +145,25 @@ static bool to_ballot(struct agent *a, const struct member *from, struct ballot_
 void talk_resume(struct agent *a)
 {
     struct voting *v = a->voting;
-    bool news = v->early_moves != a->moves || (a->intakes && !v->early_intake);
+    bool news = v->early_generation != a->generation || (a->intakes && !v->early_intake);
     for (unsigned i = 0; i < ACCEPTORS_MAX && news; i++) {
         struct inbox *x = &v->inbox[i];
-        const struct member *from = x->early.n ? members_find(a->members, &x->from) : NULL;
+        const struct cluster_member *from = x->early.n ? members_find(a->members, &x->from) : NULL;
         struct ballot_message m;
         if (!from || !ballot_message_decode(x->early.p, x->early.n, &m) || to_ballot(a, from, &m))
             buf_done(&x->early);
     }
-    v->early_moves = a->moves;
+    v->early_generation = a->generation;
     v->early_intake = a->intakes != NULL;
 }
 
 /* What every message says of its sender and of us. */
-static void hear_state(struct agent *a, struct member *from, const struct ballot_message *m)
+static void hear_state(struct agent *a, struct cluster_member *from, const struct ballot_message *m)
 {
     uint64_t next = ledger_last(a->ledger) + 1;
     bool request = m->kind == BALLOT_ASK || m->kind == BALLOT_OFFER;
-    seat_note(from, &m->mine);
-    seat_check(a, &m->yours);
+    voter_incarnation_note(from, &m->mine);
+    voter_incarnation_check(a, &m->yours);
     if (m->kind == BALLOT_STATE) {
         from->recalled = true;
         recall_look(a);
@@ -181,7 +182,7 @@ static void hear_state(struct agent *a, struct member *from, const struct ballot
 
 void ledger_vote_heard(struct agent *a, const node_id *from, const struct buf *part)
 {
-    struct member *sender = members_find(a->members, from);
+    struct cluster_member *sender = members_find(a->members, from);
     int place = acceptors_place(&ledger_term(a->ledger)->acceptors, from);
     struct inbox none = {0}, *x = place < 0 ? &none : &a->voting->inbox[place];
     struct ballot_message m;

@@ -36,7 +36,7 @@ void ledger_vote_done(struct agent *a)
         buf_done(&v->inbox[i].early);
     }
     *v = (struct voting){0};
-    *a->seat = (struct seat){0};
+    *a->voter_incarnation = (struct voter_incarnation){0};
 }
 
 bool agent_ledger_committing(const struct agent *a)
@@ -46,7 +46,7 @@ bool agent_ledger_committing(const struct agent *a)
 
 /* --- the pledge --- */
 
-static void pledge_load(struct agent *a, struct pledge *ret)
+static void acceptor_state_load(struct agent *a, struct acceptor_state *ret)
 {
     struct buf b = BUF_INIT;
     int r = a->store->ops->get(a->store, STORE_META, META_VOTE, strlen(META_VOTE), &b, NULL);
@@ -58,7 +58,7 @@ static void pledge_load(struct agent *a, struct pledge *ret)
         buf_add(&ret->vote, in.p, in.bad ? 0 : in.n);
     }
     if (r != -ERR_NOT_FOUND && in.bad) /* unreadable is as bad as forgotten */
-        seat_give_up(a);
+        voter_incarnation_give_up(a);
     buf_done(&b);
 }
 
@@ -71,28 +71,28 @@ static void on_saved(void *ctx, int result, const struct err *e)
         agent_log(a, LOG_ERROR, "cannot store a vote for the ledger: %s", e ? e->what : "?");
         v->number = 0;
         v->store_at = agent_now(a) + STORE_AGAIN_MS;
-        a->seat->unsaved = true;
+        a->voter_incarnation->unsaved = true;
     } else if (v->saving == 0) {
-        POINT(v->ballot.pledge.vote.n ? "vote-stored" : "promise-stored");
+        POINT(v->ballot.acceptor_state.vote.n ? "vote-stored" : "promise-stored");
         v->ballot.durable = v->saved;
-        if (!a->seat->unsaved)
-            a->seat->writes_durable = a->seat->writes;
+        if (!a->voter_incarnation->unsaved)
+            a->voter_incarnation->writes_durable = a->voter_incarnation->writes;
     }
 }
 
 static void save(struct agent *a)
 {
     struct voting *v = a->voting;
-    const struct pledge *p = &v->ballot.pledge;
-    bool pledged = v->number && v->saved != v->ballot.version;
+    const struct acceptor_state *p = &v->ballot.acceptor_state;
+    bool state_changed = v->number && v->saved != v->ballot.version;
     struct store_batch b = {0};
     struct buf record = BUF_INIT;
-    if (!pledged && !a->seat->unsaved)
+    if (!state_changed && !a->voter_incarnation->unsaved)
         return;
-    if (a->seat->unsaved)
+    if (a->voter_incarnation->unsaved)
         agent_fact_again(a);
-    seat_save(a, &b);
-    if (pledged) {
+    voter_incarnation_save(a, &b);
+    if (state_changed) {
         buf_add(&record, v->prev, HASH_BYTES);
         bytes_add_u64(&record, p->promised);
         bytes_add_u64(&record, p->vote_round);
@@ -111,7 +111,7 @@ static void ballot_set_up(struct agent *a)
 {
     struct voting *v = a->voting;
     const struct acceptors *l = &ledger_term(a->ledger)->acceptors;
-    int place = acceptors_place(l, &a->is.self);
+    int place = acceptors_place(l, &a->identity.self);
     struct slot next;
     ledger_next(a->ledger, &next);
     ballot_done(&v->ballot);
@@ -121,13 +121,13 @@ static void ballot_set_up(struct agent *a)
     v->retry_at = 0;
     v->due_since = TIME_NEVER;
     if (place >= 0 && l->n > 1) {
-        v->ballot = (struct ballot){.cluster = a->is.cluster,
-            .key = &a->is.key,
+        v->ballot = (struct ballot){.cluster = a->identity.cluster,
+            .key = &a->identity.key,
             .acceptors = *l,
             .self = (unsigned)place,
             .first = acceptors_place(l, ledger_last_proposer(a->ledger)),
             .may_skip_asking = memcmp(v->drawn, v->prev, HASH_BYTES) == 0};
-        pledge_load(a, &v->ballot.pledge);
+        acceptor_state_load(a, &v->ballot.acceptor_state);
     }
     memset(v->drawn, 0, HASH_BYTES);
 }
@@ -142,10 +142,10 @@ bool vote_follow(struct agent *a)
         ballot_set_up(a);
     if (b->acceptors.n == 0)
         return false;
-    bool seated = a->seat->recalled && quorum_trusts(a, &b->acceptors.v[b->self]);
-    if (b->seated && !seated)
+    bool eligible = a->voter_incarnation->recalled && quorum_trusts(a, &b->acceptors.v[b->self]);
+    if (b->eligible && !eligible)
         ballot_give_up(b);
-    b->seated = seated;
+    b->eligible = eligible;
     return true;
 }
 
@@ -193,7 +193,7 @@ static time_ms turn_ms(const struct agent *a, const struct ballot *b)
 /* Without a seat a round needs all acceptors; else it would only disturb the others' rounds. */
 static bool can_win(const struct agent *a, const struct ballot *b)
 {
-    for (unsigned i = 0; i < b->acceptors.n && !b->seated; i++)
+    for (unsigned i = 0; i < b->acceptors.n && !b->eligible; i++)
         if (!quorum_hears(a, &b->acceptors.v[i].id))
             return false;
     return quorum_is_reached(a);
@@ -207,7 +207,7 @@ static bool is_our_turn(struct agent *a)
     if (b->state != BALLOT_IDLE)
         return false;
     /* A vote of ours may have decided a slot of which nobody knows. */
-    if (!(ledger_queue_is_due(a) || b->pledge.vote.n) || !can_win(a, b) ||
+    if (!(ledger_queue_is_due(a) || b->acceptor_state.vote.n) || !can_win(a, b) ||
         gossip_has_taken(a->gossip, &(struct change_place){.seq = v->number})) {
         v->due_since = TIME_NEVER;
         return false;
@@ -233,7 +233,7 @@ static void propose(struct agent *a)
     struct voting *v = a->voting;
     struct buf body = BUF_INIT;
     struct slot s;
-    buf_add(&body, v->ballot.pledge.vote.p, v->ballot.pledge.vote.n);
+    buf_add(&body, v->ballot.acceptor_state.vote.p, v->ballot.acceptor_state.vote.n);
     if (body.n == 0 && ledger_queue_draw(a, &s)) {
         slot_body_encode(&s, &body);
         slot_hash(&s, v->drawn);
@@ -254,7 +254,7 @@ static void on_decided(void *ctx, int result, const struct err *e)
     struct voting *v = a->voting;
     struct err said = {0};
     bool nodes;
-    v->committing = a->seat->signing = false;
+    v->committing = a->voter_incarnation->signing = false;
     if (result < 0) {
         agent_log(a, LOG_ERROR, "cannot store a slot of the ledger: %s", e ? e->what : "?");
         v->store_at = agent_now(a) + STORE_AGAIN_MS;
@@ -278,9 +278,9 @@ static bool decide_alone(struct agent *a, bool change_committing)
         ledger_queue_lags(a))
         return false;
     if (ledger_queue_draw(a, &v->slot)) {
-        slot_decide_alone(&v->slot, &a->is.cluster, &a->is.self, &a->is.key);
+        slot_decide_alone(&v->slot, &a->identity.cluster, &a->identity.self, &a->identity.key);
         batch_slot(&b, &v->slot);
-        v->committing = a->seat->signing = true;
+        v->committing = a->voter_incarnation->signing = true;
         POINT("slot-decided");
         a->store->ops->commit(a->store, &b, on_decided, a);
     }

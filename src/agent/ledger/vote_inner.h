@@ -3,8 +3,8 @@
 #define KAR_AGENT_LEDGER_VOTE_INNER_H
 
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/seat.h"
 #include "agent/ledger/vote.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "intent/ballot.h"
 
 struct voting {
@@ -29,8 +29,8 @@ struct voting {
         struct buf parts;
         struct buf early; /* a message that waits for a slot or a change */
     } inbox[ACCEPTORS_MAX];
-    uint64_t early_moves; /* the agent's, when those were tried last */
-    bool early_intake;    /* and whether something was on its way to the store */
+    uint64_t early_generation; /* the agent's, when those were tried last */
+    bool early_intake;         /* and whether something was on its way to the store */
 };
 
 /* Sets the ballot up for the ledger's next slot. false: this node takes no part in one. */

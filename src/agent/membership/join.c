@@ -132,7 +132,7 @@ static int may_join(const struct agent *a, struct err *e)
 
 static void join_progress(struct agent *a, const char *text)
 {
-    struct errand *x = a->join.waiter ? a->join.waiter : a->join.errand;
+    struct deferred_reply *x = a->join.waiter ? a->join.waiter : a->join.deferred_reply;
     if (!x)
         return;
     struct value *v = value_map();
@@ -140,7 +140,7 @@ static void join_progress(struct agent *a, const char *text)
     value_set_text(v, "text", text);
     value_set_int(v, "elapsed_ms", agent_now(a) - a->join.began);
     value_set(v, "catching_up", catch_up_value(a));
-    errand_event(x, v);
+    deferred_reply_event(x, v);
 }
 
 struct agent_task *agent_join(
@@ -176,22 +176,22 @@ struct agent_task *agent_join(
     j->name = mem_strdup(opt.name);
     j->began = agent_now(a);
     j->step = join_new(&opt, agent_now(a));
-    j->errand = errand_new(a, sink);
+    j->deferred_reply = deferred_reply_new(a, sink);
     crypto_wipe(&opt, sizeof(opt));
     join_progress(a, dry ? "asking for a dry run" : "asking to be let in");
     agent_join_event(a, &(struct gossip_event){.type = GE_TIMER});
-    return j->errand ? errand_task(j->errand) : NULL;
+    return j->deferred_reply ? deferred_reply_task(j->deferred_reply) : NULL;
 }
 
 static void join_fail(struct agent *a, const struct err *e)
 {
-    struct errand *x = a->join.errand;
-    a->join.errand = NULL;
+    struct deferred_reply *x = a->join.deferred_reply;
+    a->join.deferred_reply = NULL;
     join_reset(a);
     if (!a->join.dry)
         agent_log(a, LOG_ERROR, "this node did not join: %s (%s)", e->what, e->why);
     if (x)
-        errand_fail(x, e);
+        deferred_reply_fail(x, e);
 }
 
 /* The members to begin with; the genesis key verifies the first changes. */
@@ -240,7 +240,7 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
     }
     const struct join_admission *adm = join_admission(j->step);
     struct member_record us;
-    a->is = *j->identity;
+    a->identity = *j->identity;
     a->stream_is_known = true; /* it was drawn just now */
     a->founded = true;
     j->told = true;
@@ -249,15 +249,16 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
     struct value *list = admission_members(adm, j->name, &us);
     tell_members(a, list);
     value_free(list);
-    agent_log(a, LOG_INFO, "this node joined cluster %.8s as %s", ID_TEXT(&a->is.cluster), a->node);
+    agent_log(
+        a, LOG_INFO, "this node joined cluster %.8s as %s", ID_TEXT(&a->identity.cluster), a->node);
     join_progress(a, "let in; catching up with what the cluster knows");
     join_reset(a);
-    j->waiter = j->errand;
-    j->errand = NULL;
+    j->waiter = j->deferred_reply;
+    j->deferred_reply = NULL;
     j->done = 0;
     j->advanced_at = agent_now(a);
     j->report_at = agent_now(a) + JOIN_REPORT_MS;
-    agent_intent_moved(a);
+    agent_intent_changed(a);
     agent_gossip_start(a);
 }
 
@@ -341,12 +342,12 @@ static bool has_caught_up(const struct agent *a)
     for (size_t i = 0; i < a->members->n; i++)
         if (!a->members->v[i]->seen)
             return false;
-    return members_find(a->members, &a->is.self) != NULL;
+    return members_find(a->members, &a->identity.self) != NULL;
 }
 
 static void join_answer(struct agent *a, bool caught_up)
 {
-    struct errand *x = a->join.waiter;
+    struct deferred_reply *x = a->join.waiter;
     struct value *v = agent_identity_value(a);
     a->join.waiter = NULL;
     agent_log(a, LOG_INFO, "%s with the cluster: %zu objects",
@@ -355,7 +356,7 @@ static void join_answer(struct agent *a, bool caught_up)
     value_set_bool(v, "caught_up", caught_up);
     value_set_int(v, "members", (int64_t)members_count(a->members));
     value_set_int(v, "elapsed_ms", agent_now(a) - a->join.began);
-    errand_done(x, v);
+    deferred_reply_done(x, v);
 }
 
 /* Answers the caller of join, or reports how far the node has come. */
@@ -382,7 +383,8 @@ static bool waiter_work(struct agent *a)
 /* All node objects that we were told of have come: what was told is not needed any more. */
 void agent_join_moved(struct agent *a)
 {
-    const struct member *m = a->founded ? members_find(a->members, &a->is.self) : NULL;
+    const struct cluster_member *m = a->founded ? members_find(a->members, &a->identity.self)
+                                                : NULL;
     if (!m || !m->seen)
         return;
     agent_removal_look(a);
@@ -404,10 +406,10 @@ static void preview_answer(struct agent *a)
         join_fail(a, &e);
         return;
     }
-    struct errand *x = j->errand;
-    j->errand = NULL;
+    struct deferred_reply *x = j->deferred_reply;
+    j->deferred_reply = NULL;
     join_reset(a);
-    errand_done(x, plan);
+    deferred_reply_done(x, plan);
 }
 
 bool agent_join_work(struct agent *a)

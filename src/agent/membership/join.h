@@ -8,7 +8,7 @@
 struct agent;
 struct gossip_event;
 struct identity;
-struct errand;
+struct deferred_reply;
 
 enum {
     JOIN_CATCH_UP_MS = 20000, /* a join is answered when what the cluster knows is here, or when

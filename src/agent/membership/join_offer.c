@@ -87,10 +87,10 @@ int join_offer_make(const struct agent *a, const struct draft *admission, const 
     struct change **ret, struct err *e)
 {
     struct change *c = change_new();
-    c->cluster = a->is.cluster;
+    c->cluster = a->identity.cluster;
     c->stream = c->seq = 1;
     add_objects(admission, node, c);
-    if (change_seal(c, &a->is.key, e) < 0 || change_length(c) > JOIN_PREVIEW_MAX) {
+    if (change_seal(c, &a->identity.key, e) < 0 || change_length(c) > JOIN_PREVIEW_MAX) {
         size_t n = c->ops_n;
         change_free(c);
         return err_set(e, ERR_LIMIT, what("%zu objects are too many for a dry run", n),

@@ -41,14 +41,14 @@
 /* Whether the ledger goes on without this node, as far as its own removal is concerned. */
 static bool has_handed_over(const struct agent *a)
 {
-    const struct acceptors *heirs = &a->join.heirs;
+    const struct acceptors *successors = &a->join.successors;
     size_t know = 0;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        know += m->knows_us_out && (!heirs->n || acceptors_place(heirs, &m->is.id) >= 0);
+        const struct cluster_member *m = a->members->v[i];
+        know += m->knows_us_out && (!successors->n || acceptors_place(successors, &m->is.id) >= 0);
     }
-    if (heirs->n)
-        return know >= acceptors_majority(heirs);
+    if (successors->n)
+        return know >= acceptors_majority(successors);
     return know || !agent_is_acceptor(a) || members_count(a->members) <= 1;
 }
 
@@ -60,7 +60,8 @@ static bool may_be_named(const struct agent *a)
             return false;
     size_t members = 1;
     for (size_t i = 0; i < a->members->n; i++) /* also those whose removal is not decided */
-        members += !a->members->v[i]->is.slot && !ID_EQ(&a->members->v[i]->is.id, &a->is.self);
+        members += !a->members->v[i]->is.slot &&
+                   !ID_EQ(&a->members->v[i]->is.id, &a->identity.self);
     return acceptors_wanted(members) > 1;
 }
 
@@ -87,10 +88,10 @@ static void forget_cluster(struct agent *a)
     agent_gossip_done(a);
     agent_calls_done(a);
     check_serve_done(a);
-    errands_done(a);
+    deferred_replies_done(a);
     a->join.waiter = NULL;
-    agent_hold_done(a);
-    agent_trial_done(a);
+    tunnel_pair_done(a);
+    incoming_preflight_done(a);
     agent_fact_done(a);
     vni_reuse_done(a);
     tokens_done(a->tokens);
@@ -101,8 +102,8 @@ static void forget_cluster(struct agent *a)
     ledger_free(a->ledger);
     ledger_queue_done(a);
     ledger_vote_done(a);
-    a->join.heirs.n = 0;
-    crypto_wipe(&a->is, sizeof(a->is));
+    a->join.successors.n = 0;
+    crypto_wipe(&a->identity, sizeof(a->identity));
     *a->verdicts = (struct verdicts){0};
     a->intent = intent_new();
     a->ledger = ledger_new();
@@ -113,7 +114,7 @@ static void forget_cluster(struct agent *a)
     a->edited_at = 0;
     a->prev = (change_id){0};
     a->stream_is_known = a->ledger_is_known = a->store_is_old = false;
-    a->moves++;
+    a->generation++;
     a->checking->recent_n = 0;
     converge_forget(a);
     compaction_clear(a);
@@ -128,14 +129,14 @@ static void stay(struct agent *a)
     a->join.until = TIME_NEVER;
     if (agent_removal_load(a, &e) < 0)
         agent_log(a, LOG_ERROR, "cannot read whether this node was removed: %s", e.what);
-    agent_intent_moved(a);
+    agent_intent_changed(a);
 }
 
 /* Whether a remaining member has received this node's removal. */
 static bool is_heard(const struct agent *a)
 {
     for (size_t i = 0; a->gossip && i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (m->knows_us_out ||
             (!m->is.removed && m->state == MEMBER_ALIVE && gossip_in_sync(a->gossip, &m->is.id)))
             return true;
@@ -145,8 +146,8 @@ static bool is_heard(const struct agent *a)
 
 static void on_wiped(void *ctx, int result, const struct err *e)
 {
-    struct errand *x = ctx;
-    struct agent *a = errand_agent(x);
+    struct deferred_reply *x = ctx;
+    struct agent *a = deferred_reply_agent(x);
     a->join.wiping = false;
     struct err failed = {0};
     if (result < 0) {
@@ -154,7 +155,7 @@ static void on_wiped(void *ctx, int result, const struct err *e)
             e ? why("%s", e->what) : NULL, fix("make room on its disk, then leave again"));
         if (!a->closing)
             stay(a);
-        errand_fail(x, &failed);
+        deferred_reply_fail(x, &failed);
         return;
     }
     struct value *v = value_map();
@@ -165,11 +166,11 @@ static void on_wiped(void *ctx, int result, const struct err *e)
         value_set_bool(v, "not_announced", true);
     if (!a->closing)
         forget_cluster(a);
-    errand_done(x, v);
+    deferred_reply_done(x, v);
 }
 
 /* Ends `x` when nothing of the cluster is left in the store. */
-static void wipe(struct agent *a, struct errand *x)
+static void wipe(struct agent *a, struct deferred_reply *x)
 {
     struct store_batch b = {0};
     struct err e = {0};
@@ -179,16 +180,16 @@ static void wipe(struct agent *a, struct errand *x)
         r = a->store->ops->each(a->store, w.table, NULL, 0, wipe_record, &w, &e);
     }
     a->join.until = TIME_NEVER;
-    a->join.errand = NULL;
+    a->join.deferred_reply = NULL;
     if (r < 0) {
         store_batch_done(&b);
         stay(a);
-        errand_fail(x, &e);
+        deferred_reply_fail(x, &e);
         return;
     }
     agent_pause_put(a, &b);
     a->join.wiping = true;
-    errand_is_committed(x);
+    deferred_reply_is_committed(x);
     a->store->ops->commit(a->store, &b, on_wiped, x);
 }
 
@@ -198,7 +199,7 @@ enum { HAND_OVER_MS = 7000 }; /* time for the others to replace a proposer that 
 
 static void fail_hand_over(struct agent *a)
 {
-    struct errand *x = a->join.errand;
+    struct deferred_reply *x = a->join.deferred_reply;
     struct err e;
     err_set(&e, ERR_UNREACHABLE,
         agent_is_acceptor(a) || a->removed
@@ -208,9 +209,9 @@ static void fail_hand_over(struct agent *a)
         fix("leave again when they are reached; with --force it goes anyway, and they may need "
             "karctl node remove %s --lost",
             a->node));
-    a->join.errand = NULL;
+    a->join.deferred_reply = NULL;
     stay(a);
-    errand_fail(x, &e);
+    deferred_reply_fail(x, &e);
 }
 
 static void removal_done(void *ctx, struct value *result)
@@ -234,22 +235,22 @@ static void go_unannounced(struct agent *a)
 static void removal_fail(void *ctx, const struct errs *errs, const struct errs *warnings)
 {
     struct agent *a = ctx;
-    struct errand *x = a->join.errand;
+    struct deferred_reply *x = a->join.deferred_reply;
     (void)warnings;
     /* The last acceptor of a ledger that the others have abandoned finds no successor. */
     if (x && a->join.forced && errs->v[0].code == ERR_IN_USE && quorum_is_split(a)) {
         go_unannounced(a);
         return;
     }
-    a->join.errand = NULL;
+    a->join.deferred_reply = NULL;
     if (x)
-        errand_fail(x, &errs->v[0]);
+        deferred_reply_fail(x, &errs->v[0]);
 }
 
 static void removal_begin(struct agent *a, const struct agent_node_ask *ask)
 {
     struct agent_node_ask own = *ask;
-    own.name = ID_TEXT(&a->is.self); /* the name may mean another node */
+    own.name = ID_TEXT(&a->identity.self); /* the name may mean another node */
     agent_node_remove(a, &own,
         &(struct agent_sink){
             .ctx = a, .event = sink_skips, .done = removal_done, .fail = removal_fail});
@@ -266,7 +267,7 @@ static void await_replication(struct agent *a)
 {
     struct agent_join *j = &a->join;
     const struct history_row *row = agent_stream_unreplicated(a);
-    struct errand *x = j->errand;
+    struct deferred_reply *x = j->deferred_reply;
     struct err e;
     j->until = agent_now(a) + LEAVE_LOOK_MS;
     if (row && agent_now(a) < j->began + LEAVE_REPLICATE_MS)
@@ -280,8 +281,8 @@ static void await_replication(struct agent *a)
             why("leaving erases this node's store, which may hold the only copy"),
             fix("leave again when another node is in sync; or save karctl export, then use "
                 "--force"));
-        j->errand = NULL;
-        errand_fail(x, &e);
+        j->deferred_reply = NULL;
+        deferred_reply_fail(x, &e);
     } else {
         removal_begin(a, &(struct agent_node_ask){.author = value_get_text(asked, "author"),
                              .message = value_get_text(asked, "message")});
@@ -292,18 +293,18 @@ static void await_replication(struct agent *a)
 bool agent_leave_work(struct agent *a)
 {
     struct agent_join *j = &a->join;
-    if (j->until > agent_now(a) || !j->errand)
+    if (j->until > agent_now(a) || !j->deferred_reply)
         return false;
     if (j->asked) {
         await_replication(a);
         return true;
     }
-    bool handed = a->removed && (!j->heirs.n || has_handed_over(a));
+    bool handed = a->removed && (!j->successors.n || has_handed_over(a));
     if (!handed && !j->forced && agent_now(a) >= j->began + HAND_OVER_MS) {
         fail_hand_over(a);
         return true;
     }
-    time_ms wait_ms = !handed ? HAND_OVER_MS : j->heirs.n || is_heard(a) ? 0 : LEAVE_TELL_MS;
+    time_ms wait_ms = !handed ? HAND_OVER_MS : j->successors.n || is_heard(a) ? 0 : LEAVE_TELL_MS;
     if (agent_now(a) < j->began + wait_ms) {
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;
@@ -311,12 +312,12 @@ bool agent_leave_work(struct agent *a)
     a->removed = true;
     if (a->intakes || a->compaction->writes || agent_ledger_committing(a) || !converge_is_idle(a) ||
         !vni_reuse_is_idle(a) ||
-        !agent_hold_is_idle(a)) { /* its commits name what we are about to forget */
+        !tunnel_pair_is_idle(a)) { /* its commits name what we are about to forget */
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;
     }
     agent_gossip_event(a, &(struct gossip_event){.type = GE_LEAVE});
-    wipe(a, j->errand);
+    wipe(a, j->deferred_reply);
     return true;
 }
 
@@ -324,7 +325,7 @@ static int may_leave(
     const struct agent *a, const struct agent_node_ask *ask, bool alone, struct err *e)
 {
     int r = agent_founded(a, e);
-    if (r == 0 && (a->join.errand || a->join.leaving))
+    if (r == 0 && (a->join.deferred_reply || a->join.leaving))
         r = err_set(e, ERR_BUSY, what("this node is joining or leaving already"), NULL, NULL);
     if (r < 0 || a->removed)
         return r;
@@ -344,7 +345,7 @@ struct agent_task *agent_leave(
     bool alone = members_count(a->members) <= 1;
     if (may_leave(a, ask, alone, &e) < 0)
         return sink_fail(sink, &e);
-    struct errand *x = a->join.errand = errand_new(a, sink);
+    struct deferred_reply *x = a->join.deferred_reply = deferred_reply_new(a, sink);
     a->join.forced = ask->force;
     a->join.announces = !alone && !a->removed;
     a->join.began = agent_now(a);
@@ -359,5 +360,5 @@ struct agent_task *agent_leave(
     } else {
         removal_begin(a, ask);
     }
-    return a->join.errand ? errand_task(x) : NULL;
+    return a->join.deferred_reply ? deferred_reply_task(x) : NULL;
 }

@@ -43,7 +43,7 @@ int draft_admission(struct agent *a, struct draft *d, const struct member_record
     struct object *o = NULL;
     node_id id;
     crypto_digest(id.b, sizeof(id.b), is->key.b, sizeof(is->key.b));
-    const struct member *known = members_find(a->members, &id);
+    const struct cluster_member *known = members_find(a->members, &id);
     if (known)
         return err_set(e, ERR_EXISTS,
             what("this node %s already as %s", known->is.removed ? "was a member" : "is a member",
@@ -248,7 +248,7 @@ static struct object *spoilt_node(const struct agent *a, const char *name)
         if (strcmp(made->name, name) == 0)
             return object_clone(made);
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (m->is.removed || m->let_in.n == 0 ||
             (strcmp(m->name, name) != 0 && strcmp(ID_TEXT(&m->is.id), name) != 0))
             continue;

@@ -19,7 +19,7 @@
 /* What stands in our object, which any member may write; false: it does not even name us. */
 static bool self_reads(const struct agent *a, struct member_record *ret)
 {
-    const struct object *o = intent_node(a->intent, ID_TEXT(&a->is.self));
+    const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
     *ret = (struct member_record){0};
     return o && member_from_spec(o->spec, ret);
 }
@@ -59,7 +59,7 @@ static bool self_mend(struct value *spec)
 
 static bool self_is_spoilt(const struct agent *a)
 {
-    const struct object *o = intent_node(a->intent, ID_TEXT(&a->is.self));
+    const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
     struct value *spec = o ? value_clone(o->spec) : NULL;
     bool spoilt = spec && self_mend(spec);
     value_free(spec);
@@ -71,14 +71,14 @@ static bool self_is_spoilt(const struct agent *a)
 static const struct revision *self_rival(struct agent *a)
 {
     enum { MERGES_MAX = 8 }; /* no member can make this node write without end */
-    const struct object *o = intent_node(a->intent, ID_TEXT(&a->is.self));
+    const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
     const struct entry *x = o ? intent_entry(a->intent, &o->id) : NULL;
     if (!x || x->revs_n != 2 || a->self_edit.merges >= MERGES_MAX)
         return NULL;
-    bool ours_wins = ID_EQ(&x->revs[0]->origin, &a->is.self);
+    bool ours_wins = ID_EQ(&x->revs[0]->origin, &a->identity.self);
     const struct revision *ours = x->revs[!ours_wins], *rival = x->revs[ours_wins];
-    if (!ID_EQ(&ours->origin, &a->is.self) || rival->type != OP_PUT ||
-        rival->standing != STANDING_COUNTS || rival->object->kind != KIND_NODE)
+    if (!ID_EQ(&ours->origin, &a->identity.self) || rival->type != OP_PUT ||
+        rival->standing != CHANGE_COMMITTED || rival->object->kind != KIND_NODE)
         return NULL;
     return self_edits_are_automatic(a, &x->id, &ours->rev, &rival->rev) ? rival : NULL;
 }
@@ -88,14 +88,14 @@ static const struct revision *self_rival(struct agent *a)
 static bool self_differs(
     struct agent *a, struct member_record *ret, char ret_management[IFNAME_BYTES])
 {
-    const struct member *m = members_find(a->members, &a->is.self);
+    const struct cluster_member *m = members_find(a->members, &a->identity.self);
     struct member_record told;
     struct address_list at;
     if (!m || !m->seen || m->is.removed)
         return false;
     bool same = self_reads(a, &told);
     *ret = m->is;
-    crypto_dh_public(&a->is.session, &ret->session);
+    crypto_dh_public(&a->identity.session, &ret->session);
     agent_addresses(a, &at);
     if (at.n) {
         memset(ret->at, 0, sizeof(ret->at));
@@ -116,8 +116,8 @@ static bool self_differs(
 static struct object *self_object(const struct agent *a, const struct member_record *is,
     const uint8_t signature[SIGNATURE_BYTES], struct errs *errs)
 {
-    const struct object *o = intent_node(a->intent, ID_TEXT(&a->is.self));
-    const struct member *m = members_find(a->members, &a->is.self);
+    const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
+    const struct cluster_member *m = members_find(a->members, &a->identity.self);
     struct object *ret = NULL;
     if (o || !m || m->let_in.n == 0)
         return o ? object_clone(o) : NULL;
@@ -138,7 +138,7 @@ static int self_make(
     (void)b, (void)ctx;
     if (!self_differs(a, &is, management))
         return err_set(e, ERR_STALE, what("our own object says what is so"), NULL, NULL);
-    session_key_sign(&a->is.key, &is.session, signature);
+    session_key_sign(&a->identity.key, &is.session, signature);
     const struct revision *rival = self_rival(a);
     a->self_edit.merges = rival ? a->self_edit.merges + 1 : 0;
     if (rival && !value_get(rival->object->spec, "management"))

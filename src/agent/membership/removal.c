@@ -24,9 +24,9 @@ static bool slot_leaves_out(const struct agent *a, const struct slot *s)
 {
     bool named = false;
     for (size_t i = 0; i < s->removals.n; i++)
-        named |= ID_EQ(&s->removals.v[i].node, &a->is.self);
-    return s->granted && (s->voted || !ID_EQ(&a->is.self, &a->is.cluster)) &&
-           (named || members_left_out(a->members, a->ledger, s, &a->is.self));
+        named |= ID_EQ(&s->removals.v[i].node, &a->identity.self);
+    return s->granted && (s->voted || !ID_EQ(&a->identity.self, &a->identity.cluster)) &&
+           (named || members_left_out(a->members, a->ledger, s, &a->identity.self));
 }
 
 /* --- being out -------------------------------------------------------------------------------- */
@@ -48,12 +48,12 @@ static void be_out(struct agent *a, const void *proof, size_t n)
 }
 
 /* If we voted for the slot that hands over, the others may still need us to learn of it. */
-static void heirs_note(struct agent *a, const struct slot *s)
+static void successors_note(struct agent *a, const struct slot *s)
 {
     struct acceptors before = quorum_acceptors_of(a, s->number);
     for (unsigned i = 0; i < s->votes_n; i++)
-        if ((int)s->votes[i].place == acceptors_place(&before, &a->is.self))
-            a->join.heirs = s->acceptors;
+        if ((int)s->votes[i].place == acceptors_place(&before, &a->identity.self))
+            a->join.successors = s->acceptors;
 }
 
 static void be_out_by(struct agent *a, const struct slot *s)
@@ -64,7 +64,7 @@ static void be_out_by(struct agent *a, const struct slot *s)
             "this node was removed from the cluster by slot %llu of the ledger: its network stays "
             "as it is, nothing is changed any more",
             (unsigned long long)s->number);
-    heirs_note(a, s);
+    successors_note(a, s);
     slot_encode(s, &proof);
     be_out(a, proof.p, proof.n);
     buf_done(&proof);
@@ -80,7 +80,7 @@ void agent_removal_own(struct agent *a)
 
 void agent_removal_heard(struct agent *a, const node_id *by, const struct slot *slot)
 {
-    struct member *m = members_find(a->members, by);
+    struct cluster_member *m = members_find(a->members, by);
     /* Once acceptors are named, the founder's signature proves nothing new. */
     bool proven = a->founded && slot && (slot->voted || !ledger_term(a->ledger)->slot) &&
                   slot_leaves_out(a, slot);
@@ -106,7 +106,7 @@ void agent_removal_heard(struct agent *a, const node_id *by, const struct slot *
 void agent_removal_proof(struct agent *a, const node_id *by, const struct buf *slots)
 {
     struct slot s = {0};
-    struct member *m = members_find(a->members, by);
+    struct cluster_member *m = members_find(a->members, by);
     if (m && quorum_gives_up(a, slots->p, slots->n))
         m->gave_up_until = agent_now(a) + QUORUM_FORK_SHOWN_MS;
     agent_removal_heard(a, by, quorum_proof(a, slots->p, slots->n, &s) ? &s : NULL);
@@ -118,7 +118,7 @@ void agent_removal_proof(struct agent *a, const node_id *by, const struct buf *s
 /* The slot that leaves us out, by the ledger here. false: none does. */
 static bool slot_of_ledger(struct agent *a, struct slot *ret)
 {
-    const struct member *m = members_find(a->members, &a->is.self);
+    const struct cluster_member *m = members_find(a->members, &a->identity.self);
     return m && m->is.removed && m->is.slot &&
            stored_slot(a->store, a->checkpoint, m->is.slot, ret, NULL) == 0;
 }
@@ -140,12 +140,12 @@ int agent_removal_load(struct agent *a, struct err *e)
     a->removed = r == 0 && b.n == strlen(BY_ITSELF) && memcmp(b.p, BY_ITSELF, b.n) == 0;
     if (r == 0 && !a->removed && slot_decode(b.p, b.n, &s, NULL) == 0) {
         a->removed = slot_leaves_out(a, &s);
-        heirs_note(a, &s);
+        successors_note(a, &s);
         slot_done(&s);
     }
     buf_done(&b);
     if (slot_of_ledger(a, &s)) {
-        heirs_note(a, &s);
+        successors_note(a, &s);
         a->removed = true;
         slot_done(&s);
     }

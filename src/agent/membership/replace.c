@@ -39,9 +39,9 @@ static void replace_job_free(void *ctx)
 /* Two hosts with the same addresses are worse than none. */
 static int is_gone(const struct agent *a, const struct object *old, struct err *e)
 {
-    const struct member *m = members_named(a->members, old->name);
+    const struct cluster_member *m = members_named(a->members, old->name);
     enum member_state state = m ? m->state : MEMBER_DEAD;
-    bool self = m && ID_EQ(&m->is.id, &a->is.self);
+    bool self = m && ID_EQ(&m->is.id, &a->identity.self);
     struct member_life life = {.heard = TIME_NEVER};
     if (self || member_is_reached(m)) {
         bool heard = !self && a->gossip && gossip_member(a->gossip, &m->is.id, &life) &&
@@ -55,7 +55,8 @@ static int is_gone(const struct agent *a, const struct object *old, struct err *
     if (state == MEMBER_UNKNOWN && agent_now(a) < a->started + REPLACE_KNOWN_MS)
         return err_set(e, ERR_BUSY, what("it is not known yet whether %s is alive", old->name),
             why("kard has just started here"), fix("try again in a moment"));
-    if (m && ledger_is_acceptor(a->ledger, &a->is.cluster, &m->is.id) && !quorum_is_reached(a))
+    if (m && ledger_is_acceptor(a->ledger, &a->identity.cluster, &m->is.id) &&
+        !quorum_is_reached(a))
         return err_set(e, ERR_IN_USE, what("%s cannot be replaced now", old->name),
             why("without it too few of those that decide are reached"),
             fix("start the others; else karctl export, karctl node remove %s --lost, and apply "
@@ -90,26 +91,26 @@ static bool is_admitted(const struct verdicts *v, const struct object *o)
 static int fits(
     const struct agent *a, const struct draft *d, const char *old, const char *new, struct err *e)
 {
-    struct verdicts was_old, was_new, is;
+    struct verdicts was_old, was_new, after;
     const struct object *o;
     int r = 0;
     admission_judge(a->intent, a->ledger, old, &was_old);
     admission_judge(a->intent, a->ledger, new, &was_new);
-    admission_judge(d->after, d->ledger, old, &is);
+    admission_judge(d->after, d->ledger, old, &after);
     for (size_t i = 0; r == 0 && (o = intent_each(d->after, -1, &i));) {
-        if (!intent_on_node(d->after, o, old) || is_admitted(&is, o) || !is_admitted(&was_old, o) ||
-            !is_admitted(&was_new, o))
+        if (!intent_on_node(d->after, o, old) || is_admitted(&after, o) ||
+            !is_admitted(&was_old, o) || !is_admitted(&was_new, o))
             continue;
-        const struct object *was = intent_get(a->intent, &o->id);
+        const struct object *before = intent_get(a->intent, &o->id);
         r = err_set(e, ERR_NAME_TAKEN,
-            what("%s does not fit beside what stands on %s", TITLE_OF(was ? was : o),
-                was && intent_on_node(a->intent, was, new) ? old : new),
-            why("%s", admission_verdict(&is, &o->id)->reason.what),
-            fix("delete one of the two first: %s", DELETE_OF(a->intent, was ? was : o)));
+            what("%s does not fit beside what stands on %s", TITLE_OF(before ? before : o),
+                before && intent_on_node(a->intent, before, new) ? old : new),
+            why("%s", admission_verdict(&after, &o->id)->reason.what),
+            fix("delete one of the two first: %s", DELETE_OF(a->intent, before ? before : o)));
     }
     admission_done(&was_old);
     admission_done(&was_new);
-    admission_done(&is);
+    admission_done(&after);
     return r;
 }
 

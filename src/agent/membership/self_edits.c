@@ -43,7 +43,7 @@ bool self_edits_are_automatic(
             if (has(&theirs, &op->rev)) {
                 add(&theirs, op->bases, op->bases_n);
             } else if (is_ours) {
-                automatic = ID_EQ(&c->origin, &a->is.self) && strcmp(c->author, "kard") == 0;
+                automatic = ID_EQ(&c->origin, &a->identity.self) && strcmp(c->author, "kard") == 0;
                 add(&open, op->bases, op->bases_n);
             }
         }

@@ -116,9 +116,9 @@ static void on_answer(struct agent *a, void *ctx, const struct value *result, co
 {
     (void)a;
     if (e)
-        errand_fail(ctx, e);
+        deferred_reply_fail(ctx, e);
     else
-        errand_done(ctx, value_clone(result));
+        deferred_reply_done(ctx, value_clone(result));
 }
 
 struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
@@ -142,17 +142,17 @@ struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
         add_attached(a, &request);
     if (r == 0 && step == STEP_TAKE_OVER)
         r = check_ready(a, links, &e);
-    struct errand *errand = errand_new(a, sink);
+    struct deferred_reply *deferred_reply = deferred_reply_new(a, sink);
     if (r == 0)
-        r = helper_ask(a, buf_cstr(&request), on_answer, errand, &e);
+        r = helper_ask(a, buf_cstr(&request), on_answer, deferred_reply, &e);
     buf_done(&request);
     if (r < 0) {
-        errand_fail(errand, &e);
+        deferred_reply_fail(deferred_reply, &e);
         return NULL;
     }
     if (step == STEP_RELEASE)
         a->hand_back_at = agent_now(a) + HAND_BACK_AFTER_MS;
-    return errand_task(errand);
+    return deferred_reply_task(deferred_reply);
 }
 
 static void on_handed_back(

@@ -144,7 +144,7 @@ static int may_create(struct agent *a, const struct address_list *at, struct err
         r = err_set(e, ERR_UNREACHABLE, what("no other host can reach this one"),
             why("none of its interfaces has an address"),
             fix("give one an address, or say addresses in kard.yaml"));
-    if (r == 0 && !members_may_let_in(a->members, &a->is.self, &a->is.cluster))
+    if (r == 0 && !members_may_let_in(a->members, &a->identity.self, &a->identity.cluster))
         r = err_set(e, ERR_LIMIT, what("%s has let in as many nodes as one may", a->node),
             why("that are %d, so that no node alone fills the cluster", MEMBERS_BY_ONE_MAX),
             fix("make the token on another node"));
@@ -157,7 +157,7 @@ static int may_create(struct agent *a, const struct address_list *at, struct err
 static struct value *token_result(
     struct agent *a, const struct token_row *t, const struct address_list *at)
 {
-    struct token text = {.creator = a->is.self, .cluster = a->is.cluster};
+    struct token text = {.creator = a->identity.self, .cluster = a->identity.cluster};
     struct buf b = BUF_INIT;
     struct value *v = value_map(), *seeds = value_list();
     char id[2 * TOKEN_ID_BYTES + 1], where[IP_PORT_TEXT];
@@ -183,7 +183,7 @@ static struct value *token_result(
 static void add_seeds(const struct agent *a, struct address_list *at)
 {
     for (size_t i = 0; i < a->members->n && at->n < MEMBER_ENDPOINTS_MAX; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (!m->is.removed && m->state == MEMBER_ALIVE && m->is.at_n)
             at->v[at->n++] = m->is.at[0];
     }
@@ -207,10 +207,10 @@ struct agent_task *agent_token_create(void *ctx, int64_t expires_s, const struct
     batch_token(&b, &t);
     VEC_PUSH(a->tokens, t); /* nobody has its text before the answer, which waits for the store */
     agent_self_touch(a);    /* who joins is told where we are by our node object */
-    struct errand *x = errand_new(a, sink);
-    errand_commit(x, &b, token_result(a, &t, &at), NULL, NULL);
+    struct deferred_reply *x = deferred_reply_new(a, sink);
+    deferred_reply_commit(x, &b, token_result(a, &t, &at), NULL, NULL);
     crypto_wipe(&t, sizeof(t));
-    return errand_task(x);
+    return deferred_reply_task(x);
 }
 
 /* --- list and revoke -------------------------------------------------------------------------- */
@@ -280,7 +280,7 @@ static struct token_row *token_named(struct agent *a, const char *text, struct e
 }
 
 struct revoke { /* until the store has it */
-    struct errand *errand;
+    struct deferred_reply *deferred_reply;
     uint8_t id[TOKEN_ID_BYTES];
     struct value *result; /* NULL: only waits for what becomes of a redemption */
 };
@@ -296,7 +296,7 @@ static void refuse_used(const struct agent *a, const struct token_row *t, struct
 static void revoke_done(void *ctx, int result, const struct err *failed)
 {
     struct revoke r = *(struct revoke *)ctx;
-    struct agent *a = errand_agent(r.errand);
+    struct agent *a = deferred_reply_agent(r.deferred_reply);
     struct token_row *t = token_find(a->tokens, r.id);
     struct err e = {0};
     free(ctx);
@@ -312,11 +312,11 @@ static void revoke_done(void *ctx, int result, const struct err *failed)
     else if (t)
         t->revoked = true;
     if (e.code == ERR_OK) {
-        errand_done(r.errand, r.result);
+        deferred_reply_done(r.deferred_reply, r.result);
         return;
     }
     value_free(r.result);
-    errand_fail(r.errand, &e);
+    deferred_reply_fail(r.deferred_reply, &e);
 }
 
 struct agent_task *agent_token_revoke(void *ctx, const char *id, const struct agent_sink *sink)
@@ -330,7 +330,7 @@ struct agent_task *agent_token_revoke(void *ctx, const char *id, const struct ag
     if (!t || t->used)
         return sink_fail(sink, &e);
     struct revoke *r = MEM_NEW(struct revoke);
-    r->errand = errand_new(a, sink);
+    r->deferred_reply = deferred_reply_new(a, sink);
     memcpy(r->id, t->id, sizeof(r->id));
     if (!t->redeeming) {
         struct token_row after = *t;
@@ -340,8 +340,8 @@ struct agent_task *agent_token_revoke(void *ctx, const char *id, const struct ag
         crypto_wipe(&after, sizeof(after));
         t->revoking = true; /* nobody is let in with it from now on */
     }
-    struct agent_task *task = errand_task(r->errand);
-    errand_is_committed(r->errand);
+    struct agent_task *task = deferred_reply_task(r->deferred_reply);
+    deferred_reply_is_committed(r->deferred_reply);
     a->store->ops->commit(a->store, &b, revoke_done, r);
     return task;
 }

@@ -39,10 +39,10 @@ static void read_members(struct agent *a, struct exposition *x)
     uint64_t states[MEMBER_STATES] = {[MEMBER_ALIVE] = 1}, out_of_sync = 0, cloned = 0;
     time_ms rtt = -1;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         struct member_life life;
         cloned += m->cloned && !m->is.removed;
-        if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
+        if (m->is.removed || ID_EQ(&m->is.id, &a->identity.self))
             continue;
         states[m->state]++;
         if (members_named(a->members, m->name) == m)
@@ -96,8 +96,8 @@ static void read_ledger(struct agent *a, struct exposition *x)
         const struct entry *entry = intent_entry(a->intent, &o->id);
         bool waits = false, lost = false;
         for (size_t k = 0; k < entry->revs_n; k++) {
-            waits |= entry->revs[k]->standing == STANDING_WAITS;
-            lost |= k > 0 && entry->revs[k]->standing != STANDING_WAITS;
+            waits |= entry->revs[k]->standing == CHANGE_PENDING;
+            lost |= k > 0 && entry->revs[k]->standing != CHANGE_PENDING;
         }
         pending += waits;
         conflicts += lost;

@@ -79,7 +79,7 @@ static void add_pending(struct troubles *t, const struct object *o, const char *
 
 /* An object of which a node has said nothing yet must not pass for active there. */
 static void add_unreported(
-    struct troubles *t, const struct layout_node *node, const struct member *m)
+    struct troubles *t, const struct layout_node *node, const struct cluster_member *m)
 {
     const struct value *said = heard_objects_list(m->objects);
     struct map ids = MAP_INIT;
@@ -109,7 +109,7 @@ static void complete_node(
     }
     if (!counts || (reported == node->objects && value_get_bool(row, "in_sync", true)))
         return;
-    const struct member *m = members_named(a->members, node->object->name);
+    const struct cluster_member *m = members_named(a->members, node->object->name);
     if (m && m->fact && !value_get(m->fact, "more"))
         add_unreported(t, node, m);
     else if (reported < node->objects) /* its list is cut, so only their number is known */
@@ -147,7 +147,8 @@ int agent_summary(void *ctx, const char *layout, struct value **ret, struct err 
     value_set(v, "not_active", NULL);
     value_set(v, "objects", NULL);
     const struct value *version = value_set(v, "layout",
-        value_printf("%.8s-%" PRId64 "-%" PRIu64, ID_TEXT(&a->is.self), a->started, a->moves));
+        value_printf(
+            "%.8s-%" PRId64 "-%" PRIu64, ID_TEXT(&a->identity.self), a->started, a->generation));
     if (!layout || strcmp(layout, version->s) != 0)
         layout_describe(&l, a->ledger, v);
     layout_done(&l);

@@ -64,7 +64,7 @@ void agent_calls_make(struct agent *a)
 /* --- asking ----------------------------------------------------------------------------------- */
 
 /* After a start, a member that has long been off is suspect at first. */
-static bool may_answer(const struct agent *a, const struct member *m)
+static bool may_answer(const struct agent *a, const struct cluster_member *m)
 {
     struct member_life life;
     if (!member_is_reached(m))
@@ -77,13 +77,14 @@ bool agent_is_elsewhere(void *ctx, const char *node, bool reached)
 {
     const struct agent *a = ctx;
     const struct object *o = a->founded && node ? intent_node(a->intent, node) : NULL;
-    const struct member *m = o ? members_named(a->members, o->name) : NULL;
+    const struct cluster_member *m = o ? members_named(a->members, o->name) : NULL;
     if (!o || strcmp(o->name, a->node) == 0)
         return false;
     return !reached || may_answer(a, m);
 }
 
-static int may_ask(const struct agent *a, const char *node, const struct member *m, struct err *e)
+static int may_ask(
+    const struct agent *a, const char *node, const struct cluster_member *m, struct err *e)
 {
     if (!m || m->is.removed)
         return err_set(e, ERR_NODE_UNKNOWN, what("there is no node %.64s", node), NULL,
@@ -101,7 +102,7 @@ static struct agent_task *ask(struct agent *a, const char *node, const char *met
     const struct value *params, uint64_t for_user, const struct agent_sink *sink)
 {
     const struct object *o = intent_node(a->intent, node);
-    const struct member *m = o ? members_named(a->members, o->name) : NULL;
+    const struct cluster_member *m = o ? members_named(a->members, o->name) : NULL;
     struct err e = {0};
     if (may_ask(a, node, m, &e) < 0)
         return sink_fail(sink, &e);
@@ -112,15 +113,15 @@ static struct agent_task *ask(struct agent *a, const char *node, const char *met
     value_set(line, "params", params ? value_clone(params) : value_map());
     value_to_json(line, 0, &b);
     value_free(line);
-    struct errand *x = errand_new(a, sink);
+    struct deferred_reply *x = deferred_reply_new(a, sink);
     uint64_t number = ++a->calls->last | for_user;
     map_set(&a->calls->asked, &number, sizeof(number), x);
-    errand_named(x, node);
+    deferred_reply_named(x, node);
     agent_gossip_event(
         a, &(struct gossip_event){
                .type = GE_CALL, .node = m->is.id, .number = number, .bytes = b.p, .bytes_n = b.n});
     buf_done(&b);
-    return errand_task(x);
+    return deferred_reply_task(x);
 }
 
 struct agent_task *agent_ask(struct agent *a, const char *node, const char *method,
@@ -139,7 +140,7 @@ static int users_have_room(const struct agent *a, const char *node, struct err *
         uint64_t number;
         memcpy(&number, key, sizeof(number));
         all += (number & FOR_USER) != 0;
-        here += (number & FOR_USER) && strcmp(errand_name(x), node) == 0;
+        here += (number & FOR_USER) && strcmp(deferred_reply_name(x), node) == 0;
     }
     if (here >= CALLS_USERS_NODE_MAX)
         return err_set(e, ERR_BUSY,
@@ -164,7 +165,7 @@ struct agent_task *agent_ask_for_user(void *ctx, const char *node, const char *m
 
 void agent_call_unanswered(const struct agent *a, const char *node, int code, struct err *e)
 {
-    const struct member *m = members_named(a->members, node);
+    const struct cluster_member *m = members_named(a->members, node);
     struct member_life life;
     if (code == -ERR_BUSY) {
         err_set(e, ERR_BUSY, what("%s takes no further question of %s", node, a->node),
@@ -187,26 +188,26 @@ void agent_call_unanswered(const struct agent *a, const char *node, int code, st
 
 void agent_call_answered(struct agent *a, uint64_t number, int code, const struct buf *answer)
 {
-    struct errand *x = map_remove(&a->calls->asked, &number, sizeof(number));
+    struct deferred_reply *x = map_remove(&a->calls->asked, &number, sizeof(number));
     struct value *v = NULL;
     struct err e = {0};
     if (!x)
         return;
     if (code < 0) {
-        agent_call_unanswered(a, errand_name(x), code, &e);
-        errand_fail(x, &e);
+        agent_call_unanswered(a, deferred_reply_name(x), code, &e);
+        deferred_reply_fail(x, &e);
         return;
     }
     int r = value_from_json((const char *)answer->p, answer->n, &v, &e);
     const struct value *result = value_get(v, "result"), *error = value_get(v, "error");
     if (r == 0 && value_is(result, VALUE_MAP)) { /* as every method answers */
-        errand_done(x, value_clone(result));
+        deferred_reply_done(x, value_clone(result));
     } else {
         if (error)
             err_from_value(error, &e);
         else
-            err_set(&e, ERR_SYNTAX, what("%s gave no answer", errand_name(x)), NULL, NULL);
-        errand_fail(x, &e);
+            err_set(&e, ERR_SYNTAX, what("%s gave no answer", deferred_reply_name(x)), NULL, NULL);
+        deferred_reply_fail(x, &e);
     }
     value_free(v);
 }

@@ -8,7 +8,7 @@
 #include "agent/change_log.h"
 #include "agent/compaction.h"
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/seat.h"
+#include "agent/ledger/voter_incarnation.h"
 #include "agent/members.h"
 #include "agent/share.h"
 #include "agent/snapshot.h"
@@ -32,7 +32,7 @@ static bool view_member_each(void *ctx, size_t *cursor, struct member_record *re
 static bool view_member_get(void *ctx, const node_id *id, struct member_record *ret)
 {
     const struct agent *a = ctx;
-    const struct member *m = members_find(a->members, id);
+    const struct cluster_member *m = members_find(a->members, id);
     if (m)
         *ret = m->is;
     return m != NULL;
@@ -117,7 +117,7 @@ static int admission_bytes(struct agent *a, const struct entry *made, struct buf
 static int view_admission(void *ctx, unsigned n, struct buf *ret)
 {
     struct agent *a = ctx;
-    node_id id = a->is.self;
+    node_id id = a->identity.self;
     for (;; n--) {
         const struct object *o = intent_node(a->intent, ID_TEXT(&id));
         const struct entry *made = o ? intent_entry(a->intent, &o->id) : NULL;
@@ -148,7 +148,7 @@ static void view_mark(void *ctx, struct buf *ret)
     const struct agent *a = ctx;
     if (!ledger_term(a->ledger)->slot || !agent_is_acceptor(a))
         return;
-    struct mark m = seat_mark(a);
+    struct mark m = voter_incarnation_mark(a);
     buf_add(ret, m.b, sizeof(m.b));
 }
 
@@ -211,16 +211,16 @@ static void step_new(struct agent *a)
         .view = view_of(a),
         .random_ctx = a->opt.clock.ctx,
         .random = a->opt.clock.random,
-        .cluster = a->is.cluster,
-        .self = a->is.self,
-        .identity = a->is.key,
-        .session = a->is.session,
+        .cluster = a->identity.cluster,
+        .self = a->identity.self,
+        .identity = a->identity.key,
+        .session = a->identity.session,
         .epoch = a->protocol->epoch,
     };
     history_order(a->history); /* for view_change_each */
-    members_refresh(a->members, a->intent, a->ledger, &a->is.cluster);
+    members_refresh(a->members, a->intent, a->ledger, &a->identity.cluster);
     a->protocol->share = agent_share(a);
-    seat_begin(a);
+    voter_incarnation_begin(a);
     a->gossip = gossip_new(&opt, agent_now(a));
     a->protocol->clocked = false;
     crypto_wipe(&opt.identity, sizeof(opt.identity));
@@ -265,7 +265,7 @@ static bool epoch_work(struct agent *a)
     g->epoch_at = TIME_NEVER;
     a->epoch += 1 + (uint64_t)a->opt.clock.wall(a->opt.clock.ctx) % EPOCH_STEP_MAX;
     meta_put_u64(&b, META_EPOCH, a->epoch);
-    meta_put(&b, META_SESSION, a->is.session.b, sizeof(a->is.session.b));
+    meta_put(&b, META_SESSION, a->identity.session.b, sizeof(a->identity.session.b));
     a->store->ops->commit(a->store, &b, on_epoch, a);
     return true;
 }

@@ -47,7 +47,7 @@ static void round_done(struct survey *s)
 {
     for (size_t i = 0; i < s->n; i++) {
         if (s->v[i]->task)
-            errand_forget((struct errand *)s->v[i]->task);
+            deferred_reply_forget((struct deferred_reply *)s->v[i]->task);
         free(s->v[i]);
     }
     value_free(s->params);

@@ -22,9 +22,9 @@ enum { JUDGED_MAX = 2000000 }; /* objects times nodes: beyond, only what stands 
 
 /* --- edits ------------------------------------------------------------------------------------ */
 
-static const char *standing_text(enum standing s)
+static const char *standing_text(enum change_status s)
 {
-    return s == STANDING_WAITS ? "pending" : s == STANDING_REFUSED ? "refused" : "edited";
+    return s == CHANGE_PENDING ? "pending" : s == CHANGE_REFUSED ? "refused" : "edited";
 }
 
 static struct value *revision_value(const struct agent *a, const struct revision *r)
@@ -47,7 +47,7 @@ static struct value *revision_value(const struct agent *a, const struct revision
             value_set(v, "nodes", nodes_to_value(&r->object->nodes));
         value_set(v, "spec", value_clone(r->object->spec));
     }
-    if (r->standing == STANDING_REFUSED && d) {
+    if (r->standing == CHANGE_REFUSED && d) {
         refusal_explain(&d->refusal, a->intent, NULL, &e);
         value_set(v, "reason", err_to_value(&e));
     }
@@ -68,7 +68,7 @@ static struct value *title_value(const struct object *o)
 static void settle_set(const struct agent *a, const struct object *o, struct value *v)
 {
     value_set_text(v, "fix",
-        fix("karctl conflicts resolve %s %s", schema_kinds[o->kind].name, NAME_OF(a->intent, o)));
+        what("karctl conflicts resolve %s %s", schema_kinds[o->kind].name, NAME_OF(a->intent, o)));
 }
 
 /* One object's other revisions: those that lost, or those that wait. NULL: it has none. */
@@ -76,7 +76,7 @@ static struct value *edits_of(const struct agent *a, const struct entry *entry, 
 {
     struct value *losers = value_list();
     for (size_t i = 1; i < entry->revs_n; i++)
-        if ((entry->revs[i]->standing == STANDING_WAITS) == waiting)
+        if ((entry->revs[i]->standing == CHANGE_PENDING) == waiting)
             value_add(losers, revision_value(a, entry->revs[i]));
     if (losers->n == 0) {
         value_free(losers);
@@ -111,12 +111,12 @@ void conflicts_add_open(const struct agent *a, struct value *list)
         const struct revision *loser = NULL;
         struct err e;
         for (size_t k = 1; k < entry->revs_n && !loser; k++)
-            loser = entry->revs[k]->standing != STANDING_WAITS ? entry->revs[k] : NULL;
+            loser = entry->revs[k]->standing != CHANGE_PENDING ? entry->revs[k] : NULL;
         if (!loser)
             continue;
         err_set(&e, ERR_FIELD_CONFLICT,
-            loser->standing == STANDING_REFUSED ? what("an edit of %s was refused", TITLE_OF(o))
-                                                : what("%s has concurrent edits", TITLE_OF(o)),
+            loser->standing == CHANGE_REFUSED ? what("an edit of %s was refused", TITLE_OF(o))
+                                              : what("%s has concurrent edits", TITLE_OF(o)),
             why("one version is in effect and another is set aside; karctl conflicts shows both"),
             fix("to keep the one in effect: karctl conflicts resolve %s %s",
                 schema_kinds[o->kind].name, NAME_OF(a->intent, o)));

@@ -217,8 +217,8 @@ static void check_members(struct agent *a, struct checks *l)
 {
     size_t all = 0, away = 0;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (m->is.removed || ID_EQ(&m->is.id, &a->is.self))
+        const struct cluster_member *m = a->members->v[i];
+        if (m->is.removed || ID_EQ(&m->is.id, &a->identity.self))
             continue;
         all++;
         away += !member_is_reached(m) || !m->fact;
@@ -323,7 +323,7 @@ static void check_cause(
     bool is_plain = name || strcmp(state, object_state_text(OBJ_DEGRADED)) == 0 ||
                     strcmp(state, object_state_text(OBJ_NO_CONNECTIVITY)) == 0;
     checks_add(l, name ? name : title.s, CHECK_WARN,
-        is_plain ? e.what : what("%s: %s", state, e.what), e.why, e.fix);
+        is_plain ? e.what : what("%s: %s", state, e.what), e.why, &e.fix);
 }
 
 static bool is_on(const struct value *cause, const char *node)

@@ -89,7 +89,7 @@ static struct value *op_to_value(const struct op *op)
 /* With the key of its origin, also of a node that is no member any more. */
 static bool change_is_verified(const struct agent *a, const struct change *c)
 {
-    const struct member *m = members_find(a->members, &c->origin);
+    const struct cluster_member *m = members_find(a->members, &c->origin);
     return m && change_verify(c, &m->is.key, NULL) == 0;
 }
 
@@ -193,7 +193,7 @@ static int exported_cmp(const void *a, const void *b)
  * name, would change that one when it is applied. */
 static bool object_is_exported(const struct intent *in, const struct object *o)
 {
-    return entry_standing(intent_entry(in, &o->id)) != STANDING_REFUSED && named_is(in, o);
+    return entry_status(intent_entry(in, &o->id)) != CHANGE_REFUSED && named_is(in, o);
 }
 
 /* The VNIs that overlays have released since the change `at`; none if it is NULL. */

@@ -324,25 +324,26 @@ static void name_far_guests(struct value *rows)
     struct {
         struct value **v;
         size_t n, cap;
-    } near = {0};
+    } incremental = {0};
     for (size_t i = 0; i < rows->n; i++)
         if (value_get_text(rows->v[i], "guest"))
-            VEC_PUSH(&near, rows->v[i]);
-    if (near.n > 1)
-        qsort(near.v, near.n, sizeof(*near.v), place_cmp);
-    for (size_t i = 0; near.n && i < rows->n; i++) {
+            VEC_PUSH(&incremental, rows->v[i]);
+    if (incremental.n > 1)
+        qsort(incremental.v, incremental.n, sizeof(*incremental.v), place_cmp);
+    for (size_t i = 0; incremental.n && i < rows->n; i++) {
         struct value *row = rows->v[i], *key = value_map();
         value_set_text(key, "mac", value_get_text(row, "mac"));
         value_set_text(key, "switch", value_get_text(row, "switch"));
         value_set_text(key, "node", value_get_text(row, "behind"));
         struct value **found = value_get_text(row, "behind")
-                                   ? bsearch(&key, near.v, near.n, sizeof(*near.v), place_cmp)
+                                   ? bsearch(&key, incremental.v, incremental.n,
+                                         sizeof(*incremental.v), place_cmp)
                                    : NULL;
         if (found)
             value_set_text(row, "guest", value_get_text(*found, "guest"));
         value_free(key);
     }
-    free(near.v);
+    free(incremental.v);
 }
 
 static int owned_cmp(const void *x, const void *y)

@@ -17,7 +17,7 @@ enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */
 
 /* --- state ------------------------------------------------------------------------------------ */
 
-struct value *member_absence(const struct agent *a, const struct member *m)
+struct value *member_absence(const struct agent *a, const struct cluster_member *m)
 {
     bool gone = m->state == MEMBER_DEAD || m->state == MEMBER_LEFT;
     struct value *v = value_map();
@@ -38,7 +38,8 @@ struct value *member_absence(const struct agent *a, const struct member *m)
 }
 
 /* What a node said before it fell silent may no longer be true. */
-static struct value *status_on(const struct agent *a, const struct member *m, const object_id *id)
+static struct value *status_on(
+    const struct agent *a, const struct cluster_member *m, const object_id *id)
 {
     struct value *said = member_object_status(a, m->name, id);
     if (m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
@@ -54,7 +55,7 @@ static struct value *status_value(struct agent *a, const struct object *o)
     struct value *v = value_map();
     struct object_status s;
     for (size_t i = 0; i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (m->is.removed || strcmp(m->name, a->node) == 0 || schema_kinds[o->kind].is_managed ||
             !intent_on_node(a->intent, o, m->name))
             continue;
@@ -76,12 +77,12 @@ static struct value *status_value(struct agent *a, const struct object *o)
 /* What is known of the life of a node object's node. */
 static struct value *node_member(const struct agent *a, const struct object *o)
 {
-    const struct member *m = members_named(a->members, o->name);
+    const struct cluster_member *m = members_named(a->members, o->name);
     if (!m)
         return NULL;
     struct value *v = member_value(a, m);
-    const char *now = ID_EQ(&m->is.id, &a->is.self) ? management_moved(a)
-                                                    : value_get_text(m->fact, "management");
+    const char *now = ID_EQ(&m->is.id, &a->identity.self) ? management_moved(a)
+                                                          : value_get_text(m->fact, "management");
     value_set_text(
         v, "management", now && ifname_valid(now) ? now : management_field(a->intent, o->name));
     return v;

@@ -4,10 +4,10 @@
 
 #include "agent/state.h"
 
-struct member;
+struct cluster_member;
 
 /* A member in status and lists: name, id, self, member, heard_ms?, rtt_ms?, at?, in_sync?. */
-struct value *member_value(const struct agent *a, const struct member *m);
+struct value *member_value(const struct agent *a, const struct cluster_member *m);
 
 enum { DENIAL_SHOWN_MS = 10 * 60 * 1000 }; /* since it was said last */
 
@@ -15,7 +15,7 @@ enum { DENIAL_SHOWN_MS = 10 * 60 * 1000 }; /* since it was said last */
 struct value *denied_by(const struct agent *a);
 
 /* {state, reason, since?} of a member that is unreachable, stopped or not heard from yet. */
-struct value *member_absence(const struct agent *a, const struct member *m);
+struct value *member_absence(const struct agent *a, const struct cluster_member *m);
 /* query/conflicts.c: adds a row like those of `not_active` for each open conflict. */
 void conflicts_add_open(const struct agent *a, struct value *list);
 

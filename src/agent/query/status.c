@@ -129,7 +129,7 @@ static void add_counts(struct value *sum, const struct value *counts)
 }
 
 /* Of a member that is away, the last it said may not be so any more: nothing is counted. */
-static void add_not_active(struct agent *a, const struct member *m, struct value *list)
+static void add_not_active(struct agent *a, const struct cluster_member *m, struct value *list)
 {
     const struct value *l = heard_objects_list(m->objects);
     for (size_t i = 0; value_is(l, VALUE_LIST) && i < l->n; i++) {
@@ -162,12 +162,12 @@ static const char *fact_worst(const struct value *counts)
     return object_state_text(worst);
 }
 
-struct value *member_value(const struct agent *a, const struct member *m)
+struct value *member_value(const struct agent *a, const struct cluster_member *m)
 {
     struct value *v = value_map();
     struct member_life life;
     char at[IP_PORT_TEXT];
-    bool self = ID_EQ(&m->is.id, &a->is.self);
+    bool self = ID_EQ(&m->is.id, &a->identity.self);
     value_set_text(v, "name", m->name);
     value_set_text(v, "id", ID_TEXT(&m->is.id));
     value_set_bool(v, "self", self);
@@ -176,7 +176,7 @@ struct value *member_value(const struct agent *a, const struct member *m)
     value_set(v, "paused", pause_value(a, ID_TEXT(&m->is.id)));
     if (m->cloned)
         value_set_bool(v, "cloned", true);
-    if (ledger_is_acceptor(a->ledger, &a->is.cluster, &m->is.id))
+    if (ledger_is_acceptor(a->ledger, &a->identity.cluster, &m->is.id))
         value_set_bool(v, "decides", true);
     value_set(v, "share_used", agent_share_value(a, m));
     if (self || !a->gossip || !gossip_member(a->gossip, &m->is.id, &life))
@@ -191,7 +191,7 @@ struct value *member_value(const struct agent *a, const struct member *m)
     return v;
 }
 
-static void add_other(struct agent *a, const struct member *m, struct others *o)
+static void add_other(struct agent *a, const struct cluster_member *m, struct others *o)
 {
     struct value *v = value_add(o->nodes, member_value(a, m));
     const struct value *counts = value_get(m->fact, "counts");
@@ -230,7 +230,7 @@ struct value *denied_by(const struct agent *a)
 {
     struct value *list = NULL;
     for (size_t i = 0; !a->removed && i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (!m->denies || agent_now(a) - m->denied > DENIAL_SHOWN_MS)
             continue;
         if (!list)
@@ -249,7 +249,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     bool converged = agent_is_converged(a);
     if (a->founded) {
         tally_all(a, &t);
-        const struct member *us = members_find(a->members, &a->is.self);
+        const struct cluster_member *us = members_find(a->members, &a->identity.self);
         struct value *n = value_add(nodes, us ? member_value(a, us) : value_map());
         value_set_text(n, "state", object_state_text(tally_worst(&t)));
         value_set_bool(n, "converged", converged);
@@ -262,8 +262,8 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
         others.converged = false;
     }
     for (size_t i = 0; a->founded && i < a->members->n; i++) {
-        const struct member *m = a->members->v[i];
-        if (!m->is.removed && !ID_EQ(&m->is.id, &a->is.self))
+        const struct cluster_member *m = a->members->v[i];
+        if (!m->is.removed && !ID_EQ(&m->is.id, &a->identity.self))
             add_other(a, m, &others);
     }
     if (a->removed)

@@ -315,7 +315,8 @@ static void find_meant(const struct why *y, struct map *ret)
 }
 
 /* {found, steps} of a node that is silent; NULL: nothing that is meant is there. */
-static struct value *silent_home(struct why *y, const struct member *m, const struct object *meant)
+static struct value *silent_home(
+    struct why *y, const struct cluster_member *m, const struct object *meant)
 {
     if (!meant && !is_heard_behind(y, m->name))
         return NULL;
@@ -335,7 +336,7 @@ static void add_silent_homes(struct why *y, const struct survey *s)
     struct map meant = MAP_INIT;
     bool looked = false;
     for (size_t i = 0; i < y->agent->members->n; i++) {
-        const struct member *m = y->agent->members->v[i];
+        const struct cluster_member *m = y->agent->members->v[i];
         if (m->is.removed || !survey_is_silent(s, m->name))
             continue;
         if (!looked)
@@ -542,7 +543,7 @@ static const struct object *overlay_of_vni(const struct agent *a, const char *te
     size_t digits = strspn(text, "0123456789");
     if (digits == 0 || digits > VNI_DIGITS_MAX || text[digits] != '\0')
         return NULL;
-    const object_id *id = ledger_vni_holder(a->ledger, (uint32_t)strtoul(text, NULL, 10));
+    const object_id *id = ledger_vni_owner(a->ledger, (uint32_t)strtoul(text, NULL, 10));
     return id ? intent_get(a->intent, id) : NULL;
 }
 

@@ -32,7 +32,7 @@ struct value *why_silent_step(const struct agent *a, const char *node)
     struct value *step = value_map();
     struct err e;
     agent_call_unanswered(a, node, -ERR_UNREACHABLE, &e);
-    snprintf(e.fix, sizeof(e.fix),
+    snprintf(e.fix.text, sizeof(e.fix.text),
         "check the host and its kard; it may still forward traffic: karctl node list");
     value_set_text(step, "node", node);
     value_set_text(step, "kind", "node");
@@ -72,7 +72,7 @@ void why_add_unhealthy(
         add_new(steps, step);
     }
     for (size_t i = 0; o && i < a->members->n && steps->n < most; i++) {
-        const struct member *m = a->members->v[i];
+        const struct cluster_member *m = a->members->v[i];
         if (!m->is.removed && survey_is_silent(s, m->name) && intent_on_node(a->intent, o, m->name))
             add_new(steps, why_silent_step(a, m->name));
     }

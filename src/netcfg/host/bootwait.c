@@ -148,25 +148,26 @@ bool bootwait_observe(
     struct bootwait *w, const struct netstate *actual, const struct hostrows *moved, time_ms now)
 {
     const struct netlink *l = netstate_link(actual, w->name);
-    struct bootwait_config was = w->seen, is = {0};
+    struct bootwait_config before = w->seen, after = {0};
     if (l != NULL) {
         struct bootwait_config away = config_moved(moved, w->name);
-        is = config_on(actual, l);
-        config_widen(&is, &away);
+        after = config_on(actual, l);
+        config_widen(&after, &away);
     }
     memcpy(w->carrier, l != NULL ? carrier_of(actual, l)->name : w->name, sizeof(w->carrier));
     w->exists = l != NULL;
-    w->seen = is;
-    if (!config_covers(&is, &was) || !config_covers(&was, &is))
+    w->seen = after;
+    if (!config_covers(&after, &before) || !config_covers(&before, &after))
         w->changed = now;
     if (w->waiting && !w->adopted && strcmp(w->carrier, w->name) != 0)
         w->until = now; /* attached already: the manager cannot work on it any more */
     if (w->waiting)
         return false;
-    config_widen(&w->expected, &is);
-    w->fallback[0] &= is.addresses[0] == 0;
-    w->fallback[1] &= !is.dynamic[1];
-    return w->adopted && ((was.up && !is.up) || (has_address(&was) && !has_address(&is)));
+    config_widen(&w->expected, &after);
+    w->fallback[0] &= after.addresses[0] == 0;
+    w->fallback[1] &= !after.dynamic[1];
+    return w->adopted &&
+           ((before.up && !after.up) || (has_address(&before) && !has_address(&after)));
 }
 
 const char *bootwait_missing(const struct bootwait *w)

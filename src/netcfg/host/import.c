@@ -224,7 +224,7 @@ static void import_object(struct importer *im, const struct netlink *l)
     const struct object *o = intent_get(im->host->intent, &l->owner);
     if (o == NULL || (!netlink_is_adopted(l) && !has_host_rows(im->s, l->name)))
         return;
-    if (!(K_LEADS_OUT & 1u << o->kind) || !nodes_is_local(&o->nodes)) {
+    if (!(K_WITH_GATEWAY & 1u << o->kind) || !nodes_is_local(&o->nodes)) {
         leave(
             im, l, "its object is on several nodes or has no addresses; edit that object instead");
         return;

@@ -276,7 +276,7 @@ static bool is_forwarded_by_object(const struct import_host *host, const char *f
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(host->intent, host->node, -1, &i));)
-        if (K_LEADS_OUT & 1u << o->kind &&
+        if (K_WITH_GATEWAY & 1u << o->kind &&
             is_listed(object_value(o, "forwarding", host->node), family))
             return true;
     return false;

@@ -94,15 +94,15 @@ bool leases_set(struct leases *l, const struct lease *lease)
         VEC_PUSH(l, *lease);
         return true;
     }
-    struct buf was = BUF_INIT, is = BUF_INIT;
-    lease_options_format(have, &was);
-    lease_options_format(lease, &is);
+    struct buf before = BUF_INIT, after = BUF_INIT;
+    lease_options_format(have, &before);
+    lease_options_format(lease, &after);
     bool same = prefix_cmp(&have->address, &lease->address) == 0 &&
                 ip_cmp(&have->gateway, &lease->gateway) == 0 && have->lapsed == lease->lapsed &&
                 ip_cmp(&have->offered, &lease->offered) == 0 &&
-                strcmp(buf_cstr(&was), buf_cstr(&is)) == 0;
-    buf_done(&was);
-    buf_done(&is);
+                strcmp(buf_cstr(&before), buf_cstr(&after)) == 0;
+    buf_done(&before);
+    buf_done(&after);
     *have = *lease;
     return !same;
 }

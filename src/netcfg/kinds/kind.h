@@ -18,7 +18,7 @@ struct kind_netcfg {
     unsigned (*depth)(const struct renderer *r, const struct object *o);
     /* Keeps what a left-out object has on links that are not its own; NULL: it has nothing there.
      */
-    void (*hold)(struct renderer *r, const struct object *o);
+    void (*preserve)(struct renderer *r, const struct object *o);
     /* How its interface is called; NULL: as the object. */
     void (*ifname)(const object_id *id, char ret_name[IFNAME_BYTES]);
     /* The object h->o against the live kernel: what only this kind has to fear; NULL: nothing. */

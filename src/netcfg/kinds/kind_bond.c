@@ -238,7 +238,7 @@ static bool render_bond(struct renderer *r, const struct object *o)
 }
 
 /* The members of a bond that is left out stay in it. */
-static void hold_bond(struct renderer *r, const struct object *o)
+static void preserve_bond(struct renderer *r, const struct object *o)
 {
     const struct netstate *s = r->host->actual;
     for (size_t i = 0; i < s->links.n; i++) {
@@ -345,7 +345,7 @@ const struct kind_netcfg netcfg_of_bond = {
     .adopts = LINK_BOND,
     .render = render_bond,
     .depth = bonds_beneath,
-    .hold = hold_bond,
+    .preserve = preserve_bond,
     .validate = validate_bond,
     .needs = bond_needs,
     .texts = texts,

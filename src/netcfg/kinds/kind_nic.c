@@ -53,7 +53,7 @@ static bool nic_is_anothers(const struct renderer *r, const struct object *o, co
 }
 
 /* What the settings of a nic put there: nothing of it carries a mark but its rows. */
-static void hold_nic(struct renderer *r, const struct object *o)
+static void preserve_nic(struct renderer *r, const struct object *o)
 {
     const struct netstate *s = r->host->actual;
     const char *name = render_ifname(r, o->name);
@@ -165,7 +165,7 @@ static const struct validate_text texts[] = {
 
 const struct kind_netcfg netcfg_of_nic = {
     .render = render_nic,
-    .hold = hold_nic,
+    .preserve = preserve_nic,
     .validate = validate_nic,
     .needs = nic_needs,
     .texts = texts,

@@ -175,7 +175,7 @@ static bool render_existing(struct renderer *r, const struct object *o, const ch
             fix("start the guest that makes it, or: karctl port delete %s", o->name));
     struct err e;
     if (vale_named_by(o) && !suits_vale(r->host->actual, actual, o, &e))
-        return render_note(r, o, RENDER_BLOCKED, e.code, e.what, e.why, e.fix);
+        return render_note(r, o, RENDER_BLOCKED, e.code, e.what, e.why, &e.fix);
     struct netlink *l = render_borrow(r, o, o->name);
     netlink_set_uint(l, NA_UP, 1);
     netlink_set_name(l, NA_MASTER, bridge);
@@ -278,7 +278,7 @@ static void validate_port(struct here *h)
         return;
     struct err e;
     if (vale_named_by(h->o) && !suits_vale(h->actual, l, h->o, &e)) {
-        here_refuse(h, "/name", e.code, e.what, e.why, e.fix);
+        here_refuse(h, "/name", e.code, e.what, e.why, &e.fix);
         return;
     }
     here_check_driver_mtu(h, l, l->name);

@@ -138,7 +138,7 @@ static void say_off_link(struct renderer *r, const struct object *o, const struc
     const struct object *x;
     char ip[IP_TEXT];
     for (size_t i = 0; (x = intent_each_on(r->in, node, -1, &i)) != NULL;)
-        if (K_LEADS_OUT & 1u << x->kind && render_lacks_address(r, x, hop))
+        if (K_WITH_GATEWAY & 1u << x->kind && render_lacks_address(r, x, hop))
             break;
     ip_format(hop, ip);
     if (x != NULL)
@@ -264,7 +264,7 @@ static bool render_route(struct renderer *r, const struct object *o)
 }
 
 /* Its route as it is, unless another object wants to have it. */
-static void hold_route(struct renderer *r, const struct object *o)
+static void preserve_route(struct renderer *r, const struct object *o)
 {
     struct netroute place, other;
     const struct object *x;
@@ -370,7 +370,7 @@ static const struct validate_text texts[] = {
 
 const struct kind_netcfg netcfg_of_route = {
     .render = render_route,
-    .hold = hold_route,
+    .preserve = preserve_route,
     .validate = validate_route,
     .texts = texts,
 };

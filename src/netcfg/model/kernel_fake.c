@@ -62,12 +62,12 @@ static int fake_look(struct kernel *k, const char *const *names, size_t n, struc
         return err_set(e, ERR_KERNEL, what("the process is gone"), NULL, NULL);
     *ret_more = false;
     if (f->touched) {
-        struct netstate was, is;
-        kernel_select(&f->told, names, n, true, &was);
-        kernel_select(&f->state, names, n, true, &is);
-        *ret_more = !netstate_equal(&was, &is);
-        netstate_done(&was);
-        netstate_done(&is);
+        struct netstate before, after;
+        kernel_select(&f->told, names, n, true, &before);
+        kernel_select(&f->state, names, n, true, &after);
+        *ret_more = !netstate_equal(&before, &after);
+        netstate_done(&before);
+        netstate_done(&after);
     }
     tell(f);
     kernel_select(&f->state, names, n, false, ret);

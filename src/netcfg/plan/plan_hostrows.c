@@ -114,7 +114,7 @@ static void kind_leave(struct planner *p, enum row_kind k)
             op->object = w->owner;
             memcpy(hostrow_home(k, &op->row, 0), hostrow_home(k, w, 0), IFNAME_BYTES);
             if (k == ROW_ADDR)
-                p->addr_goes[(const struct netaddr *)old - p->have->addrs.v] = 1;
+                p->addr_deleted[(const struct netaddr *)old - p->have->addrs.v] = 1;
         }
     }
     free(have.v);
@@ -126,7 +126,7 @@ static void secondaries_again(struct planner *p)
     for (size_t i = 0; i < p->have->addrs.n; i++) {
         const struct netaddr *a = &p->have->addrs.v[i];
         const struct netaddr *w = a->secondary ? netstate_addr(p->want, a) : NULL;
-        bool stays = w != NULL || (!p->addr_goes[i] && netaddr_is_hosts(a));
+        bool stays = w != NULL || (!p->addr_deleted[i] && netaddr_is_hosts(a));
         if (a->secondary && stays && plan_goes_with_primary(p, a))
             emit(p, ROW_ADDR, true, w != NULL ? w : a,
                 "goes with the one before it, and comes again");
@@ -136,7 +136,7 @@ static void secondaries_again(struct planner *p)
 void plan_hostrows_leave(struct planner *p)
 {
     size_t first = p->out->n;
-    memset(p->addr_goes, 0, p->have->addrs.n); /* what went before came again already */
+    memset(p->addr_deleted, 0, p->have->addrs.n); /* what went before came again already */
     for (size_t n = 0; n < HOSTROW_KINDS; n++)
         kind_leave(p, hostrow_kinds[n]);
     plan_hostrows_order(p->out, first);

@@ -278,7 +278,7 @@ static void planner_init(struct planner *p)
     p->want_fate = mem_alloc(wn);
     p->have_fate = mem_alloc(hn);
     p->lost = mem_alloc(hn);
-    p->addr_goes = mem_alloc(p->have->addrs.n + 1);
+    p->addr_deleted = mem_alloc(p->have->addrs.n + 1);
     p->diff = mem_alloc(wn * sizeof(*p->diff));
     p->storey = mem_alloc(wn);
     p->stands_on = mem_alloc(wn * sizeof(*p->stands_on));
@@ -292,7 +292,7 @@ static void planner_done(struct planner *p)
     free(p->want_fate);
     free(p->have_fate);
     free(p->lost);
-    free(p->addr_goes);
+    free(p->addr_deleted);
     free(p->diff);
     free(p->storey);
     free(p->stands_on);

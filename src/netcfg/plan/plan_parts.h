@@ -42,7 +42,7 @@ struct planner {
     uint32_t *have_of, *want_of; /* index of the partner, LINK_NONE when there is none */
     uint8_t *want_fate, *have_fate;
     uint8_t *lost;          /* per actual link: enum lost */
-    uint8_t *addr_goes;     /* per actual address: is deleted */
+    uint8_t *addr_deleted;  /* per actual address: is deleted */
     uint64_t *diff;         /* per wanted link that is kept: differing attributes */
     uint8_t *storey;        /* per wanted link: how many bridges are below it (plan_order.c) */
     uint32_t *stands_on;    /* per wanted link that is recreated: the actual one below it */

@@ -228,8 +228,8 @@ void reconcile_step(struct reconcile *r, struct reconcile_event *ev, time_ms now
     case RE_ACTUAL:
         on_actual(r, ev, now, ret_actions);
         break;
-    case RE_NEAR:
-        reconcile_near_begin(r, ev->near, now, ret_actions);
+    case RE_INCREMENTAL:
+        reconcile_incremental_begin(r, ev->incremental, now, ret_actions);
         break;
     case RE_KERNEL_CHANGED:
         on_kernel_changed(r, now);

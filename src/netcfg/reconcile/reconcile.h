@@ -23,9 +23,9 @@
  *   NEW, APPLY, REVERT --> UNDO_DUMP --> UNDO_APPLY --> UNDO_VERIFY --> IDLE, journal clear
  *                              ^-- UNDO_WAIT <--- not undone yet ---+
  *
- * A small change (RE_NEAR) goes the same way with the links around it alone: the plan, the dump
- * that verifies it and the states of objects are of these. Whatever does not go smoothly is looked
- * at as a whole again.
+ * A small change (RE_INCREMENTAL) goes the same way with the links around it alone: the plan, the
+ * dump that verifies it and the states of objects are of these. Whatever does not go smoothly is
+ * looked at as a whole again.
  *
  * While it is paused (RE_PAUSE) a difference is looked at, told, and left: DUMP and VERIFY lead to
  * IDLE. What was under way when the pause came is finished, or undone. */
@@ -36,7 +36,7 @@
 #include "netcfg/host/borrow.h"
 #include "netcfg/kernel/kernel.h"
 #include "netcfg/render/render.h"
-#include "netcfg/state/part.h"
+#include "netcfg/state/link_scope.h"
 
 enum {
     /* A plan is carried out in slices, between which requests are answered that need the agent at
@@ -80,7 +80,7 @@ enum reconcile_event_type {
     /* The answer to RA_DUMP (taken over). Rendering depends on the actual state, so RE_DESIRED
      * with what this dump renders to comes just before it; an equal one costs a comparison. */
     RE_ACTUAL,
-    RE_NEAR,           /* a new desired state of a few links (`near`), when reconcile_is_still */
+    RE_INCREMENTAL,    /* a new desired state of a few links (`near`), when reconcile_is_still */
     RE_KERNEL_CHANGED, /* something in the kernel changed */
     RE_JOURNAL_DONE,   /* RA_JOURNAL is durable, or failed (code) */
     RE_RESULTS,        /* the answer to RA_APPLY: code of the call, one row per operation */
@@ -88,8 +88,8 @@ enum reconcile_event_type {
     RE_PAUSE, /* nothing is carried out from now on, because of `reason`; NULL: it goes on */
 };
 
-/* What is wanted of a few links, cut out of the whole (part.h). */
-struct reconcile_near {
+/* What is wanted of a few links, cut out of the whole (link_scope.h). */
+struct reconcile_incremental {
     struct link_names names;
     struct netstate was, is,
         actual;                /* as they were wanted, as they are wanted now, and as they are */
@@ -101,14 +101,14 @@ struct reconcile_near {
 struct reconcile_event {
     enum reconcile_event_type type;
     int code; /* RE_ACTUAL (then `state` is not read), RE_JOURNAL_DONE, RE_RESULTS: 0 or -ERR_* */
-    struct plan *undo;                /* RE_START (taken over); NULL: none was found */
-    struct borrowed *borrowed;        /* RE_START: the loans that stand (taken over); or NULL */
-    struct netstate *state;           /* RE_DESIRED, RE_ACTUAL */
-    struct render_notes *notes;       /* RE_DESIRED */
-    struct reconcile_near *near;      /* RE_NEAR (taken over) */
-    const struct kop_result *results; /* RE_RESULTS */
-    time_ms took;                     /* RE_RESULTS: the call */
-    const struct err *reason;         /* RE_PAUSE: copied */
+    struct plan *undo;          /* RE_START (taken over); NULL: none was found */
+    struct borrowed *borrowed;  /* RE_START: the loans that stand (taken over); or NULL */
+    struct netstate *state;     /* RE_DESIRED, RE_ACTUAL */
+    struct render_notes *notes; /* RE_DESIRED */
+    struct reconcile_incremental *incremental; /* RE_INCREMENTAL (taken over) */
+    const struct kop_result *results;          /* RE_RESULTS */
+    time_ms took;                              /* RE_RESULTS: the call */
+    const struct err *reason;                  /* RE_PAUSE: copied */
 };
 
 enum reconcile_action_type {
@@ -158,7 +158,7 @@ const struct plan *reconcile_pending(const struct reconcile *r);
 const struct netstate *reconcile_desired(const struct reconcile *r);
 const struct netstate *reconcile_actual(const struct reconcile *r);
 /* Of the links that are looked at now (reconcile_names), all if NULL. */
-const struct netstate *reconcile_actual_near(const struct reconcile *r);
+const struct netstate *reconcile_actual_in_scope(const struct reconcile *r);
 /* Nothing differs, nothing failed or is contested. */
 bool reconcile_converged(const struct reconcile *r);
 /* The same, and nothing is under way, paused or waited for. */

@@ -38,8 +38,8 @@ void reconcile_clear_journal(struct reconcile *r, struct reconcile_actions *out)
 void reconcile_settle(struct reconcile *r, time_ms now, struct reconcile_actions *out)
 {
     r->settle_due = false;
-    statuses_settle(&r->statuses, reconcile_near_objects(r), &r->desired, &r->notes, &r->held,
-        &r->fights, &r->plan, r->pause, now, out);
+    statuses_settle(&r->statuses, reconcile_incremental_objects(r), &r->desired, &r->notes,
+        &r->held, &r->fights, &r->plan, r->pause, now, out);
 }
 
 /* What a large plan took goes back: nothing of it is asked for any more. */

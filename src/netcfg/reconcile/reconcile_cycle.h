@@ -71,11 +71,11 @@ void reconcile_slice_took(struct reconcile *r, time_ms took);
 void reconcile_clear_journal(struct reconcile *r, struct reconcile_actions *out);
 time_ms reconcile_backoff(unsigned round);
 
-/* reconcile_near.c */
-void reconcile_near_begin(
-    struct reconcile *r, struct reconcile_near *n, time_ms now, struct reconcile_actions *out);
+/* reconcile_incremental.c */
+void reconcile_incremental_begin(struct reconcile *r, struct reconcile_incremental *n, time_ms now,
+    struct reconcile_actions *out);
 /* The objects whose links are looked at; NULL: all. */
-const struct map *reconcile_near_objects(const struct reconcile *r);
+const struct map *reconcile_incremental_objects(const struct reconcile *r);
 void aside_free(struct aside *a);
 
 /* reconcile_pause.c */

@@ -22,13 +22,13 @@ static const char *short_name(enum netattr a)
 
 /* A bridge has the least MTU of its ports: another one when the port that had it is gone. */
 static bool lost_a_port(
-    const struct netlink *was, const struct netstate *verified, const struct netstate *actual)
+    const struct netlink *before, const struct netstate *verified, const struct netstate *actual)
 {
-    for (size_t i = 0; was->kind == LINK_BRIDGE && i < verified->links.n; i++) {
+    for (size_t i = 0; before->kind == LINK_BRIDGE && i < verified->links.n; i++) {
         const struct netlink *l = &verified->links.v[i];
-        const struct netlink *is = netstate_link(actual, l->name);
-        if (strcmp(netlink_name(l, NA_MASTER), was->name) == 0 &&
-            (is == NULL || strcmp(netlink_name(is, NA_MASTER), was->name) != 0))
+        const struct netlink *after = netstate_link(actual, l->name);
+        if (strcmp(netlink_name(l, NA_MASTER), before->name) == 0 &&
+            (after == NULL || strcmp(netlink_name(after, NA_MASTER), before->name) != 0))
             return true;
     }
     return false;
@@ -37,17 +37,17 @@ static bool lost_a_port(
 /* Whether the attribute is different because another link is gone: the one that it names, or a
  * port.
  */
-static bool follows(enum netattr a, const struct netlink *was, const struct netstate *verified,
+static bool follows(enum netattr a, const struct netlink *before, const struct netstate *verified,
     const struct netstate *actual)
 {
     if (a == NA_MTU)
-        return lost_a_port(was, verified, actual);
+        return lost_a_port(before, verified, actual);
     if (a == NA_BR_AGEING) { /* stays short if STP is turned off during a topology change */
-        const struct netlink *is = netstate_link(actual, was->name);
-        return is != NULL && netlink_uint(was, NA_BR_STP) && !netlink_uint(is, NA_BR_STP);
+        const struct netlink *after = netstate_link(actual, before->name);
+        return after != NULL && netlink_uint(before, NA_BR_STP) && !netlink_uint(after, NA_BR_STP);
     }
-    return netattrs[a].width == W_IFNAME && was->attr[a].s[0] != '\0' &&
-           netstate_link(actual, was->attr[a].s) == NULL;
+    return netattrs[a].width == W_IFNAME && before->attr[a].s[0] != '\0' &&
+           netstate_link(actual, before->attr[a].s) == NULL;
 }
 
 /* "mtu set externally to 1400, up set externally to no" */

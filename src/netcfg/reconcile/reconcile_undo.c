@@ -86,21 +86,21 @@ static bool is_for_later(const struct kop *op)
 void undo_filter(const struct plan *undo, const struct netstate *actual, struct plan *ret)
 {
     struct plan out = {0};
-    struct map strangers = MAP_INIT;
-    note_strangers(undo, actual, &strangers);
+    struct map foreign_links = MAP_INIT;
+    note_strangers(undo, actual, &foreign_links);
     for (size_t i = 0; i < undo->n; i++) {
         const struct kop *op = &undo->v[i];
         if (is_for_later(op))
             continue;
-        enum undo_step step = op->type <= KOP_LINK_RENAME                     ? step_of(op, actual)
-                              : map_get_str(&strangers, kop_link(op)) == NULL ? UNDO_DO
-                                                                              : UNDO_SKIP;
+        enum undo_step step = op->type <= KOP_LINK_RENAME ? step_of(op, actual)
+                              : map_get_str(&foreign_links, kop_link(op)) == NULL ? UNDO_DO
+                                                                                  : UNDO_SKIP;
         if (step == UNDO_AFRESH)
             plan_add_link(&out, KOP_LINK_DELETE, op->link, "undo of: half of %s", op->link->name);
         if (step != UNDO_SKIP)
             plan_add_copy(&out, op);
     }
-    map_done(&strangers);
+    map_done(&foreign_links);
     *ret = out;
 }
 

@@ -85,7 +85,7 @@ static void render_kind(struct renderer *r, enum kind k, bool late)
                 continue;
             bool allowed = admitted(r, o) && welcome(r, o) && !render_boot_waits(r, o, o);
             if ((!allowed || !kind->render(r, o)) && !goes(r, o))
-                render_hold(r, o);
+                render_preserve(r, o);
         }
     }
 }
@@ -112,7 +112,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     struct renderer r = {.in = in, .l = l, .v = v, .host = host, .out = &out, .notes = &notes};
     render_uplinks(&r);
     render_memberships(&r);
-    render_boot_hold(&r);
+    render_boot_preserve(&r);
     render_lease_mtus(&r);
     render_kinds(&r);
     render_late_uplinks(&r);

@@ -29,7 +29,7 @@ static void note_wait(struct renderer *r, const struct object *o, const struct b
             manager));
 }
 
-static void hold_interfaces_of(struct renderer *r, const struct object *o)
+static void preserve_interfaces_of(struct renderer *r, const struct object *o)
 {
     void *v;
     for (size_t i = 0; map_each(&r->uplinks, &i, NULL, NULL, &v);) {
@@ -41,7 +41,7 @@ static void hold_interfaces_of(struct renderer *r, const struct object *o)
 
 /* All members of a bond wait together: the bond uses the MAC address of one, and its link partner
  * would stop serving the member that is still outside. */
-void render_boot_hold(struct renderer *r)
+void render_boot_preserve(struct renderer *r)
 {
     const struct bootwaits *l = r->host->bootwaits;
     for (size_t i = 0; l != NULL && i < l->n; i++) {
@@ -50,7 +50,7 @@ void render_boot_hold(struct renderer *r)
             continue;
         if (awaited_object(r, u->by) == NULL)
             note_wait(r, u->by, &l->v[i]);
-        hold_interfaces_of(r, u->by);
+        preserve_interfaces_of(r, u->by);
     }
     void *v;
     for (size_t i = 0; l != NULL && l->n > 0 && map_each(&r->uplinks, &i, NULL, NULL, &v);) {

@@ -15,7 +15,7 @@
 /* --- reasons --------------------------------------------------------------- */
 
 bool render_note(struct renderer *r, const struct object *o, enum render_outcome outcome,
-    enum err_code code, const char *what_, const char *why_, const char *fix_)
+    enum err_code code, const char *what_, const char *why_, const struct fix *fix_)
 {
     struct render_note n = {.object = o->id, .outcome = outcome};
     err_set(&n.reason, code, what_, why_, fix_);

@@ -149,7 +149,7 @@ static void find_addressed(const struct renderer *r, struct map *ret)
         map_set_str(ret, r->out->addrs.v[i].link, ret);
     for (int k = 0; k < KIND_COUNT; k++)
         for (size_t i = 0;
-             K_LEADS_OUT & 1u << k && (o = intent_each_on(r->in, r->host->node, k, &i)) != NULL;)
+             K_WITH_GATEWAY & 1u << k && (o = intent_each_on(r->in, r->host->node, k, &i)) != NULL;)
             if (object_is(o, "dhcp", r->host->node))
                 map_set_str(ret, render_ip_link(r, render_ifname(r, o->name)), ret);
 }

@@ -87,7 +87,7 @@ void render_lease_note(
 void render_leases(struct renderer *r);
 
 /* render_boot.c: holds the awaited uplinks and bond members, before the kinds are rendered. */
-void render_boot_hold(struct renderer *r);
+void render_boot_preserve(struct renderer *r);
 /* Whether the manager of `adopted` is awaited; if so, a note says that `o` waits for it. */
 bool render_boot_waits(struct renderer *r, const struct object *o, const struct object *adopted);
 /* After the kinds: takes back what they asked of the awaited interfaces. */
@@ -137,8 +137,8 @@ bool render_gone(struct renderer *r, const struct object *o, enum render_outcome
     enum err_code code, const char *ref, const char *what_, const char *why_);
 /* render_carry.c: whether a port hangs on what the object has in the kernel. */
 bool render_carries_port(const struct renderer *r, const object_id *owner);
-/* render_hold.c: keeps what the object has in the kernel as it is. */
-void render_hold(struct renderer *r, const struct object *o);
+/* render_preserve.c: keeps what the object has in the kernel as it is. */
+void render_preserve(struct renderer *r, const struct object *o);
 /* An attribute that is on loan keeps the value that it has. */
 void render_keep_loan(
     struct renderer *r, const struct object *o, const char *link, enum netattr attr);
@@ -147,7 +147,7 @@ struct mac render_mac(const struct renderer *r, const object_id *object, const c
 
 /* Reasons. Both return false for the caller to return. */
 bool render_note(struct renderer *r, const struct object *o, enum render_outcome outcome,
-    enum err_code code, const char *what_, const char *why_, const char *fix_);
+    enum err_code code, const char *what_, const char *why_, const struct fix *fix_);
 /* Why an object is left out that stands on `id`, which is not rendered: it comes with it when that
  * only waits for the other end of its tunnel. */
 enum render_outcome render_outcome_above(const struct renderer *r, const object_id *id);

@@ -72,7 +72,7 @@ static void addr_plan_delete(struct planner *p, const void *want, const void *ha
     plan_add(p->out, KOP_ADDR_DELETE, &plan_row_owner(p, h)->owner, "%s: address %s not wanted",
         plan_owner_title(p, h, title), prefix_format(&a->prefix, text))
         ->addr = *a;
-    p->addr_goes[a - p->have->addrs.v] = 1;
+    p->addr_deleted[a - p->have->addrs.v] = 1;
     p->lost[h] |= a->prefix.ip.family == 4 ? LOST_ADDR4 : LOST_ADDR6;
     p->disturbed = true;
 }
@@ -84,7 +84,7 @@ bool plan_goes_with_primary(const struct planner *p, const struct netaddr *a)
     while (first > v && strcmp(first[-1].link, a->link) == 0)
         first--;
     for (const struct netaddr *o = first; o < end && strcmp(o->link, a->link) == 0; o++) {
-        if (p->addr_goes[o - v] && o->prefix.len == a->prefix.len &&
+        if (p->addr_deleted[o - v] && o->prefix.len == a->prefix.len &&
             prefix_same_subnet(&o->prefix, &a->prefix))
             return true;
     }
@@ -142,12 +142,12 @@ static bool addr_is_preserved(const void *row)
 static bool addr_is_side_effect(
     const struct kop *op, const struct netstate *verified, const struct netstate *actual)
 {
-    const struct netlink *was = netstate_link(verified, op->addr.link);
-    const struct netlink *is = netstate_link(actual, op->addr.link);
+    const struct netlink *before = netstate_link(verified, op->addr.link);
+    const struct netlink *after = netstate_link(actual, op->addr.link);
     if (!kop_adds(op))
-        return hostrow_follows_uplink(op->addr.home, was);
+        return hostrow_follows_uplink(op->addr.home, before);
     return op->addr.prefix.ip.family == 6 &&
-           (netlink_went_down(was, is) || netlink_uint(is, NA_MTU) < IPV6_MTU_MIN);
+           (netlink_went_down(before, after) || netlink_uint(after, NA_MTU) < IPV6_MTU_MIN);
 }
 
 /* --- journal and messages --------------------------------------------------------------------- */

@@ -22,10 +22,10 @@ static void forwarding_plan_add(struct planner *p, const void *want, const void 
 
 /* An object that sets the field always takes the full path. */
 static bool forwarding_is_unaffected(
-    const struct netstate *whole, const struct netstate *was, const struct netstate *is)
+    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
 {
     (void)whole;
-    return rows_equal(was, is, ROW_FORWARDING);
+    return rows_equal(before, after, ROW_FORWARDING);
 }
 
 static void forwarding_to_value(const void *row, struct value *v)

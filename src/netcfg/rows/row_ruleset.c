@@ -33,9 +33,9 @@ static void ruleset_plan_add(struct planner *p, const void *want, const void *ha
 
 /* Only the first filter entry of the host and the last one matter to it. */
 static bool ruleset_is_unaffected(
-    const struct netstate *whole, const struct netstate *was, const struct netstate *is)
+    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
 {
-    return (whole->filters.n > 0) == (whole->filters.n + is->filters.n > was->filters.n);
+    return (whole->filters.n > 0) == (whole->filters.n + after->filters.n > before->filters.n);
 }
 
 static void ruleset_to_value(const void *row, struct value *v)

@@ -130,9 +130,9 @@ static void vlan_invert(struct inverter *v, const struct netstate *before, const
 static bool vlan_is_side_effect(
     const struct kop *op, const struct netstate *verified, const struct netstate *actual)
 {
-    const char *was = netlink_name(netstate_link(verified, op->vlan.link), NA_MASTER);
-    const char *is = netlink_name(netstate_link(actual, op->vlan.link), NA_MASTER);
-    return kop_adds(op) && !op->vlan.self && strcmp(is, was) != 0;
+    const char *before = netlink_name(netstate_link(verified, op->vlan.link), NA_MASTER);
+    const char *after = netlink_name(netstate_link(actual, op->vlan.link), NA_MASTER);
+    return kop_adds(op) && !op->vlan.self && strcmp(after, before) != 0;
 }
 
 /* --- journal and messages --------------------------------------------------------------------- */

@@ -286,9 +286,9 @@ static inline const struct mac *netlink_own_mac(const struct netlink *l)
 {
     return l->member.is ? &l->member.own_mac : &l->attr[NA_MAC].mac;
 }
-static inline bool netlink_went_down(const struct netlink *was, const struct netlink *is)
+static inline bool netlink_went_down(const struct netlink *before, const struct netlink *after)
 {
-    return netlink_has(was, NA_UP) && was->attr[NA_UP].u != 0 && is->attr[NA_UP].u == 0;
+    return netlink_has(before, NA_UP) && before->attr[NA_UP].u != 0 && after->attr[NA_UP].u == 0;
 }
 /* The bits of an integer attribute, 0 when it is not set. */
 uint64_t netlink_uint(const struct netlink *l, enum netattr a);

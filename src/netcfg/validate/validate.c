@@ -19,7 +19,7 @@
 /* --- report --- */
 
 void here_refuse(struct here *h, const char *field, enum err_code code, const char *what_,
-    const char *why_, const char *fix_)
+    const char *why_, const struct fix *fix_)
 {
     struct err *e = errs_add(h->errs);
     int r = err_set(e, code, what_, why_, fix_);
@@ -29,7 +29,7 @@ void here_refuse(struct here *h, const char *field, enum err_code code, const ch
 }
 
 void here_warn(struct here *h, const char *field, enum err_code code, const char *what_,
-    const char *why_, const char *fix_)
+    const char *why_, const struct fix *fix_)
 {
     struct err *e = errs_add(h->warnings);
     err_set(e, code, what_, why_, fix_);

@@ -35,15 +35,15 @@ static bool is_made_now(const struct far_search *s, const struct end *e)
 }
 
 static void add_others(const struct far_search *s, size_t op, const struct object *overlay,
-    const struct ends *ends, const struct far_end *near)
+    const struct ends *ends, const struct far_end *incremental)
 {
     for (size_t i = 0; i < ends->n && s->ret->n < FAR_ENDS_MAX; i++) {
         const struct end *e = &ends->v[i];
         if (!e->node || strcmp(e->node, s->node) == 0 || !e->under ||
-            e->address.family != near->from.family || is_made_now(s, e) ||
+            e->address.family != incremental->from.family || is_made_now(s, e) ||
             !s->is_reached(s->ctx, e->node))
             continue;
-        struct far_end f = *near;
+        struct far_end f = *incremental;
         f.op = op;
         f.overlay = overlay->name;
         f.node = e->node;
@@ -57,17 +57,18 @@ static void search_overlay(const struct far_search *s, size_t op, const struct o
 {
     char device[IFNAME_BYTES];
     struct ends ends;
-    struct far_end near = {0};
+    struct far_end incremental = {0};
     if (netstate_link(s->actual, ifname_of_overlay(&overlay->id, device)))
         return; /* it runs: the continuous checks speak of it */
     ends_of(s->in, overlay, &ends);
     const struct end *own = ends_on_node(&ends, s->node);
     if (own && own->under && !is_made_now(s, own)) {
-        snprintf(near.link, sizeof(near.link), "%.*s", IFNAME_MAX,
+        snprintf(incremental.link, sizeof(incremental.link), "%.*s", IFNAME_MAX,
             intent_ifname(s->in, s->node, own->under));
-        near.from = own->address.family ? own->address : netstate_address(s->actual, near.link);
-        if (near.from.family && netstate_link(s->actual, near.link))
-            add_others(s, op, overlay, &ends, &near);
+        incremental.from = own->address.family ? own->address
+                                               : netstate_address(s->actual, incremental.link);
+        if (incremental.from.family && netstate_link(s->actual, incremental.link))
+            add_others(s, op, overlay, &ends, &incremental);
     }
     ends_done(&ends);
 }

@@ -32,9 +32,9 @@ struct here {
 
 /* Report; field: below the document ("/spec/parent"). */
 void here_refuse(struct here *h, const char *field, enum err_code code, const char *what_,
-    const char *why_, const char *fix_);
+    const char *why_, const struct fix *fix_);
 void here_warn(struct here *h, const char *field, enum err_code code, const char *what_,
-    const char *why_, const char *fix_);
+    const char *why_, const struct fix *fix_);
 
 /* The live interface of this name (or role), whatever the letter case; NULL. */
 const struct netlink *here_link(const struct here *h, const char *name_or_role);

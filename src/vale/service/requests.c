@@ -130,7 +130,7 @@ static void carry_out(struct request *r)
     value_set_text(error, "code", err_code_text(r->e.code));
     value_set_text(error, "what", r->e.what);
     value_set_text(error, "why", r->e.why);
-    value_set_text(error, "fix", r->e.fix);
+    value_set_text(error, "fix", r->e.fix.text);
 }
 
 static void hang_up(struct client *c)

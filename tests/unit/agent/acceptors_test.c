@@ -23,7 +23,8 @@ static void a_slot_larger_than_a_frame_is_decided(void **state)
     buf_done(&b);
     pass(400);
     for (unsigned i = 0; i < NODES; i++)
-        assert_non_null(ledger_holder(c.node[i].t.agent->ledger, CLAIM_NAME, "a-long-name1999"));
+        assert_non_null(
+            ledger_claim_owner(c.node[i].t.agent->ledger, CLAIM_NAME, "a-long-name1999"));
 }
 
 /* The founder's key alone decided slot 1, and can sign another at any time. */
@@ -34,7 +35,7 @@ static void another_past_stops_nobody(void **state)
     struct test_agent *founder = &c.node[0].t;
     struct store *forged = store_copy(founder->store);
     struct slot s = {.number = 1, .granted = true, .change = {{1}}};
-    slot_sign(&s, &founder->agent->is.self, &founder->agent->is.key);
+    slot_sign(&s, &founder->agent->identity.self, &founder->agent->identity.key);
     batch_slot(&b, &s);
     assert_int_equal(store_commit_wait(forged, &b, NULL), 0);
     does(1, "change.apply", "{'docs':[{'kind':'switch','name':'before','nodes':'all'}]}");
@@ -48,7 +49,7 @@ static void another_past_stops_nobody(void **state)
     does(1, "change.apply", "{'docs':[{'kind':'switch','name':'after','nodes':['n2','n3']}]}");
     for (unsigned i = 0; i < NODES; i++) {
         assert_int_equal(
-            ledger_holder(c.node[i].t.agent->ledger, CLAIM_NAME, "after") != NULL, i > 0);
+            ledger_claim_owner(c.node[i].t.agent->ledger, CLAIM_NAME, "after") != NULL, i > 0);
         assert_non_null(strstr(
             text_at(does(i, "status", NULL), "ledger/reason/what"), "the ledger here is not"));
     }

@@ -155,7 +155,7 @@ static void test_a_node_that_is_off_is_not_asked(void **state)
     test_agent_stop(&c.node[2].t);
     c.node[1].cut = true;
     node_start(&c.node[2]);
-    const struct member *n2 = members_named(c.node[2].t.agent->members, "n2");
+    const struct cluster_member *n2 = members_named(c.node[2].t.agent->members, "n2");
     for (int i = 0; n2->state != MEMBER_SUSPECT && i < 30000; i++)
         pass(1);
     assert_int_equal(n2->state, MEMBER_SUSPECT);

@@ -263,7 +263,7 @@ static void test_damaged_store(void **state)
         int r = test_agent_start(t, &e);
         if (r != -ERR_STORE_CORRUPT)
             fail_msg("%s: started all the same (%d)", damages[i], r);
-        assert_true(e.what[0] && e.fix[0]);
+        assert_true(e.what[0] && e.fix.text[0]);
         assert_true(kernel_has(t, "lan")); /* nothing was taken down on such ground */
         store_put(&b, STORE_CHANGES, key->p, key->n, value->p, value->n);
         assert_int_equal(store_commit_wait(t->store, &b, &e), 0);

@@ -21,9 +21,9 @@ static void test_a_fix_names_its_node(void **state)
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
         struct err e = {0};
-        snprintf(e.fix, sizeof(e.fix), "%s", rows[i].there);
+        snprintf(e.fix.text, sizeof(e.fix.text), "%s", rows[i].there);
         fix_elsewhere(&e, "n3");
-        assert_string_equal(e.fix, rows[i].here);
+        assert_string_equal(e.fix.text, rows[i].here);
     }
 }
 

@@ -88,7 +88,7 @@ static void spoil_line(const struct buf *line, const char *key, struct buf *ret)
 static bool is_faulty(const struct agent *a, const node_id *from)
 {
     return spoils && c.node[FAULTY].t.agent && a != c.node[FAULTY].t.agent &&
-           (!from || ID_EQ(from, &c.node[FAULTY].t.agent->is.self));
+           (!from || ID_EQ(from, &c.node[FAULTY].t.agent->identity.self));
 }
 
 /* --- what the agents hear --------------------------------------------------------------------- */

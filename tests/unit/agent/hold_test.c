@@ -334,7 +334,7 @@ static void test_a_renamed_end_keeps_its_network(void **state)
         assert_int_equal(pieces(1), 4); /* and the switch */
         assert_string_equal(agent(1)->node, now);
         for (unsigned i = 0; i < NODES; i++)
-            assert_string_equal(members_name(agent(i)->members, &agent(1)->is.self), now);
+            assert_string_equal(members_name(agent(i)->members, &agent(1)->identity.self), now);
     }
 }
 
@@ -348,12 +348,12 @@ static void test_a_rename_that_waits(void **state)
     does(2, "node.rename", "{'name':'n2','to':'db'}");
     pass(3000);
     for (unsigned i = 1; i < NODES; i++)
-        assert_string_equal(members_name(agent(i)->members, &agent(1)->is.self), "n2");
+        assert_string_equal(members_name(agent(i)->members, &agent(1)->identity.self), "n2");
     expect_made(1);
     c.node[0].cut = false;
     pass(60000);
     for (unsigned i = 0; i < NODES; i++)
-        assert_string_equal(members_name(agent(i)->members, &agent(1)->is.self), "db");
+        assert_string_equal(members_name(agent(i)->members, &agent(1)->identity.self), "db");
     expect_made(0);
     expect_made(1);
 }
@@ -453,7 +453,7 @@ static void test_questions_that_make_no_sense(void **state)
 static void test_many_at_once(void **state)
 {
     (void)state;
-    enum { MANY = HOLD_ASK_MAX + 20 };
+    enum { MANY = TUNNEL_PAIR_ASK_MAX + 20 };
     struct buf docs = BUF_INIT;
     does(0, "change.apply",
         YES("{'kind':'cluster','name':'lab','spec':{'switches_per_node_max':300}}"));

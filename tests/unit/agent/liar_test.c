@@ -25,7 +25,7 @@ static void says(unsigned to, enum message_type type, const void *body, size_t n
     struct endpoint at = at_node(to);
     struct buf packet = BUF_INIT;
     assert_true(
-        mouth_says(a->gossip, &agent_at(to)->is.self, type, body, n, agent_now(a), &packet));
+        mouth_says(a->gossip, &agent_at(to)->identity.self, type, body, n, agent_now(a), &packet));
     fly(&c.node[LIAR], &at, 0, packet.p, packet.n);
     buf_done(&packet);
     settle();
@@ -80,15 +80,15 @@ static void test_a_forged_proof_is_none(void **state)
     struct slot s = {.number = 1, .granted = true};
     struct buf b = BUF_INIT;
     struct removal r = {
-        .node = n2->is.self, .key = members_find(n2->members, &n2->is.self)->is.key};
+        .node = n2->identity.self, .key = members_find(n2->members, &n2->identity.self)->is.key};
     VEC_PUSH(&s.removals, r);
-    slot_sign(&s, &liar->is.self, &liar->is.key);
+    slot_sign(&s, &liar->identity.self, &liar->identity.key);
     slot_encode(&s, &b);
     says(N2, MESSAGE_REMOVED, b.p, b.n);
     assert_false(value_get_bool(does(N2, "status", NULL), "removed", false));
     buf_clear(&b);
-    s.removals.v[0].node = liar->is.self;
-    slot_sign(&s, &agent_at(N1)->is.self, &agent_at(N1)->is.key);
+    s.removals.v[0].node = liar->identity.self;
+    slot_sign(&s, &agent_at(N1)->identity.self, &agent_at(N1)->identity.key);
     slot_encode(&s, &b);
     says(N2, MESSAGE_REMOVED, b.p, b.n);
     assert_false(value_get_bool(does(N2, "status", NULL), "removed", false));
@@ -197,7 +197,7 @@ static void spoils(struct spoiling x)
 static void test_a_node_object_spoilt_by_another_is_mended(void **state)
 {
     (void)state;
-    const struct member *n2 = members_named(agent_at(N1)->members, "n2");
+    const struct cluster_member *n2 = members_named(agent_at(N1)->members, "n2");
     char session[2 * (DH_BYTES + SIGNATURE_BYTES) + 1], key[2 * DH_BYTES + 1];
     const struct object *o = intent_node(agent_at(N1)->intent, "n3");
     snprintf(session, sizeof(session), "%s", value_get_text(o->spec, "session"));
@@ -252,7 +252,7 @@ static void test_who_spoils_its_own_object_can_be_removed(void **state)
             close_all(state);
             open_cluster(state);
         }
-        node_id id = agent_at(LIAR)->is.self;
+        node_id id = agent_at(LIAR)->identity.self;
         char *params = mem_printf("{'name':'%s','force':true}", i % 2 ? ID_TEXT(&id) : "n3");
         spoils(cases[i / 2]);
         does(N1, "node.remove", params);

@@ -112,7 +112,7 @@ static char *done_by(const char *line)
     if (code == 0 && request_build(&in, stdin, &r) < 0)
         e = r.errs.v[0];
     if (e.code)
-        refusal_add(&ret, e.what, e.why, e.fix);
+        refusal_add(&ret, e.what, e.why, e.fix.text);
     else
         ask_dry(&r, &ret);
     request_done(&r);

@@ -76,7 +76,7 @@ static void test_a_removed_node_rests(void **state)
     netstate_add_link(kernel_fake_state(t->kernel), "foreign", LINK_BRIDGE);
     test_agent_work(t);
     assert_int_equal(t->kernel->ops->events(t->kernel), 0);
-    agent_intent_moved(t->agent); /* nothing is compared for it any more, nor ever will be */
+    agent_intent_changed(t->agent); /* nothing is compared for it any more, nor ever will be */
     test_agent_work(t);
     assert_null(value_get(must(t, "drift.list", NULL), "comparing"));
 }

@@ -120,8 +120,8 @@ static void who_agreed_before_a_removal_is_asked_again(void **state)
     n3->cut = true;
     pass(20000);
     struct agent *a = n3->t.agent;
-    assert_true(gossip_agreed_at(a->gossip, &c.node[0].t.agent->is.self) != TIME_NEVER);
-    members_find(a->members, &c.node[1].t.agent->is.self)->is.removed = true;
+    assert_true(gossip_agreed_at(a->gossip, &c.node[0].t.agent->identity.self) != TIME_NEVER);
+    members_find(a->members, &c.node[1].t.agent->identity.self)->is.removed = true;
     agent_stream_look(a);
     assert_false(a->stream_is_known);
     n3->cut = c.node[1].cut = false;

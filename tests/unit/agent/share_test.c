@@ -46,7 +46,7 @@ static void makes(unsigned node)
 
 static uint64_t bytes_at(unsigned node, unsigned origin)
 {
-    return history_bytes(c.node[node].t.agent->history, &c.node[origin].t.agent->is.self);
+    return history_bytes(c.node[node].t.agent->history, &c.node[origin].t.agent->identity.self);
 }
 
 /* The row of this name: a check of the doctor's, a node of the status. */

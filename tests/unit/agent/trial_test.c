@@ -207,10 +207,10 @@ static void test_many_are_refused(void **state)
             last ? "" : "eth1 cannot carry vlan n2/v");
         assert_int_equal(link_of(1, name) != NULL, last);
     }
-    assert_int_equal(agent_trials_refused(agent(1)), MANY - 1);
+    assert_int_equal(incoming_preflights_refused(agent(1)), MANY - 1);
     link_of(1, "eth1")->loopback = false;
     pass(100);
-    assert_int_equal(agent_trials_refused(agent(1)), 0);
+    assert_int_equal(incoming_preflights_refused(agent(1)), 0);
     free(params);
     buf_done(&docs);
 }

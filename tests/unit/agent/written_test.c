@@ -283,13 +283,13 @@ static void a_store_of_format_3_opens(void **state)
     const struct agent *a = t.agent;
     expect_names(&t, "node", "n1 n2 n3");
     expect_names(&t, "switch", "before after");
-    assert_non_null(ledger_holder(a->ledger, CLAIM_VNI, "5000"));
-    assert_null(ledger_holder(a->ledger, CLAIM_NAME, "tmp"));
+    assert_non_null(ledger_claim_owner(a->ledger, CLAIM_VNI, "5000"));
+    assert_null(ledger_claim_owner(a->ledger, CLAIM_NAME, "tmp"));
     assert_int_equal(ledger_term(a->ledger)->acceptors.n, 3);
     assert_int_equal(ledger_last(a->ledger), a->checkpoint->slot + 1);
     assert_int_equal(history_count(a->history), a->history->collected + 1);
     assert_true(a->members->n == 4 && members_count(a->members) == 3);
-    assert_true(checkpoint_has_receipt(a->checkpoint, &a->is.key));
+    assert_true(checkpoint_has_receipt(a->checkpoint, &a->identity.key));
     checkpoint_encode(a->checkpoint, &b);
     expect_same(record_of("checkpoint"), 0, &b);
     test_agent_close(&t);

@@ -87,7 +87,7 @@ static void no_text(void **state)
         struct err e = {0};
         assert_int_equal(encoding_to_utf8(rows[i].bytes, rows[i].n, &b, &e), -ERR_SYNTAX);
         assert_string_equal(e.what, rows[i].what);
-        assert_true(e.why[0] && e.fix[0]);
+        assert_true(e.why[0] && e.fix.text[0]);
         buf_done(&b);
     }
 }

@@ -21,7 +21,7 @@ static void an_error_carries_what_why_fix(void **state)
     assert_int_equal(e.code, ERR_VLAN_TAG_TAKEN);
     assert_string_equal(e.what, "VLAN tag 110 on eth1 is taken");
     assert_string_equal(e.why, "vlan storage holds it");
-    assert_string_equal(e.fix, "choose another tag, or: karctl vlan delete storage");
+    assert_string_equal(e.fix.text, "choose another tag, or: karctl vlan delete storage");
     assert_string_equal(e.at, "");
     err_at(&e, "/docs/%d/spec/tag", 0);
     assert_string_equal(e.at, "/docs/0/spec/tag");
@@ -37,7 +37,7 @@ static void sentences_may_be_left_out(void **state)
     assert_int_equal(err_set(&e, ERR_BUSY, NULL, NULL, NULL), -ERR_BUSY);
     assert_string_equal(e.what, "");
     assert_string_equal(e.why, "");
-    assert_string_equal(e.fix, "");
+    assert_string_equal(e.fix.text, "");
     assert_string_equal(e.at, "");
 }
 
@@ -61,10 +61,10 @@ static void long_texts_are_cut_between_characters(void **state)
             for (size_t n = shift, one = strlen(fills[i]); n + one < sizeof(text); n += one)
                 memcpy(text + n, fills[i], one);
             struct err e;
-            err_set(&e, ERR_LIMIT, text, what("%s", text), what("%s%s", text, text));
+            err_set(&e, ERR_LIMIT, text, what("%s", text), fix("%s", what("%s%s", text, text)));
             err_at(&e, "%s", text);
             err_prefix(&e, "%s", text);
-            const char *all[] = {e.what, e.why, e.fix, e.at};
+            const char *all[] = {e.what, e.why, e.fix.text, e.at};
             for (size_t k = 0; k < ARRAY_LEN(all); k++) {
                 size_t size = k == 3 ? ERR_AT_MAX : ERR_TEXT_MAX;
                 assert_true(utf8_valid(all[k], strlen(all[k])));
@@ -79,12 +79,13 @@ static void what_is_quoted_stays_one_printable_line(void **state)
 {
     (void)state;
     struct err e;
-    err_set(&e, ERR_IO, what("no %s", "a\nb\x1b[2J"), what("\xff\xc3"), what("\xc2\x9bx é"));
+    err_set(
+        &e, ERR_IO, what("no %s", "a\nb\x1b[2J"), what("\xff\xc3"), fix("%s", what("\xc2\x9bx é")));
     err_at(&e, "/spec/\t");
     err_prefix(&e, "\r");
     assert_string_equal(e.what, "?: no a?b?[2J");
     assert_string_equal(e.why, "??");
-    assert_string_equal(e.fix, "??x é");
+    assert_string_equal(e.fix.text, "??x é");
     assert_string_equal(e.at, "/spec/?");
 }
 
@@ -93,10 +94,10 @@ static void what_nobody_sees_is_shown(void **state)
     (void)state;
     struct err e;
     char text[ERR_TEXT_MAX + 8] = {0};
-    err_set(&e, ERR_NAME_INVALID, what("sto\xe2\x80\x8brage"), "a\xc2\xa0z", "\xef\xbb\xbf");
+    err_set(&e, ERR_NAME_INVALID, what("sto\xe2\x80\x8brage"), "a\xc2\xa0z", fix("\xef\xbb\xbf"));
     assert_string_equal(e.what, "sto\\u200brage");
     assert_string_equal(e.why, "a\\u00a0z");
-    assert_string_equal(e.fix, "\\ufeff");
+    assert_string_equal(e.fix.text, "\\ufeff");
     for (size_t n = 0; n + 2 < sizeof(text); n += 2)
         memcpy(text + n, "\xc2\xa0", 2);
     err_set(&e, ERR_NAME_INVALID, text, NULL, NULL);

@@ -150,7 +150,7 @@ static int fill_a_disk(void)
     char *path = path_of("file");
     if (file_write_atomic(path, "old", 3, 0600, &e) == 0) /* its page is all there is */
         return file_write_atomic(path, big, sizeof(big), 0600, &e) != -ERR_STORE_FULL ||
-               strcmp(e.fix, "make room on the file system") != 0 ||
+               strcmp(e.fix.text, "make room on the file system") != 0 ||
                access(path_of("file.new"), F_OK) == 0 ||
                file_read(path_of("file"), 9, &b, &e) < 0 || strcmp(buf_cstr(&b), "old") != 0;
     return 1;

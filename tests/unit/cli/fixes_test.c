@@ -70,7 +70,7 @@ static void check_command(const char *text, size_t n)
     struct invocation in = {0};
     struct err e = {0};
     if (invocation_parse(count, words, &in, &e) < 0)
-        fail_msg("%s: %s (%s) %s", whole, e.what, e.why, e.fix);
+        fail_msg("%s: %s (%s) %s", whole, e.what, e.why, e.fix.text);
     if (!in.command->run)
         fail_msg("%s: runs nothing", whole);
     check_flags(&in, whole);

@@ -41,7 +41,7 @@ static char *asked_for(const char *line, const char *typed)
     if (e.code) {
         char place[INPUT_PLACE];
         input_place(&r.input, e.at, place);
-        text = mem_printf("error %s: %s | %s%s%s", err_code_text(e.code), e.what, e.fix,
+        text = mem_printf("error %s: %s | %s%s%s", err_code_text(e.code), e.what, e.fix.text,
             *place ? " @" : "", place);
     } else {
         struct buf b = BUF_INIT;

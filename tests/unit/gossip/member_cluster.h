@@ -325,7 +325,7 @@ static inline bool agree(struct cluster *c, enum member_state other)
     for (unsigned a = 1; a <= c->n; a++) {
         for (unsigned b = 1; b <= c->n && c->node[a].m != NULL; b++) {
             node_id id = id_of(b);
-            const struct member *x = members_get(c->node[a].m, &id);
+            const struct swim_member *x = members_get(c->node[a].m, &id);
             if (a != b && x->state != (c->node[b].m != NULL ? MEMBER_ALIVE : other))
                 return false;
         }

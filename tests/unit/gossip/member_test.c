@@ -355,7 +355,7 @@ static void an_entry_is_used_again(void **state)
     struct members *m = c->node[1].m;
     node_id n3 = id_of(3), n4 = id_of(4);
     struct member_life life;
-    const struct member *entry = members_get(m, &n3);
+    const struct swim_member *entry = members_get(m, &n3);
     node_kill(c, 3);
     run_until(c, c->now + 3500);
     assert_int_equal(entry->state, MEMBER_SUSPECT);

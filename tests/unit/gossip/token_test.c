@@ -99,7 +99,7 @@ static void a_torn_token_is_refused(void **state)
         char kept = text[i];
         text[i] = 0; /* the first i characters */
         assert_int_equal(token_parse(text, &ret, &e), -ERR_SYNTAX);
-        assert_true(e.what[0] && e.why[0] && e.fix[0]);
+        assert_true(e.what[0] && e.why[0] && e.fix.text[0]);
         text[i] = kept == '0' ? '1' : '0'; /* one is another */
         assert_int_equal(token_parse(text, &ret, &e), -ERR_SYNTAX);
         assert_null(strstr(e.why, "c3c3"));

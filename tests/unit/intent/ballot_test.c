@@ -64,18 +64,18 @@ static unsigned below(unsigned n)
     return (unsigned)rng_below(&w.rng, n);
 }
 
-static void start(unsigned i, bool seated)
+static void start(unsigned i, bool eligible)
 {
     const struct disk *d = &w.disk[i];
     struct ballot *b = &w.node[i];
     ballot_done(b);
     *b = (struct ballot){.acceptors.n = w.n,
         .self = i,
-        .seated = seated,
+        .eligible = eligible,
         .may_skip_asking = i == 0 && w.variant == FIRST,
-        .pledge = {.promised = w.variant == PROMISE ? d->vote_round : d->promised,
+        .acceptor_state = {.promised = w.variant == PROMISE ? d->vote_round : d->promised,
             .vote_round = d->vote_round}};
-    buf_add(&b->pledge.vote, &d->vote, d->vote != 0);
+    buf_add(&b->acceptor_state.vote, &d->vote, d->vote != 0);
 }
 
 static void open_world(enum variant variant, unsigned n, uint64_t seed)
@@ -100,8 +100,8 @@ static void work(unsigned i, bool syncs)
     struct ballot *b = &w.node[i];
     struct ballot_letter l;
     if (syncs) {
-        w.disk[i] = (struct disk){
-            b->pledge.promised, b->pledge.vote_round, b->pledge.vote.n ? b->pledge.vote.p[0] : 0};
+        w.disk[i] = (struct disk){b->acceptor_state.promised, b->acceptor_state.vote_round,
+            b->acceptor_state.vote.n ? b->acceptor_state.vote.p[0] : 0};
         b->durable = b->version;
     }
     while (ballot_next(b, w.now, &l)) {
@@ -159,7 +159,7 @@ static void storm(void)
         unsigned i = below(w.n), dice = below(100);
         w.now += below(10);
         if (dice < crashes)
-            start(i, w.node[i].seated);
+            start(i, w.node[i].eligible);
         else if (dice >= 97 && restores && !w.restored)
             restore(i);
         else if (dice >= 88 || w.flight_n == 0)

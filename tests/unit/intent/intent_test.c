@@ -10,7 +10,7 @@
 #include <time.h>
 
 #include "base/rng.h"
-#include "intent/around.h"
+#include "intent/scope.h"
 #include "test_change.h"
 
 static void apply(struct intent *in, struct change *taken)
@@ -556,7 +556,7 @@ static void test_nothing_is_around_the_superseded(void **state)
 {
     (void)state;
     struct test_node n1, n2;
-    struct around around;
+    struct change_scope around;
     test_node_make(&n1, 1);
     test_node_make(&n2, 2);
     struct intent *here = intent_new(), *there = intent_new();
@@ -566,12 +566,12 @@ static void test_nothing_is_around_the_superseded(void **state)
     intent_apply(there, made);
     struct change *edit = test_edit(
         &n2, 2, there, &id, test_object(KIND_SWITCH, "lan", "n1", "{\"stp\":true}"));
-    assert_true(intent_around(here, NULL, edit, &around));
-    around_done(&around);
+    assert_true(change_scope_find(here, NULL, edit, &around));
+    change_scope_done(&around);
     intent_apply(there, edit);
     struct change *gone = test_delete(&n2, 3, there, &id);
     intent_apply(here, gone); /* before the edit */
-    assert_false(intent_around(here, NULL, edit, &around));
+    assert_false(change_scope_find(here, NULL, edit, &around));
     intent_free(here);
     intent_free(there);
     change_free(made);
@@ -592,22 +592,22 @@ static void test_standing_of_an_edit(void **state)
     intent_apply(in, made);
     struct change *waits = test_edit(
         &n1, 2, in, &id, test_object(KIND_SWITCH, "lan", "all", "{\"stp\":true}"));
-    intent_apply_as(in, waits, STANDING_WAITS);
+    intent_apply_as(in, waits, CHANGE_PENDING);
     assert_null(value_get(intent_get(in, &id)->spec, "stp"));
     assert_int_equal(intent_entry(in, &id)->revs_n, 2);
-    assert_int_equal(intent_entry(in, &id)->revs[1]->standing, STANDING_WAITS);
+    assert_int_equal(intent_entry(in, &id)->revs[1]->standing, CHANGE_PENDING);
 
     struct intent *granted = intent_fork(in);
-    intent_apply_as(granted, waits, STANDING_COUNTS);
+    intent_apply_as(granted, waits, CHANGE_COMMITTED);
     assert_non_null(value_get(intent_get(granted, &id)->spec, "stp"));
     assert_int_equal(intent_entry(granted, &id)->revs_n, 1);
-    assert_int_equal(intent_entry(in, &id)->revs[1]->standing, STANDING_WAITS); /* its own */
+    assert_int_equal(intent_entry(in, &id)->revs[1]->standing, CHANGE_PENDING); /* its own */
     intent_free(granted);
 
-    intent_apply_as(in, waits, STANDING_REFUSED);
-    intent_apply_as(in, waits, STANDING_OUT); /* nothing happens */
+    intent_apply_as(in, waits, CHANGE_REFUSED);
+    intent_apply_as(in, waits, CHANGE_DISCARDED); /* nothing happens */
     assert_null(value_get(intent_get(in, &id)->spec, "stp"));
-    assert_int_equal(intent_entry(in, &id)->revs[1]->standing, STANDING_REFUSED);
+    assert_int_equal(intent_entry(in, &id)->revs[1]->standing, CHANGE_REFUSED);
     struct change *next = test_edit(
         &n1, 3, in, &id, test_object(KIND_SWITCH, "lan", "all", "{\"stp\":false}"));
     intent_apply(in, next);
@@ -629,10 +629,10 @@ static void test_standing_of_a_creation(void **state)
     struct intent *in = intent_new();
     struct change *waits = test_create(&n1, 1, test_object(KIND_SWITCH, "lan", "all", "{}"));
     struct change *counts = test_create(&n1, 2, test_object(KIND_SWITCH, "lan", "all", "{}"));
-    intent_apply_as(in, waits, STANDING_WAITS);
+    intent_apply_as(in, waits, CHANGE_PENDING);
     const struct object *o = intent_find(in, KIND_SWITCH, "lan", NULL, NULL);
     assert_non_null(o);
-    assert_int_equal(entry_standing(intent_entry(in, &o->id)), STANDING_WAITS);
+    assert_int_equal(entry_status(intent_entry(in, &o->id)), CHANGE_PENDING);
     intent_apply(in, counts);
     o = intent_find(in, KIND_SWITCH, "lan", NULL, NULL);
     assert_true(ID_EQ(&o->id, &counts->ops[0].object->id));
@@ -658,7 +658,7 @@ static void test_removal_of_a_node_is_final(void **state)
     struct change *removal = test_delete(&n1, 2, in, &id);
     struct change *late = test_edit(
         &n2, 9, in, &id, test_object(KIND_NODE, "n2", "all", "{\"labels\":{\"rack\":\"a\"}}"));
-    intent_apply_as(in, removal, STANDING_WAITS);
+    intent_apply_as(in, removal, CHANGE_PENDING);
     assert_non_null(intent_node(in, "n2")); /* until it is decided */
     intent_apply(in, late);
     intent_apply(in, removal);

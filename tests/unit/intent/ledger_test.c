@@ -112,8 +112,8 @@ static void assert_refused(const struct world *w, int r, enum err_code code, con
 {
     assert_int_equal(r, -(int)code);
     assert_int_equal(w->e.code, code);
-    if (!strstr(w->e.what, word) && !strstr(w->e.why, word) && !strstr(w->e.fix, word))
-        fail_msg("'%s' in none of: %s / %s / %s", word, w->e.what, w->e.why, w->e.fix);
+    if (!strstr(w->e.what, word) && !strstr(w->e.why, word) && !strstr(w->e.fix.text, word))
+        fail_msg("'%s' in none of: %s / %s / %s", word, w->e.what, w->e.why, w->e.fix.text);
 }
 
 /* --- what is claimed --- */
@@ -152,8 +152,8 @@ static void test_claims(void **state)
         assert_string_equal(text, rows[i].expected);
     }
     object_id id = id_of(&w, KIND_SWITCH, "web");
-    assert_memory_equal(ledger_holder(w.l, CLAIM_NAME, "web")->b, id.b, ID_BYTES);
-    assert_null(ledger_holder(w.l, CLAIM_NAME, "a"));
+    assert_memory_equal(ledger_claim_owner(w.l, CLAIM_NAME, "web")->b, id.b, ID_BYTES);
+    assert_null(ledger_claim_owner(w.l, CLAIM_NAME, "a"));
     assert_int_equal(vni_of(&w, "o4"), 100);
     world_close(&w);
 }
@@ -229,7 +229,7 @@ static void test_frees(void **state)
     assert_string_equal(text, "+vni 4098 "); /* not the one that was released */
     delete (&w, KIND_OVERLAY, "b", text);
     assert_true(strstr(text, "-name b ") && strstr(text, "-vni 4097 "));
-    assert_null(ledger_holder(w.l, CLAIM_NAME, "b"));
+    assert_null(ledger_claim_owner(w.l, CLAIM_NAME, "b"));
     create(&w, KIND_SWITCH, "b", "all", "{}", text);
     assert_string_equal(text, "+name b ");
     world_close(&w);
@@ -278,8 +278,8 @@ static void test_handover_in_one_change(void **state)
     assert_int_equal(submit(&w, test_change_end(&w.n1, c), text), 0);
     object_id after = id_of(&w, KIND_OVERLAY, "a");
     assert_memory_not_equal(after.b, id.b, ID_BYTES);
-    assert_memory_equal(ledger_holder(w.l, CLAIM_VNI, "7")->b, after.b, ID_BYTES);
-    assert_memory_equal(ledger_holder(w.l, CLAIM_NAME, "a")->b, after.b, ID_BYTES);
+    assert_memory_equal(ledger_claim_owner(w.l, CLAIM_VNI, "7")->b, after.b, ID_BYTES);
+    assert_memory_equal(ledger_claim_owner(w.l, CLAIM_NAME, "a")->b, after.b, ID_BYTES);
     assert_int_equal(ledger_vni(w.l, &id), 0);
     world_close(&w);
 }
@@ -375,11 +375,11 @@ static void test_settings_of_the_same_change(void **state)
  * needed; ret_slot is the caller's. */
 static bool decide(struct world *w, struct change *c, struct slot *ret_slot)
 {
-    intent_apply_as(w->in, c, ledger_standing(w->l, c));
+    intent_apply_as(w->in, c, ledger_change_status(w->l, c));
     bool needed = ledger_decide(w->l, w->in, c, ret_slot);
     if (needed) {
         assert_int_equal(ledger_apply(w->l, ret_slot, &w->e), 0);
-        intent_apply_as(w->in, c, ledger_standing(w->l, c));
+        intent_apply_as(w->in, c, ledger_change_status(w->l, c));
     }
     return needed;
 }
@@ -400,10 +400,10 @@ static void test_standing_follows_the_slot(void **state)
     struct slot s;
     struct change *one = waiting(&w, test_object(KIND_SWITCH, "lan", "all", "{}"));
     struct change *two = waiting(&w, test_object(KIND_SWITCH, "Lan", "all", "{}"));
-    assert_int_equal(ledger_standing(w.l, one), STANDING_WAITS);
+    assert_int_equal(ledger_change_status(w.l, one), CHANGE_PENDING);
     assert_true(decide(&w, one, &s));
     slot_done(&s);
-    assert_int_equal(ledger_standing(w.l, one), STANDING_COUNTS);
+    assert_int_equal(ledger_change_status(w.l, one), CHANGE_COMMITTED);
     assert_true(decide(&w, two, &s));
     assert_false(s.granted);
     assert_int_equal(s.refusal.reason, REFUSAL_TAKEN);
@@ -412,14 +412,14 @@ static void test_standing_follows_the_slot(void **state)
     assert_int_equal(s.claims.n, 0);
     assert_int_equal(refusal_explain(&s.refusal, w.in, two, &w.e), -ERR_NAME_TAKEN);
     slot_done(&s);
-    assert_int_equal(ledger_standing(w.l, two), STANDING_REFUSED);
+    assert_int_equal(ledger_change_status(w.l, two), CHANGE_REFUSED);
 
     /* What claims nothing needs no slot, unless it says that it waits for one. */
     struct change *local = test_create(&w.n1, 9, test_object(KIND_SWITCH, "own", "n1", "{}"));
     assert_false(ledger_concerns(local));
     assert_false(decide(&w, local, &s));
     slot_done(&s);
-    assert_int_equal(ledger_standing(w.l, local), STANDING_COUNTS);
+    assert_int_equal(ledger_change_status(w.l, local), CHANGE_COMMITTED);
     struct change *polite = waiting(&w, test_object(KIND_SWITCH, "own2", "n1", "{}"));
     assert_true(decide(&w, polite, &s));
     assert_true(s.granted);
@@ -446,10 +446,10 @@ static void test_a_removal_waits_whatever_it_says(void **state)
     change_add_delete(removes, &made->object->id, KIND_NODE, "n2", &made->rev, 1);
     test_change_end(&w.n1, removes);
     assert_int_equal(removes->ops[0].claims, OP_CLAIMS_NOTHING);
-    assert_int_equal(ledger_standing(w.l, removes), STANDING_WAITS);
+    assert_int_equal(ledger_change_status(w.l, removes), CHANGE_PENDING);
     assert_true(decide(&w, removes, &s));
     assert_true(s.granted);
-    assert_int_equal(ledger_standing(w.l, removes), STANDING_COUNTS);
+    assert_int_equal(ledger_change_status(w.l, removes), CHANGE_COMMITTED);
     slot_done(&s);
     change_free(joins);
     change_free(removes);
@@ -504,12 +504,12 @@ static void test_concurrent_edits_keep_what_they_claim(void **state)
     slot_done(&s);
     assert_true(decide(&w, two, &s));
     slot_done(&s);
-    assert_true(ID_EQ(ledger_holder(w.l, CLAIM_VNI, "2"), &id));
-    assert_true(ID_EQ(ledger_holder(w.l, CLAIM_VNI, "3"), &id));
-    assert_null(ledger_holder(w.l, CLAIM_VNI, "1"));
+    assert_true(ID_EQ(ledger_claim_owner(w.l, CLAIM_VNI, "2"), &id));
+    assert_true(ID_EQ(ledger_claim_owner(w.l, CLAIM_VNI, "3"), &id));
+    assert_null(ledger_claim_owner(w.l, CLAIM_VNI, "1"));
     assert_int_equal(ledger_vni_of(w.l, intent_get(w.in, &id)), 3);
     assert_int_equal(edit(&w, KIND_OVERLAY, "x", "x", "all", "{\"vni\":3}", NULL), 0);
-    assert_null(ledger_holder(w.l, CLAIM_VNI, "2"));
+    assert_null(ledger_claim_owner(w.l, CLAIM_VNI, "2"));
     change_free(one);
     change_free(two);
     world_close(&w);

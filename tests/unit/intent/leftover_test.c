@@ -56,7 +56,7 @@ static void each_names_one_command(void **state)
         if (found != (cases[i].node != NULL))
             fail_msg("%zu: %s", i, e.what);
         if (found) {
-            assert_string_equal(e.fix, cases[i].fix);
+            assert_string_equal(e.fix.text, cases[i].fix);
             assert_non_null(strstr(e.what, cases[i].node));
             assert_int_equal(e.code, ERR_NODE_UNKNOWN);
         }

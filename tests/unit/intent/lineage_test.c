@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "intent/around.h"
 #include "intent/lineage.h"
+#include "intent/scope.h"
 #include "test_change.h"
 
 enum { DAY = 86400000 };
@@ -157,7 +157,7 @@ static void test_a_recreated_switch_gets_the_known_ports(void **state)
     for (int round = 0; round < 3; round++) {
         put(here, NULL, lan("all"));
         remove_object(here, &sw);
-        for (int i = 0; round == 1 && i < AROUND_OPS_MAX; i++)
+        for (int i = 0; round == 1 && i < SCOPE_OPS_MAX; i++)
             put(here, NULL, test_object(KIND_LOOPBACK, what("lo%d", i), "n1", "{}"));
         sw = commit(here, round == 2 ? OLD_VERSION : OPERATOR);
         assert_false(needs_put(&port));

@@ -45,13 +45,13 @@ static void test_slots_in_order(void **state)
     assert_int_equal(append(l, &taking, &refused), 0);
     s = (struct slot){.number = 4, .granted = true, .freed = {second, 1, 1}};
     assert_int_equal(append(l, &s, &taking), 0);
-    assert_memory_equal(ledger_holder(l, CLAIM_NAME, "web")->b, a.b, ID_BYTES);
+    assert_memory_equal(ledger_claim_owner(l, CLAIM_NAME, "web")->b, a.b, ID_BYTES);
     assert_int_equal(ledger_vni(l, &a), 12);
 
     struct ledger *f = ledger_fork(l);
     struct slot freeing = {.number = 5, .granted = true, .freed = {first, 2, 2}};
     assert_int_equal(append(f, &freeing, &s), 0);
-    assert_null(ledger_holder(f, CLAIM_NAME, "web"));
+    assert_null(ledger_claim_owner(f, CLAIM_NAME, "web"));
     assert_int_equal(ledger_vni(f, &a), 0);
     assert_int_equal(ledger_vni(l, &a), 12);
     assert_int_equal(ledger_last(l), 4);

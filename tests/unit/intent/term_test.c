@@ -38,7 +38,7 @@ static size_t candidates_of(const char *states, struct candidate *ret)
             .unfit = s == 'c',
             .for_ms = (s == 'y' || s == 'a' ? 9000 : 70000) - i,
             .subnet = s == 'x'};
-        ret[n++].is.seat = s == 's';
+        ret[n++].is.voter_incarnation = s == 's';
     }
     return n;
 }
@@ -78,7 +78,7 @@ static void acceptors_are_chosen(void **state)
                     got.n == want.n;
         for (unsigned k = 0; good && k < want.n; k++)
             good = ID_EQ(&got.v[k].id, &want.v[k].id) &&
-                   got.v[k].seat == (rows[i][1][rows[i][2][k] - '0'] == 's');
+                   got.v[k].voter_incarnation == (rows[i][1][rows[i][2][k] - '0'] == 's');
         if (!good)
             fail_msg("%s with %s should give '%s'", rows[i][0], rows[i][1], rows[i][2]);
     }

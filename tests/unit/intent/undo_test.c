@@ -187,7 +187,7 @@ static void an_object_edited_since_is_stale(void **state)
         ID_TEXT(&later->id), ID_TEXT(&u.c->id));
     assert_string_equal(errs.v[0].what, "switch n1/lan was edited since");
     assert_string_equal(errs.v[0].why, why_);
-    assert_string_equal(errs.v[0].fix, fix_);
+    assert_string_equal(errs.v[0].fix.text, fix_);
     errs_done(&errs);
     expect_documents(&u, true,
         "{\"op\":\"delete\",\"kind\":\"switch\",\"name\":\"wan\",\"node\":\"n1\"}\n"

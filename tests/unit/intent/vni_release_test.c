@@ -33,7 +33,7 @@ static object_id submit(struct change *taken)
         assert_int_equal(ledger_apply(w.l, &s, NULL), 0);
         vni_releases_slot(&w.r, w.l, &s, NULL, w.now);
     }
-    intent_apply_as(w.in, taken, ledger_standing(w.l, taken));
+    intent_apply_as(w.in, taken, ledger_change_status(w.l, taken));
     vni_releases_change(&w.r, w.l, taken, w.now);
     slot_done(&s);
     change_free(taken);

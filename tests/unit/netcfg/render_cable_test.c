@@ -17,7 +17,7 @@ static void expect_note(const struct world *w, size_t i, enum render_outcome out
     assert_true(i < w->notes.n);
     assert_int_equal(w->notes.v[i].outcome, outcome);
     assert_string_equal(w->notes.v[i].reason.what, what_);
-    assert_string_equal(w->notes.v[i].reason.fix, fix_);
+    assert_string_equal(w->notes.v[i].reason.fix.text, fix_);
 }
 
 /* All is made, and waits: the VLAN, and the switch that has it as uplink. */

@@ -46,7 +46,7 @@ static bool expected(const struct validate_case *c, const struct errs *l, bool w
             print_message("    %s\n        {\"%s%s\", \"%s\",\n            \"%s\",\n            "
                           "\"%s\",\n            \"%s\"},\n",
                 c->change, warning ? "W " : "", err_code_text(l->v[i].code), l->v[i].at,
-                l->v[i].what, l->v[i].why, l->v[i].fix);
+                l->v[i].what, l->v[i].why, l->v[i].fix.text);
         all = all && is;
     }
     return all;

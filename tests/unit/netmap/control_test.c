@@ -76,10 +76,10 @@ int __wrap_ioctl(int device, unsigned long request, struct nm_header *h)
 }
 
 #define DONE(call) assert_int_equal(call, 0)
-#define REFUSED(call, code)                             \
-    do {                                                \
-        assert_int_equal(call, -(code));                \
-        assert_true(e.what[0] && e.why[0] && e.fix[0]); \
+#define REFUSED(call, code)                                  \
+    do {                                                     \
+        assert_int_equal(call, -(code));                     \
+        assert_true(e.what[0] && e.why[0] && e.fix.text[0]); \
     } while (0)
 
 static void expect_ports(const char *expected)

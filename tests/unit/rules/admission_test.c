@@ -240,7 +240,7 @@ static void nodes_of_one_name(void **state)
             continue;
         n++;
         assert_int_equal(is->reason.code, ERR_NAME_TAKEN);
-        assert_non_null(strstr(is->reason.fix, "karctl node rename "));
+        assert_non_null(strstr(is->reason.fix.text, "karctl node rename "));
     }
     assert_int_equal(n, 1);
     admission_done(&v);

@@ -54,7 +54,7 @@ static void replica_rebuild(struct cluster *w, struct replica *r)
     r->in = intent_new();
     for (size_t i = 0; i < w->changes_n; i++)
         if (r->has[i])
-            intent_apply_as(r->in, w->changes[i], ledger_standing(r->l, w->changes[i]));
+            intent_apply_as(r->in, w->changes[i], ledger_change_status(r->l, w->changes[i]));
 }
 
 static void replica_take_slot(struct cluster *w, struct replica *r, const struct slot *s)
@@ -64,11 +64,11 @@ static void replica_take_slot(struct cluster *w, struct replica *r, const struct
     while (!ID_EQ(&w->changes[at]->id, &s->change))
         at++;
     const struct change *c = w->changes[at];
-    enum standing was = ledger_standing(r->l, c);
+    enum change_status was = ledger_change_status(r->l, c);
     if (ledger_apply(r->l, s, &e) < 0)
         fail_msg("%s: %s", e.what, e.why);
-    enum standing is = ledger_standing(r->l, c);
-    if (s->removals.n || (was == STANDING_COUNTS && is == STANDING_REFUSED && r->has[at])) {
+    enum change_status is = ledger_change_status(r->l, c);
+    if (s->removals.n || (was == CHANGE_COMMITTED && is == CHANGE_REFUSED && r->has[at])) {
         w->taken_back += s->removals.n == 0;
         replica_rebuild(w, r);
     } else if (r->has[at]) {
@@ -97,7 +97,7 @@ static void acceptor_decide(struct cluster *w, const struct change *c)
 {
     struct replica *r = &w->at[0];
     struct slot s;
-    if (ledger_standing(r->l, c) == STANDING_OUT)
+    if (ledger_change_status(r->l, c) == CHANGE_DISCARDED)
         return;
     if (!ledger_decide(r->l, r->in, c, &s)) {
         slot_done(&s);
@@ -125,7 +125,7 @@ static void replica_take(struct cluster *w, size_t node, size_t change)
     const struct change *c = w->changes[change];
     r->has[change] = true;
     r->seen[w->from[change]] = c->seq;
-    intent_apply_as(r->in, c, ledger_standing(r->l, c));
+    intent_apply_as(r->in, c, ledger_change_status(r->l, c));
     if (node == 0)
         acceptor_decide(w, c);
 }
@@ -296,7 +296,8 @@ static void expect_same_after_restart(struct cluster *w, const struct buf *said)
     for (size_t n = NODES; n-- > 0;)
         for (size_t i = 0; i < w->changes_n; i++)
             if (w->from[i] == n)
-                intent_apply_as(fresh.in, w->changes[i], ledger_standing(fresh.l, w->changes[i]));
+                intent_apply_as(
+                    fresh.in, w->changes[i], ledger_change_status(fresh.l, w->changes[i]));
     verdicts_text(&fresh, &text);
     struct buf all = BUF_INIT;
     buf_add(&all, said->p, said->n);
@@ -367,7 +368,7 @@ static void one_life(struct cluster *w)
     }
     expect_same_after_restart(w, &first);
     for (size_t i = 0; i < w->changes_n; i++)
-        w->out += ledger_standing(w->at[0].l, w->changes[i]) == STANDING_OUT;
+        w->out += ledger_change_status(w->at[0].l, w->changes[i]) == CHANGE_DISCARDED;
     buf_done(&first);
 }
 

@@ -2,9 +2,9 @@
  * ledger grants its claims and admission admits its objects. */
 #include "world_random.h"
 
-#include "intent/around.h"
 #include "intent/diff.h"
 #include "intent/ends.h"
+#include "intent/scope.h"
 #include "intent/undo.h"
 #include "rules/admission.h"
 #include "rules/rules.h"
@@ -83,10 +83,10 @@ static void expect_sentences(const struct errs *l)
     for (size_t i = 0; i < l->n; i++) {
         const struct err *e = &l->v[i];
         assert_true(e->code > 0 && e->code < ERR_COUNT);
-        assert_true(e->what[0] && e->why[0] && e->fix[0]);
+        assert_true(e->what[0] && e->why[0] && e->fix.text[0]);
         assert_int_equal(strncmp(e->at, "/docs/", 6), 0);
         assert_true(e->what[strlen(e->what) - 1] != '.' && e->why[strlen(e->why) - 1] != '.' &&
-                    e->fix[strlen(e->fix) - 1] != '.');
+                    e->fix.text[strlen(e->fix.text) - 1] != '.');
         assert_true(strlen(e->what) < ERR_TEXT_MAX - 1 && strlen(e->why) < ERR_TEXT_MAX - 1);
     }
 }
@@ -237,9 +237,9 @@ static void expect_same_errs(
         const struct err *x = i < whole->n ? &whole->v[i] : &none,
                          *y = i < part->n ? &part->v[i] : &none;
         if (strcmp(x->what, y->what) != 0 || strcmp(x->why, y->why) != 0 ||
-            strcmp(x->fix, y->fix) != 0 || strcmp(x->at, y->at) != 0)
+            strcmp(x->fix.text, y->fix.text) != 0 || strcmp(x->at, y->at) != 0)
             fail_msg("%s of: %s\nof all: %s (%s; %s)\nof what is around: %s (%s; %s)", what_, lines,
-                x->what, x->why, x->fix, y->what, y->why, y->fix);
+                x->what, x->why, x->fix.text, y->what, y->why, y->fix.text);
     }
 }
 
@@ -295,20 +295,20 @@ static bool has_ports_only(const struct change *c)
 }
 
 /* smaller: how many were judged by less than all there is, by the kind of the first object. */
-static void near_change(struct rng *r, struct world *w, size_t smaller[KIND_COUNT])
+static void incremental_change(struct rng *r, struct world *w, size_t smaller[KIND_COUNT])
 {
     struct buf lines = BUF_INIT;
-    struct around around;
+    struct change_scope around;
     near_lines(r, w, &lines);
     struct change *c = world_change(w, buf_cstr(&lines));
-    if (!intent_around(w->in, w->ledger, c, &around)) {
+    if (!change_scope_find(w->in, w->ledger, c, &around)) {
         change_free(c);
         buf_done(&lines);
         return;
     }
     struct intent *after = intent_fork(w->in);
-    struct intent *before_part = intent_part(w->in, &around),
-                  *after_part = intent_part(w->in, &around);
+    struct intent *before_part = intent_of_scope(w->in, &around),
+                  *after_part = intent_of_scope(w->in, &around);
     smaller[c->ops[0].object->kind] += intent_count(before_part) < intent_count(w->in);
     intent_apply(after, c);
     intent_apply(after_part, c);
@@ -318,7 +318,7 @@ static void near_change(struct rng *r, struct world *w, size_t smaller[KIND_COUN
     intent_free(before_part);
     intent_free(after_part);
     intent_free(after);
-    around_done(&around);
+    change_scope_done(&around);
     if (rng_below(r, 2) && (pass || has_ports_only(c))) {
         struct ledger *was = w->ledger;
         w->ledger = ledger;
@@ -345,7 +345,7 @@ static void what_is_around_a_change_judges_it(void **state)
             world_open(&w);
         }
         if (rng_below(&r, 3) == 0)
-            near_change(&r, &w, smaller);
+            incremental_change(&r, &w, smaller);
         else
             one_change(&r, &w, &t);
     }

@@ -40,7 +40,7 @@ static void print_says(const struct err *e, bool warning)
 {
     print_message("        {\"%s%s\", \"%s\",\n            \"%s\",\n            \"%s\",\n"
                   "            \"%s\"},\n",
-        warning ? "W " : "", err_code_text(e->code), e->at, e->what, e->why, e->fix);
+        warning ? "W " : "", err_code_text(e->code), e->at, e->what, e->why, e->fix.text);
 }
 
 static bool is_expected(const struct rules_case *c, const struct err *e, bool warning)
@@ -86,8 +86,8 @@ static size_t count_says(const struct rules_case *c)
 /* Only these wait for a yes (changes/job.c): the others are told when all is done. */
 static bool offers_yes_rightly(const struct err *w)
 {
-    return !strstr(w->fix, "--yes") || w->code == ERR_IN_USE || w->code == ERR_CONFIRM_NEEDED ||
-           w->code == ERR_MANAGEMENT;
+    return !strstr(w->fix.text, "--yes") || w->code == ERR_IN_USE ||
+           w->code == ERR_CONFIRM_NEEDED || w->code == ERR_MANAGEMENT;
 }
 
 /* Every message is expected and every expected one came; prints what is there otherwise. */

@@ -18,7 +18,7 @@ static inline bool says_is(const struct says *s, const struct err *e, bool warni
     bool w = strncmp(s->code, "W ", 2) == 0;
     return w == warning && strcmp(s->code + (w ? 2 : 0), err_code_text(e->code)) == 0 &&
            strcmp(s->at, e->at) == 0 && strcmp(s->what, e->what) == 0 &&
-           strcmp(s->why, e->why) == 0 && strcmp(s->fix, e->fix) == 0;
+           strcmp(s->why, e->why) == 0 && strcmp(s->fix, e->fix.text) == 0;
 }
 
 #endif

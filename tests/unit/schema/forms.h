@@ -82,7 +82,7 @@ static inline struct reading reading_of(const char *text, size_t n)
 /* Whether the refusal says what is wrong, where, why and what to do. */
 static inline bool reading_is_told(const struct reading *r)
 {
-    return r->line > 0 && r->err.what[0] && r->err.why[0] && r->err.fix[0];
+    return r->line > 0 && r->err.what[0] && r->err.why[0] && r->err.fix.text[0];
 }
 
 #endif

@@ -360,7 +360,7 @@ static void refused_by_name(void **state)
             struct reading r = reading_of((const char *)b.p, b.n);
             if (r.objects || !strstr(r.err.what, rows[i].what) || !reading_is_told(&r))
                 fail_msg("%s: %s: %s: %s: %s", schema_kinds[k].name, rows[i].to, r.err.what,
-                    r.err.why, r.err.fix);
+                    r.err.why, r.err.fix.text);
             reading_done(&r);
             buf_done(&b);
         }
@@ -397,7 +397,7 @@ static void check_stray(
         value_free(v);
     } else if (!reading_is_told(&r)) {
         fail_msg("%s: %s: line %u: %s: %s: %s\n%.*s", name, s->what, r.line, r.err.what, r.err.why,
-            r.err.fix, (int)b->n, b->p);
+            r.err.fix.text, (int)b->n, b->p);
     }
     reading_done(&r);
 }

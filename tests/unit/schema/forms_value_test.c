@@ -147,7 +147,7 @@ static void check_spellings(const struct kind_info *k, const struct field *insid
             fail_msg("%s.%s: %s is accepted", k->name, f->name, s->refused[i].text);
         if (!reading_is_told(&r) || !strstr(r.err.why, s->refused[i].why))
             fail_msg("%s.%s: %s: line %u: %s: %s: %s", k->name, f->name, s->refused[i].text, r.line,
-                r.err.what, r.err.why, r.err.fix);
+                r.err.what, r.err.why, r.err.fix.text);
         reading_done(&r);
     }
     reading_done(&usual);

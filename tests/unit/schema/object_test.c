@@ -88,7 +88,7 @@ static void nodes_refused(void **state)
         assert_int_equal(nodes_parse(v, &n, &e), -(int)rows[i].code);
         if (rows[i].what)
             assert_string_equal(e.what, rows[i].what);
-        assert_true(*e.fix);
+        assert_true(*e.fix.text);
         value_free(v);
     }
     struct value *many = value_list();
@@ -275,8 +275,8 @@ static void documents_refused(void **state)
         if (rows[i].why)
             assert_string_equal(errs.v[0].why, rows[i].why);
         if (rows[i].fix)
-            assert_string_equal(errs.v[0].fix, rows[i].fix);
-        assert_true(*errs.v[0].fix);
+            assert_string_equal(errs.v[0].fix.text, rows[i].fix);
+        assert_true(*errs.v[0].fix.text);
         value_free(doc);
         errs_done(&errs);
     }

@@ -332,8 +332,8 @@ static void mistakes(void **state)
         if (mistaken[i].why)
             assert_string_equal(errs.v[0].why, mistaken[i].why);
         if (mistaken[i].fix)
-            assert_string_equal(errs.v[0].fix, mistaken[i].fix);
-        assert_true(*errs.v[0].fix);
+            assert_string_equal(errs.v[0].fix.text, mistaken[i].fix);
+        assert_true(*errs.v[0].fix.text);
         value_free(spec);
         errs_done(&errs);
     }
@@ -371,7 +371,7 @@ static void hostile_texts_are_shown_short(void **state)
     value_set(spec, "a\x1b[2J\n", value_int(1));
     assert_true(schema_check(schema_kind("vlan"), spec, big, &normal, &errs) < 0);
     for (size_t i = 0; i < errs.n; i++) {
-        const char *all[] = {errs.v[i].what, errs.v[i].why, errs.v[i].fix, errs.v[i].at};
+        const char *all[] = {errs.v[i].what, errs.v[i].why, errs.v[i].fix.text, errs.v[i].at};
         for (size_t k = 0; k < ARRAY_LEN(all); k++)
             assert_true(utf8_printable(all[k], strlen(all[k])));
         assert_true(strlen(errs.v[i].what) < 160);
@@ -528,7 +528,7 @@ static void explain_knows_nothing_else(void **state)
         assert_int_equal(schema_explain(rows[i].path, &b, &e), -(int)rows[i].code);
         assert_string_equal(e.what, rows[i].what);
         if (rows[i].fix)
-            assert_string_equal(e.fix, rows[i].fix);
+            assert_string_equal(e.fix.text, rows[i].fix);
         assert_int_equal(b.n, 0);
         buf_done(&b);
     }

@@ -112,7 +112,7 @@ static void wrong_flags(void **state)
         assert_int_equal(r, -(int)rows[i].code);
         assert_string_equal(e.what, rows[i].what);
         if (rows[i].fix)
-            assert_string_equal(e.fix, rows[i].fix);
+            assert_string_equal(e.fix.text, rows[i].fix);
         assert_value(spec, "{'before':1}"); /* nothing changed */
         assert_int_equal(schema_set_from_text(
                              schema_kind(rows[i].kind), spec, rows[i].field, rows[i].text, NULL),

@@ -126,7 +126,7 @@ static bool try_file(const uint8_t *p, size_t n, bool older_is_fine)
     int r = store_lmdb_open(dir.path, &s, &e);
     if (r < 0) {
         bool clear = (r == -ERR_STORE_CORRUPT || r == -ERR_STORE_FORMAT) && e.what[0] && e.why[0] &&
-                     e.fix[0] && strstr(e.what, "kard.mdb");
+                     e.fix.text[0] && strstr(e.what, "kard.mdb");
         if (!clear)
             snprintf(shared->text, sizeof(shared->text), "unclear: %d %s", r, e.what);
         shared->errors++;

@@ -240,7 +240,7 @@ static uint32_t fill(struct store *s, uint32_t number)
             MUST(number - first < 100000);
         }
         MUST(r == -ERR_STORE_FULL && e.code == ERR_STORE_FULL);
-        MUST(strstr(e.what, "no room") && e.why[0] && strstr(e.fix, "make room"));
+        MUST(strstr(e.what, "no room") && e.why[0] && strstr(e.fix.text, "make room"));
     }
     return number - first;
 }
@@ -382,7 +382,7 @@ static void child_no_address_space(void)
     int r;
     while ((r = put_block(s, n, 9000, &e)) == 0)
         MUST(++n < 3000);
-    MUST(r == -ERR_STORE_FULL && strstr(e.fix, "address space") && count_blocks(s) == n);
+    MUST(r == -ERR_STORE_FULL && strstr(e.fix.text, "address space") && count_blocks(s) == n);
     l.rlim_cur = before;
     MUST(setrlimit(RLIMIT_AS, &l) == 0);
     MUST(put_block(s, n++, 9000, &e) == 0 && count_blocks(s) == n);

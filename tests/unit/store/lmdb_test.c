@@ -128,7 +128,7 @@ static void test_second_kard_is_refused(void **state)
     assert_int_equal(store_lmdb_open(dir.path, &other, &e), -ERR_STORE_LOCKED);
     snprintf(pid, sizeof(pid), "pid %ld ", (long)getpid());
     assert_non_null(strstr(e.why, pid));
-    assert_non_null(strstr(e.fix, "systemctl stop kard"));
+    assert_non_null(strstr(e.fix.text, "systemctl stop kard"));
     assert_null(other);
     s->ops->close(s);
     s = open_store(); /* free again */
@@ -239,7 +239,7 @@ static void test_denied(void **state)
         snprintf(below, sizeof(below), "%s/below", dir.path);
         if (setgid(65534) || setuid(65534))
             _exit(2);
-        bool good = store_lmdb_open(below, &s, &e) == -ERR_DENIED && e.what[0] && e.fix[0];
+        bool good = store_lmdb_open(below, &s, &e) == -ERR_DENIED && e.what[0] && e.fix.text[0];
         _exit(good ? 0 : 1);
     }
     int status;
@@ -293,7 +293,7 @@ static void assert_refused(enum err_code code, const char *word)
     struct err e = {0};
     assert_int_equal(store_lmdb_open(dir.path, &s, &e), -(int)code);
     assert_null(s);
-    assert_true(e.what[0] && e.why[0] && e.fix[0]);
+    assert_true(e.what[0] && e.why[0] && e.fix.text[0]);
     if (!strstr(e.what, word) && !strstr(e.why, word))
         fail_msg("'%s' is not in: %s / %s", word, e.what, e.why);
 }

@@ -1,5 +1,5 @@
-/* near.c: see converge/near.h. Owns what was around a change before it. */
-#include "agent/converge/near.h"
+/* incremental.c: see converge/incremental.h. Owns what was around a change before it. */
+#include "agent/converge/incremental.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,14 +10,14 @@
 #include "agent/converge/nic_watch.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/scope_render.h"
 #include "agent/converge/tunnel_pair.h"
-#include "agent/converge/vicinity.h"
 #include "base/mem.h"
-#include "intent/around.h"
+#include "intent/scope.h"
 #include "rules/admission.h"
 
-struct near {
-    struct around around;
+struct incremental {
+    struct change_scope scope;
     struct intent *before; /* what is around the change, without it; NULL: there was none */
     struct ledger *ledger; /* what that held */
     bool elsewhere;        /* something changed that only who was kept out may feel here */
@@ -34,9 +34,9 @@ struct near {
     bool compares; /* a change went its short way since the last comparison */
 };
 
-void near_make(struct agent *a)
+void incremental_make(struct agent *a)
 {
-    a->converge->near = MEM_NEW(struct near);
+    a->converge->incremental = MEM_NEW(struct incremental);
 }
 
 static void after_done(struct after *x)
@@ -48,11 +48,11 @@ static void after_done(struct after *x)
     *x = (struct after){0};
 }
 
-static void forget(struct near *n)
+static void forget(struct incremental *n)
 {
     intent_free(n->before);
     ledger_free(n->ledger);
-    around_done(&n->around);
+    change_scope_done(&n->scope);
     map_done(&n->freed);
     n->freed = MAP_INIT;
     n->before = NULL;
@@ -60,19 +60,19 @@ static void forget(struct near *n)
     n->elsewhere = n->beyond = false;
 }
 
-void near_done(struct agent *a)
+void incremental_done(struct agent *a)
 {
-    forget(a->converge->near);
-    after_done(&a->converge->near->after);
-    buf_done(&a->converge->near->inputs);
-    free(a->converge->near);
+    forget(a->converge->incremental);
+    after_done(&a->converge->incremental->after);
+    buf_done(&a->converge->incremental->inputs);
+    free(a->converge->incremental);
 }
 
 /* --- what changes ----------------------------------------------------------------------------- */
 
-void near_beyond(struct agent *a)
+void incremental_invalidate(struct agent *a)
 {
-    a->converge->near->beyond = true;
+    a->converge->incremental->beyond = true;
 }
 
 /* Whatever the change touches neither stands nor stood here, nor what hangs on it. */
@@ -92,47 +92,47 @@ static bool is_elsewhere(const struct agent *a, const struct change *c)
 }
 
 /* Whether it is what was noted already: a change, and then the slot that grants it. */
-static bool is_noted(const struct near *n, const struct change *c)
+static bool is_noted(const struct incremental *n, const struct change *c)
 {
     size_t i = 0;
-    while (n->before && i < c->ops_n && i < n->around.changed_n &&
-           ID_EQ(&c->ops[i].object->id, &n->around.changed[i]))
+    while (n->before && i < c->ops_n && i < n->scope.changed_n &&
+           ID_EQ(&c->ops[i].object->id, &n->scope.changed[i]))
         i++;
     return n->before && i == c->ops_n;
 }
 
 static void note(struct agent *a, const struct change *c)
 {
-    struct near *n = a->converge->near;
+    struct incremental *n = a->converge->incremental;
     if (n->beyond || is_noted(n, c))
         return;
     if (is_elsewhere(a, c))
         n->elsewhere = true;
-    else if (n->before || !intent_around(a->intent, a->ledger, c, &n->around))
+    else if (n->before || !change_scope_find(a->intent, a->ledger, c, &n->scope))
         n->beyond = true;
     else {
-        n->before = intent_part(a->intent, &n->around);
-        n->ledger = ledger_part(a->ledger, &n->around.ids);
+        n->before = intent_of_scope(a->intent, &n->scope);
+        n->ledger = ledger_part(a->ledger, &n->scope.ids);
     }
 }
 
-void near_change(struct agent *a, const struct change *c)
+void incremental_change(struct agent *a, const struct change *c)
 {
-    enum standing is = ledger_standing(a->ledger, c);
-    if (a->founded && (is == STANDING_COUNTS || is == STANDING_WAITS))
+    enum change_status is = ledger_change_status(a->ledger, c);
+    if (a->founded && (is == CHANGE_COMMITTED || is == CHANGE_PENDING))
         note(a, c);
     else
-        near_beyond(a);
+        incremental_invalidate(a);
 }
 
-void near_slot(struct agent *a, const struct slot *s, const struct change *c)
+void incremental_slot(struct agent *a, const struct slot *s, const struct change *c)
 {
     for (size_t i = 0; i < s->freed.n; i++)
-        map_set(&a->converge->near->freed, s->freed.v[i].holder.b, ID_BYTES, a);
+        map_set(&a->converge->incremental->freed, s->freed.v[i].holder.b, ID_BYTES, a);
     if (!a->founded || !s->granted || s->removals.n)
-        near_beyond(a);
-    else if (!c || ledger_standing(a->ledger, c) == STANDING_COUNTS)
-        a->converge->near->elsewhere = true;
+        incremental_invalidate(a);
+    else if (!c || ledger_change_status(a->ledger, c) == CHANGE_COMMITTED)
+        a->converge->incremental->elsewhere = true;
     else
         note(a, c);
 }
@@ -144,51 +144,52 @@ static void inputs_read(struct agent *a, const struct netstate *part, struct buf
 }
 
 /* Hands it to reconcile. after: taken over. */
-static void begin(struct agent *a, struct intent *after, struct vicinity *v)
+static void begin(struct agent *a, struct intent *after, struct scope_render *v)
 {
-    struct near *n = a->converge->near;
-    struct reconcile_near near = {.names = v->names,
+    struct incremental *n = a->converge->incremental;
+    struct reconcile_incremental incremental = {.names = v->names,
         .is = v->desired,
         .actual = v->actual,
-        .notes = v->notes_is,
+        .notes = v->notes_after,
         .objects = v->objects};
-    part_cut(reconcile_desired(a->converge->reconcile), &v->names, &near.was);
+    link_scope_cut(reconcile_desired(a->converge->reconcile), &v->names, &incremental.was);
     inputs_read(a, &v->actual, &n->inputs);
     n->compares = a->opt.compares;
-    n->live = v->notes_was.live || v->notes_is.live;
-    a->converge->rendered_live |= v->notes_is.live;
+    n->live = v->notes_before.live || v->notes_after.live;
+    a->converge->rendered_live |= v->notes_after.live;
     after_done(&n->after);
-    n->after = (struct after){after, v->verdicts, v->is, v->notes_is};
-    n->after.notes.v = mem_dup(v->notes_is.v, v->notes_is.n * sizeof(*v->notes_is.v));
+    n->after = (struct after){after, v->verdicts, v->after, v->notes_after};
+    n->after.notes.v = mem_dup(v->notes_after.v, v->notes_after.n * sizeof(*v->notes_after.v));
     v->verdicts = (struct verdicts){0};
-    v->is = (struct netstate){0};
+    v->after = (struct netstate){0};
     v->names = (struct link_names){0};
     v->desired = v->actual = (struct netstate){0};
-    v->notes_is = (struct render_notes){0};
+    v->notes_after = (struct render_notes){0};
     v->objects = MAP_INIT;
-    converge_feed(a, &(struct reconcile_event){.type = RE_NEAR, .near = &near});
+    converge_feed(
+        a, &(struct reconcile_event){.type = RE_INCREMENTAL, .incremental = &incremental});
 }
 
-static bool moved(struct agent *a, struct near *n, struct intent *after)
+static bool moved(struct agent *a, struct incremental *n, struct intent *after)
 {
-    struct vicinity v;
-    bool near = vicinity_open(a, n->before, n->ledger, after, a->ledger, true, &v);
-    if (near) {
-        agent_trial_moved(a);
+    struct scope_render v;
+    bool incremental = scope_render_open(a, n->before, n->ledger, after, a->ledger, true, &v);
+    if (incremental) {
+        incoming_preflight_changed(a);
         admission_renew(a->verdicts, &v.objects, &v.verdicts);
-        agent_fact_objects(a, n->around.changed, n->around.changed_n);
+        agent_fact_objects(a, n->scope.changed, n->scope.changed_n);
         begin(a, after, &v);
-        agent_hold_moved(a);
-        agent_hold_rendered(a, reconcile_notes(a->converge->reconcile));
+        tunnel_pair_changed(a);
+        tunnel_pair_rendered(a, reconcile_notes(a->converge->reconcile));
     } else {
         intent_free(after);
     }
-    vicinity_done(&v);
-    return near;
+    scope_render_done(&v);
+    return incremental;
 }
 
 /* What has no claim any more is gone, or will be when its deletion or its edit is here, too. */
-static bool takes_away(const struct agent *a, const struct near *n)
+static bool takes_away(const struct agent *a, const struct incremental *n)
 {
     const void *id;
     bool takes = false;
@@ -197,18 +198,18 @@ static bool takes_away(const struct agent *a, const struct near *n)
     return takes;
 }
 
-bool near_moved(struct agent *a)
+bool incremental_try(struct agent *a)
 {
-    struct near *n = a->converge->near;
-    bool near = !n->beyond && (n->before || n->elsewhere) && !takes_away(a, n);
+    struct incremental *n = a->converge->incremental;
+    bool incremental = !n->beyond && (n->before || n->elsewhere) && !takes_away(a, n);
     if (n->elsewhere && a->verdicts->by_id.n) /* reasons may name what is called otherwise now */
-        near = false;
-    if (near && n->before)
-        near = moved(a, n, intent_part(a->intent, &n->around));
-    else if (near)
+        incremental = false;
+    if (incremental && n->before)
+        incremental = moved(a, n, intent_of_scope(a->intent, &n->scope));
+    else if (incremental)
         a->converge->quiet = false;
     forget(n);
-    return near;
+    return incremental;
 }
 
 /* --- the kernel ------------------------------------------------------------------------------- */
@@ -216,7 +217,7 @@ bool near_moved(struct agent *a)
 /* Whether the host is another one now than that for which was rendered. */
 static bool host_moved(struct agent *a, const struct netstate *part)
 {
-    struct near *n = a->converge->near;
+    struct incremental *n = a->converge->incremental;
     struct buf now = BUF_INIT;
     inputs_read(a, part, &now);
     bool same = now.n == n->inputs.n && memcmp(now.p, n->inputs.p, now.n) == 0;
@@ -227,11 +228,11 @@ static bool host_moved(struct agent *a, const struct netstate *part)
 /* Whether as much is wanted of these links as before they were changed. */
 static bool wants_the_same(struct agent *a, const struct netstate *part)
 {
-    const struct after *was = &a->converge->near->after;
+    const struct after *was = &a->converge->incremental->after;
     struct netstate desired;
     struct render_notes notes;
     converge_render(a, was->in, a->ledger, &was->verdicts, part, &desired, &notes);
-    part_drop_host_rows(&desired);
+    link_scope_drop_host_rows(&desired);
     bool same = netstate_equal(&desired, &was->desired) && render_notes_equal(&notes, &was->notes);
     netstate_done(&desired);
     render_notes_done(&notes);
@@ -257,31 +258,31 @@ static int look(struct agent *a, struct netstate *ret, bool *ret_more)
 static void answer(struct agent *a, struct netstate *part, bool more)
 {
     struct converge *g = a->converge;
-    watch_nics(a, reconcile_actual_near(g->reconcile), part);
-    lost_nics_kernel(a, reconcile_actual_near(g->reconcile), part);
-    strangers_renew(&g->strangers, reconcile_names(g->reconcile), part);
+    watch_nics(a, reconcile_actual_in_scope(g->reconcile), part);
+    lost_nics_kernel(a, reconcile_actual_in_scope(g->reconcile), part);
+    foreign_links_renew(&g->foreign_links, reconcile_names(g->reconcile), part);
     g->fresh_actual = !more;
     if (more)
         converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
     converge_feed(a, &(struct reconcile_event){.type = RE_ACTUAL, .state = part});
 }
 
-int near_look(struct agent *a)
+int incremental_look(struct agent *a)
 {
-    struct near *n = a->converge->near;
+    struct incremental *n = a->converge->incremental;
     struct netstate part = {0};
     bool more = false;
     if (!reconcile_names(a->converge->reconcile))
         return 0;
     int r = look(a, &part, &more);
     bool moved = r == 0 && host_moved(a, &part);
-    bool near = r == 0 && ((!moved && !n->live) || wants_the_same(a, &part));
-    if (near)
+    bool incremental = r == 0 && ((!moved && !n->live) || wants_the_same(a, &part));
+    if (incremental)
         answer(a, &part, more || moved);
     else if (r == 0)
         reconcile_widen(a->converge->reconcile);
     netstate_done(&part);
-    return r < 0 ? r : near;
+    return r < 0 ? r : incremental;
 }
 
 /* --- for tests -------------------------------------------------------------------------------- */
@@ -334,9 +335,9 @@ static void compare_verdicts(const struct agent *a, const struct verdicts *whole
     }
 }
 
-void near_compare(struct agent *a)
+void incremental_compare(struct agent *a)
 {
-    struct near *n = a->converge->near;
+    struct incremental *n = a->converge->incremental;
     struct netstate actual = {0}, desired;
     struct render_notes notes;
     struct verdicts verdicts;

@@ -1,16 +1,17 @@
-/* seat.h: whether this node's store still holds every promise that it made as an acceptor.
+/* voter_incarnation.h: whether this node's store still holds every promise that it made as an
+ * acceptor.
  *
  * An acceptor sends a mark with its probes and ballot messages: how far its store has come. Members
  * show it the greatest mark of its other starts. One beyond where this start began proves a backup,
  * or a copy on another host. The node then draws a new seat, and is not seated until a slot names
  * it with that seat (intent/ballot.h). */
-#ifndef KAR_AGENT_LEDGER_SEAT_H
-#define KAR_AGENT_LEDGER_SEAT_H
+#ifndef KAR_AGENT_LEDGER_VOTER_INCARNATION_H
+#define KAR_AGENT_LEDGER_VOTER_INCARNATION_H
 
 #include "agent/members.h"
 #include "agent/state.h"
 
-struct seat {
+struct voter_incarnation {
     uint64_t number;                 /* 0 until the first restore */
     uint64_t writes, writes_durable; /* of pledges */
     bool unsaved;
@@ -23,22 +24,22 @@ struct seat {
     time_ms fork_shown_until; /* a member has another slot under one of our numbers */
 };
 
-void seat_make(struct agent *a);
+void voter_incarnation_make(struct agent *a);
 /* After changes and slots. Errors: ERR_STORE_*. */
-int seat_load(struct agent *a, struct err *e);
+int voter_incarnation_load(struct agent *a, struct err *e);
 /* Gossip begins. */
-void seat_begin(struct agent *a);
+void voter_incarnation_begin(struct agent *a);
 /* Counts one more write, and adds the record to the batch. */
-void seat_save(struct agent *a, struct store_batch *b);
+void voter_incarnation_save(struct agent *a, struct store_batch *b);
 /* The store is an old one. */
-void seat_give_up(struct agent *a);
+void voter_incarnation_give_up(struct agent *a);
 
-struct mark seat_mark(const struct agent *a);
+struct mark voter_incarnation_mark(const struct agent *a);
 /* A mark of ours that a member shows back. One that we did not make is ignored. */
-void seat_check(struct agent *a, const struct mark *shown);
+void voter_incarnation_check(struct agent *a, const struct mark *shown);
 /* A member's own mark. */
-void seat_note(struct member *m, const struct mark *its);
+void voter_incarnation_note(struct cluster_member *m, const struct mark *its);
 /* Whether it is below one of another start of that member. */
-bool seat_is_behind(const struct member *m, const struct mark *its);
+bool voter_incarnation_is_behind(const struct cluster_member *m, const struct mark *its);
 
 #endif

@@ -1,6 +1,6 @@
-/* render_hold.c: what a left-out object has in the kernel already stays as it is found: a verdict
- * never removes what runs, except a tunnel whose overlay has lost its VNI. A port leaves a bridge
- * that has passed to another object. */
+/* render_preserve.c: what a left-out object has in the kernel already stays as it is found: a
+ * verdict never removes what runs, except a tunnel whose overlay has lost its VNI. A port leaves a
+ * bridge that has passed to another object. */
 #include <string.h>
 
 #include "base/mem.h"
@@ -10,7 +10,7 @@
 #include "netcfg/rows/row.h"
 
 /* The rows of a link, as they are, on behalf of its owner. */
-static void hold_rows(struct renderer *r, const struct netlink *l)
+static void preserve_rows(struct renderer *r, const struct netlink *l)
 {
     for (enum row_kind k = 0; k < ROW_KINDS; k++) {
         bool (*is_preserved)(const void *) = row_type(k)->is_preserved;
@@ -22,7 +22,8 @@ static void hold_rows(struct renderer *r, const struct netlink *l)
 }
 
 /* Interfaces that the kernel has in a bridge that is held stay there. */
-static void hold_uplinks(struct renderer *r, const struct netlink *bridge, const object_id *owner)
+static void preserve_uplinks(
+    struct renderer *r, const struct netlink *bridge, const object_id *owner)
 {
     const struct netstate *s = r->host->actual;
     for (size_t i = 0; i < s->links.n; i++) {
@@ -111,14 +112,14 @@ static void evict_guests(struct renderer *r, const struct object *port)
         bridge->evicts = true;
 }
 
-void render_hold(struct renderer *r, const struct object *o)
+void render_preserve(struct renderer *r, const struct object *o)
 {
     const struct netstate *s = r->host->actual;
     r->notes->live = true;
     if (o->kind == KIND_PORT)
         evict_guests(r, o);
-    if (netcfg_of(o->kind)->hold != NULL)
-        netcfg_of(o->kind)->hold(r, o);
+    if (netcfg_of(o->kind)->preserve != NULL)
+        netcfg_of(o->kind)->preserve(r, o);
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *l = &s->links.v[i];
         if (!l->ours || !ID_EQ(&l->owner, &o->id) || render_find(r, l->name) != NULL ||
@@ -129,10 +130,10 @@ void render_hold(struct renderer *r, const struct object *o)
         if (o->kind == KIND_PORT && has_lost_bridge(r, o, l))
             netlink_set_name(held, NA_MASTER, "");
         else
-            hold_rows(r, l);
+            preserve_rows(r, l);
         if (l->kind == LINK_VLAN) /* which is up only above one that is */
             render_keep_loan(r, o, netlink_name(l, NA_PARENT), NA_UP);
         if (l->kind == LINK_BRIDGE)
-            hold_uplinks(r, l, &o->id);
+            preserve_uplinks(r, l, &o->id);
     }
 }

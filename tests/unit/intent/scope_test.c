@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "intent/around.h"
+#include "intent/scope.h"
 #include "test_change.h"
 
 /* On the object's own node and on every other one. */
@@ -26,16 +26,16 @@ static void test_undeclared_fields_take_the_full_path(void **state)
     };
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct test_node n1;
-        struct around around;
+        struct change_scope around;
         test_node_make(&n1, 1);
         struct intent *in = intent_new();
         struct object *o = test_object(cases[i].kind, "lan", "n1", cases[i].spec);
         if (cases[i].newer_field != NULL)
             value_set_text(o->spec, cases[i].newer_field, "web");
         struct change *c = test_create(&n1, 1, o);
-        assert_int_equal(intent_around(in, NULL, c, &around), cases[i].incremental);
+        assert_int_equal(change_scope_find(in, NULL, c, &around), cases[i].incremental);
         assert_int_equal(intent_is_elsewhere(in, c->ops[0].object, "n2"), cases[i].incremental);
-        around_done(&around);
+        change_scope_done(&around);
         change_free(c);
         intent_free(in);
     }

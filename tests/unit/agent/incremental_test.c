@@ -1,6 +1,6 @@
-/* near_test.c: small changes are judged and carried out among the links around them. Whether the
- * whole gives the same the agent itself compares here (agent_options.compares); that they do go the
- * short way is counted. */
+/* incremental_test.c: small changes are judged and carried out among the links around them. Whether
+ * the whole gives the same the agent itself compares here (agent_options.compares); that they do go
+ * the short way is counted. */
 #include "test_agent.h"
 
 #include "base/rng.h"

@@ -1,10 +1,10 @@
-/* around.c: the walk from what a change touches to all that may decide about it, or feel it.
+/* scope.c: the walk from what a change touches to all that may decide about it, or feel it.
  *
  *     port ── hangs on ──► switch ── above it: all its ports, VLANs, what stands on those …
  *                            └── below it: its uplink, what that stands on …, and who else names it
  *
  * Goes by names, each once in each direction, so that a switch with many ports is walked once. */
-#include "intent/around.h"
+#include "intent/scope.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,7 +31,7 @@ struct walk {
     const struct ledger *l;
     const char *node;
     const struct value *roles; /* of the node, where it has some */
-    struct around *ret;
+    struct change_scope *ret;
     struct map seen; /* a way and a name that was gone */
     struct {
         struct step *v;
@@ -57,7 +57,7 @@ static const char *node_each(const struct intent *in, const struct object *o, si
 }
 
 static struct walk walk_on(
-    const struct intent *in, const struct ledger *l, const char *node, struct around *ret)
+    const struct intent *in, const struct ledger *l, const char *node, struct change_scope *ret)
 {
     const struct object *o = intent_node(in, node);
     const struct value *roles = o ? value_get(o->spec, "roles") : NULL;
@@ -103,7 +103,7 @@ static bool has_name(const struct walk *w, const struct object *o, const char *n
     return ifname_same(o->name, name) || ifname_same(meant(w, o->name), name);
 }
 
-static void add(struct around *a, const object_id *id)
+static void add(struct change_scope *a, const object_id *id)
 {
     map_set(&a->ids, id->b, sizeof(id->b), a);
 }
@@ -122,7 +122,7 @@ static void add_named(void *ctx, const struct object *o)
 static void claimed(void *ctx, enum claim_type type, const char *key)
 {
     struct walk *w = ctx;
-    const object_id *id = w->l ? ledger_holder(w->l, type, key) : NULL;
+    const object_id *id = w->l ? ledger_claim_owner(w->l, type, key) : NULL;
     const struct object *holder = id ? intent_get(w->in, id) : NULL;
     mentions_each_claim(w->in, type, key, add_named, w);
     if (holder)
@@ -213,7 +213,7 @@ static void walk_from(struct walk *w, const struct object *o)
         w->step = &s;
         mentions_each(w->in, w->node, s.name, hangs_on, w);
     }
-    while (w->steps.n && w->ret->ids.n <= AROUND_OBJECTS_MAX) {
+    while (w->steps.n && w->ret->ids.n <= SCOPE_OBJECTS_MAX) {
         const struct step s = w->steps.v[--w->steps.n];
         step_go(w, &s);
     }
@@ -237,7 +237,7 @@ static bool is_addressed(const struct object *o)
  * their routers, tunnels their ends on this node and on others. */
 static bool moves_ways(const struct intent *in, const struct object *o, const char *node)
 {
-    return is_addressed(o) && count(in, node, K_WAYFINDERS);
+    return is_addressed(o) && count(in, node, K_ROUTED);
 }
 
 /* Whether an end of the tunnel is on a loopback that has a whole subnet: all routes of that node
@@ -250,7 +250,7 @@ static bool depends_on_routes(const struct intent *in, const struct object *tunn
     for (size_t i = 0; i < ends.n && !depends; i++) {
         const struct end *e = &ends.v[i];
         const struct object *by = end_carrier(in, e);
-        depends = by && !(K_LEADS_OUT & 1u << by->kind) && e->net.ip.family &&
+        depends = by && !(K_WITH_GATEWAY & 1u << by->kind) && e->net.ip.family &&
                   e->net.len < ip_bits(&e->net.ip);
     }
     ends_done(&ends);
@@ -261,7 +261,7 @@ static bool depends_on_routes(const struct intent *in, const struct object *tunn
  * depends on them. A field of a newer version declares nothing. */
 static bool is_scoped(const struct object *o)
 {
-    bool scoped = K_NEAR & 1u << o->kind;
+    bool scoped = K_INCREMENTAL & 1u << o->kind;
     for (size_t i = 0; scoped && value_is(o->spec, VALUE_MAP) && i < o->spec->n; i++) {
         const struct field *f = schema_field(schema_kinds[o->kind].fields, o->spec->keys[i]);
         scoped = f != NULL && f->flags & FIELD_SCOPED;
@@ -269,13 +269,13 @@ static bool is_scoped(const struct object *o)
     return scoped;
 }
 
-static bool is_near(const struct intent *in, const struct object *o)
+static bool is_incremental(const struct intent *in, const struct object *o)
 {
-    bool near = is_scoped(o) && !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
+    bool incremental = is_scoped(o) && !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
     const char *node;
-    for (size_t i = 0; near && (node = node_each(in, o, &i));)
-        near = !moves_ways(in, o, node);
-    return near;
+    for (size_t i = 0; incremental && (node = node_each(in, o, &i));)
+        incremental = !moves_ways(in, o, node);
+    return incremental;
 }
 
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node)
@@ -284,29 +284,29 @@ bool intent_is_elsewhere(const struct intent *in, const struct object *o, const 
     return is && !moves_ways(in, o, node);
 }
 
-static bool around_object(
-    const struct intent *in, const struct ledger *l, const struct object *o, struct around *ret)
+static bool scope_object(const struct intent *in, const struct ledger *l, const struct object *o,
+    struct change_scope *ret)
 {
     const char *node;
     size_t nodes = 0;
-    bool near = is_near(in, o);
-    for (size_t i = 0; near && (node = node_each(in, o, &i)); nodes++) {
+    bool incremental = is_incremental(in, o);
+    for (size_t i = 0; incremental && (node = node_each(in, o, &i)); nodes++) {
         struct walk w = walk_on(in, l, node, ret);
         walk_from(&w, o);
         map_done(&w.seen);
         free(w.steps.v);
-        near = ret->ids.n <= AROUND_OBJECTS_MAX;
+        incremental = ret->ids.n <= SCOPE_OBJECTS_MAX;
     }
-    return near && nodes > 0; /* what stands nowhere may have its name anywhere */
+    return incremental && nodes > 0; /* what stands nowhere may have its name anywhere */
 }
 
 /* Every revision of what is there: another one may come to stand for it. */
-static bool around_entry(
-    const struct intent *in, const struct ledger *l, const object_id *id, struct around *ret)
+static bool scope_entry(
+    const struct intent *in, const struct ledger *l, const object_id *id, struct change_scope *ret)
 {
     const struct entry *e = intent_entry(in, id);
     for (size_t i = 0; e && i < e->revs_n; i++)
-        if (e->revs[i]->type == OP_PUT && !around_object(in, l, e->revs[i]->object, ret))
+        if (e->revs[i]->type == OP_PUT && !scope_object(in, l, e->revs[i]->object, ret))
             return false;
     return true;
 }
@@ -370,7 +370,7 @@ static bool may_be_too_many(const struct intent *in, const struct change *c)
 
 /* The addresses of what it stands on may move onto a switch, and back. */
 static bool moves_ways_around(
-    const struct intent *in, const struct change *c, const struct around *a)
+    const struct intent *in, const struct change *c, const struct change_scope *a)
 {
     const void *id;
     const char *node;
@@ -380,7 +380,7 @@ static bool moves_ways_around(
         const struct object *o = c->ops[i].type == OP_PUT ? c->ops[i].object : was;
         bool may = o && K_ADDRESSED & 1u << o->kind;
         for (size_t k = 0; may && !ways && (node = node_each(in, o, &k));)
-            ways = count(in, node, K_WAYFINDERS);
+            ways = count(in, node, K_ROUTED);
     }
     for (size_t i = 0; ways && map_each(&a->ids, &i, &id, NULL, NULL);) {
         const struct object *o = intent_get(in, id);
@@ -391,7 +391,7 @@ static bool moves_ways_around(
 }
 
 /* What the back end of a fast switch is to do is planned from all objects of its node. */
-static bool reaches_vale(const struct intent *in, const struct around *a)
+static bool reaches_vale(const struct intent *in, const struct change_scope *a)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each(in, KIND_VALE, &i));)
@@ -400,33 +400,34 @@ static bool reaches_vale(const struct intent *in, const struct around *a)
     return false;
 }
 
-bool intent_around(
-    const struct intent *in, const struct ledger *l, const struct change *c, struct around *ret)
+bool change_scope_find(const struct intent *in, const struct ledger *l, const struct change *c,
+    struct change_scope *ret)
 {
-    bool near = c->ops_n > 0 && c->ops_n <= AROUND_OPS_MAX && !may_be_too_many(in, c);
-    *ret = (struct around){0};
-    for (size_t i = 0; near && i < c->ops_n; i++) {
+    bool incremental = c->ops_n > 0 && c->ops_n <= SCOPE_OPS_MAX && !may_be_too_many(in, c);
+    *ret = (struct change_scope){0};
+    for (size_t i = 0; incremental && i < c->ops_n; i++) {
         const struct op *op = &c->ops[i];
         object_id id = op->object->id;
-        near = op->claims != OP_CLAIMS_PROVISIONAL && K_NEAR & 1u << op->object->kind &&
-               !intent_superseded(in, op) && /* which a part would not know */
-               !becomes_local(in, op) && around_entry(in, l, &id, ret) &&
-               !moves_host_rows(in, op) &&
-               (op->type == OP_DELETE || around_object(in, l, op->object, ret));
+        incremental = op->claims != OP_CLAIMS_PROVISIONAL &&
+                      K_INCREMENTAL & 1u << op->object->kind &&
+                      !intent_superseded(in, op) && /* which a part would not know */
+                      !becomes_local(in, op) && scope_entry(in, l, &id, ret) &&
+                      !moves_host_rows(in, op) &&
+                      (op->type == OP_DELETE || scope_object(in, l, op->object, ret));
         add(ret, &id);
-        if (near)
+        if (incremental)
             ret->changed[ret->changed_n++] = id;
     }
-    near = near && !moves_ways_around(in, c, ret) && !reaches_vale(in, ret);
-    if (!near)
-        around_done(ret);
-    return near;
+    incremental = incremental && !moves_ways_around(in, c, ret) && !reaches_vale(in, ret);
+    if (!incremental)
+        change_scope_done(ret);
+    return incremental;
 }
 
-void around_done(struct around *a)
+void change_scope_done(struct change_scope *a)
 {
     map_done(&a->ids);
-    *a = (struct around){0};
+    *a = (struct change_scope){0};
 }
 
 /* --- names ------------------------------------------------------------------------------------ */

@@ -1,4 +1,4 @@
-/* reconcile_near.c: a small change is carried out among the links around it.
+/* reconcile_incremental.c: a small change is carried out among the links around it.
  *
  * Owns the rest meanwhile. The states that the machine works on are those of a few links, so that
  * all its steps are as they are and cost little; at the end they are put back into the whole. */
@@ -49,16 +49,16 @@ static void notes_replace(
 /* The loans of the links that are looked at stay, the others go aside. */
 static void loans_part(struct reconcile *r, struct aside *a)
 {
-    struct borrowed near = {0};
+    struct borrowed incremental = {0};
     for (size_t i = 0; i < r->loans.n; i++)
-        borrowed_add(
-            link_names_have(&a->names, r->loans.v[i].link) ? &near : &a->loans, &r->loans.v[i]);
+        borrowed_add(link_names_have(&a->names, r->loans.v[i].link) ? &incremental : &a->loans,
+            &r->loans.v[i]);
     borrowed_done(&r->loans);
-    r->loans = near;
+    r->loans = incremental;
 }
 
-void reconcile_near_begin(
-    struct reconcile *r, struct reconcile_near *n, time_ms now, struct reconcile_actions *out)
+void reconcile_incremental_begin(struct reconcile *r, struct reconcile_incremental *n, time_ms now,
+    struct reconcile_actions *out)
 {
     struct aside *a = MEM_NEW(struct aside);
     assert(reconcile_is_still(r));
@@ -68,7 +68,7 @@ void reconcile_near_begin(
         .guests = r->guests,
         .names = n->names,
         .objects = n->objects};
-    bool fits = part_replace(&a->desired, &n->was, &n->is);
+    bool fits = link_scope_replace(&a->desired, &n->was, &n->is);
     assert(fits);
     (void)fits;
     notes_replace(&a->notes, &a->objects, &n->notes);
@@ -83,7 +83,7 @@ void reconcile_near_begin(
     r->desired_is_verified = false;
     r->settle_due = true;
     r->round = 0;
-    *n = (struct reconcile_near){0};
+    *n = (struct reconcile_incremental){0};
     reconcile_go(r, RS_DUMP); /* what a dump would tell came with it */
     reconcile_compare(r, now, out);
 }
@@ -96,7 +96,7 @@ static void verified_whole(struct reconcile *r)
     struct netstate whole = {0};
     if (!r->desired_is_verified && r->verified.links.sorted) {
         netstate_copy(&whole, &r->aside->desired);
-        part_replace(&whole, &r->desired, &r->verified);
+        link_scope_replace(&whole, &r->desired, &r->verified);
     }
     netstate_done(&r->verified);
     r->verified = whole;
@@ -109,8 +109,8 @@ void reconcile_widen(struct reconcile *r)
     if (a == NULL)
         return;
     verified_whole(r);
-    part_cut(&a->actual, &a->names, &was);
-    bool fits = part_replace(&a->actual, &was, &r->actual);
+    link_scope_cut(&a->actual, &a->names, &was);
+    bool fits = link_scope_replace(&a->actual, &was, &r->actual);
     assert(fits);
     (void)fits;
     netstate_done(&was);
@@ -142,7 +142,7 @@ bool reconcile_is_still(const struct reconcile *r)
            !r->journal_stands && r->wake_at == TIME_NEVER;
 }
 
-const struct map *reconcile_near_objects(const struct reconcile *r)
+const struct map *reconcile_incremental_objects(const struct reconcile *r)
 {
     return r->aside != NULL ? &r->aside->objects : NULL;
 }
@@ -162,7 +162,7 @@ const struct netstate *reconcile_actual(const struct reconcile *r)
     return r->aside != NULL ? &r->aside->actual : &r->actual;
 }
 
-const struct netstate *reconcile_actual_near(const struct reconcile *r)
+const struct netstate *reconcile_actual_in_scope(const struct reconcile *r)
 {
     return &r->actual;
 }

@@ -1,5 +1,5 @@
-/* vicinity.c: see converge/vicinity.h. */
-#include "agent/converge/vicinity.h"
+/* scope_render.c: see converge/scope_render.h. */
+#include "agent/converge/scope_render.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "base/mem.h"
-#include "intent/around.h"
+#include "intent/scope.h"
 #include "rules/admission.h"
 
 static void add_name(void *ctx, const char *name)
@@ -31,7 +31,7 @@ static void add_management(
 }
 
 /* The loans of these links, and the bridges to which they may be given back. */
-static void add_loans(const struct agent *a, const struct netstate *actual, struct vicinity *v)
+static void add_loans(const struct agent *a, const struct netstate *actual, struct scope_render *v)
 {
     const struct borrowed *from = &a->converge->loans;
     for (size_t i = 0; i < from->n; i++)
@@ -40,7 +40,7 @@ static void add_loans(const struct agent *a, const struct netstate *actual, stru
     for (size_t i = 0; i < v->loans.n; i++)
         if (v->loans.v[i].attr == NA_MASTER)
             link_names_add(&v->names, v->loans.v[i].prior.s);
-    part_close(&v->names, actual, &a->converge->strangers, false);
+    link_scope_close(&v->names, actual, &a->converge->foreign_links, false);
 }
 
 static bool same_verdict(const struct verdict *x, const struct verdict *y)
@@ -72,9 +72,10 @@ static bool any_lost_provisional(const struct verdicts *judged)
 
 /* The same of what rendering had to say of them. What was left out may have a link under any name.
  */
-static bool notes_hold(const struct agent *a, const struct vicinity *v)
+static bool notes_hold(const struct agent *a, const struct scope_render *v)
 {
-    const struct render_notes *all = reconcile_notes(a->converge->reconcile), *was = &v->notes_was;
+    const struct render_notes *all = reconcile_notes(a->converge->reconcile),
+                              *was = &v->notes_before;
     size_t at = 0;
     for (size_t i = 0; i < all->n; i++) {
         const struct render_note *n = &all->v[i];
@@ -91,7 +92,7 @@ static bool notes_hold(const struct agent *a, const struct vicinity *v)
     return at == was->n;
 }
 
-static bool has_notes_outside(const struct agent *a, const struct vicinity *v)
+static bool has_notes_outside(const struct agent *a, const struct scope_render *v)
 {
     const struct render_notes *all = reconcile_notes(a->converge->reconcile);
     for (size_t i = 0; i < all->n; i++)
@@ -102,7 +103,7 @@ static bool has_notes_outside(const struct agent *a, const struct vicinity *v)
 
 /* An object that was left out keeps its links where they are, which the intent no longer tells:
  * whether such a link hangs on the part from outside. */
-static bool has_leftovers(const struct agent *a, const struct vicinity *v)
+static bool has_leftovers(const struct agent *a, const struct scope_render *v)
 {
     static const enum netattr below[] = {NA_MASTER, NA_PARENT};
     const struct netstate *actual = reconcile_actual(a->converge->reconcile);
@@ -129,7 +130,7 @@ static bool is_still(const struct agent *a)
     const struct converge *g = a->converge;
     return a->founded && g->fresh_actual && converge_is_quiet(a) &&
            reconcile_is_still(g->reconcile) && !agent_paused(a) && !boot_is_waiting(a) &&
-           !agent_trials_refused(a) && !a->baseline->rolled_back;
+           !incoming_preflights_refused(a) && !a->baseline->rolled_back;
 }
 
 static void add_objects(const struct agent *a, const struct intent *part, struct map *ret)
@@ -150,59 +151,62 @@ static bool takes(const struct agent *a, const struct intent *part)
     return false;
 }
 
-static void cut(
-    struct agent *a, const struct intent *before, const struct intent *after, struct vicinity *v)
+static void cut(struct agent *a, const struct intent *before, const struct intent *after,
+    struct scope_render *v)
 {
     const struct converge *g = a->converge;
     const struct netstate *actual = reconcile_actual(g->reconcile);
     add_management(a, actual, &v->names);
     intent_ifnames(before, a->node, add_name, &v->names);
     intent_ifnames(after, a->node, add_name, &v->names);
-    part_close(&v->names, actual, &g->strangers, takes(a, before) || takes(a, after));
+    link_scope_close(&v->names, actual, &g->foreign_links, takes(a, before) || takes(a, after));
     add_loans(a, actual, v);
-    part_cut(actual, &v->names, &v->actual);
-    part_cut(reconcile_desired(g->reconcile), &v->names, &v->desired);
+    link_scope_cut(actual, &v->names, &v->actual);
+    link_scope_cut(reconcile_desired(g->reconcile), &v->names, &v->desired);
     add_objects(a, before, &v->objects);
     add_objects(a, after, &v->objects);
 }
 
-bool vicinity_open(struct agent *a, const struct intent *before, const struct ledger *held,
-    const struct intent *after, const struct ledger *holds, bool accepted, struct vicinity *ret)
+bool scope_render_open(struct agent *a, const struct intent *before, const struct ledger *held,
+    const struct intent *after, const struct ledger *holds, bool accepted, struct scope_render *ret)
 {
     struct verdicts was;
-    *ret = (struct vicinity){0};
+    *ret = (struct scope_render){0};
     if (!is_still(a))
         return false;
     admission_judge(before, held, a->node, &was);
     admission_judge(after, holds, a->node, &ret->verdicts);
-    bool near = verdicts_hold(a, before, &was) && !any_lost_provisional(&ret->verdicts);
-    if (near)
+    bool incremental = verdicts_hold(a, before, &was) && !any_lost_provisional(&ret->verdicts);
+    if (incremental)
         cut(a, before, after, ret);
-    near = near && !has_leftovers(a, ret);
-    if (near && accepted)
-        agent_trial_part(a, after, &ret->verdicts, &ret->actual);
-    near = near && !agent_trials_refused(a);
-    if (near) {
-        converge_render(a, before, held, &was, &ret->actual, &ret->was, &ret->notes_was);
-        converge_render(a, after, holds, &ret->verdicts, &ret->actual, &ret->is, &ret->notes_is);
+    incremental = incremental && !has_leftovers(a, ret);
+    if (incremental && accepted)
+        incoming_preflight_scope(a, after, &ret->verdicts, &ret->actual);
+    incremental = incremental && !incoming_preflights_refused(a);
+    if (incremental) {
+        converge_render(a, before, held, &was, &ret->actual, &ret->before, &ret->notes_before);
+        converge_render(
+            a, after, holds, &ret->verdicts, &ret->actual, &ret->after, &ret->notes_after);
     }
     admission_done(&was);
-    near = near &&
-           part_leaves_host_rows(reconcile_desired(a->converge->reconcile), &ret->was, &ret->is);
-    part_drop_host_rows(&ret->was);
-    part_drop_host_rows(&ret->is);
-    return near && notes_hold(a, ret) && part_replace(&ret->desired, &ret->was, &ret->is);
+    incremental = incremental &&
+                  link_scope_leaves_host_rows(
+                      reconcile_desired(a->converge->reconcile), &ret->before, &ret->after);
+    link_scope_drop_host_rows(&ret->before);
+    link_scope_drop_host_rows(&ret->after);
+    return incremental && notes_hold(a, ret) &&
+           link_scope_replace(&ret->desired, &ret->before, &ret->after);
 }
 
-void vicinity_done(struct vicinity *v)
+void scope_render_done(struct scope_render *v)
 {
     link_names_done(&v->names);
     netstate_done(&v->actual);
     netstate_done(&v->desired);
-    netstate_done(&v->was);
-    netstate_done(&v->is);
-    render_notes_done(&v->notes_was);
-    render_notes_done(&v->notes_is);
+    netstate_done(&v->before);
+    netstate_done(&v->after);
+    render_notes_done(&v->notes_before);
+    render_notes_done(&v->notes_after);
     borrowed_done(&v->loans);
     map_done(&v->objects);
     admission_done(&v->verdicts);

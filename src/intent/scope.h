@@ -1,34 +1,35 @@
-/* around.h: the objects around a few changed ones, as an intent of their own. Pure.
+/* scope.h: the objects around a few changed ones, as an intent of their own. Pure.
  *
  * Whoever judges or renders a small change need not go through thousands of objects that it does
  * not reach: it asks the same functions about this part, and gets the same answers for what is
  * changed. */
-#ifndef KAR_INTENT_AROUND_H
-#define KAR_INTENT_AROUND_H
+#ifndef KAR_INTENT_SCOPE_H
+#define KAR_INTENT_SCOPE_H
 
 #include "base/map.h"
 #include "intent/ledger.h"
 
-enum { AROUND_OPS_MAX = 64, AROUND_OBJECTS_MAX = 4096 };
+enum { SCOPE_OPS_MAX = 64, SCOPE_OBJECTS_MAX = 4096 };
 
-struct around {
+struct change_scope {
     struct map ids; /* of the objects */
-    object_id changed[AROUND_OPS_MAX];
+    object_id changed[SCOPE_OPS_MAX];
     size_t changed_n;
 };
 
 /* Around what a change touches, on the nodes where that stands, before it or after: all that have
  * or name one of its names; what it hangs on, with all that hangs there, too, and what is below;
  * who has its VLAN tag, one of its addresses or one of its claims. false: it may reach further, so
- * that everything has to be looked at; then ret is empty. ret is the caller's (around_done). */
-bool intent_around(
-    const struct intent *in, const struct ledger *l, const struct change *c, struct around *ret);
-void around_done(struct around *a);
+ * that everything has to be looked at; then ret is empty. ret is the caller's (change_scope_done).
+ */
+bool change_scope_find(const struct intent *in, const struct ledger *l, const struct change *c,
+    struct change_scope *ret);
+void change_scope_done(struct change_scope *a);
 /* Whether the node has nothing to do with the object, which stands on another one. */
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node);
 /* An intent of these, as they are now, and of all nodes and the cluster's settings. Revisions are
  * shared with `in`. New changes can be applied to it; of what was superseded it knows nothing. */
-struct intent *intent_part(const struct intent *in, const struct around *a);
+struct intent *intent_of_scope(const struct intent *in, const struct change_scope *a);
 /* Whether a field of the object names this interface. */
 bool object_refers_to(const struct object *o, const char *name);
 /* The names of all interfaces that objects on the node have or mention; one may come several times.

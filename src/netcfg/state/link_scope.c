@@ -1,5 +1,5 @@
-/* part.c: see netcfg/state/part.h. */
-#include "netcfg/state/part.h"
+/* link_scope.c: see netcfg/state/link_scope.h. */
+#include "netcfg/state/link_scope.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -66,14 +66,15 @@ static bool has_address(const struct netstate *s, const char *name)
     return false;
 }
 
-static void strangers_add(struct strangers *s, const struct netstate *actual)
+static void foreign_links_add(struct foreign_links *s, const struct netstate *actual)
 {
     for (size_t i = 0; i < actual->links.n; i++) {
         const struct netlink *l = &actual->links.v[i];
-        struct stranger x = {.named = l->altnames[0][0] != '\0'};
+        struct foreign_link x = {.named = l->altnames[0][0] != '\0'};
         if (l->ours)
             continue;
-        x.taking = l->kind == LINK_VLAN || l->kind == LINK_VXLAN || has_address(actual, l->name);
+        x.has_tag_vni_or_address = l->kind == LINK_VLAN || l->kind == LINK_VXLAN ||
+                                   has_address(actual, l->name);
         memcpy(x.name, l->name, sizeof(x.name));
         memcpy(x.master, netlink_name(l, NA_MASTER), sizeof(x.master));
         memcpy(x.parent, netlink_name(l, NA_PARENT), sizeof(x.parent));
@@ -81,36 +82,36 @@ static void strangers_add(struct strangers *s, const struct netstate *actual)
     }
 }
 
-void strangers_of(const struct netstate *actual, struct strangers *ret)
+void foreign_links_of(const struct netstate *actual, struct foreign_links *ret)
 {
-    *ret = (struct strangers){0};
-    strangers_add(ret, actual);
+    *ret = (struct foreign_links){0};
+    foreign_links_add(ret, actual);
 }
 
-void strangers_renew(
-    struct strangers *s, const struct link_names *names, const struct netstate *part)
+void foreign_links_renew(
+    struct foreign_links *s, const struct link_names *names, const struct netstate *part)
 {
     size_t kept = 0;
     for (size_t i = 0; i < s->n; i++)
         if (!link_names_have(names, s->v[i].name))
             s->v[kept++] = s->v[i];
     s->n = kept;
-    strangers_add(s, part);
+    foreign_links_add(s, part);
 }
 
-void strangers_done(struct strangers *s)
+void foreign_links_done(struct foreign_links *s)
 {
     free(s->v);
-    *s = (struct strangers){0};
+    *s = (struct foreign_links){0};
 }
 
 /* An interface that objects know by another one of its names. */
-static void add_named(
-    struct link_names *names, const struct netstate *actual, const struct strangers *strangers)
+static void add_named(struct link_names *names, const struct netstate *actual,
+    const struct foreign_links *foreign_links)
 {
-    for (size_t i = 0; i < strangers->n; i++) {
-        const struct netlink *l = strangers->v[i].named
-                                      ? netstate_link(actual, strangers->v[i].name)
+    for (size_t i = 0; i < foreign_links->n; i++) {
+        const struct netlink *l = foreign_links->v[i].named
+                                      ? netstate_link(actual, foreign_links->v[i].name)
                                       : NULL;
         for (size_t k = 0; l != NULL && k < ALTNAMES_KEPT && l->altnames[k][0]; k++)
             if (names_have(names, names->n, l->altnames[k])) {
@@ -121,16 +122,16 @@ static void add_named(
     }
 }
 
-void part_close(struct link_names *names, const struct netstate *actual,
-    const struct strangers *strangers, bool taking)
+void link_scope_close(struct link_names *names, const struct netstate *actual,
+    const struct foreign_links *foreign_links, bool has_tag_vni_or_address)
 {
     static const enum netattr below[] = {NA_MASTER, NA_PARENT, NA_VETH_PEER};
     size_t before;
-    for (size_t i = 0; taking && i < strangers->n; i++)
-        if (strangers->v[i].taking)
-            link_names_add(names, strangers->v[i].name);
+    for (size_t i = 0; has_tag_vni_or_address && i < foreign_links->n; i++)
+        if (foreign_links->v[i].has_tag_vni_or_address)
+            link_names_add(names, foreign_links->v[i].name);
     names_sort(names);
-    add_named(names, actual, strangers);
+    add_named(names, actual, foreign_links);
     do {
         before = names->n;
         for (size_t i = 0; i < before; i++) {
@@ -139,8 +140,8 @@ void part_close(struct link_names *names, const struct netstate *actual,
                 if (!names_have(names, before, netlink_name(l, below[k])))
                     link_names_add(names, netlink_name(l, below[k]));
         }
-        for (size_t i = 0; i < strangers->n; i++) {
-            const struct stranger *x = &strangers->v[i];
+        for (size_t i = 0; i < foreign_links->n; i++) {
+            const struct foreign_link *x = &foreign_links->v[i];
             if ((names_have(names, before, x->master) || names_have(names, before, x->parent)) &&
                 !names_have(names, before, x->name))
                 link_names_add(names, x->name);
@@ -175,7 +176,7 @@ static void rows_cut(
             rows_push(ret, k, row);
 }
 
-void part_cut(const struct netstate *s, const struct link_names *names, struct netstate *ret)
+void link_scope_cut(const struct netstate *s, const struct link_names *names, struct netstate *ret)
 {
     *ret = (struct netstate){0};
     for (size_t i = 0; i < names->n; i++) {
@@ -188,20 +189,20 @@ void part_cut(const struct netstate *s, const struct link_names *names, struct n
         rows_cut(s, k, names, ret);
 }
 
-bool part_leaves_host_rows(
-    const struct netstate *whole, const struct netstate *was, const struct netstate *is)
+bool link_scope_leaves_host_rows(
+    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
 {
     for (enum row_kind k = 0; k < ROW_KINDS; k++) {
         const struct row_type *t = row_type(k);
         if (t->scope == ROW_HOST_WIDE &&
-            (t->is_unaffected != NULL ? !t->is_unaffected(whole, was, is)
-                                      : was->rows[k].n + is->rows[k].n > 0))
+            (t->is_unaffected != NULL ? !t->is_unaffected(whole, before, after)
+                                      : before->rows[k].n + after->rows[k].n > 0))
             return false;
     }
     return true;
 }
 
-void part_drop_host_rows(struct netstate *part)
+void link_scope_drop_host_rows(struct netstate *part)
 {
     for (enum row_kind k = 0; k < ROW_KINDS; k++)
         if (row_type(k)->scope == ROW_HOST_WIDE)
@@ -250,17 +251,17 @@ static size_t place(const struct list *l, const void *key)
     return low;
 }
 
-static void edits_find(const struct list *was, const struct list *is, struct edits *ret)
+static void edits_find(const struct list *before, const struct list *after, struct edits *ret)
 {
-    for (size_t i = 0, k = 0; i < was->n || k < is->n;) {
-        struct edit e = {row(was, i), row(is, k)};
-        int c = e.was == NULL ? 1 : e.is == NULL ? -1 : was->cmp(e.was, e.is);
+    for (size_t i = 0, k = 0; i < before->n || k < after->n;) {
+        struct edit e = {row(before, i), row(after, k)};
+        int c = e.was == NULL ? 1 : e.is == NULL ? -1 : before->cmp(e.was, e.is);
         e.was = c <= 0 ? e.was : NULL;
         e.is = c >= 0 ? e.is : NULL;
         i += c <= 0;
         k += c >= 0;
         ret->added += c > 0;
-        if (c != 0 || !same(was, e.was, e.is))
+        if (c != 0 || !same(before, e.was, e.is))
             VEC_PUSH(ret, e);
     }
 }
@@ -321,24 +322,25 @@ static void rows_edit(struct netstate *s, enum row_kind k, const struct edits *e
 static void links_edit(struct netstate *s, const struct edits *edits)
 {
     for (size_t i = 0; i < edits->n; i++) {
-        const struct netlink *was = edits->v[i].was, *is = edits->v[i].is;
+        const struct netlink *before = edits->v[i].was, *after = edits->v[i].is;
         const struct list in = list_of(s, ROW_KINDS);
-        size_t at = place(&in, was != NULL ? was : is);
-        if (was == NULL)
-            netstate_insert_link(s, at, is);
-        else if (is == NULL)
+        size_t at = place(&in, before != NULL ? before : after);
+        if (before == NULL)
+            netstate_insert_link(s, at, after);
+        else if (after == NULL)
             netstate_erase_link(s, at);
         else
-            s->links.v[at] = *is;
+            s->links.v[at] = *after;
     }
 }
 
-bool part_replace(struct netstate *s, const struct netstate *was, const struct netstate *is)
+bool link_scope_replace(
+    struct netstate *s, const struct netstate *before, const struct netstate *after)
 {
     struct edits edits[ROW_KINDS + 1] = {0};
     bool fits = true;
     for (enum row_kind k = 0; k <= ROW_KINDS && fits; k++) {
-        const struct list in = list_of(s, k), from = list_of(was, k), to = list_of(is, k);
+        const struct list in = list_of(s, k), from = list_of(before, k), to = list_of(after, k);
         edits_find(&from, &to, &edits[k]);
         fits = edits_fit(&in, &edits[k]);
     }
