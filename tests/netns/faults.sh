@@ -20,6 +20,7 @@
 #     metric=   a regular expression for samples that must change, on any node
 #     alert=    the alert that promtool must fire for the metrics of all nodes
 #     offer=    text of the fix that status must print
+#     action=   ids of the actions (a,b) that status must offer, and that `offer` or `fix` runs
 #     fix=      commands that follow this advice; without it, `offer` is run on the node at fault
 #     after=    the packets that pass after the fix, if they differ
 #
@@ -168,7 +169,7 @@ all_clear() { # namespace, address, options of ping
 
 # shellcheck disable=SC2086 # packets, after and why are lists of words
 fault() { # name, KEY=VALUE…
-    local name=$1 setup="" teardown="" packets inject at=2 from=1 why="" cause metric alert offer fix="" after=""
+    local name=$1 setup="" teardown="" packets inject at=2 from=1 why="" cause metric alert offer action="" fix="" after=""
     local "${@:2}"
     local began address=${packets#* }
     [ -z "${FAULT_ROWS:-}" ] || [[ " $FAULT_ROWS " == *" $name "* ]] || return 0
@@ -182,6 +183,9 @@ fault() { # name, KEY=VALUE…
     expect "status names the cause" unsaid "$cause" "$from" status
     echo "row $name: shown after $((SECONDS - began)) s"
     expect "status offers the fix" unsaid "$offer" "$from" status
+    for action in ${action//,/ }; do
+        expect "status offers the action" unsaid "\"id\": \"$action\"" "$from" status -o json
+    done
     is_converged "$(node "$from" status -o json)"
     check "$name: status is not converged" $? 1
     expect "why names the cause" unsaid "$cause" "$from" why ${why:-${address%% *}}

@@ -131,6 +131,13 @@ cluster_program(vni_run SOURCES cluster_crypto.c ledger_world.c vni_run.c
     WRAP ${cluster_cheap} vni_reuse_fact)
 sim_soak(sim_vni_scenarios 1 10 vni_run SEEDS)
 
+# Every action that an error or a finding offers (actions.h).
+file(GLOB action_files CONFIGURE_DEPENDS actions_*.c)
+cluster_program(actions_run SOURCES cluster_crypto.c ledger_world.c ${action_files} WRAP ${cluster_cheap})
+target_link_libraries(actions_run PRIVATE cli)
+add_test(NAME sim_actions_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/actions_test.sh $<TARGET_FILE:actions_run>)
+set_tests_properties(sim_actions_test PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+
 # Thousands of gossip instances with null ciphers (crowd.h).
 add_library(crowd OBJECT crowd.c crowd_store.c crowd_crypto.c)
 target_link_libraries(crowd PUBLIC gossip)
