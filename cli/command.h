@@ -76,6 +76,7 @@ enum option_id { /* in the order in which help shows them */
     O_TAKE_OVER,
     O_KEEP_OBJECTS,
     O_DRY_RUN,
+    O_VERBOSE,
     O_MESSAGE,
     O_YES,
     O_FORCE,

@@ -25,9 +25,10 @@ void kinds_to_commands(struct command *ret);
 #define READING (O_BIT(O_OUTPUT))
 #define LISTING (O_BIT(O_NODE_FILTER) | O_BIT(O_OUTPUT) | O_BIT(O_WATCH))
 #define SHOWING (O_BIT(O_NODE_OF) | O_BIT(O_OUTPUT) | O_BIT(O_WATCH))
+#define PREVIEWING (O_BIT(O_DRY_RUN) | O_BIT(O_VERBOSE))
 #define CHANGING                                                                                  \
     (O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_PROVISIONAL) | O_BIT(O_NO_WAIT) | \
-        O_BIT(O_CONFIRM) | O_BIT(O_TIMEOUT) | O_BIT(O_DRY_RUN) | O_BIT(O_OUTPUT))
-#define EDITING (CHANGING & ~(O_BIT(O_DRY_RUN) | O_BIT(O_OUTPUT)))
+        O_BIT(O_CONFIRM) | O_BIT(O_TIMEOUT) | PREVIEWING | O_BIT(O_OUTPUT))
+#define EDITING (CHANGING & ~(PREVIEWING | O_BIT(O_OUTPUT)))
 
 #endif

@@ -131,8 +131,8 @@ static const struct command commands[] = {
                  "does not end it. NAME defaults to this node.",
         .example = "karctl node pause n2 --for 30m -m 'new cables'\nkarctl node pause",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
-        .options = O_BIT(O_FOR) | O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
-                   O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
+        .options = O_BIT(O_FOR) | PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
+                   O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.pause",
         .build = build_node_pause,
@@ -142,8 +142,7 @@ static const struct command commands[] = {
         .about = "Applies the waiting changes and repairs drift. --dry-run shows the operations.",
         .example = "karctl node resume n2 --dry-run\nkarctl node resume n2",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
-        .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
-                   O_BIT(O_OUTPUT),
+        .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.resume",
         .build = build_node_pause,
@@ -170,7 +169,7 @@ static const struct command commands[] = {
                    "--dry-run\nkarctl node remove n3 --with-admitted -m 'key compromised'\nkarctl "
                    "node remove n1 n3 --lost --force",
         .arguments = {{"NAME", OF_OBJECT, .many = true}},
-        .options = O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
+        .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
                    O_BIT(O_WITH_ADMITTED) | O_BIT(O_LOST) | O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.remove",

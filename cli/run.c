@@ -287,6 +287,7 @@ int cli_run(struct cli *c, int argc, char *const *argv)
     c->argc = argc;
     c->argv = argv;
     set_color(c, given_text(&in, O_COLOR));
+    c->out.verbose = given(&in, O_VERBOSE);
     c->output = output_named(given_text(&in, O_OUTPUT));
     if (r == 0)
         r = client_path(

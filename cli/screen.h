@@ -17,6 +17,7 @@ struct screen {
     unsigned columns, lines; /* of the terminal; 0: unknown */
     time_ms now;             /* wall clock, for ages */
     bool wide;               /* -o wide */
+    bool verbose;            /* -v */
 };
 
 enum style { STYLE_PLAIN, STYLE_STRONG, STYLE_DIM, STYLE_GOOD, STYLE_WARN, STYLE_BAD };

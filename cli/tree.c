@@ -55,6 +55,8 @@ const struct option options[O_COUNT] = {
     [O_KEEP_OBJECTS] = {"keep-objects", 0, OF_NOTHING, false, NULL,
         "keep the imported objects; both programs then configure the interfaces"},
     [O_DRY_RUN] = {"dry-run", 0, OF_NOTHING, false, NULL, "show the plan and change nothing"},
+    [O_VERBOSE] = {"verbose", 'v', OF_NOTHING, false, NULL,
+        "show a plan as kernel operations instead of steps"},
     [O_NODE_FILTER] = {"node", 0, OF_NODE, false, "NODE", "list only objects on NODE"},
     [O_NODE_OF] = {"node", 0, OF_NODE, false, "NODE",
         "the object's node (or write NODE/NAME); required if the name exists on several nodes; for "
@@ -179,7 +181,7 @@ static const struct command before_kinds[] = {
         .example =
             "karctl join KARD1-4ce1… --dry-run\nkarctl join KARD1-4ce1…\nkarctl join - --name n2",
         .arguments = {{"TOKEN", OF_TEXT}},
-        .options = O_BIT(O_JOIN_NAME) | O_BIT(O_DRY_RUN) | O_BIT(O_YES) | READING,
+        .options = O_BIT(O_JOIN_NAME) | PREVIEWING | O_BIT(O_YES) | READING,
         .run = run_read,
         .method = "cluster.join",
         .build = build_join,
@@ -246,12 +248,13 @@ static const struct command before_kinds[] = {
         .build = build_rollback,
         .view = &view_confirm},
     {.name = "plan",
-        .help = "show the operations that apply would perform",
+        .help = "show the steps that apply would perform",
         .about = "Each affected node computes its kernel operations from its live state. Nothing "
                  "is changed.",
         .example = "karctl plan -f net.yaml",
         .arguments = {{"FILE", OF_FILE, .optional = true, .many = true}},
-        .options = O_BIT(O_FILE) | O_BIT(O_PRUNE) | O_BIT(O_LABEL) | O_BIT(O_FORCE) | READING,
+        .options = O_BIT(O_FILE) | O_BIT(O_PRUNE) | O_BIT(O_LABEL) | O_BIT(O_FORCE) |
+                   O_BIT(O_VERBOSE) | READING,
         .run = run_read,
         .method = "change.plan",
         .build = build_apply,
@@ -274,7 +277,7 @@ static const struct command before_kinds[] = {
                  "program that configures these interfaces.",
         .example = "karctl import > host.yaml\nkarctl import --node n2 -o json\n"
                    "karctl import --take-over --dry-run",
-        .options = O_BIT(O_OF_NODE) | O_BIT(O_TAKE_OVER) | O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) |
+        .options = O_BIT(O_OF_NODE) | O_BIT(O_TAKE_OVER) | PREVIEWING | O_BIT(O_MESSAGE) |
                    O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_TIMEOUT) | READING,
         .run = run_import,
         .method = "host.import",
@@ -289,7 +292,7 @@ static const struct command before_kinds[] = {
                  "the network manager's files, deletes the imported objects, and has the manager "
                  "configure the interfaces again.",
         .example = "karctl release --dry-run\nkarctl release",
-        .options = O_BIT(O_KEEP_OBJECTS) | O_BIT(O_DRY_RUN) | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
+        .options = O_BIT(O_KEEP_OBJECTS) | PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
                    O_BIT(O_TIMEOUT) | READING,
         .run = run_release_host,
         .build = build_nothing,

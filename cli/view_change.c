@@ -145,12 +145,36 @@ static void print_operation(struct screen *s, size_t number, const struct value 
     screen_printf(s, "\n");
 }
 
-/* A node that is away, or paused, has a state; of one that is away nobody knows the operations. */
-static void print_operations(struct screen *s, const struct value *node)
+/* Guests of the node with this effect. An older agent does not report effects. */
+static void print_guests(
+    struct screen *s, const struct value *vms, const char *effect, const char *label)
 {
-    const struct value *operations = value_get(node, "operations");
+    size_t n = 0;
+
+    for (size_t i = 0; value_is(vms, VALUE_LIST) && i < vms->n; i++) {
+        const char *its = value_get_text(vms->v[i], "effect");
+        const char *name = value_get_text(vms->v[i], "name");
+        if (!its || !name || strcmp(its, effect) != 0)
+            continue;
+        if (n++ == 0) {
+            screen_printf(s, "     ");
+            screen_style(
+                s, strcmp(effect, "disconnected") == 0 ? STYLE_BAD : STYLE_WARN, "%s:", label);
+        }
+        screen_printf(s, "%s %s", n > 1 ? "," : "", name);
+    }
+    if (n > 0)
+        screen_printf(s, "\n");
+}
+
+/* An unreachable or paused node has a state. An older node sends operations, but no steps. */
+static void print_node_plan(struct screen *s, const struct value *node)
+{
+    const struct value *steps = s->verbose ? NULL : value_get(node, "steps");
+    const struct value *lines = steps ? steps : value_get(node, "operations");
+    const struct value *vms = value_get(node, "vms");
     const char *name = value_get_text(node, "node");
-    size_t n = value_is(operations, VALUE_LIST) ? operations->n : 0;
+    size_t n = value_is(lines, VALUE_LIST) ? lines->n : 0;
 
     screen_printf(s, "\n");
     if (value_get_text(node, "state")) {
@@ -158,13 +182,15 @@ static void print_operations(struct screen *s, const struct value *node)
     } else {
         screen_printf(s, " ");
         screen_style(s, STYLE_STRONG, "%s", name ? name : "?");
-        screen_printf(s, "  %zu %s", n, n == 1 ? "operation" : "operations");
+        screen_printf(s, "  %zu %s%s", n, steps ? "step" : "operation", n == 1 ? "" : "s");
         if (value_get_bool(node, "disruptive", false))
-            screen_style(s, STYLE_BAD, "  ! disruptive: traffic stops for a moment");
+            screen_style(s, STYLE_BAD, "  ! disruptive: traffic is interrupted briefly");
         screen_printf(s, "\n");
     }
     for (size_t i = 0; i < n; i++)
-        print_operation(s, i + 1, operations->v[i]);
+        print_operation(s, i + 1, lines->v[i]);
+    print_guests(s, vms, "disconnected", "guests that stay disconnected");
+    print_guests(s, vms, "interrupted", "guests that may be interrupted briefly");
 }
 
 static void said_print(
@@ -196,7 +222,7 @@ static void print_plan(struct screen *s, const struct value *plan)
     plan_head_print(s, plan);
     documents_print(s, value_get(plan, "docs"));
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
-        print_operations(s, nodes->v[i]);
+        print_node_plan(s, nodes->v[i]);
     if (value_is(warnings, VALUE_LIST) && warnings->n > 0)
         screen_printf(s, "\n");
     warnings_print(s, warnings);

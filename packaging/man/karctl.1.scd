@@ -131,7 +131,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl plan \-f FILE \[options\]*
-	Show the operations that apply would perform.
+	Show the steps that apply would perform.
 
 	Each affected node computes its kernel operations from its live state\. Nothing is changed\.
 
@@ -1199,6 +1199,9 @@ A change that touches the management interface, an SSH session, the default rout
 
 *\-\-dry\-run*
 	Show the plan and change nothing.
+
+*\-v*, *\-\-verbose*
+	Show a plan as kernel operations instead of steps.
 
 *\-m*, *\-\-message* _TEXT_
 	The reason for the change, recorded in the history.

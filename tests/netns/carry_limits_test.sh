@@ -110,7 +110,7 @@ check_none "no rule names the old one" eval 'ip rule | sed -n /old/p'
 add_nic eth8
 ip address add 10.8.0.2/24 dev eth8
 ip neighbour add 10.8.0.77 lladdr 02:00:00:00:00:77 dev eth8 nud permanent
-karctl switch create sw8 --uplink eth8 --dry-run >"$LAB_DIR/said" 2>&1
+karctl switch create sw8 --uplink eth8 --dry-run -v >"$LAB_DIR/said" 2>&1
 check_has "the plan names a static neighbour" "$(<"$LAB_DIR/said")" "add neighbour 10.8.0.77 to sw8"
 ip neighbour delete 10.8.0.77 dev eth8
 karctl switch create sw8 --uplink eth8 --yes >/dev/null 2>&1

@@ -67,7 +67,9 @@ world >"$LAB_DIR/kept"
 try plan -f net.yaml
 check "plan: exit" "$code" 0
 check_has "plan: the line at the top" "$out" "+1 switch +1 port   1 node, "
-check_has "plan: an operation" "$out" "create bridge lan"
+check_has "plan: a step" "$out" "Create switch lan"
+try plan -v -f net.yaml
+check_has "plan -v: an operation" "$out" "create bridge lan"
 world >"$LAB_DIR/after"
 check_none "plan changes nothing" diff "$LAB_DIR/kept" "$LAB_DIR/after"
 check_none "plan keeps nothing" karctl switch list -o name

@@ -22,7 +22,7 @@ kard_start
 karctl init --node n1 >/dev/null || exit 1
 
 create=(karctl switch create lan --uplink eth1 --address 192.0.2.2/24 --dns 192.0.2.53 --dns-search a.example)
-check_has "the plan shows them" "$("${create[@]}" --dry-run)" "set the name servers of lan: 192.0.2.53"
+check_has "the plan shows them" "$("${create[@]}" --dry-run)" "Set the name servers of lan: 192.0.2.53"
 karctl switch create bad --dns-search 'a;b' >/dev/null 2>&1
 check "a domain is checked" $? 3
 "${create[@]}" >/dev/null

@@ -46,7 +46,7 @@ machine_make outside eth0 192.0.2.9/24
 on n1 sh -c 'for f in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >$f; done; echo 1 >/proc/sys/net/ipv4/ip_forward'
 nodes_join
 check_none "a host without switches has no rules" on n1 nft list ruleset
-check_has "a dry run shows the isolation" "$(node 1 switch create lan --dry-run)" "isolate the host from lan"
+check_has "a dry run shows the isolation" "$(node 1 switch create lan --dry-run)" "Isolate the host from lan"
 must 1 switch create lan
 guest_make 1 a lan 10.1.0.1/24 192.0.2.77/32
 guest_make 1 b lan 10.1.0.2/24

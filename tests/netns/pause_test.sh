@@ -65,8 +65,8 @@ check_none "what waits still waits" ifname_of red -n n2
 
 # --- the end ----------------------------------------------------------------------------------------
 text=$(node 2 node resume --dry-run)
-check_has "what a resume would do" "$text" "create bridge red"
-check_has "all of it" "$text" "set lan mtu 1500"
+check_has "what a resume would do" "$text" "Create switch red"
+check_has "all of it" "$text" "Change the MTU of lan from "
 check_has "n2 goes on" "$(said 2 node resume)" "exit 0"
 check "what waited is there at once" "$(link_mtu n2 red)" 1500
 check "what was done by hand is repaired" "$(link_mtu n2 lan)" 1500

@@ -60,10 +60,10 @@ for i in 1 3; do until_is "its silence is seen on n$i" unreachable member n2 $i;
 text=$(said 3 node replace n2 --dry-run)
 check_has "the plan has the old node" "$text" "- node n2"
 check_has "and the new name" "$text" "name: spare"
-check_has "and what is made here" "$text" "create bridge local"
+check_has "and what is made here" "$text" "Create switch local"
 check_has "it warns" "$text" "they are on two hosts"
 check_none "and nothing has happened" ifname_of local -n n3
-check_has "another node says the same" "$(said 1 node replace n2 spare --dry-run)" "create bridge local"
+check_has "another node says the same" "$(said 1 node replace n2 spare --dry-run)" "Create switch local"
 text=$(said 3 node replace n2)
 check_has "it asks for consent" "$text" "add --yes"
 check "and nothing has happened" "$(member spare)" alive

@@ -67,7 +67,7 @@ helper_start
 kard_start
 karctl init --node n1 >/dev/null || exit 1
 check_has "the plan says that they follow" "$(karctl switch create lan --uplink eth1 --dry-run 2>&1)" \
-    "copy the name servers of eth1 to lan"
+    "Copy the name servers of eth1 to lan"
 karctl switch create lan --uplink eth1 --yes >/dev/null 2>&1
 resolves_to "and when its NIC is an uplink" "10.0.0.53"
 check_has "with the search domain" "$(resolvectl domain lan)" ": test"

@@ -31,8 +31,8 @@ karctl init --node n1 >/dev/null || exit 1
 # --- a static address ----------------------------------------------------------------------------
 session_begin 192.0.2.3
 out=$(karctl switch create vmbr0 --uplink eth1 --dry-run 2>&1)
-check_has "the plan shows where the address goes" "$out" "add 192.0.2.3/24 to vmbr0"
-check_has "and the route" "$out" "add route default via 192.0.2.1 dev vmbr0"
+check_has "the plan shows where the address goes" "$out" "Move address 192.0.2.3/24 from eth1 to vmbr0"
+check_has "and the route" "$out" "Move the default route via 192.0.2.1 from eth1 to vmbr0"
 unnoticed "switch create vmbr0" karctl switch create vmbr0 --uplink eth1
 check "the address is on the switch" "$(where 192.0.2.3)" vmbr0
 check "the IPv6 address is on the switch" "$(where fd00:2::3)" vmbr0

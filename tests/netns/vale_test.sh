@@ -24,7 +24,7 @@ check "without ports it is unused" "$(ask '.[].live.n1.label' vale list)" Unused
 
 # --- ports ---
 does port create vm1 --vale fast --type vhost-user --dry-run
-check_has "the plan has the back end's step" "$out" "attach valefast:vm1"
+check_has "the plan has the back end's step" "$out" "Attach vm1 to fast switch fast"
 check_none "a plan makes nothing" ls "$sockets"
 does port create vm1 --vale fast --type vhost-user --owner web1
 does port create app --vale fast --type memif

@@ -1,13 +1,14 @@
 /* dns_preview.c: compares each object of a draft with its current version. */
 #include "agent/changes/dns_preview.h"
 
+#include "agent/changes/steps.h"
 #include "agent/converge/dns.h"
 #include "agent/converge/dns_wanted.h"
 
 struct edit {
     const struct object *object;   /* for its name */
     const struct object *was, *is; /* NULL: not on this node */
-    struct value *operations;
+    struct value *operations, *steps;
 };
 
 static void add_step(const struct edit *x, const char *op, const char *text, const char *reason)
@@ -19,6 +20,7 @@ static void add_step(const struct edit *x, const char *op, const char *text, con
     value_set_text(v, "kind", schema_kinds[x->object->kind].name);
     value_set_text(v, "name", x->object->name);
     value_set_bool(v, "disruptive", false);
+    steps_add(x->steps, x->object, text, false);
 }
 
 static void compare_field(
@@ -39,10 +41,11 @@ static void compare_field(
 }
 
 void dns_preview(const struct agent *a, const struct draft *d, const struct netstate *actual,
-    struct value *operations)
+    struct value *operations, struct value *steps)
 {
     for (size_t i = 0; a->founded && i < d->change->ops_n; i++) {
-        struct edit x = {.object = d->change->ops[i].object, .operations = operations};
+        struct edit x = {
+            .object = d->change->ops[i].object, .operations = operations, .steps = steps};
         const char *port;
         if (!(K_WITH_GATEWAY & 1u << x.object->kind))
             continue;

@@ -6,6 +6,6 @@
 
 /* Appends the steps to the list `operations`. */
 void dns_preview(const struct agent *a, const struct draft *d, const struct netstate *actual,
-    struct value *operations);
+    struct value *operations, struct value *steps);
 
 #endif

@@ -16,6 +16,7 @@
 #include "agent/changes/mtu.h"
 #include "agent/changes/next_hops.h"
 #include "agent/changes/risks.h"
+#include "agent/changes/steps.h"
 #include "agent/changes/stp.h"
 #include "agent/changes/stranded.h"
 #include "agent/changes/subnets.h"
@@ -216,7 +217,7 @@ void draft_preview(
     stranded_check(a, d, &plan, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);
     next_hops_check(a, d, &notes);
-    struct value *ops = value_list();
+    struct value *ops = value_list(), *steps = steps_to_value(&plan, actual, a->intent, d->after);
     struct words_map devices = {.to = MAP_INIT};
     if (d->dry)
         devices_find(d, true, &devices);
@@ -230,12 +231,13 @@ void draft_preview(
     words_map_done(&devices);
     if (!incremental && a->founded && intent_node(d->after, ID_TEXT(&a->identity.self))) {
         const struct vale_source after = {d->after, draft_self(a, d), &notes, actual, &desired};
-        plan.disruptive |= vale_preview(a, d, &after, ops);
+        plan.disruptive |= vale_preview(a, d, &after, ops, steps);
     }
-    dns_preview(a, d, actual, ops);
+    dns_preview(a, d, actual, ops, steps);
     d->node = value_map();
     value_set_text(d->node, "node", a->node);
     value_set(d->node, "operations", ops);
+    value_set(d->node, "steps", steps);
     value_set_bool(d->node, "disruptive", plan.disruptive);
     value_set(d->node, "vms", vms);
     value_set(d->node, "notes", mtu_notes(&plan, &desired));

@@ -103,6 +103,8 @@ static struct value *node_entry(const struct asked_node *c, const struct value *
     struct value *v = value_map();
     value_set_text(v, "node", c->name);
     value_set(v, "operations", value_is(ops, VALUE_LIST) ? value_clone(ops) : value_list());
+    const struct value *steps = value_get(said, "steps"); /* an older node has none */
+    value_set(v, "steps", value_is(steps, VALUE_LIST) ? value_clone(steps) : NULL);
     value_set_bool(v, "disruptive", value_get_bool(said, "disruptive", false));
     const struct value *notes = value_get(said, "notes"), *reason = value_get(said, "reason");
     if (value_is(reason, VALUE_MAP)) { /* it is paused */
@@ -353,6 +355,7 @@ static struct value *waiting_entry(const struct asked_node *c)
     value_set_text(v, "state", object_state_text(OBJ_WAITING));
     value_set(v, "reason", err_to_value(&c->reason));
     value_set(v, "operations", value_list());
+    value_set(v, "steps", value_list());
     value_set_bool(v, "disruptive", false);
     return v;
 }

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "agent/changes/steps.h"
 #include "agent/converge/vale.h"
 #include "intent/vale.h"
 #include "intent/words.h"
@@ -12,7 +13,7 @@ struct preview {
     struct draft *d;
     const struct vale_source *after;
     struct vale_layout wanted;
-    struct value *operations;
+    struct value *operations, *steps;
     bool disruptive;
 };
 
@@ -74,6 +75,17 @@ static struct value *step_text(enum vale_step step, const struct vale_item *x)
     return value_printf("%s %s in %s", verb, VALE_NAME_OF(x), x->netmap ? "netmap" : "kard-vale");
 }
 
+static const char *sentence_of(enum vale_step step, const struct vale_item *x, struct err_text *ret)
+{
+    static const char *const verbs[] = {"Delete", "Create", "Change the settings of"};
+    if (x->role == VALE_ROLE_SWITCH)
+        return err_text_format(ret, "%s fast switch %s", verbs[step], x->sw.name);
+    if (step == VALE_CHANGE)
+        return err_text_format(ret, "%s port %s", verbs[step], x->port.name);
+    return err_text_format(ret, "%s %s %s fast switch %s", step == VALE_ADD ? "Attach" : "Detach",
+        x->port.name, step == VALE_ADD ? "to" : "from", x->port.vale);
+}
+
 static void add_step(void *ctx, enum vale_step step, const struct vale_item *x)
 {
     static const char *const ops[] = {"vale-delete", "vale-create", "vale-set"};
@@ -103,13 +115,14 @@ static void add_step(void *ctx, enum vale_step step, const struct vale_item *x)
     value_set_text(v, "kind", schema_kinds[o->kind].name);
     value_set_text(v, "name", o->name);
     value_set_bool(v, "disruptive", disruptive);
+    steps_add(p->steps, o, sentence_of(step, x, &(struct err_text){{0}}), disruptive);
     p->disruptive |= disruptive;
 }
 
 bool vale_preview(const struct agent *a, struct draft *d, const struct vale_source *after,
-    struct value *operations)
+    struct value *operations, struct value *steps)
 {
-    struct preview p = {.a = a, .d = d, .after = after, .operations = operations};
+    struct preview p = {.a = a, .d = d, .after = after, .operations = operations, .steps = steps};
     vale_wanted(a, after, &p.wanted);
     vale_layout_diff(vale_ordered(a), &p.wanted, add_step, &p);
     vale_layout_done(&p.wanted);

@@ -8,6 +8,6 @@
 /* Appends the steps to the list `operations`. Refuses in d->errs what this host cannot have, and
  * warns of guests that are disconnected on the way. Returns whether a step is disruptive. */
 bool vale_preview(const struct agent *a, struct draft *d, const struct vale_source *after,
-    struct value *operations);
+    struct value *operations, struct value *steps);
 
 #endif

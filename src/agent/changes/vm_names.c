@@ -3,7 +3,9 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
+#include "agent/changes/cut_off.h"
 #include "agent/changes/draft.h"
 #include "agent/converge/converge.h"
 #include "base/mem.h"
@@ -83,11 +85,11 @@ void guests_done(struct guests *g)
 /* --- the list in a plan ---------------------------------------------------- */
 
 struct vm_list {
-    struct value *vms; /* [{port, name}], NULL while it is empty */
+    struct value *vms; /* [{port, name, effect}], NULL while it is empty */
     struct map ports;  /* that are in it */
 };
 
-static void vm_list_add(struct vm_list *l, const char *port, const char *name)
+static void vm_list_add(struct vm_list *l, const char *port, const char *name, bool disconnected)
 {
     if (!port || map_set_str(&l->ports, port, l))
         return;
@@ -96,6 +98,7 @@ static void vm_list_add(struct vm_list *l, const char *port, const char *name)
     struct value *vm = value_add(l->vms, value_map());
     value_set_text(vm, "port", port);
     value_set_text(vm, "name", name ? name : port);
+    value_set_text(vm, "effect", disconnected ? "disconnected" : "interrupted");
 }
 
 static void vm_list_add_port(struct vm_list *l, const struct agent *a, const struct draft *d,
@@ -110,7 +113,26 @@ static void vm_list_add_port(struct vm_list *l, const struct agent *a, const str
         name = known->vm;
     if (!name && intent_on_node(a->intent, port, a->node))
         name = a->opt.host->vm_of(a->opt.host->ctx, port->name);
-    vm_list_add(l, port->name, name);
+    vm_list_add(l, port->name, name, cut_off(a->intent, d->after, node, port));
+}
+
+/* An older node lists guests without the effect. The switch of another program's guest is known
+ * only there, so such a guest counts as disconnected if any changed object on its node is. */
+static bool is_disconnected(
+    const struct agent *a, const struct draft *d, const char *node, const struct value *vm)
+{
+    const char *effect = value_get_text(vm, "effect"), *name = value_get_text(vm, "port");
+    if (effect || !name)
+        return effect && strcmp(effect, "disconnected") == 0;
+    const struct object *port = intent_find(a->intent, KIND_PORT, name, node, NULL);
+    if (port)
+        return cut_off(a->intent, d->after, node, port);
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        const struct object *o = intent_get(a->intent, &d->change->ops[i].object->id);
+        if (o && intent_on_node(a->intent, o, node) && cut_off(a->intent, d->after, node, o))
+            return true;
+    }
+    return false;
 }
 
 void guests_list(const struct agent *a, const struct draft *d, struct value *nodes)
@@ -120,7 +142,8 @@ void guests_list(const struct agent *a, const struct draft *d, struct value *nod
         const struct value *said = value_get(nodes->v[n], "vms"); /* by another node: untrusted */
         struct vm_list l = {.ports = MAP_INIT};
         for (size_t i = 0; value_is(said, VALUE_LIST) && i < said->n; i++)
-            vm_list_add(&l, value_get_text(said->v[i], "port"), value_get_text(said->v[i], "name"));
+            vm_list_add(&l, value_get_text(said->v[i], "port"), value_get_text(said->v[i], "name"),
+                is_disconnected(a, d, node, said->v[i]));
         for (size_t i = 0; i < d->guests.affected.n; i++)
             vm_list_add_port(&l, a, d, &d->guests.affected.v[i], node);
         for (size_t i = 0; i < d->change->ops_n; i++)
@@ -275,7 +298,11 @@ struct value *guests_warn(
         concern_warn(a, d, i, was, c);
         for (size_t k = 0; k < c->links.n; k++) {
             const char *port = c->links.v[k]->name;
-            vm_list_add(&list, port, a->opt.host->vm_of(a->opt.host->ctx, port));
+            const struct netlink *bridge = netstate_link(
+                actual, netlink_name(c->links.v[k], NA_MASTER));
+            const struct object *sw = intent_get(a->intent, &bridge->owner);
+            vm_list_add(&list, port, a->opt.host->vm_of(a->opt.host->ctx, port),
+                sw && cut_off(a->intent, d->after, a->node, sw));
         }
     }
     if (plan->disruptive)

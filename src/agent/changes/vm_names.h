@@ -42,7 +42,7 @@ void guests_done(struct guests *g);
 
 /* Guests that other programs put into switches here (netcfg/host/guest.h) are no objects, so no
  * rule knows them: warns of those that the plan of a draft cuts off or touches. Returns
- * [{port, name}] of them and of our own ports above a link that goes down, or NULL. */
+ * [{port, name, effect}] of them and of our own ports above a link that goes down, or NULL. */
 struct value *guests_warn(
     const struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *actual);
 /* Completes `vms` in the nodes of a plan with the ports that the rules warned of and those that the

@@ -9,6 +9,7 @@
 
 #include "agent/changes/draft.h"
 #include "agent/changes/risks.h"
+#include "agent/changes/steps.h"
 #include "agent/converge/converge.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -110,6 +111,7 @@ static struct value *node_value(const struct preview *p)
         value_add(operations, operation_to_value(&p->plan.v[i], p->draft.after));
     value_set_text(v, "node", p->node);
     value_set(v, "operations", operations);
+    value_set(v, "steps", steps_to_value(&p->plan, &p->actual, p->draft.after, p->draft.after));
     value_set_bool(v, "disruptive", p->plan.disruptive);
     return v;
 }

@@ -129,6 +129,39 @@ static void test_a_plan_lists_the_vms_above_a_recreated_link(void **state)
     expect_text(plan, "nodes/0/vms/0/name", "mail");
 }
 
+static void test_a_plan_tells_interrupted_from_disconnected(void **state)
+{
+    static const struct {
+        const char *docs, *effect, *step;
+    } rows[] = {
+        {APPLY("{'op':'set','kind':'switch','name':'out','spec':{'uplink':null}}"), "disconnected",
+            "Detach v10 from out"},
+        {APPLY(DELETE("switch", "out")), "disconnected", "Delete switch out"},
+        {APPLY(DELETE("vlan", "v10")), "disconnected", "Delete VLAN interface v10"},
+        {APPLY("{'op':'set','kind':'switch','name':'out','spec':{'uplink':'eth2'}}"), "interrupted",
+            NULL},
+        {APPLY("{'op':'set','kind':'switch','name':'out','spec':{'stp':true}}"), "interrupted",
+            "Enable STP on out"},
+    };
+    (void)state;
+    does(0, "change.apply",
+        APPLY("{'kind':'vlan','name':'v10','nodes':'n3','spec':{'parent':'eth1','tag':10}},"
+              "{'kind':'switch','name':'out','nodes':'n3','spec':{'uplink':'v10'}},"
+              "{'kind':'port','name':'p1','nodes':'n3','spec':{'switch':'out'}}"));
+    plug(2, "vnet1", "out");
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        const struct value *plan = does(0, "change.plan", rows[i].docs);
+        const struct value *nodes = value_get(plan, "nodes"), *n3 = nodes->v[nodes->n - 1];
+        assert_int_equal(count_at(n3, "vms"), 2);
+        expect_text(n3, "vms/0/effect", rows[i].effect);
+        expect_text(n3, "vms/1/effect", rows[i].effect);
+        if (rows[i].step)
+            expect_text(n3, "steps/0/text", rows[i].step);
+    }
+    expect_text(does(0, "change.plan", APPLY(DELETE("port", "p1"))), "nodes/0/vms/0/effect",
+        "disconnected");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -138,6 +171,7 @@ int main(void)
         THREE(test_what_does_not_reach_them_does_not_ask),
         THREE(test_a_repaired_switch_has_them_again),
         THREE(test_a_plan_lists_the_vms),
+        THREE(test_a_plan_tells_interrupted_from_disconnected),
         THREE(test_a_plan_lists_the_vms_above_a_recreated_link),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,26 @@
+/* plan_steps.h: a plan as sentences for operators: "Create VLAN 110 on eth1 as storage". Pure.
+ *
+ * Steps describe the net effect. A deletion and a creation of one link are one step, an address
+ * that changes its interface is moved, and details that follow from another step (ownership tags,
+ * flood entries, filter entries, defaults of a new link) are left out. Every object that has an
+ * operation has at least one step. */
+#ifndef KAR_NETCFG_PLAN_STEPS_H
+#define KAR_NETCFG_PLAN_STEPS_H
+
+#include "netcfg/plan/plan.h"
+
+struct plan_step {
+    object_id object; /* zero for none */
+    bool disruptive;
+    char *text;
+};
+struct plan_steps {
+    struct plan_step *v;
+    size_t n, cap;
+};
+
+/* `actual` is the sorted state that the plan starts from. ret is the caller's (plan_steps_done). */
+void plan_steps(const struct plan *p, const struct netstate *actual, struct plan_steps *ret);
+void plan_steps_done(struct plan_steps *s);
+
+#endif

@@ -1,0 +1,177 @@
+/* plan_steps_rows.c: the steps for addresses, routes, VLANs, tunnel endpoints and the filter. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/words.h"
+#include "netcfg/plan/plan_steps_parts.h"
+#include "netcfg/rows/row.h"
+#include "schema/hop.h"
+
+/* --- rows that can move between links -------------------------------------- */
+
+static void describe_route(const struct netroute *r, char text[KOP_TEXT])
+{
+    char dst[PREFIX_TEXT], via[IP_TEXT];
+    if (r->dst.len == 0)
+        kop_text_add(text, "the default route");
+    else
+        kop_text_add(text, "the route to %s", prefix_format(&r->dst, dst));
+    if (r->via.family != 0)
+        kop_text_add(text, " via %s", ip_format(&r->via, via));
+    for (size_t i = 0; i < r->more_n; i++)
+        kop_text_add(text, " and %s", ip_format(&r->more[i].via, via));
+    if (r->table != TABLE_MAIN && r->table != 0)
+        kop_text_add(text, " in table %u", r->table);
+}
+
+/* The row without its link: "address 10.0.0.1/24". false: it is not one that steps mention so. */
+static bool describe(enum row_kind k, const void *row, char ret_text[KOP_TEXT])
+{
+    const struct netaddr *a = row;
+    char prefix[PREFIX_TEXT], ip[IP_TEXT];
+    ret_text[0] = '\0';
+    if (k == ROW_ROUTE)
+        describe_route(row, ret_text);
+    else if (k == ROW_ENTRY)
+        kop_text_add(ret_text, "%s", ((const struct netentry *)row)->text);
+    else if (k == ROW_ADDR && a->peer.family != 0)
+        kop_text_add(ret_text, "address %s with peer %s", ip_format(&a->prefix.ip, ip),
+            ip_format(&a->peer, prefix));
+    else if (k == ROW_ADDR && !ip_is_link_local(&a->prefix.ip))
+        kop_text_add(ret_text, "address %s", prefix_format(&a->prefix, prefix));
+    return ret_text[0] != '\0';
+}
+
+/* The kernel removes the rows of a deleted link without an operation. */
+static void note_deleted_link(struct narrator *n, const char *link)
+{
+    static const enum row_kind kinds[] = {ROW_ADDR, ROW_ROUTE};
+    char text[KOP_TEXT];
+    for (size_t k = 0; k < ARRAY_LEN(kinds); k++) {
+        const struct row_head *row;
+        for (size_t i = 0; (row = rows_each_on(n->actual, kinds[k], link, &i));)
+            if (describe(kinds[k], row, text))
+                map_set_str(&n->removed, text, (void *)row->link);
+    }
+}
+
+void steps_rows_begin(struct narrator *n)
+{
+    char text[KOP_TEXT];
+    for (size_t i = 0; i < n->plan->n; i++) {
+        const struct kop *op = &n->plan->v[i];
+        if (kop_is_row(op) && describe(kop_row_kind(op), &op->row, text))
+            map_set_str(kop_adds(op) ? &n->added : &n->removed, text, (void *)op->row.link);
+    }
+    for (size_t i = 0; n->added.n > 0 && i < n->plan->n; i++)
+        if (n->plan->v[i].type == KOP_LINK_DELETE)
+            note_deleted_link(n, n->plan->v[i].link->name);
+}
+
+static void say_movable(struct narrator *n, const struct kop *op, const char *text)
+{
+    const char *link = op->row.link, *from = map_get_str(&n->removed, text);
+    bool route = kop_row_kind(op) == ROW_ROUTE;
+    if (!kop_adds(op)) {
+        if (map_get_str(&n->added, text) == NULL)
+            narrator_say(n, op, "Remove %s from %s", text, link);
+    } else if (from == NULL) {
+        narrator_say(n, op, "%s %s %s %s", route && op->route.replaces ? "Set" : "Add", text,
+            route ? "on" : "to", link);
+    } else if (strcmp(from, link) != 0) {
+        narrator_say(n, op, "Move %s from %s to %s", text, from, link);
+    }
+}
+
+/* --- steps that list several rows ------------------------------------------ */
+
+struct list_step {
+    size_t step;
+    struct words items;
+    char tail[KOP_TEXT];
+};
+
+/* All items with the same head and tail become one step: "HEAD a, b and 3 more TAIL". */
+static void say_item(
+    struct narrator *n, const struct kop *op, const char *head, const char *item, const char *tail)
+{
+    const char *key = what("%s\n%s", head, tail);
+    struct list_step *l = map_get_str(&n->lists, key);
+    if (l == NULL) {
+        l = MEM_NEW(struct list_step);
+        l->step = n->out->n;
+        kop_text_add(l->tail, "%s", tail);
+        map_set_str(&n->lists, key, l);
+        narrator_say(n, op, "%s", head);
+    }
+    words_add(&l->items, item);
+}
+
+void steps_rows_end(struct narrator *n)
+{
+    void *value;
+    for (size_t i = 0; map_each(&n->lists, &i, NULL, NULL, &value);) {
+        struct list_step *l = value;
+        struct plan_step *s = &n->out->v[l->step];
+        char *text = mem_strdup(what("%s %s%s", s->text, words_text(&l->items), l->tail));
+        free(s->text);
+        s->text = text;
+    }
+    map_done_with(&n->lists, free);
+    map_done(&n->added);
+    map_done(&n->removed);
+}
+
+/* VLAN 1 is where a port starts, and a switch itself follows its ports. */
+static void say_vlan(struct narrator *n, const struct kop *op)
+{
+    const struct netvlan *v = &op->vlan, *old = netstate_vlan(n->actual, v);
+    const struct link_fate *f = narrator_link(n, v->link);
+    bool joins = f->created != NULL || f->last_set[NA_MASTER] != NULL;
+    bool single = kop_vid_last(op) == v->vid;
+    struct err_text text, range;
+    const char *name = narrator_name(n, v->link, &text);
+    const char *vids = single ? err_text_format(&range, "%u", v->vid)
+                              : err_text_format(&range, "%u-%u", v->vid, op->vid_last);
+    if (v->self || (joins && single && v->vid == 1))
+        return;
+    if (!kop_adds(op))
+        say_item(n, op, "Remove VLAN", vids, what(" from %s", name));
+    else if (single && old != NULL && old->pvid == v->pvid && old->untagged == v->untagged)
+        return;
+    else if (v->pvid)
+        narrator_say(n, op, "Set the untagged VLAN of %s to %u", name, v->vid);
+    else
+        say_item(n, op, "Allow VLAN", vids, what(" on %s%s", name, v->untagged ? "" : ", tagged"));
+}
+
+/* The all-zero entries of a tunnel are its remote endpoints. */
+static void say_endpoint(struct narrator *n, const struct kop *op)
+{
+    static const struct mac flood;
+    const char *name = op->row.link;
+    char ip[IP_TEXT];
+    if (memcmp(&op->fdb.mac, &flood, sizeof(flood)) != 0 ||
+        (kop_adds(op) && rows_find(n->actual, ROW_FDB, &op->fdb) != NULL))
+        return;
+    say_item(n, op,
+        kop_adds(op) ? what("Connect %s to", NAME_IN_STEP(n, name))
+                     : what("Disconnect %s from", NAME_IN_STEP(n, name)),
+        ip_format(&op->fdb.dst, ip), "");
+}
+
+void steps_of_row(struct narrator *n, const struct kop *op)
+{
+    enum row_kind k = kop_row_kind(op);
+    char text[KOP_TEXT];
+    if (describe(k, &op->row, text))
+        say_movable(n, op, text);
+    else if (k == ROW_VLAN)
+        say_vlan(n, op);
+    else if (k == ROW_FDB)
+        say_endpoint(n, op);
+    else if (k == ROW_FORWARDING || (k == ROW_FILTER && op->filter.role == FILTER_ISOLATE &&
+                                        narrator_link(n, op->row.link)->deleted == NULL))
+        narrator_say(n, op, "%s", kop_format(op, text));
+}
