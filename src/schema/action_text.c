@@ -206,22 +206,27 @@ static bool add_document(const struct value *doc, struct buf *ret)
     return add_fields(kind, value_get(doc, "spec"), ret);
 }
 
+/* add_document has checked the kind and its fields. */
 static void label_document(const struct value *doc, struct buf *ret)
 {
+    const struct kind_info *kind = schema_kind(value_get_text(doc, "kind"));
+    bool only_settings = kind->is_single_node && !kind->is_interface;
     const struct value *spec = value_get(doc, "spec");
     bool one = value_is(spec, VALUE_MAP) && spec->n == 1 && !value_get(doc, "nodes");
     if (has_op(doc, "create") || has_op(doc, "delete"))
-        buf_add_str(ret, has_op(doc, "create") ? "create " : "delete ");
+        buf_printf(ret, "%s %s", has_op(doc, "create") ? "create" : "delete",
+            only_settings ? "settings of " : "");
     else if (value_get(doc, "take"))
         expand("keep version {take} of ", doc, false, ret);
     else if (value_get(doc, "to"))
         buf_add_str(ret, "rename ");
     else if (one)
-        buf_printf(
-            ret, "%s %s of ", value_is(spec->v[0], VALUE_NULL) ? "reset" : "set", spec->keys[0]);
+        buf_printf(ret, "%s %s of ", value_is(spec->v[0], VALUE_NULL) ? "reset" : "set",
+            schema_field(kind->fields, spec->keys[0])->label);
     else
         buf_add_str(ret, "change ");
-    expand("{kind}[ {name}][ on {node}]", doc, false, ret);
+    buf_add_str(ret, kind->label);
+    expand("[ {name}][ on {node}]", doc, false, ret);
     if (one && has_op(doc, "set") && value_is(spec->v[0], VALUE_INT))
         buf_printf(ret, " to %lld", (long long)spec->v[0]->i);
 }

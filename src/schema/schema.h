@@ -1,8 +1,8 @@
-/* schema.h: what each kind of object looks like, as one table.
+/* schema.h: the table of object kinds and their fields.
  *
- * One row per field; decoding, checking, karctl's flags, explain, completion, JSON Schema and
- * docs/reference.md all walk it. A new field is a new row, and a test (the native suite reads the
- * table and fails for a field that it does not exercise). */
+ * Decoding, validation, karctl's options, explain, completion, the web UI's forms, the JSON Schema
+ * and docs/reference.md are all driven by it. A new field needs a row and a test (the native suite
+ * fails for a field that it does not exercise). */
 #ifndef KAR_SCHEMA_SCHEMA_H
 #define KAR_SCHEMA_SCHEMA_H
 
@@ -70,8 +70,22 @@ struct field {
     const char *otherwise;               /* the default as it would be typed; NULL: unset */
     const struct value *otherwise_value; /* the same as schema_check would store it */
     const char *unit;                    /* "s", "bytes"; NULL: none */
-    const char *acts; /* where it acts in the kernel: "IFLA_VLAN_ID"; NULL: not in the kernel */
-    const char *help; /* one line */
+    const char *acts;  /* where it acts in the kernel: "IFLA_VLAN_ID"; NULL: not in the kernel */
+    const char *help;  /* one line */
+    const char *label; /* its name in forms, as within a sentence: "parent interface", "MTU" */
+    const char *group; /* the heading under which forms fold it; NULL: shown at once */
+};
+
+/* Alternative sets of fields, of which a form shows one. A form selects the option whose first
+ * field is set, and otherwise the first option. A leading F_BOOL is not shown: choosing the option
+ * sets it. "nodes" stands for that member of the document. */
+enum { FORM_OPTIONS_MAX = 4, FORM_OPTION_FIELDS_MAX = 4 };
+struct form_choice {
+    const char *label;
+    struct form_option {
+        const char *label;
+        const char *fields[FORM_OPTION_FIELDS_MAX + 1]; /* NULL-terminated */
+    } options[FORM_OPTIONS_MAX + 1];                    /* ends with a NULL label */
 };
 
 struct kind_info {
@@ -80,9 +94,11 @@ struct kind_info {
     bool is_interface;        /* its name is an interface's name (one space over all such kinds) */
     bool is_single_node;      /* nodes must be literally one name (nic, port) */
     bool is_managed;          /* created by the agents, users may only set (cluster, node) */
-    const struct field *fields; /* ends with a row whose name is NULL */
-    const char *help;           /* one line */
-    const char *example;        /* a whole YAML document */
+    const struct field *fields;        /* ends with a row whose name is NULL */
+    const char *help;                  /* one line */
+    const char *example;               /* a whole YAML document */
+    const char *label;                 /* as within a sentence: "VLAN", "fast switch" */
+    const struct form_choice *choices; /* ends with a NULL label; may be NULL */
 };
 
 extern const struct kind_info schema_kinds[KIND_COUNT];

@@ -80,6 +80,8 @@ struct value *schema_describe_field(const struct field *f)
     value_set_text(v, "type", type_names[f->type]);
     value_set_text(v, "takes", buf_cstr(&takes));
     value_set_text(v, "help", f->help);
+    value_set_text(v, "label", f->label);
+    value_set_text(v, "group", f->group);
     value_set_text(v, "unit", f->unit);
     limits_set(v, f);
     if (f->otherwise_value)
@@ -92,6 +94,24 @@ struct value *schema_describe_field(const struct field *f)
     return v;
 }
 
+static struct value *choices_describe(const struct form_choice *choices)
+{
+    struct value *list = value_list();
+    for (const struct form_choice *c = choices; c->label; c++) {
+        struct value *choice = value_add(list, value_map());
+        value_set_text(choice, "label", c->label);
+        struct value *options = value_set(choice, "options", value_list());
+        for (const struct form_option *o = c->options; o->label; o++) {
+            struct value *option = value_add(options, value_map());
+            value_set_text(option, "label", o->label);
+            struct value *fields = value_set(option, "fields", value_list());
+            for (const char *const *name = o->fields; *name; name++)
+                value_add(fields, value_text(*name));
+        }
+    }
+    return list;
+}
+
 struct value *schema_describe(const struct kind_info *only)
 {
     struct value *all = value_map(), *kinds = value_set(all, "kinds", value_list());
@@ -101,12 +121,15 @@ struct value *schema_describe(const struct kind_info *only)
         struct value *v = value_add(kinds, value_map());
         value_set_text(v, "name", k->name);
         value_set_text(v, "alias", k->alias);
+        value_set_text(v, "label", k->label);
         value_set_text(v, "help", k->help);
         value_set_text(v, "example", k->example);
         flag_set(v, "interface", k->is_interface);
         flag_set(v, "single_node", k->is_single_node);
         flag_set(v, "managed", k->is_managed);
         value_set(v, "fields", fields_describe(k->fields));
+        if (k->choices)
+            value_set(v, "choices", choices_describe(k->choices));
     }
     return all;
 }

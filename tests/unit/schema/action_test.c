@@ -56,7 +56,7 @@ static void an_input_is_named_and_asked_for(void **state)
         "[{\"id\": \"test\", \"method\": \"change.apply\", \"params\": {\"docs\": [{\"op\": "
         "\"set\", "
         "\"kind\": \"vlan\", \"name\": \"storage\", \"node\": \"n1\", \"spec\": {\"gateway\": "
-        "\"<ADDRESS>\"}}]}, \"label\": \"Set gateway of vlan storage on n1\", \"command\": "
+        "\"<ADDRESS>\"}}]}, \"label\": \"Set gateway of VLAN storage on n1\", \"command\": "
         "\"karctl "
         "vlan set n1/storage --gateway ADDRESS\", \"writes\": true, \"inputs\": "
         "[\"/docs/0/spec/gateway\"]}]");

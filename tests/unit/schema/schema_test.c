@@ -491,7 +491,7 @@ static void explain(void **state)
     struct buf b = BUF_INIT;
     struct err e;
     assert_int_equal(schema_explain("vlan.tag", &b, &e), 0);
-    assert_string_equal(buf_cstr(&b), "vlan.tag: VLAN identifier\n"
+    assert_string_equal(buf_cstr(&b), "vlan.tag: VLAN ID, as configured on the physical switch\n"
                                       "  type       integer 1..4094\n"
                                       "  rules      required, immutable\n"
                                       "  kernel     IFLA_VLAN_ID\n");
@@ -585,11 +585,47 @@ static void the_json_schema_has_a_definition_for_every_field(void **state)
     buf_done(&b);
 }
 
+static void assert_labelled(const struct field *fields)
+{
+    for (const struct field *f = fields; f->name; f++) {
+        if (!f->label || !*f->label || strchr(f->label, '_'))
+            fail_msg("%s needs a label in plain words", f->name);
+        for (const struct field *other = fields; other < f; other++)
+            assert_string_not_equal(other->label, f->label);
+        assert_false(f->group && (f->flags & FIELD_REQUIRED));
+        if (f->fields)
+            assert_labelled(f->fields);
+    }
+}
+
+static void every_kind_and_field_has_a_label(void **state)
+{
+    (void)state;
+    for (const struct kind_info *k = schema_kinds; k < schema_kinds + KIND_COUNT; k++) {
+        assert_non_null(k->label);
+        assert_labelled(k->fields);
+    }
+}
+
+static void choices_name_unfolded_fields(void **state)
+{
+    (void)state;
+    for (const struct kind_info *k = schema_kinds; k < schema_kinds + KIND_COUNT; k++)
+        for (const struct form_choice *c = k->choices; c && c->label; c++)
+            for (const struct form_option *o = c->options; o->label; o++)
+                for (const char *const *name = o->fields; *name; name++) {
+                    const struct field *f = schema_field(k->fields, *name);
+                    assert_true(f ? !f->group : strcmp(*name, "nodes") == 0);
+                }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_row_is_sound),
         cmocka_unit_test(every_default_is_sound),
+        cmocka_unit_test(every_kind_and_field_has_a_label),
+        cmocka_unit_test(choices_name_unfolded_fields),
         cmocka_unit_test(every_example_is_accepted),
         cmocka_unit_test(normal_forms),
         cmocka_unit_test(mistakes),
