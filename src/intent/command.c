@@ -13,13 +13,13 @@ void command_create(const struct object *o, struct buf *ret)
     const struct value *ends = value_get(o->spec, "endpoints");
     if (!value_is(ends, VALUE_LIST) || ends->n == 0) {
         struct value *nodes = nodes_to_value(&o->nodes);
-        command_option("node", nodes, ret);
+        command_add_option("node", nodes, ret);
         value_free(nodes);
     }
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++) {
         const struct value *v = value_get(o->spec, f->name);
         if (v && !(f->flags & FIELD_READ_ONLY))
-            command_field(f, v, ret);
+            command_add_field(f, v, ret);
     }
 }
 

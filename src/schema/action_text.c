@@ -179,7 +179,7 @@ static bool add_fields(const struct kind_info *kind, const struct value *spec, s
         if (value_is(v, VALUE_NULL))
             buf_printf(ret, " --unset %s", f->name);
         else if (v)
-            command_field(f, v, ret);
+            command_add_field(f, v, ret);
     }
     return true;
 }
@@ -202,7 +202,7 @@ static bool add_document(const struct value *doc, struct buf *ret)
     if (!expand(template, doc, true, ret))
         return false;
     if (nodes)
-        command_option(creates ? "node" : "nodes", nodes, ret);
+        command_add_option(creates ? "node" : "nodes", nodes, ret);
     return add_fields(kind, value_get(doc, "spec"), ret);
 }
 

@@ -75,12 +75,12 @@ static void add_value(struct buf *ret, const char *field, bool entries, const st
     buf_done(&text);
 }
 
-void command_option(const char *name, const struct value *v, struct buf *ret)
+void command_add_option(const char *name, const struct value *v, struct buf *ret)
 {
     add_value(ret, name, false, v);
 }
 
-void command_field(const struct field *f, const struct value *v, struct buf *ret)
+void command_add_field(const struct field *f, const struct value *v, struct buf *ret)
 {
     if (value_is(v, VALUE_BOOL)) {
         add_flag(ret, v->b ? "" : "no-", f->name, false);

@@ -10,8 +10,8 @@ void command_word(const char *word, struct buf *ret);
 /* A value as it is typed after an option: 10,20-30; n1=10.0.0.1/24,n2=10.0.0.2/24. Not quoted. */
 void command_value(const struct value *v, struct buf *ret);
 /* " --name VALUE" */
-void command_option(const char *name, const struct value *v, struct buf *ret);
+void command_add_option(const char *name, const struct value *v, struct buf *ret);
 /* The options that set a field: " --tag 110", " --no-dhcp", " --endpoint A --endpoint B". */
-void command_field(const struct field *f, const struct value *v, struct buf *ret);
+void command_add_field(const struct field *f, const struct value *v, struct buf *ret);
 
 #endif
