@@ -24,7 +24,7 @@ run() { # exit code that is right, command line
     shift
     printf '%s$ %s%s\n' "$bold" "$*" "$plain"
     eval "$*" || code=$?
-    [ "$code" = "$want" ] || fail "that ended with $code instead of $want"
+    [ "$code" = "$want" ] || fail "that command exited with $code instead of $want"
 }
 fail() {
     local node
@@ -36,7 +36,7 @@ holds() { # seconds, command: becomes true
     local until=$((SECONDS + $1))
     shift
     until "$@" >/dev/null 2>&1; do
-        [ $SECONDS -lt $until ] || fail "that does not become true: $*"
+        [ $SECONDS -lt $until ] || fail "timed out waiting for: $*"
         sleep 0.2
     done
 }
@@ -51,10 +51,10 @@ pinged() { # command: done on n1, which pings n2 from before until after it; one
     awk '/packets transmitted/ { ok = $4 > 5 && $1 - $4 <= 1 } END { exit !ok }' "$pings" || fail "n2 was cut off"
 }
 
-title "Three hosts on one switch, each with its own agent. Nothing of this machine's network is touched."
+title "Three hosts on one switch, each with its own agent. This machine's network is not touched."
 run 0 lab/lab up --apart "$@"
 
-title "n1 founds a cluster; each other host joins it with a token that is good once."
+title "n1 creates a cluster; each other host joins it with a single-use token."
 run 0 "lab/lab exec n1 karctl init --cluster demo"
 for n in n2 n3; do
     run 0 "token=\$(lab/lab exec n1 karctl token create | head -n 1)"
@@ -62,15 +62,15 @@ for n in n2 n3; do
 done
 run 0 "lab/lab exec n3 karctl node list"
 
-title "What is wanted: VLANs and a switch on every host, a network between all, a tunnel between two."
+title "The configuration: VLANs and a switch on every host, an overlay between all, a tunnel between two."
 run 0 "cat $file"
 
-title "What each host would do to its kernel, asked on n2. Nothing is changed yet."
+title "The plan for each host, requested on n2. Nothing is changed yet."
 before=$(kernels)
 run 0 "lab/lab exec n2 karctl plan -f - <$file"
 [ "$(kernels)" = "$before" ] || fail "something was changed"
 
-title "It is applied on n2, and becomes true on all three."
+title "The change is made on n2, and applied on all three hosts."
 run 0 "lab/lab exec n2 karctl apply -f - -m 'the first network' <$file"
 run 0 "lab/lab exec n1 ip -br link"
 run 0 "lab/lab exec n3 ip -br address"
@@ -81,22 +81,22 @@ run 0 "lab/lab guest n1 web 10.9.0.11/24"
 run 0 "lab/lab guest n3 db 10.9.0.13/24"
 run 0 "lab/lab exec web ping -c 3 -i 0.3 -w 20 10.9.0.13"
 
-title "Mistakes are refused before anything is touched, with the reason and the way out."
+title "Mistakes are rejected before anything is changed, with the reason and a fix."
 before=$(kernels)
-echo "A second tunnel between the same ends:"
+echo "A second tunnel between the same endpoints:"
 run 3 "lab/lab exec n3 karctl overlay create blue2 --endpoint node=n2,vlan=storage --endpoint node=n1,vlan=storage"
-echo "A VLAN with a tag that is taken on n1, said on n3:"
+echo "A VLAN with a tag that is in use on n1, requested on n3:"
 run 3 "lab/lab exec n3 karctl vlan create backup --node n1 --parent eth1 --tag 110"
 [ "$(kernels)" = "$before" ] || fail "something was changed"
 
-title "Somebody deletes an interface on n1 by hand. The agent puts it right, and says so."
+title "An interface on n1 is deleted outside kar. The agent repairs and reports the drift."
 run 0 "lab/lab exec n1 ip link delete storage"
 holds 20 on n1 sh -c 'ip -br addr show dev storage | grep -q 10.0.110.1'
 run 0 "lab/lab exec n1 ip -br address show dev storage"
 run 0 "lab/lab exec n2 karctl drift --node n1"
 holds 20 on web ping -c 1 -W 1 10.9.0.13
 
-title "The agent of n3 is killed. Its guests do not notice; the others go on, and it catches up."
+title "The agent of n3 is killed. Its guests do not notice; the other nodes continue, and n3 catches up."
 run 0 "lab/lab kill n3"
 run 0 "lab/lab exec web ping -c 2 -i 0.3 -w 20 -q 10.9.0.13"
 holds 60 sh -c 'lab/lab exec n1 karctl node list -o json | gojq -e "any(.[]; .name == \"n3\" and .member.member != \"alive\")"'
@@ -126,7 +126,7 @@ run 0 "lab/lab exec n2 ip -br address show to 10.10.0.2"
 [ "$(address_on)" = eth0 ] || fail "the address is not on the NIC"
 [ "$(kernels)" = "$before" ] || fail "something else was changed"
 
-title "The fast lane between the guests of one host: a vale on n2, made and watched from n1."
+title "A fast switch between the guests of n2, created and monitored from n1."
 run 0 "lab/lab exec n1 karctl vale create fast --node n2"
 for i in 1 2; do
     run 0 "lab/lab exec n1 karctl port create app$i --node n2 --vale fast --type veth"
@@ -139,12 +139,12 @@ run 0 "lab/lab exec n1 karctl vale stats"
 if [ -n "${KAR_DEMO_STAYS:-}" ]; then
     rm -f "$pings"
     trap - EXIT
-    title "The lab stays up. Go on by hand:"
+    title "The lab stays up. To continue:"
     cat <<U
    export KAR_LAB=$KAR_LAB
    lab/lab shell n1                       a shell on n1: karctl, ip, bridge
    lab/lab exec n2 karctl overlay list    a command on n2
-   lab/lab cut n3; lab/lab heal n3        pull the cables of n3, and put them back
+   lab/lab cut n3; lab/lab heal n3        pull the cables of n3, and reconnect them
    lab/lab down                           ends it; nothing stays
    docs/tutorial.md has more, step by step
 U

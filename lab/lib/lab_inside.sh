@@ -206,7 +206,7 @@ cmd_kill() { # nodes
     local node pid
     for node in "$@"; do
         want_node "$node"
-        pid=$(kard_pid "$node") || die "kard of $node does not run" "lab/lab start $node"
+        pid=$(kard_pid "$node") || die "the kard of $node is not running" "lab/lab start $node"
         kill -KILL "$pid"
         while kill -0 "$pid" 2>/dev/null; do sleep 0.01; done
     done
@@ -245,7 +245,7 @@ loss_apply() {
             fi
         done
         echo "}"
-    } | nft -f - || die "this kernel drops no packets for nft" "lab/lab up --vm makes the lab where it does"
+    } | nft -f - || die "this kernel cannot drop packets with nftables" "use lab/lab up --vm"
 }
 
 loss_chain() { # name, hook, device, percent
@@ -297,7 +297,7 @@ cmd_heal() { # node, links; nothing: all
 cmd_loss() { # node, percent
     local percent=${2%\%}
     want_node "$1"
-    [[ $percent =~ ^[0-9]{1,3}$ && $percent -le 100 ]] || die "$2 is no part of the packets" "lab/lab loss $1 10%"
+    [[ $percent =~ ^[0-9]{1,3}$ && $percent -le 100 ]] || die "$2 is not a percentage" "lab/lab loss $1 10%"
     if [ "$percent" = 0 ]; then rm -f "$lab_dir/faults/loss-$1"; else echo "$percent" >"$lab_dir/faults/loss-$1"; fi
     loss_apply
 }
@@ -332,7 +332,7 @@ cmd_guest() { # node, port, addresses
         fi
         ip -n "$node" link set dev "$far" netns "$port" name eth0 || exit
     elif [ "$(place_node "$port")" != "$node" ]; then
-        die "$node has no veth port $port with a free far end" \
+        die "$node has no veth port $port with an unused peer" \
             "lab/lab exec $node karctl port create $port --switch SWITCH --type veth"
     fi
     {

@@ -22,7 +22,7 @@ lab_prefix=$lab_folder/kar-lab-$EUID-
 vm_folder=/dev/shm
 
 lab_choose_id() { # id
-    [[ $1 =~ ^[A-Za-z0-9][A-Za-z0-9._-]{0,23}$ ]] || die "$1 is no id" "letters, digits, . _ -, up to 24"
+    [[ $1 =~ ^[A-Za-z0-9][A-Za-z0-9._-]{0,23}$ ]] || die "$1 is not a valid id" "letters, digits, . _ -, up to 24"
     lab_id=$1
     lab_dir=$lab_prefix$1
     lab_option="" # what the user has to add to our commands to mean this lab
@@ -59,7 +59,7 @@ lab_is_up() { # dir
 }
 
 lab_want() {
-    if [ -d "$lab_dir" ] && [ ! -O "$lab_dir" ]; then die "$lab_dir belongs to somebody else" "use another --id"; fi
+    if [ -d "$lab_dir" ] && [ ! -O "$lab_dir" ]; then die "$lab_dir belongs to another user" "use another --id"; fi
     lab_is_up "$lab_dir" ||
         die "no lab named $lab_id is up" "lab/lab up$lab_option; lab/lab list shows those that are"
 }
@@ -70,12 +70,12 @@ lab_take() {
     local lock
     { exec {lock}<"$lab_folder"; } 2>/dev/null && flock -w 30 "$lock" || die "cannot use $lab_folder" "set KAR_LAB_RUN to a folder of yours"
     if [ -e "$lab_dir" ]; then
-        [ -d "$lab_dir" ] && [ -O "$lab_dir" ] || die "$lab_dir is in the way" "remove it, or use another --id"
-        process_lives "$lab_dir/maker" && die "the lab $lab_id is being made" "wait for it, or use another --id"
+        [ -d "$lab_dir" ] && [ -O "$lab_dir" ] || die "$lab_dir already exists" "remove it, or use another --id"
+        process_lives "$lab_dir/maker" && die "the lab $lab_id is being created" "wait for it, or use another --id"
         lab_is_up "$lab_dir" && die "the lab $lab_id is up" "lab/lab down$lab_option, or use another --id"
         lab_remove
     fi
-    mkdir -m 700 "$lab_dir" 2>/dev/null || die "cannot make $lab_dir" "is somebody else making the same lab? use another --id"
+    mkdir -m 700 "$lab_dir" 2>/dev/null || die "cannot make $lab_dir" "is the same lab being created elsewhere? use another --id"
     process_self >"$lab_dir/maker"
     exec {lock}<&-
     # A socket's path ends at 107 bytes.

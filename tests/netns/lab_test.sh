@@ -148,7 +148,7 @@ try on n3 status
 check "karctl says so" $code 4
 check "its kernel keeps what it had" "$(lab exec n3 ip -j link show dev db | gojq -r '.[0].ifname')" db
 try lab kill n3
-check_has "it cannot be killed twice" "$said" "kard of n3 does not run"
+check_has "it cannot be killed twice" "$said" "kard of n3 is not running"
 lab start
 check "it starts again" $? 0
 until_is "and is alive" "alive alive alive" members n1
