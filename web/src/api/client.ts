@@ -18,9 +18,9 @@ export function problemOf(error: unknown): Problem {
   if (error instanceof ApiError) return error.problem;
   return {
     code: "offline",
-    what: `${location.host} does not answer`,
+    what: `${location.host} is not responding`,
     why: "the connection was lost",
-    fix: "check that kard runs there, then try again",
+    fix: "check that kard is running on that host, then try again",
   };
 }
 

@@ -1,5 +1,5 @@
 // What the agent reports of the running network (docs/api.md).
-import type { KarObject, NodeStatus, Problem, Spec } from "./types";
+import type { Fix, KarObject, NodeStatus, Problem, Spec } from "./types";
 
 export interface Trouble {
   id: string;
@@ -105,7 +105,7 @@ export interface Rate {
   rx_bps?: number;
   tx_bps?: number;
   errors?: number;
-  history?: { rx_bps: Series; tx_bps: Series };
+  history?: { rx_bps: Series; tx_bps: Series; rx_pps?: Series; tx_pps?: Series };
 }
 
 export interface Rates {
@@ -137,7 +137,7 @@ export interface Live {
   qemu?: string;
   qemu_9_2?: string;
   peer?: string;
-  guest?: { fix: string };
+  guest?: Fix & { mtu: number };
   routes?: { dst: string; via?: string; metric: number }[];
   members?: { name: string; state: string; lacp?: string }[];
   mac_table?: { used?: number; max: number; ageing_s: number };

@@ -1,14 +1,35 @@
-// What the agent answers, as far as the page reads it (docs/api.md).
+// The agent's responses, as far as the web UI reads them (docs/api.md).
 
 export type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
 export type Spec = Record<string, Json>;
 
-export interface Problem {
+/** An API call that helps with a problem. `inputs` are JSON pointers to values that the user supplies. */
+export interface FixAction {
+  label: string;
+  method: string;
+  params?: Spec;
+  writes?: boolean;
+  destructive?: boolean;
+  inputs?: string[];
+}
+
+/** With `actions`, `fix` ends in commands for a shell and `advice` is the same without them. */
+export interface Fix {
+  fix?: string;
+  advice?: string;
+  actions?: FixAction[];
+}
+
+export interface Problem extends Fix {
   code: string;
   what: string;
   why?: string;
-  fix?: string;
   at?: string;
+  detail?: string;
+  node?: string;
+  line?: number;
+  /** Set by the web UI: the other nodes that report the same. */
+  alsoOn?: string[];
   errors?: Problem[];
   warnings?: Problem[];
 }

@@ -1,22 +1,37 @@
 // Applying: what became of a change, node by node, and whether it is to stay.
+import { useState } from "preact/hooks";
 import { href, params } from "../frame/router";
-import { headline, outcomeOf } from "../history/words";
+import { headline } from "../history/words";
 import { useQuery } from "../live/query";
-import { clockTime } from "../model/format";
+import { dateTime } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { Head } from "../ui/Panel";
 import { waiting } from "./confirmation";
 import { Countdown } from "./Countdown";
 import { Reached } from "./Reached";
+import { Result } from "./Result";
 import { rollout } from "./rollout";
 import { Since } from "./Since";
 import type { ChangeRecord } from "./types";
 
-export function Applying() {
-  const { change = "" } = params.value;
-  const { data, problem } = useQuery<ChangeRecord>("history.show", { change }, { on: ["change", "confirm"] });
+function Progress({ change }: { change: string }) {
+  const [seen, setSeen] = useState<Record<string, string>>({});
+  const { data, problem } = useQuery<ChangeRecord>(
+    "history.show",
+    { change },
+    { on: ["change", "confirm", "object"], everyMs: 10_000 },
+  );
   const ours = rollout.value?.change === change ? rollout.value : undefined;
-  const outcome = data && data.confirm?.state !== "waiting" && outcomeOf(data);
+  const states = {
+    ...Object.fromEntries(
+      ours?.results.map(({ node, state }) => [node, state.replace("deleted", "active")]) ?? [],
+    ),
+    ...seen,
+  };
+  const finished =
+    data &&
+    data.confirm?.state !== "waiting" &&
+    (data.confirm?.state === "put-back" || (ours ? !ours.running : Object.keys(seen)[0]));
   return (
     <>
       <Head
@@ -24,24 +39,32 @@ export function Applying() {
         note={
           <>
             <a href={href("history", { change })}>Change {change.slice(0, 8)}</a>
-            {data && `, started ${clockTime(data.at)} by ${data.author}`}
+            {data && `, started ${dateTime(data.at)} by ${data.author}`}
           </>
         }
       />
       <div class="review">
         <Callout problem={problem ?? data?.reason ?? ours?.problem} />
-        {outcome ? (
-          <p class="panel outcome" role="alert">
-            This change is {outcome}.
-          </p>
+        {finished ? (
+          <Result record={data} states={states} />
         ) : (
           waiting.value?.change === change && <Countdown />
         )}
         <div class="cols even">
-          {data?.confirm?.state !== "put-back" && <Reached change={change} />}
+          {data?.confirm?.state !== "put-back" && (
+            <Reached
+              change={change}
+              onState={(node, state) => setSeen((old) => ({ ...old, [node]: state }))}
+            />
+          )}
           <Since plan={ours?.plan} />
         </div>
       </div>
     </>
   );
+}
+
+export function Applying() {
+  const { change = "" } = params.value;
+  return <Progress key={change} change={change} />;
 }

@@ -1,15 +1,16 @@
 // What the user decides beside the plan: the countdown, and overriding a refusal.
+import { canOverride, OVERRIDES, type Override } from "../fix/advice";
 import { Check } from "./inputs";
 import type { Review } from "./review";
 
 export function Consent({ review }: { review: Review }) {
-  const { force, countdown, seconds } = review;
+  const { overrides, countdown, seconds } = review;
   return (
     <>
       {review.canCount && (
         <div class="countdown">
           <Check
-            label="Put it back by itself unless I confirm within"
+            label="Roll back automatically unless I confirm within"
             value={review.counts}
             disabled={review.mustCount}
             onChange={(on) => (countdown.value = on)}
@@ -25,12 +26,15 @@ export function Consent({ review }: { review: Review }) {
           s
         </div>
       )}
-      {(force.value || review.errors.some(({ fix }) => fix?.includes("--force"))) && (
-        <Check
-          label="Override the refusal (--force)"
-          value={force.value}
-          onChange={(on) => (force.value = on)}
-        />
+      {(Object.keys(OVERRIDES) as Override[]).map(
+        (param) =>
+          (overrides.value[param] || review.errors.some((error) => canOverride(error, param))) && (
+            <Check
+              label={OVERRIDES[param]}
+              value={overrides.value[param]}
+              onChange={(on) => (overrides.value = { ...overrides.value, [param]: on || undefined })}
+            />
+          ),
       )}
     </>
   );

@@ -9,13 +9,13 @@ function Answers({ small }: { small?: boolean }) {
   return (
     <fieldset class="buttons" disabled={settling.value}>
       <Action look={small ? "sm" : "quiet"} onClick={() => settle("prolong")}>
-        1 more minute
+        Extend by 1 min
       </Action>
       <Action look={small ? "sm" : ""} onClick={() => settle("put-back")}>
-        Put back now
+        Roll back now
       </Action>
       <Action look={small ? "sm" : "go"} onClick={() => settle("keep")}>
-        Keep the change
+        Confirm the change
       </Action>
     </fieldset>
   );
@@ -29,10 +29,9 @@ export function Countdown() {
         {timeLeft}
       </b>
       <div>
-        <h2>{left ? "Does everything still work?" : "The time is over"}</h2>
+        <h2>{left ? "Does everything still work?" : "The timer has expired"}</h2>
         <p class="mute">
-          If you say nothing, each node puts the old state back by itself. It needs no network for that, so
-          you cannot lock yourself out.
+          Unless you confirm, each node rolls the change back automatically, even if it has lost its network.
         </p>
       </div>
       <Answers />
@@ -45,7 +44,7 @@ export function ChangeStrip() {
   const change = asked?.change ?? (rollout.value?.running && rollout.value.change);
   if (!change || (view.value === "applying" && params.value.change === change)) return null;
   return (
-    <section class="strip ask" aria-label="Change under way">
+    <section class="strip ask" aria-label="Change in progress">
       <Shape of={asked ? "move" : "spin"} />
       <p class="grow">
         <a href={href("applying", { change })} dir="auto">
@@ -54,7 +53,7 @@ export function ChangeStrip() {
         {asked ? (
           <>
             {" "}
-            is put back in <b role="timer">{timeLeft}</b> unless it is kept.
+            will be rolled back in <b role="timer">{timeLeft}</b> unless you confirm it.
           </>
         ) : (
           " is being applied."

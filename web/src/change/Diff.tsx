@@ -1,4 +1,5 @@
 // The fields that differ, object by object.
+import { dateTime, isTimestamp } from "../model/format";
 import { titleOf } from "./plan";
 import { useSome } from "./Some";
 import type { DocChange } from "./types";
@@ -21,7 +22,8 @@ export function Diff({ docs }: { docs: DocChange[] }) {
               (value, added) =>
                 value !== undefined && (
                   <div class={added ? "p" : "m"}>
-                    {added ? "+" : "−"} {field.replace("spec.", "")}: {inline(value)}
+                    {added ? "+" : "−"} {field.replace("spec.", "")}:{" "}
+                    {isTimestamp(value) ? dateTime(value as string) : inline(value)}
                   </div>
                 ),
             ),

@@ -3,30 +3,29 @@ import type { Problem } from "../api/types";
 import { count, someOf } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { State } from "../ui/State";
-import { changesAnything, forPage, groupsOf, onlyDeletes, vmsOf, warningsOf } from "./plan";
+import { changesAnything, forEditor, groupsOf, vmsOf, warningsOf } from "./plan";
 import { useSome } from "./Some";
-import type { Plan } from "./types";
+import type { NodePlan, Plan } from "./types";
 
 export function Problems({ of, warning }: { of: Problem[]; warning?: boolean }) {
   const [some, more] = useSome(of, 3);
   return (
     <>
       {some.map((problem) => (
-        <Callout problem={forPage(problem)} warning={warning} />
+        <Callout problem={forEditor(problem)} warning={warning} />
       ))}
       {more}
     </>
   );
 }
 
-function Interrupted({ plan }: { plan: Plan }) {
-  const vms = vmsOf(plan);
+function Vms({ plan, lost }: { plan: Plan; lost: boolean }) {
+  const vms = vmsOf(plan).filter(({ disconnected }) => disconnected === lost);
   const [some, more] = useSome(vms);
   return vms.length ? (
-    <div class="callout">
-      <State state="degraded">
-        {count(vms.length, "VM")}{" "}
-        {onlyDeletes(plan) ? "will lose this network at once" : "will be interrupted"}
+    <div class={lost ? "callout lost" : "callout"}>
+      <State state={lost ? "no link" : "degraded"}>
+        {count(vms.length, "VM")} {lost ? "will be disconnected permanently" : "will be interrupted briefly"}
       </State>
       {[...new Set(some.map((vm) => vm.node))].map((node) => (
         <div>
@@ -39,32 +38,45 @@ function Interrupted({ plan }: { plan: Plan }) {
   ) : null;
 }
 
-function Steps({ names, operations, reason, notes = [] }: ReturnType<typeof groupsOf>[number]) {
-  const [some, more] = useSome(operations);
+function StepList({ of }: { of: NonNullable<NodePlan["steps"]> }) {
+  const [some, more] = useSome(of);
+  return (
+    <>
+      <ol>
+        {some.map(({ text, disruptive }) => (
+          <li>
+            {text}
+            {disruptive && <span class="cut"> (disrupts traffic)</span>}
+          </li>
+        ))}
+      </ol>
+      {more}
+    </>
+  );
+}
+
+function Steps({ names, steps, operations, reason, notes = [] }: ReturnType<typeof groupsOf>[number]) {
+  const sentences = steps?.[0] ? steps : operations;
   return (
     <li>
       <b>{someOf(names, 12)}</b>{" "}
       <span class="mute">
         {reason
-          ? `waiting: ${reason.what}`
-          : operations[0]
-            ? count(operations.length, "step") + (names[1] ? " each" : "")
-            : "nothing to do in the kernel"}
+          ? "waiting"
+          : sentences[0]
+            ? count(sentences.length, "step") + (names[1] ? " each" : "")
+            : "no kernel changes"}
       </span>
-      <ol>
-        {some.map(({ op, text, disruptive }) => (
-          <li class={disruptive ? "cut" : ""}>
-            <b>{/create|add$/.test(op) ? "+" : /del/.test(op) ? "−" : "~"}</b>
-            {text}
-            {disruptive && " (interrupts)"}
-          </li>
-        ))}
-      </ol>
-      {more}
-      {notes.map(({ what, fix }) => (
-        <p>
-          {what}. To do: {fix}
-        </p>
+      <StepList of={sentences} />
+      {sentences === steps && operations[0] && (
+        <details>
+          <summary>{count(operations.length, "kernel operation")}</summary>
+          <StepList of={operations} />
+        </details>
+      )}
+      <Callout problem={reason} warning />
+      {notes.map((note) => (
+        <Callout problem={note} warning quiet={!note.warning} />
       ))}
     </li>
   );
@@ -72,7 +84,9 @@ function Steps({ names, operations, reason, notes = [] }: ReturnType<typeof grou
 
 export function Risks({ of, timed }: { of: Plan["risks"]; timed?: boolean }) {
   if (!of?.length) return null;
-  const what = timed ? "This may cut you off, so the countdown stays on" : "This may cut you off";
+  const what = timed
+    ? "This change may lock you out, so the rollback timer is required"
+    : "This change may lock you out";
   const why = someOf(of.map(({ node, text }) => `${node}: ${text}`));
   return <Callout problem={{ code: "management", what, why }} warning />;
 }
@@ -81,10 +95,11 @@ export function Risks({ of, timed }: { of: Plan["risks"]; timed?: boolean }) {
 export function PlanView({ plan, timed }: { plan: Plan; timed?: boolean }) {
   const [groups, more] = useSome(groupsOf(plan));
   if (!changesAnything(plan) && !plan.risks?.length)
-    return <p class="pad mute">Nothing would change: it is so already.</p>;
+    return <p class="pad mute">No changes: this configuration is already in effect.</p>;
   return (
     <>
-      <Interrupted plan={plan} />
+      <Vms plan={plan} lost />
+      <Vms plan={plan} lost={false} />
       <Risks of={plan.risks} timed={timed} />
       <Problems of={warningsOf(plan)} warning />
       <ul class="plan">

@@ -1,8 +1,10 @@
 // How far a change is on each node.
+import { useEffect } from "preact/hooks";
 import { nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { compareNames, count } from "../model/format";
-import { isAsAsked, toneOf } from "../model/states";
+import { isHealthy, toneOf } from "../model/states";
+import { Callout } from "../ui/Callout";
 import { Panel } from "../ui/Panel";
 import { State } from "../ui/State";
 import { rollout } from "./rollout";
@@ -12,7 +14,13 @@ import type { NodeResult } from "./types";
 const isDone = (state: string) => !["move", "gone"].includes(toneOf(state));
 const rolloutOf = (change: string) => (rollout.value?.change === change ? rollout.value : undefined);
 
-function Row({ change, node }: { change: string; node: string }) {
+interface Props {
+  change: string;
+  /** Is told the state of each node that is shown. */
+  onState?: (node: string, state: string) => void;
+}
+
+function Row({ change, node, onState }: Props & { node: string }) {
   const ours = rolloutOf(change);
   const told = ours?.results.find((result) => result.node === node);
   const asks = !ours?.running && told?.state !== "active";
@@ -25,7 +33,9 @@ function Row({ change, node }: { change: string; node: string }) {
     data?.state.replace("deleted", "active") ??
     (problem ? "unknown" : ours?.running ? "applying" : "pending");
   const reason = data?.reason ?? data?.objects?.find((object) => object.reason)?.reason ?? problem;
-  const steps = ours?.plan?.nodes.find((each) => each.node === node)?.operations.length;
+  const planned = ours?.plan?.nodes.find((each) => each.node === node);
+  const steps = (planned?.steps ?? planned?.operations)?.length;
+  useEffect(() => onState?.(node, state), [state]);
   return (
     <li>
       <b>{node}</b>
@@ -33,25 +43,20 @@ function Row({ change, node }: { change: string; node: string }) {
       <span class={ours ? (isDone(state) ? "bar done" : "bar") : ""} />
       <span class="mute">{steps !== undefined && count(steps, "step")}</span>
       <span class="num">{told?.elapsed_ms !== undefined && `${(told.elapsed_ms / 1000).toFixed(2)} s`}</span>
-      {reason && (
-        <p class="mute">
-          {reason.what}
-          {reason.fix && `. To do: ${reason.fix}`}
-        </p>
-      )}
+      <Callout problem={reason} warning={toneOf(state) !== "stop"} />
     </li>
   );
 }
 
-export function Reached({ change }: { change: string }) {
+export function Reached({ change, onState }: Props) {
   const ours = rolloutOf(change);
   const names =
     ours?.plan?.nodes.map(({ node }) => node).sort(compareNames) ?? nodes.value.map(({ name }) => name);
   const [some, more] = useSome(names);
-  // A node in trouble is never folded away.
+  // An unhealthy node is always shown.
   const troubled = ours?.running
     ? []
-    : (ours?.results ?? []).filter(({ state }) => !isAsAsked(state)).map(({ node }) => node);
+    : (ours?.results ?? []).filter(({ state }) => !isHealthy(state)).map(({ node }) => node);
   return (
     <Panel
       title="Nodes"
@@ -61,7 +66,7 @@ export function Reached({ change }: { change: string }) {
     >
       <ul class="rows reached">
         {[...new Set([...some, ...troubled])].map((node) => (
-          <Row key={node} change={change} node={node} />
+          <Row key={node} change={change} node={node} onState={onState} />
         ))}
       </ul>
       {more}

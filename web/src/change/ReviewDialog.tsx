@@ -23,10 +23,12 @@ export interface Question {
   destroys?: boolean;
   /** A name that has to be typed first. */
   mustType?: string;
+  /** The title in History if the user gives no reason. */
+  defaultMessage?: string;
   children?: ComponentChildren;
 }
 
-export function ReviewDialog({
+function Body({
   title,
   verb,
   keep,
@@ -35,6 +37,7 @@ export function ReviewDialog({
   params,
   destroys,
   mustType = "",
+  defaultMessage = "",
   children,
 }: Question) {
   const review = useReview(method, params);
@@ -53,7 +56,7 @@ export function ReviewDialog({
       <Action
         look={destroys ? "go end verb" : "go verb"}
         disabled={!review.ready || typed !== mustType}
-        onClick={() => review.submit(message, closeDialog)}
+        onClick={() => review.submit(message || defaultMessage, closeDialog)}
       >
         {consequence(verb, plan)}
       </Action>
@@ -63,15 +66,20 @@ export function ReviewDialog({
     <Dialog title={title} onClose={closeDialog} actions={actions}>
       <div class="review">
         {children}
-        {review.checking && <State state="applying">asking the nodes</State>}
+        {review.checking && <State state="applying">validating on the nodes</State>}
         <Problems of={review.errors} />
         {plan && <PlanView plan={plan} timed={review.canCount} />}
         {docs && <Diff docs={docs} />}
         <p class="mute">{note}</p>
-        {mustType && <Text label={`Type ${mustType} to go on`} value={typed} onChange={setTyped} />}
-        <Text label="Why" value={message} onChange={setMessage} />
+        {mustType && <Text label={`Type ${mustType} to confirm`} value={typed} onChange={setTyped} />}
+        <Text label="Reason" value={message} onChange={setMessage} />
         <Consent review={review} />
       </div>
     </Dialog>
   );
+}
+
+/** Another question does not inherit what was typed or overridden. */
+export function ReviewDialog(question: Question) {
+  return <Body key={question.title} {...question} />;
 }

@@ -28,7 +28,7 @@ export function RolledBackStrip() {
         <a href={href("history", { change })} dir="auto">
           {headline(record)}
         </a>{" "}
-        was rolled back, because nobody confirmed it in time.
+        was rolled back, because it was not confirmed in time.
       </p>
       <button class="btn sm" onClick={dismiss}>
         Dismiss

@@ -2,7 +2,7 @@
 import type { ObjectRef } from "../api/types";
 import { health, info, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
-import { count, someOf } from "../model/format";
+import { compareNames, count, someOf } from "../model/format";
 import { nodeItem } from "../model/network";
 import { Panel } from "../ui/Panel";
 import { State } from "../ui/State";
@@ -28,7 +28,7 @@ function Finding({ of, noun, says, otherwise = "degraded" }: FindingProps) {
       </State>{" "}
       {unwell[0] && (
         <span class="mute">
-          not <bdi>{someOf(unwell)}</bdi>
+          ({otherwise === "waiting" ? "idle" : "failing"}: <bdi>{someOf(unwell.sort(compareNames))}</bdi>)
         </span>
       )}
     </li>
@@ -41,7 +41,7 @@ function Gateway({ kind, name, node }: ObjectRef) {
   const asked = Object.entries(live).filter(([, { gateways }]) => gateways);
   return (
     <Finding
-      says={`The gateway of ${name} answers`}
+      says={`Gateway of ${name} responds`}
       noun="node"
       of={asked.map(([on, { gateways }]) => [on, gateways!.every(({ state }) => state === "answers")])}
     />
@@ -60,15 +60,15 @@ export function Since({ plan }: { plan?: Plan }) {
     ({ kind, action }) => action !== "delete" && ["nic", "bond", "vlan", "switch"].includes(kind),
   );
   return (
-    <Panel title="What we see since">
+    <Panel title="Health since the change">
       <ul class="rows">
         <Finding
-          says={`Reached from ${info.value?.node?.name}`}
+          says={`Reachable from ${info.value?.node?.name}`}
           noun="node"
           of={nodes.value.map(({ name, member }) => [name, member === "alive"])}
         />
         <Finding
-          says="As asked"
+          says="Healthy"
           noun="node"
           of={nodes.value.map(({ name }) => [name, health.value.stateOn(nodeItem(name), name) === "active"])}
         />
@@ -77,7 +77,7 @@ export function Since({ plan }: { plan?: Plan }) {
         ))}
         {rates && (
           <Finding
-            says="Sending now"
+            says="Sending traffic"
             noun="VM"
             otherwise="waiting"
             of={vms.map(({ name }, i) => [name, rates.find(({ key }) => key === keys[i])?.tx_bps])}

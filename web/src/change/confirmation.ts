@@ -4,7 +4,7 @@ import { call } from "../api/client";
 import { info } from "../live/cluster";
 import { keepFresh } from "../live/query";
 import { announcement } from "../ui/announce";
-import { showProblem } from "./dialog";
+import { closeDialog, showProblem } from "./dialog";
 import { rollout } from "./rollout";
 import type { Confirmation } from "./types";
 
@@ -22,14 +22,14 @@ async function refresh() {
 }
 
 export function followConfirmation() {
-  const founded = computed(() => !!info.value?.cluster);
-  effect(() => (founded.value ? keepFresh(refresh, { on: ["confirm"] }) : undefined));
+  const inCluster = computed(() => !!info.value?.cluster);
+  effect(() => (inCluster.value ? keepFresh(refresh, { on: ["confirm"] }) : undefined));
   effect(() => {
     if (!waiting.value) return;
     const end = Date.now() + (waiting.value.left_ms ?? 0);
     function tick() {
       const left = (secondsLeft.value = Math.max(0, Math.ceil((end - Date.now()) / 1000)));
-      if ([60, 30, 10].includes(left)) announcement.value = `${left} seconds left to keep the change.`;
+      if ([60, 30, 10].includes(left)) announcement.value = `${left} seconds left to confirm the change.`;
     }
     tick();
     const timer = setInterval(tick, 250);
@@ -37,8 +37,15 @@ export function followConfirmation() {
   });
 }
 
-export async function settle(action: "keep" | "prolong" | "put-back") {
+export async function settle(action: "keep" | "prolong" | "put-back", force?: true) {
   settling.value = true;
-  await call("change.confirm", { change: waiting.value?.change, action }).then(refresh).catch(showProblem);
+  await call("change.confirm", { change: waiting.value?.change, action, force })
+    .then(refresh)
+    .catch((error) =>
+      showProblem(error, () => {
+        closeDialog();
+        void settle(action, true);
+      }),
+    );
   settling.value = false;
 }

@@ -2,6 +2,7 @@
 import { signal } from "@preact/signals";
 import type { ComponentChild, ComponentChildren } from "preact";
 import { problemOf } from "../api/client";
+import { canOverride, OVERRIDES } from "../fix/advice";
 import { Callout } from "../ui/Callout";
 import { Dialog } from "../ui/Dialog";
 
@@ -25,5 +26,17 @@ export function showDialog(title: string, content: ComponentChildren) {
   );
 }
 
-export const showProblem = (error: unknown) =>
-  showDialog("That did not work", <Callout problem={problemOf(error)} />);
+/** `force` repeats the request with its safety check overridden. */
+export function showProblem(error: unknown, force?: () => void) {
+  const problem = problemOf(error);
+  showDialog(
+    "The request failed",
+    <Callout problem={problem}>
+      {force && canOverride(problem, "force") && (
+        <button class="btn sm end" onClick={force}>
+          {OVERRIDES.force}
+        </button>
+      )}
+    </Callout>,
+  );
+}

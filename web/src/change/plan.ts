@@ -1,54 +1,54 @@
-// What a plan comes to, in the page's words.
+// Summarizes a plan: its errors, warnings, steps and effect on VMs.
 import type { ObjectRef, Problem } from "../api/types";
-import { compareNames, count, kindName, someOf } from "../model/format";
+import { compareNames, count, joined, kindName } from "../model/format";
 import { groupBy } from "../model/network";
 import type { NodePlan, Plan } from "./types";
 
 export const titleOf = ({ kind, name }: ObjectRef) => `${kindName(kind)} ${name}`;
 
-/** What several nodes say of the same field is said once: "tag 120 is taken on n1, n2, n3". */
+/** Merges the errors that differ only in their node. */
 export function errorsOf(problem?: Problem): Problem[] {
-  const ON_NODE = / on (\S+)$/;
   const all = problem?.errors ?? (problem ? [problem] : []);
-  return [...groupBy(all, ({ at, what, why }) => [at, what.replace(ON_NODE, ""), why].join()).values()].map(
-    (same) => {
-      const nodes = same.flatMap(({ what }) => ON_NODE.exec(what)?.[1] ?? []).sort(compareNames);
-      return { ...same[0]!, what: same[0]!.what.replace(ON_NODE, () => ` on ${someOf(nodes)}`) };
-    },
-  );
+  const keyOf = ({ at, code, detail, node, what, why = "" }: Problem) =>
+    JSON.stringify([at, code, detail, ...[what, why].map((text) => (node ? text.split(node) : text))]);
+  return [...groupBy(all, keyOf).values()].map((same) => {
+    const [first, ...others] = same.sort((a, b) => compareNames(a.node ?? "", b.node ?? ""));
+    return {
+      ...first!,
+      alsoOn: [...new Set(others.flatMap(({ node }) => (node && node !== first!.node ? node : [])))],
+    };
+  });
 }
 
-/** Leaves out a warning that only names VMs, where the plan lists them. */
+/** Leaves out the warnings that only name VMs, if the plan lists the VMs. */
 export const warningsOf = (plan: Plan) =>
-  plan.warnings.filter(({ what }) => {
-    const named = / (?:isolates|touches) (.*)/.exec(what)?.[1]?.split(", ");
-    const listed = vmsOf(plan).map(({ name }) => `VM ${name}`);
-    return !named?.every((name) => listed.includes(name));
-  });
+  plan.warnings.filter(({ detail }) => detail !== "affects-vms" || !vmsOf(plan)[0]);
 
-/** The agent's advice names karctl's option for consent; here that is the button. */
-export const forPage = (problem: Problem): Problem => ({
-  ...problem,
-  fix: problem.fix
-    ?.replace("see what it does with --dry-run,", "read the plan, then")
-    .replace(/karctl .*, then edit again/, "choose above which edit is to stay")
-    .replace(/accept it with --yes|say --yes/, "go ahead"),
-});
+/** The editor shows a concurrent edit above the form, with its own buttons. */
+export const forEditor = (problem: Problem): Problem =>
+  problem.code === "stale" && problem.detail === "concurrent-edit"
+    ? { ...problem, advice: "choose above which version to keep", actions: [] }
+    : problem;
 
 const byName = (plan: Plan) => [...plan.nodes].sort((a, b) => compareNames(a.node, b.node));
 
-/** A VM with several ports counts once. */
+/** A VM with several ports counts once. It is `disconnected` if any of them is. */
 export const vmsOf = (plan?: Plan) =>
-  (plan ? byName(plan) : []).flatMap(({ node, vms = [] }) => [
-    ...new Map(vms.map((vm) => [vm.name, { ...vm, node }])).values(),
-  ]);
+  (plan ? byName(plan) : []).flatMap(({ node, vms = [] }) =>
+    [...groupBy(vms, ({ name }) => name)].map(([name, ports]) => ({
+      name,
+      node,
+      port: ports[0]!.port,
+      disconnected: ports.some(({ effect }) => (effect ? effect === "disconnected" : onlyDeletes(plan!))),
+    })),
+  );
 
 /** Nodes that will do the same share one entry, so that 100 nodes stay readable. */
 export function groupsOf(plan: Plan) {
   const groups = new Map<string, NodePlan & { names: string[] }>();
   for (const node of byName(plan)) {
     const key = JSON.stringify([
-      node.operations.map((step) => [step.text, step.disruptive]),
+      [...(node.steps ?? []), ...node.operations].map((step) => [step.text, step.disruptive]),
       node.reason,
       node.notes,
     ]);
@@ -58,14 +58,17 @@ export function groupsOf(plan: Plan) {
 }
 
 export const changesAnything = (plan: Plan) => plan.docs.some((doc) => doc.action !== "none");
-export const onlyDeletes = (plan: Plan) => plan.docs.every((doc) => doc.action === "delete");
+const onlyDeletes = (plan: Plan) => plan.docs.every((doc) => doc.action === "delete");
 export const mayLockOut = (plan: Plan) =>
   !!plan.risks?.length || plan.warnings.some(({ code }) => code === "management");
 
 /** The text of the button, which says the consequence. */
 export function consequence(verb: string, plan?: Plan) {
-  const vms = vmsOf(plan).length;
+  const vms = vmsOf(plan);
+  const lost = vms.filter(({ disconnected }) => disconnected).length;
+  const brief = vms.length - lost;
   if (!plan?.nodes.length) return verb;
-  if (vms) return `${verb}, and ${onlyDeletes(plan) ? "cut off" : "interrupt"} ${count(vms, "VM")}`;
+  const effects = [lost && `disconnect ${count(lost, "VM")}`, brief && `interrupt ${count(brief, "VM")}`];
+  if (vms[0]) return `${verb}, ${lost && brief ? "" : "and "}${joined(effects, " and ")}`;
   return verb === "Apply" ? `Apply to ${count(plan.nodes.length, "node")}` : verb;
 }

@@ -2,6 +2,7 @@
 import { useSignal } from "@preact/signals";
 import { problemOf } from "../api/client";
 import type { Problem } from "../api/types";
+import type { Override } from "../fix/advice";
 import { canWrite } from "../live/connection";
 import { useQuery } from "../live/query";
 import { changesAnything, errorsOf, mayLockOut, vmsOf } from "./plan";
@@ -13,13 +14,13 @@ const UNPLANNED = ["node.rename", "cluster.leave"];
 
 /** Without `params` there is nothing to plan yet. */
 export function useReview(method: Request["method"], params?: object) {
-  const force = useSignal(false);
+  const overrides = useSignal<Partial<Record<Override, true>>>({});
   const countdown = useSignal<boolean>();
   const seconds = useSignal("60");
   const busy = useSignal(false);
   const refusal = useSignal<{ key: string; problem: Problem }>();
 
-  const asked = params && { ...params, force: force.value || undefined };
+  const asked = params && { ...params, ...overrides.value };
   const key = JSON.stringify(asked);
   const planned = !UNPLANNED.includes(method);
   const isApply = method === "change.apply";
@@ -45,7 +46,7 @@ export function useReview(method: Request["method"], params?: object) {
     await apply({ method, params: all }, plan, onAccepted).catch((error) => {
       const problem = problemOf(error);
       if (problem.code === "offline")
-        problem.fix = "when it answers again, see in History whether the change was made";
+        problem.fix = "when the node responds again, check in History whether the change was applied";
       refusal.value = { key, problem };
     });
     busy.value = false;
@@ -53,7 +54,19 @@ export function useReview(method: Request["method"], params?: object) {
 
   const errors = errorsOf(problem ?? refused);
   const checking = !!dry && !plan && !problem;
-  return { plan, errors, checking, ready, force, countdown, seconds, canCount, mustCount, counts, submit };
+  return {
+    plan,
+    errors,
+    checking,
+    ready,
+    overrides,
+    countdown,
+    seconds,
+    canCount,
+    mustCount,
+    counts,
+    submit,
+  };
 }
 
 export type Review = ReturnType<typeof useReview>;

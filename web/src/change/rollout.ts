@@ -63,7 +63,7 @@ export async function apply(request: Request, plan: Plan | undefined, onAccepted
     });
     if (!state) accept(change);
     update({ results: nodes, running: false });
-    announcement.value = `The change is ${worstOf(nodes.map((node) => node.state))}.`;
+    announcement.value = `State of the change: ${worstOf(nodes.map((node) => node.state))}.`;
     if (!change) await refreshCluster();
   } catch (error) {
     if (!state) throw error;

@@ -48,8 +48,10 @@ export interface DocChange extends ObjectRef {
 export interface NodePlan {
   node: string;
   operations: { op: string; text: string; disruptive: boolean }[];
-  vms?: { port: string; name: string }[];
-  notes?: Problem[];
+  /** The operations as sentences. A node of version 0.2 sends none. */
+  steps?: { text: string; disruptive?: boolean }[];
+  vms?: { port: string; name: string; effect?: "interrupted" | "disconnected" }[];
+  notes?: (Problem & { warning?: boolean })[];
   reason?: Problem;
 }
 

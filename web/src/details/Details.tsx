@@ -63,7 +63,14 @@ function Body({ item }: { item: Item }) {
         )}
       </div>
       <Callout problem={problem} />
-      <Tab item={item} chosen={chosen} node={node} object={data} live={data?.live?.[node]} />
+      <Tab
+        key={params.value.to}
+        item={item}
+        chosen={chosen}
+        node={node}
+        object={data}
+        live={data?.live?.[node]}
+      />
       <section class="buttons">
         {changesOf(item).map((action) => (
           <ActionButton action={action} />
@@ -92,7 +99,7 @@ function Details() {
               {item.kind !== "node" && item.node && ` on ${item.node}`}
             </>
           ) : guests.value ? (
-            "This is no longer there"
+            "This object no longer exists"
           ) : (
             "Details"
           )}

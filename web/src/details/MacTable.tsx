@@ -33,7 +33,7 @@ export function MacTable({ item, node }: { item: Item; node?: string }) {
         <span class="grow">
           {data.total > ROWS_MAX && `${ROWS_MAX} of `}
           {count(data.total, "entry", "entries")}
-          {data.silent?.[0] && `, without ${someOf(data.silent.map((silent) => silent.node))}`}
+          {data.silent?.[0] && `, no response from ${someOf(data.silent.map((silent) => silent.node))}`}
         </span>
         <button class="btn sm" onClick={() => downloadCsv(`${item.name}-macs`, [HEADS, ...rows])}>
           Export {rows.length} as CSV

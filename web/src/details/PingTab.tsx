@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { call, problemOf } from "../api/client";
 import type { Problem } from "../api/types";
+import { params } from "../frame/router";
 import { lostSince } from "../live/connection";
 import { addressesOn } from "../model/describe";
 import { joined, roundTrip } from "../model/format";
@@ -40,7 +41,7 @@ function Result({ ping }: { ping: Ping }) {
           Minimum: roundTrip(ping.min_us),
           Average: roundTrip(ping.avg_us),
           Maximum: roundTrip(ping.max_us),
-          Why: ping.replies.find((reply) => reply.error)?.error,
+          Error: ping.replies.find((reply) => reply.error)?.error,
         }}
       />
     </section>
@@ -59,8 +60,8 @@ function targetsOf({ item, node, live }: Subject) {
 
 export function PingTab(subject: Subject) {
   const { item, node } = subject;
-  const [typed, setTyped] = useState<string>();
-  const [size, setSize] = useState("");
+  const [typed, setTyped] = useState(params.value.to);
+  const [size, setSize] = useState(params.value.size ?? "");
   const [outcome, setOutcome] = useState<{ running?: boolean; ping?: Ping; problem?: Problem }>({});
   const targets = targetsOf(subject);
   const to = typed ?? targets[0]?.address ?? "";
@@ -94,7 +95,7 @@ export function PingTab(subject: Subject) {
             id="ping-to"
             class="in grow"
             list="ping-targets"
-            placeholder="its gateway, or an address"
+            placeholder="address (default: the gateway)"
             value={to}
             onInput={(event) => setTyped(event.currentTarget.value)}
           />
@@ -121,7 +122,7 @@ export function PingTab(subject: Subject) {
       <div aria-live="polite">
         {outcome.running && (
           <section>
-            <State state="applying">Waiting for answers</State>
+            <State state="applying">Waiting for replies</State>
           </section>
         )}
         {outcome.ping && <Result ping={outcome.ping} />}

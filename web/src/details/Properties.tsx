@@ -21,7 +21,7 @@ export function Properties({ object }: { object: KarObject }) {
       <div class="dim">
         {joined(
           [
-            field.immutable || field.read_only ? "fixed" : "writable",
+            field.immutable || field.read_only ? "read-only" : "writable",
             field.default !== undefined && `default ${plain(field.default)}`,
             field.takes,
           ],

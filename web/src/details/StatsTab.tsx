@@ -1,4 +1,5 @@
 // The traffic of the last hour, and the counters.
+import { useState } from "preact/hooks";
 import type { Counters, Nic, Rates } from "../api/readings";
 import { view } from "../frame/router";
 import { useQuery } from "../live/query";
@@ -30,7 +31,13 @@ export function StatsTab({ item, chosen, node, live }: Subject) {
     chosen,
     view.value === "tunnels" && item.kind === "overlay" ? "tunnel" : item.kind,
   );
-  const hour = useQuery<Rates>("rates", { of: [key], history_s: 3600 }, { everyMs: ratePeriodMs.value });
+  const [seconds, setSeconds] = useState(3600);
+  const [packets, setPackets] = useState(false);
+  const traffic = useQuery<Rates>(
+    "rates",
+    { of: [key], history_s: seconds, detail: packets },
+    { everyMs: ratePeriodMs.value },
+  );
   const nic = useQuery<Nic>(
     "nic.show",
     item.kind === "nic" ? { name: item.name, node, stats: true } : undefined,
@@ -39,14 +46,33 @@ export function StatsTab({ item, chosen, node, live }: Subject) {
   const stats = item.kind === "nic" ? nic.data?.stats : live?.stats;
   return (
     <>
-      <Callout problem={nic.problem ?? hour.problem} warning />
+      <Callout problem={nic.problem ?? traffic.problem} warning />
       <section>
         <Legend of={key} />
-        <Chart rates={hour.data} />
+        <Chart key={packets} rates={traffic.data} packets={packets} />
+        <div class="buttons">
+          <select
+            class="pill"
+            aria-label="Time range"
+            value={seconds}
+            onChange={(event) => setSeconds(+event.currentTarget.value)}
+          >
+            <option value={3600}>Last hour</option>
+            <option value={300}>Last 5 min</option>
+          </select>
+          <select
+            class="pill"
+            aria-label="Unit"
+            onChange={(event) => setPackets(event.currentTarget.selectedIndex > 0)}
+          >
+            <option>Bits/s</option>
+            <option>Packets/s</option>
+          </select>
+        </div>
       </section>
       {stats && (
         <section class="counters">
-          <h3>Counters, as {node} sees them</h3>
+          <h3>Counters on {node}</h3>
           <CounterTable title={item.name} stats={stats} />
           <CounterTable title="Tunnel" stats={live?.device?.stats} />
           {live?.attached?.map((port) => (

@@ -2,8 +2,11 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Live, Nic, Probe } from "../api/readings";
+import type { Kind } from "../change/types";
+import { Remedy } from "../fix/Remedy";
 import { select } from "../frame/selection";
 import { health, network, nodes } from "../live/cluster";
+import { useQuery } from "../live/query";
 import { rateKey } from "../live/rates";
 import { guestOf, labelsOf, linkOf, neighborsOf } from "../model/describe";
 import { joined, kindName, percent, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
@@ -44,13 +47,13 @@ function chips(items: Item[]) {
 
 const nicFacts = (nic: Nic) => ({
   Link: linkOf(nic),
-  "Plugged into": neighborsOf(nic),
+  "LLDP neighbor": neighborsOf(nic),
   MAC: nic.mac,
   Addresses: plain(nic.addresses),
   MTU: nic.mtu,
   Driver: nic.driver,
   Role: joined([nic.role, nic.management && "management"]),
-  "Made by": nic.made_by,
+  "Created by": nic.made_by,
   Editable: nic.editable ? "yes" : joined(["no", nic.editable_why], ": "),
   Note: nic.note,
 });
@@ -71,11 +74,13 @@ const probeRow = (probe: Probe) => [
   roundTrip(probe.rtt_us),
 ];
 
-function Kernel({ live, node }: { live: Live; node: string }) {
+function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean }) {
   const table = live.mac_table;
   return (
     <section>
-      <h3>On {node}</h3>
+      <h3>
+        On {node} {hint && <small>(select another node above)</small>}
+      </h3>
       <Facts
         of={{
           Label: live.label,
@@ -93,9 +98,10 @@ function Kernel({ live, node }: { live: Live; node: string }) {
           ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu
             ? { "QEMU ≥ 9.2": <code>{live.qemu_9_2}</code>, "QEMU < 9.2": <code>{live.qemu}</code> }
             : { QEMU: live.qemu && <code>{live.qemu}</code> }),
-          "To do": live.guest?.fix,
+          "Guest MTU": live.guest?.mtu,
         }}
       />
+      {live.guest && <Remedy of={live.guest} />}
       <SmallTable
         heads={["Member", "State"]}
         rows={live.members?.map((member) => [
@@ -113,11 +119,16 @@ function Kernel({ live, node }: { live: Live; node: string }) {
         rows={live.routes?.map((route) => [route.dst, route.via, route.metric])}
       />
       <SmallTable
-        heads={["Tunnel to", "State", "Round trip", "Lost"]}
+        heads={["Tunnel to", "State", "Round trip", "Loss"]}
         rows={live.ends?.map((end) => [...probeRow(end), percent(end.loss_percent)])}
       />
     </section>
   );
+}
+
+function BondMode({ item }: { item: Item }) {
+  const schema = useQuery<{ kinds: Kind[] }>("schema", { kind: item.kind }).data?.kinds[0];
+  return <>{plain(item.spec.mode ?? schema?.fields.find(({ name }) => name === "mode")?.default)}</>;
 }
 
 /** Its content asks the agent only once it is opened. */
@@ -138,7 +149,11 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
         .troublesOf(item, chosen)
         .slice(0, 3)
         .map(({ reason, state }) => (
-          <Callout problem={reason} warning={toneOf(state) !== "stop"} />
+          <Callout
+            problem={reason}
+            warning={toneOf(state) !== "stop"}
+            quiet={item.kind !== "node" && !health.value.isCause(item)}
+          />
         ))}
       {item.kind !== "route" && (
         <section>
@@ -154,6 +169,7 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
             Kind: joined([kindName(item.nic?.type ?? item.kind), ...labelsOf(item)]),
             VM: item.vm,
             Guest: guestOf(item),
+            Mode: item.kind === "bond" && <BondMode item={item} />,
             Tag: plain(item.spec.tag),
             VNI: item.vni,
             To: plain(item.spec.to),
@@ -161,7 +177,9 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
             Nodes: !item.node && someOf(item.on),
             ...(item.nic && nicFacts(item.nic)),
             ...(item.kind === "node" && nodeFacts(item.name)),
-            On: chips(carriersOn(item, node).flatMap((name) => network.value.find(name, node) ?? [])),
+            "Runs over": chips(
+              carriersOn(item, node).flatMap((name) => network.value.find(name, node) ?? []),
+            ),
             "Used by": chips(
               network.value.usersOf(item).filter((user) => !chosen || user.on.includes(chosen)),
             ),
@@ -174,12 +192,12 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
         />
       </section>
       {isSwitch(item) && (
-        <Folded title="Learned addresses">
+        <Folded title="MAC table entries">
           <MacTable item={item} node={chosen} />
         </Folded>
       )}
       {item.objectId && <Folded title="All properties">{object && <Properties object={object} />}</Folded>}
-      {live && !item.nic && <Kernel live={live} node={node} />}
+      {live && !item.nic && <Kernel live={live} node={node} hint={!chosen && item.on.length > 1} />}
     </>
   );
 }

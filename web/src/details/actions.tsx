@@ -35,7 +35,7 @@ export function changesOf(item: Item): Action[] {
   if (nic?.editable) actions.push({ text: "Edit", run: () => openNicSettings(nic.node, name) });
   else if (objectId) actions.push({ text: "Edit", run: () => openEdit(refOf(item)) });
   if (nic && ["bond", "bridge", "vlan"].includes(nic.type))
-    actions.push({ text: "Take over…", run: () => openAdopt(nic.node, name) });
+    actions.push({ text: "Adopt…", run: () => openAdopt(nic.node, name) });
   if (isSwitch(item))
     actions.push({
       text: "New port",
@@ -43,7 +43,7 @@ export function changesOf(item: Item): Action[] {
     });
   if (objectId)
     actions.push({
-      text: isNic ? "Give back its settings…" : "Delete…",
+      text: isNic ? "Restore original settings…" : "Delete…",
       common: !isNic,
       destroys: true,
       run: () => openDelete(refOf(item)),

@@ -18,7 +18,7 @@ const KEYS = {
 export function KeysDialog() {
   return (
     <Dialog
-      title="Keys"
+      title="Keyboard shortcuts"
       onClose={closeDialog}
       actions={
         <button class="btn" onClick={closeDialog}>
@@ -33,7 +33,7 @@ export function KeysDialog() {
           checked={!lettersOff.value}
           onChange={() => (lettersOff.value = lettersOff.value ? "" : "off")}
         />
-        Use keys of a single letter
+        Enable single-key shortcuts
       </label>
     </Dialog>
   );

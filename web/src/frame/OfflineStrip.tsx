@@ -10,19 +10,14 @@ export function OfflineStrip({ since }: { since: number }) {
     <div class="strip" role="alert">
       <Shape of="look" />
       <b>
-        {info.value?.node?.name ?? location.host} has not answered since {clockTime(since)}.
+        {info.value?.node?.name ?? location.host} has not responded since {clockTime(since)}.
       </b>
       <span class="mute grow">
-        What you see is from then. The network itself goes on. The page keeps trying.
-        {others.length > 0 && (
-          <>
-            {" "}
-            To go on from another node ({someOf(others)}), run <code>karctl web</code> there.
-          </>
-        )}
+        The data shown is from that time. The network keeps running. Reconnecting…
+        {others[0] && ` You can also use the web UI of ${someOf(others)}.`}
       </span>
       <button class="btn sm" onClick={reconnect}>
-        Try now
+        Retry now
       </button>
     </div>
   );

@@ -25,7 +25,7 @@ const KINDS = ["vlan", "bond", "switch", "vale", "overlay", "port", "route", "lo
 
 const commands = (): Result[] => [
   ...Object.values(VIEW_KEYS).map((name) => ({ icon: "right", name, run: () => go(name.toLowerCase()) })),
-  { icon: "right", name: "Keys", run: () => (openDialog.value = "keys") },
+  { icon: "right", name: "Keyboard shortcuts", run: () => (openDialog.value = "keys") },
   ...(canWrite.value ? KINDS : []).map((kind) => ({
     icon: "plus",
     name: `New ${kindName(kind)}`,

@@ -22,7 +22,7 @@ let opener: HTMLElement | undefined;
 export function select(item: Item, node?: string, tab?: Tab) {
   const active = document.activeElement as HTMLElement;
   if (!active.closest(".side")) opener = active;
-  setParams({ sel: item.id, node: node ?? item.node, tab });
+  setParams({ sel: item.id, node: node ?? item.node, tab, to: undefined, size: undefined });
   // The panel is rendered in a microtask that setParams has queued already.
   queueMicrotask(focusDetails);
 }

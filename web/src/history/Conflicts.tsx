@@ -1,4 +1,4 @@
-// Edits that were made at once, claims that wait or were lost, and what a removed node left over.
+// Concurrent edits, pending and rejected claims, and references to removed nodes.
 import type { Json, ObjectRef, Problem, Spec } from "../api/types";
 import { Action } from "../change/inputs";
 import { openDelete, openEdit, openReview } from "../change/open";
@@ -27,12 +27,12 @@ export interface Conflict extends ObjectRef {
   reason?: Problem;
 }
 
-function openSettle({ kind, name, node, winner }: Conflict, edit: Edit) {
+function openResolve({ kind, name, node, winner }: Conflict, edit: Edit) {
   openReview({
-    title: `Settle ${titleOf({ kind, name })} as it was edited on ${edit.node}?`,
-    verb: "Settle",
-    keep: "Leave it open",
-    note: "Every edit stays in History.",
+    title: `Resolve ${titleOf({ kind, name })} with the version from ${edit.node}?`,
+    verb: "Resolve",
+    keep: "Cancel",
+    note: "All versions remain in History.",
     method: "change.apply",
     params: { docs: [{ op: "set", kind, name, node, take: edit === winner ? undefined : edit.rev }] },
   });
@@ -49,7 +49,7 @@ function Entry(conflict: Conflict) {
   return (
     <Panel
       title={titleOf(conflict)}
-      note={losers ? "was edited on several nodes at once" : waiting && "waits for its claims"}
+      note={losers ? "has concurrent edits" : waiting && "is waiting for the quorum"}
       action={actions}
     >
       <Callout problem={reason} warning />
@@ -63,15 +63,15 @@ function Entry(conflict: Conflict) {
                   <b>
                     <bdi>{edit.author}</bdi> on {edit.node}
                   </b>
-                  , {edit === winner ? "in force" : edit.standing}
+                  , {edit === winner ? "in effect" : edit.standing.replace("edited", "superseded")}
                   <p class="mono">
                     {edit.spec ? inline({ nodes: edit.nodes ?? null, ...edit.spec }) : edit.op}
                   </p>
-                  {edit.reason?.what}
+                  <Callout problem={edit.reason} quiet />
                 </div>
                 {losers && (
-                  <Action onClick={() => openSettle(conflict, edit)}>
-                    {edit === winner ? "Keep" : "Take"} this…
+                  <Action onClick={() => openResolve(conflict, edit)}>
+                    {edit === winner ? "Keep" : "Use"} this version…
                   </Action>
                 )}
               </div>

@@ -10,6 +10,7 @@ import type { ChangeRecord, DocChange, Plan } from "../change/types";
 import { changesBetween } from "../change/values";
 import { canWrite } from "../live/connection";
 import { useQuery } from "../live/query";
+import { dateTime } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { Icon } from "../ui/Icon";
 import { Panel } from "../ui/Panel";
@@ -49,17 +50,17 @@ export function Details({ change, before }: { change: string; before?: string })
         }
       >
         <p class="pad mute">
-          <bdi>{data.author}</bdi> on {data.origin}, {new Date(data.at).toLocaleString()}, change{" "}
-          {change.slice(0, 8)}. The signature {data.verified ? "is good" : "could not be verified"}.
+          <bdi>{data.author}</bdi> on {data.origin}, {dateTime(data.at)}, change {change.slice(0, 8)}. The
+          signature {data.verified ? "is valid" : "could not be verified"}.
         </p>
         <Callout problem={data.reason} />
         {docs && <Diff docs={docs} />}
         <button class="btn quiet more" onClick={() => exportYaml(change)}>
-          Export everything as it was then
+          Export this version as YAML
         </button>
       </Panel>
       {(undo.data ?? undo.problem) && (
-        <Panel title="If you undo it">
+        <Panel title="Effect of an undo">
           {undo.data ? <PlanView plan={undo.data} /> : <Problems of={errorsOf(undo.problem)} warning />}
         </Panel>
       )}

@@ -1,4 +1,4 @@
-// History: the changes, what kar put right by itself, and conflicts.
+// History: the changes, drift, and conflicts.
 import { useRef, useState } from "preact/hooks";
 import { exportYaml } from "../change/files";
 import { titleOf } from "../change/plan";
@@ -41,7 +41,11 @@ function Changes({
   );
   // A newer change does not take the selection, and with it the meaning of Undo.
   const [first] = useState(rows.find((row) => row.docs[0])?.change);
-  const selected = params.value.change ?? first;
+  // An action may name a change by the start of its id.
+  const wanted = params.value.change;
+  const selected = wanted
+    ? (changes.find(({ change }) => change.startsWith(wanted))?.change ?? wanted)
+    : first;
   const index = changes.findIndex(({ change }) => change === selected);
   return (
     <div class="hist">
@@ -60,7 +64,7 @@ function Changes({
                 <bdi>{headline(row)}</bdi>
               </b>
               <p class="mute">
-                <bdi>{row.author}</bdi> on {row.origin} {deedsOf(row)}
+                <bdi>{row.author}</bdi> on {row.origin} {row.message && deedsOf(row)}
               </p>
               {outcomeOf(row)}
             </div>
@@ -102,7 +106,7 @@ function Repairs() {
           </div>
         </div>
       ))}
-      {!rows[0] && <p class="outcome">No repairs.</p>}
+      {!rows[0] && <p class="outcome">No drift.</p>}
     </section>
   );
 }
@@ -122,12 +126,12 @@ export function History() {
   const { show } = params.value;
   return (
     <>
-      <FilterBar title="History" hint="Object, person, words">
+      <FilterBar title="History" hint="Object, author, text">
         <Pill param="show">
           Changes <b>{changes?.[limit] ? `${limit}+` : changes?.length}</b>
         </Pill>
         <Pill param="show" value="repairs">
-          Put right by itself <b>{repairs.value.length}</b>
+          Drift <b>{standing.value.length + repairs.value.length}</b>
         </Pill>
         <Pill param="show" value="conflicts">
           Conflicts <b>{conflicts?.length}</b>

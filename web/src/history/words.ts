@@ -4,13 +4,13 @@ import { titleOf } from "../change/plan";
 import type { ChangeRecord } from "../change/types";
 import { someOf } from "../model/format";
 
-const VERBS = { create: "added", set: "set", delete: "deleted" };
+const VERBS = { create: "created", set: "changed", delete: "deleted" };
 
-/** "added VLAN storage, switch lan; deleted port web" */
+/** "created VLAN storage, switch lan; deleted port web" */
 export const deedsOf = ({ docs }: Change) =>
   Object.entries(VERBS)
     .flatMap(([op, verb]) => {
-      const titles = docs.filter((doc) => doc.op === op).map(titleOf);
+      const titles = [...new Set(docs.filter((doc) => doc.op === op).map(titleOf))];
       return titles[0] ? `${verb} ${someOf(titles)}` : [];
     })
     .join("; ");
@@ -18,12 +18,18 @@ export const deedsOf = ({ docs }: Change) =>
 export const headline = (change: ChangeRecord) =>
   change.message || deedsOf(change).replace(/./, (first) => first.toUpperCase());
 
-/** What became of a change that does not simply count. */
+const STANDINGS: Record<string, string> = {
+  pending: "waiting for the quorum",
+  refused: "rejected",
+  "too-late": "discarded: its node was removed",
+};
+
+/** The status of a change, unless it was simply committed. */
 export function outcomeOf({ standing, confirm }: ChangeRecord) {
   if (confirm?.state === "put-back")
-    return confirm.expired ? "put back: nobody confirmed it in time" : `put back by ${confirm.by}`;
+    return confirm.expired ? "rolled back: not confirmed in time" : `rolled back by ${confirm.by}`;
   return (
-    standing ??
-    (confirm && (confirm.state === "waiting" ? "waiting for confirmation" : `kept by ${confirm.by}`))
+    (standing && (STANDINGS[standing] ?? standing)) ??
+    (confirm && (confirm.state === "waiting" ? "waiting for confirmation" : `confirmed by ${confirm.by}`))
   );
 }

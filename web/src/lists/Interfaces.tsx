@@ -23,7 +23,7 @@ function NodeHead({ name }: { name: string }) {
     <>
       <b>{name}</b>
       {count(nics.length, "interface")},{" "}
-      {health.value.away.get(name) ?? (sick ? `${sick} not as asked` : "as asked")}
+      {health.value.away.get(name) ?? (sick ? `${sick} with issues` : "healthy")}
     </>
   );
 }
@@ -60,7 +60,7 @@ const LISTS: Record<string, Omit<ListProps, "title">> = {
         "Used by",
         128,
         2,
-        (item) => joined([item.nic?.management && "management", usersOf(item)]) || "nothing",
+        (item) => joined([item.nic?.management && "management", usersOf(item)]) || "unused",
       ),
       ...trafficColumns(),
       rateColumn("Errors", "errors"),
@@ -74,7 +74,7 @@ const LISTS: Record<string, Omit<ListProps, "title">> = {
     columns: [
       stateColumn,
       numberColumn("Tag", 56, 1, (item) => item.spec.tag as number | undefined),
-      textColumn("On", 96, 2, carriersOf),
+      textColumn("Parent", 96, 2, carriersOf),
       { ...addressColumn, drop: 5 },
       textColumn("Used by", 128, 3, usersOf),
       { ...nodesColumn, drop: 6 },
@@ -89,7 +89,7 @@ const LISTS: Record<string, Omit<ListProps, "title">> = {
       { ...stateColumn, width: 152 },
       textColumn("VM", 128, 1, (item) => item.vm),
       textColumn("Guest", 116, 2, guestOf),
-      textColumn("On", 96, 2, carriersOf),
+      textColumn("Switch", 96, 2, carriersOf),
       { ...nodesColumn, width: 104 },
       specColumn("Type", 5, "tap"),
       ...trafficColumns(),
@@ -114,7 +114,7 @@ export function Interfaces() {
   const names = Object.keys(LISTS);
   const name = names.find((one) => one === params.value.list) ?? "Physical";
   const sickIn = (list: string) =>
-    network.value.ofKind(...LISTS[list]!.kinds).filter((item) => health.value.isSick(item)).length;
+    network.value.ofKind(...LISTS[list]!.kinds).filter((item) => health.value.isCause(item)).length;
   return (
     <List title="Interfaces" {...LISTS[name]!}>
       <Tabs names={names} current={name} linkTo={(list) => href("interfaces", { list })} sickIn={sickIn} />

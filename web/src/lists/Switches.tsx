@@ -30,9 +30,9 @@ function ValeHead() {
     <>
       <b>VALE</b>
       <span class="grow">
-        Faster, for VMs with much traffic
+        Fast switches for VMs with heavy traffic
         {totals &&
-          `. Over all nodes: ${totals.active} of ${totals.vales} active, ${count(totals.ports, "port")}, ${count(totals.taps, "TAP")}`}
+          `. All nodes: ${totals.active} of ${totals.vales} active, ${count(totals.ports, "port")}, ${count(totals.taps, "TAP")}`}
       </span>
       {unused.length > 0 && (
         <button class="btn sm" disabled={!canWrite.value} onClick={() => openDelete(unused.map(refOf))}>
@@ -51,13 +51,12 @@ const groups: Groups = {
     ) : (
       <>
         <b>Virtual</b>
-        <span class="grow">Join VMs with each other and with what the uplink leads to</span>
+        <span class="grow">Linux bridges that connect VMs to each other and to the uplink</span>
       </>
     ),
 };
 
-const uplinkOf = (item: Item) =>
-  item.kind === "overlay" ? "its tunnels" : joined([carriersOf(item) || "none", ...labelsOf(item)]);
+const uplinkOf = (item: Item) => (item.kind === "overlay" ? "VXLAN tunnels" : carriersOf(item) || "none");
 
 export function Switches() {
   const tables = useQuery<Inventory>("inventory", { parts: ["switches"] }, { everyMs: 30_000 }).data
@@ -68,11 +67,14 @@ export function Switches() {
   }
   const columns = [
     stateColumn,
-    textColumn("Uplink", 184, 1, uplinkOf),
+    textColumn("Uplink", 120, 1, uplinkOf),
+    ...(network.value.ofKind("vale")[0]
+      ? [textColumn("VALE usage", 176, 3, (item) => joined(labelsOf(item)))]
+      : []),
     nodesColumn,
     numberColumn("Ports", 64, 2, (item) => network.value.portsOf(item).length),
     // Older kernels do not count what a bridge has learned.
-    ...(tables?.length ? [numberColumn("Addresses", 96, 5, learned)] : []),
+    ...(tables?.length ? [numberColumn("MAC entries", 96, 5, learned)] : []),
     ...trafficColumns(),
   ];
   return (

@@ -29,14 +29,14 @@ export function Tunnels() {
       .sort((a, b) => b - a)[0];
   const measured = [
     numberColumn("Round trip", 92, 3, (item) => roundTrip(worst(item, "rtt_us"))),
-    numberColumn("Lost", 60, 2, (item) => percent(worst(item, "loss_percent"))),
+    numberColumn("Loss", 60, 2, (item) => percent(worst(item, "loss_percent"))),
     numberColumn("MTU", 64, 5, (item) => livesOf(item)[0]?.mtu ?? UNKNOWN),
   ];
   const columns = [
     stateColumn,
     numberColumn("VNI", 80, 1, (item) => item.vni),
-    textColumn("Over", 88, 2, carriersOf),
-    { ...nodesColumn, title: "Between", width: 104 },
+    textColumn("Underlay", 88, 2, carriersOf),
+    { ...nodesColumn, width: 104 },
     ...(isLarge.value ? [] : measured),
     ...trafficColumns("tunnel"),
   ];

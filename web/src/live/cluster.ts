@@ -6,7 +6,7 @@ import type { AgentInfo, NodeStatus, Problem } from "../api/types";
 import { findingsOf, type Unsettled } from "../model/findings";
 import { awayNodes, Health } from "../model/health";
 import { Network, placed, type Item } from "../model/network";
-import { isAsAsked } from "../model/states";
+import { isHealthy } from "../model/states";
 import { keepFresh } from "./query";
 
 export const info = signal<AgentInfo>();
@@ -73,7 +73,7 @@ async function refreshSummary(signal?: AbortSignal) {
     update(info, { version: agent.version, node: agent.node, cluster: agent.cluster });
     update(
       troubles,
-      summary.troubles.filter((trouble) => !isAsAsked(trouble.state)),
+      summary.troubles.filter((trouble) => !isHealthy(trouble.state)),
     );
     update(causes, summary.causes);
     update(
@@ -85,7 +85,11 @@ async function refreshSummary(signal?: AbortSignal) {
     troublesLeftOut.value = summary.troubles_more ?? 0;
     update(ledgerProblem, summary.ledger?.reason);
     update(unprotected, summary.unprotected);
-    update(unsettled, { edits: summary.ledger?.pending, backlog: summary.catching_up });
+    update(unsettled, {
+      edits: summary.ledger?.pending,
+      backlog: summary.catching_up,
+      paused: summary.nodes.filter((node) => node.paused).map((node) => node.name),
+    });
     objects.value = parts.objects;
     if (linked) network.value = linked;
   });
@@ -108,7 +112,7 @@ async function refreshInventory(signal: AbortSignal) {
 
 export function followCluster() {
   const on = ["object", "change", "member", "nic", "drift"];
-  const founded = computed(() => !!info.value?.cluster);
+  const inCluster = computed(() => !!info.value?.cluster);
   // The first view does not wait for the stream of events, and all other requests wait until it is painted.
   let first: Promise<unknown> | undefined;
   effect(() => {
@@ -118,7 +122,7 @@ export function followCluster() {
     Promise.resolve(first).then(() => load(abort));
   keepFresh(later(refreshSummary), { on, everyMs: 5000 });
   effect(() =>
-    founded.value
+    inCluster.value
       ? keepFresh(
           later(refreshInventory),
           isLarge.value ? { on, everyMs: 30_000, pauseMs: 10_000 } : { on, everyMs: 10_000 },

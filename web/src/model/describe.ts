@@ -36,12 +36,21 @@ export function caption(item: Item, node?: string) {
   }
 }
 
+const OTHER_NAMES: Record<string, string> = {
+  switch: "bridge",
+  overlay: "vxlan tunnel",
+  vale: "fast switch",
+  bond: "lag",
+};
+
 /** All that a search looks at, in lower case. */
 export const searchText = (item: Item) =>
   joined(
     [
       item.name,
       item.kind,
+      OTHER_NAMES[item.kind],
+      item.nic?.type,
       item.vm,
       item.vni,
       item.label,

@@ -1,19 +1,22 @@
-// What is not as asked: one finding for each cause, however many objects suffer from it.
+// The issues of the cluster: one finding for each root cause, however many objects it affects.
 import type { Cause, Drift, Summary } from "../api/readings";
+import type { Fix, FixAction } from "../api/types";
+import { fixOf } from "../fix/advice";
 import { capital, compareNames, count, kindName, someOf } from "./format";
 import { stateOfFault, type Health } from "./health";
 import { groupBy, nodeItem, type Item, type Network } from "./network";
 import { rankOf } from "./states";
 
-export interface Finding {
+export interface Finding extends Fix {
   id: string;
   state: string;
   item?: Item;
   nodes: string[];
   since?: string;
+  /** The object and its nodes: "Switch lan on n1, n2". */
+  subject?: string;
   what: string;
   why?: string;
-  fix?: string;
   /** The other objects that suffer from it, and the VMs behind it. */
   also?: string[];
   vms?: string[];
@@ -22,15 +25,33 @@ export interface Finding {
 }
 
 const AWAY: Record<string, [what: string, fix: string]> = {
-  unreachable: ["No answer from", "look at the host's console, or remove the node if it is lost"],
-  stopped: ["kard is stopped on", "start it there: systemctl start kard"],
-  unknown: ["No states have come yet from", "wait a moment, then check the node under Nodes"],
+  unreachable: [
+    "No response from",
+    "check the host's console and management network, or remove the node if it is permanently lost",
+  ],
+  stopped: ["kard is stopped on", "start kard on that host: systemctl start kard"],
+  unknown: ["No status received yet from", "wait a moment, then check the node under Nodes"],
 };
 
 /** The other objects that suffer from a cause; ports are listed as VMs. */
 const victimsOf = (cause?: Cause) => [
   ...new Set(cause?.victims.filter(({ kind }) => kind !== "port").map(({ name }) => name)),
 ];
+
+const resumeNode = (name: string): FixAction => ({
+  label: `Resume ${name}`,
+  method: "node.resume",
+  params: { name },
+  writes: true,
+});
+
+const removeNode = (name: string): FixAction => ({
+  label: `Remove node ${name}`,
+  method: "node.remove",
+  params: { name },
+  writes: true,
+  destructive: true,
+});
 
 function ofAwayNodes(health: Health): Finding[] {
   return [...groupBy(health.away.keys(), (node) => health.away.get(node)!)].map(([state, nodes]) => {
@@ -41,8 +62,9 @@ function ofAwayNodes(health: Health): Finding[] {
       item: nodeItem(nodes[0]!),
       nodes,
       what: `${what} ${someOf(nodes)}`,
-      why: "While a host runs, its network goes on as it was. Changes wait for it",
+      why: "A host that is still running keeps its network. It applies new changes when it returns",
       fix,
+      actions: state === "unreachable" ? nodes.slice(0, 3).map(removeNode) : [],
       also: victimsOf(health.causes.find((cause) => !cause.id && cause.state === state)),
     };
   });
@@ -58,12 +80,9 @@ const deadCables = (network: Network, health: Health) =>
         !network.usersOf(nic).some((user) => user.kind === "bond"),
     );
 
-function titleOf({ kind, name, nodes, state, reason }: Omit<Cause, "victims">) {
-  if (!nodes.length) return capital(reason?.what ?? state);
-  const where = ` on ${nodes.length > 3 ? count(nodes.length, "node") : someOf(nodes)}`;
-  const what = reason?.what ?? state;
-  const rest = what.endsWith(where) ? what.slice(0, -where.length) : what.replace(`${where}:`, ":");
-  return `${capital(kindName(kind))} ${name}${where}${rest.startsWith(`${name} `) ? rest.slice(name.length) : `: ${rest}`}`;
+function subjectOf({ kind, name, nodes }: Pick<Cause, "kind" | "name" | "nodes">) {
+  const where = nodes.length > 3 ? count(nodes.length, "node") : someOf([...nodes].sort(compareNames));
+  return `${capital(kindName(kind))} ${name}${where && ` on ${where}`}`;
 }
 
 /** Most NICs have no object, so the agent names the first object above a dead one. */
@@ -97,7 +116,7 @@ function causesOf(network: Network, health: Health): Cause[] {
         name,
         nodes: on,
         state: "no link",
-        reason: { code: "nic-inactive", what: `${name} has no link`, fix: "check its cable" },
+        reason: { code: "nic-inactive", what: `${name} has no link on ${on[0]}`, fix: "check its cable" },
         victims: [],
       })),
     ...(first ? [{ ...first, victims: others }] : []),
@@ -123,9 +142,10 @@ function ofCauses(network: Network, health: Health): Finding[] {
       item,
       nodes,
       since,
-      what: titleOf(cause),
+      subject: subjectOf(cause),
+      what: reason?.what ?? `${name} is ${state}`,
       why: reason?.why,
-      fix: reason?.fix,
+      ...fixOf(reason),
       also: victimsOf(cause).filter((other) => other !== name),
       vms: running,
       idle,
@@ -133,7 +153,7 @@ function ofCauses(network: Network, health: Health): Finding[] {
   });
 }
 
-function ofDrift(network: Network, standing: Drift[]): Finding[] {
+function ofDrift(network: Network, standing: Drift[], paused: string[] = []): Finding[] {
   return [...groupBy(standing, (drift) => drift.node)].map(([node, drifts]) => ({
     id: `drift@${node}`,
     state: "changed externally",
@@ -141,7 +161,11 @@ function ofDrift(network: Network, standing: Drift[]): Finding[] {
     nodes: [node],
     what: `The network of ${node} was changed outside kar`,
     why: someOf(drifts.map((drift) => `${drift.name}: ${drift.text}`)),
-    fix: "resume the node if it is paused, or make the same change here",
+    fix: `${paused.includes(node) ? "resume the node to repair the drift" : "undo the change on the host"}, or make the same change in kar`,
+    actions: [
+      ...(paused.includes(node) ? [resumeNode(node)] : []),
+      { label: `Show the drift on ${node}`, method: "drift.list", params: { node } },
+    ],
   }));
 }
 
@@ -149,6 +173,7 @@ function ofDrift(network: Network, standing: Drift[]): Finding[] {
 export interface Unsettled {
   edits?: NonNullable<Summary["ledger"]>["pending"];
   backlog?: Summary["catching_up"];
+  paused?: string[];
 }
 
 function ofEdits(network: Network, edits: Unsettled["edits"] = []): Finding[] {
@@ -161,9 +186,10 @@ function ofEdits(network: Network, edits: Unsettled["edits"] = []): Finding[] {
       item,
       nodes: item?.on ?? [],
       since,
-      what: `${capital(kindName(kind))} ${name}: ${reason?.what ?? state}`,
+      subject: subjectOf({ kind, name, nodes: [] }),
+      what: reason?.what ?? `${name} is ${state}`,
       why: reason?.why,
-      fix: reason?.fix,
+      ...fixOf(reason),
       also: others.map((edit) => edit.name),
     };
   });
@@ -178,7 +204,7 @@ function ofBacklog(backlog: Unsettled["backlog"]): Finding[] {
       state: "waiting",
       nodes: [],
       what: `This node is catching up${progress}`,
-      why: "Until it has all changes, this page may lack objects or show old settings",
+      why: "Until the node has received all changes, objects may be missing or out of date here",
     },
   ];
 }
@@ -198,7 +224,7 @@ export function findingsOf(
   return [
     ...ofAwayNodes(health),
     ...ofCauses(network, health),
-    ...ofDrift(network, unexplained),
+    ...ofDrift(network, unexplained, unsettled.paused),
     ...ofBacklog(unsettled.backlog),
     ...ofEdits(network, unsettled.edits),
   ].sort(

@@ -1,4 +1,4 @@
-// Numbers, times and lists in the page's words.
+// Numbers, times and lists as text.
 import type { Json } from "../api/types";
 
 /** A missing value is never shown as 0. */
@@ -14,6 +14,12 @@ export const kindName = (kind: string) =>
   ["vlan", "vale", "nic"].includes(kind) ? kind.toUpperCase() : kind;
 
 export const clockTime = (at: number | string) => new Date(at).toTimeString().slice(0, 8);
+
+/** The one format of dates, which the agent's messages use too: "2026-01-31 12:00 UTC". */
+export const dateTime = (at: number | string) =>
+  `${new Date(at).toJSON()?.slice(0, 16).replace("T", " ")} UTC`;
+export const isTimestamp = (value?: Json) =>
+  typeof value === "string" && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(value);
 
 export function age(ms: number) {
   const s = Math.max(0, Math.floor(ms / 1000));
@@ -39,7 +45,7 @@ export function plain(value: Json | undefined): string {
     return Object.entries(value)
       .map(([key, inner]) => `${key}: ${plain(inner)}`)
       .join(", ");
-  return String(value ?? "");
+  return isTimestamp(value) ? dateTime(value as string) : String(value ?? "");
 }
 
 /** The power of 1000 in which a number has at most three digits before the point. */

@@ -2,7 +2,7 @@
 import type { Cause, Nic, Trouble } from "../api/readings";
 import type { NodeStatus } from "../api/types";
 import { groupBy, type Item } from "./network";
-import { isAsAsked, worstOf } from "./states";
+import { isHealthy, worstOf } from "./states";
 
 /** The nodes of which nothing is known, with the word for why. */
 export const awayNodes = (nodes: NodeStatus[]) =>
@@ -78,7 +78,7 @@ export class Health {
     const times = states.filter((other) => other === state).length;
     return {
       state,
-      text: item.node || isAsAsked(state) ? state : `${state} on ${times} of ${states.length}`,
+      text: item.node || isHealthy(state) ? state : `${state} on ${times} of ${states.length}`,
     };
   }
 

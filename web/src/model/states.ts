@@ -15,7 +15,7 @@ const STATES: Record<Tone, string[]> = {
 
 /** Every state that is not listed needs a look, also one that only a newer agent knows. */
 export const toneOf = (state: string) => TONES.find((tone) => STATES[tone].includes(state)) ?? "look";
-export const isAsAsked = (state: string) => STATES.ok.includes(state);
+export const isHealthy = (state: string) => STATES.ok.includes(state);
 /** Lower is worse. What only lost its reserve comes after the rest of its class. */
 export const rankOf = (state: string) => TONES.indexOf(toneOf(state)) + (state === "degraded" ? 0.5 : 0);
 

@@ -14,7 +14,12 @@ export function Doctor({ node }: { node: string }) {
     checks.filter(({ result }) => result === "ok"),
     6,
   );
-  if (!data) return problem ? <Callout problem={problem} /> : <State state="applying">asking {node}</State>;
+  if (!data)
+    return problem ? (
+      <Callout problem={problem} />
+    ) : (
+      <State state="applying">running the checks on {node}</State>
+    );
   return (
     <>
       {checks.map(

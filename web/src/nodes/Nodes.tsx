@@ -1,4 +1,4 @@
-// Nodes: who is in the cluster, who is behind, and the line that lets a host in.
+// Nodes: the members of the cluster, their replication state, and the join command.
 import { computed } from "@preact/signals";
 import type { KarObject, NodeStatus } from "../api/types";
 import { Action } from "../change/inputs";
@@ -7,7 +7,7 @@ import { titleOf } from "../change/plan";
 import { textOf } from "../change/values";
 import { health, info, ledgerProblem, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
-import { age, clockTime, someOf, UNKNOWN } from "../model/format";
+import { age, dateTime, someOf, UNKNOWN } from "../model/format";
 import { nodeItem, type Item } from "../model/network";
 import { numberColumn, stateColumn, textColumn } from "../table/columns";
 import { List } from "../table/List";
@@ -27,8 +27,8 @@ const fromStatus = (read: (node: NodeStatus) => string | false | undefined) => (
 };
 
 function changesOn({ paused, self, member, in_sync }: NodeStatus) {
-  if (paused) return `paused until ${clockTime(paused.until)}`;
-  return member === "alive" && (self || in_sync ? "has all" : "is behind");
+  if (paused) return `paused until ${dateTime(paused.until)}`;
+  return member === "alive" && (self || in_sync ? "in sync" : "catching up");
 }
 
 export function Nodes() {
@@ -42,7 +42,7 @@ export function Nodes() {
       fromStatus(({ self, at }) => (self ? textOf(own?.spec.addresses) : at)),
     ),
     textColumn(
-      "Heard",
+      "Last seen",
       84,
       3,
       fromStatus(({ self, heard_ms }) =>
@@ -62,13 +62,13 @@ export function Nodes() {
       fromStatus(({ self, version }) => (self ? info.value?.version : version)),
     ),
     textColumn(
-      "Decides",
+      "Voting",
       72,
       4,
       fromStatus(({ decides }) => (decides ? "yes" : "no")),
     ),
-    textColumn("Changes", 160, 1, fromStatus(changesOn)),
-    textColumn("To look at", 110, 3, (item) => someOf(health.value.troublesOf(item).map(titleOf))),
+    textColumn("Configuration", 236, 1, fromStatus(changesOn)),
+    textColumn("Issues", 110, 3, (item) => someOf(health.value.troublesOf(item).map(titleOf))),
   ];
   const aside = (
     <div class="stack">

@@ -34,11 +34,15 @@ export function Retry({ name }: { name: string }) {
       <div class="review">
         <p>
           {name} applies its rolled-back changes again{objects && ` (${objects})`}
-          {force ? ", without a check." : ", and rolls them back if they still cut it off."}
+          {force ? ", without a check." : ", and rolls them back if they still disconnect it."}
         </p>
         <Risks of={data?.risks} />
         <Callout problem={problem} />
-        <Check label={`Keep them even if ${name} is cut off`} value={force} onChange={setForce} />
+        <Check
+          label={`Keep the changes even if ${name} becomes unreachable`}
+          value={force}
+          onChange={setForce}
+        />
       </div>
     </Dialog>
   );

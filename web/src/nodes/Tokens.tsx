@@ -1,10 +1,11 @@
-// The line that lets a host in, and the tokens that a node has made.
+// The join command, and the join tokens that a node has created.
 import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
 import { call } from "../api/client";
 import { showProblem } from "../change/dialog";
 import { Action, Command, Text } from "../change/inputs";
 import { useQuery } from "../live/query";
+import { dateTime } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { Panel } from "../ui/Panel";
 
@@ -17,7 +18,7 @@ interface Token {
 
 /** Tokens have no events: this counts what was done to them here, to list them again. */
 const edits = signal(0);
-const until = ({ expires }: Token) => `until ${new Date(expires).toLocaleString()}`;
+const until = ({ expires }: Token) => `until ${dateTime(expires)}`;
 
 export function JoinLine({ hours = 24 }: { hours?: number }) {
   const [made, setMade] = useState<Token & { token: string }>();
@@ -28,12 +29,12 @@ export function JoinLine({ hours = 24 }: { hours?: number }) {
   return (
     <>
       <Action disabled={!(hours > 0)} onClick={create}>
-        Make a join line
+        Create a join command
       </Action>
       {made && (
         <div class="whole">
           <Command text={`karctl join ${/[[\]]/.test(made.token) ? `'${made.token}'` : made.token}`} />
-          <p class="mute">Good once, {until(made)}. It is shown only now.</p>
+          <p class="mute">Single-use, valid {until(made)}. It will not be shown again.</p>
         </div>
       )}
     </>
@@ -46,7 +47,7 @@ function Rows({ node }: { node?: string }) {
   return (
     <>
       <Callout problem={problem} />
-      {data?.tokens.length === 0 && <p class="mute">{node ?? "This node"} has no tokens.</p>}
+      {data?.tokens.length === 0 && <p class="mute">{node ?? "This node"} has no join tokens.</p>}
       {data?.tokens.map((token) => (
         <div class="line" key={token.id}>
           <code>{token.id.slice(0, 8)}</code>
@@ -69,10 +70,12 @@ export const TokenList = ({ node }: { node?: string }) => <Rows key={edits.value
 export function Tokens() {
   const [hours, setHours] = useState("24");
   return (
-    <Panel title="Let a host in">
+    <Panel title="Add a node">
       <div class="pad review">
-        <p class="mute">Install kard there, then run the join line on it, or paste it into its page.</p>
-        <Text label="Hours it is good for" value={hours} onChange={setHours} />
+        <p class="mute">
+          Install kard on the new host. Then run the join command there, or paste it into that host's web UI.
+        </p>
+        <Text label="Valid for (hours)" value={hours} onChange={setHours} />
         <JoinLine hours={+hours} />
         <TokenList />
       </div>

@@ -18,7 +18,7 @@ export function nodeActions(name: string): Action[] {
   });
   return [
     { text: "Check", common: true, run: () => showDialog(`Checks on ${name}`, <Doctor node={name} />) },
-    { text: "Tokens", run: () => showDialog(`Tokens made on ${name}`, <TokenList node={name} />) },
+    { text: "Join tokens", run: () => showDialog(`Join tokens of ${name}`, <TokenList node={name} />) },
     { text: "Edit", writes: true, run: () => openEdit({ kind: "node", name }) },
     ask("Rename…", Rename),
     node?.paused ? ask("Resume…", Resume) : ask("Pause…", Pause),

@@ -9,16 +9,18 @@ import { useQuery } from "../live/query";
 
 interface Props {
   name: string;
+  /** The initial value of the dialog's field. */
+  preset?: string;
 }
 
-export function Rename({ name }: Props) {
-  const [to, setTo] = useState("");
+export function Rename({ name, preset = "" }: Props) {
+  const [to, setTo] = useState(preset);
   return (
     <ReviewDialog
       title={`Rename node ${name}?`}
       verb="Rename"
-      keep="Keep the name"
-      note="What names it follows. No network changes."
+      keep="Cancel"
+      note="References to this node are updated. Traffic is not affected."
       method="node.rename"
       params={to ? { name, to } : undefined}
     >
@@ -33,8 +35,8 @@ export function Pause({ name }: Props) {
     <ReviewDialog
       title={`Pause node ${name}?`}
       verb="Pause"
-      keep="Keep it going"
-      note="For work by hand: nothing is repaired there, and changes wait. It ends by itself."
+      keep="Cancel"
+      note="For manual maintenance: the node repairs no drift and applies no changes. The pause ends automatically."
       method="node.pause"
       params={{ name, for_s: Math.round(+minutes * 60) || 0 }}
     >
@@ -49,7 +51,7 @@ export function Resume({ name }: Props) {
       title={`Resume node ${name}?`}
       verb="Resume"
       keep="Keep it paused"
-      note="What waited is applied, and what was changed by hand is put right."
+      note="The node applies the pending changes and repairs any drift."
       method="node.resume"
       params={{ name }}
     />
@@ -60,11 +62,11 @@ const removal = (name: string) => ({
   keep: `Keep ${name}`,
   mustType: name,
   destroys: true,
-  note: `${name} is locked out at once; the network of its host stays as it is. This cannot be undone: it would have to join again.`,
+  note: `${name} loses access to the cluster immediately. Its network stays as it is. This cannot be undone: the host would have to join again.`,
 });
 
-export function Replace({ name }: Props) {
-  const [by, setBy] = useState("");
+export function Replace({ name, preset = "" }: Props) {
+  const [by, setBy] = useState(preset);
   return (
     <ReviewDialog
       {...removal(name)}
@@ -73,7 +75,7 @@ export function Replace({ name }: Props) {
       method="node.replace"
       params={by ? { name, by } : undefined}
     >
-      <Text label="By node" hint="it takes the name and the objects" value={by} onChange={setBy} />
+      <Text label="Replacement node" hint="inherits the name and objects" value={by} onChange={setBy} />
     </ReviewDialog>
   );
 }
@@ -93,10 +95,10 @@ export function Remove({ name }: Props) {
       method="node.remove"
       params={{ name, with_admitted: all, ...(mayBeLost && lost && { lost, also: silent }) }}
     >
-      <Check label="And every node that it let in" value={all} onChange={setAll} />
+      <Check label="Also remove all nodes that it admitted" value={all} onChange={setAll} />
       {mayBeLost && (
         <Check
-          label={`Give up ${silent.join(", ")} as lost, and decide without them`}
+          label={`Declare ${silent.join(", ")} permanently lost, and continue without the quorum`}
           value={lost}
           onChange={setLost}
         />
@@ -111,12 +113,12 @@ export function Leave({ name }: Props) {
   return (
     <ReviewDialog
       {...removal(name)}
-      title={`Let ${name} leave the cluster?`}
+      title={`Remove this node, ${name}, from the cluster?`}
       verb="Leave"
       method="cluster.leave"
       params={(data ?? problem) && {}}
     >
-      <p>The cluster forgets the objects that stand on {name} alone.</p>
+      <p>Objects that are configured only on {name} are removed from the cluster.</p>
       {data && <PlanView plan={data} />}
     </ReviewDialog>
   );

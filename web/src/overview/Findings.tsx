@@ -1,6 +1,8 @@
-// Each thing that is not as asked: what, why and whom it hurts, what to do.
+// Each issue: what is wrong, why, what it affects, and what to do.
 import { useState } from "preact/hooks";
-import { tabsOf } from "../details/actions";
+import { session } from "../api/client";
+import { ActionButton, changesOf, tabsOf } from "../details/actions";
+import { Remedy } from "../fix/Remedy";
 import { listLink, topologyLink } from "../frame/selection";
 import { findings, nodes as members } from "../live/cluster";
 import type { Finding } from "../model/findings";
@@ -13,9 +15,28 @@ import { useSteady } from "../ui/steady";
 const STEP = 8;
 
 function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
-  const { state, since, what, why, fix, item, nodes, also = [], vms = [], idle = [] } = finding;
+  const {
+    state,
+    since,
+    subject,
+    what,
+    why,
+    item,
+    nodes,
+    actions = [],
+    also = [],
+    vms = [],
+    idle = [],
+  } = finding;
   const silentMs = item?.kind === "node" && members.value.find(({ name }) => name === item.name)?.heard_ms;
   const tab = state === "no-connectivity" ? "Ping" : "Stats";
+  const has = (method: string) => actions.some((action) => action.method === method);
+  const edit =
+    item &&
+    item.kind !== "node" &&
+    session.value?.role === "write" &&
+    !actions.some(({ method, writes, destructive }) => writes && !destructive && method !== "repeat") &&
+    changesOf(item).find(({ text }) => text === "Edit");
   return (
     <li class={gone ? "went" : ""}>
       <div>
@@ -28,36 +49,33 @@ function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
         )}
       </div>
       <div>
+        {subject && <p>{subject}</p>}
         <h2>{what}</h2>
         {why && <p>{why}.</p>}
         <p>
           {joined(
             [
-              also[0] && `It also affects ${someOf(also)}.`,
-              vms[0] && `VMs behind it: ${someOf(vms.map(isolate), 6)}.`,
-              idle[0] && `Behind it, but not connected: ${someOf(idle.map(isolate))}.`,
+              also[0] && `Also affected: ${someOf(also)}.`,
+              vms[0] && `Affected VMs: ${someOf(vms.map(isolate), 6)}.`,
+              idle[0] && `VMs that are not connected: ${someOf(idle.map(isolate))}.`,
             ],
             " ",
           )}
         </p>
-        {fix && (
-          <p class="fix">
-            <b>To do:</b> {fix}
-          </p>
-        )}
-      </div>
-      {item && (
-        <div class="acts">
-          <a class="btn sm" href={(item.kind === "route" ? listLink : topologyLink)(item, nodes[0])}>
-            Show
-          </a>
-          {toneOf(state) === "look" && tabsOf(item).includes(tab) && (
+        <Remedy of={finding}>
+          {edit && <ActionButton action={{ ...edit, text: `Edit ${item.name}…` }} look="sm writes" />}
+          {item && (
+            <a class="btn sm" href={(item.kind === "route" ? listLink : topologyLink)(item, nodes[0])}>
+              {item.kind === "route" ? "Show" : "Show in topology"}
+            </a>
+          )}
+          {item && toneOf(state) === "look" && tabsOf(item).includes(tab) && !has("ping") && (
             <a class="btn sm" href={listLink(item, nodes[0], tab)}>
               {tab}
             </a>
           )}
-        </div>
-      )}
+        </Remedy>
+      </div>
     </li>
   );
 }
@@ -68,7 +86,7 @@ export function Findings() {
   return rows.length ? (
     <div class="panel" ref={ref}>
       {offer}
-      <ul class="todo" aria-label="Not as asked">
+      <ul class="todo" aria-label="Issues">
         {rows.slice(0, most).map((finding) => (
           <Entry key={finding.id} finding={finding} gone={isGone(finding)} />
         ))}

@@ -1,9 +1,9 @@
-// What people changed lately, and what kar put right by itself.
+// Recent changes, and the drift that kar has repaired.
 import type { ChangeRecord } from "../change/types";
 import { href } from "../frame/router";
 import { deedsOf, headline } from "../history/words";
 import { repairs } from "../live/cluster";
-import { canWrite } from "../live/connection";
+import { canWrite, lostSince } from "../live/connection";
 import { useQuery } from "../live/query";
 import { capital, kindName } from "../model/format";
 import { groupBy } from "../model/network";
@@ -64,6 +64,9 @@ export function RecentChanges() {
             </li>
           ))}
         </ul>
+        {!rows[0] && lostSince.value && (
+          <p class="pad mute">Not available while the node is not responding.</p>
+        )}
       </div>
     </Panel>
   );
@@ -74,7 +77,7 @@ export function Repairs() {
     (all) => all[0]!,
   );
   return latestOfEach.length ? (
-    <Panel title="Put right by itself">
+    <Panel title="Drift repaired">
       <ul class="log">
         {latestOfEach.slice(0, ENTRIES).map(({ at, kind, name, node, text }) => (
           <li>

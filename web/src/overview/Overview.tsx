@@ -1,4 +1,4 @@
-// The title is the answer; then what is not as asked, the nodes, and what happened lately.
+// The health of the cluster in one line; then its issues, its nodes, and recent events.
 import type { Guest } from "../api/readings";
 import {
   findings,
@@ -24,7 +24,7 @@ function isCutOff({ port, node }: Guest) {
 }
 
 function Answer() {
-  const things = findings.value.length;
+  const issues = findings.value.length;
   const connected =
     guests.value &&
     new Set(
@@ -34,21 +34,13 @@ function Answer() {
     ).size;
   const note = joined(
     [
-      troublesLeftOut.value
-        ? `${troublesLeftOut.value} more objects are in trouble than the page can show: karctl status lists them.`
-        : things
-          ? `Everything else on ${count(nodeCount.value, "node")} is.`
-          : `${count(nodeCount.value, "node answers", "nodes answer")}.`,
-      connected !== undefined && `${count(connected, "VM is", "VMs are")} connected.`,
+      `${nodeCount.value - health.value.away.size} of ${count(nodeCount.value, "node")} reachable.`,
+      connected !== undefined && `${count(connected, "VM")} connected.`,
+      troublesLeftOut.value && `${troublesLeftOut.value} more unhealthy objects are not shown.`,
     ],
     " ",
   );
-  return (
-    <Head
-      title={things ? `${count(things, "thing is", "things are")} not as asked` : "Everything is as asked"}
-      note={note}
-    />
-  );
+  return <Head title={issues ? count(issues, "issue") : "All networks healthy"} note={note} />;
 }
 
 export function Overview() {

@@ -71,14 +71,14 @@ export function Racks() {
   return (
     <Panel
       title="Nodes"
-      note="One field for each node. A grey sign means that the cause is elsewhere. Totals come every 10 s."
+      note="One tile per node. Grey means that the cause is elsewhere. Totals update every 10 s."
       action={<GroupBy />}
     >
       <div class="racks" onKeyDown={moveFocus}>
         {racks.value.map((rack) => (
           <div class="rack" data-row>
             <h3>
-              <bdi>{rack.name || "Without label"}</bdi>
+              <bdi>{rack.name || "No label"}</bdi>
               <RackTraffic rack={rack} />
             </h3>
             <div class="hosts">{rack.nodes.map(field)}</div>

@@ -16,8 +16,8 @@ import { Rate, Sparkline } from "../ui/Rate";
 const trafficHeads = (span: string) => (
   <>
     <th class="p2 wide">{span}</th>
-    <th class="num">Receives</th>
-    <th class="num">Sends</th>
+    <th class="num">Received</th>
+    <th class="num">Sent</th>
   </>
 );
 
@@ -58,7 +58,7 @@ export function NodeTable() {
           <tr>
             <th>Node</th>
             <th>State</th>
-            <th class="p3">Heard</th>
+            <th class="p3">Last seen</th>
             {trafficHeads("Last hour")}
           </tr>
         </thead>
@@ -115,7 +115,7 @@ export function BusiestVms() {
           <tr>
             <th>VM</th>
             <th class="p2">Node</th>
-            <th class="p3">On</th>
+            <th class="p3">Switch</th>
             {trafficHeads("Last 5 min")}
           </tr>
         </thead>

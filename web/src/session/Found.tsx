@@ -1,4 +1,4 @@
-// A host that is in no cluster founds one, or joins one.
+// A host that is not in a cluster creates one, or joins one.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { call, problemOf } from "../api/client";
 import type { Problem } from "../api/types";
@@ -37,7 +37,7 @@ export function Found() {
   const [progress, setProgress] = useState("");
   const [problem, setProblem] = useState<Problem>();
   async function run(method: string, params: object) {
-    setProgress("asking the agent");
+    setProgress("contacting the agent");
     const onEvent = ({ text }: { text: string }) => setProgress(text);
     const done = call(method, params, { onEvent }).then(() => refreshCluster());
     setProblem(await done.then(() => undefined, problemOf));
@@ -49,7 +49,7 @@ export function Found() {
   const [preview, setPreview] = useState<{ key: string; plan: Plan }>();
   const plan = preview?.key === key ? preview.plan : undefined;
   async function dryRun() {
-    setProgress("asking the cluster");
+    setProgress("contacting the cluster");
     setProblem(undefined);
     const answer = await planOfJoining({ name, token });
     setProgress("");
@@ -63,11 +63,11 @@ export function Found() {
   }
   return (
     <div class="gate wide review">
-      <h1>This host is in no cluster yet</h1>
-      <Text label="Name of this node" hint="its host name" value={node} onChange={setNode} />
+      <h1>This host is not in a cluster yet</h1>
+      <Text label="Name of this node" hint="default: the host name" value={node} onChange={setNode} />
       <ul class="panel steps">
         <Step
-          title="Found a cluster"
+          title="Create a cluster"
           note="Other hosts can join it later. The network of this host stays as it is."
         >
           <Text label="Name of the cluster" hint="kar" value={cluster} onChange={setCluster} />
@@ -76,14 +76,14 @@ export function Found() {
             disabled={!!progress}
             onClick={() => run("cluster.init", { node: name, cluster: cluster.trim() || undefined })}
           >
-            Found a cluster
+            Create a cluster
           </Action>
         </Step>
         <Step
           title="Join a cluster"
-          note="Copy the line from Nodes on its page. This host then makes the networks that the cluster has on all nodes."
+          note="Copy the join command from Nodes in the cluster's web UI. This host then creates the networks that are configured on all nodes."
         >
-          <Text label="Join line" hint="karctl join KARD1-…" value={line} onChange={setLine} />
+          <Text label="Join command" hint="karctl join KARD1-…" value={line} onChange={setLine} />
           <Action disabled={!!progress || !line} onClick={async () => setProblem((await dryRun()).problem)}>
             Preview
           </Action>

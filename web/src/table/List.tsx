@@ -112,7 +112,7 @@ export function List(props: ListProps) {
           order={order}
           columns={columns}
           groups={groups}
-          empty={all.length ? "Nothing fits the filter." : `There is no ${noun.toLowerCase()} yet.`}
+          empty={all.length ? "Nothing matches the filter." : `There is no ${noun.toLowerCase()} yet.`}
         />
       </WithDetails>
     </>

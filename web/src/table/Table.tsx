@@ -73,7 +73,7 @@ function Foot({ page, pages, empty }: { page: number; pages: number; empty: stri
   return (
     (pages !== 1 || isLarge.value) && (
       <div class="buttons below">
-        <span class="grow">{pages ? isLarge.value && "Rates come every 10 s." : empty}</span>
+        <span class="grow">{pages ? isLarge.value && "Rates update every 10 s." : empty}</span>
         {pages > 1 && (
           <>
             Page {page} of {pages}

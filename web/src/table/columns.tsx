@@ -63,8 +63,8 @@ export const trafficColumns = (kind?: string): Column[] => [
     drop: 4,
     cell: (item, node) => !node && <Sparkline of={rateKey(item, node, kind)} />,
   },
-  rateColumn("Receives", "rx_bps", kind),
-  rateColumn("Sends", "tx_bps", kind),
+  rateColumn("Received", "rx_bps", kind),
+  rateColumn("Sent", "tx_bps", kind),
 ];
 
 export const widthOf = (columns: Column[]) => columns.reduce((sum, column) => sum + column.width, 0);

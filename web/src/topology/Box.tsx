@@ -35,7 +35,7 @@ export function Box({
   return (
     <button
       class={`${look} ${tone === "ok" && isTraced(item, node) ? "on" : tone}${idle ? " idle" : ""}`}
-      title={idle ? "Its guest is disconnected" : undefined}
+      title={idle ? "The guest is disconnected" : undefined}
       tabIndex={-1}
       data-sel={item.id}
       data-node={node}

@@ -75,10 +75,10 @@ export function Dots({ row }: { row: Row }) {
     worstOf([row.cells.get(node)!, ...sickPorts].map((item) => health.value.emphasisOn(item, node)));
   const byTone = groupBy(nodes, (node) => toneOf(emphasisOn(node)));
   // A mesh that has only lost another node's end still works here.
-  const asAsked =
+  const working =
     (byTone.get("ok")?.length ?? 0) +
     (byTone.get("calm")?.filter((node) => stateOn(node) === "degraded").length ?? 0);
-  const tally = `${asAsked} of ${nodes.length}`;
+  const tally = `${working} of ${nodes.length}`;
 
   function open(event: MouseEvent) {
     const x = event.detail ? event.offsetX : xOf(chosen);
@@ -124,7 +124,7 @@ export function Dots({ row }: { row: Row }) {
         </button>
       </div>
       <div role="gridcell" class="num">
-        {asAsked < nodes.length ? <b>{tally}</b> : nodes.length}
+        {working < nodes.length ? <b>{tally}</b> : nodes.length}
       </div>
       <div role="gridcell" class="num">
         {!row.folded && <Traffic of={row.items.length > 1 ? row.id : rateKey(row.items[0]!)} />}

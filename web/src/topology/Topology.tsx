@@ -22,7 +22,7 @@ export function Topology() {
     <>
       <FilterBar title="Topology" hint="Name, VM, MAC, address, tag">
         <Pill param="only" value="sick">
-          Only what is not as asked <b>{findings.value.length}</b>
+          Issues only <b>{findings.value.length}</b>
         </Pill>
         {density === "lanes" && (
           <Pill param="hide" value="vms">
@@ -33,7 +33,7 @@ export function Topology() {
         <span class="grow" />
         <span class="mute p3">
           Each row is one network. Each {density === "dots" ? "dot" : "column"} is one node.
-          {isLarge.value && " Totals come every 10 s."}
+          {isLarge.value && " Totals update every 10 s."}
         </span>
       </FilterBar>
       {density === "lanes" ? (

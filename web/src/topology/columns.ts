@@ -1,7 +1,7 @@
 // The columns of the topology: their order, their density, and the labels above dots. Pure.
 import { compareNames, count, joined } from "../model/format";
 import { groupBy } from "../model/network";
-import { isAsAsked, rankOf } from "../model/states";
+import { isHealthy, rankOf } from "../model/states";
 
 export interface Rack {
   name: string;
@@ -43,7 +43,7 @@ function runsOf(rack: Rack, stateOf: (node: string) => string) {
     if (runs.at(-1)?.state === state) runs.at(-1)!.nodes.push(node);
     else runs.push({ rack: rack.name, state, nodes: [node] });
   }
-  return runs.filter(({ state }) => !isAsAsked(state) && state !== "affected");
+  return runs.filter(({ state }) => !isHealthy(state) && state !== "affected");
 }
 
 /** Names above the nodes that differ, on two lines. The worst choose first; what fits on neither is left out. */

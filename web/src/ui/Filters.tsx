@@ -53,12 +53,12 @@ export function Pill({
   );
 }
 
-/** How many things behind a link are not as asked. */
+/** The number of issues behind a link. */
 export const sickCount = (n = 0) =>
   n > 0 && (
     <span class="n">
       {n > 99 ? "99+" : n}
-      <span class="sr"> not as asked</span>
+      <span class="sr"> with issues</span>
     </span>
   );
 

@@ -5,13 +5,15 @@ import { toneOf } from "../model/states";
 import { State } from "./State";
 
 export function ItemState({ item, node }: { item: Item; node?: string }) {
-  if (node) return <State state={health.value.stateOn(item, node)} />;
+  if (node)
+    return <State state={health.value.emphasisOn(item, node)}>{health.value.stateOn(item, node)}</State>;
   const { state, text } = health.value.stateOf(item);
-  // A node that is away does not hide a fault on the others.
+  const isVictim = toneOf(state) !== "gone" && health.value.isSick(item) && !health.value.isCause(item);
+  // An unreachable node does not hide a fault on the others.
   const [other] = !item.node && toneOf(state) === "gone" ? health.value.troublesOf(item) : [];
   return (
     <>
-      <State state={state}>{text}</State>
+      <State state={isVictim ? "affected" : state}>{text}</State>
       {other && (
         <State state={other.state}>
           {other.state} on {other.nodes.length}

@@ -38,8 +38,8 @@ export function Legend({ of }: { of: string }) {
   const { ref, rate } = current.useRate<HTMLDivElement>(of);
   return (
     <div class="legend" ref={ref}>
-      <span>Receives {quantity(rate?.rx_bps)}</span>
-      <span>Sends {quantity(rate?.tx_bps)}</span>
+      <span>Received {quantity(rate?.rx_bps)}</span>
+      <span>Sent {quantity(rate?.tx_bps)}</span>
     </div>
   );
 }

@@ -69,8 +69,10 @@ story(
 
     async "the management interface forces the countdown"({ user, page }) {
       await user.add("switch", { name: "wan", nodes: "n1", uplink: "eth0" });
-      await user.see("This may cut you off");
-      await page.getByRole("checkbox", { name: "Put it back", checked: true, disabled: true }).waitFor();
+      await user.see("may lock you out");
+      await page
+        .getByRole("checkbox", { name: "Roll back automatically", checked: true, disabled: true })
+        .waitFor();
       await user.click("Discard");
     },
 
@@ -82,7 +84,7 @@ story(
       await page.keyboard.press("Control+Enter"); // does nothing where somebody is interrupted
       await user.inspect("change-interrupts");
       await lab.lab("kill", "n1");
-      await user.see("has not answered");
+      await user.see("has not responded");
       assert.ok(await user.button(/^Apply/).isDisabled());
       await lab.lab("start", "n1");
       await user.see("Live from n1");
@@ -90,7 +92,7 @@ story(
       await user.click("Sign out");
       await user.fill({ Link: "0".repeat(64) });
       await user.click("Sign in");
-      await user.see("To do:");
+      await page.locator(".callout.bad").waitFor();
       await user.inspect("sign-in");
       await page.reload();
       await user.fill({ Link: await lab.link("n1") });
@@ -108,7 +110,7 @@ story(
       await user.click("Take this into my text");
       await user.fill({ "rename to": "inside" });
       await user.see("6 VMs will be interrupted");
-      await page.getByLabel("Put it back").uncheck();
+      await page.getByLabel("Roll back automatically").uncheck();
       await user.apply("Apply, and interrupt 6 VMs");
       assert.deepEqual(await specOf(lab, "switch", "inside"), { ageing_s: 77, uplink: "eth2" });
     },
@@ -142,7 +144,7 @@ story(
       });
       await user.click("Delete", user.dialog);
       await user.see("1 warning before this is done");
-      await user.button("Delete, and cut off 1 VM").waitFor();
+      await user.button("Delete, and disconnect 1 VM").waitFor();
       await page.unrouteAll({ behavior: "wait" });
       await lab.exec("n1", "ip", "link", "show", "new");
       await user.answer("Keep new");
@@ -172,7 +174,7 @@ story(
       await user.open("History");
       assert.ok(await user.button("Undo…").isDisabled());
       await user.open("Nodes");
-      for (const name of ["Change", "Make a join line", "Cluster settings"])
+      for (const name of ["Change", "Create a join command", "Cluster settings"])
         assert.ok(await user.button(name).isDisabled(), name);
     },
   },

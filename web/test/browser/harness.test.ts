@@ -14,7 +14,7 @@ test("faults of a page fail the test", async (t) => {
       console.error("on purpose");
       title.setAttribute("style", "color: red");
       Object.assign(title.style, { color: "black", width: "400px" });
-      title.after(document.createElement("input"));
+      title.after(document.createElement("input"), "Run karctl status");
     });
     await inspect("faulty-on-purpose");
     await page.goto(await lab.link("n2"));
@@ -28,6 +28,7 @@ test("faults of a page fail the test", async (t) => {
     /dark: color-contrast/,
     /sideways/,
     /request to/,
+    /a text names karctl status/,
   ])
     assert.match(faults, fault);
 });

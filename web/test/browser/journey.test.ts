@@ -12,24 +12,24 @@ import { story } from "./harness/story";
 const kernelHas = (lab: Lab, node: string, link: string, what: RegExp) =>
   eventually(async () => assert.match(await lab.exec(node, "ip", "-d", "address", "show", link), what));
 const guestsTalk = (lab: Lab) => eventually(() => lab.exec("web", "ping", "-c", "1", "-w", "2", "10.9.0.13"));
-const COUNTDOWN = "Put it back by itself unless I confirm within";
+const COUNTDOWN = "Roll back automatically unless I confirm within";
 
 story(
   "journey",
   { vlans: true, apart: true },
   {
-    async "found a cluster"({ user }) {
+    async "create a cluster"({ user }) {
       await user.fill({ "Name of this node": "n 1", "Name of the cluster": "harbour" });
-      await user.click("Found a cluster");
+      await user.click("Create a cluster");
       await user.see("To do:");
       await user.inspect("found");
       await user.fill({ "Name of this node": "n1" });
-      await user.click("Found a cluster");
+      await user.click("Create a cluster");
       await user.see("harbour has no network of its own yet");
     },
 
-    async "let two hosts in by the copied line"({ user, page, lab }) {
-      await user.click("Make a join line");
+    async "add two hosts with the copied join command"({ user, page, lab }) {
+      await user.click("Create a join command");
       await user.click("Copy");
       await user.see("Copied");
       await user.inspect("empty");
@@ -38,14 +38,14 @@ story(
 
       await user.open("Nodes");
       await user.see("used by n3");
-      await user.click("Make a join line");
+      await user.click("Create a join command");
       await user.click("Copy");
       await user.see("Copied");
       await user.visit(await lab.link("n2"));
-      await user.fill({ "Name of this node": "n2", "Join line": line });
+      await user.fill({ "Name of this node": "n2", "Join command": line });
       await user.click("Join the cluster");
       await user.see(/used/, page.getByRole("alert"));
-      await user.field("Join line").clear();
+      await user.field("Join command").clear();
       await page.keyboard.press("Control+V");
       await user.press("Join the cluster");
       await user.see("Live from n2");
@@ -93,8 +93,8 @@ story(
       await user.apply("Apply to 3 nodes");
       await user.see("Does everything still work?");
       await user.inspect("applying");
-      await user.press("Keep the change");
-      await user.see("This change is kept");
+      await user.press("Confirm the change");
+      await user.see("The change is applied and confirmed");
       await kernelHas(lab, "n3", "storage", /802.1Q id 110.*10.0.110.3/s);
       await lab.lab("guest", "n1", "web", "10.9.0.11/24");
       await lab.lab("guest", "n3", "db", "10.9.0.13/24");
@@ -110,14 +110,14 @@ story(
       await user.click("Discard");
     },
 
-    async "a change that nobody confirms is put back"({ user, lab }) {
+    async "an unconfirmed change is rolled back"({ user, lab }) {
       await user.open("Switches");
       await user.choose("lan", "Edit");
       await user.click(/more fields/);
       await user.field(COUNTDOWN).check();
       await user.fill({ ageing_s: "60", Why: "Forget guests sooner", "Seconds to confirm": "3" });
       await user.apply("Apply to 3 nodes");
-      await user.see("put back: nobody confirmed it in time");
+      await user.see("rolled back: not confirmed in time");
       await kernelHas(lab, "n3", "lan", /ageing_time 30000 /);
     },
 
@@ -128,7 +128,7 @@ story(
       await kernelHas(lab, "n3", "lan", /ageing_time 6000 /);
       await user.open("History");
       await user.see("+ ageing_s: 60");
-      await user.see("1 step each", user.panel("If you undo it"));
+      await user.see("1 step each", user.panel("Effect of an undo"));
       await user.inspect("history");
       await user.click("Undo…");
       await user.see("− ageing_s: 60", user.dialog);
@@ -137,11 +137,11 @@ story(
       await kernelHas(lab, "n3", "lan", /ageing_time 30000 /);
     },
 
-    async "a hand in the kernel is seen"({ user, lab }) {
+    async "drift is shown"({ user, lab }) {
       await lab.exec("n1", "ip", "link", "delete", "storage");
       await kernelHas(lab, "n1", "storage", /10.0.110.1/);
       await user.open("History");
-      await user.click(/^Put right by itself/);
+      await user.click(/^Drift/);
       await user.see(/storage deleted/);
       await user.inspect("repairs");
     },
@@ -160,15 +160,15 @@ story(
       await guestsTalk(lab);
       await ask();
       await page.getByLabel("Seconds to confirm").fill("900");
-      await user.answer("Delete, and cut off 2 VMs");
+      await user.answer("Delete, and disconnect 2 VMs");
       await eventually(async () => assert.doesNotMatch(await lab.exec("n3", "ip", "link"), /red:/));
       await user.applied();
     },
 
-    async "the strip prolongs and puts back, also after a reload"({ user, page, lab }) {
+    async "the strip extends the timer and rolls back, also after a reload"({ user, page, lab }) {
       await user.open("Nodes");
       await page.reload();
-      await user.see("is put back in");
+      await user.see("will be rolled back in");
       await user.inspect("nodes-strip");
       const until = async () =>
         Date.parse(
@@ -179,11 +179,11 @@ story(
       const before = await until();
       await eventually(async () => {
         await page.keyboard.press("Escape"); // closes a refusal, see press
-        await user.click("1 more minute");
+        await user.click("Extend by 1 min");
         await page.locator("fieldset:enabled").waitFor();
         assert.ok((await until()) > before + 30_000);
       });
-      await user.press("Put back now");
+      await user.press("Roll back now");
       await page.getByRole("timer").waitFor({ state: "detached" });
       await guestsTalk(lab);
     },

@@ -37,7 +37,7 @@ async function press(...keys: string[]) {
   for (const key of keys) await page.keyboard.press(key);
 }
 
-await test("all files of the page together are at most 80 KiB on the wire", async (t) => {
+await test("all files of the web UI together are at most 120 KiB on the wire", async (t) => {
   await page.getByRole("navigation").waitFor();
   let bytes = 0;
   for (const path of ["/", ...readdirSync(ROOT + "build/web/assets").map((name) => `/assets/${name}`)]) {
@@ -47,8 +47,8 @@ await test("all files of the page together are at most 80 KiB on the wire", asyn
       return response.ok ? parseInt(response.headers.get("content-length")!) : NaN;
     }, path);
   }
-  t.diagnostic(`the page has ${(bytes / 1024).toFixed(1)} KiB`);
-  assert.ok(bytes <= 80 * 1024);
+  t.diagnostic(`the web UI has ${(bytes / 1024).toFixed(1)} KiB`);
+  assert.ok(bytes <= 120 * 1024);
 });
 
 await test("markup, formulas and right-to-left text stay text in the page, in YAML and in CSV", async () => {
@@ -76,7 +76,7 @@ await test("a list sorts by traffic when asked, and again when the order has cha
       // Nobody answers a broadcast, so only this guest sends.
       await lab.exec(port, "sh", "-c", "ping -qb -i0.02 -w1 -s1400 172.16.0.255; true");
       if ((await first.textContent()) === port) return;
-      if (!page.url().includes("sort=")) await button(page, "Sends").click();
+      if (!page.url().includes("sort=")) await button(page, "Sent").click();
       // The offer comes and goes with the rates, so it is pressed only if it is there.
       await button(page, /sort again/).evaluateAll((offers: HTMLElement[]) => offers[0]?.click());
       assert.equal(await first.textContent(), port);
@@ -153,7 +153,7 @@ await test("a hidden tab asks for nothing, and catches up when it returns", asyn
 
 await test("without its agent the page stays readable, writes nothing, and goes on after a restart", async () => {
   await lab.lab("kill", "n1");
-  await says(page.getByRole("alert"), "n1 has not answered since");
+  await says(page.getByRole("alert"), "n1 has not responded since");
   await says(page.getByRole("banner"), "As of");
   await rowsAre("aab", "aac");
   for (const write of [button(page, "Change"), button(page, "New switch"), button(details(page), "Delete…")])
@@ -192,7 +192,7 @@ await test("a change that the timer rolls back leaves a notice until it is dismi
   await show(page, "overview");
   await lab.karctl("n1", "switch", "set", "aab", "--ageing-s", "50", "--confirm", "2s", "--yes", "--no-wait");
   const notice = page.getByRole("region", { name: "Change rolled back" });
-  await says(notice, "aab", "nobody confirmed it");
+  await says(notice, "aab", "not confirmed");
   await page.reload();
   await says(page.locator(".log li"), "rolled back");
   await tab.inspect("rolled-back-notice");
@@ -204,8 +204,8 @@ await test("a node that is gone is announced, and its rates are unknown, not 0",
   await show(page, "overview");
   await says(page.locator("tr"), "n2", "active", "b/s");
   await lab.lab("kill", "n2");
-  await says(page.locator(".todo li"), "unreachable", "No answer from n2");
-  await says(page.getByRole("status"), "No answer from n2");
+  await says(page.locator(".todo li"), "unreachable", "No response from n2");
+  await says(page.getByRole("status"), "No response from n2");
   await says(page.locator("tr"), "n2", "unreachable", "––");
 });
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { eventually } from "./harness/page";
 import { story } from "./harness/story";
+import { says } from "./harness/views";
 
 story(
   "lost",
@@ -20,15 +21,15 @@ story(
       await eventually(() => lab.karctl("n1", "node", "remove", "n2", "n3", "--lost", "--dry-run"));
       await lab.karctl("n1", "switch", "set", "blue", "--nodes", "all", "--yes", "--no-wait");
       await user.open("Overview");
-      await user.see("blue: an edit of it waits for the nodes that decide");
+      await says(page.locator(".todo li"), "pending", "Switch blue");
       await user.inspect("pending");
       await user.open("Nodes");
       await user.choose("n2", "Remove…");
-      await page.getByLabel("Give up n2, n3 as lost").check();
-      await user.fill({ "Type n2 to go on": "n2" });
+      await page.getByLabel("Declare n2, n3 permanently lost").check();
+      await user.fill({ "Type n2 to confirm": "n2" });
       await user.click("Remove");
       await user.see("there will be two clusters");
-      await page.getByLabel("Override the refusal").check();
+      await page.getByLabel("Override the safety check").check();
       await user.inspect("lost");
       await user.answer("Remove");
       await decide(1);

@@ -12,7 +12,7 @@ story(
   {
     async "tokens and the doctor"({ user, lab }) {
       await user.open("Nodes");
-      await user.click("Make a join line");
+      await user.click("Create a join command");
       await user.click("Revoke");
       await user.see("revoked");
       assert.match(await lab.karctl("n1", "token", "list"), /revoked/);
@@ -41,7 +41,7 @@ story(
       await lab.exec("n1", "ip", "link", "add", "br7", "up", "type", "bridge");
       await user.open("Interfaces");
       await page.getByLabel("Filter").fill("br7");
-      await user.choose("br7", "Take over…");
+      await user.choose("br7", "Adopt…");
       await user.apply("Apply to 1 node");
       await says(bridge, /kard-/);
       await user.open("Switches");
@@ -66,7 +66,7 @@ story(
       assert.doesNotMatch(await lab.karctl("n1", "node", "show", "second", "-o", "json"), /paused_until/);
     },
 
-    async "a node that is away waits, and its edit can be taken"({ user, lab }) {
+    async "an unreachable node waits, and its edit can be taken"({ user, lab }) {
       await lab.karctl("n1", "switch", "create", "lan", "--node", "n1,n3");
       await eventually(() => lab.exec("n3", "ip", "link", "show", "lan"));
       await lab.lab("cut", "n3");
@@ -82,8 +82,8 @@ story(
       await user.open("History");
       await user.click("Conflicts 1");
       await user.inspect("conflicts");
-      await user.click("Take this…");
-      await user.answer("Settle");
+      await user.click("Use this version…");
+      await user.answer("Resolve");
       await says(() => lab.exec("n1", "ip", "-d", "link", "show", "lan"), /ageing_time 3300 /);
     },
 
@@ -91,7 +91,7 @@ story(
       await lab.lab("kill", "n3");
       await user.open("Nodes");
       await user.choose("n3", "Replace…");
-      await user.fill({ "By node": "n4", "Type n3 to go on": "n3" });
+      await user.fill({ "Replacement node": "n4", "Type n3 to confirm": "n3" });
       await user.inspect("replace");
       await user.answer("Replace");
       await eventually(() => lab.exec("n4", "ip", "link", "show", "lan"));
@@ -101,9 +101,9 @@ story(
       await user.open("Nodes");
       for (const name of ["second", "n3"]) {
         await user.choose(name, "Remove…");
-        await user.see("nothing to do in the kernel", user.dialog);
+        await user.see("no kernel changes", user.dialog);
         assert.ok(await user.button("Remove").isDisabled());
-        await user.fill({ [`Type ${name} to go on`]: name });
+        await user.fill({ [`Type ${name} to confirm`]: name });
         if (name === "n3") await user.inspect("remove");
         await user.answer("Remove");
         await eventually(() => assert.rejects(lab.karctl("n1", "node", "show", name)));
@@ -112,13 +112,13 @@ story(
 
     async "the last node leaves only by force"({ user, page }) {
       await user.choose("n1", "Leave…");
-      await user.fill({ "Type n1 to go on": "n1" });
+      await user.fill({ "Type n1 to confirm": "n1" });
       await user.click("Leave");
       await user.see("n1 is the whole cluster");
-      await page.getByLabel("Override the refusal").check();
+      await page.getByLabel("Override the safety check").check();
       await user.inspect("leave");
       await user.answer("Leave");
-      await user.see("This host is in no cluster yet");
+      await user.see("This host is not in a cluster yet");
     },
   },
 );

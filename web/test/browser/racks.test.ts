@@ -15,7 +15,7 @@ const laneOf = (node: string) => page.getByRole("grid", { name: `Lane of ${node}
 await test("Overview: a field for each node, and an entry for each cause", async () => {
   await page.getByRole("link", { name: "r01-h07: unreachable" }).waitFor();
   assert.equal(await page.locator(".hosts a").count(), nodes);
-  await says(page.locator(".todo li"), "eth1 on r01-h05 has no link", "prod-r01");
+  await says(page.locator(".todo li"), "eth1 on r01-h05", "no link", "prod-r01");
   await page.getByRole("link", { name: "r01-h05: no link" }).waitFor();
   await page.getByRole("link", { name: "r01-h02: affected" }).waitFor();
 });

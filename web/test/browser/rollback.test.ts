@@ -14,7 +14,7 @@ story(
       await lab.karctl("n1", "switch", "create", "lan", "--node", "all", "--uplink", "eth0", "--yes");
       const token = await lab.karctl("n1", "token", "create", "-o", "name");
       await user.visit(await lab.link("n2"));
-      await user.fill({ "Name of this node": "n2", "Join line": token.trim() });
+      await user.fill({ "Name of this node": "n2", "Join command": token.trim() });
       await user.click("Preview");
       await user.see("touches the management interface");
       await user.inspect("join-preview");
@@ -33,10 +33,10 @@ story(
       await user.inspect("rolled-back");
       await user.choose("n2", "Retry…");
       await user.see("route astray", user.dialog);
-      await user.see("This may cut you off", user.dialog);
+      await user.see("may lock you out", user.dialog);
       await user.inspect("retry");
       assert.doesNotMatch(await routes(), /10\.10\.0\.199/);
-      await page.getByLabel("Keep them even if n2 is cut off").check();
+      await page.getByLabel("Keep the changes even if n2 becomes unreachable").check();
       await user.answer("Retry");
       await eventually(async () => assert.match(await routes(), /10\.10\.0\.199/));
     },

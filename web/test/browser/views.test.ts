@@ -16,7 +16,7 @@ const openTab = (name: string) => side.getByRole("link", { name }).click();
 const cell = (sentence: string) => button(page, new RegExp(`^${sentence}`));
 
 await test("Overview: a pulled cable is one entry, with its VMs and what to do", async () => {
-  await says(page.locator("h1"), "Everything is as asked");
+  await says(page.locator("h1"), "All networks healthy");
   await eventually(() => lab.lab("guest", "hv1", "web1", "172.16.0.1/24"));
   await eventually(() => lab.lab("guest", "hv3", "db1", "172.16.0.3/24"));
   await lab.lab("cut", "hv3", "eth2");
@@ -25,10 +25,10 @@ await test("Overview: a pulled cable is one entry, with its VMs and what to do",
     await lab.exec("hv2", "ip", "link", "set", "ci1", "nomaster");
     assert.match(await lab.karctl("hv2", "drift"), /ci1/);
   });
-  await says(page.locator("h1"), "1 thing is not as asked");
-  await says(page.locator(".todo li"), "eth2 on hv3 has no link", "git", "To do: check its cable");
-  await says(page.locator("section"), "Put right by itself", "ci1 on hv2");
-  await says(page.getByRole("navigation"), "Interfaces1 not as asked");
+  await says(page.locator("h1"), "1 issue");
+  await says(page.locator(".todo li"), "NIC eth2 on hv3", "no link", "git", /To do: check .*cable/);
+  await says(page.locator("section"), "Drift repaired", "ci1 on hv2");
+  await says(page.getByRole("navigation"), "Interfaces1 with issues");
 });
 
 await test("every view passes axe-core in both themes, and fits 320 px", () =>
@@ -62,7 +62,7 @@ await test("Topology: arrows move in the grid, and a selection traces the way fr
   );
   await cell("eth2 on hv3, no link").waitFor();
   await tab.inspect("3-traced");
-  await button(page, /^Only what is not as asked/).click();
+  await button(page, /^Issues only/).click();
   await eventually(async () =>
     assert.deepEqual(await page.getByRole("rowheader").allTextContents(), ["Cables", "eth2", "lan"]),
   );
@@ -89,7 +89,7 @@ await test("a switch has its nodes, routes, an hour of traffic, ping and YAML", 
   await side.locator("canvas").waitFor();
   await eventually(async () => {
     await lab.exec("hv2", "ping", "-c1", "-s9000", "10.0.110.1");
-    assert.match(await side.innerText(), /Busiest minute: [1-9].*packets\s+[1-9]/s);
+    assert.match(await side.innerText(), /Peak: [1-9].*packets\s+[1-9]/s);
   });
   await tab.inspect("3-stats");
   await openTab("Ping");
@@ -120,7 +120,7 @@ await test("Switches: VALE has its labels and totals; a MAC address leads to its
   await eventually(() => lab.exec("web1", "ping", "-c1", "172.16.0.3"));
   const mac = /ether (\S+)/.exec(await lab.exec("db1", "ip", "link"))![1]!;
   await button(page, "red").click();
-  await side.getByText("Learned addresses").click();
+  await side.getByText("MAC table entries").click();
   await says(side.locator("tr"), mac, "hv3", "db1");
   await button(page, /^Find anything/).click();
   await page.keyboard.insertText(mac);

@@ -28,8 +28,8 @@ const deadBond = cause(
 
 test("one cause is one finding, with its victims and VMs", () => {
   assert.deepEqual(
-    found([deadBond]).map(({ what, state, also, vms }) => [what, state, also, vms]),
-    [["Bond bond0 on n3: fault of bond0", "no link", ["red"], ["db"]]],
+    found([deadBond]).map(({ subject, what, state, also, vms }) => [subject, what, state, also, vms]),
+    [["Bond bond0 on n3", "fault of bond0", "no link", ["red"], ["db"]]],
   );
 });
 
@@ -44,12 +44,12 @@ test("the cause and its node stand out, victims and their nodes are quiet", () =
   );
 });
 
-test("a node that is away is one finding, with the tunnels that lead to it", () => {
+test("an unreachable node is one finding, with the tunnels that lead to it", () => {
   const victims = [trouble("red", "n1", "no-connectivity", "unreachable")];
   const away = { kind: "node", name: "n3", state: "unreachable", nodes: ["n3"], victims };
   assert.deepEqual(
     found([away], [["n3", "unreachable"]]).map(({ what, also }) => [what, also]),
-    [["No answer from n3", ["red"]]],
+    [["No response from n3", ["red"]]],
   );
 });
 
@@ -63,7 +63,7 @@ test("nodes come first, then stopped, cut off, without reserve; each with the ol
   assert.deepEqual(names(causes, [["n2", "unreachable"]]), ["n2", "dmz", "v10", "v9", "bond0"]);
 });
 
-test("a row has its worst state, and nothing is active on a node that is away", () => {
+test("a row has its worst state, and nothing is active on an unreachable node", () => {
   const troubles = [trouble("lan", "n1", "degraded"), trouble("lan", "n2", "failed")];
   const lan = network.find("lan", "n1")!;
   assert.equal(new Health(troubles).stateOf(lan).text, "failed on 1 of 3");

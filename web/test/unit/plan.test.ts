@@ -23,7 +23,7 @@ test("the button says the consequence, and a VM with two ports counts once", () 
   );
   assert.equal(
     consequence("Delete", plan("delete", node("n1", "a", "db"), node("n2", "a", "db"))),
-    "Delete, and cut off 2 VMs",
+    "Delete, and disconnect 2 VMs",
   );
 });
 
@@ -47,19 +47,38 @@ test("a document keeps its base when it moves, and does not take a namesake's", 
   );
 });
 
-test("the same error of several nodes is said once", () => {
-  const error = (what: string, at = "/docs/0") => ({ code: "x", what, at });
-  const errors = [error("taken on n2"), error("taken on n1"), error("taken on n1", "/docs/1"), error("odd")];
-  assert.deepEqual(
-    errorsOf({ ...error(""), errors }).map(({ what }) => what),
-    ["taken on n1, n2", "taken on n1", "odd"],
+test("the button tells an interruption from a permanent disconnection", () => {
+  const vms: NodePlan["vms"] = [
+    { name: "db", port: "p0", effect: "disconnected" },
+    { name: "db", port: "p1", effect: "interrupted" },
+    { name: "web", port: "p2", effect: "interrupted" },
+  ];
+  assert.equal(
+    consequence("Apply", plan("change", { ...node("n1", "a"), vms })),
+    "Apply, disconnect 1 VM and interrupt 1 VM",
   );
 });
 
-test("a warning stays if it says more than the list of VMs", () => {
-  const warnings = ["VM db", "switch lan, VM db", "VM db and 3 more"].map((who) => ({
-    code: "in-use",
-    what: `deleting x isolates ${who}`,
-  }));
+test("errors that differ only in their node are merged", () => {
+  const error = (node: string, text = "is taken", at = "/docs/0") => ({
+    code: "x",
+    what: `on ${node} it ${text}`,
+    node,
+    at,
+  });
+  const errors = [error("n2"), error("n1"), error("n1", "is taken", "/docs/1"), error("n3", "is down")];
+  assert.deepEqual(
+    errorsOf({ ...error(""), errors }).map(({ node, alsoOn }) => [node, alsoOn]),
+    [
+      ["n1", ["n2"]],
+      ["n1", []],
+      ["n3", []],
+    ],
+  );
+});
+
+test("a warning about VMs is left out only if the plan lists them", () => {
+  const warnings = ["affects-vms", undefined].map((detail) => ({ code: "in-use", what: "", detail }));
   assert.deepEqual(warningsOf({ ...plan("delete", node("n1", "a", "db")), warnings }), warnings.slice(1));
+  assert.deepEqual(warningsOf({ ...plan("delete", node("n1", "a")), warnings }), warnings);
 });

@@ -1,5 +1,5 @@
-// Debian's Chromium on a node's page. A console error, a violation of the content security policy or a
-// request to another origin fails the test when the page is closed.
+// Debian's Chromium on a node's page. A console error, a violation of the content security policy, a
+// request to another origin or a text that names karctl fails the test when the page is closed.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import axe from "axe-core";
@@ -14,6 +14,16 @@ export const PHONE = { width: 320, height: 700 };
 /** Chromium logs these itself when there is no session, or no agent. */
 const EXPECTED =
   /^Failed to load resource: .*(status of 401|net::ERR_(CONNECTION|EMPTY|INCOMPLETE|SOCKET|INTERNET|NETWORK))/;
+
+/** Watches all text that is ever rendered. Only the sign-in view and the join command may name karctl. */
+const KARCTL_WATCH = `{
+  const reported = new Set();
+  new MutationObserver(() => {
+    if (!document.body || document.querySelector("main h1")?.textContent === "Sign in") return;
+    for (const [text] of document.body.textContent.matchAll(/karctl(?! join).{0,60}/g))
+      if (!reported.has(text) && reported.add(text)) console.error("a text names " + text);
+  }).observe(document, { childList: true, characterData: true, subtree: true });
+}`;
 
 /** Repeats `check` until it does not throw. */
 export async function eventually<Result>(check: () => Promise<Result>) {
@@ -66,6 +76,7 @@ export async function openPage(link: string) {
   const faults: string[] = [];
   let origin = "";
   page.setDefaultTimeout(PATIENCE_MS);
+  await page.addInitScript(KARCTL_WATCH);
   page.on("pageerror", (error) => faults.push(`uncaught: ${error.stack}`));
   // Chromium reports violations of the content security policy here, too.
   page.on(

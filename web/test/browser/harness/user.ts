@@ -37,7 +37,7 @@ export function userOf(page: Page) {
 
   /** Waits in Applying until every node has answered. */
   async function applied() {
-    await see("What we see since");
+    await see("Health since the change");
     await page.getByText(/\d+ of \d+ done/).waitFor({ state: "detached" });
   }
 
@@ -49,7 +49,7 @@ export function userOf(page: Page) {
     await click(name);
     const again = button(name).and(page.locator(":enabled"));
     await eventually(async () => {
-      const failure = page.getByRole("dialog", { name: "That did not work" });
+      const failure = page.getByRole("dialog", { name: "The request failed" });
       const refusals = await page.locator(".callout.bad").allInnerTexts();
       if (await failure.count()) await click("Close", failure);
       if (await again.count()) {
