@@ -1,4 +1,4 @@
-// Change: the form, the same as YAML, and what each node will do.
+// The editor: the form, the plan, and on request the YAML.
 import { useEffect, useRef } from "preact/hooks";
 import { session } from "../api/client";
 import type { Problem } from "../api/types";
@@ -8,17 +8,17 @@ import { State } from "../ui/State";
 import { baseFor } from "./bases";
 import { Consent } from "./Consent";
 import { Diff } from "./Diff";
-import { closeDraft, draft, isRead, readDraft, reading, updateDraft } from "./draft";
-import { dropZone } from "./files";
+import { closeDraft, draft, isRead, readDraft, reading, updateDraft, yamlShown } from "./draft";
+import { chooseFiles, dropZone } from "./files";
 import { Form } from "./Form";
-import { Action, Text } from "./inputs";
+import { Action, Check, Text } from "./inputs";
+import { isBlank, Missing } from "./Missing";
 import { Outdated } from "./Outdated";
 import { consequence, mayLockOut, vmsOf } from "./plan";
 import { PlanView, Problems } from "./PlanView";
 import { useReview, type Review } from "./review";
-import { Taken, takenIn } from "./Taken";
-import { valueAt } from "./values";
-import { lineOfError, YamlEditor } from "./YamlEditor";
+import { isTaken, Taken } from "./Taken";
+import { YamlEditor } from "./YamlEditor";
 
 /** The nodes are asked when typing pauses for so long. */
 const TYPING_MS = 250;
@@ -36,36 +36,23 @@ function draftParams() {
   return { docs: source && prune ? [...aimed, { op: "prune", source }] : aimed, provisional };
 }
 
-/** A field that is not filled in yet is no mistake. */
-const isBlank = ({ code, at = "" }: Problem) =>
-  code === "field-missing" || valueAt(reading.value.docs, at.split("/").slice(2)) === "";
-
 function PlanPanel({ review, mistakes }: { review: Review; mistakes: Problem[] }) {
   const { plan } = review;
   const existing = plan?.docs.filter(({ action }) => action === "change" || action === "delete");
   const state = plan ? (
-    <State state="ok">checked</State>
+    <State state="ok">validated</State>
   ) : (
-    (review.checking || !isRead.value) && <State state="applying">checking</State>
+    (review.checking || !isRead.value) && <State state="applying">validating</State>
   );
   return (
-    <Panel title="What each node will do" action={state}>
-      <Problems
-        of={mistakes.map((error) =>
-          error.at && lineOfError(error)
-            ? { ...error, what: `line ${lineOfError(error)}: ${error.what}` }
-            : error,
-        )}
-      />
-      {review.errors.filter(isBlank).map(({ what, code, at }) => (
-        <p class="pad">To fill in: {code === "field-missing" ? what : at?.split("/").pop()}</p>
-      ))}
+    <Panel title="Plan" action={state}>
+      <Problems of={mistakes.filter((error) => !isTaken(error))} />
+      <Missing of={review.errors.filter(isBlank)} />
       {plan ? (
         <PlanView plan={plan} timed />
       ) : (
         <p class="pad mute">
-          The plan comes by itself {mistakes[0] ? "when that is mended" : "as you write"}. No node has been
-          asked to do anything.
+          The plan appears when {mistakes[0] ? "the errors are corrected" : "the form is complete"}.
         </p>
       )}
       {existing?.[0] && <Diff docs={existing} />}
@@ -73,8 +60,32 @@ function PlanPanel({ review, mistakes }: { review: Review; mistakes: Problem[] }
   );
 }
 
+function Heading() {
+  const { text, previous } = draft.value;
+  return (
+    <Head
+      title="Change"
+      note={
+        session.value?.role === "write"
+          ? "Nothing changes until you apply it."
+          : "You have read-only access: you can see a plan, but not apply it."
+      }
+    >
+      {previous && !text && (
+        <button class="btn" onClick={() => updateDraft(previous)}>
+          Restore the last draft
+        </button>
+      )}
+      <button class="btn" onClick={chooseFiles}>
+        Open a file
+      </button>
+      <Check label="Show YAML" value={yamlShown.value} onChange={(on) => (yamlShown.value = on)} />
+    </Head>
+  );
+}
+
 export function ChangeView() {
-  const { text, message, bases, previous } = draft.value;
+  const { text, message, bases } = draft.value;
   const { docs, problem } = reading.value;
   const review = useReview("change.apply", draftParams());
   const columns = useRef<HTMLDivElement>(null);
@@ -88,10 +99,14 @@ export function ChangeView() {
 
   const { plan } = review;
   const mistakes = problem ? [problem] : review.errors.filter((error) => !isBlank(error));
-  const taken = takenIn(plan);
+  const taken = mistakes.find(isTaken);
+  // Only the YAML can correct a syntax error, so it stays open afterwards.
+  useEffect(() => {
+    if (problem && problem.code !== "offline") yamlShown.value = true;
+  }, [problem]);
   const submit = () => review.submit(message, closeDraft);
   function onKeyDown(event: KeyboardEvent) {
-    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || !plan || taken) return;
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || !plan) return;
     const panel = columns.current!.lastElementChild!;
     const { top } = panel.getBoundingClientRect();
     if (top < 0 || top > innerHeight / 2) panel.scrollIntoView();
@@ -99,38 +114,30 @@ export function ChangeView() {
   }
   return (
     <div onKeyDown={onKeyDown} {...dropZone}>
-      <Head
-        title="Change"
-        note={
-          session.value?.role === "write"
-            ? "Nothing happens before you apply it."
-            : "You may only read: you can see a plan, but not apply it."
-        }
-      >
-        {previous && !text && (
-          <button class="btn" onClick={() => updateDraft(previous)}>
-            Bring back the last text
-          </button>
-        )}
-      </Head>
+      <Heading />
       {docs.map((doc, index) => {
         const base = baseFor(doc, docs, bases);
         return base && <Outdated base={base} index={index} />;
       })}
-      {taken && <Taken {...taken} />}
-      <div class="edit" ref={columns}>
+      {taken && <Taken error={taken} />}
+      <div class={yamlShown.value ? "edit with-yaml" : "edit"} ref={columns}>
         <Form errors={mistakes} />
-        <YamlEditor errors={mistakes} />
+        {yamlShown.value && <YamlEditor errors={mistakes} />}
         <PlanPanel review={review} mistakes={mistakes} />
       </div>
       <div class="foot">
-        <Text label="Why" value={message} onChange={(message) => updateDraft({ message })} />
+        <Text
+          label="Reason"
+          hint="optional, for the history"
+          value={message}
+          onChange={(message) => updateDraft({ message })}
+        />
         <Consent review={review} />
         <span class="grow" />
         <button class="btn" disabled={!text} onClick={closeDraft}>
           Discard
         </button>
-        <Action look="go verb" disabled={!review.ready || !!taken} onClick={submit}>
+        <Action look="go verb" disabled={!review.ready} onClick={submit}>
           {consequence("Apply", plan)}
         </Action>
       </div>

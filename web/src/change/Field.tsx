@@ -1,165 +1,194 @@
-// One field of the schema as inputs: a value, a value for each node, or a list of structs.
+// One field of the schema with its label, help and error: one value, one per node, or a list of structs.
+import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
-import type { Json, Problem } from "../api/types";
-import { editDraft, focused } from "./draft";
+import type { Json, Spec } from "../api/types";
+import { capital } from "../model/format";
+import { Icon } from "../ui/Icon";
+import { Control, errorsAt, hasCheckboxes, pointerOf, type ControlProps, type FieldProps } from "./controls";
+import { nextAddress } from "./documents";
+import { editDraft } from "./draft";
 import { Mistake } from "./Mistake";
-import type { Doc, Field } from "./types";
-import { isMap, listOf, textOf, valueAt, valueOf, type Path } from "./values";
+import type { Field } from "./types";
+import { isMap, listOf, textOf, valueAt } from "./values";
 
-/** The document that the form shows, and what is known around it. */
-export interface Scope {
-  index: number;
-  doc: Doc;
-  nodes: string[];
-  errors: Problem[];
-  suggest: (field: Field) => [value: string, about?: string][];
+export const labelOf = ({ label, name, unit }: Field) =>
+  capital(label ?? name) + (unit ? ` (${unit === "us" ? "µs" : unit})` : "");
+
+/** The first error of the field, or else its help. */
+export function Help({ scope, field, path, id }: ControlProps) {
+  const [error] = errorsAt(scope.errors, pointerOf(scope, path));
+  const commas = field.list && !field.fields && !hasCheckboxes(field) && " Separate several with commas.";
+  return (
+    <div id={id + "-help"}>
+      {error ? (
+        <Mistake
+          problem={error}
+          value={valueAt(scope.doc, path)}
+          onMend={(value) => editDraft(scope.index, path, value)}
+        />
+      ) : (
+        field.help && (
+          <p class="hint">
+            {capital(field.help)}.{commas}
+          </p>
+        )
+      )}
+    </div>
+  );
 }
 
-interface Props {
-  scope: Scope;
-  field: Field;
-  path: Path;
+interface RadiosProps {
+  label: string;
+  options: string[];
+  value: number;
+  onChange: (index: number) => void;
 }
 
-const pointerOf = (scope: Scope, path: Path) => ["/docs", scope.index, ...path].join("/");
-
-export const errorsAt = (errors: Problem[], pointer: string) =>
-  errors.filter(({ at }) => `${at}/`.startsWith(pointer + "/"));
-
-function Input({ scope, field, path, id, label }: Props & { id: string; label?: string }) {
-  // While it has the focus it shows what was typed, not how the value is spelled.
-  const [typed, setTyped] = useState<string>();
-  const list = useId();
-  const pointer = pointerOf(scope, path);
-  const value = typed ?? textOf(valueAt(scope.doc, path));
-  const wrong = errorsAt(scope.errors, pointer).length > 0;
-  const choices = field.type === "bool" ? ["true", "false"] : field.type === "enum" && field.choices;
-  const suggestions = scope.suggest(field);
-  const common = {
-    id: label ? undefined : id,
-    value,
-    class: wrong ? "in err" : "in",
-    "aria-label": label,
-    "aria-invalid": wrong,
-    "aria-describedby": id + "-help",
-    onFocus: () => (focused.value = pointer),
-    onBlur: () => setTyped(undefined),
-    onInput: ({ currentTarget: { value } }: { currentTarget: { value: string } }) => {
-      if (!choices) setTyped(value);
-      editDraft(
-        scope.index,
-        path,
-        valueOf(field, value) ?? (field.required && path.length === 1 ? "" : undefined),
-      );
-    },
-  };
-  return choices ? (
-    <select {...common}>
-      {[...new Set(["", ...choices, value])].map((choice) => (
-        <option value={choice}>{choice || "default"}</option>
-      ))}
-    </select>
-  ) : (
-    <>
-      <input
-        {...common}
-        list={suggestions[0] && list}
-        placeholder={field.map ? "name=value, …" : label && field.name}
-        autocomplete="off"
-        autocapitalize="off"
-        spellcheck={false}
-      />
-      <datalist id={list}>
-        {suggestions.map(([name, about]) => (
-          <option value={name}>{about}</option>
+export function Radios({ label, options, value, onChange }: RadiosProps) {
+  const id = useId();
+  return (
+    <div role="radiogroup" aria-labelledby={id}>
+      <div class="label" id={id}>
+        {label}
+      </div>
+      <div class="checks">
+        {options.map((option, i) => (
+          <label class="ck">
+            <input type="radio" name={id} checked={i === value} onChange={() => onChange(i)} />
+            {option}
+          </label>
         ))}
-      </datalist>
+      </div>
+    </div>
+  );
+}
+
+function Rows({ scope, field, path, id }: ControlProps) {
+  const value = valueAt(scope.doc, path);
+  const noun = (field.label ?? field.name).replace(/s$/, "");
+  const rows = listOf(value);
+  return (
+    <>
+      {rows.map((row, i) => {
+        const node = textOf(valueAt(row, ["node"]));
+        return (
+          <div class="row">
+            {field.fields!.map((part) => (
+              <div title={part.help}>
+                <small>{labelOf(part)}</small>
+                <Control
+                  id={id}
+                  scope={node ? { ...scope, nodes: [node] } : scope}
+                  field={part}
+                  path={[...path, ...(isMap(value) ? [] : [i]), part.name]}
+                  label={`${labelOf(part)} of ${noun} ${i + 1}`}
+                />
+              </div>
+            ))}
+            <button
+              class="btn quiet"
+              aria-label={`Remove ${noun} ${i + 1}`}
+              onClick={() => editDraft(scope.index, rows[1] ? [...path, i] : path)}
+            >
+              <Icon name="x" />
+            </button>
+          </div>
+        );
+      })}
+      {field.fields!.map((part) => (
+        <p class="hint">
+          {labelOf(part)}: {part.help}.
+        </p>
+      ))}
+      <button class="btn sm" onClick={() => editDraft(scope.index, path, [...rows, {}])}>
+        Add {noun}
+      </button>
     </>
   );
 }
 
-/** The only list of structs in the schema: the ends of an overlay. */
-function Ends({ scope, field, path, id }: Props & { id: string }) {
+function PerNode({ scope, field, path, id }: ControlProps) {
   const value = valueAt(scope.doc, path);
-  return listOf(value).map((_, i, all) => (
-    <div class="line">
-      {field.fields!.map((part) => (
-        <Input
-          {...{ scope, id }}
-          field={part}
-          path={[...path, ...(isMap(value) ? [] : [i]), part.name]}
-          label={`${part.name} of end ${i + 1}`}
-        />
+  const values = isMap(value) ? value : {};
+  const [first = "", ...others] = scope.nodes;
+  const numbered = others.map((node, i) => [node, nextAddress(textOf(valueAt(values, [first])), i + 1)]);
+  const canNumber =
+    field.type === "prefix" &&
+    others[0] &&
+    numbered.every(([node, next]) => next && !valueAt(values, [node!]));
+  return (
+    <>
+      {[...new Set([...scope.nodes, ...Object.keys(values)])].map((node) => (
+        <div class="per-node" key={node}>
+          <span class="mute">{node}</span>
+          <div>
+            <Control
+              {...{ field, id }}
+              scope={{ ...scope, nodes: [node] }}
+              path={[...path, node]}
+              label={`${labelOf(field)} on ${node}`}
+            />
+          </div>
+        </div>
       ))}
-      <button
-        class="btn quiet"
-        aria-label={`Remove end ${i + 1}`}
-        onClick={() => editDraft(scope.index, all[1] ? [...path, i] : path)}
-      >
-        ✕
-      </button>
-    </div>
-  ));
+      {canNumber && (
+        <button
+          class="btn sm"
+          onClick={() =>
+            editDraft(scope.index, path, { ...values, ...(Object.fromEntries(numbered) as Spec) })
+          }
+        >
+          Number the other nodes consecutively
+        </button>
+      )}
+    </>
+  );
 }
 
-export function FormField({ scope, field, path }: Props) {
-  const id = useId();
-  const { name, fields } = field;
+/** Whether the field has a value for each node, and the button that switches. Addresses begin that way. */
+function usePerNode({ scope, field, path }: FieldProps): [boolean, ComponentChildren] {
   const value = valueAt(scope.doc, path);
-  const byNode = field.per_node && isMap(value) ? value : undefined;
-  const set = (to?: Json, at = path) => editDraft(scope.index, at, to);
-  const toggleByNode = () =>
-    set(
-      byNode
-        ? Object.values(byNode)[0]
-        : Object.fromEntries(value == null ? [] : scope.nodes.map((node) => [node, value])),
-    );
-  function addItem() {
-    // The ends of an overlay say where it stands.
-    set(undefined, ["nodes"]);
-    set([...listOf(value), {}]);
+  const [preferred, setPreferred] = useState(field.type === "prefix");
+  const several = scope.nodes.length > 1;
+  const on = !!field.per_node && (textOf(value) ? isMap(value) : isMap(value) || (preferred && several));
+  function toggle() {
+    const each = (shared: Json) => Object.fromEntries(scope.nodes.map((node) => [node, shared]));
+    setPreferred(!on);
+    editDraft(scope.index, path, isMap(value) ? Object.values(value)[0] : value ? each(value) : undefined);
   }
-  const errors = errorsAt(scope.errors, pointerOf(scope, path));
+  const button = field.per_node && (on || several) && (
+    <button class="btn sm quiet" onClick={toggle}>
+      <span class="sr">{labelOf(field)}: </span>
+      {on ? "Same on all nodes" : "Set per node"}
+    </button>
+  );
+  return [on, button];
+}
+
+export function FormField(props: FieldProps & Pick<ControlProps, "follow">) {
+  const id = useId();
+  const { field } = props;
+  const [perNode, toggle] = usePerNode(props);
+  const inline = field.type === "bool" && !perNode;
+  const Label = perNode || field.fields || hasCheckboxes(field) ? "span" : "label";
   return (
     <div class="f">
-      <div class="line">
-        <label class="grow" for={id}>
-          {name}
-        </label>
-        <span class="dim">
-          {field.default != null && `default ${textOf(field.default)}`} {field.unit}
-        </span>
-        {field.per_node && (byNode || scope.nodes[1]) && (
-          <button class="btn sm quiet" onClick={toggleByNode}>
-            <span class="sr">{name} </span>
-            {byNode ? "same for all" : "per node"}
-          </button>
-        )}
-        {fields && (
-          <button class="btn sm quiet" onClick={addItem}>
-            Add an end
-          </button>
-        )}
+      <div class={inline ? "line ck" : "line"}>
+        {inline && <Control {...props} id={id} />}
+        <Label class="label" id={id + "-label"} {...(Label === "label" && { for: id })}>
+          {labelOf(field)}
+        </Label>
+        <small class="grow">{field.required && "required"}</small>
+        {toggle}
       </div>
-      {byNode ? (
-        [...new Set([...scope.nodes, ...Object.keys(byNode)])].map((node) => (
-          <div class="line" key={node}>
-            <span class="mute">{node}</span>
-            <Input {...{ scope, field, id }} path={[...path, node]} label={`${name} on ${node}`} />
-          </div>
-        ))
-      ) : fields ? (
-        <Ends {...{ scope, field, path, id }} />
+      {perNode ? (
+        <PerNode {...props} id={id} />
+      ) : field.fields ? (
+        <Rows {...props} id={id} />
       ) : (
-        <Input {...{ scope, field, path, id }} />
+        !inline && <Control {...props} id={id} />
       )}
-      <div id={id + "-help"}>
-        {errors[0] ? (
-          <Mistake problem={errors[0]} value={value} onMend={set} />
-        ) : (
-          <p class="hint">{field.help}</p>
-        )}
-      </div>
+      <Help {...props} id={id} />
     </div>
   );
 }

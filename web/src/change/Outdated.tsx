@@ -1,7 +1,8 @@
-// Somebody else changed an object of the draft: the text stays, the difference is shown, the user chooses.
+// An object of the draft was changed concurrently: shows the difference, and lets the user choose.
 import { useEffect } from "preact/hooks";
 import type { KarObject } from "../api/types";
 import { useQuery } from "../live/query";
+import { capital } from "../model/format";
 import { Panel } from "../ui/Panel";
 import { baseOf, type Base } from "./bases";
 import { Diff } from "./Diff";
@@ -16,7 +17,7 @@ export function Outdated({ base, index }: { base: Base; index: number }) {
   const changes = theirs ? changesBetween(base.doc, theirs.doc) : [];
   const keepMine = () =>
     updateDraft({ bases: draft.value.bases.flatMap((each) => (each === base ? (theirs ?? []) : each)) });
-  // A change that was put back leaves a new revision that says the same: there is nothing to choose.
+  // A rollback leaves a new revision with the same content: there is nothing to choose.
   const same = theirs && !changes[0];
   useEffect(() => {
     if (outdated && same) keepMine();
@@ -32,20 +33,20 @@ export function Outdated({ base, index }: { base: Base; index: number }) {
         title={
           data ? (
             <>
-              <bdi>{data.author}</bdi> changed {titleOf(base.ref)} meanwhile
+              <bdi>{data.author}</bdi> changed {titleOf(base.ref)} after you opened it
             </>
           ) : (
-            `${titleOf(base.ref)} was deleted or renamed meanwhile`
+            `${capital(titleOf(base.ref))} was deleted or renamed after you opened it`
           )
         }
         action={[
           changes[0] && (
             <button class="btn" onClick={merge}>
-              Take this into my text
+              Merge into my draft
             </button>
           ),
           <button class="btn" onClick={keepMine}>
-            Keep my text
+            Keep my version
           </button>,
         ]}
       >

@@ -1,43 +1,36 @@
-// New was given the name of an existing object: applying would replace its settings.
-import type { ObjectRef } from "../api/types";
+// A new object has the name of an existing one, which the agent refuses.
+import type { Problem } from "../api/types";
+import { nodes } from "../live/cluster";
 import { capital } from "../model/format";
 import { Panel } from "../ui/Panel";
-import { baseFor } from "./bases";
-import { afterEdits, draft, editDraft, reading, updateDraft } from "./draft";
-import { openEdit } from "./open";
-import { titleOf } from "./plan";
-import type { Plan } from "./types";
+import { addEdit } from "./add";
+import { showProblem } from "./dialog";
+import { nodesOf } from "./documents";
+import { editDraft, reading, titleOfDoc } from "./draft";
+import { textOf } from "./values";
 
-/** The first new document that names an existing object. */
-export function takenIn(plan?: Plan) {
-  const { docs } = reading.value;
-  const { creates, bases } = draft.value;
-  for (const { kind, name, node, action } of (creates && plan?.docs) || []) {
-    const index = docs.findIndex(
-      (doc) => doc.kind === kind && doc.name === name && !doc.op && !baseFor(doc, docs, bases),
-    );
-    if (action === "change" && index >= 0) return { object: { kind, name, node }, index };
-  }
-}
+export const isTaken = ({ code, at = "" }: Problem) => code === "exists" && /^\/docs\/\d+\/name$/.test(at);
 
-export function Taken({ object, index }: { object: ObjectRef; index: number }) {
+export function Taken({ error }: { error: Problem }) {
+  const index = Number(error.at!.split("/")[2]);
+  const doc = reading.value.docs[index];
+  if (!doc) return null;
+  const [node, second] = nodesOf(doc, nodes.value);
+  const object = { kind: textOf(doc.kind), name: textOf(doc.name), node: second ? undefined : node };
   function editInstead() {
     editDraft(index, []);
-    afterEdits(() => openEdit(object));
+    addEdit(object).catch(showProblem);
   }
   return (
     <div class="outdated" role="alert">
       <Panel
-        title={`${capital(titleOf(object))} exists already`}
-        note="Choose another name, or edit it. Replacing it drops every setting that is not in this text."
-        action={[
+        title={`${capital(titleOfDoc(doc))} already exists`}
+        note="Choose another name, or edit the existing object."
+        action={
           <button class="btn" onClick={editInstead}>
             Edit it instead
-          </button>,
-          <button class="btn" onClick={() => updateDraft({ creates: false })}>
-            Replace it
-          </button>,
-        ]}
+          </button>
+        }
       />
     </div>
   );

@@ -4,7 +4,6 @@ import type { Problem } from "../api/types";
 import { Panel } from "../ui/Panel";
 import { draft, focused, reading, updateDraft } from "./draft";
 import { commentOf } from "./edit";
-import { chooseFiles } from "./files";
 import { Check, Copy, Text } from "./inputs";
 import { lineOf } from "./values";
 
@@ -24,30 +23,21 @@ function Line({ text, note, lit }: { text: string; note?: string; lit: boolean }
   );
 }
 
-export const lineOfError = ({ at, what }: Problem) =>
-  lineOf(reading.value.lines, at) ?? Number(/^line (\d+)/.exec(what)?.[1]);
+export const lineOfError = ({ at, line }: Problem) => line ?? lineOf(reading.value.lines, at);
 
 export function YamlEditor({ errors }: { errors: Problem[] }) {
   const { text, label, prune, provisional } = draft.value;
   const lines = text.split("\n");
   const lit = lineOf(reading.value.lines, focused.value);
-  const notes = new Map(
-    [...errors].reverse().map((error) => [lineOfError(error), error.what.replace(/^line .*?: /, "")]),
-  );
+  const notes = new Map([...errors].reverse().map((error) => [lineOfError(error), error.what]));
   const frame = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const box = frame.current!;
     const line = box.querySelector<HTMLElement>(`[aria-hidden] > :nth-child(${lit ?? 0})`);
     if (line) box.scrollTop = line.offsetTop - box.clientHeight / 2;
   }, [lit]);
-  const actions = [
-    <button class="btn sm" onClick={chooseFiles}>
-      Open a file
-    </button>,
-    <Copy text={text} />,
-  ];
   return (
-    <Panel title="The same as YAML" action={actions}>
+    <Panel title="YAML" action={<Copy text={text} />}>
       <div class="editor-frame" ref={frame}>
         <div class="editor">
           {lines.length <= COLOURED_MAX && (
@@ -73,18 +63,18 @@ export function YamlEditor({ errors }: { errors: Problem[] }) {
         <div class="review">
           <Text
             label="Label"
-            hint="what these objects belong to"
+            hint="marks these objects as one set"
             value={label}
             onChange={(label) => updateDraft({ label })}
           />
           <Check
-            label="Delete what has this label and is not named here"
+            label="Delete objects with this label that are not in this change"
             disabled={!label}
             value={prune}
             onChange={(prune) => updateDraft({ prune })}
           />
           <Check
-            label="Do not wait for names and VNIs to be granted"
+            label="Apply without waiting for the quorum to grant names and VNIs"
             value={provisional}
             onChange={(provisional) => updateDraft({ provisional })}
           />

@@ -25,6 +25,7 @@ export function baseOf({ kind, name, nodes, spec, rev }: KarObject, schema?: Kin
 
 /** Several nodes may each have an object of one name; then the node tells them apart. */
 export function baseFor(doc: Doc, docs: Doc[], bases: Base[]) {
+  if (doc.op === "create" || doc.op === "delete") return undefined;
   const isNamesake = (other: Doc) => other.kind === doc.kind && other.name === doc.name;
   const candidates = bases.filter((base) => isNamesake(base.doc));
   return candidates.length === 1 && docs.filter(isNamesake).length === 1

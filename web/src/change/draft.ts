@@ -1,12 +1,12 @@
-// The change being written. Its YAML text is the truth; the form is a view of what the agent read in it.
-// The browser stores it, so it survives a reload, a restart of the agent and a sign-out.
+// The change being written. Its YAML text is authoritative; the form shows what the agent parsed from it.
+// Each tab stores its own, so it survives a reload, a restart of the agent and a sign-out.
 import { batch, computed, signal } from "@preact/signals";
 import { call, problemOf } from "../api/client";
 import type { Json, Problem } from "../api/types";
 import type { Base } from "./bases";
 import { appendText, editText } from "./edit";
 import type { Doc, Kind, Lines } from "./types";
-import { withValue, type Path } from "./values";
+import { textOf, withValue, type Path } from "./values";
 
 export interface Draft {
   text: string;
@@ -16,8 +16,10 @@ export interface Draft {
   label?: string;
   prune?: boolean;
   provisional?: boolean;
-  /** It was begun with New, so it must not replace an object unasked. */
-  creates?: boolean;
+  /** The text as New or Edit opened it. While it is unchanged, there is no work to lose. */
+  opened?: string;
+  /** The first-run guide's explanation for each kind. */
+  guide?: Record<string, string>;
   /** The draft that was last applied or discarded, in case it is wanted again. */
   previous?: Draft;
 }
@@ -34,7 +36,10 @@ const EMPTY: Draft = { text: "", message: "", bases: [] };
 /** A text of the API has at most 64 KiB, a character at most 4 bytes. */
 const PART = /.{1,16000}/gsu;
 
-const stored = () => ({ ...EMPTY, ...(JSON.parse(localStorage.getItem("draft") ?? "{}") as Partial<Draft>) });
+const stored = () => ({
+  ...EMPTY,
+  ...(JSON.parse(sessionStorage.getItem("draft") ?? "{}") as Partial<Draft>),
+});
 
 export const draft = signal<Draft>(stored());
 export const reading = signal<Reading>({ text: "", docs: [], lines: [] });
@@ -43,20 +48,25 @@ export const kinds = signal<Kind[]>([]);
 /** The document that the form shows, and the pointer of its focused field. */
 export const shown = signal(0);
 export const focused = signal("");
-
-addEventListener("storage", () => (draft.value = stored()));
+/** The pointer of a field or document that is to get the focus. */
+export const focusRequest = signal("");
+/** Counts the times that documents were replaced or moved, after which a form starts afresh. */
+export const generation = signal(0);
+export const yamlShown = signal(false);
 
 export function updateDraft(changed: Partial<Draft>) {
   draft.value = { ...draft.value, ...changed };
   try {
-    localStorage.setItem("draft", JSON.stringify(draft.value));
+    sessionStorage.setItem("draft", JSON.stringify(draft.value));
   } catch {
-    // The browser stores more than the agent reads, which says that such a text is too long.
+    // The storage limit is above the agent's, which reports that the text is too long.
   }
 }
 
 export function closeDraft() {
-  const previous = { ...draft.value, previous: undefined };
+  const previous = draft.value.text ? { ...draft.value, previous: undefined } : draft.value.previous;
+  generation.value++;
+  yamlShown.value = false;
   draft.value = EMPTY;
   shown.value = 0;
   updateDraft({ previous });
@@ -66,11 +76,17 @@ export function closeDraft() {
 export const kindOf = (name?: Json) =>
   kinds.value.find((kind) => name && (kind.name === name || kind.alias === name));
 
+/** "VLAN guests", or "new VLAN" while it has no name. */
+export function titleOfDoc({ kind, name }: Doc) {
+  const label = kindOf(kind)?.label ?? textOf(kind);
+  return name ? `${label} ${textOf(name)}` : `new ${label}`;
+}
+
 export async function loadKinds() {
   if (!kinds.value.length) kinds.value = (await call<{ kinds: Kind[] }>("schema")).kinds;
 }
 
-/** Has the agent read the text. After a syntax error the form keeps showing the last documents. */
+/** Has the agent parse the text. After a syntax error the form keeps showing the last documents. */
 export async function readDraft() {
   const { text } = draft.value;
   let result: Omit<Reading, "text">;
@@ -84,31 +100,48 @@ export async function readDraft() {
   if (text === draft.value.text) reading.value = { ...result, text };
 }
 
-let edits = Promise.resolve();
+let edits: Promise<unknown> = Promise.resolve();
 
-export const afterEdits = (run: () => void) => void edits.then(run);
-
-/** Sets or removes a member of a document, or with an empty path removes the document. */
-export function editDraft(index: number, path: Path, value?: Json) {
-  edits = edits.then(async () => {
+/** Runs `step` after all earlier edits, once the documents match the text. */
+function enqueue<Result>(step: () => Result | Promise<Result>) {
+  const result = edits.then(async () => {
     while (reading.value.text !== draft.value.text) await readDraft();
+    return step();
+  });
+  edits = result;
+  return result;
+}
+
+export const currentDocs = () => enqueue(() => reading.value.docs);
+
+/** Sets or removes a member of a document; an empty path means the whole document. */
+export function editDraft(index: number, path: Path, value?: Json) {
+  void enqueue(() => {
     const { docs, problem } = reading.value;
     if (problem || !docs[index]) return;
     const edited = withValue(docs[index], path, value) as Doc | undefined;
     const text = editText(draft.value.text, docs, index, edited, path);
     batch(() => {
       reading.value = { text, docs: withValue(docs, [index], edited) as Doc[] };
+      if (!path.length) generation.value++;
       updateDraft({ text });
     });
   });
 }
 
-/** Adds YAML after what is written already, and shows its first document. */
-export function addToDraft(yaml: string) {
-  edits = edits.then(async () => {
-    if (reading.value.text !== draft.value.text) await readDraft();
-    shown.value = reading.value.docs.length;
+/** Appends YAML, and returns the index of its first document. */
+export const addToDraft = (yaml: string) =>
+  enqueue(async () => {
+    const index = reading.value.docs.length;
     updateDraft({ text: appendText(draft.value.text, yaml) });
     await readDraft();
+    return index;
+  });
+
+/** Shows the document of a pointer such as /docs/0/spec/tag, and moves the focus there. */
+export function reveal(pointer: string) {
+  batch(() => {
+    shown.value = Number(pointer.split("/")[2]);
+    focused.value = focusRequest.value = pointer;
   });
 }

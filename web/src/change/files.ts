@@ -2,19 +2,23 @@
 import { call } from "../api/client";
 import { download } from "../ui/download";
 import { showProblem } from "./dialog";
+import { appendText } from "./edit";
 import { openYaml } from "./open";
 import type { Doc } from "./types";
 import { toYaml } from "./yaml";
 
 /** UTF-8 or UTF-16, as karctl reads them. */
+async function readFile(file: File) {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const [first, second] = bytes;
+  const encoding =
+    first === 0xff || second === 0 ? "utf-16le" : first === 0xfe || first === 0 ? "utf-16be" : "utf-8";
+  return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
+}
+
 async function openFiles(files?: FileList | null) {
-  for (const file of [...(files ?? [])]) {
-    const bytes = new Uint8Array(await file.arrayBuffer());
-    const [first, second] = bytes;
-    const encoding =
-      first === 0xff || second === 0 ? "utf-16le" : first === 0xfe || first === 0 ? "utf-16be" : "utf-8";
-    openYaml(new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n"));
-  }
+  const texts = await Promise.all([...(files ?? [])].map(readFile));
+  if (texts.length) openYaml(texts.reduce(appendText));
 }
 
 export function chooseFiles() {

@@ -1,55 +1,35 @@
-// How the other views begin a change. Nothing here changes the cluster.
+// Opens the editor or a review dialog from other views. Nothing here changes the cluster.
 import { h } from "preact";
-import { call, problemOf } from "../api/client";
-import type { Change, KarObject, ObjectRef, Spec } from "../api/types";
-import { go } from "../frame/router";
+import { call } from "../api/client";
+import type { Change, ObjectRef, Spec } from "../api/types";
+import { view } from "../frame/router";
 import { headline } from "../history/words";
-import { info, objects } from "../live/cluster";
+import { objects } from "../live/cluster";
 import { count, isolate, kindName, someOf } from "../model/format";
-import { baseFor, baseOf } from "./bases";
+import { addEdit, addNew, addPrepared, addYaml } from "./add";
+import { begin } from "./Begin";
 import { dialog, showProblem } from "./dialog";
-import { addToDraft, draft, kindOf, loadKinds, readDraft, reading, shown, updateDraft } from "./draft";
 import { titleOf } from "./plan";
 import { ReviewDialog, type Question } from "./ReviewDialog";
+import type { Doc } from "./types";
 import { textOf } from "./values";
-import { toYaml } from "./yaml";
 
-export function openYaml(yaml: string) {
-  addToDraft(yaml);
-  go("change");
-}
+/** In the editor, the text joins the draft that is on the screen. */
+export const openYaml = (yaml: string) => begin(() => addYaml(yaml), { joins: view.value === "change" });
+
+/**
+ * Opens the documents of an action; `inputs` point at the values that the user has to supply. In the
+ * editor an action corrects the draft, so it is merged into it.
+ */
+export const openPrepared = (docs: Doc[], inputs: string[] = []) =>
+  begin(() => addPrepared(docs, inputs), { joins: view.value === "change" && !dialog.value });
 
 /** `preset` has members of the document: name, nodes, spec. */
-export function openCreate(kind: string, preset: Spec = {}) {
-  loadKinds().then(() => {
-    const nodes = kindOf(kind)?.single_node ? info.value!.node!.name : "all";
-    if (!preset.name) updateDraft({ creates: true });
-    openYaml(toYaml({ kind, name: "", nodes, spec: {}, ...preset }));
-  }, showProblem);
-}
+export const openCreate = (kind: string, preset: Spec = {}) => begin(() => addNew(kind, preset));
 
-async function edit({ kind, name, node }: ObjectRef) {
-  await readDraft();
-  const base = baseOf(await call<KarObject>("object.show", { kind, name, node }), kindOf(kind));
-  const { docs } = reading.value;
-  const bases = docs.map((doc) => baseFor(doc, docs, draft.value.bases));
-  const index = bases.findIndex((other) => JSON.stringify(other?.ref) === JSON.stringify(base.ref));
-  if (index < 0) {
-    updateDraft({
-      bases: [...(reading.value.problem ? draft.value.bases : bases.filter((other) => !!other)), base],
-    });
-    addToDraft(toYaml(base.doc));
-  } else shown.value = index;
-  go("change");
-}
+export const openEdit = (object: ObjectRef) => begin(() => addEdit(object), { object });
 
-export const openEdit = (object: ObjectRef) => void edit(object).catch(showProblem);
-
-export function openNicSettings(node: string, name: string) {
-  edit({ kind: "nic", name, node }).catch((error) =>
-    problemOf(error).code === "not-found" ? openCreate("nic", { name, nodes: node }) : showProblem(error),
-  );
-}
+export const openNicSettings = (node: string, name: string) => openEdit({ kind: "nic", name, node });
 
 export function openAdopt(node: string, name: string) {
   call<{ adopt?: { kind: string; spec: Spec } }>("nic.show", { name, node }).then(
@@ -63,7 +43,7 @@ export function openReview(question: Question) {
   dialog.value = h(ReviewDialog, question);
 }
 
-/** Deleting the settings of a NIC, or what was adopted, gives the interface back. */
+/** Deleting the settings of a NIC, or an adopted object, leaves the interface in place. */
 export function openDelete(what: ObjectRef | ObjectRef[]) {
   const docs = [what].flat().map(({ kind, name, node }) => ({ op: "delete", kind, name, node }));
   const first = docs[0]!;
@@ -72,18 +52,18 @@ export function openDelete(what: ObjectRef | ObjectRef[]) {
       kind === first.kind && name === first.name && (!first.node || node === first.node),
   );
   const spec = object?.spec ?? {};
-  const verb = first.kind === "nic" || spec.adopt ? "Give back" : "Delete";
+  const verb = first.kind === "nic" ? "Restore" : spec.adopt ? "Release" : "Delete";
   const below =
     verb === "Delete" ? (spec.switch ?? spec.vale ?? spec.uplink ?? spec.parent ?? spec.vlan) : first.name;
   const several = docs.length > 1;
   openReview({
     title: several
       ? `${verb} ${count(docs.length, kindName(first.kind))}: ${someOf(docs.map(({ name }) => name))}?`
-      : `${verb} ${first.kind === "nic" ? "the settings of " : ""}${titleOf(first)} on ${first.node ?? count(object?.on.length ?? 0, "node")}?`,
+      : `${verb} ${first.kind === "nic" ? "the original settings of " : ""}${titleOf(first)} on ${first.node ?? count(object?.on.length ?? 0, "node")}?`,
     verb,
-    keep: `Keep ${several ? "them" : first.name}`,
+    keep: verb === "Restore" ? "Cancel" : `Keep ${several ? "them" : first.name}`,
     destroys: true,
-    note: `${below && !several ? textOf(below) + " stays. " : ""}You can undo this from History.`,
+    note: `${below && !several ? textOf(below) + " is not deleted. " : ""}You can undo this from History.`,
     method: "change.apply",
     params: { docs },
   });
@@ -94,7 +74,7 @@ export function openUndo(record: Change) {
     title: `Undo “${isolate(headline(record))}”?`,
     verb: "Undo",
     keep: "Keep it",
-    note: "The undo is a change of its own and can be undone too.",
+    note: "An undo is recorded as a new change, which can also be undone.",
     method: "change.undo",
     params: { change: record.change },
   });

@@ -1,11 +1,15 @@
-// What the agent says of kinds, plans and changes (docs/api.md).
+// The API's descriptions of kinds, plans and changes (docs/api.md).
 import type { Change, Json, ObjectRef, Problem, Spec } from "../api/types";
 
 export interface Field {
   name: string;
   type: string;
+  label?: string;
+  group?: string;
   help?: string;
   unit?: string;
+  min?: number;
+  max?: number;
   choices?: string[];
   refers?: string[];
   default?: Json;
@@ -17,9 +21,18 @@ export interface Field {
   read_only?: boolean;
 }
 
+/** Alternative sets of fields (struct form_choice in src/schema/schema.h). */
+export interface Choice {
+  label: string;
+  options: { label: string; fields: string[] }[];
+}
+
 export interface Kind {
   name: string;
   alias?: string;
+  label: string;
+  choices?: Choice[];
+  interface?: boolean;
   help: string;
   single_node?: boolean;
   managed?: boolean;

@@ -1,6 +1,7 @@
-// The bar at the top: cluster, views, who answers, search, Change.
+// The bar at the top: cluster, views, the connection, search, Change.
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { session, signOut } from "../api/client";
+import { draft, readDraft, reading } from "../change/draft";
 import logo from "../icon.svg";
 import { findings, health, info, network } from "../live/cluster";
 import { canWrite, heardAt, watching } from "../live/connection";
@@ -53,6 +54,25 @@ function Navigation() {
   );
 }
 
+/** Shows how many objects this tab's unfinished draft has. */
+function ChangeButton() {
+  const { text } = draft.value;
+  const unread = watching.value && view.value !== "change" && reading.value.text !== text;
+  useEffect(() => {
+    if (unread) void readDraft();
+  }, [unread]);
+  return (
+    <button
+      class={text ? "btn go drafted" : "btn go"}
+      title={text ? "This tab has a change that is not applied yet" : undefined}
+      disabled={!canWrite.value}
+      onClick={() => go("change")}
+    >
+      Change{text && ` (${reading.value.docs.length || 1})`}
+    </button>
+  );
+}
+
 function Tools() {
   useLayoutEffect(() => {
     addEventListener("keydown", onKey);
@@ -67,9 +87,7 @@ function Tools() {
         <Icon name="find" />
         Find anything<kbd>/</kbd>
       </button>
-      <button class="btn go" disabled={!canWrite.value} onClick={() => go("change")}>
-        Change
-      </button>
+      <ChangeButton />
     </>
   );
 }

@@ -1,43 +1,36 @@
-// A cluster without objects offers three ways to begin.
+// The first-run guide of a cluster that has no objects.
 import { chooseFiles, dropZone } from "../change/files";
+import { GUIDES, openGuide } from "../change/guide";
 import { Action } from "../change/inputs";
-import { openYaml } from "../change/open";
-import { toYaml } from "../change/yaml";
-import { info } from "../live/cluster";
-import { useQuery } from "../live/query";
-import { count } from "../model/format";
+import { info, nodes } from "../live/cluster";
+import { count, someOf } from "../model/format";
 import { JoinLine } from "../nodes/Tokens";
 import { Step } from "./Step";
 
-const FIRST_NETWORK = toYaml(
-  { kind: "vlan", name: "guests", nodes: "all", spec: {} },
-  { kind: "switch", name: "lan", nodes: "all", spec: { uplink: "guests" } },
-);
-
 export function Empty() {
-  const nics = useQuery<{ nics: { link: boolean }[] }>("nic.list", {}, { on: ["nic"] }).data?.nics;
+  const names = nodes.value.map(({ name }) => name);
   return (
     <div class="gate wide review" {...dropZone}>
-      <h1>{info.value?.cluster?.name} has no network of its own yet</h1>
-      <p class="mute">
-        {nics &&
-          `${info.value?.node?.name} has ${count(nics.length, "interface")}, ${nics.filter(({ link }) => link).length} with a link. `}
-        Nothing is changed on this host.
-      </p>
+      <h1>{info.value?.cluster?.name} has no networks yet</h1>
+      <p class="mute">The hosts' networks stay as they are until you have seen a plan and applied it.</p>
+      <h2>1. Add the other hosts, now or later</h2>
       <ul class="panel steps">
         <Step
-          title="Make a VLAN and a switch"
-          note="So that VMs reach a network of yours. You see the plan before anything happens."
+          title={`${count(names.length, "node")}: ${someOf(names, 8)}`}
+          note="To add a host, install kard on it and run a join command there."
         >
-          <Action look="go" onClick={() => openYaml(FIRST_NETWORK)}>
-            Make a network
-          </Action>
-        </Step>
-        <Step title="Bring a file" note="The same YAML as karctl apply -f. Drop it here, or open it.">
-          <Action onClick={chooseFiles}>Open a file</Action>
-        </Step>
-        <Step title="Let another host in" note="Install kard there, then run the join line on it.">
           <JoinLine />
+        </Step>
+      </ul>
+      <h2>2. Create a guest network</h2>
+      <ul class="panel steps">
+        {GUIDES.map(({ title, note, button, steps }) => (
+          <Step title={title} note={note}>
+            <Action onClick={() => openGuide(steps)}>{button}</Action>
+          </Step>
+        ))}
+        <Step title="Import a configuration" note="Open a YAML file, or drop it here.">
+          <Action onClick={chooseFiles}>Open a file</Action>
         </Step>
       </ul>
     </div>

@@ -16,7 +16,7 @@ story(
   { nodes: 2 },
   {
     async "a change by keyboard alone"({ user, page, lab }) {
-      await user.see("has no network of its own yet");
+      await user.see("has no networks yet");
       await page.keyboard.press("c");
       const target = user.button(/^New switch/);
       await target.waitFor();
@@ -26,7 +26,7 @@ story(
         await page.keyboard.press("Tab");
       }
       await page.keyboard.press("Enter");
-      await user.field("name").and(page.locator(":focus")).waitFor();
+      await user.field("Name").and(page.locator(":focus")).waitFor();
       await page.keyboard.type("lan");
       await user.see("create bridge lan");
       await page.keyboard.press("Control+Enter");
@@ -36,8 +36,9 @@ story(
 
     async "markup, quotes, formulas and right-to-left text stay text"({ user, page, lab }) {
       await user.click("Change");
-      for (const [i, owner] of ODD.entries()) await user.add("port", { name: `p${i}`, switch: "lan", owner });
-      await user.fill({ Why: ODD.join(" ") });
+      for (const [i, owner] of ODD.entries())
+        await user.add("port", { Name: `p${i}`, Switch: "lan", "Guest name": owner });
+      await user.fill({ Reason: ODD.join(" ") });
       await user.apply("Apply to 1 node");
       await user.see(ODD.join(" "));
       for (const [i, owner] of ODD.entries()) assert.equal((await specOf(lab, "port", `p${i}`)).owner, owner);
@@ -59,16 +60,16 @@ story(
       const [chooser] = await Promise.all([page.waitForEvent("filechooser"), user.click("Open a file")]);
       const buffer = Buffer.from("\ufeff" + text.replaceAll("\n", "\r\n"), "utf16le");
       await chooser.setFiles({ name: "net.yaml", mimeType: "text/plain", buffer });
-      await user.fill({ ageing_s: "7" });
-      await user.see(/line 6: .*colour/);
-      assert.equal(await user.field("YAML").inputValue(), text.replace("5", "7"));
+      await user.fill({ "MAC ageing time (s)": "7" });
+      await user.see(/has no field colour/, user.panel("YAML"));
+      assert.equal(await user.yaml(), text.replace("5", "7"));
       await user.fill({ YAML: text + "name: again\n" });
       await user.see("line 7, column 1: the key name comes twice");
       await user.click("Discard");
     },
 
     async "the management interface forces the countdown"({ user, page }) {
-      await user.add("switch", { name: "wan", nodes: "n1", uplink: "eth0" });
+      await user.add("switch", { Name: "wan", Nodes: ["n1"], Uplink: "eth0" });
       await user.see("may lock you out");
       await page
         .getByRole("checkbox", { name: "Roll back automatically", checked: true, disabled: true })
@@ -79,7 +80,7 @@ story(
     async "a draft survives a dead agent and a sign-out"({ user, page, lab }) {
       await user.open("Switches");
       await user.choose("lan", "Edit");
-      await user.fill({ uplink: "eth2", Why: "A way out" });
+      await user.fill({ Uplink: "eth2", Reason: "A way out" });
       await user.see("6 VMs will be interrupted");
       await page.keyboard.press("Control+Enter"); // does nothing where somebody is interrupted
       await user.inspect("change-interrupts");
@@ -97,18 +98,18 @@ story(
       await page.reload();
       await user.fill({ Link: await lab.link("n1") });
       await user.click("Sign in");
-      assert.equal(await user.field("uplink").inputValue(), "eth2");
-      assert.equal(await user.field("Why").inputValue(), "A way out");
+      await eventually(async () => assert.equal(await user.field("Uplink").inputValue(), "eth2"));
+      assert.equal(await user.field("Reason").inputValue(), "A way out");
       assert.deepEqual(await specOf(lab, "switch", "lan"), {});
     },
 
     async "somebody else edits the same object"({ user, page, lab }) {
       await lab.karctl("n1", "switch", "set", "lan", "--ageing-s", "77");
-      await user.see("changed switch lan meanwhile");
+      await user.see("changed switch lan after you opened it");
       await user.see("+ ageing_s: 77");
       await user.inspect("change-meanwhile");
-      await user.click("Take this into my text");
-      await user.fill({ "rename to": "inside" });
+      await user.click("Merge into my draft");
+      await user.fill({ "New name": "inside" });
       await user.see("6 VMs will be interrupted");
       await page.getByLabel("Roll back automatically").uncheck();
       await user.apply("Apply, and interrupt 6 VMs");
@@ -118,10 +119,10 @@ story(
     async "a label prunes what a text no longer names"({ user, page, lab }) {
       await lab.apply("n1", "kind: switch\nname: old\n", "--label", "site");
       await user.click("Change");
-      await user.add("switch", { name: "new", nodes: "n1" });
+      await user.add("switch", { Name: "new", Nodes: ["n1"], "Show YAML": true });
       await page.getByText("Options").click();
       await user.fill({ Label: "site" });
-      await page.getByLabel("Delete what has this label").check();
+      await page.getByLabel("Delete objects with this label").check();
       await user.see("delete bridge old");
       await user.apply("Apply to 1 node");
       await eventually(() => assert.rejects(specOf(lab, "switch", "old")));

@@ -25,7 +25,7 @@ story(
       await user.inspect("found");
       await user.fill({ "Name of this node": "n1" });
       await user.click("Create a cluster");
-      await user.see("harbour has no network of its own yet");
+      await user.see("harbour has no networks yet");
     },
 
     async "add two hosts with the copied join command"({ user, page, lab }) {
@@ -52,40 +52,42 @@ story(
     },
 
     async "VLANs and a switch, with mistakes"({ user }) {
-      await user.click("Make a network");
-      await user.fill({ name: "prod", parent: "eth1", tag: "120" });
-      await user.click("switch lan");
-      await user.fill({ uplink: "eth7" });
-      await user.see(/eth7/, user.panel("Form").locator(".msg"));
-      await user.fill({ uplink: "prod" });
-      await user.add("VLAN", { name: "storage", parent: "eth1", tag: "120" });
-      for (const title of ["Form", "The same as YAML"])
+      await user.click("Use a VLAN");
+      await user.fill({ Name: "prod", "Parent interface": "eth1", "VLAN tag": "120" });
+      await user.click("Port vm1");
+      await user.click("Remove from this change");
+      await user.click("Switch lan");
+      await user.fill({ Uplink: "Other…", "Uplink, by name": "eth7" });
+      await user.see(/eth7/, user.panel("Objects").locator(".msg"));
+      await user.fill({ Uplink: "prod" });
+      await user.add("VLAN", {
+        Name: "storage",
+        "Parent interface": "eth1",
+        "VLAN tag": "120",
+        "Show YAML": true,
+      });
+      for (const title of ["Objects", "YAML", "Plan"])
         await user.see("VLAN tag 120 is taken", user.panel(title));
-      await user.see("line 19: VLAN tag 120 is taken", user.panel("What each node will do"));
-      assert.equal(await user.field("tag").getAttribute("aria-invalid"), "true");
+      assert.equal(await user.field("VLAN tag").getAttribute("aria-invalid"), "true");
       assert.ok(await user.button(/^Apply/).isDisabled());
       await user.inspect("change-mistake");
       await user.click("Use 121, the next free tag");
       await user.see("tag: 121");
-      await user.fill({ tag: "110" });
-      await user.click("address per node");
-      for (const n of [1, 2, 3]) await user.fill({ [`address on n${n}`]: `10.0.110.${n}/24` });
+      await user.fill({ "VLAN tag": "110", "IP configuration": "Static" });
+      for (const n of [1, 2, 3]) await user.fill({ [`IP addresses on n${n}`]: `10.0.110.${n}/24` });
     },
 
     async "overlays and ports: plan, apply, confirm"({ user, lab }) {
-      await user.add("overlay", { name: "red", vlan: "storage" });
-      await user.add("overlay", { name: "blue" });
-      for (const n of [1, 2]) {
-        await user.click("Add an end");
-        await user.fill({ [`node of end ${n}`]: `n${n}`, [`vlan of end ${n}`]: "storage" });
-      }
-      for (const [name, nodes] of Object.entries({ web: "n1", db: "n3" })) {
-        await user.add("port", { name, nodes, switch: "red", owner: `${name}-1` });
-        await user.field("type").selectOption("veth");
+      await user.add("overlay", { Name: "red", "Underlay VLAN": "storage" });
+      await user.add("overlay", { Name: "blue", Topology: "Between two nodes" });
+      for (const n of [1, 2]) await user.fill({ [`VLAN of endpoint ${n}`]: "storage" });
+      for (const [Name, Node] of Object.entries({ web: "n1", db: "n3" })) {
+        await user.add("port", { Name, Node, Switch: "red", "Guest name": `${Name}-1` });
+        await user.fill({ "Port type": "veth" });
       }
       await user.field(COUNTDOWN).check();
-      await user.fill({ Why: "The first network", "Seconds to confirm": "900" });
-      await user.click("overlay blue");
+      await user.fill({ Reason: "The first network", "Seconds to confirm": "900" });
+      await user.click("Overlay blue");
       await user.see("create bridge blue");
       await user.inspect("change-plan");
       assert.doesNotMatch(await lab.exec("n2", "ip", "link"), /storage/);
@@ -113,9 +115,12 @@ story(
     async "an unconfirmed change is rolled back"({ user, lab }) {
       await user.open("Switches");
       await user.choose("lan", "Edit");
-      await user.click(/more fields/);
       await user.field(COUNTDOWN).check();
-      await user.fill({ ageing_s: "60", Why: "Forget guests sooner", "Seconds to confirm": "3" });
+      await user.fill({
+        "MAC ageing time (s)": "60",
+        Reason: "Forget guests sooner",
+        "Seconds to confirm": "3",
+      });
       await user.apply("Apply to 3 nodes");
       await user.see("rolled back: not confirmed in time");
       await kernelHas(lab, "n3", "lan", /ageing_time 30000 /);
@@ -123,7 +128,7 @@ story(
 
     async "the same again, then undo"({ user, lab }) {
       await user.click("Change");
-      await user.click("Bring back the last text");
+      await user.click("Restore the last draft");
       await user.apply("Apply to 3 nodes");
       await kernelHas(lab, "n3", "lan", /ageing_time 6000 /);
       await user.open("History");

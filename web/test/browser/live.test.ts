@@ -168,14 +168,12 @@ await test("without its agent the page stays readable, writes nothing, and goes 
 await test("New with a name that is taken does not replace that object", async () => {
   await show(page, "switches");
   await button(page, "New switch").click();
-  await page.getByLabel("name", { exact: true }).fill("lan");
-  await page
-    .getByLabel("YAML", { exact: true })
-    .fill("{kind: switch, name: lan, nodes: all, spec: {mtu: 1400}}");
-  await says(page.getByRole("alert"), "Switch lan exists already");
+  await page.getByLabel("Name", { exact: true }).fill("lan");
+  await says(page.getByRole("alert"), "Switch lan already exists");
   assert.ok(await button(page, /^Apply/).isDisabled());
   await tab.inspect("name-taken");
   await button(page, "Edit it instead").click();
+  await page.getByLabel("Show YAML").check();
   await eventually(async () =>
     assert.match(await page.getByLabel("YAML", { exact: true }).inputValue(), /^kind: switch\nname: lan\n/),
   );

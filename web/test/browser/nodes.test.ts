@@ -24,13 +24,15 @@ story(
 
     async "settings of the cluster, a node and a NIC in one change"({ user, lab }) {
       await user.click("Cluster settings");
-      await user.fill({ vni_range: "5000-5999", "rename to": "harbour" });
+      await user.fill({ "Automatic VNI range": "5000-5999", "New name": "harbour" });
       await user.open("Nodes");
       await user.choose("n2", "Edit");
-      await user.fill({ labels: "rack=a, row=2" });
+      await user.click("Add to it");
+      await user.fill({ Labels: "rack=a, row=2" });
       await user.open("Interfaces");
       await user.choose("eth2", "Edit");
-      await user.fill({ mtu: "1400" });
+      await user.click("Add to it");
+      await user.fill({ "MTU (bytes)": "1400" });
       await user.apply(/^Apply to/);
       assert.match(await lab.karctl("n1", "export"), /harbour.*5000-5999.*rack: a/s);
       await says(() => lab.exec("n1", "ip", "link", "show", "eth2"), /mtu 1400/);
@@ -46,7 +48,7 @@ story(
       await says(bridge, /kard-/);
       await user.open("Switches");
       await user.choose("br7", "Delete…");
-      await user.answer("Give back");
+      await user.answer("Release");
       await eventually(async () => assert.doesNotMatch(await bridge(), /kard-/));
     },
 
@@ -74,8 +76,7 @@ story(
       await user.see("unreachable");
       await user.open("Switches");
       await user.choose("lan", "Edit");
-      await user.click(/more fields/);
-      await user.fill({ ageing_s: "11" });
+      await user.fill({ "MAC ageing time (s)": "11" });
       await user.apply("Apply to 2 nodes");
       await user.see("waiting", user.panel("Nodes"));
       await lab.lab("heal", "n3");

@@ -68,15 +68,16 @@ export async function openPage(link: string) {
       "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
     ],
   });
-  const page = await browser.newPage({
+  const context = await browser.newContext({
     viewport: DESKTOP,
     reducedMotion: "reduce",
     permissions: ["clipboard-read", "clipboard-write"],
   });
+  const page = await context.newPage();
   const faults: string[] = [];
   let origin = "";
-  page.setDefaultTimeout(PATIENCE_MS);
-  await page.addInitScript(KARCTL_WATCH);
+  context.setDefaultTimeout(PATIENCE_MS);
+  await context.addInitScript(KARCTL_WATCH);
   page.on("pageerror", (error) => faults.push(`uncaught: ${error.stack}`));
   // Chromium reports violations of the content security policy here, too.
   page.on(
@@ -95,7 +96,11 @@ export async function openPage(link: string) {
     await page.goto(to);
   }
   const screenshot = (name: string) =>
-    page.screenshot({ path: `${SCREENSHOTS}/${name}.png`, caret: "initial" });
+    page.screenshot({
+      path: `${SCREENSHOTS}/${name}.png`,
+      caret: "initial",
+      fullPage: name.startsWith("form-"),
+    });
 
   /** Keeps pictures in both themes and sizes, runs axe-core, and checks that 320 px are enough. */
   async function inspect(name: string, { axe = true } = {}) {

@@ -4,7 +4,12 @@ import { startLab, type Lab, type LabOptions } from "./lab";
 import { openPage, type Tab } from "./page";
 import { userOf, type User } from "./user";
 
-type Step = (scene: { user: Tab & User; page: Tab["page"]; lab: Lab }) => Promise<void>;
+export interface Scene {
+  user: Tab & User;
+  page: Tab["page"];
+  lab: Lab;
+}
+type Step = (scene: Scene) => Promise<void>;
 
 /** The first step that fails ends the story, and leaves a picture and the text of the page. */
 export function story(name: string, options: LabOptions, steps: Record<string, Step>) {

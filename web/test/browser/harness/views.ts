@@ -28,7 +28,7 @@ export const VIEWS = [
   ["tunnels", "tunnels", "th:has-text('Overlay')"],
   ["history", "history", ".hist .entry"],
   ["nodes", "nodes", "h1:text('Nodes')"],
-  ["change", "change", "textarea"],
+  ["change", "change", ".kinds button"],
 ] as const;
 
 /** Pictures of every view; axe-core looks at those that `needsAxe`. */

@@ -1,0 +1,226 @@
+// The control for one value of a field: text, a checkbox, checkboxes, a list, or a picker.
+import { useState } from "preact/hooks";
+import type { Json, Problem } from "../api/types";
+import { nodes as clusterNodes } from "../live/cluster";
+import { capital, joined } from "../model/format";
+import { groupBy } from "../model/network";
+import { candidatesOf, type Candidate } from "./candidates";
+import { editDraft, focused, kindOf } from "./draft";
+import type { Doc, Field } from "./types";
+import { listOf, textOf, valueAt, valueOf, type Path } from "./values";
+
+/** The document that the form shows, the nodes that it applies to, and the errors of the draft. */
+export interface Scope {
+  index: number;
+  doc: Doc;
+  nodes: string[];
+  errors: Problem[];
+}
+
+export interface FieldProps {
+  scope: Scope;
+  field: Field;
+  path: Path;
+}
+
+export interface ControlProps extends FieldProps {
+  /** Of the field; its help text has the id `${id}-help`. */
+  id: string;
+  /** Given if the field has several controls, which its own label cannot name. */
+  label?: string;
+  /** Called on focus; the result is called with each value typed from then on. */
+  follow?: () => (value: Json) => void;
+}
+
+const EXAMPLES: Record<string, string> = {
+  prefix: "192.0.2.10/24",
+  network: "198.51.100.0/24",
+  mac: "52:54:00:12:34:56",
+  vlans: "10, 20-30",
+  nodes: "rack=a",
+};
+const OTHER = "*";
+
+export const pointerOf = (scope: Scope, path: Path) => ["/docs", scope.index, ...path].join("/");
+
+export const errorsAt = (errors: Problem[], pointer: string) =>
+  errors.filter(({ at }) => `${at}/`.startsWith(pointer + "/"));
+
+export const hasCheckboxes = ({ list, choices, refers }: Field) => !!list && !!(choices ?? refers);
+
+function attributes({ scope, path, id, label }: ControlProps) {
+  const pointer = pointerOf(scope, path);
+  const wrong = errorsAt(scope.errors, pointer).length > 0;
+  return {
+    id: label ? undefined : id,
+    class: wrong ? "in err" : "in",
+    "data-at": pointer,
+    "aria-label": label,
+    "aria-invalid": wrong,
+    "aria-describedby": id + "-help",
+    onFocus: () => (focused.value = pointer),
+  };
+}
+
+/** A required member of the document stays in place while it is empty. */
+function store({ scope, field, path }: FieldProps, text: string) {
+  const value = valueOf(field, text) ?? (field.required && path.length === 1 ? "" : undefined);
+  editDraft(scope.index, path, value);
+  return value;
+}
+
+function placeholderOf(field: Field) {
+  if (field.default != null) return textOf(field.default);
+  if (field.map) return "name=value, …";
+  if (field.type === "integer" && field.required) return `${field.min}–${field.max}`;
+  return EXAMPLES[field.type] && `e.g. ${EXAMPLES[field.type]}`;
+}
+
+export function TextInput(props: ControlProps) {
+  // While it has the focus it shows the text as typed, not as the value is spelled.
+  const [typed, setTyped] = useState<string>();
+  const [follower] = useState<{ notify?: (value: Json) => void }>({});
+  const common = attributes(props);
+  return (
+    <input
+      {...common}
+      value={typed ?? textOf(valueAt(props.scope.doc, props.path))}
+      placeholder={placeholderOf(props.field)}
+      inputMode={props.field.type === "integer" ? "numeric" : undefined}
+      autocomplete="off"
+      autocapitalize="off"
+      spellcheck={false}
+      onFocus={() => {
+        common.onFocus();
+        follower.notify = props.follow?.();
+      }}
+      onBlur={() => setTyped(undefined)}
+      onInput={({ currentTarget: { value } }) => {
+        setTyped(value);
+        const stored = store(props, value);
+        follower.notify?.(stored ?? "");
+      }}
+    />
+  );
+}
+
+function Select(props: ControlProps & { options: string[] }) {
+  const { field } = props;
+  const value = textOf(valueAt(props.scope.doc, props.path) ?? field.default);
+  const unset = field.default == null ? [""] : [];
+  return (
+    <select
+      {...attributes(props)}
+      value={value}
+      onChange={({ currentTarget: { value } }) => store(props, value === field.default ? "" : value)}
+    >
+      {[...new Set([...(field.required ? [] : unset), ...props.options, value])].map((option) => (
+        <option value={option}>
+          {option === field.default ? `${option} (default)` : option || (field.required ? "Choose…" : "None")}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+/** A name that is not listed, such as an interface that comes later, can be typed. */
+function Picker(props: ControlProps) {
+  const { scope, field, path } = props;
+  const [typing, setTyping] = useState(false);
+  const value = textOf(valueAt(scope.doc, path));
+  const candidates = candidatesOf(field, scope.doc, scope.nodes);
+  const name = props.label ?? capital(field.label ?? field.name);
+  return (
+    <>
+      <select
+        {...attributes(props)}
+        value={typing ? OTHER : value}
+        onChange={({ currentTarget: { value } }) => {
+          setTyping(value === OTHER);
+          if (value !== OTHER) store(props, value);
+        }}
+      >
+        <option value="">{field.required ? "Choose…" : "None"}</option>
+        {[...groupBy(candidates, ({ kind }) => kind)].map(([kind, same]) => (
+          <optgroup key={kind} label={capital(kindOf(kind)?.label ?? kind)}>
+            {same.map(({ name, note }) => (
+              <option key={name} value={name}>
+                {joined([name, note], " — ")}
+              </option>
+            ))}
+          </optgroup>
+        ))}
+        {value && !typing && !candidates.some(({ name }) => name === value) && (
+          <option value={value}>{value}</option>
+        )}
+        <option value={OTHER}>Other…</option>
+      </select>
+      {typing && <TextInput {...props} label={`${name}, by name`} />}
+    </>
+  );
+}
+
+interface CheckboxesProps extends ControlProps {
+  options: Omit<Candidate, "kind">[];
+  onChange?: (names: string[]) => void;
+}
+
+export function Checkboxes({ scope, path, id, label, options, onChange }: CheckboxesProps) {
+  const chosen = listOf(valueAt(scope.doc, path)).map(textOf).filter(Boolean);
+  const unlisted = chosen.filter((name) => !options.some((option) => option.name === name));
+  const all = [...options, ...unlisted.map((name) => ({ name, note: "", caution: false }))];
+  function toggle(name: string) {
+    const names = chosen.includes(name) ? chosen.filter((other) => other !== name) : [...chosen, name];
+    if (onChange) onChange(names);
+    else editDraft(scope.index, path, names[0] ? names : undefined);
+  }
+  return (
+    <div
+      class={all.some(({ note }) => note) ? "checks noted" : "checks"}
+      role="group"
+      aria-label={label}
+      aria-labelledby={label ? undefined : id + "-label"}
+    >
+      {all.map(({ name, note, caution }) => (
+        <label class="ck" key={name}>
+          <input
+            type="checkbox"
+            value={name}
+            data-at={pointerOf(scope, path)}
+            checked={chosen.includes(name)}
+            onChange={() => toggle(name)}
+          />
+          <span>
+            {name} <small class={caution ? "caution" : ""}>{note}</small>
+          </span>
+        </label>
+      ))}
+    </div>
+  );
+}
+
+export function Checkbox(props: ControlProps) {
+  const { scope, field, path } = props;
+  const checked = (valueAt(scope.doc, path) ?? field.default) === true;
+  return (
+    <input
+      {...attributes(props)}
+      class=""
+      type="checkbox"
+      checked={checked}
+      onChange={() => editDraft(scope.index, path, !checked === field.default ? undefined : !checked)}
+    />
+  );
+}
+
+export function Control(props: ControlProps) {
+  const { scope, field } = props;
+  if (field.type === "bool") return <Checkbox {...props} />;
+  if (hasCheckboxes(field)) {
+    const options = field.choices?.map((name) => ({ name, note: "" }));
+    return <Checkboxes {...props} options={options ?? candidatesOf(field, scope.doc, scope.nodes)} />;
+  }
+  if (field.refers) return <Picker {...props} />;
+  const options = field.type === "node" ? clusterNodes.value.map(({ name }) => name) : field.choices;
+  return options ? <Select {...props} options={options} /> : <TextInput {...props} />;
+}

@@ -1,0 +1,120 @@
+// The first-run guide, the form of every kind, and whom a draft belongs to.
+import assert from "node:assert/strict";
+import type { Spec } from "../../src/api/types";
+import type { Lab } from "./harness/lab";
+import { eventually } from "./harness/page";
+import { story } from "./harness/story";
+import { userOf } from "./harness/user";
+
+const show = async (lab: Lab, kind: string, name: string) =>
+  JSON.parse(await lab.karctl("n1", kind, "show", name, "-o", "json")) as { nodes: string[]; spec: Spec };
+
+story(
+  "drafts",
+  { nodes: 2 },
+  {
+    async "renaming in the guide keeps references"({ user, page }) {
+      await user.see("2 nodes: n1, n2");
+      await user.click("Use a VLAN");
+      await user.see("Step 1 of 3");
+      await user.field("Name").clear();
+      await page.keyboard.type("eth10"); // passes the name of a NIC
+      await user.fill({ "Parent interface": "eth2" });
+      await user.fill({ Name: "tenant" });
+      await user.click("Next: switch lan");
+      assert.equal(await user.field("Uplink").inputValue(), "tenant");
+      await user.click("Discard");
+    },
+
+    async "the guide leads to guests that reach each other"({ user, lab }) {
+      await user.open("Overview");
+      await user.click("Use a NIC");
+      await user.see("Uplink of switch vmbr0");
+      await user.offers("Uplink", /^eth0 — management/);
+      await user.offers("Uplink", /^eth2 — free/);
+      await lab.lab("cut", "n2", "eth1");
+      await user.offers("Uplink", /^eth1 — down on n2/);
+      await user.fill({ Name: "lan", Uplink: "eth2" });
+      await user.inspect("guide");
+      await user.click("Next: port vm1");
+      await user.fill({ "Port type": "veth" });
+      await user.add("port", { Name: "vm2", Node: "n2", Switch: "lan", "Port type": "veth" });
+      await user.apply("Apply to 2 nodes");
+      for (const n of [1, 2]) {
+        await eventually(() => lab.exec(`n${n}`, "ip", "link", "show", `vm${n}`));
+        await lab.lab("guest", `n${n}`, `vm${n}`, `10.9.0.${n}/24`);
+      }
+      await eventually(() => lab.exec("vm1", "ping", "-c", "1", "-w", "2", "10.9.0.2"));
+    },
+
+    async "a choice removes the fields of the other options"({ user, lab }) {
+      await user.click("Change");
+      await user.add("switch", { Name: "dmz", "IP configuration": "DHCP" });
+      await eventually(async () => assert.match(await user.yaml(), /dhcp: true/));
+      await user.fill({ "IP configuration": "Static", "IP addresses on n1": "10.7.0.1/24" });
+      await user.click("Number the other nodes consecutively");
+      await user.fill({ Nodes: ["n2"], "Spanning tree": true, "Multicast snooping": false });
+      await user.apply("Apply to 1 node");
+      const { nodes, spec } = await show(lab, "switch", "dmz");
+      assert.deepEqual(nodes, ["n2"]);
+      assert.deepEqual(spec, { stp: true, multicast_snooping: false, address: { n2: ["10.7.0.2/24"] } });
+    },
+
+    async "a draft is shown in the top bar, and belongs to its tab"({ user, page, lab }) {
+      await user.open("Switches");
+      await user.choose("dmz", "Edit");
+      await user.fill({ "MAC ageing time (s)": "99" });
+      await user.open("Switches");
+      await page.reload();
+      await user.button("Change (1)").waitFor();
+
+      const second = await page.context().newPage();
+      await second.goto(page.url());
+      const other = userOf(second);
+      await other.click("New switch");
+      await other.fill({ Name: "other" });
+      await other.apply("Apply to 2 nodes");
+      await second.close();
+      assert.equal((await show(lab, "switch", "dmz")).spec.ageing_s, undefined);
+      await user.click("Change (1)");
+      assert.equal(await user.field("MAC ageing time (s)").inputValue(), "99");
+    },
+
+    async "a draft joins another change only when asked"({ user, lab }) {
+      await user.open("Switches");
+      await user.click("New switch");
+      await user.see("switch dmz", user.dialog);
+      await user.inspect("unfinished");
+      await user.click("Add to it");
+      await user.button("Change (2)").waitFor();
+      await user.open("Switches");
+      await user.click("New switch");
+      await user.click("Discard it and start again");
+      await user.fill({ Name: "third" });
+      await user.apply("Apply to 2 nodes");
+      assert.equal((await show(lab, "switch", "dmz")).spec.ageing_s, undefined);
+    },
+
+    async "the forms of the other kinds, with all their fields"({ user, page }) {
+      async function inspect(name: string) {
+        await user.button("Remove from this change").waitFor();
+        for (const group of await page.locator(".group:not([open]) summary").elementHandles())
+          await group.click();
+        await user.inspect(`form-${name}`);
+        await user.click("Discard");
+      }
+      await user.open("Nodes");
+      await user.click("Cluster settings");
+      await inspect("cluster");
+      await user.open("Nodes");
+      await user.choose("n2", "Edit");
+      await inspect("node");
+      await user.click(/^NIC settings/);
+      await inspect("nic");
+      for (const kind of ["switch", "loopback", "fast switch", "route"]) {
+        await user.add(kind, {});
+        await inspect(kind.replace(" ", "-"));
+      }
+    },
+  },
+);
