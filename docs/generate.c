@@ -1,6 +1,6 @@
 /* generate.c: writes the documents that come out of tables, or tells whether they are stale.
  *
- *   generate_docs DIR           rewrites DIR/reference.md, DIR/schema.json and DIR/rules.md
+ *   generate_docs DIR           rewrites reference.md, schema.json, rules.md, api.md and api.json
  *   generate_docs --check DIR   fails, naming the file, when one of them is not what it would write
  */
 #include <ctype.h>
@@ -10,6 +10,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "generate_api.h"
 #include "netcfg/validate/validate_texts.h"
 #include "rules/table.h"
 #include "schema/schema.h"
@@ -114,6 +115,15 @@ static int doc_write(const char *path, const struct buf *want)
     return r;
 }
 
+static int doc_put(const char *dir, const char *name, struct buf *text, bool check)
+{
+    char *path = mem_printf("%s/%s", dir, name);
+    int r = check ? doc_check(path, text) : doc_write(path, text);
+    free(path);
+    buf_done(text);
+    return r < 0;
+}
+
 int main(int argc, char **argv)
 {
     static const struct {
@@ -127,14 +137,14 @@ int main(int argc, char **argv)
         fprintf(stderr, "usage: generate_docs [--check] DIR\n");
         return 2;
     }
+    const char *dir = argv[argc - 1];
+    struct buf text = BUF_INIT, openrpc = BUF_INIT;
     for (size_t i = 0; i < ARRAY_LEN(docs); i++) {
-        struct buf b = BUF_INIT;
-        char *path = mem_printf("%s/%s", argv[argc - 1], docs[i].name);
-        docs[i].to(&b);
-        if ((check ? doc_check(path, &b) : doc_write(path, &b)) < 0)
-            r = 1;
-        free(path);
-        buf_done(&b);
+        docs[i].to(&text);
+        r |= doc_put(dir, docs[i].name, &text, check);
     }
+    api_generate(dir, &text, &openrpc);
+    r |= doc_put(dir, "api.md", &text, check);
+    r |= doc_put(dir, "api.json", &openrpc, check);
     return r;
 }

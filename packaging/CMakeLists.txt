@@ -31,6 +31,7 @@ foreach(page tutorial concepts comparison
         take-over rollback isolation security vale reference rules api)
     install(FILES ../docs/${page}.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/kar/docs)
 endforeach()
+install(FILES ../docs/api.json ../docs/schema.json DESTINATION ${CMAKE_INSTALL_DATADIR}/kar)
 install(CODE "set(KAR_PACKAGING \"${CMAKE_CURRENT_SOURCE_DIR}\")
 set(KAR_MADE \"${out}\")
 set(KAR_SBINDIR \"${CMAKE_INSTALL_SBINDIR}\")")

@@ -1,8 +1,7 @@
-/* agent.h: what the API asks of an agent, as one table of functions.
+/* agent.h: the functions that the API calls in an agent, as one table.
  *
- * The seam between the methods and whoever answers them: kard fills it, tests put a double here and
- * nowhere else. Knows values, kinds and errors of base and intent; knows nothing of the store, the
- * kernel or the loop. docs/api.md describes the values that come back. */
+ * kard implements the table, and unit tests substitute a test double. It is independent of the
+ * store, the kernel and the event loop. docs/api.md describes the results. */
 #ifndef KAR_API_AGENT_H
 #define KAR_API_AGENT_H
 
@@ -128,7 +127,7 @@ struct agent_node_ask { /* copied */
 enum agent_take_over_step { STEP_CHECK, STEP_TAKE_OVER, STEP_RELEASE, STEP_HAND_BACK };
 
 /* Reads answer at once: 0 with *ret the caller's, or -ERR_* with *e filled. Texts may be NULL where
- * docs/api.md marks the parameter with `?`. */
+ * the parameter is optional. */
 struct agent_api {
     void *ctx;
     struct http_site *site; /* the web server beside the agent; NULL: none */

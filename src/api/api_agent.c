@@ -16,7 +16,7 @@ static void run_info(struct api_call *call, struct value *params)
 const struct method method_agent_info = {
     .name = "agent.info",
     .quick = true,
-    .help = "version, node, cluster and kernel of this agent",
+    .help = "show the version, node, cluster and kernel of this agent",
     .params = no_params,
     .run = run_info,
 };

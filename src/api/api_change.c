@@ -12,29 +12,35 @@ enum {
     CHECK_RECENT_IDS_MAX = 16, /* as many as a node names (CHECK_RECENT_MAX) */
 };
 
-#define PARAMS_OF_A_CHANGE                                                                      \
-    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX, "why; kept in history"},              \
-        {"author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX, "who; default: the caller's user"}, \
-        {"force", VALUE_BOOL, false, 0, 0, "allow what the rules allow only so"},               \
-        {"yes", VALUE_BOOL, false, 0, 0, "accept the warnings"},                                \
-        {"provisional", VALUE_BOOL, false, 0, 0, "do not wait for claims to be granted"},       \
-        {"confirm_s", VALUE_INT, false, 1, CONFIRM_S_MAX, "put back unless confirmed within"},  \
-        {"wait", VALUE_BOOL, false, 0, 0, "answer when every touched node is done"},            \
-        {"timeout_ms", VALUE_INT, false, 0, WAIT_MS_MAX, "how long to wait"},                   \
-    {                                                                                           \
-        "progress", VALUE_BOOL, false, 0, 0, "stream plan and progress events"                  \
+#define PARAMS_OF_A_CHANGE                                                        \
+    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX,                         \
+        "reason for the change, kept in the history"},                            \
+        {"author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX,                       \
+            "author in the history; default: the caller's user name"},            \
+        {"force", VALUE_BOOL, false, 0, 0, "override safety checks"},             \
+        {"yes", VALUE_BOOL, false, 0, 0, "accept warnings that require consent"}, \
+        {"provisional", VALUE_BOOL, false, 0, 0,                                  \
+            "apply without waiting for the quorum to grant names and VNIs"},      \
+        {"confirm_s", VALUE_INT, false, 1, CONFIRM_S_MAX,                         \
+            "roll back unless the change is confirmed within this time"},         \
+        {"wait", VALUE_BOOL, false, 0, 0,                                         \
+            "respond when all affected nodes have finished; default: true"},      \
+        {"timeout_ms", VALUE_INT, false, 0, WAIT_MS_MAX,                          \
+            "maximum time to wait for the nodes; default: 30000"},                \
+    {                                                                             \
+        "progress", VALUE_BOOL, false, 0, 0, "send plan and progress events"      \
     }
 
 static const struct method_param docs_params[] = {
-    {"docs", VALUE_LIST, true, 1, CHANGE_OPS_MAX, "documents {op, kind, name, nodes, spec}"},
+    {"docs", VALUE_LIST, true, 1, CHANGE_OPS_MAX, "the documents of the change"},
     PARAMS_OF_A_CHANGE,
     {NULL},
 };
 
 static const struct method_param undo_params[] = {
     {"change", VALUE_TEXT, true, PREFIX_MIN, PREFIX_MAX,
-        "the change to undo: its id or the start of it"},
-    {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
+        "ID of the change to undo, or a prefix of it"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},
     PARAMS_OF_A_CHANGE,
     {NULL},
 };
@@ -78,7 +84,7 @@ static void run_undo(struct api_call *call, struct value *params)
 
 const struct method method_change_plan = {
     .name = "change.plan",
-    .help = "what an apply of these documents would do, without doing it",
+    .help = "validate documents and return the plan, without changing anything",
     .params = docs_params,
     .run = run_plan,
 };
@@ -86,7 +92,7 @@ const struct method method_change_plan = {
 const struct method method_change_apply = {
     .name = "change.apply",
     .writes = true,
-    .help = "make the documents what is wanted, and the kernel what they say",
+    .help = "apply documents as one change",
     .params = docs_params,
     .run = run_apply,
 };
@@ -94,7 +100,7 @@ const struct method method_change_apply = {
 const struct method method_change_undo = {
     .name = "change.undo",
     .writes = true,
-    .help = "a new change that takes one change back",
+    .help = "revert a change by applying its inverse",
     .params = undo_params,
     .run = run_undo,
 };
@@ -104,13 +110,12 @@ const struct method method_change_undo = {
 
 static const struct method_param check_params[] = {
     {"change", VALUE_LIST, true, 1, CHECK_TEXTS_MAX,
-        "the sealed change without its signature: its bytes in base64, in pieces"},
-    {"force", VALUE_BOOL, false, 0, 0, "allow what the rules allow only so"},
+        "the encoded change without its signature, in base64, split into strings"},
+    {"force", VALUE_BOOL, false, 0, 0, "override safety checks"},
     {"recent", VALUE_LIST, false, 0, CHECK_RECENT_IDS_MAX,
-        "changes that are to be known here first: their ids"},
-    {"ports", VALUE_LIST, false, 0, CHECK_PORTS_MAX,
-        "ports here whose virtual machines are to be named"},
-    {"slot", VALUE_INT, false, 0, INT64_MAX, "the ledger's slot that is to be known here first"},
+        "IDs of changes that this node must have first"},
+    {"ports", VALUE_LIST, false, 0, CHECK_PORTS_MAX, "local ports whose VMs are to be identified"},
+    {"slot", VALUE_INT, false, 0, INT64_MAX, "ledger entry that this node must have first"},
     {NULL},
 };
 
@@ -120,8 +125,8 @@ static void run_check(struct api_call *call, struct value *params)
     const struct api_peer *peer = api_peer(call);
     if (!peer->is_node) {
         struct err e;
-        err_set(&e, ERR_DENIED, what("change.check is what nodes ask each other"), NULL,
-            fix("change.plan asks all of them"));
+        err_set(&e, ERR_DENIED, what("change.check is only available between nodes"), NULL,
+            fix("call change.plan, which validates a change on all affected nodes"));
         api_fail(call, &e);
         return;
     }
@@ -139,7 +144,7 @@ static void run_check(struct api_call *call, struct value *params)
 
 const struct method method_change_check = {
     .name = "change.check",
-    .help = "what a change of another node would do here, or why it cannot",
+    .help = "validate another node's change against this node's kernel",
     .params = check_params,
     .run = run_check,
 };
@@ -147,9 +152,9 @@ const struct method method_change_check = {
 /* --- how far a change is ---------------------------------------------------------------------- */
 
 static const struct method_param state_params[] = {
-    {"change", VALUE_TEXT, true, 2 * HASH_BYTES, 2 * HASH_BYTES, "the change: its whole id"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "on this node; default: the one that is asked"},
-    {"timeout_ms", VALUE_INT, false, 0, WAIT_MS_MAX, "how long to wait; default: not at all"},
+    {"change", VALUE_TEXT, true, 2 * HASH_BYTES, 2 * HASH_BYTES, "full ID of the change"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to query; default: this node"},
+    {"timeout_ms", VALUE_INT, false, 0, WAIT_MS_MAX, "maximum time to wait; default: 0"},
     {NULL},
 };
 
@@ -164,7 +169,7 @@ static void run_state(struct api_call *call, struct value *params)
 const struct method method_change_state = {
     .name = "change.state",
     .at = AT_NODE,
-    .help = "the states of a change's objects on one node, once they are settled",
+    .help = "show the progress of a change on one node",
     .params = state_params,
     .run = run_state,
 };

@@ -10,11 +10,10 @@ static void tell_login(struct agent_api *a, const struct value *params)
 }
 
 static const struct method_param init_params[] = {
-    {"cluster", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "the cluster's name; default: kar"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "this node's name; default: the host's"},
+    {"cluster", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "name of the cluster; default: kar"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "name of this node; default: the host name"},
     {"login", VALUE_TEXT, false, 1, IP_TEXT - 1,
-        "address of this host that the caller is logged in at: its interface is the management "
-        "one"},
+        "local address of the caller's login session; selects the management interface"},
     {NULL},
 };
 
@@ -30,7 +29,7 @@ static void run_init(struct api_call *call, struct value *params)
 const struct method method_cluster_init = {
     .name = "cluster.init",
     .writes = true,
-    .help = "found a cluster with this node as its first",
+    .help = "create a cluster on this node",
     .params = init_params,
     .run = run_init,
 };
@@ -40,19 +39,21 @@ const struct method method_cluster_init = {
 enum { TOKEN_TEXT_MAX = 1024 };
 
 static const struct method_param join_params[] = {
-    {"token", VALUE_TEXT, true, 1, TOKEN_TEXT_MAX, "what token.create answered on a member"},
-    {"name", VALUE_TEXT, false, 1, NODE_NAME_MAX, "this node's name; default: the host's"},
+    {"token", VALUE_TEXT, true, 1, TOKEN_TEXT_MAX, "a join token, from token.create on a member"},
+    {"name", VALUE_TEXT, false, 1, NODE_NAME_MAX, "name of this node; default: the host name"},
     {"login", VALUE_TEXT, false, 1, IP_TEXT - 1,
-        "address of this host that the caller is logged in at: its interface is the management "
-        "one"},
-    {"dry_run", VALUE_BOOL, false, 0, 0, "only show what the cluster would do to this host"},
+        "local address of the caller's login session; selects the management interface"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan for this host and change nothing"},
     {NULL},
 };
 
 static const struct method_param leave_params[] = {
-    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX, "why; kept in history"},
-    {"author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX, "who; default: the caller's user"},
-    {"force", VALUE_BOOL, false, 0, 0, "also what takes tunnels away, or ends the cluster"},
+    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX,
+        "reason for the change, kept in the history"},
+    {"author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX,
+        "author in the history; default: the caller's user name"},
+    {"force", VALUE_BOOL, false, 0, 0,
+        "also if tunnels are deleted, no member responds, or this is the last node"},
     {NULL},
 };
 
@@ -89,7 +90,7 @@ const struct method method_cluster_join = {
 const struct method method_cluster_leave = {
     .name = "cluster.leave",
     .writes = true,
-    .help = "leave the cluster; the host's network stays as it is",
+    .help = "leave the cluster; the host's network is not changed",
     .params = leave_params,
     .run = run_leave,
 };

@@ -1,16 +1,20 @@
-/* api_confirm.c: keeps, prolongs or puts back a change that waits for confirmation. */
+/* api_confirm.c: confirms or rolls back an unconfirmed change, or extends its timer. */
 #include "api/methods.h"
 
 enum { PREFIX_MIN = 4, ACTION_MAX = 16, WAIT_MS = 20000 };
 
 static const struct method_param confirm_params[] = {
-    {"change", VALUE_TEXT, false, PREFIX_MIN, 2 * HASH_BYTES, "default: the one that waits"},
-    {"action", VALUE_TEXT, false, 1, ACTION_MAX, "keep (default), prolong or put-back"},
-    {"for_s", VALUE_INT, false, 1, CONFIRM_S_MAX, "prolong: by how much"},
-    {"force", VALUE_BOOL, false, 0, 0, "also while a touched node does not answer"},
-    {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
-    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX, "why; kept in history"},
-    {"author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX, "who; default: the caller's user"},
+    {"change", VALUE_TEXT, false, PREFIX_MIN, 2 * HASH_BYTES,
+        "ID of the change, or a prefix of it; default: the unconfirmed change"},
+    {"action", VALUE_TEXT, false, 1, ACTION_MAX, "what to do with the change; default: keep"},
+    {"for_s", VALUE_INT, false, 1, CONFIRM_S_MAX,
+        "time by which the timer is extended; default: 60"},
+    {"force", VALUE_BOOL, false, 0, 0, "also if an affected node does not respond"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},
+    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX,
+        "reason for the change, kept in the history"},
+    {"author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX,
+        "author in the history; default: the caller's user name"},
     {NULL},
 };
 
@@ -31,8 +35,8 @@ static void run_confirm(struct api_call *call, struct value *params)
     };
     if (ask.action != CONFIRM_KEEP && ask.action != CONFIRM_PROLONG && ask.action != CONFIRM_BACK) {
         struct err e;
-        err_set(&e, ERR_FIELD_RANGE, what("change.confirm has no action %s", action), NULL,
-            fix("choose keep, prolong or put-back"));
+        err_set(&e, ERR_FIELD_RANGE, what("unknown action %s for change.confirm", action), NULL,
+            fix("set action to %s, %s or %s", "keep", "prolong", "put-back"));
         err_at(&e, "/action");
         api_fail(call, &e);
         return;
@@ -44,7 +48,7 @@ static void run_confirm(struct api_call *call, struct value *params)
 const struct method method_change_confirm = {
     .name = "change.confirm",
     .writes = true,
-    .help = "keep, prolong or put back a change that waits for confirmation",
+    .help = "confirm or roll back an unconfirmed change, or extend its timer",
     .params = confirm_params,
     .run = run_confirm,
 };

@@ -4,7 +4,7 @@
 #include "schema/object.h"
 
 static const struct method_param node_params[] = {
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "of this node; default: the one that is asked"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to check; default: this node"},
     {NULL},
 };
 
@@ -23,7 +23,7 @@ static void run_doctor(struct api_call *call, struct value *params)
 const struct method method_doctor = {
     .name = "doctor",
     .at = AT_NODE,
-    .help = "checks of host, kernel and agent, each with its fix",
+    .help = "check a node's host, kernel and agent",
     .params = node_params,
     .run = run_doctor,
 };

@@ -10,26 +10,29 @@ enum {
 };
 
 static const struct method_param list_params[] = {
-    {"limit", VALUE_INT, false, 1, LIST_MAX, "at most so many, the newest"},
-    {"kind", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only changes of this kind"},
-    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only changes of objects of this name"},
+    {"limit", VALUE_INT, false, 1, LIST_MAX, "maximum number of changes; default: 100"},
+    {"kind", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only changes to objects of this kind"},
+    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only changes to objects with this name"},
     {NULL},
 };
 
 static const struct method_param show_params[] = {
-    {"change", VALUE_TEXT, true, PREFIX_MIN, PREFIX_MAX, "the change, or the start of its id"},
+    {"change", VALUE_TEXT, true, PREFIX_MIN, PREFIX_MAX, "ID of the change, or a prefix of it"},
     {NULL},
 };
 
 static const struct method_param diff_params[] = {
-    {"from", VALUE_TEXT, true, PREFIX_MIN, PREFIX_MAX, "after this change"},
-    {"to", VALUE_TEXT, false, PREFIX_MIN, PREFIX_MAX, "after this one; default: now"},
+    {"from", VALUE_TEXT, true, PREFIX_MIN, PREFIX_MAX,
+        "compare the configuration after this change"},
+    {"to", VALUE_TEXT, false, PREFIX_MIN, PREFIX_MAX,
+        "with that after this change; default: the current one"},
     {NULL},
 };
 
 static const struct method_param export_params[] = {
     {"kinds", VALUE_LIST, false, 1, 2 * KIND_COUNT, "only these kinds; default: all"},
-    {"at", VALUE_TEXT, false, PREFIX_MIN, PREFIX_MAX, "as it was after this change; default: now"},
+    {"at", VALUE_TEXT, false, PREFIX_MIN, PREFIX_MAX,
+        "export the configuration after this change; default: the current one"},
     {NULL},
 };
 
@@ -112,28 +115,28 @@ static void run_export(struct api_call *call, struct value *params)
 
 const struct method method_history_list = {
     .name = "history.list",
-    .help = "changes, the newest first",
+    .help = "list changes, newest first",
     .params = list_params,
     .run = run_list,
 };
 
 const struct method method_history_show = {
     .name = "history.show",
-    .help = "one change in full, its signature verified",
+    .help = "show one change and verify its signature",
     .params = show_params,
     .run = run_show,
 };
 
 const struct method method_history_diff = {
     .name = "history.diff",
-    .help = "what differs between two moments",
+    .help = "compare the configuration at two points in the history",
     .params = diff_params,
     .run = run_diff,
 };
 
 const struct method method_history_export = {
     .name = "history.export",
-    .help = "all documents as they are or were, ready for apply",
+    .help = "export the configuration as documents",
     .params = export_params,
     .run = run_export,
 };

@@ -3,7 +3,7 @@
 #include "schema/object.h"
 
 static const struct method_param params[] = {
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the node to read; default: this one"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to read; default: this node"},
     {NULL},
 };
 
@@ -20,7 +20,7 @@ static void run(struct api_call *call, struct value *given)
 const struct method method_host_import = {
     .name = "host.import",
     .at = AT_NODE,
-    .help = "the live interfaces, addresses and routes as documents, and what they omit",
+    .help = "describe a host's live interfaces, addresses and routes as documents",
     .params = params,
     .run = run,
 };

@@ -5,7 +5,8 @@
 #include "schema/object.h"
 
 static const struct method_param summary_params[] = {
-    {"layout", VALUE_TEXT, false, 0, 64, "of the last answer: unchanged objects are left out"},
+    {"layout", VALUE_TEXT, false, 0, 64,
+        "layout of the previous result; if it is unchanged, sets and objects are omitted"},
     {NULL},
 };
 
@@ -20,14 +21,14 @@ static void run_summary(struct api_call *call, struct value *params)
 
 const struct method method_summary = {
     .name = "summary",
-    .help = "nodes, objects and the states that are not active, in brief",
+    .help = "summarize the nodes, objects and faults of the cluster",
     .params = summary_params,
     .run = run_summary,
 };
 
 static const struct method_param inventory_params[] = {
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only of this node"},
-    {"parts", VALUE_LIST, false, 0, 16, "some of nics, guests, drift, switches; default: all"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only entries of this node"},
+    {"parts", VALUE_LIST, false, 0, 16, "any of nics, guests, drift and switches; default: all"},
     {NULL},
 };
 
@@ -40,16 +41,16 @@ static void run_inventory(struct api_call *call, struct value *params)
 
 const struct method method_inventory = {
     .name = "inventory",
-    .help = "NICs, guests and repairs of all nodes",
+    .help = "list the NICs, guests and drift of all nodes",
     .params = inventory_params,
     .run = run_inventory,
 };
 
 static const struct method_param rates_params[] = {
     {"of", VALUE_LIST, false, 0, 256, "selectors KIND/NAME@NODE; default: the total of each node"},
-    {"limit", VALUE_INT, false, 1, 10000, "only so many of the busiest; default: 1000"},
-    {"history_s", VALUE_INT, false, 10, 3600, "with the history of so many seconds"},
-    {"detail", VALUE_BOOL, false, 0, 0, "the history also has packets, errors and drops"},
+    {"limit", VALUE_INT, false, 1, 10000, "maximum number of rows; default: 1000"},
+    {"history_s", VALUE_INT, false, 10, 3600, "include the history of this period"},
+    {"detail", VALUE_BOOL, false, 0, 0, "include packets, errors and drops in the history"},
     {NULL},
 };
 
@@ -62,7 +63,7 @@ static void run_rates(struct api_call *call, struct value *params)
 
 const struct method method_rates = {
     .name = "rates",
-    .help = "traffic of nodes, interfaces and switches, now and in the last hour",
+    .help = "show the traffic of nodes, interfaces and switches, now and in the last hour",
     .params = rates_params,
     .run = run_rates,
 };
@@ -82,15 +83,16 @@ static void run_metrics(struct api_call *call, struct value *params)
         api_reply(call, a->metrics(a->ctx, openmetrics));
         return;
     }
-    err_set(&e, ERR_FIELD_RANGE, what("metrics have no format %s", format),
-        why("the formats are prometheus and openmetrics"), fix("name one, or leave out format"));
+    err_set(&e, ERR_FIELD_RANGE, what("unknown metrics format %s", format),
+        why("the formats are prometheus and openmetrics"),
+        fix("set format to prometheus or openmetrics, or omit it"));
     err_at(&e, "/format");
     api_fail(call, &e);
 }
 
 const struct method method_metrics = {
     .name = "metrics",
-    .help = "this node's metrics as text for Prometheus",
+    .help = "return this node's metrics in the Prometheus text format",
     .params = metrics_params,
     .run = run_metrics,
 };

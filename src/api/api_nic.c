@@ -3,14 +3,15 @@
 #include "schema/object.h"
 
 static const struct method_param list_params[] = {
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only those of this node"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to query; default: this node"},
     {NULL},
 };
 
 static const struct method_param show_params[] = {
-    {"name", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "the interface, or a role of the node"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the node that has it; default: this one"},
-    {"stats", VALUE_BOOL, false, 0, 0, "with counters: only of an active interface"},
+    {"name", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "name of the interface, or a role"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to query; default: this node"},
+    {"stats", VALUE_BOOL, false, 0, 0,
+        "require counters: fails with nic-inactive if the interface is inactive"},
     {NULL},
 };
 
@@ -36,7 +37,7 @@ static void run_show(struct api_call *call, struct value *params)
 const struct method method_nic_list = {
     .name = "nic.list",
     .at = AT_NODE,
-    .help = "physical interfaces with link, speed and addresses",
+    .help = "list a host's interfaces with link state, speed and addresses",
     .params = list_params,
     .run = run_list,
 };
@@ -44,7 +45,7 @@ const struct method method_nic_list = {
 const struct method method_nic_show = {
     .name = "nic.show",
     .at = AT_NODE,
-    .help = "one physical interface, with statistics when it is active",
+    .help = "show one of a host's interfaces",
     .params = show_params,
     .run = run_show,
 };

@@ -4,45 +4,49 @@
 
 enum { NODE_WAIT_MS = 20000, NODE_WAIT_MS_MAX = 3600000 };
 
-#define PARAMS_OF_ANY                                                                        \
-    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX, "why; kept in history"},           \
-    {                                                                                        \
-        "author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX, "who; default: the caller's user" \
+#define PARAMS_OF_ANY                                                \
+    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX,            \
+        "reason for the change, kept in the history"},               \
+    {                                                                \
+        "author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX,           \
+            "author in the history; default: the caller's user name" \
     }
 
 static const struct method_param rename_params[] = {
-    {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "the member, or its id"},
-    {"to", VALUE_TEXT, true, 1, NODE_NAME_MAX, "its name from now on"},
-    {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
+    {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "name or ID of the node"},
+    {"to", VALUE_TEXT, true, 1, NODE_NAME_MAX, "the new name"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},
     PARAMS_OF_ANY,
     {NULL},
 };
 
 static const struct method_param remove_params[] = {
-    {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "the member, or its id"},
-    {"force", VALUE_BOOL, false, 0, 0, "also when a tunnel between two nodes ends there"},
-    {"also", VALUE_LIST, false, 1, 64, "further members"},
+    {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "name or ID of the node"},
+    {"force", VALUE_BOOL, false, 0, 0,
+        "also delete the point-to-point overlays that end on the node"},
+    {"also", VALUE_LIST, false, 1, 64, "further nodes to remove"},
     {"lost", VALUE_BOOL, false, 0, 0,
-        "go on without the nodes that decide, most of which are lost"},
+        "proceed although the quorum is permanently lost; requires force"},
     {"with_admitted", VALUE_BOOL, false, 0, 0,
-        "and every node that it let in, and those that they did"},
-    {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
+        "also remove all nodes that it admitted, recursively"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},
     PARAMS_OF_ANY,
     {NULL},
 };
 
-#define PARAMS_OF_A_PAUSE                                                                      \
-    {"name", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the member, or its id; default: this one"}, \
-        {"force", VALUE_BOOL, false, 0, 0, "also when this node's clock is off"},              \
-        {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},                   \
-    {                                                                                          \
-        "timeout_ms", VALUE_INT, false, 0, NODE_WAIT_MS_MAX,                                   \
-            "how long to wait until the node has done it"                                      \
+#define PARAMS_OF_A_PAUSE                                                                        \
+    {"name", VALUE_TEXT, false, 1, NODE_NAME_MAX, "name or ID of the node; default: this node"}, \
+        {"force", VALUE_BOOL, false, 0, 0, "also if this node's clock is wrong"},                \
+        {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},              \
+    {                                                                                            \
+        "timeout_ms", VALUE_INT, false, 0, NODE_WAIT_MS_MAX,                                     \
+            "maximum time to wait for the node; default: 20000"                                  \
     }
 
 static const struct method_param pause_params[] = {
     PARAMS_OF_A_PAUSE,
-    {"for_s", VALUE_INT, false, 1, INT64_MAX, "how long; default: an hour"},
+    {"for_s", VALUE_INT, false, 1, INT64_MAX,
+        "length of the pause, at most 604800 (7 days); default: 3600"},
     PARAMS_OF_ANY,
     {NULL},
 };
@@ -54,21 +58,23 @@ static const struct method_param resume_params[] = {
 };
 
 static const struct method_param retry_params[] = {
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the member; default: this one"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "name of the node; default: this node"},
     {"force", VALUE_BOOL, false, 0, 0, "keep the change even if it cuts the node off"},
-    {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},
     {NULL},
 };
 
 static const struct method_param replace_params[] = {
-    {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "the member that is gone, or its id"},
-    {"by", VALUE_TEXT, false, 1, NODE_NAME_MAX, "who takes its place; default: this one"},
-    {"force", VALUE_BOOL, false, 0, 0, "also when this node's clock is off"},
-    {"yes", VALUE_BOOL, false, 0, 0, "accept the warnings"},
-    {"dry_run", VALUE_BOOL, false, 0, 0, "only say what would be done"},
-    {"wait", VALUE_BOOL, false, 0, 0, "answer when every touched node is done"},
-    {"timeout_ms", VALUE_INT, false, 0, NODE_WAIT_MS_MAX, "how long to wait"},
-    {"progress", VALUE_BOOL, false, 0, 0, "stream plan and progress events"},
+    {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "name or ID of the lost node"},
+    {"by", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the node that replaces it; default: this node"},
+    {"force", VALUE_BOOL, false, 0, 0, "also if this node's clock is wrong"},
+    {"yes", VALUE_BOOL, false, 0, 0, "accept warnings that require consent"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},
+    {"wait", VALUE_BOOL, false, 0, 0,
+        "respond when all affected nodes have finished; default: true"},
+    {"timeout_ms", VALUE_INT, false, 0, NODE_WAIT_MS_MAX,
+        "maximum time to wait for the nodes; default: 20000"},
+    {"progress", VALUE_BOOL, false, 0, 0, "send plan and progress events"},
     PARAMS_OF_ANY,
     {NULL},
 };
@@ -151,7 +157,7 @@ const struct method method_node_retry = {
     .name = "node.retry",
     .writes = true,
     .at = AT_NODE,
-    .help = "apply the changes again that a member has rolled back",
+    .help = "apply the changes that a node has rolled back again",
     .params = retry_params,
     .run = run_retry,
 };
@@ -159,7 +165,7 @@ const struct method method_node_retry = {
 const struct method method_node_replace = {
     .name = "node.replace",
     .writes = true,
-    .help = "give a member the place of one that is gone: its name and objects",
+    .help = "give the name and objects of a lost node to another node",
     .params = replace_params,
     .run = run_replace,
 };
@@ -167,7 +173,7 @@ const struct method method_node_replace = {
 const struct method method_node_pause = {
     .name = "node.pause",
     .writes = true,
-    .help = "leave a member's kernel as it is for a while",
+    .help = "stop changing a node's kernel for a limited time",
     .params = pause_params,
     .run = run_pause,
 };
@@ -175,7 +181,7 @@ const struct method method_node_pause = {
 const struct method method_node_resume = {
     .name = "node.resume",
     .writes = true,
-    .help = "end a pause now: what waits is applied",
+    .help = "end a pause and apply the deferred changes",
     .params = resume_params,
     .run = run_resume,
 };
@@ -183,7 +189,7 @@ const struct method method_node_resume = {
 const struct method method_node_rename = {
     .name = "node.rename",
     .writes = true,
-    .help = "give a member another name, everywhere",
+    .help = "rename a node and update all references to it",
     .params = rename_params,
     .run = run_rename,
 };
@@ -191,7 +197,7 @@ const struct method method_node_rename = {
 const struct method method_node_remove = {
     .name = "node.remove",
     .writes = true,
-    .help = "take a member out of the cluster, also a lost one",
+    .help = "remove a node from the cluster, even if it is unreachable",
     .params = remove_params,
     .run = run_remove,
 };

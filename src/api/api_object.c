@@ -1,19 +1,20 @@
 /* api_object.c: the objects, as they are wanted and as they are. */
 #include "api/methods.h"
+#include "schema/action.h"
 #include "schema/object.h"
 
 static const struct method_param list_params[] = {
-    {"kind", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this kind"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only what stands on this node"},
-    {"everywhere", VALUE_BOOL, false, 0, 0,
-        "with `kind`: ask the other nodes for their live state"},
+    {"kind", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only objects of this kind"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only objects that are configured on this node"},
+    {"everywhere", VALUE_BOOL, false, 0, 0, "with kind: include the live state of the other nodes"},
     {NULL},
 };
 
 static const struct method_param show_params[] = {
-    {"kind", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "the object's kind"},
-    {"name", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "the object's name"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "which, where several nodes have one"},
+    {"kind", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "kind of the object"},
+    {"name", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "name of the object"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX,
+        "the object's node, if the name exists on several nodes"},
     {NULL},
 };
 
@@ -52,8 +53,11 @@ static void hint_kind(struct agent_api *a, const struct kind_info *asked, const 
         struct err as = *e;
         err_set(e, as.code, as.what,
             why("%s %s %s", kind->name, name,
-                makes_it ? "makes the switch of that name" : "has that name"),
-            fix("karctl %s show %s", kind->name, name));
+                makes_it ? "creates the switch with that name" : "has that name"),
+            offer(fix("look it up as kind %s", kind->name),
+                action_param(action_param(action_call(NULL, "object.show", "kind", kind->name),
+                                 "name", value_text(name)),
+                    "node", node ? value_text(node) : NULL)));
         return;
     }
 }
@@ -81,7 +85,7 @@ static void run_show(struct api_call *call, struct value *params)
 const struct method method_object_list = {
     .name = "object.list",
     .at = AT_NODE_REACHED,
-    .help = "objects with their state",
+    .help = "list objects with their states",
     .params = list_params,
     .run = run_list,
 };
@@ -89,7 +93,7 @@ const struct method method_object_list = {
 const struct method method_object_show = {
     .name = "object.show",
     .at = AT_NODE_REACHED,
-    .help = "one object with its history and what the kernel has",
+    .help = "show one object with its history and live state",
     .params = show_params,
     .run = run_show,
 };

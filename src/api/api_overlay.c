@@ -4,7 +4,8 @@
 enum { OBJECTS_MAX = 4096 }; /* more than a node asks about at once: newer ones may ask for more */
 
 static const struct method_param hold_params[] = {
-    {"objects", VALUE_LIST, true, 1, OBJECTS_MAX, "ids of overlays with one end on either node"},
+    {"objects", VALUE_LIST, true, 1, OBJECTS_MAX,
+        "IDs of point-to-point overlays between the two nodes"},
     {NULL},
 };
 
@@ -14,9 +15,9 @@ static void run_hold(struct api_call *call, struct value *params)
     const struct api_peer *peer = api_peer(call);
     if (!peer->is_node) {
         struct err e;
-        err_set(&e, ERR_DENIED, what("only nodes ask each other this"),
-            why("the question says that the asker holds its end"),
-            fix("karctl overlay show NAME says what each end holds"));
+        err_set(&e, ERR_DENIED, what("overlay.hold is only available between nodes"),
+            why("the request commits the calling node to its tunnel endpoint"),
+            fix("call object.show to see the state of both endpoints"));
         api_fail(call, &e);
         return;
     }
@@ -26,7 +27,7 @@ static void run_hold(struct api_call *call, struct value *params)
 
 const struct method method_overlay_hold = {
     .name = "overlay.hold",
-    .help = "whether this node holds its end of tunnels that the asking node holds",
+    .help = "agree on creating both endpoints of point-to-point tunnels",
     .params = hold_params,
     .run = run_hold,
 };

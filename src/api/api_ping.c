@@ -5,13 +5,15 @@ enum { COUNT = 5, INTERVAL_MS = 200, INTERVAL_MS_MIN = 10, INTERVAL_MS_MAX = 100
 enum { PACKET_BYTES_MIN = 80, PACKET_BYTES_MAX = 65535 };
 
 static const struct method_param ping_params[] = {
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "from this node; default: the one that is asked"},
-    {"from", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "interface or object; default: as routes lead"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node that sends; default: this node"},
+    {"from", VALUE_TEXT, false, 1, OBJECT_NAME_MAX,
+        "source interface or object; default: chosen by the routing table"},
     {"to", VALUE_TEXT, false, 1, TO_MAX, "IPv4 or IPv6 address; default: the gateway"},
-    {"count", VALUE_INT, false, 1, API_PING_COUNT_MAX, "how many requests"},
-    {"interval_ms", VALUE_INT, false, INTERVAL_MS_MIN, INTERVAL_MS_MAX, "between two requests"},
+    {"count", VALUE_INT, false, 1, API_PING_COUNT_MAX, "number of echo requests; default: 5"},
+    {"interval_ms", VALUE_INT, false, INTERVAL_MS_MIN, INTERVAL_MS_MAX,
+        "time between requests; default: 200"},
     {"size", VALUE_INT, false, PACKET_BYTES_MIN, PACKET_BYTES_MAX,
-        "bytes of each IP packet, which is not fragmented"},
+        "size of each IP packet in bytes; packets are not fragmented"},
     {NULL},
 };
 
@@ -32,9 +34,9 @@ static void run_ping(struct api_call *call, struct value *params)
     if (ask.interval_ms > longest) {
         struct err e;
         err_set(&e, ERR_LIMIT,
-            what(
-                "%u requests, %lld ms apart, take too long", ask.count, (long long)ask.interval_ms),
-            why("a ping lasts %d s at most", API_PING_MS_MAX / 1000),
+            what("%u echo requests at intervals of %lld ms take too long", ask.count,
+                (long long)ask.interval_ms),
+            why("a ping may last at most %d s", API_PING_MS_MAX / 1000),
             fix("lower the count or the interval"));
         api_fail(call, &e);
         return;
@@ -45,7 +47,7 @@ static void run_ping(struct api_call *call, struct value *params)
 const struct method method_ping = {
     .name = "ping",
     .at = AT_NODE,
-    .help = "loss and round-trip times from an interface to its gateway or any address",
+    .help = "measure loss and round-trip time from a node to its gateway or any address",
     .params = ping_params,
     .run = run_ping,
 };

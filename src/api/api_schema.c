@@ -34,7 +34,7 @@ static void run_schema(struct api_call *call, struct value *params)
 const struct method method_schema = {
     .name = "schema",
     .quick = true,
-    .help = "every kind of object with its fields: types, limits, defaults, help",
+    .help = "describe the kinds of objects and their fields",
     .params = schema_params,
     .run = run_schema,
 };

@@ -5,7 +5,7 @@
 static const struct method_param no_params[] = {{NULL}};
 
 static const struct method_param node_params[] = {
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "on this node; default: the one that is asked"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to query; default: this node"},
     {NULL},
 };
 
@@ -42,7 +42,7 @@ static void run_conflicts(struct api_call *call, struct value *params)
 const struct method method_status = {
     .name = "status",
     .quick = true,
-    .help = "the state of the cluster in one answer",
+    .help = "show the state of the cluster",
     .params = no_params,
     .run = run_status,
 };
@@ -50,14 +50,14 @@ const struct method method_status = {
 const struct method method_drift_list = {
     .name = "drift.list",
     .at = AT_NODE,
-    .help = "what somebody else changed: standing, and lately repaired",
+    .help = "list unresolved and recently repaired drift",
     .params = node_params,
     .run = run_drift,
 };
 
 const struct method method_conflicts_list = {
     .name = "conflicts.list",
-    .help = "edits unaware of each other, and objects that may not stand",
+    .help = "list concurrent edits, name and VNI collisions, and references to removed nodes",
     .params = no_params,
     .run = run_conflicts,
 };

@@ -3,9 +3,9 @@
 #include "schema/object.h"
 
 static const struct method_param macs_params[] = {
-    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only of this switch or overlay"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only on this node"},
-    {"limit", VALUE_INT, false, 1, API_MACS_MAX, "at most so many addresses; default: 1000"},
+    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only entries of this switch or overlay"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only entries of this node"},
+    {"limit", VALUE_INT, false, 1, API_MACS_MAX, "maximum number of entries; default: 1000"},
     {NULL},
 };
 
@@ -24,7 +24,7 @@ static void run_macs(struct api_call *call, struct value *params)
 
 const struct method method_switch_macs = {
     .name = "switch.macs",
-    .help = "the addresses that switches have learned, and behind which port",
+    .help = "list the MAC tables of switches and overlays",
     .params = macs_params,
     .run = run_macs,
 };

@@ -3,7 +3,7 @@
 
 static const struct method_param take_over_params[] = {
     {"links", VALUE_LIST, false, 0, 0, "names of interfaces that objects configure"},
-    {"dry_run", VALUE_BOOL, false, 0, 0, "only report what would be done"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "report the effect and change nothing"},
     {NULL},
 };
 
@@ -40,7 +40,7 @@ static void run_hand_back(struct api_call *call, struct value *params)
 const struct method method_host_take_over = {
     .name = "host.take_over",
     .writes = true,
-    .help = "make this host's other network managers leave interfaces alone",
+    .help = "stop this host's other network managers from configuring interfaces",
     .params = take_over_params,
     .run = run_take_over,
 };
@@ -48,7 +48,7 @@ const struct method method_host_take_over = {
 const struct method method_host_release = {
     .name = "host.release",
     .writes = true,
-    .help = "restore the files of those managers",
+    .help = "restore the configuration files of the other network managers",
     .params = release_params,
     .run = run_release,
 };
@@ -56,7 +56,7 @@ const struct method method_host_release = {
 const struct method method_host_hand_back = {
     .name = "host.hand_back",
     .writes = true,
-    .help = "make those managers configure the released interfaces again",
+    .help = "make the other network managers configure the released interfaces again",
     .params = no_params,
     .run = run_hand_back,
 };

@@ -9,18 +9,21 @@ enum {
 };
 
 static const struct method_param create_params[] = {
-    {"expires_s", VALUE_INT, false, 1, EXPIRES_S_MAX, "how long it is good for; default: a day"},
+    {"expires_s", VALUE_INT, false, 1, EXPIRES_S_MAX, "lifetime of the token; default: 86400"},
     {NULL},
 };
 
 static const struct method_param list_params[] = {
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "those that this node made; default: this one"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX,
+        "node that created the tokens; default: this node"},
     {NULL},
 };
 
 static const struct method_param revoke_params[] = {
-    {"id", VALUE_TEXT, true, ID_MIN, ID_MAX, "the token: its id, the start of it, or all of it"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the node that made it; default: this one"},
+    {"id", VALUE_TEXT, true, ID_MIN, ID_MAX,
+        "ID of the token, a prefix of the ID, or the token itself"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX,
+        "node that created the token; default: this node"},
     {NULL},
 };
 
@@ -51,7 +54,7 @@ static void run_revoke(struct api_call *call, struct value *params)
 const struct method method_token_create = {
     .name = "token.create",
     .writes = true,
-    .help = "make a token with which one node can join",
+    .help = "create a single-use join token",
     .params = create_params,
     .run = run_create,
 };
@@ -59,7 +62,7 @@ const struct method method_token_create = {
 const struct method method_token_list = {
     .name = "token.list",
     .at = AT_NODE,
-    .help = "tokens that a node made, without their secrets",
+    .help = "list the join tokens that a node created, without their secrets",
     .params = list_params,
     .run = run_list,
 };
@@ -68,7 +71,7 @@ const struct method method_token_revoke = {
     .name = "token.revoke",
     .writes = true,
     .at = AT_NODE,
-    .help = "make a token good for nothing",
+    .help = "revoke a join token",
     .params = revoke_params,
     .run = run_revoke,
 };

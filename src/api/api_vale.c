@@ -3,15 +3,15 @@
 #include "schema/object.h"
 
 static const struct method_param list_params[] = {
-    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this vale"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only on this node"},
+    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this fast switch"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only entries of this node"},
     {NULL},
 };
 
 static const struct method_param macs_params[] = {
-    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this vale"},
-    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only on this node"},
-    {"limit", VALUE_INT, false, 1, API_MACS_MAX, "at most so many addresses; default: 1000"},
+    {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this fast switch"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only entries of this node"},
+    {"limit", VALUE_INT, false, 1, API_MACS_MAX, "maximum number of entries; default: 1000"},
     {NULL},
 };
 
@@ -47,21 +47,21 @@ static void run_stats(struct api_call *call, struct value *params)
 
 const struct method method_vale_list = {
     .name = "vale.list",
-    .help = "fast switches with labels, rates and totals",
+    .help = "list fast switches with labels, rates and totals",
     .params = list_params,
     .run = run_list,
 };
 
 const struct method method_vale_macs = {
     .name = "vale.macs",
-    .help = "the addresses that fast switches have learned",
+    .help = "list the MAC tables of fast switches",
     .params = macs_params,
     .run = run_macs,
 };
 
 const struct method method_vale_stats = {
     .name = "vale.stats",
-    .help = "counters and rates of the ports of fast switches",
+    .help = "show the counters and rates of the ports of fast switches",
     .params = list_params,
     .run = run_stats,
 };

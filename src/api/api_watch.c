@@ -3,11 +3,12 @@
 
 #include "api/methods.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 static const struct method_param watch_params[] = {
     {"types", VALUE_LIST, false, 1, 8,
-        "of object, change, drift, nic, member, confirm; default: all"},
-    {"kinds", VALUE_LIST, false, 1, 2 * KIND_COUNT, "object and drift events of these kinds only"},
+        "any of object, change, drift, nic, member and confirm; default: all"},
+    {"kinds", VALUE_LIST, false, 1, 2 * KIND_COUNT, "limit object and drift events to these kinds"},
     {NULL},
 };
 
@@ -47,10 +48,11 @@ static int words_to_set(const struct value *list, const char *param, unsigned (*
         unsigned b = bit(word);
         if (!b) {
             int r = err_set(e, unknown,
-                what("there is nothing to watch called %.64s", word ? word : "so"), NULL,
-                fix("types are object, change, drift, nic, member, confirm; karctl explain lists "
-                    "the "
-                    "kinds"));
+                what("unknown value in %s: %.64s", param, word ? word : "(not a string)"), NULL,
+                unknown == ERR_KIND_UNKNOWN
+                    ? offer(fix("use one of the kinds of objects"),
+                          action_call(NULL, "schema", NULL, NULL))
+                    : fix("use object, change, drift, nic, member or confirm"));
             err_at(e, "/%s/%zu", param, i);
             return r;
         }
@@ -79,7 +81,7 @@ static void run_watch(struct api_call *call, struct value *params)
 const struct method method_watch = {
     .name = "watch",
     .endless = true,
-    .help = "a stream of what happens",
+    .help = "stream events until the connection closes",
     .params = watch_params,
     .run = run_watch,
 };

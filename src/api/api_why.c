@@ -4,9 +4,10 @@
 
 static const struct method_param why_params[] = {
     {"what", VALUE_TEXT, true, 1, API_WHY_MAX,
-        "a MAC or IP address, or the name of an object, an interface, a guest or a node"},
-    {"mac", VALUE_TEXT, false, 1, MAC_TEXT, "between nodes: the MAC address that it has"},
-    {"segment", VALUE_TEXT, false, 1, ID_HEX, "between nodes: the switch or overlay, by its id"},
+        "a MAC or IP address, a VNI, or the name of an object, interface, guest or node"},
+    {"mac", VALUE_TEXT, false, 1, MAC_TEXT, "only between nodes: the target's MAC address"},
+    {"segment", VALUE_TEXT, false, 1, ID_HEX,
+        "only between nodes: ID of the target's switch or overlay"},
     {NULL},
 };
 
@@ -26,7 +27,7 @@ static void run_why(struct api_call *call, struct value *params)
 
 const struct method method_why = {
     .name = "why",
-    .help = "the way to an address or a thing, step by step, and where it breaks",
+    .help = "trace the path to an address or object, and find where it fails",
     .params = why_params,
     .run = run_why,
 };

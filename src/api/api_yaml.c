@@ -15,7 +15,8 @@ enum {
 };
 
 static const struct method_param parse_params[] = {
-    {"text", VALUE_LIST, true, 0, YAML_PARTS_MAX, "the YAML, in parts of at most 64 KiB"},
+    {"text", VALUE_LIST, true, 0, YAML_PARTS_MAX,
+        "the YAML, in parts of at most 64 KiB each and 1 MiB in total"},
     {NULL},
 };
 
@@ -24,12 +25,12 @@ static int parts_join(const struct value *parts, struct buf *ret, struct err *e)
     for (size_t i = 0; i < parts->n; i++) {
         const struct value *part = parts->v[i];
         if (!value_is(part, VALUE_TEXT))
-            return err_set(e, ERR_FIELD_TYPE, what("yaml.parse: part %zu is not a text", i),
-                "the parts are joined and read as one file", fix("send a list of texts"));
+            return err_set(e, ERR_FIELD_TYPE, what("yaml.parse: part %zu is not a string", i),
+                "the parts are joined and read as one file", fix("send a list of strings"));
         if (ret->n + part->s_n > YAML_BYTES_MAX)
             return err_set(e, ERR_LIMIT, "the YAML is too long",
-                why("the agent reads at most %d MiB of it", YAML_BYTES_MAX >> 20),
-                fix("apply it in parts, or with karctl apply -f"));
+                why("the agent parses at most %d MiB of YAML", YAML_BYTES_MAX >> 20),
+                fix("split the YAML into several changes"));
         buf_add(ret, part->s, part->s_n);
     }
     return 0;
@@ -105,7 +106,7 @@ static void run_parse(struct api_call *call, struct value *params)
 
 const struct method method_yaml_parse = {
     .name = "yaml.parse",
-    .help = "read YAML as karctl apply -f does: its documents, and the line of each value",
+    .help = "parse YAML into documents, with the line number of each value",
     .params = parse_params,
     .run = run_parse,
 };

@@ -10,6 +10,7 @@
 #include "api/methods.h"
 #include "base/mem.h"
 #include "base/version.h"
+#include "schema/action.h"
 
 struct api_call {
     struct agent_api *agent;
@@ -112,9 +113,9 @@ static void line_bound(const struct value *id, struct buf *line)
     if (line->n <= API_ANSWER_MAX)
         return;
     struct err e;
-    err_set(&e, ERR_LIMIT, what("the answer has %zu MiB", line->n >> 20),
-        why("an answer has at most %d MiB", API_ANSWER_MAX >> 20),
-        fix("ask for less at once: one kind, one node, a smaller limit"));
+    err_set(&e, ERR_LIMIT, what("the response is too large: %zu MiB", line->n >> 20),
+        why("a response may have at most %d MiB", API_ANSWER_MAX >> 20),
+        fix("request less data: one kind, one node or a lower limit"));
     buf_done(line);
     line_write(id, "error", err_to_value(&e), line);
 }
@@ -254,8 +255,8 @@ bool api_kind(struct api_call *call, const struct value *params, const char *par
     const struct kind_info *kind = text ? schema_kind(text) : NULL;
     if (text && !kind) {
         struct err e;
-        err_set(&e, ERR_KIND_UNKNOWN, what("there is no kind %.64s", text), NULL,
-            fix("karctl explain lists the kinds"));
+        err_set(&e, ERR_KIND_UNKNOWN, what("unknown kind %.64s", text), NULL,
+            offer(fix("use one of the kinds of objects"), action_call(NULL, "schema", NULL, NULL)));
         err_at(&e, "/%s", param);
         api_fail(call, &e);
         return false;
@@ -270,9 +271,9 @@ static const char *type_text(enum value_type t)
         [VALUE_NULL] = "null",
         [VALUE_BOOL] = "true or false",
         [VALUE_INT] = "an integer",
-        [VALUE_TEXT] = "a text",
+        [VALUE_TEXT] = "a string",
         [VALUE_LIST] = "a list",
-        [VALUE_MAP] = "a map",
+        [VALUE_MAP] = "an object",
     };
     return texts[t];
 }
@@ -290,8 +291,9 @@ static int param_check(
 {
     if (v->type != p->type)
         return err_set(e, ERR_FIELD_TYPE,
-            what("%s: %s is not %s", m->name, p->name, type_text(p->type)),
-            why("it is %s", type_text(v->type)), fix("give %s as %s", p->name, type_text(p->type)));
+            what("%s: %s must be %s", m->name, p->name, type_text(p->type)),
+            why("the value is %s", type_text(v->type)),
+            fix("send %s as %s", p->name, type_text(p->type)));
     if (p->max == 0)
         return 0;
     int64_t size = v->type == VALUE_INT    ? v->i
@@ -301,9 +303,9 @@ static int param_check(
         return 0;
     const char *of = v->type == VALUE_INT ? "" : v->type == VALUE_TEXT ? "length " : "count ";
     return err_set(e, v->type == VALUE_INT ? ERR_FIELD_RANGE : ERR_LIMIT,
-        what("%s: %s has %s%lld", m->name, p->name, of, (long long)size),
-        why("allowed is %lld to %lld", (long long)p->min, (long long)p->max),
-        fix("%s %s: at %s %lld%s", size < p->min ? "increase" : "reduce", p->name,
+        what("%s: %s is out of range: %s%lld", m->name, p->name, of, (long long)size),
+        why("the allowed range is %lld to %lld", (long long)p->min, (long long)p->max),
+        fix("%s %s to at %s %lld%s", size < p->min ? "increase" : "reduce", p->name,
             size < p->min ? "least" : "most", (long long)(size < p->min ? p->min : p->max),
             v->type == VALUE_INT    ? ""
             : v->type == VALUE_TEXT ? " bytes"
@@ -317,8 +319,8 @@ static int params_check(const struct method *m, const struct value *params, stru
         int r = 0;
         if (!p)
             r = err_set(e, ERR_FIELD_UNKNOWN,
-                what("%s takes no parameter %.64s", m->name, params->keys[i]), NULL,
-                fix("leave it out, or upgrade kard if it is older than the client"));
+                what("%s has no parameter %.64s", m->name, params->keys[i]), NULL,
+                fix("omit the parameter, or upgrade kard if it is older than the client"));
         else if (params->v[i]->type != VALUE_NULL)
             r = param_check(m, p, params->v[i], e);
         if (r) {
@@ -329,8 +331,9 @@ static int params_check(const struct method *m, const struct value *params, stru
     for (const struct method_param *p = m->params; p->name; p++) {
         const struct value *v = value_get(params, p->name);
         if (p->required && (!v || v->type == VALUE_NULL)) {
-            int r = err_set(e, ERR_FIELD_MISSING, what("%s needs %s", m->name, p->name),
-                why("%s", p->help), fix("add %s", p->name));
+            int r = err_set(e, ERR_FIELD_MISSING,
+                what("%s requires the parameter %s", m->name, p->name), why("%s", p->help),
+                fix("add the parameter %s", p->name));
             err_at(e, "/%s", p->name);
             return r;
         }
@@ -344,15 +347,15 @@ static int params_check(const struct method *m, const struct value *params, stru
 static int request_id(struct api_call *call, const struct value *request, struct err *e)
 {
     if (!value_is(request, VALUE_MAP))
-        return err_set(e, ERR_SYNTAX, what("a request is a JSON object"), NULL,
-            fix("{\"id\": 1, \"method\": \"agent.info\"}"));
+        return err_set(e, ERR_SYNTAX, what("a request must be a JSON object"), NULL,
+            fix("send a request such as {\"id\": 1, \"method\": \"agent.info\"}"));
     const struct value *id = value_get(request, "id");
     if (!value_is(id, VALUE_INT) && !value_is(id, VALUE_TEXT))
-        return err_set(
-            e, ERR_SYNTAX, what("a request has an id, an integer or a text"), NULL, NULL);
+        return err_set(e, ERR_SYNTAX,
+            what("a request must have an id, either an integer or a string"), NULL, NULL);
     if (id->type == VALUE_TEXT && id->s_n > API_ID_MAX)
-        return err_set(e, ERR_LIMIT, what("a request's id has at most %d bytes", API_ID_MAX),
-            why("this one has %zu", id->s_n), fix("use a shorter id"));
+        return err_set(e, ERR_LIMIT, what("a request's id may have at most %d bytes", API_ID_MAX),
+            why("the id has %zu bytes", id->s_n), fix("use a shorter id"));
     call->id = value_clone(id);
     return 0;
 }
@@ -363,16 +366,17 @@ static int request_method(
     for (size_t i = 0; i < request->n; i++) {
         const char *k = request->keys[i];
         if (strcmp(k, "id") && strcmp(k, "method") && strcmp(k, "params"))
-            return err_set(e, ERR_FIELD_UNKNOWN, what("a request has no member %.64s", k),
-                why("it has id, method and params"), NULL);
+            return err_set(e, ERR_FIELD_UNKNOWN, what("unknown request member %.64s", k),
+                why("the members of a request are id, method and params"), NULL);
     }
     const char *name = value_get_text(request, "method");
     if (!name)
-        return err_set(e, ERR_FIELD_MISSING, what("a request names its method"), NULL, NULL);
+        return err_set(e, ERR_FIELD_MISSING, what("a request must have a method"), NULL, NULL);
     const struct method *m = method_find(name);
     if (!m)
-        return err_set(e, ERR_METHOD_UNKNOWN, what("there is no method %.64s", name),
-            why("this agent is kard %s", KAR_RELEASE), fix("use a karctl of the same version"));
+        return err_set(e, ERR_METHOD_UNKNOWN, what("unknown method %.64s", name),
+            why("this agent is kard %s", KAR_RELEASE),
+            fix("use a client of the same version as kard"));
     *ret_method = m;
     return 0;
 }
@@ -428,7 +432,7 @@ static int request_run(struct api_call *call, struct value *request, struct err 
         params = value_map();
     }
     if (params->type != VALUE_MAP)
-        r = err_set(e, ERR_FIELD_TYPE, what("params is a JSON object"), NULL, NULL);
+        r = err_set(e, ERR_FIELD_TYPE, what("params must be a JSON object"), NULL, NULL);
     else
         r = params_check(m, params, e);
     if (r == 0) {
@@ -470,9 +474,10 @@ struct api_call *api_line_formatted(struct agent_api *agent, const struct api_pe
         .agent = agent, .peer = *peer, .format = format, .send = send, .ctx = ctx, .inside = true};
     struct value *request = NULL;
     struct err e = {0};
-    int r = n > API_LINE_MAX ? err_set(&e, ERR_LIMIT,
-                                   what("a request has at most %d bytes", API_LINE_MAX), NULL, NULL)
-                             : value_from_json(line, n, &request, &e);
+    int r = n > API_LINE_MAX
+                ? err_set(&e, ERR_LIMIT, what("a request may have at most %d bytes", API_LINE_MAX),
+                      NULL, NULL)
+                : value_from_json(line, n, &request, &e);
     if (r == 0)
         r = request_id(call, request, &e);
     if (r == 0)

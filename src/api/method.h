@@ -1,8 +1,8 @@
-/* method.h: the methods of the API as one table, whatever carries the lines.
+/* method.h: the table of API methods, independent of the transport.
  *
- * Knows JSON values, errors and the caller's rights; knows nothing of sockets. kard gives an
- * `agent` (api/agent.h) whose functions do the work. A method may answer at once or later;
- * `watch` answers many times until its caller goes. docs/api.md describes each one. */
+ * Handles JSON values, errors and the caller's permissions. kard supplies an `agent` (api/agent.h)
+ * whose functions do the work. A method responds immediately or later; `watch` sends events until
+ * its caller disconnects. docs/api.md is generated from this table and docs/api.in. */
 #ifndef KAR_API_METHOD_H
 #define KAR_API_METHOD_H
 

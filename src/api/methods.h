@@ -1,4 +1,4 @@
-/* methods.h: the rows of the method table, each in the api_<area>.c of its noun. */
+/* methods.h: the entries of the method table. Each is defined in an api_*.c file. */
 #ifndef KAR_API_METHODS_H
 #define KAR_API_METHODS_H
 

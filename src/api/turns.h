@@ -1,7 +1,7 @@
-/* turns.h: requests that wait for the agent, first come, first served.
+/* turns.h: a FIFO queue of requests that wait for the agent.
  *
- * The event loop also turns in the middle of the agent's work (base/yield.h), so a carrier never
- * runs a request in a callback. It queues the request here. */
+ * The event loop also runs in the middle of the agent's work (base/yield.h), so a transport never
+ * executes a request in a callback. It queues the request here. */
 #ifndef KAR_API_TURNS_H
 #define KAR_API_TURNS_H
 

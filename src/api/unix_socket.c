@@ -91,13 +91,13 @@ static int groups_find(
 {
     s->has_group = group && group_find(group, &s->group) == 0;
     if (group && !s->has_group)
-        log_line(LOG_NOTE, "there is no group %s: only root and uid %u may use the socket", group,
-            geteuid());
+        log_line(LOG_NOTE, "group %s does not exist: only root and uid %u may use the socket",
+            group, geteuid());
     if (!read_group)
         return 0;
     if (group_find(read_group, &s->read_group) < 0)
         return err_set(e, ERR_NOT_FOUND, what("read_group %s does not exist", read_group), NULL,
-            fix("groupadd %s, or take read_group out of kard.yaml", read_group));
+            fix("run groupadd %s, or remove read_group from kard.yaml", read_group));
     s->has_read_group = true;
     return 0;
 }
@@ -119,11 +119,12 @@ static int socket_clear(const struct sockaddr_un *a, struct err *e)
     if (lstat(a->sun_path, &st) < 0)
         return 0;
     if (!S_ISSOCK(st.st_mode))
-        return err_set(e, ERR_IO, what("%s is in the way", a->sun_path), why("it is not a socket"),
-            fix("move it away, or use --socket"));
+        return err_set(e, ERR_IO, what("cannot create the socket %s", a->sun_path),
+            why("the path exists and is not a socket"),
+            fix("move the file away, or choose another path with --socket"));
     if (socket_answers(a))
-        return err_set(e, ERR_BUSY, what("another agent listens at %s", a->sun_path), NULL,
-            fix("stop it, or use --socket"));
+        return err_set(e, ERR_BUSY, what("another agent is listening on %s", a->sun_path), NULL,
+            fix("stop the other agent, or choose another path with --socket"));
     if (unlink(a->sun_path) < 0)
         return err_set(e, ERR_DENIED, what("cannot remove the old socket %s", a->sun_path),
             why("%s", strerror(errno)), NULL);
@@ -134,16 +135,17 @@ static int socket_clear(const struct sockaddr_un *a, struct err *e)
 static int socket_protect(struct unix_socket *s, struct err *e)
 {
     if (s->has_group && chown(s->path, (uid_t)-1, s->group) < 0)
-        return err_set(e, ERR_DENIED, what("cannot give %s to its group", s->path),
-            why("%s", strerror(errno)), fix("run kard as root or as a member of that group"));
+        return err_set(e, ERR_DENIED, what("cannot set the group of %s", s->path),
+            why("%s", strerror(errno)),
+            fix("run kard as root or as a member of the socket's group"));
     mode_t mode = s->has_read_group ? 0666 : s->has_group ? 0660 : 0600;
     if (chmod(s->path, mode) < 0)
         return err_set(e, ERR_IO, what("cannot set the mode of %s", s->path),
             why("%s", strerror(errno)), NULL);
     struct stat st;
     if (lstat(s->path, &st) < 0)
-        return err_set(
-            e, ERR_IO, what("%s is gone again", s->path), why("%s", strerror(errno)), NULL);
+        return err_set(e, ERR_IO, what("the socket %s has disappeared", s->path),
+            why("%s", strerror(errno)), NULL);
     s->dev = st.st_dev;
     s->ino = st.st_ino;
     return 0;
@@ -154,7 +156,8 @@ static int socket_bind(struct unix_socket *s, const char *path, int *ret_fd, str
     struct sockaddr_un a = {.sun_family = AF_UNIX};
     if (strlen(path) >= sizeof(a.sun_path))
         return err_set(e, ERR_LIMIT, what("the path %s is too long for a socket", path),
-            why("Linux takes %zu bytes", sizeof(a.sun_path) - 1), fix("use --socket"));
+            why("Linux allows at most %zu bytes", sizeof(a.sun_path) - 1),
+            fix("choose a shorter path with --socket"));
     memcpy(a.sun_path, path, strlen(path) + 1);
     memcpy(s->path, path, strlen(path) + 1);
     int r = socket_clear(&a, e);
@@ -162,14 +165,14 @@ static int socket_bind(struct unix_socket *s, const char *path, int *ret_fd, str
         return r;
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0)
-        return err_set(e, ERR_IO, what("cannot make a socket"), why("%s", strerror(errno)), NULL);
+        return err_set(e, ERR_IO, what("cannot create a socket"), why("%s", strerror(errno)), NULL);
     mode_t before = umask(0177);
     int bound = bind(fd, (const struct sockaddr *)&a, sizeof(a));
     int error = errno;
     umask(before);
     if (bound < 0) {
         close(fd);
-        return err_set(e, error == EACCES ? ERR_DENIED : ERR_IO, what("cannot make %s", path),
+        return err_set(e, error == EACCES ? ERR_DENIED : ERR_IO, what("cannot create %s", path),
             why("%s", strerror(error)), NULL);
     }
     r = socket_protect(s, e);

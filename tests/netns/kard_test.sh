@@ -201,7 +201,7 @@ check "nothing was changed by the restart" "$(karctl drift -o json | gojq -c .st
 # A socket that a killed kard left behind is in nobody's way (kard_start above), a living one is.
 out=$("$KARD" --root "$LAB_DIR/other" --socket "$sock" 2>&1)
 check "another agent's socket is not taken" $? 1
-check_has "and it is said" "$out" "another agent listens"
+check_has "and it is said" "$out" "another agent is listening"
 
 # --- many clients --------------------------------------------------------------------------------
 seq 1 40 | xargs -P 20 -I{} "$KARCTL" switch create "s{}" --yes >/dev/null 2>"$LAB_DIR/err"

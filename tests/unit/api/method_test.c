@@ -461,7 +461,7 @@ static void test_answer_beyond_the_limit(void **state)
     say(d, "{\"id\":1,\"method\":\"object.list\"}");
     const char *answer = heard(d);
     assert_non_null(strstr(answer, "{\"id\":1,\"error\":{\"code\":\"limit\""));
-    assert_non_null(strstr(answer, "ask for less"));
+    assert_non_null(strstr(answer, "request less data"));
 }
 
 int main(void)

@@ -307,7 +307,7 @@ static void test_faulty_paths(void **state)
     int fd = open(s->path, O_CREAT | O_WRONLY, 0600);
     close(fd);
     assert_int_equal(serve(s, NULL, NULL, &e), -ERR_IO);
-    assert_non_null(strstr(e.what, "is in the way"));
+    assert_non_null(strstr(e.why, "is not a socket"));
     assert_int_equal(access(s->path, F_OK), 0); /* not ours: it stays */
     assert_int_equal(serve(s, NULL, "no-such-group-here", &e), -ERR_NOT_FOUND);
 
