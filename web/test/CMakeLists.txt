@@ -1,4 +1,4 @@
-# The page's tests, label `web`. They need web/node_modules, which building kard installs.
+# The web UI's tests, label `web`. They need web/node_modules, which building kard installs.
 function(kar_web_test name)
     add_test(NAME web_${name} COMMAND ${ARGN} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/web)
     set_tests_properties(web_${name} PROPERTIES LABELS web TIMEOUT 1500

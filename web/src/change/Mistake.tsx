@@ -1,4 +1,4 @@
-// What is wrong with a field, and a value that would do where the page knows one.
+// The error of a field, with a valid value if one is known. The plan shows its advice and actions.
 import type { Json, Problem } from "../api/types";
 import { objects } from "../live/cluster";
 import { Shape } from "../ui/State";

@@ -75,6 +75,7 @@ export function openUndo(record: Change) {
     verb: "Undo",
     keep: "Keep it",
     note: "An undo is recorded as a new change, which can also be undone.",
+    defaultMessage: `Undo “${[...headline(record)].slice(0, 60).join("")}”`,
     method: "change.undo",
     params: { change: record.change },
   });

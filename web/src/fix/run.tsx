@@ -3,7 +3,7 @@ import type { ComponentChild } from "preact";
 import { call } from "../api/client";
 import type { Change, FixAction, ObjectRef, Spec } from "../api/types";
 import { closeDialog, dialog, showDialog, showProblem } from "../change/dialog";
-import { openDelete, openEdit, openReview, openUndo } from "../change/open";
+import { openDelete, openPrepared, openReview, openUndo } from "../change/open";
 import { MacTable } from "../details/MacTable";
 import { go } from "../frame/router";
 import { homeOf, listLink } from "../frame/selection";
@@ -46,7 +46,8 @@ function showPing({ node = self(), from, to, size }: Params) {
 function openChange(_: Params, { label, params, inputs = [] }: FixAction) {
   const docs = params!.docs as Spec[];
   if (docs.every(({ op }) => op === "delete")) openDelete(docs as unknown as ObjectRef[]);
-  else if (!inputs[0])
+  // Renames and resolved conflicts have no fields to show in a form.
+  else if (!inputs[0] && docs.every(({ op, spec, nodes }) => op === "set" && !spec && !nodes))
     openReview({
       title: `${label}?`,
       verb: "Apply",
@@ -55,7 +56,7 @@ function openChange(_: Params, { label, params, inputs = [] }: FixAction) {
       method: "change.apply",
       params: { docs },
     });
-  else openEdit(docs[0] as unknown as ObjectRef);
+  else openPrepared(docs, inputs);
 }
 
 const TIMER_NOTES: Params = {
@@ -106,6 +107,7 @@ const HANDLERS: Record<Method, (params: Params, action: FixAction) => unknown> =
 };
 
 export function runAction(action: FixAction) {
-  closeDialog();
+  const origin = dialog.value;
   HANDLERS[action.method as Method](knownParams(action) as Params, action);
+  if (dialog.value === origin) closeDialog();
 }

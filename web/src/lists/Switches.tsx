@@ -28,9 +28,9 @@ function ValeHead() {
   const unused = network.value.ofKind("vale").filter((vale) => labelsOf(vale).join() === "Unused");
   return (
     <>
-      <b>VALE</b>
+      <b>Fast (VALE)</b>
       <span class="grow">
-        Fast switches for VMs with heavy traffic
+        For VMs with heavy traffic
         {totals &&
           `. All nodes: ${totals.active} of ${totals.vales} active, ${count(totals.ports, "port")}, ${count(totals.taps, "TAP")}`}
       </span>
@@ -69,7 +69,7 @@ export function Switches() {
     stateColumn,
     textColumn("Uplink", 120, 1, uplinkOf),
     ...(network.value.ofKind("vale")[0]
-      ? [textColumn("VALE usage", 176, 3, (item) => joined(labelsOf(item)))]
+      ? [textColumn("Usage", 176, 3, (item) => joined(labelsOf(item)))]
       : []),
     nodesColumn,
     numberColumn("Ports", 64, 2, (item) => network.value.portsOf(item).length),

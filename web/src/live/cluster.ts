@@ -3,7 +3,7 @@ import { batch, computed, effect, signal, type Signal } from "@preact/signals";
 import { call, session } from "../api/client";
 import type { Cause, Drift, Guest, Inventory, Nic, Summary, Trouble } from "../api/readings";
 import type { AgentInfo, NodeStatus, Problem } from "../api/types";
-import { findingsOf, type Unsettled } from "../model/findings";
+import { findingsOf, rootCauses, type Unsettled } from "../model/findings";
 import { awayNodes, Health } from "../model/health";
 import { Network, placed, type Item } from "../model/network";
 import { isHealthy } from "../model/states";
@@ -30,7 +30,10 @@ const away = signal<[string, string][]>([]);
 export const standing = signal<Drift[]>([]);
 
 export const network = signal(new Network([]));
-export const health = computed(() => new Health(troubles.value, away.value, causes.value, affected.value));
+export const health = computed(() => {
+  const healthOf = (of: Cause[]) => new Health(troubles.value, away.value, of, affected.value);
+  return healthOf(causes.value[0] ? rootCauses(network.value, healthOf(causes.value)) : []);
+});
 export const findings = computed(() =>
   findingsOf(network.value, health.value, standing.value, unsettled.value),
 );

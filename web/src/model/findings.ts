@@ -96,10 +96,16 @@ function atCable(cause: Cause, network: Network, cables: Item[]): Cause {
   return { ...cause, id: cable.id, kind: cable.kind, name: cable.name, reason, victims };
 }
 
-/** The agent's causes, and what only the page knows: dead cables without objects, unreported objects. */
+/** The causes with dead cables in place of the objects above them, which become victims. */
+export function rootCauses(network: Network, health: Health) {
+  const cables = deadCables(network, health);
+  return health.causes.map((cause) => atCable(cause, network, cables));
+}
+
+/** The agent's causes, plus dead cables without objects, and objects that no node has reported yet. */
 function causesOf(network: Network, health: Health): Cause[] {
   const cables = deadCables(network, health);
-  const causes = health.causes.filter(({ id }) => id).map((cause) => atCable(cause, network, cables));
+  const causes = health.causes.filter(({ id }) => id);
   const named = new Set(
     [...causes, ...health.causes.flatMap(({ victims }) => victims)].flatMap(({ name, nodes }) =>
       nodes.map((node) => `${name}@${node}`),
@@ -121,6 +127,15 @@ function causesOf(network: Network, health: Health): Cause[] {
       })),
     ...(first ? [{ ...first, victims: others }] : []),
   ];
+}
+
+/** The agent names versions by their ids. The list of conflicts shows what they contain. */
+function withComparison(reason?: Fix): Fix {
+  const others = reason?.actions?.filter(({ method }) => method !== "conflicts.list") ?? [];
+  return {
+    ...fixOf(reason),
+    actions: [{ label: "Compare the versions", method: "conflicts.list" }, ...others],
+  };
 }
 
 function ofCauses(network: Network, health: Health): Finding[] {
@@ -145,7 +160,7 @@ function ofCauses(network: Network, health: Health): Finding[] {
       subject: subjectOf(cause),
       what: reason?.what ?? `${name} is ${state}`,
       why: reason?.why,
-      ...fixOf(reason),
+      ...(state === "conflict" ? withComparison(reason) : fixOf(reason)),
       also: victimsOf(cause).filter((other) => other !== name),
       vms: running,
       idle,

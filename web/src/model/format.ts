@@ -8,10 +8,11 @@ const collator = new Intl.Collator("en", { numeric: true });
 /** Orders names with numbers counted as numbers: n2 before n10. */
 export const compareNames = (a: string, b: string) => (a === b ? 0 : collator.compare(a, b));
 
-export const count = (n: number, one: string, many = one + "s") => `${n} ${n === 1 ? one : many}`;
+export const count = (n: number, one: string, many = one + (one.endsWith("ch") ? "es" : "s")) =>
+  `${n} ${n === 1 ? one : many}`;
 
 export const kindName = (kind: string) =>
-  ["vlan", "vale", "nic"].includes(kind) ? kind.toUpperCase() : kind;
+  kind === "vale" ? "fast switch" : ["vlan", "nic"].includes(kind) ? kind.toUpperCase() : kind;
 
 export const clockTime = (at: number | string) => new Date(at).toTimeString().slice(0, 8);
 

@@ -7,7 +7,7 @@ import { titleOf } from "../change/plan";
 import { textOf } from "../change/values";
 import { health, info, ledgerProblem, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
-import { age, dateTime, someOf, UNKNOWN } from "../model/format";
+import { age, someOf, UNKNOWN } from "../model/format";
 import { nodeItem, type Item } from "../model/network";
 import { numberColumn, stateColumn, textColumn } from "../table/columns";
 import { List } from "../table/List";
@@ -27,7 +27,7 @@ const fromStatus = (read: (node: NodeStatus) => string | false | undefined) => (
 };
 
 function changesOn({ paused, self, member, in_sync }: NodeStatus) {
-  if (paused) return `paused until ${dateTime(paused.until)}`;
+  if (paused) return `paused, ${age(Date.parse(paused.until) - Date.now())} left`;
   return member === "alive" && (self || in_sync ? "in sync" : "catching up");
 }
 
@@ -67,7 +67,7 @@ export function Nodes() {
       4,
       fromStatus(({ decides }) => (decides ? "yes" : "no")),
     ),
-    textColumn("Configuration", 236, 1, fromStatus(changesOn)),
+    textColumn("Configuration", 156, 1, fromStatus(changesOn)),
     textColumn("Issues", 110, 3, (item) => someOf(health.value.troublesOf(item).map(titleOf))),
   ];
   const aside = (

@@ -28,7 +28,7 @@ function factsOn(item: Item, node: string, live?: Live) {
   return joined(
     [
       labelOn(item, node),
-      plain(live?.addresses) || addressesOn(item, node),
+      plain(live?.addresses?.filter((address) => !address.startsWith("fe80:"))) || addressesOn(item, node),
       live?.members?.map((member) => `${member.name} ${member.state}`).join(", "),
       someOf(
         probes.map((probe) =>

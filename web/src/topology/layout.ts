@@ -117,7 +117,7 @@ export function rowsOf(roots: Branch[], { shows, pins, opened }: Choice): Row[] 
         .map(place)
         .flatMap((row) => [row, ...walk(row.children, kept, row)]);
       if (!hidden.size) return rows;
-      const name = count(hidden.size, `more ${kindName(kind)}`).replace(/chs$/, "ches");
+      const name = count(hidden.size, `more ${kindName(kind)}`);
       return [
         ...rows,
         {

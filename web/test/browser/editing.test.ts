@@ -28,7 +28,11 @@ story(
       await page.keyboard.press("Enter");
       await user.field("Name").and(page.locator(":focus")).waitFor();
       await page.keyboard.type("lan");
-      await user.see("create bridge lan");
+      await user.see("Create switch lan");
+      assert.ok(
+        await page.getByText("create bridge lan").isHidden(),
+        "kernel operations are behind a toggle",
+      );
       await page.keyboard.press("Control+Enter");
       await user.applied();
       await eventually(() => lab.exec("n2", "ip", "link", "show", "lan"));
@@ -103,7 +107,7 @@ story(
       assert.deepEqual(await specOf(lab, "switch", "lan"), {});
     },
 
-    async "somebody else edits the same object"({ user, page, lab }) {
+    async "another user edits the same object"({ user, page, lab }) {
       await lab.karctl("n1", "switch", "set", "lan", "--ageing-s", "77");
       await user.see("changed switch lan after you opened it");
       await user.see("+ ageing_s: 77");
@@ -123,7 +127,7 @@ story(
       await page.getByText("Options").click();
       await user.fill({ Label: "site" });
       await page.getByLabel("Delete objects with this label").check();
-      await user.see("delete bridge old");
+      await user.see("Delete switch old", page.locator(".plan"));
       await user.apply("Apply to 1 node");
       await eventually(() => assert.rejects(specOf(lab, "switch", "old")));
     },
@@ -131,7 +135,7 @@ story(
     async "a warning that came after the plan is not accepted unseen"({ user, page, lab }) {
       await user.open("Switches");
       await user.choose("new", "Delete…");
-      await user.see("delete bridge new");
+      await user.see("Delete switch new", page.locator(".plan"));
       // Another program attaches a guest while the request is on its way.
       let attached: Promise<string> | undefined;
       await page.route("**/api", async (route) => {

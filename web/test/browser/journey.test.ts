@@ -88,7 +88,7 @@ story(
       await user.field(COUNTDOWN).check();
       await user.fill({ Reason: "The first network", "Seconds to confirm": "900" });
       await user.click("Overlay blue");
-      await user.see("create bridge blue");
+      await user.see("Create switch blue");
       await user.inspect("change-plan");
       assert.doesNotMatch(await lab.exec("n2", "ip", "link"), /storage/);
 

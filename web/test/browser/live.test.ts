@@ -37,7 +37,7 @@ async function press(...keys: string[]) {
   for (const key of keys) await page.keyboard.press(key);
 }
 
-await test("all files of the web UI together are at most 120 KiB on the wire", async (t) => {
+await test("all files of the web UI together are at most 120 KiB compressed", async (t) => {
   await page.getByRole("navigation").waitFor();
   let bytes = 0;
   for (const path of ["/", ...readdirSync(ROOT + "build/web/assets").map((name) => `/assets/${name}`)]) {
@@ -51,7 +51,7 @@ await test("all files of the web UI together are at most 120 KiB on the wire", a
   assert.ok(bytes <= 120 * 1024);
 });
 
-await test("markup, formulas and right-to-left text stay text in the page, in YAML and in CSV", async () => {
+await test("markup, formulas and right-to-left text stay text on screen, in YAML and in CSV", async () => {
   await says(page.locator(".log b"), MESSAGE);
   await says(page.locator(".head"), "connected");
   await show(page, "topology");
@@ -151,7 +151,7 @@ await test("a hidden tab asks for nothing, and catches up when it returns", asyn
   assert.notEqual(await page.evaluate("asked"), 0);
 });
 
-await test("without its agent the page stays readable, writes nothing, and goes on after a restart", async () => {
+await test("without its agent the web UI stays readable, writes nothing, and goes on after a restart", async () => {
   await lab.lab("kill", "n1");
   await says(page.getByRole("alert"), "n1 has not responded since");
   await says(page.getByRole("banner"), "As of");

@@ -38,7 +38,7 @@ story(
       await says(() => lab.exec("n1", "ip", "link", "show", "eth2"), /mtu 1400/);
     },
 
-    async "take over a bridge, and give it back"({ user, page, lab }) {
+    async "adopt a bridge, and release it"({ user, page, lab }) {
       const bridge = () => lab.exec("n1", "ip", "link", "show", "br7");
       await lab.exec("n1", "ip", "link", "add", "br7", "up", "type", "bridge");
       await user.open("Interfaces");
@@ -58,7 +58,7 @@ story(
       await user.button("Pause").click({ trial: true });
       await user.inspect("pause");
       await user.answer("Pause");
-      await user.see("paused until");
+      await user.see(/paused, .* left/);
       await user.choose("n2", "Resume…");
       await user.answer("Resume");
       await user.choose("n2", "Rename…");

@@ -48,7 +48,7 @@ await test("Topology: a phone shows racks first", async () => {
   await page.setViewportSize(DESKTOP);
 });
 
-await test("a link leads to the page of its row, and rates are asked only for rows in sight", async () => {
+await test("a link leads to its row, and rates are asked only for rows in sight", async () => {
   const asked = page.waitForRequest((request) => !!request.postData()?.includes('"port/web12@r02-h02"'));
   await page.keyboard.press("/");
   await page.getByRole("textbox").fill("web-12");

@@ -28,7 +28,8 @@ await test("Overview: a pulled cable is one entry, with its VMs and what to do",
   await says(page.locator("h1"), "1 issue");
   await says(page.locator(".todo li"), "NIC eth2 on hv3", "no link", "git", /To do: check .*cable/);
   await says(page.locator("section"), "Drift repaired", "ci1 on hv2");
-  await says(page.getByRole("navigation"), "Interfaces1 with issues");
+  await says(page.getByRole("navigation"), /Interfaces1 with issuesSwitchesTunnels/);
+  await button(page.locator(".todo"), "Edit eth2…").waitFor();
 });
 
 await test("every view passes axe-core in both themes, and fits 320 px", () =>
@@ -92,6 +93,9 @@ await test("a switch has its nodes, routes, an hour of traffic, ping and YAML", 
     assert.match(await side.innerText(), /Peak: [1-9].*packets\s+[1-9]/s);
   });
   await tab.inspect("3-stats");
+  await side.getByLabel("Time range").selectOption("Last 5 min");
+  await side.getByLabel("Unit").selectOption("Packets/s");
+  await says(side, /Peak: [\d.]+ k?p\/s received/);
   await openTab("Ping");
   for (const [to, answer] of [
     ["nowhere", /nowhere.*To do/s],
