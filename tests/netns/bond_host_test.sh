@@ -94,7 +94,7 @@ karctl bond create up0 --members eth1,eth2 >/dev/null
 check "the lease is on the bond" "$(where 192.0.2.50)" up0
 sleep 15 # longer than it was granted for
 check "where it is renewed" "$(where 192.0.2.50)" up0
-check_has "by a client of kar's" "$(cat "$LAB_DIR/leases" "$LAB_DIR/kard.log")" "up0 has the lease 192.0.2.50/24"
+check_has "by a client of kar's" "$(cat "$LAB_DIR/leases" "$LAB_DIR/kard.log")" "up0 obtained the DHCP lease 192.0.2.50/24"
 karctl bond delete up0 >/dev/null
 check "and gives it back" "$(where 192.0.2.50)" eth1
 session_lives "a lease"

@@ -135,13 +135,13 @@ check_has "and when it is known to be dead" "$out" "n3 ! waiting: unreachable fo
 cat >"$LAB_DIR/pair.yaml" <<'END'
 {kind: overlay, name: pair, spec: {underlay: eth1, endpoints: [{node: n1, address: 198.51.100.1}, {node: n3, address: 198.51.100.3}]}}
 END
-refused "a tunnel to a dead node, asked on n1" 1 "n3 is offline, an end of overlay pair" apply --yes -f "$LAB_DIR/pair.yaml"
-refused "and on n2, where it has no end" 2 "create it when n3 is back" apply --yes -f "$LAB_DIR/pair.yaml"
+refused "a tunnel to a dead node, asked on n1" 1 "n3, an endpoint of overlay pair, is offline" apply --yes -f "$LAB_DIR/pair.yaml"
+refused "and on n2, where it has no end" 2 "create the overlay when n3 is back" apply --yes -f "$LAB_DIR/pair.yaml"
 cat >"$LAB_DIR/mesh.yaml" <<'END'
 {kind: overlay, name: mesh, nodes: [n1, n2, n3], spec: {underlay: eth1}}
 END
 try 1 plan -f "$LAB_DIR/mesh.yaml"
-check_has "a mesh names who begins later" "$out" "overlay mesh begins without n3"
+check_has "a mesh names who begins later" "$out" "overlay mesh starts without n3"
 try 2 apply -f "$LAB_DIR/net.yaml"
 check "everything else is accepted ($err)" "$code" 0
 check_has "n3 waits" "$out" "n3 ! waiting: unreachable for "

@@ -395,14 +395,14 @@ fix: check cable, trunk and VLAN tag between eth1 on n2 and eth1 on n3; --force 
     node_kill 3
     until_is "n3 is missed" unreachable member 1 n3
     world_was=""
-    refused away 1 "error: n3 is offline, an end of overlay third
-why: it was last heard of
+    refused away 1 "error: n3, an endpoint of overlay third, is offline
+why: the node last responded
 ago, and a tunnel between two nodes needs both
-fix: create it when n3 is back (karctl node list), or name other nodes" \
+fix: create the overlay when n3 is back, or choose other nodes; see: karctl node list" \
         overlay create third --endpoint node=n2 --endpoint node=n3 --underlay eth1 --yes
-    told away 2 "warning: overlay third begins without n3
-why: it is not reached now
-fix: karctl node list shows who is reached; it joins when it returns" \
+    told away 2 "warning: overlay third starts without n3
+why: the node is unreachable
+fix: no action is needed: a node joins the overlay when it returns; see: karctl node list" \
         overlay create third --node all --underlay eth1
     on 2 overlay create third --node all --underlay eth1 --yes
     check "a mesh is made without it ($err)" "$code" 0

@@ -38,7 +38,7 @@ answers() { ping -c 1 -W 1 "$1" >/dev/null && echo yes; }
 addresses() { ip -4 -o address show scope global | awk '{ print $2, $4 }'; }
 router() { ip route show "$1" | awk '{ print $2, $3, $4, $5 }'; }
 state() { karctl "$1" show "$2" -o json | gojq -r '.status.n1 | [.state, .reason.what // empty] | join(": ")'; }
-granted() { grep -c "has the lease $1" "$LAB_DIR/kard.log" || true; }
+granted() { grep -c "obtained the DHCP lease $1" "$LAB_DIR/kard.log" || true; }
 renew() { kill -USR1 "$(pgrep -P "$kard_pid" udhcpc)"; }
 
 server_pid=""

@@ -25,11 +25,11 @@ nodes_address eth1 198.51.100
 # --- gateways that have never answered ---------------------------------------------------------------
 node 1 nic set eth1 --node n1 --gateway 198.51.100.254 --yes >/dev/null 2>&1
 node 1 nic set eth1 --node n3 --address 198.51.100.3/24,fd00:1::3/64 --gateway fd00:1::fe --yes >/dev/null 2>&1
-becomes "a wrong gateway" "no-connectivity: its gateway 198.51.100.254" nic eth1 n1
-becomes "a wrong IPv6 gateway" "no-connectivity: its gateway fd00:1::fe" nic eth1 n3
+becomes "a wrong gateway" "no-connectivity: gateway 198.51.100.254" nic eth1 n1
+becomes "a wrong IPv6 gateway" "no-connectivity: gateway fd00:1::fe" nic eth1 n3
 node_kill 1 2>/dev/null
 node_start 1 && node_ready 1
-becomes "also after a restart" "no-connectivity: its gateway 198.51.100.254" nic eth1 n1
+becomes "also after a restart" "no-connectivity: gateway 198.51.100.254" nic eth1 n1
 check "its metric" "$(metric gateway_reached)" 0
 nft -f - <<<'table inet t { chain in { type filter hook input priority 0; icmp type echo-request drop; icmpv6 type echo-request drop; }; }'
 ip addr add 198.51.100.254/24 dev eth1

@@ -86,7 +86,7 @@ until_said() { # what, expected, within 20 seconds
 }
 until_said "both spines answer" "active: null"
 ip -n s2 addr del 10.2.1.0/31 dev leaf1
-until_said "a spine that does not answer is told of" "degraded: its gateway 10.2.1.0 does not answer through eth2"
+until_said "a spine that does not answer is told of" "degraded: gateway 10.2.1.0 does not answer through eth2"
 ip -n s2 addr add 10.2.1.0/31 dev leaf1
 until_said "and that it answers again" "active: null"
 nodes_stop

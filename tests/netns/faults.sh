@@ -204,3 +204,11 @@ fault() { # name, KEY=VALUE…
 as_typed() { # node, command line
     KARD_ROOT=$LAB_DIR/n$1 on "n$1" bash -ec 'karctl() { "$KARCTL" "$@" --yes; }; '"$2"
 }
+
+# For `fix`: runs the command of an action that status offers.
+take_action() { # id, the address that it asks for
+    local command
+    command=$(node "$from" status -o json |
+        gojq -r --arg id "$1" 'first(.. | objects | select(.id == $id and .command).command)')
+    [ -n "$command" ] && as_typed "$from" "$(sed -E "s|ADDRESS(/LENGTH)?|${2:-}|" <<<"$command")"
+}

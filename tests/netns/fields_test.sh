@@ -464,7 +464,7 @@ if here_too; then
     ip addr add fd00:7::1/64 dev eth1 nodad
     apply "$(doc nic eth1 '{"mtu":1279}')"
     check "an MTU that takes IPv6 off is refused ($said)" $? 3
-    check_has "and says whose address" "$out" "another program gave it fd00:7::1/64"
+    check_has "and says whose address" "$out" "another program configured the address fd00:7::1/64"
     check "it is there" "$(addrs eth1)" fd00:7::1/64
     apply "$(doc nic eth1 '{"mtu":1280}')"
     check "one that does not is set ($said)" "$? $(addrs eth1)" "0 fd00:7::1/64"

@@ -57,15 +57,15 @@ if drop 2>/dev/null; then
     nsenter --net=/run/netns/n3 nft delete table inet t
     drop
     becomes "a firewall that drops the tunnel's port is noticed where nothing comes" \
-        "no-connectivity: n2 (198.51.100.2): nothing comes through the tunnel" seen overlay blue n3
+        "no-connectivity: n2 (198.51.100.2): no tunnel packets arrive" seen overlay blue n3
     check_has "and the reason names the port" "$(says blue n3)" "UDP port 4789"
     becomes "and at the other end" \
-        "no-connectivity: n3 (198.51.100.3): hears nothing that this end sends through the tunnel" seen overlay blue n2
+        "no-connectivity: n3 (198.51.100.3): does not receive this node's tunnel packets" seen overlay blue n2
     becomes "a mesh that has lost one of two ends is degraded" \
-        "degraded: n3 (198.51.100.3): hears nothing that this end sends through the tunnel" seen overlay mesh n1
+        "degraded: n3 (198.51.100.3): does not receive this node's tunnel packets" seen overlay mesh n1
     node 3 status >"$LAB_DIR/out"
     check "status ends with 1" $? 1
-check_has "doctor names it, too" "$(node 3 doctor)" "nothing comes through the tunnel"
+check_has "doctor names it, too" "$(node 3 doctor)" "no tunnel packets arrive"
         nsenter --net=/run/netns/n3 nft delete table inet t
     becomes "it works again without the firewall" "active" seen overlay blue n3
     becomes "for both" "active" seen overlay blue n2
@@ -91,14 +91,14 @@ stays 5 "and does when it is back" "active" seen overlay blue n2
 # --- gateways --------------------------------------------------------------------------------------
 check "a gateway that answers" "$(seen nic eth1 n1)" "active"
 ip addr del 198.51.100.254/24 dev eth1
-becomes "a gateway that is away" "no-connectivity: its gateway 198.51.100.254 does not answer through eth1" seen nic eth1 n1
+becomes "a gateway that is away" "no-connectivity: gateway 198.51.100.254 does not answer through eth1" seen nic eth1 n1
 ip addr add 198.51.100.254/24 dev eth1
 becomes "a gateway that is back" "active" seen nic eth1 n1
 
 # --- an address that another host has --------------------------------------------------------------
 ip -6 addr add fd00:1::99/64 dev eth1 nodad
 node 1 nic set eth1 --node n1 --address 198.51.100.1/24,fd00:1::99/64 --yes >/dev/null
-becomes "a duplicate address" "degraded: another host on eth1 has its address fd00:1::99" seen nic eth1 n1
+becomes "a duplicate address" "degraded: another host on eth1 also has the address fd00:1::99" seen nic eth1 n1
 ip -6 addr del fd00:1::99/64 dev eth1
 ip -n n1 -6 addr del fd00:1::99/64 dev eth1
 becomes "the fix that is offered works" "active" seen nic eth1 n1

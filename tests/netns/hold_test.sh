@@ -92,13 +92,13 @@ code=$?
 check "what waits is no failure ($(cat "$LAB_DIR/out"))" "$code" 0
 until_is "n2 waits" waiting state_of 2 red
 until_is "n3 waits" waiting state_of 3 red
-check_has "it says for what" "$(says 2 red)" "overlay red waits for its end on n3: "
+check_has "it says for what" "$(says 2 red)" "overlay red waits for its endpoint on n3: "
 check_none "nothing is half built on n2" tunnel_of 2
 check_none "nor on n3" tunnel_of 3
 node_kill 3
 gossip_heal
 node 1 switch create other --node n2 >/dev/null 2>&1 # n2 is told of something else meanwhile
-until_is "n2 hears that n3 is gone" "overlay red waits for its end on n3: n3 is not reached now" \
+until_is "n2 hears that n3 is gone" "overlay red waits for its endpoint on n3: n3 is unreachable" \
     eval 'says 2 red | sed "s/: nothing.*//"'
 check "and goes on waiting" "$(state_of 2 red)" waiting
 node_kill 2

@@ -87,7 +87,7 @@ check "karctl tells what the kernel says" "$(told)" "$(so)"
 
 # --- two ends that only answer --------------------------------------------------------------------------
 wrong() { node 1 status -o json | gojq -r '.not_active[] | "\(.name) on \(.node): \(.reason.why)"'; }
-why="nobody answers, and one end must be active: this one is passive, and so is bond"
+why="LACP needs one active side: this bond is passive, and so is bond"
 want="pp on n1: $why n2/pp on n2, which has no partner either
 pp on n2: $why n1/pp on n1, which has no partner either"
 until=$((SECONDS + 30))
@@ -95,7 +95,7 @@ until [ "$(wrong)" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.5; done
 check "both say that one of them must be active, and nothing else is wrong" "$(wrong)" "$want"
 out=$(node 2 bond set n1/fp --lacp passive --yes 2>&1)
 check "where it is known before, it is refused ($out)" $? 3
-check_has "and the other end is named" "$out" "its cables lead to bond n2/fp on n2, which is passive, too"
+check_has "and the other end is named" "$out" "the bond is connected to bond n2/fp on n2, which is also passive"
 
 # --- a cable that carries pings is pulled, and plugged in again ------------------------------------------
 carrying() { # name: the cable over which most came to the far end

@@ -87,7 +87,7 @@ nodes_address eth1 198.51.100
 node 1 node pause n2 >/dev/null
 text=$(said 1 overlay create green --underlay eth1 --yes \
     --endpoint node=n1,address=198.51.100.1 --endpoint node=n2,address=198.51.100.2)
-check_has "the other end waits" "$text" "n2 says: paused until "
+check_has "the other end waits" "$text" "n2 reports: paused until "
 check_none "nothing of it is there" ifname_of green -n n1
 node 2 node resume >/dev/null
 until_is "both ends come afterwards" 1450 link_mtu n1 green

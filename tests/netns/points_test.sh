@@ -153,13 +153,13 @@ check_said() { # role, point
         ;;
     "other check-heard")
         check "$row: karctl ends as when it is refused ($said)" "$code" 3
-        check_has "$row: what happened" "$said" "n3 is offline, an end of overlay $tunnel"
+        check_has "$row: what happened" "$said" "n3, an endpoint of overlay $tunnel, is offline"
         check_has "$row: what will" "$said" "nothing was changed"
         ;;
     "other "*)
         check "$row: karctl ends well, what waits is no failure ($said)" "$code" 0
         check_has "$row: what happened" "$said" "n3 ! waiting: n3 does not answer"
-        check_has "$row: what will" "$said" "it applies the change when it returns"
+        check_has "$row: what will" "$said" "the node applies the change when it returns"
         ;;
     "ledger "*)
         check "$row: karctl ends well ($said)" "$code" 0

@@ -81,7 +81,7 @@ scenario_refused_rollback() {
     must 1 port delete n3/vm --force
     must 1 switch delete lan --force
     must 1 switch create lan --node all
-    until_none 60 "n3 rolls its change back" lacks "is put back" node 3 history
+    until_none 60 "n3 rolls its change back" lacks "is rolled back" node 3 history
     until_none 60 "the TAP is in the old switch again" differs lan master_of 3 vm
     local winner
     winner=$(switch_id 1)

@@ -164,7 +164,7 @@ scenario_members_lost() {
     host laptop 192.0.2.3/24
     cut_begins laptop 192.0.2.2 route create astray --node n2 --to 192.0.2.0/25 --via 192.0.2.199
     until_none 90 "reached again" unreached laptop 192.0.2.2
-    until_none 120 "n1 shows it" status_lacks 1 "cut the node off from the other members"
+    until_none 120 "n1 shows it" status_lacks 1 "cut the node off from the other nodes"
     check_has "and retries it" "$(node 1 node retry n2)" "n2 applies these again"
     until_none 60 "on n2" still_reached laptop 192.0.2.2
 }
@@ -357,7 +357,7 @@ scenario_only_peer_dies() {
     until_none 60 "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
     node_kill 2
     ip link del eth0-2
-    until_none 120 "it is rolled back" status_lacks 1 "cut the node off from the other members"
+    until_none 120 "it is rolled back" status_lacks 1 "cut the node off from the other nodes"
     node 1 node retry >/dev/null 2>&1
     until_none 120 "the retry passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
     check_has "and stays" "$(ip -n n1 link show dev eth0)" "master br0"

@@ -80,7 +80,7 @@ mistake "a processor that is not there" 3 "there is no processor 1023" vale set 
 mistake "a vale with guests" 3 "VM web1" vale delete fast
 mistake "a rename under guests" 3 "port n1/a is interrupted" vale rename fast lane
 gojq -n '[range(64) | {kind: "vale", name: "v\(.)", nodes: "n1"}]' >"$LAB_DIR/vales.json"
-mistake "a 65th vale" 3 "too many vales" apply -f "$LAB_DIR/vales.json"
+mistake "a 65th vale" 3 "too many fast switches" apply -f "$LAB_DIR/vales.json"
 gojq -n '[range(254) | {kind: "port", name: "m\(.)", nodes: "n1", spec: {vale: "fast", type: "memif"}}]' >"$LAB_DIR/ports.json"
 mistake "a 255th port" 3 "too many ports" apply -f "$LAB_DIR/ports.json"
 mistake "counters of no vale" 5 "there is no vale slow" vale stats slow

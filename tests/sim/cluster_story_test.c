@@ -371,8 +371,8 @@ static void who_is_off_is_asked_for_force(void **state)
         time_ms off;
         const char *what;
     } cases[] = {
-        {6100, "the clock of n3 is 6 s ahead of those of the other nodes"},
-        {-6100, "the clock of n3 is 6 s behind those of the other nodes"},
+        {6100, "the clock of n3 is 6 s ahead of the other nodes"},
+        {-6100, "the clock of n3 is 6 s behind the other nodes"},
         {4900, NULL},
         {-4900, NULL},
     };
@@ -390,8 +390,8 @@ static void who_is_off_is_asked_for_force(void **state)
         const struct value *checks = value_get(ccall_wait(&k, 1000), "checks");
         struct buf text = BUF_INIT;
         value_to_json(checks, 0, &text);
-        assert_int_equal(strstr(buf_cstr(&text), "more than 5 s off most others: n3") != NULL,
-            cases[i].what != NULL);
+        assert_int_equal(
+            strstr(buf_cstr(&text), "by more than 5 s on n3") != NULL, cases[i].what != NULL);
         buf_done(&text);
         ccall_end(&k);
         expect_apply(&s->c.node[0], "", "", NULL);

@@ -131,7 +131,7 @@ vm sh -c 'n=0; for g in a b; do n=$((n + 1)); ip netns add $g; ip link set $g-gs
 # The image has no ping: a refused connection has gone both ways.
 guests_talk() { vm ip netns exec a timeout 3 bash -c ': </dev/tcp/10.9.0.2/9' 2>&1 | grep refused; }
 check "guests talk through a vale" "$(vm_wait 20 guests_talk; echo $?)" 0
-check_has "doctor is content with it" "$(vm karctl doctor -o json)" "the back ends have all fast switches"
+check_has "doctor is content with it" "$(vm karctl doctor -o json)" "all fast switches and their ports are running"
 check "a guest's user reaches its socket" "$(vm setpriv --reuid stranger --init-groups test -w /run/kard-vale/ports/vm1.sock; echo $?)" 0
 served_by=$(vm pidof kard-vale)
 check "upgraded" "$(vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1; echo $?)" 0

@@ -1,4 +1,4 @@
-/* affected_nodes.h: which other nodes a change touches. */
+/* affected_nodes.h: finds the other nodes that a change affects. */
 #ifndef KAR_AGENT_CHANGES_AFFECTED_NODES_H
 #define KAR_AGENT_CHANGES_AFFECTED_NODES_H
 

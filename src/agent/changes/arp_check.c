@@ -7,6 +7,7 @@
 #include "agent/converge/arp_watch.h"
 #include "base/mem.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 enum { DEPTH_MAX = 4, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8 };
 
@@ -129,9 +130,10 @@ static void on_answers(struct arp_query *q)
         err_set(w, ERR_ADDRESS_TAKEN,
             what("another host (%s) already has the address %s", mac,
                 ip_format(&q->probes[i].address, ip)),
-            why("it answered an ARP probe for %s on %s; both hosts would lose packets",
+            why("the host answered an ARP probe for %s on %s; both hosts would lose packets",
                 c->titles[i], c->agent->node),
-            fix("choose another address; to find the other host: karctl why %s", mac));
+            offer(fix("choose another address, or locate the other host by its MAC address"),
+                action_call(NULL, "why", "what", mac)));
         err_at(w, "/docs/%zu/spec/address", c->ops[i]);
     }
     void (*done)(void *) = c->done;

@@ -12,6 +12,7 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 static int time_cmp(const void *x, const void *y)
 {
@@ -65,12 +66,12 @@ int agent_clock_gate(const struct agent *a, bool force, struct err *e)
     if (force || !agent_clock_behind(a, &behind) || !is_off(behind))
         return 0;
     return err_set(e, ERR_CLOCK,
-        what("the clock of %.64s is %lld s %s those of the other nodes", a->node,
+        what("the clock of %.64s is %lld s %s the other nodes", a->node,
             (long long)(llabs(behind) / 1000), behind > 0 ? "behind" : "ahead of"),
-        why("of two edits made at once the one that is later by its clock stands: this one would "
-            "%s others",
-            behind > 0 ? "lose against" : "win over"),
-        fix("set the clock: timedatectl; or say --force"));
+        why("of concurrent edits, the one with the later timestamp wins, so this change would %s "
+            "other edits",
+            behind > 0 ? "lose to" : "override"),
+        offer(fix("set the clock with timedatectl"), action_repeat("force")));
 }
 
 void agent_clock_follow(struct agent *a, const struct change *c)
@@ -90,18 +91,19 @@ static void check_ours(const struct agent *a, time_ms behind, struct checks *l)
     time_ms back = hlc_wall(a->hlc) - agent_wall(a);
     if (is_off(behind))
         checks_add(l, "clock", CHECK_WARN,
-            what("the clock is %lld s %s those of the other nodes",
-                (long long)(llabs(behind) / 1000), behind > 0 ? "behind" : "ahead of"),
-            why("of edits made at once the later one stands; changes here ask for --force"),
-            fix("set the clock: timedatectl"));
+            what("the clock is %lld s %s the other nodes", (long long)(llabs(behind) / 1000),
+                behind > 0 ? "behind" : "ahead of"),
+            why("of concurrent edits, the one with the later timestamp wins; changes made on this "
+                "node are rejected unless they are forced"),
+            fix("set the clock with timedatectl"));
     else if (back > CLOCK_OFF_MS)
         checks_add(l, "clock", CHECK_WARN,
-            what("the clock stands %lld s before the last change", (long long)(back / 1000)),
-            why("that was at %s by this cluster's clocks", time_wall_format(hlc_wall(a->hlc), at)),
-            fix("set the clock: timedatectl"));
+            what("the clock is %lld s earlier than the last change", (long long)(back / 1000)),
+            why("the last change has the timestamp %s", time_wall_format(hlc_wall(a->hlc), at)),
+            fix("set the clock with timedatectl"));
     else
         checks_add(
-            l, "clock", CHECK_OK, what("the clock stands behind the last change"), NULL, NULL);
+            l, "clock", CHECK_OK, what("the clock is later than the last change"), NULL, NULL);
 }
 
 void agent_clock_checks(const struct agent *a, struct checks *l)
@@ -115,7 +117,8 @@ void agent_clock_checks(const struct agent *a, struct checks *l)
             words_add(&names, a->members->v[i]->name);
     if (names.n > 0)
         checks_add(l, "cluster: clocks", CHECK_WARN,
-            what("more than %d s off most others: %s", CLOCK_OFF_MS / 1000, words_text(&names)),
-            why("of edits made at once the one that is later by its clock stands"),
-            fix("set the clocks there: timedatectl"));
+            what("clocks differ from the majority by more than %d s on %s", CLOCK_OFF_MS / 1000,
+                words_text(&names)),
+            why("of concurrent edits, the one with the later timestamp wins"),
+            fix("set the clocks of these nodes with timedatectl"));
 }

@@ -1,4 +1,4 @@
-/* clock.h: how this node's wall clock stands to those of the others. */
+/* clock.h: detects skew between this node's wall clock and those of the other nodes. */
 #ifndef KAR_AGENT_CHANGES_CLOCK_H
 #define KAR_AGENT_CHANGES_CLOCK_H
 

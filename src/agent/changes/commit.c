@@ -131,7 +131,7 @@ static void intake_accept(struct intake *t)
         } else {
             bool decided;
             if (agent_ledger_slot(a, x->slot, &decided, &e) < 0)
-                agent_log(a, LOG_ERROR, "slot %llu of the ledger does not fit: %s",
+                agent_log(a, LOG_ERROR, "cannot apply ledger entry %llu: %s",
                     (unsigned long long)x->slot->number, e.what);
             nodes |= decided;
         }
@@ -156,7 +156,8 @@ static void on_durable(void *ctx, int result, const struct err *e)
         intake_accept(t);
         POINT(t->v[0].change ? "change-passed-on" : "slot-passed-on");
     } else {
-        agent_log(a, LOG_ERROR, "cannot store what other nodes decided: %s", e ? e->what : "?");
+        agent_log(
+            a, LOG_ERROR, "cannot store changes received from other nodes: %s", e ? e->what : "?");
         for (size_t i = 0; i < t->n; i++)
             agent_gossip_event(a, &(struct gossip_event){.type = GE_REFUSED,
                                       .change = t->v[i].change,

@@ -1,4 +1,5 @@
-/* commit.h: what others decided, on its way into the store and the intent. */
+/* commit.h: stores the changes and ledger entries received from other nodes, then applies them to
+ * the intent. */
 #ifndef KAR_AGENT_CHANGES_COMMIT_H
 #define KAR_AGENT_CHANGES_COMMIT_H
 

@@ -7,9 +7,11 @@
 #include "agent/changes/affected_nodes.h"
 #include "agent/changes/job.h"
 #include "agent/changes/put_back.h"
+#include "agent/converge/remedies.h"
 #include "agent/members.h"
 #include "agent/reply.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 /* --- the request ------------------------------------------------------------------------------ */
 
@@ -17,9 +19,9 @@ static void check_version(const struct cluster_member *m, struct errs *ret_old)
 {
     if (m->fact && !value_get_bool(m->fact, "confirms", false))
         err_set(errs_add(ret_old), ERR_KERNEL_LACKS,
-            what("kard on %s cannot put a change back by itself", m->name),
-            why("its version knows no confirmation time: once cut off, it stays cut off"),
-            fix("upgrade kar on %s, or accept that with --force", m->name));
+            what("kard on %s cannot roll back a change automatically", m->name),
+            why("its version has no rollback timer, so the node would stay cut off"),
+            offer(fix("upgrade kar on %s", m->name), action_repeat("force")));
 }
 
 /* Object id → VNI, of the overlays that the change deletes, or of those that it puts. */
@@ -78,6 +80,18 @@ static void step_free(void *ctx)
     free(s);
 }
 
+struct value *confirm_offer_keep(const change_id *id)
+{
+    return action_call("confirm-waiting", "change.confirm", "change", what("%.8s", ID_TEXT(id)));
+}
+
+struct value *confirm_offer_back(const change_id *id)
+{
+    return action_param(
+        action_call("roll-back-waiting", "change.confirm", "change", what("%.8s", ID_TEXT(id))),
+        "action", value_text("put-back"));
+}
+
 static int step_check(
     const struct agent *a, const struct step *s, const struct confirmation *x, struct err *e)
 {
@@ -85,11 +99,15 @@ static int step_check(
     enum confirm_state state = confirmation_state(a, x);
     if (state == CONFIRM_VOID)
         return err_set(e, ERR_NOT_FOUND, what("change %.8s does not wait for confirmation", id),
-            why("it was made without --confirm, or was rejected"),
-            fix("karctl status lists waiting changes; to revert this one: karctl undo %.8s", id));
+            why("the change was made without a rollback timer, or was rejected"),
+            offer(fix("to revert the change, undo it; the status lists the changes that wait for "
+                      "confirmation"),
+                action_call(NULL, "history.show", "change", what("%.8s", id)), remedy_status()));
     if (state == CONFIRM_CONFIRMED)
-        return err_set(e, ERR_STALE, what("change %.8s is confirmed already", id),
-            why("its countdown has ended"), fix("to take it back: karctl undo %.8s", id));
+        return err_set(e, ERR_STALE, what("change %.8s is already confirmed", id),
+            why("the confirmation stopped the rollback timer"),
+            offer(fix("to revert the change, undo it"),
+                action_call("undo-confirmed", "change.undo", "change", what("%.8s", id))));
     bool over = confirmation_until(x) <= agent_now(a);
     bool too_late = over && s->action != CONFIRM_BACK && !s->force;
     int r = too_late && state == CONFIRM_WAITING ? confirmation_may_expire(a, x, e) : 0;
@@ -97,14 +115,16 @@ static int step_check(
         return r;
     if (state == CONFIRM_PUT_BACK || too_late)
         return err_set(e, ERR_STALE,
-            what("change %.8s %s put back", id, state == CONFIRM_PUT_BACK ? "was" : "is being"),
-            why("it was not confirmed in time"), fix("make the change again"));
+            what("change %.8s %s rolled back", id, state == CONFIRM_PUT_BACK ? "was" : "is being"),
+            why("the change was not confirmed in time"), fix("make the change again"));
     if (s->expired && !over)
-        return err_set(e, ERR_STALE, what("change %.8s was prolonged", id), NULL, NULL);
+        return err_set(e, ERR_STALE, what("the timer of change %.8s was extended", id), NULL, NULL);
     if (s->action == CONFIRM_PROLONG && x->for_s + s->for_s > CONFIRM_S_MAX)
-        return err_set(e, ERR_LIMIT, what("change %.8s cannot wait that long", id),
-            why("a change waits %d hours at most", CONFIRM_S_MAX / 3600),
-            fix("karctl confirm %.8s, or: karctl rollback %.8s", id, id));
+        return err_set(e, ERR_LIMIT,
+            what("the timer of change %.8s cannot be extended that far", id),
+            why("a change can wait for at most %d hours", CONFIRM_S_MAX / 3600),
+            offer(fix("choose a shorter time, or confirm the change or roll it back"),
+                confirm_offer_keep(&s->of), confirm_offer_back(&s->of)));
     return 0;
 }
 
@@ -116,9 +136,10 @@ static const char *step_text(const struct step *s, struct err_text *ret)
     if (s->action == CONFIRM_KEEP)
         return err_text_format(ret, "change %.8s is confirmed", id);
     if (s->action == CONFIRM_PROLONG)
-        return err_text_format(ret, "change %.8s waits %lld s longer", id, (long long)s->for_s);
+        return err_text_format(
+            ret, "the timer of change %.8s is extended by %lld s", id, (long long)s->for_s);
     return err_text_format(
-        ret, "change %.8s is put back%s", id, s->expired ? ": not confirmed in time" : "");
+        ret, "change %.8s is rolled back%s", id, s->expired ? ": not confirmed in time" : "");
 }
 
 /* What other nodes need to weigh the confirmation against a put-back that did not know of it. */
@@ -163,9 +184,10 @@ static int step_make(
         const char *names = words_text(&skipped);
         message = err_text_format(&longer, "%.100s; not restored: %s", message, names);
         err_set(errs_add(&d->warnings), ERR_NAME_TAKEN, what("not restored: %s", names),
-            why("another object has taken a name, VNI or tunnel that is needed, or the earlier "
-                "revision is lost"),
-            fix("karctl history shows the earlier settings"));
+            why("another object now has a required name, VNI or tunnel, or the earlier revision is "
+                "no longer available"),
+            offer(fix("create these objects again; the history has their earlier settings"),
+                action_call(NULL, "history.list", NULL, NULL)));
     }
     d->provisional = true; /* the ledger may be out of reach */
     r = draft_managed(a, d, s->author, message, e);
@@ -195,12 +217,14 @@ static int only_waiting(const struct agent *a, const char *author, change_id *re
     }
     if (!any)
         return err_set(e, ERR_NOT_FOUND, what("no change waits for confirmation"),
-            why("none was made with --confirm, or it is already confirmed or rolled back"),
-            fix("karctl history lists earlier changes, and karctl undo reverts one"));
+            why("no change was made with a rollback timer, or it is already confirmed or rolled "
+                "back"),
+            offer(fix("to revert an earlier change, undo it from the history"),
+                action_call(NULL, "history.list", NULL, NULL)));
     if (n > 1 && own_n != 1)
         return err_set(e, ERR_USAGE, what("%zu changes wait for confirmation", n),
-            why("their ids are %s", words_text(&ids)),
-            fix("name one: karctl confirm %.8s", ID_TEXT(&any->change)));
+            why("their IDs are %s", words_text(&ids)),
+            offer(fix("specify one of the changes by its ID"), remedy_status()));
     *ret = (own ? own : any)->change;
     return 0;
 }
@@ -305,7 +329,7 @@ static void own_failed(void *ctx, const struct errs *errs, const struct errs *wa
     bool overtaken = errs->v[0].code == ERR_STALE;
     (void)warnings;
     if (!overtaken && !a->closing && !a->stopping)
-        agent_log(a, LOG_ERROR, "cannot put back an unconfirmed change: %s (%s)", errs->v[0].what,
+        agent_log(a, LOG_ERROR, "cannot roll back an unconfirmed change: %s (%s)", errs->v[0].what,
             errs->v[0].why);
     a->confirmations->working = false;
     a->confirmations->look_at = agent_now(a) + (overtaken ? 1 : CONFIRM_RETRY_MS);
@@ -328,7 +352,7 @@ static int merge_draft(struct agent *a, struct draft *d, bool any_turn, struct e
         confirmation_needs_reapply(a, x)
             ? what("change %.8s is reapplied: a node that missed its confirmation rolled it back",
                   id)
-            : what("several nodes put change %.8s back: their edits are merged", id);
+            : what("several nodes rolled back change %.8s; their edits are merged", id);
     struct value *mark = confirm_mark(d->change, CONFIRM_MERGE, &x->change);
     if (confirmation_state(a, x) == CONFIRM_PUT_BACK)
         value_set_bool(mark, "rolled_back", true);

@@ -1,4 +1,4 @@
-/* confirm.h: changes with a confirmation time: requested, kept, prolonged, put back
+/* confirm.h: changes with a rollback timer: request, confirmation, extension and rollback
  * (docs/adr/0026). agent/confirmation.h has their states. */
 #ifndef KAR_AGENT_CHANGES_CONFIRM_H
 #define KAR_AGENT_CHANGES_CONFIRM_H
@@ -17,6 +17,10 @@ enum {
  * back are added to `ret_old`. */
 struct value *confirm_request(
     const struct agent *a, const struct draft *d, int64_t for_s, struct errs *ret_old);
+
+/* Actions that confirm a waiting change, or roll it back (schema/action.h). */
+struct value *confirm_offer_keep(const change_id *id);
+struct value *confirm_offer_back(const change_id *id);
 
 /* The API's function. */
 struct agent_task *agent_confirm(

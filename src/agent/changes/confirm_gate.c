@@ -3,12 +3,14 @@
 #include "agent/changes/confirm_gate.h"
 
 #include "agent/change_log.h"
+#include "agent/changes/confirm.h"
 #include "agent/changes/put_back.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/scope.h"
 #include "rules/admission.h"
 #include "rules/rules.h"
+#include "schema/action.h"
 
 static int refuse(
     const struct agent *a, const struct confirmation *x, const char *reason, struct err *e)
@@ -19,8 +21,10 @@ static int refuse(
         what("change %.8s by %s waits for confirmation", id,
             history_find(a->history, &x->change)->author),
         why("%s", reason),
-        expired ? fix("its timer has expired; to roll it back now: karctl rollback %.8s", id)
-                : fix("karctl confirm %.8s, or: karctl rollback %.8s", id, id));
+        expired ? offer(fix("the timer of change %.8s has expired; roll the change back now", id),
+                      confirm_offer_back(&x->change))
+                : offer(fix("confirm change %.8s or roll it back first", id),
+                      confirm_offer_keep(&x->change), confirm_offer_back(&x->change)));
 }
 
 /* An object that both changes edit; NULL: none. */
@@ -163,9 +167,9 @@ static int check_rollback(const struct agent *a, const struct confirmation *x,
     const struct object *o = removed_under(a->intent, rollback, c);
     int r = 0;
     if (o)
-        return refuse(a, x, why("its rollback would remove %s", TITLE_OF(o)), e);
+        return refuse(a, x, why("rolling back that change would remove %s", TITLE_OF(o)), e);
     if ((o = removed_under(a->intent, c, rollback)))
-        return refuse(a, x, why("its rollback needs %s", TITLE_OF(o)), e);
+        return refuse(a, x, why("rolling back that change needs %s", TITLE_OF(o)), e);
     try_both(a, node, c, rollback, &together);
     if (together.n) {
         try_both(a, node, c, NULL, &alone);
@@ -173,8 +177,10 @@ static int check_rollback(const struct agent *a, const struct confirmation *x,
     }
     for (size_t i = 0; r == 0 && i < together.n; i++)
         if (!is_among(&alone, &together.v[i]))
-            r = refuse(
-                a, x, why("this change conflicts with its rollback: %s", together.v[i].what), e);
+            r = refuse(a, x,
+                why("this change conflicts with the rollback of that change: %s",
+                    together.v[i].what),
+                e);
     errs_done(&together);
     errs_done(&alone);
     return r;
@@ -185,8 +191,8 @@ static int check_one(
 {
     const struct object *shared = shared_object(a, x, c);
     if (shared)
-        return refuse(
-            a, x, why("its rollback would overwrite this edit of %s", TITLE_OF(shared)), e);
+        return refuse(a, x,
+            why("rolling back that change would overwrite this edit of %s", TITLE_OF(shared)), e);
     struct change *rollback = change_new();
     int r = put_back_operations(a, x, true, rollback, NULL, e);
     for (size_t i = 0; i < rollback->ops_n; i++) /* a revision that no real change has */

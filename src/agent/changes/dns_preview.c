@@ -33,10 +33,10 @@ static void compare_field(
         buf_printf(&list, " %s", value_is(after->v[i], VALUE_TEXT) ? after->v[i]->s : "?");
     if (before && !after)
         add_step(x, "dns-delete", what("remove the %s of %s", noun, x->object->name),
-            "no longer wanted");
+            "no longer configured");
     else if (after && !(before && value_equal(before, after)))
         add_step(x, "dns-set", what("set the %s of %s:%s", noun, x->object->name, buf_cstr(&list)),
-            "wanted");
+            "configured");
     buf_done(&list);
 }
 
@@ -62,6 +62,7 @@ void dns_preview(const struct agent *a, const struct draft *d, const struct nets
             if (dns_link_has_address(actual, port))
                 add_step(&x, "dns-follow",
                     what("copy the name servers of %s to %s", port, x.object->name),
-                    "systemd-resolved uses only those of an interface with an address");
+                    "systemd-resolved uses only the name servers of interfaces that have an "
+                    "address");
     }
 }

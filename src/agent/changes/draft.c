@@ -356,6 +356,8 @@ static int kernel_judge(
         r = lacp_sides_check(a, d);
     if (r == 0)
         draft_preview(a, d, host, incremental);
+    for (size_t i = errs; i < d->errs.n; i++)
+        err_node(&d->errs.v[i], a->node);
     return r;
 }
 
@@ -388,8 +390,7 @@ static void compare(struct agent *a, const struct draft *d, size_t errs, size_t 
     }
     bool moved = !a->converge->fresh_actual; /* the kernel, between the two */
     if (!moved && strcmp(buf_cstr(&texts[0]), buf_cstr(&texts[1])) != 0) {
-        fprintf(stderr, "a part says:\n%s\nthe whole says:\n%s\n", buf_cstr(&texts[0]),
-            buf_cstr(&texts[1]));
+        fprintf(stderr, "incremental:\n%s\nfull:\n%s\n", buf_cstr(&texts[0]), buf_cstr(&texts[1]));
         abort();
     }
     buf_done(&texts[0]);

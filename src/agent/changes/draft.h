@@ -1,7 +1,7 @@
-/* draft.h: a change in the making: what documents would do, before anything is done.
+/* draft.h: a change that is not committed yet: the validated result of a set of documents.
  *
- * plan and apply make the same draft and pass the same gates; apply then commits it. A draft holds
- * forks: the agent's own intent and ledger are only read. */
+ * plan and apply build the same draft and run the same checks; apply then commits it. A draft works
+ * on forks, and only reads the agent's intent and ledger. */
 #ifndef KAR_AGENT_CHANGES_DRAFT_H
 #define KAR_AGENT_CHANGES_DRAFT_H
 

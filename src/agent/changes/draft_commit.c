@@ -27,7 +27,8 @@ void draft_accept(struct agent *a, struct draft *d)
      * that we do not: an old store was put back. */
     if (d->slot.number && agent_ledger_slot(a, &d->slot, &decided, &e) < 0)
         agent_log(a, LOG_ERROR,
-            "the ledger went on without this node (%s): was an old store put back?", e.what);
+            "the ledger is ahead of this node (%s); was the database restored from a backup?",
+            e.what);
     bool nodes = members_note(a->members, c) || decided;
     agent_accept(a, c);
     agent_stream_made(a, c);

@@ -1,4 +1,4 @@
-/* draft_commit.h: a draft of this node goes into the store, and then into force. */
+/* draft_commit.h: stores a draft of this node, then puts it into effect. */
 #ifndef KAR_AGENT_CHANGES_DRAFT_COMMIT_H
 #define KAR_AGENT_CHANGES_DRAFT_COMMIT_H
 

@@ -21,6 +21,7 @@
 #include "intent/lineage.h"
 #include "intent/words.h"
 #include "rules/rename.h"
+#include "schema/action.h"
 #include "schema/patch.h"
 
 enum doc_op { DOC_PUT, DOC_CREATE, DOC_SET, DOC_DELETE, DOC_PRUNE };
@@ -64,11 +65,11 @@ struct doc {
 static bool doc_wrong_type(struct doc *doc, const char *at, const char *key, const struct value *v)
 {
     bool map = strcmp(key, "spec") == 0, word = v->type == VALUE_INT || v->type == VALUE_BOOL;
-    doc_refuse(doc, at, ERR_FIELD_TYPE, what("%s is not %s", key, map ? "a map" : "a text"),
-        map    ? "it has a member for each field"
-        : word ? "without quotes it is a number or a truth value"
-               : "it is one word",
-        map ? fix("write FIELD: VALUE below it") : fix("write %s: \"…\"", key));
+    doc_refuse(doc, at, ERR_FIELD_TYPE, what("%s must be %s", key, map ? "a map" : "a string"),
+        map    ? "spec maps each field to its value"
+        : word ? "without quotes, the value is a number or a boolean"
+               : "the value is a single word",
+        map ? fix("write FIELD: VALUE under spec") : fix("write %s: \"…\"", key));
     return false;
 }
 
@@ -82,10 +83,11 @@ static bool doc_unknown_member(struct doc *doc, const char *at, const char *key)
         nearest_try(&incremental, doc_members[i].name);
     if (kind && schema_field(kind->fields, key))
         incremental.best = NULL;
-    doc_refuse(doc, at, ERR_FIELD_UNKNOWN, what("a document has no member %.64s", key),
-        why("it has kind, name, nodes and spec, and op, node, rev, take, to and source"),
+    doc_refuse(doc, at, ERR_FIELD_UNKNOWN, what("unknown document member %.64s", key),
+        why("a document has kind, name, nodes and spec, and optionally op, node, rev, take, to and "
+            "source"),
         incremental.best ? fix("did you mean %s?", incremental.best)
-                         : fix("fields of the object stand below spec"));
+                         : fix("put the object's fields under spec"));
     return false;
 }
 
@@ -124,16 +126,16 @@ static bool doc_op_read(struct doc *doc)
             return true;
         }
     }
-    doc_refuse(doc, "/op", ERR_FIELD_RANGE, what("there is no op %.64s", op),
-        why("it is put, create, set, delete or prune"), NULL);
+    doc_refuse(doc, "/op", ERR_FIELD_RANGE, what("unknown op %.64s", op),
+        why("op is one of put, create, set, delete and prune"), NULL);
     return false;
 }
 
 static bool doc_read(struct doc *doc)
 {
     if (!value_is(doc->v, VALUE_MAP)) {
-        doc_refuse(doc, "", ERR_FIELD_TYPE, what("a document is a map"),
-            why("it has kind, name, nodes and spec"), NULL);
+        doc_refuse(doc, "", ERR_FIELD_TYPE, what("a document must be a map"),
+            why("a document has kind, name, nodes and spec"), NULL);
         return false;
     }
     bool ok = true;
@@ -148,8 +150,8 @@ static bool doc_read(struct doc *doc)
     doc->to = value_get_text(doc->v, "to");
     doc->source = value_get_text(doc->v, "source");
     if (doc->source && strlen(doc->source) > SOURCE_MAX) {
-        doc_refuse(doc, "/source", ERR_LIMIT, what("the name of the source is too long"),
-            why("it has at most %d bytes", SOURCE_MAX), fix("give it a shorter label: --label"));
+        doc_refuse(doc, "/source", ERR_LIMIT, what("the source label is too long"),
+            why("a source label has at most %d bytes", SOURCE_MAX), fix("use a shorter label"));
         return false;
     }
     if (doc->op == DOC_PRUNE)
@@ -159,8 +161,10 @@ static bool doc_read(struct doc *doc)
         const char *lacks = kind ? "name" : "kind";
         if (!doc_has(doc, lacks))
             doc_refuse(doc, "", ERR_FIELD_MISSING, what("the document has no %s", lacks),
-                kind ? "an object is known by its name" : "it says what the document describes",
-                fix("karctl explain shows an example of each kind"));
+                kind ? "an object is identified by its name"
+                     : "the kind determines what the document describes",
+                offer(fix("add %s to the document", lacks),
+                    action_call(NULL, "schema", "kind", doc->kind ? kind : NULL)));
         return false;
     }
     if (!doc->kind) {
@@ -171,8 +175,9 @@ static bool doc_read(struct doc *doc)
     }
     /* What a node that is gone has left is deleted by its name. */
     if (doc->node && doc->op != DOC_DELETE && !intent_node(doc->a->intent, doc->node)) {
-        doc_refuse(doc, "/node", ERR_NODE_UNKNOWN, what("there is no node %.64s", doc->node), NULL,
-            fix("karctl node list shows the nodes"));
+        doc_refuse(doc, "/node", ERR_NODE_UNKNOWN, what("node %.64s does not exist", doc->node),
+            NULL,
+            offer(fix("use the name of one of the cluster's nodes"), action_list(KIND_NODE, NULL)));
         return false;
     }
     return ok;
@@ -195,9 +200,10 @@ static bool doc_of_other_cluster(struct doc *doc)
     if (doc->kind->kind != KIND_CLUSTER || doc->op != DOC_PUT || doc->live || !own)
         return false;
     if (value_is(spec, VALUE_MAP) && spec->n)
-        doc_refuse(doc, "/name", ERR_NOT_FOUND, what("this cluster is %s", own->name),
-            why("the settings are those of a cluster %.64s", doc->name),
-            fix("leave the document out, or name it %s to take them over", own->name));
+        doc_refuse(doc, "/name", ERR_NOT_FOUND, what("this cluster is named %s", own->name),
+            why("the document has the settings of cluster %.64s", doc->name),
+            fix("remove the document, or change its name to %s to apply the settings here",
+                own->name));
     return true;
 }
 
@@ -215,12 +221,21 @@ static bool doc_find(struct doc *doc)
         return false;
     }
     if (doc->live && doc->op == DOC_CREATE) {
-        doc_refuse(doc, "/name", ERR_EXISTS, what("%s exists", TITLE_OF(doc->live)), NULL,
-            fix("karctl %s set %s, or choose another name", doc->kind->name,
-                NAME_OF(doc->a->intent, doc->live)));
+        doc_refuse(doc, "/name", ERR_EXISTS, what("%s already exists", TITLE_OF(doc->live)), NULL,
+            offer(fix("choose another name, or edit the existing %s", doc->kind->name),
+                action_show(doc->live)));
         return false;
     }
     return !doc_of_other_cluster(doc);
+}
+
+/* Marks the error that was just added. Returns false. */
+static bool stale_edit(const struct doc *doc)
+{
+    struct errs *all = &doc->d->errs;
+    if (all->dropped == 0)
+        err_detail(&all->v[all->n - 1], "concurrent-edit");
+    return false;
 }
 
 static bool doc_rev_ok(struct doc *doc)
@@ -231,9 +246,9 @@ static bool doc_rev_ok(struct doc *doc)
     const struct entry *entry = doc->live ? intent_entry(doc->a->intent, &doc->live->id) : NULL;
     if (!entry) {
         doc_refuse(doc, "/rev", ERR_STALE,
-            what("there is no %s %s any more", doc->kind->name, doc->name),
-            why("the edit is based on its revision %.8s", doc->rev), NULL);
-        return false;
+            what("%s %s no longer exists", doc->kind->name, doc->name),
+            why("this edit is based on its revision %.8s", doc->rev), NULL);
+        return stale_edit(doc);
     }
     const struct revision *live = entry->revs[0];
     size_t n = strlen(doc->rev);
@@ -241,12 +256,13 @@ static bool doc_rev_ok(struct doc *doc)
         return true;
     const struct history_row *row = history_find(doc->a->history, &live->change);
     char at[TIME_TEXT];
-    doc_refuse(doc, "/rev", ERR_STALE, what("%s was edited since", object_title(doc->live, title)),
-        why("change %.8s by %s at %s made revision %.8s of it", ID_TEXT(&live->change),
-            row ? row->author : "somebody", time_wall_format(hlc_wall(live->hlc), at),
+    doc_refuse(doc, "/rev", ERR_STALE,
+        what("%s was edited in the meantime", object_title(doc->live, title)),
+        why("change %.8s by %s at %s created revision %.8s", ID_TEXT(&live->change),
+            row ? row->author : "an unknown user", time_wall_format(hlc_wall(live->hlc), at),
             ID_TEXT(&live->rev)),
-        fix("karctl %s show %s, then edit again", doc->kind->name, doc->name));
-    return false;
+        offer(fix("review the current version, then repeat the edit"), action_show(doc->live)));
+    return stale_edit(doc);
 }
 
 /* `take`: the change, or the revision, of a put that lost against the one in force. */
@@ -265,9 +281,10 @@ static bool doc_taken(struct doc *doc)
     if (doc->taken && doc->op == DOC_SET)
         return true;
     doc_refuse(doc, "/take", ERR_NOT_FOUND,
-        what("%s %.64s has no edit %.64s to take", doc->kind->name, doc->name, doc->take),
-        why("it is set to one of its own edits that lost, which a change of that id made"),
-        fix("karctl conflicts shows them"));
+        what("%s %.64s has no conflicting edit %.64s", doc->kind->name, doc->name, doc->take),
+        why("a conflict is resolved with the ID of a change that edited this object"),
+        offer(fix("choose one of the object's conflicting edits"),
+            action_call(NULL, "conflicts.list", NULL, NULL)));
     return false;
 }
 
@@ -279,21 +296,24 @@ static bool doc_to_ok(struct doc *doc)
         return true;
     if (doc->op == DOC_DELETE || !doc->live) {
         doc_refuse(doc, "/to", ERR_FIELD_CONFLICT,
-            what("%s %.64s is not renamed", doc->kind->name, doc->name),
-            why("only an object that is there and stays can take another name"), NULL);
+            what("%s %.64s cannot be renamed", doc->kind->name, doc->name),
+            why("only an existing object that is not being deleted can be renamed"), NULL);
         return false;
     }
     if (doc->kind->kind == KIND_NODE) {
         doc_refuse(doc, "/to", ERR_MANAGED,
-            what("%s is not renamed by a document", object_title(doc->live, title)),
-            why("every object that stands on it names it"),
-            fix("karctl node rename %s %s", doc->live->name, doc->to));
+            what("%s cannot be renamed by a document", object_title(doc->live, title)),
+            why("every object on the node refers to it by name"),
+            offer(fix("use the node rename operation, which also updates these references"),
+                action_param(
+                    action_call("rename-node-itself", "node.rename", "name", doc->live->name), "to",
+                    value_text(doc->to))));
         return false;
     }
     if (doc->kind->kind == KIND_NIC) {
         doc_refuse(doc, "/to", ERR_NAME_INVALID,
-            what("%s keeps its name", object_title(doc->live, title)),
-            why("it is that of the interface that the host has"), NULL);
+            what("%s cannot be renamed", object_title(doc->live, title)),
+            why("a nic object has the name of the host's interface"), NULL);
         return false;
     }
     return true;
@@ -439,10 +459,11 @@ static void warn_of_waiting(struct doc *doc)
         if (r->standing != CHANGE_PENDING || r->type != OP_PUT || r->object == doc->taken)
             continue;
         struct err *w = errs_add(&doc->d->warnings);
-        err_set(w, ERR_BUSY,
-            what("%s has an edit that waits for its claims", object_title(doc->live, title)),
-            why("change %.8s is not decided yet; this one takes its place", ID_TEXT(&r->change)),
-            fix("what it asked for: karctl history show %.8s", ID_TEXT(&r->change)));
+        err_set(w, ERR_BUSY, what("%s has a pending edit", object_title(doc->live, title)),
+            why("change %.8s still waits for the quorum, and this change replaces it",
+                ID_TEXT(&r->change)),
+            offer(fix("review the pending change before you replace it"),
+                action_call(NULL, "history.show", "change", what("%.8s", ID_TEXT(&r->change)))));
         err_at(w, "/docs/%zu", doc->index);
     }
 }
@@ -518,7 +539,7 @@ static void doc_prune(const struct doc *doc, const struct map *named)
     const struct object *o;
     if (!doc->source)
         doc_refuse(doc, "/source", ERR_FIELD_MISSING, what("prune needs a source"),
-            why("it deletes what that source no longer names"), NULL);
+            why("prune deletes the objects that a source no longer lists"), NULL);
     for (size_t i = 0; doc->source && (o = intent_each(doc->a->intent, -1, &i));) {
         struct doc gone = *doc;
         if (!o->source || strcmp(o->source, doc->source) != 0 || schema_kinds[o->kind].is_managed ||

@@ -31,6 +31,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/ifname.h"
+#include "schema/action.h"
 
 struct value *operation_to_value(const struct kop *op, const struct intent *in)
 {
@@ -177,7 +178,8 @@ static void warn_disruptive(
         struct err *w = errs_add(&d->warnings);
         err_set(w, ERR_CONFIRM_NEEDED, what("%s is interrupted", object_title(o, title)),
             why("%s: %s", kop_format(op, text), op->reason),
-            fix("say --yes when its traffic may stop for a moment"));
+            offer(fix("continue if a short interruption of its traffic is acceptable"),
+                action_repeat("yes")));
         err_at(w, "/docs/%zu", (size_t)doc - 1);
     }
     map_done(&docs);

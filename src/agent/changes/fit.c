@@ -88,10 +88,12 @@ static void check_loss(
             continue;
         prefix_format(&lost->prefix, text);
         refuse(a, d, &op->object,
-            what("MTU %u takes IPv6 off %s on %s", (unsigned)netlink_uint(op->link, NA_MTU),
+            what("MTU %u disables IPv6 on %s of %s", (unsigned)netlink_uint(op->link, NA_MTU),
                 l->name, a->node),
-            why("another program gave it %s, and IPv6 needs an MTU of %d", text, IPV6_MTU_MIN),
-            fix("choose at least %d, or take that off first: ip address delete %s dev %s",
+            why("another program configured the address %s, and IPv6 needs an MTU of at least %d",
+                text, IPV6_MTU_MIN),
+            fix("choose an MTU of at least %d, or remove the address first: ip address delete %s "
+                "dev %s",
                 IPV6_MTU_MIN, text, l->name));
     }
 }

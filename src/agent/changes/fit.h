@@ -1,9 +1,8 @@
-/* fit.h: whether addresses fit the MTUs that a draft leaves on this host.
+/* fit.h: checks that addresses are compatible with the MTUs that a draft sets on this host.
  *
- * An MTU below 1280 takes IPv6 off an interface, with the addresses that other programs gave to it,
- * and raising it does not bring those back. The MTU of an interface is also that of the VLANs on
- * it, and a bridge has the least of its ports: only the rendered state tells how far one reaches.
- */
+ * An MTU below 1280 disables IPv6 on an interface and removes the addresses that other programs
+ * configured; raising it does not restore them. VLANs inherit the MTU of their parent, and a bridge
+ * has the smallest of its ports, so the check uses the rendered state. */
 #ifndef KAR_AGENT_CHANGES_FIT_H
 #define KAR_AGENT_CHANGES_FIT_H
 

@@ -67,7 +67,8 @@ void guard_hears(struct agent *a, const struct agent_event *ev)
         converge_hold(a, true);
         enter(a, GUARD_ASKING, 0, 0);
     } else {
-        agent_log(a, LOG_INFO, "no neighbour is known: the risky change is applied unguarded");
+        agent_log(a, LOG_INFO,
+            "no neighbour is known: applying the risky change without a connectivity check");
     }
     guard_plan_done(&p);
 }
@@ -93,7 +94,8 @@ static void ask_before(struct agent *a)
     }
     guard_witnesses_confirm(a, &g->witnesses);
     if (g->witnesses.n == 0) {
-        agent_log(a, LOG_NOTE, "no neighbour answers: the risky change is applied unguarded");
+        agent_log(a, LOG_NOTE,
+            "no neighbour answers: applying the risky change without a connectivity check");
         finish(a, NULL, NULL);
         return;
     }

@@ -1,11 +1,11 @@
 /* guard.h: the automatic rollback of a change that cuts this node off (docs/rollback.md).
  *
  *   IDLE ── risky plan ──► ASKING ──► APPLYING ── kernel at rest ──► VERIFYING
- *    ▲                       │ nobody answers                          │ │
- *    ├───────────────────────┘                  every class answers    │ │ time is up: roll back
+ *    ▲                       │ no answer                               │ │
+ *    ├───────────────────────┘                  every class answers    │ │ timeout: roll back
  *    └─────────────────────────────────────────────────────────────────┴─┘
  *
- * The plan is held back only while ASKING. Another risky plan joins the trial and restarts it. */
+ * The plan is delayed only while ASKING. Another risky plan joins the check and restarts it. */
 #ifndef KAR_AGENT_CHANGES_GUARD_H
 #define KAR_AGENT_CHANGES_GUARD_H
 

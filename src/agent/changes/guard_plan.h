@@ -1,4 +1,5 @@
-/* guard_plan.h: whether a plan needs a trial (changes/guard.h), of which objects, and how long. */
+/* guard_plan.h: decides whether a plan needs a connectivity check (changes/guard.h), for which
+ * objects, and for how long. */
 #ifndef KAR_AGENT_CHANGES_GUARD_PLAN_H
 #define KAR_AGENT_CHANGES_GUARD_PLAN_H
 

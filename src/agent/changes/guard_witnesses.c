@@ -377,7 +377,7 @@ static void explain(
 {
     static const char *const nouns[] = {
         [CLASS_GATEWAY] = "its gateway",
-        [CLASS_MEMBER] = "the other members",
+        [CLASS_MEMBER] = "the other nodes",
         [CLASS_NEIGHBOUR] = "its recent neighbours",
         [CLASS_REMOTE] = "the hosts behind its gateway",
     };

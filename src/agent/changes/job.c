@@ -30,6 +30,7 @@
 #include "base/point.h"
 #include "base/yield.h"
 #include "intent/vale.h"
+#include "schema/action.h"
 
 /* udhcpc(8) sends a request three times, three seconds apart. */
 enum { JOB_LEASE_MS = 10000 };
@@ -144,8 +145,9 @@ static void fail_unconfirmed(struct agent *a, struct job *j, const struct err *f
     const struct errs *w = &j->draft.warnings;
     struct err e;
     err_set(&e, ERR_CONFIRM_NEEDED,
-        what("%zu warning%s before this is done", w->n + w->dropped, w->n == 1 ? "" : "s"),
-        why("%s", first->what), fix("read the warnings, then say --yes"));
+        what("the change has %zu warning%s to accept", w->n + w->dropped, w->n == 1 ? "" : "s"),
+        why("%s", first->what),
+        offer(fix("review the warnings before you continue"), action_repeat("yes")));
     job_fail_one(a, j, &e);
 }
 
@@ -195,9 +197,12 @@ static int job_draft(struct agent *a, struct job *j)
 static void fail_moved(struct agent *a, struct job *j)
 {
     struct err e;
-    err_set(&e, ERR_BUSY, what("others changed the same objects while nodes checked this change"),
-        why("%d times over", JOB_ROUNDS_MAX),
-        fix("look at what they made of them, then try again"));
+    err_set(&e, ERR_BUSY,
+        what("the same objects were edited while the nodes were validating this change"),
+        why("validation was restarted %d times", JOB_ROUNDS_MAX),
+        offer(fix("review the recent changes, then try again"),
+            action_call(NULL, "history.list", NULL, NULL)));
+    err_detail(&e, "concurrent-edit");
     job_fail_one(a, j, &e);
 }
 
@@ -329,7 +334,7 @@ static bool jobs_full(const struct agent *a, const struct agent_sink *sink)
     if (a->jobs->n < AGENT_JOBS_MAX)
         return false;
     struct err e;
-    err_set(&e, ERR_BUSY, what("%d changes are under way already", AGENT_JOBS_MAX), NULL,
+    err_set(&e, ERR_BUSY, what("%d changes are already in progress", AGENT_JOBS_MAX), NULL,
         fix("try again in a moment"));
     sink_fail(sink, &e);
     return true;
@@ -673,13 +678,13 @@ void jobs_done(struct agent *a)
         if (j->state == JOB_WITHDRAWING)
             e = j->refused;
         else if (j->state == JOB_CONVERGING)
-            err_set(&e, ERR_UNREACHABLE, what("the agent stops"),
-                why("change %.8s is stored; the next start goes on with it",
+            err_set(&e, ERR_UNREACHABLE, what("the agent is shutting down"),
+                why("change %.8s is stored, and is applied when the agent starts again",
                     ID_TEXT(&j->draft.change->id)),
                 NULL);
         else
-            err_set(&e, ERR_UNREACHABLE, what("the agent stops"), why("nothing was changed"),
-                fix("try again when it runs"));
+            err_set(&e, ERR_UNREACHABLE, what("the agent is shutting down"),
+                why("nothing was changed"), fix("try again when the agent is running"));
         job_fail_one(a, j, &e);
     }
     free(a->jobs->v);

@@ -1,14 +1,13 @@
-/* job.h: changes under way, from the request to the answer.
+/* job.h: changes in progress, from the request to the reply.
  *
- *   QUEUED ──► (draft) ──► CHECKING ──────► (draft again?) ──► COMMITTING ──► CONVERGING ──►
- * answered └─ refused ─► answered  └─ refused, planned ─► answered    └─ not durable ─► answered
+ *   QUEUED ──► CHECKING ──► COMMITTING ──► CONVERGING ──► reply
  *
- * Another node's question how far one of its changes is here is a job too: AWAITING the change,
- * then CONVERGING.
+ * A rejection, a dry run or a failed write ends a job early. Another node's request for the
+ * progress of its change is also a job: AWAITING the change, then CONVERGING.
  *
- * One change at a time is drafted and committed, so that each is judged against all before it; any
- * number are checked by other nodes (changes/preflight.h) or converge. Those that touch no other
- * node keep the order in which they came. */
+ * Changes are drafted and committed one at a time, so each is validated against all earlier ones.
+ * Any number can be in preflight on other nodes (changes/preflight.h) or converging. Changes that
+ * affect no other node keep their order of arrival. */
 #ifndef KAR_AGENT_CHANGES_JOB_H
 #define KAR_AGENT_CHANGES_JOB_H
 

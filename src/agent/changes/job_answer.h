@@ -1,4 +1,4 @@
-/* job_answer.h: the values that answer a job, as docs/api.md describes them. */
+/* job_answer.h: builds the reply to a job, as docs/api.md describes it. */
 #ifndef KAR_AGENT_CHANGES_JOB_ANSWER_H
 #define KAR_AGENT_CHANGES_JOB_ANSWER_H
 

@@ -1,4 +1,4 @@
-/* job_end.h: the life of one job, from who asked to its one answer; for changes/job.c. */
+/* job_end.h: creates a job, changes its state and sends its one reply; for changes/job.c. */
 #ifndef KAR_AGENT_CHANGES_JOB_END_H
 #define KAR_AGENT_CHANGES_JOB_END_H
 

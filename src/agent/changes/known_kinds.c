@@ -142,7 +142,7 @@ static void check_fields(const struct agent *a, struct draft *d, size_t op)
         err_set(e, ERR_FIELD_UNKNOWN,
             what("%s does not support %s%s", m->name, f.text ? "" : "the field ",
                 f.text ? f.text : f.field),
-            why("its version of kar is older than 0.3, and would not apply it"),
+            why("its version of kar is older than 0.3 and would not apply the setting"),
             fix("upgrade kar on %s, then repeat the change", m->name));
         err_at(e, "/docs/%zu/spec/%s", d->doc_of_op[op], f.field);
         return;
@@ -162,10 +162,11 @@ void known_kinds_check(const struct agent *a, struct draft *d)
         const char *kind = schema_kinds[op->object->kind].name;
         const char *version = value_get_text(m->fact, "version");
         struct err *e = errs_add(&d->errs);
-        err_set(e, ERR_KIND_UNKNOWN, what("%s does not know the kind %s", m->name, kind),
-            why("its version %.32s of kar is older, and it would take no more changes from here",
+        err_set(e, ERR_KIND_UNKNOWN, what("%s does not support the kind %s", m->name, kind),
+            why("it runs the older version %.32s of kar, and would stop accepting changes from "
+                "this node",
                 version ? version : "?"),
-            fix("upgrade kar on %s, then do this again", m->name));
+            fix("upgrade kar on %s, then repeat the change", m->name));
         err_at(e, "/docs/%zu", d->doc_of_op[i]);
     }
 }

@@ -1,4 +1,4 @@
-/* known_kinds.h: whether all members know the kinds of objects that a change makes. */
+/* known_kinds.h: rejects kinds and fields that a node of an older version does not support. */
 #ifndef KAR_AGENT_CHANGES_KNOWN_KINDS_H
 #define KAR_AGENT_CHANGES_KNOWN_KINDS_H
 

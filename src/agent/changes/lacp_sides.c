@@ -3,6 +3,7 @@
 
 #include "agent/converge/lacp_ends.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 int lacp_sides_check(const struct agent *a, struct draft *d)
 {
@@ -17,11 +18,10 @@ int lacp_sides_check(const struct agent *a, struct draft *d)
             continue;
         struct err *e = errs_add(&d->errs);
         r = err_set(e, ERR_FIELD_CONFLICT, what("%s on %s cannot be passive", TITLE_OF(o), a->node),
-            why("its cables lead to %s on %s, which is passive, too: no end would begin to speak "
-                "LACP",
+            why("the bond is connected to %s on %s, which is also passive, so neither side would "
+                "start LACP",
                 TITLE_OF(other), far.node),
-            fix("leave one of them active: karctl bond set %s --lacp active",
-                NAME_OF(d->after, other)));
+            offer(fix("keep one of the two bonds active"), action_show(other)));
         err_at(e, "/docs/%zu/spec/lacp", d->doc_of_op[i]);
     }
     return r;

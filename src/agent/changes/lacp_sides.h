@@ -1,4 +1,4 @@
-/* lacp_sides.h: two ends that only answer never begin to speak LACP. */
+/* lacp_sides.h: rejects a change that would make both sides of an LACP link passive. */
 #ifndef KAR_AGENT_CHANGES_LACP_SIDES_H
 #define KAR_AGENT_CHANGES_LACP_SIDES_H
 

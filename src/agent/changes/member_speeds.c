@@ -6,6 +6,7 @@
 #include "agent/state.h"
 #include "intent/words.h"
 #include "netcfg/host/nic.h"
+#include "schema/action.h"
 
 static bool differ(const struct nic *x, const struct nic *y)
 {
@@ -27,10 +28,10 @@ static void warn(const struct agent *a, struct draft *d, size_t op, const struct
         what("%s and %s of %s differ in %s", x->name, y->name, TITLE_OF(d->change->ops[op].object),
             speed ? "speed" : "duplex"),
         netlink_has(bond, NA_BOND_LACP_RATE)
-            ? why("they have %s, and LACP uses only those that are alike", is.s)
-            : why("they have %s, and are used as if they were alike", is.s),
-        fix("set both ends of their cables alike, or choose others: karctl nic list --node %s",
-            a->node));
+            ? why("the members have %s, and LACP aggregates only links that match", is.s)
+            : why("the members have %s, but the bond treats them as equal", is.s),
+        offer(fix("configure the same speed and duplex on both links, or choose other members"),
+            action_nics(a->node)));
     err_at(w, "/docs/%zu/spec/members", d->doc_of_op[op]);
 }
 

@@ -1,4 +1,4 @@
-/* member_speeds.h: members of a bond that are not alike. */
+/* member_speeds.h: warns of bond members that differ in speed or duplex. */
 #ifndef KAR_AGENT_CHANGES_MEMBER_SPEEDS_H
 #define KAR_AGENT_CHANGES_MEMBER_SPEEDS_H
 

@@ -12,9 +12,8 @@ enum { ETHERNET_MTU = 1500 }; /* with which a guest begins that nobody tells bet
 static const char *how_to_tell(uint64_t mtu, struct err_text *text)
 {
     return err_text_format(text,
-        "tell the guest: host_mtu=%u (QEMU), <mtu size='%u'/> "
-        "(libvirt), DHCP option 26, or in it: "
-        "ip link set eth0 mtu %u",
+        "set the guest's MTU: host_mtu=%u (QEMU), <mtu size='%u'/> (libvirt), DHCP option 26, or "
+        "inside the guest: ip link set eth0 mtu %u",
         (unsigned)mtu, (unsigned)mtu, (unsigned)mtu);
 }
 
@@ -70,11 +69,11 @@ void mtu_doctor(const struct agent *a, const struct netstate *actual, struct che
     if (least)
         checks_add(ret, "guests: MTU", CHECK_WARN,
             what("large packets of %s may be lost", words_text(&names)),
-            why("their switch carries %u bytes, and they were not told", (unsigned)least),
+            why("the switch has MTU %u, and these guests use a larger one", (unsigned)least),
             fix("%s", how_to_tell(least, &text)));
     else if (guests)
-        checks_add(ret, "guests: MTU", CHECK_OK,
-            what("no guest sends more than its switch carries"), NULL, NULL);
+        checks_add(ret, "guests: MTU", CHECK_OK, what("no guest's MTU exceeds that of its switch"),
+            NULL, NULL);
 }
 
 /* --- ports to come ---------------------------------------------------------------------------- */
@@ -106,9 +105,10 @@ struct value *mtu_notes(const struct plan *plan, const struct netstate *desired)
         return NULL;
     struct value *list = value_list(), *note = value_add(list, value_map());
     value_set_text(note, "what",
-        what("the guest of %s may send %u bytes at most", words_text(&names), (unsigned)least));
+        what("the guest of %s needs an MTU of at most %u", words_text(&names), (unsigned)least));
     value_set_text(note, "why",
-        why("its switch carries no more; a guest begins with %d, and its large packets are lost",
+        why("that is the MTU of its switch; with the default of %d, the guest's large packets are "
+            "lost",
             ETHERNET_MTU));
     value_set_text(note, "fix", how_to_tell(least, &text));
     return list;

@@ -1,9 +1,8 @@
-/* mtu.h: guests that send larger packets than their switch carries.
+/* mtu.h: warns of guests whose MTU exceeds that of their switch.
  *
- * A switch on a tunnel carries less than Ethernet's 1500 bytes. Small packets of such a guest
- * arrive, large ones are lost without a word: a transfer begins and hangs. Nothing on the way is a
- * router that could answer (only a VXLAN device answers, to segments that the guest left to its
- * host to cut), so the guest has to know. */
+ * An overlay's switch usually has an MTU below 1500. The large packets of such a guest are dropped
+ * silently, so transfers start and then hang. There is no router on the path to send an ICMP error
+ * (a VXLAN device does so only for offloaded segments), so the guest's MTU has to be set. */
 #ifndef KAR_AGENT_CHANGES_MTU_H
 #define KAR_AGENT_CHANGES_MTU_H
 

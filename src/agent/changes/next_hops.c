@@ -3,6 +3,7 @@
 
 #include "intent/addresses.h"
 #include "intent/words.h"
+#include "schema/action.h"
 #include "schema/hop.h"
 
 /* Whether an object is going to provide the subnet: it has an address there that is not set yet, or
@@ -45,10 +46,11 @@ static void refuse(struct draft *d, const char *node, size_t op, const struct ip
     err_set(e, ERR_FIELD_CONFLICT,
         what("next hop %s of %s is on no subnet of %s", ip, TITLE_OF(d->change->ops[op].object),
             node),
-        why("no interface of %s has an address in a subnet that contains it", node),
-        fix("name a next hop in one of its subnets, or write %s%%INTERFACE if it is on that link; "
-            "--force stores the route until such an address exists",
-            ip));
+        why("no interface of %s has an address in a subnet that contains the next hop", node),
+        offer(fix("choose a next hop in one of the node's subnets, or write %s%%INTERFACE if it is "
+                  "on that link; a forced route is stored and waits for such a subnet",
+                  ip),
+            action_repeat("force")));
     err_at(e, "/docs/%zu/spec/via", d->doc_of_op[op]);
 }
 

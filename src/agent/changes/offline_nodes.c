@@ -9,6 +9,7 @@
 #include "agent/members.h"
 #include "intent/ends.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 /* How long ago it was heard; false: not since this agent started. */
 static bool heard_ago(const struct agent *a, const char *node, time_ms *ret_ms)
@@ -39,11 +40,14 @@ void presence_why(const struct agent *a, const char *node, struct err *ret)
     if (heard_ago(a, node, &ms)) {
         ago_text(ms, &ago);
         err_set(ret, ERR_UNREACHABLE, what("unreachable for %s, will apply when it returns", ago.s),
-            NULL, fix("karctl node list shows who is reached"));
+            NULL,
+            offer(fix("check that %s is up and that kard is running on it", node),
+                action_list(KIND_NODE, NULL)));
     } else {
         err_set(ret, ERR_UNREACHABLE, what("not reached yet, will apply when it returns"),
-            why("%s was not heard of since this agent started", node),
-            fix("karctl node list shows who is reached"));
+            why("%s has not responded since this agent started", node),
+            offer(fix("check that %s is up and that kard is running on it", node),
+                action_list(KIND_NODE, NULL)));
     }
 }
 
@@ -58,11 +62,13 @@ static void refuse_end(
     struct err *e = errs_add(&d->errs);
     if (heard)
         ago_text(ms, &ago);
-    err_set(e, ERR_NODE_OFFLINE, what("%s is offline, an end of %s", node, TITLE_OF(o)),
-        heard ? why("it was last heard of %s ago, and a tunnel between two nodes needs both", ago.s)
-              : why("it was not heard of since this agent started, and a tunnel between two nodes "
-                    "needs both"),
-        fix("create it when %s is back (karctl node list), or name other nodes", node));
+    err_set(e, ERR_NODE_OFFLINE, what("%s, an endpoint of %s, is offline", node, TITLE_OF(o)),
+        heard ? why("the node last responded %s ago, and a tunnel between two nodes needs both",
+                    ago.s)
+              : why("the node has not responded since this agent started, and a tunnel between two "
+                    "nodes needs both"),
+        offer(fix("create the overlay when %s is back, or choose other nodes", node),
+            action_list(KIND_NODE, NULL)));
     err_at(e, "/docs/%zu", d->doc_of_op[op]);
 }
 
@@ -93,10 +99,10 @@ static void judge_mesh(const struct agent *a, struct draft *d, size_t op, const 
     if (n == 0)
         return;
     struct err *w = errs_add(&d->warnings);
-    err_set(w, ERR_NODE_OFFLINE, what("%s begins without %s", TITLE_OF(o), words_text(&who)),
-        why("%s not reached now", n == 1 ? "it is" : "they are"),
-        fix("karctl node list shows who is reached; %s when %s", n == 1 ? "it joins" : "they join",
-            n == 1 ? "it returns" : "they return"));
+    err_set(w, ERR_NODE_OFFLINE, what("%s starts without %s", TITLE_OF(o), words_text(&who)),
+        why("%s unreachable", n == 1 ? "the node is" : "the nodes are"),
+        offer(fix("no action is needed: a node joins the overlay when it returns"),
+            action_list(KIND_NODE, NULL)));
     err_at(w, "/docs/%zu", d->doc_of_op[op]);
 }
 

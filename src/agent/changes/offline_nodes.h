@@ -1,4 +1,4 @@
-/* offline_nodes.h: nodes that are away: who is reached, and what that means for a change. */
+/* offline_nodes.h: what a change may do while nodes that it affects are unreachable. */
 #ifndef KAR_AGENT_CHANGES_OFFLINE_NODES_H
 #define KAR_AGENT_CHANGES_OFFLINE_NODES_H
 

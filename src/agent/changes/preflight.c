@@ -15,6 +15,7 @@
 #include "agent/changes/offline_nodes.h"
 #include "agent/compaction.h"
 #include "agent/confirmation.h"
+#include "agent/converge/remedies.h"
 #include "agent/elsewhere.h"
 #include "agent/peers/call.h"
 #include "agent/reply.h"
@@ -22,6 +23,7 @@
 #include "base/base64.h"
 #include "base/mem.h"
 #include "base/point.h"
+#include "schema/action.h"
 
 enum asked_state {
     ASKED_TO_ASK,
@@ -90,6 +92,7 @@ static void take_errs(struct asked_node *c, const struct value *list, struct err
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < ERRS_MAX; i++) {
         struct err *e = errs_add(ret);
         err_from_value(list->v[i], e);
+        err_node(e, c->name);
         fix_elsewhere(e, c->name);
         if (!text_names(e->what, c->name) && !text_names(e->why, c->name))
             err_prefix(e, "%s", c->name);
@@ -298,17 +301,20 @@ static void errs_merge(struct errs *to, const struct errs *from)
 static void warn_unchecked(struct draft *d, const struct asked_node *c)
 {
     struct err *w = errs_add(&d->warnings);
-    err_set(w, c->reason.code, what("%s did not check this change", c->name),
-        why("%s", c->reason.what), fix("see what becomes of it there: karctl status"));
+    err_set(w, c->reason.code, what("%s did not validate this change", c->name),
+        why("%s", c->reason.what),
+        offer(fix("check the result on %s afterwards", c->name), remedy_status()));
 }
 
 /* A node that misses a confirmation puts the change back for all. */
 static void refuse_confirmation(struct draft *d, const struct asked_node *c)
 {
     err_set(errs_add(&d->errs), ERR_UNREACHABLE,
-        what("%s cannot be told: the change may have cut it off", c->name),
-        why("%s; it puts the change back when its time runs out", c->reason.what),
-        fix("wait for that; if %s is down for another reason: karctl confirm --force", c->name));
+        what("%s is unreachable: the change may have cut it off", c->name),
+        why("%s; the node rolls the change back when its timer expires", c->reason.what),
+        offer(fix("wait for the rollback, or override this check if %s is down for another reason",
+                  c->name),
+            action_repeat("force")));
 }
 
 static void judge_guests(struct agent *a, struct job *j)

@@ -1,14 +1,14 @@
-/* preflight.h: every node that a change touches judges it against its live kernel before it is
+/* preflight.h: every node that a change affects validates it against its live kernel before it is
  * accepted anywhere.
  *
- *   asker                                          each touched node that is reached
- *   draft ──► change.check {change, force, … } ──► known here? ──► forks ──► check_node_start
+ *   origin                                         each affected node that is reachable
+ *   draft ──► change.check {change, force, … } ──► up to date? ──► forks ──► check_node_start
  *     └─► check_node_start (here)                                                 │
  *   errors, warnings, operations of all ◄──────── {node, errors, warnings} ◄──────┘
  *
- * Nothing is stored or locked meanwhile, so other changes go on; a draft that the intent moved away
- * from is made anew before it is committed (changes/job.c). Who is away or silent is `waiting`;
- * how long one question takes at most is gossip/call.h's. */
+ * Nothing is stored or locked meanwhile, so other changes proceed. If the intent has changed, the
+ * draft is rebuilt before it is committed (changes/job.c). A node that is unreachable or does not
+ * respond is `waiting`; gossip/call.h has the timeout. */
 #ifndef KAR_AGENT_CHANGES_PREFLIGHT_H
 #define KAR_AGENT_CHANGES_PREFLIGHT_H
 

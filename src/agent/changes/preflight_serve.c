@@ -124,10 +124,11 @@ static int parse_change(const struct value *texts, struct change **ret, struct e
     for (size_t i = 0; r == 0 && i < texts->n; i++) {
         if (!value_is(texts->v[i], VALUE_TEXT) ||
             base64_decode(texts->v[i]->s, texts->v[i]->s_n, &bytes) < 0)
-            r = err_set(e, ERR_SYNTAX, what("a part of the change is no base64"), NULL, NULL);
+            r = err_set(
+                e, ERR_SYNTAX, what("a part of the change is not valid base64"), NULL, NULL);
         else if (bytes.n > CHANGE_BYTES_MAX)
             r = err_set(e, ERR_LIMIT,
-                what("the change has more than %d MiB", CHANGE_BYTES_MAX >> 20), NULL, NULL);
+                what("the change is larger than %d MiB", CHANGE_BYTES_MAX >> 20), NULL, NULL);
     }
     if (r == 0)
         r = change_decode(bytes.p, bytes.n, ret, e);
@@ -141,7 +142,7 @@ static int parse_recent(const struct value *list, struct served_check *x, struct
         change_id *id = &x->recent[x->recent_n++];
         if (!value_is(list->v[i], VALUE_TEXT) ||
             hex_decode(list->v[i]->s, id->b, sizeof(id->b)) < 0)
-            return err_set(e, ERR_SYNTAX, what("recent has something that is no id"), NULL, NULL);
+            return err_set(e, ERR_SYNTAX, what("recent contains an invalid change ID"), NULL, NULL);
     }
     return 0;
 }
@@ -152,7 +153,8 @@ static int may_ask(
 {
     if (ID_EQ(&c->origin, ask->from) && ID_EQ(&c->cluster, &a->identity.cluster))
         return 0;
-    return err_set(e, ERR_DENIED, what("this change is not of who asks about it"), NULL, NULL);
+    return err_set(
+        e, ERR_DENIED, what("only the origin of a change may request its validation"), NULL, NULL);
 }
 
 struct agent_task *agent_change_check(
@@ -164,8 +166,9 @@ struct agent_task *agent_change_check(
     struct err e = {0};
     int r = agent_is_member(a, &e);
     if (r == 0 && g->served_n >= CHECK_SERVED_MAX)
-        r = err_set(&e, ERR_BUSY, what("%s checks %d changes already", a->node, CHECK_SERVED_MAX),
-            NULL, fix("try again in a moment"));
+        r = err_set(&e, ERR_BUSY,
+            what("%s is already validating %d changes", a->node, CHECK_SERVED_MAX), NULL,
+            fix("try again in a moment"));
     if (r == 0)
         r = parse_recent(ask->recent, x, &e);
     if (r == 0)
@@ -228,8 +231,9 @@ static void judge(struct agent *a, struct served_check *x)
     struct err e;
     if (!x->known) {
         struct deferred_reply *deferred_reply = x->deferred_reply;
-        err_set(&e, ERR_BUSY, what("%s does not know yet what was changed before", a->node),
-            why("it waited %d s for it", CHECK_KNOWN_MS / 1000), fix("try again in a moment"));
+        err_set(&e, ERR_BUSY, what("%s has not received the preceding changes yet", a->node),
+            why("the node waited %d s for them", CHECK_KNOWN_MS / 1000),
+            fix("try again in a moment"));
         served_free(x);
         deferred_reply_fail(deferred_reply, &e);
         return;

@@ -137,9 +137,10 @@ static int skip_unknown(const struct agent *a, const struct confirmation *x,
     void *made;
     if (edits->n && !partial)
         return err_set(e, ERR_BUSY,
-            what("%s does not know what change %.8s replaced", a->node, ID_TEXT(&x->change)),
-            why("an earlier change has not arrived here"),
-            fix("on another node: karctl rollback %.8s", ID_TEXT(&x->change)));
+            what("%s does not have the versions that change %.8s replaced", a->node,
+                ID_TEXT(&x->change)),
+            why("an earlier change has not reached this node"),
+            fix("roll back change %.8s from another node", ID_TEXT(&x->change)));
     for (size_t i = 0; ret_skipped && map_each(edits, &i, NULL, NULL, &made);)
         words_add(ret_skipped, TITLE_OF(((const struct op *)made)->object));
     return 0;

@@ -1,7 +1,7 @@
-/* put_back.h: the operations that restore what an unconfirmed change replaced.
+/* put_back.h: the operations that roll back an unconfirmed change.
  *
- * Unlike an undo they need no other node, and a deleted object comes back under its old id: nodes
- * that put the same change back without hearing each other restore the same objects. */
+ * Unlike an undo they need no other node, and a deleted object is restored with its old ID. Nodes
+ * that roll back the same change during a partition therefore restore the same objects. */
 #ifndef KAR_AGENT_CHANGES_PUT_BACK_H
 #define KAR_AGENT_CHANGES_PUT_BACK_H
 

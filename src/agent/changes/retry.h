@@ -1,4 +1,5 @@
-/* retry.h: the method node.retry: applies what this node has rolled back, and tells the risks. */
+/* retry.h: the method node.retry: reapplies what this node has rolled back, and reports the risks.
+ */
 #ifndef KAR_AGENT_CHANGES_RETRY_H
 #define KAR_AGENT_CHANGES_RETRY_H
 

@@ -212,9 +212,9 @@ static struct value *find(const struct agent *a, const struct draft *d, struct s
     touch_planned(s, a->intent, d->after);
     if (s->touched.n || s->reroutes) {
         report(s, "management", management(s, &d->warnings), "the management interface");
-        report(s, "ssh", ssh(s, a), "the way of an SSH session");
+        report(s, "ssh", ssh(s, a), "the path of an SSH session");
         report(s, "default-route", default_route(s), "the default route");
-        report(s, "cluster", cluster(s, a), "the way to other nodes");
+        report(s, "cluster", cluster(s, a), "the path to other nodes");
     }
     map_done(&s->touched);
     return s->found;

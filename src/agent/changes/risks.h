@@ -1,5 +1,5 @@
-/* risks.h: whether a plan touches the ways into this host: the management interface, SSH sessions,
- * the default route, the way to other nodes. */
+/* risks.h: detects whether a plan affects access to this host: the management interface, SSH
+ * sessions, the default route, or the path to other nodes. */
 #ifndef KAR_AGENT_CHANGES_RISKS_H
 #define KAR_AGENT_CHANGES_RISKS_H
 

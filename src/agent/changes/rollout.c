@@ -101,7 +101,7 @@ static void other_fail(void *ctx, const struct errs *errs, const struct errs *wa
     if (e.code == ERR_UNREACHABLE ||
         e.code == ERR_TIMEOUT) /* what it will do is known all the same */
         err_set(&e, errs->v[0].code, what("%s", errs->v[0].what), why("%s", errs->v[0].why),
-            fix("it applies the change when it returns"));
+            fix("no action is needed: the node applies the change when it returns"));
     other_away(o, &e);
     job_look(a, o->job);
 }
@@ -184,8 +184,8 @@ struct agent_task *agent_change_state(
     change_id id;
     int r = agent_is_member(a, &e);
     if (r == 0 && hex_decode(change, id.b, sizeof(id.b)) < 0) {
-        r = err_set(&e, ERR_SYNTAX, what("%.16s is no id of a change", change),
-            why("it has %d hexadecimal digits", 2 * HASH_BYTES), NULL);
+        r = err_set(&e, ERR_SYNTAX, what("%.16s is not a valid change ID", change),
+            why("a change ID has %d hexadecimal digits", 2 * HASH_BYTES), NULL);
         err_at(&e, "/change");
     }
     return r < 0 ? sink_fail(sink, &e) : job_await(a, &id, timeout_ms, sink);

@@ -1,4 +1,4 @@
-/* rollout.h: a change on the nodes that it touches: each is asked until it has made it so. */
+/* rollout.h: polls each node that a change affects until it has applied the change. */
 #ifndef KAR_AGENT_CHANGES_ROLLOUT_H
 #define KAR_AGENT_CHANGES_ROLLOUT_H
 

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "agent/state.h"
-#include "intent/command.h"
 #include "intent/words.h"
 #include "netcfg/host/hostrows.h"
+#include "schema/action.h"
 
 enum { SILENT_S = 30 };
 
@@ -37,26 +37,16 @@ static const struct netaddr *moved(
     return NULL;
 }
 
-/* The same in two steps: the uplink first. */
-static const char *way_round(const struct agent *a, const struct object *o, struct err_text *text)
+/* The first of two changes that avoid the outage. The second one enables STP. */
+static struct value *without_stp(const struct agent *a, const struct object *o)
 {
-    struct buf b = BUF_INIT;
-    struct object *without = object_clone(o);
-    value_set(without->spec, "stp", NULL);
-    if (intent_get(a->intent, &o->id)) {
-        buf_printf(&b, "karctl switch set %s --no-stp --uplink ", NAME_OF(a->intent, o));
-        command_value(value_get(o->spec, "uplink"), &b);
-    } else {
-        command_create(without, &b);
-    }
-    if (b.n + strlen(o->name) + 80 < ERR_TEXT_MAX)
-        err_text_format(text, "%s && karctl switch set %s --stp, or accept it with --yes",
-            buf_cstr(&b), o->name);
-    else
-        err_text_format(text, "turn spanning tree on afterwards, or accept it with --yes");
-    object_free(without);
-    buf_done(&b);
-    return text->s;
+    const struct value *uplink = value_get(o->spec, "uplink");
+    if (!uplink)
+        return NULL;
+    struct value *action = intent_get(a->intent, &o->id)
+                               ? action_set("attach-without-stp", o, "uplink", value_clone(uplink))
+                               : action_create("create-without-stp", o);
+    return action_field(action, "stp", value_bool(false));
 }
 
 static void warn(
@@ -64,14 +54,16 @@ static void warn(
 {
     const struct object *o = d->change->ops[op].object;
     char text[IP_TEXT];
-    struct err_text way;
     struct err *w = errs_add(&d->warnings);
     err_set(w, ERR_CONFIRM_NEEDED,
-        what("%s does not answer at %s for %d s", a->node, ip_format(&of->prefix.ip, text),
+        what("%s will be unreachable at %s for %d s", a->node, ip_format(&of->prefix.ip, text),
             SILENT_S),
-        why("%s has spanning tree: %s listens and learns before it carries anything", TITLE_OF(o),
-            uplink),
-        fix("%s", way_round(a, o, &way)));
+        why("%s has STP enabled, so %s goes through the listening and learning states before it "
+            "forwards",
+            TITLE_OF(o), uplink),
+        offer(fix("attach the uplink with STP off and enable STP in a second change, or accept the "
+                  "outage"),
+            without_stp(a, o), action_repeat("yes")));
     err_at(w, "/docs/%zu/spec/stp", d->doc_of_op[op]);
 }
 

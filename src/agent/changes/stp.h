@@ -1,9 +1,9 @@
-/* stp.h: who is silent while spanning tree listens.
+/* stp.h: warns when STP would make the host unreachable for a while.
  *
- * A port that joins a switch with spanning tree carries nothing until it has listened and learned,
- * 15 s each (IEEE 802.1D; the kernel's forward_delay). Where the host's own address comes with the
- * port the host is gone for as long. A port that is in the switch when spanning tree is turned on
- * goes on carrying (br_make_forwarding), which is the way round. */
+ * A port that joins a switch with STP forwards only after the listening and learning states, 15 s
+ * each (IEEE 802.1D; the kernel's forward_delay). If the host's own address moves with the port,
+ * the host is unreachable for that time. A port that is already in the switch when STP is enabled
+ * keeps forwarding (br_make_forwarding), which is the workaround. */
 #ifndef KAR_AGENT_CHANGES_STP_H
 #define KAR_AGENT_CHANGES_STP_H
 

@@ -7,6 +7,7 @@
 #include "intent/words.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/host/hostrows.h"
+#include "schema/action.h"
 
 struct move {
     struct agent *agent;
@@ -47,10 +48,11 @@ static void check_links(const struct move *m)
             refuse_stacked(m, l->name, l->kind_text, false);
         else if (is_tunnel && !m->draft->forced)
             refuse(m, what("%s on %s is bound to %s", l->name, m->agent->node, m->link->name),
-                why("the addresses and routes of %s move to %s, and %s would find none",
+                why("the addresses and routes of %s move to %s, which leaves %s without them",
                     m->link->name, TITLE_OF(m->into), l->name),
-                fix("bind %s to %s afterwards, and accept the interruption with --force", l->name,
-                    m->into->name));
+                offer(fix("override this check to accept the interruption, then bind %s to %s",
+                          l->name, m->into->name),
+                    action_repeat("force")));
     }
 }
 
@@ -75,16 +77,19 @@ static void check_routes(const struct move *m)
     }
     if (immovable != NULL)
         refuse(m,
-            what("the route to %s on %s cannot follow %s", prefix_format(&immovable->dst, text),
+            what("the route to %s on %s cannot move with %s", prefix_format(&immovable->dst, text),
                 m->agent->node, m->link->name),
-            why("one of its next hops is down, or it has more than %d of them or %d bytes of "
+            why("one of its next hops is down, or it has more than %d next hops or %d bytes of "
                 "attributes",
                 MORE_HOPS_MAX + 1, NETMESSAGE_BYTES),
-            fix("add it again on %s afterwards, and accept its loss with --force", m->into->name));
+            offer(
+                fix("override this check to accept the loss of the route, then add it again on %s",
+                    m->into->name),
+                action_repeat("force")));
     if (n > HOSTROWS_MAX)
         refuse(m, what("%s on %s has %zu static routes", m->link->name, m->agent->node, n),
-            why("kar keeps track of at most %d routes that follow an interface", HOSTROWS_MAX),
-            fix("delete them, and add them on %s afterwards", m->into->name));
+            why("kar moves at most %d routes with an interface", HOSTROWS_MAX),
+            fix("delete the routes, and add them on %s afterwards", m->into->name));
 }
 
 static void check_addresses(const struct move *m)
@@ -97,10 +102,10 @@ static void check_addresses(const struct move *m)
             refuse(m,
                 what("the DHCPv6 address %s on %s would expire", ip_format(&a->prefix.ip, text),
                     m->agent->node),
-                why("it moves to %s, where the client on %s cannot renew it", TITLE_OF(m->into),
-                    m->link->name),
-                fix("run the DHCPv6 client on %s afterwards, and proceed with --force",
-                    m->into->name));
+                why("the address moves to %s, where the client on %s cannot renew it",
+                    TITLE_OF(m->into), m->link->name),
+                offer(fix("override this check, then run the DHCPv6 client on %s", m->into->name),
+                    action_repeat("force")));
     }
 }
 
@@ -115,13 +120,15 @@ static void check_dependents(const struct move *m)
         refuse_stacked(m, found.stacked, found.stacked_kind, true);
     if (found.daemon_routes > 0)
         refuse(m,
-            what("%zu %s of a routing daemon on %s cannot follow %s", found.daemon_routes,
+            what("%zu %s of a routing daemon on %s cannot move with %s", found.daemon_routes,
                 found.daemon_routes == 1 ? "route" : "routes", m->agent->node, m->link->name),
-            why("only their daemon can add them on %s; to list them: ip route show table all "
+            why("only the daemon can add its routes on %s; to list them: ip route show table all "
                 "proto %u",
                 TITLE_OF(m->into), found.daemon_protocol),
-            fix("configure the daemon for %s, and accept the interruption with --force",
-                m->into->name));
+            offer(fix("configure the daemon for %s, and override this check to accept the "
+                      "interruption",
+                      m->into->name),
+                action_repeat("force")));
 }
 
 /* The operation of the change that is about this object; ops_n: none. */

@@ -1,5 +1,5 @@
-/* stranded.h: what cannot follow an interface of the host into a switch or bond. A change that
- * would strand something is refused; --force accepts the loss, unless Linux refuses too. */
+/* stranded.h: finds host configuration that cannot move with an interface into a switch or bond.
+ * Such a change is rejected; --force accepts the loss, unless Linux rejects it too. */
 #ifndef KAR_AGENT_CHANGES_STRANDED_H
 #define KAR_AGENT_CHANGES_STRANDED_H
 

@@ -63,7 +63,7 @@ static void describe(
             "behind the other get no replies",
             a, prefix_format(&outer->address->prefix, first), b,
             prefix_format(&inner->address->prefix, second)),
-        fix("use another subnet on one of them, or remove the node's address from one"));
+        fix("use another subnet on one of the interfaces, or remove the node's address from one"));
 }
 
 /* After sorting, the subnets within one follow it directly. Frees the list. */

@@ -3,6 +3,7 @@
 
 #include "agent/root_helper.h"
 #include "netcfg/host/adopt.h"
+#include "schema/action.h"
 
 void taken_links_warn(const struct agent *a, struct draft *d)
 {
@@ -16,9 +17,12 @@ void taken_links_warn(const struct agent *a, struct draft *d)
         struct err *w = errs_add(&d->warnings);
         err_set(w, ERR_CONFIRM_NEEDED,
             what("nothing will configure %s on %s after a reboot", o->name, a->node),
-            why("it was taken over, so the host's network manager leaves it alone"),
-            fix("karctl release on %s gives the interfaces back; --yes deletes it anyway",
-                a->node));
+            why("kar has taken the interface over, so the host's network manager no longer "
+                "configures it"),
+            offer(fix("release the interfaces on %s to return them to the host's network manager, "
+                      "or delete the object anyway",
+                      a->node),
+                action_repeat("yes")));
         err_at(w, "/docs/%zu", d->doc_of_op[i]);
     }
 }

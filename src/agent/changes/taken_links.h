@@ -1,4 +1,4 @@
-/* taken_links.h: a change that leaves an interface which was taken over without any manager. */
+/* taken_links.h: warns of a change that leaves a taken-over interface without any manager. */
 #ifndef KAR_AGENT_CHANGES_TAKEN_LINKS_H
 #define KAR_AGENT_CHANGES_TAKEN_LINKS_H
 

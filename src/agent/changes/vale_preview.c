@@ -7,6 +7,7 @@
 #include "agent/converge/vale.h"
 #include "intent/vale.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 struct preview {
     const struct agent *a;
@@ -34,9 +35,10 @@ static int check_switch(const struct preview *p, const struct vale_item *x, stru
 {
     const struct vale_driver *driver = p->a->opt.vale;
     if (p->wanted.switches.n > VALE_SWITCHES_MAX)
-        return err_set(e, ERR_LIMIT, what("there would be too many vales"),
-            why("a node has at most %d", VALE_SWITCHES_MAX),
-            fix("delete some: karctl vale destroy-unused"));
+        return err_set(e, ERR_LIMIT, what("too many fast switches"),
+            why("a node can have at most %d fast switches", VALE_SWITCHES_MAX),
+            offer(fix("delete fast switches that are not in use"),
+                action_list(KIND_VALE, p->a->node)));
     return driver ? driver->check(driver->ctx, x, e) : 0;
 }
 
@@ -46,14 +48,16 @@ static int check_port(const struct preview *p, const struct vale_item *x, struct
     for (size_t i = 0; i < p->wanted.n; i++)
         n += strcmp(p->wanted.v[i].port.vale, x->port.vale) == 0;
     if (n > VALE_PORTS_MAX || p->wanted.ports.n > VALE_HOST_PORTS_MAX)
-        return err_set(e, ERR_LIMIT, what("there would be too many ports"),
-            why("a vale has at most %d, its parent included, and a node %d", VALE_PORTS_MAX,
-                VALE_HOST_PORTS_MAX),
-            fix("use another vale, or delete one of: karctl port list"));
+        return err_set(e, ERR_LIMIT, what("too many ports"),
+            why("a fast switch can have at most %d ports, including its parent VLAN, and a node at "
+                "most %d",
+                VALE_PORTS_MAX, VALE_HOST_PORTS_MAX),
+            offer(fix("use another fast switch, or delete ports"),
+                action_list(KIND_PORT, p->a->node)));
     if (x->role == VALE_ROLE_PERSISTENT && !vale_layout_find(vale_ordered(p->a), x) &&
         netstate_link(p->after->actual, x->port.name))
         return err_set(e, ERR_NAME_TAKEN, what("the name %s is taken", x->port.name),
-            why("an interface of that name is there"), fix("choose another name"));
+            why("the host already has an interface of that name"), fix("choose another name"));
     return 0;
 }
 
@@ -89,7 +93,7 @@ static const char *sentence_of(enum vale_step step, const struct vale_item *x, s
 static void add_step(void *ctx, enum vale_step step, const struct vale_item *x)
 {
     static const char *const ops[] = {"vale-delete", "vale-create", "vale-set"};
-    static const char *const reasons[] = {"no longer wanted", "missing", "its settings change"};
+    static const char *const reasons[] = {"no longer configured", "missing", "settings changed"};
     struct preview *p = ctx;
     const struct object *o = intent_get(
         step == VALE_REMOVE ? p->a->intent : p->after->in, &x->object);
@@ -99,8 +103,9 @@ static void add_step(void *ctx, enum vale_step step, const struct vale_item *x)
     bool disruptive = step == VALE_REMOVE && interrupts(p, x);
     if (disruptive) {
         err_set(&e, ERR_CONFIRM_NEEDED, what("%s is interrupted", TITLE_OF(o)),
-            why("it is detached and attached again; a guest on a socket has to reconnect"),
-            fix("say --yes when its traffic may stop for a moment"));
+            why("the port is detached and attached again; a guest on a socket has to reconnect"),
+            offer(fix("continue if a short interruption of its traffic is acceptable"),
+                action_repeat("yes")));
         add_finding(p, &p->d->warnings, x, &e);
     }
     if (step != VALE_REMOVE &&

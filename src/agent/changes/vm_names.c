@@ -12,6 +12,7 @@
 #include "base/yield.h"
 #include "intent/words.h"
 #include "netcfg/host/guest.h"
+#include "schema/action.h"
 
 static struct vm *guest_find(const struct guests *g, const object_id *port)
 {
@@ -274,10 +275,12 @@ static void concern_warn(
     err_set(w, ERR_IN_USE,
         what("%s %s %s %s", intent_get(d->after, &was->id) ? "changing" : "deleting", TITLE_OF(was),
             c->isolates ? "isolates" : "touches", concern_names(a, c, &names)),
-        why("another program attached them on %s; this would %s", a->node,
+        why("another program attached these guests on %s; the change would %s", a->node,
             kop_format(c->first, text)),
-        fix("connect them elsewhere first, or accept it with --yes"));
+        offer(fix("move the guests to another switch first, or accept the interruption"),
+            action_repeat("yes")));
     err_at(w, "/docs/%zu", d->doc_of_op[i]);
+    err_detail(w, "affects-vms");
 }
 
 struct value *guests_warn(

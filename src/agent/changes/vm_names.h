@@ -1,9 +1,7 @@
-/* vm_names.h: which virtual machines and containers hang on ports, as the hosts of the ports
- * know it.
+/* vm_names.h: finds the VMs and containers that are attached to ports, for warnings and plans.
  *
- * A warning names the guest that it is about. A port says its owner, or only the host that it
- * stands on can tell (host.h); what rules ask for ports elsewhere is noted, asked there beside the
- * change, and said in the warnings then. */
+ * The name comes from the port's `owner`, or from the port's host (host.h). Names of guests on
+ * other nodes are requested with the preflight, and added to the warnings afterwards. */
 #ifndef KAR_AGENT_CHANGES_VM_NAMES_H
 #define KAR_AGENT_CHANGES_VM_NAMES_H
 

@@ -54,10 +54,10 @@ static int withdraw_make(
         take_back(a, &c->ops[i], d->change);
     change_free(c);
     if (r == 0 && d->change->ops_n == 0)
-        r = err_set(e, ERR_STALE, what("nothing is left of it"), NULL, NULL);
+        r = err_set(e, ERR_STALE, what("the rejected change is already reverted"), NULL, NULL);
     return r < 0 ? r
                  : draft_managed(a, d, w->author,
-                       what("change %.8s was refused and is taken back", ID_TEXT(&w->refused)), e);
+                       what("change %.8s was rejected and is reverted", ID_TEXT(&w->refused)), e);
 }
 
 static void withdrawal_free(void *ctx)
@@ -94,8 +94,9 @@ static void on_fail(void *ctx, const struct errs *errs, const struct errs *warni
     struct withdrawal *w = ctx;
     (void)warnings;
     if (errs->v[0].code != ERR_STALE && !w->agent->closing)
-        agent_log(w->agent, LOG_WARN, "change %.8s was refused and stays in `karctl conflicts`: %s",
-            ID_TEXT(&w->refused), errs->v[0].what);
+        agent_log(w->agent, LOG_WARN,
+            "change %.8s was rejected and remains listed as a conflict: %s", ID_TEXT(&w->refused),
+            errs->v[0].what);
     withdraw_end(w);
 }
 

@@ -1,12 +1,12 @@
-/* withdraw.h: what was refused leaves nothing behind.
+/* withdraw.h: reverts a change that the ledger has rejected.
  *
- * Who waits for a change that the ledger refuses is told that nothing was changed. So that this is
- * true, its objects and edits are taken back before the answer, by a change of the agent's own:
+ * The caller is told that nothing was changed. To make that true, the agent reverts the change with
+ * one of its own before it replies:
  *
- *   CONVERGING ── refused ──► WITHDRAWING ── taken back, durable ──► answered
+ *   CONVERGING ── rejected ──► WITHDRAWING ── reverted, durable ──► reply
  *
- * Where nobody waits any more (asked for while the acceptors were out of reach, or --no-wait) it
- * stays, and `karctl conflicts` shows it: it may be all that is left of somebody's work. */
+ * If no caller is waiting (there was no quorum, or --no-wait), the change stays and is listed as a
+ * conflict, because it may be the only copy of a user's work. */
 #ifndef KAR_AGENT_CHANGES_WITHDRAW_H
 #define KAR_AGENT_CHANGES_WITHDRAW_H
 

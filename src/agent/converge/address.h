@@ -1,4 +1,4 @@
-/* address.h: where other nodes reach this one. */
+/* address.h: the addresses at which other nodes reach this one. */
 #ifndef KAR_AGENT_CONVERGE_ADDRESS_H
 #define KAR_AGENT_CONVERGE_ADDRESS_H
 

@@ -10,9 +10,11 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
+#include "agent/converge/remedies.h"
 #include "agent/members.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 enum { READS_MAX = 256, UNANSWERED_MAX = 4 };
 
@@ -264,8 +266,11 @@ void arp_watch_judge(struct agent *a)
         err_set(&e, ERR_ADDRESS_TAKEN,
             what("another host (%s) on %s also has the address %s", mac, x->link,
                 ip_format(&x->probe.address, ip)),
-            why("both answer ARP requests, so packets for %s may go to the other host", a->node),
-            fix("give one of the two another address; to find the other host: karctl why %s", mac));
+            why("both hosts answer ARP requests, so packets for %s may go to the other host",
+                a->node),
+            offer(fix("give one of the two hosts another address"),
+                remedy_address(a, &x->object, &x->probe.address),
+                action_call(NULL, "why", "what", mac)));
         health_note(a, &x->object, OBJ_NO_CONNECTIVITY, &e);
     }
 }

@@ -276,7 +276,7 @@ static void end(struct agent *a, struct managers *m, struct bootwait *w)
     const char *missing = bootwait_missing(w);
     bootwait_end(w, manager_of_name(a, m, w));
     if (missing == NULL)
-        agent_log(a, LOG_INFO, "%s is configured: the wait is over", w->name);
+        agent_log(a, LOG_INFO, "%s is configured; no longer waiting for it", w->name);
     else
         agent_log(a, LOG_WARN, "stopped waiting for %s: %s is still missing%s", w->name, missing,
             w->fallback[0] || w->fallback[1] ? "; the host keeps requesting an address" : "");

@@ -14,6 +14,7 @@
 #include "intent/ifname.h"
 #include "intent/vale.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 struct finding {
     object_id object;
@@ -150,9 +151,9 @@ static void explain_bond(
                             ? what("min_links is %zu, and %zu of its members are up", least, up)
                             : what("no ARP target answers");
     err_set(e, ERR_NIC_INACTIVE, what("%s has no link on %s: %s", bond->name, node, cause), why_,
-        down.n ? fix("check the cables of %s: karctl nic list --node %s", names, node)
-               : fix("check its members and its monitor: karctl bond show %s --node %s", bond->name,
-                     node));
+        down.n ? offer(fix("check the cables of %s", names), action_nics(node))
+               : offer(fix("check the members and the link monitor of %s", bond->name),
+                     action_nics(node)));
 }
 
 static struct err *finding_add(const struct scan *s, const struct object *o)
@@ -166,18 +167,18 @@ static void cut_off(struct scan *s, const struct object *o, const struct netlink
 {
     const char *node = s->agent->node, *name = root->name;
     bool itself = o->kind == KIND_NIC || strcmp(o->name, name) == 0;
-    const char *why_ = itself ? why("no packets pass through it")
-                              : why("%s depends on it", TITLE_OF(o));
+    const char *why_ = itself ? why("no packets pass through %s", name)
+                              : why("%s depends on %s", TITLE_OF(o), name);
     struct err *e = finding_add(s, o);
     vertex_of(s, root)->is_cause = true;
     if (!netlink_uint(root, NA_UP))
         err_set(e, ERR_NIC_INACTIVE, what("%s is down on %s", name, node), why_,
-            fix("on %s: ip link set %s up", node, name));
+            fix("bring the interface up on %s: ip link set %s up", node, name));
     else if (root->kind == LINK_BOND)
         explain_bond(s, root, why_, e);
     else
         err_set(e, ERR_NIC_INACTIVE, what("%s has no link on %s", name, node), why_,
-            fix("check its cable: karctl nic show %s --node %s", name, node));
+            offer(fix("check the cable and switch port of %s", name), action_nic(name, node)));
 }
 
 /* --- objects ---------------------------------------------------------------------------------- */
@@ -265,10 +266,10 @@ static void scan_blocked(struct scan *s, const struct netlink *l, const struct n
     if (o)
         err_set(finding_add(s, o), ERR_BLOCKED,
             what("STP blocks %s in switch %s on %s", l->name, bridge->name, a->node),
-            why("it closes a loop: another port of the switch leads to the same network"),
-            fix("remove the second path, such as a guest that bridges two of its NICs; the ports: "
-                "karctl switch show %s --node %s",
-                bridge->name, a->node));
+            why("%s forms a loop: another port of the switch is connected to the same network",
+                l->name),
+            offer(fix("remove the second path, such as a guest that bridges two of its NICs"),
+                action_list(KIND_PORT, a->node)));
 }
 
 static void scan_links(struct scan *s)

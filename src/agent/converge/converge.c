@@ -68,7 +68,8 @@ static void on_journal(void *ctx, int result, const struct err *e)
         hostrows_journalled(a);
     g->clear_due = g->clear_due && result != 0; /* what was to be cleared is replaced */
     if (result < 0)
-        agent_log(a, LOG_ERROR, "cannot journal a plan, the kernel stays as it is: %s (%s)",
+        agent_log(a, LOG_ERROR,
+            "cannot write the undo journal; the kernel is left unchanged: %s (%s)",
             e ? e->what : "?", e ? e->why : "");
     POINT("plan-journalled");
     converge_feed(a, &(struct reconcile_event){.type = RE_JOURNAL_DONE, .code = result});
@@ -131,8 +132,7 @@ static void on_cleared(void *ctx, int result, const struct err *e)
     g->clears--;
     POINT("plan-cleared");
     if (result < 0 && !a->closing) {
-        agent_log(
-            a, LOG_WARN, "cannot clear the journal, it is tried again: %s", e ? e->what : "?");
+        agent_log(a, LOG_WARN, "cannot clear the undo journal, will retry: %s", e ? e->what : "?");
         g->clear_at = agent_now(a) + RECONCILE_RETRY_MS_MAX;
     }
     if (g->clears == 0 && g->clear_at == TIME_NEVER) {
@@ -412,7 +412,7 @@ static int look(struct agent *a, struct netstate *ret, struct err *e)
     if (r == 0)
         converge_disown(a, ret);
     if (r < 0)
-        agent_log(a, LOG_ERROR, "cannot read the kernel's network: %s (%s)", e->what, e->why);
+        agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e->what, e->why);
     return r;
 }
 
@@ -448,7 +448,7 @@ static void do_apply(struct agent *a, const struct reconcile_action *x)
     time_ms began = agent_now(a);
     int r = a->kernel->ops->apply(a->kernel, x->plan->v + x->from, x->n, results, &e);
     if (r < 0)
-        agent_log(a, LOG_ERROR, "the kernel's socket failed: %s (%s)", e.what, e.why);
+        agent_log(a, LOG_ERROR, "the netlink socket failed: %s (%s)", e.what, e.why);
     a->converge->fresh_actual = false;
     a->converge->applied.operations += x->n;
     a->converge->applied.ms += (uint64_t)(agent_now(a) - began);
@@ -634,7 +634,7 @@ void converge_forget(struct agent *a)
     incremental_make(a);
     a->converge->restored = true;
     if (converge_start(a, NULL, &e) < 0)
-        agent_log(a, LOG_ERROR, "cannot read the kernel's network: %s (%s)", e.what, e.why);
+        agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
 }
 
 bool converge_work(struct agent *a)

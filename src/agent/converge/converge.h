@@ -1,4 +1,4 @@
-/* converge.h: this node's kernel: what it has, and how it becomes as it is wanted. */
+/* converge.h: reads this node's kernel and reconciles it with the desired state. */
 #ifndef KAR_AGENT_CONVERGE_CONVERGE_H
 #define KAR_AGENT_CONVERGE_CONVERGE_H
 

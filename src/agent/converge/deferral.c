@@ -30,8 +30,9 @@ static void defer(struct agent *a, struct baseline_entry *x)
     baseline_set(x, BASELINE_ROLLED_BACK);
     free(x->what);
     free(x->why);
-    x->what = mem_strdup("the change waits until the node is reachable after its reboot");
-    x->why = mem_strdup("it was made during a pause, and its connectivity check needs witnesses");
+    x->what = mem_strdup("the change is deferred until the node is reachable after its reboot");
+    x->why = mem_strdup(
+        "the change was made during a pause, and its connectivity check needs hosts that respond");
     x->since = agent_wall(a);
     x->deferred = true;
 }

@@ -1,7 +1,8 @@
-/* deferral.h: changes that waited for a pause which a reboot has ended.
+/* deferral.h: defers the changes made during a pause that a reboot has ended.
  *
- * No witness answers while the network is still being built, so the guard could not check them.
- * The node first renders its baseline (converge/rollback.h), and applies them once that works. */
+ * No host responds while the network is still coming up, so the guard could not check these
+ * changes. The node first renders its baseline (converge/rollback.h), and applies them once that
+ * works. */
 #ifndef KAR_AGENT_CONVERGE_DEFERRAL_H
 #define KAR_AGENT_CONVERGE_DEFERRAL_H
 

@@ -224,11 +224,12 @@ static const char *prevention(const struct host_files *files, const struct netli
         strncmp(made.where, "/etc/", strlen("/etc/")) != 0)
         return "";
     if (!netlink_is_adopted(bridge))
-        return err_text_format(ret, "; to keep ifreload away, remove the line \"auto %s\" from %s",
+        return err_text_format(ret,
+            "; to keep ifreload from detaching ports, remove the line \"auto %s\" from %s",
             bridge->name, made.where);
     return err_text_format(ret,
-        "; to keep ifreload away, add the line \"bridge-ports-condone-regex ^%.*s\" under \"iface "
-        "%s\" in %s",
+        "; to keep ifreload from detaching ports, add the line \"bridge-ports-condone-regex "
+        "^%.*s\" under \"iface %s\" in %s",
         prefix, port, bridge->name, made.where);
 }
 
@@ -241,13 +242,13 @@ static void note(struct agent *a, const struct host_files *files, const struct n
     bool one = ports->n == 1;
     shell_word(first->name, &word);
     if (!first->forced_down)
-        err_text_format(&dismiss, "; if it was intended: ip link set %s down", word.s);
+        err_text_format(&dismiss, "; if the removal was intended: ip link set %s down", word.s);
     err_set(&e, ERR_BLOCKED,
-        what("%s %s taken out of %s on %s", words_text(ports), one ? "was" : "were", bridge->name,
+        what("%s %s detached from %s on %s", words_text(ports), one ? "was" : "were", bridge->name,
             a->node),
         why("another program removed %s now cut off",
             one ? "the port, whose guest is" : "the ports, whose guests are"),
-        fix("ip link set %s up master %s%s%s%s", word.s, bridge->name,
+        fix("reattach the port: ip link set %s up master %s%s%s%s", word.s, bridge->name,
             one ? "" : ", and the same for the others",
             prevention(files, bridge, first->name, &more), dismiss.s));
     health_note(a, &bridge->owner, OBJ_DEGRADED, &e);

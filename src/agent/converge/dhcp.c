@@ -42,7 +42,7 @@ static void on_kept(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
     if (result < 0 && !a->closing)
-        agent_log(a, LOG_WARN, "cannot keep a DHCP lease over a restart: %s", e ? e->what : "?");
+        agent_log(a, LOG_WARN, "cannot store a DHCP lease: %s", e ? e->what : "?");
 }
 
 /* NULL: forgotten. */
@@ -431,7 +431,8 @@ static void lease_granted(struct agent *a, struct lease *l)
                                                                      : held->former_gateway;
     }
     if (is_new || !held->confirmed)
-        agent_log(a, LOG_INFO, "%s has the lease %s", l->link, prefix_format(&l->address, text));
+        agent_log(a, LOG_INFO, "%s obtained the DHCP lease %s", l->link,
+            prefix_format(&l->address, text));
     l->confirmed = true;
     l->expires_wall = agent_wall(a) + l->duration_s * 1000;
     hostrows_renewed(a, l->link, l->duration_s);
@@ -444,7 +445,7 @@ static void lease_ended(struct agent *a, const struct lease *held)
 {
     struct lease l = *held;
     if (!l.lapsed)
-        agent_log(a, LOG_WARN, "%s has lost its lease", l.link);
+        agent_log(a, LOG_WARN, "%s has lost its DHCP lease", l.link);
     if (hosts_lease(a, l.link) != NULL) {
         l.lapsed = true;
         lease_hold(a, &l);

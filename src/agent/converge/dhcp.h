@@ -1,5 +1,5 @@
-/* dhcp.h: which links want a lease, and what their clients hold. Without a process: dhcp_uv.c
- * runs the clients. */
+/* dhcp.h: tracks which interfaces need a DHCP lease, and their current leases. dhcp_uv.c runs the
+ * client processes. */
 #ifndef KAR_AGENT_CONVERGE_DHCP_H
 #define KAR_AGENT_CONVERGE_DHCP_H
 

@@ -171,7 +171,7 @@ void dhcp_client_inherit(
         add_guess(&c, &none);
     }
     c.waits = found.lacks_duid && helper_ask(a, "dhcpcd-duid", on_duid, NULL, &e) == 0;
-    agent_log(a, LOG_INFO, "%s continues the DHCP lease that %s has on %s", link,
+    agent_log(a, LOG_INFO, "%s takes over the DHCP lease that %s obtained on %s", link,
         found.program != NULL ? found.program : "an unknown client", from->name);
     dhcp_client_put(a, &c);
 }

@@ -1,5 +1,5 @@
-/* dhcp_client.h: who kar's DHCP client is to the server. One that continues a lease of the host's
- * own client uses that client's identifier. Kept in the store under META "dhcp-client/<link>". */
+/* dhcp_client.h: the identifiers of kar's DHCP clients. A client that takes over a lease of the
+ * host's own client uses that client's identifier. Stored under META "dhcp-client/<link>". */
 #ifndef KAR_AGENT_CONVERGE_DHCP_CLIENT_H
 #define KAR_AGENT_CONVERGE_DHCP_CLIENT_H
 

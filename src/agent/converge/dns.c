@@ -92,8 +92,8 @@ static bool failure_of(const struct agent_dns *d, const struct dns_link *x, stru
         return false;
     err_set(ret, ERR_IO, what("the name servers of %s are not set", x->link),
         d->error.code ? why("%s: %s", d->error.what, d->error.why) : said,
-        fix("%s", d->error.fix.text[0] ? d->error.fix.text
-                                       : "check the host's resolver; kar keeps trying"));
+        d->error.fix.text[0] ? &d->error.fix
+                             : fix("check the host's resolver; kar retries automatically"));
     return true;
 }
 

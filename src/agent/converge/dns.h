@@ -1,4 +1,4 @@
-/* dns.h: keeps the host's resolver in step with the name servers that are wanted (dns_wanted.h). */
+/* dns.h: keeps the host's resolver in sync with the desired name servers (dns_wanted.h). */
 #ifndef KAR_AGENT_CONVERGE_DNS_H
 #define KAR_AGENT_CONVERGE_DNS_H
 

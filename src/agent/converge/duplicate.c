@@ -6,8 +6,10 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
+#include "agent/converge/remedies.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 struct duplicates {
     struct duplicate v[DUPLICATES_MAX];
@@ -73,11 +75,13 @@ void duplicates_judge(struct agent *a)
         if (!x)
             continue;
         err_set(&e, ERR_ADDRESS_TAKEN,
-            what("another host on %s has its address %s", x->link, ip_format(&x->prefix.ip, ip)),
-            why("so it is not used here: duplicate address detection"),
-            fix("give one of the two another address; when the other host has given it up: ip "
-                "address del %s dev %s, and kar gives it back",
-                prefix_format(&x->prefix, prefix), x->link));
+            what("another host on %s also has the address %s", x->link,
+                ip_format(&x->prefix.ip, ip)),
+            why("duplicate address detection failed, so the kernel does not use the address"),
+            offer(fix("give one of the two hosts another address. If you change the other host, "
+                      "then have kar add the address again: ip address del %s dev %s",
+                      prefix_format(&x->prefix, prefix), x->link),
+                remedy_address(a, &x->owner, &x->prefix.ip)));
         health_note(a, &x->owner, OBJ_DEGRADED, &e);
     }
 }

@@ -1,5 +1,5 @@
-/* duplicate.h: IPv6 addresses that objects gave to this node, and that another host has too.
- * IPv4: arp_watch.h. */
+/* duplicate.h: reports configured IPv6 addresses that failed duplicate address detection. IPv4:
+ * arp_watch.h. */
 #ifndef KAR_AGENT_CONVERGE_DUPLICATE_H
 #define KAR_AGENT_CONVERGE_DUPLICATE_H
 

@@ -237,8 +237,8 @@ void firewall_judge(struct agent *a)
             err_set(&e, ERR_BLOCKED,
                 what("the firewall of %s drops the IPv%u packets bridged by %s", a->node, family,
                     f->key.bridge),
-                why("br_netfilter sends them through the host's forward chains, and none gets "
-                    "past them; Docker sets this up when it starts"),
+                why("br_netfilter sends bridged packets through the host's forward chains, which "
+                    "drop all of them; Docker sets this up when it starts"),
                 fix("%s", accept_rules(&w->last, &f->key, &rules)));
             health_note(a, &f->owner, OBJ_NO_CONNECTIVITY, &e);
         }
@@ -264,16 +264,17 @@ void firewall_checks(const struct agent *a, struct checks *ret)
         checks_add(ret, name, CHECK_WARN,
             what("the host's firewall dropped some IPv%u packets bridged by %s",
                 partial->key.family, partial->key.bridge),
-            why("br_netfilter sends them through the host's forward chains"),
-            fix("unless that is intended: %s", accept_rules(&w->last, &partial->key, &rules)));
+            why("br_netfilter sends bridged packets through the host's forward chains"),
+            fix("unless the drops are intended: %s",
+                accept_rules(&w->last, &partial->key, &rules)));
     else if (w->last.applies && !w->last.counting)
         checks_add(ret, name, CHECK_WARN, what("bridged packets pass through the host's firewall"),
-            why("kar needs nftables to see whether it drops them"),
+            why("without nftables, kar cannot detect whether the firewall drops bridged packets"),
             fix("install nftables, or: sysctl net.bridge.bridge-nf-call-iptables=0, if no other "
                 "program needs it"));
     else if (!blocked) /* otherwise the switch is listed with its state */
         checks_add(ret, name, CHECK_OK,
-            w->last.applies ? what("the host's firewall has dropped no bridged packets lately")
-                            : what("no firewall of the host filters bridged packets"),
+            w->last.applies ? what("the host's firewall has not dropped bridged packets recently")
+                            : what("the host's firewall does not filter bridged packets"),
             NULL, NULL);
 }

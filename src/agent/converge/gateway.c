@@ -13,8 +13,10 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
 #include "agent/converge/reachability.h"
+#include "agent/converge/remedies.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "schema/action.h"
 #include "schema/hop.h"
 
 enum { SOLICITS = 3, SOLICIT_EACH_MS = 300, REPLIES_MAX = 4096 };
@@ -323,12 +325,14 @@ void gateways_judge(struct agent *a)
         if (!g->silent)
             continue;
         err_set(&e, ERR_UNREACHABLE,
-            what("its gateway %s does not answer through %s", ip_format(&g->ask.to, via),
-                g->ask.link),
-            g->shares ? why("packets that are its share get lost")
-                      : why("nothing beyond its own subnet is reached this way"),
-            fix("see whether the gateway runs and has this address; check cable and VLAN tag of %s",
-                g->ask.link));
+            what("gateway %s does not answer through %s", ip_format(&g->ask.to, via), g->ask.link),
+            g->shares ? why("the ECMP flows that use this next hop are lost")
+                      : why("destinations behind this gateway are unreachable"),
+            offer(fix("check that the gateway is up and has this address, and check the cable and "
+                      "VLAN tag of %s",
+                      g->ask.link),
+                remedy_gateway(a, &g->object, &g->ask.to),
+                remedy_ping(a->node, ip_format(&g->ask.to, via))));
         health_note(a, &g->object, g->shares ? OBJ_DEGRADED : OBJ_NO_CONNECTIVITY, &e);
     }
 }

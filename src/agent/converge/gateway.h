@@ -1,4 +1,4 @@
-/* gateway.h: whether the gateways that objects name answer, as long as they name them. */
+/* gateway.h: monitors the gateways and next hops that objects configure. */
 #ifndef KAR_AGENT_CONVERGE_GATEWAY_H
 #define KAR_AGENT_CONVERGE_GATEWAY_H
 

@@ -135,7 +135,7 @@ static void tell(struct agent *a, const struct ailment *x)
     if (!o)
         return;
     if (well)
-        agent_log(a, LOG_NOTE, "%s works again", object_title(o, title));
+        agent_log(a, LOG_NOTE, "%s has recovered", object_title(o, title));
     else
         agent_log(a, LOG_WARN, "%s is %s: %s (%s)", object_title(o, title),
             object_state_text(x->is.state), x->is.reason.what, x->is.reason.why);

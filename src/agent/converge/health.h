@@ -1,8 +1,7 @@
-/* health.h: whether what was made also works: objects that stand in the kernel as they were
- * asked for, and yet serve nobody.
+/* health.h: health checks: finds objects that are configured correctly but pass no traffic.
  *
- * Each part looks at one thing and notes what is wrong with an object; the worst is its state, from
- * here into status, facts and doctor (object_status). */
+ * Each check reports its findings for an object. The worst becomes the object's state in status,
+ * doctor and the published node status (object_status). */
 #ifndef KAR_AGENT_CONVERGE_HEALTH_H
 #define KAR_AGENT_CONVERGE_HEALTH_H
 

@@ -31,8 +31,8 @@ int hostrows_load(struct agent *a, struct err *e)
     buf_done(&b);
     if (r == 0 || r == -ERR_NOT_FOUND)
         return 0;
-    agent_log(
-        a, LOG_WARN, "the host's addresses that moved to switches are forgotten: %s", e->what);
+    agent_log(a, LOG_WARN, "cannot read the record of host addresses that moved to switches: %s",
+        e->what);
     return 0;
 }
 
@@ -74,7 +74,7 @@ static void on_forgotten(void *ctx, int result, const struct err *e)
     a->converge->waiting--;
     if (result < 0 && !a->closing)
         agent_log(
-            a, LOG_WARN, "cannot note which addresses of the host moved: %s", e ? e->what : "?");
+            a, LOG_WARN, "cannot record which host addresses have moved: %s", e ? e->what : "?");
 }
 
 static void commit(struct agent *a, struct store_batch *b)

@@ -249,7 +249,7 @@ static int look(struct agent *a, struct netstate *ret, bool *ret_more)
     int r = a->kernel->ops->look(a->kernel, v, names->n, ret, ret_more, &e);
     free(v);
     if (r < 0)
-        agent_log(a, LOG_ERROR, "cannot read the kernel's network: %s (%s)", e.what, e.why);
+        agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
     converge_disown(a, ret);
     return r;
 }
@@ -289,7 +289,7 @@ int incremental_look(struct agent *a)
 
 static void differs(const struct agent *a, const char *what_)
 {
-    fprintf(stderr, "%s: a small change left other %s than there are\n", a->node, what_);
+    fprintf(stderr, "%s: the incremental and the full path differ in their %s\n", a->node, what_);
     abort();
 }
 
@@ -323,8 +323,8 @@ static void compare_verdicts(const struct agent *a, const struct verdicts *whole
     const void *id;
     void *p;
     if (whole->by_id.n != a->verdicts->by_id.n) {
-        show_verdicts(a, whole, "of all");
-        show_verdicts(a, a->verdicts, "of parts");
+        show_verdicts(a, whole, "full");
+        show_verdicts(a, a->verdicts, "incremental");
         differs(a, "verdicts");
     }
     for (size_t i = 0; map_each(&whole->by_id, &i, &id, NULL, &p);) {
@@ -352,10 +352,10 @@ void incremental_compare(struct agent *a)
     admission_judge(a->intent, a->ledger, a->node, &verdicts);
     compare_verdicts(a, &verdicts);
     converge_render(a, a->intent, a->ledger, &verdicts, &actual, &desired, &notes);
-    compare_states(a, &desired, reconcile_desired(a->converge->reconcile), "links wanted");
+    compare_states(a, &desired, reconcile_desired(a->converge->reconcile), "desired links");
     if (notes.n != reconcile_notes(a->converge->reconcile)->n)
         differs(a, "notes");
-    compare_states(a, &actual, reconcile_actual(a->converge->reconcile), "links known");
+    compare_states(a, &actual, reconcile_actual(a->converge->reconcile), "actual links");
     admission_done(&verdicts);
     netstate_done(&actual);
     netstate_done(&desired);

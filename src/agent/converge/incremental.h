@@ -1,8 +1,9 @@
-/* incremental.h: a small change that is in force goes its own short way: judged, rendered and
- * carried out among the links around it.
+/* incremental.h: the incremental path: a small committed change is validated, rendered and applied
+ * within its affected set.
  *
- *     change accepted ──► alone, and near? ──► vicinity ──► RE_INCREMENTAL ──► a look at these
- * links ──► … │ no └─► all is judged and rendered (converge.c)
+ *     change accepted ──► only one, and small? ──► scope ──► RE_INCREMENTAL ──► read these links
+ *                               │ no
+ *                               └─► full validation and rendering (converge.c)
  */
 #ifndef KAR_AGENT_CONVERGE_INCREMENTAL_H
 #define KAR_AGENT_CONVERGE_INCREMENTAL_H

@@ -12,6 +12,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 struct lacp_idle { /* a member of a bond that has a link, and carries nothing */
     object_id bond;
@@ -127,28 +128,41 @@ static void explain_passive(
             also = far;
     }
     err_set(ret, ERR_NIC_INACTIVE, what("%s has no LACP partner", x->link),
-        also ? why("nobody answers, and one end must be active: this one is passive, and so is %s "
-                   "on %s, which has no partner either",
+        also ? why("LACP needs one active side: this bond is passive, and so is %s on %s, which "
+                   "has no partner either",
                    TITLE_OF(also), other.node)
-             : why("nobody answers, and one end must be active: this one is passive"),
-        fix("karctl bond set %s --lacp active; if that is not it, switch LACP on at the other end",
-            NAME_OF(a->intent, o)));
+             : why("LACP needs one active side: this bond is passive and receives no LACPDUs"),
+        offer(fix("make this bond active; if that does not help, enable LACP on the switch"),
+            action_set("activate-lacp", o, "lacp", value_text("active"))));
+}
+
+/* The settings that this mode lacks are unset with it. */
+static struct value *use_active_backup(const struct object *o)
+{
+    static const char *const settings[] = {"hash_policy", "lacp", "lacp_rate", "min_links"};
+    struct value *action = action_set("use-active-backup", o, "mode", value_text("active-backup"));
+    for (size_t i = 0; i < ARRAY_LEN(settings); i++)
+        if (value_get(o->spec, settings[i]))
+            action_field(action, settings[i], NULL);
+    return action;
 }
 
 static void explain(
     const struct agent *a, const struct lacp_idle *x, const struct object *o, struct err *ret)
 {
     if (x->other)
-        err_set(ret, ERR_NIC_INACTIVE, what("%s is not used beside the other members", x->link),
-            why("LACP joins members of one speed whose other ends are one device"),
-            fix("compare their speeds (karctl nic list), and where their cables lead"));
+        err_set(ret, ERR_NIC_INACTIVE, what("%s is not in the bond's active aggregator", x->link),
+            why("LACP aggregates only links that have the same speed and the same partner"),
+            offer(fix("check that the members have the same speed and are connected to the same "
+                      "switch"),
+                action_nics(a->node)));
     else if (lacp_is_passive(o, a->node))
         explain_passive(a, x, o, ret);
     else
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no LACP partner", x->link),
-            why("its other end does not speak LACP"),
-            fix("switch LACP on at the other end, or: karctl bond set %s --mode active-backup",
-                NAME_OF(a->intent, o)));
+            why("no LACPDUs arrive on %s", x->link),
+            offer(fix("enable LACP on the switch, or use the bond mode active-backup"),
+                use_active_backup(o)));
 }
 
 void lacp_judge(struct agent *a)

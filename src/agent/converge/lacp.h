@@ -1,4 +1,4 @@
-/* lacp.h: members of 802.3ad bonds that have a link, and yet carry nothing. */
+/* lacp.h: detects members of 802.3ad bonds that have a link but are not aggregated. */
 #ifndef KAR_AGENT_CONVERGE_LACP_H
 #define KAR_AGENT_CONVERGE_LACP_H
 

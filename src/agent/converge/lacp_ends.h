@@ -1,8 +1,7 @@
-/* lacp_ends.h: which device is at the other end of a bond that speaks LACP.
+/* lacp_ends.h: identifies the LACP partner of each bond.
  *
- * Each node says in its fact of its bonds which address they have and which their partner has, so
- * that two bonds of the cluster that are joined, or that lead to the same switch, know each other.
- */
+ * Each node publishes the MAC addresses of its bonds and of their partners. These show which bonds
+ * of the cluster are connected to each other, or to the same switch. */
 #ifndef KAR_AGENT_CONVERGE_LACP_ENDS_H
 #define KAR_AGENT_CONVERGE_LACP_ENDS_H
 

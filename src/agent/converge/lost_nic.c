@@ -13,6 +13,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/words.h"
+#include "schema/action.h"
 #include "schema/value.h"
 
 static const char KEY[] = "lost_nics";
@@ -168,10 +169,11 @@ void lost_nics_judge(struct agent *a)
         if (!o)
             continue;
         err_set(&e, ERR_NOT_FOUND, what("the guest of %s has lost its NIC", o->name),
-            why("the device was deleted while the guest used it, and the new one is not attached"),
-            fix("attach the NIC to the guest again, or restart the guest; if it is not needed: "
-                "karctl port delete %s",
-                NAME_OF(a->intent, o)));
+            why("the interface was deleted while the guest was using it, and its replacement is "
+                "not attached to the guest"),
+            offer(fix("attach the NIC to the guest again or restart the guest, or delete the port "
+                      "if it is not needed"),
+                action_delete("delete-lost-port", o)));
         health_note(a, &o->id, OBJ_NO_CONNECTIVITY, &e);
     }
 }

@@ -1,4 +1,4 @@
-/* management.h: the interface through which this node is administered, found by itself. */
+/* management.h: detects the management interface of this node. */
 #ifndef KAR_AGENT_CONVERGE_MANAGEMENT_H
 #define KAR_AGENT_CONVERGE_MANAGEMENT_H
 

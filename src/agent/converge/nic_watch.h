@@ -1,4 +1,4 @@
-/* nic_watch.h: what watchers are told of interfaces. */
+/* nic_watch.h: sends interface events to watchers. */
 #ifndef KAR_AGENT_CONVERGE_NIC_WATCH_H
 #define KAR_AGENT_CONVERGE_NIC_WATCH_H
 

@@ -10,9 +10,11 @@
 
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/remedies.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 static const char UNTIL[] = "paused_until", BY[] = "paused_by";
 
@@ -43,7 +45,8 @@ static void reason_of(
 {
     struct err_text text;
     err_set(ret, ERR_PAUSED, what("paused until %s", until_text(a, until, &text)), NULL,
-        fix("nothing: it goes on by itself then; or now: karctl node resume %s", node->name));
+        offer(fix("wait for the pause to end, or resume %s now", node->name),
+            remedy_resume(node->name)));
 }
 
 bool pause_is(
@@ -109,7 +112,8 @@ void agent_pause_put(const struct agent *a, struct store_batch *b)
 static void on_kept(void *ctx, int result, const struct err *e)
 {
     if (result < 0)
-        agent_log(ctx, LOG_WARN, "the next start may take up a pause that is over: %s",
+        agent_log(ctx, LOG_WARN,
+            "cannot record that the pause has ended; it may be in effect again after a restart: %s",
             e ? e->what : "?");
 }
 
@@ -128,7 +132,7 @@ int agent_pause_load(struct agent *a, struct err *e)
     if (same)
         a->pause_cut = was[n] ? strtoll(was + n, NULL, 10) : 0;
     else if ((a->pause_cut = pause_until(a, self)) != 0)
-        agent_log(a, LOG_NOTE, "the host was started anew: the pause is over");
+        agent_log(a, LOG_NOTE, "the host has rebooted, which ends the pause");
     if (r == -ERR_NOT_FOUND || (r == 0 && !same)) {
         struct store_batch batch = {0};
         agent_pause_put(a, &batch);
@@ -155,22 +159,25 @@ void agent_pause_look(struct agent *a)
     if (a->pause.until)
         reason_of(a, o, a->pause.until, &a->pause.reason);
     else if (o && intent_node(a->intent, o->name) != o) /* it would create the other's objects */
-        err_set(&a->pause.reason, ERR_NAME_TAKEN, what("another node is named %s too", o->name),
-            why("that one joined first, so this node leaves its kernel unchanged"),
-            fix("karctl node rename %s NEW-NAME", ID_TEXT(&a->identity.self)));
+        err_set(&a->pause.reason, ERR_NAME_TAKEN, what("another node is also named %s", o->name),
+            why("the other node joined first, so this node leaves its kernel unchanged"),
+            offer(
+                fix("rename this node"), action_param(action_call("rename-namesake", "node.rename",
+                                                          "name", ID_TEXT(&a->identity.self)),
+                                             "to", action_input("NEW-NAME"))));
     else if (a->join.waiter) /* what has come so far may have been corrected long ago */
         err_set(&a->pause.reason, ERR_BUSY, what("this node is catching up with the cluster"), NULL,
-            fix("wait; karctl status shows the progress"));
+            offer(fix("wait until this node has caught up"), remedy_status()));
     if (a->pause.until == was.until && strcmp(a->pause.reason.what, was.reason.what) == 0 &&
         strcmp(a->pause.reason.fix.text, was.reason.fix.text) == 0)
         return;
     if (a->pause.until && a->pause.until != was.until) {
         const char *by = value_get_text(o->spec, BY);
-        agent_log(a, LOG_NOTE, "paused until %s by %s: the kernel is left as it is",
+        agent_log(a, LOG_NOTE, "paused until %s by %s: the kernel is left unchanged",
             until_text(a, a->pause.until, &text), by ? by : "?");
     } else if (!agent_paused(a)) {
         if (was.until)
-            agent_log(a, LOG_NOTE, "the pause is over: what waited is applied");
+            agent_log(a, LOG_NOTE, "the pause has ended; applying the waiting changes");
         a->tunnel_pairs->at = agent_now(a); /* the other ends of tunnels are asked again */
     }
     converge_pause(a, agent_paused(a));
@@ -199,6 +206,6 @@ void agent_pause_check(const struct agent *a, struct checks *l)
     const char *by = o ? value_get_text(o->spec, BY) : NULL;
     if (a->pause.until)
         checks_add(l, "paused", CHECK_WARN, what("%s by %s", a->pause.reason.what, by ? by : "?"),
-            why("drift is not repaired and changes wait"),
-            fix("to go on before: karctl node resume %s", a->node));
+            why("during a pause, drift is not repaired and changes are not applied"),
+            &a->pause.reason.fix);
 }

@@ -1,8 +1,9 @@
-/* pause.h: for a while a node's kernel is left as it is: drift is shown and not repaired,
+/* pause.h: a paused node leaves its kernel unchanged: drift is reported but not repaired, and
  * changes wait.
  *
- * The node object says until when, and who asked for it. So it is asked for on any node, for any
- * node, also one that is away, and outlives restarts. It ends by the clock of the node. */
+ * The node object has the end time and the requester. A pause can therefore be set from any node,
+ * for any node including an unreachable one, and survives restarts. It ends by the paused node's
+ * clock. */
 #ifndef KAR_AGENT_CONVERGE_PAUSE_H
 #define KAR_AGENT_CONVERGE_PAUSE_H
 

@@ -1,12 +1,11 @@
-/* preflight_incoming.h: what other nodes asked for is tried against this kernel before it is
- * programmed.
+/* preflight_incoming.h: validates changes from other nodes against this kernel before they are
+ * applied.
  *
- * A change that is made here was validated against this kernel as a draft. One that comes from
- * elsewhere, or that waited for its slot, was judged at another time or not on this host at all:
- * each of its objects is validated here just before it is first programmed as it is asked for now.
- * What is refused is left as it is in the kernel, `blocked` with the reason, and tried again with
- * every new look at the kernel. Nothing of it is stored: a start takes what is in the store as it
- * is. */
+ * A local change was validated as a draft. One from another node, or one that waited for the
+ * ledger, was validated earlier or not on this host at all, so each of its objects is validated
+ * just before its new revision is first applied. A rejected object is left unchanged in the kernel,
+ * is `blocked` with the reason, and is validated again at every read of the kernel. The results are
+ * not stored: after a restart the stored intent is applied as it is. */
 #ifndef KAR_AGENT_CONVERGE_PREFLIGHT_INCOMING_H
 #define KAR_AGENT_CONVERGE_PREFLIGHT_INCOMING_H
 

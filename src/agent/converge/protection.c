@@ -7,7 +7,8 @@
 #include "netcfg/kernel/kernel.h"
 
 static const char remedy[] = "apt install nftables && systemctl restart kard";
-static const char risk[] = "any machine can send into overlays, and guests reach the host";
+static const char risk[] =
+    "any machine can inject packets into overlays, and guests can reach the host";
 
 const char *protection_lacking(const struct agent *a)
 {
@@ -37,7 +38,8 @@ struct value *protection_value(const struct agent *a)
         return NULL;
     err_set(&e, ERR_KERNEL_LACKS,
         what("overlays and switches are unprotected on %s", words_text(&names)),
-        why("without nftables, %s (%.100s)", risk, first), fix("on each such node: %s", remedy));
+        why("without nftables, %s (%.100s)", risk, first),
+        fix("on each of these nodes: %s", remedy));
     return err_to_value(&e);
 }
 

@@ -1,7 +1,7 @@
-/* published_objects.h: what a node publishes of the states of its objects.
+/* published_objects.h: encodes the object states that a node publishes.
  *
- * It costs what changed: kept are the objects in trouble, and what was written of those that had
- * room. All others are active, and only counted. */
+ * The cost is proportional to what changed: the unhealthy objects are cached, as are the encoded
+ * entries that fitted. All other objects are active, and are only counted. */
 #ifndef KAR_AGENT_CONVERGE_PUBLISHED_OBJECTS_H
 #define KAR_AGENT_CONVERGE_PUBLISHED_OBJECTS_H
 

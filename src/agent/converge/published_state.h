@@ -1,4 +1,4 @@
-/* published_state.h: what this node says about itself to the others, and what they said. */
+/* published_state.h: publishes this node's status, and reads that of the other nodes. */
 #ifndef KAR_AGENT_CONVERGE_PUBLISHED_STATE_H
 #define KAR_AGENT_CONVERGE_PUBLISHED_STATE_H
 

@@ -117,7 +117,7 @@ static void far_heard(void *ctx, const struct echo_answer *answer)
     struct far_check *c = q->check;
     struct agent *a = c->agent;
     if (!answer->heard && (answer->error == EPERM || answer->error == EACCES))
-        agent_log(a, LOG_WARN, "cannot ask %s whether it answers: %s", q->end.node,
+        agent_log(a, LOG_WARN, "cannot ping %s: %s", q->end.node,
             strerror(answer->error)); /* our own lack is no reason to refuse */
     else if (!answer->heard)
         far_end_silent(&q->end, a->node, errs_add(c->force ? c->warnings : c->errs));

@@ -1,6 +1,5 @@
-/* reachability.h: pings of the agent: each is asked for somebody, who is told once. And the far
- * ends of tunnels that a change makes here, asked whether they answer: the part of the check
- * against the live host that takes time. */
+/* reachability.h: the agent's pings, each with one callback. Also pings the remote endpoints of the
+ * tunnels that a change creates, which is the asynchronous part of validation. */
 #ifndef KAR_AGENT_CONVERGE_REACHABILITY_H
 #define KAR_AGENT_CONVERGE_REACHABILITY_H
 

@@ -11,8 +11,27 @@
 #include "agent/converge/published_state.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 /* --- states ----------------------------------------------------------------------------------- */
+
+static struct value *retry(const struct agent *a)
+{
+    return action_call("retry-change", "node.retry", "node", a->node);
+}
+
+/* The object's last change. NULL if this node's object has changed since: a label or a role may
+ * then be the cause. */
+static struct value *undo(const struct agent *a, const struct baseline_entry *x)
+{
+    const struct object *self = intent_node(a->intent, a->node);
+    const struct entry *entry = intent_entry(a->intent, &x->id);
+    if (!self || !entry || !entry->revs_n ||
+        intent_entry(a->intent, &self->id)->revs[0]->hlc > entry->revs[0]->hlc)
+        return NULL;
+    return action_call("undo-rolled-back", "change.undo", "change",
+        what("%.8s", ID_TEXT(&entry->revs[0]->change)));
+}
 
 bool rollback_status(const struct agent *a, const object_id *id, enum object_state *ret_state,
     struct err *ret_reason, time_ms *ret_since)
@@ -31,13 +50,12 @@ bool rollback_status(const struct agent *a, const object_id *id, enum object_sta
     *ret_since = x->since;
     if (x->deferred) {
         err_set(ret_reason, ERR_BUSY, x->what, x->why,
-            fix("wait, or apply it now: karctl node retry %s", a->node));
+            offer(fix("wait, or apply the change now"), retry(a)));
         return true;
     }
     err_set(ret_reason, ERR_ROLLED_BACK, x->what, x->why,
-        fix("correct or undo the change; to apply it again: karctl node retry %s (--force skips "
-            "the check)",
-            a->node));
+        offer(fix("correct or undo the change, or apply it again once the cause is fixed"),
+            undo(a, x), retry(a)));
     return true;
 }
 
@@ -199,7 +217,7 @@ void rollback_start(struct agent *a)
     if (!a->baseline->on_trial)
         return;
     roll_back(a, "the connectivity check of the change was interrupted",
-        "kard or the host stopped before the node was known to be reachable");
+        "kard or the host stopped before the check had shown that the node is reachable");
     baseline_save(a, false);
 }
 

@@ -70,8 +70,8 @@ static bool any_lost_provisional(const struct verdicts *judged)
     return false;
 }
 
-/* The same of what rendering had to say of them. What was left out may have a link under any name.
- */
+/* Checks that the partial render has the same notes as the full one. A skipped object may own a
+ * link of any name, so it forces a full render. */
 static bool notes_hold(const struct agent *a, const struct scope_render *v)
 {
     const struct render_notes *all = reconcile_notes(a->converge->reconcile),

@@ -1,10 +1,8 @@
-/* scope_render.h: what a small change is to this node's kernel, from what is around it alone.
+/* scope_render.h: renders a small change from its affected set alone.
  *
- *     part of the intent before ──► rendered ──┐ what differs between the two is put into what was
- * wanted the same after            ──► rendered ──┘ of the links around
- *
- * So that nothing is lost by looking at a part: where what is wanted now is not what the part
- * before gives, the part is too small, and everything is looked at. */
+ * The set is rendered before and after the change, and the difference is applied to the desired
+ * state. If the first rendering does not match the current desired state, the set is too small, and
+ * everything is rendered. */
 #ifndef KAR_AGENT_CONVERGE_SCOPE_RENDER_H
 #define KAR_AGENT_CONVERGE_SCOPE_RENDER_H
 

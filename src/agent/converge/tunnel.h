@@ -1,13 +1,13 @@
-/* tunnel.h: whether the ends of tunnels reach each other, as long as they stand.
+/* tunnel.h: monitors connectivity between tunnel endpoints.
  *
- * Every end says hello through the tunnel (hello.h) every HELLO_EACH_MS; one that is not heard is
- * asked, then pinged beside the tunnel, and so is its agent, to tell a cut wire and a firewall from
- * an agent that is away while its host's network runs on:
+ * Every endpoint sends a hello through the tunnel (hello.h) every HELLO_EACH_MS. If none arrives
+ * for 3 s, the remote host is pinged over the underlay and its agent is queried. That distinguishes
+ * a broken link and a firewall from a stopped agent whose host still forwards:
  *
- *            hello                silent 3 s            ping            its agent
- *    WELL <---------- any     WELL ---------> doubted --+-- answered ----+-- answers --> UNCARRIED
- *                                                       |                +-- is away --> WELL
- *                                                       +-- not -----------------------> SILENT
+ *   ping fails                          SILENT
+ *   ping succeeds, agent responds       UNCARRIED
+ *   ping succeeds, agent is down        WELL
+ *   a hello arrives, in any state       WELL
  */
 #ifndef KAR_AGENT_CONVERGE_TUNNEL_H
 #define KAR_AGENT_CONVERGE_TUNNEL_H

@@ -6,11 +6,14 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/remedies.h"
 #include "agent/converge/tunnel.h"
 #include "agent/members.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 enum {
+    IPV4_MTU_MIN = 68,
     DEAF_MS = 900, /* it has said so for so long: an end that hears us again tells at once */
     MTU_SETTLES_MS = 5000, /* as long as one end may know of a change before the other */
 };
@@ -203,30 +206,33 @@ static void tell(const struct agent *a, const struct tunnel *t, const struct tun
     size_t others, struct err *ret)
 {
     char at[IP_TEXT], more[48] = "";
-    const char *name = e->is_member ? members_name(a->members, &e->node) : "the end";
+    const char *name = e->is_member ? members_name(a->members, &e->node) : "the endpoint";
     ip_format(&e->at, at);
     if (others)
-        snprintf(more, sizeof(more), " and %zu other end%s", others, others == 1 ? "" : "s");
+        snprintf(more, sizeof(more), " and %zu other endpoint%s", others, others == 1 ? "" : "s");
     if (is_misrouted(e))
         err_set(ret, ERR_UNREACHABLE,
-            what("%s (%s)%s: not reached through %s", name, at, more, t->under),
-            why("the route to %s leaves by %s, and tunnel packets may leave only by %s", at,
-                name_of_link(a, e->host->route_link), t->under),
+            what("%s (%s)%s: not routed through %s", name, at, more, t->under),
+            why("the route to %s uses %s, but tunnel packets may use only the underlay interface "
+                "%s",
+                at, name_of_link(a, e->host->route_link), t->under),
             fix("route %s through %s; to see the route: ip route get %s", at, t->under, at));
     else if (e->class == END_SILENT)
         err_set(ret, ERR_UNREACHABLE,
             what("%s (%s)%s: no answer through %s", name, at, more, t->under),
-            why("frames to it are lost; neither the tunnel nor pings reach it"),
-            fix("see whether its host runs; check cable, trunk and VLAN tag of %s at both ends",
-                t->under));
+            why("the endpoint responds neither through the tunnel nor to pings"),
+            offer(fix("check that the remote host is up, and check the cable, trunk and VLAN tag "
+                      "of %s at both ends",
+                      t->under),
+                remedy_ping(a->node, at)));
     else
         err_set(ret, ERR_UNREACHABLE,
             e->class == END_DEAF
-                ? what("%s (%s)%s: hears nothing that this end sends through the tunnel", name, at,
-                      more)
-                : what("%s (%s)%s: nothing comes through the tunnel", name, at, more),
-            why("its host answers, but UDP port %u between the two is dropped on the way", t->port),
-            fix("allow UDP port %u in the firewalls of both hosts; what they drop: nft list "
+                ? what("%s (%s)%s: does not receive this node's tunnel packets", name, at, more)
+                : what("%s (%s)%s: no tunnel packets arrive", name, at, more),
+            why("the remote host is reachable, but UDP port %u is blocked between the two hosts",
+                t->port),
+            fix("allow UDP port %u in the firewalls of both hosts; to list their rules: nft list "
                 "ruleset",
                 t->port));
 }
@@ -238,10 +244,12 @@ static void tell_mtu(
     unsigned least = t->mtu < e->mtu ? t->mtu : e->mtu;
     const char *name = members_name(a->members, &e->node);
     err_set(ret, ERR_FIELD_RANGE,
-        what("its MTU is %u here and %u on %s", (unsigned)t->mtu, (unsigned)e->mtu, name),
-        why("frames of more than %u bytes are lost on the way", least),
-        fix("give what carries it the same MTU on all nodes, or: karctl overlay set %s --mtu %u",
-            o ? o->name : "NAME", least));
+        what("MTU mismatch: %u on this node, %u on %s", (unsigned)t->mtu, (unsigned)e->mtu, name),
+        why("frames of more than %u bytes are dropped", least),
+        offer(fix("give the underlay interface the same MTU on all nodes, or lower the overlay's "
+                  "MTU to %u",
+                  least),
+            o ? action_set("match-overlay-mtu", o, "mtu", value_int(least)) : NULL));
 }
 
 static void tell_loss(
@@ -252,10 +260,10 @@ static void tell_loss(
     err_set(ret, ERR_UNREACHABLE,
         what("packet loss of about %u %% from %s (%s)", e->reported_loss,
             members_name(a->members, &e->node), at),
-        why("that share of its keepalives does not arrive through the tunnel"),
-        fix("check %s at both ends and the switches between them for errors and congestion; to "
-            "measure it: karctl ping %s --node %s --count 50",
-            t->under[0] ? t->under : "the underlay", at, a->node));
+        why("that percentage of the tunnel's keepalives does not arrive"),
+        offer(fix("check %s at both ends, and the switches between them, for errors and congestion",
+                  t->under[0] ? t->under : "the underlay"),
+            action_param(remedy_ping(a->node, at), "count", value_int(50))));
 }
 
 static void tell_path_mtu(
@@ -269,8 +277,11 @@ static void tell_path_mtu(
             e->is_member ? members_name(a->members, &e->node) : "the endpoint",
             ip_format(&e->at, at), e->path_limit, (unsigned)t->mtu + t->overhead),
         why("the network drops larger packets, so frames of more than %u bytes are lost", fits),
-        fix("raise the MTU of the switches between the hosts, or: karctl overlay set %s --mtu %u",
-            o ? o->name : "NAME", fits));
+        offer(
+            fix("raise the MTU of the switches between the hosts, or lower the overlay's MTU to %u",
+                fits),
+            o && fits >= IPV4_MTU_MIN ? action_set("fit-path-mtu", o, "mtu", value_int(fits))
+                                      : NULL));
 }
 
 bool tunnel_is_ill(
@@ -300,5 +311,8 @@ bool tunnel_is_ill(
         tell_loss(a, t, lossy, ret_reason);
     else if (narrow)
         tell_path_mtu(a, t, narrow, ret_reason);
-    return lost || unlike || lossy || narrow;
+    const struct tunnel_end *reported = lost ? lost : unlike ? unlike : lossy ? lossy : narrow;
+    if (reported && reported->is_member)
+        err_peer(ret_reason, members_name(a->members, &reported->node));
+    return reported != NULL;
 }

@@ -1,5 +1,5 @@
-/* tunnel_end.h: one other end of a tunnel: whether it is reached, judged from what was heard
- * of it. Shared by tunnel.c, far_host.c and witness.c; the metrics read it. */
+/* tunnel_end.h: the health of one remote tunnel endpoint, derived from its hellos and from pings.
+ * Shared by tunnel.c, far_host.c and witness.c; the metrics read it. */
 #ifndef KAR_AGENT_CONVERGE_TUNNEL_END_H
 #define KAR_AGENT_CONVERGE_TUNNEL_END_H
 

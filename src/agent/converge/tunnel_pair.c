@@ -17,6 +17,7 @@
 #include "base/mem.h"
 #include "base/point.h"
 #include "intent/ends.h"
+#include "schema/action.h"
 
 static const char PREFIX[] = "held/";
 enum { KEY_TEXT = sizeof(PREFIX) + 2 * ID_BYTES };
@@ -107,7 +108,7 @@ static void on_forgotten(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
     if (result < 0 && !a->closing)
-        agent_log(a, LOG_WARN, "cannot forget the other end of a tunnel that is gone: %s",
+        agent_log(a, LOG_WARN, "cannot delete the record of a removed tunnel's remote endpoint: %s",
             e ? e->what : "?");
 }
 
@@ -154,7 +155,7 @@ static void commit_free(struct tunnel_pair_commit *c)
 static void not_recorded(
     struct agent *a, const struct tunnel_pair_commit *c, const struct err *failed)
 {
-    agent_log(a, LOG_ERROR, "cannot keep that %s holds its end of a tunnel: %s",
+    agent_log(a, LOG_ERROR, "cannot record that the tunnel endpoint on %s is ready: %s",
         members_name(a->members, &c->peer), failed->what);
     for (size_t i = 0; i < c->n; i++) {
         struct tunnel_pair *h = tunnel_pair_find(a, &c->v[i]);
@@ -226,8 +227,9 @@ static void say_waits(const struct object *o, const char *node, struct err *ret,
     const struct fix *fix_)
 {
     char title[OBJECT_TITLE];
-    err_set(ret, ERR_OVERLAY_ENDS, what("%s waits for its end on %s", object_title(o, title), node),
-        why_, fix_);
+    err_set(ret, ERR_OVERLAY_ENDS,
+        what("%s waits for its endpoint on %s", object_title(o, title), node), why_, fix_);
+    err_peer(ret, node);
 }
 
 enum render_pair tunnel_pair_of(
@@ -247,23 +249,27 @@ enum render_pair tunnel_pair_of(
     }
     if (!known || !member_is_reached(members_find(a->members, &peer))) {
         say_waits(o, node, ret_reason,
-            known ? why("%s is not reached now", node) : why("there is no node %s", node),
-            known ? fix("nothing: it is made on both once %s is back; or: karctl overlay delete %s",
-                        node, o->name)
-                  : fix("karctl overlay delete %s", o->name));
+            known ? why("%s is unreachable", node) : why("node %s does not exist", node),
+            known ? offer(fix("the tunnel is created on both nodes when %s returns; if it will "
+                              "not, delete the overlay",
+                              node),
+                        action_delete("delete-waiting-overlay", o))
+                  : offer(fix("delete the overlay"), action_delete("delete-waiting-overlay", o)));
         return PAIR_WAITS;
     }
     if (!h || !h->waits) {
         err_set(ret_reason, ERR_BUSY,
-            what("%s is asked whether it holds %s", node, object_title(o, title)), NULL, NULL);
+            what("asking %s whether its endpoint of %s is ready", node, object_title(o, title)),
+            NULL, NULL);
         return PAIR_ASKED;
     }
     say_waits(o, node, ret_reason,
-        !h->reason ? why("%s has not said yet that it holds it", node)
-        : h->said  ? why("%s says: %.300s", node, h->reason->what)
+        !h->reason ? why("%s has not confirmed yet that its endpoint is ready", node)
+        : h->said  ? why("%s reports: %.300s", node, h->reason->what)
                    : why("%s", h->reason->what),
-        h->reason && h->reason->fix.text[0] ? fix("%s", h->reason->fix.text)
-                                            : fix("see why: karctl overlay show %s", o->name));
+        h->reason && h->reason->fix.text[0]
+            ? &h->reason->fix
+            : offer(fix("check the state of the overlay on %s", node), action_show(o)));
     return PAIR_WAITS;
 }
 

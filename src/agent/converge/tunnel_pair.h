@@ -1,12 +1,12 @@
-/* tunnel_pair.h: a two-ended tunnel is made when both its ends hold it (docs/adr/0019).
+/* tunnel_pair.h: a handshake: a point-to-point tunnel is created once both endpoints are ready
+ * (docs/adr/0019).
  *
- *   rendered but for its other end ──► ready ──► overlay.hold ──► yes ──► recorded ──► held: made
- *                                        ▲            │
- *                                        └── no, or silence: again, with growing pauses
+ *   rendered, except for the peer ──► ready ──► overlay.hold ──► yes ──► recorded ──► created
+ *                                       ▲            │
+ *                                       └── no, or timeout: retry with backoff
  *
- * Only who is ready asks, so the question says as much of the asker as the answer says of the
- * other: a yes is recorded by both, durably, before either makes its end. A start finds its tunnels
- * held without asking anybody. */
+ * Only a ready endpoint sends the request, so one exchange informs both nodes. Each records the
+ * result durably before it creates its endpoint, and needs no handshake after a restart. */
 #ifndef KAR_AGENT_CONVERGE_TUNNEL_PAIR_H
 #define KAR_AGENT_CONVERGE_TUNNEL_PAIR_H
 

@@ -66,7 +66,7 @@ static bool row_matches(const struct value *rows, size_t i, const object_id *id,
     if (reason)
         err_from_value(reason, ret);
     else
-        err_set(ret, ERR_BUSY, what("not yet"), NULL, NULL);
+        err_set(ret, ERR_BUSY, what("the remote endpoint is not ready yet"), NULL, NULL);
     return about && value_get_bool(row, "holds", false);
 }
 
@@ -171,7 +171,7 @@ enum answer { ANSWER_NO, ANSWER_YES, ANSWER_RECORDED };
 
 static enum answer say_not_yet(const struct agent *a, struct err *ret)
 {
-    err_set(ret, ERR_BUSY, what("%s does not hold it yet", a->node), NULL, NULL);
+    err_set(ret, ERR_BUSY, what("the endpoint on %s is not ready yet", a->node), NULL, NULL);
     return ANSWER_NO;
 }
 
@@ -190,9 +190,9 @@ static enum answer judge(
         return say_not_yet(a, ret_reason);
     if (!tunnel_pair_peer_of(a, o, &peer) || !ID_EQ(&peer, from)) {
         err_set(ret_reason, ERR_OVERLAY_ENDS,
-            what("%s does not join %s and %s", object_title(o, title),
+            what("%s does not connect %s and %s", object_title(o, title),
                 members_name(a->members, from), a->node),
-            why("so %s has it", a->node), NULL);
+            why("%s has other endpoints for this overlay", a->node), NULL);
         return ANSWER_NO;
     }
     bool admitted = !v || v->type == VERDICT_ADMITTED, ours = h && ID_EQ(&h->peer, from);
@@ -227,8 +227,8 @@ static int ids_read(const struct value *objects, object_id *ret, struct err *e)
         const struct value *x = objects->v[i];
         if (value_is(x, VALUE_TEXT) && hex_decode(x->s, ret[i].b, sizeof(ret[i].b)) == 0)
             continue;
-        int r = err_set(e, ERR_SYNTAX, what("this is no id of an object"),
-            why("it has %d hexadecimal digits", 2 * ID_BYTES), NULL);
+        int r = err_set(e, ERR_SYNTAX, what("invalid object ID"),
+            why("an object ID has %d hexadecimal digits", 2 * ID_BYTES), NULL);
         err_at(e, "/objects/%zu", i);
         return r;
     }

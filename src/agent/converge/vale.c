@@ -13,6 +13,7 @@
 #include "base/mem.h"
 #include "intent/vale.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 struct agent_vale {
     struct vale_order order;
@@ -46,7 +47,7 @@ static enum object_state item_state(const struct agent *a, const struct vale_ite
 {
     const struct vale_item *is = vale_layout_find(&a->vale->report.layout, x);
     if (!a->opt.vale) {
-        err_set(e, ERR_KERNEL_LACKS, what("this agent has no fast switches"), NULL, NULL);
+        err_set(e, ERR_KERNEL_LACKS, what("this agent does not support fast switches"), NULL, NULL);
         return OBJ_BLOCKED;
     }
     if (!is || !vale_item_equal(x, is) || (!is->outcome.made && vale_is_busy(a)))
@@ -59,8 +60,10 @@ static enum object_state item_state(const struct agent *a, const struct vale_ite
         return OBJ_WAITING;
     }
     if (x->keep)
-        err_set(e, ERR_BLOCKED, what("%s cannot be made", VALE_NAME_OF(x)),
-            why("its vale is blocked, or its user is unknown"), fix("see why: karctl status"));
+        err_set(e, ERR_BLOCKED, what("%s cannot be created", VALE_NAME_OF(x)),
+            why("its fast switch is blocked, or its user does not exist"),
+            offer(fix("check the state of the fast switch, and the user of the port"),
+                action_list(KIND_VALE, a->node)));
     bool lacks = e->code == ERR_UNREACHABLE || e->code == ERR_KERNEL_LACKS;
     return lacks || x->keep ? OBJ_BLOCKED : OBJ_FAILED;
 }
@@ -75,11 +78,11 @@ static enum object_state parent_state(const struct agent *a, const struct object
     const struct vale_item *x = vlan ? vale_layout_port(&a->vale->order.layout, vlan->name) : NULL;
     if (!x) {
         err_set(e, ERR_REF_UNKNOWN,
-            what("the parent %s of %s is not there on %s", name, TITLE_OF(o), a->node),
-            why("the vale runs without it"),
-            vlan ? fix("see why: karctl vlan show %s", NAME_OF(a->intent, vlan))
-                 : fix("create it again, or: karctl vale set %s --unset vlan",
-                       NAME_OF(a->intent, o)));
+            what("parent VLAN %s of %s does not exist on %s", name, TITLE_OF(o), a->node),
+            why("the fast switch runs without an uplink"),
+            vlan ? offer(fix("check the state of %s", TITLE_OF(vlan)), action_show(vlan))
+                 : offer(fix("create the VLAN again, or remove it from the fast switch"),
+                       action_set("unset-vale-vlan", o, "vlan", NULL)));
         return OBJ_DEGRADED;
     }
     enum object_state state = item_state(a, x, e);
@@ -253,8 +256,9 @@ void vale_checks(const struct agent *a, struct checks *ret)
     if (slow)
         checks_add(ret, "vale", CHECK_WARN,
             what("%s has no fast path in the kernel", VALE_NAME_OF(slow)), slow->outcome.slow,
-            fix("it works, but slower; give kard CAP_BPF, then: systemctl restart kard kard-vale"));
+            fix("forwarding works, but is slower; give kard CAP_BPF, then: systemctl restart kard "
+                "kard-vale"));
     else if (well)
-        checks_add(ret, "vale", CHECK_OK, what("the back ends have all fast switches and ports"),
+        checks_add(ret, "vale", CHECK_OK, what("all fast switches and their ports are running"),
             NULL, NULL);
 }

@@ -1,5 +1,5 @@
-/* vale.h: this node's fast switches: what their back ends are told, and what the answer means for
- * the states of objects. */
+/* vale.h: sends this node's fast switches to their back ends, and derives object states from the
+ * reports. */
 #ifndef KAR_AGENT_CONVERGE_VALE_H
 #define KAR_AGENT_CONVERGE_VALE_H
 

@@ -1,4 +1,4 @@
-/* vale_wanted.h: the fast switches and ports that an intent asks of one node. */
+/* vale_wanted.h: derives one node's desired fast switches and ports from an intent. */
 #ifndef KAR_AGENT_CONVERGE_VALE_WANTED_H
 #define KAR_AGENT_CONVERGE_VALE_WANTED_H
 

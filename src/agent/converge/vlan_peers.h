@@ -1,4 +1,4 @@
-/* vlan_peers.h: which other members this node should hear on a VLAN. */
+/* vlan_peers.h: finds the other nodes whose probes should arrive on a VLAN. */
 #ifndef KAR_AGENT_CONVERGE_VLAN_PEERS_H
 #define KAR_AGENT_CONVERGE_VLAN_PEERS_H
 

@@ -13,6 +13,7 @@
 #include "agent/converge/vlan_peers.h"
 #include "agent/members.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 enum { READS_MAX = 1024, GOSSIP_AFTER_MS = 1000 };
 
@@ -219,16 +220,18 @@ static void report(struct agent *a, struct vlan_watch *w, struct vlan_peers *pee
     const char *parent = w->parent->name, *names = words_text(&peers->names);
     struct err e = {0};
     err_set(&e, ERR_UNREACHABLE,
-        what("no other member is heard with tag %u on %s of %s: probably a wrong tag or a missing "
-             "trunk",
+        what("no other node is reachable with tag %u on %s of %s: probably a wrong tag or a "
+             "missing trunk",
             w->tag, parent, a->node),
-        w->mistagged      ? why("the frames of other members arrive %s",
+        w->mistagged      ? why("frames from other nodes arrive %s",
                            w->other_tag ? what("with tag %u", w->other_tag) : "untagged")
-        : peers->well > 1 ? why("%s have the VLAN too and report no fault", names)
-                          : why("%s should be heard; the fault may be at either end", names),
-        fix("allow VLAN %u on the switch port of %s of %s, or correct the tag; if this is a "
-            "separate network on purpose, give it a VLAN object of its own",
-            w->tag, parent, a->node));
+        : peers->well > 1 ? why("%s also have this VLAN and report no fault", names)
+                          : why("no probes arrive from %s; the fault may be at either end", names),
+        offer(fix("allow VLAN %u on the switch port of %s of %s, or correct the tag; if this is a "
+                  "separate network on purpose, create a separate VLAN object for it",
+                  w->tag, parent, a->node),
+            action_nic(parent, a->node)));
+    err_peer(&e, peers->names.n == 1 ? names : NULL);
     fault_set(a, w, &e);
 }
 

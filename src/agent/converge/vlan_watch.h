@@ -1,4 +1,4 @@
-/* vlan_watch.h: whether the members of a VLAN hear each other on it (docs/adr/0038). */
+/* vlan_watch.h: probes layer 2 connectivity between the nodes of a VLAN (docs/adr/0038). */
 #ifndef KAR_AGENT_CONVERGE_VLAN_WATCH_H
 #define KAR_AGENT_CONVERGE_VLAN_WATCH_H
 

@@ -281,8 +281,7 @@ static void on_saved(void *ctx, int result, const struct err *e)
     x->saving = false;
     if (result == 0 || a->closing)
         return;
-    agent_log(
-        a, LOG_WARN, "cannot store which VNIs are free, it is tried again: %s", e ? e->what : "?");
+    agent_log(a, LOG_WARN, "cannot store which VNIs are free, will retry: %s", e ? e->what : "?");
     buf_clear(&x->saved);
     x->save_at = agent_now(a) + SAVE_AGAIN_MS;
 }

@@ -4,11 +4,13 @@
 
 #include "agent/compaction.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/remedies.h"
 #include "agent/converge/vni_reuse_inner.h"
 #include "agent/members.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 struct waiters {
     enum vni_wait worst;
@@ -24,24 +26,29 @@ static void waiters_add(struct waiters *w, const struct vni_member *m, enum vni_
         words_add(&w->names, m->name);
 }
 
-static const char *remedy(const struct agent *a, const char *node, struct err_text *ret)
+/* `instead` is appended to the advice. */
+static void advise(const struct agent *a, const char *node, const char *instead, struct fix *ret)
 {
     if (pause_is(a, a->intent, node, NULL))
-        return err_text_format(ret, "karctl node resume %s", node);
-    if (strcmp(node, a->node) == 0 || agent_reaches(a, node))
-        return err_text_format(ret, "see why the tunnel stays: karctl drift --node %s", node);
-    return err_text_format(
-        ret, "start or reconnect %s; if it is gone for good: karctl node remove %s", node, node);
+        offer(fix_format(ret, "resume %s%s", node, instead), remedy_resume(node));
+    else if (strcmp(node, a->node) == 0 || agent_reaches(a, node))
+        offer(fix_format(ret, "check why the old tunnel remains on %s%s", node, instead),
+            action_call(NULL, "drift.list", "node", node));
+    else
+        offer(fix_format(ret, "start or reconnect %s, or remove it if it is permanently lost%s",
+                  node, instead),
+            action_call("remove-node-with-vni", "node.remove", "name", node));
 }
 
 static int explain(
     const struct agent *a, uint32_t vni, struct waiters *w, const char *instead, struct err *e)
 {
-    struct err_text text;
+    struct fix advice = {0};
+    advise(a, w->first, instead, &advice);
     return err_set(e, ERR_VNI_TAKEN, what("VNI %u is not free yet", vni),
         why("%s %s not confirmed that the tunnel of the previous overlay with VNI %u is removed",
             words_text(&w->names), w->names.n + w->names.hidden > 1 ? "have" : "has", vni),
-        fix("%s%s", remedy(a, w->first, &text), instead));
+        &advice);
 }
 
 /* --- rendering -------------------------------------------------------------------------------- */
@@ -50,16 +57,13 @@ static enum render_outcome wait_for_members(const struct agent *a, const struct 
     uint32_t vni, const struct vni_members *lagging, struct err *ret_reason)
 {
     struct waiters w = {0};
-    struct err_text instead;
     for (size_t i = 0; i < lagging->n; i++)
         waiters_add(&w, &lagging->v[i],
             vni_releases_wait(&a->vni_reuse->releases, vni, overlay, &lagging->v[i], agent_now(a)));
     if (w.worst == VNI_CONFIRMED)
         return RENDER_DONE;
-    explain(a, vni, &w,
-        err_text_format(
-            &instead, "; or choose another VNI after: %s", DELETE_OF(a->intent, overlay)),
-        ret_reason);
+    explain(a, vni, &w, "; or delete the overlay and create it with another VNI", ret_reason);
+    offer(&ret_reason->fix, action_delete("delete-waiting-overlay", overlay));
     return w.worst == VNI_EXPECTED ? RENDER_ASKED : RENDER_WAITING;
 }
 
@@ -71,27 +75,26 @@ static enum render_outcome judge(
     if (a->vni_reuse->restoring) {
         err_set(ret_reason, ERR_BUSY,
             what("the tunnel of %s is not created yet", TITLE_OF(overlay)),
-            why("the store of %s is restored from a backup, and VNI %u may belong to another "
-                "overlay "
-                "by now",
+            why("the database of %s was restored from a backup, and VNI %u may belong to another "
+                "overlay by now",
                 a->node, vni),
-            fix("none once another node is reached; if none can be, start kard without "
-                "--restored"));
+            fix("the tunnel is created once another node is reachable; if none will be, restart "
+                "kard without its option for a restored database"));
         return RENDER_WAITING;
     }
     if (holder && !ID_EQ(holder, &overlay->id)) { /* provisional, and the holder is deleted */
         err_set(ret_reason, ERR_VNI_TAKEN, what("VNI %u is not free yet", vni),
             why("the voting nodes have not released it from its previous overlay"),
-            fix("none once a quorum is reached; or choose another VNI after: %s",
-                DELETE_OF(a->intent, overlay)));
+            offer(fix("wait for a quorum, or delete the overlay and create it with another VNI"),
+                action_delete("delete-waiting-overlay", overlay)));
         return RENDER_WAITING;
     }
     if (!vni_releases_concern(&a->vni_reuse->releases, vni))
         return RENDER_DONE;
     if (a->compaction->newcomer) {
         err_set(ret_reason, ERR_BUSY, what("VNI %u may not be free yet", vni),
-            why("%s has just joined, and may not know every node that had it", a->node),
-            fix("none: the tunnel is created when %s has caught up", a->node));
+            why("%s has just joined, and may not know of every node that used the VNI", a->node),
+            fix("no action is needed: the tunnel is created when %s has caught up", a->node));
         return RENDER_ASKED;
     }
     vni_reuse_lagging(a, &lagging);
@@ -161,7 +164,8 @@ int vni_reuse_check(
     if (w.worst != VNI_OVERDUE)
         return 0;
     return explain(a, vni, &w,
-        named ? "; or choose another VNI" : "; or widen the range, which has no other VNI left", e);
+        named ? "; or choose another VNI" : "; or widen the VNI range, which has no other VNI left",
+        e);
 }
 
 /* --- operators -------------------------------------------------------------------------------- */
@@ -233,10 +237,11 @@ void vni_reuse_checks(const struct agent *a, struct checks *l)
         return;
     const struct value *reason = value_get(value_get(v, "vnis")->v[0], "reason");
     long long count = value_get_int(v, "count", 0);
+    struct fix advice;
+    fix_from_value(reason, &advice);
     checks_add(l, "cluster: VNIs", CHECK_WARN,
-        what("%lld released VNI%s not free yet; karctl status lists %s", count,
-            count == 1 ? " is" : "s are", count == 1 ? "it" : "them"),
-        value_get_text(reason, "why"), fix("%s", value_get_text(reason, "fix")));
+        what("%lld released VNI%s not free yet", count, count == 1 ? " is" : "s are"),
+        value_get_text(reason, "why"), &advice);
     value_free(v);
 }
 

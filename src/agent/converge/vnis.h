@@ -1,8 +1,8 @@
-/* vnis.h: VNIs that other programs have on this node and on others, so that none of them is
- * drawn for an overlay: Docker Swarm, for one, begins where we do.
+/* vnis.h: tracks the VNIs that other programs use on any node, so that none is allocated to an
+ * overlay. Docker Swarm, for example, starts at the same VNI as kar.
  *
- * Each node says in its fact which ones its kernel has. Where a number is named, or was drawn
- * before that was known, the node itself refuses it (netcfg/kinds/kind_overlay.c). */
+ * Each node publishes the VNIs in its kernel. A VNI that was set explicitly, or allocated before it
+ * was known to be in use, is rejected by the node itself (netcfg/kinds/kind_overlay.c). */
 #ifndef KAR_AGENT_CONVERGE_VNIS_H
 #define KAR_AGENT_CONVERGE_VNIS_H
 

@@ -20,7 +20,7 @@ check_has "it has moved" "$(ip -n n3 address show eth1)" 198.51.100.77
 
 # --- afterwards --------------------------------------------------------------------------------------
 misled() { ip -n router neighbour replace "$1" lladdr $thief dev eth0 nud reachable; }
-duplicate=(metric='^kar_object_not_active.*"eth1"' alert=KarObjectDown "offer=give one of the two another address")
+duplicate=(metric='^kar_object_not_active.*"eth1"' alert=KarObjectDown "offer=give one of the two hosts another address")
 
 fault address_taken_later "${duplicate[@]}" packets="router 198.51.100.2" \
     inject="ip -n thief address add 198.51.100.2/24 dev eth0 && misled 198.51.100.2" \
@@ -34,7 +34,8 @@ fault address_in_use "${duplicate[@]}" packets="router 198.51.100.66" why=198.51
         firewall n2 input ip daddr 198.51.100.66 drop &&
         ip -n router neighbour replace 198.51.100.66 dev eth0 nud reachable lladdr "$(ip -n n2 -j link show eth1 | gojq -r ".[0].address")"' \
     cause="another host ($thief) on eth1 also has the address 198.51.100.66" \
-    fix="must 1 nic set eth1 --node n2 --address 198.51.100.2/24 && ip -n router neighbour flush all"
+    action=change-address fix="take_action change-address 198.51.100.67/24 && ip -n router neighbour flush all" \
+    teardown="must 1 nic set eth1 --node n2 --address 198.51.100.2/24"
 
 # Linux answers for every address on every NIC.
 name=own_nic

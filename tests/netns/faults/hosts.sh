@@ -5,12 +5,12 @@ faults_lab
 fault uplink_cable packets="l1 10.2.0.2" why=l2 \
     inject="ip link set eth2-2 down" cause="eth2 has no link" \
     metric='^kar_link_down.*"eth2"' alert=KarLinkDown \
-    offer="check its cable" fix="ip link set eth2-2 up"
+    offer="check the cable and switch port" fix="ip link set eth2-2 up"
 
 fault underlay_cable packets="r1 10.1.0.2" why=r2 \
     inject="ip link set eth1-2 down" cause="eth1 has no link" \
     metric='^kar_link_down.*"eth1"' alert=KarLinkDown \
-    offer="check its cable" fix="ip link set eth1-2 up"
+    offer="check the cable and switch port" fix="ip link set eth1-2 up"
 
 fault nic_unplugged packets="l1 10.2.0.2" why=l2 setup="ip netns add shelf" \
     inject="ip -n n2 link set eth2 netns shelf" cause="the uplink eth2 of switch lan is not there" \
@@ -31,7 +31,7 @@ fault agent_dead_and_drift packets="l1 10.2.0.2" why=l2 at=1 \
 fault paused_and_drift packets="l1 10.2.0.2" why=l2 \
     inject="must 2 node pause n2 && ip -n n2 link set lan down" cause="paused until" \
     metric='^kar_drift_standing' alert=KarObjectWaiting \
-    offer="karctl node resume n2"
+    action=resume-paused-node offer="karctl node resume n2"
 
 # Two operators edit one switch on the two sides of a split. The later edit wins.
 edit_apart() {

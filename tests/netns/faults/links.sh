@@ -24,7 +24,7 @@ fault stack_cut packets="l1 10.2.0.2" why=l2 \
         must 1 route create far --node n2 --to 203.0.113.0/24 --via 10.2.0.200' \
     inject=stack_cut cause="eth2 has no link on n2" \
     metric='^kar_object_not_active.*"deep"' alert=KarObjectDown \
-    offer="check its cable" fix="ip link set eth2-2 up" teardown="must 1 route delete far"
+    offer="check the cable and switch port" fix="ip link set eth2-2 up" teardown="must 1 route delete far"
 
 # --- guests ------------------------------------------------------------------------------------------
 name=guests
@@ -70,6 +70,11 @@ nic_taken() {
 fault guest_lost_nic packets="l1 10.2.0.2" why=l2 inject=nic_taken cause="the guest of l2 has lost its NIC" \
     metric='^kar_object_not_active.*"l2"' alert=KarObjectDown \
     offer="attach the NIC to the guest again" fix=plug_again
+
+fault lost_port_deleted packets="l1 10.2.0.8" why=spare setup="guest_make 2 spare lan 10.2.0.8/24" \
+    inject="ip -n n2 link delete spare" cause="the guest of spare has lost its NIC" \
+    metric='^kar_object_not_active.*"spare"' alert=KarObjectDown offer="delete the port if it is not needed" \
+    action=delete-lost-port fix="take_action delete-lost-port" after="l1 10.2.0.2"
 
 # The guest s2 bridges a second NIC, through which only multicast leaves: STP blocks its first one.
 ring_make() {

@@ -56,15 +56,15 @@ hypervisor_port() { # name of the port, address of the guest vm-NAME
 }
 fault port_detached packets="l1 10.2.0.50" why=lan \
     setup="hypervisor_port vnet0 10.2.0.50" inject="ip -n n2 link set vnet0 nomaster" \
-    cause="vnet0 was taken out of lan on n2" metric='^kar_object_not_active.*"lan"' alert=KarObjectImpaired \
+    cause="vnet0 was detached from lan on n2" metric='^kar_object_not_active.*"lan"' alert=KarObjectImpaired \
     offer="ip link set vnet0 up master lan"
 
 name=port_detached # for expect
 ip -n n2 link set vnet0 nomaster
-expect "it is found again" unsaid "vnet0 was taken out" 2 status
+expect "it is found again" unsaid "vnet0 was detached" 2 status
 node 2 switch set lan --ageing-s 200 --yes >/dev/null 2>&1 # durable only after all that was stored before
 node_kill 2 && node_start 2 && node_ready 2
-expect "also after a restart" unsaid "vnet0 was taken out" 2 status
+expect "also after a restart" unsaid "vnet0 was detached" 2 status
 ip -n n2 link set vnet0 down
 expect "a port that is set down is no fault" unhealthy
 
@@ -83,5 +83,5 @@ stays_healthy "nor those that it deletes, moves or sets down" l1 10.2.0.2
 # As ifreload does it: the port is also set down, and the bridge loses its alias.
 fault port_reloaded packets="l1 10.2.0.54" why=lan setup="hypervisor_port vnet4 10.2.0.54" \
     inject='ip -n n2 link set vnet4 nomaster down && ip -n n2 link set lan alias ""' \
-    cause="vnet4 was taken out of lan on n2" metric='^kar_object_not_active.*"lan"' alert=KarObjectImpaired \
+    cause="vnet4 was detached from lan on n2" metric='^kar_object_not_active.*"lan"' alert=KarObjectImpaired \
     offer="ip link set vnet4 up master lan"

@@ -51,10 +51,10 @@ fault bond_dead packets="l1 10.2.0.2" why=l2 inject=bond_cut cause="$dead" \
     metric='^kar_link_down.*"bond0"' alert=KarLinkDown \
     offer="check the cables of eth1, eth2" fix="cables up"
 
-unheard="no other member is heard with tag 10 on bond0 of n2"
+unheard="no other node is reachable with tag 10 on bond0 of n2"
 trunk_cut() {
     trunk delete 10
-    expect "only the node at fault is named" lacks "<n2/guests>" named "no other member"
+    expect "only the node at fault is named" lacks "<n2/guests>" named "no other node"
 }
 vlan=(packets="l1 10.2.0.2" why=l2 "cause=$unheard" metric='^kar_object_not_active.*"guests"' alert=KarObjectDown
     "offer=allow VLAN 10 on the switch port of bond0 of n2" fix="trunk add 10")

@@ -4,17 +4,17 @@ faults_lab
 tunnel=("packets=r1 10.1.0.2" why=r2 metric=^kar_tunnel_ends_unreached alert=KarObjectDown)
 
 fault port_dropped_inbound "${tunnel[@]}" \
-    inject="firewall n2 input udp dport 4789 drop" cause="nothing comes through the tunnel" \
+    inject="firewall n2 input udp dport 4789 drop" cause="no tunnel packets arrive" \
     offer="allow UDP port 4789" fix="on n2 nft insert rule inet fault input udp dport 4789 accept" teardown="firewall_off n2"
 
 fault port_dropped_outbound "${tunnel[@]}" \
-    inject="firewall n2 output udp dport 4789 drop" cause="hears nothing that this end sends" \
+    inject="firewall n2 output udp dport 4789 drop" cause="does not receive this node's tunnel packets" \
     offer="allow UDP port 4789" fix="on n2 nft insert rule inet fault output udp dport 4789 accept" teardown="firewall_off n2"
 
 fault switch_port_misconfigured "${tunnel[@]}" \
     inject="ip link set eth1-2 nomaster" cause="no answer through eth1" \
-    offer="check cable, trunk and VLAN tag of eth1" fix="ip link set eth1-2 master eth1"
+    offer="check the cable, trunk and VLAN tag of eth1" fix="ip link set eth1-2 master eth1"
 
 fault route_leaves_elsewhere "${tunnel[@]}" alert=KarObjectImpaired \
-    inject="ip -n n2 route add 198.51.100.1/32 via 192.0.2.1" cause="not reached through eth1" \
+    inject="ip -n n2 route add 198.51.100.1/32 via 192.0.2.1" cause="not routed through eth1" \
     offer="route 198.51.100.1 through eth1" fix="ip -n n2 route replace 198.51.100.1/32 dev eth1"

@@ -278,7 +278,7 @@ static void test_names_and_revisions(void **state)
     must(t, "change.apply", APPLY("{'op':'create','kind':'switch','name':'lan','spec':{}}"));
     expect_error(ask_error(t, "change.apply",
                      APPLY("{'op':'create','kind':'switch','name':'lan','spec':{}}")),
-        "exists", "/docs/0/name", "karctl switch set lan");
+        "exists", "/docs/0/name", "karctl switch show n1/lan");
     expect_error(ask_error(t, "change.apply", APPLY("{'op':'delete','kind':'vlan','name':'lan'}")),
         "not-found", "/docs/0/name", "vlan");
     expect_error(ask_error(t, "change.apply",

@@ -36,10 +36,10 @@ static void test_a_member_without_a_partner(void **state)
     lacp_finds(LACP_SYNCHRONIZED, 1);
     expect_state(OBJ_ACTIVE, "", "");
     lacp_finds(0, 1);
-    expect_state(OBJ_DEGRADED, "eth1 has no LACP partner", "its other end does not speak LACP");
+    expect_state(OBJ_DEGRADED, "eth1 has no LACP partner", "no LACPDUs arrive on eth1");
     lacp_finds(LACP_SYNCHRONIZED, 2);
-    expect_state(OBJ_DEGRADED, "eth1 is not used beside the other members",
-        "LACP joins members of one speed whose other ends are one device");
+    expect_state(OBJ_DEGRADED, "eth1 is not in the bond's active aggregator",
+        "LACP aggregates only links that have the same speed and the same partner");
     lacp_finds(LACP_SYNCHRONIZED, 1);
     expect_state(OBJ_ACTIVE, "", "");
 }
@@ -50,7 +50,7 @@ static void test_two_ends_that_only_answer(void **state)
     does(0, "change.apply", BOND(",'lacp':'passive'"));
     lacp_finds(0, 1);
     expect_state(OBJ_DEGRADED, "eth1 has no LACP partner",
-        "nobody answers, and one end must be active: this one is passive");
+        "LACP needs one active side: this bond is passive and receives no LACPDUs");
 }
 
 /* The bond up0 of a node has the address 02:…:N and this partner; 0: nobody has answered. */
@@ -92,7 +92,8 @@ static void test_joined_ends_are_not_both_passive(void **state)
     const struct value *v = refuses(0, "change.apply", "{'docs':[" SIDE("n1", "passive") "]}");
     expect_text(v, "what", "bond n1/up0 on n1 cannot be passive");
     expect_text(v, "why",
-        "its cables lead to bond n2/up0 on n2, which is passive, too: no end would begin to speak "
+        "the bond is connected to bond n2/up0 on n2, which is also passive, so neither side would "
+        "start "
         "LACP");
     expect_text(v, "at", "/docs/0/spec/lacp");
     refuses(2, "change.apply", "{'docs':[" SIDE("n1", "passive") "]}"); /* whoever is asked */
@@ -108,7 +109,7 @@ static void test_who_else_only_answers_is_named(void **state)
     pass(3 * LACP_EACH_MS);
     does(2, "change.apply", "{'docs':[{'kind':'switch','name':'lan','nodes':['n3']}]}");
     expect_state(OBJ_DEGRADED, "eth1 has no LACP partner",
-        "nobody answers, and one end must be active: this one is passive, and so is bond n2/up0 on "
+        "LACP needs one active side: this bond is passive, and so is bond n2/up0 on "
         "n2, which has no partner either");
 }
 

@@ -6,7 +6,7 @@
 #define NO_LINK(node) "nic-inactive", "eth1 has no link on " node
 #define SILENT(node) "unreachable", node " (10.0.0.9): no answer through storage"
 #define LOSS(node) "unreachable", "packet loss of about 50 % from " node " (10.0.0.9)"
-#define GATEWAY "unreachable", "its gateway 10.0.0.254 does not answer through storage"
+#define GATEWAY "unreachable", "gateway 10.0.0.254 does not answer through storage"
 
 struct row {
     const char *kind, *name, *node, *state, *code, *what;

@@ -327,7 +327,7 @@ static void test_a_tunnel_needs_both_ends(void **state)
         const struct value *e = refuses(from, "change.apply", "{'yes':true,'docs':[" PAIR "]}");
         assert_string_equal(text_at(e, "code"), "node-offline");
         assert_string_equal(text_at(e, "at"), "/docs/0");
-        assert_true(says(e, "n3 is offline") && says(e, "it was last heard of"));
+        assert_true(says(e, "n3, an endpoint of") && says(e, "last responded"));
         assert_non_null(strstr(text_at(e, "fix"), "when n3 is back"));
     }
     expect_unchanged(&before);
@@ -346,7 +346,7 @@ static void test_a_tunnel_needs_an_end_that_answers(void **state)
     c.node[2].cut = true;
     const struct value *e = refuses(0, "change.apply", "{'yes':true,'docs':[" PAIR "]}");
     assert_string_equal(text_at(e, "code"), "node-offline");
-    assert_true(says(e, "n3 is offline"));
+    assert_true(says(e, "n3, an endpoint of"));
 }
 
 static void test_a_mesh_begins_without_a_member(void **state)
@@ -355,7 +355,7 @@ static void test_a_mesh_begins_without_a_member(void **state)
     give_addresses();
     node_cut(2);
     const struct value *v = does(0, "change.apply", APPLY(MESH));
-    assert_true(says(v, "overlay blue begins without n3"));
+    assert_true(says(v, "overlay blue starts without n3"));
     assert_string_equal(text_at(entry_of(v, "n3"), "state"), "waiting");
     /* an edit later says nothing new of n3 */
     v = does(

@@ -134,7 +134,7 @@ static void test_a_connected_cluster_puts_back_once(void **state)
     does(1, "change.apply", TIMED(SWITCH("lan", 1400)));
     int64_t before = count_at(does(0, "history.list", "{'name':'lan'}"), "changes");
     seconds(10);
-    expect_error(refuses(0, "change.confirm", NULL), "stale", "", "is being put back");
+    expect_error(refuses(0, "change.confirm", NULL), "stale", "", "is being rolled back");
     expect_agreement("put-back", 1500);
     assert_non_null(at(outcome(0), "expired"));
     assert_int_equal(count_at(does(0, "history.list", "{'name':'lan'}"), "changes"), before + 1);
@@ -184,7 +184,7 @@ static void test_a_cut_off_node_outweighs_a_confirmation(void **state)
     (void)state;
     does(0, "change.apply", TIMED(SWITCH("lan", 1400)));
     c.node[2].cut = true;
-    expect_error(refuses(0, "change.confirm", NULL), "unreachable", "", "n3 cannot be told");
+    expect_error(refuses(0, "change.confirm", NULL), "unreachable", "", "n3 is unreachable");
     expect_text(does(0, "change.confirm", "{'force':true}"), "confirm/state", "confirmed");
     seconds(15);
     assert_int_equal(mtu_on(0, "lan"), 1400);
@@ -267,7 +267,7 @@ static void test_an_older_node_is_named(void **state)
         "upgrade kar on n2");
     expect_text(
         does(0, "change.plan", "{'force':true,'confirm_s':9,'docs':[" SWITCH("lan", 1400) "]}"),
-        "warnings/0/what", "kard on n2 cannot put a change back by itself");
+        "warnings/0/what", "kard on n2 cannot roll back a change automatically");
     does(0, "change.apply", TIMED("{'kind':'switch','name':'own','nodes':'n3'}"));
 }
 

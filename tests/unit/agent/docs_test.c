@@ -7,14 +7,15 @@ static void test_slips_in_the_frame(void **state)
     static const struct {
         const char *doc, *at, *what, *fix;
     } rows[] = {
-        {"{'Kind':'switch','name':'a'}", "/docs/0/Kind", "no member Kind", "did you mean kind?"},
-        {"{'kind':'switch','NAME':'a'}", "/docs/0/NAME", "no member NAME", "did you mean name?"},
-        {"{'kind':'switch','name':'a','stp':true}", "/docs/0/stp", "no member stp", "below spec"},
-        {"{'kind':'overlay','name':'a','tos':1}", "/docs/0/tos", "no member tos", "below spec"},
+        {"{'Kind':'switch','name':'a'}", "/docs/0/Kind", "member Kind", "did you mean kind?"},
+        {"{'kind':'switch','NAME':'a'}", "/docs/0/NAME", "member NAME", "did you mean name?"},
+        {"{'kind':'switch','name':'a','stp':true}", "/docs/0/stp", "member stp", "under spec"},
+        {"{'kind':'overlay','name':'a','tos':1}", "/docs/0/tos", "member tos", "under spec"},
         {"{'kind':'SWITCH','name':'a'}", "/docs/0/kind", "no kind SWITCH", "did you mean switch?"},
-        {"{'kind':'switch','name':12}", "/docs/0/name", "name is not a text", "name: \"…\""},
-        {"{'kind':['switch'],'name':'a'}", "/docs/0/kind", "kind is not a text", "kind: \"…\""},
-        {"{'kind':'switch','name':'a','spec':'x'}", "/docs/0/spec", "not a map", "FIELD: VALUE"},
+        {"{'kind':'switch','name':12}", "/docs/0/name", "name must be a string", "name: \"…\""},
+        {"{'kind':['switch'],'name':'a'}", "/docs/0/kind", "kind must be a string", "kind: \"…\""},
+        {"{'kind':'switch','name':'a','spec':'x'}", "/docs/0/spec", "must be a map",
+            "FIELD: VALUE"},
         {"{'kind':'switch'}", "/docs/0", "has no name", "karctl explain"},
         {"{'name':'a','kind':null}", "/docs/0", "has no kind", "karctl explain"},
     };

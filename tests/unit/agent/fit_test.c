@@ -28,10 +28,13 @@ static void test_others_keep_their_ipv6(void **state)
     size_t before = changes(t);
     const struct value *e = ask_error(t, "change.apply", APPLY(NIC("1279")));
     expect_text(e, "at", "/docs/0/spec/mtu");
-    expect_text(e, "what", "MTU 1279 takes IPv6 off eth1 on n1");
-    expect_text(e, "why", "another program gave it fd00:7::1/64, and IPv6 needs an MTU of 1280");
+    expect_text(e, "what", "MTU 1279 disables IPv6 on eth1 of n1");
+    expect_text(e, "why",
+        "another program configured the address fd00:7::1/64, and IPv6 needs an MTU of at least "
+        "1280");
     expect_text(e, "fix",
-        "choose at least 1280, or take that off first: ip address delete fd00:7::1/64 dev eth1");
+        "choose an MTU of at least 1280, or remove the address first: ip address delete "
+        "fd00:7::1/64 dev eth1");
     assert_int_equal(changes(t), before);
     must(t, "change.apply", APPLY(NIC("1280")));
 }

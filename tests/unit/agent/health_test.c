@@ -202,10 +202,10 @@ static void test_every_way_to_lose_a_tunnel(void **state)
         {"nothing", {NULL}, "active", "", "active", "", "active"},
         {"a cut wire", {&w.cut[1]}, LOST, "no answer through eth2", LOST, "no answer through eth2",
             "degraded"},
-        {"a firewall on n2", {&w.drops[1]}, LOST, "hears nothing", LOST, "nothing comes",
+        {"a firewall on n2", {&w.drops[1]}, LOST, "does not receive", LOST, "no tunnel packets",
             "degraded"},
-        {"firewalls on both", {&w.drops[0], &w.drops[1]}, LOST, "nothing comes", LOST,
-            "nothing comes", LOST},
+        {"firewalls on both", {&w.drops[0], &w.drops[1]}, LOST, "no tunnel packets", LOST,
+            "no tunnel packets", LOST},
         {"pings that are dropped", {&w.mute[1]}, "active", "", "active", "", "active"},
         {"another end", {&w.cut[2]}, "active", "", "active", "", "degraded"},
     };
@@ -295,8 +295,10 @@ static void test_unlike_mtus(void **state)
     expect_seen(
         2, "overlay", "pair", "n1", "active", ""); /* the other end may be about to follow */
     wait_ms(7000);
-    expect_seen(2, "overlay", "pair", "n1", "degraded", "its MTU is 1450 here and 8950 on n2");
-    expect_seen(2, "overlay", "pair", "n2", "degraded", "its MTU is 8950 here and 1450 on n1");
+    expect_seen(
+        2, "overlay", "pair", "n1", "degraded", "MTU mismatch: 1450 on this node, 8950 on n2");
+    expect_seen(
+        2, "overlay", "pair", "n2", "degraded", "MTU mismatch: 8950 on this node, 1450 on n1");
     apply(
         "{'yes':true,'docs':[{'kind':'nic','name':'eth2','nodes':'n2','spec':{'address':'10.50.0.2/"
         "24','mtu':1500}}]}");
@@ -310,8 +312,7 @@ static void test_a_gateway(void **state)
     expect_seen(1, "nic", "eth2", "n1", "active", "");
     w.mute[0] = true;
     wait_ms(5000);
-    expect_seen(
-        1, "nic", "eth2", "n1", LOST, "its gateway 10.50.0.254 does not answer through eth2");
+    expect_seen(1, "nic", "eth2", "n1", LOST, "gateway 10.50.0.254 does not answer through eth2");
     w.mute[0] = false;
     wait_ms(5000);
     expect_seen(1, "nic", "eth2", "n1", "active", "");
@@ -328,9 +329,10 @@ static void test_a_duplicate_address(void **state)
           "0.2/"
           "24','fd00::2/64']}}]}");
     wait_ms(5000);
-    expect_seen(0, "nic", "eth2", "n2", "degraded", "another host on eth2 has its address fd00::2");
+    expect_seen(
+        0, "nic", "eth2", "n2", "degraded", "another host on eth2 also has the address fd00::2");
     expect_seen(0, "nic", "eth2", "n1", "active", "");
-    expect_doctor(1, "nic n2/eth2", "another host on eth2 has its address fd00::2");
+    expect_doctor(1, "nic n2/eth2", "another host on eth2 also has the address fd00::2");
     w.twice = false;
     wait_ms(5000);
     expect_seen(0, "nic", "eth2", "n2", "active", "");
@@ -352,14 +354,14 @@ static void test_two_things_wrong_with_one_object(void **state)
     apply("{'yes':true,'docs':[{'kind':'nic','name':'eth2','nodes':'n1','spec':{'address':['10.50."
           "0.1/24','fd00::2/64'],'gateway':'10.50.0.254'}}]}");
     wait_ms(7000);
-    expect_seen(1, "nic", "eth2", "n1", LOST, "its gateway 10.50.0.254");
+    expect_seen(1, "nic", "eth2", "n1", LOST, "gateway 10.50.0.254");
     unsigned told = count_logged(0, "eth2 is no-connectivity");
     for (int i = 0; i < 3; i++) {
         agent_fact_touch(c.node[0].t.agent);
         wait_ms(1000);
     }
     assert_int_equal(count_logged(0, "eth2 is no-connectivity"), told);
-    expect_seen(1, "nic", "eth2", "n1", LOST, "its gateway 10.50.0.254");
+    expect_seen(1, "nic", "eth2", "n1", LOST, "gateway 10.50.0.254");
 }
 
 /* News of a port, a NIC or an overlay does not make the node forget that a tunnel is lost. */

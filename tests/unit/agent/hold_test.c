@@ -163,7 +163,7 @@ static void test_the_other_end_dies_before(void **state)
     accepted(0, BLUE);
     test_agent_crash(&c.node[1].t);
     pass(10000);
-    expect_state(0, OBJ_WAITING, "n2 is not reached now");
+    expect_state(0, OBJ_WAITING, "n2 is unreachable");
     expect_nothing(0);
     node_start(&c.node[1]);
     pass(3000);
@@ -197,7 +197,7 @@ static void test_a_cut_between_the_ends(void **state)
     pass(10000);
     expect_nothing(0);
     expect_nothing(1);
-    expect_state(0, OBJ_WAITING, "n2 is not reached now");
+    expect_state(0, OBJ_WAITING, "n2 is unreachable");
     c.node[1].cut = false;
     pass(6000);
     expect_made(0);
@@ -213,7 +213,7 @@ static void test_the_other_end_cannot_be_made(void **state)
     set_cable(1, "eth2", false);
     pass(1000);
     expect_state(1, OBJ_BLOCKED, "eth2 is inactive on n2");
-    expect_state(0, OBJ_WAITING, "n2 says: eth2 is inactive on n2");
+    expect_state(0, OBJ_WAITING, "n2 reports: eth2 is inactive on n2");
     expect_nothing(0);
     expect_nothing(1);
     set_cable(1, "eth2", true);
@@ -266,7 +266,7 @@ static void test_a_restart_alone_makes_nothing_new(void **state)
     reboot(0);
     pass(10000);
     expect_nothing(0);
-    expect_state(0, OBJ_WAITING, "n2 is not reached now");
+    expect_state(0, OBJ_WAITING, "n2 is unreachable");
 }
 
 static void test_the_record_goes_with_the_object(void **state)

@@ -25,7 +25,7 @@ static void test_an_older_member_is_named(void **state)
     (void)state;
     n2_says("{\"version\":\"0.1.0\",\"converged\":true}");
     const struct value *e = refuses(0, "change.apply", BOND);
-    expect_error(e, "kind-unknown", "/docs/0", "n2 does not know the kind bond");
+    expect_error(e, "kind-unknown", "/docs/0", "n2 does not support the kind bond");
     expect_error(e, "kind-unknown", "/docs/0", "upgrade kar on n2");
     does(0, "change.apply", SWITCH); /* a kind that every version knows */
 }
@@ -36,7 +36,7 @@ static void test_members_of_this_version_know_it(void **state)
     does(0, "change.apply", BOND);
     n2_says("{\"version\":\"0.1.0\",\"kinds\":[\"bond\"]}");
     expect_error(refuses(0, "change.apply", "{'docs':[{'kind':'vale','name':'fast','spec':{}}]}"),
-        "kind-unknown", "/docs/0", "n2 does not know the kind vale");
+        "kind-unknown", "/docs/0", "n2 does not support the kind vale");
     does(0, "change.apply", SWITCH);
 }
 

@@ -113,7 +113,7 @@ static void test_a_refused_edit_is_settled(void **state)
     expect_text(v, "pending/0/waiting/0/standing", "pending");
     v = must(&p->n2, "change.plan",
         APPLY("{'op':'set','kind':'switch','name':'lan','spec':{'stp':true}}"));
-    expect_text(v, "warnings/0/what", "switch n2/lan has an edit that waits for its claims");
+    expect_text(v, "warnings/0/what", "switch n2/lan has a pending edit");
     must(&p->n1, "change.apply", APPLY(SPAN("lan", "")));
     settle(p);
     v = must(&p->n2, "conflicts.list", NULL);

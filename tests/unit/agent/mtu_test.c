@@ -36,7 +36,7 @@ static void test_it_is_said_until_the_guest_knows(void **state)
     struct test_agent *t = *state;
     begin(t, 0);
     const struct value *v = must(t, "change.plan", APPLY(PORT("tap7", "tap")));
-    expect_text(v, "nodes/0/notes/0/what", "the guest of tap7 may send 1450 bytes at most");
+    expect_text(v, "nodes/0/notes/0/what", "the guest of tap7 needs an MTU of at most 1450");
     assert_non_null(strstr(text_at(v, "nodes/0/notes/0/fix"), "host_mtu=1450"));
     assert_int_equal(count_at(v, "warnings"), 0); /* nobody is to be asked for consent */
     must(t, "change.apply", APPLY(PORT("tap7", "tap")));

@@ -186,12 +186,12 @@ static const struct row rows[] = {
     {"KIND delete n1/NAME",         {"- n1/NAME on n1", "! n3/NAME",       "- n1/NAME on n1", "! " OF_ALL}},
     {"KIND delete n3/NAME",         {"! n1/NAME",       "- n3/NAME on n3", "- n3/NAME on n3", "! " OF_ALL}},
 
-    {"KIND create NAME NEW",        {"! n1/NAME exists", "+ n1/NAME on n1", "! n1/NAME exists", "! NAME exists"}},
+    {"KIND create NAME NEW",        {"! n1/NAME already exists", "+ n1/NAME on n1", "! n1/NAME already exists", "! NAME already exists"}},
     {"KIND create NAME NEW --node n1",
-                                    {"! n1/NAME exists", "+ n1/NAME on n1", "! n1/NAME exists", "! NAME exists"}},
+                                    {"! n1/NAME already exists", "+ n1/NAME on n1", "! n1/NAME already exists", "! NAME already exists"}},
     {"KIND create NAME NEW --node n3",
-                                    {"+ n3/NAME on n3", "! n3/NAME exists", "! n3/NAME exists", "! NAME exists"}},
-    {"KIND create n3/NAME NEW",     {"+ n3/NAME on n3", "! n3/NAME exists", "! n3/NAME exists", "! NAME exists"}},
+                                    {"+ n3/NAME on n3", "! n3/NAME already exists", "! n3/NAME already exists", "! NAME already exists"}},
+    {"KIND create n3/NAME NEW",     {"+ n3/NAME on n3", "! n3/NAME already exists", "! n3/NAME already exists", "! NAME already exists"}},
     {"KIND create n3/NAME NEW --node n2",
                                     {"! --node says n2", "! --node says n2", "! --node says n2", "! --node says n2"}},
 

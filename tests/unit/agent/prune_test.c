@@ -56,7 +56,7 @@ static void test_a_refused_file_prunes_nothing(void **state)
     ask_error(t, "change.apply", APPLY(FROM("a", "a2", "'uplink':'eth9'") "," PRUNE("a")));
     assert_true(kernel_has(t, "a1"));
     expect_error(ask_error(t, "change.apply", APPLY("{'op':'prune'}")), "field-missing",
-        "/docs/0/source", "no longer names");
+        "/docs/0/source", "no longer lists");
 }
 
 int main(void)

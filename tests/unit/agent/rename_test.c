@@ -107,7 +107,7 @@ static void test_what_cannot_be_renamed(void **state)
         "name-invalid", "/docs/0/name", "");
     expect_error(
         ask_error(t, "change.apply", APPLY("{'op':'set','kind':'nic','name':'eth2','to':'eth9'}")),
-        "name-invalid", "/docs/0/to", "keeps its name");
+        "name-invalid", "/docs/0/to", "cannot be renamed");
     expect_error(
         ask_error(t, "change.apply", APPLY("{'op':'set','kind':'node','name':'n1','to':'n9'}")),
         "managed", "/docs/0/to", "karctl node rename n1 n9");

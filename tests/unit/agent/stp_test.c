@@ -17,12 +17,11 @@ static void test_the_host_is_silent(void **state)
     struct test_agent *t = *state;
     somebody_adds(t, "eth1", "192.0.2.10/24");
     expect_error(ask_error(t, "change.apply", APPLY(BRIDGE("'uplink':'eth1','stp':true"))),
-        "confirm-needed", "", "n1 does not answer at 192.0.2.10 for 30 s");
+        "confirm-needed", "", "n1 will be unreachable at 192.0.2.10 for 30 s");
     const struct value *v = must(t, "change.plan", APPLY(BRIDGE("'uplink':'eth1','stp':true")));
     expect_text(v, "warnings/0/at", "/docs/0/spec/stp");
-    expect_text(v, "warnings/0/fix",
-        "karctl switch create vmbr0 --node n1 --uplink eth1 && karctl switch set vmbr0 --stp, "
-        "or accept it with --yes");
+    expect_text(v, "warnings/0/actions/0/command",
+        "karctl switch create vmbr0 --node n1 --uplink eth1 --no-stp");
     must(t, "change.apply", APPLY(BRIDGE("'uplink':'eth1'")));
     must(t, "change.apply", APPLY(BRIDGE("'uplink':'eth1','stp':true")));
 }
@@ -33,9 +32,8 @@ static void test_a_switch_that_is_there(void **state)
     somebody_adds(t, "eth1", "192.0.2.10/24");
     must(t, "change.apply", APPLY(BRIDGE("'stp':true")));
     const struct value *v = must(t, "change.plan", APPLY(BRIDGE("'uplink':'eth1','stp':true")));
-    expect_text(v, "warnings/0/fix",
-        "karctl switch set vmbr0 --no-stp --uplink eth1 && karctl switch set vmbr0 --stp, "
-        "or accept it with --yes");
+    expect_text(
+        v, "warnings/0/actions/0/command", "karctl switch set n1/vmbr0 --uplink eth1 --no-stp");
 }
 
 static void test_nobody_is_asked_for_nothing(void **state)

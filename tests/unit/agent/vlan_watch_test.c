@@ -110,7 +110,7 @@ static const char *reported_within(time_ms ms)
     for (time_ms t = 0; t < ms; t += 250) {
         pass(250);
         for (unsigned i = 0; i < NODES; i++)
-            seen[i] |= strstr(status_on(i).reason.what, "no other member is heard") != NULL;
+            seen[i] |= strstr(status_on(i).reason.what, "no other node is reachable") != NULL;
     }
     for (unsigned i = 0; i < NODES; i++)
         n += seen[i] ? (size_t)snprintf(text + n, sizeof(text) - n, "%u ", i + 1) : 0;
@@ -124,7 +124,7 @@ static void test_the_node_that_hears_nobody(void **state)
     w.untrunked[2] = true;
     VLAN("'all'", "");
     assert_string_equal(reported_within(SETTLES_MS), "3");
-    assert_non_null(strstr(status_on(2).reason.why, "have the VLAN too and report no fault"));
+    assert_non_null(strstr(status_on(2).reason.why, "also have this VLAN and report no fault"));
     w.untrunked[2] = false;
     pass(5000);
     assert_string_equal(reported_within(SETTLES_MS), "");

@@ -67,7 +67,7 @@ static void test_a_creation_that_lost(void **state)
     /* What was said is kept, and what became of it. */
     const struct value *v = does(0, "history.list", "{'kind':'switch','name':'lan'}");
     assert_int_equal(count_at(v, "changes"), 3);
-    assert_non_null(strstr(text_at(v, "changes/0/message"), "was refused and is taken back"));
+    assert_non_null(strstr(text_at(v, "changes/0/message"), "was rejected and is reverted"));
     race_end(&r);
 }
 

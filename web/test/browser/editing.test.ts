@@ -148,7 +148,7 @@ story(
         await route.continue();
       });
       await user.click("Delete", user.dialog);
-      await user.see("1 warning before this is done");
+      await user.see("has 1 warning to accept");
       await user.button("Delete, and disconnect 1 VM").waitFor();
       await page.unrouteAll({ behavior: "wait" });
       await lab.exec("n1", "ip", "link", "show", "new");
