@@ -53,9 +53,10 @@ node_kill 2
 node_kill 1
 check "n2 is cut off" "$(reaches 0.3)" no
 node_start 2
+# The route is also absent for a moment if kard was killed before it had cleared its journal.
+until_none 90 "its history tells" lacks "put-back n2" outcome 2
 until_none 90 "n2 puts the change back, alone" ip -n n2 route show 192.0.2.1/32
 check "and reaches n1's host again" "$(reaches 30)" yes
-check "its history tells" "$(outcome 2)" "put-back n2"
 node_start 1
 node_ready 1
 until_none 90 "both agree" nodes_lacking
