@@ -49,7 +49,7 @@ from=$(now_ms)
 nsenter --net=/run/netns/booted -- "$KARD" >>"$LAB_DIR/kard.log" 2>&1 &
 kard_pid=$!
 # It says so itself; who asks all the time has a part of the time.
-until tail -n 1 "$LAB_DIR/kard.log" | grep -q 'as it is wanted'; do sleep 0.02; done
+until tail -n 1 "$LAB_DIR/kard.log" | grep -q 'initial reconciliation finished'; do sleep 0.02; done
 took=$(($(now_ms) - from))
 wait_for_all
 memory=$(awk '/^VmRSS/ {printf "%d", $2 / 1024}' /proc/$kard_pid/status)

@@ -22,6 +22,6 @@ int verb_dhcpcd_duid(const struct request *q, struct value *result, struct err *
     free(text);
     return valid ? 0
                  : err_set(e, ERR_NOT_FOUND, what("dhcpcd has no DUID"),
-                       why("%s is missing or holds something else", path),
+                       why("%s is missing or does not contain a DUID", path),
                        fix("restart dhcpcd, which creates it"));
 }

@@ -19,15 +19,12 @@
 enum { REQUEST_TIMEOUT_S = 30 };
 
 static const char HELP[] =
-    "usage: kard-helper [--root DIR] [VERB [KEY=VALUE]...]\n"
-    "\n"
-    "Does what kard needs root for. Without a verb it serves one request from the socket on its\n"
-    "standard input. See kard-helper(8).\n"
-    "\n"
+    "usage: kard-helper [--root DIR] [VERB [KEY=VALUE]...]\n\n"
+    "Performs the tasks of kard that require root. Without a verb, it serves one request from the\n"
+    "socket on its standard input. See kard-helper(8).\n\n"
     "  --root DIR        use the files and programs below DIR\n"
     "  --version         print the version\n"
-    "  --help            print this\n"
-    "\n"
+    "  --help            print this help\n\n"
     "Verbs:";
 
 static int check_peer(struct err *e)
@@ -41,7 +38,8 @@ static int check_peer(struct err *e)
     if (peer.uid == 0 || peer.uid == geteuid() || (kard && peer.uid == kard->pw_uid))
         return 0;
     return err_set(e, ERR_DENIED, what("uid %u may not use kard-helper", peer.uid),
-        why("it serves only root and the user kard"), fix("use karctl"));
+        why("kard-helper serves only root and the user kard"),
+        fix("send the request through kard"));
 }
 
 /* A request counts only with its newline: one that is cut short could mean something else. */

@@ -101,8 +101,8 @@ static int read_text(const char *path, char **ret, struct err *e)
     char *file = system_resolve(path);
     int r = file_read(REAL(file), FILE_BYTES_MAX, &b, e);
     if (r == 0 && strlen(buf_cstr(&b)) != b.n)
-        r = err_set(e, ERR_SYNTAX, what("%s is not a text file", path), why("it has a NUL byte"),
-            fix("repair the file"));
+        r = err_set(e, ERR_SYNTAX, what("%s is not a text file", path),
+            why("the file contains a NUL byte"), fix("repair the file"));
     *ret = r == 0 ? buf_take(&b) : NULL;
     buf_done(&b);
     free(file);
@@ -289,7 +289,8 @@ static int run_with(const char *path, const char *const *argv, const int fds[3],
     const char *first = buf_cstr(&message);
     r = err_set(e, status < 0 ? ERR_TIMEOUT : ERR_IO,
         what("\"%s\" %s", buf_cstr(&command), status < 0 ? "timed out" : "failed"),
-        why("%.*s", (int)strcspn(first, "\n"), first), fix("run it as root to see its output"));
+        why("%.*s", (int)strcspn(first, "\n"), first),
+        fix("run the command as root to see its output"));
     buf_done(&command);
     buf_done(&message);
     return r;

@@ -170,7 +170,7 @@ int verb_release(const struct request *q, struct value *result, struct err *e)
     for (size_t i = 0; r == 0 && i < links.n; i++)
         if (!strings_has(&before.taken, links.v[i]) && !strings_has(&before.released, links.v[i]))
             r = err_set(e, ERR_NOT_FOUND, what("%s was not taken over", links.v[i]), NULL,
-                fix("karctl doctor lists the interfaces that were"));
+                fix("choose an interface that was taken over; the node's checks list them"));
     strings_merge(&after.released, &before.released);
     for (size_t i = 0; i < before.taken.n; i++) {
         bool goes = links.n == 0 || strings_has(&links, before.taken.v[i]);

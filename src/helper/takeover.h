@@ -1,4 +1,5 @@
-/* takeover.h: tells the host's network managers to leave interfaces to kar, and undoes that. */
+/* takeover.h: configures the host's network managers to leave interfaces to kar, and undoes
+ * that. */
 #ifndef KAR_HELPER_TAKEOVER_H
 #define KAR_HELPER_TAKEOVER_H
 

@@ -1,5 +1,5 @@
-/* address_linux.h: what only the host's kernel knows of an address: whether another host has it,
- * and how large a packet may be on the way to another one. */
+/* address_linux.h: queries the host's kernel about an address: whether another host has it, and
+ * the MTU of the path to it. */
 #ifndef KAR_KARD_ADDRESS_LINUX_H
 #define KAR_KARD_ADDRESS_LINUX_H
 

@@ -59,11 +59,12 @@ static void introduced(struct agent *a, const struct change *c)
     const char *by = members_name(a->members, &c->origin);
     introductions_end(a);
     if (m->is.removed)
-        agent_log(
-            a, LOG_WARN, "%s was let in by %s, which was out by then: it is told so", m->name, by);
+        agent_log(a, LOG_WARN,
+            "%s was admitted by %s, which had already been removed; notifying the node", m->name,
+            by);
     else
-        agent_log(a, LOG_INFO, "%s is let in by %s, whose change is not here yet: it is asked for",
-            m->name, by);
+        agent_log(a, LOG_INFO,
+            "%s was admitted by %s, whose change has not arrived yet; requesting it", m->name, by);
     agent_gossip_members(a);
 }
 

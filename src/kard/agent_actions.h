@@ -1,4 +1,4 @@
-/* agent_actions.h: what the protocol's step wants done. */
+/* agent_actions.h: carries out the actions that the protocol's step returns. */
 #ifndef KAR_KARD_AGENT_ACTIONS_H
 #define KAR_KARD_AGENT_ACTIONS_H
 

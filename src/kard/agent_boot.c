@@ -33,8 +33,8 @@ static int meta_get(struct agent *a, const char *key, void *ret, size_t n, struc
     struct buf b = BUF_INIT;
     int r = a->store->ops->get(a->store, STORE_META, key, strlen(key), &b, e);
     if (r == 0 && b.n != n)
-        r = err_set(e, ERR_STORE_CORRUPT, what("the store's %s has %zu bytes", key, b.n),
-            why("it should have %zu", n), fix("restore the store from a backup"));
+        r = err_set(e, ERR_STORE_CORRUPT, what("the database record %s has %zu bytes", key, b.n),
+            why("the record should have %zu bytes", n), fix("restore the database from a backup"));
     if (r == 0)
         memcpy(ret, b.p, n);
     if (b.p)
@@ -74,8 +74,10 @@ static int load_identity(struct agent *a, struct err *e)
     if (r == 0)
         r = meta_get(a, META_HLC, last, sizeof(last), e);
     if (r == -ERR_NOT_FOUND)
-        return err_set(e, ERR_STORE_CORRUPT, what("the store knows its cluster, but not itself"),
-            why("node, key, stream or clock is missing"), fix("restore the store from a backup"));
+        return err_set(e, ERR_STORE_CORRUPT,
+            what("the database has a cluster, but no node identity"),
+            why("the record node, key, stream or clock is missing"),
+            fix("restore the database from a backup"));
     if (r < 0)
         return r;
     r = load_session(a, e);
@@ -106,12 +108,13 @@ static int change_in_chain(const struct load *l, const struct change *c, struct 
     if (c->seq != seq)
         return err_set(e, ERR_STORE_CORRUPT,
             what("change %llu of a stream is missing", (unsigned long long)seq),
-            why("change %llu follows in the store", (unsigned long long)c->seq),
-            fix("restore the store from a backup"));
+            why("the next change in the database is %llu", (unsigned long long)c->seq),
+            fix("restore the database from a backup"));
     if (continues ? !ID_EQ(&c->prev, &l->prev) : seq == 1 && !ID_IS_ZERO(&c->prev))
         return err_set(e, ERR_STORE_CORRUPT,
-            what("change %.8s does not follow the one before it", ID_TEXT(&c->id)),
-            why("their hash chain is broken"), fix("restore the store from a backup"));
+            what("change %.8s does not follow its predecessor", ID_TEXT(&c->id)),
+            why("the hash chain of the changes is broken"),
+            fix("restore the database from a backup"));
     return 0;
 }
 
@@ -120,7 +123,7 @@ static int load_damaged(struct load *l, const char *where)
 {
     struct err said = l->e;
     return l->r = err_set(&l->e, ERR_STORE_CORRUPT, what("%s cannot be read", where),
-               why("%s", said.what), fix("restore the store from a backup"));
+               why("%s", said.what), fix("restore the database from a backup"));
 }
 
 static void load_note(void *ctx, const struct change *c, uint32_t at)
@@ -164,14 +167,14 @@ static bool load_change(void *ctx, const void *key, size_t key_n, const void *va
         return true;
     l->r = change_decode(value, value_n, &c, &l->e);
     if (l->r < 0) {
-        load_damaged(l, "a change in the store");
+        load_damaged(l, "a change in the database");
         return false;
     }
     change_key(c, own_key);
     if (key_n != sizeof(own_key) || memcmp(key, own_key, key_n) != 0)
         l->r = err_set(&l->e, ERR_STORE_CORRUPT,
-            what("change %.8s stands under the key of another", ID_TEXT(&c->id)), NULL,
-            fix("restore the store from a backup"));
+            what("change %.8s is stored under the key of another change", ID_TEXT(&c->id)), NULL,
+            fix("restore the database from a backup"));
     else
         l->r = change_in_chain(l, c, &l->e);
     if (l->r == 0) {
@@ -196,7 +199,7 @@ static bool load_slot(void *ctx, const void *key, size_t key_n, const void *valu
     if (l->r == 0)
         l->r = ledger_apply(l->a->ledger, &s, &l->e);
     if (l->r < 0) {
-        load_damaged(l, "a slot of the ledger in the store");
+        load_damaged(l, "a ledger entry in the database");
     } else {
         ledger_queue_slot(l->a, &s, NULL);
         vni_reuse_slot(l->a, &s, NULL);
@@ -249,7 +252,7 @@ static bool load_loan(void *ctx, const void *key, size_t key_n, const void *valu
     if (l->r == 0)
         borrowed_add(&l->a->converge->loans, &loan);
     else
-        load_damaged(l, "a borrowed value in the store");
+        load_damaged(l, "a saved interface setting in the database");
     return l->r == 0;
 }
 
@@ -282,7 +285,8 @@ static int load_undos(struct agent *a, struct plan *ret_undo, bool *ret_found, s
     struct load_journal j = {.load = {.a = a}};
     int r = a->store->ops->each(a->store, STORE_JOURNAL, NULL, 0, load_undo, &j, e);
     if (r == 0 && j.load.r < 0)
-        agent_log(a, LOG_WARN, "the journal cannot be read (%s): it is left out", j.load.e.what);
+        agent_log(
+            a, LOG_WARN, "the undo journal cannot be read (%s) and is ignored", j.load.e.what);
     *ret_undo = j.undo;
     *ret_found = j.found;
     return r;
@@ -306,9 +310,9 @@ int agent_load(struct agent *a, struct err *e)
         return r;
     agent_name_read(a);
     if (a->founded && !a->node[0])
-        return err_set(e, ERR_STORE_CORRUPT, what("the store has no node object of ours"),
-            why("node %s is in no change", ID_TEXT(&a->identity.self)),
-            fix("restore the store from a backup"));
+        return err_set(e, ERR_STORE_CORRUPT, what("the database has no object for this node"),
+            why("no change creates node %s", ID_TEXT(&a->identity.self)),
+            fix("restore the database from a backup"));
     struct plan undo = {0};
     bool found = false;
     r = agent_pause_load(a, e);

@@ -1,4 +1,4 @@
-/* agent_boot.h: an agent as its store has it. */
+/* agent_boot.h: loads an agent from its database. */
 #ifndef KAR_KARD_AGENT_BOOT_H
 #define KAR_KARD_AGENT_BOOT_H
 

@@ -61,8 +61,9 @@ static int make(const char *path, const char *key_path, const char *host_name, c
                 gnutls_x509_crt_export(crt, GNUTLS_X509_FMT_PEM, pem, &pem_n) == 0 &&
                 gnutls_x509_privkey_export(key, GNUTLS_X509_FMT_PEM, key_pem, &key_n) == 0;
     int r = made ? file_write_atomic(key_path, key_pem, key_n, 0600, e)
-                 : err_set(e, ERR_IO, what("GnuTLS cannot make a certificate for %s", host_name),
-                       NULL, fix("put one of your own into %s, its key into %s", path, key_path));
+                 : err_set(e, ERR_IO, what("GnuTLS cannot create a certificate for %s", host_name),
+                       NULL,
+                       fix("install your own certificate as %s and its key as %s", path, key_path));
     if (r == 0)
         r = file_write_atomic(path, pem, pem_n, 0644, e);
     crypto_wipe(key_pem, sizeof(key_pem));
@@ -89,7 +90,8 @@ static int check(struct certificate *c, const char *path, struct err *e)
     gnutls_certificate_free_credentials(credentials);
     if (r < 0)
         return err_set(e, ERR_IO, what("the web server cannot use %s and its key", path),
-            why("%s", gnutls_strerror(r)), fix("remove %s: kard makes a new one", path));
+            why("%s", gnutls_strerror(r)),
+            fix("remove %s, and kard creates a new certificate", path));
     for (size_t i = 0; i < hash_n; i++)
         buf_printf(&c->fingerprint, "%s%02X", i ? ":" : "", hash[i]);
     return 0;

@@ -41,15 +41,15 @@ static int read_level(struct config *c, const char *text, struct err *e)
             return 0;
         }
     }
-    return err_set(e, ERR_FIELD_RANGE, what("there is no log level %.32s", text),
-        why("it is error, warn, note, info or detail"), NULL);
+    return err_set(e, ERR_FIELD_RANGE, what("unknown log level %.32s", text),
+        why("log_level must be error, warn, note, info or detail"), NULL);
 }
 
 static int read_node(struct config *c, const char *text, struct err *e)
 {
     if (strlen(text) > NODE_NAME_MAX)
         return err_set(e, ERR_LIMIT, what("the node's name is too long"),
-            why("at most %d characters", NODE_NAME_MAX), NULL);
+            why("the limit is %d characters", NODE_NAME_MAX), NULL);
     memcpy(c->node, text, strlen(text) + 1);
     return 0;
 }
@@ -58,7 +58,7 @@ static int read_group_name(char ret[CONFIG_GROUP_MAX + 1], const char *text, str
 {
     if (strlen(text) > CONFIG_GROUP_MAX)
         return err_set(e, ERR_LIMIT, what("the group's name is too long"),
-            why("at most %d characters", CONFIG_GROUP_MAX), NULL);
+            why("the limit is %d characters", CONFIG_GROUP_MAX), NULL);
     memcpy(ret, text, strlen(text) + 1);
     return 0;
 }
@@ -77,8 +77,9 @@ static int read_vale_dir(struct config *c, const char *text, struct err *e)
 {
     if (text[0] != '/' || strlen(text) > CONFIG_VALE_DIR_MAX)
         return err_set(e, ERR_FIELD_RANGE, what("%.64s cannot be the directory of kard-vale", text),
-            why("it is an absolute path of at most %d characters", CONFIG_VALE_DIR_MAX),
-            fix("name the directory that kard-vale has as --dir"));
+            why("the directory must be an absolute path of at most %d characters",
+                CONFIG_VALE_DIR_MAX),
+            fix("use the directory that kard-vale is started with (--dir)"));
     memcpy(c->vale_dir, text, strlen(text) + 1);
     return 0;
 }
@@ -88,11 +89,12 @@ static int read_endpoint(
 {
     if (*n == CONFIG_LISTEN_MAX)
         return err_set(e, ERR_LIMIT, what("there are too many addresses"),
-            why("at most %d", CONFIG_LISTEN_MAX), NULL);
+            why("the limit is %d", CONFIG_LISTEN_MAX), NULL);
     struct endpoint at;
     if (ip_port_parse(text, GOSSIP_PORT, &at.ip, &at.port) < 0 || ip_is_multicast(&at.ip))
-        return err_set(e, ERR_SYNTAX, what("%.64s is no address to be reached at", text),
-            why("it is ADDRESS, ADDRESS:PORT or [IPv6]:PORT; the port is else %d", GOSSIP_PORT),
+        return err_set(e, ERR_SYNTAX, what("%.64s is not a valid address for this node", text),
+            why("the format is ADDRESS, ADDRESS:PORT or [IPv6]:PORT; the default port is %d",
+                GOSSIP_PORT),
             NULL);
     v[(*n)++] = at;
     return 0;
@@ -110,8 +112,9 @@ static int read_addresses(struct config *c, const char *text, struct err *e)
 {
     int r = read_endpoint(c->addresses, &c->addresses_n, text, e);
     if (r == 0 && hex_is_zero(c->addresses[c->addresses_n - 1].ip.b, 16))
-        r = err_set(e, ERR_FIELD_RANGE, what("%.64s is no address to be reached at", text),
-            why("it means every address of this host"), fix("name one of them"));
+        r = err_set(e, ERR_FIELD_RANGE, what("%.64s is not a valid address for this node", text),
+            why("other nodes cannot connect to a wildcard address"),
+            fix("use one address of this host"));
     return r;
 }
 
@@ -121,7 +124,7 @@ static int read_web_listen(struct config *c, const char *text, struct err *e)
     if (strcmp(text, "none") != 0 &&
         (ip_port_parse(text, HTTP_PORT, &at.ip, &at.port) < 0 || ip_is_multicast(&at.ip)))
         return err_set(e, ERR_SYNTAX, what("the web server cannot listen at %.64s", text),
-            why("web_listen is ADDRESS, ADDRESS:PORT, [IPv6]:PORT or none"), NULL);
+            why("web_listen must be ADDRESS, ADDRESS:PORT, [IPv6]:PORT or none"), NULL);
     c->web_listen = at;
     return 0;
 }
@@ -131,7 +134,7 @@ static int read_web_metrics(struct config *c, const char *text, struct err *e)
     c->web_metrics = strcmp(text, "true") == 0;
     if (!c->web_metrics && strcmp(text, "false") != 0)
         return err_set(e, ERR_FIELD_TYPE, what("web_metrics cannot be %.32s", text),
-            why("it is true or false"), NULL);
+            why("web_metrics must be true or false"), NULL);
     return 0;
 }
 
@@ -142,7 +145,7 @@ static int read_boot_wait(struct config *c, const char *text, struct err *e)
     unsigned long s = strtoul(text, &end, 10);
     if (text[0] < '0' || text[0] > '9' || *end != '\0' || s > BOOT_WAIT_S_MAX)
         return err_set(e, ERR_FIELD_RANGE, what("boot_wait_s cannot be %.32s", text),
-            why("it is a number of seconds from 0 to %d", BOOT_WAIT_S_MAX), NULL);
+            why("boot_wait_s must be a number of seconds from 0 to %d", BOOT_WAIT_S_MAX), NULL);
     c->boot_wait_s = (uint32_t)s;
     return 0;
 }
@@ -154,20 +157,20 @@ static const struct {
     bool is_flag;   /* read gets "true" or "false" for those */
     bool is_number; /* read gets its digits */
 } keys[] = {
-    {"group", "kard", "its members may use the socket", read_group},
-    {"read_group", "none", "its members may look, not change", read_read_group},
+    {"group", "kard", "group with full access to the socket", read_group},
+    {"read_group", "none", "group with read-only access to the socket", read_read_group},
     {"log_level", "info", "error, warn, note, info or detail", read_level},
-    {"node", "the host's name", "this node's name when it founds or joins", read_node},
-    {"listen", "0.0.0.0 and ::, port 8747", "where other nodes are listened to, or none",
+    {"node", "the host name", "this node's name when it creates or joins a cluster", read_node},
+    {"listen", "0.0.0.0 and ::, port 8747", "addresses to listen on for other nodes, or none",
         read_listen, .many = true},
-    {"addresses", "those of the host", "where other nodes reach this one", read_addresses,
-        .many = true},
-    {"vale_dir", "/run/kard-vale", "where the service kard-vale has its sockets", read_vale_dir},
-    {"web_listen", "127.0.0.1:8748", "where the page is served, or none; HTTPS unless loopback",
+    {"addresses", "the host's addresses", "addresses at which other nodes reach this one",
+        read_addresses, .many = true},
+    {"vale_dir", "/run/kard-vale", "directory of the sockets of kard-vale", read_vale_dir},
+    {"web_listen", "127.0.0.1:8748", "address of the web UI, or none; HTTPS unless loopback",
         read_web_listen},
-    {"web_metrics", "false", "true: /metrics there needs no sign-in", read_web_metrics,
+    {"web_metrics", "false", "true: serve /metrics there without sign-in", read_web_metrics,
         .is_flag = true},
-    {"boot_wait_s", "60", "the longest wait for another network manager at boot", read_boot_wait,
+    {"boot_wait_s", "60", "seconds to wait for another network manager at boot", read_boot_wait,
         .is_number = true},
 };
 
@@ -200,15 +203,15 @@ static int read_key(struct config *c, const char *key, const struct value *v, st
         for (size_t k = 0; r == 0 && k < n; k++)
             r = value_is(v_each[k], VALUE_TEXT)
                     ? keys[i].read(c, v_each[k]->s, e)
-                    : err_set(e, ERR_FIELD_TYPE, what("%s is not a text", key), NULL, NULL);
+                    : err_set(e, ERR_FIELD_TYPE, what("%s must be a string", key), NULL, NULL);
         return r;
     }
     struct words all = {0};
     for (size_t i = 0; i < ARRAY_LEN(keys); i++)
         words_add(&all, keys[i].name);
-    return err_set(e, ERR_FIELD_UNKNOWN, what("there is no setting %.64s", key),
-        why("kard.yaml has %s", words_text(&all)),
-        fix("what concerns the network is set with karctl"));
+    return err_set(e, ERR_FIELD_UNKNOWN, what("unknown setting %.64s", key),
+        why("the settings of kard.yaml are %s", words_text(&all)),
+        fix("remove the setting; the network is configured with karctl or the web UI"));
 }
 
 static int read_docs(struct config *c, const char *path, const struct value *docs,
@@ -216,8 +219,8 @@ static int read_docs(struct config *c, const char *path, const struct value *doc
 {
     const struct value *map = docs->n ? docs->v[0] : NULL;
     if (docs->n > 1 || (map && map->type != VALUE_MAP && map->type != VALUE_NULL))
-        return err_set(e, ERR_SYNTAX, what("%s is not one list of settings", path),
-            why("each line is KEY: VALUE"), NULL);
+        return err_set(e, ERR_SYNTAX, what("%s is not a single YAML mapping", path),
+            why("each line must have the form KEY: VALUE"), NULL);
     for (size_t i = 0; map && i < map->n; i++) {
         int r = read_key(c, map->keys[i], map->v[i], e);
         if (r < 0) {

@@ -1,4 +1,4 @@
-/* config.h: kard.yaml, the settings that belong to this node alone. */
+/* config.h: kard.yaml, this node's own settings. */
 #ifndef KAR_KARD_CONFIG_H
 #define KAR_KARD_CONFIG_H
 

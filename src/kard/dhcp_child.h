@@ -1,4 +1,4 @@
-/* dhcp_child.h: what kard's binary does when it is started as part of a DHCP client. */
+/* dhcp_child.h: the entry points of kard's binary when it runs as part of a DHCP client. */
 #ifndef KAR_KARD_DHCP_CHILD_H
 #define KAR_KARD_DHCP_CHILD_H
 

@@ -1,4 +1,4 @@
-/* dhcp_files.h: reads what the host's own DHCP clients say about an interface. */
+/* dhcp_files.h: reads the files of the host's own DHCP clients for an interface. */
 #ifndef KAR_KARD_DHCP_FILES_H
 #define KAR_KARD_DHCP_FILES_H
 

@@ -132,8 +132,7 @@ static void on_exit_(uv_process_t *p, int64_t status, int signal_)
     uv_close((uv_handle_t *)&c->pipe, on_closed);
     if (status == DHCP_CHILD_NO_CLIENT) {
         if (!c->said_missing)
-            log_line(LOG_ERROR, "there is no udhcpc: %s gets no address until it is installed",
-                c->job.link);
+            log_line(LOG_ERROR, "udhcpc is not installed, so %s gets no address", c->job.link);
         c->owner->no_client = true;
     }
     c->said_missing = status == DHCP_CHILD_NO_CLIENT;

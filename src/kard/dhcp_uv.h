@@ -1,4 +1,4 @@
-/* dhcp_uv.h: one udhcpc process for each link that wants a lease. */
+/* dhcp_uv.h: one udhcpc process for each link that needs a lease. */
 #ifndef KAR_KARD_DHCP_UV_H
 #define KAR_KARD_DHCP_UV_H
 

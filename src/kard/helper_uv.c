@@ -113,7 +113,7 @@ static void tell_answer(struct helper_uv *h)
     }
     err_set(&e, ERR_UNREACHABLE, what("the root helper cannot be reached"),
         why("%s/run/kard-helper.sock: %s", h->root, uv_strerror(h->connect_error)),
-        fix("systemctl enable --now kard-helper.socket"));
+        fix("enable the helper: systemctl enable --now kard-helper.socket"));
     helper_failed(h->agent, &e);
 }
 

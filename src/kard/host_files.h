@@ -1,4 +1,4 @@
-/* host_files.h: the files by which other programs of this host tell what interfaces are theirs. */
+/* host_files.h: reads the files that show which interfaces other programs on this host manage. */
 #ifndef KAR_KARD_HOST_FILES_H
 #define KAR_KARD_HOST_FILES_H
 

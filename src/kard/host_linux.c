@@ -193,9 +193,9 @@ static void check_limits(struct checks *l)
         return;
     unsigned long long n = (unsigned long long)r.rlim_cur;
     if (n < NOFILE_MIN)
-        checks_add(l, "limits", CHECK_WARN, what("kard may open %llu files only", n),
-            why("each connection of karctl needs one"),
-            fix("LimitNOFILE=%d in kard.service", 4 * NOFILE_MIN));
+        checks_add(l, "limits", CHECK_WARN, what("kard may open only %llu files", n),
+            why("each client connection needs a file descriptor"),
+            fix("set LimitNOFILE=%d in kard.service", 4 * NOFILE_MIN));
     else
         checks_add(l, "limits", CHECK_OK, what("kard may open %llu files", n), NULL, NULL);
 }
@@ -205,11 +205,11 @@ static void check_tun(struct checks *l)
     int fd = open("/dev/net/tun", O_RDWR | O_CLOEXEC);
     if (fd >= 0) {
         close(fd);
-        checks_add(l, "tun", CHECK_OK, what("TAP interfaces can be made"), NULL, NULL);
+        checks_add(l, "tun", CHECK_OK, what("TAP interfaces can be created"), NULL, NULL);
     } else if (errno != ENOENT && errno != ENXIO && errno != ENODEV) { /* those: a kernel feature */
         checks_add(l, "tun", CHECK_WARN, what("kard may not open /dev/net/tun"),
-            why("%s: ports of type tap cannot be made", strerror(errno)),
-            fix("chmod 0666 /dev/net/tun, as udev does"));
+            why("%s: TAP ports cannot be created", strerror(errno)),
+            fix("restore udev's default permissions: chmod 0666 /dev/net/tun"));
     }
 }
 
@@ -249,10 +249,11 @@ static void check_backlog(const struct linux_host *h, struct checks *l)
         checks_add(l, "netdev", CHECK_WARN,
             what("%llu frames were dropped from a full CPU backlog since kard started", dropped),
             why("net.core.netdev_max_backlog is %lld", max),
-            fix("sysctl net.core.netdev_max_backlog=%lld", max > 0 ? 4 * max : 4096));
+            fix("raise the limit: sysctl net.core.netdev_max_backlog=%lld",
+                max > 0 ? 4 * max : 4096));
     else
         checks_add(
-            l, "netdev", CHECK_OK, what("no frame was dropped for want of a CPU"), NULL, NULL);
+            l, "netdev", CHECK_OK, what("no frames were dropped from a CPU backlog"), NULL, NULL);
 }
 
 static void check_clock(struct checks *l)
@@ -263,7 +264,8 @@ static void check_clock(struct checks *l)
         return;
     if (state == TIME_ERROR || (t.status & STA_UNSYNC))
         checks_add(l, "clock-sync", CHECK_OK,
-            what("no time service runs; kar compares the clock with those of the other nodes"),
+            what(
+                "no time service is running; kar compares the clock with those of the other nodes"),
             NULL, NULL);
     else
         checks_add(l, "clock-sync", CHECK_OK, what("the clock is synchronised"), NULL, NULL);
@@ -277,12 +279,12 @@ static void check_disk(const struct linux_host *h, struct checks *l)
     unsigned long long mb = (unsigned long long)s.f_bavail * s.f_frsize >> 20;
     if (mb < DISK_WARN_MB)
         checks_add(l, "disk", mb < DISK_FAIL_MB ? CHECK_FAIL : CHECK_WARN,
-            what("%llu MiB are free below %s", mb, h->store_dir),
-            why("a full disk makes kard refuse changes; nothing stored is lost"),
-            fix("make room there"));
+            what("%llu MiB are free in %s", mb, h->store_dir),
+            why("kard rejects changes when the disk is full; stored data is not lost"),
+            fix("free space on that file system"));
     else
         checks_add(
-            l, "disk", CHECK_OK, what("%llu MiB are free below %s", mb, h->store_dir), NULL, NULL);
+            l, "disk", CHECK_OK, what("%llu MiB are free in %s", mb, h->store_dir), NULL, NULL);
 }
 
 static void files(void *ctx, struct host_files *ret)

@@ -169,7 +169,7 @@ static void pump(struct loop *l)
     if (!l->is_ready && agent_is_restored(l->agent)) {
         l->is_ready = true;
         sd_notify_send("READY=1");
-        log_line(LOG_INFO, "the network is as it is wanted, as far as it can be: ready");
+        log_line(LOG_INFO, "initial reconciliation finished; ready");
     }
     if (l->dhcp != NULL)
         dhcp_follow(l->dhcp);
@@ -276,12 +276,13 @@ static void on_signal(uv_signal_t *h, int signum)
 {
     struct loop *l = h->data;
     if (signum == SIGHUP) {
-        log_line(LOG_NOTE, "SIGHUP: kard.yaml is read at start only, restart kard to apply it");
+        log_line(LOG_NOTE,
+            "SIGHUP ignored: kard.yaml is read only at startup; restart kard to apply it");
         return;
     }
     if (l->stopping)
         return;
-    log_line(LOG_INFO, "stopping; the network stays as it is");
+    log_line(LOG_INFO, "stopping; the network keeps running");
     sd_notify_send("STOPPING=1");
     l->stopping = true;
 }
@@ -358,11 +359,11 @@ int loop_run(const struct loop_options *opt, struct err *e)
     int r = uv_loop_init(&l.uv);
     if (r < 0)
         return err_set(
-            e, ERR_IO, what("cannot make an event loop"), why("%s", uv_strerror(r)), NULL);
+            e, ERR_IO, what("cannot create an event loop"), why("%s", uv_strerror(r)), NULL);
     signal(SIGPIPE, SIG_IGN);
     r = start_handles(&l, opt);
     if (r < 0)
-        r = err_set(e, ERR_IO, what("cannot watch the kernel and the store"),
+        r = err_set(e, ERR_IO, what("cannot watch the kernel and the database"),
             why("%s", uv_strerror(r)), NULL);
     else
         r = server_unix_open(&l.uv, &server, agent_api(opt->agent), &l.server, e);

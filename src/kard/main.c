@@ -38,27 +38,21 @@ struct options {
 };
 
 static const char HELP[] =
-    "usage: kard [--root DIR] [--config FILE] [--socket PATH] [--restored] [--check-config]\n"
-    "\n"
-    "kard keeps the network of this host as its operators asked for with karctl. It works in the\n"
-    "network namespace that it is started in, keeps what it is told in /var/lib/kard, restores it\n"
-    "after a crash or reboot, and repairs what others change. Stopping it leaves the network as "
-    "it\n"
-    "is.\n"
-    "\n"
-    "  --root DIR        put etc/kard, var/lib/kard and run/kard below DIR (or set KARD_ROOT)\n"
-    "  --config FILE     read this instead of /etc/kard/kard.yaml\n"
-    "  --socket PATH     listen here instead of /run/kard/kard.sock\n"
-    "  --restored        the store was put back from a backup\n"
-    "  --check-config    read the settings, say whether they are right, and end\n"
+    "usage: kard [--root DIR] [--config FILE] [--socket PATH] [--restored] [--check-config]\n\n"
+    "kard applies the cluster's network configuration to this host. It runs in the network\n"
+    "namespace in which it is started, stores the configuration in /var/lib/kard, restores it\n"
+    "after a crash or reboot, and repairs drift. The network keeps running when kard stops.\n\n"
+    "  --root DIR        use etc/kard, var/lib/kard and run/kard below DIR (or set KARD_ROOT)\n"
+    "  --config FILE     read FILE instead of /etc/kard/kard.yaml\n"
+    "  --socket PATH     listen on PATH instead of /run/kard/kard.sock\n"
+    "  --restored        declare that the database was restored from a backup\n"
+    "  --check-config    validate the settings and exit\n"
     "  --version         print the version\n"
-    "  --help            print this\n"
-    "\n"
-    "kard.yaml has settings of this node alone, one KEY: VALUE a line:\n";
+    "  --help            print this help\n\n"
+    "kard.yaml contains this node's own settings, one KEY: VALUE per line:\n";
 
 static const char HELP_END[] =
-    "\n"
-    "It needs CAP_NET_ADMIN: as root, from its systemd unit, or in a namespace of your own:\n"
+    "\nkard requires CAP_NET_ADMIN. Run it as root, as a systemd unit, or in your own namespace:\n"
     "  unshare --map-root-user --net kard --root /tmp/try &\n"
     "  karctl --socket /tmp/try/run/kard/kard.sock init\n";
 
@@ -112,13 +106,13 @@ static int options_read(int argc, char **argv, struct options *o)
             print_help();
             return EXIT_DONE;
         default:
-            fputs("kard --help tells the options\n", stderr);
+            fputs("see kard --help for the options\n", stderr);
             return EXIT_USAGE;
         }
     }
     if (optind < argc) {
-        fprintf(stderr, "kard: %s: kard takes no arguments; karctl tells it what to do\n",
-            argv[optind]);
+        fprintf(
+            stderr, "kard: %s: kard takes no arguments; use karctl to control it\n", argv[optind]);
         return EXIT_USAGE;
     }
     return -1;
@@ -341,7 +335,7 @@ int main(int argc, char **argv)
     paths_make(&o, &p);
     int r = config_load(p.config, &c, &e);
     if (r == 0 && o.check_config) {
-        printf("%s is right\n", p.config);
+        printf("%s is valid\n", p.config);
     } else if (r == 0) {
         log_set_level(c.log_level);
         log_line(LOG_INFO, "kard %s starts, pid %d", kar_version, (int)getpid());

@@ -1,4 +1,4 @@
-/* netns_proc.h: which container holds the far end of a veth pair, asked of /proc and the kernel. */
+/* netns_proc.h: finds the container that has the peer of a veth, using /proc and netlink. */
 #ifndef KAR_KARD_NETNS_PROC_H
 #define KAR_KARD_NETNS_PROC_H
 

@@ -35,11 +35,13 @@ int privileges_take(struct err *e)
 {
     if (!has_capability(CAP_NET_ADMIN))
         return err_set(e, ERR_DENIED, what("kard needs the capability CAP_NET_ADMIN"),
-            why("uid %u runs it without: the kernel would refuse every change", getuid()),
+            why("kard runs as uid %u without this capability, so the kernel would reject every "
+                "change",
+                getuid()),
             fix("systemctl start kard; or to try it out: unshare --map-root-user --net kard"));
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
-        return err_set(e, ERR_DENIED, what("cannot give up gaining privileges"),
-            why("%s", strerror(errno)), NULL);
+        return err_set(
+            e, ERR_DENIED, what("cannot set no_new_privs"), why("%s", strerror(errno)), NULL);
     raise_nofile();
     return 0;
 }

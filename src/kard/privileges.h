@@ -1,4 +1,4 @@
-/* privileges.h: what kard needs of the kernel to do its work, and what it gives up. */
+/* privileges.h: checks the capabilities that kard requires, and drops other privileges. */
 #ifndef KAR_KARD_PRIVILEGES_H
 #define KAR_KARD_PRIVILEGES_H
 

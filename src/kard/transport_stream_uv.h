@@ -1,5 +1,5 @@
-/* transport_stream_uv.h: the transport's TCP streams, in and out; and addresses as the kernel has
- * them. */
+/* transport_stream_uv.h: the transport's incoming and outgoing TCP streams, and socket address
+ * conversion. */
 #ifndef KAR_KARD_TRANSPORT_STREAM_UV_H
 #define KAR_KARD_TRANSPORT_STREAM_UV_H
 

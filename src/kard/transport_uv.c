@@ -301,10 +301,10 @@ static void doctor(void *ctx, struct checks *ret)
         if (l->failed)
             checks_add(ret, "cluster: sockets", CHECK_FAIL,
                 what("other nodes cannot reach %s", text), why("%s", uv_strerror(l->failed)),
-                fix("free the port (ss -lunp), or say listen in kard.yaml"));
+                fix("free the port (see ss -lunp), or set listen in kard.yaml"));
         else if (l->up)
             checks_add(ret, "cluster: sockets", CHECK_OK,
-                what("other nodes are listened to at %s", text), NULL, NULL);
+                what("kard listens for other nodes at %s", text), NULL, NULL);
     }
 }
 

@@ -21,7 +21,7 @@ static void disconnect(struct vale_backend *b, const struct err *cause)
     vale_layout_done(&b->present);
     err_set(&b->absent, ERR_UNREACHABLE, what("the service kard-vale does not answer"),
         cause->why[0] ? cause->why : cause->what,
-        fix("systemctl restart kard-vale; kard restores its switches by itself"));
+        fix("run systemctl restart kard-vale; kard restores the switches automatically"));
 }
 
 /* Takes `request` over. */
@@ -79,8 +79,8 @@ static void look_at_ports(struct vale_backend *b, const char *vale)
             err_set(&x.outcome.error, ERR_BLOCKED, what("%s is disabled", VALE_NAME_OF(&x)),
                 s.reason,
                 s.config.type == VALE_NETDEV
-                    ? fix("kard attaches it again by itself; if this lasts: journalctl -u "
-                          "kard-vale")
+                    ? fix("kard reattaches the port automatically; if the problem persists, see "
+                          "journalctl -u kard-vale")
                     : fix("restart the guest; the port works again when a guest connects"));
         else if (s.state == VALE_WAITING)
             memcpy(x.outcome.refused, s.reason, VALE_REASON);
@@ -178,8 +178,9 @@ static int macs_page(
     yield_until_readable(wait);
     r = vale_control_receive(fd, ret, NULL, e);
     if (r == 0)
-        return err_set(e, ERR_TIMEOUT, what("kard-vale did not list its addresses"),
-            why("it took more than %d s", MACS_WAIT_S), fix("try again, or see: karctl doctor"));
+        return err_set(e, ERR_TIMEOUT, what("kard-vale did not return its MAC table"),
+            why("the request took more than %d s", MACS_WAIT_S),
+            fix("try again; if the problem persists, see journalctl -u kard-vale"));
     return r < 0 ? r : vale_control_refusal(*ret, e);
 }
 
@@ -218,7 +219,8 @@ int vale_embedded_macs(
         epoll_ctl(wait, EPOLL_CTL_ADD, timer, &in) < 0 ||
         epoll_ctl(wait, EPOLL_CTL_ADD, fd, &in) < 0)
         r = err_set(e, ERR_IO, what("cannot wait for kard-vale"),
-            why("kard is out of file descriptors or memory"), fix("see its limits: karctl doctor"));
+            why("kard is out of file descriptors or memory"),
+            fix("raise LimitNOFILE in kard.service, or free memory"));
     else
         r = macs_read(fd, wait, vale, max, to, e);
     fds_close(&(struct fds){.v = {fd, wait, timer}, .n = 3});

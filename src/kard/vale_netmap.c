@@ -66,7 +66,7 @@ static int set_promiscuous(const struct vale_item *x, bool on, struct err *e)
         return 0;
     return err_set(e, ERR_KERNEL, what("cannot change the promiscuous mode of %s", x->port.name),
         why("%s", strerror(error)),
-        fix("kard tries again by itself; if this lasts: karctl doctor"));
+        fix("kard retries automatically; if the problem persists, see journalctl -u kard"));
 }
 
 static bool is_deleted(const struct vale_item *x)

@@ -1,4 +1,4 @@
-/* vale_sync.h: makes the back ends of fast switches agree with an order. Calls block. */
+/* vale_sync.h: reconciles the back ends of fast switches with the desired layout. Calls block. */
 #ifndef KAR_KARD_VALE_SYNC_H
 #define KAR_KARD_VALE_SYNC_H
 

@@ -106,10 +106,11 @@ static int check(void *ctx, const struct vale_item *sw, struct err *e)
     if (sw->netmap && access(NETMAP_DEVICE, F_OK) < 0)
         return err_set(e, ERR_KERNEL_LACKS, what("this kernel lacks netmap"),
             why("there is no %s", NETMAP_DEVICE),
-            fix("load the netmap module, or leave out --backend: the embedded one needs none"));
+            fix("load the netmap module, or use the embedded back end"));
     if (cpus > 0 && sw->sw.cpu >= cpus)
-        return err_set(e, ERR_FIELD_RANGE, what("there is no processor %d", sw->sw.cpu),
-            why("the host has 0 to %ld", cpus - 1), fix("choose one of them, or leave out --cpu"));
+        return err_set(e, ERR_FIELD_RANGE, what("there is no CPU %d", sw->sw.cpu),
+            why("the host has CPUs 0 to %ld", cpus - 1),
+            fix("choose an existing CPU, or leave cpu unset"));
     return 0;
 }
 

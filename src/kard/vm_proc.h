@@ -1,4 +1,4 @@
-/* vm_proc.h: which virtual machine or container is behind an interface, asked of /proc. */
+/* vm_proc.h: finds the virtual machine or container behind an interface, using /proc. */
 #ifndef KAR_KARD_VM_PROC_H
 #define KAR_KARD_VM_PROC_H
 

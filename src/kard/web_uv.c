@@ -175,7 +175,7 @@ static void try_start(struct web *w)
         return;
     }
     if (strcmp(e.what, w->site.down.what) != 0)
-        log_err(LOG_WARN, "no page and no metrics for now", &e);
+        log_err(LOG_WARN, "the web UI and metrics are unavailable", &e);
     w->site.down = e;
     uv_timer_start(&w->timer, on_timer, RETRY_MS, 0);
 }

@@ -60,7 +60,7 @@ static bool read_name(const struct value *v, const char *key, char ret[VALE_NAME
 {
     const char *s = value_get_text(v, key);
     if (!s || !*s || strlen(s) >= VALE_NAME || strchr(s, '/')) {
-        err_fill(e, ERR_NAME_INVALID, what("%s is missing or is no name", key),
+        err_fill(e, ERR_NAME_INVALID, what("%s is missing or is not a valid name", key),
             why("a name has 1 to %d characters and no slash", VALE_NAME - 1), NULL);
         return false;
     }
@@ -73,8 +73,8 @@ static bool read_number(const struct value *v, const char *key, uint32_t min, ui
 {
     const struct value *x = value_get(v, key);
     if (x && (x->type != VALUE_INT || x->i < min || x->i > max)) {
-        err_fill(
-            e, ERR_FIELD_RANGE, what("%s is no number from %u to %u", key, min, max), NULL, NULL);
+        err_fill(e, ERR_FIELD_RANGE, what("%s is not a number from %u to %u", key, min, max), NULL,
+            NULL);
         return false;
     }
     if (x)
@@ -90,7 +90,7 @@ static int read_word(
         if (strcmp(s, words[i]) == 0)
             return i;
     return err_set(e, ERR_FIELD_RANGE, what("the %s of a port is unknown: %s", key, s ? s : "none"),
-        why("kard and kard-vale may be of different versions"),
+        why("kard and kard-vale may have different versions"),
         fix("systemctl restart kard-vale kard"));
 }
 

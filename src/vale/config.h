@@ -1,5 +1,5 @@
-/* config.h: a fast switch and its ports as a back end is told them, and as it reports them. Pure.
- */
+/* config.h: the configuration of a fast switch and its ports as sent to a back end, and the
+ * status that it reports. Pure. */
 #ifndef KAR_VALE_CONFIG_H
 #define KAR_VALE_CONFIG_H
 

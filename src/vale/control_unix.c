@@ -46,7 +46,7 @@ int vale_control_receive(int fd, struct value **ret, struct fds *ret_fds, struct
     if (n > 0)
         r = value_from_json(text, (size_t)n, ret, e) < 0 ? -ERR_SYNTAX : 1;
     else if (n != -EAGAIN)
-        r = unreachable(e, n ? strerror((int)-n) : "it closed the connection");
+        r = unreachable(e, n ? strerror((int)-n) : "kard-vale closed the connection");
     free(text);
     if (r == 1 && ret_fds)
         *ret_fds = fds;

@@ -12,10 +12,10 @@
  *   port.list      {name} of a switch            {ports: [vale_port_status]}
  *   macs           {name} of a switch, {from}    {macs: [{mac, port, age_s}], next: for `from`}
  *
- * A refusal is {error: {code, what, why, fix}}. Deleting what is not there succeeds. When a port's
- * state changes, who has asked switch.list gets {event: "changed"}, once until it asks that again.
+ * A refusal is {error: {code, what, why, fix}}. Deleting a missing item succeeds. When a port's
+ * state changes, a client that called switch.list gets {event: "changed"}, once per such call.
  * Guests connect to DIR/ports/NAME.sock. After a restart kard-vale has its switches and the ports
- * with sockets again; netdev ports have to be set anew. */
+ * with sockets again; netdev ports must be set again. */
 #ifndef KAR_VALE_CONTROL_UNIX_H
 #define KAR_VALE_CONTROL_UNIX_H
 

@@ -26,8 +26,8 @@ static int failed(const char *verb, uint32_t ifindex, int error, struct err *e)
                              : what("cannot %s interface number %u", verb, ifindex);
     switch (error) {
     case ENODEV:
-        return err_set(e, ERR_NOT_FOUND, cannot, why("it does not exist"),
-            fix("create it again, or take it out of the fast switch"));
+        return err_set(e, ERR_NOT_FOUND, cannot, why("the interface does not exist"),
+            fix("create the interface again, or detach it from the fast switch"));
     case EBUSY:
         return err_set(e, ERR_IN_USE, cannot,
             why("another program's tc filter has priority 1 on its ingress"),
@@ -35,7 +35,7 @@ static int failed(const char *verb, uint32_t ifindex, int error, struct err *e)
                 name));
     case EPERM:
         return err_set(e, ERR_DENIED, cannot, why("kard lacks CAP_NET_ADMIN or CAP_NET_RAW"),
-            fix("run it by its unit: systemctl start kard"));
+            fix("run kard as a systemd unit: systemctl start kard"));
     case ENOENT:
         return err_set(e, ERR_KERNEL_LACKS, cannot,
             why("the kernel has no clsact qdisc or no BPF classifier"),

@@ -34,20 +34,22 @@ static int failed(const char *cannot, int error, struct err *e)
         return err_set(e, ERR_DENIED, cannot, why("%s", strerror(error)),
             fix("chgrp kard " NETMAP_DEVICE " && chmod 660 " NETMAP_DEVICE
                 " && systemctl restart kard"));
-    return err_set(e, ERR_KERNEL, cannot, why("netmap answers: %s", strerror(error)),
+    return err_set(e, ERR_KERNEL, cannot, why("netmap reports: %s", strerror(error)),
         fix("see netmap's reason in the kernel's log: journalctl -k"));
 }
 
 static int not_attached(const char *cannot, struct err *e)
 {
-    return err_set(e, ERR_NOT_FOUND, cannot, why("it is not attached"), fix("attach it first"));
+    return err_set(
+        e, ERR_NOT_FOUND, cannot, why("the port is not attached"), fix("attach the port first"));
 }
 
 static int interface_name(const char *name, char ret[NM_NAME], struct err *e)
 {
     if (name[0] == '\0' || strlen(name) >= VALE_NAME || strpbrk(name, ":/{}^% "))
-        return err_set(e, ERR_NAME_INVALID, what("\"%s\" is no name for a VALE port", name),
-            why("it needs 1 to %d characters, without spaces or any of :/{}^%%", VALE_NAME - 1),
+        return err_set(e, ERR_NAME_INVALID,
+            what("\"%s\" is not a valid name for a VALE port", name),
+            why("a name has 1 to %d characters, without spaces or any of :/{}^%%", VALE_NAME - 1),
             fix("choose another name"));
     snprintf(ret, NM_NAME, "%s", name);
     return 0;
@@ -57,8 +59,9 @@ static int port_name(const char *vale, const char *name, char ret[NM_NAME], stru
 {
     size_t n = strlen(vale);
     if (n > SWITCH_NAME_MAX || strspn(vale, ID_CHARACTERS) != n)
-        return err_set(e, ERR_NAME_INVALID, what("\"%s\" is no name for a VALE switch", vale),
-            why("netmap takes up to %d letters, digits and underscores", SWITCH_NAME_MAX),
+        return err_set(e, ERR_NAME_INVALID,
+            what("\"%s\" is not a valid name for a VALE switch", vale),
+            why("netmap accepts up to %d letters, digits and underscores", SWITCH_NAME_MAX),
             fix("choose another name"));
     int r = interface_name(name, ret, e);
     if (r == 0)
@@ -116,11 +119,12 @@ int netmap_attach(int fd, const char *vale, const char *name, struct err *e)
             why("there is no such interface, or its MTU exceeds netmap's buffers"),
             fix("compare `ip link show %s` with /sys/module/netmap/parameters/buf_size", name));
     case EBUSY:
-        return err_set(e, ERR_IN_USE, cannot, why("another switch or a netmap program has it"),
-            fix("detach it there, or end that program"));
+        return err_set(e, ERR_IN_USE, cannot,
+            why("another switch or a netmap program uses the port"),
+            fix("detach the port from that switch, or stop that program"));
     case ENOMEM:
         return err_set(e, ERR_LIMIT, cannot,
-            why("netmap has no room: it holds 8 switches by default, of 252 ports each"),
+            why("a limit of netmap is reached: by default 8 switches with 252 ports each"),
             fix("delete a switch or a port, or raise the limits in /sys/module/netmap/parameters"));
     default:
         return failed(cannot, error, e);
@@ -138,12 +142,12 @@ int netmap_detach(int fd, const char *vale, const char *name, struct err *e)
         error = control(fd, NM_DETACH, port, &(union nm_body){0});
     const char *cannot = what("cannot detach %s from %s", name, vale);
     if (error == EBUSY)
-        return err_set(e, ERR_IN_USE, cannot, why("a netmap program has it open"),
-            fix("end that program: fuser " NETMAP_DEVICE " lists them"));
+        return err_set(e, ERR_IN_USE, cannot, why("a netmap program has the port open"),
+            fix("stop that program: fuser " NETMAP_DEVICE " lists them"));
     if (error == ENXIO)
         return err_set(e, ERR_KERNEL, cannot,
             why("this version of netmap cannot detach a persistent port that was once opened"),
-            fix("end the program that uses it; the port goes with the next reboot"));
+            fix("stop the program that uses the port; the next reboot removes the port"));
     return error ? failed(cannot, error, e) : 0;
 }
 
@@ -176,11 +180,11 @@ int netmap_delif(int fd, const char *name, struct err *e)
     int error = control(fd, NM_DELIF, interface, NULL);
     const char *cannot = what("cannot delete the VALE port %s", name);
     if (error == EBUSY)
-        return err_set(e, ERR_IN_USE, cannot, why("it is attached, or a program has it open"),
-            fix("detach it, and end that program"));
+        return err_set(e, ERR_IN_USE, cannot, why("the port is attached, or a program has it open"),
+            fix("detach the port, and stop that program"));
     if (error == EINVAL)
-        return err_set(e, ERR_NAME_TAKEN, cannot, why("that interface was not made by netmap"),
-            fix("see what it is: ip -d link show %s", name));
+        return err_set(e, ERR_NAME_TAKEN, cannot, why("netmap did not create that interface"),
+            fix("inspect the interface: ip -d link show %s", name));
     return error && error != ENXIO ? failed(cannot, error, e) : 0;
 }
 
@@ -242,9 +246,9 @@ int netmap_port_info(
         return not_attached(cannot, e);
     if (is_virtual(fd, port))
         return err_set(e, ERR_KERNEL_LACKS, cannot,
-            why("the question makes netmap rename a persistent port, which then cannot be "
+            why("this query would make netmap rename a persistent port, which then could not be "
                 "detached"),
-            fix("ask the program that uses the port"));
+            fix("query the program that uses the port"));
     int error = control(fd, NM_PORT_INFO, port, &b);
     if (error)
         return failed(cannot, error, e);
@@ -278,7 +282,7 @@ int netmap_polling(int fd, const char *vale, const char *name, int cpu, struct e
         return not_attached(cannot, e);
     if (error == EOPNOTSUPP || error == EINVAL)
         return err_set(e, ERR_KERNEL_LACKS, cannot,
-            why("netmap polls no virtual port, and nothing on a host with one CPU"),
+            why("netmap cannot poll virtual ports, or any port on a host with one CPU"),
             fix("do not set a CPU"));
     return error ? failed(cannot, error, e) : 0;
 }

@@ -81,8 +81,8 @@ unchanged "a plan"
 # --- what one kernel refuses ---------------------------------------------------------------------
 for i in 2 3; do ip -n n$i link add theirs type bridge; done
 ip -n n3 link set eth2 master theirs
-refused "an uplink that another bridge has on n3, asked on n1" 1 "it is a port of theirs" apply -f "$LAB_DIR/lan.yaml"
-refused "the same as a plan on n2" 2 "it is a port of theirs" plan -f "$LAB_DIR/lan.yaml"
+refused "an uplink that another bridge has on n3, asked on n1" 1 "is a port of theirs" apply -f "$LAB_DIR/lan.yaml"
+refused "the same as a plan on n2" 2 "is a port of theirs" plan -f "$LAB_DIR/lan.yaml"
 ip -n n2 link set eth2 master theirs
 worlds before
 try 1 apply -f "$LAB_DIR/lan.yaml"
@@ -98,7 +98,7 @@ check "it is still there" "$(link_of 3 lan)" lan
 ip -n n3 link del lan
 
 ip -n n3 link property add dev eth1 altname lan
-refused "another name of an interface on n3" 2 "it is another name of eth1" apply -f "$LAB_DIR/lan.yaml"
+refused "another name of an interface on n3" 2 "is an alternative name of eth1" apply -f "$LAB_DIR/lan.yaml"
 ip -n n3 link property del dev eth1 altname lan
 
 # --- accepted ------------------------------------------------------------------------------------

@@ -120,8 +120,8 @@ why: its nodes do not include n2
 fix: add n2 to its nodes, or leave the value out: karctl explain switch.address" \
         <<<'{kind: switch, name: far, nodes: [n1, n3], spec: {address: {n2: 10.0.0.1/24}}}'
     refused_docs host 3 "error: there is no switch nowhere on n2
-why: port n2/late is to be attached to it
-fix: karctl switch create nowhere --node n2" <<END
+why: port n2/late refers to this switch
+fix: create the switch, or choose another one; run: karctl switch create nowhere --node n2" <<END
 {kind: switch, name: good, nodes: [n1, n2, n3]}
 ---
 {kind: port, name: late, nodes: [n2], spec: {switch: nowhere}}
@@ -149,7 +149,7 @@ rules_plan() {
     for i in 1 2 3; do
         check_has "it has what n$i would do" "$out" " n$i  "
         check "n$i would set the ageing" \
-            "$(sed -n "/^ n$i /,/^ n[^$i]/p" <<<"$out" | grep -c 'core.*ageing')" 1
+            "$(sed -n "/^ n$i /,/^ n[^$i]/p" <<<"$out" | grep -c 'MAC ageing time of core')" 1
     done
     check "what stops traffic is marked, on n2 alone" \
         "$(grep -c ' n[123] .*disruptive' <<<"$out") $(grep -c ' n2 .*disruptive' <<<"$out")" "1 1"
@@ -175,22 +175,22 @@ fix: choose another name, or: karctl switch delete core" port create core --node
     ip -n n2 link add theirs type bridge
     world_was=""
     refused host 1 "error: the name theirs is taken on n2
-why: an interface of that name is there, and it is not one of kar's
-fix: choose another name; those of the host: karctl nic list --node n2" switch create theirs --node n2
+why: an interface that kar does not manage has this name
+fix: choose another name; see: karctl nic list --node n2" switch create theirs --node n2
     ip -n n2 link del theirs
     world_was=""
     refused host 1 "error: there is no interface eth3 on n3
-why: it is to be the uplink of switch n3/third
-fix: name one of: karctl nic list --node n3" switch create third --node n3 --uplink eth3
+why: eth3 is required to be the uplink of switch n3/third
+fix: choose another interface; see: karctl nic list --node n3" switch create third --node n3 --uplink eth3
     refused host 1 "error: there is no interface eth3 on n3
-why: it is to be the uplink of switch third
-fix: name one of: karctl nic list --node n3" switch create third --node all --uplink eth3
+why: eth3 is required to be the uplink of switch third
+fix: choose another interface; see: karctl nic list --node n3" switch create third --node all --uplink eth3
     refused uplink-taken 3 "error: eth2 is attached to another switch on n2
 why: switch n2/lan has it as uplink
 fix: choose another, or: karctl switch set lan --unset uplink" switch create third --node n2 --uplink eth2
     refused host 1 "error: lo cannot be the uplink of switch n3/third
-why: it is the loopback of n3
-fix: name one of: karctl nic list --node n3" switch create third --node n3 --uplink lo
+why: lo is the loopback interface of n3
+fix: choose another interface; see: karctl nic list --node n3" switch create third --node n3 --uplink lo
     ip link set eth2-3 down
     until_carrier 3 eth2 0
     done_on 1 switch create third --node n3 --uplink eth2 --yes
@@ -223,8 +223,8 @@ fix: see what it does with --dry-run, accept it with --yes" switch set lan --stp
 
 rules_port() {
     refused host 3 "error: there is no switch nowhere on n2
-why: port n2/guest is to be attached to it
-fix: karctl switch create nowhere --node n2" port create guest --node n2 --switch nowhere
+why: port n2/guest refers to this switch
+fix: create the switch, or choose another one; run: karctl switch create nowhere --node n2" port create guest --node n2 --switch nowhere
     refused port-switch 3 "error: port n2/guest cannot be attached to web
 why: it is port n2/web; ports attach to a switch or an overlay
 fix: name one of: karctl switch list --node n2" port create guest --node n2 --switch web
@@ -252,8 +252,8 @@ fix: choose another MAC, or: karctl port set web --unset mac" \
     for i in 1 2 3; do
         on $i status
         check_has "what is blocked on n2, asked on n$i" "$out" "short does not exist on n2
-    why: port n2/twin stands on it
-    fix: create it anew, or: karctl port delete n2/twin"
+    why: port n2/twin is attached to this switch
+    fix: create the switch, or delete the port; run: karctl switch create short --node n2; or: karctl port delete n2/twin"
     done
     done_on 1 port delete n2/twin --yes
     done_on 1 port delete twin --yes
@@ -292,17 +292,17 @@ fix: karctl nic set eth3 --node n1 --address PREFIX" \
     for i in 1 2; do ip -n n$i addr del 10.98.0.$i/24 dev eth3; done
     world_was=""
     refused host 2 "error: there is no interface eth3 on n3
-why: overlay third is to stand on it
-fix: name one of: karctl nic list --node n3" \
+why: overlay third has this interface as its underlay
+fix: choose another underlay interface; see: karctl nic list --node n3" \
         overlay create third --endpoint node=n2,address=10.99.0.2 --endpoint node=n3,address=10.99.0.3 --underlay eth3 --yes
     refused host 3 "error: eth2 has no static address on n1
-why: the end of overlay third there needs one
-fix: karctl nic set n1/eth2 --address PREFIX" \
+why: overlay third requires a static address for its endpoint
+fix: give eth2 a static address; run: karctl nic set n1/eth2 --address ADDRESS/LENGTH" \
         overlay create third --endpoint node=n2,address=10.99.0.2 --endpoint node=n1,address=10.99.0.1 --underlay eth2 --yes
     ip -n n1 addr add 10.99.0.1/24 dev eth2 valid_lft 3000 preferred_lft 3000
     world_was=""
     refused host 3 "error: eth2 has no static address on n1
-why: its addresses come from DHCP or router advertisements and may change" \
+why: the addresses of eth2 come from DHCP or router advertisements, and may change" \
         overlay create third --endpoint node=n2,address=10.99.0.2 --endpoint node=n1,address=10.99.0.1 --underlay eth2 --yes
     ip -n n1 addr del 10.99.0.1/24 dev eth2
     world_was=""
@@ -320,8 +320,8 @@ fix: give it another one: karctl nic set eth1 --node n2 --address PREFIX, or acc
     ip link set eth1-1 down
     until_carrier 1 eth1 0
     refused host 3 "error: eth1 is inactive on n1
-why: it has no link
-fix: check its cable (karctl nic show n1/eth1), or name another: karctl nic list --node n1" \
+why: eth1 has no link
+fix: check the cable of eth1, or choose another interface; see: karctl nic show eth1 --node n1" \
         overlay create third --endpoint node=n3 --endpoint node=n1 --underlay eth1 --yes
     ip link set eth1-1 up
     until_carrier 1 eth1 1
@@ -388,8 +388,8 @@ fix: see what it does with --dry-run, accept it with --yes" node set n2 --labels
 rules_presence() {
     ip link set eth1-3 nomaster
     refused host 1 "error: n3 (198.51.100.3) does not answer n2 (198.51.100.2) through eth1
-why: the tunnel third between them would carry nothing
-fix: check cable, trunk and VLAN tag between eth1 on n2 and eth1 on n3; --force where a firewall drops pings" \
+why: overlay third would carry no traffic between these nodes
+fix: check the cable, trunk and VLAN tag between eth1 on n2 and eth1 on n3; override this check if a firewall drops pings; repeat with --force" \
         overlay create third --endpoint node=n2 --endpoint node=n3 --underlay eth1 --yes
     ip link set eth1-3 master eth1
     node_kill 3
@@ -521,11 +521,11 @@ why: vlan storage has it on eth1, and tags are unique on a node
 fix: choose another tag, or: karctl vlan delete storage, or let each parent have its own: karctl cluster set --vlan-tags-unique parent" \
         vlan create other --node n2 --parent eth2 --tag 110
     refused host 1 "error: there is no interface eth3 on n3
-why: it is to carry vlan n3/other
-fix: name one of: karctl nic list --node n3" vlan create other --node n3 --parent eth3 --tag 5
+why: eth3 is required to carry vlan n3/other
+fix: choose another interface; see: karctl nic list --node n3" vlan create other --node n3 --parent eth3 --tag 5
     refused host 2 "error: lo cannot carry vlan n3/other
-why: it is the loopback of n3
-fix: name one of: karctl nic list --node n3" vlan create other --node n3 --parent lo --tag 5
+why: lo is the loopback interface of n3
+fix: choose another interface; see: karctl nic list --node n3" vlan create other --node n3 --parent lo --tag 5
     refused vlan-parent 3 "error: other cannot carry vlan n2/other on n2
 why: that is its own name
 fix: name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond list, karctl switch list" vlan create other --node n2 --parent other --tag 5
@@ -542,8 +542,8 @@ fix: name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond l
     ip -n n3 link add link eth2 name theirs type vlan id 333
     world_was=""
     refused host 1 "error: VLAN tag 333 is taken on n3
-why: interface theirs on eth2 has it, and it is not one of kar's
-fix: choose another tag, or remove that one: ip link delete theirs" vlan create other --node n3 --parent eth2 --tag 333
+why: interface theirs on eth2, which kar does not manage, uses this tag
+fix: choose another tag, or delete that interface: ip link delete theirs" vlan create other --node n3 --parent eth2 --tag 333
     ip -n n3 link del theirs
 
     check "asked on n3, the list has every node's" \
@@ -592,15 +592,15 @@ fix: karctl vlan set bare --address n3=PREFIX" \
     ip link set eth1-3 down
     until_carrier 3 eth1 0
     refused host 2 "error: vlan storage is not active on n3
-why: its parent has no link
-fix: see why: karctl vlan show storage" \
+why: the parent of storage has no link
+fix: repair the VLAN first; see: karctl vlan show storage" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage
     ip link set eth1-3 up
     until_carrier 3 eth1 1
     ip link set eth1-3 nomaster
     refused host 2 "error: n3 (10.0.110.3) does not answer n1 (10.0.110.1) through storage
-why: the tunnel third between them would carry nothing
-fix: check cable, trunk and VLAN tag between storage on n1 and storage on n3; --force where a firewall drops pings" \
+why: overlay third would carry no traffic between these nodes
+fix: check the cable, trunk and VLAN tag between storage on n1 and storage on n3; override this check if a firewall drops pings; repeat with --force" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage
     ip link set eth1-3 master eth1
     refused moves-ends 3 "warning: the ends of overlay mesh, overlay pair move with vlan storage

@@ -222,7 +222,7 @@ check "which the switch has taken" "$(</sys/class/net/up0/address)" "$mac"
 # --- the server changes its mind ---------------------------------------------------------------------
 server --dhcp-range=192.0.2.0,static
 renew
-becomes "a refused lease is reported" "degraded: the DHCP lease of 192.0.2.100 on up0 has ended" state switch up0
+becomes "a refused lease is reported" "degraded: the DHCP lease of 192.0.2.100 on up0 has expired" state switch up0
 check "and the host keeps its address" "$(answers 10.99.0.1)" yes
 routes() { ip -4 route show table all | sed -n 's/ *$//; / via /p'; }
 lease_is() { # what, address, router

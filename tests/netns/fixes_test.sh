@@ -186,7 +186,7 @@ states() {
     node_start 3
     node_ready 3
     until_is "its uplink is gone" degraded state_of 1 switch up n3
-    knows=s/=NAME/=ens19/ wrong_then_right 1 switch up n3
+    knows=s/=INTERFACE/=ens19/ wrong_then_right 1 switch up n3
     check "by a role of n3 alone" "$(node 1 node show n3 -o json | gojq -c .spec.roles)" null
     node 1 switch delete up --yes >/dev/null
 

@@ -22,7 +22,7 @@ check "--prefix /usr: one for the fast switch" "$(exec_start lib/systemd/system/
 check "--prefix /usr: its user" "$(grep -c '^u kard ' "$LAB_DIR/host/usr/lib/sysusers.d/kar.conf")" 1
 check_has "--prefix /usr: alerts and dashboard" "$(cd "$LAB_DIR/host/usr/share/kar" && echo *)" "alerts.yaml dashboard.json"
 check "--prefix /usr: it runs, and the settings are right" \
-    "$("$LAB_DIR/host/usr/sbin/kard" --root "$LAB_DIR/host" --check-config)" "$LAB_DIR/host/etc/kard/kard.yaml is right"
+    "$("$LAB_DIR/host/usr/sbin/kard" --root "$LAB_DIR/host" --check-config)" "$LAB_DIR/host/etc/kard/kard.yaml is valid"
 echo "log_level: warn" >"$LAB_DIR/host/etc/kard/kard.yaml"
 DESTDIR=$LAB_DIR/host cmake --install "$build" --prefix /usr >/dev/null
 check "installed again: an operator's settings stay" "$(cat "$LAB_DIR/host/etc/kard/kard.yaml")" "log_level: warn"

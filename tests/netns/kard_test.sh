@@ -46,7 +46,7 @@ mkdir -p "$KARD_ROOT/etc/kard"
 printf 'group: nogroup\ngruop: x\n' >"$KARD_ROOT/etc/kard/kard.yaml"
 out=$("$KARD" --check-config 2>&1)
 check "--check-config refuses" $? 3
-check_has "an unknown setting is named with its line" "$out" "kard.yaml:2: there is no setting gruop"
+check_has "an unknown setting is named with its line" "$out" "kard.yaml:2: unknown setting gruop"
 "$KARD" >/dev/null 2>&1
 check "kard does not start on it either" $? 3
 printf 'log_level: detail\nnode: n1\n' >"$KARD_ROOT/etc/kard/kard.yaml"

@@ -73,7 +73,7 @@ ip -6 route del fd20::/32 metric 50
 becomes "IPv6: there again" fd20::/32 "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2"
 out=$(karctl route create theirs --to 10.99.0.0/16 --via 10.0.1.1 --metric 100 2>&1)
 check "the place of somebody else's route is refused" $? 3
-check_has "and says whose" "$out" "n1 has a route to 10.99.0.0/16 with metric 100 already"
+check_has "and says whose" "$out" "n1 already has a route to 10.99.0.0/16 with metric 100"
 check "which stays" "$(routes 10.99.0.0/16)" "100 boot 10.0.1.9%eth1"
 karctl route create beside --to 10.99.0.0/16 --via 10.0.1.1 --metric 101 >/dev/null
 check "beside it there is room" "$(routes 10.99.0.0/16)" "100 boot 10.0.1.9%eth1, 101 86 10.0.1.1%eth1"

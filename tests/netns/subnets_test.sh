@@ -35,9 +35,9 @@ check_none "nor for doctor" overlaps
 check_has "and it is still taken" "$(says 1 switch set blue --address 10.2.0.1/24 --yes)" "address 10.2.0.1 is taken on n1"
 
 # --- a node without its address ---------------------------------------------------------------------
-state() { node 2 "$1" show "$2" -o json | gojq -r '.status.n2 | "\(.state): \(.reason.fix)"'; }
+state() { node 2 "$1" show "$2" -o json | gojq -r '.status.n2 | "\(.state): \(.reason.actions[0].command)"'; }
 is_not() { [ "$(state "$1" "$2" 2>&1)" = "$3" ] || state "$1" "$2" 2>&1; }
-give="waiting: karctl switch set storage --address n2=PREFIX"
+give="waiting: karctl switch set storage --address n2=ADDRESS/LENGTH"
 
 must 1 switch create storage --node all --uplink eth1 --address n1=10.9.0.1/24 --gateway 10.9.0.254
 must 1 route create backup --node all --to 10.50.0.0/16 --via 10.9.0.254

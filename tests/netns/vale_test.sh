@@ -76,7 +76,7 @@ check "at most as many as asked for" "$(ask '[(.macs | length), .total >= 2]' va
 mistake "a NIC as parent" 3 "a NIC would lose its address" vale set fast --vlan eth1 --yes
 mistake "a name that VALE(4) does not allow" 3 "valeSWITCH:PORT" vale create my-vale
 mistake "a port named as an interface" 3 "the name eth1 is taken" port create eth1 --vale fast --type memif
-mistake "a processor that is not there" 3 "there is no processor 1023" vale set fast --cpu 1023
+mistake "a processor that is not there" 3 "there is no CPU 1023" vale set fast --cpu 1023
 mistake "a vale with guests" 3 "VM web1" vale delete fast
 mistake "a rename under guests" 3 "port n1/a is interrupted" vale rename fast lane
 gojq -n '[range(64) | {kind: "vale", name: "v\(.)", nodes: "n1"}]' >"$LAB_DIR/vales.json"

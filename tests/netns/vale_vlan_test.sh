@@ -26,12 +26,12 @@ ip netns add far && ip link add link eth1-far name eth0 netns far type vlan id 1
 does vlan create lane --parent eth1 --tag 110 --address 10.9.0.254/24 --gateway 10.9.0.9
 becomes "the VLAN is the management interface" lane ask .spec.management node show n1
 before=$(host_has)
-refused "the only address" "one interface must stay for management" vale create fast --vlan lane --yes
+refused "the only address" "which is required for management" vale create fast --vlan lane --yes
 ip address add 192.0.2.1/24 dev eth2
 refused "the management VLAN asks" "lane is the management interface of n1" vale create fast --vlan lane
 does node set n1 --management eth2 --yes
 ip link add link lane name vm0 type macvlan
-refused "a VLAN that a VM uses" "vm0 stands on it" vale create fast --vlan lane --yes
+refused "a VLAN that a VM uses" "interface vm0, which kar does not manage" vale create fast --vlan lane --yes
 ip link delete vm0
 
 does vale create fast --vlan lane --yes

@@ -62,7 +62,7 @@ check "folder of the socket" "$(vm stat -c '%a %U %G' /run/kard)" "750 kard kard
 check "the root helper serves only kard" "$(vm stat -c '%a %U' /run/kard-helper.sock)" "600 kard"
 check "store" "$(vm stat -c '%a %U' /var/lib/kard)" "700 kard"
 check "settings are a conffile" "$(vm dpkg-query -W -f '${Conffiles}' kar | grep -c kard.yaml)" 1
-check "settings are right" "$(vm kard --check-config)" "/etc/kard/kard.yaml is right"
+check "settings are right" "$(vm kard --check-config)" "/etc/kard/kard.yaml is valid"
 check "manual pages" "$(vm man -w karctl kard kard-vale kard.yaml | wc -l)" 4
 check "bash completion" "$(vm bash -c '. /usr/share/bash-completion/completions/karctl && complete -p karctl')" "complete -F _karctl karctl"
 check "zsh completion" "$(vm head -c 15 /usr/share/zsh/vendor-completions/_karctl)" "#compdef karctl"

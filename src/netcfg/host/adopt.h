@@ -1,8 +1,8 @@
-/* adopt.h: an interface that another program made becomes an object as it is, and is given back.
+/* adopt.h: adopts another program's interface as an object without changing it, and releases it.
  *
- * An object with `adopt` takes over what has its name. Its link carries the role ADOPT_ROLE in its
- * mark, so that it is left there, without the mark, when the object goes: also after a crash and by
- * a kard that does not know the object any more. */
+ * An object with `adopt` takes over the interface of its name. The link's ownership tag has the
+ * role ADOPT_ROLE, so deleting the object removes only the tag. This also works after a crash,
+ * when kard no longer has the object. */
 #ifndef KAR_NETCFG_ADOPT_H
 #define KAR_NETCFG_ADOPT_H
 

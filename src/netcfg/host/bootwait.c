@@ -183,7 +183,7 @@ const char *bootwait_missing(const struct bootwait *w)
     for (int f = 0; f < 2; f++)
         if (w->expected.gateway[f] && !w->seen.gateway[f])
             return gateway[f];
-    return w->seen.up ? NULL : "the state up";
+    return w->seen.up ? NULL : "the link state UP";
 }
 
 time_ms bootwait_deadline(const struct bootwait *w)

@@ -1,8 +1,8 @@
-/* bootwait.h: the interfaces that another network manager configures at boot, and when that manager
- * has finished with each (docs/boot.md). Pure.
+/* bootwait.h: the interfaces that another network manager configures at boot, and when that
+ * manager has finished with each (docs/boot.md). Pure.
  *
  * These are the uplinks and bond members whose addresses moved, and the adopted interfaces. kar
- * records what each had, and after a reboot leaves it alone until the kernel shows that again. */
+ * records the configuration of each, and after a reboot waits until the kernel shows it again. */
 #ifndef KAR_NETCFG_BOOTWAIT_H
 #define KAR_NETCFG_BOOTWAIT_H
 

@@ -143,7 +143,7 @@ int loan_from_value(const struct value *v, struct loan *ret, struct err *e)
     struct loan l = {{0}};
     const char *link = value_get_text(v, "link"), *attr = value_get_text(v, "attr");
     if (link == NULL || link[0] == '\0' || strlen(link) > IFNAME_MAX || attr == NULL)
-        return err_set(e, ERR_SYNTAX, what("a stored loan cannot be read"),
+        return err_set(e, ERR_SYNTAX, what("a saved interface setting cannot be read"),
             why("it was written by another version of kard"), NULL);
     memcpy(l.link, link, strlen(link));
     int code = netattr_from_name(attr, &l.attr, e);

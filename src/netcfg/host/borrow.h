@@ -1,5 +1,5 @@
-/* borrow.h: attributes of foreign interfaces that an object names are borrowed: the value before
- * ours is stored durably before the first write, and given back when no object names it. */
+/* borrow.h: the original values of attributes that objects override on unmanaged interfaces. A
+ * value is saved durably before the first write, and restored when no object overrides it. */
 #ifndef KAR_NETCFG_BORROW_H
 #define KAR_NETCFG_BORROW_H
 

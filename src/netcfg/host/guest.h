@@ -1,5 +1,6 @@
-/* guest.h: ports that other programs (libvirt, systemd-nspawn, Podman) or a hand put into bridges
- * of ours. No object names them; somebody's VM or container hangs on each all the same. Pure. */
+/* guest.h: guest ports that other programs (libvirt, systemd-nspawn, Podman) or an operator
+ * attached to kar's bridges. No object refers to them, but each connects a VM or container.
+ * Pure. */
 #ifndef KAR_NETCFG_GUEST_H
 #define KAR_NETCFG_GUEST_H
 

@@ -5,7 +5,7 @@
  * only works on the switch or bond. render_hostrows.c decides where each row belongs; in a desired
  * state such a row names its original interface as `home`. Rows travel as the kernel's own messages
  * (struct netmessage). An IPv4 lease moves too, and kar renews it. The moved rows are stored before
- * the first operation, so a switch that is deleted by hand comes back with them. */
+ * the first operation, so a switch that is deleted externally is restored with them. */
 #ifndef KAR_NETCFG_HOSTROWS_H
 #define KAR_NETCFG_HOSTROWS_H
 

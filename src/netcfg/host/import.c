@@ -191,7 +191,7 @@ static void import_made(struct importer *im, const struct netlink *l)
     if (runtime != NULL)
         refusal = err_text_format(&text, "%s manages it", runtime);
     else if (doc == NULL)
-        refusal = "kar does not accept its name, or another cluster has it";
+        refusal = "kar does not accept its name, or another cluster manages it";
     else if (netlink_uint(l, NA_UP) == 0)
         refusal = "it is down, and kar would bring it up";
     else if (members != NULL && members->n == 0)
@@ -261,7 +261,7 @@ static void import_other(struct importer *im, const struct netlink *l)
         return; /* the hypervisor creates it with its guest */
     if (l->loopback && has_rows)
         import_omit(im, l->name, what("the addresses of %s", l->name),
-            "kar keeps such addresses on an interface of its own: karctl explain loopback");
+            "kar keeps such addresses on a dummy interface; create a loopback object for them");
     else if (is_nic && is_ethernet && ifname_valid(l->name))
         import_nic(im, l);
     else if (!l->loopback && (has_rows || netlink_uint(l, NA_UP) != 0))

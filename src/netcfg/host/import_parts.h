@@ -1,4 +1,4 @@
-/* import_parts.h: what the files of the import share. Private to import*.c. */
+/* import_parts.h: declarations shared by the files of the import. Private to import*.c. */
 #ifndef KAR_NETCFG_IMPORT_PARTS_H
 #define KAR_NETCFG_IMPORT_PARTS_H
 

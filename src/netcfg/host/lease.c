@@ -10,8 +10,8 @@
 
 static int malformed(struct err *e, const char *line)
 {
-    return err_set(e, ERR_SYNTAX, what("the DHCP client said something that is not an event"),
-        why("\"%.60s\"", line), NULL);
+    return err_set(
+        e, ERR_SYNTAX, what("the DHCP client sent an invalid event"), why("\"%.60s\"", line), NULL);
 }
 
 /* RFC 791 §3.2: classes A, B and C. 0: no address of a host. */

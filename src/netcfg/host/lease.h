@@ -1,8 +1,7 @@
-/* lease.h: addresses that a DHCP client holds for our interfaces. Pure.
+/* lease.h: the DHCP leases of kar's interfaces. Pure.
  *
- * The client is a process of its own at the edge (kard/dhcp_uv.c); each of its events arrives as
- * one line, and what it holds enters render beside the intent. RFC 2131 is the client's business.
- */
+ * The client is a separate process (kard/dhcp_uv.c) that implements RFC 2131. Each of its events
+ * arrives as one line, and the leases are an input of rendering, like the intent. */
 #ifndef KAR_NETCFG_LEASE_H
 #define KAR_NETCFG_LEASE_H
 

@@ -273,7 +273,7 @@ bool maker_is_taken_over(const struct host_files *f, const char *ifname)
 const char *maker_text(enum maker m)
 {
     static const char *const text[MAKER_COUNT] = {
-        [MAKER_UNKNOWN] = "somebody else",
+        [MAKER_UNKNOWN] = "another program",
         [MAKER_PROXMOX] = "Proxmox VE",
         [MAKER_IFUPDOWN] = "ifupdown",
         [MAKER_NETPLAN] = "netplan",
@@ -313,7 +313,7 @@ void maker_keep_off(enum maker m, const char *const *ours, size_t ours_n, struct
         unmanaged_devices(ours, ours_n, ret);
         break;
     default:
-        buf_add_str(ret, "nothing: it touches none but its own");
+        buf_add_str(ret, "no setting is needed, because it configures only its own interfaces");
         break;
     }
 }

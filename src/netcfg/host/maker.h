@@ -1,7 +1,7 @@
-/* maker.h: which program of the host made an interface that is not kar's, or configures it, and
- * what makes that program leave kar's interfaces alone.
+/* maker.h: which program created or configures an unmanaged interface, and the setting that
+ * keeps that program away from kar's interfaces.
  *
- * Pure: the files of these programs come in as texts (kard/host_files.c reads them). */
+ * Pure: the programs' files are passed in as text (kard/host_files.c reads them). */
 #ifndef KAR_NETCFG_MAKER_H
 #define KAR_NETCFG_MAKER_H
 

@@ -1,7 +1,7 @@
-/* management.h: the interface through which a host is administered, and what it stands on.
+/* management.h: the interface through which a host is administered, and the interfaces below it.
  *
- * It is derived from the kernel each time, because addresses move: to the switch or bond above the
- * interface that the node object names, or to another interface. Pure over a dump of the kernel. */
+ * It is derived from the kernel each time, because addresses move: to the switch or bond above
+ * the interface that the node object refers to, or to another interface. Pure. */
 #ifndef KAR_NETCFG_MANAGEMENT_H
 #define KAR_NETCFG_MANAGEMENT_H
 

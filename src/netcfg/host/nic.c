@@ -45,19 +45,22 @@ static void lock_find(const struct netstate *s, const struct netlink *l,
     char title[NETMARK_TITLE];
     ret_why[0] = '\0';
     if (l->loopback)
-        snprintf(ret_why, NIC_WHY_MAX + 1, "it is the loopback");
+        snprintf(ret_why, NIC_WHY_MAX + 1, "this is the loopback interface");
     else if (l->ours)
-        snprintf(ret_why, NIC_WHY_MAX + 1, "it is made by kar for %s: edit that",
-            netmark_title(l, title));
+        snprintf(ret_why, NIC_WHY_MAX + 1,
+            "kar created this interface for %s; edit that object instead", netmark_title(l, title));
     else if (hw->wireless)
         snprintf(ret_why, NIC_WHY_MAX + 1,
-            "it is wireless, and an access point takes frames of its own station only");
+            "this interface is wireless, and an access point accepts only the station's own MAC "
+            "address");
     else if (m != NULL && !m->ours)
-        snprintf(ret_why, NIC_WHY_MAX + 1, "it belongs to %s, which is not kar's", m->name);
+        snprintf(ret_why, NIC_WHY_MAX + 1,
+            "this interface is a port of %s, which kar does not manage", m->name);
     else if (m != NULL && m->kind == LINK_BOND)
-        snprintf(ret_why, NIC_WHY_MAX + 1, "it is a member of %s: edit that", m->name);
+        snprintf(ret_why, NIC_WHY_MAX + 1,
+            "this interface is a member of %s; edit that bond instead", m->name);
     else if (!nic_is(l))
-        snprintf(ret_why, NIC_WHY_MAX + 1, "it is a %s that somebody else made",
+        snprintf(ret_why, NIC_WHY_MAX + 1, "this is a %s that another program created",
             l->kind_text[0] ? l->kind_text : "virtual interface");
 }
 
@@ -110,5 +113,5 @@ void nic_add_maker(const struct host_files *f, const struct netlink *l, struct n
     if (nic->editable)
         snprintf(nic->note, sizeof(nic->note), "%s configures it too", program);
     else if (!l->ours && !nic_is(l) && !nic->made.only_sets)
-        snprintf(nic->why, sizeof(nic->why), "it is a %s that %s made", nic_type(l), program);
+        snprintf(nic->why, sizeof(nic->why), "this is a %s that %s created", nic_type(l), program);
 }

@@ -1,10 +1,8 @@
-/* nic.h: a network interface of the host as an operator knows it: what it is, whether it has a
- * link, how fast it is, whether kar may set anything on it and why not.
+/* nic.h: describes a network interface of the host for operators: its type, link state and
+ * speed, whether kar may configure it, and if not, why.
  *
- * rtnetlink tells most of it (struct netlink); the rest comes through kernel_ops.hardware, which a
- * kernel without hardware (kernel_fake.c) leaves out, and from the files of other programs
- * (maker.h).
- */
+ * Most of this comes from rtnetlink (struct netlink). The rest comes from kernel_ops.hardware,
+ * which kernel_fake.c does not provide, and from the files of other programs (maker.h). */
 #ifndef KAR_NETCFG_NIC_H
 #define KAR_NETCFG_NIC_H
 

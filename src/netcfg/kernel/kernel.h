@@ -1,7 +1,7 @@
-/* kernel.h: what netcfg asks of a kernel. kernel_linux.c is the real one, kernel_fake.c
- * one in memory for the simulation.
+/* kernel.h: netcfg's interface to a kernel. kernel_linux.c is the real one; kernel_fake.c is an
+ * in-memory one for the simulation.
  *
- * Not thread safe; calls block for as long as the kernel works (microseconds an operation). */
+ * Not thread safe. Calls block while the kernel works (microseconds per operation). */
 #ifndef KAR_NETCFG_KERNEL_H
 #define KAR_NETCFG_KERNEL_H
 

@@ -289,6 +289,6 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         return 0;
     }
     thread_free(t);
-    return err_set(e, ERR_KERNEL, what("the kernel's thread cannot be started"),
+    return err_set(e, ERR_KERNEL, what("cannot start the thread for kernel requests"),
         why("%s", strerror(rc)), fix("raise the limits on threads and open files"));
 }

@@ -1,5 +1,5 @@
-/* kind.h: what a kind of object is to the kernel: netcfg_of_KIND, in kind_KIND.c. Private to these,
- * render*.c and validate*.c. */
+/* kind.h: how each kind of object is rendered and validated: netcfg_of_KIND, in kind_KIND.c.
+ * Private to these files, render*.c and validate*.c. */
 #ifndef KAR_NETCFG_KIND_H
 #define KAR_NETCFG_KIND_H
 
@@ -34,5 +34,12 @@ struct kind_netcfg {
 
 /* NULL for settings, which are no interface's: cluster and node. */
 const struct kind_netcfg *netcfg_of(enum kind kind);
+
+/* Actions that several kinds offer. Each is NULL where it would be rejected. */
+
+/* Raises the MTU of a NIC (kind_nic.c). `l` may be NULL. */
+struct value *nic_raise_mtu(const struct netlink *l, const char *node, uint64_t mtu);
+/* Asks for a static address of a NIC that has no object yet (kind_nic.c). `l` may be NULL. */
+struct value *nic_add_address(const struct netlink *l, const char *node);
 
 #endif

@@ -13,6 +13,7 @@
 #include "netcfg/state/bond_options.h"
 #include "netcfg/state/netattr.h"
 #include "rules/bond.h"
+#include "schema/action.h"
 
 enum { METRIC_BOND = 1024, MTU_ETHERNET = 1500 };
 _Static_assert((int)BOND_ARP_TARGETS_MAX == (int)ARP_TARGETS_MAX, "rules admit what fits");
@@ -120,21 +121,23 @@ struct lost { /* members that do not carry anything */
 static void tell_lost(struct renderer *r, const struct object *o, struct lost *lost, size_t n)
 {
     const char *node = r->host->node;
-    const char *left = lost->n < n ? "the bond works with the others" : "the bond has no other";
+    const char *left = lost->n < n ? "the bond runs on its other members"
+                                   : "the bond has no working member";
     if (lost->gone != NULL)
         render_gone(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN, lost->gone,
             what("there is no interface %s on %s", lost->gone, node),
-            why("%s has it as a member; %s", TITLE_OF(o), left));
+            why("%s has this interface as a member; %s", TITLE_OF(o), left));
     else if (lost->unplugged.n > 1)
         render_note(r, o, lost->n < n ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
             what("%s have no link on %s", words_text(&lost->unplugged), node),
-            why("%s has them as members; %s", TITLE_OF(o), left),
-            fix("check their cables: karctl nic list --node %s", node));
+            why("%s has these interfaces as members; %s", TITLE_OF(o), left),
+            offer(fix("check the cables of these members"), action_nics(node)));
     else if (lost->unplugged.n == 1)
         render_note(r, o, lost->n < n ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
             what("%s has no link on %s", lost->unplugged.text, node),
-            why("%s has it as a member; %s", TITLE_OF(o), left),
-            fix("check its cable: karctl nic show %s --node %s", lost->unplugged.text, node));
+            why("%s has this interface as a member; %s", TITLE_OF(o), left),
+            offer(fix("check the cable and switch port of %s", lost->unplugged.text),
+                action_nic(lost->unplugged.text, node)));
 }
 
 static void render_members(struct renderer *r, const struct object *o, uint64_t mtu)
@@ -285,13 +288,14 @@ static void check_member(struct here *h, const char *ref)
         return;
     if (!nic_is(l)) {
         here_refuse(h, w.field, w.unable, what("%s cannot %s", l->name, use),
-            why("it is a %s", nic_type(l)), fix("name a NIC: karctl nic list --node %s", h->node));
+            why("%s is a %s", l->name, nic_type(l)),
+            offer(fix("choose a NIC"), action_nics(h->node)));
         return;
     }
     here_check_driver_mtu(h, l, l->name);
     if (needs_bundling(h->o))
         here_check_management(h, w.field, l->name,
-            "it becomes a member of a bond whose other end must bundle its cables, too");
+            "the interface joins a bond that requires a static LAG on the physical switch");
 }
 
 /* A member gets its own MAC address back when it leaves. */
@@ -313,8 +317,8 @@ static void check_released_mac(struct here *h)
         if (!stays)
             here_refuse(h, "/spec/mac", ERR_FIELD_CONFLICT,
                 what("%s would share its MAC address with %s", TITLE_OF(h->o), l->name),
-                why("%s leaves the bond, and %s is its own address", l->name, text),
-                fix("add --unset mac, or choose another address"));
+                why("%s leaves the bond, and %s is its permanent MAC address", l->name, text),
+                fix("reset the bond's MAC address in the same change, or choose another address"));
     }
 }
 
@@ -334,9 +338,9 @@ static void bond_needs(struct here *h)
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K(BOND), .refuses = "… cannot be a member of …",
-        .why = "a member is a NIC or a bond that no other program uses"},
+        .why = "a member must be a NIC or a bond that no other program uses"},
     {K(BOND), .refuses = "… would share its MAC address with …",
-        .why = "`mac` is the own address of a member that leaves the bond"},
+        .why = "`mac` is the permanent address of a member that leaves the bond"},
     {0},
 };
 /* clang-format on */

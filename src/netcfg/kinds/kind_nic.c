@@ -7,6 +7,7 @@
 #include "netcfg/host/nic.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/altname.h"
+#include "schema/action.h"
 
 enum { METRIC_NIC = 1024 }; /* behind the host's own routes, before those of VLANs (adr/0005) */
 
@@ -17,7 +18,7 @@ static bool render_nic(struct renderer *r, const struct object *o)
     if (render_live(r, name) == NULL)
         return render_gone(r, o, RENDER_WAITING, ERR_NOT_FOUND, o->name,
             what("there is no interface %s on %s", name, node),
-            why("%s holds settings for it", TITLE_OF(o)));
+            why("%s configures this interface", TITLE_OF(o)));
 
     size_t addrs = r->out->addrs.n, routes = r->out->routes.n;
     render_addresses(r, o, name);
@@ -75,6 +76,31 @@ static void preserve_nic(struct renderer *r, const struct object *o)
     }
 }
 
+/* --- actions --- */
+
+static bool is_plain_nic(const struct netlink *l)
+{
+    return l != NULL && nic_is(l) && netlink_name(l, NA_MASTER)[0] == '\0';
+}
+
+struct value *nic_raise_mtu(const struct netlink *l, const char *node, uint64_t mtu)
+{
+    if (!is_plain_nic(l) || (l->mtu_max != 0 && mtu > l->mtu_max))
+        return NULL;
+    return action_field(action_document("raise-nic-mtu", "set", KIND_NIC, l->name, node), "mtu",
+        value_int((int64_t)mtu));
+}
+
+struct value *nic_add_address(const struct netlink *l, const char *node)
+{
+    if (!is_plain_nic(l))
+        return NULL;
+    struct value *list = value_list();
+    value_add(list, action_input("ADDRESS/LENGTH"));
+    return action_field(
+        action_document("add-nic-address", "set", KIND_NIC, l->name, node), "address", list);
+}
+
 /* --- against the live kernel --- */
 
 /* An interface may have its addresses from others; rules judge those of the object. */
@@ -92,9 +118,9 @@ static void check_nic_gateway(
         const struct netaddr *a = &h->actual->addrs.v[i];
         bool on = strcmp(a->link, l->name) == 0;
         if (ip_cmp(&a->prefix.ip, &gateway) == 0)
-            why_ = err_text_format(&t, "%s on %s has that address itself", a->link, h->node);
+            why_ = err_text_format(&t, "%s on %s has the gateway's address", a->link, h->node);
         else if (on && prefix_is_edge(&a->prefix, &gateway))
-            why_ = "it is the first or last address of the subnet, which stand for all of it";
+            why_ = "the gateway is the network or broadcast address of the subnet";
         const struct prefix subnet = netaddr_subnet(a);
         reached |= on && prefix_contains(&subnet, &gateway);
     }
@@ -102,11 +128,11 @@ static void check_nic_gateway(
         return;
     here_refuse(h, err_text_format(&at, "/spec/%s", g->field), ERR_FIELD_CONFLICT,
         what("gateway %s of %s cannot be reached", text, TITLE_OF(h->o)),
-        why_ ? why("%s", why_) : why("%s has no address in its subnet", l->name),
-        why_ ? fix("name the router's address: karctl explain nic.gateway")
-             : fix("karctl nic set %s --address PREFIX, or add --onlink if the gateway is on the "
-                   "same link",
-                   h->o->name));
+        why_ ? why("%s", why_) : why("%s has no address in the gateway's subnet", l->name),
+        why_ ? fix("use the address of the router")
+             : fix("give %s an address in the gateway's subnet, or set onlink if the gateway is on "
+                   "the same link",
+                   l->name));
 }
 
 static void validate_nic(struct here *h)
@@ -116,8 +142,8 @@ static void validate_nic(struct here *h)
     if (!l || !netlink_is_named(l, name)) {
         here_refuse(h, "/name", ERR_REF_UNKNOWN,
             what("there is no interface %s on %s", name, h->node),
-            why("a nic holds settings of an interface that the host has"),
-            fix("name one of: karctl nic list --node %s", h->node));
+            why("a nic object configures an existing interface of the host"),
+            offer(fix("choose a NIC of the host"), action_nics(h->node)));
         return;
     }
     struct nic nic;
@@ -126,12 +152,12 @@ static void validate_nic(struct here *h)
     bool is_adopted_now = master && master->kind == LINK_BRIDGE && !master->ours &&
                           site_maker(&h->site, master->name);
     if (!nic.editable && !is_adopted_now) {
-        here_refuse(h, "/name", ERR_REF_KIND, what("%s of %s cannot be set", name, h->node),
-            why("%s", nic.why),
-            fix("name one that is editable: karctl nic list --node %s", h->node));
+        here_refuse(h, "/name", ERR_REF_KIND,
+            what("%s on %s cannot be configured as a NIC", name, h->node), why("%s", nic.why),
+            offer(fix("choose a NIC of the host"), action_nics(h->node)));
         return;
     }
-    here_check_management(h, "", name, "this changes its settings");
+    here_check_management(h, "", name, "this change modifies the interface's settings");
     here_check_driver_mtu(h, l, name);
     struct static_gateway g;
     for (size_t i = 0; addresses_each_gateway(h->o, h->node, &i, &g);)
@@ -155,10 +181,10 @@ static bool borrows(const struct object *o, const char *node)
 
 /* clang-format off */
 static const struct validate_text texts[] = {
-    {K(NIC), .refuses = "… of … cannot be set",
-        .why = "a nic holds settings of an interface of the host's own, not of one that kar or another program made"},
+    {K(NIC), .refuses = "… on … cannot be configured as a NIC",
+        .why = "a nic object configures a physical interface, not one that kar or another program created"},
     {K(NIC), .refuses = "gateway … of … cannot be reached",
-        .why = "a gateway is another host, in a subnet in which the interface has an address"},
+        .why = "a gateway must be another host in one of the interface's subnets"},
     {0},
 };
 /* clang-format on */

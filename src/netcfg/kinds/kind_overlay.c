@@ -9,6 +9,7 @@
 #include "intent/vni_set.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/linkkind.h"
+#include "schema/action.h"
 
 /* --- encapsulations -------------------------------------------------------- */
 
@@ -65,6 +66,14 @@ struct underlay {
     bool routed;  /* any interface may lead to the other ends */
 };
 
+/* `live`: its underlay, if that is an interface of this host; else NULL. */
+static struct value *address_action(
+    const struct intent *in, const struct end *e, const struct netlink *live)
+{
+    const struct object *by = end_carrier(in, e);
+    return by != NULL ? render_address_action(by, e->node) : nic_add_address(live, e->node);
+}
+
 /* What this end stands on, false with a note when that is not there. */
 static bool find_underlay(
     struct renderer *r, const struct object *o, const struct end *e, struct underlay *ret)
@@ -73,14 +82,15 @@ static bool find_underlay(
     const struct object *by = e != NULL ? end_carrier(r->in, e) : NULL;
     if (e == NULL || e->under == NULL)
         return render_note(r, o, RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
-            what("%s names nothing that carries it on %s", TITLE_OF(o), node), NULL,
-            fix("karctl overlay set %s --vlan NAME", o->name));
+            what("%s has no underlay interface on %s", TITLE_OF(o), node), NULL,
+            offer(fix("set the underlay interface or VLAN of the overlay"), action_show(o)));
     render_ref(r, e->under, ret->link);
     if (!render_exists(r, ret->link))
         return render_note(r, o, RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
-            what("%s is not there on %s", e->under, node), why("%s stands on it", TITLE_OF(o)),
-            fix("karctl overlay delete %s, or see why: karctl %s show %s", o->name,
-                by != NULL ? schema_kinds[by->kind].name : "nic", e->under));
+            what("%s is missing on %s", e->under, node),
+            why("%s has this interface as its underlay", TITLE_OF(o)),
+            offer(fix("restore the underlay interface, or choose another one"),
+                by != NULL ? action_show(by) : action_nics(node)));
     const struct netlink *live = netstate_link(r->host->actual, ret->link);
     const struct netlink *wanted = render_find(r, ret->link);
     ret->routed = (live != NULL && netlink_is_routed(live)) ||
@@ -95,8 +105,9 @@ static bool find_underlay(
     if (ret->local.family == 0) /* per node: as after a join, this node's is yet to be given */
         return render_note(r, o, per_node ? RENDER_WAITING : RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
             what("%s has no static address on %s", e->under, node),
-            why("%s needs one for its tunnels", TITLE_OF(o)),
-            fix("%s", end_address_command(r->in, e, &(struct err_text){{0}})));
+            why("%s requires a static address for its endpoint", TITLE_OF(o)),
+            offer(fix("give %s a static address on %s", e->under, node),
+                address_action(r->in, e, live)));
     return true;
 }
 
@@ -143,10 +154,12 @@ static bool find_mtu(
         return true;
     return render_note(r, o, RENDER_BLOCKED, ERR_FIELD_RANGE,
         what("MTU %u of %s does not fit on %s", (unsigned)u->mtu, TITLE_OF(o), r->host->node),
-        why("%s has MTU %u and a tunnel adds %u bytes",
-            u->routed ? "the way to its other ends" : u->link, (unsigned)below, (unsigned)overhead),
-        fix("karctl overlay set %s --mtu auto, or raise the MTU of %s", o->name,
-            u->routed ? "the interfaces on that way" : u->link));
+        why("%s has MTU %u, and the tunnel adds %u bytes",
+            u->routed ? "the path to the remote endpoints" : u->link, (unsigned)below,
+            (unsigned)overhead),
+        offer(fix("lower the MTU of the overlay, or raise that of %s",
+                  u->routed ? "the interfaces on that path" : u->link),
+            most != 0 ? action_set("auto-overlay-mtu", o, "mtu", value_text("auto")) : NULL));
 }
 
 /* --- the other ends -------------------------------------------------------- */
@@ -189,6 +202,14 @@ static bool vni_is_free(struct renderer *r, const struct object *o, const char *
     return false;
 }
 
+static struct value *remote_address_action(const struct intent *in, const struct end *e)
+{
+    /* Only its own node knows more about the interface. */
+    struct netlink nic = {.loopback = strcmp(e->under, "lo") == 0};
+    snprintf(nic.name, sizeof(nic.name), "%.*s", IFNAME_MAX, e->under);
+    return address_action(in, e, e->on_vlan ? NULL : &nic);
+}
+
 static void render_ends(struct renderer *r, const struct object *o, const struct ends *ends,
     const char *device, const struct ip *local)
 {
@@ -204,13 +225,15 @@ static void render_ends(struct renderer *r, const struct object *o, const struct
         }
         render_note(r, o, RENDER_WAITING, ERR_OVERLAY_ENDS,
             e->address.family == 0
-                ? what("the end of %s on %s has no address yet", TITLE_OF(o), e->node)
-                : what("an end of %s has an address of the other family", TITLE_OF(o)),
-            why("frames to it are not sent"),
+                ? what("the endpoint of %s on %s has no address yet", TITLE_OF(o), e->node)
+                : what("an endpoint of %s has an address of another IP family", TITLE_OF(o)),
+            why("no frames are sent to this endpoint"),
             e->address.family || !e->under
-                ? fix("karctl explain overlay.endpoints")
-                : fix("%s%s", end_address_command(r->in, e, &(struct err_text){{0}}),
-                      e->on_vlan ? "" : ", also where it has that address already"));
+                ? offer(fix("give all endpoints addresses of one IP family"), action_show(o))
+                : offer(fix("give %s a static address on %s%s", e->under, e->node,
+                            e->on_vlan ? ""
+                                       : "; kar must know it even if the interface already has it"),
+                      remote_address_action(r->in, e)));
     }
 }
 
@@ -254,8 +277,9 @@ static bool has_no_rival(
         r->notes->live = true;
         return render_note(r, o, RENDER_BLOCKED, ERR_VNI_TAKEN,
             what("VNI %u is taken by %s on %s", vni, l->name, r->host->node),
-            why("%s has it on UDP port %u, and is not one of kar's", l->name, port),
-            fix("stop the program that made it, then: ip link delete %s", l->name));
+            why("%s, which kar does not manage, uses this VNI on UDP port %u", l->name, port),
+            fix("stop the program that created the interface, then delete it: ip link delete %s",
+                l->name));
     }
     return true;
 }
@@ -295,7 +319,8 @@ static bool render_overlay(struct renderer *r, const struct object *o)
         return false;
     if (ledger_vni_of(r->l, o) == 0)
         return render_note(r, o, RENDER_PENDING, ERR_VNI_TAKEN,
-            what("%s has no VNI yet", TITLE_OF(o)), why("the claim is not decided"), NULL);
+            what("%s has no VNI yet", TITLE_OF(o)), why("the quorum has not granted a VNI yet"),
+            NULL);
 
     ends_of(r->in, o, &ends);
     bool found = find_underlay(r, o, ends_on_node(&ends, r->host->node), &u) &&
@@ -347,10 +372,10 @@ static void check_vlan(struct here *h, const struct end *e, const char *field)
         return;
     here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
         what("%s is not active on %s", TITLE_OF(vlan), h->node),
-        !made              ? why("its interface is not there")
-        : netlink_is_up(l) ? why("its parent has no link")
-                           : why("it is down"),
-        fix("see why: karctl vlan show %s", vlan->name));
+        !made              ? why("interface %s does not exist", vlan->name)
+        : netlink_is_up(l) ? why("the parent of %s has no link", vlan->name)
+                           : why("%s is down", vlan->name),
+        offer(fix("repair the VLAN first"), action_show(vlan)));
 }
 
 static void check_underlay_address(
@@ -358,6 +383,7 @@ static void check_underlay_address(
 {
     if (e->net.ip.family)
         return; /* an address that the nic's settings give it */
+    const struct netlink *master = here_master(h, l);
     bool any = false, dynamic = false, found = false;
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
         const struct netaddr *a = &h->actual->addrs.v[i];
@@ -371,16 +397,21 @@ static void check_underlay_address(
     if (!any)
         here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
             what("%s has no static address on %s", l->name, h->node),
-            dynamic ? why("its addresses come from DHCP or router advertisements and may change")
-                    : why("the end of %s there needs one", TITLE_OF(h->o)),
-            l->loopback ? fix("ip address add ADDRESS/32 dev %s", l->name)
-                        : fix("karctl nic set %s --address PREFIX", l->name));
+            dynamic
+                ? why("the addresses of %s come from DHCP or router advertisements, and may change",
+                      l->name)
+                : why("%s requires a static address for its endpoint", TITLE_OF(h->o)),
+            l->loopback ? fix("add an address: ip address add ADDRESS/32 dev %s", l->name)
+            : master
+                ? fix("use %s as the underlay, because %s is its port", master->name, l->name)
+                : offer(fix("give %s a static address", l->name), address_action(h->in, e, l)));
     else if (e->given && !found)
         here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
             what("%s is not an address of %s on %s", ip_format(&e->address, (char[IP_TEXT]){0}),
                 l->name, h->node),
-            why("the end of %s there is bound to it", TITLE_OF(h->o)),
-            fix("leave the address out, or choose one of: karctl nic show %s", l->name));
+            why("%s uses this address for its endpoint", TITLE_OF(h->o)),
+            offer(fix("omit the address, or choose one that %s has", l->name),
+                action_nic(l->name, h->node)));
 }
 
 static void check_underlay(struct here *h, const struct end *e, const char *field)
@@ -392,19 +423,19 @@ static void check_underlay(struct here *h, const struct end *e, const char *fiel
     if (!l) {
         here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
             what("there is no interface %s on %s", name, h->node),
-            why("%s is to stand on it", TITLE_OF(h->o)),
-            fix("name one of: karctl nic list --node %s", h->node));
+            why("%s has this interface as its underlay", TITLE_OF(h->o)),
+            offer(fix("choose another underlay interface"), action_nics(h->node)));
         return;
     }
     if (!netlink_is_up(l) || (!l->carrier && !l->loopback)) {
         here_refuse(h, field, ERR_OVERLAY_UNDERLAY, what("%s is inactive on %s", name, h->node),
-            netlink_is_up(l) ? why("it has no link") : why("it is down"),
+            why("%s %s", name, netlink_is_up(l) ? "has no link" : "is down"),
             netlink_is_up(l)
-                ? fix("check its cable (karctl nic show %s), or name another: karctl nic list "
-                      "--node %s",
-                      name, h->node)
-                : fix("ip link set %s up, or name another: karctl nic list --node %s", name,
-                      h->node));
+                ? offer(fix("check the cable of %s, or choose another interface", name),
+                      action_nic(name, h->node), action_nics(h->node))
+                : offer(fix("bring the interface up (ip link set %s up), or choose another one",
+                            name),
+                      action_nics(h->node)));
         return;
     }
     check_underlay_address(h, e, l, field);
@@ -442,8 +473,9 @@ static void check_mtu(struct here *h, const struct end *e)
         what("MTU %lld of %s does not fit its underlay on %s", (long long)mtu->i, TITLE_OF(h->o),
             h->node),
         why("%s has MTU %u, and the tunnel adds %u bytes", name, (unsigned)below, overhead),
-        fix("karctl overlay set %s --mtu auto, or: karctl nic set %s --mtu %lld", h->o->name, name,
-            (long long)mtu->i + overhead));
+        offer(fix("set the overlay's MTU to auto, or raise that of %s to %lld", name,
+                  (long long)mtu->i + overhead),
+            nic_raise_mtu(here_link(h, name), h->node, (uint64_t)mtu->i + overhead)));
 }
 
 /* --- against tunnels of other programs -------------------------------------------------------- */
@@ -473,14 +505,16 @@ static void check_rivals(struct here *h, const struct end *e)
         if (is_external(l))
             here_refuse(h, "/spec/port", ERR_IN_USE,
                 what("UDP port %u is taken on %s", port, h->node),
-                why("%s takes every VNI there (external mode), and is not one of kar's", l->name),
-                fix("give %s another one: --port %u", TITLE_OF(h->o),
+                why("%s, which kar does not manage, receives every VNI on this port (external "
+                    "mode)",
+                    l->name),
+                fix("give %s another UDP port, such as %u", TITLE_OF(h->o),
                     port_without_rival(h, port + 1)));
         else
             here_refuse(h, "/spec/vni", ERR_VNI_TAKEN, what("VNI %u is taken on %s", vni, h->node),
-                why("%s has it on UDP port %u, and is not one of kar's", l->name, port),
-                drawn ? fix("try again: another is drawn now that it is known; or name one: --vni")
-                      : fix("choose another or auto, or give %s a port of its own: --port %u",
+                why("%s, which kar does not manage, uses this VNI on UDP port %u", l->name, port),
+                drawn ? fix("try again, so that another VNI is chosen, or specify a VNI")
+                      : fix("choose another VNI or auto, or give %s another UDP port, such as %u",
                             TITLE_OF(h->o), port_without_rival(h, port + 1)));
         return;
     }
@@ -525,13 +559,13 @@ static void overlay_needs(struct here *h)
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K(OVERLAY), .refuses = "… is not active on …\n… is inactive on …",
-        .why = "a tunnel over it would carry nothing"},
+        .why = "a tunnel over this interface would carry no traffic"},
     {K(OVERLAY), .refuses = "… has no static address on …\n… is not an address of … on …",
-        .why = "the other ends send to the address of this one, which must therefore stay"},
+        .why = "the remote endpoints send to this endpoint's address, so it must be static"},
     {K(OVERLAY), .refuses = "MTU … of … does not fit its underlay on …",
         .why = "the tunnel adds 50 bytes to each frame, 70 over IPv6"},
     {K(OVERLAY), .refuses = "VNI … is taken on …\nUDP port … is taken on …",
-        .why = "a VXLAN interface that kar did not make receives there"},
+        .why = "a VXLAN interface that kar does not manage uses that VNI or port"},
     {0},
 };
 /* clang-format on */

@@ -9,6 +9,7 @@
 #include "intent/mtu.h"
 #include "intent/vale.h"
 #include "netcfg/kinds/kind.h"
+#include "schema/action.h"
 
 enum { MTU_OTHERWISE = 1500 };
 
@@ -34,6 +35,18 @@ static bool is_of_rival(
     if (leads_to != NULL)
         return !ID_EQ(&b->owner, &leads_to->id);
     return r->v != NULL && admission_verdict(r->v, &b->owner) != NULL;
+}
+
+/* NULL: an object on several nodes has the name. */
+static struct value *create_switch(const struct intent *in, const char *name, const char *node)
+{
+    for (enum kind k = 0; name != NULL && k < KIND_COUNT; k++) {
+        const struct object *x = schema_kinds[k].is_interface ? intent_find(in, k, name, NULL, NULL)
+                                                              : NULL;
+        if (x != NULL && (!nodes_is_local(&x->nodes) || intent_on_node(in, x, node)))
+            return NULL;
+    }
+    return name ? action_document("create-port-switch", "create", KIND_SWITCH, name, node) : NULL;
 }
 
 /* The bridge that a port's `switch` means here: a switch, an overlay's own one, the switch to which
@@ -66,14 +79,13 @@ static bool find_bridge(struct renderer *r, const struct object *o, char ret_nam
     if (s == NULL && overlay == NULL)
         return render_note(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN,
             what("%s does not exist on %s", name ? name : "its switch", node),
-            why("%s stands on it", TITLE_OF(o)),
-
-            fix("create it anew, or: karctl port delete %s/%s", node, o->name));
+            why("%s is attached to this switch", TITLE_OF(o)),
+            offer(fix("create the switch, or delete the port"), create_switch(r->in, name, node),
+                action_delete("delete-waiting-port", o)));
     return render_note(r, o, overlay ? render_outcome_above(r, &overlay->id) : RENDER_BLOCKED,
-        ERR_REF_UNKNOWN, what("switch %s is not there on %s", name ? name : "", node),
-        why("%s belongs to it", TITLE_OF(o)),
-        fix("see why: karctl switch show %s, or: karctl port delete %s", name ? name : "NAME",
-            o->name));
+        ERR_REF_UNKNOWN, what("switch %s is not active on %s", name ? name : "", node),
+        why("%s is attached to this switch", TITLE_OF(o)),
+        offer(fix("repair the switch first"), action_show(s != NULL ? s : overlay)));
 }
 
 /* false, with a note, when the name was given to something that cannot take the port. */
@@ -84,8 +96,9 @@ static bool find_vale(struct renderer *r, const struct object *o)
         return true;
     return render_note(r, o, RENDER_BLOCKED, ERR_REF_KIND,
         what("%s cannot carry %s", vale_named_by(o), TITLE_OF(o)),
-        vale ? why("its back end has no ports of this type") : why("it is not a vale"),
-        fix("karctl port set %s --vale OTHER", NAME_OF(r->in, o)));
+        vale ? why("the back end of the fast switch does not support this port type")
+             : why("%s is not a fast switch", vale_named_by(o)),
+        offer(fix("attach the port to another fast switch"), action_show(o)));
 }
 
 /* What fits through the switch: its own mtu, else that of what leads out of it; 0: nothing says. */
@@ -141,8 +154,9 @@ static bool find_user(struct renderer *r, const struct object *o, uint32_t *ret_
         return true;
     return render_note(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN,
         what("there is no user %s on %s", user, r->host->node),
-        why("%s is to be opened by them", TITLE_OF(o)),
-        fix("add the user, or: karctl port set %s --user NUMBER", o->name));
+        why("%s is configured for this user", TITLE_OF(o)),
+        offer(fix("create the user on %s, or choose another user", r->host->node),
+            action_set("change-port-user", o, "user", action_input("USER"))));
 }
 
 /* --- the kinds of port ----------------------------------------------------- */
@@ -157,9 +171,10 @@ static bool suits_vale(
                 ip_is_link_local(&s->addrs.v[i].prefix.ip);
     if (!suits)
         err_set(e, ERR_REF_KIND,
-            what("%s cannot be attached to vale %s", l->name, vale_named_by(port)),
-            why("only a guest's TAP or veth without an address can; a NIC would lose its address"),
-            fix("lead out of the vale by a VLAN: karctl vale set %s --vlan VLAN",
+            what("%s cannot be attached to fast switch %s", l->name, vale_named_by(port)),
+            why("a fast switch accepts only a guest's TAP or veth without an address; a NIC would "
+                "lose its address"),
+            fix("to connect fast switch %s to the network, give it a parent VLAN",
                 vale_named_by(port)));
     return suits;
 }
@@ -171,8 +186,9 @@ static bool render_existing(struct renderer *r, const struct object *o, const ch
     if (actual == NULL)
         return render_note(r, o, RENDER_WAITING, ERR_NOT_FOUND,
             what("there is no interface %s on %s yet", o->name, r->host->node),
-            why("%s attaches it as soon as it appears", TITLE_OF(o)),
-            fix("start the guest that makes it, or: karctl port delete %s", o->name));
+            why("%s attaches the interface as soon as it appears", TITLE_OF(o)),
+            offer(fix("start the guest that creates the interface, or delete the port"),
+                action_delete("delete-waiting-port", o)));
     struct err e;
     if (vale_named_by(o) && !suits_vale(r->host->actual, actual, o, &e))
         return render_note(r, o, RENDER_BLOCKED, e.code, e.what, e.why, &e.fix);
@@ -252,17 +268,21 @@ static void check_foreign_bridge(struct here *h, const char *on)
     if (!l || l->ours)
         here_refuse(h, "/spec/switch", ERR_REF_UNKNOWN,
             what("there is no switch %s on %s", on, h->node),
-            why("%s is to be attached to it", title),
-            fix("karctl switch create %s --node %s", on, h->node));
+            why("%s refers to this switch", title),
+            offer(fix("create the switch, or choose another one"),
+                l ? NULL : create_switch(h->in, on, h->node), action_list(KIND_SWITCH, h->node)));
     else if (l->kind != LINK_BRIDGE)
         here_refuse(h, "/spec/switch", ERR_REF_KIND, what("%s cannot be attached to %s", title, on),
-            why("it is no bridge"), fix("name one of: karctl switch list --node %s", h->node));
+            why("%s is not a bridge", on),
+            offer(fix("choose a switch"), action_list(KIND_SWITCH, h->node)));
     else if ((object_value(h->o, "vlan", h->node) || object_value(h->o, "trunk", h->node)) &&
              !netlink_uint(l, NA_BR_VLAN_FILTERING))
         here_refuse(h, object_value(h->o, "vlan", h->node) ? "/spec/vlan" : "/spec/trunk",
-            ERR_FIELD_CONFLICT, what("%s has VLANs, its bridge knows none", title),
-            why("%s on %s does not filter VLANs, and is not one of kar's", l->name, h->node),
-            fix("leave them out, or: ip link set %s type bridge vlan_filtering 1", l->name));
+            ERR_FIELD_CONFLICT, what("%s has VLANs, but its bridge has VLAN filtering off", title),
+            why("%s on %s does not filter VLANs, and kar does not manage it", l->name, h->node),
+            fix("remove the port's VLANs, or enable filtering: ip link set %s type bridge "
+                "vlan_filtering 1",
+                l->name));
 }
 
 /* An interface that is there already when a port wants it; one to come is waited for. */
@@ -285,21 +305,21 @@ static void validate_port(struct here *h)
     const struct netlink *master = here_master(h, l), *bridge = here_link(h, on);
     if (master && master == bridge && bridge->ours)
         return; /* it hangs there already */
-    char text[2 * IFNAME_KEY];
-    snprintf(text, sizeof(text), "on switch %.15s it no longer takes frames itself", on);
-    here_check_management(h, "/name", l->name, text);
+    here_check_management(h, "/name", l->name,
+        what("as a port of switch %s, the interface no longer delivers packets to the host", on));
     if (l->kind == LINK_BRIDGE || !netlink_is_ethernet(l))
         here_refuse(h, "/name", ERR_REF_KIND,
             what("%s cannot be attached to switch %s", l->name, on),
-            l->kind == LINK_BRIDGE ? why("it is a bridge itself")
-            : l->loopback          ? why("it is the loopback of %s", h->node)
-                                   : why("it is not an Ethernet interface"),
-            fix("name the interface of a VM or container: karctl nic list --node %s", h->node));
+            l->kind == LINK_BRIDGE ? why("%s is itself a bridge", l->name)
+            : l->loopback          ? why("%s is the loopback interface of %s", l->name, h->node)
+                                   : why("%s is not an Ethernet interface", l->name),
+            offer(fix("choose the interface of a VM or container"), action_nics(h->node)));
     else if (master && !master->ours)
         here_refuse(h, "/name", ERR_UPLINK_TAKEN,
             what("%s is attached elsewhere on %s", l->name, h->node),
-            why("it is a port of %s, which is not one of kar's", master->name),
-            fix("take it out of %s first: ip link set %s nomaster", master->name, l->name));
+            why("%s is a port of %s, which kar does not manage", l->name, master->name),
+            fix("remove %s from %s first: ip link set %s nomaster", l->name, master->name,
+                l->name));
 }
 
 static bool is_of_type(const struct object *o, const char *node, const char *type)
@@ -324,13 +344,13 @@ static bool borrows(const struct object *o, const char *node)
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K(PORT), .refuses = "there is no switch … on …",
-        .why = "a port is attached to a switch, or to a bridge that is there already"},
+        .why = "a port must be attached to a switch or an existing bridge"},
     {K(PORT), .refuses = "… cannot be attached to …",
-        .why = "the one is no bridge, or the other no interface of a guest"},
-    {K(PORT), .refuses = "… has VLANs, its bridge knows none",
-        .why = "the bridge is not kar's and does not filter VLANs"},
+        .why = "the switch is not a bridge, or the port is not a guest interface"},
+    {K(PORT), .refuses = "… has VLANs, but its bridge has VLAN filtering off",
+        .why = "kar does not manage the bridge, and it does not filter VLANs"},
     {K(PORT), .refuses = "… is attached elsewhere on …",
-        .why = "it is a port of a bridge that kar did not make"},
+        .why = "the interface is a port of a bridge that kar does not manage"},
     {0},
 };
 /* clang-format on */

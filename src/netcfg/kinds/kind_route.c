@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "netcfg/kinds/kind.h"
+#include "schema/action.h"
 #include "schema/hop.h"
 
 enum hop_state { HOP_WORKS, HOP_NO_LINK, HOP_DOWN, HOP_UNREACHED };
@@ -112,9 +113,10 @@ static const char *hop_reason(
     const struct object *o, const struct found_hop *h, struct err_text *ret)
 {
     char ip[IP_TEXT];
-    return h->hop.ip.family == 0 ? err_text_format(ret, "%s uses that interface", TITLE_OF(o))
-                                 : err_text_format(ret, "%s has its router %s there", TITLE_OF(o),
-                                       ip_format(&h->hop.ip, ip));
+    return h->hop.ip.family == 0
+               ? err_text_format(ret, "%s uses that interface", TITLE_OF(o))
+               : err_text_format(ret, "%s reaches its next hop %s through this interface",
+                     TITLE_OF(o), ip_format(&h->hop.ip, ip));
 }
 
 /* Without another router the route is made all the same on an interface that is up, and waits. */
@@ -127,9 +129,10 @@ static void say_link(
     render_note(r, o, works || down ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
         what("%s %s on %s", link, down ? "is down" : "has no link", node),
         hop_reason(o, h, &(struct err_text){{0}}),
-        down     ? fix("take it up: ip link set %s up", link)
-        : bridge ? fix("it has one as soon as something is attached to it: karctl port create")
-                 : fix("check its cable: karctl nic show %s --node %s", link, node));
+        down ? fix("bring the interface up: ip link set %s up", link)
+        : bridge
+            ? fix("attach a port or an uplink to switch %s", link)
+            : offer(fix("check the cable and switch port of %s", link), action_nic(link, node)));
 }
 
 static void say_off_link(struct renderer *r, const struct object *o, const struct ip *hop)
@@ -146,10 +149,11 @@ static void say_off_link(struct renderer *r, const struct object *o, const struc
     else
         render_note(r, o, RENDER_BLOCKED, ERR_UNREACHABLE,
             what("no interface of %s reaches %s", node, ip),
-            why("%s leads there, and no interface has an address in its subnet", TITLE_OF(o)),
-            fix("give one such an address, or name the interface: karctl route set %s --via "
-                "%s%%INTERFACE",
-                o->name, ip));
+            why("%s has this next hop, but no interface has an address in its subnet", TITLE_OF(o)),
+            offer(fix("give an interface an address in that subnet, or write the next hop as "
+                      "%s%%INTERFACE",
+                      ip),
+                action_nics(node)));
     r->notes->v[r->notes->n - 1].off_link = *hop;
 }
 
@@ -161,7 +165,7 @@ static void say_hop(
         render_note(r, o, RENDER_BLOCKED, ERR_NOT_FOUND,
             what("there is no interface %s on %s", h->hop.link, node),
             hop_reason(o, h, &(struct err_text){{0}}),
-            fix("name one of: karctl nic list --node %s", node));
+            offer(fix("choose another interface for the next hop"), action_nics(node)));
     else if (h->state == HOP_UNREACHED)
         say_off_link(r, o, &h->hop.ip);
     else
@@ -182,6 +186,18 @@ static bool is_described(const struct object *o, const char *node, const struct 
     return same;
 }
 
+/* The next metric with which no route has this destination and table. */
+static uint32_t free_metric(const struct netstate *s, const struct netroute *place)
+{
+    struct netroute next = *place;
+    for (size_t i = 0; i < s->routes.n;) {
+        bool taken = netroute_same_place(&s->routes.v[i], &next);
+        next.metric = taken ? next.metric % UINT32_MAX + 1 : next.metric;
+        i = taken ? 0 : i + 1;
+    }
+    return next.metric;
+}
+
 /* Somebody else's route in the same place. */
 static bool place_is_free(struct renderer *r, const struct object *o, const struct netroute *place)
 {
@@ -192,11 +208,11 @@ static bool place_is_free(struct renderer *r, const struct object *o, const stru
             is_described(o, r->host->node, is))
             continue;
         return render_note(r, o, RENDER_BLOCKED, ERR_IN_USE,
-            what("%s has a route to %s with metric %u already", r->host->node,
+            what("%s already has a route to %s with metric %u", r->host->node,
                 object_text(o, "to", r->host->node), place->metric),
-            why("it leads through %s, and it is not one of kar's", is->link),
-            fix("choose another metric, or remove that route: karctl route set %s --metric N",
-                o->name));
+            why("the existing route uses %s, and kar does not manage it", is->link),
+            offer(fix("choose another metric, or delete the other route"),
+                action_set("change-route-metric", o, "metric", value_int(free_metric(s, place)))));
     }
     return true;
 }
@@ -308,15 +324,15 @@ static void check_way_back(struct here *h, const struct netroute *place)
         const struct netroute *is = &h->actual->routes.v[i];
         if (prefix_cmp(&is->dst, &place->dst) == 0 && is->table == place->table &&
             is->metric > place->metric && is->proto != NET_PROTO && !leads_through(h, is->link))
-            here_check_management(
-                h, "/spec/metric", is->link, "the route goes before the one through it");
+            here_check_management(h, "/spec/metric", is->link,
+                "the new route takes precedence over the route through this interface");
     }
     for (size_t i = 0; i < h->actual->addrs.n && place->table == TABLE_MAIN; i++) {
         const struct netaddr *a = &h->actual->addrs.v[i];
         if (place->dst.len > a->prefix.len && prefix_contains(&a->prefix, &place->dst.ip) &&
             !leads_through(h, a->link))
             here_check_management(
-                h, "/spec/to", a->link, "the route leads a part of its subnet elsewhere");
+                h, "/spec/to", a->link, "the new route redirects part of this interface's subnet");
     }
 }
 
@@ -329,9 +345,8 @@ static void check_self(struct here *h)
         const struct netaddr *a = map_get_str(&h->addresses, ip_format(&hops[i].ip, ip));
         if (a != NULL)
             here_refuse(h, "/spec/via", ERR_FIELD_CONFLICT,
-                what("router %s of %s is %s itself", ip, TITLE_OF(h->o), h->node),
-                why("%s has that address", a->link),
-                fix("name the router's address: karctl explain route.via"));
+                what("next hop %s of %s is %s itself", ip, TITLE_OF(h->o), h->node),
+                why("%s has that address", a->link), fix("use the address of the router"));
     }
 }
 
@@ -349,21 +364,20 @@ static void validate_route(struct here *h)
             is_described(h->o, h->node, is))
             continue;
         here_refuse(h, "/spec/metric", ERR_IN_USE,
-            what("%s has a route to %s with metric %u already", h->node, to, place.metric),
-            why("it leads through %s, and it is not one of kar's", is->link),
-            fix("choose another metric, or remove that one: ip route delete %s metric %u", to,
-                place.metric));
+            what("%s already has a route to %s with metric %u", h->node, to, place.metric),
+            why("the existing route uses %s, and kar does not manage it", is->link),
+            fix("choose another metric, or delete the existing route: ip route delete %s metric %u",
+                to, place.metric));
         return;
     }
 }
 
 /* clang-format off */
 static const struct validate_text texts[] = {
-    {K(ROUTE), .refuses = "… has a route to … with metric … already",
-        .why = "the kernel has one route to a destination in each table and metric, and that of somebody else "
-               "is left alone"},
-    {K(ROUTE), .refuses = "router … of … is … itself",
-        .why = "a router is another host"},
+    {K(ROUTE), .refuses = "… already has a route to … with metric …",
+        .why = "the kernel allows one route per destination, table and metric, and kar does not replace routes of other programs"},
+    {K(ROUTE), .refuses = "next hop … of … is … itself",
+        .why = "a next hop must be another host"},
     {0},
 };
 /* clang-format on */

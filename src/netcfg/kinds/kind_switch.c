@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
+#include "schema/action.h"
 
 enum { CENTISECONDS = 100, METRIC_SWITCH = 1024 };
 
@@ -77,13 +78,14 @@ static void render_uplink_of(struct renderer *r, const struct object *o)
     const struct object *overlay = intent_find(r->in, KIND_OVERLAY, ref, r->host->node, NULL);
     const struct object *vlan = intent_find(r->in, KIND_VLAN, ref, r->host->node, NULL);
     const char *said = what(
-        "the uplink %s of %s is not there on %s", ref, TITLE_OF(o), r->host->node);
+        "the uplink %s of %s is missing on %s", ref, TITLE_OF(o), r->host->node);
     if (!overlay && !vlan)
-        render_gone(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN, ref, said, "the switch runs without it");
+        render_gone(
+            r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN, ref, said, "the switch runs without an uplink");
     else
         render_note(r, o, overlay ? render_outcome_above(r, &overlay->id) : RENDER_BLOCKED,
-            ERR_REF_UNKNOWN, said, "the switch runs without it",
-            fix("see why: karctl %s show %s", overlay ? "overlay" : "vlan", ref));
+            ERR_REF_UNKNOWN, said, "the switch runs without an uplink",
+            offer(fix("repair the uplink first"), action_show(overlay ? overlay : vlan)));
 }
 
 static bool has_late_uplink(const struct renderer *r, const struct object *o)
@@ -184,11 +186,14 @@ static const struct object *leads_by_other_name(const struct here *h, const stru
 static void check_other_names(struct here *h, const struct netlink *l)
 {
     const struct object *by = leads_by_other_name(h, l);
+    bool may_edit = by && nodes_is_local(&by->nodes) &&
+                    !map_get(&h->changed, by->id.b, sizeof(by->id.b));
     if (by)
         here_refuse(h, "/spec/uplink", ERR_UPLINK_TAKEN,
             what("%s is attached to another switch on %s", l->name, h->node),
-            why("%s has it as uplink, by another of its names", TITLE_OF(by)),
-            fix("choose another, or: karctl switch set %s --unset uplink", NAME_OF(h->in, by)));
+            why("%s has this interface as its uplink, under an alternative name", TITLE_OF(by)),
+            offer(fix("choose another uplink, or remove it from %s", TITLE_OF(by)),
+                may_edit ? action_set("free-uplink-altname", by, "uplink", NULL) : NULL));
 }
 
 static void validate_switch(struct here *h)
@@ -207,8 +212,8 @@ static void validate_switch(struct here *h)
     snprintf(text, sizeof(text), "be the uplink of %s", title);
     if (l && l->kind == LINK_BRIDGE) {
         here_refuse(h, "/spec/uplink", ERR_REF_KIND, what("%s cannot %s", l->name, text),
-            why("it is a bridge itself"),
-            fix("name a NIC, VLAN or overlay: karctl nic list --node %s", h->node));
+            why("%s is itself a bridge", l->name),
+            offer(fix("choose a NIC, bond, VLAN or overlay"), action_nics(h->node)));
         return;
     }
     const struct wanted w = {.field = "/spec/uplink",
@@ -234,10 +239,9 @@ static void switch_needs(struct here *h)
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K(SWITCH), .refuses = "… cannot be the uplink of …",
-        .why = "it is a bridge or the loopback, has no Ethernet frames, or is a port of a bridge that kar did "
-               "not make"},
+        .why = "the interface is a bridge or the loopback, is not an Ethernet interface, or is a port of a bridge that kar does not manage"},
     {K(SWITCH), .refuses = "… is attached to another switch on …",
-        .why = "another switch has the interface as its uplink, by another of its names"},
+        .why = "another switch has the interface as its uplink, under an alternative name"},
     {0},
 };
 /* clang-format on */

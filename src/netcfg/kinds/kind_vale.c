@@ -2,6 +2,7 @@
  * (agent/converge/vale.h). The kernel only has to spare its parent VLAN. */
 #include "intent/vale.h"
 #include "netcfg/kinds/kind.h"
+#include "schema/action.h"
 
 static bool render_vale(struct renderer *r, const struct object *o)
 {
@@ -48,22 +49,23 @@ static void validate_vale(struct here *h)
         "%s cannot be the parent of %s on %s", l->name, TITLE_OF(h->o), h->node);
     if (upper)
         here_refuse(h, "/spec/vlan", ERR_UPLINK_TAKEN, cannot,
-            why("interface %s stands on it, and is not one of kar's", upper->name),
-            fix("choose another VLAN, or remove that one: ip link delete %s", upper->name));
+            why("interface %s, which kar does not manage, has this VLAN as its parent",
+                upper->name),
+            fix("choose another VLAN, or delete that interface: ip link delete %s", upper->name));
     else if (has_last_address(h, l))
         here_refuse(h, "/spec/vlan", ERR_MANAGEMENT, cannot,
-            why("it has the node's only address; one interface must stay for management"),
-            fix("choose another VLAN, or give another interface an address first: karctl nic list "
-                "--node %s",
-                h->node));
+            why("%s has the node's only address, which is required for management", l->name),
+            offer(fix("choose another VLAN, or first give another interface an address"),
+                action_nics(h->node)));
     else
-        here_check_management(h, "/spec/vlan", l->name, "under a vale it loses its address");
+        here_check_management(h, "/spec/vlan", l->name,
+            "as the parent of a fast switch, the interface loses its address");
 }
 
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K(VALE), .refuses = "… cannot be the parent of … on …",
-        .why = "an interface of another program stands on the VLAN, or it has the node's only address"},
+        .why = "another program's interface has the VLAN as its parent, or the VLAN has the node's only address"},
     {0},
 };
 /* clang-format on */

@@ -6,6 +6,7 @@
 #include "intent/vale.h"
 #include "netcfg/kinds/kind.h"
 #include "rules/vlan.h"
+#include "schema/action.h"
 
 enum { METRIC_VLAN = 1024, MTU_OTHERWISE = 1500, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8 };
 
@@ -15,14 +16,15 @@ static bool find_parent(struct renderer *r, const struct object *o, char ret_nam
     const char *parent = object_text(o, "parent", r->host->node);
     if (parent == NULL)
         return render_note(r, o, RENDER_BLOCKED, ERR_VLAN_PARENT,
-            what("%s names no parent for %s", TITLE_OF(o), r->host->node), NULL,
-            fix("karctl vlan delete %s, and create it with a parent for every node", o->name));
+            what("%s has no parent on %s", TITLE_OF(o), r->host->node), NULL,
+            offer(fix("delete the VLAN, and create it with a parent for every node"),
+                action_show(o)));
     render_ref(r, parent, ret_name);
     if (render_exists(r, ret_name))
         return true;
     return render_gone(r, o, RENDER_BLOCKED, ERR_VLAN_PARENT, parent,
         what("there is no interface %s on %s", ret_name, r->host->node),
-        why("%s stands on it", TITLE_OF(o)));
+        why("%s has this interface as its parent", TITLE_OF(o)));
 }
 
 /* The parent's, or what is asked for if the parent can carry it. 0, with a note, when not. */
@@ -35,15 +37,13 @@ static uint64_t find_mtu(struct renderer *r, const struct object *o, const char 
         return render_lease_mtu(r, o->name, most);
     if (wanted <= most)
         return wanted;
-    const struct netlink *below = render_find(r, parent);
-    const struct object *maker = below && !below->borrowed ? intent_get(r->in, &below->owner)
-                                                           : NULL;
     render_note(r, o, RENDER_BLOCKED, ERR_FIELD_RANGE,
         what("MTU %u of %s is above that of its parent on %s", (unsigned)wanted, TITLE_OF(o),
             r->host->node),
         why("%s has MTU %u", parent, (unsigned)most),
-        fix("karctl vlan set %s --mtu %u, or: karctl %s set %s --mtu %u", o->name, (unsigned)most,
-            maker != NULL ? schema_kinds[maker->kind].name : "nic", parent, (unsigned)wanted));
+        offer(fix("lower the MTU of the VLAN, or raise that of %s", parent),
+            action_set("lower-vlan-mtu", o, "mtu", value_int((int64_t)most)),
+            nic_raise_mtu(netstate_link(r->host->actual, parent), r->host->node, wanted)));
     return 0;
 }
 
@@ -111,8 +111,8 @@ static void check_foreign_tag(struct here *h, const char *parent)
             continue;
         here_refuse(h, "/spec/tag", ERR_VLAN_TAG_TAKEN,
             what("VLAN tag %u is taken on %s", (unsigned)tag, h->node),
-            why("interface %s on %s has it, and it is not one of kar's", l->name, on),
-            fix("choose another tag, or remove that one: ip link delete %s", l->name));
+            why("interface %s on %s, which kar does not manage, uses this tag", l->name, on),
+            fix("choose another tag, or delete that interface: ip link delete %s", l->name));
         return;
     }
 }
@@ -146,8 +146,9 @@ static void validate_vlan(struct here *h)
     here_refuse(h, "/spec/mtu", ERR_FIELD_RANGE,
         what("MTU %u of %s is above that of its parent on %s", (unsigned)mtu, title, h->node),
         why("%s has MTU %u", l->name, (unsigned)l->attr[NA_MTU].u),
-        fix("choose at most %u, or: karctl nic set %s --mtu %u", (unsigned)l->attr[NA_MTU].u,
-            l->name, (unsigned)mtu));
+        offer(fix("choose an MTU of at most %u, or raise that of %s", (unsigned)l->attr[NA_MTU].u,
+                  l->name),
+            nic_raise_mtu(l, h->node, mtu)));
 }
 
 static void vlan_needs(struct here *h)
@@ -169,12 +170,11 @@ static unsigned vlans_beneath(const struct renderer *r, const struct object *o)
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K(VLAN), .refuses = "… cannot carry …",
-        .why = "the parent is the loopback, has no Ethernet frames, or is a port of a bridge that kar did "
-               "not make"},
+        .why = "the parent is the loopback, is not an Ethernet interface, or is a port of a bridge that kar does not manage"},
     {K(VLAN), .refuses = "VLAN tag … is taken on …",
-        .why = "a VLAN interface that kar did not make has that tag"},
+        .why = "a VLAN interface that kar does not manage uses that tag"},
     {K(VLAN), .refuses = "MTU … of … is above that of its parent on …",
-        .why = "the parent cannot send what is larger than its own MTU"},
+        .why = "the parent cannot send frames larger than its own MTU"},
     {0},
 };
 /* clang-format on */

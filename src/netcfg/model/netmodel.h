@@ -1,8 +1,10 @@
-/* netmodel.h: what a kernel does to a netstate, as far as kar relies on it. Private to netcfg.
+/* netmodel.h: models the effect of kernel operations on a netstate, as far as kar relies on it.
+ * Private to netcfg.
  *
- * The fake kernel and prediction run on it. Every consequence modelled here was seen on a real one
- * (6.1, 6.18): children and far ends go with a link, IPv6 addresses and routes with its being up,
- * secondary addresses with their primary, a bridge's mtu follows its ports until it is set. */
+ * The fake kernel and prediction use it. Every side effect here was observed on Linux 6.1 and
+ * 6.18: deleting a link deletes its children and its veth peer, taking it down removes its IPv6
+ * addresses and routes, secondary addresses are removed with their primary, and a bridge's MTU
+ * follows its ports until it is set. */
 #ifndef KAR_NETCFG_NETMODEL_H
 #define KAR_NETCFG_NETMODEL_H
 

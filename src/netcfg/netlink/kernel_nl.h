@@ -2,18 +2,18 @@
  *
  *   kernel_nl.c         open, dump, events, close: the happy path
  *   kernel_nl_list.c    lists of a class of rows: all of them, or those of a few links
- *   kernel_nl_look.c    a few links, read by themselves
+ *   kernel_nl_look.c    reads a few links without a full dump
  *   kernel_nl_socket.c  requests in flight and their answers; dumps
- *   kernel_nl_again.c   lists that the kernel cut short, unsaid
+ *   kernel_nl_again.c   retries dumps that the kernel truncated silently
  *   kernel_nl_decode.c  messages → rows
- *   kernel_nl_cache.c   rows → cache, and what moved
- *   kernel_nl_state.c   cache → netstate; these three without a socket: fuzzed as they stand
+ *   kernel_nl_cache.c   rows → cache, and change detection
+ *   kernel_nl_state.c   cache → netstate; these three without a socket: fuzzed directly
  *   kernel_nl_apply.c   operations → requests, in runs: kernel_nl_link.c, and
- *   kernel_nl_remove.c  links that go, together
+ *   kernel_nl_remove.c  deletes links in batches
  *   kernel_nl_fill.c    attributes of a message, by the table
  *   kernel_nl_message.c messages about other programs' rows, kept and sent again
- *   kernel_nl_probe.c   what this kernel has
- *   kernel_nl_nic.c     what an interface's driver tells
+ *   kernel_nl_probe.c   probes kernel features
+ *   kernel_nl_nic.c     driver information of an interface
  *   rows/row_<type>_nl.c  one row type, behind struct row_nl (kernel_nl_row.h)
  *   link_<kind>.c       what one kind of link adds, behind struct linkkind_ops */
 #ifndef KAR_NETCFG_KERNEL_NL_H

@@ -20,17 +20,17 @@ static const char *errno_text(int errno_)
     case EPERM:
         return "not allowed: kard needs CAP_NET_ADMIN in this network namespace";
     case ENODEV:
-        return "the interface is gone";
+        return "the interface no longer exists";
     case EEXIST:
-        return "something of this name or number is there already";
+        return "this name or number is already in use";
     case EBUSY:
-        return "somebody else holds it";
+        return "the interface is in use by another program";
     case EADDRINUSE:
-        return "another program has this UDP port: ss -lunp names it";
+        return "another program uses this UDP port (see ss -lunp)";
     case ENETDOWN:
-        return "what it stands on is down";
+        return "the parent interface is down";
     case EADDRNOTAVAIL:
-        return "the kernel does not take this address";
+        return "the kernel does not accept this address";
     case ENOBUFS:
         return "the kernel's answer was lost";
     default:

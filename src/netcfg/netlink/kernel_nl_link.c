@@ -313,7 +313,7 @@ static int create_start(struct kernel_nl *k, const struct netlink *l, size_t op,
     const struct linkkind_ops *kind = linkkind_of(l->kind);
     const char *parent = netlink_name(l, NA_PARENT);
     if (kind == NULL) {
-        kop_result_set(&results[op], EOPNOTSUPP, "not a kind that kar creates");
+        kop_result_set(&results[op], EOPNOTSUPP, "kar does not create interfaces of this type");
         return 0;
     }
     if (kind->verify != NULL && kind->verify(l, &results[op]) != 0)
@@ -414,7 +414,9 @@ int link_set(
         int failed = kind->set(l, row != NULL ? &row->link : l);
         if (failed != 0) {
             kop_result_set(&results[i], failed,
-                failed == EBUSY ? "a virtual machine holds it: its owner cannot be changed" : "");
+                failed == EBUSY
+                    ? "a virtual machine has the TAP open, so its owner cannot be changed"
+                    : "");
             return 0;
         }
     }

@@ -59,7 +59,7 @@ static int links_ask(struct reading *g, size_t from, struct err *e)
     int r = nl_sendto(k->ask, out.p, out.n);
     buf_done(&out);
     return r >= 0 ? 0
-                  : err_set(e, ERR_KERNEL, what("cannot ask the kernel for an interface"),
+                  : err_set(e, ERR_KERNEL, what("cannot read an interface from the kernel"),
                         why("%s", nl_geterror(r)), NULL);
 }
 
@@ -89,11 +89,12 @@ static int links_collect(struct reading *g, size_t from, struct err *e)
             continue;
         if (n < 0 && errno == ENOBUFS) {
             k->cache.dirty[CLASS_LINK] = true;
-            return err_set(e, ERR_BUSY, what("answers of the kernel were lost"), NULL, NULL);
+            return err_set(e, ERR_BUSY, what("netlink replies were lost"), NULL, NULL);
         }
         if (n <= 0 || n > NL_RECEIVE_BYTES)
-            return err_set(e, ERR_KERNEL, what("the kernel did not tell of an interface"),
-                why("%s", n < 0 ? strerror(errno) : "the answer has no sound length"), NULL);
+            return err_set(e, ERR_KERNEL, what("the kernel did not report the requested interface"),
+                why("%s", n < 0 ? strerror(errno) : "the netlink reply has an invalid length"),
+                NULL);
         int left = (int)n;
         for (struct nlmsghdr *h = (struct nlmsghdr *)k->in; nlmsg_ok(h, left);
              h = nlmsg_next(h, &left)) {

@@ -339,7 +339,7 @@ static int dump_take(struct kernel_nl *k, ssize_t n, void (*fn)(void *, struct n
         const struct nlmsgerr *ack = nlmsg_data(h);
         if (ack->error == 0)
             return 1;
-        return err_set(e, ERR_KERNEL, what("the kernel refused to list its network"),
+        return err_set(e, ERR_KERNEL, what("the kernel rejected a netlink dump request"),
             why("%s", strerror(-ack->error)), NULL);
     }
     return 0;
@@ -356,24 +356,25 @@ int dump_ask(struct kernel_nl *k, struct nl_msg *m, void (*fn)(void *ctx, struct
     int r = nl_sendto(k->ask, h, h->nlmsg_len);
     nlmsg_free(m);
     if (r < 0)
-        return err_set(e, ERR_KERNEL, what("cannot ask the kernel for its network"),
-            why("%s", nl_geterror(r)), NULL);
+        return err_set(
+            e, ERR_KERNEL, what("cannot request a netlink dump"), why("%s", nl_geterror(r)), NULL);
     for (r = 0; r == 0;) {
         ssize_t n = recv(nl_socket_get_fd(k->ask), k->in, NL_RECEIVE_BYTES, MSG_TRUNC);
         if (n < 0 && errno == EINTR)
             continue;
         if (n <= 0 || n > NL_RECEIVE_BYTES)
-            return err_set(e, ERR_KERNEL, what("the kernel did not finish listing its network"),
+            return err_set(e, ERR_KERNEL, what("the kernel did not finish a netlink dump"),
                 why("%s", n < 0    ? strerror(errno)
                           : n == 0 ? "the socket closed"
-                                   : "a message is longer than any should be"),
+                                   : "a netlink message is too long"),
                 NULL);
         r = dump_take(k, n, fn, ctx, &interrupted, e);
     }
     if (r < 0)
         return r;
     return interrupted
-               ? err_set(e, ERR_BUSY, what("the network changed while it was listed"), NULL, NULL)
+               ? err_set(e, ERR_BUSY,
+                     what("the network configuration changed during a netlink dump"), NULL, NULL)
                : 0;
 }
 

@@ -9,7 +9,7 @@ static int veth_verify(const struct netlink *l, struct kop_result *ret)
 {
     if (netlink_name(l, NA_VETH_PEER)[0] != '\0')
         return 0;
-    kop_result_set(ret, EINVAL, "a veth needs a name for its far end");
+    kop_result_set(ret, EINVAL, "a veth needs a name for its peer");
     return -ERR_KERNEL;
 }
 

@@ -1,5 +1,5 @@
-/* listing.h: what the kernel lists of kar's nftables tables, turned into rows. Has no socket; every
- * message is treated as hostile. */
+/* listing.h: converts the kernel's listing of kar's nftables tables into rows. Has no socket;
+ * every message is treated as hostile. */
 #ifndef KAR_NETCFG_NFTABLES_LISTING_H
 #define KAR_NETCFG_NFTABLES_LISTING_H
 

@@ -1,10 +1,10 @@
 /* plan.h: the ordered kernel operations from the actual to the desired state. Pure.
  *
- * Order: remove what is ours and unwanted (routes, forwarding entries, addresses, then links,
- * children first), then change the packet filter, then create links parents first, then configure
- * (attributes, ports, VLANs, addresses, up), then forwarding entries and routes. The host's own
- * addresses and routes that move between an interface and its switch are never nowhere
- * (plan_hostrows.c). Each operation has a reason and an inverse. */
+ * Order: remove managed state that is no longer desired (routes, forwarding entries, addresses,
+ * then links, children first), change the packet filter, create links (parents first), configure
+ * them (attributes, ports, VLANs, addresses, up), then add forwarding entries and routes. Host
+ * addresses and routes that move between an interface and its switch are added before they are
+ * removed (plan_hostrows.c). Each operation has a reason and an inverse. */
 #ifndef KAR_NETCFG_PLAN_H
 #define KAR_NETCFG_PLAN_H
 

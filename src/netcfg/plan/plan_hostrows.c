@@ -66,7 +66,7 @@ void plan_hostrows_home(struct planner *p)
         for (size_t i = 0; i < p->want->rows[k].n; i++) {
             const void *row = row_at(p->want, k, i);
             if (plan_hostrow_is_home(p, k, row) && rows_find(p->have, k, row) == NULL)
-                emit(p, k, true, row, "comes back");
+                emit(p, k, true, row, "is restored");
         }
     }
     plan_hostrows_order(p->out, first);
@@ -129,7 +129,7 @@ static void secondaries_again(struct planner *p)
         bool stays = w != NULL || (!p->addr_deleted[i] && netaddr_is_hosts(a));
         if (a->secondary && stays && plan_goes_with_primary(p, a))
             emit(p, ROW_ADDR, true, w != NULL ? w : a,
-                "goes with the one before it, and comes again");
+                "is removed with its primary address, and restored");
     }
 }
 
@@ -203,8 +203,8 @@ void plan_hostrows_again(struct planner *p)
             if (hostrow_is_carried(k, row) && rows_find(p->want, k, row) == NULL &&
                 is_lost(p, k, row))
                 emit(p, k, true, row,
-                    k == ROW_ADDR ? "goes with one of kar's, and comes again"
-                                  : "goes with an address, and comes again");
+                    k == ROW_ADDR ? "is removed with a route of kar, and restored"
+                                  : "is removed with an address, and restored");
         }
     }
 }
@@ -269,7 +269,7 @@ void plan_hostrows_renamed(struct planner *p, const struct netstate *before)
                 continue;
             bool planned = k != ROW_ENTRY && rows_find(p->want, k, &row) != NULL;
             if (is_rule(k, old) && row_type(k)->cmp(old, &row) != 0) {
-                emit(p, k, false, old, "names a link that is renamed");
+                emit(p, k, false, old, "refers to a link that is renamed");
                 emit(p, k, true, &row, "follows the renamed link");
             } else if (hostrow_falls(k, old) && !planned) {
                 emit(p, k, true, &row, "is lost while the link is down, and is added again");

@@ -175,7 +175,7 @@ static void bridges_back(struct inverter *v)
         if (b == NULL || again || !b->ours || !netlink_has(b, NA_MTU))
             continue;
         char title[NETMARK_TITLE];
-        plan_add_link(v->out, KOP_LINK_SET, b, "%s: its mtu as it was", netmark_title(b, title))
+        plan_add_link(v->out, KOP_LINK_SET, b, "%s: previous MTU restored", netmark_title(b, title))
             ->link->set = 1ULL << NA_MTU;
     }
 }

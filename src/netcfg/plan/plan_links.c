@@ -44,20 +44,20 @@ static void delete_one(struct planner *p, uint32_t h, uint64_t recreate_bits)
     netmark_title(l, title);
     uint32_t below = w != LINK_NONE ? p->stands_on[w] : LINK_NONE;
     if (below == LINK_NONE && (p->have_fate[h] == HAVE_DELETE || w == LINK_NONE)) {
-        plan_add_link(p->out, KOP_LINK_DELETE, l, "%s: no longer wanted", title);
+        plan_add_link(p->out, KOP_LINK_DELETE, l, "%s: no longer configured", title);
         return;
     }
     struct kop *op;
     if (below != LINK_NONE) {
-        op = plan_add_link(p->out, KOP_LINK_DELETE, l, "%s: stands on %s, which %s", title,
+        op = plan_add_link(p->out, KOP_LINK_DELETE, l, "%s: depends on %s, which %s", title,
             p->have->links.v[below].name,
-            p->have_fate[below] == HAVE_RECREATE ? "is made anew" : "goes");
+            p->have_fate[below] == HAVE_RECREATE ? "is recreated" : "is deleted");
     } else if (p->want->links.v[w].kind != l->kind) {
         op = plan_add_link(
-            p->out, KOP_LINK_DELETE, l, "%s: its name is to be another kind of link's", title);
+            p->out, KOP_LINK_DELETE, l, "%s: its name is needed for another type of link", title);
     } else if (p->want->links.v[w].evicts && !ID_EQ(&p->want->links.v[w].owner, &l->owner)) {
         op = plan_add_link(
-            p->out, KOP_LINK_DELETE, l, "%s: another object has won its name", title);
+            p->out, KOP_LINK_DELETE, l, "%s: its name was granted to another object", title);
     } else {
         plan_changes_text(
             &p->want->links.v[w], l, p->diff[w] & recreate_bits, changes, sizeof(changes));
@@ -95,7 +95,7 @@ void plan_links_release(struct planner *p)
         if (p->have_fate[h] != HAVE_RELEASE)
             continue;
         netmark_title(l, title);
-        struct kop *op = plan_add_link(p->out, KOP_LINK_MARK, l, "%s: given back as it is", title);
+        struct kop *op = plan_add_link(p->out, KOP_LINK_MARK, l, "%s: released unchanged", title);
         netlink_mark(op->link, &nobody, "", "");
         op->link->ours = false;
     }
@@ -137,7 +137,8 @@ void plan_loans_return(struct planner *p)
         char changes[128];
         back.kind = p->have->links.v[h].kind;
         plan_changes_text(&back, &p->have->links.v[h], back.set, changes, sizeof(changes));
-        plan_add_link(p->out, KOP_LINK_SET, &back, "%s: %s, given back", back.name, changes);
+        plan_add_link(
+            p->out, KOP_LINK_SET, &back, "%s: %s, original value restored", back.name, changes);
     }
 }
 
@@ -182,7 +183,7 @@ static void create_one(struct planner *p, uint32_t w)
     netmark_title(l, title);
     bool anew = p->want_fate[w] == WANT_RECREATE;
     struct kop *op = plan_add_link(
-        p->out, KOP_LINK_CREATE, l, "%s: %s", title, anew ? "made anew" : "wanted");
+        p->out, KOP_LINK_CREATE, l, "%s: %s", title, anew ? "recreated" : "configured");
     op->link->set &= bits_now(l) & ~(is_up_last(l) ? 1ULL << NA_UP : 0);
     op->disruptive = anew;
     plan_bond_inherit(p, w, op->link);
@@ -196,8 +197,8 @@ void plan_links_up(struct planner *p)
         const struct netlink *l = &p->want->links.v[w];
         bool made = p->want_fate[w] == WANT_CREATE || p->want_fate[w] == WANT_RECREATE;
         if (made && is_up_last(l))
-            plan_add_link(
-                p->out, KOP_LINK_SET, l, "%s: up, all of it is there", netmark_title(l, title))
+            plan_add_link(p->out, KOP_LINK_SET, l, "%s: up after its configuration is complete",
+                netmark_title(l, title))
                 ->link->set = 1ULL << NA_UP;
     }
 }
@@ -235,11 +236,11 @@ static void change_one(struct planner *p, uint32_t w)
         netmark_title(l, title);
         netmark_title(actual, old);
         if (ID_EQ(&l->owner, &actual->owner))
-            plan_add_link(p->out, KOP_LINK_MARK, l, "%s: its mark completed", title);
+            plan_add_link(p->out, KOP_LINK_MARK, l, "%s: ownership tag updated", title);
         else if (actual->ours)
             plan_add_link(p->out, KOP_LINK_MARK, l, "%s: takes over from %s", title, old);
         else
-            plan_add_link(p->out, KOP_LINK_MARK, l, "%s: adopts %s as it is", title, l->name);
+            plan_add_link(p->out, KOP_LINK_MARK, l, "%s: adopts %s unchanged", title, l->name);
     }
     const object_id *object = master_object(p, l);
     if (!ID_EQ(object, &l->owner)) {
@@ -350,7 +351,7 @@ void plan_bridges_mtu(struct planner *p, unsigned storey)
         if (late != 0)
             set_some(p, w, late, &l->owner);
         else if (moved && (!kept || bridges[w].change))
-            plan_add_link(p->out, KOP_LINK_SET, l, "%s: mtu %u whatever its ports have",
+            plan_add_link(p->out, KOP_LINK_SET, l, "%s: mtu %u regardless of its ports",
                 netmark_title(l, title), (unsigned)l->attr[NA_MTU].u)
                 ->link->set = 1ULL << NA_MTU;
     }

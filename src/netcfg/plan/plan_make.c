@@ -85,7 +85,7 @@ static void pair(struct planner *p, uint32_t w, uint32_t h, uint64_t recreate_bi
     if (!wanted->borrowed && !actual->ours && (!netlink_is_adopted(wanted) || differs)) {
         p->have_of[w] = LINK_NONE;
         p->want_of[h] = LINK_NONE;
-        block(p, w, "is the name of somebody else's interface", wanted->name);
+        block(p, w, "is the name of an interface that kar does not manage", wanted->name);
         return;
     }
     bool evicts = wanted->evicts && !ID_EQ(&wanted->owner, &actual->owner) &&
@@ -236,10 +236,10 @@ static void block_spread(struct planner *p)
             if (missing == NULL)
                 continue;
             if (creates) {
-                block(p, w, "is not there to stand on", missing);
+                block(p, w, "is required as the parent or master, but is missing", missing);
                 again = true;
             } else { /* stays as it is, outside */
-                block_note(p, w, "is not there to join", missing);
+                block_note(p, w, "is required as the master, but is missing", missing);
                 p->diff[w] &= ~(1ULL << NA_MASTER | port_bits());
             }
         }

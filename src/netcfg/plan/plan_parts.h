@@ -1,4 +1,4 @@
-/* plan_parts.h: what the files that make a plan share. Private to plan/ and rows/. */
+/* plan_parts.h: declarations shared by the files of the planner. Private to plan/ and rows/. */
 #ifndef KAR_NETCFG_PLAN_PARTS_H
 #define KAR_NETCFG_PLAN_PARTS_H
 

@@ -1,6 +1,5 @@
 /* plan_ranges.c: VLANs that follow each other become one operation: a trunk of all of them is one
  * line of a plan, one row of the journal and one request of the kernel. */
-#include <stdio.h>
 #include <string.h>
 
 #include "netcfg/plan/plan_parts.h"
@@ -19,29 +18,13 @@ static bool goes_on(const struct kop *op, const struct kop *next)
            a->self == b->self && strcmp(a->link, b->link) == 0 && ID_EQ(&op->object, &next->object);
 }
 
-/* "port t1: VLAN 10 tagged wanted" → "port t1: VLANs 10-20 tagged wanted" */
-static void say_range(struct kop *op)
-{
-    char one[16], text[sizeof(op->reason)];
-    int n = snprintf(one, sizeof(one), "VLAN %u ", op->vlan.vid);
-    const char *at = strstr(op->reason, one);
-    if (at == NULL)
-        return;
-    snprintf(text, sizeof(text), "%.*sVLANs %u-%u %s", (int)(at - op->reason), op->reason,
-        op->vlan.vid, op->vid_last, at + n);
-    memcpy(op->reason, text, sizeof(text));
-}
-
 void plan_join_vlans(struct plan *p, size_t from)
 {
     size_t kept = from;
     for (size_t i = from; i < p->n;) {
         struct kop op = p->v[i++];
-        size_t first = i;
         while (i < p->n && goes_on(&op, &p->v[i]))
             op.vid_last = kop_vid_last(&p->v[i++]);
-        if (i > first)
-            say_range(&op);
         p->v[kept++] = op;
     }
     p->n = kept;

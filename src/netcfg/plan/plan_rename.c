@@ -139,8 +139,8 @@ static void clear_name(struct netstate *work, struct plan *out, const char *name
     }
     const struct netlink *l = netstate_link(work, name);
     char title[NETMARK_TITLE];
-    plan_add_link(out, KOP_LINK_DELETE, l, "%s: makes room for another that takes its name",
-        netmark_title(l, title));
+    plan_add_link(out, KOP_LINK_DELETE, l,
+        "%s: renamed temporarily, because another link gets its name", netmark_title(l, title));
     carry_out(work, out);
 }
 

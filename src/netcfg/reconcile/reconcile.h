@@ -1,34 +1,33 @@
 /* reconcile.h: converge: plan, make the undo durable, apply, verify, and again when either side
- * drifts. A pure step: what happened comes in, what to do goes out.
+ * drifts. A pure step: events in, actions out.
  *
  *          desired or kernel changed         differs          undo durable
  *   IDLE --------------------------> DUMP -----------> JOURNAL -----------> APPLY
  *    ^ ^        nothing differs        |                  |                 |   |
  *    | +-------------------------------+     not durable  |      results,   |   | some object's
  *    |                                                    v      all well   |   | operation failed
- *    |                 in vain twice                   BACKOFF              |   v
+ *    |                 failed twice                    BACKOFF              |   v
  *    |               +---------------------------------> | to DUMP          | REVERT: undo what was
  *    |               |                                   v                  |   | done for it
  *    |  verified  VERIFY <--------------------------------------------------+---+
  *    +------------ | ^
  *   journal clear  | +-- the first time: JOURNAL at once
  *
- * An object whose operation failed is `failed` and left alone until its retry (backoff, or when it
- * is edited), unless the first plan of a cycle only named what was gone by then (ENODEV): that is
- * planned anew at once. An attribute fought over FIGHTS_MAX times within FIGHTS_MS is `contested`
- * and left alone, with growing pauses.
+ * An object whose operation failed is `failed` until its retry (after a backoff, or when it is
+ * edited). If the first plan of a cycle only referred to a link that had vanished (ENODEV), it is
+ * planned again at once. An attribute that is changed back FIGHTS_MAX times within FIGHTS_MS is
+ * `contested`, and its repairs pause for growing intervals.
  *
  * A journal found at start, or a call that failed in the middle, is undone first:
  *
  *   NEW, APPLY, REVERT --> UNDO_DUMP --> UNDO_APPLY --> UNDO_VERIFY --> IDLE, journal clear
  *                              ^-- UNDO_WAIT <--- not undone yet ---+
  *
- * A small change (RE_INCREMENTAL) goes the same way with the links around it alone: the plan, the
- * dump that verifies it and the states of objects are of these. Whatever does not go smoothly is
- * looked at as a whole again.
+ * A small change (RE_INCREMENTAL) takes the same path, with the plan, the verifying dump and the
+ * object states limited to the affected links. Any problem falls back to a full cycle.
  *
- * While it is paused (RE_PAUSE) a difference is looked at, told, and left: DUMP and VERIFY lead to
- * IDLE. What was under way when the pause came is finished, or undone. */
+ * While paused (RE_PAUSE), differences are reported but not applied: DUMP and VERIFY lead to IDLE.
+ * A cycle that was under way when the pause began is finished or undone. */
 #ifndef KAR_NETCFG_RECONCILE_H
 #define KAR_NETCFG_RECONCILE_H
 

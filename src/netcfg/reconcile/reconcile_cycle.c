@@ -155,9 +155,9 @@ static void not_durable(struct reconcile *r, int code, time_ms now, struct recon
 {
     struct err e;
     err_set(&e, (enum err_code) - code,
-        what("the way back could not be stored, so nothing is changed"),
-        why("the store answers: %s", err_code_text((enum err_code) - code)),
-        fix("make room on the disk of /var/lib/kard; it is tried again by itself"));
+        what("the undo journal could not be written; nothing was changed"),
+        why("database error: %s", err_code_text((enum err_code) - code)),
+        fix("free space on the file system of /var/lib/kard; kard retries automatically"));
     for (size_t i = 0; i < r->plan.n; i++) {
         if (!ID_IS_ZERO(&r->plan.v[i].object))
             status_set(&r->statuses, &r->plan.v[i].object, OBJ_FAILED, &e, now, out);

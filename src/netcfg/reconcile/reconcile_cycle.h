@@ -1,4 +1,4 @@
-/* reconcile_cycle.h: the inside of reconcile, for the files that carry a cycle. Private. */
+/* reconcile_cycle.h: the reconciler's internal state, for the files that run a cycle. Private. */
 #ifndef KAR_NETCFG_RECONCILE_CYCLE_H
 #define KAR_NETCFG_RECONCILE_CYCLE_H
 

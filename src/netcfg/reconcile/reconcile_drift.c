@@ -143,7 +143,7 @@ static bool drift_of_link(const struct kop *op, const struct netstate *verified,
     case KOP_LINK_MARK:
         if (was == NULL || !same_owner(was, op->link) || strcmp(was->alias, op->link->alias) != 0)
             return false;
-        snprintf(text, DRIFT_TEXT, "mark of %s changed externally", op->link->name);
+        snprintf(text, DRIFT_TEXT, "ownership tag of %s changed externally", op->link->name);
         return true;
     case KOP_LINK_RENAME:
         was = netstate_link(verified, op->new_name);

@@ -9,6 +9,7 @@
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/reconcile/reconcile_cycle.h"
 #include "netcfg/rows/row.h"
+#include "schema/action.h"
 
 struct failures {
     const struct reconcile *r;
@@ -76,13 +77,14 @@ static void hold(struct reconcile *r, const struct failures *f, size_t i, time_m
         &r->held, &op->object, below != NULL ? OBJ_BLOCKED : OBJ_FAILED, now);
     h->fingerprint = netstate_fingerprint(&r->desired, &op->object);
     if (below != NULL)
-        err_set(&h->reason, ERR_BLOCKED, what("%s is not there to stand on", below),
-            why("it could not be made"), fix("see why: karctl status"));
+        err_set(&h->reason, ERR_BLOCKED, what("the required interface %s is missing", below),
+            why("the kernel could not create %s", below),
+            offer(fix("repair %s first", below), action_call(NULL, "status", NULL, NULL)));
     else
         err_set(&h->reason, (enum err_code) - r->results[i].code,
             what("cannot %s: %s", kop_format(op, text), r->results[i].text),
-            why("the kernel refused it; what was done for the object is undone"),
-            fix("change the object, or wait: it is tried again by itself"));
+            why("the kernel rejected the operation; the object's other operations were undone"),
+            fix("change the object, or wait for the automatic retry"));
 }
 
 static bool has_ipv4(const struct netstate *s, const char *link)
@@ -108,7 +110,7 @@ static void routes_again(const struct netstate *before, struct plan *way_back)
             if (strcmp(r->link, a.link) == 0 && r->dst.ip.family == 4 &&
                 hostrow_is_carried(ROW_ROUTE, r))
                 plan_add(way_back, KOP_ROUTE_ADD, &way_back->v[i].object,
-                    "%s: the host's route goes with an address, and comes again", r->link)
+                    "%s: the host's route is removed with an address, and restored", r->link)
                     ->route = *r;
         }
     }

@@ -50,9 +50,10 @@ static void contest(struct fight *f, const char *text, time_ms now)
     f->until = now + pause;
     f->repairs_n = 0;
     err_set(&f->reason, ERR_BLOCKED, what("contested: %s", text),
-        why("somebody undid %d repairs within %d s, it is left alone for %lld s",
+        why("another program undid %d repairs within %d s, so repairs are paused for %lld s",
             RECONCILE_FIGHTS_MAX, RECONCILE_FIGHTS_MS / 1000, (long long)(pause / 1000)),
-        fix("stop what else manages the interface (NetworkManager, networkd, a script)"));
+        fix("stop the other program that manages the interface (NetworkManager, systemd-networkd, "
+            "a script)"));
 }
 
 enum fight_verdict fight_ask(struct fights *fs, const char *key, const object_id *object,

@@ -131,8 +131,8 @@ static void add_vlan(
 {
     char title[NETMARK_TITLE];
     memcpy(v.link, port->name, sizeof(v.link));
-    plan_add(out, KOP_VLAN_ADD, &(object_id){{0}}, "%s: VLAN %u of its guest %s",
-        netmark_title(bridge, title), v.vid, port->name)
+    plan_add(out, KOP_VLAN_ADD, &(object_id){{0}}, "%s: VLANs of its guest %s",
+        netmark_title(bridge, title), port->name)
         ->vlan = v;
 }
 
@@ -151,7 +151,7 @@ static void put_back(const struct guest_port *port, const struct netlink *bridge
     struct netlink back = {.kind = LINK_OTHER};
     memcpy(back.name, port->name, sizeof(back.name));
     netlink_set_name(&back, NA_MASTER, bridge->name);
-    plan_add_link(out, KOP_LINK_SET, &back, "%s: its guest %s comes back",
+    plan_add_link(out, KOP_LINK_SET, &back, "%s: its guest %s is reattached",
         netmark_title(bridge, title), port->name);
 }
 

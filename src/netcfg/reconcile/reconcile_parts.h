@@ -1,4 +1,4 @@
-/* reconcile_parts.h: the parts that reconcile is made of. Private to reconcile*.c. */
+/* reconcile_parts.h: the components of the reconciler. Private to reconcile*.c. */
 #ifndef KAR_NETCFG_RECONCILE_PARTS_H
 #define KAR_NETCFG_RECONCILE_PARTS_H
 

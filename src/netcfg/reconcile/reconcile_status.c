@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "netcfg/reconcile/reconcile_parts.h"
+#include "schema/action.h"
 
 const char *object_state_text(enum object_state s)
 {
@@ -143,7 +144,8 @@ static void settle_one(struct settle *st, const object_id *object)
             &note->reason, st->now, st->actions);
     } else if (block != NULL) {
         err_set(&reason, ERR_BLOCKED, what("%s", block->text), NULL,
-            fix("to see what is wrong with it: karctl status"));
+            offer(fix("resolve the problem with that interface first"),
+                action_call(NULL, "status", NULL, NULL)));
         status_set(st->s, object, OBJ_BLOCKED, &reason, st->now, st->actions);
     } else {
         status_set(st->s, object, OBJ_ACTIVE, NULL, st->now, st->actions);

@@ -96,7 +96,8 @@ void undo_filter(const struct plan *undo, const struct netstate *actual, struct 
                               : map_get_str(&foreign_links, kop_link(op)) == NULL ? UNDO_DO
                                                                                   : UNDO_SKIP;
         if (step == UNDO_AFRESH)
-            plan_add_link(&out, KOP_LINK_DELETE, op->link, "undo of: half of %s", op->link->name);
+            plan_add_link(
+                &out, KOP_LINK_DELETE, op->link, "undo of: incomplete %s", op->link->name);
         if (step != UNDO_SKIP)
             plan_add_copy(&out, op);
     }

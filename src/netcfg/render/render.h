@@ -1,5 +1,4 @@
-/* render.h: the intent, as far as it concerns one node, to the desired state of its kernel. Pure.
- */
+/* render.h: derives the desired state of one node's kernel from the intent. Pure. */
 #ifndef KAR_NETCFG_RENDER_H
 #define KAR_NETCFG_RENDER_H
 

@@ -25,7 +25,7 @@ static void note_wait(struct renderer *r, const struct object *o, const struct b
         what("waiting for %s to configure %s on %s", manager, w->name, r->host->node),
         missing != NULL ? why("%s is still missing", missing)
                         : why("the configuration of %s has just changed", w->name),
-        fix("check the log of %s; kar continues after boot_wait_s of kard.yaml at the latest",
+        fix("check the log of %s; kar waits at most for boot_wait_s, which is set in kard.yaml",
             manager));
 }
 

@@ -233,9 +233,10 @@ static void say_too_small(struct renderer *r, const struct netaddr *a)
         render_note(r, o, RENDER_BLOCKED, ERR_FIELD_RANGE,
             what("%s has no address %s on %s", TITLE_OF(o), prefix_format(&a->prefix, text),
                 r->host->node),
-            why("its MTU is %u and IPv6 needs %d", (unsigned)render_mtu_of(r, a->link),
-                IPV6_MTU_MIN),
-            fix("raise the MTU of %s and of what it stands on, or take the address off", a->link));
+            why("the interface has MTU %u, and IPv6 requires %d",
+                (unsigned)render_mtu_of(r, a->link), IPV6_MTU_MIN),
+            fix("raise the MTU of %s and of the interfaces below it, or remove the address",
+                a->link));
 }
 
 /* Only when all is rendered it is known how small a switch's ports make it. */

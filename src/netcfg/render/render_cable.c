@@ -3,6 +3,7 @@
 
 #include "netcfg/render/render_parts.h"
 #include "rules/vlan.h"
+#include "schema/action.h"
 
 bool render_is_unplugged(const struct netlink *l)
 {
@@ -33,6 +34,8 @@ void render_cable(struct renderer *r, const struct object *o, const char *name)
     if (l == NULL || !render_is_unplugged(l)) /* one that is down is taken up first */
         return;
     render_note(r, o, RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
-        what("%s has no link on %s", l->name, r->host->node), why("%s stands on it", TITLE_OF(o)),
-        fix("check its cable: karctl nic show %s --node %s", l->name, r->host->node));
+        what("%s has no link on %s", l->name, r->host->node),
+        why("%s runs over this interface", TITLE_OF(o)),
+        offer(fix("check the cable and switch port of %s", l->name),
+            action_nic(l->name, r->host->node)));
 }

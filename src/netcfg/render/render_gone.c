@@ -6,6 +6,7 @@
 #include "netcfg/host/nic.h"
 #include "netcfg/render/render_parts.h"
 #include "rules/site.h"
+#include "schema/action.h"
 
 static bool is_far_end(const struct renderer *r, const struct netlink *l)
 {
@@ -52,12 +53,16 @@ bool render_gone(struct renderer *r, const struct object *o, enum render_outcome
     enum err_code code, const char *ref, const char *what_, const char *why_)
 {
     const char *node = r->host->node, *now = unused(r);
+    struct value *roles = value_map();
+    value_set(roles, ref, now[0] != '\0' ? value_text(now) : action_input("INTERFACE"));
+    struct value *assign = action_field(
+        action_document("assign-role", "set", KIND_NODE, node, NULL), "roles", roles);
     return render_note(r, o, outcome, code, what_, why_,
-        now[0] != '\0'
-            ? fix("if %s is its name now: karctl node set %s --role %s=%s --yes; else plug it in",
-                  now, node, ref, now)
-            : fix("plug it in; if it has another name now: karctl node set %s --role %s=NAME "
-                  "--yes, of "
-                  "those in: karctl nic list --node %s",
-                  node, ref, node));
+        offer(now[0] != '\0'
+                  ? fix("install the interface, or if it is now called %s, make %s a role for it",
+                        now, ref)
+                  : fix("install the interface, or if it was renamed, make %s a role for its new "
+                        "name",
+                        ref),
+            action_param(assign, "yes", value_bool(true)), action_nics(node)));
 }

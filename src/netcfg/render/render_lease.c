@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "netcfg/render/render_parts.h"
+#include "schema/action.h"
 #include "schema/hop.h"
 
 bool render_wants_lease(const struct renderer *r, const struct object *o)
@@ -24,10 +25,9 @@ void render_lease_note(
             fix("install the package udhcpc on %s; kard uses it within seconds", node));
     else
         render_note(r, o, RENDER_WAITING, ERR_BUSY, what("%s has no DHCP lease yet", TITLE_OF(o)),
-            why("no server has answered on %s", where),
-            fix("check the DHCP server and what leads to it, or: karctl %s set %s --no-dhcp "
-                "--address ADDRESS/LENGTH",
-                schema_kinds[o->kind].name, o->name));
+            why("no DHCP server has answered on %s", where),
+            offer(fix("check the DHCP server and the path to it, or use a static address"),
+                render_address_action(o, node)));
 }
 
 /* --- MTU -------------------------------------------------------------------------------------- */
@@ -140,14 +140,14 @@ static void note_trouble(struct renderer *r, const struct object *o, const struc
         render_note(r, o, RENDER_WAITING, ERR_ADDRESS_TAKEN,
             what("the DHCP server offers %s instead of %s on %s", ip_format(&l->offered, offered),
                 had, l->link),
-            why("it does not renew the host's lease; %s keeps %s while that lease lasts",
+            why("the server does not renew the host's lease; %s keeps %s until that lease expires",
                 r->host->node, had),
             fix("reserve %s for this host's MAC address on the DHCP server, or expect %s", had,
                 offered));
     else if (l->lapsed)
         render_note(r, o, RENDER_WAITING, ERR_BUSY,
-            what("the DHCP lease of %s on %s has ended", had, l->link),
-            why("no server has granted another; %s keeps the address until one does",
+            what("the DHCP lease of %s on %s has expired", had, l->link),
+            why("no DHCP server has granted a new lease; %s keeps the address until one does",
                 r->host->node),
             fix("check the DHCP server and the path to it"));
 }

@@ -10,6 +10,7 @@
 #include "netcfg/kinds/kind.h"
 #include "netcfg/plan/plan.h"
 #include "netcfg/state/altname.h"
+#include "schema/action.h"
 #include "schema/hop.h"
 
 /* --- reasons --------------------------------------------------------------- */
@@ -42,8 +43,10 @@ bool render_needs(struct renderer *r, const struct object *o, enum kernel_featur
     if (r->host->features->has[f])
         return true;
     return render_note(r, o, RENDER_BLOCKED, ERR_KERNEL_LACKS,
-        what("this kernel lacks %s", kernel_feature_text(f)), why("%s needs it", TITLE_OF(o)),
-        fix("load its module or use a kernel that has it; to see what there is: karctl doctor"));
+        what("this kernel lacks %s", kernel_feature_text(f)),
+        why("%s requires this feature", TITLE_OF(o)),
+        offer(fix("load the kernel module, or boot a kernel with this feature"),
+            action_call(NULL, "doctor", "node", r->host->node)));
 }
 
 bool render_name_is_free(struct renderer *r, const struct object *o, const char *name)
@@ -53,11 +56,12 @@ bool render_name_is_free(struct renderer *r, const struct object *o, const char 
         return true; /* whether it can be adopted plan sees */
     return render_note(r, o, RENDER_BLOCKED, ERR_NAME_TAKEN,
         what("the name %s is taken on %s", name, r->host->node),
-        strcmp(l->name, name) != 0
-            ? why("it is another name of %s", l->name)
-            : why("an interface of that name is there, and it is not one of kar's"),
-        fix("remove or rename it, or give it up: karctl %s delete %s", schema_kinds[o->kind].name,
-            o->name));
+        strcmp(l->name, name) != 0 ? why("%s is an alternative name of %s", name, l->name)
+                                   : why("an interface that kar does not manage has this name"),
+        offer(fix("delete or rename the existing interface, or remove %s from %s", TITLE_OF(o),
+                  r->host->node),
+            action_nic(l->name, r->host->node),
+            nodes_is_local(&o->nodes) ? action_delete("delete-blocked-object", o) : NULL));
 }
 
 /* --- links ----------------------------------------------------------------- */
@@ -226,6 +230,19 @@ bool render_lacks_address(const struct renderer *r, const struct object *o, cons
     return false;
 }
 
+struct value *render_address_action(const struct object *o, const char *node)
+{
+    bool local = nodes_is_local(&o->nodes), dhcp = object_is(o, "dhcp", node);
+    const struct value *addresses = value_get(o->spec, "address");
+    if (!local && (dhcp || (addresses != NULL && !value_is(addresses, VALUE_MAP))))
+        return NULL;
+    struct value *list = value_list();
+    value_add(list, action_input("ADDRESS/LENGTH"));
+    struct value *action = local ? action_set("set-static-address", o, "address", list)
+                                 : action_set_on("set-node-address", o, "address", node, list);
+    return dhcp ? action_field(action, "dhcp", NULL) : action;
+}
+
 void render_await_address(struct renderer *r, const struct object *waiting,
     const struct object *lacking, enum render_outcome outcome, const struct ip *next_hop)
 {
@@ -233,10 +250,10 @@ void render_await_address(struct renderer *r, const struct object *waiting,
     char ip[IP_TEXT];
     render_note(r, waiting, outcome, ERR_FIELD_MISSING,
         what("%s has no address on %s", TITLE_OF(lacking), node),
-        why("its addresses are given per node, and %s needs one to reach %s", node,
+        why("addresses are set per node, and %s needs one to reach %s", node,
             ip_format(next_hop, ip)),
-        fix("karctl %s set %s --address %s=PREFIX", schema_kinds[lacking->kind].name,
-            NAME_OF(r->in, lacking), node));
+        offer(fix("give %s an address on %s", TITLE_OF(lacking), node),
+            render_address_action(lacking, node)));
 }
 
 /* Whether another program gave the interface an address from which `ip` is reached. */

@@ -1,4 +1,4 @@
-/* render_parts.h: what the kinds of render share. Private to render*.c and kind*.c. */
+/* render_parts.h: rendering helpers shared by all kinds. Private to render*.c and kind*.c. */
 #ifndef KAR_NETCFG_RENDER_PARTS_H
 #define KAR_NETCFG_RENDER_PARTS_H
 
@@ -157,5 +157,9 @@ const struct err *render_refusal(const struct renderer *r, const struct object *
 bool render_needs(struct renderer *r, const struct object *o, enum kernel_feature f);
 /* Whether the object may have an interface of this name; a note otherwise. */
 bool render_name_is_free(struct renderer *r, const struct object *o, const char *name);
+
+/* The action that asks for a static address of `o` on the node, in place of DHCP if need be. NULL:
+ * that would change the object on other nodes as well. */
+struct value *render_address_action(const struct object *o, const char *node);
 
 #endif

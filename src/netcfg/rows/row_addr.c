@@ -69,7 +69,7 @@ static void addr_plan_delete(struct planner *p, const void *want, const void *ha
     if (want != NULL || !netaddr_is_ours(a) || plan_kept_link(p, a->link, &h) == NULL)
         return;
     char title[NETMARK_TITLE], text[PREFIX_TEXT];
-    plan_add(p->out, KOP_ADDR_DELETE, &plan_row_owner(p, h)->owner, "%s: address %s not wanted",
+    plan_add(p->out, KOP_ADDR_DELETE, &plan_row_owner(p, h)->owner, "%s: address %s not configured",
         plan_owner_title(p, h, title), prefix_format(&a->prefix, text))
         ->addr = *a;
     p->addr_deleted[a - p->have->addrs.v] = 1;
@@ -108,9 +108,9 @@ static void addr_plan_add(struct planner *p, const void *want, const void *have)
     char title[NETMARK_TITLE], text[PREFIX_TEXT];
     plan_add(p->out, KOP_ADDR_ADD, &a->owner, "%s: address %s %s", netmark_title(l, title),
         prefix_format(&a->prefix, text),
-        lost         ? "goes with the one before it"
-        : a->home[0] ? "comes with the uplink"
-                     : "wanted")
+        lost         ? "restored after its primary address is removed"
+        : a->home[0] ? "moves with the uplink"
+                     : "configured")
         ->addr = *a;
 }
 

@@ -163,7 +163,8 @@ static int entry_list(struct kernel_nl *k, uint32_t of, struct err *e)
     if (r != -ERR_BUSY)
         r = rows_ask(k, ROW_ENTRY, 0, dump_message(RTM_GETRULE, RULE_HEADER, false), NULL);
     if (r == -ERR_BUSY)
-        return err_set(e, ERR_BUSY, what("the network changed while it was listed"), NULL, NULL);
+        return err_set(e, ERR_BUSY, what("the network configuration changed during a netlink dump"),
+            NULL, NULL);
     r = rows_ask(k, ROW_ENTRY, 0, dump_message(RTM_GETNEIGH, NEIGHBOUR_HEADER, false), e);
     return r != 0
                ? r

@@ -32,7 +32,7 @@ static void fdb_plan_delete(struct planner *p, const void *want, const void *hav
     if (l == NULL || !l->ours || l->kind != LINK_VXLAN)
         return;
     char title[NETMARK_TITLE], text[IP_TEXT];
-    plan_add(p->out, KOP_FDB_DELETE, &plan_row_owner(p, h)->owner, "%s: end %s not wanted",
+    plan_add(p->out, KOP_FDB_DELETE, &plan_row_owner(p, h)->owner, "%s: endpoint %s not configured",
         plan_owner_title(p, h, title), ip_format(&f->dst, text))
         ->fdb = *f;
 }
@@ -48,7 +48,7 @@ static void fdb_plan_add(struct planner *p, const void *want, const void *have)
     if (l == NULL || (have != NULL && !fresh))
         return;
     char title[NETMARK_TITLE], text[IP_TEXT];
-    plan_add(p->out, KOP_FDB_ADD, &f->owner, "%s: end %s wanted", netmark_title(l, title),
+    plan_add(p->out, KOP_FDB_ADD, &f->owner, "%s: endpoint %s configured", netmark_title(l, title),
         ip_format(&f->dst, text))
         ->fdb = *f;
 }

@@ -44,7 +44,7 @@ static void filter_plan_delete(struct planner *p, const void *want, const void *
     if (ours && !have_is_doomed(p, h) && p->have_fate[h] != HAVE_RELEASE &&
         plan_kept_link(p, f->link, &kept) == NULL)
         return; /* its change is blocked, so the link stays as it is */
-    plan_add(p->out, KOP_FILTER_DELETE, ours ? &l->owner : &f->owner, "%s: %s not wanted",
+    plan_add(p->out, KOP_FILTER_DELETE, ours ? &l->owner : &f->owner, "%s: %s not configured",
         ours ? netmark_title(l, title) : f->link, purpose(f))
         ->filter = *f;
 }
@@ -58,7 +58,7 @@ static void filter_plan_add(struct planner *p, const void *want, const void *hav
     uint32_t w = plan_link_index(p->want, f->link);
     if (w != LINK_NONE && !want_will_be(p, w))
         return; /* the name may be that of another program's interface */
-    plan_add(p->out, KOP_FILTER_ADD, &f->owner, "%s: %s wanted",
+    plan_add(p->out, KOP_FILTER_ADD, &f->owner, "%s: %s configured",
         w != LINK_NONE ? netmark_title(&p->want->links.v[w], title) : f->link, purpose(f))
         ->filter = *f;
 }

@@ -26,7 +26,7 @@ static void neigh_plan_delete(struct planner *p, const void *want, const void *h
     if (want != NULL || plan_kept_link(p, n->link, &link) == NULL)
         return;
     plan_add(p->out, KOP_NEIGH_DELETE, &plan_row_owner(p, link)->owner,
-        "%s: neighbour %s not wanted", plan_owner_title(p, link, title), ip_format(&n->ip, ip))
+        "%s: neighbour %s not configured", plan_owner_title(p, link, title), ip_format(&n->ip, ip))
         ->neigh = *n;
 }
 
@@ -39,8 +39,8 @@ static void neigh_plan_add(struct planner *p, const void *want, const void *have
     const struct netlink *l = n != NULL ? plan_wanted_link(p, n->link, &link, &fresh) : NULL;
     if (l == NULL || (have != NULL && !fresh && neigh_same(want, have)))
         return;
-    plan_add(p->out, KOP_NEIGH_ADD, &n->owner, "%s: neighbour %s wanted", netmark_title(l, title),
-        ip_format(&n->ip, ip))
+    plan_add(p->out, KOP_NEIGH_ADD, &n->owner, "%s: neighbour %s configured",
+        netmark_title(l, title), ip_format(&n->ip, ip))
         ->neigh = *n;
 }
 

@@ -117,7 +117,7 @@ static void route_plan_delete(struct planner *p, const void *want, const void *h
         same_via(want, r) || plan_kept_link(p, r->link, &h) == NULL || is_replaced(p, r))
         return;
     char title[NETMARK_TITLE], text[WAY_TEXT];
-    plan_add(p->out, KOP_ROUTE_DELETE, &plan_row_owner(p, h)->owner, "%s: route %s not wanted",
+    plan_add(p->out, KOP_ROUTE_DELETE, &plan_row_owner(p, h)->owner, "%s: route %s not configured",
         plan_owner_title(p, h, title), way_text(r, text))
         ->route = *r;
 }
@@ -146,9 +146,9 @@ static void route_plan_add(struct planner *p, const void *want, const void *have
     /* Of other routes than gateways the interface is not: objects share it. */
     struct kop *op = plan_add(p->out, KOP_ROUTE_ADD, &r->owner, "%s: route %s %s",
         r->home[0] || netroute_is_gateway(r) ? netmark_title(l, title) : r->link, way_text(r, text),
-        lost         ? "goes with an address"
-        : r->home[0] ? "comes with the uplink"
-                     : "wanted");
+        lost         ? "restored after an address is removed"
+        : r->home[0] ? "moves with the uplink"
+                     : "configured");
     const struct netroute *old = r->proto == NET_PROTO ? netstate_route_at(p->have, r) : NULL;
     op->route = *r;
     op->route.replaces = old != NULL && !fresh && is_replaced(p, old);

@@ -19,7 +19,7 @@ static bool ruleset_same(const void *x, const void *y)
 static void ruleset_plan_delete(struct planner *p, const void *want, const void *have)
 {
     if (want == NULL)
-        plan_add(p->out, KOP_RULESET_DELETE, &(object_id){{0}}, "nothing needs the packet filter")
+        plan_add(p->out, KOP_RULESET_DELETE, &(object_id){{0}}, "no object needs the packet filter")
             ->ruleset = *(const struct netruleset *)have;
 }
 

@@ -88,8 +88,7 @@ static void vlan_plan_delete(struct planner *p, const void *want, const void *ha
         return;
     char title[NETMARK_TITLE];
     const struct netlink *of = vlan_owner(p, w);
-    plan_add(p->out, KOP_VLAN_DELETE, &of->owner, "%s: VLAN %u not wanted",
-        netmark_title(of, title), v->vid)
+    plan_add(p->out, KOP_VLAN_DELETE, &of->owner, "%s: not configured", netmark_title(of, title))
         ->vlan = *v;
 }
 
@@ -105,8 +104,8 @@ static void vlan_plan_add(struct planner *p, const void *want, const void *have)
     if (l == NULL || (same && !fresh && !vlan_is_lost(p, w, old)))
         return;
     char title[NETMARK_TITLE];
-    plan_add(p->out, KOP_VLAN_ADD, &v->owner, "%s: VLAN %u %s wanted", netmark_title(l, title),
-        v->vid, v->untagged ? "untagged" : "tagged")
+    plan_add(p->out, KOP_VLAN_ADD, &v->owner, "%s: configured as %s", netmark_title(l, title),
+        v->untagged ? "untagged" : "tagged")
         ->vlan = *v;
 }
 

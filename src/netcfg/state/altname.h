@@ -1,9 +1,8 @@
-/* altname.h: the alternative names of interfaces (`ip link property add`, and every card's by
- * udev).
+/* altname.h: the alternative names of interfaces, from `ip link property add` or udev.
  *
- * The kernel has one space of names and alternative names: none of them can be given again, and
- * each leads to its interface. Only those are kept that an object could have as its name: others
- * are longer, like our own marks. */
+ * Names and alternative names share one namespace in the kernel: each is unique and identifies
+ * its interface. Only those short enough to be an object's name are kept, which excludes kar's
+ * ownership tags. */
 #ifndef KAR_NETCFG_ALTNAME_H
 #define KAR_NETCFG_ALTNAME_H
 

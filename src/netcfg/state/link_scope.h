@@ -1,8 +1,8 @@
-/* link_scope.h: the network around a few links, cut out of a whole state and put back into it.
+/* link_scope.h: extracts the part of a state that concerns a few links, and merges it back.
  * Pure.
  *
- * A small change is rendered, planned and carried out against such a part, so that it costs what is
- * around it and not what there is. */
+ * A small change is rendered, planned and applied against such a part, so its cost depends on
+ * the affected set rather than on the whole state. */
 #ifndef KAR_NETCFG_LINK_SCOPE_H
 #define KAR_NETCFG_LINK_SCOPE_H
 

@@ -1,5 +1,5 @@
-/* linkkind.h: the kinds of links that kar makes, a row each. What a link can have are rows of
- * netattr.h, what a kind does over netlink beside that is in link_<kind>.c. */
+/* linkkind.h: the table of the link types that kar creates. Their attributes are in netattr.h,
+ * and type-specific netlink code is in link_<kind>.c. */
 #ifndef KAR_NETCFG_LINKKIND_H
 #define KAR_NETCFG_LINKKIND_H
 

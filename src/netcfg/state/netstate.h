@@ -1,8 +1,8 @@
-/* netstate.h: the network of one host, desired or actual, in one type.
+/* netstate.h: the network state of one host, desired or actual.
  *
- * render makes the desired one, the kernel adapter the actual one, plan takes the difference.
- * Every scalar of a link is an attribute: one row of netattr (netattr.h) per attribute says its
- * kernel number, width and place; what a desired link does not set is not ours to decide. */
+ * render produces the desired state, the kernel adapter the actual one, and plan the difference.
+ * Every scalar of a link is an attribute, whose kernel number, width and place are in netattr.h.
+ * kar does not manage the attributes that a desired link leaves unset. */
 #ifndef KAR_NETCFG_NETSTATE_H
 #define KAR_NETCFG_NETSTATE_H
 

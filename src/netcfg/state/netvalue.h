@@ -1,5 +1,5 @@
-/* netvalue.h: rows of a netstate as values, for the journal, the loans and the API. Private to
- * netcfg. Decoding is strict: what we stored ourselves either fits or is refused. */
+/* netvalue.h: rows of a netstate as values, for the journal, the saved original settings and the
+ * API. Private to netcfg. Decoding is strict: a stored value that does not match is rejected. */
 #ifndef KAR_NETCFG_NETVALUE_H
 #define KAR_NETCFG_NETVALUE_H
 

@@ -15,6 +15,7 @@
 #include "netcfg/host/management.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/altname.h"
+#include "schema/action.h"
 
 /* --- report --- */
 
@@ -24,6 +25,7 @@ void here_refuse(struct here *h, const char *field, enum err_code code, const ch
     struct err *e = errs_add(h->errs);
     int r = err_set(e, code, what_, why_, fix_);
     err_at(e, "/docs/%zu%s", h->index, field);
+    err_node(e, h->node);
     if (!h->first)
         h->first = r;
 }
@@ -34,6 +36,7 @@ void here_warn(struct here *h, const char *field, enum err_code code, const char
     struct err *e = errs_add(h->warnings);
     err_set(e, code, what_, why_, fix_);
     err_at(e, "/docs/%zu%s", h->index, field);
+    err_node(e, h->node);
 }
 
 /* --- the live interfaces --- */
@@ -114,8 +117,9 @@ void here_check_management(struct here *h, const char *field, const char *link, 
     here_warn(h, field, ERR_MANAGEMENT,
         is_it ? what("%s is the management interface of %s", real, h->node)
               : what("%s carries %s, the management interface of %s", real, is->name, h->node),
-        why("%s, which may cut the node off", how),
-        fix("choose another interface (karctl nic list), or accept it with --yes"));
+        why("%s; this may cut the node off", how),
+        offer(fix("choose another interface, or accept the risk"), action_nics(h->node),
+            action_repeat("yes")));
 }
 
 static bool names_management(const struct here *h, const char *link)
@@ -138,9 +142,9 @@ static void check_own_management(struct here *h, const struct op *op, const obje
         return; /* it stays */
     if (own && (settings || link_is_of(own, id)))
         here_check_management(h, "", own->name,
-            h->o       ? "this changes it"
-            : settings ? "this gives its settings back"
-                       : "this removes it");
+            h->o       ? "this change modifies the interface"
+            : settings ? "this change restores the interface's original settings"
+                       : "this change deletes the interface");
 }
 
 /* --- features --- */
@@ -150,9 +154,10 @@ void here_need(struct here *h, enum kernel_feature f, const char *field)
     if (h->features->has[f])
         return;
     here_refuse(h, field, ERR_KERNEL_LACKS, what("this kernel lacks %s", kernel_feature_text(f)),
-        why("%s needs it on %s, whose kernel is %s", TITLE_OF(h->o), h->node,
+        why("%s requires this feature, and %s runs kernel %s", TITLE_OF(h->o), h->node,
             h->features->release[0] ? h->features->release : "unknown"),
-        fix("load the module, or boot a kernel that has it; what there is: karctl doctor"));
+        offer(fix("load the kernel module, or boot a kernel with this feature"),
+            action_call(NULL, "doctor", "node", h->node)));
 }
 
 static bool has_ipv6(const struct object *o, const char *node)
@@ -197,9 +202,9 @@ static void check_name(struct here *h, const struct take *t)
         return;
     here_refuse(h, t->field, ERR_NAME_TAKEN,
         what("the name %s is taken on %s", its_name ? l->name : take_text(t), h->node),
-        its_name ? why("an interface of that name is there, and it is not one of kar's")
-                 : why("it is another name of %s", l->name),
-        fix("choose another name; those of the host: karctl nic list --node %s", h->node));
+        its_name ? why("an interface that kar does not manage has this name")
+                 : why("%s is an alternative name of %s", take_text(t), l->name),
+        offer(fix("choose another name"), action_nics(h->node)));
 }
 
 /* Whether an address of the host's, which has followed its NIC into the bond or switch `l`, stays
@@ -232,9 +237,9 @@ static void check_address(struct here *h, const struct take *t)
         return; /* unnumbered interfaces share a /32 or /128 */
     here_refuse(h, t->field, ERR_ADDRESS_TAKEN,
         what("address %s is taken on %s", take_text(t), h->node),
-        l && l->ours ? why("%s has it, and kar did not assign it", a->link)
-                     : why("interface %s has it, and it is not one of kar's", a->link),
-        fix("choose another address; those of the host: karctl nic list --node %s", h->node));
+        l && l->ours ? why("%s has this address, and kar did not assign it", a->link)
+                     : why("interface %s, which kar does not manage, has this address", a->link),
+        offer(fix("choose another address"), action_nics(h->node)));
 }
 
 static void check_takes(struct here *h)

@@ -1,4 +1,4 @@
-/* validate.h: a change against this node's live kernel. Pure over the dump. */
+/* validate.h: validates a change against a dump of this node's kernel. Pure. */
 #ifndef KAR_NETCFG_VALIDATE_H
 #define KAR_NETCFG_VALIDATE_H
 

@@ -9,6 +9,7 @@
 
 #include "intent/ends.h"
 #include "intent/ifname.h"
+#include "schema/action.h"
 
 struct far_search {
     const struct intent *in;
@@ -95,10 +96,13 @@ int far_end_silent(const struct far_end *f, const char *node, struct err *e)
     int r = err_set(e, ERR_OVERLAY_ENDS,
         what("%s (%s) does not answer %s (%s) through %s", f->node, ip_format(&f->to, to), node,
             ip_format(&f->from, from), f->link),
-        why("the tunnel %s between them would carry nothing", f->overlay),
-        fix("check cable, trunk and VLAN tag between %s on %s and %s on %s; --force where a "
-            "firewall drops pings",
-            f->link, node, f->under, f->node));
+        why("overlay %s would carry no traffic between these nodes", f->overlay),
+        offer(fix("check the cable, trunk and VLAN tag between %s on %s and %s on %s; override "
+                  "this check if a firewall drops pings",
+                  f->link, node, f->under, f->node),
+            action_repeat("force")));
     err_at(e, "/docs/%zu", f->op);
+    err_node(e, node);
+    err_peer(e, f->node);
     return r;
 }

@@ -1,4 +1,5 @@
-/* validate_far.h: which far ends a node asks before it lets a tunnel be made. Pure. */
+/* validate_far.h: selects the remote endpoints that a node pings before it accepts a tunnel.
+ * Pure. */
 #ifndef KAR_NETCFG_VALIDATE_FAR_H
 #define KAR_NETCFG_VALIDATE_FAR_H
 

@@ -1,4 +1,4 @@
-/* validate_here.h: what the files of validate share; nobody else includes it. */
+/* validate_here.h: declarations shared by the validators. Private to validate*.c and kind*.c. */
 #ifndef KAR_NETCFG_VALIDATE_HERE_H
 #define KAR_NETCFG_VALIDATE_HERE_H
 

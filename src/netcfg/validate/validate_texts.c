@@ -9,19 +9,19 @@
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K_INTERFACE | K(NIC), .refuses = "this kernel lacks …",
-        .why = "the object needs a feature that the kernel of that node does not have"},
+        .why = "the object requires a feature that the node's kernel does not have"},
     {K_PLACED, .warns = "… is the management interface of …\n… carries …, the management interface of …",
-        .why = "the node is administered through it, and may be cut off"},
+        .why = "the node is administered through this interface, and may be cut off"},
     {K_INTERFACE, .refuses = "the name … is taken on …",
-        .why = "an interface that kar did not make has that name, perhaps as its other name"},
+        .why = "an interface that kar does not manage has that name or alternative name"},
     {K_ADDRESSED, .refuses = "address … is taken on …",
-        .why = "an interface that kar did not make has that address"},
+        .why = "an interface that kar does not manage has that address"},
     {K(NIC) | K(BOND) | K(VLAN) | K(OVERLAY) | K(SWITCH), .refuses = "there is no interface … on …",
-        .why = "the object stands on an interface that the host must have"},
+        .why = "the object refers to an interface that the host does not have"},
     {K(BOND) | K(VLAN) | K(SWITCH), .warns = "… is inactive on …",
-        .why = "it is down or has no link; the object works as soon as it has one"},
+        .why = "the interface is down or has no link; the object works when the link comes up"},
     {K(NIC) | K(BOND) | K(PORT), .refuses = "MTU … does not fit …",
-        .why = "the driver of the interface does not take it"},
+        .why = "the interface's driver does not support this MTU"},
 };
 /* clang-format on */
 

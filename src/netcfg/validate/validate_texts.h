@@ -1,4 +1,4 @@
-/* validate_texts.h: what validate says, and why, for docs/rules.md. */
+/* validate_texts.h: the messages of validation and their causes, for docs/rules.md. */
 #ifndef KAR_NETCFG_VALIDATE_TEXTS_H
 #define KAR_NETCFG_VALIDATE_TEXTS_H
 

@@ -24,11 +24,11 @@
 static const char usage[] =
     "usage: kard-vale [--dir DIR] [--controller USER]\n"
     "\n"
-    "Forwards the frames of this host's fast switches. kard tells it which there are:\n"
+    "Forwards the frames of this host's fast switches. kard configures them:\n"
     "see `karctl vale create --help`.\n"
     "\n"
-    "  --dir DIR          its sockets and its state (" VALE_DIR_DEFAULT ")\n"
-    "  --controller USER  who may control it, beside root and its own user (kard)\n"
+    "  --dir DIR          directory for its sockets and state (" VALE_DIR_DEFAULT ")\n"
+    "  --controller USER  user allowed to control it, besides root and its own (kard)\n"
     "  --version\n";
 
 static atomic_bool stopping;
@@ -62,8 +62,8 @@ static int read_options(struct service *s, int argc, char **argv)
     }
     const struct passwd *user = getpwnam(controller ? controller : "kard");
     if (!user && controller) {
-        fprintf(
-            stderr, "kard-vale: there is no user %s; name the one that runs kard\n", controller);
+        fprintf(stderr, "kard-vale: there is no user %s; specify the user that runs kard\n",
+            controller);
         return EXIT_USAGE;
     }
     s->controller = user ? user->pw_uid : 0;
@@ -77,10 +77,10 @@ static int take_directory(const char *dir, struct err *e)
     int r = file_mkdirs(ports, 0755, e);
     int fd = r < 0 ? -1 : open(lock, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (r == 0 && (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)) {
-        const char *reason = errno == EWOULDBLOCK ? "another kard-vale runs there"
+        const char *reason = errno == EWOULDBLOCK ? "another kard-vale uses this directory"
                                                   : strerror(errno);
-        r = err_set(
-            e, ERR_BUSY, what("cannot use %s", dir), reason, fix("name another with --dir"));
+        r = err_set(e, ERR_BUSY, what("cannot use %s", dir), reason,
+            fix("choose another directory with --dir"));
     }
     free(ports);
     free(lock);
@@ -174,7 +174,7 @@ int main(int argc, char **argv)
         return r;
     log_set_journal(getenv("JOURNAL_STREAM") != NULL);
     if ((r = service_open(&s, &e)) < 0) {
-        log_err(LOG_ERROR, "kard-vale does not start", &e);
+        log_err(LOG_ERROR, "kard-vale cannot start", &e);
     } else {
         log_line(LOG_NOTE, "kard-vale %s serves %s", kar_version, s.dir);
         sd_notify_send("READY=1");

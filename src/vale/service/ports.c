@@ -187,15 +187,17 @@ int ports_set(struct service *s, const struct value *config, struct fds *fds, st
     struct service_switch *sw = map_get_str(&s->switches, c.vale);
     struct service_port *p = map_get_str(&s->ports, c.name);
     if (!sw)
-        return err_set(e, ERR_NOT_FOUND, what("kard-vale has no vale %s", c.vale), NULL, NULL);
+        return err_set(
+            e, ERR_NOT_FOUND, what("kard-vale has no fast switch %s", c.vale), NULL, NULL);
     if (p && p->type->socket_type && vale_port_equal(&p->status.config, &c))
         return 0;
     if (p)
         ports_delete(s, p);
     if (!(p = port_new(s, sw, &c)))
-        return err_set(e, ERR_LIMIT, what("there is no room for port %s", c.name),
-            why("a vale has at most %d ports, a host %d", VALE_PORTS_MAX, VALE_HOST_PORTS_MAX),
-            fix("delete a port, or use another vale"));
+        return err_set(e, ERR_LIMIT, what("port %s exceeds the port limit", c.name),
+            why("the limit is %d ports per fast switch and %d per host", VALE_PORTS_MAX,
+                VALE_HOST_PORTS_MAX),
+            fix("delete a port, or use another fast switch"));
     if ((r = port_open(s, p, fds, e)) < 0)
         ports_delete(s, p);
     return r;

@@ -118,10 +118,11 @@ static void carry_out(struct request *r)
     r->sw = map_get_str(&r->s->switches, name);
     r->port = map_get_str(&r->s->ports, name);
     if (!op)
-        err_fill(&r->e, ERR_METHOD_UNKNOWN, what("kard-vale does not know %s", text_of(r, "op")),
-            why("it is of version %s", kar_version), fix("systemctl restart kard-vale"));
+        err_fill(&r->e, ERR_METHOD_UNKNOWN,
+            what("kard-vale does not support the request %s", text_of(r, "op")),
+            why("kard-vale has version %s", kar_version), fix("systemctl restart kard-vale"));
     else if (op->needs_switch && !r->sw)
-        err_fill(&r->e, ERR_NOT_FOUND, what("kard-vale has no vale %s", name), NULL, NULL);
+        err_fill(&r->e, ERR_NOT_FOUND, what("kard-vale has no fast switch %s", name), NULL, NULL);
     else
         op->run(r);
     if (r->e.code == ERR_OK)

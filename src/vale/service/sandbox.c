@@ -72,7 +72,8 @@ int sandbox_enter(struct err *e)
     struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {{0}};
     int r = syscall(SYS_capset, &head, none) < 0 ? -errno : filter_calls();
     if (r < 0)
-        return err_set(e, ERR_DENIED, what("kard-vale cannot give up its privileges"), strerror(-r),
-            fix("it needs the system calls capset and seccomp, and a kernel with seccomp filters"));
+        return err_set(e, ERR_DENIED, what("kard-vale cannot drop its privileges"), strerror(-r),
+            fix("allow the system calls capset and seccomp, and use a kernel with seccomp "
+                "filters"));
     return 0;
 }

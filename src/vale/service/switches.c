@@ -33,8 +33,9 @@ int switches_set(struct service *s, const struct value *config, struct err *e)
         return r;
     struct service_switch *sw = map_get_str(&s->switches, c.name);
     if (!sw && s->switches.n == VALE_SWITCHES_MAX)
-        return err_set(e, ERR_LIMIT, what("there is no room for vale %s", c.name),
-            why("a host has at most %d", VALE_SWITCHES_MAX), fix("karctl vale destroy-unused"));
+        return err_set(e, ERR_LIMIT, what("fast switch %s exceeds the limit", c.name),
+            why("a host can have at most %d fast switches", VALE_SWITCHES_MAX),
+            fix("delete unused fast switches"));
     struct worker *w = sw && sw->forwarder.config.cpu == c.cpu ? sw->worker
                                                                : shared_worker(s, sw, c.cpu);
     if (!w && (r = worker_new(c.cpu, &w, e)) < 0)

@@ -27,7 +27,8 @@ int watch_listen(struct service *s, struct watch *w, const char *path, int type,
     umask(mask);
     if (fd < 0)
         return err_set(e, ERR_IO, what("kard-vale cannot listen on %s", path), strerror(-fd),
-            fix("give it a directory of its own with a short path, and enough open files"));
+            fix("give kard-vale its own directory with a short path, and a sufficient limit on "
+                "open files"));
     w->fd = fd;
     watch_start(s, w);
     return 0;

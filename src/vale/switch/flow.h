@@ -1,4 +1,5 @@
-/* flow.h: shares frames out among the queues of a port. A flow stays in one, and so in order. */
+/* flow.h: distributes frames over the queues of a port. A flow stays in one queue, and so in
+ * order. */
 #ifndef KAR_VALE_SWITCH_FLOW_H
 #define KAR_VALE_SWITCH_FLOW_H
 

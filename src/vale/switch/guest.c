@@ -34,7 +34,7 @@ static void on_sigbus(int signal_number, siginfo_t *info, void *context)
     struct mapping *m = mapping_of(info->si_addr);
     (void)context;
     if (m && mmap((void *)m->from, m->bytes, PROT_READ | PROT_WRITE, flags, -1, 0) != MAP_FAILED)
-        port_fail(m->port, "the guest took away memory that it had shared");
+        port_fail(m->port, "the guest truncated its shared memory");
     else
         signal(signal_number, SIG_DFL); /* the access is repeated, and ends the process */
 }
@@ -46,7 +46,8 @@ bool region_map(struct port *p, int fd, uint64_t offset, uint64_t bytes, struct 
     /* Only tmpfs and hugetlbfs know seals. A page of any other file could keep the worker waiting.
      */
     if (fcntl(fd, F_GET_SEALS) < 0 || fstat(fd, &st) < 0 || fstatfs(fd, &fs) < 0)
-        return port_fail(p, "the guest's memory is no memfd and no file on tmpfs or hugetlbfs");
+        return port_fail(
+            p, "the guest's memory is neither a memfd nor a file on tmpfs or hugetlbfs");
     if (bytes == 0 || bytes > GUEST_REGION_BYTES_MAX)
         return port_fail(p, "a region of the guest's memory is empty or larger than 4 TiB");
     if (offset > (uint64_t)st.st_size || bytes > (uint64_t)st.st_size - offset)

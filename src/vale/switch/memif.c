@@ -44,7 +44,7 @@ static int memif_open(const struct vale_switch_config *sw, const struct vale_por
 static bool introduce(struct memif *m, const struct memif_message *x)
 {
     if (x->init.version != MEMIF_VERSION || x->init.mode != MEMIF_ETHERNET)
-        return port_fail(&m->port, "the guest does not speak memif 2.0 in Ethernet mode");
+        return port_fail(&m->port, "the guest does not use memif 2.0 in Ethernet mode");
     m->phase = MEMIF_INTRODUCED;
     return true;
 }
@@ -52,7 +52,7 @@ static bool introduce(struct memif *m, const struct memif_message *x)
 static bool add_region(struct memif *m, const struct memif_message *x, const struct fds *fds)
 {
     if (x->region.index >= GUEST_REGIONS_MAX || m->regions[x->region.index].bytes || fds->n != 1)
-        return port_fail(&m->port, "a region has a wrong number or comes without its file");
+        return port_fail(&m->port, "a region has a wrong index or no file descriptor");
     return region_map(&m->port, fds->v[0], 0, x->region.bytes, &m->regions[x->region.index]);
 }
 

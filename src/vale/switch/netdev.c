@@ -232,7 +232,7 @@ static void netdev_tick(struct port *p)
     if (d->bypass)
         refresh_mtu(d);
     if (!is_bound(d->fd, d->ifindex))
-        port_fail(p, "its interface is gone");
+        port_fail(p, "the port's interface no longer exists");
 }
 
 static const struct port_ops netdev_ops = {
@@ -264,14 +264,14 @@ static int netdev_open(const struct vale_switch_config *sw, const struct vale_po
 {
     if (fds->n == 0 || !is_bound(fds->v[NETDEV_FD_SOCKET], (int)config->ifindex))
         return err_set(e, ERR_NOT_FOUND, what("cannot open the port %s", config->name),
-            why("it came without a packet socket on interface number %u", config->ifindex),
-            fix("see that the interface exists, and attach it again"));
+            why("the request has no packet socket for interface index %u", config->ifindex),
+            fix("check that the interface exists, and attach it again"));
     unsigned slots = VALE_RING_MIN;
     while (2 * slots <= sw->ring)
         slots *= 2;
     void *ring = map_ring(fds->v[NETDEV_FD_SOCKET], slots);
     if (ring == MAP_FAILED)
-        return err_set(e, ERR_KERNEL, what("cannot make the packet ring of %s", config->name),
+        return err_set(e, ERR_KERNEL, what("cannot create the packet ring of %s", config->name),
             why("%s", strerror(errno)), fix("free some memory, or set a smaller ring"));
 
     struct netdev *d = MEM_NEW(struct netdev);

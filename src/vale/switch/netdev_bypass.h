@@ -1,5 +1,5 @@
-/* netdev_bypass.h: keeps the tables by which the kernel forwards between the netdev ports of a
- * switch (vale/bypass_table.h). An address that finds no room there stays with the worker. */
+/* netdev_bypass.h: maintains the tables with which the kernel forwards between the netdev ports
+ * of a switch (vale/bypass_table.h). The worker handles addresses that do not fit. */
 #ifndef KAR_VALE_SWITCH_NETDEV_BYPASS_H
 #define KAR_VALE_SWITCH_NETDEV_BYPASS_H
 

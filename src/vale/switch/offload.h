@@ -1,5 +1,5 @@
-/* offload.h: checksums and segmentation that a sender left undone, done for a port that cannot pass
- * them on. */
+/* offload.h: completes offloaded checksums and segmentation for a port that does not support
+ * them. */
 #ifndef KAR_VALE_SWITCH_OFFLOAD_H
 #define KAR_VALE_SWITCH_OFFLOAD_H
 

@@ -1,7 +1,7 @@
-/* port.h: what the switch wants of a port, whatever is behind it.
+/* port.h: the interface between the switch and a port of any type.
  *
- * A port belongs to the control thread while it is stopped and to its switch's worker while it
- * runs (switch/worker.h), so none of this locks. Nothing here may block. */
+ * The control thread owns a port while it is stopped, and the switch's worker while it runs
+ * (switch/worker.h), so no locks are needed. Nothing here may block. */
 #ifndef KAR_VALE_SWITCH_PORT_H
 #define KAR_VALE_SWITCH_PORT_H
 

@@ -1,4 +1,4 @@
-/* port_type.h: how the control thread makes, talks to and frees the ports of one type. */
+/* port_type.h: how the control thread creates, serves and frees the ports of one type. */
 #ifndef KAR_VALE_SWITCH_PORT_TYPE_H
 #define KAR_VALE_SWITCH_PORT_TYPE_H
 

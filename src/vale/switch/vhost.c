@@ -82,7 +82,7 @@ static bool ring_request(struct vhost *v, struct vhost_message *x)
     switch (x->request) {
     case VHOST_SET_VRING_NUM:
         if (value == 0 || value > VIRTQ_SIZE_MAX || value & (value - 1))
-            return port_fail(&v->port, "a ring's size is no power of two up to 32768");
+            return port_fail(&v->port, "a ring's size is not a power of two up to 32768");
         ring_stop(r);
         r->q.size = (uint16_t)value;
         return true;

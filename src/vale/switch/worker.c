@@ -252,7 +252,7 @@ int worker_new(int cpu, struct worker **ret, struct err *e)
     if (r == EINVAL)
         return err_set(e, ERR_FIELD_RANGE, what("the switch cannot run on CPU %d", cpu),
             why("this host has no such CPU online, or kard-vale may not use it"),
-            fix("choose one that lscpu lists, or leave cpu out"));
+            fix("choose a CPU that lscpu lists, or leave cpu unset"));
     return err_set(e, ERR_IO, what("cannot start the switch's thread"), strerror(r),
         fix("raise TasksMax or LimitNOFILE of kard-vale.service"));
 }

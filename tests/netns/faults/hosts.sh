@@ -13,9 +13,9 @@ fault underlay_cable packets="r1 10.1.0.2" why=r2 \
     offer="check the cable and switch port" fix="ip link set eth1-2 up"
 
 fault nic_unplugged packets="l1 10.2.0.2" why=l2 setup="ip netns add shelf" \
-    inject="ip -n n2 link set eth2 netns shelf" cause="the uplink eth2 of switch lan is not there" \
+    inject="ip -n n2 link set eth2 netns shelf" cause="the uplink eth2 of switch lan is missing" \
     metric='^kar_object_not_active.*"lan"' alert=KarObjectImpaired \
-    offer="plug it in" fix="ip -n shelf link set eth2 netns n2"
+    offer="install the interface" fix="ip -n shelf link set eth2 netns n2"
 
 power() { for wire in eth0 eth1 eth2; do ip link set "$wire-2" "$1"; done; }
 fault host_dead packets="r1 10.1.0.2" why=r2 at=1 \

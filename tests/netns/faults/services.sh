@@ -6,12 +6,12 @@ rival() { while :; do ip -n n2 link set eth2 nomaster && sleep 0.1; done; }
 fault contested packets="l1 10.2.0.2" why=l2 \
     inject='rival & rival_pid=$!' cause="contested" \
     metric='^kar_drift_repairs_total' alert=KarObjectImpaired \
-    offer="stop what else manages the interface" fix='kill $rival_pid'
+    offer="stop the other program that manages the interface" fix='kill $rival_pid'
 
 fault name_taken packets="l1 10.2.0.2" why=l2 \
     inject="node_kill 2 && ip -n n2 link delete lan && ip -n n2 link add lan type veth peer name lan-peer && node_start 2 && node_ready 2" \
     cause="the name lan is taken on n2" metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
-    offer="remove or rename it" fix="ip -n n2 link delete lan"
+    offer="delete or rename the existing interface" fix="ip -n n2 link delete lan"
 
 vni_taken() {
     node_kill 2

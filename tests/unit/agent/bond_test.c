@@ -156,7 +156,7 @@ static void test_a_member_is_used_by_its_bond(void **state)
     const struct value *v = does(0, "nic.show", "{'name':'eth1'}");
     expect_text(v, "used_by/0/kind", "bond");
     expect_text(v, "used_by/0/name", "up0");
-    expect_text(v, "editable_why", "it is a member of up0: edit that");
+    expect_text(v, "editable_why", "this interface is a member of up0; edit that bond instead");
 }
 
 /* eth1 is a faster one than the others. */

@@ -277,9 +277,9 @@ static void test_a_vni_of_another_program(void **state)
     assert_true(has_vni(0, 4097) && has_vni(1, 4097) && has_vni(2, 4097));
     struct worlds before = worlds();
     expect_error(refuses(0, "change.apply", WITH("'vni':4096")), "vni-taken", "/docs/0/spec/vni",
-        "vx-other has it on UDP port 4789");
+        "vx-other, which kar does not manage, uses this VNI on UDP port 4789");
     expect_error(refuses(0, "change.apply", WITH("'port':4790")), "in-use", "/docs/0/spec/port",
-        "--port 4791");
+        "such as 4791");
     expect_unchanged(&before);
     does(0, "change.apply", WITH("'vni':4096,'port':4791")); /* as was offered */
     assert_true(has_vni(2, 4096));

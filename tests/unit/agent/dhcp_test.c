@@ -23,7 +23,7 @@ static void test_a_missing_client_is_not_the_servers_fault(void **state)
     struct test_agent *t = *state;
     must(t, "change.apply", "{'wait':false,'docs':[" STORAGE "]}");
     test_agent_wait(t, 1000);
-    expect_text(status_of(t), "reason/why", "no server has answered on tag 110 of eth1");
+    expect_text(status_of(t), "reason/why", "no DHCP server has answered on tag 110 of eth1");
 
     agent_dhcp_no_client(t->agent); /* there is no udhcpc */
     test_agent_wait(t, 1000);
@@ -32,7 +32,7 @@ static void test_a_missing_client_is_not_the_servers_fault(void **state)
 
     says(t, "deconfig"); /* now there is one, and it asks */
     test_agent_wait(t, 1000);
-    expect_text(status_of(t), "reason/why", "no server has answered on tag 110 of eth1");
+    expect_text(status_of(t), "reason/why", "no DHCP server has answered on tag 110 of eth1");
 
     says(t, "bound 10.0.110.5 - - 3600"); /* without a subnet mask */
     test_agent_wait(t, 1000);

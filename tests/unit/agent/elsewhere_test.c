@@ -34,7 +34,7 @@ static void test_a_refusal_of_another_kernel(void **state)
     const struct value *e = refuses(0, "change.apply",
         APPLY("{'kind':'vlan','name':'big','nodes':['n3'],"
               "'spec':{'parent':'eth1','tag':5,'mtu':9000}}"));
-    expect_text(e, "fix", "choose at most 1500, or: karctl nic set n3/eth1 --mtu 9000");
+    expect_text(e, "actions/0/command", "karctl nic set n3/eth1 --mtu 9000");
 }
 
 int main(void)

@@ -86,16 +86,16 @@ static void test_what_says_the_same_here_is_not_tried(void **state)
     struct kop op = {.type = KOP_LINK_RENAME, .link = link_of(1, "eth1"), .new_name = "gone"};
     assert_int_equal(netstate_apply(kernel_fake_state(c.node[1].t.kernel), &op, NULL), 0);
     pass(1000);
-    expect_state(1, KIND_SWITCH, "lan", OBJ_DEGRADED, "the uplink eth1 of switch lan is not there");
+    expect_state(1, KIND_SWITCH, "lan", OBJ_DEGRADED, "the uplink eth1 of switch lan is missing");
     does(0, "node.rename", "{'name':'n2','to':'db'}");
     pass(1000);
-    expect_state(1, KIND_SWITCH, "lan", OBJ_DEGRADED, "the uplink eth1 of switch lan is not there");
+    expect_state(1, KIND_SWITCH, "lan", OBJ_DEGRADED, "the uplink eth1 of switch lan is missing");
     away(true);
     does(0, "change.apply",
         "{'yes':true,'docs':[{'kind':'switch','name':'lan','op':'set',"
         "'spec':{'address':{'n1':'10.9.0.1/24'}}}]}");
     away(false);
-    expect_state(1, KIND_SWITCH, "lan", OBJ_DEGRADED, "the uplink eth1 of switch lan is not there");
+    expect_state(1, KIND_SWITCH, "lan", OBJ_DEGRADED, "the uplink eth1 of switch lan is missing");
 }
 
 /* The intent moves: somebody settles it from where he is. */

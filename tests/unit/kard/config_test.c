@@ -85,25 +85,27 @@ static void test_mistakes(void **state)
         enum err_code code;
         const char *says;
     } rows[] = {
-        {"group: a\ngruop: b\n", ERR_FIELD_UNKNOWN, "k.yaml:2: there is no setting gruop"},
-        {"\n\nlog_level: loud\n", ERR_FIELD_RANGE, "k.yaml:3: there is no log level loud"},
-        {"node: 7\n", ERR_FIELD_TYPE, "k.yaml:1: node is not a text"},
+        {"group: a\ngruop: b\n", ERR_FIELD_UNKNOWN, "k.yaml:2: unknown setting gruop"},
+        {"\n\nlog_level: loud\n", ERR_FIELD_RANGE, "k.yaml:3: unknown log level loud"},
+        {"node: 7\n", ERR_FIELD_TYPE, "k.yaml:1: node must be a string"},
         {"node: {a: b}\n", ERR_FIELD_TYPE, "k.yaml:1:"},
-        {"- group\n", ERR_SYNTAX, "k.yaml is not one list of settings"},
-        {"group: a\n---\ngroup: b\n", ERR_SYNTAX, "k.yaml is not one list of settings"},
+        {"- group\n", ERR_SYNTAX, "k.yaml is not a single YAML mapping"},
+        {"group: a\n---\ngroup: b\n", ERR_SYNTAX, "k.yaml is not a single YAML mapping"},
         {"group: [a\n", ERR_SYNTAX, "k.yaml: "},
-        {"listen: [10.0.0.1, 10.0.0.256]\n", ERR_SYNTAX, "k.yaml:1: 10.0.0.256 is no address"},
-        {"listen: [10.0.0.1, 7]\n", ERR_FIELD_TYPE, "k.yaml:1: listen is not a text"},
+        {"listen: [10.0.0.1, 10.0.0.256]\n", ERR_SYNTAX,
+            "k.yaml:1: 10.0.0.256 is not a valid address"},
+        {"listen: [10.0.0.1, 7]\n", ERR_FIELD_TYPE, "k.yaml:1: listen must be a string"},
         {"web_listen: hv1\n", ERR_SYNTAX, "k.yaml:1: the web server cannot listen at hv1"},
         {"boot_wait_s: 3601\n", ERR_FIELD_RANGE, "k.yaml:1: boot_wait_s cannot be 3601"},
         {"boot_wait_s: -1\n", ERR_FIELD_RANGE, "k.yaml:1: boot_wait_s cannot be -1"},
         {"boot_wait_s: 1m\n", ERR_FIELD_RANGE, "k.yaml:1: boot_wait_s cannot be 1m"},
         {"web_metrics: maybe\n", ERR_FIELD_TYPE, "k.yaml:1: web_metrics cannot be maybe"},
-        {"listen: 239.0.0.1\n", ERR_SYNTAX, "k.yaml:1: 239.0.0.1 is no address"},
+        {"listen: 239.0.0.1\n", ERR_SYNTAX, "k.yaml:1: 239.0.0.1 is not a valid address"},
         {"listen: [1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, 1.1.1.1, "
          "1.1.1.1]\n",
             ERR_LIMIT, "k.yaml:1: there are too many addresses"},
-        {"group: a\naddresses: 0.0.0.0\n", ERR_FIELD_RANGE, "k.yaml:2: 0.0.0.0 is no address"},
+        {"group: a\naddresses: 0.0.0.0\n", ERR_FIELD_RANGE,
+            "k.yaml:2: 0.0.0.0 is not a valid address"},
         {"group: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\n", ERR_LIMIT, "k.yaml:1: the group"},
     };
     for (size_t i = 0; i < ARRAY_LEN(rows); i++) {

@@ -37,14 +37,16 @@ static void who_may_be_edited(void **state)
         bool wireless, is_nic;
         const char *why;
     } cases[] = {
-        {"lo", false, false, "it is the loopback"},
+        {"lo", false, false, "this is the loopback interface"},
         {"eth0", false, true, ""},
-        {"eth1", false, true, "it belongs to bond0, which is not kar's"},
+        {"eth1", false, true, "this interface is a port of bond0, which kar does not manage"},
         {"eth2", false, true, ""},
-        {"lan", false, false, "it is made by kar for switch lan: edit that"},
-        {"docker0", false, false, "it is a bridge that somebody else made"},
+        {"lan", false, false,
+            "kar created this interface for switch lan; edit that object instead"},
+        {"docker0", false, false, "this is a bridge that another program created"},
         {"wlan0", true, true,
-            "it is wireless, and an access point takes frames of its own station only"},
+            "this interface is wireless, and an access point accepts only the station's own MAC "
+            "address"},
     };
     struct netstate s = {0};
     host_make(&s);

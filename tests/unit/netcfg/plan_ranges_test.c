@@ -37,8 +37,8 @@ static void a_trunk_is_one_line(void **state)
                     want = trunk(2, 4094, "vid t1 1 pvid untagged owner=T\n");
     struct plan p, undo;
     plan_make(&want, &have, NULL, &p);
-    expect(&p, "add VLAN 1 to t1 pvid untagged  # tap T: VLAN 1 untagged wanted\n"
-               "add VLANs 2-4094 to t1  # tap T: VLANs 2-4094 tagged wanted\n");
+    expect(&p, "add VLAN 1 to t1 pvid untagged  # tap T: configured as untagged\n"
+               "add VLANs 2-4094 to t1  # tap T: configured as tagged\n");
     plan_invert(&p, &have, &undo);
     assert_int_equal(undo.n, 2);
     struct netstate now = {0};
@@ -65,7 +65,7 @@ static void the_way_back_knows_each_of_them(void **state)
     struct netstate want = trunk(10, 30, ""), now = {0};
     struct plan p, undo;
     plan_make(&want, &have, NULL, &p);
-    expect(&p, "add VLANs 10-30 to t1  # tap T: VLANs 10-30 tagged wanted\n");
+    expect(&p, "add VLANs 10-30 to t1  # tap T: configured as tagged\n");
     plan_invert(&p, &have, &undo);
     assert_int_equal(undo.n, 3);
     netstate_copy(&now, &have);
@@ -88,7 +88,7 @@ static void a_stored_range_is_read_again(void **state)
     plan_make(&want, &have, NULL, &p);
     struct value *v = plan_to_value(&p);
     assert_int_equal(plan_from_value(v, &again, NULL), 0);
-    expect(&again, "add VLANs 10-30 to t1  # tap T: VLANs 10-30 tagged wanted\n");
+    expect(&again, "add VLANs 10-30 to t1  # tap T: configured as tagged\n");
     value_free(v);
     plan_done(&p);
     plan_done(&again);

@@ -89,12 +89,12 @@ static void a_vlan_a_switch_and_a_port_come_parents_first(void **state)
         "addr storage 10.0.110.1/24 owner=B\n"
         "route storage 10.0.110.254 metric=1134 owner=B\n",
         ETH1);
-    expect(&s, "create bridge lan  # switch lan: wanted\n"
-               "create tap a-tap master lan mtu 1500  # port a-tap: wanted\n"
-               "create vlan storage parent eth1 id 110 master lan  # vlan storage: wanted\n"
-               "add 10.0.110.1/24 to storage  # vlan storage: address 10.0.110.1/24 wanted\n"
+    expect(&s, "create bridge lan  # switch lan: configured\n"
+               "create tap a-tap master lan mtu 1500  # port a-tap: configured\n"
+               "create vlan storage parent eth1 id 110 master lan  # vlan storage: configured\n"
+               "add 10.0.110.1/24 to storage  # vlan storage: address 10.0.110.1/24 configured\n"
                "add route default via 10.0.110.254 dev storage metric 1134"
-               "  # vlan storage: route via 10.0.110.254 wanted\n");
+               "  # vlan storage: route via 10.0.110.254 configured\n");
     assert_false(s.plan.disruptive);
     assert_memory_equal(s.plan.v[1].object.b, state_object('C').b, ID_BYTES);
     step_done(&s);
@@ -111,14 +111,14 @@ static void an_overlay_comes_with_its_ends(void **state)
         "fdb vx-1 10.0.110.2 owner=D\n"
         "fdb vx-1 10.0.110.3 owner=D\n",
         ETH1, STORAGE "\n");
-    expect(&s,
-        "create bridge blue  # overlay blue: wanted\n"
-        "create vxlan vx-1 parent storage id 4096 master blue mtu 1450  # overlay blue: wanted\n"
-        "add forwarding of 00:00:00:00:00:00 to 10.0.110.2 on vx-1"
-        "  # overlay blue: end 10.0.110.2 wanted\n"
-        "add forwarding of 00:00:00:00:00:00 to 10.0.110.3 on vx-1"
-        "  # overlay blue: end 10.0.110.3 wanted\n"
-        "set vx-1 up  # overlay blue: up, all of it is there\n");
+    expect(&s, "create bridge blue  # overlay blue: configured\n"
+               "create vxlan vx-1 parent storage id 4096 master blue mtu 1450  # overlay blue: "
+               "configured\n"
+               "add forwarding of 00:00:00:00:00:00 to 10.0.110.2 on vx-1"
+               "  # overlay blue: endpoint 10.0.110.2 configured\n"
+               "add forwarding of 00:00:00:00:00:00 to 10.0.110.3 on vx-1"
+               "  # overlay blue: endpoint 10.0.110.3 configured\n"
+               "set vx-1 up  # overlay blue: up after its configuration is complete\n");
     step_done(&s);
 }
 
@@ -155,17 +155,17 @@ static void a_new_tag_makes_the_vlan_and_the_overlay_on_it_anew(void **state)
         STORAGE "\n" BLUE);
     expect(&s,
         "save the sysctls of storage  # storage: the link is recreated\n"
-        "!delete vxlan vx-1  # vxlan D: stands on storage, which is made anew\n"
+        "!delete vxlan vx-1  # vxlan D: depends on storage, which is recreated\n"
         "!delete vlan storage  # vlan B: id 110 → 120, needs a new link\n"
-        "!create vlan storage parent eth1 id 120  # vlan B: made anew\n"
-        "!create vxlan vx-1 parent storage id 4096 master blue mtu 1450  # vxlan D: made anew\n"
+        "!create vlan storage parent eth1 id 120  # vlan B: recreated\n"
+        "!create vxlan vx-1 parent storage id 4096 master blue mtu 1450  # vxlan D: recreated\n"
         "restore the sysctls of storage  # storage: the link was recreated\n"
-        "add 10.0.110.1/24 to storage  # vlan B: address 10.0.110.1/24 wanted\n"
+        "add 10.0.110.1/24 to storage  # vlan B: address 10.0.110.1/24 configured\n"
         "add forwarding of 00:00:00:00:00:00 to 10.0.110.2 on vx-1"
-        "  # vxlan D: end 10.0.110.2 wanted\n"
+        "  # vxlan D: endpoint 10.0.110.2 configured\n"
         "add route default via 10.0.110.254 dev storage metric 1134"
-        "  # vlan B: route via 10.0.110.254 wanted\n"
-        "set vx-1 up  # vxlan D: up, all of it is there\n");
+        "  # vlan B: route via 10.0.110.254 configured\n"
+        "set vx-1 up  # vxlan D: up after its configuration is complete\n");
     assert_true(s.plan.disruptive);
     step_done(&s);
 }
@@ -176,8 +176,8 @@ static void a_link_that_is_to_stay_as_it_is_goes_with_what_it_stands_on(void **s
     struct step s = step_from("link vx-1 vxlan ours=D\nfdb vx-1 10.0.110.2 owner=D\n", ETH1,
         STORAGE "\nlink vx-1 vxlan ours=D parent=storage vxlan.id=4096 up=1 master=\n"
                 "fdb vx-1 10.0.110.2\n");
-    expect(&s, "!delete vxlan vx-1  # vxlan D: stands on storage, which goes\n"
-               "delete vlan storage  # vlan B: no longer wanted\n");
+    expect(&s, "!delete vxlan vx-1  # vxlan D: depends on storage, which is deleted\n"
+               "delete vlan storage  # vlan B: no longer configured\n");
     carry_out(&s);
     assert_null(netstate_link(&s.have, "vx-1"));
     step_drop(&s);
@@ -190,8 +190,8 @@ static void a_name_that_changes_its_kind_takes_its_ports_along(void **state)
         "link a-tap tap ours=C up=1 master=\nlink lan vlan ours=E parent=eth1 vlan.id=5 up=1 "
         "master=\n",
         ETH1, LAN "\nlink a-tap tap ours=C up=1 master=lan\n");
-    expect(&s, "!delete bridge lan  # bridge A: its name is to be another kind of link's\n"
-               "!create vlan lan parent eth1 id 5  # vlan E: made anew\n");
+    expect(&s, "!delete bridge lan  # bridge A: its name is needed for another type of link\n"
+               "!create vlan lan parent eth1 id 5  # vlan E: recreated\n");
     step_done(&s);
 }
 
@@ -210,7 +210,7 @@ static void a_half_written_mark_is_completed(void **state)
     netstate_link(&s.have, "lan")->alias[0] = '\0';
     plan_done(&s.plan);
     plan_make(&s.want, &s.have, NULL, &s.plan);
-    expect(&s, "mark lan as kar:c:bridge/A  # bridge A: its mark completed\n");
+    expect(&s, "mark lan as kar:c:bridge/A  # bridge A: ownership tag updated\n");
     step_done(&s);
 }
 
@@ -222,9 +222,9 @@ static void what_is_ours_and_unwanted_goes_children_first(void **state)
     struct step s = step_from("", ETH1,
         LAN "\n" STORAGE "\nlink vx-1 vxlan ours=D parent=storage vxlan.id=4096 up=1 master=lan\n"
             "addr storage 10.0.110.1/24\nfdb vx-1 10.0.110.2\n");
-    expect(&s, "delete vxlan vx-1  # vxlan D: no longer wanted\n"
-               "delete vlan storage  # vlan B: no longer wanted\n"
-               "delete bridge lan  # bridge A: no longer wanted\n");
+    expect(&s, "delete vxlan vx-1  # vxlan D: no longer configured\n"
+               "delete vlan storage  # vlan B: no longer configured\n"
+               "delete bridge lan  # bridge A: no longer configured\n");
     assert_false(s.plan.disruptive);
     step_done(&s);
 }
@@ -244,7 +244,7 @@ static void what_is_foreign_stays(void **state)
     step_drop(&s);
     /* Also when a NIC among them lends something. */
     s = step_make(LAN "\nlink eth1 nic borrowed=A master=lan up=1\n", foreign);
-    expect(&s, "create bridge lan  # bridge A: wanted\n"
+    expect(&s, "create bridge lan  # bridge A: configured\n"
                "set eth1 master lan  # nic A: master none → lan\n");
     step_done(&s);
 }
@@ -258,9 +258,10 @@ static void on_a_link_of_ours_only_what_we_gave_goes(void **state)
         ETH1 STORAGE "\naddr storage fe80::1/64\naddr storage 10.0.0.1/24 proto=86\n"
                      "addr storage 10.9.0.1/24 dynamic\naddr storage 10.9.0.2/32\n"
                      "addr storage 2001:db8::1/64 proto=86\n");
-    expect(&s, "remove 10.0.0.1/24 from storage  # vlan B: address 10.0.0.1/24 not wanted\n"
-               "remove 2001:db8::1/64 from storage  # vlan B: address 2001:db8::1/64 not wanted\n"
-               "add 10.0.0.2/24 to storage  # vlan B: address 10.0.0.2/24 wanted\n");
+    expect(&s,
+        "remove 10.0.0.1/24 from storage  # vlan B: address 10.0.0.1/24 not configured\n"
+        "remove 2001:db8::1/64 from storage  # vlan B: address 2001:db8::1/64 not configured\n"
+        "add 10.0.0.2/24 to storage  # vlan B: address 10.0.0.2/24 configured\n");
     step_drop(&s);
 }
 
@@ -269,12 +270,12 @@ static void on_a_foreign_nic_only_addresses_with_our_protocol_go(void **state)
     (void)state;
     struct step s = step_make("link eth1 nic borrowed=N\naddr eth1 10.0.0.3/24 owner=N\n",
         ETH1 "addr eth1 10.0.0.1/24\naddr eth1 10.0.0.2/24 proto=86\n");
-    expect(&s, "remove 10.0.0.2/24 from eth1  # nic N: address 10.0.0.2/24 not wanted\n"
-               "add 10.0.0.3/24 to eth1  # nic N: address 10.0.0.3/24 wanted\n");
+    expect(&s, "remove 10.0.0.2/24 from eth1  # nic N: address 10.0.0.2/24 not configured\n"
+               "add 10.0.0.3/24 to eth1  # nic N: address 10.0.0.3/24 configured\n");
     step_done(&s);
     /* After its object is gone, too. */
     s = step_make("", ETH1 "addr eth1 10.0.0.1/24\naddr eth1 10.0.0.2/24 proto=86\n");
-    expect(&s, "remove 10.0.0.2/24 from eth1  # link eth1: address 10.0.0.2/24 not wanted\n");
+    expect(&s, "remove 10.0.0.2/24 from eth1  # link eth1: address 10.0.0.2/24 not configured\n");
     step_done(&s);
 }
 
@@ -283,7 +284,7 @@ static void what_is_left_on_a_nic_is_not_the_affair_of_who_uses_it(void **state)
     (void)state;
     struct step s = step_make("link eth1 nic borrowed=V alias=kar:c:vlan/storage up=1\n",
         ETH1 "addr eth1 10.0.0.2/24 proto=86\n");
-    expect(&s, "remove 10.0.0.2/24 from eth1  # eth1: address 10.0.0.2/24 not wanted\n");
+    expect(&s, "remove 10.0.0.2/24 from eth1  # eth1: address 10.0.0.2/24 not configured\n");
     assert_true(ID_IS_ZERO(&s.plan.v[0].object));
     step_done(&s);
 }
@@ -299,12 +300,13 @@ static void a_primary_address_that_goes_takes_others_so_they_come_again(void **s
                 "addr storage 10.0.0.9/24 secondary\naddr storage 10.0.9.2/24 proto=86\n"
                 "route storage 10.0.0.254 metric=1134\n");
     expect(&s,
-        "remove 10.0.0.1/24 from storage  # vlan B: address 10.0.0.1/24 not wanted\n"
-        "add 10.0.0.2/24 to storage  # vlan B: address 10.0.0.2/24 goes with the one before it\n"
+        "remove 10.0.0.1/24 from storage  # vlan B: address 10.0.0.1/24 not configured\n"
+        "add 10.0.0.2/24 to storage  # vlan B: address 10.0.0.2/24 restored after its primary "
+        "address is removed\n"
         "add 10.0.0.9/24 to storage"
-        "  # storage: the host's address 10.0.0.9/24 goes with one of kar's, and comes again\n"
+        "  # storage: the host's address 10.0.0.9/24 is removed with a route of kar, and restored\n"
         "add route default via 10.0.0.254 dev storage metric 1134"
-        "  # vlan B: route via 10.0.0.254 goes with an address\n");
+        "  # vlan B: route via 10.0.0.254 restored after an address is removed\n");
     step_done(&s);
 }
 
@@ -315,9 +317,9 @@ static void a_route_with_another_gateway_is_replaced(void **state)
         "\naddr storage 10.0.0.1/24\nroute storage 10.0.0.253 metric=1134\n",
         ETH1, STORAGE "\naddr storage 10.0.0.1/24\nroute storage 10.0.0.254 metric=1134\n");
     expect(&s, "remove route default via 10.0.0.254 dev storage metric 1134"
-               "  # vlan B: route via 10.0.0.254 not wanted\n"
+               "  # vlan B: route via 10.0.0.254 not configured\n"
                "add route default via 10.0.0.253 dev storage metric 1134"
-               "  # vlan B: route via 10.0.0.253 wanted\n");
+               "  # vlan B: route via 10.0.0.253 configured\n");
     step_done(&s);
 }
 
@@ -328,9 +330,9 @@ static void ends_are_keyed_by_all_that_the_kernel_keys_them_by(void **state)
     struct step s = step_from(VX "fdb vx-1 10.0.0.2\nfdb vx-1 10.0.0.3\n", "",
         VX "fdb vx-1 10.0.0.2\nfdb vx-1 10.0.0.4\n");
     expect(&s, "remove forwarding of 00:00:00:00:00:00 to 10.0.0.4 on vx-1"
-               "  # vxlan D: end 10.0.0.4 not wanted\n"
+               "  # vxlan D: endpoint 10.0.0.4 not configured\n"
                "add forwarding of 00:00:00:00:00:00 to 10.0.0.3 on vx-1"
-               "  # vxlan D: end 10.0.0.3 wanted\n");
+               "  # vxlan D: endpoint 10.0.0.3 configured\n");
     step_done(&s);
 }
 
@@ -344,9 +346,9 @@ static void vlans_of_ports_are_decided_where_the_switch_is_ours(void **state)
                                             "vid a-tap 20 pvid untagged owner=C\n"
                                             "vid a-tap 30 owner=C\n",
         "", FILTERING TAP "vid a-tap 10 pvid untagged\nvid a-tap 20\nvid a-tap 30\n");
-    expect(&s, "remove VLAN 10 from a-tap  # tap C: VLAN 10 not wanted\n"
-               "add VLAN 20 to a-tap pvid untagged  # tap C: VLAN 20 untagged wanted\n"
-               "add VLAN 1 to lan pvid untagged  # bridge A: VLAN 1 untagged wanted\n");
+    expect(&s, "remove VLAN 10 from a-tap  # tap C: not configured\n"
+               "add VLAN 20 to a-tap pvid untagged  # tap C: configured as untagged\n"
+               "add VLAN 1 to lan pvid untagged  # bridge A: configured as untagged\n");
     step_done(&s);
 }
 
@@ -361,8 +363,8 @@ static void a_switch_made_by_hand_loses_its_default_vlan(void **state)
             "vid a-tap 1 pvid untagged\n");
     expect(&s, "set lan vlan_filtering 1 vlan_default_pvid 0"
                "  # bridge A: vlan_filtering 0 → 1, vlan_default_pvid 1 → 0\n"
-               "add VLAN 20 to a-tap pvid untagged  # tap C: VLAN 20 untagged wanted\n"
-               "add VLAN 1 to lan pvid untagged  # bridge A: VLAN 1 untagged wanted\n");
+               "add VLAN 20 to a-tap pvid untagged  # tap C: configured as untagged\n"
+               "add VLAN 1 to lan pvid untagged  # bridge A: configured as untagged\n");
     step_done(&s);
 }
 
@@ -375,7 +377,7 @@ static void a_port_that_moves_gets_its_vlans_again(void **state)
         "vid a-tap 20 pvid untagged owner=C\n",
         "", FILTERING LAN2 TAP "vid a-tap 20 pvid untagged\nvid a-tap 30\n");
     expect(&s, "set a-tap master lan2 learning 0  # tap C: master lan → lan2, learning 1 → 0\n"
-               "add VLAN 20 to a-tap pvid untagged  # tap C: VLAN 20 untagged wanted\n");
+               "add VLAN 20 to a-tap pvid untagged  # tap C: configured as untagged\n");
     step_done(&s);
 }
 
@@ -385,14 +387,14 @@ static void a_bridge_s_mtu_is_set_when_its_ports_are_there(void **state)
 {
     (void)state;
     struct step s = step_make(LAN "mtu=9000\n" TAP, "");
-    expect(&s, "create bridge lan  # bridge A: wanted\n"
-               "create tap a-tap master lan  # tap C: wanted\n"
-               "set lan mtu 9000  # bridge A: mtu 9000 whatever its ports have\n");
+    expect(&s, "create bridge lan  # bridge A: configured\n"
+               "create tap a-tap master lan  # tap C: configured\n"
+               "set lan mtu 9000  # bridge A: mtu 9000 regardless of its ports\n");
     step_done(&s);
     /* It is what its ports make it anyway: nothing to set. */
     s = step_make(LAN "mtu=1400\nlink a-tap tap ours=C up=1 master=lan mtu=1400\n", "");
-    expect(&s, "create bridge lan  # bridge A: wanted\n"
-               "create tap a-tap master lan mtu 1400  # tap C: wanted\n");
+    expect(&s, "create bridge lan  # bridge A: configured\n"
+               "create tap a-tap master lan mtu 1400  # tap C: configured\n");
     step_done(&s);
 }
 
@@ -402,8 +404,8 @@ static void a_bridge_s_mtu_survives_a_port_that_comes(void **state)
     /* 1500 is what it had from the beginning, so the kernel does not know that it is meant. */
     struct step s = step_from(
         LAN "mtu=1500\nlink a-tap tap ours=C up=1 master=lan mtu=1400\n", "", LAN "mtu=1500\n");
-    expect(&s, "create tap a-tap master lan mtu 1400  # tap C: wanted\n"
-               "set lan mtu 1500  # bridge A: mtu 1500 whatever its ports have\n");
+    expect(&s, "create tap a-tap master lan mtu 1400  # tap C: configured\n"
+               "set lan mtu 1500  # bridge A: mtu 1500 regardless of its ports\n");
     step_done(&s);
 }
 
@@ -437,7 +439,8 @@ static void what_was_borrowed_is_given_back(void **state)
     struct step s = step_make("", "link eth1 nic up=1 mtu=9000 master=\n");
     lent(&s, "eth1", NA_MTU, "1500");
     lent(&s, "eth1", NA_UP, "0");
-    expect(&s, "set eth1 noup mtu 1500  # eth1: up yes → no, mtu 9000 → 1500, given back\n");
+    expect(&s,
+        "set eth1 noup mtu 1500  # eth1: up yes → no, mtu 9000 → 1500, original value restored\n");
     step_done(&s);
 }
 
@@ -447,12 +450,12 @@ static void an_uplink_is_let_go_by_its_bridge_s_end(void **state)
     struct step s = step_from("", ETH1, LAN "\nlink eth1 nic borrowed=A master=lan up=1\n");
     lent(&s, "eth1", NA_MASTER, "");
     lent(&s, "eth1", NA_UP, "1");
-    expect(&s, "delete bridge lan  # bridge A: no longer wanted\n");
+    expect(&s, "delete bridge lan  # bridge A: no longer configured\n");
     step_done(&s);
     /* Where the bridge stays it is taken out. */
     s = step_from(LAN "\n", ETH1, LAN "\nlink eth1 nic borrowed=A master=lan up=1\n");
     lent(&s, "eth1", NA_MASTER, "");
-    expect(&s, "set eth1 nomaster  # eth1: master lan → none, given back\n");
+    expect(&s, "set eth1 nomaster  # eth1: master lan → none, original value restored\n");
     step_done(&s);
 }
 
@@ -472,7 +475,7 @@ static void being_an_uplink_is_the_switch_s_affair(void **state)
     (void)state;
     struct step s = step_make(
         LAN "\nlink eth1 nic borrowed=N alias=kar:c:nic/eth1 mtu=9000 master=lan up=1\n", ETH1);
-    expect(&s, "create bridge lan  # bridge A: wanted\n"
+    expect(&s, "create bridge lan  # bridge A: configured\n"
                "set eth1 master lan  # nic eth1: master none → lan\n"
                "set eth1 mtu 9000  # nic eth1: mtu 1500 → 9000\n");
     assert_memory_equal(s.plan.v[1].object.b, state_object('A').b, ID_BYTES);
@@ -492,7 +495,7 @@ static void a_renamed_object_keeps_its_link(void **state)
     expect(&s, "!set lan noup  # bridge A: down while it is renamed\n"
                "!rename lan to lan2  # bridge A: renamed from lan\n"
                "set lan2 up  # bridge A: up no → yes\n"
-               "add 2001:db8::1/64 to lan2  # bridge A: address 2001:db8::1/64 wanted\n");
+               "add 2001:db8::1/64 to lan2  # bridge A: address 2001:db8::1/64 configured\n");
     step_done(&s);
 }
 
@@ -518,9 +521,10 @@ static void a_new_name_that_one_of_ours_leaves_is_taken(void **state)
         "link a bridge ours=A up=0 master=\n"
         "link b vlan ours=B parent=eth1 vlan.id=5 up=1 master=\n"
         "link c vxlan ours=C parent=b vxlan.id=7 up=1 master=\n");
-    expect(&s, "delete vxlan c  # vxlan C: makes room for another that takes its name\n"
-               "delete vlan b  # vlan B: makes room for another that takes its name\n"
-               "!rename a to b  # bridge A: renamed from a\n");
+    expect(&s,
+        "delete vxlan c  # vxlan C: renamed temporarily, because another link gets its name\n"
+        "delete vlan b  # vlan B: renamed temporarily, because another link gets its name\n"
+        "!rename a to b  # bridge A: renamed from a\n");
     step_done(&s);
 }
 
@@ -530,8 +534,8 @@ static void a_name_of_somebody_else_blocks_the_link_and_what_stands_on_it(void *
 {
     (void)state;
     struct step s = step_make(LAN "\n" TAP, "link lan bridge up=1 mtu=1500 master=\n");
-    expect(&s, "blocked: lan is the name of somebody else's interface\n"
-               "blocked: lan is not there to stand on\n");
+    expect(&s, "blocked: lan is the name of an interface that kar does not manage\n"
+               "blocked: lan is required as the parent or master, but is missing\n");
     step_drop(&s);
 }
 
@@ -540,7 +544,7 @@ static void a_link_whose_new_name_is_taken_keeps_the_old_one(void **state)
     (void)state;
     struct step s = step_from("link lan2 bridge ours=A up=1 master=\n",
         "link lan2 nic up=1 mtu=1500 master=\n", LAN "\naddr lan 10.0.0.1/24\n");
-    expect(&s, "blocked: lan2 is the name of somebody else's interface\n");
+    expect(&s, "blocked: lan2 is the name of an interface that kar does not manage\n");
     step_drop(&s);
 }
 
@@ -550,15 +554,15 @@ static void ports_join_a_foreign_bridge(void **state)
     (void)state;
     struct step s = step_make("link a-tap tap ours=C up=1 master=docker0\n",
         "link docker0 bridge up=1 mtu=1500 master=\n");
-    expect(&s, "create tap a-tap master docker0  # tap C: wanted\n");
+    expect(&s, "create tap a-tap master docker0  # tap C: configured\n");
     step_drop(&s);
     s = step_make("link a-tap tap ours=C up=1 master=docker0\n", ETH1);
-    expect(&s, "blocked: docker0 is not there to stand on\n");
+    expect(&s, "blocked: docker0 is required as the parent or master, but is missing\n");
     step_drop(&s);
     s = step_make("link a-tap tap ours=C up=1 master=eth1 port.learning=1\n",
         ETH1 "\nlink a-tap tap ours=C up=0 master=\n");
     expect(&s, "set a-tap up  # tap C: up no → yes\n"
-               "blocked: eth1 is not there to join\n");
+               "blocked: eth1 is required as the master, but is missing\n");
     step_drop(&s);
 }
 
@@ -567,7 +571,7 @@ static void a_vlan_whose_new_parent_is_missing_stays_on_the_old_one(void **state
     (void)state;
     struct step s = step_from("link storage vlan ours=B parent=eth9 vlan.id=110 up=1 master=\n",
         ETH1, STORAGE "\naddr storage 10.0.0.1/24\n");
-    expect(&s, "blocked: eth9 is not there to stand on\n");
+    expect(&s, "blocked: eth9 is required as the parent or master, but is missing\n");
     step_drop(&s);
 }
 

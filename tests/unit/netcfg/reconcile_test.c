@@ -196,7 +196,7 @@ static void what_stands_on_a_failed_object_is_blocked_and_comes_with_it(void **s
                "100   delete bridge lan\n"
                "100 clear, 0 loans\n"
                "100 A failed: cannot create bridge lan: Cannot allocate memory\n"
-               "100 B blocked: lan is not there to stand on\n");
+               "100 B blocked: the required interface lan is missing\n");
     rig_wait(&g, 600);
     assert_true(reconcile_converged(g.r));
     assert_non_null(netstate_link(kernel_fake_state(g.k), "t1"));
@@ -292,7 +292,7 @@ static void a_journal_that_cannot_be_written_stops_everything(void **state)
     rig_want(&g, LAN);
     expect(&g, "100 A applying\n"
                "100 journal, 0 loans\n"
-               "100 A failed: the way back could not be stored, so nothing is changed\n");
+               "100 A failed: the undo journal could not be written; nothing was changed\n");
     assert_null(netstate_link(kernel_fake_state(g.k), "lan"));
     g.journal_code = 0;
     rig_wait(&g, RECONCILE_RETRY_MS_MIN);

@@ -81,8 +81,8 @@ static void a_member_that_is_lost_leaves_the_others(void **state)
     assert_int_equal(w.notes.n, 1);
     assert_int_equal(w.notes.v[0].outcome, RENDER_BLOCKED);
     assert_string_equal(w.notes.v[0].reason.what, "there is no interface eth7 on n1");
-    assert_string_equal(
-        w.notes.v[0].reason.why, "bond n1/up0 has it as a member; the bond works with the others");
+    assert_string_equal(w.notes.v[0].reason.why,
+        "bond n1/up0 has this interface as a member; the bond runs on its other members");
     world_close(&w);
 }
 

@@ -33,7 +33,7 @@ static void without_a_cable_it_is_made(void **state)
     assert_int_equal(w.notes.n, 2);
     for (size_t i = 0; i < 2; i++)
         expect_note(&w, i, RENDER_UNPLUGGED, "eth1 has no link on n1",
-            "check its cable: karctl nic show eth1 --node n1");
+            "check the cable and switch port of eth1; see: karctl nic show eth1 --node n1");
     netstate_link(&w.actual, "eth1")->carrier = true;
     world_render(&w);
     assert_int_equal(w.notes.n, 0);
@@ -45,22 +45,23 @@ static void an_interface_with_another_name(void **state)
 {
     (void)state;
     static const char one[] =
-        "if ens19 is its name now: karctl node set n1 --role eth2=ens19 --yes; else plug it in";
+        "install the interface, or if it is now called ens19, make eth2 a role for it; run: karctl "
+        "node set n1 --role eth2=ens19 --yes; see: karctl nic list --node n1";
     struct world w;
     world_open(&w, HOST "link ens19 nic up=1 mtu=1500\n");
     add_both(&w, "eth2");
     world_add(&w, KIND_SWITCH, "wan", "n1", "{\"uplink\": \"eth3\"}");
     world_render(&w);
     expect_note(&w, 0, RENDER_BLOCKED, "there is no interface eth2 on n1",
-        "plug it in; if it has another name now: karctl node set n1 --role eth2=NAME --yes, of "
-        "those in: "
-        "karctl nic list --node n1");
+        "install the interface, or if it was renamed, make eth2 a role for its new name; run: "
+        "karctl node set n1 --role eth2=INTERFACE --yes; see: karctl nic list --node n1");
     world_add(&w, KIND_NIC, "eth1", "n1", "{\"mtu\": 1500}"); /* eth1 is in use */
     world_render(&w);
     expect_note(&w, 0, RENDER_BLOCKED, "there is no interface eth2 on n1", one);
     expect_note(&w, w.notes.n - 1, RENDER_BLOCKED,
-        "the uplink eth3 of switch n1/wan is not there on n1",
-        "if ens19 is its name now: karctl node set n1 --role eth3=ens19 --yes; else plug it in");
+        "the uplink eth3 of switch n1/wan is missing on n1",
+        "install the interface, or if it is now called ens19, make eth3 a role for it; run: karctl "
+        "node set n1 --role eth3=ens19 --yes; see: karctl nic list --node n1");
     world_close(&w);
 }
 
@@ -79,7 +80,7 @@ static void an_interface_by_its_alternative_name(void **state)
     assert_null(netstate_link(&w.desired, "enp3s0"));
     assert_null(netstate_link(&w.desired, "lan2"));
     assert_int_equal(w.notes.n, 1);
-    assert_string_equal(w.notes.v[0].reason.why, "it is another name of eth2");
+    assert_string_equal(w.notes.v[0].reason.why, "lan2 is an alternative name of eth2");
     world_close(&w);
 }
 

@@ -121,8 +121,8 @@ static void what_is_lacking_here_comes_first(void **state)
     world_add(&w, KIND_OVERLAY, "blue", "n1",
         "{\"underlay\": \"eth1\", \"endpoints\": [{\"node\": \"n1\"}, {\"node\": \"n2\"}]}");
     g.pair = PAIR_WAITS;
-    expect_notes(&w, "blocked: eth1 has no static address on n1 (overlay n1/blue needs one for its "
-                     "tunnels)\n");
+    expect_notes(&w, "blocked: eth1 has no static address on n1 (overlay n1/blue requires a static "
+                     "address for its endpoint)\n");
     assert_int_equal(g.asked, 0);
     world_close(&w);
 }
@@ -155,14 +155,15 @@ static void what_stands_on_it_comes_with_it(void **state)
     add_blue(&w);
     world_add(&w, KIND_PORT, "t1", "n1", "{\"switch\": \"blue\"}");
     g.pair = PAIR_ASKED;
-    expect_notes(&w, "pair asked: blue waits (for n2)\n"
-                     "asked: switch blue is not there on n1 (port n1/t1 belongs to it)\n");
+    expect_notes(&w,
+        "pair asked: blue waits (for n2)\n"
+        "asked: switch blue is not active on n1 (port n1/t1 is attached to this switch)\n");
     world_delete(&w, KIND_PORT, "t1");
     world_add(&w, KIND_SWITCH, "lan", "n1", "{\"uplink\": \"blue\"}");
     g.pair = PAIR_WAITS;
     expect_notes(&w, "pair waiting: blue waits (for n2)\n"
-                     "waiting: the uplink blue of switch n1/lan is not there on n1 (the switch "
-                     "runs without it)\n");
+                     "waiting: the uplink blue of switch n1/lan is missing on n1 (the switch "
+                     "runs without an uplink)\n");
     assert_true(wants(&w, "lan"));
     world_close(&w);
 }
@@ -178,8 +179,9 @@ static void what_is_refused_is_left_out(void **state)
     gate_open(&w, &g);
     add_blue(&w);
     g.refused = "storage";
-    expect_notes(&w, "blocked: it is refused (by the host)\n"
-                     "blocked: storage is not there on n1 (overlay n1/blue stands on it)\n");
+    expect_notes(&w,
+        "blocked: it is refused (by the host)\n"
+        "blocked: storage is missing on n1 (overlay n1/blue has this interface as its underlay)\n");
     assert_int_equal(w.desired.links.n, 0);
     world_close(&w);
 }

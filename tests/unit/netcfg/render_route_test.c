@@ -129,7 +129,7 @@ static void other_routers_take_the_place_at_once(void **state)
     assert_int_equal(p.n, 1);
     assert_int_equal(p.v[0].type, KOP_ROUTE_ADD);
     assert_true(p.v[0].route.replaces);
-    assert_string_equal(p.v[0].reason, "eth2: route to 10.20.0.0/16 via 10.0.2.1 wanted");
+    assert_string_equal(p.v[0].reason, "eth2: route to 10.20.0.0/16 via 10.0.2.1 configured");
     assert_int_equal(netstate_apply(&w.actual, &p.v[0], &e), 0);
     expect_routes(&w.actual, "10.20.0.0/16 1024: 10.0.2.1%eth2\n");
     struct value *stored = plan_to_value(&undo);
@@ -158,7 +158,7 @@ static void what_cannot_be_made_says_why(void **state)
             "there is no interface eth9 on n1", ""},
         {"route eth0 10.0.0.1 metric=50 proto=4\n",
             "{\"to\": \"0.0.0.0/0\", \"via\": [\"10.0.1.1\"], \"metric\": 50}",
-            "n1 has a route to 0.0.0.0/0 with metric 50 already", "0.0.0.0/0 50: 10.0.0.1%eth0\n"},
+            "n1 already has a route to 0.0.0.0/0 with metric 50", "0.0.0.0/0 50: 10.0.0.1%eth0\n"},
     };
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct world w;

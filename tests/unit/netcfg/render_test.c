@@ -47,8 +47,9 @@ static void a_nic_is_found_by_its_role_and_waited_for(void **state)
     world_open(&w, HOST);
     world_add(&w, KIND_NIC, "fabric", "n1", "{\"mtu\": 4000}");
     world_add(&w, KIND_NIC, "eth7", "n1", "{\"mtu\": 4000}");
-    expect(&w, "eth1 nic borrowed nic/fabric mtu=4000\n"
-               "waiting: there is no interface eth7 on n1 (nic n1/eth7 holds settings for it)\n");
+    expect(&w,
+        "eth1 nic borrowed nic/fabric mtu=4000\n"
+        "waiting: there is no interface eth7 on n1 (nic n1/eth7 configures this interface)\n");
     world_close(&w);
 }
 
@@ -59,7 +60,8 @@ static void a_nic_s_address_needs_a_kernel_that_can_mark_it(void **state)
     world_open(&w, HOST);
     w.features.has[KF_ADDR_PROTO] = false;
     world_add(&w, KIND_NIC, "eth1", "n1", "{\"address\": [\"10.0.0.1/24\"], \"mtu\": 4000}");
-    expect(&w, "blocked: this kernel lacks address protocols (5.18) (nic n1/eth1 needs it)\n");
+    expect(&w, "blocked: this kernel lacks address protocols (5.18) (nic n1/eth1 requires this "
+               "feature)\n");
     world_close(&w);
 }
 
@@ -191,8 +193,8 @@ static void a_switch_runs_without_an_uplink_that_is_gone(void **state)
     world_open(&w, HOST);
     world_add(&w, KIND_SWITCH, "lan", "n1", "{\"uplink\": \"eth5\"}");
     expect(&w, "lan bridge switch/lan up=yes mtu=1500 master=none addrgenmode=1" BRIDGE_PLAIN
-               "blocked: the uplink eth5 of switch n1/lan is not there on n1"
-               " (the switch runs without it)\n");
+               "blocked: the uplink eth5 of switch n1/lan is missing on n1"
+               " (the switch runs without an uplink)\n");
     world_close(&w);
 }
 
@@ -206,12 +208,12 @@ static void what_an_old_kernel_lacks_is_not_asked_of_it(void **state)
     world_add(&w, KIND_SWITCH, "lan", "n1", "{}");
     world_add(&w, KIND_SWITCH, "tags", "n1", "{\"vlan_filtering\": true}");
     world_add(&w, KIND_SWITCH, "small", "n1", "{\"mac_table_max\": 5}");
-    expect(&w,
-        "lan bridge switch/lan up=yes mtu=1500 master=none bridge.stp=0 bridge.priority=32768"
-        " bridge.ageing=30000 bridge.mcast_snooping=1\n"
-        "blocked: this kernel lacks VLAN filtering on bridges (switch n1/tags needs it)\n"
-        "blocked: this kernel lacks a limit for a bridge's MAC table (6.7)"
-        " (switch n1/small needs it)\n");
+    expect(&w, "lan bridge switch/lan up=yes mtu=1500 master=none bridge.stp=0 "
+               "bridge.priority=32768 bridge.ageing=30000 bridge.mcast_snooping=1\n"
+               "blocked: this kernel lacks VLAN filtering on bridges (switch n1/tags requires this "
+               "feature)\n"
+               "blocked: this kernel lacks a limit for a bridge's MAC table (6.7) (switch n1/small "
+               "requires this feature)\n");
     world_close(&w);
 }
 
@@ -222,7 +224,8 @@ static void a_kernel_without_8021q_blocks_the_vlan_by_name(void **state)
     world_open(&w, HOST);
     w.features.has[KF_VLAN] = false;
     world_add(&w, KIND_VLAN, "storage", "n1", "{\"parent\": \"eth0\", \"tag\": 110}");
-    expect(&w, "blocked: this kernel lacks 802.1Q (8021q) (vlan n1/storage needs it)\n");
+    expect(
+        &w, "blocked: this kernel lacks 802.1Q (8021q) (vlan n1/storage requires this feature)\n");
     assert_int_equal(w.notes.v[0].reason.code, ERR_KERNEL_LACKS);
     world_close(&w);
 }
@@ -249,7 +252,7 @@ static void ports_come_in_three_kinds(void **state)
         "v1 veth port/v1 up=yes mtu=1400 master=lan addrgenmode=1 veth.peer=v1-gst\n"
         "vnet3 tap borrowed port/vnet3 up=yes master=lan\n"
         "waiting: there is no interface vnet4 on n1 yet"
-        " (port n1/vnet4 attaches it as soon as it appears)\n");
+        " (port n1/vnet4 attaches the interface as soon as it appears)\n");
     char mac[MAC_TEXT];
     assert_string_equal(
         mac_format(&netstate_link(&w.desired, "v1")->attr[NA_MAC].mac, mac), "02:00:00:00:00:07");
@@ -269,8 +272,8 @@ static void a_tap_s_user_is_known_or_a_number(void **state)
     expect(&w, "lan bridge switch/lan up=yes mtu=1500 master=none addrgenmode=1" BRIDGE_PLAIN
                "t1 tap port/t1 up=yes mtu=1500 master=lan addrgenmode=1 tun.owner=1001"
                " tun.multi_queue=0\n"
-               "blocked: there is no user nobody9 on n1 (port n1/t2 is to be opened by them)\n"
-               "blocked: there is no user 9x on n1 (port n1/t3 is to be opened by them)\n");
+               "blocked: there is no user nobody9 on n1 (port n1/t2 is configured for this user)\n"
+               "blocked: there is no user 9x on n1 (port n1/t3 is configured for this user)\n");
     world_close(&w);
 }
 
@@ -301,7 +304,7 @@ static void ipv6_needs_its_least_mtu(void **state)
     expect(&w, "lan bridge switch/lan up=yes mtu=1200 master=none addrgenmode=0" BRIDGE_PLAIN
                "t1 tap port/t1 up=yes mtu=1200 master=lan" TAP "addr lan 10.1.0.1/24\n"
                "blocked: switch n1/lan has no address 2001:db8::1/64 on n1"
-               " (its MTU is 1200 and IPv6 needs 1280)\n");
+               " (the interface has MTU 1200, and IPv6 requires 1280)\n");
     world_converge(&w);
     world_close(&w);
 }
@@ -445,16 +448,17 @@ static void overlays_say_what_they_miss(void **state)
     world_add(&w, KIND_OVERLAY, "o3", "n1", "{}");
     world_add(&w, KIND_OVERLAY, "o4", "n1", "{\"underlay\": \"eth0\", \"mtu\": 1451}");
     world_add(&w, KIND_OVERLAY, "o5", "n1", "{\"underlay\": \"lo\"}");
-    expect(&w,
-        "bare vlan vlan/bare up=yes mtu=1500 master=none parent=eth0 vlan.id=7"
-        " vlan.protocol=802.1Q\n"
-        "eth0 nic borrowed vlan/bare up=yes\n"
-        "blocked: gone is not there on n1 (overlay n1/o1 stands on it)\n"
-        "blocked: bare has no static address on n1 (overlay n1/o2 needs one for its tunnels)\n"
-        "blocked: overlay n1/o3 names nothing that carries it on n1 ()\n"
-        "blocked: MTU 1451 of overlay n1/o4 does not fit on n1"
-        " (eth0 has MTU 1500 and a tunnel adds 50 bytes)\n"
-        "blocked: lo has no static address on n1 (overlay n1/o5 needs one for its tunnels)\n");
+    expect(&w, "bare vlan vlan/bare up=yes mtu=1500 master=none parent=eth0 vlan.id=7 "
+               "vlan.protocol=802.1Q\n"
+               "eth0 nic borrowed vlan/bare up=yes\n"
+               "blocked: gone is missing on n1 (overlay n1/o1 has this interface as its underlay)\n"
+               "blocked: bare has no static address on n1 (overlay n1/o2 requires a static address "
+               "for its endpoint)\n"
+               "blocked: overlay n1/o3 has no underlay interface on n1 ()\n"
+               "blocked: MTU 1451 of overlay n1/o4 does not fit on n1 (eth0 has MTU 1500, and the "
+               "tunnel adds 50 bytes)\n"
+               "blocked: lo has no static address on n1 (overlay n1/o5 requires a static address "
+               "for its endpoint)\n");
     world_close(&w);
 }
 
@@ -471,7 +475,7 @@ static void an_end_without_address_is_waited_for(void **state)
     assert_int_equal(w.notes.n, 1);
     assert_int_equal(w.notes.v[0].outcome, RENDER_WAITING);
     assert_string_equal(
-        w.notes.v[0].reason.what, "the end of overlay blue on n2 has no address yet");
+        w.notes.v[0].reason.what, "the endpoint of overlay blue on n2 has no address yet");
     world_close(&w);
 }
 
@@ -487,11 +491,11 @@ static void a_name_of_somebody_else_blocks(void **state)
     world_add(&w, KIND_PORT, "v1", "n1", "{\"switch\": \"own\", \"type\": \"veth\"}");
     world_add(&w, KIND_PORT, "t1", "n1", "{\"switch\": \"lan\"}");
     expect(&w, "own bridge switch/own up=yes mtu=1500 master=none addrgenmode=1" BRIDGE_PLAIN
-               "blocked: the name lan is taken on n1"
-               " (an interface of that name is there, and it is not one of kar's)\n"
-               "blocked: the name v1-gst is taken on n1"
-               " (an interface of that name is there, and it is not one of kar's)\n"
-               "blocked: switch lan is not there on n1 (port n1/t1 belongs to it)\n");
+               "blocked: the name lan is taken on n1 (an interface that kar does not manage has "
+               "this name)\n"
+               "blocked: the name v1-gst is taken on n1 (an interface that kar does not manage has "
+               "this name)\n"
+               "blocked: switch lan is not active on n1 (port n1/t1 is attached to this switch)\n");
     world_close(&w);
 }
 
@@ -561,7 +565,7 @@ static void what_the_kernel_left_of_an_overlay_stays_for_its_guests(void **state
         assert_int_equal(netstate_link(&w.actual, "blue") != NULL, guests);
         assert_null(netstate_link(&w.actual, "storage"));
         assert_int_equal(w.notes.v[0].outcome, RENDER_BLOCKED);
-        assert_string_equal(w.notes.v[0].reason.what, "storage is not there on n1");
+        assert_string_equal(w.notes.v[0].reason.what, "storage is missing on n1");
         world_close(&w);
     }
 }

@@ -154,7 +154,7 @@ static inline struct netstate state_of(const char *text)
     return s;
 }
 
-/* One line an operation: "!create bridge br0   # switch lan: wanted" ("!": disruptive). */
+/* One line an operation: "!create bridge br0   # switch lan: configured" ("!": disruptive). */
 static inline char *plan_text(const struct plan *p)
 {
     struct buf b = BUF_INIT;

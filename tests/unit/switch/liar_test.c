@@ -89,8 +89,8 @@ static void in_a_message(void **state)
         {{MEMIF}, 1, SAID(memif.region.index), GUEST_REGIONS_MAX, "wrong number"},
         {{MEMIF}, 1, SAID(memif.region.bytes), SHARED_BYTES + 1, "larger than its file"},
         {{MEMIF}, 1, SAID(memif.region.bytes), UINT64_MAX, "4 TiB"},
-        {{MEMIF}, 1, SAID(fds.n), 0, "without its file"},
-        {{MEMIF}, 1, SAID(fds.v[0]), device, "no memfd"},
+        {{MEMIF}, 1, SAID(fds.n), 0, "no file descriptor"},
+        {{MEMIF}, 1, SAID(fds.v[0]), device, "neither a memfd"},
         {{MEMIF}, 2, SAID(memif.ring.index), 1, "wrong number"},
         {{MEMIF}, 2, SAID(memif.ring.region), 1, "outside"},
         {{MEMIF}, 2, SAID(memif.ring.offset), 2, "misaligned"},
@@ -140,7 +140,7 @@ static void by_shrinking_its_memory(void **state)
             forward(&a);
         else
             passes(&b, &c, 60);
-        expect_disabled(&a, "took away", i);
+        expect_disabled(&a, "truncated", i);
         others_go_on();
     }
 }

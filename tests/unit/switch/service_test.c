@@ -299,7 +299,7 @@ static void a_guest_that_shrinks_its_memory_is_disabled_and_kard_is_told(void **
     AWAIT(vale_control_receive(control, &event, NULL, NULL) == 1);
     assert_string_equal(value_get_text(event, "event"), "changed");
     value_free(event);
-    assert_true(port_is("v", VALE_DISABLED, "took away"));
+    assert_true(port_is("v", VALE_DISABLED, "truncated"));
     a_reaches_b();
 }
 
