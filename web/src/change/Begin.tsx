@@ -27,7 +27,7 @@ async function decide(add: () => Promise<void>, { joins, object }: Options) {
   await loadKinds();
   const docs = await currentDocs();
   const { text, opened, message } = draft.value;
-  if (joins && text.trim()) return open(add, false);
+  if (joins) return open(add, false);
   if (!text.trim() || (text === opened && !message)) return open(add, true);
   if (object && docs.length === 1 && docs[0]!.op !== "create" && indexOf(docs, object) === 0)
     return open(add, false);

@@ -51,7 +51,7 @@ function PlanPanel({ review, mistakes }: { review: Review; mistakes: Problem[] }
       {plan ? (
         <PlanView plan={plan} timed />
       ) : (
-        <p class="pad mute">
+        <p class="pad mute" hidden={!!state}>
           The plan appears when {mistakes[0] ? "the errors are corrected" : "the form is complete"}.
         </p>
       )}

@@ -95,14 +95,14 @@ function Rows({ scope, field, path, id }: ControlProps) {
           </div>
         );
       })}
+      <button class="btn sm" onClick={() => editDraft(scope.index, path, [...rows, {}])}>
+        Add {noun}
+      </button>
       {field.fields!.map((part) => (
         <p class="hint">
           {labelOf(part)}: {part.help}.
         </p>
       ))}
-      <button class="btn sm" onClick={() => editDraft(scope.index, path, [...rows, {}])}>
-        Add {noun}
-      </button>
     </>
   );
 }
@@ -169,6 +169,7 @@ export function FormField(props: FieldProps & Pick<ControlProps, "follow">) {
   const id = useId();
   const { field } = props;
   const [perNode, toggle] = usePerNode(props);
+  const note = field.immutable && props.scope.exists ? "fixed at creation" : field.required && "required";
   const inline = field.type === "bool" && !perNode;
   const Label = perNode || field.fields || hasCheckboxes(field) ? "span" : "label";
   return (
@@ -178,7 +179,7 @@ export function FormField(props: FieldProps & Pick<ControlProps, "follow">) {
         <Label class="label" id={id + "-label"} {...(Label === "label" && { for: id })}>
           {labelOf(field)}
         </Label>
-        <small class="grow">{field.required && "required"}</small>
+        <small class="grow">{note}</small>
         {toggle}
       </div>
       {perNode ? (

@@ -146,9 +146,9 @@ export function Fields({
   kind: Kind;
   errors: Problem[];
 }) {
-  const scope: Scope = { index, doc, errors, nodes: nodesOf(doc, nodes.value) };
-  const form = useRequestedFocus(index);
   const exists = !!baseFor(doc, reading.value.docs, draft.value.bases);
+  const scope: Scope = { index, doc, exists, errors, nodes: nodesOf(doc, nodes.value) };
+  const form = useRequestedFocus(index);
   const renames = exists && (kind.interface || !kind.single_node) && kind.name !== "node";
   const groups = groupBy(
     kind.fields.filter((field) => !field.read_only),

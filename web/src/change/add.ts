@@ -4,7 +4,17 @@ import type { KarObject, ObjectRef, Spec } from "../api/types";
 import { info, nodes } from "../live/cluster";
 import { baseFor, baseOf } from "./bases";
 import { nodesOf, patched, pathOf } from "./documents";
-import { addToDraft, currentDocs, draft, editDraft, kindOf, reveal, updateDraft, yamlShown } from "./draft";
+import {
+  addToDraft,
+  currentDocs,
+  draft,
+  editDraft,
+  kindOf,
+  reading,
+  reveal,
+  updateDraft,
+  yamlShown,
+} from "./draft";
 import type { Doc } from "./types";
 import { listOf, textOf, withValue } from "./values";
 import { toYaml } from "./yaml";
@@ -33,7 +43,8 @@ async function edited(object: ObjectRef) {
   if (indexOf(docs, object) >= 0) return indexOf(docs, object);
   try {
     const base = baseOf(await call<KarObject>("object.show", { kind, name, node }), kindOf(kind));
-    const inUse = docs.flatMap((doc) => baseFor(doc, docs, draft.value.bases) ?? []);
+    const { bases } = draft.value;
+    const inUse = reading.value.problem ? bases : docs.flatMap((doc) => baseFor(doc, docs, bases) ?? []);
     updateDraft({ bases: [...inUse, base] });
     return await addToDraft(toYaml(base.doc));
   } catch (error) {

@@ -13,6 +13,8 @@ import { listOf, textOf, valueAt, valueOf, type Path } from "./values";
 export interface Scope {
   index: number;
   doc: Doc;
+  /** It edits an existing object. */
+  exists: boolean;
   nodes: string[];
   errors: Problem[];
 }
@@ -32,14 +34,14 @@ export interface ControlProps extends FieldProps {
   follow?: () => (value: Json) => void;
 }
 
-const EXAMPLES: Record<string, string> = {
-  prefix: "192.0.2.10/24",
-  network: "198.51.100.0/24",
-  mac: "52:54:00:12:34:56",
-  vlans: "10, 20-30",
-  nodes: "rack=a",
+const PLACEHOLDERS: Record<string, string> = {
+  prefix: "address/length",
+  network: "e.g. 198.51.100.0/24",
+  mac: "e.g. 52:54:00:12:34:56",
+  vlans: "e.g. 10, 20-30",
+  nodes: "e.g. rack=a",
 };
-const OTHER = "*";
+const [OTHER, NONE] = ["*", "-"];
 
 export const pointerOf = (scope: Scope, path: Path) => ["/docs", scope.index, ...path].join("/");
 
@@ -73,7 +75,7 @@ function placeholderOf(field: Field) {
   if (field.default != null) return textOf(field.default);
   if (field.map) return "name=value, …";
   if (field.type === "integer" && field.required) return `${field.min}–${field.max}`;
-  return EXAMPLES[field.type] && `e.g. ${EXAMPLES[field.type]}`;
+  return PLACEHOLDERS[field.type];
 }
 
 export function TextInput(props: ControlProps) {
@@ -116,7 +118,9 @@ function Select(props: ControlProps & { options: string[] }) {
     >
       {[...new Set([...(field.required ? [] : unset), ...props.options, value])].map((option) => (
         <option value={option}>
-          {option === field.default ? `${option} (default)` : option || (field.required ? "Choose…" : "None")}
+          {option === field.default
+            ? `${option} (default)`
+            : option || (field.required ? "Choose…" : "Not set")}
         </option>
       ))}
     </select>
@@ -128,6 +132,8 @@ function Picker(props: ControlProps) {
   const { scope, field, path } = props;
   const [typing, setTyping] = useState(false);
   const value = textOf(valueAt(scope.doc, path));
+  // An empty text is a value that the guide or an action asks for.
+  const asked = field.required || valueAt(scope.doc, path) === "";
   const candidates = candidatesOf(field, scope.doc, scope.nodes);
   const name = props.label ?? capital(field.label ?? field.name);
   return (
@@ -137,10 +143,11 @@ function Picker(props: ControlProps) {
         value={typing ? OTHER : value}
         onChange={({ currentTarget: { value } }) => {
           setTyping(value === OTHER);
-          if (value !== OTHER) store(props, value);
+          if (value !== OTHER) store(props, value === NONE ? "" : value);
         }}
       >
-        <option value="">{field.required ? "Choose…" : "None"}</option>
+        <option value="">{asked ? "Choose…" : "Not set"}</option>
+        {asked && !field.required && <option value={NONE}>Not set</option>}
         {[...groupBy(candidates, ({ kind }) => kind)].map(([kind, same]) => (
           <optgroup key={kind} label={capital(kindOf(kind)?.label ?? kind)}>
             {same.map(({ name, note }) => (

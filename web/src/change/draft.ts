@@ -108,7 +108,7 @@ function enqueue<Result>(step: () => Result | Promise<Result>) {
     while (reading.value.text !== draft.value.text) await readDraft();
     return step();
   });
-  edits = result;
+  edits = result.catch(() => undefined);
   return result;
 }
 

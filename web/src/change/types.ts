@@ -15,6 +15,7 @@ export interface Field {
   default?: Json;
   fields?: Field[];
   required?: boolean;
+  immutable?: boolean;
   per_node?: boolean;
   list?: boolean;
   map?: boolean;
