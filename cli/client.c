@@ -30,9 +30,10 @@ int client_path(const char *given, const char *env_socket, const char *env_root,
     else
         len = snprintf(ret, n, "%s/run/kard/kard.sock", env_root ? env_root : "");
     if (len <= 0 || (size_t)len >= n || (size_t)len >= sizeof(((struct sockaddr_un *)0)->sun_path))
-        return err_set(e, ERR_USAGE, "the path of the socket is empty or too long",
-            why("it has at most %zu bytes", sizeof(((struct sockaddr_un *)0)->sun_path) - 1),
-            fix("name a shorter one with --socket"));
+        return err_set(e, ERR_USAGE, "the socket path is empty or too long",
+            why("a socket path has at most %zu bytes",
+                sizeof(((struct sockaddr_un *)0)->sun_path) - 1),
+            fix("give a shorter path with --socket"));
     return 0;
 }
 
@@ -43,19 +44,20 @@ static int open_failed(const char *path, int cause, struct err *e)
     case ENOTDIR:
         return err_set(e, ERR_UNREACHABLE, "kard is not running",
             why("there is no socket %s", path),
-            fix("systemctl start kard, or name another agent with --socket"));
+            fix("run systemctl start kard, or give another socket with --socket"));
     case ECONNREFUSED:
         return err_set(e, ERR_UNREACHABLE, "kard is not running",
-            why("nobody listens on %s any more", path),
+            why("no process is listening on %s", path),
             fix("systemctl restart kard, and see: journalctl -u kard"));
     case EACCES:
     case EPERM:
-        return err_set(e, ERR_DENIED, "you may not speak to kard",
-            why("%s is for root and the group kard", path),
+        return err_set(e, ERR_DENIED, "permission denied on kard's socket",
+            why("only root and the group kard can use %s", path),
             fix("use sudo, or join the group: sudo usermod -aG kard $USER, then log in again"));
     case EAGAIN:
-        return err_set(e, ERR_UNREACHABLE, "kard does not take connections",
-            why("too many wait on %s", path), fix("try again, and see: systemctl status kard"));
+        return err_set(e, ERR_UNREACHABLE, "kard is not accepting connections",
+            why("too many connections are waiting on %s", path),
+            fix("try again, and see: systemctl status kard"));
     default:
         return err_set(e, ERR_UNREACHABLE, what("cannot reach kard on %s", path),
             why("%s", strerror(cause)), fix("see: systemctl status kard"));
@@ -94,11 +96,13 @@ void answer_done(struct answer *a)
 /* Whether it had taken a change is not known here, but what becomes of it either way is. */
 static int went_away(const struct client *c, const char *cause, struct err *e)
 {
-    return err_set(e, ERR_UNREACHABLE, what("kard on %s went away before it answered", c->path),
-        why("%s%sa change that it had taken is stored whole and is carried out when it runs again; "
-            "another one has changed nothing",
+    return err_set(e, ERR_UNREACHABLE,
+        what("kard on %s closed the connection before it answered", c->path),
+        why("%s%san accepted change is stored and will be applied when kard runs again; any other "
+            "has had no effect",
             cause ? cause : "", cause ? "; " : ""),
-        fix("see why: journalctl -u kard; when it runs, karctl history shows whether it took it"));
+        fix("see journalctl -u kard; when kard is running, karctl history shows whether the change "
+            "was accepted"));
 }
 
 int client_send(struct client *c, const char *method, const struct value *params, struct err *e)
@@ -145,8 +149,8 @@ static int read_line(
         c->scanned = c->in.n;
         if (c->in.n > CLIENT_LINE_MAX)
             return err_set(e, ERR_LIMIT, "kard's answer is too long",
-                why("a line has at most %d MiB", CLIENT_LINE_MAX >> 20),
-                fix("ask for less at once"));
+                why("a response has at most %d MiB", CLIENT_LINE_MAX >> 20),
+                fix("request less data at a time"));
 
         time_ms left = deadline == TIME_NEVER ? -1 : deadline - clock_monotonic();
         struct pollfd p = {.fd = c->fd, .events = POLLIN};
@@ -157,8 +161,9 @@ static int read_line(
             return went_away(c, strerror(errno), e);
         if (n == 0 && deadline != TIME_NEVER && clock_monotonic() >= deadline)
             return err_set(e, ERR_TIMEOUT, "kard did not answer in time",
-                why("%s is silent", c->path),
-                fix("see: systemctl status kard; a change may have been taken: karctl history"));
+                why("there was no response on %s", c->path),
+                fix("see systemctl status kard; karctl history shows whether a change was "
+                    "accepted"));
         if (n <= 0)
             continue;
 
@@ -189,9 +194,9 @@ int client_receive(struct client *c, time_ms wait_ms, struct answer *ret, struct
         r = value_from_json_within(line, n, ANSWER_VALUES_MAX, &v, &cause);
         if (r < 0 || !value_is(v, VALUE_MAP)) {
             value_free(v);
-            return err_set(e, ERR_UNREACHABLE, what("what answers on %s is not kard", c->path),
-                r < 0 ? cause.what : "its line is no JSON object",
-                fix("name kard's socket: --socket"));
+            return err_set(e, ERR_UNREACHABLE, what("the program on %s is not kard", c->path),
+                r < 0 ? cause.what : "the response is not a JSON object",
+                fix("give kard's socket with --socket"));
         }
         const struct value *id = value_get(v, "id");
         bool ours = value_is(id, VALUE_INT) && id->i == c->id_last;

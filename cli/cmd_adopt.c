@@ -85,9 +85,9 @@ static int take_spec(struct cli *c, struct value *doc, const struct value *nic)
         return EXIT_DONE;
     }
     err_set(&e, ERR_REF_KIND, what("%s cannot become a %s", name, kind),
-        why("it is a %s", type ? type : "NIC"),
+        why("the interface is a %s", type ? type : "NIC"),
         is ? fix("karctl adopt %s %s", is, name)
-           : fix("karctl nic list shows the bridges, bonds and VLANs that can"));
+           : fix("karctl nic list shows the bridges, bonds and VLANs that can be adopted"));
     return cli_fail(c, &e);
 }
 
@@ -119,9 +119,9 @@ static int check_adopted(struct cli *c, const struct value *doc, const struct va
     if (value_get_bool(value_get(object, "spec"), "adopt", false))
         return EXIT_DONE;
     err_set(&e, ERR_REF_KIND, what("%s %s was not adopted", kind, name),
-        why("kar made its interface, which goes with it"),
-        fix("to leave it there: karctl %s set %s --adopt, then release it; to remove it: karctl %s "
-            "delete %s",
+        why("kar created its interface, and deletes it with the object"),
+        fix("to keep the interface: karctl %s set %s --adopt, then release it; to remove it: "
+            "karctl %s delete %s",
             kind, name, kind, name));
     return cli_fail(c, &e);
 }

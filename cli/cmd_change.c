@@ -123,10 +123,11 @@ static void after_words(struct cli *c, const struct request *r, const struct val
 
     fflush(c->out.f);
     if (value_get_bool(result, "timed_out", false))
-        screen_printf(&c->err, "not finished after %lld s; kard goes on by itself: karctl status\n",
+        screen_printf(&c->err,
+            "not finished after %lld s; kard continues in the background: karctl status\n",
             (long long)value_get_int(r->params, "timeout_ms", 0) / 1000);
     if (change && c->out.is_terminal && is_undone(r)) {
-        screen_style(&c->err, STYLE_DIM, "to take it back: karctl undo %s", id_short(change, id));
+        screen_style(&c->err, STYLE_DIM, "to undo: karctl undo %s", id_short(change, id));
         screen_printf(&c->err, "\n");
     }
 }
@@ -160,10 +161,10 @@ static void interrupt_of(const struct request *r, const struct value *plan)
     struct err_text undo = {{0}}, text;
 
     if (is_undone(r))
-        err_text_format(&undo, "to take it back: karctl undo %s\n",
+        err_text_format(&undo, "to undo: karctl undo %s\n",
             change ? id_short(change, id) : "CHANGE (karctl history shows it)");
-    interrupt_says(err_text_format(
-        &text, "\nthe change goes on by itself; how far it is: karctl status\n%s", undo.s));
+    interrupt_says(err_text_format(&text,
+        "\nthe change continues in the background; to follow it: karctl status\n%s", undo.s));
 }
 
 /* One request and all of its answers. ret_again: the warnings were accepted. */
@@ -176,7 +177,8 @@ static int attempt(struct cli *c, struct client *client, struct request *r, bool
 
     *ret_again = false;
     report_init(&report, &c->out);
-    interrupt_says("\ninterrupted while it was checked; whether it was made: karctl history\n");
+    interrupt_says("\ninterrupted during validation; to see whether the change was accepted: "
+                   "karctl history\n");
     got = client_send(client, r->method, r->params, &e);
     while (got == 0 && code < 0) {
         answer_done(&a);

@@ -38,8 +38,8 @@ static char *text_of(const struct value *object)
     const char *kind = value_get_text(object, "kind");
 
     buf_printf(&b,
-        "# Save and close to see what it changes. Unchanged, nothing happens.\n"
-        "# All fields: karctl explain %s\n",
+        "# Save and exit to preview the change. Exit without changes to cancel.\n# All fields: "
+        "karctl explain %s\n",
         kind ? kind : "");
     value_to_yaml(doc, &b);
     value_free(doc);
@@ -79,7 +79,8 @@ static bool read_back(
     }
     if (docs->n != 1) {
         err_set(&e, ERR_USAGE, what("the text has %zu documents", docs->n),
-            "one object is edited at a time", fix("several: karctl apply -f FILE"));
+            "only one object can be edited at a time",
+            fix("for several objects: karctl apply -f FILE"));
         cli_fail(c, &e);
         return false;
     }
@@ -117,7 +118,7 @@ static int edit_once(struct cli *c, struct client *client, struct request *r,
             return code;
         }
         if (is_refused(code)) {
-            screen_printf(&c->err, "your text is kept: %s\n", path);
+            screen_printf(&c->err, "your edits are saved in %s\n", path);
             free(path);
             path = NULL;
         }

@@ -38,7 +38,7 @@ int run_explain(struct cli *c, const struct invocation *in)
         return EXIT_DONE;
     }
     table_add_column(&t, "KIND", false, false);
-    table_add_column(&t, "WHAT IT IS", false, false);
+    table_add_column(&t, "DESCRIPTION", false, false);
     for (size_t k = 0; k < KIND_COUNT; k++) {
         table_printf(&t, STYLE_PLAIN, "%s%s%s", schema_kinds[k].name,
             schema_kinds[k].alias ? ", " : "", schema_kinds[k].alias ? schema_kinds[k].alias : "");
@@ -74,7 +74,7 @@ int run_version(struct cli *c, const struct invocation *in)
         if (agent)
             screen_printf(&c->out, "kard %s\n", value_get_text(v, "kard"));
         else if (!given(in, O_VERSION))
-            screen_printf(&c->out, "kard does not answer on %s\n", c->socket);
+            screen_printf(&c->out, "kard does not respond on %s\n", c->socket);
     }
     answer_done(&a);
     value_free(v);
@@ -110,7 +110,7 @@ int run_completion(struct cli *c, const struct invocation *in)
 
     if (!script) {
         err_set(&e, ERR_USAGE, what("there is no completion for %s", argument(in, 0)),
-            "it is bash or zsh", fix("karctl completion bash"));
+            "the supported shells are bash and zsh", fix("karctl completion bash"));
         return cli_fail(c, &e);
     }
     fputs(script, c->out.f);

@@ -48,7 +48,7 @@ static void print_event(struct screen *s, const struct value *event)
     } else if (type && strcmp(type, "drift") == 0) {
         bool standing = value_get_bool(event, "standing", false);
         thing_to_title(event, &b);
-        screen_printf(s, "drift of %s %s: %s", buf_cstr(&b), standing ? "stands" : "repaired",
+        screen_printf(s, "drift of %s %s: %s", buf_cstr(&b), standing ? "unresolved" : "repaired",
             text ? text : "");
     } else {
         if (type && (strcmp(type, "nic") == 0 || strcmp(type, "member") == 0))
@@ -218,7 +218,7 @@ static void show(struct watching *w, struct value *result)
     } else if (c->out.moves) {
         screen_printf(&c->out, "\033[H\033[J");
         cli_print(c, w->view, result);
-        screen_printf(&c->out, "\nwatching; ctrl-c ends\n");
+        screen_printf(&c->out, "\nwatching; press Ctrl-C to exit\n");
     } else if (!w->view->columns) {
         if (w->view->is_polled && w->data && value_equal(w->data, result))
             return;

@@ -16,9 +16,10 @@ static void print_link(struct screen *s, const struct value *result)
 
 static void remark_link(struct screen *s, const struct value *result)
 {
-    screen_printf(s, "The link works once, within %lld minutes. It signs in %s, who may %s.\n",
+    screen_printf(s,
+        "The link is single-use and valid for %lld minutes. It signs in %s with %s access.\n",
         (long long)value_get_int(result, "valid_s", 0) / 60, text_of(result, "user"),
-        strcmp(text_of(result, "role"), "write") == 0 ? "change the network" : "only look");
+        strcmp(text_of(result, "role"), "write") == 0 ? "write" : "read-only");
     if (value_get(result, "fingerprint"))
         screen_printf(s,
             "If the browser warns, compare the certificate's SHA-256 fingerprint:\n  %s\n",

@@ -113,7 +113,7 @@ const char *field_value(const struct field *f, char ret_text[FLAG_TEXT])
         [F_VLANS] = "10,20-30",
         [F_RANGE] = "FIRST-LAST",
         [F_NET] = "NETWORK/LENGTH",
-        [F_HOP] = "ROUTER,ROUTER",
+        [F_HOP] = "NEXTHOP,NEXTHOP",
         [F_DOMAIN] = "DOMAIN",
         [F_TABLE] = "main|default|N",
         [F_KEY] = "KEY",

@@ -50,7 +50,7 @@ const char *confirm_phrase(const struct value *confirm, struct err_text *ret)
     if (state_is(confirm, "waiting") && value_get_int(confirm, "left_ms", 0) <= 0)
         return "was not confirmed in time, and its rollback is pending";
     if (state_is(confirm, "waiting"))
-        return err_text_format(ret, "is rolled back in %s unless it is confirmed",
+        return err_text_format(ret, "will be rolled back in %s unless it is confirmed",
             age_format(value_get_int(confirm, "left_ms", 0), left));
     if (value_get_bool(confirm, "expired", false))
         return err_text_format(
@@ -75,7 +75,7 @@ void confirm_print(struct screen *s, const struct value *confirm)
         reason_print(s, value_get(confirm, "reason"), 4);
     } else if (waits && value_get_int(confirm, "left_ms", 0) > 0) {
         screen_printf(s,
-            "  to keep it: karctl confirm %s; for more time add --extend 1m; or: karctl rollback "
+            "  to confirm: karctl confirm %s; for more time add --extend 1m; or: karctl rollback "
             "%s\n",
             id, id);
     }

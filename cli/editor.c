@@ -21,7 +21,7 @@ enum { WORDS_MAX = 16, STATUS_NO_EDITOR = 127 };
 static int file_failed(const char *path, struct err *e)
 {
     return err_set(e, ERR_IO, what("cannot write %s", path), strerror(errno),
-        fix("make room there, or name another directory: TMPDIR"));
+        fix("free up space, or set TMPDIR to another directory"));
 }
 
 static int write_text(const char *text, char **ret_path, struct err *e)
@@ -66,8 +66,8 @@ int editor_run(const char *editor, const char *text, char **ret_path, struct err
 
     if (!editor)
         return err_set(e, ERR_USAGE, "there is no terminal to edit in", NULL,
-            fix("name an editor that needs none (EDITOR=…), or: karctl export >FILE, then apply -f "
-                "FILE"));
+            fix("set EDITOR to a program that needs no terminal, or: karctl export >FILE, then "
+                "karctl apply -f FILE"));
     int r = write_text(text, &path, e);
     if (r < 0)
         return r;
@@ -84,10 +84,10 @@ int editor_run(const char *editor, const char *text, char **ret_path, struct err
     }
     editor_drop(path);
     if (pid > 0 && WIFEXITED(status) && WEXITSTATUS(status) == STATUS_NO_EDITOR)
-        return err_set(e, ERR_NOT_FOUND, what("there is no editor %s", editor), NULL,
-            fix("name one that is installed: EDITOR=nano karctl …"));
-    return err_set(e, ERR_CONFIRM_NEEDED, what("%s ended with an error", editor),
-        "nothing was changed", fix("edit it again, and save it"));
+        return err_set(e, ERR_NOT_FOUND, what("the editor %s was not found", editor), NULL,
+            fix("choose an installed editor: EDITOR=nano karctl …"));
+    return err_set(e, ERR_CONFIRM_NEEDED, what("%s exited with an error", editor),
+        "nothing was changed", fix("edit the object again, and save the file"));
 }
 
 void editor_drop(char *path)

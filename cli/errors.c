@@ -1,12 +1,14 @@
 /* errors.c: see errors.h. */
 #include "cli/errors.h"
-#include "schema/action.h"
-#include "schema/err_value.h"
 
 #include <stdio.h>
 #include <string.h>
 
-static void part(struct screen *s, const char *label, const char *text)
+#include "cli/hints.h"
+#include "schema/action.h"
+#include "schema/err_value.h"
+
+static void part(struct screen *s, const char *label, const char *text, const char *hint)
 {
     char copy[INPUT_PLACE];
 
@@ -15,7 +17,7 @@ static void part(struct screen *s, const char *label, const char *text)
     snprintf(copy, sizeof(copy), "%s", text);
     text_make_printable(copy);
     screen_style(s, STYLE_DIM, "  %s: ", label);
-    screen_printf(s, "%s\n", copy);
+    screen_printf(s, "%s%s\n", copy, hint);
 }
 
 static const char *place_of(const struct err *e, const struct input *in, char ret_text[INPUT_PLACE])
@@ -32,9 +34,9 @@ static void error_print(struct screen *s, const struct err *e, const struct inpu
     text_make_printable(text);
     screen_style(s, STYLE_BAD, "error:");
     screen_printf(s, " %s\n", *text ? text : err_code_text(e->code));
-    part(s, "at", place_of(e, in, place));
-    part(s, "why", e->why);
-    part(s, "fix", e->fix.text);
+    part(s, "at", place_of(e, in, place), "");
+    part(s, "why", e->why, "");
+    part(s, "fix", e->fix.text, hint_of(e->detail));
 }
 
 void errors_print(struct screen *s, const struct errs *errs, const struct input *in)
@@ -43,7 +45,7 @@ void errors_print(struct screen *s, const struct errs *errs, const struct input 
         error_print(s, &errs->v[i], in);
     if (errs->n + errs->dropped > 1)
         screen_printf(s, "%zu errors%s\n", errs->n + errs->dropped,
-            errs->dropped ? ", the first of them above" : "");
+            errs->dropped ? "; only the first ones are shown" : "");
 }
 
 static struct value *error_to_value(const struct err *e, const struct input *in)

@@ -31,8 +31,8 @@ static int read_stream(FILE *f, size_t max, struct buf *ret, struct err *e)
         buf_add(ret, chunk, n);
         if (ret->n > max)
             return err_set(e, ERR_LIMIT, "the input is too long",
-                why("all files of one command have at most %d MiB", INPUT_BYTES_MAX >> 20),
-                fix("apply it in parts"));
+                why("the files of one command can total at most %d MiB", INPUT_BYTES_MAX >> 20),
+                fix("apply the input in several parts"));
     }
     if (ferror(f))
         return err_set(e, ERR_IO, "cannot read standard input", strerror(errno), NULL);
@@ -89,8 +89,9 @@ static const char *why_nothing(const struct value *read, const struct buf *text)
     for (size_t i = 0; i < read->n; i++)
         list |= value_is(read->v[i], VALUE_LIST);
     if (text->n == 0)
-        return "it is empty: 0 bytes";
-    return list ? "the list in it is empty" : "it has nothing but blank lines, comments and ---";
+        return "the file is empty";
+    return list ? "the list in the file is empty"
+                : "the file has only blank lines, comments and ---";
 }
 
 /* A file holds documents, or lists of them (`list -o json`). */
@@ -116,7 +117,7 @@ static int take_documents(
     if (r == 0 && docs->n == before) {
         struct err e;
         err_set(&e, ERR_SYNTAX, "there is no object in the file", why_nothing(read, in->text),
-            fix("karctl explain shows what there can be"));
+            fix("karctl explain lists the kinds of objects"));
         return add_error(errs, &e, in->files.v[in->files.n - 1].name);
     }
     return r;
@@ -137,8 +138,8 @@ static int read_file(struct input *in, const char *path, const char *from, FILE 
         free(file.name);
         free(file.from);
         err_set(&e, ERR_LIMIT, what("more than %d files", INPUT_FILES_MAX),
-            "a command reads no more",
-            fix("apply them in parts, or join some with --- between them"));
+            "that is the limit for one command",
+            fix("apply the files in several parts, or concatenate some with --- between them"));
         return add_error(errs, &e, NULL);
     }
     VEC_PUSH(&in->files, file);
@@ -184,7 +185,8 @@ static int read_directory(
     }
     if (n == 0) {
         err_set(&e, ERR_NOT_FOUND, what("there is no file to apply in %s", path),
-            "of a directory, its *.yaml, *.yml and *.json are read, not those of directories in it",
+            "only the *.yaml, *.yml and *.json files of a directory are read, not its "
+            "subdirectories",
             fix("name the files, or another directory"));
         r = add_error(errs, &e, NULL);
     }

@@ -66,9 +66,9 @@ static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"STATE", 0, cell_member_state, NULL},
 
-    {"HEARD", COL_RIGHT | COL_MAYBE | COL_SPARE, cell_member_ms, "heard_ms"},
+    {"SEEN", COL_RIGHT | COL_MAYBE | COL_SPARE, cell_member_ms, "heard_ms"},
     {"RTT", COL_RIGHT | COL_MAYBE | COL_SPARE, cell_member_ms, "rtt_ms"},
-    {"DECIDES", COL_MAYBE | COL_SPARE, cell_decides, "decides"},
+    {"VOTER", COL_MAYBE | COL_SPARE, cell_decides, "decides"},
     {"ADDRESSES", 0, cell_field, "addresses"},
     {"LABELS", 0, cell_field, "labels"},
     {"ROLES", COL_MAYBE | COL_SPARE, cell_field, "roles"},

@@ -67,7 +67,7 @@ static const struct column columns[] = {
     {"NODE", 0, cell_node, NULL},
     {"VNI", COL_RIGHT, cell_vni, NULL},
     {"UNDERLAY", COL_SPARE, cell_underlay, NULL},
-    {"ENDS", 0, cell_ends, NULL},
+    {"ENDPOINTS", 0, cell_ends, NULL},
     {"PORT", COL_WIDE | COL_RIGHT, cell_field, "port"},
     {"MTU", COL_RIGHT | COL_SPARE, cell_device, "mtu"},
     {"DEVICE", COL_WIDE, cell_device, "ifname"},

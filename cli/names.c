@@ -90,7 +90,7 @@ static int expand_one(struct cli *c, struct client *client, struct request *r,
         code = cli_fail_answer(c, r, a.error);
     } else if (add_fitting(r, doc, value_get(a.result, "objects"), docs) == 0) {
         err_set(&e, ERR_NOT_FOUND,
-            what("no %s%s%s fits %s", kind, node ? " of " : "", node ? node : "",
+            what("no %s%s%s matches %s", kind, node ? " on" : "", node ? node : "",
                 value_get_text(doc, "name")),
             NULL, fix("karctl %s list shows them", kind));
         code = cli_fail(c, &e);

@@ -180,9 +180,9 @@ static void name_print_one(struct screen *s, const struct value *thing)
 const struct output outputs[] = {
     {"table", "aligned columns", true, table_print_view, NULL},
     {"wide", "more columns", true, wide_print, NULL},
-    {"json", "what the API answered", false, json_print, json_print_one},
-    {"yaml", "the same as YAML, which `apply -f` takes", false, yaml_print, yaml_print_one},
-    {"name", "names only, one a line", false, name_print, name_print_one},
+    {"json", "the API's response", false, json_print, json_print_one},
+    {"yaml", "YAML, as accepted by `apply -f`", false, yaml_print, yaml_print_one},
+    {"name", "names only, one per line", false, name_print, name_print_one},
     {NULL},
 };
 

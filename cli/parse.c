@@ -223,7 +223,8 @@ static int one_of(
             list.s + n, sizeof(list.s) - n, "%s%s", n ? (words[1] ? ", " : " or ") : "", *words);
     }
     return err_set(p->e, ERR_USAGE, what("--%s cannot be %s", o->name, text),
-        why("it is %s", list.s), s.best ? fix("did you mean: --%s %s", o->name, s.best) : NULL);
+        why("the value must be %s", list.s),
+        s.best ? fix("did you mean: --%s %s", o->name, s.best) : NULL);
 }
 
 static int check_value(const struct parser *p, const struct option *o, const char *text)
@@ -236,7 +237,8 @@ static int check_value(const struct parser *p, const struct option *o, const cha
     case OF_UINT:
         if (*text < '0' || *text > '9' || strlen(text) > 9 || (strtoul(text, &end, 10), *end))
             return err_set(p->e, ERR_USAGE, what("--%s cannot be %s", o->name, text),
-                why("it is a number"), fix("--%s %s", o->name, o->example ? o->example : "20"));
+                why("the value must be a number"),
+                fix("--%s %s", o->name, o->example ? o->example : "20"));
         return 0;
     case OF_DURATION:
         switch (duration_parse(text, &ms)) {
@@ -244,16 +246,17 @@ static int check_value(const struct parser *p, const struct option *o, const cha
             return 0;
         case -ERR_LIMIT:
             return err_set(p->e, ERR_USAGE, what("--%s cannot be %s", o->name, text),
-                why("it is at most 1h"), NULL);
+                why("the maximum is 1h"), NULL);
         default:
             return err_set(p->e, ERR_USAGE, what("--%s cannot be %s", o->name, text),
-                why("it is a length of time"), fix("--%s 30s, 1m30s or 500ms", o->name));
+                why("the value must be a duration"), fix("--%s 30s, 1m30s or 500ms", o->name));
         }
     case OF_LIFETIME:
         if (lifetime_parse(text, &ms) == 0 && ms >= 1000)
             return 0;
         return err_set(p->e, ERR_USAGE, what("--%s cannot be %s", o->name, text),
-            why("it is a length of time"), fix("--%s 30m; from 1s to %s", o->name, o->longest));
+            why("the value must be a duration"),
+            fix("--%s 30m; from 1s to %s", o->name, o->longest));
     case OF_COLOR:
         return one_of(p, o, text, colors);
     case OF_FORMAT:
@@ -289,7 +292,7 @@ static int check_arguments(const struct parser *p)
     if (i < in->arguments.n) {
         const char *extra = in->arguments.v[i];
         return err_set(p->e, ERR_USAGE,
-            what("karctl %s does not know what to do with %s", in->path, extra), NULL,
+            what("karctl %s got an unexpected argument: %s", in->path, extra), NULL,
             fix("%s", is_yes_or_no(extra)
                           ? "a yes-or-no option takes its value after =, as in --stp=false"
                           : help_of(in, &t)));
@@ -311,7 +314,7 @@ static int check_command(const struct parser *p)
     if (!*in->path)
         return err_set(p->e, ERR_USAGE, "karctl needs a command", NULL, fix("karctl --help"));
     return err_set(p->e, ERR_USAGE, what("karctl %s needs a command", in->path),
-        why("it is one of %s", list.s), fix("karctl %s --help", in->path));
+        why("the commands are %s", list.s), fix("karctl %s --help", in->path));
 }
 
 /* Where one node is asked for, a second one would be dropped without a word. */
@@ -320,8 +323,8 @@ static int check_one_node(const struct parser *p, const struct option *o, const 
     const char *last = given_text(p->in, (enum option_id)(o - options));
     if (o->takes != OF_NODE || o->many || strcmp(text, last) == 0)
         return 0;
-    return err_set(p->e, ERR_USAGE, what("--%s says %s and %s", o->name, text, last),
-        why("karctl %s is about one node at a time", p->in->path),
+    return err_set(p->e, ERR_USAGE, what("--%s is given twice: %s and %s", o->name, text, last),
+        why("karctl %s works on one node at a time", p->in->path),
         fix("run it once for each node"));
 }
 

@@ -85,7 +85,7 @@ static void lines_of_list(struct table *t, const char *label, const struct value
         if (value_get_int(v, "lost", 0))
             buf_printf(&b, ", %lld of %lld checks failed", (long long)value_get_int(v, "lost", 0),
                 (long long)value_get_int(v, "sent", 0));
-        add_text(&b, "; ARP or neighbour discovery: ", v, "neighbor");
+        add_text(&b, "; ARP or neighbor discovery:", v, "neighbor");
         if (value_get_int(v, "loss_percent", 0))
             buf_printf(&b, ", %lld %% loss", (long long)value_get_int(v, "loss_percent", 0));
         if (value_get(v, "path_mtu"))
@@ -99,5 +99,5 @@ static void lines_of_list(struct table *t, const char *label, const struct value
 void lines_of_probes(struct table *t, const struct value *live)
 {
     lines_of_list(t, "gateway", value_get(live, "gateways"));
-    lines_of_list(t, "far end", value_get(live, "ends"));
+    lines_of_list(t, "remote endpoint", value_get(live, "ends"));
 }

@@ -35,7 +35,7 @@ static void refuse_two_places(struct request *r, const char *typed, const char *
 {
     int n = (int)(strchr(typed, '/') - typed);
     err_set(errs_add(&r->errs), ERR_USAGE,
-        what("%s is on %.*s, and --node says %s", typed, n, typed, place), NULL,
+        what("%s is on %.*s, but --node is %s", typed, n, typed, place), NULL,
         fix("name the node once: %s --node %s, or %s", typed + n + 1, place, typed));
 }
 
@@ -126,7 +126,8 @@ void build_join(const struct invocation *in, struct request *r)
         line[strcspn(line, " \t\r\n")] = '\0';
         if (!line[0])
             err_set(errs_add(&r->errs), ERR_USAGE, "standard input has no token",
-                why("- reads it from there"), fix("karctl join - <FILE, or: karctl join TOKEN"));
+                why("the argument - reads the token from standard input"),
+                fix("karctl join - <FILE, or: karctl join TOKEN"));
     }
     value_set_text(r->params, "token", token);
     value_set_text(r->params, "name", given_text(in, O_JOIN_NAME));
@@ -316,8 +317,8 @@ static void unset_field(
     }
     struct err *e = errs_add(&r->errs);
     if (f && !no)
-        err_set(e, ERR_USAGE, what("%s is set and unset at once", f->name), NULL,
-            fix("%s alone takes the place of what there is", field_flag(f, flag)));
+        err_set(e, ERR_USAGE, what("%s is both set and unset", f->name), NULL,
+            fix("use %s alone; it replaces the current value", field_flag(f, flag)));
     else
         err_set(e, ERR_FIELD_UNKNOWN, what("a %s has no field %s", kind->name, name), NULL,
             fix("karctl explain %s", kind->name));
@@ -389,7 +390,7 @@ void build_object(const struct invocation *in, struct request *r)
     if (in->command->fields == FIELDS_SET && r->errs.n == 0 && spec->n == 0 &&
         !given(in, O_NODES)) {
         struct err *e = errs_add(&r->errs);
-        err_set(e, ERR_USAGE, what("karctl %s was not told what to set", in->path), NULL,
+        err_set(e, ERR_USAGE, what("karctl %s needs a field to set", in->path), NULL,
             fix("karctl %s --help shows its fields", in->path));
     }
     value_free(spec);

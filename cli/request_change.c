@@ -58,9 +58,9 @@ static void set_sources(const struct invocation *in, struct request *r)
         free(source);
     }
     if (given(in, O_PRUNE) && prune->n == 0)
-        err_set(errs_add(&r->errs), ERR_USAGE, "nothing says what standard input had before",
-            "--prune deletes what the same file or label no longer names",
-            fix("name it: --label NAME"));
+        err_set(errs_add(&r->errs), ERR_USAGE, "--prune needs a label when reading standard input",
+            "--prune deletes the objects that are no longer in the same file or label",
+            fix("add --label NAME"));
     for (size_t i = 0; given(in, O_PRUNE) && i < prune->n; i++)
         value_add(docs, value_clone(prune->v[i]));
     value_free(prune);

@@ -106,8 +106,8 @@ static int name_cluster(struct cli *c, struct client *client, struct request *r)
     if (a.error) {
         code = cli_fail_answer(c, NULL, a.error);
     } else if (!name) {
-        err_set(&e, ERR_NO_CLUSTER, "this node is in no cluster", NULL,
-            fix("found one: karctl init --cluster NAME"));
+        err_set(&e, ERR_NO_CLUSTER, "this node is not in a cluster", NULL,
+            fix("create one: karctl init --cluster NAME"));
         code = cli_fail(c, &e);
     } else {
         request_name_cluster(r, name);
@@ -172,8 +172,8 @@ static void say_without_cluster(
         return;
     if (client_call(client, "agent.info", NULL, CLIENT_WAIT_MS, &a, &e) == 0 && a.result &&
         !value_is(value_get(a.result, "cluster"), VALUE_MAP))
-        screen_printf(&c->err, "this node is in no cluster: karctl init founds one, karctl join "
-                               "TOKEN joins one\n");
+        screen_printf(&c->err, "this node is not in a cluster; create one with karctl init, or "
+                               "join one with karctl join TOKEN\n");
     answer_done(&a);
 }
 

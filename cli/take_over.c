@@ -242,7 +242,7 @@ static int take_over(struct session *s)
     copy(s->result, done, "taken");
     print_list(s, "taken over", "taken", false);
     say(s, code == EXIT_DONE
-               ? "to undo it: karctl release"
+               ? "to undo: karctl release"
                : "the objects are applied, but the take-over is not complete: run it again");
     value_free(done);
     return code;
@@ -255,7 +255,7 @@ int run_import(struct cli *c, const struct invocation *in)
     struct err e;
     if (given(in, O_TAKE_OVER) && given(in, O_OF_NODE)) {
         err_set(&e, ERR_USAGE, "--take-over cannot be combined with --node",
-            "it edits files of the host on which it runs", fix("run it on that node"));
+            "a take-over edits the files of the host on which it runs", fix("run it on that node"));
         return cli_fail(c, &e);
     }
     if (given(in, O_TAKE_OVER))

@@ -119,7 +119,8 @@ static void remark_rows(struct screen *s, const struct value *result)
     int64_t total = value_get_int(result, "total", 0);
 
     if (rows_of(result) == 0)
-        screen_printf(s, "no such interface is counted: karctl top lists those that are\n");
+        screen_printf(
+            s, "no traffic is recorded for such an interface; karctl top lists the interfaces\n");
     else if (total > (int64_t)rows_of(result))
         screen_printf(s, "the busiest %zu of %lld\n", rows_of(result), (long long)total);
     silent_print(s, result);
@@ -154,11 +155,11 @@ static void print_top(struct screen *s, const struct value *result)
         {"NODES", COL_MAYBE | COL_RIGHT, cell_figure, "nodes"},
         {"VM", COL_MAYBE | COL_SPARE, cell_text, "vm"},
         {"ON", COL_MAYBE | COL_WIDE, cell_text, "on"},
-        {"RECEIVES", COL_RIGHT, cell_figure, "rx_bps"},
-        {"SENDS", COL_RIGHT, cell_figure, "tx_bps"},
+        {"RX", COL_RIGHT, cell_figure, "rx_bps"},
+        {"TX", COL_RIGHT, cell_figure, "tx_bps"},
         {"LAST 2 MIN", COL_SPARE, cell_sparkline, "history"},
-        {"PACKETS IN", COL_RIGHT | COL_WIDE, cell_figure, "rx_pps"},
-        {"PACKETS OUT", COL_RIGHT | COL_WIDE, cell_figure, "tx_pps"},
+        {"RX PACKETS", COL_RIGHT | COL_WIDE, cell_figure, "rx_pps"},
+        {"TX PACKETS", COL_RIGHT | COL_WIDE, cell_figure, "tx_pps"},
         {"ERRORS", COL_RIGHT | COL_SPARE, cell_figure, "errors"},
         {"DROPS", COL_RIGHT | COL_SPARE, cell_figure, "dropped"},
         {NULL},
@@ -175,16 +176,16 @@ const struct view view_top = {
 static void print_history(
     struct screen *s, const struct value *history, time_ms until, time_ms step)
 {
-    static const char *const columns[][2] = {{"RECEIVES", "rx_bps"}, {"SENDS", "tx_bps"},
-        {"ERRORS", "errors"}, {"DROPS", "dropped"}, {"PACKETS IN", "rx_pps"},
-        {"PACKETS OUT", "tx_pps"}};
+    static const char *const columns[][2] = {{"RX", "rx_bps"}, {"TX", "tx_bps"},
+        {"ERRORS", "errors"}, {"DROPS", "dropped"}, {"RX PACKETS", "rx_pps"},
+        {"TX PACKETS", "tx_pps"}};
     size_t columns_n = ARRAY_LEN(columns) - (s->wide ? 0 : 2), n = steps_of(history), first = 0;
     struct table t = TABLE_INIT;
 
     table_add_column(&t, "FROM (UTC)", false, false);
     for (size_t k = 0; k < columns_n; k++)
         table_add_column(&t, columns[k][0], true, false);
-    table_add_column(&t, "BOTH WAYS", false, false);
+    table_add_column(&t, "RX+TX", false, false);
     while (first + 1 < n && bits_at(history, first) < 0)
         first++;
     for (size_t i = first; i < n; i++) {

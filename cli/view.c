@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/hints.h"
 #include "cli/human.h"
 
 void value_to_words(const struct value *v, const char *separator, struct buf *ret)
@@ -115,13 +116,13 @@ const char *reason_what(const struct value *reason)
 
 void reason_print(struct screen *s, const struct value *reason, unsigned indent)
 {
-    static const char *const parts[] = {"why", "fix"};
+    const char *why_ = value_get_text(reason, "why"), *fix_ = value_get_text(reason, "fix");
 
-    for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
-        const char *text = value_get_text(reason, parts[i]);
-        if (text && *text)
-            screen_printf(s, "%*s%s: %s\n", (int)indent, "", parts[i], text);
-    }
+    if (why_ && *why_)
+        screen_printf(s, "%*swhy: %s\n", (int)indent, "", why_);
+    if (fix_ && *fix_)
+        screen_printf(
+            s, "%*sfix: %s%s\n", (int)indent, "", fix_, hint_of(value_get_text(reason, "detail")));
 }
 
 void cell_text(struct table *t, const struct row *r, const char *member)

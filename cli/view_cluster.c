@@ -20,7 +20,7 @@ static void remark_token(struct screen *s, const struct value *result)
     const char *until = value_get_text(result, "expires");
 
     screen_printf(
-        s, "on the new node: karctl join TOKEN; good once, until %s\n", until ? until : "?");
+        s, "on the new node: karctl join TOKEN; single-use, valid until %s\n", until ? until : "?");
 }
 
 const struct view view_token = {.print = print_token, .remark = remark_token};
@@ -28,10 +28,10 @@ const struct view view_token = {.print = print_token, .remark = remark_token};
 static const struct column token_columns[] = {
     {"ID", 0, cell_text, "id"},
     {"STATE", 0, cell_text, "state"},
-    {"MADE", COL_RIGHT, cell_age, "created"},
+    {"CREATED", COL_RIGHT, cell_age, "created"},
     {"EXPIRES", 0, cell_text, "expires"},
     {"USED BY", 0, cell_text, "used_by"},
-    {"ON", COL_WIDE, cell_text, "node"},
+    {"NODE", COL_WIDE, cell_text, "node"},
     {NULL},
 };
 
@@ -44,7 +44,7 @@ const struct view view_tokens = {.noun = "token",
 static void print_revoked(struct screen *s, const struct value *result)
 {
     const char *id = value_get_text(result, "id");
-    screen_printf(s, "token %s is good for nothing now\n", id ? id : "?");
+    screen_printf(s, "token %s revoked\n", id ? id : "?");
 }
 
 const struct view view_revoked = {.print = print_revoked};
@@ -63,8 +63,8 @@ static void print_joined(struct screen *s, const struct value *result)
     int64_t members = value_get_int(result, "members", 0);
 
     if (!value_get_bool(result, "caught_up", false)) {
-        screen_style(s, STYLE_WARN, "this node is let in as %s, ", name_in(result, "node"));
-        screen_printf(s, "but has not heard all that the cluster knows yet: karctl status\n");
+        screen_style(s, STYLE_WARN, "this node was admitted as %s, ", name_in(result, "node"));
+        screen_printf(s, "but is still catching up with the cluster: karctl status\n");
         return;
     }
     screen_printf(s, "this node is %s of cluster %s, %lld node%s, in %s\n", name_in(result, "node"),
@@ -84,13 +84,15 @@ static void print_left(struct screen *s, const struct value *result)
 {
     const char *name = value_get_text(result, "left");
     screen_printf(
-        s, "%s left its cluster; its network stays as it is\n", name ? name : "this node");
+        s, "%s has left its cluster; the host's network is unchanged\n", name ? name : "this node");
     if (value_get_bool(result, "not_handed_over", false))
         screen_style(s, STYLE_WARN,
-            "it decided claims, and nobody has taken that over: see karctl status on the others\n");
+            "it was a voting node, and no other node has taken over: see karctl status on the "
+            "others\n");
     else if (value_get_bool(result, "not_announced", false))
         screen_style(s, STYLE_WARN,
-            "no other node has confirmed that; if they still list it: karctl node remove %s\n",
+            "no other node has acknowledged this; if they still list the node: karctl node remove "
+            "%s\n",
             name ? name : "NAME");
 }
 
@@ -109,13 +111,13 @@ static void print_member_changed(struct screen *s, const struct value *result)
     const char *change = value_get_text(result, "change");
     if (change)
         screen_printf(
-            s, "change %s is made; karctl node list shows the members\n", id_short(change, id));
+            s, "change %s accepted; karctl node list shows the nodes\n", id_short(change, id));
     else
         screen_printf(s, "nothing to change\n");
     const struct value *object = first_of(first_of(result, "nodes"), "objects");
     const char *state = value_get_text(object, "state");
     if (state && strcmp(state, "pending") == 0) {
-        screen_style(s, STYLE_WARN, "it is pending\n");
+        screen_style(s, STYLE_WARN, "the change is pending\n");
         reason_print(s, value_get(object, "reason"), 4);
     }
 }

@@ -47,10 +47,10 @@ static const struct column history_columns[] = {
     {"AGE", COL_RIGHT, cell_age, "at"},
     {"AT", COL_WIDE, cell_text, "at"},
     {"AUTHOR", 0, cell_text, "author"},
-    {"ON", 0, cell_text, "origin"},
+    {"NODE", 0, cell_text, "origin"},
     {"SEQ", COL_WIDE | COL_RIGHT, cell_words, "seq"},
-    {"WHAT", 0, cell_docs, "docs"},
-    {"STANDING", COL_MAYBE, cell_text, "standing"},
+    {"OBJECTS", 0, cell_docs, "docs"},
+    {"RESULT", COL_MAYBE, cell_text, "standing"},
     {"CONFIRM", COL_MAYBE, cell_confirm, "confirm"},
     {"MESSAGE", COL_MAYBE | COL_BELOW, cell_text, "message"},
     {NULL},
@@ -100,7 +100,7 @@ static void print_change(struct screen *s, const struct value *change)
     screen_style(s, STYLE_STRONG, "change %s\n", id ? id : "?");
     age_of(s, at, age);
     if (at)
-        line_add(&t, "made", STYLE_PLAIN,
+        line_add(&t, "time", STYLE_PLAIN,
             err_text_format(&text, "%s%s%s%s", at, *age ? ", " : "", age, *age ? " ago" : ""));
     line_value(&t, "author", value_get(change, "author"), NULL);
     line_value(&t, "on", value_get(change, "origin"), NULL);
@@ -109,11 +109,11 @@ static void print_change(struct screen *s, const struct value *change)
     if (value_get(change, "verified"))
         line_add(&t, "signature", STYLE_PLAIN,
             value_get_bool(change, "verified", false) ? "verified" : "NOT VALID");
-    line_value(&t, "standing", value_get(change, "standing"), NULL);
+    line_value(&t, "result", value_get(change, "standing"), NULL);
     line_add(&t, "confirm", STYLE_PLAIN, confirm_phrase(value_get(change, "confirm"), &text));
     lines_print(s, &t);
     if (*reason_what(value_get(change, "reason")))
-        screen_printf(s, "  refused: %s\n", reason_what(value_get(change, "reason")));
+        screen_printf(s, "  rejected: %s\n", reason_what(value_get(change, "reason")));
     for (size_t i = 0; value_is(docs, VALUE_LIST) && i < docs->n; i++)
         print_document(s, docs->v[i]);
 }

@@ -50,10 +50,10 @@ static const struct column all_columns[] = {
     {"VLAN", COL_RIGHT | COL_MAYBE, cell_words, "vlan"},
     {"NODE", 0, cell_text, "node"},
     {"PORT", 0, cell_behind, NULL},
-    {"WHO", COL_MAYBE, cell_who, NULL},
+    {"OWNER", COL_MAYBE, cell_who, NULL},
     {"AGE", COL_RIGHT | COL_SPARE, cell_idle, NULL},
     {"INTERFACE", COL_WIDE, cell_text, "port"},
-    {"END", COL_WIDE, cell_text, "end"},
+    {"ENDPOINT", COL_WIDE, cell_text, "end"},
     {NULL},
 };
 
@@ -61,7 +61,7 @@ static const struct column columns_of_one[] = {
     {"MAC", 0, cell_text, "mac"},
     {"VLAN", COL_RIGHT | COL_MAYBE, cell_words, "vlan"},
     {"PORT", 0, cell_behind, NULL},
-    {"WHO", COL_MAYBE, cell_who, NULL},
+    {"OWNER", COL_MAYBE, cell_who, NULL},
     {"AGE", COL_RIGHT, cell_idle, NULL},
     {NULL},
 };
@@ -105,7 +105,7 @@ void silent_print(struct screen *s, const struct value *result)
     for (size_t i = 0; value_is(silent, VALUE_LIST) && i < silent->n; i++) {
         const struct value *reason = value_get(silent->v[i], "reason");
         const char *node = value_get_text(silent->v[i], "node");
-        screen_style(s, STYLE_WARN, "without %s", node ? node : "?");
+        screen_style(s, STYLE_WARN, "no data from %s", node ? node : "?");
         screen_printf(s, ": %s\n", reason_what(reason));
     }
 }
@@ -118,11 +118,11 @@ static void remark_macs(struct screen *s, const struct value *result)
 
     if (shown == 0)
         screen_printf(s, "no switch has learned an address%s\n",
-            value_get(result, "silent") ? " where that is known" : "");
+            value_get(result, "silent") ? " on the nodes that responded" : "");
     if (total > shown)
         screen_printf(s,
-            "%lld of %lld addresses: name a switch, or a node with --node, or more "
-            "with --limit;\none address: karctl why MAC\n",
+            "showing %lld of %lld addresses; name a switch, use --node, or raise --limit\nto find "
+            "one address: karctl why MAC\n",
             shown, total);
     silent_print(s, result);
 }

@@ -136,14 +136,14 @@ static void lines_of_neighbors(struct table *t, const struct value *list)
         line_value(t, "  address", value_get(v, "address"), NULL);
         line_value(t, "  native vlan", value_get(v, "vlan"), NULL);
         line_value(t, "  vlans", value_get(v, "vlans"), NULL);
-        line_value(t, "  heard", value_get(v, "age_s"), "s ago");
+        line_value(t, "  last seen", value_get(v, "age_s"), "s ago");
     }
 }
 
 static const struct column nic_columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"TYPE", COL_MAYBE, cell_type, NULL},
-    {"MADE BY", COL_MAYBE | COL_SPARE, cell_text, "made_by"},
+    {"CREATED BY", COL_MAYBE | COL_SPARE, cell_text, "made_by"},
     {"ROLE", COL_MAYBE, cell_text, "role"},
     {"NODE", 0, cell_text, "node"},
     {"STATE", 0, cell_link_state, NULL},
@@ -175,8 +175,8 @@ static void print_nic(struct screen *s, const struct value *nic)
     screen_style(s, STYLE_STRONG, "nic %s", name ? name : "?");
     screen_printf(s, "%s%s\n", node ? " on " : "", node ? node : "");
     line_value(&t, "type", value_get(nic, "type"), NULL);
-    line_value(&t, "made by", value_get(nic, "made_by"), NULL);
-    line_value(&t, "said in", value_get(nic, "made_in"), NULL);
+    line_value(&t, "created by", value_get(nic, "made_by"), NULL);
+    line_value(&t, "defined in", value_get(nic, "made_in"), NULL);
     line_add(&t, "state", state_style(state), state);
     if (value_is(link, VALUE_BOOL))
         line_add(&t, "link", STYLE_PLAIN, link->b ? "up" : "down");
@@ -200,7 +200,7 @@ static void print_nic(struct screen *s, const struct value *nic)
     line_value(&t, "ports", value_get(nic, "ports"), NULL);
     line_value(&t, "addresses", value_get(nic, "addresses"), NULL);
     if (value_get_bool(nic, "management", false))
-        line_add(&t, "management", STYLE_PLAIN, "yes: this node is reached through it");
+        line_add(&t, "management", STYLE_PLAIN, "yes: this node is managed through it");
     if (value_get_bool(nic, "editable", false))
         line_add(&t, "editable", STYLE_PLAIN, "yes");
     else

@@ -196,11 +196,11 @@ static void line_mac_table(struct table *t, const struct value *macs)
     if (used >= 0)
         buf_printf(&b, "%lld", (long long)used);
     if (max > 0)
-        buf_printf(&b, "%s%lld", used >= 0 ? " of " : "at most ", (long long)max);
+        buf_printf(&b, "%s%lld", used >= 0 ? " of " : "limit ", (long long)max);
     if (used >= 0)
         buf_add_str(&b, " in use");
     if (value_get(macs, "ageing_s"))
-        buf_printf(&b, "%sforgotten after %lld s", b.n ? ", " : "",
+        buf_printf(&b, "%sageing time %lld s", b.n ? ", " : "",
             (long long)value_get_int(macs, "ageing_s", 0));
     line_add(t, "mac table", STYLE_PLAIN, buf_cstr(&b));
     buf_done(&b);
@@ -226,7 +226,7 @@ static void line_guest(struct table *t, const struct value *guest)
 
     if (how)
         line_add(t, "guest", STYLE_WARN,
-            err_text_format(&text, "may send %lld bytes at most; %s",
+            err_text_format(&text, "MTU must not exceed %lld; %s",
                 (long long)value_get_int(guest, "mtu", 0), how));
 }
 
@@ -235,7 +235,7 @@ static void lines_of_device(struct table *t, const struct value *device)
 {
     line_interface(t, "device", device);
     line_value(t, "device mtu", value_get(device, "mtu"), "bytes");
-    line_value(t, "local end", value_get(device, "local"), NULL);
+    line_value(t, "local endpoint", value_get(device, "local"), NULL);
     lines_phrases(t, "forwards", value_get(device, "fdb"));
 }
 
@@ -311,7 +311,7 @@ static void print_silent(struct screen *s, const struct value *object, const cha
         const char *name = value_get_text(silent->v[i], "node");
         if (!name || strcmp(name, node) != 0)
             continue;
-        screen_printf(s, "  what it has now is not known: %s\n", reason_what(reason));
+        screen_printf(s, "  its live state is unknown: %s\n", reason_what(reason));
         reason_print(s, reason, 2);
     }
 }
@@ -349,7 +349,7 @@ static void print_history(struct screen *s, const struct value *history)
 {
     static const struct column columns[] = {{"CHANGE", 0, cell_id, "change"},
         {"AGE", COL_RIGHT, cell_age, "at"}, {"AUTHOR", 0, cell_text, "author"},
-        {"ON", 0, cell_text, "origin"}, {"WHAT", 0, cell_text, "op"},
+        {"NODE", 0, cell_text, "origin"}, {"ACTION", 0, cell_text, "op"},
         {"MESSAGE", 0, cell_text, "message"}, {NULL}};
     static const struct view view = {.columns = columns};
     struct table t;
@@ -366,7 +366,7 @@ static void print_history(struct screen *s, const struct value *history)
 /* -o wide: every field, with whether and to what it can be set. */
 static void print_fields(struct screen *s, const struct kind_info *kind, const struct value *spec)
 {
-    static const char *const titles[] = {"FIELD", "WRITABLE", "VALUE", "DEFAULT", "POSSIBLE", NULL};
+    static const char *const titles[] = {"FIELD", "WRITABLE", "VALUE", "DEFAULT", "ALLOWED", NULL};
     struct table t = TABLE_INIT;
 
     for (size_t i = 0; titles[i]; i++)
@@ -415,7 +415,7 @@ static void print_object(struct screen *s, const struct value *object)
         line_add(&t, "changed", STYLE_PLAIN,
             err_text_format(
                 &text, "%s ago%s%s", changed, author ? " by " : "", author ? author : ""));
-    line_value(&t, "asked for by", value_get(object, "source"), NULL);
+    line_value(&t, "source", value_get(object, "source"), NULL);
     if (id)
         line_add(&t, "id", STYLE_PLAIN,
             err_text_format(&text, "%s%s%s", id_short(id, short_id), rev ? ", revision " : "",

@@ -73,9 +73,10 @@ static void print_paused(struct screen *s, const struct value *result)
     struct buf until = BUF_INIT;
 
     until_to_phrase(s, became(node, "spec.paused_until"), &until);
-    screen_printf(s, "%s is paused until %s: drift is shown, not repaired, and changes wait\n",
+    screen_printf(s,
+        "%s is paused until %s: drift is reported but not repaired, and changes wait\n",
         name ? name : "?", buf_cstr(&until));
-    screen_printf(s, "to go on before: karctl node resume %s\n", name ? name : "?");
+    screen_printf(s, "to resume earlier: karctl node resume %s\n", name ? name : "?");
     buf_done(&until);
     print_waiting(s, result);
 }
@@ -87,10 +88,11 @@ static void print_resumed(struct screen *s, const struct value *result)
     const char *name = value_get_text(changed_node(result), "name");
 
     if (!value_get_text(result, "change")) {
-        screen_printf(s, "nothing to change: it is not paused\n");
+        screen_printf(s, "nothing to change: the node is not paused\n");
         return;
     }
-    screen_printf(s, "%s goes on: what waited is applied, drift is repaired\n", name ? name : "?");
+    screen_printf(
+        s, "%s resumed: applying waiting changes and repairing drift\n", name ? name : "?");
     print_waiting(s, result);
 }
 

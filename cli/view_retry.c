@@ -11,7 +11,7 @@ static void print_retried(struct screen *s, const struct value *result)
         screen_printf(s, "nothing to retry: %s has no rolled-back change\n", node);
         return;
     }
-    screen_printf(s, "%s applies these again:\n", node);
+    screen_printf(s, "%s is reapplying:\n", node);
     for (size_t i = 0; i < objects->n; i++) {
         struct buf title = BUF_INIT;
         thing_to_title(objects->v[i], &title);

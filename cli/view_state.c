@@ -1,4 +1,5 @@
 /* view_state.c: how the cluster is: status, drift, doctor, conflicts. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
@@ -102,7 +103,7 @@ static void print_away(struct screen *s, const struct value *n, const char *memb
 
     screen_style(s, STYLE_WARN, "%s", member);
     if (value_is(heard, VALUE_INT))
-        screen_printf(s, ", heard of %s ago", age_format(heard->i, text));
+        screen_printf(s, ", last seen %s ago", age_format(heard->i, text));
 }
 
 /* What it has; of another node also how far away that is. */
@@ -114,9 +115,9 @@ static void print_reached(struct screen *s, const struct value *n, const char *m
     if (!member || value_get_bool(n, "self", false))
         return;
     if (value_is(rtt, VALUE_INT))
-        screen_printf(s, "; %lld ms away", (long long)rtt->i);
+        screen_printf(s, "; RTT %lld ms", (long long)rtt->i);
     if (!value_get_bool(n, "in_sync", true))
-        screen_printf(s, "; does not know all yet");
+        screen_printf(s, "; not in sync yet");
 }
 
 /* Who made more changes than are taken of one node. */
@@ -128,14 +129,23 @@ static void print_share(struct screen *s, const struct value *used)
     if (!value_is(used, VALUE_MAP))
         return;
     screen_printf(s, "; ");
-    screen_style(s, STYLE_BAD, "made %s of changes, no more are taken",
+    screen_style(s, STYLE_BAD, "storage quota used up by %s of changes",
         bytes_format((uint64_t)value_get_int(used, "bytes", 0), text));
     screen_printf(s, "%s%s", fix ? ": " : "", fix ? fix : "");
 }
 
-static void print_status_nodes(struct screen *s, const struct value *nodes, bool removed)
+static int node_cmp(const void *x, const void *y)
 {
-    for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++) {
+    return strverscmp(name_of(*(struct value *const *)x), name_of(*(struct value *const *)y));
+}
+
+static void print_status_nodes(struct screen *s, const struct value *list, bool removed)
+{
+    struct value *nodes = value_is(list, VALUE_LIST) ? value_clone(list) : value_list();
+
+    if (nodes->n > 1)
+        qsort(nodes->v, nodes->n, sizeof(*nodes->v), node_cmp);
+    for (size_t i = 0; i < nodes->n; i++) {
         const struct value *n = nodes->v[i];
         const char *state = node_state(n, removed), *member = value_get_text(n, "member");
         struct buf paused = BUF_INIT;
@@ -148,7 +158,7 @@ static void print_status_nodes(struct screen *s, const struct value *nodes, bool
         else
             print_away(s, n, member);
         if (value_get_bool(n, "cloned", false))
-            screen_printf(s, "; its key is on two hosts: karctl doctor");
+            screen_printf(s, "; its key is in use on two hosts: karctl doctor");
         print_share(s, value_get(n, "share_used"));
         pause_to_phrase(s, value_get(n, "paused"), &paused);
         screen_printf(s, "%s%s", paused.n ? "; paused " : "", buf_cstr(&paused));
@@ -157,6 +167,7 @@ static void print_status_nodes(struct screen *s, const struct value *nodes, bool
         screen_printf(s, "\n");
         buf_done(&paused);
     }
+    value_free(nodes);
 }
 
 static void print_not_active(struct screen *s, const struct value *list)
@@ -188,8 +199,8 @@ static void print_denials(struct screen *s, const struct value *by)
         return;
     for (size_t i = 0; i < by->n; i++)
         screen_style(s, STYLE_WARN, "%s%s", i ? ", " : "", by->v[i]->s);
-    screen_style(s, STYLE_WARN, " %s that this node was removed, and %s no proof\n",
-        by->n == 1 ? "says" : "say", by->n == 1 ? "shows" : "show");
+    screen_style(s, STYLE_WARN, " %s without proof that this node was removed\n",
+        by->n == 1 ? "reports" : "report");
 }
 
 static void print_warning(struct screen *s, const struct value *reason)
@@ -218,7 +229,7 @@ static void print_compaction(struct screen *s, const struct value *v)
     const char *state = value_get_text(v, "state");
     int64_t collected = value_get_int(v, "collected", 0);
     if (collected)
-        screen_printf(s, "%lld old changes are collected\n", (long long)collected);
+        screen_printf(s, "%lld old changes are compacted\n", (long long)collected);
     if (state && strcmp(state, "idle") != 0)
         screen_printf(s, "snapshot: %s\n", state);
     print_warning(s, value_get(v, "reason"));
@@ -271,8 +282,8 @@ static void print_status(struct screen *s, const struct value *result)
         if (value_get(result, "catching_up")) /* the cluster's own object has not come yet */
             catching_up_print(s, result);
         else
-            screen_printf(s, "this node is in no cluster yet; found one: karctl init, or join one: "
-                             "karctl join TOKEN\n");
+            screen_printf(s, "this node is not in a cluster; create one with karctl init, or join "
+                             "one with karctl join TOKEN\n");
         return;
     }
     if (removed)
@@ -350,10 +361,10 @@ static void print_drift(struct screen *s, const struct value *result)
     buf_done(&paused);
     if (value_get_bool(result, "comparing", false))
         screen_printf(s,
-            "kard is still comparing the kernel with what is asked for: ask again in a moment\n");
+            "kard is still comparing the kernel with the configuration; try again in a moment\n");
     else if (!value_is(standing, VALUE_LIST) || standing->n == 0)
-        screen_printf(s, "no drift: the kernel is as it was asked to be\n");
-    print_drift_list(s, "standing", STYLE_WARN, standing);
+        screen_printf(s, "no drift: the kernel matches the configuration\n");
+    print_drift_list(s, "unresolved", STYLE_WARN, standing);
     print_drift_list(s, "repaired", STYLE_GOOD, value_get(result, "repaired"));
 }
 
@@ -395,8 +406,8 @@ static void print_doctor(struct screen *s, const struct value *result)
         if (is && strcmp(is, "ok") != 0)
             reason_print(s, c, 4);
     }
-    screen_printf(
-        s, "%zu ok, %zu to look at, %zu failed\n", count_checks(result, "ok"), warnings, failures);
+    screen_printf(s, "%zu ok, %zu warning%s, %zu failed\n", count_checks(result, "ok"), warnings,
+        warnings == 1 ? "" : "s", failures);
 }
 
 static int exit_of_doctor(const struct value *result)
@@ -428,8 +439,20 @@ static void print_edit(struct screen *s, const char *label, const struct value *
         screen_printf(s, " at %.10s %.5s", at, at + 11);
     screen_printf(s, "%s%s\n", b.n ? ": " : "", buf_cstr(&b));
     if (*reason_what(reason))
-        screen_printf(s, "    refused: %s\n", reason_what(reason));
+        screen_printf(s, "    rejected: %s\n", reason_what(reason));
     buf_done(&b);
+}
+
+/* The command that takes a losing edit. */
+static void print_alternative(struct screen *s, const struct value *edit)
+{
+    const struct value *actions = value_get(edit, "actions");
+    const char *command = value_is(actions, VALUE_LIST) && actions->n
+                              ? value_get_text(actions->v[actions->n - 1], "command")
+                              : NULL;
+
+    if (command)
+        screen_printf(s, "    to use it: %s\n", command);
 }
 
 static bool lost_by_refusal(const struct value *losers)
@@ -452,13 +475,15 @@ static void print_edits(struct screen *s, const struct value *list, const char *
         struct buf title = BUF_INIT;
         thing_to_title(c, &title);
         screen_style(s, waiting ? STYLE_PLAIN : STYLE_WARN, "%s %s\n", buf_cstr(&title),
-            waiting                  ? "has an edit that waits for the nodes that decide"
-            : lost_by_refusal(edits) ? "has an edit that was refused"
-                                     : "was edited twice at once");
+            waiting                  ? "has an edit that is waiting for the quorum"
+            : lost_by_refusal(edits) ? "has an edit that was rejected"
+                                     : "has concurrent edits");
         buf_done(&title);
-        print_edit(s, "in force", value_get(c, "winner"));
-        for (size_t k = 0; value_is(edits, VALUE_LIST) && k < edits->n; k++)
-            print_edit(s, waiting ? "waits" : "set aside", edits->v[k]);
+        print_edit(s, "in effect", value_get(c, "winner"));
+        for (size_t k = 0; value_is(edits, VALUE_LIST) && k < edits->n; k++) {
+            print_edit(s, waiting ? "pending" : "not applied", edits->v[k]);
+            print_alternative(s, edits->v[k]);
+        }
         if (fix_)
             screen_printf(s, "  fix: %s\n", fix_);
     }

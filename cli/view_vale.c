@@ -149,8 +149,9 @@ static void remark_macs(struct screen *s, const struct value *result)
     if (shown == 0 && !value_get(result, "silent"))
         screen_printf(s, "no vale has learned an address\n");
     if (total > shown)
-        screen_printf(
-            s, "%lld of %lld addresses: name a vale or a node, or raise --limit\n", shown, total);
+        screen_printf(s,
+            "showing %lld of %lld addresses; name a vale or a node, or raise --limit\n", shown,
+            total);
     silent_print(s, result);
 }
 

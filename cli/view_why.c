@@ -48,9 +48,9 @@ static void print_header(struct screen *s, const struct value *result)
     if (node)
         screen_printf(s, ": %s, on %s\n", found ? found : "known", node);
     else if (mac)
-        screen_printf(s, ": on no node of the cluster, but these know it\n");
+        screen_printf(s, ": not on any node of the cluster, but these nodes have learned it\n");
     else
-        screen_printf(s, ": on no node of the cluster, and the route to it fails\n");
+        screen_printf(s, ": not on any node of the cluster, and the route to it fails\n");
 }
 
 static bool same_what(const struct value *a, const struct value *b)
@@ -68,7 +68,7 @@ static void print_break(struct screen *s, const struct value *step, const struct
     title_of(step, &title);
     if (node && kind && strcmp(kind, "node") != 0)
         buf_printf(&title, " on %s", node);
-    screen_style(s, STYLE_BAD, "it breaks at %s", buf_cstr(&title));
+    screen_style(s, STYLE_BAD, "the path breaks at %s", buf_cstr(&title));
     screen_printf(s, ": %s\n", *reason_what(reason) ? reason_what(reason) : state ? state : "?");
     buf_done(&title);
     size_t n = value_is(causes, VALUE_LIST) ? causes->n : 0;
@@ -97,11 +97,11 @@ static void print_unchecked(
         buf_done(&title);
     }
     if (value_is(conflicts, VALUE_LIST) && conflicts->n > 0) {
-        screen_style(s, STYLE_WARN, "an object on this path may not be as you want it:\n");
+        screen_style(s, STYLE_WARN, "an object on this path has an unresolved conflict:\n");
         for (size_t i = 0; i < conflicts->n; i++)
             cause_print(s, conflicts->v[i], 2);
     } else if (said == 0)
-        screen_printf(s, "nothing is broken on this way\n");
+        screen_printf(s, "this path is healthy\n");
 }
 
 static void print_why(struct screen *s, const struct value *result)
@@ -123,7 +123,7 @@ static void print_why(struct screen *s, const struct value *result)
     if (value_get(result, "also_on")) {
         struct buf b = BUF_INIT;
         value_to_words(value_get(result, "also_on"), ", ", &b);
-        screen_printf(s, " another one is on %s: karctl why NODE/%s\n", buf_cstr(&b),
+        screen_printf(s, " also found on %s: karctl why NODE/%s\n", buf_cstr(&b),
             value_get_text(result, "what"));
         buf_done(&b);
     }

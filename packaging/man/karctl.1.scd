@@ -733,7 +733,7 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl route show spine
 	```
 
-*karctl route create NAME \-\-to NETWORK/LENGTH \-\-via ROUTER,ROUTER \[options\]*
+*karctl route create NAME \-\-to NETWORK/LENGTH \-\-via NEXTHOP,NEXTHOP \[options\]*
 	Create a route.
 
 	Several next hops give an ECMP route\. A next hop is not used while its interface has no link\.

@@ -12,6 +12,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "schema/action.h"
 
 enum {
     SHORT = 8,         /* digits of an id in messages */
@@ -211,19 +212,20 @@ int history_prefix(
             continue;
         if (found)
             return err_set(e, ERR_NOT_FOUND, what("several changes begin with %.64s", prefix),
-                why("%.*s and %.*s do", (int)n + 2, ID_TEXT(&found->id), (int)n + 2,
+                why("%.*s and %.*s both match", (int)n + 2, ID_TEXT(&found->id), (int)n + 2,
                     ID_TEXT(&h->v[i].id)),
-                fix("give more digits"));
+                fix("give more digits of the change's ID"));
         found = &h->v[i];
     }
     if (h->collected && (!found || found->remnant))
         return err_set(e, ERR_NOT_FOUND,
-            what("change %.64s was collected%s", prefix, found ? "" : ", or never existed"),
+            what("change %.64s was compacted%s", prefix, found ? "" : ", or never existed"),
             why("changes older than the cluster's history_days can be neither shown nor undone"),
-            fix("karctl history lists the changes that are kept"));
+            offer(fix("choose a change that is still in the history"),
+                action_call(NULL, "history.list", NULL, NULL)));
     if (!found)
-        return err_set(e, ERR_NOT_FOUND, what("there is no change %.64s", prefix), NULL,
-            fix("karctl history lists the changes"));
+        return err_set(e, ERR_NOT_FOUND, what("change %.64s does not exist", prefix), NULL,
+            offer(fix("check the change's ID"), action_call(NULL, "history.list", NULL, NULL)));
     *ret = found;
     return 0;
 }
@@ -285,8 +287,8 @@ int history_load(struct agent *a, const struct history_row *row, struct change *
     snapshot_reader_done(&from);
     if (r == -ERR_NOT_FOUND)
         return err_set(e, ERR_STORE_CORRUPT,
-            what("change %.*s is not in the store", SHORT, ID_TEXT(&row->id)), NULL,
-            fix("restore the store from a backup"));
+            what("change %.*s is missing from the database", SHORT, ID_TEXT(&row->id)), NULL,
+            fix("restore the database from a backup"));
     return r;
 }
 

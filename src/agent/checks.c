@@ -8,10 +8,17 @@
 void checks_add(struct checks *l, const char *name, enum check_result result, const char *what_,
     const char *why_, const struct fix *fix_)
 {
-    struct check c = {.result = result};
+    struct err e;
+    err_set(&e, ERR_INTERNAL, what_, why_, fix_);
+    checks_add_err(l, name, result, &e);
+}
+
+void checks_add_err(
+    struct checks *l, const char *name, enum check_result result, const struct err *e)
+{
+    struct check c = {.result = result, .said = *e};
     snprintf(c.name, sizeof(c.name), "%s", name);
-    err_set(&c.said, ERR_INTERNAL, what_, why_, fix_);
-    c.said.code = ERR_OK; /* sentences only: a check is no error */
+    c.said.code = ERR_OK; /* a check is not an error */
     VEC_PUSH(l, c);
 }
 

@@ -3,6 +3,7 @@
 
 #include "api/method.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 bool compaction_concerns(const struct agent *a, const struct cluster_member *m)
 {
@@ -94,10 +95,13 @@ static enum hindrance hindrance_of(
 bool compaction_waits(const struct agent *a, struct err *ret)
 {
     static const char *const texts[][2] = {
-        [HINDERS_UNREADY] = {"has not agreed yet", "if that lasts, karctl doctor there says why"},
-        [HINDERS_SPLIT] = {"runs on two hosts, or on another ledger", "karctl node remove"},
-        [HINDERS_OLD] = {"runs a kard that cannot compact", "upgrade it"},
-        [HINDERS_AWAY] = {"is not reached", "start it, or if it is gone: karctl node remove"},
+        [HINDERS_UNREADY] = {"has not agreed yet",
+            "if this persists, run the checks on those nodes"},
+        [HINDERS_SPLIT] = {"runs on two hosts, or has a diverged ledger",
+            "remove those nodes from the cluster"},
+        [HINDERS_OLD] = {"runs a version without compaction", "upgrade kar on those nodes"},
+        [HINDERS_AWAY] = {"is unreachable",
+            "start those nodes, or remove them if they are permanently lost"},
     };
     enum hindrance worst = HINDERS_NOT;
     struct words names = {0};
@@ -113,10 +117,10 @@ bool compaction_waits(const struct agent *a, struct err *ret)
             words_add(&names, m->name);
     }
     if (worst)
-        err_set(ret, ERR_BUSY, what("collecting old history waits for %s", words_text(&names)),
-            why("every member has to agree, and %s %s", names.n > 1 ? "each of these" : "this one",
+        err_set(ret, ERR_BUSY, what("history compaction is waiting for %s", words_text(&names)),
+            why("every node must agree, and %s %s", names.n > 1 ? "each of these" : "that node",
                 texts[worst][0]),
-            fix("%s", texts[worst][1]));
+            offer(fix("%s", texts[worst][1]), action_list(KIND_NODE, NULL)));
     return worst != HINDERS_NOT;
 }
 
@@ -151,6 +155,5 @@ void compaction_checks(const struct agent *a, struct checks *l)
 {
     struct err e;
     if (reason_of(a, &e))
-        checks_add(l, "store: compaction", a->compaction->behind ? CHECK_FAIL : CHECK_WARN, e.what,
-            e.why, &e.fix);
+        checks_add_err(l, "store: compaction", a->compaction->behind ? CHECK_FAIL : CHECK_WARN, &e);
 }

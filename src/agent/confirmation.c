@@ -10,6 +10,7 @@
 #include "agent/members.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 void confirmations_make(struct agent *a)
 {
@@ -273,18 +274,24 @@ int confirmation_may_expire(const struct agent *a, const struct confirmation *x,
 {
     const char *why_;
     if (a->opt.restored && x->stored && !a->confirmations->caught_up)
-        why_ = "its store is restored from a backup, and the change may have been confirmed since";
+        why_ = "the node's database was restored from a backup, and the change may have been "
+               "confirmed since";
     else if (confirmation_place(x, "nodes", &a->identity.self) < 0 &&
              !confirmation_speaks_for_cluster(a))
-        why_ = "the change does not touch it, and it is not in sync with half of the cluster";
+        why_ = "the change does not affect that node, and the node is not in sync with half of the "
+               "cluster";
     else
         return 0;
     const char *id = ID_TEXT(&x->change);
-    return err_set(e, ERR_UNREACHABLE, what("%s does not roll change %.8s back yet", a->node, id),
-        why("%s", why_),
-        fix("reconnect the nodes, or decide here: karctl rollback %.8s, or karctl "
-            "confirm %.8s --force",
-            id, id));
+    return err_set(e, ERR_UNREACHABLE,
+        what("%s has postponed the rollback of change %.8s", a->node, id), why("%s", why_),
+        offer(fix("reconnect the nodes, or roll back or confirm the change on %s", a->node),
+            action_param(
+                action_call("roll-back-overdue", "change.confirm", "change", what("%.8s", id)),
+                "action", value_text("put-back")),
+            action_param(
+                action_call("confirm-overdue", "change.confirm", "change", what("%.8s", id)),
+                "force", value_bool(true))));
 }
 
 /* --- values ----------------------------------------------------------------------------------- */

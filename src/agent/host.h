@@ -1,7 +1,7 @@
-/* host.h: what the agent asks of the machine around it, beside its kernel's network.
+/* host.h: the agent's interface to its host, apart from the kernel's network state.
  *
- * An interface, so that hundreds of agents can live in one process: host_linux.c reads /proc and
- * the like, a simulation answers from a table. */
+ * host_linux.c reads /proc and similar sources. The simulation answers from a table, so that
+ * hundreds of agents can run in one process. */
 #ifndef KAR_AGENT_HOST_H
 #define KAR_AGENT_HOST_H
 
@@ -27,6 +27,9 @@ struct checks {
 /* what("…"), why("…"), fix("…") of err.h; NULL leaves a sentence empty. */
 void checks_add(struct checks *l, const char *name, enum check_result result, const char *what_,
     const char *why_, const struct fix *fix_);
+/* Keeps all members of `e` except its code. */
+void checks_add_err(
+    struct checks *l, const char *name, enum check_result result, const struct err *e);
 void checks_done(struct checks *l);
 
 enum { HOST_NAME_BYTES = 256 };

@@ -1,13 +1,13 @@
 /* named.c: see named.h. Reads the intent only. */
 #include "agent/named.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 static bool name_same(const struct kind_info *kind, const char *a, const char *b)
 {
@@ -24,13 +24,13 @@ static int node_cmp(const void *a, const void *b)
 {
     const struct object *x = *(const struct object *const *)a;
     const struct object *y = *(const struct object *const *)b;
-    return strcmp(x->nodes.names[0], y->nodes.names[0]);
+    return strverscmp(x->nodes.names[0], y->nodes.names[0]);
 }
 
-/* "n1/lan, n3/lan": the local objects of that name; ret_first: how the first one is named. Returns
- * how many there are. */
-static size_t local_names(const struct intent *in, const struct kind_info *kind, const char *name,
-    struct words *ret, char ret_first[OBJECT_TITLE])
+/* Lists the local objects of that name: "n1/lan, n3/lan". Returns the first; NULL: there is none.
+ */
+static const struct object *local_names(
+    const struct intent *in, const struct kind_info *kind, const char *name, struct words *ret)
 {
     const struct object *o;
     struct local l = {0};
@@ -39,33 +39,30 @@ static size_t local_names(const struct intent *in, const struct kind_info *kind,
             VEC_PUSH(&l, o);
     if (l.n)
         qsort(l.v, l.n, sizeof(*l.v), node_cmp);
-    for (size_t i = l.n; i-- > 0;)
-        snprintf(ret_first, OBJECT_TITLE, "%s/%s", l.v[i]->nodes.names[0], l.v[i]->name);
-    for (size_t i = 0; i < l.n; i++) {
-        char one[OBJECT_TITLE];
-        snprintf(one, sizeof(one), "%s/%s", l.v[i]->nodes.names[0], l.v[i]->name);
-        words_add(ret, one);
-    }
+    for (size_t i = 0; i < l.n; i++)
+        words_add(ret, what("%s/%s", l.v[i]->nodes.names[0], l.v[i]->name));
+    o = l.n ? l.v[0] : NULL;
     free(l.v);
-    return l.n;
+    return o;
 }
 
 /* What was asked for, for the words of a refusal. */
 struct asked {
     const struct agent *a;
     const struct kind_info *kind;
-    const char *name, *node, *verb;
+    const char *name, *node;
 };
 
 static int refuse_several(const struct asked *q, struct err *e)
 {
     struct words names = {{0}};
-    char first[OBJECT_TITLE] = "";
-    local_names(q->a->intent, q->kind, q->name, &names, first);
+    const struct object *first = local_names(q->a->intent, q->kind, q->name, &names);
     return err_set(e, ERR_NOT_FOUND,
-        what("several nodes have a %s %.64s of their own", q->kind->name, q->name),
-        why("there are %s", words_text(&names)),
-        fix("say which with --node, or: karctl %s %s %s", q->kind->name, q->verb, first));
+        what("%s %.64s exists on several nodes", q->kind->name, q->name),
+        why("the name matches %s", words_text(&names)),
+        offer(fix("specify the node, as in %s/%.64s", first ? first->nodes.names[0] : "NODE",
+                  q->name),
+            action_list(q->kind->kind, NULL)));
 }
 
 /* All interfaces share one name space: the object of another kind that has the name. */
@@ -80,21 +77,22 @@ static const struct object *namesake(const struct asked *q)
 
 static int refuse_missing(const struct asked *q, struct err *e)
 {
-    const struct intent *in = q->a->intent;
     struct words names = {{0}};
-    char first[OBJECT_TITLE] = "";
     const char *what_ = q->kind->kind == KIND_NIC
-                            ? what("nothing is set on %.64s of %s", q->name, q->node)
+                            ? what("%.64s on %s has no settings in kar", q->name, q->node)
                             : what("there is no %s %.64s%s%s", q->kind->name, q->name,
                                   q->node ? " on " : "", q->node ? q->node : "");
-    if (local_names(in, q->kind, q->name, &names, first))
-        return err_set(e, ERR_NOT_FOUND, what_, why("there is %s", words_text(&names)),
-            fix("if that is meant: karctl %s %s %s", q->kind->name, q->verb, first));
-    const struct object *other = namesake(q);
+    const struct object *other = local_names(q->a->intent, q->kind, q->name, &names);
+    if (other)
+        return err_set(e, ERR_NOT_FOUND, what_, why("the name matches only %s", words_text(&names)),
+            offer(fix("check the node: you may mean %s", TITLE_OF(other)), action_show(other)));
+    other = namesake(q);
     if (other)
         return err_set(e, ERR_NOT_FOUND, what_, why("%s has that name", TITLE_OF(other)),
-            fix("karctl %s %s %s", schema_kinds[other->kind].name, q->verb, NAME_OF(in, other)));
-    return err_set(e, ERR_NOT_FOUND, what_, NULL, fix("karctl %s list", q->kind->name));
+            offer(fix("check the kind: you may mean %s", TITLE_OF(other)), action_show(other)));
+    return err_set(e, ERR_NOT_FOUND, what_, NULL,
+        offer(fix("check the name"),
+            q->kind->kind == KIND_CLUSTER ? NULL : action_list(q->kind->kind, NULL)));
 }
 
 /* A node was named, and the object is not that node's alone: a change would be one of all. */
@@ -106,11 +104,11 @@ static int refuse_wide(const struct object *o, const char *node, struct err *e)
         buf_printf(&where, "%s%s", i ? ", " : "", o->nodes.names[i]);
     if (o->nodes.type != NODES_LIST)
         buf_printf(&where, "%s", o->nodes.type == NODES_ALL ? "all nodes" : o->nodes.selector);
-    int r = err_set(e, ERR_NOT_FOUND, what("%s has no %s %s of its own", node, kind, o->name),
-        why("%s %s stands on %s; a change of it is one everywhere", kind, o->name,
+    int r = err_set(e, ERR_NOT_FOUND, what("%s is not the only node of %s %s", node, kind, o->name),
+        why("%s %s is configured on %s, and a change applies to all of them", kind, o->name,
             buf_cstr(&where)),
-        fix("leave the node out to mean all of it; --nodes says where it shall stand, and a value "
-            "for %s alone is typed as %s=VALUE",
+        fix("omit the node to change the whole object; its list of nodes can be changed, and a "
+            "value for %s alone is written %s=VALUE",
             node, node));
     buf_done(&where);
     return r;
@@ -122,7 +120,7 @@ int named_find(const struct agent *a, const struct kind_info *kind, const char *
     const struct intent *in = a->intent;
     bool several = false, show = strcmp(verb, "show") == 0;
     const char *there = node || kind->kind != KIND_NIC ? node : a->node;
-    const struct asked q = {a, kind, name, there, verb};
+    const struct asked q = {a, kind, name, there};
     const struct object *o = intent_find(in, kind->kind, name, there, &several);
     if (!o && several && show)
         o = intent_find(in, kind->kind, name, a->node, NULL);
@@ -151,7 +149,7 @@ static int find_on(const struct agent *a, const struct kind_info *kind, const ch
             continue;
         there = intent_find(in, kind->kind, name, node->name, NULL);
         if (there && *ret && there != *ret)
-            return refuse_several(&(struct asked){a, kind, name, NULL, "set"}, e);
+            return refuse_several(&(struct asked){a, kind, name, NULL}, e);
         *ret = there ? there : *ret;
     }
     return 0;

@@ -48,7 +48,7 @@ void store_failed(int result, const struct err *e, struct err *ret)
     if (e)
         *ret = *e;
     else
-        err_set(ret, (enum err_code) - result, what("the store failed"), NULL, NULL);
+        err_set(ret, (enum err_code) - result, what("the database write failed"), NULL, NULL);
 }
 
 struct deferred_reply *deferred_reply_new(struct agent *a, const struct agent_sink *sink)
@@ -158,7 +158,8 @@ void deferred_reply_forget(struct deferred_reply *e)
 void deferred_replies_done(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("the agent stops"), NULL, fix("try again when it runs"));
+    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
+        fix("try again when kard is running"));
     for (size_t i = 0; i < a->deferred_replies->n;) {
         struct deferred_reply *x = a->deferred_replies->v[i];
         if (x->committing)

@@ -109,8 +109,9 @@ void helper_answered(struct agent *a, const char *json, size_t n)
         if (value_get(answer, "error"))
             err_from_value(value_get(answer, "error"), &e);
         else
-            err_set(&e, ERR_IO, what("the root helper gave no answer"),
-                why("it exited or timed out"), fix("journalctl -u 'kard-helper@*'"));
+            err_set(&e, ERR_IO, what("the root helper did not respond"),
+                why("kard-helper exited or timed out"),
+                fix("look for the cause in the log: journalctl -u 'kard-helper@*'"));
         finish(a, NULL, &e);
     }
     value_free(answer);

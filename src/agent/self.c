@@ -4,9 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/stream.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 enum { LOG_TEXT = 1024 };
 
@@ -45,8 +47,10 @@ int agent_founded(const struct agent *a, struct err *e)
 {
     if (a->founded)
         return 0;
-    return err_set(e, ERR_NO_CLUSTER, what("this node is in no cluster yet"), NULL,
-        fix("karctl init founds one"));
+    int r = err_set(e, ERR_NO_CLUSTER, what("this node is not in a cluster"), NULL,
+        offer(fix("create a cluster, or join one with a token"), member_action_init()));
+    err_detail(e, "no-cluster");
+    return r;
 }
 
 int agent_is_member(const struct agent *a, struct err *e)
@@ -54,14 +58,15 @@ int agent_is_member(const struct agent *a, struct err *e)
     int r = agent_founded(a, e);
     if (r == 0 && a->removed)
         r = err_set(e, ERR_DENIED, what("%s was removed from the cluster", a->node),
-            why("what it changes counts for nobody"),
-            fix("karctl leave, then karctl join with a new token"));
+            why("the other nodes reject its changes"),
+            offer(
+                fix("leave the cluster, then join again with a new token"), member_action_leave()));
     if (r == 0)
         r = agent_stream_alone(a, e);
     if (r == 0 && a->join.told)
         r = err_set(e, ERR_BUSY, what("%s has just joined", a->node),
-            why("it does not know all that the cluster knows yet"),
-            fix("try again in a moment; karctl node list shows who is reached"));
+            why("it has not received the cluster's whole configuration yet"),
+            offer(fix("try again in a moment"), action_list(KIND_NODE, NULL)));
     return r;
 }
 
@@ -70,7 +75,7 @@ int agent_node_known(const struct agent *a, const char *node, struct err *e)
     if (!node || intent_node(a->intent, node))
         return 0;
     int r = err_set(e, ERR_NODE_UNKNOWN, what("there is no node %.64s", node), NULL,
-        fix("karctl node list shows the nodes"));
+        offer(fix("check the name of the node"), action_list(KIND_NODE, NULL)));
     err_at(e, "/node");
     return r;
 }

@@ -1,14 +1,12 @@
 /* share.c: members that made more changes than one may bring, and being one. */
 #include "agent/share.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "agent/change_log.h"
+#include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/state.h"
-
-enum { FIX_BYTES = 128 };
 
 uint64_t agent_share(const struct agent *a)
 {
@@ -27,21 +25,19 @@ int agent_share_left(const struct agent *a, struct err *e)
     uint64_t bytes = history_bytes(a->history, &a->identity.self);
     if (bytes < agent_share(a))
         return 0;
-    return err_set(e, ERR_LIMIT,
-        what("%s has made all the changes that one node may make", a->node),
-        why("they are %llu KiB, and no other node takes more of it", kib(bytes)),
-        fix("make this change on another node; so that this one can make changes again: "
-            "there karctl node remove %s, here karctl leave, and join again with a new "
-            "token",
+    return err_set(e, ERR_LIMIT, what("%s has used up its storage quota", a->node),
+        why("its changes take %llu KiB, and the other nodes accept no more from it", kib(bytes)),
+        fix("make this change on another node; to reset the quota of %s, remove it on another "
+            "node, then leave the cluster here and join again",
             a->node));
 }
 
-/* What an operator does about it.  */
-static const char *fix_of(const struct cluster_member *m, char ret[FIX_BYTES])
+static struct fix fix_of(const struct cluster_member *m)
 {
-
-    snprintf(ret, FIX_BYTES, "karctl node remove %s", m->name);
-    return ret;
+    return *offer(fix("make changes on other nodes; to reset the quota of %s, remove the node and "
+                      "join it again",
+                      m->name),
+        action_list(KIND_NODE, NULL), member_action_remove(m->name));
 }
 
 struct value *agent_share_value(const struct agent *a, const struct cluster_member *m)
@@ -49,10 +45,13 @@ struct value *agent_share_value(const struct agent *a, const struct cluster_memb
     uint64_t bytes = history_bytes(a->history, &m->is.id);
     if (m->is.removed || bytes < agent_share(a))
         return NULL;
-    char text[FIX_BYTES];
+    struct fix f = fix_of(m);
     struct value *v = value_map();
     value_set_int(v, "bytes", (int64_t)bytes);
-    value_set_text(v, "fix", fix_of(m, text));
+    fix_to_value(&f, true, v);
+    const struct value *actions = value_get(v, "actions"); /* here `fix` is a bare command */
+    if (actions)
+        value_set_text(v, "fix", value_get_text(actions->v[actions->n - 1], "command"));
     return v;
 }
 
@@ -79,11 +78,12 @@ void agent_share_checks(const struct agent *a, struct checks *l)
         if (m->is.removed || bytes < share / 100 * SHARE_WARN_PERCENT)
             continue;
         bool used = bytes >= share;
-        char text[FIX_BYTES];
+        struct fix f = fix_of(m);
         checks_add(l, "cluster: share", used ? CHECK_FAIL : CHECK_WARN,
-            what("%s has made %llu KiB of changes", m->name, kib(bytes)),
-            used ? why("no more are taken of one node; those of the others are")
-                 : why("of one node no more than %llu KiB are taken", kib(share)),
-            fix("%s", fix_of(m, text)));
+            what("%s has written %llu KiB of changes", m->name, kib(bytes)),
+            used ? why("the node has used up its storage quota; changes from other nodes are still "
+                       "accepted")
+                 : why("the storage quota of each node is %llu KiB", kib(share)),
+            &f);
     }
 }

@@ -9,7 +9,7 @@
 static int damaged(struct err *e, const char *reason)
 {
     return err_set(e, ERR_STORE_CORRUPT, what("the snapshot cannot be read"), reason,
-        fix("restore the store from a backup, or leave and join again"));
+        fix("restore the database from a backup, or leave the cluster and join again"));
 }
 
 void snapshot_reader_done(struct snapshot_reader *r)
@@ -101,14 +101,14 @@ int snapshot_ledger(struct store *s, const struct checkpoint *k, struct ledger *
         struct slot kept;
         yield();
         if (stored_slot(s, k, k->pieces.v[i].slot, &kept, NULL) < 0)
-            return damaged(e, "a slot is missing");
+            return damaged(e, "a ledger entry is missing");
         ledger_restore_members(l, &kept);
         slot_done(&kept);
     }
     while (code == 0 && r.at < k->bytes) {
         code = record_read(&r, k->bytes, e);
         if (code == 0 && ledger_restore(l, r.record.p, r.record.n) < 0)
-            code = damaged(e, "a record of the ledger has another form");
+            code = damaged(e, "a ledger record is malformed");
     }
     ledger_resume(l, k->slot, &k->slot_hash, &k->proposer);
     snapshot_reader_done(&r);
@@ -125,7 +125,7 @@ int stored_slot_bytes(
     const struct piece *kept = checkpoint_slot(k, number);
     if (kept)
         return s->ops->get(s, STORE_SNAPSHOT, kept->hash.b, HASH_BYTES, ret, e);
-    return err_set(e, ERR_NOT_FOUND, what("the slot was collected"), NULL, NULL);
+    return err_set(e, ERR_NOT_FOUND, what("the ledger entry was compacted"), NULL, NULL);
 }
 
 int stored_slot(

@@ -8,9 +8,11 @@
 #include "agent/compaction.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/voter_incarnation.h"
+#include "agent/member_actions.h"
 #include "agent/members.h"
 #include "gossip/replica.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 /* Streams are limited (STREAMS_ORIGIN_MAX), and a member may be away for good. A node that has this
  * many takes the word of a majority. */
@@ -103,8 +105,8 @@ void agent_stream_returned(struct agent *a, const struct change *c)
 {
     if (!a->store_is_old)
         agent_log(a, LOG_WARN,
-            "the store is older than what other nodes have of this one: was a backup put back? "
-            "What was changed here since then comes back from them");
+            "the database is older than the other nodes' copy of this node's changes, probably "
+            "because it was restored from a backup; fetching the missing changes from them");
     if (!a->store_is_old)
         voter_incarnation_give_up(a);
     a->store_is_old = true;
@@ -158,17 +160,18 @@ int agent_stream_outdated(const struct agent *a, const struct change *c, struct 
         was_in_sync(a, 0))
         return 0;
     return err_set(e, ERR_STALE, what("%s may have been deleted elsewhere", TITLE_OF(op->object)),
-        why("%s has not been in sync since it started on an old store; if the object "
-            "was deleted, this edit becomes a conflict",
+        why("%s has not been in sync since it started with an old database; if the object was "
+            "deleted, this edit becomes a conflict",
             a->node),
-        fix("if the store is from a backup, run karctl conflicts once %s is in sync", a->node));
+        offer(fix("if the database is from a backup, check for conflicts once %s is in sync",
+                  a->node),
+            action_call(NULL, "conflicts.list", NULL, NULL)));
 }
 
 /* --- one key on two hosts --------------------------------------------------------------------- */
 
-static const char CLONED_WHY[] =
-    "its store was copied to another host, and both run: what is changed "
-    "there may be lost";
+static const char CLONED_WHY[] = "the node's database was copied to another host and both are "
+                                 "running, so changes made there may be lost";
 
 void agent_stream_forked(struct agent *a, const node_id *member)
 {
@@ -182,7 +185,8 @@ void agent_stream_forked(struct agent *a, const node_id *member)
     if (!m || m->cloned)
         return;
     m->cloned = true;
-    agent_log(a, LOG_ERROR, "%s runs on two hosts with one key: %s", m->name, CLONED_WHY);
+    agent_log(
+        a, LOG_ERROR, "%s is running on two hosts with the same key: %s", m->name, CLONED_WHY);
     watch_member(a, m->name, "cloned");
 }
 
@@ -191,10 +195,10 @@ int agent_stream_alone(const struct agent *a, struct err *e)
     const struct cluster_member *m = members_find(a->members, &a->identity.self);
     if (!m || !m->cloned || agent_is_only_acceptor(a))
         return 0;
-    return err_set(e, ERR_DENIED, what("%s runs on two hosts with one key", a->node),
+    return err_set(e, ERR_DENIED, what("%s is running on two hosts with the same key", a->node),
         why("%s", CLONED_WHY),
-        fix("on another node: karctl node remove %s; then here and on the copy: karctl leave, and "
-            "join again with a new token each",
+        fix("remove %s on another node; then leave the cluster on both hosts, and join each with a "
+            "new token",
             a->node));
 }
 
@@ -207,10 +211,14 @@ void agent_stream_check(const struct agent *a, struct checks *l)
         bool alone = ledger_term(a->ledger)->acceptors.n <= 1 &&
                      ledger_is_acceptor(a->ledger, &a->identity.cluster, &m->is.id);
         checks_add(l, "cluster: clones", CHECK_FAIL,
-            what("%s runs on two hosts with one key", m->name), why("%s", CLONED_WHY),
-            alone ? fix("stop kard on the copy, delete /var/lib/kard there, and join it anew")
-                  : fix("karctl node remove %s; then on both: karctl leave, and join again with a "
-                        "new token each",
-                        m->name));
+            what("%s is running on two hosts with the same key", m->name), why("%s", CLONED_WHY),
+            alone
+                ? fix("stop kard on the copy, delete /var/lib/kard there, and join it as a new "
+                      "node")
+                : offer(fix("remove %s; then leave the cluster on both hosts, and join each with a "
+                            "new token",
+                            m->name),
+                      action_list(KIND_NODE, NULL),
+                      ID_EQ(&m->is.id, &a->identity.self) ? NULL : member_action_remove(m->name)));
     }
 }

@@ -52,7 +52,8 @@ static void watch_tell(struct watch *w, struct value *event)
         return;
     struct err e;
     err_set(&e, ERR_LIMIT, what("this watch was read too slowly"),
-        why("events are waiting and no more fit"), fix("watch again, and list what was missed"));
+        why("the queue of events is full"),
+        fix("start a new watch, and list the objects to catch up"));
     watch_end(w, &e);
 }
 
@@ -95,7 +96,7 @@ struct agent_task *agent_watch(
     struct agent *a = ctx;
     if (a->watches->n >= AGENT_WATCHES_MAX) {
         struct err e;
-        err_set(&e, ERR_LIMIT, what("%d watch this agent already", AGENT_WATCHES_MAX), NULL,
+        err_set(&e, ERR_LIMIT, what("this agent already has %d watchers", AGENT_WATCHES_MAX), NULL,
             fix("end another watch first"));
         return sink_fail(sink, &e);
     }
@@ -121,7 +122,8 @@ void watch_forget(struct agent *a, struct watch *w)
 void watches_done(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("the agent stops"), NULL, fix("watch again when it runs"));
+    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
+        fix("watch again when kard is running"));
     a->watches->walking++;
     for (size_t i = 0; i < a->watches->n; i++)
         if (!a->watches->v[i]->over)

@@ -155,19 +155,19 @@ static void fail_silent(struct join *j)
     ip_format(&seed->ip, ip);
     j->state = JOIN_FAILED;
     if (j->forged > 0 && !j->heard) {
-        err_set(&j->why, ERR_SIGNATURE, what("who answers at %s is not the token's creator", ip),
-            why("it could not prove that it holds the creator's key; it was told nothing"),
+        err_set(&j->why, ERR_SIGNATURE,
+            what("the host at %s is not the node that created the token", ip),
+            why("the host could not prove that it has that node's key; no secret was sent to it"),
             fix("check that the address is a member of the cluster, then join again"));
         return;
     }
     err_set(&j->why, ERR_UNREACHABLE,
-        others
-            ? what("nobody answers at %s port %u and %zu other addresses", ip, seed->port, others)
-            : what("nobody answers at %s port %u", ip, seed->port),
-        j->heard ? why("the token's creator answered, and then no longer")
-                 : why("the token's creator is not reached, or no longer knows the token"),
-        fix("check that UDP port %u is open and that kard runs there, or make a new token: karctl "
-            "token create",
+        others ? what("no response from %s port %u and %zu other addresses", ip, seed->port, others)
+               : what("no response from %s port %u", ip, seed->port),
+        j->heard
+            ? why("the node that created the token stopped responding")
+            : why("the node that created the token is unreachable, or no longer has the token"),
+        fix("check that UDP port %u is open and that kard is running there, or create a new token",
             seed->port));
 }
 
@@ -180,21 +180,22 @@ static void fail_refused(struct join *j, const struct join_refusal *r)
         text[i] = r->text[i] >= 0x20 && r->text[i] != 0x7f ? (char)r->text[i] : ' ';
     j->state = JOIN_FAILED;
     err_set(&j->why, r->code,
-        j->opt.preview && r->code == ERR_LIMIT ? what("the cluster refuses the dry run")
-                                               : what("the cluster refuses this node"),
+        j->opt.preview && r->code == ERR_LIMIT ? what("the cluster rejected the dry run")
+                                               : what("the cluster rejected this node"),
         why("%s", text),
-        r->code == ERR_NAME_TAKEN
-            ? fix("join under another name: karctl join TOKEN --name NAME; if this host takes the "
-                  "place of %s, which is gone, then: karctl node replace %s",
-                  j->name, j->name)
-            : NULL);
+        r->code == ERR_NAME_TAKEN ? fix("join under another name; if this host replaces the lost "
+                                        "node %s, replace that node afterwards",
+                                        j->name)
+                                  : NULL);
+    if (r->code == ERR_NAME_TAKEN)
+        err_detail(&j->why, "join-name-taken");
 }
 
 static void fail_forged(struct join *j, const char *why_)
 {
     j->state = JOIN_FAILED;
-    err_set(&j->why, ERR_SIGNATURE, what("the admission is not to be trusted"), why_,
-        fix("compare the token with what karctl token create printed, and make a new one"));
+    err_set(&j->why, ERR_SIGNATURE, what("the admission cannot be trusted"), why_,
+        fix("compare the token with the original, or create a new one"));
 }
 
 /* The admission puts a node object with our key. */
@@ -219,15 +220,15 @@ static void judge(struct join *j, struct join_admission *taken)
     const struct change *c = taken->change;
     struct err e;
     if (!ID_EQ(&taken->cluster, &t->cluster))
-        fail_forged(j, why("the genesis key is not that of the token's cluster"));
+        fail_forged(j, why("the cluster's key does not match the token"));
     else if (!ID_EQ(&c->cluster, &t->cluster) || !ID_EQ(&c->origin, &t->creator))
-        fail_forged(j, why("it is not a change of the token's creator in the token's cluster"));
+        fail_forged(j, why("the admission was not issued by the token's node and cluster"));
     else if (change_verify(c, &j->creator, &e) < 0)
-        fail_forged(j, why("the creator's signature does not hold"));
+        fail_forged(j, why("the admission's signature is invalid"));
     else if (!admits_us(j, c))
-        fail_forged(j, why("it admits another node"));
+        fail_forged(j, why("the admission is for another node"));
     else if (taken->members_n == 0 || !ID_EQ(&taken->members[0].id, &t->creator))
-        fail_forged(j, why("its creator is not among the members"));
+        fail_forged(j, why("the node that created the token is not a member"));
     else {
         j->state = JOIN_ADMITTED;
         j->admission = *taken;
@@ -245,12 +246,13 @@ static void take_preview(struct join *j)
         j->state = JOIN_PREVIEWED;
     else if (r != -ERR_DENIED)
         err_set(&j->why, ERR_SYNTAX, what("the cluster's answer to the dry run cannot be read"),
-            why("it is malformed, or has a kind of object that this version does not know"),
+            why("the answer is malformed, or has a kind of object that this version does not "
+                "support"),
             fix("upgrade kar on this host to the cluster's version"));
     else if (refusal.code == ERR_SYNTAX)
         err_set(&j->why, ERR_KERNEL_LACKS,
-            what("the node that created the token does not support join --dry-run"),
-            why("it runs a version before 0.3; the token is still valid"),
+            what("the node that created the token does not support dry runs of a join"),
+            why("that node runs a version before 0.3; the token is still valid"),
             fix("upgrade that node, or create a token on an upgraded one"));
     else
         fail_refused(j, &refusal);
@@ -272,7 +274,7 @@ static void take_answer(struct join *j)
         fail_refused(j, &refusal);
         break;
     default:
-        fail_forged(j, why("it is malformed"));
+        fail_forged(j, why("the admission is malformed"));
     }
 }
 

@@ -172,7 +172,7 @@ static struct joiner *guest_add(struct joins *j, uint32_t join, const struct way
 static int request_take(struct joins *j, const struct sponsor_in *in, const struct way *w,
     time_ms now, struct outbox *out, struct gossip_actions *ret)
 {
-    static const char malformed[] = "its request is malformed";
+    static const char malformed[] = "the join request is malformed";
     struct join_request r;
     struct joiner *g = guest_add(j, in->join, w, now);
     if (join_plea_decode(in->plain, in->n, &r) < 0 ||

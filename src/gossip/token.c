@@ -18,10 +18,10 @@ static const struct {
     const char *name;
     size_t bytes;
 } token_parts[PARTS] = {
-    [PART_CREATOR] = {"the creator's id", ID_BYTES},
-    [PART_ID] = {"the token's id", TOKEN_ID_BYTES},
+    [PART_CREATOR] = {"the node ID", ID_BYTES},
+    [PART_ID] = {"the token ID", TOKEN_ID_BYTES},
     [PART_SECRET] = {"the secret", TOKEN_SECRET_BYTES},
-    [PART_CLUSTER] = {"the cluster's id", ID_BYTES},
+    [PART_CLUSTER] = {"the cluster ID", ID_BYTES},
 };
 
 static void token_check(const char *text, size_t n, char ret_hex[CHECK_HEX + 1])
@@ -68,8 +68,8 @@ void token_format(const struct token *t, struct buf *ret)
 
 static int token_bad(struct err *e, const char *why_)
 {
-    return err_set(e, ERR_SYNTAX, what("this is not a whole token"), why_,
-        fix("paste the line that karctl token create printed, all of it"));
+    return err_set(e, ERR_SYNTAX, what("the join token is incomplete or invalid"), why_,
+        fix("paste the whole token, exactly as it was printed"));
 }
 
 /* Five digits at most, no leading zero: one text for a port. */
@@ -113,9 +113,9 @@ static int seeds_parse(const char *p, size_t n, struct token *ret, struct err *e
         const char *comma = memchr(p, ',', n);
         size_t seed_n = comma ? (size_t)(comma - p) : n;
         if (ret->seeds_n == TOKEN_SEEDS_MAX)
-            return token_bad(e, why("it names more than %d addresses", TOKEN_SEEDS_MAX));
+            return token_bad(e, why("the token has more than %d addresses", TOKEN_SEEDS_MAX));
         if (!seed_parse(p, seed_n, &ret->seeds[ret->seeds_n]))
-            return token_bad(e, why("address %zu in it is none", ret->seeds_n + 1));
+            return token_bad(e, why("address %zu of the token is invalid", ret->seeds_n + 1));
         ret->seeds_n++;
         if (!comma)
             return 0;
@@ -132,7 +132,7 @@ static int part_parse(
     char hex[2 * TOKEN_SECRET_BYTES + 1];
     const char *at = *p;
     if ((size_t)(end - at) < 1 + n)
-        return token_bad(e, why("it ends within %s", token_parts[part].name));
+        return token_bad(e, why("the token ends in the middle of %s", token_parts[part].name));
     memcpy(hex, at + 1, n);
     hex[n] = 0;
     int r = at[0] == '-' ? hex_decode(hex, ret_bytes, token_parts[part].bytes) : -ERR_SYNTAX;
@@ -148,24 +148,25 @@ static int part_parse(
 static int frame_parse(const char *text, size_t *n, struct err *e)
 {
     if (*n >= TOKEN_TEXT_MAX)
-        return token_bad(e, why("it is longer than any token"));
+        return token_bad(e, why("the token is too long"));
     if (*n < 4 || memcmp(text, token_prefix, 4) != 0)
         return token_bad(e, why("a token begins with %s-", token_prefix));
     if (*n < PREFIX_N + 1 || memcmp(text, token_prefix, PREFIX_N) != 0 || text[PREFIX_N] != '-')
-        return err_set(e, ERR_SYNTAX, what("this version of kar does not know such a token"),
-            why("it begins with %.6s, this version reads %s-", *n < 6 ? "KARD" : text,
+        return err_set(e, ERR_SYNTAX,
+            what("this version of kar does not support the token's format"),
+            why("the token begins with %.6s, and this version requires %s-", *n < 6 ? "KARD" : text,
                 token_prefix),
             fix("install the version of kar that the cluster runs"));
     for (size_t i = 0; i < *n; i++)
         if (!isalnum((unsigned char)text[i]) && !strchr("-.,:_", text[i]))
-            return token_bad(e, why("character %zu does not belong into a token", i + 1));
+            return token_bad(e, why("character %zu is not allowed in a token", i + 1));
     if (*n < PREFIX_N + 1 + CHECK_HEX || text[*n - CHECK_HEX - 1] != '-')
-        return token_bad(e, why("its end is missing"));
+        return token_bad(e, why("the end of the token is missing"));
     char check[CHECK_HEX + 1];
     size_t body_n = *n - CHECK_HEX - 1;
     token_check(text, body_n, check);
     if (memcmp(check, text + body_n + 1, CHECK_HEX) != 0)
-        return token_bad(e, why("its check digits do not fit: something is missing or altered"));
+        return token_bad(e, why("the checksum does not match: the token is truncated or altered"));
     *n = body_n;
     return 0;
 }
@@ -198,11 +199,11 @@ int token_parse(const char *text, struct token *ret, struct err *e)
     for (size_t i = 0; i < PARTS && r == 0; i++)
         r = part_parse(&p, end, i, bytes[i], e);
     if (r == 0 && (p == end || *p != '-'))
-        r = token_bad(e, why("it names no address to join at"));
+        r = token_bad(e, why("the token has no address to connect to"));
     if (r == 0)
         r = seeds_parse(p + 1, (size_t)(end - p - 1), &t, e);
     if (r == 0 && !token_is_canonical(&t, text, n))
-        r = token_bad(e, why("it is not written as a token is"));
+        r = token_bad(e, why("the token is not in canonical form"));
     if (r == 0)
         *ret = t;
     crypto_wipe(&t, sizeof(t));

@@ -165,6 +165,13 @@ static bool has_op(const struct value *doc, const char *op)
     return its && strcmp(its, op) == 0;
 }
 
+/* An edit that sets nothing supersedes the concurrent edits of its object. */
+static bool keeps_current(const struct value *doc)
+{
+    return has_op(doc, "set") && !value_get(doc, "spec") && !value_get(doc, "nodes") &&
+           !value_get(doc, "to") && !value_get(doc, "take");
+}
+
 bool action_document_deletes(const struct value *doc)
 {
     return has_op(doc, "delete");
@@ -196,6 +203,8 @@ static bool add_document(const struct value *doc, struct buf *ret)
         return false;
     if (sets && value_get(doc, "take"))
         template = "karctl conflicts resolve {kind} [{node}/]{name} --take {take}";
+    else if (keeps_current(doc))
+        template = "karctl conflicts resolve {kind} [{node}/]{name}";
     else if (kind->kind == KIND_CLUSTER)
         template = "karctl {kind} {op}";
     else if (sets && value_get(doc, "to"))
@@ -219,6 +228,8 @@ static void label_document(const struct value *doc, struct buf *ret)
             only_settings ? "settings of " : "");
     else if (value_get(doc, "take"))
         expand("keep version {take} of ", doc, false, ret);
+    else if (keeps_current(doc))
+        buf_add_str(ret, "keep the current version of ");
     else if (value_get(doc, "to"))
         buf_add_str(ret, "rename ");
     else if (one)

@@ -15,7 +15,7 @@ try status
 check "no agent: exit" "$code" 4
 check "no agent: text" "$err" "error: kard is not running
   why: there is no socket $KARD_ROOT/run/kard/kard.sock
-  fix: systemctl start kard, or name another agent with --socket"
+  fix: run systemctl start kard, or give another socket with --socket"
 try version
 check "no agent: version is told all the same" "$code" 0
 
@@ -25,7 +25,7 @@ try switch create lan
 check "no cluster: exit" "$code" 5
 check_has "no cluster: fix" "$err" "karctl init"
 try status
-check_has "status without a cluster" "$out" "found one: karctl init"
+check_has "status without a cluster" "$out" "create one with karctl init"
 try init --cluster lab --node n1
 check "init: exit" "$code" 0
 check_has "init: the cluster" "$out" "cluster lab"
@@ -220,7 +220,7 @@ check "undo of a rename: the kernel" "$(ifname_of lan)$(ifname_of office)" lan
 EDITOR="sed -i s/lan/office/" try switch edit lan --yes
 check "edit: a name in the text" "$(ifname_of lan)$(ifname_of office)" office
 EDITOR="sed -i s/office/lan/" try switch edit office --yes
-mistake "a switch under the name of a port" 5 "karctl port show web1" switch show web1
+mistake "a switch under the name of a port" 5 "karctl port show n1/web1" switch show web1
 ip link set web1-gst up
 ip addr add 10.9.9.1/24 dev web1-gst
 ping -c 1 -W 1 10.9.9.2 >/dev/null # asks for an address, which the switch hears
@@ -276,7 +276,7 @@ check "switch delete: the uplink is free" "$(ip -j link show dev eth1 | gojq -r 
 kard_kill
 try switch list
 check "a dead agent: exit" "$code" 4
-check_has "a dead agent: text" "$err" "nobody listens on"
+check_has "a dead agent: text" "$err" "no process is listening on"
 kard_start
 try history -o name
 check "after a restart the history is there" "$code" 0

@@ -567,7 +567,7 @@ rejoin() { # sponsor
     local token answer
     if [ -n "$(members "$departed")" ] && ! answer=$(node "$departed" leave --yes 2>&1); then
         say "n$departed does not leave: $answer"
-        [[ $answer == *"is an end of"* ]] || return
+        [[ $answer == *"is an endpoint of"* ]] || return
         say "it is removed with its tunnel: $(node "$1" node remove "n$departed" --yes --force 2>&1)"
         removed=$departed
         return 1

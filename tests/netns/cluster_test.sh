@@ -212,7 +212,7 @@ on n3 leave >"$LAB_DIR/out" 2>&1
 code=$?
 check "n3 leaves ($(cat "$LAB_DIR/out"))" "$code" 0
 check "its network stays" "$(link_of n3 only3) $(link_of n3 lan)" "only3 lan"
-check_has "it is in no cluster" "$(on n3 status)" "in no cluster"
+check_has "it is in no cluster" "$(on n3 status)" "not in a cluster"
 nodes="n1 n2"
 everywhere "it is a member no more" 2 count N node
 only3_of() { on "$1" switch list -o json | gojq -r '.[] | select(.name == "only3").name'; }
@@ -237,7 +237,7 @@ everywhere "it is a member no more" 2 count N node
 on n2 leave >"$LAB_DIR/out" 2>&1
 code=$?
 check "it leaves for good ($(cat "$LAB_DIR/out"))" "$code" 0
-check_has "and is free" "$(on n2 status)" "in no cluster"
+check_has "and is free" "$(on n2 status)" "not in a cluster"
 
 # --- everybody restarts at once ------------------------------------------------------------------
 for n in $nodes; do node_kill "$n"; done

@@ -36,7 +36,7 @@ old=$(node 1 history -o json | gojq -r '.[-1].change')
 
 node_kill 2 2>/dev/null
 node 1 cluster set --history-days 30 --no-wait >/dev/null
-until_none 60 "doctor names the member that is away" lacks "old history waits for n2" node 1 doctor
+until_none 60 "doctor names the member that is away" lacks "compaction is waiting for n2" node 1 doctor
 node_kill 1 2>/dev/null
 up 2
 # Its commits: the pieces, the checkpoint, the changes deleted; then the file is replaced.
@@ -54,8 +54,8 @@ for i in 1 2; do
     check "its objects stay" "$(switches $i)" "$wanted"
 done
 check "no link was made anew" "$(links)" "$running"
-check_has "status says so" "$(node 1 status)" "1500 old changes are collected"
-check_has "and so does undo" "$(node 1 undo "$old" --yes 2>&1)" "was collected"
+check_has "status says so" "$(node 1 status)" "1500 old changes are compacted"
+check_has "and so does undo" "$(node 1 undo "$old" --yes 2>&1)" "was compacted"
 check_has "young changes stay in the history" "$(node 1 history)" young
 
 node_kill 2 2>/dev/null

@@ -35,7 +35,7 @@ node 1 node rename n2 n2 >/dev/null
 check "the plan of a rename that changes nothing" $? 0
 
 # --- kept, prolonged, put back ----------------------------------------------------------------------
-check_has "it waits" "$(node 1 switch create lan --node all --confirm 1h)" "to keep it: karctl confirm"
+check_has "it waits" "$(node 1 switch create lan --node all --confirm 1h)" "to confirm: karctl confirm"
 check_has "status elsewhere" "$(node 2 status)" "unless it is confirmed"
 check "prolonged" "$(node 2 confirm --extend 1h -o json | gojq .confirm.total_ms)" 7200000
 check_has "kept" "$(node 2 confirm)" "was confirmed by $(id -un) on n2"

@@ -43,7 +43,7 @@ plan=$(node 2 join "$token" --name n2 --dry-run -o json)
 check "it succeeds" $? 0
 text=$(node 2 join "$token" --name n2 --dry-run)
 check "nothing changed, here or there" "$(host && cluster)" "$before"
-check_has "this host is in no cluster" "$(node 2 status 2>&1)" "no cluster"
+check_has "this host is in no cluster" "$(node 2 status 2>&1)" "not in a cluster"
 check "the objects of this host" "$(gojq -r '[.docs[].name] | sort | join(" ")' <<<"$plan")" "blue br far lan taken"
 check "the risks" "$(gojq -r '[.risks[] | "\(.node) \(.type) \(.interface)"] | join(", ")' <<<"$plan")" \
     "n2 management eth0, n2 cluster eth0"
@@ -53,7 +53,7 @@ check_has "a missing uplink is named" "$text" "switch far would not become activ
 check_has "so is a name that the host uses" "$text" "switch taken would not become active"
 check_none "nothing of other hosts is shown" found -E 'private|10\.77\.|198\.51\.100\.1\b|"n1"|net\.yaml' <<<"$plan"
 check_has "the sponsor logs it" "$(<"$LAB_DIR/n1.log")" "a dry run of joining as n2, from 192.0.2.2"
-check_has "a name in use is refused" "$(node 2 join "$token" --name n1 --dry-run 2>&1)" "there is a node n1 already"
+check_has "a name in use is refused" "$(node 2 join "$token" --name n1 --dry-run 2>&1)" "node n1 already exists"
 
 spare=$(node 1 token create -o name)
 for _ in {1..32}; do must 2 join "$spare" --dry-run; done
@@ -75,7 +75,7 @@ planned=$(gojq -r '.nodes[0].operations[] | select(.op == "link-create") | .text
 made() { comm -13 <(echo "$had") <(links) | xargs; }
 until_none 60 "the planned links appear" lacks "$planned" made
 check "and no others" "$(made)" "$planned"
-check_has "a used token shows nothing" "$(must 2 leave && node 2 join "$token" --dry-run 2>&1)" "the token is used up"
+check_has "a used token shows nothing" "$(must 2 leave && node 2 join "$token" --dry-run 2>&1)" "the token has already been used"
 
 nodes_stop
 check_none "no faults in the logs" nodes_log_faults

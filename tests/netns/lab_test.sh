@@ -164,7 +164,7 @@ check "both are listed" "$(lab list | sed 's/:.*//' | tr '\n' ' ')" "one two "
 export KAR_LAB=two
 on leaf1 status >/dev/null
 check "each kard is alone" $? 0
-check_has "and in no cluster" "$(on leaf1 status)" "in no cluster"
+check_has "and in no cluster" "$(on leaf1 status)" "not in a cluster"
 pings leaf1 10.1.11.0
 check "a cable between leaf and spine" $? 0
 check "MACs of another plan" "$(lab exec leaf1 cat /sys/class/net/eth2/address)" 02:4b:01:00:03:02

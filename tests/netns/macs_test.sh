@@ -122,14 +122,14 @@ check_has "as a table" "$(node 1 switch show own)" "52:54:00:00:00:05"
 check_has "what it shows can be applied" "$(node 1 switch show lan -o yaml | node 1 plan -f -)" "nothing to change"
 
 # --- why -------------------------------------------------------------------------------------------
-until_none 30 "the new tunnels are probed" lacks "nothing is broken" node 1 why web1
+until_none 30 "the new tunnels are probed" lacks "this path is healthy" node 1 why web1
 ask 1 why 52:54:00:00:00:02
-check "the way to a MAC address, from another node" "$code: $(head -n 1 <<<"$out")" "0: 52:54:00:00:00:02: behind port web1, on n2"
+check "the way to a MAC address, from another node" "$code: $(head -n 1 <<<"$out")" "0: 52:54:00:00:00:02: learned on port web1, on n2"
 check "from its port to the wire, from there to the switch here" \
     "$(awk 'NR > 1 && NR < 9 {print $2, $3, $4}' <<<"$out" | paste -sd,)" \
     "n2 port web1,n2 switch red,n2 overlay red,n2 nic eth1,n1 nic eth1,n1 overlay red,n1 switch red"
-check_has "with what the tables know" "$out" "knows it behind n2"
-check_has "and that nothing is broken" "$out" "nothing is broken"
+check_has "with what the tables know" "$out" "forwards to n2"
+check_has "and that nothing is broken" "$out" "this path is healthy"
 check_none "it fits in 80 columns" awk 'length > 80' <<<"$out"
 for what in web1 shop n2/web1 5254.0000.0002; do
     check "the same by $what" "$(node 3 why $what -o json | gojq -r '"\(.node) \(.mac)"')" "n2 52:54:00:00:00:02"
@@ -141,24 +141,24 @@ check "an address of a host" "$code: $(head -n 1 <<<"$out" | sed 's/ (.*)//')" "
 ip addr add 10.8.0.254/24 dev eth2
 ping -c 1 -W 5 10.8.0.1 >/dev/null
 ask 1 why "$(ip -j link show eth2 | gojq -r '.[0].address')"
-check "a machine outside the cluster" "$code: $(head -n 1 <<<"$out" | cut -d' ' -f 2-)" "0: on no node of the cluster, but these know it"
+check "a machine outside the cluster" "$code: $(head -n 1 <<<"$out" | cut -d' ' -f 2-)" "0: not on any node of the cluster, but these nodes have learned it"
 check "what each host has of its own is not one thing" \
     "$(node 2 why eth0 -o json | gojq -r '.node, (.also_on | sort[])' | paste -sd' ')" "n2 n1 n3"
-check_has "an uplink's network is not probed, and why says so" "$(node 1 why cache)" "nic eth2 on n3: the network behind it"
-check_none "and does not call it whole" found "nothing is broken" <<<"$(node 1 why cache)"
+check_has "an uplink's network is not probed, and why says so" "$(node 1 why cache)" "nic eth2 on n3: the network beyond it"
+check_none "and does not call it whole" found "this path is healthy" <<<"$(node 1 why cache)"
 ask 1 why 10.9.0.2
-check "a guest's address that no host knows" "$code: $(head -n 1 <<<"$out")" "0: 10.9.0.2 (52:54:00:00:00:02): a guest behind port web1, on n2"
+check "a guest's address that no host knows" "$code: $(head -n 1 <<<"$out")" "0: 10.9.0.2 (52:54:00:00:00:02): a guest on port web1, on n2"
 ip -n g-web1 addr add fd00:9::2/64 dev eth0 nodad
 check "its IPv6 address" "$(node 2 why fd00:9::2 -o json | gojq -r '"\(.node) \(.mac)"')" "n2 52:54:00:00:00:02"
-check "a guest in a VLAN of a switch without uplink" "$(node 1 why 10.7.0.5 -o json | gojq -r .found)" "a guest behind port far"
+check "a guest in a VLAN of a switch without uplink" "$(node 1 why 10.7.0.5 -o json | gojq -r .found)" "a guest on port far"
 ask 1 why 10.9.0.99
 check "an address that nobody has" "$code" 5
-check_has "what was looked at" "$err" "guests and neighbour tables"
+check_has "what was looked at" "$err" "guests and neighbor tables"
 ip -n n3 addr add 10.9.0.33/24 dev red
 nsenter --net=/run/netns/n3 ping -c 1 -W 5 10.9.0.2 >/dev/null
 check "one that a host has spoken with" "$(node 1 why 10.9.0.2 -o json | gojq -r '"\(.node) \(.mac)"')" "n2 52:54:00:00:00:02"
 ask 2 why nobody
-check "an unknown name" "$code: $(head -n 1 <<<"$err")" "5: error: nobody knows nobody"
+check "an unknown name" "$code: $(head -n 1 <<<"$err")" "5: error: nobody was not found"
 
 # --- where it breaks -------------------------------------------------------------------------------
 check "a healthy lab's doctor has no warning, except of the machine that runs it" \
@@ -168,7 +168,7 @@ ip link set eth1-2 down
 becomes "a cut cable is found, not only the tunnel above it" "n2 nic eth1" broken 1 web1
 ask 1 why web1
 check "then it ends with 1" "$code" 1
-check_has "it says where" "$out" "it breaks at nic eth1 on n2"
+check_has "it says where" "$out" "the path breaks at nic eth1 on n2"
 check_has "and how to mend it" "$out" "fix: "
 ip link set eth1-2 up
 becomes "it is whole again" nowhere broken 1 web1
@@ -191,7 +191,7 @@ for _ in 1 2 3 4 5 6; do # its kernel announces the new address to all, some tim
     sleep 0.5
 done
 check "two guests with one MAC address" "$code" 1
-check_has "are named" "$out" "is also behind a port of"
+check_has "are named" "$out" "is also in use on a port of"
 
 in_guest db1 ip link set eth0 address 52:54:00:00:00:01
 in_guest web1 ping -c 1 -W 1 10.9.0.77
@@ -207,12 +207,12 @@ becomes "it is the cause for a guest elsewhere on its overlay" "n2 is unreachabl
 check "and once in status" "$(cause status)" "n2 is unreachable"
 check_has "which marks it" "$(node 1 status | grep '^ n2')" "at fault"
 check_has "doctor names it too" "$(node 1 doctor)" "n2 is unreachable"
-check "also for who was heard there" "$(node 3 why 52:54:00:00:00:02 -o json | gojq -r '"\(.node): \(.found)"')" "n2: behind a port"
+check "also for who was heard there" "$(node 3 why 52:54:00:00:00:02 -o json | gojq -r '"\(.node): \(.found)"')" "n2: learned on a port"
 ask 1 switch macs
 check "tables without it" "$code" 0
 check_has "name it" "$err" "without n2"
 check "in JSON, too" "$(node 1 switch macs -o json | gojq -r '.silent[].node')" n2
-check_has "show says that it is not known" "$(node 1 switch show own)" "what it has now is not known"
+check_has "show says that it is not known" "$(node 1 switch show own)" "its live state is unknown"
 ask 1 why nobody
 check_has "who did not answer is named" "$err" "n2"
 node_start 2

@@ -70,7 +70,7 @@ check_has "all of it" "$text" "Change the MTU of lan from "
 check_has "n2 goes on" "$(said 2 node resume)" "exit 0"
 check "what waited is there at once" "$(link_mtu n2 red)" 1500
 check "what was done by hand is repaired" "$(link_mtu n2 lan)" 1500
-check_has "nothing is paused any more" "$(said 2 node resume)" "it is not paused"
+check_has "nothing is paused any more" "$(said 2 node resume)" "the node is not paused"
 
 node 1 node pause n2 --for 4s >/dev/null
 ip -n n2 link set lan mtu 1400
@@ -78,7 +78,7 @@ sleep 1
 check "a short pause" "$(link_mtu n2 lan)" 1400
 until_is "ends by itself" 1500 link_mtu n2 lan
 check "and no node says otherwise" "$(node 1 status -o json | gojq -c '[.nodes[].paused]')" "[null,null]"
-until_is "the node itself says so, too" "the pause of n2 is over" \
+until_is "the node itself says so, too" "pause of node n2 expired" \
     sh -c '"$KARCTL" --socket "$0" history --limit 1 -o json | gojq -r ".[0].message"' "$LAB_DIR/n1/run/kard/kard.sock"
 check "and its object no longer tells of it" "$(node 1 node show n2 -o json | gojq .spec.paused_until)" null
 

@@ -158,7 +158,7 @@ check_said() { # role, point
         ;;
     "other "*)
         check "$row: karctl ends well, what waits is no failure ($said)" "$code" 0
-        check_has "$row: what happened" "$said" "n3 ! waiting: n3 does not answer"
+        check_has "$row: what happened" "$said" "n3 ! waiting: n3 does not respond"
         check_has "$row: what will" "$said" "the node applies the change when it returns"
         ;;
     "ledger "*)

@@ -200,7 +200,7 @@ scenario_edit_during_removal() {
     nodes_acceptors 3
     split 2 3
     node 1 node remove n3 --yes >/dev/null 2>&1
-    check_has "the removal is pending" "$(node 1 history)" "n3 is removed"
+    check_has "the removal is pending" "$(node 1 history)" "n3 removed"
     must 1 node label n3 rack=r7
     heal 2 3
     for i in 1 2; do

@@ -46,12 +46,12 @@ until_is "the tunnel stands" 1450 link_mtu n2 blue
 
 # --- the host is gone, a new one comes ------------------------------------------------------------
 text=$(said 3 join "$(token)" --name n2)
-check_has "its name is taken" "$text" "there is a node n2 already"
-check_has "and what to do is said" "$text" "karctl node replace n2"
+check_has "its name is taken" "$text" "node n2 already exists"
+check_has "and what to do is said" "$text" "karctl node replace OLD"
 node 3 join "$(token)" --name spare >/dev/null || exit 1
 node 1 switch create own --node spare >/dev/null
 text=$(said 3 node replace n2)
-check_has "who is alive is not replaced" "$text" "n2 is alive"
+check_has "who is alive is not replaced" "$text" "n2 is still running"
 check_has "and nothing happens" "$text" "exit 3"
 node_kill 2
 for link in $(ip -n n2 -j link | gojq -r '.[].ifname'); do ip -n n2 link set "$link" down; done
@@ -61,7 +61,7 @@ text=$(said 3 node replace n2 --dry-run)
 check_has "the plan has the old node" "$text" "- node n2"
 check_has "and the new name" "$text" "name: spare"
 check_has "and what is made here" "$text" "Create switch local"
-check_has "it warns" "$text" "they are on two hosts"
+check_has "it warns" "$text" "both hosts will use these addresses"
 check_none "and nothing has happened" ifname_of local -n n3
 check_has "another node says the same" "$(said 1 node replace n2 spare --dry-run)" "Create switch local"
 text=$(said 3 node replace n2)
@@ -78,7 +78,7 @@ check "the tunnel stands again" "$(link_mtu n3 blue)" 1450
 until_is "at the other end, too" 1450 link_mtu n1 blue
 until_is "there are two nodes" "n1 n2" sh -c '"$KARCTL" --socket "$0" node list -o json | gojq -r "[.[].name] | join(\" \")"' \
     "$LAB_DIR/n1/run/kard/kard.sock"
-check "n2 is alive" "$(member n2)" alive
+check "n2 is still running" "$(member n2)" alive
 until_is "and all is well" 0 sh -c '"$KARCTL" --socket "$0" status >/dev/null; echo $?' "$LAB_DIR/n1/run/kard/kard.sock"
 check "nothing is left over" "$(node 1 conflicts)" "no conflicts"
 

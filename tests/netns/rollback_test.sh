@@ -165,7 +165,7 @@ scenario_members_lost() {
     cut_begins laptop 192.0.2.2 route create astray --node n2 --to 192.0.2.0/25 --via 192.0.2.199
     until_none 90 "reached again" unreached laptop 192.0.2.2
     until_none 120 "n1 shows it" status_lacks 1 "cut the node off from the other nodes"
-    check_has "and retries it" "$(node 1 node retry n2)" "n2 applies these again"
+    check_has "and retries it" "$(node 1 node retry n2)" "n2 is reapplying"
     until_none 60 "on n2" still_reached laptop 192.0.2.2
 }
 

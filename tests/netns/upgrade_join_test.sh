@@ -16,7 +16,7 @@ token=$(node 1 token create -o name)
 
 out=$(node 2 join "$token" --dry-run 2>&1)
 check "the dry run fails" $? 1
-check_has "and says why" "$out" "does not support join --dry-run"
+check_has "and says why" "$out" "does not support dry runs"
 check "the token is unused" "$(node 1 token list -o json | gojq -r '.[0].state')" open
 check "nobody was admitted" "$(node 1 node list -o name | xargs)" n1
 node 2 join "$token" >/dev/null 2>&1 </dev/null

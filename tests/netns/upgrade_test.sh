@@ -54,7 +54,7 @@ three_more
 restart 1 "$old_kard" # the way back is open as long as one node is old
 three_more
 restart 1 "$new_kard"
-until_none 60 "doctor names the old node" lacks "kard is old or was not heard on n3" node 1 doctor
+until_none 60 "doctor names the old node" lacks "kard is outdated or unreachable on n3" node 1 doctor
 restart 3 "$new_kard"
 nodes_acceptors 3
 check "all three decide once all are new" $? 0
@@ -81,7 +81,7 @@ node 2 switch create last --node all --yes --no-wait >/dev/null 2>&1
 echo last >>"$LAB_DIR/acknowledged"
 until_none 60 "the founder dies with its vote" lacks "vote-stored: dies here" cat "$LAB_DIR/n1.log"
 node_kill 1 2>/dev/null
-until_none 60 "status says why nothing is granted" lacks "2 of the 3 nodes that decide are needed" node 2 status
+until_none 60 "status says why nothing is granted" lacks "the quorum is 2 of the 3 voting nodes" node 2 status
 KARD=$new_kard node_start 3
 node_ready 3
 until_none 60 "the other two grant it" missing_on 3

@@ -20,7 +20,7 @@ static const struct {
     [CLAIMS] = {"claims are lost, and nothing is read back", "history_days", "has changed"},
     [UNREAD] = {"ranks are lost, so nothing is collected", "history", "all_is_collected"},
     [GULLIBLE] = {"any snapshot is taken", "liar", "!collected"},
-    [UNCHECKED] = {"any piece is taken", "newcomer", "another hash"},
+    [UNCHECKED] = {"any piece is taken", "newcomer", "wrong hash"},
 };
 
 #define WRAP(type, name, parameters) \

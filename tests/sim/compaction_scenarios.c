@@ -102,8 +102,8 @@ static void history(struct cluster *c, struct cnode *n)
     change_id gone = change(n, LAN("lan", 301)), kept = change(n, LAN("lan", 302));
     claim(n, 5000);
     collect(n);
-    EXPECT(c, answers(n, "history.show", what("{'change':'%s'}", ID_TEXT(&gone)), "was collected"));
-    EXPECT(c, answers(n, "change.undo", what("{'change':'%s'}", ID_TEXT(&kept)), "was collected"));
+    EXPECT(c, answers(n, "history.show", what("{'change':'%s'}", ID_TEXT(&gone)), "was compacted"));
+    EXPECT(c, answers(n, "change.undo", what("{'change':'%s'}", ID_TEXT(&kept)), "was compacted"));
     EXPECT(c, answers(n, "history.list", "{}", "\"changes\":[]"));
     EXPECT(c, answers(n, "status", "{}", "\"collected\""));
     cnode_restart(n);
@@ -137,7 +137,7 @@ static void wrong_clocks(struct cluster *c, struct cnode *n)
                               : n + 1;
     for (unsigned i = 0; i < c->net.n; i++)
         n[i].wall_off = &n[i] == right ? 0 : 100LL * DAY_MS;
-    AWAIT(c, ROUND_MS, answers(right, "doctor", "{}", "younger than history_days"));
+    AWAIT(c, ROUND_MS, answers(right, "doctor", "{}", "newer than history_days"));
     EXPECT(c, !collected(&n[0]) && !collected(&n[1]));
 }
 
@@ -162,7 +162,7 @@ static void member_away(struct cluster *c, struct cnode *n)
     cnode_crash(&n[3]);
     change(n, DELETE("lan"));
     grow_old(c);
-    AWAIT(c, ROUND_MS, answers(&n[1], "doctor", "{}", "old history waits for n4"));
+    AWAIT(c, ROUND_MS, answers(&n[1], "doctor", "{}", "compaction is waiting for n4"));
     world_run(c, 10000);
     EXPECT(c, !collected(&n[0]) && !collected(&n[1]) && !collected(&n[2]));
     life_remove(n, &n[3]);
@@ -179,7 +179,7 @@ static void member_unable(struct cluster *c, struct cnode *n)
     n[2].t.agent->compaction->ops_min = UINT64_MAX;
     world_run(c, 3000);
     grow_old(c);
-    AWAIT(c, ROUND_MS, answers(n, "doctor", "{}", "cannot compact"));
+    AWAIT(c, ROUND_MS, answers(n, "doctor", "{}", "without compaction"));
     EXPECT(c, !collected(n));
     unable_node = NULL;
     cnode_restart(&n[2]);
@@ -391,7 +391,7 @@ static void newcomer(struct cluster *c, struct cnode *n)
     for (int i = 0; i < 3; i++)
         piece_write(&n[i], &hash, good.p, good.n);
     struct cnode *x = join_begin(&n[1], &k);
-    AWAIT(c, ROUND_MS, answers(x, "doctor", "{}", "another hash") && records(x, STORE_SNAPSHOT));
+    AWAIT(c, ROUND_MS, answers(x, "doctor", "{}", "wrong hash") && records(x, STORE_SNAPSHOT));
     EXPECT(c, answers(x, "status", "{}", "\"unit\":\"bytes\"") && !collected(x));
     ccall_end(&k);
     cnode_crash(x);
@@ -487,7 +487,7 @@ static void liar(struct cluster *c, struct cnode *n)
         lie(&n[i], "");
         cnode_restart(&n[!i]);
         world_run(c, 20000);
-        EXPECT(c, !collected(&n[!i]) && answers(&n[!i], "doctor", "{}", "is not taken"));
+        EXPECT(c, !collected(&n[!i]) && answers(&n[!i], "doctor", "{}", "is not accepted"));
         cnode_restart(&n[i]);
     }
     world_rest(c);

@@ -58,7 +58,7 @@ static void founder_dies_leaving(struct cluster *c, struct cnode *n)
 static void hand_over_unheard(struct cluster *c, struct cnode *n)
 {
     world_split(c, 1);
-    EXPECT(c, answers(&n[0], "cluster.leave", "{}", "has not handed that over"));
+    EXPECT(c, answers(&n[0], "cluster.leave", "{}", "has not handed that role over"));
     cnode_restart(&n[0]);
     net_heal(&c->net);
     world_run(c, 10000);
@@ -83,7 +83,7 @@ static void named_unawares(struct cluster *c, struct cnode *n)
     world_split(c, 1);
     for (unsigned i = 1; i < 3; i++) {
         EXPECT(c, !agent_is_acceptor(n[i].t.agent));
-        EXPECT(c, answers(&n[i], "cluster.leave", "{}", "may have been chosen"));
+        EXPECT(c, answers(&n[i], "cluster.leave", "{}", "may have been appointed"));
     }
     EXPECT(c, quorum_acceptors(n[0].t.agent).n == 3);
     net_heal(&c->net);
@@ -156,7 +156,7 @@ static void splits(struct cluster *c, struct cnode *n)
     EXPECT(c, !claim_is_held(&n[alone], 100));
     for (unsigned i = 0; i < 3; i++) {
         EXPECT(c, !claim_is_held(&n[i], 101));
-        EXPECT(c, answers(&n[i], "status", "{}", "2 of the 3 nodes that decide are needed"));
+        EXPECT(c, answers(&n[i], "status", "{}", "the quorum is 2 of the 3 voting nodes"));
     }
     net_heal(&c->net);
     AWAIT(c, 15000, claim_is_held(&n[alone], 101));
@@ -324,10 +324,11 @@ static void lost_majority(struct cluster *c, struct cnode *n)
     const char *all = "{'name':'n1','also':['n2','n3'],'lost':true,'force':true}";
     claim_ask(by, 101);
     world_run(c, 30000);
-    EXPECT(c, answers(by, "node.remove", all, "are not lost"));
+    EXPECT(c, answers(by, "node.remove", all, "quorum is not lost"));
     world_run(c, 45000);
-    EXPECT(c, answers(by, "node.remove", "{'name':'n1','lost':true}", "two clusters"));
-    EXPECT(c, answers(by, "node.remove", "{'name':'n1','lost':true,'force':true}", "not named"));
+    EXPECT(c, answers(by, "node.remove", "{'name':'n1','lost':true}", "split brain"));
+    EXPECT(c, answers(by, "node.remove", "{'name':'n1','lost':true,'force':true}",
+                  "is not being removed"));
     EXPECT(c, answers(by, "node.remove", all, "result"));
     AWAIT(c, GRANT_MS, claim_is_held(by, 101));
     c->slept_ms += 7 * 24 * 3600 * 1000;
@@ -343,12 +344,12 @@ static void lost_founder(struct cluster *c, struct cnode *n)
     cnode_crash(&n[0]);
     n[0].member = false;
     world_run(c, 70000);
-    EXPECT(c, answers(&n[1], "status", "{}", "with a third node"));
-    EXPECT(c, answers(&n[1], "node.remove", "{'name':'n1'}", "--lost"));
+    EXPECT(c, answers(&n[1], "status", "{}", "a cluster of three nodes"));
+    EXPECT(c, answers(&n[1], "node.remove", "{'name':'n1'}", "without the quorum"));
     EXPECT(c, answers(&n[1], "node.remove", "{'name':'n1','lost':true,'force':true}", "result"));
     claim(&n[1], 100);
     cnode_restart(&n[0]);
-    AWAIT(c, 30000, answers(&n[0], "status", "{}", "this node was given up"));
+    AWAIT(c, 30000, answers(&n[0], "status", "{}", "this node was removed as lost"));
     cnode_crash(&n[0]);
 }
 
@@ -367,7 +368,7 @@ static void lost_by_mistake(struct cluster *c, struct cnode *n)
     net_heal(&c->net);
     world_run(c, 30000);
     EXPECT(c, members_count(spare->t.agent->members) == 4);
-    EXPECT(c, answers(spare, "doctor", "{}", "the ledger here is not that of n1"));
+    EXPECT(c, answers(spare, "doctor", "{}", "ledger differs from that of n1"));
     claim(x, 100);
     claim(y, 101);
     cnode_crash(&n[0]);
@@ -380,7 +381,7 @@ static void old_member(struct cluster *c, struct cnode *n)
     old_nodes = 4;
     cnode_restart(&n[2]);
     world_run(c, 15000);
-    EXPECT(c, answers(&n[0], "doctor", "{}", "kard is old or was not heard on n3"));
+    EXPECT(c, answers(&n[0], "doctor", "{}", "kard is outdated or unreachable on n3"));
     EXPECT(c, answers(&n[0], "cluster.leave", "{}", "no other node can take that over"));
     cnode_crash(&n[2]);
     world_join(c, &n[0]);
@@ -427,8 +428,8 @@ static void edits_wait(struct cluster *c, struct cnode *n)
     world_run(c, 10000);
     life_apply(&n[1], "{'op':'set','kind':'switch','name':'lan','nodes':'all'}");
     EXPECT(c, answers(&n[1], "node.remove", "{'name':'n3'}", "pending"));
-    EXPECT(c, answers(&n[1], "status", "{}", "an edit of it waits"));
-    EXPECT(c, answers(&n[1], "status", "{}", "it is locked out when they have agreed"));
+    EXPECT(c, answers(&n[1], "status", "{}", "an edit is waiting"));
+    EXPECT(c, answers(&n[1], "status", "{}", "revoked once the quorum agrees"));
     n[2].member = false;
     net_heal(&c->net);
     world_rest(c);
@@ -439,7 +440,7 @@ static void founder_dies_early(struct cluster *c, struct cnode *n)
 {
     cnode_crash(&n[0]);
     world_run(c, 15000);
-    EXPECT(c, answers(&n[1], "status", "{}", "it had not named others yet"));
+    EXPECT(c, answers(&n[1], "status", "{}", "had not appointed other voting nodes"));
     cnode_restart(&n[0]);
 }
 

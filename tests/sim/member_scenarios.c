@@ -75,7 +75,7 @@ void lost_nodes_rejoin(struct cluster *c, struct cnode *n)
     world_rest(c);
     claim(&n[0], 100);
     for (unsigned i = 0; i < 3; i++)
-        EXPECT(c, !answers(&n[i], "status", "{}", "the ledger here is not"));
+        EXPECT(c, !answers(&n[i], "status", "{}", "ledger differs"));
 }
 
 /* The splits differ in length, so that they end at any point of a retry interval. */

@@ -16,7 +16,6 @@
 #include "agent/compaction.h"
 #include "agent/confirmation.h"
 #include "agent/converge/remedies.h"
-#include "agent/elsewhere.h"
 #include "agent/peers/call.h"
 #include "agent/reply.h"
 #include "api/method.h"
@@ -93,7 +92,6 @@ static void take_errs(struct asked_node *c, const struct value *list, struct err
         struct err *e = errs_add(ret);
         err_from_value(list->v[i], e);
         err_node(e, c->name);
-        fix_elsewhere(e, c->name);
         if (!text_names(e->what, c->name) && !text_names(e->why, c->name))
             err_prefix(e, "%s", c->name);
     }

@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "gossip/bytes.h"
+#include "schema/action.h"
 
 enum { SLICE = 256, BATCH_PIECES = 16 }; /* records and operations; a slice takes about 2 ms */
 
@@ -108,8 +109,8 @@ static void parts_write(struct build *b, size_t least)
 
 static int too_large(struct err *e)
 {
-    return err_set(e, ERR_LIMIT, what("old history is not collected"),
-        why("its snapshot would be too large to send"), fix("delete objects that are not needed"));
+    return err_set(e, ERR_LIMIT, what("the history cannot be compacted"),
+        why("the snapshot would be too large to send"), fix("delete objects that are not needed"));
 }
 
 static int record_write(struct build *b, struct err *e)
@@ -172,11 +173,12 @@ static int slots(struct build *b, struct err *e)
 
 static int not_yet(const struct build *b, const struct change *c, const char *reason, struct err *e)
 {
-    return err_set(e, ERR_BUSY, what("old history is not collected yet"),
+    return err_set(e, ERR_BUSY, what("the history cannot be compacted yet"),
         why("change %.8s of %s %s", ID_TEXT(&c->id), members_name(b->a->members, &c->origin),
             reason),
-        fix("this ends by itself, unless karctl history shows that change far in the future: then "
-            "remove its node"));
+        offer(fix("no action is needed, unless that change is dated far in the future; in that "
+                  "case, remove its node"),
+            action_call(NULL, "history.show", "change", what("%.8s", ID_TEXT(&c->id)))));
 }
 
 /* Whether neither the ledger nor a confirmation can still take the change back. */
@@ -209,7 +211,7 @@ static int merge(struct build *b, struct err *e)
         walk_begin(b, b->a->checkpoint);
         return r;
     }
-    r = is_final(b, c) ? 1 : not_yet(b, c, "is not decided or not confirmed", e);
+    r = is_final(b, c) ? 1 : not_yet(b, c, "is still pending or unconfirmed", e);
     past_apply(&b->past, c);
     change_free(c);
     return r;
@@ -224,7 +226,9 @@ static int check_later(struct build *b, struct err *e)
     if (r < 0)
         return r;
     b->spent += c->ops_n;
-    r = keep_suffices(&b->past, c) ? 1 : not_yet(b, c, "is younger, and still depends on it", e);
+    r = keep_suffices(&b->past, c)
+            ? 1
+            : not_yet(b, c, "is newer, and still depends on older changes", e);
     change_free(c);
     return r;
 }
@@ -280,8 +284,8 @@ static int read_back(struct build *b, struct err *e)
     snapshot_hash digest = past_digest(&b->past);
     if (ID_EQ(&digest, &b->digest))
         return 0;
-    return err_set(e, ERR_INTERNAL, what("old history is not collected"),
-        why("its snapshot does not give the same objects and claims"),
+    return err_set(e, ERR_INTERNAL, what("the history cannot be compacted"),
+        why("the snapshot does not reproduce the same objects, names and VNIs"),
         fix("report this as a bug; nothing was deleted"));
 }
 

@@ -104,9 +104,9 @@ int cut_fits(struct agent *a, const struct checkpoint *k, bool *ret_behind, stru
         return err_set(e, ERR_CHAIN,
             what("the checkpoint of %s does not continue this node's history",
                 members_name(a->members, &a->compaction->source)),
-            why("one of the two has another past: its store was restored or copied"),
-            fix("if that lasts, on the one that differs from the others: karctl export, karctl "
-                "leave, and join again"));
+            why("the two histories have diverged, because a database was restored or copied"),
+            fix("if this persists, export the configuration on the node that differs from the "
+                "others, then have it leave and join again"));
     *ret_behind = here < checkpoint_changes(k) || ledger_last(a->ledger) < k->slot;
     return 0;
 }

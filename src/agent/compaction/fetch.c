@@ -4,6 +4,7 @@
 #include "agent/compaction/inner.h"
 #include "agent/peers/protocol.h"
 #include "agent/snapshot.h"
+#include "schema/action.h"
 
 enum { ASK_CHECKPOINT, ASK_PIECE }; /* the first byte, which no line of the API has */
 enum { WINDOW = 16 };               /* pieces on the network or on their way to the disk */
@@ -108,8 +109,10 @@ bool fetch_answered(struct agent *a, uint64_t number, int code, const struct buf
     } else {
         err_set(&e, ERR_UNREACHABLE,
             what("%s did not send the snapshot", members_name(a->members, &x->source)),
-            code ? "it does not answer, or has another one by now" : "its answer has another hash",
-            fix("kard asks again by itself; karctl node list shows who is reached"));
+            code ? "the node does not respond, or has a newer snapshot"
+                 : "the received snapshot has the wrong hash",
+            offer(fix("no action is needed; kard retries automatically"),
+                action_list(KIND_NODE, NULL)));
         round_give_up(a, &e);
     }
     return true;

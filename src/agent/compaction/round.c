@@ -9,6 +9,7 @@
 #include "agent/ledger/vote.h"
 #include "base/mem.h"
 #include "base/point.h"
+#include "schema/action.h"
 
 enum {
     OPS_MIN = 1000, /* about half a MiB */
@@ -57,8 +58,8 @@ int compaction_load(struct agent *a, struct err *e)
     struct buf b = BUF_INIT;
     int r = meta_read(a, META_CHECKPOINT, &b, e);
     if (b.n && checkpoint_decode(b.p, b.n, a->checkpoint) < 0)
-        r = err_set(e, ERR_STORE_CORRUPT, what("the checkpoint in the store cannot be read"), NULL,
-            fix("restore the store from a backup"));
+        r = err_set(e, ERR_STORE_CORRUPT, what("the checkpoint in the database cannot be read"),
+            NULL, fix("restore the database from a backup"));
     a->history->collected = checkpoint_changes(a->checkpoint);
     r = r < 0 ? r : meta_read(a, META_SWEEP, &b, e);
     if (b.n)
@@ -163,14 +164,16 @@ void round_offered(struct agent *a)
     if (r == 0 && lacks && x->installed_there && !agreed)
         r = trust_snapshot(a, &x->next, &e);
     if (r == 0 && !lacks && !agreed && !cut_is_old(a, &x->next))
-        r = err_set(&e, ERR_CLOCK, what("old history is not collected yet"),
-            why("%s would collect changes that are younger than history_days by this node's clock",
+        r = err_set(&e, ERR_CLOCK, what("the history cannot be compacted yet"),
+            why("%s would compact changes that are newer than history_days by this node's clock",
                 members_name(a->members, &x->source)),
-            fix("set the clocks: timedatectl"));
+            fix("synchronize the clocks: timedatectl"));
     if (r == 0 && !lacks && !agreed && vni_reuse_needs_slot(a, x->next.slot))
-        r = err_set(&e, ERR_BUSY, what("old history is not collected yet"),
-            why("it released a VNI whose removal some node has not confirmed"),
-            fix("karctl status names the VNI and the node"));
+        r = err_set(&e, ERR_BUSY, what("the history cannot be compacted yet"),
+            why("an old change released a VNI, and a node has not confirmed the removal of its "
+                "tunnel"),
+            offer(fix("see the status for the VNI and the node"),
+                action_call(NULL, "status", NULL, NULL)));
     x->behind = r == 0 && lacks && x->installed_there;
     if (r < 0)
         round_give_up(a, &e);
@@ -299,10 +302,11 @@ static void prepared(struct agent *a, int r, struct err *e)
 {
     struct compaction *x = a->compaction;
     if (r == 0 && !ID_EQ(&x->source, &a->identity.self) && !ID_EQ(&x->next.hash, &x->wanted))
-        r = err_set(e, ERR_CHAIN, what("old history is not collected"),
-            why("%s has computed another snapshot of it than this node",
+        r = err_set(e, ERR_CHAIN, what("the history cannot be compacted"),
+            why("%s has computed a different snapshot than this node",
                 members_name(a->members, &x->source)),
-            fix("if that lasts, compare karctl export on both; nothing was deleted here"));
+            fix("if this persists, compare the exported configurations of both nodes; nothing was "
+                "deleted on this node"));
     if (r < 0)
         round_give_up(a, e);
     else if (r == 0)
@@ -376,7 +380,7 @@ static void installing(struct agent *a)
         return;
     }
     agent_log(a, LOG_INFO, "%s a snapshot of %u KiB in place of %llu old changes",
-        behind ? "received" : "keeps", a->checkpoint->bytes >> 10,
+        behind ? "received" : "stored", a->checkpoint->bytes >> 10,
         (unsigned long long)a->history->collected);
     x->due = false;
     x->failures = 0;

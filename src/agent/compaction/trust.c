@@ -2,6 +2,7 @@
 #include "agent/compaction/inner.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/voter_incarnation.h"
+#include "schema/action.h"
 
 enum { MEET_MS = 10000 }; /* after a start, until the living members have been heard */
 
@@ -40,20 +41,21 @@ int trust_snapshot(const struct agent *a, const struct checkpoint *k, struct err
 {
     const char *source = members_name(a->members, &a->compaction->source);
     if (collects_self(a, k))
-        return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken", source),
-            why("it needs the consent of this node, and does not have it"),
-            fix("if the other nodes say the same: karctl node remove %s", source));
+        return err_set(e, ERR_DENIED, what("the snapshot of %s is not accepted", source),
+            why("the snapshot requires this node's consent, and does not have it"),
+            fix("if the other nodes report the same, remove node %s", source));
     if (!a->compaction->newcomer && !a->join.told && !a->opt.restored)
-        return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken", source),
-            why("this node never agreed to it"),
-            fix("if this node stays out of sync with the others, start it once with kard "
-                "--restored; else: karctl node remove %s",
+        return err_set(e, ERR_DENIED, what("the snapshot of %s is not accepted", source),
+            why("this node never agreed to that snapshot"),
+            fix("if this node stays out of sync, start it once with kard --restored; otherwise "
+                "remove node %s",
                 source));
     if (is_vouched_for(a, k))
         return 0;
-    return err_set(e, ERR_DENIED, what("the snapshot of %s is not taken yet", source),
-        why("neither the node that let this one in nor most of the others have it"),
-        fix("karctl node list shows who is reached"));
+    return err_set(e, ERR_DENIED, what("the snapshot of %s is not accepted yet", source),
+        why("neither the node that admitted this one nor a majority of the others has that "
+            "snapshot"),
+        offer(fix("check that the other nodes are reachable"), action_list(KIND_NODE, NULL)));
 }
 
 /* A member that agreed to a checkpoint without knowing us had all that it collects. So have we,

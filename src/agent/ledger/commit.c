@@ -58,8 +58,8 @@ static void intent_rebuild(struct agent *a)
         r = a->store->ops->each(a->store, STORE_CHANGES, NULL, 0, rebuild_change, &x, &e);
     if (r < 0 || x.r < 0) {
         agent_log(a, LOG_ERROR,
-            "cannot take back what the ledger refused before the next start: %s",
-            r < 0 ? e.what : "a change in the store cannot be read");
+            "cannot revert the changes that the ledger rejected until kard restarts: %s",
+            r < 0 ? e.what : "a change in the database cannot be read");
         intent_free(x.in);
         return;
     }
@@ -91,7 +91,7 @@ static struct change *change_of(struct agent *a, const struct slot *s)
     struct change *c = NULL;
     struct err e = {0};
     if (row && history_load(a, row, &c, &e) < 0)
-        agent_log(a, LOG_ERROR, "cannot read what slot %llu of the ledger decides: %s",
+        agent_log(a, LOG_ERROR, "cannot read the change of ledger entry %llu: %s",
             (unsigned long long)s->number, e.what);
     return c;
 }
@@ -102,7 +102,7 @@ static void log_decision(struct agent *a, const struct slot *s)
     if (s->granted)
         return;
     refusal_explain(&s->refusal, a->intent, NULL, &e);
-    agent_log(a, LOG_WARN, "change %.8s is refused: %s (%s)", ID_TEXT(&s->change), e.what, e.why);
+    agent_log(a, LOG_WARN, "change %.8s was rejected: %s (%s)", ID_TEXT(&s->change), e.what, e.why);
 }
 
 static void log_acceptors(struct agent *a, const struct slot *s)
@@ -111,9 +111,9 @@ static void log_acceptors(struct agent *a, const struct slot *s)
     for (unsigned i = 0; i < s->acceptors.n; i++)
         words_add(&names, members_name(a->members, &s->acceptors.v[i].id));
     if (s->acceptors.n)
-        agent_log(a, LOG_INFO, "after slot %llu claims are decided by %s%s",
+        agent_log(a, LOG_INFO, "after ledger entry %llu the voting nodes are %s%s",
             (unsigned long long)s->number, words_text(&names),
-            s->line != ledger_term_of(a->ledger, s->number)->line ? ", in a new line of the ledger"
+            s->line != ledger_term_of(a->ledger, s->number)->line ? ", in a new ledger generation"
                                                                   : "");
 }
 

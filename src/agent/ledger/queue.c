@@ -219,7 +219,7 @@ static bool draw_stored(struct agent *a, const change_id *id, struct slot *ret)
     if (!row)
         return false;
     if (history_load(a, row, &c, &e) < 0) {
-        agent_log(a, LOG_ERROR, "cannot read a change that the ledger has to decide: %s", e.what);
+        agent_log(a, LOG_ERROR, "cannot read a change that is waiting for the quorum: %s", e.what);
         return false;
     }
     bool needed = draw_change(a, c, ret);

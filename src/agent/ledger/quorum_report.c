@@ -1,8 +1,12 @@
-/* quorum_report.c: what status, doctor and waiting changes say about the nodes that decide. */
+/* quorum_report.c: what status, doctor and waiting changes say about the voting nodes. */
 #include "agent/ledger/quorum.h"
+
 #include "agent/ledger/voter_incarnation.h"
 #include "api/method.h"
 #include "intent/words.h"
+#include "schema/action.h"
+#include <stdlib.h>
+#include <string.h>
 
 static const char CHECK[] = "cluster: ledger";
 
@@ -11,15 +15,23 @@ struct roll {
     struct words all, away, doubted;
 };
 
+static int name_cmp(const void *x, const void *y, void *members)
+{
+    const struct acceptor *a = x, *b = y;
+    return strverscmp(members_name(members, &a->id), members_name(members, &b->id));
+}
+
 static struct roll roll_call(const struct agent *a)
 {
     struct roll r = {.list = quorum_acceptors(a)};
-    for (unsigned i = 0; i < r.list.n; i++) {
-        const char *name = members_name(a->members, &r.list.v[i].id);
+    struct acceptors sorted = r.list;
+    qsort_r(sorted.v, sorted.n, sizeof(*sorted.v), name_cmp, a->members);
+    for (unsigned i = 0; i < sorted.n; i++) {
+        const char *name = members_name(a->members, &sorted.v[i].id);
         words_add(&r.all, name);
-        if (!quorum_hears(a, &r.list.v[i].id))
+        if (!quorum_hears(a, &sorted.v[i].id))
             words_add(&r.away, name);
-        else if (r.list.n > 1 && !quorum_trusts(a, &r.list.v[i]))
+        else if (r.list.n > 1 && !quorum_trusts(a, &sorted.v[i]))
             words_add(&r.doubted, name);
     }
     return r;
@@ -27,40 +39,44 @@ static struct roll roll_call(const struct agent *a)
 
 static void explain_stall(const struct agent *a, const char *what_, struct err *ret)
 {
-    static const char LOST[] = "lost for good: karctl node remove NAME... --lost";
+    const struct fix *f = offer(fix("bring the unreachable nodes back; if they are permanently "
+                                    "lost, remove them without the quorum"),
+        action_list(KIND_NODE, NULL));
     struct roll r = roll_call(a);
     if (agent_is_only_acceptor(a))
         err_set(ret, ERR_BUSY, what_,
-            why("%s decides alone, and has to compare its ledger with %s first", a->node,
+            why("%s is the only voting node, and must first compare its ledger with %s", a->node,
                 a->voter_incarnation->in_doubt ? "every member" : "a member"),
-            fix("start the nodes that karctl node list shows as away; %s", LOST));
+            f);
     else if (r.list.n == 1)
         err_set(ret, ERR_BUSY, what_,
-            why("%s decides alone, and is not reached; %s", words_text(&r.all),
-                members_count(a->members) < 3 ? "with a third node any one may be away"
-                                              : "it had not named others yet"),
-            fix("nothing: it is decided once that node is reached; %s", LOST));
+            why("%s is the only voting node, and is unreachable; %s", words_text(&r.all),
+                members_count(a->members) < 3 ? "a cluster of three nodes tolerates the loss of one"
+                                              : "it had not appointed other voting nodes yet"),
+            f);
     else
         err_set(ret, ERR_BUSY, what_,
-            why("%u of the %u nodes that decide are needed; not reached: %s%s%s",
+            why("the quorum is %u of the %u voting nodes; unreachable: %s%s%s",
                 acceptors_majority(&r.list), r.list.n, words_text(&r.away),
                 r.doubted.n ? "; restored or cloned: " : "", words_text(&r.doubted)),
-            fix("nothing: it is decided once they are reached; %s", LOST));
+            f);
+    err_detail(ret, "no-quorum");
 }
 
 void quorum_explain(const struct agent *a, struct err *ret)
 {
-    static const char WAITS[] = "it waits for its claims to be granted";
+    static const char WAITS[] = "waiting for the quorum to grant its name or VNI";
     struct roll r = roll_call(a);
     if (quorum_is_reached(a) && r.list.n > 1 && agent_is_acceptor(a) &&
         !a->voter_incarnation->recalled)
         err_set(ret, ERR_BUSY, WAITS,
-            why("%s has just started, and asks the others what they remember of it", a->node),
-            fix("nothing: that takes 5 s at most"));
+            why("%s has just started, and is verifying its voting state with the other nodes",
+                a->node),
+            fix("no action is needed; this takes at most 5 s"));
     else if (quorum_is_reached(a))
         err_set(ret, ERR_BUSY, WAITS,
             why("%s %s not decided yet", words_text(&r.all), r.list.n == 1 ? "has" : "have"),
-            fix("nothing; karctl conflicts shows it until then"));
+            fix("no action is needed; the decision follows shortly"));
     else
         explain_stall(a, WAITS, ret);
 }
@@ -80,10 +96,12 @@ static bool is_split(const struct agent *a, struct err *ret)
         !(a->gossip && gossip_forked(a->gossip, &ledger, 0)))
         return false;
     err_set(ret, ERR_CHAIN,
-        what("the ledger here is not that of %s", others.n ? words_text(&others) : "all members"),
-        why("one side went on alone, after --lost or on a backup: a VNI may be given twice"),
-        fix("if it lasts over a minute, give one side up: there karctl export, leave --force, "
-            "join"));
+        what("this node's ledger differs from that of %s",
+            others.n ? words_text(&others) : "all members"),
+        why("split brain after a forced removal or a restore: a VNI may be allocated twice"),
+        fix("if this lasts over a minute, choose one side to give up: export its configuration, "
+            "force its nodes to leave, and join them again"));
+    err_detail(ret, "split-brain");
     return true;
 }
 
@@ -93,11 +111,14 @@ static bool is_given_up(const struct agent *a, struct err *ret)
     for (size_t i = 0; i < a->members->n; i++)
         if (!a->members->v[i]->is.removed && agent_now(a) < a->members->v[i]->gave_up_until)
             words_add(&by, a->members->v[i]->name);
-    if (by.n)
-        err_set(ret, ERR_CHAIN, what("this node was given up, according to %s", words_text(&by)),
-            why("node remove --lost began another ledger there: a VNI may be given twice"),
-            fix("on the side that is to end: karctl export, leave --force, join"));
-    return by.n > 0;
+    if (by.n == 0)
+        return false;
+    err_set(ret, ERR_CHAIN, what("this node was removed as lost, according to %s", words_text(&by)),
+        why("split brain after a forced removal: a VNI may be allocated twice"),
+        fix("choose one side to give up: export its configuration, force its nodes to leave, and "
+            "join them again"));
+    err_detail(ret, "split-brain");
+    return true;
 }
 
 bool quorum_is_split(const struct agent *a)
@@ -114,7 +135,7 @@ static bool has_trouble(const struct agent *a, struct err *ret)
         return true;
     if (quorum_is_reached(a))
         return false;
-    explain_stall(a, "no name, VNI or removal is granted now", ret);
+    explain_stall(a, "no quorum: names, VNIs and node removals cannot be granted", ret);
     return true;
 }
 
@@ -128,11 +149,11 @@ static struct value *pending_edit(
                    ledger_is_acceptor(a->ledger, &a->identity.cluster, &id);
     quorum_explain(a, &waits);
     err_set(&e, ERR_BUSY,
-        r->type == OP_PUT ? what("an edit of it waits for the nodes that decide")
-        : decides
-            ? what("it is one of the nodes that decide; it is locked out when they have agreed")
-            : what("its removal waits for the nodes that decide"),
+        r->type == OP_PUT ? what("an edit is waiting for the quorum")
+        : decides ? what("this is a voting node; its access is revoked once the quorum agrees")
+                  : what("its removal is waiting for the quorum"),
         waits.why, &waits.fix);
+    err_detail(&e, waits.detail);
     value_set_text(v, "kind", schema_kinds[o->kind].name);
     value_set_text(v, "name", o->name);
     value_set_text(v, "id", ID_TEXT(&o->id));
@@ -189,13 +210,15 @@ static void check_versions(const struct agent *a, struct checks *l)
     if (old.n && named)
         checks_add(l, "cluster: versions", CHECK_FAIL,
             what("kard is too old on %s", words_text(&old)),
-            why("it cannot read this cluster's ledger, and learns of no new claim"),
-            fix("upgrade it"));
+            why("that version cannot read this cluster's ledger, and learns of no new names or "
+                "VNIs"),
+            fix("upgrade kar on those nodes"));
     else if (old.n)
         checks_add(l, "cluster: versions", CHECK_WARN,
-            what("kard is old or was not heard on %s", words_text(&old)),
-            why("until all can vote, the founder decides alone and cannot be removed"),
-            fix("upgrade, start or remove it"));
+            what("kard is outdated or unreachable on %s", words_text(&old)),
+            why("until all nodes can vote, the first node is the only voting node and cannot be "
+                "removed"),
+            fix("upgrade, start or remove those nodes"));
 }
 
 /* Only where the loss of that subnet would leave most of the cluster running. */
@@ -215,11 +238,11 @@ static void check_subnet(const struct agent *a, const struct acceptors *list, st
         if (deciding.n < acceptors_majority(list) || 2 * outside <= members_count(a->members))
             continue;
         checks_add(l, "cluster: subnets", CHECK_WARN,
-            what("%zu of the %u nodes that decide are in one subnet: %s", deciding.n, list->n,
+            what("%zu of the %u voting nodes are in one subnet: %s", deciding.n, list->n,
                 words_text(&deciding)),
-            why("if it fails, the %zu nodes elsewhere are granted no name, VNI or removal",
-                outside),
-            fix("stop kard on one of them for two minutes: a node elsewhere takes its place"));
+            why("if that subnet fails, the other %zu nodes lose the quorum", outside),
+            fix("stop kard on one of these nodes for two minutes, so that a node in another subnet "
+                "replaces it as a voter"));
         return;
     }
 }
@@ -233,15 +256,15 @@ void quorum_checks(const struct agent *a, struct checks *l)
     check_versions(a, l);
     check_subnet(a, &r.list, l);
     if (has_trouble(a, &e))
-        checks_add(l, CHECK, e.code == ERR_CHAIN ? CHECK_FAIL : CHECK_WARN, e.what, e.why, &e.fix);
+        checks_add_err(l, CHECK, e.code == ERR_CHAIN ? CHECK_FAIL : CHECK_WARN, &e);
     else if (r.doubted.n)
         checks_add(l, CHECK, CHECK_WARN,
-            what("the votes of %s do not count", words_text(&r.doubted)),
-            why("its store is a backup, or runs on two hosts"),
-            fix("nothing after a backup: the others seat it again in a moment"));
+            what("the votes of %s are not counted", words_text(&r.doubted)),
+            why("the node's database was restored from a backup, or is in use on two hosts"),
+            fix("no action is needed after a restore: the node regains its vote shortly"));
     else
         checks_add(l, CHECK, CHECK_OK,
-            what("claims are decided by %s; needed: %u, reached: %zu", words_text(&r.all),
+            what("the voting nodes are %s; quorum: %u, reachable: %zu", words_text(&r.all),
                 acceptors_majority(&r.list), r.list.n - r.away.n),
             NULL, NULL);
 }

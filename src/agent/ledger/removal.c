@@ -8,6 +8,7 @@
 #include "agent/ledger/voter_incarnation.h"
 #include "base/mem.h"
 #include "intent/checkpoint.h"
+#include "schema/action.h"
 
 /* Whether the other nodes may have another change under this number: the removed one ran twice. */
 static bool is_disputed(const struct agent *a, const struct history_row *row)
@@ -106,27 +107,33 @@ void ledger_removals(const struct agent *a, const struct change *c, struct slot 
 static int line_allowed(const struct agent *a, const struct slot *s, struct err *e)
 {
     if (!quorum_is_lost(a) || gossip_has_taken(a->gossip, &(struct change_place){.seq = s->number}))
-        return err_set(e, ERR_DENIED, what("the nodes that decide are not lost"),
-            why("this node has not missed a majority of them for %d s", QUORUM_LOST_MS / 1000),
-            fix("remove the node without --lost, or wait"));
+        return err_set(e, ERR_DENIED, what("the quorum is not lost"),
+            why("a majority of the voting nodes has not been unreachable for %d s",
+                QUORUM_LOST_MS / 1000),
+            fix("remove the node normally, or wait"));
     for (size_t i = 0; i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
         bool named = slot_removes(s, &m->is.id), heard = quorum_hears(a, &m->is.id);
         if (named && heard)
-            return err_set(e, ERR_DENIED, what("%s is not lost", m->name), why("it is reached"),
-                fix("name only nodes that are gone for good"));
+            return err_set(e, ERR_DENIED, what("%s is not lost", m->name),
+                why("that node is reachable"), fix("name only nodes that are permanently lost"));
         if (!named && !heard && ledger_is_acceptor(a->ledger, &a->identity.cluster, &m->is.id))
-            return err_set(e, ERR_DENIED, what("%s is not reached and not named", m->name),
-                why("it decides, and may know of grants that this node does not"),
-                fix("start it, or name it too"));
+            return err_set(e, ERR_DENIED,
+                what("%s is unreachable, but is not being removed", m->name),
+                why("it is a voting node, and may have granted names or VNIs that this node has "
+                    "not seen"),
+                fix("start that node, or remove it in the same request"));
         if (!heard || ID_EQ(&m->is.id, &a->identity.self))
             continue;
         if (m->format < LEDGER_FORMAT)
             return err_set(e, ERR_DENIED, what("kard is too old on %s", m->name),
-                why("it could not follow"), fix("upgrade it first"));
+                why("that version cannot follow a new ledger generation"),
+                fix("upgrade kar on that node first"));
         if (m->line != s->line)
-            return err_set(e, ERR_DENIED, what("%s is on another line of the ledger", m->name),
-                why("--lost was used already"), fix("wait a minute, then see karctl doctor"));
+            return err_set(e, ERR_DENIED, what("%s is on another ledger generation", m->name),
+                why("lost nodes have already been removed without the quorum"),
+                offer(fix("wait a minute, then run the checks"),
+                    action_call(NULL, "doctor", NULL, NULL)));
     }
     return 0;
 }

@@ -256,13 +256,13 @@ static void on_decided(void *ctx, int result, const struct err *e)
     bool nodes;
     v->committing = a->voter_incarnation->signing = false;
     if (result < 0) {
-        agent_log(a, LOG_ERROR, "cannot store a slot of the ledger: %s", e ? e->what : "?");
+        agent_log(a, LOG_ERROR, "cannot store a ledger entry: %s", e ? e->what : "?");
         v->store_at = agent_now(a) + STORE_AGAIN_MS;
     } else if (!a->closing) {
         POINT("slot-stored");
         slot_hash(&v->slot, v->drawn);
         if (agent_ledger_slot(a, &v->slot, &nodes, &said) < 0)
-            agent_log(a, LOG_ERROR, "the ledger does not take its own slot: %s", said.what);
+            agent_log(a, LOG_ERROR, "the ledger rejected this node's own entry: %s", said.what);
         agent_announce(a, &(struct agent_event){.type = AE_SLOT_APPLIED, .nodes_changed = nodes});
         agent_gossip_stored(a, NULL, &v->slot);
         POINT("slot-told");

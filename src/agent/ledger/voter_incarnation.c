@@ -94,8 +94,8 @@ void voter_incarnation_check(struct agent *a, const struct mark *shown)
     if (!crypto_equal(own.b, shown->b, MARK_BYTES))
         return;
     agent_log(a, LOG_WARN,
-        "this node runs on an older store than it had: it decides again once the others have "
-        "agreed");
+        "this node's database is older than it was before; the node votes again once the other "
+        "nodes have agreed");
     if (count > progress(a)) /* the next start must not look old for the same reason */
         s->writes += count - progress(a);
     s->floor = count;

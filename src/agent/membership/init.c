@@ -15,6 +15,7 @@
 #include "base/crypto.h"
 #include "base/mem.h"
 #include "gossip/join.h"
+#include "schema/action.h"
 
 static const char CLUSTER_DEFAULT[] = "kar";
 static const char NODE_DEFAULT[] = "node";
@@ -129,7 +130,7 @@ static int draft_founding(struct agent *a, struct draft *d, const struct identit
     free(c->author);
     free(c->message);
     c->author = mem_strdup("kard");
-    c->message = mem_strdup("the cluster is founded");
+    c->message = mem_strdup("cluster created");
     c->cluster = is->cluster;
     c->origin = is->self;
     c->stream = is->stream;
@@ -152,11 +153,12 @@ static int may_found(const struct agent *a, struct err *e)
     size_t i = 0;
     if (a->founded && (cluster = intent_each(a->intent, KIND_CLUSTER, &i)))
         return err_set(e, ERR_CLUSTER_EXISTS,
-            what("this node is %s of cluster %s already", a->node, cluster->name), NULL,
-            fix("karctl status shows it"));
+            what("this node is already in cluster %s, as %s", cluster->name, a->node), NULL,
+            offer(fix("check the status of this node"), action_call(NULL, "status", NULL, NULL)));
     if (a->founded || jobs_found(a))
-        return err_set(e, ERR_CLUSTER_EXISTS, what("a cluster is being founded here already"), NULL,
-            fix("karctl status shows it"));
+        return err_set(e, ERR_CLUSTER_EXISTS,
+            what("a cluster is already being created on this node"), NULL,
+            offer(fix("check the status of this node"), action_call(NULL, "status", NULL, NULL)));
     return 0;
 }
 

@@ -19,6 +19,7 @@
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
+#include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/membership/init.h"
 #include "agent/membership/join_preview.h"
@@ -29,6 +30,7 @@
 #include "agent/reply.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "schema/action.h"
 
 static const char META_JOINED[] = "joined";
 
@@ -119,14 +121,19 @@ void agent_join_done(struct agent *a)
 static int may_join(const struct agent *a, struct err *e)
 {
     if (a->founded)
-        return err_set(e, ERR_CLUSTER_EXISTS, what("this node is %s of a cluster already", a->node),
-            NULL, fix("karctl leave takes it out, then join again"));
+        return err_set(e, ERR_CLUSTER_EXISTS,
+            what("this node is already in a cluster, as %s", a->node), NULL,
+            offer(fix("leave that cluster first"), action_call(NULL, "status", NULL, NULL),
+                member_action_leave()));
     if (a->join.step || a->join.storing || jobs_found(a))
-        return err_set(e, ERR_CLUSTER_EXISTS, what("this node is joining or founding already"),
-            NULL, fix("karctl status shows it"));
+        return err_set(e, ERR_CLUSTER_EXISTS,
+            what("this node is already joining or creating a cluster"), NULL,
+            offer(fix("wait for it to finish"), action_call(NULL, "status", NULL, NULL)));
     if (!a->opt.network)
-        return err_set(e, ERR_UNREACHABLE, what("this node listens to no others"),
-            why("kard.yaml says listen: none"), fix("take it out and restart kard"));
+        return err_set(e, ERR_UNREACHABLE,
+            what("this node does not accept connections from other nodes"),
+            why("kard.yaml has listen: none"),
+            fix("remove that setting from kard.yaml, and restart kard"));
     return 0;
 }
 
@@ -157,8 +164,8 @@ struct agent_task *agent_join(
         err_at(&e, "/token");
     opt.name = name ? name : agent_name_own(a, own);
     if (r == 0 && !schema_node_name_valid(opt.name)) {
-        r = err_set(&e, ERR_NAME_INVALID, what("%.64s is no name for a node", opt.name),
-            why("letters, digits, '-' and '.', at most 63"), NULL);
+        r = err_set(&e, ERR_NAME_INVALID, what("%.64s is not a valid node name", opt.name),
+            why("a node name has at most 63 letters, digits, '-' and '.'"), NULL);
         err_at(&e, "/name");
     }
     if (r < 0) {
@@ -178,7 +185,7 @@ struct agent_task *agent_join(
     j->step = join_new(&opt, agent_now(a));
     j->deferred_reply = deferred_reply_new(a, sink);
     crypto_wipe(&opt, sizeof(opt));
-    join_progress(a, dry ? "asking for a dry run" : "asking to be let in");
+    join_progress(a, dry ? "requesting a dry run" : "requesting admission");
     agent_join_event(a, &(struct gossip_event){.type = GE_TIMER});
     return j->deferred_reply ? deferred_reply_task(j->deferred_reply) : NULL;
 }
@@ -189,7 +196,7 @@ static void join_fail(struct agent *a, const struct err *e)
     a->join.deferred_reply = NULL;
     join_reset(a);
     if (!a->join.dry)
-        agent_log(a, LOG_ERROR, "this node did not join: %s (%s)", e->what, e->why);
+        agent_log(a, LOG_ERROR, "joining the cluster failed: %s (%s)", e->what, e->why);
     if (x)
         deferred_reply_fail(x, e);
 }
@@ -232,7 +239,8 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
         struct err failed = {0};
         err_set(&failed, (enum err_code) - result, what("cannot store the admission"),
             e ? why("%s", e->what) : NULL,
-            fix("make room, make a new token, take this node out with karctl node remove %s",
+            fix("free up disk space, remove node %s on a member of the cluster, and join again "
+                "with a new token",
                 j->name));
         compaction_clear(a);
         join_fail(a, &failed);
@@ -251,7 +259,7 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
     value_free(list);
     agent_log(
         a, LOG_INFO, "this node joined cluster %.8s as %s", ID_TEXT(&a->identity.cluster), a->node);
-    join_progress(a, "let in; catching up with what the cluster knows");
+    join_progress(a, "admitted; catching up with the cluster");
     join_reset(a);
     j->waiter = j->deferred_reply;
     j->deferred_reply = NULL;
@@ -268,7 +276,7 @@ static void join_store(struct agent *a, const struct join_admission *adm)
     struct member_record us;
     struct err e = {0};
     if (!admission_self(a, adm, &us)) {
-        err_set(&e, ERR_SIGNATURE, what("the admission is not ours"), NULL, NULL);
+        err_set(&e, ERR_SIGNATURE, what("the admission is for another node"), NULL, NULL);
         join_fail(a, &e);
         return;
     }

@@ -94,7 +94,8 @@ int join_offer_make(const struct agent *a, const struct draft *admission, const 
         size_t n = c->ops_n;
         change_free(c);
         return err_set(e, ERR_LIMIT, what("%zu objects are too many for a dry run", n),
-            why("it is limited to %d KiB; joining has no such limit", JOIN_ANSWER_MAX / 1024),
+            why("a dry run is limited to %d KiB; the join itself has no such limit",
+                JOIN_ANSWER_MAX / 1024),
             NULL);
     }
     memset(c->signature, 0, sizeof(c->signature)); /* it must never pass for a real change */

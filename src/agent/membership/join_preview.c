@@ -39,8 +39,8 @@ static int offer_take(struct preview *p, struct err *e)
     intent_apply(d->after, p->offer);
     if (r < 0 || !intent_node(d->after, p->node))
         return err_set(e, ERR_SYNTAX, what("the cluster's answer to the dry run is inconsistent"),
-            why("%s", r < 0 ? why.what : "it lacks this node"),
-            fix("check karctl conflicts on the node that created the token"));
+            why("%s", r < 0 ? why.what : "the answer does not include this node"),
+            fix("check for conflicts on the node that created the token"));
     admission_judge(d->after, d->ledger, p->node, &d->verdicts);
     return 0;
 }

@@ -37,6 +37,7 @@
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "rules/admission.h"
+#include "schema/action.h"
 
 /* Whether the ledger goes on without this node, as far as its own removal is concerned. */
 static bool has_handed_over(const struct agent *a)
@@ -84,7 +85,7 @@ static bool wipe_record(void *ctx, const void *key, size_t key_n, const void *va
 static void forget_cluster(struct agent *a)
 {
     struct intent *was = a->intent;
-    agent_log(a, LOG_INFO, "this node left its cluster; its network stays as it is");
+    agent_log(a, LOG_INFO, "this node has left its cluster; the host's network is unchanged");
     agent_gossip_done(a);
     agent_calls_done(a);
     check_serve_done(a);
@@ -151,8 +152,9 @@ static void on_wiped(void *ctx, int result, const struct err *e)
     a->join.wiping = false;
     struct err failed = {0};
     if (result < 0) {
-        err_set(&failed, (enum err_code) - result, what("cannot forget the cluster"),
-            e ? why("%s", e->what) : NULL, fix("make room on its disk, then leave again"));
+        err_set(&failed, (enum err_code) - result,
+            what("cannot erase the cluster's data from the database"),
+            e ? why("%s", e->what) : NULL, fix("free up disk space, then leave again"));
         if (!a->closing)
             stay(a);
         deferred_reply_fail(x, &failed);
@@ -203,12 +205,13 @@ static void fail_hand_over(struct agent *a)
     struct err e;
     err_set(&e, ERR_UNREACHABLE,
         agent_is_acceptor(a) || a->removed
-            ? what("%s decides claims, and has not handed that over yet", a->node)
-            : what("%s may have been chosen to decide claims, and is not released yet", a->node),
-        why("too few of the others have answered; its removal is stored and goes on"),
-        fix("leave again when they are reached; with --force it goes anyway, and they may need "
-            "karctl node remove %s --lost",
-            a->node));
+            ? what("%s is a voting node, and has not handed that role over yet", a->node)
+            : what("%s may have been appointed a voting node, and is not released yet", a->node),
+        why("too few other nodes have responded; the removal is stored and remains pending"),
+        offer(fix("leave again when the other nodes are reachable; if you force it, they may lose "
+                  "the quorum and have to remove %s as lost",
+                  a->node),
+            action_repeat("force")));
     a->join.deferred_reply = NULL;
     stay(a);
     deferred_reply_fail(x, &e);
@@ -278,9 +281,10 @@ static void await_replication(struct agent *a)
     if (row) {
         err_set(&e, ERR_UNREACHABLE,
             what("no other node is known to have change %.8s of %s", ID_TEXT(&row->id), a->node),
-            why("leaving erases this node's store, which may hold the only copy"),
-            fix("leave again when another node is in sync; or save karctl export, then use "
-                "--force"));
+            why("leaving erases this node's database, which may have the only copy"),
+            offer(fix("leave again when another node is in sync, or export the configuration and "
+                      "force it"),
+                action_repeat("force")));
         j->deferred_reply = NULL;
         deferred_reply_fail(x, &e);
     } else {
@@ -326,13 +330,14 @@ static int may_leave(
 {
     int r = agent_founded(a, e);
     if (r == 0 && (a->join.deferred_reply || a->join.leaving))
-        r = err_set(e, ERR_BUSY, what("this node is joining or leaving already"), NULL, NULL);
+        r = err_set(e, ERR_BUSY, what("this node is already joining or leaving"), NULL, NULL);
     if (r < 0 || a->removed)
         return r;
     if (alone && !ask->force)
-        return err_set(e, ERR_CONFIRM_NEEDED, what("%s is the whole cluster", a->node),
-            why("what it was asked for would be forgotten: karctl export keeps a copy"),
-            fix("say --force"));
+        return err_set(e, ERR_CONFIRM_NEEDED, what("%s is the only node of the cluster", a->node),
+            why("leaving erases the only copy of the configuration"),
+            offer(fix("export the configuration first if you want to keep it"),
+                action_repeat("force")));
 
     return 0;
 }

@@ -18,6 +18,7 @@
 #include "intent/ends.h"
 #include "intent/node_rename.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 /* --- the object ------------------------------------------------------------------------------- */
 
@@ -46,19 +47,19 @@ int draft_admission(struct agent *a, struct draft *d, const struct member_record
     const struct cluster_member *known = members_find(a->members, &id);
     if (known)
         return err_set(e, ERR_EXISTS,
-            what("this node %s already as %s", known->is.removed ? "was a member" : "is a member",
-                known->name),
-            NULL, fix("join with a new identity: karctl leave, then join again"));
+            what("this node %s, as %s",
+                known->is.removed ? "was a member before" : "is already a member", known->name),
+            NULL, fix("leave the cluster on that host to get a new identity, then join again"));
     if (intent_node(a->intent, name))
-        return err_set(e, ERR_NAME_TAKEN, what("there is a node %.64s already", name), NULL,
-            fix("join under another name: karctl join TOKEN --name NAME"));
+        return err_set(e, ERR_NAME_TAKEN, what("node %.64s already exists", name), NULL,
+            fix("join under another name"));
     int r = node_object(name, is, signature, NULL, &o, &d->errs);
     if (r < 0) {
         *e = d->errs.v[0];
         return r;
     }
     change_add_put(d->change, o, NULL, 0);
-    return draft_managed(a, d, "kard", what("%.63s joins", name), e);
+    return draft_managed(a, d, "kard", what("node %.63s joined", name), e);
 }
 
 /* --- what names a node ------------------------------------------------------------------------ */
@@ -102,7 +103,7 @@ int node_find(const struct agent *a, const char *name, const struct object **ret
     if (*ret)
         return 0;
     int r = err_set(e, ERR_NODE_UNKNOWN, what("there is no node %.64s", name), NULL,
-        fix("karctl node list shows the nodes"));
+        offer(fix("check the name of the node"), action_list(KIND_NODE, NULL)));
     err_at(e, "/name");
     return r;
 }
@@ -127,10 +128,10 @@ static int rename_make(
     if (r < 0)
         return r;
     if (!schema_node_name_valid(j->to) || (other && other != node)) {
-        r = other ? err_set(e, ERR_NAME_TAKEN, what("there is a node %.64s already", j->to), NULL,
+        r = other ? err_set(e, ERR_NAME_TAKEN, what("node %.64s already exists", j->to), NULL,
                         fix("choose another name"))
-                  : err_set(e, ERR_NAME_INVALID, what("%.64s is no name for a node", j->to),
-                        why("letters, digits, '-' and '.', at most 63"), NULL);
+                  : err_set(e, ERR_NAME_INVALID, what("%.64s is not a valid node name", j->to),
+                        why("a node name has at most 63 letters, digits, '-' and '.'"), NULL);
         err_at(e, "/to");
         return r;
     }
@@ -148,7 +149,7 @@ static int rename_make(
         else
             object_free(after);
     }
-    const char *said = what("node %.63s is renamed to %.63s", node->name, j->to);
+    const char *said = what("node %.63s renamed to %.63s", node->name, j->to);
     d->gated = true;
     return draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
 }
@@ -197,18 +198,20 @@ static int removal_allowed(
     const struct object *o;
     struct words pairs = {0};
     if (j->lost && !j->force && !j->dry)
-        return err_set(e, ERR_CONFIRM_NEEDED, what("--lost goes on without the nodes that decide"),
-            why("if they still run somewhere there will be two clusters, and VNIs may be given "
-                "twice"),
-            fix("make sure that they stay off, then say --force"));
+        return err_set(e, ERR_CONFIRM_NEEDED, what("this removal proceeds without the quorum"),
+            why("if the lost nodes are still running, the result is a split brain, and a VNI may "
+                "be allocated twice"),
+            offer(fix("make sure that the lost nodes stay powered off"), action_repeat("force")));
     for (size_t i = 0; (o = intent_each(a->intent, KIND_OVERLAY, &i));)
         if (is_pair_with(a, o, l))
             words_add(&pairs, TITLE_OF(o));
     if (pairs.n == 0 || j->force)
         return 0;
-    return err_set(e, ERR_IN_USE, what("%s is an end of %s", l->v[0]->name, words_text(&pairs)),
-        why("a tunnel of one end is none: it would be deleted"),
-        fix("delete it first, or do both with --force"));
+    return err_set(e, ERR_IN_USE,
+        what("%s is an endpoint of %s", l->v[0]->name, words_text(&pairs)),
+        why("a point-to-point overlay needs both endpoints, so it would be deleted"),
+        offer(fix("delete the overlay first, or force the removal to delete it too"),
+            action_list(KIND_OVERLAY, l->v[0]->name), action_repeat("force")));
 }
 
 static bool stands_nowhere(const struct object *o, const struct leavers *l)
@@ -299,9 +302,9 @@ static int remove_make(
     if (r == 0)
         r = removal_allowed(a, j, &l, e);
     if (r == 0) {
-        const char *said = l.n == 1 ? what("node %.63s is removed", l.v[0]->name)
-                                    : what("node %.63s and %zu %s are removed", l.v[0]->name,
-                                          l.n - 1, j->also ? "more" : "that it let in");
+        const char *said = l.n == 1 ? what("node %.63s removed", l.v[0]->name)
+                                    : what("node %.63s and %zu %s removed", l.v[0]->name, l.n - 1,
+                                          j->also ? "more" : "that it admitted");
         for (size_t i = 0; i < l.n; i++)
             draft_delete(a, d, l.v[i]);
         for (size_t i = 0; (o = intent_each(a->intent, -1, &i));)

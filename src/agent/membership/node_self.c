@@ -137,7 +137,7 @@ static int self_make(
     char management[IFNAME_BYTES];
     (void)b, (void)ctx;
     if (!self_differs(a, &is, management))
-        return err_set(e, ERR_STALE, what("our own object says what is so"), NULL, NULL);
+        return err_set(e, ERR_STALE, what("this node's object is up to date"), NULL, NULL);
     session_key_sign(&a->identity.key, &is.session, signature);
     const struct revision *rival = self_rival(a);
     a->self_edit.merges = rival ? a->self_edit.merges + 1 : 0;
@@ -146,13 +146,13 @@ static int self_make(
     struct object *after = rival ? object_clone(rival->object)
                                  : self_object(a, &is, signature, &d->errs);
     if (!after)
-        return err_set(e, ERR_STALE, what("there is no object of ours"), NULL, NULL);
+        return err_set(e, ERR_STALE, what("this node has no node object"), NULL, NULL);
     self_mend(after->spec);
     member_to_spec(&is, signature, after->spec);
     if (management[0] && !(rival && value_get(after->spec, "management")))
         value_set_text(after->spec, "management", management);
-    const char *said = pause_is_over(a) ? what("the pause of %.63s is over", after->name)
-                                        : what("where %.63s is reached", after->name);
+    const char *said = pause_is_over(a) ? what("pause of node %.63s expired", after->name)
+                                        : what("addresses of node %.63s updated", after->name);
     if (pause_is_over(a) && !rival) /* that may be a new pause */
         pause_forget(after->spec);
     draft_put(a, d, after);
@@ -170,8 +170,7 @@ static void self_fail(void *ctx, const struct errs *errs, const struct errs *war
     struct agent *a = ctx;
     (void)warnings;
     if (errs->v[0].code != ERR_STALE && !a->closing)
-        agent_log(
-            a, LOG_WARN, "cannot tell the others where this node is reached: %s", errs->v[0].what);
+        agent_log(a, LOG_WARN, "cannot publish this node's addresses: %s", errs->v[0].what);
 }
 
 /* Alone, and with no token out, nobody asks where we are; but no change of this host may cut it

@@ -35,7 +35,7 @@ static int can_pause(const struct agent *a, const struct object *node, struct er
         return 0;
     const char *version = value_get_text(m->fact, "version");
     return err_set(e, ERR_KERNEL_LACKS, what("kard on %s cannot be paused", node->name),
-        why("its version %s does not know pauses", version ? version : "?"),
+        why("kard %s does not support pausing", version ? version : "?"),
         fix("upgrade kar on %s", node->name));
 }
 
@@ -52,8 +52,8 @@ static int pause_make(
         r = can_pause(a, node, e);
     if (r < 0)
         return r;
-    const char *said = j->for_s ? what("node %.63s is paused", node->name)
-                                : what("node %.63s goes on", node->name);
+    const char *said = j->for_s ? what("node %.63s paused", node->name)
+                                : what("node %.63s resumed", node->name);
     if (j->for_s == 0 && !pause_until(a, node)) {
         d->after = intent_fork(a->intent);
         d->ledger = ledger_fork(a->ledger);
@@ -76,8 +76,8 @@ static int may_pause(const struct agent *a, const struct agent_node_ask *ask, st
     int r = agent_is_member(a, e);
     if (r == 0 && (ask->for_s < 0 || ask->for_s > PAUSE_S_MAX)) {
         r = err_set(e, ERR_LIMIT, what("a pause lasts from 1 s to %d days", PAUSE_S_MAX / 86400),
-            why("a node that is forgotten for longer is no longer what it is asked to be"),
-            fix("say --for 8h, and pause it again when it is over"));
+            why("drift is not repaired during a pause, so its length is limited"),
+            fix("choose a shorter time, and pause the node again when it expires"));
         err_at(e, "/for_s");
     }
     return r;

@@ -35,7 +35,7 @@ static void on_noted(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
     if (result < 0 && !a->closing)
-        agent_log(a, LOG_WARN, "cannot keep over a restart that this node was removed: %s",
+        agent_log(a, LOG_WARN, "cannot record this node's removal in the database: %s",
             e ? e->what : "?");
 }
 
@@ -61,8 +61,8 @@ static void be_out_by(struct agent *a, const struct slot *s)
     struct buf proof = BUF_INIT;
     if (!a->join.leaving)
         agent_log(a, LOG_ERROR,
-            "this node was removed from the cluster by slot %llu of the ledger: its network stays "
-            "as it is, nothing is changed any more",
+            "this node was removed from the cluster by ledger entry %llu; the host's network is "
+            "left unchanged and is no longer managed",
             (unsigned long long)s->number);
     successors_note(a, s);
     slot_encode(s, &proof);
@@ -96,8 +96,8 @@ void agent_removal_heard(struct agent *a, const node_id *by, const struct slot *
         return;
     if (!m->denies)
         agent_log(a, LOG_WARN,
-            "%s says that this node was removed from the cluster, and shows no proof: it goes on, "
-            "and asks the others",
+            "%s reports without proof that this node was removed from the cluster; continuing, and "
+            "checking with the other nodes",
             m->name);
     m->denies = true;
     m->denied = agent_now(a);
@@ -151,7 +151,7 @@ int agent_removal_load(struct agent *a, struct err *e)
     }
     if (r == 0 && !a->removed)
         agent_log(a, LOG_WARN,
-            "somebody said once that this node was removed from the cluster, and showed no proof: "
-            "it goes on, and asks the others");
+            "another node once reported without proof that this node was removed from the cluster; "
+            "continuing, and checking with the other nodes");
     return r == -ERR_NOT_FOUND ? 0 : r;
 }

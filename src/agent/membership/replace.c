@@ -18,6 +18,7 @@
 #include "intent/ends.h"
 #include "intent/node_rename.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 struct replace_job { /* what is asked for, until its turn comes */
     char *name, *by, *author, *message;
@@ -47,21 +48,25 @@ static int is_gone(const struct agent *a, const struct object *old, struct err *
         bool heard = !self && a->gossip && gossip_member(a->gossip, &m->is.id, &life) &&
                      life.heard != TIME_NEVER;
         long long ago_s = heard ? (agent_now(a) - life.heard) / 1000 : 0;
-        return err_set(e, ERR_IN_USE, what("%s is alive", old->name),
-            why("it was heard of %lld s ago, and only one that is gone can be replaced", ago_s),
-            fix("switch that host off, and try again when karctl node list shows it as "
-                "unreachable"));
+        return err_set(e, ERR_IN_USE, what("%s is still running", old->name),
+            why("the node was last seen %lld s ago, and only an unreachable node can be replaced",
+                ago_s),
+            offer(fix("power that host off, and try again when the node is shown as unreachable"),
+                action_list(KIND_NODE, NULL)));
     }
     if (state == MEMBER_UNKNOWN && agent_now(a) < a->started + REPLACE_KNOWN_MS)
-        return err_set(e, ERR_BUSY, what("it is not known yet whether %s is alive", old->name),
-            why("kard has just started here"), fix("try again in a moment"));
+        return err_set(e, ERR_BUSY, what("it is not known yet whether %s is running", old->name),
+            why("kard has just started on this node"), fix("try again in a moment"));
     if (m && ledger_is_acceptor(a->ledger, &a->identity.cluster, &m->is.id) &&
-        !quorum_is_reached(a))
-        return err_set(e, ERR_IN_USE, what("%s cannot be replaced now", old->name),
-            why("without it too few of those that decide are reached"),
-            fix("start the others; else karctl export, karctl node remove %s --lost, and apply "
-                "what stood on it",
+        !quorum_is_reached(a)) {
+        err_set(e, ERR_IN_USE, what("%s cannot be replaced now", old->name),
+            why("without that node there is no quorum"),
+            fix("start the other voting nodes; otherwise export the configuration, remove %s as "
+                "lost, and apply its objects again",
                 old->name));
+        err_detail(e, "no-quorum");
+        return -ERR_IN_USE;
+    }
     return 0;
 }
 
@@ -74,9 +79,10 @@ static int joins_both(const struct agent *a, const char *old, const char *new, s
         bool both = ends_are_pair(&ends) && ends_on_node(&ends, old) && ends_on_node(&ends, new);
         ends_done(&ends);
         if (both)
-            return err_set(e, ERR_IN_USE, what("%s joins %s and %s", TITLE_OF(o), old, new),
-                why("a tunnel needs two hosts"),
-                fix("delete it first: %s", DELETE_OF(a->intent, o)));
+            return err_set(e, ERR_IN_USE, what("%s connects %s and %s", TITLE_OF(o), old, new),
+                why("a point-to-point overlay needs two different nodes"),
+                offer(fix("delete the overlay first"),
+                    action_delete("delete-overlay-to-replaced", o)));
     }
     return 0;
 }
@@ -103,10 +109,11 @@ static int fits(
             continue;
         const struct object *before = intent_get(a->intent, &o->id);
         r = err_set(e, ERR_NAME_TAKEN,
-            what("%s does not fit beside what stands on %s", TITLE_OF(before ? before : o),
+            what("%s collides with an object on %s", TITLE_OF(before ? before : o),
                 before && intent_on_node(a->intent, before, new) ? old : new),
             why("%s", admission_verdict(&after, &o->id)->reason.what),
-            fix("delete one of the two first: %s", DELETE_OF(a->intent, before ? before : o)));
+            offer(fix("delete or change one of the two objects first"), action_list(o->kind, NULL),
+                action_delete("delete-before-replace", before ? before : o)));
     }
     admission_done(&was_old);
     admission_done(&was_new);
@@ -157,8 +164,8 @@ static void warn_of_two(struct draft *d, const struct object *old, const struct 
 {
     err_set(errs_add(&d->warnings), ERR_CONFIRM_NEEDED,
         what("%s takes over the addresses and interfaces of %s", new->name, old->name),
-        why("where that host still runs, they are on two hosts: its network stays as it is"),
-        fix("make sure that it is switched off, then say --yes"));
+        why("if the old host is still running, both hosts will use these addresses"),
+        offer(fix("make sure that the old host is powered off"), action_repeat("yes")));
 }
 
 static int replace_make(
@@ -173,15 +180,17 @@ static int replace_make(
     if (r == 0 && (r = node_find(a, j->by, &new, e)) < 0)
         err_at(e, "/by");
     if (r == 0 && old == new)
-        r = err_set(e, ERR_IN_USE, what("%s cannot take its own place", old->name), NULL,
-            fix("say it on the new host, or name that: karctl node replace %s NEW", old->name));
+        r = err_set(e, ERR_IN_USE, what("%s cannot replace itself", old->name), NULL,
+            offer(
+                fix("name the node that replaces %s, or make the request on that node", old->name),
+                action_list(KIND_NODE, NULL)));
     if (r == 0)
         r = is_gone(a, old, e);
     if (r == 0)
         r = joins_both(a, old->name, new->name, e);
     if (r < 0)
         return r;
-    const char *said = what("%.63s takes the place of %.63s", new->name, old->name);
+    const char *said = what("node %.63s replaced %.63s", new->name, old->name);
     draft_delete(a, d, old);
     put_new(a, d, old, new);
     put_followers(a, d, old->name, new->name);

@@ -20,6 +20,7 @@
 #include "agent/state.h"
 #include "intent/ifname.h"
 #include "netcfg/host/maker.h"
+#include "schema/action.h"
 
 enum { HAND_BACK_AFTER_MS = 60000, LINKS_MAX = 2048, MASTERS_MAX = 4 };
 
@@ -32,17 +33,18 @@ static int check_link(struct agent *a, const char *name, struct err *e)
     o = o || !l ? o : intent_get(a->intent, &l->owner);
     if (!l || !o)
         return err_set(e, ERR_NOT_FOUND, what("no object configures %s", name),
-            why("it would stay down after a reboot"), fix("karctl import --take-over"));
+            why("the interface would stay down after a reboot"), fix("import the interface first"));
     object_status(a, o, &s);
     if (!object_state_is_settled(s.state) || object_state_cmp(s.state, OBJ_CONTESTED) > 0)
         return err_set(e, object_state_is_settled(s.state) ? ERR_BLOCKED : ERR_BUSY,
             what("the object of %s is %s", name, object_state_text(s.state)), s.reason.what,
-            fix("karctl status says why; then try again"));
+            offer(fix("fix the object, then try again"), action_show(o)));
     const struct lease *lease = agent_dhcp_lease_of(a, o);
     if (object_is(o, "dhcp", a->node) && !(lease && lease->confirmed))
         return err_set(e, ERR_BUSY, what("kar has no DHCP lease for %s yet", name),
             why("the host would lose its address when the present lease expires"),
-            fix("check that udhcpc is installed and the server answers; then try again"));
+            fix("check that udhcpc is installed and that the DHCP server responds, then try "
+                "again"));
     return 0;
 }
 
@@ -59,7 +61,8 @@ static int check_ready(struct agent *a, const struct value *links, struct err *e
     if (confirmation_waits_here(a))
         return err_set(e, ERR_BUSY, what("a change is waiting for its confirmation"),
             why("a rollback could leave the interfaces without any configuration"),
-            fix("karctl confirm, then try again"));
+            offer(fix("confirm or roll back that change, then try again"),
+                action_call(NULL, "status", NULL, NULL)));
     for (size_t i = 0; r == 0 && links && i < links->n; i++)
         r = check_link(a, links->v[i]->s, e);
     return r;
@@ -106,7 +109,7 @@ static int add_links(const struct value *links, struct buf *request, struct err 
     for (size_t i = 0; links && i < links->n; i++) {
         if (!value_is(links->v[i], VALUE_TEXT) || !ifname_valid(links->v[i]->s))
             return err_set(e, ERR_NAME_INVALID, what("item %zu is not an interface name", i + 1),
-                NULL, fix("karctl nic list shows the interfaces"));
+                NULL, offer(fix("check the name of the interface"), action_nics(NULL)));
         buf_printf(request, " link=%s", links->v[i]->s);
     }
     return 0;
@@ -137,7 +140,7 @@ struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
     int r = add_links(links, &request, &e);
     if (r == 0 && (step == STEP_TAKE_OVER || step == STEP_RELEASE) && agent_paused(a))
         r = err_set(&e, ERR_PAUSED, what("this node is paused"), agent_paused(a)->what,
-            fix("karctl node resume"));
+            &agent_paused(a)->fix);
     if (r == 0 && step == STEP_CHECK && links)
         add_attached(a, &request);
     if (r == 0 && step == STEP_TAKE_OVER)
@@ -160,8 +163,9 @@ static void on_handed_back(
 {
     (void)ctx, (void)result;
     if (e && e->code != ERR_UNREACHABLE)
-        agent_log(
-            a, LOG_WARN, "released interfaces were not handed back: %s (%s)", e->what, e->why);
+        agent_log(a, LOG_WARN,
+            "released interfaces were not returned to the network manager: %s (%s)", e->what,
+            e->why);
 }
 
 /* hand_back_at is 0 after a start. With nothing released, the helper does nothing. */

@@ -12,6 +12,7 @@
 #include "agent/change_log.h"
 #include "agent/changes/job.h"
 #include "agent/converge/address.h"
+#include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/membership/join_offer.h"
 #include "agent/membership/node.h"
@@ -20,6 +21,7 @@
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "gossip/join.h"
+#include "schema/action.h"
 
 static const char PREFIX[] = "token/";
 enum { KEY_TEXT = sizeof(PREFIX) + 2 * TOKEN_ID_BYTES };
@@ -95,7 +97,7 @@ static bool token_load(void *ctx, const void *key, size_t key_n, const void *byt
     if (hex_decode(id, t.id, sizeof(t.id)) == 0 && token_from_value(v, &t))
         VEC_PUSH(a->tokens, t);
     else
-        agent_log(a, LOG_WARN, "a token in the store cannot be read: it is left out");
+        agent_log(a, LOG_WARN, "ignoring an unreadable join token in the database");
     value_free(v);
     return true;
 }
@@ -138,19 +140,21 @@ static int may_create(struct agent *a, const struct address_list *at, struct err
 {
     int r = agent_is_member(a, e);
     if (r == 0 && !a->opt.network)
-        r = err_set(e, ERR_UNREACHABLE, what("this node listens to no others"),
-            why("kard.yaml says listen: none"), fix("take it out and restart kard"));
+        r = err_set(e, ERR_UNREACHABLE,
+            what("this node does not accept connections from other nodes"),
+            why("kard.yaml has listen: none"),
+            fix("remove that setting from kard.yaml, and restart kard"));
     if (r == 0 && at->n == 0)
         r = err_set(e, ERR_UNREACHABLE, what("no other host can reach this one"),
-            why("none of its interfaces has an address"),
-            fix("give one an address, or say addresses in kard.yaml"));
+            why("no interface of this host has an address"),
+            fix("configure an address on an interface, or set addresses in kard.yaml"));
     if (r == 0 && !members_may_let_in(a->members, &a->identity.self, &a->identity.cluster))
-        r = err_set(e, ERR_LIMIT, what("%s has let in as many nodes as one may", a->node),
-            why("that are %d, so that no node alone fills the cluster", MEMBERS_BY_ONE_MAX),
-            fix("make the token on another node"));
+        r = err_set(e, ERR_LIMIT, what("%s cannot admit any more nodes", a->node),
+            why("one node may admit at most %d nodes", MEMBERS_BY_ONE_MAX),
+            fix("create the token on another node"));
     if (r == 0 && a->tokens->n >= TOKENS_MAX)
-        r = err_set(e, ERR_LIMIT, what("this node remembers %d tokens already", TOKENS_MAX), NULL,
-            fix("make it on another node"));
+        r = err_set(e, ERR_LIMIT, what("this node already has %d join tokens", TOKENS_MAX), NULL,
+            fix("create the token on another node"));
     return r;
 }
 
@@ -259,10 +263,12 @@ static struct token_row *token_beginning(struct agent *a, const char *text, stru
         return found;
     if (same > 1)
         err_set(e, ERR_NOT_FOUND, what("several tokens begin with %.64s", text), NULL,
-            fix("give more of the id"));
+            fix("give more digits of the token's ID"));
     else
-        err_set(e, ERR_NOT_FOUND, what("%s made no token like that", a->node),
-            why("a token is known to the node that made it"), fix("karctl token list"));
+        err_set(e, ERR_NOT_FOUND, what("%s has no such join token", a->node),
+            why("a join token is stored only on the node that created it"),
+            offer(fix("check the ID, and the node that created the token"),
+                action_call(NULL, "token.list", "node", a->node)));
     err_at(e, "/id");
     return NULL;
 }
@@ -288,8 +294,9 @@ struct revoke { /* until the store has it */
 static void refuse_used(const struct agent *a, const struct token_row *t, struct err *e)
 {
     const char *by = members_name(a->members, &t->used_by);
-    err_set(e, ERR_STALE, what("this token is used up"), why("%s joined with it", by),
-        fix("karctl node remove %s takes it out again", by));
+    err_set(e, ERR_STALE, what("the token has already been used"), why("%s joined with it", by),
+        offer(fix("to revoke the access of %s, remove that node", by), action_list(KIND_NODE, NULL),
+            member_action_remove(by)));
 }
 
 /* Commits end in their order, so a redemption before this one is decided. */
@@ -307,8 +314,9 @@ static void revoke_done(void *ctx, int result, const struct err *failed)
     else if (t && t->used)
         refuse_used(a, t, &e);
     else if (!r.result)
-        err_set(&e, ERR_UNREACHABLE, what("the agent stops"), why("somebody is joining with it"),
-            fix("karctl token list says whether it is used, once the agent runs"));
+        err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"),
+            why("a node is joining with this token"),
+            fix("when kard is running again, check whether the token was used"));
     else if (t)
         t->revoked = true;
     if (e.code == ERR_OK) {
@@ -360,7 +368,7 @@ static void redeem_refuse(struct agent *a, uint64_t number, const struct err *e)
     char text[JOIN_TEXT_MAX];
     int n = snprintf(text, sizeof(text), "%s%s%s", e->what, e->why[0] ? ": " : "", e->why);
     size_t len = n < 0 ? 0 : n < (int)sizeof(text) ? (size_t)n : sizeof(text) - 1;
-    agent_log(a, LOG_NOTE, "a join is refused: %s", text);
+    agent_log(a, LOG_NOTE, "join rejected: %s", text);
     agent_gossip_event(a, &(struct gossip_event){.type = GE_REDEEMED,
                               .number = number,
                               .code = -(int)e->code,
@@ -374,7 +382,7 @@ static void redeem_grant(struct agent *a, uint64_t number, const change_id *admi
     struct err e = {0};
     const struct history_row *row = history_find(a->history, admission);
     if (!row) {
-        err_set(&e, ERR_INTERNAL, what("the admission is not there"), NULL, NULL);
+        err_set(&e, ERR_INTERNAL, what("the admission is missing from the history"), NULL, NULL);
     } else if (history_load(a, row, &c, &e) == 0) {
         agent_gossip_event(
             a, &(struct gossip_event){.type = GE_REDEEMED, .number = number, .change = c});
@@ -390,7 +398,7 @@ static int token_usable(const struct agent *a, const struct token_row *t, struct
     if (strcmp(state, "open") == 0)
         return 0;
     if (t && t->used)
-        return err_set(e, ERR_DENIED, what("the token is used up"),
+        return err_set(e, ERR_DENIED, what("the token has already been used"),
             why("%s joined with it", members_name(a->members, &t->used_by)), NULL);
     return err_set(e, ERR_DENIED, what("the token is %s", state), NULL, NULL);
 }
@@ -465,7 +473,7 @@ static int preview_make(
     if (t && t->previews >= TOKEN_PREVIEWS_MAX)
         return err_set(e, ERR_LIMIT,
             what("this token was used for %d dry runs", TOKEN_PREVIEWS_MAX),
-            why("it can still join; further dry runs need a new token"), NULL);
+            why("the token is still valid for joining; further dry runs need a new token"), NULL);
     if (t)
         t->previews++;
     struct draft admission = {.change = change_new()};

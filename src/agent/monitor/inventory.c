@@ -243,8 +243,8 @@ static int parts_check(const struct value *parts, struct err *e)
         if (known)
             continue;
         int r = err_set(e, ERR_FIELD_RANGE, what("the inventory has no such part"),
-            why("its parts are nics, guests, drift and switches"),
-            fix("name some of them, or leave out parts"));
+            why("the parts are nics, guests, drift and switches"),
+            fix("name some of these parts, or omit the parameter"));
         err_at(e, "/parts/%zu", i);
         return r;
     }

@@ -36,13 +36,13 @@ int selector_parse(const char *text, struct selector *ret, struct err *e)
     if (p && *p == '@')
         p = take_part(p + 1, "", s.node, sizeof(s.node));
     if (p && !has_traffic(s.kind))
-        return err_set(e, ERR_KIND_UNKNOWN, what("there are no rates of the kind %s", s.kind),
+        return err_set(e, ERR_KIND_UNKNOWN, what("the kind %s has no traffic rates", s.kind),
             why("only nodes and interfaces carry traffic"),
             fix("use node, nic, bond, vlan, loopback, switch, overlay, tunnel, vale or port"));
     if (!p || (strcmp(s.kind, schema_kinds[KIND_NODE].name) == 0) != !s.name[0])
-        return err_set(e, ERR_SYNTAX, what("\"%.64s\" selects no traffic", text),
+        return err_set(e, ERR_SYNTAX, what("\"%.64s\" is not a valid traffic selector", text),
             why("a selector is KIND/NAME or node, with @NODE for one node"),
-            fix("write vlan/storage, port/*@n1 or node@*"));
+            fix("use for example vlan/storage, port/*@n1 or node@*"));
     *ret = s;
     return 0;
 }

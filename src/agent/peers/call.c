@@ -14,6 +14,7 @@
 #include "agent/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 /* What one node answers another. */
 static const struct {
@@ -88,11 +89,12 @@ static int may_ask(
 {
     if (!m || m->is.removed)
         return err_set(e, ERR_NODE_UNKNOWN, what("there is no node %.64s", node), NULL,
-            fix("karctl node list shows the nodes"));
+            offer(fix("check the name of the node"), action_list(KIND_NODE, NULL)));
     if (a->gossip)
         return 0;
-    return err_set(e, ERR_UNREACHABLE, what("%s cannot be asked", node),
-        why("this node does not speak to others yet"), fix("karctl doctor says why"));
+    return err_set(e, ERR_UNREACHABLE, what("cannot send a request to %s", node),
+        why("this node cannot communicate with other nodes yet"),
+        offer(fix("run the checks on this node"), action_call(NULL, "doctor", NULL, NULL)));
 }
 
 /* Set in the numbers of questions that are a user's. */
@@ -144,12 +146,12 @@ static int users_have_room(const struct agent *a, const char *node, struct err *
     }
     if (here >= CALLS_USERS_NODE_MAX)
         return err_set(e, ERR_BUSY,
-            what("%s has %zu questions of users of %s to answer", node, here, a->node),
-            why("no more of them are asked at once"), fix("try again when it has answered"));
+            what("%s is already handling %zu requests from users of %s", node, here, a->node),
+            why("the number of concurrent requests is limited"), fix("try again in a moment"));
     if (all >= CALLS_USERS_MAX)
         return err_set(e, ERR_BUSY,
-            what("users of %s ask other nodes %zu things already", a->node, all),
-            why("no more of them are asked at once"), fix("try again when they have answered"));
+            what("users of %s already have %zu requests to other nodes in progress", a->node, all),
+            why("the number of concurrent requests is limited"), fix("try again in a moment"));
     return 0;
 }
 
@@ -168,22 +170,24 @@ void agent_call_unanswered(const struct agent *a, const char *node, int code, st
     const struct cluster_member *m = members_named(a->members, node);
     struct member_life life;
     if (code == -ERR_BUSY) {
-        err_set(e, ERR_BUSY, what("%s takes no further question of %s", node, a->node),
-            why("too many are under way"), fix("try again in a moment"));
+        err_set(e, ERR_BUSY, what("%s accepts no more requests from %s", node, a->node),
+            why("too many requests are in progress"), fix("try again in a moment"));
         return;
     }
     if (code == -ERR_DENIED) {
-        err_set(e, ERR_DENIED, what("%s does not know this question", node),
-            why("it runs an older kard than %s", a->node), fix("upgrade kar on %s", node));
+        err_set(e, ERR_DENIED, what("%s does not support this request", node),
+            why("that node runs an older version of kard than %s", a->node),
+            fix("upgrade kar on %s", node));
         return;
     }
     bool heard = m && a->gossip && gossip_member(a->gossip, &m->is.id, &life) &&
                  life.heard != TIME_NEVER;
-    err_set(e, code ? (enum err_code) - code : ERR_UNREACHABLE, what("%s does not answer", node),
-        heard ? why("it was heard of last %lld s ago",
+    err_set(e, code ? (enum err_code) - code : ERR_UNREACHABLE, what("%s does not respond", node),
+        heard ? why("the node was last seen %lld s ago",
                     (long long)((agent_now(a) - life.heard) / 1000))
-              : why("it was not heard of since this agent started"),
-        fix("karctl node list shows who is reached"));
+              : why("the node has not been seen since this agent started"),
+        offer(fix("check that the host %s and its kard are running", node),
+            action_list(KIND_NODE, NULL)));
 }
 
 void agent_call_answered(struct agent *a, uint64_t number, int code, const struct buf *answer)
@@ -206,7 +210,8 @@ void agent_call_answered(struct agent *a, uint64_t number, int code, const struc
         if (error)
             err_from_value(error, &e);
         else
-            err_set(&e, ERR_SYNTAX, what("%s gave no answer", deferred_reply_name(x)), NULL, NULL);
+            err_set(&e, ERR_SYNTAX, what("%s sent an invalid response", deferred_reply_name(x)),
+                NULL, NULL);
         deferred_reply_fail(x, &e);
     }
     value_free(v);

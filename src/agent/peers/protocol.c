@@ -237,8 +237,8 @@ static void on_epoch(void *ctx, int result, const struct err *e)
         return;
     if (result < 0) {
         agent_log(a, LOG_ERROR,
-            "cannot speak to other nodes yet: the store did not take the count "
-            "of starts (%s)",
+            "cannot communicate with other nodes yet: the start counter could not be written to "
+            "the database (%s)",
             e ? e->what : "?");
         g->epoch_at = agent_now(a) + EPOCH_AGAIN_MS;
         return;

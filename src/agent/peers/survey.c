@@ -246,7 +246,8 @@ void survey_forget(struct survey *s)
 void surveys_done(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("the agent stops"), NULL, fix("try again when it runs"));
+    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
+        fix("try again when kard is running"));
     while (a->surveys) {
         sink_fail(&a->surveys->task.sink, &e);
         survey_free(a->surveys);

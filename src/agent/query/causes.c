@@ -22,7 +22,7 @@ struct trouble { /* one object on one node */
     const struct object *object; /* NULL: a node, or an object that is deleted */
     const char *kind, *name, *node, *state, *what, *why, *fix;
     enum err_code code;
-    const char *peer;       /* the other node that its reason names; NULL: none */
+    const char *peer;       /* the remote node of its reason; NULL: none */
     struct trouble *parent; /* that explains it; NULL: it is a root */
     bool from_below;        /* the parent is on the same node */
     struct cause *cause;
@@ -71,31 +71,15 @@ static const char *text_of(const struct value *map, const char *key)
     return s ? s : "";
 }
 
-/* The length of the word at `s`, or 1 for any other character. */
-static size_t word_length(const char *s)
+/* Nodes of older versions report no `peer`. */
+static const char *peer_of(const struct intent *in, const struct trouble *t, const char *peer)
 {
-    size_t n = 0;
-    while (isalnum((unsigned char)s[n]) || (s[n] && strchr("._-", s[n])))
-        n++;
-    return n ? n : 1;
-}
-
-static const char *peer_named(const struct intent *in, const struct trouble *t)
-{
-    char word[NODE_NAME_MAX + 1];
     if (!t->object || (t->code != ERR_UNREACHABLE && t->object->kind != KIND_OVERLAY))
         return NULL;
-    for (const char *s = t->what; *s; s += word_length(s)) {
-        size_t n = word_length(s);
-        if (n > NODE_NAME_MAX)
-            continue;
-        memcpy(word, s, n);
-        word[n] = '\0';
-        const struct object *node = intent_node(in, word);
-        if (node && !same(node->name, t->node) && intent_on_node(in, t->object, node->name))
-            return node->name;
-    }
-    return NULL;
+    const struct object *node = peer[0] ? intent_node(in, peer) : NULL;
+    return node && !same(node->name, t->node) && intent_on_node(in, t->object, node->name)
+               ? node->name
+               : NULL;
 }
 
 static void trouble_read(const struct intent *in, struct value *row, struct trouble *ret)
@@ -113,7 +97,7 @@ static void trouble_read(const struct intent *in, struct value *row, struct trou
         .code = reason ? err_code_from_text(text_of(reason, "code")) : ERR_OK};
     if (ret->node[0] && hex_decode(text_of(row, "id"), id.b, sizeof(id.b)) == 0)
         ret->object = intent_get(in, &id);
-    ret->peer = peer_named(in, ret);
+    ret->peer = peer_of(in, ret, text_of(reason, "peer"));
 }
 
 /* Lower layers first, and the same on every node. */
@@ -298,11 +282,28 @@ static struct trouble *root_of(struct trouble *t)
     return root->parent ? t : root; /* objects in conflict can form a cycle */
 }
 
-static void add_without_node(const char *text, const char *node, struct buf *ret)
+/* The length of the word at `s`, or 1 for any other character. */
+static size_t word_length(const char *s)
 {
-    for (const char *s = text; *s; s += word_length(s))
-        if (word_length(s) != strlen(node) || strncmp(s, node, strlen(node)) != 0)
-            buf_add(ret, s, word_length(s));
+    size_t n = 0;
+    while (isalnum((unsigned char)s[n]) || (s[n] && strchr("._-", s[n])))
+        n++;
+    return n ? n : 1;
+}
+
+static bool is_word(const char *s, size_t n, const char *word)
+{
+    return word && strlen(word) == n && memcmp(s, word, n) == 0;
+}
+
+/* Texts are compared, never interpreted. They may differ in the names of the nodes. */
+static void add_without_nodes(const char *text, const struct trouble *t, struct buf *ret)
+{
+    for (size_t n; *text; text += n) {
+        n = word_length(text);
+        if (!is_word(text, n, t->node) && !is_word(text, n, t->peer))
+            buf_add(ret, text, n);
+    }
     buf_add_byte(ret, '\n');
 }
 
@@ -311,9 +312,9 @@ static void key_of(const struct trouble *root, struct buf *ret)
 {
     buf_clear(ret);
     buf_printf(ret, "%d %s\n", (int)root->code, root->code ? "" : root->state);
-    add_without_node(root->peer ? root->why : root->what, root->node, ret);
+    add_without_nodes(root->peer ? root->why : root->what, root, ret);
     if (!root->peer)
-        add_without_node(root->fix, root->node, ret);
+        add_without_nodes(root->fix, root, ret);
 }
 
 static void group(struct graph *g)

@@ -1,4 +1,4 @@
-/* conflicts.c: what somebody has to look at, each with the one command that settles it.
+/* conflicts.c: conflicts that need an operator, each with the actions that resolve it.
  *
  *   conflicts      edits unaware of each other, and edits that the ledger refused: the object is as
  *                  the winner says, the others are kept until an edit names them
@@ -12,11 +12,13 @@
 
 #include "agent/change_log.h"
 #include "agent/converge/object_state.h"
+#include "agent/named.h"
 #include "agent/query/objects.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/leftover.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 enum { JUDGED_MAX = 2000000 }; /* objects times nodes: beyond, only what stands here is judged */
 
@@ -64,11 +66,56 @@ static struct value *title_value(const struct object *o)
     return v;
 }
 
-/* The command that keeps what is in force; with --take one of the others comes in its place. */
-static void settle_set(const struct agent *a, const struct object *o, struct value *v)
+/* The action that makes this revision the only one. NULL: there is none, because the ledger has not
+ * decided the edit or has refused it. */
+static struct value *resolution(const struct agent *a, const struct entry *entry, size_t i)
 {
-    value_set_text(v, "fix",
-        what("karctl conflicts resolve %s %s", schema_kinds[o->kind].name, NAME_OF(a->intent, o)));
+    const struct object *o = entry->revs[0]->object;
+    const struct revision *r = entry->revs[i];
+    bool by_name = named_is(a->intent, o) || !intent_get(a->intent, &o->id);
+    const char *name = by_name ? o->name : ID_TEXT(&o->id);
+    const char *node = by_name && nodes_is_local(&o->nodes) ? o->nodes.names[0] : NULL;
+    if (i == 0)
+        return action_document("keep-current-version", "set", o->kind, name, node);
+    if (r->standing == CHANGE_PENDING || r->standing == CHANGE_REFUSED)
+        return NULL;
+    if (r->type == OP_PUT)
+        return action_member(action_document("take-other-version", "set", o->kind, name, node),
+            "take", value_printf("%.8s", ID_TEXT(&r->change)));
+    return schema_kinds[o->kind].is_managed
+               ? NULL
+               : action_document("take-deletion", "delete", o->kind, name, node);
+}
+
+/* With the resolutions of the revisions [from, to), as many as fit. */
+static struct fix resolutions(
+    const struct agent *a, const struct entry *entry, size_t from, size_t to)
+{
+    struct fix *f = fix("choose which version of %s to keep", TITLE_OF(entry->revs[0]->object));
+    for (size_t i = from; i < to && i < from + ACTIONS_MAX; i++)
+        offer(f, resolution(a, entry, i));
+    return *f;
+}
+
+/* A conflict's `fix` is a bare command, which scripts run: the one that keeps the current version.
+ */
+static void set_conflict_fix(const struct agent *a, const struct entry *entry, struct value *v)
+{
+    struct fix f = resolutions(a, entry, 0, entry->revs_n);
+    fix_to_value(&f, true, v);
+    const struct value *actions = value_get(v, "actions");
+    if (actions)
+        value_set_text(v, "fix", value_get_text(actions->v[0], "command"));
+}
+
+static struct value *version_value(
+    const struct agent *a, const struct entry *entry, size_t i, bool resolvable)
+{
+    struct value *v = revision_value(a, entry->revs[i]);
+    struct fix f = resolutions(a, entry, i, resolvable ? i + 1 : i);
+    if (f.actions[0])
+        fix_to_value(&f, true, v);
+    return v;
 }
 
 /* One object's other revisions: those that lost, or those that wait. NULL: it has none. */
@@ -77,7 +124,7 @@ static struct value *edits_of(const struct agent *a, const struct entry *entry, 
     struct value *losers = value_list();
     for (size_t i = 1; i < entry->revs_n; i++)
         if ((entry->revs[i]->standing == CHANGE_PENDING) == waiting)
-            value_add(losers, revision_value(a, entry->revs[i]));
+            value_add(losers, version_value(a, entry, i, !waiting));
     if (losers->n == 0) {
         value_free(losers);
         return NULL;
@@ -85,8 +132,8 @@ static struct value *edits_of(const struct agent *a, const struct entry *entry, 
     const struct object *o = entry->revs[0]->object;
     struct value *v = title_value(o);
     if (!waiting)
-        settle_set(a, o, v);
-    value_set(v, "winner", revision_value(a, entry->revs[0]));
+        set_conflict_fix(a, entry, v);
+    value_set(v, "winner", version_value(a, entry, 0, !waiting));
     value_set(v, waiting ? "waiting" : "losers", losers);
     return v;
 }
@@ -114,12 +161,12 @@ void conflicts_add_open(const struct agent *a, struct value *list)
             loser = entry->revs[k]->standing != CHANGE_PENDING ? entry->revs[k] : NULL;
         if (!loser)
             continue;
+        struct fix f = resolutions(a, entry, 0, entry->revs_n);
         err_set(&e, ERR_FIELD_CONFLICT,
-            loser->standing == CHANGE_REFUSED ? what("an edit of %s was refused", TITLE_OF(o))
+            loser->standing == CHANGE_REFUSED ? what("an edit of %s was rejected", TITLE_OF(o))
                                               : what("%s has concurrent edits", TITLE_OF(o)),
-            why("one version is in effect and another is set aside; karctl conflicts shows both"),
-            fix("to keep the one in effect: karctl conflicts resolve %s %s",
-                schema_kinds[o->kind].name, NAME_OF(a->intent, o)));
+            why("one version is in effect, and the other edits are not applied"),
+            offer(&f, action_call(NULL, "conflicts.list", NULL, NULL)));
         struct value *v = value_add(list, value_map());
         value_set_text(v, "kind", schema_kinds[o->kind].name);
         value_set_text(v, "name", o->name);

@@ -19,6 +19,7 @@
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
+#include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/query/causes.h"
 #include "agent/query/makers.h"
@@ -30,6 +31,7 @@
 #include "intent/words.h"
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
+#include "schema/action.h"
 
 enum {
     FULL_PERCENT = 90,
@@ -45,7 +47,7 @@ static bool is_missed(const struct agent *a, const struct value *status, const c
     for (size_t i = 0; i < rows->n; i++) {
         struct err e;
         err_from_value(value_get(rows->v[i], "reason"), &e);
-        if (e.code == ERR_KERNEL_LACKS && strstr(e.what, feature) &&
+        if (e.code == ERR_KERNEL_LACKS && strncmp(e.detail, feature, ERR_DETAIL_MAX - 1) == 0 &&
             strcmp(value_get_text(rows->v[i], "node"), a->node) == 0)
             return true;
     }
@@ -62,15 +64,18 @@ static void check_kernel(struct agent *a, const struct value *status, struct che
         char name[CHECK_NAME_MAX + 1];
         snprintf(name, sizeof(name), "kernel: %s", text);
         if (f->has[i])
-            checks_add(l, name, CHECK_OK, what("Linux %s has it", f->release), NULL, NULL);
+            checks_add(l, name, CHECK_OK, what("supported by Linux %s", f->release), NULL, NULL);
         else if (i != KF_ALTNAME && !is_missed(a, status, text)) /* every link has an altname */
             checks_add(l, name, CHECK_OK,
-                what("Linux %s lacks it, and no object here needs it", f->release), NULL, NULL);
+                what("not supported by Linux %s, and not required by any object on this node",
+                    f->release),
+                NULL, NULL);
         else
-            checks_add(l, name, CHECK_WARN, what("Linux %s lacks it", f->release),
-                why("objects that need it are blocked"),
-                i < KF_ALTNAME ? fix("load its module with modprobe, or boot a kernel that has it")
-                               : fix("boot a kernel that has it"));
+            checks_add(l, name, CHECK_WARN, what("not supported by Linux %s", f->release),
+                why("objects that require this kernel feature are blocked"),
+                i < KF_ALTNAME ? fix("load the kernel module with modprobe, or boot a kernel with "
+                                     "this feature")
+                               : fix("boot a kernel with this feature"));
     }
 }
 
@@ -90,11 +95,17 @@ static void check_nics(struct agent *a, const struct netstate *s, struct checks 
     if (n < 2)
         checks_add(l, "nics", CHECK_WARN,
             what("this host has %zu network interface%s", n, n == 1 ? "" : "s"),
-            why("management and workload share what there is"),
-            fix("one for management, one for workload, a third for redundancy"));
+            why("management and guest traffic share an interface"),
+            fix("use one NIC for management, one for guest traffic, and a third for redundancy"));
     else
         checks_add(l, "nics", CHECK_OK,
             what("this host has %zu network interfaces, %zu active", n, active), NULL, NULL);
+}
+
+static struct value *set_management(const struct agent *a)
+{
+    return action_field(action_document("set-management", "set", KIND_NODE, a->node, NULL),
+        "management", action_input("INTERFACE"));
 }
 
 static void check_management(struct agent *a, const struct netstate *s, struct checks *l)
@@ -104,23 +115,27 @@ static void check_management(struct agent *a, const struct netstate *s, struct c
         return;
     if (!name) {
         checks_add(l, "management", CHECK_WARN, what("no management interface is known"),
-            why("this host has no default route, and kar cannot protect what it does not know"),
-            fix("karctl node set %s --management IFNAME", a->node));
+            why("this host has no default route, so kar cannot tell which interface to protect"),
+            offer(fix("set the management interface of %s", a->node), set_management(a),
+                action_nics(a->node)));
         return;
     }
     const struct netlink *link = management_link(s, name);
     const char *ifname = link ? link->name : name;
     if (!link)
         checks_add(l, "management", CHECK_FAIL,
-            what("the management interface %s is not there", ifname), NULL,
-            fix("karctl node set %s --management IFNAME", a->node));
+            what("the management interface %s does not exist", ifname), NULL,
+            offer(fix("set the management interface of %s", a->node), set_management(a),
+                action_nics(a->node)));
     else if (!link->carrier)
         checks_add(l, "management", CHECK_FAIL,
             what("the management interface %s has no link", ifname), NULL,
-            fix("check its cable: karctl nic show %s", name));
+            offer(fix("check the cable of %s and the switch port", ifname),
+                action_nic(name, a->node)));
     else
         checks_add(l, "management", CHECK_OK, what("%s is the management interface", ifname),
-            strcmp(ifname, name) ? why("%s has given it the host's address", name) : NULL, NULL);
+            strcmp(ifname, name) ? why("the host's address has moved there from %s", name) : NULL,
+            NULL);
 }
 
 /* Marked, but not as ours: see converge/converge.c. Silent when there are none. */
@@ -137,10 +152,12 @@ static void check_others(const struct netstate *s, struct checks *l)
     }
     if (n)
         checks_add(l, "other-cluster", CHECK_WARN,
-            what("%zu interface%s here %s made for another cluster", n, n == 1 ? "" : "s",
+            what("%zu interface%s on this host %s created by another cluster", n, n == 1 ? "" : "s",
                 n == 1 ? "was" : "were"),
-            why("%s is one (%s); they are left alone", first->name, first->alias),
-            fix("give kard its old store back, or when nothing uses it: ip link delete %s",
+            why("kar does not touch such interfaces, for example %s (%s)", first->name,
+                first->alias),
+            fix("restore kard's previous database, or delete the interface if it is unused: ip "
+                "link delete %s",
                 first->name));
 }
 
@@ -153,6 +170,16 @@ static uint64_t switches_max(const struct agent *a)
     return cluster ? object_uint(cluster, "switches_per_node_max", a->node) : 0;
 }
 
+/* NULL: the field does not allow so many. */
+static struct value *raise_switch_limit(const struct agent *a, uint64_t to)
+{
+    static const char field[] = "switches_per_node_max";
+    const struct object *cluster = intent_each(a->intent, KIND_CLUSTER, &(size_t){0});
+    if (to > schema_field(schema_kinds[KIND_CLUSTER].fields, field)->range.max)
+        return NULL;
+    return action_set("raise-switch-limit-early", cluster, field, value_int((int64_t)to));
+}
+
 static void check_switches(struct agent *a, const struct netstate *s, struct checks *l)
 {
     uint64_t n = 0, max = switches_max(a);
@@ -160,18 +187,19 @@ static void check_switches(struct agent *a, const struct netstate *s, struct che
         n += s->links.v[i].ours && s->links.v[i].kind == LINK_BRIDGE;
     if (max && n * 100 >= max * FULL_PERCENT)
         checks_add(l, "switches", CHECK_WARN,
-            what("%llu of %llu switches are in use here", (unsigned long long)n,
+            what("%llu of %llu switches are in use on this node", (unsigned long long)n,
                 (unsigned long long)max),
-            why("no more than switches_per_node_max can be made"),
-            fix("karctl cluster set --switches-per-node-max %llu", (unsigned long long)(2 * max)));
+            why("the cluster setting switches_per_node_max limits the switches on each node"),
+            offer(fix("raise the limit, or delete unused switches"),
+                raise_switch_limit(a, 2 * (n > max ? n : max))));
     else if (max)
         checks_add(l, "switches", CHECK_OK,
-            what("%llu of %llu switches are in use here", (unsigned long long)n,
+            what("%llu of %llu switches are in use on this node", (unsigned long long)n,
                 (unsigned long long)max),
             NULL, NULL);
 }
 
-static void check_macs(const struct netstate *s, struct checks *l)
+static void check_macs(const struct agent *a, const struct netstate *s, struct checks *l)
 {
     size_t bridges = 0, before = l->n;
     for (size_t i = 0; i < s->links.n; i++) {
@@ -185,11 +213,15 @@ static void check_macs(const struct netstate *s, struct checks *l)
                           : 0;
         if (max ? used * 100 >= max * FULL_PERCENT : used >= MACS_WARN)
             checks_add(l, "mac-tables", CHECK_WARN,
-                what("the MAC table of %s holds %lld addresses", b->name, (long long)used),
-                max ? why("its limit is %lld; what does not fit is flooded", (long long)max)
-                    : why("it has no limit; so many come from a loop or an attack"),
-                fix("karctl switch show %s; look for a loop with: bridge fdb show br %s", b->name,
-                    b->name));
+                what("the MAC table of %s has %lld entries", b->name, (long long)used),
+                max ? why("the table is limited to %lld entries; frames to further addresses are "
+                          "flooded",
+                          (long long)max)
+                    : why("the table has no limit, and this many entries suggest a loop or MAC "
+                          "flooding"),
+                offer(fix("look for a loop: bridge fdb show br %s", b->name),
+                    action_param(action_call(NULL, "switch.macs", "name", b->name), "node",
+                        value_text(a->node))));
     }
     if (bridges && l->n == before)
         checks_add(l, "mac-tables", CHECK_OK, what("no MAC table is near its limit"), NULL, NULL);
@@ -206,9 +238,10 @@ static void check_denials(struct agent *a, struct checks *l)
         words_add(&names, by->v[i]->s);
     if (by)
         checks_add(l, "cluster: removed", CHECK_WARN,
-            what("%s says that this node was removed", words_text(&names)),
-            why("no slot of the ledger shows it, so this node goes on; the others are asked"),
-            fix("karctl node list, on another node; if it is so: karctl leave, then join again"));
+            what("%s reports that this node was removed from the cluster", words_text(&names)),
+            why("no ledger entry confirms the removal, so this node continues to operate"),
+            fix("check the node list on another node; if this node is missing there, leave the "
+                "cluster and join again"));
     value_free(by);
 }
 
@@ -227,16 +260,19 @@ static void check_members(struct agent *a, struct checks *l)
     agent_share_checks(a, l);
     quorum_checks(a, l);
     if (all && !away)
-        checks_add(
-            l, "cluster: members", CHECK_OK, what("%zu other nodes are reached", all), NULL, NULL);
+        checks_add(l, "cluster: members", CHECK_OK,
+            what("all other nodes are reachable (%zu)", all), NULL, NULL);
     if (a->founded && a->opt.network && !a->gossip)
-        checks_add(l, "cluster: start", CHECK_FAIL, what("this node speaks to no other yet"),
-            why("the store did not take the count of starts"), fix("make room on its disk: df -h"));
+        checks_add(l, "cluster: start", CHECK_FAIL,
+            what("this node cannot communicate with other nodes yet"),
+            why("the start counter could not be written to the database"),
+            fix("free up space on the database's disk: df -h"));
     if (a->removed)
         checks_add(l, "cluster: removed", CHECK_FAIL,
             what("this node was removed from its cluster"),
-            why("its network stays as it is, nothing is changed any more"),
-            fix("karctl leave, then karctl join with a new token"));
+            why("the host's network is left unchanged and is no longer managed"),
+            offer(
+                fix("leave the cluster, then join again with a new token"), member_action_leave()));
     check_denials(a, l);
 }
 
@@ -249,20 +285,24 @@ static void check_store(struct agent *a, struct checks *l)
     uint64_t most;
     const char *name = agent_share_most(a, &most);
     if (s.bytes_max && s.bytes >= s.bytes_max / 100 * FULL_PERCENT)
-        checks_add(l, "store", CHECK_FAIL, what("the store holds %llu of %llu KiB", kib, max),
-            why("when it is full, changes are refused; %s made the most, %llu KiB", name,
-                (unsigned long long)(most >> 10)),
-            fix("karctl export, and tell the authors; if nobody wants them: karctl node remove %s "
-                "--with-admitted",
-                name));
+        checks_add(l, "store", CHECK_FAIL,
+            what("the database is almost full: %llu of %llu KiB", kib, max),
+            why("changes are rejected when the database is full; %s is the largest writer, with "
+                "%llu KiB",
+                name, (unsigned long long)(most >> 10)),
+            offer(fix("export the configuration as a backup; if the changes of %s are unwanted, "
+                      "remove that node and the nodes that it admitted",
+                      name),
+                action_call(NULL, "history.list", NULL, NULL)));
     else if (s.failed)
         checks_add(l, "store", CHECK_WARN,
-            what("%llu writes to the store failed since the start", (unsigned long long)s.failed),
-            why("each was told to who asked for it; nothing of it is stored"),
-            fix("journalctl -u kard tells why"));
+            what("%llu database writes have failed since kard started",
+                (unsigned long long)s.failed),
+            why("each failure was reported to its caller; the failed writes were not stored"),
+            fix("look for the cause in the log: journalctl -u kard"));
     else
         checks_add(l, "store", CHECK_OK,
-            what("the store holds %zu changes in %llu KiB", a->history->n, kib), NULL, NULL);
+            what("the database has %zu changes in %llu KiB", a->history->n, kib), NULL, NULL);
 }
 
 /* What waits comes by itself; what is blocked or failed does not. */
@@ -272,6 +312,7 @@ static void check_objects(struct agent *a, struct checks *l)
     char first[OBJECT_TITLE] = "";
     struct object_status s;
     const struct object *o;
+    struct err e;
     for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));) {
         if (schema_kinds[o->kind].is_managed)
             continue;
@@ -283,17 +324,19 @@ static void check_objects(struct agent *a, struct checks *l)
         if (bad++ == 0)
             object_title(o, first);
     }
-    if (!a->founded)
-        checks_add(l, "objects", CHECK_WARN, what("this node is in no cluster yet"), NULL,
-            fix("karctl init founds one, karctl join TOKEN joins one"));
+    if (agent_founded(a, &e) < 0)
+        checks_add_err(l, "objects", CHECK_WARN, &e);
     else if (bad)
         checks_add(l, "objects", CHECK_FAIL,
-            what("%zu of %zu objects are not active here", bad, all), why("%s is one", first),
-            fix("karctl status names them with their reasons"));
+            what("%zu of %zu objects are not active on this node", bad, all),
+            why("for example %s", first),
+            offer(fix("see the status for the reason of each"),
+                action_call(NULL, "status", NULL, NULL)));
     else
         checks_add(l, "objects", CHECK_OK,
-            what("%zu of %zu objects are active here, %zu wait", all - waiting, all, waiting), NULL,
-            NULL);
+            what("%zu of %zu objects are active on this node, %zu waiting", all - waiting, all,
+                waiting),
+            NULL, NULL);
 }
 
 /* --- causes ----------------------------------------------------------------------------------- */
@@ -322,8 +365,9 @@ static void check_cause(
     const char *state = value_get_text(row, "state"); /* these reasons describe the symptom */
     bool is_plain = name || strcmp(state, object_state_text(OBJ_DEGRADED)) == 0 ||
                     strcmp(state, object_state_text(OBJ_NO_CONNECTIVITY)) == 0;
-    checks_add(l, name ? name : title.s, CHECK_WARN,
-        is_plain ? e.what : what("%s: %s", state, e.what), e.why, &e.fix);
+    if (!is_plain)
+        err_prefix(&e, "%s", state);
+    checks_add_err(l, name ? name : title.s, CHECK_WARN, &e);
 }
 
 static bool is_on(const struct value *cause, const char *node)
@@ -388,7 +432,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_management(a, s, &l);
     check_others(s, &l);
     check_switches(a, s, &l);
-    check_macs(s, &l);
+    check_macs(a, s, &l);
     mtu_doctor(a, s, &l);
     subnets_doctor(a, s, &l);
     firewall_checks(a, &l);

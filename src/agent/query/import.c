@@ -12,8 +12,7 @@ int agent_import(void *ctx, struct value **ret, struct err *e)
     struct netstate state = {0};
     struct host_files files;
     if (!a->founded)
-        return err_set(e, ERR_NO_CLUSTER, what("this node is in no cluster"),
-            why("the documents name the node"), fix("karctl init, or: karctl join TOKEN"));
+        return agent_founded(a, e);
     struct import_host host = {.node = a->node, .state = &state, .files = &files};
     struct kernel *k = a->kernel;
     int r = k->ops->dependents ? k->ops->dependents(k, NULL, &host.unread, e) : 0;

@@ -15,6 +15,7 @@
 #include "base/mem.h"
 #include "intent/ends.h"
 #include "netcfg/state/altname.h"
+#include "schema/action.h"
 
 enum {
     OWN_MAX = 1000,      /* of one node's own addresses: switches, tunnels, NICs */
@@ -370,8 +371,10 @@ static int refuse_unknown(const struct tables *t, const struct survey *s, struct
     struct value *silent = survey_silent(s);
     int r = err_set(e, ERR_NOT_FOUND,
         what("there is no switch %s%s%s", t->name, t->node[0] ? " on " : "", t->node),
-        silent ? why("%zu nodes did not answer; of the others none has one", silent->n) : NULL,
-        fix("karctl switch list and karctl overlay list show them"));
+        silent ? why("%zu nodes did not respond, and none of the others has this switch", silent->n)
+               : NULL,
+        offer(fix("check the name"), action_list(KIND_SWITCH, NULL),
+            action_list(KIND_OVERLAY, NULL)));
     value_free(silent);
     return r;
 }

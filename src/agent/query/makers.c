@@ -13,6 +13,7 @@
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/nic.h"
+#include "schema/action.h"
 
 void agent_host_files(const struct agent *a, struct host_files *ret)
 {
@@ -22,7 +23,8 @@ void agent_host_files(const struct agent *a, struct host_files *ret)
 }
 
 /* "bridge vmbr0 (Proxmox VE), vlan eno1.50 (ifupdown)". */
-static void check_foreign(const struct host_files *f, const struct netstate *s, struct checks *l)
+static void check_foreign(
+    const struct agent *a, const struct host_files *f, const struct netstate *s, struct checks *l)
 {
     struct words words = {0};
     for (size_t i = 0; i < s->links.n; i++) {
@@ -38,8 +40,9 @@ static void check_foreign(const struct host_files *f, const struct netstate *s, 
     }
     if (words.n)
         checks_add(l, "other-interfaces", CHECK_OK,
-            what("made by others, and left alone: %s", words_text(&words)),
-            why("a port may name such a bridge as its switch"), fix("karctl nic list shows them"));
+            what("created by other programs, and not managed by kar: %s", words_text(&words)),
+            why("a port can be attached to such a bridge"),
+            offer(fix("no action is needed"), action_nics(a->founded ? a->node : NULL)));
 }
 
 struct names {
@@ -89,13 +92,14 @@ static void check_program(const struct host_files *f, const struct netstate *s, 
     maker_keep_off(m, ours->v, ours->n, &keep_off);
     if (first)
         checks_add(l, "managers", CHECK_WARN,
-            what("%s configures %s, which is kar's", maker_text(of_first.by), first->name),
-            why("%s says so; each undoes what the other does", of_first.where),
-            fix("keep it off: %s", buf_cstr(&keep_off)));
+            what("%s configures %s, which kar manages", maker_text(of_first.by), first->name),
+            why("the interface is listed in %s, and each program undoes the other's changes",
+                of_first.where),
+            fix("exclude kar's interfaces from that program: %s", buf_cstr(&keep_off)));
     else if (runs(f, m))
         checks_add(l, "managers", CHECK_OK,
-            what("%s leaves kar's interfaces alone; what keeps it so: %s", maker_text(m),
-                buf_cstr(&keep_off)),
+            what("%s does not configure kar's interfaces; to exclude them explicitly: %s",
+                maker_text(m), buf_cstr(&keep_off)),
             NULL, NULL);
     buf_done(&keep_off);
 }
@@ -117,11 +121,13 @@ static void check_shared(
         if (made.by >= MAKER_IFUPDOWN && made.by <= MAKER_NETWORKMANAGER)
             words_add(&shared, what("%s (%s)", link->name, maker_text(made.by)));
     }
-    if (shared.n)
-        checks_add(l, "shared-interfaces", CHECK_WARN,
-            what("kar and another program both configure %s", words_text(&shared)),
-            why("kar waits for that program at boot, and its restart interrupts traffic"),
-            fix("karctl import --take-over --dry-run shows how kar becomes the only one"));
+    if (!shared.n)
+        return;
+    checks_add(l, "shared-interfaces", CHECK_WARN,
+        what("kar and another program both configure %s", words_text(&shared)),
+        why("kar waits for that program at boot, and restarting that program interrupts traffic"),
+        fix("take the interfaces over on %s, so that only kar configures them", a->node));
+    err_detail(&l->v[l->n - 1].said, "not-taken-over");
 }
 
 static void check_taken(const struct agent *a, struct checks *l)
@@ -135,14 +141,17 @@ static void check_taken(const struct agent *a, struct checks *l)
         if (!desired || !netstate_link(desired, name))
             words_add(&orphans, name);
     }
-    if (orphans.n)
+    if (orphans.n) {
         checks_add(l, "take-over", CHECK_WARN,
             what("nothing configures %s at boot", words_text(&orphans)),
-            why("they were taken over, and no object uses them"),
-            fix("create objects for them, or: karctl release"));
-    else if (all.n)
+            why("these interfaces were taken over, and no object uses them"),
+            fix("create objects for these interfaces, or release them to the host's network "
+                "manager"));
+        err_detail(&l->v[l->n - 1].said, "taken-over-unused");
+    } else if (all.n) {
         checks_add(l, "take-over", CHECK_OK,
             what("taken over from the host's network manager: %s", words_text(&all)), NULL, NULL);
+    }
 }
 
 void maker_checks(const struct agent *a, const struct netstate *s, struct checks *l)
@@ -158,9 +167,9 @@ void maker_checks(const struct agent *a, const struct netstate *s, struct checks
     check_shared(a, &f, s, l);
     check_taken(a, l);
     if (l->n == before)
-        checks_add(
-            l, "managers", CHECK_OK, what("nothing else manages interfaces here"), NULL, NULL);
-    check_foreign(&f, s, l);
+        checks_add(l, "managers", CHECK_OK,
+            what("no other program manages interfaces on this host"), NULL, NULL);
+    check_foreign(a, &f, s, l);
     free(ours.v);
     host_files_done(&f);
 }

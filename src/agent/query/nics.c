@@ -12,6 +12,7 @@
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/state/altname.h"
+#include "schema/action.h"
 
 /* The node's roles that mean this interface: "uplink". NULL: none. */
 static const char *role_of(const struct agent *a, const char *ifname)
@@ -175,8 +176,8 @@ static int nics_here(struct agent *a, const char *node, struct err *e)
         return 0;
     int r = agent_node_known(a, node, e);
     if (r == 0)
-        r = err_set(e, ERR_NODE_OFFLINE, what("%s cannot be asked from here", node), NULL,
-            fix("ask on %s itself", node));
+        r = err_set(e, ERR_NODE_OFFLINE, what("%s cannot be queried from this node", node), NULL,
+            fix("make the request on %s", node));
     return r;
 }
 
@@ -210,11 +211,14 @@ static int nic_find(const struct agent *a, const struct netstate *s, const char 
         *ret = l;
         return 0;
     }
-    int r = l ? err_set(e, ERR_NOT_FOUND, what("%s is no physical interface", l->name),
-                    l->ours ? why("it is kar's: %s", l->alias) : why("it is a virtual one"),
-                    fix("karctl nic list shows them"))
+    int r = l ? err_set(e, ERR_NOT_FOUND, what("%s is not a physical interface", l->name),
+                    l->ours ? why("the interface was created by kar: %s", l->alias)
+                            : why("the interface is virtual"),
+                    offer(fix("check the name of the interface"),
+                        action_nics(a->founded ? a->node : NULL)))
               : err_set(e, ERR_NOT_FOUND, what("there is no interface %.64s", name), NULL,
-                    fix("karctl nic list shows them"));
+                    offer(fix("check the name of the interface"),
+                        action_nics(a->founded ? a->node : NULL)));
     err_at(e, "/name");
     return r;
 }
@@ -246,10 +250,12 @@ int agent_nic_show(
         nic_read(a->kernel, &s.state, l, &nic);
         if (stats && !nic.active)
             r = err_set(e, ERR_NIC_INACTIVE,
-                what("%s is not active: it has no statistics", l->name),
-                nic.up ? why("it has no link") : why("it is down"),
-                nic.up ? fix("check its cable and the other end, or leave out --stats")
-                       : fix("ip link set %s up, or leave out --stats", l->name));
+                what("%s is not active, so it has no statistics", l->name),
+                nic.up ? why("the interface has no link")
+                       : why("the interface is administratively down"),
+                nic.up ? fix("check the cable and the switch port, or omit the statistics")
+                       : fix("omit the statistics, or bring the interface up: ip link set %s up",
+                             l->name));
         else
             *ret = nic_described(a, &s, l, nic.active);
     }

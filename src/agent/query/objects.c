@@ -5,6 +5,8 @@
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
+#include "agent/ledger/quorum.h"
+#include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/named.h"
 #include "agent/query/kernel_view.h"
@@ -17,7 +19,8 @@ enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */
 
 /* --- state ------------------------------------------------------------------------------------ */
 
-struct value *member_absence(const struct agent *a, const struct cluster_member *m)
+struct value *member_absence(
+    const struct agent *a, const struct cluster_member *m, bool with_actions)
 {
     bool gone = m->state == MEMBER_DEAD || m->state == MEMBER_LEFT;
     struct value *v = value_map();
@@ -26,10 +29,13 @@ struct value *member_absence(const struct agent *a, const struct cluster_member 
         m->state == MEMBER_DEAD ? what("%s is unreachable", m->name)
         : gone                  ? what("kard is stopped on %s", m->name)
                                 : what("%s has not reported yet", m->name),
-        why("the state of its objects is unknown; they may still forward traffic"),
-        fix("check the host, and on it: systemctl status kard; if it is lost for good: karctl node "
-            "remove %s",
+        why("the state of the objects on that node is unknown; they may still forward traffic"),
+        fix("check the host %s and its agent: systemctl status kard; remove the node only if it is "
+            "permanently lost",
             m->name));
+    if (with_actions)
+        offer(&e.fix, action_list(KIND_NODE, NULL),
+            gone && quorum_is_reached(a) ? member_action_remove(m->name) : NULL);
     value_set_text(v, "state", member_state_text(gone ? m->state : MEMBER_UNKNOWN));
     value_set(v, "reason", err_to_value(&e));
     if (m->moved_at)
@@ -44,7 +50,7 @@ static struct value *status_on(
     struct value *said = member_object_status(a, m->name, id);
     if (m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
         return said;
-    struct value *v = member_absence(a, m);
+    struct value *v = member_absence(a, m, false);
     value_set_text(v, "last_state", value_get_text(said, "state"));
     value_free(said);
     return v;

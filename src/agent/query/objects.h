@@ -1,4 +1,4 @@
-/* objects.h: how things look in answers; shared by the views only. */
+/* objects.h: the API's representation of objects and members; private to the queries. */
 #ifndef KAR_AGENT_QUERY_OBJECTS_H
 #define KAR_AGENT_QUERY_OBJECTS_H
 
@@ -15,7 +15,8 @@ enum { DENIAL_SHOWN_MS = 10 * 60 * 1000 }; /* since it was said last */
 struct value *denied_by(const struct agent *a);
 
 /* {state, reason, since?} of a member that is unreachable, stopped or not heard from yet. */
-struct value *member_absence(const struct agent *a, const struct cluster_member *m);
+struct value *member_absence(
+    const struct agent *a, const struct cluster_member *m, bool with_actions);
 /* query/conflicts.c: adds a row like those of `not_active` for each open conflict. */
 void conflicts_add_open(const struct agent *a, struct value *list);
 

@@ -8,6 +8,7 @@
 #include "agent/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 enum { SHOWN_FAR_MAX = 16 }; /* nodes: more do not fit a screen; --node shows each */
 
@@ -39,10 +40,13 @@ static struct value *end(void *ctx, struct survey *s, struct err *e)
     (void)e;
     for (size_t i = 0; i < x->left_out.n; i++) {
         struct err reason;
-        err_set(&reason, ERR_LIMIT, what("%s was not asked", x->left_out.v[i]),
-            why("%d nodes are asked at once", SHOWN_FAR_MAX),
-            fix("karctl %s show %s --node %s", value_get_text(object, "kind"),
-                value_get_text(object, "name"), x->left_out.v[i]));
+        err_set(&reason, ERR_LIMIT, what("%s was not queried", x->left_out.v[i]),
+            why("at most %d nodes are queried at a time", SHOWN_FAR_MAX),
+            offer(fix("show the object on that node"),
+                action_param(action_param(action_call(NULL, "object.show", "kind",
+                                              value_get_text(object, "kind")),
+                                 "name", value_clone(value_get(object, "name"))),
+                    "node", value_text(x->left_out.v[i]))));
         silent = silent ? silent : value_list();
         struct value *v = value_add(silent, value_map());
         value_set_text(v, "node", x->left_out.v[i]);

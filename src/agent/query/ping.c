@@ -45,7 +45,7 @@ static void ping_fail(struct agent *a, struct ping *p, const struct err *e)
 static int too_many(struct err *e)
 {
     return err_set(e, ERR_BUSY, what("this node cannot send another ping now"),
-        why("too many are under way"), fix("try again in a few seconds"));
+        why("too many pings are in progress"), fix("try again in a few seconds"));
 }
 
 struct agent_task *agent_ping(
@@ -176,7 +176,8 @@ time_ms pings_deadline(const struct agent *a)
 void pings_stop(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("the agent stops"), NULL, fix("try again when it runs"));
+    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
+        fix("try again when kard is running"));
     while (a->pings)
         ping_fail(a, a->pings, &e);
 }

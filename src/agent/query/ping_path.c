@@ -11,8 +11,8 @@ static int destination(const char *text, struct ip *ret, struct err *e)
         !hex_is_zero(ret->b, sizeof(ret->b)))
         return 0;
     int r = err_set(e, ERR_FIELD_TYPE, what("%s is not the address of a host", text),
-        why("ping takes a unicast IPv4 or IPv6 address, and resolves no names"),
-        fix("write for example 10.0.0.1 or fd00::1"));
+        why("ping requires a unicast IPv4 or IPv6 address, and does not resolve names"),
+        fix("use for example 10.0.0.1 or fd00::1"));
     err_at(e, "/to");
     return r;
 }
@@ -68,8 +68,8 @@ static int link_named(const struct agent *a, const struct netstate *s, const cha
         return 0;
     int r = err_set(e, ERR_NOT_FOUND,
         what("%s has no interface %s", a->node[0] ? a->node : "this host", name),
-        why("a ping leaves through a NIC, bond, VLAN, loopback, switch or overlay"),
-        fix("name one of these, or its node with --node"));
+        why("the source of a ping is a NIC, bond, VLAN, loopback, switch or overlay"),
+        fix("check the name of the interface, and its node"));
     err_at(e, "/from");
     return r;
 }
@@ -88,13 +88,14 @@ int ping_path(const struct agent *a, const struct netstate *s, const struct agen
         if (!gateway.via.family)
             return err_set(e, ERR_FIELD_MISSING,
                 what("%s has no gateway", link ? link->name : "this node"),
-                why("no default route leads through it"), fix("name the address to ping"));
+                why("there is no matching default route"), fix("specify the address to ping"));
         ret->to = gateway.via;
         link = netstate_link(s, gateway.link);
     }
     if (!link && ret->to.family == 6 && ip_is_link_local(&ret->to))
         return err_set(e, ERR_FIELD_MISSING, what("a link-local address needs an interface"),
-            why("every interface has such a network"), fix("add --from INTERFACE"));
+            why("every interface has its own link-local network"),
+            fix("specify the source interface"));
     if (!link)
         return 0;
     echo_through(s, link->name, ret);
@@ -103,6 +104,6 @@ int ping_path(const struct agent *a, const struct netstate *s, const struct agen
         return 0;
     return err_set(e, ERR_FIELD_MISSING,
         what("%s has no IPv%u address", link->name, ret->to.family),
-        why("no reply could come back to it"),
-        fix("give it an address, or ping from another interface"));
+        why("a reply needs a source address to return to"),
+        fix("configure an address on the interface, or ping from another one"));
 }

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "intent/command.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 static void setting_add(const struct value *v, struct buf *ret)
 {
@@ -85,10 +86,11 @@ static void compare(
         if (!differs.n)
             continue;
         checks_add(ret, TITLE_OF(o), CHECK_WARN,
-            what("%s on %s and %s on %s lead to the same switches, and differ", TITLE_OF(o),
-                a->node, TITLE_OF(far), other.node),
+            what("%s on %s and %s on %s connect to the same switches but have different settings",
+                TITLE_OF(o), a->node, TITLE_OF(far), other.node),
             why("%s", words_text(&differs)),
-            fix("if that is not meant: karctl bond set %s", NAME_OF(a->intent, o)));
+            offer(fix("unless the difference is intended, give both bonds the same settings"),
+                action_show(o), action_show(far)));
         return; /* the others most likely agree with this one */
     }
 }

@@ -1,4 +1,5 @@
 /* status.c: how it stands as a whole: counts, what is not active, drift. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/catch_up.h"
@@ -22,6 +23,7 @@
 #include "agent/share.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "schema/err_value.h"
 
 struct tally { /* of objects on this node, per state */
     int64_t n[OBJ_STATES];
@@ -61,7 +63,7 @@ static int64_t add_rolled_back(const struct value *removed, const char *node, st
             value_set_text(v, texts[k], value_get_text(x, texts[k]));
         value_set_text(v, "node", node);
         value_set_text(v, "state", object_state_text(OBJ_ROLLED_BACK));
-        value_set(v, "reason", value_is(reason, VALUE_MAP) ? value_clone(reason) : NULL);
+        value_set(v, "reason", value_is(reason, VALUE_MAP) ? err_value_expand(reason) : NULL);
         n++;
     }
     return n;
@@ -196,7 +198,7 @@ static void add_other(struct agent *a, const struct cluster_member *m, struct ot
     struct value *v = value_add(o->nodes, member_value(a, m));
     const struct value *counts = value_get(m->fact, "counts");
     if (!member_is_reached(m) || !m->fact) {
-        struct value *fault = value_add(o->faults, member_absence(a, m));
+        struct value *fault = value_add(o->faults, member_absence(a, m, true));
         value_set_text(fault, "kind", schema_kinds[KIND_NODE].name);
         value_set_text(fault, "name", m->name);
         value_set_text(fault, "node", m->name);
@@ -226,6 +228,17 @@ static bool all_active(const struct value *counts)
     return true;
 }
 
+static int text_cmp(const void *x, const void *y)
+{
+    return strverscmp((*(struct value *const *)x)->s, (*(struct value *const *)y)->s);
+}
+
+static int name_cmp(const void *x, const void *y)
+{
+    return strverscmp(value_get_text(*(struct value *const *)x, "name"),
+        value_get_text(*(struct value *const *)y, "name"));
+}
+
 struct value *denied_by(const struct agent *a)
 {
     struct value *list = NULL;
@@ -237,6 +250,8 @@ struct value *denied_by(const struct agent *a)
             list = value_list();
         value_add(list, value_text(m->name));
     }
+    if (list)
+        qsort(list->v, list->n, sizeof(*list->v), text_cmp);
     return list;
 }
 
@@ -266,6 +281,8 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
         if (!m->is.removed && !ID_EQ(&m->is.id, &a->identity.self))
             add_other(a, m, &others);
     }
+    if (nodes->n > 2) /* this node stays first */
+        qsort(nodes->v + 1, nodes->n - 1, sizeof(*nodes->v), name_cmp);
     if (a->removed)
         value_set_bool(v, "removed", true);
     value_set(v, "catching_up", catch_up_value(a));

@@ -15,6 +15,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/vale.h"
+#include "schema/action.h"
 
 struct inquiry {
     enum agent_vale_question question;
@@ -30,8 +31,9 @@ static struct value *macs_here(const struct agent *a, const struct object *o, si
     struct err e;
     int n = a->opt.vale && !vale_is_netmap(o)
                 ? a->opt.vale->macs(a->opt.vale->ctx, o->name, max, macs, &e)
-                : err_set(&e, ERR_KERNEL_LACKS, what("the addresses of vale %s are n/a", o->name),
-                      why("netmap does not show its MAC table"), NULL);
+                : err_set(&e, ERR_KERNEL_LACKS,
+                      what("the MAC table of vale %s is not available", o->name),
+                      why("netmap does not expose its MAC table"), NULL);
     value_set(v, n < 0 ? "error" : "total", n < 0 ? err_to_value(&e) : value_int(n));
     return v;
 }
@@ -201,7 +203,7 @@ static struct agent_task *ask_nodes(struct agent *a, const struct agent_vale_ask
         err_set(&e, ERR_NOT_FOUND,
             what("there is no vale %s%s%s", ask->name, ask->node ? " on " : "",
                 ask->node ? ask->node : ""),
-            NULL, fix("karctl vale list shows them"));
+            NULL, offer(fix("check the name"), action_list(KIND_VALE, NULL)));
         inquiry_free(q);
         return sink_fail(sink, &e);
     }

@@ -58,7 +58,7 @@ static bool home_by_mac(struct way *w, struct home *h)
     const struct learned_mac *m = way_learned(w, NULL, MAC_FROM_PORT);
     char text[MAC_TEXT];
     if (m)
-        return home_is(w, h, netstate_link(w->s, m->port), "behind ");
+        return home_is(w, h, netstate_link(w->s, m->port), "learned on ");
     const struct netlink *l = link_with_mac(w);
     if (l)
         return home_is(w, h, l, "the address of ");
@@ -70,7 +70,7 @@ static bool home_by_mac(struct way *w, struct home *h)
         if (!mac || strcmp(mac, text) != 0)
             continue;
         h->object = o;
-        err_text_format(&h->found, "asked for as the address of port %s", o->name);
+        err_text_format(&h->found, "configured as the address of port %s", o->name);
         return true;
     }
     return false;
@@ -104,12 +104,12 @@ static bool home_by_ip(struct way *w, struct home *h)
             continue;
         h->object = o;
         err_text_format(
-            &h->found, "asked for as an address of %s %s", schema_kinds[o->kind].name, o->name);
+            &h->found, "configured as an address of %s %s", schema_kinds[o->kind].name, o->name);
         return true;
     }
     const struct netlink *port = guest_search_result(w->a, w->s, &w->t->ip, &w->t->mac);
     w->t->is_mac |= port != NULL;
-    return port && home_is(w, h, port, port->carrier ? "a guest behind " : "last seen behind ");
+    return port && home_is(w, h, port, port->carrier ? "a guest on " : "last seen on ");
 }
 
 /* A port of that guest: what its object says, or the host sees. */
@@ -154,10 +154,10 @@ static bool home_by_name(struct way *w, struct home *h)
         return home_is(w, h, l, "");
     l = port_of_guest(w);
     if (l)
-        return home_is(w, h, l, "the guest behind ");
+        return home_is(w, h, l, "the guest on ");
     h->object = vale_port_of_guest(w);
     if (h->object) {
-        err_text_format(&h->found, "the guest behind port %s", h->object->name);
+        err_text_format(&h->found, "the guest on port %s", h->object->name);
         return true;
     }
     h->object = intent_find(in, KIND_ROUTE, w->t->what, w->a->node, NULL);
@@ -168,7 +168,7 @@ static bool home_by_name(struct way *w, struct home *h)
     const char *named = strcmp(w->t->what, w->a->node) == 0 ? management_current(w->a, w->s) : NULL;
     l = named ? netstate_named(w->s, named) : NULL;
     w->probed = l != NULL; /* it answers this question */
-    return l ? home_is(w, h, l, "a node, administered through ") : false;
+    return l ? home_is(w, h, l, "a node, managed through ") : false;
 }
 
 /* --- the steps -------------------------------------------------------------------------------- */
@@ -203,7 +203,7 @@ static void follow_down(struct way *w, const struct netlink *l)
         l = link_below(w, l);
     }
     if (!probed)
-        way_unchecked(w, "the network behind it; only its link state is known");
+        way_unchecked(w, "the network beyond it; only its link state is known");
 }
 
 /* A switch and all that leads out of it; true: something does. */

@@ -12,6 +12,7 @@
 #include "intent/ends.h"
 #include "intent/ifname.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 void way_open(struct way *w)
 {
@@ -140,9 +141,9 @@ static void note_port(const struct way *w, const struct netlink *l, struct buf *
         buf_printf(ret, "guest %s, ", guest);
     const struct learned_mac *m = way_learned_behind(w, l->name);
     if (m)
-        buf_printf(ret, "heard %u s ago", m->idle_s);
+        buf_printf(ret, "last seen %u s ago", m->idle_s);
     else
-        buf_add_str(ret, "its switch has heard nothing from it lately");
+        buf_add_str(ret, "no recent frames");
 }
 
 static void note_switch(const struct way *w, const struct netlink *l, struct buf *ret)
@@ -157,15 +158,15 @@ static void note_switch(const struct way *w, const struct netlink *l, struct buf
     }
     if (netlink_has(l, NA_MAC) &&
         memcmp(&l->attr[NA_MAC].mac, &w->t->mac, sizeof(w->t->mac)) == 0) {
-        buf_add_str(ret, "has this address itself");
+        buf_add_str(ret, "owns this address");
         return;
     }
     if (!m) {
-        buf_printf(ret, "has not learned it: sends to all ports");
+        buf_printf(ret, "address not learned: floods to all ports");
         return;
     }
     const char *node = way_end_node(w, m);
-    buf_printf(ret, "knows it behind %s", node ? node : m->port);
+    buf_printf(ret, "forwards to %s", node ? node : m->port);
 }
 
 static void note_overlay(const struct way *w, const struct netlink *l, struct buf *ret)
@@ -183,7 +184,7 @@ static void note_overlay(const struct way *w, const struct netlink *l, struct bu
             words_add(&names, e->node ? e->node : ip_format(&e->address, text));
     }
     buf_printf(ret, "VNI %llu to %s", (unsigned long long)netlink_uint(l, NA_VX_ID),
-        ends.n > 1 ? words_text(&names) : "nobody yet");
+        ends.n > 1 ? words_text(&names) : "no endpoint yet");
     ends_done(&ends);
 }
 
@@ -193,7 +194,7 @@ static void note_nic(const struct way *w, const struct netlink *l, struct buf *r
     struct ip ip = netstate_address(w->s, l->name);
     if (l->carrier)
         buf_printf(
-            ret, "has a link%s%s", ip.family ? ", " : "", ip.family ? ip_format(&ip, text) : "");
+            ret, "link up%s%s", ip.family ? ", " : "", ip.family ? ip_format(&ip, text) : "");
 }
 
 static struct value *note_of(const struct way *w, const struct netlink *l)
@@ -225,8 +226,8 @@ static bool is_cut(const struct way *w, const struct netlink *l, struct err *ret
     way_title(w, l, title);
     if (!netlink_uint(l, NA_UP)) {
         err_set(ret, ERR_NIC_INACTIVE, what("%s is down", title),
-            why("it was set down on %s", w->a->node),
-            fix("on %s: ip link set %s up", w->a->node, l->name));
+            why("the interface is administratively down on %s", w->a->node),
+            fix("bring the interface up on %s: ip link set %s up", w->a->node, l->name));
         return true;
     }
     if (l->carrier || l->kind == LINK_BRIDGE || l->kind == LINK_VXLAN)
@@ -234,17 +235,19 @@ static bool is_cut(const struct way *w, const struct netlink *l, struct err *ret
     bool port = netlink_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;
     if (port)
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
-            why("its guest is not running, or has set its side down"),
-            fix("start the guest, and set its interface up there"));
+            why("the guest is not running, or its interface is down"),
+            fix("start the guest, and bring its interface up"));
     else if (l->kind == LINK_VLAN)
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
-            why("%s below it has none", netlink_name(l, NA_PARENT)),
-            fix("karctl why %s/%s", w->a->node, netlink_name(l, NA_PARENT)));
+            why("its parent %s has no link", netlink_name(l, NA_PARENT)),
+            offer(fix("check the parent interface %s", netlink_name(l, NA_PARENT)),
+                action_call(
+                    NULL, "why", "what", what("%s/%s", w->a->node, netlink_name(l, NA_PARENT)))));
     else
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
-            why("no cable, or the other end is down"),
-            fix("check its cable and the other end: karctl nic show %s --node %s", l->name,
-                w->a->node));
+            why("the cable is unplugged, or the switch port is down"),
+            offer(fix("check the cable of %s and the switch port", l->name),
+                action_nic(l->name, w->a->node)));
     return true;
 }
 
@@ -288,8 +291,8 @@ static void check_ends(struct way *w, const struct object *overlay)
     if (!ends)
         way_unchecked(w, "its tunnel, which is not monitored yet");
     else if (names.n)
-        way_unchecked(
-            w, what("the tunnel to %.180s, from which no keepalive came", words_text(&names)));
+        way_unchecked(w,
+            what("the tunnel to %.180s, from which no keepalive was received", words_text(&names)));
     value_free(ends);
 }
 
@@ -312,7 +315,7 @@ void way_step(struct way *w, const struct netlink *l)
         check_ends(w, o);
     else if (strcmp(kind_of(w, l), schema_kinds[KIND_PORT].name) == 0 &&
              !way_learned_behind(w, l->name))
-        way_unchecked(w, "its guest, which has sent no frame lately");
+        way_unchecked(w, "its guest, which has sent no frames recently");
 }
 
 void way_step_object(struct way *w, const struct object *o)
@@ -321,11 +324,12 @@ void way_step_object(struct way *w, const struct object *o)
     object_status(w->a, o, &s);
     struct value *v = step_add(w, schema_kinds[o->kind].name, o->name);
     if (o->kind == KIND_ROUTE) {
-        way_unchecked(w, "the network behind its next hops");
+        way_unchecked(w, "the network beyond its next hops");
     } else if (s.state == OBJ_ACTIVE) { /* there was one a moment ago */
         s.state = OBJ_APPLYING;
-        err_set(&s.reason, ERR_BUSY, what("its interface is not there"), NULL,
-            fix("karctl drift --node %s", w->a->node));
+        err_set(&s.reason, ERR_BUSY, what("its interface does not exist"), NULL,
+            offer(fix("wait for the repair, or check the drift"),
+                action_call(NULL, "drift.list", "node", w->a->node)));
     }
     step_state(v, s.state, &s.reason);
 }
@@ -343,8 +347,8 @@ void way_step_vale(struct way *w, const struct object *o)
         const char *refused = value_get_text(here, "refused");
         s.state = OBJ_NO_CONNECTIVITY;
         err_set(&s.reason, ERR_NIC_INACTIVE, what("port %s has no guest", o->name),
-            refused ? refused : "its guest is not running, or has set its side down",
-            fix("start the guest as this says: karctl port show %s", NAME_OF(w->a->intent, o)));
+            refused ? refused : "the guest is not running, or its interface is down",
+            offer(fix("start the guest with the arguments that the port shows"), action_show(o)));
     }
     struct value *v = step_add(w, schema_kinds[o->kind].name, o->name);
     step_state(v, s.state, &s.reason);

@@ -21,6 +21,7 @@
 #include "agent/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 enum {
     ROUNDS_MAX = 3,
@@ -105,7 +106,7 @@ static struct value *part_read(
     for (size_t i = 0; value_is(steps, VALUE_LIST) && i < steps->n && i < WAY_STEPS_MAX; i++)
         *ret_broken |= !is_active(value_add(list, step_read(node, steps->v[i])));
     if (list->n && !value_get_bool(said, "tells_unchecked", false))
-        value_set_text(list->v[0], "unchecked", "its kard is too old to report what it has probed");
+        value_set_text(list->v[0], "unchecked", "this node's kard is too old to report its probes");
     return v;
 }
 
@@ -238,16 +239,18 @@ static void compare(struct why *y)
         const char *behind = value_get_text(p->said, "behind");
         if (p->home && y->is_mac && p->segment[0] && strcmp(p->segment, home->segment) == 0) {
             err_set(&e, ERR_ADDRESS_TAKEN,
-                what("%s is also behind a port of %s", y->mac, home->node),
-                why("a switch sends to the one that it heard last"),
+                what("%s is also in use on a port of %s", y->mac, home->node),
+                why("a switch forwards to the port on which it last saw the address"),
                 fix("give one of the two guests another MAC address"));
             step_breaks(switch_step(p), &e);
             p->broken = true;
         } else if (!p->home && behind && strcmp(behind, home->node) != 0) {
             err_set(&e, ERR_STALE,
-                what("%s sends to %s, but it is on %s", p->node, behind, home->node),
-                why("it was heard there last"),
-                fix("let it send a frame, such as a ping; else %s forgets it by itself", p->node));
+                what("%s forwards the address to %s, but it is on %s", p->node, behind, home->node),
+                why("the forwarding entry is stale"),
+                fix("send a frame from the guest, for example a ping, or wait until the entry on "
+                    "%s ages out",
+                    p->node));
             step_breaks(switch_step(p), &e);
             p->broken = true;
         }
@@ -323,7 +326,7 @@ static struct value *silent_home(
     struct value *v = value_map(), *steps = value_set(v, "steps", value_list());
     value_add(steps, why_silent_step(y->agent, m->name));
     if (!meant)
-        value_set_text(v, "found", "behind a port");
+        value_set_text(v, "found", "learned on a port");
     else if (meant->kind != KIND_NODE)
         value_set(v, "found", value_printf("%s %s", schema_kinds[meant->kind].name, meant->name));
     else
@@ -396,22 +399,24 @@ static int refuse_unknown(const struct why *y, const struct survey *s, struct er
     struct value *silent = survey_silent(s);
     struct ip ip;
     bool is_ip = ip_parse(y->what, &ip) == 0;
-    const char *looked = is_ip       ? "objects, interfaces, guests and neighbour tables"
+    const char *looked = is_ip       ? "objects, interfaces, guests and neighbor tables"
                          : y->is_mac ? "ports, interfaces and MAC tables"
                                      : "VNIs and names of objects, interfaces and guests";
     const char *next =
-        is_ip ? "name the guest or its MAC address: a guest is not found by IP address if it is "
-                "down, tags its own VLAN or is on a vale"
-        : y->is_mac ? "a switch forgets who is silent: let it send a frame, then ask again"
-                    : "karctl overlay list shows VNIs; karctl switch list, karctl port list and "
-                      "karctl node list show names";
-    int r = err_set(e, ERR_NOT_FOUND, what("nobody knows %s", y->what),
-        silent ? why("looked at %s; %zu of the nodes did not answer, the first is %s", looked,
+        is_ip ? "use the guest's name or MAC address; a guest cannot be found by IP address if it "
+                "is down, tags its own VLAN or is on a fast switch"
+        : y->is_mac ? "MAC table entries age out, so send a frame from the guest and try again"
+                    : "check the name or VNI";
+    int r = err_set(e, ERR_NOT_FOUND, what("%s was not found", y->what),
+        silent ? why("searched %s; %zu of the nodes did not respond, including %s", looked,
                      silent->n, value_get_text(silent->v[0], "node"))
-               : why("looked at %s of %s", looked, y->node[0] ? y->node : "all nodes"),
-        silent ? fix("it may be on a node that did not answer: karctl why %s; otherwise %s",
-                     value_get_text(silent->v[0], "node"), next)
+               : why("searched %s of %s", looked, y->node[0] ? y->node : "all nodes"),
+        silent ? offer(fix("the target may be on a node that did not respond; otherwise %s", next),
+                     action_call(NULL, "why", "what", value_get_text(silent->v[0], "node")))
                : fix("%s", next));
+    if (e && !is_ip && !y->is_mac)
+        offer(&e->fix, action_list(KIND_OVERLAY, NULL), action_list(KIND_SWITCH, NULL),
+            action_list(KIND_PORT, NULL));
     value_free(silent);
     return r;
 }

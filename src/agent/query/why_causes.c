@@ -1,13 +1,13 @@
 /* why_causes.c: see query/why_causes.h. */
 #include "agent/query/why_causes.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "agent/members.h"
 #include "agent/peers/call.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "schema/action.h"
 
 enum { ADDED_MAX = 8, CAUSES_SHOWN = 8 };
 
@@ -32,8 +32,9 @@ struct value *why_silent_step(const struct agent *a, const char *node)
     struct value *step = value_map();
     struct err e;
     agent_call_unanswered(a, node, -ERR_UNREACHABLE, &e);
-    snprintf(e.fix.text, sizeof(e.fix.text),
-        "check the host and its kard; it may still forward traffic: karctl node list");
+    e.fix = *offer(
+        fix("check that the host %s and its kard are running; its network may still be up", node),
+        action_list(KIND_NODE, NULL));
     value_set_text(step, "node", node);
     value_set_text(step, "kind", "node");
     value_set_text(step, "name", node);

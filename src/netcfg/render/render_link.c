@@ -42,11 +42,13 @@ bool render_needs(struct renderer *r, const struct object *o, enum kernel_featur
 {
     if (r->host->features->has[f])
         return true;
-    return render_note(r, o, RENDER_BLOCKED, ERR_KERNEL_LACKS,
+    render_note(r, o, RENDER_BLOCKED, ERR_KERNEL_LACKS,
         what("this kernel lacks %s", kernel_feature_text(f)),
         why("%s requires this feature", TITLE_OF(o)),
         offer(fix("load the kernel module, or boot a kernel with this feature"),
             action_call(NULL, "doctor", "node", r->host->node)));
+    err_detail(&r->notes->v[r->notes->n - 1].reason, kernel_feature_text(f));
+    return false;
 }
 
 bool render_name_is_free(struct renderer *r, const struct object *o, const char *name)

@@ -50,8 +50,8 @@ static void another_past_stops_nobody(void **state)
     for (unsigned i = 0; i < NODES; i++) {
         assert_int_equal(
             ledger_claim_owner(c.node[i].t.agent->ledger, CLAIM_NAME, "after") != NULL, i > 0);
-        assert_non_null(strstr(
-            text_at(does(i, "status", NULL), "ledger/reason/what"), "the ledger here is not"));
+        assert_non_null(
+            strstr(text_at(does(i, "status", NULL), "ledger/reason/what"), "ledger differs"));
     }
     does(1, "node.remove", "{'name':'n1'}");
     pass(1000);

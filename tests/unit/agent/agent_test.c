@@ -32,7 +32,8 @@ static void test_founding(void **state)
     expect_text(v, "spec/management", "eth0");
     expect_text(v, "status/host-1/state", "active");
     assert_int_equal(strlen(text_at(v, "spec/key")), 64);
-    expect_error(ask_error(t, "cluster.init", NULL), "cluster-exists", "", "host-1 of cluster kar");
+    expect_error(
+        ask_error(t, "cluster.init", NULL), "cluster-exists", "", "in cluster kar, as host-1");
 
     test_agent_stop(t);
     test_agent_restart(t);
@@ -401,7 +402,7 @@ static void test_missing_feature(void **state)
     bool said = false; /* and no warning, since no object needs it */
     for (size_t i = 0; i < checks->n; i++)
         said |= strstr(text_at(checks->v[i], "name"), "8021q") &&
-                strstr(text_at(checks->v[i], "what"), "lacks it") &&
+                strstr(text_at(checks->v[i], "what"), "not supported") &&
                 strcmp(text_at(checks->v[i], "result"), "ok") == 0;
     assert_true(said);
 }

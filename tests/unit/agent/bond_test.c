@@ -138,8 +138,9 @@ static void test_bonds_at_the_same_switches_differ(void **state)
     pass(2 * LACP_EACH_MS);
     const struct value *v = doctor_on_bond();
     expect_text(v, "result", "warn");
-    expect_text(
-        v, "what", "bond n1/up0 on n1 and bond n2/up0 on n2 lead to the same switches, and differ");
+    expect_text(v, "what",
+        "bond n1/up0 on n1 and bond n2/up0 on n2 connect to the same switches but have different "
+        "settings");
     expect_text(v, "why",
         "lacp_rate is slow on n1 and fast on n2, mtu is 1500 on n1 and 1400 on n2, VLAN 20 is on "
         "n1 "

@@ -20,7 +20,8 @@ static void test_a_user_who_asks_too_much_stops_no_change(void **state)
     does(0, "nic.list", "{'node':'n2'}");
     v = value_get(asked[CALLS_USERS_NODE_MAX].answer, "error");
     assert_string_equal(value_get_text(v, "code"), "busy");
-    assert_string_equal(value_get_text(v, "what"), "n3 has 64 questions of users of n1 to answer");
+    assert_string_equal(
+        value_get_text(v, "what"), "n3 is already handling 64 requests from users of n1");
     for (size_t i = 0; i < ARRAY_LEN(asked); i++)
         test_end(&asked[i]);
 }

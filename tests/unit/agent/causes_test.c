@@ -4,12 +4,12 @@
 #include "agent/query/causes.h"
 
 #define NO_LINK(node) "nic-inactive", "eth1 has no link on " node
-#define SILENT(node) "unreachable", node " (10.0.0.9): no answer through storage"
-#define LOSS(node) "unreachable", "packet loss of about 50 % from " node " (10.0.0.9)"
+#define SILENT(node) "unreachable", node " (10.0.0.9): no answer through storage", node
+#define LOSS(node) "unreachable", "packet loss of about 50 % from " node " (10.0.0.9)", node
 #define GATEWAY "unreachable", "gateway 10.0.0.254 does not answer through storage"
 
 struct row {
-    const char *kind, *name, *node, *state, *code, *what;
+    const char *kind, *name, *node, *state, *code, *what, *peer;
 };
 
 static const char NETWORK[] = "vlan storage nodes=n1,n2,n3 parent=eth1 tag=10 "
@@ -32,6 +32,10 @@ static const struct {
             {"overlay", "red", "n1", "degraded", SILENT("n3")},
             {"overlay", "blue", "n1", "no-connectivity", SILENT("n3")}},
         "n3@n3 < blue@n1 red@n1,n2", "n1~ n2~ n3!"},
+    {"a node that is only mentioned in a sentence explains nothing",
+        {{"node", "n3", "n3", "unreachable", "unreachable", "n3 is unreachable"},
+            {"overlay", "red", "n1", "degraded", "unreachable", "n3 does not respond"}},
+        "n3@n3; red@n1", "n1! n2 n3!"},
     {"two dead nodes",
         {{"node", "n3", "n3", "unreachable", "unreachable", "n3 is unreachable"},
             {"node", "n2", "n2", "unreachable", "unreachable", "n2 is unreachable"}},
@@ -94,6 +98,7 @@ static struct value *row_value(const struct intent *in, const struct row *r)
         struct value *reason = value_set(v, "reason", value_map());
         value_set_text(reason, "code", r->code);
         value_set_text(reason, "what", r->what);
+        value_set_text(reason, "peer", r->peer);
     }
     return v;
 }

@@ -136,8 +136,8 @@ static void test_a_name_that_is_taken(void **state)
     does(0, "cluster.init", "{'node':'n1'}");
     char *params = token_params(0, ",'name':'n1'");
     const struct value *e = refuses(1, "cluster.join", params);
-    assert_non_null(strstr(text_at(e, "why"), "there is a node n1 already"));
-    assert_non_null(strstr(text_at(e, "fix"), "karctl node replace n1"));
+    assert_non_null(strstr(text_at(e, "why"), "node n1 already exists"));
+    expect_text(e, "detail", "join-name-taken");
     free(params);
     params = token_params(0, ",'name':'-'");
     assert_string_equal(text_at(refuses(1, "cluster.join", params), "code"), "name-invalid");
@@ -293,7 +293,7 @@ static void test_another_node_is_asked(void **state)
     c.node[1].cut = true;
     const struct value *e = refuses(0, "nic.list", "{'node':'n2'}");
     assert_string_equal(text_at(e, "code"), "unreachable");
-    assert_non_null(strstr(text_at(e, "what"), "n2 does not answer"));
+    assert_non_null(strstr(text_at(e, "what"), "n2 does not respond"));
     assert_string_equal(text_at(refuses(0, "nic.list", "{'node':'n9'}"), "code"), "node-unknown");
 }
 

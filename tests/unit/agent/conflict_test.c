@@ -106,7 +106,8 @@ static void test_edits_at_once(void **state)
     v = must(t, "status", NULL);
     assert_false(value_get_bool(v, "converged", true));
     expect_text(v, "causes/0/reason/what", "switch n1/lan has concurrent edits");
-    assert_non_null(strstr(text_at(warning_of(t, "lan"), "fix"), "conflicts resolve switch lan"));
+    assert_non_null(
+        strstr(text_at(warning_of(t, "lan"), "fix"), "conflicts resolve switch n1/lan"));
 
     /* The same document as the one in force is an edit now: it settles the matter. */
     v = must(t, "change.apply", APPLY("{'kind':'switch','name':'lan','spec':{'ageing_s':3}}"));

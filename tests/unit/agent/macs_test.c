@@ -84,7 +84,7 @@ static void test_silent_nodes_are_named(void **state)
     const struct value *v = does(0, "switch.macs", NULL);
     assert_int_equal(count_at(v, "silent"), 1);
     expect_text(v, "silent/0/node", "n3");
-    expect_text(v, "silent/0/reason/what", "n3 does not answer");
+    expect_text(v, "silent/0/reason/what", "n3 does not respond");
     pass(30000);
     v = does(0, "switch.macs", NULL); /* known by now: it is not asked */
     expect_text(v, "silent/0/node", "n3");

@@ -159,7 +159,7 @@ static void check_rows(const struct row *rows, size_t n, const struct object_of 
     assert_int_equal(wrong, 0);
 }
 
-#define OF_ALL "NAME stands on all nodes"
+#define OF_ALL "NAME is configured on all nodes"
 
 /* clang-format off */
 static const struct row rows[] = {
@@ -177,8 +177,8 @@ static const struct row rows[] = {
     {"KIND set n1/NAME --mtu 1400", {"~ n1/NAME on n1", "! n3/NAME",       "~ n1/NAME on n1", "! " OF_ALL}},
     {"KIND set n3/NAME --mtu 1400", {"! n1/NAME",       "~ n3/NAME on n3", "~ n3/NAME on n3", "! " OF_ALL}},
     {"KIND set n3/NAME --mtu 1400 --node n1",
-                                    {"! n3/NAME is on n3, and --node says n1", "! n3/NAME is on n3, and --node says n1",
-                                     "! n3/NAME is on n3, and --node says n1", "! n3/NAME is on n3, and --node says n1"}},
+                                    {"! n3/NAME is on n3, but --node is n1", "! n3/NAME is on n3, but --node is n1",
+                                     "! n3/NAME is on n3, but --node is n1", "! n3/NAME is on n3, but --node is n1"}},
 
     {"KIND delete NAME",            {"- n1/NAME on n1", "- n3/NAME on n3", "! n1/NAME, n3/NAME", "- NAME on n1 n2 n3"}},
     {"KIND delete NAME --node n1",  {"- n1/NAME on n1", "! n3/NAME",       "- n1/NAME on n1", "! " OF_ALL}},
@@ -193,7 +193,7 @@ static const struct row rows[] = {
                                     {"+ n3/NAME on n3", "! n3/NAME already exists", "! n3/NAME already exists", "! NAME already exists"}},
     {"KIND create n3/NAME NEW",     {"+ n3/NAME on n3", "! n3/NAME already exists", "! n3/NAME already exists", "! NAME already exists"}},
     {"KIND create n3/NAME NEW --node n2",
-                                    {"! --node says n2", "! --node says n2", "! --node says n2", "! --node says n2"}},
+                                    {"! --node is n2", "! --node is n2", "! --node is n2", "! --node is n2"}},
 
     {"conflicts settle KIND NAME",  {". n1/NAME",       ". n3/NAME",       "! n1/NAME, n3/NAME", ". NAME"}},
     {"conflicts settle KIND n3/NAME", {"! n1/NAME",     ". n3/NAME",       ". n3/NAME",       "! " OF_ALL}},

@@ -129,7 +129,7 @@ static void test_what_is_asked_for(void **state)
 {
     struct test_agent *t = *state;
     expect_error(ask_error(t, "node.pause", "{'name':'n9'}"), "node-unknown", "/name", "node list");
-    expect_error(ask_error(t, "node.pause", "{'for_s':604801}"), "limit", "/for_s", "--for 8h");
+    expect_error(ask_error(t, "node.pause", "{'for_s':604801}"), "limit", "/for_s", "shorter time");
     const struct value *v = must(t, "node.resume", "{}");
     assert_true(value_is(at(v, "change"), VALUE_NULL));
     v = must(t, "node.pause", "{'dry_run':true}");

@@ -37,7 +37,7 @@ static void test_name_and_objects(void **state)
               "{'kind':'switch','name':'racked','nodes':'rack=a','spec':{}}"));
     carry(p);
     expect_error(ask_error(&p->n1, "node.replace", "{'name':'n3','by':'n2'}"), "busy", "",
-        "not known yet whether n3 is alive");
+        "not known yet whether n3 is running");
     test_agent_wait(&p->n1, 10000);
     expect_error(ask_error(&p->n1, "node.replace", "{'name':'n3','by':'n2'}"), "confirm-needed", "",
         "takes over the addresses");
@@ -68,9 +68,9 @@ static void test_what_does_not_go(void **state)
     expect_error(ask_error(&p->n1, "node.replace", "{'name':'n3','by':'n9'}"), "node-unknown",
         "/by", "no node n9");
     expect_error(ask_error(&p->n1, "node.replace", "{'name':'n3','by':'n3'}"), "in-use", "",
-        "its own place");
-    expect_error(
-        ask_error(&p->n1, "node.replace", "{'name':'n1','by':'n2'}"), "in-use", "", "n1 is alive");
+        "cannot replace itself");
+    expect_error(ask_error(&p->n1, "node.replace", "{'name':'n1','by':'n2'}"), "in-use", "",
+        "n1 is still running");
     char *after = snapshot(&p->n1);
     assert_string_equal(before, after);
     free(before);
@@ -79,7 +79,7 @@ static void test_what_does_not_go(void **state)
     carry(p);
     test_agent_wait(&p->n2, 10000);
     expect_error(ask_error(&p->n2, "node.replace", "{'name':'n1','yes':true}"), "in-use", "",
-        "too few of those that decide");
+        "there is no quorum");
 }
 
 /* Both had a storage VLAN of their own: nobody knows which one is meant. */
@@ -90,7 +90,7 @@ static void test_two_of_one_name(void **state)
         APPLY("{'kind':'vlan','name':'san','nodes':['n2'],'spec':{'parent':'eth1','tag':7}},"
               "{'kind':'vlan','name':'san','nodes':['n3'],'spec':{'parent':'eth1','tag':8}}"));
     const struct value *e = ask_error(&p->n1, "node.replace", REPLACE);
-    expect_error(e, "name-taken", "", "does not fit beside what stands on");
+    expect_error(e, "name-taken", "", "collides with an object on");
     char *command = mem_strdup(text_at(e, "fix")), *name = strstr(command, "delete n");
     assert_non_null(name); /* karctl vlan delete n3/san */
     char *delete = mem_printf("{'docs':[{'op':'delete','kind':'vlan','name':'san','node':'%.2s'}]}",

@@ -247,7 +247,7 @@ static void a_node_that_ran_on_two_hosts_is_named(void **state)
     const struct value *e = refuses(
         1, "change.apply", "{'docs':[{'kind':'switch','name':'t','spec':{}}]}");
     assert_string_equal(text_at(e, "code"), "denied");
-    assert_non_null(strstr(text_at(e, "fix"), "karctl node remove n2"));
+    assert_non_null(strstr(text_at(e, "fix"), "remove n2 on another node"));
     does(0, "node.remove", "{'name':'n2'}");
     pass(2000);
     assert_true(value_get_bool(does(0, "status", NULL), "converged", false));

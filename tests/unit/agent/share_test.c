@@ -84,7 +84,7 @@ static void test_a_flood_stops_at_its_share(void **state)
         expect_text(row_of(i, "status", "nodes", "n3"), "share_used/fix", "karctl node remove n3");
         const struct value *check = row_of(i, "doctor", "checks", "cluster: share");
         expect_text(check, "result", "fail");
-        expect_text(check, "fix", "karctl node remove n3");
+        expect_text(check, "actions/1/command", "karctl node remove n3");
         makes(i);
     }
     assert_int_equal(bytes_at(N1, N2), bytes_at(N2, N2));
@@ -126,8 +126,8 @@ static void test_a_node_refuses_what_nobody_takes(void **state)
     char *params = one_more(N2);
     const struct value *e = refuses(N2, "change.apply", params);
     expect_text(e, "code", "limit");
-    assert_non_null(strstr(text_at(e, "what"), "n2 has made all the changes"));
-    assert_non_null(strstr(text_at(e, "fix"), "karctl node remove n2"));
+    assert_non_null(strstr(text_at(e, "what"), "n2 has used up its storage quota"));
+    assert_non_null(strstr(text_at(e, "fix"), "reset the quota of n2, remove it"));
     free(params);
     makes(N1);
     makes(N3);

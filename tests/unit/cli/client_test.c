@@ -114,7 +114,7 @@ static void going_away_in_the_middle_is_told(void **state)
     fake_hangs_up(&k);
     struct err e = call(&k, 5000);
     assert_int_equal(e.code, ERR_UNREACHABLE);
-    assert_non_null(strstr(e.what, "went away before it answered"));
+    assert_non_null(strstr(e.what, "closed the connection before it answered"));
     assert_non_null(strstr(e.fix.text, "karctl history")); /* the change may have been taken */
     fake_stop(&k);
 }

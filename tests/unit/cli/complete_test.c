@@ -151,7 +151,7 @@ static void the_hidden_call_is_silent(void **state)
     assert_string_equal(r.err, "");
     run_done(&r);
     r = run_line(&around, "karctl __complete -- vlan show -o js");
-    assert_string_equal(r.out, "json\twhat the API answered\n");
+    assert_string_equal(r.out, "json\tthe API's response\n");
     run_done(&r);
     fake_stop(&k);
 }

@@ -48,7 +48,7 @@ static void patterns_become_the_names_that_they_fit(void **state)
     expect_run(ports_script, "karctl port delete 'web*' --node n2", NULL, EXIT_DONE,
         "change.apply {\"docs\":[" DELETE("Web2", "n2") "]", "", "");
     expect_run(ports_script, "karctl port delete 'x*'", NULL, EXIT_NOT_FOUND, "object.list", "",
-        "error: no port fits x*\n  fix: karctl port list shows them\n");
+        "error: no port matches x*\n  fix: karctl port list shows them\n");
 }
 
 /* On a terminal what a pattern fits is shown, and goes when that was meant. */
@@ -94,8 +94,8 @@ static void a_token_stands_alone(void **state)
     fake_start(&k, script);
     struct run r = run_line(&(struct run_around){.socket = k.path}, "karctl token create");
     assert_string_equal(r.out, "KARD1-ab\n");
-    assert_string_equal(
-        r.err, "on the new node: karctl join TOKEN; good once, until 2026-02-01T12:00:00Z\n");
+    assert_string_equal(r.err,
+        "on the new node: karctl join TOKEN; single-use, valid until 2026-02-01T12:00:00Z\n");
     run_done(&r);
     fake_stop(&k);
 }
@@ -133,7 +133,7 @@ static void a_list_outside_a_cluster_says_so(void **state)
 
     (void)state;
     expect_run(script, "karctl node list", NULL, EXIT_DONE, "agent.info", "",
-        "this node is in no cluster: karctl init");
+        "this node is not in a cluster; create one with karctl init");
     fake_start(&k, empty);
     struct run r = run_line(&(struct run_around){.socket = k.path}, "karctl vlan list");
     assert_string_equal(r.err, "");
@@ -181,9 +181,9 @@ static void expect_edited(
         !strstr(r.err, err))
         fail_msg(
             "%s: %d\n%s%s%s", editor ? editor : "no editor", r.code, fake_asked(&k), r.out, r.err);
-    char *kept = strstr(r.err, "your text is kept: ");
+    char *kept = strstr(r.err, "your edits are saved in ");
     if (kept) {
-        kept += strlen("your text is kept: ");
+        kept += strlen("your edits are saved in ");
         kept[strcspn(kept, "\n")] = '\0';
         assert_int_equal(unlink(kept), 0); /* it is there */
     }
@@ -203,10 +203,10 @@ static void an_edited_text_means_the_object_that_was_shown(void **state)
     expect_edited("sed -i s/lan/office/", EXIT_DONE, "\"name\":\"lan\"", "", "");
     expect_edited("sed -i s/lan/office/", EXIT_DONE, "\"to\":\"office\"", "", "");
     expect_edited(
-        "sed -i s/ageing_s.*/[/", EXIT_REJECTED, "object.show", "", "your text is kept: ");
-    expect_edited("false", EXIT_REJECTED, "object.show", "", "error: false ended with an error\n");
+        "sed -i s/ageing_s.*/[/", EXIT_REJECTED, "object.show", "", "your edits are saved in ");
+    expect_edited("false", EXIT_REJECTED, "object.show", "", "error: false exited with an error\n");
     expect_edited(NULL, EXIT_USAGE, "object.show", "", "there is no terminal to edit in");
-    expect_edited("/nonexistent/editor", EXIT_NOT_FOUND, "object.show", "", "there is no editor");
+    expect_edited("/nonexistent/editor", EXIT_NOT_FOUND, "object.show", "", "was not found");
 }
 
 /* The change is durable when its plan comes: whoever stops looking is told that it goes on. */
@@ -241,8 +241,9 @@ static void an_interrupted_change_says_that_it_goes_on(void **state)
         n += got;
     assert_int_equal(waitpid(pid, &status, 0), pid);
     assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGINT);
-    assert_string_equal(text, "\nthe change goes on by itself; how far it is: karctl status\n"
-                              "to take it back: karctl undo 7f3a12c0\n");
+    assert_string_equal(text,
+        "\nthe change continues in the background; to follow it: karctl status\n"
+        "to undo: karctl undo 7f3a12c0\n");
     close(said[0]);
     fake_stop(&k);
 }

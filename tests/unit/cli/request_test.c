@@ -197,7 +197,7 @@ static void mistakes_are_told_with_what_to_type(void **state)
         {"karctl vlan show",
             "error usage: karctl vlan show needs a NAME | karctl vlan show --help"},
         {"karctl vlan show a b",
-            "error usage: karctl vlan show does not know what to do with b | karctl vlan show "
+            "error usage: karctl vlan show got an unexpected argument: b | karctl vlan show "
             "--help"},
         {"karctl vlan create s --parnet eth1",
             "error usage: karctl vlan create has no option --parnet | did you mean: --parent"},
@@ -215,13 +215,13 @@ static void mistakes_are_told_with_what_to_type(void **state)
         {"karctl switch set br0 --no-stp=true",
             "error usage: --no-stp takes no value | use --no-stp alone, or --stp=true"},
         {"karctl switch set br0 --stp true",
-            "error usage: karctl switch set does not know what to do with true | a yes-or-no "
+            "error usage: karctl switch set got an unexpected argument: true | a yes-or-no "
             "option takes its value after =, as in --stp=false"},
         {"karctl switch set br0 --multicast-snooping off",
-            "error usage: karctl switch set does not know what to do with off | a yes-or-no "
+            "error usage: karctl switch set got an unexpected argument: off | a yes-or-no "
             "option takes its value after =, as in --stp=false"},
         {"karctl switch set br0",
-            "error usage: karctl switch set was not told what to set | karctl switch set --help "
+            "error usage: karctl switch set needs a field to set | karctl switch set --help "
             "shows its fields"},
         {"karctl apply",
             "error usage: karctl apply needs a file | karctl apply -f net.yaml, or -f - for "
@@ -390,9 +390,9 @@ static void what_is_no_object_is_named(void **state)
     static const struct {
         const char *typed, *why;
     } cases[] = {
-        {"", "it is empty: 0 bytes"},
-        {"\n# later\n---\n", "it has nothing but blank lines, comments and ---"},
-        {"[]", "the list in it is empty"},
+        {"", "the file is empty"},
+        {"\n# later\n---\n", "the file has only blank lines, comments and ---"},
+        {"[]", "the list in the file is empty"},
         {"words", "it is the text \"words\", and has no kind, name and spec"},
         {"- - 1", "it is a list in a list, and has no kind, name and spec"},
         {"- true", "it is the word true, and has no kind, name and spec"},
@@ -422,10 +422,10 @@ static void files_that_are_no_documents_are_refused(void **state)
     static const struct {
         const char *typed, *said; /* on standard input */
     } cases[] = {
-        {"", "error syntax: there is no object in the file | karctl explain shows what there can "
-             "be @standard input"},
-        {"---\n---\n", "error syntax: there is no object in the file | karctl explain shows what "
-                       "there can be @standard input"},
+        {"", "error syntax: there is no object in the file | karctl explain lists the kinds of "
+             "objects @standard input"},
+        {"---\n---\n", "error syntax: there is no object in the file | karctl explain lists the "
+                       "kinds of objects @standard input"},
         {"kind: vlan\n---\njust text\n", "error syntax: a document is not an object | karctl "
                                          "explain vlan shows one @standard input:3:1"},
         {"- kind: vlan\n- 7\n", "error syntax: a document is not an object | karctl explain vlan "

@@ -15,7 +15,7 @@ static void a_missing_agent_is_told_with_what_starts_it(void **state)
     assert_string_equal(r.err,
         "error: kard is not running\n"
         "  why: there is no socket /nonexistent/kard.sock\n"
-        "  fix: systemctl start kard, or name another agent with --socket\n");
+        "  fix: run systemctl start kard, or give another socket with --socket\n");
     run_done(&r);
 
     r = run_line(&around, "karctl status -o json");
@@ -38,7 +38,7 @@ static void a_dead_agents_socket_is_told_from_none(void **state)
     close(k.listener); /* the file stays, as after a SIGKILL */
     struct run r = run_line(&around, "karctl vlan list");
     assert_int_equal(r.code, EXIT_UNREACHABLE);
-    assert_non_null(strstr(r.err, "nobody listens on"));
+    assert_non_null(strstr(r.err, "no process is listening on"));
     run_done(&r);
     k.listener = -1;
     fake_stop(&k);
@@ -145,7 +145,7 @@ static void without_a_cluster_the_fix_is_init(void **state)
     fake_start(&k, script);
     struct run r = run_line(&(struct run_around){.socket = k.path}, "karctl cluster show");
     assert_int_equal(r.code, EXIT_NOT_FOUND);
-    assert_non_null(strstr(r.err, "fix: found one: karctl init --cluster NAME\n"));
+    assert_non_null(strstr(r.err, "fix: create one: karctl init --cluster NAME\n"));
     run_done(&r);
     fake_stop(&k);
 }
@@ -206,7 +206,7 @@ static void apply_shows_each_node_as_it_finishes(void **state)
     assert_non_null(strstr(r.out, "\033[3A\r\033[J n1 ✓ active  0.04s\n n2 ✓ active  0.05s\n"
                                   " n3 ! waiting: unreachable for 6s, will apply when it "
                                   "returns\n"));
-    assert_string_equal(r.err, "to take it back: karctl undo 7f3a12c0\n");
+    assert_string_equal(r.err, "to undo: karctl undo 7f3a12c0\n");
     run_done(&r);
 
     /* on one that cannot draw in place, as without */
@@ -266,7 +266,8 @@ static void how_apply_ends_follows_the_states(void **state)
         if (r.code != cases[i].code)
             fail_msg("%s%s: %d", cases[i].node_state, cases[i].rest, r.code);
         if (*cases[i].rest)
-            assert_non_null(strstr(r.err, "not finished after 2 s; kard goes on by itself"));
+            assert_non_null(
+                strstr(r.err, "not finished after 2 s; kard continues in the background"));
         run_done(&r);
         fake_stop(&k);
         free(answer);
@@ -520,7 +521,7 @@ static void join_and_status_show_progress(void **state)
     for (int i = 0; i < 2; i++) {
         r = run_line(&around, "karctl status");
         assert_non_null(strstr(r.out, line));
-        assert_null(strstr(r.out, "no cluster"));
+        assert_null(strstr(r.out, "not in a cluster"));
         run_done(&r);
     }
     fake_stop(&k);

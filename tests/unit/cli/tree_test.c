@@ -172,7 +172,7 @@ static void version_needs_no_agent(void **state)
     r = run_line(&(struct run_around){0}, "karctl version");
     assert_int_equal(r.code, EXIT_DONE);
     assert_string_equal(
-        r.out, "karctl 1.2.3+abcdef0\nkard does not answer on /nonexistent/kard.sock\n");
+        r.out, "karctl 1.2.3+abcdef0\nkard does not respond on /nonexistent/kard.sock\n");
     run_done(&r);
 }
 

@@ -163,7 +163,7 @@ static void a_wrong_secret_meets_silence(void **state)
     size_t before = w.datagrams;
     struct gossip_stats s0, s1;
     gossip_stats(w.nodes[0].g, &s0);
-    expect_refused(world_join(&w, &t), ERR_UNREACHABLE, "no longer knows the token");
+    expect_refused(world_join(&w, &t), ERR_UNREACHABLE, "no longer has the token");
     gossip_stats(w.nodes[0].g, &s1);
     assert_int_equal(w.nodes[0].redeems, 0);
     assert_true(s1.dropped_forged > s0.dropped_forged);
@@ -177,7 +177,7 @@ static void an_unknown_token_meets_silence(void **state)
     start(2);
     struct token t = world_token(&w, 0, first, 1)->token;
     t.id[0] ^= 1;
-    expect_refused(world_join(&w, &t), ERR_UNREACHABLE, "no longer knows the token");
+    expect_refused(world_join(&w, &t), ERR_UNREACHABLE, "no longer has the token");
     assert_int_equal(w.nodes[0].redeems, 0);
     world_done(&w);
 }
@@ -188,7 +188,7 @@ static void another_cluster_is_not_joined(void **state)
     start(2);
     struct token t = world_token(&w, 0, first, 1)->token;
     t.cluster.b[0] ^= 1;
-    expect_refused(world_join(&w, &t), ERR_UNREACHABLE, "no longer knows the token");
+    expect_refused(world_join(&w, &t), ERR_UNREACHABLE, "no longer has the token");
     assert_int_equal(w.nodes[0].redeems, 0);
     world_done(&w);
 }
@@ -374,7 +374,7 @@ static void a_thief_hears_nothing_but_hello(void **state)
     false_start(&f, true);
     assert_int_equal(false_run(&f, NULL, &e), JOIN_FAILED);
     assert_int_equal(e.code, ERR_SIGNATURE);
-    assert_non_null(strstr(e.why, "it was told nothing"));
+    assert_non_null(strstr(e.why, "no secret was sent"));
     assert_true(f.said.n > 1);
     for (size_t i = 0; i < f.said.n; i++) {
         const struct buf *b = &f.said.v[i].bytes;
@@ -468,11 +468,11 @@ static void a_lying_creator_is_found_out(void **state)
         const char *why;
     } cases[] = {
         {the_truth, ERR_OK, ""},
-        {wrong_genesis, ERR_SIGNATURE, "the genesis key is not that of the token's cluster"},
-        {signed_by_another, ERR_SIGNATURE, "the creator's signature does not hold"},
-        {admits_another, ERR_SIGNATURE, "it admits another node"},
-        {without_members, ERR_SIGNATURE, "its creator is not among the members"},
-        {cut_short, ERR_SIGNATURE, "it is malformed"},
+        {wrong_genesis, ERR_SIGNATURE, "the cluster's key does not match the token"},
+        {signed_by_another, ERR_SIGNATURE, "the admission's signature is invalid"},
+        {admits_another, ERR_SIGNATURE, "the admission is for another node"},
+        {without_members, ERR_SIGNATURE, "the node that created the token is not a member"},
+        {cut_short, ERR_SIGNATURE, "the admission is malformed"},
         {terminal_escape, ERR_DENIED, "no [2J root#"},
     };
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {

@@ -124,27 +124,28 @@ static void every_mistake_has_its_word(void **state)
     } cases[] = {
         {"", "a token begins with KARD1-"},
         {"hello", "a token begins with KARD1-"},
-        {"KARD2-" CREATOR, "it begins with KARD2-, this version reads KARD1-"},
-        {HEAD, "names no address"},
-        {HEAD "-", "address 1 in it is none"},
-        {HEAD "-10.0.0.1,", "address 2 in it is none"},
-        {HEAD "-10.0.0.1,,10.0.0.2", "address 2 in it is none"},
-        {HEAD "-10.0.0.256", "address 1 in it is none"},
-        {HEAD "-10.0.0.1_0", "address 1 in it is none"},
-        {HEAD "-10.0.0.1_65536", "address 1 in it is none"},
-        {HEAD "-10.0.0.1_08750", "address 1 in it is none"},
-        {HEAD "-10.0.0.1_8747", "address 1 in it is none"}, /* 8747 is not written */
-        {HEAD "-fd00:0::1", "address 1 in it is none"},     /* not the canonical form */
+        {"KARD2-" CREATOR, "begins with KARD2-, and this version requires KARD1-"},
+        {HEAD, "has no address"},
+        {HEAD "-", "address 1 of the token is invalid"},
+        {HEAD "-10.0.0.1,", "address 2 of the token is invalid"},
+        {HEAD "-10.0.0.1,,10.0.0.2", "address 2 of the token is invalid"},
+        {HEAD "-10.0.0.256", "address 1 of the token is invalid"},
+        {HEAD "-10.0.0.1_0", "address 1 of the token is invalid"},
+        {HEAD "-10.0.0.1_65536", "address 1 of the token is invalid"},
+        {HEAD "-10.0.0.1_08750", "address 1 of the token is invalid"},
+        {HEAD "-10.0.0.1_8747", "address 1 of the token is invalid"}, /* 8747 is not written */
+        {HEAD "-fd00:0::1", "address 1 of the token is invalid"},     /* not the canonical form */
         {HEAD "-1.1.1.1,1.1.1.2,1.1.1.3,1.1.1.4,1.1.1.5,1.1.1.6,1.1.1.7,1.1.1.8,1.1.1.9",
             "more than 8 addresses"},
-        {HEAD "-10.0.0.1!", "does not belong into a token"},
+        {HEAD "-10.0.0.1!", "is not allowed in a token"},
         {"KARD1-A1A1a1a1a1a1a1a1a1a1a1a1a1a1a1a1-" ID "-" SECRET "-" CLUSTER "-10.0.0.1",
-            "not written as a token is"},
-        {"KARD1-" CREATOR "-" ID "-" SECRET "-" ID "-10.0.0.1", "it ends within the cluster's id"},
-        {"KARD1-" CREATOR "-" ID "-" SECRET, "it ends within the cluster's id"},
-        {"KARD1-" CREATOR "-" ID, "it ends within the secret"},
+            "not in canonical form"},
+        {"KARD1-" CREATOR "-" ID "-" SECRET "-" ID "-10.0.0.1",
+            "ends in the middle of the cluster ID"},
+        {"KARD1-" CREATOR "-" ID "-" SECRET, "ends in the middle of the cluster ID"},
+        {"KARD1-" CREATOR "-" ID, "ends in the middle of the secret"},
         {"KARD1-" CREATOR "." ID "-" SECRET "-" CLUSTER "-10.0.0.1",
-            "the token's id is not 16 hexadecimal digits after a dash"},
+            "the token ID is not 16 hexadecimal digits after a dash"},
     };
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct token ret;
@@ -161,7 +162,7 @@ static void every_mistake_has_its_word(void **state)
     memset(longest, 'a', 99999);
     memcpy(longest, "KARD1-", 6);
     assert_int_equal(token_parse(longest, &ret, &e), -ERR_SYNTAX);
-    assert_non_null(strstr(e.why, "longer"));
+    assert_non_null(strstr(e.why, "too long"));
     free(longest);
 }
 

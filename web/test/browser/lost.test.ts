@@ -28,7 +28,7 @@ story(
       await page.getByLabel("Declare n2, n3 permanently lost").check();
       await user.fill({ "Type n2 to confirm": "n2" });
       await user.click("Remove");
-      await user.see("there will be two clusters");
+      await user.see("the result is a split brain");
       await page.getByLabel("Override the safety check").check();
       await user.inspect("lost");
       await user.answer("Remove");

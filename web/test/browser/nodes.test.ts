@@ -115,7 +115,7 @@ story(
       await user.choose("n1", "Leave…");
       await user.fill({ "Type n1 to confirm": "n1" });
       await user.click("Leave");
-      await user.see("n1 is the whole cluster");
+      await user.see("n1 is the only node of the cluster");
       await page.getByLabel("Override the safety check").check();
       await user.inspect("leave");
       await user.answer("Leave");
