@@ -1,4 +1,4 @@
-/* change.h: one change from the request to what became of it; for commands that make one. */
+/* change.h: sends a change and reports its result; for the commands that make one. */
 #ifndef KAR_CLI_CHANGE_H
 #define KAR_CLI_CHANGE_H
 

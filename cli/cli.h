@@ -1,6 +1,6 @@
-/* cli.h: one run of karctl: where it reads and writes, and what it was told about its terminal.
+/* cli.h: one run of karctl: its input and output streams, and the properties of its terminal.
  *
- * main.c fills it from the process; tests fill it with memory and a clock that stands still. */
+ * main.c fills it from the process; tests fill it with memory streams and a fixed clock. */
 #ifndef KAR_CLI_CLI_H
 #define KAR_CLI_CLI_H
 

@@ -1,6 +1,6 @@
 /* client.h: one connection to kard's socket, one request at a time, blocking.
  *
- * Knows lines and JSON, nothing of methods. Every line is bounded and every wait has an end. */
+ * Handles lines of JSON, and is independent of the methods. Line length and waits are bounded. */
 #ifndef KAR_CLI_CLIENT_H
 #define KAR_CLI_CLIENT_H
 

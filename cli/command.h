@@ -1,9 +1,9 @@
-/* command.h: the command line as one tree of rows.
+/* command.h: the command line as a tree of commands.
  *
- * Parsing, help, completion and the man page walk it; none of them knows a command by name. A
- * command is a row in tree*.c or kind*.c: what it is called, what it takes, an example, and the
- * function that runs it. Flags that come from the schema are not in rows: a row says `fields`, and
- * the kind's table of fields gives them. */
+ * Parsing, help, completion and the man page walk the tree; none of them refers to a command by
+ * name. A command is a row in tree*.c or kind*.c with its name, arguments, options, an example,
+ * and the function that runs it. Options for the fields of an object come from the schema: such
+ * a row only sets `fields`. */
 #ifndef KAR_CLI_COMMAND_H
 #define KAR_CLI_COMMAND_H
 

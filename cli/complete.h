@@ -1,8 +1,7 @@
-/* complete.h: what could be typed next, out of the tree and the objects that there are.
+/* complete.h: shell completion, from the command tree and the existing objects.
  *
- * The shells' scripts are thin: they hand the words over to `karctl __complete` and show what comes
- * back, one candidate a line, "text<TAB>help". A first line ":files" hands over to the shell's own
- * completion of files. */
+ * The shell scripts pass the words to `karctl __complete` and show its output, one candidate per
+ * line as "text<TAB>help". A first line ":files" selects the shell's own file completion. */
 #ifndef KAR_CLI_COMPLETE_H
 #define KAR_CLI_COMPLETE_H
 

@@ -1,4 +1,4 @@
-/* editor.h: the operator's editor on a text of ours. */
+/* editor.h: runs the user's editor on a text. */
 #ifndef KAR_CLI_EDITOR_H
 #define KAR_CLI_EDITOR_H
 

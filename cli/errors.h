@@ -1,4 +1,4 @@
-/* errors.h: errors as an operator reads them: what, at, why, fix. */
+/* errors.h: prints errors: what, at, why, fix. */
 #ifndef KAR_CLI_ERRORS_H
 #define KAR_CLI_ERRORS_H
 

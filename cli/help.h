@@ -1,4 +1,4 @@
-/* help.h: what --help prints, out of the tree. */
+/* help.h: generates --help from the command tree. */
 #ifndef KAR_CLI_HELP_H
 #define KAR_CLI_HELP_H
 

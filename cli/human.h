@@ -1,4 +1,4 @@
-/* human.h: figures as people read them, and the few that people type. Pure: no clock, no locale. */
+/* human.h: formats and parses human-readable numbers and durations. Pure: no clock, no locale. */
 #ifndef KAR_CLI_HUMAN_H
 #define KAR_CLI_HUMAN_H
 

@@ -1,4 +1,4 @@
-/* interrupt.h: what Ctrl-C says before it ends karctl. */
+/* interrupt.h: the message that karctl prints when Ctrl-C ends it. */
 #ifndef KAR_CLI_INTERRUPT_H
 #define KAR_CLI_INTERRUPT_H
 

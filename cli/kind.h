@@ -1,6 +1,5 @@
-/* kind.h: what karctl knows of a kind of object beside its fields: columns, examples, and commands
- * that no other kind has: cli_of_KIND, in kind_KIND.c. kind.c makes the commands that every kind
- * has. */
+/* kind.h: the columns, examples and special commands of a kind of object: cli_of_KIND, in
+ * kind_KIND.c. kind.c generates the commands that all kinds have. */
 #ifndef KAR_CLI_KIND_H
 #define KAR_CLI_KIND_H
 

@@ -1,4 +1,4 @@
-/* login.h: the address of this host at which whoever typed the command is logged in by SSH. */
+/* login.h: the local address of the user's SSH connection. */
 #ifndef KAR_CLI_LOGIN_H
 #define KAR_CLI_LOGIN_H
 

@@ -1,4 +1,4 @@
-/* names.h: names with wildcards, as in `port delete 'web*'`, become those that they fit. */
+/* names.h: expands names with wildcards, as in `port delete 'web*'`. */
 #ifndef KAR_CLI_NAMES_H
 #define KAR_CLI_NAMES_H
 

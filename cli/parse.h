@@ -1,4 +1,4 @@
-/* parse.h: a command line taken apart along the tree of commands. Pure. */
+/* parse.h: parses a command line with the command tree. Pure. */
 #ifndef KAR_CLI_PARSE_H
 #define KAR_CLI_PARSE_H
 

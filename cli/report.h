@@ -1,11 +1,11 @@
-/* report.h: a change as it happens: the plan's line, then a line for each node.
+/* report.h: the progress of a change: a line for the plan, then one for each node.
  *
  *   plan 7f3a  +1 vlan +1 switch   3 nodes, 5 operations
  *    n1 ✓ active  0.04s
  *    n2 … applying
  *
- * On a terminal all nodes stand there at once and their lines change in place; elsewhere a node's
- * line is printed when it has finished, and again only if the answer says otherwise. */
+ * On a terminal the lines of all nodes are updated in place. Otherwise a node's line is printed
+ * when it has finished, and again only if the final result differs. */
 #ifndef KAR_CLI_REPORT_H
 #define KAR_CLI_REPORT_H
 

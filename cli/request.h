@@ -1,4 +1,5 @@
-/* request.h: what a command line asks kard for. Pure but for reading the files that it names. */
+/* request.h: builds an API request from a command line. Pure, except that it reads the named
+ * files. */
 #ifndef KAR_CLI_REQUEST_H
 #define KAR_CLI_REQUEST_H
 

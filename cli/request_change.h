@@ -1,5 +1,5 @@
-/* request_change.h: requests that take more than one command line's documents: renaming, files
- * named as arguments. For rows of the tree. */
+/* request_change.h: builds the requests for renames and for files given as arguments. For rows
+ * of the command tree. */
 #ifndef KAR_CLI_REQUEST_CHANGE_H
 #define KAR_CLI_REQUEST_CHANGE_H
 

@@ -1,6 +1,6 @@
-/* screen.h: where text for people goes: colour or none, UTF-8 or ASCII marks, aligned tables.
+/* screen.h: text output: optional colour, UTF-8 or ASCII symbols, aligned tables.
  *
- * Colour never says anything that the words do not say too. */
+ * Colour never carries information that the text lacks. */
 #ifndef KAR_CLI_SCREEN_H
 #define KAR_CLI_SCREEN_H
 

@@ -1,7 +1,7 @@
-/* view.h: how the answer of a method looks to people: which rows, which columns, which words.
+/* view.h: how the result of a method is displayed: its rows, columns and text.
  *
- * A view is a row of data and a few functions. The back ends (output.h) walk it; json and yaml need
- * only `list`. Texts of the result have been made printable before a view sees them. */
+ * A view is a table row with a few functions. The output formats (output.h) use it; json and
+ * yaml need only `list`. The result's texts are made printable before a view sees them. */
 #ifndef KAR_CLI_VIEW_H
 #define KAR_CLI_VIEW_H
 

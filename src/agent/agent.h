@@ -1,9 +1,10 @@
-/* agent.h: one node: intent, ledger, store, reconcile and kernel wired together, without a loop.
+/* agent.h: one node: intent, ledger, store, reconcile and kernel wired together, without an
+ * event loop.
  *
- * The agent never waits and owns no clock: whoever embeds it calls agent_work until it says that
- * nothing is due, and again when agent_deadline comes or a descriptor of store or kernel is
- * readable. loop_uv.c does so for kard, tests and the simulation by hand; one process can run
- * hundreds. */
+ * The agent never blocks and has no clock of its own. Its caller runs agent_work until nothing
+ * is due, and again at agent_deadline or when a descriptor of the store or kernel is readable.
+ * loop_uv.c does this for kard, and tests and the simulation do it directly; one process can run
+ * hundreds of agents. */
 #ifndef KAR_AGENT_AGENT_H
 #define KAR_AGENT_AGENT_H
 

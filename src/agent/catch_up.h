@@ -1,4 +1,4 @@
-/* catch_up.h: who is behind, and how far this node has come. */
+/* catch_up.h: which nodes lag behind, and this node's progress in catching up. */
 #ifndef KAR_AGENT_CATCH_UP_H
 #define KAR_AGENT_CATCH_UP_H
 

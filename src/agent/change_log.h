@@ -1,4 +1,4 @@
-/* change_log.h: an index over the changes in the store, and how one is told. */
+/* change_log.h: an index of the changes in the store, and their representation in the API. */
 #ifndef KAR_AGENT_CHANGE_LOG_H
 #define KAR_AGENT_CHANGE_LOG_H
 

@@ -1,12 +1,12 @@
-/* compaction.h: how far this node and the other members are with collecting old history
+/* compaction.h: the state of history compaction on this node and the other members
  * (docs/adr/0027). compaction/round.h does the work.
  *
  *   IDLE ─► ASKING ─┬─► BUILDING ─► READY ── all are ──► INSTALLING ─► SWEEPING ─► IDLE
- *                   └─► FETCHING ─────┴── it lacks what ─────┘
- *                                         was collected
+ *                   └─► FETCHING ─────┴── it lacks the ──────┘
+ *                                         compacted changes
  *
- * The member with the lowest id proposes: it goes from IDLE to BUILDING. Before INSTALLING nothing
- * is given up, and every failure leads back to IDLE. */
+ * The member with the lowest id proposes: it goes from IDLE to BUILDING. Nothing is deleted
+ * before INSTALLING, and every failure returns to IDLE. */
 #ifndef KAR_AGENT_COMPACTION_H
 #define KAR_AGENT_COMPACTION_H
 

@@ -1,12 +1,12 @@
-/* confirmation.h: the changes that were made with a confirmation time, and what became of them.
+/* confirmation.h: the changes that were made with a confirmation timer, and their outcome.
  *
- *   WAITING ── keep ──► CONFIRMED
- *    │  ▲ prolong           │ a put-back that the keep does not override
- *    └──┴── put-back ──► PUT BACK
+ *   WAITING ─ confirm ► CONFIRMED
+ *    │  ▲ extend            │ a rollback that the confirmation does not override
+ *    └──┴── rollback ──► PUT_BACK
  *
- * Every step is a signed change whose first operation has the member `confirm` (docs/store.md), so
- * the table is rebuilt from the store at a start, and the order of arrival does not matter.
- * changes/confirm.h makes the steps. */
+ * Every transition is a signed change whose first operation has the member `confirm`
+ * (docs/store.md), so the table is rebuilt from the store at start-up, and the order of arrival
+ * does not matter. changes/confirm.h creates these changes. */
 #ifndef KAR_AGENT_CONFIRMATION_H
 #define KAR_AGENT_CONFIRMATION_H
 

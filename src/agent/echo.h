@@ -1,7 +1,8 @@
-/* echo.h: what the agent asks of the network below it: does an address answer through an interface?
+/* echo.h: the interface through which the agent pings an address from a given link.
  *
- * An interface like network.h: echo_uv.c sends ICMP echo requests, a simulation answers from a
- * table. Every question that was started is answered once, by agent_echoed, later. */
+ * Like network.h it has two implementations: echo_uv.c sends ICMP echo requests, and the
+ * simulation answers from a table. Every request completes exactly once, asynchronously, through
+ * agent_echoed. */
 #ifndef KAR_AGENT_ECHO_H
 #define KAR_AGENT_ECHO_H
 

@@ -1,7 +1,7 @@
-/* events.h: what lower parts of the agent announce, and higher ones listen to.
+/* events.h: events that lower parts of the agent emit and higher parts handle.
  *
- * A part calls those below it and announces what others may have to follow. The table of who
- * listens stands in agent.c. Whoever does has heard it before agent_announce returns. */
+ * A part calls the parts below it directly, and notifies the others with an event. The table of
+ * listeners is in agent.c. All listeners have run when agent_announce returns. */
 #ifndef KAR_AGENT_EVENTS_H
 #define KAR_AGENT_EVENTS_H
 

@@ -1,6 +1,6 @@
-/* heard_objects.h: what another node published of its objects: kept as it came, and read when
- * somebody asks. It is nearly all that a node says, comes anew with each small change, and is
- * hardly ever looked at. */
+/* heard_objects.h: the object states that another node has published, stored as received and
+ * parsed on demand. They are most of a node's published status, change often, and are rarely
+ * read. */
 #ifndef KAR_AGENT_HEARD_OBJECTS_H
 #define KAR_AGENT_HEARD_OBJECTS_H
 

@@ -1,12 +1,12 @@
-/* hello.h: what the ends of a tunnel say to each other through it, so that each notices when
- * nothing arrives any more.
+/* hello.h: the keepalives that the endpoints of a tunnel exchange through it to detect failures.
  *
- * An Ethernet frame that goes into the tunnel's own device, so it takes the way that guests' frames
- * take: the same encapsulation, UDP port, VNI and firewalls. It goes to an address that bridges
- * keep to themselves (IEEE 802.1Q, table 8-1): no guest sees one, none can send one through.
+ * A keepalive is an Ethernet frame sent on the tunnel's device, so it takes the same path as
+ * guest traffic: the same encapsulation, UDP port, VNI and firewalls. Its destination is an
+ * address that bridges do not forward (IEEE 802.1Q, table 8-1), so guests can neither see nor
+ * inject one.
  *
- * Nobody's identity is proved by it: it speaks of whether a way is there, never of what is wanted.
- */
+ * Keepalives are not authenticated. They report reachability only, and never affect the
+ * configuration. */
 #ifndef KAR_AGENT_HELLO_H
 #define KAR_AGENT_HELLO_H
 

@@ -1,5 +1,5 @@
-/* lldp.h: what a neighbor says of itself in an LLDP frame (IEEE 802.1AB), and what carries such
- * frames to the agent. Anybody on a cable can send one: it is shown, and decides nothing. */
+/* lldp.h: parses LLDP frames (IEEE 802.1AB), and declares the interface that delivers them. They
+ * are not authenticated, so their content is only displayed and never acted on. */
 #ifndef KAR_AGENT_LLDP_H
 #define KAR_AGENT_LLDP_H
 

@@ -1,10 +1,11 @@
-/* members.h: the members as the protocol needs them, from node objects and from what a
- * joining node was told.
+/* members.h: the cluster's members as the protocol needs them, from node objects and from the
+ * list that a joining node receives.
  *
- * A member is known by its key for ever, since its changes stay in the history. It is one from the
- * change that lets it in until the ledger takes it out. Any member may write any node object, and
- * one that errs spoils them: so what stands there makes nobody a member less, and of session key
- * and addresses a node's own word counts before that of others. */
+ * A member's key is kept permanently, because its changes stay in the history. Membership begins
+ * with the change that admits the node and ends with the ledger entry that removes it. Any
+ * member can write any node object, and a faulty one can corrupt them. Node objects therefore
+ * never revoke membership, and a node's own version of its session key and addresses takes
+ * precedence. */
 #ifndef KAR_AGENT_MEMBERS_H
 #define KAR_AGENT_MEMBERS_H
 

@@ -1,11 +1,11 @@
-/* named.h: which object a kind, a name and perhaps a node mean, for every command alike.
+/* named.h: resolves a kind, a name and an optional node to an object, in the same way for all
+ * commands.
  *
- *                  to be shown                      to be changed
- *   NAME           what spans nodes, or the only local object of that name, wherever it stands
- *                  of several: this node's          of several: none, they are named
- *   NODE/NAME      what stands on that node         the local object of that node
+ * - NAME is the multi-node object of that name, or the only single-node one. If several nodes have
+ *   one, a read uses this node's, and a write is rejected with the candidates.
+ * - NODE/NAME is the object on that node. For a write it must be a single-node object.
  *
- * Every host has an eth1: settings of a NIC named without a node are always this node's. */
+ * NIC settings without a node always refer to this node, because every host has an eth1. */
 #ifndef KAR_AGENT_NAMED_H
 #define KAR_AGENT_NAMED_H
 

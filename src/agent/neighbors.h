@@ -1,4 +1,4 @@
-/* neighbors.h: who is at the other end of each NIC's cable, as LLDP tells. */
+/* neighbors.h: the LLDP neighbors of each NIC. */
 #ifndef KAR_AGENT_NEIGHBORS_H
 #define KAR_AGENT_NEIGHBORS_H
 

@@ -1,11 +1,11 @@
-/* network.h: what the agent asks of the network between nodes, and what it is told of it.
+/* network.h: the agent's interface to the transport between nodes.
  *
- * An interface, so that hundreds of agents can live in one process: transport_uv.c has sockets, a
- * simulation delivers from a queue. Nothing here waits or fails: a datagram may be lost, a stream
- * that cannot be opened or gets too full ends (agent_stream with n 0), and the protocol asks again.
+ * transport_uv.c uses sockets. The simulation delivers from a queue, so that hundreds of agents
+ * can run in one process. No call blocks or fails: a datagram may be lost, a stream that cannot
+ * be opened or overflows is closed (agent_stream with n 0), and the protocol retries.
  *
- * Streams have numbers. Those that gossip opens are its own; those that come in are numbered by the
- * network, with NETWORK_STREAM_IN set, so that the two never meet. */
+ * Streams are numbered. gossip numbers those that it opens. The transport numbers incoming ones,
+ * with NETWORK_STREAM_IN set, so that the two ranges never collide. */
 #ifndef KAR_AGENT_NETWORK_H
 #define KAR_AGENT_NETWORK_H
 

@@ -1,4 +1,4 @@
-/* node_names.h: a list of nodes by their names; the names are its own. */
+/* node_names.h: a list of node names, which owns its strings. */
 #ifndef KAR_AGENT_NODE_NAMES_H
 #define KAR_AGENT_NODE_NAMES_H
 

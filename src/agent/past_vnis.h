@@ -1,4 +1,4 @@
-/* past_vnis.h: the VNIs that overlays held earlier, read from the stored slots. */
+/* past_vnis.h: the VNIs that overlays had earlier, read from the stored ledger entries. */
 #ifndef KAR_AGENT_PAST_VNIS_H
 #define KAR_AGENT_PAST_VNIS_H
 

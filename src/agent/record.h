@@ -1,4 +1,4 @@
-/* record.h: how this node, changes and slots stand in the store. */
+/* record.h: how this node's identity, changes and ledger entries are encoded in the store. */
 #ifndef KAR_AGENT_RECORD_H
 #define KAR_AGENT_RECORD_H
 

@@ -1,5 +1,4 @@
-/* reply.h: something under way for somebody that is no change: a token, a question to
- * another node, joining, leaving. */
+/* reply.h: deferred replies to requests that are not changes: tokens, RPCs, joining and leaving. */
 #ifndef KAR_AGENT_REPLY_H
 #define KAR_AGENT_REPLY_H
 

@@ -1,7 +1,7 @@
-/* share.h: how much of every node's store one member's changes may take.
+/* share.h: the per-node storage quota: how much of every store one member's changes may use.
  *
- * All nodes count alike (history_bytes), so a member knows by itself when the others take no more
- * of it. */
+ * All nodes count in the same way (history_bytes), so a member can tell locally when the others
+ * will reject its changes. */
 #ifndef KAR_AGENT_SHARE_H
 #define KAR_AGENT_SHARE_H
 

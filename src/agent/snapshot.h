@@ -1,5 +1,5 @@
-/* snapshot.h: reads what a checkpoint keeps of the collected changes and slots, one record at a
- * time. Everything read is checked as hostile. Errors of all: ERR_STORE_*. */
+/* snapshot.h: reads the compacted changes and ledger entries of a checkpoint, one record at a
+ * time. All input is validated as untrusted. Errors: ERR_STORE_*. */
 #ifndef KAR_AGENT_SNAPSHOT_H
 #define KAR_AGENT_SNAPSHOT_H
 

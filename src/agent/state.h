@@ -1,7 +1,7 @@
-/* state.h: what the files of the agent share; nobody else includes it but their tests.
+/* state.h: the state that the agent's files share; only they and their tests include it.
  *
- * Who this node is, and its parts by pointer: what a part is stands in the header that is named
- * beside it, for those who work with it, or in its own file alone. kard/agent.c makes them. */
+ * It has this node's identity, and a pointer to each part. A part is defined in the header named
+ * beside its pointer, or privately in its own file. kard/agent.c creates the parts. */
 #ifndef KAR_AGENT_STATE_H
 #define KAR_AGENT_STATE_H
 

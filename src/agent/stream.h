@@ -1,12 +1,13 @@
-/* stream.h: which numbers this node's own changes get.
+/* stream.h: assigns sequence numbers to this node's own changes.
  *
- * A node numbers its changes in a stream, each with the hash of the one before. A store that was
- * put back from a backup lacks the last ones, which others have: continued, the stream would have
- * two changes under one number, and nobody takes the second.
+ * A node numbers its changes in a stream, each with the hash of its predecessor. A store
+ * restored from a backup lacks the latest changes, which other nodes have. Continuing that
+ * stream would give two changes the same number, and every node would reject the second. After a
+ * start:
  *
- *   start -> others have just what we have -> the stream goes on
- *         -> a change is made before that  -> it opens a new stream, with a number drawn at random
- *         -> others give back what we lack -> it is taken, and counts as ours again */
+ * - If the other nodes have exactly what this node has, the stream continues.
+ * - A change made before that is known opens a new stream with a random number.
+ * - Own changes that other nodes return are accepted. */
 #ifndef KAR_AGENT_STREAM_H
 #define KAR_AGENT_STREAM_H
 

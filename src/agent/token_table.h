@@ -1,4 +1,4 @@
-/* token_table.h: the tokens that this node made, as they are remembered. */
+/* token_table.h: the stored form of the join tokens that this node created. */
 #ifndef KAR_AGENT_TOKEN_TABLE_H
 #define KAR_AGENT_TOKEN_TABLE_H
 

@@ -1,8 +1,7 @@
-/* bucket.h: how often somebody may do something: token buckets, one per address, in a bounded
- * table.
+/* bucket.h: rate limits: one token bucket per address, in a bounded table.
  *
- * An address counts for its owner (ip_same_owner). Only addresses that are proven may be entered: a
- * forged one would use up its owner's share. */
+ * Addresses of one owner share a bucket (ip_same_owner). Only verified addresses may be entered,
+ * because a spoofed one would use up its owner's tokens. */
 #ifndef KAR_GOSSIP_BUCKET_H
 #define KAR_GOSSIP_BUCKET_H
 

@@ -1,7 +1,7 @@
-/* bytes.h: big-endian numbers, ids and endpoints in the bodies of messages.
+/* bytes.h: big-endian numbers, ids and endpoints in message bodies.
  *
- * A reader is a cursor over hostile bytes: the first thing that is not there sets `bad`, and from
- * then on every reader returns zeroes, so that a decoder asks once, at its end. */
+ * A reader is a cursor over untrusted bytes. The first read past the end sets `bad`, and all
+ * later reads return zeroes, so a decoder checks once, at its end. */
 #ifndef KAR_GOSSIP_BYTES_H
 #define KAR_GOSSIP_BYTES_H
 

@@ -1,18 +1,18 @@
-/* call.h: questions from one agent to another, each asked once and answered once.
+/* call.h: RPC between agents; each request is executed at most once.
  *
- *   asker                                   the other
- *   GE_CALL  ── CALL first part ─────────►               (again and again until it is heard of)
- *            ◄───────────── ANSWER more ──               (of a long question only)
- *            ── CALL next part ──────────►  GA_CALLED    (all of it is there: handed on once)
+ *   caller                                  callee
+ *   GE_CALL  ── CALL first part ─────────►               (repeated until it is acknowledged)
+ *            ◄───────────── ANSWER more ──               (only for a long request)
+ *            ── CALL next part ──────────►  GA_CALLED    (complete: delivered once)
  *            ◄────────── ANSWER working ──
  *            ◄─────── ANSWER first part ──  GE_ANSWER
  *            ── CALL more ───────────────►
  *            ◄──────── ANSWER next part ──
  *   GA_ANSWERED ── CALL done ────────────►  forgotten
  *
- * Both a long question and a long answer are pulled part by part by who gets it, so what is under
- * way is bounded and a lost part only comes again. Who heard a question and then knows nothing of
- * it has restarted: that ends the call, it is never asked twice.
+ * The receiver pulls a long request or response part by part, so the data in flight is bounded
+ * and a lost part is simply requested again. A peer that acknowledged a request and no longer
+ * has it has restarted. That fails the call; the request is never sent again.
  *
  * Bytes:
  *   MESSAGE_CALL   = kind (1) ‖ number (8) ‖ …
@@ -20,7 +20,7 @@
  *   MESSAGE_ANSWER = kind (1) ‖ number (8) ‖ …
  *     working, unknown: nothing; part: code (2, the positive ERR_*) ‖ total (4) ‖ offset (4) ‖
  *     bytes; more: offset (4)
- * Every part but the last has GOSSIP_CALL_MAX bytes. Numbers are the asker's epoch (high half) and
+ * Every part but the last has GOSSIP_CALL_MAX bytes. Numbers are the caller's epoch (high half) and
  * a count, so that those of two starts differ. */
 #ifndef KAR_GOSSIP_CALL_H
 #define KAR_GOSSIP_CALL_H

@@ -1,15 +1,15 @@
-/* cookie.h: MAC1, MAC2 and cookies: what keeps floods away from the Diffie-Hellman.
+/* cookie.h: MAC1, MAC2 and cookies, which protect the Diffie-Hellman from floods.
  *
- * WireGuard §5.3 and §5.4.4, with BLAKE2b-128. INITIATION ends with both MACs, RESPONSE with the
- * first: only who saw our initiation knows the number that a response must have, so responses
- * cannot be a flood from afar.
+ * WireGuard §5.3 and §5.4.4, with BLAKE2b-128. INITIATION ends with both MACs, and RESPONSE with
+ * the first only: a response needs the index from our initiation, so an off-path attacker cannot
+ * flood responses.
  *
  *   mac1 = MAC(H("kar mac1 1\0" ‖ cluster ‖ receiver's session key), all before it)
- *          who does not know the receiver gets no work done and no answer
+ *          a sender without the receiver's key causes no work and gets no answer
  *   mac2 = MAC(cookie, all before it), or zeroes
  *   cookie = MAC(secret of the receiver, changed every COOKIE_MS, the sender's address)
  *          sealed by H("kar cookie 1\0" ‖ cluster ‖ receiver's session key), mac1 as associated
- * data: only who sent that packet, and gets what is sent to its address, can read it
+ *          data: only that packet's sender can read it, and only at its own address
  *
  * Stateless for the receiver. Reads no clock; nonces come from the caller. */
 #ifndef KAR_GOSSIP_COOKIE_H

@@ -1,8 +1,8 @@
-/* exchange.h: the bytes of the messages that replicate. Decoders take hostile input: false, and
- * nothing is believed. docs/protocol.md draws them.
+/* exchange.h: the encoding of the replication messages. Decoders accept untrusted input, and
+ * return false without any effect if it is invalid. docs/protocol.md has diagrams.
  *
  *   KEY       origin (16) ‖ stream (8); origin and stream zero: the ledger
- *   CHANGE    flags (1) ‖ KEY ‖ seq (8) ‖ the change     flags: 1 its origin tells everybody itself
+ *   CHANGE    flags (1) ‖ KEY ‖ seq (8) ‖ the change     flags: 1 its origin pushes it to all nodes
  *                                                        2 by the tree; above it: the depth
  *   SLOT      the same; KEY is the ledger's
  *   ANNOUNCE  flags (1) ‖ KEY ‖ seq (8) ‖ its length (4)    flags 1 and 2: sent in fragments

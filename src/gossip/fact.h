@@ -1,11 +1,11 @@
-/* fact.h: what each node says about itself, as everybody knows it (Scuttlebutt, van Renesse et al.
- * 2008: one writer each, the highest version wins).
+/* fact.h: replicates the status that each node publishes (Scuttlebutt, van Renesse et al. 2008:
+ * one writer each, the highest version wins).
  *
- * A fact is one blob per node, signed by it, with (epoch, version): the epoch of its start, and a
- * number that grows within. Kept in memory only. The node pushes it, among many along fact_relay.h;
- * a fingerprint of all of them rides on every probe, and where it differs a digest of the versions
- * finds what is old. It is forgotten when its node has been dead or gone for FACT_KEEP_MS, or is no
- * member any more; a dead one's does not count in the fingerprint. */
+ * A fact is one signed blob per node, kept in memory only. Its version is the epoch of the
+ * node's start and a counter. The node pushes it, in a large cluster along fact_relay.h. Every
+ * probe carries a fingerprint of all facts; if that differs, a digest of versions finds the
+ * stale ones. A fact is dropped when its node is removed, or has been dead or stopped for
+ * FACT_KEEP_MS. Facts of dead nodes are not part of the fingerprint. */
 #ifndef KAR_GOSSIP_FACT_H
 #define KAR_GOSSIP_FACT_H
 

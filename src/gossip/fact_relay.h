@@ -1,8 +1,8 @@
-/* fact_relay.h: to whom, and at what pace, facts are passed on in a large cluster.
+/* fact_relay.h: the targets and rate at which published status is relayed in a large cluster.
  *
- * The member at place i of the roster sends to those at 3i, 3i + 1 and 3i + 2 (a generalized de
- * Bruijn graph, Imase and Itoh 1981). Every node so gets each fact by three paths within log3(n)
- * hops, over six sessions, however many nodes speak at once. */
+ * The member at index i of the roster sends to those at 3i, 3i + 1 and 3i + 2 (a generalized de
+ * Bruijn graph, Imase and Itoh 1981). Every node thus receives each fact by three paths within
+ * log3(n) hops, over six sessions, regardless of how many nodes publish concurrently. */
 #ifndef KAR_GOSSIP_FACT_RELAY_H
 #define KAR_GOSSIP_FACT_RELAY_H
 

@@ -1,9 +1,9 @@
-/* fingerprint.h: a set of stream positions as 16 bytes, kept as they come and go.
+/* fingerprint.h: an incrementally updated 16-byte hash of a set of stream positions.
  *
- * The XOR of one BLAKE2b-128 for each member of the set (Bellare and Micciancio 1997, §1): adding
- * and taking away are the same. It tells friends that they are equal; it is no proof against who
- * chooses the members to collide, and need not be: every change is signed and chained by itself,
- * and who wants to withhold its own needs no collision for it. */
+ * It is the XOR of one BLAKE2b-128 per element (Bellare and Micciancio 1997, §1), so adding and
+ * removing are the same operation. It detects differences between honest nodes. It need not
+ * resist chosen collisions: every change is signed and chained, and a node can withhold its own
+ * changes without any collision. */
 #ifndef KAR_GOSSIP_FINGERPRINT_H
 #define KAR_GOSSIP_FINGERPRINT_H
 

@@ -1,10 +1,10 @@
-/* frame.h: sealed packets on streams, and which stream leads to whom.
+/* frame.h: framing of sealed packets on streams, and the mapping of streams to members.
  *
- * A frame is length (4, big-endian) ‖ packet, the packet being what a datagram would be. A stream
- * belongs to a member once a packet on it was authentic: before that it may send one frame, for
- * STREAM_UNKNOWN_MS. Both ways are used of every stream; when both sides opened one, the one opened
- * by the lesser id is used and the other is idle and soon closed, by who opened it. Knows nothing
- * of keys or messages. */
+ * A frame is length (4, big-endian) ‖ packet, where the packet is the same as a datagram. A
+ * stream belongs to a member once a packet on it was authenticated; until then it may carry one
+ * frame, within STREAM_UNKNOWN_MS. Streams are bidirectional. If both sides opened one, the
+ * stream of the lower id is used, and the other is soon closed by the side that opened it.
+ * Independent of keys and messages. */
 #ifndef KAR_GOSSIP_FRAME_H
 #define KAR_GOSSIP_FRAME_H
 

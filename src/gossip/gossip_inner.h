@@ -1,5 +1,5 @@
-/* gossip_inner.h: what the files of the step share: gossip.c puts the parts together, gossip_in.c
- * gives them what came, gossip_out.c sends what they say. */
+/* gossip_inner.h: private to the protocol's step: gossip.c combines the parts, gossip_in.c
+ * dispatches received messages to them, and gossip_out.c sends their output. */
 #ifndef KAR_GOSSIP_GOSSIP_INNER_H
 #define KAR_GOSSIP_GOSSIP_INNER_H
 

@@ -1,4 +1,4 @@
-/* join.h: how a new node comes in: the joiner's side (joins.h is the other).
+/* join.h: the joining node's side of a join (joins.h is the other side).
  *
  *   joiner                     a seed                      the token's creator
  *   hello, e ────────────────► MESSAGE_RELAY ────────────► handshake XXpsk3
@@ -7,13 +7,12 @@
  *   s, se, psk: join_request ► ─────────────────────────► GA_REDEEM … GE_REDEEMED
  *            ◄──────────────────────────────────────────  admission, in parts that are asked for
  *
- * A request for a preview is answered with the objects that the joiner would get, and admits
- * nobody.
+ * A preview request is answered with the objects that the joiner would get, and admits no node.
  *
- * The secret is only mixed into keys. The joiner is no member yet: it has no gossip, so this side
- * is a machine of its own, run like one: events in (GE_DATAGRAM, GE_TIMER), actions out (GA_SEND
- * only). The agent listens with its transport as it will as a member, gives every datagram to
- * join_step, and makes its gossip when join_state says JOIN_ADMITTED. */
+ * The secret is only mixed into keys. The joiner is not a member yet and has no gossip, so this
+ * side is a separate state machine: events in (GE_DATAGRAM, GE_TIMER), actions out (GA_SEND
+ * only). The agent listens on its normal transport, passes every datagram to join_step, and
+ * starts gossip when join_state returns JOIN_ADMITTED. */
 #ifndef KAR_GOSSIP_JOIN_H
 #define KAR_GOSSIP_JOIN_H
 

@@ -1,4 +1,4 @@
-/* join_inner.h: what the two sides of joining share: the bytes in the handshake's payloads and of
+/* join_inner.h: shared by both sides of a join: the encoding of the handshake's payloads and of
  * the answer. */
 #ifndef KAR_GOSSIP_JOIN_INNER_H
 #define KAR_GOSSIP_JOIN_INNER_H

@@ -1,12 +1,12 @@
-/* joins.h: the members' side of joining: the sponsor, who made the token, and those between it and
- * the joiner, who carry packets that they cannot read.
+/* joins.h: the members' side of a join: the sponsor, which created the token, and the relays,
+ * which forward packets that they cannot decrypt.
  *
  * Bytes: MESSAGE_RELAY, to the creator = joiner's endpoint (19) ‖ its packet
  *        MESSAGE_RELAYED, back         = joiner's endpoint (19) ‖ the packet for it
  *        JOINED from the joiner        = offset (4): the answer from there on
  *        JOINED to the joiner          = total (4) ‖ offset (4) ‖ bytes of the answer
- * A relay sends to an endpoint only what answers a packet from there, and before the creator
- * accepted the request (it then sends JOINED) never more bytes than came. */
+ * A relay sends an endpoint only replies to its packets. Until the creator has accepted the request
+ * (and sends JOINED), it never sends more bytes than it received. */
 #ifndef KAR_GOSSIP_JOINS_H
 #define KAR_GOSSIP_JOINS_H
 

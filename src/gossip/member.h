@@ -1,5 +1,5 @@
-/* member.h: who is there. SWIM (Das, Gupta, Motivala 2002) with Lifeguard (Dadgar, Phillips,
- * Currey 2017) over the members that the view names.
+/* member.h: failure detection: SWIM (Das, Gupta, Motivala 2002) with Lifeguard (Dadgar,
+ * Phillips, Currey 2017), over the members in the view.
  *
  *   UNKNOWN (since our start)
  *      |  | heard of
@@ -11,19 +11,19 @@
  *      unanswered
  *                   any of them --- it says goodbye ---> LEFT --- a higher epoch ---> ALIVE
  *
- * - An incarnation is the member's own counter: only it refutes what is said of it (SWIM §4.2).
- * - What a member says itself, in its session, stands above all that others say of it: any of them
- *   may err, and name an incarnation that leaves none to refute it with.
- * - The boot epoch stands above it: what was said of an earlier start never holds against a later
- *   one, so a mass restart leaves no live node dead.
- * - The dead are asked again for ever, with a backoff that is capped (RETRY_*), so that a healed
- *   split merges by itself. Meeting again, two nodes whose tables differ (the digest that rides on
- *   probes says so) tell each other all they know; what a table calls dead and we do not is
- *   suspected and asked here first, never believed, so that merging buries nobody.
- * - Members come and go by the view only (members_set); a removed one is forgotten at once.
+ * - An incarnation is the member's own counter: only that member refutes a suspicion (SWIM §4.2).
+ * - A member's own report, in its session, overrides all rumors about it, because a faulty node
+ *   could spread an incarnation too high to refute.
+ * - The boot epoch overrides the incarnation: a rumor about an earlier start never applies to a
+ *   later one, so a mass restart leaves no live node marked dead.
+ * - Dead members are probed indefinitely with a capped backoff (RETRY_*), so a healed partition
+ *   merges automatically. Two nodes whose tables differ, according to the digest on their probes,
+ *   exchange the tables. A member that is dead only in the other table is first suspected and
+ *   probed, so a merge never marks a live node dead.
+ * - Only the view adds and removes members (members_set); a removed one is dropped immediately.
  *
- * Only members_set and members_leave take time in proportion to the number of members.
- * Does no I/O, reads no clock: messages come in, letters and news go out. */
+ * Only members_set and members_leave take time proportional to the number of members. No I/O and
+ * no clock: messages come in, messages and state changes go out. */
 #ifndef KAR_GOSSIP_MEMBER_H
 #define KAR_GOSSIP_MEMBER_H
 

@@ -1,4 +1,4 @@
-/* member_inner.h: what the files of membership share. */
+/* member_inner.h: private to the files of failure detection. */
 #ifndef KAR_GOSSIP_MEMBER_INNER_H
 #define KAR_GOSSIP_MEMBER_INNER_H
 

@@ -1,10 +1,9 @@
-/* outbox.h: what the parts of the protocol want said, before sessions seal it, and how messages lie
- * in a packet.
+/* outbox.h: outgoing messages before sessions seal them, and their layout in a packet.
  *
- * A packet's plaintext is one message after the other: type (1) ‖ length (3, big-endian) ‖ body.
- * Unknown types are skipped, so that a newer node can say more. A part (member, replica, fact,
- * call) fills an outbox with letters to nodes; gossip.c joins letters to one node into packets of
- * at most GOSSIP_PLAIN_MAX bytes, seals and sends them. */
+ * A packet's plaintext is a sequence of messages: type (1) ‖ length (3, big-endian) ‖ body.
+ * Unknown types are skipped, so that newer nodes can add some. Each part (member, replica, fact,
+ * call) fills an outbox with messages to nodes; gossip.c packs those for one node into packets
+ * of at most GOSSIP_PLAIN_MAX bytes, seals and sends them. */
 #ifndef KAR_GOSSIP_OUTBOX_H
 #define KAR_GOSSIP_OUTBOX_H
 

@@ -1,8 +1,8 @@
-/* packet.h: the datagrams of kar, byte by byte; docs/protocol.md says the same in prose.
+/* packet.h: the wire format of kar's datagrams; docs/protocol.md describes it too.
  *
- * The first byte is the type, three zero bytes follow. Numbers are big-endian. `index` is a random
- * number by which whoever is to read the packet finds the keys (WireGuard §5.4.2); nothing in a
- * packet says in the clear who speaks.
+ * The first byte is the type, followed by three zero bytes. Numbers are big-endian. `index` is a
+ * random number by which the receiver finds the keys (WireGuard §5.4.2); no packet identifies
+ * its sender in the clear.
  *
  *   INITIATION  1 0 0 0 │ sender 4 │ e 32 │ s 32+16 │ caller 28+16 │ mac1 16 │ mac2 16       = 164
  *   RESPONSE    2 0 0 0 │ receiver 4 │ e 32 │ (verdict 1 ‖ sender 4)+16 │ mac1 16          = 77
@@ -16,9 +16,9 @@
  *   REQUEST    10 0 0 0 │ creator 16 │ receiver 4 │ s 32+16 │ n+16 │ mac 16
  *   JOINED     11 0 0 0 │ creator 16 │ receiver 4 │ counter 8 │ n+16
  *
- * 1 to 6 are a session between members (session.h), 8 to 11 those of joining (session_join.h).
- * A stream carries TRANSPORT only. No packet is answered by a longer one before it was proven
- * authentic: 164 → 77 or 64, 32 → 16, 256 → ANSWER, whose payload is bounded for it. */
+ * Types 1 to 6 belong to sessions between members (session.h), 8 to 11 to joins
+ * (session_join.h). Streams carry TRANSPORT only. An unauthenticated packet never gets a longer
+ * reply: 164 → 77 or 64, 32 → 16, 256 → ANSWER, whose payload is bounded accordingly. */
 #ifndef KAR_GOSSIP_PACKET_H
 #define KAR_GOSSIP_PACKET_H
 

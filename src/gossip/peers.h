@@ -1,6 +1,6 @@
-/* peers.h: whom the parts of the protocol may talk to: the living members, as member.c knows them.
+/* peers.h: the live members that the protocol's parts can send to, as member.c sees them.
  *
- * Callbacks, so that a part can be tried alone. */
+ * These are callbacks, so that each part can be tested alone. */
 #ifndef KAR_GOSSIP_PEERS_H
 #define KAR_GOSSIP_PEERS_H
 

@@ -1,8 +1,8 @@
-/* probe.h: who is asked next, and what was asked and is not answered yet.
+/* probe.h: the order of probes, and the outstanding ones.
  *
- * SWIM §4.3: every member is asked once in a round, the order of each round is drawn anew, so that
- * the time until a failure is seen is bounded. Owns the order and the open questions, its own and
- * those that it carries for others (PING_REQ). Knows neither states nor packets. */
+ * SWIM §4.3: every member is probed once per round, in a new random order, which bounds the time
+ * to detect a failure. Tracks this node's own probes and those that it relays (PING_REQ).
+ * Independent of member states and packets. */
 #ifndef KAR_GOSSIP_PROBE_H
 #define KAR_GOSSIP_PROBE_H
 

@@ -1,7 +1,7 @@
-/* replay.h: which counters of a session were here already.
+/* replay.h: replay protection for the counters of a session.
  *
- * A sliding window as in RFC 6479: REPLAY_WINDOW counters back from the greatest one each have a
- * bit; what is older counts as seen. Its one spare word is what a step forward clears. */
+ * A sliding window as in RFC 6479: each of the REPLAY_WINDOW counters below the highest has a
+ * bit, and older ones count as seen. Advancing the window clears its one spare word. */
 #ifndef KAR_GOSSIP_REPLAY_H
 #define KAR_GOSSIP_REPLAY_H
 

@@ -1,22 +1,24 @@
-/* replica.h: every change and slot is soon everywhere: what this node has of each stream, what
- * others have, and what is asked of whom (docs/protocol.md, "Replication"; docs/adr/0015).
+/* replica.h: replicates changes and ledger entries: tracks what this node and the others have of
+ * each stream, and what is requested from which node (docs/protocol.md, "Replication";
+ * docs/adr/0015).
  *
- * A node takes a stream in order and without gaps, so all it has is said by a vector of
- * {origin, stream} -> {seq, id}; the ledger is the stream of origin zero, its slots are numbered
- * from 1. What comes in goes one road:
+ * A node accepts a stream in order and without gaps, so a vector of {origin, stream} -> {seq,
+ * id} describes all that it has. The ledger is the stream of origin zero, numbered from 1. All
+ * input takes one path:
  *
  *   CHANGE, SLOT, BATCH -> known? -> decoded -> signature -> next in its chain? -> take
  *                            |                     |               | no
  *                            again                 forged          parked, and the gap is pulled
  *   the agent stores and applies the take -> replica_stored_* -> counted, sent on, answered for
  *
- * Rapid: the origin pushes to all (among many along a tree, tree.h), and a little
- * later everybody tells a few what came lately (DIGEST), so that who missed it pulls at once. Sure:
- * the 16-byte fingerprint of the vector rides on every probe; where it differs, VECTOR finds out
- * what is missing and PULL fetches it in bounded pieces. Equal nodes exchange nothing else.
+ * For speed, the origin pushes to all nodes (in a large cluster along a tree, tree.h), and
+ * shortly afterwards each node sends a DIGEST of recent records to a few others, which pull what
+ * they missed. For reliability, every probe carries the vector's 16-byte fingerprint; if it
+ * differs, VECTOR finds the missing records and PULL fetches them in bounded pieces. Nodes in
+ * sync exchange nothing else.
  *
- * Pure: no clock, no sockets; entropy and the living members by callback. Everything received is
- * held for hostile, though sessions have authenticated the member that sent it. */
+ * Pure: no clock, no sockets; entropy and the live members come from callbacks. All input is
+ * treated as untrusted, although sessions have authenticated its sender. */
 #ifndef KAR_GOSSIP_REPLICA_H
 #define KAR_GOSSIP_REPLICA_H
 

@@ -1,8 +1,8 @@
-/* rumor.h: what is said of members, and how often it has been said.
+/* rumor.h: the queue of rumors about members, with their transmit counts.
  *
- * SWIM §4.1: a rumor rides on probes, each about 3·log2(n) times, the least-said first, so that
- * news overtake what everybody has heard. Owns the queue and the bytes of a rumor; knows nothing
- * of who believes what (member.c) nor of packets. */
+ * SWIM §4.1: each rumor is piggybacked on about 3·log2(n) probes, the least transmitted first,
+ * so that new rumors overtake old ones. Owns the queue and the encoding; independent of member
+ * states (member.c) and packets. */
 #ifndef KAR_GOSSIP_RUMOR_H
 #define KAR_GOSSIP_RUMOR_H
 

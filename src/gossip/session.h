@@ -1,4 +1,4 @@
-/* session.h: who may speak with us, and that nobody else can hear it.
+/* session.h: authenticated, encrypted sessions between members.
  *
  * One session per pair of members: Noise IK in the shape of WireGuard (Donenfeld 2017, §5 and §6).
  * The same keys, counters and replay window serve datagrams and the frames of streams; handshakes
@@ -12,27 +12,26 @@
  *     TRANSPORT, empty if nothing waits ──►  proof that it lives: `next` becomes `current`
  *     (up)                                   (up)
  *
- * - An initiation carries nothing for the layers above and replaces no session: the responder
- *   sends by the new keys only after the initiator's first transport packet (which comes at once).
- * - After SESSION_REKEY_MS or 2^60 messages the next packet begins a handshake beside the session;
- *   after SESSION_REJECT_MS its keys are wiped. The former keys still receive meanwhile, so a rekey
- *   loses nothing and packets may overtake each other across it.
- * - Both at once: both handshakes may succeed, both sides receive by either, and send by that of
- *   the lesser node id.
- * - `caller` is the initiator's node id, and epoch of start ‖ count, which rise: a recorded
- * initiation is worthless. A node with an old backup, whose epoch fell back, proves by a cookie
- * that it is there now. An initiation that is sent again is the same bytes, and has the same
- * answer.
- * - The prologue names cluster and responder, the caller itself: keys fit only these two, also when
- *   a member claims another's session key as its own.
- * - Under load an initiation is worth a Diffie-Hellman only with a cookie (MAC2), which proves its
- *   address; each address then has a rate.
- * - Who is removed gets RESPONSE with a verdict instead of keys, and no session.
- * - A caller that is not known gets a verdict too: "stranger". It may have been let in by a node
- *   that went before anybody else heard of it, so it calls again with the change that did
- *   (INTRODUCTION), which is signed and worth what it says whoever shows it, however often. Is its
- *   maker unknown as well, it shows the change that let that one in. "believed": the agent will
- *   know it as a member, and the next call will be welcome.
+ * - An initiation carries no payload and replaces no session: the responder sends with the new keys
+ *   only after the initiator's first transport packet, which follows immediately.
+ * - After SESSION_REKEY_MS or 2^60 messages the next packet starts a new handshake; after
+ *   SESSION_REJECT_MS the session's keys are wiped. The previous keys still receive meanwhile, so a
+ *   rekey loses nothing and tolerates reordering.
+ * - If both sides initiate, both handshakes may succeed. Both sides then receive with either, and
+ *   send with that of the lower node id.
+ * - `caller` is the initiator's node id and its increasing start epoch ‖ count, so a replayed
+ *   initiation is useless. A node whose epoch went back with a restored backup proves its liveness
+ *   with a cookie. A retransmitted initiation has the same bytes and gets the same response.
+ * - The prologue names the cluster and the responder, and `caller` the initiator, so the keys are
+ *   bound to these two even if a member claims another's session key.
+ * - Under load an initiation needs a cookie (MAC2), which proves its address, before any
+ *   Diffie-Hellman is done; each address is then rate limited.
+ * - A removed node gets a RESPONSE with a verdict instead of keys, and no session.
+ * - An unknown caller gets the verdict "stranger". Its sponsor may have failed before the admission
+ *   spread, so it calls again with the signed admitting change (INTRODUCTION), which is valid
+ *   regardless of its presenter. If that change's author is unknown too, it presents the author's
+ *   admission. The verdict "believed" means that the agent will add the member and accept its next
+ *   call.
  *
  * Does no I/O, reads no clock. Never logs; secrets are wiped when they end. */
 #ifndef KAR_GOSSIP_SESSION_H

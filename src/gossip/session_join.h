@@ -1,16 +1,16 @@
-/* session_join.h: the session of a host that is not a member yet with the creator of its token:
- * Noise XXpsk3, where the pre-shared key is the token's secret.
+/* session_join.h: the session between a joining host and the creator of its token: Noise XXpsk3,
+ * with the token's secret as the pre-shared key.
  *
  *   joiner                                     sponsor: the token's creator
  *     HELLO e, mac ─────────────────────────►  knows the token, the mac fits: else silence
  *     (candidate)  ◄─── e, ee, s, es, payload, mac ANSWER
- *     the caller judges the payload; a false sponsor has seen nothing but HELLO
+ *     the caller validates the payload; a false sponsor has seen nothing but HELLO
  *     REQUEST s, se, psk, payload, mac ─────►  proven: it knows the secret
  *     JOINED ◄──────────────────────────────►  both ways
  *
- * The packets go to the creator itself or through any member, which cannot read them. The secret is
- * mixed into keys only; `mac` is keyed with a hash of secret, cluster, creator and token, so that
- * nobody without a token makes the creator compute or answer. Nothing here knows what is said. */
+ * Packets go to the creator directly or through any member, which cannot decrypt them. The
+ * secret is only mixed into keys. `mac` is keyed with a hash of the secret, cluster, creator and
+ * token, so the creator does no work for a sender without a token. Independent of the payloads. */
 #ifndef KAR_GOSSIP_SESSION_JOIN_H
 #define KAR_GOSSIP_SESSION_JOIN_H
 

@@ -1,9 +1,9 @@
 /* step.h: the protocol as one pure function: state, event and time in, actions out.
  *
- * The caller carries the actions out in their order. Intent and store are the agent's: what came
- * from others is handed to it (GA_TAKE), it makes it durable and true, and says so (GE_STORED);
- * only then is it counted or answered for. Local changes are told the same way, so there
- * is one road for both. No clock, no sockets, no libuv; entropy comes through gossip_options. */
+ * The caller performs the actions in order. The agent owns the intent and the store: it is
+ * handed records from other nodes (GA_TAKE), stores and applies them, and reports that
+ * (GE_STORED). Only then are they counted or served. Local changes are reported in the same way.
+ * No clock, no sockets, no libuv; entropy comes through gossip_options. */
 #ifndef KAR_GOSSIP_STEP_H
 #define KAR_GOSSIP_STEP_H
 

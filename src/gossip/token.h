@@ -1,19 +1,19 @@
-/* token.h: what an operator pastes on a new host, so that it may join.
+/* token.h: the join token, which an operator pastes on a new host.
  *
  * One line of letters, digits, '-', '.', ',', ':' and '_', which no shell changes:
  *
  *   KARD1-<creator>-<id>-<secret>-<cluster>-<seeds>-<check>
  *
- *   creator  id of the node that made the token and alone can redeem it (32 hex digits)
+ *   creator  id of the node that created the token and alone can redeem it (32 hex digits)
  *   id       which token (16)
- *   secret   the pre-shared key of the handshake (64); never sent, in no form
+ *   secret   the pre-shared key of the handshake (64); never sent in any form
  *   cluster  hash of the genesis key: what is joined (32)
  *   seeds    1 to TOKEN_SEEDS_MAX addresses to try, with commas: 10.0.0.1 or fd00::1 at port 8747,
  *            10.0.0.1_8750 at another
- *   check    first 4 bytes of BLAKE2b-128("kar token 1" ‖ 0 ‖ all before the last '-') (8): says
- *            "not pasted wholly" before anybody is asked; it is no secret and keeps nobody out
+ *   check    first 4 bytes of BLAKE2b-128("kar token 1" ‖ 0 ‖ all before the last '-') (8): detects
+ *            an incomplete paste before any node is contacted; it has no security function
  *
- * Hexadecimal is lower case, addresses are in canonical form: a token has one text. */
+ * Hexadecimal is lower case, addresses are in canonical form: a token has one encoding. */
 #ifndef KAR_GOSSIP_TOKEN_H
 #define KAR_GOSSIP_TOKEN_H
 

@@ -1,12 +1,13 @@
-/* vector.h: what this node has: of each stream the last change, without gaps before it.
+/* vector.h: the version vector: the last change of each stream that this node has without gaps.
  *
- * Sorted by (origin, stream), so that the 256 buckets by an origin's first byte lie together; each
- * bucket has a fingerprint, and so has the whole. Origins are hashes: buckets fill evenly.
+ * Sorted by (origin, stream), so that each of the 256 buckets, keyed by an origin's first byte,
+ * is contiguous. Each bucket has a fingerprint, and so has the whole. Origins are hashes, so the
+ * buckets fill evenly.
  *
- * What counts in the fingerprint is what is comparable: of a removed node's stream nothing beyond
- * its limit, whoever had more of it; of a stream that forked, only that it forked; of an origin
- * that has used up its share, in that of the whole only that it has, and its forks: nodes may have
- * stopped at different changes. The buckets' tell what is really here. */
+ * Fingerprints cover only what is comparable between nodes. A removed node's stream counts up to
+ * its limit, and a forked stream only as forked. For an origin that has used up its quota, the
+ * overall fingerprint covers only that fact and its forks, because nodes may have stopped at
+ * different changes; the buckets' fingerprints cover what is really stored. */
 #ifndef KAR_GOSSIP_VECTOR_H
 #define KAR_GOSSIP_VECTOR_H
 

@@ -1,6 +1,7 @@
-/* view.h: what gossip may read of the agent: members, and the changes and slots that are durable.
+/* view.h: gossip's read-only view of the agent: members, and the durable changes and ledger
+ * entries.
  *
- * Reading only, and only what the last GE_STORED or GE_MEMBERS made true, so that the step stays a
+ * It reflects only the state as of the last GE_STORED or GE_MEMBERS, so that the step remains a
  * function of its events. The agent answers from its intent, history and store. */
 #ifndef KAR_GOSSIP_VIEW_H
 #define KAR_GOSSIP_VIEW_H

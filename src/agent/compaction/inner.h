@@ -1,5 +1,5 @@
-/* inner.h: between the files of this folder only. A step returns 1 when more is to do, 0 when it is
- * done, or an error. */
+/* inner.h: private to the files of this directory. A step returns 1 if there is more to do, 0
+ * when it is done, or an error. */
 #ifndef KAR_AGENT_COMPACTION_INNER_H
 #define KAR_AGENT_COMPACTION_INNER_H
 

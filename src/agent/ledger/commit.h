@@ -1,10 +1,9 @@
-/* commit.h: what the ledger decides, and what becomes of changes by it.
+/* commit.h: applies the ledger's decisions to changes.
  *
- *   change durable ──► counts │ waits │ refused │ out      (ledger_change_status)
+ *   change durable ──► committed │ pending │ refused │ discarded   (ledger_change_status)
  *                        └─► queue.h ──► vote.h ──► slot
- *   slot durable   ──► ledger ──► its change counts or is refused; what counted and must not any
- *                                 more: the intent is made anew from the store
- */
+ *   slot durable   ──► ledger ──► its change is committed or refused; if a committed change is
+ *                                 discarded, the intent is rebuilt from the store */
 #ifndef KAR_AGENT_LEDGER_COMMIT_H
 #define KAR_AGENT_LEDGER_COMMIT_H
 

@@ -1,7 +1,8 @@
-/* queue.h: what waits for a slot, and the next slot that this node would propose.
+/* queue.h: the changes that wait for a ledger entry, and the next entry that this node would
+ * propose.
  *
- * Every node keeps the queue, since any may become an acceptor. It is rebuilt from the store at the
- * start, so a crash leaves a change either decided or queued again. */
+ * Every node keeps the queue, because any may become an acceptor. It is rebuilt from the store
+ * at start-up, so after a crash a change is either decided or queued again. */
 #ifndef KAR_AGENT_LEDGER_QUEUE_H
 #define KAR_AGENT_LEDGER_QUEUE_H
 

@@ -1,4 +1,4 @@
-/* quorum.h: who decides claims and removals, and whether they can, as this node sees it. */
+/* quorum.h: the voting nodes, and whether this node can reach a quorum of them. */
 #ifndef KAR_AGENT_LEDGER_QUORUM_H
 #define KAR_AGENT_LEDGER_QUORUM_H
 

@@ -1,4 +1,4 @@
-/* removal.h: what a slot says when its change removes nodes. */
+/* removal.h: builds the ledger entry for a change that removes nodes. */
 #ifndef KAR_AGENT_LEDGER_REMOVAL_H
 #define KAR_AGENT_LEDGER_REMOVAL_H
 

@@ -1,10 +1,11 @@
-/* voter_incarnation.h: whether this node's store still holds every promise that it made as an
+/* voter_incarnation.h: detects whether this node's store has lost promises that it made as an
  * acceptor.
  *
- * An acceptor sends a mark with its probes and ballot messages: how far its store has come. Members
- * show it the greatest mark of its other starts. One beyond where this start began proves a backup,
- * or a copy on another host. The node then draws a new seat, and is not seated until a slot names
- * it with that seat (intent/ballot.h). */
+ * An acceptor sends its store's write counter (`struct mark`) with its probes and ballot
+ * messages. Members return the highest counter from its other starts. A counter above the one at
+ * which this start began proves a restored backup, or a copy on another host. The node then
+ * picks a new random incarnation, and cannot vote until a ledger entry lists it with that
+ * incarnation (intent/ballot.h). */
 #ifndef KAR_AGENT_LEDGER_VOTER_INCARNATION_H
 #define KAR_AGENT_LEDGER_VOTER_INCARNATION_H
 

@@ -1,4 +1,4 @@
-/* init.h: who this node is: the keys that it makes for itself, and its name. */
+/* init.h: this node's identity: the keys that it generates, and its name. */
 #ifndef KAR_AGENT_MEMBERSHIP_INIT_H
 #define KAR_AGENT_MEMBERSHIP_INIT_H
 

@@ -1,4 +1,4 @@
-/* join.h: this node joins a cluster, leaves it, or hears that it was removed. */
+/* join.h: joins this node to a cluster. */
 #ifndef KAR_AGENT_MEMBERSHIP_JOIN_H
 #define KAR_AGENT_MEMBERSHIP_JOIN_H
 

@@ -1,4 +1,4 @@
-/* leave.h: out of a cluster, by one's own wish. */
+/* leave.h: leaves the cluster at the user's request. */
 #ifndef KAR_AGENT_MEMBERSHIP_LEAVE_H
 #define KAR_AGENT_MEMBERSHIP_LEAVE_H
 

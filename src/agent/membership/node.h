@@ -1,4 +1,5 @@
-/* node.h: node objects, which only agents make: admission, renaming, removal, our own. */
+/* node.h: node objects, which only agents create: admission, renaming, removal, and this node's
+ * own. */
 #ifndef KAR_AGENT_MEMBERSHIP_NODE_H
 #define KAR_AGENT_MEMBERSHIP_NODE_H
 

@@ -1,4 +1,4 @@
-/* pause.h: pausing a node, and letting it go on. */
+/* pause.h: pauses and resumes a node. */
 #ifndef KAR_AGENT_MEMBERSHIP_PAUSE_H
 #define KAR_AGENT_MEMBERSHIP_PAUSE_H
 

@@ -1,9 +1,8 @@
-/* removal.h: whether this node is out of its cluster.
+/* removal.h: detects that this node was removed from its cluster.
  *
- *   a member says so ──► a slot of the ledger shows it ──► it is: nothing is changed any more, also
- *                  │                                       after a restart, until karctl leave
- *                  └───► nothing shows it ──► status names who says so; all goes on, the others are
- *                                             asked, and one that knows the slot shows it */
+ * A member reports the removal. If a ledger entry proves it, this node stops changing anything,
+ * also after a restart, until it leaves. Without proof, status names the reporting member, and
+ * this node continues and asks the others; any of them that has the entry sends it. */
 #ifndef KAR_AGENT_MEMBERSHIP_REMOVAL_H
 #define KAR_AGENT_MEMBERSHIP_REMOVAL_H
 

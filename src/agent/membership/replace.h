@@ -1,5 +1,5 @@
-/* replace.h: a new host takes the place of one that is gone: its name, and with it all that
- * names it. */
+/* replace.h: replaces a lost node with a new host, which takes over its name and all references
+ * to it. */
 #ifndef KAR_AGENT_MEMBERSHIP_REPLACE_H
 #define KAR_AGENT_MEMBERSHIP_REPLACE_H
 

@@ -1,4 +1,5 @@
-/* self_edits.h: tells kard's automatic edits of its own node object from those of operators. */
+/* self_edits.h: distinguishes kard's automatic edits of its own node object from those of
+ * operators. */
 #ifndef KAR_AGENT_MEMBERSHIP_SELF_EDITS_H
 #define KAR_AGENT_MEMBERSHIP_SELF_EDITS_H
 

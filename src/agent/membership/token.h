@@ -1,4 +1,4 @@
-/* token.h: tokens that this node made: kept, shown, redeemed once. */
+/* token.h: the join tokens that this node created: stored, listed and redeemed once. */
 #ifndef KAR_AGENT_MEMBERSHIP_TOKEN_H
 #define KAR_AGENT_MEMBERSHIP_TOKEN_H
 

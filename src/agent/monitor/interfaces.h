@@ -1,5 +1,4 @@
-/* interfaces.h: this node's links and fast-switch ports by the names that operators know them by.
- */
+/* interfaces.h: this node's links and fast-switch ports, under the names that users see. */
 #ifndef KAR_AGENT_MONITOR_INTERFACES_H
 #define KAR_AGENT_MONITOR_INTERFACES_H
 

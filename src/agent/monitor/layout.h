@@ -1,5 +1,5 @@
-/* layout.h: where objects stand and what carries them, without repeating what is the same on many
- * nodes. Pure; valid while the intent does not change. */
+/* layout.h: the nodes and underlying interfaces of all objects, grouped to avoid repetition
+ * across nodes. Pure; valid while the intent does not change. */
 #ifndef KAR_AGENT_MONITOR_LAYOUT_H
 #define KAR_AGENT_MONITOR_LAYOUT_H
 

@@ -1,4 +1,4 @@
-/* call.h: questions to other nodes: the API's own methods, asked for somebody here. */
+/* call.h: RPC: calls an API method on another node for a local client. */
 #ifndef KAR_AGENT_PEERS_CALL_H
 #define KAR_AGENT_PEERS_CALL_H
 

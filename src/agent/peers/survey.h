@@ -1,7 +1,7 @@
-/* survey.h: one question to many nodes, and one answer made of theirs.
+/* survey.h: sends one RPC request to many nodes and combines their responses.
  *
- * A node that is not reached, does not answer or refuses is named beside the answer, never waited
- * for longer than a question takes (gossip/call.h). */
+ * Nodes that are unreachable, do not respond or reject the request are listed in the result. The
+ * wait is bounded by the RPC timeout (gossip/call.h). */
 #ifndef KAR_AGENT_PEERS_SURVEY_H
 #define KAR_AGENT_PEERS_SURVEY_H
 

@@ -1,4 +1,4 @@
-/* kernel_view.h: what the kernel has now, as the API shows it; shared by the views only. */
+/* kernel_view.h: the kernel's live state as the API shows it; private to the queries. */
 #ifndef KAR_AGENT_QUERY_KERNEL_VIEW_H
 #define KAR_AGENT_QUERY_KERNEL_VIEW_H
 

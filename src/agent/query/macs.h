@@ -1,5 +1,5 @@
-/* macs.h: the MAC tables of switches, here and on all nodes: which address is behind which
- * port, and who that is. */
+/* macs.h: the MAC tables of the switches on one or all nodes: the port and owner of each
+ * address. */
 #ifndef KAR_AGENT_QUERY_MACS_H
 #define KAR_AGENT_QUERY_MACS_H
 

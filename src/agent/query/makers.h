@@ -1,4 +1,4 @@
-/* makers.h: other programs of this host that make or configure interfaces. */
+/* makers.h: other programs on this host that create or configure interfaces. */
 #ifndef KAR_AGENT_QUERY_MAKERS_H
 #define KAR_AGENT_QUERY_MAKERS_H
 

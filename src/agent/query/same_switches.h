@@ -1,5 +1,5 @@
-/* same_switches.h: bonds of several nodes that lead to the same switches, which have one setting
- * for all of them. */
+/* same_switches.h: compares the bonds of different nodes that connect to the same physical
+ * switches, and so need the same settings. */
 #ifndef KAR_AGENT_QUERY_SAME_SWITCHES_H
 #define KAR_AGENT_QUERY_SAME_SWITCHES_H
 

@@ -1,5 +1,5 @@
-/* way.h: this host's part of the way that frames of an address take: from what has it through
- * port, switch, tunnel and VLAN to the wire. */
+/* way.h: this host's part of the path to an address: from its owner through port, switch, tunnel
+ * and VLAN to the NIC. */
 #ifndef KAR_AGENT_QUERY_WAY_H
 #define KAR_AGENT_QUERY_WAY_H
 

@@ -1,5 +1,5 @@
-/* way_step.h: one step of a way: an interface with what is asked of it, what the tables say
- * and whether it works. Shared by way.c and way_step.c only. */
+/* way_step.h: one step of a path: an interface with its object, its forwarding entries and its
+ * health. Private to way.c and way_step.c. */
 #ifndef KAR_AGENT_QUERY_WAY_STEP_H
 #define KAR_AGENT_QUERY_WAY_STEP_H
 

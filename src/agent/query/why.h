@@ -1,4 +1,4 @@
-/* why.h: the way of an address, an object or a guest through the cluster, and where it
+/* why.h: traces the path to an address, object or guest through the cluster, and finds where it
  * breaks. */
 #ifndef KAR_AGENT_QUERY_WHY_H
 #define KAR_AGENT_QUERY_WHY_H

@@ -1,4 +1,4 @@
-/* why_causes.h: completes a path with what the cluster's status knows of it. For why.c only. */
+/* why_causes.h: adds root causes from the cluster's status to a path. For why.c only. */
 #ifndef KAR_AGENT_QUERY_WHY_CAUSES_H
 #define KAR_AGENT_QUERY_WHY_CAUSES_H
 
