@@ -38,9 +38,9 @@ static void add_kinds(unsigned kinds, struct buf *ret)
 
 static void add_says(const char *refuses, const char *warns, const char *why, struct buf *ret)
 {
-    add_messages("refused", refuses, ret);
+    add_messages("error", refuses, ret);
     buf_add_str(ret, refuses && warns ? "<br>" : "");
-    add_messages("warned", warns, ret);
+    add_messages("warning", warns, ret);
     buf_printf(ret, " | %c%s |\n", toupper((unsigned char)why[0]), why + 1);
 }
 
@@ -54,7 +54,7 @@ static void add_rules(int kind, struct buf *ret)
         if (kind < 0 ? !several : rule->kinds != 1u << kind)
             continue;
         if (n++ == 0)
-            buf_printf(ret, "\n## %s\n\n| rule | %srefused or warned | why |\n|---|%s---|---|\n",
+            buf_printf(ret, "\n## %s\n\n| rule | %smessage | reason |\n|---|%s---|---|\n",
                 kind < 0 ? "Several kinds" : schema_kinds[kind].name, kind < 0 ? "kinds | " : "",
                 kind < 0 ? "---|" : "");
         buf_printf(ret, "| `%s` | ", rule->name);
@@ -71,16 +71,16 @@ static void rules_to_markdown(struct buf *ret)
         "<!-- Generated from the tables in src/rules/table.c and "
         "src/netcfg/validate/validate_texts.c: cmake --build --preset dev --target reference "
         "-->\n\n"
-        "What is refused, and what is warned about, before a change is accepted. Search this page "
-        "for the words of a message; `…` stands for names and numbers. A refused change has "
-        "changed nothing, on any node. A warning that guests would notice waits for `--yes`. The "
-        "message itself says who is in the way, and how to go on.\n\n"
-        "The first tables are about what is asked for, and the same on every node. "
-        "[The last one](#on-a-host) is about the host: every node that a change touches compares "
-        "it with its own interfaces.\n");
+        "kar validates every change against these rules before it accepts the change. Search this "
+        "page for the text of a message; `…` is a placeholder for names and numbers. An error "
+        "rejects the change, which then has no effect on any node. A warning that affects guests "
+        "requires confirmation (`--yes`). Each message names the conflicting object and a fix.\n\n"
+        "The first tables check the configuration, with the same result on every node. "
+        "[The last table](#on-a-host) checks the host: every affected node validates the change "
+        "against its own interfaces.\n");
     for (int kind = -1; kind < KIND_COUNT; kind++)
         add_rules(kind, ret);
-    buf_add_str(ret, "\n## On a host\n\n| kinds | refused or warned | why |\n|---|---|---|\n");
+    buf_add_str(ret, "\n## On a host\n\n| kinds | message | reason |\n|---|---|---|\n");
     const struct validate_text *t;
     for (size_t i = 0; (t = validate_text(i)); i++) {
         buf_add_str(ret, "| ");

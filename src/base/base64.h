@@ -1,4 +1,4 @@
-/* base64.h: bytes as text (RFC 4648 §4), where they travel in JSON. */
+/* base64.h: Base64 (RFC 4648 §4), for binary data in JSON. */
 #ifndef KAR_BASE_BASE64_H
 #define KAR_BASE_BASE64_H
 

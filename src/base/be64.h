@@ -1,4 +1,4 @@
-/* be64.h: numbers of 64 bits as 8 bytes, the greatest first: such keys sort as the numbers do. */
+/* be64.h: big-endian 64-bit integers, which sort numerically as byte keys. */
 #ifndef KAR_BASE_BE64_H
 #define KAR_BASE_BE64_H
 

@@ -1,4 +1,4 @@
-/* buf.h: a growing run of bytes with an upper limit. */
+/* buf.h: a growable byte buffer with a size limit. */
 #ifndef KAR_BASE_BUF_H
 #define KAR_BASE_BUF_H
 

@@ -1,5 +1,5 @@
-/* crypto.h: the few primitives kar uses, over libsodium, which only crypto.c knows.
- * libsodium owns crypto_sign, crypto_hash and their kin: ours are named otherwise. */
+/* crypto.h: the cryptographic primitives that kar uses; only crypto.c includes libsodium. The names
+ * avoid libsodium's own, such as crypto_sign and crypto_hash. */
 #ifndef KAR_BASE_CRYPTO_H
 #define KAR_BASE_CRYPTO_H
 

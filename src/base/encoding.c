@@ -16,20 +16,25 @@ static const struct {
     uint32_t first, last;
     const char *name, *reason, *todo;
 } refused[] = {
-    {0, 0, "a zero byte", "the file is not a text, or is damaged", "save it as UTF-8 text"},
-    {0x1b, 0x1b, "an escape character", "a program saved its colours with the text",
-        "switch the colours off, or remove what begins with it"},
-    {NEXT_LINE, NEXT_LINE, "a line separator", "only some programs take it for the end of a line",
-        "remove it, or begin a new line"},
+    {0, 0, "a NUL byte", "the file is binary or damaged", "save the file as UTF-8 text"},
+    {0x1b, 0x1b, "an escape character", "the text contains terminal colour codes",
+        "turn off coloured output, or remove the escape sequences"},
+    {NEXT_LINE, NEXT_LINE, "a line separator",
+        "not all programs treat this character as a line break",
+        "remove the character, or replace it with a newline"},
     {LINE_SEPARATOR, LINE_SEPARATOR + 1, "a line separator",
-        "only some programs take it for the end of a line", "remove it, or begin a new line"},
-    {BYTE_ORDER_MARK, BYTE_ORDER_MARK, "a byte-order mark", "it stands at the beginning of a file",
-        "remove it: it is invisible, so type the line again"},
-    {0, 0x1f, "a control character", "a text has none: perhaps the file is no text",
-        "remove it, or save the file as text"},
-    {0x7f, 0x9f, "a control character", "a text has none: perhaps the file is no text",
-        "remove it, or save the file as text"},
-    {0xfffe, 0xffff, "no character", "Unicode has none with this number", "remove it"},
+        "not all programs treat this character as a line break",
+        "remove the character, or replace it with a newline"},
+    {BYTE_ORDER_MARK, BYTE_ORDER_MARK, "a byte-order mark",
+        "a byte-order mark is valid only at the start of a file",
+        "the mark is invisible; retype the line to remove it"},
+    {0, 0x1f, "a control character", "control characters are not allowed; the file may be binary",
+        "remove the character, or save the file as text"},
+    {0x7f, 0x9f, "a control character",
+        "control characters are not allowed; the file may be binary",
+        "remove the character, or save the file as text"},
+    {0xfffe, 0xffff, "an invalid code point", "this code point is not a Unicode character",
+        "remove the character"},
 };
 
 struct encoding {
@@ -73,16 +78,23 @@ struct reader {
     size_t line, column; /* from 1, in characters */
 };
 
+static int at_line(const struct reader *r, struct err *e, int code)
+{
+    if (e)
+        e->line = (unsigned)r->line;
+    return code;
+}
+
 static int not_text(const struct reader *r, struct err *e)
 {
     if (r->is.width > 1)
         return err_set(e, ERR_SYNTAX,
-            what("line %zu, column %zu: not %s", r->line, r->column, r->is.name),
-            "the file is damaged or cut off", fix("save it as UTF-8 text"));
+            what("line %zu, column %zu: invalid %s", r->line, r->column, r->is.name),
+            "the file is damaged or truncated", fix("save the file as UTF-8 text"));
     return err_set(e, ERR_SYNTAX,
         what("line %zu, column %zu: the byte 0x%02x is not UTF-8", r->line, r->column, r->p[r->i]),
-        "the file is saved in an older encoding, such as Windows-1252 or GBK, or is damaged",
-        fix("save it as UTF-8 in the program that made it, or: iconv -f ENCODING -t UTF-8 FILE"));
+        "the file uses a legacy encoding, such as Windows-1252 or GBK, or is damaged",
+        fix("save the file as UTF-8, or convert it: iconv -f ENCODING -t UTF-8 FILE"));
 }
 
 static uint32_t unit_at(const struct reader *r, size_t i)
@@ -135,13 +147,13 @@ int encoding_to_utf8(const char *bytes, size_t n, struct buf *ret, struct err *e
         uint32_t before = c;
         width = char_at(&r, &c);
         if (width == 0)
-            return not_text(&r, e);
+            return at_line(&r, e, not_text(&r, e));
         /* A file that was put together of others has a mark where each of them begins. */
         if (c == BYTE_ORDER_MARK && r.column == 1)
             continue;
         int code = check_char(&r, c, e);
         if (code < 0)
-            return code;
+            return at_line(&r, e, code);
         buf_add(ret, utf8, utf8_encode(c, utf8));
         r.column++;
         if (c == '\n' || c == '\r') {

@@ -1,4 +1,4 @@
-/* encoding.h: the bytes of a text file as UTF-8, whatever program saved it. */
+/* encoding.h: converts a text file in any Unicode encoding to UTF-8. */
 #ifndef KAR_BASE_ENCODING_H
 #define KAR_BASE_ENCODING_H
 

@@ -29,15 +29,16 @@ static int file_err(struct err *e, const char *verb, const char *path, int errno
     case EPERM:
     case EROFS:
         code = ERR_DENIED;
-        remedy = "check the owner and the mode of the file and of its directories";
+        remedy = "check the owner and permissions of the file and its directories";
         break;
     case ENOSPC:
     case EDQUOT:
         code = ERR_STORE_FULL;
-        remedy = "make room on the file system";
+        remedy = "free disk space on the file system";
         break;
     }
-    return err_set(e, code, what("cannot %s %s", verb, path), strerror(errno_), fix("%s", remedy));
+    return err_set(e, code, what("cannot %s %s", verb, path), strerror(errno_),
+        remedy ? fix("%s", remedy) : NULL);
 }
 
 static int file_read_fd(int fd, const char *path, size_t max, struct buf *ret, struct err *e)
@@ -54,7 +55,7 @@ static int file_read_fd(int fd, const char *path, size_t max, struct buf *ret, s
             return 0;
         if ((size_t)n > max - total)
             return err_set(e, ERR_LIMIT, what("%s is too large", path),
-                why("at most %zu bytes are read", max), fix("split the file"));
+                why("the limit is %zu bytes", max), fix("split the file"));
         buf_add(ret, block, (size_t)n);
         total += (size_t)n;
     }

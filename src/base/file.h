@@ -1,4 +1,4 @@
-/* file.h: whole files, durably. */
+/* file.h: reads whole files, and writes them durably. */
 #ifndef KAR_BASE_FILE_H
 #define KAR_BASE_FILE_H
 

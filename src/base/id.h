@@ -1,4 +1,4 @@
-/* id.h: the 16-byte identifiers. Distinct types, so that a node is never taken for an object. */
+/* id.h: the 16-byte identifiers, as distinct types so that they cannot be confused. */
 #ifndef KAR_BASE_ID_H
 #define KAR_BASE_ID_H
 

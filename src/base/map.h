@@ -1,6 +1,6 @@
 /* map.h: a hash map from byte keys to pointers. Keys are copied, values are the caller's.
  *
- * Keyed with a random seed where keys come from outside (MAP_INIT_SEEDED), so that nobody can
+ * Keyed with a random seed where keys come from outside (MAP_INIT_SEEDED), so that attackers cannot
  * choose colliding keys. Iteration order is insertion order (a key set again keeps its place, a
  * removed one loses it) and does not depend on the seed, so that simulation replays. */
 #ifndef KAR_BASE_MAP_H

@@ -1,8 +1,8 @@
-/* mem.h: allocation that does not fail.
+/* mem.h: allocation that does not return failure.
  *
- * Every size that comes from outside is bounded before it gets here, so running out of memory is
- * a condition of the machine, not of the input: the process says so and ends; durable state is
- * in LMDB and the kernel keeps its network (docs/adr/0001). */
+ * Every size from outside is bounded before it gets here, so running out of memory is a fault of
+ * the machine, not of the input. The process logs it and exits; durable state is in LMDB, and the
+ * kernel keeps the network running (docs/adr/0001). */
 #ifndef KAR_BASE_MEM_H
 #define KAR_BASE_MEM_H
 

@@ -1,4 +1,4 @@
-/* nearest.h: which known word somebody meant. */
+/* nearest.h: finds the known word closest to a misspelt one. */
 #ifndef KAR_BASE_NEAREST_H
 #define KAR_BASE_NEAREST_H
 

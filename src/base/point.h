@@ -1,7 +1,7 @@
-/* point.h: named moments at which a test lets the process die, as a crash would.
+/* point.h: named crash points, at which a test can kill the process.
  *
- * They exist only in builds with KAR_POINTS (presets dev and asan). Elsewhere POINT is
- * nothing, and no name of one is in the binary. */
+ * They exist only in builds with KAR_POINTS (presets dev and asan). In other builds POINT expands
+ * to nothing, and the names are not in the binary. */
 #ifndef KAR_BASE_POINT_H
 #define KAR_BASE_POINT_H
 

@@ -1,4 +1,4 @@
-/* sd_notify.h: tells systemd how we are, without its library. */
+/* sd_notify.h: sends sd_notify(3) messages without libsystemd. */
 #ifndef KAR_BASE_SD_NOTIFY_H
 #define KAR_BASE_SD_NOTIFY_H
 

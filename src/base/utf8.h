@@ -1,5 +1,5 @@
-/* utf8.h: whether bytes are UTF-8 (RFC 3629), for everything that comes from outside as text, and
- * single characters as numbers. */
+/* utf8.h: UTF-8 validation (RFC 3629) for all text from outside, and conversion between single
+ * characters and code points. */
 #ifndef KAR_BASE_UTF8_H
 #define KAR_BASE_UTF8_H
 

@@ -1,9 +1,9 @@
-/* yield.h: long work lets others be served meanwhile.
+/* yield.h: cooperative yielding, so that long computations do not block the event loop.
  *
- * Who runs an event loop says how others are served (yield_serve_by). Long work then calls
- * yield() often, at moments when everything that others may read is whole, and
- * yield_until_readable() where it waits for something. On a thread where nobody said so, the one
- * does nothing and the other only waits. */
+ * The owner of an event loop registers a function that serves it (yield_serve_by). Long
+ * computations call yield() often, at points where all shared state is consistent, and
+ * yield_until_readable() to wait for a descriptor. On a thread without such a function, yield()
+ * does nothing and yield_until_readable() only waits. */
 #ifndef KAR_BASE_YIELD_H
 #define KAR_BASE_YIELD_H
 

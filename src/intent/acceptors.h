@@ -1,4 +1,4 @@
-/* acceptors.h: the nodes that decide the slots of the ledger, and how they are chosen. Pure. */
+/* acceptors.h: the voting nodes of the ledger (Paxos acceptors), and their selection. Pure. */
 #ifndef KAR_INTENT_ACCEPTORS_H
 #define KAR_INTENT_ACCEPTORS_H
 

@@ -3,12 +3,12 @@
  *   IDLE --propose--> ASKING --promises--> OFFERED --votes--> DECIDED
  *     +--propose, owning round 0-------------^
  *
- * A higher round leads back to IDLE. Round 0 belongs to whoever drew up the slot before; round
+ * A higher round resets to IDLE. Round 0 belongs to the proposer of the previous slot; round
  * 8 k + place (k >= 1) to the acceptor at that place. tests/model/ledger.pml is the model.
  *
  * Pure. The caller stores `pledge` whenever `version` has grown and then sets `durable`; no answer
- * leaves before that. It delivers what ballot_next gives, also to this acceptor itself, and hands
- * in only messages of this slot whose body it has checked. */
+ * is sent before that. It delivers the output of ballot_next, also to this acceptor itself, and
+ * passes in only validated messages for this slot. */
 #ifndef KAR_INTENT_BALLOT_H
 #define KAR_INTENT_BALLOT_H
 

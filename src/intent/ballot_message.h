@@ -1,4 +1,4 @@
-/* ballot_message.h: what acceptors say to each other (docs/protocol.md, "The ledger"). */
+/* ballot_message.h: the Paxos messages between acceptors (docs/protocol.md). */
 #ifndef KAR_INTENT_BALLOT_MESSAGE_H
 #define KAR_INTENT_BALLOT_MESSAGE_H
 

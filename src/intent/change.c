@@ -12,6 +12,7 @@
 #include "base/yield.h"
 #include "intent/change_codec.h"
 #include "intent/merkle.h"
+#include "schema/action.h"
 
 /* A signature over a change is never one over anything else that this key signs. */
 static const char change_context[] = "kar change 1"; /* signed with its zero byte */
@@ -118,7 +119,8 @@ void change_derive(struct change *c)
 static int change_limit(struct err *e, const char *noun, size_t have, size_t max)
 {
     return err_set(e, ERR_LIMIT, what("the change has %zu %s", have, noun),
-        why("a change holds at most %zu", max), fix("split it into several changes"));
+        why("the limit for one change is %zu", max),
+        fix("split the change into several smaller ones"));
 }
 
 static int change_check_text(const char *noun, const char *text, size_t max, struct err *e)
@@ -126,7 +128,7 @@ static int change_check_text(const char *noun, const char *text, size_t max, str
     size_t n = strlen(text);
     if (n > max)
         return err_set(e, ERR_LIMIT, what("the %s has %zu bytes", noun, n),
-            why("at most %zu are kept", max), fix("shorten it"));
+            why("the limit is %zu bytes", max), fix("shorten the %s", noun));
     if (!utf8_valid(text, n))
         return err_set(e, ERR_SYNTAX, what("the %s is not UTF-8", noun), NULL, NULL);
     return 0;
@@ -141,7 +143,7 @@ static int change_freeze(const struct change *c, struct buf *raws, size_t *ends,
     if (r < 0)
         return r;
     if (c->ops_n == 0)
-        return err_set(e, ERR_SYNTAX, what("the change has no operation"), NULL, NULL);
+        return err_set(e, ERR_SYNTAX, what("the change has no operations"), NULL, NULL);
     if (c->ops_n > CHANGE_OPS_MAX)
         return change_limit(e, "operations", c->ops_n, CHANGE_OPS_MAX);
     size_t values = 0;
@@ -153,7 +155,7 @@ static int change_freeze(const struct change *c, struct buf *raws, size_t *ends,
         ends[i] = raws->n;
         size_t total = CHANGE_HEADER_MAX + raws->n + (i + 1) * CHANGE_OP_FRAME;
         if (total > CHANGE_BYTES_MAX)
-            return change_limit(e, "bytes and more", total, CHANGE_BYTES_MAX);
+            return change_limit(e, "bytes or more", total, CHANGE_BYTES_MAX);
     }
     return 0;
 }
@@ -231,11 +233,11 @@ int change_verify(const struct change *c, const struct key_public *key, struct e
 {
     if (change_is_whole(c) && change_is_signed_by(c, key))
         return 0;
-    return err_set(e, ERR_SIGNATURE,
-        what("change %.8s is not what its node signed", ID_TEXT(&c->id)),
-        why("change %llu of node %s fails its signature", (unsigned long long)c->seq,
+    return err_set(e, ERR_SIGNATURE, what("change %.8s has an invalid signature", ID_TEXT(&c->id)),
+        why("change %llu of node %s fails signature verification", (unsigned long long)c->seq,
             ID_TEXT(&c->origin)),
-        fix("karctl doctor"));
+        offer(fix("check the database of the node that sent the change"),
+            action_call(NULL, "doctor", NULL, NULL)));
 }
 
 void change_key(const struct change *c, uint8_t ret_key[CHANGE_KEY_BYTES])

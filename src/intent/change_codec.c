@@ -137,14 +137,14 @@ static struct value *op_to_value(const struct op *op)
 static int op_limit(struct err *e, const char *noun, size_t max)
 {
     return err_set(e, ERR_LIMIT, what("an operation of the change has too many %s", noun),
-        why("at most %zu are accepted", max), NULL);
+        why("the limit is %zu", max), NULL);
 }
 
 /* --- reading: everything is hostile --- */
 
 static int change_syntax(struct err *e, const char *reason)
 {
-    return err_set(e, ERR_SYNTAX, what("these bytes are not a change"), reason, NULL);
+    return err_set(e, ERR_SYNTAX, what("malformed change"), reason, NULL);
 }
 
 static int header_decode(
@@ -152,12 +152,12 @@ static int header_decode(
 {
     struct unpack u = {p, n, false};
     if (!unpack_array_of(&u, 11))
-        return change_syntax(e, "its header is not a list of 11");
+        return change_syntax(e, "the header is not a list of 11 elements");
     uint64_t format = unpack_uint(&u);
     if (!u.bad && format != CHANGE_FORMAT)
         return err_set(e, ERR_SYNTAX,
             what("the change has format %llu", (unsigned long long)format),
-            why("this version of kar knows format %d", CHANGE_FORMAT),
+            why("this version of kar supports format %d", CHANGE_FORMAT),
             fix("install the version of kar that the other nodes run"));
     unpack_id(&u, c->cluster.b, sizeof(c->cluster.b));
     unpack_id(&u, c->origin.b, sizeof(c->origin.b));
@@ -170,12 +170,12 @@ static int header_decode(
     uint64_t ops_n = unpack_uint(&u);
     unpack_id(&u, c->root, sizeof(c->root));
     if (!unpack_end(&u))
-        return change_syntax(e, "a field of its header has another form");
+        return change_syntax(e, "a header field has the wrong type");
     if (c->seq == 0)
-        return change_syntax(e, "its number in the stream is 0");
+        return change_syntax(e, "the sequence number is 0");
     if (ops_n > CHANGE_OPS_MAX)
         return err_set(e, ERR_LIMIT, what("a change has too many operations"),
-            why("at most %d are accepted", CHANGE_OPS_MAX), NULL);
+            why("the limit is %d", CHANGE_OPS_MAX), NULL);
     *ret_ops_n = (size_t)ops_n;
     return 0;
 }
@@ -201,7 +201,7 @@ static int claims_decode(const struct value *v, struct op *op, struct err *e)
     if (!v)
         return 0;
     if (!value_is(v, VALUE_INT) || (v->i != OP_CLAIMS_WAITS && v->i != OP_CLAIMS_PROVISIONAL))
-        return change_syntax(e, "an operation neither waits for its claims nor is provisional");
+        return change_syntax(e, "an operation has an invalid claim mode");
     op->claims = (enum op_claims)v->i;
     return 0;
 }
@@ -215,7 +215,7 @@ static int deleted_decode(const struct value *v, struct object **ret_object, str
     size_t name_n = name ? strlen(name) : 0;
     if (!kind_name || name_n == 0 || name_n > OBJECT_NAME_MAX || !utf8_printable(name, name_n) ||
         !id || hex_decode(id, object.b, ID_BYTES) < 0 || ID_IS_ZERO(&object))
-        return change_syntax(e, "a delete does not name its object by id, kind and name");
+        return change_syntax(e, "a delete does not identify its object by id, kind and name");
     const struct kind_info *kind = schema_kind(kind_name);
     if (!kind)
         return err_set(e, ERR_KIND_UNKNOWN, what("there is no kind %.32s", kind_name),
@@ -251,7 +251,7 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
     const struct value *id = value_get(object, "id");
     r = object_from_value(object, &op->object, e);
     if (r == 0 && id && ID_IS_ZERO(&op->object->id))
-        r = change_syntax(e, "an object has the id zero");
+        r = change_syntax(e, "an object has a zero id");
     return r;
 }
 
@@ -264,7 +264,7 @@ static int op_decode(const uint8_t *p, size_t n, struct op *op, size_t *values, 
         return r;
     *values += v.values;
     if (*values > CHANGE_VALUES_MAX)
-        r = op_limit(e, "values, those before it counted", CHANGE_VALUES_MAX);
+        r = op_limit(e, "values, including those of earlier operations", CHANGE_VALUES_MAX);
     else
         r = op_from_value(v.root, op, e);
     value_view_done(&v);
@@ -310,7 +310,7 @@ static int ops_decode(struct unpack *u, struct change *c, size_t ops_n, struct e
         c->ops[i].raw = c->raws + (p - first);
         c->ops[i].raw_n = n;
         if (c->ops[i].claims != c->ops[0].claims)
-            return change_syntax(e, "some of its operations wait for the ledger, others do not");
+            return change_syntax(e, "only some of the operations wait for the ledger");
     }
     return 0;
 }
@@ -332,17 +332,17 @@ static int notes_decode(struct unpack *u, struct change *c, size_t ops_signed, s
         value_free(c->ops[i].confirm);
         c->ops[i].confirm = NULL;
     }
-    return unpack_end(u) ? 0 : change_syntax(e, "the notes of its operations have another form");
+    return unpack_end(u) ? 0 : change_syntax(e, "the notes of the operations are malformed");
 }
 
 static int whole_check(const struct unpack *u, const struct change *c, struct err *e)
 {
     uint8_t root[HASH_BYTES];
     if (!unpack_end(u))
-        return change_syntax(e, "something follows its operations");
+        return change_syntax(e, "there is data after the last operation");
     change_root(c, root);
     if (memcmp(root, c->root, HASH_BYTES) != 0)
-        return change_syntax(e, "its operations are not those that its header was made over");
+        return change_syntax(e, "the operations do not match the hash in the header");
     return 0;
 }
 
@@ -354,12 +354,12 @@ static int change_decode_into(struct change *c, struct unpack *u, bool remnant, 
     unpack_id(u, c->signature, sizeof(c->signature));
     size_t listed = unpack_array(u, CHANGE_OPS_MAX);
     if (u->bad)
-        return change_syntax(e, "its frame has another form, or too many operations");
+        return change_syntax(e, "the frame is malformed or has too many operations");
     int r = header_decode(header, header_n, c, &ops_n, e);
     if (r < 0)
         return r;
     if ((ops_n != listed && !remnant) || listed == 0)
-        return change_syntax(e, "it does not have the operations that its header counts");
+        return change_syntax(e, "the number of operations does not match the header");
     r = ops_decode(u, c, listed, e);
     if (r == 0)
         r = remnant ? notes_decode(u, c, ops_n, e) : whole_check(u, c, e);
@@ -372,7 +372,7 @@ static int decode(const uint8_t *p, size_t n, bool remnant, struct change **ret,
 {
     if (n > (remnant ? REMNANT_BYTES_MAX : CHANGE_BYTES_MAX))
         return err_set(e, ERR_LIMIT, what("a change of %zu bytes is too large", n),
-            why("at most %d are accepted", CHANGE_BYTES_MAX), NULL);
+            why("the limit is %d", CHANGE_BYTES_MAX), NULL);
     struct change *c = MEM_NEW(struct change);
     int r = change_decode_into(c, &(struct unpack){p, n, false}, remnant, e);
     if (r < 0)

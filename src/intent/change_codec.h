@@ -1,4 +1,4 @@
-/* change_codec.h: between change.c and change_codec.c only. */
+/* change_codec.h: private to change.c and change_codec.c. */
 #ifndef KAR_INTENT_CHANGE_CODEC_H
 #define KAR_INTENT_CHANGE_CODEC_H
 

@@ -1,4 +1,4 @@
-/* diff.h: what differs between two objects, field by field, and between two intents. Pure. */
+/* diff.h: field-by-field differences between two objects, or two configurations. Pure. */
 #ifndef KAR_INTENT_DIFF_H
 #define KAR_INTENT_DIFF_H
 

@@ -37,17 +37,6 @@ const struct object *end_carrier(const struct intent *in, const struct end *e)
     return o || e->on_vlan ? o : ifname_nic(in, e->node, e->under);
 }
 
-const char *end_address_command(
-    const struct intent *in, const struct end *e, struct err_text *ret_text)
-{
-    const struct object *by = end_carrier(in, e);
-    enum kind kind = by ? by->kind : e->on_vlan ? KIND_VLAN : KIND_NIC;
-    return kind == KIND_NIC ? err_text_format(ret_text,
-                                  "karctl nic set %s --node %s --address PREFIX", e->under, e->node)
-                            : err_text_format(ret_text, "karctl %s set %s --address %s=PREFIX",
-                                  schema_kinds[kind].name, e->under, e->node);
-}
-
 /* The static address of what carries the end: the one given where it is among them, otherwise the
  * first. */
 static void end_find_address(const struct intent *in, struct end *e)

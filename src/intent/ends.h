@@ -1,8 +1,8 @@
-/* ends.h: where the ends of an overlay stand, resolved against the intent. Pure.
+/* ends.h: the endpoints (VTEPs) of an overlay, resolved against the configuration. Pure.
  *
- * Rules, admission, the ledger's tunnel claims, validation and rendering ask here, so that they
- * mean the same ends. An end with a node is on that member; one without is a VTEP outside the
- * cluster, known by its address only (docs/adr/0003). */
+ * Rules, admission, the ledger's tunnel claims, validation and rendering all use these functions,
+ * so they agree. An endpoint with a node is on that member; one without is an external VTEP,
+ * identified only by its address (docs/adr/0003). */
 #ifndef KAR_INTENT_ENDS_H
 #define KAR_INTENT_ENDS_H
 
@@ -37,9 +37,6 @@ unsigned ends_overhead(const struct object *overlay, uint8_t family);
 
 /* The object that carries an end, as far as the intent knows it; NULL: it does not. */
 const struct object *end_carrier(const struct intent *in, const struct end *e);
-/* "karctl vlan set storage --address n1=PREFIX": how the end gets an address of what carries it. */
-const char *end_address_command(
-    const struct intent *in, const struct end *e, struct err_text *ret_text);
 /* The end on this node, NULL when there is none. */
 const struct end *ends_on_node(const struct ends *e, const char *node);
 /* Of a two-ended tunnel between members that has an end on this node, the other one, which is on

@@ -1,4 +1,4 @@
-/* id_set.h: a set of 16-byte identifiers that only grows: 32 bytes a member at most times. */
+/* id_set.h: a grow-only set of 16-byte identifiers, typically 32 bytes per element. */
 #ifndef KAR_INTENT_ID_SET_H
 #define KAR_INTENT_ID_SET_H
 

@@ -1,7 +1,7 @@
-/* ifname.h: the interface names that objects make or mean on a node. Pure.
+/* ifname.h: the interface names that objects create or refer to on a node. Pure.
  *
- * One place for the names that follow from others (an overlay's device, a veth's far end, a role),
- * so that rules, admission and rendering agree. */
+ * Derived names (an overlay's tunnel interface, a veth peer, a role) are computed only here, so
+ * that rules, admission and rendering agree. */
 #ifndef KAR_INTENT_IFNAME_H
 #define KAR_INTENT_IFNAME_H
 

@@ -1,14 +1,14 @@
-/* intent.h: all objects that result from all changes, the same on every node that has the same set.
+/* intent.h: the desired state. Nodes that have the same set of changes derive the same objects.
  *
- * Pure. A revision is live until an operation that names it in its bases has been applied. An
- * object normally has one live revision; edits unaware of each other leave several: the greatest
- * (HLC, origin, revision) is shown and rendered, the others stay, listed as a conflict until an
- * edit names them all. What waits for the ledger or was refused by it supersedes nothing and comes
- * behind all that counts: an edit that waits leaves the object as it was, an object that only such
- * a revision makes exists and is not admitted. A put and a delete unaware of each other keep the
- * object. Applying is idempotent and order does not matter (nor does it whether a change came first
- * or its slot): a base that has not arrived yet is remembered as superseded. Not for two threads at
- * once: reading completes indexes that applying left open. */
+ * Pure. A revision is live until an operation that lists it as a base is applied. An object
+ * normally has one live revision, but concurrent edits leave several: the greatest (HLC, origin,
+ * revision) is shown and rendered, and the others are listed as a conflict until an edit
+ * supersedes them all. A pending or rejected revision supersedes nothing and ranks below all
+ * committed ones: a pending edit leaves the object unchanged, and an object with only such a
+ * revision exists but is not admitted. A put wins over a concurrent delete. Applying is idempotent
+ * and commutative, also between a change and its ledger entry: a base that has not arrived yet is
+ * recorded as superseded. Not thread-safe, even for readers, because reading completes indexes
+ * lazily. */
 #ifndef KAR_INTENT_INTENT_H
 #define KAR_INTENT_INTENT_H
 

@@ -1,7 +1,7 @@
-/* intent_inner.h: the intent from inside, for intent*.c only.
+/* intent_inner.h: the internals of struct intent, for intent*.c only.
  *
- * Objects lie in blocks and are named by their place in them, so that a fork copies arrays instead
- * of following pointers; they are never removed, since a deleted one keeps its tombstone. */
+ * Objects are stored in blocks and referenced by index, so that a fork copies arrays instead of
+ * following pointers. They are never removed, because a deleted object keeps its tombstone. */
 #ifndef KAR_INTENT_INTENT_INNER_H
 #define KAR_INTENT_INTENT_INNER_H
 

@@ -280,14 +280,14 @@ static int slot_follows(const struct ledger *l, const struct slot *s, struct err
 {
     if (s->number != l->last + 1)
         return err_set(e, ERR_CHAIN,
-            what("slot %llu of the ledger does not follow slot %llu", (unsigned long long)s->number,
+            what("ledger entry %llu does not follow entry %llu", (unsigned long long)s->number,
                 (unsigned long long)l->last),
-            why("slots count one after the other"), NULL);
+            why("ledger entries are numbered consecutively"), NULL);
     if (memcmp(s->prev, l->last_hash, sizeof(s->prev)) != 0)
         return err_set(e, ERR_CHAIN,
-            what("slot %llu of the ledger does not follow the one before it",
+            what("ledger entry %llu does not follow the previous entry",
                 (unsigned long long)s->number),
-            why("their hash chain is broken"), NULL);
+            why("the ledger's hash chain is broken"), NULL);
     return 0;
 }
 

@@ -1,9 +1,9 @@
-/* ledger.h: the order in which claims and removals are decided.
+/* ledger.h: the replicated log that orders claims and node removals.
  *
- * Pure. A slot holds one entry: all claims of one change, or none, and the nodes that it removes.
- * The acceptors, whom an earlier slot names, decide it by their votes (ballot.h); until a slot
- * names any, the founder decides alone. Gossip carries the slots to everybody, who apply them in
- * their order (docs/adr/0014). Each names the hash of the one before. */
+ * Pure. A slot is one ledger entry: all claims of one change or none, and the nodes that it
+ * removes. The acceptors listed by an earlier slot vote on it (ballot.h); until there are any, the
+ * first node is the only voter. Gossip distributes the slots, and every node applies them in order
+ * (docs/adr/0014). Each slot contains the hash of the previous one. */
 #ifndef KAR_INTENT_LEDGER_H
 #define KAR_INTENT_LEDGER_H
 

@@ -1,4 +1,4 @@
-/* ledger_inner.h: the ledger from inside, for ledger*.c only. */
+/* ledger_inner.h: the internals of struct ledger, for ledger*.c only. */
 #ifndef KAR_INTENT_LEDGER_INNER_H
 #define KAR_INTENT_LEDGER_INNER_H
 

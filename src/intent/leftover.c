@@ -1,10 +1,10 @@
 /* leftover.c: see leftover.h. Knows nothing of the ledger: a node that never was one counts too. */
 #include "intent/leftover.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "intent/words.h"
+#include "schema/action.h"
 
 static bool is_member(const struct intent *in, const char *node)
 {
@@ -14,37 +14,64 @@ static bool is_member(const struct intent *in, const char *node)
 
 static bool say(const struct object *o, const char *node, const struct fix *fix_, struct err *ret)
 {
-    err_set(ret, ERR_NODE_UNKNOWN, what("%s names node %.63s", TITLE_OF(o), node),
-        why("it is no member: it was removed, or renamed, while this was written"), fix_);
+    err_set(ret, ERR_NODE_UNKNOWN, what("%s refers to node %.63s", TITLE_OF(o), node),
+        why("the node was removed or renamed concurrently with an edit of this object"), fix_);
     return true;
 }
 
-/* What is left of the nodes without those that are none: "n1,n2". */
-static const char *remaining(const struct intent *in, const struct nodes *n, struct err_text *ret)
+static bool say_delete(
+    const struct intent *in, const struct object *o, const char *node, struct err *ret)
 {
-    size_t used = 0;
-    ret->s[0] = 0;
-    for (size_t i = 0; i < n->n; i++) {
-        if (!is_member(in, n->names[i]) || used + strlen(n->names[i]) + 2 > sizeof(ret->s) / 2)
-            continue;
-        used += (size_t)snprintf(
-            ret->s + used, sizeof(ret->s) - used, "%s%s", used ? "," : "", n->names[i]);
+    return say(o, node,
+        offer(fix("delete %s", TITLE_OF(o)), action_list(o->kind, NULL),
+            action_delete("delete-leftover", TARGET_OF(in, o))),
+        ret);
+}
+
+/* Removes the values for nodes that are not members from the action's object. */
+static struct value *without_values(
+    const struct intent *in, const struct object *o, struct value *action)
+{
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++) {
+        const struct value *v = f->flags & FIELD_PER_NODE ? value_get(o->spec, f->name) : NULL;
+        struct value *gone = value_map();
+        for (size_t i = 0; value_is(v, VALUE_MAP) && i < v->n; i++)
+            if (!is_member(in, v->keys[i]))
+                value_append(gone, v->keys[i], value_null());
+        if (gone->n > 0)
+            action_field(action, f->name, gone);
+        else
+            value_free(gone);
     }
-    return ret->s;
+    return action;
+}
+
+/* Of its list of nodes, those that are members. */
+static struct value *remaining(const struct intent *in, const struct nodes *n)
+{
+    struct value *names = value_list();
+    for (size_t i = 0; i < n->n; i++)
+        if (is_member(in, n->names[i]))
+            value_add(names, value_text(n->names[i]));
+    return names;
 }
 
 static bool in_nodes(const struct intent *in, const struct object *o, struct err *ret)
 {
-    const char *kind = schema_kinds[o->kind].name;
-    struct err_text rest;
     for (size_t i = 0; o->nodes.type == NODES_LIST && i < o->nodes.n; i++) {
-        if (is_member(in, o->nodes.names[i]))
+        const char *node = o->nodes.names[i];
+        if (is_member(in, node))
             continue;
-        bool derived = o->kind == KIND_OVERLAY && value_get(o->spec, "endpoints");
-        if (derived || !*remaining(in, &o->nodes, &rest))
-            return say(o, o->nodes.names[i], fix("%s", DELETE_OF(in, o)), ret);
-        return say(o, o->nodes.names[i],
-            fix("karctl %s set %s --nodes %s", kind, NAME_OF(in, o), rest.s), ret);
+        struct value *rest = remaining(in, &o->nodes);
+        if (rest->n == 0 || (o->kind == KIND_OVERLAY && value_get(o->spec, "endpoints"))) {
+            value_free(rest);
+            return say_delete(in, o, node, ret);
+        }
+        return say(o, node,
+            offer(fix("remove %.63s from the nodes of %s", node, TITLE_OF(o)),
+                without_values(
+                    in, o, action_set_nodes("drop-leftover-node", TARGET_OF(in, o), rest))),
+            ret);
     }
     return false;
 }
@@ -57,12 +84,10 @@ static bool in_values(const struct intent *in, const struct object *o, struct er
         for (size_t i = 0; value_is(v, VALUE_MAP) && i < v->n; i++) {
             if (is_member(in, v->keys[i]))
                 continue;
-            char flag[64];
-            snprintf(flag, sizeof(flag), "%s", f->name);
-            for (char *p = flag; *p; p++)
-                *p = *p == '_' ? '-' : *p;
             return say(o, v->keys[i],
-                fix("karctl %s set %s --%s %s=", kind->name, NAME_OF(in, o), flag, v->keys[i]),
+                offer(fix("remove the %s for %.63s from %s", f->name, v->keys[i], TITLE_OF(o)),
+                    without_values(
+                        in, o, action_set("drop-leftover-value", TARGET_OF(in, o), f->name, NULL))),
                 ret);
         }
     }
@@ -75,7 +100,7 @@ static bool in_ends(const struct intent *in, const struct object *o, struct err 
     for (size_t i = 0; value_is(ends, VALUE_LIST) && i < ends->n; i++) {
         const char *node = value_get_text(ends->v[i], "node");
         if (node && !is_member(in, node))
-            return say(o, node, fix("%s", DELETE_OF(in, o)), ret);
+            return say_delete(in, o, node, ret);
     }
     return false;
 }

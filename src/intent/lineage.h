@@ -1,8 +1,8 @@
-/* lineage.h: which object a port was attached to, and which object an edit was made of. Pure.
+/* lineage.h: which object a port was attached to, and which object an edit was based on. Pure.
  *
- * Names are reused and tombstones are compacted, so a change made during a split or on a restored
- * node can meet other objects than its author saw. Each put therefore carries stamps (struct
- * lineage, docs/store.md). A put without them, as older versions make it, is taken by name. */
+ * Names are reused and tombstones are compacted, so a change from a partitioned or restored node
+ * can meet other objects than its author saw. Each put therefore carries stamps (struct lineage,
+ * docs/store.md). A put from an older version has none, and is resolved by name. */
 #ifndef KAR_INTENT_LINEAGE_H
 #define KAR_INTENT_LINEAGE_H
 

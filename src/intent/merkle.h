@@ -1,4 +1,4 @@
-/* merkle.h: one hash over a list, of which each member can be shown to be part (RFC 6962 §2.1 with
+/* merkle.h: a Merkle tree hash over a list, which allows inclusion proofs (RFC 6962 §2.1 with
  * BLAKE2b-256). */
 #ifndef KAR_INTENT_MERKLE_H
 #define KAR_INTENT_MERKLE_H

@@ -1,4 +1,4 @@
-/* mtu.h: what the kernel takes as the MTU of links that kar makes. */
+/* mtu.h: the kernel's MTU limits for the interfaces that kar creates. */
 #ifndef KAR_INTENT_MTU_H
 #define KAR_INTENT_MTU_H
 

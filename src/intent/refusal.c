@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "intent/command.h"
+#include "intent/advice.h"
 #include "intent/ends.h"
 #include "intent/ledger.h"
 #include "intent/vni_set.h"
@@ -40,30 +40,41 @@ static int taken(
 {
     const struct object *o = holder_object(r, in, c);
     const char *key = r->claim.key;
-    struct err_text instead;
-    char title[OBJECT_TITLE] = "an object that is not known here", delete[OBJECT_TITLE + 32] = "";
-    if (o) {
+    char title[OBJECT_TITLE] = "an object that this node does not have";
+    if (o)
         object_title(o, title);
-        snprintf(delete, sizeof(delete), ", or: karctl %s delete %s", schema_kinds[o->kind].name,
-            o->name);
-    }
+    struct value *show = action_show(TARGET_OF(in, o));
+    struct value *delete = o && !object_is(o, "adopt", NULL) && schema_kinds[o->kind].is_interface
+                               ? action_delete("delete-holder", TARGET_OF(in, o))
+                               : NULL;
+    const char *or_delete = delete ? what(", or delete %s", title) : "";
     switch (r->claim.type) {
     case CLAIM_VNI:
-        return err_set(e, ERR_VNI_TAKEN, what("VNI %s is taken", key), why("%s has it", title),
-            fix("choose another or auto%s", delete));
+        return err_set(e, ERR_VNI_TAKEN, what("VNI %s is taken", key),
+            why("the VNI is used by %s", title),
+            offer(fix("choose another VNI or auto%s", or_delete), show, delete));
     case CLAIM_NAME:
         return err_set(e, ERR_NAME_TAKEN, what("the name %s is taken", key),
-            o && nodes_is_local(&o->nodes) ? why("%s has it on %s", title, o->nodes.names[0])
-                                           : why("%s has it in the whole cluster", title),
-            fix("choose another%s", delete));
+            o && nodes_is_local(&o->nodes)
+                ? why("the name is used by %s on %s", title, o->nodes.names[0])
+                : why("the name is used cluster-wide by %s", title),
+            offer(fix("choose another name%s", or_delete), show, delete));
     case CLAIM_TUNNEL:
         break;
     }
     const struct object *second = refused_pair(key, in, c);
-    return err_set(e, ERR_TUNNEL_TAKEN, what("the ends %s are joined by a tunnel already", key),
-        why("%s is it", title),
-        second ? fix("%s", command_instead_of_pair(second, true, delete, &instead))
-               : fix("choose other ends%s", delete));
+    return err_set(e, ERR_TUNNEL_TAKEN,
+        what("the endpoints %s are already connected by a tunnel", key),
+        why("the endpoints are used by %s", title),
+        offer(fix("choose other endpoints, or create a mesh with nodes instead of endpoints%s",
+                  or_delete),
+            show, second && !intent_get(in, &second->id) ? advice_mesh(second, true) : NULL,
+            delete));
+}
+
+static struct value *doctor(void)
+{
+    return action_call(NULL, "doctor", NULL, NULL);
 }
 
 int refusal_explain(
@@ -75,28 +86,33 @@ int refusal_explain(
         return taken(r, in, c, e);
     case REFUSAL_EXHAUSTED:
         return err_set(e, ERR_VNI_EXHAUSTED, what("no VNI is left in %s", key),
-            why("every one of them is taken"),
-            fix("delete an overlay, or widen the range: karctl cluster set --help"));
+            why("all VNIs of the range are in use"),
+            offer(fix("extend the range in the cluster's settings, or delete an overlay"),
+                action_list(KIND_OVERLAY, NULL)));
     case REFUSAL_POOL_UNKNOWN:
         return err_set(e, ERR_REF_UNKNOWN, what("there is no VNI pool %s", key),
-            why("the cluster's settings name it nowhere"),
-            fix("karctl cluster set --vni-pools %s=FIRST-LAST", key));
+            why("the pool is not in the cluster's vni_pools"),
+            offer(fix("create the pool, or choose another VNI"), advice_vni_range(in, key)));
     case REFUSAL_RANGE:
         return err_set(e, ERR_FIELD_RANGE, what("VNI %s is out of range", key),
-            why("a VNI is 1..%d", VNI_MAX), fix("choose another, or auto"));
+            why("a VNI must be between 1 and %d", VNI_MAX), fix("choose another VNI, or auto"));
     case REFUSAL_ACCEPTOR:
         return err_set(e, ERR_IN_USE, what("node %s cannot be removed", key),
-            why("it decides claims, and no other node can take that over now"),
-            fix("upgrade or start the nodes that karctl doctor names, then try again"));
+            why("it is a voting node, and no other node can replace it now"),
+            offer(fix("upgrade or start the nodes that the checks report, then try again"),
+                doctor()));
     case REFUSAL_SIZE:
-        return err_set(e, ERR_LIMIT, what("the change claims or frees too much at once"),
-            why("its names, VNIs and tunnels take more than %d MiB", SLOT_OFFER_BYTES_MAX >> 20),
-            fix("split it into several changes"));
+        return err_set(e, ERR_LIMIT, what("the change allocates or releases too many resources"),
+            why("the change's names, VNIs and tunnels exceed %d MiB", SLOT_OFFER_BYTES_MAX >> 20),
+            fix("split the change into several smaller ones"));
     case REFUSAL_LINE:
         return err_set(e, ERR_STALE, what("node %s is not lost", key),
-            why("it was given up with --lost elsewhere, while the nodes that decide went on here"),
-            fix("karctl doctor names the nodes that have to leave and join again"));
+            why("another partition declared the node lost, but the quorum continued here (split "
+                "brain)"),
+            offer(fix("the nodes that the checks report must leave the cluster and join it again"),
+                doctor()));
     default:
-        return err_set(e, ERR_INTERNAL, what("the ledger refused it without a reason"), NULL, NULL);
+        return err_set(
+            e, ERR_INTERNAL, what("the ledger rejected the change without a reason"), NULL, NULL);
     }
 }

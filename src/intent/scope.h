@@ -1,8 +1,8 @@
-/* scope.h: the objects around a few changed ones, as an intent of their own. Pure.
+/* scope.h: the affected set of a few changed objects, as a separate struct intent. Pure.
  *
- * Whoever judges or renders a small change need not go through thousands of objects that it does
- * not reach: it asks the same functions about this part, and gets the same answers for what is
- * changed. */
+ * Validating or rendering a small change need not visit thousands of unrelated objects. The caller
+ * runs the usual functions on this subset, and gets the same results for the changed objects as on
+ * the whole configuration. */
 #ifndef KAR_INTENT_SCOPE_H
 #define KAR_INTENT_SCOPE_H
 

@@ -292,8 +292,8 @@ int slot_body_decode(const uint8_t *p, size_t n, struct slot *ret)
 int slot_decode(const uint8_t *p, size_t n, struct slot *ret, struct err *e)
 {
     if (n > SLOT_BYTES_MAX)
-        return err_set(e, ERR_LIMIT, what("a slot of %zu bytes is too large", n),
-            why("at most %d are accepted", SLOT_BYTES_MAX), NULL);
+        return err_set(e, ERR_LIMIT, what("a ledger entry of %zu bytes is too large", n),
+            why("the limit is %d bytes", SLOT_BYTES_MAX), NULL);
     struct unpack u = {p, n, false};
     struct slot s = {0};
     size_t body_n = 0;
@@ -307,8 +307,8 @@ int slot_decode(const uint8_t *p, size_t n, struct slot *ret, struct err *e)
         unpack_id(&u, s.signature, sizeof(s.signature));
     if (!unpack_end(&u) || !signed_decode(body, body_n, &s)) {
         slot_done(&s);
-        return err_set(e, ERR_SYNTAX, what("these bytes are not a slot of the ledger"),
-            why("a field of it has another form"), NULL);
+        return err_set(e, ERR_SYNTAX, what("malformed ledger entry"),
+            why("a field of the entry has the wrong type"), NULL);
     }
     *ret = s;
     return 0;
@@ -351,9 +351,8 @@ int slot_verify(const struct slot *s, const struct key_public *key, struct err *
     if (good)
         return 0;
     return err_set(e, ERR_SIGNATURE,
-        what("slot %llu of the ledger is not signed by the node that decides",
-            (unsigned long long)s->number),
-        why("node %s does", ID_TEXT(&signer)), NULL);
+        what("ledger entry %llu is not signed by the voting node", (unsigned long long)s->number),
+        why("the voting node is %s", ID_TEXT(&signer)), NULL);
 }
 
 bool slot_removes(const struct slot *s, const node_id *node)

@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "intent/undo.h"
+#include "schema/action.h"
 
 enum { CHANGE_SHORT = 12 };
 
@@ -163,7 +164,7 @@ static bool entry_is_of(const struct entry *entry, const struct op *op)
 
 /* edited: of what the change set, something that is another now; NULL: the whole object. */
 static void refuse_stale(const struct op *op, size_t index, const struct object *o,
-    const struct entry *entry, const char *edited, const struct change *c, struct errs *errs)
+    const struct entry *entry, const char *edited, struct errs *errs)
 {
     char title[OBJECT_TITLE], at[TIME_TEXT];
     object_title(o, title);
@@ -175,17 +176,20 @@ static void refuse_stale(const struct op *op, size_t index, const struct object 
     }
     if (rev) {
         time_wall_format(hlc_wall(rev->hlc), at);
-        err_set(e, ERR_STALE, what("%s was edited since", title),
-            why("change %.*s of %.10s %.5s UTC edited it after this one%s%s%s", CHANGE_SHORT,
+        err_set(e, ERR_STALE, what("%s was edited by a later change", title),
+            why("change %.*s of %.10s %.5s UTC edited the object afterwards%s%s%s", CHANGE_SHORT,
                 ID_TEXT(&rev->change), at, at + 11, edited ? ", and its " : "",
-                edited ? edited : "", edited ? " is no longer what this one made it" : ""),
-            fix("karctl undo %.*s first, or: karctl undo %.*s --force", CHANGE_SHORT,
-                ID_TEXT(&rev->change), CHANGE_SHORT, ID_TEXT(&c->id)));
+                edited ? edited : "",
+                edited ? " no longer has the value that this change set" : ""),
+            offer(fix("undo the later changes first, or override the check to discard their edits"),
+                action_call(NULL, "history.show", "change",
+                    what("%.*s", CHANGE_SHORT, ID_TEXT(&rev->change))),
+                action_repeat("force")));
     } else {
-        err_set(e, ERR_STALE, what("%s was deleted since", title),
-            why("a later change removed what this one had made of it"),
-            fix("to create it anew as it was before: karctl undo %.*s --force", CHANGE_SHORT,
-                ID_TEXT(&c->id)));
+        err_set(e, ERR_STALE, what("%s was deleted by a later change", title),
+            why("the object that this change edited no longer exists"),
+            offer(fix("override the check to recreate the object as it was before this change"),
+                action_repeat("force")));
     }
     err_at(e, "/ops/%zu", index);
 }
@@ -211,7 +215,7 @@ static struct value *undo_op(const struct change *c, size_t index, const struct 
     }
     const struct object *made = was && is && op->type == OP_PUT ? op->object : NULL;
     if (!force && !made && !entry_is_of(is ? entry : NULL, op)) {
-        refuse_stale(op, index, is ? is : was, is ? entry : NULL, NULL, c, errs);
+        refuse_stale(op, index, is ? is : was, is ? entry : NULL, NULL, errs);
         return NULL;
     }
     if (!was) {
@@ -226,7 +230,7 @@ static struct value *undo_op(const struct change *c, size_t index, const struct 
         document_rename(doc, was, made, is, &edited);
     document_fill(doc, was, made, is, &edited);
     if (edited && !force) {
-        refuse_stale(op, index, is, entry, edited, c, errs);
+        refuse_stale(op, index, is, entry, edited, errs);
         value_free(doc);
         return NULL;
     }

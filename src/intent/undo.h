@@ -1,8 +1,8 @@
-/* undo.h: the documents that take one change back. Pure.
+/* undo.h: builds the documents that revert one change. Pure.
  *
- * Each field that the change set goes back to what it was; what others set since, in the same
- * object, stays. What it created is deleted, what it deleted is created anew (with a new id, and
- * claims of its own). The documents then pass the same gates as any other change. */
+ * Each field that the change set gets its previous value; later edits of other fields are kept.
+ * Objects that it created are deleted, and those that it deleted are recreated (with a new id and
+ * new claims). The documents are then validated like any other change. */
 #ifndef KAR_INTENT_UNDO_H
 #define KAR_INTENT_UNDO_H
 

@@ -1,9 +1,9 @@
-/* vni_report.h: a member's report on the tunnels in its kernel, as its fact carries it.
+/* vni_report.h: a member's report on the tunnels in its kernel, part of its published status.
  *
  *   {slot, settled, cleared, stale: [[vni, overlay]…]}
  *
- * The report says: by the ledger up to `slot`, each of my tunnels uses a VNI that its overlay may
- * use, except those in `stale`. */
+ * The report states that, as of ledger entry `slot`, each of the member's tunnels uses a VNI that
+ * its overlay may use, except those in `stale`. */
 #ifndef KAR_INTENT_VNI_REPORT_H
 #define KAR_INTENT_VNI_REPORT_H
 

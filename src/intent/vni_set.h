@@ -1,4 +1,4 @@
-/* vni_set.h: which of the 2^24 VNIs are taken, and the lowest that is not. */
+/* vni_set.h: the set of allocated VNIs, with a search for the lowest free one. */
 #ifndef KAR_INTENT_VNI_SET_H
 #define KAR_INTENT_VNI_SET_H
 

@@ -1,4 +1,4 @@
-/* words.h: how messages name objects, lists of them, and since when they hold something. */
+/* words.h: how messages and actions refer to objects, and lists of names for messages. */
 #ifndef KAR_INTENT_WORDS_H
 #define KAR_INTENT_WORDS_H
 
@@ -7,16 +7,17 @@
 /* "vlan n1/storage", in a buffer of the enclosing block. */
 #define TITLE_OF(o) object_title(o, (char[OBJECT_TITLE]){0})
 
-/* How commands name it: "storage", or "n1/storage" where several nodes have a local one; its id
- * where another object answers to that name. */
-const char *words_name(const struct intent *in, const struct object *o, char ret[OBJECT_TITLE]);
-#define NAME_OF(in, o) words_name(in, o, (char[OBJECT_TITLE]){0})
-/* The command that makes what it takes free: "karctl vlan delete storage"; a NIC stays and loses
- * its settings: "karctl nic set eth1 --unset mtu". */
-const char *words_delete(const struct intent *in, const struct object *o, struct err_text *ret);
-#define DELETE_OF(in, o) words_delete(in, o, &(struct err_text){{0}})
+/* The object as an action has to address it: by its id where its name means another object, as
+ * after a name collision. NULL if `in` does not have it. Only kind, name and nodes may be read. */
+struct words_target {
+    struct object by_id;
+    char id[ID_HEX + 1];
+};
+const struct object *words_target(
+    const struct intent *in, const struct object *o, struct words_target *ret);
+#define TARGET_OF(in, o) words_target(in, o, &(struct words_target){.id = ""})
 
-/* " since 2026-01-31 12:00 UTC", with the space in front; empty when it is not known. */
+/* " (created 2026-01-31 12:00 UTC)", with the space in front; empty when it is not known. */
 enum { WORDS_SINCE = 64 };
 const char *words_since(const struct intent *in, const struct object *o, char ret[WORDS_SINCE]);
 

@@ -9,13 +9,8 @@
 
 #include "base/mem.h"
 #include "intent/addresses.h"
-#include "intent/command.h"
 #include "rules/kind.h"
-
-static const char *kind_name(const struct object *o)
-{
-    return schema_kinds[o->kind].name;
-}
+#include "schema/command_line.h"
 
 /* A /32 or /128 brings no subnet route, so unnumbered interfaces can share one. */
 static const struct take *address_rival(
@@ -31,6 +26,31 @@ static const struct take *address_rival(
     return rival;
 }
 
+/* Removes this address, and no other, from its holder. Not if a gateway or peer may need it. */
+static struct value *free_address(const struct rules *r, const struct take *held)
+{
+    const struct object *holder = held->by;
+    const struct value *list = object_value(holder, "address", r->node);
+    if (value_get(holder->spec, "gateway") || value_get(holder->spec, "gateway6") ||
+        value_get(holder->spec, "peer"))
+        return NULL;
+    struct value *rest = value_list();
+    for (size_t i = 0; i < list->n; i++) {
+        struct prefix p;
+        char ip[IP_TEXT];
+        if (prefix_parse(list->v[i]->s, &p) == 0 &&
+            strcmp(ip_format(&p.ip, ip), take_text(held)) != 0)
+            value_add(rest, value_clone(list->v[i]));
+    }
+    if (rest->n == 0) {
+        value_free(rest);
+        rest = value_null();
+    }
+    if (value_is(value_get(holder->spec, "address"), VALUE_MAP))
+        return action_set_on("free-address", OTHER(r, holder), "address", r->node, rest);
+    return action_set("free-address", OTHER(r, holder), "address", rest);
+}
+
 void rule_address(struct rules *r)
 {
     const struct site *site = rules_site(r, r->state);
@@ -41,11 +61,9 @@ void rule_address(struct rules *r)
             continue;
         rule_refuse(r, t->field, ERR_ADDRESS_TAKEN,
             what("address %s is taken on %s", take_text(t), r->node),
-            why("%s has it%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
-            intent_get(r->intents[BEFORE], &rival->by->id)
-                ? fix("choose another address, or: karctl %s set %s --unset address",
-                      kind_name(rival->by), NAME_OF(r->intents[BEFORE], rival->by))
-                : fix("choose another address"));
+            why("the address is used by %s%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
+            offer(fix("choose another address, or remove it from %s", TITLE_OF(rival->by)),
+                action_show(OTHER(r, rival->by)), free_address(r, rival)));
     }
 }
 
@@ -95,10 +113,10 @@ static void check_host(
     if (!prefix_is_edge(p, &p->ip))
         return;
     rule_refuse(r, "/spec/address", ERR_FIELD_RANGE,
-        what("address %s of %s is no host's address", prefix_format(p, text), TITLE_OF(o)),
-        why("it is the broadcast address of %s: every host there answers to it",
+        what("address %s of %s is not a host address", prefix_format(p, text), TITLE_OF(o)),
+        why("%s is the broadcast address of %s", ip_format(&p->ip, (char[IP_TEXT]){0}),
             prefix_format(&of, net)),
-        fix("use the address of a host in the subnet: karctl explain %s.address", kind_name(o)));
+        fix("use a host address in that subnet"));
 }
 
 void rule_address_host(struct rules *r)
@@ -207,10 +225,10 @@ static void check_shared(
     if (own.n < 2)
         return;
     rule_warn(r, "/spec/address", ERR_ADDRESS_TAKEN,
-        what("%s gives one address to %zu nodes", TITLE_OF(o), own.n),
-        why("%s would stand on %s at once, a duplicate on their network", prefix_format(p, text),
-            words_text(&own.nodes)),
-        fix("give one per node: karctl explain %s.address", kind_name(o)));
+        what("%s assigns the same address to %zu nodes", TITLE_OF(o), own.n),
+        why("%s would be configured on %s, and be a duplicate if they share a network",
+            prefix_format(p, text), words_text(&own.nodes)),
+        fix("assign a different address to each node"));
 }
 
 void rule_address_shared(struct rules *r)
@@ -244,10 +262,11 @@ static void check_twice(
         if (!there)
             continue;
         rule_warn(r, "/spec/address", ERR_ADDRESS_TAKEN,
-            what("address %s of %s is on %s too", ip_format(&p->ip, text), TITLE_OF(o), there),
-            why("%s has it there%s: a duplicate where their networks meet", TITLE_OF(h->by),
-                SINCE_OF(r, h->by)),
-            fix("choose another address for one of them"));
+            what(
+                "address %s of %s is also used on %s", ip_format(&p->ip, text), TITLE_OF(o), there),
+            why("the address is used by %s%s, and is a duplicate if the nodes share a network",
+                TITLE_OF(h->by), SINCE_OF(r, h->by)),
+            fix("choose another address for one of the two objects"));
         return;
     }
 }
@@ -275,9 +294,8 @@ void rule_address_mtu(struct rules *r)
         rule_refuse(r, "/spec/mtu", ERR_FIELD_CONFLICT,
             what("%s has MTU %u and the IPv6 address %s", TITLE_OF(r->o), (unsigned)mtu,
                 prefix_format(&p, text)),
-            why("the kernel has no IPv6 on an interface whose MTU is below %d", IPV6_MTU_MIN),
-            fix("choose at least %d, or leave the address out: karctl explain %s.address",
-                IPV6_MTU_MIN, kind_name(r->o)));
+            why("IPv6 requires an MTU of at least %d", IPV6_MTU_MIN),
+            fix("set an MTU of at least %d, or remove the IPv6 address", IPV6_MTU_MIN));
         return;
     }
 }
@@ -291,18 +309,17 @@ void rule_peer(struct rules *r)
     char text[IP_TEXT];
     if (addresses_spare_peer(r->o, r->node, &spare))
         rule_refuse(r, "/spec/peer", ERR_FIELD_CONFLICT,
-            what("peer %s of %s has no address on %s", ip_format(&spare, text), TITLE_OF(r->o),
-                r->node),
+            what("peer %s of %s has no local address on %s", ip_format(&spare, text),
+                TITLE_OF(r->o), r->node),
             why("each IPv%u peer belongs to one IPv%u address", spare.family, spare.family),
-            fix("add the local address, or remove the peer: karctl explain %s.peer",
-                kind_name(r->o)));
+            fix("add the local address, or remove the peer"));
     for (size_t i = 0; addresses_each(r->o, r->node, &i, &a);)
         if (ip_cmp(&a.peer, &a.prefix.ip) == 0)
             rule_refuse(r, "/spec/peer", ERR_FIELD_CONFLICT,
                 what("peer %s of %s is its own address on %s", ip_format(&a.peer, text),
                     TITLE_OF(r->o), r->node),
-                why("a peer is the other end of the link"),
-                fix("give the address of the other end: karctl explain %s.peer", kind_name(r->o)));
+                why("a peer address belongs to the other end of the link"),
+                fix("use the address of the remote end as the peer"));
 }
 
 /* --- gateways --- */
@@ -324,7 +341,7 @@ static bool gateway_in_subnet(const struct value *list, const struct ip *gateway
 
 static void check_gateway(struct rules *r, const struct static_gateway *g)
 {
-    const char *text = object_text(r->o, g->field, r->node), *kind = kind_name(r->o);
+    const char *text = object_text(r->o, g->field, r->node);
     const char *at = strcmp(g->field, "gateway") == 0 ? "/spec/gateway" : "/spec/gateway6";
     const struct value *list = object_value(r->o, "address", r->node);
     struct ip gateway = g->ip;
@@ -339,37 +356,34 @@ static void check_gateway(struct rules *r, const struct static_gateway *g)
     if (!has && schema_kinds[r->o->kind].is_interface && !object_is(r->o, "dhcp", r->node)) {
         rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("%s has a gateway but no address on %s", TITLE_OF(r->o), r->node),
-            why("%s is reached from an address in its subnet only", text),
+            why("gateway %s is reachable only from an address in its subnet", text),
             schema_field(schema_kinds[r->o->kind].fields, "uplink") &&
                     object_text(r->o, "uplink", r->node)
-                ? fix("karctl %s set %s --address PREFIX --%s %s; for an address of the "
-                      "host's own, set it where that is configured",
-                      kind, r->o->name, g->field, text)
-                : fix("give it one as well: karctl explain %s.address", kind));
+                ? fix("add an address in the gateway's subnet; if another program configures the "
+                      "host's address, set the gateway there")
+                : fix("add an address in the gateway's subnet, or remove the gateway"));
     } else if (own) {
         rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("gateway %s of %s is its own address on %s", text, TITLE_OF(r->o), r->node),
-            why("it has %s there", buf_cstr(&addresses)),
-            fix("name the router's address: karctl explain %s.%s", kind, g->field));
+            why("%s has the address %s", TITLE_OF(r->o), buf_cstr(&addresses)),
+            fix("use the router's address as the gateway"));
     } else if (by) {
         rule_refuse(r, at, ERR_FIELD_CONFLICT,
-            what("gateway %s of %s is an address of %s itself", text, TITLE_OF(r->o), r->node),
-            why("%s has it there", TITLE_OF(by->by)),
-            fix("name the router's address: karctl explain %s.%s", kind, g->field));
+            what("gateway %s of %s is a local address on %s", text, TITLE_OF(r->o), r->node),
+            why("the address is used by %s", TITLE_OF(by->by)),
+            fix("use the router's address as the gateway"));
     } else if (!usable) {
         rule_refuse(r, at, ERR_FIELD_CONFLICT,
-            what("gateway %s of %s is no router's address on %s", text, TITLE_OF(r->o), r->node),
-            why("it is the first or last of the subnet of %s, which stand for all of it",
-                buf_cstr(&addresses)),
-            fix("name the router's address: karctl explain %s.%s", kind, g->field));
+            what("gateway %s of %s is not a host address on %s", text, TITLE_OF(r->o), r->node),
+            why("the gateway is the network or broadcast address of %s", buf_cstr(&addresses)),
+            fix("use the router's address as the gateway"));
     } else if (has && !in && !ip_is_link_local(&gateway) &&
                !addresses_gateway_is_onlink(r->o, r->node, &gateway)) {
         rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("gateway %s of %s is outside its subnet on %s", text, TITLE_OF(r->o), r->node),
-            why("it has %s there", buf_cstr(&addresses)),
-            fix("name a gateway in that subnet, or add --onlink if it is on the same link: karctl "
-                "explain %s.onlink",
-                kind));
+            why("%s has the address %s", TITLE_OF(r->o), buf_cstr(&addresses)),
+            fix("use a gateway in that subnet, or enable onlink if the gateway is on the same "
+                "link"));
     }
     buf_done(&addresses);
 }
@@ -389,12 +403,12 @@ void rule_gateway6(struct rules *r)
         rule_refuse(r, "/spec/gateway6", ERR_FIELD_RANGE,
             what("gateway6 %s of %s is not an IPv6 address", second, TITLE_OF(r->o)),
             why("gateway6 is the next hop of the IPv6 default route"),
-            fix("give it as gateway: karctl explain %s.gateway", kind_name(r->o)));
+            fix("set an IPv4 next hop in the field gateway"));
     else if (second && first && strchr(first, ':'))
         rule_refuse(r, "/spec/gateway6", ERR_FIELD_CONFLICT,
             what("%s has two IPv6 gateways on %s", TITLE_OF(r->o), r->node),
             why("gateway is %s and gateway6 is %s", first, second),
-            fix("keep one, or use both in a route: karctl explain route.via"));
+            fix("keep one gateway, or create an ECMP route with both next hops"));
 }
 
 /* --- DHCP --- */
@@ -406,7 +420,6 @@ void rule_dhcp(struct rules *r)
         return;
     rule_refuse(r, "/spec/dhcp", ERR_FIELD_CONFLICT,
         what("%s has both a static address and DHCP on %s", TITLE_OF(r->o), r->node),
-        why("it takes its address from the one or the other"),
-        fix("keep one: --no-dhcp, or leave address out; see: karctl explain %s.dhcp",
-            schema_kinds[r->o->kind].name));
+        why("an interface uses either static addresses or DHCP"),
+        fix("turn DHCP off, or remove the static address"));
 }

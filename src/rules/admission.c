@@ -26,24 +26,36 @@ bool judge_keeps_out(struct verdict *v, enum verdict_type type, enum err_code co
     return true;
 }
 
+struct value *judge_delete(const struct judge *j, const struct object *o)
+{
+    return action_delete("delete-inactive", TARGET_OF(j->in, o));
+}
+
+static struct fix *rename_node(const node_id *id, struct fix *f)
+{
+    return offer(f, action_param(action_call("rename-namesake", "node.rename", "name", ID_TEXT(id)),
+                        "to", action_input("NEW-NAME")));
+}
+
 static bool lost_to(const struct judge *j, const struct object *o, const struct object *winner,
     enum verdict_type type, enum err_code code, const char *what_, struct verdict *v)
 {
     char since[WORDS_SINCE];
     return judge_keeps_out(v, type, code, what_,
-        why("%s has it%s", TITLE_OF(winner), words_since(j->in, winner, since)),
-        fix("change one of them, or delete it: %s or %s", DELETE_OF(j->in, winner),
-            DELETE_OF(j->in, o)));
+        why("the conflicting object is %s%s", TITLE_OF(winner), words_since(j->in, winner, since)),
+        offer(fix("change or delete either %s or %s", TITLE_OF(o), TITLE_OF(winner)),
+            action_show(TARGET_OF(j->in, winner)), judge_delete(j, o)));
 }
 
 /* --- claims --- */
 
 bool judge_undecided(const struct judge *j, const struct object *o, struct verdict *v)
 {
-    return judge_keeps_out(v, VERDICT_PENDING, ERR_BUSY, what("%s is not decided yet", TITLE_OF(o)),
-        why("its claims wait for the nodes that decide"),
-        fix("nothing, it is decided once they are reached; to take it back: %s",
-            DELETE_OF(j->in, o)));
+    return judge_keeps_out(v, VERDICT_PENDING, ERR_BUSY,
+        what("%s is waiting for the quorum", TITLE_OF(o)),
+        why("a majority of the voting nodes must grant its name, VNI or tunnel"),
+        offer(fix("wait until a quorum is reachable, or delete %s to cancel it", TITLE_OF(o)),
+            action_list(KIND_NODE, NULL), judge_delete(j, o)));
 }
 
 /* By its author's will it runs until somebody else is known to hold what it claims. */
@@ -53,20 +65,17 @@ static bool is_provisional(const struct judge *j, const struct object *o)
     return r->claims == OP_CLAIMS_PROVISIONAL && !ledger_decision(j->ledger, &r->change);
 }
 
-/* What to do about the one that lost: it has no name to lose any more, only its id. */
-static void settle_text(
-    const struct judge *j, const struct object *o, const struct claim *c, struct err *ret)
+static void advise_loser(
+    const struct judge *j, const struct object *o, const struct claim *c, struct fix *ret)
 {
-    struct err_text text;
-    const char *delete = DELETE_OF(j->in, o);
     if (c->type == CLAIM_VNI && schema_field(schema_kinds[o->kind].fields, "vni"))
-        err_text_format(&text, "karctl %s set %s --vni auto, or: %s", schema_kinds[o->kind].name,
-            NAME_OF(j->in, o), delete);
-    else if (c->type == CLAIM_NAME)
-        err_text_format(&text, "%s, and make it anew under another name", delete);
+        *ret = *offer(fix("choose another VNI, or delete %s", TITLE_OF(o)),
+            action_set("auto-vni", TARGET_OF(j->in, o), "vni", value_text("auto")),
+            judge_delete(j, o));
     else
-        err_text_format(&text, "%s", delete);
-    memcpy(ret->fix.text, text.s, sizeof(ret->fix.text));
+        *ret = *offer(fix("delete %s%s", TITLE_OF(o),
+                          c->type == CLAIM_NAME ? ", and create it again under another name" : ""),
+            judge_delete(j, o));
 }
 
 /* The larger side of a split may lose, which needs explaining. */
@@ -79,7 +88,7 @@ static void name_acceptors(const struct judge *j, uint64_t slot, struct err *rea
         return;
     for (unsigned i = 0; i < l->n; i++) {
         const struct object *node = intent_node(j->in, ID_TEXT(&l->v[i].id));
-        words_add(&names, node ? node->name : "a former member");
+        words_add(&names, node ? node->name : "a removed node");
     }
     err_text_format(&text, "%s; decided by a majority of %s", reason->why, words_text(&names));
     memcpy(reason->why, text.s, sizeof(reason->why));
@@ -97,14 +106,15 @@ static bool change_lost(const struct judge *j, const struct object *o, struct ve
     v->type = VERDICT_CONFLICTED;
     v->lost_provisional = r->claims == OP_CLAIMS_PROVISIONAL;
     refusal_explain(&d->refusal, j->in, NULL, &v->reason);
-    settle_text(j, o, &d->refusal.claim, &v->reason);
+    advise_loser(j, o, &d->refusal.claim, &v->reason.fix);
     if (d->refusal.claim.type && !ledger_needs(j->in, o, &d->refusal.claim)) {
         struct err_text first;
         err_text_format(&first, "%s", v->reason.what);
         err_set(&v->reason, v->reason.code,
-            what("%s was refused with the change that it came with", TITLE_OF(o)),
-            why("%s; a change gets all of its claims or none", first.s),
-            fix("apply it again without that, or: %s", DELETE_OF(j->in, o)));
+            what("%s was rejected with the rest of its change", TITLE_OF(o)),
+            why("%s; a change is granted all of its names, VNIs and tunnels, or none", first.s),
+            offer(fix("apply %s again without the conflicting object, or delete it", TITLE_OF(o)),
+                judge_delete(j, o)));
     }
     if (v->lost_provisional)
         name_acceptors(j, d->slot, &v->reason);
@@ -134,8 +144,8 @@ static bool made_on_namesake(const struct judge *j, const struct object *o, stru
         return false;
     return judge_keeps_out(v, VERDICT_BLOCKED, ERR_NAME_TAKEN,
         what("%s belongs to another node named %s", TITLE_OF(o), owner->name),
-        why("it was created on node %.8s, which joined under the same name", ID_TEXT(&id)),
-        fix("karctl node rename %s NEW-NAME", ID_TEXT(&id)));
+        why("the object was created on node %.8s, which joined under the same name", ID_TEXT(&id)),
+        rename_node(&id, fix("rename node %.8s", ID_TEXT(&id))));
 }
 
 /* The deletion holds in the kernel until an operator decides. */
@@ -148,9 +158,11 @@ static bool revived(const struct judge *j, const struct object *o, struct verdic
     v->lost_provisional = true;
     return judge_keeps_out(v, VERDICT_CONFLICTED, ERR_STALE,
         what("%s was edited after its deletion", TITLE_OF(o)),
-        why("%s edited it in a store from before the deletion, such as a restored backup",
-            node ? node->name : "a former member"),
-        fix("%s; to keep it, apply or edit it again", DELETE_OF(j->in, o)));
+        why("%s edited the object in a database from before the deletion, such as a restored "
+            "backup",
+            node ? node->name : "a removed node"),
+        offer(fix("delete %s again; to keep it, apply or edit it again", TITLE_OF(o)),
+            judge_delete(j, o)));
 }
 
 static bool claims_lost(const struct judge *j, const struct object *o, struct verdict *v)
@@ -229,18 +241,20 @@ bool judge_foundation(
     const char *node = j->site->node;
     if (!under)
         return judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_UNKNOWN,
-            what("%s does not exist on %s", name, node), why("%s stands on it", TITLE_OF(o)),
-            fix("create it anew, or: %s", DELETE_OF(j->in, o)));
+            what("%s does not exist on %s", name, node), why("%s depends on it", TITLE_OF(o)),
+            offer(fix("create %s again, or delete %s", name, TITLE_OF(o)), judge_delete(j, o)));
     if (!rules_carries(under->kind, o->kind))
         return judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_KIND,
-            what("%s cannot carry %s on %s", name, TITLE_OF(o), node),
-            why("it is %s", TITLE_OF(under)),
-            fix("%s, or: %s", DELETE_OF(j->in, under), DELETE_OF(j->in, o)));
+            what("%s cannot use %s on %s", TITLE_OF(o), name, node),
+            why("the name refers to %s, which is of the wrong kind", TITLE_OF(under)),
+            offer(fix("replace %s with an object of the right kind, or delete %s", TITLE_OF(under),
+                      TITLE_OF(o)),
+                action_show(TARGET_OF(j->in, under)), judge_delete(j, o)));
     const struct verdict *below = admission_verdict(j->out, &under->id);
     if (below && below->type != VERDICT_ADMITTED)
         return judge_keeps_out(v, VERDICT_BLOCKED, below->reason.code,
-            what("%s waits for %s", TITLE_OF(o), TITLE_OF(under)), why("%s", below->reason.what),
-            &below->reason.fix);
+            what("%s is waiting for %s", TITLE_OF(o), TITLE_OF(under)),
+            why("%s", below->reason.what), &below->reason.fix);
     return false;
 }
 
@@ -269,10 +283,9 @@ static bool node_lost(const struct judge *j, const struct object *o, struct verd
         return false;
     char since[WORDS_SINCE];
     return judge_keeps_out(v, VERDICT_CONFLICTED, ERR_NAME_TAKEN,
-        what("two nodes are named %s: this is %.8s", o->name, ID_TEXT(&id)),
-        why("the other one has the name%s; objects that name it stand there",
-            words_since(j->in, first, since)),
-        fix("karctl node rename %s NEW-NAME", ID_TEXT(&id)));
+        what("two nodes are named %s: this one is %.8s", o->name, ID_TEXT(&id)),
+        why("the name refers to the node that joined first%s", words_since(j->in, first, since)),
+        rename_node(&id, fix("rename node %.8s", ID_TEXT(&id))));
 }
 
 static void judge_object(const struct judge *j, const struct object *o)

@@ -1,9 +1,9 @@
-/* admission.h: which of the objects that exist may stand, the same everywhere.
+/* admission.h: decides which objects may be configured, with the same result on all nodes.
  *
- * A pure function of the changes and the ledger, judged in the order of enum kind: an object whose
- * name, tag, parent, uplink or claim was taken by one of better rank (older creating HLC, origin),
- * or whose parent does not exist, is kept but not rendered. Rules refuse such changes at the door;
- * what reaches admission comes from concurrent changes or deleted parents. */
+ * A pure function of the changes and the ledger, evaluated in the order of enum kind. An object is
+ * stored but not rendered if its parent is missing, or if one of better rank (older creating HLC,
+ * origin) has its name, tag, parent, uplink or claim. The rules reject such changes when they are
+ * submitted, so these cases arise only from concurrent changes or deleted parents. */
 #ifndef KAR_RULES_ADMISSION_H
 #define KAR_RULES_ADMISSION_H
 

@@ -22,16 +22,16 @@ static const struct value *members_of(const struct object *o, const char *node)
 /* --- settings and modes --- */
 
 #define ARP_MODES "active-backup balance-rr balance-xor broadcast"
-#define ARP_MODES_WHY "the kernel has no ARP monitor in 802.3ad, balance-tlb and balance-alb"
+#define ARP_MODES_WHY "the ARP monitor is not available in 802.3ad, balance-tlb and balance-alb"
 
 static const struct {
     const char *field, *modes, *why;
 } settings[] = {
     {"hash_policy", "802.3ad balance-xor balance-tlb",
-        "only 802.3ad, balance-xor and balance-tlb choose a member by it"},
-    {"lacp", "802.3ad", "only 802.3ad speaks LACP"},
-    {"lacp_rate", "802.3ad", "only 802.3ad speaks LACP"},
-    {"min_links", "802.3ad", "the kernel counts the links of 802.3ad only"},
+        "only 802.3ad, balance-xor and balance-tlb use a transmit hash"},
+    {"lacp", "802.3ad", "only 802.3ad uses LACP"},
+    {"lacp_rate", "802.3ad", "only 802.3ad uses LACP"},
+    {"min_links", "802.3ad", "only 802.3ad supports a minimum number of links"},
     {"primary", "active-backup balance-tlb balance-alb",
         "only active-backup, balance-tlb and balance-alb have an active member"},
     {"arp_interval", ARP_MODES, ARP_MODES_WHY},
@@ -56,9 +56,10 @@ static void rule_bond_fields(struct rules *r)
         char field[64];
         snprintf(field, sizeof(field), "/spec/%s", settings[i].field);
         rule_refuse(r, field, ERR_FIELD_CONFLICT,
-            what("%s in mode %s takes no %s", TITLE_OF(r->o), mode, settings[i].field),
+            what("%s in mode %s does not support %s", TITLE_OF(r->o), mode, settings[i].field),
             why("%s", settings[i].why),
-            fix("leave it out, or choose another mode: karctl explain bond.mode"));
+            offer(fix("remove %s, or choose another mode", settings[i].field),
+                action_explain(KIND_BOND, "mode")));
     }
 }
 
@@ -84,11 +85,11 @@ static void check_arp_targets(struct rules *r)
 {
     const struct value *targets = object_value(r->o, "arp_ip_target", r->node);
     if (!targets && !object_bool(r->o, "adopt", NULL)) /* an adopted bond keeps its own */
-        refuse_monitor(r, "arp_interval", why("the ARP monitor has no address to query"),
-            fix("add --arp-ip-target ADDRESS, such as the gateway"));
+        refuse_monitor(r, "arp_interval", why("the ARP monitor has no target address"),
+            fix("set arp_ip_target, for example to the gateway's address"));
     if (targets && targets->n > BOND_ARP_TARGETS_MAX)
-        refuse_monitor(r, "arp_ip_target", why("it has %zu addresses", targets->n),
-            fix("name at most %d", BOND_ARP_TARGETS_MAX));
+        refuse_monitor(r, "arp_ip_target", why("arp_ip_target has %zu addresses", targets->n),
+            fix("list at most %d addresses", BOND_ARP_TARGETS_MAX));
     for (size_t i = 0; targets && i < targets->n && i < BOND_ARP_TARGETS_MAX; i++) {
         bool twice = false;
         for (size_t j = 0; j < i; j++)
@@ -96,8 +97,8 @@ static void check_arp_targets(struct rules *r)
         if (twice || !is_unicast_ipv4(targets->v[i]->s))
             refuse_monitor(r, "arp_ip_target",
                 why("%s is %s", targets->v[i]->s,
-                    twice ? "named twice" : "not a unicast IPv4 address"),
-                fix("name each IPv4 address once"));
+                    twice ? "listed twice" : "not a unicast IPv4 address"),
+                fix("list unicast IPv4 addresses, each of them once"));
     }
 }
 
@@ -113,17 +114,17 @@ static void rule_bond_monitor(struct rules *r)
         uint64_t ms = value_get(r->o->spec, of_mii[i]) ? object_uint(r->o, of_mii[i], NULL) : 0;
         if (arp && ms != 0)
             refuse_monitor(r, of_mii[i],
-                why("it belongs to the MII monitor, which arp_interval replaces"),
-                fix("remove one of them: --unset %s, or --unset arp_interval", of_mii[i]));
+                why("%s applies to the MII monitor, which arp_interval replaces", of_mii[i]),
+                fix("remove either %s or arp_interval", of_mii[i]));
         else if (ms % miimon != 0)
             refuse_monitor(r, of_mii[i],
-                why("it is not a multiple of miimon (%u ms)", (unsigned)miimon),
-                fix("use %u", (unsigned)(ms - ms % miimon)));
+                why("%s is not a multiple of miimon (%u ms)", of_mii[i], (unsigned)miimon),
+                fix("set %s to %u", of_mii[i], (unsigned)(ms - ms % miimon)));
     }
     for (size_t i = 0; !arp && i < ARRAY_LEN(of_arp); i++)
         if (value_get(r->o->spec, of_arp[i]))
             refuse_monitor(r, of_arp[i], why("the ARP monitor is off"),
-                fix("add --arp-interval MS, or: --unset %s", of_arp[i]));
+                fix("set arp_interval, or remove %s", of_arp[i]));
 }
 
 /* --- members --- */
@@ -172,17 +173,18 @@ static void check_nesting(struct rules *r, const struct site *site, const struct
     bool is_outer = outer == r->o;
     if (has_bond_member(r, site, inner))
         rule_refuse(r, "/spec/members", ERR_REF_KIND, said,
-            why("a bond in a bond has only NICs as members"),
-            fix("name NICs: karctl nic list --node %s", r->node));
+            why("a nested bond can have only NICs as members"),
+            offer(fix("use NICs as the members"), action_nics(r->node)));
     else if (object_value(inner, "mac", r->node))
         rule_refuse(r, is_outer ? "/spec/members" : "/spec/mac", ERR_FIELD_CONFLICT, said,
-            why("it sets mac, and a member has the MAC address of its bond"),
+            why("%s has its own mac, but a member uses the MAC address of its bond", inner->name),
             fix("set mac on %s instead", outer->name));
     else if (mtu && its && mtu != its)
         rule_refuse(r, "/spec/mtu", ERR_FIELD_CONFLICT, said,
-            why("it has MTU %u, and a member has the MTU of its bond, %u", (unsigned)mtu,
-                (unsigned)its),
-            fix("give both the same, or: karctl bond set %s --mtu auto", NAME_OF(r->in, inner)));
+            why("%s has MTU %u, but a member uses the MTU of its bond, %u", inner->name,
+                (unsigned)mtu, (unsigned)its),
+            offer(fix("give both bonds the same MTU, or set the MTU of %s to auto", inner->name),
+                action_set("auto-mtu", OTHER(r, inner), "mtu", value_text("auto"))));
 }
 
 static void check_primary(struct rules *r, const struct value *members)
@@ -195,7 +197,8 @@ static void check_primary(struct rules *r, const struct value *members)
     if (primary)
         rule_refuse(r, "/spec/primary", ERR_FIELD_CONFLICT,
             what("%s cannot be the primary of %s on %s", primary, TITLE_OF(r->o), r->node),
-            why("it is not one of its members"), fix("name a member, or: --unset primary"));
+            why("%s is not a member of the bond", primary),
+            fix("choose a member as the primary, or remove primary"));
 }
 
 static void check_member(struct rules *r, const struct site *site, const char *name)
@@ -203,17 +206,20 @@ static void check_member(struct rules *r, const struct site *site, const char *n
     const struct object *maker = site_maker(site, name), *nic = ifname_nic(r->in, r->node, name);
     const struct user *u = other_user(r, site, name);
     if (maker && maker->kind != KIND_BOND)
-        refuse_member(r, name, why("it is %s, and a member is a NIC or a bond", TITLE_OF(maker)),
-            fix("name one of: karctl nic list --node %s", r->node));
+        refuse_member(r, name, why("%s is neither a NIC nor a bond", TITLE_OF(maker)),
+            offer(fix("choose a NIC or a bond as the member"), action_nics(r->node)));
     else if (u)
         refuse_member(r, name,
-            why("%s has it as %s%s", TITLE_OF(u->by),
-                u->by->kind == KIND_BOND ? "a member" : u->field, SINCE_OF(r, u->by)),
-            fix("choose another, or: %s", DELETE_OF(r->in, u->by)));
+            why("%s is %s %s of %s%s", name, u->by->kind == KIND_BOND ? "a" : "the",
+                u->by->kind == KIND_BOND ? "member" : u->field, TITLE_OF(u->by),
+                SINCE_OF(r, u->by)),
+            offer(fix("choose another member, or release %s from %s", name, TITLE_OF(u->by)),
+                action_nics(r->node), rules_release(r, u->by, u->field)));
     else if (nic && nic->spec->n > 0)
         refuse_member(r, name,
-            why("%s has settings, and a member has those of its bond", TITLE_OF(nic)),
-            fix("choose another, or: %s", DELETE_OF(r->in, nic)));
+            why("%s has its own settings, but a member uses those of its bond", TITLE_OF(nic)),
+            offer(fix("choose another member, or delete the settings of %s", name),
+                action_show(OTHER(r, nic)), rules_delete_holder(r, nic)));
     else if (maker)
         check_nesting(r, site, r->o, maker);
 }
@@ -229,7 +235,7 @@ static void rule_bond_members(struct rules *r)
         for (size_t j = 0; j < i; j++)
             twice |= ifname_same(intent_ifname(r->in, r->node, member(members, j)), name);
         if (twice)
-            refuse_member(r, name, why("it is named twice"), fix("name it once"));
+            refuse_member(r, name, why("%s is listed twice", name), fix("list each member once"));
         else
             check_member(r, site, member(members, i));
     }
@@ -240,8 +246,9 @@ static void rule_bond_members(struct rules *r)
     if (members && min_links > members->n)
         rule_refuse(r, "/spec/min_links", ERR_FIELD_RANGE,
             what("%s can never have a link on %s", TITLE_OF(r->o), r->node),
-            why("min_links is %u, the number of its members %zu", (unsigned)min_links, members->n),
-            fix("choose at most %zu, or name more members", members->n));
+            why("min_links is %u, but the number of members is %zu", (unsigned)min_links,
+                members->n),
+            fix("set min_links to at most %zu, or add members", members->n));
 }
 
 /* --- what others want of a member --- */
@@ -275,9 +282,10 @@ static void rule_member_used(struct rules *r)
         return;
     rule_refuse(r, field, ERR_UPLINK_TAKEN,
         what("%s is a member of %s on %s", name, TITLE_OF(bond), r->node),
-        why("what it sends and receives is the bond's"),
-        r->o->kind == KIND_NIC ? fix("set it on the bond: karctl explain bond")
-                               : fix("choose another, or the bond itself: %s", bond->name));
+        why("the bond handles all traffic of its members"),
+        offer(r->o->kind == KIND_NIC ? fix("configure bond %s instead of its member", bond->name)
+                                     : fix("use bond %s, or another interface", bond->name),
+            action_show(OTHER(r, bond))));
 }
 
 /* --- the kind --- */
@@ -299,21 +307,21 @@ static void takes_of_bond(struct site *s, const struct object *o)
 /* clang-format off */
 static const struct rule rows[] = {
     {"bond-fields", RULE_OBJECT, K(BOND), rule_bond_fields,
-        .refuses = "… in mode … takes no …",
-        .why = "LACP and `min_links` belong to 802.3ad, `hash_policy` to the modes that choose a member by what "
-               "a frame says, `primary` to those with an active member; three modes have no ARP monitor"},
+        .refuses = "… in mode … does not support …",
+        .why = "LACP and `min_links` apply to 802.3ad, `hash_policy` to the modes that use a transmit hash, "
+               "and `primary` to those with an active member; three modes have no ARP monitor"},
     {"bond-monitor", RULE_SITE, K(BOND), rule_bond_monitor,
         .refuses = "… of … is invalid on …",
-        .why = "a bond has the MII monitor, with delays that are multiples of `miimon`, or the ARP monitor, with "
-               "one to six IPv4 targets"},
+        .why = "a bond uses either the MII monitor, with delays that are multiples of `miimon`, or the ARP "
+               "monitor, with one to six IPv4 targets"},
     {"bond-members", RULE_SITE, K(BOND), rule_bond_members,
         .refuses = "… cannot be a member of … on …\n… can never have a link on …\n"
                    "… cannot be the primary of … on …",
-        .why = "a member is a NIC, or a bond of NICs, that nothing else uses or sets; `min_links` is at most "
-               "their number, and `primary` is one of them"},
+        .why = "a member is a NIC, or a bond of NICs, that no other object uses or configures; `min_links` "
+               "cannot exceed the number of members, and `primary` must be a member"},
     {"member-used", RULE_SITE, K(NIC) | K(VLAN) | K(OVERLAY) | K(SWITCH) | K(PORT), rule_member_used,
         .refuses = "… is a member of … on …",
-        .why = "what a member sends and receives is its bond's, so VLANs, switches and settings belong on the "
+        .why = "the bond handles all traffic of its members, so VLANs, switches and settings belong on the "
                "bond"},
 };
 /* clang-format on */

@@ -1,4 +1,4 @@
-/* bond.h: what a bond can be told depends on its mode. */
+/* bond.h: the settings that each bonding mode supports. */
 #ifndef KAR_RULES_BOND_H
 #define KAR_RULES_BOND_H
 

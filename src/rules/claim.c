@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/command.h"
+#include "intent/advice.h"
 #include "rules/kind.h"
 
 /* How far a pool was searched for free numbers by the overlays of this change. */
@@ -62,17 +62,16 @@ static void check_pool(struct rules *r, const char *name)
     const char *range = pool_range(r, name);
     if (!range && !automatic) {
         rule_refuse(r, "/spec/vni", ERR_REF_UNKNOWN, what("there is no VNI pool %s", name),
-            why("%s is to take its VNI from it", TITLE_OF(r->o)),
-            fix("karctl cluster set --vni-pool %s=FIRST-LAST", name));
+            why("%s refers to this pool", TITLE_OF(r->o)),
+            offer(fix("create the pool, or choose another VNI"), advice_vni_range(r->in, name)));
     } else if (range && r->state == AFTER && !ledger_vni(r->ledger, &r->o->id) &&
                !pool_has_another(r, name, range)) {
         rule_refuse(r, "/spec/vni", ERR_VNI_EXHAUSTED,
             automatic ? what("no VNI is left for %s", TITLE_OF(r->o))
                       : what("no VNI is left in pool %s for %s", name, TITLE_OF(r->o)),
-            why("every one of %s is taken", range),
-            automatic
-                ? fix("delete an overlay, or: karctl cluster set --vni-range FIRST-LAST")
-                : fix("delete an overlay, or: karctl cluster set --vni-pool %s=FIRST-LAST", name));
+            why("all VNIs in %s are in use", range),
+            offer(fix("extend the range, or delete an overlay"),
+                advice_vni_range(r->in, automatic ? NULL : name), action_list(r->o->kind, NULL)));
     }
 }
 
@@ -90,8 +89,8 @@ void rule_overlay_vni(struct rules *r)
         if (!rival)
             continue;
         rule_refuse(r, t->field, ERR_VNI_TAKEN, what("VNI %s is taken", take_text(t)),
-            why("%s has it%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
-            fix("choose another or auto%s", OR_DELETE(r, rival->by)));
+            why("the VNI is used by %s%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
+            rules_or_delete(r, rival->by, fix("choose another VNI or auto")));
     }
 }
 
@@ -108,7 +107,6 @@ static bool vni_is_taken(struct rules *r)
 /* Two ends that are listed have one tunnel. A mesh shares its ends, also one of two nodes. */
 void rule_overlay_tunnel(struct rules *r)
 {
-    struct err_text instead;
     const struct site *cluster = rules_cluster(r);
     const struct take *t;
     for (size_t i = 0; (t = site_take(cluster, r->o, &i));) {
@@ -117,11 +115,13 @@ void rule_overlay_tunnel(struct rules *r)
             continue;
         const char *pair = take_text(t), *space = strchr(pair, ' ');
         rule_refuse(r, t->field, ERR_TUNNEL_TAKEN,
-            what(
-                "%.*s and %s are joined by a tunnel already", (int)(space - pair), pair, space + 1),
-            why("%s joins them%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
-            fix("%s", command_instead_of_pair(
-                          r->o, !vni_is_taken(r), OR_DELETE(r, rival->by), &instead)));
+            what("%.*s and %s are already connected by a tunnel", (int)(space - pair), pair,
+                space + 1),
+            why("the endpoints are used by %s%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
+            offer(rules_or_delete(r, rival->by,
+                      fix("choose other endpoints, or create a mesh with nodes instead of "
+                          "endpoints")),
+                r->s->before ? NULL : advice_mesh(r->o, !vni_is_taken(r))));
     }
 }
 
@@ -156,7 +156,7 @@ static bool tunnel_lost(const struct judge *j, const struct object *o, struct ve
 {
     char *pair = ends_pair_key_of(j->in, o);
     bool lost = pair && judge_claim(j, o, CLAIM_TUNNEL, pair, ERR_TUNNEL_TAKEN,
-                            what("the ends %s are joined by a tunnel already", pair), v);
+                            what("the endpoints %s are already connected by a tunnel", pair), v);
     free(pair);
     return lost;
 }

@@ -1,5 +1,5 @@
-/* kind.h: what the rules know of a kind of object: rules_of_KIND, in the file of its rules; table.c
- * has them in the order of schema/kinds.h. Private to src/rules. */
+/* kind.h: the rules of one kind of object. Each kind's file defines rules_of_KIND, and table.c
+ * lists them in the order of schema/kinds.h. Private to src/rules. */
 #ifndef KAR_RULES_KIND_H
 #define KAR_RULES_KIND_H
 
@@ -46,6 +46,9 @@ struct judge {
     const struct site *site; /* NULL: claims only */
     struct verdicts *out;
 };
+
+/* The action that deletes an object which is not admitted. */
+struct value *judge_delete(const struct judge *j, const struct object *o);
 
 /* Each returns whether the object is kept out, with the reason in the verdict. */
 bool judge_keeps_out(struct verdict *v, enum verdict_type type, enum err_code code,

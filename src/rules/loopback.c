@@ -33,23 +33,39 @@ static int by_address(const void *a, const void *b)
     return ip_cmp(&((const struct end *)a)->address, &((const struct end *)b)->address);
 }
 
+/* Gives each address in the subnet a /32 or /128. `v` is a list, or a map of lists. */
+static struct value *as_host_prefixes(struct value *v, const struct prefix *subnet)
+{
+    for (size_t i = 0; (value_is(v, VALUE_LIST) || value_is(v, VALUE_MAP)) && i < v->n; i++) {
+        struct prefix p;
+        char ip[IP_TEXT];
+        if (!value_is(v->v[i], VALUE_TEXT)) {
+            as_host_prefixes(v->v[i], subnet);
+        } else if (prefix_parse(v->v[i]->s, &p) == 0 && prefix_contains(subnet, &p.ip)) {
+            value_free(v->v[i]);
+            v->v[i] = value_printf("%s/%u", ip_format(&p.ip, ip), ip_bits(&p.ip));
+        }
+    }
+    return v;
+}
+
 /* Whether the end looks for the other one on its own loopback. */
 static bool hides(struct rules *r, const struct end *e, const struct end *other)
 {
     const struct object *by = e->node && e->net.ip.family ? loopback_of(r->in, e) : NULL;
-    char net[PREFIX_TEXT], ip[IP_TEXT], own[IP_TEXT];
+    char net[PREFIX_TEXT], ip[IP_TEXT];
     if (!by || ip_cmp(&e->address, &other->address) == 0 ||
         !prefix_contains(&e->net, &other->address) ||
         is_routed(r->in, e->node, &other->address, &e->net))
         return false;
     ip_format(&other->address, ip);
-    ip_format(&e->address, own);
     rule_warn(r, "/spec/underlay", ERR_OVERLAY_ENDS,
-        what("%s does not reach the end of %s at %s", e->node, TITLE_OF(r->o), ip),
-        why("%s has %s there, and Linux looks for all of that subnet on it", TITLE_OF(by),
+        what("%s cannot reach the endpoint of %s at %s", e->node, TITLE_OF(r->o), ip),
+        why("%s has %s, so Linux routes that whole subnet to the loopback interface", TITLE_OF(by),
             prefix_format(&e->net, net)),
-        fix("give it that one address: karctl loopback set %s --address %s=%s/%u",
-            NAME_OF(r->in, by), e->node, own, ip_bits(&e->address)));
+        offer(fix("use /%u addresses on %s", ip_bits(&e->address), TITLE_OF(by)),
+            action_set("use-host-prefixes", TARGET_OF(r->in, by), "address",
+                as_host_prefixes(value_clone(value_get(by->spec, "address")), &e->net))));
     return true;
 }
 
@@ -75,9 +91,9 @@ static void takes_of_loopback(struct site *s, const struct object *o)
 /* clang-format off */
 static const struct rule rows[] = {
     {"loopback-hides", RULE_OBJECT, K(OVERLAY), rule_loopback_hides,
-        .warns = "… does not reach the end of … at …",
-        .why = "the subnet of a loopback's address covers the other end, and no route is more exact: such an "
-               "address has /32, or /128"},
+        .warns = "… cannot reach the endpoint of … at …",
+        .why = "the subnet of a loopback address contains the remote endpoint, and there is no more specific "
+               "route; loopback addresses should be /32 or /128"},
 };
 /* clang-format on */
 

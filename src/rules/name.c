@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
+#include "intent/vale.h"
 #include "rules/kind.h"
 
 /* How the holder came to the name, where it is not simply its own. */
@@ -11,9 +12,9 @@ static const char *held_as(const struct take *t)
 {
     switch (t->what) {
     case TAKE_DEVICE:
-        return " as the name of its device";
+        return "the tunnel interface of ";
     case TAKE_PEER:
-        return " as the name of its far end";
+        return "the veth peer of ";
     case TAKE_ITSELF:
         break;
     }
@@ -25,6 +26,16 @@ static const char *name_of(const struct take *t)
     return t->what == TAKE_ITSELF ? t->by->name : take_text(t);
 }
 
+/* An interface that kar did not create keeps its name when its object is deleted. */
+static struct fix *free_name(const struct rules *r, const struct object *holder, struct fix *f)
+{
+    bool stays = schema_kinds[holder->kind].is_interface
+                     ? holder->kind == KIND_PORT && vale_port_is(holder, "existing") &&
+                           schema_kinds[r->o->kind].is_interface
+                     : holder->kind != r->o->kind;
+    return stays ? offer(f, action_show(OTHER(r, holder))) : rules_or_delete(r, holder, f);
+}
+
 void rule_name(struct rules *r)
 {
     const struct site *site = rules_site(r, r->state);
@@ -34,13 +45,13 @@ void rule_name(struct rules *r)
         if (!rival)
             continue;
         const char *mine = name_of(t), *theirs = name_of(rival);
-        const char *how = !ifname_same(mine, theirs)  ? " through a role"
-                          : strcmp(mine, theirs) != 0 ? "; letter case does not matter"
+        const char *how = !ifname_same(mine, theirs)  ? ", through a role"
+                          : strcmp(mine, theirs) != 0 ? "; names are not case-sensitive"
                                                       : "";
         rule_refuse(r, t->field, ERR_NAME_TAKEN, what("the name %s is taken on %s", mine, r->node),
-            why("%s has it%s%s%s", TITLE_OF(rival->by), held_as(rival), SINCE_OF(r, rival->by),
-                how),
-            fix("choose another name%s", OR_DELETE(r, rival->by)));
+            why("the name is used by %s%s%s%s", held_as(rival), TITLE_OF(rival->by),
+                SINCE_OF(r, rival->by), how),
+            free_name(r, rival->by, fix("choose another name")));
     }
 }
 
@@ -65,9 +76,10 @@ void rule_name_span(struct rules *r)
             continue;
         rule_refuse(r, "/name", ERR_NAME_TAKEN,
             what("the name %s is taken in the cluster", r->o->name),
-            why("%s has it%s, and what spans nodes has its name alone", TITLE_OF(rival->by),
-                SINCE_OF(r, rival->by)),
-            fix("choose another name%s", OR_DELETE(r, rival->by)));
+            why("the name is used by %s%s, and objects on several nodes need cluster-wide unique "
+                "names",
+                TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
+            rules_or_delete(r, rival->by, fix("choose another name")));
     }
 }
 
@@ -80,9 +92,8 @@ void rule_name_reserved(struct rules *r)
             continue;
         rule_refuse(r, i ? "/spec/peer" : "/name", ERR_NAME_INVALID,
             what("the name %s is reserved", names[i]),
-            why("vx- and eight digits is how the devices of overlays are called"),
-            fix("choose another name; those in use: karctl %s list",
-                schema_kinds[r->o->kind].name));
+            why("names of the form vx-XXXXXXXX are used for the tunnel interfaces of overlays"),
+            fix("choose another name"));
     }
 }
 
@@ -121,8 +132,9 @@ void rule_name_meant(struct rules *r)
             continue;
         rule_refuse(r, "/name", ERR_NAME_TAKEN,
             what("the name %s is taken on %s", r->o->name, r->node),
-            why("it is the %s of %s%s", u->field, TITLE_OF(u->by), SINCE_OF(r, u->by)),
-            fix("choose another name%s", OR_DELETE(r, u->by)));
+            why("an interface of this name is the %s of %s%s", u->field, TITLE_OF(u->by),
+                SINCE_OF(r, u->by)),
+            offer(fix("choose another name"), action_show(OTHER(r, u->by))));
         return;
     }
 }
@@ -136,6 +148,6 @@ void rule_name_role(struct rules *r)
     if (!meant)
         return;
     rule_refuse(r, "/name", ERR_NAME_TAKEN, what("the name %s is taken on %s", r->o->name, r->node),
-        why("it is a role of %s and means %s there", r->node, meant),
-        fix("choose another name; the roles: karctl node show %s", r->node));
+        why("the name is a role of %s, for the interface %s", r->node, meant),
+        offer(fix("choose another name"), action_show(OTHER(r, self))));
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/advice.h"
 #include "intent/ifname.h"
 #include "rules/kind.h"
 
@@ -43,7 +44,7 @@ static void rule_pools(struct rules *r)
             rule_warn(r, at, ERR_FIELD_CONFLICT,
                 what("VNI pools %s and %s overlap", widest->name, v[i].name),
                 why("%s is %s, %s is %s", widest->name, widest->text, v[i].name, v[i].text),
-                fix("to part them: karctl cluster set --vni-pool %s=FIRST-LAST", v[i].name));
+                offer(fix("give the pools separate ranges"), advice_vni_range(r->in, v[i].name)));
         }
         if (v[i].range.last > widest->range.last)
             widest = &v[i];
@@ -72,9 +73,10 @@ static void rule_pool_used(struct rules *r)
         char at[ERR_AT_MAX];
         snprintf(at, sizeof(at), "/spec/vni_pools/%s", before->keys[i]);
         rule_warn(r, at, ERR_FIELD_CONFLICT, what("VNI pool %s is in use", before->keys[i]),
-            why("%s took a VNI from it and keeps it; made anew it would find no pool",
+            why("the pool is used by %s; allocated VNIs remain, but an overlay cannot be created "
+                "again with this pool",
                 words_text(&users)),
-            fix("keep the pool if it is to be made anew one day"));
+            fix("keep the pool if its overlays may have to be created again"));
     }
 }
 
@@ -91,8 +93,9 @@ static void rule_limit_lowered(struct rules *r)
         return;
     rule_warn(r, "/spec/switches_per_node_max", ERR_SWITCHES_MAX,
         what("%s has %u switches, more than %u", r->node, there, (unsigned)after),
-        why("none is removed, and none can be added there"),
-        fix("delete some of: karctl switch list --node %s", r->node));
+        why("the existing switches remain, but no switch can be added on this node"),
+        offer(fix("delete unused switches, or keep a higher limit"),
+            action_list(KIND_SWITCH, r->node)));
 }
 
 /* --- roles --- */
@@ -111,9 +114,9 @@ static void rule_role_name(struct rules *r)
         snprintf(at, sizeof(at), "/spec/roles/%s", roles->keys[i]);
         rule_refuse(r, at, ERR_NAME_TAKEN,
             what("the name %s is taken on %s", roles->keys[i], r->node),
-            why("%s has it%s, a role must differ from every interface", TITLE_OF(t->by),
-                SINCE_OF(r, t->by)),
-            fix("choose another name for the role%s", OR_DELETE(r, t->by)));
+            why("the name is used by %s%s, and a role cannot have the name of an interface",
+                TITLE_OF(t->by), SINCE_OF(r, t->by)),
+            rules_or_delete(r, t->by, fix("choose another name for the role")));
     }
 }
 
@@ -153,9 +156,9 @@ static void tell_roles(struct rules *r, const struct gather *g)
 {
     struct words who = {0};
     rule_warn(r, "/spec/roles", ERR_IN_USE,
-        what("the roles of %s change under %s", r->o->name, gathered(g, &who)),
-        why("the interface that they name is another one from then on"),
-        fix("see what it does with --dry-run, accept it with --yes"));
+        what("changing the roles of %s affects %s", r->o->name, gathered(g, &who)),
+        why("these objects will refer to a different interface"),
+        offer(fix("review the plan before you accept the change"), action_repeat("yes")));
 }
 
 /* --- labels --- */
@@ -190,10 +193,11 @@ static void tell_labels(struct rules *r, const struct gather *g)
             words_add(&off, TITLE_OF(o));
     }
     rule_warn(r, "/spec/labels", ERR_IN_USE,
-        what("changing the labels of %s takes %s off it", r->o->name, words_text(&off)),
-        vms.n > 0 ? why("their nodes are selected by label; it isolates VM %s", words_text(&vms))
-                  : why("their nodes are selected by label"),
-        fix("see what it does with --dry-run, accept it with --yes"));
+        what("changing the labels of %s removes %s from the node", r->o->name, words_text(&off)),
+        vms.n > 0 ? why("these objects select their nodes by label; the change isolates VM %s",
+                        words_text(&vms))
+                  : why("these objects select their nodes by label"),
+        offer(fix("review the plan before you accept the change"), action_repeat("yes")));
 }
 
 /* --- the kinds --- */
@@ -202,13 +206,14 @@ static void tell_labels(struct rules *r, const struct gather *g)
 static const struct rule cluster_rows[] = {
     {"vni-pools", RULE_OBJECT, K(CLUSTER), rule_pools,
         .warns = "VNI pools … and … overlap",
-        .why = "one pool can use up the numbers of the other"},
+        .why = "one pool can use up the VNIs of the other"},
     {"vni-pool-used", RULE_CHANGE, K(CLUSTER), rule_pool_used,
         .warns = "VNI pool … is in use",
-        .why = "overlays keep the VNI that they took from it, but could not be created again with that pool"},
+        .why = "overlays keep the VNIs allocated from a removed pool, but cannot be created again with that "
+               "pool"},
     {"limit-lowered", RULE_MOVE, K(CLUSTER), rule_limit_lowered,
         .warns = "… has … switches, more than …",
-        .why = "none of them is removed, and none can be added there"},
+        .why = "existing switches remain, but no switch can be added on that node"},
 };
 /* clang-format on */
 
@@ -218,12 +223,12 @@ const struct kind_rules rules_of_cluster = {.rows = RULE_ROWS(cluster_rows)};
 static const struct rule node_rows[] = {
     {"role-name", RULE_SITE, K(NODE), rule_role_name,
         .refuses = "the name … is taken on …",
-        .why = "a role and an interface of one name could not be told apart"},
+        .why = "a reference to the name would be ambiguous"},
     {"roles", RULE_MOVE, K(NODE), rule_roles, tell_roles,
-        .warns = "the roles of … change under …",
-        .why = "objects that name the role mean another interface from then on"},
+        .warns = "changing the roles of … affects …",
+        .why = "objects that refer to the role will use a different interface"},
     {"labels", RULE_MOVE, K(NODE), rule_labels, tell_labels,
-        .warns = "changing the labels of … takes … off it",
+        .warns = "changing the labels of … removes … from the node",
         .why = "these objects select their nodes by label"},
 };
 /* clang-format on */

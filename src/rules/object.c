@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/command.h"
 #include "rules/table.h"
+#include "schema/command_line.h"
 
 static const char *kind_name(const struct object *o)
 {
@@ -24,9 +24,9 @@ void rule_twice(struct rules *r)
     later.op = r->s->again;
     const struct subject *first = r->s;
     r->s = &later;
-    rule_refuse(r, "", ERR_FIELD_CONFLICT, what("%s is named twice in one change", TITLE_OF(o)),
-        why("document %zu names it already", first->op + 1),
-        fix("join the two documents into one: karctl explain %s", kind_name(o)));
+    rule_refuse(r, "", ERR_FIELD_CONFLICT, what("%s appears twice in one change", TITLE_OF(o)),
+        why("document %zu describes the same object", first->op + 1),
+        fix("merge the two documents into one"));
     r->s = first;
 }
 
@@ -38,13 +38,15 @@ void rule_managed(struct rules *r)
     const char *done = r->s->after ? "created" : "deleted", *at = r->s->after ? "/name" : "";
     if (o->kind == KIND_NODE)
         rule_refuse(r, at, ERR_MANAGED, what("%s cannot be %s by a change", TITLE_OF(o), done),
-            why("nodes come and go by joining and leaving"),
-            r->s->after ? fix("name one that is there: karctl node list")
-                        : fix("keep it; its settings: karctl node show %s", o->name));
+            why("a node is added when it joins, and deleted when it leaves or is removed"),
+            offer(r->s->after
+                      ? fix("use the name of an existing node, or join the host to the cluster")
+                      : fix("remove the node from the cluster instead of deleting its object"),
+                action_list(KIND_NODE, NULL)));
     else
         rule_refuse(r, at, ERR_MANAGED, what("%s cannot be %s by a change", TITLE_OF(o), done),
-            why("a cluster has exactly one such object, made when it was founded"),
-            fix("change the one that is there: karctl cluster set"));
+            why("the only cluster object is created with the cluster"),
+            fix("edit the existing cluster object instead"));
 }
 
 void rule_read_only(struct rules *r)
@@ -59,8 +61,7 @@ void rule_read_only(struct rules *r)
         snprintf(field, sizeof(field), "/spec/%s", f->name);
         rule_refuse(r, field, ERR_MANAGED,
             what("the %s of %s cannot be changed", f->name, TITLE_OF(r->o)),
-            why("the agents set it, it is shown only"),
-            fix("leave it out; to see it: karctl node show %s", r->o->name));
+            why("the field is read-only"), fix("leave %s out, or keep its current value", f->name));
     }
 }
 
@@ -122,11 +123,11 @@ bool rules_stood_before(const struct rules *r)
 
 /* An interface that is named otherwise on one node may be the same one, renamed there: a role says
  * so and touches nobody. Not where several nodes change. */
-static void say_renamed(const struct rules *r, const char *field, struct buf *ret)
+static struct value *role_for_renamed(const struct rules *r, const char *field)
 {
     const struct object *a = r->s->before, *b = r->s->after, *node, *only = NULL;
     if (!(schema_field(schema_kinds[b->kind].fields, field)->refs & 1u << KIND_NIC))
-        return;
+        return NULL;
     for (size_t i = 0; (node = intent_each(r->in, KIND_NODE, &i));) {
         const char *before = object_text(a, field, node->name),
                    *after = object_text(b, field, node->name);
@@ -134,42 +135,51 @@ static void say_renamed(const struct rules *r, const char *field, struct buf *re
             !intent_on_node(r->in, b, node->name))
             continue;
         if (only)
-            return;
+            return NULL;
         only = node;
     }
-    if (only)
-        buf_printf(ret,
-            "if its name alone is new: karctl node set %s --role %s=%s; else: ", only->name,
-            object_text(a, field, only->name), object_text(b, field, only->name));
+    if (!only)
+        return NULL;
+    const char *before = object_text(a, field, only->name),
+               *after = object_text(b, field, only->name);
+    if (meant(r->in, K_INTERFACE, before, only->name) ||
+        meant(r->in, K_INTERFACE, after, only->name))
+        return NULL; /* objects are renamed, and their users follow */
+    return action_set_on("alias-renamed-nic", OTHER(r, only), "roles", before, value_text(after));
+}
+
+/* An overlay cannot get its VNI again until every node has removed the old tunnel. */
+static struct value *recreate(const struct rules *r)
+{
+    const struct object *a = r->s->before, *b = r->s->after;
+    int64_t vni = value_get_int(b->spec, "vni", 0);
+    if (object_is(a, "adopt", NULL))
+        return NULL;
+    if (vni && vni == ledger_vni(r->ledger, &a->id))
+        return action_delete("delete-to-recreate", TARGET_OF(r->intents[BEFORE], a));
+    return action_then(
+        action_delete("recreate", TARGET_OF(r->intents[BEFORE], a)), action_create("recreate", b));
 }
 
 void rules_refuse_immutable(struct rules *r, const char *field)
 {
     const struct object *a = r->s->before, *b = r->s->after;
-    struct buf was = BUF_INIT, redeploy = BUF_INIT;
+    struct buf was = BUF_INIT;
     const struct value *v = value_get(a->spec, field);
     if (!v)
         v = schema_value(&schema_kinds[a->kind], a->spec, field, NULL);
     command_value(v, &was);
-    say_renamed(r, field, &redeploy);
-    buf_printf(&redeploy, "%s && ", DELETE_OF(r->in, a));
-    size_t keep = redeploy.n;
-    command_create(b, &redeploy);
-    if (redeploy.n >= ERR_TEXT_MAX) {
-        redeploy.n = keep;
-        buf_add_str(&redeploy, "karctl apply -f FILE");
-    }
+    struct value *role = role_for_renamed(r, field);
     char at[64];
     snprintf(at, sizeof(at), "/spec/%s", field);
     rule_refuse(r, at, ERR_FIELD_IMMUTABLE,
         what("the %s of %s cannot be changed", field, TITLE_OF(b)),
-        was.n > 0 ? why("it is %s%s and stays so for as long as the %s exists", buf_cstr(&was),
-                        SINCE_OF(r, a), kind_name(b))
-                  : why("it is unset%s and stays so for as long as the %s exists", SINCE_OF(r, a),
-                        kind_name(b)),
-        fix("%s", buf_cstr(&redeploy)));
+        why("the value is fixed when the %s is created, and is %s", kind_name(b),
+            was.n > 0 ? buf_cstr(&was) : "unset"),
+        offer(fix("delete the %s and create it again%s", kind_name(b),
+                  role ? "; if the NIC was only renamed, make its old name a role instead" : ""),
+            action_show(TARGET_OF(r->intents[BEFORE], a)), role, recreate(r)));
     buf_done(&was);
-    buf_done(&redeploy);
 }
 
 void rule_immutable(struct rules *r)
@@ -191,8 +201,8 @@ static void refuse_node(struct rules *r, const char *field, const char *name)
     for (size_t i = 0; (node = intent_each(r->in, KIND_NODE, &i));)
         words_add(&members, node->name);
     rule_refuse(r, field, ERR_NODE_UNKNOWN, what("there is no node %s", name),
-        why("%s names it; the members are %s", TITLE_OF(r->o), words_text(&members)),
-        fix("name a member: karctl node list"));
+        why("%s refers to it; the cluster's nodes are %s", TITLE_OF(r->o), words_text(&members)),
+        offer(fix("choose a node of the cluster"), action_list(KIND_NODE, NULL)));
 }
 
 /* The nodes of an overlay with endpoints come from these: blame the endpoint. */
@@ -229,8 +239,9 @@ void rule_nodes(struct rules *r)
             return;
     }
     rule_warn(r, "/nodes", ERR_NODE_UNKNOWN, what("no node matches %s", nodes->selector),
-        why("%s stands nowhere until a node has these labels", TITLE_OF(r->o)),
-        fix("to see the labels: karctl node list -o wide"));
+        why("%s is not configured anywhere until a node has these labels", TITLE_OF(r->o)),
+        offer(fix("check the selector against the labels of the nodes"),
+            action_list(KIND_NODE, NULL)));
 }
 
 static void check_per_node_keys(struct rules *r, const struct field *f, const struct value *map)
@@ -242,11 +253,10 @@ static void check_per_node_keys(struct rules *r, const struct field *f, const st
             refuse_node(r, field, map->keys[i]);
         } else if (!intent_on_node(r->in, r->o, map->keys[i])) {
             rule_refuse(r, field, ERR_FIELD_CONFLICT,
-                what("%s has %s for %s but does not stand there", TITLE_OF(r->o), f->name,
+                what("%s has %s for %s but is not configured there", TITLE_OF(r->o), f->name,
                     map->keys[i]),
-                why("its nodes do not include %s", map->keys[i]),
-                fix("add %s to its nodes, or leave the value out: karctl explain %s.%s",
-                    map->keys[i], kind_name(r->o), f->name));
+                why("the object's nodes do not include %s", map->keys[i]),
+                fix("add %s to the object's nodes, or remove its %s", map->keys[i], f->name));
         }
     }
 }
@@ -259,10 +269,13 @@ static void check_required(struct rules *r, const struct field *f)
             continue;
         char field[64];
         snprintf(field, sizeof(field), "/spec/%s", f->name);
-        rule_refuse(r, field, ERR_FIELD_MISSING,
+        struct err *e = rule_refuse(r, field, ERR_FIELD_MISSING,
             what("%s has no %s on %s", TITLE_OF(r->o), f->name, node->name),
-            why("it stands on %s, and %s is given for other nodes only", node->name, f->name),
-            fix("add one for %s, of those in: karctl nic list --node %s", node->name, node->name));
+            why("the object is configured on %s, but %s is set only for other nodes", node->name,
+                f->name),
+            offer(fix("set %s for %s", f->name, node->name),
+                f->refs ? action_nics(node->name) : NULL));
+        err_node(e, node->name);
     }
 }
 

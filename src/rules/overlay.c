@@ -6,10 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "intent/advice.h"
 #include "intent/ifname.h"
 #include "rules/kind.h"
 
-enum { AT = 64 };
+enum { AT = 64, ADDRESSES_ASKED_MAX = 4 };
 
 /* Where the end is said: its row of `endpoints`, or the field that all ends share. */
 static const char *end_at(const struct end *e, const char *member, char ret[AT])
@@ -33,6 +34,17 @@ static const char *end_where(const struct end *e, char ret[OBJECT_TITLE])
 }
 #define END_WHERE(e) end_where(e, (char[OBJECT_TITLE]){0})
 
+/* NULL if the change itself creates or edits an underlay: the address belongs into the change. */
+static struct value *give_addresses(const struct rules *r, const struct end *const *ends, size_t n)
+{
+    for (size_t i = 0; i < n; i++) {
+        const struct object *by = end_carrier(r->in, ends[i]);
+        if (by && !OTHER(r, by))
+            return NULL;
+    }
+    return advice_endpoint_addresses(r->in, ends, n);
+}
+
 /* --- form --- */
 
 static void check_outside(struct rules *r, const struct end *e)
@@ -40,16 +52,17 @@ static void check_outside(struct rules *r, const struct end *e)
     const struct value *row = value_get(r->o->spec, "endpoints")->v[e->index];
     if (!e->given) {
         rule_refuse(r, END_AT(e, "address"), ERR_FIELD_MISSING,
-            what("end %d of %s has neither node nor address", e->index + 1, TITLE_OF(r->o)),
-            why("a member is named by node, a VTEP outside the cluster by address"),
-            fix("give one of them: karctl explain overlay.endpoints"));
+            what("endpoint %d of %s has neither node nor address", e->index + 1, TITLE_OF(r->o)),
+            why("an endpoint is a node of the cluster, or an external VTEP with an address"),
+            offer(fix("set the endpoint's node or address"),
+                action_explain(KIND_OVERLAY, "endpoints")));
         return;
     }
     if (value_get_text(row, "vlan"))
         rule_refuse(r, END_AT(e, "vlan"), ERR_FIELD_CONFLICT,
-            what("end %d of %s has a VLAN but no node", e->index + 1, TITLE_OF(r->o)),
-            why("a VLAN carries the end of a member"),
-            fix("add its node, or leave the VLAN out: karctl explain overlay.endpoints"));
+            what("endpoint %d of %s has a VLAN but no node", e->index + 1, TITLE_OF(r->o)),
+            why("only an endpoint on a node of the cluster has a VLAN"),
+            fix("set the endpoint's node, or remove its VLAN"));
 }
 
 static void rule_overlay_form(struct rules *r)
@@ -58,28 +71,28 @@ static void rule_overlay_form(struct rules *r)
     const char *underlay = object_text(r->o, "underlay", NULL);
     if (vlan && underlay)
         rule_refuse(r, "/spec/underlay", ERR_FIELD_CONFLICT,
-            what("%s names both a VLAN and an underlay", TITLE_OF(r->o)),
-            why("its ends stand on %s or on %s, not on both", vlan, underlay),
-            fix("leave one of them out: karctl explain overlay.underlay"));
+            what("%s has both a VLAN and an underlay", TITLE_OF(r->o)),
+            why("an overlay runs over either %s or %s, not both", vlan, underlay),
+            fix("remove either vlan or underlay"));
     struct ends ends;
     ends_of(r->in, r->o, &ends);
     const struct value *list = value_get(r->o->spec, "endpoints");
     bool listed = value_is(list, VALUE_LIST) && list->n > 0;
     if (!listed && !vlan && !underlay)
         rule_refuse(r, "/spec/vlan", ERR_FIELD_MISSING,
-            what("%s names nothing that carries it", TITLE_OF(r->o)),
-            why("the ends of an overlay stand on VLANs"),
-            fix("name one of: karctl vlan list, or: karctl vlan create NAME --parent NIC --tag TAG "
-                "--address PREFIX"));
+            what("%s has no VLAN or underlay", TITLE_OF(r->o)),
+            why("an overlay runs over a VLAN or another underlay interface"),
+            offer(fix("choose a VLAN with a static address, or create one first"),
+                action_list(KIND_VLAN, NULL)));
     for (size_t i = 0; listed && i < ends.n; i++) {
         const struct end *e = &ends.v[i];
         if (!e->node)
             check_outside(r, e);
         else if (!e->under)
             rule_refuse(r, END_AT(e, "vlan"), ERR_FIELD_MISSING,
-                what("the end of %s on %s names no VLAN", TITLE_OF(r->o), e->node),
-                why("the ends of an overlay stand on VLANs"),
-                fix("name one of: karctl vlan list --node %s", e->node));
+                what("the endpoint of %s on %s has no VLAN", TITLE_OF(r->o), e->node),
+                why("an overlay runs over a VLAN or another underlay interface"),
+                offer(fix("choose a VLAN with a static address"), action_list(KIND_VLAN, e->node)));
     }
     ends_done(&ends);
 }
@@ -94,27 +107,28 @@ static void check_end(struct rules *r, const struct ends *ends, size_t i)
         const struct end *other = &ends->v[k];
         if (e->node && other->node && strcmp(e->node, other->node) == 0) {
             rule_refuse(r, END_AT(e, "node"), ERR_OVERLAY_ENDS,
-                what("two ends of %s are on %s", TITLE_OF(r->o), e->node),
-                why("a tunnel joins two nodes; within one node a switch does"),
-                fix("karctl switch create %s --node %s", r->o->name, e->node));
+                what("two endpoints of %s are on %s", TITLE_OF(r->o), e->node),
+                why("a tunnel connects different nodes"),
+                fix("use a switch to connect guests on the same node"));
             return;
         }
         if (!e->address.family || !other->address.family)
             continue;
         if (ip_cmp(&e->address, &other->address) == 0) {
             rule_refuse(r, END_AT(e, "address"), ERR_OVERLAY_ENDS,
-                what("two ends of %s have the address %s", TITLE_OF(r->o),
+                what("two endpoints of %s have the address %s", TITLE_OF(r->o),
                     ip_format(&e->address, (char[IP_TEXT]){0})),
-                why("one is %s, the other %s", END_WHERE(other), END_WHERE(e)),
-                fix("give each end its own; those of the VLANs: karctl vlan list"));
+                why("one endpoint is %s, the other %s", END_WHERE(other), END_WHERE(e)),
+                offer(fix("give each endpoint its own address"), action_list(KIND_VLAN, NULL)));
             return;
         }
         if (e->address.family != other->address.family) {
             rule_refuse(r, END_AT(e, "address"), ERR_OVERLAY_ENDS,
-                what("the ends of %s mix IPv4 and IPv6", TITLE_OF(r->o)),
-                why("the one %s has IPv%u, the one %s has IPv%u", END_WHERE(other),
+                what("the endpoints of %s mix IPv4 and IPv6", TITLE_OF(r->o)),
+                why("the endpoint %s uses IPv%u, and the endpoint %s uses IPv%u", END_WHERE(other),
                     other->address.family, END_WHERE(e), e->address.family),
-                fix("give all ends addresses of one family: karctl vlan list"));
+                offer(
+                    fix("use the same IP family for all endpoints"), action_list(KIND_VLAN, NULL)));
             return;
         }
     }
@@ -129,14 +143,14 @@ static void rule_overlay_ends(struct rules *r)
         member = member || ends.v[i].node;
     if (listed && ends.n == 1)
         rule_refuse(r, "/spec/endpoints", ERR_OVERLAY_ENDS,
-            what("%s has one end only", TITLE_OF(r->o)), why("a tunnel joins two or more"),
-            fix("add the other end, or name vlan and nodes instead: karctl explain "
-                "overlay.endpoints"));
+            what("%s has only one endpoint", TITLE_OF(r->o)),
+            why("a tunnel requires at least two endpoints"),
+            fix("add the remote endpoint, or set nodes and vlan instead of endpoints"));
     else if (listed && !member)
         rule_refuse(r, "/spec/endpoints", ERR_OVERLAY_ENDS,
-            what("no end of %s is on a node of this cluster", TITLE_OF(r->o)),
-            why("all of them are given by address only"),
-            fix("name a member by node: karctl node list"));
+            what("no endpoint of %s is on a node of this cluster", TITLE_OF(r->o)),
+            why("all endpoints are external VTEPs"),
+            offer(fix("set the node of at least one endpoint"), action_list(KIND_NODE, NULL)));
     for (size_t i = 1; listed && i < ends.n; i++)
         check_end(r, &ends, i);
     ends_done(&ends);
@@ -161,14 +175,14 @@ static void rule_overlay_subnet(struct rules *r)
             continue;
         char a[PREFIX_TEXT], b[PREFIX_TEXT];
         rule_refuse(r, END_AT(e, "vlan"), ERR_OVERLAY_ENDS,
-            what("the ends of %s on %s and %s cannot reach each other", TITLE_OF(r->o), first->node,
-                e->node),
-            why("%s has %s on %s, %s has %s on %s, not one subnet", first->node,
+            what("the endpoints of %s on %s and %s cannot reach each other", TITLE_OF(r->o),
+                first->node, e->node),
+            why("%s has %s on %s and %s has %s on %s, which are different subnets", first->node,
                 prefix_format(&first->net, a), first->under, e->node, prefix_format(&e->net, b),
                 e->under),
-            fix("put both in one subnet: karctl vlan set %s --address %s=PREFIX, or name a routed "
-                "interface: karctl explain overlay.underlay",
-                e->under, e->node));
+            offer(
+                fix("put both endpoints in one subnet, or use a routed interface as the underlay"),
+                give_addresses(r, &e, 1)));
     }
     ends_done(&ends);
 }
@@ -182,10 +196,17 @@ static void check_given(struct rules *r, const struct end *e, const struct objec
         rule_refuse(r, END_AT(e, "address"), ERR_OVERLAY_UNDERLAY,
             what("%s is not an address of %s on %s", ip_format(&e->address, (char[IP_TEXT]){0}),
                 TITLE_OF(by), r->node),
-            why("the end of %s there is bound to %s", TITLE_OF(r->o),
-                by->kind == KIND_VLAN ? "its VLAN" : "it"),
-            fix("leave the address out, or choose one of: karctl %s show %s",
-                schema_kinds[by->kind].name, NAME_OF(r->in, by)));
+            why("the endpoint of %s must use an address of its underlay interface", TITLE_OF(r->o)),
+            offer(fix("remove the endpoint's address, or use an address of %s", TITLE_OF(by)),
+                action_show(OTHER(r, by))));
+}
+
+static struct value *create_vlan(const char *name, const char *node)
+{
+    struct value *action = action_document("create-underlay", "create", KIND_VLAN, name, node);
+    action_field(action, "parent", action_input("NIC"));
+    action_field(action, "tag", action_input("TAG"));
+    return action_field(action, "address", action_input("ADDRESS/LENGTH"));
 }
 
 static void check_vlan(struct rules *r, const struct end *e)
@@ -195,18 +216,20 @@ static void check_vlan(struct rules *r, const struct end *e)
     end_at(e, "vlan", at);
     if (!vlan)
         rule_refuse(r, at, ERR_REF_UNKNOWN, what("there is no VLAN %s on %s", e->under, r->node),
-            why("%s is to stand on it", TITLE_OF(r->o)),
-            fix("karctl vlan create %s --node %s --parent NIC --tag TAG --address PREFIX", e->under,
-                r->node));
+            why("%s runs over this VLAN", TITLE_OF(r->o)),
+            offer(fix("create the VLAN, or choose another one"), create_vlan(e->under, r->node),
+                action_list(KIND_VLAN, r->node)));
     else if (vlan->kind != KIND_VLAN)
-        rule_refuse(r, at, ERR_REF_KIND, what("%s cannot stand on %s", TITLE_OF(r->o), e->under),
-            why("it is %s, not a VLAN", TITLE_OF(vlan)),
-            fix("name one of: karctl vlan list --node %s", r->node));
+        rule_refuse(r, at, ERR_REF_KIND, what("%s cannot run over %s", TITLE_OF(r->o), e->under),
+            why("%s is not a VLAN", TITLE_OF(vlan)),
+            offer(fix("choose a VLAN with a static address"), action_list(KIND_VLAN, e->node)));
     else if (!e->given && !e->address.family)
         rule_refuse(r, at, ERR_OVERLAY_UNDERLAY,
             what("%s has no static address on %s", TITLE_OF(vlan), r->node),
-            why("the end of %s there needs one", TITLE_OF(r->o)),
-            fix("karctl vlan set %s --address %s=PREFIX", NAME_OF(r->in, vlan), r->node));
+            why("the endpoint of %s requires a static address", TITLE_OF(r->o)),
+            offer(fix("give %s a static address on %s%s", TITLE_OF(vlan), r->node,
+                      object_bool(vlan, "dhcp", r->node) ? " instead of DHCP" : ""),
+                give_addresses(r, &e, 1)));
     else
         check_given(r, e, vlan);
 }
@@ -225,9 +248,10 @@ static void rule_overlay_underlay(struct rules *r)
         else if (by)
             rule_refuse(r, "/spec/underlay", ERR_REF_KIND,
                 what("%s cannot be the underlay of %s", e->under, TITLE_OF(r->o)),
-                why("it is %s; an underlay is a NIC, a bond, a switch or a loopback", TITLE_OF(by)),
-                by->kind == KIND_VLAN ? fix("name it as vlan: karctl explain overlay.vlan")
-                                      : fix("name one of: karctl nic list --node %s", r->node));
+                why("%s is not a NIC, bond, switch or loopback interface", TITLE_OF(by)),
+                by->kind == KIND_VLAN
+                    ? fix("set %s as vlan instead of underlay", e->under)
+                    : offer(fix("choose another underlay"), action_nics(r->node)));
     }
     ends_done(&ends);
 }
@@ -264,8 +288,8 @@ static void rule_overlay_loop(struct rules *r)
         return;
     rule_refuse(r, is_overlay ? "/spec/underlay" : "/spec/uplink", ERR_OVERLAY_UNDERLAY,
         what("%s would run over itself on %s", TITLE_OF(r->o), r->node),
-        why("its frames leave through %s, whose frames leave through it", TITLE_OF(first)),
-        fix("give the switch that carries the tunnel a NIC, bond or VLAN as its uplink"));
+        why("its traffic leaves through %s, which depends on it in turn", TITLE_OF(first)),
+        fix("use a NIC, bond or VLAN as the uplink of the underlay switch"));
 }
 
 /* Members send to each other's addresses, so all of them must know these: one that only the live
@@ -275,7 +299,8 @@ static void rule_overlay_known(struct rules *r)
 {
     struct ends ends;
     struct words where = {0};
-    const struct end *first = NULL;
+    const struct end *lacking[ADDRESSES_ASKED_MAX];
+    size_t n = 0;
     size_t members = 0;
     ends_of(r->in, r->o, &ends);
     for (size_t i = 0; i < ends.n; i++) {
@@ -285,19 +310,19 @@ static void rule_overlay_known(struct rules *r)
             intent_find(r->in, KIND_VLAN, e->under, e->node, NULL))
             continue;
         words_add(&where, e->node);
-        first = first ? first : e;
+        if (n++ < ADDRESSES_ASKED_MAX)
+            lacking[n - 1] = e;
     }
-    if (first && ends_are_pair(&ends))
-        rule_refuse(r, "/spec/underlay", ERR_OVERLAY_UNDERLAY,
-            what("the cluster knows no address of %s on %s", first->under, words_text(&where)),
-            why("the ends of %s send to each other's addresses", TITLE_OF(r->o)),
-            fix("%s, or give each end its address: karctl explain overlay.endpoints",
-                end_address_command(r->in, first, &(struct err_text){{0}})));
-    else if (first && members > 1)
-        rule_warn(r, "/spec/underlay", ERR_OVERLAY_UNDERLAY,
-            what("the cluster knows no address of %s on %s", first->under, words_text(&where)),
-            why("%s sends nothing there before it does", TITLE_OF(r->o)),
-            fix("%s", end_address_command(r->in, first, &(struct err_text){{0}})));
+    if (n > 0 && members > 1) {
+        bool pair = ends_are_pair(&ends);
+        (pair ? rule_refuse : rule_warn)(r, "/spec/underlay", ERR_OVERLAY_UNDERLAY,
+            what("%s has no configured address on %s", lacking[0]->under, words_text(&where)),
+            why("%s cannot send to an endpoint whose address is not in the configuration",
+                TITLE_OF(r->o)),
+            offer(fix("configure a static address on %s, even if the interface already has it%s",
+                      lacking[0]->under, pair ? ", or set the address of each endpoint" : ""),
+                n <= ADDRESSES_ASKED_MAX ? give_addresses(r, lacking, n) : NULL));
+    }
     ends_done(&ends);
 }
 
@@ -333,10 +358,9 @@ static void rule_overlay_bare(struct rules *r)
     if (names_vlan(r, after) || !leaves_by_underlay(r, after))
         return;
     rule_warn(r, "/spec/underlay", ERR_OVERLAY_UNDERLAY,
-        what("%s stands on %s, not on a VLAN", TITLE_OF(r->o), after),
-        why("its frames share %s with everything else there", after),
-        fix("karctl vlan create NAME --parent %s --tag TAG --address PREFIX and name it as vlan",
-            after));
+        what("%s runs directly over %s, not over a VLAN", TITLE_OF(r->o), after),
+        why("tunnel packets share %s with all other traffic", after),
+        fix("to separate the traffic, create a VLAN on %s and run the overlay over it", after));
 }
 
 /* What the intent knows of the MTU below an end; 0: nothing. */
@@ -357,6 +381,16 @@ static uint64_t mtu_below(struct rules *r, const struct end *e, const struct obj
     return *ret_of ? object_uint(*ret_of, "mtu", r->node) : 0;
 }
 
+/* A VLAN's MTU cannot exceed its parent's. */
+static struct value *raise_mtu(const struct rules *r, const struct object *of, uint64_t mtu)
+{
+    const char *parent = of->kind == KIND_VLAN ? object_text(of, "parent", r->node) : NULL;
+    const struct object *below = parent ? ifname_carrier(r->in, r->node, parent) : NULL;
+    if (mtu > UINT16_MAX || (parent && (!below || object_uint(below, "mtu", r->node) < mtu)))
+        return NULL;
+    return action_set("raise-underlay-mtu", OTHER(r, of), "mtu", value_int((int64_t)mtu));
+}
+
 static void check_mtu(struct rules *r, const struct object *overlay)
 {
     const struct value *mtu = object_value(overlay, "mtu", r->node);
@@ -370,16 +404,18 @@ static void check_mtu(struct rules *r, const struct object *overlay)
         if (!below || (uint64_t)mtu->i + overhead <= below)
             continue;
         rule_refuse(r, "/spec/mtu", ERR_OVERLAY_UNDERLAY,
-            what("MTU %lld of %s does not fit its underlay on %s", (long long)mtu->i,
+            what("MTU %lld of %s is too large for its underlay on %s", (long long)mtu->i,
                 TITLE_OF(overlay), r->node),
             why("%s has MTU %u, and the tunnel adds %u bytes", TITLE_OF(of), (unsigned)below,
                 overhead),
             ID_EQ(&r->o->id, &overlay->id)
-                ? fix("choose at most %u or auto, or: karctl %s set %s --mtu %lld",
-                      (unsigned)below - overhead, schema_kinds[of->kind].name, NAME_OF(r->in, of),
-                      (long long)mtu->i + overhead)
-                : fix("choose at least %lld, or: karctl overlay set %s --mtu auto",
-                      (long long)mtu->i + overhead, NAME_OF(r->in, overlay)));
+                ? offer(fix("set the overlay's MTU to auto or at most %u, or raise the MTU of %s "
+                            "to %lld",
+                            (unsigned)below - overhead, TITLE_OF(of), (long long)mtu->i + overhead),
+                      raise_mtu(r, of, (uint64_t)mtu->i + overhead))
+                : offer(fix("use an MTU of at least %lld, or set the MTU of %s to auto",
+                            (long long)mtu->i + overhead, TITLE_OF(overlay)),
+                      action_set("auto-mtu", OTHER(r, overlay), "mtu", value_text("auto"))));
         break;
     }
     ends_done(&ends);
@@ -518,9 +554,11 @@ static bool overlay_isolated(const struct judge *j, const struct object *o, stru
         const struct object *by = e->under ? site_maker(j->site, e->under) : NULL;
         if (by && e->on_vlan && by->kind == KIND_SWITCH) /* only `underlay` may name one */
             lost = judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_KIND,
-                what("%s cannot carry %s on %s", e->under, TITLE_OF(o), j->site->node),
-                why("it is %s", TITLE_OF(by)),
-                fix("%s, and create it with --underlay %s", DELETE_OF(j->in, o), e->under));
+                what("%s cannot use %s on %s", TITLE_OF(o), e->under, j->site->node),
+                why("%s is not a VLAN", TITLE_OF(by)),
+                offer(fix("delete the overlay, and create it again with %s as its underlay",
+                          e->under),
+                    judge_delete(j, o)));
         else if (by || (e->under && e->on_vlan))
             lost = judge_foundation(j, o, e->under, v);
     }
@@ -532,65 +570,64 @@ static bool overlay_isolated(const struct judge *j, const struct object *o, stru
 static const struct rule fixed[] = {
     {"overlay-fixed", RULE_CHANGE, K(OVERLAY), rule_overlay_fixed,
         .refuses = "the … of … cannot be changed",
-        .why = "what carries an overlay and the two ends of a tunnel stay as they were made; an overlay of "
-               "more ends can gain and lose some"},
+        .why = "the underlay of an overlay and the two endpoints of a tunnel are fixed at creation; endpoints "
+               "can be added and removed only while there are more than two"},
 };
 /* clang-format on */
 
 /* clang-format off */
 static const struct rule rows[] = {
     {"overlay-form", RULE_OBJECT, K(OVERLAY), rule_overlay_form,
-        .refuses = "… names both a VLAN and an underlay\n"
-                   "… names nothing that carries it\n"
-                   "the end of … on … names no VLAN\n"
-                   "end … of … has neither node nor address\n"
-                   "end … of … has a VLAN but no node",
-        .why = "each end on a member stands on one VLAN or underlay; an end outside the cluster is given by "
-               "its address alone"},
+        .refuses = "… has both a VLAN and an underlay\n"
+                   "… has no VLAN or underlay\n"
+                   "the endpoint of … on … has no VLAN\n"
+                   "endpoint … of … has neither node nor address\n"
+                   "endpoint … of … has a VLAN but no node",
+        .why = "an endpoint on a node uses exactly one VLAN or underlay; an external VTEP has only an address"},
     {"overlay-ends", RULE_OBJECT, K(OVERLAY), rule_overlay_ends,
-        .refuses = "… has one end only\n"
-                   "no end of … is on a node of this cluster\n"
-                   "two ends of … are on …\n"
-                   "two ends of … have the address …\n"
-                   "the ends of … mix IPv4 and IPv6",
-        .why = "a tunnel joins two or more hosts, at least one of them a member, each with an address of its "
-               "own and all of one family"},
+        .refuses = "… has only one endpoint\n"
+                   "no endpoint of … is on a node of this cluster\n"
+                   "two endpoints of … are on …\n"
+                   "two endpoints of … have the address …\n"
+                   "the endpoints of … mix IPv4 and IPv6",
+        .why = "a tunnel connects two or more hosts, at least one of them a node of the cluster; their "
+               "addresses must be distinct and of one IP family"},
     {"overlay-subnet", RULE_OBJECT, K(OVERLAY), rule_overlay_subnet,
-        .refuses = "the ends of … on … and … cannot reach each other",
-        .why = "ends on VLANs meet in one subnet; routed ones stand on an `underlay`"},
+        .refuses = "the endpoints of … on … and … cannot reach each other",
+        .why = "endpoints on VLANs must share a subnet; routed endpoints use `underlay`"},
     {"overlay-underlay", RULE_SITE, K(OVERLAY), rule_overlay_underlay,
         .refuses = "there is no VLAN … on …\n"
-                   "… cannot stand on …\n"
+                   "… cannot run over …\n"
                    "… has no static address on …\n"
                    "… is not an address of … on …\n"
                    "… cannot be the underlay of …",
-        .why = "an end stands on a VLAN with a static address, or on a NIC, a bond, a switch or a loopback as its "
-               "`underlay`"},
+        .why = "an endpoint uses a VLAN with a static address, or a NIC, bond, switch or loopback interface "
+               "as its `underlay`"},
     {"overlay-loop", RULE_SITE, K_SWITCHES, rule_overlay_loop,
         .refuses = "… would run over itself on …",
         .why = "an overlay cannot be the uplink of the switch that carries its tunnel packets"},
     {"overlay-bare-underlay", RULE_CHANGE, K(OVERLAY), rule_overlay_bare,
-        .warns = "… stands on …, not on a VLAN",
-        .why = "its frames share the interface with all other traffic there"},
+        .warns = "… runs directly over …, not over a VLAN",
+        .why = "tunnel packets share the interface with all other traffic"},
     {"overlay-known", RULE_OBJECT, K(OVERLAY), rule_overlay_known,
-        .refuses = "the cluster knows no address of … on …",
-        .warns = "the cluster knows no address of … on …",
-        .why = "ends send to each other's addresses, so all nodes must know them: a tunnel of two ends is "
-               "refused without, one of more begins without that end"},
+        .refuses = "… has no configured address on …",
+        .warns = "… has no configured address on …",
+        .why = "every node must know the address of every endpoint; a point-to-point tunnel is rejected "
+               "without it, and a larger overlay starts without that endpoint"},
     {"overlay-mtu", RULE_SITE, K(OVERLAY) | (K_CARRIERS & K_WITH_GATEWAY), rule_overlay_mtu,
-        .refuses = "MTU … of … does not fit its underlay on …",
+        .refuses = "MTU … of … is too large for its underlay on …",
         .why = "the tunnel adds 50 bytes to each frame, 70 over IPv6"},
     {"overlay-vni", RULE_OBJECT, K(OVERLAY), rule_overlay_vni,
         .refuses = "VNI … is taken\n"
                    "there is no VNI pool …\n"
                    "no VNI is left for …\n"
                    "no VNI is left in pool … for …",
-        .why = "a VNI belongs to one overlay of the cluster; `auto` takes a free one of `vni_range`, a pool's "
-               "name one of that pool"},
+        .why = "a VNI is unique in the cluster; `auto` allocates a free one from `vni_range`, and the name of "
+               "a pool allocates one from that pool"},
     {"overlay-tunnel", RULE_OBJECT, K(OVERLAY), rule_overlay_tunnel,
-        .refuses = "… and … are joined by a tunnel already",
-        .why = "two ends have one tunnel of their own; overlays that name `nodes` instead of endpoints can "
-               "share them"},
+        .refuses = "… and … are already connected by a tunnel",
+        .why = "two endpoints can have only one point-to-point tunnel; overlays that use `nodes` instead of "
+               "`endpoints` can share them"},
 };
 /* clang-format on */
 

@@ -16,9 +16,10 @@ static void rule_port_switch(struct rules *r)
     if (maker && !(K_SWITCHES & 1u << maker->kind)) {
         rule_refuse(r, "/spec/switch", ERR_REF_KIND,
             what("%s cannot be attached to %s", TITLE_OF(r->o), name),
-            why("it is %s; ports attach to a switch or an overlay", TITLE_OF(maker)),
-            maker->kind == KIND_VALE ? fix("name it with --vale in place of --switch")
-                                     : fix("name one of: karctl switch list --node %s", r->node));
+            why("%s is neither a switch nor an overlay", TITLE_OF(maker)),
+            maker->kind == KIND_VALE
+                ? fix("set %s as the port's fast switch (vale) instead of its switch", name)
+                : offer(fix("choose a switch or an overlay"), action_list(KIND_SWITCH, r->node)));
     }
 }
 
@@ -28,8 +29,8 @@ static void check_tap_mtu(struct rules *r)
     if (mtu > TAP_MTU_MAX)
         rule_refuse(r, "/spec/mtu", ERR_FIELD_RANGE,
             what("MTU %u of %s is too large for a TAP", (unsigned)mtu, TITLE_OF(r->o)),
-            why("the kernel takes at most %d", TAP_MTU_MAX),
-            fix("choose at most %d, or: --type veth", TAP_MTU_MAX));
+            why("the maximum MTU of a TAP is %d", TAP_MTU_MAX),
+            fix("set an MTU of at most %d, or use a port of type veth", TAP_MTU_MAX));
 }
 
 static void check_peer(struct rules *r)
@@ -37,9 +38,9 @@ static void check_peer(struct rules *r)
     const char *peer = object_text(r->o, "peer", NULL);
     if (peer && ifname_same(peer, r->o->name))
         rule_refuse(r, "/spec/peer", ERR_NAME_TAKEN,
-            what("the far end of %s has the name of the port itself", TITLE_OF(r->o)),
-            why("both are interfaces of one host until a guest takes the far end"),
-            fix("choose another, or leave it out: karctl explain port.peer"));
+            what("the veth peer of %s has the same name as the port", TITLE_OF(r->o)),
+            why("both interfaces exist on the host until the peer is moved into a guest"),
+            fix("choose another name for the peer, or use the default"));
 }
 
 /* Which fields mean something for which type of port, and can be had. */
@@ -48,12 +49,12 @@ static void rule_port_fields(struct rules *r)
     static const struct {
         const char *field, *types, *why;
     } rows[] = {
-        {"mac", "tap veth", "the interface is made by the hypervisor, which gives it its MAC"},
-        {"peer", "veth", "only a veth has a far end"},
-        {"direct", "veth existing", "only a veth has a far end"},
-        {"user", "tap vhost-user memif", "only a TAP or a socket is opened by a user"},
+        {"mac", "tap veth", "the hypervisor creates the interface and sets its MAC address"},
+        {"peer", "veth", "only a veth has a peer"},
+        {"direct", "veth existing", "only a veth has a peer"},
+        {"user", "tap vhost-user memif", "only a TAP or a socket can be opened by a user"},
         {"mtu", "tap veth existing", "the guest sets the MTU of such a port"},
-        {"multi_queue", "tap", "only a TAP has queues of ours"},
+        {"multi_queue", "tap", "kar creates multiple queues only for a TAP"},
     };
     const char *type = object_text(r->o, "type", NULL);
     if (type && strcmp(type, "tap") == 0)
@@ -61,8 +62,9 @@ static void rule_port_fields(struct rules *r)
     check_peer(r);
     if (object_bool(r->o, "direct", NULL) && !object_value(r->o, "vale", NULL))
         rule_refuse(r, "/spec/direct", ERR_FIELD_CONFLICT,
-            what("%s cannot be direct", TITLE_OF(r->o)), why("it is not on a vale"),
-            fix("leave it out: karctl explain port.direct"));
+            what("%s cannot be direct", TITLE_OF(r->o)),
+            why("the port is not attached to a fast switch"),
+            fix("turn direct off, or attach the port to a fast switch"));
     for (size_t i = 0; type && i < sizeof(rows) / sizeof(rows[0]); i++) {
         const struct value *v = value_get(r->o->spec, rows[i].field);
         if (!v || strstr(rows[i].types, type) || (value_is(v, VALUE_BOOL) && !v->b))
@@ -70,8 +72,8 @@ static void rule_port_fields(struct rules *r)
         char field[64];
         snprintf(field, sizeof(field), "/spec/%s", rows[i].field);
         rule_refuse(r, field, ERR_FIELD_CONFLICT,
-            what("%s of type %s takes no %s", TITLE_OF(r->o), type, rows[i].field),
-            why("%s", rows[i].why), fix("leave it out: karctl explain port.%s", rows[i].field));
+            what("%s of type %s does not support %s", TITLE_OF(r->o), type, rows[i].field),
+            why("%s", rows[i].why), fix("remove %s, or choose another port type", rows[i].field));
     }
 }
 
@@ -85,6 +87,16 @@ static bool vlans_have(const struct value *list, int64_t vid)
     return false;
 }
 
+/* The ports of an overlay are attached to the switch whose uplink it is. */
+static struct value *create_filtering_switch(const char *overlay, const char *node)
+{
+    struct value *action = action_document(
+        "create-filtering-switch", "create", KIND_SWITCH, NULL, node);
+    action_member(action, "name", action_input("NAME"));
+    action_field(action, "uplink", value_text(overlay));
+    return action_field(action, "vlan_filtering", value_bool(true));
+}
+
 static void rule_port_vlans(struct rules *r)
 {
     const struct value *vlan = object_value(r->o, "vlan", r->node);
@@ -94,23 +106,24 @@ static void rule_port_vlans(struct rules *r)
     if (value_is(vlan, VALUE_INT) && vlans_have(trunk, vlan->i)) {
         rule_refuse(r, "/spec/trunk", ERR_FIELD_CONFLICT,
             what("VLAN %u of %s is both untagged and tagged", (unsigned)vlan->i, TITLE_OF(r->o)),
-            why("vlan names it and trunk names it too"),
-            fix("take it out of one of them: karctl explain port.trunk"));
+            why("the access VLAN is also listed in trunk"),
+            fix("remove the VLAN from either vlan or trunk"));
     }
     const struct object *on = site_bridge_of(rules_site(r, r->state), r->o);
     const char *field = vlan ? "/spec/vlan" : "/spec/trunk";
     if (on && on->kind == KIND_OVERLAY) {
         rule_refuse(r, field, ERR_FIELD_CONFLICT,
-            what("%s has VLANs, its switch knows none", TITLE_OF(r->o)),
+            what("%s has VLANs, but its switch has VLAN filtering off", TITLE_OF(r->o)),
             why("the switch of %s does not filter VLANs", TITLE_OF(on)),
-            fix("karctl switch create NAME --node %s --uplink %s --vlan-filtering, and attach the "
-                "port to it",
-                r->node, on->name));
+            offer(fix("create a switch with VLAN filtering and %s as its uplink", on->name),
+                OTHER(r, on) ? create_filtering_switch(on->name, r->node) : NULL));
     } else if (on && on->kind == KIND_SWITCH && !object_bool(on, "vlan_filtering", r->node)) {
         rule_refuse(r, field, ERR_FIELD_CONFLICT,
-            what("%s has VLANs, its switch knows none", TITLE_OF(r->o)),
+            what("%s has VLANs, but its switch has VLAN filtering off", TITLE_OF(r->o)),
             why("%s does not filter VLANs", TITLE_OF(on)),
-            fix("karctl switch set %s --vlan-filtering", NAME_OF(r->in, on)));
+            offer(fix("enable VLAN filtering on %s, or remove the port's VLANs", TITLE_OF(on)),
+                action_set(
+                    "enable-vlan-filtering", OTHER(r, on), "vlan_filtering", value_bool(true))));
     }
 }
 
@@ -124,12 +137,10 @@ static void rule_port_mac(struct rules *r)
         if (!rival || !on)
             continue;
         rule_refuse(r, t->field, ERR_ADDRESS_TAKEN,
-            what("MAC %s is taken on %s", object_text(r->o, "mac", r->node), TITLE_OF(on)),
-            why("%s has it%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
-            intent_get(r->intents[BEFORE], &rival->by->id)
-                ? fix("choose another MAC, or: karctl port set %s --unset mac",
-                      NAME_OF(r->intents[BEFORE], rival->by))
-                : fix("choose another MAC, or leave it out"));
+            what("MAC address %s is taken on %s", object_text(r->o, "mac", r->node), TITLE_OF(on)),
+            why("the MAC address is used by %s%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
+            offer(fix("choose another MAC address, or let the kernel choose one for either port"),
+                action_set("free-mac", OTHER(r, rival->by), "mac", NULL)));
     }
 }
 
@@ -164,11 +175,16 @@ static bool port_misplaced(
         return false;
     return judge_keeps_out(v, VERDICT_BLOCKED, ERR_NAME_TAKEN,
         what("%s was attached to another object named %s", TITLE_OF(o), name),
-        why("that one was deleted or lost the name in a concurrent change; the present %s may be "
-            "another network",
+        why("the original object was deleted or lost its name in a concurrent change; the current "
+            "%s may be a different network",
             TITLE_OF(target)),
-        fix("to attach it there: karctl port set %s --%s %s; or: %s", NAME_OF(j->in, o),
-            vale_named_by(o) ? "vale" : "switch", name, DELETE_OF(j->in, o)));
+        offer(fix("attach the port to the current %s if that is the right network, or delete the "
+                  "port",
+                  name),
+            action_show(TARGET_OF(j->in, target)),
+            action_set("reattach-port", TARGET_OF(j->in, o), vale_named_by(o) ? "vale" : "switch",
+                value_text(name)),
+            judge_delete(j, o)));
 }
 
 static bool port_isolated(const struct judge *j, const struct object *o, struct verdict *v)
@@ -188,22 +204,22 @@ static const struct rule rows[] = {
         .refuses = "… cannot be attached to …",
         .why = "a port is attached to a switch or an overlay"},
     {"port-fields", RULE_OBJECT, K(PORT), rule_port_fields,
-        .refuses = "… of type … takes no …\n"
+        .refuses = "… of type … does not support …\n"
                    "MTU … of … is too large for a TAP\n"
                    "… cannot be direct\n"
-                   "the far end of … has the name of the port itself",
-        .why = "each type of port has fields of its own, and the kernel its limits"},
+                   "the veth peer of … has the same name as the port",
+        .why = "some fields apply only to certain port types, and the kernel limits the MTU of a TAP"},
     {"port-vlans", RULE_SITE, K(PORT), rule_port_vlans,
-        .refuses = "VLAN … of … is both untagged and tagged\n… has VLANs, its switch knows none",
-        .why = "a VLAN reaches a port either with its tag or without, and only from a switch with "
-               "`vlan_filtering`"},
+        .refuses = "VLAN … of … is both untagged and tagged\n"
+                   "… has VLANs, but its switch has VLAN filtering off",
+        .why = "a VLAN is either tagged or untagged on a port, and requires a switch with `vlan_filtering`"},
     {"port-gets-no-vlan", RULE_SITE, K(PORT), rule_port_gets_no_vlan,
         .warns = "VLAN … does not reach … on …",
-        .why = "the host has this VLAN on the uplink of the port's switch, and Linux gives it the frames "
-               "first"},
+        .why = "the host has a VLAN interface with this tag on the switch's uplink, and Linux delivers the "
+               "frames to that interface instead"},
     {"port-mac", RULE_SITE, K(PORT), rule_port_mac,
-        .refuses = "MAC … is taken on …",
-        .why = "two ports of a switch with one MAC address would take each other's frames"},
+        .refuses = "MAC address … is taken on …",
+        .why = "two ports with the same MAC address on one switch would receive each other's frames"},
 };
 /* clang-format on */
 

@@ -13,6 +13,7 @@
 #include "intent/lineage.h"
 #include "intent/words.h"
 #include "rules/site.h"
+#include "schema/action.h"
 #include "schema/hop.h"
 
 struct naming { /* `by` names the object in `field`, on this node */
@@ -160,9 +161,12 @@ static int field_follows(const struct intent *in, const struct namings *l, const
     }
     if (names_directly(v, from) && !(f->flags & FIELD_PER_NODE))
         return err_set(e, ERR_IN_USE, what("%s is the %s of %s", from, n->field, TITLE_OF(by)),
-            why("it means another object of that name on other nodes, and takes one name for all"),
-            fix("rename all of them, or: karctl %s set %s --%s NAME", schema_kinds[by->kind].name,
-                NAME_OF(in, n->by), n->field));
+            why("on other nodes %s refers to a different object, and %s has one value for all "
+                "nodes",
+                from, n->field),
+            offer(fix("rename all objects named %s in one change, or change the %s of %s first",
+                      from, n->field, TITLE_OF(by)),
+                action_show(TARGET_OF(in, n->by))));
     if (names_directly(v, from))
         spread(in, by, n->field);
     struct value *each = value_get(by->spec, n->field);

@@ -1,4 +1,4 @@
-/* rename.h: an object takes another name, and what names it follows. Pure. */
+/* rename.h: updates the references to an object that is renamed. Pure. */
 #ifndef KAR_RULES_RENAME_H
 #define KAR_RULES_RENAME_H
 

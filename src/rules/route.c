@@ -43,10 +43,10 @@ static void rule_route_taken(struct rules *r)
             continue;
         rule_refuse(r, t->field, ERR_FIELD_CONFLICT,
             what("%s has two routes to %s", r->node, take_text(t)),
-            why("%s leads there%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
-            fix("choose another metric%s; to share the packets, name all routers in one: karctl "
-                "explain route.via",
-                OR_DELETE(r, rival->by)));
+            why("the same destination and metric are used by %s%s", TITLE_OF(rival->by),
+                SINCE_OF(r, rival->by)),
+            rules_or_delete(r, rival->by,
+                fix("choose another metric, or list all next hops in one ECMP route")));
     }
 }
 
@@ -76,8 +76,8 @@ static void rule_route_gateway(struct rules *r)
             continue;
         rule_refuse(r, "/spec/metric", ERR_FIELD_CONFLICT,
             what("%s has two routes to %s", r->node, place_text(&to, metric, TABLE_MAIN, text)),
-            why("the gateway of %s is one", TITLE_OF(o)),
-            fix("choose another metric: karctl explain route.metric"));
+            why("the gateway of %s creates the same default route", TITLE_OF(o)),
+            fix("choose another metric"));
         return;
     }
 }
@@ -94,9 +94,9 @@ static void rule_route_to(struct rules *r)
     if (prefix_cmp(&net, &to) == 0)
         return;
     rule_refuse(r, "/spec/to", ERR_FIELD_RANGE,
-        what("%s is no destination of a route", prefix_format(&to, text)),
-        why("a prefix of %u bits says nothing of the bits behind them, and some are set", to.len),
-        fix("write %s, or %s/%u for that one address", prefix_format(&net, right),
+        what("%s is not a valid route destination", prefix_format(&to, text)),
+        why("the address has host bits set beyond the prefix length %u", to.len),
+        fix("use %s, or %s/%u for a host route", prefix_format(&net, right),
             ip_format(&to.ip, (char[IP_TEXT]){0}), ip_bits(&to.ip)));
 }
 
@@ -114,12 +114,11 @@ static void rule_route_family(struct rules *r)
         if (hops[i].ip.family == 0 || hops[i].ip.family == to.ip.family)
             continue;
         rule_refuse(r, "/spec/via", ERR_FIELD_CONFLICT,
-            what("%s leads to IPv%u through IPv%u on %s", TITLE_OF(r->o), to.ip.family,
-                hops[i].ip.family, r->node),
-            why("%s is an IPv%u address, and the destination is not", ip_format(&hops[i].ip, ip),
-                hops[i].ip.family),
-            fix("name the router's IPv%u address; each family has a route of its own",
-                to.ip.family));
+            what("%s has an IPv%u destination and an IPv%u next hop on %s", TITLE_OF(r->o),
+                to.ip.family, hops[i].ip.family, r->node),
+            why("next hop %s is an IPv%u address, but the destination is not",
+                ip_format(&hops[i].ip, ip), hops[i].ip.family),
+            fix("use an IPv%u next hop; each IP family needs its own route", to.ip.family));
         return;
     }
 }
@@ -141,9 +140,9 @@ static void rule_route_self(struct rules *r)
             rules_site(r, r->state), TAKE_ADDRESS, ip_format(&hops[i].ip, ip));
         if (by)
             rule_refuse(r, "/spec/via", ERR_FIELD_CONFLICT,
-                what("router %s of %s is %s itself", ip, TITLE_OF(r->o), r->node),
-                why("%s has that address there", TITLE_OF(by->by)),
-                fix("name the router's address: karctl explain route.via"));
+                what("next hop %s of %s is a local address on %s", ip, TITLE_OF(r->o), r->node),
+                why("the address is used by %s", TITLE_OF(by->by)),
+                fix("use the router's address as the next hop"));
     }
 }
 
@@ -155,32 +154,32 @@ static void rule_route_via(struct rules *r)
     size_t n = hops_of(list, hops);
     if (value_is(list, VALUE_LIST) && list->n > HOPS_MAX)
         rule_refuse(r, "/spec/via", ERR_LIMIT,
-            what("%s has %zu routers on %s", TITLE_OF(r->o), list->n, r->node),
-            why("at most %d share the packets of one route", HOPS_MAX),
-            fix("leave some out: karctl explain route.via"));
+            what("%s has %zu next hops on %s", TITLE_OF(r->o), list->n, r->node),
+            why("an ECMP route can have at most %d next hops", HOPS_MAX),
+            fix("remove some of the next hops"));
     for (size_t i = 0; i < n; i++) {
         if (hops[i].ip.family == 0 && n > 1) {
             rule_refuse(r, "/spec/via", ERR_FIELD_CONFLICT,
                 what("%s has the interface %s among several next hops on %s", TITLE_OF(r->o),
                     hops[i].link, r->node),
-                why("a route without a router uses exactly one interface"),
-                fix("name only %s, or write a router on it as ADDRESS%%%s", hops[i].link,
+                why("an interface route uses exactly one interface"),
+                fix("use only %s, or give a next hop on it as ADDRESS%%%s", hops[i].link,
                     hops[i].link));
             return;
         }
         ip_format(&hops[i].ip, ip);
         if (ip_is_link_local(&hops[i].ip) && !hops[i].link[0])
             rule_refuse(r, "/spec/via", ERR_FIELD_MISSING,
-                what("router %s of %s is without an interface on %s", ip, TITLE_OF(r->o), r->node),
-                why("a link-local address may be on each link"),
-                fix("write %s%%INTERFACE: karctl explain route.via", ip));
+                what("next hop %s of %s has no interface on %s", ip, TITLE_OF(r->o), r->node),
+                why("a link-local address is ambiguous without an interface"),
+                fix("write the next hop as %s%%INTERFACE", ip));
         for (size_t j = 0; j < i; j++) {
             if (!same_hop(&hops[i], &hops[j]))
                 continue;
             rule_refuse(r, "/spec/via", ERR_FIELD_CONFLICT,
-                what("%s names router %s twice on %s", TITLE_OF(r->o), ip, r->node),
-                why("it gets its share of the packets once"),
-                fix("leave one out; for a greater share: %s weight 2", ip));
+                what("%s lists next hop %s twice on %s", TITLE_OF(r->o), ip, r->node),
+                why("each next hop can appear only once in a route"),
+                fix("remove the duplicate; to send more traffic that way, write %s weight 2", ip));
             return;
         }
     }
@@ -209,24 +208,27 @@ static void takes_of_route(struct site *s, const struct object *o)
 static const struct rule rows[] = {
     {"route-taken", RULE_SITE, K(ROUTE), rule_route_taken,
         .refuses = "… has two routes to … with metric …",
-        .why = "the kernel has one route to a destination in each table and metric; several routers are named in "
-               "one"},
+        .why = "the kernel has one route per destination, table and metric; for ECMP, list several next hops "
+               "in one route"},
     {"route-gateway", RULE_SITE, K(ROUTE), rule_route_gateway,
         .refuses = "… has two routes to … with metric …",
-        .why = "the gateway of an interface makes a default route of metric 1024, that of a VLAN of 1024 and its tag"},
+        .why = "the gateway of an interface creates a default route with metric 1024; for a VLAN, the metric "
+               "is 1024 plus its tag"},
     {"route-to", RULE_SITE, K(ROUTE), rule_route_to,
-        .refuses = "… is no destination of a route",
-        .why = "a destination is the first address of its subnet"},
+        .refuses = "… is not a valid route destination",
+        .why = "a destination is a network address, without host bits"},
     {"route-family", RULE_SITE, K(ROUTE), rule_route_family,
-        .refuses = "… leads to … through … on …",
-        .why = "IPv4 and IPv6 have routes of their own"},
+        .refuses = "… has an … destination and an … next hop on …",
+        .why = "IPv4 and IPv6 need separate routes"},
     {"route-self", RULE_SITE, K(ROUTE), rule_route_self,
-        .refuses = "router … of … is … itself",
-        .why = "a router is another host"},
+        .refuses = "next hop … of … is a local address on …",
+        .why = "a next hop must be another host"},
     {"route-via", RULE_SITE, K(ROUTE), rule_route_via,
-        .refuses = "… has … routers on …\n… names router … twice on …\nrouter … of … is without an interface on …\n"
+        .refuses = "… has … next hops on …\n"
+                   "… lists next hop … twice on …\n"
+                   "next hop … of … has no interface on …\n"
                    "… has the interface … among several next hops on …",
-        .why = "each router has its share of the packets, and is found on one interface"},
+        .why = "an ECMP route has a limited number of distinct next hops, each on one interface"},
 };
 /* clang-format on */
 

@@ -11,30 +11,32 @@
 
 /* --- what was found --- */
 
-static void finding_add(struct rules *r, bool warning, const char *field, enum err_code code,
+static struct err *finding_add(struct rules *r, bool warning, const char *field, enum err_code code,
     const char *what_, const char *why_, const struct fix *fix_)
 {
     struct findings *l = r->found;
     if (l->n == FINDINGS_MAX) {
         *(warning ? &l->warnings_dropped : &l->errors_dropped) += 1;
-        return;
+        return NULL;
     }
     struct finding f = {.op = r->s->op, .order = r->order, .number = l->n, .warning = warning};
     err_set(&f.e, code, what_, why_, fix_);
     err_at(&f.e, "/docs/%zu%s", r->s->op, r->s->blamed ? r->s->blamed : field);
+    err_node(&f.e, r->node);
     VEC_PUSH(l, f);
+    return &l->v[l->n - 1].e;
 }
 
-void rule_refuse(struct rules *r, const char *field, enum err_code code, const char *what_,
+struct err *rule_refuse(struct rules *r, const char *field, enum err_code code, const char *what_,
     const char *why_, const struct fix *fix_)
 {
-    finding_add(r, false, field, code, what_, why_, fix_);
+    return finding_add(r, false, field, code, what_, why_, fix_);
 }
 
-void rule_warn(struct rules *r, const char *field, enum err_code code, const char *what_,
+struct err *rule_warn(struct rules *r, const char *field, enum err_code code, const char *what_,
     const char *why_, const struct fix *fix_)
 {
-    finding_add(r, true, field, code, what_, why_, fix_);
+    return finding_add(r, true, field, code, what_, why_, fix_);
 }
 
 static bool finding_same(const struct finding *a, const struct finding *b)

@@ -1,7 +1,7 @@
-/* rules.h: what a change may not do, judged against the local replica of the intent. Pure.
+/* rules.h: validates a change against the local replica of the configuration. Pure.
  *
- * Each error names the conflicting object and the fix; all of them are reported at once. What
- * needs the live kernel is judged by netcfg/validate. */
+ * Each error names the conflicting object and a fix, and all errors are reported together. Checks
+ * that need the live kernel are in netcfg/validate. */
 #ifndef KAR_RULES_RULES_H
 #define KAR_RULES_RULES_H
 

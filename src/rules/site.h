@@ -1,12 +1,12 @@
-/* site.h: one node as the intent sees it: which objects stand there and what each of them takes.
+/* site.h: an index of the objects on one node and the exclusive resources that they use.
  *
- * What an object takes (a name, a VLAN tag, an interface to enslave, an address) belongs to one
- * object; rules refuse the second one at the door, admission decides between two that met later.
- * Both read the same takes here, so that they agree. Every object holds what it names, whether it
- * is admitted or not: a loser keeps its claims until it is deleted or changed, so
- * nothing that runs changes hands when a loser is repaired.
+ * A resource (a "take": a name, VLAN tag, enslaved interface or address) belongs to one object. The
+ * rules reject a second user, and admission chooses between two that were created concurrently.
+ * Both read this index, so they agree. An object reserves its resources whether or not it is
+ * admitted, until it is deleted or changed, so repairing a conflicted object never takes a resource
+ * away from a running one.
  *
- * A site without a node is the cluster as a whole: what is claimed once for all nodes. */
+ * A site without a node indexes the cluster-wide resources. */
 #ifndef KAR_RULES_SITE_H
 #define KAR_RULES_SITE_H
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "rules/table.h"
+#include "rules/kind.h"
 
 /* What is asked for. The intent neither makes nor deletes a cluster's object, which is a reason to
  * refuse it, not to pass over it. */
@@ -146,16 +146,8 @@ const char *rules_since(const struct rules *r, const struct object *o, char ret[
 {
     if (intent_get(r->intents[BEFORE], &o->id))
         return words_since(r->in, o, ret);
-    snprintf(ret, WORDS_SINCE, " in the same change");
+    snprintf(ret, WORDS_SINCE, " (created by the same change)");
     return ret;
-}
-
-const char *rules_or_delete(const struct rules *r, const struct object *holder, struct err_text *t)
-{
-    t->s[0] = 0;
-    if (intent_get(r->intents[BEFORE], &holder->id))
-        err_text_format(t, ", or: %s", DELETE_OF(r->intents[BEFORE], holder));
-    return t->s;
 }
 
 const char *rules_vm(const struct rules *r, const struct object *port)
@@ -165,4 +157,50 @@ const char *rules_vm(const struct rules *r, const struct object *port)
         return owner;
     const char *vm = r->opt && r->opt->vm_of ? r->opt->vm_of(r->opt->vm_ctx, port) : NULL;
     return vm ? vm : port->name;
+}
+
+/* --- actions --- */
+
+const struct object *rules_target(
+    const struct rules *r, const struct object *o, struct words_target *ret)
+{
+    const struct subject *s = o ? rules_subject(r, &o->id) : NULL;
+    return s && !s->blamed ? NULL : words_target(r->intents[BEFORE], o, ret);
+}
+
+struct value *rules_delete_holder(const struct rules *r, const struct object *holder)
+{
+    if (object_is(holder, "adopt", NULL)) /* its interface would remain */
+        return NULL;
+    return action_delete("delete-holder", OTHER(r, holder));
+}
+
+struct fix *rules_or_delete(const struct rules *r, const struct object *holder, struct fix *f)
+{
+    struct value *delete = rules_delete_holder(r, holder);
+    if (delete)
+        fix_format(f, "%s, or delete %s", f->text, TITLE_OF(holder));
+    return offer(f, action_show(OTHER(r, holder)), delete);
+}
+
+/* The value that unsets a per-node field. For a subject on one node, other nodes keep theirs. */
+static struct value *unset_here(const struct rules *r, const struct object *user, const char *field)
+{
+    bool splits = user->nodes.type == NODES_LIST ||
+                  value_is(value_get(user->spec, field), VALUE_MAP);
+    if (!splits || nodes_is_local(&user->nodes) ||
+        (r->o->kind != KIND_NODE && !nodes_is_local(&r->o->nodes)))
+        return NULL;
+    struct value *by_node = value_map();
+    value_set(by_node, r->node, value_null());
+    return by_node;
+}
+
+struct value *rules_release(const struct rules *r, const struct object *user, const char *field)
+{
+    const struct field *f = schema_field(schema_kinds[user->kind].fields, field);
+    const char *connection = rules_of(user->kind)->connected_by;
+    if (f && (f->flags & FIELD_PER_NODE) && connection && strcmp(field, connection) == 0)
+        return action_set("free-uplink", OTHER(r, user), field, unset_here(r, user, field));
+    return rules_delete_holder(r, user);
 }

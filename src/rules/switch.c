@@ -22,14 +22,15 @@ static void rule_uplink_kind(struct rules *r)
     bool self = ID_EQ(&maker->id, &r->o->id);
     rule_refuse(r, "/spec/uplink", ERR_REF_KIND,
         what("%s cannot be the uplink of %s on %s", uplink, TITLE_OF(r->o), r->node),
-        self ? why("that is its own name")
+        self ? why("a switch cannot be its own uplink")
         : maker->kind == KIND_VLAN
-            ? why("%s is the host's place in a VLAN of a switch", TITLE_OF(maker))
-            : why("it is %s; an uplink is a NIC, a bond, a VLAN or an overlay", TITLE_OF(maker)),
+            ? why("%s is the host's interface in a VLAN of a switch", TITLE_OF(maker))
+            : why("%s is not a NIC, bond, VLAN or overlay", TITLE_OF(maker)),
         maker->kind == KIND_VLAN
-            ? fix("give ports of that switch the VLAN instead: karctl port set PORT --vlan %u",
+            ? fix("attach the guests to that switch with access VLAN %u instead",
                   (unsigned)object_uint(maker, "tag", r->node))
-            : fix("name one of: karctl nic list, karctl vlan list, karctl overlay list"));
+            : offer(
+                  fix("choose a NIC, bond, VLAN or overlay as the uplink"), action_nics(r->node)));
 }
 
 /* Also an interface that a hypervisor makes and a port of ours attaches. */
@@ -47,21 +48,25 @@ static void rule_uplink_taken(struct rules *r)
         bool port = by->kind == KIND_PORT;
         rule_refuse(r, t->field, ERR_UPLINK_TAKEN,
             what("%s is attached to another switch on %s", take_text(t), r->node),
-            port ? why("%s attaches it to %s%s", TITLE_OF(by),
+            port ? why("the interface is attached to %s by %s%s",
                        vale_named_by(by) ? vale_named_by(by) : object_text(by, "switch", r->node),
-                       SINCE_OF(r, by))
-                 : why("%s has it as uplink%s", TITLE_OF(by), SINCE_OF(r, by)),
-            !intent_get(r->intents[BEFORE], &by->id) ? fix("choose another for one of them")
-            : port ? fix("choose another, or: %s", DELETE_OF(r->in, by))
-                   : fix("choose another, or: karctl switch set %s --unset uplink",
-                         NAME_OF(r->in, by)));
+                       TITLE_OF(by), SINCE_OF(r, by))
+                 : why("the interface is the uplink of %s%s", TITLE_OF(by), SINCE_OF(r, by)),
+            offer(
+                fix("choose another interface, or release %s from %s", take_text(t), TITLE_OF(by)),
+                action_show(OTHER(r, by)), rules_release(r, by, "uplink")));
     }
+}
+
+static const struct object *cluster_of(const struct intent *in)
+{
+    size_t i = 0;
+    return intent_each(in, KIND_CLUSTER, &i);
 }
 
 static uint64_t switches_max(const struct intent *in)
 {
-    size_t i = 0;
-    const struct object *cluster = intent_each(in, KIND_CLUSTER, &i);
+    const struct object *cluster = cluster_of(in);
     return cluster ? object_uint(cluster, "switches_per_node_max", NULL) : UINT64_MAX;
 }
 
@@ -100,15 +105,19 @@ static void rule_switches_max(struct rules *r)
         return;
     rule_refuse(r, "", ERR_SWITCHES_MAX,
         what("%s would have more than %u switches", r->node, (unsigned)most),
-        why("%s would be number %u; an overlay makes one too", TITLE_OF(r->o), (unsigned)number),
-        fix("delete one of: karctl switch list --node %s, or: karctl cluster set "
-            "--switches-per-node-max %u",
-            r->node, site->switches));
+        why("%s would be switch number %u; each overlay also counts as a switch", TITLE_OF(r->o),
+            (unsigned)number),
+        offer(fix("raise the limit switches_per_node_max, or delete a switch"),
+            action_set("raise-switch-limit", OTHER(r, cluster_of(r->in)), "switches_per_node_max",
+                value_int(site->switches)),
+            action_list(KIND_SWITCH, r->node)));
 }
+
+enum { PORTS_CLEARED_MAX = 4 }; /* more do not fit into one action */
 
 /* Of those that name it, the ports with VLANs that the change leaves alone. */
 static void add_vlan_ports(
-    struct rules *r, const char *name, struct words *ret_ports, const struct object **ret_first)
+    struct rules *r, const char *name, struct words *ret_ports, struct value **ret_clear)
 {
     const struct site *site = rules_site(r, r->state);
     for (const struct user *u = NULL; (u = site_user(site, name, u));) {
@@ -119,7 +128,10 @@ static void add_vlan_ports(
         if (!on || !ID_EQ(&on->id, &r->o->id))
             continue;
         words_add(ret_ports, TITLE_OF(u->by));
-        *ret_first = u->by;
+        if (ret_ports->n > PORTS_CLEARED_MAX)
+            continue;
+        struct value *clear = action_set("clear-port-vlans", OTHER(r, u->by), "vlan", NULL);
+        *ret_clear = action_then(*ret_clear, action_field(clear, "trunk", NULL));
     }
 }
 
@@ -130,18 +142,22 @@ static void rule_switch_filtering(struct rules *r)
     if (object_bool(r->o, "vlan_filtering", r->node))
         return;
     struct words ports = {0};
-    const struct object *first = NULL;
+    struct value *clear = NULL;
     const char *uplink = object_text(r->o, "uplink", r->node);
-    add_vlan_ports(r, r->o->name, &ports, &first);
+    add_vlan_ports(r, r->o->name, &ports, &clear);
     if (uplink) /* an overlay that leads out of the switch */
-        add_vlan_ports(r, uplink, &ports, &first);
-    if (!first)
+        add_vlan_ports(r, uplink, &ports, &clear);
+    if (ports.n == 0)
         return;
+    if (ports.n > PORTS_CLEARED_MAX) {
+        value_free(clear);
+        clear = NULL;
+    }
     rule_refuse(r, "/spec/vlan_filtering", ERR_FIELD_CONFLICT,
         what("%s needs VLAN filtering on %s", TITLE_OF(r->o), r->node),
         why("VLANs are set on %s", words_text(&ports)),
-        fix("keep it on, or: karctl port set %s --unset vlan --unset trunk",
-            NAME_OF(r->in, first)));
+        offer(fix("keep VLAN filtering on, or remove the VLANs from these ports first"),
+            action_list(KIND_PORT, r->node), clear));
 }
 
 static void rule_uplink_vlans(struct rules *r)
@@ -149,8 +165,8 @@ static void rule_uplink_vlans(struct rules *r)
     if (object_value(r->o, "uplink_vlans", NULL) && !object_bool(r->o, "vlan_filtering", NULL))
         rule_refuse(r, "/spec/uplink_vlans", ERR_FIELD_CONFLICT,
             what("%s has uplink_vlans without VLAN filtering", TITLE_OF(r->o)),
-            why("a switch that does not filter VLANs passes all of them"),
-            fix("add --vlan-filtering, or remove uplink_vlans"));
+            why("without VLAN filtering, a switch forwards all VLANs"),
+            fix("enable VLAN filtering, or remove uplink_vlans"));
 }
 
 /* --- the kind --- */
@@ -179,21 +195,21 @@ static const struct rule rows[] = {
         .why = "an uplink is a NIC, a bond, a VLAN on one of these, or an overlay"},
     {"uplink-taken", RULE_SITE, K(SWITCH) | K(PORT), rule_uplink_taken,
         .refuses = "… is attached to another switch on …",
-        .why = "an interface is attached to one switch"},
+        .why = "an interface can be attached to only one switch"},
     {"uplink-carries-vlans", RULE_SITE, K(SWITCH), rule_uplink_carries_vlans,
         .warns = "VLAN … does not reach … on …",
-        .why = "Linux gives tagged frames to a VLAN on the NIC before the switch sees them, and ports of the "
-               "switch use this tag"},
+        .why = "Linux delivers tagged frames to a VLAN interface on the uplink instead of the switch, but "
+               "ports of the switch use this tag"},
     {"switches-max", RULE_SITE, K(SWITCH) | K(OVERLAY), rule_switches_max,
         .refuses = "… would have more than … switches",
-        .why = "`switches_per_node_max` of the cluster counts the switches of a node, those that overlays "
-               "make included"},
+        .why = "the cluster's `switches_per_node_max` limits the switches of a node, including those of "
+               "overlays"},
     {"switch-filtering", RULE_SITE, K(SWITCH), rule_switch_filtering,
         .refuses = "… needs VLAN filtering on …",
-        .why = "its ports have VLANs, which only a switch that filters VLANs can keep apart"},
+        .why = "ports of the switch have VLANs, which require VLAN filtering"},
     {"uplink-vlans", RULE_OBJECT, K(SWITCH), rule_uplink_vlans,
         .refuses = "… has uplink_vlans without VLAN filtering",
-        .why = "only a switch that filters VLANs can restrict them"},
+        .why = "restricting the VLANs of the uplink requires VLAN filtering"},
 };
 /* clang-format on */
 

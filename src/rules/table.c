@@ -14,19 +14,18 @@ static const struct kind_rules *const kinds[KIND_COUNT] = {KINDS(RULES_LISTED)};
 /* What a change may not do to an object. */
 static const struct rule changes[] = {
     {"named-twice", RULE_CHANGE, K_ALL, rule_twice,
-        .refuses = "… is named twice in one change",
-        .why = "one change has one document for an object, since two could contradict each other"},
+        .refuses = "… appears twice in one change",
+        .why = "a change has one document per object, because two could contradict each other"},
     {"managed", RULE_CHANGE, K_MANAGED, rule_managed,
         .refuses = "… cannot be created by a change\n… cannot be deleted by a change",
-        .why = "nodes come and go by `karctl join`, `karctl leave` and `karctl node remove`; the cluster "
-               "has one object of settings, made when it was founded"},
+        .why = "nodes are added by `karctl join`, and removed by `karctl leave` or `karctl node remove`; the "
+               "only cluster object is created by `karctl init`"},
     {"read-only", RULE_CHANGE, K_ALL, rule_read_only,
         .refuses = "the … of … cannot be changed",
-        .why = "the agents set this field; operators only see it"},
+        .why = "the field is read-only"},
     {"immutable", RULE_CHANGE, K_PLACED, rule_immutable,
         .refuses = "the … of … cannot be changed",
-        .why = "the field stays as it was made; the fix in the message deletes the object and creates it "
-               "with the new value"},
+        .why = "the field is fixed at creation; delete the object and create it again with the new value"},
 };
 
 /* What holds for every object, or for all that have a field. */
@@ -34,78 +33,81 @@ static const struct rule states[] = {
     {"nodes", RULE_OBJECT, K_PLACED, rule_nodes,
         .refuses = "there is no node …",
         .warns = "no node matches …",
-        .why = "objects stand on members of the cluster; a label that no node has yet may be given to one "
-               "later"},
+        .why = "objects are configured on nodes of the cluster; a selector that matches no node yet may match "
+               "one later"},
     {"per-node", RULE_OBJECT, K_PLACED, rule_per_node,
-        .refuses = "there is no node …\n… has … for … but does not stand there\n… has no … on …",
-        .why = "a field that is given per node has values for nodes on which the object stands; one that is "
-               "required has a value for each of them"},
+        .refuses = "there is no node …\n"
+                   "… has … for … but is not configured there\n"
+                   "… has no … on …",
+        .why = "a per-node field can have values only for the object's nodes, and a required field needs a "
+               "value for each of them"},
     {"name-reserved", RULE_OBJECT, K_INTERFACE, rule_name_reserved,
         .refuses = "the name … is reserved",
-        .why = "`vx-` and eight digits are the names of overlays' devices"},
+        .why = "names of the form `vx-XXXXXXXX` are used for the tunnel interfaces of overlays"},
     {"name-spans", RULE_OBJECT, K_INTERFACE, rule_name_span,
         .refuses = "the name … is taken in the cluster",
-        .why = "an object on several nodes has its name alone in the whole cluster, also where it shares no "
-               "node with the other"},
+        .why = "the name of an object on several nodes is unique in the cluster, even if the two objects "
+               "share no node"},
     {"name", RULE_SITE, K_PLACED, rule_name,
         .refuses = "the name … is taken on …",
-        .why = "an interface has its name alone on a node, whatever its kind and in whatever letter case; an "
-               "overlay also takes that of its device, a veth that of its far end. Routes have names of their own"},
+        .why = "interface names are unique on a node, across all kinds and regardless of case; this includes "
+               "the tunnel interface of an overlay and the peer of a veth. Routes have a separate namespace"},
     {"name-meant", RULE_SITE, K_INTERFACE, rule_name_meant,
         .refuses = "the name … is taken on …",
-        .why = "another object names an interface of the host that is called so, and would mean the new one "
-               "from then on"},
+        .why = "another object refers to a host interface of that name, and would refer to the new object "
+               "instead"},
     {"name-role", RULE_SITE, K_INTERFACE, rule_name_role,
         .refuses = "the name … is taken on …",
-        .why = "it is a role of that node, which stands for one of its interfaces"},
+        .why = "the name is a role of that node, an alias for one of its interfaces"},
     {"address", RULE_SITE, K_ADDRESSED, rule_address,
         .refuses = "address … is taken on …",
-        .why = "an address belongs to one object of a node; only a /32 or /128 may be on several"},
+        .why = "an address is used by one object per node; only a /32 or /128 can be on several interfaces"},
     {"address-host", RULE_OBJECT, K_ADDRESSED, rule_address_host,
-        .refuses = "address … of … is no host's address",
-        .why = "the first and the last address of an IPv4 subnet mean all of its hosts"},
+        .refuses = "address … of … is not a host address",
+        .why = "the first and last addresses of an IPv4 subnet are its network and broadcast addresses"},
     {"address-shared", RULE_OBJECT, K_ADDRESSED, rule_address_shared,
-        .warns = "… gives one address to … nodes",
-        .why = "it is a duplicate if they are on one network"},
+        .warns = "… assigns the same address to … nodes",
+        .why = "the address is a duplicate if the nodes share a network"},
     {"address-twice", RULE_OBJECT, K_ADDRESSED, rule_address_twice,
-        .warns = "address … of … is on … too",
-        .why = "it is a duplicate if the networks of the two nodes meet"},
+        .warns = "address … of … is also used on …",
+        .why = "the address is a duplicate if the nodes share a network"},
     {"address-mtu", RULE_SITE, K_WITH_GATEWAY, rule_address_mtu,
         .refuses = "… has MTU … and the IPv6 address …",
-        .why = "Linux has no IPv6 on an interface whose MTU is below 1280"},
+        .why = "IPv6 requires an MTU of at least 1280"},
     {"peer", RULE_SITE, K_WITH_GATEWAY, rule_peer,
-        .refuses = "peer … of … has no address on …\npeer … of … is its own address on …",
-        .why = "a point-to-point address has a local and a remote end"},
+        .refuses = "peer … of … has no local address on …\n"
+                   "peer … of … is its own address on …",
+        .why = "a point-to-point link has a local address and a different peer address"},
     {"gateway", RULE_SITE, K_WITH_GATEWAY, rule_gateway,
         .refuses = "… has a gateway but no address on …\n"
                    "gateway … of … is its own address on …\n"
-                   "gateway … of … is an address of … itself\n"
-                   "gateway … of … is no router's address on …\n"
+                   "gateway … of … is a local address on …\n"
+                   "gateway … of … is not a host address on …\n"
                    "gateway … of … is outside its subnet on …",
-        .why = "a gateway is another host, in a subnet in which the interface has an address, unless that is a "
-               "/32 or /128 or `onlink` is set"},
+        .why = "a gateway is another host in one of the interface's subnets; it can be outside them if the "
+               "address is a /32 or /128, or if `onlink` is set"},
     {"gateway6", RULE_SITE, K_WITH_GATEWAY, rule_gateway6,
         .refuses = "gateway6 … of … is not an IPv6 address\n… has two IPv6 gateways on …",
         .why = "an interface has one gateway for each IP family"},
     {"vlan-dhcp", RULE_SITE, K_WITH_GATEWAY, rule_dhcp,
         .refuses = "… has both a static address and DHCP on …",
-        .why = "an interface takes its address from the one or the other"},
+        .why = "an interface uses either static addresses or DHCP"},
 };
 
 /* Who is touched when an object changes or goes. */
 static const struct rule uses[] = {
     {"isolates", RULE_MOVE, K_INTERFACE & ~K(PORT), rule_isolates, tell_isolates,
         .warns = "deleting … isolates …\nmoving … isolates …",
-        .why = "guests and objects are connected through it"},
+        .why = "guests and other objects are connected through the object"},
     {"touches-vms", RULE_MOVE, K(SWITCH) | K(OVERLAY) | K(VALE), rule_touches_vms, tell_touches_vms,
-        .warns = "changing … touches …",
-        .why = "guests are attached to it and may notice"},
+        .warns = "changing … affects …",
+        .why = "the attached guests may be interrupted"},
     {"moves-ends", RULE_MOVE, K_CARRIERS, rule_moves_ends, tell_moves_ends,
-        .warns = "the ends of … move with …",
-        .why = "their address changes, which ends outside the cluster must be told"},
+        .warns = "changing … moves the endpoints of …",
+        .why = "the VTEP address changes, so external VTEPs must be reconfigured"},
     {"loses-ends", RULE_MOVE, K_CARRIERS, rule_loses_ends, tell_loses_ends,
-        .warns = "the ends of … lose their address with …",
-        .why = "what other ends send to them no longer arrives"},
+        .warns = "the endpoints of … lose their address on …",
+        .why = "packets from remote endpoints no longer arrive"},
 };
 /* clang-format on */
 

@@ -1,11 +1,11 @@
-/* table.h: what the files of rules share; nobody else includes it but their tests and
+/* table.h: shared by the files in src/rules; otherwise included only by their tests and
  * docs/generate.c.
  *
- * One row per rule; rows of one kind of object stand in the file of the kind (kind.h). A rule is a
- * function that looks at one object and refuses or warns. Rules on states run twice, on the intent
- * before and on the intent after, and only what was not so before is reported: a conflict that two
- * sides of a split left must not forbid the repair of its winner.
- */
+ * One row per rule; the rows for one kind are in that kind's file (kind.h). A rule is a
+ * function that checks one object and reports errors or warnings. Rules on states run on
+ * the configuration both before and after the change, and report only new faults, so that
+ * a conflict left by a network partition does not prevent edits to the object that won it.
+ * */
 #ifndef KAR_RULES_TABLE_H
 #define KAR_RULES_TABLE_H
 
@@ -13,6 +13,7 @@
 #include "intent/words.h"
 #include "rules/rules.h"
 #include "rules/site.h"
+#include "schema/action.h"
 
 enum rule_type {
     RULE_CHANGE, /* compares before and after; once per operation */
@@ -133,10 +134,11 @@ int rules_run(const struct rule *only, const struct intent *before, const struct
     const struct ledger *ledger, const struct op *ops, size_t ops_n,
     const struct rules_options *opt, struct errs *errs, struct errs *warnings);
 
-/* Report. field: below the document ("/spec/tag"); "" is the document itself. */
-void rule_refuse(struct rules *r, const char *field, enum err_code code, const char *what_,
+/* Report. field: below the document ("/spec/tag"); "" is the document itself. They return the
+ * error, for err_detail and the like; NULL if there are too many to keep it. */
+struct err *rule_refuse(struct rules *r, const char *field, enum err_code code, const char *what_,
     const char *why_, const struct fix *fix_);
-void rule_warn(struct rules *r, const char *field, enum err_code code, const char *what_,
+struct err *rule_warn(struct rules *r, const char *field, enum err_code code, const char *what_,
     const char *why_, const struct fix *fix_);
 
 /* The indexes of the state that is judged, made when first asked for. */
@@ -155,14 +157,26 @@ const struct take *rules_rival(
 
 /* --- words --- */
 
-/* " since 2026-01-31 12:00 UTC", or " in the same change". */
+/* " (created 2026-01-31 12:00 UTC)", or " (created by the same change)". */
 const char *rules_since(const struct rules *r, const struct object *o, char ret[WORDS_SINCE]);
 #define SINCE_OF(r, o) rules_since(r, o, (char[WORDS_SINCE]){0})
-/* ", or: karctl vlan delete storage"; empty where the holder is new in the same change. */
-const char *rules_or_delete(const struct rules *r, const struct object *holder, struct err_text *t);
-#define OR_DELETE(r, o) rules_or_delete(r, o, &(struct err_text){{0}})
 /* A VM's name in a warning: the port's owner, else the hypervisor's process, else the port. */
 const char *rules_vm(const struct rules *r, const struct object *port);
+
+/* --- actions --- */
+
+/* The object as the target of an action that the operator runs before repeating the change. NULL
+ * if the change itself creates or edits it: then the change has to be corrected instead. */
+const struct object *rules_target(
+    const struct rules *r, const struct object *o, struct words_target *ret);
+#define OTHER(r, o) rules_target(r, o, &(struct words_target){.id = ""})
+/* Deletes an object that has what the subject needs. NULL if that would not release it. */
+struct value *rules_delete_holder(const struct rules *r, const struct object *holder);
+/* Adds to the advice in `f` the alternative of deleting the holder, if that helps. Returns `f`. */
+struct fix *rules_or_delete(const struct rules *r, const struct object *holder, struct fix *f);
+/* Makes an object stop using an interface: unsets `field` where that is possible, else deletes the
+ * object. */
+struct value *rules_release(const struct rules *r, const struct object *user, const char *field);
 
 /* --- the rules that stand in a table of another file --- */
 
@@ -173,7 +187,7 @@ void rule_read_only(struct rules *r);
 void rule_immutable(struct rules *r);
 void rule_nodes(struct rules *r);
 void rule_per_node(struct rules *r);
-/* "cannot be changed", with the commands that delete the object and create it anew. */
+/* "cannot be changed", with an action that recreates the object. */
 void rules_refuse_immutable(struct rules *r, const char *field);
 /* Whether a name before and a name after mean one and the same on the node: what is renamed stays
  * what it is, and one of them may be a role. kinds: of the objects that can be meant, 1 << kind. */

@@ -67,26 +67,35 @@ static const char *nodes_text(const struct gather *g, struct words *l)
     return words_text(l);
 }
 
-/* How the first of those that lose their connection gets another one. */
-static const char *reconnect(const struct rules *r, const struct gather *g, struct err_text *t)
+/* Only for a single object: with several, the warning would remain. */
+static struct value *reconnect(const struct rules *r, const struct gather *g)
 {
     const struct object *o = g->objects.v[0];
     const char *field = vale_named_by(o) ? "vale" : rules_of(o->kind)->connected_by;
-    return field ? err_text_format(t, "karctl %s set %s --%s OTHER", schema_kinds[o->kind].name,
-                       NAME_OF(r->in, o), field)
-                 : words_delete(r->in, o, t);
+    if (!field || g->objects.n > 1)
+        return NULL;
+    return action_set("reconnect", OTHER(r, o), field, action_input("NAME"));
+}
+
+/* A plan lists the VMs too, so a client that shows them may leave such a warning out. */
+static void mark_if_only_vms(const struct gather *g, struct err *warning)
+{
+    for (size_t i = 0; i < g->objects.n; i++)
+        if (g->objects.v[i]->kind != KIND_PORT)
+            return;
+    err_detail(warning, "affects-vms");
 }
 
 void tell_isolates(struct rules *r, const struct gather *g)
 {
     struct words who = {0}, where = {0};
-    struct err_text first;
     const char *verb = !g->s->after ? "deleting" : "moving";
-    rule_warn(r, "", ERR_IN_USE,
+    struct err *warning = rule_warn(r, "", ERR_IN_USE,
         what("%s %s isolates %s", verb, TITLE_OF(g->s->before), affected(r, g, &who)),
-        why("they are connected through it on %s", nodes_text(g, &where)),
-        fix("connect them elsewhere first, e.g. %s, or accept it with --yes",
-            reconnect(r, g, &first)));
+        why("they are connected through %s on %s", g->s->before->name, nodes_text(g, &where)),
+        offer(fix("connect them elsewhere first, or accept the loss of connectivity"),
+            reconnect(r, g), action_repeat("yes")));
+    mark_if_only_vms(g, warning);
 }
 
 /* --- edits under running VMs --- */
@@ -150,10 +159,12 @@ void tell_touches_vms(struct rules *r, const struct gather *g)
 {
     struct words who = {0}, where = {0}, fields = {0};
     fields_changed(r, NULL, &fields);
-    rule_warn(r, "", ERR_IN_USE,
-        what("changing %s touches %s", TITLE_OF(r->o), affected(r, g, &who)),
-        why("attached to it on %s; what changes: %s", nodes_text(g, &where), words_text(&fields)),
-        fix("see what it does with --dry-run, accept it with --yes"));
+    struct err *warning = rule_warn(r, "", ERR_IN_USE,
+        what("changing %s affects %s", TITLE_OF(r->o), affected(r, g, &who)),
+        why("guests are attached on %s; changed fields: %s", nodes_text(g, &where),
+            words_text(&fields)),
+        offer(fix("review the plan before you accept the change"), action_repeat("yes")));
+    mark_if_only_vms(g, warning);
 }
 
 /* --- tunnels over a VLAN or NIC whose address changes --- */
@@ -192,10 +203,11 @@ void tell_moves_ends(struct rules *r, const struct gather *g)
 {
     struct words who = {0}, where = {0};
     rule_warn(r, "/spec/address", ERR_IN_USE,
-        what("the ends of %s move with %s", affected(r, g, &who), TITLE_OF(r->o)),
-        why("its address on %s changes; ends outside the cluster must be told",
+        what("changing %s moves the endpoints of %s", TITLE_OF(r->o), affected(r, g, &who)),
+        why("the VTEP address on %s changes, so external VTEPs must be reconfigured",
             nodes_text(g, &where)),
-        fix("keep the former address beside the new one, or accept it with --yes"));
+        offer(fix("keep the old address as the first one, or accept the new VTEP address"),
+            action_repeat("yes")));
 }
 
 /* A VLAN that goes isolates what stands on it; a NIC stays, and only its settings go. */
@@ -211,13 +223,10 @@ void tell_loses_ends(struct rules *r, const struct gather *g)
     struct words who = {0}, where = {0};
     const struct object *was = g->s->before;
     rule_warn(r, g->s->after ? "/spec/address" : "", ERR_IN_USE,
-        what("the ends of %s lose their address with %s", affected(r, g, &who), TITLE_OF(was)),
-        why("it is no longer on %s; what is sent to them gets nowhere", nodes_text(g, &where)),
-        was->kind == KIND_NIC
-            ? fix("give it another one: karctl nic set %s --node %s --address PREFIX, or accept it "
-                  "with --yes",
-                  was->name, g->nodes.v[0])
-            : fix("give it another one: karctl %s set %s --address %s=PREFIX, or accept it with "
-                  "--yes",
-                  schema_kinds[was->kind].name, NAME_OF(r->in, was), g->nodes.v[0]));
+        what("the endpoints of %s lose their address on %s", affected(r, g, &who), TITLE_OF(was)),
+        why("the VTEP address is removed from %s, so tunnel packets no longer arrive there",
+            nodes_text(g, &where)),
+        offer(
+            fix("keep a static address on %s for the overlay, or accept the outage", TITLE_OF(was)),
+            action_repeat("yes")));
 }

@@ -17,9 +17,10 @@ static void rule_vale_name(struct rules *r)
         return;
     if (strpbrk(r->o->name, ".-") || (is_vale && strlen(r->o->name) > VALE_SWITCH_NAME_MAX))
         rule_refuse(r, "/name", ERR_NAME_INVALID,
-            what("%s cannot be named %s", is_vale ? "a vale" : "a port of a vale", r->o->name),
-            why("VALE names are valeSWITCH:PORT, both of A-Z a-z 0-9 _, with at most %d characters "
-                "for SWITCH",
+            what("%s cannot be named %s", is_vale ? "a fast switch" : "a port of a fast switch",
+                r->o->name),
+            why("VALE names have the form valeSWITCH:PORT; both parts use only A-Z a-z 0-9 _, and "
+                "SWITCH has at most %d characters",
                 VALE_SWITCH_NAME_MAX),
             fix("choose another name"));
 }
@@ -44,17 +45,17 @@ static void rule_vale_parent(struct rules *r)
     const struct object *maker = site_maker(site, name);
     if (!maker || maker->kind != KIND_VLAN) {
         refuse_parent(r, ERR_REF_KIND,
-            why("it is %s; a vale takes all frames of its parent, so a NIC would lose its address",
-                maker ? TITLE_OF(maker) : "not one of kar's VLANs"),
-            fix("name one of: karctl vlan list --node %s, or make one: karctl vlan create NAME "
-                "--node %s --parent NIC --tag TAG",
-                r->node, r->node));
+            why("%s is not a VLAN object; a fast switch receives all frames of its parent, so a "
+                "NIC would lose its address",
+                maker ? TITLE_OF(maker) : name),
+            offer(fix("choose a VLAN as the parent, or create one first"),
+                action_list(KIND_VLAN, r->node)));
         return;
     }
     const struct object *on = vlan_stack_of(r->in, maker, r->node).on_switch;
     if (on)
-        refuse_parent(r, ERR_REF_KIND, why("it is the host's own interface on %s", TITLE_OF(on)),
-            fix("choose a VLAN on a NIC or a bond: karctl vlan list --node %s", r->node));
+        refuse_parent(r, ERR_REF_KIND, why("%s is the host's interface on %s", name, TITLE_OF(on)),
+            offer(fix("choose a VLAN on a NIC or a bond"), action_list(KIND_VLAN, r->node)));
 }
 
 /* Whether the change leaves the vale's parent on this node as it was. */
@@ -77,8 +78,10 @@ static void rule_vale_parent_used(struct rules *r)
     for (const struct user *u = NULL; (u = site_user(site, name, u));) {
         if (ID_EQ(&u->by->id, &r->o->id))
             continue;
-        refuse_parent(r, ERR_UPLINK_TAKEN, why("%s uses it%s", TITLE_OF(u->by), SINCE_OF(r, u->by)),
-            fix("choose another VLAN%s", OR_DELETE(r, u->by)));
+        refuse_parent(r, ERR_UPLINK_TAKEN,
+            why("the VLAN is used by %s%s", TITLE_OF(u->by), SINCE_OF(r, u->by)),
+            offer(fix("choose another VLAN, or release %s from %s", name, TITLE_OF(u->by)),
+                action_show(OTHER(r, u->by)), rules_release(r, u->by, u->field)));
         return;
     }
 }
@@ -107,8 +110,10 @@ static void rule_under_vale(struct rules *r)
             continue; /* a vale that takes it in this change is refused itself */
         rule_refuse(r, value_get(r->o->spec, field) ? what("/spec/%s", field) : "",
             ERR_UPLINK_TAKEN, what("%s is the parent of %s on %s", name, TITLE_OF(vale), r->node),
-            why("a vale takes all frames of its parent, so none would reach %s", TITLE_OF(r->o)),
-            fix("choose another VLAN, or: karctl vale set %s --unset vlan", NAME_OF(r->in, vale)));
+            why("a fast switch receives all frames of its parent, so none would reach %s",
+                TITLE_OF(r->o)),
+            offer(fix("choose another VLAN, or release %s from %s", name, TITLE_OF(vale)),
+                action_show(OTHER(r, vale)), rules_release(r, vale, "vlan")));
     }
 }
 
@@ -121,11 +126,12 @@ static void rule_vale_address(struct rules *r)
         return;
     if (object_value(vlan, "address", r->node) || object_bool(vlan, "dhcp", r->node))
         rule_warn(r, is_vale ? "/spec/vlan" : "", ERR_IN_USE,
-            what("%s has no address on %s while it is under %s", TITLE_OF(vlan), r->node,
+            what("%s has no address on %s while it is the parent of %s", TITLE_OF(vlan), r->node,
                 TITLE_OF(vale)),
-            why("the vale takes all its frames; address and gateway return when the vale "
-                "releases it"),
-            fix("choose a VLAN without an address, or accept it with --yes"));
+            why("the fast switch receives all frames of the VLAN; the address and gateway are "
+                "restored when it releases the VLAN"),
+            offer(fix("choose a VLAN without an address, or accept that the address is removed"),
+                action_repeat("yes")));
 }
 
 static void rule_vale_second_parent(struct rules *r)
@@ -140,10 +146,11 @@ static void rule_vale_second_parent(struct rules *r)
             continue;
         rule_warn(r, "/spec/vlan", ERR_IN_USE,
             what("%s is a second parent VLAN on %s", mine->name, r->node),
-            why("%s has %s already; the host loses the use of each, and a guest on both can join "
-                "the two networks",
+            why("%s already has the parent %s; the host cannot use either VLAN, and a guest on "
+                "both fast switches can bridge the two networks",
                 TITLE_OF(other), theirs->name),
-            fix("attach the guests to %s, or accept it with --yes", other->name));
+            offer(fix("attach the guests to %s, or accept a second parent VLAN", other->name),
+                action_repeat("yes")));
         return;
     }
 }
@@ -154,9 +161,9 @@ static void rule_vale_backend(struct rules *r)
     for (size_t i = 0; vale_is_netmap(r->o) && i < ARRAY_LEN(embedded); i++)
         if (value_get(r->o->spec, embedded[i]))
             rule_refuse(r, what("/spec/%s", embedded[i]), ERR_FIELD_CONFLICT,
-                what("%s with back end netmap takes no %s", TITLE_OF(r->o), embedded[i]),
-                why("netmap has no such setting for one switch"),
-                fix("leave it out: karctl explain vale.%s", embedded[i]));
+                what("%s with the netmap backend does not support %s", TITLE_OF(r->o), embedded[i]),
+                why("netmap has no such setting per switch"),
+                fix("remove %s, or use the embedded backend", embedded[i]));
 }
 
 /* --- ports --- */
@@ -167,21 +174,25 @@ static void rule_port_attachment(struct rules *r)
     bool on_vale = vale_named_by(r->o) != NULL;
     if (!on_vale && !object_text(r->o, "switch", NULL))
         rule_refuse(r, "/spec/switch", ERR_FIELD_MISSING,
-            what("%s is attached to nothing", TITLE_OF(r->o)),
-            why("a port belongs to a switch or to a vale"),
-            fix("name one with --switch or --vale: karctl explain port"));
+            what("%s is not attached to a switch", TITLE_OF(r->o)),
+            why("a port requires a switch or a fast switch"),
+            offer(fix("set the port's switch or fast switch (vale)"),
+                action_list(KIND_SWITCH, NULL)));
     else if (!on_vale && !vale_port_has_link(r->o))
         rule_refuse(r, "/spec/type", ERR_FIELD_CONFLICT,
-            what("%s of type %s needs a vale", TITLE_OF(r->o), object_text(r->o, "type", NULL)),
-            why("a switch takes only network interfaces"),
-            fix("choose type tap, or name one of: karctl vale list"));
+            what("%s of type %s requires a fast switch", TITLE_OF(r->o),
+                object_text(r->o, "type", NULL)),
+            why("only network interfaces can be attached to a Linux bridge"),
+            offer(fix("use a port of type tap, or attach the port to a fast switch"),
+                action_list(KIND_VALE, NULL)));
     for (size_t i = 0; on_vale && i < ARRAY_LEN(of_bridges); i++)
         if (value_get(r->o->spec, of_bridges[i]))
             rule_refuse(r, what("/spec/%s", of_bridges[i]), ERR_FIELD_CONFLICT,
-                what("%s on a vale takes no %s", TITLE_OF(r->o), of_bridges[i]),
-                i ? why("a vale does not filter VLANs")
-                  : why("a port belongs to a switch or to a vale, not to both"),
-                fix("leave it out, or remove it with --unset %s", of_bridges[i]));
+                what("%s is on a fast switch and cannot have the field %s", TITLE_OF(r->o),
+                    of_bridges[i]),
+                i ? why("a fast switch does not filter VLANs")
+                  : why("a port is attached to a switch or to a fast switch, not to both"),
+                fix("remove the field %s from the port", of_bridges[i]));
 }
 
 static void rule_port_vale(struct rules *r)
@@ -192,16 +203,19 @@ static void rule_port_vale(struct rules *r)
     const struct object *maker = site_maker(rules_site(r, r->state), name);
     if (!maker || maker->kind != KIND_VALE)
         rule_refuse(r, "/spec/vale", maker ? ERR_REF_KIND : ERR_REF_UNKNOWN,
-            what("there is no vale %s on %s", name, r->node),
-            maker ? why("that is %s", TITLE_OF(maker))
-                  : why("%s is to be attached to it", TITLE_OF(r->o)),
-            maker ? fix("name one of: karctl vale list --node %s", r->node)
-                  : fix("karctl vale create %s --node %s", name, r->node));
+            what("there is no fast switch %s on %s", name, r->node),
+            maker ? why("the name refers to %s", TITLE_OF(maker))
+                  : why("%s refers to this fast switch", TITLE_OF(r->o)),
+            maker ? offer(fix("choose a fast switch"), action_list(KIND_VALE, r->node))
+                  : offer(fix("create the fast switch, or choose another one"),
+                        action_document("create-fast-switch", "create", KIND_VALE, name, r->node),
+                        action_list(KIND_VALE, r->node)));
     else if (!vale_port_fits(r->o, maker))
         rule_refuse(r, "/spec/type", ERR_FIELD_CONFLICT,
-            what("%s takes no port of type %s", TITLE_OF(maker), object_text(r->o, "type", NULL)),
-            why("its back end is %s", object_text(maker, "backend", NULL)),
-            fix("choose another type: karctl explain port.type"));
+            what("%s does not support ports of type %s", TITLE_OF(maker),
+                object_text(r->o, "type", NULL)),
+            why("the fast switch uses the %s backend", object_text(maker, "backend", NULL)),
+            offer(fix("choose another port type"), action_explain(KIND_PORT, "type")));
 }
 
 /* --- the kind --- */
@@ -220,32 +234,38 @@ static void takes_of_vale(struct site *s, const struct object *o)
 static const struct rule rows[] = {
     {"vale-name", RULE_OBJECT, K(VALE) | K(PORT), rule_vale_name,
         .refuses = "… cannot be named …",
-        .why = "a vale and its ports have names as in VALE(4): letters, digits and `_`, and `valeNAME:` fits "
-               "an interface name"},
+        .why = "fast switches and their ports are named as in VALE(4): letters, digits and `_`; `valeNAME:` "
+               "must fit into an interface name"},
     {"vale-parent", RULE_SITE, K(VALE), rule_vale_parent,
         .refuses = "… cannot be the parent of … on …",
         .why = "the parent is a VLAN on a NIC or a bond, never the NIC itself, which would lose its address"},
     {"vale-parent-used", RULE_SITE, K(VALE), rule_vale_parent_used,
         .refuses = "… cannot be the parent of … on …",
-        .why = "a switch, an overlay or another vale uses that VLAN"},
+        .why = "a switch, an overlay or another fast switch uses that VLAN"},
     {"under-vale", RULE_SITE, K(NODE) | K(OVERLAY) | K(SWITCH) | K(ROUTE), rule_under_vale,
         .refuses = "… is the parent of … on …",
-        .why = "a VLAN under a vale carries nothing else, and cannot become the management interface"},
+        .why = "the parent VLAN of a fast switch carries no other traffic, and cannot become the management "
+               "interface"},
     {"vale-address", RULE_SITE, K(VLAN) | K(VALE), rule_vale_address,
-        .warns = "… has no address on … while it is under …",
-        .why = "the host receives nothing on the parent of a vale, so its addresses are taken off meanwhile"},
+        .warns = "… has no address on … while it is the parent of …",
+        .why = "the host receives no traffic on the parent of a fast switch, so the parent's addresses are "
+               "removed until it is released"},
     {"vale-second-parent", RULE_SITE, K(VALE), rule_vale_second_parent,
         .warns = "… is a second parent VLAN on …",
-        .why = "the host loses the use of every parent, and a guest on two vales can join their networks"},
+        .why = "the host cannot use a parent VLAN, and a guest on two fast switches can bridge their networks"},
     {"vale-backend", RULE_OBJECT, K(VALE), rule_vale_backend,
-        .refuses = "… with back end netmap takes no …",
-        .why = "only the embedded back end has these settings"},
+        .refuses = "… with the netmap backend does not support …",
+        .why = "only the embedded backend has these settings"},
     {"port-attachment", RULE_OBJECT, K(PORT), rule_port_attachment,
-        .refuses = "… is attached to nothing\n… of type … needs a vale\n… on a vale takes no …",
-        .why = "a port belongs either to a switch, which has VLANs, or to a vale, which has shared-memory ports"},
+        .refuses = "… is not attached to a switch\n"
+                   "… of type … requires a fast switch\n"
+                   "… is on a fast switch and cannot have the field …",
+        .why = "a port is attached either to a switch, which supports VLANs, or to a fast switch, which "
+               "supports shared-memory ports"},
     {"port-vale", RULE_SITE, K(PORT), rule_port_vale,
-        .refuses = "there is no vale … on …\n… takes no port of type …",
-        .why = "vhost-user and memif ports need the embedded back end, netmap ports the netmap back end"},
+        .refuses = "there is no fast switch … on …\n"
+                   "… does not support ports of type …",
+        .why = "vhost-user and memif ports require the embedded backend, and netmap ports the netmap backend"},
 };
 /* clang-format on */
 

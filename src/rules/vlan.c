@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "intent/command.h"
 #include "intent/ifname.h"
 #include "rules/kind.h"
 
@@ -25,6 +24,14 @@ struct vlan_stack vlan_stack_of(const struct intent *in, const struct object *o,
     return stack;
 }
 
+static struct value *tags_per_parent(const struct rules *r)
+{
+    size_t i = 0;
+    const struct object *cluster = intent_each(r->in, KIND_CLUSTER, &i);
+    return action_set(
+        "tags-per-parent", OTHER(r, cluster), "vlan_tags_unique", value_text("parent"));
+}
+
 static void rule_vlan_tag(struct rules *r)
 {
     const struct site *site = rules_site(r, r->state);
@@ -35,17 +42,19 @@ static void rule_vlan_tag(struct rules *r)
         if (!rival)
             continue;
         const char *theirs = object_text(rival->by, "parent", r->node);
-        bool same = parent && theirs && strcmp(parent, theirs) == 0;
+        bool same = !parent || !theirs ||
+                    ifname_same(intent_ifname(r->in, r->node, parent),
+                        intent_ifname(r->in, r->node, theirs));
         rule_refuse(r, t->field, ERR_VLAN_TAG_TAKEN,
             what(
                 "VLAN tag %u is taken on %s", (unsigned)object_uint(r->o, "tag", r->node), r->node),
-            same ? why("%s has it on %s%s", TITLE_OF(rival->by), theirs, SINCE_OF(r, rival->by))
-                 : why("%s has it on %s%s, and tags are unique on a node", TITLE_OF(rival->by),
-                       theirs ? theirs : "another parent", SINCE_OF(r, rival->by)),
-            same ? fix("choose another tag%s", OR_DELETE(r, rival->by))
-                 : fix("choose another tag%s, or let each parent have its own: karctl cluster set "
-                       "--vlan-tags-unique parent",
-                       OR_DELETE(r, rival->by)));
+            why("the tag is used on %s by %s%s%s", theirs ? theirs : "another parent",
+                TITLE_OF(rival->by), SINCE_OF(r, rival->by),
+                same ? "" : ", and tags must be unique on a node"),
+            offer(rules_or_delete(r, rival->by,
+                      fix("choose another tag%s",
+                          same ? "" : ", or allow the same tag on different parents")),
+                same ? NULL : tags_per_parent(r)));
     }
 }
 
@@ -53,17 +62,16 @@ static void rule_vlan_tag(struct rules *r)
 static const char *parent_refusal(struct rules *r, const struct object *maker, struct err_text *t)
 {
     if (ID_EQ(&maker->id, &r->o->id))
-        return err_text_format(t, "that is its own name");
+        return err_text_format(t, "a VLAN cannot be its own parent");
     if (!rules_carries(maker->kind, KIND_VLAN))
-        return err_text_format(
-            t, "it is %s, not a NIC, a bond, a VLAN or a switch", TITLE_OF(maker));
+        return err_text_format(t, "%s is not a NIC, bond, VLAN or switch", TITLE_OF(maker));
     struct vlan_stack stack = vlan_stack_of(r->in, r->o, r->node);
     if (stack.beneath >= VLANS_STACKED_MAX)
         return err_text_format(
             t, "the parents form a loop, or stack more than %d VLANs", VLANS_STACKED_MAX);
     const char *uplink = stack.on_switch ? object_text(stack.on_switch, "uplink", r->node) : NULL;
     if (uplink && site_maker(rules_site(r, r->state), uplink) == r->o)
-        return err_text_format(t, "%s is its uplink", TITLE_OF(r->o));
+        return err_text_format(t, "%s is the uplink of that switch", TITLE_OF(r->o));
     return NULL;
 }
 
@@ -76,9 +84,9 @@ static void rule_vlan_parent(struct rules *r)
     if (!refusal)
         return;
     rule_refuse(r, "/spec/parent", ERR_VLAN_PARENT,
-        what("%s cannot carry %s on %s", parent, TITLE_OF(r->o), r->node), why("%s", refusal),
-        fix("name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond list, "
-            "karctl switch list"));
+        what("%s cannot be the parent of %s on %s", parent, TITLE_OF(r->o), r->node),
+        why("%s", refusal),
+        offer(fix("choose a NIC, bond or switch as the parent"), action_nics(r->node)));
 }
 
 /* --- a VLAN beside a switch on one NIC --- */
@@ -113,19 +121,25 @@ static bool kept_here(const struct rules *r, const char *field)
            value_equal(object_value(was, field, r->node), object_value(r->o, field, r->node));
 }
 
-/* The commands that give the host its place in the VLAN on the switch, where guests have it too. */
-static const char *onto_switch(
-    const struct rules *r, const struct object *vlan, const struct object *on, struct err_text *ret)
+/* Creates the VLAN with the switch as its parent, where the host shares it with the guests. NULL if
+ * the switch may be missing on one of its nodes. */
+static struct value *create_on_switch(const struct object *vlan, const struct object *on)
 {
-    struct object *moved = object_clone(vlan);
-    struct buf create = BUF_INIT;
-    value_set_text(moved->spec, "parent", on->name);
-    command_create(moved, &create);
-    object_free(moved);
-    err_text_format(ret, "put the host's VLAN on the switch: %s && %s", DELETE_OF(r->in, vlan),
-        create.n < ERR_TEXT_MAX / 2 ? buf_cstr(&create) : "karctl apply -f FILE");
-    buf_done(&create);
-    return ret->s;
+    if (!nodes_is_local(&vlan->nodes) && on->nodes.type != NODES_ALL &&
+        !nodes_equal(&vlan->nodes, &on->nodes))
+        return NULL;
+    return action_field(
+        action_create("create-vlan-on-switch", vlan), "parent", value_text(on->name));
+}
+
+static struct fix *move_to_switch(
+    const struct rules *r, const struct object *vlan, const struct object *on, struct fix *ret)
+{
+    struct value *create = object_is(vlan, "adopt", NULL) ? NULL : create_on_switch(vlan, on);
+    return offer(fix_format(ret, "delete %s, and create it again with %s as its parent",
+                     TITLE_OF(vlan), on->name),
+        create ? action_then(action_delete("move-vlan-to-switch", TARGET_OF(r->in, vlan)), create)
+               : NULL);
 }
 
 /* Linux gives a tagged frame to a VLAN on the uplink before the bridge sees it. */
@@ -142,12 +156,13 @@ static void rule_vlan_on_uplink(struct rules *r)
     const char *who = users_of_tag(r, on, tag, &ports);
     if (who)
         rule_warn(r, "/spec/tag", ERR_IN_USE,
-            what("VLAN %u does not reach %s on %s any more", tag, TITLE_OF(on), r->node),
-            why("%s on the same interface takes its frames first, and %s uses it", TITLE_OF(r->o),
-                who),
-            fix("put the host's VLAN on the switch: karctl vlan create %s --node %s --parent %s "
-                "--tag %u, or accept it with --yes",
-                r->o->name, r->node, on->name, tag));
+            what("VLAN %u no longer reaches %s on %s", tag, TITLE_OF(on), r->node),
+            why("%s on the uplink receives these frames instead of the switch, but the VLAN is "
+                "used by %s",
+                TITLE_OF(r->o), who),
+            offer(fix("use %s as the parent, so that the host and the guests share the VLAN",
+                      TITLE_OF(on)),
+                r->s->before ? NULL : create_on_switch(r->o, on), action_repeat("yes")));
 }
 
 void rule_uplink_carries_vlans(struct rules *r)
@@ -165,9 +180,10 @@ void rule_uplink_carries_vlans(struct rules *r)
         if (who)
             rule_warn(r, "/spec/uplink", ERR_PARENT_CARRIES_SWITCH,
                 what("VLAN %u does not reach %s on %s", tag, TITLE_OF(r->o), r->node),
-                why("%s on the same interface takes its frames first, and %s uses it",
+                why("%s on the uplink receives these frames instead of the switch, but the VLAN is "
+                    "used by %s",
                     TITLE_OF(u->by), who),
-                fix("%s", onto_switch(r, u->by, r->o, &(struct err_text){{0}})));
+                move_to_switch(r, u->by, r->o, &(struct fix){.advice_n = 0}));
     }
 }
 
@@ -190,8 +206,8 @@ void rule_port_gets_no_vlan(struct rules *r)
             rule_warn(r, object_uint(r->o, "vlan", r->node) == tag ? "/spec/vlan" : "/spec/trunk",
                 ERR_PARENT_CARRIES_SWITCH,
                 what("VLAN %u does not reach %s on %s", tag, TITLE_OF(r->o), r->node),
-                why("%s takes its frames before %s sees them", TITLE_OF(u->by), TITLE_OF(on)),
-                fix("%s", onto_switch(r, u->by, on, &(struct err_text){{0}})));
+                why("%s receives these frames instead of %s", TITLE_OF(u->by), TITLE_OF(on)),
+                move_to_switch(r, u->by, on, &(struct fix){.advice_n = 0}));
     }
 }
 
@@ -201,13 +217,16 @@ static void refuse_mtu(struct rules *r, const struct object *vlan, uint64_t mtu,
 {
     bool about_vlan = ID_EQ(&r->o->id, &vlan->id);
     rule_refuse(r, "/spec/mtu", ERR_FIELD_RANGE,
-        what("MTU %u of %s is above that of its parent on %s", (unsigned)mtu, TITLE_OF(vlan),
+        what("MTU %u of %s exceeds the MTU of its parent on %s", (unsigned)mtu, TITLE_OF(vlan),
             r->node),
         why("%s has MTU %u", TITLE_OF(nic), (unsigned)most),
-        about_vlan ? fix("choose at most %u, or: karctl %s set %s --mtu %u", (unsigned)most,
-                         schema_kinds[nic->kind].name, NAME_OF(r->in, nic), (unsigned)mtu)
-                   : fix("choose at least %u, or: karctl vlan set %s --mtu %u", (unsigned)mtu,
-                         NAME_OF(r->in, vlan), (unsigned)most));
+        about_vlan
+            ? offer(fix("set an MTU of at most %u, or raise the MTU of %s", (unsigned)most,
+                        TITLE_OF(nic)),
+                  action_set("raise-parent-mtu", OTHER(r, nic), "mtu", value_int((int64_t)mtu)))
+            : offer(fix("set an MTU of at least %u, or lower the MTU of %s", (unsigned)mtu,
+                        TITLE_OF(vlan)),
+                  action_set("lower-vlan-mtu", OTHER(r, vlan), "mtu", value_int((int64_t)most))));
 }
 
 static void rule_vlan_mtu(struct rules *r)
@@ -261,15 +280,27 @@ static void takes_of_vlan(struct site *s, const struct object *o)
     site_add_take(s, o, TAKE_TAG, TAKE_ITSELF, "/spec/tag", key);
 }
 
+/* Restricts the VLAN to the nodes for which it has a parent. */
+static struct value *keep_nodes_with_parent(const struct judge *j, const struct object *o)
+{
+    const struct value *parents = value_get(o->spec, "parent");
+    if (!value_is(parents, VALUE_MAP) || parents->n == 0)
+        return NULL;
+    struct value *nodes = value_list();
+    for (size_t i = 0; i < parents->n; i++)
+        value_add(nodes, value_text(parents->keys[i]));
+    return action_set_nodes("keep-nodes-with-parent", TARGET_OF(j->in, o), nodes);
+}
+
 static bool vlan_isolated(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const char *node = j->site->node, *parent = object_text(o, "parent", node);
     if (!parent)
         return judge_keeps_out(v, VERDICT_BLOCKED, ERR_FIELD_MISSING,
             what("%s has no parent on %s", TITLE_OF(o), node),
-            why("parent is given for other nodes only"),
-            fix("take %s out of its nodes: karctl vlan set %s --nodes NODES", node,
-                NAME_OF(j->in, o)));
+            why("parent is set only for other nodes"),
+            offer(fix("remove %s from the nodes of %s", node, TITLE_OF(o)),
+                keep_nodes_with_parent(j, o)));
     return site_maker(j->site, parent) && judge_foundation(j, o, parent, v);
 }
 
@@ -277,18 +308,18 @@ static bool vlan_isolated(const struct judge *j, const struct object *o, struct 
 static const struct rule rows[] = {
     {"vlan-tag", RULE_SITE, K(VLAN), rule_vlan_tag,
         .refuses = "VLAN tag … is taken on …",
-        .why = "a tag is used once on a node, or once on each parent where the cluster has "
-               "`vlan_tags_unique: parent`"},
+        .why = "a tag is unique on a node, or on each parent if the cluster has `vlan_tags_unique: parent`"},
     {"vlan-parent", RULE_SITE, K(VLAN), rule_vlan_parent,
-        .refuses = "… cannot carry … on …",
-        .why = "a VLAN stands on a NIC, a bond, a VLAN (three deep at most) or a switch, but not on the switch whose uplink it is"},
+        .refuses = "… cannot be the parent of … on …",
+        .why = "the parent is a NIC, a bond, a VLAN (at most three tags deep) or a switch, but not the switch "
+               "whose uplink the VLAN is"},
     {"vlan-on-uplink", RULE_SITE, K(VLAN), rule_vlan_on_uplink,
-        .warns = "VLAN … does not reach … on … any more",
-        .why = "Linux gives tagged frames to a VLAN on the NIC before the switch on that NIC sees them, and "
+        .warns = "VLAN … no longer reaches … on …",
+        .why = "Linux delivers tagged frames to a VLAN interface on the uplink instead of the switch, but "
                "ports of the switch use this tag"},
     {"vlan-mtu", RULE_SITE, K(VLAN) | K(NIC) | K(BOND), rule_vlan_mtu,
-        .refuses = "MTU … of … is above that of its parent on …",
-        .why = "the parent cannot send what is larger than its own MTU"},
+        .refuses = "MTU … of … exceeds the MTU of its parent on …",
+        .why = "the parent cannot send frames larger than its own MTU"},
 };
 /* clang-format on */
 

@@ -59,6 +59,11 @@ struct value *action_document(
     return action_param(action_call(id, "change.apply", NULL, NULL), "docs", docs);
 }
 
+static struct value *document_of(const char *id, const char *op, const struct object *o)
+{
+    return o ? action_document(id, op, o->kind, o->name, only_node(o)) : NULL;
+}
+
 struct value *action_member(struct value *action, const char *member, struct value *v)
 {
     if (action)
@@ -81,7 +86,7 @@ struct value *action_field(struct value *action, const char *field, struct value
 
 struct value *action_set(const char *id, const struct object *o, const char *field, struct value *v)
 {
-    return action_field(action_document(id, "set", o->kind, o->name, only_node(o)), field, v);
+    return action_field(document_of(id, "set", o), field, v);
 }
 
 struct value *action_set_on(
@@ -90,6 +95,11 @@ struct value *action_set_on(
     struct value *by_node = value_map();
     value_set(by_node, node, v);
     return action_set(id, o, field, by_node);
+}
+
+struct value *action_set_nodes(const char *id, const struct object *o, struct value *nodes)
+{
+    return action_member(document_of(id, "set", o), "nodes", nodes);
 }
 
 struct value *action_create(const char *id, const struct object *o)
@@ -109,7 +119,7 @@ struct value *action_create(const char *id, const struct object *o)
 
 struct value *action_delete(const char *id, const struct object *o)
 {
-    return action_document(id, "delete", o->kind, o->name, only_node(o));
+    return document_of(id, "delete", o);
 }
 
 struct value *action_then(struct value *first, struct value *second)
@@ -146,7 +156,7 @@ static struct value *show(const char *kind, const char *name, const char *node)
 
 struct value *action_show(const struct object *o)
 {
-    return show(schema_kinds[o->kind].name, o->name, only_node(o));
+    return o ? show(schema_kinds[o->kind].name, o->name, only_node(o)) : NULL;
 }
 
 struct value *action_nics(const char *node)

@@ -8,7 +8,7 @@
  * commands are derived from method and parameters (action_text.h), so they cannot disagree.
  *
  * An action that writes has an `id`, a stable name by which a test finds and runs it. Functions
- * take over the values that they are given, and pass a NULL action through. */
+ * take over the values that they are given, and return NULL for a NULL action or object. */
 #ifndef KAR_SCHEMA_ACTION_H
 #define KAR_SCHEMA_ACTION_H
 
@@ -34,6 +34,7 @@ struct value *action_set(
 /* The same for one node's value of a per-node field. */
 struct value *action_set_on(
     const char *id, const struct object *o, const char *field, const char *node, struct value *v);
+struct value *action_set_nodes(const char *id, const struct object *o, struct value *nodes);
 struct value *action_create(const char *id, const struct object *o);
 struct value *action_delete(const char *id, const struct object *o);
 /* A document without an object at hand. op is "create", "set" or "delete". `node` may be NULL. */

@@ -38,21 +38,21 @@ int alias_copy(
     const struct value *v = map_get_str(&a->named, name);
     struct weight w = {0};
     if (!v)
-        return err_set(e, ERR_NOT_FOUND, what("*%.64s stands for nothing", name),
-            why("no value before it in this document is named &%.64s", name),
-            fix("name one; a name does not reach beyond the next ---"));
+        return err_set(e, ERR_NOT_FOUND, what("the alias *%.64s is undefined", name),
+            why("there is no anchor &%.64s earlier in this document", name),
+            fix("define the anchor first; an anchor is valid only until the next ---"));
     weigh(v, depth, &w);
     if (w.depth > VALUE_DEPTH_MAX)
         return err_set(e, ERR_LIMIT,
             what("the values are nested deeper than %d levels", VALUE_DEPTH_MAX),
-            why("*%.64s repeats a value that has levels of its own", name), NULL);
+            why("the alias *%.64s adds further levels of nesting", name), NULL);
     a->values += w.values;
     a->bytes += w.bytes;
     if (a->values > ALIAS_VALUES_MAX || a->bytes > ALIAS_BYTES_MAX)
-        return err_set(e, ERR_LIMIT, "the file becomes too large where it repeats values",
-            why("aliases may add %d values or %d MiB, *%.64s goes beyond", ALIAS_VALUES_MAX,
-                ALIAS_BYTES_MAX >> 20, name),
-            fix("repeat less, or split the file"));
+        return err_set(e, ERR_LIMIT, "the file is too large after expanding its aliases",
+            why("aliases can add at most %d values or %d MiB, and *%.64s exceeds that",
+                ALIAS_VALUES_MAX, ALIAS_BYTES_MAX >> 20, name),
+            fix("use fewer aliases, or split the file"));
     *ret_value = value_clone(v);
     return 0;
 }

@@ -1,4 +1,4 @@
-/* alias.h: values that a YAML file names (&name) and repeats (*name), bounded in growth. */
+/* alias.h: YAML anchors (&name) and aliases (*name), with limits on their expansion. */
 #ifndef KAR_SCHEMA_ALIAS_H
 #define KAR_SCHEMA_ALIAS_H
 

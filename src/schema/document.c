@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "schema/action.h"
 
 static bool is_shown_only(const char *member)
 {
@@ -21,15 +22,15 @@ static const char *what_it_is(const struct value *v, struct err_text *ret)
 {
     switch (v->type) {
     case VALUE_TEXT:
-        return err_text_format(ret, "the text \"%.40s%s\"", v->s, v->s_n > 40 ? "…" : "");
+        return err_text_format(ret, "the string \"%.40s%s\"", v->s, v->s_n > 40 ? "…" : "");
     case VALUE_INT:
         return err_text_format(ret, "the number %lld", (long long)v->i);
     case VALUE_BOOL:
-        return v->b ? "the word true" : "the word false";
+        return v->b ? "the boolean true" : "the boolean false";
     case VALUE_LIST:
-        return "a list in a list";
+        return "a nested list";
     default:
-        return "nothing";
+        return "empty";
     }
 }
 
@@ -37,9 +38,10 @@ int document_from_file(const struct value *v, struct value **ret_doc, struct err
 {
     struct err_text is;
     if (!value_is(v, VALUE_MAP))
-        return err_set(e, ERR_SYNTAX, "a document is not an object",
-            why("it is %s, and has no kind, name and spec", what_it_is(v, &is)),
-            fix("karctl explain vlan shows one"));
+        return err_set(e, ERR_SYNTAX, "a document must be a map",
+            why("the document is %s instead of a map with kind, name and spec", what_it_is(v, &is)),
+            offer(fix("write a map with kind, name and spec"),
+                action_call(NULL, "schema", NULL, NULL)));
     const struct value *op = value_get(v, "op");
     struct value *doc = value_map();
     value_append(doc, "op", op ? value_clone(op) : value_text("put"));

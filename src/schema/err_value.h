@@ -1,4 +1,4 @@
-/* err_value.h: an error as a value, as the API and other agents get it. */
+/* err_value.h: converts errors to and from values, for the API and for other agents. */
 #ifndef KAR_SCHEMA_ERR_VALUE_H
 #define KAR_SCHEMA_ERR_VALUE_H
 

@@ -1,4 +1,4 @@
-/* hop.h: the fields of routes as what they mean: the next router, and the number of a table. */
+/* hop.h: parses and formats the fields of routes: next hops and table numbers. */
 #ifndef KAR_SCHEMA_HOP_H
 #define KAR_SCHEMA_HOP_H
 

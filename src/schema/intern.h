@@ -1,4 +1,4 @@
-/* intern.h: immutable, reference-counted copies of what many objects have in common. */
+/* intern.h: immutable, reference-counted copies of values that many objects share. */
 #ifndef KAR_SCHEMA_INTERN_H
 #define KAR_SCHEMA_INTERN_H
 

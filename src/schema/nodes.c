@@ -32,11 +32,11 @@ static size_t texts_unique(char **v, size_t n)
 
 static int nodes_name_invalid(const char *name, struct err *e)
 {
-    return err_set(e, ERR_NAME_INVALID, what("nodes cannot name %.64s", name),
-        strcasecmp(name, "all") == 0
-            ? "all stands alone: it means every node"
-            : "a node's name begins with a letter or digit and has at most 63 of A-Z a-z 0-9 . -",
-        fix("write the names of nodes, all, or a selector such as rack=a"));
+    return err_set(e, ERR_NAME_INVALID, what("nodes cannot contain %.64s", name),
+        strcasecmp(name, "all") == 0 ? "all means every node, and cannot be combined with names"
+                                     : "a node name starts with a letter or digit and has at most "
+                                       "63 characters from A-Z a-z 0-9 . -",
+        fix("use node names, all, or a selector such as rack=a"));
 }
 
 /* --- selectors --- */
@@ -71,10 +71,10 @@ static char *term_format(const struct term *t)
 
 static int selector_invalid(const char *text, struct err *e)
 {
-    return err_set(e, ERR_NAME_INVALID, what("%.64s is no selector of nodes", text),
-        why("it is up to %d terms LABEL=VALUE or LABEL!=VALUE with commas between",
+    return err_set(e, ERR_NAME_INVALID, what("%.64s is not a valid node selector", text),
+        why("a selector has up to %d comma-separated terms of the form LABEL=VALUE or LABEL!=VALUE",
             SELECTOR_TERMS_MAX),
-        fix("write for example rack=a or rack=a,tier!=x"));
+        fix("use a selector such as rack=a or rack=a,tier!=x"));
 }
 
 static int selector_parse(const char *text, struct nodes *ret, struct err *e)
@@ -140,8 +140,8 @@ static int node_names_add(struct node_names *l, const char *s, size_t n, struct 
     if (!schema_node_name_valid(name))
         r = nodes_name_invalid(name, e);
     else if (l->n == NODES_MAX)
-        r = err_set(e, ERR_LIMIT, what("nodes names too many"),
-            why("at most %d are accepted", NODES_MAX), fix("use a selector or all"));
+        r = err_set(e, ERR_LIMIT, what("nodes has too many entries"),
+            why("the limit is %d", NODES_MAX), fix("use a selector or all"));
     if (r < 0)
         free(name);
     else
@@ -169,11 +169,11 @@ static int node_names_from_list(const struct value *v, struct node_names *l, str
         if (v->v[i]->type == VALUE_TEXT)
             r = node_names_add(l, v->v[i]->s, v->v[i]->s_n, e);
         else
-            r = nodes_name_invalid("what is not text", e);
+            r = nodes_name_invalid("a non-string value", e);
     }
     if (r == 0 && v->n == 0)
-        r = err_set(e, ERR_FIELD_TYPE, what("nodes is empty"), "an object stands on some node",
-            fix("write the names of nodes, all, or leave nodes out"));
+        r = err_set(e, ERR_FIELD_TYPE, what("nodes is empty"), "an object needs at least one node",
+            fix("use node names or all, or omit nodes"));
     return r;
 }
 
@@ -192,8 +192,8 @@ int nodes_parse(const struct value *v, struct nodes *ret, struct err *e)
     else if (value_is(v, VALUE_LIST))
         r = node_names_from_list(v, &l, e);
     else
-        r = err_set(e, ERR_FIELD_TYPE, what("nodes is neither text nor a list"), NULL,
-            fix("write the names of nodes, all, or a selector such as rack=a"));
+        r = err_set(e, ERR_FIELD_TYPE, what("nodes must be a string or a list"), NULL,
+            fix("use node names, all, or a selector such as rack=a"));
     if (r < 0) {
         node_names_done(&l);
         return r;

@@ -13,6 +13,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "schema/action.h"
 
 /* --- documents -------------------------------------------------------------------------------- */
 
@@ -39,14 +40,15 @@ static int document_kind(struct document *d)
     const struct value *kind = value_get(d->doc, "kind");
     int r = 0;
     if (!value_is(d->doc, VALUE_MAP))
-        r = err_set(&e, ERR_FIELD_TYPE, what("a document is not a map"), NULL,
-            fix("write kind, name and spec, see: karctl explain vlan"));
+        r = err_set(&e, ERR_FIELD_TYPE, what("a document must be a map"), NULL,
+            offer(fix("write a map with kind, name and spec"),
+                action_call(NULL, "schema", NULL, NULL)));
     else if (!kind || kind->type == VALUE_NULL)
         r = err_set(&e, ERR_FIELD_MISSING, what("kind is missing"),
-            "it says what the document describes", fix("add for example kind: vlan"));
+            "every document needs the kind of its object", fix("add a line such as kind: vlan"));
     else if (kind->type != VALUE_TEXT)
-        r = err_set(&e, ERR_KIND_UNKNOWN, what("kind is not a text"), NULL,
-            fix("write for example kind: vlan"));
+        r = err_set(&e, ERR_KIND_UNKNOWN, what("kind must be a string"), NULL,
+            fix("use a value such as kind: vlan"));
     else if (!(d->kind = schema_kind(kind->s)))
         r = schema_kind_unknown(kind->s, &e);
     if (r < 0)
@@ -68,26 +70,28 @@ static int name_check(const struct kind_info *k, const struct value *v, struct e
 {
     if (!v || v->type == VALUE_NULL)
         return err_set(e, ERR_FIELD_MISSING, what("name is missing"),
-            why("every %s has one", k->name), fix("add for example name: storage"));
+            why("every %s needs a name", k->name), fix("add a line such as name: storage"));
     if (v->type != VALUE_TEXT)
-        return err_set(e, ERR_NAME_INVALID, what("name is not a text"), NULL,
-            fix("quote it if it looks like a number"));
+        return err_set(e, ERR_NAME_INVALID, what("name must be a string"), NULL,
+            fix("quote the name if it looks like a number"));
     if (k->is_managed) {
         if (schema_node_name_valid(v->s))
             return 0;
         return err_set(e, ERR_NAME_INVALID, what("a %s cannot be named %.64s", k->name, v->s),
-            "a name begins with a letter or digit and has at most 63 of A-Z a-z 0-9 . -",
+            "a name starts with a letter or digit and has at most 63 characters from A-Z a-z 0-9 . "
+            "-",
             fix("choose another name"));
     }
     if (!ifname_valid(v->s))
         return err_set(e, ERR_NAME_INVALID, what("a %s cannot be named %.64s", k->name, v->s),
             v->s_n > IFNAME_MAX
-                ? why("it is %zu characters long, the kernel allows %d", v->s_n, IFNAME_MAX)
-                : why("a name begins with a letter and has at most 15 of A-Z a-z 0-9 . _ -"),
+                ? why("the name has %zu characters, but the kernel allows %d", v->s_n, IFNAME_MAX)
+                : why("a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 "
+                      ". _ -"),
             fix("choose another name"));
     if (k->is_interface && name_is_taken_by_kernel(v->s))
         return err_set(e, ERR_NAME_INVALID, what("a %s cannot be named %s", k->name, v->s),
-            "the kernel has a use of its own for this name", fix("choose another name"));
+            "the kernel reserves this name", fix("choose another name"));
     return 0;
 }
 
@@ -110,10 +114,10 @@ static void document_members(struct document *d)
         if (member_is_known(name))
             continue;
         int r = err_set(&e, ERR_FIELD_UNKNOWN, what("a document has no member %.64s", name),
-            "it has kind, name, nodes and spec",
+            "a document has kind, name, nodes and spec",
             schema_field(d->kind->fields, name)
-                ? fix("move %s below spec", name)
-                : fix("remove it (karctl explain %s)", d->kind->name));
+                ? fix("move %s under spec", name)
+                : offer(fix("remove %.64s", name), action_explain(d->kind->kind, NULL)));
         struct buf at = BUF_INIT;
         value_pointer_add(&at, name);
         document_fail(d, buf_cstr(&at), r, &e);
@@ -139,14 +143,14 @@ static int nodes_check(
     const struct kind_info *k, const struct nodes *n, const struct nodes *ends, struct err *e)
 {
     if (k->is_managed && n->type != NODES_ALL)
-        return err_set(e, ERR_FIELD_CONFLICT, what("a %s does not stand on chosen nodes", k->name),
-            "all nodes know it", fix("leave nodes out"));
+        return err_set(e, ERR_FIELD_CONFLICT, what("a %s cannot have nodes", k->name),
+            "the object is cluster-wide", fix("omit nodes"));
     if (k->is_single_node && !nodes_is_local(n))
-        return err_set(e, ERR_FIELD_CONFLICT, what("a %s stands on one node", k->name), NULL,
-            fix("write the name of one node, and one document for each"));
+        return err_set(e, ERR_FIELD_CONFLICT, what("a %s belongs to exactly one node", k->name),
+            NULL, fix("give one node name, and write a separate document for each node"));
     if (ends && !nodes_equal(n, ends))
-        return err_set(e, ERR_FIELD_CONFLICT, what("nodes is not what the endpoints say"),
-            "an overlay with endpoints stands on the nodes that they name", fix("leave nodes out"));
+        return err_set(e, ERR_FIELD_CONFLICT, what("nodes does not match the endpoints"),
+            "the endpoints of an overlay determine its nodes", fix("omit nodes"));
     return 0;
 }
 
@@ -224,7 +228,7 @@ struct value *object_to_value(const struct object *o)
 
 static int record_refuse(const char *reason, struct err *e)
 {
-    return err_set(e, ERR_SYNTAX, what("not the record of an object"), reason, NULL);
+    return err_set(e, ERR_SYNTAX, what("malformed object record"), reason, NULL);
 }
 
 /* A later version may have other rules for names; one line of text they remain. */
@@ -242,18 +246,18 @@ int object_from_value(const struct value *v, struct object **ret_object, struct 
     struct nodes nodes;
     object_id oid = {{0}};
     if (!kind)
-        return record_refuse("it has no kind", e);
+        return record_refuse("the kind is missing", e);
     const struct kind_info *k = schema_kind(kind);
     if (!k)
         return schema_kind_unknown(kind, e);
     if (!record_name_valid(name))
-        return record_refuse("its name is missing or is not a line of text", e);
+        return record_refuse("the name is missing or is not a single line of text", e);
     if (id && hex_decode(id, oid.b, sizeof(oid.b)) < 0)
-        return record_refuse("its id is not 32 hexadecimal digits", e);
+        return record_refuse("the id is not 32 hexadecimal digits", e);
     if (!value_is(spec, VALUE_MAP))
-        return record_refuse("its spec is not a map", e);
+        return record_refuse("the spec is not a map", e);
     if (nodes_parse(value_get(v, "nodes"), &nodes, NULL) < 0)
-        return record_refuse("its nodes are not named", e);
+        return record_refuse("the nodes are missing or invalid", e);
     struct object o = {
         .id = oid, .kind = k->kind, .name = (char *)name, .nodes = nodes, .spec = spec};
     if (value_is(source, VALUE_TEXT) && source->s_n <= SOURCE_MAX &&

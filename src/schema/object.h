@@ -1,4 +1,4 @@
-/* object.h: one thing that the operator wants. */
+/* object.h: one object of the configuration: kind, name, nodes and spec. */
 #ifndef KAR_SCHEMA_OBJECT_H
 #define KAR_SCHEMA_OBJECT_H
 

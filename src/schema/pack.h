@@ -1,9 +1,9 @@
-/* pack.h: msgpack, element by element: records of a fixed shape (headers of changes, slots of the
- * ledger), and the writing of trees (value_msgpack.c).
+/* pack.h: reads and writes msgpack element by element, for fixed-shape records (change headers,
+ * ledger entries) and for writing trees (value_msgpack.c).
  *
- * msgpack-c writes and reads them. One form only: the shortest, which is what it writes and all
- * that pack_head.h lets through to it. Identifiers are binary and numbers 64 bits unsigned in
- * records; trees have neither, but nil, negative integers and maps. */
+ * Built on msgpack-c. Only the shortest encoding is valid: msgpack-c writes it, and pack_head.h
+ * rejects all others. In records, identifiers are binary and numbers are unsigned 64-bit. Trees use
+ * neither, but have nil, negative integers and maps. */
 #ifndef KAR_SCHEMA_PACK_H
 #define KAR_SCHEMA_PACK_H
 

@@ -1,8 +1,8 @@
-/* pack_head.h: what msgpack-c is given to read.
+/* pack_head.h: validates untrusted msgpack before msgpack-c reads it.
  *
- * msgpack-c takes a number in any of its forms and reserves what a count claims. Foreign bytes are
- * therefore looked at first, one head after the other: only the shortest form passes, so that equal
- * records are equal bytes, and a count only as far as bytes follow that can be its elements. */
+ * msgpack-c accepts any encoding of a number and allocates whatever a count claims. Each element
+ * header is therefore checked first. Only the shortest encoding passes, so that equal records have
+ * equal bytes, and a count passes only if enough bytes follow for its elements. */
 #ifndef KAR_SCHEMA_PACK_HEAD_H
 #define KAR_SCHEMA_PACK_HEAD_H
 

@@ -28,8 +28,9 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
     for (const struct field *f = kind->fields; f->name; f++)
         if (nodes->type != NODES_LIST && field_is_split(f, spec, patch))
             return err_set(e, ERR_FIELD_CONFLICT, what("%s has one value for all nodes", f->name),
-                why("one for some of them would take it from the others, and from those to come"),
-                fix("give every node its own: write NODE=VALUE for each"));
+                why("a per-node value would remove the shared value from the other nodes, "
+                    "including future ones"),
+                fix("unset the field first, then give every node its own value as NODE=VALUE"));
     for (const struct field *f = kind->fields; f->name; f++)
         if (field_is_split(f, spec, patch))
             value_set(spec, f->name, value_for_each(nodes, value_get(spec, f->name)));

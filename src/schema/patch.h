@@ -1,7 +1,7 @@
-/* patch.h: an edit of some fields of an object's spec.
+/* patch.h: applies an edit of some fields to an object's spec.
  *
- * A merge patch (RFC 7396). A field that has one value for all nodes gets one for each when the
- * edit is about some of them, so that the others keep what they have. */
+ * A merge patch (RFC 7396). If the edit sets a field for only some nodes, a value shared by all
+ * nodes is first expanded to one per node, so that the other nodes keep it. */
 #ifndef KAR_SCHEMA_PATCH_H
 #define KAR_SCHEMA_PATCH_H
 

@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "base/nearest.h"
+#include "schema/action.h"
 
 /* The default of a row, as it is typed and as it is stored, from one token. */
 #define DEFAULT_INT(x)                                        \
@@ -594,7 +595,7 @@ int schema_kind_unknown(const char *name, struct err *e)
     }
     int r = err_set(e, ERR_KIND_UNKNOWN, what("there is no kind %.64s", name),
         why("the kinds are: %s", buf_cstr(&all)),
-        near.best ? fix("did you mean %s?", near.best) : fix("choose one of them"));
+        near.best ? fix("did you mean %s?", near.best) : fix("choose one of these kinds"));
     buf_done(&all);
     return r;
 }
@@ -608,12 +609,12 @@ int schema_field_unknown(
     const struct field *f = inside ? inside->fields : kind->fields;
     for (f = f ? f : &none; f->name; f++) {
         nearest_try(&near, f->name);
-        buf_printf(&all, "%s%s", all.n ? ", " : "its fields are: ", f->name);
+        buf_printf(&all, "%s%s", all.n ? ", " : "the fields are: ", f->name);
     }
     int r = err_set(e, ERR_FIELD_UNKNOWN,
         what("%s has no field %.64s", inside ? inside->name : kind->name, name), buf_cstr(&all),
         near.best ? fix("did you mean %s?", near.best)
-                  : fix("remove it (karctl explain %s)", kind->name));
+                  : offer(fix("remove %.64s", name), action_explain(kind->kind, NULL)));
     buf_done(&all);
     return r;
 }

@@ -9,6 +9,7 @@
 #include "base/addr.h"
 #include "base/map.h"
 #include "base/utf8.h"
+#include "schema/action.h"
 #include "schema/schema_walk.h"
 
 /* A mesh may list each of its nodes (NODES_MAX of object.h); nothing else comes near. */
@@ -48,8 +49,8 @@ struct value *check_refuse(struct check *c, const struct field *f, enum err_code
     const char *what_, const char *why_, const char *todo)
 {
     check_fail(c, code, what_, why_,
-        fix("%s (karctl explain %s.%s)", todo, c->kind->name,
-            c->inside ? c->inside->name : f->name));
+        offer(
+            fix("%s", todo), action_explain(c->kind->kind, c->inside ? c->inside->name : f->name)));
     return NULL;
 }
 
@@ -94,7 +95,7 @@ static bool check_entries(struct check *c, const struct field *f, const struct v
     if (v->n <= ENTRIES_MAX)
         return true;
     check_refuse(c, f, ERR_LIMIT, what("%s has %zu entries", f->name, v->n),
-        why("at most %d are accepted", ENTRIES_MAX), "shorten it");
+        why("the limit is %d entries", ENTRIES_MAX), "remove some entries");
     return false;
 }
 
@@ -104,8 +105,8 @@ static bool check_new_in_list(
 {
     if (v->type != VALUE_TEXT || !map_set_str(seen, v->s, seen))
         return true;
-    check_refuse(c, f, ERR_FIELD_CONFLICT, what("%s names %s twice", f->name, v->s), NULL,
-        "remove one of them");
+    check_refuse(c, f, ERR_FIELD_CONFLICT, what("%s lists %s twice", f->name, v->s), NULL,
+        "remove the duplicate");
     return false;
 }
 
@@ -139,17 +140,17 @@ static struct value *check_list(struct check *c, const struct field *f, const st
 static bool check_map_key(struct check *c, const struct field *f, bool per_node, const char *key)
 {
     bool (*valid)(const char *) = schema_label_valid;
-    const char *reason = "a label has at most 63 of A-Z a-z 0-9 . _ / -";
+    const char *reason = "a label has at most 63 characters from A-Z a-z 0-9 . _ / -";
     if (per_node) {
         valid = schema_node_name_valid;
-        reason = "each entry is named after a node";
+        reason = "each key must be a node name";
     } else if (f->type == F_IFNAME) {
         valid = ifname_valid;
-        reason = "a role begins with a letter and has at most 15 of A-Z a-z 0-9 . _ -";
+        reason = "a role starts with a letter and has at most 15 characters from A-Z a-z 0-9 . _ -";
     } else if (f->type == F_RANGE) {
         valid = check_pool_name_valid;
-        reason = "a pool begins with a letter, has at most 63 of A-Z a-z 0-9 . _ / -, "
-                 "and is not auto";
+        reason = "a pool name starts with a letter, has at most 63 characters from A-Z a-z 0-9 . _ "
+                 "/ -, and is not auto";
     }
     if (valid(key))
         return true;
@@ -233,8 +234,8 @@ struct value *check_fields(struct check *c, const struct field *fields, const st
         if (v && v->type != VALUE_NULL)
             one = check_field(c, f, v);
         if (!one && c->first == 0 && (f->flags & FIELD_REQUIRED))
-            check_refuse(
-                c, f, ERR_FIELD_MISSING, what("%s is missing", f->name), f->help, "set it");
+            check_refuse(c, f, ERR_FIELD_MISSING, what("%s is missing", f->name), f->help,
+                what("set %s", f->name));
         c->at.n = here;
         if (before != 0)
             c->first = before;
@@ -255,7 +256,8 @@ int schema_check(const struct kind_info *kind, const struct value *spec, const c
         spec = &empty;
     if (spec->type != VALUE_MAP)
         check_fail(&c, ERR_FIELD_TYPE, what("spec cannot be %s", SHOWN(spec)),
-            "it is a map from field to value", fix("see: karctl explain %s", kind->name));
+            "spec must be a map of fields to values",
+            offer(fix("write FIELD: VALUE under spec"), action_explain(kind->kind, NULL)));
     else
         out = check_fields(&c, kind->fields, spec);
     buf_done(&c.at);

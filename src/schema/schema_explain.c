@@ -26,7 +26,7 @@ static void ref_text(const struct field *f, struct buf *ret)
             buf_printf(ret, "%s%s %s", n++ ? " or " : "",
                 strchr("aeiou", schema_kinds[k].name[0]) ? "an" : "a", schema_kinds[k].name);
     if (f->refs & (1u << KIND_NIC))
-        buf_add_str(ret, ", or of an interface or role of the node");
+        buf_add_str(ret, ", or a host interface or role");
 }
 
 static void struct_text(const struct field *f, struct buf *ret)
@@ -43,13 +43,12 @@ void schema_element_text(const struct field *f, struct buf *ret)
         [F_MAC] = "unicast MAC address such as 52:54:00:12:34:56",
         [F_IP] = "IPv4 or IPv6 address",
         [F_PREFIX] = "address with prefix length such as 10.0.0.1/24",
-        [F_IFNAME] = "interface name, or role of one",
-        [F_NODE] = "name of a node",
+        [F_IFNAME] = "interface name or role",
+        [F_NODE] = "node name",
         [F_VLANS] = "list of VLANs and ranges such as [10, 20-30]",
         [F_NET] = "destination with prefix length such as 10.20.0.0/16",
         [F_HOP] =
-            ("address of a router such as 10.0.1.1, 10.0.1.1%eth1 or 10.0.1.1 weight 2, or an "
-             "interface"),
+            ("next hop such as 10.0.1.1, 10.0.1.1%eth1 or 10.0.1.1 weight 2, or an interface"),
         [F_DOMAIN] = "domain name such as example.org",
         [F_KEY] = "public key of 64 hexadecimal digits",
     };
@@ -95,11 +94,11 @@ void schema_type_text(const struct field *f, struct buf *ret)
     if (f->unit)
         buf_printf(ret, " (%s)", f->unit);
     if (f->flags & FIELD_LIST)
-        buf_add_str(ret, "; one or a list");
+        buf_add_str(ret, "; one value or a list");
     if (f->flags & FIELD_MAP)
-        buf_add_str(ret, "; a map from name to it");
+        buf_add_str(ret, "; a map of names to such values");
     if (f->flags & FIELD_PER_NODE)
-        buf_add_str(ret, "; for all nodes, or a map from node to it");
+        buf_add_str(ret, "; one value for all nodes, or a map with a value per node");
 }
 
 /* "required, immutable": what the flags mean to who writes a document. */
@@ -111,14 +110,14 @@ static void flags_text(const struct field *f, struct buf *ret)
     } words[] = {
         {FIELD_REQUIRED, "required"},
         {FIELD_IMMUTABLE, "immutable"},
-        {FIELD_READ_ONLY, "read only"},
+        {FIELD_READ_ONLY, "read-only"},
     };
     size_t before = ret->n;
     for (size_t i = 0; i < ARRAY_LEN(words); i++)
         if (f->flags & words[i].flag)
             buf_printf(ret, "%s%s", ret->n > before ? ", " : "", words[i].word);
     if ((f->flags & FIELD_RECREATES) && !(f->flags & FIELD_IMMUTABLE))
-        buf_printf(ret, "%sa change recreates the interface", ret->n > before ? ", " : "");
+        buf_printf(ret, "%schanging it recreates the interface", ret->n > before ? ", " : "");
 }
 
 /* --- explain --- */
@@ -150,11 +149,11 @@ static void explain_field(const char *path, const struct field *f, struct buf *r
 
 static void explain_nodes(const struct kind_info *k, struct buf *ret)
 {
-    const char *text = "all, a list of names, or a selector such as rack=a; left out: this node";
+    const char *text = "all, a list of names, or a selector such as rack=a; default: this node";
     if (k->is_managed)
-        text = "all, and left out; made by the agents, karctl can only set it";
+        text = "not used; kar creates the object, and you can only edit it";
     else if (k->is_single_node)
-        text = "the name of one node; left out: this node";
+        text = "the name of one node; default: this node";
     explain_line(ret, "nodes", text);
 }
 
@@ -167,7 +166,9 @@ static void explain_kind(const struct kind_info *k, struct buf *ret)
     buf_printf(ret, "%s: %s\n", k->name, k->help);
     explain_line(ret, "alias", k->alias);
     explain_line(ret, "name",
-        k->is_interface ? "the interface's: a letter, then at most 14 of A-Z a-z 0-9 . _ -" : NULL);
+        k->is_interface
+            ? "the interface name: a letter, then at most 14 characters from A-Z a-z 0-9 . _ -"
+            : NULL);
     explain_nodes(k, ret);
     buf_add_str(ret, "\nfields\n");
     for (const struct field *f = k->fields; f->name; f++) {
@@ -259,14 +260,14 @@ static void markdown_kind(const struct kind_info *k, struct buf *ret)
 {
     buf_printf(ret, "## %s\n\n%c%s.\n", k->name, toupper((unsigned char)k->help[0]), k->help + 1);
     if (k->alias)
-        buf_printf(ret, "`%s` is another name for it.\n", k->alias);
+        buf_printf(ret, "Alias: `%s`.\n", k->alias);
     if (k->is_managed)
-        buf_add_str(ret, "The agents create and delete it; it is only ever set.\n");
+        buf_add_str(ret, "kar creates and deletes this object; you can only edit it.\n");
     if (k->is_single_node)
-        buf_add_str(ret, "It stands on one node: `nodes` is the name of one.\n");
+        buf_add_str(ret, "The object belongs to one node, whose name is the value of `nodes`.\n");
     buf_printf(ret, "\n```yaml\n%s```\n\n", k->example);
-    buf_add_str(ret, "| field | what it is | type | default | rules | in the kernel |\n"
-                     "|---|---|---|---|---|---|\n");
+    buf_add_str(ret, "| field | description | type | default | rules | kernel attribute "
+                     "|\n|---|---|---|---|---|---|\n");
     for (const struct field *f = k->fields; f->name; f++) {
         char prefix[64];
         markdown_row("", f, ret);
@@ -283,19 +284,18 @@ void schema_to_markdown(struct buf *ret)
         "# Kinds and fields\n\n"
         "<!-- Generated from the table in src/schema/schema.c: "
         "cmake --build --preset dev --target reference -->\n\n"
-        "A document is `{kind, name, nodes, spec}`, in YAML or JSON, several to a file (`---` "
-        "between them), in UTF-8 or UTF-16. Values may be named and repeated (`&x`, `*x`, "
-        "`<<: *x`). A value means what its field takes: `no` is false for `dhcp`, a word for a "
-        "label; a spelling that is a different number to other programs (`012`, `1,500`) is "
-        "refused. "
-        "`nodes` is `all`, a list of names, or a selector over labels (`rack=a`, "
-        "`rack=a,tier!=x`); "
-        "left out, it is the node that is spoken to. "
-        "The name of a kind that makes an interface is the interface's: a letter, then at most 14 "
-        "of `A-Z a-z 0-9 . _ -`, unique on a node without regard to case. "
-        "A field that may differ between nodes takes one value for all, or a map from node to "
-        "value. `null` is as if the field were left out. "
-        "`karctl explain KIND.FIELD` prints the same on a terminal; "
+        "A document is `{kind, name, nodes, spec}`, in YAML or JSON. A file can contain several "
+        "documents, separated by `---`, and is encoded in UTF-8 or UTF-16.\n\n"
+        "- `nodes` is `all`, a list of names, or a label selector (`rack=a`, `rack=a,tier!=x`). "
+        "The default is the node that receives the request.\n"
+        "- If the kind creates an interface, `name` is the interface name: a letter, then at most "
+        "14 characters from `A-Z a-z 0-9 . _ -`. It is unique on a node, regardless of case.\n"
+        "- A per-node field takes one value for all nodes, or a map with a value per node. `null` "
+        "is the same as omitting the field.\n"
+        "- The field determines the type of a value: `no` is false for `dhcp`, but a string for a "
+        "label. Numbers that parsers read differently (`012`, `1,500`) are rejected.\n"
+        "- YAML anchors, aliases and merge keys (`&x`, `*x`, `<<: *x`) are supported.\n\n"
+        "`karctl explain KIND.FIELD` prints the same information in a terminal. "
         "[schema.json](schema.json) is the JSON Schema.\n\n");
     for (int i = 0; i < KIND_COUNT; i++)
         markdown_kind(&schema_kinds[i], ret);

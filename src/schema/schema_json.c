@@ -192,7 +192,7 @@ static struct value *nodes_of(const struct kind_info *k)
     struct value *v = type_of("string");
     if (!k->is_managed)
         v = any_of(v, list_of(pattern_of(node_pattern)));
-    value_set_text(v, "description", "all, names of nodes, or a selector over their labels");
+    value_set_text(v, "description", "all, a list of node names, or a label selector");
     return v;
 }
 
@@ -241,7 +241,7 @@ void schema_to_json_schema(struct buf *ret)
     struct value *v = type_of("object"), *rules, *defs;
     size_t n = 0;
     value_set_text(v, "$schema", "https://json-schema.org/draft/2020-12/schema");
-    value_set_text(v, "title", "A document of kar");
+    value_set_text(v, "title", "kar document");
     value_add(value_set(v, "required", value_list()), value_text("kind"));
     struct value *properties = value_set(v, "properties", value_map());
     rules = value_set(v, "allOf", value_list());

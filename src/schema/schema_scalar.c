@@ -114,9 +114,9 @@ static struct value *check_uint(struct check *c, const struct field *f, const st
     if (i < 0 || (uint64_t)i < f->range.min || (uint64_t)i > f->range.max)
         return check_refuse(c, f, ERR_FIELD_RANGE,
             what("%s %" PRId64 " is out of range", f->name, i),
-            why("it goes from %" PRIu64 " to %" PRIu64 "%s%s", f->range.min, f->range.max,
+            why("the valid range is %" PRIu64 " to %" PRIu64 "%s%s", f->range.min, f->range.max,
                 f->unit ? " " : "", f->unit ? f->unit : ""),
-            "choose a number within");
+            "choose a number in that range");
     return value_int(i);
 }
 
@@ -131,10 +131,10 @@ static struct value *check_text(struct check *c, const struct field *f, const st
         return check_wrong_type(c, f, v);
     if (v->s_n > f->range.max)
         return check_refuse(c, f, ERR_FIELD_RANGE, what("%s is %zu bytes long", f->name, v->s_n),
-            why("at most %" PRIu64 " fit", f->range.max), "shorten it");
+            why("the limit is %" PRIu64 " bytes", f->range.max), "shorten the value");
     if (v->s_n == 0 || !utf8_printable(v->s, v->s_n))
         return check_refuse(c, f, ERR_FIELD_TYPE, what("%s cannot be %s", f->name, SHOWN(v)),
-            "it is one line of printable text", "correct the value");
+            "the value must be one line of printable text", "correct the value");
     return value_clone(v);
 }
 
@@ -152,9 +152,9 @@ static struct value *check_enum(struct check *c, const struct field *f, const st
         nearest_try(&near, *of);
         buf_printf(&all, "%s%s", all.n ? ", " : "", *of);
     }
-    check_refuse(c, f, v->type == VALUE_TEXT ? ERR_FIELD_RANGE : ERR_FIELD_TYPE,
-        what("%s cannot be %s", f->name, SHOWN(v)), why("it is one of: %s", buf_cstr(&all)),
-        near.best ? what("did you mean %s?", near.best) : "choose one of them");
+    check_fail(c, v->type == VALUE_TEXT ? ERR_FIELD_RANGE : ERR_FIELD_TYPE,
+        what("%s cannot be %s", f->name, SHOWN(v)), why("the valid values are: %s", buf_cstr(&all)),
+        near.best ? fix("did you mean %s?", near.best) : fix("choose one of the valid values"));
     buf_done(&all);
     return NULL;
 }
@@ -168,7 +168,8 @@ static struct value *check_mac(struct check *c, const struct field *f, const str
     if (mac_parse(v->type == VALUE_TEXT ? v->s : digits, &m) < 0)
         return check_wrong_type(c, f, v);
     if (!mac_is_unicast(&m))
-        return check_refuse(c, f, ERR_FIELD_RANGE, what("%s %s is not a host's", f->name, v->s),
+        return check_refuse(c, f, ERR_FIELD_RANGE,
+            what("%s %s is not a unicast MAC address", f->name, v->s),
             "the first byte is odd (multicast), or all bytes are zero",
             "use an even first byte such as 52:54:00:12:34:56");
     return value_text(mac_format(&m, text));
@@ -178,9 +179,10 @@ static struct value *check_mac(struct check *c, const struct field *f, const str
 static const char *ip_is_no_host(const struct ip *a)
 {
     if (ip_is_mapped(a))
-        return "it is an IPv4 address in the form of IPv6: write what follows ::ffff:";
-    return ip_is_multicast(a) || hex_is_zero(a->b, sizeof(a->b)) ? "it is multicast or unspecified"
-                                                                 : NULL;
+        return "IPv4-mapped addresses are not supported: remove the prefix ::ffff:";
+    return ip_is_multicast(a) || hex_is_zero(a->b, sizeof(a->b))
+               ? "the address is multicast or unspecified"
+               : NULL;
 }
 
 static struct value *check_ip(struct check *c, const struct field *f, const struct value *v)
@@ -192,7 +194,8 @@ static struct value *check_ip(struct check *c, const struct field *f, const stru
     const char *reason = ip_is_no_host(&a);
     if (reason)
         return check_refuse(c, f, ERR_FIELD_RANGE,
-            what("%s %s is no host's address", f->name, v->s), reason, "use the address of a host");
+            what("%s %s is not a host address", f->name, v->s), reason,
+            "use a unicast host address");
     return value_text(ip_format(&a, text));
 }
 
@@ -208,19 +211,20 @@ static struct value *check_prefix(struct check *c, const struct field *f, const 
     char text[PREFIX_TEXT];
     if (v->type == VALUE_TEXT && ip_parse(v->s, &plain) == 0)
         return check_refuse(c, f, ERR_FIELD_TYPE, what("%s %s has no prefix length", f->name, v->s),
-            "the subnet must be known",
-            what("write for example %s/%d", v->s, plain.family == 4 ? 24 : 64));
+            "the prefix length defines the subnet",
+            what("add a prefix length, for example %s/%d", v->s, plain.family == 4 ? 24 : 64));
     if (v->type != VALUE_TEXT || prefix_parse(v->s, &p) < 0)
         return check_wrong_type(c, f, v);
-    const char *reason = p.len == 0 ? "it is without a subnet" : ip_is_no_host(&p.ip);
+    const char *reason = p.len == 0 ? "the prefix length is 0" : ip_is_no_host(&p.ip);
     if (reason)
         return check_refuse(c, f, ERR_FIELD_RANGE,
-            what("%s %s is no host's address", f->name, v->s), reason, "use the address of a host");
+            what("%s %s is not a host address", f->name, v->s), reason,
+            "use a unicast host address");
     struct prefix net = prefix_network(&p);
     if (p.len + 2u <= ip_bits(&p.ip) && prefix_cmp(&net, &p) == 0)
         return check_refuse(c, f, ERR_FIELD_RANGE,
-            what("%s %s is the subnet itself", f->name, v->s),
-            "the host's part of the address is zero", "use the address of a host in the subnet");
+            what("%s %s is a network address", f->name, v->s), "all host bits are zero",
+            "use a host address in that subnet");
     return value_text(prefix_format(&p, text));
 }
 
@@ -232,11 +236,11 @@ static struct value *check_net(struct check *c, const struct field *f, const str
     char text[PREFIX_TEXT];
     if (v->type == VALUE_TEXT && ip_parse(v->s, &plain) == 0)
         return check_refuse(c, f, ERR_FIELD_TYPE, what("%s %s has no prefix length", f->name, v->s),
-            "it says how many addresses are meant",
-            what("write %s/%u for this one alone", v->s, ip_bits(&plain)));
+            "a destination requires a prefix length",
+            what("use %s/%u for a host route", v->s, ip_bits(&plain)));
     if (v->type == VALUE_TEXT && strcasecmp(v->s, "default") == 0)
         return check_refuse(c, f, ERR_FIELD_TYPE, what("%s cannot be %s", f->name, v->s),
-            "IPv4 and IPv6 have a default route each", "write 0.0.0.0/0, or ::/0 for IPv6");
+            "IPv4 and IPv6 have separate default routes", "use 0.0.0.0/0, or ::/0 for IPv6");
     if (v->type != VALUE_TEXT || prefix_parse(v->s, &p) < 0)
         return check_wrong_type(c, f, v);
     return value_text(prefix_format(&p, text));
@@ -251,7 +255,8 @@ static struct value *check_hop(struct check *c, const struct field *f, const str
     const char *reason = h.ip.family != 0 ? ip_is_no_host(&h.ip) : NULL;
     if (reason)
         return check_refuse(c, f, ERR_FIELD_RANGE,
-            what("%s %s is no host's address", f->name, v->s), reason, "use the address of a host");
+            what("%s %s is not a host address", f->name, v->s), reason,
+            "use a unicast host address");
     return value_text(hop_format(&h, text));
 }
 
@@ -262,7 +267,7 @@ static struct value *check_table(struct check *c, const struct field *f, const s
     bool local = v->type == VALUE_TEXT && strcasecmp(v->s, "local") == 0;
     if (local || (value_to_int(v, &i) && i == TABLE_LOCAL))
         return check_refuse(c, f, ERR_FIELD_RANGE, what("%s cannot be %s", f->name, SHOWN(v)),
-            "the kernel keeps the host's own addresses there", "choose main, or another number");
+            "the kernel reserves this table for local addresses", "choose main, or another number");
     if (v->type == VALUE_TEXT && strcasecmp(v->s, "main") == 0)
         return value_text("main");
     if (v->type == VALUE_TEXT && strcasecmp(v->s, "default") == 0)
@@ -280,7 +285,7 @@ static struct value *check_ifname(struct check *c, const struct field *f, const 
         return check_wrong_type(c, f, v);
     if (!ifname_valid(v->s))
         return check_refuse(c, f, ERR_NAME_INVALID, what("%s cannot be %s", f->name, SHOWN(v)),
-            "a name begins with a letter and has at most 15 of A-Z a-z 0-9 . _ -",
+            "a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 . _ -",
             "correct the name");
     return value_clone(v);
 }
@@ -291,7 +296,7 @@ static struct value *check_node(struct check *c, const struct field *f, const st
         return check_wrong_type(c, f, v);
     if (!schema_node_name_valid(v->s))
         return check_refuse(c, f, ERR_NAME_INVALID, what("%s cannot be %s", f->name, SHOWN(v)),
-            "a node's name has at most 63 of A-Z a-z 0-9 . -", "correct the name");
+            "a node name has at most 63 characters from A-Z a-z 0-9 . -", "correct the name");
     return value_clone(v);
 }
 
@@ -308,9 +313,9 @@ static struct value *check_vni(struct check *c, const struct field *f, const str
         if (i < (int64_t)f->range.min || i > (int64_t)f->range.max)
             return check_refuse(c, f, ERR_FIELD_RANGE,
                 what("%s %" PRId64 " is out of range", f->name, i),
-                why("a VNI has 24 bits and is not 0: %" PRIu64 " to %" PRIu64, f->range.min,
+                why("the valid range of a VNI is %" PRIu64 " to %" PRIu64, f->range.min,
                     f->range.max),
-                "choose a number within, or auto");
+                "choose a number in that range, or auto");
         return value_int(i);
     }
     if (v->type == VALUE_TEXT && strcasecmp(v->s, "auto") == 0)
@@ -337,8 +342,8 @@ static struct value *check_range(struct check *c, const struct field *f, const s
         snprintf(text, sizeof(text), "%" PRId64, v->i);
     if (schema_range_parse(v->type == VALUE_INT ? text : v->s, f->range.min, f->range.max, &r) < 0)
         return check_refuse(c, f, ERR_FIELD_RANGE, what("%s cannot be %s", f->name, SHOWN(v)),
-            why("it is FIRST-LAST, within %" PRIu64 " to %" PRIu64 "%s", f->range.min, f->range.max,
-                check_spelling(f, v)),
+            why("a range is FIRST-LAST, within %" PRIu64 " to %" PRIu64 "%s", f->range.min,
+                f->range.max, check_spelling(f, v)),
             "correct the range");
     return value_printf("%" PRIu64 "-%" PRIu64, r.first, r.last);
 }
@@ -394,7 +399,7 @@ static struct value *check_vlans(struct check *c, const struct field *f, const s
     size_t n = v->type == VALUE_LIST ? v->n : 1;
     if (n > VLAN_LAST)
         return check_refuse(c, f, ERR_LIMIT, what("%s has %zu entries", f->name, n),
-            why("there are only %d VLANs", VLAN_LAST), "write ranges such as 20-30");
+            why("there are only %d VLANs", VLAN_LAST), "use ranges such as 20-30");
     struct uint_range *ranges = mem_alloc(n * sizeof(*ranges));
     bool good = true;
     for (size_t i = 0; i < n; i++) {
@@ -404,9 +409,9 @@ static struct value *check_vlans(struct check *c, const struct field *f, const s
         size_t here = c->at.n;
         if (v->type == VALUE_LIST)
             buf_printf(&c->at, "/%zu", i);
-        check_refuse(c, f, ERR_FIELD_RANGE, what("%s cannot hold %s", f->name, SHOWN(items[i])),
-            why("a VLAN is %" PRIu64 " to %" PRIu64 ", or a range of them: 20-30%s", f->range.min,
-                f->range.max, check_spelling(f, items[i])),
+        check_refuse(c, f, ERR_FIELD_RANGE, what("%s cannot contain %s", f->name, SHOWN(items[i])),
+            why("an entry is a VLAN from %" PRIu64 " to %" PRIu64 ", or a range such as 20-30%s",
+                f->range.min, f->range.max, check_spelling(f, items[i])),
             "correct the entry");
         c->at.n = here;
     }

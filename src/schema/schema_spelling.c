@@ -34,42 +34,42 @@ static bool has_between(const char *s, const char *set)
 static const char *number_spelling(const char *s)
 {
     if (has_leading_zero(s, "-"))
-        return "; a number that begins with 0 is octal to some programs";
+        return "; some parsers read a leading 0 as octal";
     if (has_between(s, "_"))
-        return "; only some programs read past the _ in a number";
+        return "; not all parsers accept _ in a number";
     if (has_between(s, ".,"))
-        return "; a point or comma is a decimal sign to some, sets thousands apart for others";
+        return "; a point or comma could be a decimal or a thousands separator";
     if (has_between(s, ":"))
-        return "; digits with colons are a time or a number in base 60 to some programs";
+        return "; some parsers read digits with colons as a time or a base-60 number";
     for (; *s; s++)
         if (*s & 0x80) /* digits of other scripts, a dash of a word processor */
-            return "; it takes the characters 0-9 and - alone";
+            return "; only the characters 0-9 and - are allowed";
     return "";
 }
 
 static const char *address_spelling(const char *s)
 {
     if (strchr(s, '%'))
-        return "; what follows the % names an interface, which the field does not take";
+        return "; this field does not accept an interface after %";
     if (*s == '[')
-        return "; brackets belong to an address with a port";
+        return "; brackets are used only for an address with a port";
     if (strchr(s, ':') || !is_digit(*s))
         return "";
     if (has_leading_zero(s, "./"))
-        return "; a number that begins with 0 is octal to some programs";
-    return strchr(s, ' ') || strchr(s, ',') ? "; several addresses are a list: [A, B]" : "";
+        return "; some parsers read a leading 0 as octal";
+    return strchr(s, ' ') || strchr(s, ',') ? "; write several addresses as a list: [A, B]" : "";
 }
 
 const char *check_spelling(const struct field *f, const struct value *v)
 {
     if (f->type == F_MAC && v->type == VALUE_INT)
-        return "; some programs read digits with colons as a number: put the address in quotes";
+        return "; some parsers read digits with colons as a number, so quote the address";
     if (v->type != VALUE_TEXT)
         return "";
     switch (f->type) {
     case F_VLANS:
         if (strchr(v->s, ','))
-            return "; several are a list: [A, B]";
+            return "; write several values as a list: [A, B]";
         return number_spelling(v->s);
     case F_UINT:
     case F_VNI:

@@ -152,8 +152,8 @@ static int mixed_refuse(
     const char *node = map->n ? map->keys[0] : "one";
     return err_set(e, ERR_FIELD_CONFLICT,
         what("%s is given for all nodes and for %.64s", f->name, node),
-        why("it has one value for all of them, or one for each"),
-        fix("write NODE=VALUE each time"));
+        why("a field has either one value for all nodes, or one value per node"),
+        fix("use NODE=VALUE for every value"));
 }
 
 /* null entries unset in a patch: they pass the check as if absent and are put back. */
@@ -197,8 +197,8 @@ static int text_refuse(const struct field *f, const char *text, struct err *e)
     for (const struct field *m = f->fields; m && m->name; m++)
         buf_printf(&form, "%s%s=…", m == f->fields ? "" : ",", m->name);
     if (form.n == 0)
-        buf_printf(&form, "%s=VALUE, several with commas between",
-            f->flags & FIELD_PER_NODE ? "NODE" : "KEY");
+        buf_printf(
+            &form, "%s=VALUE, separated by commas", f->flags & FIELD_PER_NODE ? "NODE" : "KEY");
     int r = err_set(e, ERR_FIELD_TYPE, what("%s cannot be %.64s", f->name, text),
         why("expected: %s", buf_cstr(&type)), fix("write %s", buf_cstr(&form)));
     buf_done(&type);

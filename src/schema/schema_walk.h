@@ -1,4 +1,4 @@
-/* schema_walk.h: what the files of the schema share; nobody else includes it. */
+/* schema_walk.h: shared by the schema's source files, and private to them. */
 #ifndef KAR_SCHEMA_SCHEMA_WALK_H
 #define KAR_SCHEMA_SCHEMA_WALK_H
 

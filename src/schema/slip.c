@@ -127,21 +127,22 @@ static const struct {
     size_t (*find)(const struct line *l);
     const char *what_, *why_, *fix_;
 } lines[] = {
-    {find_fence, "a Markdown fence", "it came along when the text was copied",
+    {find_fence, "a Markdown fence", "the fence was copied along with the text",
         "remove the lines with ```"},
-    {find_conflict, "a conflict of a merge", "git leaves both sides in the file",
-        "keep one side, and remove the marks <<<<<<<, ======= and >>>>>>>"},
-    {find_page, "a tag of HTML or XML", "the page around the file was saved, not the file",
-        "save the file itself (its raw form)"},
-    {find_comment, "a comment of another language", "in YAML it begins with #", "write # instead"},
-    {find_template, "a template that is not filled in", "{{ … }} and {% … %} are no YAML",
-        "apply what the template makes"},
+    {find_conflict, "a merge conflict marker", "the file has an unresolved merge conflict",
+        "keep one side, and remove the markers <<<<<<<, ======= and >>>>>>>"},
+    {find_page, "an HTML or XML tag", "a web page was saved instead of the file",
+        "download the raw file"},
+    {find_comment, "a comment in another language's syntax", "YAML comments start with #",
+        "start the comment with #"},
+    {find_template, "an unrendered template", "{{ … }} and {% … %} are not valid YAML",
+        "render the template first"},
     {find_unseen, "a no-break space or another invisible character",
-        "YAML takes it for a part of the text", "delete it, and type a space"},
-    {find_dash, "a typographic dash", "the items of a list begin with a hyphen", "type - instead"},
-    {find_wide_colon, "a full-width colon", "YAML takes it for a part of the text",
-        "type : and a space"},
-    {find_close_colon, "no space follows the colon", "so YAML takes all of it for one text",
+        "YAML treats the character as part of the string", "replace the character with a space"},
+    {find_dash, "a typographic dash", "list items start with a hyphen", "replace the dash with -"},
+    {find_wide_colon, "a full-width colon", "YAML treats the character as part of the string",
+        "replace the character with : and a space"},
+    {find_close_colon, "no space follows the colon", "YAML reads the whole line as one string",
         "write KEY: VALUE"},
 };
 
@@ -150,11 +151,11 @@ static bool find_character(const struct line *l, size_t at, struct err *e)
 {
     char c = at < l->n ? l->s[at] : 0;
     if (c == '\t')
-        err_set(e, ERR_SYNTAX, "a tab", "YAML indents with spaces only",
+        err_set(e, ERR_SYNTAX, "a tab", "YAML allows only spaces for indentation",
             fix("replace each tab at the beginning of a line with spaces"));
     else if (c && strchr("@`%", c))
-        err_set(e, ERR_SYNTAX, what("%c cannot begin a text", c), "YAML keeps it for itself",
-            fix("put the text in quotes"));
+        err_set(e, ERR_SYNTAX, what("a string cannot start with %c", c),
+            "the character is reserved in YAML", fix("quote the string"));
     else
         return false;
     return true;
@@ -256,16 +257,16 @@ static bool find_stray(const char *s, bool key, struct slip *ret)
         ret->column = characters(s, i);
         if (i == 0 && is_quotation_mark(c)) {
             err_set(&ret->err, ERR_SYNTAX, "typographic quotation marks",
-                "YAML takes them for a part of the text", fix("type \" or ' instead"));
+                "YAML treats them as part of the string", fix("use \" or ' instead"));
             return true;
         }
         if (!is_stray(s, n, i, bytes, c, key))
             continue;
         err_set(&ret->err, ERR_SYNTAX,
             what("%s (U+%04X)", c == 0xa0 ? "a no-break space" : "an invisible character", c),
-            i > 0 && s[i - 1] == ':' ? "only a space ends the name before a colon"
-                                     : "it would be a part of the text",
-            fix("delete it, and type a space if one belongs there"));
+            i > 0 && s[i - 1] == ':' ? "the colon after a key must be followed by a plain space"
+                                     : "the character would become part of the string",
+            fix("delete the character, or replace it with a space"));
         return true;
     }
     return false;
@@ -279,6 +280,7 @@ bool slip_in_text(const char *s, enum slip_place place, struct slip *ret)
         return place != SLIP_QUOTED && find_stray(s, place == SLIP_KEY, ret);
     ret->column = characters(s, (size_t)(escape - s));
     err_set(&ret->err, ERR_SYNTAX, what("the escape %.6s outside of double quotes", escape),
-        "YAML takes it for the text itself", fix("put the text in double quotes"));
+        "YAML reads escapes literally outside double quotes",
+        fix("put the string in double quotes"));
     return true;
 }

@@ -1,7 +1,7 @@
-/* slip.h: what people and programs leave in a YAML file that its parser would not name.
+/* slip.h: detects common mistakes in YAML files that the parser reports poorly.
  *
- * A no-break space after a colon, a Markdown fence, a tab: invisible or far from the place where
- * the parser gives up. Lines and columns count from 0 here, as libyaml's do. */
+ * A no-break space after a colon, a Markdown fence or a tab is invisible, or far from the place
+ * where the parser fails. Lines and columns count from 0 here, as in libyaml. */
 #ifndef KAR_SCHEMA_SLIP_H
 #define KAR_SCHEMA_SLIP_H
 

@@ -24,11 +24,19 @@ struct scan {
     size_t nodes, nodes_max;
 };
 
+static int at_line(unsigned line, struct err *e, int r)
+{
+    if (e)
+        e->line = line;
+    return r;
+}
+
 static int json_limit(const struct scan *s, struct err *e, const char *reason)
 {
-    return err_set(e, ERR_LIMIT,
-        what("line %u, column %zu: the JSON is too large", s->line, s->i - s->line_start + 1),
-        reason, fix("split the document"));
+    return at_line(s->line, e,
+        err_set(e, ERR_LIMIT,
+            what("line %u, column %zu: the JSON is too large", s->line, s->i - s->line_start + 1),
+            reason, fix("split the document")));
 }
 
 /* Past the closing quote; what stands in between is jansson's to judge. */
@@ -46,10 +54,11 @@ static int scan_number(struct scan *s, struct err *e)
     for (; s->i < s->n && s->text[s->i] && strchr("+-.eE0123456789", s->text[s->i]); s->i++)
         real |= strchr(".eE", s->text[s->i]) != NULL;
     if (real)
-        return err_set(e, ERR_SYNTAX,
-            what("line %u, column %zu: real numbers are not accepted", s->line,
-                from - s->line_start + 1),
-            why("every number here is an integer"), fix("write a whole number or a text"));
+        return at_line(s->line, e,
+            err_set(e, ERR_SYNTAX,
+                what("line %u, column %zu: floating-point numbers are not supported", s->line,
+                    from - s->line_start + 1),
+                why("all numbers must be integers"), fix("use an integer or a string")));
     s->i--;
     return 0;
 }
@@ -69,7 +78,7 @@ static int scan_step(struct scan *s, struct err *e)
     case '{':
         s->nodes++;
         if (++s->depth > VALUE_DEPTH_MAX)
-            return json_limit(s, e, why("at most %d levels are accepted", VALUE_DEPTH_MAX));
+            return json_limit(s, e, why("the limit is %d levels of nesting", VALUE_DEPTH_MAX));
         break;
     case ']':
     case '}':
@@ -84,7 +93,7 @@ static int scan_step(struct scan *s, struct err *e)
         return 0;
     }
     if (s->nodes > s->nodes_max)
-        return json_limit(s, e, why("at most %zu values are accepted", s->nodes_max));
+        return json_limit(s, e, why("the limit is %zu values", s->nodes_max));
     return 0;
 }
 
@@ -114,8 +123,8 @@ static size_t json_more(void *ret, size_t room, void *ctx)
 static int json_text_convert(const char *s, size_t n, struct value **ret, struct err *e)
 {
     if (n > VALUE_TEXT_MAX)
-        return err_set(e, ERR_LIMIT, what("a text of %zu bytes is too long", n),
-            why("at most %d bytes are accepted", VALUE_TEXT_MAX), NULL);
+        return err_set(e, ERR_LIMIT, what("a string of %zu bytes is too long", n),
+            why("the limit is %d bytes", VALUE_TEXT_MAX), NULL);
     *ret = value_text_n(s, n);
     return 0;
 }
@@ -131,7 +140,7 @@ static int json_object_convert(json_t *j, struct value *map, struct err *e)
         struct value *v = NULL;
         if (strlen(key) > VALUE_TEXT_MAX)
             return err_set(e, ERR_LIMIT, what("a key of %zu bytes is too long", strlen(key)),
-                why("at most %d bytes are accepted", VALUE_TEXT_MAX), NULL);
+                why("the limit is %d bytes", VALUE_TEXT_MAX), NULL);
         int r = json_convert(child, &v, e);
         if (r < 0)
             return r;
@@ -184,7 +193,7 @@ static int json_convert(json_t *j, struct value **ret_value, struct err *e)
         r = json_object_convert(j, v, e);
         break;
     case JSON_REAL: /* the scan refuses each of them */
-        r = err_set(e, ERR_SYNTAX, what("real numbers are not accepted"), NULL, NULL);
+        r = err_set(e, ERR_SYNTAX, what("floating-point numbers are not supported"), NULL, NULL);
         break;
     }
     if (r < 0) {
@@ -210,10 +219,11 @@ int value_from_json_within(
     struct scan rest = {.text = text, .n = n};
     json_t *j = json_load_callback(json_more, &rest, JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &je);
     if (!j)
-        return err_set(e, ERR_SYNTAX,
-            what("line %d, column %d: not JSON", je.line > 0 ? je.line : 1,
-                je.column > 0 ? je.column : 1),
-            je.text, NULL);
+        return at_line(je.line > 0 ? (unsigned)je.line : 1, e,
+            err_set(e, ERR_SYNTAX,
+                what("line %d, column %d: invalid JSON", je.line > 0 ? je.line : 1,
+                    je.column > 0 ? je.column : 1),
+                je.text, NULL));
     r = json_convert(j, ret_value, e);
     json_decref(j);
     return r;

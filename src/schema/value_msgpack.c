@@ -210,11 +210,11 @@ int value_view_msgpack(const uint8_t *p, size_t n, struct value_view *ret, struc
     size_t at = (size_t)(c.p - p);
     if (c.passed != LIMIT_NONE)
         return err_set(e, ERR_LIMIT, what("byte %zu: the record is too large", at),
-            c.passed == LIMIT_DEPTH ? why("at most %d levels are accepted", VALUE_DEPTH_MAX)
-                                    : why("at most %d values are accepted", VALUE_NODES_MAX),
+            c.passed == LIMIT_DEPTH ? why("the limit is %d levels of nesting", VALUE_DEPTH_MAX)
+                                    : why("the limit is %d values", VALUE_NODES_MAX),
             NULL);
-    return err_set(e, ERR_SYNTAX, what("byte %zu: not a record of kar", at),
-        "a value is cut off, too long, of a type that is not used, or not in its only form", NULL);
+    return err_set(e, ERR_SYNTAX, what("byte %zu: malformed record", at),
+        "a value is truncated, too long, of an unsupported type, or not in canonical form", NULL);
 }
 
 void value_view_done(struct value_view *view)

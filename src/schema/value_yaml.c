@@ -31,9 +31,11 @@ struct loader {
 static int yaml_refuse(struct loader *l, enum err_code code, const yaml_mark_t *at,
     const char *what_, const char *why_, const struct fix *fix_)
 {
-    return err_set(l->e, code,
-        what("line %zu, column %zu: %s", l->line + at->line + 1, at->column + 1, what_), why_,
-        fix_);
+    size_t line = l->line + at->line + 1;
+    err_set(l->e, code, what("line %zu, column %zu: %s", line, at->column + 1, what_), why_, fix_);
+    if (l->e)
+        l->e->line = (unsigned)line;
+    return -(int)code;
 }
 
 static int yaml_refuse_slip(struct loader *l, const struct slip *s)
@@ -95,11 +97,11 @@ static int yaml_broken(struct loader *l)
         return err_set(l->e, ERR_LIMIT, what("not enough memory to read the YAML"), NULL, NULL);
     if (slip_find(l->text, l->n, at->line, at->column, &slip))
         return yaml_refuse_slip(l, &slip);
-    return yaml_refuse(l, ERR_SYNTAX, at, p->problem ? p->problem : "not YAML",
-        p->context ? why("%s that begins in line %zu, column %zu", p->context,
+    return yaml_refuse(l, ERR_SYNTAX, at, p->problem ? p->problem : "invalid YAML",
+        p->context ? why("%s that starts at line %zu, column %zu", p->context,
                          l->line + from->line + 1, from->column + 1)
-                   : "what stands before it goes on, or is indented otherwise",
-        fix("close what is open there, indent members alike, and quote texts with special "
+                   : "the previous value is not closed, or the indentation is inconsistent",
+        fix("close open brackets and quotes, indent consistently, and quote strings with special "
             "characters"));
 }
 
@@ -150,11 +152,12 @@ static struct value *yaml_plain(const char *s)
 static int yaml_check_node(struct loader *l, const yaml_mark_t *at, const yaml_char_t *tag)
 {
     if (tag)
-        return yaml_refuse(l, ERR_SYNTAX, at, "tags are not accepted",
-            "the field says what a value is", fix("remove the tag, quote texts"));
+        return yaml_refuse(l, ERR_SYNTAX, at, "YAML tags are not supported",
+            "the field determines the type of its value",
+            fix("remove the tag, and quote the value if it is a string"));
     if (++l->nodes > VALUE_NODES_MAX)
-        return yaml_refuse(l, ERR_LIMIT, at, "the file holds too many values",
-            why("at most %d are accepted", VALUE_NODES_MAX), fix("split the file"));
+        return yaml_refuse(l, ERR_LIMIT, at, "the file has too many values",
+            why("the limit is %d values", VALUE_NODES_MAX), fix("split the file"));
     return 0;
 }
 
@@ -167,11 +170,11 @@ static int yaml_check_text(struct loader *l, const yaml_event_t *ev, bool key)
     struct slip slip;
     if (n > VALUE_TEXT_MAX)
         return yaml_refuse(l, ERR_LIMIT, &ev->start_mark,
-            what("a text of %zu bytes is longer than %d", n, VALUE_TEXT_MAX),
-            "perhaps a quotation mark is not closed", fix("shorten it"));
+            what("a string of %zu bytes exceeds the limit of %d", n, VALUE_TEXT_MAX),
+            "a closing quotation mark may be missing", fix("shorten the string"));
     if (memchr(s, 0, n))
-        return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "a text holds a zero byte",
-            "no field takes one", fix("remove \\0 or \\u0000"));
+        return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "a string contains a NUL byte",
+            "no field accepts a NUL byte", fix("remove \\0 or \\u0000"));
     if (style != YAML_DOUBLE_QUOTED_SCALAR_STYLE && slip_in_text(s,
                                                         !plain ? SLIP_QUOTED
                                                         : key  ? SLIP_KEY
@@ -217,18 +220,19 @@ struct pairs {
 static int yaml_check_key(struct loader *l, const yaml_event_t *ev, struct pairs *p)
 {
     if (ev->type != YAML_SCALAR_EVENT)
-        return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "a key is not a text",
-            "it is the name of a member",
-            fix("write KEY: VALUE; a template has to be filled in first"));
+        return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "a key must be a string",
+            "a key is the name of a field",
+            fix("write KEY: VALUE; if this is a template, render it first"));
     int r = yaml_check_node(l, &ev->start_mark, ev->data.scalar.tag);
     if (r == 0)
         r = yaml_check_text(l, ev, true);
     const char *key = (const char *)ev->data.scalar.value;
     if (r == 0 && map_set_str(&p->seen, key, p))
-        r = yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, what("the key %.64s comes twice", key),
-            strcmp(key, "kind") == 0 ? "a document describes one object" : "one would be lost",
-            fix("%s", strcmp(key, "kind") == 0 ? "write a line --- between two documents"
-                                               : "keep one of them"));
+        r = yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, what("duplicate key %.64s", key),
+            strcmp(key, "kind") == 0 ? "a document describes one object"
+                                     : "one of the two values would be lost",
+            fix("%s", strcmp(key, "kind") == 0 ? "separate documents with a line of ---"
+                                               : "remove one of the two keys"));
     return r;
 }
 
@@ -255,8 +259,8 @@ static int yaml_read_pair(struct loader *l, const yaml_event_t *ev, unsigned dep
     p->merge = v;
     if (alias_can_merge(v))
         return 0;
-    return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "<< takes a map, or a list of maps",
-        "it adds their members to this one", fix("write for example <<: *name"));
+    return yaml_refuse(l, ERR_SYNTAX, &ev->start_mark, "<< requires a map or a list of maps",
+        "<< merges other maps into this one", fix("use an alias, such as <<: *name"));
 }
 
 static int yaml_read_map(struct loader *l, unsigned depth, struct value *map)
@@ -305,7 +309,8 @@ static int yaml_read_collection(
     if (depth >= VALUE_DEPTH_MAX)
         return yaml_refuse(l, ERR_LIMIT, &ev->start_mark,
             what("the values are nested deeper than %d levels", VALUE_DEPTH_MAX),
-            "a document has 7 at most", fix("close what is open before it"));
+            "a valid document has at most 7 levels",
+            fix("close the open brackets before this point"));
     struct value *v = map ? value_map() : value_list();
     r = map ? yaml_read_map(l, depth, v) : yaml_read_list(l, depth, v);
     if (r < 0)
@@ -459,7 +464,7 @@ int value_from_yaml(const char *text, size_t n, struct value **ret_docs,
     struct buf utf8 = BUF_INIT;
     int r = encoding_to_utf8(text, n, &utf8, e);
     if (r == 0 && !yaml_parser_initialize(&l.parser))
-        r = err_set(e, ERR_INTERNAL, what("libyaml does not start"), NULL, NULL);
+        r = err_set(e, ERR_INTERNAL, what("cannot initialise libyaml"), NULL, NULL);
     if (r < 0) {
         buf_done(&utf8);
         return r;

@@ -1,10 +1,10 @@
-/* value_yaml.h: YAML 1.2's JSON-like part, over libyaml, with the line of every value.
+/* value_yaml.h: parses the JSON-like subset of YAML 1.2 with libyaml, recording each value's line.
  *
- * Several documents in one file become one list; JSON is YAML, so .json files go through here too,
- * and JSON documents need no "---" between them. The file may be saved in any encoding of Unicode.
- * Names (&name), what repeats them (*name) and merge keys (<<) are resolved, within alias.h's
- * limits; tags are refused. Plain scalars are null, a bool or a number only where every reader of
- * YAML 1.1 and 1.2 agrees (true, 12); the rest is text, and means what its field takes. */
+ * The documents of a file become one list. JSON is YAML, so .json files are parsed here too, and
+ * need no "---" between documents. Any Unicode encoding is accepted. Anchors (&name), aliases
+ * (*name) and merge keys (<<) are resolved within the limits of alias.h; tags are rejected. A plain
+ * scalar is null, a boolean or a number only if YAML 1.1 and 1.2 agree on that (true, 12); any
+ * other is a string, which the field's type interprets. */
 #ifndef KAR_SCHEMA_VALUE_YAML_H
 #define KAR_SCHEMA_VALUE_YAML_H
 

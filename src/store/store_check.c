@@ -102,9 +102,9 @@ struct check {
 
 int store_corrupt(struct err *e, const char *path, const char *why_)
 {
-    return err_set(e, ERR_STORE_CORRUPT, what("the store %s is damaged", path), why_,
-        fix("check the disk; then, with kard stopped, put a backup of the file in its place, or "
-            "move it away and found or join the cluster anew"));
+    return err_set(e, ERR_STORE_CORRUPT, what("the database %s is corrupt", path), why_,
+        fix("check the disk; then stop kard and restore the file from a backup, or move it away "
+            "and create or join a cluster again"));
 }
 
 static int check_bad(const struct check *c, uint64_t page, const char *reason)
@@ -119,17 +119,17 @@ static int check_read(const struct check *c, uint64_t at, void *ret, size_t n)
     uint8_t *p = ret;
     if (at > c->file_bytes || n > c->file_bytes - at)
         return store_corrupt(c->e, c->path,
-            why("it is cut off: %llu bytes are there and byte %llu is needed",
+            why("the file is truncated: it has %llu bytes, but byte %llu is needed",
                 (unsigned long long)c->file_bytes, (unsigned long long)(at + n - 1)));
     while (n > 0) {
         ssize_t r = pread(c->fd, p, n, (off_t)at);
         if (r < 0 && errno == EINTR)
             continue;
         if (r < 0)
-            return err_set(c->e, ERR_STORE_IO, what("the store %s cannot be read", c->path),
+            return err_set(c->e, ERR_STORE_IO, what("cannot read the database %s", c->path),
                 strerror(errno), fix("check the disk"));
         if (r == 0)
-            return store_corrupt(c->e, c->path, "it became shorter while it was read");
+            return store_corrupt(c->e, c->path, "the file was truncated while it was being read");
         p += r;
         at += (uint64_t)r;
         n -= (size_t)r;
@@ -147,12 +147,12 @@ static int check_meta_read(const struct check *c, uint64_t at, struct meta *ret)
     memcpy(&h, bytes, sizeof(h));
     memcpy(ret, bytes + PAGE_HEADER, sizeof(*ret));
     if (ret->magic != (uint32_t)META_MAGIC || !(h.flags & P_META))
-        return store_corrupt(c->e, c->path, "its header is not that of a database");
+        return store_corrupt(c->e, c->path, "the file has no LMDB header");
     if (ret->version != META_VERSION)
         return err_set(c->e, ERR_STORE_FORMAT,
-            what("the store %s has LMDB's data version %u", c->path, ret->version),
-            why("this kard reads version %d", META_VERSION),
-            fix("install the version of kard that wrote it"));
+            what("the database %s has LMDB data version %u", c->path, ret->version),
+            why("this kard supports version %d", META_VERSION),
+            fix("install the version of kard that wrote the database"));
     return 0;
 }
 
@@ -169,7 +169,7 @@ static int check_meta(struct check *c)
     if (r < 0)
         return r;
     if (!page_bytes_good(m[0].free.pad))
-        return check_bad(c, 0, "the size of a page is impossible");
+        return check_bad(c, 0, "invalid page size");
     r = check_meta_read(c, m[0].free.pad, &m[1]);
     if (r < 0)
         return r;
@@ -177,15 +177,15 @@ static int check_meta(struct check *c)
     c->meta = m[newer];
     c->page_bytes = m[0].free.pad;
     if (m[0].free.pad != m[1].free.pad)
-        return check_bad(c, 1, "the two headers disagree about the size of a page");
+        return check_bad(c, 1, "the two headers have different page sizes");
     /* A commit writes the page of its number's last bit, one commit after the other. */
     if ((c->meta.commit & 1) != newer || c->meta.commit - m[!newer].commit != 1)
-        return check_bad(c, newer, "the numbers of the last two commits do not follow each other");
+        return check_bad(c, newer, "the last two transaction numbers are not consecutive");
     if ((c->meta.free.flags & ~ENV_NOSUBDIR) != DB_INTEGERKEY || c->meta.main.flags != 0)
-        return check_bad(c, newer, "its flags are not those of a store of kard");
+        return check_bad(c, newer, "the flags are not those of a kard database");
     uint64_t pages = c->file_bytes / c->page_bytes;
     if (c->meta.last_page < 1 || c->meta.last_page >= pages + PAGES_BEYOND_END_MAX)
-        return check_bad(c, newer, "the number of pages is impossible");
+        return check_bad(c, newer, "invalid page count");
     c->used = mem_alloc((size_t)(c->meta.last_page / 8 + 1));
     c->used[0] = 3; /* the metas */
     return 0;
@@ -195,11 +195,11 @@ static int check_meta(struct check *c)
 static int check_use(struct check *c, uint64_t first, uint64_t n)
 {
     if (first > c->meta.last_page || n > c->meta.last_page - first + 1)
-        return check_bad(c, first, "is named, but lies behind the last page");
+        return check_bad(c, first, "referenced, but beyond the last page");
     for (uint64_t p = first; p < first + n; p++) {
         uint8_t bit = (uint8_t)(1u << (p & 7));
         if (c->used[p / 8] & bit)
-            return check_bad(c, p, "is used twice");
+            return check_bad(c, p, "referenced twice");
         c->used[p / 8] |= bit;
     }
     return 0;
@@ -214,7 +214,7 @@ static int check_page_read(struct check *c, uint64_t number, uint8_t *ret, struc
         return r;
     memcpy(h, ret, sizeof(*h));
     if (h->number != number)
-        return check_bad(c, number, "carries another number");
+        return check_bad(c, number, "wrong page number");
     return 0;
 }
 
@@ -268,14 +268,14 @@ static int check_page_nodes(
 {
     if (h->lower < PAGE_HEADER + 2 || (h->lower & 1) || h->lower > h->upper ||
         h->upper > c->page_bytes)
-        return check_bad(c, number, "its bounds are impossible");
+        return check_bad(c, number, "invalid bounds");
     uint8_t taken[PAGE_BYTES_MAX / 2 / 8] = {0}; /* a bit for each pair of bytes */
     size_t total = 0;
     for (size_t i = 0; i < page_count(h); i++) {
         struct node n;
         size_t at, bytes;
         if (!page_node(c, page, h, i, &n, &at, &bytes) || at + bytes > c->page_bytes)
-            return check_bad(c, number, "an entry lies outside of it");
+            return check_bad(c, number, "an entry is out of bounds");
         for (size_t pair = at / 2; pair < (at + bytes) / 2; pair++) {
             if (taken[pair / 8] & (1u << (pair & 7)))
                 return check_bad(c, number, "two entries overlap");
@@ -284,7 +284,7 @@ static int check_page_nodes(
         total += bytes;
     }
     if (total != c->page_bytes - h->upper)
-        return check_bad(c, number, "its entries do not fill what it says");
+        return check_bad(c, number, "the entries do not match the used size");
     return 0;
 }
 
@@ -307,10 +307,10 @@ static int key_cmp(
 static int check_leaf_key(struct check *c, uint64_t number, const struct node *n)
 {
     if (c->is_free_tree ? n->key_n != sizeof(uint64_t) : n->key_n == 0)
-        return check_bad(c, number, "a key has an impossible length");
+        return check_bad(c, number, "invalid key length");
     if ((c->has_last && key_cmp(c, n->key, n->key_n, c->last, c->last_n) <= 0) ||
         (c->has_bound && key_cmp(c, n->key, n->key_n, c->bound, c->bound_n) < 0))
-        return check_bad(c, number, "its keys are out of order");
+        return check_bad(c, number, "keys are out of order");
     memcpy(c->last, n->key, n->key_n);
     c->last_n = n->key_n;
     c->has_last = true;
@@ -321,9 +321,9 @@ static int check_leaf_key(struct check *c, uint64_t number, const struct node *n
 static int check_branch_key(struct check *c, uint64_t number, const struct node *n)
 {
     if (c->is_free_tree ? n->key_n != sizeof(uint64_t) : n->key_n == 0)
-        return check_bad(c, number, "a key has an impossible length");
+        return check_bad(c, number, "invalid key length");
     if (c->has_last && key_cmp(c, n->key, n->key_n, c->last, c->last_n) <= 0)
-        return check_bad(c, number, "its keys are out of order");
+        return check_bad(c, number, "keys are out of order");
     memcpy(c->bound, n->key, n->key_n);
     c->bound_n = n->key_n;
     c->has_bound = true;
@@ -341,15 +341,15 @@ static int check_overflow(
     memcpy(&first, n->value, sizeof(first));
     uint64_t pages = (PAGE_HEADER - 1 + (uint64_t)n->value_n) / c->page_bytes + 1;
     if (n->value_n > VALUE_BYTES_MAX)
-        return check_bad(c, number, "a value is impossibly long");
+        return check_bad(c, number, "invalid value length");
     if (first > c->meta.last_page)
-        return check_bad(c, number, "a value lies behind the last page");
+        return check_bad(c, number, "a value is beyond the last page");
     int r = check_read(c, first * c->page_bytes, head, sizeof(head));
     if (r < 0)
         return r;
     memcpy(&h, head, sizeof(h));
     if (h.number != first || h.flags != P_OVERFLOW || h.pages < pages)
-        return check_bad(c, first, "does not hold the value that it should");
+        return check_bad(c, first, "not the expected overflow page");
     r = check_use(c, first, h.pages);
     if (r < 0)
         return r;
@@ -377,16 +377,16 @@ static int check_free_list(
     uint64_t commit, count, page, before = UINT64_MAX;
     memcpy(&commit, n->key, sizeof(commit));
     if (commit == 0 || commit > c->meta.commit)
-        return check_bad(c, number, "pages were freed by a commit that never was");
+        return check_bad(c, number, "pages were freed by an unknown transaction");
     if (n->value_n < sizeof(count) || n->value_n % sizeof(count) != 0)
-        return check_bad(c, number, "a list of free pages has an impossible length");
+        return check_bad(c, number, "invalid free list length");
     memcpy(&count, value, sizeof(count));
     if (count > n->value_n / sizeof(count) - 1)
-        return check_bad(c, number, "a list of free pages is longer than its record");
+        return check_bad(c, number, "a free list is longer than its record");
     for (uint64_t i = 1; i <= count; i++) {
         memcpy(&page, value + i * sizeof(page), sizeof(page));
         if (page < 2 || page >= before)
-            return check_bad(c, number, "a list of free pages is out of order");
+            return check_bad(c, number, "a free list is out of order");
         before = page;
         int r = check_use(c, page, 1);
         if (r < 0)
@@ -430,14 +430,14 @@ static int check_subtree(struct check *c, uint64_t number, size_t level)
         return r;
     bool is_leaf = level + 1 == c->depth;
     if (h.flags != (is_leaf ? P_LEAF : P_BRANCH))
-        return check_bad(c, number, "is of another sort than its place in the tree");
+        return check_bad(c, number, "wrong page type for its position in the tree");
     r = check_page_nodes(c, number, page, &h);
     if (r < 0)
         return r;
     if (is_leaf)
         return check_leaf(c, number, page, &h);
     if (page_count(&h) < 2 && !c->is_free_tree) /* LMDB asserts it of the records' tree */
-        return check_bad(c, number, "a branch leads to one page only");
+        return check_bad(c, number, "a branch has only one child");
     for (size_t i = 0; i < page_count(&h); i++) {
         struct node n;
         size_t at, bytes;
@@ -460,14 +460,14 @@ static int check_tree(struct check *c, const struct tree_header *t, bool is_free
     c->has_last = c->has_bound = false;
     if (t->root == page_none) {
         if (t->depth != 0 || t->entries != 0)
-            return check_bad(c, 0, "an empty tree is said to have entries");
+            return check_bad(c, 0, "an empty tree has a nonzero entry count");
         return 0;
     }
     if (t->depth == 0 || t->depth > DEPTH_MAX)
-        return check_bad(c, t->root, "its tree has an impossible depth");
+        return check_bad(c, t->root, "invalid tree depth");
     int r = check_subtree(c, t->root, 0);
     if (r == 0 && c->entries != t->entries)
-        return check_bad(c, t->root, "its tree has not as many entries as were written");
+        return check_bad(c, t->root, "the tree does not match its entry count");
     return r;
 }
 
@@ -477,12 +477,12 @@ int store_check_file(
     struct stat st;
     if (fstat(fd, &st) < 0)
         return err_set(
-            e, ERR_STORE_IO, what("the store %s cannot be read", path), strerror(errno), NULL);
+            e, ERR_STORE_IO, what("cannot read the database %s", path), strerror(errno), NULL);
     if (!S_ISREG(
             st.st_mode)) /* its size would mean nothing: of a directory it is the file system's */
-        return err_set(e, ERR_STORE_IO, what("the store %s cannot be read", path),
-            S_ISDIR(st.st_mode) ? "it is a directory" : "it is no file",
-            fix("move it away, with kard stopped"));
+        return err_set(e, ERR_STORE_IO, what("cannot read the database %s", path),
+            S_ISDIR(st.st_mode) ? "the path is a directory" : "the path is not a regular file",
+            fix("stop kard and move it away"));
     struct check c = {.fd = fd, .path = path, .e = e, .fn = fn, .ctx = ctx};
     c.file_bytes = (uint64_t)st.st_size;
     int r = check_meta(&c);

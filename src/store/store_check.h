@@ -1,8 +1,8 @@
-/* store_check.h: whether an LMDB file is sound enough to be mapped.
+/* store_check.h: checks that an LMDB file is safe to map.
  *
- * LMDB follows page numbers, offsets and counts of the file through a mapping and believes them: a
- * file that was cut off or written over makes it crash, by SIGBUS or worse. So before it is opened
- * the file is read by itself, page by page, and every page that can be reached is checked. */
+ * LMDB trusts the page numbers, offsets and counts in the mapped file, so a truncated or
+ * overwritten file crashes it, with SIGBUS or worse. Before the file is opened, it is therefore
+ * read page by page without a mapping, and every reachable page is checked. */
 #ifndef KAR_STORE_STORE_CHECK_H
 #define KAR_STORE_STORE_CHECK_H
 

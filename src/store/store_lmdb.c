@@ -460,7 +460,7 @@ static int lmdb_get(struct store *base, enum store_table t, const void *key, siz
         return r;
     int rc = mdb_get(txn, s->dbi, &k, &v);
     if (rc == MDB_NOTFOUND)
-        r = err_set(e, ERR_NOT_FOUND, what("the store has no such record"), NULL, NULL);
+        r = err_set(e, ERR_NOT_FOUND, what("the database has no such record"), NULL, NULL);
     else if (rc)
         r = lmdb_file_err(&s->file, rc, "read", e);
     else if (!record_good(full.b, full.n, v.mv_data, v.mv_size))

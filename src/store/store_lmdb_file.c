@@ -24,37 +24,40 @@ int lmdb_file_err(const struct lmdb_file *f, int rc, const char *verb, struct er
     case ENOSPC:
     case EDQUOT:
     case EFBIG:
-        return err_set(e, ERR_STORE_FULL, what("cannot %s the store %s: no room", verb, f->path),
-            rc == EFBIG ? why("the file would pass the size limit of the process")
+        return err_set(e, ERR_STORE_FULL,
+            what("cannot %s the database %s: no space left", verb, f->path),
+            rc == EFBIG ? why("the file would exceed the file size limit of the process")
                         : why("%s", strerror(rc)),
-            fix("make room on its file system; nothing that was stored is lost, and kard goes on "
-                "by itself"));
+            fix("free disk space on the file system; no stored data is lost, and kard resumes "
+                "automatically"));
     case MDB_MAP_FULL:
-        return err_set(e, ERR_STORE_FULL, what("cannot %s the store %s: it is full", verb, f->path),
-            why("it has reached its limit of %llu MiB", (unsigned long long)(f->bytes_max >> 20)),
-            fix("raise the limit of the store; nothing that was stored is lost"));
+        return err_set(e, ERR_STORE_FULL,
+            what("cannot %s the database %s: it is full", verb, f->path),
+            why("the database has reached its limit of %llu MiB",
+                (unsigned long long)(f->bytes_max >> 20)),
+            fix("raise the size limit of the database; no stored data is lost"));
     case ENOMEM:
         return err_set(e, ERR_STORE_FULL,
-            what("cannot %s the store %s: it cannot be mapped", verb, f->path), strerror(rc),
-            fix("raise the limit of address space of kard (LimitAS in its unit)"));
+            what("cannot %s the database %s: mmap failed", verb, f->path), strerror(rc),
+            fix("raise the address space limit of kard (LimitAS in its systemd unit)"));
     case MDB_TXN_FULL:
-        return err_set(e, ERR_LIMIT, what("cannot %s the store %s", verb, f->path),
-            "one commit touches too many pages", fix("split the change into smaller ones"));
+        return err_set(e, ERR_LIMIT, what("cannot %s the database %s", verb, f->path),
+            "the transaction modifies too many pages", fix("split the change into smaller ones"));
     case MDB_CORRUPTED:
     case MDB_PAGE_NOTFOUND:
     case MDB_INVALID:
         return store_corrupt(e, f->path, mdb_strerror(rc));
     case MDB_VERSION_MISMATCH:
-        return err_set(e, ERR_STORE_FORMAT, what("cannot %s the store %s", verb, f->path),
-            mdb_strerror(rc), fix("install the version of kard that wrote it"));
+        return err_set(e, ERR_STORE_FORMAT, what("cannot %s the database %s", verb, f->path),
+            mdb_strerror(rc), fix("install the version of kard that wrote the database"));
     case EACCES:
     case EPERM:
     case EROFS:
-        return err_set(e, ERR_DENIED, what("cannot %s the store %s", verb, f->path), strerror(rc),
-            fix("check the owner and the mode of %s", f->dir));
+        return err_set(e, ERR_DENIED, what("cannot %s the database %s", verb, f->path),
+            strerror(rc), fix("check the owner and permissions of %s", f->dir));
     default:
-        return err_set(e, ERR_STORE_IO, what("cannot %s the store %s", verb, f->path),
-            mdb_strerror(rc), fix("check the disk; kard tries again with the next change"));
+        return err_set(e, ERR_STORE_IO, what("cannot %s the database %s", verb, f->path),
+            mdb_strerror(rc), fix("check the disk; kard retries with the next change"));
     }
 }
 
@@ -119,13 +122,15 @@ int lmdb_file_lock(const struct lmdb_file *f, int *ret_fd, struct err *e)
         ssize_t n = pread(*ret_fd, pid, sizeof(pid) - 1, 0);
         pid[n > 0 ? n : 0] = 0;
         pid[strspn(pid, "0123456789")] = 0;
-        return err_set(e, ERR_STORE_LOCKED, what("the store in %s is in use", f->dir),
-            why("kard with pid %s has it", pid[0] ? pid : "unknown"),
-            fix("systemctl stop kard, or end process %s", pid[0] ? pid : "of the other kard"));
+        return err_set(e, ERR_STORE_LOCKED, what("the database in %s is in use", f->dir),
+            why("the database is locked by kard with pid %s", pid[0] ? pid : "unknown"),
+            fix("stop the other kard: systemctl stop kard, or terminate process %s",
+                pid[0] ? pid : "of the other kard"));
     }
     if (rc == ELOOP)
         return err_set(e, ERR_DENIED, what("%s/kard.lock is a symbolic link", f->dir),
-            why("what it leads to would be overwritten"), fix("rm %s/kard.lock", f->dir));
+            why("the target of the link would be overwritten"),
+            fix("remove the link: rm %s/kard.lock", f->dir));
     if (rc)
         return lmdb_file_err(f, rc, "lock", e);
     int n = snprintf(pid, sizeof(pid), "%ld\n", (long)getpid());

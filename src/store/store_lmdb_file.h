@@ -1,5 +1,5 @@
-/* store_lmdb_file.h: the files of the store on disk: who may have them, how they come to be, and
- * what their failures are called. Between the files store_lmdb*.c only. */
+/* store_lmdb_file.h: locking and creation of the database files, and the errors for their failures.
+ * Private to store_lmdb*.c. */
 #ifndef KAR_STORE_STORE_LMDB_FILE_H
 #define KAR_STORE_STORE_LMDB_FILE_H
 

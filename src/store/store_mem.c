@@ -98,7 +98,7 @@ static int mem_get(struct store *s, enum store_table t, const void *key, size_t 
     bool found;
     size_t at = table_find(table, key, key_n, &found);
     if (!found)
-        return err_set(e, ERR_NOT_FOUND, what("the store has no such record"), NULL, NULL);
+        return err_set(e, ERR_NOT_FOUND, what("the database has no such record"), NULL, NULL);
     buf_add(ret, table->v[at].value, table->v[at].value_n);
     return 0;
 }
@@ -145,8 +145,8 @@ static void mem_finish(struct store_mem *m, struct pending *p)
     struct err e;
     int r = 0;
     if (m->full || p->epoch <= m->failed_epoch) {
-        r = err_set(&e, ERR_STORE_FULL, what("the store is full"),
-            why("the memory store was told to be"), NULL);
+        r = err_set(&e, ERR_STORE_FULL, what("the database is full"),
+            why("a full disk is being simulated"), NULL);
         m->failed_epoch = p->epoch;
         if (m->epoch == p->epoch)
             m->epoch++;

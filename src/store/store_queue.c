@@ -265,7 +265,7 @@ int store_queue_new(store_write_fn write_, void *ctx, store_clock_fn now_ns,
     pthread_cond_destroy(&q->wake);
     pthread_mutex_destroy(&q->lock);
     free(q);
-    return err_set(e, ERR_IO, what("the store's thread cannot be started"), strerror(rc),
+    return err_set(e, ERR_IO, what("cannot start the database thread"), strerror(rc),
         fix("raise the limits on threads and open files"));
 }
 

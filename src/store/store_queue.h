@@ -1,5 +1,5 @@
-/* store_queue.h: batches on their way to the disk: their order, the one thread that writes them,
- * the grouping of what came while it was busy, and the way back of the results. */
+/* store_queue.h: the write queue: one thread writes batches in order, groups those that arrive
+ * while it is busy into one commit, and returns the results to the event loop. */
 #ifndef KAR_STORE_STORE_QUEUE_H
 #define KAR_STORE_STORE_QUEUE_H
 

@@ -114,8 +114,8 @@ bool header_parse(const uint8_t *p, size_t n, struct tally *ret)
 
 static int audit_foreign(const struct audit *a, const char *reason, struct err *e)
 {
-    return err_set(e, ERR_STORE_FORMAT, what("%s is not a store of kard", a->path), reason,
-        fix("move it away, or let KARD_ROOT point elsewhere"));
+    return err_set(e, ERR_STORE_FORMAT, what("%s is not a kard database", a->path), reason,
+        fix("move the file away, or set KARD_ROOT to another directory"));
 }
 
 /* The format is read before anything that it decides; magic and format stay where they are. */
@@ -123,17 +123,17 @@ static int audit_header(struct audit *a, const uint8_t *value, size_t n, struct 
 {
     const uint8_t *h = value + CHECKSUM_BYTES;
     if (n < CHECKSUM_BYTES + 12 || memcmp(h, header_magic, 8) != 0)
-        return audit_foreign(a, "it is the database of another program", e);
+        return audit_foreign(a, "the database belongs to another program", e);
     if (!record_good(&record_header_key, 1, value, n))
-        return store_corrupt(e, a->path, "its header fails its checksum");
+        return store_corrupt(e, a->path, "the header fails its checksum");
     uint64_t format = get_be(h + 8, 4);
     if (!is_known(format))
         return err_set(e, ERR_STORE_FORMAT,
-            what("the store %s has format %llu", a->path, (unsigned long long)format),
-            why("this kard reads formats up to %d", STORE_FORMAT),
-            fix("install the version of kard that wrote it; nothing was changed"));
+            what("the database %s has format %llu", a->path, (unsigned long long)format),
+            why("this kard supports formats up to %d", STORE_FORMAT),
+            fix("install the version of kard that wrote the database; nothing was changed"));
     if (!header_parse(value, n, &a->said))
-        return store_corrupt(e, a->path, "its header has an impossible length");
+        return store_corrupt(e, a->path, "the header has an invalid length");
     a->header_seen = true;
     return 0;
 }
@@ -145,7 +145,7 @@ int audit_record(
     if (key_n == 1 && key[0] == record_header_key)
         return audit_header(a, value, n, e);
     if (!a->header_seen)
-        return audit_foreign(a, "it is the database of another program", e);
+        return audit_foreign(a, "the database belongs to another program", e);
     if (!record_good(key, key_n, value, n)) {
         enum { SHOWN = 33 }; /* a change's whole key */
         char text[2 * SHOWN + 1];
@@ -160,9 +160,9 @@ int audit_record(
 int audit_end(const struct audit *a, uint64_t commit, struct err *e)
 {
     if (!a->header_seen)
-        return audit_foreign(a, "it is an empty database", e);
+        return audit_foreign(a, "the database is empty", e);
     if (a->said.commit != commit || a->said.records != a->found.records ||
         a->said.sum != a->found.sum)
-        return store_corrupt(e, a->path, "its records are not those of its last commit");
+        return store_corrupt(e, a->path, "the records do not match the last transaction");
     return 0;
 }

@@ -1,7 +1,7 @@
-/* store_record.h: keys and values as they lie in the file, without the database.
+/* store_record.h: the on-disk format of keys and values, independent of the database library.
  *
- * A value carries a checksum of its key and itself; the header carries the number of its commit,
- * the number of all records and the sum of their checksums. They find accidents, not attackers. */
+ * A value has a checksum over its key and data. The header has the commit number, the number of
+ * records and the sum of their checksums. These detect corruption, not tampering. */
 #ifndef KAR_STORE_STORE_RECORD_H
 #define KAR_STORE_STORE_RECORD_H
 

@@ -55,7 +55,7 @@ does "without gateway6" switch set lan --unset gateway6
 unreachable "without gateway6" fd00:99::1
 reaches "without gateway6" 10.99.0.1
 
-refused "a gateway outside a real subnet" --onlink switch set lan --gateway 198.51.100.1
+refused "a gateway outside a real subnet" onlink switch set lan --gateway 198.51.100.1
 does "onlink" switch set lan --gateway 198.51.100.1 --onlink
 reaches onlink 10.99.0.1
 does "host addresses" switch set lan --address 203.0.113.9/32,fd00:3::9/128 --gateway6 fd00:2::1 --unset onlink

@@ -113,11 +113,8 @@ world_is_watched() {
 
 rules_cluster() {
     refused_docs nodes 2 "error: there is no node n9
-why: switch far names it; the members are n1, n2, n3
-fix: name a member: karctl node list" <<<'{kind: switch, name: far, nodes: [n1, n9]}'
-    refused_docs per-node 3 "error: switch far has address for n2 but does not stand there
-why: its nodes do not include n2
-fix: add n2 to its nodes, or leave the value out: karctl explain switch.address" \
+karctl node list" <<<'{kind: switch, name: far, nodes: [n1, n9]}'
+    refused_docs per-node 3 "error: switch far has address for n2 but is not configured there" \
         <<<'{kind: switch, name: far, nodes: [n1, n3], spec: {address: {n2: 10.0.0.1/24}}}'
     refused_docs host 3 "error: there is no switch nowhere on n2
 why: port n2/late refers to this switch
@@ -167,11 +164,10 @@ rules_switch() {
     done_on 2 switch delete seen --yes
 
     refused name 3 "error: the name LAN is taken on n2
-why: switch n2/lan has it; letter case does not matter
-fix: choose another name, or: karctl switch delete lan" switch create LAN --node n2
+switch n2/lan
+karctl switch delete n2/lan" switch create LAN --node n2
     refused name 2 "error: the name core is taken on n3
-why: switch core has it
-fix: choose another name, or: karctl switch delete core" port create core --node n3 --switch mesh
+karctl switch delete core" port create core --node n3 --switch mesh
     ip -n n2 link add theirs type bridge
     world_was=""
     refused host 1 "error: the name theirs is taken on n2
@@ -186,8 +182,7 @@ fix: choose another interface; see: karctl nic list --node n3" switch create thi
 why: eth3 is required to be the uplink of switch third
 fix: choose another interface; see: karctl nic list --node n3" switch create third --node all --uplink eth3
     refused uplink-taken 3 "error: eth2 is attached to another switch on n2
-why: switch n2/lan has it as uplink
-fix: choose another, or: karctl switch set lan --unset uplink" switch create third --node n2 --uplink eth2
+karctl switch set n2/lan --unset uplink" switch create third --node n2 --uplink eth2
     refused host 1 "error: lo cannot be the uplink of switch n3/third
 why: lo is the loopback interface of n3
 fix: choose another interface; see: karctl nic list --node n3" switch create third --node n3 --uplink lo
@@ -213,12 +208,12 @@ fix: choose another interface; see: karctl nic list --node n3" switch create thi
 
     refused isolates 3 "error: not confirmed, nothing was changed
 warning: deleting switch n2/lan isolates VM web-1
-why: they are connected through it on n2
-fix: connect them elsewhere first, e.g. karctl port set web --switch OTHER, or accept it with --yes" \
+karctl port set n2/web --switch NAME
+--yes" \
         switch delete lan
-    refused touches-vms 3 "warning: changing switch n2/lan touches VM web-1
-why: attached to it on n2; what changes: stp
-fix: see what it does with --dry-run, accept it with --yes" switch set lan --stp
+    refused touches-vms 3 "warning: changing switch n2/lan affects VM web-1
+changed fields: stp
+--yes" switch set lan --stp
 }
 
 rules_port() {
@@ -226,14 +221,10 @@ rules_port() {
 why: port n2/guest refers to this switch
 fix: create the switch, or choose another one; run: karctl switch create nowhere --node n2" port create guest --node n2 --switch nowhere
     refused port-switch 3 "error: port n2/guest cannot be attached to web
-why: it is port n2/web; ports attach to a switch or an overlay
-fix: name one of: karctl switch list --node n2" port create guest --node n2 --switch web
-    refused port-fields 1 "error: port n2/guest of type existing takes no mac
-why: the interface is made by the hypervisor, which gives it its MAC
-fix: leave it out: karctl explain port.mac" port create guest --node n2 --switch lan --type existing --mac 02:00:00:00:00:01
-    refused port-mac 3 "error: MAC 02:00:00:00:00:77 is taken on switch n2/lan
-why: port n2/web has it
-fix: choose another MAC, or: karctl port set web --unset mac" \
+karctl switch list --node n2" port create guest --node n2 --switch web
+    refused port-fields 1 "error: port n2/guest of type existing does not support mac" port create guest --node n2 --switch lan --type existing --mac 02:00:00:00:00:01
+    refused port-mac 3 "error: MAC address 02:00:00:00:00:77 is taken on switch n2/lan
+karctl port set n2/web --unset mac" \
         port create guest --node n2 --switch lan --mac 02:00:00:00:00:77
     # Hot-plug: typed on n1, attached on n2 when the hypervisor makes the interface.
     done_on 1 port create hot --node n2 --switch lan --type existing
@@ -260,34 +251,24 @@ fix: choose another MAC, or: karctl port set web --unset mac" \
 }
 
 rules_overlay() {
-    refused overlay-form 3 "error: overlay third names nothing that carries it
-why: the ends of an overlay stand on VLANs
-fix: name one of: karctl vlan list, or: karctl vlan create NAME --parent NIC --tag TAG --address PREFIX" \
+    refused overlay-form 3 "error: overlay third has no VLAN or underlay
+karctl vlan list" \
         overlay create third --node n1,n2
-    refused overlay-form 3 "error: overlay third names both a VLAN and an underlay
-why: its ends stand on storage or on eth1, not on both
-fix: leave one of them out: karctl explain overlay.underlay" \
+    refused overlay-form 3 "error: overlay third has both a VLAN and an underlay" \
         overlay create third --node n1,n2 --vlan storage --underlay eth1
-    told overlay-bare-underlay 3 "warning: overlay third stands on eth1, not on a VLAN
-why: its frames share eth1 with everything else there" overlay create third --node n1,n2 --underlay eth1
+    told overlay-bare-underlay 3 "warning: overlay third runs directly over eth1" overlay create third --node n1,n2 --underlay eth1
 
-    refused overlay-ends 3 "error: two ends of overlay n2/third are on n2
-why: a tunnel joins two nodes; within one node a switch does
-fix: karctl switch create third --node n2" \
+    refused overlay-ends 3 "error: two endpoints of overlay n2/third are on n2" \
         overlay create third --endpoint node=n2 --endpoint node=n2 --underlay eth1
-    refused overlay-ends 3 "error: overlay n2/third has one end only
-why: a tunnel joins two or more
-fix: add the other end, or name vlan and nodes instead: karctl explain overlay.endpoints" \
+    refused overlay-ends 3 "error: overlay n2/third has only one endpoint" \
         overlay create third --endpoint node=n2 --underlay eth1
-    refused overlay-known 2 "error: the cluster knows no address of eth2 on n2, n3
-why: the ends of overlay third send to each other's addresses
-fix: karctl nic set eth2 --node n2 --address PREFIX, or give each end its address: karctl explain overlay.endpoints" \
+    refused overlay-known 2 "error: eth2 has no configured address on n2, n3
+karctl nic set n2/eth2 --address ADDRESS/LENGTH && karctl nic set n3/eth2 --address ADDRESS/LENGTH" \
         overlay create third --endpoint node=n2 --endpoint node=n3 --underlay eth2 --yes
     for i in 1 2; do ip -n n$i addr add 10.98.0.$i/24 dev eth3; done
     world_was=""
-    told overlay-known 3 "warning: the cluster knows no address of eth3 on n1, n2
-why: overlay third sends nothing there before it does
-fix: karctl nic set eth3 --node n1 --address PREFIX" \
+    told overlay-known 3 "warning: eth3 has no configured address on n1, n2
+karctl nic set n1/eth3 --address ADDRESS/LENGTH" \
         overlay create third --node n1,n2 --underlay eth3
     for i in 1 2; do ip -n n$i addr del 10.98.0.$i/24 dev eth3; done
     world_was=""
@@ -306,12 +287,10 @@ why: the addresses of eth2 come from DHCP or router advertisements, and may chan
         overlay create third --endpoint node=n2,address=10.99.0.2 --endpoint node=n1,address=10.99.0.1 --underlay eth2 --yes
     ip -n n1 addr del 10.99.0.1/24 dev eth2
     world_was=""
-    refused moves-ends 3 " move with nic n2/eth1
-why: its address on n2 changes; ends outside the cluster must be told
-fix: keep the former address beside the new one, or accept it with --yes" nic set eth1 --node n2 --address 198.51.100.22/24
-    refused loses-ends 1 " lose their address with nic n2/eth1
-why: it is no longer on n2; what is sent to them gets nowhere
-fix: give it another one: karctl nic set eth1 --node n2 --address PREFIX, or accept it with --yes" nic delete eth1 --node n2
+    refused moves-ends 3 "warning: changing nic n2/eth1 moves the endpoints of
+--yes" nic set eth1 --node n2 --address 198.51.100.22/24
+    refused loses-ends 1 "lose their address on nic n2/eth1
+--yes" nic delete eth1 --node n2
     for i in 1 2 3; do
         check "an end that moves is in the plan of all that send to it, asked on n$i" \
             "$(node $i nic set eth1 --node n2 --address 198.51.100.22/24 --dry-run -o json |
@@ -327,35 +306,29 @@ fix: check the cable of eth1, or choose another interface; see: karctl nic show 
     until_carrier 1 eth1 1
 
     refused overlay-vni 2 "error: VNI 7002 is taken
-why: overlay mesh has it
-fix: choose another or auto, or: karctl overlay delete mesh" overlay create third --node n1,n2 --underlay eth1 --vni 7002 --yes
+karctl overlay delete mesh" overlay create third --node n1,n2 --underlay eth1 --vni 7002 --yes
     refused overlay-vni 2 "error: there is no VNI pool red
-why: overlay third is to take its VNI from it
-fix: karctl cluster set --vni-pool red=FIRST-LAST" overlay create third --node n1,n2 --underlay eth1 --vni red --yes
+karctl cluster set --vni-pool red=FIRST-LAST" overlay create third --node n1,n2 --underlay eth1 --vni red --yes
     done_on 1 cluster set --vni-pool red=7002-7002 --yes
     refused overlay-vni 3 "error: no VNI is left in pool red for overlay third
-why: every one of 7002-7002 is taken
-fix: delete an overlay, or: karctl cluster set --vni-pool red=FIRST-LAST" overlay create third --node n1,n2 --underlay eth1 --vni red --yes
+karctl cluster set --vni-pool red=FIRST-LAST" overlay create third --node n1,n2 --underlay eth1 --vni red --yes
     refused_docs schema 3 "error: vni
 fix:" <<<'{kind: overlay, name: third, nodes: [n1, n2], spec: {underlay: eth1, vni: 0}}'
     refused_docs schema 3 "error: vni
 fix:" <<<'{kind: overlay, name: third, nodes: [n1, n2], spec: {underlay: eth1, vni: 16777216}}'
-    refused overlay-tunnel 3 "error: n1/eth1 and n2/eth1 are joined by a tunnel already
-why: overlay pair joins them
-fix: for a second network there: karctl overlay create third --node n1,n2 --underlay eth1, or choose other ends, or: karctl overlay delete pair" \
+    refused overlay-tunnel 3 "error: n1/eth1 and n2/eth1 are already connected by a tunnel
+karctl overlay create third --node n1,n2 --underlay eth1
+karctl overlay delete pair" \
         overlay create third --endpoint node=n2 --endpoint node=n1 --underlay eth1 --yes
 
     refused immutable 3 "error: the vni of overlay pair cannot be changed
-why: it is 7001 and stays so for as long as the overlay exists
-fix: karctl overlay delete pair && karctl overlay create pair --endpoint node=n1 --endpoint node=n2 --underlay eth1 --vni 7009" \
+karctl overlay delete pair && karctl overlay create pair --endpoint node=n1 --endpoint node=n2 --underlay eth1 --vni 7009" \
         overlay set pair --vni 7009
     refused overlay-fixed 3 "error: the underlay of overlay pair cannot be changed
-why: it is eth1 and stays so for as long as the overlay exists
-fix: karctl overlay delete pair && karctl overlay create pair --endpoint node=n1 --endpoint node=n2 --underlay eth2 --vni 7001" \
+karctl overlay delete pair" \
         overlay set pair --underlay eth2 --yes
     refused overlay-fixed 2 "error: the endpoints of overlay pair cannot be changed
-why: it is node=n1,node=n2 and stays so for as long as the overlay exists
-fix: karctl overlay delete pair && karctl overlay create pair --endpoint node=n1 --endpoint node=n3 --underlay eth1 --vni 7001" \
+karctl overlay delete pair" \
         overlay set pair --endpoint node=n1 --endpoint node=n3
     applied 3 <<<'{kind: overlay, op: set, name: mesh, nodes: [n1, n2]}'
     check_none "a mesh's nodes can be changed: the kernels" witness_all
@@ -363,8 +336,7 @@ fix: karctl overlay delete pair && karctl overlay create pair --endpoint node=n1
     applied 2 <<<'{kind: overlay, op: set, name: mesh, nodes: all}'
     check_none "joined to a switch of its name on every node" witness_all
     refused isolates 3 "warning: deleting overlay mesh isolates VM db-1
-why: they are connected through it on n1
-fix: connect them elsewhere first, e.g. karctl port set db --switch OTHER, or accept it with --yes" overlay delete mesh
+karctl port set n1/db --switch NAME" overlay delete mesh
 
     done_on 1 overlay create side --node side=1 --underlay eth1 --yes
     check "a member by its label has it" "$(ifname_of side -n n1)" side
@@ -375,9 +347,8 @@ fix: connect them elsewhere first, e.g. karctl port set db --switch OTHER, or ac
     done_on 3 node label n2 side=1
     check_none "it follows the membership: the kernels" witness_all
     check "n2 has it" "$(ifname_of side -n n2)" side
-    refused labels 1 "warning: changing the labels of n2 takes overlay side off it
-why: their nodes are selected by label
-fix: see what it does with --dry-run, accept it with --yes" node set n2 --labels side=0
+    refused labels 1 "warning: changing the labels of n2 removes overlay side from the node
+--yes" node set n2 --labels side=0
     done_on 1 node set n2 --labels side=0 --yes
     check_none "and leaves again: the kernels" witness_all
     done_on 2 overlay delete side --yes
@@ -501,12 +472,9 @@ END
         "$(ip -n n3 -d -j link show dev outer | gojq -r '.[0].linkinfo.info_data | "\(.protocol) \(.id)"')" "802.1ad 300"
     done_on 2 vlan delete outer
     refused gateway 3 "error: gateway 10.0.9.1 of vlan n2/other is outside its subnet on n2
-why: it has 10.0.8.2/24 there
-fix: name a gateway in that subnet, or add --onlink if it is on the same link: karctl explain vlan.onlink" \
+onlink" \
         vlan create other --node n2 --parent eth2 --tag 5 --address 10.0.8.2/24 --gateway 10.0.9.1
-    refused vlan-dhcp 3 "error: vlan n2/other has both a static address and DHCP on n2
-why: it takes its address from the one or the other
-fix: keep one: --no-dhcp, or leave address out; see: karctl explain vlan.dhcp" \
+    refused vlan-dhcp 3 "error: vlan n2/other has both a static address and DHCP on n2" \
         vlan create other --node n2 --parent eth2 --tag 5 --address 10.0.8.2/24 --dhcp
 
     refused_docs schema 1 "error: tag
@@ -514,11 +482,10 @@ fix:" <<<'{kind: vlan, name: other, nodes: [n2], spec: {parent: eth2, tag: 0}}'
     refused_docs schema 1 "error: tag
 fix:" <<<'{kind: vlan, name: other, nodes: [n2], spec: {parent: eth2, tag: 4095}}'
     refused vlan-tag 3 "error: VLAN tag 110 is taken on n2
-why: vlan storage has it on eth1
-fix: choose another tag, or: karctl vlan delete storage" vlan create other --node n2 --parent eth1 --tag 110
+karctl vlan delete storage" vlan create other --node n2 --parent eth1 --tag 110
     refused vlan-tag 3 "error: VLAN tag 110 is taken on n2
-why: vlan storage has it on eth1, and tags are unique on a node
-fix: choose another tag, or: karctl vlan delete storage, or let each parent have its own: karctl cluster set --vlan-tags-unique parent" \
+karctl cluster set --vlan-tags-unique parent
+karctl vlan delete storage" \
         vlan create other --node n2 --parent eth2 --tag 110
     refused host 1 "error: there is no interface eth3 on n3
 why: eth3 is required to carry vlan n3/other
@@ -526,9 +493,7 @@ fix: choose another interface; see: karctl nic list --node n3" vlan create other
     refused host 2 "error: lo cannot carry vlan n3/other
 why: lo is the loopback interface of n3
 fix: choose another interface; see: karctl nic list --node n3" vlan create other --node n3 --parent lo --tag 5
-    refused vlan-parent 3 "error: other cannot carry vlan n2/other on n2
-why: that is its own name
-fix: name a NIC, a bond or a switch, of those in: karctl nic list, karctl bond list, karctl switch list" vlan create other --node n2 --parent other --tag 5
+    refused vlan-parent 3 "error: other cannot be the parent of vlan n2/other on n2" vlan create other --node n2 --parent other --tag 5
     ip link set eth2-3 down
     until_carrier 3 eth2 0
     done_on 1 vlan create other --node n1,n3 --parent eth2 --tag 5 --yes
@@ -557,10 +522,9 @@ fix: choose another tag, or delete that interface: ip link delete theirs" vlan c
         "$(ip -n n2 -j -4 addr show to 10.0.120.2 | gojq -r '.[].ifname')" tagged
 
     refused isolates 3 "warning: deleting vlan n2/back isolates switch n2/tagged, VM vm-1
-why: they are connected through it on n2
-fix: connect them elsewhere first, e.g. karctl switch set tagged --uplink OTHER, or accept it with --yes" vlan delete back
+--yes" vlan delete back
     refused isolates 2 "warning: deleting vlan storage isolates overlay mesh, overlay pair, VM db-1
-why: they are connected through it on n1, n2, n3" vlan delete storage
+through storage on n1, n2, n3" vlan delete storage
 
     done_on 1 vlan create other --node n2 --parent eth3 --tag 5 --address 10.5.0.2/24
     check "a VLAN beside a switch on one NIC" \
@@ -568,25 +532,20 @@ why: they are connected through it on n1, n2, n3" vlan delete storage
     done_on 1 vlan delete other
 
     refused overlay-underlay 2 "error: there is no VLAN back on n3
-why: overlay third is to stand on it
-fix: karctl vlan create back --node n3 --parent NIC --tag TAG --address PREFIX" \
+karctl vlan create back --node n3 --parent NIC --tag TAG --address ADDRESS/LENGTH" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=back
     refused overlay-underlay 2 "error: vlan bare has no static address on n3
-why: the end of overlay third there needs one
-fix: karctl vlan set bare --address n3=PREFIX" \
+karctl vlan set bare --address n3=ADDRESS/LENGTH" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=bare
-    refused overlay-subnet 2 "error: the ends of overlay third on n1 and n3 cannot reach each other
-why: n1 has 10.0.140.1/24 on odd, n3 has 10.0.141.3/24 on odd, not one subnet" \
+    refused overlay-subnet 2 "error: the endpoints of overlay third on n1 and n3 cannot reach each other" \
         overlay create third --endpoint node=n1,vlan=odd --endpoint node=n3,vlan=odd
     refused overlay-underlay 2 "error: 10.0.110.9 is not an address of vlan storage on n3
-why: the end of overlay third there is bound to its VLAN
-fix: leave the address out, or choose one of: karctl vlan show storage" \
+karctl vlan show storage" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage,address=10.0.110.9
     on 1 vlan set bare --dhcp --no-wait # nobody serves any
     nodes_settle 120
     refused overlay-underlay 2 "error: vlan bare has no static address on n3
-why: the end of overlay third there needs one
-fix: karctl vlan set bare --address n3=PREFIX" \
+instead of DHCP" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=bare
     done_on 1 vlan set bare --no-dhcp
     ip link set eth1-3 down
@@ -603,15 +562,13 @@ why: overlay third would carry no traffic between these nodes
 fix: check the cable, trunk and VLAN tag between storage on n1 and storage on n3; override this check if a firewall drops pings; repeat with --force" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage
     ip link set eth1-3 master eth1
-    refused moves-ends 3 "warning: the ends of overlay mesh, overlay pair move with vlan storage
-why: its address on n2 changes; ends outside the cluster must be told" vlan set storage --address n1=10.0.110.1/24,n2=10.0.110.22/24,n3=10.0.110.3/24
-    refused overlay-tunnel 3 "error: n1/storage and n2/storage are joined by a tunnel already
-why: overlay pair joins them
-fix: for a second network there: karctl overlay create third --node n1,n2 --vlan storage, or choose other ends, or: karctl overlay delete pair" \
+    refused moves-ends 3 "warning: changing vlan storage moves the endpoints of overlay mesh, overlay pair" vlan set storage --address n1=10.0.110.1/24,n2=10.0.110.22/24,n3=10.0.110.3/24
+    refused overlay-tunnel 3 "error: n1/storage and n2/storage are already connected by a tunnel
+karctl overlay create third --node n1,n2 --vlan storage
+karctl overlay delete pair" \
         overlay create third --endpoint node=n2,vlan=storage --endpoint node=n1,vlan=storage
     refused overlay-fixed 3 "error: the vlan of overlay mesh cannot be changed
-why: it is storage and stays so for as long as the overlay exists
-fix: karctl overlay delete mesh && karctl overlay create mesh --node all --vlan odd --vni 7002" overlay set mesh --vlan odd
+karctl overlay delete mesh" overlay set mesh --vlan odd
     until_none 60 "over VLANs: the kernels" witness_all # once n3 is heard again
 }
 
@@ -629,7 +586,7 @@ rules_rival() {
     for i in 1 2 3; do
         on $i conflicts
         check_has "what lost, asked on n$i" "$out" "switch both is blocked: the name both is taken on n1
-  why: switch n1/both has it"
+  why: the conflicting object is switch n1/both"
     done
     check_none "the kernels" witness_all
     done_on 2 switch delete n1/both --yes

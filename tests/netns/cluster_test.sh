@@ -179,7 +179,7 @@ for n in $nodes; do
     on "$n" conflicts >"$LAB_DIR/out" 2>&1
     code=$?
     check "$n names what was claimed twice ($(cat "$LAB_DIR/out"))" "$code" 1
-    check_has "by whom it was won" "$(cat "$LAB_DIR/out")" "switch bad has it in the whole cluster"
+    check_has "by whom it was won" "$(cat "$LAB_DIR/out")" "used cluster-wide by switch bad"
 done
 check_has "history says so" "$(on n3 history)" "refused"
 until_is "the winner's runs on n2" 77 bash -c 'ip -n n2 -j -d link show dev bad | gojq ".[0].linkinfo.info_data.ageing_time / 100"'

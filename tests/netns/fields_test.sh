@@ -314,7 +314,7 @@ if [ $has_vlan = 1 ]; then
     check "overlay.vlan: its address is the local end" "$(eval "info $dev .local")" 10.0.110.1
     apply "$(doc overlay ov '{"vni":5000,"vlan":"t120"}')"
     check "overlay.vlan is fixed: exit" $? 3
-    check_has "overlay.vlan is fixed: message" "$out" "karctl overlay delete ov"
+    check_has "overlay.vlan is fixed: message" "$out" "karctl overlay delete "
     check "overlay.vlan is fixed: nothing changed" "$(eval "info $dev .local")" 10.0.110.1
     sweep
 else

@@ -145,7 +145,7 @@ END
     refused_then_done 3 overlay create red --underlay eth1 --endpoint node=n1 --endpoint node=n2 # a second tenant
     check "he gets a network beside the first" $((instead - before)) 1
     refused_then_done 1 overlay set blue --vni 7002                                       # it is fixed
-    knows=s/OTHER/blue/ refused_then_done 1 switch delete lan                             # a VM hangs on it
+    knows=s/NAME/blue/ refused_then_done 1 switch delete lan                             # a VM hangs on it
     knows='s/PREFIX/10.9.0.3\/24/' refused_then_done 1 overlay create red --endpoint node=n3 --endpoint address=10.9.0.9 --underlay eth2
     node 1 cluster set --switches-per-node-max 2 --yes >/dev/null
     nodes_settle 60
@@ -170,7 +170,7 @@ END
     node 1 overlay create green --endpoint node=n1,vlan=storage --endpoint node=n2,vlan=storage >/dev/null
     refused_then_done 2 overlay create red --endpoint node=n1,vlan=storage --endpoint node=n2,vlan=storage
     node 1 overlay delete green --yes >/dev/null
-    knows='s/PREFIX/10.0.110.3\/24/' refused_then_done 1 overlay create red --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage
+    knows='s/ADDRESS.LENGTH/10.0.110.3\/24/' refused_then_done 1 overlay create red --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage
     node 1 vlan delete storage --yes >/dev/null 2>&1
 }
 

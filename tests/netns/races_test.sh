@@ -112,7 +112,7 @@ scenario_provisional_switch() {
     node_ready 3
     nodes_settle 60
     check "neither an edit nor a restart attaches it" "$(master_of 3 red)" none
-    check_has "the fix" "$(node 3 status)" "karctl port set red --switch lan"
+    check_has "the fix" "$(node 3 status)" "karctl port set n3/red --switch lan"
     must 1 port set red --switch lan
     check "attaches the port" "$(reaches red 10.1.0.101)" yes
 }

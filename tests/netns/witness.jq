@@ -98,7 +98,7 @@ $base[0] as $bases | answers as $all | range(0; $all | length; 9) as $first
     | any($names[]; . as $name
         | (any($active[]; .name == $name and .id != $o.id) or any($base.links[]; .ifname == $name)) | not);
   # Whom a rival kept out stays out when the rival is deleted, until somebody asks for it again.
-  def rival_is_gone: state == "conflicted" and (reason | test("an object that is not known here has it"));
+  def rival_is_gone: state == "conflicted" and (reason | test("an object that this node does not have"));
   def excused: (state == "conflicted" or state == "blocked" or state == "held")
           and (has_rival or stands_on_nothing or rival_is_gone)
       or (state == "waiting" and (.spec.type == "existing" or .kind == "nic") and (.name as $n | all($links[]; .ifname != $n)));

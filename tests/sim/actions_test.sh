@@ -10,7 +10,7 @@ grep -vE '^(row|offered) ' <<<"$out"
 
 in_source() {
     find "$here/../../src" -name '*.c' -exec cat {} + | tr -d ' \n' |
-        grep -oE 'action_(set|set_on|create|delete|document|call)\("[a-z0-9-]+"' | cut -d '"' -f 2
+        grep -oE 'action_(set|set_on|set_nodes|create|delete|document|call)\("[a-z0-9-]+"' | cut -d '"' -f 2
 }
 with_a_row() {
     sed -n 's/^row //p' <<<"$out"

@@ -234,7 +234,7 @@ static void full_disk(struct cluster *c, struct cnode *n)
         for (int ms = 0; ms < ROUND_MS && n->t.agent->compaction->state != states[i]; ms++)
             cluster_run_ms(c, 1);
         test_agent_fill(&n->t, true);
-        AWAIT(c, 1000, answers(n, "status", "{}", "the store is full"));
+        AWAIT(c, 1000, answers(n, "status", "{}", "the database is full"));
         check_compacted(c);
         test_agent_fill(&n->t, false);
         AWAIT(c, ROUND_MS, all_is_collected(c));

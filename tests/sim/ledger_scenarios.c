@@ -382,7 +382,7 @@ static void old_member(struct cluster *c, struct cnode *n)
     cnode_restart(&n[2]);
     world_run(c, 15000);
     EXPECT(c, answers(&n[0], "doctor", "{}", "kard is outdated or unreachable on n3"));
-    EXPECT(c, answers(&n[0], "cluster.leave", "{}", "no other node can take that over"));
+    EXPECT(c, answers(&n[0], "cluster.leave", "{}", "no other node can replace it"));
     cnode_crash(&n[2]);
     world_join(c, &n[0]);
     cnode_restart(&n[0]);

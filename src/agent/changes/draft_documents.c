@@ -207,6 +207,14 @@ static bool doc_of_other_cluster(struct doc *doc)
     return true;
 }
 
+static bool draft_deletes(const struct draft *d, const object_id *id)
+{
+    for (size_t i = 0; i < d->change->ops_n; i++)
+        if (d->change->ops[i].type == OP_DELETE && ID_EQ(&d->change->ops[i].object->id, id))
+            return true;
+    return false;
+}
+
 static bool doc_find(struct doc *doc)
 {
     struct err e = {0};
@@ -220,6 +228,8 @@ static bool doc_find(struct doc *doc)
         *errs_add(&doc->d->errs) = e;
         return false;
     }
+    if (doc->live && doc->op == DOC_CREATE && draft_deletes(doc->d, &doc->live->id))
+        doc->live = NULL; /* the change replaces it with a new object */
     if (doc->live && doc->op == DOC_CREATE) {
         doc_refuse(doc, "/name", ERR_EXISTS, what("%s already exists", TITLE_OF(doc->live)), NULL,
             offer(fix("choose another name, or edit the existing %s", doc->kind->name),

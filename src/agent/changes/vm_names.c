@@ -274,7 +274,7 @@ static void concern_warn(
     struct err *w = errs_add(&d->warnings);
     err_set(w, ERR_IN_USE,
         what("%s %s %s %s", intent_get(d->after, &was->id) ? "changing" : "deleting", TITLE_OF(was),
-            c->isolates ? "isolates" : "touches", concern_names(a, c, &names)),
+            c->isolates ? "isolates" : "affects", concern_names(a, c, &names)),
         why("another program attached these guests on %s; the change would %s", a->node,
             kop_format(c->first, text)),
         offer(fix("move the guests to another switch first, or accept the interruption"),

@@ -10,11 +10,11 @@
 #include "agent/converge/repair_log.h"
 #include "agent/record.h"
 #include "base/mem.h"
-#include "intent/command.h"
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/host/maker.h"
+#include "schema/command_line.h"
 
 enum {
     GRACE_MS = 3000,                 /* for a hypervisor to finish detaching or moving its port */

@@ -6,9 +6,9 @@
 
 #include "agent/converge/lacp_ends.h"
 #include "base/mem.h"
-#include "intent/command.h"
 #include "intent/words.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 static void setting_add(const struct value *v, struct buf *ret)
 {

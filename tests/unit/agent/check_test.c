@@ -238,10 +238,10 @@ static void test_a_guest_elsewhere_is_named(void **state)
     const struct value *e = refuses(0, "change.apply", edit);
     assert_string_equal(text_at(e, "code"), "confirm-needed");
     assert_int_equal(count_at(e, "warnings"), 1);
-    assert_string_equal(text_at(e, "warnings/0/what"), "changing switch lan touches VM web7");
+    assert_string_equal(text_at(e, "warnings/0/what"), "changing switch lan affects VM web7");
     node_cut(2); /* nobody tells */
     e = refuses(0, "change.apply", edit);
-    assert_string_equal(text_at(e, "warnings/0/what"), "changing switch lan touches VM tap7");
+    assert_string_equal(text_at(e, "warnings/0/what"), "changing switch lan affects VM tap7");
 }
 
 /* Docker Swarm begins with the number that we do, on the same port. */

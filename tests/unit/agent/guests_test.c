@@ -62,7 +62,7 @@ static void test_what_the_switch_stands_on_counts(void **state)
               "{'kind':'switch','name':'out','nodes':'n1','spec':{'uplink':'v10'}}"));
     plug(0, "vnet1", "out");
     expect_asked(APPLY("{'op':'set','kind':'switch','name':'out','spec':{'uplink':'eth2'}}"),
-        "changing switch n1/out touches vnet1");
+        "changing switch n1/out affects vnet1");
     const struct value *e = refuses(0, "change.apply", APPLY(DELETE("vlan", "v10")));
     assert_int_equal(count_at(e, "warnings"), 2); /* the switch, which rules know, and its guest */
     expect_text(e, "warnings/1/what", "deleting vlan n1/v10 isolates vnet1");

@@ -263,7 +263,8 @@ static void test_provisional_refused_with_a_vm(void **state)
     expect_text(blue, "reason/what", "VNI 5 is taken");
     expect_text(idle, "name", "idle");
     expect_text(idle, "state", "conflicted");
-    expect_text(idle, "reason/why", "VNI 5 is taken; a change gets all of its claims or none");
+    expect_text(idle, "reason/why",
+        "VNI 5 is taken; a change is granted all of its names, VNIs and tunnels, or none");
 
     /* One command gives it a tunnel again. */
     must(&p->n2, "change.apply",

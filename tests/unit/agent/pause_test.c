@@ -137,7 +137,7 @@ static void test_what_is_asked_for(void **state)
     assert_null(at(must(t, "status", NULL), "nodes/0/paused"));
     v = ask_error(t, "change.apply",
         APPLY("{'op':'set','kind':'node','name':'n1','spec':{'paused_until':'2027-01-15'}}"));
-    expect_error(v, "managed", "/docs/0/spec/paused_until", "the agents set it");
+    expect_error(v, "managed", "/docs/0/spec/paused_until", "read-only");
     must(t, "node.pause", "{'for_s':60}");
     must(t, "change.apply",
         APPLY("{'op':'set','kind':'node','name':'n1','spec':{'labels':{'rack':'a'}}}"));

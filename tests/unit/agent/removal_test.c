@@ -42,9 +42,9 @@ static void test_removal(void **state)
     v = must(&p->n1, "conflicts.list", NULL);
     assert_int_equal(count_at(v, "leftovers"), 2);
     expect_text(v, "leftovers/0/name", "before");
-    expect_text(v, "leftovers/0/reason/fix", "karctl switch delete before");
+    expect_text(v, "leftovers/0/reason/actions/1/id", "delete-leftover");
     expect_text(v, "leftovers/1/name", "both");
-    expect_text(v, "leftovers/1/reason/fix", "karctl switch set both --nodes n1");
+    expect_text(v, "leftovers/1/reason/actions/0/command", "karctl switch set both --nodes n1");
     must(&p->n1, "change.apply",
         APPLY("{'op':'delete','kind':'switch','name':'before'},"
               "{'op':'set','kind':'switch','name':'both','nodes':['n1']}"));
@@ -115,7 +115,7 @@ static void test_remove_by_the_api(void **state)
     struct pair *p = *state;
     make_objects(p);
     const struct value *v = ask_error(&p->n1, "node.remove", "{'name':'n1','force':true}");
-    expect_error(v, "in-use", "", "no other node can take that over");
+    expect_error(v, "in-use", "", "no other node can replace it");
     v = ask_error(&p->n1, "node.remove", "{'name':'n2'}");
     expect_error(v, "in-use", "", "overlay pair");
     must(&p->n1, "node.remove", "{'name':'n2','force':true}");

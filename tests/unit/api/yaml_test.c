@@ -48,8 +48,8 @@ static void test_texts(void **state)
         {"'- op: delete\\n- name: 012'", "'docs':[{'op':'delete'},{'op':'put','name':'012'}]"},
         {"'a: 1\\n---\\nspec:\\n  # why\\n  tag: 5'",
             "{'line':3,'members':{'spec':{'line':3,'members':{'tag':{'line':5}}}}}]"},
-        {"'a: 1\\na: 2'", "'what':'line 2, column 1: the key a comes twice'"},
-        {"'a: 1\\n---\\n7'", "'what':'line 3: a document is not an object'"},
+        {"'a: 1\\na: 2'", "'what':'line 2, column 1: duplicate key a'"},
+        {"'a: 1\\n---\\n7'", "'what':'line 3: a document must be a map'"},
         {"'a: 1',7", "'code':'field-type'"},
     };
     (void)state;

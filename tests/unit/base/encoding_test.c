@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include <cmocka.h>
+#include <stdlib.h>
 
 #include "base/encoding.h"
 #include "base/mem.h"
@@ -69,24 +70,25 @@ static void no_text(void **state)
             "line 2, column 6: the byte 0xfc is not UTF-8"}, /* Windows-1252 */
         {BYTES("\xe2\x82"), "line 1, column 1: the byte 0xe2 is not UTF-8"},
         {BYTES("a\r\nb\rc\n\x1b[31m"), "line 4, column 1: an escape character (U+001B)"},
-        {BYTES("ab\0c"), "line 1, column 3: a zero byte (U+0000)"},
+        {BYTES("ab\0c"), "line 1, column 3: a NUL byte (U+0000)"},
         {BYTES("a\x7f"), "line 1, column 2: a control character (U+007F)"},
         {BYTES("# a\xe2\x80\xa8tag: 5"), "line 1, column 4: a line separator (U+2028)"},
         {BYTES("a\xc2\x85"), "line 1, column 2: a line separator (U+0085)"},
         {BYTES("a\xef\xbb\xbf"), "line 1, column 2: a byte-order mark (U+FEFF)"},
         {BYTES("\xff\xfe"
                "a\0b"),
-            "line 1, column 2: not UTF-16"}, /* cut off */
+            "line 1, column 2: invalid UTF-16"}, /* cut off */
         {BYTES("\xff\xfe\x3d\xd8"
                "a\0"),
-            "line 1, column 1: not UTF-16"}, /* half of a pair */
-        {BYTES("a\0\0\0\xff\xff\xff\xff"), "line 1, column 2: not UTF-32"},
+            "line 1, column 1: invalid UTF-16"}, /* half of a pair */
+        {BYTES("a\0\0\0\xff\xff\xff\xff"), "line 1, column 2: invalid UTF-32"},
     };
     for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
         struct buf b = BUF_INIT;
         struct err e = {0};
         assert_int_equal(encoding_to_utf8(rows[i].bytes, rows[i].n, &b, &e), -ERR_SYNTAX);
         assert_string_equal(e.what, rows[i].what);
+        assert_int_equal(e.line, strtoul(e.what + strlen("line "), NULL, 10));
         assert_true(e.why[0] && e.fix.text[0]);
         buf_done(&b);
     }

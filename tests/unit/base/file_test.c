@@ -77,7 +77,7 @@ static void reading_appends_or_leaves_alone(void **state)
     assert_int_equal(file_read(path, 9, &b, &e), -ERR_LIMIT);
     assert_string_equal(buf_cstr(&b), "before ");
     assert_non_null(strstr(e.what, path));
-    assert_string_equal(e.why, "at most 9 bytes are read");
+    assert_string_equal(e.why, "the limit is 9 bytes");
     assert_int_equal(file_read(path, 10, &b, &e), 0);
     assert_string_equal(buf_cstr(&b), "before 0123456789");
     buf_done(&b);
@@ -150,7 +150,7 @@ static int fill_a_disk(void)
     char *path = path_of("file");
     if (file_write_atomic(path, "old", 3, 0600, &e) == 0) /* its page is all there is */
         return file_write_atomic(path, big, sizeof(big), 0600, &e) != -ERR_STORE_FULL ||
-               strcmp(e.fix.text, "make room on the file system") != 0 ||
+               strcmp(e.fix.text, "free disk space on the file system") != 0 ||
                access(path_of("file.new"), F_OK) == 0 ||
                file_read(path_of("file"), 9, &b, &e) < 0 || strcmp(buf_cstr(&b), "old") != 0;
     return 1;

@@ -393,11 +393,11 @@ static void what_is_no_object_is_named(void **state)
         {"", "the file is empty"},
         {"\n# later\n---\n", "the file has only blank lines, comments and ---"},
         {"[]", "the list in the file is empty"},
-        {"words", "it is the text \"words\", and has no kind, name and spec"},
-        {"- - 1", "it is a list in a list, and has no kind, name and spec"},
-        {"- true", "it is the word true, and has no kind, name and spec"},
-        {"- 7", "it is the number 7, and has no kind, name and spec"},
-        {"-", "it is nothing, and has no kind, name and spec"},
+        {"words", "the document is the string \"words\" instead of a map with kind, name and spec"},
+        {"- - 1", "the document is a nested list instead of a map with kind, name and spec"},
+        {"- true", "the document is the boolean true instead of a map with kind, name and spec"},
+        {"- 7", "the document is the number 7 instead of a map with kind, name and spec"},
+        {"-", "the document is empty instead of a map with kind, name and spec"},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -426,10 +426,11 @@ static void files_that_are_no_documents_are_refused(void **state)
              "objects @standard input"},
         {"---\n---\n", "error syntax: there is no object in the file | karctl explain lists the "
                        "kinds of objects @standard input"},
-        {"kind: vlan\n---\njust text\n", "error syntax: a document is not an object | karctl "
-                                         "explain vlan shows one @standard input:3:1"},
-        {"- kind: vlan\n- 7\n", "error syntax: a document is not an object | karctl explain vlan "
-                                "shows one @standard input:2:3"},
+        {"kind: vlan\n---\njust text\n",
+            "error syntax: a document must be a map | write a map with kind, name and spec; see: "
+            "karctl explain @standard input:3:1"},
+        {"- kind: vlan\n- 7\n", "error syntax: a document must be a map | write a map with kind, "
+                                "name and spec; see: karctl explain @standard input:2:3"},
     };
 
     (void)state;

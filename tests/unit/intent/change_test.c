@@ -195,7 +195,7 @@ static void test_verify(void **state)
     struct change *c = sample();
     assert_int_equal(change_verify(c, &n1.pub, &e), 0);
     assert_int_equal(change_verify(c, &n2.pub, &e), -ERR_SIGNATURE);
-    assert_non_null(strstr(e.what, ID_TEXT(&c->id)) ? e.what : strstr(e.what, "signed"));
+    assert_non_null(strstr(e.what, what("%.8s", ID_TEXT(&c->id))));
     uint8_t *members[] = {c->id.b, c->cluster.b, c->origin.b, c->prev.b, c->root, c->signature,
         (uint8_t *)c->author, (uint8_t *)c->message, c->ops[0].raw, c->ops[2].raw, c->ops[1].rev.b,
         (uint8_t *)&c->stream, (uint8_t *)&c->seq, (uint8_t *)&c->hlc};
@@ -511,7 +511,7 @@ static void test_what_nobody_would_decode_is_not_sealed(void **state)
     struct change *c = test_change_begin(&n1, 1);
     change_add_delete(c, &none, KIND_VLAN, "a", NULL, 0);
     assert_int_equal(seal(c, &e), -ERR_SYNTAX);
-    assert_string_equal(e.why, "a delete does not name its object by id, kind and name");
+    assert_string_equal(e.why, "a delete does not identify its object by id, kind and name");
 
     /* Depth: within its operation the spec stands two levels below where it stands by itself. */
     for (int room = 2; room <= 3; room++) {

@@ -184,7 +184,7 @@ static void test_refusals(void **state)
     r = create(&w, KIND_OVERLAY, "x", "n1", "{\"vni\":\"blue\"}", NULL);
     assert_refused(&w, r, ERR_REF_UNKNOWN, "blue");
     r = create(&w, KIND_OVERLAY, "x", "n1", "{\"vni\":0}", NULL);
-    assert_refused(&w, r, ERR_FIELD_RANGE, "1..16777215");
+    assert_refused(&w, r, ERR_FIELD_RANGE, "16777215");
     assert_string_equal(w.e.at, "/docs/0");
 
     /* Two of one change: neither is granted, and the first one's number is free again. */

@@ -19,8 +19,8 @@ static const struct {
     {KIND_SWITCH, "rack=a", "{}", NULL, NULL},
     {KIND_SWITCH, "n1,n9", "{}", "n9", "karctl switch set x --nodes n1"},
     {KIND_SWITCH, "n1,n2,n8,n9", "{}", "n8", "karctl switch set x --nodes n1,n2"},
-    {KIND_SWITCH, "n9", "{}", "n9", "karctl switch delete x"},
-    {KIND_PORT, "n9", "{\"switch\":\"lan\"}", "n9", "karctl port delete x"},
+    {KIND_SWITCH, "n9", "{}", "n9", "karctl switch delete n9/x"},
+    {KIND_PORT, "n9", "{\"switch\":\"lan\"}", "n9", "karctl port delete n9/x"},
     {KIND_VLAN, "all", "{\"parent\":\"eth1\",\"tag\":5,\"address\":{\"n1\":\"10.0.0.1/24\"}}", NULL,
         NULL},
     {KIND_VLAN, "all",
@@ -56,7 +56,7 @@ static void each_names_one_command(void **state)
         if (found != (cases[i].node != NULL))
             fail_msg("%zu: %s", i, e.what);
         if (found) {
-            assert_string_equal(e.fix.text, cases[i].fix);
+            assert_string_equal(strstr(e.fix.text, "run: ") + strlen("run: "), cases[i].fix);
             assert_non_null(strstr(e.what, cases[i].node));
             assert_int_equal(e.code, ERR_NODE_UNKNOWN);
         }

@@ -180,14 +180,14 @@ static void an_object_edited_since_is_stale(void **state)
     assert_int_equal(errs.n, 1);
     char why_[256], fix_[256];
     snprintf(why_, sizeof(why_),
-        "change %.12s of 2026-01-31 12:03 UTC edited it after this one, and its stp is no longer "
-        "what this one made it",
+        "change %.12s of 2026-01-31 12:03 UTC edited the object afterwards, and its stp no longer "
+        "has the value that this change set",
         ID_TEXT(&later->id));
-    snprintf(fix_, sizeof(fix_), "karctl undo %.12s first, or: karctl undo %.12s --force",
-        ID_TEXT(&later->id), ID_TEXT(&u.c->id));
-    assert_string_equal(errs.v[0].what, "switch n1/lan was edited since");
+    snprintf(fix_, sizeof(fix_), "; see: karctl history show %.12s; repeat with --force",
+        ID_TEXT(&later->id));
+    assert_string_equal(errs.v[0].what, "switch n1/lan was edited by a later change");
     assert_string_equal(errs.v[0].why, why_);
-    assert_string_equal(errs.v[0].fix.text, fix_);
+    assert_string_equal(errs.v[0].fix.text + errs.v[0].fix.advice_n, fix_);
     errs_done(&errs);
     expect_documents(&u, true,
         "{\"op\":\"delete\",\"kind\":\"switch\",\"name\":\"wan\",\"node\":\"n1\"}\n"
@@ -207,7 +207,7 @@ static void an_object_deleted_since_is_stale_and_made_anew_by_force(void **state
     struct value *docs = NULL;
     assert_int_equal(undo_documents(u.c, u.before, u.w.in, false, &docs, &errs), -ERR_STALE);
     assert_int_equal(errs.n, 1);
-    assert_string_equal(errs.v[0].what, "switch n1/lan was deleted since");
+    assert_string_equal(errs.v[0].what, "switch n1/lan was deleted by a later change");
     errs_done(&errs);
     expect_documents(&u, true,
         "{\"op\":\"create\",\"kind\":\"switch\",\"name\":\"lan\",\"nodes\":[\"n1\"],"

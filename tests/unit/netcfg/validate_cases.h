@@ -3,8 +3,8 @@
 #ifndef KAR_TESTS_VALIDATE_CASES_H
 #define KAR_TESTS_VALIDATE_CASES_H
 
-#include "../rules/says.h"
 #include "netcfg/kernel/kernel.h"
+#include "says.h"
 
 struct validate_case {
     const char *given, *change; /* lines of world.h */

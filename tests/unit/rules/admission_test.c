@@ -1,15 +1,22 @@
 /* admission_test.c: what stands when changes met that nobody refused at the door. */
 #include "world_random.h"
 
+#include "intent/words.h"
 #include "rules/admission.h"
 
-/* "vlan n1/storage: conflicted: what (why)" a line, admitted ones by their name only. */
+static bool is_collision(enum err_code code)
+{
+    return code == ERR_NAME_TAKEN || code == ERR_VLAN_TAG_TAKEN || code == ERR_UPLINK_TAKEN ||
+           code == ERR_VNI_TAKEN;
+}
+
+/* "vlan n1/storage: conflicted: CODE against WINNER", a line for each object. */
 static char *verdict_lines(const struct world *w, const char *node)
 {
     static const char *const words[] = {"admitted", "blocked", "conflicted", "pending"};
     struct verdicts v;
     struct buf b = BUF_INIT;
-    const struct object *o;
+    const struct object *o, *other;
     admission_judge(w->in, w->ledger, node, &v);
     for (size_t i = 0; (o = intent_each(w->in, -1, &i));) {
         const struct verdict *x = admission_verdict(&v, &o->id);
@@ -19,8 +26,11 @@ static char *verdict_lines(const struct world *w, const char *node)
         buf_printf(&b, "%s: %s", object_title(o, (char[OBJECT_TITLE]){0}),
             words[x ? x->type : VERDICT_ADMITTED]);
         if (x)
-            buf_printf(
-                &b, ": %s (%s) %s", x->reason.what, x->reason.why, err_code_text(x->reason.code));
+            buf_printf(&b, ": %s", err_code_text(x->reason.code));
+        for (size_t k = 0;
+             x && is_collision(x->reason.code) && (other = intent_each(w->in, -1, &k));)
+            if (strstr(x->reason.why, what("%s ", TITLE_OF(other))))
+                buf_printf(&b, " against %s", TITLE_OF(other));
         buf_add_str(&b, "\n");
     }
     admission_done(&v);
@@ -65,8 +75,7 @@ static void the_older_one_keeps_name_tag_and_uplink(void **state)
     meet(&w, "vlan storage nodes=n1 parent=eth1 tag=110", "switch Storage nodes=n1");
     expect_verdicts(&w, "n1",
         "vlan n1/storage: admitted\n"
-        "switch n1/Storage: conflicted: the name storage is taken on n1 (vlan n1/storage has it "
-        "since 2026-01-31 12:01 UTC) name-taken\n");
+        "switch n1/Storage: conflicted: name-taken against vlan n1/storage\n");
     expect_verdicts(&w, "n2", "");
     world_close(&w);
 
@@ -74,8 +83,7 @@ static void the_older_one_keeps_name_tag_and_uplink(void **state)
     meet(&w, "vlan a nodes=n1 parent=eth1 tag=110", "vlan b nodes=n1 parent=eth2 tag=110");
     expect_verdicts(&w, "n1",
         "vlan n1/a: admitted\n"
-        "vlan n1/b: conflicted: VLAN tag 110 is taken on n1 (vlan n1/a has it since 2026-01-31 "
-        "12:01 UTC) vlan-tag-taken\n");
+        "vlan n1/b: conflicted: vlan-tag-taken against vlan n1/a\n");
     world_close(&w);
 
     world_open(&w);
@@ -84,8 +92,7 @@ static void the_older_one_keeps_name_tag_and_uplink(void **state)
     expect_verdicts(&w, "n1",
         "vlan n1/storage: admitted\n"
         "switch n1/lan: admitted\n"
-        "switch n1/wan: conflicted: storage is attached to another switch on n1 (switch n1/lan has "
-        "it since 2026-01-31 12:02 UTC) uplink-taken\n");
+        "switch n1/wan: conflicted: uplink-taken against switch n1/lan\n");
     world_close(&w);
 }
 
@@ -99,15 +106,12 @@ static void a_loser_keeps_its_rank(void **state)
     world_do(&w, "switch B nodes=n1");
     expect_verdicts(&w, "n1",
         "vlan n1/a: admitted\n"
-        "vlan n1/b: conflicted: VLAN tag 110 is taken on n1 (vlan n1/a has it since 2026-01-31 "
-        "12:01 UTC) vlan-tag-taken\n"
-        "switch n1/B: conflicted: the name b is taken on n1 (vlan n1/b has it since 2026-01-31 "
-        "12:02 UTC) name-taken\n");
+        "vlan n1/b: conflicted: vlan-tag-taken against vlan n1/a\n"
+        "switch n1/B: conflicted: name-taken against vlan n1/b\n");
     world_do(&w, "delete vlan a");
     expect_verdicts(&w, "n1",
         "vlan n1/b: admitted\n"
-        "switch n1/B: conflicted: the name b is taken on n1 (vlan n1/b has it since 2026-01-31 "
-        "12:02 UTC) name-taken\n");
+        "switch n1/B: conflicted: name-taken against vlan n1/b\n");
     world_do(&w, "delete vlan b");
     expect_verdicts(&w, "n1", "switch n1/B: admitted\n");
     world_close(&w);
@@ -121,13 +125,11 @@ static void a_local_object_and_a_spanning_one_meet_on_a_node(void **state)
     meet(&w, "switch lan nodes=n1", "switch lan@n2 nodes=n2,n1,n3");
     expect_verdicts(&w, "n1",
         "switch n1/lan: admitted\n"
-        "switch lan: blocked: the name lan is taken on n1 (switch n1/lan has it since 2026-01-31 "
-        "12:01 UTC) name-taken\n");
+        "switch lan: blocked: name-taken against switch n1/lan\n");
     expect_verdicts(&w, "n2", "switch lan: admitted\n");
     expect_verdicts(&w, NULL,
         "switch n1/lan: admitted\n"
-        "switch lan: blocked: the name lan is taken on n1 (switch n1/lan has it since 2026-01-31 "
-        "12:01 UTC) name-taken\n");
+        "switch lan: blocked: name-taken against switch n1/lan\n");
     world_close(&w);
 }
 
@@ -143,11 +145,9 @@ static void what_hangs_on_a_deleted_parent_is_blocked(void **state)
     world_do(&w, "delete vlan storage\ndelete vlan data");
     /* The switch stays, isolated: VMs may hang on it. */
     expect_verdicts(&w, "n1",
-        "overlay n1/blue: blocked: storage does not exist on n1 (overlay n1/blue stands on it) "
-        "ref-unknown\n"
+        "overlay n1/blue: blocked: ref-unknown\n"
         "switch n1/lan: admitted\n"
-        "port n1/vm1: blocked: port n1/vm1 waits for overlay n1/blue (storage does not exist on "
-        "n1) ref-unknown\n"
+        "port n1/vm1: blocked: ref-unknown\n"
         "port n1/vm2: admitted\n");
     world_do(&w, "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24");
     expect_verdicts(&w, "n1",
@@ -156,10 +156,8 @@ static void what_hangs_on_a_deleted_parent_is_blocked(void **state)
     /* A bridge of another program may be called lan: its node knows. */
     world_do(&w, "delete switch lan\nset vlan storage nodes=n2");
     expect_verdicts(&w, "n1",
-        "overlay n1/blue: blocked: storage does not exist on n1 (overlay n1/blue stands on it) "
-        "ref-unknown\n"
-        "port n1/vm1: blocked: port n1/vm1 waits for overlay n1/blue (storage does not exist on "
-        "n1) ref-unknown\n"
+        "overlay n1/blue: blocked: ref-unknown\n"
+        "port n1/vm1: blocked: ref-unknown\n"
         "port n1/vm2: admitted\n");
     world_close(&w);
 }
@@ -174,16 +172,12 @@ static void what_cannot_carry_blocks_what_stands_on_it(void **state)
     world_do(&w, "vlan data nodes=n1 parent=vm1 tag=120");
     expect_verdicts(&w, "n1",
         "vlan storage: admitted\n"
-        "vlan n1/data: blocked: vm1 cannot carry vlan n1/data on n1 (it is port n1/vm1) "
-        "ref-kind\n"
-        "overlay n1/blue: blocked: lan cannot carry overlay n1/blue on n1 (it is switch lan) "
-        "ref-kind\n"
+        "vlan n1/data: blocked: ref-kind\n"
+        "overlay n1/blue: blocked: ref-kind\n"
         "switch lan: admitted\n"
-        "port n1/vm1: blocked: storage cannot carry port n1/vm1 on n1 (it is vlan storage) "
-        "ref-kind\n");
+        "port n1/vm1: blocked: ref-kind\n");
     expect_verdicts(&w, "n2",
-        "vlan storage: blocked: vlan storage has no parent on n2 (parent is given for other nodes "
-        "only) field-missing\n"
+        "vlan storage: blocked: field-missing\n"
         "switch lan: admitted\n");
     world_close(&w);
 }
@@ -200,8 +194,7 @@ static void claims_are_the_ledgers_word(void **state)
     expect_verdicts(&w, NULL,
         "vlan storage: admitted\n"
         "overlay n1/blue: admitted\n"
-        "overlay n2/red: conflicted: VNI 5000 is taken (overlay n1/blue has it since 2026-01-31 "
-        "12:02 UTC) vni-taken\n");
+        "overlay n2/red: conflicted: vni-taken against overlay n1/blue\n");
     /* Stored, but its claims are not decided. */
     struct change *c = world_change(&w, "overlay green nodes=n1 vlan=storage\n"
                                         "switch lan nodes=n1,n2");
@@ -210,10 +203,8 @@ static void claims_are_the_ledgers_word(void **state)
     expect_verdicts(&w, "n1",
         "vlan storage: admitted\n"
         "overlay n1/blue: admitted\n"
-        "overlay n1/green: pending: overlay n1/green is not decided yet (its claims wait for the "
-        "nodes that decide) busy\n"
-        "switch lan: pending: switch lan is not decided yet (its claims wait for the nodes that "
-        "decide) busy\n");
+        "overlay n1/green: pending: busy\n"
+        "switch lan: pending: busy\n");
     world_close(&w);
 }
 

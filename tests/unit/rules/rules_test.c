@@ -1,10 +1,12 @@
-/* rules_test.c: what rules say, word for word, and that a refused change changes nothing.
+/* rules_test.c: the codes, places and actions of what the rules report, and that a rejected change
+ * changes nothing.
  *
  * A case is an intent, a change to it, and every error and warning expected of it. Each row of the
  * table of rules must have a case of its own; the last test walks the table. */
 #include "../intent/world.h"
 
 #include "rules/table.h"
+#include "schema/err_value.h"
 
 #include "cases.h"
 #include "lines.h"
@@ -36,18 +38,50 @@ static const char *vm_of(void *ctx, const struct object *port)
     return strcmp(port->name, "tap9") == 0 ? "qemu-web9" : NULL;
 }
 
+static const char *writing_commands(const struct err *e, struct buf *ret)
+{
+    struct value *v = err_to_value(e), *actions = value_get(v, "actions");
+    for (size_t i = 0; actions && i < actions->n; i++)
+        if (value_get(actions->v[i], "writes"))
+            buf_printf(ret, "%s%s", ret->n ? " | " : "", value_get_text(actions->v[i], "command"));
+    value_free(v);
+    return buf_cstr(ret);
+}
+
 static void print_says(const struct err *e, bool warning)
 {
-    print_message("        {\"%s%s\", \"%s\",\n            \"%s\",\n            \"%s\",\n"
-                  "            \"%s\"},\n",
-        warning ? "W " : "", err_code_text(e->code), e->at, e->what, e->why, e->fix.text);
+    struct buf writes = BUF_INIT;
+    print_message("        {\"%s%s\", \"%s\", \"%s\", \"%s\"} /* %s; %s; %.*s */\n",
+        warning ? "W " : "", err_code_text(e->code), e->at, writing_commands(e, &writes), e->detail,
+        e->what, e->why, (int)e->fix.advice_n, e->fix.text);
+    buf_done(&writes);
+}
+
+static bool says_is(const struct expected *x, const struct err *e, bool warning)
+{
+    struct buf writes = BUF_INIT;
+    bool same = strcmp(x->code, what("%s%s", warning ? "W " : "", err_code_text(e->code))) == 0 &&
+                strcmp(x->at, e->at) == 0 && strcmp(x->detail ? x->detail : "", e->detail) == 0 &&
+                strcmp(x->writes ? x->writes : "", writing_commands(e, &writes)) == 0;
+    buf_done(&writes);
+    return same;
+}
+
+/* The web UI shows these three sentences. */
+static bool has_no_commands(const struct err *e)
+{
+    const char *shown[] = {e->what, e->why, what("%.*s", (int)e->fix.advice_n, e->fix.text)};
+    for (size_t i = 0; i < ARRAY_LEN(shown); i++)
+        if (!*shown[i] || strstr(shown[i], "karctl") || strstr(shown[i], "--"))
+            return false;
+    return true;
 }
 
 static bool is_expected(const struct rules_case *c, const struct err *e, bool warning)
 {
-    for (size_t i = 0; i < SAYS_MAX && c->says[i].code; i++) {
+    for (size_t i = 0; i < EXPECTED_MAX && c->says[i].code; i++) {
         if (says_is(&c->says[i], e, warning))
-            return true;
+            return has_no_commands(e);
     }
     return false;
 }
@@ -78,7 +112,7 @@ static void try_change(
 static size_t count_says(const struct rules_case *c)
 {
     size_t n = 0;
-    while (n < SAYS_MAX && c->says[n].code)
+    while (n < EXPECTED_MAX && c->says[n].code)
         n++;
     return n;
 }
@@ -192,6 +226,8 @@ static bool case_is_of(const struct rules_case *c, const struct rule *rule)
         of = of && is_expected(c, &o.errs.v[i], false);
     for (size_t i = 0; i < o.warnings.n; i++)
         of = of && is_expected(c, &o.warnings.v[i], true);
+    for (size_t i = 0; rule->type == RULE_SITE && i < o.errs.n; i++)
+        of = of && o.errs.v[i].node[0];
     outcome_done(&o);
     return of;
 }
@@ -224,7 +260,7 @@ static void names_of_rules_are_unique(void **state)
 
 /* --- docs/rules.md --- */
 
-/* An operator searches the page for the words that he was told, and finds no others there. */
+/* Operators search the page for the text of a message, so here the wording is the subject. */
 static void the_table_has_what_rules_say(void **state)
 {
     (void)state;

@@ -23,8 +23,8 @@ static const struct spelling {
     } refused[SPELLINGS_MAX];
 } spellings[] = {
     {F_UINT, "110", {"\"110\"", "'110'", "+110", "0x6e", "0x6E", "0o156", "110.0", "\" 110 \""},
-        {{"0110", "octal"}, {"1_10", "read past the _"}, {"1,100", "thousands"},
-            {"1.100", "thousands"}, {"110.5", "decimal sign"}, {"1:50", "base 60"},
+        {{"0110", "octal"}, {"1_10", "accept _ in a number"}, {"1,100", "thousands"},
+            {"1.100", "thousands"}, {"110.5", "thousands separator"}, {"1:50", "base-60"},
             {"2026-12-17", "integer"}, {"１１０", "characters 0-9"}, {"110 bytes", "integer"},
             {"no", "integer"}, {"-110", ""}, {"1e2", "integer"}, {"[]", ""}, {"NaN", "integer"}}},
     {F_MTU, "1400", {"\"1400\"", "0x578", "1400.0"}, {{"01400", "octal"}, {"1,400", "thousands"}}},
@@ -37,13 +37,13 @@ static const struct spelling {
     {F_MAC, "\"52:54:00:12:34:56\"",
         {"52:54:00:12:34:56", "52-54-00-12-34-56", "5254.0012.3456", "525400123456",
             "\"525400123456\"", "' 52:54:00:12:34:56'"},
-        {{"18921324056", "in quotes"}, {"52:54:0:12:34:56", "MAC"}, {"52 54 00 12 34 56", "MAC"}}},
+        {{"18921324056", "quote the address"}, {"52:54:0:12:34:56", "MAC"},
+            {"52 54 00 12 34 56", "MAC"}}},
     {F_MAC, "\"ea:bb:cc:dd:ee:ff\"", {"EA-BB-CC-DD-EE-FF", "eabb.ccdd.eeff", "EABBCCDDEEFF"},
         {{0}}},
     {F_IP, "10.0.0.1", {"\"10.0.0.1\"", "\"10.0.0.1 \"", "\"\\u00a010.0.0.1\""},
         {{"010.000.000.001", "octal"}, {"10.0.1", "IPv4"}, {"167772161", "IPv4"},
-            {"10,0,0,1", "list"}, {"::ffff:10.0.0.1", "IPv4 address in the form"},
-            {"10.0.0.1/24", "IPv4"}}},
+            {"10,0,0,1", "list"}, {"::ffff:10.0.0.1", "IPv4-mapped"}, {"10.0.0.1/24", "IPv4"}}},
     {F_IP, "\"2001:db8::1\"", {"2001:DB8::1", "2001:0db8:0:0:0:0:0:1", "2001:db8:0::0:1"},
         {{"\"[2001:db8::1]\"", "brackets"}, {"fe80::1%eth0", "interface"}}},
     {F_PREFIX, "10.0.0.1/24", {"\"10.0.0.1/24\"", "10.0.0.1/255.255.255.0", "[10.0.0.1/24]"},
@@ -58,21 +58,21 @@ static const struct spelling {
     {F_NODE, "\"no\"", {"no"}, {{0}}},
     {F_VLANS, "[10, 20-30]",
         {"[20-30, 10]", "[\"10\", \"20-30\"]", "[10, 20-25, 26-30]", "[0xa, 20-30]"},
-        {{"[010]", "octal"}, {"[20-030]", "octal"}, {"10:20", "base 60"},
+        {{"[010]", "octal"}, {"[20-030]", "octal"}, {"10:20", "base-60"},
             {"20–30", "characters 0-9"}, {"[2026-12-17]", ""}, {"10,20", "list"}}},
     {F_RANGE, "5000-5999", {"\"5000-5999\"", "\" 5000-5999\""},
         {{"5000–5999", "characters 0-9"}, {"5,000-5,999", "thousands"}, {"05000-5999", "octal"}}},
     {F_NET, "10.20.0.0/16", {"\"10.20.0.0/16\"", "10.20.0.0/255.255.0.0"},
-        {{"10.20.0.0", "how many addresses"}, {"default", "IPv4 and IPv6"},
+        {{"10.20.0.0", "a destination requires"}, {"default", "IPv4 and IPv6"},
             {"10.20.0.0/016", "destination"}, {"10.20/16", "destination"}}},
     {F_HOP, "10.0.0.1", {"\"10.0.0.1\"", "[10.0.0.1]", "10.0.0.1 weight 1"},
-        {{"10.0.0.1/24", "router"}, {"10.0.0.1%", "router"}, {"10.0.0.1 weight 0", "router"},
-            {"10.0.0.1 weight 257", "router"}, {"10.0.0.1 2", "router"},
+        {{"10.0.0.1/24", "next hop"}, {"10.0.0.1%", "next hop"}, {"10.0.0.1 weight 0", "next hop"},
+            {"10.0.0.1 weight 257", "next hop"}, {"10.0.0.1 2", "next hop"},
             {"224.0.0.1", "multicast"}}},
     {F_HOP, "fe80::1%eth1 weight 2", {"FE80::1%eth1 weight 2", "fe80:0::1%eth1  weight  2"}, {{0}}},
     {F_TABLE, "main", {"\"main\"", "Main", "254", "\"254\""},
-        {{"local", "the host's own addresses"}, {"255", "the host's own addresses"},
-            {"0", "it goes from 1"}, {"lan", "main, default, or integer"}}},
+        {{"local", "local addresses"}, {"255", "local addresses"}, {"0", "the valid range is 1"},
+            {"lan", "main, default, or integer"}}},
     {F_DOMAIN, "example.org", {"\"example.org\"", "[example.org]"},
         {{"example..org", "domain name"}, {"a.example b.example", "domain name"}}},
     {F_TABLE, "200", {"\"200\"", "0xc8"}, {{0}}},
@@ -93,7 +93,7 @@ static const struct spelling {
     {F_TEXT, "\"True\"", {"True"}, {{0}}},
     {F_TEXT, "\"true\"", {"true"}, {{0}}},
     {F_TEXT, "\"B\\u00fcro \\ud83d\\udce7 \\u4e2d\"", {"Büro 📧 中", "\"Büro \\U0001f4e7 中\""},
-        {{"B\\u00fcro", "the text itself"}, {"“Büro”", "part of the text"}}},
+        {{"B\\u00fcro", "escapes literally"}, {"“Büro”", "part of the string"}}},
 };
 
 static const char *any_of(const struct field *f)
@@ -197,7 +197,7 @@ static void each_word_of_each_list(void **state)
                 s.same[1] = quoted;
                 s.same[2] = strcmp(*of, "off") == 0 ? "false" : NULL;
                 s.refused[0].text = "true";
-                s.refused[0].why = "one of";
+                s.refused[0].why = "valid values";
                 check_spellings(k, NULL, f, &s);
             }
         }

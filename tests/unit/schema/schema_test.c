@@ -196,25 +196,24 @@ static const struct {
     const char *at, *what, *why, *fix;
 } mistaken[] = {
     {"switch", "[]", ERR_FIELD_TYPE, "/spec", "spec cannot be a list",
-        "it is a map from field to value", "see: karctl explain switch"},
+        "spec must be a map of fields to values",
+        "write FIELD: VALUE under spec; see: karctl explain switch"},
     {"switch", "{'uplnk': 'eth1'}", ERR_FIELD_UNKNOWN, "/spec/uplnk", "switch has no field uplnk",
-        "its fields are: uplink, stp, stp_priority, vlan_filtering, uplink_vlans, mac, ageing_s, "
-        "mac_table_max, "
-        "address, peer, dhcp, gateway, gateway6, onlink, forwarding, multicast_snooping, mtu, "
-        "adopt, dns, "
-        "dns_search",
+        "the fields are: uplink, stp, stp_priority, vlan_filtering, uplink_vlans, mac, ageing_s, "
+        "mac_table_max, address, peer, dhcp, gateway, gateway6, onlink, forwarding, "
+        "multicast_snooping, mtu, adopt, dns, dns_search",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
-        "remove it (karctl explain switch)"},
+        "remove a/b; see: karctl explain switch"},
     {"vlan", "{'tag': 110}", ERR_FIELD_MISSING, "/spec/parent", "parent is missing",
         "parent interface: a NIC, NIC role, bond or VLAN (QinQ); or a switch, to connect the host "
         "to that VLAN of the switch",
-        "set it (karctl explain vlan.parent)"},
+        "set parent; see: karctl explain vlan.parent"},
     {"vlan", "{'parent': {}, 'tag': 110}", ERR_FIELD_MISSING, "/spec/parent", "parent is missing",
         NULL, NULL},
     {"vlan", "{'parent': 'eth1', 'tag': 4095}", ERR_FIELD_RANGE, "/spec/tag",
-        "tag 4095 is out of range", "it goes from 1 to 4094",
-        "choose a number within (karctl explain vlan.tag)"},
+        "tag 4095 is out of range", "the valid range is 1 to 4094",
+        "choose a number in that range; see: karctl explain vlan.tag"},
     {"vlan", "{'parent': 'eth1', 'tag': 0}", ERR_FIELD_RANGE, "/spec/tag", "tag 0 is out of range",
         NULL, NULL},
     {"vlan", "{'parent': 'eth1', 'tag': -1}", ERR_FIELD_RANGE, "/spec/tag",
@@ -229,74 +228,75 @@ static const struct {
     {"vlan", "{'parent': 'eth1', 'tag': {'n1': 1}}", ERR_FIELD_TYPE, "/spec/tag",
         "tag cannot be a map", NULL, NULL},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'protocol': '802.1a'}", ERR_FIELD_RANGE,
-        "/spec/protocol", "protocol cannot be \"802.1a\"", "it is one of: 802.1Q, 802.1ad",
-        "did you mean 802.1Q? (karctl explain vlan.protocol)"},
+        "/spec/protocol", "protocol cannot be \"802.1a\"", "the valid values are: 802.1Q, 802.1ad",
+        "did you mean 802.1Q?"},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'protocol': 'ipx'}", ERR_FIELD_RANGE, "/spec/protocol",
-        NULL, NULL, "choose one of them (karctl explain vlan.protocol)"},
+        NULL, NULL, "choose one of the valid values"},
     {"vlan", "{'parent': 'eth 1', 'tag': 1}", ERR_NAME_INVALID, "/spec/parent",
         "parent cannot be \"eth 1\"",
-        "a name begins with a letter and has at most 15 of A-Z a-z 0-9 . _ -", NULL},
+        "a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 . _ -", NULL},
     {"vlan", "{'parent': {'n1': 'eth1', 'n 2': 'eth1'}, 'tag': 1}", ERR_NAME_INVALID,
-        "/spec/parent/n 2", "parent cannot have an entry \"n 2\"",
-        "each entry is named after a node", NULL},
+        "/spec/parent/n 2", "parent cannot have an entry \"n 2\"", "each key must be a node name",
+        NULL},
     {"vlan", "{'parent': ['eth1'], 'tag': 1}", ERR_FIELD_TYPE, "/spec/parent",
         "parent cannot be a list", NULL, NULL},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'address': '10.0.0.1'}", ERR_FIELD_TYPE, "/spec/address",
-        "address 10.0.0.1 has no prefix length", "the subnet must be known",
-        "write for example 10.0.0.1/24 (karctl explain vlan.address)"},
+        "address 10.0.0.1 has no prefix length", "the prefix length defines the subnet",
+        "add a prefix length, for example 10.0.0.1/24; see: karctl explain vlan.address"},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'address': 'fd00::1'}", ERR_FIELD_TYPE, "/spec/address",
-        NULL, NULL, "write for example fd00::1/64 (karctl explain vlan.address)"},
+        NULL, NULL,
+        "add a prefix length, for example fd00::1/64; see: karctl explain vlan.address"},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'address': ['10.0.0.1/24', '10.0.0.0/24']}",
-        ERR_FIELD_RANGE, "/spec/address/1", "address 10.0.0.0/24 is the subnet itself",
-        "the host's part of the address is zero", NULL},
+        ERR_FIELD_RANGE, "/spec/address/1", "address 10.0.0.0/24 is a network address",
+        "all host bits are zero", NULL},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'address': ['10.0.0.1/24', '10.0.0.1/24']}",
-        ERR_FIELD_CONFLICT, "/spec/address/1", "address names 10.0.0.1/24 twice", NULL,
-        "remove one of them (karctl explain vlan.address)"},
+        ERR_FIELD_CONFLICT, "/spec/address/1", "address lists 10.0.0.1/24 twice", NULL,
+        "remove the duplicate; see: karctl explain vlan.address"},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'address': {'n1': [1]}}", ERR_FIELD_TYPE,
         "/spec/address/n1/0", "address cannot be 1",
         "expected: address with prefix length such as 10.0.0.1/24", NULL},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'address': '224.0.0.1/24'}", ERR_FIELD_RANGE,
-        "/spec/address", "address 224.0.0.1/24 is no host's address", NULL, NULL},
+        "/spec/address", "address 224.0.0.1/24 is not a host address", NULL, NULL},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'address': '10.0.0.1/0'}", ERR_FIELD_RANGE,
         "/spec/address", NULL, NULL, NULL},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'gateway': '0.0.0.0'}", ERR_FIELD_RANGE, "/spec/gateway",
-        "gateway 0.0.0.0 is no host's address", NULL, NULL},
+        "gateway 0.0.0.0 is not a host address", NULL, NULL},
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'gateway': '10.0.0.1/24'}", ERR_FIELD_TYPE,
         "/spec/gateway", NULL, "expected: IPv4 or IPv6 address", NULL},
     {"switch", "{'stp': 1}", ERR_FIELD_TYPE, "/spec/stp", "stp cannot be 1",
         "expected: true or false", NULL},
     {"switch", "{'ageing_s': 1000001}", ERR_FIELD_RANGE, "/spec/ageing_s", NULL,
-        "it goes from 0 to 1000000 s", NULL},
+        "the valid range is 0 to 1000000 s", NULL},
     {"port", "{'switch': 'lan', 'mac': '01:00:5e:00:00:01'}", ERR_FIELD_RANGE, "/spec/mac",
-        "mac 01:00:5e:00:00:01 is not a host's", NULL, NULL},
+        "mac 01:00:5e:00:00:01 is not a unicast MAC address", NULL, NULL},
     {"port", "{'switch': 'lan', 'mac': 'auto'}", ERR_FIELD_TYPE, "/spec/mac", NULL,
         "expected: unicast MAC address such as 52:54:00:12:34:56", NULL},
     {"port", "{'switch': 'lan', 'trunk': [10, '20-4095', 'x']}", ERR_FIELD_RANGE, "/spec/trunk/1",
-        "trunk cannot hold \"20-4095\"", "a VLAN is 1 to 4094, or a range of them: 20-30", NULL},
+        "trunk cannot contain \"20-4095\"",
+        "an entry is a VLAN from 1 to 4094, or a range such as 20-30", NULL},
     {"port", "{'switch': 'lan', 'trunk': '30-20'}", ERR_FIELD_RANGE, "/spec/trunk", NULL, NULL,
         NULL},
     {"port", "{'switch': 'lan', 'owner': 'a\\nb'}", ERR_FIELD_TYPE, "/spec/owner",
-        "owner cannot be \"a\\nb\"", "it is one line of printable text", NULL},
+        "owner cannot be \"a\\nb\"", "the value must be one line of printable text", NULL},
     {"port", "{'switch': 'lan', 'owner': ''}", ERR_FIELD_TYPE, "/spec/owner", NULL, NULL, NULL},
     {"port", "{'switch': 'lan', 'user': '012345678901234567890123456789012'}", ERR_FIELD_RANGE,
-        "/spec/user", "user is 33 bytes long", "at most 32 fit", NULL},
+        "/spec/user", "user is 33 bytes long", "the limit is 32 bytes", NULL},
     {"overlay", "{'vni': 0}", ERR_FIELD_RANGE, "/spec/vni", "vni 0 is out of range",
-        "a VNI has 24 bits and is not 0: 1 to 16777215",
-        "choose a number within, or auto (karctl "
-        "explain overlay.vni)"},
+        "the valid range of a VNI is 1 to 16777215",
+        "choose a number in that range, or auto; see: karctl explain overlay.vni"},
     {"overlay", "{'vni': 16777216}", ERR_FIELD_RANGE, "/spec/vni", NULL, NULL, NULL},
     {"overlay", "{'vni': '12ab'}", ERR_FIELD_TYPE, "/spec/vni", "vni cannot be \"12ab\"",
         "expected: auto, name of a pool, or integer 1..16777215", NULL},
-    {"overlay", "{'mtu': 67}", ERR_FIELD_RANGE, "/spec/mtu", NULL, "it goes from 68 to 65535 bytes",
-        NULL},
+    {"overlay", "{'mtu': 67}", ERR_FIELD_RANGE, "/spec/mtu", NULL,
+        "the valid range is 68 to 65535 bytes", NULL},
     {"overlay", "{'endpoints': 'n1'}", ERR_FIELD_TYPE, "/spec/endpoints",
         "endpoints cannot be \"n1\"", "expected: map of node, vlan, address", NULL},
     {"overlay", "{'endpoints': [{'node': 'n1', 'vlna': 'x'}]}", ERR_FIELD_UNKNOWN,
         "/spec/endpoints/0/vlna", "endpoints has no field vlna",
-        "its fields are: node, vlan, address", "did you mean vlan?"},
+        "the fields are: node, vlan, address", "did you mean vlan?"},
     {"overlay", "{'endpoints': [{'node': 'all'}]}", ERR_NAME_INVALID, "/spec/endpoints/0/node",
-        "node cannot be \"all\"", "a node's name has at most 63 of A-Z a-z 0-9 . -",
-        "correct the name (karctl explain overlay.endpoints)"},
+        "node cannot be \"all\"", "a node name has at most 63 characters from A-Z a-z 0-9 . -",
+        "correct the name; see: karctl explain overlay.endpoints"},
     {"cluster", "{'vni_range': '20-10'}", ERR_FIELD_RANGE, "/spec/vni_range",
         "vni_range cannot be \"20-10\"", "it is FIRST-LAST, within 1 to 16777215", NULL},
     {"cluster", "{'vni_range': '0-10'}", ERR_FIELD_RANGE, "/spec/vni_range", NULL, NULL, NULL},
@@ -391,7 +391,7 @@ static void long_lists_are_refused(void **state)
         value_add(list, value_null());
     assert_int_equal(schema_check(schema_kind("switch"), spec, "", &normal, &errs), -ERR_LIMIT);
     assert_int_equal(errs.n, 1);
-    assert_string_equal(errs.v[0].why, "at most 10000 are accepted");
+    assert_string_equal(errs.v[0].why, "the limit is 10000 entries");
     value_free(spec);
     errs_done(&errs);
 }
@@ -501,7 +501,7 @@ static void explain(void **state)
     buf_clear(&b);
     assert_int_equal(schema_explain("vxlan", &b, &e), 0);
     assert_non_null(strstr(buf_cstr(&b), "  alias      vxlan\n"));
-    assert_non_null(strstr(buf_cstr(&b), "(default 4789) [a change recreates the interface]\n"));
+    assert_non_null(strstr(buf_cstr(&b), "(default 4789) [changing it recreates the interface]\n"));
     assert_non_null(strstr(buf_cstr(&b), "\nexample\n  kind: overlay\n"));
     buf_done(&b);
 }
@@ -515,10 +515,11 @@ static void explain_knows_nothing_else(void **state)
         const char *what, *fix;
     } rows[] = {
         {"vlna", ERR_KIND_UNKNOWN, "there is no kind vlna", "did you mean vlan?"},
-        {"", ERR_KIND_UNKNOWN, "there is no kind ", "choose one of them"},
+        {"", ERR_KIND_UNKNOWN, "there is no kind ", "choose one of these kinds"},
         {"vlan.tga", ERR_FIELD_UNKNOWN, "vlan has no field tga", "did you mean tag?"},
         {"vlan.", ERR_FIELD_UNKNOWN, "vlan has no field ", NULL},
-        {"vlan.tag.x", ERR_FIELD_UNKNOWN, "tag has no field x", "remove it (karctl explain vlan)"},
+        {"vlan.tag.x", ERR_FIELD_UNKNOWN, "tag has no field x",
+            "remove x; see: karctl explain vlan"},
         {"overlay.endpoints.nde", ERR_FIELD_UNKNOWN, "endpoints has no field nde",
             "did you mean node?"},
     };

@@ -93,16 +93,15 @@ static void wrong_flags(void **state)
             NULL},
         {"vlan", "address", "10.0.0.1/24,n1=10.0.0.2/24", ERR_FIELD_TYPE,
             "address cannot be 10.0.0.1/24,n1=10.0.0.2/24",
-            "write NODE=VALUE, several with commas between"},
+            "write NODE=VALUE, separated by commas"},
         {"node", "labels", "rack", ERR_FIELD_TYPE, "labels cannot be rack",
-            "write KEY=VALUE, several with commas between"},
+            "write KEY=VALUE, separated by commas"},
         {"overlay", "endpoints", "n1", ERR_FIELD_TYPE, "endpoints cannot be n1",
             "write node=…,vlan=…,address=…"},
         {"overlay", "endpoints", "nod=n1", ERR_FIELD_UNKNOWN, "endpoints has no field nod",
             "did you mean node?"},
-        {"port", "trunk", "10,x", ERR_FIELD_RANGE, "trunk cannot hold \"x\"", NULL},
-        {"port", "type", "tup", ERR_FIELD_RANGE, "type cannot be \"tup\"",
-            "did you mean tap? (karctl explain port.type)"},
+        {"port", "trunk", "10,x", ERR_FIELD_RANGE, "trunk cannot contain \"x\"", NULL},
+        {"port", "type", "tup", ERR_FIELD_RANGE, "type cannot be \"tup\"", "did you mean tap?"},
     };
     for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
         struct value *spec = value_of("{'before': 1}");

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include <cmocka.h>
+#include <stdlib.h>
 
 #include "base/mem.h"
 #include "base/utf8.h"
@@ -56,9 +57,10 @@ static void refused(void **state)
         {"{a: 1}", ERR_SYNTAX, "line 1, column "},
         {"'a'", ERR_SYNTAX, "line 1, column "},
         {"nul", ERR_SYNTAX, "line 1, column "},
-        {"1.5", ERR_SYNTAX, "line 1, column 1: real numbers are not accepted"},
-        {"{\"a\":\n  1e3}", ERR_SYNTAX, "line 2, column 3: real numbers are not accepted"},
-        {"[1, -0.0]", ERR_SYNTAX, "line 1, column 5: real numbers are not accepted"},
+        {"1.5", ERR_SYNTAX, "line 1, column 1: floating-point numbers are not supported"},
+        {"{\"a\":\n  1e3}", ERR_SYNTAX,
+            "line 2, column 3: floating-point numbers are not supported"},
+        {"[1, -0.0]", ERR_SYNTAX, "line 1, column 5: floating-point numbers are not supported"},
         {"9223372036854775808", ERR_SYNTAX, "line 1, column "},
         {"\"\\u0000\"", ERR_SYNTAX, "line 1, column "},
         {"\"\\ud800\"", ERR_SYNTAX, "line 1, column "},
@@ -78,6 +80,8 @@ static void refused(void **state)
         assert_null(v);
         if (strncmp(e.what, rows[i].what, strlen(rows[i].what)) != 0)
             fail_msg("%s: %s", rows[i].text, e.what);
+        if (strncmp(e.what, "line ", strlen("line ")) == 0)
+            assert_int_equal(e.line, strtoul(e.what + strlen("line "), NULL, 10));
     }
 }
 
@@ -99,7 +103,7 @@ static void the_deepest_nesting_is_sixteen(void **state)
     value_free(v);
     char *deeper = times("[", 100000);
     assert_int_equal(value_from_json(deeper, 100000, &v, &e), -ERR_LIMIT);
-    assert_string_equal(e.why, "at most 16 levels are accepted");
+    assert_string_equal(e.why, "the limit is 16 levels of nesting");
     free(deeper);
 }
 
@@ -111,7 +115,7 @@ static void many_small_values_are_refused_before_they_cost(void **state)
     char *commas = times("[],", VALUE_NODES_MAX);
     commas[0] = '[';
     assert_int_equal(value_from_json(commas, strlen(commas), &v, &e), -ERR_LIMIT);
-    assert_string_equal(e.why, "at most 1048576 values are accepted");
+    assert_string_equal(e.why, "the limit is 1048576 values");
     free(commas);
 }
 
@@ -127,7 +131,7 @@ static void long_texts_are_refused(void **state)
         assert_int_equal(value_from_json(good, strlen(good), &v, &e), 0);
         value_free(v);
         assert_int_equal(value_from_json(bad, strlen(bad), &v, &e), -ERR_LIMIT);
-        assert_string_equal(e.why, "at most 65536 bytes are accepted");
+        assert_string_equal(e.why, "the limit is 65536 bytes");
         free(good);
         free(bad);
     }

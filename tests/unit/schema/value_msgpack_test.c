@@ -103,7 +103,7 @@ static void refused(void **state)
         enum err_code code;
         const char *what;
     } rows[] = {
-        {"", ERR_SYNTAX, "byte 0: not a record of kar"},
+        {"", ERR_SYNTAX, "byte 0: malformed record"},
         /* cut off */
         {"cc", ERR_SYNTAX, NULL},
         {"cf80000000000000", ERR_SYNTAX, NULL},
@@ -113,7 +113,7 @@ static void refused(void **state)
         {"9201", ERR_SYNTAX, NULL},
         {"81a161", ERR_SYNTAX, NULL},
         /* something behind it */
-        {"910102", ERR_SYNTAX, "byte 2: not a record of kar"},
+        {"910102", ERR_SYNTAX, "byte 2: malformed record"},
         {"c0c0", ERR_SYNTAX, NULL},
         /* no text */
         {"a100", ERR_SYNTAX, NULL},
@@ -147,7 +147,7 @@ static void refused(void **state)
         /* keys: not text, twice, out of order */
         {"810101", ERR_SYNTAX, NULL},
         {"81c001", ERR_SYNTAX, NULL},
-        {"82a16101a16102", ERR_SYNTAX, "byte 6: not a record of kar"},
+        {"82a16101a16102", ERR_SYNTAX, "byte 6: malformed record"},
         {"82a16201a16101", ERR_SYNTAX, NULL},
         /* 2^32 - 1 elements, as many pairs, a text of 4 GiB: none of them follows */
         {"ddffffffff", ERR_SYNTAX, NULL},
@@ -198,7 +198,7 @@ static void more_values_than_a_document_has_are_refused(void **state)
     for (int i = 0; i < VALUE_NODES_MAX; i++)
         buf_add_byte(&b, 0x90);
     assert_int_equal(value_from_msgpack(b.p, b.n, &v, &e), -ERR_LIMIT);
-    assert_string_equal(e.why, "at most 1048576 values are accepted");
+    assert_string_equal(e.why, "the limit is 1048576 values");
     buf_done(&b);
 }
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include <cmocka.h>
+#include <stdlib.h>
 
 #include "base/mem.h"
 #include "base/rng.h"
@@ -73,24 +74,24 @@ static void refused(void **state)
         enum err_code code;
         const char *what;
     } rows[] = {
-        {"- a\n- *a\n", ERR_SYNTAX, "line 2, column 3: *a stands for nothing"},
-        {"a: &x 1\n---\nb: *x\n", ERR_SYNTAX, "line 3, column 4: *x stands for nothing"},
-        {"a: &x [*x]", ERR_SYNTAX, "line 1, column 8: *x stands for nothing"},
-        {"*a : 1", ERR_SYNTAX, "line 1, column 1: a key is not a text"},
-        {"a: {<<: 1}", ERR_SYNTAX, "line 1, column 5: << takes a map, or a list of maps"},
-        {"<<: [1]", ERR_SYNTAX, "line 1, column 1: << takes a map, or a list of maps"},
-        {"<<: {}\n<<: {}", ERR_SYNTAX, "line 2, column 1: the key << comes twice"},
-        {"a: !!str 1", ERR_SYNTAX, "line 1, column 4: tags are not accepted"},
-        {"a: ! 1", ERR_SYNTAX, "line 1, column 4: tags are not accepted"},
-        {"!x a: 1", ERR_SYNTAX, "line 1, column 1: tags are not accepted"},
-        {"a: !!python/object {}", ERR_SYNTAX, "line 1, column 4: tags are not accepted"},
-        {"a: !!set [x]", ERR_SYNTAX, "line 1, column 4: tags are not accepted"},
-        {"a: 1\nb: 2\na: 3\n", ERR_SYNTAX, "line 3, column 1: the key a comes twice"},
-        {"a: {b: 1, \"b\": 2}", ERR_SYNTAX, "line 1, column 11: the key b comes twice"},
-        {"[a]: 1", ERR_SYNTAX, "line 1, column 1: a key is not a text"},
-        {"? {a: 1}\n: 2", ERR_SYNTAX, "line 1, column 3: a key is not a text"},
-        {"a: \"x\\0y\"", ERR_SYNTAX, "line 1, column 4: a text holds a zero byte"},
-        {"\"\\0\": 1", ERR_SYNTAX, "line 1, column 1: a text holds a zero byte"},
+        {"- a\n- *a\n", ERR_SYNTAX, "line 2, column 3: the alias *a is undefined"},
+        {"a: &x 1\n---\nb: *x\n", ERR_SYNTAX, "line 3, column 4: the alias *x is undefined"},
+        {"a: &x [*x]", ERR_SYNTAX, "line 1, column 8: the alias *x is undefined"},
+        {"*a : 1", ERR_SYNTAX, "line 1, column 1: a key must be a string"},
+        {"a: {<<: 1}", ERR_SYNTAX, "line 1, column 5: << requires a map or a list of maps"},
+        {"<<: [1]", ERR_SYNTAX, "line 1, column 1: << requires a map or a list of maps"},
+        {"<<: {}\n<<: {}", ERR_SYNTAX, "line 2, column 1: duplicate key <<"},
+        {"a: !!str 1", ERR_SYNTAX, "line 1, column 4: YAML tags are not supported"},
+        {"a: ! 1", ERR_SYNTAX, "line 1, column 4: YAML tags are not supported"},
+        {"!x a: 1", ERR_SYNTAX, "line 1, column 1: YAML tags are not supported"},
+        {"a: !!python/object {}", ERR_SYNTAX, "line 1, column 4: YAML tags are not supported"},
+        {"a: !!set [x]", ERR_SYNTAX, "line 1, column 4: YAML tags are not supported"},
+        {"a: 1\nb: 2\na: 3\n", ERR_SYNTAX, "line 3, column 1: duplicate key a"},
+        {"a: {b: 1, \"b\": 2}", ERR_SYNTAX, "line 1, column 11: duplicate key b"},
+        {"[a]: 1", ERR_SYNTAX, "line 1, column 1: a key must be a string"},
+        {"? {a: 1}\n: 2", ERR_SYNTAX, "line 1, column 3: a key must be a string"},
+        {"a: \"x\\0y\"", ERR_SYNTAX, "line 1, column 4: a string contains a NUL byte"},
+        {"\"\\0\": 1", ERR_SYNTAX, "line 1, column 1: a string contains a NUL byte"},
         {"a: 1\n---\nkind:vlan", ERR_SYNTAX, "line 3, column 5: no space follows the colon"},
         {"a: [1", ERR_SYNTAX, "line 2, column 1: "},
         {"a: b: c", ERR_SYNTAX, "line 1, column 5: "},
@@ -99,7 +100,8 @@ static void refused(void **state)
         {"a: \xff", ERR_SYNTAX, "line 1, column 4: the byte 0xff is not UTF-8"},
         {"a: \x01", ERR_SYNTAX, "line 1, column 4: a control character (U+0001)"},
         {"{\"a\": 1}\n{\"b\": 2\n", ERR_SYNTAX, "line 3, column 1: "},
-        {"{\"a\": 1}\n\n{\"b\": !x 2}", ERR_SYNTAX, "line 3, column 7: tags are not accepted"},
+        {"{\"a\": 1}\n\n{\"b\": !x 2}", ERR_SYNTAX,
+            "line 3, column 7: YAML tags are not supported"},
         {"[[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]]", ERR_LIMIT,
             "line 1, column 17: the values are nested deeper than 16 levels"},
     };
@@ -110,6 +112,8 @@ static void refused(void **state)
         int r = value_from_yaml(rows[i].text, strlen(rows[i].text), &docs, &lines, &e);
         if (r != -(int)rows[i].code || strncmp(e.what, rows[i].what, strlen(rows[i].what)) != 0)
             fail_msg("%s: %d %s", rows[i].text, r, e.what);
+        if (strncmp(e.what, "line ", strlen("line ")) == 0)
+            assert_int_equal(e.line, strtoul(e.what + strlen("line "), NULL, 10));
         assert_null(docs);
         assert_null(lines.docs);
     }
@@ -150,7 +154,8 @@ static void small_files_stay_small(void **state)
     free(deep);
     char *text = times("x", VALUE_TEXT_MAX + 1);
     assert_int_equal(value_from_yaml(text, strlen(text), &docs, &lines, &e), -ERR_LIMIT);
-    assert_string_equal(e.what, "line 1, column 1: a text of 65537 bytes is longer than 65536");
+    assert_string_equal(
+        e.what, "line 1, column 1: a string of 65537 bytes exceeds the limit of 65536");
     free(text);
 }
 
@@ -163,7 +168,7 @@ static void repeated_values_stay_bounded(void **state)
         int times;
         const char *what;
     } rows[] = {
-        {"x", 10, "the file becomes too large where it repeats values"},
+        {"x", 10, "the file is too large after expanding its aliases"},
         {"[[[[[[[[[[1]]]]]]]]]]", 1, "the values are nested deeper than 16 levels"},
     };
     for (size_t i = 0; i < ARRAY_LEN(rows); i++) {

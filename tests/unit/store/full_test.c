@@ -240,7 +240,7 @@ static uint32_t fill(struct store *s, uint32_t number)
             MUST(number - first < 100000);
         }
         MUST(r == -ERR_STORE_FULL && e.code == ERR_STORE_FULL);
-        MUST(strstr(e.what, "no room") && e.why[0] && strstr(e.fix.text, "make room"));
+        MUST(strstr(e.what, "no space") && e.why[0] && strstr(e.fix.text, "free disk space"));
     }
     return number - first;
 }

@@ -126,7 +126,7 @@ static void test_second_kard_is_refused(void **state)
     struct err e = {0};
     char pid[32];
     assert_int_equal(store_lmdb_open(dir.path, &other, &e), -ERR_STORE_LOCKED);
-    snprintf(pid, sizeof(pid), "pid %ld ", (long)getpid());
+    snprintf(pid, sizeof(pid), "pid %ld", (long)getpid());
     assert_non_null(strstr(e.why, pid));
     assert_non_null(strstr(e.fix.text, "systemctl stop kard"));
     assert_null(other);
@@ -306,9 +306,9 @@ static void test_files_that_are_no_store(void **state)
         noise[i] = (uint8_t)(i * i >> 3);
     static const char text[] = "kind: vlan\nname: storage\n";
     file_write("kard.mdb", "", 0);
-    assert_refused(ERR_STORE_CORRUPT, "cut off");
+    assert_refused(ERR_STORE_CORRUPT, "truncated");
     file_write("kard.mdb", text, strlen(text));
-    assert_refused(ERR_STORE_CORRUPT, "cut off");
+    assert_refused(ERR_STORE_CORRUPT, "truncated");
     file_write("kard.mdb", zeros, sizeof(zeros));
     assert_refused(ERR_STORE_CORRUPT, "header");
     file_write("kard.mdb", noise, sizeof(noise));
@@ -524,11 +524,11 @@ static void test_too_large_a_batch(void **state)
     s->ops->commit(s, &b, NULL, NULL);
     put_block(&b, 1, 3 << 20);
     s->ops->commit(s, &b, NULL, NULL);
-    words_put(&b, STORE_META, "behind", "1");
+    words_put(&b, STORE_META, "beyond", "1");
     assert_int_equal(commit(s, &b, &e), -ERR_STORE_FULL);
     assert_holds(s, "before", "1");
     struct buf none = BUF_INIT;
-    assert_int_equal(s->ops->get(s, STORE_META, "behind", 6, &none, NULL), -ERR_NOT_FOUND);
+    assert_int_equal(s->ops->get(s, STORE_META, "beyond", 6, &none, NULL), -ERR_NOT_FOUND);
     words_put(&b, STORE_META, "after", "1");
     assert_int_equal(commit(s, &b, &e), 0);
     s->ops->close(s);

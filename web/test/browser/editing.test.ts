@@ -68,7 +68,7 @@ story(
       await user.see(/has no field colour/, user.panel("YAML"));
       assert.equal(await user.yaml(), text.replace("5", "7"));
       await user.fill({ YAML: text + "name: again\n" });
-      await user.see("line 7, column 1: the key name comes twice");
+      await user.see("line 7, column 1: duplicate key name");
       await user.click("Discard");
     },
 

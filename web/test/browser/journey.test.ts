@@ -108,7 +108,7 @@ story(
       await user.fill({
         YAML: "kind: overlay\nname: again\nspec:\n  endpoints: [{node: n2, vlan: storage}, {node: n1, vlan: storage}]",
       });
-      await user.see("joined by a tunnel already");
+      await user.see("already connected by a tunnel");
       await user.click("Discard");
     },
 
