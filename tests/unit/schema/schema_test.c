@@ -298,7 +298,7 @@ static const struct {
         "node cannot be \"all\"", "a node name has at most 63 characters from A-Z a-z 0-9 . -",
         "correct the name; see: karctl explain overlay.endpoints"},
     {"cluster", "{'vni_range': '20-10'}", ERR_FIELD_RANGE, "/spec/vni_range",
-        "vni_range cannot be \"20-10\"", "it is FIRST-LAST, within 1 to 16777215", NULL},
+        "vni_range cannot be \"20-10\"", "a range is FIRST-LAST, within 1 to 16777215", NULL},
     {"cluster", "{'vni_range': '0-10'}", ERR_FIELD_RANGE, "/spec/vni_range", NULL, NULL, NULL},
     {"cluster", "{'vni_range': '-'}", ERR_FIELD_RANGE, "/spec/vni_range", NULL, NULL, NULL},
     {"cluster", "{'vni_range': '1-2-3'}", ERR_FIELD_RANGE, "/spec/vni_range", NULL, NULL, NULL},
