@@ -93,7 +93,8 @@ wrong_then_right() {
     local at=$1 fix fixes begin code
     nodes_settle 60
     fix=$(node "$at" "$2" show "$3" -o json | gojq -r --arg n "$4" '.status[$n].reason.fix // ""')
-    mapfile -t fixes < <(offered "$fix")
+    # A deletion comes last: undo cannot bring back an object that would be rejected.
+    mapfile -t fixes < <(offered "$fix" | grep -v ' delete '; offered "$fix" | grep ' delete ')
     check "$2 $3 on $4: something is offered ($fix)" "$((${#fixes[@]} > 0))" 1
     for fix in "${fixes[@]}"; do
         begin=$(last_change) # what took the one before back is not taken back itself
@@ -146,7 +147,7 @@ END
     check "he gets a network beside the first" $((instead - before)) 1
     refused_then_done 1 overlay set blue --vni 7002                                       # it is fixed
     knows=s/NAME/blue/ refused_then_done 1 switch delete lan                             # a VM hangs on it
-    knows='s/PREFIX/10.9.0.3\/24/' refused_then_done 1 overlay create red --endpoint node=n3 --endpoint address=10.9.0.9 --underlay eth2
+    knows='s/ADDRESS.LENGTH/10.9.0.3\/24/' refused_then_done 1 overlay create red --endpoint node=n3 --endpoint address=10.9.0.9 --underlay eth2
     node 1 cluster set --switches-per-node-max 2 --yes >/dev/null
     nodes_settle 60
     refused_then_done 3 switch create one --node n2
