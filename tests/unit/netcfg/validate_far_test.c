@@ -91,9 +91,9 @@ static void silence_is_said_with_its_fix(void **state)
     assert_int_equal(far_end_silent(&f, "n1", &e), -ERR_OVERLAY_ENDS);
     assert_string_equal(e.what, "n2 (10.0.110.2) does not answer n1 (10.0.110.1) through storage");
     assert_string_equal(e.why, "overlay blue would carry no traffic between these nodes");
-    assert_string_equal(
-        e.fix.text, "check the cable, trunk and VLAN tag between storage on n1 and storage on n2; "
-                    "override this check if a firewall drops pings; repeat with --force");
+    assert_string_equal(e.fix.text,
+        "check the cable, trunk and VLAN tag between storage on n1 and storage on n2; "
+        "override this check if a firewall drops pings; repeat with --force");
     assert_string_equal(e.at, "/docs/2");
 }
 
