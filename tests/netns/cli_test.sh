@@ -220,7 +220,7 @@ check "undo of a rename: the kernel" "$(ifname_of lan)$(ifname_of office)" lan
 EDITOR="sed -i s/lan/office/" try switch edit lan --yes
 check "edit: a name in the text" "$(ifname_of lan)$(ifname_of office)" office
 EDITOR="sed -i s/office/lan/" try switch edit office --yes
-mistake "a switch under the name of a port" 5 "karctl port show n1/web1" switch show web1
+mistake "a switch under the name of a port" 5 "karctl port show web1" switch show web1
 ip link set web1-gst up
 ip addr add 10.9.9.1/24 dev web1-gst
 ping -c 1 -W 1 10.9.9.2 >/dev/null # asks for an address, which the switch hears

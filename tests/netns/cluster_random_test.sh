@@ -766,7 +766,7 @@ grants_without() { # number
 # A restored node's vote counts only after the others have seated it again.
 votes_missing() {
     local i
-    for i in 1 2 3; do lacks "needed: 2, reached: 3" node $i doctor -o json; done
+    for i in 1 2 3; do lacks "quorum: 2, reachable: 3" node $i doctor -o json; done
 }
 cluster_works() {
     local i down=($((script_seed % 3 + 1)))

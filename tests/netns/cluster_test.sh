@@ -96,7 +96,7 @@ check "n2 joins ($(cat "$LAB_DIR/out"))" "$code" 0
 check_has "it says what it joined" "$(cat "$LAB_DIR/out")" "this node is n2 of cluster lab, 2 nodes"
 on n3 join "$token" >"$LAB_DIR/out" 2>&1
 check "a used token is refused" $? 7
-check_has "and it is said why" "$(cat "$LAB_DIR/out")" "used up"
+check_has "and it is said why" "$(cat "$LAB_DIR/out")" "already been used"
 token=$(on n2 token create -o json | gojq -r .token)
 on n2 token revoke "$(on n2 token list -o json | gojq -r '.[0].id')" >/dev/null
 check "a token is revoked" $? 0

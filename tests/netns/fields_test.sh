@@ -276,7 +276,7 @@ field switch lan mtu '{}' 1400 1450 'link lan .mtu' 1400 1450 1500
 # ip 6.1 does not print the limit: read from the agent's own dump, which the attribute test compares.
 if ! behaviour switch mac_table_max; then
     : # the VM's kernel lacks it
-elif karctl doctor -o json | gojq -e '.checks[] | select(.name == "kernel: a limit for a bridge'\''s MAC table (6.7)") | .what | endswith("has it")' >/dev/null; then
+elif karctl doctor -o json | gojq -e '.checks[] | select(.name == "kernel: a limit for a bridge'\''s MAC table (6.7)") | .what | startswith("supported")' >/dev/null; then
     field switch lan mac_table_max '{}' 128 256 \
         'karctl switch show lan -o json | gojq -r .live.n1.mac_table.max' 128 256 0
 else

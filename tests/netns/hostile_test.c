@@ -159,7 +159,7 @@ static void test_tokens_that_are_none(void **state)
         enum err_code code;
         const char *why;
     } rows[] = {
-        {"used up", t, ERR_DENIED, "used up"},
+        {"used up", t, ERR_DENIED, "already been used"},
         {"expired", expired, ERR_DENIED, "expired"},
         {"revoked", revoked, ERR_DENIED, "revoked"},
         {"made up", t, ERR_UNREACHABLE, ""},

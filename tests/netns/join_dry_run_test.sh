@@ -48,7 +48,7 @@ check "the objects of this host" "$(gojq -r '[.docs[].name] | sort | join(" ")' 
 check "the risks" "$(gojq -r '[.risks[] | "\(.node) \(.type) \(.interface)"] | join(", ")' <<<"$plan")" \
     "n2 management eth0, n2 cluster eth0"
 check_has "as text" "$text" "risk: on n2 it touches the management interface (eth0)"
-check_has "with the allocated VNI" "$text" "parent eth1 id 100 "
+check_has "with the allocated VNI" "$text" "over eth1 with VNI 100,"
 check_has "a missing uplink is named" "$text" "switch far would not become active"
 check_has "so is a name that the host uses" "$text" "switch taken would not become active"
 check_none "nothing of other hosts is shown" found -E 'private|10\.77\.|198\.51\.100\.1\b|"n1"|net\.yaml' <<<"$plan"

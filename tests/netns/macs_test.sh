@@ -210,7 +210,7 @@ check_has "doctor names it too" "$(node 1 doctor)" "n2 is unreachable"
 check "also for who was heard there" "$(node 3 why 52:54:00:00:00:02 -o json | gojq -r '"\(.node): \(.found)"')" "n2: learned on a port"
 ask 1 switch macs
 check "tables without it" "$code" 0
-check_has "name it" "$err" "without n2"
+check_has "name it" "$err" "no data from n2"
 check "in JSON, too" "$(node 1 switch macs -o json | gojq -r '.silent[].node')" n2
 check_has "show says that it is not known" "$(node 1 switch show own)" "its live state is unknown"
 ask 1 why nobody

@@ -148,8 +148,8 @@ check_said() { # role, point
     case "$1 $2" in
     "asked "*)
         check "$row: karctl ends as when nobody answers ($said)" "$code" 4
-        check_has "$row: what happened" "$said" "went away before it answered"
-        check_has "$row: what will" "$said" "is carried out when it runs again"
+        check_has "$row: what happened" "$said" "closed the connection before it answered"
+        check_has "$row: what will" "$said" "will be applied when kard runs again"
         ;;
     "other check-heard")
         check "$row: karctl ends as when it is refused ($said)" "$code" 3
