@@ -1,7 +1,10 @@
 // From an empty cluster to guests that reach each other, without YAML or a command line.
+// Then five faults, each fixed from its finding.
 import { BONDED, buildNetwork } from "./harness/build";
+import { faultSteps } from "./harness/faults";
 import { story } from "./harness/story";
 
 story("forms", BONDED, {
   "a bond, VLANs, vmbr0, an overlay and a fast switch with ports": buildNetwork,
+  ...faultSteps(),
 });
