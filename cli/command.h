@@ -64,6 +64,8 @@ enum option_id { /* in the order in which help shows them */
     O_NODE_NAME,
     O_JOIN_NAME,
     O_EXPIRES,
+    O_ROLE,
+    O_API_EXPIRES,
     O_TOKEN_NODE, /* the node that made a token */
     O_OF_NODE,    /* whose answer it is */
     O_FOR,
@@ -150,7 +152,7 @@ struct command {
 /* karctl itself, the root of the tree. */
 const struct command *command_root(void);
 extern const struct command history_commands[], conflicts_commands[], token_commands[],
-    adopt_commands[], release_commands[], web_commands[];
+    adopt_commands[], release_commands[], web_commands[], api_token_commands[];
 
 /* The child of this name or alias; NULL when there is none. */
 const struct command *command_child(const struct command *c, const char *word);

@@ -7,12 +7,12 @@
 #include "base/time.h"
 
 enum { HUMAN_TEXT = 40, DURATION_MAX_MS = 3600 * 1000 };
-#define LIFETIME_MAX_MS (INT64_C(30) * 24 * 3600 * 1000)
+#define LIFETIME_MAX_MS (INT64_C(3650) * 24 * 3600 * 1000)
 
 /* "30s", "1m30s", "500ms", "2h", "1.5s"; a bare number counts seconds. More than an hour is
  * refused: the API waits no longer. Errors: ERR_SYNTAX, ERR_LIMIT. */
 int duration_parse(const char *text, time_ms *ret);
-/* The same up to LIFETIME_MAX_MS. */
+/* The same up to LIFETIME_MAX_MS: "90d". */
 int lifetime_parse(const char *text, time_ms *ret);
 
 /* Two units at most: 7s, 3m12s, 2h05m, 4d3h. A negative age (clocks differ) reads 0s. */

@@ -227,6 +227,14 @@ static int one_of(
         s.best ? fix("did you mean: --%s %s", o->name, s.best) : NULL);
 }
 
+/* Up to 30 days it is the agent that checks an option's own limit. */
+static time_ms lifetime_limit(const struct option *o)
+{
+    const time_ms month = INT64_C(30) * 24 * 3600 * 1000;
+    time_ms longest = 0;
+    return lifetime_parse(o->longest, &longest) == 0 && longest > month ? longest : month;
+}
+
 static int check_value(const struct parser *p, const struct option *o, const char *text)
 {
     static const char *const colors[] = {"auto", "always", "never", NULL};
@@ -252,7 +260,7 @@ static int check_value(const struct parser *p, const struct option *o, const cha
                 why("the value must be a duration"), fix("--%s 30s, 1m30s or 500ms", o->name));
         }
     case OF_LIFETIME:
-        if (lifetime_parse(text, &ms) == 0 && ms >= 1000)
+        if (lifetime_parse(text, &ms) == 0 && ms >= 1000 && ms <= lifetime_limit(o))
             return 0;
         return err_set(p->e, ERR_USAGE, what("--%s cannot be %s", o->name, text),
             why("the value must be a duration"),

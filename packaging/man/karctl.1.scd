@@ -1035,6 +1035,34 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl web revoke
 	```
 
+*karctl api\-token create NAME \[options\]*
+	Create an API token and print its secret.
+
+	The token is valid on every node\. It signs a browser in to the web UI, and works as a bearer token for the HTTP API and /metrics\. The secret is shown only once\.
+
+	```
+	karctl api-token create prometheus
+	karctl api-token create ann --role write --expires 90d
+	```
+
+*karctl api\-token list \[options\]*
+	List the API tokens, without their secrets.
+
+	Revoked and expired tokens are listed for 30 days\.
+
+	```
+	karctl api-token list
+	```
+
+*karctl api\-token revoke TOKEN \[options\]*
+	Revoke an API token and end its sessions on every node.
+
+	TOKEN is a name or an id\. A revocation cannot be undone\.
+
+	```
+	karctl api-token revoke prometheus
+	```
+
 *karctl doctor \[options\]*
 	Check this node: kernel, database, permissions, other network managers.
 
@@ -1163,6 +1191,12 @@ A change that touches the management interface, an SSH session, the default rout
 
 *\-\-expires* _TIME_
 	How long the token is valid: 24h (default), 30m.
+
+*\-\-role* _ROLE_
+	Read (default) or write.
+
+*\-\-expires* _TIME_
+	How long the token is valid: 12h, 90d (default: until it is revoked).
 
 *\-\-node* _NODE_
 	The node that created the token (default: this node).

@@ -1,6 +1,7 @@
 /* compaction.c: what members tell each other, and their operators, about compaction. */
 #include "agent/compaction.h"
 
+#include "agent/api_tokens.h"
 #include "api/method.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -82,7 +83,8 @@ static enum hindrance hindrance_of(
     node_id its;
     if (!member_is_reached(m) || !m->fact)
         return HINDERS_AWAY;
-    if (!w.able)
+    /* Its snapshot would lack the records of API tokens. */
+    if (!w.able || (a->api_tokens->by_hash.n && member_ignores_api_tokens(m)))
         return HINDERS_OLD;
     if (m->cloned || m->diverged)
         return HINDERS_SPLIT;

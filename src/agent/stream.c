@@ -132,6 +132,11 @@ static bool was_in_sync(const struct agent *a, time_ms since)
     return false;
 }
 
+bool agent_stream_was_in_sync(const struct agent *a)
+{
+    return was_in_sync(a, 0);
+}
+
 const struct history_row *agent_stream_unreplicated(const struct agent *a)
 {
     const struct history_row *last = NULL;

@@ -37,6 +37,8 @@ void agent_stream_next(const struct agent *a, struct change *c);
 /* A change of ours is durable: one that was just made, or one that others gave back. */
 void agent_stream_made(struct agent *a, const struct change *c);
 void agent_stream_returned(struct agent *a, const struct change *c);
+/* Whether this node has been in sync with another one since it started. */
+bool agent_stream_was_in_sync(const struct agent *a);
 
 /* The last change that an operator made here, unless another member is known to have it. */
 const struct history_row *agent_stream_unreplicated(const struct agent *a);

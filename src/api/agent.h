@@ -7,6 +7,7 @@
 
 #include "base/id.h"
 #include "base/time.h"
+#include "intent/api_token.h"
 #include "intent/confirm_mark.h"
 #include "schema/schema.h"
 
@@ -124,6 +125,13 @@ struct agent_node_ask { /* copied */
     time_ms timeout_ms;       /* pause, resume, replace: of waiting until the nodes have done it */
 };
 
+struct agent_api_token_ask {      /* copied */
+    const char *name;             /* revoke: also an id or a secret */
+    const char *author, *message; /* message may be NULL */
+    int64_t expires_s;            /* 0: never */
+    bool may_write, force;
+};
+
 enum agent_take_over_step { STEP_CHECK, STEP_TAKE_OVER, STEP_RELEASE, STEP_HAND_BACK };
 
 /* Reads answer at once: 0 with *ret the caller's, or -ERR_* with *e filled. Texts may be NULL where
@@ -157,6 +165,11 @@ struct agent_api {
     int (*node_retry)(
         void *ctx, const char *node, bool force, bool dry, struct value **ret, struct err *e);
     int (*token_list)(void *ctx, struct value **ret, struct err *e);
+    int (*api_token_list)(void *ctx, struct value **ret, struct err *e);
+    /* Whether the token is accepted now. May be called in the middle of the agent's work; *ret is
+     * borrowed. Errors: ERR_DENIED with a detail, ERR_BUSY. */
+    int (*api_token_check)(
+        void *ctx, const api_token_hash *hash, const struct api_token **ret, struct err *e);
 
     /* What another node answers: whether `node` is another one (and reached now), and a method
      * asked there. */
@@ -177,6 +190,10 @@ struct agent_api {
     struct agent_task *(*token_create)(
         void *ctx, int64_t expires_s, const struct agent_sink *sink); /* 0: the default */
     struct agent_task *(*token_revoke)(void *ctx, const char *id, const struct agent_sink *sink);
+    struct agent_task *(*api_token_create)(
+        void *ctx, const struct agent_api_token_ask *ask, const struct agent_sink *sink);
+    struct agent_task *(*api_token_revoke)(
+        void *ctx, const struct agent_api_token_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*node_rename)(
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*node_remove)(

@@ -1,6 +1,7 @@
 /* http_exchange.c: the buffers of an exchange, and its API call. Knows no routes. */
 #include "api/http_exchange.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/crypto.h"
@@ -21,9 +22,9 @@ static const char *const security_headers[][2] = {
 
 static bool has_room(const struct http_exchange *x, const struct buf *b, size_t n)
 {
-    size_t max = x->peer.may_write ? HTTP_BYTES_MAX
-                 : x->secret[0]    ? HTTP_READERS_BYTES_MAX
-                                   : HTTP_ANONYMOUS_BYTES_MAX;
+    size_t max = x->peer.may_write     ? HTTP_BYTES_MAX
+                 : x->is_authenticated ? HTTP_READERS_BYTES_MAX
+                                       : HTTP_ANONYMOUS_BYTES_MAX;
     return b->n + n <= HTTP_SMALL_BYTES || x->site->bytes + n <= max;
 }
 
@@ -64,27 +65,30 @@ void http_exchange_reply(struct http_exchange *x, unsigned status, struct value 
     wake(x);
 }
 
+static void reply_error(struct http_exchange *x, unsigned status, const struct err *e)
+{
+    struct value *v = value_map();
+    value_set(v, "error", err_to_value(e));
+    http_exchange_reply(x, status, v);
+}
+
 void http_exchange_refuse(struct http_exchange *x, unsigned status, enum err_code code,
     const char *what_, const char *why_, const struct fix *fix_)
 {
     struct err e;
-    struct value *v = value_map();
     err_set(&e, code, what_, why_, fix_);
-    value_set(v, "error", err_to_value(&e));
-    http_exchange_reply(x, status, v);
+    reply_error(x, status, &e);
 }
 
-void http_exchange_refuse_signed_out(struct http_exchange *x)
+void http_exchange_refuse_access(struct http_exchange *x, const struct err *e)
 {
-    http_exchange_refuse(x, 401, ERR_DENIED, "you are not signed in",
-        "the request has no session, or its session has ended",
-        fix("run karctl web on this node and open the link"));
+    reply_error(x, e->code == ERR_LIMIT ? 429 : e->code == ERR_BUSY ? 503 : 401, e);
 }
 
 static void refuse_full(struct http_exchange *x)
 {
-    http_exchange_refuse(x, 503, ERR_BUSY, "the web server has no room for this request now",
-        "other requests and answers fill its buffers", fix("try again"));
+    http_exchange_refuse(x, 503, ERR_BUSY, "the web server is overloaded",
+        "other requests and responses fill the web server's buffers", fix("try again in a moment"));
 }
 
 void http_exchange_headers(const struct http_exchange *x,
@@ -102,6 +106,14 @@ void http_exchange_headers(const struct http_exchange *x,
         add(ctx, "Set-Cookie", x->set_cookie);
     if (x->allow)
         add(ctx, "Allow", x->allow);
+    if (x->status == 401)
+        add(ctx, "WWW-Authenticate", "Bearer realm=\"kar\"");
+    if (x->retry_after_s) {
+        char seconds[16];
+        snprintf(seconds, sizeof(seconds), "%u", x->retry_after_s);
+        add(ctx, "Retry-After", seconds);
+        add(ctx, "Connection", "close"); /* each further guess costs a handshake */
+    }
 }
 
 size_t http_exchange_read(struct http_exchange *x, void *ret, size_t max)
@@ -133,12 +145,18 @@ void http_exchange_add(struct http_exchange *x, const void *body, size_t n)
         buffer_add(x, &x->in, body, n);
 }
 
-/* false: the response is complete, perhaps because its session has just ended. */
+/* false: the response is complete, perhaps because its session or token has just ended. */
 static bool goes_on(struct http_exchange *x)
 {
-    if (!x->is_complete && x->secret[0] && !http_site_user(x->site, x->secret))
-        http_exchange_refuse_signed_out(x);
-    return !x->is_complete;
+    struct api_peer user;
+    struct err e;
+    if (x->is_complete)
+        return false;
+    int r = x->secret[0] ? http_site_user(x->site, x->secret, &user, &e)
+                         : http_site_check_token(x->site, &x->peer, &e);
+    if (r < 0)
+        http_exchange_refuse_access(x, &e);
+    return r == 0;
 }
 
 static bool on_line(void *ctx, struct buf *line, bool last)

@@ -13,7 +13,7 @@
 enum {
     HTTP_BYTES_MAX = 192 << 20,        /* buffered by all exchanges: three of the largest answer */
     HTTP_READERS_BYTES_MAX = 96 << 20, /* beyond this only writers get more, */
-    HTTP_ANONYMOUS_BYTES_MAX = 32 << 20, /* and beyond this only sessions */
+    HTTP_ANONYMOUS_BYTES_MAX = 32 << 20, /* and beyond this only authenticated users */
     HTTP_SMALL_BYTES = 1024,             /* what every exchange may buffer in any case */
     HTTP_ALIVE_MS = 5000,
 };
@@ -27,6 +27,7 @@ struct http_exchange {
     /* The request. */
     char secret[HTTP_SECRET_TEXT]; /* of its session; "": it has none */
     struct api_peer peer;
+    bool is_authenticated; /* by a session or a bearer token */
     struct buf in;
     size_t in_max;
 
@@ -34,6 +35,7 @@ struct http_exchange {
     unsigned status; /* 0: not known yet */
     const char *content_type, *allow;
     char *set_cookie;
+    unsigned retry_after_s;       /* 0: no Retry-After */
     const struct http_file *file; /* the body, instead of `out` */
     struct buf out;
     size_t out_read;
@@ -56,7 +58,7 @@ void http_exchange_headers(const struct http_exchange *x,
     void (*add)(void *ctx, const char *name, const char *value), void *ctx);
 /* Takes up to max bytes of the response's body. 0: none now, and none ever if is_complete. */
 size_t http_exchange_read(struct http_exchange *x, void *ret, size_t max);
-/* About once a second: keeps a stream alive, and ends it with its session. */
+/* About once a second: keeps a stream alive, and ends it with its session or token. */
 void http_exchange_tick(struct http_exchange *x, time_ms now);
 /* The response is out, or the client is gone. May be called in the middle of the agent's work. */
 void http_exchange_release(struct http_exchange *x);
@@ -72,7 +74,8 @@ bool http_exchanges_wait(const struct http_site *s);
 void http_exchange_reply(struct http_exchange *x, unsigned status, struct value *json);
 void http_exchange_refuse(struct http_exchange *x, unsigned status, enum err_code code,
     const char *what_, const char *why_, const struct fix *fix_);
-void http_exchange_refuse_signed_out(struct http_exchange *x);
+/* With the status that an error of authentication calls for: 401, 429 or 503. */
+void http_exchange_refuse_access(struct http_exchange *x, const struct err *e);
 /* Queues the API request `line`, or with NULL the request's body. `format` gets x as its ctx. */
 void http_exchange_call(struct http_exchange *x, const char *line, api_format_fn format);
 

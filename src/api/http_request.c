@@ -21,6 +21,7 @@ void http_request_header(struct http_request *r, const char *name, const char *v
         {"Sec-Fetch-Site", &r->fetch_site},
         {"Cookie", &r->cookie},
         {"X-CSRF-Token", &r->csrf},
+        {"Authorization", &r->authorization},
         {"Content-Type", &r->content_type},
         {"Content-Length", &r->content_length},
         {"Transfer-Encoding", &r->transfer_encoding},
@@ -96,6 +97,16 @@ bool http_body_is_json(const struct http_request *r)
     static const char JSON[] = "application/json";
     return r->content_type && strcspn(r->content_type, "; ") == strlen(JSON) &&
            strncasecmp(r->content_type, JSON, strlen(JSON)) == 0;
+}
+
+/* RFC 6750 §2.1. Other schemes may be meant for a reverse proxy. */
+const char *http_bearer(const struct http_request *r)
+{
+    static const char SCHEME[] = "Bearer ";
+    if (!r->authorization || strncasecmp(r->authorization, SCHEME, strlen(SCHEME)) != 0)
+        return NULL;
+    const char *credentials = r->authorization + strlen(SCHEME);
+    return credentials + strspn(credentials, " ");
 }
 
 /* Cookies ignore ports (RFC 6265 §8.5), and forwarded nodes differ in nothing else. */

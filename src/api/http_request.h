@@ -9,11 +9,12 @@ enum { HTTP_COOKIE_NAME_TEXT = 24 };
 /* All texts are untrusted, and borrowed from the parser. A header that is absent is NULL. */
 struct http_request {
     const char *method, *path;
-    const char *host, *origin, *fetch_site, *cookie, *csrf;
+    const char *host, *origin, *fetch_site, *cookie, *csrf, *authorization;
     const char *content_type, *content_length, *transfer_encoding, *accept, *if_none_match;
     bool is_ambiguous; /* one of these headers came twice */
     bool tls;
     struct ip local; /* the address that the client connected to */
+    uint64_t client; /* its own IPv4 address, or its /64 */
 };
 
 /* Keeps the header if it is one of those above. */
@@ -24,6 +25,8 @@ bool http_host_is_ours(const struct http_request *r);
 /* false: Content-Length is no number. */
 bool http_body_bytes(const struct http_request *r, uint64_t *ret);
 bool http_body_is_json(const struct http_request *r);
+/* The credentials of the scheme Bearer; NULL: the request has none. */
+const char *http_bearer(const struct http_request *r);
 
 /* These need http_host_is_ours. */
 bool http_is_same_origin(const struct http_request *r);

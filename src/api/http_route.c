@@ -8,7 +8,7 @@ enum { READER_BODY_MAX = 1 << 20 }; /* only changes are large */
 
 struct http_route {
     const char *method, *path, *allow;
-    enum { ANYBODY, SAME_ORIGIN, SCRAPER, SESSION, SESSION_AND_TOKEN } access;
+    enum { ANYBODY, SAME_ORIGIN, SCRAPER, SESSION, SESSION_AND_CSRF } access;
     size_t body_max;
     void (*run)(struct http_exchange *x, const struct http_request *r);
 };
@@ -35,15 +35,16 @@ static void run_file(struct http_exchange *x, const struct http_request *r)
     const char *path = strcmp(r->path, "/") == 0 ? "/index.html" : r->path;
     const struct http_file *f = x->site->opt.files;
     if (!f->path) {
-        http_exchange_refuse(x, 404, ERR_NOT_FOUND, "this kard has no page",
-            "it was built with -DKAR_WEB=OFF", fix("use another node, or build it with the page"));
+        http_exchange_refuse(x, 404, ERR_NOT_FOUND, "this kard has no web UI",
+            "kard was built with -DKAR_WEB=OFF",
+            fix("use another node, or build kard with the web UI"));
         return;
     }
     while (f->path && strcmp(f->path, path) != 0)
         f++;
     if (!f->path) {
         http_exchange_refuse(
-            x, 404, ERR_NOT_FOUND, "there is nothing at this path", NULL, fix("the page is at /"));
+            x, 404, ERR_NOT_FOUND, "this path does not exist", NULL, fix("the web UI is at /"));
         return;
     }
     x->file = f;
@@ -55,13 +56,12 @@ static void run_file(struct http_exchange *x, const struct http_request *r)
 /* --- sessions --------------------------------------------------------------------------------- */
 
 /* A browser that comes through ssh -L depends on the address of that SSH login. */
-static void identify(struct http_exchange *x, const struct http_request *r)
+static void identify(
+    struct http_exchange *x, const struct http_request *r, const struct api_peer *user)
 {
-    const struct api_peer *user = x->secret[0] ? http_site_user(x->site, x->secret) : NULL;
     x->peer = user ? *user : (struct api_peer){0};
     x->peer.is_browser = true;
-    if (!user)
-        x->secret[0] = '\0';
+    x->is_authenticated = user != NULL;
     if (r->local.family && !ip_is_loopback(&r->local))
         x->peer.login = r->local;
 }
@@ -88,25 +88,37 @@ static void run_session(struct http_exchange *x, const struct http_request *r)
     reply_session(x, r->csrf);
 }
 
+static int sign_in_user(struct http_exchange *x, const struct http_request *r,
+    const struct value *body, struct api_peer *ret, struct err *e)
+{
+    const char *ticket = value_get_text(body, "ticket"), *token = value_get_text(body, "token");
+    if (token)
+        return http_site_authenticate(x->site, token, r->client, ret, &x->retry_after_s, e);
+    if (http_site_redeem(x->site, ticket, ret))
+        return 0;
+    return err_set(e, ERR_DENIED, "this link is not valid",
+        why("a sign-in link works once, within %d minutes, on the node that created it",
+            HTTP_TICKET_MS / 60000),
+        fix("use a new sign-in link or an API token"));
+}
+
 static void run_sign_in(struct http_exchange *x, const struct http_request *r)
 {
     struct value *body = NULL;
+    struct api_peer user;
     struct err e;
     char csrf[HTTP_SECRET_TEXT];
     bool is_json = value_from_json(buf_cstr(&x->in), x->in.n, &body, &e) == 0;
-    const char *ticket = is_json ? value_get_text(body, "ticket") : NULL;
-    if (!ticket) {
-        http_exchange_refuse(x, 400, ERR_SYNTAX, "the request has no ticket", NULL,
-            fix("send {\"ticket\": …} with the end of the link that karctl web prints"));
-    } else if (!http_site_sign_in(x->site, ticket, csrf)) {
-        http_exchange_refuse(x, 401, ERR_DENIED, "this link is not valid",
-            why("a link works once, within %d minutes, on the node that made it",
-                HTTP_TICKET_MS / 60000),
-            fix("run karctl web on this node for a new one"));
+    if (!is_json || (!value_get_text(body, "ticket") && !value_get_text(body, "token"))) {
+        http_exchange_refuse(x, 400, ERR_SYNTAX, "the request has no ticket and no API token", NULL,
+            fix("send {\"token\": …}, or {\"ticket\": …} with the end of a sign-in link"));
+    } else if (sign_in_user(x, r, body, &user, &e) < 0) {
+        http_exchange_refuse_access(x, &e);
     } else {
         http_site_sign_out(x->site, x->secret); /* the browser overwrites that cookie */
+        http_site_sign_in(x->site, &user, csrf);
         http_session_secret(csrf, x->secret);
-        identify(x, r);
+        identify(x, r, &user);
         set_cookie(x, r);
         reply_session(x, csrf);
         crypto_wipe(csrf, sizeof(csrf));
@@ -186,10 +198,10 @@ static void run_metrics(struct http_exchange *x, const struct http_request *r)
 /* --- the table, and the checks ---------------------------------------------------------------- */
 
 static const struct http_route routes[] = {
-    {"GET", "/session", "GET, POST, DELETE", SESSION_AND_TOKEN, 0, run_session},
+    {"GET", "/session", "GET, POST, DELETE", SESSION_AND_CSRF, 0, run_session},
     {"POST", "/session", "GET, POST, DELETE", SAME_ORIGIN, HTTP_SMALL_BYTES, run_sign_in},
-    {"DELETE", "/session", "GET, POST, DELETE", SESSION_AND_TOKEN, 0, run_sign_out},
-    {"POST", "/api", "POST", SESSION_AND_TOKEN, API_LINE_MAX, run_api},
+    {"DELETE", "/session", "GET, POST, DELETE", SESSION_AND_CSRF, 0, run_sign_out},
+    {"POST", "/api", "POST", SESSION_AND_CSRF, API_LINE_MAX, run_api},
     {"GET", "/events", "GET", SESSION, 0, run_events},
     {"GET", "/metrics", "GET", SCRAPER, 0, run_metrics},
     {"GET", NULL, "GET, HEAD", ANYBODY, 0, run_file}, /* every other path */
@@ -200,11 +212,11 @@ static void check_head(struct http_exchange *x, const struct http_request *r)
 {
     if (r->is_ambiguous || !r->host)
         http_exchange_refuse(x, 400, ERR_SYNTAX, "the request is malformed",
-            "it lacks Host, or has a header twice", NULL);
+            "the Host header is missing, or a header is repeated", NULL);
     else if (!http_host_is_ours(r))
         http_exchange_refuse(x, 403, ERR_DENIED, "the request is for another host",
             "without HTTPS only localhost and loopback addresses are served",
-            fix("use the address in the link of karctl web"));
+            fix("use the address of the sign-in link, or set web_listen in kard.yaml for HTTPS"));
 }
 
 static void check_route(struct http_exchange *x, const struct http_request *r)
@@ -222,35 +234,56 @@ static void check_route(struct http_exchange *x, const struct http_request *r)
         allow = t->allow;
     }
     x->allow = allow;
-    http_exchange_refuse(
-        x, 405, ERR_USAGE, "this path does not take this method", NULL, fix("use %s", allow));
+    http_exchange_refuse(x, 405, ERR_USAGE, "this HTTP method is not allowed for this path", NULL,
+        fix("use %s", allow));
 }
 
-static bool has_token(const struct http_exchange *x, const struct http_request *r)
+static bool has_csrf_token(const struct http_exchange *x, const struct http_request *r)
 {
     char its[HTTP_SECRET_TEXT];
     return r->csrf && crypto_equal(x->secret, http_session_secret(r->csrf, its), sizeof(its));
 }
 
+static bool is_public(const struct http_exchange *x)
+{
+    return x->route->access < SCRAPER || (x->route->access == SCRAPER && x->site->opt.metrics);
+}
+
+/* By the bearer token, else by the session. A reverse proxy may add a bearer token of its own: that
+ * is ignored where the request needs none. */
+static int authenticate(struct http_exchange *x, const struct http_request *r, struct err *e)
+{
+    const char *bearer = x->route->access >= SCRAPER ? http_bearer(r) : NULL;
+    struct api_peer user;
+    http_cookie_secret(r, x->secret);
+    int result = http_site_user(x->site, x->secret, &user, e);
+    bool uses_bearer = bearer && (api_token_has_prefix(bearer) || (result < 0 && !is_public(x)));
+    if (uses_bearer || result < 0)
+        x->secret[0] = '\0';
+    if (uses_bearer)
+        result = http_site_authenticate(x->site, bearer, r->client, &user, &x->retry_after_s, e);
+    identify(x, r, result == 0 ? &user : NULL);
+    return uses_bearer || !is_public(x) ? result : 0;
+}
+
 static void check_access(struct http_exchange *x, const struct http_request *r)
 {
-    bool same_origin = http_is_same_origin(r);
-    if (same_origin)
-        http_cookie_secret(r, x->secret);
-    identify(x, r);
-    if (x->route->access >= SAME_ORIGIN && !same_origin)
-        http_exchange_refuse(x, 403, ERR_DENIED, "the request comes from another site",
-            "only this node's own page may ask it", fix("open the link of karctl web"));
-    else if (x->route->access == SCRAPER && !x->secret[0] && !x->site->opt.metrics)
-        http_exchange_refuse(x, 401, ERR_DENIED, "metrics are not public on this node",
-            "they are off by default",
-            fix("put web_metrics: true into kard.yaml and restart kard"));
-    else if (x->route->access >= SESSION && !x->secret[0])
-        http_exchange_refuse_signed_out(x);
-    else if (x->route->access == SESSION_AND_TOKEN && !has_token(x, r))
+    struct err e;
+    if (!http_is_same_origin(r)) {
+        if (x->route->access >= SAME_ORIGIN)
+            http_exchange_refuse(x, 403, ERR_DENIED, "the request comes from another site",
+                "cross-origin requests are not allowed", fix("open the web UI of this node"));
+    } else if (authenticate(x, r, &e) < 0) {
+        if (x->route->access == SCRAPER && e.code == ERR_DENIED && !e.detail[0])
+            err_set(&e, ERR_DENIED, "metrics are not public on this node",
+                "/metrics requires authentication by default",
+                fix("send an API token as a bearer token, or set web_metrics: true in kard.yaml "
+                    "and restart kard"));
+        http_exchange_refuse_access(x, &e);
+    } else if (x->route->access == SESSION_AND_CSRF && x->secret[0] && !has_csrf_token(x, r)) {
         http_exchange_refuse(x, 403, ERR_DENIED, "the request lacks the CSRF token of its session",
-            "X-CSRF-Token must be the csrf that POST /session answered",
-            fix("run karctl web on this node and open the link"));
+            "X-CSRF-Token must be the csrf that POST /session returned", fix("sign in again"));
+    }
 }
 
 static void check_body(struct http_exchange *x, const struct http_request *r)
@@ -260,11 +293,12 @@ static void check_body(struct http_exchange *x, const struct http_request *r)
     if (!x->peer.may_write && max > READER_BODY_MAX)
         max = READER_BODY_MAX;
     if (r->transfer_encoding || !http_body_bytes(r, &bytes))
-        http_exchange_refuse(x, 411, ERR_SYNTAX, "the request does not say how long its body is",
-            NULL, fix("send Content-Length, and no Transfer-Encoding"));
+        http_exchange_refuse(x, 411, ERR_SYNTAX, "the request has no valid Content-Length", NULL,
+            fix("send Content-Length, and no Transfer-Encoding"));
     else if (bytes > max)
         http_exchange_refuse(x, 413, ERR_LIMIT, "the request is too large",
-            why("its body may have %zu bytes", max), fix("send less at once"));
+            why("the request body is limited to %zu bytes", max),
+            fix("split the request into smaller ones"));
     else if (max > 0 && !http_body_is_json(r))
         http_exchange_refuse(x, 415, ERR_SYNTAX, "the body is not declared as JSON", NULL,
             fix("send Content-Type: application/json"));

@@ -71,16 +71,21 @@ char *http_session_secret(const char *csrf, char ret[HTTP_SECRET_TEXT])
 void http_sessions_save(const struct http_sessions *t, const char *policy, struct buf *ret)
 {
     struct value *all = value_map(), *list = value_set(all, "sessions", value_list());
+    /* An older kard must not load these: it would not notice a revocation. */
+    struct value *of_tokens = value_set(all, "token_sessions", value_list());
     value_set_text(all, "policy", policy);
     for (size_t i = 0; i < t->n; i++) {
         const struct http_session *s = &t->v[i];
-        struct value *v = value_add(list, value_map());
+        bool has_token = !ID_IS_ZERO(&s->peer.token);
+        struct value *v = value_add(has_token ? of_tokens : list, value_map());
         char hash[2 * HASH_BYTES + 1], login[IP_TEXT];
         value_set_text(v, "hash", hex_encode(s->hash, sizeof(s->hash), hash));
         value_set_text(v, "user", s->peer.user);
         value_set_int(v, "uid", s->peer.uid);
         value_set_bool(v, "may_write", s->peer.may_write);
         value_set_int(v, "began_ms", s->began_wall);
+        if (has_token)
+            value_set_text(v, "token", ID_TEXT(&s->peer.token));
         if (s->peer.login.family)
             value_set_text(v, "login", ip_format(&s->peer.login, login));
     }
@@ -91,7 +96,7 @@ void http_sessions_save(const struct http_sessions *t, const char *policy, struc
 static void load_one(struct http_sessions *t, const struct value *v)
 {
     const char *hash = value_get_text(v, "hash"), *user = value_get_text(v, "user");
-    const char *login = value_get_text(v, "login");
+    const char *login = value_get_text(v, "login"), *token = value_get_text(v, "token");
     struct http_session s = {
         .peer = {.uid = (uint32_t)value_get_int(v, "uid", -1),
             .may_read = true,
@@ -99,10 +104,17 @@ static void load_one(struct http_sessions *t, const struct value *v)
         .began_wall = value_get_int(v, "began_ms", 0),
     };
     if (!hash || hex_decode(hash, s.hash, sizeof(s.hash)) < 0 || !user ||
-        strlen(user) >= sizeof(s.peer.user) || (login && ip_parse(login, &s.peer.login) < 0))
+        strlen(user) >= sizeof(s.peer.user) || (login && ip_parse(login, &s.peer.login) < 0) ||
+        (token && hex_decode(token, s.peer.token.b, sizeof(s.peer.token.b)) < 0))
         return;
     snprintf(s.peer.user, sizeof(s.peer.user), "%s", user);
     VEC_PUSH(t, s);
+}
+
+static void load_list(struct http_sessions *t, const struct value *list)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && t->n < HTTP_SESSIONS_MAX; i++)
+        load_one(t, list->v[i]);
 }
 
 void http_sessions_load(struct http_sessions *t, const char *policy, const char *json, size_t n)
@@ -112,9 +124,9 @@ void http_sessions_load(struct http_sessions *t, const char *policy, const char 
     if (value_from_json(json, n, &all, &e) < 0)
         return;
     const char *saved_policy = value_get_text(all, "policy");
-    const struct value *list = value_get(all, "sessions");
-    if (saved_policy && strcmp(saved_policy, policy) == 0 && value_is(list, VALUE_LIST))
-        for (size_t i = 0; i < list->n && t->n < HTTP_SESSIONS_MAX; i++)
-            load_one(t, list->v[i]);
+    if (saved_policy && strcmp(saved_policy, policy) == 0) {
+        load_list(t, value_get(all, "sessions"));
+        load_list(t, value_get(all, "token_sessions"));
+    }
     value_free(all);
 }

@@ -1,5 +1,7 @@
-/* http_site.c: links, signing in and out. Knows nothing of requests. */
+/* http_site.c: links, API tokens, signing in and out. Knows nothing of requests. */
 #include "api/http_site.h"
+
+#include <stdio.h>
 
 #include "base/crypto.h"
 
@@ -67,24 +69,79 @@ int http_site_link(
     return 0;
 }
 
-bool http_site_sign_in(struct http_site *s, const char *ticket, char ret_csrf[HTTP_SECRET_TEXT])
+bool http_site_redeem(struct http_site *s, const char *ticket, struct api_peer *ret)
 {
-    time_ms wall = s->opt.wall();
-    const struct http_session *found = http_sessions_find(&s->tickets, ticket, wall);
+    const struct http_session *found = http_sessions_find(&s->tickets, ticket, s->opt.wall());
     if (!found)
         return false;
-    char secret[HTTP_SECRET_TEXT];
-    secret_draw(s, ret_csrf);
-    http_sessions_add(&s->sessions, http_session_secret(ret_csrf, secret), &found->peer, wall);
+    *ret = found->peer;
     http_sessions_remove(&s->tickets, found);
-    s->opt.sessions_changed(s->opt.ctx);
     return true;
 }
 
-const struct api_peer *http_site_user(const struct http_site *s, const char *secret)
+/* Sessions and connections are shared out by uid, so each token gets one of its own. */
+static struct api_peer token_user(const struct api_token *t)
+{
+    struct api_peer user = {.may_read = true, .may_write = t->may_write, .token = t->hash};
+    memcpy(&user.uid, t->hash.b, sizeof(user.uid));
+    snprintf(user.user, sizeof(user.user), "token:%s", t->name);
+    return user;
+}
+
+int http_site_authenticate(struct http_site *s, const char *token, uint64_t client,
+    struct api_peer *ret, unsigned *ret_retry_s, struct err *e)
+{
+    const api_token_hash hash = api_token_hash_of(token);
+    const struct api_token *t = NULL;
+    int r = s->opt.agent->api_token_check(s->opt.agent->ctx, &hash, &t, e);
+    if (r == 0) {
+        *ret = token_user(t);
+        return 0;
+    }
+    if (strcmp(e->detail, "token-unknown") != 0) { /* not a guess */
+        s->token_failures.rejected++;
+        return r;
+    }
+    *ret_retry_s = http_throttle_fail(&s->throttle, client, s->opt.wall());
+    if (*ret_retry_s == 0) {
+        s->token_failures.unknown++;
+        return r;
+    }
+    s->token_failures.throttled++;
+    return err_set(e, ERR_LIMIT, "too many requests with an invalid API token",
+        "this node limits failed authentications per client address",
+        fix("check the token, and try again in %u s", *ret_retry_s));
+}
+
+int http_site_check_token(const struct http_site *s, const struct api_peer *user, struct err *e)
+{
+    const struct api_token *t;
+    if (ID_IS_ZERO(&user->token))
+        return 0;
+    return s->opt.agent->api_token_check(s->opt.agent->ctx, &user->token, &t, e);
+}
+
+void http_site_sign_in(
+    struct http_site *s, const struct api_peer *user, char ret_csrf[HTTP_SECRET_TEXT])
+{
+    char secret[HTTP_SECRET_TEXT];
+    secret_draw(s, ret_csrf);
+    http_sessions_add(&s->sessions, http_session_secret(ret_csrf, secret), user, s->opt.wall());
+    s->opt.sessions_changed(s->opt.ctx);
+}
+
+/* The session of a revoked token stays in the table, so that its browser can be told the reason. */
+int http_site_user(
+    const struct http_site *s, const char *secret, struct api_peer *ret, struct err *e)
 {
     const struct http_session *found = http_sessions_find(&s->sessions, secret, s->opt.wall());
-    return found ? &found->peer : NULL;
+    int r = found ? http_site_check_token(s, &found->peer, e)
+                  : err_set(e, ERR_DENIED, "you are not signed in",
+                        "the request has no API token and no valid session",
+                        fix("use an API token or a sign-in link"));
+    if (r == 0)
+        *ret = found->peer;
+    return r;
 }
 
 void http_site_sign_out(struct http_site *s, const char *secret)
@@ -113,7 +170,7 @@ struct value *http_site_check(const struct http_site *s)
     value_set(v, "code", NULL);
     if (!s->down.code)
         value_set(v, "what",
-            value_printf("the web server listens at %s://%s", scheme(s),
+            value_printf("the web server listens on %s://%s", scheme(s),
                 ip_port_format(&s->opt.ip, s->opt.port, 0, at)));
     value_set_text(v, "name", "web");
     value_set_text(v, "result", s->down.code ? "warn" : "ok");

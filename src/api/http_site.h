@@ -1,10 +1,14 @@
-/* http_site.h: the web site of one node: where it is, its files, and who is signed in.
+/* http_site.h: the web site of one node: its address, its files and its sessions.
  *
- *     karctl web ──socket──► ticket ──link──► POST /session ──► session ──► sign-out, or expiry */
+ *     karctl web ──socket──► ticket ──link──┐
+ *                                API token ─┴► POST /session ──► session ──► sign-out, expiry
+ *
+ * A session that began with an API token is valid only while that token is. */
 #ifndef KAR_API_HTTP_SITE_H
 #define KAR_API_HTTP_SITE_H
 
 #include "api/http_session.h"
+#include "api/http_throttle.h"
 #include "api/turns.h"
 
 enum { HTTP_PORT = 8748 };
@@ -34,6 +38,10 @@ struct http_site {
     struct err down;         /* why nothing listens; ERR_OK: it does */
     const char *fingerprint; /* of the certificate; NULL: plain HTTP */
     struct http_sessions tickets, sessions;
+    struct http_throttle throttle;
+    struct {
+        uint64_t unknown, rejected, throttled;
+    } token_failures;
 
     /* http_exchange.c */
     struct turns turns;
@@ -47,10 +55,20 @@ void http_site_done(struct http_site *s);
 /* The answer of web.link: a ticket for `peer`. Errors: those of `down`. */
 int http_site_link(
     struct http_site *s, const struct api_peer *peer, struct value **ret, struct err *e);
-/* Uses up a ticket and starts a session. false: no such ticket. */
-bool http_site_sign_in(struct http_site *s, const char *ticket, char ret_csrf[HTTP_SECRET_TEXT]);
-/* The user of a session; NULL: no such session. Valid until somebody signs in or out. */
-const struct api_peer *http_site_user(const struct http_site *s, const char *secret);
+/* Uses up a ticket. false: no such ticket. */
+bool http_site_redeem(struct http_site *s, const char *ticket, struct api_peer *ret);
+/* The user that an API token stands for. An unknown token counts against `client`.
+ * Errors: ERR_DENIED, ERR_BUSY, and ERR_LIMIT with the seconds to wait in *ret_retry_s. */
+int http_site_authenticate(struct http_site *s, const char *token, uint64_t client,
+    struct api_peer *ret, unsigned *ret_retry_s, struct err *e);
+/* Whether the user's API token, if there is one, is still accepted. Errors: ERR_DENIED, ERR_BUSY.
+ */
+int http_site_check_token(const struct http_site *s, const struct api_peer *user, struct err *e);
+void http_site_sign_in(
+    struct http_site *s, const struct api_peer *user, char ret_csrf[HTTP_SECRET_TEXT]);
+/* The user of a session. Errors: ERR_DENIED, which says why there is none; ERR_BUSY. */
+int http_site_user(
+    const struct http_site *s, const char *secret, struct api_peer *ret, struct err *e);
 void http_site_sign_out(struct http_site *s, const char *secret);
 /* Ends all sessions and tickets. Returns the number of sessions. */
 size_t http_site_revoke(struct http_site *s);

@@ -27,6 +27,9 @@ struct api_call {
 
 const struct method *const api_methods[] = {
     &method_agent_info,
+    &method_api_token_create,
+    &method_api_token_list,
+    &method_api_token_revoke,
     &method_change_apply,
     &method_change_check,
     &method_change_confirm,
@@ -386,9 +389,9 @@ static int peer_check(const struct api_peer *peer, const struct method *m, struc
     if (m->writes ? peer->may_write : peer->may_read)
         return 0;
     if (peer->is_browser)
-        return err_set(e, ERR_DENIED, what("%s may not change anything here", peer->user),
-            why("this session is read-only"),
-            fix("run karctl web as root or as a member of group kard, and open its link"));
+        return err_set(e, ERR_DENIED, what("%s has no write access", peer->user),
+            ID_IS_ZERO(&peer->token) ? "this session is read-only" : "this API token is read-only",
+            fix("use an API token or a sign-in link that has write access"));
     return err_set(e, ERR_DENIED,
         what("%s may not %s", peer->user, m->writes ? "change anything here" : "ask this agent"),
         why("only root and the members of group kard may"),

@@ -25,6 +25,7 @@ struct api_peer { /* who asks, by SO_PEERCRED or by a session */
     uint32_t uid, pid;
     char user[API_USER_MAX + 1];
     bool may_read, may_write;
+    api_token_hash token; /* the API token that grants this; zero: none */
     bool is_node;    /* another node asks, for somebody there: nothing is passed on to a third */
     node_id node;    /* which */
     bool is_browser; /* cannot choose the parameters `author` and `login` */

@@ -41,7 +41,8 @@ struct conn {
     struct conn *next;
     int fd;
     struct ip local;
-    uint64_t owner; /* the uid if signed in, else the client's address */
+    uint64_t client; /* its IPv4 address, or its /64 */
+    uint64_t owner;  /* the uid if signed in, else `client` */
     time_ms deadline;
     struct http_exchange *exchange;
     bool is_routed; /* http_route_run has had the exchange */
@@ -148,7 +149,8 @@ static struct conn *conn_new(struct server_http *s, struct MHD_Connection *mhd)
     c->fd = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
     c->local = address_of(c->fd, true);
     struct ip client = address_of(c->fd, false);
-    memcpy(&c->owner, client.b, sizeof(c->owner)); /* an IPv4 address, or a /64 */
+    memcpy(&c->client, client.b, sizeof(c->client));
+    c->owner = c->client;
     conn_prolong(c);
     return c;
 }
@@ -291,12 +293,12 @@ static enum MHD_Result begin(struct conn *c, const struct http_request *r)
     x->wake = conn_resume;
     x->ctx = c;
     c->exchange = x;
-    if (x->secret[0] && !c->is_signed_in) {
+    if (x->is_authenticated && !c->is_signed_in) {
         make_room(c->server, true);
         c->is_signed_in = true;
         c->owner = x->peer.uid;
     }
-    if (x->secret[0])
+    if (x->is_authenticated)
         conn_prolong(c);
     /* Closing with an unread body resets the connection, and a browser then loses the refusal. */
     uint64_t bytes = 0;
@@ -320,8 +322,11 @@ static enum MHD_Result on_request(void *ctx, struct MHD_Connection *mhd, const c
         *body_n = 0;
         return MHD_YES;
     }
-    struct http_request r = {
-        .method = method, .path = path, .tls = s->opt.key != NULL, .local = c->local};
+    struct http_request r = {.method = method,
+        .path = path,
+        .tls = s->opt.key != NULL,
+        .local = c->local,
+        .client = c->client};
     MHD_get_connection_values(mhd, MHD_HEADER_KIND, on_header, &r);
     *request_ctx = c;
     if (!c->exchange)

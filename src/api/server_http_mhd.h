@@ -1,11 +1,11 @@
-/* server_http_mhd.h: carries a site over HTTP or HTTPS, on the caller's event loop. */
+/* server_http_mhd.h: serves a site over HTTP or HTTPS, on the caller's event loop. */
 #ifndef KAR_API_SERVER_HTTP_MHD_H
 #define KAR_API_SERVER_HTTP_MHD_H
 
 #include "api/http_site.h"
 
 enum {
-    HTTP_ANONYMOUS_MAX = 48,   /* connections that have shown no session */
+    HTTP_ANONYMOUS_MAX = 48,   /* connections without a session or API token */
     HTTP_SIGNED_IN_MAX = 192,  /* a browser opens 6 */
     HTTP_ANONYMOUS_MS = 10000, /* to send a whole request */
     HTTP_SIGNED_IN_MS = 120000,

@@ -120,8 +120,8 @@ static void conn_write(struct conn *c, struct buf *line)
         return;
     }
     if (c->server->bytes + line->n > SERVER_BYTES_MAX) {
-        log_line(
-            LOG_WARN, "closing a connection of %s: too many bytes wait for readers", c->peer.user);
+        log_line(LOG_WARN, "closing a connection of %s: too much output is waiting to be read",
+            c->peer.user);
         buf_done(line);
         conn_close(c);
         return;
@@ -220,8 +220,9 @@ static void conn_end(struct conn *c)
 static void line_too_long(struct conn *c)
 {
     struct err e;
-    err_set(&e, ERR_LIMIT, what("a request has at most %d bytes", API_LINE_MAX),
-        why("this line goes on beyond"), fix("send fewer documents at once"));
+    err_set(&e, ERR_LIMIT, what("the request exceeds the limit of %d bytes", API_LINE_MAX),
+        why("a request is one line, and no newline came within the limit"),
+        fix("send fewer documents at once"));
     conn_error(c, &e);
     if (!c->closing)
         conn_end(c);
@@ -269,8 +270,8 @@ static void conn_lines(struct conn *c)
         if (c->calls_n >= API_CALLS_MAX) {
             struct err e;
             err_set(&e, ERR_LIMIT,
-                what("%d calls of this connection are not answered yet", API_CALLS_MAX), NULL,
-                fix("wait for an answer, or open another connection"));
+                what("this connection already has %d pending calls", API_CALLS_MAX), NULL,
+                fix("wait for a response, or open another connection"));
             conn_error(c, &e);
         } else {
             conn_call(c, from, n);
@@ -335,8 +336,9 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *b)
     }
     if (c->server->bytes + (size_t)n > SERVER_BYTES_MAX) {
         struct err e;
-        err_set(&e, ERR_LIMIT, what("the agent has no room for this request now"),
-            why("other connections' requests and answers fill it"), fix("try again"));
+        err_set(&e, ERR_LIMIT, what("the agent is overloaded"),
+            why("requests and responses of other connections fill the agent's buffers"),
+            fix("try again in a moment"));
         conn_error(c, &e);
         if (!c->closing)
             conn_end(c);
@@ -428,17 +430,18 @@ static int conn_admit(struct conn *c, struct err *e)
     int fd = -1;
     uv_fileno((uv_handle_t *)&c->pipe, &fd);
     if (!unix_socket_peer(&s->socket, fd, &c->peer))
-        return err_set(e, ERR_DENIED, what("the kernel does not say who is asking"), NULL, NULL);
+        return err_set(
+            e, ERR_DENIED, what("cannot read the credentials of the socket's peer"), NULL, NULL);
     if (!c->peer.may_read)
-        return err_set(e, ERR_DENIED, what("%s may not ask this agent", c->peer.user),
-            why("only root and the members of group kard may"),
-            fix("usermod -aG kard %s, then log in again", c->peer.user));
+        return err_set(e, ERR_DENIED, what("%s has no permission to use this agent", c->peer.user),
+            why("access requires root or membership in the group kard"),
+            fix("run usermod -aG kard %s, then log in again", c->peer.user));
     size_t places = c->peer.may_write ? API_CONNECTIONS_MAX
                                       : API_CONNECTIONS_MAX - PLACES_FOR_WRITERS;
     if (s->conns_n > places)
-        return err_set(e, ERR_BUSY, what("the agent has %zu connections already", s->conns_n - 1),
-            why("it takes at most %d", API_CONNECTIONS_MAX),
-            fix("close some: ss -xp | grep kard.sock shows them"));
+        return err_set(e, ERR_BUSY, what("the agent already has %zu connections", s->conns_n - 1),
+            why("the agent accepts at most %d connections", API_CONNECTIONS_MAX),
+            fix("close unused connections; ss -xp | grep kard.sock lists them"));
     return 0;
 }
 
@@ -551,7 +554,7 @@ int server_unix_open(struct uv_loop_s *loop, const struct server_unix_options *o
     else
         r = uv_listen((uv_stream_t *)&s->pipe, LISTEN_BACKLOG, on_connection);
     if (r < 0) {
-        err_set(e, ERR_IO, what("cannot listen at %s", opt->path), why("%s", uv_strerror(r)), NULL);
+        err_set(e, ERR_IO, what("cannot listen on %s", opt->path), why("%s", uv_strerror(r)), NULL);
         server_unix_close(s);
         return -ERR_IO;
     }

@@ -34,6 +34,7 @@ void change_free(struct change *c)
         object_free(c->ops[i].object);
         free(c->ops[i].bases);
         value_free(c->ops[i].confirm);
+        value_free(c->ops[i].api_token);
     }
     free(c->raws);
     free(c->ops);

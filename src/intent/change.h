@@ -63,10 +63,11 @@ struct op {
     rev_id *bases;         /* the revisions that this edit knows and supersedes */
     size_t bases_n;
     struct lineage lineage;
-    struct value *confirm; /* owned; confirm_mark.h; NULL: none */
-    bool forced;           /* first operation only: made with --force, so no node guards it */
-    rev_id rev;            /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */
-    uint8_t *raw;          /* derived: the operation's bytes, what the leaf is made of */
+    struct value *confirm;   /* owned; confirm_mark.h; NULL: none */
+    struct value *api_token; /* owned; api_token.h; NULL: none */
+    bool forced;             /* first operation only: made with --force, so no node guards it */
+    rev_id rev;              /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */
+    uint8_t *raw;            /* derived: the operation's bytes, what the leaf is made of */
     size_t raw_n;
     const struct op_note *note; /* only in a remnant */
 };

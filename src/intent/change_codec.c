@@ -119,6 +119,8 @@ static struct value *op_to_value(const struct op *op)
         value_set_int(map, "claims", op->claims);
     if (op->confirm)
         value_set(map, "confirm", value_clone(op->confirm));
+    if (op->api_token)
+        value_set(map, "api_token", value_clone(op->api_token));
     if (op->forced)
         value_set_bool(map, "forced", true);
     if (op->lineage.created)
@@ -244,8 +246,13 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
     if (value_is(value_get(v, "confirm"), VALUE_MAP))
         op->confirm = value_clone(value_get(v, "confirm"));
     op->forced = value_get_bool(v, "forced", false);
-    if (op->type == OP_DELETE)
-        return deleted_decode(object, &op->object, e);
+    if (op->type == OP_DELETE) {
+        r = deleted_decode(object, &op->object, e);
+        if (r == 0 && op->object->kind == KIND_PORT &&
+            value_is(value_get(v, "api_token"), VALUE_MAP))
+            op->api_token = value_clone(value_get(v, "api_token"));
+        return r;
+    }
     op->lineage = (struct lineage){
         .created = value_get_int(v, "created", 0), .network = value_get_int(v, "network", 0)};
     const struct value *id = value_get(object, "id");
@@ -288,6 +295,7 @@ int change_op_encode(const struct op *op, struct buf *ret, size_t *values, struc
     object_free(back.object);
     free(back.bases);
     value_free(back.confirm);
+    value_free(back.api_token);
     return r;
 }
 

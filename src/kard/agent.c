@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/api_tokens.h"
 #include "agent/change_log.h"
 #include "agent/changes/commit.h"
 #include "agent/changes/confirm.h"
@@ -41,6 +42,7 @@
 #include "agent/ledger/vote.h"
 #include "agent/ledger/voter_incarnation.h"
 #include "agent/members.h"
+#include "agent/membership/api_token.h"
 #include "agent/membership/init.h"
 #include "agent/membership/join.h"
 #include "agent/membership/leave.h"
@@ -142,6 +144,10 @@ static struct agent_api api_table(struct agent *a)
         .init = agent_init,
         .join = agent_join,
         .leave = agent_leave,
+        .api_token_check = agent_api_token_check,
+        .api_token_create = agent_api_token_create,
+        .api_token_list = agent_api_token_list,
+        .api_token_revoke = agent_api_token_revoke,
         .token_create = agent_token_create,
         .token_list = agent_token_list,
         .token_revoke = agent_token_revoke,
@@ -282,6 +288,7 @@ static const struct part parts[] = {
     {.make = neighbors_make, .done = neighbors_free},
     {.make = agent_dhcp_make, .load = agent_dhcp_load, .done = agent_dhcp_done},
     {.make = agent_token_make, .load = agent_token_load, .done = agent_token_done},
+    {.make = agent_api_tokens_make, .done = agent_api_tokens_done},
     {.make = confirmations_make,
         .work = confirm_work,
         .deadline = confirm_deadline,

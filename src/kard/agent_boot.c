@@ -134,6 +134,7 @@ static void load_note(void *ctx, const struct change *c, uint32_t at)
     members_note(a->members, c);
     history_add_at(a->history, c, at);
     confirmations_note(a, c, true);
+    api_tokens_note(a->api_tokens, c);
 }
 
 /* The clock and our own stream go on behind this change. */

@@ -21,6 +21,7 @@ static const struct call {
     {ACTION_REPEAT, "provisional", WRITES, "--provisional", "Apply without waiting for the quorum"},
     {ACTION_REPEAT, "lost", WRITES, "--lost", "Continue without the quorum"},
     {ACTION_REPEAT, "with_admitted", WRITES, "--with-admitted", "Remove those nodes too"},
+    {"api_token.list", NULL, READS, "api-token list", "List the API tokens"},
     {"change.confirm", "prolong", WRITES, "confirm[ {change}] --extend {for_s}s",
         "Extend the timer"},
     {"change.confirm", "put-back", WRITES, "rollback[ {change}]", "Roll back now"},

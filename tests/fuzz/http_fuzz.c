@@ -1,9 +1,11 @@
 /* http_fuzz.c: the bytes of one connection, through libmicrohttpd and the routes to a whole agent.
  *
- * "^" stands for the headers of a writer's session, "~" for a reader's. At "|" a second passes, at
- * "`" the agent becomes busy or free. Without a session nothing of the agent is answered, without
- * a writer's no cluster is founded, and every buffer is given back. */
+ * "^" stands for the headers of a writer's session, "~" for a reader's, "@" for a read-only API
+ * token. At "|" a second passes, at "`" the agent becomes busy or free. Without one of these
+ * nothing of the agent is answered, without a writer's session no cluster is founded, and every
+ * buffer is given back. */
 #include "../unit/agent/http_world.h"
+#include "agent/state.h"
 #include "fuzz.h"
 
 static bool has_cluster(void)
@@ -14,6 +16,17 @@ static bool has_cluster(void)
     bool has = value_is(value_get(info, "cluster"), VALUE_MAP);
     value_free(info);
     return has;
+}
+
+static void add_api_token(struct buf *ret)
+{
+    static const char SECRET[] = API_TOKEN_PREFIX "|"; /* input cannot contain the bar */
+    const struct api_token t = {.hash = api_token_hash_of(SECRET), .name = "scraper"};
+    struct change *c = change_new();
+    api_token_add_creation(c, &(object_id){{1}}, &t);
+    api_tokens_note(world.t.agent->api_tokens, c);
+    change_free(c);
+    buf_add_str(ret, SECRET);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
@@ -33,6 +46,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
         } else if (p[i] == '^' || p[i] == '~') {
             world_session(p[i] == '^' ? '1' : '2', p[i] == '^' ? &world.t.peer : &reader, &said);
             may_write |= p[i] == '^';
+            may_read = true;
+        } else if (p[i] == '@') {
+            add_api_token(&said);
             may_read = true;
         } else if (p[i] == '`') {
             world.is_busy = !world.is_busy;

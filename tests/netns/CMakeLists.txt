@@ -105,7 +105,7 @@ foreach(t cli_test cli_vlan_test check_test)
     set_property(TEST netns_${t} APPEND PROPERTY ENVIRONMENT "KAR_KARCTL=;ASAN_OPTIONS=detect_leaks=0")
 endforeach()
 set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test netns_upgrade_join_test
-    netns_upgrade_confirm_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
+    netns_upgrade_confirm_test netns_api_token_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
 set_tests_properties(netns_bond_examples_test netns_rollback_link_test netns_faults_test
     PROPERTIES SKIP_RETURN_CODE 77)
 # The long ones first, so that none is left waiting alone at the end.

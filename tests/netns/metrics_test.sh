@@ -67,6 +67,7 @@ check "no such port" $? 5
 check "-w reads again without an event" "$(timeout 120 "$KARCTL" port show a -w -o json | head -n 2 | wc -l)" 2
 
 # --- metrics ---
+must karctl api-token create scraper --expires 1d
 karctl metrics >"$LAB_DIR/metrics"
 for state in $(sed -n 's/^kar_objects{state="\(.*\)"}.*/\1/p' "$LAB_DIR/metrics" | grep -vx active); do
     check "an alert covers the state $state" "$(grep -cE "kar_object_not_active.*[\"|]${state}[\"|]" "$monitoring/alerts.yaml")" 1

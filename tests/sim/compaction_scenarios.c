@@ -1,5 +1,6 @@
 /* compaction_scenarios.c: each ends at rest, where every node is compared with its whole history.
  */
+#include "agent/api_tokens.h"
 #include "agent/change_log.h"
 #include "agent/converge/published_state.h"
 #include "agent/ledger/voter_incarnation.h"
@@ -154,6 +155,42 @@ static void confirmed(struct cluster *c, struct cnode *n)
     change_with(n, "'confirm_s':20", LAN("lan", 303) "," LAN("a", 300) "," LAN("b", 300));
     grow_old(c); /* it is old, and still waits */
     AWAIT(c, 40000, ageing_of(n, "lan") == 302);
+}
+
+static api_token_hash api_token_create(struct cnode *n, const char *name)
+{
+    struct ccall k;
+    ccall_begin(&k, n, "api_token.create", "{'name':'%s'}", name);
+    const char *secret = value_get_text(ccall_wait(&k, 20000), "token");
+    api_token_hash hash = api_token_hash_of(secret ? secret : "");
+    ccall_end(&k);
+    return hash;
+}
+
+/* -1: the node knows no such token. */
+static int api_token_state_on(const struct cnode *n, const api_token_hash *hash)
+{
+    const struct api_token *t;
+    for (size_t i = 0; (t = agent_api_tokens_each(n->t.agent, &i));)
+        if (ID_EQ(&t->hash, hash))
+            return (int)api_token_state(t, 0);
+    return -1;
+}
+
+/* The records outlast two snapshots, a restart and a join. */
+static void api_tokens(struct cluster *c, struct cnode *n)
+{
+    api_token_hash kept = api_token_create(n, "kept"), revoked = api_token_create(n, "revoked");
+    collect(n);
+    EXPECT(c, answers(&n[1], "api_token.revoke", "{'name':'revoked'}", "result"));
+    collect(n);
+    cnode_restart(&n[1]);
+    world_run(c, 5000);
+    struct cnode *x = world_join(c, n);
+    AWAIT(c, ROUND_MS, collected(x));
+    for (const struct cnode *each = n; each <= x; each++)
+        EXPECT(c, api_token_state_on(each, &kept) == API_TOKEN_ACTIVE &&
+                      api_token_state_on(each, &revoked) == API_TOKEN_REVOKED);
 }
 
 static void member_away(struct cluster *c, struct cnode *n)
@@ -530,6 +567,7 @@ const struct scenario compaction_scenarios[] = {
     {"history_days", 2, false, history_days},
     {"wrong_clocks", 3, false, wrong_clocks},
     {"confirmed", 2, false, confirmed},
+    {"api_tokens", 2, false, api_tokens},
     {"member_away", 4, false, member_away},
     {"member_unable", 3, false, member_unable},
     {"conflict", 3, false, conflict},

@@ -59,6 +59,7 @@ void agent_accept(struct agent *a, const struct change *c)
     agent_clock_follow(a, c);
     history_add(a->history, c);
     confirmations_note(a, c, false);
+    api_tokens_note(a->api_tokens, c);
     check_accepted(a, &c->id);
     if (a->join.waiter && !ID_EQ(&c->origin, &a->identity.self))
         return; /* the cluster's past would use up the journal's rate limit */

@@ -99,6 +99,10 @@ static int draft_undo(struct agent *a, const struct draft_ask *ask, struct draft
         err_at(&e, "/change");
     if (r == 0)
         r = history_load(a, row, &c, &e);
+    if (r == 0 && c->ops[0].api_token)
+        r = err_set(&e, ERR_USAGE, what("change %.8s cannot be undone", ID_TEXT(&c->id)),
+            "API tokens are not part of the configuration, and a revocation is final",
+            fix("revoke the API token, or create a new one"));
     if (r == 0)
         r = history_before(a, row, &before, &e);
     if (r < 0)

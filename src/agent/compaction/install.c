@@ -46,6 +46,7 @@ static void load_change(void *ctx, const struct change *c, uint32_t at)
     if (c->notes && f->a->compaction->behind) {
         members_note(f->a->members, c);
         vni_reuse_change(f->a, c);
+        api_tokens_note(f->a->api_tokens, c);
     }
     if (ledger_concerns_now(f->ledger, c) && !ledger_decision(f->ledger, &c->id))
         ledger_queue_add(f->a, &c->id);

@@ -71,7 +71,7 @@ bool keep_remnant(const struct past *p, const struct change *c, struct buf *ret)
         struct op_note note = {.index = op->note ? op->note->index : (uint32_t)i};
         if (object_stays(p, x) && intent_fits(p->intent, op) && !intent_superseded(p->intent, op))
             note = (struct op_note){note.index, true, x->created, x->created_by};
-        else if (!whole && !(witness && op->object->kind == KIND_NODE))
+        else if (!whole && !op->api_token && !(witness && op->object->kind == KIND_NODE))
             continue;
         kept.notes[kept.ops_n] = note;
         kept.ops[kept.ops_n++] = *op;

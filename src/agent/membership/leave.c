@@ -99,6 +99,7 @@ static void forget_cluster(struct agent *a)
     members_done(a->members);
     history_done(a->history);
     confirmations_clear(a);
+    api_tokens_clear(a->api_tokens);
     admission_done(a->verdicts);
     ledger_free(a->ledger);
     ledger_queue_done(a);

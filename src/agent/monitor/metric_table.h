@@ -65,6 +65,9 @@
     X(switch_ports, gauge, "name", "Ports of a switch or overlay, including its uplink or tunnel.") \
     X(switch_macs, gauge, "name", "Learned MAC addresses, where the kernel counts them.") \
     X(switch_macs_limit, gauge, "name", "Size limit of a switch's MAC table, if it has one.") \
+    X(api_tokens, gauge, "state", "API tokens of the cluster.") \
+    X(api_token_expiry_timestamp_seconds, gauge, "name id", "Expiry time of an active API token that has one.") \
+    X(http_token_failures, counter, "reason", "Requests to this node whose API token was unknown, rejected (revoked, expired) or throttled.") \
     X(vale_ports, gauge, "name label", "Guest ports of a fast switch.")
 /* clang-format on */
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "agent/api_tokens.h"
 #include "agent/catch_up.h"
 #include "agent/change_log.h"
 #include "agent/confirmation.h"
@@ -21,6 +22,7 @@
 #include "agent/monitor/monitor.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
+#include "api/http_site.h"
 #include "base/mem.h"
 
 static void read_agent(struct agent *a, struct exposition *x)
@@ -306,11 +308,32 @@ static void read_vales(struct agent *a, struct exposition *x)
     }
 }
 
+static void read_api_tokens(struct agent *a, struct exposition *x)
+{
+    const struct http_site *site = a->api.site;
+    const struct api_token *t;
+    uint64_t states[API_TOKEN_STATES] = {0};
+    for (size_t i = 0; (t = agent_api_tokens_each(a, &i));) {
+        enum api_token_state state = api_token_state(t, agent_wall(a));
+        states[state]++;
+        if (state == API_TOKEN_ACTIVE && t->expires_wall)
+            exposition_add(x, M_api_token_expiry_timestamp_seconds, (uint64_t)t->expires_wall,
+                LABELS(t->name, API_TOKEN_ID(t)));
+    }
+    for (enum api_token_state s = 0; s < API_TOKEN_STATES; s++)
+        exposition_add(x, M_api_tokens, states[s], LABELS(api_token_state_text(s)));
+    if (!site)
+        return;
+    exposition_add(x, M_http_token_failures, site->token_failures.unknown, LABELS("unknown"));
+    exposition_add(x, M_http_token_failures, site->token_failures.rejected, LABELS("rejected"));
+    exposition_add(x, M_http_token_failures, site->token_failures.throttled, LABELS("throttled"));
+}
+
 struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_links_down, read_tunnels, read_gateways, read_switches, read_vales};
+        read_links_down, read_tunnels, read_gateways, read_switches, read_vales, read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

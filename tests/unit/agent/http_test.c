@@ -177,6 +177,67 @@ static void test_heads_near_the_limit(void **state)
     expect_last(request(NULL, "GET /", ""), "\r\n\r\npage");
 }
 
+/* Returns the hash of a new write token, and appends the header that uses it. */
+static api_token_hash bearer_create(struct buf *ret)
+{
+    expect_last(request(&writer, "POST /api", CALL("cluster.init")), "\"result\"");
+    expect_last(request(&writer, "POST /api",
+                    "{\"id\":1,\"method\":\"api_token.create\","
+                    "\"params\":{\"name\":\"ci\",\"role\":\"write\",\"expires_s\":600}}"),
+        API_TOKEN_PREFIX);
+    char token[API_TOKEN_TEXT];
+    snprintf(token, sizeof(token), "%.*s", API_TOKEN_TEXT - 1,
+        strstr(buf_cstr(&heard), API_TOKEN_PREFIX));
+    buf_printf(ret, "authorization: bearer  %s\r\n", token);
+    return api_token_hash_of(token);
+}
+
+static void test_guesses_are_throttled_and_valid_tokens_are_not(void **state)
+{
+    (void)state;
+    struct buf valid = BUF_INIT, guess = BUF_INIT;
+    bearer_create(&valid);
+    buf_add_str(&guess, "Authorization: Bearer guess\r\n");
+    for (int i = 0; i < HTTP_THROTTLE_BURST; i++)
+        expect_last(request(&guess, "GET /metrics", ""), "WWW-Authenticate: Bearer");
+    int fd = request(&guess, "POST /api", CALL("status"));
+    assert_false(is_open(fd));
+    assert_non_null(strstr(buf_cstr(&heard), "Retry-After: 6\r\n"));
+    close(fd);
+    expect_last(request(NULL, "POST /session", "{\"token\":\"guess\"}"), " 429 ");
+    expect_last(request(&valid, "POST /api", CALL("status")), "\"result\"");
+    buf_add_str(&guess, buf_cstr(&reader)); /* as through a reverse proxy */
+    expect_last(request(&guess, "POST /api", CALL("status")), "\"result\"");
+    world.t.wall -= 3600000; /* a clock that is set back does not prolong the wait */
+    expect_last(request(NULL, "POST /session", "{\"token\":\"guess\"}"), "Retry-After: 6\r\n");
+    world_pass(HTTP_THROTTLE_INTERVAL_MS);
+    expect_last(request(NULL, "POST /session", "{\"token\":\"guess\"}"), " 401 ");
+    buf_done(&valid);
+    buf_done(&guess);
+}
+
+static void test_streams_and_sessions_end_with_their_token(void **state)
+{
+    (void)state;
+    struct buf bearer = BUF_INIT, session = BUF_INIT;
+    const struct api_peer user = {.may_read = true, .token = bearer_create(&bearer)};
+    http_sessions_clear(&world.site.sessions);
+    world_session('3', &user, &session);
+    world_save(NULL);
+    assert_non_null(strstr(buf_cstr(&world.saved), "\"sessions\":[]")); /* what 0.2 would load */
+    int streams[] = {request(&bearer, "GET /events", ""), request(&session, "GET /events", "")};
+    for (size_t i = 0; i < ARRAY_LEN(streams); i++)
+        expect(streams[i], "watching");
+    world_pass(600000);
+    for (size_t i = 0; i < ARRAY_LEN(streams); i++)
+        expect_last(streams[i], "0\r\n\r\n");
+    for (int i = 0; i <= HTTP_THROTTLE_BURST; i++)
+        expect_last(request(&bearer, "GET /metrics", ""), "token-expired");
+    expect_last(request(&session, "GET /session", ""), "token-expired");
+    buf_done(&bearer);
+    buf_done(&session);
+}
+
 int main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
@@ -189,6 +250,8 @@ int main(void)
         TEST(test_a_crowd_pushes_out_only_its_own),
         TEST(test_full_buffers_are_kept_for_writers),
         TEST(test_heads_near_the_limit),
+        TEST(test_guesses_are_throttled_and_valid_tokens_are_not),
+        TEST(test_streams_and_sessions_end_with_their_token),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

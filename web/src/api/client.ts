@@ -4,7 +4,7 @@ import type { Problem, Session } from "./types";
 
 /** Undefined until the agent has said whether there is a session, null when there is none. */
 export const session = signal<Session | null>();
-/** Why the last link was refused. */
+/** Why the last sign-in failed, or the last session ended. */
 export const signInProblem = signal<Problem>();
 
 export class ApiError extends Error {
@@ -24,6 +24,12 @@ export function problemOf(error: unknown): Problem {
   };
 }
 
+const SESSION_ENDED: Problem = {
+  code: "denied",
+  what: "Your session has ended",
+  why: "Sessions end after 12 hours, when the node or its agent is shut down, and when an operator ends them.",
+};
+
 async function request(method: string, path: string, body?: object, abort?: AbortSignal): Promise<Response> {
   // Unlike the cookie, localStorage is hidden from other ports of this host. All tabs share both.
   const csrf = localStorage.getItem("csrf") ?? "";
@@ -34,24 +40,29 @@ async function request(method: string, path: string, body?: object, abort?: Abor
     signal: abort,
   });
   if (response.ok) return response;
+  const { error } = (await response.json()) as { error: Problem };
   if (response.status === 401 || response.status === 403) {
     // Another tab may have signed in meanwhile.
     if (csrf !== (localStorage.getItem("csrf") ?? "")) return request(method, path, body, abort);
+    if (csrf) signInProblem.value ??= error.detail ? error : SESSION_ENDED;
     session.value = null;
   }
-  throw new ApiError(((await response.json()) as { error: Problem }).error);
+  throw new ApiError(error);
 }
 
-/** Trades a ticket for a session; without a ticket, asks for the session of the cookie. */
-export async function signIn(ticket?: string) {
-  const response = await (ticket ? request("POST", "/session", { ticket }) : request("GET", "/session"));
+/** Trades a ticket or an API token for a session; without one, asks for the session of the cookie. */
+export async function signIn(credential?: { ticket: string } | { token: string }) {
+  const response = await (credential ? request("POST", "/session", credential) : request("GET", "/session"));
   const answer = (await response.json()) as Session;
-  if (ticket) localStorage.setItem("csrf", answer.csrf);
+  if (credential) localStorage.setItem("csrf", answer.csrf);
+  signInProblem.value = undefined;
   session.value = answer;
 }
 
 export async function signOut() {
   await request("DELETE", "/session");
+  localStorage.removeItem("csrf");
+  signInProblem.value = undefined;
   session.value = null;
 }
 
@@ -62,7 +73,7 @@ export function startSession() {
     const ticket = /^#ticket=(.+)/.exec(location.hash)?.[1];
     if (ticket) {
       location.replace("#/");
-      signInProblem.value = await signIn(ticket).then(() => undefined, problemOf);
+      signInProblem.value = await signIn({ ticket }).then(() => undefined, problemOf);
     }
     if (!session.value) await signIn().catch(() => (session.value = null));
   };

@@ -3,6 +3,7 @@ import type { Fix, FixAction } from "../api/types";
 
 /** The methods that get a button. A unit test compares them with the agent's table. */
 export const METHODS = [
+  "api_token.list",
   "change.apply",
   "change.confirm",
   "change.undo",

@@ -65,6 +65,7 @@ const TIMER_NOTES: Params = {
 };
 
 const HANDLERS: Record<Method, (params: Params, action: FixAction) => unknown> = {
+  "api_token.list": () => go("nodes"),
   "change.apply": openChange,
   "change.confirm": ({ action: verb = "keep" }, action) =>
     open(

@@ -43,7 +43,7 @@ export function Details({ change, before }: { change: string; before?: string })
       <Panel
         title={<bdi>{headline(data)}</bdi>}
         action={
-          <Action onClick={() => openUndo(data)}>
+          <Action disabled={!data.docs.length} onClick={() => openUndo(data)}>
             <Icon name="undo" />
             Undo…
           </Action>

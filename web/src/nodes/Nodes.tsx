@@ -12,6 +12,7 @@ import { nodeItem, type Item } from "../model/network";
 import { numberColumn, stateColumn, textColumn } from "../table/columns";
 import { List } from "../table/List";
 import { Callout } from "../ui/Callout";
+import { ApiTokens } from "./ApiTokens";
 import { Tokens } from "./Tokens";
 
 const items = computed(() =>
@@ -77,6 +78,7 @@ export function Nodes() {
       <Action onClick={() => openEdit({ kind: "cluster", name: info.value!.cluster!.name })}>
         Cluster settings
       </Action>
+      <ApiTokens />
     </div>
   );
   return (

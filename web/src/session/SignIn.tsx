@@ -1,28 +1,44 @@
-// Without a session: how to get a link. There are no passwords.
-import { useState } from "preact/hooks";
+// Without a session: sign in with an API token or a link, and see why the last session ended.
+import { useEffect, useState } from "preact/hooks";
 import { problemOf, signIn, signInProblem } from "../api/client";
+import { closeDialog } from "../change/dialog";
 import { Command, Text } from "../change/inputs";
 import { Callout } from "../ui/Callout";
 
 export function SignIn() {
+  const [token, setToken] = useState("");
   const [link, setLink] = useState("");
+  useEffect(() => void closeDialog(), []); // it belongs to the session that ended
   async function submit(event: Event) {
     event.preventDefault();
-    signInProblem.value = await signIn(link.split("ticket=").pop()!.trim()).then(() => undefined, problemOf);
+    const credential = token ? { token: token.trim() } : { ticket: link.split("ticket=").pop()!.trim() };
+    signInProblem.value = await signIn(credential).then(() => undefined, problemOf);
+    setToken("");
   }
   return (
     <form class="gate review" onSubmit={submit}>
       <h1>Sign in</h1>
-      <p class="mute">Run this on the node at {location.host}. It prints a link that is good once.</p>
-      <Command text="karctl web" />
-      <div class="line">
-        <Text label="Link" hint="open it, or paste it here" value={link} onChange={setLink} />
-        <button class="btn go">Sign in</button>
-      </div>
       <div role="alert">
         <Callout problem={signInProblem.value} />
       </div>
-      <p class="mute">Members of group kard may do this.</p>
+      <label class="in labelled">
+        <span class="mute">API token</span>
+        <input
+          type="password"
+          autocomplete="current-password"
+          value={token}
+          onInput={(event) => setToken(event.currentTarget.value)}
+        />
+      </label>
+      <p class="mute">
+        No token yet? Run this command on the node at {location.host}, as root or a member of the group kard.
+        It prints a single-use link. You can then create tokens under Nodes.
+      </p>
+      <Command text="karctl web" />
+      <Text label="Link" hint="open it, or paste it here" value={link} onChange={setLink} />
+      <button class="btn go" disabled={!token && !link}>
+        Sign in
+      </button>
     </form>
   );
 }

@@ -1,0 +1,104 @@
+/* api_api_token.c: API tokens, with which browsers and programs authenticate over HTTP. */
+#include <string.h>
+
+#include "api/methods.h"
+
+enum { MESSAGE_MAX = 512 }; /* the history's message also names the token */
+
+#define PARAM_AUTHOR                                                \
+    {                                                               \
+        "author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX,          \
+            "user name for the history; default: the caller's user" \
+    }
+#define PARAM_MESSAGE                                                          \
+    {                                                                          \
+        "message", VALUE_TEXT, false, 0, MESSAGE_MAX, "reason for the history" \
+    }
+
+static const struct method_param create_params[] = {
+    {"name", VALUE_TEXT, true, 1, API_TOKEN_NAME_MAX,
+        "name of the token; its changes have the author token:NAME"},
+    {"role", VALUE_TEXT, false, 0, 0, "read or write; default: read"},
+    {"expires_s", VALUE_INT, false, 1, API_TOKEN_LIFETIME_S_MAX,
+        "lifetime of the token; default: unlimited"},
+    {"force", VALUE_BOOL, false, 0, 0, "proceed although this node's clock is wrong"},
+    PARAM_MESSAGE,
+    PARAM_AUTHOR,
+    {NULL},
+};
+
+static const struct method_param revoke_params[] = {
+    {"name", VALUE_TEXT, true, 1, API_TOKEN_TEXT - 1, "name, ID or secret of the token"},
+    PARAM_MESSAGE,
+    PARAM_AUTHOR,
+    {NULL},
+};
+
+static struct agent_api_token_ask ask_of(const struct api_call *call, const struct value *params)
+{
+    const char *author = value_get_text(params, "author");
+    return (struct agent_api_token_ask){.name = value_get_text(params, "name"),
+        .author = author ? author : api_peer(call)->user,
+        .message = value_get_text(params, "message"),
+        .expires_s = value_get_int(params, "expires_s", 0),
+        .force = value_get_bool(params, "force", false)};
+}
+
+static void run_create(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct agent_api_token_ask ask = ask_of(call, params);
+    const char *role = value_get_text(params, "role");
+    ask.may_write = role && strcmp(role, "write") == 0;
+    if (role && !ask.may_write && strcmp(role, "read") != 0) {
+        struct err e;
+        err_set(&e, ERR_FIELD_RANGE, what("an API token cannot have the role %.32s", role), NULL,
+            fix("use the role read or write"));
+        err_at(&e, "/role");
+        api_fail(call, &e);
+        return;
+    }
+    struct agent_sink sink = api_sink(call);
+    api_wait(call, a->api_token_create(a->ctx, &ask, &sink));
+}
+
+static void run_list(struct api_call *call, struct value *params)
+{
+    (void)params;
+    struct agent_api *a = api_agent(call);
+    struct value *v = NULL;
+    struct err e = {0};
+    int r = a->api_token_list(a->ctx, &v, &e);
+    api_answer(call, r, v, &e);
+}
+
+static void run_revoke(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct agent_api_token_ask ask = ask_of(call, params);
+    struct agent_sink sink = api_sink(call);
+    api_wait(call, a->api_token_revoke(a->ctx, &ask, &sink));
+}
+
+const struct method method_api_token_create = {
+    .name = "api_token.create",
+    .writes = true,
+    .help = "create an API token that is valid on every node",
+    .params = create_params,
+    .run = run_create,
+};
+
+const struct method method_api_token_list = {
+    .name = "api_token.list",
+    .help = "list the API tokens, without their secrets",
+    .params = (const struct method_param[]){{NULL}},
+    .run = run_list,
+};
+
+const struct method method_api_token_revoke = {
+    .name = "api_token.revoke",
+    .writes = true,
+    .help = "revoke an API token and end its sessions on every node",
+    .params = revoke_params,
+    .run = run_revoke,
+};
