@@ -14,7 +14,7 @@
 knows=""
 offered() {
     sed 's/, /\n/g' <<<"$1" | grep -oE '(karctl|ip (link|address|route)) [^;()]*' |
-        sed -E 's/( and| first| with its| where| to see) .*//; s/: .*//; s/[ .]+$//' | sed -E "$knows" | sort -u
+        sed -E 's/( and| first| with its| where| to see) .*//; s/: .*//; s/[ .]+$//' | sed -E "$knows" | awk '!seen[$0]++'
 }
 
 # Runs an offered command on a node as somebody would who reads it there.
