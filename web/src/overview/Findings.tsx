@@ -69,7 +69,7 @@ function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
               {item.kind === "route" ? "Show" : "Show in topology"}
             </a>
           )}
-          {item && toneOf(state) === "look" && tabsOf(item).includes(tab) && !has("ping") && (
+          {item && nodes[0] && toneOf(state) === "look" && tabsOf(item).includes(tab) && !has("ping") && (
             <a class="btn sm" href={listLink(item, nodes[0], tab)}>
               {tab}
             </a>
