@@ -48,7 +48,8 @@ function show(index: number) {
 function Document({ index, doc, errors }: { index: number; doc: Doc; errors: Problem[] }) {
   const { docs } = reading.value;
   const kind = kindOf(doc.kind);
-  const step = draft.value.guide?.[textOf(doc.kind)];
+  const isFirstOfKind = docs.find((other) => other.kind === doc.kind) === doc;
+  const step = isFirstOfKind && draft.value.guide?.[textOf(doc.kind)];
   const next = docs[index + 1];
   function remove() {
     editDraft(index, []);

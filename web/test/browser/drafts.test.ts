@@ -24,6 +24,12 @@ story(
       await user.click("Next: switch lan");
       assert.equal(await user.field("Uplink").inputValue(), "tenant");
       await user.click("Discard");
+
+      await user.open("Overview");
+      await user.click("Use an overlay");
+      await user.fill({ Name: "red", "Underlay interface": "eth1" });
+      await user.button("Apply to 2 nodes").click({ trial: true });
+      await user.click("Discard");
     },
 
     async "the guide leads to guests that reach each other"({ user, lab }) {
@@ -93,6 +99,27 @@ story(
       await user.fill({ Name: "third" });
       await user.apply("Apply to 2 nodes");
       assert.equal((await show(lab, "switch", "dmz")).spec.ageing_s, undefined);
+    },
+
+    async "an action in the plan corrects the draft"({ user, page, lab }) {
+      await user.click("Change");
+      await user.add("switch", { Name: "wan", Uplink: "eth2" });
+      await user.click("Reset uplink of switch lan…");
+      await user.button("Change (2)").waitFor();
+      await user.see("Move eth2 from lan to wan");
+      await user.click("Discard");
+
+      await lab.karctl("n1", "port", "create", "vm3", "--switch", "third");
+      await page.goto(new URL("#/interfaces?list=Ports", page.url()).href);
+      await user.choose("vm3", "Edit");
+      await user.see("fixed at creation");
+      await user.fill({ "Port type": "veth" });
+      await user.click(/^Delete port vm3.*, then create port vm3/);
+      await user.button("Delete port vm3").waitFor();
+      await user.apply(/^Apply/);
+      await eventually(async () =>
+        assert.match(await lab.exec("n1", "ip", "-d", "link", "show", "vm3"), /veth/),
+      );
     },
 
     async "the forms of the other kinds, with all their fields"({ user, page }) {
