@@ -224,9 +224,82 @@ static void scdoc_sentence(const char *text, struct buf *ret)
     buf_add_byte(ret, '.');
 }
 
+struct manual {
+    struct buf *text;
+    unsigned users[O_COUNT]; /* the number of commands that take each option */
+};
+
+static void count_options(void *ctx, const struct command *c, const char *path)
+{
+    struct manual *m = ctx;
+
+    (void)path;
+    for (unsigned id = 0; c->run && id < O_COUNT; id++)
+        m->users[id] += command_takes(c, id);
+}
+
+/* Described once, at the end: many commands take it, and no other option has its name. */
+static bool is_common(const struct manual *m, unsigned id)
+{
+    enum { USERS_MIN = 8 };
+
+    for (unsigned other = 0; other < O_COUNT; other++)
+        if (other != id && strcmp(options[other].name, options[id].name) == 0)
+            return false;
+    return m->users[id] >= USERS_MIN;
+}
+
+static void scdoc_flag(const char *dashes, const char *name, struct buf *ret)
+{
+    buf_add_byte(ret, '*');
+    scdoc_text(dashes, ret);
+    scdoc_text(name, ret);
+    buf_add_byte(ret, '*');
+}
+
+static void scdoc_option(const struct option *o, const char *indent, struct buf *ret)
+{
+    buf_add_str(ret, indent);
+    if (o->letter)
+        buf_printf(ret, "*\\-%c*, ", o->letter);
+    scdoc_flag("--", o->name, ret);
+    if (o->value) {
+        buf_add_str(ret, " _");
+        scdoc_text(o->value, ret);
+        buf_add_byte(ret, '_');
+    }
+    buf_printf(ret, "\n%s\t", indent);
+    scdoc_sentence(o->help, ret);
+    buf_add_str(ret, "\n\n");
+}
+
+static void scdoc_options(const struct manual *m, const struct command *c)
+{
+    const struct field *f;
+    size_t n = 0;
+
+    for (unsigned id = 0; id < O_COUNT; id++)
+        if (command_takes(c, id) && !is_common(m, id))
+            scdoc_option(&options[id], "\t", m->text);
+    for (size_t i = 0; (f = command_field_each(c, &i));) {
+        buf_add_str(m->text, n++ ? ", " : "\tFields (see *\\-\\-help*): ");
+        scdoc_flag("", field_flag(f, (char[FLAG_TEXT]){0}), m->text);
+    }
+    buf_add_str(m->text, n ? ".\n\n" : "");
+    n = 0;
+    for (unsigned id = 0; id < O_COUNT; id++) {
+        if (!(c->options & O_BIT(id)) || !is_common(m, id))
+            continue;
+        buf_add_str(m->text, n++ ? ", " : "\tCommon options: ");
+        scdoc_flag("--", options[id].name, m->text);
+    }
+    buf_add_str(m->text, n ? ".\n\n" : "");
+}
+
 static void scdoc_command(void *ctx, const struct command *c, const char *path)
 {
-    struct buf *ret = ctx, usage = BUF_INIT;
+    const struct manual *m = ctx;
+    struct buf *ret = m->text, usage = BUF_INIT;
 
     if (!c->run)
         return;
@@ -248,7 +321,9 @@ static void scdoc_command(void *ctx, const struct command *c, const char *path)
         }
         buf_add_byte(ret, '\n');
     }
-    buf_add_str(ret, "\n\t```\n");
+    buf_add_byte(ret, '\n');
+    scdoc_options(m, c);
+    buf_add_str(ret, "\t```\n");
     for (const char *line = c->example; *line;) {
         size_t n = strcspn(line, "\n");
         buf_printf(ret, "\t%.*s\n", (int)n, line);
@@ -259,24 +334,13 @@ static void scdoc_command(void *ctx, const struct command *c, const char *path)
 
 void help_to_scdoc(struct buf *ret)
 {
+    struct manual m = {.text = ret};
+
+    command_walk(command_root(), count_options, &m);
     buf_add_str(ret, "# COMMANDS\n\n");
-    command_walk(command_root(), scdoc_command, ret);
-    buf_add_str(ret, "# OPTIONS\n\n");
-    for (unsigned id = 0; id < O_COUNT; id++) {
-        const struct option *o = &options[id];
-        buf_add_byte(ret, '*');
-        if (o->letter)
-            buf_printf(ret, "\\-%c*, *", o->letter);
-        buf_add_str(ret, "\\-\\-");
-        scdoc_text(o->name, ret);
-        buf_add_byte(ret, '*');
-        if (o->value) {
-            buf_add_str(ret, " _");
-            scdoc_text(o->value, ret);
-            buf_add_byte(ret, '_');
-        }
-        buf_add_str(ret, "\n\t");
-        scdoc_sentence(o->help, ret);
-        buf_add_str(ret, "\n\n");
-    }
+    command_walk(command_root(), scdoc_command, &m);
+    buf_add_str(ret, "# COMMON OPTIONS\n\n");
+    for (unsigned id = 0; id < O_COUNT; id++)
+        if (is_common(&m, id) || (m.users[id] == 0 && command_takes(command_root(), id)))
+            scdoc_option(&options[id], "", ret);
 }

@@ -38,6 +38,14 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Generates the node's key and creates a cluster with this node as its first member\. A single node is fully functional; other nodes join with a token\.
 
+	*\-\-cluster* _NAME_
+		The cluster's name (default: kar).
+
+	*\-\-node* _NAME_
+		This node's name (default: the host name).
+
+	Common options: *\-\-output*.
+
 	```
 	karctl init --cluster lab --node n1
 	```
@@ -47,6 +55,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The token is single\-use\. Anyone who has it can join the cluster, so treat it like a password\.
 
+	*\-\-expires* _TIME_
+		How long the token is valid: 24h (default), 30m.
+
+	Common options: *\-\-output*.
+
 	```
 	karctl token create
 	karctl token create --expires 30m
@@ -55,6 +68,11 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl token list \[options\]*
 	List a node's join tokens, without their secrets.
 
+	*\-\-node* _NODE_
+		The node that created the token (default: this node).
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl token list
 	karctl token list --node n2
@@ -62,6 +80,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl token revoke TOKEN \[options\]*
 	Revoke a join token.
+
+	*\-\-node* _NODE_
+		The node that created the token (default: this node).
+
+	Common options: *\-\-yes*, *\-\-output*.
 
 	```
 	karctl token revoke 9f2c11d0
@@ -74,6 +97,11 @@ A change that touches the management interface, an SSH session, the default rout
 	
 	Give \- as TOKEN to read it from standard input, because other users of the host can see command arguments\.
 
+	*\-\-name* _NAME_
+		This node's name in the cluster (default: the host name).
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-yes*, *\-\-output*.
+
 	```
 	karctl join KARD1-4ce1… --dry-run
 	karctl join KARD1-4ce1…
@@ -85,6 +113,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Objects that exist only on this node are deleted from the cluster, but the host's network is left unchanged\. The node can join again with a new token\. Asks for confirmation on a terminal\. Requires \-\-force if changes made on this node have not reached another node\.
 
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
+
 	```
 	karctl leave -m 'the host is retired'
 	```
@@ -93,6 +123,8 @@ A change that touches the management interface, an SSH session, the default rout
 	Show the health of the cluster and the cause of each problem.
 
 	Exits with 1 if an object is unhealthy, for example degraded, blocked or failed\.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl status
@@ -103,6 +135,17 @@ A change that touches the management interface, an SSH session, the default rout
 	Create or update objects from files.
 
 	Validates all documents together, stores them as one change, and shows each node's result\. If any document is invalid, nothing is changed\. Objects that are not in the files are left unchanged\. A directory stands for its \*\.yaml, \*\.yml and \*\.json files\.
+
+	*\-f*, *\-\-file* _FILE_
+		A YAML or JSON file, a directory of them, or \- for standard input; may be repeated; \-f is optional.
+
+	*\-\-prune*
+		Delete objects that were applied from the same files and are no longer in them; lists them first, and asks about ports of running guests.
+
+	*\-\-label* _NAME_
+		The set that \-\-prune compares with (default: the path of the file or directory on this host).
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl apply -f net.yaml -m 'storage network'
@@ -115,6 +158,14 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Stops the rollback timer\. Works on any node\. Refused while an affected node is unreachable: that node rolls the change back when the timer expires, and the others follow\.
 
+	*\-\-extend* _TIME_
+		Extend the rollback timer by TIME instead.
+
+	*\-\-rollback*
+		Roll the change back now, as karctl rollback does.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
+
 	```
 	karctl confirm
 	karctl confirm --extend 1m
@@ -124,6 +175,8 @@ A change that touches the management interface, an SSH session, the default rout
 	Roll back a change that is waiting for confirmation.
 
 	Restores the previous configuration now, without waiting for the timer of \-\-confirm\. To revert any other change, use karctl undo\.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
 
 	```
 	karctl rollback
@@ -135,6 +188,17 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Each affected node computes its kernel operations from its live state\. Nothing is changed\.
 
+	*\-f*, *\-\-file* _FILE_
+		A YAML or JSON file, a directory of them, or \- for standard input; may be repeated; \-f is optional.
+
+	*\-\-prune*
+		Delete objects that were applied from the same files and are no longer in them; lists them first, and asks about ports of running guests.
+
+	*\-\-label* _NAME_
+		The set that \-\-prune compares with (default: the path of the file or directory on this host).
+
+	Common options: *\-\-verbose*, *\-\-force*, *\-\-output*.
+
 	```
 	karctl plan -f net.yaml
 	```
@@ -144,6 +208,17 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Exits with 0 if there is no difference, and with 1 otherwise\.
 
+	*\-f*, *\-\-file* _FILE_
+		A YAML or JSON file, a directory of them, or \- for standard input; may be repeated; \-f is optional.
+
+	*\-\-prune*
+		Delete objects that were applied from the same files and are no longer in them; lists them first, and asks about ports of running guests.
+
+	*\-\-label* _NAME_
+		The set that \-\-prune compares with (default: the path of the file or directory on this host).
+
+	Common options: *\-\-force*, *\-\-output*.
+
 	```
 	karctl diff -f net.yaml && echo up to date
 	```
@@ -152,6 +227,14 @@ A change that touches the management interface, an SSH session, the default rout
 	Print the host's live network configuration as documents.
 
 	Covers bonds, VLANs, bridges, addresses, gateways and routes\. Applying the documents adopts the interfaces without interrupting traffic\. Unsupported settings are listed on standard error\. With \-\-take\-over, kar becomes the only program that configures these interfaces\.
+
+	*\-\-node* _NODE_
+		Run on NODE (default: this node).
+
+	*\-\-take\-over*
+		Apply the documents, and stop the host's network manager from configuring the interfaces.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl import > host.yaml
@@ -164,6 +247,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The bridge keeps its ports, addresses and guests, and traffic is not interrupted\. The program that created it may continue to create it at boot\.
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl adopt switch vmbr0
 	karctl adopt switch vmbr0 --node n2 --dry-run
@@ -174,6 +262,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The bond keeps its members and addresses\.
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl adopt bond bond0
 	```
@@ -183,6 +276,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The interface keeps its addresses\.
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl adopt vlan eno1.50
 	```
@@ -191,6 +289,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Stop managing interfaces that were taken over or adopted.
 
 	Without a subcommand, undoes karctl import \-\-take\-over on this host: restores the network manager's files, deletes the imported objects, and has the manager configure the interfaces again\.
+
+	*\-\-keep\-objects*
+		Keep the imported objects; both programs then configure the interfaces.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl release --dry-run
@@ -202,6 +305,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The interface remains in the kernel, unchanged\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl release switch vmbr0
 	```
@@ -210,6 +318,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Stop managing an adopted bond.
 
 	The interface remains in the kernel, unchanged\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl release bond bond0
@@ -220,12 +333,22 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The interface remains in the kernel, unchanged\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl release vlan eno1.50
 	```
 
 *karctl nic list \[options\]*
 	List the host's own interfaces and their state.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl nic list
@@ -235,6 +358,14 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl nic show NAME \[options\]*
 	Show the details of a physical interface.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-stats*
+		Include packet, byte, error and drop counters.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl nic show eth1 --stats
 	```
@@ -243,6 +374,13 @@ A change that touches the management interface, an SSH session, the default rout
 	Set the MTU and addresses of a physical interface.
 
 	kar saves the original value of each setting, and \-\-unset restores it\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl nic set eth1 --mtu 9000
@@ -254,6 +392,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl nic edit eth1
 	```
@@ -263,12 +406,22 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Deletes only kar's settings, never the interface\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl nic delete eth1
 	```
 
 *karctl bond list \[options\]*
 	List bonds.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl bond list
@@ -277,6 +430,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl bond show NAME \[options\]*
 	Show the details of a bond.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl bond show up0
@@ -287,6 +445,13 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The host's addresses and routes on a member move to the bond, and move back when the bond is deleted\.
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl bond create up0 --node n1 --members eth1,eth2
 	karctl bond create up0 --node n1,n2 --members eth1,eth2 --mode 802.3ad --hash-policy layer3+4 --lacp-rate fast
@@ -294,6 +459,16 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl bond set NAME \[options\]*
 	Change a bond.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-nodes* _NODES_
+		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
+
+	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl bond set up0 --members eth1,eth2,eth3
@@ -305,6 +480,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl bond edit up0
 	```
@@ -313,6 +493,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Rename a bond.
 
 	The interface is kept, and references to the object are updated in the same change\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl bond rename up0 trunk0
@@ -323,12 +508,22 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The members' original settings are restored\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl bond delete up0
 	```
 
 *karctl vlan list \[options\]*
 	List VLAN interfaces.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl vlan list
@@ -338,12 +533,24 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vlan show NAME \[options\]*
 	Show the details of a VLAN interface.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl vlan show storage
 	```
 
 *karctl vlan create NAME \-\-parent NIC\|BOND\|VLAN\|SWITCH \-\-tag N \[options\]*
 	Create a VLAN interface.
+
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-parent*, *\-\-tag*, *\-\-protocol*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vlan create storage --parent eth1 --tag 110 --address 10.0.110.1/24
@@ -352,6 +559,16 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl vlan set NAME \[options\]*
 	Change a VLAN interface.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-nodes* _NODES_
+		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
+
+	Fields (see *\-\-help*): *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vlan set storage --mtu 9000
@@ -363,6 +580,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl vlan edit storage
 	```
@@ -371,6 +593,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Rename a VLAN interface.
 
 	The interface is kept, and references to the object are updated in the same change\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vlan rename storage san
@@ -381,12 +608,22 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Warns about the switches, overlays and VMs that would lose their uplink\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl vlan delete storage
 	```
 
 *karctl loopback list \[options\]*
 	List loopbacks.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl loopback list
@@ -395,6 +632,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl loopback show NAME \[options\]*
 	Show the details of a loopback.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl loopback show vtep
@@ -405,12 +647,29 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Other hosts need routes to its addresses, from karctl route create or from a routing daemon\. To use it as the underlay of an overlay: karctl overlay create blue \-\-node n1,n2 \-\-underlay vtep
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-address*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl loopback create vtep --node n1,n2 --address n1=10.255.0.1/32 --address n2=10.255.0.2/32
 	```
 
 *karctl loopback set NAME \[options\]*
 	Change a loopback.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-nodes* _NODES_
+		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
+
+	Fields (see *\-\-help*): *\-\-address*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl loopback set vtep --address n1=10.255.0.1/32,2001:db8::1/128
@@ -421,6 +680,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl loopback edit vtep
 	```
@@ -429,6 +693,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Rename a loopback.
 
 	The interface is kept, and references to the object are updated in the same change\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl loopback rename vtep vtep0
@@ -439,6 +708,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Warns about overlays that would lose an endpoint\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl loopback delete vtep
 	```
@@ -446,12 +720,22 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl overlay list \[options\]*
 	List overlays.
 
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl overlay list
 	```
 
 *karctl overlay show NAME \[options\]*
 	Show the details of an overlay.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl overlay show tenant1
@@ -462,12 +746,29 @@ A change that touches the management interface, an SSH session, the default rout
 
 	An endpoint with an address but no node is a VTEP outside the cluster\.
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-port*, *\-\-learning*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl overlay create tenant1 --vni 5001 --endpoint node=n1,vlan=storage --endpoint address=10.0.110.9
 	```
 
 *karctl overlay set NAME \[options\]*
 	Change an overlay.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-nodes* _NODES_
+		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
+
+	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-port*, *\-\-learning*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl overlay set tenant1 --mtu 1400
@@ -478,6 +779,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl overlay edit tenant1
 	```
@@ -487,6 +793,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The interface is kept, and references to the object are updated in the same change\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl overlay rename tenant1 red
 	```
@@ -494,12 +805,22 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl overlay delete NAME… \[options\]*
 	Delete overlays and their switches.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl overlay delete tenant1
 	```
 
 *karctl switch list \[options\]*
 	List virtual switches.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl switch list
@@ -509,6 +830,11 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl switch show NAME \[options\]*
 	Show a virtual switch with its ports and MAC table.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl switch show br0
 	```
@@ -517,6 +843,14 @@ A change that touches the management interface, an SSH session, the default rout
 	Show the MAC tables of the switches on all nodes.
 
 	Shows the node and port on which each address was learned: a guest's port, the uplink, or the tunnel to another node\. Includes the switches of overlays\. Nodes that do not respond are listed\.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	*\-\-limit* _N_
+		At most N addresses, up to 10000 (default: 1000).
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl switch macs
@@ -529,6 +863,13 @@ A change that touches the management interface, an SSH session, the default rout
 
 	A switch without an uplink is an isolated segment\.
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl switch create br0 --uplink storage --dry-run
 	karctl switch create br0 --uplink storage
@@ -536,6 +877,16 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl switch set NAME \[options\]*
 	Change a virtual switch.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-nodes* _NODES_
+		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
+
+	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch set br0 --stp --stp-priority 4096
@@ -547,6 +898,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl switch edit lan
 	```
@@ -556,6 +912,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The interface is kept, and references to the object are updated in the same change\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl switch rename lan office
 	```
@@ -564,6 +925,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Delete virtual switches.
 
 	Warns about the attached VMs\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch delete br0
@@ -575,6 +941,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	A switch is labelled Fully Connected if it has guest ports and a parent VLAN, Isolated if it has only guest ports, and Unused if it has none\.
 
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl vale list
 	karctl vale list --node n2 -o wide
@@ -582,6 +953,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl vale show NAME \[options\]*
 	Show a fast switch with its ports.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl vale show fast
@@ -592,6 +968,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	RX is traffic that the switch received from the port\. Rates cover the last second\.
 
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl vale stats
 	karctl vale stats fast -o wide
@@ -599,6 +980,14 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl vale macs \[VALE\] \[options\]*
 	Show the MAC tables of fast switches.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	*\-\-limit* _N_
+		At most N addresses, up to 10000 (default: 1000).
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl vale macs
@@ -610,6 +999,13 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Without a parent VLAN, the guests can reach only each other\.
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-vlan*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*, *\-\-backend*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl vale create fast
 	karctl vale create fast --vlan guests --cpu 1
@@ -617,6 +1013,16 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl vale set NAME \[options\]*
 	Change a fast switch.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-nodes* _NODES_
+		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
+
+	Fields (see *\-\-help*): *\-\-vlan*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vale set fast --vlan guests
@@ -628,6 +1034,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl vale edit fast
 	```
@@ -636,6 +1047,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Rename a fast switch.
 
 	Its ports are updated in the same change\. Guests on vhost\-user or memif sockets must reconnect\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vale rename fast lane
@@ -646,6 +1062,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Warns about the attached VMs\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl vale delete fast
 	```
@@ -655,6 +1076,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Lists them first\. A fast switch on several nodes is deleted only if it is unused on all of them, and never with \-\-node\.
 
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl vale destroy-unused --dry-run
 	karctl vale destroy-unused --node n2
@@ -663,6 +1089,11 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl port list \[options\]*
 	List ports.
 
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl port list
 	```
@@ -670,12 +1101,24 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl port show NAME \[options\]*
 	Show the details of a port.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl port show web1
 	```
 
 *karctl port create NAME \[options\]*
 	Attach a VM or a container to a switch.
+
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl port create web1 --switch br0 --type tap --owner web1
@@ -686,6 +1129,13 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl port set NAME \[options\]*
 	Change a port.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl port set web1 --vlan 30
 	```
@@ -694,6 +1144,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Edit a port in a text editor.
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
 
 	```
 	karctl port edit web1
@@ -704,6 +1159,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The interface is kept, and references to the object are updated in the same change\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl port rename web1 web2
 	```
@@ -713,6 +1173,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Accepts several names and patterns such as 'web\*', and lists the matches first\. Asks for confirmation on a terminal, unless \-\-yes is given\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl port delete web1
 	karctl port delete web1 'db*'
@@ -721,6 +1186,11 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl route list \[options\]*
 	List routes.
 
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl route list
 	karctl route list --node n1 -o json
@@ -728,6 +1198,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl route show NAME \[options\]*
 	Show the details of a route.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl route show spine
@@ -738,6 +1213,13 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Several next hops give an ECMP route\. A next hop is not used while its interface has no link\.
 
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-metric*, *\-\-table*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl route create lab --to 10.20.0.0/16 --via 10.0.1.254
 	karctl route create spine --to 10.20.0.0/16 --via 10.0.1.1,10.0.2.1 --metric 100
@@ -746,6 +1228,16 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl route set NAME \[options\]*
 	Change a route.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-nodes* _NODES_
+		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
+
+	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-metric*, *\-\-table*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl route set spine --metric 200
@@ -757,6 +1249,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl route edit spine
 	```
@@ -766,12 +1263,22 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The kernel route is not changed\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl route rename spine fabric
 	```
 
 *karctl route delete NAME… \[options\]*
 	Delete routes.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl route delete spine
@@ -780,12 +1287,18 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl cluster show \[options\]*
 	Show the cluster's settings.
 
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl cluster show
 	```
 
 *karctl cluster set \[options\]*
 	Change the cluster's settings.
+
+	Fields (see *\-\-help*): *\-\-vni\-range*, *\-\-vni\-pool*, *\-\-switches\-per\-node\-max*, *\-\-vlan\-tags\-unique*, *\-\-probe\-targets*, *\-\-history\-days*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl cluster set --switches-per-node-max 200
@@ -794,12 +1307,16 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl cluster edit \[options\]*
 	Edit the cluster's settings in a text editor.
 
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl cluster edit
 	```
 
 *karctl cluster rename NEW \[options\]*
 	Rename the cluster.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl cluster rename production
@@ -808,6 +1325,11 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl node list \[options\]*
 	List the nodes of the cluster.
 
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl node list
 	```
@@ -815,12 +1337,21 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl node show NAME \[options\]*
 	Show the details of a node.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl node show n1
 	```
 
 *karctl node set NAME \[options\]*
 	Set a node's labels, roles and management interface.
+
+	Fields (see *\-\-help*): *\-\-label*, *\-\-role*, *\-\-management*.
+
+	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl node set n1 --label rack=a --role uplink=eno1
@@ -831,12 +1362,19 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
 	```
 	karctl node edit n1
 	```
 
 *karctl node rename NAME NEW \[options\]*
 	Rename a node and update all references to it.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-output*.
 
 	```
 	karctl node rename n3 db1
@@ -846,6 +1384,8 @@ A change that touches the management interface, an SSH session, the default rout
 	Set or remove labels of a node.
 
 	Equivalent to node set \-\-label\. An empty value removes the label\.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl node label n1 rack=a tier=db
@@ -859,6 +1399,8 @@ A change that touches the management interface, an SSH session, the default rout
 	
 	The old node's access is revoked\. Keep that host powered off, or it continues to use the same addresses\.
 
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl node replace n3 --dry-run
 	karctl node replace n3 -m 'new mainboard'
@@ -868,6 +1410,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Suspend changes and drift repair on a node.
 
 	Use this for manual maintenance\. kard reports drift without repairing it, and new changes wait\. The pause ends at its timeout or at a reboot\. Restarting kard does not end it\. NAME defaults to this node\.
+
+	*\-\-for* _TIME_
+		Duration of the pause, up to 168h (default: 1h).
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
 
 	```
 	karctl node pause n2 --for 30m -m 'new cables'
@@ -879,6 +1426,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Applies the waiting changes and repairs drift\. \-\-dry\-run shows the operations\.
 
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
+
 	```
 	karctl node resume n2 --dry-run
 	karctl node resume n2
@@ -889,6 +1438,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 	A node rolls back a change that cuts it off, and keeps the previous configuration until the object is edited or this command is run\. The new attempt is checked too, unless \-\-force is given\. NAME defaults to this node\.
 
+	Common options: *\-\-yes*, *\-\-force*, *\-\-output*.
+
 	```
 	karctl node retry n2
 	karctl node retry n2 --force
@@ -898,6 +1449,14 @@ A change that touches the management interface, an SSH session, the default rout
 	Remove a node from the cluster, even if it is unreachable.
 
 	Revokes the node's access immediately, deletes the objects that exist only on it, and removes it from node lists\. Its name and VNIs become available again\. The host's network is left unchanged\. Asks for confirmation on a terminal\. Without a terminal, a reachable node with guests requires \-\-yes or \-\-force\.
+
+	*\-\-with\-admitted*
+		Also remove all nodes that it admitted, recursively.
+
+	*\-\-lost*
+		Proceed although the quorum is permanently lost.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
 
 	```
 	karctl node remove n3 -m 'hardware failure'
@@ -911,12 +1470,28 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Lists unresolved and recently repaired drift\. Exits with 1 if any is unresolved\.
 
+	*\-\-node* _NODE_
+		Run on NODE (default: this node).
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl drift
 	```
 
 *karctl history \[COMMAND\] \[options\]*
 	Show who changed what, when, on which node and why.
+
+	*\-\-limit* _N_
+		Show only the last N changes.
+
+	*\-\-kind* _KIND_
+		Only this kind of object.
+
+	*\-\-name* _NAME_
+		Only the object with this name.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl history --limit 10
@@ -926,6 +1501,8 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl history show CHANGE \[options\]*
 	Show one change in full, with its signature.
 
+	Common options: *\-\-output*.
+
 	```
 	karctl history show 7f3a12c0
 	```
@@ -934,6 +1511,8 @@ A change that touches the management interface, an SSH session, the default rout
 	Compare the configuration after two changes.
 
 	TO defaults to the current configuration\. Exits with 1 if there is a difference\.
+
+	Common options: *\-\-output*.
 
 	```
 	karctl history diff 7f3a12c0
@@ -945,6 +1524,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Records a new change that restores the previous values of the fields that CHANGE set\. Other fields keep their current values\. Requires \-\-force if one of these fields was changed again since\.
 
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
 	```
 	karctl undo 7f3a12c0 -m 'wrong parent'
 	```
@@ -953,6 +1534,11 @@ A change that touches the management interface, an SSH session, the default rout
 	Print objects as documents for karctl apply.
 
 	Prints all objects, or those of the given kinds\. They are sorted by kind and name, so that exports can be compared\. To reuse an export in another cluster, omit the kinds cluster and node\.
+
+	*\-\-at* _CHANGE_
+		Use the configuration as it was right after CHANGE.
+
+	Common options: *\-\-output*.
 
 	```
 	karctl export > net.yaml
@@ -963,6 +1549,11 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl watch \[options\]*
 	Stream changes, state transitions, drift and link events.
 
+	*\-\-kind* _KIND_
+		Only this kind of object.
+
+	Common options: *\-\-output*.
+
 	```
 	karctl watch
 	karctl watch --kind vlan -o json
@@ -972,6 +1563,17 @@ A change that touches the management interface, an SSH session, the default rout
 	Show the busiest interfaces, switches and VMs of the cluster.
 
 	Refreshes every 2 s on a terminal\. KIND can also be tunnel, the VXLAN device of an overlay\. RX of a port is traffic to its VM, and RX of a switch is the sum over its ports\.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	*\-\-limit* _N_
+		The busiest N, up to 10000 (default: 20).
+
+	*\-\-sum*
+		One row for each name, summed over the nodes.
+
+	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl top
@@ -985,6 +1587,14 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Shows one value per minute, or per 10 s with \-\-last 5m\. Without \-\-node, values are summed over all nodes\. KIND is the same as for karctl top\.
 
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	*\-\-last* _TIME_
+		The period to show: 5m, or 1h (default and maximum).
+
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl traffic vlan storage
 	karctl traffic nic eth1 --node n2 --last 5m
@@ -993,6 +1603,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl metrics \[options\]*
 	Print this node's metrics in the Prometheus format.
+
+	*\-\-openmetrics*
+		Use the OpenMetrics format.
+
+	Common options: *\-\-output*.
 
 	```
 	karctl metrics
@@ -1004,6 +1619,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Shows the command that resolves each conflict, and the edits that wait for the quorum\. Exits with 1 if a conflict is unresolved\.
 
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl conflicts
 	```
@@ -1012,6 +1629,14 @@ A change that touches the management interface, an SSH session, the default rout
 	Resolve concurrent edits: keep the current version or choose another.
 
 	Records one change that supersedes all conflicting edits\. They remain in the history\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-take* _CHANGE_
+		Use the version from CHANGE instead of the current one.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl conflicts resolve vlan storage
@@ -1023,6 +1648,14 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The link signs one browser in for 12 hours, with your user name and permissions\. On a terminal it is opened with the program in BROWSER, or with xdg\-open on a desktop\.
 
+	*\-\-read\-only*
+		Give read\-only access.
+
+	*\-\-no\-open*
+		Print the link without opening a browser.
+
+	Common options: *\-\-output*.
+
 	```
 	karctl web
 	karctl web --read-only --no-open
@@ -1030,6 +1663,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl web revoke \[options\]*
 	Sign out every browser on this node, and cancel unused links.
+
+	Common options: *\-\-output*.
 
 	```
 	karctl web revoke
@@ -1039,6 +1674,14 @@ A change that touches the management interface, an SSH session, the default rout
 	Create an API token and print its secret.
 
 	The token is valid on every node\. It signs a browser in to the web UI, and works as a bearer token for the HTTP API and /metrics\. The secret is shown only once\.
+
+	*\-\-role* _ROLE_
+		Read (default) or write.
+
+	*\-\-expires* _TIME_
+		How long the token is valid: 12h, 90d (default: until it is revoked).
+
+	Common options: *\-\-message*, *\-\-force*, *\-\-output*.
 
 	```
 	karctl api-token create prometheus
@@ -1050,6 +1693,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Revoked and expired tokens are listed for 30 days\.
 
+	Common options: *\-\-output*, *\-\-watch*.
+
 	```
 	karctl api-token list
 	```
@@ -1058,6 +1703,8 @@ A change that touches the management interface, an SSH session, the default rout
 	Revoke an API token and end its sessions on every node.
 
 	TOKEN is a name or an id\. A revocation cannot be undone\.
+
+	Common options: *\-\-message*, *\-\-output*.
 
 	```
 	karctl api-token revoke prometheus
@@ -1068,6 +1715,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Prints a fix for each finding\. Exits with 1 if a check fails\.
 
+	*\-\-node* _NODE_
+		Run on NODE (default: this node).
+
+	Common options: *\-\-output*.
+
 	```
 	karctl doctor
 	```
@@ -1076,6 +1728,8 @@ A change that touches the management interface, an SSH session, the default rout
 	Trace the path to an address, guest or object, and show where it breaks.
 
 	WHAT is a MAC address, IP address or VNI, or the name of an object, interface, guest or node (also NODE/NAME)\. Traces the path from its owner through port, switch, tunnel and VLAN to the NIC, and on to the switches of other nodes\. Each step shows its state and its forwarding entry\. Exits with 1 if the path is broken\.
+
+	Common options: *\-\-output*.
 
 	```
 	karctl why 52:54:00:12:34:56
@@ -1088,6 +1742,23 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The default ADDRESS is the gateway\. Exits with 1 if there is no reply\.
 
+	*\-\-node* _NODE_
+		Run on NODE (default: this node).
+
+	*\-\-from* _NAME_
+		Source interface or object, also as NODE/NAME (default: chosen by the routing table).
+
+	*\-c*, *\-\-count* _N_
+		Number of requests, up to 100 (default: 5).
+
+	*\-\-interval* _TIME_
+		Time between requests, 10ms to 1s (default: 200ms).
+
+	*\-\-size* _BYTES_
+		IP packet size including headers, 80 to 65535; packets are not fragmented.
+
+	Common options: *\-\-output*.
+
 	```
 	karctl ping --from n2/storage
 	karctl ping fd00::1 --node n2 --count 20
@@ -1095,6 +1766,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl explain \[KIND\[\.FIELD\]\] \[options\]*
 	Describe a kind of object or one of its fields.
+
+	Common options: *\-\-output*.
 
 	```
 	karctl explain
@@ -1104,6 +1777,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl version \[options\]*
 	Show the versions of karctl and of the agent.
+
+	Common options: *\-\-output*.
 
 	```
 	karctl version
@@ -1124,112 +1799,10 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl help vlan create
 	```
 
-# OPTIONS
-
-*\-f*, *\-\-file* _FILE_
-	A YAML or JSON file, a directory of them, or \- for standard input; may be repeated; \-f is optional.
-
-*\-\-prune*
-	Delete objects that were applied from the same files and are no longer in them; lists them first, and asks about ports of running guests.
-
-*\-\-label* _NAME_
-	The set that \-\-prune compares with (default: the path of the file or directory on this host).
-
-*\-\-node* _NODE_
-	List only objects on NODE.
-
-*\-\-node* _NODE_
-	The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
-
-*\-\-node* _NODE_
-	Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
-
-*\-\-nodes* _NODES_
-	Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
+# COMMON OPTIONS
 
 *\-\-unset* _FIELD_
 	Reset a field to its default; may be repeated.
-
-*\-\-stats*
-	Include packet, byte, error and drop counters.
-
-*\-\-at* _CHANGE_
-	Use the configuration as it was right after CHANGE.
-
-*\-\-limit* _N_
-	Show only the last N changes.
-
-*\-\-limit* _N_
-	At most N addresses, up to 10000 (default: 1000).
-
-*\-\-limit* _N_
-	The busiest N, up to 10000 (default: 20).
-
-*\-\-sum*
-	One row for each name, summed over the nodes.
-
-*\-\-last* _TIME_
-	The period to show: 5m, or 1h (default and maximum).
-
-*\-\-openmetrics*
-	Use the OpenMetrics format.
-
-*\-\-kind* _KIND_
-	Only this kind of object.
-
-*\-\-name* _NAME_
-	Only the object with this name.
-
-*\-\-cluster* _NAME_
-	The cluster's name (default: kar).
-
-*\-\-node* _NAME_
-	This node's name (default: the host name).
-
-*\-\-name* _NAME_
-	This node's name in the cluster (default: the host name).
-
-*\-\-expires* _TIME_
-	How long the token is valid: 24h (default), 30m.
-
-*\-\-role* _ROLE_
-	Read (default) or write.
-
-*\-\-expires* _TIME_
-	How long the token is valid: 12h, 90d (default: until it is revoked).
-
-*\-\-node* _NODE_
-	The node that created the token (default: this node).
-
-*\-\-node* _NODE_
-	Run on NODE (default: this node).
-
-*\-\-for* _TIME_
-	Duration of the pause, up to 168h (default: 1h).
-
-*\-\-from* _NAME_
-	Source interface or object, also as NODE/NAME (default: chosen by the routing table).
-
-*\-c*, *\-\-count* _N_
-	Number of requests, up to 100 (default: 5).
-
-*\-\-interval* _TIME_
-	Time between requests, 10ms to 1s (default: 200ms).
-
-*\-\-size* _BYTES_
-	IP packet size including headers, 80 to 65535; packets are not fragmented.
-
-*\-\-read\-only*
-	Give read\-only access.
-
-*\-\-no\-open*
-	Print the link without opening a browser.
-
-*\-\-take\-over*
-	Apply the documents, and stop the host's network manager from configuring the interfaces.
-
-*\-\-keep\-objects*
-	Keep the imported objects; both programs then configure the interfaces.
 
 *\-\-dry\-run*
 	Show the plan and change nothing.
@@ -1251,21 +1824,6 @@ A change that touches the management interface, an SSH session, the default rout
 
 *\-\-confirm* _TIME_
 	Roll the change back unless karctl confirm is run within TIME: 60s, 5m.
-
-*\-\-extend* _TIME_
-	Extend the rollback timer by TIME instead.
-
-*\-\-rollback*
-	Roll the change back now, as karctl rollback does.
-
-*\-\-take* _CHANGE_
-	Use the version from CHANGE instead of the current one.
-
-*\-\-with\-admitted*
-	Also remove all nodes that it admitted, recursively.
-
-*\-\-lost*
-	Proceed although the quorum is permanently lost.
 
 *\-\-no\-wait*
 	Exit when the change is stored, without waiting for the nodes to apply it.
@@ -1357,4 +1915,4 @@ _/run/kard/kard.sock_
 
 # SEE ALSO
 
-*kard*(8), *kard.yaml*(5)
+*kard*(8), *kard.yaml*(5), and the manual in /usr/share/doc/kar/docs, where concepts.md defines the terms
