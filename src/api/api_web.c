@@ -1,14 +1,14 @@
-/* api_web.c: access to the web page is given and taken on the node's own socket. */
+/* api_web.c: sign-in links and sessions of the web UI, managed on the node's own socket. */
 #include <stdio.h>
 
 #include "api/http_site.h"
 #include "api/methods.h"
 
 static const struct method_param link_params[] = {
-    {"author", VALUE_TEXT, false, 1, API_USER_MAX, "who signs in; default: the caller's user"},
-    {"login", VALUE_TEXT, false, 1, IP_TEXT - 1,
-        "address of this host that the caller is logged in at"},
-    {"read_only", VALUE_BOOL, false, 0, 0, "the session may not change anything"},
+    {"author", VALUE_TEXT, false, 1, API_USER_MAX,
+        "user name of the session; default: the caller's user name"},
+    {"login", VALUE_TEXT, false, 1, IP_TEXT - 1, "local address of the caller's login session"},
+    {"read_only", VALUE_BOOL, false, 0, 0, "give read-only access"},
     {NULL},
 };
 
@@ -17,11 +17,13 @@ static struct http_site *site_of(struct api_call *call)
 {
     struct err e;
     if (api_peer(call)->is_node || api_peer(call)->is_browser)
-        err_set(&e, ERR_DENIED, "access to the page is managed on the node itself",
-            "only its socket knows the caller's user and groups", fix("run karctl web there"));
+        err_set(&e, ERR_DENIED,
+            "sign-in links and sessions are managed only on the node's own socket",
+            "only the socket identifies the caller's user and groups",
+            fix("use an API token instead, or send the request from a shell on the node"));
     else if (!api_agent(call)->site)
         err_set(&e, ERR_NOT_FOUND, "this node has no web server", "kard.yaml has web_listen: none",
-            fix("remove that line and restart kard, or use another node"));
+            fix("remove web_listen from kard.yaml and restart kard, or use another node"));
     else
         return api_agent(call)->site;
     api_fail(call, &e);
@@ -42,7 +44,7 @@ static void run_link(struct api_call *call, struct value *params)
     if (value_get_bool(params, "read_only", false))
         peer.may_write = false;
     int r = login && ip_parse(login, &peer.login) < 0
-                ? err_set(&e, ERR_SYNTAX, what("login %s is no IP address", login), NULL, NULL)
+                ? err_set(&e, ERR_SYNTAX, what("login %s is not an IP address", login), NULL, NULL)
                 : http_site_link(site, &peer, &v, &e);
     api_answer(call, r, v, &e);
 }
@@ -60,7 +62,7 @@ static void run_revoke(struct api_call *call, struct value *params)
 
 const struct method method_web_link = {
     .name = "web.link",
-    .help = "a one-time link that signs a browser in",
+    .help = "create a single-use link that signs a browser in",
     .params = link_params,
     .run = run_link,
 };
@@ -68,7 +70,7 @@ const struct method method_web_link = {
 const struct method method_web_revoke = {
     .name = "web.revoke",
     .writes = true,
-    .help = "end all browser sessions and links of this node",
+    .help = "end all browser sessions of this node, and cancel its unused links",
     .params = (const struct method_param[]){{NULL}},
     .run = run_revoke,
 };

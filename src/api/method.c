@@ -393,9 +393,9 @@ static int peer_check(const struct api_peer *peer, const struct method *m, struc
             ID_IS_ZERO(&peer->token) ? "this session is read-only" : "this API token is read-only",
             fix("use an API token or a sign-in link that has write access"));
     return err_set(e, ERR_DENIED,
-        what("%s may not %s", peer->user, m->writes ? "change anything here" : "ask this agent"),
-        why("only root and the members of group kard may"),
-        fix("usermod -aG kard %s, then log in again", peer->user));
+        what("%s has no %s access to this agent", peer->user, m->writes ? "write" : "read"),
+        why("access requires root or membership of the group kard"),
+        fix("run usermod -aG kard %s, then log in again", peer->user));
 }
 
 /* What another node knows is asked there, and comes back as it was answered. */

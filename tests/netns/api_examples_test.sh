@@ -73,9 +73,10 @@ must 1 change.apply '{"yes": true, "progress": true, "docs": [
 example 1 history.show "{change: $change}"
 example 1 history.diff "{from: $change}"
 must 1 change.apply '{"confirm_s": 600, "docs": [{"kind": "switch", "name": "trial"}]}'
-example 1 change.confirm
+change=$(result change)
+must 1 change.confirm '{"action": "prolong", "for_s": 300}'
 must 1 status '{}'
-must 1 change.confirm '{"action": "put-back"}'
+example 1 change.confirm "{change: $change}"
 
 example 1 node.pause
 must 1 status '{}'
