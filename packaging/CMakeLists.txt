@@ -26,11 +26,14 @@ install(FILES ${out}/karctl.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${out}/karctl.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME karctl)
 install(FILES ${out}/_karctl DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 install(FILES monitoring/alerts.yaml monitoring/dashboard.json DESTINATION ${CMAKE_INSTALL_DATADIR}/kar)
-foreach(page tutorial concepts comparison
-        requirements guide troubleshooting maintenance web metrics import host boot
-        take-over rollback isolation security vale reference rules api)
-    install(FILES ../docs/${page}.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/kar/docs)
-endforeach()
+# The operator's manual: the pages that its index lists before the heading "Internals".
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ../docs/README.md)
+file(READ ../docs/README.md index)
+string(REGEX REPLACE "## Internals.*" "" index "${index}")
+string(REGEX MATCHALL "\\([a-z-]+\\.(md|json)\\)" pages "${index}")
+list(TRANSFORM pages REPLACE "^.(.*).$" "../docs/\\1")
+install(FILES ../docs/README.md ${pages} DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/kar/docs)
+install(DIRECTORY ../lab/examples DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/kar/lab) # the guide links to them
 install(FILES ../docs/api.json ../docs/schema.json DESTINATION ${CMAKE_INSTALL_DATADIR}/kar)
 install(CODE "set(KAR_PACKAGING \"${CMAKE_CURRENT_SOURCE_DIR}\")
 set(KAR_MADE \"${out}\")

@@ -1,33 +1,33 @@
-# kard.yaml: settings of this node alone; read when kard starts. What concerns the network is set with
-# karctl. See kard.yaml(5). `kard --check-config` says whether the file is right.
+# kard.yaml: this node's settings, read when kard starts. The network itself is configured with karctl.
+# See kard.yaml(5). `kard --check-config` validates this file.
 
-# Members of this group may use the socket /run/kard/kard.sock, so administer the network.
+# Members of this group may use the socket /run/kard/kard.sock, and so administer the whole cluster.
 #group: kard
 
-# Members of this group may look, not change.
+# Members of this group have read-only access.
 #read_group: adm
 
 # error, warn, note, info or detail
 #log_level: info
 
-# This node's name when a cluster is founded or joined; the host's name when it is not said.
+# This node's name when it creates or joins a cluster. Default: the host name.
 #node: n1
 
-# Where the other nodes are listened to, UDP and TCP: one address or several, each with :PORT where it is
-# not 8747; none keeps the node alone.
+# The addresses on which kard listens for other nodes, over UDP and TCP. Add :PORT for a port other than
+# 8747. With none, the node cannot be part of a larger cluster.
 #listen: [0.0.0.0, "::"]
 
-# Where the other nodes reach this one, where that is not what the host's interfaces say (NAT).
+# The addresses that this node advertises to the others, for example behind NAT.
 #addresses: [192.0.2.7]
 
-# Where the service kard-vale has its sockets: its option --dir.
+# The socket directory of kard-vale. It must match that service's option --dir.
 #vale_dir: /run/kard-vale
 
-# Where the web page is served (karctl web prints a link), or none. HTTPS unless it is a loopback address.
+# The address of the web UI, or none. Any address other than loopback uses HTTPS. `karctl web` prints a link.
 #web_listen: 127.0.0.1:8748
 
-# Whether /metrics there can be read without signing in, as Prometheus needs.
+# Whether /metrics can be read without signing in or an API token.
 #web_metrics: false
 
-# How many seconds kard leaves an interface to the host's own network manager at boot, at most.
+# The maximum time, in seconds, that kard waits at boot for the host's network manager to configure an interface.
 #boot_wait_s: 60

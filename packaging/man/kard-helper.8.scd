@@ -2,7 +2,7 @@ kard-helper(8)
 
 # NAME
 
-kard-helper - does what kard needs root for
+kard-helper - privileged helper of kard
 
 # SYNOPSIS
 
@@ -10,14 +10,14 @@ kard-helper - does what kard needs root for
 
 # DESCRIPTION
 
-*kard*(8) runs as its own user. It has name servers set and network managers reconfigured by
+*kard*(8) runs as its own user. To set name servers and reconfigure network managers, it calls
 kard-helper, which systemd starts as root for each connection to its socket. Only root and the user
 kard may connect.
 
 A request is one line: a verb and its arguments. A value is an interface name, an IP address or a
-domain, never a path or a command. The answer is one line of JSON. Every verb can safely be repeated.
+domain, never a path or a command. The response is one line of JSON. Every verb can safely be repeated.
 
-Operators use *karctl*(1). If kard does not run, root can give a request on the command line:
+Operators use *karctl*(1). If kard is not running, root can give a request on the command line:
 
 	kard-helper release && kard-helper hand-back
 
@@ -29,10 +29,10 @@ Operators use *karctl*(1). If kard does not run, root can give a request on the 
 	in systemd-resolved are restored when they leave it. With *from*, the link also inherits them.
 
 *take-over-check* [*link*=_NAME_]...
-	Report what *take-over* would do.
+	Report the effect of *take-over*, and change nothing.
 
 *take-over* [*link*=_NAME_]...
-	Make ifupdown, ifupdown2, systemd-networkd, netplan and NetworkManager leave the links alone.
+	Make ifupdown, ifupdown2, systemd-networkd, netplan and NetworkManager ignore the links.
 
 *release* [*link*=_NAME_]...
 	Restore their files, for these links or for all.
@@ -49,7 +49,7 @@ Operators use *karctl*(1). If kard does not run, root can give a request on the 
 	Use the files and programs below _DIR_.
 
 *--version*, *--help*
-	Print the version, or the options, and exit.
+	Print the version or the options, and exit.
 
 # FILES
 

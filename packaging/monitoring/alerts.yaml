@@ -8,21 +8,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The agent on {{ $labels.instance }} cannot be scraped"
-          description: Its network goes on, but is not repaired. Run systemctl status kard there.
+          description: The node's network keeps running, but drift is not repaired. Run systemctl status kard on the node.
       - alert: KarNodeUnreachable
         expr: count by (job, peer) (kar_gossip_peer_reached == 0)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.peer }} is not reached by {{ $value }} of the nodes"
-          description: Changes for it wait. Check the host and its management network.
+          summary: "{{ $labels.peer }} is unreachable from {{ $value }} of the nodes"
+          description: Changes for this node wait until it returns. Check the host and its management network.
       - alert: KarNodeOutOfSync
         expr: kar_gossip_peers_out_of_sync > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not have the same changes as all nodes that it reaches"
-          description: karctl status names them. Check their disks and TCP port 8747.
+          summary: "{{ $labels.instance }} is out of sync with some reachable nodes"
+          description: karctl status lists the nodes. Check their disks and TCP port 8747.
       - alert: KarNodeCloned
         expr: kar_gossip_members_cloned > 0
         for: 2m
@@ -36,105 +36,105 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} was removed from its cluster and still runs"
-          description: It gets no changes. Run karctl leave there.
+          description: The node no longer receives changes. Run karctl leave on it.
       - alert: KarLinkDown
         expr: kar_link_down
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} has no link"
-          description: Check its cable and the switch port. karctl status shows what depends on it.
+          description: Check the cable and the switch port. karctl status lists the affected objects.
       - alert: KarObjectDown
         expr: kar_object_not_active{state=~"failed|blocked|rolled-back|no-connectivity"}
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} is {{ $labels.state }}"
-          description: karctl status has the reason and the fix.
+          description: karctl status shows the cause and the fix.
       - alert: KarObjectImpaired
         expr: kar_object_not_active{state=~"degraded|contested|conflicted|held|pending|applying"}
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} is {{ $labels.state }}"
-          description: karctl status has the reason and the fix.
+          description: karctl status shows the cause and the fix.
       - alert: KarObjectWaiting
         expr: kar_object_not_active{state="waiting",kind!="port"} # a port may wait for its VM
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} is waiting"
-          description: karctl status shows for what.
+          description: karctl status shows what the object is waiting for.
       - alert: KarConflictOpen
         expr: kar_conflicts > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has edits that contradict each other"
-          description: karctl conflicts shows them, and how to settle them.
+          summary: "{{ $labels.instance }} has unresolved conflicts"
+          description: karctl conflicts lists the concurrent edits and how to resolve them.
       - alert: KarChangePending
         expr: kar_ledger_pending_objects > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A change on {{ $labels.instance }} waits for a majority"
-          description: karctl conflicts shows it; karctl status shows who is not reached.
+          summary: "A change on {{ $labels.instance }} is waiting for the quorum"
+          description: karctl conflicts shows the change, and karctl status the unreachable nodes.
       - alert: KarLedgerUnavailable
         expr: kar_ledger_available == 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} gets no new names or VNIs"
-          description: Changes that need one stay pending. karctl status shows who is not reached.
+          summary: "{{ $labels.instance }} has no quorum"
+          description: Changes that need a new name or VNI stay pending. karctl status shows the unreachable nodes.
       - alert: KarRollbackOverdue
         expr: kar_overdue_rollbacks > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} still runs a change that was not confirmed in time"
-          description: karctl status there shows why it is not rolled back, and how to decide.
+          description: karctl status on the node shows why the change is not rolled back, and how to confirm it or roll it back.
       - alert: KarUnprotected
         expr: kar_unprotected == 1
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "Tenants are not isolated on {{ $labels.instance }}"
-          description: nftables is missing or unusable. karctl doctor there has the cause and the fix.
+          description: nftables is missing or unusable. karctl doctor on the node shows the cause and the fix.
       - alert: KarDriftStanding
         expr: kar_drift_standing > 0 and kar_reconcile_paused == 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} differs from what is asked of it"
-          description: karctl drift shows what could not be repaired.
+          summary: "{{ $labels.instance }} has unresolved drift"
+          description: karctl drift lists the differences that could not be repaired.
       - alert: KarDriftRepeats
         expr: increase(kar_drift_repairs_total[15m]) > 10
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Something keeps changing the network of {{ $labels.instance }}"
-          description: karctl drift shows what. karctl doctor names other network managers.
+          summary: "Another program keeps changing the network of {{ $labels.instance }}"
+          description: karctl drift lists the repairs, and karctl doctor other network managers.
       - alert: KarStoreFailing
         expr: increase(kar_store_commit_failures_total[10m]) > 0
         for: 0m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot write its store"
-          description: It takes no changes. Run karctl doctor there and check the disk.
+          summary: "{{ $labels.instance }} cannot write to its database"
+          description: The node accepts no changes. Run karctl doctor on it and check the disk.
       - alert: KarStoreFilling
         expr: kar_store_size_bytes / kar_store_limit_bytes > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The store of {{ $labels.instance }} is over 80 % full"
-          description: A full store takes no changes. karctl doctor says what to do.
+          summary: "The database of {{ $labels.instance }} is over 80 % full"
+          description: A node with a full database accepts no changes. karctl doctor shows the fix.
       - alert: KarInterfaceErrors
         expr: rate(kar_interface_receive_errors_total[5m]) + rate(kar_interface_transmit_errors_total[5m]) > 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.name }} on {{ $labels.instance }} has more than one error a second"
-          description: Check its cable, its transceiver and the MTU at the other end.
+          description: Check the cable, the transceiver and the MTU at the other end.
       - alert: KarMacTableFilling
         expr: kar_switch_macs / kar_switch_macs_limit > 0.9
         for: 10m
