@@ -13,6 +13,7 @@ list(APPEND vm_native carry_test) # into bonds, and under VLANs
 list(APPEND vm_native rollback_link_test)
 list(APPEND vm_native faults_test) # its labs with bonds and VLANs
 list(APPEND vm_native lldp_test) # members of a bond
+list(APPEND vm_native manual_test) # its examples with VLANs, bonds and loopbacks
 list(APPEND vm_native dhcp_test examples_pve_test) # bonds and VLANs
 function(kar_netns_labels name file)
     set(labels netns)

@@ -1,0 +1,276 @@
+#!/usr/bin/env bash
+# manual_test.sh [PAGE…]: the README and the operator's pages, which docs/README.md lists. Their examples
+# (manual.awk says what counts as one) run in a real cluster, page by page, and must succeed. `describe`
+# has the exceptions. Other karctl commands in the text must exist with their options, and so must the
+# targets of links.
+here=$(dirname "$0")
+. "$here/lib.sh"
+. "$here/nodes.sh"
+shopt -s extglob
+
+# Says how to treat an example, by setting:
+#   reason    why it cannot run here; it still has to parse
+#   needs     a link type that the kernel must support; the VM suite runs these examples
+#   setup     commands that create the situation which the page assumes
+#   expect    a pattern for its exit status
+#   running   for a command that does not end: a command that succeeds once it works
+#   command   with a real value for each placeholder
+# shellcheck disable=SC2016
+describe() {
+    case $command in
+    packaging/build-deb* | scripts/*) reason="it installs packages; scripts/clean-build-check runs it" ;;
+    systemctl* | install\ * | *' /run/systemd/'* | *'>/run/systemd/'*) reason="it needs systemd and the installed package" ;;
+    mdb_copy*) reason="it needs lmdb-utils and the installed package" ;;
+    ssh\ *) reason="it needs an SSH server" ;;
+    curl\ *) reason="it needs an HTTPS listener; api_token_test.sh sends such requests" ;;
+    qm\ * | pct\ *) reason="it needs Proxmox VE" ;;
+    podman\ *) reason="it needs Podman and an image from a registry" ;;
+    *--lost*) reason="it is accepted only after a minute without a quorum" ;;
+
+    'karctl init') setup='lab_start' ;;
+    'karctl join KARD1-… --dry-run') setup='new_token' command=${command/KARD1-…/'$token'} ;;
+    'karctl join KARD1-…') command=${command/KARD1-…/'$token'} ;;
+    'karctl node list') setup='lab_join' ;;
+    'karctl apply -f net.yaml'*) setup='delete_all' ;;
+    'karctl overlay create again'*) needs=vlan setup=network expect=3 ;;
+    'karctl vlan create storage'*) needs=vlan setup=delete_all ;;
+    'karctl bond create'*) needs=bond setup=delete_all ;;
+    'karctl route create lab'*) setup='delete_all && ip -n n1 address add 10.0.1.1/24 dev eth3' ;;
+    *'--confirm 60s') command=${command/60s/1h} ;;
+    'karctl undo CHANGE') setup='change=$(node 1 history --limit 1 -o name)' command=${command/CHANGE/'$change'} ;;
+    'karctl loopback create vtep'*) needs=dummy setup='delete_all && spines' ;;
+    'karctl route create fabric'* | *'--underlay vtep'*) needs=dummy ;;
+    'karctl status') setup='network && guest && healthy' ;;
+    'karctl doctor') expect='[01]' ;;
+    'karctl ping'*storage | 'karctl '*' storage') needs=vlan setup=network ;;
+    'karctl why 52:'*) setup='guest_sends' ;;
+
+    'karctl node replace n3') setup='node 1 node resume n2 && stop_node 3' ;;
+    'karctl leave') setup='lab_start && lab_join' node=n2 ;;
+    'karctl node retry NODE'*) command=${command/NODE/n1} ;;
+    *'--gateway 192.0.2.99'*) setup=gateway expect=1 ;;
+    'karctl overlay set legacy'*) setup='network && must overlay rename blue legacy --yes' ;;
+    'karctl switch set lan --dns'*) setup='must switch create lan' ;;
+    'nft insert rule inet filter'*)
+        setup='on n1 "nft add table inet filter; nft add chain inet filter forward { type filter hook forward priority 0\; }"'
+        ;;
+    'karctl top') setup='network && guest' ;;
+    *' -w') setup='must vale create fast' running='grep -q . "$LAB_DIR/out" "$LAB_DIR/err"' ;;
+    'karctl vlan create guests'*) needs=vlan setup='node 1 vale show fast || must vale create fast' ;;
+    'karctl vale set fast'*vlan*) needs=vlan ;;
+    'karctl adopt switch vmbr0') setup='ip -n n1 link add vmbr0 up type bridge' ;;
+    *libvirt-qemu*) command=${command/libvirt-qemu/root} ;;
+    qemu-system-x86_64*)
+        setup='truncate -s 1M db1.qcow2' command+=' -display none -S'
+        running='ip -n n1 link show vm2 | grep -q LOWER_UP'
+        ;;
+    karctl\ * | ip\ * | nft\ * | iptables-nft\ *) ;;
+    *) reason=unknown ;; # it might change this machine
+    esac
+}
+
+# --- the lab ---------------------------------------------------------------------------------------------
+
+lab_start() { # three nodes that are in no cluster
+    lab_stop
+    nodes_make 3
+    nodes_wire eth1
+    nodes_wire eth2
+    nodes_wire eth3 198.51.100
+    KARD_ROOT=$LAB_DIR/n1 helper_start
+    helper_pid=$!
+    KARD_ROOT=$LAB_DIR/n1 vale_start nsenter --net=/run/netns/n1 --
+    for i in 1 2 3; do node_start $i; done
+    for i in 1 2 3; do node_ready $i; done
+}
+is_member() { [ "$(node "$1" status -o json 2>/dev/null | gojq '.cluster != null')" = true ]; }
+lab_join() { # those that are not members yet
+    is_member 1 || must init || return
+    for i in 2 3; do
+        is_member $i || { new_token && node $i join "$token"; } || return
+    done
+    nodes_managed
+}
+lab_stop() {
+    [ "$nodes_n" != 0 ] || return 0
+    kill -KILL "${node_pid[@]}" "$helper_pid" "$vale_pid" 2>/dev/null
+    wait "${node_pid[@]}" "$helper_pid" "$vale_pid" 2>/dev/null
+    ip -batch - < <(for wire in eth{0,1,2,3}{,-1,-2,-3}; do echo "link delete $wire"; done)
+    ip -all netns delete
+    rm -rf "$LAB_DIR"/n[123]
+    nodes_n=0 node_pid=()
+}
+stop_node() {
+    kill -TERM "${node_pid[$1]}" && wait "${node_pid[$1]}"
+    unset "node_pid[$1]"
+    eventually 'node 1 node list | grep -E "^n3 +(stopped|unreachable)"'
+}
+on() { KARD_SOCKET=$LAB_DIR/$1/run/kard/kard.sock nsenter --net="/run/netns/$1" -- bash -c "$2" </dev/null; }
+must() { node 1 "$@"; }
+new_token() { token=$(node 1 token create -o name); }
+eventually() {
+    local until=$((SECONDS + ${KAR_PATIENCE_S:-120}))
+    until eval "$1"; do
+        [ $SECONDS -lt $until ] || return 1
+        sleep 0.2
+    done
+}
+healthy() { nodes_settle "${KAR_PATIENCE_S:-120}" && eventually 'node 1 status'; }
+network() {
+    ! node 1 loopback show vtep || delete_all || return # the routed fabric has another overlay blue
+    must apply -f net.yaml --yes --timeout 5m
+}
+delete_all() {
+    local kind id
+    while read -r kind id; do
+        must "$kind" delete "$id" --yes --force --timeout 5m </dev/null || return
+    done < <(for kind in port switch overlay route loopback vlan bond; do node 1 $kind list -o json; done |
+        gojq -r '.[] | "\(.kind) \(.id)"')
+}
+guest() {
+    [ ! -e /run/netns/web ] || return 0
+    must port create web --switch lan --type veth --timeout 5m && ip netns add web &&
+        ip -n n1 link set web-gst netns web name eth0 address 52:54:00:12:34:56 &&
+        ip -n web -batch - <<<$'address add 10.9.0.11/24 dev eth0\nlink set eth0 up'
+}
+guest_sends() { eventually 'ip netns exec web ping -c 1 -W 0.1 10.9.0.1; node 1 switch macs | grep 52:54:00:12:34:56'; }
+gateway() { ip address add 192.0.2.254/24 dev eth0 && must nic set eth0 --gateway 192.0.2.254 --yes --timeout 5m; }
+spines() { # this namespace stands for both
+    local spine leaf
+    echo 1 >/proc/sys/net/ipv4/ip_forward
+    for spine in 1 2; do
+        for leaf in 1 2; do
+            ip address add 10.$spine.$leaf.0/31 dev eth$spine &&
+                ip -n n$leaf address add 10.$spine.$leaf.1/31 dev eth$spine &&
+                ip route append 10.255.0.1$leaf via 10.$spine.$leaf.1 || return
+        done
+    done
+}
+
+# --- the examples ----------------------------------------------------------------------------------------
+
+parses() {
+    bash -n <<<"$command" || return
+    [[ $command == karctl\ * ]] || return 0
+    KARD_SOCKET=$LAB_DIR/none bash -c "$command" >"$LAB_DIR/out" 2>&1 </dev/null
+    [ $? = 4 ] || cat "$LAB_DIR/out" # it got as far as connecting
+}
+
+run() { # sets $code
+    export token change
+    if [ -n "$running" ]; then
+        : >"$LAB_DIR/out" 2>"$LAB_DIR/err"
+        KARD_SOCKET=$LAB_DIR/$node/run/kard/kard.sock nsenter --net="/run/netns/$node" -- \
+            bash -c "exec $command" >"$LAB_DIR/out" 2>"$LAB_DIR/err" </dev/null &
+        local pid=$!
+        eventually "! kill -0 $pid 2>/dev/null || $running" && kill -0 $pid
+        code=$?
+        kill -KILL $pid 2>/dev/null
+        wait $pid 2>/dev/null
+        return
+    fi
+    [[ $command != karctl\ @(apply|undo|!(token|api-token)\ create|*\ set)\ * ]] || command+=' --timeout 5m'
+    on "$node" "$command" >"$LAB_DIR/out" 2>"$LAB_DIR/err"
+    code=$?
+    # On a terminal, karctl would have asked.
+    if [ "$code $expect" = "3 0" ] && grep -q '^warning: ' "$LAB_DIR/err"; then
+        on "$node" "$command --yes" >"$LAB_DIR/out" 2>"$LAB_DIR/err"
+        code=$?
+    fi
+}
+
+example() { # where, node, command; fails if the rest of the page cannot work
+    local node=$2 command=${3#sudo } reason="" needs="" setup="" expect=0 running="" code
+    describe
+    if [ "$reason" = unknown ]; then
+        check "$1: \`describe\` says whether this may run" "$command" ""
+    elif [ -n "$reason" ] || [[ -n $needs && ${kernel[$needs]} = no ]]; then
+        [ -z "${KAR_HOST_LACKS_ONLY:-}" ] || return 0
+        check_none "$1 parses: $command" parses
+        skip "$1: ${command:0:40}" "${reason:-this kernel lacks the link type $needs}"
+    elif [[ -n $needs || -z ${KAR_HOST_LACKS_ONLY:-} ]]; then
+        [[ $nodes_n != 0 || $setup == lab_start* ]] || setup="lab_start && lab_join && { ${setup:-:}; }"
+        eval "$setup" >"$LAB_DIR/out" 2>&1 || {
+            check "$1: $setup" "$(tail -n 20 "$LAB_DIR/out")" "success"
+            return 1
+        }
+        run
+        # shellcheck disable=SC2053
+        [[ $code != $expect ]] || code=$expect
+        check "$1: $command" "$code" "$expect"
+        [ "$code" = "$expect" ] || ! sed 's/^/  /' "$LAB_DIR/out" "$LAB_DIR/err"
+    fi
+}
+
+mention() { # prints what is wrong with it
+    local word help words=()
+    for word in ${1#karctl }; do
+        [[ $word == [a-z]*([a-z-]) ]] || break
+        words+=("$word")
+    done
+    help=$(karctl "${words[@]}" --help) || return
+    for word in $1; do
+        [[ $word != --[a-z]* || $help == *" ${word%%=*} "* ]] || echo "no option $word"
+    done
+}
+
+broken_links() {
+    local page line target file
+    while IFS=$'\t' read -r page line _ target; do
+        file=${target%%#*}
+        file=${file:+$(dirname "$page")/$file}
+        if [ ! -e "${file:=$page}" ]; then
+            echo "$page:$line: $target does not exist"
+        elif [[ $target == *'#'* ]]; then
+            [ -n "${anchors[$file]:-}" ] || anchors[$file]=" $(awk -f "$here/manual.awk" "$file" | awk '$3 == "anchor" { printf "%s ", $4 }')"
+            [[ ${anchors[$file]} == *" ${target#*#} "* ]] || echo "$page:$line: $target: no such heading"
+        fi
+    done < <(grep $'\tlink\t' "$LAB_DIR/found")
+}
+
+here=$lab_source/tests/netns token="" change=""
+declare -A kernel=() anchors=()
+for type in vlan bond dummy; do kernel_has $type && kernel[$type]=yes || kernel[$type]=no; done
+cd "$lab_source" || exit 1
+pages=("$@")
+[ $# != 0 ] || mapfile -t pages < <(printf '%s\n' README.md docs/README.md && sed -n '/^## Internals/q; s|^. \[[^]]*\](\([a-z-]*\.md\)).*|docs/\1|p' docs/README.md)
+awk -f "$here/manual.awk" "${pages[@]}" >"$LAB_DIR/found"
+
+if [ -z "${KAR_HOST_LACKS_ONLY:-}" ]; then
+    check_none "links lead to files and headings" broken_links
+    set -f
+    while IFS=$'\t' read -r page line _ text; do
+        check_none "$page:$line: $text" mention "$text"
+    done < <(grep $'\tmention\t' "$LAB_DIR/found" | sort -t $'\t' -u -k 4)
+    set +f
+    check "a wrong option is noticed" "$(mention 'karctl status --colour')" "no option --colour"
+fi
+
+mkdir "$LAB_DIR/bin" "$LAB_DIR/work" && cd "$LAB_DIR/work" || exit 1
+ln -s "$KARCTL" ../bin/karctl
+printf '#!/bin/sh\nexec sed -i "s/ageing_s: 300/ageing_s: 60/" "$@"\n' >../bin/editor && chmod +x ../bin/editor
+export PATH=$LAB_DIR/bin:$PATH VISUAL=$LAB_DIR/bin/editor BROWSER=true
+unset SSH_CONNECTION
+if [ "${kernel[vlan]}" = yes ]; then
+    echo '- {kind: vlan, name: storage, nodes: all, spec: {parent: eth1, tag: 110,
+    address: {n1: 10.0.110.1/24, n2: 10.0.110.2/24, n3: 10.0.110.3/24}}}
+- {kind: overlay, name: blue, spec: {endpoints: [{node: n1, vlan: storage}, {node: n2, vlan: storage}]}}'
+else
+    echo '- {kind: overlay, name: blue, spec: {underlay: eth3,
+    endpoints: [{node: n1, address: 198.51.100.1}, {node: n2, address: 198.51.100.2}]}}'
+fi >net.yaml
+echo '- {kind: switch, name: lan, nodes: all, spec: {ageing_s: 300}}' >>net.yaml
+
+examples=0
+for page in "${pages[@]}"; do
+    # The tutorial and the API's examples have tests of their own.
+    [[ $page != docs/@(tutorial|api).md ]] || continue
+    while IFS=$'\t' read -r -u 3 _ line node text; do
+        example "$page:$line" "$node" "$text" || break
+        examples=$((examples + 1))
+    done 3< <(grep -E "^$page"$'\t[0-9]+\tn[0-9]\t' "$LAB_DIR/found")
+    lab_stop
+done
+[ $# != 0 ] || check "the examples were found" $((examples > 80)) 1
+check_none "no agent's log has a fault" nodes_log_faults
+lab_end
