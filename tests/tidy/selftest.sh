@@ -110,6 +110,15 @@ bad_line src/base/mend.c "/* FIX""ME */" "src/base/mend.c:2:/* FIX""ME"
 bad_line docs/note.md "as XX""X says" "docs/note.md:2:as XX""X"
 bad_line docs/path.md "see /ho""me/someone/kar" "docs/path.md:2:see /ho""me/someone/kar"
 
+# Private phrases, also across two literals; in comments, names and code spans they are allowed.
+bad_line src/base/phrase.c 'const char *s = "the change is put back";' 'src/base/phrase.c:2: "put back": write roll back'
+printf '/* wrapped.c: bad. */\nconst char *s = "it is not in "\n    "force now";\n' | bad src/base/wrapped.c 'src/base/wrapped.c:3: "in force"'
+bad_line docs/phrase.md 'The hardware address of a port' 'docs/phrase.md:2: "hardware address": write MAC address'
+bad_line web/src/Phrase.tsx '<p>Repaired by itself</p>' 'web/src/Phrase.tsx:2: "by itself"'
+printf '/* plain.c: "put back" is only a comment. */\nconst char *s = "prolong";\n' | put src/base/plain.c
+# shellcheck disable=SC2016
+echo 'The stored action is `prolong`.' | put docs/plain.md
+
 # What nothing uses.
 bad_line src/base/alone.h 'int alone(void);' "src/base/alone.h:1: nobody includes it"
 bad_line src/gossip/other.h 'int alone(void);' "src/gossip/other.h:1: nobody includes it"

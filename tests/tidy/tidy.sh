@@ -56,6 +56,13 @@ check_words() {
     verdict found "no paths of one machine"
 }
 
+# What users read: messages, the web UI, the docs and what the package ships.
+check_phrases() {
+    grep -E '^(src|cli)/.*\.[ch]$|^web/src/.*\.tsx?$|^[^/]*\.md$|^docs/.*\.md$|^packaging/(man|monitoring)/|^packaging/debian/(control|changelog)$' \
+        "$work/files" | xargs awk -v PHRASES="$here/phrases" -f "$here/phrases.awk" >"$work/found" || echo "awk failed" >"$work/found"
+    verdict found "user-facing text uses the standard terms"
+}
+
 check_compiled() {
     if [ ! -f "$build/compile_commands.json" ]; then
         echo "$build is not configured: cmake --preset dev" >"$work/found"
@@ -93,6 +100,7 @@ files >"$work/files"
 check_sources
 check_script_heads
 check_words
+check_phrases
 check_compiled
 check_headers_used
 check_tests_registered
