@@ -115,6 +115,7 @@ bad_line src/base/phrase.c 'const char *s = "the change is put back";' 'src/base
 printf '/* wrapped.c: bad. */\nconst char *s = "it is not in "\n    "force now";\n' | bad src/base/wrapped.c 'src/base/wrapped.c:3: "in force"'
 bad_line docs/phrase.md 'The hardware address of a port' 'docs/phrase.md:2: "hardware address": write MAC address'
 bad_line web/src/Phrase.tsx '<p>Repaired by itself</p>' 'web/src/Phrase.tsx:2: "by itself"'
+bad_line src/rules/advice.c 'const char *s = "run karctl status";' 'src/rules/advice.c:2: "karctl"'
 printf '/* plain.c: "put back" is only a comment. */\nconst char *s = "prolong";\n' | put src/base/plain.c
 # shellcheck disable=SC2016
 echo 'The stored action is `prolong`.' | put docs/plain.md

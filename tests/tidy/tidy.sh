@@ -63,6 +63,16 @@ check_phrases() {
     verdict found "user-facing text uses the standard terms"
 }
 
+# The exceptions are the first sign-in, the join command, the commands of actions, generated docs and
+# what programs print on a terminal.
+check_commands() {
+    grep -E '^src/.*\.[ch]$|^web/src/.*\.tsx?$' "$work/files" |
+        grep -vE '^src/api/(http_(route|exchange|auth)|api_web)\.c$|^web/src/(session/(SignIn|Found)|nodes/Tokens)\.tsx$' |
+        grep -vE '^src/(schema/(action_text|schema_explain)|rules/table|kard/(main|config)|helper/.*|vale/(client/.*|service/main))\.c$' |
+        xargs awk -v PHRASES="$here/commands" -f "$here/phrases.awk" >"$work/found" || echo "awk failed" >"$work/found"
+    verdict found "no text of the web UI names karctl"
+}
+
 check_compiled() {
     if [ ! -f "$build/compile_commands.json" ]; then
         echo "$build is not configured: cmake --preset dev" >"$work/found"
@@ -101,6 +111,7 @@ check_sources
 check_script_heads
 check_words
 check_phrases
+check_commands
 check_compiled
 check_headers_used
 check_tests_registered
