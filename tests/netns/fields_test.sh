@@ -85,7 +85,7 @@ field() {
         code=0
         apply "$(doc "$kind" "$name" "$(with "$base" "$f" "$second")")" || code=$?
         check "$kind.$f is immutable: exit" $code 3
-        check_has "$kind.$f is immutable: message" "$out" "karctl $kind delete $name"
+        check_has "$kind.$f is immutable: message" "${out//n1\//}" "karctl $kind delete $name"
         check "$kind.$f refused, nothing changed" "$(eval "$probe" 2>/dev/null)" "$want1"
         karctl "$kind" delete "$name" --yes >/dev/null 2>&1
     fi

@@ -54,7 +54,7 @@ check_has "no interface" "$(refusal --from n2/wan)" "n2 has no interface wan"
 check_has "no address" "$(refusal fd00:1::fe --from lan)" "lan has no IPv6 address"
 check_has "a name" "$(refusal router)" "not the address of a host"
 check_has "the suggested size is valid" "$(refusal 127.0.0.1 --size big)" "--size 1500"
-check_has "too long" "$(refusal 127.0.0.1 -c 100 --interval 1s)" "15 s at most"
+check_has "too long" "$(refusal 127.0.0.1 -c 100 --interval 1s)" "at most 15 s"
 
 # --- gateway, external targets, tunnel ends ---------------------------------------------------------
 until_none 60 "each end reaches the other" holds overlay red \
