@@ -20,7 +20,7 @@ check "--prefix /usr: a unit that starts it" "$(exec_start lib/systemd/system/ka
 check "--prefix /usr: one for the root helper" "$(exec_start lib/systemd/system/kard-helper@.service)" -/usr/sbin/kard-helper
 check "--prefix /usr: one for the fast switch" "$(exec_start lib/systemd/system/kard-vale.service)" /usr/sbin/kard-vale
 check "--prefix /usr: its user" "$(grep -c '^u kard ' "$LAB_DIR/host/usr/lib/sysusers.d/kar.conf")" 1
-check_has "--prefix /usr: alerts and dashboard" "$(cd "$LAB_DIR/host/usr/share/kar" && echo *)" "alerts.yaml dashboard.json"
+check_has "--prefix /usr: alerts, dashboard and API descriptions" "$(cd "$LAB_DIR/host/usr/share/kar" && echo *)" "alerts.yaml api.json dashboard.json schema.json"
 check "--prefix /usr: it runs, and the settings are right" \
     "$("$LAB_DIR/host/usr/sbin/kard" --root "$LAB_DIR/host" --check-config)" "$LAB_DIR/host/etc/kard/kard.yaml is valid"
 echo "log_level: warn" >"$LAB_DIR/host/etc/kard/kard.yaml"

@@ -45,6 +45,7 @@ text=$(node 2 join "$token" --name n2 --dry-run)
 check "nothing changed, here or there" "$(host && cluster)" "$before"
 check_has "this host is in no cluster" "$(node 2 status 2>&1)" "not in a cluster"
 check "the objects of this host" "$(gojq -r '[.docs[].name] | sort | join(" ")' <<<"$plan")" "blue br far lan taken"
+check "the cluster's settings are read" "$(gojq -r .cluster.name <<<"$plan")" "$(node 1 cluster show -o json | gojq -r .name)"
 check "the risks" "$(gojq -r '[.risks[] | "\(.node) \(.type) \(.interface)"] | join(", ")' <<<"$plan")" \
     "n2 management eth0, n2 cluster eth0"
 check_has "as text" "$text" "risk: on n2 it touches the management interface (eth0)"

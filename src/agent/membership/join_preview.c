@@ -36,7 +36,10 @@ static int offer_take(struct preview *p, struct err *e)
     int r = ledger_propose(d->ledger, d->after, p->offer, &d->slot, &why);
     if (r == 0 && d->slot.claims.n)
         r = ledger_apply(d->ledger, &d->slot, &why);
-    intent_apply(d->after, p->offer);
+    /* The offer has no origin, and only the first node may create the cluster object. */
+    struct change from_first = *p->offer;
+    memcpy(from_first.origin.b, from_first.cluster.b, ID_BYTES);
+    intent_apply(d->after, &from_first);
     if (r < 0 || !intent_node(d->after, p->node))
         return err_set(e, ERR_SYNTAX, what("the cluster's answer to the dry run is inconsistent"),
             why("%s", r < 0 ? why.what : "the answer does not include this node"),
