@@ -54,7 +54,7 @@ kard_settled
 printf 'link set p%d down\n' {1..300} | ip -batch -
 until_none 120 "300 ports are repaired" down_ports
 kard_settled
-check "the log is bounded" "$(repairs | wc -l) $(count_of "up set externally to no")" "256 256"
+check "the log is bounded" "$(repairs | wc -l) $(count_of "set down externally")" "256 256"
 before=$(karctl drift -o json | gojq -c .repaired)
 kard_stop
 kard_start

@@ -67,8 +67,8 @@ check_phrases() {
 # what programs print on a terminal.
 check_commands() {
     grep -E '^src/.*\.[ch]$|^web/src/.*\.tsx?$' "$work/files" |
-        grep -vE '^src/api/(http_(route|exchange|auth)|api_web)\.c$|^web/src/(session/(SignIn|Found)|nodes/Tokens)\.tsx$' |
-        grep -vE '^src/(schema/(action_text|schema_explain)|rules/table|kard/(main|config)|helper/.*|vale/(client/.*|service/main))\.c$' |
+        grep -vE '^web/src/(session/(SignIn|Found)|nodes/Tokens)\.tsx$' |
+        grep -vE '^src/(schema/(action_text|schema_explain)|rules/table|kard/(main|config)|helper/.*|vale/(client/.*|service/main))\.[ch]$' |
         xargs awk -v PHRASES="$here/commands" -f "$here/phrases.awk" >"$work/found" || echo "awk failed" >"$work/found"
     verdict found "no text of the web UI names karctl"
 }

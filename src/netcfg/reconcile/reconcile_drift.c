@@ -50,7 +50,7 @@ static bool follows(enum netattr a, const struct netlink *before, const struct n
            netstate_link(actual, before->attr[a].s) == NULL;
 }
 
-/* "mtu set externally to 1400, up set externally to no" */
+/* "mtu set externally to 1400, set down externally" */
 static void say_bits(const struct netlink *is, uint64_t bits, char *text, size_t n)
 {
     size_t at = 0;
@@ -60,8 +60,12 @@ static void say_bits(const struct netlink *is, uint64_t bits, char *text, size_t
         char value[NETATTR_TEXT] = "nothing";
         if (netlink_has(is, a))
             netattr_format(a, &is->attr[a], value);
-        int wrote = snprintf(text + at, n - at, "%s%s set externally to %s", at > 0 ? ", " : "",
-            short_name(a), value);
+        const char *change = what("%s set externally to %s", short_name(a), value);
+        if (a == NA_UP)
+            change = netlink_uint(is, a) ? "set up externally" : "set down externally";
+        else if (a == NA_MASTER && !netlink_name(is, a)[0])
+            change = "detached externally";
+        int wrote = snprintf(text + at, n - at, "%s%s", at > 0 ? ", " : "", change);
         at += wrote > 0 ? (size_t)wrote : 0;
     }
 }

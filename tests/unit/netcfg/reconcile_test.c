@@ -215,13 +215,13 @@ static void an_operation_on_what_is_gone_meanwhile_is_planned_anew(void **state)
     g.late = "lan";
     hand(&g, KOP_LINK_SET, "link t1 tap up=0 master=\n");
     rig_wait(&g, 2);
-    expect(&g, "102 B drift: up set externally to no, master set externally to none\n"
+    expect(&g, "102 B drift: set down externally, detached externally\n"
                "102 journal, 0 loans\n"
                "102   set t1 up master lan -> No such device\n"
                "102   set t1 noup nomaster\n"
                "102   set lan mtu 1500 -> No such device\n" /* had t1 been in it */
                "102 A drift: lan deleted externally\n"
-               "102 B drift: up set externally to no\n"
+               "102 B drift: set down externally\n"
                "102 journal, 0 loans\n"
                "102   create bridge lan\n"
                "102   set t1 up master lan\n"
