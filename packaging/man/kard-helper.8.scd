@@ -25,8 +25,9 @@ Operators use *karctl*(1). If kard is not running, root can give a request on th
 
 *dns* [*link*=_NAME_ [*server*=_IP_]... [*search*=_DOMAIN_]... [*from*|*port*=_NAME_]...]...
 	Set these name servers and search domains in systemd-resolved, resolvconf or /etc/resolv.conf,
-	and remove all others that kar has set. *from* and *port* name the link's ports, whose settings
-	in systemd-resolved are restored when they leave it. With *from*, the link also inherits them.
+	and remove all others that kar has set. *from* and *port* name the link's bridge ports or bond
+	members, whose settings in systemd-resolved are restored when they leave the link. With *from*,
+	the link also inherits those settings.
 
 *take-over-check* [*link*=_NAME_]...
 	Report the effect of *take-over*, and change nothing.

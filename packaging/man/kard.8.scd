@@ -41,8 +41,8 @@ of fast switches. Its systemd unit grants these four capabilities to the user ka
 
 *--restored*
 	Use this option at the first start after the database was restored from a backup.
-	The node then discards its earlier votes. Without the option, the other nodes
-	detect the restore, unless all of them have restarted since.
+	The node then discards its earlier votes in the quorum. Without the option, the other
+	nodes detect the restore, unless all of them have restarted since.
 
 *--check-config*
 	Validate the configuration file and exit.
@@ -56,7 +56,8 @@ _/etc/kard/kard.yaml_
 	This node's settings; see *kard.yaml*(5).
 
 _/var/lib/kard_
-	The database: the configuration, its history, and the undo journal.
+	The database: the configuration, its history, and the journal with which interrupted kernel
+	operations are reverted.
 
 _/run/kard/kard.sock_
 	The socket of *karctl*(1). Root and the members of group kard may use it.

@@ -40,7 +40,8 @@ The network itself is configured with *karctl*(1), not in this file.
 
 *web_listen*: _ADDRESS_, or none
 	The address of the web UI and the metrics: ADDRESS, ADDRESS:PORT or [IPv6]:PORT. "::" means all
-	IPv4 and IPv6 addresses. Any address other than loopback requires HTTPS. Default: 127.0.0.1:8748.
+	IPv4 and IPv6 addresses. On any address other than loopback, kard serves only HTTPS.
+	Default: 127.0.0.1:8748.
 
 *web_metrics*: true or false
 	Whether /metrics can be read without signing in. Default: false.
