@@ -95,7 +95,7 @@ static const char *enum_value(const struct field *f, char ret_text[FLAG_TEXT])
     ret_text[0] = '\0';
     for (size_t i = 0; f->of && f->of[i] && n < FLAG_TEXT; i++)
         n += (size_t)snprintf(ret_text + n, FLAG_TEXT - n, "%s%s", i ? "|" : "", f->of[i]);
-    return ret_text;
+    return n < FLAG_TEXT ? ret_text : FIELD_VALUE_CHOICE;
 }
 
 const char *field_value(const struct field *f, char ret_text[FLAG_TEXT])
@@ -126,6 +126,8 @@ const char *field_value(const struct field *f, char ret_text[FLAG_TEXT])
         name = ref_value(f, ret_text);
     else if (f->type == F_ENUM)
         name = enum_value(f, ret_text);
+    else if (f->type == F_UINT && f->unit && strcmp(f->unit, "ms") == 0)
+        name = "MS";
     else if (f->type == F_STRUCT)
         name = struct_value(f, ret_text);
     else if ((size_t)f->type < ARRAY_LEN(names) && names[f->type])

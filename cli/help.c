@@ -115,6 +115,8 @@ static void print_fields(struct screen *s, const struct command *c)
         table_printf(&t, STYLE_PLAIN, "%s%s%s", field_flag(f, flag), value_ ? " " : "",
             value_ ? value_ : "");
         buf_add_str(&b, f->help);
+        for (size_t k = 0; value_ && strcmp(value_, FIELD_VALUE_CHOICE) == 0 && f->of[k]; k++)
+            buf_printf(&b, "%s%s", k ? ", " : "; one of: ", f->of[k]);
         add_remarks(c, f, &b);
         table_add(&t, STYLE_PLAIN, buf_cstr(&b));
         buf_done(&b);

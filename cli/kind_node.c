@@ -161,7 +161,8 @@ static const struct command commands[] = {
         .view = &view_retried},
     {.name = "remove",
         .help = "remove a node from the cluster, even if it is unreachable",
-        .about = "Revokes the node's access immediately, deletes the objects that exist only on "
+        .about = "Requires the quorum. Revokes the node's access, deletes the objects that exist "
+                 "only on "
                  "it, and removes it from node lists. Its name and VNIs become available again. "
                  "The host's network is left unchanged. Asks for confirmation on a terminal. "
                  "Without a terminal, a reachable node with guests requires --yes or --force.",

@@ -25,7 +25,8 @@ const struct option options[O_COUNT] = {
         "delete objects that were applied from the same files and are no longer in them; lists "
         "them first, and asks about ports of running guests"},
     [O_LABEL] = {"label", 0, OF_TEXT, false, "NAME",
-        "the set that --prune compares with (default: the path of the file or directory on this "
+        "record the objects under NAME; --prune deletes only objects recorded under it (default: "
+        "the path of the file or directory on this "
         "host)"},
     [O_MESSAGE] = {"message", 'm', OF_TEXT, false, "TEXT",
         "the reason for the change, recorded in the history"},
@@ -33,7 +34,7 @@ const struct option options[O_COUNT] = {
     [O_FORCE] = {"force", 0, OF_NOTHING, false, NULL, "override safety checks"},
     [O_PROVISIONAL] = {"provisional", 0, OF_NOTHING, false, NULL,
         "do not wait for the quorum to grant names and VNIs; if one turns out to be taken, the "
-        "object is marked conflicted and taken down"},
+        "object is marked conflicted and taken down, unless a guest is attached"},
     [O_CONFIRM] = {"confirm", 0, OF_LIFETIME, false, "TIME",
         "roll the change back unless karctl confirm is run within TIME: 60s, 5m", "24h"},
     [O_PROLONG] = {"extend", 0, OF_LIFETIME, false, "TIME",
@@ -43,7 +44,7 @@ const struct option options[O_COUNT] = {
     [O_TAKE] = {"take", 0, OF_CHANGE, false, "CHANGE",
         "use the version from CHANGE instead of the current one"},
     [O_LOST] = {"lost", 0, OF_NOTHING, false, NULL,
-        "proceed although the quorum is permanently lost"},
+        "remove without a quorum, if most voting nodes are permanently lost; requires --force"},
     [O_WITH_ADMITTED] = {"with-admitted", 0, OF_NOTHING, false, NULL,
         "also remove all nodes that it admitted, recursively"},
     [O_NO_WAIT] = {"no-wait", 0, OF_NOTHING, false, NULL,

@@ -143,7 +143,7 @@ A change that touches the management interface, an SSH session, the default rout
 		Delete objects that were applied from the same files and are no longer in them; lists them first, and asks about ports of running guests.
 
 	*\-\-label* _NAME_
-		The set that \-\-prune compares with (default: the path of the file or directory on this host).
+		Record the objects under NAME; \-\-prune deletes only objects recorded under it (default: the path of the file or directory on this host).
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -195,7 +195,7 @@ A change that touches the management interface, an SSH session, the default rout
 		Delete objects that were applied from the same files and are no longer in them; lists them first, and asks about ports of running guests.
 
 	*\-\-label* _NAME_
-		The set that \-\-prune compares with (default: the path of the file or directory on this host).
+		Record the objects under NAME; \-\-prune deletes only objects recorded under it (default: the path of the file or directory on this host).
 
 	Common options: *\-\-verbose*, *\-\-force*, *\-\-output*.
 
@@ -215,7 +215,7 @@ A change that touches the management interface, an SSH session, the default rout
 		Delete objects that were applied from the same files and are no longer in them; lists them first, and asks about ports of running guests.
 
 	*\-\-label* _NAME_
-		The set that \-\-prune compares with (default: the path of the file or directory on this host).
+		Record the objects under NAME; \-\-prune deletes only objects recorded under it (default: the path of the file or directory on this host).
 
 	Common options: *\-\-force*, *\-\-output*.
 
@@ -1074,7 +1074,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vale destroy\-unused \[options\]*
 	Delete all fast switches that have no guest ports.
 
-	Lists them first\. A fast switch on several nodes is deleted only if it is unused on all of them, and never with \-\-node\.
+	Lists them first\. A fast switch on several nodes is deleted only if it is unused on all of them\. With \-\-node, such switches are skipped\.
 
 	*\-\-node* _NODE_
 		List only objects on NODE.
@@ -1448,13 +1448,13 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl node remove NAME… \[options\]*
 	Remove a node from the cluster, even if it is unreachable.
 
-	Revokes the node's access immediately, deletes the objects that exist only on it, and removes it from node lists\. Its name and VNIs become available again\. The host's network is left unchanged\. Asks for confirmation on a terminal\. Without a terminal, a reachable node with guests requires \-\-yes or \-\-force\.
+	Requires the quorum\. Revokes the node's access, deletes the objects that exist only on it, and removes it from node lists\. Its name and VNIs become available again\. The host's network is left unchanged\. Asks for confirmation on a terminal\. Without a terminal, a reachable node with guests requires \-\-yes or \-\-force\.
 
 	*\-\-with\-admitted*
 		Also remove all nodes that it admitted, recursively.
 
 	*\-\-lost*
-		Proceed although the quorum is permanently lost.
+		Remove without a quorum, if most voting nodes are permanently lost; requires \-\-force.
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
 
@@ -1820,7 +1820,7 @@ A change that touches the management interface, an SSH session, the default rout
 	Override safety checks.
 
 *\-\-provisional*
-	Do not wait for the quorum to grant names and VNIs; if one turns out to be taken, the object is marked conflicted and taken down.
+	Do not wait for the quorum to grant names and VNIs; if one turns out to be taken, the object is marked conflicted and taken down, unless a guest is attached.
 
 *\-\-confirm* _TIME_
 	Roll the change back unless karctl confirm is run within TIME: 60s, 5m.

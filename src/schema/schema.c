@@ -99,7 +99,7 @@ static const char ADVANCED[] = "Advanced", ROUTING[] = "Routing and DNS",
 #define DNS_FIELDS(flags) \
     {"dns", F_IP, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
      .label = "DNS servers", .group = ROUTING, \
-     .help = "name servers, of which the first 8 are used; they replace those of a DHCP lease or of the ports"}, \
+     .help = "name servers, of which the first 8 are used; they replace those of a DHCP lease, an uplink or bond members"}, \
     {"dns_search", F_DOMAIN, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
      .label = "DNS search domains", .group = ROUTING, \
      .help = "search domains, of which the first 8 are used; ~DOMAIN is a routing domain of systemd-resolved"}
@@ -110,7 +110,7 @@ static const struct field cluster_fields[] = {
      .help = "range from which automatic VNIs are allocated"},
     {"vni_pools", F_RANGE, MAP, {1, VNI_MAX},
      .label = "VNI pools",
-     .help = "named VNI ranges; an overlay whose VNI is such a name gets one from that range"},
+     .help = "named VNI ranges; an overlay whose vni names a pool gets a VNI from that pool"},
     {"switches_per_node_max", F_UINT, 0, {1, 4096}, DEFAULT_INT(100),
      .label = "maximum switches per node",
      .help = "maximum number of virtual switches on a node, including those of overlays"},
@@ -166,7 +166,7 @@ static const struct field nic_fields[] = {
     PEER_FIELD(0),
     {"dhcp", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .label = "DHCP",
-     .help = "get the address and gateway by DHCP instead of from address"},
+     .help = "get the address and gateway by DHCP instead of setting a static address"},
     {"gateway", F_IP, 0, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "gateway",
      .help = "next hop of a default route through this interface, metric 1024"},
@@ -184,7 +184,7 @@ static const struct field bond_fields[] = {
              "removed"},
     {"mode", F_ENUM, RECREATES, .of = bond_modes, DEFAULT_TEXT("active-backup"), .acts = "IFLA_BOND_MODE",
      .label = "bonding mode",
-     .help = "bonding mode; 802.3ad requires LACP on the switch; active-backup, balance-tlb and balance-alb require "
+     .help = "bonding mode; 802.3ad requires LACP on the physical switch; active-backup, balance-tlb and balance-alb require "
              "no switch configuration"},
     {"hash_policy", F_ENUM, 0, .of = hash_policies, DEFAULT_TEXT("layer2"), .acts = "IFLA_BOND_XMIT_HASH_POLICY",
      .label = "hash policy", .group = BALANCING,
@@ -216,7 +216,7 @@ static const struct field bond_fields[] = {
      .help = "IPv4 addresses, at most 6, that the ARP monitor queries; a member is up while one answers"},
     {"arp_validate", F_ENUM, 0, .of = arp_validations, DEFAULT_TEXT("none"), .acts = "IFLA_BOND_ARP_VALIDATE",
      .label = "ARP validation", .group = MONITORING,
-     .help = "members on which only ARP traffic of the targets counts as proof of a working link"},
+     .help = "which members validate ARP replies, as the bonding driver's arp_validate"},
     {"primary", F_REF, PER_NODE, .refs = K(NIC) | K(BOND), .acts = "IFLA_BOND_PRIMARY",
      .label = "primary member", .group = MONITORING,
      .help = "member that is active whenever it works (active-backup, balance-tlb, balance-alb)"},
@@ -229,7 +229,7 @@ static const struct field bond_fields[] = {
     PEER_FIELD(PER_NODE),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .label = "DHCP",
-     .help = "get the address and gateway by DHCP instead of from address"},
+     .help = "get the address and gateway by DHCP instead of setting a static address"},
     {"gateway", F_IP, PER_NODE, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "gateway",
      .help = "next hop of a default route through this bond, metric 1024"},
@@ -264,7 +264,7 @@ static const struct field vlan_fields[] = {
     PEER_FIELD(PER_NODE | SCOPED),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .label = "DHCP",
-     .help = "get the address and gateway by DHCP instead of from address"},
+     .help = "get the address and gateway by DHCP instead of setting a static address"},
     {"gateway", F_IP, PER_NODE | SCOPED, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "gateway",
      .help = "next hop of a default route through this VLAN, metric 1024 + tag"},
@@ -291,7 +291,7 @@ static const struct field loopback_fields[] = {
 static const struct field switch_fields[] = {
     {"uplink", F_REF, PER_NODE | SCOPED, .refs = K(NIC) | K(BOND) | K(VLAN) | K(OVERLAY), .acts = "IFLA_MASTER of the uplink",
      .label = "uplink",
-     .help = "uplink interface: a NIC, bond, VLAN or overlay; unset: the switch is isolated"},
+     .help = "uplink interface: a NIC, bond, VLAN or overlay; unset: the switch has no uplink"},
     {"stp", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "IFLA_BR_STP_STATE",
      .label = "spanning tree", .group = SPANNING_TREE,
      .help = "enable the spanning tree protocol"},
@@ -320,7 +320,7 @@ static const struct field switch_fields[] = {
     PEER_FIELD(PER_NODE | SCOPED),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .label = "DHCP",
-     .help = "get the host's address and gateway by DHCP instead of from address"},
+     .help = "get the host's address and gateway by DHCP instead of setting a static address"},
     {"gateway", F_IP, PER_NODE | SCOPED, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "gateway",
      .help = "next hop of a default route through the switch, metric 1024"},
@@ -329,7 +329,7 @@ static const struct field switch_fields[] = {
     FORWARDING_FIELD(PER_NODE),
     {"multicast_snooping", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "IFLA_BR_MCAST_SNOOPING",
      .label = "multicast snooping", .group = ADVANCED,
-     .help = "forward multicast only to ports that joined the group (IGMP and MLD snooping); off: flood it"},
+     .help = "forward multicast only to ports that joined the group (IGMP and MLD snooping); false: flood it"},
     {"mtu", F_UINT, SCOPED, {MTU_MIN, MTU_MAX}, .unit = "bytes", .acts = "IFLA_MTU",
      .label = "MTU", .group = ADVANCED,
      .help = "MTU; unset: the smallest MTU of the ports"},
@@ -395,7 +395,7 @@ static const struct field overlay_fields[] = {
      .help = "inner MTU; auto: the underlay's MTU minus 50 (IPv4) or 70 (IPv6)"},
     {"filter", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
      .label = "endpoint filter", .group = ADVANCED,
-     .help = "exchange tunnel packets only with the endpoints, and only over their VLAN or underlay; off: any "
+     .help = "exchange tunnel packets only with the endpoints, and only over their VLAN or underlay; false: any "
              "machine that can send UDP to a node can join the overlay"},
     END_OF_FIELDS,
 };

@@ -141,6 +141,9 @@ static void every_field_has_its_flag(void **state)
             assert_ptr_equal(command_field(set, field_flag(f, flag) + 2, &no), f);
             if (!strstr(r.out, flag) || !strstr(r.out, f->help))
                 fail_msg("%s does not show %s", line, flag);
+            for (size_t i = 0; f->type == F_ENUM && f->of[i]; i++)
+                if (!strstr(r.out, f->of[i]))
+                    fail_msg("%s does not show the choice %s", line, f->of[i]);
         }
         run_done(&r);
     }
