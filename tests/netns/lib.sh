@@ -94,6 +94,7 @@ kard_stop() {
     wait "$kard_pid"
     local r=$?
     kard_pid=""
+    [ $r = 0 ] || grep -A 60 -m 1 'Sanitizer' "$LAB_DIR/kard.log" >&2
     return $r
 }
 
