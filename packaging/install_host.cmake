@@ -19,10 +19,13 @@ if(prefix MATCHES "^/usr(/local)?$")
 endif()
 
 set(KARD "${prefix}/${KAR_SBINDIR}/kard")
+string(RANDOM LENGTH 16 run) # installs from one build directory may run in parallel
+set(made "${KAR_MADE}/units-${run}")
 foreach(unit kard.service kard-helper.socket kard-helper@.service kard-vale.service)
-    configure_file("${KAR_PACKAGING}/${unit}" "${KAR_MADE}/${unit}" @ONLY)
-    file(INSTALL DESTINATION "${units}" TYPE FILE FILES "${KAR_MADE}/${unit}")
+    configure_file("${KAR_PACKAGING}/${unit}" "${made}/${unit}" @ONLY)
+    file(INSTALL DESTINATION "${units}" TYPE FILE FILES "${made}/${unit}")
 endforeach()
+file(REMOVE_RECURSE "${made}")
 file(INSTALL DESTINATION "${lib}/sysusers.d" TYPE FILE RENAME kar.conf FILES "${KAR_PACKAGING}/kard.sysusers")
 if(NOT EXISTS "$ENV{DESTDIR}${settings}/kard.yaml") # an operator's own stay
     file(INSTALL DESTINATION "${settings}" TYPE FILE FILES "${KAR_PACKAGING}/kard.yaml")
