@@ -127,6 +127,7 @@ story(
         await user.button("Remove from this change").waitFor();
         for (const group of await page.locator(".group:not([open]) summary").elementHandles())
           await group.click();
+        await page.evaluate("scrollTo(0, 0)"); // or the top bar may cover half a button
         await user.inspect(`form-${name}`);
         await user.click("Discard");
       }
