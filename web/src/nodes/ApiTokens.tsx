@@ -5,6 +5,7 @@ import type { Problem } from "../api/types";
 import { closeDialog, showDialog, showProblem } from "../change/dialog";
 import { Action, Check, Command, Text } from "../change/inputs";
 import { useQuery } from "../live/query";
+import { dateTime } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { Panel } from "../ui/Panel";
 
@@ -96,7 +97,7 @@ function askToRevoke({ name, id }: ApiToken) {
 }
 
 function describe({ role, state, expires, created_by, node }: ApiToken) {
-  const validity = expires ? `expires ${new Date(expires).toLocaleDateString()}` : "no expiry";
+  const validity = expires ? `expires ${dateTime(expires)}` : "no expiry";
   return `${role}, ${state === "active" ? validity : state}, created by ${created_by} on ${node}`;
 }
 
