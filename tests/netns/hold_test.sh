@@ -99,7 +99,7 @@ node_kill 3
 gossip_heal
 node 1 switch create other --node n2 >/dev/null 2>&1 # n2 is told of something else meanwhile
 until_is "n2 hears that n3 is gone" "overlay red waits for its endpoint on n3: n3 is unreachable" \
-    eval 'says 2 red | sed "s/: nothing.*//"'
+    eval 'says 2 red | sed "s/unreachable: .*/unreachable/"'
 check "and goes on waiting" "$(state_of 2 red)" waiting
 node_kill 2
 node_start 2

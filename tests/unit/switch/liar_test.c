@@ -86,7 +86,7 @@ static void in_a_message(void **state)
         {{MEMIF}, 0, SAID(memif.type), MEMIF_CONNECT, "out of order"},
         {{MEMIF}, 0, SAID(memif.init.version), 0x100, "2.0"},
         {{MEMIF}, 0, SAID(memif.init.mode), 1, "Ethernet"},
-        {{MEMIF}, 1, SAID(memif.region.index), GUEST_REGIONS_MAX, "wrong number"},
+        {{MEMIF}, 1, SAID(memif.region.index), GUEST_REGIONS_MAX, "wrong index"},
         {{MEMIF}, 1, SAID(memif.region.bytes), SHARED_BYTES + 1, "larger than its file"},
         {{MEMIF}, 1, SAID(memif.region.bytes), UINT64_MAX, "4 TiB"},
         {{MEMIF}, 1, SAID(fds.n), 0, "no file descriptor"},
