@@ -59,7 +59,9 @@ static struct object *reduced(const struct object *whole, const struct ledger *l
         if (ledger_vni_of(l, whole))
             value_set_int(o->spec, "vni", ledger_vni_of(l, whole));
     }
-    if (o->kind == KIND_CLUSTER) { /* the other settings do not affect a host's interfaces */
+    if (o->kind == KIND_CLUSTER) {
+        o->id = (object_id){0}; /* only its creation makes it the cluster object */
+        /* These settings do not affect a host's interfaces. */
         value_set(o->spec, "vni_range", NULL);
         value_set(o->spec, "vni_pools", NULL);
         value_set(o->spec, "probe_targets", NULL);
