@@ -183,10 +183,8 @@ for n in $nodes; do
 done
 check_has "history says so" "$(on n3 history)" "refused"
 until_is "the winner's runs on n2" 77 bash -c 'ip -n n2 -j -d link show dev bad | gojq ".[0].linkinfo.info_data.ageing_time / 100"'
-settle=$(on n3 conflicts -o json | gojq -r '.not_admitted[0].reason.fix')
-settle=${settle#karctl }
-# shellcheck disable=SC2086 # the command, word by word
-on n3 ${settle%%,*} --yes >"$LAB_DIR/out" 2>&1
+loser=$(on n3 conflicts -o json | gojq -r '.not_admitted[0].reason.fix' | sed -n 's/.*karctl switch delete //p')
+on n3 switch delete "$loser" --yes >"$LAB_DIR/out" 2>&1
 code=$?
 check "one command settles it ($(cat "$LAB_DIR/out"))" "$code" 0
 check "the winner's stays" "$(link_of n3 bad)" bad
