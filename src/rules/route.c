@@ -8,7 +8,7 @@
 #include "rules/kind.h"
 #include "schema/hop.h"
 
-/* What the gateway of an interface has, to which a VLAN adds its tag (schema.c). */
+/* What the gateway of an interface has, to which a VLAN adds its tag (schema/fields_host.c). */
 enum { GATEWAY_METRIC = 1024 };
 
 static bool destination(const struct object *o, const char *node, struct prefix *ret)

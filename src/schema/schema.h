@@ -55,6 +55,7 @@ enum field_flags {
      * its object. A change of an object that sets any other field takes the full path on all nodes.
      */
     FIELD_SCOPED = 1 << 7,
+    FIELD_SINCE_0_3 = 1 << 8, /* may be set only once every member runs version 0.3 */
 };
 
 struct field {

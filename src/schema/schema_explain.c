@@ -282,7 +282,7 @@ void schema_to_markdown(struct buf *ret)
 {
     buf_add_str(ret,
         "# Kinds and fields\n\n"
-        "<!-- Generated from the table in src/schema/schema.c: "
+        "<!-- Generated from the tables in src/schema: "
         "cmake --build --preset dev --target reference -->\n\n"
         "A document is `{kind, name, nodes, spec}`, in YAML or JSON. A file can contain several "
         "documents, separated by `---`, and is encoded in UTF-8 or UTF-16.\n\n"

@@ -1,0 +1,95 @@
+/* fields.h: what the field tables (fields_*.c) share. Only for schema.c and those files.
+ *
+ * A row says only what holds for the field alone. What needs a second field, another object or the
+ * kernel is checked in rules and netcfg/validate. */
+#ifndef KAR_SCHEMA_FIELDS_H
+#define KAR_SCHEMA_FIELDS_H
+
+#include "schema/schema.h"
+
+extern const struct field cluster_fields[], node_fields[], nic_fields[], bond_fields[],
+    vlan_fields[], loopback_fields[], route_fields[], switch_fields[], vale_fields[], port_fields[],
+    overlay_fields[];
+extern const char *const schema_ip_families[];
+
+/* The default of a row, as it is typed and as it is stored, from one token. */
+#define DEFAULT_INT(x)                                        \
+    .otherwise = #x, .otherwise_value = &(const struct value) \
+    {                                                         \
+        .type = VALUE_INT, .i = (x)                           \
+    }
+#define DEFAULT_BOOL(x)                                       \
+    .otherwise = #x, .otherwise_value = &(const struct value) \
+    {                                                         \
+        .type = VALUE_BOOL, .b = (x)                          \
+    }
+#define DEFAULT_TEXT(x)                                            \
+    .otherwise = (x), .otherwise_value = &(const struct value)     \
+    {                                                              \
+        .type = VALUE_TEXT, .s = (char *)(x), .s_n = sizeof(x) - 1 \
+    }
+#define END_OF_FIELDS \
+    {                 \
+        .name = NULL  \
+    }
+
+enum {
+    REQUIRED = FIELD_REQUIRED,
+    IMMUTABLE = FIELD_IMMUTABLE,
+    PER_NODE = FIELD_PER_NODE,
+    LIST = FIELD_LIST,
+    MAP = FIELD_MAP,
+    READ_ONLY = FIELD_READ_ONLY,
+    RECREATES = FIELD_RECREATES,
+    SCOPED = FIELD_SCOPED,
+    SINCE_0_3 = FIELD_SINCE_0_3,
+
+    VNI_MAX = (1 << 24) - 1, /* 24 bits; 0 is refused: RFC 7348 leaves it to no segment of ours */
+    VLAN_MAX = 4094,         /* 0 is priority only, 4095 reserved (IEEE 802.1Q) */
+    MTU_MIN = 68,            /* RFC 791; the kernel's ETH_MIN_MTU */
+    MTU_MAX = 65535,
+    MIIMON_MAX = 10000, /* a member that is silent for longer is of no use */
+    MIN_LINKS_MAX = 255,
+    BOND_DELAY_MAX = 600000, /* milliseconds */
+    TABLE_MAX = 1000000,     /* entries of a forwarding table, and seconds of ageing */
+};
+
+/* Headings in forms. */
+#define GROUP_ADVANCED "Advanced"
+#define GROUP_ROUTING "Routing and DNS"
+#define GROUP_MONITORING "Link monitoring and failover"
+#define GROUP_BALANCING "Load balancing and LACP"
+#define GROUP_SPANNING_TREE "Spanning tree (STP)"
+#define GROUP_VLANS "VLANs"
+#define GROUP_TUNING "Performance"
+
+/* clang-format off */
+/* The same in all kinds that have a gateway. */
+#define PEER_FIELD(flags) \
+    {"peer", F_IP, LIST | (flags), .acts = "RTM_NEWADDR, IFA_ADDRESS", \
+     .label = "point-to-point peers", .group = GROUP_ROUTING, \
+     .help = "other end of a point-to-point address; the nth peer of an IP family belongs to the nth address " \
+             "of that family, whose prefix length then applies to the peer"}
+#define FORWARDING_FIELD(flags) \
+    {"forwarding", F_ENUM, LIST | (flags), .of = schema_ip_families, .acts = "net.ipv4.conf.all.forwarding, net.ipv6.conf.all.forwarding", \
+     .label = "IP forwarding", .group = GROUP_ROUTING, \
+     .help = "turn on IP forwarding for the whole host and keep it on; unset: it is left as it is"}
+#define GATEWAY6_FIELD(flags) \
+    {"gateway6", F_IP, flags, .acts = "RTM_NEWROUTE, RTA_GATEWAY", \
+     .label = "IPv6 gateway", .group = GROUP_ROUTING, \
+     .help = "next hop of an IPv6 default route, in addition to an IPv4 gateway and with the same metric"}
+#define ONLINK_FIELD(flags) \
+    {"onlink", F_BOOL, flags, DEFAULT_BOOL(false), .acts = "RTNH_F_ONLINK", \
+     .label = "on-link gateway", .group = GROUP_ROUTING, \
+     .help = "the gateway is on this link although it is outside the subnet; implied by a /32 or /128 address"}
+
+#define DNS_FIELDS(flags) \
+    {"dns", F_IP, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
+     .label = "DNS servers", .group = GROUP_ROUTING, \
+     .help = "name servers, of which the first 8 are used; they replace those of a DHCP lease, an uplink or bond members"}, \
+    {"dns_search", F_DOMAIN, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
+     .label = "DNS search domains", .group = GROUP_ROUTING, \
+     .help = "search domains, of which the first 8 are used; ~DOMAIN is a routing domain of systemd-resolved"}
+/* clang-format on */
+
+#endif

@@ -1,0 +1,58 @@
+/* fields_cluster.c: the fields of the cluster and its nodes. */
+#include "schema/fields.h"
+
+static const char *const tag_scopes[] = {"node", "parent", NULL};
+
+/* clang-format off */
+const struct field cluster_fields[] = {
+    {"vni_range", F_RANGE, 0, {1, VNI_MAX}, DEFAULT_TEXT("4096-16777215"),
+     .label = "automatic VNI range",
+     .help = "range from which automatic VNIs are allocated"},
+    {"vni_pools", F_RANGE, MAP, {1, VNI_MAX},
+     .label = "VNI pools",
+     .help = "named VNI ranges; an overlay whose vni names a pool gets a VNI from that pool"},
+    {"switches_per_node_max", F_UINT, 0, {1, 4096}, DEFAULT_INT(100),
+     .label = "maximum switches per node",
+     .help = "maximum number of virtual switches on a node, including those of overlays"},
+    {"vlan_tags_unique", F_ENUM, 0, .of = tag_scopes, DEFAULT_TEXT("node"),
+     .label = "scope of VLAN tags",
+     .help = "scope in which a VLAN tag must be unique: the node, or the parent interface"},
+    {"probe_targets", F_IP, LIST,
+     .label = "probe targets",
+     .help = "addresses to ping through a gateway that does not answer pings (the first four that are routed through "
+             "it); the interface is active if one replies"},
+    {"history_days", F_UINT, 0, {1, HISTORY_DAYS_MAX}, DEFAULT_INT(90),
+     .label = "days of history",
+     .help = "days for which changes remain in the history and can be undone; older changes may be compacted"},
+    END_OF_FIELDS,
+};
+
+const struct field node_fields[] = {
+    {"key", F_KEY, READ_ONLY,
+     .label = "identity key",
+     .help = "Ed25519 public key that identifies the node"},
+    {"session", F_TEXT, READ_ONLY, {0, SESSION_TEXT_MAX},
+     .label = "session key",
+     .help = "X25519 public session key and its signature by the identity key, in hexadecimal"},
+    {"addresses", F_TEXT, READ_ONLY | LIST, {0, ENDPOINT_TEXT_MAX},
+     .label = "cluster addresses",
+     .help = "addresses at which other nodes reach this node, with the port if it is not 8747"},
+    {"labels", F_TEXT, MAP, {0, 63},
+     .label = "labels",
+     .help = "labels by which objects select nodes, such as rack=a"},
+    {"roles", F_IFNAME, MAP,
+     .label = "interface roles",
+     .help = "aliases for interfaces whose names differ between hosts (uplink=eno1); objects can refer to the alias"},
+    {"management", F_IFNAME, 0,
+     .label = "management interface",
+     .help = "preferred management interface, detected when unset; while it has no address, the interface "
+             "with the node's address is used instead"},
+    {"paused_until", F_TEXT, READ_ONLY, {0, PAUSED_UNTIL_MAX},
+     .label = "paused until",
+     .help = "end of the node's pause"},
+    {"paused_by", F_TEXT, READ_ONLY, {0, PAUSED_BY_MAX},
+     .label = "paused by",
+     .help = "user who paused the node"},
+    END_OF_FIELDS,
+};
+/* clang-format on */

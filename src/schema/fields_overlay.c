@@ -1,0 +1,67 @@
+/* fields_overlay.c: the fields of overlays. */
+#include "schema/fields.h"
+
+static const char *const encapsulations[] = {"vxlan", NULL};
+static const char *const learnings[] = {"flood", "off", NULL};
+
+/* clang-format off */
+static const struct field endpoint_fields[] = {
+    {"node", F_NODE, 0,
+     .label = "node",
+     .help = "node of this endpoint; unset: a VTEP outside the cluster, identified by address"},
+    {"vlan", F_REF, 0, .refs = K(VLAN), .acts = "IFLA_VXLAN_LINK",
+     .label = "VLAN",
+     .help = "underlay VLAN of this endpoint; unset: the overlay's underlay"},
+    {"address", F_IP, 0, .acts = "IFLA_VXLAN_LOCAL; NDA_DST at the other ends",
+     .label = "tunnel address",
+     .help = "VTEP address on the underlay, without a prefix length; unset: the underlay's first static address"},
+    END_OF_FIELDS,
+};
+
+const struct field overlay_fields[] = {
+    {"encapsulation", F_ENUM, IMMUTABLE | RECREATES | SCOPED, .of = encapsulations, DEFAULT_TEXT("vxlan"),
+     .acts = "IFLA_INFO_KIND",
+     .label = "encapsulation", .group = GROUP_ADVANCED,
+     .help = "tunnel encapsulation: vxlan (RFC 7348)"},
+    {"endpoints", F_STRUCT, LIST | SCOPED, .fields = endpoint_fields, .acts = "NDA_DST of FDB entries",
+     .label = "endpoints",
+     .help = "endpoints (VTEPs), which also determine the overlay's nodes; a pair of endpoints can be listed by only "
+             "one overlay"},
+    {"vlan", F_REF, SCOPED, .refs = K(VLAN), .acts = "IFLA_VXLAN_LINK",
+     .label = "underlay VLAN",
+     .help = "VLAN that carries the tunnels; it needs a static address on every node"},
+    {"underlay", F_REF, SCOPED, .refs = K_UNDERLAYS, .acts = "IFLA_VXLAN_LINK",
+     .label = "underlay interface",
+     .help = "underlay interface with a static address, instead of a VLAN; `lo` for routed loopback addresses"},
+    {"vni", F_VNI, IMMUTABLE | RECREATES | SCOPED, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
+     .label = "VNI",
+     .help = "VXLAN network identifier, unique in the cluster: auto, the name of a VNI pool, or a number"},
+    {"port", F_UINT, RECREATES | SCOPED, {1, 65535}, DEFAULT_INT(4789), .acts = "IFLA_VXLAN_PORT",
+     .label = "UDP port", .group = GROUP_ADVANCED,
+     .help = "UDP port of the tunnel (RFC 7348: 4789)"},
+    {"learning", F_ENUM, SCOPED, .of = learnings, DEFAULT_TEXT("flood"), .acts = "IFLA_VXLAN_LEARNING",
+     .label = "MAC learning", .group = GROUP_ADVANCED,
+     .help = "learning of remote MAC addresses: flood (flood and learn), or off"},
+    {"ageing_s", F_UINT, RECREATES | SCOPED, {0, TABLE_MAX}, DEFAULT_INT(300), .unit = "s",
+     .acts = "IFLA_VXLAN_AGEING",
+     .label = "MAC ageing time", .group = GROUP_ADVANCED,
+     .help = "ageing time of learned remote MAC addresses; 0: they never expire"},
+    {"limit", F_UINT, SCOPED, {0, TABLE_MAX}, DEFAULT_INT(0), .unit = "entries", .acts = "IFLA_VXLAN_LIMIT",
+     .label = "MAC table limit", .group = GROUP_ADVANCED,
+     .help = "maximum number of forwarding table entries; 0: no limit"},
+    {"ttl", F_UINT, SCOPED, {0, 255}, DEFAULT_INT(0), .acts = "IFLA_VXLAN_TTL",
+     .label = "outer TTL", .group = GROUP_ADVANCED,
+     .help = "time to live of the outer packet; 0: the kernel's default"},
+    {"tos", F_UINT, SCOPED, {0, 255}, DEFAULT_INT(0), .acts = "IFLA_VXLAN_TOS",
+     .label = "outer TOS", .group = GROUP_ADVANCED,
+     .help = "type of service of the outer packet; 1: inherit from the inner packet"},
+    {"mtu", F_MTU, SCOPED, {MTU_MIN, MTU_MAX}, DEFAULT_TEXT("auto"), .unit = "bytes", .acts = "IFLA_MTU",
+     .label = "MTU", .group = GROUP_ADVANCED,
+     .help = "inner MTU; auto: the underlay's MTU minus 50 (IPv4) or 70 (IPv6)"},
+    {"filter", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
+     .label = "endpoint filter", .group = GROUP_ADVANCED,
+     .help = "exchange tunnel packets only with the endpoints, and only over their VLAN or underlay; false: any "
+             "machine that can send UDP to a node can join the overlay"},
+    END_OF_FIELDS,
+};
+/* clang-format on */
