@@ -8,6 +8,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/addresses.h"
+#include "intent/newer.h"
 #include "schema/hop.h"
 
 static const struct cluster_member *who_does_not_know(const struct agent *a, enum kind kind)
@@ -104,27 +105,23 @@ static bool has_onlink_gateway(const struct use *u)
     return false;
 }
 
-struct feature {
-    const char *field, *text; /* text NULL: the field itself is new */
-};
-
 /* What the object needs of version 0.3. field NULL: nothing. */
-static struct feature new_feature(const struct use *u)
+static struct newer_setting new_feature(const struct use *u)
 {
     const char *field = new_field(u->object, u->node);
     if (field)
-        return (struct feature){field, NULL};
+        return (struct newer_setting){field, NULL};
     if (has_interface_hop(u))
-        return (struct feature){"via", "a route without a next hop"};
+        return (struct newer_setting){"via", "a route without a next hop"};
     if (has_onlink_gateway(u))
-        return (struct feature){"gateway", "a gateway outside the subnet"};
+        return (struct newer_setting){"gateway", "a gateway outside the subnet"};
     if (refers_to(u, KIND_BOND, "members", KIND_BOND))
-        return (struct feature){"members", "a bond of bonds"};
+        return (struct newer_setting){"members", "a bond of bonds"};
     if (refers_to(u, KIND_VLAN, "parent", KIND_VLAN))
-        return (struct feature){"parent", "a VLAN on a VLAN"};
+        return (struct newer_setting){"parent", "a VLAN on a VLAN"};
     if (refers_to(u, KIND_OVERLAY, "underlay", KIND_SWITCH))
-        return (struct feature){"underlay", "an overlay on a switch"};
-    return (struct feature){NULL, NULL};
+        return (struct newer_setting){"underlay", "an overlay on a switch"};
+    return (struct newer_setting){NULL, NULL};
 }
 
 /* An older node would ignore the field and report the object as active, or block the object. */
@@ -133,9 +130,11 @@ static void check_fields(const struct agent *a, struct draft *d, size_t op)
     const struct object *o = d->change->ops[op].object;
     for (size_t i = 0; d->change->ops[op].type == OP_PUT && i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
-        if (!is_before_0_3(a, m) || !intent_on_node(a->intent, o, m->name))
+        if (!is_before_0_3(a, m))
             continue;
-        struct feature f = new_feature(&(struct use){a, d->change, o, m->name});
+        struct newer_setting f = newer_setting_of(o);
+        if (!f.field && intent_on_node(a->intent, o, m->name))
+            f = new_feature(&(struct use){a, d->change, o, m->name});
         if (!f.field)
             continue;
         struct err *e = errs_add(&d->errs);
