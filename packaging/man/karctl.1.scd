@@ -373,18 +373,19 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl nic set NAME \[options\]*
 	Set the MTU and addresses of a physical interface.
 
-	kar saves the original value of each setting, and \-\-unset restores it\.
+	kar saves the original value of each setting, and \-\-unset restores it\. \-\-node also takes all, a list or a selector: these nodes then share the settings, and the name alone refers to them\. A node's own settings override shared ones\.
 
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
 	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl nic set eth1 --mtu 9000
 	karctl nic set eth1 --unset mtu
+	karctl nic set uplink --node all --mtu 9000
 	```
 
 *karctl nic edit NAME \[options\]*
@@ -463,12 +464,9 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	*\-\-nodes* _NODES_
-		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
-
 	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl bond set up0 --members eth1,eth2,eth3
@@ -563,12 +561,9 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	*\-\-nodes* _NODES_
-		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
-
 	Fields (see *\-\-help*): *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vlan set storage --mtu 9000
@@ -664,12 +659,9 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	*\-\-nodes* _NODES_
-		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
-
 	Fields (see *\-\-help*): *\-\-address*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl loopback set vtep --address n1=10.255.0.1/32,2001:db8::1/128
@@ -763,12 +755,9 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	*\-\-nodes* _NODES_
-		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
-
 	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-port*, *\-\-learning*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl overlay set tenant1 --mtu 1400
@@ -881,12 +870,9 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	*\-\-nodes* _NODES_
-		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
-
 	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch set br0 --stp --stp-priority 4096
@@ -1017,12 +1003,9 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	*\-\-nodes* _NODES_
-		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
-
 	Fields (see *\-\-help*): *\-\-vlan*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vale set fast --vlan guests
@@ -1232,12 +1215,9 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	*\-\-nodes* _NODES_
-		Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
-
 	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-metric*, *\-\-table*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl route set spine --metric 200
@@ -1800,6 +1780,9 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 # COMMON OPTIONS
+
+*\-\-nodes* _NODES_
+	Change the object's nodes: a list (n1,n2), all, or a label selector (rack=a).
 
 *\-\-unset* _FIELD_
 	Reset a field to its default; may be repeated.

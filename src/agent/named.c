@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/named_nic.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/words.h"
@@ -78,10 +79,8 @@ static const struct object *namesake(const struct asked *q)
 static int refuse_missing(const struct asked *q, struct err *e)
 {
     struct words names = {{0}};
-    const char *what_ = q->kind->kind == KIND_NIC
-                            ? what("%.64s on %s has no settings in kar", q->name, q->node)
-                            : what("there is no %s %.64s%s%s", q->kind->name, q->name,
-                                  q->node ? " on " : "", q->node ? q->node : "");
+    const char *what_ = what("there is no %s %.64s%s%s", q->kind->name, q->name,
+        q->node ? " on " : "", q->node ? q->node : "");
     const struct object *other = local_names(q->a->intent, q->kind, q->name, &names);
     if (other)
         return err_set(e, ERR_NOT_FOUND, what_, why("the name matches only %s", words_text(&names)),
@@ -119,9 +118,10 @@ int named_find(const struct agent *a, const struct kind_info *kind, const char *
 {
     const struct intent *in = a->intent;
     bool several = false, show = strcmp(verb, "show") == 0;
-    const char *there = node || kind->kind != KIND_NIC ? node : a->node;
-    const struct asked q = {a, kind, name, there};
-    const struct object *o = intent_find(in, kind->kind, name, there, &several);
+    if (kind->kind == KIND_NIC)
+        return named_nic_find(a, name, node, verb, ret, e);
+    const struct asked q = {a, kind, name, node};
+    const struct object *o = intent_find(in, kind->kind, name, node, &several);
     if (!o && several && show)
         o = intent_find(in, kind->kind, name, a->node, NULL);
     if (!o)
@@ -174,6 +174,10 @@ int named_find_put(const struct agent *a, const struct kind_info *kind, const st
     const struct object *o = NULL;
     struct nodes nodes = {0};
     int r = 0;
+    if (kind->kind == KIND_NIC) {
+        *ret = named_nic_find_put(a, doc);
+        return 0;
+    }
     bool said = nodes_said(kind, doc, &nodes);
     if (!node && said && nodes_is_local(&nodes))
         node = nodes.names[0];

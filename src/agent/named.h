@@ -5,7 +5,7 @@
  *   one, a read uses this node's, and a write is rejected with the candidates.
  * - NODE/NAME is the object on that node. For a write it must be a single-node object.
  *
- * NIC settings without a node always refer to this node, because every host has an eth1. */
+ * NICs differ, because every host has an eth1: see named_nic.h. */
 #ifndef KAR_AGENT_NAMED_H
 #define KAR_AGENT_NAMED_H
 

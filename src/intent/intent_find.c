@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "intent/intent_inner.h"
+#include "intent/nic.h"
 
 const struct entry *intent_entry(const struct intent *in, const object_id *id)
 {
@@ -142,7 +143,7 @@ bool intent_on_node(const struct intent *in, const struct object *o, const char 
         const struct object *n = intent_node(in, node);
         labels = n ? value_get(n->spec, "labels") : NULL;
     }
-    return nodes_match(&o->nodes, node, labels);
+    return nodes_match(&o->nodes, node, labels) && !nic_override(in, o, node);
 }
 
 const char *intent_ifname(const struct intent *in, const char *node, const char *name_or_role)

@@ -95,8 +95,9 @@ static void nodes_follow(const struct intent *in, uint32_t place, const struct f
     const struct face *after, bool piecewise)
 {
     const struct object *o = item_object(item_at(in, place));
-    /* Labels and names of nodes say where others stand. */
-    bool settled = before->kind != KIND_NODE && after->kind != KIND_NODE;
+    /* Labels and names of nodes say where others stand, and so does a local nic object. */
+    bool settled = before->kind != KIND_NODE && after->kind != KIND_NODE &&
+                   before->kind != KIND_NIC && after->kind != KIND_NIC;
     for (size_t i = 0; i < NODE_ORDERS; i++) {
         struct node_order *on = &in->orders->on[i];
         bool now = on->order.valid && settled && o && intent_on_node(in, o, on->node);

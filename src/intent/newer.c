@@ -15,8 +15,20 @@ static const struct {
     {KIND_OVERLAY, "encapsulation", "gretap", "gretap"},
 };
 
+/* Older versions know only local nic objects, with one value for each field. */
+static struct newer_setting shared_nic(const struct object *o)
+{
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
+        if (value_is(value_get(o->spec, f->name), VALUE_MAP))
+            return (struct newer_setting){f->name, "per-node values of a nic object"};
+    return (struct newer_setting){
+        nodes_is_local(&o->nodes) ? NULL : "nodes", "a nic object for several nodes"};
+}
+
 struct newer_setting newer_setting_of(const struct object *o)
 {
+    if (o->kind == KIND_NIC && shared_nic(o).field)
+        return shared_nic(o);
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
         if (f->flags & FIELD_SINCE_0_3 && value_get(o->spec, f->name))
             return (struct newer_setting){f->name, NULL};

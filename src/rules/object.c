@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/nic.h"
 #include "rules/table.h"
 #include "schema/command_line.h"
 
@@ -235,7 +236,7 @@ void rule_nodes(struct rules *r)
         return; /* labels that change are told of by rule_labels */
     const struct object *node;
     for (size_t i = 0; (node = intent_each(r->in, KIND_NODE, &i));) {
-        if (intent_on_node(r->in, r->o, node->name))
+        if (nodes_match(nodes, node->name, value_get(node->spec, "labels")))
             return;
     }
     rule_warn(r, "/nodes", ERR_NODE_UNKNOWN, what("no node matches %s", nodes->selector),
@@ -251,7 +252,8 @@ static void check_per_node_keys(struct rules *r, const struct field *f, const st
         snprintf(field, sizeof(field), "/spec/%s/%s", f->name, map->keys[i]);
         if (!intent_node(r->in, map->keys[i])) {
             refuse_node(r, field, map->keys[i]);
-        } else if (!intent_on_node(r->in, r->o, map->keys[i])) {
+        } else if (!intent_on_node(r->in, r->o, map->keys[i]) &&
+                   !nic_override(r->in, r->o, map->keys[i])) {
             rule_refuse(r, field, ERR_FIELD_CONFLICT,
                 what("%s has %s for %s but is not configured there", TITLE_OF(r->o), f->name,
                     map->keys[i]),

@@ -44,7 +44,7 @@ static const struct rule states[] = {
     {"name-reserved", RULE_OBJECT, K_INTERFACE, rule_name_reserved,
         .refuses = "the name … is reserved",
         .why = "names of the form `vx-XXXXXXXX` are used for the tunnel interfaces of overlays"},
-    {"name-spans", RULE_OBJECT, K_INTERFACE, rule_name_span,
+    {"name-spans", RULE_OBJECT, K_INTERFACE | K(NIC), rule_name_span,
         .refuses = "the name … is taken in the cluster",
         .why = "the name of an object on several nodes is unique in the cluster, even if the two objects "
                "share no node"},

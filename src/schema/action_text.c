@@ -221,7 +221,7 @@ static bool add_document(const struct value *doc, struct buf *ret)
 static void label_document(const struct value *doc, struct buf *ret)
 {
     const struct kind_info *kind = schema_kind(value_get_text(doc, "kind"));
-    bool only_settings = kind->is_single_node && !kind->is_interface;
+    bool only_settings = kind->kind == KIND_NIC;
     const struct value *spec = value_get(doc, "spec");
     bool one = value_is(spec, VALUE_MAP) && spec->n == 1 && !value_get(doc, "nodes");
     if (has_op(doc, "create") || has_op(doc, "delete"))

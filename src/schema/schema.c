@@ -43,7 +43,7 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .label = "node",
         .help = "a host in the cluster, added when it creates or joins the cluster",
         .example = "kind: node\nname: n1\nspec:\n  labels: {rack: a}\n  roles: {uplink: eno1}\n  management: eno2\n"},
-    [KIND_NIC] = {KIND(NIC, nic), .is_single_node = true, .fields = nic_fields,
+    [KIND_NIC] = {KIND(NIC, nic), .fields = nic_fields,
         .label = "NIC", .choices = address_choices,
         .help = "settings of an existing interface; kar never creates or deletes the interface, and restores its "
                 "original settings",

@@ -13,12 +13,14 @@
 #include "agent/changes/draft.h"
 #include "agent/changes/known_kinds.h"
 #include "agent/named.h"
+#include "agent/named_nic.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/nearest.h"
 #include "base/yield.h"
 #include "intent/diff.h"
 #include "intent/lineage.h"
+#include "intent/nic.h"
 #include "intent/words.h"
 #include "rules/rename.h"
 #include "schema/action.h"
@@ -174,7 +176,8 @@ static bool doc_read(struct doc *doc)
         return false;
     }
     /* What a node that is gone has left is deleted by its name. */
-    if (doc->node && doc->op != DOC_DELETE && !intent_node(doc->a->intent, doc->node)) {
+    if (doc->node && doc->op != DOC_DELETE && !intent_node(doc->a->intent, doc->node) &&
+        !named_nic_is_shared(doc->kind, doc->node)) {
         doc_refuse(doc, "/node", ERR_NODE_UNKNOWN, what("node %.64s does not exist", doc->node),
             NULL,
             offer(fix("use the name of one of the cluster's nodes"), action_list(KIND_NODE, NULL)));
@@ -222,8 +225,7 @@ static bool doc_find(struct doc *doc)
                 ? named_find(
                       doc->a, doc->kind, doc->name, doc->node, doc_ops[doc->op], &doc->live, &e)
                 : named_find_put(doc->a, doc->kind, doc->v, &doc->live, &e);
-    /* A nic is never made: its settings begin with the first edit. */
-    if (r < 0 && !(doc->op == DOC_SET && doc->kind->kind == KIND_NIC)) {
+    if (r < 0) {
         err_at(&e, "/docs/%zu/name", doc->index);
         *errs_add(&doc->d->errs) = e;
         return false;
@@ -403,6 +405,11 @@ static struct value *doc_whole(const struct doc *doc)
             value_free(whole);
             return NULL;
         }
+    } else if (doc->op == DOC_SET && doc->node && !doc_has_nodes(doc) &&
+               intent_node(doc->a->intent, doc->node)) {
+        s = nic_inherited(doc->a->intent, doc->name, doc->node); /* a NIC's first edit there */
+        if (value_is(spec, VALUE_MAP))
+            value_merge_patch(s, spec);
     } else {
         s = spec && spec->type == VALUE_MAP ? value_clone(spec) : value_map();
     }

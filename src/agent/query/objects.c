@@ -9,6 +9,7 @@
 #include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/named.h"
+#include "agent/named_nic.h"
 #include "agent/query/kernel_view.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
@@ -170,7 +171,7 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
     struct agent *a = ctx;
     struct live live = {0};
     const struct object *o = NULL;
-    int r = agent_node_known(a, node, e);
+    int r = named_nic_is_shared(kind, node) ? 0 : agent_node_known(a, node, e);
     if (r == 0 && (r = named_find(a, kind, name, node, "show", &o, e)) < 0)
         err_at(e, "/name");
     if (r == 0)

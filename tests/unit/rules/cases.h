@@ -96,6 +96,10 @@ static const struct rules_case rules_cases[] = {
         {"name-taken", "/docs/0/spec/peer", "karctl switch delete n1/guest"}}},
     {"name", "nic eth1 nodes=n1 mtu=9000", "vlan eth1 nodes=n1 parent=eth2 tag=110", .says = {
         {"name-taken", "/docs/0/name"}}},
+    {"nic-overridden", "nic eth1 nodes=n1 mtu=1500", "nic eth1@all nodes=n1,n2 mtu=9000", .says = {
+        {"W field-conflict", "/docs/0/nodes"}}},
+    {"nic-overridden", "set node n1 roles=uplink=eno1\nnic eno1 nodes=n1 mtu=1500", "nic uplink nodes=n1,n2 mtu=n1=9000,n2=9000", .says = {
+        {"W field-conflict", "/docs/0/nodes"}}},
     {"name", "switch br0 nodes=n1", "nic br0 nodes=n1 mtu=9000", .says = {
         {"name-taken", "/docs/0/name", "karctl switch delete n1/br0"}}},
     {"name", "set node n1 roles=uplink=eno1\nnic uplink nodes=n1 mtu=9000", "nic eno1 nodes=n1 mtu=1400", .says = {

@@ -49,6 +49,7 @@ static const struct rules_case rules_silent_cases[] = {
     {"nodes", NULL, "switch lan nodes=rack=b"},
     {"name", "vlan storage nodes=n1 parent=eth1 tag=110", "switch storage@n2 nodes=n2"},
     {"name", "switch lan nodes=n1", "delete switch lan\nvlan LAN nodes=n1 parent=eth1 tag=110"},
+    {"nic-overridden", "nic eth1 nodes=n3 mtu=1500", "nic eth1@all nodes=n1,n2 mtu=9000"},
     {"name", "nic eth1 nodes=n1", "vlan eth1 nodes=n1 parent=eth2 tag=110"},
     {"address", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
         "set vlan storage address=10.0.110.2/24\nswitch lan nodes=n1 address=10.0.110.1/24"},

@@ -245,8 +245,6 @@ static void documents_refused(void **state)
         {"{'kind':'port','name':'p','nodes':'all','spec':{'switch':'lan'}}", ERR_FIELD_CONFLICT,
             "/docs/0/nodes", "a port belongs to exactly one node", NULL,
             "give one node name, and write a separate document for each node"},
-        {"{'kind':'nic','name':'eth1','nodes':['n1','n2']}", ERR_FIELD_CONFLICT, "/docs/0/nodes",
-            "a nic belongs to exactly one node", NULL, NULL},
         {"{'kind':'node','name':'n1','nodes':'n1'}", ERR_FIELD_CONFLICT, "/docs/0/nodes",
             "a node cannot have nodes", "the object is cluster-wide", "omit nodes"},
         {"{'kind':'overlay','name':'red','nodes':'all','spec':{'endpoints':{'node':'n1'}}}",

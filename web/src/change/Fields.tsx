@@ -104,7 +104,7 @@ function Group({ title, inUse, children }: { title: string; inUse: boolean; chil
 
 /** References within the draft follow the name of a new object. */
 function Name({ scope, kind }: Props) {
-  const isNic = kind.single_node && !kind.interface;
+  const isNic = kind.name === "nic";
   const field: Field = isNic
     ? { name: "name", type: "ref", label: "interface", required: true, refers: [kind.name] }
     : { name: "name", type: "text", required: true, help: kind.interface ? INTERFACE_NAME : undefined };
@@ -149,7 +149,7 @@ export function Fields({
   const exists = !!baseFor(doc, reading.value.docs, draft.value.bases);
   const scope: Scope = { index, doc, exists, errors, nodes: nodesOf(doc, nodes.value) };
   const form = useRequestedFocus(index);
-  const renames = exists && (kind.interface || !kind.single_node) && kind.name !== "node";
+  const renames = exists && !["nic", "node"].includes(kind.name);
   const groups = groupBy(
     kind.fields.filter((field) => !field.read_only),
     (field) => field.group,

@@ -19,9 +19,12 @@ import type { Doc } from "./types";
 import { listOf, textOf, withValue } from "./values";
 import { toYaml } from "./yaml";
 
+/** Whether a new object of the kind is for one node, unless the user chooses more. */
+const isLocal = (kind: Doc[string]) => kind === "nic" || kindOf(kind)?.single_node;
+
 /** With `op: create`, the agent refuses a name that exists. */
 export function newDoc(kind: string, preset: Spec = {}): Doc {
-  const nodes = kindOf(kind)?.single_node ? info.value!.node!.name : "all";
+  const nodes = isLocal(kind) ? info.value!.node!.name : "all";
   return { op: "create", kind, name: "", nodes, spec: {}, ...preset };
 }
 
@@ -66,7 +69,7 @@ export async function addYaml(yaml: string) {
 /** Merges one document of an action into the draft, and returns its index. */
 async function merge(doc: Doc) {
   const only = listOf(doc.node ?? doc.nodes);
-  const node = doc.node || (doc.op === "create" && kindOf(doc.kind)?.single_node) ? textOf(only) : undefined;
+  const node = doc.node || (doc.op === "create" && isLocal(doc.kind)) ? textOf(only) : undefined;
   const object = { kind: textOf(doc.kind), name: textOf(doc.name), node };
   if (doc.op === "set" && !doc.take) {
     const index = await edited(object);

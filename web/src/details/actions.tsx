@@ -15,7 +15,11 @@ export interface Action {
   destroys?: boolean;
 }
 
-export const refOf = ({ kind, name, node }: Item): ObjectRef => ({ kind, name, node });
+export const refOf = ({ kind, name, node, shared }: Item): ObjectRef => ({
+  kind,
+  name,
+  node: shared ? undefined : node,
+});
 
 export const isSwitch = (item: Item) => ["switch", "overlay", "vale"].includes(item.kind);
 

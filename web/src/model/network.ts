@@ -16,6 +16,8 @@ export interface Item extends Pick<
   /** The object that asks for it. For a NIC that is its settings. */
   objectId?: string;
   nic?: Nic;
+  /** Of a NIC: its settings are those of several nodes. */
+  shared?: boolean;
   vm?: string;
   /** Of a port: whether a guest is attached and up. */
   connected?: boolean;
@@ -90,8 +92,13 @@ export class Network {
   constructor(objects: Item[], nics: Nic[] = [], guests: Guest[] = []) {
     for (const object of objects) {
       const id = object.kind === "nic" ? `nic/${object.name}@${object.node}` : object.id;
-      this.#add({ ...object, id });
+      if (object.kind !== "nic" || object.node) this.#add({ ...object, id });
     }
+    // Shared settings appear on the NIC of each node that has none of its own.
+    for (const object of objects)
+      for (const node of object.kind === "nic" && !object.node ? object.on : [])
+        if (!this.find(object.name, node))
+          this.#add({ ...object, ...localItem("nic", object.name, node), spec: object.spec, shared: true });
     for (const { node, port, on, vm, connected, foreign } of guests) {
       const item = this.find(port, node);
       if (item) Object.assign(item, { vm: item.vm ?? vm, connected });
