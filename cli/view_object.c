@@ -185,7 +185,7 @@ static void line_interface(struct table *t, const char *label, const struct valu
                 value_get_bool(live, "carrier", false) ? "carrier" : "no carrier"));
 }
 
-/* "12 of 1024 in use, forgotten after 300 s"; not every kernel counts them. */
+/* "12 of 1024 in use, ageing time 300 s"; an older agent may not count them. */
 static void line_mac_table(struct table *t, const struct value *macs)
 {
     int64_t used = value_get_int(macs, "used", -1), max = value_get_int(macs, "max", 0);
@@ -363,8 +363,19 @@ static void print_history(struct screen *s, const struct value *history)
     table_done(&t);
 }
 
+/* An older agent does not list the fixed fields. */
+static bool is_writable(const struct value *object, const struct field *f)
+{
+    const struct value *fixed = value_get(object, "fixed");
+
+    for (size_t i = 0; value_is(fixed, VALUE_LIST) && i < fixed->n; i++)
+        if (value_is(fixed->v[i], VALUE_TEXT) && strcmp(fixed->v[i]->s, f->name) == 0)
+            return false;
+    return !(f->flags & (FIELD_IMMUTABLE | FIELD_READ_ONLY));
+}
+
 /* -o wide: every field, with whether and to what it can be set. */
-static void print_fields(struct screen *s, const struct kind_info *kind, const struct value *spec)
+static void print_fields(struct screen *s, const struct kind_info *kind, const struct value *object)
 {
     static const char *const titles[] = {"FIELD", "WRITABLE", "VALUE", "DEFAULT", "ALLOWED", NULL};
     struct table t = TABLE_INIT;
@@ -372,7 +383,8 @@ static void print_fields(struct screen *s, const struct kind_info *kind, const s
     for (size_t i = 0; titles[i]; i++)
         table_add_column(&t, titles[i], false, false);
     for (const struct field *f = kind->fields; f->name; f++) {
-        const struct value *v = value_get(spec, f->name);
+        const struct value *v = f->type == F_VNI ? value_get(object, "vni") : NULL;
+        v = v ? v : value_get(value_get(object, "spec"), f->name);
         struct buf value = BUF_INIT, possible = BUF_INIT;
         if (v && f->type == F_STRUCT)
             buf_add_str(&value, "see above");
@@ -380,7 +392,7 @@ static void print_fields(struct screen *s, const struct kind_info *kind, const s
             value_to_words(v ? v : f->otherwise_value, ",", &value);
         schema_type_text(f, &possible);
         table_add(&t, STYLE_PLAIN, f->name);
-        table_add(&t, STYLE_PLAIN, f->flags & (FIELD_IMMUTABLE | FIELD_READ_ONLY) ? "no" : "yes");
+        table_add(&t, STYLE_PLAIN, is_writable(object, f) ? "yes" : "no");
         table_add(&t, STYLE_PLAIN, buf_cstr(&value));
         table_add(&t, STYLE_PLAIN, f->otherwise);
         table_add(&t, STYLE_PLAIN, buf_cstr(&possible));
@@ -422,7 +434,7 @@ static void print_object(struct screen *s, const struct value *object)
                 id_short(rev, short_rev)));
     lines_print(s, &t);
     if (kind && s->wide)
-        print_fields(s, kind, value_get(object, "spec"));
+        print_fields(s, kind, object);
     object_nodes(object, &nodes);
     for (size_t i = 0; i < nodes.n; i++)
         print_node(s, object, nodes.v[i]);

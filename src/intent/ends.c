@@ -195,3 +195,11 @@ char *ends_pair_key_of(const struct intent *in, const struct object *overlay)
     ends_done(&ends);
     return key;
 }
+
+bool ends_field_is_fixed(const struct object *overlay, const char *field)
+{
+    const struct value *listed = value_get(overlay->spec, "endpoints");
+    if (strcmp(field, "endpoints") == 0)
+        return !value_is(listed, VALUE_LIST) || listed->n <= 2;
+    return strcmp(field, "vlan") == 0 || strcmp(field, "underlay") == 0;
+}

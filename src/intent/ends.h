@@ -35,6 +35,10 @@ void ends_done(struct ends *e);
 /* The bytes that the overlay's encapsulation adds to a frame between ends of this IP family. */
 unsigned ends_overhead(const struct object *overlay, uint8_t family);
 
+/* Whether a field of this overlay cannot be changed although the schema does not mark it so: its
+ * underlay, and its endpoints unless it lists more than two. */
+bool ends_field_is_fixed(const struct object *overlay, const char *field);
+
 /* The object that carries an end, as far as the intent knows it; NULL: it does not. */
 const struct object *end_carrier(const struct intent *in, const struct end *e);
 /* The end on this node, NULL when there is none. */

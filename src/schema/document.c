@@ -9,7 +9,7 @@
 static bool is_shown_only(const char *member)
 {
     static const char *const members[] = {
-        "id", "created", "changed", "author", "vni", "status", "live", "history"};
+        "id", "created", "changed", "author", "vni", "status", "live", "fixed", "history"};
 
     for (size_t i = 0; i < ARRAY_LEN(members); i++)
         if (strcmp(members[i], member) == 0)

@@ -99,7 +99,7 @@ static int name_check(const struct kind_info *k, const struct value *v, struct e
 static bool member_is_known(const char *name)
 {
     static const char *const known[] = {"kind", "name", "nodes", "spec", "op", "node", "rev", "id",
-        "created", "changed", "author", "vni", "status", "live", "silent", "history"};
+        "created", "changed", "author", "vni", "status", "live", "silent", "fixed", "history"};
     for (size_t i = 0; i < ARRAY_LEN(known); i++)
         if (strcmp(name, known[i]) == 0)
             return true;

@@ -14,6 +14,7 @@
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
+#include "intent/ends.h"
 #include "netcfg/host/management.h"
 
 enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */
@@ -144,6 +145,16 @@ static struct value *object_history(struct agent *a, const struct object *o)
     return list;
 }
 
+static struct value *fixed_fields(const struct object *o)
+{
+    struct value *list = value_list();
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
+        if (f->flags & (FIELD_IMMUTABLE | FIELD_READ_ONLY) ||
+            (o->kind == KIND_OVERLAY && ends_field_is_fixed(o, f->name)))
+            value_add(list, value_text(f->name));
+    return list;
+}
+
 int agent_object_list(
     void *ctx, const struct kind_info *kind, const char *node, struct value **ret, struct err *e)
 {
@@ -180,6 +191,7 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
         return r;
     live.in_full = true;
     *ret = object_value_of(a, o, &live);
+    value_set(*ret, "fixed", fixed_fields(o));
     value_set(*ret, "history", object_history(a, o));
     live_done(&live);
     return 0;

@@ -8,11 +8,9 @@ interface Field {
   name: string;
   takes: string;
   default?: Json;
-  immutable?: boolean;
-  read_only?: boolean;
 }
 
-export function Properties({ object }: { object: KarObject }) {
+export function Properties({ object }: { object: KarObject & { fixed?: string[] } }) {
   const fields =
     useQuery<{ kinds: { fields: Field[] }[] }>("schema", { kind: object.kind }).data?.kinds[0]?.fields ?? [];
   const describe = (field: Field) => (
@@ -21,7 +19,7 @@ export function Properties({ object }: { object: KarObject }) {
       <div class="dim">
         {joined(
           [
-            field.immutable || field.read_only ? "read-only" : "writable",
+            object.fixed?.includes(field.name) ? "read-only" : "writable",
             field.default !== undefined && `default ${plain(field.default)}`,
             field.takes,
           ],
