@@ -135,6 +135,13 @@ groups:
         annotations:
           summary: "{{ $labels.name }} on {{ $labels.instance }} has more than one error a second"
           description: Check the cable, the transceiver and the MTU at the other end.
+      - alert: KarCpuSaturated
+        expr: kar_host_interrupt_percent >= 80
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A CPU of {{ $labels.instance }} is busy forwarding packets"
+          description: Look for a loop or a broadcast storm, or spread the NIC's queues over more CPUs.
       - alert: KarMacTableFilling
         expr: kar_switch_macs / kar_switch_macs_limit > 0.9
         for: 10m

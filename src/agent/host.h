@@ -47,6 +47,10 @@ struct ssh_session {
     struct ip local, remote;
 };
 
+struct interrupt_load { /* of the CPU that spends the most time in hard and soft interrupts */
+    unsigned cpu, percent;
+};
+
 struct host_files;
 
 struct host {
@@ -70,6 +74,8 @@ struct host {
     void (*files)(void *ctx, struct host_files *ret);
     /* The same of its DHCP clients for one interface (dhcp_identity.h). May be NULL. */
     void (*dhcp_files)(void *ctx, const char *link, uint32_t index, struct host_files *ret);
+    /* Over the last interval of some seconds; false: not known yet. May be NULL. */
+    bool (*interrupt_load)(void *ctx, struct interrupt_load *ret);
     /* Adds what can be seen of the host: limits, clock, disk. */
     void (*doctor)(void *ctx, struct checks *ret);
 };

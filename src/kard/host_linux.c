@@ -14,8 +14,10 @@
 #include <unistd.h>
 
 #include "agent/host.h"
+#include "base/file.h"
 #include "base/mem.h"
 #include "base/time.h"
+#include "kard/cpu_times.h"
 #include "kard/dhcp_files.h"
 #include "kard/host_files.h"
 #include "kard/vm_proc.h"
@@ -27,6 +29,8 @@ enum {
     DISK_WARN_MB = 256, /* room for the store to grow and to be copied */
     DISK_FAIL_MB = 16,
     LINE_BYTES = 512,
+    LOAD_INTERVAL_MS = 5000, /* at least */
+    STAT_BYTES_MAX = 4 << 20,
 };
 
 struct user { /* what getpwnam said */
@@ -41,6 +45,10 @@ struct linux_host {
     struct vms vms;
     unsigned long long drops_at_start;
     struct map users; /* name → struct user */
+    struct cpu_times cpu_times;
+    struct interrupt_load load;
+    bool has_load;
+    time_ms load_due;
 };
 
 static void hostname(void *ctx, char ret_name[HOST_NAME_BYTES])
@@ -117,6 +125,20 @@ static bool netns_exists(void *ctx, uint32_t id)
 {
     (void)ctx;
     return container_exists(id);
+}
+
+static bool interrupt_load(void *ctx, struct interrupt_load *ret)
+{
+    struct linux_host *h = ctx;
+    struct buf text = BUF_INIT;
+    if (h->load_due <= clock_monotonic()) {
+        h->load_due = clock_monotonic() + LOAD_INTERVAL_MS;
+        h->has_load = file_read("/proc/stat", STAT_BYTES_MAX, &text, NULL) == 0 &&
+                      cpu_times_take(&h->cpu_times, buf_cstr(&text), &h->load);
+    }
+    buf_done(&text);
+    *ret = h->load;
+    return h->has_load;
 }
 
 /* --- SSH sessions ----------------------------------------------------------------------------- */
@@ -325,6 +347,7 @@ struct host *host_linux_new(const char *store_dir)
         .uid_of = uid_of,
         .files = files,
         .dhcp_files = dhcp_files,
+        .interrupt_load = interrupt_load,
         .doctor = doctor,
     };
     return &h->host;
@@ -337,6 +360,7 @@ void host_linux_free(struct host *host)
     struct linux_host *h = host->ctx;
     vms_done(&h->vms);
     map_done_with(&h->users, free);
+    free(h->cpu_times.v);
     free(h->store_dir);
     free(h);
 }

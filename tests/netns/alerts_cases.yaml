@@ -26,6 +26,7 @@ tests:
       - {series: 'kar_store_limit_bytes', values: 100+0x30}
       - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
       - {series: 'kar_interface_transmit_errors_total', values: 0+40x30}
+      - {series: 'kar_host_interrupt_percent', values: 80+0x30}
       - {series: 'kar_switch_macs', values: 91+0x30}
       - {series: 'kar_switch_macs_limit', values: 100+0x30}
     promql_expr_test:
@@ -52,6 +53,7 @@ tests:
           - {labels: '{alertname="KarStoreFilling"}', value: 1}
           - {labels: '{alertname="KarInterfaceErrors"}', value: 1}
           - {labels: '{alertname="KarMacTableFilling"}', value: 1}
+          - {labels: '{alertname="KarCpuSaturated"}', value: 1}
   - name: within its limits
     interval: 1m
     input_series:
@@ -74,6 +76,7 @@ tests:
       - {series: 'kar_store_limit_bytes', values: 100+0x30}
       - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
       - {series: 'kar_interface_transmit_errors_total', values: 0+0x30}
+      - {series: 'kar_host_interrupt_percent', values: 79+0x30}
       - {series: 'kar_switch_macs', values: 89+0x30}
       - {series: 'kar_switch_macs_limit', values: 100+0x30}
     promql_expr_test:

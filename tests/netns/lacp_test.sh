@@ -93,6 +93,14 @@ pp on n2: $why n1/pp on n1, which has no partner either"
 until=$((SECONDS + 30))
 until [ "$(wrong)" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.5; done
 check "both say that one of them must be active, and nothing else is wrong" "$(wrong)" "$want"
+churn_shown() {
+    node 2 bond show n1/pp -o json | gojq -r '.live.n1.members | sort_by(.name)[] | .actor_churns, .partner_churns'
+}
+churn_counted() { ip netns exec n1 sed -n 's/.* Churned Count: //p' /proc/net/bonding/pp; }
+until=$((SECONDS + 30))
+until [ "$(churn_shown)" = "$(churn_counted)" ] || [ $SECONDS -ge $until ]; do sleep 0.5; done
+check "churn is what the kernel counts" "$((SECONDS < until)) $(churn_shown | wc -l)" "1 4"
+check_has "and a metric" "$(node 1 metrics)" 'kar_bond_lacp_churns_total{name="fa",member="fa-1",end="partner"} '
 out=$(node 2 bond set n1/fp --lacp passive --yes 2>&1)
 check "where it is known before, it is refused ($out)" $? 3
 check_has "and the other end is named" "$out" "the bond is connected to bond n2/fp on n2, which is also passive"

@@ -118,6 +118,15 @@ check "show has the MAC table of a switch on another node" \
 check "and of every node of one that spans them" \
     "$(node 1 switch show lan -o json | gojq -r '[.live | to_entries[] | select(.value.macs) | .key] | sort | join(" ")')" "n1 n2 n3"
 check "a list has the port count of another node's switch" "$(node 1 switch list | awk '$1 == "own" {print $2, $4}')" "n2 1"
+check "and the size of its MAC table, on any kernel" "$(node 1 switch list | awk '$1 == "own" {print $5}')" 1
+check_has "as a metric too" "$(node 2 metrics)" 'kar_switch_macs{name="own"} 1'
+writable() { node 1 overlay show red -o wide | awk -v field="$1" '$1 == field && $2 ~ /^(yes|no)$/ {print $2}'; }
+for row in "underlay no eth2" "vlan no lan" "vni no 77" "ttl yes 9"; do
+    read -r field expected value <<<"$row"
+    accepted=no
+    ! node 1 overlay set red "--$field" "$value" --dry-run >/dev/null 2>&1 || accepted=yes
+    check "the property table says whether $field is writable" "$(writable "$field") $accepted" "$expected $expected"
+done
 check_has "as a table" "$(node 1 switch show own)" "52:54:00:00:00:05"
 check_has "what it shows can be applied" "$(node 1 switch show lan -o yaml | node 1 plan -f -)" "nothing to change"
 

@@ -376,7 +376,8 @@ static int kernel_whole(struct agent *a, struct draft *d)
 /* For tests: the same of the whole, from the errors and warnings on that this gate began with. */
 static void compare(struct agent *a, const struct draft *d, size_t errs, size_t warnings)
 {
-    struct draft whole = {.change = d->change, .dry = d->dry, .doc_of_op = d->doc_of_op};
+    struct draft whole = {
+        .change = d->change, .dry = d->dry, .forced = d->forced, .doc_of_op = d->doc_of_op};
     struct buf texts[2] = {BUF_INIT, BUF_INIT};
     after_whole(a, &whole);
     draft_ledger(a, &whole);

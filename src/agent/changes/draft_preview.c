@@ -21,11 +21,13 @@
 #include "agent/changes/stranded.h"
 #include "agent/changes/subnets.h"
 #include "agent/changes/taken_links.h"
+#include "agent/changes/underlay_vlans.h"
 #include "agent/changes/unplugged.h"
 #include "agent/changes/vale_preview.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/scope_render.h"
+#include "agent/switch_load.h"
 #include "api/method.h"
 #include "base/map.h"
 #include "base/mem.h"
@@ -219,6 +221,7 @@ void draft_preview(
     stranded_check(a, d, &plan, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);
     next_hops_check(a, d, &notes);
+    underlay_vlans_check(a, d);
     struct value *ops = value_list(), *steps = steps_to_value(&plan, actual, a->intent, d->after);
     struct words_map devices = {.to = MAP_INIT};
     if (d->dry)
@@ -242,7 +245,7 @@ void draft_preview(
     value_set(d->node, "steps", steps);
     value_set_bool(d->node, "disruptive", plan.disruptive);
     value_set(d->node, "vms", vms);
-    value_set(d->node, "notes", mtu_notes(&plan, &desired));
+    value_set(d->node, "notes", switch_load_note(a, &plan, mtu_notes(&plan, &desired)));
     subnets_warn(a, d, &plan, host);
     value_set(d->node, "risks", risks_find(a, d, &plan, host));
     value_set(d->node, "unplugged", unplugged_find(a, d, host));

@@ -62,8 +62,10 @@
     X(tunnel_path_mtu_bytes, gauge, "name device", "The smallest path MTU, if a path drops the largest packets of the tunnel.") \
     X(gateway_reached, gauge, "device address", "Whether a gateway or next hop passed its last check.") \
     X(gateway_round_trip_seconds, gauge, "device address", "Last round-trip time to a gateway or next hop that answers pings.") \
+    X(bond_lacp_churns, counter, "name member end", "Times that one end of a bond member (actor or partner) failed to synchronise for 60 s.") \
+    X(host_interrupt_percent, gauge, "", "Share of the busiest CPU's time that is spent in interrupts, where the kernel forwards packets.") \
     X(switch_ports, gauge, "name", "Ports of a switch or overlay, including its uplink or tunnel.") \
-    X(switch_macs, gauge, "name", "Learned MAC addresses, where the kernel counts them.") \
+    X(switch_macs, gauge, "name", "Learned MAC addresses of a switch or overlay.") \
     X(switch_macs_limit, gauge, "name", "Size limit of a switch's MAC table, if it has one.") \
     X(api_tokens, gauge, "state", "API tokens of the cluster.") \
     X(api_token_expiry_timestamp_seconds, gauge, "name id", "Expiry time of an active API token that has one.") \

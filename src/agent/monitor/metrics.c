@@ -22,6 +22,7 @@
 #include "agent/monitor/monitor.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
+#include "agent/switch_load.h"
 #include "api/http_site.h"
 #include "base/mem.h"
 
@@ -33,6 +34,9 @@ static void read_agent(struct agent *a, struct exposition *x)
             a->founded ? a->node : NULL));
     exposition_add(x, M_agent_uptime_seconds, (uint64_t)(agent_now(a) - a->started), NULL);
     exposition_add(x, M_agent_removed, a->removed, NULL);
+    struct interrupt_load load;
+    if (switch_load_read(a, &load))
+        exposition_add(x, M_host_interrupt_percent, load.percent, NULL);
     value_free(identity);
 }
 
@@ -266,7 +270,18 @@ static void read_tunnels(struct agent *a, struct exposition *x)
     }
 }
 
-/* The kernel does not announce the size of a MAC table, so the links are read anew. */
+static void read_churn(const struct netlink *bond, const struct netlink *l, struct exposition *x)
+{
+    const struct bond_member *m = &l->member;
+    if (!bond->ours || !m->partner_churn.known)
+        return;
+    exposition_add(
+        x, M_bond_lacp_churns, m->actor_churn.count, LABELS(bond->name, l->name, "actor"));
+    exposition_add(
+        x, M_bond_lacp_churns, m->partner_churn.count, LABELS(bond->name, l->name, "partner"));
+}
+
+/* The kernel announces neither the size of a MAC table nor churn, so the links are read anew. */
 static void read_switches(struct agent *a, struct exposition *x)
 {
     struct netstate s = {0};
@@ -276,8 +291,10 @@ static void read_switches(struct agent *a, struct exposition *x)
     uint64_t *ports = mem_alloc((s.links.n + 1) * sizeof(*ports));
     for (size_t i = 0; i < s.links.n; i++) {
         const struct netlink *master = netstate_link(&s, netlink_name(&s.links.v[i], NA_MASTER));
-        if (master)
-            ports[master - s.links.v]++;
+        if (!master)
+            continue;
+        ports[master - s.links.v]++;
+        read_churn(master, &s.links.v[i], x);
     }
     for (size_t i = 0; i < s.links.n; i++) {
         const struct netlink *l = &s.links.v[i];

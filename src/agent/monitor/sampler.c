@@ -7,6 +7,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/monitor/interfaces.h"
+#include "agent/switch_load.h"
 #include "base/mem.h"
 #include "base/yield.h"
 
@@ -140,6 +141,7 @@ bool sampler_work(struct agent *a)
     if (sampler_deadline(a) > agent_now(a))
         return false;
     sample(a);
+    switch_load_read(a, &(struct interrupt_load){0});
     return true;
 }
 

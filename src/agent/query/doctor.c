@@ -27,16 +27,14 @@
 #include "agent/query/same_switches.h"
 #include "agent/share.h"
 #include "agent/stream.h"
+#include "agent/switch_load.h"
 #include "api/method.h"
 #include "intent/words.h"
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
 #include "schema/action.h"
 
-enum {
-    FULL_PERCENT = 90,
-    MACS_WARN = 50000, /* without a limit of its own: a table this big is a loop or an attack */
-};
+enum { FULL_PERCENT = 90 };
 
 /* --- kernel ----------------------------------------------------------------------------------- */
 
@@ -197,34 +195,6 @@ static void check_switches(struct agent *a, const struct netstate *s, struct che
             what("%llu of %llu switches are in use on this node", (unsigned long long)n,
                 (unsigned long long)max),
             NULL, NULL);
-}
-
-static void check_macs(const struct agent *a, const struct netstate *s, struct checks *l)
-{
-    size_t bridges = 0, before = l->n;
-    for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *b = &s->links.v[i];
-        if (!b->ours || b->kind != LINK_BRIDGE)
-            continue;
-        bridges++;
-        int64_t used = b->macs_learned; /* -1: unknown */
-        int64_t max = netlink_has(b, NA_BR_FDB_MAX_LEARNED)
-                          ? (int64_t)b->attr[NA_BR_FDB_MAX_LEARNED].u
-                          : 0;
-        if (max ? used * 100 >= max * FULL_PERCENT : used >= MACS_WARN)
-            checks_add(l, "mac-tables", CHECK_WARN,
-                what("the MAC table of %s has %lld entries", b->name, (long long)used),
-                max ? why("the table is limited to %lld entries; frames to further addresses are "
-                          "flooded",
-                          (long long)max)
-                    : why("the table has no limit, and this many entries suggest a loop or MAC "
-                          "flooding"),
-                offer(fix("look for a loop: bridge fdb show br %s", b->name),
-                    action_param(action_call(NULL, "switch.macs", "name", b->name), "node",
-                        value_text(a->node))));
-    }
-    if (bridges && l->n == before)
-        checks_add(l, "mac-tables", CHECK_OK, what("no MAC table is near its limit"), NULL, NULL);
 }
 
 /* --- the agent itself ------------------------------------------------------------------------- */
@@ -432,7 +402,6 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_management(a, s, &l);
     check_others(s, &l);
     check_switches(a, s, &l);
-    check_macs(a, s, &l);
     mtu_doctor(a, s, &l);
     subnets_doctor(a, s, &l);
     firewall_checks(a, &l);
@@ -447,6 +416,10 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     dns_checks(a, &l);
     maker_checks(a, s, &l);
     a->opt.host->doctor(a->opt.host->ctx, &l);
+    struct netstate counted = {0};
+    if (converge_dump_stats(a, &counted, NULL) == 0)
+        switch_load_checks(a, &counted, &l);
+    netstate_done(&counted);
     struct value *list = value_list();
     for (size_t i = 0; i < l.n; i++) {
         struct value *v = err_to_value(&l.v[i].said);

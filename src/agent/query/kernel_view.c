@@ -140,6 +140,20 @@ static struct value *live_ports(const struct live *l, const char *bridge)
     return list;
 }
 
+static void set_churn(struct value *member, const struct bond_member *m)
+{
+    if (!m->partner_churn.known)
+        return;
+    bool actor = m->actor_churn.churned, partner = m->partner_churn.churned;
+    value_set_text(member, "churned",
+        actor && partner ? "both"
+        : actor          ? "actor"
+        : partner        ? "partner"
+                         : "none");
+    value_set_int(member, "actor_churns", m->actor_churn.count);
+    value_set_int(member, "partner_churns", m->partner_churn.count);
+}
+
 /* The members of a bond; those that LACP left out say why (converge/lacp.h). */
 static struct value *live_members(const struct live *l, const struct netlink *bond)
 {
@@ -158,6 +172,7 @@ static struct value *live_members(const struct live *l, const struct netlink *bo
             !(m->partner & LACP_SYNCHRONIZED)        ? "no partner"
             : m->aggregator != bond->lacp.aggregator ? "apart"
                                                      : "agreed");
+        set_churn(v, m);
     }
     return list;
 }
@@ -218,7 +233,7 @@ static struct value *live_vlans(const struct live *l, const char *ifname)
     return list;
 }
 
-/* Of a bridge: how full its MAC table is, as far as the kernel says without being asked for it. */
+/* Of a bridge: how full its MAC table is. */
 static struct value *live_mac_table(const struct netlink *link)
 {
     struct value *v = value_map();

@@ -128,6 +128,8 @@ static int adapter_dump(struct kernel *base, bool with_stats, struct netstate *r
     int r = state_read(k, with_stats, ret, e);
     if (r == 0)
         kernel_cache_told(&k->cache);
+    if (r == 0 && with_stats)
+        readings_add(base, &k->mac_counts, ret);
     return r;
 }
 
@@ -154,6 +156,7 @@ static void adapter_close(struct kernel *base)
     struct kernel_nl *k = (struct kernel_nl *)base;
     kernel_nl_sockets_close(k);
     kernel_cache_done(&k->cache);
+    map_done(&k->mac_counts.by_bridge);
     buf_done(&k->sysctls);
     free(k);
 }

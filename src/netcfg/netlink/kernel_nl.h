@@ -27,6 +27,7 @@
 
 #include "base/buf.h"
 #include "netcfg/host/nic.h"
+#include "netcfg/netlink/kernel_nl_readings.h"
 #include "netcfg/state/linkkind.h"
 #include "netcfg/state/netattr.h"
 
@@ -176,6 +177,7 @@ struct kernel_nl {
     unsigned unreported; /* what a dump drained or found before events() was asked */
     bool applied;        /* nothing was read since the last operations */
     struct kernel_features features;
+    struct mac_counts mac_counts;
     uint64_t proxies_hash;  /* of the proxy neighbours, which the kernel does not announce */
     struct buf sysctls;     /* saved for links that are being recreated (row_sysctl_nl.c) */
     uint32_t removal_group; /* the next to be tried */

@@ -119,6 +119,12 @@ struct bond_member {
     uint16_t aggregator;    /* the group of members that LACP put it into; 0: none */
     uint8_t actor, partner; /* states of both ends: LACP_… */
     struct mac own_mac;     /* its address before it joined, and after it leaves */
+    /* IEEE 802.1AX, 6.4.17: whether that end has failed to synchronise for a minute, and how often
+     * it did. Only in a dump with statistics. */
+    struct lacp_churn {
+        bool known, churned;
+        uint16_t count;
+    } actor_churn, partner_churn;
 };
 enum { LACP_ACTIVE = 1 << 0, LACP_SYNCHRONIZED = 1 << 3 }; /* IEEE 802.1AX, 6.4.2.3 */
 
@@ -147,6 +153,7 @@ struct netlink { /* one interface */
     bool borrowed;    /* desired: a foreign link of which attributes are set */
     bool exact_vlans; /* desired: as a bridge port it has no VLANs but the desired ones */
     bool evicts;      /* desired: a bridge that replaces another object's, without its ports */
+    bool rebuilds;    /* desired: recreated although it does not differ */
     object_id owner;
     char role[8];              /* "" or "sw", "peer": an object's further interfaces */
     char alias[ALIAS_MAX + 1]; /* of ours; a foreign link's is only read */

@@ -318,6 +318,59 @@ static void test_a_gateway(void **state)
     expect_seen(1, "nic", "eth2", "n1", "active", "");
 }
 
+#define FABRIC                                                                                  \
+    "{'kind':'vlan','name':'fabric','nodes':['n1'],'spec':{'parent':'eth1','tag':7,'address':'" \
+    "10.60.0.1/24','gateway':'10.60.0.254'}}"
+#define ON_FABRIC "{'kind':'overlay','name':'late','nodes':['n1'],'spec':{'vlan':'fabric'}}"
+
+static void test_a_vlan_without_connectivity_is_no_endpoint(void **state)
+{
+    (void)state;
+    apply("{'yes':true,'docs':[" FABRIC "]}");
+    wait_ms(5000);
+    w.mute[0] = true;
+    wait_ms(10000);
+    expect_seen(1, "vlan", "fabric", "n1", LOST, "gateway 10.60.0.254");
+    const struct value *v = refuses(1, "change.plan", "{'docs':[" ON_FABRIC "]}");
+    expect_text(v, "code", "overlay-underlay");
+    expect_text(v, "what", "vlan n1/fabric has no connectivity on n1");
+    does(1, "change.plan", "{'force':true,'docs':[" ON_FABRIC "]}");
+    w.mute[0] = false;
+    wait_ms(5000);
+    assert_int_equal(count_at(does(1, "change.plan", "{'docs':[" ON_FABRIC "]}"), "warnings"), 0);
+}
+
+static void test_an_overlay_on_the_management_vlan(void **state)
+{
+    (void)state;
+    apply("{'yes':true,'docs':[" FABRIC
+          ",{'op':'set','kind':'node','name':'n1','spec':{'management':'fabric'}}]}");
+    expect_text(
+        does(1, "change.plan", "{'docs':[" ON_FABRIC "]}"), "warnings/0/code", "management");
+    apply("{'yes':true,'docs':[" ON_FABRIC "]}");
+    const struct value *v = does(1, "change.plan",
+        "{'docs':[{'op':'set','kind':'overlay','name':'late','spec':{'ttl':9}}]}");
+    assert_int_equal(count_at(v, "warnings"), 0);
+}
+
+static bool cpu_is_saturated(void *ctx, struct interrupt_load *ret)
+{
+    (void)ctx;
+    *ret = (struct interrupt_load){.cpu = 3, .percent = 92};
+    return true;
+}
+
+static void test_a_saturated_cpu(void **state)
+{
+    (void)state;
+    static const char lan[] = "{'docs':[{'kind':'switch','name':'lan','nodes':['n1']}]}",
+                      says[] = "CPU 3 of n1 spends 92 % of its time in interrupts";
+    assert_null(at(does(1, "change.plan", lan), "nodes/0/notes"));
+    c.node[0].t.host.interrupt_load = cpu_is_saturated;
+    expect_text(does(1, "change.plan", lan), "nodes/0/notes/0/what", says);
+    expect_doctor(0, "cpu", says);
+}
+
 /* Of the node that was given it; the others have an interface of that name, too. */
 static void test_a_duplicate_address(void **state)
 {
@@ -409,6 +462,9 @@ int main(void)
         WATCHED(test_an_end_that_says_no_hello),
         WATCHED(test_unlike_mtus),
         WATCHED(test_a_gateway),
+        WATCHED(test_a_vlan_without_connectivity_is_no_endpoint),
+        WATCHED(test_an_overlay_on_the_management_vlan),
+        WATCHED(test_a_saturated_cpu),
         WATCHED(test_a_duplicate_address),
         WATCHED(test_two_things_wrong_with_one_object),
         WATCHED(test_news_of_objects_keeps_what_was_found),

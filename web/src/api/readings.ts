@@ -139,7 +139,7 @@ export interface Live {
   peer?: string;
   guest?: Fix & { mtu: number };
   routes?: { dst: string; via?: string; metric: number }[];
-  members?: { name: string; state: string; lacp?: string }[];
+  members?: { name: string; state: string; lacp?: string; churned?: string; partner_churns?: number }[];
   mac_table?: { used?: number; max: number; ageing_s: number };
   macs?: unknown[];
   attached?: { name: string; stats?: Counters }[];

@@ -103,10 +103,11 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
       />
       {live.guest && <Remedy of={live.guest} />}
       <SmallTable
-        heads={["Member", "State"]}
+        heads={["Member", "State", ...(live.members?.[0]?.churned ? ["LACP churn"] : [])]}
         rows={live.members?.map((member) => [
           member.name,
           <State state={member.state}>{joined([member.state, member.lacp])}</State>,
+          ...(member.churned ? [`${member.churned} (partner: ${member.partner_churns ?? 0} so far)`] : []),
         ])}
       />
       <SmallTable heads={["Gateway", "State", "Round trip"]} rows={live.gateways?.map(probeRow)} />
