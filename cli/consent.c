@@ -163,14 +163,17 @@ int consent_to_change(
 
 static const struct call {
     const char *method;
-    const char *question; /* always asked on a terminal; NULL: only a risk asks */
-    const char *action;   /* NULL: whichever the request has */
+    const char *question;  /* always asked on a terminal; NULL: only a risk asks */
+    const char *action;    /* NULL: whichever the request has */
+    const char *needs_yes; /* why it is refused without a terminal and --yes; NULL: it is not */
 } calls[] = {
     {"node.remove", .question = "remove from the cluster? This cannot be undone."},
     {"cluster.leave", .question = "leave the cluster? This cannot be undone."},
     {.method = "node.resume"},
     {.method = "node.rename"},
     {.method = "node.retry"},
+    {"node.rebuild", .question = "recreate the node's interfaces? Their traffic is interrupted.",
+        .needs_yes = "a rebuild interrupts the traffic of the node's guests"},
     {.method = "cluster.join"},
     {"change.confirm", .action = "put-back"},
 };
@@ -272,6 +275,12 @@ static int judge_call(struct cli *c, struct client *client, struct request *r,
     }
     if (asks)
         return cli_ask(c, call->question ? call->question : "continue?") ? code : declined(c);
+    if (call->needs_yes && !r->yes) {
+        struct err e;
+        err_set(&e, ERR_CONFIRM_NEEDED, "not confirmed, nothing was changed", call->needs_yes,
+            fix("see what it does with --dry-run, accept it with --yes"));
+        return cli_fail(c, &e);
+    }
     if (needs_yes(c, r) && strcmp(call->method, "node.remove") == 0)
         code = refuse_removal(c, client, plan);
     if (plan && code == CONSENT_GIVEN)

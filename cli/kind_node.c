@@ -159,6 +159,20 @@ static const struct command commands[] = {
         .method = "node.retry",
         .build = build_node_retry,
         .view = &view_retried},
+    {.name = "rebuild",
+        .alias = "restart",
+        .help = "delete and recreate a node's interfaces, without a reboot",
+        .about = "Recreates the bonds, VLANs, switches and tunnels that kar created on the node, "
+                 "which interrupts their traffic briefly. Guests keep their interfaces and are "
+                 "reattached. Adopted interfaces remain. Asks for confirmation on a terminal, and "
+                 "requires --yes without one. NAME defaults to this node.",
+        .example = "karctl node rebuild n2 --dry-run\nkarctl node rebuild n2",
+        .arguments = {{"NAME", OF_OBJECT, .optional = true}},
+        .options = O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_DRY_RUN) | O_BIT(O_OUTPUT),
+        .run = run_read,
+        .method = "node.rebuild",
+        .build = build_node_retry,
+        .view = &view_rebuilt},
     {.name = "remove",
         .help = "remove a node from the cluster, even if it is unreachable",
         .about = "Requires the quorum. Revokes the node's access, deletes the objects that exist "

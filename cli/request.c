@@ -196,6 +196,8 @@ void build_node_retry(const struct invocation *in, struct request *r)
     value_set_text(r->params, "node", argument(in, 0));
     if (given(in, O_FORCE))
         value_set_bool(r->params, "force", true);
+    if (given(in, O_DRY_RUN))
+        value_set_bool(r->params, "dry_run", true);
 }
 
 void build_of_node(const struct invocation *in, struct request *r)

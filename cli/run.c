@@ -180,7 +180,9 @@ static void say_without_cluster(
 static int print_answer(struct cli *c, const struct invocation *in, const struct request *r,
     struct client *client, struct value *result)
 {
-    const struct view *v = given(in, O_DRY_RUN) ? &view_plan_untimed : in->command->view;
+    const struct view *v = given(in, O_DRY_RUN) && !in->command->view->shows_dry_run
+                               ? &view_plan_untimed
+                               : in->command->view;
 
     if (c->output->is_for_people)
         view_keep_node(v, result, value_get_text(r->params, "node"));

@@ -45,7 +45,8 @@ struct view {
     int (*exit)(const struct value *result); /* an exit code; NULL: always EXIT_DONE */
     bool is_documents;                       /* export: YAML documents rather than a table */
     bool is_verbatim;                        /* `print` gets the texts as they are */
-    bool is_polled; /* it changes without an event, so -w also reads it by the clock */
+    bool is_polled;     /* it changes without an event, so -w also reads it by the clock */
+    bool shows_dry_run; /* itself; otherwise the result of a dry run is a plan of changes */
 };
 
 extern const struct view view_bonds, view_vlans, view_switches, view_overlays, view_ports,
@@ -57,7 +58,7 @@ extern const struct view view_history, view_change, view_history_diff, view_docu
 extern const struct view view_plan, view_plan_diff, view_apply;
 extern const struct view view_web_link;
 extern const struct view view_token, view_tokens, view_revoked, view_joined, view_left,
-    view_member_changed, view_paused, view_resumed, view_retried;
+    view_member_changed, view_paused, view_resumed, view_retried, view_rebuilt;
 
 /* --- what views share ------------------------------------------------------------------------ */
 

@@ -1,4 +1,5 @@
-/* view_retry.c: the answer to `node retry`. */
+/* view_retry.c: the answers to `node retry` and `node rebuild`. */
+#include "cli/confirm.h"
 #include "cli/view_change.h"
 
 static void print_retried(struct screen *s, const struct value *result)
@@ -22,3 +23,27 @@ static void print_retried(struct screen *s, const struct value *result)
 }
 
 const struct view view_retried = {.print = print_retried};
+
+static void print_rebuilt(struct screen *s, const struct value *result)
+{
+    const struct value *steps = value_get(result, "steps");
+    const char *node = value_get_text(result, "node");
+    bool started = value_get_bool(result, "started", false);
+
+    node = node ? node : "?";
+    if (!value_is(steps, VALUE_LIST) || steps->n == 0) {
+        screen_printf(s, "nothing to rebuild: kar has created no such interface on %s\n", node);
+        return;
+    }
+    screen_printf(s, started ? "%s is rebuilding:\n" : "%s would rebuild:\n", node);
+    for (size_t i = 0; i < steps->n; i++) {
+        const char *text = value_get_text(steps->v[i], "text");
+        screen_printf(s, "  %s\n", text ? text : "?");
+    }
+    if (started)
+        screen_printf(s, "to see the result: karctl status\n");
+    else
+        risks_print(s, value_get(result, "risks"));
+}
+
+const struct view view_rebuilt = {.print = print_rebuilt, .shows_dry_run = true};

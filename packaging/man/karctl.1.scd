@@ -1425,6 +1425,18 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl node retry n2 --force
 	```
 
+*karctl node rebuild \[NAME\] \[options\]*
+	Delete and recreate a node's interfaces, without a reboot.
+
+	Recreates the bonds, VLANs, switches and tunnels that kar created on the node, which interrupts their traffic briefly\. Guests keep their interfaces and are reattached\. Adopted interfaces remain\. Asks for confirmation on a terminal, and requires \-\-yes without one\. NAME defaults to this node\.
+
+	Common options: *\-\-dry\-run*, *\-\-yes*, *\-\-force*, *\-\-output*.
+
+	```
+	karctl node rebuild n2 --dry-run
+	karctl node rebuild n2
+	```
+
 *karctl node remove NAME… \[options\]*
 	Remove a node from the cluster, even if it is unreachable.
 

@@ -64,6 +64,13 @@ static const struct method_param retry_params[] = {
     {NULL},
 };
 
+static const struct method_param rebuild_params[] = {
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "name of the node; default: this node"},
+    {"force", VALUE_BOOL, false, 0, 0, "accept the loss of other programs' interfaces on kar's"},
+    {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},
+    {NULL},
+};
+
 static const struct method_param replace_params[] = {
     {"name", VALUE_TEXT, true, 1, NODE_NAME_MAX, "name or ID of the lost node"},
     {"by", VALUE_TEXT, false, 1, NODE_NAME_MAX, "the node that replaces it; default: this node"},
@@ -140,18 +147,37 @@ static void run_replace(struct api_call *call, struct value *params)
     api_wait(call, a->node_replace(a->ctx, &ask, &sink));
 }
 
-static void run_retry(struct api_call *call, struct value *params)
+static void run_on_node(struct api_call *call, const struct value *params,
+    int (*run)(void *, const char *, bool, bool, struct value **, struct err *))
 {
-    struct agent_api *a = api_agent(call);
     struct value *result = NULL;
     struct err e = {0};
-    if (a->node_retry(a->ctx, value_get_text(params, "node"),
+    if (run(api_agent(call)->ctx, value_get_text(params, "node"),
             value_get_bool(params, "force", false), value_get_bool(params, "dry_run", false),
             &result, &e) < 0)
         api_fail(call, &e);
     else
         api_reply(call, result);
 }
+
+static void run_retry(struct api_call *call, struct value *params)
+{
+    run_on_node(call, params, api_agent(call)->node_retry);
+}
+
+static void run_rebuild(struct api_call *call, struct value *params)
+{
+    run_on_node(call, params, api_agent(call)->node_rebuild);
+}
+
+const struct method method_node_rebuild = {
+    .name = "node.rebuild",
+    .writes = true,
+    .at = AT_NODE,
+    .help = "delete and recreate the interfaces that kar created on a node",
+    .params = rebuild_params,
+    .run = run_rebuild,
+};
 
 const struct method method_node_retry = {
     .name = "node.retry",

@@ -55,6 +55,7 @@ const struct method *const api_methods[] = {
     &method_nic_list,
     &method_nic_show,
     &method_node_pause,
+    &method_node_rebuild,
     &method_node_remove,
     &method_node_rename,
     &method_node_replace,

@@ -14,6 +14,7 @@
 #include "agent/changes/confirm.h"
 #include "agent/changes/guard.h"
 #include "agent/changes/job.h"
+#include "agent/changes/node_rebuild.h"
 #include "agent/changes/preflight.h"
 #include "agent/changes/retry.h"
 #include "agent/compaction/round.h"
@@ -158,6 +159,7 @@ static struct agent_api api_table(struct agent *a)
         .node_pause = agent_node_pause,
         .node_resume = agent_node_resume,
         .node_retry = agent_node_retry,
+        .node_rebuild = agent_node_rebuild,
         .overlay_hold = agent_overlay_hold,
         .object_elsewhere = agent_object_elsewhere,
         .list_elsewhere = agent_list_elsewhere,

@@ -10,7 +10,7 @@ set(plain cluster_random_test sigkill_test cluster_sigkill_test points_test mode
 list(APPEND vm_native vale_netdev_test) # each kernel's BPF verifier has its own limits
 list(APPEND vm_native link_fields_test bond_examples_test)
 list(APPEND vm_native carry_test) # into bonds, and under VLANs
-list(APPEND vm_native rollback_link_test)
+list(APPEND vm_native rollback_link_test rebuild_test)
 list(APPEND vm_native faults_test) # its labs with bonds and VLANs
 list(APPEND vm_native lldp_test) # members of a bond
 list(APPEND vm_native manual_test) # its examples with VLANs, bonds and loopbacks

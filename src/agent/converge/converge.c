@@ -25,6 +25,7 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/rebuild.h"
 #include "agent/converge/repair_log.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
@@ -385,7 +386,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
     converge_render(a, a->intent, a->ledger, a->verdicts, actual, &desired, &notes);
     tunnel_pair_rendered(a, &notes);
     agent_dhcp_rendered(a, actual, &desired);
-    a->converge->rendered_live = notes.live;
+    a->converge->rendered_live = rebuild_mark(a, &desired) || notes.live;
     converge_feed(
         a, &(struct reconcile_event){.type = RE_DESIRED, .state = &desired, .notes = &notes});
     boot_rendered(a, actual);
@@ -450,6 +451,7 @@ static void do_apply(struct agent *a, const struct reconcile_action *x)
     if (r < 0)
         agent_log(a, LOG_ERROR, "the netlink socket failed: %s (%s)", e.what, e.why);
     a->converge->fresh_actual = false;
+    rebuild_applied(a, x->plan->v + x->from, x->n);
     a->converge->applied.operations += x->n;
     a->converge->applied.ms += (uint64_t)(agent_now(a) - began);
     for (size_t i = 0; i < x->n; i++)
@@ -582,6 +584,7 @@ void converge_done(struct agent *a)
     hostrows_done(&g->hostrows_new);
     bootwaits_done(&g->bootwaits);
     buf_done(&g->bootwaits_stored);
+    map_done(&g->rebuilds);
     netstate_done(&g->look);
     foreign_links_done(&g->foreign_links);
     buf_done(&g->inputs);
@@ -667,6 +670,10 @@ bool converge_work(struct agent *a)
     if (g->timer <= agent_now(a)) {
         g->timer = TIME_NEVER;
         converge_feed(a, &(struct reconcile_event){.type = RE_TIMER});
+        return true;
+    }
+    if (!g->quiet && converge_is_quiet(a) && g->rebuilds.n) {
+        rebuild_rest(a);
         return true;
     }
     if (!g->quiet && converge_is_quiet(a)) {

@@ -34,6 +34,7 @@ struct converge {
     bool fresh_actual;    /* reconcile's actual state is the kernel's, as far as events tell */
     bool restored;        /* quiet once since the start */
     bool quiet;           /* nothing is under way: told to the jobs when it becomes true */
+    struct map rebuilds;  /* names of the links that are still to be recreated (rebuild.h) */
     struct netstate look; /* the last dump that was not asked for by reconcile */
     struct drift drifts[AGENT_DRIFT_MAX];
     size_t drifts_n;   /* ever seen; the ring holds the last ones */

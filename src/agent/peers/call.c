@@ -29,6 +29,7 @@ static const struct {
     {"inventory", false},
     {"nic.list", false},
     {"nic.show", false},
+    {"node.rebuild", true},
     {"node.retry", true},
     {"object.list", false},
     {"object.show", false},

@@ -58,6 +58,8 @@ static void delete_one(struct planner *p, uint32_t h, uint64_t recreate_bits)
     } else if (p->want->links.v[w].evicts && !ID_EQ(&p->want->links.v[w].owner, &l->owner)) {
         op = plan_add_link(
             p->out, KOP_LINK_DELETE, l, "%s: its name was granted to another object", title);
+    } else if (p->want->links.v[w].rebuilds) {
+        op = plan_add_link(p->out, KOP_LINK_DELETE, l, "%s: rebuilt on request", title);
     } else {
         plan_changes_text(
             &p->want->links.v[w], l, p->diff[w] & recreate_bits, changes, sizeof(changes));

@@ -90,7 +90,7 @@ static void pair(struct planner *p, uint32_t w, uint32_t h, uint64_t recreate_bi
     }
     bool evicts = wanted->evicts && !ID_EQ(&wanted->owner, &actual->owner) &&
                   !netlink_is_adopted(wanted) && !netlink_is_adopted(actual);
-    bool recreate = !wanted->borrowed && (differs || evicts);
+    bool recreate = !wanted->borrowed && (differs || evicts || wanted->rebuilds);
     p->want_fate[w] = recreate ? WANT_RECREATE : WANT_KEEP;
     p->have_fate[h] = recreate ? HAVE_RECREATE : HAVE_KEEP;
     p->doomed |= recreate;

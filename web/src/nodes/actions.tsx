@@ -5,6 +5,7 @@ import type { Action } from "../details/actions";
 import { nodes } from "../live/cluster";
 import { Leave, Pause, Remove, Rename, Replace, Resume } from "./dialogs";
 import { Doctor } from "./Doctor";
+import { Rebuild } from "./Rebuild";
 import { Retry } from "./Retry";
 import { TokenList } from "./Tokens";
 
@@ -23,6 +24,7 @@ export function nodeActions(name: string): Action[] {
     ask("Rename…", Rename),
     node?.paused ? ask("Resume…", Resume) : ask("Pause…", Pause),
     ...(node?.objects?.["rolled-back"] ? [ask("Retry…", Retry)] : []),
+    ask("Rebuild…", Rebuild),
     ...(node?.self
       ? [ask("Leave…", Leave, true)]
       : [ask("Replace…", Replace, true), ask("Remove…", Remove, true)]),
