@@ -1,5 +1,5 @@
-/* gossip.c: the protocol as one step: sessions, members, replica, facts, calls and joining put
- * together.
+/* gossip.c: the protocol as one step: sessions, members, replica, facts, bindings, calls and
+ * joining put together.
  *
  *   datagram ─► session ─► messages ─┬─► member ──┐
  *   stream ──► frame ──► session ────┤   replica   ├─► letters ─► packets ─► session ─► datagram,
@@ -13,6 +13,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "gossip/bindings_inner.h"
 #include "gossip/bytes.h"
 #include "gossip/gossip_inner.h"
 #include "intent/ballot_message.h"
@@ -187,6 +188,11 @@ struct gossip *gossip_new(const struct gossip_options *opt, time_ms now)
     g->replica = replica_new(&ro, now);
     facts_make(g, peers, entropy, now);
     joins_make(g, peers, entropy, now);
+    g->bindings = bindings_new(&(struct bindings_options){.self = opt->self,
+        .epoch = opt->epoch,
+        .seed = g->peers.seed,
+        .view = &g->opt.view,
+        .peers = peers});
     g->calls = calls_new(opt->epoch);
     return g;
 }
@@ -196,6 +202,7 @@ void gossip_free(struct gossip *g)
     if (!g)
         return;
     calls_free(g->calls);
+    bindings_free(g->bindings);
     joins_free(g->joins);
     facts_free(g->facts);
     replica_free(g->replica);
@@ -236,6 +243,7 @@ static void members_changed(struct gossip *g, time_ms now, struct gossip_actions
     members_set(g->members, now);
     replica_members(g->replica, now, &g->replica_out);
     facts_members(g->facts, now, &g->fact_news);
+    bindings_members(g->bindings, now);
 }
 
 static void ask(
@@ -315,6 +323,7 @@ static void tell_members(struct gossip *g, time_ms now, struct gossip_actions *r
         if (new->two_hosts)
             continue;
         facts_member(g->facts, &a.member, a.state, now);
+        bindings_member(g->bindings, &a.member, now);
         if (a.state == MEMBER_DEAD || a.state == MEMBER_LEFT)
             calls_forget(g->calls, &a.member, ret);
         else if (new->was_dead)
@@ -449,6 +458,7 @@ void gossip_step(
     tell_takes(g, ret);
     tell_facts(g, ret);
     tell_introduced(g, ret);
+    bindings_tick(g->bindings, now, &g->out);
     gossip_send(g, now, ret);
 }
 
@@ -456,11 +466,17 @@ time_ms gossip_deadline(const struct gossip *g)
 {
     const time_ms due[] = {sessions_deadline(g->sessions), streams_deadline(&g->streams),
         members_deadline(g->members), replica_deadline(g->replica), facts_deadline(g->facts),
-        calls_deadline(g->calls), joins_deadline(g->joins), gossip_wait_deadline(g)};
+        calls_deadline(g->calls), joins_deadline(g->joins), gossip_wait_deadline(g),
+        bindings_deadline(g->bindings)};
     time_ms first = TIME_NEVER;
     for (size_t i = 0; i < ARRAY_LEN(due); i++)
         first = due[i] < first ? due[i] : first;
     return first;
+}
+
+struct bindings *gossip_bindings(const struct gossip *g)
+{
+    return g->bindings;
 }
 
 bool gossip_member(const struct gossip *g, const node_id *id, struct member_life *ret)

@@ -4,6 +4,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "gossip/bindings_inner.h"
 #include "gossip/bytes.h"
 #include "gossip/gossip_inner.h"
 #include "intent/ballot_message.h"
@@ -103,6 +104,10 @@ static int message_take(struct gossip *g, const node_id *from, const struct mess
     case MESSAGE_FACT_DIGEST:
     case MESSAGE_FACT_PULL:
         return facts_message(g->facts, from, m, now, &g->out, &g->fact_news);
+    case MESSAGE_BINDINGS:
+    case MESSAGE_BINDINGS_PULL:
+    case MESSAGE_BINDINGS_THAW:
+        return bindings_message(g->bindings, from, m, now, &g->out);
     case MESSAGE_CALL:
     case MESSAGE_ANSWER:
         return calls_message(g->calls, from, m, now, &g->out, ret);

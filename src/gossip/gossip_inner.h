@@ -46,6 +46,7 @@ struct gossip {
     struct members *members;
     struct replica *replica;
     struct facts *facts;
+    struct bindings *bindings;
     struct calls *calls;
     struct joins *joins;
     struct streams streams;

@@ -35,6 +35,10 @@ enum message_type {
     MESSAGE_FACT = 32,
     MESSAGE_FACT_DIGEST = 33,
     MESSAGE_FACT_PULL = 34,
+    /* bindings.c */
+    MESSAGE_BINDINGS = 40,
+    MESSAGE_BINDINGS_PULL = 41,
+    MESSAGE_BINDINGS_THAW = 42,
     /* call.c */
     MESSAGE_CALL = 48,
     MESSAGE_ANSWER = 49,

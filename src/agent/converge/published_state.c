@@ -6,7 +6,7 @@
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
  * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: ledger/quorum.h; `store`:
  * compaction.h; `keeps_up`: catch_up.h; `tunnels`: intent/vni_report.h; `rolled_back`:
- * converge/rollback.h; `management`: converge/management.h. */
+ * converge/rollback.h; `management`: converge/management.h; `bindings`: gossip/bindings.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -30,6 +30,7 @@
 #include "agent/state.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "gossip/bindings.h"
 #include "intent/vni_report.h"
 #include "schema/pack.h"
 
@@ -37,7 +38,9 @@ struct agent_fact {
     time_ms at;      /* when it is composed again; TIME_NEVER: it says what is so */
     struct buf said; /* what the others have, but for the time */
     struct published objects;
-    bool keeps_up; /* as it was said */
+    bool keeps_up;       /* as it was said */
+    uint64_t bindings;   /* bindings_counter, as it was said, … */
+    time_ms bindings_at; /* … and when it may cause the next fact */
 };
 
 void agent_fact_make(struct agent *a)
@@ -50,8 +53,11 @@ void agent_fact_make(struct agent *a)
 
 enum { REMOVED_ROW_BYTES = 1400 }; /* one row of rollback_removed, with its reason */
 
+enum { BINDINGS_FACT_MS = 1000 }; /* their version only repairs lost pushes */
+
 enum { /* for objects: the rest is the head */
-    FACT_ROOM = GOSSIP_FACT_MAX - 1024 - VNIS_BYTES - LACP_ENDS_BYTES - VNI_REPORT_BYTES
+    FACT_ROOM = GOSSIP_FACT_MAX - 1024 - VNIS_BYTES - LACP_ENDS_BYTES - VNI_REPORT_BYTES -
+                2 * BINDINGS_VERSION_BYTES_MAX
 };
 
 /* --- ours ------------------------------------------------------------------------------------- */
@@ -85,6 +91,24 @@ static struct value *counts_value(const int64_t counts[OBJ_STATES])
     return v;
 }
 
+/* NULL: this node has had no overlay with bindings. */
+static struct value *bindings_value(const struct agent *a)
+{
+    char text[2 * BINDINGS_VERSION_BYTES_MAX + 1];
+    struct buf b = BUF_INIT;
+    bindings_version(gossip_bindings(a->gossip), &b);
+    struct value *v = b.n ? value_text(hex_encode(b.p, b.n, text)) : NULL;
+    buf_done(&b);
+    return v;
+}
+
+/* When the version of the bindings is to be published; TIME_NEVER: it is, or will be. */
+static time_ms bindings_due(const struct agent *a)
+{
+    bool news = a->gossip && bindings_counter(gossip_bindings(a->gossip)) != a->fact->bindings;
+    return news ? a->fact->bindings_at : TIME_NEVER;
+}
+
 /* Pairs of a map of fewer than 16, whose head is one byte. */
 static void pairs_write(struct value *map, struct buf *ret)
 {
@@ -99,6 +123,7 @@ static void pairs_write(struct value *map, struct buf *ret)
 static void fact_write(struct agent *a, const struct published *p, struct buf *ret)
 {
     struct value *before = value_map(), *after = value_map();
+    value_set(before, "bindings", bindings_value(a));
     value_set_bool(before, "confirms", true); /* it puts unconfirmed changes back */
     value_set_bool(before, "converged", agent_is_converged(a));
     value_set(before, "counts", counts_value(p->counts));
@@ -187,6 +212,11 @@ bool agent_fact_work(struct agent *a)
     bool keeps_up = a->gossip && gossip_keeps_up(a->gossip, agent_now(a));
     if (keeps_up != a->fact->keeps_up)
         agent_fact_again(a);
+    if (bindings_due(a) <= agent_now(a)) {
+        a->fact->bindings = bindings_counter(gossip_bindings(a->gossip));
+        a->fact->bindings_at = agent_now(a) + BINDINGS_FACT_MS;
+        agent_fact_again(a);
+    }
     if (a->fact->at > agent_now(a))
         return false;
     a->fact->keeps_up = keeps_up;
@@ -209,7 +239,8 @@ bool agent_fact_work(struct agent *a)
 time_ms agent_fact_deadline(const struct agent *a)
 {
     time_ms health = agent_health_deadline(a);
-    return health < a->fact->at ? health : a->fact->at;
+    time_ms at = bindings_due(a) < a->fact->at ? bindings_due(a) : a->fact->at;
+    return health < at ? health : at;
 }
 
 void agent_fact_done(struct agent *a)
@@ -218,6 +249,7 @@ void agent_fact_done(struct agent *a)
     agent_vnis_done(a);
     published_done(&a->fact->objects);
     buf_done(&a->fact->said);
+    a->fact->bindings = 0;
     a->fact->at = TIME_NEVER;
 }
 
@@ -291,6 +323,16 @@ static void watch_heard(struct agent *a, const struct cluster_member *m, struct 
     }
 }
 
+static void bindings_heard(struct agent *a, const node_id *from, const char *text)
+{
+    uint8_t version[BINDINGS_VERSION_BYTES_MAX];
+    size_t n = text ? strlen(text) / 2 : 0;
+    if (n > sizeof(version) || (n > 0 && hex_decode(text, version, n) < 0))
+        n = 0;
+    if (a->gossip)
+        bindings_version_heard(gossip_bindings(a->gossip), from, version, n, agent_now(a));
+}
+
 void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *bytes)
 {
     struct cluster_member *m = members_find(a->members, from);
@@ -315,6 +357,7 @@ void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *by
     if (objects && watch_wants_objects(a))
         watch_heard(a, m, objects_were);
     agent_vnis_heard(a, was, v);
+    bindings_heard(a, from, value_get_text(v, "bindings"));
     vni_reuse_member(a, m);
     value_free(was);
     heard_objects_free(objects_were);
