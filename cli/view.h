@@ -104,6 +104,8 @@ void line_value(struct table *t, const char *label, const struct value *v, const
 void lines_of_stats(struct table *t, const struct value *stats);
 void lines_print(struct screen *s, struct table *t); /* and frees them */
 
+/* "vlan storage, switch lan", from the member `used_by`. */
+void users_to_words(const struct value *link, struct buf *ret);
 /* A list as a table; nothing when it is empty. */
 void rows_print(
     struct screen *s, const struct column *columns, const struct value *rows, unsigned indent);

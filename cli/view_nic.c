@@ -62,17 +62,6 @@ static void cell_editable(struct table *t, const struct row *r, const char *arg)
         table_printf(t, STYLE_PLAIN, "no%s%s", why_ ? ": " : "", why_ ? why_ : "");
 }
 
-static void users_to_words(const struct value *nic, struct buf *ret)
-{
-    const struct value *users = value_get(nic, "used_by");
-
-    for (size_t i = 0; value_is(users, VALUE_LIST) && i < users->n; i++) {
-        if (i > 0)
-            buf_add_str(ret, ", ");
-        thing_to_title(users->v[i], ret);
-    }
-}
-
 static void cell_used_by(struct table *t, const struct row *r, const char *arg)
 {
     struct buf b = BUF_INIT;

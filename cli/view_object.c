@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "cli/human.h"
 #include "cli/ping.h"
 #include "cli/view.h"
@@ -256,6 +257,50 @@ const char *guest_text(const struct value *live)
     return value_get_bool(live, "connected", false) ? "connected" : "disconnected";
 }
 
+void users_to_words(const struct value *link, struct buf *ret)
+{
+    const struct value *users = value_get(link, "used_by");
+
+    for (size_t i = 0; value_is(users, VALUE_LIST) && i < users->n; i++) {
+        if (i > 0)
+            buf_add_str(ret, ", ");
+        thing_to_title(users->v[i], ret);
+    }
+}
+
+/* Churn has lines of its own. */
+static void lines_of_members(struct table *t, const struct value *members)
+{
+    static const char *const churn[] = {"churned", "actor_churns", "partner_churns"};
+    struct value *plain = value_is(members, VALUE_LIST) ? value_clone(members) : value_list();
+    struct err_text text;
+
+    for (size_t i = 0; i < plain->n; i++)
+        for (size_t k = 0; value_is(plain->v[i], VALUE_MAP) && k < ARRAY_LEN(churn); k++)
+            value_set(plain->v[i], churn[k], NULL);
+    lines_phrases(t, "members", plain);
+    for (size_t i = 0; i < plain->n; i++) {
+        const char *name = value_get_text(members->v[i], "name");
+        const char *now = value_get_text(members->v[i], churn[0]);
+        long long actor = value_get_int(members->v[i], churn[1], 0);
+        long long partner = value_get_int(members->v[i], churn[2], 0);
+        if (name && now)
+            line_add(t, i ? " " : "lacp churn", strcmp(now, "none") ? STYLE_WARN : STYLE_PLAIN,
+                err_text_format(
+                    &text, "%s %s; so far actor %lld, partner %lld", name, now, actor, partner));
+    }
+    value_free(plain);
+}
+
+static void line_users(struct table *t, const struct value *live)
+{
+    struct buf b = BUF_INIT;
+
+    users_to_words(live, &b);
+    line_add(t, "used by", STYLE_PLAIN, buf_cstr(&b));
+    buf_done(&b);
+}
+
 static void lines_of_live(struct table *t, const struct value *live)
 {
     line_interface(t, "interface", live);
@@ -276,7 +321,8 @@ static void lines_of_live(struct table *t, const struct value *live)
     line_value(t, "switch", value_get(live, "master"), NULL);
     line_value(t, "peer", value_get(live, "peer"), NULL);
     line_value(t, "ports", value_get(live, "ports"), NULL);
-    lines_phrases(t, "members", value_get(live, "members"));
+    line_users(t, live);
+    lines_of_members(t, value_get(live, "members"));
     line_lacp(t, value_get(live, "lacp"));
     lines_phrases(t, "vlans", value_get(live, "vlans"));
     lines_phrases(t, "routes", value_get(live, "routes"));

@@ -19,6 +19,7 @@ uplink=eth2 stack=()
 if kernel_has bond && kernel_has vlan; then
     must 1 bond create up0 --node all --members eth2
     must 1 vlan create v7 --node all --parent up0 --tag 7
+    check "a bond's details name its VLAN" "$(node 1 bond show up0 | grep -c 'used by  *vlan v7$')" 2
     uplink=v7 stack=(up0 v7)
 fi
 must 1 overlay create red --node all --underlay eth1

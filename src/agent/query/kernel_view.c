@@ -352,6 +352,8 @@ struct value *live_object(const struct agent *a, const struct live *l, const str
     }
     if (o->kind == KIND_OVERLAY)
         value_set(here, "device", live_device(l, o));
+    if (l->in_full)
+        set_list(here, "used_by", link_used_by(a, link));
     if (l->in_full && link->kind == LINK_BRIDGE)
         set_list(here, "macs", macs_of_bridge(a, &l->state, link));
     return v;

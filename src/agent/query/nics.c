@@ -33,15 +33,23 @@ static bool is_management(const struct agent *a, const struct netstate *s, const
 }
 
 /* Fields that name what an object stands on. */
-static const char *const stands_on[] = {"parent", "uplink", "underlay"};
+static const char *const stands_on[] = {"parent", "uplink", "underlay", "vlan"};
 
 static bool uses(const struct agent *a, const struct object *o, const struct netlink *l)
 {
     for (size_t i = 0; i < ARRAY_LEN(stands_on); i++) {
-        if (!schema_field(schema_kinds[o->kind].fields, stands_on[i]))
+        const struct field *f = schema_field(schema_kinds[o->kind].fields, stands_on[i]);
+        if (!f || f->type != F_REF)
             continue;
         const char *name = object_text(o, stands_on[i], a->node);
         if (name && netlink_is_named(l, intent_ifname(a->intent, a->node, name)))
+            return true;
+    }
+    const struct value *ends = value_get(o->spec, "endpoints");
+    for (size_t i = 0; value_is(ends, VALUE_LIST) && i < ends->n; i++) {
+        const char *node = value_get_text(ends->v[i], "node");
+        const char *vlan = value_get_text(ends->v[i], "vlan");
+        if (node && vlan && strcmp(node, a->node) == 0 && netlink_is_named(l, vlan))
             return true;
     }
     const struct value *members = schema_field(schema_kinds[o->kind].fields, "members")
@@ -54,7 +62,7 @@ static bool uses(const struct agent *a, const struct object *o, const struct net
     return false;
 }
 
-static struct value *used_by(const struct agent *a, const struct netlink *l)
+struct value *link_used_by(const struct agent *a, const struct netlink *l)
 {
     struct value *list = value_list();
     const struct object *o;
@@ -142,7 +150,7 @@ static struct value *nic_value(struct agent *a, const struct live *live,
     value_set(v, "neighbors", neighbors_value(a, l->index));
     set_mtu(v, &nic);
     value_set_bool(v, "management", is_management(a, &live->state, nic.name));
-    value_set(v, "used_by", used_by(a, l));
+    value_set(v, "used_by", link_used_by(a, l));
     const struct object *settings = settings_of(a, l);
     if (settings)
         value_set(v, "settings", object_to_value(settings));
