@@ -83,8 +83,8 @@ static const char *struct_value(const struct field *f, char ret_text[FLAG_TEXT])
 
     ret_text[0] = '\0';
     for (const struct field *m = f->fields; m && m->name && n < FLAG_TEXT; m++)
-        n += (size_t)snprintf(
-            ret_text + n, FLAG_TEXT - n, "%s%s=%s", n ? "," : "", m->name, n ? "…" : "NODE");
+        n += (size_t)snprintf(ret_text + n, FLAG_TEXT - n, "%s%s=%s", n ? "," : "", m->name,
+            m->type == F_NODE ? "NODE" : "…");
     return ret_text;
 }
 

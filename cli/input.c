@@ -31,7 +31,7 @@ static int read_stream(FILE *f, size_t max, struct buf *ret, struct err *e)
         buf_add(ret, chunk, n);
         if (ret->n > max)
             return err_set(e, ERR_LIMIT, "the input is too long",
-                why("the files of one command can total at most %d MiB", INPUT_BYTES_MAX >> 20),
+                why("this command can read at most %zu MiB", (max + (1 << 19)) >> 20),
                 fix("apply the input in several parts"));
     }
     if (ferror(f))
@@ -39,7 +39,7 @@ static int read_stream(FILE *f, size_t max, struct buf *ret, struct err *e)
     return 0;
 }
 
-static int read_bytes(const char *path, FILE *stdin_, size_t max, struct buf *ret, struct err *e)
+int input_read_bytes(const char *path, FILE *stdin_, size_t max, struct buf *ret, struct err *e)
 {
     return strcmp(path, "-") == 0 ? read_stream(stdin_, max, ret, e) : file_read(path, max, ret, e);
 }
@@ -144,7 +144,7 @@ static int read_file(struct input *in, const char *path, const char *from, FILE 
     }
     VEC_PUSH(&in->files, file);
     struct input_file *f = &in->files.v[in->files.n - 1];
-    r = read_bytes(path, stdin_, INPUT_BYTES_MAX - in->bytes, &b, &e);
+    r = input_read_bytes(path, stdin_, INPUT_BYTES_MAX - in->bytes, &b, &e);
     const char *place = NULL;
     if (r == 0) {
         in->bytes += b.n;

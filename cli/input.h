@@ -39,6 +39,9 @@ struct input {
  * Errors go to errs, each with its place ("@net.yaml:3"). Returns 0 or the code of the first. */
 int input_read(
     struct input *in, const char *path, FILE *stdin_, struct value *docs, struct errs *errs);
+/* Appends a file, or standard input for "-". Errors: ERR_LIMIT beyond `max` bytes, and those of
+ * file_read. */
+int input_read_bytes(const char *path, FILE *stdin_, size_t max, struct buf *ret, struct err *e);
 /* Appends a document that was typed. */
 void input_add_typed(struct input *in, struct value *docs, struct value *doc);
 

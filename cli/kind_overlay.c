@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "cli/kind.h"
+#include "cli/smartos.h"
 
 static void cell_vni(struct table *t, const struct row *r, const char *arg)
 {
@@ -95,6 +96,18 @@ static const struct command commands[] = {
         .example = "karctl overlay create tenant1 --vni 5001 --endpoint node=n1,vlan=storage "
                    "--endpoint address=10.0.110.9"},
     {"set", .example = "karctl overlay set tenant1 --mtu 1400"},
+    {.name = "import",
+        .help = "replace the static entries of an overlay with a SmartOS mapping",
+        .about = "FILE is the JSON file of the SmartOS or illumos overlay plugin files, or - for "
+                 "standard input. Its members ip, port, arp and ndp are used. dhcp-proxy is "
+                 "ignored, because broadcasts are sent to every endpoint.",
+        .example = "karctl overlay import tenant1 hosts.json",
+        .arguments = {{"NAME", OF_OBJECT}, {"FILE", OF_FILE}},
+        .options = CHANGING | O_BIT(O_NODE_OF),
+        .run = run_change,
+        .method = "change.apply",
+        .build = build_overlay_import,
+        .op = "set"},
     {"edit", .example = "karctl overlay edit tenant1"},
     {"rename", .help = "rename an overlay and its switch",
         .example = "karctl overlay rename tenant1 red"},

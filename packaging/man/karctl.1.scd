@@ -741,7 +741,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-port*, *\-\-learning*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*.
+	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-port*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*.
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -755,12 +755,26 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-port*, *\-\-learning*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*.
+	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-port*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl overlay set tenant1 --mtu 1400
+	```
+
+*karctl overlay import NAME FILE \[options\]*
+	Replace the static entries of an overlay with a SmartOS mapping.
+
+	FILE is the JSON file of the SmartOS or illumos overlay plugin files, or \- for standard input\. Its members ip, port, arp and ndp are used\. dhcp\-proxy is ignored, because broadcasts are sent to every endpoint\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl overlay import tenant1 hosts.json
 	```
 
 *karctl overlay edit NAME \[options\]*

@@ -83,6 +83,7 @@ static void ends_add_listed(const struct intent *in, const struct object *overla
         if (node && (!e.node || strcmp(e.node, node) != 0))
             continue;
         e.on_vlan = e.under != NULL;
+        e.port = e.node ? 0 : (uint16_t)value_get_int(row, "port", 0);
         const char *address = value_get_text(row, "address");
         e.given = address && ip_parse(address, &e.address) == 0;
         ends_add(ret, in, overlay, e);

@@ -17,6 +17,7 @@ struct end {
     struct ip address; /* given, or the first static one of what carries it; family 0: unknown */
     struct prefix net; /* the same with its length; ip.family 0: the address is not of `under` */
     bool given;        /* the spec has an address of its own for this end */
+    uint16_t port;     /* UDP port of an external VTEP; 0: the overlay's */
     int index;         /* in `endpoints`; ENDS_UNLISTED: the end comes from `nodes` */
 };
 

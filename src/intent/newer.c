@@ -25,6 +25,15 @@ static struct newer_setting shared_nic(const struct object *o)
         nodes_is_local(&o->nodes) ? NULL : "nodes", "a nic object for several nodes"};
 }
 
+static bool sets_newer_member(const struct field *f, const struct value *list)
+{
+    for (const struct field *m = f->fields; m && m->name && value_is(list, VALUE_LIST); m++)
+        for (size_t i = 0; m->flags & FIELD_SINCE_0_3 && i < list->n; i++)
+            if (value_get(list->v[i], m->name))
+                return true;
+    return false;
+}
+
 struct newer_setting newer_setting_of(const struct object *o)
 {
     if (o->kind == KIND_NIC && shared_nic(o).field)
@@ -32,6 +41,9 @@ struct newer_setting newer_setting_of(const struct object *o)
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
         if (f->flags & FIELD_SINCE_0_3 && value_get(o->spec, f->name))
             return (struct newer_setting){f->name, NULL};
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
+        if (sets_newer_member(f, value_get(o->spec, f->name)))
+            return (struct newer_setting){f->name, "the UDP port of an endpoint"};
     for (size_t i = 0; i < ARRAY_LEN(values); i++) {
         const char *value = value_get_text(o->spec, values[i].field);
         if (o->kind == values[i].kind && value && strcmp(value, values[i].value) == 0)

@@ -9,6 +9,7 @@
 #include "intent/advice.h"
 #include "intent/ifname.h"
 #include "rules/kind.h"
+#include "rules/overlay_static.h"
 
 enum { AT = 64, ADDRESSES_ASKED_MAX = 4 };
 
@@ -592,6 +593,7 @@ static const struct rule rows[] = {
                    "the endpoints of … mix IPv4 and IPv6",
         .why = "a tunnel connects two or more hosts, at least one of them a node of the cluster; their "
                "addresses must be distinct and of one IP family"},
+    OVERLAY_STATIC_RULES,
     {"overlay-subnet", RULE_OBJECT, K(OVERLAY), rule_overlay_subnet,
         .refuses = "the endpoints of … on … and … cannot reach each other",
         .why = "endpoints on VLANs must share a subnet; routed endpoints use `underlay`"},

@@ -15,6 +15,25 @@ static const struct field endpoint_fields[] = {
     {"address", F_IP, 0, .acts = "IFLA_VXLAN_LOCAL; NDA_DST at the other ends",
      .label = "tunnel address",
      .help = "VTEP address on the underlay, without a prefix length; unset: the underlay's first static address"},
+    {"port", F_UINT, SINCE_0_3, {1, 65535}, .acts = "NDA_PORT of FDB entries",
+     .label = "remote UDP port",
+     .help = "UDP port on which a VTEP outside the cluster listens; unset: the overlay's port"},
+    END_OF_FIELDS,
+};
+
+static const struct field static_fields[] = {
+    {"mac", F_MAC, REQUIRED, .acts = "NDA_LLADDR of FDB entries",
+     .label = "MAC address",
+     .help = "MAC address of a machine in the overlay"},
+    {"address", F_IP, 0, .acts = "RTM_NEWNEIGH on the switch",
+     .label = "IP address",
+     .help = "IP address of that machine, for which each node answers ARP or neighbour discovery"},
+    {"endpoint", F_IP, REQUIRED, .acts = "NDA_DST of FDB entries",
+     .label = "tunnel address",
+     .help = "underlay address of the VTEP that the machine is behind"},
+    {"port", F_UINT, 0, {1, 65535}, .acts = "NDA_PORT of FDB entries",
+     .label = "remote UDP port",
+     .help = "UDP port on which that VTEP listens; unset: the overlay's port"},
     END_OF_FIELDS,
 };
 
@@ -42,6 +61,10 @@ const struct field overlay_fields[] = {
     {"learning", F_ENUM, SCOPED, .of = learnings, DEFAULT_TEXT("flood"), .acts = "IFLA_VXLAN_LEARNING",
      .label = "MAC learning", .group = GROUP_ADVANCED,
      .help = "learning of remote MAC addresses: flood (flood and learn), or off"},
+    {"static", F_STRUCT, LIST | SINCE_0_3, .fields = static_fields, .acts = "FDB and neighbour entries",
+     .label = "static entries", .group = GROUP_ADVANCED,
+     .help = "MAC and IP addresses behind VTEPs outside the cluster, which become endpoints of the overlay; repeat "
+             "a MAC address for each of its IP addresses"},
     {"ageing_s", F_UINT, RECREATES | SCOPED, {0, TABLE_MAX}, DEFAULT_INT(300), .unit = "s",
      .acts = "IFLA_VXLAN_AGEING",
      .label = "MAC ageing time", .group = GROUP_ADVANCED,

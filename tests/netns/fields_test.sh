@@ -305,6 +305,9 @@ field overlay ov endpoints '{"underlay":"eth2","vni":5000}' \
     '[{"node":"n1"},{"address":"192.0.2.7"},{"address":"192.0.2.8"}]' \
     '[{"node":"n1"},{"address":"192.0.2.8"},{"address":"192.0.2.9"},{"address":"192.0.2.10"}]' \
     "$fdb" "192.0.2.7 192.0.2.8" "192.0.2.10 192.0.2.8 192.0.2.9" -
+field overlay ov static "$o" '[{"mac":"52:54:00:00:00:01","endpoint":"192.0.2.7"}]' \
+    '[{"mac":"52:54:00:00:00:01","address":"10.1.0.1","endpoint":"192.0.2.8"}]' \
+    "bridge -j fdb show dev $dev | gojq -r '.[] | select(.mac == \"52:54:00:00:00:01\") | .dst // empty'" 192.0.2.7 192.0.2.8 ""
 tv=$(doc vlan t110 '{"parent":"eth1","tag":110,"address":["10.0.110.1/24"]}')
 tw=$(doc vlan t120 '{"parent":"eth1","tag":120,"address":["10.0.120.1/24"]}')
 # What an overlay stands on is fixed: refused, with the commands that make it anew.

@@ -14,8 +14,8 @@
 
 #include "agent/members.h"
 #include "base/mem.h"
-#include "intent/ends.h"
 #include "intent/ifname.h"
+#include "intent/static_entries.h"
 
 void tunnels_make(struct agent *a)
 {
@@ -60,6 +60,7 @@ static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *
     t->v = NULL;
     t->n = t->cap = 0;
     ends_of(a->intent, o, &ends);
+    ends_add_static(o, &ends);
     const struct end *own = ends_on_node(&ends, a->node);
     if (!t->under[0] && own && own->under)
         snprintf(t->under, sizeof(t->under), "%.*s", IFNAME_MAX,

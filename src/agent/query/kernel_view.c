@@ -209,6 +209,8 @@ static struct value *live_fdb(const struct live *l, const char *ifname)
     char text[IP_TEXT];
     for (size_t i = 0; rows_each(&l->fdb, ifname, &i);) {
         const struct netfdb *f = &l->state.fdb.v[i - 1];
+        if (f->dst.family == 0)
+            continue; /* the bridge's half of a static entry */
         struct value *v = value_add(list, value_map());
         value_set_text(v, "mac", mac_format(&f->mac, text));
         value_set_text(v, "dst", ip_format(&f->dst, text));

@@ -9,8 +9,8 @@
 #include "agent/converge/tunnel.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
-#include "intent/ends.h"
 #include "intent/ifname.h"
+#include "intent/static_entries.h"
 #include "intent/words.h"
 #include "schema/action.h"
 
@@ -177,6 +177,7 @@ static void note_overlay(const struct way *w, const struct netlink *l, struct bu
     if (!o || o->kind != KIND_OVERLAY)
         return;
     ends_of(w->a->intent, o, &ends);
+    ends_add_static(o, &ends);
     for (size_t i = 0; i < ends.n; i++) {
         char text[IP_TEXT];
         const struct end *e = &ends.v[i];

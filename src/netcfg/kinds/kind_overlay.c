@@ -8,6 +8,7 @@
 #include "intent/ifname.h"
 #include "intent/vni_set.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/kinds/overlay_static.h"
 #include "netcfg/state/linkkind.h"
 #include "schema/action.h"
 
@@ -215,9 +216,9 @@ static void render_ends(struct renderer *r, const struct object *o, const struct
 {
     for (size_t i = 0; i < ends->n; i++) {
         const struct end *e = &ends->v[i];
-        if (e->node != NULL && strcmp(e->node, r->host->node) == 0)
+        if (e->node != NULL ? strcmp(e->node, r->host->node) == 0 : ip_cmp(&e->address, local) == 0)
             continue;
-        struct netfdb f = {.dst = e->address, .owner = o->id};
+        struct netfdb f = {.dst = e->address, .port = overlay_remote_port(o, e), .owner = o->id};
         snprintf(f.link, sizeof(f.link), "%.*s", IFNAME_MAX, device);
         if (e->address.family == local->family) {
             VEC_PUSH(&r->out->fdb, f);
@@ -302,8 +303,10 @@ static void render_device(
     const struct uplink *led = render_uplink(r, device);
     if (led == NULL)
         netlink_set_name(l, NA_MASTER, o->name);
-    if (led == NULL || !led->held)
-        netlink_set_uint(l, NA_PORT_LEARNING, learns(r, o));
+    if (led != NULL && led->held)
+        return;
+    netlink_set_uint(l, NA_PORT_LEARNING, learns(r, o));
+    netlink_set_uint(l, NA_PORT_NEIGH_SUPPRESS, 0);
 }
 
 static bool render_overlay(struct renderer *r, const struct object *o)
@@ -327,8 +330,10 @@ static bool render_overlay(struct renderer *r, const struct object *o)
                  find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) &&
                  vni_is_free(r, o, device) && has_no_rival(r, o, device, &u);
     if (found) {
+        ends_add_static(o, &ends);
         render_device(r, o, device, &u);
         render_ends(r, o, &ends, device, &u.local);
+        render_static_entries(r, o, &ends, device);
     }
     if (found && own_switch) {
         render_bridge_common(r, o, render_link(r, o, o->name, LINK_BRIDGE, "sw"));

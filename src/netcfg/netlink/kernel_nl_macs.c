@@ -90,8 +90,9 @@ static void take_mac(void *ctx, struct nlmsghdr *h)
         take_end(r, h);
         return;
     }
-    if (nd->ndm_family != AF_BRIDGE || (nd->ndm_state & (NUD_PERMANENT | NUD_NOARP)) != 0 ||
-        bridge == 0 || (r->bridge != 0 && bridge != r->bridge) || tb[NDA_LLADDR] == NULL ||
+    bool is_own = (nd->ndm_state & (NUD_PERMANENT | NUD_NOARP)) && !(nd->ndm_flags & NTF_STICKY);
+    if (nd->ndm_family != AF_BRIDGE || is_own || bridge == 0 ||
+        (r->bridge != 0 && bridge != r->bridge) || tb[NDA_LLADDR] == NULL ||
         nla_len(tb[NDA_LLADDR]) != (int)sizeof(m.mac.b) || r->ret->n >= LEARNED_MACS_MAX)
         return;
     memcpy(m.mac.b, nla_data(tb[NDA_LLADDR]), sizeof(m.mac.b));

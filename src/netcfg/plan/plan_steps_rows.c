@@ -161,6 +161,23 @@ static void say_endpoint(struct narrator *n, const struct kop *op)
         ip_format(&op->fdb.dst, ip), "");
 }
 
+static void say_static_entry(struct narrator *n, const struct kop *op)
+{
+    char mac[MAC_TEXT];
+    if (op->fdb.dst.family != 0)
+        say_item(n, op, kop_adds(op) ? "Add a static entry for" : "Remove the static entry for",
+            mac_format(&op->fdb.mac, mac), what(" on %s", NAME_IN_STEP(n, op->row.link)));
+}
+
+static void say_neighbour(struct narrator *n, const struct kop *op)
+{
+    char ip[IP_TEXT];
+    say_item(n, op,
+        kop_adds(op) ? "Answer ARP and neighbour discovery for"
+                     : "Stop answering ARP and neighbour discovery for",
+        ip_format(&op->neigh.ip, ip), what(" on %s", op->row.link));
+}
+
 void steps_of_row(struct narrator *n, const struct kop *op)
 {
     enum row_kind k = kop_row_kind(op);
@@ -169,6 +186,10 @@ void steps_of_row(struct narrator *n, const struct kop *op)
         say_movable(n, op, text);
     else if (k == ROW_VLAN)
         say_vlan(n, op);
+    else if (k == ROW_NEIGH)
+        say_neighbour(n, op);
+    else if (k == ROW_FDB && mac_is_unicast(&op->fdb.mac))
+        say_static_entry(n, op);
     else if (k == ROW_FDB)
         say_endpoint(n, op);
     else if (k == ROW_FORWARDING || (k == ROW_FILTER && op->filter.role == FILTER_ISOLATE &&

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/ends.h"
+#include "intent/static_entries.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/rows/row.h"
@@ -27,6 +27,17 @@ static bool is_peer(const struct renderer *r, const struct end *e)
            (strcmp(e->node, r->host->node) != 0 && intent_node(r->in, e->node) != NULL);
 }
 
+/* An external VTEP with a UDP port of its own is sent to on that port. */
+static void filter_remote_port(struct renderer *r, struct netfilter f, uint16_t port)
+{
+    f.port = port;
+    VEC_PUSH(&r->out->filters, f);
+    f.role = FILTER_VNI;
+    f.peer = (struct ip){.family = f.peer.family};
+    memset(f.underlay, 0, sizeof(f.underlay));
+    VEC_PUSH(&r->out->filters, f);
+}
+
 static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
 {
     const struct object *o = intent_get(r->in, &wanted->owner);
@@ -44,11 +55,14 @@ static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
     memcpy(f.underlay, netlink_name(l, NA_PARENT), sizeof(f.underlay));
     struct ends ends;
     ends_of(r->in, o, &ends);
+    ends_add_static(o, &ends);
     for (size_t i = 0; i < ends.n; i++) {
         if (ends.v[i].address.family != f.peer.family || !is_peer(r, &ends.v[i]))
             continue;
         f.peer = ends.v[i].address;
         VEC_PUSH(&r->out->filters, f);
+        if (ends.v[i].port != 0)
+            filter_remote_port(r, f, ends.v[i].port);
     }
     ends_done(&ends);
 }

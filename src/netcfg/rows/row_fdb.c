@@ -1,4 +1,5 @@
-/* row_fdb.c: static forwarding entries of VXLAN devices. */
+/* row_fdb.c: static forwarding entries of VXLAN devices. A row without a destination is an entry of
+ * the device's bridge, which sends that MAC address to the device. */
 #include <errno.h>
 #include <string.h>
 
@@ -22,6 +23,15 @@ int netfdb_cmp(const void *x, const void *y)
 
 /* --- plan ------------------------------------------------------------------------------------- */
 
+/* "endpoint 192.0.2.9", "static entry 52:54:00:12:34:56" */
+static const char *fdb_title(const struct netfdb *f, struct err_text *ret)
+{
+    char text[IP_TEXT];
+    return mac_is_unicast(&f->mac)
+               ? err_text_format(ret, "static entry %s", mac_format(&f->mac, text))
+               : err_text_format(ret, "endpoint %s", ip_format(&f->dst, text));
+}
+
 static void fdb_plan_delete(struct planner *p, const void *want, const void *have)
 {
     const struct netfdb *f = have;
@@ -31,9 +41,10 @@ static void fdb_plan_delete(struct planner *p, const void *want, const void *hav
     const struct netlink *l = plan_kept_link(p, f->link, &h);
     if (l == NULL || !l->ours || l->kind != LINK_VXLAN)
         return;
-    char title[NETMARK_TITLE], text[IP_TEXT];
-    plan_add(p->out, KOP_FDB_DELETE, &plan_row_owner(p, h)->owner, "%s: endpoint %s not configured",
-        plan_owner_title(p, h, title), ip_format(&f->dst, text))
+    char title[NETMARK_TITLE];
+    struct err_text text;
+    plan_add(p->out, KOP_FDB_DELETE, &plan_row_owner(p, h)->owner, "%s: %s not configured",
+        plan_owner_title(p, h, title), fdb_title(f, &text))
         ->fdb = *f;
 }
 
@@ -45,11 +56,15 @@ static void fdb_plan_add(struct planner *p, const void *want, const void *have)
     if (f == NULL || (have != NULL && !p->disturbed))
         return;
     const struct netlink *l = plan_wanted_link(p, f->link, &w, &fresh);
-    if (l == NULL || (have != NULL && !fresh))
+    if (l == NULL)
         return;
-    char title[NETMARK_TITLE], text[IP_TEXT];
-    plan_add(p->out, KOP_FDB_ADD, &f->owner, "%s: endpoint %s configured", netmark_title(l, title),
-        ip_format(&f->dst, text))
+    bool left_bridge = !fresh && f->dst.family == 0 && (p->lost[p->have_of[w]] & LOST_VLANS);
+    if (have != NULL && !fresh && !left_bridge)
+        return;
+    char title[NETMARK_TITLE];
+    struct err_text text;
+    plan_add(p->out, KOP_FDB_ADD, &f->owner, "%s: %s configured", netmark_title(l, title),
+        fdb_title(f, &text))
         ->fdb = *f;
 }
 
@@ -60,7 +75,8 @@ static void fdb_to_value(const void *row, struct value *v)
     const struct netfdb *f = row;
     char mac[MAC_TEXT], ip[IP_TEXT];
     value_set_text(v, "mac", mac_format(&f->mac, mac));
-    value_set_text(v, "dst", ip_format(&f->dst, ip));
+    if (f->dst.family != 0)
+        value_set_text(v, "dst", ip_format(&f->dst, ip));
     value_set_int(v, "port", f->port);
     value_set_int(v, "vni", f->vni);
 }
@@ -70,7 +86,7 @@ static int fdb_from_value(const struct value *v, void *row, struct err *e)
     struct netfdb *f = row;
     uint64_t port = 0, vni = 0;
     int code = netvalue_mac(v, "mac", &f->mac, e);
-    if (code == 0)
+    if (code == 0 && value_get(v, "dst") != NULL)
         code = netvalue_ip(v, "dst", &f->dst, e);
     if (code == 0)
         code = netvalue_uint(v, "port", UINT16_MAX, &port, e);
@@ -86,7 +102,8 @@ static void fdb_format(const struct kop *op, char text[KOP_TEXT])
     const struct netfdb *f = &op->fdb;
     char mac[MAC_TEXT], ip[IP_TEXT];
     kop_text_add(text, "%s forwarding of %s to %s on %s", kop_adds(op) ? "add" : "remove",
-        mac_format(&f->mac, mac), ip_format(&f->dst, ip), f->link);
+        mac_format(&f->mac, mac), f->dst.family != 0 ? ip_format(&f->dst, ip) : "the tunnel",
+        f->link);
     if (f->port != 0)
         kop_text_add(text, " port %u", f->port);
     if (f->vni != 0)

@@ -36,9 +36,27 @@ bool fdb_decode(struct nlmsghdr *h, bool learned, struct fdb_row *ret)
     return true;
 }
 
+/* Ours are sticky, so that no guest can take the address over. The bridge repeats each one for the
+ * VLANs of the port; those copies are no rows. */
+static bool bridge_entry_decode(struct nlmsghdr *h, struct fdb_row *ret)
+{
+    struct nlattr *tb[NDA_MAX + 1];
+    memset(ret, 0, sizeof(*ret));
+    if (nlmsg_parse(h, sizeof(struct ndmsg), tb, NDA_MAX, NULL) < 0)
+        return false;
+    const struct ndmsg *nd = nlmsg_data(h);
+    if (nd->ndm_family != AF_BRIDGE || nd->ndm_state != NUD_NOARP ||
+        (nd->ndm_flags & (NTF_STICKY | NTF_EXT_LEARNED)) != NTF_STICKY || tb[NDA_MASTER] == NULL ||
+        tb[NDA_VLAN] != NULL || tb[NDA_LLADDR] == NULL || nla_len(tb[NDA_LLADDR]) != 6)
+        return false;
+    ret->index = (uint32_t)nd->ndm_ifindex;
+    memcpy(ret->fdb.mac.b, nla_data(tb[NDA_LLADDR]), 6);
+    return true;
+}
+
 static bool static_decode(struct nlmsghdr *h, void *cached)
 {
-    return fdb_decode(h, false, cached);
+    return fdb_decode(h, false, cached) || bridge_entry_decode(h, cached);
 }
 
 /* A bridge may have learned 100,000 addresses: with few tunnels each is asked by itself, and with
@@ -68,12 +86,12 @@ static int fdb_list(struct kernel_nl *k, uint32_t of, struct err *e)
                : 0;
 }
 
-/* Static entries of a device itself. */
+/* Static entries of a device itself, and sticky ones of a bridge. */
 static const struct sock_filter wakes[] = {
     WAKE_LOAD(BPF_B, ndmsg, ndm_family),
     BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AF_BRIDGE, 0, 5),
     WAKE_LOAD(BPF_B, ndmsg, ndm_flags),
-    BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, NTF_SELF, 0, 3),
+    BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, NTF_SELF | NTF_STICKY, 0, 3),
     WAKE_LOAD(BPF_H, ndmsg, ndm_state),
     BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, WAKE_U16(NUD_PERMANENT | NUD_NOARP), 0, 1),
     WAKE_UP,
@@ -83,8 +101,9 @@ static const struct sock_filter wakes[] = {
 static bool fdb_replaces(const void *announced, const void *cached)
 {
     const struct netfdb *a = announced, *b = cached;
-    return mac_is_unicast(&a->mac) ? memcmp(&a->mac, &b->mac, sizeof(a->mac)) == 0
-                                   : netfdb_cmp(a, b) == 0;
+    if (!mac_is_unicast(&a->mac))
+        return netfdb_cmp(a, b) == 0;
+    return memcmp(&a->mac, &b->mac, sizeof(a->mac)) == 0 && !a->dst.family == !b->dst.family;
 }
 
 /* --- changes ---------------------------------------------------------------------------------- */
@@ -105,9 +124,14 @@ static struct nl_msg *fdb_message(
         .ndm_ifindex = (int)index,
         .ndm_flags = NTF_SELF,
         .ndm_state = NUD_NOARP | NUD_PERMANENT};
+    if (f->dst.family == 0) {
+        nd.ndm_flags = type == RTM_NEWNEIGH ? NTF_MASTER | NTF_STICKY : NTF_MASTER;
+        nd.ndm_state = NUD_NOARP;
+    }
     nlmsg_append(m, &nd, sizeof(nd), NLMSG_ALIGNTO);
     nla_put(m, NDA_LLADDR, sizeof(f->mac), f->mac.b);
-    put_ip(m, NDA_DST, NDA_DST, &f->dst);
+    if (f->dst.family != 0)
+        put_ip(m, NDA_DST, NDA_DST, &f->dst);
     if (f->port != 0)
         nla_put_u16(m, NDA_PORT, htons(f->port));
     if (f->vni != 0)

@@ -27,6 +27,24 @@ static const struct rules_case rules_overlay_cases[] = {
         {"overlay-ends", "/docs/0/spec/endpoints/1/address"}}},
     {"overlay-ends", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24", "overlay blue endpoints=node=n1,vlan=storage;address=2001:db8::1", .says = {
         {"overlay-ends", "/docs/0/spec/endpoints/1/address"}}},
+    {"overlay-static", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s static=mac=52:54:00:00:00:01,endpoint=10.0.110.8;mac=52:54:00:00:00:02,endpoint=2001:db8::9", .says = {
+        {"overlay-ends", "/docs/0/spec/static/1/endpoint"}}},
+    {"overlay-static", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s static=mac=52:54:00:00:00:01,address=10.1.0.1,endpoint=10.0.110.8;mac=52:54:00:00:00:01,endpoint=10.0.110.9;mac=52:54:00:00:00:02,address=10.1.0.1,endpoint=10.0.110.9", .says = {
+        {"field-conflict", "/docs/0/spec/static/1/endpoint"},
+        {"field-conflict", "/docs/0/spec/static/2/address"},
+        {"W field-conflict", "/docs/0/spec/static"}}},
+    {"overlay-static", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s limit=1 static=mac=52:54:00:00:00:01,endpoint=10.0.110.8", .says = {
+        {"limit", "/docs/0/spec/static"}}},
+    {"overlay-remote-port", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue vlan=s endpoints=node=n1,port=4790;address=10.0.110.9,port=8472", .says = {
+        {"field-conflict", "/docs/0/spec/endpoints/0/port"},
+        {"field-conflict", "/docs/0/spec/learning"}}},
+    {"overlay-remote-port", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s learning=off static=mac=52:54:00:00:00:01,endpoint=10.0.110.8,port=8472;mac=52:54:00:00:00:02,endpoint=10.0.110.8,port=4789", .says = {
+        {"field-conflict", "/docs/0/spec/static/1/port"}}},
     {"overlay-subnet", "vlan storage nodes=n1,n2 parent=eth1 tag=110 address=n1=10.0.110.1/24,n2=10.0.111.2/24",
         "overlay blue endpoints=node=n1,vlan=storage;node=n2,vlan=storage", .says = {
         {"overlay-ends", "/docs/0/spec/endpoints/1/vlan",

@@ -98,10 +98,11 @@ static const struct spelling {
 
 static const char *any_of(const struct field *f)
 {
-    return f->type == F_UINT  ? "5"
-           : f->type == F_NET ? "10.0.0.0/8"
-           : f->type == F_HOP ? "10.0.0.1"
-                              : "eth5";
+    return f->type == F_UINT                     ? "5"
+           : f->type == F_NET                    ? "10.0.0.0/8"
+           : f->type == F_MAC                    ? "52:54:00:12:34:56"
+           : f->type == F_HOP || f->type == F_IP ? "10.0.0.1"
+                                                 : "eth5";
 }
 
 /* A document of the kind with one member more, and what it needs beside it. */
@@ -119,6 +120,9 @@ static struct reading read_field(
         buf_printf(&b, "  %s:\n    one: %s\n", f->name, text);
     else
         buf_printf(&b, "  %s: %s\n", f->name, text);
+    for (const struct field *r = inside ? inside->fields : NULL; r && r->name; r++)
+        if ((r->flags & FIELD_REQUIRED) && r != f)
+            buf_printf(&b, "    %s: %s\n", r->name, any_of(r));
     struct reading r = reading_of(buf_cstr(&b), b.n);
     buf_done(&b);
     return r;

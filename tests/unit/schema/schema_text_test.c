@@ -97,7 +97,7 @@ static void wrong_flags(void **state)
         {"node", "labels", "rack", ERR_FIELD_TYPE, "labels cannot be rack",
             "write KEY=VALUE, separated by commas"},
         {"overlay", "endpoints", "n1", ERR_FIELD_TYPE, "endpoints cannot be n1",
-            "write node=…,vlan=…,address=…"},
+            "write node=…,vlan=…,address=…,port=…"},
         {"overlay", "endpoints", "nod=n1", ERR_FIELD_UNKNOWN, "endpoints has no field nod",
             "did you mean node?"},
         {"port", "trunk", "10,x", ERR_FIELD_RANGE, "trunk cannot contain \"x\"", NULL},
