@@ -148,6 +148,7 @@ struct agent {
     struct ip login; /* converge/management.c: where who set this node up is logged in */
 
     struct converge *converge;                       /* converge/converge.h */
+    struct encryption *encryption;                   /* converge/encryption.c */
     struct firewall_watch *firewall;                 /* converge/firewall.c */
     struct detached_ports *detached;                 /* converge/detached.c */
     struct baseline *baseline;                       /* converge/baseline.h */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/encryption.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
 
@@ -22,7 +23,14 @@ unsigned ends_overhead(const struct object *overlay, uint8_t family)
     size_t i = ARRAY_LEN(rows) - 1;
     while (i > 0 && strcmp(rows[i].encapsulation, name) != 0)
         i--;
-    return family == 6 ? rows[i].v6 : rows[i].v4;
+    return (family == 6 ? rows[i].v6 : rows[i].v4) +
+           (overlay_is_encrypted(overlay) ? ENCRYPTION_OVERHEAD : 0U);
+}
+
+struct ip ends_tunnel_address(
+    const struct intent *in, const struct object *overlay, const struct end *e)
+{
+    return overlay_is_encrypted(overlay) ? wireguard_address(in, e->node) : e->address;
 }
 
 const struct object *end_carrier(const struct intent *in, const struct end *e)

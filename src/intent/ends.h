@@ -40,6 +40,11 @@ unsigned ends_overhead(const struct object *overlay, uint8_t family);
  * underlay, and its endpoints unless it lists more than two. */
 bool ends_field_is_fixed(const struct object *overlay, const char *field);
 
+/* The address to which tunnel packets for the end are sent: its own, or in an encrypted overlay its
+ * node's on the WireGuard interface. Family 0: it has none. */
+struct ip ends_tunnel_address(
+    const struct intent *in, const struct object *overlay, const struct end *e);
+
 /* The object that carries an end, as far as the intent knows it; NULL: it does not. */
 const struct object *end_carrier(const struct intent *in, const struct end *e);
 /* The end on this node, NULL when there is none. */

@@ -26,6 +26,7 @@
 #include "agent/converge/detached.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/dns.h"
+#include "agent/converge/encryption.h"
 #include "agent/converge/firewall.h"
 #include "agent/converge/health.h"
 #include "agent/converge/hostrows.h"
@@ -350,6 +351,10 @@ static const struct part parts[] = {
         .work = agent_fact_work,
         .deadline = agent_fact_deadline,
         .done = agent_fact_done},
+    {.make = encryption_make,
+        .work = encryption_work,
+        .deadline = encryption_deadline,
+        .done = encryption_done},
     {.work = agent_self_work, .deadline = agent_self_deadline},
     {.make = checking_make,
         .work = check_serve_work,

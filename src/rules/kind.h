@@ -66,4 +66,9 @@ bool judge_foundation(
 void overlay_claims(struct site *s, const struct object *o);
 bool overlay_lost_claims(const struct judge *j, const struct object *o, struct verdict *v);
 
+/* --- encrypted_overlay.c --- */
+
+void rule_overlay_encrypt(struct rules *r);
+void rule_overlay_decrypt(struct rules *r);
+
 #endif

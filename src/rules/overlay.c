@@ -619,6 +619,11 @@ static const struct rule rows[] = {
     {"overlay-mtu", RULE_SITE, K(OVERLAY) | (K_CARRIERS & K_WITH_GATEWAY), rule_overlay_mtu,
         .refuses = "MTU … of … is too large for its underlay on …",
         .why = "the tunnel adds 50 bytes to each frame, 70 over IPv6"},
+    {"overlay-encrypt", RULE_OBJECT, K(OVERLAY), rule_overlay_encrypt,
+        .refuses = "… cannot be encrypted with …\n… and … are encrypted over different addresses of …",
+        .why = "WireGuard carries unicast VXLAN between nodes of the cluster, in one session for each pair of nodes"},
+    {"overlay-decrypt", RULE_CHANGE, K(OVERLAY), rule_overlay_decrypt,
+        .warns = "… will no longer be encrypted", .why = "a document without `encrypt` turns encryption off"},
     {"overlay-vni", RULE_OBJECT, K(OVERLAY), rule_overlay_vni,
         .refuses = "VNI … is taken\n"
                    "there is no VNI pool …\n"

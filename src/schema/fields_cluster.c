@@ -34,6 +34,10 @@ const struct field node_fields[] = {
     {"session", F_TEXT, READ_ONLY, {0, SESSION_TEXT_MAX},
      .label = "session key",
      .help = "X25519 public session key and its signature by the identity key, in hexadecimal"},
+    {"wireguard", F_TEXT, READ_ONLY, {0, 255},
+     .label = "WireGuard key",
+     .help = "WireGuard public key and its signature by the identity key, in Base64; published when the node gets its "
+             "first encrypted overlay"},
     {"addresses", F_TEXT, READ_ONLY | LIST, {0, ENDPOINT_TEXT_MAX},
      .label = "cluster addresses",
      .help = "addresses at which other nodes reach this node, with the port if it is not 8747"},

@@ -85,6 +85,10 @@ const struct field overlay_fields[] = {
      .label = "endpoint filter", .group = GROUP_ADVANCED,
      .help = "exchange tunnel packets only with the endpoints, and only over their VLAN or underlay; false: any "
              "machine that can send UDP to a node can join the overlay"},
+    {"encrypt", F_BOOL, RECREATES | SINCE_0_3, DEFAULT_BOOL(false), .acts = "WireGuard interface kar-wg",
+     .label = "encrypt with WireGuard",
+     .help = "encrypt the tunnels with WireGuard (UDP port 8749), which lowers the automatic MTU by 80; only for VXLAN "
+             "between nodes of the cluster"},
     END_OF_FIELDS,
 };
 /* clang-format on */

@@ -3,6 +3,7 @@
  *   l a f v n r messages of a listing of links, addresses, FDB, VLANs, neighbours, routes
  *   o           the same of other programs' nexthops, neighbours and rules
  *   e           notifications, taken in one after the other
+ *   w           a dump of a WireGuard interface
  *   k           an acknowledgement
  *
  * Whatever comes, the netstate that results is sound, and the same notification twice is news once.
@@ -12,6 +13,7 @@
 #include "base/mem.h"
 #include "fuzz.h"
 #include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/wireguard/message.h"
 
 static void check_links(const struct netstate *s)
 {
@@ -93,14 +95,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     int left = (int)(n - 1);
     void *bytes = mem_dup(p + 1, n - 1); /* aligned, and an overrun is seen */
     struct kernel_cache c = {0};
-    struct netstate s = {0};
+    struct netstate s = {0}, wireguard = {0};
     know_two_links(&c);
     for (struct nlmsghdr *h = bytes; nlmsg_ok(h, left); h = nlmsg_next(h, &left)) {
         if (what == 'k')
             FUZZ_CHECK(strlen(netlink_ack_text(h)) < n);
+        else if (what == 'w')
+            wireguard_decode(h, &wireguard);
         else
             feed(&c, what, h);
     }
+    FUZZ_CHECK(wireguard.wireguards.n < n);
+    netstate_done(&wireguard);
     kernel_cache_to_netstate(&c, NULL, &s);
     check_links(&s);
     check_rows(&s);

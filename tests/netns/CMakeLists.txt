@@ -15,6 +15,7 @@ list(APPEND vm_native faults_test) # its labs with bonds and VLANs
 list(APPEND vm_native lldp_test) # members of a bond
 list(APPEND vm_native manual_test) # its examples with VLANs, bonds and loopbacks
 list(APPEND vm_native dhcp_test examples_pve_test) # bonds and VLANs
+list(APPEND vm_cluster encrypt_test) # WireGuard
 function(kar_netns_labels name file)
     set(labels netns)
     if(file IN_LIST plain)

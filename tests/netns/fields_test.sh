@@ -403,6 +403,8 @@ if behaviour node roles; then
     sweep
 fi
 behaviour node session   # said by the node itself: gossip's tests
+behaviour node wireguard  # encrypt_test
+behaviour overlay encrypt # the same
 behaviour node addresses # the same
 behaviour node paused_until # pause_test
 behaviour node paused_by    # the same

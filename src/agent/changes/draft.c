@@ -15,6 +15,7 @@
 #include "agent/changes/clock.h"
 #include "agent/changes/confirm.h"
 #include "agent/changes/confirm_gate.h"
+#include "agent/changes/encrypt_check.h"
 #include "agent/changes/known_kinds.h"
 #include "agent/changes/lacp_sides.h"
 #include "agent/converge/converge.h"
@@ -528,6 +529,8 @@ static int draft_marked(
         draft_documents(a, ask->docs, d);
     if (d->errs.n == 0)
         known_kinds_check(a, d);
+    if (d->errs.n == 0)
+        encrypt_check(a, d);
     if (d->errs.n)
         return -(int)d->errs.v[0].code;
     if (agent_stream_outdated(a, d->change, &e) < 0)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/encryption.h"
 #include "agent/converge/health.h"
 #include "agent/state.h"
 #include "base/mem.h"
@@ -109,7 +110,8 @@ static bool bond_is_down(struct scan *s, const struct netlink *bond)
 
 static const struct netlink *root_find(struct scan *s, const struct netlink *l)
 {
-    const struct netlink *parent = named(s, netlink_name(l, NA_PARENT));
+    const struct netlink *parent = encryption_underlay(s->agent, s->actual, l, NULL);
+    parent = parent ? parent : named(s, netlink_name(l, NA_PARENT));
     const struct netlink *below = root_of(s, parent);
     if (below || netlink_is_routed(l))
         return below;

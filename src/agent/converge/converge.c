@@ -18,6 +18,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/dhcp.h"
+#include "agent/converge/encryption.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/incremental.h"
 #include "agent/converge/lost_nic.h"
@@ -303,7 +304,7 @@ static enum render_pair draft_pair(
     return intent_get(a->intent, &o->id) ? tunnel_pair_of(a, o, node, ret_reason) : PAIR_HELD;
 }
 
-static struct render_host render_host_of(struct agent *a, const struct netstate *actual)
+struct render_host converge_host(struct agent *a, const struct netstate *actual)
 {
     return (struct render_host){
         .node = a->node,
@@ -318,19 +319,16 @@ static struct render_host render_host_of(struct agent *a, const struct netstate 
         .uid_ctx = a->opt.host->ctx,
         .mtu_to = a->opt.mtu_to,
         .mtu_ctx = a->opt.clock.ctx,
+        .key_of = encryption_key_of,
+        .key_ctx = a,
     };
-}
-
-struct render_host converge_host(struct agent *a, const struct netstate *actual)
-{
-    return render_host_of(a, actual);
 }
 
 void converge_render(struct agent *a, const struct intent *in, const struct ledger *l,
     const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
     struct render_notes *ret_notes)
 {
-    struct render_host host = render_host_of(a, actual);
+    struct render_host host = converge_host(a, actual);
     const struct object *self = a->founded ? intent_node(in, ID_TEXT(&a->identity.self)) : NULL;
     const struct render_gate gate = {a, gate_pair, gate_refusal, gate_vni};
     const struct render_gate draft = {a, draft_pair, gate_refusal, gate_vni};
@@ -348,7 +346,7 @@ void converge_render(struct agent *a, const struct intent *in, const struct ledg
 
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret)
 {
-    struct render_host host = render_host_of(a, actual);
+    struct render_host host = converge_host(a, actual);
     render_inputs(&host, reconcile_desired(a->converge->reconcile), ret);
 }
 
@@ -385,6 +383,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
     incoming_preflight_run(a, actual);
     converge_render(a, a->intent, a->ledger, a->verdicts, actual, &desired, &notes);
     tunnel_pair_rendered(a, &notes);
+    encryption_rendered(a);
     agent_dhcp_rendered(a, actual, &desired);
     a->converge->rendered_live = rebuild_mark(a, &desired) || notes.live;
     converge_feed(
@@ -447,6 +446,7 @@ static void do_apply(struct agent *a, const struct reconcile_action *x)
     struct err e = {0};
     struct kop_result *results = mem_alloc(x->n * sizeof(*results));
     time_ms began = agent_now(a);
+    encryption_prepare(a, x->plan->v + x->from, x->n);
     int r = a->kernel->ops->apply(a->kernel, x->plan->v + x->from, x->n, results, &e);
     if (r < 0)
         agent_log(a, LOG_ERROR, "the netlink socket failed: %s (%s)", e.what, e.why);

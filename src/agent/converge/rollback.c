@@ -11,6 +11,7 @@
 #include "agent/converge/published_state.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "intent/encryption.h"
 #include "schema/action.h"
 
 /* --- states ----------------------------------------------------------------------------------- */
@@ -114,6 +115,8 @@ static struct object *restored(
     struct object *o = object_clone(good);
     struct value *name = value_text(a->node);
     struct nodes here;
+    if (overlay_is_encrypted(intent_get(in, &good->id))) /* never back into the clear */
+        value_set_bool(o->spec, "encrypt", true);
     if (!(K_TUNNELS & 1u << o->kind) && nodes_parse(name, &here, NULL) == 0) {
         nodes_done(&o->nodes);
         o->nodes = here;

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/encryption.h"
 #include "agent/members.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
@@ -108,12 +109,16 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
     t->mtu = (uint32_t)netlink_uint(device, NA_MTU);
     t->mac = device->attr[NA_MAC].mac;
     t->local = device->attr[NA_VX_LOCAL].ip;
+    const struct netlink *under = encryption_underlay(
+        a, converge_last_actual(a), device, &t->local);
+    t->encrypted = under != NULL;
     t->overhead = ends_overhead(o, t->local.family);
     t->port = (uint16_t)netlink_uint(device, NA_VX_PORT);
-    memcpy(t->under, netlink_name(device, NA_PARENT), sizeof(t->under)); /* "": routes decide */
+    memcpy(t->under, under ? under->name : netlink_name(device, NA_PARENT),
+        sizeof(t->under)); /* "": routes decide */
     bool filtered = a->kernel->ops->features(a->kernel)->has[KF_NFTABLES] &&
                     object_bool(o, "filter", a->node);
-    t->only_link = filtered ? device->parent_index : 0;
+    t->only_link = filtered && !t->encrypted ? device->parent_index : 0;
     tunnel_read(a, t, o);
     for (size_t i = 0; changed && i < t->n; i++)
         end_reconfigured(t->v[i]);

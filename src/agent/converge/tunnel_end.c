@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/encryption.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/remedies.h"
 #include "agent/converge/tunnel.h"
 #include "agent/members.h"
+#include "intent/encryption.h"
 #include "intent/words.h"
 #include "schema/action.h"
 
@@ -189,6 +191,10 @@ struct value *tunnel_ends_value(const struct agent *a, const object_id *overlay)
             value_set_int(v, "loss_percent", loss_percent(&e->loss));
         if (e->path_limit)
             value_set_int(v, "path_mtu", e->path_limit);
+        if (t->encrypted)
+            value_set_bool(v, "encrypted", true);
+        if (t->encrypted && encryption_handshake_age(a, &e->node) >= 0)
+            value_set_int(v, "handshake_s", encryption_handshake_age(a, &e->node));
     }
     return list;
 }
@@ -200,6 +206,19 @@ static const char *name_of_link(const struct agent *a, uint32_t index)
         if (s->links.v[i].index == index)
             return s->links.v[i].name;
     return "another interface";
+}
+
+static void tell_no_handshake(
+    const struct agent *a, const struct tunnel *t, const char *whom, struct err *ret)
+{
+    const struct netlink *under = netstate_link(converge_last_actual(a), t->under);
+    bool routed = under && netlink_is_routed(under);
+    err_set(ret, ERR_UNREACHABLE, what("%s: no WireGuard handshake", whom),
+        why("the remote host is reachable, but UDP port %d is blocked between the two hosts%s",
+            WIREGUARD_PORT, routed ? ", or they cannot reach each other's uplink addresses" : ""),
+        fix("allow UDP port %d in the firewalls of both hosts%s; to list their rules: nft list "
+            "ruleset",
+            WIREGUARD_PORT, routed ? ", and route the subnets of the uplinks" : ""));
 }
 
 static void tell(const struct agent *a, const struct tunnel *t, const struct tunnel_end *e,
@@ -225,6 +244,16 @@ static void tell(const struct agent *a, const struct tunnel *t, const struct tun
                       "of %s at both ends",
                       t->under),
                 remedy_ping(a->node, at)));
+    else if (t->encrypted && !encryption_has_session(a, &e->node))
+        tell_no_handshake(a, t, what("%s (%s)%s", name, at, more), ret);
+    else if (t->encrypted)
+        err_set(ret, ERR_UNREACHABLE,
+            what("%s (%s)%s: encrypted packets do not get through", name, at, more),
+            why("the remote host is reachable, but UDP port %d is blocked between the two hosts, "
+                "or UDP port %u on %s",
+                WIREGUARD_PORT, t->port, WIREGUARD_LINK),
+            fix("allow both in the firewalls of both hosts; to list their rules: nft list "
+                "ruleset"));
     else
         err_set(ret, ERR_UNREACHABLE,
             e->class == END_DEAF

@@ -72,6 +72,7 @@ struct tunnel {
     struct tunnel_end **v;
     size_t n, cap;
     time_ms said; /* the last hello */
+    bool encrypted;
     bool answers; /* an end has asked for one */
 };
 

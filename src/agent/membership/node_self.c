@@ -7,6 +7,7 @@
 
 #include "agent/changes/job.h"
 #include "agent/converge/address.h"
+#include "agent/converge/encryption.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
 #include "agent/members.h"
@@ -108,6 +109,8 @@ static bool self_differs(
         same = ip_cmp(&ret->at[i].ip, &told.at[i].ip) == 0 && ret->at[i].port == told.at[i].port;
     ret_management[0] = '\0';
     bool finds = !management_named(a) && management_find(a, ret_management);
+    const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
+    same = same && !(o && encryption_is_unpublished(a, o->spec));
     return !same || finds || pause_is_over(a) || self_is_spoilt(a) || self_rival(a);
 }
 
@@ -151,7 +154,11 @@ static int self_make(
     member_to_spec(&is, signature, after->spec);
     if (management[0] && !(rival && value_get(after->spec, "management")))
         value_set_text(after->spec, "management", management);
+    bool key = encryption_is_unpublished(a, after->spec);
+    if (key)
+        encryption_publish(a, after->spec);
     const char *said = pause_is_over(a) ? what("pause of node %.63s expired", after->name)
+                       : key            ? what("WireGuard key of node %.63s published", after->name)
                                         : what("addresses of node %.63s updated", after->name);
     if (pause_is_over(a) && !rival) /* that may be a new pause */
         pause_forget(after->spec);

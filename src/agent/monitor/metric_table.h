@@ -57,6 +57,7 @@
     X(port_info, gauge, "name switch vm", "The owner of a port; always 1.") \
     X(tunnel_ends, gauge, "name device", "Remote endpoints of an overlay.") \
     X(tunnel_ends_unreached, gauge, "name device", "Remote endpoints of an overlay that are unreachable.") \
+    X(tunnel_ends_without_handshake, gauge, "name device", "Remote endpoints of an encrypted overlay without a WireGuard handshake in the last 3 minutes.") \
     X(tunnel_loss_percent, gauge, "name device", "Highest packet loss from a remote endpoint, over its last 32 keepalives.") \
     X(tunnel_round_trip_max_seconds, gauge, "name device", "Highest current round-trip time to a remote endpoint, over the underlay.") \
     X(tunnel_path_mtu_bytes, gauge, "name device", "The smallest path MTU, if a path drops the largest packets of the tunnel.") \

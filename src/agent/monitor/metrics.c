@@ -9,6 +9,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/encryption.h"
 #include "agent/converge/gateway.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/protection.h"
@@ -234,6 +235,15 @@ static void read_paths(const struct tunnel *t, const char *const *labels, struct
         exposition_add(x, M_tunnel_path_mtu_bytes, mtu, labels);
 }
 
+static void read_sessions(
+    const struct agent *a, const struct tunnel *t, const char *const *labels, struct exposition *x)
+{
+    uint64_t lacking = 0;
+    for (size_t i = 0; i < t->n; i++)
+        lacking += !encryption_has_session(a, &t->v[i]->node);
+    exposition_add(x, M_tunnel_ends_without_handshake, lacking, labels);
+}
+
 /* Many routes may share a next hop, which gets one sample. */
 static void read_gateways(struct agent *a, struct exposition *x)
 {
@@ -267,6 +277,8 @@ static void read_tunnels(struct agent *a, struct exposition *x)
         exposition_add(x, M_tunnel_ends, t->n, LABELS(o->name, device));
         exposition_add(x, M_tunnel_ends_unreached, unreached, LABELS(o->name, device));
         read_paths(t, LABELS(o->name, device), x);
+        if (t->encrypted)
+            read_sessions(a, t, LABELS(o->name, device), x);
     }
 }
 

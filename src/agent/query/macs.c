@@ -49,9 +49,11 @@ const char *mac_end_node(const struct agent *a, const struct object *overlay, co
     if (!overlay || overlay->kind != KIND_OVERLAY || !end->family)
         return NULL;
     ends_of(a->intent, overlay, &ends);
-    for (size_t i = 0; i < ends.n && !node; i++)
-        if (ip_cmp(&ends.v[i].address, end) == 0)
+    for (size_t i = 0; i < ends.n && !node; i++) {
+        struct ip address = ends_tunnel_address(a->intent, overlay, &ends.v[i]);
+        if (ip_cmp(&address, end) == 0)
             node = ends.v[i].node;
+    }
     ends_done(&ends);
     return node; /* the intent's */
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/encryption.h"
 #include "agent/converge/gateway.h"
 #include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
@@ -180,7 +181,8 @@ static const struct netlink *link_below(const struct way *w, const struct netlin
         if (strcmp(netlink_name(&w->s->links.v[i], NA_MASTER), l->name) == 0 &&
             mac_from_port(w->a, w->s, &w->s->links.v[i]) == MAC_FROM_UPLINK)
             return &w->s->links.v[i];
-    return netstate_link(w->s, netlink_name(l, NA_PARENT));
+    const struct netlink *underlay = encryption_underlay(w->a, w->s, l, NULL);
+    return underlay ? underlay : netstate_link(w->s, netlink_name(l, NA_PARENT));
 }
 
 static bool gateway_answers(const struct way *w, const char *link)

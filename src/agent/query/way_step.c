@@ -9,6 +9,7 @@
 #include "agent/converge/tunnel.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
+#include "intent/encryption.h"
 #include "intent/ifname.h"
 #include "intent/static_entries.h"
 #include "intent/words.h"
@@ -186,6 +187,8 @@ static void note_overlay(const struct way *w, const struct netlink *l, struct bu
     }
     buf_printf(ret, "VNI %llu to %s", (unsigned long long)netlink_uint(l, NA_VX_ID),
         ends.n > 1 ? words_text(&names) : "no endpoint yet");
+    if (strcmp(netlink_name(l, NA_PARENT), WIREGUARD_LINK) == 0)
+        buf_add_str(ret, ", encrypted");
     ends_done(&ends);
 }
 

@@ -9,5 +9,7 @@
 
 /* Succeeds also on a host without nftables. */
 int nftables_driver_open(struct kernel **ret, struct err *e);
+/* Succeeds also on a host without WireGuard. */
+int wireguard_driver_open(struct kernel **ret, struct err *e);
 
 #endif

@@ -46,6 +46,7 @@ struct kernel {
 };
 
 struct nic_hardware; /* nic.h */
+struct dh_secret;    /* base/crypto.h */
 
 /* An address that a bridge learned, and the port behind which it is. */
 struct learned_mac {
@@ -142,6 +143,12 @@ struct kernel_ops {
     /* Measures the host's firewall. Its counters are installed only while `count` is true and they
      * can show something. NULL in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
     int (*firewall)(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e);
+    /* Only the WireGuard rows, whose changes cause no event. ret is the caller's. NULL in
+     * kernel_fake.c. Errors: ERR_KERNEL. */
+    int (*wireguard)(struct kernel *k, struct netstate *ret, struct err *e);
+    /* The private key that operations on the WireGuard interface set; no row or plan has it. Does
+     * not block. NULL in kernel_fake.c. */
+    void (*wireguard_key)(struct kernel *k, const struct dh_secret *key);
 };
 
 /* The kernel of the calling thread's network namespace. Errors: ERR_DENIED, ERR_KERNEL. */

@@ -15,6 +15,7 @@
 static int (*const driver_open[ROW_DRIVERS])(struct kernel **, struct err *) = {
     [ROW_DRIVER_RTNL] = kernel_nl_open,
     [ROW_DRIVER_NFT] = nftables_driver_open,
+    [ROW_DRIVER_WG] = wireguard_driver_open,
 };
 
 struct kernel_linux {
@@ -165,6 +166,20 @@ static int firewall(struct kernel *k, bool count, struct bridge_firewall *ret, s
     return nft->ops->firewall(nft, count, ret, e);
 }
 
+/* --- requests for WireGuard alone ------------------------------------------------------------- */
+
+static int wireguard(struct kernel *k, struct netstate *ret, struct err *e)
+{
+    struct kernel *wg = driver(k, ROW_DRIVER_WG);
+    return wg->ops->wireguard(wg, ret, e);
+}
+
+static void wireguard_key(struct kernel *k, const struct dh_secret *key)
+{
+    struct kernel *wg = driver(k, ROW_DRIVER_WG);
+    wg->ops->wireguard_key(wg, key);
+}
+
 /* --- life ------------------------------------------------------------------------------------- */
 
 static void close_(struct kernel *base)
@@ -219,6 +234,8 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
         .dependents = dependents,
         .counters = counters,
         .firewall = firewall,
+        .wireguard = wireguard,
+        .wireguard_key = wireguard_key,
     };
     struct kernel_linux *k = MEM_NEW(struct kernel_linux);
     k->base.ops = &ops;

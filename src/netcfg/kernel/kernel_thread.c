@@ -217,7 +217,23 @@ static int firewall(struct kernel *k, bool count, struct bridge_firewall *ret, s
     return call(k, &(struct call){.run = run_firewall, .count = count, .firewall = ret, .e = e});
 }
 
+static void run_wireguard(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->wireguard(real, c->state, c->e);
+}
+
+static int wireguard(struct kernel *k, struct netstate *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_wireguard, .state = ret, .e = e});
+}
+
 /* --- what does not block ---------------------------------------------------------------------- */
+
+static void wireguard_key(struct kernel *k, const struct dh_secret *key)
+{
+    struct kernel *real = ((struct kernel_thread *)k)->real;
+    real->ops->wireguard_key(real, key);
+}
 
 static int fd(struct kernel *k)
 {
@@ -278,6 +294,8 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .dependents = real->ops->dependents != NULL ? dependents : NULL,
         .counters = real->ops->counters != NULL ? counters : NULL,
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
+        .wireguard = real->ops->wireguard != NULL ? wireguard : NULL,
+        .wireguard_key = real->ops->wireguard_key != NULL ? wireguard_key : NULL,
     };
     t->base.ops = &t->ops;
     pthread_mutex_init(&t->lock, NULL);

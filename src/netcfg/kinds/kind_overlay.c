@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/encryption.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
 #include "intent/vni_set.h"
@@ -218,7 +219,11 @@ static void render_ends(struct renderer *r, const struct object *o, const struct
         const struct end *e = &ends->v[i];
         if (e->node != NULL ? strcmp(e->node, r->host->node) == 0 : ip_cmp(&e->address, local) == 0)
             continue;
-        struct netfdb f = {.dst = e->address, .port = overlay_remote_port(o, e), .owner = o->id};
+        struct netfdb f = {.dst = ends_tunnel_address(r->in, o, e),
+            .port = overlay_remote_port(o, e),
+            .owner = o->id};
+        if (f.dst.family == 0 && overlay_is_encrypted(o))
+            continue; /* its node was removed */
         snprintf(f.link, sizeof(f.link), "%.*s", IFNAME_MAX, device);
         if (e->address.family == local->family) {
             VEC_PUSH(&r->out->fdb, f);
@@ -273,7 +278,8 @@ static bool has_no_rival(
         return true;
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *l = &s->links.v[i];
-        if (!is_rival(l, port, u->local.family) || netlink_uint(l, NA_VX_ID) != vni)
+        if (!is_rival(l, port, overlay_is_encrypted(o) ? 6 : u->local.family) ||
+            netlink_uint(l, NA_VX_ID) != vni)
             continue;
         r->notes->live = true;
         return render_note(r, o, RENDER_BLOCKED, ERR_VNI_TAKEN,
@@ -298,6 +304,8 @@ static void render_device(
     netlink_set_name(l, NA_PARENT, u->routed ? "" : render_ip_link(r, u->link));
     netlink_set_uint(l, NA_MTU, u->mtu);
     as->fill(r, o, &u->local, l);
+    if (overlay_is_encrypted(o))
+        render_encrypted_tunnel(r, l);
     if (r->host->features->has[KF_IPV6])
         netlink_set_uint(l, NA_ADDRGENMODE, 1);
     const struct uplink *led = render_uplink(r, device);
@@ -318,7 +326,8 @@ static bool render_overlay(struct renderer *r, const struct object *o)
     bool own_switch = render_uplink(r, device) == NULL;
     if (!render_needs(r, o, linkkinds[encapsulation_of(o)->link].needs) ||
         !render_needs(r, o, KF_BRIDGE) || !render_name_is_free(r, o, device) ||
-        (own_switch && !render_name_is_free(r, o, o->name)))
+        (own_switch && !render_name_is_free(r, o, o->name)) ||
+        (overlay_is_encrypted(o) && !render_can_encrypt(r, o)))
         return false;
     if (ledger_vni_of(r->l, o) == 0)
         return render_note(r, o, RENDER_PENDING, ERR_VNI_TAKEN,
@@ -504,7 +513,7 @@ static void check_rivals(struct here *h, const struct end *e)
     bool drawn = !value_is(object_value(h->o, "vni", NULL), VALUE_INT);
     for (size_t i = 0; i < h->actual->links.n; i++) {
         const struct netlink *l = &h->actual->links.v[i];
-        if (!is_rival(l, port, e->address.family) ||
+        if (!is_rival(l, port, overlay_is_encrypted(h->o) ? 6 : e->address.family) ||
             (!is_external(l) && (vni == 0 || netlink_uint(l, NA_VX_ID) != vni)))
             continue;
         if (is_external(l))
@@ -559,6 +568,10 @@ static void overlay_needs(struct here *h)
 {
     here_need(h, KF_BRIDGE, "");
     here_need(h, linkkinds[encapsulation_of(h->o)->link].needs, "");
+    if (overlay_is_encrypted(h->o)) {
+        here_need(h, KF_WIREGUARD, "/spec/encrypt");
+        here_need(h, KF_IPV6, "/spec/encrypt");
+    }
 }
 
 /* clang-format off */

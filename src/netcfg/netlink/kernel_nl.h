@@ -271,6 +271,10 @@ extern const struct linkkind_ops link_vlan, link_vxlan, link_tap, link_veth;
 /* NULL for LINK_OTHER. */
 const struct linkkind_ops *linkkind_of(enum linkkind kind);
 
+/* link_wireguard.c */
+bool wireguard_has_ipv6(const char *link);
+void wireguard_enable_ipv6(const char *link);
+
 /* kernel_nl_announce.c: after operations that changed the MAC address of a bond or bridge. */
 void macs_announce(
     struct kernel_nl *k, const struct kop *ops, size_t n, const struct kop_result *results);
@@ -354,6 +358,9 @@ int link_mark(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
 int link_rename(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
+/* NDA_DST of a forwarding entry. One of an encrypted overlay is bound to the WireGuard interface.
+ */
+void fdb_put_dst(struct nl_msg *m, const struct ip *dst);
 struct nl_msg *fdb_dump_message(uint32_t index); /* 0: of all links */
 /* A whole run of creations. */
 int links_create(struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results,

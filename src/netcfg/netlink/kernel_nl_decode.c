@@ -289,6 +289,8 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
     take_attributes(l, AT_LINK, tb, IFLA_MAX);
     take_indices(ret, tb);
     take_mark(l, tb[IFLA_PROP_LIST]);
+    if (l->kind == LINK_WIREGUARD && !l->ours)
+        l->kind = LINK_OTHER; /* another program's VPN */
     /* The announcement of an mtu too small for IPv6 still has its settings, which go right after
      * it, unannounced (seen on 6.18). */
     if (netlink_uint(l, NA_MTU) >= IPV6_MTU_MIN)

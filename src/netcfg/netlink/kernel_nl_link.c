@@ -365,6 +365,8 @@ static int create_step(struct kernel_nl *k, const struct netlink *l, size_t op, 
     }
     if (results[op].code != 0)
         return 0;
+    if (l->kind == LINK_WIREGUARD)
+        wireguard_enable_ipv6(l->name);
     unsigned with = WITH_ALIAS | (linkkind_of(l->kind)->create != NULL ? WITH_LINK | HAS_IPV6 : 0);
     return attributes_add(k, l, c->index, with, op, results, e);
 }

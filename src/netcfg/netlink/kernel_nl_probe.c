@@ -93,6 +93,8 @@ void kernel_nl_probe(struct kernel_nl *k)
     if (uname(&u) == 0)
         snprintf(f->release, sizeof(f->release), "%.64s", u.release);
     for (int kind = LINK_OTHER + 1; kind < LINK_KINDS; kind++) {
+        if (kind == LINK_WIREGUARD)
+            continue; /* it would be created; its driver asks instead */
         bool by_device = linkkind_of((enum linkkind)kind)->create != NULL;
         f->has[linkkinds[kind].needs] = by_device ? tun_is_there()
                                                   : kind_is_known(k, linkkinds[kind].kernel);

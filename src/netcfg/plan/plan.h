@@ -31,6 +31,7 @@ struct kop {
     enum kop_type type;
     object_id object; /* the object on whose behalf; zero for none */
     bool disruptive;  /* the link is taken down or made anew */
+    bool final;       /* it has no inverse */
     char reason[160]; /* "vlan storage: mtu 1500 → 9000" */
     union {
         struct netlink *link; /* owned by the plan */

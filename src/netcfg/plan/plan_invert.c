@@ -199,7 +199,7 @@ static void ports_back(struct inverter *v, const struct netlink *bridge, const s
 static void invert_delete(struct inverter *v, const struct kop *op)
 {
     const struct netlink *l = netstate_link(v->before, op->link->name);
-    if (l == NULL)
+    if (l == NULL || op->final)
         return;
     back_link(v, KOP_LINK_CREATE, l, op);
     rows_back(v, l, op);

@@ -43,6 +43,11 @@ static void delete_one(struct planner *p, uint32_t h, uint64_t recreate_bits)
     uint32_t w = p->want_of[h];
     netmark_title(l, title);
     uint32_t below = w != LINK_NONE ? p->stands_on[w] : LINK_NONE;
+    if (plan_is_exposed(p, h)) { /* no failure and no crash brings it back */
+        struct kop *op = plan_add_link(p->out, KOP_LINK_DELETE, l, "%s: not encrypted", title);
+        op->disruptive = op->final = true;
+        return;
+    }
     if (below == LINK_NONE && (p->have_fate[h] == HAVE_DELETE || w == LINK_NONE)) {
         plan_add_link(p->out, KOP_LINK_DELETE, l, "%s: no longer configured", title);
         return;

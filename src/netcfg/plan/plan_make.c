@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/encryption.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/state/netattr.h"
 
@@ -246,6 +247,29 @@ static void block_spread(struct planner *p)
     }
 }
 
+/* --- clear tunnels of encrypted overlays ----------------------------------- */
+
+bool plan_is_exposed(const struct planner *p, uint32_t have)
+{
+    uint32_t w = p->want_of[have];
+    const struct netlink *l = &p->have->links.v[have];
+    return w != LINK_NONE && p->want->links.v[w].encrypted && l->ours &&
+           strcmp(netlink_name(l, NA_PARENT), WIREGUARD_LINK) != 0;
+}
+
+/* They go even if no encrypted tunnel can take their place. */
+static void doom_exposed(struct planner *p)
+{
+    for (uint32_t h = 0; h < p->have->links.n; h++) {
+        if (have_is_doomed(p, h) || !plan_is_exposed(p, h))
+            continue;
+        if (p->want_fate[p->want_of[h]] != WANT_BLOCKED)
+            p->want_fate[p->want_of[h]] = WANT_ABSENT;
+        p->have_fate[h] = HAVE_DELETE;
+        p->doomed = p->disturbed = true;
+    }
+}
+
 /* --- differences that follow from others ----------------------------------- */
 
 static void diff_complete(struct planner *p)
@@ -312,8 +336,10 @@ void plan_make(const struct netstate *desired, const struct netstate *actual,
     yield();
     blocked_stay(&p);
     block_spread(&p);
+    doom_exposed(&p);
     doom_spread(&p);
     block_spread(&p); /* what went with others took more */
+    doom_exposed(&p);
     diff_complete(&p);
     plan_bonds_diff(&p);
     yield();

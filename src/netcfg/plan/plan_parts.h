@@ -62,6 +62,9 @@ static inline bool want_will_be(const struct planner *p, uint32_t want)
     return p->want_fate[want] != WANT_BLOCKED && p->want_fate[want] != WANT_ABSENT;
 }
 
+/* Whether the actual link is a clear tunnel of an overlay that is to be encrypted. */
+bool plan_is_exposed(const struct planner *p, uint32_t have);
+
 /* plan_order.c: links parents first; depth is how many links of the list stand below each. */
 struct plan_order {
     uint32_t *v;

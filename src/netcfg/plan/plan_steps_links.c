@@ -98,6 +98,7 @@ static const char *noun_of(const struct netlink *l, struct err_text *ret)
         [LINK_VLAN] = "VLAN interface",
         [LINK_BOND] = "bond",
         [LINK_DUMMY] = "loopback",
+        [LINK_WIREGUARD] = "WireGuard interface",
     };
     char title[NETMARK_TITLE];
     if (l->kind == LINK_VXLAN)

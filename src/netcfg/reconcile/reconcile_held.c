@@ -202,6 +202,7 @@ static uint64_t mix_link(uint64_t hash, const struct netlink *l)
     char text[NETATTR_TEXT];
     hash = mix(hash, l->name, sizeof(l->name));
     hash = mix(hash, &l->kind, sizeof(l->kind));
+    hash = mix(hash, &l->encrypted, sizeof(l->encrypted));
     hash = mix(hash, &l->set, sizeof(l->set));
     for (enum netattr a = 0; a < NA_COUNT; a++) {
         if (netlink_has(l, a)) {

@@ -117,6 +117,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_kinds(&r);
     render_late_uplinks(&r);
     render_boot(&r);
+    render_wireguard(&r);
     render_hostrows(&r);
     render_leases(&r);
     render_bridges(&r);
@@ -128,6 +129,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     rows_drop_duplicates(&out, ROW_ENTRY);
     rows_drop_duplicates(&out, ROW_ROUTE);
     rows_drop_duplicates(&out, ROW_FORWARDING);
+    rows_drop_duplicates(&out, ROW_WIREGUARD);
     render_filter(&r);
     netstate_sort(&out);
     rows_drop_duplicates(&out, ROW_FILTER);

@@ -54,6 +54,13 @@ struct render_gate {
         void *ctx, const struct object *overlay, uint32_t vni, struct err *ret_reason);
 };
 
+enum render_key {
+    KEY_KNOWN,
+    KEY_EXPECTED, /* its node is about to publish it */
+    KEY_MISSING,
+    KEY_REVOKED, /* its node is no longer a member */
+};
+
 /* The host to render for. `actual` gives what depends on the live host: underlay MTU for overlays,
  * whether a parent or a hot-plugged port exists. */
 struct render_host {
@@ -73,6 +80,9 @@ struct render_host {
     /* The MTU of the way to another host, 0 when there is none; NULL: not known. */
     uint32_t (*mtu_to)(void *ctx, const struct ip *from, const struct ip *to);
     void *mtu_ctx;
+    /* The WireGuard public key of a node; NULL: none is known. */
+    enum render_key (*key_of)(void *ctx, const struct object *node, uint8_t ret_key[32]);
+    void *key_ctx;
 };
 
 /* Objects whose verdict is not admitted are left out with a note, so are those whose need the

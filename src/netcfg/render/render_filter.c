@@ -57,9 +57,10 @@ static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
     ends_of(r->in, o, &ends);
     ends_add_static(o, &ends);
     for (size_t i = 0; i < ends.n; i++) {
-        if (ends.v[i].address.family != f.peer.family || !is_peer(r, &ends.v[i]))
+        struct ip address = ends_tunnel_address(r->in, o, &ends.v[i]);
+        if (address.family != f.peer.family || !is_peer(r, &ends.v[i]))
             continue;
-        f.peer = ends.v[i].address;
+        f.peer = address;
         VEC_PUSH(&r->out->filters, f);
         if (ends.v[i].port != 0)
             filter_remote_port(r, f, ends.v[i].port);

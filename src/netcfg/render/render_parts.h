@@ -64,6 +64,13 @@ void render_leads(struct renderer *r, const char *bridge, const char *ifname);
 /* What a switch has in common with an overlay's own one. */
 void render_bridge_common(struct renderer *r, const struct object *o, struct netlink *l);
 
+/* render_wireguard.c: whether this host can encrypt the overlay; a note otherwise. */
+bool render_can_encrypt(struct renderer *r, const struct object *o);
+/* Moves a rendered tunnel onto the WireGuard interface. */
+void render_encrypted_tunnel(struct renderer *r, struct netlink *tunnel);
+/* That interface and its peers, after all kinds. */
+void render_wireguard(struct renderer *r);
+
 /* render_hostrows.c: the host's own addresses and routes, where they belong. */
 void render_hostrows(struct renderer *r);
 /* The link that has the addresses which an interface is given: the switch that it leads out of, the

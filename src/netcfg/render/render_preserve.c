@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/encryption.h"
 #include "intent/ifname.h"
 #include "intent/lineage.h"
 #include "netcfg/kinds/kind.h"
@@ -123,10 +124,11 @@ void render_preserve(struct renderer *r, const struct object *o)
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *l = &s->links.v[i];
         if (!l->ours || !ID_EQ(&l->owner, &o->id) || render_find(r, l->name) != NULL ||
-            is_remnant(s, l) || has_lost_vni(r, l))
+            is_remnant(s, l) || has_lost_vni(r, l) || l->kind == LINK_WIREGUARD)
             continue;
         struct netlink *held = render_put(r, l->name, l->kind);
         netlink_mark(held, &o->id, l->role, l->alias);
+        held->encrypted = l->kind == LINK_VXLAN && overlay_is_encrypted(o);
         if (o->kind == KIND_PORT && has_lost_bridge(r, o, l))
             netlink_set_name(held, NA_MASTER, "");
         else

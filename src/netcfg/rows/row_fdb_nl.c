@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/encryption.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
 enum { FDB_DEVICES_MAX = 16 };
@@ -116,6 +117,14 @@ struct nl_msg *fdb_dump_message(uint32_t index)
     return m;
 }
 
+/* IFLA_VXLAN_LINK does not apply to forwarding entries. */
+void fdb_put_dst(struct nl_msg *m, const struct ip *dst)
+{
+    put_ip(m, NDA_DST, NDA_DST, dst);
+    if (ip_is_wireguard_address(dst))
+        nla_put_u32(m, NDA_IFINDEX, link_index(WIREGUARD_LINK));
+}
+
 static struct nl_msg *fdb_message(
     uint32_t index, const struct netfdb *f, uint16_t type, uint16_t flags)
 {
@@ -131,7 +140,7 @@ static struct nl_msg *fdb_message(
     nlmsg_append(m, &nd, sizeof(nd), NLMSG_ALIGNTO);
     nla_put(m, NDA_LLADDR, sizeof(f->mac), f->mac.b);
     if (f->dst.family != 0)
-        put_ip(m, NDA_DST, NDA_DST, &f->dst);
+        fdb_put_dst(m, &f->dst);
     if (f->port != 0)
         nla_put_u16(m, NDA_PORT, htons(f->port));
     if (f->vni != 0)

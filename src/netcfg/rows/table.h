@@ -49,7 +49,7 @@ enum filter_role {
 };
 
 /* The kernel interfaces through which rows are read and written. */
-enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
+enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVERS };
 
 /* clang-format off */
 /* NAME, name, list in struct netstate, driver, members of struct netNAME after those of row_head.
@@ -74,6 +74,15 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVERS };
         bool advertised; /* the link must accept router advertisements */ \
         uint32_t metric; /* of its advertised default route; 0: none */ \
         struct ip token; /* interface identifier for SLAAC; family 0: from the MAC address */) \
+    /* The settings of kar's WireGuard interface, or one of its peers. Key: link, a peer's key. */ \
+    X(WIREGUARD, wireguard, wireguards, WG, \
+        bool is_peer; \
+        uint8_t key[32];      /* public */ \
+        uint16_t port;        /* on which the interface or the peer listens */ \
+        struct ip endpoint;   /* the peer's address on the underlay */ \
+        struct ip allowed;    /* and inside WireGuard */ \
+        bool altered;         /* actual: has a setting that kar does not make */ \
+        uint32_t handshake_s; /* actual: wall clock of the last one; 0: none. Never compared */) \
     /* An address. Key: link, prefix, peer. */ \
     X(ADDR, addr, addrs, RTNL, \
         struct prefix prefix; \

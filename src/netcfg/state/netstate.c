@@ -102,7 +102,8 @@ bool netlink_same(const struct netlink *a, const struct netlink *b)
         return false;
     if ((a->port_state == PORT_BLOCKING) != (b->port_state == PORT_BLOCKING))
         return false; /* the other states pass by themselves, and are read on request */
-    if (a->exact_vlans != b->exact_vlans || a->evicts != b->evicts || a->rebuilds != b->rebuilds ||
+    if (a->exact_vlans != b->exact_vlans || a->evicts != b->evicts ||
+        a->encrypted != b->encrypted || a->rebuilds != b->rebuilds ||
         (a->kind == LINK_BOND &&
             memcmp(&a->bond_options, &b->bond_options, sizeof(a->bond_options)) != 0))
         return false;

@@ -21,7 +21,8 @@
     X(TAP, "tap", "tun", "TAP interfaces (/dev/net/tun)") \
     X(VETH, "veth", "veth", "veth pairs (veth)") \
     X(BOND, "bond", "bond", "bonds (bonding)") \
-    X(DUMMY, "dummy", "dummy", "dummy interfaces (dummy)")
+    X(DUMMY, "dummy", "dummy", "dummy interfaces (dummy)") \
+    X(WIREGUARD, "wireguard", "wireguard", "WireGuard (wireguard)")
 
 #define LINK_NUMBER(NAME, name, kernel, feature) LINK_##NAME,
 enum linkkind {
@@ -154,6 +155,7 @@ struct netlink { /* one interface */
     bool exact_vlans; /* desired: as a bridge port it has no VLANs but the desired ones */
     bool evicts;      /* desired: a bridge that replaces another object's, without its ports */
     bool rebuilds;    /* desired: recreated although it does not differ */
+    bool encrypted;   /* desired: a tunnel that may exist only on the WireGuard interface */
     object_id owner;
     char role[8];              /* "" or "sw", "peer": an object's further interfaces */
     char alias[ALIAS_MAX + 1]; /* of ours; a foreign link's is only read */

@@ -45,6 +45,21 @@ static const struct rules_case rules_overlay_cases[] = {
     {"overlay-remote-port", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
         "overlay blue nodes=n1 vlan=s learning=off static=mac=52:54:00:00:00:01,endpoint=10.0.110.8,port=8472;mac=52:54:00:00:00:02,endpoint=10.0.110.8,port=4789", .says = {
         {"field-conflict", "/docs/0/spec/static/1/port"}}},
+    {"overlay-encrypt", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue encrypt=true endpoints=node=n1,vlan=storage;address=10.0.110.9", .says = {
+        {"field-conflict", "/docs/0/spec/endpoints"}}},
+    {"overlay-encrypt", "vlan a nodes=n1,n2 parent=eth1 tag=110 address=n1=10.0.110.1/24,n2=10.0.110.2/24\n"
+        "vlan b nodes=n1,n2 parent=eth1 tag=120 address=n1=10.0.120.1/24,n2=10.0.120.2/24\noverlay red nodes=n1,n2 vlan=a encrypt=true",
+        "overlay blue nodes=n1,n2 vlan=b encrypt=true", .says = {
+        {"overlay-underlay", "/docs/0/spec/encrypt"}}},
+    {"overlay-encrypt", "vlan a nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay red nodes=n1 vlan=a encrypt=true static=mac=02:00:00:00:00:01,endpoint=10.0.110.9", .says = {
+        {"field-conflict", "/docs/0/spec/static"}}},
+    {"overlay-decrypt", "vlan a nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay red nodes=n1 vlan=a encrypt=true",
+        "overlay red nodes=n1 vlan=a", .says = {
+        {"W overlay-underlay", "/docs/0/spec/encrypt"}}},
+    {"overlay-mtu", "vlan a nodes=n1 parent=eth1 tag=110 mtu=1500 address=10.0.110.1/24", "overlay red nodes=n1 vlan=a mtu=1371 encrypt=true", .says = {
+        {"overlay-underlay", "/docs/0/spec/mtu"}}},
     {"overlay-subnet", "vlan storage nodes=n1,n2 parent=eth1 tag=110 address=n1=10.0.110.1/24,n2=10.0.111.2/24",
         "overlay blue endpoints=node=n1,vlan=storage;node=n2,vlan=storage", .says = {
         {"overlay-ends", "/docs/0/spec/endpoints/1/vlan",

@@ -120,6 +120,8 @@ export interface Probe {
   node?: string;
   rtt_us?: number;
   loss_percent?: number;
+  encrypted?: boolean;
+  handshake_s?: number;
   targets?: Probe[];
 }
 

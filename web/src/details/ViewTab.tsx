@@ -123,6 +123,15 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
         heads={["Tunnel to", "State", "Round trip", "Loss"]}
         rows={live.ends?.map((end) => [...probeRow(end), percent(end.loss_percent)])}
       />
+      <SmallTable
+        heads={["Encrypted to", "Last WireGuard handshake"]}
+        rows={live.ends
+          ?.filter((end) => end.encrypted)
+          .map((end) => [
+            end.node ?? end.address,
+            end.handshake_s === undefined ? "none yet" : `${end.handshake_s} s ago`,
+          ])}
+      />
     </section>
   );
 }
