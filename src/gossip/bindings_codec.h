@@ -10,6 +10,7 @@ enum {
     DELTA_HEAD_BYTES = 2 * ID_BYTES + 4 * 8 + 4,
     DELTA_ENTRY_BYTES_MAX = 8 + 1 + 1 + 4 + 6 + 16,
     DELTA_BYTES_MAX = 32 * 1024,
+    DELTA_RUN_NONE = 1, /* the sender has no copy of the requester's own table */
 };
 
 enum advert_state {

@@ -22,7 +22,7 @@ enum {
     BINDINGS_ADOPT_MAX = 256,       /* IP addresses that follow a MAC address to this node */
     BINDINGS_RETRY_MS = 200,        /* an unanswered pull is repeated after this, doubled … */
     BINDINGS_RETRY_MAX_MS = 10000,  /* … up to this */
-    BINDINGS_RECOVER_MS = 2000,     /* to fetch the move counters of the previous start */
+    BINDINGS_RECOVER_MS = 10000,    /* to fetch the move counters of the previous start */
     BINDINGS_TICK_MS = 100,         /* the unit of the times in struct address */
 };
 
@@ -96,6 +96,7 @@ struct overlay {
     struct bindings *all;
     enum overlay_phase phase;
     bool restored;    /* it has restored local addresses */
+    size_t misses;    /* answers without a copy of the previous table */
     bool thaw_others; /* BINDINGS_THAW is to be sent */
     struct table own;
     struct table previous; /* pulls this node's table of the previous start; it has no adverts */

@@ -7,6 +7,7 @@ enum {
     PULLS_BURST = 256,
     PULL_WAIT_MS = 10,      /* for that budget */
     PULL_DIRECT_TRIES = 2,  /* before another node is asked in turn */
+    RECOVER_MISSES_MAX = 3, /* then no node is taken to have the previous table */
     PULL_AFTER_FACT_MS = 20 /* the push may still be on its way */
 };
 
@@ -155,7 +156,9 @@ static void recover(struct overlay *o, time_ms now, struct outbox *out)
     struct table *t = &o->previous;
     if (o->recover_until == TIME_NEVER)
         o->recover_until = now + BINDINGS_RECOVER_MS;
-    if (o->restored && o->tables.n > 0 && now < o->recover_until && (t->run == 0 || t->partial)) {
+    bool may_exist = o->misses < o->tables.n && o->misses < RECOVER_MISSES_MAX;
+    if (o->restored && may_exist && now < o->recover_until && (t->run == 0 || t->partial)) {
+        t->tries = 0; /* no back-off */
         if (t->due <= now)
             pull(o, t, now, out);
         overlay_wake(o, t->due < o->recover_until ? t->due : o->recover_until);
@@ -267,7 +270,10 @@ void overlay_delta(struct overlay *o, const node_id *from, const struct delta *d
     if (!t || d->request == 0 || d->request != t->request || !ID_EQ(from, &t->asked))
         return;
     t->request = 0;
-    delta_apply(o, t, from, d, now);
+    if (t == &o->previous && d->run == DELTA_RUN_NONE)
+        o->misses++;
+    else
+        delta_apply(o, t, from, d, now);
     /* Any other reason to pull again waits for the retry that is scheduled. */
     if (has_gap(t) || t == &o->previous || !needs_pull(o, t))
         pull_at(o, t, now);

@@ -114,11 +114,23 @@ static const struct table *table_asked(const struct overlay *o, const struct del
     return t->run > pull->run || (t->run == pull->run && t->version > pull->after) ? t : NULL;
 }
 
+static void answer_none(const struct overlay *o, const struct delta_pull *pull, struct outbox *out)
+{
+    struct delta d = {
+        o->id, pull->origin, DELTA_RUN_NONE, .to = 1, .head = 1, .request = pull->request};
+    struct buf body = BUF_INIT;
+    delta_encode(&body, &d);
+    outbox_add(out, &pull->origin, MESSAGE_BINDINGS, false, body.p, body.n);
+    buf_done(&body);
+}
+
 int overlay_serve(struct overlay *o, struct origin *to, const struct delta_pull *pull, time_ms now,
     struct outbox *out)
 {
     const struct table *t = table_asked(o, pull);
     struct buf body = BUF_INIT;
+    if (!t && ID_EQ(&pull->origin, &to->id)) /* it advertises nothing until it has an answer */
+        answer_none(o, pull, out);
     if (!t)
         return 0;
     /* The node's counter, which covers the version that the fact has for several overlays. */

@@ -449,6 +449,22 @@ static void a_restarted_node_still_beats_a_dead_one(void **state)
     assert_int_equal(drain(C, NULL), 0);
 }
 
+static void nodes_that_restart_together_do_not_wait_for_each_other(void **state)
+{
+    (void)state;
+    for (size_t i = A; i <= C; i++)
+        world_kill(&w, i);
+    for (size_t i = A; i <= C; i++) {
+        world_restart(&w, i);
+        members(i, &net, 3);
+        assert_true(restore(i, (unsigned)i, NULL, i));
+        bindings_overlay_ready(of(i), &net);
+    }
+    world_run(&w, 100);
+    for (unsigned i = A; i <= C; i++)
+        all_see(i, NULL, (int)i);
+}
+
 static void bindings_go_with_their_node(void **state)
 {
     (void)state;
@@ -608,6 +624,7 @@ int main(void)
         TEST(bindings_outlive_their_agent_and_are_relayed),
         TEST(a_restart_changes_only_what_changed_meanwhile),
         TEST(a_restarted_node_still_beats_a_dead_one),
+        TEST(nodes_that_restart_together_do_not_wait_for_each_other),
         TEST(bindings_go_with_their_node),
         TEST(a_node_advertises_only_so_many_valid_addresses),
         TEST(a_malicious_node_fills_only_its_own_quota),
