@@ -162,6 +162,21 @@ add_executable(crowd_split crowd_split.c)
 target_link_libraries(crowd_split PRIVATE crowd ${sim_allocator})
 sim_soak(sim_crowd_split 40 200 crowd_split SEEDS) # the number is that of the nodes
 
+# Guests move among hosts that learn by gossip (bindings_hosts.h).
+add_executable(bindings_run bindings_run.c bindings_hosts.c)
+target_link_libraries(bindings_run PRIVATE crowd ${sim_allocator})
+foreach(f advert_put overlay_delta overlay_serve table_sweep bindings_version_heard bindings_restore
+        bindings_members bindings_message)
+    target_link_options(bindings_run PRIVATE -Wl,--wrap=${f})
+endforeach()
+if(KAR_SANITIZE)
+    sim_soak(sim_bindings 25 100 bindings_run SEEDS)
+else()
+    sim_soak(sim_bindings 100 1000 bindings_run SEEDS)
+    add_test(NAME sim_bindings_broken COMMAND bindings_run broken)
+    set_tests_properties(sim_bindings_broken PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+endif()
+
 add_executable(crowd_members crowd_members.c crowd_members_model.c)
 target_link_libraries(crowd_members PRIVATE crowd m ${sim_allocator})
 if(KAR_SANITIZE)

@@ -3,6 +3,7 @@
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
+#include "gossip/bindings_inner.h"
 #include "gossip/exchange.h"
 #include "gossip/packet.h"
 #include "gossip/rumor.h"
@@ -12,6 +13,7 @@
 /* What a message is made of. */
 struct mouth {
     struct cnode *n;
+    struct cnode *to;
     struct gossip *g;
     struct rng *dice;
     struct buf body;
@@ -270,6 +272,8 @@ static void say_fact(struct mouth *m, enum message_type type)
     buf_add(&b, m->body.p, m->body.n);
     struct value *v = value_map();
     value_set_int(v, below(m, 2) ? "objects" : "vnis", (int64_t)number(m, INT64_MAX));
+    value_set(
+        v, "bindings", value_printf("%016llx%02x%016llx", 1ull, (unsigned)below(m, 64), ~0ull));
     struct buf blob = BUF_INIT;
     value_to_msgpack(v, &blob);
     value_free(v);
@@ -300,6 +304,66 @@ static void say_fact_pull(struct mouth *m, enum message_type type)
         node_id id = node(m);
         buf_add(&m->body, id.b, sizeof(id.b));
     }
+}
+
+/* --- bindings --- */
+
+static const object_id overlay = {{0xb1}};
+
+/* The receiver gets an overlay of all nodes and a guest, or it would ignore the message. */
+static const struct overlay *overlay_of_receiver(struct mouth *m)
+{
+    struct agent *a = m->to->t.agent;
+    node_id all[16];
+    size_t n = 0;
+    if (!a->gossip)
+        return NULL;
+    struct bindings *b = gossip_bindings(a->gossip);
+    for (; n < a->members->n && n < ARRAY_LEN(all); n++)
+        all[n] = a->members->v[n]->is.id;
+    bindings_overlay_set(b, &overlay, all, n, agent_now(a));
+    bindings_overlay_ready(b, &overlay);
+    bindings_learn(
+        b, &overlay, &(struct mac){{2, [5] = (uint8_t)below(m, 4)}}, NULL, 1, agent_now(a));
+    net_wake(&m->n->c->net, m->to->i);
+    return bindings_overlay(b, &overlay);
+}
+
+/* Mostly it fits the receiver's copy, and the pull that is open for it. */
+static void say_bindings(struct mouth *m, enum message_type type)
+{
+    const struct overlay *o = overlay_of_receiver(m);
+    struct delta d = {overlay, below(m, 2) ? m->n->t.agent->identity.self : node(m)};
+    const struct table *t = o && below(m, 4) ? overlay_table(o, &d.origin) : NULL;
+    uint64_t n = below(m, 20);
+    (void)type;
+    d.run = t && t->run ? t->run : number(m, UINT64_MAX);
+    d.request = t ? t->request : number32(m);
+    d.base = !t ? number(m, UINT64_MAX) : t->request ? 0 : t->version;
+    d.to = d.base + n + 1;
+    d.head = below(m, 4) ? d.to : UINT64_MAX;
+    delta_encode(&m->body, &d);
+    for (uint64_t i = 1; i <= n; i++) {
+        struct delta_entry x = {.version = d.base + i, .moves = number32(m), .mac = {{2}}};
+        x.state = (uint8_t)below(m, ADVERT_STATES);
+        x.mac.b[5] = (uint8_t)below(m, 4);
+        if (below(m, 2))
+            x.ip = (struct ip){4, {10, 0, 0, (uint8_t)below(m, 4)}};
+        delta_entry_encode(&m->body, &x);
+    }
+}
+
+static void say_bindings_request(struct mouth *m, enum message_type type)
+{
+    const struct overlay *o = overlay_of_receiver(m);
+    struct delta_pull x = {overlay, node(m), o ? o->own.run : 0};
+    x.after = number(m, UINT64_MAX);
+    x.since = number(m, UINT64_MAX);
+    x.request = number32(m);
+    if (type == MESSAGE_BINDINGS_PULL)
+        delta_pull_encode(&m->body, &x);
+    else
+        buf_add(&m->body, overlay.b, sizeof(overlay.b));
 }
 
 /* --- questions, joining, removal -----------------------------------------------------------------
@@ -443,6 +507,9 @@ static const struct {
     {MESSAGE_FACT, say_fact},
     {MESSAGE_FACT_DIGEST, say_fact_digest},
     {MESSAGE_FACT_PULL, say_fact_pull},
+    {MESSAGE_BINDINGS, say_bindings},
+    {MESSAGE_BINDINGS_PULL, say_bindings_request},
+    {MESSAGE_BINDINGS_THAW, say_bindings_request},
     {MESSAGE_CALL, say_call},
     {MESSAGE_ANSWER, say_call},
     {MESSAGE_RELAY, say_relay},
@@ -460,7 +527,7 @@ void liar_says(struct cnode *n)
     struct cnode *to = &c->node[rng_below(&c->dice, c->net.n)];
     if (n->dead || to == n || to->t.agent == NULL || n->t.agent->gossip == NULL)
         return;
-    struct mouth m = {.n = n, .g = n->t.agent->gossip, .dice = &c->dice};
+    struct mouth m = {.n = n, .to = to, .g = n->t.agent->gossip, .dice = &c->dice};
     size_t i = below(&m, ARRAY_LEN(messages));
     cnode_enter(n);
     messages[i].say(&m, messages[i].type);
