@@ -62,6 +62,7 @@ int run_change(struct cli *c, const struct invocation *in);
 int run_edit(struct cli *c, const struct invocation *in);
 int run_adopt(struct cli *c, const struct invocation *in);
 int run_release(struct cli *c, const struct invocation *in);
+int run_drain(struct cli *c, const struct invocation *in);
 int run_watch(struct cli *c, const struct invocation *in);
 int run_explain(struct cli *c, const struct invocation *in);
 int run_web(struct cli *c, const struct invocation *in);

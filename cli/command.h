@@ -64,6 +64,8 @@ enum option_id { /* in the order in which help shows them */
     O_NODE_NAME,
     O_JOIN_NAME,
     O_EXPIRES,
+    O_USES,
+    O_TOKEN_LABEL,
     O_ROLE,
     O_API_EXPIRES,
     O_TOKEN_NODE, /* the node that made a token */
@@ -153,6 +155,7 @@ struct command {
 const struct command *command_root(void);
 extern const struct command history_commands[], conflicts_commands[], token_commands[],
     adopt_commands[], release_commands[], web_commands[], api_token_commands[];
+extern const struct command alert_commands[];
 
 /* The child of this name or alias; NULL when there is none. */
 const struct command *command_child(const struct command *c, const char *word);

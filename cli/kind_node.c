@@ -62,6 +62,14 @@ static void cell_paused(struct table *t, const struct row *r, const char *arg)
     buf_done(&b);
 }
 
+static void cell_maintenance(struct table *t, const struct row *r, const char *member)
+{
+    const char *since = value_get_text(value_get(value_get(r->thing, "member"), member), "since");
+    char age[HUMAN_TEXT];
+
+    table_add(t, STYLE_WARN, age_of(r->screen, since, age));
+}
+
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"STATE", 0, cell_member_state, NULL},
@@ -69,6 +77,7 @@ static const struct column columns[] = {
     {"SEEN", COL_RIGHT | COL_MAYBE | COL_SPARE, cell_member_ms, "heard_ms"},
     {"RTT", COL_RIGHT | COL_MAYBE | COL_SPARE, cell_member_ms, "rtt_ms"},
     {"VOTER", COL_MAYBE | COL_SPARE, cell_decides, "decides"},
+    {"MAINTENANCE", COL_MAYBE, cell_maintenance, "maintenance"},
     {"ADDRESSES", 0, cell_field, "addresses"},
     {"LABELS", 0, cell_field, "labels"},
     {"ROLES", COL_MAYBE | COL_SPARE, cell_field, "roles"},
@@ -147,6 +156,32 @@ static const struct command commands[] = {
         .method = "node.resume",
         .build = build_node_pause,
         .view = &view_resumed},
+    {.name = "drain",
+        .help = "put a node into maintenance",
+        .about = "The node hands over its vote, and raises no alerts until karctl node undrain is "
+                 "run, also across reboots. Lists the guests that are still connected; kar does "
+                 "not move them. Exits with 0 if the host can be stopped, and with 1 if guests "
+                 "remain or are unknown, or the quorum needs its vote. Run it again to check "
+                 "again. NAME defaults to this node.",
+        .example = "karctl node drain n2 -m 'kernel upgrade'\nkarctl node drain",
+        .arguments = {{"NAME", OF_OBJECT, .optional = true}},
+        .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) | O_BIT(O_TIMEOUT) |
+                   O_BIT(O_OUTPUT),
+        .run = run_drain,
+        .method = "node.drain",
+        .build = build_node_pause,
+        .view = &view_drained},
+    {.name = "undrain",
+        .help = "end the maintenance of a node",
+        .about = "Its faults raise alerts again, and it can become a voting node. NAME defaults "
+                 "to this node.",
+        .example = "karctl node undrain n2",
+        .arguments = {{"NAME", OF_OBJECT, .optional = true}},
+        .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
+        .run = run_read,
+        .method = "node.undrain",
+        .build = build_node_pause,
+        .view = &view_undrained},
     {.name = "retry",
         .help = "reapply the changes that a node has rolled back",
         .about = "A node rolls back a change that cuts it off, and keeps the previous "

@@ -146,6 +146,21 @@ void build_token_create(const struct invocation *in, struct request *r)
 {
     if (given(in, O_EXPIRES))
         value_set_int(r->params, "expires_s", given_number(in, O_EXPIRES, 0) / 1000);
+    if (given(in, O_USES))
+        value_set_int(r->params, "uses", given_number(in, O_USES, 1));
+    struct value *labels = given(in, O_TOKEN_LABEL) ? value_set(r->params, "labels", value_map())
+                                                    : NULL;
+    const char *text;
+    for (size_t i = 0; (text = given_each(in, O_TOKEN_LABEL, &i));) {
+        size_t n = strcspn(text, "=");
+        char *key = mem_strndup(text, n);
+        if (n > 0 && text[n] && text[n + 1])
+            value_set_text(labels, key, text + n + 1);
+        else
+            err_set(errs_add(&r->errs), ERR_USAGE, what("%.64s is not a label", text), NULL,
+                fix("write LABEL=VALUE, such as --label rack=a"));
+        free(key);
+    }
 }
 
 void build_token_list(const struct invocation *in, struct request *r)

@@ -51,6 +51,7 @@ static const struct state_look {
     {"ok", STYLE_GOOD, "✓", "+"},
     {"deleted", STYLE_GOOD, "✓", "+"},
     {"inactive", STYLE_DIM, "-", "-"},
+    {"maintenance", STYLE_DIM, "-", "-"},
     {"applying", STYLE_WARN, "…", "."},
     {"pending", STYLE_WARN, "!", "!"},
     {"waiting", STYLE_WARN, "!", "!"},

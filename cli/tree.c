@@ -91,6 +91,10 @@ const struct option options[O_COUNT] = {
         "this node's name in the cluster (default: the host name)"},
     [O_EXPIRES] = {"expires", 0, OF_LIFETIME, false, "TIME",
         "how long the token is valid: 24h (default), 30m", "720h"},
+    [O_USES] = {"uses", 0, OF_UINT, false, "N",
+        "how many nodes can join with the token, up to 1000 (default: 1)"},
+    [O_TOKEN_LABEL] = {"label", 0, OF_TEXT, true, "LABEL=VALUE",
+        "a label for each node that joins with the token; may be repeated"},
     [O_ROLE] = {"role", 0, OF_TEXT, false, "ROLE", "read (default) or write"},
     [O_API_EXPIRES] = {"expires", 0, OF_LIFETIME, false, "TIME",
         "how long the token is valid: 12h, 90d (default: until it is revoked)", "3650d"},
@@ -134,11 +138,12 @@ static const struct view view_init = {.print = print_init};
 
 const struct command token_commands[] = {
     {.name = "create",
-        .help = "create a join token for one node",
-        .about = "The token is single-use. Anyone who has it can join the cluster, so treat it "
-                 "like a password.",
-        .example = "karctl token create\nkarctl token create --expires 30m",
-        .options = O_BIT(O_EXPIRES) | READING,
+        .help = "create a join token",
+        .about = "The token is single-use unless --uses is given. Anyone who has it can join the "
+                 "cluster, so treat it like a password.",
+        .example = "karctl token create\nkarctl token create --expires 30m\n"
+                   "karctl token create --uses 40 --label rack=a",
+        .options = O_BIT(O_EXPIRES) | O_BIT(O_USES) | O_BIT(O_TOKEN_LABEL) | READING,
         .run = run_read,
         .method = "token.create",
         .build = build_token_create,
@@ -180,7 +185,8 @@ static const struct command before_kinds[] = {
         .about = "Contacts the node that created the token, directly or through another member. "
                  "The token's secret is never sent. The host's network changes only if objects of "
                  "the cluster apply to this node; --dry-run shows those changes and leaves the "
-                 "token valid.\n\nGive - as TOKEN to read it from standard input, because other "
+                 "token valid. On a member of the token's cluster it succeeds and changes nothing."
+                 "\n\nGive - as TOKEN to read it from standard input, because other "
                  "users of the host can see command arguments.",
         .example =
             "karctl join KARD1-4ce1… --dry-run\nkarctl join KARD1-4ce1…\nkarctl join - --name n2",
@@ -413,6 +419,7 @@ static const struct command after_kinds[] = {
     {.name = "api-token",
         .help = "manage API tokens for browsers, scripts and Prometheus",
         .children = api_token_commands},
+    {.name = "alert", .help = "test the alert hook", .children = alert_commands},
     {.name = "doctor",
         .help = "check this node: kernel, database, permissions, other network managers",
         .about = "Prints a fix for each finding. Exits with 1 if a check fails.",

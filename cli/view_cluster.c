@@ -18,19 +18,37 @@ static void print_token(struct screen *s, const struct value *result)
 static void remark_token(struct screen *s, const struct value *result)
 {
     const char *until = value_get_text(result, "expires");
+    long long uses = value_get_int(result, "uses", 1);
 
-    screen_printf(
-        s, "on the new node: karctl join TOKEN; single-use, valid until %s\n", until ? until : "?");
+    screen_printf(s, "on the new node: karctl join TOKEN; %s, valid until %s\n",
+        uses > 1 ? what("%lld uses", uses) : "single-use", until ? until : "?");
 }
 
 const struct view view_token = {.print = print_token, .remark = remark_token};
+
+/* An older kard reports only `used_by`. */
+static void cell_uses(struct table *t, const struct row *r, const char *member)
+{
+    const struct value *joined = value_get(r->thing, "joined");
+    size_t used = value_is(joined, VALUE_LIST) ? joined->n : value_get(r->thing, "used_by") != NULL;
+
+    table_add(
+        t, STYLE_PLAIN, what("%zu/%lld", used, (long long)value_get_int(r->thing, member, 1)));
+}
+
+static void cell_joined(struct table *t, const struct row *r, const char *member)
+{
+    cell_words(t, r, value_get(r->thing, member) ? member : "used_by");
+}
 
 static const struct column token_columns[] = {
     {"ID", 0, cell_text, "id"},
     {"STATE", 0, cell_text, "state"},
     {"CREATED", COL_RIGHT, cell_age, "created"},
     {"EXPIRES", 0, cell_text, "expires"},
-    {"USED BY", 0, cell_text, "used_by"},
+    {"USES", COL_RIGHT, cell_uses, "uses"},
+    {"LABELS", COL_MAYBE, cell_words, "labels"},
+    {"USED BY", 0, cell_joined, "joined"},
     {"NODE", COL_WIDE, cell_text, "node"},
     {NULL},
 };
@@ -65,6 +83,11 @@ static void print_joined(struct screen *s, const struct value *result)
     if (!value_get_bool(result, "caught_up", false)) {
         screen_style(s, STYLE_WARN, "this node was admitted as %s, ", name_in(result, "node"));
         screen_printf(s, "but is still catching up with the cluster: karctl status\n");
+        return;
+    }
+    if (value_get_bool(result, "already_member", false)) {
+        screen_printf(s, "nothing to change: this node is already %s of cluster %s\n",
+            name_in(result, "node"), name_in(result, "cluster"));
         return;
     }
     screen_printf(s, "this node is %s of cluster %s, %lld node%s, in %s\n", name_in(result, "node"),

@@ -36,7 +36,7 @@ static enum level level_of(const char *state)
 {
     static const char *const waits[] = {"pending", "waiting", "applying", "paused"};
 
-    if (!state || strcmp(state, "active") == 0)
+    if (!state || strcmp(state, "active") == 0 || strcmp(state, "maintenance") == 0)
         return LEVEL_WELL;
     for (size_t i = 0; i < ARRAY_LEN(waits); i++)
         if (strcmp(state, waits[i]) == 0)
@@ -60,6 +60,8 @@ static const char *node_state(const struct value *n, bool removed)
         return "removed";
     if (value_get_bool(n, "cloned", false))
         return "cloned";
+    if (value_get(n, "maintenance"))
+        return "maintenance";
     if (value_get(n, "paused") && is_reached(n) && level_of(state) != LEVEL_ILL)
         return "paused";
     if (level_of(state) != LEVEL_WELL)
@@ -134,6 +136,19 @@ static void print_share(struct screen *s, const struct value *used)
     screen_printf(s, "%s%s", fix ? ": " : "", fix ? fix : "");
 }
 
+static void print_maintenance(struct screen *s, const struct value *maintenance)
+{
+    const char *by = value_get_text(maintenance, "by"), *vote = value_get_text(maintenance, "vote");
+    char age[HUMAN_TEXT];
+
+    if (!maintenance)
+        return;
+    screen_printf(s, "; drained %s ago by %s", age_of(s, value_get_text(maintenance, "since"), age),
+        by ? by : "?");
+    if (vote && strcmp(vote, "needed") == 0)
+        screen_style(s, STYLE_WARN, "; the quorum needs its vote");
+}
+
 static int node_cmp(const void *x, const void *y)
 {
     return strverscmp(name_of(*(struct value *const *)x), name_of(*(struct value *const *)y));
@@ -160,6 +175,7 @@ static void print_status_nodes(struct screen *s, const struct value *list, bool 
         if (value_get_bool(n, "cloned", false))
             screen_printf(s, "; its key is in use on two hosts: karctl doctor");
         print_share(s, value_get(n, "share_used"));
+        print_maintenance(s, value_get(n, "maintenance"));
         pause_to_phrase(s, value_get(n, "paused"), &paused);
         screen_printf(s, "%s%s", paused.n ? "; paused " : "", buf_cstr(&paused));
         if (value_get_bool(n, "at_fault", false))
@@ -284,6 +300,7 @@ static void print_status(struct screen *s, const struct value *result)
         else
             screen_printf(s, "this node is not in a cluster; create one with karctl init, or join "
                              "one with karctl join TOKEN\n");
+        print_warning(s, value_get(result, "first_boot"));
         return;
     }
     if (removed)
@@ -310,6 +327,8 @@ static void print_status(struct screen *s, const struct value *result)
     print_name_servers(s, value_get(result, "name_servers"));
     confirms_print(s, result);
     print_warning(s, value_get(result, "unprotected"));
+    print_warning(s, value_get(result, "first_boot"));
+    print_warning(s, value_get(value_get(result, "alert_hook"), "reason"));
     print_warning(s, value_get(value_get(result, "ledger"), "reason"));
     print_not_active(s, value_get(value_get(result, "ledger"), "pending"));
     print_compaction(s, value_get(result, "compaction"));

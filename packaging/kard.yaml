@@ -31,3 +31,13 @@
 
 # The maximum time, in seconds, that kard waits at boot for the host's network manager to configure an interface.
 #boot_wait_s: 60
+
+# The alert hook: either a program that gets each alert as JSON on standard input, or a signed webhook.
+# See /usr/share/doc/kar/docs/alerts.md. Give all nodes the same settings.
+#alert_command: /usr/local/sbin/kar-alert
+#alert_webhook: https://alerts.example.org/kar
+#alert_secret_file: /etc/kard/alert-secret
+#alert_ca_file: /etc/kard/alert-ca.pem
+
+# How long, in seconds, a fault or a recovery must last before it is sent.
+#alert_delay_s: 30

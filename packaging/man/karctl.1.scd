@@ -51,18 +51,25 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl token create \[options\]*
-	Create a join token for one node.
+	Create a join token.
 
-	The token is single\-use\. Anyone who has it can join the cluster, so treat it like a password\.
+	The token is single\-use unless \-\-uses is given\. Anyone who has it can join the cluster, so treat it like a password\.
 
 	*\-\-expires* _TIME_
 		How long the token is valid: 24h (default), 30m.
+
+	*\-\-uses* _N_
+		How many nodes can join with the token, up to 1000 (default: 1).
+
+	*\-\-label* _LABEL=VALUE_
+		A label for each node that joins with the token; may be repeated.
 
 	Common options: *\-\-output*.
 
 	```
 	karctl token create
 	karctl token create --expires 30m
+	karctl token create --uses 40 --label rack=a
 	```
 
 *karctl token list \[options\]*
@@ -93,7 +100,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl join TOKEN \[options\]*
 	Join a cluster with a token.
 
-	Contacts the node that created the token, directly or through another member\. The token's secret is never sent\. The host's network changes only if objects of the cluster apply to this node; \-\-dry\-run shows those changes and leaves the token valid\.
+	Contacts the node that created the token, directly or through another member\. The token's secret is never sent\. The host's network changes only if objects of the cluster apply to this node; \-\-dry\-run shows those changes and leaves the token valid\. On a member of the token's cluster it succeeds and changes nothing\.
 	
 	Give \- as TOKEN to read it from standard input, because other users of the host can see command arguments\.
 
@@ -1427,6 +1434,29 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl node resume n2
 	```
 
+*karctl node drain \[NAME\] \[options\]*
+	Put a node into maintenance.
+
+	The node hands over its vote, and raises no alerts until karctl node undrain is run, also across reboots\. Lists the guests that are still connected; kar does not move them\. Exits with 0 if the host can be stopped, and with 1 if guests remain or are unknown, or the quorum needs its vote\. Run it again to check again\. NAME defaults to this node\.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-force*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl node drain n2 -m 'kernel upgrade'
+	karctl node drain
+	```
+
+*karctl node undrain \[NAME\] \[options\]*
+	End the maintenance of a node.
+
+	Its faults raise alerts again, and it can become a voting node\. NAME defaults to this node\.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-force*, *\-\-output*.
+
+	```
+	karctl node undrain n2
+	```
+
 *karctl node retry \[NAME\] \[options\]*
 	Reapply the changes that a node has rolled back.
 
@@ -1714,6 +1744,21 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl api-token revoke prometheus
+	```
+
+*karctl alert test \[options\]*
+	Send a test alert through a node's alert hook.
+
+	The hook is a command or a webhook, configured in kard\.yaml\. Waits for the delivery, and prints the reason if it fails\.
+
+	*\-\-node* _NODE_
+		Run on NODE (default: this node).
+
+	Common options: *\-\-output*.
+
+	```
+	karctl alert test
+	karctl alert test --node n2
 	```
 
 *karctl doctor \[options\]*

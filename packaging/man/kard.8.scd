@@ -59,6 +59,9 @@ _/var/lib/kard_
 	The database: the configuration, its history, and the journal with which interrupted kernel
 	operations are reverted.
 
+_/var/lib/kard/join-token_
+	A join token. kard joins its cluster, retries until that succeeds, and then deletes the file.
+
 _/run/kard/kard.sock_
 	The socket of *karctl*(1). Root and the members of group kard may use it.
 

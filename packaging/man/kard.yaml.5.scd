@@ -50,6 +50,24 @@ The network itself is configured with *karctl*(1), not in this file.
 	The maximum time that kard waits at boot for ifupdown, systemd-networkd or NetworkManager to
 	configure an interface; 0 to 3600. Default: 60.
 
+*alert_command*: _PATH_
+	A program that is run for each alert, with the alert as JSON on its standard input. It must belong
+	to root, and only its owner may write to it. Default: none.
+
+*alert_webhook*: _URL_
+	Instead of a command: the URL to which each alert is posted with *curl*(1). It must use HTTPS,
+	unless its host is a loopback address. Default: none.
+
+*alert_secret_file*: _PATH_
+	The file with the secret that signs the webhook's requests, at least 16 characters. Only its
+	owner, the user kard, may read it. Required with *alert_webhook*.
+
+*alert_ca_file*: _PATH_
+	The certificates, in PEM format, that verify the webhook's server. Default: the system's.
+
+*alert_delay_s*: _SECONDS_
+	How long a fault or a recovery must last before it is sent; 1 to 3600. Default: 30.
+
 # EXAMPLE
 
 ```

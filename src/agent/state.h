@@ -55,6 +55,7 @@ struct agent_join {
     struct deferred_reply *waiter;  /* the caller of join, while the node catches up; NULL: none */
     time_ms report_at, advanced_at; /* the next event for it; when `done` last changed */
     uint64_t done;                  /* as in struct catch_up */
+    struct err first_boot;          /* why the join from a file waits; code 0: it does not */
 };
 
 struct pause {         /* of this node */
@@ -163,6 +164,7 @@ struct agent {
     struct jobs *jobs;                               /* changes/job.h */
     bool jobs_look;                                  /* one may be over already */
     struct sampler *sampler;                         /* monitor/sampler.h */
+    struct alert_hook *alert_hook;                   /* alert_hook.h */
     struct watches *watches;                         /* watch.c */
     struct deferred_replies *deferred_replies;       /* reply.c */
     struct ping *pings;                              /* query/ping.c: under way */

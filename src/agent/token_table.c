@@ -4,8 +4,30 @@
 #include <stdlib.h>
 #include <string.h>
 
+void token_row_done(struct token_row *t)
+{
+    value_free(t->labels);
+    free(t->used.v);
+    crypto_wipe(t, sizeof(*t));
+}
+
+bool token_is_used_up(const struct token_row *t)
+{
+    return t->used.n >= t->uses;
+}
+
+const struct token_use *token_use_of(const struct token_row *t, const node_id *node)
+{
+    for (size_t i = 0; i < t->used.n; i++)
+        if (ID_EQ(&t->used.v[i].node, node))
+            return &t->used.v[i];
+    return NULL;
+}
+
 void tokens_done(struct tokens *l)
 {
+    for (size_t i = 0; i < l->n; i++)
+        token_row_done(&l->v[i]);
     if (l->v)
         crypto_wipe(l->v, l->cap * sizeof(*l->v));
     free(l->v);

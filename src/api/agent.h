@@ -125,6 +125,14 @@ struct agent_node_ask { /* copied */
     time_ms timeout_ms;       /* pause, resume, replace: of waiting until the nodes have done it */
 };
 
+enum { API_JOIN_USES_MAX = 1000 };
+
+struct agent_token_ask {        /* copied */
+    int64_t expires_s;          /* 0: the default */
+    int64_t uses;               /* at least 1 */
+    const struct value *labels; /* a map, not checked yet; or NULL */
+};
+
 struct agent_api_token_ask {      /* copied */
     const char *name;             /* revoke: also an id or a secret */
     const char *author, *message; /* message may be NULL */
@@ -179,6 +187,9 @@ struct agent_api {
     struct agent_task *(*ask)(void *ctx, const char *node, const char *method,
         const struct value *params, const struct agent_sink *sink);
 
+    /* A line for the audit trail. May be NULL. */
+    void (*audit)(void *ctx, const char *text);
+
     /* Before init and join: the address of this host that the caller's own login uses. */
     void (*logged_in)(void *ctx, const char *address);
 
@@ -190,7 +201,7 @@ struct agent_api {
     struct agent_task *(*leave)(
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*token_create)(
-        void *ctx, int64_t expires_s, const struct agent_sink *sink); /* 0: the default */
+        void *ctx, const struct agent_token_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*token_revoke)(void *ctx, const char *id, const struct agent_sink *sink);
     struct agent_task *(*api_token_create)(
         void *ctx, const struct agent_api_token_ask *ask, const struct agent_sink *sink);
@@ -210,6 +221,11 @@ struct agent_api {
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*node_resume)(
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
+    struct agent_task *(*node_drain)(
+        void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
+    struct agent_task *(*node_undrain)(
+        void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
+    struct agent_task *(*alert_test)(void *ctx, const struct agent_sink *sink);
     struct agent_task *(*confirm)(
         void *ctx, const struct agent_confirm_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*change_state)(

@@ -139,6 +139,22 @@ static void run_resume(struct api_call *call, struct value *params)
     api_wait(call, a->node_resume(a->ctx, &ask, &sink));
 }
 
+static void run_drain(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct agent_sink sink = api_sink(call);
+    struct agent_node_ask ask = ask_of(call, params);
+    api_wait(call, a->node_drain(a->ctx, &ask, &sink));
+}
+
+static void run_undrain(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct agent_sink sink = api_sink(call);
+    struct agent_node_ask ask = ask_of(call, params);
+    api_wait(call, a->node_undrain(a->ctx, &ask, &sink));
+}
+
 static void run_replace(struct api_call *call, struct value *params)
 {
     struct agent_api *a = api_agent(call);
@@ -210,6 +226,22 @@ const struct method method_node_resume = {
     .help = "end a pause and apply the deferred changes",
     .params = resume_params,
     .run = run_resume,
+};
+
+const struct method method_node_drain = {
+    .name = "node.drain",
+    .writes = true,
+    .help = "put a node into maintenance",
+    .params = resume_params,
+    .run = run_drain,
+};
+
+const struct method method_node_undrain = {
+    .name = "node.undrain",
+    .writes = true,
+    .help = "end the maintenance of a node",
+    .params = resume_params,
+    .run = run_undrain,
 };
 
 const struct method method_node_rename = {

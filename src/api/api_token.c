@@ -10,6 +10,8 @@ enum {
 
 static const struct method_param create_params[] = {
     {"expires_s", VALUE_INT, false, 1, EXPIRES_S_MAX, "lifetime of the token; default: 86400"},
+    {"uses", VALUE_INT, false, 1, API_JOIN_USES_MAX, "number of nodes that it admits; default: 1"},
+    {"labels", VALUE_MAP, false, 0, 0, "labels of the nodes that join with it"},
     {NULL},
 };
 
@@ -31,7 +33,11 @@ static void run_create(struct api_call *call, struct value *params)
 {
     struct agent_api *a = api_agent(call);
     struct agent_sink sink = api_sink(call);
-    api_wait(call, a->token_create(a->ctx, value_get_int(params, "expires_s", 0), &sink));
+    const struct value *labels = value_get(params, "labels");
+    struct agent_token_ask ask = {.expires_s = value_get_int(params, "expires_s", 0),
+        .uses = value_get_int(params, "uses", 1),
+        .labels = value_is(labels, VALUE_MAP) ? labels : NULL};
+    api_wait(call, a->token_create(a->ctx, &ask, &sink));
 }
 
 static void run_list(struct api_call *call, struct value *params)
@@ -54,7 +60,7 @@ static void run_revoke(struct api_call *call, struct value *params)
 const struct method method_token_create = {
     .name = "token.create",
     .writes = true,
-    .help = "create a single-use join token",
+    .help = "create a join token",
     .params = create_params,
     .run = run_create,
 };

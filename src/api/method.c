@@ -27,6 +27,7 @@ struct api_call {
 
 const struct method *const api_methods[] = {
     &method_agent_info,
+    &method_alert_test,
     &method_api_token_create,
     &method_api_token_list,
     &method_api_token_revoke,
@@ -54,6 +55,7 @@ const struct method *const api_methods[] = {
     &method_metrics,
     &method_nic_list,
     &method_nic_show,
+    &method_node_drain,
     &method_node_pause,
     &method_node_rebuild,
     &method_node_remove,
@@ -61,6 +63,7 @@ const struct method *const api_methods[] = {
     &method_node_replace,
     &method_node_resume,
     &method_node_retry,
+    &method_node_undrain,
     &method_object_list,
     &method_object_show,
     &method_overlay_hold,
@@ -422,12 +425,33 @@ static void params_from_session(
             peer->login.family ? value_text(ip_format(&peer->login, address)) : NULL);
 }
 
+/* Records who asks for a write or a sign-in link, by the identity that the transport has verified.
+ * Of the parameters only names are logged: others may be secrets. */
+static void audit(
+    const struct api_call *call, const struct method *m, const struct value *params, bool allowed)
+{
+    const struct api_peer *peer = &call->peer;
+    const char *name = value_get_text(params, "name"), *node = value_get_text(params, "node");
+    if (!call->agent->audit || (!m->writes && m != &method_web_link) ||
+        (allowed && value_get_bool(params, "dry_run", false)))
+        return;
+    const char *via = peer->is_node      ? "another node"
+                      : peer->is_browser ? "HTTP"
+                                         : what("uid %u, pid %u", peer->uid, peer->pid);
+    bool names = name && m != &method_api_token_revoke; /* which also takes the secret */
+    call->agent->audit(call->agent->ctx,
+        what("%s (%s) %s %s%s%.63s%s%.63s", peer->user, via, allowed ? "calls" : "is denied",
+            m->name, names ? " " : "", names ? name : "", node ? " on " : "", node ? node : ""));
+}
+
 static int request_run(struct api_call *call, struct value *request, struct err *e)
 {
     const struct method *m = NULL;
     int r = request_method(request, &m, e);
-    if (r == 0)
-        r = peer_check(&call->peer, m, e);
+    if (r)
+        return r;
+    r = peer_check(&call->peer, m, e);
+    audit(call, m, value_get(request, "params"), r == 0);
     if (r)
         return r;
     struct value *params = api_take(request, "params");

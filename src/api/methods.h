@@ -5,6 +5,8 @@
 #include "api/method.h"
 
 extern const struct method method_agent_info;
+extern const struct method method_alert_test;
+extern const struct method method_node_drain, method_node_undrain;
 extern const struct method method_api_token_create, method_api_token_list, method_api_token_revoke;
 extern const struct method method_change_apply, method_change_check, method_change_confirm,
     method_change_plan, method_change_state, method_change_undo;

@@ -23,7 +23,7 @@ enum {
     REQUEST_PAYLOAD_MAX = GOSSIP_PLAIN_MAX - PACKET_REQUEST_MORE - 64, /* it fits MESSAGE_RELAY */
     JOINED_PLAIN_MAX = GOSSIP_PLAIN_MAX - PACKET_JOINED_MORE - 64,     /* the same */
     SPONSOR_JOINS_MAX = 64,   /* at once; the oldest gives way */
-    SPONSOR_TOKEN_MAX = 4,    /* of them, by one token */
+    SPONSOR_TOKEN_MAX = 48,   /* of them, by one token: a rack may share one */
     SPONSOR_HELLO_MS = 15000, /* a HELLO without REQUEST is forgotten */
     SPONSOR_JOIN_MS = 60000,  /* REQUEST and what follows: the same */
 };

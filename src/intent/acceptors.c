@@ -32,7 +32,8 @@ struct choice {
     const struct acceptors *now;
     const struct candidate *v;
     size_t n;
-    time_ms steady_ms; /* required of a newcomer */
+    time_ms steady_ms;  /* required of a newcomer */
+    bool takes_drained; /* as newcomers */
     struct acceptors list;
     const struct candidate *of[ACCEPTORS_MAX]; /* by place in `list`; NULL: not known */
 };
@@ -57,6 +58,7 @@ static bool is_better(const struct choice *c, const struct candidate *x, const s
     const int64_t advantage[] = {
         x->reached - y->reached,
         y->unfit - x->unfit,
+        y->drained - x->drained,
         sits(c, x) - sits(c, y),
         sits(c, x) ? y->silent_ms - x->silent_ms : 0,
         shares_subnet(c, y) - shares_subnet(c, x),
@@ -74,7 +76,8 @@ static bool fill(struct choice *c, unsigned place)
     const struct candidate *best = NULL;
     for (size_t i = 0; i < c->n; i++) {
         const struct candidate *x = &c->v[i];
-        bool eligible = x->reached && x->current && !x->unfit && x->for_ms >= c->steady_ms;
+        bool eligible = x->reached && x->current && !x->unfit && x->for_ms >= c->steady_ms &&
+                        (!x->drained || c->takes_drained);
         if ((eligible || sits(c, x)) && acceptors_place(&c->list, &x->is.id) < 0 &&
             (!best || is_better(c, x, best)))
             best = x;
@@ -112,9 +115,10 @@ bool acceptors_improve(
     }
     grow(&c);
     changed |= c.list.n > now->n;
-    for (unsigned i = 0; i < now->n && now->n > 1 && !changed; i++) {
+    for (unsigned i = 0; i < now->n && !changed; i++) {
         const struct candidate *x = c.of[i];
-        if (x && (x->unfit || (!x->reached && x->for_ms >= ACCEPTOR_AWAY_MS)))
+        bool failed = x && (x->unfit || (!x->reached && x->for_ms >= ACCEPTOR_AWAY_MS));
+        if ((failed && now->n > 1) || (x && x->drained))
             changed = fill(&c, i);
     }
     if (changed)
@@ -125,7 +129,7 @@ bool acceptors_improve(
 bool acceptors_succeed(
     const struct acceptors *now, const struct candidate *v, size_t n, struct acceptors *ret)
 {
-    struct choice c = {.now = now, .v = v, .n = n};
+    struct choice c = {.now = now, .v = v, .n = n, .takes_drained = true};
     grow(&c);
     /* Those that are reached come first, so the middle one tells whether a majority is. */
     while (c.list.n > 1 && !c.of[c.list.n / 2]->reached)

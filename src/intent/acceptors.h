@@ -38,13 +38,14 @@ struct candidate {
     bool reached;
     bool current;      /* it can vote, and was in sync lately */
     bool unfit;        /* cloned, on another ledger, or about to be removed */
+    bool drained;      /* in maintenance: votes only if no other member can */
     time_ms for_ms;    /* how long it has been reached, or away */
     time_ms silent_ms; /* since its last packet */
     uint64_t subnet;   /* equal for members that share one */
 };
 
-/* A better list than `now`: longer, with a new seat, or with one acceptor replaced that is away or
- * unfit. false: there is none. */
+/* A better list than `now`: longer, with a new seat, or with one acceptor replaced that is away,
+ * unfit or drained. false: there is none. */
 bool acceptors_improve(
     const struct acceptors *now, const struct candidate *v, size_t n, struct acceptors *ret);
 /* The list after a removal of acceptors, who are not among the candidates. A majority of it is

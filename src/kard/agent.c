@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/alert_hook.h"
 #include "agent/api_tokens.h"
 #include "agent/change_log.h"
 #include "agent/changes/commit.h"
@@ -45,6 +46,7 @@
 #include "agent/ledger/voter_incarnation.h"
 #include "agent/members.h"
 #include "agent/membership/api_token.h"
+#include "agent/membership/drain.h"
 #include "agent/membership/init.h"
 #include "agent/membership/join.h"
 #include "agent/membership/leave.h"
@@ -53,6 +55,7 @@
 #include "agent/membership/replace.h"
 #include "agent/membership/take_over.h"
 #include "agent/membership/token.h"
+#include "agent/monitor/alerts.h"
 #include "agent/monitor/monitor.h"
 #include "agent/monitor/sampler.h"
 #include "agent/neighbors.h"
@@ -115,6 +118,11 @@ static void forget(void *ctx, struct agent_task *task)
         job_forget(a, (struct job *)task);
 }
 
+static void audit(void *ctx, const char *text)
+{
+    agent_log(ctx, LOG_INFO, "audit: %s", text);
+}
+
 struct agent_api *agent_api(struct agent *a)
 {
     return &a->api;
@@ -159,6 +167,10 @@ static struct agent_api api_table(struct agent *a)
         .take_over = agent_take_over,
         .node_pause = agent_node_pause,
         .node_resume = agent_node_resume,
+        .node_drain = agent_node_drain,
+        .node_undrain = agent_node_undrain,
+        .alert_test = agent_alert_test,
+        .audit = audit,
         .node_retry = agent_node_retry,
         .node_rebuild = agent_node_rebuild,
         .overlay_hold = agent_overlay_hold,
@@ -369,6 +381,12 @@ static const struct part parts[] = {
         .work = sampler_work,
         .deadline = sampler_deadline,
         .done = sampler_done},
+    {.make = alert_hook_make,
+        .load = alert_hook_load,
+        .work = alerts_work,
+        .deadline = alerts_deadline,
+        .stop = alert_hook_stop,
+        .done = alert_hook_clear},
     {.make = compaction_make,
         .work = compaction_work,
         .deadline = compaction_deadline,

@@ -8,6 +8,7 @@
 #include "api/http_site.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/utf8.h"
 #include "gossip/step.h"
 #include "intent/words.h"
 #include "schema/value_yaml.h"
@@ -19,6 +20,7 @@ const struct config CONFIG_DEFAULT = {
     .listen = {{.ip.family = 4, .port = GOSSIP_PORT}, {.ip.family = 6, .port = GOSSIP_PORT}},
     .listen_n = 2,
     .boot_wait_s = 60,
+    .alert.delay_s = 30,
     .web_listen = {.ip = {.family = 4, .b = {127, 0, 0, 1}}, .port = HTTP_PORT},
 };
 
@@ -150,6 +152,87 @@ static int read_boot_wait(struct config *c, const char *text, struct err *e)
     return 0;
 }
 
+static int read_path(char ret[CONFIG_PATH_MAX + 1], const char *text, struct err *e)
+{
+    if (text[0] != '/' || strlen(text) > CONFIG_PATH_MAX || !utf8_printable(text, strlen(text)))
+        return err_set(e, ERR_FIELD_RANGE, what("%.64s is not a valid path", text),
+            why("the path must be absolute, and have at most %d characters", CONFIG_PATH_MAX),
+            NULL);
+    memcpy(ret, text, strlen(text) + 1);
+    return 0;
+}
+
+static int read_alert_command(struct config *c, const char *text, struct err *e)
+{
+    return read_path(c->alert.command, text, e);
+}
+
+static int read_alert_secret_file(struct config *c, const char *text, struct err *e)
+{
+    return read_path(c->alert.secret_file, text, e);
+}
+
+static int read_alert_ca_file(struct config *c, const char *text, struct err *e)
+{
+    return read_path(c->alert.ca_file, text, e);
+}
+
+/* "127.0.0.1:9000/path" or "[::1]/path". */
+static bool is_loopback_url(const char *rest)
+{
+    static const struct ip loopback6 = {.family = 6, .b[15] = 1};
+    char *host = mem_strndup(rest, strcspn(rest, "/"));
+    struct endpoint at;
+    bool is = strcmp(host, "[::1]") == 0 ||
+              (ip_port_parse(host, 1, &at.ip, &at.port) == 0 &&
+                  (at.ip.family == 4 ? at.ip.b[0] == 127 : ip_cmp(&at.ip, &loopback6) == 0));
+    free(host);
+    return is;
+}
+
+/* The error does not quote the URL, which may contain a credential. */
+static int read_alert_webhook(struct config *c, const char *text, struct err *e)
+{
+    static const char https[] = "https://", http[] = "http://";
+    size_t n = strlen(text);
+    bool secure = strncmp(text, https, strlen(https)) == 0 && n > strlen(https);
+    bool local = strncmp(text, http, strlen(http)) == 0 && is_loopback_url(text + strlen(http));
+    if (!(secure || local) || n > CONFIG_URL_MAX || !utf8_printable(text, n) || strchr(text, ' '))
+        return err_set(e, ERR_FIELD_RANGE, what("alert_webhook is not a valid URL"),
+            why("the URL must begin with https://, or with http:// and a loopback address, and "
+                "have at most %d characters",
+                CONFIG_URL_MAX),
+            NULL);
+    memcpy(c->alert.webhook, text, n + 1);
+    return 0;
+}
+
+static int read_alert_delay(struct config *c, const char *text, struct err *e)
+{
+    enum { DELAY_S_MAX = 3600 };
+    char *end;
+    unsigned long s = strtoul(text, &end, 10);
+    if (text[0] < '1' || text[0] > '9' || *end != '\0' || s > DELAY_S_MAX)
+        return err_set(e, ERR_FIELD_RANGE, what("alert_delay_s cannot be %.32s", text),
+            why("alert_delay_s must be a number of seconds from 1 to %d", DELAY_S_MAX), NULL);
+    c->alert.delay_s = (uint32_t)s;
+    return 0;
+}
+
+static int check_alert(const struct config_alert *c, const char *path, struct err *e)
+{
+    if (c->command[0] && c->webhook[0])
+        return err_set(e, ERR_FIELD_CONFLICT,
+            what("%s sets both alert_command and alert_webhook", path),
+            why("a node has one alert hook"), fix("remove one of the two settings"));
+    if (c->webhook[0] && !c->secret_file[0])
+        return err_set(e, ERR_FIELD_MISSING,
+            what("%s sets alert_webhook without alert_secret_file", path),
+            why("every request of the webhook is signed"),
+            fix("set alert_secret_file to a file that only the user kard can read"));
+    return 0;
+}
+
 static const struct {
     const char *name, *otherwise, *help;
     int (*read)(struct config *c, const char *text, struct err *e);
@@ -172,13 +255,21 @@ static const struct {
         .is_flag = true},
     {"boot_wait_s", "60", "seconds to wait for another network manager at boot", read_boot_wait,
         .is_number = true},
+    {"alert_command", "none", "program that gets each alert on standard input", read_alert_command},
+    {"alert_webhook", "none", "URL to which each alert is posted", read_alert_webhook},
+    {"alert_secret_file", "none", "file with the secret that signs the webhook",
+        read_alert_secret_file},
+    {"alert_ca_file", "the system's", "certificates that verify the webhook's server",
+        read_alert_ca_file},
+    {"alert_delay_s", "30", "seconds that a fault or a recovery must last", read_alert_delay,
+        .is_number = true},
 };
 
 void config_help(struct buf *ret)
 {
     for (size_t i = 0; i < ARRAY_LEN(keys); i++)
         buf_printf(
-            ret, "  %-11s %s (default: %s)\n", keys[i].name, keys[i].help, keys[i].otherwise);
+            ret, "  %-17s %s (default: %s)\n", keys[i].name, keys[i].help, keys[i].otherwise);
 }
 
 static int read_key(struct config *c, const char *key, const struct value *v, struct err *e)
@@ -243,6 +334,8 @@ int config_parse(const char *path, const char *text, size_t n, struct config *re
         err_prefix(e, "%s", path);
     else
         r = read_docs(&c, path, docs, &lines, e);
+    if (r == 0)
+        r = check_alert(&c.alert, path, e);
     value_free(docs);
     yaml_lines_done(&lines);
     if (r == 0)

@@ -11,7 +11,15 @@ enum {
     CONFIG_BYTES_MAX = 64 * 1024,
     CONFIG_GROUP_MAX = 32,
     CONFIG_VALE_DIR_MAX = 80, /* a port's socket below it fits a socket address */
+    CONFIG_PATH_MAX = 255,
+    CONFIG_URL_MAX = 1023,
     CONFIG_LISTEN_MAX = MEMBER_ENDPOINTS_MAX
+};
+
+struct config_alert {                                               /* "": not set */
+    char command[CONFIG_PATH_MAX + 1], webhook[CONFIG_URL_MAX + 1]; /* at most one of them */
+    char secret_file[CONFIG_PATH_MAX + 1], ca_file[CONFIG_PATH_MAX + 1];
+    uint32_t delay_s;
 };
 
 struct config {
@@ -28,12 +36,14 @@ struct config {
     struct endpoint web_listen; /* family 0: no web server */
     bool web_metrics;           /* /metrics needs no session */
     uint32_t boot_wait_s;       /* the longest wait for another network manager */
+    struct config_alert alert;
 };
 
 extern const struct config CONFIG_DEFAULT;
 
 /* `path` is only named in errors, with the line. Unknown keys are refused. ret is untouched on
- * failure. Errors: ERR_SYNTAX, ERR_FIELD_UNKNOWN, ERR_FIELD_TYPE, ERR_FIELD_RANGE, ERR_LIMIT. */
+ * failure. Errors: ERR_SYNTAX, ERR_FIELD_UNKNOWN, ERR_FIELD_TYPE, ERR_FIELD_RANGE,
+ * ERR_FIELD_MISSING, ERR_FIELD_CONFLICT, ERR_LIMIT. */
 int config_parse(const char *path, const char *text, size_t n, struct config *ret, struct err *e);
 /* The defaults when there is no such file. Errors: those above, ERR_DENIED, ERR_IO. */
 int config_load(const char *path, struct config *ret, struct err *e);

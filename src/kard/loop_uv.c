@@ -32,7 +32,9 @@
 #include "base/sd_notify.h"
 #include "base/time.h"
 #include "base/yield.h"
+#include "kard/alert_uv.h"
 #include "kard/dhcp_uv.h"
+#include "kard/first_boot_uv.h"
 #include "kard/helper_uv.h"
 
 enum {
@@ -60,6 +62,8 @@ struct loop {
     struct web *web;
     struct dhcp *dhcp;
     struct helper_uv *helper;
+    struct alert_uv *alert;
+    struct first_boot *first_boot;
     struct transport *transport;
     struct echo_uv *echo;
     struct lldp_uv *lldp;
@@ -95,6 +99,8 @@ static void loop_stop(struct loop *l)
         dhcp_close(l->dhcp);
     if (l->helper != NULL)
         helper_uv_close(l->helper);
+    if (l->first_boot != NULL)
+        first_boot_close(l->first_boot);
     uv_handle_t *own[] = {(uv_handle_t *)&l->store_poll, (uv_handle_t *)&l->kernel_poll,
         (uv_handle_t *)&l->vale_poll, (uv_handle_t *)&l->timer, (uv_handle_t *)&l->watchdog,
         (uv_handle_t *)&l->trim, (uv_handle_t *)&l->term, (uv_handle_t *)&l->intr,
@@ -150,6 +156,8 @@ static bool work(struct loop *l)
 {
     bool any = take_in(l);
     any |= agent_work(l->agent);
+    any |= alert_uv_work(l->alert, l->stopping);
+    any |= first_boot_work(l->first_boot);
     return helper_uv_work(l->helper) || any;
 }
 
@@ -162,7 +170,7 @@ static void pump(struct loop *l)
     bool more = work(l), worked = more;
     while (more && clock_monotonic() < until)
         more = work(l);
-    if (l->stopping && agent_stop(l->agent)) {
+    if (l->stopping && !alert_uv_is_busy(l->alert) && agent_stop(l->agent)) {
         loop_stop(l);
         return;
     }
@@ -373,6 +381,8 @@ int loop_run(const struct loop_options *opt, struct err *e)
         l.web = web_open(&l.uv, &opt->web, agent_api(opt->agent));
         l.dhcp = dhcp_open(&l.uv, opt->agent);
         l.helper = helper_uv_open(&l.uv, opt->agent, opt->root);
+        l.alert = alert_uv_open(&l.uv, opt->agent, &opt->web.config->alert);
+        l.first_boot = first_boot_open(&l.uv, opt->agent, opt->web.store_dir);
         transport_start(opt->transport, &l.uv,
             &(struct transport_sink){
                 .ctx = opt->agent, .datagram = on_network_datagram, .stream = on_network_stream});
@@ -384,6 +394,7 @@ int loop_run(const struct loop_options *opt, struct err *e)
     uv_run(&l.uv, UV_RUN_DEFAULT); /* the handles close */
     uv_loop_close(&l.uv);
     web_free(l.web);
+    alert_uv_free(l.alert);
     free(l.echoed.v);
     return r;
 }

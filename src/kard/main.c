@@ -16,6 +16,7 @@
 #include "base/mem.h"
 #include "base/version.h"
 #include "kard/address_linux.h"
+#include "kard/alert_child.h"
 #include "kard/config.h"
 #include "kard/dhcp_child.h"
 #include "kard/frames_linux.h"
@@ -325,6 +326,8 @@ int main(int argc, char **argv)
     struct config c;
     struct err e = {0};
     int done = dhcp_child_main(argc, argv);
+    if (done < 0)
+        done = alert_child_main(argv);
     if (done < 0)
         done = options_read(argc, argv, &o);
     if (done >= 0)

@@ -42,6 +42,7 @@ static const struct call {
     {"node.replace", NULL, DESTROYS, "node replace {name}[ {by}]", "Replace node {name}"},
     {"node.resume", NULL, WRITES, "node resume[ {name}]", "Resume[ {name}]"},
     {"node.retry", NULL, WRITES, "node retry[ {node}]", "Apply again[ on {node}]"},
+    {"node.undrain", NULL, WRITES, "node undrain[ {name}]", "End the maintenance[ of {name}]"},
     {"object.list", NULL, READS, "{kind} list[ --node {node}]", "Show the {kind} list[ of {node}]"},
     {"object.show", NULL, READS, "{kind} show [{node}/]{name}", "Show {kind} {name}[ on {node}]"},
     {"ping", NULL, READS,

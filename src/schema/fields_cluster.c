@@ -57,6 +57,12 @@ const struct field node_fields[] = {
     {"paused_by", F_TEXT, READ_ONLY, {0, PAUSED_BY_MAX},
      .label = "paused by",
      .help = "user who paused the node"},
+    {"drained_at", F_TEXT, READ_ONLY | SINCE_0_3, {0, PAUSED_UNTIL_MAX},
+     .label = "drained at",
+     .help = "start of the node's maintenance"},
+    {"drained_by", F_TEXT, READ_ONLY | SINCE_0_3, {0, PAUSED_BY_MAX},
+     .label = "drained by",
+     .help = "user who drained the node"},
     END_OF_FIELDS,
 };
 /* clang-format on */

@@ -12,6 +12,7 @@ tests:
       - {series: 'kar_gossip_members_cloned', values: 1+0x30}
       - {series: 'kar_agent_removed', values: 1+0x30}
       - {series: 'kar_conflicts', values: 1+0x30}
+      - {series: 'kar_alert_hook_failing', values: 1+0x30}
       - {series: 'kar_ledger_pending_objects', values: 1+0x30}
       - {series: 'kar_link_down{name="eth1"}', values: 1+0x30}
       - {series: 'kar_object_not_active{state="waiting",kind="switch"}', values: 1+0x30}
@@ -38,6 +39,7 @@ tests:
           - {labels: '{alertname="KarNodeOutOfSync"}', value: 1}
           - {labels: '{alertname="KarNodeCloned"}', value: 1}
           - {labels: '{alertname="KarNodeRemoved"}', value: 1}
+          - {labels: '{alertname="KarAlertHookFailing"}', value: 1}
           - {labels: '{alertname="KarLinkDown"}', value: 1}
           - {labels: '{alertname="KarObjectWaiting"}', value: 1}
           - {labels: '{alertname="KarConflictOpen"}', value: 1}
@@ -54,6 +56,19 @@ tests:
           - {labels: '{alertname="KarInterfaceErrors"}', value: 1}
           - {labels: '{alertname="KarMacTableFilling"}', value: 1}
           - {labels: '{alertname="KarCpuSaturated"}', value: 1}
+  - name: in maintenance
+    interval: 1m
+    input_series:
+      - {series: 'kar_agent_maintenance{instance="a"}', values: 1+0x30}
+      - {series: 'kar_link_down{instance="a"}', values: 1+0x30}
+      - {series: 'kar_gossip_peer_reached{instance="a",peer="n2"}', values: 0+0x30}
+      - {series: 'kar_agent_maintenance{instance="b"}', values: 0+0x30}
+      - {series: 'kar_link_down{instance="b"}', values: 1+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS)
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="KarLinkDown",instance="b"}', value: 1}
   - name: within its limits
     interval: 1m
     input_series:

@@ -39,6 +39,7 @@ differences() { # jq filter that yields responses, file
 }
 
 nodes_make 3
+echo 'alert_command: /bin/true' >>"$LAB_DIR/n1/etc/kard/kard.yaml"
 nodes_wire eth1
 nodes_wire eth2 198.51.100
 KARD_ROOT=$LAB_DIR/n1 helper_start
@@ -52,6 +53,7 @@ example 1 token.create
 token=$(result token)
 must 2 cluster.join "{\"token\": $token, \"dry_run\": true}"
 example 2 cluster.join "{token: $token}"
+must 2 cluster.join "{\"token\": $token}"
 example 1 token.create
 must 3 cluster.join "{\"token\": $(result token)}"
 example 1 token.create
@@ -82,6 +84,9 @@ example 1 node.pause
 must 1 status '{}'
 must 1 drift.list '{"node": "n2"}'
 example 1 node.resume
+example 1 node.drain
+must 1 status '{}'
+example 1 node.undrain
 ip -n n2 link set blue down
 until_none 60 "n2 has repaired drift" lacks '"text"' node 2 drift -o json
 

@@ -408,6 +408,8 @@ behaviour overlay encrypt # the same
 behaviour node addresses # the same
 behaviour node paused_until # pause_test
 behaviour node paused_by    # the same
+behaviour node drained_at   # drain_test
+behaviour node drained_by   # the same
 if behaviour node management; then
     karctl node set n1 --management eth2 --yes >/dev/null 2>&1
     check "node.management is told" "$(karctl nic show eth2 -o json | gojq -r .management)" true

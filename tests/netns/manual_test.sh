@@ -45,8 +45,10 @@ describe() {
     'karctl ping'*storage | 'karctl '*' storage') needs=vlan setup=network ;;
     'karctl why 52:'*) setup='guest_sends' ;;
 
+    'karctl alert test'*) setup=alert_hook ;;
     'karctl node replace n3') setup='node 1 node resume n2 && stop_node 3' ;;
     'karctl nic set eth1 --node all'*) setup=delete_all ;;
+    'karctl node drain'* | 'karctl node rebuild'*'--dry-run'*) setup='lab_start && lab_join' ;;
     'karctl leave') setup='lab_start && lab_join' node=n2 ;;
     'karctl node retry NODE'*) command=${command/NODE/n1} ;;
     *'--gateway 192.0.2.99'*) setup=gateway expect=1 ;;
@@ -106,6 +108,10 @@ stop_node() {
     kill -TERM "${node_pid[$1]}" && wait "${node_pid[$1]}"
     unset "node_pid[$1]"
     eventually 'node 1 node list | grep -E "^n3 +(stopped|unreachable)"'
+}
+alert_hook() {
+    echo 'alert_command: /bin/true' >>"$LAB_DIR/n1/etc/kard/kard.yaml"
+    node_kill 1 && node_start 1 && node_ready 1
 }
 on() { KARD_SOCKET=$LAB_DIR/$1/run/kard/kard.sock nsenter --net="/run/netns/$1" -- bash -c "$2" </dev/null; }
 must() { node 1 "$@"; }

@@ -26,6 +26,8 @@
 #include "base/mem.h"
 #include "base/point.h"
 #include "intent/checkpoint.h"
+#include "intent/confirm_mark.h"
+#include "intent/words.h"
 
 void intake_add(struct intake **t, struct agent *a, struct change *c, struct slot *s)
 {
@@ -48,6 +50,20 @@ static void intake_free(struct intake *t)
     free(t);
 }
 
+static void log_objects(const struct agent *a, const struct change *c)
+{
+    struct words objects = {0};
+    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+        if (!op_is_placeholder(op))
+            words_add(&objects, what("%s %s %s",
+                                    op->type == OP_DELETE ? "delete"
+                                    : op->bases_n         ? "edit"
+                                                          : "create",
+                                    schema_kinds[op->object->kind].name, op->object->name));
+    if (objects.n)
+        agent_log(a, LOG_INFO, "audit: %.8s: %s", ID_TEXT(&c->id), words_text(&objects));
+}
+
 void agent_accept(struct agent *a, const struct change *c)
 {
     incremental_change(a, c);
@@ -67,6 +83,7 @@ void agent_accept(struct agent *a, const struct change *c)
         ID_EQ(&c->origin, &a->identity.self) ? "" : " on ",
         ID_EQ(&c->origin, &a->identity.self) ? "" : members_name(a->members, &c->origin), c->ops_n,
         c->ops_n == 1 ? "" : "s", c->message[0] ? ": " : "", c->message);
+    log_objects(a, c);
 }
 
 static bool history_has(const struct history *h, const struct admission *x)

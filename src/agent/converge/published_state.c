@@ -6,13 +6,15 @@
  * `more` and asked of the node itself. `kinds`: those of objects that not every version knows.
  * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: ledger/quorum.h; `store`:
  * compaction.h; `keeps_up`: catch_up.h; `tunnels`: intent/vni_report.h; `rolled_back`:
- * converge/rollback.h; `management`: converge/management.h; `bindings`: gossip/bindings.h. */
+ * converge/rollback.h; `management`: converge/management.h; `bindings`: gossip/bindings.h.;
+ * `alerts`: alert_hook.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/alert_hook.h"
 #include "agent/compaction.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/health.h"
@@ -123,6 +125,7 @@ static void pairs_write(struct value *map, struct buf *ret)
 static void fact_write(struct agent *a, const struct published *p, struct buf *ret)
 {
     struct value *before = value_map(), *after = value_map();
+    value_set(before, "alerts", alert_hook_fact(a));
     value_set(before, "bindings", bindings_value(a));
     value_set_bool(before, "confirms", true); /* it puts unconfirmed changes back */
     value_set_bool(before, "converged", agent_is_converged(a));
@@ -225,7 +228,8 @@ bool agent_fact_work(struct agent *a)
         return true;
     struct buf b = BUF_INIT;
     size_t removed = a->baseline->rolled_back ? ROLLBACK_REMOVED_MAX * REMOVED_ROW_BYTES : 0;
-    published_compose(a, &a->fact->objects, FACT_ROOM - removed);
+    size_t alerts = a->alert_hook->type ? ALERTS_FACT_BYTES : 0;
+    published_compose(a, &a->fact->objects, FACT_ROOM - removed - alerts);
     fact_write(a, &a->fact->objects, &b);
     bool same = b.n == a->fact->said.n && memcmp(b.p, a->fact->said.p, b.n) == 0;
     buf_done(&a->fact->said);
@@ -359,6 +363,7 @@ void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *by
     agent_vnis_heard(a, was, v);
     bindings_heard(a, from, value_get_text(v, "bindings"));
     vni_reuse_member(a, m);
+    alert_hook_heard(a, m);
     value_free(was);
     heard_objects_free(objects_were);
 }

@@ -9,6 +9,7 @@
 #include "agent/converge/published_state.h"
 #include "agent/converge/remedies.h"
 #include "agent/converge/tunnel.h"
+#include "agent/maintenance.h"
 #include "agent/members.h"
 #include "intent/encryption.h"
 #include "intent/words.h"
@@ -313,13 +314,22 @@ static void tell_path_mtu(
                                       : NULL));
 }
 
+bool end_is_drained(const struct tunnel_end *e)
+{
+    return e->is_member && member_is_drained(e->agent, &e->node);
+}
+
 bool tunnel_is_ill(
     struct agent *a, const struct tunnel *t, enum object_state *ret_state, struct err *ret_reason)
 {
     const struct tunnel_end *lost = NULL, *unlike = NULL, *lossy = NULL, *narrow = NULL;
-    size_t n = 0;
+    size_t n = 0, drained = 0;
     for (size_t i = 0; i < t->n; i++) {
         const struct tunnel_end *e = t->v[i];
+        if (end_is_drained(e)) {
+            drained++;
+            continue;
+        }
         bool is_lost = e->class != END_WELL;
         n += is_lost;
         if (is_lost && !lost)
@@ -331,7 +341,7 @@ bool tunnel_is_ill(
         if (e->path_limit && !narrow)
             narrow = e;
     }
-    *ret_state = lost && n == t->n ? OBJ_NO_CONNECTIVITY : OBJ_DEGRADED;
+    *ret_state = lost && n + drained == t->n ? OBJ_NO_CONNECTIVITY : OBJ_DEGRADED;
     if (lost)
         tell(a, t, lost, n - 1, ret_reason);
     else if (unlike)

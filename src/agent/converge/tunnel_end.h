@@ -108,6 +108,8 @@ void end_reconfigured(struct tunnel_end *e);
 /* Doubts, asks, decides. true: something about it changed. */
 bool end_look(struct tunnel_end *e, time_ms now);
 
+/* Its node is in maintenance, so its faults are not reported. */
+bool end_is_drained(const struct tunnel_end *e);
 /* false: all its ends are reached, without loss, and with one MTU that their paths carry. */
 bool tunnel_is_ill(
     struct agent *a, const struct tunnel *t, enum object_state *ret_state, struct err *ret_reason);

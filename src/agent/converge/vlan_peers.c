@@ -1,11 +1,13 @@
 /* vlan_peers.c: one VLAN object may be a separate segment in each rack, so sharing it is not
  * enough. A peer has an address in our subnet of the VLAN, or has been heard on the same parent
- * interface. It must also be alive, send beacons, and have the VLAN on a working link. */
+ * interface. It must also be alive and not drained, send beacons, and have the VLAN on a working
+ * link. */
 #include "agent/converge/vlan_peers.h"
 
 #include <string.h>
 
 #include "agent/converge/published_state.h"
+#include "agent/maintenance.h"
 #include "agent/members.h"
 
 enum { ADJACENT_FRESH_MS = 10000 };
@@ -77,7 +79,7 @@ void vlan_peers_find(const struct agent *a, const struct object *vlan, const str
         const struct cluster_member *m = a->members->v[i];
         if (m->is.removed || m->state != MEMBER_ALIVE || ID_EQ(&m->is.id, &a->identity.self) ||
             !value_get_bool(m->fact, "vlan_beacons", false) ||
-            !intent_on_node(a->intent, vlan, m->name))
+            !intent_on_node(a->intent, vlan, m->name) || member_is_drained(a, &m->is.id))
             continue;
         const time_ms *heard = map_get(adjacent, m->is.id.b, ID_BYTES);
         enum subnets subnets = subnets_of(ours, object_value(vlan, "address", m->name));

@@ -8,6 +8,7 @@
 #include "agent/intake.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/removal.h"
+#include "agent/maintenance.h"
 #include "base/mem.h"
 
 enum {
@@ -128,7 +129,8 @@ static bool better_acceptors(struct agent *a, struct acceptors *ret)
     if (!agent_is_acceptor(a) || (!named && quorum_laggard(a, NULL)))
         return false;
     size_t n = quorum_candidates(a, NULL, &v);
-    bool better = acceptors_improve(&now, v, n, ret) && (named || ret->n > 1);
+    bool better = acceptors_improve(&now, v, n, ret) &&
+                  (named || ret->n > 1 || agent_is_drained(a));
     free(v);
     return better && newcomers_answered(a, &now, ret);
 }

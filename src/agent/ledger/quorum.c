@@ -2,6 +2,7 @@
 #include "agent/ledger/quorum.h"
 
 #include "agent/ledger/voter_incarnation.h"
+#include "agent/maintenance.h"
 #include "base/be64.h"
 #include "base/mem.h"
 
@@ -120,6 +121,7 @@ static struct candidate candidate_of(
         .current = self || (m->format >= LEDGER_FORMAT && agreed != TIME_NEVER &&
                                agent_now(a) - agreed < ACCEPTOR_AWAY_MS),
         .unfit = m->cloned || m->diverged || m->leaving,
+        .drained = member_is_drained(a, &m->is.id),
         .for_ms = steady_ms(a, m),
         .subnet = quorum_subnet(m),
     };

@@ -122,7 +122,8 @@ static int may_join(const struct agent *a, struct err *e)
 {
     if (a->founded)
         return err_set(e, ERR_CLUSTER_EXISTS,
-            what("this node is already in a cluster, as %s", a->node), NULL,
+            what("this node is already in a cluster, as %s", a->node),
+            a->removed ? why("the node was removed from that cluster") : NULL,
             offer(fix("leave that cluster first"), action_call(NULL, "status", NULL, NULL),
                 member_action_leave()));
     if (a->join.step || a->join.storing || jobs_found(a))
@@ -150,15 +151,43 @@ static void join_progress(struct agent *a, const char *text)
     deferred_reply_event(x, v);
 }
 
-struct agent_task *agent_join(
-    void *ctx, const char *token, const char *name, bool dry, const struct agent_sink *sink)
+static bool is_member_by(const struct agent *a, const char *text)
 {
-    struct agent *a = ctx;
+    struct token t;
+    bool same = a->founded && !a->removed && !a->join.leaving && token_parse(text, &t, NULL) == 0 &&
+                ID_EQ(&t.cluster, &a->identity.cluster);
+    crypto_wipe(&t, sizeof(t));
+    return same;
+}
+
+/* The answer of a join, or of its dry run, that has nothing to do. */
+static struct value *already_member(struct agent *a, bool dry)
+{
+    struct value *v = agent_identity_value(a);
+    value_set_bool(v, "already_member", true);
+    if (dry) {
+        value_set(v, "docs", value_list());
+        value_set(v, "nodes", value_list());
+        value_set(v, "warnings", value_list());
+        return v;
+    }
+    value_set_bool(v, "caught_up", !a->join.told && !a->join.waiter);
+    value_set_int(v, "members", (int64_t)members_count(a->members));
+    return v;
+}
+
+static struct agent_task *join_begin(struct agent *a, const char *token, const char *name, bool dry,
+    const struct identity *as, const struct agent_sink *sink)
+{
     struct agent_join *j = &a->join;
     struct err e = {0};
     char own[NODE_NAME_MAX + 1];
     struct join_options opt = {.random_ctx = a->opt.clock.ctx, .random = a->opt.clock.random};
     struct address_list at;
+    if (is_member_by(a, token)) {
+        sink->done(sink->ctx, already_member(a, dry));
+        return NULL;
+    }
     int r = may_join(a, &e);
     if (r == 0 && (r = token_parse(token, &opt.token, &e)) < 0)
         err_at(&e, "/token");
@@ -173,7 +202,12 @@ struct agent_task *agent_join(
         return sink_fail(sink, &e);
     }
     j->identity = MEM_NEW(struct identity);
-    identity_make(a, j->identity, &opt.key);
+    if (as) {
+        *j->identity = *as;
+        crypto_key_public(&as->key, &opt.key);
+    } else {
+        identity_make(a, j->identity, &opt.key);
+    }
     opt.identity = j->identity->key;
     opt.session = j->identity->session;
     agent_addresses(a, &at);
@@ -188,6 +222,18 @@ struct agent_task *agent_join(
     join_progress(a, dry ? "requesting a dry run" : "requesting admission");
     agent_join_event(a, &(struct gossip_event){.type = GE_TIMER});
     return j->deferred_reply ? deferred_reply_task(j->deferred_reply) : NULL;
+}
+
+struct agent_task *agent_join(
+    void *ctx, const char *token, const char *name, bool dry, const struct agent_sink *sink)
+{
+    return join_begin(ctx, token, name, dry, NULL, sink);
+}
+
+void agent_join_as(
+    struct agent *a, const char *token, const struct identity *as, const struct agent_sink *sink)
+{
+    join_begin(a, token, NULL, false, as, sink);
 }
 
 static void join_fail(struct agent *a, const struct err *e)

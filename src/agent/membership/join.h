@@ -24,6 +24,10 @@ void agent_join_done(struct agent *a);
 /* The API's functions. */
 struct agent_task *agent_join(
     void *ctx, const char *token, const char *name, bool dry, const struct agent_sink *sink);
+/* The same under the host's name and with a given identity. A caller that repeats a join with one
+ * identity gets its admission even if the first answer was lost. */
+void agent_join_as(
+    struct agent *a, const char *token, const struct identity *as, const struct agent_sink *sink);
 
 /* A datagram while joining. false: none of this is under way. */
 bool agent_join_event(struct agent *a, const struct gossip_event *ev);

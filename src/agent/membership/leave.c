@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/alert_hook.h"
 #include "agent/change_log.h"
 #include "agent/changes/job.h"
 #include "agent/changes/preflight.h"
@@ -89,6 +90,8 @@ static void forget_cluster(struct agent *a)
     agent_gossip_done(a);
     agent_calls_done(a);
     check_serve_done(a);
+    alert_hook_stop(a);
+    alert_hook_clear(a);
     deferred_replies_done(a);
     a->join.waiter = NULL;
     tunnel_pair_done(a);

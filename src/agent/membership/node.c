@@ -39,7 +39,8 @@ int node_object(const char *name, const struct member_record *is,
 }
 
 int draft_admission(struct agent *a, struct draft *d, const struct member_record *is,
-    const uint8_t signature[SIGNATURE_BYTES], const char *name, struct err *e)
+    const uint8_t signature[SIGNATURE_BYTES], const char *name, const struct value *labels,
+    struct err *e)
 {
     struct object *o = NULL;
     node_id id;
@@ -58,6 +59,7 @@ int draft_admission(struct agent *a, struct draft *d, const struct member_record
         *e = d->errs.v[0];
         return r;
     }
+    value_set(o->spec, "labels", labels ? value_clone(labels) : NULL);
     change_add_put(d->change, o, NULL, 0);
     return draft_managed(a, d, "kard", what("node %.63s joined", name), e);
 }

@@ -10,9 +10,11 @@
 int node_object(const char *name, const struct member_record *is,
     const uint8_t signature[SIGNATURE_BYTES], const char *management, struct object **ret,
     struct errs *errs);
-/* A change that admits a member. Errors: ERR_NAME_TAKEN, ERR_NAME_INVALID, ERR_EXISTS. */
+/* A change that admits a member, with labels that are checked, or NULL.
+ * Errors: ERR_NAME_TAKEN, ERR_NAME_INVALID, ERR_EXISTS. */
 int draft_admission(struct agent *a, struct draft *d, const struct member_record *is,
-    const uint8_t signature[SIGNATURE_BYTES], const char *name, struct err *e);
+    const uint8_t signature[SIGNATURE_BYTES], const char *name, const struct value *labels,
+    struct err *e);
 
 /* The node of this name or id. Errors: ERR_NODE_UNKNOWN, at "/name". */
 int node_find(const struct agent *a, const char *name, const struct object **ret, struct err *e);

@@ -1,7 +1,7 @@
-/* token.c: tokens of this node: made, listed, revoked, and redeemed once.
+/* token.c: tokens of this node: made, listed, revoked, and redeemed.
  *
- * A token is durable before it is shown, and used up in the same commit as the admission that it
- * was good for, so neither a crash nor two joiners at once can use it twice. What is used up or
+ * A token is durable before it is shown, and each use is stored in the same commit as its
+ * admission, so neither a crash nor concurrent joiners can exceed its uses. What is used up or
  * over stays remembered for a while, so that who comes late with it can be told why not. */
 #include "agent/membership/token.h"
 
@@ -28,7 +28,10 @@ enum { KEY_TEXT = sizeof(PREFIX) + 2 * TOKEN_ID_BYTES };
 
 static const char *token_state(const struct token_row *t, time_ms wall)
 {
-    return t->used ? "used" : t->revoked ? "revoked" : t->expires <= wall ? "expired" : "open";
+    return token_is_used_up(t)  ? "used"
+           : t->revoked         ? "revoked"
+           : t->expires <= wall ? "expired"
+                                : "open";
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
@@ -50,7 +53,16 @@ static const char *token_key(const uint8_t id[TOKEN_ID_BYTES], char ret_key[KEY_
     return ret_key;
 }
 
-static void batch_token(struct store_batch *b, const struct token_row *t)
+static void use_to_value(const struct token_use *u, struct value *ret)
+{
+    value_set_text(ret, "used_by", ID_TEXT(&u->node));
+    value_set_text(ret, "admission", ID_TEXT(&u->admission));
+}
+
+/* `next` (may be NULL) is a use that the row does not have yet. The use that exhausts the token is
+ * stored where version 0.2 reads it. */
+static void batch_token(
+    struct store_batch *b, const struct token_row *t, const struct token_use *next)
 {
     char key[KEY_TEXT], secret[2 * TOKEN_SECRET_BYTES + 1];
     struct value *v = value_map();
@@ -60,10 +72,13 @@ static void batch_token(struct store_batch *b, const struct token_row *t)
     value_set_int(v, "expires", t->expires);
     if (t->revoked)
         value_set_bool(v, "revoked", true);
-    if (t->used) {
-        value_set_text(v, "used_by", ID_TEXT(&t->used_by));
-        value_set_text(v, "admission", ID_TEXT(&t->admission));
-    }
+    if (t->uses > 1)
+        value_set_int(v, "uses", (int64_t)t->uses);
+    value_set(v, "labels", t->labels ? value_clone(t->labels) : NULL);
+    struct value *earlier = t->uses > 1 ? value_set(v, "earlier", value_list()) : NULL;
+    for (size_t i = 0; i < t->used.n + (next != NULL); i++)
+        use_to_value(i < t->used.n ? &t->used.v[i] : next,
+            i + 1 < t->uses ? value_add(earlier, value_map()) : v);
     value_to_msgpack(v, &bytes);
     meta_put(b, token_key(t->id, key), bytes.p, bytes.n);
     crypto_wipe(bytes.p, bytes.n);
@@ -72,17 +87,31 @@ static void batch_token(struct store_batch *b, const struct token_row *t)
     value_free(v);
 }
 
+static bool use_from_value(const struct value *v, struct token_row *ret)
+{
+    const char *by = value_get_text(v, "used_by"), *admission = value_get_text(v, "admission");
+    struct token_use u;
+    if (!by || hex_decode(by, u.node.b, ID_BYTES) < 0 || !admission ||
+        hex_decode(admission, u.admission.b, HASH_BYTES) < 0)
+        return false;
+    VEC_PUSH(&ret->used, u);
+    return true;
+}
+
 static bool token_from_value(const struct value *v, struct token_row *ret)
 {
-    const char *secret = value_get_text(v, "secret"), *by = value_get_text(v, "used_by");
-    const char *admission = value_get_text(v, "admission");
+    const char *secret = value_get_text(v, "secret");
+    const struct value *earlier = value_get(v, "earlier"), *labels = value_get(v, "labels");
+    int64_t uses = value_get_int(v, "uses", 1);
     ret->created = value_get_int(v, "created", 0);
     ret->expires = value_get_int(v, "expires", 0);
     ret->revoked = value_get_bool(v, "revoked", false);
-    ret->used = by != NULL;
-    return secret && hex_decode(secret, ret->secret, sizeof(ret->secret)) == 0 &&
-           (!by || (hex_decode(by, ret->used_by.b, ID_BYTES) == 0 && admission &&
-                       hex_decode(admission, ret->admission.b, HASH_BYTES) == 0));
+    ret->uses = (size_t)uses;
+    ret->labels = value_is(labels, VALUE_MAP) ? value_clone(labels) : NULL;
+    bool good = uses > 0 && secret && hex_decode(secret, ret->secret, sizeof(ret->secret)) == 0;
+    for (size_t i = 0; good && value_is(earlier, VALUE_LIST) && i < earlier->n; i++)
+        good = use_from_value(earlier->v[i], ret);
+    return good && (!value_get(v, "used_by") || use_from_value(v, ret));
 }
 
 static bool token_load(void *ctx, const void *key, size_t key_n, const void *bytes, size_t n)
@@ -94,10 +123,12 @@ static bool token_load(void *ctx, const void *key, size_t key_n, const void *byt
     if (key_n != KEY_TEXT - 1 || value_from_msgpack(bytes, n, &v, NULL) < 0)
         return true;
     memcpy(id, (const char *)key + sizeof(PREFIX) - 1, sizeof(id) - 1);
-    if (hex_decode(id, t.id, sizeof(t.id)) == 0 && token_from_value(v, &t))
+    if (hex_decode(id, t.id, sizeof(t.id)) == 0 && token_from_value(v, &t)) {
         VEC_PUSH(a->tokens, t);
-    else
+    } else {
         agent_log(a, LOG_WARN, "ignoring an unreadable join token in the database");
+        token_row_done(&t);
+    }
     value_free(v);
     return true;
 }
@@ -132,6 +163,7 @@ static void forget_old(struct agent *a, struct store_batch *b)
         }
         token_key(t->id, key);
         store_delete(b, STORE_META, key, strlen(key));
+        token_row_done(t);
     }
     a->tokens->n = kept;
 }
@@ -158,6 +190,28 @@ static int may_create(struct agent *a, const struct address_list *at, struct err
     return r;
 }
 
+/* As the node object of a joiner will have them. *ret is NULL if there are none. */
+static int labels_check(const struct value *labels, struct value **ret, struct err *e)
+{
+    struct value *checked = NULL;
+    struct errs errs = {0};
+    if (!labels || labels->n == 0)
+        return 0;
+    struct value *spec = value_map();
+    value_set(spec, "labels", value_clone(labels));
+    int r = schema_check(&schema_kinds[KIND_NODE], spec, "", &checked, &errs);
+    if (r < 0) {
+        *e = errs.v[0];
+        err_at(e, "/labels");
+    } else if (value_get(checked, "labels")) {
+        *ret = value_clone(value_get(checked, "labels"));
+    }
+    errs_done(&errs);
+    value_free(checked);
+    value_free(spec);
+    return r;
+}
+
 static struct value *token_result(
     struct agent *a, const struct token_row *t, const struct address_list *at)
 {
@@ -176,6 +230,8 @@ static struct value *token_result(
     value_set_text(v, "token", buf_cstr(&b));
     value_set_text(v, "id", hex_encode(t->id, sizeof(t->id), id));
     value_set(v, "expires", time_value(t->expires));
+    value_set_int(v, "uses", (int64_t)t->uses);
+    value_set(v, "labels", t->labels ? value_clone(t->labels) : NULL);
     value_set(v, "seeds", seeds);
     crypto_wipe(&text, sizeof(text));
     crypto_wipe(b.p, b.n);
@@ -193,22 +249,23 @@ static void add_seeds(const struct agent *a, struct address_list *at)
     }
 }
 
-struct agent_task *agent_token_create(void *ctx, int64_t expires_s, const struct agent_sink *sink)
+struct agent_task *agent_token_create(
+    void *ctx, const struct agent_token_ask *ask, const struct agent_sink *sink)
 {
     struct agent *a = ctx;
     struct err e = {0};
     struct address_list at = {0};
     struct store_batch b = {0};
-    struct token_row t = {.created = agent_wall(a)};
+    struct token_row t = {.created = agent_wall(a), .uses = (size_t)ask->uses};
     agent_addresses(a, &at);
-    if (may_create(a, &at, &e) < 0)
+    if (may_create(a, &at, &e) < 0 || labels_check(ask->labels, &t.labels, &e) < 0)
         return sink_fail(sink, &e);
     add_seeds(a, &at);
     a->opt.clock.random(a->opt.clock.ctx, t.id, sizeof(t.id));
     a->opt.clock.random(a->opt.clock.ctx, t.secret, sizeof(t.secret));
-    t.expires = t.created + (expires_s ? expires_s * 1000 : TOKEN_EXPIRES_MS);
+    t.expires = t.created + (ask->expires_s ? ask->expires_s * 1000 : TOKEN_EXPIRES_MS);
     forget_old(a, &b);
-    batch_token(&b, &t);
+    batch_token(&b, &t, NULL);
     VEC_PUSH(a->tokens, t); /* nobody has its text before the answer, which waits for the store */
     agent_self_touch(a);    /* who joins is told where we are by our node object */
     struct deferred_reply *x = deferred_reply_new(a, sink);
@@ -228,8 +285,13 @@ static struct value *token_value(const struct agent *a, const struct token_row *
     value_set_text(v, "state", token_state(t, agent_wall(a)));
     value_set(v, "created", time_value(t->created));
     value_set(v, "expires", time_value(t->expires));
-    if (t->used)
-        value_set_text(v, "used_by", members_name(a->members, &t->used_by));
+    value_set_int(v, "uses", (int64_t)t->uses);
+    value_set(v, "labels", t->labels ? value_clone(t->labels) : NULL);
+    struct value *joined = value_set(v, "joined", value_list());
+    for (size_t i = 0; i < t->used.n; i++)
+        value_add(joined, value_text(members_name(a->members, &t->used.v[i].node)));
+    if (joined->n)
+        value_set_text(v, "used_by", joined->v[joined->n - 1]->s);
     return v;
 }
 
@@ -291,12 +353,40 @@ struct revoke { /* until the store has it */
     struct value *result; /* NULL: only waits for what becomes of a redemption */
 };
 
+static const char *who_joined(
+    const struct agent *a, const struct token_row *t, struct err_text *ret)
+{
+    return t->uses > 1 ? err_text_format(ret, "all %zu nodes that it admits have joined", t->uses)
+                       : err_text_format(ret, "%s joined with it",
+                             members_name(a->members, &t->used.v[0].node));
+}
+
 static void refuse_used(const struct agent *a, const struct token_row *t, struct err *e)
 {
-    const char *by = members_name(a->members, &t->used_by);
-    err_set(e, ERR_STALE, what("the token has already been used"), why("%s joined with it", by),
-        offer(fix("to revoke the access of %s, remove that node", by), action_list(KIND_NODE, NULL),
-            member_action_remove(by)));
+    const char *by = members_name(a->members, &t->used.v[0].node);
+    struct err_text who;
+    err_set(e, ERR_STALE, what("the token has already been used"), who_joined(a, t, &who),
+        t->uses > 1 ? offer(fix("to revoke the access of a node, remove that node"),
+                          action_list(KIND_NODE, NULL))
+                    : offer(fix("to revoke the access of %s, remove that node", by),
+                          action_list(KIND_NODE, NULL), member_action_remove(by)));
+}
+
+static void revoke_done(void *ctx, int result, const struct err *failed);
+
+/* While a node is joining, the commit is empty and only waits for that one. */
+static void revoke_commit(struct agent *a, struct token_row *t, struct revoke *r)
+{
+    struct store_batch b = {0};
+    if (!t->redeeming) {
+        struct token_row after = *t;
+        after.revoked = true;
+        batch_token(&b, &after, NULL);
+        r->result = token_value(a, &after);
+        crypto_wipe(&after, sizeof(after));
+    }
+    t->revoking = true; /* it admits no further node from now on */
+    a->store->ops->commit(a->store, &b, revoke_done, r);
 }
 
 /* Commits end in their order, so a redemption before this one is decided. */
@@ -306,12 +396,16 @@ static void revoke_done(void *ctx, int result, const struct err *failed)
     struct agent *a = deferred_reply_agent(r.deferred_reply);
     struct token_row *t = token_find(a->tokens, r.id);
     struct err e = {0};
+    if (result >= 0 && !r.result && t && !token_is_used_up(t) && !a->stopping && !a->closing) {
+        revoke_commit(a, t, ctx);
+        return;
+    }
     free(ctx);
     if (t)
         t->revoking = false;
     if (result < 0)
         store_failed(result, failed, &e);
-    else if (t && t->used)
+    else if (t && token_is_used_up(t))
         refuse_used(a, t, &e);
     else if (!r.result)
         err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"),
@@ -331,26 +425,17 @@ struct agent_task *agent_token_revoke(void *ctx, const char *id, const struct ag
 {
     struct agent *a = ctx;
     struct err e = {0};
-    struct store_batch b = {0};
     struct token_row *t = agent_is_member(a, &e) < 0 ? NULL : token_named(a, id, &e);
-    if (t && t->used)
+    if (t && token_is_used_up(t))
         refuse_used(a, t, &e);
-    if (!t || t->used)
+    if (!t || token_is_used_up(t))
         return sink_fail(sink, &e);
     struct revoke *r = MEM_NEW(struct revoke);
     r->deferred_reply = deferred_reply_new(a, sink);
     memcpy(r->id, t->id, sizeof(r->id));
-    if (!t->redeeming) {
-        struct token_row after = *t;
-        after.revoked = true;
-        batch_token(&b, &after);
-        r->result = token_value(a, &after);
-        crypto_wipe(&after, sizeof(after));
-        t->revoking = true; /* nobody is let in with it from now on */
-    }
     struct agent_task *task = deferred_reply_task(r->deferred_reply);
     deferred_reply_is_committed(r->deferred_reply);
-    a->store->ops->commit(a->store, &b, revoke_done, r);
+    revoke_commit(a, t, r);
     return task;
 }
 
@@ -395,28 +480,49 @@ static void redeem_grant(struct agent *a, uint64_t number, const change_id *admi
 static int token_usable(const struct agent *a, const struct token_row *t, struct err *e)
 {
     const char *state = !t ? "unknown" : t->revoking ? "revoked" : token_state(t, agent_wall(a));
+    struct err_text who;
     if (strcmp(state, "open") == 0)
         return 0;
-    if (t && t->used)
-        return err_set(e, ERR_DENIED, what("the token has already been used"),
-            why("%s joined with it", members_name(a->members, &t->used_by)), NULL);
+    if (t && token_is_used_up(t))
+        return err_set(
+            e, ERR_DENIED, what("the token has already been used"), who_joined(a, t, &who), NULL);
     return err_set(e, ERR_DENIED, what("the token is %s", state), NULL, NULL);
 }
 
 static int redeem_draft(struct agent *a, struct draft *d, const struct redeem *r, struct err *e)
 {
     struct member_record is = {.key = r->request.key, .session = r->request.session};
-    int code = token_usable(a, token_find(a->tokens, r->request.token), e);
+    const struct token_row *t = token_find(a->tokens, r->request.token);
+    int code = token_usable(a, t, e);
     for (size_t i = 0; i < r->request.at_n; i++)
         is.at[is.at_n++] = r->request.at[i];
     if (is.at_n == 0 && r->request.from.ip.family) /* it does not know: as it is seen */
         is.at[is.at_n++] = r->request.from;
-    if (code == 0)
-        code = draft_admission(a, d, &is, r->request.session_signature, r->request.name, e);
+    if (code == 0 && t)
+        code = draft_admission(
+            a, d, &is, r->request.session_signature, r->request.name, t->labels, e);
     return code;
 }
 
-/* The admission, and the end of the token, in one batch. */
+static struct token_use use_by(const struct redeem *r)
+{
+    struct token_use u = {0};
+    crypto_digest(u.node.b, ID_BYTES, r->request.key.b, sizeof(r->request.key.b));
+    return u;
+}
+
+/* A joiner that asks again gets the same answer. false: it has not joined with this token. */
+static bool redeem_again(const struct redeem *r)
+{
+    const struct token_row *t = token_find(r->agent->tokens, r->request.token);
+    struct token_use asks = use_by(r);
+    const struct token_use *had = t ? token_use_of(t, &asks.node) : NULL;
+    if (had)
+        redeem_grant(r->agent, r->number, &had->admission);
+    return had != NULL;
+}
+
+/* The admission, and the use of the token, in one batch. */
 static int redeem_make(
     struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
 {
@@ -424,12 +530,10 @@ static int redeem_make(
     int code = redeem_draft(a, d, r, e);
     if (code < 0)
         return code;
-    struct token_row *t = token_find(a->tokens, r->request.token), after = *t;
-    after.used = true;
-    crypto_digest(after.used_by.b, ID_BYTES, r->request.key.b, sizeof(r->request.key.b));
-    after.admission = d->change->id;
-    batch_token(b, &after);
-    crypto_wipe(&after, sizeof(after));
+    struct token_row *t = token_find(a->tokens, r->request.token);
+    struct token_use u = use_by(r);
+    u.admission = d->change->id;
+    batch_token(b, t, &u);
     t->redeeming = true;
     return 0;
 }
@@ -438,15 +542,13 @@ static void redeem_done(void *ctx, struct value *result)
 {
     struct redeem *r = ctx;
     struct token_row *t = token_find(r->agent->tokens, r->request.token);
-    change_id id;
+    struct token_use u = use_by(r);
     const char *text = value_get_text(result, "change");
     if (t)
         t->redeeming = false;
-    if (t && text && hex_decode(text, id.b, sizeof(id.b)) == 0) {
-        t->used = true;
-        t->admission = id;
-        crypto_digest(t->used_by.b, ID_BYTES, r->request.key.b, sizeof(r->request.key.b));
-        redeem_grant(r->agent, r->number, &id);
+    if (t && text && hex_decode(text, u.admission.b, sizeof(u.admission.b)) == 0) {
+        VEC_PUSH(&t->used, u);
+        redeem_grant(r->agent, r->number, &u.admission);
     }
     value_free(result);
 }
@@ -458,7 +560,8 @@ static void redeem_fail(void *ctx, const struct errs *errs, const struct errs *w
     (void)warnings;
     if (t)
         t->redeeming = false;
-    redeem_refuse(r->agent, r->number, &errs->v[0]);
+    if (errs->v[0].code == ERR_UNREACHABLE || !redeem_again(r))
+        redeem_refuse(r->agent, r->number, &errs->v[0]);
 }
 
 /* --- previewing ------------------------------------------------------------------------------- */
@@ -470,9 +573,8 @@ static int preview_make(
     struct redeem *r = ctx;
     struct token_row *t = token_find(a->tokens, r->request.token);
     (void)d, (void)b;
-    if (t && t->previews >= TOKEN_PREVIEWS_MAX)
-        return err_set(e, ERR_LIMIT,
-            what("this token was used for %d dry runs", TOKEN_PREVIEWS_MAX),
+    if (t && t->previews >= TOKEN_PREVIEWS_MAX + t->uses - 1)
+        return err_set(e, ERR_LIMIT, what("this token was used for %u dry runs", t->previews),
             why("the token is still valid for joining; further dry runs need a new token"), NULL);
     if (t)
         t->previews++;
@@ -527,11 +629,7 @@ void agent_token_redeem(struct agent *a, uint64_t number, const struct buf *requ
         job_make(a, preview_make, r, preview_free, &sink);
         return;
     }
-    node_id who;
-    const struct token_row *t = token_find(a->tokens, r->request.token);
-    crypto_digest(who.b, ID_BYTES, r->request.key.b, sizeof(r->request.key.b));
-    if (t && t->used && ID_EQ(&t->used_by, &who)) { /* it asks again: the same answer */
-        redeem_grant(a, number, &t->admission);
+    if (redeem_again(r)) {
         free(r);
         return;
     }

@@ -1,4 +1,4 @@
-/* token.h: the join tokens that this node created: stored, listed and redeemed once. */
+/* token.h: the join tokens that this node created: stored, listed and redeemed. */
 #ifndef KAR_AGENT_MEMBERSHIP_TOKEN_H
 #define KAR_AGENT_MEMBERSHIP_TOKEN_H
 
@@ -20,7 +20,8 @@ void agent_token_done(struct agent *a);
 int agent_token_load(struct agent *a, struct err *e);
 
 /* The API's functions. */
-struct agent_task *agent_token_create(void *ctx, int64_t expires_s, const struct agent_sink *sink);
+struct agent_task *agent_token_create(
+    void *ctx, const struct agent_token_ask *ask, const struct agent_sink *sink);
 int agent_token_list(void *ctx, struct value **ret, struct err *e);
 struct agent_task *agent_token_revoke(void *ctx, const char *id, const struct agent_sink *sink);
 

@@ -11,6 +11,13 @@
     X(agent_info, gauge, "version cluster node", "Version, cluster and node of this agent; always 1.") \
     X(agent_uptime_seconds, gauge, "", "Time since the agent started.") \
     X(agent_removed, gauge, "", "Whether this node was removed from its cluster.") \
+    X(agent_maintenance, gauge, "", "Whether this node is in maintenance.") \
+    X(agent_first_boot_waiting, gauge, "", "Whether this node has a token file and has not been able to join with it.") \
+    X(node_maintenance, gauge, "node", "A node of the cluster that is in maintenance; always 1.") \
+    X(alert_hook_sender, gauge, "", "Whether this node sends the cluster's alerts.") \
+    X(alert_hook_failing, gauge, "", "Whether the last run of this node's alert hook failed.") \
+    X(alert_hook_queued, gauge, "", "Alerts that this node has yet to deliver.") \
+    X(alert_hook_deliveries, counter, "result", "Runs of this node's alert hook, ok or failed.") \
     X(gossip_members, gauge, "state", "Nodes of the cluster by state, including this node.") \
     X(gossip_peer_reached, gauge, "peer", "Whether the peer is reachable from this node.") \
     X(gossip_peers_out_of_sync, gauge, "", "Reachable nodes that are not in sync with this node.") \

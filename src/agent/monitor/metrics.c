@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "agent/alert_hook.h"
 #include "agent/api_tokens.h"
 #include "agent/catch_up.h"
 #include "agent/change_log.h"
@@ -17,6 +18,7 @@
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_end.h"
 #include "agent/ledger/quorum.h"
+#include "agent/maintenance.h"
 #include "agent/members.h"
 #include "agent/monitor/exposition.h"
 #include "agent/monitor/interfaces.h"
@@ -56,7 +58,7 @@ static void read_members(struct agent *a, struct exposition *x)
             exposition_add(x, M_gossip_peer_reached, member_is_reached(m), LABELS(m->name));
         if (!member_is_reached(m) || !a->gossip || !gossip_member(a->gossip, &m->is.id, &life))
             continue;
-        out_of_sync += !member_in_sync(a, m);
+        out_of_sync += !member_in_sync(a, m) && !member_is_drained(a, &m->is.id);
         rtt = life.rtt > rtt ? life.rtt : rtt;
     }
     for (enum member_state s = 0; s < MEMBER_STATES; s++)
@@ -224,6 +226,8 @@ static void read_paths(const struct tunnel *t, const char *const *labels, struct
     int64_t rtt_us = 0;
     for (size_t i = 0; i < t->n; i++) {
         const struct tunnel_end *e = t->v[i];
+        if (end_is_drained(e))
+            continue;
         loss = loss_percent(&e->loss) > loss ? loss_percent(&e->loss) : loss;
         rtt_us = e->host->rtt_us > rtt_us ? e->host->rtt_us : rtt_us;
         mtu = e->path_limit && (mtu == 0 || e->path_limit < mtu) ? e->path_limit : mtu;
@@ -272,7 +276,7 @@ static void read_tunnels(struct agent *a, struct exposition *x)
         if (!o)
             continue;
         for (size_t k = 0; k < t->n; k++)
-            unreached += t->v[k]->class != END_WELL;
+            unreached += t->v[k]->class != END_WELL && !end_is_drained(t->v[k]);
         render_overlay_device(&o->id, device);
         exposition_add(x, M_tunnel_ends, t->n, LABELS(o->name, device));
         exposition_add(x, M_tunnel_ends_unreached, unreached, LABELS(o->name, device));
@@ -358,6 +362,24 @@ static void read_api_tokens(struct agent *a, struct exposition *x)
     exposition_add(x, M_http_token_failures, site->token_failures.throttled, LABELS("throttled"));
 }
 
+static void read_operations(struct agent *a, struct exposition *x)
+{
+    const struct alert_hook *h = a->alert_hook;
+    const struct object *node;
+    exposition_add(x, M_agent_first_boot_waiting, a->join.first_boot.code != ERR_OK, NULL);
+    exposition_add(x, M_agent_maintenance, agent_is_drained(a), NULL);
+    for (size_t i = 0; (node = intent_each(a->intent, KIND_NODE, &i));)
+        if (node_is_drained(node) && intent_node(a->intent, node->name) == node)
+            exposition_add(x, M_node_maintenance, 1, LABELS(node->name));
+    if (!h->type)
+        return;
+    exposition_add(x, M_alert_hook_sender, h->is_sender, NULL);
+    exposition_add(x, M_alert_hook_failing, h->failures > 0, NULL);
+    exposition_add(x, M_alert_hook_queued, h->queue_n, NULL);
+    exposition_add(x, M_alert_hook_deliveries, h->delivered_total, LABELS("ok"));
+    exposition_add(x, M_alert_hook_deliveries, h->failed_total, LABELS("failed"));
+}
+
 struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
@@ -368,6 +390,7 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
     struct value *v = value_map();
     read_agent(a, &x);
     read_store(a, &x);
+    read_operations(a, &x);
     for (size_t i = 0; a->founded && i < ARRAY_LEN(of_members); i++)
         of_members[i](a, &x);
     value_set(v, "parts", exposition_finish(&x, openmetrics));

@@ -102,6 +102,8 @@ static void complete_node(
     const struct value *counts = value_get(row, "objects");
     int64_t reported = 0;
     value_set(row, "labels", labels ? value_clone(labels) : NULL);
+    if (value_get(row, "maintenance"))
+        return;
     for (enum object_state s = 0; s < OBJ_STATES; s++) {
         int64_t n = value_get_int(counts, object_state_text(s), 0) & INT32_MAX;
         reported += n;

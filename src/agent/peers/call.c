@@ -21,6 +21,7 @@ static const struct {
     const char *name;
     bool writes;
 } answerable[] = {
+    {"alert.test", true},
     {"change.check", false},
     {"change.state", false},
     {"doctor", false},

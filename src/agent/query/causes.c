@@ -437,6 +437,9 @@ static struct value *cause_value(const struct cause *c)
             value_add(nodes, value_text(t->node));
         since = at && (!since || strcmp(at, since) < 0) ? at : since;
     }
+    value_set(v, "key",
+        value_printf("%s/%s/%s", c->head->kind, c->head->name,
+            c->head->code ? err_code_text(c->head->code) : c->head->state));
     value_set_text(v, "since", since);
     if (value_is(value_get(c->head->row, "reason"), VALUE_MAP))
         value_set(v, "reason", reason_for(c->head, nodes));

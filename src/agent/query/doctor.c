@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/alert_hook.h"
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
 #include "agent/changes/mtu.h"
@@ -19,6 +20,7 @@
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
+#include "agent/maintenance.h"
 #include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/query/causes.h"
@@ -243,6 +245,8 @@ static void check_members(struct agent *a, struct checks *l)
             why("the host's network is left unchanged and is no longer managed"),
             offer(
                 fix("leave the cluster, then join again with a new token"), member_action_leave()));
+    if (a->join.first_boot.code)
+        checks_add_err(l, "cluster: join", CHECK_WARN, &a->join.first_boot);
     check_denials(a, l);
 }
 
@@ -385,13 +389,13 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     struct agent *a = ctx;
     const struct netstate *s;
     struct checks l = {0};
-    struct value *status;
     int r = converge_actual(a, &s, e);
-    if (r == 0)
-        r = agent_status(a, &status, e);
     if (r < 0)
         return r;
+    struct value *status = status_of(a, true);
     agent_pause_check(a, &l);
+    maintenance_checks(a, &l);
+    alert_hook_checks(a, &l);
     check_objects(a, &l);
     check_causes(a, status, &l);
     vale_checks(a, &l);

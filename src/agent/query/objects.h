@@ -20,6 +20,9 @@ struct value *member_absence(
 /* query/conflicts.c: adds a row like those of `not_active` for each open conflict. */
 void conflicts_add_open(const struct agent *a, struct value *list);
 
+/* The answer of `status`, which leaves out this node's faults while it is drained. */
+struct value *status_of(struct agent *a, bool with_own_faults);
+
 /* The API's functions. */
 /* An object as the API shows it, without `live`. */
 struct value *object_with_status(struct agent *a, const struct object *o);

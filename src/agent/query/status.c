@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/alert_hook.h"
 #include "agent/catch_up.h"
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
@@ -17,6 +18,7 @@
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
+#include "agent/maintenance.h"
 #include "agent/members.h"
 #include "agent/query/causes.h"
 #include "agent/query/objects.h"
@@ -176,6 +178,7 @@ struct value *member_value(const struct agent *a, const struct cluster_member *m
     value_set_text(v, "member", member_state_text(self ? MEMBER_ALIVE : m->state));
     value_set_text(v, "version", self ? a->opt.version : value_get_text(m->fact, "version"));
     value_set(v, "paused", pause_value(a, ID_TEXT(&m->is.id)));
+    value_set(v, "maintenance", maintenance_value(a, &m->is.id));
     if (m->cloned)
         value_set_bool(v, "cloned", true);
     if (ledger_is_acceptor(a->ledger, &a->identity.cluster, &m->is.id))
@@ -197,6 +200,12 @@ static void add_other(struct agent *a, const struct cluster_member *m, struct ot
 {
     struct value *v = value_add(o->nodes, member_value(a, m));
     const struct value *counts = value_get(m->fact, "counts");
+    if (value_get(v, "maintenance")) { /* shown in its row, and counted nowhere else */
+        value_set_text(v, "state", "maintenance");
+        if (member_is_reached(m) && value_is(counts, VALUE_MAP))
+            value_set(v, "objects", value_clone(counts));
+        return;
+    }
     if (!member_is_reached(m) || !m->fact) {
         struct value *fault = value_add(o->faults, member_absence(a, m, true));
         value_set_text(fault, "kind", schema_kinds[KIND_NODE].name);
@@ -255,21 +264,29 @@ struct value *denied_by(const struct agent *a)
     return list;
 }
 
-int agent_status(void *ctx, struct value **ret, struct err *e)
+/* Returns whether this node counts as converged. */
+static bool add_self(struct agent *a, bool quiet, struct tally *t, struct value *nodes)
 {
-    struct agent *a = ctx;
-    (void)e;
+    const struct cluster_member *us = members_find(a->members, &a->identity.self);
+    bool converged = agent_is_converged(a);
+    tally_all(a, t);
+    struct value *n = value_add(nodes, us ? member_value(a, us) : value_map());
+    value_set_text(n, "state", object_state_text(tally_worst(t)));
+    value_set_bool(n, "converged", converged);
+    value_set(n, "objects", tally_counts(t));
+    if (!quiet)
+        return converged;
+    value_set_text(n, "state", "maintenance");
+    value_free(t->not_active);
+    *t = (struct tally){.not_active = value_list()};
+    return true;
+}
+
+struct value *status_of(struct agent *a, bool with_own_faults)
+{
     struct tally t = {.not_active = value_list()};
     struct value *v = agent_identity_value(a), *nodes = value_list();
-    bool converged = agent_is_converged(a);
-    if (a->founded) {
-        tally_all(a, &t);
-        const struct cluster_member *us = members_find(a->members, &a->identity.self);
-        struct value *n = value_add(nodes, us ? member_value(a, us) : value_map());
-        value_set_text(n, "state", object_state_text(tally_worst(&t)));
-        value_set_bool(n, "converged", converged);
-        value_set(n, "objects", tally_counts(&t));
-    }
+    bool converged = !a->founded || add_self(a, !with_own_faults, &t, nodes);
     struct others others = {converged, tally_counts(&t), t.not_active, nodes, value_list()};
     conflicts_add_open(a, others.faults);
     if (others.faults->n) {
@@ -291,6 +308,9 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "released_vnis", vni_reuse_value(a));
     value_set(v, "unprotected", protection_value(a));
     value_set(v, "name_servers", dns_value(a));
+    value_set(v, "alert_hook", alert_hook_value(a));
+    if (a->join.first_boot.code)
+        value_set(v, "first_boot", err_to_value(&a->join.first_boot));
     value_set(v, "compaction", compaction_value(a));
     bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;
     for (size_t i = 0; i < nodes->n; i++)
@@ -305,7 +325,13 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
     value_set(v, "confirm", confirmation_value(a, confirmation_waiting(a)));
     value_set(v, "confirms", confirmations_value(a));
     value_set(v, "last_change", last_change(a));
-    *ret = v;
+    return v;
+}
+
+int agent_status(void *ctx, struct value **ret, struct err *e)
+{
+    (void)e;
+    *ret = status_of(ctx, !agent_is_drained(ctx));
     return 0;
 }
 

@@ -24,7 +24,7 @@ static struct acceptors list_of(const char *digits)
 }
 
 /* A letter for each node: + well, y just joined, o old or behind, a away, A away for long, c
- * cloned, s with a new seat, x in another subnet, - removed. */
+ * cloned, d drained, s with a new seat, x in another subnet, - removed. */
 static size_t candidates_of(const char *states, struct candidate *ret)
 {
     size_t n = 0;
@@ -36,6 +36,7 @@ static size_t candidates_of(const char *states, struct candidate *ret)
             .reached = s != 'a' && s != 'A',
             .current = s != 'o',
             .unfit = s == 'c',
+            .drained = s == 'd',
             .for_ms = (s == 'y' || s == 'a' ? 9000 : 70000) - i,
             .subnet = s == 'x'};
         ret[n++].is.voter_incarnation = s == 's';
@@ -61,6 +62,14 @@ static void acceptors_are_chosen(void **state)
         {"012", "+A++", "032"},
         {"012", "c+++", "312"},
         {"012", "+s+", "012"},
+        {"012", "+d++", "032"},
+        {"012", "+d+", ""},
+        {"012", "+A+d", ""},
+        {"0", "d+", "1"},
+        {"0", "dd", ""},
+        {"0", "++d", ""},
+        {"0", "-d", "1"},
+        {"0", "-d+", "2"},
         {"0", "-y", "1"},
         {"0", "-a", ""},
         {"012", "-a+", "2"},

@@ -37,6 +37,8 @@ export interface Summary {
   causes: Cause[];
   ledger?: { reason?: Problem; pending?: (Omit<Trouble, "nodes"> & { change: string })[] };
   unprotected?: Problem;
+  alert_hook?: { sender: string; reason?: Problem };
+  first_boot?: Problem;
   catching_up?: { unit: string; done: number; total: number };
   layout: string;
   sets?: string[][];

@@ -85,6 +85,7 @@ export interface NodeStatus {
   affected?: boolean;
   version?: string;
   paused?: { until: string; by: string };
+  maintenance?: { since: string; by?: string; vote: string };
 }
 
 export interface AgentInfo {

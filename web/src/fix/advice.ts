@@ -22,6 +22,7 @@ export const METHODS = [
   "node.replace",
   "node.resume",
   "node.retry",
+  "node.undrain",
   "object.list",
   "object.show",
   "ping",

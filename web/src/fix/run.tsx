@@ -11,6 +11,7 @@ import { info, network } from "../live/cluster";
 import { nodeItem } from "../model/network";
 import { Leave, Pause, Remove, Rename, Replace, Resume } from "../nodes/dialogs";
 import { Doctor } from "../nodes/Doctor";
+import { Undrain } from "../nodes/Maintenance";
 import { Retry } from "../nodes/Retry";
 import { JoinLine, TokenList } from "../nodes/Tokens";
 import { knownParams, type Method } from "./advice";
@@ -90,6 +91,7 @@ const HANDLERS: Record<Method, (params: Params, action: FixAction) => unknown> =
   "node.replace": ({ name, by }) => open(<Replace name={name!} preset={by} />),
   "node.resume": ({ name = self() }) => open(<Resume name={name} />),
   "node.retry": ({ node = self() }) => open(<Retry name={node} />),
+  "node.undrain": ({ name = self() }) => open(<Undrain name={name} />),
   "object.list": ({ kind, node }) => showList(kind, node),
   "object.show": showObject,
   ping: showPing,

@@ -41,7 +41,7 @@ function Navigation() {
         const name = title.toLowerCase();
         const n =
           name === "nodes"
-            ? health.value.away.size
+            ? health.value.absent.length
             : sick.filter((item) => homeOf(item.kind)[0] === name).length;
         return (
           <a href={href(name)} aria-current={view.value === name ? "page" : undefined}>

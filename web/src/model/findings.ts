@@ -54,7 +54,7 @@ const removeNode = (name: string): FixAction => ({
 });
 
 function ofAwayNodes(health: Health): Finding[] {
-  return [...groupBy(health.away.keys(), (node) => health.away.get(node)!)].map(([state, nodes]) => {
+  return [...groupBy(health.absent, (node) => health.away.get(node)!)].map(([state, nodes]) => {
     const [what, fix] = AWAY[state]!;
     return {
       id: state,
@@ -233,6 +233,7 @@ export function findingsOf(
 ) {
   const unexplained = standing.filter(
     ({ name, node }) =>
+      !health.isDrained(node) &&
       !health.troubles.some((trouble) => trouble.name === name && trouble.nodes.includes(node)),
   );
 

@@ -4,13 +4,17 @@ import type { NodeStatus } from "../api/types";
 import { groupBy, type Item } from "./network";
 import { isHealthy, worstOf } from "./states";
 
-/** The nodes of which nothing is known, with the word for why. */
+/** The nodes of which nothing is known, or that are drained, with the word for why. */
 export const awayNodes = (nodes: NodeStatus[]) =>
   nodes
-    .filter((node) => !node.objects)
+    .filter((node) => !node.objects || node.maintenance)
     .map((node): [string, string] => [
       node.name,
-      ["unreachable", "stopped"].includes(node.member) ? node.member : "unknown",
+      node.maintenance
+        ? "maintenance"
+        : ["unreachable", "stopped"].includes(node.member)
+          ? node.member
+          : "unknown",
     ]);
 
 function nicState(nic?: Nic) {
@@ -45,6 +49,15 @@ export class Health {
     this.#byObject = groupBy(troubles, (trouble) => trouble.id);
   }
 
+  isDrained(node?: string) {
+    return this.away.get(node ?? "") === "maintenance";
+  }
+
+  /** The nodes whose absence is a fault. */
+  get absent() {
+    return [...this.away.keys()].filter((node) => !this.isDrained(node));
+  }
+
   troublesOf(item: Item, node = item.node) {
     const all = item.kind === "node" ? this.troubles : (this.#byObject.get(item.objectId) ?? []);
     return node ? all.filter((trouble) => trouble.nodes.includes(node)) : all;
@@ -73,7 +86,8 @@ export class Health {
 
   /** The worst state, and the words for it: "degraded on 1 of 3". */
   stateOf(item: Item) {
-    const states = item.on.map((node) => this.stateOn(item, node));
+    const inService = item.on.filter((node) => !this.isDrained(node));
+    const states = (inService[0] ? inService : item.on).map((node) => this.stateOn(item, node));
     const state = states.length ? worstOf(states) : "inactive";
     const times = states.filter((other) => other === state).length;
     return {
@@ -90,6 +104,8 @@ export class Health {
 
   /** Whether it has a fault of its own. A node that is away is that node's fault. */
   isSick(item: Item) {
-    return this.#byObject.has(item.objectId) || nicState(item.nic) === "no link";
+    return (
+      this.#byObject.has(item.objectId) || (nicState(item.nic) === "no link" && !this.isDrained(item.node))
+    );
   }
 }

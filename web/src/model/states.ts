@@ -9,7 +9,7 @@ const STATES: Record<Tone, string[]> = {
   stop: ["failed", "blocked", "rolled-back", "no link", "refused", "fail"],
   look: [],
   move: ["pending", "waiting", "applying"],
-  calm: ["affected"],
+  calm: ["affected", "maintenance"],
   ok: ["active", "repaired", "alive", "up", "ok", "backup", "answers", "reached"],
 };
 

@@ -27,6 +27,8 @@ const fromStatus = (read: (node: NodeStatus) => string | false | undefined) => (
   return (node && read(node)) || UNKNOWN;
 };
 
+const VOTES: Partial<Record<string, string>> = { "handing-over": "moving", needed: "needed" };
+
 function changesOn({ paused, self, member, in_sync }: NodeStatus) {
   if (paused) return `paused, ${age(Date.parse(paused.until) - Date.now())} left`;
   return member === "alive" && (self || in_sync ? "in sync" : "catching up");
@@ -66,7 +68,7 @@ export function Nodes() {
       "Voting",
       72,
       4,
-      fromStatus(({ decides }) => (decides ? "yes" : "no")),
+      fromStatus(({ decides, maintenance }) => VOTES[maintenance?.vote ?? ""] ?? (decides ? "yes" : "no")),
     ),
     textColumn("Configuration", 156, 1, fromStatus(changesOn)),
     textColumn("Issues", 110, 3, (item) => someOf(health.value.troublesOf(item).map(titleOf))),

@@ -2,10 +2,11 @@
 import { dialog, showDialog } from "../change/dialog";
 import { openEdit } from "../change/open";
 import type { Action } from "../details/actions";
-import { nodes } from "../live/cluster";
+import { alertHook, nodes } from "../live/cluster";
 import { Leave, Pause, Remove, Rename, Replace, Resume } from "./dialogs";
 import { Doctor } from "./Doctor";
 import { Rebuild } from "./Rebuild";
+import { Drain, testAlert, Undrain } from "./Maintenance";
 import { Retry } from "./Retry";
 import { TokenList } from "./Tokens";
 
@@ -23,6 +24,8 @@ export function nodeActions(name: string): Action[] {
     { text: "Edit", writes: true, run: () => openEdit({ kind: "node", name }) },
     ask("Rename…", Rename),
     node?.paused ? ask("Resume…", Resume) : ask("Pause…", Pause),
+    node?.maintenance ? ask("End maintenance…", Undrain) : ask("Drain…", Drain),
+    ...(alertHook.value ? [{ text: "Send a test alert", writes: true, run: () => testAlert(name) }] : []),
     ...(node?.objects?.["rolled-back"] ? [ask("Retry…", Retry)] : []),
     ask("Rebuild…", Rebuild),
     ...(node?.self

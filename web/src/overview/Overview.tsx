@@ -1,6 +1,7 @@
 // The health of the cluster in one line; then its issues, its nodes, and recent events.
 import type { Guest } from "../api/readings";
 import {
+  alertHook,
   findings,
   guests,
   health,
@@ -32,9 +33,12 @@ function Answer() {
         .filter((guest) => guest.connected && !isCutOff(guest))
         .map((guest) => `${guest.vm ?? guest.port}@${guest.node}`),
     ).size;
+  const { absent, away } = health.value;
+  const drained = away.size - absent.length;
   const note = joined(
     [
-      `${nodeCount.value - health.value.away.size} of ${count(nodeCount.value, "node")} reachable.`,
+      `${nodeCount.value - away.size} of ${count(nodeCount.value - drained, "node")} reachable.`,
+      drained && `${drained} in maintenance.`,
       connected !== undefined && `${count(connected, "VM")} connected.`,
       troublesLeftOut.value && `${troublesLeftOut.value} more unhealthy objects are not shown.`,
     ],
@@ -48,6 +52,7 @@ export function Overview() {
     <>
       <Answer />
       <Callout problem={unprotected.value} warning />
+      <Callout problem={alertHook.value?.reason} warning />
       <div class="cols">
         <div class="stack">
           <Findings />

@@ -5,7 +5,7 @@ import type { Problem } from "../api/types";
 import { Action, Text } from "../change/inputs";
 import { PlanView } from "../change/PlanView";
 import type { Plan } from "../change/types";
-import { refreshCluster } from "../live/cluster";
+import { firstBoot, refreshCluster } from "../live/cluster";
 import { Callout } from "../ui/Callout";
 import { State } from "../ui/State";
 import { Step } from "./Step";
@@ -64,6 +64,7 @@ export function Found() {
   return (
     <div class="gate wide review">
       <h1>This host is not in a cluster yet</h1>
+      <Callout problem={firstBoot.value} warning />
       <Text label="Name of this node" hint="default: the host name" value={node} onChange={setNode} />
       <ul class="panel steps">
         <Step

@@ -52,6 +52,19 @@ story(
       await eventually(async () => assert.doesNotMatch(await bridge(), /kard-/));
     },
 
+    async "drain, and end the maintenance"({ user, lab }) {
+      await user.open("Nodes");
+      await user.choose("n2", "Drain…");
+      await user.answer("Drain");
+      await eventually(async () => assert.match(await lab.karctl("n1", "node", "list"), /MAINTENANCE/));
+      await user.see("maintenance");
+      await user.choose("n2", "End maintenance…");
+      await user.answer("End maintenance");
+      await eventually(async () =>
+        assert.doesNotMatch(await lab.karctl("n1", "node", "list"), /MAINTENANCE/),
+      );
+    },
+
     async "pause, resume, rename"({ user, lab }) {
       await user.open("Nodes");
       await user.choose("n2", "Pause…");

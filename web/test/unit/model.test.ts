@@ -53,6 +53,13 @@ test("an unreachable node is one finding, with the tunnels that lead to it", () 
   );
 });
 
+test("a drained node is no finding, and does not change the state of a shared object", () => {
+  const health = new Health([], [["n3", "maintenance"]]);
+  assert.deepEqual(findingsOf(network, health), []);
+  assert.equal(health.stateOf(nodeItem("n3")).state, "maintenance");
+  assert.equal(health.stateOf(network.find("red", "n3")!).state, "active");
+});
+
 test("nodes come first, then stopped, cut off, without reserve; each with the oldest first", () => {
   const causes = [
     trouble("bond0", "n1", "degraded"),

@@ -1,0 +1,186 @@
+/* cmd_drain.c: `karctl node drain`: starts the maintenance, waits for the node's vote to move, and
+ * lists its guests. */
+#include <poll.h>
+#include <string.h>
+
+#include "cli/cli.h"
+
+enum { VOTE_WAIT_MS = 30000, VOTE_POLL_MS = 250 };
+
+static bool text_is(const struct value *v, const char *member, const char *wanted)
+{
+    const char *text = value_get_text(v, member);
+    return text && wanted && strcmp(text, wanted) == 0;
+}
+
+/* --- the view --------------------------------------------------------------------------------- */
+
+static const struct column guest_columns[] = {
+    {"GUEST", 0, cell_text, "vm"},
+    {"PORT", 0, cell_text, "port"},
+    {"SWITCH", 0, cell_text, "on"},
+    {NULL},
+};
+
+static void print_vote(struct screen *s, const struct value *result)
+{
+    if (text_is(result, "vote", "none"))
+        screen_printf(s, "it is not a voting node now\n");
+    else if (text_is(result, "vote", "kept"))
+        screen_printf(s, "it keeps its vote, because no other node can take it; stopping it leaves "
+                         "the other nodes their quorum\n");
+    else if (text_is(result, "vote", "needed"))
+        screen_style(s, STYLE_WARN,
+            "its vote is needed: while it is stopped, the cluster has no quorum for new names and "
+            "VNIs\n");
+    else
+        screen_style(s, STYLE_WARN, "it is still handing over its vote: karctl node list\n");
+}
+
+static void print_drained(struct screen *s, const struct value *result)
+{
+    const char *name = value_get_text(result, "node");
+    const struct value *guests = value_get(result, "guests");
+
+    screen_printf(s, "%s is in maintenance and raises no alerts\n", name);
+    print_vote(s, result);
+    if (!guests) {
+        screen_style(s, STYLE_WARN, "its guests are unknown, because it does not respond\n");
+    } else if (guests->n == 0) {
+        screen_printf(s, "no guests are connected to it\n");
+    } else {
+        screen_style(s, STYLE_WARN, "guests are still connected to it; migrate or stop them:\n");
+        rows_print(s, guest_columns, guests, 2);
+    }
+    screen_printf(s, "to end the maintenance: karctl node undrain %s\n", name);
+}
+
+static int exit_of_drained(const struct value *result)
+{
+    const struct value *guests = value_get(result, "guests");
+
+    if (text_is(result, "vote", "handing-over"))
+        return EXIT_TIMEOUT;
+    return !guests || guests->n || text_is(result, "vote", "needed") ? EXIT_DIFFERS : EXIT_DONE;
+}
+
+const struct view view_drained = {.print = print_drained, .exit = exit_of_drained};
+
+static void print_undrained(struct screen *s, const struct value *result)
+{
+    const struct value *docs = value_get(result, "docs");
+    const char *name = value_is(docs, VALUE_LIST) && docs->n ? value_get_text(docs->v[0], "name")
+                                                             : NULL;
+
+    if (name)
+        screen_printf(s, "%s is back in service; its faults raise alerts again\n", name);
+    else
+        screen_printf(s, "nothing to change: the node is not in maintenance\n");
+}
+
+const struct view view_undrained = {.print = print_undrained};
+
+/* --- the command ------------------------------------------------------------------------------ */
+
+/* *ret is the caller's in any case. Returns an exit code. */
+static int call(struct cli *c, struct client *client, const char *method,
+    const struct value *params, struct answer *ret)
+{
+    struct err e;
+
+    *ret = (struct answer){0};
+    if (client_call(client, method, params, CLIENT_WAIT_MS, ret, &e) < 0)
+        return cli_fail(c, &e);
+    return ret->error ? cli_fail_answer(c, NULL, ret->error) : EXIT_DONE;
+}
+
+/* `name` may be an ID; NULL is this node. */
+static const struct value *node_in(const struct value *status, const char *name)
+{
+    const struct value *nodes = value_get(status, "nodes");
+
+    for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
+        if (name ? text_is(nodes->v[i], "name", name) || text_is(nodes->v[i], "id", name)
+                 : value_get_bool(nodes->v[i], "self", false))
+            return nodes->v[i];
+    return NULL;
+}
+
+static int await_vote(
+    struct cli *c, struct client *client, const char *name, time_ms wait_ms, struct value *result)
+{
+    for (time_ms until = clock_monotonic() + wait_ms;; poll(NULL, 0, VOTE_POLL_MS)) {
+        struct answer a;
+        struct err e;
+        int code = call(c, client, "status", NULL, &a);
+        const struct value *node = node_in(a.result, name);
+        const char *vote = value_get_text(value_get(node, "maintenance"), "vote");
+
+        if (code == EXIT_DONE && !(vote && value_get_text(node, "name"))) {
+            err_set(&e, ERR_STALE, "the node is not in maintenance",
+                why("another change has ended the maintenance, or removed the node"),
+                fix("see karctl history"));
+            code = cli_fail(c, &e);
+        }
+        value_set_text(result, "node", value_get_text(node, "name"));
+        value_set_text(result, "vote", vote);
+        answer_done(&a);
+        if (code != EXIT_DONE || !text_is(result, "vote", "handing-over") ||
+            clock_monotonic() >= until)
+            return code;
+    }
+}
+
+/* Leaves `guests` out if the node does not respond. */
+static int add_guests(struct cli *c, struct client *client, struct value *result)
+{
+    const char *node = value_get_text(result, "node");
+    struct value *params = value_map(), *guests = value_list();
+    struct answer a;
+    bool known = true;
+
+    value_add(value_set(params, "parts", value_list()), value_text("guests"));
+    int code = call(c, client, "inventory", params, &a);
+    const struct value *all = value_get(a.result, "guests"),
+                       *silent = value_get(a.result, "silent");
+    for (size_t i = 0; value_is(all, VALUE_LIST) && i < all->n; i++)
+        if (text_is(all->v[i], "node", node) && value_get_bool(all->v[i], "connected", false))
+            value_add(guests, value_clone(all->v[i]));
+    for (size_t i = 0; value_is(silent, VALUE_LIST) && i < silent->n; i++)
+        known &= !text_is(silent->v[i], "node", node);
+    if (known && (guests->n || !value_get(a.result, "more")))
+        value_set(result, "guests", guests);
+    else
+        value_free(guests);
+    answer_done(&a);
+    value_free(params);
+    return code;
+}
+
+int run_drain(struct cli *c, const struct invocation *in)
+{
+    struct request r;
+    struct client client;
+    struct answer a;
+
+    if (given(in, O_DRY_RUN))
+        return run_read(c, in);
+    int code = cli_open(c, in, &r, &client);
+    if (code != EXIT_DONE)
+        return code;
+    struct value *result = value_map();
+    code = call(c, &client, r.method, r.params, &a);
+    value_set_text(result, "change", value_get_text(a.result, "change"));
+    answer_done(&a);
+    if (code == EXIT_DONE)
+        code = await_vote(
+            c, &client, argument(in, 0), given_number(in, O_TIMEOUT, VOTE_WAIT_MS), result);
+    if (code == EXIT_DONE)
+        code = add_guests(c, &client, result);
+    if (code == EXIT_DONE)
+        code = cli_print(c, &view_drained, result);
+    value_free(result);
+    client_close(&client);
+    request_done(&r);
+    return code;
+}

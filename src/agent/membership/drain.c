@@ -1,0 +1,98 @@
+/* drain.c: see membership/drain.h. Either is one edit of the node object. */
+#include "agent/membership/drain.h"
+
+#include <stdlib.h>
+
+#include "agent/changes/clock.h"
+#include "agent/changes/job.h"
+#include "agent/changes/known_kinds.h"
+#include "agent/maintenance.h"
+#include "agent/membership/node.h"
+#include "agent/reply.h"
+#include "base/mem.h"
+
+struct drain_job {
+    char *name, *author, *message;
+    bool drains, force, dry;
+};
+
+static void drain_job_free(void *ctx)
+{
+    struct drain_job *j = ctx;
+    free(j->name);
+    free(j->author);
+    free(j->message);
+    free(j);
+}
+
+/* An older node would raise alerts and elect the drained node again. */
+static int check_versions(const struct agent *a, const struct draft *d, struct err *e)
+{
+    struct draft probe = {.change = d->change, .doc_of_op = (size_t[]){0}};
+    int r = 0;
+    known_kinds_check(a, &probe);
+    if (probe.errs.n) {
+        *e = probe.errs.v[0];
+        err_at(e, "/name");
+        r = -(int)e->code;
+    }
+    errs_done(&probe.errs);
+    return r;
+}
+
+static int drain_make(
+    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
+{
+    const struct drain_job *j = ctx;
+    const struct object *node = NULL;
+    int r = agent_clock_gate(a, j->force, e);
+    (void)b;
+    if (r == 0)
+        r = node_find(a, j->name, &node, e);
+    if (r < 0)
+        return r;
+    if (node_is_drained(node) == j->drains) {
+        d->after = intent_fork(a->intent);
+        d->ledger = ledger_fork(a->ledger);
+        return 0;
+    }
+    const char *said = what("node %.63s %s", node->name, j->drains ? "drained" : "undrained");
+    struct object *after = object_clone(node);
+    maintenance_put(a, after->spec, j->drains ? j->author : NULL);
+    draft_put(a, d, after);
+    r = j->drains ? check_versions(a, d, e) : 0;
+    if (r == 0)
+        r = draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
+    if (r == 0 && !j->dry)
+        draft_managed_docs(a, d);
+    return r;
+}
+
+static struct agent_task *drain_begin(
+    struct agent *a, const struct agent_node_ask *ask, bool drains, const struct agent_sink *sink)
+{
+    struct err e = {0};
+    if (agent_is_member(a, &e) < 0)
+        return sink_fail(sink, &e);
+    struct drain_job *j = MEM_NEW(struct drain_job);
+    *j = (struct drain_job){.name = mem_strdup(ask->name ? ask->name : a->node),
+        .author = mem_strdup(ask->author),
+        .message = mem_strdup(ask->message ? ask->message : ""),
+        .drains = drains,
+        .force = ask->force,
+        .dry = ask->dry};
+    return ask->dry ? job_plan(a, drain_make, j, drain_job_free, sink)
+                    : job_make_awaited(a, drain_make, j, drain_job_free, ask->timeout_ms, sink);
+}
+
+struct agent_task *agent_node_drain(
+    void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink)
+{
+    return drain_begin(ctx, ask, true, sink);
+}
+
+struct agent_task *agent_node_undrain(
+    void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink)
+{
+    return drain_begin(ctx, ask, false, sink);
+}

@@ -1,0 +1,373 @@
+/* alerts.c: see monitor/alerts.h.
+ *
+ * Level-triggered, so a new sender needs nothing but the table. The object that heads a cause may
+ * change, so a cause is new on a node only if no open alert names any of its objects there. An
+ * alert is resolved when its own object has recovered. */
+#include "agent/monitor/alerts.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/alert_hook.h"
+#include "agent/converge/published_state.h"
+#include "agent/maintenance.h"
+#include "agent/members.h"
+#include "agent/query/objects.h"
+#include "base/mem.h"
+#include "intent/words.h"
+
+enum {
+    LOOK_MS = 5000,
+    START_MS = 30000, /* the longest wait for the other nodes' status after a start */
+    AFFECTED_MAX = 20,
+    LISTED_NODES_MAX = 100,
+};
+
+struct look {
+    struct agent *agent;
+    const struct value *status;
+    struct alert_table open;                   /* delivered or queued */
+    bool faulty[ALERTS_MAX + ALERT_QUEUE_MAX]; /* by place in `open`: its fault is still there */
+    struct map covered;                        /* a cause on a node → has an open alert */
+    struct map due;                            /* replaces that of the hook */
+    size_t firing;                             /* alerts that this look has queued */
+    bool minority;                             /* this node reaches fewer than half of the nodes */
+};
+
+struct event {
+    struct alert_key key;
+    char open;
+};
+
+static const char *text_of(const struct value *v, const char *member)
+{
+    const char *text = value_get_text(v, member);
+    return text ? text : "";
+}
+
+static const char *code_of(const struct value *row)
+{
+    const char *code = value_get_text(value_get(row, "reason"), "code");
+    return code ? code : text_of(row, "state");
+}
+
+static bool is_kind(const char *text, enum kind kind)
+{
+    return strcmp(text, schema_kinds[kind].name) == 0;
+}
+
+/* States that end without help are no faults; a link that is down is one. */
+static bool is_fault(const struct value *row)
+{
+    const char *state = text_of(row, "state");
+    if (strcmp(state, object_state_text(OBJ_WAITING)) == 0)
+        return !is_kind(text_of(row, "kind"), KIND_PORT) &&
+               strcmp(code_of(row), err_code_text(ERR_NIC_INACTIVE)) == 0;
+    return strcmp(state, object_state_text(OBJ_PENDING)) != 0 &&
+           strcmp(state, object_state_text(OBJ_APPLYING)) != 0;
+}
+
+/* --- events ----------------------------------------------------------------------------------- */
+
+/* Whether the event has lasted for the delay, and can be queued. */
+static bool is_due(struct look *l, const struct alert_key *key, bool open)
+{
+    struct alert_hook *h = l->agent->alert_hook;
+    struct event event = {*key, (char)open};
+    if (map_get(&l->due, &event, sizeof(event)) || alert_hook_queued(h, key))
+        return false;
+    time_ms *since = map_remove(&h->due, &event, sizeof(event));
+    if (!since)
+        since = mem_dup(&(time_ms){agent_now(l->agent)}, sizeof(*since));
+    map_set(&l->due, &event, sizeof(event), since);
+    if (agent_now(l->agent) - *since < h->delay_ms)
+        return false;
+    if (h->queue_n == ALERT_QUEUE_MAX || (open && l->open.n + l->firing >= ALERTS_MAX)) {
+        h->is_full = true;
+        return false;
+    }
+    l->firing += open;
+    return true;
+}
+
+static struct value *affected_value(const struct value *cause)
+{
+    const struct value *victims = value_get(cause, "victims");
+    struct value *list = value_list();
+    for (size_t i = 0; victims && i < victims->n && list->n < AFFECTED_MAX; i++)
+        value_add(list,
+            value_printf("%s %s", text_of(victims->v[i], "kind"), text_of(victims->v[i], "name")));
+    return list;
+}
+
+/* `cause` has `state`, `reason` and perhaps `victims`. Takes `nodes` over. */
+static void fire(
+    struct look *l, const struct alert_key *key, const struct value *cause, struct value *nodes)
+{
+    const struct value *reason = value_get(cause, "reason");
+    const struct alert *known = alert_find(&l->open, key);
+    if (known)
+        l->faulty[known - l->open.v] = true;
+    if (known || !is_due(l, key, true)) {
+        value_free(nodes);
+        return;
+    }
+    struct value *v = value_map();
+    struct words names = {0};
+    for (size_t i = 0; !is_kind(key->kind, KIND_NODE) && i < nodes->n; i++)
+        words_add(&names, nodes->v[i]->s);
+    while (nodes->n > LISTED_NODES_MAX)
+        value_free(nodes->v[--nodes->n]);
+    value_set(v, "text",
+        value_printf("%s %s%s%s: %s", key->kind, key->name, names.n ? " on " : "",
+            words_text(&names), reason ? text_of(reason, "what") : text_of(cause, "state")));
+    value_set(v, "nodes", nodes);
+    value_set_text(v, "state", value_get_text(cause, "state"));
+    value_set_text(v, "why", value_get_text(reason, "why"));
+    value_set_text(v, "fix", value_get_text(reason, "fix"));
+    value_set(v, "affected", affected_value(cause));
+    alert_hook_queue(l->agent, key, true, v);
+}
+
+static void resolve(struct look *l, const struct alert_key *key)
+{
+    const char *node = is_kind(key->kind, KIND_NODE) ? key->name : key->node;
+    if (!is_due(l, key, false))
+        return;
+    struct value *v = value_map(), *nodes = value_list();
+    bool drained = node[0] && node_is_drained(intent_node(l->agent->intent, node));
+    value_set(v, "text",
+        value_printf("%s %s%s%s: resolved%s", key->kind, key->name, key->node[0] ? " on " : "",
+            key->node, drained ? " (the node is in maintenance)" : ""));
+    if (node[0])
+        value_add(nodes, value_text(node));
+    value_set(v, "nodes", nodes);
+    alert_hook_queue(l->agent, key, false, v);
+}
+
+/* --- objects ---------------------------------------------------------------------------------- */
+
+static bool names_object(const struct alert_key *k, const struct value *row, const char *node)
+{
+    return strcmp(k->name, text_of(row, "name")) == 0 &&
+           strcmp(k->kind, text_of(row, "kind")) == 0 &&
+           (!k->node[0] || strcmp(k->node, node) == 0);
+}
+
+static void match_rows(struct look *l)
+{
+    const struct value *rows = value_get(l->status, "not_active");
+    for (size_t i = 0; i < rows->n; i++) {
+        const struct value *row = rows->v[i];
+        const char *node = text_of(row, "node");
+        for (size_t k = 0; k < l->open.n && is_fault(row); k++) {
+            if (!names_object(&l->open.v[k].key, row, node))
+                continue;
+            l->faulty[k] = true;
+            if (strcmp(l->open.v[k].key.code, code_of(row)) == 0)
+                map_set_str(&l->covered,
+                    what("%lld %s", (long long)value_get_int(row, "cause", -1), node), l);
+        }
+    }
+}
+
+/* A cause that begins on several nodes is one alert. */
+static void check_object(struct look *l, const struct value *cause, size_t place)
+{
+    const struct value *all = value_get(cause, "nodes");
+    struct value *nodes = value_list();
+    for (size_t i = 0; i < all->n; i++)
+        if (!map_get_str(&l->covered, what("%zu %s", place, all->v[i]->s)))
+            value_add(nodes, value_clone(all->v[i]));
+    struct alert_key key = alert_key(text_of(cause, "kind"), text_of(cause, "name"), code_of(cause),
+        nodes->n == 1 ? nodes->v[0]->s : "");
+    if (nodes->n || all->n == 0)
+        fire(l, &key, cause, nodes);
+    else
+        value_free(nodes);
+}
+
+/* --- nodes and the cluster -------------------------------------------------------------------- */
+
+static bool is_absent(const struct agent *a, const struct cluster_member *m)
+{
+    return m && !m->is.removed && !ID_EQ(&m->is.id, &a->identity.self) &&
+           (!member_is_reached(m) || !m->fact) && !member_is_drained(a, &m->is.id);
+}
+
+/* `status` lists all absent nodes as one cause; each is an alert of its own. */
+static void check_nodes(struct look *l, const struct value *cause)
+{
+    const struct value *names = value_get(cause, "nodes");
+    for (size_t i = 0; !l->minority && i < names->n; i++) {
+        const struct cluster_member *m = members_named(l->agent->members, names->v[i]->s);
+        if (!m)
+            continue;
+        struct value *absence = member_absence(l->agent, m, false), *nodes = value_list();
+        struct alert_key key = alert_key(text_of(cause, "kind"), m->name, code_of(absence), "");
+        value_set(absence, "victims", value_clone(value_get(cause, "victims")));
+        value_add(nodes, value_text(m->name));
+        fire(l, &key, absence, nodes);
+        value_free(absence);
+    }
+}
+
+static void check_cluster(struct look *l, const char *code, const struct value *reason)
+{
+    struct alert_key key = alert_key(schema_kinds[KIND_CLUSTER].name,
+        text_of(value_get(l->status, "cluster"), "name"), code, "");
+    if (!reason)
+        return;
+    struct value *cause = value_map();
+    value_set(cause, "reason", value_clone(reason));
+    fire(l, &key, cause, value_list());
+    value_free(cause);
+}
+
+/* A node that is cut off sends one alert, instead of one for each of the others. */
+static void check_partition(struct look *l)
+{
+    const struct agent *a = l->agent;
+    size_t absent = 0, all = 0;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        all += !m->is.removed && !member_is_drained(a, &m->is.id);
+        absent += is_absent(a, m);
+    }
+    l->minority = 2 * absent > all;
+    if (!l->minority) {
+        check_cluster(l, "quorum", value_get(value_get(l->status, "ledger"), "reason"));
+        return;
+    }
+    struct value *reason = value_map();
+    value_set(
+        reason, "what", value_printf("%s cannot reach %zu of %zu nodes", a->node, absent, all));
+    value_set_text(reason, "why", "these nodes are down, or the network is partitioned");
+    value_set(reason, "fix", value_printf("check the management network of %s", a->node));
+    check_cluster(l, "partition", reason);
+    value_free(reason);
+}
+
+/* --- a look ----------------------------------------------------------------------------------- */
+
+/* A fault that this node cannot see has not been resolved. */
+static bool is_hidden(const struct look *l, const struct alert_key *k)
+{
+    const char *node = is_kind(k->kind, KIND_NODE) ? k->name : k->node;
+    return node[0] ? is_absent(l->agent, members_named(l->agent->members, node)) : l->minority;
+}
+
+static void check_causes(struct look *l)
+{
+    const struct value *causes = value_get(l->status, "causes");
+    match_rows(l);
+    check_partition(l);
+    check_cluster(l, "unprotected", value_get(l->status, "unprotected"));
+    for (size_t i = 0; i < causes->n; i++) {
+        if (!value_get(causes->v[i], "id"))
+            check_nodes(l, causes->v[i]);
+        else if (is_fault(causes->v[i]))
+            check_object(l, causes->v[i], i);
+    }
+    for (size_t i = 0; i < l->open.n; i++)
+        if (!l->faulty[i] && !is_hidden(l, &l->open.v[i].key))
+            resolve(l, &l->open.v[i].key);
+}
+
+static void look(struct agent *a)
+{
+    struct alert_hook *h = a->alert_hook;
+    struct look l = {.agent = a};
+    struct value *status;
+    struct err e;
+    if (agent_status(a, &status, &e) < 0)
+        return;
+    l.status = status;
+    for (size_t i = 0; i < h->table.n; i++)
+        if (h->table.v[i].open)
+            VEC_PUSH(&l.open, h->table.v[i]);
+    for (size_t i = 0; i < h->queue_n; i++)
+        if (h->queue[i]->open && !alert_find(&l.open, &h->queue[i]->key))
+            VEC_PUSH(&l.open, ((struct alert){.key = h->queue[i]->key, .open = true}));
+    h->is_full = false;
+    check_causes(&l);
+    map_done_with(&h->due, free);
+    h->due = l.due;
+    map_done(&l.covered);
+    alerts_done(&l.open);
+    value_free(status);
+}
+
+/* Until the other nodes have reported, this one knows neither the sender nor the causes. */
+static bool is_starting(const struct agent *a)
+{
+    if (a->join.told || a->join.waiter || a->join.leaving)
+        return true;
+    for (size_t i = 0; agent_now(a) - a->started < START_MS && i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        if (is_absent(a, m) && m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
+            return true;
+    }
+    return false;
+}
+
+/* A node whose hook fails keeps its queue: the hooks of the others may fail too. */
+static void follow_sender(struct agent *a)
+{
+    struct alert_hook *h = a->alert_hook;
+    const struct cluster_member *sender = is_starting(a) ? NULL : alert_hook_sender(a);
+    h->is_sender = sender && ID_EQ(&sender->is.id, &a->identity.self);
+    if (h->is_sender)
+        return;
+    if (!h->failures)
+        alert_hook_drop_queue(a);
+    map_done_with(&h->due, free);
+    h->due = MAP_INIT;
+    h->is_full = false;
+}
+
+/* The status is published again only if this node's part of it differs. */
+static void publish(struct agent *a)
+{
+    struct alert_hook *h = a->alert_hook;
+    struct value *fact = alert_hook_fact(a);
+    if (fact && h->published && value_equal(fact, h->published)) {
+        value_free(fact);
+        return;
+    }
+    value_free(h->published);
+    h->published = fact;
+    agent_fact_again(a);
+}
+
+static bool is_active(const struct agent *a)
+{
+    return a->alert_hook->type && a->founded && !a->join.wiping;
+}
+
+bool alerts_work(struct agent *a)
+{
+    struct alert_hook *h = a->alert_hook;
+    bool due = !a->stopping && h->look_at <= agent_now(a);
+    if (!is_active(a) || !(due || h->unsaved || h->unpublished))
+        return false;
+    if (h->unsaved)
+        alert_hook_save(a);
+    h->unpublished = false;
+    follow_sender(a);
+    publish(a);
+    if (due)
+        h->look_at = agent_now(a) + (h->delay_ms < LOOK_MS ? h->delay_ms : LOOK_MS);
+    if (due && h->is_sender)
+        look(a);
+    return true;
+}
+
+time_ms alerts_deadline(const struct agent *a)
+{
+    const struct alert_hook *h = a->alert_hook;
+    if (!is_active(a) || a->stopping)
+        return TIME_NEVER;
+    bool retries = h->queue_n && h->retry_at > agent_now(a) && h->retry_at < h->look_at;
+    return retries ? h->retry_at : h->look_at;
+}
