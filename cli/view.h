@@ -51,7 +51,7 @@ struct view {
 
 extern const struct view view_bonds, view_vlans, view_switches, view_overlays, view_ports,
     view_routes, view_nodes, view_object;
-extern const struct view view_macs, view_nics, view_nic, view_why;
+extern const struct view view_macs, view_nics, view_nic, view_topology, view_why;
 extern const struct view view_vales, view_vale_stats, view_vale_macs;
 extern const struct view view_status, view_drift, view_doctor, view_conflicts;
 extern const struct view view_history, view_change, view_history_diff, view_documents, view_import;

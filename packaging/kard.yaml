@@ -41,3 +41,6 @@
 
 # How long, in seconds, a fault or a recovery must last before it is sent.
 #alert_delay_s: 30
+
+# Whether kard announces this host by LLDP on its physical NICs: true, false, or auto (unless lldpd runs).
+#lldp_announce: auto

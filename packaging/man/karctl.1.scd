@@ -1788,6 +1788,21 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl why web1
 	```
 
+*karctl topology \[options\]*
+	Show the cabling: what each NIC is connected to.
+
+	Reads the LLDP neighbors, MAC tables and neighbor tables of all nodes\. Exits with 1 if two hosts on the same switches are cabled differently\.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
+	```
+	karctl topology
+	karctl topology --node n2 -o json
+	```
+
 *karctl ping \[ADDRESS\] \[options\]*
 	Ping a gateway or any address, from an interface of any node.
 

@@ -68,6 +68,10 @@ The network itself is configured with *karctl*(1), not in this file.
 *alert_delay_s*: _SECONDS_
 	How long a fault or a recovery must last before it is sent; 1 to 3600. Default: 30.
 
+*lldp_announce*: auto, true or false
+	Whether kard announces this host by LLDP on its physical NICs. With auto it does unless lldpd
+	runs on the host. kard always listens for LLDP. Default: auto.
+
 # EXAMPLE
 
 ```

@@ -154,6 +154,13 @@ groups:
         annotations:
           summary: "A CPU of {{ $labels.instance }} is busy forwarding packets"
           description: Look for a loop or a broadcast storm, or spread the NIC's queues over more CPUs.
+      - alert: KarCablingDiffers
+        expr: kar_cabling_differs == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is cabled differently from other nodes on its switches"
+          description: karctl topology names the cables.
       - alert: KarMacTableFilling
         expr: kar_switch_macs / kar_switch_macs_limit > 0.9 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

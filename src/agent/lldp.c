@@ -1,4 +1,4 @@
-/* lldp.c: the parser of LLDP frames. Pure; allocates nothing.
+/* lldp.c: the parser and the writer of LLDP frames. Pure; allocates nothing.
  *
  * After the Ethernet header come TLVs: 7 bits of type, 9 of length, the value. The first three are
  * chassis, port and time to live, each once (IEEE 802.1AB, 8.2). */
@@ -9,7 +9,7 @@
 #include "base/id.h"
 #include "base/utf8.h"
 
-enum { ETHERNET_BYTES = 14, VLAN_ID_MAX = 4094 };
+enum { ETHERNET_BYTES = 14, ETHERNET_MIN_BYTES = 60, VLAN_ID_MAX = 4094 };
 enum {
     TLV_END,
     TLV_CHASSIS,
@@ -22,6 +22,7 @@ enum {
     TLV_ORGANIZATION = 127,
 };
 enum { CHASSIS_MAC = 4, PORT_MAC = 3 }; /* subtypes; the next one of each is a network address */
+enum { PORT_IFNAME = 5, NO_SUBTYPE = 0 };
 enum { DOT1_PORT_VLAN = 1, DOT1_VLAN_NAME = 3 };
 
 static uint16_t be16(const uint8_t *p)
@@ -152,4 +153,43 @@ bool lldp_parse(const uint8_t *frame, size_t n, struct lldp *ret)
         at += length;
     }
     return count >= TLV_TTL;
+}
+
+/* Returns the end of the TLV. */
+static uint8_t *tlv_write(uint8_t *p, unsigned type, uint8_t subtype, const void *value, size_t n)
+{
+    size_t length = n + (subtype != NO_SUBTYPE);
+    *p++ = (uint8_t)(type << 1 | length >> 8);
+    *p++ = (uint8_t)length;
+    if (subtype != NO_SUBTYPE)
+        *p++ = subtype;
+    memcpy(p, value, n);
+    return p + n;
+}
+
+static uint8_t *text_write(uint8_t *p, unsigned type, uint8_t subtype, const char *text)
+{
+    return tlv_write(p, type, subtype, text, strnlen(text, LLDP_TEXT - 1));
+}
+
+size_t lldp_write(const struct lldp_announcement *x, uint8_t ret[LLDP_FRAME_BYTES])
+{
+    static const uint8_t nearest_bridge[] = LLDP_GROUP;
+    const uint8_t ttl[] = {(uint8_t)(x->ttl_s >> 8), (uint8_t)x->ttl_s};
+    uint8_t *p = ret + ETHERNET_BYTES;
+    memset(ret, 0, LLDP_FRAME_BYTES); /* the End TLV and the padding */
+    memcpy(ret, nearest_bridge, sizeof(nearest_bridge));
+    memcpy(ret + 6, x->source.b, sizeof(x->source.b));
+    ret[12] = LLDP_ETHERTYPE >> 8;
+    ret[13] = LLDP_ETHERTYPE & 0xff;
+    p = tlv_write(p, TLV_CHASSIS, CHASSIS_MAC, x->chassis.b, sizeof(x->chassis.b));
+    p = text_write(p, TLV_PORT, PORT_IFNAME, x->port);
+    p = tlv_write(p, TLV_TTL, NO_SUBTYPE, ttl, sizeof(ttl));
+    if (x->ttl_s) { /* a shutdown frame has only the mandatory TLVs (9.1.2.2) */
+        p = text_write(p, TLV_PORT_DESCRIPTION, NO_SUBTYPE, x->port);
+        p = text_write(p, TLV_SYSTEM, NO_SUBTYPE, x->system);
+        p = text_write(p, TLV_DESCRIPTION, NO_SUBTYPE, "kar network agent");
+    }
+    size_t n = (size_t)(p - ret) + 2;
+    return n < ETHERNET_MIN_BYTES ? ETHERNET_MIN_BYTES : n;
 }

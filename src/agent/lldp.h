@@ -1,5 +1,5 @@
-/* lldp.h: parses LLDP frames (IEEE 802.1AB), and declares the interface that delivers them. They
- * are not authenticated, so their content is only displayed and never acted on. */
+/* lldp.h: parses and writes LLDP frames (IEEE 802.1AB), and declares the interface that carries
+ * them. They are not authenticated, so their content is reported and changes no configuration. */
 #ifndef KAR_AGENT_LLDP_H
 #define KAR_AGENT_LLDP_H
 
@@ -30,6 +30,20 @@ struct lldp {
 /* A whole Ethernet frame, hostile. false: it is no valid LLDP frame. */
 bool lldp_parse(const uint8_t *frame, size_t n, struct lldp *ret);
 
+struct lldp_announcement { /* texts are not empty, and are cut at 255 bytes */
+    struct mac source, chassis;
+    const char *port, *system;
+    uint16_t ttl_s; /* 0: a shutdown frame */
+};
+
+enum { LLDP_FRAME_BYTES = 1024 };
+
+/* Returns the length of the frame. */
+size_t lldp_write(const struct lldp_announcement *x, uint8_t ret[LLDP_FRAME_BYTES]);
+
+/* The program that announces this host. */
+enum lldp_sender { LLDP_BY_NONE, LLDP_BY_KAR, LLDP_BY_LLDPD };
+
 struct lldp_link {
     uint32_t index;
     bool filters; /* it drops multicast groups that nobody has joined */
@@ -39,6 +53,9 @@ struct lldp_wire { /* kard/lldp_uv.c */
     void *ctx;
     /* From now on frames of these links only. */
     void (*listen)(void *ctx, const struct lldp_link *v, size_t n);
+    /* A frame that cannot be sent is lost. */
+    void (*send)(void *ctx, uint32_t link, const uint8_t *frame, size_t n);
+    enum lldp_sender (*sender)(void *ctx);
 };
 
 struct agent;

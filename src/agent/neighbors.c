@@ -15,6 +15,7 @@ struct neighbor {
 struct port {
     uint32_t link;
     bool carrier;
+    bool has_new; /* until neighbors_take_new */
     struct neighbor *v;
     size_t n, cap;
 };
@@ -22,6 +23,7 @@ struct port {
 struct neighbors {
     struct port *v;
     size_t n, cap;
+    uint64_t changes;
 };
 
 void neighbors_make(struct agent *a)
@@ -64,7 +66,7 @@ static bool port_add(struct neighbors *l, const struct netlink *link, struct nei
 
 void neighbors_kernel(struct agent *a, const struct netstate *actual)
 {
-    struct neighbors now = {0};
+    struct neighbors now = {.changes = a->neighbors->changes};
     struct lldp_link links[LLDP_LINKS_MAX];
     bool same = true;
     if (!a->opt.lldp)
@@ -85,25 +87,66 @@ void neighbors_kernel(struct agent *a, const struct netstate *actual)
     *a->neighbors = now;
 }
 
+static bool is_current(const struct neighbor *x, time_ms now)
+{
+    return (now - x->heard) / 1000 < x->said.ttl_s;
+}
+
+/* The entry of this sender, else a new one, else the oldest. NULL: there is nothing to store. */
+static struct neighbor *entry_for(struct port *p, const struct lldp *said)
+{
+    size_t oldest = 0;
+    for (size_t i = 0; i < p->n; i++) {
+        const struct lldp *known = &p->v[i].said;
+        if (strcmp(known->chassis, said->chassis) == 0 && strcmp(known->port, said->port) == 0)
+            return &p->v[i];
+        oldest = p->v[i].heard < p->v[oldest].heard ? i : oldest;
+    }
+    if (!said->ttl_s)
+        return NULL;
+    if (p->n == NEIGHBORS_MAX)
+        return &p->v[oldest];
+    VEC_PUSH(p, (struct neighbor){0});
+    return &p->v[p->n - 1];
+}
+
 void agent_lldp_frame(struct agent *a, uint32_t link, const uint8_t *frame, size_t n)
 {
     struct port *p = port_find(a->neighbors, link);
     struct neighbor x = {.heard = agent_now(a)};
-    size_t oldest = 0;
-    if (!p || !lldp_parse(frame, n, &x.said))
+    struct neighbor *entry = p && lldp_parse(frame, n, &x.said) ? entry_for(p, &x.said) : NULL;
+    if (!entry)
         return;
-    for (size_t i = 0; i < p->n; i++) {
-        const struct lldp *known = &p->v[i].said;
-        if (strcmp(known->chassis, x.said.chassis) == 0 && strcmp(known->port, x.said.port) == 0) {
-            p->v[i] = x;
-            return;
-        }
-        oldest = p->v[i].heard < p->v[oldest].heard ? i : oldest;
+    /* One that displaces another is not new: on a crowded segment, every frame would be. */
+    if (is_current(entry, x.heard) != is_current(&x, x.heard)) {
+        p->has_new |= x.said.ttl_s != 0;
+        a->neighbors->changes++;
     }
-    if (p->n < NEIGHBORS_MAX)
-        VEC_PUSH(p, x);
-    else if (x.said.ttl_s)
-        p->v[oldest] = x;
+    *entry = x;
+}
+
+uint64_t neighbors_changes(const struct agent *a)
+{
+    return a->neighbors->changes;
+}
+
+bool neighbors_take_new(struct agent *a, uint32_t link)
+{
+    struct port *p = port_find(a->neighbors, link);
+    bool has_new = p && p->has_new;
+    if (p)
+        p->has_new = false;
+    return has_new;
+}
+
+size_t neighbors_of(const struct agent *a, uint32_t link, const struct lldp *ret[NEIGHBORS_MAX])
+{
+    const struct port *p = port_find(a->neighbors, link);
+    size_t n = 0;
+    for (size_t i = 0; p && i < p->n; i++)
+        if (is_current(&p->v[i], agent_now(a)))
+            ret[n++] = &p->v[i].said;
+    return n;
 }
 
 static struct value *neighbor_value(const struct lldp *x, time_ms age)
@@ -132,7 +175,7 @@ struct value *neighbors_value(const struct agent *a, uint32_t link)
     struct value *list = NULL;
     for (size_t i = 0; p && i < p->n; i++) {
         time_ms age = agent_now(a) - p->v[i].heard;
-        if (age / 1000 >= p->v[i].said.ttl_s)
+        if (!is_current(&p->v[i], agent_now(a)))
             continue;
         list = list ? list : value_list();
         value_add(list, neighbor_value(&p->v[i].said, age));

@@ -10,6 +10,12 @@ void neighbors_make(struct agent *a);
 void neighbors_free(struct agent *a);
 /* Listens on the NICs of this kernel; forgets the neighbors of those that lost their link. */
 void neighbors_kernel(struct agent *a, const struct netstate *actual);
+/* The link's neighbors, valid until the agent yields. Returns their number. */
+size_t neighbors_of(const struct agent *a, uint32_t link, const struct lldp *ret[NEIGHBORS_MAX]);
+/* Increases when a frame adds or removes a neighbor. */
+uint64_t neighbors_changes(const struct agent *a);
+/* Whether a neighbor has appeared on the link since the last call. */
+bool neighbors_take_new(struct agent *a, uint32_t link);
 /* `neighbors` of a nic (docs/api.md), the caller's; NULL: none. */
 struct value *neighbors_value(const struct agent *a, uint32_t link);
 

@@ -135,10 +135,11 @@ struct agent {
     struct lost_nics *lost_nics;
     struct arp_watch *arp;
     struct vlan_watches *vlan_watches;
-    struct neighbors *neighbors; /* neighbors.c */
-    struct checking *checking;   /* changes/preflight.h */
-    uint64_t generation;         /* how often intent or ledger changed */
-    bool removed;                /* from the cluster: the kernel is left as it is */
+    struct neighbors *neighbors;     /* neighbors.c */
+    struct cabled_nics *cabled_nics; /* converge/cabled_nics.c */
+    struct checking *checking;       /* changes/preflight.h */
+    uint64_t generation;             /* how often intent or ledger changed */
+    bool removed;                    /* from the cluster: the kernel is left as it is */
     struct pause pause;
     time_ms pause_at;           /* the wall clock is looked at again */
     time_ms pause_cut;          /* wall: the pause until then ended with a reboot */

@@ -245,6 +245,9 @@ struct agent_api {
     /* What switches have learned, on all nodes at once. */
     struct agent_task *(*switch_macs)(
         void *ctx, const struct agent_macs_ask *ask, const struct agent_sink *sink);
+    /* The cabling of all nodes, or of `node`. `here`: only this node's part, for another node. */
+    struct agent_task *(*topology)(
+        void *ctx, const char *node, bool here, const struct agent_sink *sink);
     /* With the method's checked parameters. `here`: only this node's part, for another node. */
     struct agent_task *(*inventory)(
         void *ctx, const struct value *params, bool here, const struct agent_sink *sink);

@@ -26,6 +26,7 @@ extern const struct method method_overlay_hold;
 extern const struct method method_ping;
 extern const struct method method_schema;
 extern const struct method method_switch_macs;
+extern const struct method method_topology;
 extern const struct method method_vale_list, method_vale_macs, method_vale_stats;
 extern const struct method method_watch;
 extern const struct method method_web_link, method_web_revoke;

@@ -22,6 +22,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
+#include "agent/converge/cabled_nics.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/deferral.h"
 #include "agent/converge/detached.h"
@@ -66,6 +67,7 @@
 #include "agent/query/macs.h"
 #include "agent/query/objects.h"
 #include "agent/query/ping.h"
+#include "agent/query/topology.h"
 #include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
@@ -177,6 +179,7 @@ static struct agent_api api_table(struct agent *a)
         .object_elsewhere = agent_object_elsewhere,
         .list_elsewhere = agent_list_elsewhere,
         .switch_macs = agent_switch_macs,
+        .topology = agent_topology,
         .vale_survey = agent_vale_survey,
         .is_elsewhere = agent_is_elsewhere,
         .ask = agent_ask_for_user,
@@ -301,6 +304,11 @@ static const struct part parts[] = {
     {.work = pings_work, .deadline = pings_deadline, .stop = pings_stop},
     {.make = guest_searches_make, .work = guest_searches_work, .deadline = guest_searches_deadline},
     {.make = neighbors_make, .done = neighbors_free},
+    {.make = cabled_nics_make,
+        .work = cabled_nics_work,
+        .deadline = cabled_nics_deadline,
+        .stop = cabled_nics_stop,
+        .done = cabled_nics_done},
     {.make = agent_dhcp_make, .load = agent_dhcp_load, .done = agent_dhcp_done},
     {.make = agent_token_make, .load = agent_token_load, .done = agent_token_done},
     {.make = agent_api_tokens_make, .done = agent_api_tokens_done},

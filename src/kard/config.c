@@ -233,6 +233,20 @@ static int check_alert(const struct config_alert *c, const char *path, struct er
     return 0;
 }
 
+static int read_lldp_announce(struct config *c, const char *text, struct err *e)
+{
+    static const char *const texts[] = {
+        [CONFIG_LLDP_AUTO] = "auto", [CONFIG_LLDP_ON] = "true", [CONFIG_LLDP_OFF] = "false"};
+    for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+        if (strcmp(text, texts[i]) == 0) {
+            c->lldp_announce = (enum config_lldp)i;
+            return 0;
+        }
+    }
+    return err_set(e, ERR_FIELD_RANGE, what("lldp_announce cannot be %.32s", text),
+        why("lldp_announce must be auto, true or false"), NULL);
+}
+
 static const struct {
     const char *name, *otherwise, *help;
     int (*read)(struct config *c, const char *text, struct err *e);
@@ -263,6 +277,8 @@ static const struct {
         read_alert_ca_file},
     {"alert_delay_s", "30", "seconds that a fault or a recovery must last", read_alert_delay,
         .is_number = true},
+    {"lldp_announce", "auto", "send LLDP: true, false, or auto (unless lldpd runs)",
+        read_lldp_announce, .is_flag = true},
 };
 
 void config_help(struct buf *ret)

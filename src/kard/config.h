@@ -22,6 +22,8 @@ struct config_alert {                                               /* "": not s
     uint32_t delay_s;
 };
 
+enum config_lldp { CONFIG_LLDP_AUTO /* unless lldpd runs */, CONFIG_LLDP_ON, CONFIG_LLDP_OFF };
+
 struct config {
     char group[CONFIG_GROUP_MAX + 1];       /* who may change things; "" is nobody but root */
     char read_group[CONFIG_GROUP_MAX + 1];  /* who may look; "" is nobody more */
@@ -37,6 +39,7 @@ struct config {
     bool web_metrics;           /* /metrics needs no session */
     uint32_t boot_wait_s;       /* the longest wait for another network manager */
     struct config_alert alert;
+    enum config_lldp lldp_announce;
 };
 
 extern const struct config CONFIG_DEFAULT;

@@ -4,13 +4,14 @@
  * frame wakes the agent. Bridges and bonds pass link-local frames up; PACKET_ORIGDEV names the
  * member that received one. A socket filter drops those of guests' ports.
  *
- * Failure modes: without CAP_NET_RAW there are no neighbors, logged once. Of a flood READS_MAX
- * frames are read every REST_MS, and the kernel drops the rest. */
+ * Failure modes: without CAP_NET_RAW there are no neighbors or announcements, logged once. Of a
+ * flood READS_MAX frames are read every REST_MS, and the kernel drops the rest. */
 #include "kard/lldp_uv.h"
 
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/if_packet.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -22,6 +23,7 @@ enum { FRAME_BYTES = 9216, READS_MAX = 64, REST_MS = 100 };
 
 struct lldp_uv {
     struct lldp_wire wire;
+    enum config_lldp announce;
     int fd;              /* -1: none */
     struct agent *agent; /* NULL: the handles are not open */
     uv_poll_t poll;
@@ -64,6 +66,40 @@ static void listen_on(void *ctx, const struct lldp_link *v, size_t n)
     l->links_n = n;
 }
 
+/* It goes straight to the device, below any bond or bridge. */
+static void send_frame(void *ctx, uint32_t link, const uint8_t *frame, size_t n)
+{
+    const struct lldp_uv *l = ctx;
+    const struct sockaddr_ll to = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(LLDP_ETHERTYPE), .sll_ifindex = (int)link};
+    (void)sendto(l->fd, frame, n, 0, (const struct sockaddr *)&to, sizeof(to));
+}
+
+/* By its control socket. Unlike the socket's file, this list has only those that are open, and only
+ * those of this network namespace. */
+static bool lldpd_runs(void)
+{
+    static const char *const paths[] = {
+        " /run/lldpd.socket\n", " /var/run/lldpd.socket\n", " /run/lldpd/lldpd.socket\n"};
+    FILE *f = fopen("/proc/self/net/unix", "re");
+    char line[256];
+    bool runs = false;
+    while (f && !runs && fgets(line, sizeof(line), f))
+        for (size_t i = 0; i < ARRAY_LEN(paths); i++)
+            runs |= strstr(line, paths[i]) != NULL;
+    if (f)
+        fclose(f);
+    return runs;
+}
+
+static enum lldp_sender sender(void *ctx)
+{
+    const struct lldp_uv *l = ctx;
+    if (l->announce != CONFIG_LLDP_ON && lldpd_runs())
+        return LLDP_BY_LLDPD;
+    return l->announce == CONFIG_LLDP_OFF || l->fd < 0 ? LLDP_BY_NONE : LLDP_BY_KAR;
+}
+
 static void on_rested(uv_timer_t *t);
 
 static void on_readable(uv_poll_t *h, int status, int events)
@@ -90,11 +126,13 @@ static void on_rested(uv_timer_t *t)
     uv_poll_start(&l->poll, UV_READABLE, on_readable);
 }
 
-struct lldp_uv *lldp_uv_new(void)
+struct lldp_uv *lldp_uv_new(enum config_lldp announce)
 {
     const int on = 1;
     struct lldp_uv *l = MEM_NEW(struct lldp_uv);
-    l->wire = (struct lldp_wire){.ctx = l, .listen = listen_on};
+    l->wire = (struct lldp_wire){
+        .ctx = l, .listen = listen_on, .send = send_frame, .sender = sender};
+    l->announce = announce;
     l->fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(LLDP_ETHERTYPE));
     if (l->fd < 0 || setsockopt(l->fd, SOL_PACKET, PACKET_ORIGDEV, &on, sizeof(on)) < 0)
         log_line(LOG_WARN, "cannot listen for LLDP neighbors: %s", strerror(errno));

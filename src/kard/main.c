@@ -278,7 +278,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
     struct loop_options loop = {
         .transport = transport_new(c),
         .echo = echo_uv_new(),
-        .lldp = lldp_uv_new(),
+        .lldp = lldp_uv_new(c->lldp_announce),
         .root = p->root,
         .server = {.path = p->socket,
             .group = c->group[0] ? c->group : NULL,

@@ -54,6 +54,7 @@ static const struct call {
     {"token.create", NULL, WRITES, "token create", "Create a join token"},
     {"token.list", NULL, READS, "token list[ --node {node}]", "List the join tokens"},
     {"token.revoke", NULL, DESTROYS, "token revoke {id}[ --node {node}]", "Revoke token {id}"},
+    {"topology", NULL, READS, "topology[ --node {node}]", "Show the cabling[ of {node}]"},
     {"why", NULL, READS, "why {what}", "Trace {what}"},
 };
 

@@ -12,7 +12,7 @@ list(APPEND vm_native link_fields_test bond_examples_test)
 list(APPEND vm_native carry_test) # into bonds, and under VLANs
 list(APPEND vm_native rollback_link_test rebuild_test)
 list(APPEND vm_native faults_test) # its labs with bonds and VLANs
-list(APPEND vm_native lldp_test) # members of a bond
+list(APPEND vm_native lldp_test lldp_announce_test) # members of a bond
 list(APPEND vm_native manual_test) # its examples with VLANs, bonds and loopbacks
 list(APPEND vm_native dhcp_test examples_pve_test) # bonds and VLANs
 list(APPEND vm_cluster encrypt_test) # WireGuard

@@ -19,6 +19,7 @@ tests:
       - {series: 'kar_ledger_available', values: 0+0x30}
       - {series: 'kar_overdue_rollbacks', values: 1+0x30}
       - {series: 'kar_unprotected', values: 1+0x30}
+      - {series: 'kar_cabling_differs', values: 1+0x30}
       - {series: 'kar_drift_standing', values: 1+0x30}
       - {series: 'kar_reconcile_paused', values: 0+0x30}
       - {series: 'kar_drift_repairs_total', values: 0+1x30}
@@ -49,6 +50,7 @@ tests:
           - {labels: '{alertname="KarLedgerUnavailable"}', value: 1}
           - {labels: '{alertname="KarRollbackOverdue"}', value: 1}
           - {labels: '{alertname="KarUnprotected"}', value: 1}
+          - {labels: '{alertname="KarCablingDiffers"}', value: 1}
           - {labels: '{alertname="KarDriftStanding"}', value: 1}
           - {labels: '{alertname="KarDriftRepeats"}', value: 1}
           - {labels: '{alertname="KarStoreFailing"}', value: 1}
@@ -83,6 +85,7 @@ tests:
       - {series: 'kar_ledger_available', values: 1+0x30}
       - {series: 'kar_overdue_rollbacks', values: 0+0x30}
       - {series: 'kar_unprotected', values: 0+0x30}
+      - {series: 'kar_cabling_differs', values: 0+0x30}
       - {series: 'kar_drift_standing', values: 1+0x30}
       - {series: 'kar_reconcile_paused', values: 1+0x30}
       - {series: 'kar_drift_repairs_total', values: 50+0x30}

@@ -17,6 +17,7 @@
 
 #include "agent/confirmation.h"
 #include "agent/converge/boot.h"
+#include "agent/converge/cabled_nics.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/encryption.h"
 #include "agent/converge/hostrows.h"
@@ -33,7 +34,6 @@
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/converge/vnis.h"
-#include "agent/neighbors.h"
 #include "agent/state.h"
 #include "base/be64.h"
 #include "base/mem.h"
@@ -430,7 +430,7 @@ static bool do_dump(struct agent *a)
     watch_nics(a, reconcile_actual(a->converge->reconcile), &actual);
     lost_nics_kernel(a, reconcile_actual(a->converge->reconcile), &actual);
     agent_vnis_kernel(a, &actual);
-    neighbors_kernel(a, &actual);
+    cabled_nics_kernel(a, &actual);
     render_again(a, &actual);
     a->converge->fresh_actual = true;
     foreign_links_done(&a->converge->foreign_links);

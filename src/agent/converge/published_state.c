@@ -17,6 +17,7 @@
 #include "agent/alert_hook.h"
 #include "agent/compaction.h"
 #include "agent/converge/baseline.h"
+#include "agent/converge/cabled_nics.h"
 #include "agent/converge/health.h"
 #include "agent/converge/lacp_ends.h"
 #include "agent/converge/management.h"
@@ -59,7 +60,7 @@ enum { BINDINGS_FACT_MS = 1000 }; /* their version only repairs lost pushes */
 
 enum { /* for objects: the rest is the head */
     FACT_ROOM = GOSSIP_FACT_MAX - 1024 - VNIS_BYTES - LACP_ENDS_BYTES - VNI_REPORT_BYTES -
-                2 * BINDINGS_VERSION_BYTES_MAX
+                2 * BINDINGS_VERSION_BYTES_MAX - CABLES_FACT_BYTES
 };
 
 /* --- ours ------------------------------------------------------------------------------------- */
@@ -127,6 +128,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     struct value *before = value_map(), *after = value_map();
     value_set(before, "alerts", alert_hook_fact(a));
     value_set(before, "bindings", bindings_value(a));
+    value_set(before, "cables", cabled_nics_fact(a));
     value_set_bool(before, "confirms", true); /* it puts unconfirmed changes back */
     value_set_bool(before, "converged", agent_is_converged(a));
     value_set(before, "counts", counts_value(p->counts));

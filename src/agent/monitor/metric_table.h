@@ -53,6 +53,8 @@
     X(object_not_active, gauge, "kind name id state", "An object that is not active on this node; always 1.") \
     X(interface_connected, gauge, INTERFACE_LABELS, "Whether the interface has a link, or the port has a guest attached.") \
     X(link_down, gauge, "kind name", "A NIC or bond that is in use and has no link; always 1.") \
+    X(lldp_neighbors, gauge, "name", "LLDP neighbors of a physical NIC.") \
+    X(cabling_differs, gauge, "", "Whether this node is cabled differently from nodes on the same switches.") \
     X(interface_receive_bytes, counter, INTERFACE_LABELS, "Bytes that the host received on the interface.") \
     X(interface_receive_packets, counter, INTERFACE_LABELS, "Packets received.") \
     X(interface_receive_errors, counter, INTERFACE_LABELS, "Receive errors.") \

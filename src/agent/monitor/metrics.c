@@ -9,6 +9,7 @@
 #include "agent/change_log.h"
 #include "agent/confirmation.h"
 #include "agent/converge/baseline.h"
+#include "agent/converge/cabled_nics.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/encryption.h"
 #include "agent/converge/gateway.h"
@@ -23,6 +24,8 @@
 #include "agent/monitor/exposition.h"
 #include "agent/monitor/interfaces.h"
 #include "agent/monitor/monitor.h"
+#include "agent/neighbors.h"
+#include "agent/query/cabling_check.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
 #include "agent/switch_load.h"
@@ -327,6 +330,17 @@ static void read_switches(struct agent *a, struct exposition *x)
     netstate_done(&s);
 }
 
+static void read_cabling(struct agent *a, struct exposition *x)
+{
+    const struct lldp *neighbors[NEIGHBORS_MAX];
+    const struct cabled_nic *nic;
+    struct err e;
+    for (size_t i = 0; (nic = cabled_nics_at(a, i)); i++)
+        exposition_add(
+            x, M_lldp_neighbors, neighbors_of(a, nic->index, neighbors), LABELS(nic->name));
+    exposition_add(x, M_cabling_differs, cabling_differs_here(a, &e), NULL);
+}
+
 static void read_vales(struct agent *a, struct exposition *x)
 {
     const struct object *o;
@@ -384,7 +398,8 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_links_down, read_tunnels, read_gateways, read_switches, read_vales, read_api_tokens};
+        read_links_down, read_tunnels, read_gateways, read_switches, read_cabling, read_vales,
+        read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

@@ -40,6 +40,7 @@ static const struct {
     {"switch.macs", false},
     {"token.list", false},
     {"token.revoke", true},
+    {"topology", false},
     {"vale.list", false},
     {"vale.macs", false},
     {"why", false},

@@ -23,6 +23,7 @@
 #include "agent/maintenance.h"
 #include "agent/member_actions.h"
 #include "agent/members.h"
+#include "agent/query/cabling_check.h"
 #include "agent/query/causes.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
@@ -404,6 +405,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     protection_checks(a, &l);
     check_nics(a, s, &l);
     check_management(a, s, &l);
+    cabling_checks(a, &l);
     check_others(s, &l);
     check_switches(a, s, &l);
     mtu_doctor(a, s, &l);

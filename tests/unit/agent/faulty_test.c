@@ -150,6 +150,7 @@ static void step(unsigned number)
         {"conflicts.list", "{}"},
         {"switch.macs", "{}"},
         {"switch.macs", "{'node':'n3'}"},
+        {"topology", "{}"},
         {"vale.stats", "{}"},
         {"vale.macs", "{}"},
         {"why", "{'what':'lan'}"},

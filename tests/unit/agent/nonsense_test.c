@@ -36,6 +36,7 @@ static void everything_is_asked(struct test_agent *t, const char *name)
         {"drift.list", NULL},
         {"history.list", NULL},
         {"switch.macs", NULL},
+        {"topology", NULL},
         {"vale.list", NULL},
         {"vale.stats", NULL},
         {"vale.macs", NULL},

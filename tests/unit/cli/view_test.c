@@ -49,6 +49,8 @@ static const struct golden {
     {"macs", &view_macs, "table", EXIT_DONE},
     {"macs", &view_macs, "wide", EXIT_DONE},
     {"macs", &view_macs, "name", EXIT_DONE},
+    {"topology", &view_topology, "table", EXIT_DIFFERS},
+    {"topology", &view_topology, "wide", EXIT_DIFFERS},
     {"why", &view_why, "table", EXIT_DONE},
     {"why-broken", &view_why, "table", EXIT_DIFFERS},
     {"why-cause", &view_why, "table", EXIT_DIFFERS},

@@ -32,6 +32,7 @@ export const METHODS = [
   "token.create",
   "token.list",
   "token.revoke",
+  "topology",
   "why",
 ] as const;
 export type Method = (typeof METHODS)[number];

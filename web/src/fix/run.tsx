@@ -106,6 +106,7 @@ const HANDLERS: Record<Method, (params: Params, action: FixAction) => unknown> =
   "token.list": ({ node = self() }) => showDialog(`Join tokens of ${node}`, <TokenList node={node} />),
   "token.revoke": (_, action) =>
     open(<Confirm action={action} note="No host can join with this token afterwards." />),
+  topology: ({ node }) => go("topology", { list: "Cabling", q: node }),
   why: ({ what = "" }) => go("topology", { q: what.split("/").pop() }),
 };
 

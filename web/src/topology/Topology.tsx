@@ -1,16 +1,24 @@
 // A network is a row, a node is a column. The width of a column decides how much of it is drawn.
 import { WithDetails } from "../details/Details";
-import { params } from "../frame/router";
+import { href, params } from "../frame/router";
 import { findings, isLarge } from "../live/cluster";
 import { Findings } from "../overview/Findings";
 import { GroupBy, Racks, racks } from "../overview/Racks";
-import { FilterBar, Pill } from "../ui/Filters";
+import { FilterBar, Pill, Tabs } from "../ui/Filters";
 import { isPhone, viewWidth } from "../ui/width";
+import { Cabling } from "./Cabling";
 import { densityOf } from "./columns";
 import { Lanes } from "./Lanes";
 import { Matrix } from "./Matrix";
 
-export function Topology() {
+const tabs = (current: string) => (
+  <Tabs names={["Networks", "Cabling"]} current={current} linkTo={(list) => href("topology", { list })} />
+);
+
+export const Topology = () =>
+  params.value.list === "Cabling" ? <Cabling>{tabs("Cabling")}</Cabling> : <Networks />;
+
+function Networks() {
   const nodes = racks.value.flatMap((rack) => rack.nodes);
   const density = isPhone.value
     ? isLarge.value
@@ -36,6 +44,7 @@ export function Topology() {
           {isLarge.value && " Totals update every 10 s."}
         </span>
       </FilterBar>
+      {tabs("Networks")}
       {density === "lanes" ? (
         <WithDetails>
           <Lanes nodes={nodes} />
