@@ -114,6 +114,8 @@ const char *field_value(const struct field *f, char ret_text[FLAG_TEXT])
         [F_RANGE] = "FIRST-LAST",
         [F_NET] = "NETWORK/LENGTH",
         [F_HOP] = "NEXTHOP,NEXTHOP",
+        [F_POOL] = "NETWORK/LENGTH",
+        [F_SUBNET] = "NETWORK/LENGTH",
         [F_DOMAIN] = "DOMAIN",
         [F_TABLE] = "main|default|N",
         [F_KEY] = "KEY",

@@ -33,10 +33,11 @@ struct compaction {
     enum compaction_state state;
     int64_t history_days; /* as last seen */
     struct checkpoint next;
-    bool due;           /* enough history is old, by the last survey */
-    bool behind;        /* `next` collects changes or slots that are not here */
-    struct err problem; /* why the last attempt ended */
-    unsigned writes;    /* commits under way */
+    bool due;             /* enough history is old, by the last survey */
+    bool next_has_ranges; /* a fetched `next` has records of format 4 */
+    bool behind;          /* `next` collects changes or slots that are not here */
+    struct err problem;   /* why the last attempt ended */
+    unsigned writes;      /* commits under way */
     bool write_failed;
     bool undecided; /* the commit that begins INSTALLING has to be made again */
     time_ms look_at, survey_at, ask_at, build_at, until;

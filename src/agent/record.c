@@ -46,7 +46,7 @@ void batch_slot(struct store_batch *b, const struct slot *s)
     slot_key(s->number, key);
     slot_encode(s, &bytes);
     store_put(b, STORE_SLOTS, key, sizeof(key), bytes.p, bytes.n);
-    if (s->acceptors.n) /* as the first slot of format 2 does */
-        meta_put(b, STORE_FORMAT_KEY, &(uint8_t){2}, 1);
+    if (s->acceptors.n || slot_format(s) == SLOT_FORMAT_RANGES) /* it may be the first such slot */
+        meta_put(b, STORE_FORMAT_KEY, &(uint8_t){(uint8_t)slot_format(s)}, 1);
     buf_done(&bytes);
 }

@@ -120,13 +120,14 @@ struct agent {
     uint64_t epoch;            /* starts so far, as the store has it */
     struct tokens *tokens;     /* token_table.h */
     struct agent_join join;
-    struct api_tokens *api_tokens; /* api_tokens.h */
-    struct agent_calls *calls;     /* peers/call.c */
-    struct agent_echoes *echoes;   /* converge/reachability.c */
-    struct agent_fact *fact;       /* converge/published_state.c */
-    struct agent_vnis *vnis;       /* converge/vnis.c */
-    struct vni_reuse *vni_reuse;   /* converge/vni_reuse.h */
-    struct agent_health *health;   /* converge/health.c, and its parts: */
+    struct pool_keeper *pool_keeper; /* membership/pool_keeper.c */
+    struct api_tokens *api_tokens;   /* api_tokens.h */
+    struct agent_calls *calls;       /* peers/call.c */
+    struct agent_echoes *echoes;     /* converge/reachability.c */
+    struct agent_fact *fact;         /* converge/published_state.c */
+    struct agent_vnis *vnis;         /* converge/vnis.c */
+    struct vni_reuse *vni_reuse;     /* converge/vni_reuse.h */
+    struct agent_health *health;     /* converge/health.c, and its parts: */
     struct tunnels *tunnels;
     struct gateways *gateways;
     struct duplicates *duplicates;

@@ -184,7 +184,9 @@ static int request_take(struct joins *j, const struct sponsor_in *in, const stru
         return -ERR_SYNTAX;
     }
     const struct gossip_view *view = j->opt.view;
-    if ((in->version < LEDGER_FORMAT && view->term_of && view->term_of(view->ctx, UINT64_MAX)) ||
+    if ((in->version < SLOT_FORMAT_VOTED && view->term_of &&
+            view->term_of(view->ctx, UINT64_MAX)) ||
+        (view->join_version && in->version < view->join_version(view->ctx)) ||
         (in->version < CHECKPOINT_FORMAT && view->checkpoint && view->checkpoint->heads.n)) {
         static const char old[] =
             "this kard is too old for the cluster's ledger: upgrade it, then join";

@@ -18,7 +18,7 @@
 #include "gossip/token.h"
 
 enum {
-    JOIN_VERSION = 3, /* the first byte of HELLO's payload: the newest format of stores; 0 for 1 */
+    JOIN_VERSION = 4, /* the first byte of HELLO's payload: the newest format of stores; 0 for 1 */
     ANSWER_PAYLOAD_MAX = PACKET_HELLO_BYTES - PACKET_ANSWER_MORE,      /* never longer than HELLO */
     REQUEST_PAYLOAD_MAX = GOSSIP_PLAIN_MAX - PACKET_REQUEST_MORE - 64, /* it fits MESSAGE_RELAY */
     JOINED_PLAIN_MAX = GOSSIP_PLAIN_MAX - PACKET_JOINED_MORE - 64,     /* the same */

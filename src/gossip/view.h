@@ -72,6 +72,9 @@ struct gossip_view {
     int (*slot_judge)(void *ctx, const struct slot *s);
     /* The last slot before this number that names acceptors; 0 or NULL: none. */
     uint64_t (*term_of)(void *ctx, uint64_t number);
+    /* The oldest format of stores whose nodes may join, beside what terms and a checkpoint
+     * require. May be NULL. */
+    uint8_t (*join_version)(void *ctx);
     /* Appends this node's mark (intent/ballot_message.h), or nothing. May be NULL. */
     void (*mark)(void *ctx, struct buf *ret);
     /* The member that let this node in, until this node has first been in sync; then NULL. The

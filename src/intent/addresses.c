@@ -34,7 +34,8 @@ static size_t count_family(const struct value *addresses, size_t end, uint8_t fa
 bool addresses_each(
     const struct object *o, const char *node, size_t *cursor, struct static_address *ret)
 {
-    const struct value *list = list_of(o, "address", node), *peers = list_of(o, "peer", node);
+    const struct value *list = list_of(o, o->kind == KIND_OVERLAY ? "assigned" : "address", node);
+    const struct value *peers = list_of(o, "peer", node);
     while (list != NULL && *cursor < list->n) {
         size_t i = (*cursor)++;
         *ret = (struct static_address){0};

@@ -101,6 +101,7 @@ void object_ips(const struct object *o, mention_fn fn, void *ctx)
     if (!(K_ADDRESSED & 1u << o->kind))
         return;
     ips_of_value(value_get(o->spec, "address"), fn, ctx);
+    ips_of_value(value_get(o->spec, "assigned"), fn, ctx);
     ips_of_value(value_get(o->spec, "gateway"), fn, ctx);
     ips_of_value(value_get(o->spec, "gateway6"), fn, ctx);
 }

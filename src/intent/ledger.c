@@ -12,6 +12,8 @@ struct claim_key claim_key(enum claim_type type, const char *key)
 {
     struct claim_key k;
     size_t n = strnlen(key, CLAIM_KEY_MAX);
+    const char *user = type == CLAIM_ADDRESS ? memrchr(key, ' ', n) : NULL;
+    n = user ? (size_t)(user - key) : n;
     k.b[0] = (char)type;
     memcpy(k.b + 1, key, n);
     k.b[1 + n] = 0;
@@ -45,6 +47,12 @@ static void ledger_take(struct ledger *l, const struct claim *c)
     if (map_get(&l->by_key, k.b, k.n))
         return; /* it stays with its holder */
     struct holding *h = MEM_NEW(struct holding);
+    struct claim_range range;
+    if (c->type == CLAIM_SUBNET &&
+        !(claim_range_parse(c->type, c->key, &range) && subnet_index_add(&l->subnets, &range, h))) {
+        free(h);
+        return;
+    }
     h->claim = (struct claim){c->type, mem_strdup(c->key), c->holder};
     h->vni = claim_vni_number(c);
     struct holding *first = map_get(&l->by_owner, c->holder.b, sizeof(c->holder.b));
@@ -69,6 +77,20 @@ static void holding_free(void *p)
     free(h);
 }
 
+static void range_released(struct ledger *l, const struct claim *c, const struct claim_key *k)
+{
+    struct claim_range range;
+    if (c->type == CLAIM_SUBNET && claim_range_parse(c->type, c->key, &range))
+        subnet_index_remove(&l->subnets, &range);
+    if (c->type != CLAIM_ADDRESS)
+        return;
+    if (l->released.n >= RELEASED_ADDRESSES_MAX) {
+        map_done_with(&l->released, free);
+        l->released = MAP_INIT_SEEDED(l->by_key.seed);
+    }
+    free(map_set(&l->released, k->b, k->n, mem_strdup(c->key)));
+}
+
 static void ledger_give(struct ledger *l, const struct claim *c)
 {
     struct claim_key k = claim_key(c->type, c->key);
@@ -88,6 +110,7 @@ static void ledger_give(struct ledger *l, const struct claim *c)
     }
     if (h->vni)
         vni_set_give(&l->vnis, h->vni);
+    range_released(l, &h->claim, &k);
     holding_free(h);
 }
 
@@ -145,6 +168,7 @@ struct ledger *ledger_new(void)
     crypto_random(&seed, sizeof(seed));
     l->by_key = MAP_INIT_SEEDED(seed);
     l->by_owner = MAP_INIT_SEEDED(seed);
+    l->released = MAP_INIT_SEEDED(seed);
     l->decisions = MAP_INIT_SEEDED(seed);
     l->removed = MAP_INIT_SEEDED(seed);
     l->left_out = MAP_INIT_SEEDED(seed);
@@ -159,6 +183,8 @@ void ledger_free(struct ledger *l)
         return;
     map_done_with(&l->by_key, holding_free);
     map_done(&l->by_owner);
+    map_done_with(&l->released, free);
+    free(l->subnets.v);
     map_done_with(&l->decisions, decision_free);
     if (--l->decided->refs == 0) {
         map_done_with(&l->decided->by_change, decision_free);
@@ -214,6 +240,8 @@ static struct ledger *fork_begin(const struct ledger *l)
     vni_set_copy(&f->foreign, &l->foreign);
     f->by_key = MAP_INIT_SEEDED(l->by_key.seed);
     f->by_owner = MAP_INIT_SEEDED(l->by_owner.seed);
+    f->released = MAP_INIT_SEEDED(l->released.seed);
+    f->has_ranges = l->has_ranges;
     return f;
 }
 
@@ -310,6 +338,7 @@ static void ledger_note(struct ledger *l, const struct slot *s)
 
 void ledger_effects(struct ledger *l, const struct slot *s)
 {
+    l->has_ranges |= slot_format(s) == SLOT_FORMAT_RANGES;
     if (s->acceptors.n)
         VEC_PUSH(&l->terms, ((struct term){s->number, s->line, s->acceptors}));
     if (!s->voted || !ID_IS_ZERO(&s->change))
@@ -466,6 +495,48 @@ const object_id *ledger_claim_owner(const struct ledger *l, enum claim_type type
 {
     const struct holding *h = ledger_holding(l, type, key);
     return h ? &h->claim.holder : NULL;
+}
+
+const struct claim *ledger_claim_rival(
+    const struct ledger *l, enum claim_type type, const char *key, const object_id *except)
+{
+    const struct holding *h = type == CLAIM_SUBNET ? NULL : ledger_holding(l, type, key);
+    struct claim_range range;
+    size_t at = 0;
+    if (type == CLAIM_SUBNET && claim_range_parse(type, key, &range))
+        do
+            h = subnet_index_overlap(&l->subnets, &range, &at);
+        while (h && except && ID_EQ(&h->claim.holder, except));
+    return h && !(except && ID_EQ(&h->claim.holder, except)) ? &h->claim : NULL;
+}
+
+const char *ledger_last_address_claim(const struct ledger *l, const char *key)
+{
+    struct claim_key k = claim_key(CLAIM_ADDRESS, key);
+    const struct holding *h = map_get(&l->by_key, k.b, k.n);
+    return h ? h->claim.key : map_get(&l->released, k.b, k.n);
+}
+
+struct range_holder {
+    const struct ledger *l;
+    const object_id *id;
+};
+
+static bool range_is_held(void *ctx, enum claim_type type, const char *key)
+{
+    const struct range_holder *x = ctx;
+    const struct holding *h = ledger_holding(x->l, type, key);
+    return h && ID_EQ(&h->claim.holder, x->id) && strcmp(h->claim.key, key) == 0;
+}
+
+bool ledger_holds_ranges(const struct ledger *l, const struct object *o)
+{
+    return object_ranges_each(o, range_is_held, &(struct range_holder){l, &o->id});
+}
+
+bool ledger_has_ranges(const struct ledger *l)
+{
+    return l->has_ranges;
 }
 
 const object_id *ledger_vni_owner(const struct ledger *l, uint32_t vni)

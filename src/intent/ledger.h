@@ -11,9 +11,17 @@
 #include "intent/acceptors.h"
 #include "intent/intent.h"
 
-enum claim_type { CLAIM_VNI = 1, CLAIM_NAME = 2, CLAIM_TUNNEL = 3 };
+enum claim_type {
+    CLAIM_VNI = 1,
+    CLAIM_NAME = 2,
+    CLAIM_TUNNEL = 3,
+    CLAIM_SUBNET = 4, /* this and the next: claim_range.h */
+    CLAIM_ADDRESS = 5,
+};
 enum {
-    LEDGER_FORMAT = 2,                    /* the newest format of slots that this version knows */
+    SLOT_FORMAT_VOTED = 2,
+    SLOT_FORMAT_RANGES = 4,               /* with a subnet or an address; there is no format 3 */
+    LEDGER_FORMAT = 4,                    /* the newest format of slots that this version knows */
     CLAIM_KEY_MAX = 320,                  /* a tunnel's two ends: node, "/", interface */
     SLOT_CLAIMS_MAX = 3 * CHANGE_OPS_MAX, /* each of claims and freed */
     SLOT_REMOVALS_MAX = CHANGE_OPS_MAX,
@@ -130,12 +138,14 @@ const struct decision *ledger_decision(const struct ledger *l, const change_id *
  *              range or pool change
  *   a name     of every interface kind that is not local to one node, without regard to case
  *   a tunnel   the pair of ends of an overlay between two members
+ *   ranges     the subnets of an overlay, and the addresses that were assigned from pools
  * An edit frees what it no longer needs, a delete all that its object holds (unless it leaves a
  * revision that it does not know of). What is freed can be claimed in the same change.
  * Nothing to claim or free: ret_slot->claims.n == 0 && freed.n == 0, no slot is needed.
  * ret_slot is the caller's (slot_done), untouched on failure.
- * Errors: ERR_VNI_TAKEN, ERR_VNI_EXHAUSTED, ERR_NAME_TAKEN, ERR_TUNNEL_TAKEN, naming the holder;
- * ERR_REF_UNKNOWN (no such pool); ERR_FIELD_RANGE. */
+ * Errors: ERR_VNI_TAKEN, ERR_VNI_EXHAUSTED, ERR_NAME_TAKEN, ERR_TUNNEL_TAKEN,
+ * ERR_ADDRESS_TAKEN, naming the holder; ERR_REF_UNKNOWN (no such pool); ERR_FIELD_RANGE; ERR_LIMIT.
+ */
 int ledger_propose(const struct ledger *l, const struct intent *before, const struct change *c,
     struct slot *ret_slot, struct err *e);
 /* Whether ledger_propose would fail, and at which operation. The change need not be sealed if all
@@ -208,6 +218,14 @@ bool ledger_permits_vni(
 bool ledger_holds(const struct ledger *l, const object_id *object);
 /* The holder of a claim, NULL when free. */
 const object_id *ledger_claim_owner(const struct ledger *l, enum claim_type type, const char *key);
+/* A held claim that conflicts with this one, and whose holder is not `except` (may be NULL). */
+const struct claim *ledger_claim_rival(
+    const struct ledger *l, enum claim_type type, const char *key, const object_id *except);
+/* The key under which this address is held, or was last held since the last compaction. A fork
+ * knows only the former. NULL: none. */
+const char *ledger_last_address_claim(const struct ledger *l, const char *key);
+/* Whether a slot or snapshot record of format 4 has been applied. */
+bool ledger_has_ranges(const struct ledger *l);
 
 /* Whether a node was removed, and the key that it had (ret_key may be NULL). */
 bool ledger_removed(const struct ledger *l, const node_id *node, struct key_public *ret_key);
@@ -274,6 +292,8 @@ void ledger_exchange(struct ledger *l, struct ledger *other);
 
 /* --- slot.c: its bytes, drawn in docs/store.md --- */
 
+/* 1, SLOT_FORMAT_VOTED or SLOT_FORMAT_RANGES: the oldest format that can express it. */
+unsigned slot_format(const struct slot *s);
 void slot_encode(const struct slot *s, struct buf *ret);
 /* Hostile input; only the one canonical form is accepted. The signature is not checked.
  * Errors: ERR_SYNTAX, ERR_LIMIT. */

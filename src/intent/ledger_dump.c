@@ -39,6 +39,7 @@ int ledger_restore(struct ledger *l, const uint8_t *p, size_t n)
 
 void ledger_restore_members(struct ledger *l, const struct slot *s)
 {
+    l->has_ranges |= slot_format(s) == SLOT_FORMAT_RANGES;
     ledger_effects(l, &(struct slot){.number = s->number,
                           .granted = s->granted,
                           .removals = s->removals,
@@ -59,6 +60,7 @@ void ledger_exchange(struct ledger *l, struct ledger *other)
     struct ledger was = *l;
     *l = *other;
     *other = was;
+    l->has_ranges |= other->has_ranges;
     ledger_set_foreign(l, &other->foreign);
     ledger_set_unconfirmed(l, &other->unconfirmed);
     ledger_add_used_vnis(l, &other->used);

@@ -3,6 +3,7 @@
 #define KAR_INTENT_LEDGER_INNER_H
 
 #include "base/map.h"
+#include "intent/claim_range.h"
 #include "intent/ledger.h"
 #include "intent/vni_set.h"
 
@@ -17,7 +18,7 @@ struct decided { /* what was decided of each change: long, and read only while s
     struct map by_change;
 };
 
-enum { RECENT_VNIS = 256 };
+enum { RECENT_VNIS = 256, RELEASED_ADDRESSES_MAX = 1 << 14 };
 
 struct ledger {
     uint64_t last;
@@ -26,9 +27,12 @@ struct ledger {
     struct {
         struct term *v;
         size_t n, cap;
-    } terms;             /* ascending */
-    struct map by_key;   /* type and key → holding */
-    struct map by_owner; /* object id → first holding */
+    } terms;                     /* ascending */
+    struct map by_key;           /* type and key → holding */
+    struct map by_owner;         /* object id → first holding */
+    struct subnet_index subnets; /* → holding */
+    struct map released;         /* key of an address in by_key → the key of its last claim */
+    bool has_ranges;
     struct vni_set vnis;
     struct vni_set foreign;       /* no claims: other programs have them, as far as is known here */
     struct vni_set used;          /* all that were ever claimed */
@@ -46,7 +50,7 @@ struct removed {
     uint64_t slot; /* that removed it */
 };
 
-/* The key of by_key: one byte of type, then the text. */
+/* The key of by_key: one byte of type, then the text; of an address without its user. */
 struct claim_key {
     char b[1 + CLAIM_KEY_MAX + 1];
     size_t n;
@@ -55,6 +59,8 @@ struct claim_key claim_key(enum claim_type type, const char *key);
 const struct holding *ledger_holding(const struct ledger *l, enum claim_type type, const char *key);
 /* The first claim that an object holds; the others follow by next. */
 const struct holding *ledger_held(const struct ledger *l, const object_id *holder);
+/* Whether the object holds all of its subnets and assigned addresses. */
+bool ledger_holds_ranges(const struct ledger *l, const struct object *o);
 
 /* What a slot does, wherever it stands in the chain. */
 void ledger_effects(struct ledger *l, const struct slot *s);

@@ -11,6 +11,7 @@
 #include "intent/ends.h"
 #include "intent/ifname.h"
 #include "intent/ledger_inner.h"
+#include "intent/pools.h"
 
 struct proposal {
     const struct ledger *l;
@@ -19,6 +20,7 @@ struct proposal {
     struct slot slot;
     struct map freed, claimed;        /* claim_key → what it is of in the slot (index + 1) */
     struct map picked;                /* objects that got a number */
+    struct subnet_index subnets;      /* claimed in the slot → index + 1 */
     struct vni_set vnis;              /* taken, the slot applied so far */
     struct vni_set not_free, not_new; /* `vnis`, and those that are picked last, and second */
     bool picking;                     /* these two are filled */
@@ -28,10 +30,11 @@ struct proposal {
 
 /* What one object needs. */
 struct need {
-    char name[IFNAME_KEY]; /* empty: none */
-    char vni[24];          /* a number as text; empty: none */
-    const char *pool;      /* or the pool to pick from; "auto" is the cluster's range */
-    char *tunnel;          /* NULL: none; owned */
+    char name[IFNAME_KEY];       /* empty: none */
+    char vni[24];                /* a number as text; empty: none */
+    const char *pool;            /* or the pool to pick from; "auto" is the cluster's range */
+    char *tunnel;                /* NULL: none; owned */
+    const struct object *object; /* for its subnets and addresses */
 };
 
 static void need_done(struct need *n)
@@ -41,7 +44,7 @@ static void need_done(struct need *n)
 
 static void need_of(const struct proposal *p, const struct object *o, struct need *ret)
 {
-    *ret = (struct need){0};
+    *ret = (struct need){.object = o};
     if (schema_kinds[o->kind].is_interface && !nodes_is_local(&o->nodes))
         ifname_key(o->name, ret->name);
     if (o->kind != KIND_OVERLAY)
@@ -69,6 +72,9 @@ static bool need_keeps(const struct need *n, const struct claim *c)
         return n->pool || strcmp(n->vni, c->key) == 0;
     case CLAIM_TUNNEL:
         return n->tunnel && strcmp(n->tunnel, c->key) == 0;
+    case CLAIM_SUBNET:
+    case CLAIM_ADDRESS:
+        return object_has_range(n->object, c);
     }
     return false;
 }
@@ -160,6 +166,15 @@ static void proposal_claim(
     map_set(&p->claimed, k.b, k.n, (void *)(uintptr_t)p->slot.claims.n);
 }
 
+/* `held` conflicts with this key, unless it is the very same claim. */
+static int claim_again(
+    struct proposal *p, const struct claim *held, const char *key, const object_id *holder)
+{
+    return ID_EQ(&held->holder, holder) && strncmp(held->key, key, CLAIM_KEY_MAX) == 0
+               ? 0
+               : claim_refuse(p, held->type, key, &held->holder);
+}
+
 /* Claims what is named, unless the object has it already. */
 static int claim_named(
     struct proposal *p, enum claim_type type, const char *key, const object_id *holder)
@@ -167,12 +182,10 @@ static int claim_named(
     struct claim_key k = claim_key(type, key);
     const struct holding *h = ledger_holding(p->l, type, key);
     if (h && !map_get(&p->freed, k.b, k.n))
-        return ID_EQ(&h->claim.holder, holder) ? 0 : claim_refuse(p, type, key, &h->claim.holder);
+        return claim_again(p, &h->claim, key, holder);
     uintptr_t at = (uintptr_t)map_get(&p->claimed, k.b, k.n);
-    if (at) {
-        const object_id *other = &p->slot.claims.v[at - 1].holder;
-        return ID_EQ(other, holder) ? 0 : claim_refuse(p, type, key, other);
-    }
+    if (at)
+        return claim_again(p, &p->slot.claims.v[at - 1], key, holder);
     proposal_claim(p, type, key, holder);
     return 0;
 }
@@ -188,6 +201,38 @@ static int claim_vni(struct proposal *p, const char *text, const object_id *hold
     return r;
 }
 
+static int claim_subnet(struct proposal *p, const char *key, const object_id *holder)
+{
+    const struct holding *h;
+    struct claim_range range;
+    size_t at = 0;
+    if (!claim_range_parse(CLAIM_SUBNET, key, &range))
+        return 0;
+    while ((h = subnet_index_overlap(&p->l->subnets, &range, &at))) {
+        struct claim_key k = claim_key(CLAIM_SUBNET, h->claim.key);
+        if (!map_get(&p->freed, k.b, k.n))
+            return claim_again(p, &h->claim, key, holder);
+    }
+    uintptr_t place = (uintptr_t)subnet_index_overlap(&p->subnets, &range, &(size_t){0});
+    if (place)
+        return claim_again(p, &p->slot.claims.v[place - 1], key, holder);
+    proposal_claim(p, CLAIM_SUBNET, key, holder);
+    subnet_index_add(&p->subnets, &range, (void *)(uintptr_t)p->slot.claims.n);
+    return 0;
+}
+
+struct claimant {
+    struct proposal *p;
+    const object_id *id;
+};
+
+static bool claim_range(void *ctx, enum claim_type type, const char *key)
+{
+    const struct claimant *x = ctx;
+    return (type == CLAIM_SUBNET ? claim_subnet(x->p, key, x->id)
+                                 : claim_named(x->p, type, key, x->id)) == 0;
+}
+
 static int claim_all_named(struct proposal *p, const struct op *op)
 {
     struct need need;
@@ -201,6 +246,9 @@ static int claim_all_named(struct proposal *p, const struct op *op)
         r = claim_vni(p, need.vni, &op->object->id);
     if (r == 0 && need.tunnel)
         r = claim_named(p, CLAIM_TUNNEL, need.tunnel, &op->object->id);
+    if (r == 0 &&
+        !object_ranges_each(op->object, claim_range, &(struct claimant){p, &op->object->id}))
+        r = -ERR_IN_USE;
     need_done(&need);
     return r;
 }
@@ -401,11 +449,20 @@ static void proposal_done(struct proposal *p)
     map_done(&p->freed);
     map_done(&p->claimed);
     map_done(&p->picked);
+    free(p->subnets.v);
+}
+
+/* An object may have an address for every node, so the number of operations is no bound. */
+static int check_count(struct proposal *p, const struct claims *l)
+{
+    for (size_t i = 0; l->n > SLOT_CLAIMS_MAX && i < l->n; i++)
+        if (claim_is_range(l->v[i].type))
+            return proposal_refuse(p, REFUSAL_SIZE, l->v[i].type, l->v[i].key, NULL);
+    return 0;
 }
 
 static int proposal_make(struct proposal *p)
 {
-
     for (size_t i = 0; i < p->c->ops_n; i++) {
         yield();
         free_unneeded(p, &p->c->ops[i]);
@@ -413,7 +470,9 @@ static int proposal_make(struct proposal *p)
     int r = each_op(p, claim_all_named);
     if (r == 0)
         r = each_op(p, pick_vni);
-    return r;
+    if (r == 0)
+        r = check_count(p, &p->slot.claims);
+    return r < 0 ? r : check_count(p, &p->slot.freed);
 }
 
 int ledger_propose(const struct ledger *l, const struct intent *before, const struct change *c,
@@ -485,6 +544,9 @@ void ledger_named(const struct intent *in, const struct object *o,
         fn(ctx, CLAIM_VNI, need.vni);
     if (need.tunnel)
         fn(ctx, CLAIM_TUNNEL, need.tunnel);
+    const struct address_pools subnets = subnets_of_overlay(o);
+    for (size_t i = 0; i < subnets.n; i++)
+        fn(ctx, CLAIM_SUBNET, claim_subnet_key(&subnets.v[i].subnet, (char[CLAIM_KEY_MAX + 1]){0}));
     need_done(&need);
 }
 
@@ -506,12 +568,14 @@ bool ledger_concerns(const struct change *c)
 bool ledger_concerns_now(const struct ledger *l, const struct change *c)
 {
     bool concerns = false;
-    for (size_t i = 0; i < c->ops_n && !concerns; i++) {
+    for (size_t i = 0; i < c->ops_n; i++) {
         const struct op *op = &c->ops[i];
         const struct object *o = op->object;
+        /* A NIC claims no name, but may hold addresses, or name some that it has lost. */
+        if (ledger_held(l, &o->id) || (op->type == OP_PUT && pools_are_used(o)))
+            return true;
         bool spans = op->type == OP_PUT && (o->kind == KIND_OVERLAY || !nodes_is_local(&o->nodes));
-        concerns = op->claims != OP_CLAIMS_NOTHING || spans || o->kind == KIND_NODE ||
-                   ledger_held(l, &o->id);
+        concerns |= op->claims != OP_CLAIMS_NOTHING || spans || o->kind == KIND_NODE;
     }
     return concerns && ledger_concerns(c);
 }
@@ -549,7 +613,7 @@ static bool op_claims_anew(const struct proposal *p, const struct op *op)
         tunnel |= h->claim.type == CLAIM_TUNNEL;
     }
     need_done(&need);
-    return !name || !vni || !tunnel;
+    return !name || !vni || !tunnel || !ledger_holds_ranges(p->l, op->object);
 }
 
 bool ledger_claims(const struct ledger *l, const struct intent *before, const struct change *c)

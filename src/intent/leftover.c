@@ -12,6 +12,13 @@ static bool is_member(const struct intent *in, const char *node)
     return o && strcmp(o->name, node) == 0; /* not by its id */
 }
 
+/* The agents remove the values that they have set themselves. */
+static const struct value *per_node_value(const struct object *o, const struct field *f)
+{
+    return f->flags & FIELD_PER_NODE && !(f->flags & FIELD_READ_ONLY) ? value_get(o->spec, f->name)
+                                                                      : NULL;
+}
+
 static bool say(const struct object *o, const char *node, const struct fix *fix_, struct err *ret)
 {
     err_set(ret, ERR_NODE_UNKNOWN, what("%s refers to node %.63s", TITLE_OF(o), node),
@@ -33,7 +40,7 @@ static struct value *without_values(
     const struct intent *in, const struct object *o, struct value *action)
 {
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++) {
-        const struct value *v = f->flags & FIELD_PER_NODE ? value_get(o->spec, f->name) : NULL;
+        const struct value *v = per_node_value(o, f);
         struct value *gone = value_map();
         for (size_t i = 0; value_is(v, VALUE_MAP) && i < v->n; i++)
             if (!is_member(in, v->keys[i]))
@@ -80,7 +87,7 @@ static bool in_values(const struct intent *in, const struct object *o, struct er
 {
     const struct kind_info *kind = &schema_kinds[o->kind];
     for (const struct field *f = kind->fields; f->name; f++) {
-        const struct value *v = f->flags & FIELD_PER_NODE ? value_get(o->spec, f->name) : NULL;
+        const struct value *v = per_node_value(o, f);
         for (size_t i = 0; value_is(v, VALUE_MAP) && i < v->n; i++) {
             if (is_member(in, v->keys[i]))
                 continue;

@@ -5,6 +5,7 @@
 
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
+#include "intent/pools.h"
 
 const struct object *nic_shared(const struct intent *in, const char *name)
 {
@@ -45,5 +46,7 @@ struct value *nic_inherited(const struct intent *in, const char *name, const cha
         if (v && v != f->otherwise_value && !(f->flags & FIELD_READ_ONLY))
             value_set(spec, f->name, value_clone(v));
     }
+    if (!pools_lack(shared, node, NULL)) /* the node keeps its address, as a static one */
+        value_set(spec, "address_pool", NULL);
     return spec;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "intent/advice.h"
+#include "intent/claim_range.h"
 #include "intent/ends.h"
 #include "intent/ledger.h"
 #include "intent/vni_set.h"
@@ -35,6 +36,24 @@ static const struct object *refused_pair(
     return found;
 }
 
+static int range_taken(const struct claim *c, const char *title, const char *or_delete,
+    struct value *show, struct value *delete, struct err *e)
+{
+    struct claim_range range = {.user = NULL};
+    char text[PREFIX_TEXT];
+    claim_range_parse(c->type, c->key, &range);
+    if (c->type == CLAIM_SUBNET)
+        return err_set(e, ERR_ADDRESS_TAKEN,
+            what("subnet %s is taken", prefix_format(&range.prefix, text)),
+            why("the subnet overlaps that of %s", title),
+            offer(fix("choose another subnet or auto%s", or_delete), show, delete));
+    value_free(delete);
+    return err_set(e, ERR_ADDRESS_TAKEN,
+        what("address %s is taken", ip_format(&range.prefix.ip, text)),
+        why("a concurrent change of %s assigned the address", title),
+        offer(fix("repeat the change, so that another address is chosen"), show));
+}
+
 static int taken(
     const struct refusal *r, const struct intent *in, const struct change *c, struct err *e)
 {
@@ -59,6 +78,9 @@ static int taken(
                 ? why("the name is used by %s on %s", title, o->nodes.names[0])
                 : why("the name is used cluster-wide by %s", title),
             offer(fix("choose another name%s", or_delete), show, delete));
+    case CLAIM_SUBNET:
+    case CLAIM_ADDRESS:
+        return range_taken(&r->claim, title, or_delete, show, delete, e);
     case CLAIM_TUNNEL:
         break;
     }
@@ -103,7 +125,9 @@ int refusal_explain(
                 doctor()));
     case REFUSAL_SIZE:
         return err_set(e, ERR_LIMIT, what("the change allocates or releases too many resources"),
-            why("the change's names, VNIs and tunnels exceed %d MiB", SLOT_OFFER_BYTES_MAX >> 20),
+            r->claim.type ? why("the change has more than %d addresses", SLOT_CLAIMS_MAX)
+                          : why("the change's names, VNIs and tunnels exceed %d MiB",
+                                SLOT_OFFER_BYTES_MAX >> 20),
             fix("split the change into several smaller ones"));
     case REFUSAL_LINE:
         return err_set(e, ERR_STALE, what("node %s is not lost", key),

@@ -122,7 +122,8 @@ static void add_named(void *ctx, const struct object *o)
 static void claimed(void *ctx, enum claim_type type, const char *key)
 {
     struct walk *w = ctx;
-    const object_id *id = w->l ? ledger_claim_owner(w->l, type, key) : NULL;
+    const struct claim *held = w->l ? ledger_claim_rival(w->l, type, key, NULL) : NULL;
+    const object_id *id = held ? &held->holder : NULL;
     const struct object *holder = id ? intent_get(w->in, id) : NULL;
     mentions_each_claim(w->in, type, key, add_named, w);
     if (holder)
@@ -230,7 +231,8 @@ static size_t count(const struct intent *in, const char *node, unsigned kinds)
 static bool is_addressed(const struct object *o)
 {
     return value_get(o->spec, "address") || value_get(o->spec, "gateway") ||
-           value_get(o->spec, "gateway6") || value_get(o->spec, "dhcp");
+           value_get(o->spec, "gateway6") || value_get(o->spec, "dhcp") ||
+           value_get(o->spec, "address_pool");
 }
 
 /* Whether what finds its way on the node may find another one by the object's addresses: routes

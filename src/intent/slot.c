@@ -13,6 +13,8 @@
  *   signed  = array 15: the ten above, origin (binary 16), stream, seq, line,
  *             array of array 2: key (binary 32), seat
  *
+ * Format 4 has either layout, and a claim on a subnet or an address.
+ *
  * One form only (pack.h), so that equal slots are equal bytes and one hash. */
 #include <stdlib.h>
 #include <string.h>
@@ -70,6 +72,16 @@ void slot_refuse(struct slot *s, const struct refusal *taken)
 
 /* --- to bytes --- */
 
+unsigned slot_format(const struct slot *s)
+{
+    bool ranges = !s->granted && claim_is_range(s->refusal.claim.type);
+    for (size_t i = 0; i < s->claims.n; i++)
+        ranges |= claim_is_range(s->claims.v[i].type);
+    for (size_t i = 0; i < s->freed.n; i++)
+        ranges |= claim_is_range(s->freed.v[i].type);
+    return ranges ? SLOT_FORMAT_RANGES : s->voted ? SLOT_FORMAT_VOTED : 1;
+}
+
 static void claim_encode(const struct claim *c, struct buf *ret)
 {
     pack_array(ret, 3);
@@ -114,7 +126,7 @@ static void removals_encode(const struct removals *l, struct buf *ret)
 void slot_body_encode(const struct slot *s, struct buf *ret)
 {
     pack_array(ret, s->voted ? 15 : 10);
-    pack_uint(ret, s->voted ? 2 : 1);
+    pack_uint(ret, slot_format(s));
     pack_uint(ret, s->number);
     pack_bin(ret, s->prev, sizeof(s->prev));
     pack_bin(ret, s->change.b, sizeof(s->change.b));
@@ -170,9 +182,11 @@ static void claim_decode(struct unpack *u, bool named, struct claim *ret)
     uint64_t type = unpack_uint(u);
     ret->key = unpack_text(u, CLAIM_KEY_MAX);
     unpack_id(u, ret->holder.b, sizeof(ret->holder.b));
-    if (type > CLAIM_TUNNEL || (named && type < CLAIM_VNI))
+    if (type > CLAIM_ADDRESS || (named && type < CLAIM_VNI))
         u->bad = true;
     ret->type = (enum claim_type)type;
+    if (!u->bad && claim_is_range(ret->type))
+        u->bad = !claim_range_parse(ret->type, ret->key, &(struct claim_range){.user = NULL});
 }
 
 static void claims_decode(struct unpack *u, struct claims *ret)
@@ -273,8 +287,8 @@ static bool signed_decode(const uint8_t *p, size_t n, struct slot *ret)
         ret->line = unpack_uint(&u);
         acceptors_decode(&u, &ret->acceptors);
     }
-    u.bad |= !ret->voted && ret->refusal.reason >= REFUSAL_LINE;
-    return unpack_end(&u) && format == (ret->voted ? 2 : 1) && ret->number > 0;
+    u.bad |= format == 1 && ret->refusal.reason >= REFUSAL_LINE;
+    return unpack_end(&u) && format == slot_format(ret) && ret->number > 0;
 }
 
 int slot_body_decode(const uint8_t *p, size_t n, struct slot *ret)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/pools.h"
 #include "intent/undo.h"
 #include "schema/action.h"
 
@@ -72,7 +73,8 @@ static struct value *take_back(const struct turn *t, const char **ret_edited)
     return copy(t->was);
 }
 
-/* What the agents set is not the operator's to put back: it stays as it is. */
+/* What the agents set is not the operator's to put back: it stays as it is. Assigned addresses
+ * return with their pool. */
 static struct value *spec_of_operator(const struct object *before, const struct object *made,
     const struct object *after, const char **ret_edited)
 {
@@ -80,7 +82,7 @@ static struct value *spec_of_operator(const struct object *before, const struct 
     struct value *spec = after && made ? take_back(&t, ret_edited) : copy(before->spec);
     spec = spec ? spec : value_map();
     for (const struct field *f = schema_kinds[before->kind].fields; f->name; f++) {
-        if (!(f->flags & FIELD_READ_ONLY))
+        if (!(f->flags & FIELD_READ_ONLY) || pools_field_is_assigned(f->name))
             continue;
         const struct value *v = after ? value_get(after->spec, f->name) : NULL;
         value_set(spec, f->name, copy(v));

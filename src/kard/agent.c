@@ -53,6 +53,7 @@
 #include "agent/membership/leave.h"
 #include "agent/membership/node.h"
 #include "agent/membership/pause.h"
+#include "agent/membership/pool_keeper.h"
 #include "agent/membership/replace.h"
 #include "agent/membership/take_over.h"
 #include "agent/membership/token.h"
@@ -242,10 +243,13 @@ static void slot_hears(struct agent *a, const struct agent_event *ev)
 static const struct agent_listener listeners[] = {
     {AE_GOSSIP_BEGAN, fact_hears},
     {AE_GOSSIP_BEGAN, self_hears},
+    {AE_GOSSIP_BEGAN, pool_keeper_hears},
     {AE_GOSSIP_ACTIONS, agent_actions_hear},
     {AE_SLOT_APPLIED, slot_hears},
     {AE_NODES_CHANGED, self_hears}, /* somebody may have spoilt our own */
     {AE_NODES_CHANGED, vni_reuse_hears},
+    {AE_NODES_CHANGED, pool_keeper_hears},
+    {AE_INTENT_CHANGED, pool_keeper_hears},
     {AE_INTENT_CHANGED, join_hears},
     {AE_INTENT_CHANGED, confirm_hears},
     {AE_INTENT_CHANGED, compaction_hears},
@@ -375,6 +379,7 @@ static const struct part parts[] = {
         .work = encryption_work,
         .deadline = encryption_deadline,
         .done = encryption_done},
+    {.make = pool_keeper_make, .work = pool_keeper_work, .deadline = pool_keeper_deadline},
     {.work = agent_self_work, .deadline = agent_self_deadline},
     {.make = checking_make,
         .work = check_serve_work,

@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "intent/addresses.h"
+#include "intent/pools.h"
 #include "rules/kind.h"
 #include "schema/command_line.h"
 
@@ -32,7 +33,7 @@ static struct value *free_address(const struct rules *r, const struct take *held
     const struct object *holder = held->by;
     const struct value *list = object_value(holder, "address", r->node);
     if (value_get(holder->spec, "gateway") || value_get(holder->spec, "gateway6") ||
-        value_get(holder->spec, "peer"))
+        value_get(holder->spec, "peer") || pools_are_used(holder))
         return NULL;
     struct value *rest = value_list();
     for (size_t i = 0; i < list->n; i++) {
@@ -102,6 +103,9 @@ static void each_address(struct rules *r, const struct object *o, each_address_f
     else
         for (size_t i = 0; i < v->n; i++)
             each_in_list(r, o, v->keys[i], v->v[i], fn);
+    v = value_get(o->spec, "assigned");
+    for (size_t i = 0; value_is(v, VALUE_MAP) && i < v->n; i++)
+        each_in_list(r, o, v->keys[i], v->v[i], fn);
 }
 
 static void check_host(
@@ -391,6 +395,8 @@ static void check_gateway(struct rules *r, const struct static_gateway *g)
 void rule_gateway(struct rules *r)
 {
     struct static_gateway g;
+    if (pools_lack(r->o, r->node, NULL))
+        return; /* its address is about to be assigned */
     for (size_t i = 0; addresses_each_gateway(r->o, r->node, &i, &g);)
         check_gateway(r, &g);
 }

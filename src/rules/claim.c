@@ -163,5 +163,5 @@ static bool tunnel_lost(const struct judge *j, const struct object *o, struct ve
 
 bool overlay_lost_claims(const struct judge *j, const struct object *o, struct verdict *v)
 {
-    return vni_lost(j, o, v) || tunnel_lost(j, o, v);
+    return vni_lost(j, o, v) || tunnel_lost(j, o, v) || overlay_lost_subnet(j, o, v);
 }

@@ -71,4 +71,8 @@ bool overlay_lost_claims(const struct judge *j, const struct object *o, struct v
 void rule_overlay_encrypt(struct rules *r);
 void rule_overlay_decrypt(struct rules *r);
 
+/* --- pool.c --- */
+
+bool overlay_lost_subnet(const struct judge *j, const struct object *o, struct verdict *v);
+
 #endif

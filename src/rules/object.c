@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "intent/nic.h"
+#include "intent/pools.h"
 #include "rules/table.h"
 #include "schema/command_line.h"
 
@@ -55,8 +56,9 @@ void rule_read_only(struct rules *r)
     if (!r->s->before || !r->s->after)
         return;
     for (const struct field *f = schema_kinds[r->o->kind].fields; f->name; f++) {
-        if (!(f->flags & FIELD_READ_ONLY) || value_equal(value_get(r->s->before->spec, f->name),
-                                                 value_get(r->s->after->spec, f->name)))
+        if (!(f->flags & FIELD_READ_ONLY) || pools_field_is_assigned(f->name) ||
+            value_equal(
+                value_get(r->s->before->spec, f->name), value_get(r->s->after->spec, f->name)))
             continue;
         char field[64];
         snprintf(field, sizeof(field), "/spec/%s", f->name);
@@ -284,7 +286,7 @@ static void check_required(struct rules *r, const struct field *f)
 void rule_per_node(struct rules *r)
 {
     for (const struct field *f = schema_kinds[r->o->kind].fields; f->name; f++) {
-        if (!(f->flags & FIELD_PER_NODE))
+        if (!(f->flags & FIELD_PER_NODE) || pools_field_is_assigned(f->name))
             continue;
         const struct value *v = value_get(r->o->spec, f->name);
         if (!value_is(v, VALUE_MAP))

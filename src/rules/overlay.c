@@ -8,6 +8,7 @@
 
 #include "intent/advice.h"
 #include "intent/ifname.h"
+#include "intent/pools.h"
 #include "rules/kind.h"
 #include "rules/overlay_static.h"
 
@@ -224,7 +225,7 @@ static void check_vlan(struct rules *r, const struct end *e)
         rule_refuse(r, at, ERR_REF_KIND, what("%s cannot run over %s", TITLE_OF(r->o), e->under),
             why("%s is not a VLAN", TITLE_OF(vlan)),
             offer(fix("choose a VLAN with a static address"), action_list(KIND_VLAN, e->node)));
-    else if (!e->given && !e->address.family)
+    else if (!e->given && !e->address.family && !pools_lack(vlan, r->node, NULL))
         rule_refuse(r, at, ERR_OVERLAY_UNDERLAY,
             what("%s has no static address on %s", TITLE_OF(vlan), r->node),
             why("the endpoint of %s requires a static address", TITLE_OF(r->o)),
@@ -308,7 +309,8 @@ static void rule_overlay_known(struct rules *r)
         const struct end *e = &ends.v[i];
         members += e->node != NULL;
         if (!e->node || !e->under || e->on_vlan || e->address.family ||
-            intent_find(r->in, KIND_VLAN, e->under, e->node, NULL))
+            intent_find(r->in, KIND_VLAN, e->under, e->node, NULL) ||
+            pools_lack(end_carrier(r->in, e), e->node, NULL))
             continue;
         words_add(&where, e->node);
         if (n++ < ADDRESSES_ASKED_MAX)

@@ -209,6 +209,14 @@ void rule_gateway6(struct rules *r);
 void rule_dhcp(struct rules *r);
 void rules_addresses_done(struct map *addresses);
 
+/* pool.c */
+void rule_pool(struct rules *r);
+void rule_pool_exhausted(struct rules *r);
+void rule_subnet(struct rules *r);
+void rule_subnet_pool(struct rules *r);
+void rule_subnet_overlap(struct rules *r);
+void rule_subnet_nodes(struct rules *r);
+
 /* name.c */
 void rule_name(struct rules *r);
 void rule_name_span(struct rules *r);

@@ -62,6 +62,7 @@ const struct field bond_fields[] = {
     {"address", F_PREFIX, LIST | PER_NODE, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .label = "IP addresses",
      .help = "static addresses with prefix length"},
+    POOL_FIELDS,
     PEER_FIELD(PER_NODE),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .label = "DHCP",
@@ -97,6 +98,7 @@ const struct field vlan_fields[] = {
     {"address", F_PREFIX, LIST | PER_NODE | SCOPED, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .label = "IP addresses",
      .help = "static addresses with prefix length"},
+    POOL_FIELDS,
     PEER_FIELD(PER_NODE | SCOPED),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .label = "DHCP",
@@ -121,6 +123,7 @@ const struct field loopback_fields[] = {
     {"address", F_PREFIX, LIST | PER_NODE, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .label = "IP addresses",
      .help = "static addresses with prefix length: /32, or /128 for IPv6"},
+    POOL_FIELDS,
     END_OF_FIELDS,
 };
 

@@ -9,6 +9,7 @@ const struct field nic_fields[] = {
     {"address", F_PREFIX, LIST | PER_NODE, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .label = "IP addresses",
      .help = "static addresses with prefix length, in addition to the interface's existing ones"},
+    POOL_FIELDS,
     PEER_FIELD(PER_NODE),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .label = "DHCP",

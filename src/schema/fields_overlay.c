@@ -55,6 +55,15 @@ const struct field overlay_fields[] = {
     {"vni", F_VNI, IMMUTABLE | RECREATES | SCOPED, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
      .label = "VNI",
      .help = "VXLAN network identifier, unique in the cluster: auto, the name of a VNI pool, or a number"},
+    {"subnet", F_SUBNET, LIST | SINCE_0_3, .acts = "RTM_NEWADDR, IFA_LOCAL",
+     .label = "subnets",
+     .help = "an IPv4 subnet, an IPv6 /64, or both, reserved in the cluster; auto: from the cluster's subnet_pool. "
+             "Each node gets an address in it"},
+    {"assigned_subnet", F_NET, READ_ONLY | LIST,
+     .label = "assigned subnets",
+     .help = "subnets that kar has chosen for `subnet: auto`; those in a document are used for a new overlay, if they "
+             "are free"},
+    ASSIGNED_FIELD,
     {"port", F_UINT, RECREATES | SCOPED, {1, 65535}, DEFAULT_INT(4789), .acts = "IFLA_VXLAN_PORT",
      .label = "UDP port", .group = GROUP_ADVANCED,
      .help = "UDP port of the tunnel (RFC 7348: 4789)"},

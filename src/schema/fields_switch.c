@@ -35,6 +35,7 @@ const struct field switch_fields[] = {
     {"address", F_PREFIX, LIST | PER_NODE | SCOPED, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .label = "IP addresses",
      .help = "static addresses of the host on the switch"},
+    POOL_FIELDS,
     PEER_FIELD(PER_NODE | SCOPED),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
      .label = "DHCP",

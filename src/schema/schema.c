@@ -15,7 +15,8 @@
 
 /* clang-format off */
 static const struct form_choice address_choices[] = {
-    {"IP configuration", {{.label = "None"}, {"DHCP", {"dhcp"}}, {"Static", {"address", "gateway"}}}},
+    {"IP configuration", {{.label = "None"}, {"DHCP", {"dhcp"}}, {"Static", {"address", "gateway"}},
+        {"From a pool", {"address_pool", "gateway"}}}},
     {.label = NULL},
 };
 
@@ -184,6 +185,8 @@ const struct value *schema_value(
     const struct value *v = value_get(spec, field);
     if ((f->flags & FIELD_PER_NODE) && value_is(v, VALUE_MAP))
         v = node ? value_get(v, node) : NULL;
+    if (!v && node && f->type == F_PREFIX && strcmp(field, "address") == 0)
+        v = value_get(value_get(spec, "assigned"), node);
     return v && value_fits(f, v) ? v : f->otherwise_value;
 }
 

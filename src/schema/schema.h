@@ -40,6 +40,8 @@ enum field_type {
     F_HOP,    /* next router: ADDRESS[%INTERFACE][ weight N] (schema/hop.h) */
     F_TABLE,  /* routing table: main, default, or range */
     F_DOMAIN, /* search domain: example.org (base/domain.h) */
+    F_POOL,   /* address pool: 10.0.110.0/24, 10.0.110.10-10.0.110.99/24 (schema/pool.h) */
+    F_SUBNET, /* of an overlay: auto, an IPv4 subnet, or an IPv6 /64 */
     F_KEY,    /* hexadecimal public key; set by the agents only */
 };
 
@@ -127,7 +129,8 @@ int schema_check(const struct kind_info *kind, const struct value *spec, const c
     struct value **ret_spec, struct errs *errs);
 
 /* The value of a field on a node: the per-node entry, the common value, or the default; NULL:
- * unset. Points into spec, or into a constant. */
+ * unset. A node without an `address` has the one that was assigned from the address pool. Points
+ * into spec, or into a constant. */
 const struct value *schema_value(
     const struct kind_info *kind, const struct value *spec, const char *field, const char *node);
 

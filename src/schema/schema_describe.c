@@ -21,6 +21,8 @@ static const char *const type_names[] = {
     [F_NET] = "network",
     [F_HOP] = "hop",
     [F_TABLE] = "table",
+    [F_POOL] = "pool",
+    [F_SUBNET] = "subnet",
     [F_DOMAIN] = "domain",
     [F_KEY] = "key",
 };

@@ -49,6 +49,8 @@ void schema_element_text(const struct field *f, struct buf *ret)
         [F_NET] = "destination with prefix length such as 10.20.0.0/16",
         [F_HOP] =
             ("next hop such as 10.0.1.1, 10.0.1.1%eth1 or 10.0.1.1 weight 2, or an interface"),
+        [F_POOL] = "subnet or range such as 10.0.110.0/24 or 10.0.110.10-10.0.110.99/24",
+        [F_SUBNET] = "auto, or subnet such as 10.99.0.0/24 or fd00:99::/64",
         [F_DOMAIN] = "domain name such as example.org",
         [F_KEY] = "public key of 64 hexadecimal digits",
     };

@@ -133,6 +133,10 @@ static struct value *element_of(const struct field *f)
         return any_of(integer_of(f), enum_of(tables));
     case F_DOMAIN:
         return pattern_of(domain_pattern);
+    case F_POOL:
+        return pattern_of("^([0-9A-Fa-f:.]+-)?[0-9A-Fa-f:.]+/[0-9.]+$");
+    case F_SUBNET:
+        return any_of(pattern_of(prefix_pattern), enum_of(autos));
     case F_KEY:
         return pattern_of(key_pattern);
     }

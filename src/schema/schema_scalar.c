@@ -15,6 +15,7 @@
 #include "base/nearest.h"
 #include "base/utf8.h"
 #include "schema/hop.h"
+#include "schema/pool.h"
 #include "schema/schema_walk.h"
 
 enum { VLAN_LAST = 4094 };
@@ -224,7 +225,7 @@ static struct value *check_prefix(struct check *c, const struct field *f, const 
     if (p.len + 2u <= ip_bits(&p.ip) && prefix_cmp(&net, &p) == 0)
         return check_refuse(c, f, ERR_FIELD_RANGE,
             what("%s %s is a network address", f->name, v->s), "all host bits are zero",
-            "use a host address in that subnet");
+            "use a host address in that subnet; to give each node its own, set address_pool");
     return value_text(prefix_format(&p, text));
 }
 
@@ -243,6 +244,33 @@ static struct value *check_net(struct check *c, const struct field *f, const str
             "IPv4 and IPv6 have separate default routes", "use 0.0.0.0/0, or ::/0 for IPv6");
     if (v->type != VALUE_TEXT || prefix_parse(v->s, &p) < 0)
         return check_wrong_type(c, f, v);
+    return value_text(prefix_format(&p, text));
+}
+
+static struct value *check_pool(struct check *c, const struct field *f, const struct value *v)
+{
+    struct address_pool p;
+    char text[POOL_TEXT];
+    const char *reason = NULL;
+    if (v->type == VALUE_TEXT && address_pool_parse(v->s, &p, &reason) == 0)
+        return value_text(address_pool_format(&p, text));
+    if (!reason)
+        return check_wrong_type(c, f, v);
+    return check_refuse(c, f, ERR_FIELD_RANGE, what("%s cannot be %s", f->name, v->s), reason,
+        "use a subnet such as 10.0.110.0/24, or a range such as 10.0.110.10-10.0.110.99/24");
+}
+
+static struct value *check_subnet(struct check *c, const struct field *f, const struct value *v)
+{
+    struct prefix p;
+    char text[PREFIX_TEXT];
+    if (v->type == VALUE_TEXT && strcasecmp(v->s, "auto") == 0)
+        return value_text("auto");
+    if (v->type != VALUE_TEXT || prefix_parse(v->s, &p) < 0)
+        return check_wrong_type(c, f, v);
+    if (subnet_fault(&p))
+        return check_refuse(c, f, ERR_FIELD_RANGE, what("%s cannot be %s", f->name, v->s),
+            subnet_fault(&p), "use auto, or a subnet such as 10.99.0.0/24 or fd00:99::/64");
     return value_text(prefix_format(&p, text));
 }
 
@@ -467,6 +495,8 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
         [F_HOP] = check_hop,
         [F_TABLE] = check_table,
         [F_DOMAIN] = check_domain,
+        [F_POOL] = check_pool,
+        [F_SUBNET] = check_subnet,
         [F_KEY] = check_key,
     };
     assert((size_t)f->type < ARRAY_LEN(by_type) && by_type[f->type]);

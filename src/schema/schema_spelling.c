@@ -80,6 +80,8 @@ const char *check_spelling(const struct field *f, const struct value *v)
     case F_IP:
     case F_PREFIX:
     case F_NET:
+    case F_POOL:
+    case F_SUBNET:
         return address_spelling(v->s);
     default:
         return "";

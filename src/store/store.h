@@ -14,7 +14,7 @@
 #include "base/err.h"
 
 enum {
-    STORE_FORMAT = 3,     /* the newest that this version reads */
+    STORE_FORMAT = 4,     /* the newest that this version reads */
     STORE_LINGER_MS = 10, /* the longest that a batch waits for another */
     STORE_KEY_MAX = 256,
     STORE_VALUE_MAX = 64 << 20, /* the largest change is 16 MiB; a plan's journal stays below */

@@ -9,6 +9,7 @@ set(vm_cluster cluster_witness_test cluster_rules_test cluster_random_test)
 set(plain cluster_random_test sigkill_test cluster_sigkill_test points_test model_nl busy_test install_test)
 list(APPEND vm_native vale_netdev_test) # each kernel's BPF verifier has its own limits
 list(APPEND vm_native link_fields_test bond_examples_test)
+list(APPEND vm_native subnets_test) # pools on VLANs, bonds and loopbacks
 list(APPEND vm_native carry_test) # into bonds, and under VLANs
 list(APPEND vm_native rollback_link_test rebuild_test)
 list(APPEND vm_native faults_test) # its labs with bonds and VLANs

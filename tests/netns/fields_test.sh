@@ -484,6 +484,8 @@ fi
 for f in vale.{vlan,cpu,batch,ring,spin_us,ageing_s,flood_pps,backend} port.{vale,direct}; do tested[$f]=1; done
 # Name servers act in the resolver: dns_test has their cases.
 for f in {nic,bond,vlan,switch}.{dns,dns_search}; do tested[$f]=1; done
+# Pools and subnets need several nodes: subnets_test has their cases.
+for f in {nic,bond,vlan,switch,loopback}.{address_pool,assigned} overlay.{subnet,assigned,assigned_subnet} cluster.subnet_pool; do tested[$f]=1; done
 # These are in link_fields_test.
 for f in bond.{updelay,downdelay,arp_interval,arp_ip_target,arp_validate,primary,mac} switch.{mac,uplink_vlans}; do tested[$f]=1; done
 for f in "${fields[@]}"; do

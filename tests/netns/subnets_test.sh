@@ -1,56 +1,113 @@
 #!/usr/bin/env bash
-# One subnet on two interfaces, and a node that joins without an address in a subnet.
+# Address pools and overlay subnets: every node gets an address that answers, also one that joins later.
+#
+#      guest red1 ── n1 ─┬─ eth0 192.0.2.0/24 (management)
+#     guest blue1 ──┘    │
+#               n2, n3 ──┴─ eth1, the uplink of the switch fabric, with a pool
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"
 
-overlaps() { node 1 doctor -o json | gojq -r '.checks[] | select(.name == "subnets") | .what'; }
-says() { node "$@" 2>&1 </dev/null; }
+addresses() { # node, interface
+    ip -n "n$1" -j address show "$2" 2>/dev/null |
+        gojq -r '[.[0].addr_info[] | select(.scope == "global") | "\(.local)/\(.prefixlen)"] | sort | join(" ")'
+}
+differs() { [ "$(addresses "$1" "$2")" = "$3" ] || echo "n$1 has '$(addresses "$1" "$2")' on $2"; }
+gets() { until_none 90 "$1" differs "${@:2}"; } # what, node, interface, addresses
+passes() { on "$1" ping -c 2 -i 0.2 -W 0.5 "$2" >/dev/null 2>&1 && echo yes || echo no; }
+refused() { # what, part of the message, arguments of karctl
+    local out
+    out=$(node 2 "${@:3}" 2>&1)
+    check "$1: refused" $? 3
+    check_has "$1: message" "$out" "$2"
+}
+join() { node "$1" join "$(node 1 token create -o name)" --name "n$1" >/dev/null; }
 
-nodes_make 2
+nodes_make 3
 nodes_wire eth1
-nodes_wire eth2 10.2.0
-machine_make router eth1 10.9.0.254/24
-node_start 1 && node_start 2 && node_ready 1 && node_ready 2
+for i in 1 2 3; do node_start $i; done
+for i in 1 2 3; do node_ready $i; done
 node 1 init --node n1 >/dev/null || exit 1
+join 2
 
-# --- overlaps ---------------------------------------------------------------------------------------
-must 1 switch create red --address 10.1.0.254/24,10.1.0.250/24,fd00:1::1/64
-check_none "two addresses of one interface are no overlap" found warning "$LAB_DIR/out"
-check_has "a plan warns" "$(says 1 switch create blue --address 10.1.0.253/24 --dry-run)" "warning: subnet 10.1.0.0/24 is on both"
-out=$(says 1 switch create blue --address 10.1.0.253/24)
-check "the warning needs no consent" $? 0
-check_has "and names both" "$out" "warning: subnet 10.1.0.0/24 is on both blue and red of n1"
-check "doctor names it" "$(overlaps)" "subnet 10.1.0.0/24 is on both blue and red of n1"
-check_none "another edit does not repeat it" found warning <<<"$(says 1 switch set blue --ageing-s 100)"
-check_has "IPv6" "$(says 1 switch set blue --address fd00:1::2/64)" "subnet fd00:1::/64 is on both"
-check_has "a part of a subnet" "$(says 1 switch set blue --address 10.1.0.129/25)" "subnet 10.1.0.128/25 is on both red and blue"
-check_has "the host's own subnet" "$(says 1 switch set blue --address 10.2.0.99/24)" "subnet 10.2.0.0/24 is on both blue and eth2"
-check_none "a /32 is no subnet" found warning <<<"$(says 1 switch set blue --address 10.1.0.7/32)"
-check_none "doctor has cleared" overlaps
-must 1 switch create lan --uplink eth2 --address 10.2.0.99/24
-check_none "an address that moves with its uplink is no overlap" found subnet "$LAB_DIR/out"
-check_none "nor for doctor" overlaps
-check_has "and it is still taken" "$(says 1 switch set blue --address 10.2.0.1/24 --yes)" "address 10.2.0.1 is taken on n1"
+# --- a pool as the underlay of overlays with subnets ---------------------------------------------
 
-# --- a node without its address ---------------------------------------------------------------------
-state() { node 2 "$1" show "$2" -o json | gojq -r '.status.n2 | "\(.state): \(.reason.actions[0].command)"'; }
-is_not() { [ "$(state "$1" "$2" 2>&1)" = "$3" ] || state "$1" "$2" 2>&1; }
-give="waiting: karctl switch set storage --address n2=ADDRESS/LENGTH"
+must 2 switch create fabric --node all --uplink eth1 --address-pool 198.51.100.10-198.51.100.99/24
+check "each node has its own address" "$(addresses 1 fabric) $(addresses 2 fabric)" "198.51.100.10/24 198.51.100.11/24"
+check_has "a dry run shows the addresses" \
+    "$(node 2 overlay create red --node all --underlay fabric --subnet 10.99.0.0/24 --dry-run)" "10.99.0.2/24"
+must 2 overlay create red --node all --underlay fabric --subnet 10.99.0.0/24,fd00:99::/64
+check "the endpoint has its addresses" "$(addresses 2 red)" "10.99.0.2/24 fd00:99::2/64"
+check "endpoints reach each other" "$(reaches n1 10.99.0.2) $(reaches n1 fd00:99::2)" "yes yes"
+refused "an overlapping subnet" "overlay red" overlay create blue --node all --underlay fabric --subnet 10.99.0.128/25
+refused "the subnet of the underlay" "switch fabric" overlay create blue --node all --underlay fabric --subnet 198.51.100.0/24
+must 1 cluster set --subnet-pool 10.99.0.0/23
+must 1 overlay create blue --node all --underlay fabric --subnet auto
+check "an automatic subnet is a free one" "$(addresses 2 blue)" 10.99.1.2/24
+refused "a full subnet pool" "no subnet is left" overlay create green --node all --underlay fabric --subnet auto
+check_has "the list shows it" "$(node 1 overlay list)" 10.99.1.0/24
+check_has "why finds an endpoint" "$(node 1 why 10.99.0.2)" "switch red, on n2"
+check_has "the metrics count the addresses" "$(node 1 metrics | found '^kar_pool_assigned_addresses.*fabric')" "} 2"
 
-must 1 switch create storage --node all --uplink eth1 --address n1=10.9.0.1/24 --gateway 10.9.0.254
-must 1 route create backup --node all --to 10.50.0.0/16 --via 10.9.0.254
-must 1 overlay create green --node all --underlay storage
-read -r token < <(node 1 token create -o name)
-node 2 join "$token" --name n2 --yes >"$LAB_DIR/out" 2>&1
-until_none 60 "the switch waits for its address" is_not switch storage "$give"
-until_none 60 "so does a route through its subnet" is_not route backup "$give"
-until_none 60 "and an overlay on it" is_not overlay green "$give"
-must 2 switch set storage --address n2=10.9.0.2/24
-check "the fix works" "$(reaches n2 10.9.0.254)" yes
-check "and leaves the other node's address" "$(reaches n2 10.9.0.1)" yes
-until_none 60 "the switch is active" is_not switch storage "active: null"
-until_none 60 "so is the route" is_not route backup "active: null"
-check_none "no log has a fault" nodes_log_faults
-lab_end
+join 3
+gets "a node that joins gets an underlay address" 3 fabric 198.51.100.12/24
+gets "and addresses in the overlay" 3 red "10.99.0.3/24 fd00:99::3/64"
+check "it reaches the others there" "$(reaches n3 10.99.0.1) $(reaches n3 10.99.1.2)" "yes yes"
+
+# --- guests reach that address and nothing else of the host --------------------------------------
+
+guest_make 1 red1 red 10.99.0.200/24
+guest_make 1 blue1 blue 10.99.1.200/24
+on n1 sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
+ip -n red1 route add default via 10.99.0.1
+ip -n blue1 route add default via 10.99.1.1
+check "a guest reaches the endpoints" "$(reaches red1 10.99.0.1) $(reaches red1 10.99.0.3)" "yes yes"
+check "but not the host's other addresses, nor another overlay" "$(passes red1 192.0.2.1) $(passes red1 10.99.1.200)" "no no"
+node_kill 1
+on n1 nft flush set inet kar confined
+check "which the filter prevents" "$(reaches red1 192.0.2.1) $(reaches red1 10.99.1.200)" "yes yes"
+ip -n n1 address flush dev red scope global
+node_start 1
+node_ready 1
+gets "a restart repairs the same addresses" 1 red "10.99.0.1/24 fd00:99::1/64"
+until_none 60 "and the filter" lacks '"red" . "red"' on n1 nft list set inet kar confined
+
+# --- changed, released and reused ----------------------------------------------------------------
+
+must 1 overlay set red --subnet 10.98.0.0/24
+gets "a new subnet replaces the addresses" 3 red 10.98.0.3/24
+must 1 overlay create green --node all --underlay fabric --subnet auto
+gets "the old one is free again" 2 green 10.99.0.2/24
+must 1 overlay set red --unset subnet
+gets "without a subnet there is no address" 2 red ""
+until_none 60 "and the host is isolated again" lacks '"red"' on n2 nft list set inet kar isolated
+
+# --- each kind -----------------------------------------------------------------------------------
+
+kind() { # kind, name, prefix length of the address, options
+    must 1 "$1" "$([ "$1" = nic ] && echo set || echo create)" "$2" --node n1 --address-pool 10.7.0.0/24 "${@:4}"
+    check "$1: an address" "$(addresses 1 "$2")" "10.7.0.1/$3"
+    must 1 "$1" set "$2" --node n1 --address-pool 10.7.0.50-10.7.0.59/24
+    check "$1: another pool" "$(addresses 1 "$2")" "10.7.0.50/$3"
+    must 1 "$1" set "$2" --node n1 --unset address_pool
+    check "$1: no pool" "$(addresses 1 "$2")" ""
+    must 1 "$1" delete "$2" --node n1
+}
+nodes_wire eth2
+kind nic eth2 24
+must 1 nic set eth2 --node all --address-pool 10.6.0.0/24
+check "one nic object gives each node an address" "$(addresses 2 eth2) $(reaches n3 10.6.0.1)" "10.6.0.2/24 yes"
+must 1 nic set eth2 --node n2 --mtu 1400
+check "a node with settings of its own keeps it" "$(addresses 2 eth2)" 10.6.0.2/24
+must 1 nic delete eth2 --node n2
+gets "also when it drops them" 2 eth2 10.6.0.2/24
+must 1 nic delete eth2 --node all
+if kernel_has vlan; then kind vlan t110 24 --parent eth2 --tag 110; else skip vlan "this kernel lacks 802.1Q"; fi
+if kernel_has bond; then kind bond up0 24 --members eth2; else skip bond "this kernel lacks bonding"; fi
+if kernel_has dummy; then kind loopback lo0 32; else skip loopback "this kernel lacks dummy interfaces"; fi
+
+check_none "no conflict is left" nodes_undecided
+nodes_stop
+check_none "no fault in the logs" nodes_log_faults
+check_end

@@ -110,7 +110,8 @@ set_tests_properties(sim_compaction_scenarios PROPERTIES LABELS sim TIMEOUT ${si
 
 # Acceptors that die, leave, are restored or lost (ledger.h).
 cluster_program(ledger_run
-    SOURCES cluster_crypto.c ledger_world.c ledger_scenarios.c member_scenarios.c ledger_run.c
+    SOURCES cluster_crypto.c ledger_world.c ledger_scenarios.c member_scenarios.c pool_scenarios.c
+        ledger_run.c
     WRAP ${cluster_cheap} quorum_fact ledger_decide ledger_term agent_decides voter_incarnation_note gossip_is_barred
     agent_leave_work)
 if(KAR_SANITIZE)

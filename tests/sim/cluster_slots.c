@@ -2,6 +2,8 @@
  * linker. Who had to vote is followed here, apart from what the product thinks. */
 #include "agent/members.h"
 #include "cluster.h"
+#include "intent/claim_range.h"
+#include "schema/pool.h"
 
 static bool disk_has(const struct cnode *n, enum store_table table, const void *key, size_t key_n)
 {
@@ -71,11 +73,36 @@ static void check_holders(struct cnode *n, const struct slot *s)
     for (size_t i = 0; s->granted && i < s->claims.n; i++) {
         const struct claim *x = &s->claims.v[i];
         const struct granted g = {strtoull(x->key, NULL, 10), x->holder};
-        if (!ID_EQ(ledger_claim_owner(n->t.agent->ledger, x->type, x->key), &x->holder))
+        const object_id *owner = ledger_claim_owner(n->t.agent->ledger, x->type, x->key);
+        if (!owner || !ID_EQ(owner, &x->holder))
             cluster_fail(n->c, "%s is granted while another object holds it", x->key);
         if (x->type == CLAIM_VNI)
             map_set(&n->c->granted, &g, sizeof(g), n->c);
     }
+}
+
+/* Each subnet and address that the slot grants, against all that are held. */
+static void check_ranges(struct cnode *n, const struct slot *s)
+{
+    struct intent *nothing = intent_new();
+    struct slot all = {0};
+    struct claim_range a, b;
+    ledger_free_orphans(n->t.agent->ledger, nothing, &all);
+    for (const struct claim *x = s->claims.v; x && x < s->claims.v + s->claims.n; x++) {
+        unsigned same = 0, overlapping = 0;
+        if (!claim_range_parse(x->type, x->key, &a))
+            continue;
+        for (size_t i = 0; i < all.freed.n; i++) {
+            const struct claim *y = &all.freed.v[i];
+            same += strcmp(x->key, y->key) == 0;
+            overlapping += y->type == x->type && claim_range_parse(y->type, y->key, &b) &&
+                           prefixes_overlap(&a.prefix, &b.prefix);
+        }
+        if (same != 1 || overlapping != 1)
+            cluster_fail(n->c, "%s is granted while an overlapping claim is held", x->key);
+    }
+    slot_done(&all);
+    intent_free(nothing);
 }
 
 int __real_ledger_apply(struct ledger *l, const struct slot *s, struct err *e);
@@ -93,5 +120,7 @@ int __wrap_ledger_apply(struct ledger *l, const struct slot *s, struct err *e)
             (unsigned long long)s->number);
     check_once(n, s);
     check_holders(n, s);
+    if (slot_format(s) == SLOT_FORMAT_RANGES)
+        check_ranges(n, s);
     return r;
 }

@@ -193,6 +193,30 @@ static void api_tokens(struct cluster *c, struct cnode *n)
                       api_token_state_on(each, &revoked) == API_TOKEN_REVOKED);
 }
 
+static void subnets(struct cluster *c, struct cnode *n)
+{
+    struct buf format = BUF_INIT;
+    change(n, "{'kind':'overlay','name':'red','nodes':'n1','spec':{'underlay':'eth2','subnet':'10."
+              "8.0.0/16'}}");
+    change(
+        n, "{'kind':'switch','name':'lan','nodes':'all','spec':{'address_pool':'10.61.0.0/24'}}");
+    collect(n);
+    struct cnode *x = world_join(c, n);
+    AWAIT(c, ROUND_MS,
+        collected(x) &&
+            ledger_claim_owner(x->t.agent->ledger, CLAIM_ADDRESS, "cluster 10.61.0.3 n3"));
+    cnode_restart(x);
+    world_run(c, 5000);
+    EXPECT(c, answers(x, "change.apply",
+                  "{'docs':[{'kind':'overlay','name':'blue','spec':{'underlay':'eth2',"
+                  "'subnet':'10.8.7.0/24'}}]}",
+                  "overlay n1/red"));
+    x->t.store_real->get(
+        x->t.store, STORE_META, STORE_FORMAT_KEY, strlen(STORE_FORMAT_KEY), &format, NULL);
+    EXPECT(c, format.n == 1 && format.p[0] == SLOT_FORMAT_RANGES);
+    buf_done(&format);
+}
+
 static void member_away(struct cluster *c, struct cnode *n)
 {
     change(n, LAN("lan", 301));
@@ -568,6 +592,7 @@ const struct scenario compaction_scenarios[] = {
     {"wrong_clocks", 3, false, wrong_clocks},
     {"confirmed", 2, false, confirmed},
     {"api_tokens", 2, false, api_tokens},
+    {"subnets", 2, false, subnets},
     {"member_away", 4, false, member_away},
     {"member_unable", 3, false, member_unable},
     {"conflict", 3, false, conflict},

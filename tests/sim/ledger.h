@@ -3,6 +3,7 @@
  *   ledger_world      operators' steps, and what holds at rest
  *   ledger_scenarios  what happens to the cluster
  *   member_scenarios  more of these: restores, splits, leaving and joining again
+ *   pool_scenarios    more of these: subnets and address pools
  *   ledger_run        seeds, deaths at every point, the cost of a claim, broken variants */
 #ifndef KAR_SIM_LEDGER_H
 #define KAR_SIM_LEDGER_H
@@ -57,6 +58,10 @@ void relabelled_while_joining(struct cluster *c, struct cnode *n);
 void one_name_local_and_spanning(struct cluster *c, struct cnode *n);
 void namesake_is_renamed(struct cluster *c, struct cnode *n);
 void namesake_leaves(struct cluster *c, struct cnode *n);
+/* pool_scenarios.c */
+void subnets_in_a_split(struct cluster *c, struct cnode *n);
+void pool_edited_in_a_split(struct cluster *c, struct cnode *n);
+void pools_at_random(struct cluster *c, struct cnode *n);
 
 /* Nodes (bits) whose facts are those of a kard that knows format 1 only. */
 extern unsigned old_nodes;

@@ -518,5 +518,8 @@ const struct scenario scenarios[] = {
     {"founder_dies_early", 3, true, founder_dies_early},
     {"one_subnet", 5, false, one_subnet},
     {"labelled_while_joining", 1, false, labelled_while_joining},
+    {"subnets_in_a_split", 3, false, subnets_in_a_split},
+    {"pool_edited_in_a_split", 3, false, pool_edited_in_a_split},
+    {"pools_at_random", 4, false, pools_at_random},
     {NULL},
 };

@@ -51,6 +51,7 @@ static bool is_new(struct search *s, const struct ip *ip)
     for (size_t i = 0; !s->old_known && i < c->ops_n; i++) {
         const struct object *was = intent_get(s->agent->intent, &c->ops[i].object->id);
         old_add(s, was ? value_get(was->spec, "address") : NULL);
+        old_add(s, was ? value_get(was->spec, "assigned") : NULL);
     }
     s->old_known = true;
     return map_get(&s->old, ip, sizeof(*ip)) == NULL;
@@ -98,8 +99,8 @@ static void probes_add(struct search *s, size_t op, struct arp_check *c)
 {
     const struct object *o = s->draft->change->ops[op].object;
     struct arp_query *q = &c->query;
-    if (s->draft->change->ops[op].type != OP_PUT || schema_kinds[o->kind].is_managed ||
-        !value_get(o->spec, "address") || !intent_on_node(s->draft->after, o, s->node))
+    if (s->draft->change->ops[op].type != OP_PUT || !(K_ADDRESSED & 1U << o->kind) ||
+        !intent_on_node(s->draft->after, o, s->node))
         return;
     const struct value *list = object_value(o, "address", s->node);
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && q->n < ARRAY_LEN(q->probes);

@@ -35,6 +35,7 @@
 #include "netcfg/validate/validate.h"
 #include "rules/admission.h"
 #include "rules/rules.h"
+#include "schema/action.h"
 
 static int draft_err(struct draft *d, const struct err *e)
 {
@@ -176,11 +177,27 @@ static void draft_claims(const struct agent *a, struct draft *d)
         c->ops[i].claims = d->provisional || d->new_line ? OP_CLAIMS_PROVISIONAL : OP_CLAIMS_WAITS;
 }
 
+/* Nothing is written in a new format until every member has announced it. For one that is about to,
+ * such as after a join, the change waits in the ledger's queue. */
+static int draft_format(const struct agent *a, const struct draft *d, struct err *e)
+{
+    const struct cluster_member *m = quorum_cannot_read(a, d->change);
+    if (!m || (!m->format && m->state != MEMBER_DEAD && m->state != MEMBER_LEFT))
+        return 0;
+    return err_set(e, m->format ? ERR_FIELD_UNKNOWN : ERR_NODE_OFFLINE,
+        what("%s is not known to support subnets and address pools", m->name),
+        m->format ? why("its version of kar cannot read their ledger entries")
+                  : why("the node has not reported its version, and an older one could not read "
+                        "their ledger entries"),
+        offer(fix("upgrade and start kar on %s, then repeat the change", m->name),
+            action_list(KIND_NODE, NULL)));
+}
+
 static int draft_stamp(struct agent *a, struct draft *d)
 {
     struct change *c = d->change;
     struct err e = {0};
-    if (agent_share_left(a, &e) < 0)
+    if (agent_share_left(a, &e) < 0 || draft_format(a, d, &e) < 0)
         return draft_err(d, &e);
     if (ledger_claims(a->ledger, a->intent, c))
         draft_claims(a, d);
@@ -236,7 +253,8 @@ static int draft_ledger(struct agent *a, struct draft *d)
     if (!d->slot.granted)
         r = refusal_explain(&d->slot.refusal, a->intent, d->change, &e);
     /* Our own removal goes through the queue: its limits have to include this change. */
-    bool decides = r == 0 && (d->new_line || (agent_decides(a) && !d->slot.acceptors.n));
+    bool decides = r == 0 && (d->new_line || (agent_decides(a) && !d->slot.acceptors.n &&
+                                                 !quorum_cannot_read(a, d->change)));
     if (decides)
         slot_decide_alone(&d->slot, &a->identity.cluster, &a->identity.self, &a->identity.key);
     if (r == 0)

@@ -11,6 +11,7 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
+#include "agent/changes/draft_pools.h"
 #include "agent/changes/known_kinds.h"
 #include "agent/named.h"
 #include "agent/named_nic.h"
@@ -499,6 +500,7 @@ static void doc_put(struct doc *doc)
     if (r < 0)
         return;
     spec_keep_read_only(doc, o->spec);
+    draft_pools_carry(doc->live, o);
     if (doc->live)
         o->id = doc->live->id;
     if (doc->to)
@@ -611,6 +613,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
         if (later.v[i].op != DOC_PRUNE)
             doc_followers(&later.v[i]);
+    if (d->errs.n == 0)
+        draft_pools_assign(a, d);
     map_done(&named);
     free(later.v);
 }

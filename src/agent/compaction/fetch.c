@@ -78,6 +78,7 @@ int fetch_step(struct agent *a, struct err *e)
     struct ledger *l = ledger_new();
     bool good = snapshot_ledger(a->store, &x->next, l, &said) == 0 &&
                 snapshot_each(a->store, &x->next, skip, NULL, &said) == 0;
+    x->next_has_ranges = ledger_has_ranges(l);
     ledger_free(l);
     if (good)
         return 0;

@@ -339,7 +339,8 @@ static void decide(struct agent *a)
     checkpoint_encode(&a->compaction->next, &bytes);
     meta_put(&b, META_CHECKPOINT, bytes.p, bytes.n);
     meta_put(&b, META_SWEEP, &(uint8_t){1}, 1);
-    meta_put(&b, STORE_FORMAT_KEY, &(uint8_t){CHECKPOINT_FORMAT}, 1);
+    uint8_t format = a->compaction->next_has_ranges ? SLOT_FORMAT_RANGES : CHECKPOINT_FORMAT;
+    meta_put(&b, STORE_FORMAT_KEY, &format, 1);
     buf_done(&bytes);
     enter(a, COMPACTION_INSTALLING);
     round_commit(a, &b);

@@ -146,7 +146,8 @@ static bool takes(const struct agent *a, const struct intent *part)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(part, a->node, -1, &i));)
-        if (K_TUNNELS & 1u << o->kind || value_get(o->spec, "tag") || value_get(o->spec, "address"))
+        if (K_TUNNELS & 1u << o->kind || value_get(o->spec, "tag") ||
+            value_get(o->spec, "address") || value_get(o->spec, "assigned"))
             return true;
     return false;
 }

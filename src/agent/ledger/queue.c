@@ -24,6 +24,7 @@ struct change_ids {
 struct ledger_queue {
     struct change_ids waiting; /* from `done` on */
     size_t done;
+    struct change_ids parked;  /* until every member reads their slot's format */
     struct change_ids missing; /* granted, and not here */
     time_ms lag_until;         /* 0: nobody waits for them */
     bool improves;             /* other acceptors would be better */
@@ -39,6 +40,7 @@ void ledger_queue_make(struct agent *a)
 void ledger_queue_done(struct agent *a)
 {
     free(a->queue->waiting.v);
+    free(a->queue->parked.v);
     free(a->queue->missing.v);
     *a->queue = (struct ledger_queue){0};
 }
@@ -141,6 +143,9 @@ void ledger_queue_review(struct agent *a)
     struct acceptors better;
     time_ms now = agent_now(a);
     missing_prune(a);
+    for (size_t i = 0; i < q->parked.n; i++)
+        VEC_PUSH(&q->waiting, q->parked.v[i]);
+    q->parked.n = 0;
     if (q->term != ledger_term(a->ledger)->slot) {
         if (!q->term || now - q->term_at > ACCEPTOR_AWAY_MS)
             q->term_gap_ms = TERM_GAP_MS;
@@ -183,7 +188,8 @@ const struct change *ledger_queue_arriving(struct agent *a)
     const struct intake *t = a->intakes;
     const struct change *c = t && !t->next && t->n == 1 ? t->v[0].change : NULL;
     /* A change of our own that comes back proves a restore, which has to be noticed first. */
-    if (!c || ID_EQ(&c->origin, &a->identity.self) || !agent_is_acceptor(a) || has_waiting(a))
+    if (!c || ID_EQ(&c->origin, &a->identity.self) || !agent_is_acceptor(a) || has_waiting(a) ||
+        quorum_cannot_read(a, c))
         return NULL;
     return ledger_change_status(a->ledger, c) == CHANGE_PENDING && only_creates(a, c) ? c : NULL;
 }
@@ -224,7 +230,10 @@ static bool draw_stored(struct agent *a, const change_id *id, struct slot *ret)
         agent_log(a, LOG_ERROR, "cannot read a change that is waiting for the quorum: %s", e.what);
         return false;
     }
-    bool needed = draw_change(a, c, ret);
+    bool parked = quorum_cannot_read(a, c) != NULL;
+    if (parked)
+        VEC_PUSH(&a->queue->parked, c->id);
+    bool needed = !parked && draw_change(a, c, ret);
     change_free(c);
     return needed;
 }

@@ -5,6 +5,7 @@
 #include "agent/maintenance.h"
 #include "base/be64.h"
 #include "base/mem.h"
+#include "intent/claim_range.h"
 
 struct acceptors quorum_acceptors_of(const struct agent *a, uint64_t number)
 {
@@ -54,7 +55,7 @@ static uint64_t voter_incarnation_of(
     const struct agent *a, const struct cluster_member *m, uint64_t unknown)
 {
     return ID_EQ(&m->is.id, &a->identity.self) ? a->voter_incarnation->number
-           : m->format >= LEDGER_FORMAT        ? m->voter_incarnation
+           : m->format >= SLOT_FORMAT_VOTED    ? m->voter_incarnation
                                                : unknown;
 }
 
@@ -118,7 +119,7 @@ static struct candidate candidate_of(
         .is = {m->is.id, m->is.key,
             voter_incarnation_of(a, m, place < 0 ? 0 : now->v[place].voter_incarnation)},
         .reached = quorum_hears(a, &m->is.id),
-        .current = self || (m->format >= LEDGER_FORMAT && agreed != TIME_NEVER &&
+        .current = self || (m->format >= SLOT_FORMAT_VOTED && agreed != TIME_NEVER &&
                                agent_now(a) - agreed < ACCEPTOR_AWAY_MS),
         .unfit = m->cloned || m->diverged || m->leaving,
         .drained = member_is_drained(a, &m->is.id),
@@ -127,7 +128,7 @@ static struct candidate candidate_of(
     };
     if (!self && a->gossip && gossip_member(a->gossip, &m->is.id, &life)) {
         c.silent_ms = 1 + (life.heard == TIME_NEVER ? c.for_ms : agent_now(a) - life.heard);
-        c.current |= m->format >= LEDGER_FORMAT && gossip_in_sync(a->gossip, &m->is.id);
+        c.current |= m->format >= SLOT_FORMAT_VOTED && gossip_in_sync(a->gossip, &m->is.id);
     }
     return c;
 }
@@ -155,7 +156,21 @@ const struct cluster_member *quorum_laggard(const struct agent *a, const struct 
 {
     for (size_t i = 0; i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
-        if (stays(m, removal) && !ID_EQ(&m->is.id, &a->identity.self) && m->format < LEDGER_FORMAT)
+        if (stays(m, removal) && !ID_EQ(&m->is.id, &a->identity.self) &&
+            m->format < SLOT_FORMAT_VOTED)
+            return m;
+    }
+    return NULL;
+}
+
+const struct cluster_member *quorum_cannot_read(const struct agent *a, const struct change *c)
+{
+    if (ledger_has_ranges(a->ledger) || !change_has_ranges(c))
+        return NULL;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        if (!m->is.removed && !ID_EQ(&m->is.id, &a->identity.self) &&
+            m->format < SLOT_FORMAT_RANGES)
             return m;
     }
     return NULL;

@@ -34,6 +34,8 @@ uint64_t quorum_subnet(const struct cluster_member *m);
 size_t quorum_candidates(const struct agent *a, const struct slot *removal, struct candidate **ret);
 /* A member that stays and is not known to read slots of format 2. NULL: there is none. */
 const struct cluster_member *quorum_laggard(const struct agent *a, const struct slot *removal);
+/* If the change would cause the first slot of format 4: a member that is not known to read it. */
+const struct cluster_member *quorum_cannot_read(const struct agent *a, const struct change *c);
 
 /* Adds to this node's fact; reads a member's. */
 struct value *quorum_fact(const struct agent *a);

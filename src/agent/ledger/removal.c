@@ -125,7 +125,7 @@ static int line_allowed(const struct agent *a, const struct slot *s, struct err 
                 fix("start that node, or remove it in the same request"));
         if (!heard || ID_EQ(&m->is.id, &a->identity.self))
             continue;
-        if (m->format < LEDGER_FORMAT)
+        if (m->format < SLOT_FORMAT_VOTED)
             return err_set(e, ERR_DENIED, what("kard is too old on %s", m->name),
                 why("that version cannot follow a new ledger generation"),
                 fix("upgrade kar on that node first"));

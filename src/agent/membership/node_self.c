@@ -81,7 +81,7 @@ static const struct revision *self_rival(struct agent *a)
     if (!ID_EQ(&ours->origin, &a->identity.self) || rival->type != OP_PUT ||
         rival->standing != CHANGE_COMMITTED || rival->object->kind != KIND_NODE)
         return NULL;
-    return self_edits_are_automatic(a, &x->id, &ours->rev, &rival->rev) ? rival : NULL;
+    return edits_are_automatic(a, &x->id, &ours->rev, &rival->rev, NULL) ? rival : NULL;
 }
 
 /* What our object should say; false: it does, or nothing better is known. ret_management: "" where

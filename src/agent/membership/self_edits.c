@@ -1,4 +1,4 @@
-/* self_edits.c: walks the revisions of this node's object back from both sides of a conflict. */
+/* self_edits.c: walks the revisions of an object back from both sides of a conflict. */
 #include "agent/membership/self_edits.h"
 
 #include <string.h>
@@ -20,12 +20,12 @@ static void add(struct map *revs, const rev_id *v, size_t n)
         map_set(revs, v[i].b, sizeof(v[i].b), revs);
 }
 
-bool self_edits_are_automatic(
-    struct agent *a, const object_id *node, const rev_id *ours, const rev_id *rival)
+bool edits_are_automatic(struct agent *a, const object_id *object, const rev_id *ours,
+    const rev_id *rival, const char *message)
 {
     const struct history_row *rows[EDITS_MAX];
     change_id ids[EDITS_MAX]; /* loading yields, and rows may move */
-    size_t n = history_latest(a->history, node, rows, EDITS_MAX);
+    size_t n = history_latest(a->history, object, rows, EDITS_MAX);
     struct map theirs = MAP_INIT, open = MAP_INIT; /* ancestors: the rival's; ours, not yet read */
     bool automatic = true;
     for (size_t i = 0; i < n; i++)
@@ -43,7 +43,9 @@ bool self_edits_are_automatic(
             if (has(&theirs, &op->rev)) {
                 add(&theirs, op->bases, op->bases_n);
             } else if (is_ours) {
-                automatic = ID_EQ(&c->origin, &a->identity.self) && strcmp(c->author, "kard") == 0;
+                automatic = strcmp(c->author, "kard") == 0 &&
+                            (message ? strcmp(c->message, message) == 0
+                                     : ID_EQ(&c->origin, &a->identity.self));
                 add(&open, op->bases, op->bases_n);
             }
         }

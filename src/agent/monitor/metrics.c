@@ -31,6 +31,7 @@
 #include "agent/switch_load.h"
 #include "api/http_site.h"
 #include "base/mem.h"
+#include "intent/pools.h"
 
 static void read_agent(struct agent *a, struct exposition *x)
 {
@@ -100,6 +101,23 @@ static void read_store(struct agent *a, struct exposition *x)
     exposition_add(x, M_store_commit_failures, s.failed, NULL);
 }
 
+static void read_pools(const struct object *o, struct exposition *x, enum metric which)
+{
+    const struct address_pools l = pools_of(o);
+    const struct value *nodes = value_get(o->spec, "assigned");
+    char text[POOL_TEXT];
+    struct ip ip;
+    for (size_t i = 0; i < l.n; i++) {
+        uint64_t n = which == M_pool_addresses ? address_pool_size(&l.v[i]) : 0;
+        for (size_t k = 0; which != M_pool_addresses && value_is(nodes, VALUE_MAP) && k < nodes->n;
+             k++)
+            n += pool_address(o, nodes->keys[k], &l.v[i], &ip);
+        exposition_add(x, which, n,
+            LABELS(schema_kinds[o->kind].name, o->name, ID_TEXT(&o->id),
+                address_pool_format(&l.v[i], text)));
+    }
+}
+
 static void read_ledger(struct agent *a, struct exposition *x)
 {
     const struct object *o;
@@ -110,6 +128,10 @@ static void read_ledger(struct agent *a, struct exposition *x)
         for (size_t k = 0; k < entry->revs_n; k++) {
             waits |= entry->revs[k]->standing == CHANGE_PENDING;
             lost |= k > 0 && entry->revs[k]->standing != CHANGE_PENDING;
+        }
+        if (intent_on_node(a->intent, o, a->node)) {
+            read_pools(o, x, M_pool_addresses);
+            read_pools(o, x, M_pool_assigned_addresses);
         }
         pending += waits;
         conflicts += lost;

@@ -143,6 +143,12 @@ static uint64_t view_term_of(void *ctx, uint64_t number)
     return ledger_term_of(a->ledger, number)->slot;
 }
 
+static uint8_t view_join_version(void *ctx)
+{
+    const struct agent *a = ctx;
+    return ledger_has_ranges(a->ledger) ? SLOT_FORMAT_RANGES : 0;
+}
+
 static void view_mark(void *ctx, struct buf *ret)
 {
     const struct agent *a = ctx;
@@ -179,6 +185,7 @@ static struct gossip_view view_of(struct agent *a)
         .admission = view_admission,
         .slot_judge = view_slot_judge,
         .term_of = view_term_of,
+        .join_version = view_join_version,
         .mark = view_mark,
         .sponsor = view_sponsor,
         .slots_instead = view_slots_instead,

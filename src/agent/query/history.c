@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/diff.h"
+#include "intent/pools.h"
 
 /* --- the changes themselves ------------------------------------------------------------------- */
 
@@ -147,14 +148,15 @@ int agent_history_diff(
     return r;
 }
 
-/* An object as a document that apply takes: without what agents set, and without nodes where they
- * follow from the endpoints. vni: the one that it was allocated, 0 if none. */
+/* An object as a document that apply takes: without what agents set, except assigned addresses, and
+ * without nodes where they follow from the endpoints. vni: the one that it was allocated, 0 if
+ * none. */
 static struct value *object_to_document(const struct object *o, uint32_t vni)
 {
     const struct kind_info *kind = &schema_kinds[o->kind];
     struct value *doc = value_map(), *spec = value_clone(o->spec);
     for (const struct field *f = kind->fields; f->name; f++)
-        if (f->flags & FIELD_READ_ONLY)
+        if (f->flags & FIELD_READ_ONLY && !pools_field_is_assigned(f->name))
             value_set(spec, f->name, NULL);
     if (vni && !value_is(value_get(spec, "vni"), VALUE_INT))
         value_set_int(spec, "vni", vni);

@@ -11,6 +11,7 @@
 #include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
 #include "base/mem.h"
+#include "intent/addresses.h"
 #include "intent/vale.h"
 
 void way_target_read(const struct value *params, struct way_target *ret)
@@ -79,13 +80,9 @@ static bool home_by_mac(struct way *w, struct home *h)
 
 static bool has_address(const struct way *w, const struct object *o)
 {
-    const struct value *list = schema_field(schema_kinds[o->kind].fields, "address")
-                                   ? object_value(o, "address", w->a->node)
-                                   : NULL;
-    struct prefix p;
-    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
-        if (value_is(list->v[i], VALUE_TEXT) && prefix_parse(list->v[i]->s, &p) == 0 &&
-            ip_cmp(&p.ip, &w->t->ip) == 0)
+    struct static_address a;
+    for (size_t i = 0; addresses_each(o, w->a->node, &i, &a);)
+        if (ip_cmp(&a.prefix.ip, &w->t->ip) == 0)
             return true;
     return false;
 }

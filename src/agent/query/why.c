@@ -262,7 +262,7 @@ static void compare(struct why *y)
 /* The object that is meant, as far as the intent knows it: by name, guest or address. */
 static bool is_meant(const struct why *y, const struct object *o, const char *node)
 {
-    static const char *const fields[] = {"owner", "mac", "address"};
+    static const char *const fields[] = {"owner", "mac", "address", "assigned"};
     if (strcmp(o->name, y->what) == 0)
         return true;
     for (size_t i = 0; i < ARRAY_LEN(fields); i++) {

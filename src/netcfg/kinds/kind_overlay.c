@@ -7,6 +7,7 @@
 #include "intent/encryption.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
+#include "intent/pools.h"
 #include "intent/vni_set.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/overlay_static.h"
@@ -103,7 +104,8 @@ static bool find_underlay(
         ret->local = netstate_address(r->host->actual, ret->link);
     if (ret->local.family == 0 && ip_link != ret->link)
         ret->local = netstate_address(r->host->actual, ip_link);
-    bool per_node = by != NULL && value_is(value_get(by->spec, "address"), VALUE_MAP);
+    bool per_node = by != NULL &&
+                    (value_is(value_get(by->spec, "address"), VALUE_MAP) || pools_are_used(by));
     if (ret->local.family == 0) /* per node: as after a join, this node's is yet to be given */
         return render_note(r, o, per_node ? RENDER_WAITING : RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
             what("%s has no static address on %s", e->under, node),
@@ -348,6 +350,8 @@ static bool render_overlay(struct renderer *r, const struct object *o)
         render_bridge_common(r, o, render_link(r, o, o->name, LINK_BRIDGE, "sw"));
         render_leads(r, o->name, device);
     }
+    if (found)
+        render_addresses(r, o, own_switch ? o->name : device);
     ends_done(&ends);
     return found;
 }

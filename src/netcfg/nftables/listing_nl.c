@@ -139,7 +139,7 @@ static bool isolate_the_same(const struct netstate *inet, const struct netstate 
 {
     size_t n = 0;
     for (size_t i = 0; i < inet->filters.n; i++)
-        if (inet->filters.v[i].role == FILTER_ISOLATE &&
+        if (inet->filters.v[i].role == FILTER_ISOLATE && !inet->filters.v[i].underlay[0] &&
             (n == arp->filters.n ||
                 !row_same(ROW_FILTER, &inet->filters.v[i], &arp->filters.v[n++])))
             return false;

@@ -14,6 +14,7 @@ const struct ruleset_family ruleset_families[RULESET_TABLES] = {
 
 const struct ruleset_set ruleset_sets[RULESET_SETS] = {
     {TABLE_INET, "isolated", FILTER_ISOLATE},
+    {TABLE_INET, "confined", FILTER_ISOLATE, .has_underlay = true},
     {TABLE_INET, "vnis4", FILTER_VNI, 4},
     {TABLE_INET, "vnis6", FILTER_VNI, 6},
     {TABLE_INET, "endpoints4", FILTER_ENDPOINT, 4, .has_underlay = true},
@@ -63,6 +64,9 @@ struct rule {
         "to an endpoint of a routed overlay, not from one"}
 
 #define ISOLATED {"iifname @isolated counter drop", "the host has no address on this switch"}
+/* The switch of an overlay with a subnet. An element is its name twice, because nft cannot compare
+ * the input interface with the output interface. */
+#define FROM_CONFINED "iifname . iifname @confined "
 /* A bridge passes frames for the addresses that IEEE 802.1Q reserves up on the port, not on itself.
  * No IP or ARP traffic uses them, but a guest could. */
 #define RESERVED {"meta pkttype multicast ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 counter drop", \
@@ -83,6 +87,9 @@ static const struct chain {
         END}},
     {TABLE_INET, "input", true, (const struct rule[]){
         ISOLATED,
+        {FROM_CONFINED "fib daddr . iif type != { local, broadcast, multicast } counter drop",
+            "not to the host's address in the overlay"},
+        {FROM_CONFINED "icmpv6 type { nd-router-advert, nd-redirect } counter drop", "a guest is not a router"},
         RESERVED,
         NOT_UDP,
         BOTH_FAMILIES(INPUT),
@@ -92,6 +99,9 @@ static const struct chain {
     {TABLE_INET, "forward", true, (const struct rule[]){
         {"iifname @isolated oifname @isolated accept", "bridged, not routed"},
         ISOLATED,
+        {"iifname . oifname @confined accept", "bridged within an overlay"},
+        {FROM_CONFINED "counter drop", "routed out of an overlay"},
+        {"oifname . oifname @confined counter drop", "routed into an overlay"},
         NOT_UDP,
         BOTH_FAMILIES(FORWARD),
         END}},
@@ -167,7 +177,8 @@ size_t ruleset_key_write(
     memset(ret_key, 0, RULESET_KEY_MAX);
     if (s->role == FILTER_ISOLATE) {
         memcpy(ret_key, f->link, strnlen(f->link, IFNAME_MAX));
-        return IFNAME_BYTES;
+        memcpy(ret_key + IFNAME_BYTES, f->underlay, strnlen(f->underlay, IFNAME_MAX));
+        return s->has_underlay ? 2 * IFNAME_BYTES : IFNAME_BYTES;
     }
     const uint8_t tunnel[KEY_PEER] = {(uint8_t)(f->port >> 8), (uint8_t)f->port, 0, 0,
         (uint8_t)(f->vni >> 16), (uint8_t)(f->vni >> 8), (uint8_t)f->vni};
@@ -192,7 +203,7 @@ bool ruleset_key_read(const struct ruleset_set *s, const uint8_t *key, size_t n,
         memcpy(f.peer.b, key + KEY_PEER, peer_bytes(s));
     }
     if (s->has_underlay)
-        strncpy(f.underlay, (const char *)key + KEY_PEER + peer_bytes(s), IFNAME_MAX);
+        strncpy(f.underlay, (const char *)key + n - IFNAME_BYTES, IFNAME_MAX);
     ruleset_key_write(s, &f, again);
     if (f.link[0] == '\0' || !ruleset_set_has(s, &f) || memcmp(key, again, n) != 0)
         return false;
@@ -219,7 +230,7 @@ static void add_element(struct buf *b, const struct ruleset_set *s, const struct
 {
     char ip[IP_TEXT];
     if (s->role == FILTER_ISOLATE) {
-        buf_printf(b, "\"%s\",\n", f->link);
+        buf_printf(b, "\"%s%s%s\",\n", f->link, s->has_underlay ? "\" . \"" : "", f->underlay);
         return;
     }
     buf_printf(b, "%u . %u", f->port, f->vni);
@@ -238,7 +249,9 @@ static void add_set(
         b, "set %s {\n%s", s->name, s->role == FILTER_ISOLATE ? "type ifname" : "typeof " TUNNEL);
     if (s->role == FILTER_ENDPOINT)
         buf_add_str(b, s->ip_family == 4 ? " . ip saddr" : " . ip6 saddr");
-    buf_add_str(b, s->has_underlay ? " . iifname\n" : "\n");
+    if (s->has_underlay)
+        buf_add_str(b, s->role == FILTER_ISOLATE ? " . ifname" : " . iifname");
+    buf_add_str(b, "\n");
     for (size_t i = 0; i < n; i++) {
         if (!ruleset_set_has(s, &entries[i]) || !ruleset_script_has(&entries[i]))
             continue;

@@ -14,7 +14,7 @@ extern const struct ruleset_family {
     uint8_t number; /* NFPROTO_… */
 } ruleset_families[RULESET_TABLES];
 
-enum { RULESET_SETS = 8 };
+enum { RULESET_SETS = 9 };
 extern const struct ruleset_set {
     enum ruleset_table table;
     const char *name;
@@ -23,7 +23,7 @@ extern const struct ruleset_set {
     bool has_underlay;
 } ruleset_sets[RULESET_SETS];
 
-/* An entry that isolates the host is in one set of each table, any other in one set. */
+/* An entry that isolates the host fully is in one set of each table, any other in one set. */
 bool ruleset_set_has(const struct ruleset_set *s, const struct netfilter *f);
 
 /* An element is a key, and a comment with the name of the entry's link. */

@@ -1,7 +1,8 @@
 /* render_filter.c: the packet filter that follows from the rendered links (docs/isolation.md).
  *
  * A tunnel exchanges packets only with the endpoints of its overlay, over its underlay.
- * The host is isolated from each switch on which it has no address and no route. */
+ * The host is isolated from each switch on which it has no address and no route. An address
+ * from the subnet of an overlay opens the switch for that address only. */
 #include <linux/rtnetlink.h>
 #include <string.h>
 
@@ -92,13 +93,20 @@ static void add_route_links(struct map *links, const struct netroute *route)
         map_set_str(links, link, links);
 }
 
+static bool is_of_subnet(const struct renderer *r, const struct netaddr *a)
+{
+    const struct object *o = intent_get(r->in, &a->owner);
+    return o != NULL && K_TUNNELS & 1U << o->kind;
+}
+
 /* The links on which the host has, or is to have, an address or a route. The link by which the node
  * is managed always counts: isolating that would lock the operator out. */
-static void find_host_links(const struct renderer *r, struct map *ret)
+static void find_host_links(const struct renderer *r, struct map *ret, struct map *ret_confined)
 {
     const struct netstate *actual = r->host->actual;
     for (size_t i = 0; i < r->out->addrs.n; i++)
-        map_set_str(ret, r->out->addrs.v[i].link, ret);
+        map_set_str(is_of_subnet(r, &r->out->addrs.v[i]) ? ret_confined : ret,
+            r->out->addrs.v[i].link, ret);
     for (size_t i = 0; i < r->out->routes.n; i++)
         add_route_links(ret, &r->out->routes.v[i]);
     for (size_t i = 0; i < actual->addrs.n; i++) {
@@ -119,12 +127,16 @@ static void find_host_links(const struct renderer *r, struct map *ret)
         map_set_str(ret, render_ip_link(r, render_ifname(r, management)), ret);
 }
 
-static void filter_switch(struct renderer *r, const struct netlink *l, const struct map *host_links)
+static void filter_switch(struct renderer *r, const struct netlink *l, const struct map *host_links,
+    const struct map *confined)
 {
     const struct object *o = intent_get(r->in, &l->owner);
+    struct netfilter f = entry_of(l, FILTER_ISOLATE);
+    if (map_get_str(confined, l->name) != NULL)
+        memcpy(f.underlay, l->name, sizeof(f.underlay));
     if (o != NULL && map_get_str(host_links, l->name) == NULL &&
         !object_is(o, "dhcp", r->host->node))
-        VEC_PUSH(&r->out->filters, entry_of(l, FILTER_ISOLATE));
+        VEC_PUSH(&r->out->filters, f);
 }
 
 /* --- all -------------------------------------------------------------------------------------- */
@@ -146,20 +158,21 @@ static void keep_foreign_entries(struct renderer *r, const struct map *host_link
 
 void render_filter(struct renderer *r)
 {
-    struct map host_links = MAP_INIT;
+    struct map host_links = MAP_INIT, confined = MAP_INIT;
     if (!r->host->features->has[KF_NFTABLES])
         return;
-    find_host_links(r, &host_links);
+    find_host_links(r, &host_links, &confined);
     render_boot_host_links(r, &host_links);
     for (size_t i = 0; i < r->out->links.n; i++) {
         const struct netlink *l = &r->out->links.v[i];
         if (l->kind == LINK_VXLAN && !l->borrowed)
             filter_tunnel(r, l);
         if (l->kind == LINK_BRIDGE && !l->borrowed)
-            filter_switch(r, l, &host_links);
+            filter_switch(r, l, &host_links, &confined);
     }
     keep_foreign_entries(r, &host_links);
     map_done(&host_links);
+    map_done(&confined);
     if (r->out->filters.n > 0)
         VEC_PUSH(&r->out->rulesets, ((struct netruleset){.intact = true}));
 }

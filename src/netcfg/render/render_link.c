@@ -6,6 +6,7 @@
 #include "base/crypto.h"
 #include "base/mem.h"
 #include "intent/addresses.h"
+#include "intent/assign.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/plan/plan.h"
@@ -203,6 +204,23 @@ static void add_forwarding(struct renderer *r, const struct object *o)
     }
 }
 
+static void await_pool(struct renderer *r, const struct object *o)
+{
+    struct address_pool p;
+    char text[POOL_TEXT];
+    if (!pools_lack(o, r->host->node, &p))
+        return;
+    render_note(r, o, RENDER_WAITING, ERR_BUSY,
+        what("%s has no address on %s yet", TITLE_OF(o), r->host->node),
+        why("the quorum has not granted an address of %s yet", address_pool_format(&p, text)),
+        offer(fix("wait until a quorum is reachable"), action_list(KIND_NODE, NULL)));
+    if (!pool_is_exhausted(r->in, &p))
+        return;
+    struct render_note *n = &r->notes->v[r->notes->n - 1];
+    n->outcome = RENDER_BLOCKED;
+    pool_explain_exhausted(o, r->host->node, &p, &n->reason);
+}
+
 void render_addresses(struct renderer *r, const struct object *o, const char *link_)
 {
     const char *link = render_ip_link(r, link_), *node = r->host->node;
@@ -213,6 +231,7 @@ void render_addresses(struct renderer *r, const struct object *o, const char *li
         if (object_adopts(o)) /* the interface keeps it when it is given back */
             r->out->addrs.v[r->out->addrs.n - 1].proto = 0;
     }
+    await_pool(r, o);
     add_forwarding(r, o);
     const struct lease *lease = leases_find(r->host->leases, link_);
     if (lease != NULL && render_wants_lease(r, o))
@@ -223,6 +242,9 @@ bool render_lacks_address(const struct renderer *r, const struct object *o, cons
 {
     const struct value *all = value_get(o->spec, "address");
     struct static_address a;
+    struct address_pool pool;
+    if (pools_lack(o, r->host->node, &pool))
+        return prefix_contains(&pool.subnet, ip);
     if (!value_is(all, VALUE_MAP) || value_get(all, r->host->node) != NULL)
         return false;
     for (size_t i = 0; i < all->n; i++)
@@ -290,7 +312,8 @@ void render_gateway(struct renderer *r, const struct object *o, const char *link
             continue; /* unreachable until there is an address */
         if (!dhcp && !route.onlink && !ip_is_link_local(&g.ip) &&
             render_lacks_address(r, o, &g.ip) && !host_reaches(r, link, &g.ip)) {
-            render_await_address(r, o, o, RENDER_UNPLUGGED, &g.ip);
+            if (!pools_lack(o, node, NULL)) /* which has its own note */
+                render_await_address(r, o, o, RENDER_UNPLUGGED, &g.ip);
             continue;
         }
         strncpy(route.link, render_ip_link(r, link), IFNAME_MAX);

@@ -1,5 +1,8 @@
 /* row_filter.c: the entries of kar's packet filter, each an element of an nftables set. The rules
- * that read them are in nftables/ruleset.c. */
+ * that read them are in nftables/ruleset.c.
+ *
+ * An entry of FILTER_ISOLATE whose `underlay` is its own link confines the switch instead: the host
+ * answers at its addresses there, and routes nothing into the switch or out of it. */
 #include <errno.h>
 #include <string.h>
 
@@ -85,6 +88,8 @@ static void filter_to_value(const void *row, struct value *v)
     const struct netfilter *f = row;
     char ip[IP_TEXT];
     value_set_int(v, "role", f->role);
+    if (f->role == FILTER_ISOLATE && f->underlay[0])
+        value_set_text(v, "underlay", f->underlay);
     if (f->role == FILTER_ISOLATE)
         return;
     value_set_int(v, "port", f->port);
@@ -99,6 +104,8 @@ static int filter_from_value(const struct value *v, void *row, struct err *e)
     uint64_t role = 0, port = 0, vni = 0;
     int code = netvalue_uint(v, "role", FILTER_ROLES - 1, &role, e);
     f->role = (enum filter_role)role;
+    if (code == 0 && f->role == FILTER_ISOLATE && value_get(v, "underlay"))
+        code = netvalue_name(v, "underlay", f->underlay, e);
     if (code != 0 || f->role == FILTER_ISOLATE)
         return code;
     code = netvalue_uint(v, "port", UINT16_MAX, &port, e);
@@ -118,7 +125,10 @@ static void filter_format(const struct kop *op, char text[KOP_TEXT])
     const struct netfilter *f = &op->filter;
     bool adds = kop_adds(op);
     char ip[IP_TEXT];
-    if (f->role == FILTER_ISOLATE)
+    if (f->role == FILTER_ISOLATE && f->underlay[0])
+        kop_text_add(text, "%s %s to the host's address on it",
+            adds ? "restrict" : "stop restricting", f->link);
+    else if (f->role == FILTER_ISOLATE)
         kop_text_add(text, "%s the host from %s", adds ? "isolate" : "stop isolating", f->link);
     else if (f->role == FILTER_VNI)
         kop_text_add(text, "%s VNI %u to the endpoints of %s",

@@ -162,13 +162,10 @@ void here_need(struct here *h, enum kernel_feature f, const char *field)
 
 static bool has_ipv6(const struct object *o, const char *node)
 {
-    if (!schema_field(schema_kinds[o->kind].fields, "address"))
-        return false;
-    const struct value *list = object_value(o, "address", node);
-    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
-        if (value_is(list->v[i], VALUE_TEXT) && strchr(list->v[i]->s, ':'))
+    struct static_address a;
+    for (size_t i = 0; addresses_each(o, node, &i, &a);)
+        if (a.prefix.ip.family == 6)
             return true;
-    }
     return false;
 }
 

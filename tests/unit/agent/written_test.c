@@ -69,6 +69,12 @@ static int read_written_3(void **state)
     return read_file("written3.txt");
 }
 
+static int read_written_4(void **state)
+{
+    (void)state;
+    return read_file("written4.txt");
+}
+
 static int free_written(void **state)
 {
     (void)state;
@@ -295,6 +301,29 @@ static void a_store_of_format_3_opens(void **state)
     test_agent_close(&t);
 }
 
+static void a_store_of_format_4_opens_and_verifies(void **state)
+{
+    (void)state;
+    struct test_agent t;
+    open_written(&t);
+    expect_names(&t, "overlay", "red");
+    assert_non_null(ledger_claim_rival(t.agent->ledger, CLAIM_SUBNET, "cluster 10.8.7.0/24", NULL));
+    assert_non_null(ledger_claim_owner(t.agent->ledger, CLAIM_ADDRESS, "cluster 10.1.0.3 n3"));
+    for (const struct written *w = all; w < all + all_n; w++) {
+        struct buf b = BUF_INIT;
+        struct slot s;
+        if (w->table_or_type != STORE_SLOTS)
+            continue;
+        assert_int_equal(slot_decode(w->p, w->n, &s, NULL), 0);
+        assert_int_equal(slot_format(&s), s.number == 2 ? SLOT_FORMAT_VOTED : SLOT_FORMAT_RANGES);
+        assert_int_equal(quorum_judge(t.agent, &s), 0);
+        slot_encode(&s, &b);
+        expect_same(w, 0, &b);
+        slot_done(&s);
+    }
+    test_agent_close(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -303,7 +332,9 @@ int main(void)
     };
     const struct CMUnitTest second[] = {cmocka_unit_test(a_store_of_format_2_opens_and_verifies)};
     const struct CMUnitTest third[] = {cmocka_unit_test(a_store_of_format_3_opens)};
+    const struct CMUnitTest fourth[] = {cmocka_unit_test(a_store_of_format_4_opens_and_verifies)};
     return cmocka_run_group_tests(tests, read_written, free_written) +
            cmocka_run_group_tests(second, read_written_2, free_written) +
-           cmocka_run_group_tests(third, read_written_3, free_written);
+           cmocka_run_group_tests(third, read_written_3, free_written) +
+           cmocka_run_group_tests(fourth, read_written_4, free_written);
 }

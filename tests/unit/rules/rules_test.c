@@ -11,6 +11,7 @@
 #include "cases.h"
 #include "lines.h"
 #include "overlay_cases.h"
+#include "pool_cases.h"
 #include "route_cases.h"
 #include "silent.h"
 #include "vale_cases.h"
@@ -27,6 +28,9 @@ static const struct rules_case *case_at(size_t i)
     if (i < ARRAY_LEN(rules_vale_cases))
         return &rules_vale_cases[i];
     i -= ARRAY_LEN(rules_vale_cases);
+    if (i < ARRAY_LEN(rules_pool_cases))
+        return &rules_pool_cases[i];
+    i -= ARRAY_LEN(rules_pool_cases);
     return i < ARRAY_LEN(rules_route_cases) ? &rules_route_cases[i] : NULL;
 }
 

@@ -413,10 +413,10 @@ static void test_newer_and_foreign(void **state)
     uint8_t value[HEADER_BYTES];
     uint8_t *header = find_header(file, n);
     memcpy(value, header + CHECKSUM_BYTES, HEADER_BYTES);
-    value[11] = 4; /* as a later kard would write it */
+    value[11] = 5; /* as a later kard would write it */
     record_fill(header, &record_header_key, 1, value, HEADER_BYTES);
     file_write("kard.mdb", file, n);
-    assert_refused(ERR_STORE_FORMAT, "format 4");
+    assert_refused(ERR_STORE_FORMAT, "format 5");
 
     memcpy(file, intact, n);
     memcpy(find_header(file, n) + CHECKSUM_BYTES, "otherapp", 8);

@@ -8,7 +8,7 @@ import { select } from "../frame/selection";
 import { health, network, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { rateKey } from "../live/rates";
-import { guestOf, labelsOf, linkOf, neighborsOf } from "../model/describe";
+import { guestOf, labelsOf, linkOf, neighborsOf, subnetsOf } from "../model/describe";
 import { joined, kindName, percent, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
 import { byName, carriersOn, type Item } from "../model/network";
 import { toneOf } from "../model/states";
@@ -182,6 +182,8 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
             Mode: item.kind === "bond" && <BondMode item={item} />,
             Tag: plain(item.spec.tag),
             VNI: item.vni,
+            Subnet: subnetsOf(item),
+            "Address pool": plain(item.spec.address_pool),
             To: plain(item.spec.to),
             Via: plain(item.spec.via),
             Nodes: !item.node && someOf(item.on),

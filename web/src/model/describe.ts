@@ -13,8 +13,13 @@ export const addressesOn = (item: Item, node: string) =>
   plain(
     item.nic?.addresses.filter((address) => !address.startsWith("fe80:")) ??
       valueOn(item.spec.address, node) ??
+      valueOn(item.spec.assigned, node) ??
       (valueOn(item.spec.dhcp, node) ? "DHCP" : ""),
   );
+
+/** The subnets of an overlay, with the chosen ones in place of "auto". */
+export const subnetsOf = ({ spec }: Item) =>
+  plain([spec.subnet ?? [], spec.assigned_subnet ?? []].flat().filter((subnet) => subnet !== "auto"));
 
 /** The labels that a VALE switch has on its nodes. */
 export const labelsOf = (item: Item) => [...new Set(item.on.flatMap((node) => labelOn(item, node) ?? []))];

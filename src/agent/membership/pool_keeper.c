@@ -1,0 +1,278 @@
+/* pool_keeper.c: see membership/pool_keeper.h. */
+#include "agent/membership/pool_keeper.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/changes/job.h"
+#include "agent/converge/converge.h"
+#include "agent/ledger/quorum.h"
+#include "agent/membership/self_edits.h"
+#include "agent/reply.h"
+#include "base/mem.h"
+#include "intent/assign.h"
+
+enum {
+    SOON_MS = 200,     /* changes that arrive together are looked at together */
+    STANDBY_MS = 2000, /* between two looks at whether this node has become the keeper */
+    GAP_MAX_MS = 8000, /* between edits that follow each other */
+};
+static const char MESSAGE[] = "pool addresses updated";
+
+struct pool_keeper {
+    bool has_pools; /* as of the last change */
+    bool busy;      /* a job is under way */
+    time_ms due;
+    time_ms edited_at, gap_ms;
+};
+
+void pool_keeper_make(struct agent *a)
+{
+    a->pool_keeper = PART_NEW(a, struct pool_keeper);
+    a->pool_keeper->due = TIME_NEVER;
+}
+
+static void look_in(struct agent *a, time_ms ms)
+{
+    struct pool_keeper *k = a->pool_keeper;
+    time_ms at = agent_now(a) + ms;
+    at = at > k->edited_at + k->gap_ms ? at : k->edited_at + k->gap_ms;
+    k->due = at < k->due ? at : k->due;
+}
+
+/* The next object with a revision that uses pools. */
+static const struct entry *each_pooled(const struct agent *a, size_t *cursor)
+{
+    const struct object *o;
+    while ((o = intent_each(a->intent, -1, cursor))) {
+        const struct entry *e = (K_ADDRESSED | K(OVERLAY)) & 1U << o->kind
+                                    ? intent_entry(a->intent, &o->id)
+                                    : NULL;
+        for (size_t i = 0; e && i < e->revs_n; i++)
+            if (e->revs[i]->type == OP_PUT && pools_are_used(e->revs[i]->object))
+                return e;
+    }
+    return NULL;
+}
+
+void pool_keeper_hears(struct agent *a, const struct agent_event *ev)
+{
+    struct pool_keeper *k = a->pool_keeper;
+    size_t cursor = 0;
+    /* A change on the incremental path has no pools, and must not cost a walk over all objects. */
+    if (ev->type != AE_INTENT_CHANGED || a->converge->stale_desired)
+        k->has_pools = each_pooled(a, &cursor) != NULL;
+    if (k->has_pools)
+        look_in(a, SOON_MS);
+}
+
+/* --- who keeps the pools --- */
+
+/* An edit of an outdated revision would hide the newer one until the two are merged. */
+static bool has_caught_up(const struct agent *a)
+{
+    for (size_t i = 0; a->gossip && i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        if (ID_EQ(&m->is.id, &a->identity.self) || !member_is_reached(m))
+            continue;
+        time_ms agreed = gossip_agreed_at(a->gossip, &m->is.id);
+        if (gossip_in_sync(a->gossip, &m->is.id) || (agreed != TIME_NEVER && agreed >= m->moved_at))
+            return true;
+    }
+    return false;
+}
+
+static bool is_keeper(const struct agent *a)
+{
+    const struct acceptors l = quorum_acceptors(a);
+    unsigned i = 0;
+    if (agent_is_member(a, NULL) < 0)
+        return false;
+    if (agent_is_only_acceptor(a))
+        return agent_decides(a);
+    while (i < l.n && !quorum_hears(a, &l.v[i].id))
+        i++;
+    return i < l.n && ID_EQ(&l.v[i].id, &a->identity.self) && quorum_is_reached(a) &&
+           has_caught_up(a);
+}
+
+/* --- concurrent edits --- */
+
+static bool differ_only_in_assigned(const struct revision *a, const struct revision *b)
+{
+    if (a->type != OP_PUT || b->type != OP_PUT || strcmp(a->object->name, b->object->name) != 0 ||
+        !nodes_equal(&a->object->nodes, &b->object->nodes))
+        return false;
+    struct value *x = value_clone(a->object->spec), *y = value_clone(b->object->spec);
+    value_set(x, "assigned", NULL);
+    value_set(y, "assigned", NULL);
+    bool same = value_equal(x, y);
+    value_free(x);
+    value_free(y);
+    return same;
+}
+
+/* What to edit: the best revision that has content of its own. Its `bases` are that one and the
+ * revisions that only assigned addresses, so that an operator never has to resolve those. */
+struct merge {
+    struct revision revs[CHANGE_BASES_MAX];
+    bool dropped[CHANGE_BASES_MAX];
+    rev_id bases[CHANGE_BASES_MAX];
+    size_t bases_n;
+    const struct revision *kept;
+};
+
+static bool merge_find(struct agent *a, const struct entry *e, struct merge *m)
+{
+    const object_id id = e->id;
+    size_t n = e->revs_n < CHANGE_BASES_MAX ? e->revs_n : CHANGE_BASES_MAX;
+    m->bases_n = 1;
+    m->kept = NULL;
+    for (size_t i = 0; i < n; i++) {
+        if (e->revs[i]->standing == CHANGE_PENDING)
+            return false;
+        m->revs[i] = *e->revs[i];
+        m->dropped[i] = false;
+    }
+    for (size_t i = n; i-- > 0;) {
+        const struct revision *r = &m->revs[i];
+        for (size_t k = 0; k < n && !m->dropped[i]; k++)
+            m->dropped[i] = k != i && !m->dropped[k] && m->revs[k].standing == CHANGE_COMMITTED &&
+                            (differ_only_in_assigned(r, &m->revs[k]) ||
+                                edits_are_automatic(a, &id, &r->rev, &m->revs[k].rev, MESSAGE));
+        if (m->dropped[i])
+            m->bases[m->bases_n++] = r->rev;
+        else
+            m->kept = r;
+    }
+    if (!m->kept || m->kept->standing != CHANGE_COMMITTED)
+        return false;
+    m->bases[0] = m->kept->rev;
+    return true;
+}
+
+/* Adds the edit. Its addresses are those of a dropped revision, as wishes beside its own. */
+static void merge_add(const struct merge *m, struct change *c)
+{
+    const struct object *o = m->kept->object;
+    if (m->kept->type == OP_DELETE) {
+        change_add_delete(c, &o->id, o->kind, o->name, m->bases, m->bases_n);
+        return;
+    }
+    struct object *edit = object_clone(o);
+    const struct revision *other = &m->revs[m->kept == m->revs];
+    if (m->bases_n > 1 && other->type == OP_PUT && value_get(other->object->spec, "assigned"))
+        value_set(edit->spec, "assigned", value_clone(value_get(other->object->spec, "assigned")));
+    change_add_put(c, edit, m->bases, m->bases_n);
+}
+
+/* --- the edit --- */
+
+/* Adds an operation for every object whose addresses are to change. */
+static void edits_find(struct agent *a, struct change *ret)
+{
+    struct change *all = change_new();
+    struct {
+        const struct object **v;
+        size_t n, cap;
+    } previous = {0};
+    struct merge *m = MEM_NEW(struct merge);
+    const struct entry *e;
+    for (size_t i = 0; (e = each_pooled(a, &i));) {
+        if (!merge_find(a, e, m))
+            continue;
+        merge_add(m, all);
+        VEC_PUSH(&previous, m->kept->object);
+    }
+    struct assigner *x = assigner_new(a->intent, a->ledger, all);
+    for (size_t i = 0; i < previous.n; i++) {
+        const struct op *op = &all->ops[i];
+        const struct object *o = op->object;
+        if (op->type == OP_DELETE)
+            change_add_delete(ret, &o->id, o->kind, o->name, op->bases, op->bases_n);
+        else if (assigner_fill(x, i, previous.v[i], true) || op->bases_n > 1)
+            change_add_put(ret, object_clone(o), op->bases, op->bases_n);
+    }
+    assigner_free(x);
+    change_free(all);
+    free(previous.v);
+    free(m);
+}
+
+/* One object that names another's address must not keep the others from getting theirs. */
+static void edits_skip_refused(const struct agent *a, struct change *c)
+{
+    size_t i;
+    while (c->ops_n && ledger_refuses(a->ledger, a->intent, c, &i)) {
+        object_free(c->ops[i].object);
+        free(c->ops[i].bases);
+        c->ops[i] = c->ops[--c->ops_n];
+    }
+}
+
+static int edit_make(
+    struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
+{
+    (void)b, (void)ctx;
+    edits_find(a, d->change);
+    edits_skip_refused(a, d->change);
+    if (d->change->ops_n == 0)
+        return err_set(e, ERR_STALE, what("the pool addresses are up to date"), NULL, NULL);
+    d->gated = true;
+    return draft_managed(a, d, "kard", MESSAGE, e);
+}
+
+/* No member can make this node write without pause. */
+static void edit_ended(struct agent *a)
+{
+    struct pool_keeper *k = a->pool_keeper;
+    bool follows = agent_now(a) - k->edited_at < 2 * k->gap_ms + SOON_MS;
+    k->gap_ms = !follows || !k->gap_ms ? SOON_MS : 2 * k->gap_ms;
+    k->gap_ms = k->gap_ms < GAP_MAX_MS ? k->gap_ms : GAP_MAX_MS;
+    k->edited_at = agent_now(a);
+    k->busy = false;
+    k->due = k->edited_at + k->gap_ms;
+}
+
+static void edit_done(void *ctx, struct value *result)
+{
+    value_free(result);
+    edit_ended(ctx);
+}
+
+static void edit_failed(void *ctx, const struct errs *errs, const struct errs *warnings)
+{
+    struct agent *a = ctx;
+    (void)warnings;
+    if (errs->v[0].code == ERR_STALE) {
+        a->pool_keeper->busy = false;
+        return;
+    }
+    if (!a->closing && a->pool_keeper->gap_ms < GAP_MAX_MS)
+        agent_log(a, LOG_WARN, "cannot update the pool addresses yet: %s", errs->v[0].what);
+    edit_ended(a);
+}
+
+bool pool_keeper_work(struct agent *a)
+{
+    struct pool_keeper *k = a->pool_keeper;
+    if (pool_keeper_deadline(a) > agent_now(a))
+        return false;
+    k->due = TIME_NEVER;
+    if (!k->has_pools || !a->founded || a->removed)
+        return true;
+    if (!is_keeper(a)) {
+        look_in(a, STANDBY_MS);
+        return true;
+    }
+    k->busy = true;
+    job_make(a, edit_make, NULL, NULL,
+        &(struct agent_sink){
+            .ctx = a, .event = sink_skips, .done = edit_done, .fail = edit_failed});
+    return true;
+}
+
+time_ms pool_keeper_deadline(const struct agent *a)
+{
+    return a->stopping || a->pool_keeper->busy ? TIME_NEVER : a->pool_keeper->due;
+}
