@@ -274,6 +274,7 @@ static void say_fact(struct mouth *m, enum message_type type)
     value_set_int(v, below(m, 2) ? "objects" : "vnis", (int64_t)number(m, INT64_MAX));
     value_set(
         v, "bindings", value_printf("%016llx%02x%016llx", 1ull, (unsigned)below(m, 64), ~0ull));
+    value_add(value_set(value_set(v, "alerts", value_map()), "sent", value_list()), value_list());
     struct buf blob = BUF_INIT;
     value_to_msgpack(v, &blob);
     value_free(v);
@@ -378,10 +379,12 @@ static void say_call(struct mouth *m, enum message_type type)
     if (type == MESSAGE_ANSWER && kind == 2)
         bytes_add_u16(&m->body, (uint16_t)below(m, ERR_COUNT));
     if (kind == 0 && type == MESSAGE_CALL) {
-        static const char question[] = "{\"id\":1,\"method\":\"status\",\"params\":{}}";
-        bytes_add_u32(&m->body, sizeof(question) - 1);
+        const char *question = m->body.p[m->body.n - 1] % 2
+                                   ? "{\"id\":1,\"method\":\"status\",\"params\":{}}"
+                                   : "{\"id\":1,\"method\":\"alert.test\",\"params\":{}}";
+        bytes_add_u32(&m->body, (uint32_t)strlen(question));
         bytes_add_u32(&m->body, 0);
-        buf_add(&m->body, question, sizeof(question) - 1);
+        buf_add_str(&m->body, question);
     } else if (kind == 2 && type == MESSAGE_ANSWER) {
         bytes_add_u32(&m->body, 2);
         bytes_add_u32(&m->body, 0);

@@ -78,7 +78,7 @@ story(
       await user.fill({ "New name": "second" });
       await user.inspect("rename");
       await user.answer("Rename");
-      assert.doesNotMatch(await lab.karctl("n1", "node", "show", "second", "-o", "json"), /paused_until/);
+      assert.doesNotMatch(await lab.karctl("n1", "node", "show", "second", "-o", "json"), /"paused_until":/);
     },
 
     async "an unreachable node waits, and its edit can be taken"({ user, lab }) {
