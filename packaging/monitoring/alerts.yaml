@@ -155,7 +155,7 @@ groups:
           summary: "A CPU of {{ $labels.instance }} is busy forwarding packets"
           description: Look for a loop or a broadcast storm, or spread the NIC's queues over more CPUs.
       - alert: KarCablingDiffers
-        expr: kar_cabling_differs == 1
+        expr: kar_cabling_differs == 1 unless on (job, instance) kar_agent_maintenance == 1
         for: 15m
         labels: {severity: warning}
         annotations:
