@@ -50,6 +50,9 @@ target_link_libraries(bench_vale PRIVATE vale karvale)
 target_compile_definitions(bench_vale PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(bench_vale kard-vale)
 
+add_executable(bench_evpn evpn.c ../src/kard/learning_message.c)
+target_link_libraries(bench_evpn PRIVATE base)
+
 add_executable(bench_kernel kernel.c)
 target_link_libraries(bench_kernel PRIVATE netcfg_nl)
 

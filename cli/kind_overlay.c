@@ -2,6 +2,8 @@
 #include <string.h>
 
 #include "cli/kind.h"
+#include "cli/parse.h"
+#include "cli/request.h"
 #include "cli/smartos.h"
 
 static void cell_vni(struct table *t, const struct row *r, const char *arg)
@@ -107,6 +109,26 @@ const struct view view_overlays = {.noun = "overlay",
     .per_node = true,
     .by_name = true};
 
+static void build_unfreeze(const struct invocation *in, struct request *r)
+{
+    build_of_node(in, r);
+    value_set_text(r->params, "name", argument(in, 0));
+}
+
+static void print_unfrozen(struct screen *s, const struct value *result)
+{
+    const char *name = value_get_text(result, "name");
+    int64_t n = value_get_int(result, "unfrozen", 0);
+
+    if (n == 0)
+        screen_printf(s, "overlay %s has no frozen address\n", name ? name : "?");
+    else
+        screen_printf(s, "unfroze %lld %s of overlay %s\n", (long long)n,
+            n == 1 ? "address" : "addresses", name ? name : "?");
+}
+
+static const struct view view_unfrozen = {.print = print_unfrozen};
+
 static const struct command commands[] = {
     {"list", .example = "karctl overlay list"},
     {"show", .example = "karctl overlay show tenant1"},
@@ -130,6 +152,19 @@ static const struct command commands[] = {
     {"edit", .example = "karctl overlay edit tenant1"},
     {"rename", .help = "rename an overlay and its switch",
         .example = "karctl overlay rename tenant1 red"},
+    {.name = "unfreeze",
+        .help = "let the duplicate addresses of an overlay move again",
+        .about =
+            "With learning by gossip, an address that keeps moving between two guests is frozen "
+            "at one of them. Run this after correcting the duplicate. It acts on all nodes; "
+            "--node is needed only on a node that is not in the overlay.",
+        .example = "karctl overlay unfreeze tenant1",
+        .arguments = {{"NAME", OF_OBJECT}},
+        .options = O_BIT(O_OF_NODE) | O_BIT(O_YES) | O_BIT(O_OUTPUT),
+        .run = run_read,
+        .method = "overlay.unfreeze",
+        .build = build_unfreeze,
+        .view = &view_unfrozen},
     {"delete", .help = "delete overlays and their switches",
         .example = "karctl overlay delete tenant1"},
     {NULL},

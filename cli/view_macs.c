@@ -35,6 +35,19 @@ static void cell_who(struct table *t, const struct row *r, const char *arg)
         table_printf(t, STYLE_DIM, "node %s", host);
 }
 
+/* The first address, and the number of the others. */
+static void cell_ips(struct table *t, const struct row *r, const char *arg)
+{
+    const struct value *ips = value_get(r->thing, "ips");
+    bool any = value_is(ips, VALUE_LIST) && ips->n > 0 && value_is(ips->v[0], VALUE_TEXT);
+
+    (void)arg;
+    if (any && ips->n > 1)
+        table_printf(t, STYLE_PLAIN, "%s +%zu", ips->v[0]->s, ips->n - 1);
+    else
+        table_add(t, STYLE_PLAIN, any ? ips->v[0]->s : NULL);
+}
+
 static void cell_idle(struct table *t, const struct row *r, const char *arg)
 {
     const struct value *idle = value_get(r->thing, "idle_s");
@@ -51,6 +64,7 @@ static const struct column all_columns[] = {
     {"NODE", 0, cell_text, "node"},
     {"PORT", 0, cell_behind, NULL},
     {"OWNER", COL_MAYBE, cell_who, NULL},
+    {"IP", COL_MAYBE | COL_SPARE, cell_ips, NULL},
     {"AGE", COL_RIGHT | COL_SPARE, cell_idle, NULL},
     {"INTERFACE", COL_WIDE, cell_text, "port"},
     {"ENDPOINT", COL_WIDE, cell_text, "end"},
@@ -62,6 +76,7 @@ static const struct column columns_of_one[] = {
     {"VLAN", COL_RIGHT | COL_MAYBE, cell_words, "vlan"},
     {"PORT", 0, cell_behind, NULL},
     {"OWNER", COL_MAYBE, cell_who, NULL},
+    {"IP", COL_MAYBE | COL_SPARE, cell_ips, NULL},
     {"AGE", COL_RIGHT, cell_idle, NULL},
     {NULL},
 };

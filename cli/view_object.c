@@ -207,6 +207,20 @@ static void line_mac_table(struct table *t, const struct value *macs)
     buf_done(&b);
 }
 
+static void line_learning(struct table *t, const struct value *learning)
+{
+    static const char *const members[] = {"macs", "local_macs", "ips", "local_ips", "duplicates"};
+    long long n[sizeof(members) / sizeof(*members)];
+    struct err_text text;
+
+    for (size_t i = 0; i < sizeof(n) / sizeof(*n); i++)
+        n[i] = value_get_int(learning, members[i], 0);
+    if (learning)
+        line_add(t, "gossip", n[4] > 0 ? STYLE_WARN : STYLE_PLAIN,
+            err_text_format(&text, "%lld MAC (%lld local), %lld IP (%lld local), %lld frozen", n[0],
+                n[1], n[2], n[3], n[4]));
+}
+
 static void line_lacp(struct table *t, const struct value *lacp)
 {
     const char *partner = value_get_text(lacp, "partner");
@@ -327,6 +341,7 @@ static void lines_of_live(struct table *t, const struct value *live)
     lines_phrases(t, "vlans", value_get(live, "vlans"));
     lines_phrases(t, "routes", value_get(live, "routes"));
     line_mac_table(t, value_get(live, "mac_table"));
+    line_learning(t, value_get(live, "learning"));
     lines_of_device(t, value_get(live, "device"));
     lines_of_probes(t, live);
     lines_of_stats(t, value_get(live, "stats"));

@@ -812,6 +812,20 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl overlay rename tenant1 red
 	```
 
+*karctl overlay unfreeze NAME \[options\]*
+	Let the duplicate addresses of an overlay move again.
+
+	With learning by gossip, an address that keeps moving between two guests is frozen at one of them\. Run this after correcting the duplicate\. It acts on all nodes; \-\-node is needed only on a node that is not in the overlay\.
+
+	*\-\-node* _NODE_
+		Run on NODE (default: this node).
+
+	Common options: *\-\-yes*, *\-\-output*.
+
+	```
+	karctl overlay unfreeze tenant1
+	```
+
 *karctl overlay delete NAME… \[options\]*
 	Delete overlays and their switches.
 

@@ -161,6 +161,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is cabled differently from other nodes on its switches"
           description: karctl topology names the cables.
+      - alert: KarDuplicateGuestAddress
+        expr: max by (job, name) (kar_learning_duplicates) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Two guests of overlay {{ $labels.name }} use the same address"
+          description: karctl status names the address and both nodes.
       - alert: KarMacTableFilling
         expr: kar_switch_macs / kar_switch_macs_limit > 0.9 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

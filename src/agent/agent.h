@@ -13,6 +13,7 @@
 #include "agent/guest_probe.h"
 #include "agent/hello.h"
 #include "agent/host.h"
+#include "agent/learning_wire.h"
 #include "agent/lldp.h"
 #include "agent/network.h"
 #include "agent/probe.h"
@@ -54,6 +55,8 @@ struct agent_options {
     const struct hello_wire *hello;
     /* Must outlive the agent. NULL: IPv4 addresses and VLANs are not probed. */
     const struct frame_wire *frames;
+    /* Must outlive the agent. NULL: overlays learn nothing by gossip. */
+    const struct learning_wire *learning;
     /* Must outlive the agent. NULL: NICs have no neighbors. */
     const struct lldp_wire *lldp;
     /* To the back ends of fast switches; must outlive the agent. NULL: vales stay blocked. */

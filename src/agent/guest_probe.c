@@ -9,15 +9,15 @@ enum { ETHERNET_BYTES = 14, IPV6_BYTES = 40, ICMPV6 = 58, ND_HOP_LIMIT = 255 };
 
 static const uint8_t TYPE_ARP[] = {0x08, 0x06}, TYPE_IPV6[] = {0x86, 0xdd};
 
-/* Of the ICMPv6 packet of even length `n` behind the header at `ip` (RFC 8200, 8.1). */
-static uint16_t icmpv6_checksum(const uint8_t *ip, size_t n)
+void icmpv6_seal(uint8_t *ip, size_t n)
 {
     uint32_t sum = ICMPV6 + (uint32_t)n;
     for (size_t i = 8; i < IPV6_BYTES + n; i += 2)
         sum += (uint32_t)ip[i] << 8 | ip[i + 1];
     while (sum >> 16)
         sum = (sum & 0xffff) + (sum >> 16);
-    return (uint16_t)~sum;
+    ip[IPV6_BYTES + 2] = (uint8_t)(~sum >> 8);
+    ip[IPV6_BYTES + 3] = (uint8_t)~sum;
 }
 
 /* The source is link-local and not ::, which a guest would take for a rival of its address. */
@@ -31,9 +31,7 @@ static size_t solicitation(const struct mac *from, const struct ip *target, uint
     memcpy(ip, (uint8_t[]){0x60, 0, 0, 0, 0, (uint8_t)n, ICMPV6, ND_HOP_LIMIT}, 8);
     memcpy(ip + 8, source, sizeof(source));
     memcpy(ip + 24, group, sizeof(group));
-    uint16_t sum = icmpv6_checksum(ip, n);
-    ip[IPV6_BYTES + 2] = (uint8_t)(sum >> 8);
-    ip[IPV6_BYTES + 3] = (uint8_t)sum;
+    icmpv6_seal(ip, n);
     return IPV6_BYTES + n;
 }
 

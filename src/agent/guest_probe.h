@@ -25,6 +25,9 @@ struct guest_wire {
     void (*close)(void *ctx);
 };
 
+/* Sets the checksum, zero so far, of the ICMPv6 packet of even length `n` behind the IPv6 header at
+ * `ip` (RFC 8200, 8.1). */
+void icmpv6_seal(uint8_t *ip, size_t n);
 /* An ARP probe (RFC 5227) or a neighbour solicitation from `from`, by the target's family. */
 void guest_request(const struct mac *from, const struct ip *target, struct guest_frame *ret);
 /* The frame is untrusted. false: it is no ARP reply and no solicited neighbour advertisement. */

@@ -154,6 +154,7 @@ struct agent {
     struct encryption *encryption;                   /* converge/encryption.c */
     struct firewall_watch *firewall;                 /* converge/firewall.c */
     struct detached_ports *detached;                 /* converge/detached.c */
+    struct learning *learning;                       /* converge/learning.h */
     struct baseline *baseline;                       /* converge/baseline.h */
     struct guard *guard;                             /* changes/guard.c */
     struct tunnel_pairs *tunnel_pairs;               /* converge/tunnel_pair.h */

@@ -1,5 +1,6 @@
-/* api_overlay.c: what the two ends of a tunnel ask each other. */
+/* api_overlay.c: the methods of overlays. */
 #include "api/methods.h"
+#include "schema/object.h"
 
 enum { OBJECTS_MAX = 4096 }; /* more than a node asks about at once: newer ones may ask for more */
 
@@ -30,4 +31,29 @@ const struct method method_overlay_hold = {
     .help = "agree on creating both endpoints of point-to-point tunnels",
     .params = hold_params,
     .run = run_hold,
+};
+
+static const struct method_param unfreeze_params[] = {
+    {"name", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "name of the overlay"},
+    {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "any node of the overlay; default: this node"},
+    {NULL},
+};
+
+static void run_unfreeze(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct value *result = NULL;
+    struct err e = {0};
+    int r = a->overlay_unfreeze(
+        a->ctx, value_get_text(params, "name"), value_get_text(params, "node"), &result, &e);
+    api_answer(call, r, result, &e);
+}
+
+const struct method method_overlay_unfreeze = {
+    .name = "overlay.unfreeze",
+    .writes = true,
+    .at = AT_NODE,
+    .help = "let the duplicate addresses of an overlay move again",
+    .params = unfreeze_params,
+    .run = run_unfreeze,
 };

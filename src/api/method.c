@@ -67,6 +67,7 @@ const struct method *const api_methods[] = {
     &method_object_list,
     &method_object_show,
     &method_overlay_hold,
+    &method_overlay_unfreeze,
     &method_ping,
     &method_rates,
     &method_schema,

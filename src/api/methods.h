@@ -22,7 +22,7 @@ extern const struct method method_node_pause, method_node_remove, method_node_re
     method_node_replace, method_node_resume, method_node_retry, method_node_rebuild;
 extern const struct method method_token_create, method_token_list, method_token_revoke;
 extern const struct method method_object_list, method_object_show;
-extern const struct method method_overlay_hold;
+extern const struct method method_overlay_hold, method_overlay_unfreeze;
 extern const struct method method_ping;
 extern const struct method method_schema;
 extern const struct method method_switch_macs;

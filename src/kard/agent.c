@@ -32,6 +32,7 @@
 #include "agent/converge/firewall.h"
 #include "agent/converge/health.h"
 #include "agent/converge/hostrows.h"
+#include "agent/converge/learning.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
@@ -177,6 +178,7 @@ static struct agent_api api_table(struct agent *a)
         .node_retry = agent_node_retry,
         .node_rebuild = agent_node_rebuild,
         .overlay_hold = agent_overlay_hold,
+        .overlay_unfreeze = agent_overlay_unfreeze,
         .object_elsewhere = agent_object_elsewhere,
         .list_elsewhere = agent_list_elsewhere,
         .switch_macs = agent_switch_macs,
@@ -244,6 +246,7 @@ static const struct agent_listener listeners[] = {
     {AE_GOSSIP_BEGAN, fact_hears},
     {AE_GOSSIP_BEGAN, self_hears},
     {AE_GOSSIP_BEGAN, pool_keeper_hears},
+    {AE_GOSSIP_BEGAN, learning_hears},
     {AE_GOSSIP_ACTIONS, agent_actions_hear},
     {AE_SLOT_APPLIED, slot_hears},
     {AE_NODES_CHANGED, self_hears}, /* somebody may have spoilt our own */
@@ -255,6 +258,7 @@ static const struct agent_listener listeners[] = {
     {AE_INTENT_CHANGED, compaction_hears},
     {AE_KERNEL_SEEN, health_hears},
     {AE_KERNEL_SEEN, self_hears},
+    {AE_KERNEL_SEEN, learning_hears},
     {AE_PLAN_MADE, guard_hears},
     {AE_OBJECT_STATE, jobs_hear},
     {AE_AT_REST, baseline_hears},
@@ -262,6 +266,7 @@ static const struct agent_listener listeners[] = {
     {AE_AT_REST, jobs_hear},
     {AE_AT_REST, vni_reuse_hears},
     {AE_AT_REST, dns_hears},
+    {AE_AT_REST, learning_hears},
 };
 
 /* --- parts ------------------------------------------------------------------------------------ */
@@ -321,6 +326,10 @@ static const struct part parts[] = {
         .deadline = confirm_deadline,
         .done = confirmations_clear},
     {.work = agent_pause_work, .deadline = agent_pause_deadline},
+    {.make = learning_make,
+        .work = learning_work,
+        .deadline = learning_deadline,
+        .done = learning_done},
     {.make = baseline_make,
         .load = baseline_load,
         .work = baseline_work,

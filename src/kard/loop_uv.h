@@ -16,6 +16,7 @@ struct loop_options {
     struct transport *transport; /* to the other nodes */
     struct echo_uv *echo;
     struct lldp_uv *lldp;
+    struct learning_wire *learning;
     int vale_fd;      /* readable when the back ends of fast switches have news */
     const char *root; /* of --root; "" for none */
     struct server_unix_options server;

@@ -21,6 +21,7 @@
 #include "kard/dhcp_child.h"
 #include "kard/frames_linux.h"
 #include "kard/guest_probe_linux.h"
+#include "kard/learning_linux.h"
 #include "kard/loop_uv.h"
 #include "kard/privileges.h"
 #include "kard/probe_linux.h"
@@ -230,6 +231,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .guest_probe = guest_probe_linux_init(&guest_probe),
         .hello = hello,
         .frames = frames_linux_init(&frames),
+        .learning = ret->learning,
         .lldp = lldp_uv_wire(ret->lldp),
         .vale = vale_thread_driver(vale),
         .duplicates = address_duplicates,
@@ -279,6 +281,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
         .transport = transport_new(c),
         .echo = echo_uv_new(),
         .lldp = lldp_uv_new(c->lldp_announce),
+        .learning = learning_linux_new(),
         .root = p->root,
         .server = {.path = p->socket,
             .group = c->group[0] ? c->group : NULL,
@@ -301,6 +304,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
     transport_free(loop.transport);
     echo_uv_free(loop.echo);
     lldp_uv_free(loop.lldp);
+    learning_linux_free(loop.learning);
     hello_linux_free(hello);
     host_linux_free(host);
     return r;

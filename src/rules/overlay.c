@@ -10,6 +10,7 @@
 #include "intent/ifname.h"
 #include "intent/pools.h"
 #include "rules/kind.h"
+#include "rules/learning_overlay.h"
 #include "rules/overlay_static.h"
 
 enum { AT = 64, ADDRESSES_ASKED_MAX = 4 };
@@ -626,6 +627,7 @@ static const struct rule rows[] = {
         .why = "WireGuard carries unicast VXLAN between nodes of the cluster, in one session for each pair of nodes"},
     {"overlay-decrypt", RULE_CHANGE, K(OVERLAY), rule_overlay_decrypt,
         .warns = "… will no longer be encrypted", .why = "a document without `encrypt` turns encryption off"},
+    OVERLAY_LEARNING_RULES,
     {"overlay-vni", RULE_OBJECT, K(OVERLAY), rule_overlay_vni,
         .refuses = "VNI … is taken\n"
                    "there is no VNI pool …\n"

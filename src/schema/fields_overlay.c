@@ -2,7 +2,7 @@
 #include "schema/fields.h"
 
 static const char *const encapsulations[] = {"vxlan", NULL};
-static const char *const learnings[] = {"flood", "off", NULL};
+static const char *const learnings[] = {"flood", "off", "gossip", NULL};
 
 /* clang-format off */
 static const struct field endpoint_fields[] = {
@@ -69,7 +69,8 @@ const struct field overlay_fields[] = {
      .help = "UDP port of the tunnel (RFC 7348: 4789)"},
     {"learning", F_ENUM, SCOPED, .of = learnings, DEFAULT_TEXT("flood"), .acts = "IFLA_VXLAN_LEARNING",
      .label = "MAC learning", .group = GROUP_ADVANCED,
-     .help = "learning of remote MAC addresses: flood (flood and learn), or off"},
+     .help = "learning of remote MAC addresses: flood (flood and learn), gossip (nodes advertise their "
+             "guests; ARP is answered locally and unknown unicast is not flooded), or off"},
     {"static", F_STRUCT, LIST | SINCE_0_3, .fields = static_fields, .acts = "FDB and neighbour entries",
      .label = "static entries", .group = GROUP_ADVANCED,
      .help = "MAC and IP addresses behind VTEPs outside the cluster, which become endpoints of the overlay; repeat "
@@ -77,7 +78,7 @@ const struct field overlay_fields[] = {
     {"ageing_s", F_UINT, RECREATES | SCOPED, {0, TABLE_MAX}, DEFAULT_INT(300), .unit = "s",
      .acts = "IFLA_VXLAN_AGEING",
      .label = "MAC ageing time", .group = GROUP_ADVANCED,
-     .help = "ageing time of learned remote MAC addresses; 0: they never expire"},
+     .help = "ageing time of learned remote MAC addresses, or with gossip of IP addresses; 0: they never expire"},
     {"limit", F_UINT, SCOPED, {0, TABLE_MAX}, DEFAULT_INT(0), .unit = "entries", .acts = "IFLA_VXLAN_LIMIT",
      .label = "MAC table limit", .group = GROUP_ADVANCED,
      .help = "maximum number of forwarding table entries; 0: no limit"},

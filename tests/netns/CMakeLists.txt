@@ -72,6 +72,10 @@ target_include_directories(http_crowd PRIVATE ../../bench)
 target_link_libraries(http_crowd PRIVATE base)
 kar_pkg(http_crowd gnutls)
 
+# The guests of learning_test.sh.
+add_executable(many_guests many_guests.c)
+target_link_libraries(many_guests PRIVATE base)
+
 # The past of compaction_test.sh.
 add_executable(netns_old_history ../../bench/old_history.c)
 target_link_libraries(netns_old_history PRIVATE agent store_lmdb)

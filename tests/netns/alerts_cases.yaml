@@ -29,6 +29,7 @@ tests:
       - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
       - {series: 'kar_interface_transmit_errors_total', values: 0+40x30}
       - {series: 'kar_host_interrupt_percent', values: 80+0x30}
+      - {series: 'kar_learning_duplicates', values: 1+0x30}
       - {series: 'kar_switch_macs', values: 91+0x30}
       - {series: 'kar_switch_macs_limit', values: 100+0x30}
     promql_expr_test:
@@ -56,6 +57,7 @@ tests:
           - {labels: '{alertname="KarStoreFailing"}', value: 1}
           - {labels: '{alertname="KarStoreFilling"}', value: 1}
           - {labels: '{alertname="KarInterfaceErrors"}', value: 1}
+          - {labels: '{alertname="KarDuplicateGuestAddress"}', value: 1}
           - {labels: '{alertname="KarMacTableFilling"}', value: 1}
           - {labels: '{alertname="KarCpuSaturated"}', value: 1}
   - name: in maintenance
@@ -95,6 +97,7 @@ tests:
       - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
       - {series: 'kar_interface_transmit_errors_total', values: 0+0x30}
       - {series: 'kar_host_interrupt_percent', values: 79+0x30}
+      - {series: 'kar_learning_duplicates', values: 0+0x30}
       - {series: 'kar_switch_macs', values: 89+0x30}
       - {series: 'kar_switch_macs_limit', values: 100+0x30}
     promql_expr_test:

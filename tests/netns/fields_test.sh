@@ -293,6 +293,8 @@ field overlay ov vni '{"underlay":"eth2"}' 5000 5001 "info $dev .id" 5000 5001 -
 field overlay ov underlay '{"vni":5000}' '"eth2"' '"eth2"' "info $dev .local" 192.0.2.1 192.0.2.1 -
 field overlay ov port "$o" 4790 4791 "info $dev .port" 4790 4791 4789
 field overlay ov learning "$o" '"off"' '"flood"' "info $dev .learning" false true true
+field overlay ov learning "$o" '"gossip"' '"off"' "link $dev '.linkinfo.info_slave_data | [.flood, .neigh_suppress] | join(\",\")'" \
+    false,true true,false true,false
 field overlay ov ageing_s "$o" 60 120 "info $dev .ageing" 60 120 300
 field overlay ov limit "$o" 100 200 "info $dev '.limit // 0'" 100 200 0
 field overlay ov filter "$o" false true "nft list ruleset | grep -c ' 0x1388 comment'" 0 1 1

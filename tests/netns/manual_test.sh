@@ -53,6 +53,7 @@ describe() {
     'karctl node retry NODE'*) command=${command/NODE/n1} ;;
     *'--gateway 192.0.2.99'*) setup=gateway expect=1 ;;
     'karctl overlay create partner'*) setup='delete_all && nodes_address eth3 198.51.100' ;;
+    'karctl overlay set blue --learning gossip') setup=network ;;
     'karctl overlay set legacy'*) setup='network && must overlay rename blue legacy --yes' ;;
     'karctl switch set lan --dns'*) setup='must switch create lan' ;;
     'nft insert rule inet filter'*)

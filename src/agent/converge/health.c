@@ -17,6 +17,7 @@
 #include "agent/converge/firewall.h"
 #include "agent/converge/gateway.h"
 #include "agent/converge/lacp.h"
+#include "agent/converge/learning.h"
 #include "agent/converge/lost_nic.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
@@ -178,6 +179,7 @@ static void judge(struct agent *a)
     gateways_judge(a);
     lacp_judge(a);
     tunnels_judge(a);
+    learning_judge(a);
     for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);) {
         struct ailment *x = p;
         settle(a, x);
@@ -221,6 +223,7 @@ bool agent_health_work(struct agent *a)
     h->judge |= arp_watch_look(a);
     h->judge |= vlan_watches_look(a);
     h->judge |= lacp_look(a);
+    h->judge |= learning_look(a);
     h->judge |= dns_look(a);
     h->judge |= detached_look(a);
     if (!h->judge)

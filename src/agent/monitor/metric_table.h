@@ -72,6 +72,11 @@
     X(tunnel_loss_percent, gauge, "name device", "Highest packet loss from a remote endpoint, over its last 32 keepalives.") \
     X(tunnel_round_trip_max_seconds, gauge, "name device", "Highest current round-trip time to a remote endpoint, over the underlay.") \
     X(tunnel_path_mtu_bytes, gauge, "name device", "The smallest path MTU, if a path drops the largest packets of the tunnel.") \
+    X(learning_addresses, gauge, "name type origin", "MAC and IP addresses of an overlay that learns by gossip, of local and of remote guests.") \
+    X(learning_moves, counter, "name", "Addresses that moved to another node or guest.") \
+    X(learning_duplicates, gauge, "name", "Addresses that are frozen as duplicates.") \
+    X(learning_full_ports, gauge, "name", "Ports with more MAC addresses than can be advertised.") \
+    X(learning_rejected_entries, counter, "name", "Forwarding and neighbour entries that the kernel rejected.") \
     X(gateway_reached, gauge, "device address", "Whether a gateway or next hop passed its last check.") \
     X(gateway_round_trip_seconds, gauge, "device address", "Last round-trip time to a gateway or next hop that answers pings.") \
     X(bond_lacp_churns, counter, "name member end", "Times that one end of a bond member (actor or partner) failed to synchronise for 60 s.") \

@@ -13,6 +13,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/encryption.h"
 #include "agent/converge/gateway.h"
+#include "agent/converge/learning.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
@@ -363,6 +364,28 @@ static void read_cabling(struct agent *a, struct exposition *x)
     exposition_add(x, M_cabling_differs, cabling_differs_here(a, &e), NULL);
 }
 
+static void read_learning(struct agent *a, struct exposition *x)
+{
+    struct learning_status s;
+    for (size_t i = 0; learning_each(a, &i, &s);) {
+        const struct object *o = intent_get(a->intent, &s.overlay);
+        const struct binding_count *all = &s.bindings.all, *local = &s.bindings.local;
+        const size_t counts[2][2] = {{local->macs, all->macs}, {local->ips, all->ips}};
+        if (!o)
+            continue;
+        for (size_t ip = 0; ip < 2; ip++) {
+            const char *type = ip ? "ip" : "mac";
+            size_t here = counts[ip][0], remote = counts[ip][1] > here ? counts[ip][1] - here : 0;
+            exposition_add(x, M_learning_addresses, here, LABELS(o->name, type, "local"));
+            exposition_add(x, M_learning_addresses, remote, LABELS(o->name, type, "remote"));
+        }
+        exposition_add(x, M_learning_moves, s.bindings.moves, LABELS(o->name));
+        exposition_add(x, M_learning_duplicates, s.bindings.duplicates, LABELS(o->name));
+        exposition_add(x, M_learning_full_ports, s.full_ports, LABELS(o->name));
+        exposition_add(x, M_learning_rejected_entries, s.rejected, LABELS(o->name));
+    }
+}
+
 static void read_vales(struct agent *a, struct exposition *x)
 {
     const struct object *o;
@@ -421,7 +444,7 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
         read_links_down, read_tunnels, read_gateways, read_switches, read_cabling, read_vales,
-        read_api_tokens};
+        read_learning, read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

@@ -35,6 +35,7 @@ static const struct {
     {"object.list", false},
     {"object.show", false},
     {"overlay.hold", false},
+    {"overlay.unfreeze", true},
     {"ping", false},
     {"rates", false},
     {"switch.macs", false},

@@ -10,6 +10,7 @@
 #include "agent/changes/mtu.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/gateway.h"
+#include "agent/converge/learning.h"
 #include "agent/converge/tunnel.h"
 #include "agent/query/macs.h"
 #include "base/mem.h"
@@ -348,6 +349,7 @@ struct value *live_object(const struct agent *a, const struct live *l, const str
     struct value *here = value_set(v, a->node, live_link(l, link));
     value_set(here, "gateways", gateways);
     value_set(here, "ends", tunnel_ends_value(a, &o->id));
+    value_set(here, "learning", learning_value(a, &o->id));
     if (o->kind == KIND_PORT) {
         value_set(here, "guest", mtu_of_guest(a, &l->state, link));
         value_set_bool(here, "connected", link->carrier);

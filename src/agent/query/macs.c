@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/learning.h"
 #include "agent/peers/survey.h"
 #include "agent/query/objects.h"
 #include "agent/reply.h"
@@ -143,7 +144,9 @@ static size_t macs_read(const struct agent *a, const struct netstate *s,
         if (!shown || n++ >= max)
             continue;
         look_at_port(a, s, m, &port);
-        value_add(ret, mac_value(a, m, &port));
+        struct value *row = value_add(ret, mac_value(a, m, &port));
+        const struct netlink *master = netstate_link(s, m->bridge);
+        value_set(row, "ips", master ? learning_ips(a, master->index, &m->mac) : NULL);
     }
     free(port.guest);
     free(macs.v);
@@ -252,6 +255,16 @@ static void copy_int(struct value *to, const struct value *from, const char *mem
         value_set_int(to, member, v->i);
 }
 
+static void copy_ips(struct value *to, const struct value *from)
+{
+    const struct value *ips = value_get(from, "ips");
+    struct value *list = value_is(ips, VALUE_LIST) ? value_set(to, "ips", value_list()) : NULL;
+    struct ip ip;
+    for (size_t i = 0; list && i < ips->n && i < LEARNING_IPS_SHOWN; i++)
+        if (value_is(ips->v[i], VALUE_TEXT) && ip_parse(ips->v[i]->s, &ip) == 0)
+            value_add(list, value_text(ip_format(&ip, (char[IP_TEXT]){0})));
+}
+
 /* NULL: it is no row. */
 static struct value *row_read(const char *node, const struct value *said)
 {
@@ -274,6 +287,7 @@ static struct value *row_read(const char *node, const struct value *said)
     copy_text(v, said, "end", IP_TEXT - 1);
     copy_text(v, said, "guest", OBJECT_NAME_MAX);
     copy_int(v, said, "idle_s", INT32_MAX);
+    copy_ips(v, said);
     return v;
 }
 

@@ -147,6 +147,15 @@ static void note_port(const struct way *w, const struct netlink *l, struct buf *
         buf_add_str(ret, "no recent frames");
 }
 
+static bool limits_flooding(const struct way *w, const struct netlink *bridge)
+{
+    for (const struct netlink *l = w->s->links.v; l < w->s->links.v + w->s->links.n; l++)
+        if (l->ours && netlink_has(l, NA_PORT_FLOOD) && !netlink_uint(l, NA_PORT_FLOOD) &&
+            strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0)
+            return true;
+    return false;
+}
+
 static void note_switch(const struct way *w, const struct netlink *l, struct buf *ret)
 {
     const struct learned_mac *m = NULL;
@@ -163,7 +172,8 @@ static void note_switch(const struct way *w, const struct netlink *l, struct buf
         return;
     }
     if (!m) {
-        buf_printf(ret, "address not learned: floods to all ports");
+        buf_printf(ret, "address not learned: floods to %s ports",
+            limits_flooding(w, l) ? "local" : "all");
         return;
     }
     const char *node = way_end_node(w, m);

@@ -7,6 +7,7 @@
 #include "intent/encryption.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
+#include "intent/learning.h"
 #include "intent/pools.h"
 #include "intent/vni_set.h"
 #include "netcfg/kinds/kind.h"
@@ -22,7 +23,7 @@ enum { AGEING_NEVER = UINT32_MAX };
 static bool learns(const struct renderer *r, const struct object *o)
 {
     const char *learning = object_text(o, "learning", r->host->node);
-    return learning == NULL || strcmp(learning, "off") != 0;
+    return learning == NULL || strcmp(learning, "flood") == 0;
 }
 
 static void fill_vxlan(
@@ -316,7 +317,9 @@ static void render_device(
     if (led != NULL && led->held)
         return;
     netlink_set_uint(l, NA_PORT_LEARNING, learns(r, o));
-    netlink_set_uint(l, NA_PORT_NEIGH_SUPPRESS, 0);
+    bool gossips = learning_is_gossip(o);
+    netlink_set_uint(l, NA_PORT_FLOOD, !gossips || learning_unmapped_endpoint(o).family != 0);
+    netlink_set_uint(l, NA_PORT_NEIGH_SUPPRESS, gossips);
 }
 
 static bool render_overlay(struct renderer *r, const struct object *o)

@@ -168,9 +168,10 @@ static void take_neighbour(void *ctx, struct nlmsghdr *h)
         return;
     const struct ndmsg *nd = nlmsg_data(h);
     int bytes = nd->ndm_family == AF_INET ? 4 : 16;
-    if ((nd->ndm_family != AF_INET && nd->ndm_family != AF_INET6) ||
-        (nd->ndm_state & (NUD_REACHABLE | NUD_STALE | NUD_DELAY | NUD_PROBE | NUD_PERMANENT)) ==
-            0 ||
+    bool valid = nd->ndm_flags & NTF_EXT_LEARNED ||
+                 nd->ndm_state &
+                     (NUD_REACHABLE | NUD_STALE | NUD_DELAY | NUD_PROBE | NUD_PERMANENT);
+    if ((nd->ndm_family != AF_INET && nd->ndm_family != AF_INET6) || !valid ||
         tb[NDA_DST] == NULL || nla_len(tb[NDA_DST]) != bytes || tb[NDA_LLADDR] == NULL ||
         nla_len(tb[NDA_LLADDR]) != (int)sizeof(n.mac.b) || ret->n >= NEIGHBOURS_MAX)
         return;

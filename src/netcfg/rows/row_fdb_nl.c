@@ -12,7 +12,7 @@ enum { FDB_DEVICES_MAX = 16 };
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* What we program is static; what the kernel learned is neither that nor of a control plane. Both
+/* The reconciler's entries are static; the others were learned, by the kernel or by gossip. Both
  * are of the device itself and lead to a VTEP. */
 bool fdb_decode(struct nlmsghdr *h, bool learned, struct fdb_row *ret)
 {
@@ -23,8 +23,7 @@ bool fdb_decode(struct nlmsghdr *h, bool learned, struct fdb_row *ret)
         return false;
     const struct ndmsg *nd = nlmsg_data(h);
     bool fixed = (nd->ndm_state & (NUD_PERMANENT | NUD_NOARP)) != 0;
-    bool wanted = learned ? !fixed && !(nd->ndm_flags & NTF_EXT_LEARNED) : fixed;
-    if (nd->ndm_family != AF_BRIDGE || !(nd->ndm_flags & NTF_SELF) || !wanted ||
+    if (nd->ndm_family != AF_BRIDGE || !(nd->ndm_flags & NTF_SELF) || fixed == learned ||
         tb[NDA_LLADDR] == NULL || nla_len(tb[NDA_LLADDR]) != 6 ||
         !take_ip(tb[NDA_DST], &ret->fdb.dst))
         return false;
@@ -184,7 +183,8 @@ static void forget_message(void *ctx, struct nlmsghdr *h)
 {
     struct forgetting *g = ctx;
     struct fdb_row row;
-    if (h->nlmsg_type != RTM_NEWNEIGH || !fdb_decode(h, true, &row) || row.index != g->index)
+    if (h->nlmsg_type != RTM_NEWNEIGH || !fdb_decode(h, true, &row) || row.index != g->index ||
+        ((const struct ndmsg *)nlmsg_data(h))->ndm_flags & NTF_EXT_LEARNED)
         return;
     for (size_t i = g->first; i < g->n; i++)
         if (ip_cmp(&g->ops[i].fdb.dst, &row.fdb.dst) == 0 && takes_an_end(g, i)) {

@@ -356,8 +356,8 @@ static void test_writers_are_marked(void **state)
         "change.confirm", "change.undo", "cluster.init", "cluster.join", "cluster.leave",
         "host.hand_back", "host.release", "host.take_over", "node.pause", "node.rebuild",
         "node.remove", "node.rename", "node.replace", "node.resume", "node.retry", "token.create",
-        "token.revoke", "web.revoke", "alert.test", "node.drain",
-        "node.undrain"}; /* plan only reads */
+        "token.revoke", "web.revoke", "alert.test", "node.drain", "node.undrain",
+        "overlay.unfreeze"}; /* plan only reads */
     size_t n = 0;
     for (const struct method *const *m = api_methods; *m; m++) {
         bool writes = false;

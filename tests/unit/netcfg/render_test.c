@@ -353,7 +353,7 @@ static struct buf inputs_of(const struct world *w)
 
 #define VX                                                                                     \
     " vxlan.ttl=0 vxlan.tos=0 vxlan.learning=1 vxlan.ageing=300 vxlan.limit=0 port.learning=1" \
-    " port.neigh_suppress=0\n"
+    " port.flood=1 port.neigh_suppress=0\n"
 
 static void add_storage(struct world *w, const char *address)
 {
@@ -403,7 +403,8 @@ static void a_tunnel_over_ipv6_costs_more(void **state)
         " vlan.protocol=802.1Q\n"
         "VX vxlan overlay/blue up=yes mtu=8930 master=blue parent=storage addrgenmode=1"
         " vxlan.id=77 vxlan.local=2001:db8::1 vxlan.port=8472 vxlan.ttl=9 vxlan.tos=4"
-        " vxlan.learning=0 vxlan.ageing=5 vxlan.limit=3 port.learning=0 port.neigh_suppress=0\n"
+        " vxlan.learning=0 vxlan.ageing=5 vxlan.limit=3 port.learning=0 port.flood=1 "
+        "port.neigh_suppress=0\n"
         "addr storage 2001:db8::1/64\n");
     world_close(&w);
 }

@@ -166,6 +166,15 @@ static const struct rules_case rules_overlay_cases[] = {
     {"overlay-tunnel", "vlan a nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\nvlan b nodes=n2 parent=eth1 tag=110 address=10.0.110.2/24\noverlay blue endpoints=node=n1,vlan=a;node=n2,vlan=b",
         "overlay red endpoints=node=n1,vlan=a;node=n2,vlan=b", .says = {
         {"tunnel-taken", "/docs/0/spec/endpoints", "karctl overlay delete blue"}}},
+    {"overlay-gossip-outside", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue learning=gossip endpoints=node=n1,vlan=storage;address=10.0.110.9 static=mac=52:54:00:00:00:01,endpoint=10.0.110.8", .says = {
+        {"W overlay-ends", "/docs/0/spec/learning"}}},
+    {"overlay-gossip-vlans", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue nodes=n1 vlan=storage learning=gossip",
+        "switch lan nodes=n1 uplink=blue vlan_filtering=true", .says = {
+        {"field-conflict", "/docs/0/spec/uplink"}}},
+    {"overlay-gossip-vlans", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue nodes=n1 vlan=storage\nswitch lan nodes=n1 uplink=blue vlan_filtering=true",
+        "set overlay blue learning=gossip", .says = {
+        {"field-conflict", "/docs/0/spec/learning"}}},
     {"vni-pools", NULL, "set cluster kar vni_pools=gold=7000-7099,iron=7050-7150", .says = {
         {"W field-conflict", "/docs/0/spec/vni_pools/iron",
             "karctl cluster set --vni-pool iron=FIRST-LAST"}}},

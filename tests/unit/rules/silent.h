@@ -8,6 +8,10 @@
 static const struct rules_case rules_silent_cases[] = {
     {"vale-address", "vlan v nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\nvale fast nodes=n1 vlan=v\nport vm1 nodes=n1 vale=fast",
         "set vale fast batch=8 cpu=1\nport vnet-0 nodes=n1 vale=fast type=existing\nvale two nodes=n1"},
+    {"overlay-gossip-outside", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue learning=gossip endpoints=node=n1,vlan=storage;address=10.0.110.9 static=mac=52:54:00:00:00:01,endpoint=10.0.110.9"},
+    {"overlay-gossip-vlans", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=storage learning=gossip\nswitch lan nodes=n1 uplink=blue"},
     {"bond-fields", NULL, "bond up0 nodes=n1 members=eth1 mode=balance-xor hash_policy=layer3+4"},
     {"bond-monitor", NULL, "bond up0 nodes=n1 members=eth1 arp_interval=500 arp_ip_target=10.0.0.1\nbond up1 nodes=n1 members=eth2 updelay=200"},
     {"uplink-vlans", NULL, "switch lan nodes=n1 uplink=eth1 vlan_filtering=true uplink_vlans=2-4094"},

@@ -149,6 +149,7 @@ export interface Live {
   attached?: { name: string; stats?: Counters }[];
   gateways?: Probe[];
   ends?: Probe[];
+  learning?: { macs: number; ips: number; duplicates: number };
   device?: Live & { local?: string };
 }
 

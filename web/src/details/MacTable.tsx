@@ -8,7 +8,7 @@ import { SmallTable } from "../ui/Facts";
 
 interface Macs {
   total: number;
-  macs: { mac: string; node: string; port: string; behind?: string }[];
+  macs: { mac: string; node: string; port: string; behind?: string; ips?: string[] }[];
   silent?: { node: string }[];
 }
 
@@ -22,10 +22,13 @@ export function MacTable({ item, node }: { item: Item; node?: string }) {
     { everyMs: 10_000 },
   );
   if (!data) return <Callout problem={problem} />;
+  const hasIps = data.macs.some((entry) => entry.ips);
+  const heads = hasIps ? [...HEADS, "IP"] : HEADS;
   const rows = data.macs.map((entry) => [
     entry.mac,
     entry.node,
     entry.behind ? `to ${entry.behind}` : entry.port,
+    ...(hasIps ? [entry.ips?.join(" ") ?? ""] : []),
   ]);
   return (
     <>
@@ -35,11 +38,11 @@ export function MacTable({ item, node }: { item: Item; node?: string }) {
           {count(data.total, "entry", "entries")}
           {data.silent?.[0] && `, no response from ${someOf(data.silent.map((silent) => silent.node))}`}
         </span>
-        <button class="btn sm" onClick={() => downloadCsv(`${item.name}-macs`, [HEADS, ...rows])}>
+        <button class="btn sm" onClick={() => downloadCsv(`${item.name}-macs`, [heads, ...rows])}>
           Export {rows.length} as CSV
         </button>
       </div>
-      <SmallTable heads={HEADS} rows={rows.slice(0, ROWS_MAX)} />
+      <SmallTable heads={heads} rows={rows.slice(0, ROWS_MAX)} />
     </>
   );
 }

@@ -93,6 +93,9 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
             `${table.used ?? live.macs?.length ?? UNKNOWN} learned, ${table.max ? `at most ${table.max}` : "no limit"}, ageing ${table.ageing_s} s`,
           Connection: live.connection,
           STP: live.stp,
+          "Learned by gossip":
+            live.learning &&
+            `${live.learning.macs} MAC, ${live.learning.ips} IP, ${live.learning.duplicates} frozen`,
           Socket: live.socket,
           Peer: live.peer,
           ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu

@@ -25,6 +25,7 @@ export const METHODS = [
   "node.undrain",
   "object.list",
   "object.show",
+  "overlay.unfreeze",
   "ping",
   "schema",
   "status",

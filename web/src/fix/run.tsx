@@ -94,6 +94,8 @@ const HANDLERS: Record<Method, (params: Params, action: FixAction) => unknown> =
   "node.undrain": ({ name = self() }) => open(<Undrain name={name} />),
   "object.list": ({ kind, node }) => showList(kind, node),
   "object.show": showObject,
+  "overlay.unfreeze": (_, action) =>
+    open(<Confirm action={action} note="An address that two guests still use is frozen again." />),
   ping: showPing,
   schema: ({ kind, field }, { label }) => showDialog(label, <Explain kind={kind} field={field} />),
   status: () => go("overview"),

@@ -1,0 +1,395 @@
+/* learning.c: see converge/learning.h. Owns the segments, their devices and their timers. */
+#include "agent/converge/learning_inner.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/converge/rollback.h"
+#include "agent/members.h"
+#include "base/mem.h"
+#include "intent/ends.h"
+#include "intent/ifname.h"
+#include "intent/learning.h"
+#include "intent/static_entries.h"
+
+enum {
+    SLICE_MAX = 1024,   /* notifications, and changed addresses, of one slice */
+    RETIRED_MS = 30000, /* the other nodes have received the change by then */
+    LISTEN_AGAIN_MS = 5000,
+    OVERRUN_SYNC_MS = 500,
+};
+
+void learning_make(struct agent *a)
+{
+    a->learning = PART_NEW(a, struct learning);
+    a->learning->at = TIME_NEVER;
+}
+
+void segment_schedule(const struct segment *s, time_ms *timer, time_ms in_ms)
+{
+    struct learning *l = s->agent->learning;
+    time_ms at = agent_now(s->agent) + in_ms;
+    *timer = at < *timer ? at : *timer;
+    l->at = at < l->at ? at : l->at;
+}
+
+struct segment *segment_of_device(const struct agent *a, uint32_t link)
+{
+    return map_get(&a->learning->by_device, &link, sizeof(link));
+}
+
+/* --- segments --------------------------------------------------------------------------------- */
+
+static void device_set(struct segment *s, uint32_t *device, uint32_t link)
+{
+    struct map *by_device = &s->agent->learning->by_device;
+    if (*device == link)
+        return;
+    if (segment_of_device(s->agent, *device) == s)
+        map_remove(by_device, device, sizeof(*device));
+    *device = link;
+    s->agent->learning->news |= s->failed_syncs > 0;
+    s->failed_syncs = 0;
+    if (link != 0)
+        map_set(by_device, device, sizeof(*device), s);
+    segment_schedule(s, &s->sync_at, 0);
+}
+
+static struct segment *segment_new(struct agent *a, const object_id *overlay)
+{
+    struct learning *l = a->learning;
+    struct segment *s = MEM_NEW(struct segment);
+    if (l->seed == 0)
+        a->opt.clock.random(a->opt.clock.ctx, &l->seed, sizeof(l->seed));
+    *s = (struct segment){.agent = a, .overlay = *overlay};
+    s->sync_at = s->probe_at = s->drop_at = TIME_NEVER;
+    s->quiet = s->abandoned = s->watches = MAP_INIT_SEEDED(l->seed);
+    map_set(&l->segments, overlay->b, sizeof(overlay->b), s);
+    segment_schedule(s, &s->sync_at, 0);
+    return s;
+}
+
+/* The kernel is left as it is. */
+static void segment_free(struct segment *s)
+{
+    struct learning *l = s->agent->learning;
+    local_done(s);
+    device_set(s, &s->bridge, 0);
+    device_set(s, &s->tunnel, 0);
+    map_remove(&l->segments, s->overlay.b, sizeof(s->overlay.b));
+    map_done(&s->configured);
+    map_done(&s->static_macs);
+    map_done(&s->static_ips);
+    map_done(&s->host_macs);
+    free(s->ends.v);
+    free(s);
+    l->news = true;
+}
+
+static void segment_drop(struct segment *s)
+{
+    bindings_overlay_drop(bindings_of(s), &s->overlay);
+    segment_free(s);
+}
+
+static int end_cmp(const void *x, const void *y)
+{
+    return memcmp(x, y, sizeof(node_id));
+}
+
+static void segment_read_ends(struct segment *s, const struct intent *in, const struct object *o)
+{
+    struct segment_end *before = s->ends.v;
+    size_t before_n = s->ends.n;
+    struct ends ends;
+    s->ends.v = NULL;
+    s->ends.n = s->ends.cap = 0;
+    s->has_outside = false;
+    ends_of(in, o, &ends);
+    ends_add_static(o, &ends);
+    for (const struct end *e = ends.v; e < ends.v + ends.n; e++) {
+        const struct cluster_member *m = e->node ? members_named(s->agent->members, e->node) : NULL;
+        s->has_outside |= !e->node;
+        if (m)
+            VEC_PUSH(&s->ends, ((struct segment_end){m->is.id, ends_tunnel_address(in, o, e)}));
+    }
+    ends_done(&ends);
+    size_t n = s->ends.n;
+    if (n > 1)
+        qsort(s->ends.v, n, sizeof(*s->ends.v), end_cmp);
+    if (!s->restored || n != before_n ||
+        (n > 0 && memcmp(before, s->ends.v, n * sizeof(*before)) != 0)) {
+        node_id *nodes = mem_alloc((n + 1) * sizeof(*nodes));
+        for (size_t i = 0; i < n; i++)
+            nodes[i] = s->ends.v[i].node;
+        bindings_overlay_set(bindings_of(s), &s->overlay, nodes, n, agent_now(s->agent));
+        segment_schedule(s, &s->sync_at, 0);
+        free(nodes);
+    }
+    free(before);
+}
+
+static void segment_read_static(struct segment *s, const struct intent *in, const struct object *o)
+{
+    const rev_id *revision = &intent_entry(in, &o->id)->revs[0]->rev;
+    struct bindings *b = bindings_of(s);
+    time_ms now = agent_now(s->agent);
+    struct static_entry x;
+    struct binding known;
+    if (ID_EQ(revision, &s->revision))
+        return;
+    s->revision = *revision;
+    map_done(&s->configured);
+    s->configured = MAP_INIT;
+    for (size_t i = 0; static_entries_each(o, &i, &x);) {
+        map_set(&s->configured, &x.mac, sizeof(x.mac), s);
+        bindings_withdraw(b, &s->overlay, &x.mac, NULL, now);
+        if (x.address.family == 0)
+            continue;
+        map_set(&s->configured, &x.address, sizeof(x.address), s);
+        if (bindings_find(b, &s->overlay, &x.mac, &x.address, &known))
+            bindings_withdraw(b, &s->overlay, &known.mac, &x.address, now);
+    }
+    segment_schedule(s, &s->sync_at, 0);
+}
+
+static const struct netlink *tunnel_of(const struct agent *a, const object_id *overlay)
+{
+    char name[IFNAME_BYTES];
+    const struct netlink *l = netstate_link(
+        converge_last_actual(a), ifname_of_overlay(overlay, name));
+    return l && l->ours && l->kind == LINK_VXLAN ? l : NULL;
+}
+
+static bool floods(const struct netlink *tunnel)
+{
+    return !tunnel || !netlink_has(tunnel, NA_PORT_FLOOD) || netlink_uint(tunnel, NA_PORT_FLOOD);
+}
+
+/* The bridge and its guests stay while the tunnel is detached or recreated. */
+static void segment_read_devices(struct segment *s)
+{
+    const struct netlink *tunnel = tunnel_of(s->agent, &s->overlay);
+    const struct netlink *bridge = tunnel ? netstate_link(converge_last_actual(s->agent),
+                                                netlink_name(tunnel, NA_MASTER))
+                                          : NULL;
+    bool attached = bridge && bridge->ours && bridge->kind == LINK_BRIDGE;
+    device_set(s, &s->tunnel, attached ? tunnel->index : 0);
+    if (attached) {
+        device_set(s, &s->bridge, bridge->index);
+        s->underlay = tunnel->parent_index;
+    }
+    if (attached && memcmp(&s->mac, &bridge->attr[NA_MAC].mac, sizeof(s->mac)) != 0) {
+        bindings_withdraw(bindings_of(s), &s->overlay, &s->mac, NULL, agent_now(s->agent));
+        s->mac = bridge->attr[NA_MAC].mac;
+        segment_schedule(s, &s->sync_at, 0);
+    }
+    if (s->phase == SEGMENT_LEAVING && floods(tunnel)) {
+        s->phase = SEGMENT_RETIRED;
+        s->agent->learning->news = true;
+        segment_schedule(s, &s->sync_at, 0);
+        segment_schedule(s, &s->drop_at, RETIRED_MS);
+    }
+}
+
+static void overlay_read(struct agent *a, const struct intent *in, const struct object *o)
+{
+    struct segment *s = map_get(&a->learning->segments, o->id.b, sizeof(o->id.b));
+    bool gossips = learning_is_gossip(o);
+    if (!s && !gossips && (a->learning->began || floods(tunnel_of(a, &o->id))))
+        return;
+    if (!s)
+        s = segment_new(a, &o->id);
+    if (gossips && s->phase != SEGMENT_ACTIVE) {
+        s->phase = SEGMENT_ACTIVE;
+        s->drop_at = TIME_NEVER;
+        segment_schedule(s, &s->sync_at, 0);
+    } else if (!gossips && s->phase == SEGMENT_ACTIVE) {
+        s->phase = SEGMENT_LEAVING;
+    }
+    s->listed = true;
+    s->ageing_ms = (time_ms)object_uint(o, "ageing_s", a->node) * 1000;
+    segment_read_ends(s, in, o);
+    segment_read_static(s, in, o);
+}
+
+static void intent_read(struct agent *a)
+{
+    struct learning *l = a->learning;
+    const struct intent *in = rollback_intent(a);
+    const struct object *o;
+    void *p;
+    for (size_t i = 0; (o = intent_each_on(in, a->node, KIND_OVERLAY, &i));)
+        overlay_read(a, in, o);
+    for (size_t i = 0; map_each(&l->segments, &i, NULL, NULL, &p);) {
+        struct segment *s = p;
+        if (s->listed)
+            s->listed = false;
+        else
+            segment_drop(s);
+    }
+    l->generation = a->generation;
+    l->began = l->links_changed = true;
+}
+
+static void links_read(struct agent *a)
+{
+    struct learning *l = a->learning;
+    void *s;
+    l->links_changed = false;
+    for (size_t i = 0; map_each(&l->segments, &i, NULL, NULL, &s);)
+        segment_read_devices(s);
+    if (l->segments.n > 0)
+        ports_refresh(a, converge_last_actual(a));
+}
+
+/* --- work ------------------------------------------------------------------------------------- */
+
+/* false: there are no notifications to work with. */
+static bool listen_as_needed(struct agent *a)
+{
+    struct learning *l = a->learning;
+    const struct learning_wire *w = a->opt.learning;
+    bool needed = l->segments.n > 0;
+    if (!needed)
+        l->at = TIME_NEVER;
+    if (needed == l->listening || (needed && l->at > agent_now(a)))
+        return l->listening;
+    int r = w->listen(w->ctx, needed);
+    l->listening = needed && r == 0;
+    if (r != 0) {
+        agent_log(a, LOG_ERROR, "cannot learn MAC addresses, will retry: %s", strerror(r));
+        l->at = agent_now(a) + LISTEN_AGAIN_MS;
+    }
+    return l->listening;
+}
+
+static void forget_all(struct agent *a)
+{
+    struct learning *l = a->learning;
+    void *s;
+    for (size_t i = 0; map_each(&l->segments, &i, NULL, NULL, &s);)
+        segment_free(s);
+    l->early.n = 0;
+    l->began = l->busy = false;
+}
+
+void learning_hears(struct agent *a, const struct agent_event *ev)
+{
+    if (ev->type == AE_GOSSIP_BEGAN) /* with bindings of its own */
+        forget_all(a);
+    else
+        a->learning->links_changed = true;
+}
+
+/* At most one sync in a slice. */
+static void timers_work(struct agent *a)
+{
+    struct learning *l = a->learning;
+    time_ms now = agent_now(a);
+    bool synced = false;
+    void *p;
+    if (l->at > now)
+        return;
+    l->at = TIME_NEVER;
+    for (size_t i = 0; map_each(&l->segments, &i, NULL, NULL, &p);) {
+        struct segment *s = p;
+        if (s->drop_at <= now) {
+            segment_drop(s);
+            continue;
+        }
+        if (s->sync_at <= now && !synced) {
+            entries_sync(s);
+            synced = true;
+        }
+        if (s->probe_at <= now)
+            local_probe_due(s);
+        entries_flush(a);
+        const time_ms timers[] = {s->sync_at, s->probe_at, s->drop_at};
+        for (size_t k = 0; k < ARRAY_LEN(timers); k++)
+            l->at = timers[k] < l->at ? timers[k] : l->at;
+    }
+}
+
+static void notifications_work(struct agent *a)
+{
+    const struct learning_wire *w = a->opt.learning;
+    struct table_entries read = {0};
+    bool complete = w->notifications(w->ctx, SLICE_MAX, &read);
+    void *p;
+    for (size_t i = 0; i < read.n; i++)
+        entries_notified(a, &read.v[i]);
+    for (size_t i = 0; !complete && map_each(&a->learning->segments, &i, NULL, NULL, &p);)
+        segment_schedule(p, &((struct segment *)p)->sync_at, OVERRUN_SYNC_MS);
+    free(read.v);
+}
+
+static void changes_work(struct agent *a)
+{
+    struct binding x;
+    for (int n = 0; n < SLICE_MAX && bindings_next_change(gossip_bindings(a->gossip), &x); n++) {
+        struct segment *s = map_get(&a->learning->segments, x.overlay.b, sizeof(x.overlay.b));
+        if (!s)
+            continue;
+        a->learning->news |= x.duplicate || s->duplicates > 0;
+        local_binding_changed(s, &x);
+        entries_binding_changed(s, &x);
+    }
+}
+
+static bool may_work(const struct agent *a)
+{
+    return a->opt.learning && a->gossip && a->founded && !a->removed && !a->stopping &&
+           a->converge->restored;
+}
+
+bool learning_work(struct agent *a)
+{
+    struct learning *l = a->learning;
+    if (!may_work(a)) {
+        forget_all(a);
+        (void)listen_as_needed(a);
+        return false;
+    }
+    if (!l->began || l->generation != a->generation)
+        intent_read(a);
+    if (l->links_changed)
+        links_read(a);
+    if (listen_as_needed(a)) {
+        notifications_work(a);
+        l->busy = local_read_frames(a);
+        agent_serve(a); /* the other nodes first */
+        changes_work(a);
+        entries_flush(a); /* before a timer frees a segment that has tasks */
+        timers_work(a);
+    }
+    return false;
+}
+
+time_ms learning_deadline(const struct agent *a)
+{
+    const struct learning *l = a->learning;
+    if (!may_work(a))
+        return l->listening ? agent_now(a) : TIME_NEVER;
+    if (!l->began || l->generation != a->generation || l->links_changed)
+        return agent_now(a);
+    if (!l->listening)
+        return l->at;
+    if (l->busy || l->segments.n == 0 || bindings_changed(gossip_bindings(a->gossip)))
+        return agent_now(a);
+    time_ms frames = local_frames_deadline(a);
+    return frames < l->at ? frames : l->at;
+}
+
+void learning_done(struct agent *a)
+{
+    struct learning *l = a->learning;
+    forget_all(a);
+    map_done(&l->segments);
+    map_done(&l->by_device);
+    map_done(&l->ports);
+    free(l->tasks.v);
+    free(l->early.v);
+    free(l->obsolete.v);
+}

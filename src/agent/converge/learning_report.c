@@ -1,0 +1,224 @@
+/* learning_report.c: what `learning: gossip` shows: faults, counts and addresses; and the method
+ * that unfreezes duplicates. */
+#include "agent/converge/learning_inner.h"
+
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/converge/health.h"
+#include "agent/members.h"
+#include "schema/action.h"
+
+enum { FAILED_SYNCS_MAX = 2 };
+
+static struct segment *segment_of(const struct agent *a, const object_id *overlay)
+{
+    struct segment *s = map_get(&a->learning->segments, overlay->b, sizeof(overlay->b));
+    return s && a->gossip && s->phase != SEGMENT_RETIRED ? s : NULL;
+}
+
+/* --- faults ----------------------------------------------------------------------------------- */
+
+struct duplicate_search {
+    const node_id *self;
+    struct binding first;
+    size_t n;
+};
+
+/* Only its two nodes report a duplicate. A MAC address comes before the IP addresses that it has.
+ */
+static void find_duplicate(void *ctx, const struct binding *x)
+{
+    struct duplicate_search *d = ctx;
+    if (!x->duplicate || (!x->local && !ID_EQ(&x->other, d->self)))
+        return;
+    int order = ip_cmp(&x->ip, &d->first.ip);
+    if (d->n++ == 0 || order < 0 || (order == 0 && memcmp(&x->mac, &d->first.mac, 6) < 0))
+        d->first = *x;
+}
+
+static void judge_duplicates(struct agent *a, struct segment *s, const struct object *o)
+{
+    struct duplicate_search d = {.self = &a->identity.self};
+    struct bindings_status status = {0};
+    char address[IP_TEXT];
+    struct err e;
+    (void)bindings_status(bindings_of(s), &s->overlay, &status);
+    s->duplicates = status.duplicates;
+    if (s->duplicates > 0)
+        bindings_each(bindings_of(s), &s->overlay, find_duplicate, &d);
+    if (d.n == 0)
+        return;
+    const struct binding *x = &d.first;
+    const char *at = members_name(a->members, &x->node),
+               *also = members_name(a->members, &x->other);
+    const char *type = x->ip.family != 0 ? "IP" : "MAC";
+    if (x->ip.family != 0)
+        ip_format(&x->ip, address);
+    else
+        mac_format(&x->mac, address);
+    bool ordered = strverscmp(at, also) < 0;
+    err_set(&e, ERR_ADDRESS_TAKEN,
+        ID_EQ(&x->node, &x->other)
+            ? what("duplicate %s address %s on two guests of %s", type, address, at)
+            : what("duplicate %s address %s on %s and %s", type, address, ordered ? at : also,
+                  ordered ? also : at),
+        why("it moved %d times within %d s, so overlay %s has frozen it at %s%s", BINDING_MOVES_MAX,
+            BINDING_MOVES_MS / 1000, o->name, at, d.n > 1 ? "; there are more duplicates" : ""),
+        offer(fix("give one of the two guests another %s address, then unfreeze the overlay's "
+                  "addresses",
+                  type),
+            action_param(action_call("unfreeze-addresses", "overlay.unfreeze", "name", o->name),
+                "node", value_text(a->node))));
+    health_note(a, &s->overlay, OBJ_DEGRADED, &e);
+}
+
+static void judge_port(struct agent *a, const struct port *p)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    const struct segment *s = p->segment;
+    const char *name = "a port";
+    struct err e;
+    for (size_t i = 0; i < actual->links.n; i++)
+        if (actual->links.v[i].index == p->link)
+            name = actual->links.v[i].name;
+    err_set(&e, ERR_LIMIT, what("too many MAC addresses on %s of %s", name, a->node),
+        why("a port may have %d, and a node %d MAC and IP addresses; other nodes cannot reach the "
+            "rest",
+            LEARNING_PORT_MACS_MAX, BINDINGS_NODE_MAX),
+        fix("check the guest for a loop or a MAC flood, spread its addresses over several ports, "
+            "or set the overlay's learning to flood"));
+    health_note(a, &s->overlay, OBJ_DEGRADED, &e);
+}
+
+static void judge_writes(struct agent *a, const struct segment *s, const struct object *o)
+{
+    struct err e;
+    bool limited = object_uint(o, "limit", a->node) != 0;
+    if (s->failed_syncs < FAILED_SYNCS_MAX)
+        return;
+    err_set(&e, ERR_KERNEL,
+        what("the kernel of %s rejects forwarding entries of overlay %s", a->node, o->name),
+        why("%s", strerror(s->error)),
+        offer(limited ? fix("raise or remove the overlay's MAC table limit")
+                      : fix("check the kernel log of %s", a->node),
+            action_show(o)));
+    health_note(a, &s->overlay, OBJ_DEGRADED, &e);
+}
+
+bool learning_look(struct agent *a)
+{
+    bool news = a->learning->news;
+    a->learning->news = false;
+    return news;
+}
+
+void learning_judge(struct agent *a)
+{
+    void *v;
+    for (size_t i = 0; map_each(&a->learning->segments, &i, NULL, NULL, &v);) {
+        struct segment *s = v;
+        const struct object *o = intent_get(a->intent, &s->overlay);
+        if (!o || !segment_of(a, &s->overlay))
+            continue;
+        judge_duplicates(a, s, o);
+        judge_writes(a, s, o);
+    }
+    for (size_t i = 0; map_each(&a->learning->ports, &i, NULL, NULL, &v);) {
+        const struct port *p = v;
+        if (p->full && segment_of(a, &p->segment->overlay))
+            judge_port(a, p);
+    }
+}
+
+/* --- counts and addresses --------------------------------------------------------------------- */
+
+static bool status_of(const struct agent *a, const object_id *overlay, struct learning_status *ret)
+{
+    const struct segment *s = segment_of(a, overlay);
+    void *v;
+    if (!s)
+        return false;
+    *ret = (struct learning_status){.overlay = *overlay, .rejected = s->rejected};
+    for (size_t i = 0; map_each(&a->learning->ports, &i, NULL, NULL, &v);) {
+        const struct port *p = v;
+        ret->full_ports += p->segment == s && p->full;
+    }
+    return bindings_status(bindings_of(s), overlay, &ret->bindings);
+}
+
+bool learning_each(const struct agent *a, size_t *cursor, struct learning_status *ret)
+{
+    void *s;
+    while (map_each(&a->learning->segments, cursor, NULL, NULL, &s))
+        if (status_of(a, &((const struct segment *)s)->overlay, ret))
+            return true;
+    return false;
+}
+
+struct value *learning_value(const struct agent *a, const object_id *overlay)
+{
+    struct learning_status s;
+    if (!status_of(a, overlay, &s))
+        return NULL;
+    struct value *v = value_map();
+    value_set_int(v, "macs", (int64_t)s.bindings.all.macs);
+    value_set_int(v, "ips", (int64_t)s.bindings.all.ips);
+    value_set_int(v, "local_macs", (int64_t)s.bindings.local.macs);
+    value_set_int(v, "local_ips", (int64_t)s.bindings.local.ips);
+    value_set_int(v, "duplicates", (int64_t)s.bindings.duplicates);
+    value_set_int(v, "nodes_pending", (int64_t)s.bindings.unheard);
+    return v;
+}
+
+struct lowest_ips {
+    struct ip v[LEARNING_IPS_SHOWN + 1];
+    size_t n;
+};
+
+static void keep_lowest(void *ctx, const struct binding *x)
+{
+    struct lowest_ips *l = ctx;
+    size_t i = l->n;
+    for (; i > 0 && ip_cmp(&x->ip, &l->v[i - 1]) < 0; i--)
+        l->v[i] = l->v[i - 1];
+    l->v[i] = x->ip;
+    l->n += l->n < LEARNING_IPS_SHOWN;
+}
+
+struct value *learning_ips(const struct agent *a, uint32_t bridge, const struct mac *mac)
+{
+    const struct segment *s = segment_of_device(a, bridge);
+    struct lowest_ips ips = {.n = 0};
+    char text[IP_TEXT];
+    if (s && segment_of(a, &s->overlay))
+        bindings_each_ip(bindings_of(s), &s->overlay, mac, keep_lowest, &ips);
+    struct value *list = ips.n > 0 ? value_list() : NULL;
+    for (size_t i = 0; i < ips.n; i++)
+        value_add(list, value_text(ip_format(&ips.v[i], text)));
+    return list;
+}
+
+/* --- overlay.unfreeze ------------------------------------------------------------------------- */
+
+int agent_overlay_unfreeze(
+    void *ctx, const char *name, const char *node, struct value **ret, struct err *e)
+{
+    struct agent *a = ctx;
+    int r = agent_is_member(a, e);
+    if (r == 0)
+        r = agent_node_known(a, node, e);
+    if (r < 0)
+        return r;
+    const struct object *o = intent_find(a->intent, KIND_OVERLAY, name, a->node, NULL);
+    if (!o)
+        return err_set(e, ERR_NOT_FOUND, what("there is no overlay %s on %s", name, a->node), NULL,
+            offer(fix("check the name, or ask one of the overlay's nodes"),
+                action_list(KIND_OVERLAY, NULL)));
+    const struct segment *s = segment_of(a, &o->id);
+    *ret = value_map();
+    value_set_text(*ret, "name", o->name);
+    value_set_int(
+        *ret, "unfrozen", s ? (int64_t)bindings_thaw(bindings_of(s), &o->id, agent_now(a)) : 0);
+    return 0;
+}
