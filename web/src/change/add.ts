@@ -69,7 +69,7 @@ export async function addYaml(yaml: string) {
 /** Merges one document of an action into the draft, and returns its index. */
 async function merge(doc: Doc) {
   const only = listOf(doc.node ?? doc.nodes);
-  const node = doc.node || (doc.op === "create" && isLocal(doc.kind)) ? textOf(only) : undefined;
+  const node = doc.node || (doc.op === "create" && isLocal(textOf(doc.kind))) ? textOf(only) : undefined;
   const object = { kind: textOf(doc.kind), name: textOf(doc.name), node };
   if (doc.op === "set" && !doc.take) {
     const index = await edited(object);
