@@ -112,12 +112,13 @@ static time_ms bindings_due(const struct agent *a)
     return news ? a->fact->bindings_at : TIME_NEVER;
 }
 
-/* Pairs of a map of fewer than 16, whose head is one byte. */
+/* The pairs of a map without its head, which is one byte, or three from 16 pairs on. */
 static void pairs_write(struct value *map, struct buf *ret)
 {
     struct buf b = BUF_INIT;
     value_to_msgpack(map, &b);
-    buf_add(ret, b.p + 1, b.n - 1);
+    size_t head = map->n < 16 ? 1 : 3;
+    buf_add(ret, b.p + head, b.n - head);
     buf_done(&b);
     value_free(map);
 }
