@@ -52,6 +52,8 @@ sp slow passive off
 PAIRS
 cables pp n2
 for n in 1 2; do lacp_bond $n pp fast passive; done >>"$LAB_DIR/net.yaml"
+cables new n2
+for n in 1 2; do ip -n n$n -batch - <<<$'link set new-1 up\nlink set new-2 up'; done
 cables ab far
 by_hand ab type bridge
 echo "{kind: bond, name: ab, nodes: [n1], spec: {members: [ab-1, ab-2], address: 10.7.2.1/24}}" >>"$LAB_DIR/net.yaml"
@@ -104,6 +106,9 @@ check_has "and a metric" "$(node 1 metrics)" 'kar_bond_lacp_churns_total{name="f
 out=$(node 2 bond set n1/fp --lacp passive --yes 2>&1)
 check "where it is known before, it is refused ($out)" $? 3
 check_has "and the other end is named" "$out" "the bond is connected to bond n2/fp on n2, which is also passive"
+for n in 1 2; do until_none 90 "n$n hears the other end by LLDP" lacks "n$((3 - n))" node $n nic show new-1; done
+out=$(node 1 bond create new --node all --members new-1,new-2 --mode 802.3ad --lacp passive --yes 2>&1)
+check "LLDP shows it before the bonds exist ($out)" "$? $(grep -c -m 1 'which is also passive' <<<"$out")" "3 1"
 
 # --- a cable that carries pings is pulled, and plugged in again ------------------------------------------
 carrying() { # name: the cable over which most came to the far end
