@@ -188,8 +188,7 @@ static int request_take(struct joins *j, const struct sponsor_in *in, const stru
             view->term_of(view->ctx, UINT64_MAX)) ||
         (view->join_version && in->version < view->join_version(view->ctx)) ||
         (in->version < CHECKPOINT_FORMAT && view->checkpoint && view->checkpoint->heads.n)) {
-        static const char old[] =
-            "this kard is too old for the cluster's ledger: upgrade it, then join";
+        static const char old[] = "this kard is too old for this cluster: upgrade it, then join";
         join_refusal_encode(-ERR_DENIED, (const uint8_t *)old, sizeof(old) - 1, &g->answer);
         g->answered = true;
         guest_tell(j, g, 0, out, ret);

@@ -51,3 +51,12 @@ struct newer_setting newer_setting_of(const struct object *o)
     }
     return (struct newer_setting){NULL, NULL};
 }
+
+bool newer_settings_used(const struct intent *in)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(in, -1, &i));)
+        if (newer_setting_of(o).field)
+            return true;
+    return false;
+}

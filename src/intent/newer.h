@@ -13,5 +13,7 @@ struct newer_setting {
 
 /* The first such setting of the object; its field is NULL if there is none. */
 struct newer_setting newer_setting_of(const struct object *o);
+/* Whether any object has one. An older host cannot join then. */
+bool newer_settings_used(const struct intent *in);
 
 #endif
