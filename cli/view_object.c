@@ -251,6 +251,7 @@ static void lines_of_device(struct table *t, const struct value *device)
     line_interface(t, "device", device);
     line_value(t, "device mtu", value_get(device, "mtu"), "bytes");
     line_value(t, "local endpoint", value_get(device, "local"), NULL);
+    lines_phrases(t, "tunnels", value_get(device, "tunnels"));
     lines_phrases(t, "forwards", value_get(device, "fdb"));
 }
 

@@ -17,7 +17,9 @@ unsigned ends_overhead(const struct object *overlay, uint8_t family)
         const char *encapsulation;
         unsigned v4, v6;
     } rows[] = {
-        {"vxlan", 50, 70}, /* RFC 7348 §5: outer Ethernet, IP, UDP and VXLAN headers */
+        {"vxlan", 50, 70},  /* RFC 7348 §5: outer Ethernet, IP, UDP and VXLAN headers */
+        {"geneve", 50, 70}, /* RFC 8926 §3, without options */
+        {"gretap", 42, 62}, /* RFC 2890: GRE with a key is 8 bytes */
     };
     const char *name = object_text(overlay, "encapsulation", NULL);
     size_t i = ARRAY_LEN(rows) - 1;

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/encapsulation.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
@@ -402,6 +403,22 @@ static bool reaches_vale(const struct intent *in, const struct change_scope *a)
     return false;
 }
 
+/* The names of such an overlay's devices follow from the addresses of other nodes. */
+static bool reaches_device_per_end(
+    const struct intent *in, const struct change *c, const struct change_scope *a)
+{
+    const void *id;
+    for (size_t i = 0; i < c->ops_n; i++)
+        if (overlay_has_device_per_end(c->ops[i].object))
+            return true;
+    for (size_t i = 0; map_each(&a->ids, &i, &id, NULL, NULL);) {
+        const struct object *o = intent_get(in, id);
+        if (o && overlay_has_device_per_end(o))
+            return true;
+    }
+    return false;
+}
+
 bool change_scope_find(const struct intent *in, const struct ledger *l, const struct change *c,
     struct change_scope *ret)
 {
@@ -420,7 +437,8 @@ bool change_scope_find(const struct intent *in, const struct ledger *l, const st
         if (incremental)
             ret->changed[ret->changed_n++] = id;
     }
-    incremental = incremental && !moves_ways_around(in, c, ret) && !reaches_vale(in, ret);
+    incremental = incremental && !moves_ways_around(in, c, ret) && !reaches_vale(in, ret) &&
+                  !reaches_device_per_end(in, c, ret);
     if (!incremental)
         change_scope_done(ret);
     return incremental;

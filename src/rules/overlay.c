@@ -11,6 +11,7 @@
 #include "intent/pools.h"
 #include "rules/kind.h"
 #include "rules/learning_overlay.h"
+#include "rules/overlay_encapsulation.h"
 #include "rules/overlay_static.h"
 
 enum { AT = 64, ADDRESSES_ASKED_MAX = 4 };
@@ -597,6 +598,7 @@ static const struct rule rows[] = {
         .why = "a tunnel connects two or more hosts, at least one of them a node of the cluster; their "
                "addresses must be distinct and of one IP family"},
     OVERLAY_STATIC_RULES,
+    OVERLAY_ENCAPSULATION_RULES,
     {"overlay-subnet", RULE_OBJECT, K(OVERLAY), rule_overlay_subnet,
         .refuses = "the endpoints of … on … and … cannot reach each other",
         .why = "endpoints on VLANs must share a subnet; routed endpoints use `underlay`"},

@@ -12,6 +12,9 @@ extern const struct field cluster_fields[], node_fields[], nic_fields[], bond_fi
     overlay_fields[];
 extern const char *const schema_ip_families[];
 
+/* The default of an overlay's field: that of `port` depends on the encapsulation. */
+const struct value *overlay_field_default(const struct field *f, const struct value *spec);
+
 /* The default of a row, as it is typed and as it is stored, from one token. */
 #define DEFAULT_INT(x)                                        \
     .otherwise = #x, .otherwise_value = &(const struct value) \

@@ -1,7 +1,9 @@
 /* fields_overlay.c: the fields of overlays. */
+#include <string.h>
+
 #include "schema/fields.h"
 
-static const char *const encapsulations[] = {"vxlan", NULL};
+static const char *const encapsulations[] = {"vxlan", "geneve", "gretap", NULL};
 static const char *const learnings[] = {"flood", "off", "gossip", NULL};
 
 /* clang-format off */
@@ -41,7 +43,8 @@ const struct field overlay_fields[] = {
     {"encapsulation", F_ENUM, IMMUTABLE | RECREATES | SCOPED, .of = encapsulations, DEFAULT_TEXT("vxlan"),
      .acts = "IFLA_INFO_KIND",
      .label = "encapsulation", .group = GROUP_ADVANCED,
-     .help = "tunnel encapsulation: vxlan (RFC 7348)"},
+     .help = "tunnel encapsulation: vxlan (RFC 7348), geneve (RFC 8926), or gretap (Ethernet in GRE, with the VNI "
+             "as key)"},
     {"endpoints", F_STRUCT, LIST | SCOPED, .fields = endpoint_fields, .acts = "NDA_DST of FDB entries",
      .label = "endpoints",
      .help = "endpoints (VTEPs), which also determine the overlay's nodes; a pair of endpoints can be listed by only "
@@ -66,7 +69,14 @@ const struct field overlay_fields[] = {
     ASSIGNED_FIELD,
     {"port", F_UINT, RECREATES | SCOPED, {1, 65535}, DEFAULT_INT(4789), .acts = "IFLA_VXLAN_PORT",
      .label = "UDP port", .group = GROUP_ADVANCED,
-     .help = "UDP port of the tunnel (RFC 7348: 4789)"},
+     .help = "UDP port of the tunnel (geneve: 6081 by default; gretap has none)"},
+    {"source_ports", F_RANGE, RECREATES | SCOPED | SINCE_0_3, {1, 65535}, .acts = "IFLA_VXLAN_PORT_RANGE",
+     .label = "UDP source ports", .group = GROUP_ADVANCED,
+     .help = "range of UDP source ports, over which flows are spread; unset: the host's local port range"},
+    {"group", F_TEXT, RECREATES | SCOPED | SINCE_0_3, {0, 45}, .acts = "IFLA_VXLAN_GROUP",
+     .label = "multicast group", .group = GROUP_ADVANCED,
+     .help = "IPv4 or IPv6 multicast address on the underlay, for broadcasts and unknown destinations; unset: "
+             "each endpoint is sent a copy"},
     {"learning", F_ENUM, SCOPED, .of = learnings, DEFAULT_TEXT("flood"), .acts = "IFLA_VXLAN_LEARNING",
      .label = "MAC learning", .group = GROUP_ADVANCED,
      .help = "learning of remote MAC addresses: flood (flood and learn), gossip (nodes advertise their "
@@ -90,7 +100,7 @@ const struct field overlay_fields[] = {
      .help = "type of service of the outer packet; 1: inherit from the inner packet"},
     {"mtu", F_MTU, SCOPED, {MTU_MIN, MTU_MAX}, DEFAULT_TEXT("auto"), .unit = "bytes", .acts = "IFLA_MTU",
      .label = "MTU", .group = GROUP_ADVANCED,
-     .help = "inner MTU; auto: the underlay's MTU minus 50 (IPv4) or 70 (IPv6)"},
+     .help = "inner MTU; auto: the underlay's MTU minus 50 (IPv4), 70 (IPv6) or 42 (gretap)"},
     {"filter", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
      .label = "endpoint filter", .group = GROUP_ADVANCED,
      .help = "exchange tunnel packets only with the endpoints, and only over their VLAN or underlay; false: any "
@@ -102,3 +112,12 @@ const struct field overlay_fields[] = {
     END_OF_FIELDS,
 };
 /* clang-format on */
+
+const struct value *overlay_field_default(const struct field *f, const struct value *spec)
+{
+    static const struct value geneve_port = {.type = VALUE_INT, .i = 6081};
+    const char *as = strcmp(f->name, "port") == 0 ? value_get_text(spec, "encapsulation") : NULL;
+    if (as && strcmp(as, "geneve") == 0)
+        return &geneve_port;
+    return as && strcmp(as, "gretap") == 0 ? NULL : f->otherwise_value;
+}

@@ -187,7 +187,9 @@ const struct value *schema_value(
         v = node ? value_get(v, node) : NULL;
     if (!v && node && f->type == F_PREFIX && strcmp(field, "address") == 0)
         v = value_get(value_get(spec, "assigned"), node);
-    return v && value_fits(f, v) ? v : f->otherwise_value;
+    if (v && value_fits(f, v))
+        return v;
+    return kind->kind == KIND_OVERLAY ? overlay_field_default(f, spec) : f->otherwise_value;
 }
 
 static bool name_valid(const char *s, const char *more, size_t max)

@@ -17,6 +17,7 @@ list(APPEND vm_native lldp_test lldp_announce_test) # members of a bond
 list(APPEND vm_native manual_test) # its examples with VLANs, bonds and loopbacks
 list(APPEND vm_native dhcp_test examples_pve_test) # bonds and VLANs
 list(APPEND vm_cluster encrypt_test) # WireGuard
+list(APPEND vm_cluster overlay_encapsulation_test) # Geneve and GRE
 function(kar_netns_labels name file)
     set(labels netns)
     if(file IN_LIST plain)

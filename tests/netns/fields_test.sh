@@ -292,6 +292,8 @@ field overlay ov encapsulation "$o" '"vxlan"' '"vxlan"' "link $dev .linkinfo.inf
 field overlay ov vni '{"underlay":"eth2"}' 5000 5001 "info $dev .id" 5000 5001 -
 field overlay ov underlay '{"vni":5000}' '"eth2"' '"eth2"' "info $dev .local" 192.0.2.1 192.0.2.1 -
 field overlay ov port "$o" 4790 4791 "info $dev .port" 4790 4791 4789
+field overlay ov source_ports "$o" '"5000-6000"' '"49152-65535"' "info $dev '.port_range | \"\(.low)-\(.high)\"'" 5000-6000 49152-65535 0-0
+field overlay ov group "$o" '"239.1.1.1"' '"239.1.1.2"' "info $dev '.group // 0'" 239.1.1.1 239.1.1.2 0
 field overlay ov learning "$o" '"off"' '"flood"' "info $dev .learning" false true true
 field overlay ov learning "$o" '"gossip"' '"off"' "link $dev '.linkinfo.info_slave_data | [.flood, .neigh_suppress] | join(\",\")'" \
     false,true true,false true,false

@@ -73,6 +73,24 @@ static const struct attr_case cases[] = {
     {NA_VX_LIMIT, LINK_VXLAN, KF_COUNT, "100", "200", "0.linkinfo.info_data.limit", "100", "200"},
     {NA_VX_UDP_CSUM, LINK_VXLAN, KF_COUNT, "0", "1", "0.linkinfo.info_data.udp_csum", "false",
         "true"},
+    {NA_VX_REMOTE, LINK_VXLAN, KF_COUNT, "239.1.1.1", "239.1.1.2", "0.linkinfo.info_data.group",
+        "239.1.1.1", "239.1.1.2"},
+    {NA_VX_SOURCE_PORTS, LINK_VXLAN, KF_COUNT, "0x13881770", "0x13881b58",
+        "0.linkinfo.info_data.port_range.high", "6000", "7000"},
+    {NA_VX_ID, LINK_GENEVE, KF_COUNT, "77", "16777215", "0.linkinfo.info_data.id", "77",
+        "16777215"},
+    {NA_VX_REMOTE, LINK_GENEVE, KF_COUNT, "192.0.2.8", "192.0.2.9", "0.linkinfo.info_data.remote",
+        "192.0.2.8", "192.0.2.9"},
+    {NA_VX_PORT, LINK_GENEVE, KF_COUNT, "6081", "6082", "0.linkinfo.info_data.port", "6081",
+        "6082"},
+    {NA_VX_TTL, LINK_GENEVE, KF_COUNT, "9", "10", "0.linkinfo.info_data.ttl", "9", "10"},
+    {NA_VX_TOS, LINK_GENEVE, KF_COUNT, "8", "16", "0.linkinfo.info_data.tos", "8", "16"},
+    {NA_VX_ID, LINK_GRETAP, KF_COUNT, "77", "258", "0.linkinfo.info_data.okey", "0.0.0.77",
+        "0.0.1.2"},
+    {NA_VX_LOCAL, LINK_GRETAP, KF_COUNT, "192.0.2.1", "192.0.2.2", "0.linkinfo.info_data.local",
+        "192.0.2.1", "192.0.2.2"},
+    {NA_GRE_TTL, LINK_GRETAP, KF_COUNT, "9", "10", "0.linkinfo.info_data.ttl", "9", "10"},
+    {NA_GRE_TOS, LINK_GRETAP, KF_COUNT, "8", "16", "0.linkinfo.info_data.tos", "8", "16"},
     {NA_TUN_OWNER, LINK_TAP, KF_COUNT, "0", "1", "0.linkinfo.info_data.user", "root", "daemon"},
     {NA_TUN_MULTI_QUEUE, LINK_TAP, KF_COUNT, "1", "0", "0.linkinfo.info_data.multi_queue", "true",
         "false"},
@@ -117,6 +135,8 @@ static const enum kernel_feature kind_needs[LINK_KINDS] = {
     [LINK_TAP] = KF_TAP,
     [LINK_VETH] = KF_VETH,
     [LINK_BOND] = KF_BOND,
+    [LINK_GENEVE] = KF_GENEVE,
+    [LINK_GRETAP] = KF_GRETAP,
 };
 
 /* The least that a link of a kind needs, with the attribute under test. */
@@ -132,6 +152,13 @@ static struct kop creation(const struct attr_case *c, const char *value)
     case LINK_VXLAN:
         netlink_set_uint(op.link, NA_VX_ID, 4711);
         netlink_set_uint(op.link, NA_VX_PORT, 4789);
+        if (c->attr == NA_VX_REMOTE)
+            netlink_set_name(op.link, NA_PARENT, "p0");
+        break;
+    case LINK_GENEVE:
+    case LINK_GRETAP:
+        netlink_set_uint(op.link, NA_VX_ID, 4711);
+        attr_from_text(op.link, NA_VX_REMOTE, "192.0.2.7");
         break;
     case LINK_VETH:
         netlink_set_name(op.link, NA_VETH_PEER, "far");

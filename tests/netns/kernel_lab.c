@@ -56,7 +56,12 @@ int lab_teardown(void **state)
 
 bool kernel_has(struct lab *l, enum kernel_feature f, const char *skipped)
 {
-    if (l->k->ops->features(l->k)->has[f])
+    if (f == KF_GRETAP && getenv("KAR_MAY_LOAD_GRE") == NULL &&
+        access("/sys/module/ip_gre", F_OK) != 0) {
+        print_message("skipped %s: loading ip_gre would add interfaces to the host\n", skipped);
+        return false;
+    }
+    if (kernel_feature_require(l->k->ops->features(l->k), f))
         return true;
     print_message("skipped %s: this kernel lacks %s\n", skipped, kernel_feature_text(f));
     return false;
@@ -64,7 +69,8 @@ bool kernel_has(struct lab *l, enum kernel_feature f, const char *skipped)
 
 bool tested_on_host(enum kernel_feature f)
 {
-    return getenv("KAR_HOST_LACKS_ONLY") != NULL && f != KF_VLAN && f != KF_BR_VLAN_FILTERING;
+    return getenv("KAR_HOST_LACKS_ONLY") != NULL && f != KF_VLAN && f != KF_BR_VLAN_FILTERING &&
+           f != KF_GENEVE && f != KF_GRETAP;
 }
 
 /* --- the second opinion ---------------------------------------------------- */

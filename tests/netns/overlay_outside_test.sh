@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # VTEPs outside the cluster, made with ip(8), in VXLAN overlays: by static entries, by an imported SmartOS
-# mapping and on a UDP port of their own.
+# mapping, on a UDP port of their own, and in multicast groups.
 #
 #      guest g1 ── n1 ─┬─ eth1 198.51.100.0/24 ─┬─ vtep      .9, with the machine 10.1.0.9
 #      guest g2 ── n2 ─┘                        └─ stranger  .8
@@ -8,6 +8,7 @@ here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"
+. "$here/capture.sh"
 
 far=52:54:00:00:00:09
 entries() { # of a MAC address on n1
@@ -91,6 +92,49 @@ check "an empty mapping removes the entries" "$(entries $far)|$(entries 00:00:00
 check "and ARP suppression" "$(on n1 bridge -d -j link show dev "$device" | gojq '.[0].neigh_suppress')" false
 ip -n vtep link delete red
 must 1 overlay set red --unset learning
+
+# --- multicast groups and source ports -----------------------------------------------------------
+
+flooding() { on n1 bridge -j fdb show dev "$device" | gojq -r 'map(select(.mac == "00:00:00:00:00:00") | .dst) | join(" ")'; }
+packets() { on "$1" nft list table netdev count | sed -n 's/.*packets \([0-9]*\) .*/\1/p'; }
+ends_of() { node 1 overlay show "$1" -o json | gojq -r '.live.n1.ends[] | "\(.node) \(.state)"'; }
+
+must 1 overlay set red --group 239.1.1.1 --source-ports 50000-50100 --static mac=52:54:00:00:00:0a,endpoint=198.51.100.9
+check "one entry floods to the group" "$(flooding)" 239.1.1.1
+vtep_device red 10.1.0.9/24 id 5001 group 239.1.1.1 dev eth0 dstport 4789
+ip -n g1 neigh flush dev eth0
+capture_start eth1-1 'udp port 4789'
+check "guests reach each other and a VTEP in the group" "$(reaches g1 10.1.0.2) $(reaches g2 10.1.0.9) $(reaches g1 10.1.0.9)" "yes yes yes"
+counter_start g2 'ip daddr 10.1.0.255'
+on g1 ping -b -c 1 -W 0.2 10.1.0.255 >/dev/null 2>&1
+check "a broadcast arrives once" "$(reaches g1 10.1.0.2) $(packets g2)" "yes 1"
+capture_stop n1 198.51.100.2
+check "tshark: broadcasts go to the group, unicast to the endpoint, from the range of ports" \
+    "$(dissected 'vxlan && icmp.type == 8 && ip.src == 198.51.100.1' ip.dst vxlan.vni udp.srcport |
+        sed -E 's/ 50(0[0-9]{2}|100)$/ in range/' | sort -u | xargs)" \
+    "198.51.100.2,10.1.0.2 5001 in range 198.51.100.9,10.1.0.9 5001 in range 239.1.1.1,10.1.0.255 5001 in range"
+until_none 60 "keepalives pass through the group" lacks "n2 reached" ends_of red
+must 1 overlay set red --learning gossip --static mac=$far,address=10.1.0.9,endpoint=198.51.100.9
+ip -n g1 neigh flush dev eth0
+check "a group and static entries work with learning by gossip" "$(reaches g1 10.1.0.2) $(reaches g1 10.1.0.9)" "yes yes"
+must 1 overlay set red --unset learning
+check "a stranger in the group does not get in" "$(intrude stranger g1 id 5001 group 239.1.1.1 dev eth0)" none
+must 1 overlay set red --filter=false
+check "except without the filter" "$(intrude stranger g1 id 5001 group 239.1.1.1 dev eth0)" some
+on n1 bridge fdb delete 00:00:00:00:00:00 dev "$device" self
+until_none 60 "the entry of the group is repaired" lacks 239.1.1.1 flooding
+must 1 overlay set red --unset group --unset filter --unset static
+check "without the group each endpoint has an entry" "$(flooding) $(reaches g1 10.1.0.2)" "198.51.100.2 yes"
+
+ip -n vtep address add fd00:51::9/64 dev eth0 nodad
+ip -n stranger address add fd00:51::8/64 dev eth0 nodad
+must 1 overlay create six --underlay eth1 --vni 5006 --group ff05::100 \
+    --endpoint 'node=n1,address=fd00:51::1;node=n2,address=fd00:51::2;address=fd00:51::9'
+guest_make 1 six1 six 10.6.0.1/24
+guest_make 2 six2 six 10.6.0.2/24
+vtep_device six 10.6.0.9/24 id 5006 group ff05::100 local fd00:51::9 dev eth0 dstport 4789
+check "an IPv6 group" "$(reaches six1 10.6.0.2) $(reaches six1 10.6.0.9)" "yes yes"
+check "and its stranger" "$(intrude stranger six1 id 5006 group ff05::100 local fd00:51::8 dev eth0)" none
 
 check_none "no fault in a log" nodes_log_faults
 nodes_stop

@@ -7,6 +7,7 @@
 #include "intent/words.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/host/hostrows.h"
+#include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 
 struct move {
@@ -43,7 +44,7 @@ static void check_links(const struct move *m)
         const struct netlink *l = &m->actual->links.v[i];
         if (l->ours || l == m->link || l->parent_index != m->link->index || l->parent_index == 0)
             continue;
-        bool is_tunnel = l->kind == LINK_VXLAN || (l->kind == LINK_OTHER && l->kind_text[0]);
+        bool is_tunnel = linkkind_is_tunnel(l->kind) || (l->kind == LINK_OTHER && l->kind_text[0]);
         if (link_kind_claims_parent(l->kind_text))
             refuse_stacked(m, l->name, l->kind_text, false);
         else if (is_tunnel && !m->draft->forced)

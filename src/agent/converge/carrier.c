@@ -15,6 +15,7 @@
 #include "intent/ifname.h"
 #include "intent/vale.h"
 #include "intent/words.h"
+#include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 
 struct finding {
@@ -74,8 +75,10 @@ static bool is_uplink(
     const struct scan *s, const struct netlink *port, const struct netlink *bridge)
 {
     const struct agent *a = s->agent;
-    if (port->kind != LINK_VETH && port->kind != LINK_OTHER)
-        return port->kind == LINK_VLAN || port->kind == LINK_BOND || port->kind == LINK_VXLAN;
+    if (port->kind == LINK_VLAN || port->kind == LINK_BOND || netlink_is_tunnel(port))
+        return true;
+    if (port->kind != LINK_VETH && port->kind != LINK_OTHER && !linkkind_is_tunnel(port->kind))
+        return false;
     const struct object *o = bridge->ours ? intent_get(a->intent, &bridge->owner) : NULL;
     const char *ref = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", a->node) : NULL;
     return is_hardware(port) ||
@@ -121,7 +124,7 @@ static const struct netlink *root_find(struct scan *s, const struct netlink *l)
         return root_of_bridge(s, l);
     if (l->kind == LINK_BOND)
         return bond_is_down(s, l) ? l : NULL;
-    return parent || l->kind == LINK_VXLAN || l->carrier ? NULL : l;
+    return parent || netlink_is_tunnel(l) || l->carrier ? NULL : l;
 }
 
 /* NULL: the link works, as far as this host can tell. */
@@ -199,15 +202,14 @@ static const struct netlink *master_of(const struct scan *s, const struct netlin
 /* The link through which the object's packets leave. A port's own carrier is its guest's affair. */
 static const struct netlink *exit_of(const struct scan *s, const struct object *o)
 {
-    char device[IFNAME_BYTES];
     if (o->kind == KIND_VALE)
         return parent_of_vale(s, o);
     if (vale_named_by(o))
         return parent_of_vale(s, vale_of_port(s->agent->intent, o, s->agent->node));
     if (o->kind == KIND_PORT)
         return master_of(s, named(s, o->name));
-    const struct netlink *l = named(
-        s, o->kind == KIND_OVERLAY ? ifname_of_overlay(&o->id, device) : o->name);
+    const struct netlink *l = o->kind == KIND_OVERLAY ? netstate_tunnel(s->actual, o)
+                                                      : named(s, o->name);
     return l && l->ours && ID_EQ(&l->owner, &o->id) ? l : NULL;
 }
 

@@ -15,8 +15,10 @@
 #include "agent/converge/encryption.h"
 #include "agent/members.h"
 #include "base/mem.h"
+#include "intent/encapsulation.h"
 #include "intent/ifname.h"
 #include "intent/static_entries.h"
+#include "netcfg/state/tunnels.h"
 
 void tunnels_make(struct agent *a)
 {
@@ -53,6 +55,16 @@ static struct tunnel_end *end_of(struct agent *a, const struct tunnel *was, cons
     return x;
 }
 
+/* 0: the overlay has one device for all endpoints, or this endpoint's is missing. */
+static uint32_t own_link_of(const struct agent *a, const struct object *o, const struct ip *remote)
+{
+    if (!overlay_has_device_per_end(o))
+        return 0;
+    struct tunnel_name t = tunnel_name_of(o, remote);
+    const struct netlink *l = netstate_link(reconcile_actual(a->converge->reconcile), t.name);
+    return l ? l->index : 0;
+}
+
 /* What carries the tunnel here, and its other ends; those known before keep what was heard. */
 static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *o)
 {
@@ -66,12 +78,19 @@ static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *
     if (!t->under[0] && own && own->under)
         snprintf(t->under, sizeof(t->under), "%.*s", IFNAME_MAX,
             intent_ifname(a->intent, a->node, own->under));
+    if (!t->local.family && own) /* a Geneve device has none */
+        t->local = own->address.family
+                       ? own->address
+                       : netstate_address(reconcile_actual(a->converge->reconcile), t->under);
     for (size_t i = 0; i < ends.n; i++) {
         const struct end *e = &ends.v[i];
         if ((e->node && strcmp(e->node, a->node) == 0) || e->address.family != t->local.family)
             continue;
         struct tunnel_end *x = end_of(a, &was, e);
         x->tunnel = t;
+        x->link = own_link_of(a, o, &x->at);
+        if (x->link)
+            map_set(&a->tunnels->by_link, &x->link, sizeof(x->link), t);
         x->host = far_host_of(a, t, &x->at);
         VEC_PUSH(t, x);
     }
@@ -84,11 +103,9 @@ static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *
 /* The tunnel's device as it stands in the kernel; NULL: it does not. */
 static const struct netlink *device_of(const struct agent *a, const struct object *o)
 {
-    char name[IFNAME_BYTES];
-    const struct netlink *l = netstate_link(
-        reconcile_actual(a->converge->reconcile), ifname_of_overlay(&o->id, name));
+    const struct netlink *l = netstate_tunnel(reconcile_actual(a->converge->reconcile), o);
     bool made = reconcile_status(a->converge->reconcile, &o->id, NULL, NULL) == OBJ_ACTIVE;
-    return made && l && l->ours && l->kind == LINK_VXLAN && netlink_uint(l, NA_UP) ? l : NULL;
+    return made && l && l->ours && netlink_is_tunnel(l) && netlink_uint(l, NA_UP) ? l : NULL;
 }
 
 static void tunnel_add(struct agent *a, const struct object *o, struct map *known)
@@ -112,7 +129,8 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
     const struct netlink *under = encryption_underlay(
         a, converge_last_actual(a), device, &t->local);
     t->encrypted = under != NULL;
-    t->overhead = ends_overhead(o, t->local.family);
+    t->kind = device->kind;
+    t->group = t->kind == LINK_VXLAN ? device->attr[NA_VX_REMOTE].ip : (struct ip){0};
     t->port = (uint16_t)netlink_uint(device, NA_VX_PORT);
     memcpy(t->under, under ? under->name : netlink_name(device, NA_PARENT),
         sizeof(t->under)); /* "": routes decide */
@@ -120,6 +138,7 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
                     object_bool(o, "filter", a->node);
     t->only_link = filtered && !t->encrypted ? device->parent_index : 0;
     tunnel_read(a, t, o);
+    t->overhead = ends_overhead(o, t->local.family);
     for (size_t i = 0; changed && i < t->n; i++)
         end_reconfigured(t->v[i]);
     t->place = l->n;
@@ -134,6 +153,8 @@ static void tunnel_take_out(struct tunnels *l, struct tunnel *t, struct map *ret
     l->v[t->place] = l->v[--l->n];
     l->v[t->place]->place = t->place;
     map_remove(&l->by_link, &t->link, sizeof(t->link));
+    for (size_t i = 0; i < t->n; i++)
+        map_remove(&l->by_link, &t->v[i]->link, sizeof(t->link));
     map_remove(&l->by_overlay, t->overlay.b, ID_BYTES);
     map_set(ret_known, t->overlay.b, ID_BYTES, t);
 }
@@ -210,6 +231,13 @@ static void post_send(struct post *p)
     p->n = 0;
 }
 
+static void post_add(struct post *p, const struct hello *h, uint32_t link)
+{
+    hello_write(h, link, &p->v[p->n++]);
+    if (p->n == HELLO_BATCH)
+        post_send(p);
+}
+
 static void say_hello(struct post *p, struct tunnel *t)
 {
     time_ms now = agent_now(p->agent);
@@ -228,9 +256,14 @@ static void say_hello(struct post *p, struct tunnel *t)
         return; /* ends outside the cluster understand none */
     h.has_sequence = true;
     h.sequence = t->sequence++;
-    hello_write(&h, t->link, &p->v[p->n++]);
-    if (p->n == HELLO_BATCH)
-        post_send(p);
+    bool shared = false;
+    for (size_t i = 0; i < t->n; i++) {
+        shared |= t->v[i]->link == 0;
+        if (t->v[i]->link && t->v[i]->is_member)
+            post_add(p, &h, t->v[i]->link);
+    }
+    if (shared)
+        post_add(p, &h, t->link);
 }
 
 /* In its turn, or because an end has asked for it or is late itself. */

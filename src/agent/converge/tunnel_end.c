@@ -222,6 +222,25 @@ static void tell_no_handshake(
             WIREGUARD_PORT, routed ? ", and route the subnets of the uplinks" : ""));
 }
 
+static void tell_blocked(const struct tunnel *t, const char *what_, struct err *ret)
+{
+    char group[IP_TEXT];
+    const char *packets = t->kind == LINK_GRETAP ? "GRE (IP protocol 47)"
+                                                 : what("UDP port %u", t->port);
+    const char *besides = t->group.family
+                              ? what(", or the underlay does not deliver the multicast group %s",
+                                    ip_format(&t->group, group))
+                          : t->kind == LINK_GENEVE
+                              ? ", or a route's source address is not that of the endpoint"
+                              : "";
+    err_set(ret, ERR_UNREACHABLE, what_,
+        why("the remote host is reachable, but %s is blocked between the two hosts%s", packets,
+            besides),
+        fix("allow %s in the firewalls of both hosts%s; to list their rules: nft list ruleset",
+            packets,
+            t->group.family ? ", and check multicast snooping and the TTL on the underlay" : ""));
+}
+
 static void tell(const struct agent *a, const struct tunnel *t, const struct tunnel_end *e,
     size_t others, struct err *ret)
 {
@@ -256,15 +275,11 @@ static void tell(const struct agent *a, const struct tunnel *t, const struct tun
             fix("allow both in the firewalls of both hosts; to list their rules: nft list "
                 "ruleset"));
     else
-        err_set(ret, ERR_UNREACHABLE,
+        tell_blocked(t,
             e->class == END_DEAF
                 ? what("%s (%s)%s: does not receive this node's tunnel packets", name, at, more)
                 : what("%s (%s)%s: no tunnel packets arrive", name, at, more),
-            why("the remote host is reachable, but UDP port %u is blocked between the two hosts",
-                t->port),
-            fix("allow UDP port %u in the firewalls of both hosts; to list their rules: nft list "
-                "ruleset",
-                t->port));
+            ret);
 }
 
 static void tell_mtu(

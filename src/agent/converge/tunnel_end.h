@@ -44,6 +44,7 @@ struct tunnel_end {
     bool is_member; /* else a VTEP outside the cluster, which says no hello */
     node_id node;
     struct ip at;
+    uint32_t link; /* index of a device of its own; 0: the tunnel's device leads to it */
     enum end_class class;
     time_ms heard;        /* the last hello; before the first: when it was first looked for */
     time_ms deaf_since;   /* 0: it hears us */
@@ -63,6 +64,8 @@ struct tunnel {
     rev_id revision;    /* of the overlay */
     size_t place;       /* in the list of all */
     uint32_t link, mtu; /* of its device */
+    enum linkkind kind;
+    struct ip group; /* family 0: none */
     struct mac mac;
     struct ip local;
     uint16_t port, sequence;  /* the latter of the next hello */

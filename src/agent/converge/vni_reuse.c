@@ -15,6 +15,7 @@
 #include "base/mem.h"
 #include "gossip/fact_relay.h"
 #include "intent/checkpoint.h"
+#include "netcfg/state/tunnels.h"
 
 enum {
     SOON_MS = 2000,   /* for what nobody waits for: a record, news of `settled` */
@@ -160,7 +161,7 @@ static void scan(struct agent *a)
         return; /* logged; reconcile reads the kernel again, and comes to rest */
     for (size_t i = 0; i < actual->links.n; i++) {
         const struct netlink *l = &actual->links.v[i];
-        uint32_t vni = l->kind == LINK_VXLAN && l->ours ? (uint32_t)netlink_uint(l, NA_VX_ID) : 0;
+        uint32_t vni = netlink_is_tunnel(l) && l->ours ? (uint32_t)netlink_uint(l, NA_VX_ID) : 0;
         if (vni && !ledger_permits_vni(a->ledger, a->intent, &l->owner, vni))
             vni_report_add_stale(&now, vni, &l->owner);
     }

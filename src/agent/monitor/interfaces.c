@@ -9,6 +9,7 @@
 #include "intent/vale.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/host/nic.h"
+#include "netcfg/state/tunnels.h"
 
 static const struct netstate *links_of(const struct agent *a)
 {
@@ -62,7 +63,7 @@ static bool describe_link(
     if (o ? o->kind == KIND_PORT : is_foreign_port(a, l)) {
         describe_port(a, o, ret);
     } else if (o) {
-        ret->kind = l->kind == LINK_VXLAN ? "tunnel" : schema_kinds[o->kind].name;
+        ret->kind = netlink_is_tunnel(l) ? "tunnel" : schema_kinds[o->kind].name;
     } else if (nic_is_listed(l) && !interface_is_of_guest(a, l)) {
         ret->kind = schema_kinds[KIND_NIC].name;
         /* Beside hardware, veths lead to containers, whose traffic would be counted twice. */

@@ -32,6 +32,7 @@
 #include "agent/switch_load.h"
 #include "api/http_site.h"
 #include "base/mem.h"
+#include "intent/encapsulation.h"
 #include "intent/pools.h"
 
 static void read_agent(struct agent *a, struct exposition *x)
@@ -304,6 +305,8 @@ static void read_tunnels(struct agent *a, struct exposition *x)
         for (size_t k = 0; k < t->n; k++)
             unreached += t->v[k]->class != END_WELL && !end_is_drained(t->v[k]);
         render_overlay_device(&o->id, device);
+        if (overlay_has_device_per_end(o))
+            snprintf(device, sizeof(device), "%.*s", IFNAME_MAX, o->name); /* their switch */
         exposition_add(x, M_tunnel_ends, t->n, LABELS(o->name, device));
         exposition_add(x, M_tunnel_ends_unreached, unreached, LABELS(o->name, device));
         read_paths(t, LABELS(o->name, device), x);

@@ -10,6 +10,7 @@
 #include "agent/switch_load.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "netcfg/state/tunnels.h"
 
 static void meter_free(void *p)
 {
@@ -48,9 +49,8 @@ static void meter_add(struct meter *m, const uint64_t *before, const uint64_t no
         m->figures[f] = figure_of(f, (double)m->figures[f] + (double)now[f], 1);
 }
 
-static void count(void *ctx, const struct interface *x)
+static void count(struct sampler *s, const struct interface *x)
 {
-    struct sampler *s = ctx;
     const struct netlink_stats *c = &x->stats;
     bool is_port = x->kind == schema_kinds[KIND_PORT].name;
     const uint64_t now[FIGURES] = {
@@ -77,6 +77,38 @@ static void count(void *ctx, const struct interface *x)
     snprintf(m->on, sizeof(m->on), "%s", x->on ? x->on : "");
 }
 
+struct sampling {
+    struct sampler *sampler;
+    struct map meshes; /* overlay name → the sum of its devices */
+};
+
+static void count_or_sum(void *ctx, const struct interface *x)
+{
+    struct sampling *s = ctx;
+    if (!x->link || !netlink_is_mesh_device(x->link)) {
+        count(s->sampler, x);
+        return;
+    }
+    struct interface *sum = map_get_str(&s->meshes, x->name);
+    if (!sum) {
+        map_set_str(&s->meshes, x->name, mem_dup(x, sizeof(*x)));
+        return;
+    }
+    netlink_stats_add(&sum->stats, &x->stats);
+    sum->instance += x->instance;
+    sum->counted &= x->counted;
+}
+
+static void count_all(struct agent *a, const struct link_counters *counters)
+{
+    struct sampling s = {.sampler = a->sampler};
+    void *sum;
+    interfaces_each(a, counters, count_or_sum, &s);
+    for (size_t i = 0; map_each(&s.meshes, &i, NULL, NULL, &sum);)
+        count(a->sampler, sum);
+    map_done_with(&s.meshes, free);
+}
+
 static void meter_finish(struct sampler *s, struct meter *m, time_ms from)
 {
     for (enum figure f = 0; f < ERRORS; f++)
@@ -101,7 +133,7 @@ static void sample(struct agent *a)
     s->at = now + s->lead;
     s->first = from == 0 ? s->at : s->first;
     s->due = now + SAMPLE_EACH_MS;
-    interfaces_each(a, &counters, count, s);
+    count_all(a, &counters);
     free(counters.v);
     for (size_t i = 0; map_each(&s->meters, &i, NULL, NULL, &p);) {
         struct meter *m = p;

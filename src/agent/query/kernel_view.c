@@ -14,6 +14,7 @@
 #include "agent/converge/tunnel.h"
 #include "agent/query/macs.h"
 #include "base/mem.h"
+#include "netcfg/state/tunnels.h"
 
 /* --- the index -------------------------------------------------------------------------------- */
 
@@ -322,18 +323,36 @@ static const struct netlink *link_main(
     return borrows || link_is_of(link, o) ? link : NULL;
 }
 
+/* Geneve and gretap: every device with its remote endpoint, and the counters of all together. */
+static void live_tunnels(const struct live *l, const struct netlink *first, struct value *device)
+{
+    struct value *list = value_set(device, "tunnels", value_list());
+    struct netlink sum = {0};
+    char text[IP_TEXT];
+    size_t i = (size_t)(first - l->state.links.v) + 1;
+    for (const struct netlink *link = first; link;
+         link = netstate_each_mesh_device(&l->state, &first->owner, &i)) {
+        struct value *v = value_add(list, value_map());
+        value_set_text(v, "ifname", link->name);
+        value_set_text(v, "remote", ip_format(&link->attr[NA_VX_REMOTE].ip, text));
+        netlink_stats_add(&sum.stats, &link->stats);
+    }
+    value_set(device, "stats", live_stats(&sum));
+}
+
 /* An overlay's tunnel, beside the switch that carries its name. */
 static struct value *live_device(const struct live *l, const struct object *overlay)
 {
-    char name[IFNAME_BYTES], text[IP_TEXT];
-    render_overlay_device(&overlay->id, name);
-    const struct netlink *link = netstate_link(&l->state, name);
+    char text[IP_TEXT];
+    const struct netlink *link = netstate_tunnel(&l->state, overlay);
     if (!link_is_of(link, overlay))
         return NULL;
     struct value *v = live_link(l, link);
     if (netlink_has(link, NA_VX_LOCAL))
         value_set_text(v, "local", ip_format(&link->attr[NA_VX_LOCAL].ip, text));
     value_set(v, "fdb", live_fdb(l, link->name));
+    if (link->kind != LINK_VXLAN)
+        live_tunnels(l, link, v);
     return v;
 }
 

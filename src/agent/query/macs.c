@@ -16,6 +16,7 @@
 #include "base/mem.h"
 #include "intent/ends.h"
 #include "netcfg/state/altname.h"
+#include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 
 enum {
@@ -33,7 +34,7 @@ enum mac_from mac_from_port(
     const struct netlink *bridge = netstate_link(s, netlink_name(port, NA_MASTER));
     const struct object *o = bridge && bridge->ours ? intent_get(a->intent, &bridge->owner) : NULL;
     const char *uplink = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", a->node) : NULL;
-    if (port->kind == LINK_VXLAN)
+    if (netlink_is_tunnel(port))
         return MAC_FROM_TUNNEL;
     if (uplink && netlink_is_named(port, intent_ifname(a->intent, a->node, uplink)))
         return MAC_FROM_UPLINK;

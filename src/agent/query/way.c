@@ -13,6 +13,7 @@
 #include "base/mem.h"
 #include "intent/addresses.h"
 #include "intent/vale.h"
+#include "netcfg/state/tunnels.h"
 
 void way_target_read(const struct value *params, struct way_target *ret)
 {
@@ -198,7 +199,7 @@ static void follow_down(struct way *w, const struct netlink *l)
     bool probed = w->probed || !l || l->kind == LINK_DUMMY;
     for (unsigned depth = 0; l && depth < WAY_DEPTH_MAX; depth++) {
         way_step(w, l);
-        probed |= l->kind == LINK_VXLAN || gateway_answers(w, l->name);
+        probed |= netlink_is_tunnel(l) || gateway_answers(w, l->name);
         l = link_below(w, l);
     }
     if (!probed)
@@ -208,15 +209,17 @@ static void follow_down(struct way *w, const struct netlink *l)
 /* A switch and all that leads out of it; true: something does. */
 static bool follow_switch(struct way *w, const struct netlink *bridge, const char *only)
 {
-    bool any = false;
+    bool any = false, meshed = false;
     way_step(w, bridge);
     for (size_t i = 0; i < w->s->links.n; i++) {
         const struct netlink *l = &w->s->links.v[i];
         if (strcmp(netlink_name(l, NA_MASTER), bridge->name) != 0 ||
             mac_from_port(w->a, w->s, l) == MAC_FROM_PORT || (only && strcmp(l->name, only) != 0))
             continue;
+        if (!meshed || !netlink_is_mesh_device(l)) /* one of them stands for all */
+            follow_down(w, l);
         any = true;
-        follow_down(w, l);
+        meshed |= netlink_is_mesh_device(l);
     }
     const struct object *o = bridge->ours ? intent_get(w->a->intent, &bridge->owner) : NULL;
     if (!any && o && o->kind == KIND_OVERLAY)

@@ -13,6 +13,7 @@
 #include "intent/ifname.h"
 #include "intent/static_entries.h"
 #include "intent/words.h"
+#include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 
 void way_open(struct way *w)
@@ -44,7 +45,7 @@ static const char *kind_of(const struct way *w, const struct netlink *l)
 {
     if (l->kind == LINK_BRIDGE)
         return schema_kinds[KIND_SWITCH].name;
-    if (l->kind == LINK_VXLAN)
+    if (netlink_is_tunnel(l))
         return schema_kinds[KIND_OVERLAY].name;
     if (l->kind == LINK_VLAN)
         return schema_kinds[KIND_VLAN].name;
@@ -57,7 +58,7 @@ static const char *kind_of(const struct way *w, const struct netlink *l)
 /* A tunnel's device has a name that nobody knows. */
 static const char *name_of(const struct way *w, const struct netlink *l)
 {
-    const struct object *o = l->kind == LINK_VXLAN ? way_object_of(w, l) : NULL;
+    const struct object *o = netlink_is_tunnel(l) ? way_object_of(w, l) : NULL;
     return o ? o->name : l->name;
 }
 
@@ -217,7 +218,7 @@ static struct value *note_of(const struct way *w, const struct netlink *l)
     const char *kind = kind_of(w, l);
     if (l->kind == LINK_BRIDGE)
         note_switch(w, l, &b);
-    else if (l->kind == LINK_VXLAN)
+    else if (netlink_is_tunnel(l))
         note_overlay(w, l, &b);
     else if (l->kind == LINK_VLAN)
         buf_printf(&b, "tag %llu on %s", (unsigned long long)netlink_uint(l, NA_VLAN_ID),
@@ -244,7 +245,7 @@ static bool is_cut(const struct way *w, const struct netlink *l, struct err *ret
             fix("bring the interface up on %s: ip link set %s up", w->a->node, l->name));
         return true;
     }
-    if (l->carrier || l->kind == LINK_BRIDGE || l->kind == LINK_VXLAN)
+    if (l->carrier || l->kind == LINK_BRIDGE || netlink_is_tunnel(l))
         return false;
     bool port = netlink_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;
     if (port)
@@ -283,7 +284,7 @@ static void step_state(struct value *step, enum object_state state, const struct
 /* The switch of an overlay works as long as it stands; the rest is the tunnel's. */
 static bool is_judged_by_object(const struct netlink *l, const struct object *o)
 {
-    return o && (o->kind != KIND_OVERLAY || l->kind == LINK_VXLAN);
+    return o && (o->kind != KIND_OVERLAY || netlink_is_tunnel(l));
 }
 
 void way_unchecked(struct way *w, const char *text)
@@ -325,7 +326,7 @@ void way_step(struct way *w, const struct netlink *l)
     value_set(v, "note", note_of(w, l));
     if (s.state != OBJ_ACTIVE)
         return;
-    if (o && l->kind == LINK_VXLAN)
+    if (o && netlink_is_tunnel(l))
         check_ends(w, o);
     else if (strcmp(kind_of(w, l), schema_kinds[KIND_PORT].name) == 0 &&
              !way_learned_behind(w, l->name))

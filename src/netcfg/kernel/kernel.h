@@ -26,7 +26,16 @@ struct kernel_features {
     bool has[KF_COUNT];
     char release[65];         /* uname -r */
     char nftables_error[160]; /* why KF_NFTABLES is missing */
+    /* Probes a feature that `has` leaves open until an object requires it; NULL: there is none. */
+    bool (*probe)(enum kernel_feature f);
 };
+/* Probing GRE loads a module that adds gre0, gretap0 and erspan0 to every network namespace. */
+static inline bool kernel_feature_is_probed_late(enum kernel_feature f)
+{
+    return f == KF_GRETAP;
+}
+/* For a feature that an object requires. */
+bool kernel_feature_require(const struct kernel_features *features, enum kernel_feature f);
 const char *kernel_feature_text(enum kernel_feature f); /* "802.1Q (8021q)" */
 
 struct kop_result {

@@ -16,3 +16,9 @@ const char *kernel_feature_text(enum kernel_feature f)
             return linkkinds[k].feature;
     return text[f];
 }
+
+bool kernel_feature_require(const struct kernel_features *features, enum kernel_feature f)
+{
+    return features->has[f] ||
+           (kernel_feature_is_probed_late(f) && features->probe != NULL && features->probe(f));
+}

@@ -1,18 +1,22 @@
 /* kind_overlay.c: a tunnel: its device, one forwarding entry for each other end (head-end
- * replication, RFC 7348 §4.2 without multicast), and the switch that carries the overlay's name. */
+ * replication, RFC 7348 §4.2) or for a multicast group, and the switch that carries the overlay's
+ * name. Geneve and gretap have a device in place of each entry. */
 #include <stdio.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/encapsulation.h"
 #include "intent/encryption.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
 #include "intent/learning.h"
 #include "intent/pools.h"
-#include "intent/vni_set.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/kinds/overlay_encapsulation.h"
+#include "netcfg/kinds/overlay_rivals.h"
 #include "netcfg/kinds/overlay_static.h"
 #include "netcfg/state/linkkind.h"
+#include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 
 /* --- encapsulations -------------------------------------------------------- */
@@ -39,6 +43,7 @@ static void fill_vxlan(
     netlink_set_uint(l, NA_VX_LEARNING, learns(r, o));
     netlink_set_uint(l, NA_VX_AGEING, ageing ? ageing : AGEING_NEVER);
     netlink_set_uint(l, NA_VX_LIMIT, object_uint(o, "limit", node));
+    fill_group_and_source_ports(o, l);
 }
 
 /* A row for each value of the field `encapsulation`. The kernel feature is that of the kind of link
@@ -50,6 +55,8 @@ static const struct encapsulation {
         struct netlink *l);
 } encapsulations[] = {
     {"vxlan", LINK_VXLAN, fill_vxlan},
+    {"geneve", LINK_GENEVE, fill_geneve},
+    {"gretap", LINK_GRETAP, fill_gretap},
 };
 
 static const struct encapsulation *encapsulation_of(const struct object *o)
@@ -188,10 +195,10 @@ static bool pair_holds(struct renderer *r, const struct object *o, const struct 
 
 /* No tunnel is created while another overlay may still have one with its VNI (docs/adr/0031). One
  * that exists stays. false with a note. */
-static bool vni_is_free(struct renderer *r, const struct object *o, const char *device)
+static bool vni_is_free(struct renderer *r, const struct object *o)
 {
     const struct render_gate *g = r->host->gate;
-    const struct netlink *l = netstate_link(r->host->actual, device);
+    const struct netlink *l = netstate_tunnel(r->host->actual, o);
     uint32_t vni = ledger_vni_of(r->l, o);
     struct render_note n = {.object = o->id};
     if (g == NULL || g->vni == NULL)
@@ -215,93 +222,14 @@ static struct value *remote_address_action(const struct intent *in, const struct
     return address_action(in, e, e->on_vlan ? NULL : &nic);
 }
 
-static void render_ends(struct renderer *r, const struct object *o, const struct ends *ends,
-    const char *device, const struct ip *local)
-{
-    for (size_t i = 0; i < ends->n; i++) {
-        const struct end *e = &ends->v[i];
-        if (e->node != NULL ? strcmp(e->node, r->host->node) == 0 : ip_cmp(&e->address, local) == 0)
-            continue;
-        struct netfdb f = {.dst = ends_tunnel_address(r->in, o, e),
-            .port = overlay_remote_port(o, e),
-            .owner = o->id};
-        if (f.dst.family == 0 && overlay_is_encrypted(o))
-            continue; /* its node was removed */
-        snprintf(f.link, sizeof(f.link), "%.*s", IFNAME_MAX, device);
-        if (e->address.family == local->family) {
-            VEC_PUSH(&r->out->fdb, f);
-            continue;
-        }
-        render_note(r, o, RENDER_WAITING, ERR_OVERLAY_ENDS,
-            e->address.family == 0
-                ? what("the endpoint of %s on %s has no address yet", TITLE_OF(o), e->node)
-                : what("an endpoint of %s has an address of another IP family", TITLE_OF(o)),
-            why("no frames are sent to this endpoint"),
-            e->address.family || !e->under
-                ? offer(fix("give all endpoints addresses of one IP family"), action_show(o))
-                : offer(fix("give %s a static address on %s%s", e->under, e->node,
-                            e->on_vlan ? ""
-                                       : "; kar must know it even if the interface already has it"),
-                      remote_address_action(r->in, e)));
-    }
-}
-
-/* --- tunnels of other programs ---------------------------------------------------------------- */
-
-static bool is_foreign(const struct netlink *l)
-{
-    return l->kind == LINK_VXLAN && !l->ours;
-}
-
-/* An "external" one takes every VNI that arrives at its port, and says that its own is 0. */
-static bool is_external(const struct netlink *l)
-{
-    return netlink_uint(l, NA_VX_ID) == 0;
-}
-
-/* Whether a tunnel that is not ours has this port: the kernel tells its tunnels apart by port, IP
- * family and VNI (vxlan_vni_in_use), and an external one shares its port with none
- * (vxlan_sock_add). Family 0: any. */
-static bool is_rival(const struct netlink *l, uint64_t port, uint8_t family)
-{
-    bool v6 = netlink_has(l, NA_VX_LOCAL) && l->attr[NA_VX_LOCAL].ip.family == 6;
-    return is_foreign(l) && netlink_uint(l, NA_VX_PORT) == port &&
-           (is_external(l) || family == 0 || v6 == (family == 6));
-}
-
-/* Another program took the VNI while the tunnel was absent, such as during a boot. false with a
- * note that names its device, which the kernel's error would not. */
-static bool has_no_rival(
-    struct renderer *r, const struct object *o, const char *device, const struct underlay *u)
-{
-    const struct netstate *s = r->host->actual;
-    unsigned port = (unsigned)object_uint(o, "port", r->host->node);
-    uint32_t vni = ledger_vni_of(r->l, o);
-    if (netstate_link(s, device) != NULL)
-        return true;
-    for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
-        if (!is_rival(l, port, overlay_is_encrypted(o) ? 6 : u->local.family) ||
-            netlink_uint(l, NA_VX_ID) != vni)
-            continue;
-        r->notes->live = true;
-        return render_note(r, o, RENDER_BLOCKED, ERR_VNI_TAKEN,
-            what("VNI %u is taken by %s on %s", vni, l->name, r->host->node),
-            why("%s, which kar does not manage, uses this VNI on UDP port %u", l->name, port),
-            fix("stop the program that created the interface, then delete it: ip link delete %s",
-                l->name));
-    }
-    return true;
-}
-
 /* --- the device and its switch --------------------------------------------- */
 
-static void render_device(
-    struct renderer *r, const struct object *o, const char *device, const struct underlay *u)
+static void render_device(struct renderer *r, const struct object *o, const char *device,
+    const char *role, const struct underlay *u)
 {
     const struct encapsulation *as = encapsulation_of(o);
     struct mac mac = render_mac(r, &o->id, "");
-    struct netlink *l = render_link(r, o, device, as->link, "");
+    struct netlink *l = render_link(r, o, device, as->link, role);
     netlink_set_mac(l, &mac);
     /* What has the address; bound to a loopback it would send nowhere else. */
     netlink_set_name(l, NA_PARENT, u->routed ? "" : render_ip_link(r, u->link));
@@ -320,6 +248,77 @@ static void render_device(
     bool gossips = learning_is_gossip(o);
     netlink_set_uint(l, NA_PORT_FLOOD, !gossips || learning_unmapped_endpoint(o).family != 0);
     netlink_set_uint(l, NA_PORT_NEIGH_SUPPRESS, gossips);
+}
+
+/* The devices of a mesh are isolated from each other: every endpoint sends to all others itself. */
+static void render_device_to(
+    struct renderer *r, const struct object *o, const struct end *e, const struct underlay *u)
+{
+    struct tunnel_name t = tunnel_name_of(o, &e->address);
+    bool was_removed = e->node != NULL && intent_node(r->in, e->node) == NULL;
+    if (was_removed || render_find(r, t.name) != NULL)
+        return;
+    render_device(r, o, t.name, t.role, u);
+    struct netlink *l = render_find(r, t.name);
+    netlink_set_ip(l, NA_VX_REMOTE, &e->address);
+    if (netlink_is_mesh_device(l))
+        netlink_set_uint(l, NA_PORT_ISOLATED, 1);
+}
+
+static void render_flooding(struct renderer *r, const struct object *o, const char *device,
+    const struct ip *to, uint16_t port)
+{
+    struct netfdb f = {.dst = *to, .port = port, .owner = o->id};
+    snprintf(f.link, sizeof(f.link), "%.*s", IFNAME_MAX, device);
+    VEC_PUSH(&r->out->fdb, f);
+}
+
+static void render_ends(struct renderer *r, const struct object *o, const struct ends *ends,
+    const char *device, const struct underlay *u)
+{
+    const struct ip *local = &u->local;
+    for (size_t i = 0; i < ends->n; i++) {
+        const struct end *e = &ends->v[i];
+        if (e->node != NULL ? strcmp(e->node, r->host->node) == 0 : ip_cmp(&e->address, local) == 0)
+            continue;
+        struct ip to = ends_tunnel_address(r->in, o, e);
+        if (to.family == 0 && overlay_is_encrypted(o))
+            continue; /* its node was removed */
+        if (e->address.family == local->family) {
+            if (!overlay_is_vxlan(o))
+                render_device_to(r, o, e, u);
+            else if (object_text(o, "group", NULL) == NULL)
+                render_flooding(r, o, device, &to, overlay_remote_port(o, e));
+            continue;
+        }
+        render_note(r, o, RENDER_WAITING, ERR_OVERLAY_ENDS,
+            e->address.family == 0
+                ? what("the endpoint of %s on %s has no address yet", TITLE_OF(o), e->node)
+                : what("an endpoint of %s has an address of another IP family", TITLE_OF(o)),
+            why("no frames are sent to this endpoint"),
+            e->address.family || !e->under
+                ? offer(fix("give all endpoints addresses of one IP family"), action_show(o))
+                : offer(fix("give %s a static address on %s%s", e->under, e->node,
+                            e->on_vlan ? ""
+                                       : "; kar must know it even if the interface already has it"),
+                      remote_address_action(r->in, e)));
+    }
+}
+
+static void render_tunnels(struct renderer *r, const struct object *o, struct ends *ends,
+    const char *device, const struct underlay *u)
+{
+    struct ip group;
+    if (!overlay_is_vxlan(o)) {
+        render_ends(r, o, ends, device, u);
+        return;
+    }
+    ends_add_static(o, ends);
+    render_device(r, o, device, "", u);
+    if (overlay_group(o, &group))
+        render_flooding(r, o, device, &group, 0);
+    render_ends(r, o, ends, device, u);
+    render_static_entries(r, o, ends, device);
 }
 
 static bool render_overlay(struct renderer *r, const struct object *o)
@@ -341,17 +340,17 @@ static bool render_overlay(struct renderer *r, const struct object *o)
 
     ends_of(r->in, o, &ends);
     bool found = find_underlay(r, o, ends_on_node(&ends, r->host->node), &u) &&
-                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) &&
-                 vni_is_free(r, o, device) && has_no_rival(r, o, device, &u);
-    if (found) {
-        ends_add_static(o, &ends);
-        render_device(r, o, device, &u);
-        render_ends(r, o, &ends, device, &u.local);
-        render_static_entries(r, o, &ends, device);
-    }
+                 encapsulation_fits(r, o, &u.local, u.routed, own_switch) &&
+                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) && vni_is_free(r, o) &&
+                 overlay_has_no_rival(r, o, encapsulation_of(o)->link, u.local.family);
+    if (found)
+        render_tunnels(r, o, &ends, device, &u);
     if (found && own_switch) {
         render_bridge_common(r, o, render_link(r, o, o->name, LINK_BRIDGE, "sw"));
-        render_leads(r, o->name, device);
+        if (render_find(r, device) != NULL)
+            render_leads(r, o->name, device);
+        else /* it may have no device to take its MTU from */
+            netlink_set_uint(render_find(r, o->name), NA_MTU, u.mtu);
     }
     if (found)
         render_addresses(r, o, own_switch ? o->name : device);
@@ -499,57 +498,6 @@ static void check_mtu(struct here *h, const struct end *e)
             nic_raise_mtu(here_link(h, name), h->node, (uint64_t)mtu->i + overhead)));
 }
 
-/* --- against tunnels of other programs -------------------------------------------------------- */
-
-static unsigned port_without_rival(const struct here *h, unsigned port)
-{
-    for (size_t i = 0; i < h->actual->links.n && port < UINT16_MAX;)
-        if (is_rival(&h->actual->links.v[i], port, 0)) {
-            port++;
-            i = 0;
-        } else {
-            i++;
-        }
-    return port;
-}
-
-static void check_rivals(struct here *h, const struct end *e)
-{
-    unsigned port = (unsigned)object_uint(h->o, "port", h->node);
-    uint32_t vni = ledger_vni_of(h->site.ledger, h->o);
-    bool drawn = !value_is(object_value(h->o, "vni", NULL), VALUE_INT);
-    for (size_t i = 0; i < h->actual->links.n; i++) {
-        const struct netlink *l = &h->actual->links.v[i];
-        if (!is_rival(l, port, overlay_is_encrypted(h->o) ? 6 : e->address.family) ||
-            (!is_external(l) && (vni == 0 || netlink_uint(l, NA_VX_ID) != vni)))
-            continue;
-        if (is_external(l))
-            here_refuse(h, "/spec/port", ERR_IN_USE,
-                what("UDP port %u is taken on %s", port, h->node),
-                why("%s, which kar does not manage, receives every VNI on this port (external "
-                    "mode)",
-                    l->name),
-                fix("give %s another UDP port, such as %u", TITLE_OF(h->o),
-                    port_without_rival(h, port + 1)));
-        else
-            here_refuse(h, "/spec/vni", ERR_VNI_TAKEN, what("VNI %u is taken on %s", vni, h->node),
-                why("%s, which kar does not manage, uses this VNI on UDP port %u", l->name, port),
-                drawn ? fix("try again, so that another VNI is chosen, or specify a VNI")
-                      : fix("choose another VNI or auto, or give %s another UDP port, such as %u",
-                            TITLE_OF(h->o), port_without_rival(h, port + 1)));
-        return;
-    }
-}
-
-void validate_foreign_vnis(const struct netstate *actual, struct vni_set *ret)
-{
-    for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i];
-        if (is_foreign(l) && !is_external(l))
-            vni_set_take(ret, (uint32_t)netlink_uint(l, NA_VX_ID));
-    }
-}
-
 /* --- the whole -------------------------------------------------------------------------------- */
 
 static void validate_overlay(struct here *h)
@@ -566,7 +514,7 @@ static void validate_overlay(struct here *h)
         else if (!h->own)
             check_underlay(h, e, under_field(e, field));
         check_mtu(h, e);
-        check_rivals(h, e);
+        overlay_check_rivals(h, encapsulation_of(h->o)->link, e->address.family);
     }
     ends_done(&ends);
 }
@@ -590,7 +538,7 @@ static const struct validate_text texts[] = {
     {K(OVERLAY), .refuses = "MTU … of … does not fit its underlay on …",
         .why = "the tunnel adds 50 bytes to each frame, 70 over IPv6"},
     {K(OVERLAY), .refuses = "VNI … is taken on …\nUDP port … is taken on …",
-        .why = "a VXLAN interface that kar does not manage uses that VNI or port"},
+        .why = "a tunnel that kar does not manage uses that VNI or port, or the port has another encapsulation"},
     {0},
 };
 /* clang-format on */

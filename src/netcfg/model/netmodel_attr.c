@@ -200,7 +200,7 @@ static int set_attr(struct netstate *s, struct netlink *l, enum netattr a, const
         return 0;
     if (netattrs[a].flags & NETATTR_RECREATE)
         return EOPNOTSUPP;
-    if (netattrs[a].kind != LINK_OTHER && netattrs[a].kind != l->kind)
+    if (netattr_on(l->kind, a) == NULL)
         return EOPNOTSUPP;
     switch (a) {
     case NA_UP:

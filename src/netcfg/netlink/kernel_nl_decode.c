@@ -15,6 +15,7 @@
 #include "base/mem.h"
 #include "netcfg/netlink/kernel_nl.h"
 #include "netcfg/state/altname.h"
+#include "netcfg/state/tunnels.h"
 
 /* Wide enough for the numbers in netattrs (IFLA_BR_FDB_MAX_LEARNED is 49, newer than the
  * headers). */
@@ -60,7 +61,7 @@ static void take_attribute(
     struct netlink *l, const struct netattr_info *row, struct nlattr *const *tb, int max)
 {
     static const uint8_t bytes[] = {
-        [W_U8] = 1, [W_U16] = 2, [W_U32] = 4, [W_U64] = 8, [W_BE16] = 2};
+        [W_U8] = 1, [W_U16] = 2, [W_U32] = 4, [W_U64] = 8, [W_BE16] = 2, [W_BE32] = 4};
     if (row->number > max || row->number6 > max)
         return;
     const struct nlattr *a = tb[row->number];
@@ -86,6 +87,10 @@ static void take_attribute(
             return;
         if (row->width == W_BE16)
             v.u = ntohs((uint16_t)v.u);
+        if (row->width == W_BE32)
+            v.u = ntohl((uint32_t)v.u);
+        if (row->attr == NA_VX_SOURCE_PORTS && v.u == 0)
+            return;
     }
     l->attr[row->attr] = v;
     l->set |= 1ULL << row->attr;
@@ -94,10 +99,11 @@ static void take_attribute(
 static void take_attributes(
     struct netlink *l, enum netattr_place place, struct nlattr *const *tb, int max)
 {
-    for (size_t i = 0; i < NA_COUNT; i++)
-        if (netattrs[i].place == place &&
-            (netattrs[i].kind == LINK_OTHER || netattrs[i].kind == l->kind))
-            take_attribute(l, &netattrs[i], tb, max);
+    for (enum netattr a = 0; a < NA_COUNT; a++) {
+        const struct netattr_info *row = netattrs[a].place == place ? netattr_on(l->kind, a) : NULL;
+        if (row != NULL)
+            take_attribute(l, row, tb, max);
+    }
 }
 
 /* --- links ------------------------------------------------------------------------------------ */
@@ -258,7 +264,9 @@ static void take_indices(struct link_row *row, struct nlattr *const *tb)
     } else {
         if (l->kind != LINK_VXLAN) /* its own is in IFLA_VXLAN_LINK */
             l->parent_index = (uint32_t)link;
-        if (!elsewhere && (l->kind == LINK_VLAN || l->kind == LINK_VXLAN))
+        if (l->kind == LINK_GENEVE && l->ours)
+            l->parent_index = geneve_parent_index(tb[IFLA_GROUP]);
+        if (!elsewhere && (l->kind == LINK_VLAN || netlink_is_tunnel(l)))
             l->set |= 1ULL << NA_PARENT;
     }
 }
@@ -287,10 +295,10 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
     (void)take_text(tb[IFLA_IFALIAS], l->alias, sizeof(l->alias));
     take_linkinfo(ret, tb[IFLA_LINKINFO]);
     take_attributes(l, AT_LINK, tb, IFLA_MAX);
-    take_indices(ret, tb);
     take_mark(l, tb[IFLA_PROP_LIST]);
     if (l->kind == LINK_WIREGUARD && !l->ours)
         l->kind = LINK_OTHER; /* another program's VPN */
+    take_indices(ret, tb);
     /* The announcement of an mtu too small for IPv6 still has its settings, which go right after
      * it, unannounced (seen on 6.18). */
     if (netlink_uint(l, NA_MTU) >= IPV6_MTU_MIN)

@@ -24,6 +24,8 @@ static int put_attribute(struct nl_msg *m, const struct netattr_info *row, const
         return nla_put_u64(m, row->number, v->u);
     case W_BE16:
         return nla_put_u16(m, row->number, htons((uint16_t)v->u));
+    case W_BE32:
+        return nla_put_u32(m, row->number, htonl((uint32_t)v->u));
     case W_MAC:
         return nla_put(m, row->number, sizeof(v->mac), v->mac.b);
     case W_IP:
@@ -37,7 +39,7 @@ static bool attribute_fits(const struct netlink *l, size_t i, enum netattr_place
 {
     return netlink_has(l, (enum netattr)i) && netattrs[i].place == place &&
            (netattrs[i].width != W_IFNAME || place == AT_INFO) && netattrs[i].width != W_FLAG &&
-           (netattrs[i].kind == LINK_OTHER || netattrs[i].kind == l->kind);
+           netattr_on(l->kind, (enum netattr)i) != NULL;
 }
 
 bool has_attributes(const struct netlink *l, enum netattr_place place)
@@ -54,7 +56,7 @@ int fill_attributes(struct nl_msg *m, const struct netlink *l, enum netattr_plac
     for (size_t i = 0; i < NA_COUNT; i++) {
         if (!attribute_fits(l, i, place))
             continue;
-        if (put_attribute(m, &netattrs[i], &l->attr[i]) < 0)
+        if (put_attribute(m, netattr_on(l->kind, (enum netattr)i), &l->attr[i]) < 0)
             return -1;
         n++;
     }

@@ -15,6 +15,7 @@
 #include "base/mem.h"
 #include "base/point.h"
 #include "netcfg/netlink/kernel_nl.h"
+#include "netcfg/state/tunnels.h"
 
 static const int gone[REQUEST_TOLERATED] = {ENODEV, ENOENT, ESRCH};
 static const int exists[REQUEST_TOLERATED] = {EEXIST};
@@ -27,6 +28,8 @@ const struct linkkind_ops *linkkind_of(enum linkkind kind)
         [LINK_VXLAN] = &link_vxlan,
         [LINK_TAP] = &link_tap,
         [LINK_VETH] = &link_veth,
+        [LINK_GENEVE] = &link_geneve,
+        [LINK_GRETAP] = &link_gretap,
     };
     return kinds[kind] != NULL || kind == LINK_OTHER ? kinds[kind] : &nothing;
 }
@@ -109,7 +112,7 @@ static int attributes_add(struct kernel_nl *k, const struct netlink *l, uint32_t
     unsigned with, size_t op, struct kop_result *results, struct err *e)
 {
     bool up = netlink_uint(l, NA_UP) != 0, sized = netlink_has(l, NA_MTU);
-    if ((with & WITH_INFO) && l->kind == LINK_VXLAN && sized && has_attributes(l, AT_INFO)) {
+    if ((with & WITH_INFO) && linkkind_is_tunnel(l->kind) && sized && has_attributes(l, AT_INFO)) {
         int apart = info_apart_add(k, l, index, op, results, e);
         if (apart != 0)
             return apart;

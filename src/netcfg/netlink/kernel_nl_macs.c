@@ -126,6 +126,17 @@ static void ends_join(struct reading *r)
     }
 }
 
+/* A Geneve or gretap port has one remote endpoint. */
+static void remotes_join(const struct kernel_cache *c, struct learned_macs *macs)
+{
+    for (size_t i = 0; i < macs->n; i++) {
+        const struct link_row *port = kernel_cache_link(c, macs->v[i].port_index);
+        if (port != NULL && port->link.ours && port->link.kind != LINK_VXLAN &&
+            netlink_has(&port->link, NA_VX_REMOTE))
+            macs->v[i].end = port->link.attr[NA_VX_REMOTE].ip;
+    }
+}
+
 static int mac_cmp(const void *a, const void *b)
 {
     const struct learned_mac *x = a, *y = b;
@@ -151,6 +162,7 @@ int kernel_nl_macs(
         free(ret->v);
         return r;
     }
+    remotes_join(&((struct kernel_nl *)k)->cache, ret);
     if (ret->n > 1)
         qsort(ret->v, ret->n, sizeof(*ret->v), mac_cmp);
     return 0;

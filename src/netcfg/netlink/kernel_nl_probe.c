@@ -85,6 +85,21 @@ static bool tun_is_there(void)
     return true;
 }
 
+/* On sockets of its own, because the adapter's belong to another thread. A missing module is looked
+ * for each time, so that installing it needs no restart. */
+static bool probe_late(enum kernel_feature f)
+{
+    static bool found[KF_COUNT];
+    struct kernel_nl k = {.ioctl_fd = -1};
+    if (found[f])
+        return true;
+    if (kernel_nl_sockets_open(&k, NULL) == 0)
+        for (int kind = LINK_OTHER + 1; kind < LINK_KINDS; kind++)
+            found[f] |= linkkinds[kind].needs == f && kind_is_known(&k, linkkinds[kind].kernel);
+    kernel_nl_sockets_close(&k);
+    return found[f];
+}
+
 void kernel_nl_probe(struct kernel_nl *k)
 {
     struct kernel_features *f = &k->features;
@@ -92,9 +107,12 @@ void kernel_nl_probe(struct kernel_nl *k)
     memset(f, 0, sizeof(*f));
     if (uname(&u) == 0)
         snprintf(f->release, sizeof(f->release), "%.64s", u.release);
+    f->probe = probe_late;
     for (int kind = LINK_OTHER + 1; kind < LINK_KINDS; kind++) {
         if (kind == LINK_WIREGUARD)
             continue; /* it would be created; its driver asks instead */
+        if (kernel_feature_is_probed_late(linkkinds[kind].needs))
+            continue;
         bool by_device = linkkind_of((enum linkkind)kind)->create != NULL;
         f->has[linkkinds[kind].needs] = by_device ? tun_is_there()
                                                   : kind_is_known(k, linkkinds[kind].kernel);

@@ -1,6 +1,6 @@
-/* link_vxlan.c: a VTEP (RFC 7348). Its parent is IFLA_VXLAN_LINK; it never gets IFLA_VXLAN_GROUP:
- * the other ends are forwarding entries, because the kernel keeps the entry of a former remote when
- * the remote changes (seen on 6.1). */
+/* link_vxlan.c: a VTEP (RFC 7348). Its parent is IFLA_VXLAN_LINK; IFLA_VXLAN_GROUP is only ever a
+ * multicast group: unicast endpoints are forwarding entries, because the kernel keeps the entry of
+ * a former remote when the remote changes (seen on 6.1). */
 #include <errno.h>
 #include <linux/if_link.h>
 

@@ -63,6 +63,15 @@ struct rule {
     {TUNNEL " . " ip " daddr @routed" v " " TUNNEL " . " ip " saddr != @routed" v " counter drop", \
         "to an endpoint of a routed overlay, not from one"}
 
+/* The same for GRE, in the same sets: its protocol type is where UDP has the destination port, and
+ * the VNI is its key. A checksum would move the key, but the devices drop packets that have one. */
+#define GRE "th dport . @th,40,24"
+#define TO_GRE(chain) \
+    {"meta nfproto ipv4 meta l4proto gre @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 goto " chain, "GRE with a key"}
+#define GRE_SPOOFED \
+    {GRE " . ip saddr @routed4 meta iifkind { \"bridge\", \"tun\" } fib saddr . iif oif missing counter drop", \
+        "a guest with the address of an endpoint"}
+
 #define ISOLATED {"iifname @isolated counter drop", "the host has no address on this switch"}
 /* The switch of an overlay with a subnet. An element is its name twice, because nft cannot compare
  * the input interface with the output interface. */
@@ -85,12 +94,31 @@ static const struct chain {
         {VNI " <= 0xffffff return", "long enough to have a VNI"},
         {"counter drop", "too short to be checked"},
         END}},
+    {TABLE_INET, "gre_input", false, (const struct rule[]){
+        {GRE " . ip saddr . iifname @endpoints4 accept", "from an endpoint, on the underlay"},
+        GRE_SPOOFED,
+        {GRE " . ip saddr @routed4 accept", "from an endpoint of a routed overlay"},
+        {GRE " @vnis4 counter drop", "not from an endpoint"},
+        END}},
+    {TABLE_INET, "gre_forward", false, (const struct rule[]){
+        {GRE " . ip daddr . oifname @endpoints4 " GRE " . ip saddr . iifname != @endpoints4 counter drop",
+            "to an endpoint, not from one"},
+        GRE_SPOOFED,
+        {GRE " . ip daddr @routed4 " GRE " . ip saddr != @routed4 counter drop",
+            "to an endpoint of a routed overlay, not from one"},
+        END}},
+    {TABLE_INET, "gre_output", false, (const struct rule[]){
+        {GRE " . ip daddr . oifname @endpoints4 accept", "to an endpoint, on the underlay"},
+        {GRE " . ip daddr @routed4 accept", "to an endpoint of a routed overlay"},
+        {GRE " @vnis4 counter drop", "not to an endpoint on the underlay"},
+        END}},
     {TABLE_INET, "input", true, (const struct rule[]){
         ISOLATED,
         {FROM_CONFINED "fib daddr . iif type != { local, broadcast, multicast } counter drop",
             "not to the host's address in the overlay"},
         {FROM_CONFINED "icmpv6 type { nd-router-advert, nd-redirect } counter drop", "a guest is not a router"},
         RESERVED,
+        TO_GRE("gre_input"),
         NOT_UDP,
         BOTH_FAMILIES(INPUT),
         {"frag frag-off 0 frag more-fragments 1 meta l4proto udp jump first_fragment", "IPv6 fragments"},
@@ -102,10 +130,11 @@ static const struct chain {
         {"iifname . oifname @confined accept", "bridged within an overlay"},
         {FROM_CONFINED "counter drop", "routed out of an overlay"},
         {"oifname . oifname @confined counter drop", "routed into an overlay"},
+        TO_GRE("gre_forward"),
         NOT_UDP,
         BOTH_FAMILIES(FORWARD),
         END}},
-    {TABLE_INET, "output", true, (const struct rule[]){NOT_UDP, BOTH_FAMILIES(OUTPUT), END}},
+    {TABLE_INET, "output", true, (const struct rule[]){TO_GRE("gre_output"), NOT_UDP, BOTH_FAMILIES(OUTPUT), END}},
     {TABLE_ARP, "input", true, (const struct rule[]){ISOLATED, RESERVED, END}},
 };
 /* clang-format on */

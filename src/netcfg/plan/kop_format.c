@@ -34,7 +34,7 @@ static void add_attr(char line[KOP_TEXT], const struct netlink *link, enum netat
 
 /* What makes a link what it is stands first in a creation; the rest is for the details. */
 static const enum netattr principal[] = {
-    NA_PARENT, NA_VLAN_ID, NA_VX_ID, NA_VX_LOCAL, NA_VETH_PEER, NA_MASTER, NA_MTU};
+    NA_PARENT, NA_VLAN_ID, NA_VX_ID, NA_VX_LOCAL, NA_VX_REMOTE, NA_VETH_PEER, NA_MASTER, NA_MTU};
 
 static void format_link(char line[KOP_TEXT], const struct kop *op)
 {

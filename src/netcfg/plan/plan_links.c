@@ -8,6 +8,7 @@
 #include "base/yield.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/state/netattr.h"
+#include "netcfg/state/tunnels.h"
 
 enum { BRIDGE_MTU_ALONE = 1500 }; /* of a bridge without ports */
 
@@ -180,7 +181,7 @@ static uint64_t bits_late(const struct planner *p, uint32_t w)
  * a crash leaves of one is down. */
 static bool is_up_last(const struct netlink *l)
 {
-    return l->kind == LINK_VXLAN && netlink_uint(l, NA_UP) != 0;
+    return netlink_is_tunnel(l) && netlink_uint(l, NA_UP) != 0;
 }
 
 static void create_one(struct planner *p, uint32_t w)

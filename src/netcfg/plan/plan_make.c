@@ -39,7 +39,9 @@ static bool unknown_differs(
 
 uint64_t netlink_diff(const struct netlink *wanted, const struct netlink *actual)
 {
-    uint64_t bits = 0;
+    /* A tunnel cannot be told to have none of these: it has them unless they are left out. */
+    const uint64_t optional = 1ULL << NA_VX_REMOTE | 1ULL << NA_VX_SOURCE_PORTS;
+    uint64_t bits = netlink_has(wanted, NA_VX_ID) ? actual->set & ~wanted->set & optional : 0;
     for (uint64_t left = wanted->set; left != 0; left &= left - 1) {
         enum netattr a = (enum netattr)__builtin_ctzll(left);
         bool differs = netlink_has(actual, a)

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "netcfg/plan/plan_steps_parts.h"
 #include "netcfg/state/netattr.h"
+#include "netcfg/state/tunnels.h"
 
 enum { MTU_DEFAULT = 1500 };
 
@@ -37,6 +38,10 @@ static const struct setting {
     [NA_VX_AGEING] = {"MAC ageing time", UNIT_SECONDS},
     [NA_VX_LIMIT] = {"MAC table limit"},
     [NA_VX_UDP_CSUM] = {"UDP checksums", UNIT_ON_OFF},
+    [NA_VX_REMOTE] = {"destination"},
+    [NA_VX_SOURCE_PORTS] = {"UDP source ports"},
+    [NA_GRE_TTL] = {"TTL"},
+    [NA_GRE_TOS] = {"TOS"},
     [NA_TUN_OWNER] = {"owner's user ID"},
     [NA_TUN_MULTI_QUEUE] = {"multiqueue", UNIT_ON_OFF},
     [NA_TUN_VNET_HDR] = {"virtio-net headers", UNIT_ON_OFF},
@@ -100,9 +105,8 @@ static const char *noun_of(const struct netlink *l, struct err_text *ret)
         [LINK_DUMMY] = "loopback",
         [LINK_WIREGUARD] = "WireGuard interface",
     };
-    char title[NETMARK_TITLE];
-    if (l->kind == LINK_VXLAN)
-        return err_text_format(ret, "the tunnel of %s", netmark_title(l, title));
+    if (netlink_is_tunnel(l))
+        return narrator_tunnel(l, ret);
     const char *noun = nouns[l->kind] ? nouns[l->kind] : is_port(l) ? "port" : "interface";
     return err_text_format(ret, "%s %s", noun, l->name);
 }
@@ -206,12 +210,15 @@ static void describe_new(const struct netlink *l, char text[KOP_TEXT])
             master[0] ? " on " : "", master);
     else
         kop_text_add(text, "%s", NOUN_OF(l));
-    if (l->kind == LINK_VXLAN && parent[0])
+    if (netlink_is_tunnel(l) && parent[0])
         kop_text_add(text, " over %s", parent);
     const char *const items[] = {
         netlink_has(l, NA_BOND_MODE) ? what("mode %s", VALUE_OF(l, NA_BOND_MODE)) : NULL,
         netlink_has(l, NA_VX_ID) ? what("VNI %s", VALUE_OF(l, NA_VX_ID)) : NULL,
         netlink_has(l, NA_VX_LOCAL) ? what("local address %s", VALUE_OF(l, NA_VX_LOCAL)) : NULL,
+        netlink_has(l, NA_VX_REMOTE) && !netlink_is_mesh_device(l)
+            ? what("destination %s", VALUE_OF(l, NA_VX_REMOTE))
+            : NULL,
         netlink_has(l, NA_VETH_PEER) ? what("peer %s", netlink_name(l, NA_VETH_PEER)) : NULL,
         netlink_uint(l, NA_BR_VLAN_FILTERING) != 0 ? "VLAN filtering" : NULL,
         netlink_uint(l, NA_BR_STP) != 0 ? "STP" : NULL,
@@ -228,7 +235,8 @@ static void say_recreated(struct narrator *n, const struct kop *op, const struct
     char text[KOP_TEXT] = "";
     for (enum netattr a = 0; a < NA_COUNT; a++) {
         bool changes = settings[a].noun != NULL && netlink_has(op->link, a) &&
-                       netlink_has(before, a) && differs(before, op->link, a);
+                       (netlink_has(before, a) || a == NA_VX_REMOTE || a == NA_VX_SOURCE_PORTS) &&
+                       differs(before, op->link, a);
         items[a] = changes ? err_text_format(
                                  &texts[a], "%s %s", settings[a].noun, VALUE_OF(op->link, a))
                            : NULL;

@@ -31,6 +31,9 @@ const char *narrator_name(struct narrator *n, const char *name, struct err_text 
 void narrator_say(struct narrator *n, const struct kop *op, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* "the tunnel of overlay blue", with its remote endpoint if the overlay has several devices. */
+const char *narrator_tunnel(const struct netlink *l, struct err_text *ret);
+
 void steps_of_link(struct narrator *n, const struct kop *op);
 
 void steps_rows_begin(struct narrator *n);

@@ -11,6 +11,7 @@
 #include "netcfg/host/advertised.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/rows/row.h"
+#include "netcfg/state/tunnels.h"
 
 static struct netfilter entry_of(const struct netlink *l, enum filter_role role)
 {
@@ -44,16 +45,23 @@ static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
     const struct object *o = intent_get(r->in, &wanted->owner);
     /* The device of an object that is left out has no wanted attributes, and keeps its own. */
     const struct netlink *l = wanted->set != 0 ? wanted : render_live(r, wanted->name);
+    enum netattr of_family = wanted->kind == LINK_VXLAN ? NA_VX_LOCAL : NA_VX_REMOTE;
     if (o == NULL || l == NULL || !object_bool(o, "filter", r->host->node) ||
-        !netlink_has(l, NA_VX_LOCAL))
+        !netlink_has(l, of_family))
         return;
     struct netfilter f = entry_of(wanted, FILTER_VNI);
-    f.port = (uint16_t)netlink_uint(l, NA_VX_PORT);
+    if (netlink_is_mesh_device(wanted)) /* its devices come and go, its switch stays */
+        strncpy(f.link, o->name, IFNAME_MAX);
+    f.port = l->kind == LINK_GRETAP ? FILTER_PORT_GRETAP : (uint16_t)netlink_uint(l, NA_VX_PORT);
     f.vni = (uint32_t)netlink_uint(l, NA_VX_ID);
-    f.peer.family = l->attr[NA_VX_LOCAL].ip.family;
+    f.peer.family = l->attr[of_family].ip.family;
     VEC_PUSH(&r->out->filters, f);
     f.role = FILTER_ENDPOINT;
     memcpy(f.underlay, netlink_name(l, NA_PARENT), sizeof(f.underlay));
+    if (l->kind == LINK_VXLAN && netlink_has(l, NA_VX_REMOTE)) {
+        f.peer = l->attr[NA_VX_REMOTE].ip; /* its multicast group */
+        VEC_PUSH(&r->out->filters, f);
+    }
     struct ends ends;
     ends_of(r->in, o, &ends);
     ends_add_static(o, &ends);
@@ -158,14 +166,15 @@ static void keep_foreign_entries(struct renderer *r, const struct map *host_link
 
 void render_filter(struct renderer *r)
 {
-    struct map host_links = MAP_INIT, confined = MAP_INIT;
+    struct map host_links = MAP_INIT, confined = MAP_INIT, meshes = MAP_INIT;
     if (!r->host->features->has[KF_NFTABLES])
         return;
     find_host_links(r, &host_links, &confined);
     render_boot_host_links(r, &host_links);
     for (size_t i = 0; i < r->out->links.n; i++) {
         const struct netlink *l = &r->out->links.v[i];
-        if (l->kind == LINK_VXLAN && !l->borrowed)
+        bool done = netlink_is_mesh_device(l) && map_set(&meshes, l->owner.b, ID_BYTES, r) != NULL;
+        if (netlink_is_tunnel(l) && !l->borrowed && !done)
             filter_tunnel(r, l);
         if (l->kind == LINK_BRIDGE && !l->borrowed)
             filter_switch(r, l, &host_links, &confined);
@@ -173,6 +182,7 @@ void render_filter(struct renderer *r)
     keep_foreign_entries(r, &host_links);
     map_done(&host_links);
     map_done(&confined);
+    map_done(&meshes);
     if (r->out->filters.n > 0)
         VEC_PUSH(&r->out->rulesets, ((struct netruleset){.intact = true}));
 }

@@ -41,7 +41,7 @@ const struct err *render_refusal(const struct renderer *r, const struct object *
 
 bool render_needs(struct renderer *r, const struct object *o, enum kernel_feature f)
 {
-    if (r->host->features->has[f])
+    if (kernel_feature_require(r->host->features, f))
         return true;
     render_note(r, o, RENDER_BLOCKED, ERR_KERNEL_LACKS,
         what("this kernel lacks %s", kernel_feature_text(f)),

@@ -9,6 +9,7 @@
 #include "intent/lineage.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/rows/row.h"
+#include "netcfg/state/tunnels.h"
 
 /* The rows of a link, as they are, on behalf of its owner. */
 static void preserve_rows(struct renderer *r, const struct netlink *l)
@@ -60,7 +61,7 @@ static bool is_remnant(const struct netstate *s, const struct netlink *l)
         return false;
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netlink *o = &s->links.v[i];
-        if (o->ours && ID_EQ(&o->owner, &l->owner) && o->role[0] == '\0')
+        if (o->ours && ID_EQ(&o->owner, &l->owner) && (o->role[0] == '\0' || netlink_is_tunnel(o)))
             return false;
     }
     return !has_guests(s, l);
@@ -86,7 +87,7 @@ void render_keep_loan(
 /* It would join the guests to those of the VNI's next holder. */
 static bool has_lost_vni(const struct renderer *r, const struct netlink *l)
 {
-    return l->kind == LINK_VXLAN &&
+    return netlink_is_tunnel(l) &&
            !ledger_permits_vni(r->l, r->in, &l->owner, (uint32_t)netlink_uint(l, NA_VX_ID));
 }
 

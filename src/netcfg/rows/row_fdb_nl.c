@@ -147,6 +147,20 @@ static struct nl_msg *fdb_message(
     return m;
 }
 
+/* The kernel's own entry for a group names the underlay; without that, ours would be a second one
+ * and every broadcast would be sent twice. */
+static int group_link_put(struct kernel_nl *k, struct nl_msg *m, uint32_t index,
+    struct kop_result *results, struct err *e)
+{
+    int r = request_flush(k, results, e);
+    if (r == 0)
+        r = links_refresh(k, e);
+    const struct link_row *device = r == 0 ? kernel_cache_link(&k->cache, index) : NULL;
+    if (device != NULL && device->link.parent_index != 0)
+        nla_put_u32(m, NDA_IFINDEX, device->link.parent_index);
+    return r;
+}
+
 static int fdb_change(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
 {
@@ -158,6 +172,11 @@ static int fdb_change(
     if (index == 0)
         return 0;
     struct nl_msg *m = fdb_message(index, f, add ? RTM_NEWNEIGH : RTM_DELNEIGH, add ? flags : 0);
+    int r = ip_is_multicast(&f->dst) ? group_link_put(k, m, index, results, e) : 0;
+    if (r != 0) {
+        nlmsg_free(m);
+        return r;
+    }
     return request_add(k, m, i, add ? NULL : row_is_gone, results, e);
 }
 

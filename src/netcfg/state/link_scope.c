@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
+#include "netcfg/state/tunnels.h"
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -73,7 +74,7 @@ static void foreign_links_add(struct foreign_links *s, const struct netstate *ac
         struct foreign_link x = {.named = l->altnames[0][0] != '\0'};
         if (l->ours)
             continue;
-        x.has_tag_vni_or_address = l->kind == LINK_VLAN || l->kind == LINK_VXLAN ||
+        x.has_tag_vni_or_address = l->kind == LINK_VLAN || linkkind_is_tunnel(l->kind) ||
                                    has_address(actual, l->name);
         memcpy(x.name, l->name, sizeof(x.name));
         memcpy(x.master, netlink_name(l, NA_MASTER), sizeof(x.master));

@@ -4,6 +4,7 @@
 #include "netcfg/state/netattr.h"
 
 #include <linux/if_link.h>
+#include <linux/if_tunnel.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -65,6 +66,14 @@ const struct netattr_info netattrs[NA_COUNT] = {
     VXLAN(NA_VX_AGEING, "vxlan.ageing", W_U32, IFLA_VXLAN_AGEING, 0),
     VXLAN(NA_VX_LIMIT, "vxlan.limit", W_U32, IFLA_VXLAN_LIMIT, NETATTR_RECREATE),
     VXLAN(NA_VX_UDP_CSUM, "vxlan.udp_csum", W_U8, IFLA_VXLAN_UDP_CSUM, NETATTR_RECREATE),
+    ROW(NA_VX_REMOTE, "vxlan.remote", LINK_VXLAN, AT_INFO, W_IP, IFLA_VXLAN_GROUP,
+        IFLA_VXLAN_GROUP6, NETATTR_RECREATE),
+    VXLAN(
+        NA_VX_SOURCE_PORTS, "vxlan.source_ports", W_BE32, IFLA_VXLAN_PORT_RANGE, NETATTR_RECREATE),
+
+    /* A change of a gretap resets every parameter that it does not repeat. */
+    ROW(NA_GRE_TTL, "gre.ttl", LINK_GRETAP, AT_INFO, W_U8, IFLA_GRE_TTL, 0, NETATTR_RECREATE),
+    ROW(NA_GRE_TOS, "gre.tos", LINK_GRETAP, AT_INFO, W_U8, IFLA_GRE_TOS, 0, NETATTR_RECREATE),
 
     ROW(NA_TUN_OWNER, "tun.owner", LINK_TAP, AT_TUN, W_U32, IFLA_TUN_OWNER, 0, 0),
     ROW(NA_TUN_MULTI_QUEUE, "tun.multi_queue", LINK_TAP, AT_TUN, W_U8, IFLA_TUN_MULTI_QUEUE, 0,
@@ -96,6 +105,33 @@ const struct netattr_info netattrs[NA_COUNT] = {
     PORT(NA_PORT_ISOLATED, "port.isolated", IFLA_BRPORT_ISOLATED),
     PORT(NA_PORT_HAIRPIN, "port.hairpin", IFLA_BRPORT_MODE),
 };
+
+#define SHARED(a, k, w, n, n6)                                                                   \
+    {                                                                                            \
+        .attr = (a), .kind = (k), .place = AT_INFO, .width = (w), .number = (n), .number6 = (n6) \
+    }
+
+/* Attributes of VXLAN that other tunnels have, too. Names and flags are those of netattrs. */
+static const struct netattr_info shared[] = {
+    SHARED(NA_VX_ID, LINK_GENEVE, W_U32, IFLA_GENEVE_ID, 0),
+    SHARED(NA_VX_REMOTE, LINK_GENEVE, W_IP, IFLA_GENEVE_REMOTE, IFLA_GENEVE_REMOTE6),
+    SHARED(NA_VX_PORT, LINK_GENEVE, W_BE16, IFLA_GENEVE_PORT, 0),
+    SHARED(NA_VX_TTL, LINK_GENEVE, W_U8, IFLA_GENEVE_TTL, 0),
+    SHARED(NA_VX_TOS, LINK_GENEVE, W_U8, IFLA_GENEVE_TOS, 0),
+    SHARED(NA_VX_ID, LINK_GRETAP, W_BE32, IFLA_GRE_IKEY, 0),
+    SHARED(NA_VX_LOCAL, LINK_GRETAP, W_IP, IFLA_GRE_LOCAL, IFLA_GRE_LOCAL),
+    SHARED(NA_VX_REMOTE, LINK_GRETAP, W_IP, IFLA_GRE_REMOTE, IFLA_GRE_REMOTE),
+};
+
+const struct netattr_info *netattr_on(enum linkkind kind, enum netattr a)
+{
+    if (netattrs[a].kind == LINK_OTHER || netattrs[a].kind == kind)
+        return &netattrs[a];
+    for (size_t i = 0; (kind == LINK_GENEVE || kind == LINK_GRETAP) && i < ARRAY_LEN(shared); i++)
+        if (shared[i].attr == a && shared[i].kind == kind)
+            return &shared[i];
+    return NULL;
+}
 
 size_t netval_targets(const union netval *v)
 {
@@ -193,6 +229,9 @@ char *netattr_format(enum netattr a, const union netval *v, char ret_text[NETATT
         break;
     case W_FLAG:
         snprintf(ret_text, NETATTR_TEXT, "%s", v->u ? "yes" : "no");
+        break;
+    case W_BE32: /* a range of ports */
+        snprintf(ret_text, NETATTR_TEXT, "%u-%u", (uint16_t)(v->u >> 16), (uint16_t)v->u);
         break;
     case W_BE16:
         if (a == NA_VLAN_PROTOCOL) {

@@ -20,6 +20,7 @@ enum netattr_width {
     W_U32,
     W_U64,
     W_BE16,
+    W_BE32,
     W_FLAG,
     W_MAC,
     W_IFNAME /* ↔ ifindex */,
@@ -43,6 +44,9 @@ struct netattr_info {
 };
 
 extern const struct netattr_info netattrs[NA_COUNT];
+/* The row with the number and width that the attribute has on this type of link; NULL: that type
+ * has no such attribute. */
+const struct netattr_info *netattr_on(enum linkkind kind, enum netattr a);
 
 bool netattr_equal(enum netattr a, const union netval *x, const union netval *y);
 /* What the kernel calls a value that it counts: "802.3ad"; NULL: it has no word, or no such value.

@@ -22,7 +22,9 @@
     X(VETH, "veth", "veth", "veth pairs (veth)") \
     X(BOND, "bond", "bond", "bonds (bonding)") \
     X(DUMMY, "dummy", "dummy", "dummy interfaces (dummy)") \
-    X(WIREGUARD, "wireguard", "wireguard", "WireGuard (wireguard)")
+    X(WIREGUARD, "wireguard", "wireguard", "WireGuard (wireguard)") \
+    X(GENEVE, "geneve", "geneve", "Geneve (geneve)") \
+    X(GRETAP, "gretap", "gretap", "GRE (ip_gre)")
 
 #define LINK_NUMBER(NAME, name, kernel, feature) LINK_##NAME,
 enum linkkind {
@@ -39,7 +41,7 @@ enum netattr {
     NA_MTU, /* bytes */
     NA_MAC,
     NA_MASTER,      /* name of the bridge or bond; empty: none */
-    NA_PARENT,      /* name: vlan's and vxlan's IFLA_LINK */
+    NA_PARENT,      /* name: a VLAN's parent, a tunnel's underlay */
     NA_ADDRGENMODE, /* IPv6 link-local: 0 eui64, 1 none */
     /* vlan */
     NA_VLAN_ID,
@@ -55,7 +57,7 @@ enum netattr {
     NA_BR_VLAN_DEFAULT_PVID,
     NA_BR_MCAST_SNOOPING,
     NA_BR_FDB_MAX_LEARNED,
-    /* vxlan */
+    /* vxlan; Geneve and gretap share some (netattr_on) */
     NA_VX_ID,
     NA_VX_LOCAL,
     NA_VX_PORT,
@@ -65,6 +67,11 @@ enum netattr {
     NA_VX_AGEING,
     NA_VX_LIMIT,
     NA_VX_UDP_CSUM,
+    NA_VX_REMOTE,       /* VXLAN: its multicast group; others: the remote endpoint */
+    NA_VX_SOURCE_PORTS, /* first << 16 | last */
+    /* gretap */
+    NA_GRE_TTL,
+    NA_GRE_TOS,
     /* tap (read through rtnetlink, written through /dev/net/tun) */
     NA_TUN_OWNER,
     NA_TUN_MULTI_QUEUE,

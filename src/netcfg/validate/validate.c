@@ -151,7 +151,7 @@ static void check_own_management(struct here *h, const struct op *op, const obje
 
 void here_need(struct here *h, enum kernel_feature f, const char *field)
 {
-    if (h->features->has[f])
+    if (kernel_feature_require(h->features, f))
         return;
     here_refuse(h, field, ERR_KERNEL_LACKS, what("this kernel lacks %s", kernel_feature_text(f)),
         why("%s requires this feature, and %s runs kernel %s", TITLE_OF(h->o), h->node,

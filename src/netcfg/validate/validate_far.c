@@ -9,6 +9,7 @@
 
 #include "intent/ends.h"
 #include "intent/ifname.h"
+#include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 
 struct far_search {
@@ -56,10 +57,9 @@ static void add_others(const struct far_search *s, size_t op, const struct objec
 
 static void search_overlay(const struct far_search *s, size_t op, const struct object *overlay)
 {
-    char device[IFNAME_BYTES];
     struct ends ends;
     struct far_end incremental = {0};
-    if (netstate_link(s->actual, ifname_of_overlay(&overlay->id, device)))
+    if (netstate_tunnel(s->actual, overlay))
         return; /* it runs: the continuous checks speak of it */
     ends_of(s->in, overlay, &ends);
     const struct end *own = ends_on_node(&ends, s->node);

@@ -29,8 +29,8 @@
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
 
-static const char *const state_kinds[] = {
-    "nic", "bridge", "vlan", "vxlan", "tap", "veth", "bond", "dummy"};
+static const char *const state_kinds[] = {"nic", "bridge", "vlan", "vxlan", "tap", "veth", "bond",
+    "dummy", "wireguard", "geneve", "gretap"};
 
 static inline object_id state_object(char letter)
 {

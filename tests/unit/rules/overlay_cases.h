@@ -55,11 +55,57 @@ static const struct rules_case rules_overlay_cases[] = {
     {"overlay-encrypt", "vlan a nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
         "overlay red nodes=n1 vlan=a encrypt=true static=mac=02:00:00:00:00:01,endpoint=10.0.110.9", .says = {
         {"field-conflict", "/docs/0/spec/static"}}},
+    {"overlay-encrypt", "vlan a nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay red nodes=n1 vlan=a encrypt=true group=239.1.1.1", .says = {
+        {"field-conflict", "/docs/0/spec/group"}}},
+    {"overlay-encrypt", "vlan a nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay red nodes=n1 vlan=a encrypt=true encapsulation=geneve", .says = {
+        {"field-conflict", "/docs/0/spec/encapsulation"}}},
     {"overlay-decrypt", "vlan a nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay red nodes=n1 vlan=a encrypt=true",
         "overlay red nodes=n1 vlan=a", .says = {
         {"W overlay-underlay", "/docs/0/spec/encrypt"}}},
     {"overlay-mtu", "vlan a nodes=n1 parent=eth1 tag=110 mtu=1500 address=10.0.110.1/24", "overlay red nodes=n1 vlan=a mtu=1371 encrypt=true", .says = {
         {"overlay-underlay", "/docs/0/spec/mtu"}}},
+    {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s encapsulation=geneve group=239.1.1.1 source_ports=5000-6000 limit=9 ageing_s=300", .says = {
+        {"field-conflict", "/docs/0/spec/group"},
+        {"field-conflict", "/docs/0/spec/source_ports"},
+        {"field-conflict", "/docs/0/spec/limit"}}},
+    {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s encapsulation=gretap port=4789 ageing_s=5 static=mac=52:54:00:00:00:01,endpoint=10.0.110.9", .says = {
+        {"field-conflict", "/docs/0/spec/port"},
+        {"field-conflict", "/docs/0/spec/ageing_s"},
+        {"field-conflict", "/docs/0/spec/static"}}},
+    {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue vlan=s encapsulation=geneve endpoints=node=n1;address=10.0.110.9,port=6081", .says = {
+        {"field-conflict", "/docs/0/spec/endpoints"}}},
+    {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=2001:db8::1/64",
+        "overlay blue nodes=n1 vlan=s encapsulation=gretap", .says = {
+        {"field-conflict", "/docs/0/spec/encapsulation"}}},
+    {"overlay-encapsulation", "loopback ends nodes=n1 address=10.255.0.1/32",
+        "overlay blue nodes=n1 underlay=ends encapsulation=geneve", .says = {
+        {"W overlay-underlay", "/docs/0/spec/encapsulation"}}},
+    {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24,10.0.110.2/24",
+        "overlay blue nodes=n1 vlan=s encapsulation=geneve", .says = {
+        {"W overlay-underlay", "/docs/0/spec/encapsulation"}}},
+    {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s encapsulation=geneve learning=gossip", .says = {
+        {"field-conflict", "/docs/0/spec/learning"}}},
+    {"overlay-uplink", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue nodes=n1 vlan=s encapsulation=gretap",
+        "switch lan nodes=n1 uplink=blue", .says = {
+        {"ref-kind", "/docs/0/spec/uplink"}}},
+    {"overlay-group", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s group=10.0.110.9", .says = {
+        {"field-range", "/docs/0/spec/group"}}},
+    {"overlay-group", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s group=ff05::100", .says = {
+        {"overlay-ends", "/docs/0/spec/group"}}},
+    {"overlay-group", "loopback ends nodes=n1 address=10.255.0.1/32",
+        "overlay blue nodes=n1 underlay=ends group=239.1.1.1", .says = {
+        {"overlay-underlay", "/docs/0/spec/group"}}},
+    {"overlay-source-ports", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s source_ports=5000-5000", .says = {
+        {"field-range", "/docs/0/spec/source_ports"}}},
     {"overlay-subnet", "vlan storage nodes=n1,n2 parent=eth1 tag=110 address=n1=10.0.110.1/24,n2=10.0.111.2/24",
         "overlay blue endpoints=node=n1,vlan=storage;node=n2,vlan=storage", .says = {
         {"overlay-ends", "/docs/0/spec/endpoints/1/vlan",

@@ -150,7 +150,7 @@ export interface Live {
   gateways?: Probe[];
   ends?: Probe[];
   learning?: { macs: number; ips: number; duplicates: number };
-  device?: Live & { local?: string };
+  device?: Live & { local?: string; tunnels?: { ifname: string; remote: string }[] };
 }
 
 export type LiveObject = KarObject & { live?: Record<string, Live> };

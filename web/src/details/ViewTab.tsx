@@ -87,7 +87,9 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
           Addresses: plain(live.addresses),
           MAC: live.mac,
           MTU: live.mtu,
-          Tunnel: joined([live.device?.ifname, live.device?.local], " from "),
+          Tunnel:
+            live.device?.tunnels?.map(({ ifname, remote }) => `${ifname} to ${remote}`).join(", ") ??
+            joined([live.device?.ifname, live.device?.local], " from "),
           "MAC table":
             table &&
             `${table.used ?? live.macs?.length ?? UNKNOWN} learned, ${table.max ? `at most ${table.max}` : "no limit"}, ageing ${table.ageing_s} s`,

@@ -56,7 +56,11 @@ const groups: Groups = {
     ),
 };
 
-const uplinkOf = (item: Item) => (item.kind === "overlay" ? "VXLAN tunnels" : carriersOf(item) || "none");
+const tunnelsOf = ({ spec }: Item) =>
+  spec.encapsulation === "geneve" ? "Geneve" : spec.encapsulation === "gretap" ? "GRE" : "VXLAN";
+
+const uplinkOf = (item: Item) =>
+  item.kind === "overlay" ? `${tunnelsOf(item)} tunnels` : carriersOf(item) || "none";
 
 export function Switches() {
   const tables = useQuery<Inventory>("inventory", { parts: ["switches"] }, { everyMs: 30_000 }).data

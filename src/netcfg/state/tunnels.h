@@ -1,0 +1,37 @@
+/* tunnels.h: the tunnel interfaces in a network state. */
+#ifndef KAR_NETCFG_STATE_TUNNELS_H
+#define KAR_NETCFG_STATE_TUNNELS_H
+
+#include "netcfg/state/netstate.h"
+#include "schema/object.h"
+
+/* GRE has no ports. Its filter entries have the protocol type of Ethernet in their place, which is
+ * at the same offset as UDP's destination port. */
+enum { FILTER_PORT_GRETAP = 0x6558 };
+
+static inline bool linkkind_is_tunnel(enum linkkind kind)
+{
+    return kind == LINK_VXLAN || kind == LINK_GENEVE || kind == LINK_GRETAP;
+}
+/* The Geneve and gretap devices of other programs are interfaces like any other, and may be
+ * uplinks.
+ */
+static inline bool netlink_is_tunnel(const struct netlink *l)
+{
+    return l->kind == LINK_VXLAN || (l->ours && linkkind_is_tunnel(l->kind));
+}
+/* Whether it is one of the devices of an overlay that has one per remote endpoint. */
+static inline bool netlink_is_mesh_device(const struct netlink *l)
+{
+    return netlink_is_tunnel(l) && l->role[0] != '\0';
+}
+
+/* The link that has the name of the overlay's device, or the first of its devices; NULL: none. */
+const struct netlink *netstate_tunnel(const struct netstate *s, const struct object *overlay);
+/* for (size_t i = 0; (l = netstate_each_mesh_device(s, overlay, &i));) */
+const struct netlink *netstate_each_mesh_device(
+    const struct netstate *s, const object_id *overlay, size_t *cursor);
+
+void netlink_stats_add(struct netlink_stats *sum, const struct netlink_stats *more);
+
+#endif
