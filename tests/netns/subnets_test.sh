@@ -26,13 +26,35 @@ join() { node "$1" join "$(node 1 token create -o name)" --name "n$1" >/dev/null
 
 nodes_make 3
 nodes_wire eth1
+nodes_wire eth2
 for i in 1 2 3; do node_start $i; done
 for i in 1 2 3; do node_ready $i; done
 node 1 init --node n1 >/dev/null || exit 1
-join 2
+
+# --- each kind -----------------------------------------------------------------------------------
+
+kind() { # kind, name, prefix length of the address, options
+    must 1 "$1" "$([ "$1" = nic ] && echo set || echo create)" "$2" --node n1 --address-pool 10.7.0.0/24 "${@:4}"
+    check "$1: an address" "$(addresses 1 "$2")" "10.7.0.1/$3"
+    must 1 "$1" set "$2" --node n1 --address-pool 10.7.0.50-10.7.0.59/24
+    check "$1: another pool" "$(addresses 1 "$2")" "10.7.0.50/$3"
+    must 1 "$1" set "$2" --node n1 --unset address_pool
+    check "$1: no pool" "$(addresses 1 "$2")" ""
+    must 1 "$1" delete "$2" --node n1
+}
+kind nic eth2 24
+if kernel_has vlan; then kind vlan t110 24 --parent eth2 --tag 110; else skip vlan "this kernel lacks 802.1Q"; fi
+if kernel_has bond; then kind bond up0 24 --members eth2; else skip bond "this kernel lacks bonding"; fi
+if kernel_has dummy; then kind loopback lo0 32; else skip loopback "this kernel lacks dummy interfaces"; fi
+if [ -n "${KAR_HOST_LACKS_ONLY:-}" ]; then
+    nodes_stop
+    check_end
+    exit
+fi
 
 # --- a pool as the underlay of overlays with subnets ---------------------------------------------
 
+join 2
 must 2 switch create fabric --node all --uplink eth1 --address-pool 198.51.100.10-198.51.100.99/24
 check "each node has its own address" "$(addresses 1 fabric) $(addresses 2 fabric)" "198.51.100.10/24 198.51.100.11/24"
 check_has "a dry run shows the addresses" \
@@ -50,6 +72,7 @@ check_has "the list shows it" "$(node 1 overlay list)" 10.99.1.0/24
 check_has "why finds an endpoint" "$(node 1 why 10.99.0.2)" "switch red, on n2"
 check_has "the metrics count the addresses" "$(node 1 metrics | found '^kar_pool_assigned_addresses.*fabric')" "} 2"
 
+check_has "a dry run of a join shows the objects" "$(node 3 join "$(node 1 token create -o name)" --dry-run 2>&1)" "overlay red"
 join 3
 gets "a node that joins gets an underlay address" 3 fabric 198.51.100.12/24
 gets "and addresses in the overlay" 3 red "10.99.0.3/24 fd00:99::3/64"
@@ -75,6 +98,11 @@ until_none 60 "and the filter" lacks '"red" . "red"' on n1 nft list set inet kar
 
 # --- changed, released and reused ----------------------------------------------------------------
 
+node 1 overlay set red --subnet 10.97.0.0/24 --confirm 1h --yes >/dev/null 2>&1
+gets "a change that waits for confirmation" 2 red 10.97.0.2/24
+must 1 confirm --rollback
+gets "is rolled back with its addresses" 2 red "10.99.0.2/24 fd00:99::2/64"
+check "the rollback is granted" "$(nodes_settle 60; echo "$nodes_lack")" ""
 must 1 overlay set red --subnet 10.98.0.0/24
 gets "a new subnet replaces the addresses" 3 red 10.98.0.3/24
 must 1 overlay create green --node all --underlay fabric --subnet auto
@@ -83,19 +111,11 @@ must 1 overlay set red --unset subnet
 gets "without a subnet there is no address" 2 red ""
 until_none 60 "and the host is isolated again" lacks '"red"' on n2 nft list set inet kar isolated
 
-# --- each kind -----------------------------------------------------------------------------------
+# --- an overlay as the uplink of a switch, and a shared nic object -------------------------------
 
-kind() { # kind, name, prefix length of the address, options
-    must 1 "$1" "$([ "$1" = nic ] && echo set || echo create)" "$2" --node n1 --address-pool 10.7.0.0/24 "${@:4}"
-    check "$1: an address" "$(addresses 1 "$2")" "10.7.0.1/$3"
-    must 1 "$1" set "$2" --node n1 --address-pool 10.7.0.50-10.7.0.59/24
-    check "$1: another pool" "$(addresses 1 "$2")" "10.7.0.50/$3"
-    must 1 "$1" set "$2" --node n1 --unset address_pool
-    check "$1: no pool" "$(addresses 1 "$2")" ""
-    must 1 "$1" delete "$2" --node n1
-}
-nodes_wire eth2
-kind nic eth2 24
+must 1 switch create outer --node all --uplink green
+gets "the address moves to the switch" 2 outer 10.99.0.2/24
+check "and answers there" "$(reaches n3 10.99.0.2)" yes
 must 1 nic set eth2 --node all --address-pool 10.6.0.0/24
 check "one nic object gives each node an address" "$(addresses 2 eth2) $(reaches n3 10.6.0.1)" "10.6.0.2/24 yes"
 must 1 nic set eth2 --node n2 --mtu 1400
@@ -103,9 +123,6 @@ check "a node with settings of its own keeps it" "$(addresses 2 eth2)" 10.6.0.2/
 must 1 nic delete eth2 --node n2
 gets "also when it drops them" 2 eth2 10.6.0.2/24
 must 1 nic delete eth2 --node all
-if kernel_has vlan; then kind vlan t110 24 --parent eth2 --tag 110; else skip vlan "this kernel lacks 802.1Q"; fi
-if kernel_has bond; then kind bond up0 24 --members eth2; else skip bond "this kernel lacks bonding"; fi
-if kernel_has dummy; then kind loopback lo0 32; else skip loopback "this kernel lacks dummy interfaces"; fi
 
 check_none "no conflict is left" nodes_undecided
 nodes_stop
