@@ -96,6 +96,9 @@ node_ready 1
 gets "a restart repairs the same addresses" 1 red "10.99.0.1/24 fd00:99::1/64"
 until_none 60 "and the filter" lacks '"red" . "red"' on n1 nft list set inet kar confined
 
+must 1 overlay create quiet --node all --underlay fabric --subnet 10.96.0.0/24,fd00:96::/64 --learning gossip
+check "endpoints reach each other without flooding" "$(reaches n3 10.96.0.2) $(reaches n1 fd00:96::3)" "yes yes"
+
 # --- changed, released and reused ----------------------------------------------------------------
 
 node 1 overlay set red --subnet 10.97.0.0/24 --confirm 1h --yes >/dev/null 2>&1
