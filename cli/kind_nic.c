@@ -19,13 +19,13 @@ static const struct command commands[] = {
         .method = "nic.show",
         .build = build_nic_show,
         .view = &view_nic},
-    {"set", .help = "set the MTU and addresses of a physical interface",
+    {"set", .help = "set the addresses, MTU and tuning of a physical interface",
         .about =
             "kar saves the original value of each setting, and --unset restores it. "
             "--node also takes all, a list or a selector: these nodes then share the settings, "
             "and the name alone refers to them. A node's own settings override shared ones.",
         .example = "karctl nic set eth1 --mtu 9000\nkarctl nic set eth1 --unset mtu\n"
-                   "karctl nic set uplink --node all --mtu 9000"},
+                   "karctl nic set uplink --node all --mtu 9000 --channels auto"},
     {"edit", .help = "edit the settings of a physical interface in a text editor",
         .example = "karctl nic edit eth1"},
     {"delete", .help = "restore the original settings of physical interfaces",

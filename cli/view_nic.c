@@ -5,6 +5,7 @@
 
 #include "cli/human.h"
 #include "cli/view.h"
+#include "cli/view_device.h"
 
 static void cell_link_state(struct table *t, const struct row *r, const char *arg)
 {
@@ -199,6 +200,7 @@ static void print_nic(struct screen *s, const struct value *nic)
     users_to_words(nic, &users);
     line_add(&t, "used by", STYLE_PLAIN, buf_cstr(&users));
     line_value(&t, "set by kar", value_get(value_get(nic, "settings"), "spec"), NULL);
+    lines_of_device(&t, value_get(nic, "device"));
     lines_of_neighbors(&t, value_get(nic, "neighbors"));
     lines_of_stats(&t, value_get(nic, "stats"));
     lines_print(s, &t);

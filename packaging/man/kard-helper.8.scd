@@ -44,6 +44,10 @@ Operators use *karctl*(1). If kard is not running, root can give a request on th
 *dhcpcd-duid*
 	Report the DUID of *dhcpcd*(8), with which kar continues its lease on a switch or bond.
 
+*tune* *link*=_NAME_ [*rps*|*xps*|*irq*=_NUMBER_:_MASK_]... [*vfs*=_COUNT_]
+	Set the CPU mask of receive queues, transmit queues and interrupts of the link, and its number of
+	SR-IOV virtual functions. An interrupt of another device is refused.
+
 # OPTIONS
 
 *--root* _DIR_

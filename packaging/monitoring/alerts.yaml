@@ -56,6 +56,13 @@ groups:
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} has no link"
           description: Check the cable and the switch port. karctl status lists the affected objects.
+      - alert: KarNicMissesPackets
+        expr: rate(kar_nic_receive_missed_total[5m]) > 1 unless on (job, instance) kar_agent_maintenance == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.name }} on {{ $labels.instance }} drops packets because its receive ring is full"
+          description: karctl doctor has advice on its rings, channels and interrupts.
       - alert: KarObjectDown
         expr: kar_object_not_active{state=~"failed|blocked|rolled-back|no-connectivity"} unless on (job, instance) kar_agent_maintenance == 1
         for: 2m

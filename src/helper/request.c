@@ -21,6 +21,24 @@ static bool ip_valid(const char *text)
     return ip_parse(text, &ip) == 0;
 }
 
+static size_t digits(const char *text)
+{
+    size_t n = strspn(text, "0123456789");
+    return n <= 6 ? n : 0;
+}
+
+static bool count_valid(const char *text)
+{
+    return digits(text) > 0 && text[digits(text)] == '\0';
+}
+
+/* "3:1,0000ff00": the number of a queue or an interrupt, and a mask of CPUs. */
+static bool mask_valid(const char *text)
+{
+    const char *mask = text + digits(text);
+    return mask != text && *mask++ == ':' && *mask && !mask[strspn(mask, "0123456789abcdef,")];
+}
+
 static const struct {
     const char *name;
     bool (*valid)(const char *value);
@@ -30,6 +48,10 @@ static const struct {
     [ARG_PORT] = {"port", request_link_valid},
     [ARG_SERVER] = {"server", ip_valid},
     [ARG_SEARCH] = {"search", domain_valid},
+    [ARG_RPS] = {"rps", mask_valid},
+    [ARG_XPS] = {"xps", mask_valid},
+    [ARG_IRQ] = {"irq", mask_valid},
+    [ARG_VFS] = {"vfs", count_valid},
 };
 
 static int add_arg(struct request *q, char *word, struct err *e)

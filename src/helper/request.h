@@ -10,7 +10,18 @@
 
 enum { REQUEST_BYTES_MAX = 65536, REQUEST_ARGS_MAX = 2048, REQUEST_VALUE_MAX = 253 };
 
-enum arg_key { ARG_LINK, ARG_FROM, ARG_PORT, ARG_SERVER, ARG_SEARCH, ARG_KEYS };
+enum arg_key {
+    ARG_LINK,
+    ARG_FROM,
+    ARG_PORT,
+    ARG_SERVER,
+    ARG_SEARCH,
+    ARG_RPS,
+    ARG_XPS,
+    ARG_IRQ,
+    ARG_VFS,
+    ARG_KEYS
+};
 
 struct arg {
     enum arg_key key;

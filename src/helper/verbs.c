@@ -3,6 +3,7 @@
 #include "helper/dns.h"
 #include "helper/request.h"
 #include "helper/takeover.h"
+#include "helper/tune.h"
 
 #define KEY(name) (1u << ARG_##name)
 
@@ -13,5 +14,6 @@ const struct verb helper_verbs[] = {
     {"release", KEY(LINK), verb_release},
     {"hand-back", 0, verb_hand_back},
     {"dhcpcd-duid", 0, verb_dhcpcd_duid},
+    {"tune", KEY(LINK) | KEY(RPS) | KEY(XPS) | KEY(IRQ) | KEY(VFS), verb_tune},
     {NULL, 0, NULL},
 };

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
+#include "intent/role.h"
 
 enum { DEVICE_DIGITS = 8, PEER_STEM_MAX = 11 };
 
@@ -53,7 +54,7 @@ const struct object *ifname_nic(const struct intent *in, const char *node, const
     const struct object *self = intent_node(in, node);
     const struct value *roles = self ? value_get(self->spec, "roles") : NULL;
     for (size_t i = 0; value_is(roles, VALUE_MAP) && i < roles->n; i++) {
-        if (!value_is(roles->v[i], VALUE_TEXT) || strcmp(roles->v[i]->s, real) != 0)
+        if (strcmp(role_ifname(self, roles->keys[i]), real) != 0)
             continue;
         nic = intent_find(in, KIND_NIC, roles->keys[i], node, NULL);
         if (nic)

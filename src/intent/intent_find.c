@@ -3,6 +3,7 @@
 
 #include "intent/intent_inner.h"
 #include "intent/nic.h"
+#include "intent/role.h"
 
 const struct entry *intent_entry(const struct intent *in, const object_id *id)
 {
@@ -148,7 +149,5 @@ bool intent_on_node(const struct intent *in, const struct object *o, const char 
 
 const char *intent_ifname(const struct intent *in, const char *node, const char *name_or_role)
 {
-    const struct object *n = node ? intent_node(in, node) : NULL;
-    const char *ifname = n ? value_get_text(value_get(n->spec, "roles"), name_or_role) : NULL;
-    return ifname ? ifname : name_or_role;
+    return role_ifname(node ? intent_node(in, node) : NULL, name_or_role);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/role.h"
 
 /* New values of fields that older versions have. */
 static const struct {
@@ -19,7 +20,7 @@ static const struct {
 static struct newer_setting shared_nic(const struct object *o)
 {
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
-        if (value_is(value_get(o->spec, f->name), VALUE_MAP))
+        if (!(f->flags & FIELD_SINCE_0_3) && value_is(value_get(o->spec, f->name), VALUE_MAP))
             return (struct newer_setting){f->name, "per-node values of a nic object"};
     return (struct newer_setting){
         nodes_is_local(&o->nodes) ? NULL : "nodes", "a nic object for several nodes"};
@@ -36,6 +37,8 @@ static bool sets_newer_member(const struct field *f, const struct value *list)
 
 struct newer_setting newer_setting_of(const struct object *o)
 {
+    if (o->kind == KIND_NODE && roles_name_devices(o))
+        return (struct newer_setting){"roles", "roles by MAC or PCI address"};
     if (o->kind == KIND_NIC && shared_nic(o).field)
         return shared_nic(o);
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)

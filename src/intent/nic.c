@@ -6,6 +6,7 @@
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/pools.h"
+#include "schema/fields_nic.h"
 
 const struct object *nic_shared(const struct intent *in, const char *name)
 {
@@ -49,4 +50,24 @@ struct value *nic_inherited(const struct intent *in, const char *name, const cha
     if (!pools_lack(shared, node, NULL)) /* the node keeps its address, as a static one */
         value_set(spec, "address_pool", NULL);
     return spec;
+}
+
+static bool sets_any(const struct object *o, bool tuning)
+{
+    for (size_t i = 0; i < o->spec->n; i++) {
+        const struct field *f = schema_field(schema_kinds[KIND_NIC].fields, o->spec->keys[i]);
+        if ((f && nic_field_is_tuning(f)) == tuning)
+            return true;
+    }
+    return false;
+}
+
+bool nic_is_tuned(const struct object *o)
+{
+    return sets_any(o, true);
+}
+
+bool nic_sets_link(const struct object *o)
+{
+    return sets_any(o, false);
 }

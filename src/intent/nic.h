@@ -18,4 +18,8 @@ const struct object *nic_local(const struct intent *in, const char *name, const 
  * that interface, if any. The caller's. */
 struct value *nic_inherited(const struct intent *in, const char *name, const char *node);
 
+/* Whether the object sets a field that tunes the device; and one that does not, such as `mtu`. */
+bool nic_is_tuned(const struct object *o);
+bool nic_sets_link(const struct object *o);
+
 #endif

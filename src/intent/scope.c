@@ -71,8 +71,7 @@ static struct walk walk_on(
 
 static const char *meant(const struct walk *w, const char *name)
 {
-    const char *ifname = w->roles ? value_get_text(w->roles, name) : NULL;
-    return ifname ? ifname : name;
+    return w->roles && value_get(w->roles, name) ? intent_ifname(w->in, w->node, name) : name;
 }
 
 /* A role and the interface that it stands for are one name. */
@@ -180,7 +179,7 @@ static void step_go(struct walk *w, const struct step *s)
     w->step = s;
     each_of_name(w, s->name);
     for (size_t i = 0; w->roles && i < w->roles->n; i++)
-        if (value_is(w->roles->v[i], VALUE_TEXT) && ifname_same(w->roles->v[i]->s, s->name))
+        if (ifname_same(meant(w, w->roles->keys[i]), s->name))
             each_of_name(w, w->roles->keys[i]);
 }
 

@@ -197,12 +197,13 @@ static const char *boot_id(char ret[BOOT_ID_BYTES])
 }
 
 /* Its calls may take long: others are served meanwhile. */
-static int kernel_open(struct kernel **ret, struct err *e)
+static int kernel_open(const char *root, struct kernel **ret, struct err *e)
 {
     struct kernel *real;
     int r = kernel_linux_open(&real, e);
     if (r < 0)
         return r;
+    kernel_linux_set_root(real, root);
     r = kernel_thread_open(real, ret, e);
     if (r < 0)
         real->ops->close(real);
@@ -250,7 +251,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
     int r = store_lmdb_open(p->store_dir, &opt.store, e);
     if (r < 0)
         return r;
-    r = kernel_open(&opt.kernel, e);
+    r = kernel_open(p->root, &opt.kernel, e);
     if (r < 0) {
         opt.store->ops->close(opt.store);
         return r;

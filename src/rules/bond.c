@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
+#include "intent/nic.h"
 #include "rules/bond.h"
 #include "rules/kind.h"
 
@@ -215,7 +216,7 @@ static void check_member(struct rules *r, const struct site *site, const char *n
                 SINCE_OF(r, u->by)),
             offer(fix("choose another member, or release %s from %s", name, TITLE_OF(u->by)),
                 action_nics(r->node), rules_release(r, u->by, u->field)));
-    else if (nic && nic->spec->n > 0)
+    else if (nic && nic_sets_link(nic))
         refuse_member(r, name,
             why("%s has its own settings, but a member uses those of its bond", TITLE_OF(nic)),
             offer(fix("choose another member, or delete the settings of %s", name),
@@ -270,7 +271,7 @@ static const char *used_by(const struct object *o, const char *node, const char 
             return object_text(o, rows[i].field, node);
         }
     *ret_field = "/name";
-    return o->kind == KIND_NIC && o->spec->n == 0 ? NULL : o->name;
+    return o->kind == KIND_NIC && !nic_sets_link(o) ? NULL : o->name;
 }
 
 static void rule_member_used(struct rules *r)

@@ -1,4 +1,6 @@
 /* nic.c: settings of an interface that the host has. */
+#include <string.h>
+
 #include "intent/nic.h"
 #include "rules/kind.h"
 
@@ -38,11 +40,63 @@ static void rule_overridden(struct rules *r)
                 action_show(first)));
 }
 
+static bool is_cpus(const char *field, const struct value *list, const char *word)
+{
+    struct uint_range range;
+    if (strcmp(word, "off") == 0)
+        return list->n == 1 && strcmp(field, "irq_affinity") != 0;
+    return strcmp(word, "all") == 0 || strcmp(word, "local") == 0 ||
+           schema_range_parse(word, 0, UINT16_MAX, &range) == 0;
+}
+
+static void rule_cpus(struct rules *r)
+{
+    static const char *const fields[] = {"rps", "xps", "irq_affinity"};
+    for (size_t f = 0; f < ARRAY_LEN(fields); f++) {
+        const struct value *list = object_value(r->o, fields[f], r->node);
+        for (size_t i = 0; list && i < list->n; i++)
+            if (!is_cpus(fields[f], list, list->v[i]->s))
+                rule_refuse(r, what("/spec/%s", fields[f]), ERR_FIELD_TYPE,
+                    what("%s cannot contain %s on %s", fields[f], list->v[i]->s, r->node),
+                    why("an entry is a CPU, a range such as 0-7, all or local; off turns rps or "
+                        "xps "
+                        "off, and stands alone"),
+                    fix("correct the entry"));
+    }
+}
+
+static void rule_vfs(struct rules *r)
+{
+    const struct value *list = object_value(r->o, "vfs", NULL);
+    struct map seen = MAP_INIT;
+    for (size_t i = 0; list && i < list->n; i++) {
+        long long index = value_get_int(list->v[i], "index", 0);
+        const char *mac = value_get_text(list->v[i], "mac"), *why_ = NULL;
+        if (map_set(&seen, &index, sizeof(index), r))
+            why_ = "an earlier entry has the same index";
+        else if (mac && !nodes_is_local(&r->o->nodes))
+            why_ = "its MAC address would be the same on every node of the object";
+        else if (mac && map_set_str(&seen, mac, r))
+            why_ = "an earlier entry has the same MAC address";
+        if (why_)
+            rule_refuse(r, what("/spec/vfs/%zu", i), ERR_FIELD_CONFLICT,
+                what("VF %lld of %s is not unique", index, TITLE_OF(r->o)), why_,
+                fix("list each VF once, and give MAC addresses only in a node's own nic object"));
+    }
+    map_done(&seen);
+}
+
 /* clang-format off */
 static const struct rule rows[] = {
     {"nic-overridden", RULE_CHANGE, K(NIC), rule_overridden,
         .warns = "… does not apply to …",
         .why = "a node's own nic object overrides a shared one for the same interface entirely"},
+    {"nic-cpus", RULE_SITE, K(NIC), rule_cpus,
+        .refuses = "… cannot contain … on …",
+        .why = "`rps`, `xps` and `irq_affinity` are lists of CPUs"},
+    {"nic-vfs", RULE_OBJECT, K(NIC), rule_vfs,
+        .refuses = "VF … of … is not unique",
+        .why = "a virtual function is listed once, and its MAC address is used once"},
 };
 /* clang-format on */
 

@@ -50,7 +50,11 @@ const struct field node_fields[] = {
      .help = "labels by which objects select nodes, such as rack=a"},
     {"roles", F_IFNAME, MAP,
      .label = "interface roles",
-     .help = "aliases for interfaces whose names differ between hosts (uplink=eno1); objects can refer to the alias"},
+     .help = "aliases for interfaces whose names differ between hosts (uplink=eno1); objects can refer to the alias. "
+             "A NIC can also be given by its MAC address or PCI address (uplink=0000:03:00.0)"},
+    {"devices", F_TEXT, READ_ONLY | LIST | SINCE_0_3, {0, 40},
+     .label = "devices of roles",
+     .help = "the current interface name for each MAC or PCI address in roles, as ADDRESS=NAME"},
     {"management", F_IFNAME, 0,
      .label = "management interface",
      .help = "preferred management interface, detected when unset; while it has no address, the interface "

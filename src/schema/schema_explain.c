@@ -82,6 +82,10 @@ void schema_element_text(const struct field *f, struct buf *ret)
         buf_printf(
             ret, "range FIRST-LAST within %" PRIu64 "..%" PRIu64, f->range.min, f->range.max);
         break;
+    case F_IFNAME:
+        buf_add_str(ret,
+            f->flags & FIELD_MAP ? "interface name, MAC address or PCI address" : words[f->type]);
+        break;
     case F_STRUCT:
         struct_text(f, ret);
         break;

@@ -5,6 +5,9 @@
 #include "schema/schema_walk.h"
 
 static const char mac_pattern[] = "^[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){5}$";
+static const char device_pattern[] =
+    "^([0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){5}|(pci-)?([0-9A-Fa-f]{4,5}:)?"
+    "[0-9A-Fa-f]{2}:[01][0-9A-Fa-f]\\.[0-7])$";
 static const char ifname_pattern[] = "^[A-Za-z][A-Za-z0-9._-]{0,14}$";
 static const char node_pattern[] = "^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$";
 static const char label_pattern[] = "^[A-Za-z0-9][A-Za-z0-9._/-]{0,62}$";
@@ -112,6 +115,8 @@ static struct value *element_of(const struct field *f)
         return pattern_of(prefix_pattern);
     case F_IFNAME:
     case F_REF:
+        if (f->flags & FIELD_MAP) /* a role */
+            return any_of(pattern_of(ifname_pattern), pattern_of(device_pattern));
         return pattern_of(ifname_pattern);
     case F_NODE:
         return pattern_of(node_pattern);

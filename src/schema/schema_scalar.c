@@ -13,6 +13,7 @@
 #include "base/id.h"
 #include "base/mem.h"
 #include "base/nearest.h"
+#include "base/pci.h"
 #include "base/utf8.h"
 #include "schema/hop.h"
 #include "schema/pool.h"
@@ -143,8 +144,8 @@ static struct value *check_enum(struct check *c, const struct field *f, const st
 {
     struct nearest near = {.word = v->type == VALUE_TEXT ? v->s : ""};
     struct buf all = BUF_INIT;
-    /* YAML 1.1 reads off as false, so that its tools write false for it. */
-    const char *word = v->type == VALUE_BOOL && !v->b ? "off" : near.word;
+    /* YAML 1.1 reads on and off as booleans, so that its tools write true and false for them. */
+    const char *word = v->type != VALUE_BOOL ? near.word : v->b ? "on" : "off";
     for (const char *const *of = f->of; *of; of++) {
         if (strcasecmp(word, *of) == 0) {
             buf_done(&all);
@@ -311,6 +312,11 @@ static struct value *check_ifname(struct check *c, const struct field *f, const 
 {
     if (v->type != VALUE_TEXT)
         return check_wrong_type(c, f, v);
+    char pci[PCI_TEXT];
+    if (f->flags & FIELD_MAP && pci_parse(v->s, pci)) /* a role */
+        return value_text(pci);
+    if (f->flags & FIELD_MAP && !ifname_valid(v->s) && mac_parse(v->s, &(struct mac){{0}}) == 0)
+        return check_mac(c, f, v);
     if (!ifname_valid(v->s))
         return check_refuse(c, f, ERR_NAME_INVALID, what("%s cannot be %s", f->name, SHOWN(v)),
             "a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 . _ -",

@@ -14,6 +14,7 @@ tests:
       - {series: 'kar_conflicts', values: 1+0x30}
       - {series: 'kar_alert_hook_failing', values: 1+0x30}
       - {series: 'kar_ledger_pending_objects', values: 1+0x30}
+      - {series: 'kar_nic_receive_missed_total', values: 0+120x30}
       - {series: 'kar_link_down{name="eth1"}', values: 1+0x30}
       - {series: 'kar_object_not_active{state="waiting",kind="switch"}', values: 1+0x30}
       - {series: 'kar_ledger_available', values: 0+0x30}
@@ -42,6 +43,7 @@ tests:
           - {labels: '{alertname="KarNodeCloned"}', value: 1}
           - {labels: '{alertname="KarNodeRemoved"}', value: 1}
           - {labels: '{alertname="KarAlertHookFailing"}', value: 1}
+          - {labels: '{alertname="KarNicMissesPackets"}', value: 1}
           - {labels: '{alertname="KarLinkDown"}', value: 1}
           - {labels: '{alertname="KarObjectWaiting"}', value: 1}
           - {labels: '{alertname="KarConflictOpen"}', value: 1}
@@ -82,6 +84,7 @@ tests:
       - {series: 'kar_gossip_peers_out_of_sync', values: 0+0x30}
       - {series: 'kar_gossip_members_cloned', values: 0+0x30}
       - {series: 'kar_agent_removed', values: 0+0x30}
+      - {series: 'kar_nic_receive_missed_total', values: 0+50x30}
       - {series: 'kar_conflicts', values: 0+0x30}
       - {series: 'kar_ledger_pending_objects', values: 0+0x30}
       - {series: 'kar_ledger_available', values: 1+0x30}

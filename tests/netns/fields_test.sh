@@ -490,6 +490,9 @@ for f in vale.{vlan,cpu,batch,ring,spin_us,ageing_s,flood_pps,backend} port.{val
 for f in {nic,bond,vlan,switch}.{dns,dns_search}; do tested[$f]=1; done
 # Pools and subnets need several nodes: subnets_test has their cases.
 for f in {nic,bond,vlan,switch,loopback}.{address_pool,assigned} overlay.{subnet,assigned,assigned_subnet} cluster.subnet_pool; do tested[$f]=1; done
+# These are in nic_tuning_test, and in tests/vm/nic_test.sh where a veth lacks them.
+for f in nic.{tso,gso,gro,lro,{rx,tx}_checksum,scatter_gather,{tunnel,vlan}_offload,channels,rps,xps} node.devices \
+    nic.{{rx,tx}_{ring,usecs,frames},adaptive_{rx,tx},irq_affinity,sriov_vfs,vfs}; do tested[$f]=1; done
 # These are in link_fields_test.
 for f in bond.{updelay,downdelay,arp_interval,arp_ip_target,arp_validate,primary,mac} switch.{mac,uplink_vlans}; do tested[$f]=1; done
 for f in "${fields[@]}"; do

@@ -25,6 +25,7 @@ kar_vm_test(vm_native_whole ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm-long 
 kar_vm_test(vm_boot_test ${CMAKE_CURRENT_SOURCE_DIR}/boot_test.sh vm-long 10800 --long)
 kar_vm_test(vm_rollback_power_all ${CMAKE_CURRENT_SOURCE_DIR}/rollback_power_test.sh vm-long 3600 --long)
 kar_vm_test(vm_vale_guests_nested ${CMAKE_CURRENT_SOURCE_DIR}/vale_guests_test.sh vm-long 3600 --nested)
+kar_vm_test(vm_nic_netdevsim ${CMAKE_CURRENT_SOURCE_DIR}/nic_test.sh vm-long 1800 --long)
 kar_vm_test(vm_netmap_test ${CMAKE_CURRENT_SOURCE_DIR}/netmap_test.sh vm-long 1500)
 set_tests_properties(vm_netmap_test PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(vm_cluster vm_demo_test vm_tutorial_test PROPERTIES PROCESSORS 2)

@@ -19,6 +19,7 @@
 #include "agent/changes/known_kinds.h"
 #include "agent/changes/lacp_sides.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/devices.h"
 #include "agent/converge/scope_render.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
@@ -388,6 +389,7 @@ static int kernel_whole(struct agent *a, struct draft *d)
 {
     const struct netstate *actual;
     struct err e = {0};
+    devices_watch(a, d->after, draft_self(a, d));
     int r = converge_actual(a, &actual, &e);
     return r < 0 ? draft_err(d, &e) : kernel_judge(a, d, actual, NULL);
 }

@@ -18,6 +18,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/cabled_nics.h"
+#include "agent/converge/devices.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/encryption.h"
 #include "agent/converge/hostrows.h"
@@ -45,13 +46,6 @@
 #include "schema/value.h"
 
 /* --- journal and loans ------------------------------------------------------------------------ */
-
-/* One plan is under way at a time, so there is one key: a commit that fails leaves the undo that is
- * in the store, and the next one replaces it. */
-static void journal_key(const struct agent *a, uint8_t ret_key[8])
-{
-    put_be64(ret_key, a->converge->journal);
-}
 
 static void on_journal(void *ctx, int result, const struct err *e)
 {
@@ -99,13 +93,14 @@ static void plan_bytes(const struct plan *p, struct buf *ret)
     value_free_big(rows);
 }
 
-/* The undo takes the place of an earlier one. */
+/* One plan is under way at a time, so there is one key: a commit that fails leaves the undo that is
+ * in the store, and the next one replaces it. */
 static void journal_write(struct agent *a, const struct plan *undo, const struct borrowed *loans)
 {
     struct store_batch b = {0};
     struct buf bytes = BUF_INIT;
     uint8_t key[8];
-    journal_key(a, key);
+    put_be64(key, a->converge->journal);
     plan_bytes(undo, &bytes);
     store_put(&b, STORE_JOURNAL, key, sizeof(key), bytes.p, bytes.n);
     buf_done(&bytes);
@@ -148,7 +143,7 @@ static void clear_commit(struct agent *a)
     struct converge *g = a->converge;
     struct store_batch b = {0};
     uint8_t key[8];
-    journal_key(a, key);
+    put_be64(key, a->converge->journal);
     if (g->clear_due)
         store_delete(&b, STORE_JOURNAL, key, sizeof(key));
     for (size_t i = 0; i < g->loans_over.n; i++) {
@@ -400,6 +395,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
 /* Whether something happened in the kernel since the last look. */
 static bool kernel_moved(struct agent *a)
 {
+    devices_watch(a, a->founded ? a->intent : NULL, a->node);
     if (a->kernel->ops->events(a->kernel) == 0)
         return false;
     a->converge->fresh_actual = false;
@@ -537,6 +533,7 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e)
 {
     struct converge *g = a->converge;
     struct netstate actual = {0};
+    devices_watch(a, a->founded ? a->intent : NULL, a->node);
     int r = look(a, &actual, e);
     if (r < 0)
         return r;

@@ -11,6 +11,7 @@
 #include "agent/changes/risks.h"
 #include "agent/changes/steps.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/devices.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/diff.h"
@@ -161,8 +162,10 @@ int join_preview_plan(struct agent *a, const struct change *offer, const char *n
 {
     struct preview p = {.offer = offer, .node = node, .refusals = MAP_INIT};
     int r = offer_take(&p, e);
-    if (r == 0)
+    if (r == 0) {
+        devices_watch(a, p.draft.after, node);
         r = a->kernel->ops->dump(a->kernel, false, &p.actual, e);
+    }
     if (r == 0) {
         converge_disown_for(&offer->cluster, &p.actual);
         offer_validate(a, &p);

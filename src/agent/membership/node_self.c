@@ -1,5 +1,6 @@
 /* node_self.c: this node's own object follows what is so: session key and addresses, the management
- * interface while it names none, and that a pause is over. */
+ * interface while it names none, the names of the devices in its roles, and that a pause is over.
+ */
 #include "agent/membership/node.h"
 
 #include <stdlib.h>
@@ -7,6 +8,7 @@
 
 #include "agent/changes/job.h"
 #include "agent/converge/address.h"
+#include "agent/converge/devices.h"
 #include "agent/converge/encryption.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
@@ -111,7 +113,8 @@ static bool self_differs(
     bool finds = !management_named(a) && management_find(a, ret_management);
     const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
     same = same && !(o && encryption_is_unpublished(a, o->spec));
-    return !same || finds || pause_is_over(a) || self_is_spoilt(a) || self_rival(a);
+    return !same || finds || pause_is_over(a) || self_is_spoilt(a) || self_rival(a) ||
+           devices_are_stale(a);
 }
 
 /* Our object as it is to be edited: also where somebody wrote another key there, or another kind.
@@ -151,6 +154,7 @@ static int self_make(
     if (!after)
         return err_set(e, ERR_STALE, what("this node has no node object"), NULL, NULL);
     self_mend(after->spec);
+    devices_publish(a, after->spec);
     member_to_spec(&is, signature, after->spec);
     if (management[0] && !(rival && value_get(after->spec, "management")))
         value_set_text(after->spec, "management", management);
@@ -187,7 +191,7 @@ void agent_self_touch(struct agent *a)
 {
     time_ms soon = agent_now(a) + AGENT_SELF_SOON_MS;
     bool wanted = a->tokens->n || members_count(a->members) > 1 || !management_named(a) ||
-                  pause_is_over(a);
+                  pause_is_over(a) || devices_are_stale(a);
     if (a->gossip && self_rival(a))
         a->self_at = agent_now(a);
     else if (a->gossip && wanted && a->self_at == TIME_NEVER)

@@ -65,6 +65,13 @@
     X(interface_transmit_packets, counter, INTERFACE_LABELS, "Packets sent.") \
     X(interface_transmit_errors, counter, INTERFACE_LABELS, "Transmit errors.") \
     X(interface_transmit_drops, counter, INTERFACE_LABELS, "Outgoing packets that were dropped.") \
+    X(nic_numa_node, gauge, "name", "NUMA node of a NIC that is in use, where the host has NUMA.") \
+    X(nic_channels, gauge, "name", "Receive queues of the NIC, where its driver reports them.") \
+    X(nic_ring_size, gauge, "name direction", "Entries of each ring of the NIC, where its driver reports them.") \
+    X(nic_queued_packets, gauge, "name", "Packets that wait in the qdisc of the NIC.") \
+    X(nic_queued_bytes, gauge, "name", "Bytes that wait in the qdisc and the transmit rings of the NIC.") \
+    X(nic_queue_drops, counter, "name", "Outgoing packets that the qdisc of the NIC dropped.") \
+    X(nic_receive_missed, counter, "name", "Packets that the NIC dropped because its receive ring or buffer was full.") \
     X(port_info, gauge, "name switch vm", "The owner of a port; always 1.") \
     X(tunnel_ends, gauge, "name device", "Remote endpoints of an overlay.") \
     X(tunnel_ends_unreached, gauge, "name device", "Remote endpoints of an overlay that are unreachable.") \

@@ -2,11 +2,11 @@
 #include "agent/query/carriers.h"
 
 #include "intent/ends.h"
+#include "intent/role.h"
 
 static void carrier_add(struct value *list, const struct object *node, const char *name)
 {
-    const char *ifname = value_get_text(value_get(node->spec, "roles"), name);
-    value_add(list, value_text(ifname ? ifname : name));
+    value_add(list, value_text(role_ifname(node, name)));
 }
 
 /* Every reference in a spec is to something that the object depends on. */

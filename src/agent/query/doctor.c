@@ -28,6 +28,7 @@
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
 #include "agent/query/same_switches.h"
+#include "agent/query/tuning.h"
 #include "agent/share.h"
 #include "agent/stream.h"
 #include "agent/switch_load.h"
@@ -406,6 +407,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     value_free(status);
     protection_checks(a, &l);
     check_nics(a, s, &l);
+    tuning_checks(a, s, &l);
     check_management(a, s, &l);
     cabling_checks(a, &l);
     check_others(s, &l);

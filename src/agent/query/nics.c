@@ -6,6 +6,7 @@
 #include "agent/query/kernel_view.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
+#include "agent/query/tuning.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"
@@ -20,7 +21,7 @@ static const char *role_of(const struct agent *a, const char *ifname)
     const struct object *node = a->founded ? intent_node(a->intent, a->node) : NULL;
     const struct value *roles = node ? value_get(node->spec, "roles") : NULL;
     for (size_t i = 0; value_is(roles, VALUE_MAP) && i < roles->n; i++)
-        if (value_is(roles->v[i], VALUE_TEXT) && strcmp(roles->v[i]->s, ifname) == 0)
+        if (strcmp(intent_ifname(a->intent, a->node, roles->keys[i]), ifname) == 0)
             return roles->keys[i];
     return NULL;
 }
@@ -237,6 +238,7 @@ static struct value *nic_described(
     struct host_files files;
     agent_host_files(a, &files);
     struct value *v = nic_value(a, live, &files, l, stats);
+    value_set(v, "device", tuning_describe(a, l));
     value_set(v, "adopt", adopt_document(&live->state, l));
     host_files_done(&files);
     return v;

@@ -6,17 +6,19 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/device/settings.h"
+#include "netcfg/rows/row.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
 
-static int key_cmp(const struct loan *l, const char *link, enum netattr a)
+static int key_cmp(const struct loan *l, const char *link, unsigned a)
 {
     int c = strcmp(l->link, link);
     return c != 0 ? c : (l->attr > a) - (l->attr < a);
 }
 
 /* The place of a key: where it is, or where it belongs. */
-static size_t place(const struct borrowed *b, const char *link, enum netattr a)
+static size_t place(const struct borrowed *b, const char *link, unsigned a)
 {
     size_t low = 0, high = b->n;
     while (low < high) {
@@ -29,7 +31,7 @@ static size_t place(const struct borrowed *b, const char *link, enum netattr a)
     return low;
 }
 
-const struct loan *borrowed_find(const struct borrowed *b, const char *link, enum netattr a)
+const struct loan *borrowed_find(const struct borrowed *b, const char *link, unsigned a)
 {
     size_t i = place(b, link, a);
     return i < b->n && key_cmp(&b->v[i], link, a) == 0 ? &b->v[i] : NULL;
@@ -47,7 +49,7 @@ void borrowed_add(struct borrowed *b, const struct loan *l)
     b->v[i] = *l;
 }
 
-void borrowed_remove(struct borrowed *b, const char *link, enum netattr a)
+void borrowed_remove(struct borrowed *b, const char *link, unsigned a)
 {
     size_t i = place(b, link, a);
     if (i == b->n || key_cmp(&b->v[i], link, a) != 0)
@@ -75,6 +77,51 @@ static bool is_lent(enum netattr a)
     return netattrs[a].place != AT_PORT;
 }
 
+/* --- settings of devices ----------------------------------------------------- */
+
+static struct netsetting setting_of(const struct loan *l)
+{
+    unsigned number = l->attr - NA_COUNT;
+    struct netsetting x = {
+        .id = (uint16_t)(number >> 16), .index = (uint16_t)number, .value = l->setting};
+    memcpy(x.link, l->link, sizeof(x.link));
+    return x;
+}
+
+bool loan_setting_is_due(const struct loan *l, const struct netsetting *have)
+{
+    return !have->fixed && !setting_has(have, &l->setting) &&
+           (have->max == 0 || l->setting.w[0] <= have->max);
+}
+
+static void settings_missing(const struct borrowed *b, const struct netstate *desired,
+    const struct netstate *actual, struct borrowed *ret)
+{
+    for (size_t i = 0; i < desired->settings.n; i++) {
+        const struct netsetting *have = rows_find(actual, ROW_SETTING, &desired->settings.v[i]);
+        if (have == NULL || borrowed_find(b, have->link, loan_attr_of(have)) != NULL)
+            continue;
+        struct loan loan = {.attr = loan_attr_of(have), .setting = have->value};
+        memcpy(loan.link, have->link, sizeof(loan.link));
+        borrowed_add(ret, &loan);
+    }
+}
+
+/* A setting that cannot be read at the moment keeps its saved value, unless its queue or virtual
+ * function is gone. */
+static bool setting_is_settled(
+    const struct loan *l, const struct netstate *desired, const struct netstate *actual)
+{
+    const struct netsetting key = setting_of(l), *have = rows_find(actual, ROW_SETTING, &key);
+    enum setting_id first = setting_infos[key.id].class == SC_VF ? SET_VF_COUNT : key.id;
+    if (have != NULL)
+        return rows_find(desired, ROW_SETTING, &key) == NULL && !loan_setting_is_due(l, have);
+    return netstate_link(actual, l->link) == NULL ||
+           setting_find(actual, l->link, first, 0) != NULL;
+}
+
+/* --- all loans --------------------------------------------------------------- */
+
 void borrowed_missing(const struct borrowed *b, const struct netstate *desired,
     const struct netstate *actual, struct borrowed *ret_new)
 {
@@ -91,6 +138,7 @@ void borrowed_missing(const struct borrowed *b, const struct netstate *desired,
             borrowed_add(&new, &loan);
         }
     }
+    settings_missing(b, desired, actual, &new);
     *ret_new = new;
 }
 
@@ -109,6 +157,11 @@ void borrowed_settled(const struct borrowed *b, const struct netstate *desired,
     struct borrowed over = {0};
     for (size_t i = 0; i < b->n; i++) {
         const struct loan *loan = &b->v[i];
+        if (loan_is_setting(loan)) {
+            if (setting_is_settled(loan, desired, actual))
+                borrowed_add(&over, loan);
+            continue;
+        }
         const struct netlink *w = netstate_link(desired, loan->link);
         const struct netlink *l = netstate_link(actual, loan->link);
         bool wanted = w != NULL && w->borrowed && netlink_has(w, loan->attr);
@@ -126,11 +179,19 @@ void borrowed_settled(const struct borrowed *b, const struct netstate *desired,
 
 void loan_key(const struct loan *l, char ret_key[LOAN_KEY])
 {
-    snprintf(ret_key, LOAN_KEY, "%s/%s", l->link, netattrs[l->attr].name);
+    if (loan_is_setting(l))
+        snprintf(ret_key, LOAN_KEY, "%s/%s/%u", l->link, setting_infos[setting_of(l).id].name,
+            setting_of(l).index);
+    else
+        snprintf(ret_key, LOAN_KEY, "%s/%s", l->link, netattrs[l->attr].name);
 }
 
 struct value *loan_to_value(const struct loan *l)
 {
+    if (loan_is_setting(l)) {
+        const struct netsetting x = setting_of(l);
+        return row_to_value(ROW_SETTING, &x);
+    }
     struct value *v = value_map();
     value_set_text(v, "link", l->link);
     value_set_text(v, "attr", netattrs[l->attr].name);
@@ -138,15 +199,30 @@ struct value *loan_to_value(const struct loan *l)
     return v;
 }
 
+static int setting_loan_from_value(const struct value *v, struct loan *ret, struct err *e)
+{
+    struct netsetting x;
+    int code = row_from_value(ROW_SETTING, v, &x, e);
+    if (code != 0)
+        return code;
+    *ret = (struct loan){.attr = loan_attr_of(&x), .setting = x.value};
+    memcpy(ret->link, x.link, sizeof(ret->link));
+    return 0;
+}
+
 int loan_from_value(const struct value *v, struct loan *ret, struct err *e)
 {
+    if (value_get(v, "setting") != NULL)
+        return setting_loan_from_value(v, ret, e);
+    enum netattr known = NA_COUNT;
     struct loan l = {{0}};
     const char *link = value_get_text(v, "link"), *attr = value_get_text(v, "attr");
     if (link == NULL || link[0] == '\0' || strlen(link) > IFNAME_MAX || attr == NULL)
         return err_set(e, ERR_SYNTAX, what("a saved interface setting cannot be read"),
             why("it was written by another version of kard"), NULL);
     memcpy(l.link, link, strlen(link));
-    int code = netattr_from_name(attr, &l.attr, e);
+    int code = netattr_from_name(attr, &known, e);
+    l.attr = known;
     if (code == 0)
         code = netval_from_value(l.attr, value_get(v, "prior"), &l.prior, e);
     if (code == 0)

@@ -7,19 +7,32 @@
 
 struct loan {
     char link[IFNAME_BYTES];
-    enum netattr attr;
+    unsigned attr; /* an enum netattr, or what loan_attr_of gives */
     union netval prior;
+    struct setting_value setting; /* in place of `prior` for a setting of the device */
 };
+/* The settings of a device are numbered after the attributes. */
+static inline unsigned loan_attr_of(const struct netsetting *x)
+{
+    return NA_COUNT + ((unsigned)x->id << 16 | x->index);
+}
+static inline bool loan_is_setting(const struct loan *l)
+{
+    return l->attr >= NA_COUNT;
+}
+/* Whether the saved value has yet to be written. Another device under the name may not take it. */
+bool loan_setting_is_due(const struct loan *l, const struct netsetting *have);
+
 struct borrowed { /* sorted by link and attribute: borrowed_add keeps it so */
     struct loan *v;
     size_t n, cap;
 };
 
 void borrowed_add(struct borrowed *b, const struct loan *l); /* replaces one of the same key */
-void borrowed_remove(struct borrowed *b, const char *link, enum netattr a);
+void borrowed_remove(struct borrowed *b, const char *link, unsigned a);
 void borrowed_copy(struct borrowed *dst, const struct borrowed *src);
 
-const struct loan *borrowed_find(const struct borrowed *b, const char *link, enum netattr a);
+const struct loan *borrowed_find(const struct borrowed *b, const char *link, unsigned a);
 /* What the link gets back: it leaves a bond of ours that it was in before that became ours. */
 union netval loan_returns(const struct loan *l, const struct netstate *desired);
 /* The loans that a desired state needs beyond those that stand (prior values from `actual`). */

@@ -12,4 +12,10 @@ int nftables_driver_open(struct kernel **ret, struct err *e);
 /* Succeeds also on a host without WireGuard. */
 int wireguard_driver_open(struct kernel **ret, struct err *e);
 
+/* The driver of the settings of NICs has no `dump` or `look`. It completes a state that has the
+ * links: `whole` if it has all of them. */
+int device_driver_open(struct kernel **ret, struct err *e);
+void device_driver_complete(struct kernel *k, struct netstate *s, bool whole);
+void device_driver_set_root(struct kernel *k, const char *root);
+
 #endif

@@ -54,8 +54,9 @@ struct kernel {
     const struct kernel_ops *ops;
 };
 
-struct nic_hardware; /* nic.h */
-struct dh_secret;    /* base/crypto.h */
+struct nic_hardware;  /* nic.h */
+struct dh_secret;     /* base/crypto.h */
+struct device_report; /* device/report.h */
 
 /* An address that a bridge learned, and the port behind which it is. */
 struct learned_mac {
@@ -158,10 +159,18 @@ struct kernel_ops {
     /* The private key that operations on the WireGuard interface set; no row or plan has it. Does
      * not block. NULL in kernel_fake.c. */
     void (*wireguard_key)(struct kernel *k, const struct dh_secret *key);
+    /* From now on, states have the settings (ROW_SETTING) of the NIC that answers to this name
+     * (altname.h); a new name causes an event. It does not block. NULL in kernel_fake.c. */
+    void (*watch)(struct kernel *k, const char *name);
+    /* The settings, queues and drops of any NIC, on request. NULL in kernel_fake.c. */
+    int (*device)(
+        struct kernel *k, const struct netlink *l, struct device_report *ret, struct err *e);
 };
 
 /* The kernel of the calling thread's network namespace. Errors: ERR_DENIED, ERR_KERNEL. */
 int kernel_linux_open(struct kernel **ret_kernel, struct err *e);
+/* The directory below which kard-helper has its socket; the text must outlive the kernel. */
+void kernel_linux_set_root(struct kernel *k, const char *root);
 /* Its rtnetlink driver alone: links, and no rows of other drivers (driver.h). */
 int kernel_nl_open(struct kernel **ret_kernel, struct err *e);
 /* The same kernel, whose calls block a thread of their own while the caller's serves others

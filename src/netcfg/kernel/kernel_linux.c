@@ -16,6 +16,7 @@ static int (*const driver_open[ROW_DRIVERS])(struct kernel **, struct err *) = {
     [ROW_DRIVER_RTNL] = kernel_nl_open,
     [ROW_DRIVER_NFT] = nftables_driver_open,
     [ROW_DRIVER_WG] = wireguard_driver_open,
+    [ROW_DRIVER_DEVICE] = device_driver_open,
 };
 
 struct kernel_linux {
@@ -62,6 +63,10 @@ static int dump(struct kernel *k, bool with_stats, struct netstate *ret, struct 
     struct netstate all = {0}, one;
     int r = 0;
     for (enum row_driver d = 0; d < ROW_DRIVERS && r == 0; d++) {
+        if (d == ROW_DRIVER_DEVICE) {
+            device_driver_complete(driver(k, d), &all, true);
+            continue;
+        }
         r = driver(k, d)->ops->dump(driver(k, d), with_stats, &one, e);
         if (r == 0)
             merge(&all, &one, d);
@@ -77,6 +82,10 @@ static int look(struct kernel *k, const char *const *names, size_t n, struct net
     *ret_more = false;
     for (enum row_driver d = 0; d < ROW_DRIVERS && r == 0; d++) {
         bool more = false;
+        if (d == ROW_DRIVER_DEVICE) {
+            device_driver_complete(driver(k, d), &all, false);
+            continue;
+        }
         r = driver(k, d)->ops->look(driver(k, d), names, n, &one, &more, e);
         if (r == 0)
             merge(&all, &one, d);
@@ -180,6 +189,26 @@ static void wireguard_key(struct kernel *k, const struct dh_secret *key)
     wg->ops->wireguard_key(wg, key);
 }
 
+/* --- requests for the settings of NICs -------------------------------------------------------- */
+
+static void watch(struct kernel *k, const char *name)
+{
+    struct kernel *d = driver(k, ROW_DRIVER_DEVICE);
+    d->ops->watch(d, name);
+}
+
+static int device(
+    struct kernel *k, const struct netlink *l, struct device_report *ret, struct err *e)
+{
+    struct kernel *d = driver(k, ROW_DRIVER_DEVICE);
+    return d->ops->device(d, l, ret, e);
+}
+
+void kernel_linux_set_root(struct kernel *k, const char *root)
+{
+    device_driver_set_root(driver(k, ROW_DRIVER_DEVICE), root);
+}
+
 /* --- life ------------------------------------------------------------------------------------- */
 
 static void close_(struct kernel *base)
@@ -236,6 +265,8 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
         .firewall = firewall,
         .wireguard = wireguard,
         .wireguard_key = wireguard_key,
+        .watch = watch,
+        .device = device,
     };
     struct kernel_linux *k = MEM_NEW(struct kernel_linux);
     k->base.ops = &ops;

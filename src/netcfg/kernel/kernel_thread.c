@@ -40,6 +40,7 @@ struct call { /* what one of the operations was called with */
     struct link_dependents *dependents;
     struct link_counters *counters;
     struct bridge_firewall *firewall;
+    struct device_report *device;
     bool count;
     struct err *e;
     int result;
@@ -227,12 +228,29 @@ static int wireguard(struct kernel *k, struct netstate *ret, struct err *e)
     return call(k, &(struct call){.run = run_wireguard, .state = ret, .e = e});
 }
 
+static void run_device(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->device(real, c->link, c->device, c->e);
+}
+
+static int device(
+    struct kernel *k, const struct netlink *l, struct device_report *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_device, .link = l, .device = ret, .e = e});
+}
+
 /* --- what does not block ---------------------------------------------------------------------- */
 
 static void wireguard_key(struct kernel *k, const struct dh_secret *key)
 {
     struct kernel *real = ((struct kernel_thread *)k)->real;
     real->ops->wireguard_key(real, key);
+}
+
+static void watch(struct kernel *k, const char *name)
+{
+    struct kernel *real = ((struct kernel_thread *)k)->real;
+    real->ops->watch(real, name);
 }
 
 static int fd(struct kernel *k)
@@ -296,6 +314,8 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
         .wireguard = real->ops->wireguard != NULL ? wireguard : NULL,
         .wireguard_key = real->ops->wireguard_key != NULL ? wireguard_key : NULL,
+        .watch = real->ops->watch != NULL ? watch : NULL,
+        .device = real->ops->device != NULL ? device : NULL,
     };
     t->base.ops = &t->ops;
     pthread_mutex_init(&t->lock, NULL);

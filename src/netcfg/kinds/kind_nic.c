@@ -4,12 +4,26 @@
 #include "base/mem.h"
 #include "intent/addresses.h"
 #include "intent/ifname.h"
+#include "intent/nic.h"
+#include "netcfg/device/tuning.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/altname.h"
 #include "schema/action.h"
 
 enum { METRIC_NIC = 1024 }; /* behind the host's own routes, before those of VLANs (adr/0005) */
+
+/* A setting that the device lacks does not keep the others from it: it may have replaced another.
+ */
+static void render_tuning(struct renderer *r, const struct object *o, const char *name)
+{
+    struct errs lacks = {0};
+    tuning_render(o, r->host->node, r->host->actual, render_live(r, name), r->out, &lacks);
+    if (lacks.n > 0)
+        render_note(r, o, RENDER_BLOCKED, lacks.v[0].code, lacks.v[0].what, lacks.v[0].why,
+            &lacks.v[0].fix);
+    errs_done(&lacks);
+}
 
 static bool render_nic(struct renderer *r, const struct object *o)
 {
@@ -37,6 +51,7 @@ static bool render_nic(struct renderer *r, const struct object *o)
     if (reached)
         netlink_set_uint(l, NA_UP, 1);
     render_lease_note(r, o, name, name);
+    render_tuning(r, o, name);
     return true;
 }
 
@@ -62,6 +77,14 @@ static void preserve_nic(struct renderer *r, const struct object *o)
         return;
     render_keep_loan(r, o, name, NA_MTU);
     render_keep_loan(r, o, name, NA_UP);
+    ROWS_OF_LINK(s->settings, i, name)
+    {
+        if (r->host->loans &&
+            borrowed_find(r->host->loans, name, loan_attr_of(&s->settings.v[i]))) {
+            VEC_PUSH(&r->out->settings, s->settings.v[i]);
+            r->out->settings.v[r->out->settings.n - 1].owner = o->id;
+        }
+    }
     for (size_t i = 0; i < s->addrs.n; i++) {
         if (strcmp(s->addrs.v[i].link, name) == 0 && s->addrs.v[i].proto == NET_PROTO) {
             VEC_PUSH(&r->out->addrs, s->addrs.v[i]);
@@ -135,6 +158,25 @@ static void check_nic_gateway(
                    l->name));
 }
 
+static void check_tuning(struct here *h, const struct netlink *l)
+{
+    const struct netsetting *vfs = setting_find(h->actual, l->name, SET_VF_COUNT, 0);
+    const struct value *asked = object_value(h->o, "sriov_vfs", h->node);
+    struct netstate rows = {0};
+    struct errs lacks = {0};
+    tuning_render(h->o, h->node, h->actual, l, &rows, &lacks);
+    for (const struct err *e = lacks.v; lacks.n > 0 && e < lacks.v + lacks.n; e++)
+        here_refuse(h, e->at, e->code, e->what, e->why, &e->fix);
+    if (lacks.n == 0 && asked && vfs && vfs->value.w[0] != 0 && vfs->value.w[0] != asked->i)
+        here_warn(h, "/spec/sriov_vfs", ERR_IN_USE,
+            what("this removes the %u virtual functions of %s on %s", vfs->value.w[0], l->name,
+                h->node),
+            why("the kernel changes their number only from 0, so guests lose their VFs"),
+            offer(fix("stop the guests that use them, then continue"), action_repeat("yes")));
+    errs_done(&lacks);
+    netstate_done(&rows);
+}
+
 static void validate_nic(struct here *h)
 {
     const char *name = intent_ifname(h->in, h->node, h->o->name);
@@ -151,7 +193,8 @@ static void validate_nic(struct here *h)
     const struct netlink *master = here_master(h, l);
     bool is_adopted_now = master && master->kind == LINK_BRIDGE && !master->ours &&
                           site_maker(&h->site, master->name);
-    if (!nic.editable && !is_adopted_now) {
+    bool only_tunes = nic_is(l) && nic_is_tuned(h->o) && !nic_sets_link(h->o);
+    if (!nic.editable && !is_adopted_now && !only_tunes) {
         here_refuse(h, "/name", ERR_REF_KIND,
             what("%s on %s cannot be configured as a NIC", name, h->node), why("%s", nic.why),
             offer(fix("choose a NIC of the host"), action_nics(h->node)));
@@ -159,6 +202,7 @@ static void validate_nic(struct here *h)
     }
     here_check_management(h, "", name, "this change modifies the interface's settings");
     here_check_driver_mtu(h, l, name);
+    check_tuning(h, l);
     struct static_gateway g;
     for (size_t i = 0; addresses_each_gateway(h->o, h->node, &i, &g);)
         check_nic_gateway(h, l, &g);
@@ -185,6 +229,10 @@ static const struct validate_text texts[] = {
         .why = "a nic object configures a physical interface, not one that kar or another program created"},
     {K(NIC), .refuses = "gateway … of … cannot be reached",
         .why = "a gateway must be another host in one of the interface's subnets"},
+    {K(NIC), .refuses = "… cannot be set on … of …",
+        .why = "the device or its driver lacks the setting, or does not support the value"},
+    {K(NIC), .warns = "this removes the … virtual functions of … on …",
+        .why = "a change of their number removes all of them first, also those that guests use"},
     {0},
 };
 /* clang-format on */

@@ -292,6 +292,8 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
         l->mtu_min = (uint32_t)u;
     if (take_uint(tb[IFLA_MAX_MTU], 4, &u))
         l->mtu_max = (uint32_t)u;
+    if (take_uint(tb[IFLA_PERM_ADDRESS], sizeof(l->permanent_mac), &u))
+        memcpy(&l->permanent_mac, &u, sizeof(l->permanent_mac));
     (void)take_text(tb[IFLA_IFALIAS], l->alias, sizeof(l->alias));
     take_linkinfo(ret, tb[IFLA_LINKINFO]);
     take_attributes(l, AT_LINK, tb, IFLA_MAX);

@@ -9,6 +9,7 @@
 #define ROW_NL_RTNL(name) &row_##name##_nl
 #define ROW_NL_NFT(name) NULL
 #define ROW_NL_WG(name) NULL
+#define ROW_NL_DEVICE(name) NULL
 #define ROW_NL(NAME, name, list, driver, ...) [ROW_##NAME] = ROW_NL_##driver(name),
 const struct row_nl *const row_nls[ROW_KINDS] = {ROW_TABLE(ROW_NL)};
 

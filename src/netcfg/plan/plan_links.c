@@ -135,7 +135,7 @@ void plan_loans_return(struct planner *p)
         memcpy(back.name, first->link, sizeof(back.name));
         for (; i < p->loans->n && strcmp(p->loans->v[i].link, back.name) == 0; i++) {
             const struct loan *l = &p->loans->v[i];
-            if (there && loan_is_over(p, l, h)) {
+            if (there && !loan_is_setting(l) && loan_is_over(p, l, h)) {
                 back.attr[l->attr] = loan_returns(l, p->want);
                 back.set |= 1ULL << l->attr;
             }

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "intent/words.h"
+#include "netcfg/device/settings.h"
 #include "netcfg/plan/plan_steps_parts.h"
 #include "netcfg/rows/row.h"
 #include "schema/hop.h"
@@ -178,6 +179,22 @@ static void say_neighbour(struct narrator *n, const struct kop *op)
         ip_format(&op->neigh.ip, ip), what(" on %s", op->row.link));
 }
 
+/* The kernel's features of one offload, and the queues of one device, are one step. */
+static void say_setting(struct narrator *n, const struct kop *op)
+{
+    const struct netsetting *x = &op->setting;
+    const struct setting_info *info = &setting_infos[x->id];
+    char text[KOP_TEXT], value[SETTING_TEXT];
+    const char *head = what("%s %s of %s", kop_adds(op) ? "Set" : "Restore", info->field, x->link);
+    if (info->class == SC_STEERING)
+        say_item(
+            n, op, what("%s to", head), what("[%s]", setting_format(x->id, &x->value, value)), "");
+    else if (info->class != SC_FEATURE)
+        narrator_say(n, op, "%s", kop_format(op, text));
+    else if (!map_set_str(&n->added, head, n))
+        narrator_say(n, op, "%s to %s", head, setting_format(x->id, &x->value, value));
+}
+
 void steps_of_row(struct narrator *n, const struct kop *op)
 {
     enum row_kind k = kop_row_kind(op);
@@ -190,6 +207,8 @@ void steps_of_row(struct narrator *n, const struct kop *op)
         say_neighbour(n, op);
     else if (k == ROW_FDB && mac_is_unicast(&op->fdb.mac))
         say_static_entry(n, op);
+    else if (k == ROW_SETTING)
+        say_setting(n, op);
     else if (k == ROW_FDB)
         say_endpoint(n, op);
     else if (k == ROW_WIREGUARD && op->wireguard.is_peer)

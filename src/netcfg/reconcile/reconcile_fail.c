@@ -15,6 +15,8 @@ struct failures {
     const struct reconcile *r;
     struct map not_made; /* links that could not be made: name → its operation, from 1 */
     struct map late;     /* objects of which an operation came too late */
+    struct map whole;    /* objects with a failure that undoes their other operations */
+    struct map alone;    /* and those with one that does not */
 };
 
 static size_t not_made_before(const struct failures *f, size_t i, enum netattr ref)
@@ -47,6 +49,11 @@ static bool came_too_late(const struct failures *f, size_t i)
            failed_below(f, i) == NULL;
 }
 
+static bool fails_alone(const struct kop *op)
+{
+    return kop_is_row(op) && row_type(kop_row_kind(op))->fails_alone;
+}
+
 static void failures_find(const struct reconcile *r, struct failures *ret)
 {
     *ret = (struct failures){.r = r};
@@ -59,6 +66,9 @@ static void failures_find(const struct reconcile *r, struct failures *ret)
     for (size_t i = 0; i < r->plan.n; i++) {
         if (!ID_IS_ZERO(&r->plan.v[i].object) && came_too_late(ret, i))
             map_set(&ret->late, r->plan.v[i].object.b, ID_BYTES, ret);
+        if (r->results[i].code != 0)
+            map_set(fails_alone(&r->plan.v[i]) ? &ret->alone : &ret->whole, r->plan.v[i].object.b,
+                ID_BYTES, ret);
     }
 }
 
@@ -66,6 +76,8 @@ static void failures_done(struct failures *f)
 {
     map_done(&f->not_made);
     map_done(&f->late);
+    map_done(&f->whole);
+    map_done(&f->alone);
 }
 
 static void hold(struct reconcile *r, const struct failures *f, size_t i, time_ms now)
@@ -83,7 +95,8 @@ static void hold(struct reconcile *r, const struct failures *f, size_t i, time_m
     else
         err_set(&h->reason, (enum err_code) - r->results[i].code,
             what("cannot %s: %s", kop_format(op, text), r->results[i].text),
-            why("the kernel rejected the operation; the object's other operations were undone"),
+            why("the kernel rejected the operation; the object's other operations %s",
+                fails_alone(op) ? "stay in effect" : "were undone"),
             fix("change the object, or wait for the automatic retry"));
 }
 
@@ -147,6 +160,8 @@ bool reconcile_fail(struct reconcile *r, time_ms now)
     }
     for (size_t i = 0; i < r->plan.n; i++) {
         const object_id *object = &r->plan.v[i].object;
+        if (map_get(&f.alone, object->b, ID_BYTES) && !map_get(&f.whole, object->b, ID_BYTES))
+            continue;
         if ((held_is(&r->held, object) || map_get(&f.late, object->b, ID_BYTES) != NULL) &&
             !is_a_strangers(&f, &r->plan.v[i]) && !outlives_failure(&r->plan.v[i]))
             plan_add_copy(&theirs, &r->plan.v[i]);

@@ -39,6 +39,8 @@ static void add_link(struct buf *b, const struct netlink *l, const struct netsta
         add_text(b, netlink_name(l, NA_MASTER));
     buf_add(b, facts, sizeof(facts));
     buf_add(b, l->altnames, sizeof(l->altnames));
+    buf_add(b, &l->permanent_mac, sizeof(l->permanent_mac));
+    add_text(b, l->pci);
 }
 
 /* What an uplink carries for guests of other programs. */
@@ -68,6 +70,14 @@ static void add_address(struct buf *b, const struct netaddr *a)
     buf_add(b, a->peer.b, sizeof(a->peer.b));
 }
 
+static void add_setting(struct buf *b, const struct netsetting *x)
+{
+    const uint32_t facts[] = {x->id, x->index, x->max, x->fixed, x->active};
+    add_text(b, x->link);
+    buf_add(b, facts, sizeof(facts));
+    buf_add(b, &x->value, sizeof(x->value));
+}
+
 static void add_hostrow(struct buf *b, enum row_kind k, const void *row)
 {
     const uint64_t facts[] = {
@@ -88,6 +98,10 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
         add_link(ret, &s->links.v[i], desired);
     }
     add_vlans(ret, s, desired);
+    for (size_t i = 0; i < s->settings.n; i++)
+        add_setting(ret, &s->settings.v[i]);
+    if (s->settings.n > 0) /* LRO depends on it */
+        buf_add(ret, &s->forwardings.n, sizeof(s->forwardings.n));
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netlink *l = netstate_link(s, s->addrs.v[i].link);
         if ((l != NULL && !l->ours) || render_address_is_given(host->features, &s->addrs.v[i]))

@@ -8,6 +8,7 @@
 #include "intent/addresses.h"
 #include "intent/assign.h"
 #include "intent/ifname.h"
+#include "intent/role.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/plan/plan.h"
 #include "netcfg/state/altname.h"
@@ -145,7 +146,7 @@ void render_ref(const struct renderer *r, const char *ref, char ret_name[IFNAME_
 
 const char *render_ifname(const struct renderer *r, const char *ref)
 {
-    const char *name = intent_ifname(r->in, r->host->node, ref);
+    const char *name = role_target(intent_node(r->in, r->host->node), ref);
     const struct netlink *l = netstate_named(r->host->actual, name);
     return l != NULL && !l->ours ? l->name : name;
 }

@@ -24,7 +24,8 @@ enum row_scope {
 
 struct row_type {
     enum row_scope scope;
-    bool protects; /* its drift is repaired however often it recurs, and is never contested */
+    bool protects;    /* its drift is repaired however often it recurs, and is never contested */
+    bool fails_alone; /* if only such rows of an object fail, nothing of the object is undone */
 
     /* --- state --- */
     /* Orders rows by their key, the link first unless other_links is set. */

@@ -48,8 +48,14 @@ enum filter_role {
     FILTER_ROLES
 };
 
+/* A setting of a NIC: a number in w[0], a MAC address in the first bytes, or a mask of CPUs. */
+enum { SETTING_CPUS_MAX = 864 }; /* the mask's text is one argument of a request to kard-helper */
+struct setting_value {
+    uint32_t w[SETTING_CPUS_MAX / 32];
+};
+
 /* The kernel interfaces through which rows are read and written. */
-enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVERS };
+enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEVICE, ROW_DRIVERS };
 
 /* clang-format off */
 /* NAME, name, list in struct netstate, driver, members of struct netNAME after those of row_head.
@@ -83,6 +89,15 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVERS };
         struct ip allowed;    /* and inside WireGuard */ \
         bool altered;         /* actual: has a setting that kar does not make */ \
         uint32_t handshake_s; /* actual: wall clock of the last one; 0: none. Never compared */) \
+    /* A setting of a NIC's driver or queues (device/settings.h). Key: link, id, index. */ \
+    X(SETTING, setting, settings, DEVICE, \
+        uint16_t id, index;         /* enum setting_id; the queue, interrupt or virtual function */ \
+        struct setting_value value; /* of a feature: whether it is requested */ \
+        uint32_t max;               /* actual; 0: not known */ \
+        bool fixed, active;         /* actual, of a feature */ \
+        bool rounded;               /* actual: `value` is what the driver made of `asked` */ \
+        bool restores;              /* of a deletion: `value` is the original one */ \
+        struct setting_value asked;) \
     /* An address. Key: link, prefix, peer. */ \
     X(ADDR, addr, addrs, RTNL, \
         struct prefix prefix; \

@@ -1,10 +1,37 @@
 /* altname.c: see altname.h. */
 #include "netcfg/state/altname.h"
+#include "intent/role.h"
 
 #include <string.h>
 
+/* Bridges, bonds and VLANs share the MAC address of a NIC, and do not count. */
+static bool is_device(const struct netlink *l, const char *address)
+{
+    char mac[MAC_TEXT];
+    if (l->ours || (l->kind != LINK_VETH && (l->kind != LINK_OTHER || l->kind_text[0] != '\0')))
+        return false;
+    mac_format(mac_is_unicast(&l->permanent_mac) ? &l->permanent_mac : netlink_own_mac(l), mac);
+    return strcmp(mac, address) == 0 || strcmp(l->pci, address) == 0;
+}
+
+/* NULL also if several interfaces have the address: either could be the wrong one. */
+static const struct netlink *only_device(const struct netstate *s, const char *address)
+{
+    const struct netlink *found = NULL;
+    for (size_t i = 0; i < s->links.n; i++) {
+        if (!is_device(&s->links.v[i], address))
+            continue;
+        if (found != NULL)
+            return NULL;
+        found = &s->links.v[i];
+    }
+    return found;
+}
+
 bool netlink_is_named(const struct netlink *l, const char *name)
 {
+    if (role_is_device(name))
+        return is_device(l, name);
     bool is = strcmp(l->name, name) == 0;
     for (size_t i = 0; i < ALTNAMES_KEPT && l->altnames[i][0] && !is; i++)
         is = strcmp(l->altnames[i], name) == 0;
@@ -22,6 +49,8 @@ void netlink_add_altname(struct netlink *l, const char *altname)
 
 const struct netlink *netstate_named(const struct netstate *s, const char *name)
 {
+    if (role_is_device(name))
+        return only_device(s, name);
     const struct netlink *l = netstate_link(s, name);
     for (size_t i = 0; l == NULL && i < s->links.n; i++)
         if (s->links.v[i].altnames[0][0] && netlink_is_named(&s->links.v[i], name))

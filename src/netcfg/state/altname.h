@@ -2,7 +2,7 @@
  *
  * Names and alternative names share one namespace in the kernel: each is unique and identifies
  * its interface. Only those short enough to be an object's name are kept, which excludes kar's
- * ownership tags. */
+ * ownership tags. A NIC also answers to its MAC and PCI address, as a role gives them. */
 #ifndef KAR_NETCFG_ALTNAME_H
 #define KAR_NETCFG_ALTNAME_H
 

@@ -9,6 +9,7 @@
 #include "base/addr.h"
 #include "base/err.h"
 #include "base/id.h"
+#include "base/pci.h"
 #include "netcfg/rows/table.h"
 
 /* clang-format off */
@@ -172,6 +173,8 @@ struct netlink { /* one interface */
     uint32_t parent_index, peer_index; /* also when the other end is in another namespace */
     char kind_text[16]; /* the kernel's word for LINK_OTHER: "dummy", "" for hardware */
     char driver[DRIVER_MAX + 1];
+    char pci[PCI_TEXT];       /* address of its PCI function; "": none */
+    struct mac permanent_mac; /* burnt into the device; zero: none */
     /* IFF_LOWER_UP. IFLA_OPERSTATE is not kept: it follows up to a second later, and would make
      * each new link look changed once more. */
     bool carrier;

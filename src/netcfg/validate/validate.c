@@ -11,6 +11,7 @@
 #include "base/yield.h"
 #include "intent/addresses.h"
 #include "intent/ifname.h"
+#include "intent/role.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
 #include "netcfg/kinds/kind.h"
@@ -69,7 +70,9 @@ static void here_index(struct here *h)
 const struct netlink *here_link(const struct here *h, const char *name_or_role)
 {
     char key[IFNAME_KEY];
-    return map_get_str(&h->links, ifname_key(intent_ifname(h->in, h->node, name_or_role), key));
+    const char *name = role_target(intent_node(h->in, h->node), name_or_role);
+    return role_is_device(name) ? netstate_named(h->actual, name)
+                                : map_get_str(&h->links, ifname_key(name, key));
 }
 
 bool netlink_is_up(const struct netlink *l)

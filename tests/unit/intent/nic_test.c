@@ -36,10 +36,26 @@ static void a_local_object_overrides_the_shared_one(void **state)
     world_close(&w);
 }
 
+static void a_device_has_the_name_that_its_node_published(void **state)
+{
+    struct world w;
+    (void)state;
+    world_open(&w);
+    world_do(&w, "set node n1 roles=a=52-54-00-00-00-0A,b=03:00.0 devices=0000:03:00.0=eth3");
+    assert_string_equal(intent_ifname(w.in, "n1", "a"), "52:54:00:00:00:0a");
+    assert_string_equal(intent_ifname(w.in, "n1", "b"), "eth3");
+    assert_string_equal(newer_setting_of(intent_node(w.in, "n1")).field, "roles");
+    world_do(&w, "nic b nodes=n1 gro=on");
+    assert_true(nic_is_tuned(nic_local(w.in, "b", "n1")));
+    assert_false(nic_sets_link(nic_local(w.in, "b", "n1")));
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_local_object_overrides_the_shared_one),
+        cmocka_unit_test(a_device_has_the_name_that_its_node_published),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

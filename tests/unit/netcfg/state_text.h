@@ -4,6 +4,7 @@
  *   link storage vlan ours=A parent=eth1 vlan.id=110 up=1
  *   link eth1 nic borrowed=B master=lan      desired: attributes of a foreign one
  *   addr storage 10.0.0.1/24 proto=86        also dynamic=1
+ *   setting eth1 rps=f0 index=1 max=4        the value in hexadecimal
  *   fdb vx-1 10.0.0.2
  *   vid tap0 10 pvid untagged                also self
  *   route storage 10.0.0.254 metric=1134
@@ -24,6 +25,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "netcfg/device/settings.h"
 #include "netcfg/plan/plan.h"
 #include "netcfg/state/altname.h"
 #include "netcfg/state/netattr.h"
@@ -94,6 +96,7 @@ static inline void state_row(struct netstate *s, const char *what_, char **save)
 {
     struct netaddr a = {{0}};
     struct netfdb f = {{0}};
+    struct netsetting x = {{0}};
     struct netvlan v = {{0}};
     struct netroute r = {.table = 254, .proto = NET_PROTO};
     const char *link = strtok_r(NULL, " ", save), *value = strtok_r(NULL, " ", save), *word;
@@ -108,6 +111,10 @@ static inline void state_row(struct netstate *s, const char *what_, char **save)
             a.proto = r.proto = (uint8_t)n;
         else if (strncmp(word, "owner", 5) == 0)
             a.owner = f.owner = v.owner = r.owner = state_object(eq[1]), a.proto = NET_PROTO;
+        else if (strncmp(word, "index", 5) == 0)
+            x.index = (uint16_t)n;
+        else if (strncmp(word, "max", 3) == 0)
+            x.max = n;
         else if (strncmp(word, "metric", 6) == 0)
             r.metric = n;
         else if (strncmp(word, "home", 4) == 0)
@@ -121,6 +128,12 @@ static inline void state_row(struct netstate *s, const char *what_, char **save)
     if (strcmp(what_, "addr") == 0) {
         assert_int_equal(prefix_parse(value, &a.prefix), 0);
         VEC_PUSH(&s->addrs, a);
+    } else if (strcmp(what_, "setting") == 0) {
+        memcpy(x.link, link, strlen(link));
+        x.id = (uint16_t)setting_named(what("%.*s", (int)strcspn(value, "="), value));
+        assert_true(x.id < SETTING_IDS && setting_from_hex(strchr(value, '=') + 1, &x.value));
+        x.active = setting_infos[x.id].class == SC_FEATURE && x.value.w[0] != 0;
+        VEC_PUSH(&s->settings, x);
     } else if (strcmp(what_, "fdb") == 0) {
         assert_int_equal(ip_parse(value, &f.dst), 0);
         VEC_PUSH(&s->fdb, f);

@@ -33,6 +33,17 @@ static const struct validate_case validate_cases[] = {
             "eth1 cannot be attached to fast switch fast",
             "a fast switch accepts only a guest's TAP or veth without an address; a NIC would lose its address",
             "to connect fast switch fast to the network, give it a parent VLAN"}}},
+    /* --- tuning --- */
+    {.change = "nic eth1 nodes=n1 lro=on", .state = "link br0 bridge up=1\nlink eth1 nic up=1 master=br0\nsetting eth1 rx-lro=0\n", .says = {
+        {"field-conflict", "/docs/0/spec/lro",
+            "lro cannot be set on eth1 of n1",
+            "LRO corrupts forwarded packets, and the interface is in a bridge or the host routes",
+            "use gro instead; see: karctl nic show eth1 --node n1"}}},
+    {.change = "nic eth1 nodes=n1 sriov_vfs=4", .state = HOST "setting eth1 sriov_vfs=2 max=8\n", .says = {
+        {"W in-use", "/docs/0/spec/sriov_vfs",
+            "this removes the 2 virtual functions of eth1 on n1",
+            "the kernel changes their number only from 0, so guests lose their VFs",
+            "stop the guests that use them, then continue; repeat with --yes"}}},
     /* --- features --- */
     {.change = "vlan storage nodes=n1 parent=eth1 tag=110", .has_lack = true, .lacks = KF_VLAN, .says = {
         {"kernel-lacks", "/docs/0",

@@ -100,6 +100,14 @@ static const struct rules_case rules_cases[] = {
         {"W field-conflict", "/docs/0/nodes"}}},
     {"nic-overridden", "set node n1 roles=uplink=eno1\nnic eno1 nodes=n1 mtu=1500", "nic uplink nodes=n1,n2 mtu=n1=9000,n2=9000", .says = {
         {"W field-conflict", "/docs/0/nodes"}}},
+    {"nic-cpus", NULL, "nic eth1 nodes=n1 rps=0-3,local,many xps=off irq_affinity=off", .says = {
+        {"field-type", "/docs/0/spec/rps"}, {"field-type", "/docs/0/spec/irq_affinity"}}},
+    {"nic-vfs", NULL, "nic eth1 nodes=n1 vfs=index=0,mac=52:54:00:00:00:01;index=0;index=1,mac=52:54:00:00:00:01", .says = {
+        {"field-conflict", "/docs/0/spec/vfs/1"}, {"field-conflict", "/docs/0/spec/vfs/2"}}},
+    {"nic-vfs", NULL, "nic eth1 nodes=n1,n2 vfs=index=0,mac=52:54:00:00:00:01", .says = {
+        {"field-conflict", "/docs/0/spec/vfs/0"}}},
+    {"name", "set node n1 roles=uplink=pci-0000:3B:00.0 devices=0000:3b:00.0=eno1\nnic uplink nodes=n1 mtu=9000", "nic eno1 nodes=n1 mtu=1400", .says = {
+        {"name-taken", "/docs/0/name", "karctl nic delete n1/uplink"}}},
     {"name", "switch br0 nodes=n1", "nic br0 nodes=n1 mtu=9000", .says = {
         {"name-taken", "/docs/0/name", "karctl switch delete n1/br0"}}},
     {"name", "set node n1 roles=uplink=eno1\nnic uplink nodes=n1 mtu=9000", "nic eno1 nodes=n1 mtu=1400", .says = {

@@ -208,8 +208,10 @@ static void each_word_of_each_list(void **state)
                 snprintf(quoted, sizeof(quoted), "\" %s\"", *of);
                 s.same[0] = upper;
                 s.same[1] = quoted;
-                s.same[2] = strcmp(*of, "off") == 0 ? "false" : NULL;
-                s.refused[0].text = "true";
+                s.same[2] = strcmp(*of, "off") == 0  ? "false"
+                            : strcmp(*of, "on") == 0 ? "true"
+                                                     : NULL;
+                s.refused[0].text = strcmp(f->of[0], "on") == 0 ? "maybe" : "true";
                 s.refused[0].why = "valid values";
                 check_spellings(k, NULL, f, &s);
             }

@@ -72,6 +72,21 @@ export interface Nic {
   stats?: Counters;
 }
 
+export interface Device {
+  pci?: string;
+  numa_node?: number;
+  local_cpus?: string;
+  offloads?: Record<string, boolean>;
+  adaptive?: Record<string, boolean>;
+  settings?: Record<string, number>;
+  maxima?: Record<string, number>;
+  rps?: string[];
+  xps?: string[];
+  irq_affinity?: string[];
+  vfs?: { index: number; mac?: string; vlan?: number; spoof_check?: string; trust?: string }[];
+  queues: Record<"queued_packets" | "queue_limit" | "queue_drops" | "inflight_bytes" | "rx_missed", number>;
+}
+
 export interface Guest {
   node: string;
   port: string;

@@ -20,6 +20,7 @@ import { ItemState } from "../ui/ItemState";
 import { Legend, Sparkline } from "../ui/Rate";
 import { State } from "../ui/State";
 import { isSwitch } from "./actions";
+import { Device } from "./Device";
 import { MacTable } from "./MacTable";
 import { Properties } from "./Properties";
 import type { Subject } from "./subject";
@@ -211,6 +212,11 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
       {isSwitch(item) && (
         <Folded title="MAC table entries">
           <MacTable item={item} node={chosen} />
+        </Folded>
+      )}
+      {item.nic?.type === "nic" && (
+        <Folded title="Offloads and queues">
+          <Device name={item.name} node={item.nic.node} />
         </Folded>
       )}
       {item.objectId && <Folded title="All properties">{object && <Properties object={object} />}</Folded>}

@@ -38,6 +38,7 @@ export function changesOf(item: Item): Action[] {
   const actions: Action[] = [];
   if (nic?.editable) actions.push({ text: "Edit", run: () => openNicSettings(nic.node, name) });
   else if (objectId) actions.push({ text: "Edit", run: () => openEdit(refOf(item)) });
+  else if (nic?.type === "nic") actions.push({ text: "Tune…", run: () => openNicSettings(nic.node, name) });
   if (nic && ["bond", "bridge", "vlan"].includes(nic.type))
     actions.push({ text: "Adopt…", run: () => openAdopt(nic.node, name) });
   if (isSwitch(item))

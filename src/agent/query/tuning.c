@@ -1,0 +1,86 @@
+/* tuning.c: see query/tuning.h. */
+#include "agent/query/tuning.h"
+
+#include <string.h>
+
+#include "agent/converge/tunnel_end.h"
+#include "agent/host.h"
+#include "agent/query/objects.h"
+#include "intent/ifname.h"
+#include "intent/words.h"
+#include "netcfg/host/management.h"
+#include "netcfg/host/nic.h"
+
+bool tuning_read(struct agent *a, const struct netlink *l, struct device_report *ret)
+{
+    return nic_is(l) && l->kind != LINK_BOND && a->kernel->ops->device &&
+           a->kernel->ops->device(a->kernel, l, ret, NULL) == 0;
+}
+
+struct value *tuning_describe(struct agent *a, const struct netlink *l)
+{
+    struct device_report d;
+    if (!tuning_read(a, l, &d))
+        return NULL;
+    struct value *v = device_to_value(&d, l);
+    netstate_done(&d.state);
+    return v;
+}
+
+/* On a routed underlay, the routes to the remote endpoints choose the interfaces. */
+static bool carries(const struct netstate *s, const struct tunnel *t, const struct netlink *l)
+{
+    bool found = t->under[0] && management_uses(s, t->under, l->name);
+    for (size_t i = 0; !found && i < t->n; i++)
+        found = t->v[i]->host && t->v[i]->host->route_link == l->index;
+    return found;
+}
+
+static const struct object *overlay_above(
+    const struct agent *a, const struct netstate *s, const struct netlink *l)
+{
+    for (size_t i = 0; i < a->tunnels->n; i++)
+        if (carries(s, a->tunnels->v[i], l))
+            return intent_get(a->intent, &a->tunnels->v[i]->overlay);
+    return NULL;
+}
+
+static void check_nic(
+    struct agent *a, const struct netstate *s, const struct netlink *l, struct checks *ret)
+{
+    const struct object *overlay = overlay_above(a, s, l);
+    const char *name = what("tuning: %s", l->name);
+    const char *encapsulation = overlay ? value_get_text(overlay->spec, "encapsulation") : NULL;
+    char title[OBJECT_TITLE];
+    struct device_report d;
+    struct errs advice = {0};
+    struct nic nic;
+    if ((!overlay && !agent_nic_is_used(a, s, l)) || !tuning_read(a, l, &d))
+        return;
+    nic_read(a->kernel, s, l, &nic);
+    const struct device_use use = {.settings = ifname_nic(a->intent, a->node, l->name),
+        .node = a->node,
+        .physical = nic.physical,
+        .speed_mbps = nic.speed_mbps,
+        .overlay = overlay ? object_title(overlay, title) : NULL,
+        .gre = encapsulation && strcmp(encapsulation, "gretap") == 0};
+    device_advise(&d, l, &use, &advice);
+    for (size_t i = 0; i < advice.n; i++)
+        checks_add_err(ret, name, CHECK_WARN, &advice.v[i]);
+    if (advice.n == 0 && overlay)
+        checks_add(ret, name, CHECK_OK,
+            device_segments_tunnel(&d, l, use.gre)
+                ? what("%s segments the packets of %s", l->name, use.overlay)
+                : what("%s has no tunnel offload in use, so the CPU segments the packets of %s",
+                      l->name, use.overlay),
+            NULL, NULL);
+    errs_done(&advice);
+    netstate_done(&d.state);
+}
+
+void tuning_checks(struct agent *a, const struct netstate *s, struct checks *ret)
+{
+    for (size_t i = 0; a->founded && i < s->links.n; i++)
+        if (nic_is(&s->links.v[i]) && s->links.v[i].carrier)
+            check_nic(a, s, &s->links.v[i], ret);
+}
