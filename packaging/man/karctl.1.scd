@@ -378,21 +378,21 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl nic set NAME \[options\]*
-	Set the MTU and addresses of a physical interface.
+	Set the addresses, MTU and tuning of a physical interface.
 
 	kar saves the original value of each setting, and \-\-unset restores it\. \-\-node also takes all, a list or a selector: these nodes then share the settings, and the name alone refers to them\. A node's own settings override shared ones\.
 
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*, *\-\-tso*, *\-\-gso*, *\-\-gro*, *\-\-lro*, *\-\-rx\-checksum*, *\-\-tx\-checksum*, *\-\-scatter\-gather*, *\-\-tunnel\-offload*, *\-\-vlan\-offload*, *\-\-channels*, *\-\-rx\-ring*, *\-\-tx\-ring*, *\-\-adaptive\-rx*, *\-\-adaptive\-tx*, *\-\-rx\-usecs*, *\-\-tx\-usecs*, *\-\-rx\-frames*, *\-\-tx\-frames*, *\-\-rps*, *\-\-xps*, *\-\-irq\-affinity*, *\-\-sriov\-vfs*, *\-\-vf*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl nic set eth1 --mtu 9000
 	karctl nic set eth1 --unset mtu
-	karctl nic set uplink --node all --mtu 9000
+	karctl nic set uplink --node all --mtu 9000 --channels auto
 	```
 
 *karctl nic edit NAME \[options\]*

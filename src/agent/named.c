@@ -79,8 +79,10 @@ static const struct object *namesake(const struct asked *q)
 static int refuse_missing(const struct asked *q, struct err *e)
 {
     struct words names = {{0}};
-    const char *what_ = what("there is no %s %.64s%s%s", q->kind->name, q->name,
-        q->node ? " on " : "", q->node ? q->node : "");
+    const char *what_ = q->kind->kind == KIND_NIC
+                            ? what("%.64s on %.100s has no settings in kar", q->name, q->node)
+                            : what("there is no %s %.64s%s%s", q->kind->name, q->name,
+                                  q->node ? " on " : "", q->node ? q->node : "");
     const struct object *other = local_names(q->a->intent, q->kind, q->name, &names);
     if (other)
         return err_set(e, ERR_NOT_FOUND, what_, why("the name matches only %s", words_text(&names)),
@@ -118,8 +120,12 @@ int named_find(const struct agent *a, const struct kind_info *kind, const char *
 {
     const struct intent *in = a->intent;
     bool several = false, show = strcmp(verb, "show") == 0;
-    if (kind->kind == KIND_NIC)
-        return named_nic_find(a, name, node, verb, ret, e);
+    if (kind->kind == KIND_NIC) {
+        int r = named_nic_find(a, name, node, verb, ret, e);
+        return r < 0 || *ret || strcmp(verb, "set") == 0
+                   ? r
+                   : refuse_missing(&(struct asked){a, kind, name, node ? node : a->node}, e);
+    }
     const struct asked q = {a, kind, name, node};
     const struct object *o = intent_find(in, kind->kind, name, node, &several);
     if (!o && several && show)

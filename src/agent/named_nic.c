@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "intent/ifname.h"
 #include "intent/nic.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -40,16 +39,12 @@ static int refuse_other_nodes(const struct object *o, const char *asked, struct 
             action_list(KIND_NIC, NULL)));
 }
 
-static int refuse_missing(
-    const struct agent *a, const char *name, const char *node, bool shared, struct err *e)
+static int refuse_not_local(const struct object *shared, const char *node, struct err *e)
 {
-    const struct object *other = shared ? NULL : ifname_nic(a->intent, node, name);
-    if (other && !nodes_is_local(&other->nodes))
-        return err_set(e, ERR_NOT_FOUND, what("%.64s on %s has no settings of its own", name, node),
-            why("its settings come from %s, which several nodes share", TITLE_OF(other)),
-            fix("omit the node to delete the shared object, or remove %s from its nodes", node));
-    return err_set(e, ERR_NOT_FOUND, what("%.64s on %.100s has no settings in kar", name, node),
-        NULL, offer(fix("check the name"), action_list(KIND_NIC, NULL)));
+    return err_set(e, ERR_NOT_FOUND,
+        what("%s on %s has no settings of its own", shared->name, node),
+        why("its settings come from %s, which several nodes share", TITLE_OF(shared)),
+        fix("omit the node to delete the shared object, or remove %s from its nodes", node));
 }
 
 int named_nic_find(const struct agent *a, const char *name, const char *node, const char *verb,
@@ -67,13 +62,13 @@ int named_nic_find(const struct agent *a, const char *name, const char *node, co
     }
     if (!shared && (node || !o)) { /* also by its id */
         o = intent_find(in, KIND_NIC, name, node ? node : a->node, NULL);
-        if (o && node &&
-            (!intent_on_node(in, o, node) ||
-                (!nodes_is_local(&o->nodes) && strcmp(verb, "show") != 0)))
+        if (o && node && !intent_on_node(in, o, node))
+            o = NULL;
+        if (o && node && !nodes_is_local(&o->nodes) && strcmp(verb, "delete") == 0)
+            return refuse_not_local(o, node, e);
+        if (o && node && !nodes_is_local(&o->nodes) && strcmp(verb, "set") == 0)
             o = NULL;
     }
-    if (!o && strcmp(verb, "set") != 0)
-        return refuse_missing(a, name, node ? node : a->node, shared, e);
     *ret = o;
     return 0;
 }

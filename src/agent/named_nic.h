@@ -12,7 +12,7 @@
 /* Whether `node` is `all`, a list of several nodes or a selector, given for a nic object. */
 bool named_nic_is_shared(const struct kind_info *kind, const char *node);
 
-/* As named_find. For "set", *ret is NULL if the object has yet to be created.
+/* As named_find. *ret is NULL if there is none, which for "set" means that it is to be created.
  * Errors: ERR_NOT_FOUND, ERR_FIELD_CONFLICT (the shared object has other nodes). */
 int named_nic_find(const struct agent *a, const char *name, const char *node, const char *verb,
     const struct object **ret, struct err *e);

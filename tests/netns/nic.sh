@@ -31,6 +31,7 @@ settings() {
 
 # kard as its unit runs it: /sys and /proc/irq are read-only. The helper gets the writable /sys.
 sandboxed_start() {
+    # shellcheck disable=SC2153
     local kard=$KARD
     ln -s /sys "$KARD_ROOT/sys" || exit 1
     KARD=unshare kard_start --mount sh -ec 'mount -o remount,bind,ro /sys

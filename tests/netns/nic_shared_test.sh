@@ -4,7 +4,8 @@ here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 
-mtus() { for i in 1 2 3; do ip -n n$i -j link show eth1; done | gojq -sj 'map(.[0].mtu | tostring) | join(" ")'; }
+# shellcheck disable=SC2317
+mtus() { for i in 1 2 3; do ip -n "n$i" -j link show eth1; done | gojq -sj 'map(.[0].mtu | tostring) | join(" ")'; }
 expect() { until_none 60 "$1" lacks "$2" mtus; }
 run() { # karctl's arguments, on n1
     out=$(node 1 "$@" 2>&1)
