@@ -23,8 +23,8 @@ capture_stop() { # namespace, an address behind the wire
         on "$1" bash -c "echo capture-ends-here >/dev/udp/$2/9" 2>/dev/null
         sleep 0.3
     done
-    kill -TERM $capture_pid
-    wait $capture_pid
+    kill -TERM "$capture_pid"
+    wait "$capture_pid"
 }
 
 # A line per packet; a field that occurs twice is printed as outer,inner.

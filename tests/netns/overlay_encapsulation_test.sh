@@ -37,6 +37,7 @@ devices() { # node: overlay, type, remote address, MTU and isolation of each tun
 links() { ip -n n1 -j link | gojq -r 'map(.ifname) - ["gre0", "gretap0", "erspan0"] | sort | join(" ")'; }
 packets() { on "$1" nft list table netdev count | sed -n 's/.*packets \([0-9]*\) .*/\1/p'; }
 ends() { node 1 overlay list -o json | gojq -r '[.[] | .live.n1.ends[]? | select(.node) | .state] | join(" ")'; }
+busy_tunnels() { node 1 top tunnel --node n1 -o json | gojq -j '.rows[] | select(.tx_bps > 20000) | "\(.key);"'; }
 
 nodes_make 2
 nodes_wire eth1 198.51.100
@@ -79,7 +80,7 @@ check "a device per remote endpoint" "$(devices n1)" "$wanted"
 # --- packets -------------------------------------------------------------------------------------
 
 capture_start eth1-1 'udp port 6081 or proto gre'
-for to in 10.{1,2,3,4}.0.2 10.{1,2}.0.9; do check "a guest reaches $to" "$(reaches g1 $to)" yes; done
+for to in 10.{1,2,3,4}.0.2 10.{1,2}.0.9; do check "a guest reaches $to" "$(reaches g1 "$to")" yes; done
 on g1 ping -c 1 -w 20 -M "do" -s 1422 10.1.0.2 >/dev/null && on g1 ping -c 1 -w 20 -M "do" -s 1430 10.2.0.2 >/dev/null
 check "frames of the full MTU pass" $? 0
 capture_stop n1 198.51.100.2
@@ -131,6 +132,9 @@ check "why leads through the overlay to its underlay ($out)" "$([[ $out == *"ove
 check "show has all devices, and their counters" \
     "$(node 1 overlay show gn -o json | gojq -r '.live.n1.device | "\(.tunnels | map(.remote) | sort | join(" ")) \(.stats.tx_packets > 0)"')" \
     "198.51.100.2 198.51.100.9 true"
+nsenter --net=/run/netns/g1 -- ping -q -i 0.1 -s 1000 10.1.0.2 >/dev/null &
+until_none 120 "the rates of a mesh are one row" lacks "tunnel/gn@n1;" busy_tunnels
+kill $!
 on n1 nft 'table inet host { chain in { type filter hook input priority 0; meta l4proto gre drop; }; }'
 until_none 180 "a firewall that drops GRE is named" lacks "GRE (IP protocol 47) is blocked" node 1 overlay show gr
 on n1 nft delete table inet host
@@ -145,6 +149,8 @@ node_ready 1
 until_none 120 "a restart repairs the devices" lacks "$wanted" devices n1
 nodes_settle 180
 must 1 port delete n2/every2 --force --timeout 5m
+check_has "the plan names the tunnel that goes" "$(node 1 overlay set every --nodes n1 --dry-run 2>&1)" \
+    "Delete the tunnel of overlay every to 198.51.100.2"
 must 1 overlay set every --nodes n1 --force --timeout 5m
 check "a member that leaves loses its device" "$(devices n1)" "${wanted#*, }"
 must 1 overlay set every --nodes all --force --timeout 5m

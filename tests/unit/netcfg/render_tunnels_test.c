@@ -76,6 +76,19 @@ static void two_endpoints_have_one_device_that_can_be_an_uplink(void **state)
     world_close(&w);
 }
 
+/* The rules refuse this too, but concurrent edits can produce it. */
+static void a_mesh_is_no_uplink(void **state)
+{
+    (void)state;
+    struct world w;
+    world_open(&w, HOST);
+    world_add(&w, KIND_SWITCH, "lan", "n1", "{\"uplink\":\"red\"}");
+    const struct object *o = overlay_set(&w, OVERLAY(GRETAP, END(8) "," END(9)));
+    assert_null(netstate_tunnel(&w.actual, o));
+    assert_int_equal(w.notes.v[0].reason.code, ERR_FIELD_CONFLICT);
+    world_close(&w);
+}
+
 static void a_group_replaces_the_flooding_entries_and_can_be_removed(void **state)
 {
     (void)state;
@@ -118,6 +131,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_mesh_keeps_its_devices_while_endpoints_come_and_go),
         cmocka_unit_test(two_endpoints_have_one_device_that_can_be_an_uplink),
+        cmocka_unit_test(a_mesh_is_no_uplink),
         cmocka_unit_test(a_group_replaces_the_flooding_entries_and_can_be_removed),
         cmocka_unit_test(static_entries_of_this_node_are_skipped),
     };

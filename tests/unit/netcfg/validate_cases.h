@@ -91,6 +91,11 @@ static const struct validate_case validate_cases[] = {
             "overlay n1/blue requires this feature, and n1 runs kernel 6.1.0",
             "load the kernel module, or boot a kernel with this feature; see: karctl doctor --node n1"}}},
 
+    {.given = "nic eth1 nodes=n1 address=10.0.0.1/24", .change = "overlay blue nodes=n1 underlay=eth1 encapsulation=gretap", .has_lack = true, .lacks = KF_GRETAP, .says = {
+        {"kernel-lacks", "/docs/0",
+            "this kernel lacks GRE (ip_gre)",
+            "overlay n1/blue requires this feature, and n1 runs kernel 6.1.0",
+            "load the kernel module, or boot a kernel with this feature; see: karctl doctor --node n1"}}},
     {.change = "loopback ends nodes=n1 address=10.255.0.1/32", .has_lack = true, .lacks = KF_DUMMY, .says = {
         {"kernel-lacks", "/docs/0",
             "this kernel lacks dummy interfaces (dummy)",
@@ -404,6 +409,18 @@ static const struct validate_case validate_cases[] = {
             "UDP port 4789 is taken on n1",
             "vxlan_sys, which kar does not manage, receives every VNI on this port (external mode)",
             "give overlay n1/blue another UDP port, such as 4790"}}},
+    {.given = "nic eth1 nodes=n1 address=10.0.0.1/24", .change = "overlay blue nodes=n1 underlay=eth1 encapsulation=geneve",
+        .state = HOST "link other vxlan up=1 vxlan.id=7 vxlan.port=6081", .says = {
+        {"in-use", "/docs/0/spec/port",
+            "UDP port 6081 is taken on n1",
+            "other receives vxlan packets on this port",
+            "give overlay n1/blue another UDP port, such as 6082"}}},
+    {.given = "nic eth1 nodes=n1 address=10.0.0.1/24", .change = "overlay blue nodes=n1 underlay=eth1 encapsulation=gretap vni=7",
+        .state = HOST "link gretap0 gretap up=0 vxlan.id=0\nlink other gretap up=1 vxlan.id=7", .says = {
+        {"vni-taken", "/docs/0/spec/vni",
+            "VNI 7 is taken on n1",
+            "other, which kar does not manage, uses this GRE key",
+            "choose another VNI or auto"}}},
 
     /* --- routes --- */
     {.change = "route all nodes=n1 to=0.0.0.0/0 via=192.0.2.254 metric=50",
