@@ -41,6 +41,7 @@ enum { TYPE_AT = 12, NEXT_HEADER_AT = 20, ICMP_TYPE_AT = 54, ND_FIRST = 134, ND_
 struct learning_linux {
     struct learning_wire wire;
     int poll, notifications, requests, frames; /* -1: closed */
+    bool overrun; /* notifications were dropped, and older ones are still queued */
     uint32_t sequence;
     uint8_t *in;
     struct map counts; /* interface index → its frames since `since`, as a pointer */
@@ -128,14 +129,15 @@ static void send_frame(void *ctx, const struct guest_frame *f)
 
 /* --- entries ---------------------------------------------------------------------------------- */
 
+/* After an overrun the kernel drops notifications silently until the queue is empty. The loss is
+ * reported only then, so that the dump comes after the last of them. */
 static bool read_notifications(void *ctx, size_t max, struct table_entries *ret)
 {
     enum { BATCH = RECEIVE_BYTES / NOTIFICATION_BYTES };
-    const struct learning_linux *l = ctx;
+    struct learning_linux *l = ctx;
     struct mmsghdr m[BATCH];
     struct iovec io[BATCH];
     struct table_entry x;
-    bool complete = true;
     for (size_t i = 0; i < BATCH; i++) {
         io[i] = (struct iovec){l->in + i * NOTIFICATION_BYTES, NOTIFICATION_BYTES};
         m[i] = (struct mmsghdr){.msg_hdr = {.msg_iov = &io[i], .msg_iovlen = 1}};
@@ -143,16 +145,19 @@ static bool read_notifications(void *ctx, size_t max, struct table_entries *ret)
     for (size_t read = 0; read < max; read += BATCH) {
         int n = recvmmsg(l->notifications, m, BATCH, MSG_DONTWAIT, NULL);
         if (n < 0 && errno == ENOBUFS) {
-            complete = false;
+            l->overrun = true;
             continue;
         }
         for (int i = 0; i < n; i++)
             if (learning_message_read(io[i].iov_base, m[i].msg_len, &x))
                 VEC_PUSH(ret, x);
-        if (n < BATCH)
-            break;
+        if (n < BATCH) {
+            bool complete = !l->overrun;
+            l->overrun = false;
+            return complete;
+        }
     }
-    return complete;
+    return true;
 }
 
 /* The errno of an error message, or of the end of a dump. */

@@ -282,6 +282,21 @@ scenario_port_limit() {
     soon "both end with the port" differs "active 0" echo_of "state 3" advertised
 }
 
+# A MAC flood overruns the notifications of a stopped agent, and hides a new guest among them.
+scenario_overrun() {
+    foreign_guest 3 storm 02:00:00:00:00:81
+    kill -STOP "${node_pid[3]}"
+    "$many_guests" announce 4000 60000 storm
+    foreign_guest 3 late 02:00:00:00:00:82 10.1.0.82/24
+    on late ping -c 1 -W 1 10.1.0.3 >/dev/null
+    kill -CONT "${node_pid[3]}"
+    soon "a guest whose notification was lost is advertised" differs 198.51.100.3 location 1 02:00:00:00:00:82
+    ip -n n3 -batch - <<<$'link delete storm\nlink delete late'
+    stormed() { bridge -n n1 fdb show br red | found -E '^02:aa:00:00:[1-f]'; }
+    soon "the flood's addresses end with their port" stormed
+    nodes_settle "$patience" || check "the cluster is at rest" "$nodes_lack" ""
+}
+
 scenario_table_limit() {
     node 1 overlay set red --limit 3 --yes >/dev/null 2>&1 # it may be degraded by the end
     soon "entries beyond the table's limit are a fault" lacks "rejects forwarding entries of overlay red" node 1 status
@@ -359,7 +374,7 @@ soon "known guests are advertised" lacks "$(mac_of b)" external 1
 ping_stop "switching to gossip loses no ping"
 
 [ $# -gt 0 ] || set -- local_answers router move takeover duplicate_mac quiet probes repair restart thousand \
-    port_limit table_limit back_to_flooding outside node_removal
+    port_limit overrun table_limit back_to_flooding outside node_removal
 for scenario; do
     began=$SECONDS
     "scenario_$scenario"

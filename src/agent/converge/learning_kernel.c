@@ -191,7 +191,8 @@ void entries_binding_changed(struct segment *s, const struct binding *x)
 {
     if (x->gone && x->ip.family == 0 && memcmp(&x->mac, &s->mac, sizeof(s->mac)) == 0)
         advertise_bridge(s);
-    if (s->phase == SEGMENT_RETIRED)
+    bool is_new_here = !x->gone && x->local && x->ip.family == 0 && x->moves <= 1;
+    if (s->phase == SEGMENT_RETIRED || is_new_here) /* the bridge has it, and the tunnel has not */
         return;
     unsigned flags = is_announced(s->agent, x) ? SYNC_ANNOUNCE : 0;
     entries_task(s, &x->mac, &x->ip, x->gone ? SYNC_GONE : flags);
