@@ -28,11 +28,11 @@ for i in 1 2; do
     machine_make host$i eth1 198.51.100.1$i/24
     ip netns add hand$i
     ip -n host$i -batch - <<END || exit 1
-link add wg up mtu 1440 type wireguard
+link add name wg up mtu 1440 type wireguard
 address add fe80::$i/64 dev wg
-link add br up type bridge
-link add vx up mtu 1370 master br type vxlan id 1 local fe80::$i remote fe80::$((3 - i)) dev wg dstport 4789
-link add port up mtu 1370 master br type veth peer name eth0 mtu 1370 netns hand$i
+link add name br up type bridge
+link add name vx up mtu 1370 master br type vxlan id 1 local fe80::$i remote fe80::$((3 - i)) dev wg dstport 4789
+link add name port up mtu 1370 master br type veth peer name eth0 mtu 1370 netns hand$i
 END
     ip -n hand$i -batch - <<<"link set eth0 up"$'\n'"address add 10.1.0.$i/24 dev eth0" || exit 1
     on host$i wg set wg listen-port 8749 private-key "$LAB_DIR/key$i" peer "$(wg pubkey <"$LAB_DIR/key$((3 - i))")" \

@@ -27,6 +27,7 @@ fi
 step() { [ -z "${LAB_VERBOSE:-}" ] || echo "--- $1 (at $SECONDS s)"; }
 tunnel_address() { ip -n "n$1" -o -6 address show dev kar-wg | sed 's/.*inet6 \([^/]*\).*/\1/'; }
 peers() { on "n$1" wg show kar-wg endpoints | cut -f 2 | sort | xargs; }
+endpoints() { bridge -n n1 fdb | sed -n 's/^00:00:00:00:00:00 dev [^ ]* dst \(.*\) self.*/\1/p' | sort -u; }
 differs() { [ "$("${@:2}" 2>&1)" = "$1" ] || echo "not $1: $("${@:2}" 2>&1)"; }
 phase() { on n1 bash -c "echo phase-$1 >/dev/udp/198.51.100.2/9"; } # a mark in the capture
 carries() { check "$1" "$(reaches red1 10.1.0.2)" yes; }
@@ -77,9 +78,8 @@ check "ip: one WireGuard interface, and both tunnels on it" \
     "$(ip -n n1 -d -j link | gojq -r 'map(select(.linkinfo.info_kind | IN("wireguard", "vxlan")) | .linkinfo.info_data as $x
         | [$x.id // .ifname, .mtu, $x.link, $x.local6] | map(values) | join(" ")) | sort | join("; ")')" \
     "5001 1370 kar-wg $a1; 5002 1370 kar-wg $a1; kar-wg 1440"
-check "bridge: each endpoint is bound to it" \
-    "$(bridge -n n1 fdb | sed -n 's/^00:00:00:00:00:00 dev [^ ]* dst \(.*\) self.*/\1/p' | sort -u)" \
-    "$(printf '%s via kar-wg\n' "$a2" "$a3" | sort)"
+bound=$(printf '%s via kar-wg\n' "$a2" "$a3" | sort)
+check "bridge: each endpoint is bound to it" "$(endpoints)" "$bound"
 read -r private k1 port _ < <(on n1 wg show kar-wg dump)
 k2=$(on n2 wg show kar-wg public-key) k3=$(on n3 wg show kar-wg public-key)
 check "wg: the port" "$port" 8749
@@ -89,7 +89,10 @@ check_has "the node's object has its public key" "$(node 2 node show n1 -o json)
 
 step "drift"
 on n1 wg set kar-wg listen-port 9 peer "$k2" remove peer "$(wg genkey | wg pubkey)" endpoint 198.51.100.9:1 allowed-ips ::/0
+red=$(ip -n n1 -o link show master red type vxlan | cut -d ' ' -f 2 | tr -d :)
+bridge -n n1 fdb append 00:00:00:00:00:00 dev "$red" dst "$a2"
 on n1 nft flush ruleset
+until_none 90 "an entry that is not bound is removed" differs "$bound" endpoints
 until_none 90 "peers are repaired" differs "198.51.100.2:8749 198.51.100.3:8749" peers 1
 until_none 90 "and the port" differs 8749 on n1 wg show kar-wg listen-port
 carries "after the repair"
@@ -127,8 +130,14 @@ on n2 nft delete table inet fault
 carries "after the restart"
 until_none 60 "show has the handshake" lacks "encrypted (handshake" node 1 overlay show red
 
-step "a node is removed"
+step "learning by gossip"
 nodes_settle 120
+must 1 overlay set red --learning gossip --timeout 3m
+carries "with learning by gossip"
+mac=$(ip -n red2 -br link show eth0 | awk '{print $3}')
+until_none 60 "its entries are bound too" eval "bridge -n n1 fdb | grep -q '^$mac .* dst $a2 via kar-wg self extern_learn'"
+
+step "a node is removed"
 kill -STOP "${node_pid[3]}" # it keeps its keys and its tunnel
 must 1 node remove n3 --force
 until_none 90 "it is no peer of n1" differs 198.51.100.2:8749 peers 1

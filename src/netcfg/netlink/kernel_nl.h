@@ -361,9 +361,6 @@ int link_mark(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
 int link_rename(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e);
-/* NDA_DST of a forwarding entry. One of an encrypted overlay is bound to the WireGuard interface.
- */
-void fdb_put_dst(struct nl_msg *m, const struct ip *dst);
 struct nl_msg *fdb_dump_message(uint32_t index); /* 0: of all links */
 /* A whole run of creations. */
 int links_create(struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results,

@@ -18,6 +18,8 @@ int netfdb_cmp(const void *x, const void *y)
         c = ip_cmp(&a->dst, &b->dst);
     if (c == 0)
         c = CMP(a->port, b->port);
+    if (c == 0)
+        c = CMP(a->via, b->via);
     return c != 0 ? c : CMP(a->vni, b->vni);
 }
 

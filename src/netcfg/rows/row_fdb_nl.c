@@ -8,7 +8,7 @@
 #include "intent/encryption.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
-enum { FDB_DEVICES_MAX = 16 };
+enum { FDB_DEVICES_MAX = 16, VIA_ANY = INT32_MAX };
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
@@ -33,6 +33,8 @@ bool fdb_decode(struct nlmsghdr *h, bool learned, struct fdb_row *ret)
         ret->fdb.port = ntohs((uint16_t)u);
     if (take_uint(tb[NDA_VNI], 4, &u))
         ret->fdb.vni = (uint32_t)u;
+    if (ip_is_wireguard_address(&ret->fdb.dst))
+        ret->fdb.via = take_uint(tb[NDA_IFINDEX], 4, &u) ? (uint32_t)u : VIA_ANY;
     return true;
 }
 
@@ -106,6 +108,22 @@ static bool fdb_replaces(const void *announced, const void *cached)
     return memcmp(&a->mac, &b->mac, sizeof(a->mac)) == 0 && !a->dst.family == !b->dst.family;
 }
 
+/* An entry of an encrypted tunnel that is not bound to the tunnel's parent could send in the clear.
+ * It keeps its `via`, so it differs from the wanted one and is deleted. */
+static void fdb_name(const struct kernel_cache *c, const void *cached, const struct link_set *of,
+    struct netstate *ret)
+{
+    const struct fdb_row *from = cached;
+    const struct link_row *device = kernel_cache_link(c, from->index);
+    struct netfdb f = from->fdb;
+    if (device == NULL || !link_set_covers(of, from->index))
+        return;
+    memcpy(f.link, device->link.name, sizeof(f.link));
+    if (f.via == device->link.parent_index)
+        f.via = 0;
+    VEC_PUSH(&ret->fdb, f);
+}
+
 /* --- changes ---------------------------------------------------------------------------------- */
 
 struct nl_msg *fdb_dump_message(uint32_t index)
@@ -114,14 +132,6 @@ struct nl_msg *fdb_dump_message(uint32_t index)
     struct ndmsg nd = {.ndm_family = AF_BRIDGE, .ndm_ifindex = (int)index};
     nlmsg_append(m, &nd, sizeof(nd), NLMSG_ALIGNTO);
     return m;
-}
-
-/* IFLA_VXLAN_LINK does not apply to forwarding entries. */
-void fdb_put_dst(struct nl_msg *m, const struct ip *dst)
-{
-    put_ip(m, NDA_DST, NDA_DST, dst);
-    if (ip_is_wireguard_address(dst))
-        nla_put_u32(m, NDA_IFINDEX, link_index(WIREGUARD_LINK));
 }
 
 static struct nl_msg *fdb_message(
@@ -139,7 +149,12 @@ static struct nl_msg *fdb_message(
     nlmsg_append(m, &nd, sizeof(nd), NLMSG_ALIGNTO);
     nla_put(m, NDA_LLADDR, sizeof(f->mac), f->mac.b);
     if (f->dst.family != 0)
-        fdb_put_dst(m, &f->dst);
+        put_ip(m, NDA_DST, NDA_DST, &f->dst);
+    /* IFLA_VXLAN_LINK does not apply to forwarding entries. */
+    if (ip_is_wireguard_address(&f->dst) && (type == RTM_NEWNEIGH || f->via == 0))
+        nla_put_u32(m, NDA_IFINDEX, link_index(WIREGUARD_LINK));
+    else if (f->via != 0 && f->via != VIA_ANY)
+        nla_put_u32(m, NDA_IFINDEX, f->via);
     if (f->port != 0)
         nla_put_u16(m, NDA_PORT, htons(f->port));
     if (f->vni != 0)
@@ -247,6 +262,7 @@ const struct row_nl row_fdb_nl = {
     .bytes = sizeof(struct fdb_row),
     .list = fdb_list,
     .decode = static_decode,
+    .name = fdb_name,
     .groups = {RTNLGRP_NEIGH},
     .added = RTM_NEWNEIGH,
     .deleted = RTM_DELNEIGH,

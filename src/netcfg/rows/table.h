@@ -119,6 +119,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         struct mac mac; /* zero: head-end replication */ \
         struct ip dst; \
         uint16_t port;  /* 0: the device's */ \
+        uint32_t via;   /* actual, encrypted: nonzero if it is not bound to the device's parent */ \
         uint32_t vni;   /* 0: the device's */) \
     X(NEIGH, neigh, neighs, RTNL, struct ip ip; struct mac mac;) /* Key: link, ip. */ \
     /* A nexthop object, static or proxy neighbour or policy rule of another program. A nexthop \
