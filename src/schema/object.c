@@ -77,20 +77,20 @@ static int name_check(const struct kind_info *k, const struct value *v, struct e
     if (k->is_managed) {
         if (schema_node_name_valid(v->s))
             return 0;
-        return err_set(e, ERR_NAME_INVALID, what("a %s cannot be named %.64s", k->name, v->s),
+        return err_set(e, ERR_NAME_INVALID, what("the %s cannot be named %.64s", k->name, v->s),
             "a name starts with a letter or digit and has at most 63 characters from A-Z a-z 0-9 . "
             "-",
             fix("choose another name"));
     }
     if (!ifname_valid(v->s))
-        return err_set(e, ERR_NAME_INVALID, what("a %s cannot be named %.64s", k->name, v->s),
+        return err_set(e, ERR_NAME_INVALID, what("the %s cannot be named %.64s", k->name, v->s),
             v->s_n > IFNAME_MAX
                 ? why("the name has %zu characters, but the kernel allows %d", v->s_n, IFNAME_MAX)
                 : why("a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 "
                       ". _ -"),
             fix("choose another name"));
     if (k->is_interface && name_is_taken_by_kernel(v->s))
-        return err_set(e, ERR_NAME_INVALID, what("a %s cannot be named %s", k->name, v->s),
+        return err_set(e, ERR_NAME_INVALID, what("the %s cannot be named %s", k->name, v->s),
             "the kernel reserves this name", fix("choose another name"));
     return 0;
 }
