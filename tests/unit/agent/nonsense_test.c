@@ -88,20 +88,25 @@ static struct object *object_good(enum kind k, const char *name)
     return o;
 }
 
-/* Of each kind one object with this form in every field, and one for each field that alone has it.
- */
-static void objects_add(struct test_agent *t, const char *form, const char *name)
+/* Each ledger entry judges all objects again, so they are spread over several agents. */
+enum { BATCHES = 6 };
+
+/* Of each kind one object with this form in every field, and one for each field of the batch that
+ * alone has it. */
+static void objects_add(struct test_agent *t, const char *form, const char *name, size_t batch)
 {
     for (enum kind k = 0; k < KIND_COUNT; k++) {
         if (k == KIND_CLUSTER)
             continue;
         struct object *all = object_good(k, name);
         for (const struct field *f = schema_kinds[k].fields; f->name; f++) {
-            struct object *one = object_good(k, name);
             value_set(all->spec, f->name, value_of(form));
+            if ((size_t)(f - schema_kinds[k].fields) % BATCHES != batch)
+                continue;
+            struct object *one = object_good(k, name);
             value_set(one->spec, f->name, value_of(form));
             free(one->name);
-            one->name = mem_printf("%s%c", name, 'a' + (char)(f - schema_kinds[k].fields));
+            one->name = mem_printf("%s%td", name, f - schema_kinds[k].fields);
             next_change(t, one, NULL, NULL);
         }
         next_change(t, all, NULL, NULL);
@@ -110,11 +115,11 @@ static void objects_add(struct test_agent *t, const char *form, const char *name
 
 static void test_fields_of_any_form(void **state)
 {
-    for (size_t i = 0; i < ARRAY_LEN(forms); i++) {
+    for (size_t i = 0; i < ARRAY_LEN(forms) * BATCHES; i++) {
         setup_founded(state);
         struct test_agent *t = *state;
         test_agent_stop(t);
-        objects_add(t, forms[i], "odd");
+        objects_add(t, forms[i / BATCHES], "odd", i % BATCHES);
         run(t);
         everything_is_asked(t, "odd");
         must(t, "change.apply", APPLY("{'kind':'switch','name':'plain','spec':{}}"));
