@@ -66,8 +66,9 @@ struct rule {
 /* The same for GRE, in the same sets: its protocol type is where UDP has the destination port, and
  * the VNI is its key. A checksum would move the key, but the devices drop packets that have one. */
 #define GRE "th dport . @th,40,24"
+/* The protocol comes last: nft 1.0.6 aborts when it lists a raw match that follows it. */
 #define TO_GRE(chain) \
-    {"meta nfproto ipv4 meta l4proto gre @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 goto " chain, "GRE with a key"}
+    {"meta nfproto ipv4 @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 meta l4proto gre goto " chain, "GRE with a key"}
 #define GRE_SPOOFED \
     {GRE " . ip saddr @routed4 meta iifkind { \"bridge\", \"tun\" } fib saddr . iif oif missing counter drop", \
         "a guest with the address of an endpoint"}
