@@ -87,9 +87,29 @@ ip -n red1 route add default via 10.99.0.1
 ip -n blue1 route add default via 10.99.1.1
 check "a guest reaches the endpoints" "$(reaches red1 10.99.0.1) $(reaches red1 10.99.0.3)" "yes yes"
 check "but not the host's other addresses, nor another overlay" "$(passes red1 192.0.2.1) $(passes red1 10.99.1.200)" "no no"
+answered() { # whether blue1 gets the answer to a ping that red1 sends from blue1's address
+    counter_start blue1 'icmp type echo-reply'
+    ip -n red1 address add 10.99.1.200/32 dev eth0
+    on red1 ping -c 2 -i 0.2 -W 0.5 -I 10.99.1.200 10.99.0.1 >/dev/null
+    ip -n red1 address delete 10.99.1.200/32 dev eth0
+    counted blue1
+}
+check "a guest cannot make the host answer into another overlay" "$(answered)" none
+# "Fragmentation needed, MTU 600" about a ping from n1 to n2 on the underlay.
+path_mtu() {
+    on red1 perl -MSocket -e 'my $m = pack("H*", "0304000000000258" . "450005dc000040004001" . "0000c633640ac633640b0000000000000000");
+        my $sum = unpack("%32n*", $m); $sum = ($sum & 0xffff) + ($sum >> 16) while $sum >> 16;
+        substr($m, 2, 2) = pack("n", ~$sum & 0xffff);
+        socket(S, AF_INET, SOCK_RAW, 1) && send(S, $m, 0, sockaddr_in(0, inet_aton("10.99.0.1"))) or die $!' &&
+        reaches red1 10.99.0.1 >/dev/null && ip -n n1 -j route get 198.51.100.11 | gojq '.[0].metrics[0].mtu // 1500'
+}
+check "nor lower the MTU of the underlay" "$(path_mtu)" 1500
+check_has "nft lists the rules" "$(on n1 nft list ruleset)" "GRE with a key"
 node_kill 1
 on n1 nft flush set inet kar confined
 check "which the filter prevents" "$(reaches red1 192.0.2.1) $(reaches red1 10.99.1.200)" "yes yes"
+check "as it does the other two" "$(answered) $(path_mtu)" "some 600"
+ip -n n1 route flush cache
 ip -n n1 address flush dev red scope global
 node_start 1
 node_ready 1

@@ -77,6 +77,12 @@ struct rule {
 /* The switch of an overlay with a subnet. An element is its name twice, because nft cannot compare
  * the input interface with the output interface. */
 #define FROM_CONFINED "iifname . iifname @confined "
+/* The host would send its answer into another network. Its own multicast loops back here. */
+#define FOREIGN_SOURCE(match) \
+    {FROM_CONFINED match " fib saddr type != local fib saddr . iif oif missing counter drop", \
+        "not from the overlay's subnet"}
+/* Linux lowers the MTU of whichever path the message names, also that of the underlay. */
+#define TOO_BIG(match) {FROM_CONFINED match " counter drop", "a guest is not on the path"}
 /* A bridge passes frames for the addresses that IEEE 802.1Q reserves up on the port, not on itself.
  * No IP or ARP traffic uses them, but a guest could. */
 #define RESERVED {"meta pkttype multicast ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 counter drop", \
@@ -118,6 +124,10 @@ static const struct chain {
         {FROM_CONFINED "fib daddr . iif type != { local, broadcast, multicast } counter drop",
             "not to the host's address in the overlay"},
         {FROM_CONFINED "icmpv6 type { nd-router-advert, nd-redirect } counter drop", "a guest is not a router"},
+        FOREIGN_SOURCE("ip saddr != 0.0.0.0"),
+        FOREIGN_SOURCE("ip6 saddr != :: ip6 saddr != fe80::/10"),
+        TOO_BIG("icmp type destination-unreachable icmp code frag-needed"),
+        TOO_BIG("icmpv6 type packet-too-big"),
         RESERVED,
         TO_GRE("gre_input"),
         NOT_UDP,
