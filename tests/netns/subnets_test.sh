@@ -119,6 +119,21 @@ until_none 60 "and the filter" lacks '"red" . "red"' on n1 nft list set inet kar
 must 1 overlay create quiet --node all --underlay fabric --subnet 10.96.0.0/24,fd00:96::/64 --learning gossip
 check "endpoints reach each other without flooding" "$(reaches n3 10.96.0.2) $(reaches n1 fd00:96::3)" "yes yes"
 
+# A guest that is given a node's addresses by mistake does not keep them.
+guest_make 2 quiet2 quiet 10.96.0.200/24 10.96.0.3/24
+on quiet2 ping -c 1 -W 0.2 -I 10.96.0.3 10.96.0.77 >/dev/null
+ip -n quiet2 address delete 10.96.0.3/24 dev eth0
+on quiet2 ping -c 1 -W 0.2 10.96.0.78 >/dev/null
+until_none 60 "the guest's own address is learned" lacks extern_learn ip -n n1 neighbour show nud all to 10.96.0.200
+check "the node's is not" "$(ip -n n1 neighbour show nud all to 10.96.0.3 | found extern_learn)" ""
+taken=$(ip -n n1 -j link show quiet | gojq -r '.[0].address')
+# One frame only: with more, the address is frozen as a duplicate.
+on quiet2 perl -e 'socket(S, 17, 3, 0) && send(S, pack("H120", "ffffffffffff$ARGV[0]88b5"), 0,
+    pack("SnIx12", 17, 0, $ARGV[1])) or die $!' "${taken//:/}" "$(ip -n quiet2 -j link show eth0 | gojq '.[0].ifindex')"
+check "the guest sends from the MAC address of n1's switch" $? 0
+until_none 60 "a node takes its MAC address back" lacks "$taken dev vx-" eval "bridge -n n2 fdb show br quiet | grep master"
+check "and is reached" "$(reaches n2 10.96.0.1) $(reaches n3 10.96.0.1)" "yes yes"
+
 # --- changed, released and reused ----------------------------------------------------------------
 
 node 1 overlay set red --subnet 10.97.0.0/24 --confirm 1h --yes >/dev/null 2>&1

@@ -8,6 +8,7 @@
 #include "agent/converge/rollback.h"
 #include "agent/members.h"
 #include "base/mem.h"
+#include "intent/addresses.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
 #include "intent/learning.h"
@@ -130,13 +131,29 @@ static void segment_read_ends(struct segment *s, const struct intent *in, const 
     free(before);
 }
 
+static void reserve_ip(struct segment *s, const struct ip *ip)
+{
+    struct bindings *b = bindings_of(s);
+    struct binding known;
+    map_set(&s->configured, ip, sizeof(*ip), s);
+    if (bindings_find(b, &s->overlay, &s->mac, ip, &known))
+        bindings_withdraw(b, &s->overlay, &known.mac, ip, agent_now(s->agent));
+}
+
+/* A host's frames are not snooped, so it could not take its address back from a guest. */
+static void reserve_node_addresses(struct segment *s, const struct object *o)
+{
+    const struct value *assigned = value_get(o->spec, "assigned");
+    struct static_address x;
+    for (size_t i = 0; value_is(assigned, VALUE_MAP) && i < assigned->n; i++)
+        for (size_t k = 0; addresses_each(o, assigned->keys[i], &k, &x);)
+            reserve_ip(s, &x.prefix.ip);
+}
+
 static void segment_read_static(struct segment *s, const struct intent *in, const struct object *o)
 {
     const rev_id *revision = &intent_entry(in, &o->id)->revs[0]->rev;
-    struct bindings *b = bindings_of(s);
-    time_ms now = agent_now(s->agent);
     struct static_entry x;
-    struct binding known;
     if (ID_EQ(revision, &s->revision))
         return;
     s->revision = *revision;
@@ -144,13 +161,11 @@ static void segment_read_static(struct segment *s, const struct intent *in, cons
     s->configured = MAP_INIT;
     for (size_t i = 0; static_entries_each(o, &i, &x);) {
         map_set(&s->configured, &x.mac, sizeof(x.mac), s);
-        bindings_withdraw(b, &s->overlay, &x.mac, NULL, now);
-        if (x.address.family == 0)
-            continue;
-        map_set(&s->configured, &x.address, sizeof(x.address), s);
-        if (bindings_find(b, &s->overlay, &x.mac, &x.address, &known))
-            bindings_withdraw(b, &s->overlay, &known.mac, &x.address, now);
+        bindings_withdraw(bindings_of(s), &s->overlay, &x.mac, NULL, agent_now(s->agent));
+        if (x.address.family != 0)
+            reserve_ip(s, &x.address);
     }
+    reserve_node_addresses(s, o);
     segment_schedule(s, &s->sync_at, 0);
 }
 

@@ -33,7 +33,7 @@ struct segment { /* one overlay on this node */
     time_ms ageing_ms;                  /* 0: addresses are never probed */
     time_ms sync_at, probe_at, drop_at; /* or TIME_NEVER */
     rev_id revision;
-    struct map configured;              /* set of the MAC and IP addresses of `static` */
+    struct map configured;              /* set: addresses of `static` and `assigned` */
     struct map static_macs, static_ips; /* sets, as the kernel has them */
     struct map host_macs;               /* the same */
     struct map quiet;                   /* MAC address → the struct port to which it is pinned */

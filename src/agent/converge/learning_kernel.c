@@ -178,18 +178,21 @@ static bool is_announced(struct agent *a, const struct binding *x)
     return x->moves > 1 || l->announced++ < ANNOUNCEMENTS_PER_SECOND;
 }
 
-/* The host may have addresses on the bridge, whose own frames it does not learn from. */
+/* The host may have addresses on the bridge, whose own frames it does not learn from. So it
+ * takes its MAC address back from a guest at once, but not from another host whose switch has the
+ * same one, which never moved. */
 static void advertise_bridge(struct segment *s)
 {
     struct binding x;
-    if (s->bridge != 0 && !bindings_find(bindings_of(s), &s->overlay, &s->mac, NULL, &x))
+    bool found = bindings_find(bindings_of(s), &s->overlay, &s->mac, NULL, &x);
+    if (s->bridge != 0 && (!found || (!x.local && x.moves > 1)))
         (void)bindings_learn(
             bindings_of(s), &s->overlay, &s->mac, NULL, s->bridge, agent_now(s->agent));
 }
 
 void entries_binding_changed(struct segment *s, const struct binding *x)
 {
-    if (x->gone && x->ip.family == 0 && memcmp(&x->mac, &s->mac, sizeof(s->mac)) == 0)
+    if (x->ip.family == 0 && memcmp(&x->mac, &s->mac, sizeof(s->mac)) == 0)
         advertise_bridge(s);
     bool is_new_here = !x->gone && x->local && x->ip.family == 0 && x->moves <= 1;
     if (s->phase == SEGMENT_RETIRED || is_new_here) /* the bridge has it, and the tunnel has not */
