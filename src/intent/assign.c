@@ -126,6 +126,8 @@ struct assigner *assigner_new(const struct intent *in, const struct ledger *l, s
 
 void assigner_free(struct assigner *x)
 {
+    if (!x)
+        return;
     map_done(&x->ops);
     map_done(&x->used);
     free(x->nets.v);
@@ -406,13 +408,18 @@ bool assigner_fill(struct assigner *x, size_t op, const struct object *previous,
 
 /* --- exhaustion --- */
 
-bool pool_is_exhausted(const struct intent *in, const struct address_pool *p)
+bool assigner_is_exhausted(const struct assigner *x, const struct address_pool *p)
 {
-    struct assigner *x = assigner_new(in, NULL, NULL);
     struct ip ip = p->first;
     while (is_used(x, &ip) && address_pool_next(p, &ip))
         ;
-    bool exhausted = is_used(x, &ip);
+    return is_used(x, &ip);
+}
+
+bool pool_is_exhausted(const struct intent *in, const struct address_pool *p)
+{
+    struct assigner *x = assigner_new(in, NULL, NULL);
+    bool exhausted = assigner_is_exhausted(x, p);
     assigner_free(x);
     return exhausted;
 }

@@ -69,6 +69,5 @@ void draft_pools_assign(const struct agent *a, struct draft *d)
         if (assigner_fill(x, i, runs ? live : NULL, draws))
             answer_again(d, live, o, &cursor);
     }
-    if (x)
-        assigner_free(x);
+    assigner_free(x);
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/assign.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/rows/row.h"
@@ -134,6 +135,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     netstate_sort(&out);
     rows_drop_duplicates(&out, ROW_FILTER);
     free(r.leased.v);
+    assigner_free(r.assigner);
     map_done(&r.links);
     map_done_with(&r.uplinks, free);
     map_done_with(&r.leads, free);

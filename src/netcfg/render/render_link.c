@@ -215,7 +215,9 @@ static void await_pool(struct renderer *r, const struct object *o)
         what("%s has no address on %s yet", TITLE_OF(o), r->host->node),
         why("the quorum has not granted an address of %s yet", address_pool_format(&p, text)),
         offer(fix("wait until a quorum is reachable"), action_list(KIND_NODE, NULL)));
-    if (!pool_is_exhausted(r->in, &p))
+    if (r->assigner == NULL)
+        r->assigner = assigner_new(r->in, NULL, NULL);
+    if (!assigner_is_exhausted(r->assigner, &p))
         return;
     struct render_note *n = &r->notes->v[r->notes->n - 1];
     n->outcome = RENDER_BLOCKED;

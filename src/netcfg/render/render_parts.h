@@ -26,6 +26,7 @@ struct renderer {
     struct map leads;          /* bridge → name of the interface that leads out of it */
     char unused[IFNAME_BYTES]; /* of render_gone.c, once it is known */
     bool unused_known;
+    struct assigner *assigner; /* NULL until an object lacks a pool address */
     struct {
         struct leased *v;
         size_t n, cap;
