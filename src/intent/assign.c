@@ -234,6 +234,16 @@ static int subnet_draw(
     return found;
 }
 
+static bool is_listed(const struct value *list, const struct prefix *subnet)
+{
+    char text[PREFIX_TEXT];
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (value_is(list->v[i], VALUE_TEXT) &&
+            strcmp(list->v[i]->s, prefix_format(subnet, text)) == 0)
+            return true;
+    return false;
+}
+
 /* One subnet of each IP family for which none is given; all of them or none. */
 static void fill_subnets(struct assigner *x, struct object *o, const struct object *previous)
 {
@@ -254,7 +264,9 @@ static void fill_subnets(struct assigner *x, struct object *o, const struct obje
         struct prefix drawn;
         if (of_family(&given, family) || (settled && !kept))
             continue;
-        if (!kept && wish && subnet_is_free(x, o, wish))
+        /* One that was given yields to the automatic one that an undo brings back. */
+        bool yields = !kept || is_listed(value_get(previous->spec, "subnet"), kept);
+        if (yields && wish && subnet_is_free(x, o, wish))
             kept = wish;
         found = kept ? 1 : subnet_draw(x, o, family, &drawn);
         if (found < 1)
@@ -338,27 +350,47 @@ static bool address_draw(const struct assigner *x, const struct object *o,
     return found;
 }
 
+static bool has_pool(const struct object *o, const struct address_pool *p)
+{
+    const struct address_pools l = pools_of(o);
+    for (size_t i = 0; i < l.n; i++)
+        if (ip_cmp(&l.v[i].first, &p->first) == 0 && ip_cmp(&l.v[i].last, &p->last) == 0)
+            return true;
+    return false;
+}
+
+/* Takes the addresses in the object itself that are free. */
+static void take_wishes(struct assigner *x, struct assigner *own, const struct object *o,
+    const struct address_pool *p, struct recipients *l, size_t k)
+{
+    struct ip ip;
+    for (struct recipient *r = l->v; r < l->v + l->n; r++) {
+        if (r->ips[k].family || !pool_address(o, r->node, p, &ip) ||
+            !address_is_free(x, o, &ip, r->node))
+            continue;
+        r->ips[k] = ip;
+        use(own, &ip);
+        use(x, &ip);
+    }
+}
+
 static void fill_pool(struct assigner *x, const struct object *o, const struct object *previous,
     const struct address_pool *p, bool draws, struct recipients *l, size_t k)
 {
     struct assigner own = {.used = MAP_INIT}; /* what the object itself names, such as a gateway */
     struct ip ip, from = p->first;
     note_object(&own, o, false);
+    if (previous && !has_pool(previous, p)) /* an undo brings a pool back with its addresses */
+        take_wishes(x, &own, o, p, l, k);
     /* An address that another object has come to name stays: the rules report that. */
     for (struct recipient *r = l->v; previous && r < l->v + l->n; r++) {
-        if (!pool_address(previous, r->node, p, &ip) || is_used(&own, &ip))
+        if (r->ips[k].family || !pool_address(previous, r->node, p, &ip) || is_used(&own, &ip))
             continue;
         r->ips[k] = ip;
         use(&own, &ip);
         use(x, &ip);
     }
-    for (struct recipient *r = l->v; r < l->v + l->n; r++) {
-        if (r->ips[k].family || !pool_address(o, r->node, p, &ip) ||
-            !address_is_free(x, o, &ip, r->node))
-            continue;
-        r->ips[k] = ip;
-        use(x, &ip);
-    }
+    take_wishes(x, &own, o, p, l, k);
     for (struct recipient *r = l->v; draws && r < l->v + l->n; r++) {
         yield();
         if (!r->ips[k].family && address_draw(x, o, p, r->node, &from, &r->ips[k]))

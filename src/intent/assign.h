@@ -15,8 +15,8 @@ struct assigner *assigner_new(const struct intent *in, const struct ledger *l, s
 void assigner_free(struct assigner *x);
 /* Rewrites the assigned values of the object that this operation puts. It keeps those of `previous`
  * (may be NULL) that still fit, then takes those in the object itself if they are free, and then,
- * if `draws`, chooses the rest. What cannot be had is left out. Returns whether the object changed.
- */
+ * if `draws`, chooses the rest. For a pool that `previous` lacks, the object's own come first. What
+ * cannot be had is left out. Returns whether the object changed. */
 bool assigner_fill(struct assigner *x, size_t op, const struct object *previous, bool draws);
 
 /* Whether every address of the pool is used somewhere in the configuration. */

@@ -70,6 +70,32 @@ static void undo_restores_the_addresses(void **state)
     free(undo);
 }
 
+static void undo_of_an_edit(const char *kind, const char *name, const char *spec)
+{
+    char *ask = mem_printf(
+        "{'yes':true,'docs':[{'op':'set','kind':'%s','name':'%s','spec':%s}]}", kind, name, spec);
+    char *undo = mem_printf(
+        "{'yes':true,'change':'%s'}", text_at(does(0, "change.apply", ask), "change"));
+    does(0, "change.undo", undo);
+    free(undo);
+    free(ask);
+}
+
+static void undo_restores_what_was_assigned_before_a_pool_changed(void **state)
+{
+    (void)state;
+    does(0, "change.apply", POOLED("all", "10.1.0.0/24"));
+    undo_of_an_edit("switch", "lan", "{'address_pool':'10.1.0.50-10.1.0.59/24'}");
+    expect_text(lan(1), "spec/assigned/n2/0", "10.1.0.2/24");
+
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'kind':'overlay','name':'red','nodes':'n1','spec':{'underlay':'lan',"
+        "'subnet':'auto','assigned_subnet':'10.208.7.0/24'}}]}");
+    undo_of_an_edit("overlay", "red", "{'subnet':'10.50.0.0/24'}");
+    expect_text(does(0, "object.show", "{'kind':'overlay','name':'red'}"), "spec/assigned/n1/0",
+        "10.208.7.1/24");
+}
+
 static void format_4_waits_for_every_member(void **state)
 {
     (void)state;
@@ -105,6 +131,7 @@ int main(void)
         ALONE(a_full_pool_is_a_state_until_an_address_is_released),
         THREE(a_label_brings_an_address_and_an_old_export_changes_nothing),
         THREE(undo_restores_the_addresses),
+        THREE(undo_restores_what_was_assigned_before_a_pool_changed),
         THREE(format_4_waits_for_every_member),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
