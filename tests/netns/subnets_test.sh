@@ -72,7 +72,10 @@ check_has "the list shows it" "$(node 1 overlay list)" 10.99.1.0/24
 check_has "why finds an endpoint" "$(node 1 why 10.99.0.2)" "switch red, on n2"
 check_has "the metrics count the addresses" "$(node 1 metrics | found '^kar_pool_assigned_addresses.*fabric')" "} 2"
 
-check_has "a dry run of a join shows the objects" "$(node 3 join "$(node 1 token create -o name)" --dry-run 2>&1)" "overlay red"
+plan=$(node 3 join "$(node 1 token create -o name)" --dry-run 2>&1)
+check_has "a dry run of a join shows the underlay address" "$plan" "Add address 198.51.100.12/24 to fabric"
+check_has "and the one in the overlay" "$plan" "Add address 10.99.0.3/24 to red"
+check_none "and no obstacle, nor another node's address" found -E 'would not become active|10\.99\.0\.[12]/' <<<"$plan"
 join 3
 gets "a node that joins gets an underlay address" 3 fabric 198.51.100.12/24
 gets "and addresses in the overlay" 3 red "10.99.0.3/24 fd00:99::3/64"

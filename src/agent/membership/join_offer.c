@@ -6,6 +6,7 @@
 
 #include "base/yield.h"
 #include "gossip/join.h"
+#include "intent/assign.h"
 #include "rules/admission.h"
 
 static void keep_own_values(struct object *o, const char *node)
@@ -69,20 +70,42 @@ static struct object *reduced(const struct object *whole, const struct ledger *l
     return o;
 }
 
+/* Copies of the node's objects that use pools, in the order of the intent, with the addresses that
+ * it would be assigned if it joined now. */
+static struct change *assign_addresses(const struct draft *d, const char *node)
+{
+    struct change *c = change_new();
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(d->after, -1, &i));)
+        if (pools_are_used(o) && intent_on_node(d->after, o, node))
+            change_add_put(c, object_clone(o), NULL, 0);
+    if (c->ops_n == 0)
+        return c;
+    struct assigner *x = assigner_new(d->after, d->ledger, c);
+    for (size_t i = 0; i < c->ops_n; i++)
+        assigner_fill(x, i, intent_get(d->after, &c->ops[i].object->id), true);
+    assigner_free(x);
+    return c;
+}
+
 static void add_objects(const struct draft *d, const char *node, struct change *c)
 {
     struct verdicts verdicts = {0};
+    struct change *pooled = assign_addresses(d, node);
     const struct object *o;
     admission_judge(d->after, d->ledger, node, &verdicts);
-    for (size_t i = 0; (o = intent_each(d->after, -1, &i));) {
+    for (size_t i = 0, next = 0; (o = intent_each(d->after, -1, &i));) {
         yield();
         const struct verdict *v = admission_verdict(&verdicts, &o->id);
         bool gets = o->kind == KIND_NODE ? o == intent_node(d->after, node)
                                          : intent_on_node(d->after, o, node);
+        if (next < pooled->ops_n && ID_EQ(&pooled->ops[next].object->id, &o->id))
+            o = pooled->ops[next++].object;
         if (gets && (!v || v->type == VERDICT_BLOCKED)) /* the joiner cannot judge claims */
             change_add_put(c, reduced(o, d->ledger, node), NULL, 0);
     }
     admission_done(&verdicts);
+    change_free(pooled);
 }
 
 int join_offer_make(const struct agent *a, const struct draft *admission, const char *node,
