@@ -114,12 +114,25 @@ static void lines_phrases(struct table *t, const char *label, const struct value
     }
 }
 
-static void line_default(
-    struct table *t, const char *label, const struct kind_info *kind, const struct field *f)
+/* A default can depend on other fields, as an overlay's port does on its encapsulation. */
+static const struct value *default_of(
+    const struct kind_info *kind, const struct value *spec, const struct field *f)
 {
-    const struct value *v = schema_value(kind, NULL, f->name, NULL);
+    struct value *others = value_is(spec, VALUE_MAP) ? value_clone(spec) : value_map();
+
+    value_set(others, f->name, NULL);
+    const struct value *v = schema_value(kind, others, f->name, NULL); /* a constant */
+    value_free(others);
+    return v;
+}
+
+static void line_default(
+    struct table *t, const char *label, const struct field *f, const struct value *v)
+{
     struct buf b = BUF_INIT;
 
+    if (!v)
+        return;
     value_to_words(v, ", ", &b);
     if (f->unit && value_is(v, VALUE_INT))
         buf_printf(&b, " %s", f->unit);
@@ -143,7 +156,7 @@ static void lines_of_spec(struct table *t, const struct kind_info *kind, const s
         else if (v)
             line_value(t, label, v, f->unit);
         else if (f->otherwise)
-            line_default(t, label, kind, f);
+            line_default(t, label, f, default_of(kind, spec, f));
     }
 }
 
@@ -440,6 +453,7 @@ static bool is_writable(const struct value *object, const struct field *f)
 static void print_fields(struct screen *s, const struct kind_info *kind, const struct value *object)
 {
     static const char *const titles[] = {"FIELD", "WRITABLE", "VALUE", "DEFAULT", "ALLOWED", NULL};
+    enum { VALUE_WIDTH_MAX = 40 }; /* a value for each of many nodes would widen every row */
     struct table t = TABLE_INIT;
 
     for (size_t i = 0; titles[i]; i++)
@@ -447,18 +461,21 @@ static void print_fields(struct screen *s, const struct kind_info *kind, const s
     for (const struct field *f = kind->fields; f->name; f++) {
         const struct value *v = f->type == F_VNI ? value_get(object, "vni") : NULL;
         v = v ? v : value_get(value_get(object, "spec"), f->name);
-        struct buf value = BUF_INIT, possible = BUF_INIT;
-        if (v && f->type == F_STRUCT)
-            buf_add_str(&value, "see above");
-        else
-            value_to_words(v ? v : f->otherwise_value, ",", &value);
+        const struct value *usual = default_of(kind, value_get(object, "spec"), f);
+        struct buf value = BUF_INIT, otherwise = BUF_INIT, possible = BUF_INIT;
+        value_to_words(v ? v : usual, ",", &value);
+        if (usual != f->otherwise_value)
+            value_to_words(usual, ",", &otherwise);
+        bool is_long = v && (f->type == F_STRUCT || value.n > VALUE_WIDTH_MAX);
         schema_type_text(f, &possible);
         table_add(&t, STYLE_PLAIN, f->name);
         table_add(&t, STYLE_PLAIN, is_writable(object, f) ? "yes" : "no");
-        table_add(&t, STYLE_PLAIN, buf_cstr(&value));
-        table_add(&t, STYLE_PLAIN, f->otherwise);
+        table_add(&t, STYLE_PLAIN, is_long ? "see above" : buf_cstr(&value));
+        table_add(
+            &t, STYLE_PLAIN, usual == f->otherwise_value ? f->otherwise : buf_cstr(&otherwise));
         table_add(&t, STYLE_PLAIN, buf_cstr(&possible));
         buf_done(&value);
+        buf_done(&otherwise);
         buf_done(&possible);
     }
     screen_printf(s, "\n");

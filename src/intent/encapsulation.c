@@ -22,6 +22,16 @@ bool overlay_is_vxlan(const struct object *overlay)
     return !is_encapsulated(overlay, "geneve") && !overlay_is_gretap(overlay);
 }
 
+bool overlay_supports_field(const struct object *overlay, const char *field)
+{
+    static const char *const vxlan_only[] = {
+        "group", "static", "source_ports", "limit", "ageing_s", "encrypt"};
+    for (size_t i = 0; i < ARRAY_LEN(vxlan_only); i++)
+        if (strcmp(field, vxlan_only[i]) == 0)
+            return overlay_is_vxlan(overlay);
+    return strcmp(field, "port") != 0 || !overlay_is_gretap(overlay);
+}
+
 bool overlay_has_device_per_end(const struct object *overlay)
 {
     const struct value *listed = value_get(overlay->spec, "endpoints");

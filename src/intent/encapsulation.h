@@ -11,6 +11,8 @@ enum { TUNNEL_ROLE_BYTES = 8 };
 
 bool overlay_is_gretap(const struct object *overlay);
 bool overlay_is_vxlan(const struct object *overlay);
+/* False for a field that the overlay's encapsulation does not have. */
+bool overlay_supports_field(const struct object *overlay, const char *field);
 /* Geneve or gretap, unless `endpoints` lists exactly two: those can never change. */
 bool overlay_has_device_per_end(const struct object *overlay);
 

@@ -66,7 +66,7 @@ void rule_overlay_encapsulation(struct rules *r)
 {
     static const struct {
         const char *field, *setting;
-    } vxlan_only[] = {
+    } settings[] = {
         {"group", "a multicast group"},
         {"static", "static entries"},
         {"source_ports", "a source port range"},
@@ -75,16 +75,17 @@ void rule_overlay_encapsulation(struct rules *r)
     };
     if (overlay_is_vxlan(r->o))
         return;
-    for (size_t i = 0; i < ARRAY_LEN(vxlan_only); i++)
-        if (differs_from_default(r->o, vxlan_only[i].field))
-            refuse_unsupported(r, vxlan_only[i].field, vxlan_only[i].setting);
+    for (size_t i = 0; i < ARRAY_LEN(settings); i++)
+        if (!overlay_supports_field(r->o, settings[i].field) &&
+            differs_from_default(r->o, settings[i].field))
+            refuse_unsupported(r, settings[i].field, settings[i].setting);
     if (strcmp(object_text(r->o, "learning", NULL), "gossip") == 0)
         refuse_unsupported(r, "learning", "learning by gossip");
     struct survey s = survey_ends(r);
     bool gretap = overlay_is_gretap(r->o);
     if (s.has_port)
         refuse_unsupported(r, "endpoints", "a UDP port per endpoint");
-    if (gretap && value_get(r->o->spec, "port"))
+    if (!overlay_supports_field(r->o, "port") && value_get(r->o->spec, "port"))
         refuse_unsupported(r, "port", "a UDP port");
     if (gretap && s.family == 6)
         refuse_unsupported(r, "encapsulation", "IPv6 endpoints");

@@ -76,6 +76,9 @@ END
 wanted="every gretap 198.51.100.2 1458 true, gn geneve 198.51.100.2 1450 true, gn geneve 198.51.100.9 1450 true"
 wanted+=", gr gretap 198.51.100.2 1458 true, gr gretap 198.51.100.9 1458 true, pair geneve 198.51.100.2 1450 false"
 check "a device per remote endpoint" "$(devices n1)" "$wanted"
+properties() { node 1 overlay show "$1" -o wide | awk '$1 ~ /^(port|group|ttl|encrypt)$/ && NF > 4 {print $1, $2, $3, $4}' | paste -sd,; }
+check "the property table of Geneve" "$(properties gn)" "port yes 6081 6081,group no - -,ttl yes 0 0,encrypt no no false"
+check "and of gretap" "$(properties gr)" "port no - -,group no - -,ttl yes 0 0,encrypt no no false"
 
 # --- packets -------------------------------------------------------------------------------------
 

@@ -14,6 +14,7 @@
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
+#include "intent/encapsulation.h"
 #include "intent/ends.h"
 #include "netcfg/host/management.h"
 
@@ -150,7 +151,8 @@ static struct value *fixed_fields(const struct object *o)
     struct value *list = value_list();
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
         if (f->flags & (FIELD_IMMUTABLE | FIELD_READ_ONLY) ||
-            (o->kind == KIND_OVERLAY && ends_field_is_fixed(o, f->name)))
+            (o->kind == KIND_OVERLAY &&
+                (ends_field_is_fixed(o, f->name) || !overlay_supports_field(o, f->name))))
             value_add(list, value_text(f->name));
     return list;
 }

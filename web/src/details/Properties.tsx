@@ -10,6 +10,13 @@ interface Field {
   default?: Json;
 }
 
+/** The schema has the default port of VXLAN; that of Geneve differs, and gretap has none. */
+function withDefault(object: KarObject, field: Field): Field {
+  if (object.kind !== "overlay" || field.name !== "port") return field;
+  if (object.spec.encapsulation === "geneve") return { ...field, default: 6081 };
+  return object.spec.encapsulation === "gretap" ? { name: field.name, takes: field.takes } : field;
+}
+
 export function Properties({ object }: { object: KarObject & { fixed?: string[] } }) {
   const fields =
     useQuery<{ kinds: { fields: Field[] }[] }>("schema", { kind: object.kind }).data?.kinds[0]?.fields ?? [];
@@ -28,5 +35,9 @@ export function Properties({ object }: { object: KarObject & { fixed?: string[] 
       </div>
     </>
   );
-  return <Facts of={Object.fromEntries(fields.map((field) => [field.name, describe(field)]))} />;
+  return (
+    <Facts
+      of={Object.fromEntries(fields.map((field) => [field.name, describe(withDefault(object, field))]))}
+    />
+  );
 }
