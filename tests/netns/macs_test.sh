@@ -119,6 +119,12 @@ check "and of every node of one that spans them" \
     "$(node 1 switch show lan -o json | gojq -r '[.live | to_entries[] | select(.value.macs) | .key] | sort | join(" ")')" "n1 n2 n3"
 check "a list has the port count of another node's switch" "$(node 1 switch list | awk '$1 == "own" {print $2, $4}')" "n2 1"
 check "and the size of its MAC table, on any kernel" "$(node 1 switch list | awk '$1 == "own" {print $5}')" 1
+if out=$(node 1 switch set own --mac-table-max 1 --yes 2>&1); then
+    check_has "doctor warns of a full MAC table" "$(node 2 doctor)" "the MAC table of own has 1 entries"
+    node 1 switch set own --unset mac_table_max --yes >/dev/null 2>&1
+else
+    check_has "only an old kernel has no limit for it" "$out" "this kernel lacks"
+fi
 check_has "as a metric too" "$(node 2 metrics)" 'kar_switch_macs{name="own"} 1'
 writable() { node 1 overlay show red -o wide | awk -v field="$1" '$1 == field && $2 ~ /^(yes|no)$/ {print $2}'; }
 for row in "underlay no eth2" "vlan no lan" "vni no 77" "ttl yes 9"; do

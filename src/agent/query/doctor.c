@@ -90,11 +90,16 @@ static void check_nics(struct agent *a, const struct netstate *s, struct checks 
     size_t n = 0, active = 0;
     for (size_t i = 0; i < s->links.n; i++) {
         struct nic nic;
-        if (s->links.v[i].ours || !nic_is(&s->links.v[i]))
-            continue;
+        if (!nic_is(&s->links.v[i]) || strcmp(nic_type(&s->links.v[i]), "nic") != 0)
+            continue; /* such as gre0, which comes with its module */
         nic_read(a->kernel, s, &s->links.v[i], &nic);
         n++;
         active += nic.active;
+        if (nic.active && nic.duplex == NIC_DUPLEX_HALF)
+            checks_add(l, "duplex", CHECK_WARN, what("%s runs at half duplex", nic.name),
+                why("autonegotiation has probably failed, and packets are lost under load"),
+                fix("check the cable, and turn autonegotiation on for %s and its switch port",
+                    nic.name));
     }
     if (n < 2)
         checks_add(l, "nics", CHECK_WARN,

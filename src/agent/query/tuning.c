@@ -36,11 +36,12 @@ static bool carries(const struct netstate *s, const struct tunnel *t, const stru
     return found;
 }
 
+/* The device sees no tunnel header of an encrypted overlay, so that offload does not apply. */
 static const struct object *overlay_above(
     const struct agent *a, const struct netstate *s, const struct netlink *l)
 {
     for (size_t i = 0; i < a->tunnels->n; i++)
-        if (carries(s, a->tunnels->v[i], l))
+        if (!a->tunnels->v[i]->encrypted && carries(s, a->tunnels->v[i], l))
             return intent_get(a->intent, &a->tunnels->v[i]->overlay);
     return NULL;
 }

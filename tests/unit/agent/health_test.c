@@ -4,6 +4,7 @@
 #include "agent/converge/tunnel.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
+#include "netcfg/host/nic.h"
 
 enum { FRAMES_MAX = 512 };
 
@@ -371,6 +372,28 @@ static void test_a_saturated_cpu(void **state)
     expect_doctor(0, "cpu", says);
 }
 
+static int eth1_is_half_duplex(
+    struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+{
+    (void)k, (void)e;
+    *ret = (struct nic_hardware){
+        .duplex = strcmp(l->name, "eth1") == 0 ? NIC_DUPLEX_HALF : NIC_DUPLEX_FULL};
+    return 0;
+}
+
+static void test_half_duplex(void **state)
+{
+    (void)state;
+    struct kernel *k = c.node[0].t.kernel;
+    const struct kernel_ops *fake = k->ops;
+    static struct kernel_ops ops;
+    ops = *fake;
+    ops.hardware = eth1_is_half_duplex;
+    k->ops = &ops;
+    expect_doctor(0, "duplex", "eth1 runs at half duplex");
+    k->ops = fake;
+}
+
 /* Of the node that was given it; the others have an interface of that name, too. */
 static void test_a_duplicate_address(void **state)
 {
@@ -465,6 +488,7 @@ int main(void)
         WATCHED(test_a_vlan_without_connectivity_is_no_endpoint),
         WATCHED(test_an_overlay_on_the_management_vlan),
         WATCHED(test_a_saturated_cpu),
+        WATCHED(test_half_duplex),
         WATCHED(test_a_duplicate_address),
         WATCHED(test_two_things_wrong_with_one_object),
         WATCHED(test_news_of_objects_keeps_what_was_found),
