@@ -59,6 +59,7 @@ check "other addresses are still resolved" "$(reaches g1 10.1.0.2)" yes
 check "a stranger does not get in" "$(intrude stranger g1 id 5001 remote 198.51.100.1)" none
 check "the VTEP is monitored" "$(node 1 overlay show red -o json | gojq -r '.live.n1.ends | map(.address) | sort | join(" ")')" \
     "198.51.100.2 198.51.100.9"
+check_has "why names the VTEP" "$(node 1 why $far)" "forwards to 198.51.100.9"
 check_has "the MAC table has the entry" "$(node 1 switch macs red | grep -m 1 $far)" 198.51.100.9
 
 device=$(ip -n n1 -j link show type vxlan | gojq -r '.[0].ifname')

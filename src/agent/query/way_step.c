@@ -178,6 +178,9 @@ static void note_switch(const struct way *w, const struct netlink *l, struct buf
         return;
     }
     const char *node = way_end_node(w, m);
+    char end[IP_TEXT];
+    if (!node && m->end.family) /* an endpoint outside the cluster */
+        node = ip_format(&m->end, end);
     buf_printf(ret, "forwards to %s", node ? node : m->port);
 }
 
