@@ -27,8 +27,9 @@ static void print_vote(struct screen *s, const struct value *result)
     if (text_is(result, "vote", "none"))
         screen_printf(s, "it is not a voting node now\n");
     else if (text_is(result, "vote", "kept"))
-        screen_printf(s, "it keeps its vote, because no other node can take it; stopping it leaves "
-                         "the other nodes their quorum\n");
+        screen_printf(s,
+            "it keeps its vote, because no other node can take it; no other node loses "
+            "its quorum when it stops\n");
     else if (text_is(result, "vote", "needed"))
         screen_style(s, STYLE_WARN,
             "its vote is needed: while it is stopped, the cluster has no quorum for new names and "

@@ -90,12 +90,13 @@ static const char *struct_value(const struct field *f, char ret_text[FLAG_TEXT])
 
 static const char *enum_value(const struct field *f, char ret_text[FLAG_TEXT])
 {
+    enum { LISTED_MAX = 48 }; /* longer lists of values are left to the field's help */
     size_t n = 0;
 
     ret_text[0] = '\0';
     for (size_t i = 0; f->of && f->of[i] && n < FLAG_TEXT; i++)
         n += (size_t)snprintf(ret_text + n, FLAG_TEXT - n, "%s%s", i ? "|" : "", f->of[i]);
-    return n < FLAG_TEXT ? ret_text : FIELD_VALUE_CHOICE;
+    return n < LISTED_MAX ? ret_text : FIELD_VALUE_CHOICE;
 }
 
 const char *field_value(const struct field *f, char ret_text[FLAG_TEXT])

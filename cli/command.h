@@ -165,7 +165,7 @@ bool command_takes(const struct command *c, enum option_id id);
 
 /* How a field is typed: --stp-priority for stp_priority, and in the singular where each flag adds
  * one entry (--label rack=a for labels). */
-enum { FLAG_TEXT = 48 };
+enum { FLAG_TEXT = 64 };
 /* Stands for choices that are too many to show in the option. */
 #define FIELD_VALUE_CHOICE "CHOICE"
 char *field_flag(const struct field *f, char ret_text[FLAG_TEXT]);

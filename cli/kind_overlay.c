@@ -171,7 +171,7 @@ static const struct command commands[] = {
 };
 
 const struct kind_cli cli_of_overlay = {
-    .help = "VXLAN networks between nodes",
+    .help = "VXLAN, Geneve and GRE networks between nodes",
     .one = "an overlay",
     .many = "overlays",
     .list = &view_overlays,

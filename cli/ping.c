@@ -93,8 +93,8 @@ static void lines_of_list(struct table *t, const char *label, const struct value
         if (value_get(v, "handshake_s"))
             buf_printf(&b, ", encrypted (handshake %lld s ago)",
                 (long long)value_get_int(v, "handshake_s", 0));
-        else if (value_get_bool(v, "encrypted", false))
-            buf_add_str(&b, ", encrypted (no handshake yet)");
+        else if (value_get_bool(v, "encrypted", false)) /* the agent polls the handshakes */
+            buf_add_str(&b, ", encrypted (no handshake seen yet)");
         line_add(t, label, STYLE_PLAIN, buf_cstr(&b));
         buf_done(&b);
         lines_of_list(t, "probe target", value_get(v, "targets"));

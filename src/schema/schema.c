@@ -66,7 +66,7 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
                    "    n2: 10.255.0.2/32\n"},
     [KIND_OVERLAY] = {KIND(OVERLAY, overlay), .alias = "vxlan", .fields = overlay_fields,
         .label = "overlay", .choices = overlay_choices,
-        .help = "VXLAN network between two or more endpoints, with a switch of the same name on every node",
+        .help = "VXLAN, Geneve or GRE network between two or more endpoints, with a switch of the same name on every node",
         .example = "kind: overlay\nname: red\nspec:\n  endpoints:\n  - {node: n1, vlan: storage}\n"
                    "  - {node: n2, vlan: storage}\n  vni: 5001\n"},
     [KIND_SWITCH] = {KIND(SWITCH, switch), .fields = switch_fields,
