@@ -64,11 +64,12 @@ struct rule {
         "to an endpoint of a routed overlay, not from one"}
 
 /* The same for GRE, in the same sets: its protocol type is where UDP has the destination port, and
- * the VNI is its key. A checksum would move the key, but the devices drop packets that have one. */
+ * the VNI is its key. A checksum would move the key, but the devices drop packets that have one.
+ * The protocol is a number, because nft needs /etc/protocols for its name. */
 #define GRE "th dport . @th,40,24"
 /* The protocol comes last: nft 1.0.6 aborts when it lists a raw match that follows it. */
 #define TO_GRE(chain) \
-    {"meta nfproto ipv4 @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 meta l4proto gre goto " chain, "GRE with a key"}
+    {"meta nfproto ipv4 @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 meta l4proto 47 goto " chain, "GRE with a key"}
 #define GRE_SPOOFED \
     {GRE " . ip saddr @routed4 meta iifkind { \"bridge\", \"tun\" } fib saddr . iif oif missing counter drop", \
         "a guest with the address of an endpoint"}
