@@ -28,7 +28,6 @@ struct alert_uv {
     uv_pipe_t in, out;
     uv_timer_t timeout;
     uv_write_t write;
-    uv_shutdown_t shutdown;
     struct buf input;
     struct {
         int spawn_error, signal;
@@ -96,6 +95,12 @@ static void on_output(uv_stream_t *s, ssize_t n, const uv_buf_t *buf)
     }
 }
 
+static void on_written(uv_write_t *w, int status)
+{
+    (void)status;
+    close_once(w->handle);
+}
+
 static void on_timeout(uv_timer_t *t)
 {
     struct alert_uv *h = t->data;
@@ -107,14 +112,14 @@ static void on_timeout(uv_timer_t *t)
 }
 
 /* A command's output goes to kard's log. curl's is read. */
-static int spawn_with(struct alert_uv *h, int output)
+static int spawn_with(struct alert_uv *h, int input, int output)
 {
     const char *command[] = {h->config->command, NULL};
     const char *curl[] = {"curl", "--disable", "--config", "-", NULL};
     const char *env[] = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
         ALERT_CHILD_VARIABLE "=1", NULL};
     uv_stdio_container_t io[] = {
-        {.flags = UV_CREATE_PIPE | UV_READABLE_PIPE, .data.stream = (uv_stream_t *)&h->in},
+        {.flags = UV_INHERIT_FD, .data.fd = input},
         {.flags = UV_INHERIT_FD, .data.fd = output},
         {.flags = UV_INHERIT_FD, .data.fd = output},
     };
@@ -129,20 +134,34 @@ static int spawn_with(struct alert_uv *h, int output)
     return uv_spawn(h->loop, &h->process, &opt);
 }
 
+/* UV_CREATE_PIPE would make a socket, which a command could not open as /dev/stdin. */
+static int open_pipes(const struct alert_uv *h, uv_file input[2], uv_file output[2])
+{
+    int r = uv_pipe(input, 0, UV_NONBLOCK_PIPE);
+    if (r == 0 && is_webhook(h) && (r = uv_pipe(output, UV_NONBLOCK_PIPE, 0)) < 0) {
+        close(input[0]);
+        close(input[1]);
+    }
+    return r;
+}
+
 static int spawn(struct alert_uv *h)
 {
-    uv_file output[2] = {-1, STDERR_FILENO};
-    int r = is_webhook(h) ? uv_pipe(output, UV_NONBLOCK_PIPE, 0) : 0;
+    uv_file input[2], output[2] = {-1, STDERR_FILENO};
+    int r = open_pipes(h, input, output);
     if (r < 0)
         return r;
     memset(&h->run, 0, sizeof(h->run));
     uv_pipe_init(h->loop, &h->in, 0);
     uv_pipe_init(h->loop, &h->out, 0);
     uv_timer_init(h->loop, &h->timeout);
-    h->run.spawn_error = spawn_with(h, output[1]);
+    h->run.spawn_error = spawn_with(h, input[0], output[1]);
     h->process.data = h->in.data = h->out.data = h->timeout.data = h;
     h->handles = HANDLES;
     h->busy = true;
+    close(input[0]);
+    if (uv_pipe_open(&h->in, input[1]) < 0)
+        close(input[1]);
     if (is_webhook(h))
         close(output[1]);
     if (!is_webhook(h) || uv_pipe_open(&h->out, output[0]) < 0 ||
@@ -154,9 +173,8 @@ static int spawn(struct alert_uv *h)
         close_rest(h);
         return 0;
     }
-    uv_buf_t input = uv_buf_init((char *)h->input.p, (unsigned)h->input.n);
-    if (uv_write(&h->write, (uv_stream_t *)&h->in, &input, 1, NULL) < 0 ||
-        uv_shutdown(&h->shutdown, (uv_stream_t *)&h->in, NULL) < 0)
+    uv_buf_t text = uv_buf_init((char *)h->input.p, (unsigned)h->input.n);
+    if (uv_write(&h->write, (uv_stream_t *)&h->in, &text, 1, on_written) < 0)
         close_once(&h->in);
     uv_update_time(h->loop);
     uv_timer_start(&h->timeout, on_timeout, TIMEOUT_MS, 0);

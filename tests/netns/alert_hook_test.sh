@@ -36,7 +36,7 @@ karctl switch create lan --uplink eth1 --yes >/dev/null 2>&1
 check_has "without a hook" "$(said alert test)" "n1 has no alert hook"
 
 # --- a command ---
-hook "cat >$LAB_DIR/body; grep '^Cap[PEA]' /proc/self/status >$LAB_DIR/caps"
+hook "cat /dev/stdin >$LAB_DIR/body; grep '^Cap[PEA]' /proc/self/status >$LAB_DIR/caps"
 configure "alert_command: $LAB_DIR/hook"
 check_has "a test is delivered" "$(said alert test)" "exit 0"
 check "as JSON" "$(gojq -r '"\(.event) \(.cluster) \(.text)"' body)" "test kar test alert from n1"
