@@ -14,7 +14,7 @@ if [ -z "$deb" ]; then
     # Libraries come with the image: the VM has no network to fetch them by.
     depends=$(dpkg-deb -f "$deb" Depends | tr ',' '\n' | sed 's/[(|].*//' | tr -d ' ' | grep -v '^systemd')
     # shellcheck disable=SC2086
-    "$lab_source/lab/debian" image "$image" $depends man-db nftables || exit 1
+    "$lab_source/lab/debian" image "$image" $depends man-db nftables curl || exit 1
 fi
 check "the package's version" "$(dpkg-deb -f "$deb" Version)" "$("$lab_source/scripts/version" --debian)"
 check_has "it recommends nftables" "$(dpkg-deb -f "$deb" Recommends)" nftables
@@ -67,13 +67,15 @@ check "manual pages" "$(vm man -w karctl kard kard-vale kard.yaml | wc -l)" 4
 check "bash completion" "$(vm bash -c '. /usr/share/bash-completion/completions/karctl && complete -p karctl')" "complete -F _karctl karctl"
 check "zsh completion" "$(vm head -c 15 /usr/share/zsh/vendor-completions/_karctl)" "#compdef karctl"
 
+vm "/run/kar-vm/host$lab_source/tests/vm/package_guest.sh"
+check "overlays, tuning, LLDP, alerts and the first-boot join work in the sandbox" $? 0
+
 # A member of the group may; somebody else may not.
 vm useradd --groups kard member
 vm useradd stranger
 check "init by a member of group kard" "$(vm setpriv --reuid member --init-groups karctl init --node n1 >"$vm_work/out" 2>&1; echo $?)" 0
 check "a stranger is kept out" "$(vm setpriv --reuid stranger --init-groups karctl status >"$vm_work/out" 2>&1; echo $?)" 7
 
-# The image has no curl.
 http() { # method and path, headers, body
     printf '%s HTTP/1.0\r\nHost: localhost\r\n%s\r\nContent-Length: %d\r\n\r\n%s' "$1" "$2" ${#3} "$3" |
         vm_tool exec -- bash -c 'exec 3<>/dev/tcp/127.0.0.1/8748 && cat >&3 && cat <&3'
@@ -98,6 +100,8 @@ kind: port
 name: guest0
 nodes: [n1]
 spec: {switch: lan, type: tap}
+---
+{kind: nic, name: eth1, spec: {rps: "0"}}
 ---
 {kind: vale, name: fast, spec: {cpu: 0}}
 ---
@@ -155,6 +159,7 @@ check "after a restart of the machine: the network" "$(network)" "$before"
 vm_wait 20 vm karctl drift
 check "after a restart of the machine: no drift, and the same repair log" "$(vm karctl drift -o json)" "$drift"
 check_has "after a restart of the machine: the isolation" "$(isolated)" guests
+check "after a restart of the machine: RPS, through the helper" "$(vm cat /sys/class/net/eth1/queues/rx-0/rps_cpus)" 1
 check "after a restart of the machine: the vale" "$(vm ls /run/kard-vale/ports)" vm1.sock
 check_has "HTTPS, at an address that kard itself restores" "$(vm karctl web -o json)" "https://192.0.2.1:8748/"
 check "restored before network.target" \
