@@ -67,7 +67,8 @@ static void check_kernel(struct agent *a, const struct value *status, struct che
         snprintf(name, sizeof(name), "kernel: %s", text);
         if (f->has[i])
             checks_add(l, name, CHECK_OK, what("supported by Linux %s", f->release), NULL, NULL);
-        else if (kernel_feature_is_probed_late(i) && !is_missed(a, status, text))
+        else if (kernel_feature_is_probed_late((enum kernel_feature)i) &&
+                 !is_missed(a, status, text))
             checks_add(l, name, CHECK_OK, "checked when an object requires it", NULL, NULL);
         else if (i != KF_ALTNAME && !is_missed(a, status, text)) /* every link has an altname */
             checks_add(l, name, CHECK_OK,
