@@ -106,6 +106,7 @@ void agent_health_rest(struct agent *a)
     a->health->moved |= a->health->kernel;
     a->health->kernel = false;
     bool news = links_look(a);
+    news |= a->health->ailments.n && (a->health->moved || a->health->tunnels.n); /* may be cured */
     if (lacp_forget_released(a) || news) { /* before the change that caused it is answered */
         a->health->judge = true;
         agent_health_work(a);

@@ -349,7 +349,7 @@ bool tunnel_is_ill(
         n += is_lost;
         if (is_lost && !lost)
             lost = e;
-        if (!is_lost && e->unlike && !unlike)
+        if (!is_lost && e->unlike && e->mtu != t->mtu && !unlike)
             unlike = e;
         if (e->reported_loss && !lossy)
             lossy = e;
