@@ -111,7 +111,7 @@ everywhere "all alive" "alive alive alive" \
 everywhere "node list shows the version of each" 3 \
     bash -c 'KARD_ROOT=$0/$1 "$KARCTL" node list | grep -cF " $2"' "$LAB_DIR" N "$("$KARD" --version | cut -d' ' -f2)"
 on n2 join "$token" >"$LAB_DIR/out" 2>&1
-check "a member cannot join again" $? 5
+check "a member that joins again is told that it is one" "$? $(grep -c 'already' "$LAB_DIR/out")" "0 1"
 
 # --- a change made anywhere is everywhere --------------------------------------------------------
 on n2 apply -f - --yes >"$LAB_DIR/out" 2>&1 <<'END'
