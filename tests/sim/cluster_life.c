@@ -110,6 +110,12 @@ static void is_in(struct cnode *n, const struct cnode *sponsor)
     n->sponsor = sponsor;
 }
 
+/* The join of a member's copy succeeds too, but admits nobody. */
+static bool is_admitted(const struct value *result)
+{
+    return result != NULL && !value_get_bool(result, "already_member", false);
+}
+
 bool life_join(struct cnode *n, struct cnode *sponsor, time_ms timeout_ms)
 {
     char token[512];
@@ -117,7 +123,7 @@ bool life_join(struct cnode *n, struct cnode *sponsor, time_ms timeout_ms)
     if (!life_token(sponsor, token, timeout_ms))
         return false;
     ccall_begin(&k, n, "cluster.join", "{'token':'%s','name':'%s'}", token, n->name);
-    bool good = ccall_wait(&k, timeout_ms) != NULL;
+    bool good = is_admitted(ccall_wait(&k, timeout_ms));
     cluster_say(
         n->c, "  %s joins through %s: %s", n->name, sponsor->name, good ? "done" : ccall_code(&k));
     ccall_end(&k);
@@ -139,7 +145,7 @@ void life_race(struct cnode *a, struct cnode *b, struct cnode *sponsor, time_ms 
         ccall_begin(
             &k[i], rivals[i], "cluster.join", "{'token':'%s','name':'%s'}", token, rivals[i]->name);
     for (int i = 0; i < 2; i++) {
-        if (ccall_wait(&k[i], timeout_ms) != NULL)
+        if (is_admitted(ccall_wait(&k[i], timeout_ms)))
             is_in(rivals[i], sponsor);
         cluster_say(a->c, "  %s joins through %s: %s", rivals[i]->name, sponsor->name,
             rivals[i]->member ? "done" : ccall_code(&k[i]));
