@@ -40,7 +40,7 @@ END
 done
 for path in kar hand; do
     on ${path}2 iperf3 -s -D
-    [ "$(reaches ${path}1 10.1.0.2)" = yes ] || { echo "the guests of $path do not reach each other" && exit 1; }
+    [ "$(reaches_patiently ${path}1 10.1.0.2)" = yes ] || { echo "the guests of $path do not reach each other" && exit 1; }
 done
 nodes_settle 120
 

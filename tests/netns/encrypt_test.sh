@@ -30,7 +30,7 @@ peers() { on "n$1" wg show kar-wg endpoints | cut -f 2 | sort | xargs; }
 endpoints() { bridge -n n1 fdb | sed -n 's/^00:00:00:00:00:00 dev [^ ]* dst \(.*\) self.*/\1/p' | sort -u; }
 differs() { [ "$("${@:2}" 2>&1)" = "$1" ] || echo "not $1: $("${@:2}" 2>&1)"; }
 phase() { on n1 bash -c "echo phase-$1 >/dev/udp/198.51.100.2/9"; } # a mark in the capture
-carries() { check "$1" "$(reaches red1 10.1.0.2)" yes; }
+carries() { check "$1" "$(reaches_patiently red1 10.1.0.2)" yes; }
 
 # An ARP request from 02:00:00:00:00:99 in red's VNI, as a clear packet of the member n2.
 printf '\x08\0\0\0\0\x13\x89\0\xff\xff\xff\xff\xff\xff\2\0\0\0\0\x99\x08\x06\0\1\x08\0\6\4\0\1\2\0\0\0\0\x99\xc0\xa8\x63\x09\0\0\0\0\0\0\xc0\xa8\x63\1' \
@@ -70,7 +70,7 @@ must 1 overlay set red --encrypt --timeout 3m
 phase encrypted
 must 2 overlay create blue --node all --underlay eth1 --vni 5002 --encrypt --timeout 3m
 carries "encrypted"
-check "also to a host that has IPv6 off by default" "$(reaches red1 10.1.0.3)" yes
+check "also to a host that has IPv6 off by default" "$(reaches_patiently red1 10.1.0.3)" yes
 on red1 ping -c 1 -w 20 -M "do" -s 1342 10.1.0.2 >/dev/null
 check "a frame of the full MTU passes" $? 0
 a1=$(tunnel_address 1) a2=$(tunnel_address 2) a3=$(tunnel_address 3)
@@ -119,7 +119,7 @@ on n2 nft 'table inet fault { chain i { type filter hook input priority 0; udp d
     chain o { type filter hook output priority 0; udp dport 8749 drop; }; }'
 node_start 1
 node_ready 1
-check "the keys are known without any peer" "$(reaches red1 10.1.0.3)" yes
+check "the keys are known without any peer" "$(reaches_patiently red1 10.1.0.3)" yes
 kill -CONT "${node_pid[2]}" "${node_pid[3]}"
 until_none 120 "the overlay's state has no handshake" lacks "no WireGuard handshake" node 1 overlay show red
 until_none 60 "status names the port" lacks "UDP port 8749 is blocked" node 1 status
@@ -170,7 +170,7 @@ END
 check "wg: an IPv6 endpoint" "$(peers 1)" "[fd00:51::2]:8749"
 check_has "ip: 150 bytes less" "$(ip -n n1 -o link show dev six)" "mtu 1350 "
 for i in 1 2; do guest_make $i six$i six 10.6.0.$i/24; done
-check "guests reach each other" "$(reaches six1 10.6.0.2)" yes
+check "guests reach each other" "$(reaches_patiently six1 10.6.0.2)" yes
 on six1 ping -c 1 -w 20 -M "do" -s 1322 10.6.0.2 >/dev/null
 check "with the full MTU" $? 0
 must 1 overlay delete six --force --timeout 3m

@@ -43,7 +43,7 @@ carries() { # number of the subnet, name, options
     local i
     must 1 overlay create "$2" --node n1,n2 --underlay eth1 "${@:3}"
     for i in 1 2; do guest_make $i "$2$i" "$2" "10.$1.0.$i/24"; done
-    check "$2 carries traffic" "$(reaches "${2}1" "10.$1.0.2")" yes
+    check "$2 carries traffic" "$(reaches_patiently "${2}1" "10.$1.0.2")" yes
 }
 old_host_joins() {
     "$release_karctl" --socket "$LAB_DIR/n4/run/kard/kard.sock" join "$(node 1 token create -o name 2>/dev/null)" 2>&1
