@@ -73,7 +73,7 @@ static struct value *take_back(const struct turn *t, const char **ret_edited)
     return copy(t->was);
 }
 
-/* What the agents set is not the operator's to put back: it stays as it is. Assigned addresses
+/* An undo does not restore read-only fields, which the agents maintain. Assigned addresses
  * return with their pool. */
 static struct value *spec_of_operator(const struct object *before, const struct object *made,
     const struct object *after, const char **ret_edited)

@@ -51,7 +51,7 @@ check_has "in a metric" "$(said metrics)" "kar_alert_hook_failing 1"
 hook "touch $LAB_DIR/hangs; sleep 600"
 said alert test >hung &
 until_none 60 "a command hangs" lacks hangs ls
-check_has "and kard goes on" "$(said switch create other)" "exit 0"
+check_has "and kard keeps running" "$(said switch create other)" "exit 0"
 wait $!
 check_has "until it is killed" "$(<hung)" "did not finish within"
 

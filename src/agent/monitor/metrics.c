@@ -327,7 +327,7 @@ static void read_churn(const struct netlink *bond, const struct netlink *l, stru
         x, M_bond_lacp_churns, m->partner_churn.count, LABELS(bond->name, l->name, "partner"));
 }
 
-/* The kernel announces neither the size of a MAC table nor churn, so the links are read anew. */
+/* The kernel announces neither the size of a MAC table nor churn, so the links are read again. */
 static void read_switches(struct agent *a, struct exposition *x)
 {
     struct netstate s = {0};
