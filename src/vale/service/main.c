@@ -125,7 +125,7 @@ static void tick(struct service *s)
 {
     struct service_switch *sw;
     for (size_t i = 0; map_each(&s->switches, &i, NULL, NULL, (void **)&sw);)
-        worker_watch(sw->worker);
+        switches_watch(sw);
     ports_tick(s);
     state_save(s);
 }

@@ -54,13 +54,13 @@ static int attach(struct service *s, struct service_port *p, struct fds *fds, st
 
 static void start(struct service *s, struct service_port *p)
 {
-    worker_start_port(p->sw->worker, &p->sw->forwarder, p->port);
+    switches_start_port(p->sw, p->port);
     set_state(s, p, VALE_CONNECTED, "");
 }
 
 static void detach(struct service *s, struct service_port *p)
 {
-    worker_stop_port(p->sw->worker, &p->sw->forwarder, p->port, true);
+    switches_stop_port(p->sw, p->port, true);
     watch_stop(s, &p->guest);
     p->type->close(p->port);
     p->port = NULL;
@@ -90,7 +90,7 @@ static void on_message(struct service *s, void *ctx)
 {
     struct service_port *p = ctx;
     int r = 1;
-    worker_stop_port(p->sw->worker, &p->sw->forwarder, p->port, false);
+    switches_stop_port(p->sw, p->port, false);
     for (int i = 0; r > 0 && i < MESSAGES_AT_ONCE && p->allowance; i++, p->allowance--)
         r = p->type->serve(p->port);
     if (!p->allowance)

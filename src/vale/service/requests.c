@@ -73,7 +73,7 @@ static void macs(struct request *r)
     struct value *list = value_set(r->answer, "macs", value_list());
     struct forwarder *f = &r->sw->forwarder;
     uint32_t cursor = (uint32_t)value_get_int(r->asked, "from", 0);
-    size_t n = worker_list_macs(r->sw->worker, f, &cursor, rows, MACS_AT_ONCE);
+    size_t n = switches_list_macs(r->sw, &cursor, rows, MACS_AT_ONCE);
     for (size_t i = 0; i < n; i++) {
         struct value *row = value_add(list, value_map());
         struct mac mac;

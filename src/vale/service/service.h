@@ -76,6 +76,12 @@ int switches_set(struct service *s, const struct value *config, struct err *e);
 void switches_delete(struct service *s, struct service_switch *sw);
 /* The list of their configurations. */
 struct value *switches_to_value(const struct service *s);
+/* The functions of switch/worker.h, for all workers of a switch. */
+void switches_start_port(struct service_switch *sw, struct port *p);
+void switches_stop_port(struct service_switch *sw, struct port *p, bool forget_macs);
+size_t switches_list_macs(
+    struct service_switch *sw, uint32_t *cursor, struct fdb_row *ret, size_t most);
+void switches_watch(struct service_switch *sw);
 
 /* ports.c */
 int ports_set(struct service *s, const struct value *config, struct fds *fds, struct err *e);

@@ -76,3 +76,24 @@ struct value *switches_to_value(const struct service *s)
         value_add(list, vale_switch_to_value(&sw->forwarder.config));
     return list;
 }
+
+void switches_start_port(struct service_switch *sw, struct port *p)
+{
+    worker_start_port(sw->worker, &sw->forwarder, p);
+}
+
+void switches_stop_port(struct service_switch *sw, struct port *p, bool forget_macs)
+{
+    worker_stop_port(sw->worker, &sw->forwarder, p, forget_macs);
+}
+
+size_t switches_list_macs(
+    struct service_switch *sw, uint32_t *cursor, struct fdb_row *ret, size_t most)
+{
+    return worker_list_macs(sw->worker, &sw->forwarder, cursor, ret, most);
+}
+
+void switches_watch(struct service_switch *sw)
+{
+    worker_watch(sw->worker);
+}
