@@ -52,6 +52,11 @@ check "which is exact" "$(passes 1254) $(passes 1255)" "yes no"
 node 1 overlay set red --mtu 1254 --yes >/dev/null 2>&1
 becomes "the fix works" "active: " overlay red n1
 ip link set eth1-2 mtu 1500
+node 1 overlay create wide --underlay eth1 --node all --yes >/dev/null 2>&1
+check_none "a new tunnel is not judged by a measurement from before the path was widened" found "path MTU" \
+    <<<"$(for i in {1..8}; do sleep 0.25 && node 1 overlay show wide; done)"
+node 1 overlay delete wide --yes >/dev/null 2>&1
+check "and it existed" $? 0
 
 # --- loss --------------------------------------------------------------------------------------------
 ip netns exec n1 nft -f - <<<'table inet t { chain in { type filter hook input priority 0; udp dport 4789 numgen inc mod 2 0 drop; }; }'

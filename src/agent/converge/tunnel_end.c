@@ -120,11 +120,12 @@ static bool path_look(struct tunnel_end *e, time_ms now)
     uint32_t size = (e->mtu && e->mtu < t->mtu ? e->mtu : t->mtu) + t->overhead;
     uint16_t was = e->path_limit;
     struct far_host *h = e->host;
-    /* An MTU is raised after the path was widened, so an earlier result is out of date. */
-    if (e->path_size && size > e->path_size && h->path.result && !e->path_limit) {
+    /* An MTU is raised, or a tunnel added, after the path was widened: an earlier result is out of
+     * date, and so is that of a search which has begun already. */
+    if (size > e->path_size && !e->path_limit && (h->path.result || h->path.probe))
         e->path_search = h->searches + 1;
+    if (h->searches < e->path_search)
         h->search_at = now;
-    }
     e->path_size = size;
     far_host_check_path(h, (uint16_t)(size < UINT16_MAX ? size : UINT16_MAX), now);
     bool current = h->searches - (h->path.probe != 0) >= e->path_search;
