@@ -143,7 +143,8 @@ expect() { # what, command for check_none
             tail -n 8 "$LAB_DIR"/n*.log
             lab_end
         fi
-        sleep 0.5
+        # shellcheck disable=SC2086 # a list of words
+        if [ -n "${traffic:-}" ]; then answered $traffic >/dev/null; else sleep 0.5; fi
     done
     check "$name: $1" yes yes
 }
@@ -171,7 +172,7 @@ all_clear() { # namespace, address, options of ping
 fault() { # name, KEY=VALUE…
     local name=$1 setup="" teardown="" packets inject at=2 from=1 why="" cause metric alert offer action="" fix="" after=""
     local "${@:2}"
-    local began address=${packets#* }
+    local began traffic="" address=${packets#* }
     [ -z "${FAULT_ROWS:-}" ] || [[ " $FAULT_ROWS " == *" $name "* ]] || return 0
     step "the setup" "$setup"
     all_clear $packets
@@ -182,6 +183,7 @@ fault() { # name, KEY=VALUE…
     expect "packets are lost" not_lost $packets
     expect "status names the cause" unsaid "$cause" "$from" status
     echo "row $name: shown after $((SECONDS - began)) s"
+    traffic=$packets # a finding that rests on dropped packets expires without more of them
     expect "status offers the fix" unsaid "$offer" "$from" status
     for action in ${action//,/ }; do
         expect "status offers the action" unsaid "\"id\": \"$action\"" "$from" status -o json
@@ -192,6 +194,7 @@ fault() { # name, KEY=VALUE…
     expect "doctor names the cause" unsaid "$cause" "$at" doctor
     expect "the metric moves" unmoved "$metric"
     expect "the alert fires" not_firing "$alert"
+    traffic=""
 
     step "the fix" "${fix:-as_typed $at ${offer@Q}}"
     all_clear ${after:-$packets}
