@@ -126,6 +126,8 @@ bool copy_is_named(const struct cnode *at, const struct cnode *n)
 {
     const struct agent *a = at->t.agent;
     const struct cnode *it = n->copy_of != NULL ? n->copy_of : n;
+    if (a == NULL || it->t.agent == NULL) /* stopped */
+        return false;
     const struct cluster_member *m = members_find(a->members, &it->t.agent->identity.self);
     return m != NULL && m->cloned;
 }
