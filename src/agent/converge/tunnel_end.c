@@ -216,7 +216,8 @@ static void tell_no_handshake(
     const struct netlink *under = netstate_link(converge_last_actual(a), t->under);
     bool routed = under && netlink_is_routed(under);
     err_set(ret, ERR_UNREACHABLE, what("%s: no WireGuard handshake", whom),
-        why("the remote host is reachable, but UDP port %d is blocked between the two hosts%s",
+        why("the remote host is reachable, but UDP port %d is blocked between the two hosts%s; "
+            "a new tunnel may only be waiting for WireGuard's next attempt, made every 5 s",
             WIREGUARD_PORT, routed ? ", or they cannot reach each other's uplink addresses" : ""),
         fix("allow UDP port %d in the firewalls of both hosts%s; to list their rules: nft list "
             "ruleset",
