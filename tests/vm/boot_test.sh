@@ -13,8 +13,7 @@
 here=$(dirname "$(readlink -f "$0")")
 . "$here/lib.sh"
 . "$here/boot/modes.sh"
-. "$here/boot/package.sh"
-. "$here/boot/trim.sh"
+. "$here/package.sh"
 
 managers=(ifupdown ifupdown2 networkd netplan networkmanager)
 addressings=(static dhcp slaac)

@@ -1,5 +1,6 @@
-# package.sh: the package that the boot tests install.
+# package.sh: packages a build directory, and boots a Debian with that package. Source it after lib.sh.
 # shellcheck shell=bash
+. "$lab_source/tests/vm/trim.sh"
 
 # package_from_build BUILD DIR: packages the programs of a build directory with the rules and maintainer
 # scripts of the release, and prints the path of the .deb.
@@ -26,4 +27,19 @@ package_from_build() (
 package_needs() { # deb
     { dpkg-deb -f "$1" Depends && dpkg-deb -f "$1" Recommends; } | tr ',' '\n' | sed 's/[(|].*//' | tr -d ' ' |
         grep -v '^systemd'
+}
+
+# package_boot DEB [PACKAGE…]: boots the test's VM, a trimmed Debian with these packages, and installs DEB.
+package_boot() {
+    local deb=$1 files=$vm_work/files image=$vm_work/debian.ext4
+    shift
+    (umask 022 && trim_boot "$files")
+    # shellcheck disable=SC2046
+    KAR_DEBIAN_FILES=$files "$lab_source/lab/debian" image "$image" $(package_needs "$deb") "$@" || exit 1
+    vm_up --root "$image" --cpus 1
+    vm systemctl is-system-running --wait >/dev/null
+    vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1 || {
+        cat "$vm_work/out"
+        exit 1
+    }
 }
