@@ -4,6 +4,7 @@
 
 #include "vale/fds_unix.h"
 #include "vale/switch/port.h"
+#include "vale/switch/saved.h"
 
 struct port_type {
     /* Of the socket that guests connect to. 0: there is none, kard passes descriptors. */
@@ -17,6 +18,13 @@ struct port_type {
     /* With a socket: whether the guest has set up enough for the port to run. */
     bool (*is_ready)(const struct port *p);
     void (*close)(struct port *p);
+    /* Adds to the map `to` all that another process needs to continue the stopped port, also in the
+     * middle of a handshake. Changes nothing. Later versions must be able to read the members. */
+    void (*save)(const struct port *p, struct value *to, struct saved_fds *fds);
+    /* The saved port, without a message to its guest. `from` is not trusted. If it is unusable, the
+     * result is NULL or a port that has failed. */
+    struct port *(*restore)(
+        const struct vale_port_config *config, const struct value *from, struct saved_fds *fds);
 };
 
 extern const struct port_type memif_port_type, vhost_port_type, netdev_port_type;
