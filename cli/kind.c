@@ -102,7 +102,7 @@ static struct command command_of(
         c.example = row->example;
         c.view = c.view ? c.view : c.build == build_list ? kind->list : NULL;
         if (c.fields == FIELDS_SET && !info->is_managed)
-            c.options |= O_BIT(O_NODE_OF) | (info->is_single_node ? 0 : O_BIT(O_NODES));
+            c.options |= O_BIT(O_NODE_OF) | O_BIT(O_NODES);
     }
     c.kind = info;
     return c;

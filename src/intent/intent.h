@@ -113,6 +113,8 @@ const struct object *intent_name_rival(const struct intent *in, const struct obj
     bool (*accept)(const struct object *rival, const void *ctx), const void *ctx);
 /* Whether an object stands on the node (all, list, or selector over the node's labels). */
 bool intent_on_node(const struct intent *in, const struct object *o, const char *node);
+/* The object's nodes, from *cursor = 0 until NULL. That of a local object need not be a member. */
+const char *intent_each_node_of(const struct intent *in, const struct object *o, size_t *cursor);
 /* A role of the node (uplink: eno1) to the interface's name; other names as they are. */
 const char *intent_ifname(const struct intent *in, const char *node, const char *name_or_role);
 

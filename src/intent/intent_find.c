@@ -147,6 +147,16 @@ bool intent_on_node(const struct intent *in, const struct object *o, const char 
     return nodes_match(&o->nodes, node, labels) && !nic_override(in, o, node);
 }
 
+const char *intent_each_node_of(const struct intent *in, const struct object *o, size_t *cursor)
+{
+    const struct object *node = NULL;
+    if (nodes_is_local(&o->nodes))
+        return (*cursor)++ == 0 ? o->nodes.names[0] : NULL;
+    while ((node = intent_each(in, KIND_NODE, cursor)) && !intent_on_node(in, o, node->name))
+        ;
+    return node ? node->name : NULL;
+}
+
 const char *intent_ifname(const struct intent *in, const char *node, const char *name_or_role)
 {
     return role_ifname(node ? intent_node(in, node) : NULL, name_or_role);

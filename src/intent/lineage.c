@@ -59,15 +59,17 @@ static bool is_target(const struct object *o)
 /* NULL: it is no port. */
 static const char *target_name(const struct object *o)
 {
-    if (o->kind != KIND_PORT || !nodes_is_local(&o->nodes))
+    if (o->kind != KIND_PORT)
         return NULL;
-    return vale_named_by(o) ? vale_named_by(o) : object_text(o, "switch", o->nodes.names[0]);
+    return vale_named_by(o) ? vale_named_by(o) : object_text(o, "switch", NULL);
 }
 
-/* The target of that name on the port's node; of several the best, as admission ranks them. */
-static const struct object *target_of(const struct intent *in, const struct object *port)
+/* The target of that name on one of the port's nodes; of several the best, as admission ranks them.
+ */
+static const struct object *target_of(
+    const struct intent *in, const struct object *port, const char *node)
 {
-    const char *name = target_name(port), *scopes[] = {name ? port->nodes.names[0] : NULL, NULL};
+    const char *name = target_name(port), *scopes[] = {node, NULL};
     const struct object *best = NULL;
     for (size_t i = 0; name && i < ARRAY_LEN(target_kinds); i++) {
         for (size_t k = 0; k < ARRAY_LEN(scopes); k++) {
@@ -90,6 +92,15 @@ bool lineage_is_misplaced(
            target_name(port) && ifname_same(target_name(port), target->name);
 }
 
+static bool is_misplaced_anywhere(const struct intent *in, const struct object *port)
+{
+    const char *node;
+    for (size_t i = 0; target_name(port) && (node = intent_each_node_of(in, port, &i));)
+        if (lineage_is_misplaced(in, port, target_of(in, port, node)))
+            return true;
+    return false;
+}
+
 /* Without its creation an object dates from the oldest edit that is known. */
 bool lineage_is_revived(const struct intent *in, const struct object *o)
 {
@@ -100,7 +111,7 @@ bool lineage_is_revived(const struct intent *in, const struct object *o)
 
 bool lineage_needs_put(const struct intent *in, const struct object *o)
 {
-    return lineage_is_revived(in, o) || lineage_is_misplaced(in, o, target_of(in, o));
+    return lineage_is_revived(in, o) || is_misplaced_anywhere(in, o);
 }
 
 /* --- stamping --------------------------------------------------------------------------------- */
@@ -134,32 +145,39 @@ static void target_add(struct stamping *s, struct op *op)
     VEC_PUSH(l, op);
 }
 
-/* The operation that puts the port's target; NULL: none does. */
-static struct op *target_op(const struct stamping *s, const struct object *port)
+/* The operation that puts the port's target on the node; NULL: none does. */
+static struct op *target_op(const struct stamping *s, const struct object *port, const char *node)
 {
     char key[IFNAME_KEY];
     const char *name = target_name(port);
     const struct target_ops *l = name ? map_get_str(&s->targets, ifname_key(name, key)) : NULL;
     for (size_t i = 0; l && i < l->n; i++)
-        if (intent_on_node(s->in, l->v[i]->object, port->nodes.names[0]))
+        if (intent_on_node(s->in, l->v[i]->object, node))
             return l->v[i];
     return NULL;
 }
 
 /* A target that appears under a port which its author knows takes that port over. So a switch that
  * is deleted and created again gets its ports back. */
-static void inherit_port(void *ctx, const struct object *port)
+static void inherit_port_on(const struct stamping *s, const struct object *port, const char *node)
 {
-    const struct stamping *s = ctx;
-    struct op *op = target_op(s, port);
+    struct op *op = target_op(s, port, node);
     int64_t attached = op ? stamps(s->in, &port->id).network : 0;
     if (!op || attached <= op->lineage.network || attached == target_stamp(s->in, op->object))
         return;
     const struct object *was = intent_get(s->in, &op->object->id);
     bool appears = !was || !ifname_same(was->name, op->object->name) ||
-                   !intent_on_node(s->in, was, port->nodes.names[0]);
+                   !intent_on_node(s->in, was, node);
     if (appears ? s->by_operator : !lineage_is_misplaced(s->in, port, was))
         op->lineage.network = attached;
+}
+
+static void inherit_port(void *ctx, const struct object *port)
+{
+    const struct stamping *s = ctx;
+    const char *node;
+    for (size_t i = 0; target_name(port) && (node = intent_each_node_of(s->in, port, &i));)
+        inherit_port_on(s, port, node);
 }
 
 static void inherit_ports_of(struct stamping *s, const struct object *target)
@@ -185,18 +203,35 @@ static void inherit_ports(struct stamping *s, const struct change *c)
     }
 }
 
+static bool share_a_node(const struct intent *in, const struct object *a, const struct object *b)
+{
+    const char *node;
+    for (size_t i = 0; (node = intent_each_node_of(in, a, &i));)
+        if (intent_on_node(in, b, node))
+            return true;
+    return false;
+}
+
+/* A port has one stamp. If its nodes have different targets of that name, it gets none. */
 static int64_t port_stamp(const struct stamping *s, const struct object *port)
 {
-    const struct object *was = intent_get(s->in, &port->id);
+    const struct object *was = intent_get(s->in, &port->id), *first = NULL;
     int64_t kept = was ? stamps(s->in, &port->id).network : 0;
     bool same = was && target_name(was) && ifname_same(target_name(was), target_name(port)) &&
-                nodes_equal(&was->nodes, &port->nodes);
-    bool asked = s->by_operator && (!same || value_equal(was->spec, port->spec));
-    if (was && !asked && lineage_is_misplaced(s->in, was, target_of(s->in, was)))
+                share_a_node(s->in, was, port);
+    bool repeated = same && value_equal(was->spec, port->spec) &&
+                    nodes_equal(&was->nodes, &port->nodes);
+    if (was && !(s->by_operator && (!same || repeated)) && is_misplaced_anywhere(s->in, was))
         return kept;
-    const struct op *op = target_op(s, port);
-    const struct object *target = op ? op->object : target_of(s->in, port);
-    return target ? target_stamp(s->in, target) : same ? kept : 0;
+    const char *node;
+    for (size_t i = 0; (node = intent_each_node_of(s->in, port, &i));) {
+        const struct op *op = target_op(s, port, node);
+        const struct object *target = op ? op->object : target_of(s->in, port, node);
+        if (first && target && target_stamp(s->in, first) != target_stamp(s->in, target))
+            return 0;
+        first = first ? first : target;
+    }
+    return first ? target_stamp(s->in, first) : same ? kept : 0;
 }
 
 static int64_t created_stamp(const struct stamping *s, const struct op *op, time_ms wall)

@@ -41,6 +41,8 @@ struct newer_setting newer_setting_of(const struct object *o)
         return (struct newer_setting){"roles", "roles by MAC or PCI address"};
     if (o->kind == KIND_NIC && shared_nic(o).field)
         return shared_nic(o);
+    if (o->kind == KIND_PORT && !nodes_is_local(&o->nodes))
+        return (struct newer_setting){"nodes", "a port on several nodes"};
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
         if (f->flags & FIELD_SINCE_0_3 && value_get(o->spec, f->name))
             return (struct newer_setting){f->name, NULL};

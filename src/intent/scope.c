@@ -46,17 +46,6 @@ struct naming {
     enum way way;
 };
 
-/* The nodes where it stands. That of a local object need not be known. */
-static const char *node_each(const struct intent *in, const struct object *o, size_t *cursor)
-{
-    const struct object *node = NULL;
-    if (nodes_is_local(&o->nodes))
-        return (*cursor)++ == 0 ? o->nodes.names[0] : NULL;
-    while ((node = intent_each(in, KIND_NODE, cursor)) && !intent_on_node(in, o, node->name))
-        ;
-    return node ? node->name : NULL;
-}
-
 static struct walk walk_on(
     const struct intent *in, const struct ledger *l, const char *node, struct change_scope *ret)
 {
@@ -275,7 +264,7 @@ static bool is_incremental(const struct intent *in, const struct object *o)
 {
     bool incremental = is_scoped(o) && !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
     const char *node;
-    for (size_t i = 0; incremental && (node = node_each(in, o, &i));)
+    for (size_t i = 0; incremental && (node = intent_each_node_of(in, o, &i));)
         incremental = !moves_ways(in, o, node);
     return incremental;
 }
@@ -292,7 +281,7 @@ static bool scope_object(const struct intent *in, const struct ledger *l, const 
     const char *node;
     size_t nodes = 0;
     bool incremental = is_incremental(in, o);
-    for (size_t i = 0; incremental && (node = node_each(in, o, &i)); nodes++) {
+    for (size_t i = 0; incremental && (node = intent_each_node_of(in, o, &i)); nodes++) {
         struct walk w = walk_on(in, l, node, ret);
         walk_from(&w, o);
         map_done(&w.seen);
@@ -335,7 +324,7 @@ static bool moves_host_rows(const struct intent *in, const struct op *op)
     const char *node;
     bool moves = false;
     for (size_t k = 0; k < 2; k++)
-        for (size_t i = 0; !moves && both[k] && (node = node_each(in, both[k], &i));) {
+        for (size_t i = 0; !moves && both[k] && (node = intent_each_node_of(in, both[k], &i));) {
             const char *was = host_uplink(in, before, node), *is = host_uplink(in, after, node);
             moves = was && is ? strcmp(was, is) != 0 : was != is;
         }
@@ -363,7 +352,7 @@ static bool may_be_too_many(const struct intent *in, const struct change *c)
         const struct object *o = c->ops[k].object;
         const struct object *was = intent_get(in, &o->id);
         bool adds = c->ops[k].type == OP_PUT && K_SWITCHES & 1u << o->kind;
-        for (i = 0; adds && !too_many && (node = node_each(in, o, &i));)
+        for (i = 0; adds && !too_many && (node = intent_each_node_of(in, o, &i));)
             too_many = !(was && intent_on_node(in, was, node)) &&
                        count(in, node, K_SWITCHES) + c->ops_n > most;
     }
@@ -381,7 +370,7 @@ static bool moves_ways_around(
         const struct object *was = intent_get(in, &c->ops[i].object->id);
         const struct object *o = c->ops[i].type == OP_PUT ? c->ops[i].object : was;
         bool may = o && K_ADDRESSED & 1u << o->kind;
-        for (size_t k = 0; may && !ways && (node = node_each(in, o, &k));)
+        for (size_t k = 0; may && !ways && (node = intent_each_node_of(in, o, &k));)
             ways = count(in, node, K_ROUTED);
     }
     for (size_t i = 0; ways && map_each(&a->ids, &i, &id, NULL, NULL);) {

@@ -145,9 +145,6 @@ static int nodes_check(
     if (k->is_managed && n->type != NODES_ALL)
         return err_set(e, ERR_FIELD_CONFLICT, what("a %s cannot have nodes", k->name),
             "the object is cluster-wide", fix("omit nodes"));
-    if (k->is_single_node && !nodes_is_local(n))
-        return err_set(e, ERR_FIELD_CONFLICT, what("a %s belongs to exactly one node", k->name),
-            NULL, fix("give one node name, and write a separate document for each node"));
     if (ends && !nodes_equal(n, ends))
         return err_set(e, ERR_FIELD_CONFLICT, what("nodes does not match the endpoints"),
             "the endpoints of an overlay determine its nodes", fix("omit nodes"));

@@ -77,7 +77,7 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .label = "fast switch",
         .help = "fast switch between the guests of one host",
         .example = "kind: vale\nname: fast\nnodes: n1\nspec:\n  vlan: guests\n  cpu: 1\n"},
-    [KIND_PORT] = {KIND(PORT, port), .is_single_node = true, .fields = port_fields,
+    [KIND_PORT] = {KIND(PORT, port), .fields = port_fields,
         .label = "port", .choices = port_choices,
         .help = "switch port for a VM or container",
         .example = "kind: port\nname: vm1\nnodes: n1\nspec:\n  switch: lan\n  type: tap\n  owner: web-1\n  mac: \"52:54:00:12:34:56\"\n"},

@@ -95,7 +95,6 @@ struct kind_info {
     enum kind kind;
     const char *name, *alias; /* overlay, vxlan; alias may be NULL */
     bool is_interface;        /* its name is an interface's name (one space over all such kinds) */
-    bool is_single_node;      /* nodes must be literally one name (nic, port) */
     bool is_managed;          /* created by the agents, users may only set (cluster, node) */
     const struct field *fields;        /* ends with a row whose name is NULL */
     const char *help;                  /* one line */

@@ -127,7 +127,7 @@ struct value *schema_describe(const struct kind_info *only)
         value_set_text(v, "help", k->help);
         value_set_text(v, "example", k->example);
         flag_set(v, "interface", k->is_interface);
-        flag_set(v, "single_node", k->is_single_node);
+        value_set_bool(v, "single_node", false); /* for clients of version 0.2 */
         flag_set(v, "managed", k->is_managed);
         value_set(v, "fields", fields_describe(k->fields));
         if (k->choices)

@@ -158,8 +158,6 @@ static void explain_nodes(const struct kind_info *k, struct buf *ret)
     const char *text = "all, a list of names, or a selector such as rack=a; default: this node";
     if (k->is_managed)
         text = "not used; kar creates the object, and you can only edit it";
-    else if (k->is_single_node)
-        text = "the name of one node; default: this node";
     explain_line(ret, "nodes", text);
 }
 
@@ -269,8 +267,6 @@ static void markdown_kind(const struct kind_info *k, struct buf *ret)
         buf_printf(ret, "Alias: `%s`.\n", k->alias);
     if (k->is_managed)
         buf_add_str(ret, "kar creates and deletes this object; you can only edit it.\n");
-    if (k->is_single_node)
-        buf_add_str(ret, "The object belongs to one node, whose name is the value of `nodes`.\n");
     buf_printf(ret, "\n```yaml\n%s```\n\n", k->example);
     buf_add_str(ret, "| field | description | type | default | rules | kernel attribute "
                      "|\n|---|---|---|---|---|---|\n");

@@ -362,8 +362,15 @@ static void step_port(struct cluster *c)
     unsigned name = (unsigned)below(c, 4), on = (unsigned)below(c, 4), with = (unsigned)below(c, 6);
     if (n == NULL)
         return;
-    if (below(c, 4) == 0)
+    unsigned how = (unsigned)below(c, 8);
+    if (how < 2)
         life_apply(n, "{'op':'delete','kind':'port','name':'vm%u','node':'%s'}", name, at->name);
+    else if (how == 2) /* a migration begins, or ends if both nodes are the same */
+        life_apply(n, "{'op':'set','kind':'port','name':'vm%u','nodes':'%s,%s'}", name, at->name,
+            below(c, 2) ? n->name : at->name);
+    else if (how == 3)
+        life_apply(n, "{'kind':'port','name':'vm%u','nodes':'%s,%s','spec':{'switch':'lan%u'%s}}",
+            name, at->name, n->name, on, more[with]);
     else
         life_apply(n, "{'kind':'port','name':'vm%u','nodes':'%s','spec':{'switch':'%s%u'%s}}", name,
             at->name, below(c, 4) ? "lan" : "ov", on, more[with]);

@@ -8,6 +8,7 @@
 #include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/state.h"
+#include "intent/vale.h"
 #include "rules/admission.h"
 
 /* Better first: the worst of several is what a reader must see. */
@@ -58,6 +59,13 @@ static time_ms changed_at(const struct agent *a, const struct object *o)
     return entry ? hlc_wall(entry->revs[0]->hlc) : 0;
 }
 
+/* A port on several nodes whose hypervisor has no interface here: its fast switch has no state. */
+static bool lacks_interface(const struct agent *a, const struct object *o)
+{
+    return vale_named_by(o) && vale_port_is(o, "existing") && !nodes_is_local(&o->nodes) &&
+           !netstate_link(converge_last_actual(a), o->name);
+}
+
 /* Reconcile knows the verdict too, through the notes of rendering, and whether what lost still runs
  * (held). Before it has seen the object, and for what stands on no kernel, the verdict speaks. */
 void object_status(struct agent *a, const struct object *o, struct object_status *ret)
@@ -70,7 +78,7 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     if (!schema_kinds[o->kind].is_managed)
         ret->state = reconcile_status(a->converge->reconcile, &o->id, &ret->reason, &since);
     const struct verdict *v = admission_verdict(a->verdicts, &o->id);
-    if (!v && (ret->state == OBJ_ACTIVE || ret->state == OBJ_PENDING))
+    if (!v && (ret->state == OBJ_ACTIVE ? !lacks_interface(a, o) : ret->state == OBJ_PENDING))
         vale_state_of(a, o, &ret->state, &ret->reason, &since);
     bool unplugged = ret->state == OBJ_WAITING && ret->reason.code == ERR_NIC_INACTIVE;
     /* Made as it is wanted; whether it also works is another matter. */

@@ -82,7 +82,7 @@ static bool notes_hold(const struct agent *a, const struct scope_render *v)
         if (!map_get(&v->objects, n->object.b, ID_BYTES))
             continue;
         if (n->outcome != RENDER_UNPLUGGED && n->outcome != RENDER_WAITING &&
-            n->outcome != RENDER_PENDING)
+            n->outcome != RENDER_PENDING && n->outcome != RENDER_DONE)
             return false;
         if (at == was->n || !ID_EQ(&was->v[at].object, &n->object) ||
             was->v[at].outcome != n->outcome || strcmp(was->v[at].reason.what, n->reason.what) != 0)

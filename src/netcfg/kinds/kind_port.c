@@ -183,6 +183,9 @@ static bool render_existing(struct renderer *r, const struct object *o, const ch
 {
     uint64_t mtu = object_uint(o, "mtu", r->host->node);
     const struct netlink *actual = render_live(r, o->name);
+    if (actual == NULL && !nodes_is_local(&o->nodes)) /* the guest runs on one node at most */
+        return render_note(r, o, RENDER_DONE, ERR_NOT_FOUND,
+            what("there is no interface %s on %s", o->name, r->host->node), NULL, NULL);
     if (actual == NULL)
         return render_note(r, o, RENDER_WAITING, ERR_NOT_FOUND,
             what("there is no interface %s on %s yet", o->name, r->host->node),

@@ -139,7 +139,7 @@ static void settle_one(struct settle *st, const object_id *object)
         status_set(st->s, object, held->state, &held->reason, st->now, st->actions);
     } else if (contested != NULL) {
         status_set(st->s, object, OBJ_CONTESTED, contested, st->now, st->actions);
-    } else if (note != NULL) {
+    } else if (note != NULL && note->outcome != RENDER_DONE) {
         status_set(st->s, object, state_of_note(note, runs == RUNS_WANTED, runs == RUNS_KEPT),
             &note->reason, st->now, st->actions);
     } else if (block != NULL) {

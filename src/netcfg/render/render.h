@@ -12,7 +12,7 @@
 
 /* What became of each object in rendering: a reason why it is not (wholly) in the desired state. */
 enum render_outcome {
-    RENDER_DONE,
+    RENDER_DONE,       /* as a note: it needs nothing here now, and is active */
     RENDER_BLOCKED,    /* cannot be made here as things stand */
     RENDER_WAITING,    /* will be by itself: what it needs is expected */
     RENDER_CONFLICTED, /* lost against another object (its verdict) */

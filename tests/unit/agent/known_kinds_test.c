@@ -48,6 +48,10 @@ static void test_new_fields_are_not_given_to_an_older_node(void **state)
                      "{'docs':[{'kind':'switch','name':'lan','nodes':['n2'],'spec':{'mac':"
                      "'02:00:00:00:00:01'}}]}"),
         "field-unknown", "/docs/0/spec/mac", "n2 does not support the field mac");
+    expect_error(refuses(0, "change.apply",
+                     "{'docs':[{'kind':'switch','name':'lan','nodes':'all'},{'kind':'port','name':"
+                     "'vm','nodes':['n1','n3'],'spec':{'switch':'lan'}}]}"),
+        "field-unknown", "/docs/1/nodes", "n2 does not support a port on several nodes");
     does(0, "change.apply", BOND);
     const struct value *bond = does(0, "object.show", "{'kind':'bond','name':'up0'}");
     assert_non_null(value_get(value_get(bond, "spec"), "members"));

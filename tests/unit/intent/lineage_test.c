@@ -196,11 +196,49 @@ static void test_an_edit_without_its_creation_is_a_revival(void **state)
     assert_false(lineage_is_revived(there->in, intent_get(there->in, &sw)));
 }
 
+static struct object *vm_on(const char *nodes)
+{
+    return test_object(KIND_PORT, "vm", nodes, "{\"switch\":\"lan\"}");
+}
+
+/* Adding a node, as a migration does, is no request to attach it to the winner. */
+static void test_a_port_on_several_nodes_keeps_its_switch(void **state)
+{
+    (void)state;
+    make(here, NULL, test_object(KIND_NODE, "n2", "all", "{}"), KARD);
+    make(here, NULL, test_object(KIND_NODE, "n3", "all", "{}"), KARD);
+    make(there, NULL, lan("all"), OPERATOR);
+    make(here, NULL, lan("all"), OPERATOR);
+    object_id port = make(here, NULL, vm_on("n1,n2"), OPERATOR);
+    assert_false(needs_put(&port));
+    heal();
+    assert_true(needs_put(&port));
+    make(here, &port, vm_on("n1,n2,n3"), OPERATOR);
+    assert_true(needs_put(&port));
+    make(here, &port, vm_on("n1,n2,n3"), OPERATOR);
+    assert_false(needs_put(&port));
+}
+
+static void test_its_nodes_may_have_a_switch_each(void **state)
+{
+    (void)state;
+    make(here, NULL, test_object(KIND_NODE, "n2", "all", "{}"), KARD);
+    make(here, NULL, lan("n1"), OPERATOR);
+    make(here, NULL, lan("n2"), OPERATOR);
+    object_id port = make(here, NULL, vm_on("n1"), OPERATOR);
+    make(here, &port, vm_on("n1,n2"), OPERATOR);
+    assert_false(needs_put(&port));
+    make(here, &port, vm_on("n2"), OPERATOR);
+    assert_false(needs_put(&port));
+}
+
 int main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
     const struct CMUnitTest tests[] = {
         TEST(test_a_port_moves_to_the_winner_only_on_request),
+        TEST(test_a_port_on_several_nodes_keeps_its_switch),
+        TEST(test_its_nodes_may_have_a_switch_each),
         TEST(test_a_vale_is_told_apart_too),
         TEST(test_a_recreated_switch_gets_the_known_ports),
         TEST(test_it_does_not_get_a_port_that_its_author_missed),

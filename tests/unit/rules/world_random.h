@@ -74,7 +74,7 @@ static void random_port(struct rng *r, char line[RANDOM_LINE])
 {
     const char *type = RANDOM_OF(r, "tap", "tap", "veth", "existing");
     snprintf(line, RANDOM_LINE, "port %s nodes=%s switch=%s type=%s%s%s",
-        RANDOM_OF(r, "p1", "p2", "p3", "eth1", "a"), RANDOM_OF(r, "n1", "n2"),
+        RANDOM_OF(r, "p1", "p2", "p3", "eth1", "a"), RANDOM_OF(r, "n1", "n2", "n1,n2"),
         RANDOM_OF(r, "a", "b", "c", "d", "e"), type,
         RANDOM_OF(r, "", "", " mac=52:54:00:00:00:01", " mac=52:54:00:00:00:02", " owner=web1"),
         RANDOM_OF(r, "", "", " vlan=10", " vlan=10 trunk=20-30", " peer=a"));
@@ -134,7 +134,7 @@ UNUSED_OK static void random_line(struct rng *r, const struct world *w, char lin
         break;
     default:
         if (random_object(r, w, object)) {
-            bool spans = strncmp(object, "nic", 3) != 0 && strncmp(object, "port", 4) != 0;
+            bool spans = strncmp(object, "nic", 3) != 0;
             snprintf(line, RANDOM_LINE, "set %.200s%s", object,
                 spans ? RANDOM_OF(r, " mtu=1400", " nodes=n1", " nodes=n1,n2", "") : " mtu=1300");
             break;

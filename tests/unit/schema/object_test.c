@@ -242,9 +242,6 @@ static void documents_refused(void **state)
             "the node cannot be named all", NULL, NULL},
         {"{'kind':'switch','name':'lan','nodes':[]}", ERR_FIELD_TYPE, "/docs/0/nodes",
             "nodes is empty", NULL, NULL},
-        {"{'kind':'port','name':'p','nodes':'all','spec':{'switch':'lan'}}", ERR_FIELD_CONFLICT,
-            "/docs/0/nodes", "a port belongs to exactly one node", NULL,
-            "give one node name, and write a separate document for each node"},
         {"{'kind':'node','name':'n1','nodes':'n1'}", ERR_FIELD_CONFLICT, "/docs/0/nodes",
             "a node cannot have nodes", "the object is cluster-wide", "omit nodes"},
         {"{'kind':'overlay','name':'red','nodes':'all','spec':{'endpoints':{'node':'n1'}}}",
@@ -285,7 +282,7 @@ static void all_mistakes_of_a_document_come_at_once(void **state)
 {
     (void)state;
     struct value *doc = value_of(
-        "{'kind':'port','name':'0','nodes':'all','x':1,'spec':{'typ':'tap','switch':[]}}");
+        "{'kind':'port','name':'0','nodes':[],'x':1,'spec':{'typ':'tap','switch':[]}}");
     static const char *const at[] = {
         "/docs/2/x", "/docs/2/name", "/docs/2/spec/typ", "/docs/2/spec/switch", "/docs/2/nodes"};
     struct errs errs = {0};

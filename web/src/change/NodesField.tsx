@@ -4,11 +4,10 @@ import { nodes } from "../live/cluster";
 import { Checkboxes, TextInput, type Scope } from "./controls";
 import { isSelector } from "./documents";
 import { editDraft } from "./draft";
-import { FormField, Help, Radios } from "./Field";
+import { Help, Radios } from "./Field";
 import type { Field, Kind } from "./types";
 import { isMap, valueAt } from "./values";
 
-const NODE: Field = { name: "node", type: "node", required: true };
 const MODES = [
   { label: "All nodes", help: "includes nodes that join later" },
   { label: "Chosen nodes" },
@@ -21,7 +20,6 @@ export function NodesField({ scope, kind }: { scope: Scope; kind: Kind }) {
   const [byLabel, setByLabel] = useState(false);
   const { doc, index } = scope;
   const path = ["nodes"];
-  if (kind.single_node) return <FormField {...{ scope, path }} field={NODE} />;
 
   const mode = doc.nodes === "all" ? ALL : byLabel || isSelector(doc.nodes) ? BY_LABEL : CHOSEN;
   const field: Field = { name: "nodes", type: "nodes", required: true, help: MODES[mode]!.help };

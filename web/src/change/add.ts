@@ -20,7 +20,7 @@ import { listOf, textOf, withValue } from "./values";
 import { toYaml } from "./yaml";
 
 /** Whether a new object of the kind is for one node, unless the user chooses more. */
-const isLocal = (kind?: Doc[string]) => kind === "nic" || kindOf(kind)?.single_node;
+const isLocal = (kind?: Doc[string]) => kind === "nic" || kind === "port";
 
 /** With `op: create`, the agent refuses a name that exists. */
 export function newDoc(kind: string, preset: Spec = {}): Doc {

@@ -35,7 +35,6 @@ export interface Kind {
   choices?: Choice[];
   interface?: boolean;
   help: string;
-  single_node?: boolean;
   managed?: boolean;
   fields: Field[];
 }

@@ -44,7 +44,7 @@ story(
       await user.inspect("guide");
       await user.click("Next: port vm1");
       await user.fill({ "Port type": "veth" });
-      await user.add("port", { Name: "vm2", Node: "n2", Switch: "lan", "Port type": "veth" });
+      await user.add("port", { Name: "vm2", Nodes: ["n2"], Switch: "lan", "Port type": "veth" });
       await user.apply("Apply to 2 nodes");
       for (const n of [1, 2]) {
         await eventually(() => lab.exec(`n${n}`, "ip", "link", "show", `vm${n}`));

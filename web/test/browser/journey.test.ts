@@ -82,7 +82,7 @@ story(
       await user.add("overlay", { Name: "blue", Topology: "Between two nodes" });
       for (const n of [1, 2]) await user.fill({ [`VLAN of endpoint ${n}`]: "storage" });
       for (const [Name, Node] of Object.entries({ web: "n1", db: "n3" })) {
-        await user.add("port", { Name, Node, Switch: "red", "Guest name": `${Name}-1` });
+        await user.add("port", { Name, Nodes: [Node], Switch: "red", "Guest name": `${Name}-1` });
         await user.fill({ "Port type": "veth" });
       }
       await user.field(COUNTDOWN).check();

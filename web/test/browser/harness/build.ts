@@ -56,7 +56,7 @@ async function buildSwitchesAndPorts({ user }: Scene) {
   await user.offers("Uplink VLAN", /^guests — used by vmbr0/);
   for (const [name, { form }] of Object.entries(NETWORKS))
     for (const n of [1, 2])
-      await user.add("port", { Name: name + n, Node: `n${n}`, ...form, "Port type": "veth" });
+      await user.add("port", { Name: name + n, Nodes: [`n${n}`], ...form, "Port type": "veth" });
   await user.inspect("form-port");
   await user.apply("Apply to 2 nodes");
 }
