@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "intent/role.h"
+#include "intent/vale.h"
 
 /* New values of fields that older versions have. */
 static const struct {
@@ -35,10 +36,19 @@ static bool sets_newer_member(const struct field *f, const struct value *list)
     return false;
 }
 
+/* Older versions apply netmap's rule for names to every back end, and would refuse each edit. */
+static bool has_newer_name(const struct object *o)
+{
+    return !vale_name_is_identifier(o->name) &&
+           (o->kind == KIND_VALE || (vale_named_by(o) && !vale_port_is(o, "existing")));
+}
+
 struct newer_setting newer_setting_of(const struct object *o)
 {
     if (o->kind == KIND_NODE && roles_name_devices(o))
         return (struct newer_setting){"roles", "roles by MAC or PCI address"};
+    if (has_newer_name(o))
+        return (struct newer_setting){"name", "- or . in the name of a fast switch or its port"};
     if (o->kind == KIND_NIC && shared_nic(o).field)
         return shared_nic(o);
     if (o->kind == KIND_PORT && !nodes_is_local(&o->nodes))

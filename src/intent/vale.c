@@ -13,6 +13,11 @@ static const struct object *find_on(
     return o && intent_on_node(in, o, node) ? o : NULL;
 }
 
+bool vale_name_is_identifier(const char *name)
+{
+    return strpbrk(name, ".-") == NULL;
+}
+
 bool vale_is_netmap(const struct object *vale)
 {
     return strcmp(object_text(vale, "backend", NULL), "netmap") == 0;

@@ -6,6 +6,8 @@
 
 enum { VALE_SWITCH_NAME_MAX = 10 }; /* "vale", the name and ":" fit IFNAMSIZ, as VALE(4) asks */
 
+/* Whether an object's name has only letters, digits and _, as netmap requires. */
+bool vale_name_is_identifier(const char *name);
 bool vale_is_netmap(const struct object *vale);
 /* The VLAN object that the vale has as its parent on the node; NULL: none, or it was deleted. */
 const struct object *vale_parent(

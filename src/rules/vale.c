@@ -13,16 +13,18 @@
 static void rule_vale_name(struct rules *r)
 {
     bool is_vale = r->o->kind == KIND_VALE;
-    if (!is_vale && (!vale_named_by(r->o) || vale_port_is(r->o, "existing")))
-        return;
-    if (strpbrk(r->o->name, ".-") || (is_vale && strlen(r->o->name) > VALE_SWITCH_NAME_MAX))
-        rule_refuse(r, "/name", ERR_NAME_INVALID,
-            what("%s cannot be named %s", is_vale ? "a fast switch" : "a port of a fast switch",
-                r->o->name),
-            why("VALE names have the form valeSWITCH:PORT; both parts use only A-Z a-z 0-9 _, and "
-                "SWITCH has at most %d characters",
+    bool of_netmap = is_vale ? vale_is_netmap(r->o) : vale_port_is(r->o, "netmap");
+    const char *cannot = what(
+        "%s cannot be named %s", is_vale ? "a fast switch" : "a netmap port", r->o->name);
+    if (is_vale && strlen(r->o->name) > VALE_SWITCH_NAME_MAX)
+        rule_refuse(r, "/name", ERR_NAME_INVALID, cannot,
+            why("VALE names have the form valeSWITCH:PORT, and SWITCH has at most %d characters",
                 VALE_SWITCH_NAME_MAX),
-            fix("choose another name"));
+            fix("choose a shorter name"));
+    else if (of_netmap && !vale_name_is_identifier(r->o->name))
+        rule_refuse(r, "/name", ERR_NAME_INVALID, cannot,
+            why("netmap allows only A-Z a-z 0-9 _ in this name"),
+            fix("choose another name, or use the embedded backend"));
 }
 
 /* --- the parent --- */
@@ -234,8 +236,8 @@ static void takes_of_vale(struct site *s, const struct object *o)
 static const struct rule rows[] = {
     {"vale-name", RULE_OBJECT, K(VALE) | K(PORT), rule_vale_name,
         .refuses = "… cannot be named …",
-        .why = "fast switches and their ports are named as in VALE(4): letters, digits and `_`; `valeNAME:` "
-               "must fit into an interface name"},
+        .why = "`valeNAME:` must fit into an interface name, and netmap allows only letters, digits and `_` in the "
+               "names of its switches and its own ports"},
     {"vale-parent", RULE_SITE, K(VALE), rule_vale_parent,
         .refuses = "… cannot be the parent of … on …",
         .why = "the parent is a VLAN on a NIC or a bond, never the NIC itself, which would lose its address"},

@@ -62,6 +62,15 @@ perl -MIO::Socket::UNIX -e '$s = IO::Socket::UNIX->new(shift) or die; print $s "
 becomes "a guest that breaks the protocol" degraded state_of port vm1
 check_has "is told with the fix" "$(karctl port show vm1)" "restart the guest"
 
+does vale create my-vale.2
+does port create web-1.eth0 --vale my-vale.2 --type memif
+"${KARD%/*}/karvale-ping" "$sockets/web-1.eth0.sock" --answer >/dev/null 2>&1 &
+program=$!
+becomes "names with - and ." "valemy-vale.2:web-1.eth0 connected" ask '.live.n1 | "\(.vale_name) \(.connection)"' port show web-1.eth0
+kill $program
+does port delete web-1.eth0 --yes
+does vale delete my-vale.2
+
 # --- totals, counters, rates, addresses ---
 check "totals" "$(ask '.totals | [.vales, .active, .ports, .taps]' vale stats)" "[1,1,6,2]"
 nsenter --net=/run/netns/a ping -q -i 0.02 -s 1000 10.9.0.2 >/dev/null &
@@ -74,7 +83,7 @@ check "at most as many as asked for" "$(ask '[(.macs | length), .total >= 2]' va
 
 # --- mistakes ---
 mistake "a NIC as parent" 3 "a NIC would lose its address" vale set fast --vlan eth1 --yes
-mistake "a name that VALE(4) does not allow" 3 "valeSWITCH:PORT" vale create my-vale
+mistake "a name that VALE(4) does not allow" 3 "valeSWITCH:PORT" vale create elevenchars
 mistake "a port named as an interface" 3 "the name eth1 is taken" port create eth1 --vale fast --type memif
 mistake "a processor that is not there" 3 "there is no CPU 1023" vale set fast --cpu 1023
 mistake "a vale with guests" 3 "VM web1" vale delete fast

@@ -143,8 +143,8 @@ static void check_fields(const struct agent *a, struct draft *d, size_t op)
                 f.text ? f.text : f.field),
             why("its version of kar is older than 0.3 and would not apply the setting"),
             fix("upgrade kar on %s, then repeat the change", m->name));
-        err_at(e, "/docs/%zu/%s%s", d->doc_of_op[op], strcmp(f.field, "nodes") == 0 ? "" : "spec/",
-            f.field);
+        bool in_spec = schema_field(schema_kinds[o->kind].fields, f.field) != NULL;
+        err_at(e, "/docs/%zu/%s%s", d->doc_of_op[op], in_spec ? "spec/" : "", f.field);
         return;
     }
 }

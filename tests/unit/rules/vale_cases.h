@@ -9,8 +9,11 @@ static const struct rules_case rules_vale_cases[] = {
     {"vale-name", NULL,
         "vale elevenchars nodes=n1", .says = {
         {"name-invalid", "/docs/0/name"}}},
-    {"vale-name", "vale fast nodes=n1",
-        "port vm-1 nodes=n1 vale=fast", .says = {
+    {"vale-name", NULL,
+        "vale my-vale nodes=n1 backend=netmap", .says = {
+        {"name-invalid", "/docs/0/name"}}},
+    {"vale-name", "vale fast nodes=n1 backend=netmap",
+        "port vm-1 nodes=n1 vale=fast type=netmap", .says = {
         {"name-invalid", "/docs/0/name"}}},
     {"vale-parent", NULL,
         "vale fast nodes=n1 vlan=eth1", .says = {
