@@ -13,7 +13,7 @@ static void build_unused(const struct invocation *in, struct request *r)
 static const struct command commands[] = {
     {.name = "list",
         .help = "list fast switches with labels, rates and totals",
-        .about = "A switch is labelled Fully Connected if it has guest ports and a parent VLAN, "
+        .about = "A switch is labelled Fully Connected if it has guest ports and a parent, "
                  "Isolated if it has only guest ports, and Unused if it has none.",
         .example = "karctl vale list\nkarctl vale list --node n2 -o wide",
         .options = LISTING,
@@ -42,8 +42,9 @@ static const struct command commands[] = {
         .method = "vale.macs",
         .build = build_macs,
         .view = &view_vale_macs},
-    {"create", .about = "Without a parent VLAN, the guests can reach only each other.",
-        .example = "karctl vale create fast\nkarctl vale create fast --vlan guests --cpu 1"},
+    {"create", .about = "Without a parent VLAN or overlay, the guests can reach only each other.",
+        .example = "karctl vale create fast\nkarctl vale create fast --vlan guests --cpu 1\n"
+                   "karctl vale create fast --node all --overlay blue"},
     {"set", .example = "karctl vale set fast --vlan guests\nkarctl vale set fast --unset vlan"},
     {"edit", .example = "karctl vale edit fast"},
     {"rename",
@@ -65,7 +66,7 @@ static const struct command commands[] = {
 };
 
 const struct kind_cli cli_of_vale = {
-    .help = "fast switches (VALE) for the guests of one host",
+    .help = "fast switches (VALE) for the guests of a host",
     .one = "a fast switch",
     .many = "fast switches",
     .commands = commands,

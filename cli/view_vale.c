@@ -70,6 +70,7 @@ static const struct column vale_columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"NODE", 0, cell_node, NULL},
     {"VLAN", 0, cell_field, "vlan"},
+    {"OVERLAY", COL_MAYBE, cell_field, "overlay"},
     {"PORTS", COL_RIGHT, cell_length, "ports"},
     {"LABEL", 0, cell_live, "label"},
     {"PACKETS", COL_RIGHT | COL_SPARE, cell_rate, "rx_packets"},

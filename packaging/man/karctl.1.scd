@@ -960,7 +960,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vale list \[options\]*
 	List fast switches with labels, rates and totals.
 
-	A switch is labelled Fully Connected if it has guest ports and a parent VLAN, Isolated if it has only guest ports, and Unused if it has none\.
+	A switch is labelled Fully Connected if it has guest ports and a parent, Isolated if it has only guest ports, and Unused if it has none\.
 
 	*\-\-node* _NODE_
 		List only objects on NODE.
@@ -1018,18 +1018,19 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl vale create NAME \[options\]*
 	Create a fast switch.
 
-	Without a parent VLAN, the guests can reach only each other\.
+	Without a parent VLAN or overlay, the guests can reach only each other\.
 
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-vlan*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*, *\-\-backend*.
+	Fields (see *\-\-help*): *\-\-vlan*, *\-\-overlay*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*, *\-\-backend*.
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vale create fast
 	karctl vale create fast --vlan guests --cpu 1
+	karctl vale create fast --node all --overlay blue
 	```
 
 *karctl vale set NAME \[options\]*
@@ -1038,7 +1039,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-vlan*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*.
+	Fields (see *\-\-help*): *\-\-vlan*, *\-\-overlay*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 

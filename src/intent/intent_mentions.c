@@ -14,6 +14,7 @@
 #include "base/yield.h"
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
+#include "intent/vale.h"
 #include "schema/hop.h"
 
 enum { KEY_TEXT = NODE_NAME_MAX + 1 + IFNAME_KEY }; /* node "/" name */
@@ -72,6 +73,10 @@ void object_names(const struct object *o, mention_fn fn, void *ctx)
     fn(ctx, o->name);
     if (o->kind == KIND_OVERLAY)
         fn(ctx, ifname_of_overlay(&o->id, name));
+    if (o->kind == KIND_VALE && value_get(o->spec, "overlay")) {
+        fn(ctx, vale_uplink_ifname(&o->id, name));
+        fn(ctx, vale_overlay_ifname(&o->id, name));
+    }
     const char *type = value_get_text(o->spec, "type");
     if (type && strcmp(type, "veth") == 0) /* all others have no far end */
         fn(ctx, ifname_of_peer(o, name));

@@ -1,6 +1,7 @@
 /* vale.c: see intent/vale.h. */
 #include "intent/vale.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "intent/ifname.h"
@@ -23,10 +24,38 @@ bool vale_is_netmap(const struct object *vale)
     return strcmp(object_text(vale, "backend", NULL), "netmap") == 0;
 }
 
+const char *vale_parent_field(const struct object *vale, const char *node)
+{
+    return object_text(vale, "overlay", node) ? "overlay" : "vlan";
+}
+
 const struct object *vale_parent(
     const struct intent *in, const struct object *vale, const char *node)
 {
-    return find_on(in, KIND_VLAN, object_text(vale, "vlan", node), node);
+    const char *overlay = object_text(vale, "overlay", node);
+    return overlay ? find_on(in, KIND_OVERLAY, overlay, node)
+                   : find_on(in, KIND_VLAN, object_text(vale, "vlan", node), node);
+}
+
+char *vale_parent_ifname(
+    const struct object *vale, const struct object *parent, char ret_name[IFNAME_BYTES])
+{
+    if (parent->kind == KIND_OVERLAY)
+        return vale_uplink_ifname(&vale->id, ret_name);
+    snprintf(ret_name, IFNAME_BYTES, "%.*s", IFNAME_MAX, parent->name);
+    return ret_name;
+}
+
+char *vale_uplink_ifname(const object_id *vale, char ret_name[IFNAME_BYTES])
+{
+    snprintf(ret_name, IFNAME_BYTES, "vu-%.8s", ID_TEXT(vale));
+    return ret_name;
+}
+
+char *vale_overlay_ifname(const object_id *vale, char ret_name[IFNAME_BYTES])
+{
+    snprintf(ret_name, IFNAME_BYTES, "vo-%.8s", ID_TEXT(vale));
+    return ret_name;
 }
 
 const struct object *vale_above(const struct intent *in, const struct object *o, const char *node)

@@ -9,9 +9,19 @@ enum { VALE_SWITCH_NAME_MAX = 10 }; /* "vale", the name and ":" fit IFNAMSIZ, as
 /* Whether an object's name has only letters, digits and _, as netmap requires. */
 bool vale_name_is_identifier(const char *name);
 bool vale_is_netmap(const struct object *vale);
-/* The VLAN object that the vale has as its parent on the node; NULL: none, or it was deleted. */
+/* The field that refers to the vale's parent on the node: "overlay" if that is set, else "vlan". */
+const char *vale_parent_field(const struct object *vale, const char *node);
+/* The VLAN or overlay that is the vale's parent on the node; NULL: none, or it was deleted. */
 const struct object *vale_parent(
     const struct intent *in, const struct object *vale, const char *node);
+/* The interface that the back end gets as the parent: the VLAN, or the vale's end of the veth pair
+ * to the overlay's switch. */
+char *vale_parent_ifname(
+    const struct object *vale, const struct object *parent, char ret_name[IFNAME_BYTES]);
+/* The ends of that pair, "vu-" (the vale's uplink) and "vo-" (in the overlay's switch) with the
+ * first eight digits of the vale's id. */
+char *vale_uplink_ifname(const object_id *vale, char ret_name[IFNAME_BYTES]);
+char *vale_overlay_ifname(const object_id *vale, char ret_name[IFNAME_BYTES]);
 /* The vale whose parent the object is on the node; NULL: none. */
 const struct object *vale_above(const struct intent *in, const struct object *o, const char *node);
 

@@ -25,6 +25,8 @@ struct kind_rules {
 };
 
 const struct kind_rules *rules_of(enum kind kind);
+/* The field by which the object is connected on the node; NULL: none. */
+const char *rules_connected_by(const struct object *o, const char *node);
 /* Whether an object of the one kind may stand on one of the other: a field of it can name that. */
 bool rules_carries(enum kind below, enum kind above);
 

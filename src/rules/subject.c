@@ -199,7 +199,7 @@ static struct value *unset_here(const struct rules *r, const struct object *user
 struct value *rules_release(const struct rules *r, const struct object *user, const char *field)
 {
     const struct field *f = schema_field(schema_kinds[user->kind].fields, field);
-    const char *connection = rules_of(user->kind)->connected_by;
+    const char *connection = rules_connected_by(user, r->node);
     if (f && (f->flags & FIELD_PER_NODE) && connection && strcmp(field, connection) == 0)
         return action_set("free-uplink", OTHER(r, user), field, unset_here(r, user, field));
     return rules_delete_holder(r, user);

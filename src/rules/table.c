@@ -2,6 +2,7 @@
  *
  * Owns the order in which rules look, and the rows of those that are about objects of many kinds.
  * What is about one kind stands in its own file, which the table of kinds names. */
+#include "intent/vale.h"
 #include "rules/kind.h"
 
 /* Their rules look in the order of the list. */
@@ -132,6 +133,13 @@ static const struct rule uses[] = {
 const struct kind_rules *rules_of(enum kind kind)
 {
     return kinds[kind];
+}
+
+const char *rules_connected_by(const struct object *o, const char *node)
+{
+    if (o->kind == KIND_VALE)
+        return vale_parent_field(o, node);
+    return vale_named_by(o) ? "vale" : rules_of(o->kind)->connected_by;
 }
 
 bool rules_carries(enum kind below, enum kind above)

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/vale.h"
 #include "rules/kind.h"
 
 /* Deepest: VLAN, overlay, switch on the overlay, port. */
@@ -71,7 +70,7 @@ static const char *nodes_text(const struct gather *g, struct words *l)
 static struct value *reconnect(const struct rules *r, const struct gather *g)
 {
     const struct object *o = g->objects.v[0];
-    const char *field = vale_named_by(o) ? "vale" : rules_of(o->kind)->connected_by;
+    const char *field = rules_connected_by(o, g->nodes.v[0]);
     if (!field || g->objects.n > 1)
         return NULL;
     return action_set("reconnect", OTHER(r, o), field, action_input("NAME"));
@@ -141,6 +140,13 @@ static void gather_attached(struct rules *r, const char *name)
     }
 }
 
+static void gather_attached_to_vales(struct rules *r, const char *overlay)
+{
+    for (const struct user *u = NULL; (u = site_user(rules_site(r, AFTER), overlay, u));)
+        if (u->by->kind == KIND_VALE)
+            gather_attached(r, u->by->name);
+}
+
 void rule_touches_vms(struct rules *r)
 {
     const struct object *before = r->s->before, *after = r->s->after;
@@ -148,6 +154,7 @@ void rule_touches_vms(struct rules *r)
         !fields_changed(r, r->node, NULL))
         return;
     gather_attached(r, after->name);
+    gather_attached_to_vales(r, after->name);
     /* What is attached to the overlay that leads out of a switch hangs on the switch. */
     const char *uplink = after->kind == KIND_SWITCH ? object_text(after, "uplink", r->node) : NULL;
     const struct object *maker = uplink ? site_maker(rules_site(r, AFTER), uplink) : NULL;

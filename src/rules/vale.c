@@ -1,6 +1,7 @@
-/* vale.c: fast switches: their names, their parent VLAN, and the ports on them.
+/* vale.c: fast switches: their names, their parent, and the ports on them.
  *
- * A vale takes every frame of its parent. So the parent is a VLAN that nothing else uses. */
+ * A vale takes every frame of a parent VLAN, so nothing else may use that. It shares a parent
+ * overlay, as a port of the overlay's own switch. */
 #include <string.h>
 
 #include "intent/ifname.h"
@@ -32,19 +33,67 @@ static void rule_vale_name(struct rules *r)
 static void refuse_parent(
     struct rules *r, enum err_code code, const char *why_, const struct fix *fix_)
 {
-    rule_refuse(r, "/spec/vlan", code,
-        what("%s cannot be the parent of %s on %s", object_text(r->o, "vlan", r->node),
+    const char *field = vale_parent_field(r->o, r->node);
+    rule_refuse(r, what("/spec/%s", field), code,
+        what("%s cannot be the parent of %s on %s", object_text(r->o, field, r->node),
             TITLE_OF(r->o), r->node),
         why_, fix_);
 }
 
+static const struct object *parent_vlan(const struct rules *r, const struct object *vale)
+{
+    const struct object *parent = vale_parent(r->in, vale, r->node);
+    return parent && parent->kind == KIND_VLAN ? parent : NULL;
+}
+
+/* Two parents would bridge two networks, and form a loop if two nodes did so. */
+static void rule_vale_one_parent(struct rules *r)
+{
+    const char *vlan = object_text(r->o, "vlan", r->node);
+    const char *overlay = object_text(r->o, "overlay", r->node);
+    if (vlan && overlay)
+        rule_refuse(r, "/spec/overlay", ERR_FIELD_CONFLICT,
+            what("%s has two parents on %s", TITLE_OF(r->o), r->node),
+            why("both VLAN %s and overlay %s are set; bridging them could form a loop", vlan,
+                overlay),
+            fix("unset vlan or overlay in the same change"));
+}
+
+static void check_parent_overlay(struct rules *r, const char *name)
+{
+    const struct object *maker = site_maker(rules_site(r, r->state), name);
+    const struct object *elsewhere = intent_find(r->in, KIND_OVERLAY, name, NULL, NULL);
+    if (maker && maker->kind == KIND_OVERLAY)
+        return;
+    if (!maker && elsewhere)
+        refuse_parent(r, ERR_REF_UNKNOWN,
+            why("%s has no endpoint on %s", TITLE_OF(elsewhere), r->node),
+            offer(fix("add %s to the overlay, or set the parent only for the overlay's nodes",
+                      r->node),
+                action_show(OTHER(r, elsewhere))));
+    else
+        refuse_parent(r, maker ? ERR_REF_KIND : ERR_REF_UNKNOWN,
+            maker ? why("%s is not an overlay", TITLE_OF(maker))
+                  : why("there is no overlay %s on %s", name, r->node),
+            offer(fix("choose an overlay as the parent, or create one first"),
+                action_list(KIND_OVERLAY, r->node)));
+}
+
 static void rule_vale_parent(struct rules *r)
 {
+    const char *overlay = object_text(r->o, "overlay", r->node);
     const char *name = object_text(r->o, "vlan", r->node);
-    if (!name)
+    if (overlay)
+        check_parent_overlay(r, overlay);
+    if (overlay || !name)
         return;
     const struct site *site = rules_site(r, r->state);
     const struct object *maker = site_maker(site, name);
+    if (maker && maker->kind == KIND_OVERLAY) {
+        refuse_parent(r, ERR_REF_KIND, why("%s is not a VLAN", TITLE_OF(maker)),
+            fix("set %s as the fast switch's overlay instead of its vlan", name));
+        return;
+    }
     if (!maker || maker->kind != KIND_VLAN) {
         refuse_parent(r, ERR_REF_KIND,
             why("%s is not a VLAN object; a fast switch receives all frames of its parent, so a "
@@ -71,18 +120,26 @@ static bool keeps_parent(const struct rules *r, const struct object *vale)
     return had && has && ID_EQ(&had->id, &has->id);
 }
 
+/* An overlay that is the uplink of a switch has no switch of its own. */
+static bool excludes_vale(const struct object *parent, const char *field)
+{
+    return parent->kind == KIND_VLAN || strcmp(field, "uplink") == 0;
+}
+
 static void rule_vale_parent_used(struct rules *r)
 {
-    const char *name = object_text(r->o, "vlan", r->node);
+    const struct object *parent = vale_parent(r->in, r->o, r->node);
     const struct site *site = rules_site(r, r->state);
-    if (!vale_parent(r->in, r->o, r->node) || keeps_parent(r, r->o))
+    if (!parent || keeps_parent(r, r->o))
         return;
-    for (const struct user *u = NULL; (u = site_user(site, name, u));) {
-        if (ID_EQ(&u->by->id, &r->o->id))
+    const char *noun = schema_kinds[parent->kind].label;
+    for (const struct user *u = NULL; (u = site_user(site, parent->name, u));) {
+        if (ID_EQ(&u->by->id, &r->o->id) || !excludes_vale(parent, u->field))
             continue;
         refuse_parent(r, ERR_UPLINK_TAKEN,
-            why("the VLAN is used by %s%s", TITLE_OF(u->by), SINCE_OF(r, u->by)),
-            offer(fix("choose another VLAN, or release %s from %s", name, TITLE_OF(u->by)),
+            why("the %s is used by %s%s", noun, TITLE_OF(u->by), SINCE_OF(r, u->by)),
+            offer(fix("choose another %s, or release %s from %s", noun, parent->name,
+                      TITLE_OF(u->by)),
                 action_show(OTHER(r, u->by)), rules_release(r, u->by, u->field)));
         return;
     }
@@ -106,16 +163,25 @@ static void rule_under_vale(struct rules *r)
 {
     const struct object *vale;
     for (size_t i = 0; (vale = intent_each_on(r->in, r->node, KIND_VALE, &i));) {
-        const char *name = object_text(vale, "vlan", r->node);
-        const char *field = name ? field_naming(r, name) : NULL;
-        if (!field || (rules_subject(r, &vale->id) && !keeps_parent(r, vale)))
+        const struct object *parent = vale_parent(r->in, vale, r->node);
+        const char *field = parent ? field_naming(r, parent->name) : NULL;
+        if (!field || !excludes_vale(parent, field))
+            continue;
+        if (rules_subject(r, &vale->id) && !keeps_parent(r, vale))
             continue; /* a vale that takes it in this change is refused itself */
+        const char *name = parent->name;
         rule_refuse(r, value_get(r->o->spec, field) ? what("/spec/%s", field) : "",
             ERR_UPLINK_TAKEN, what("%s is the parent of %s on %s", name, TITLE_OF(vale), r->node),
-            why("a fast switch receives all frames of its parent, so none would reach %s",
-                TITLE_OF(r->o)),
-            offer(fix("choose another VLAN, or release %s from %s", name, TITLE_OF(vale)),
-                action_show(OTHER(r, vale)), rules_release(r, vale, "vlan")));
+            parent->kind == KIND_VLAN
+                ? why("a fast switch receives all frames of its parent, so none would reach %s",
+                      TITLE_OF(r->o))
+                : why("the fast switch is attached to the overlay's own switch, which %s would "
+                      "replace",
+                      TITLE_OF(r->o)),
+            offer(fix("choose another %s, or release %s from %s", schema_kinds[parent->kind].label,
+                      name, TITLE_OF(vale)),
+                action_show(OTHER(r, vale)),
+                rules_release(r, vale, vale_parent_field(vale, r->node))));
     }
 }
 
@@ -123,7 +189,7 @@ static void rule_vale_address(struct rules *r)
 {
     bool is_vale = r->o->kind == KIND_VALE;
     const struct object *vale = is_vale ? r->o : vale_above(r->in, r->o, r->node);
-    const struct object *vlan = is_vale ? vale_parent(r->in, r->o, r->node) : r->o;
+    const struct object *vlan = is_vale ? parent_vlan(r, r->o) : r->o;
     if (!vale || !vlan || is_vale != (rules_subject(r, &vale->id) && !keeps_parent(r, vale)))
         return;
     if (object_value(vlan, "address", r->node) || object_bool(vlan, "dhcp", r->node))
@@ -138,11 +204,11 @@ static void rule_vale_address(struct rules *r)
 
 static void rule_vale_second_parent(struct rules *r)
 {
-    const struct object *mine = vale_parent(r->in, r->o, r->node), *other;
+    const struct object *mine = parent_vlan(r, r->o), *other;
     if (!mine || keeps_parent(r, r->o))
         return;
     for (size_t i = 0; (other = intent_each_on(r->in, r->node, KIND_VALE, &i));) {
-        const struct object *theirs = vale_parent(r->in, other, r->node);
+        const struct object *theirs = parent_vlan(r, other);
         const struct subject *s = rules_subject(r, &other->id);
         if (!theirs || theirs == mine || (s && s > r->s && !keeps_parent(r, other)))
             continue;
@@ -225,8 +291,15 @@ static void rule_port_vale(struct rules *r)
 static void takes_of_vale(struct site *s, const struct object *o)
 {
     const char *vlan = object_text(o, "vlan", s->node);
+    const char *overlay = object_text(o, "overlay", s->node);
+    char name[IFNAME_BYTES];
     site_add_name(s, o, TAKE_ITSELF, "/name", o->name);
     site_add_user(s, o, "vlan", vlan);
+    site_add_user(s, o, "overlay", overlay);
+    if (overlay) {
+        site_add_name(s, o, TAKE_PEER, "/spec/overlay", vale_uplink_ifname(&o->id, name));
+        site_add_name(s, o, TAKE_PEER, "/spec/overlay", vale_overlay_ifname(&o->id, name));
+    }
     if (vlan)
         site_add_take(s, o, TAKE_SLAVE, TAKE_ITSELF, "/spec/vlan",
             ifname_key(intent_ifname(s->in, s->node, vlan), (char[IFNAME_KEY]){0}));
@@ -238,16 +311,21 @@ static const struct rule rows[] = {
         .refuses = "… cannot be named …",
         .why = "`valeNAME:` must fit into an interface name, and netmap allows only letters, digits and `_` in the "
                "names of its switches and its own ports"},
+    {"vale-one-parent", RULE_SITE, K(VALE), rule_vale_one_parent,
+        .refuses = "… has two parents on …",
+        .why = "a fast switch has no spanning tree, so bridging a VLAN and an overlay could form a loop"},
     {"vale-parent", RULE_SITE, K(VALE), rule_vale_parent,
         .refuses = "… cannot be the parent of … on …",
-        .why = "the parent is a VLAN on a NIC or a bond, never the NIC itself, which would lose its address"},
+        .why = "the parent is an overlay of that node, or a VLAN on a NIC or a bond; never the NIC itself, which "
+               "would lose its address"},
     {"vale-parent-used", RULE_SITE, K(VALE), rule_vale_parent_used,
         .refuses = "… cannot be the parent of … on …",
-        .why = "a switch, an overlay or another fast switch uses that VLAN"},
+        .why = "a switch, an overlay or another fast switch uses that VLAN, or the overlay is the uplink of a "
+               "switch"},
     {"under-vale", RULE_SITE, K(NODE) | K(OVERLAY) | K(SWITCH) | K(ROUTE), rule_under_vale,
         .refuses = "… is the parent of … on …",
         .why = "the parent VLAN of a fast switch carries no other traffic, and cannot become the management "
-               "interface"},
+               "interface; a parent overlay cannot become the uplink of a switch"},
     {"vale-address", RULE_SITE, K(VLAN) | K(VALE), rule_vale_address,
         .warns = "… has no address on … while it is the parent of …",
         .why = "the host receives no traffic on the parent of a fast switch, so the parent's addresses are "
@@ -273,6 +351,5 @@ static const struct rule rows[] = {
 
 const struct kind_rules rules_of_vale = {
     .takes = takes_of_vale,
-    .connected_by = "vlan",
     .rows = RULE_ROWS(rows),
 };

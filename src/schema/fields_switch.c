@@ -63,8 +63,11 @@ const struct field switch_fields[] = {
 const struct field vale_fields[] = {
     {"vlan", F_REF, PER_NODE, .refs = K(VLAN),
      .label = "uplink VLAN",
-     .help = "parent VLAN, used only as the uplink of this fast switch (a NIC is not allowed); unset: the switch is "
-             "isolated"},
+     .help = "parent VLAN, used only as the uplink of this fast switch (a NIC is not allowed); without a "
+             "parent the switch is isolated"},
+    {"overlay", F_REF, PER_NODE | SINCE_0_3, .refs = K(OVERLAY), .acts = "IFLA_MASTER of a veth",
+     .label = "uplink overlay",
+     .help = "parent overlay, instead of a VLAN: the guests share its network with the guests of other nodes"},
     {"cpu", F_UINT, PER_NODE, {0, 1023},
      .label = "CPU", .group = GROUP_TUNING,
      .help = "CPU to which the worker is pinned, or on which netmap polls the parent; unset: any"},

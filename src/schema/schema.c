@@ -26,6 +26,11 @@ static const struct form_choice overlay_choices[] = {
     {.label = NULL},
 };
 
+static const struct form_choice vale_choices[] = {
+    {"uplink", {{.label = "None"}, {"A VLAN", {"vlan"}}, {"An overlay", {"overlay"}}}},
+    {.label = NULL},
+};
+
 static const struct form_choice port_choices[] = {
     {"attach to", {{"A switch or overlay", {"switch"}}, {"A fast switch", {"vale"}}}},
     {.label = NULL},
@@ -74,8 +79,8 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .help = "virtual switch (bridge)",
         .example = "kind: switch\nname: lan\nnodes: n1\nspec:\n  uplink: storage\n  stp: false\n  address: [10.0.110.10/24]\n"},
     [KIND_VALE] = {KIND(VALE, vale), .fields = vale_fields,
-        .label = "fast switch",
-        .help = "fast switch between the guests of one host",
+        .label = "fast switch", .choices = vale_choices,
+        .help = "fast switch between the guests of a host, with a VLAN or an overlay as its uplink",
         .example = "kind: vale\nname: fast\nnodes: n1\nspec:\n  vlan: guests\n  cpu: 1\n"},
     [KIND_PORT] = {KIND(PORT, port), .fields = port_fields,
         .label = "port", .choices = port_choices,

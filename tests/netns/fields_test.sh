@@ -484,8 +484,8 @@ if here_too; then
 fi
 
 # --- every field of the table has been here ----------------------------------------------------------
-# Those of fast switches act in their back end: vale_test and vale_vlan_test have their cases.
-for f in vale.{vlan,cpu,batch,ring,spin_us,ageing_s,flood_pps,backend} port.{vale,direct}; do tested[$f]=1; done
+# Those of fast switches act in their back end: vale_test, vale_vlan_test and vale_overlay_test have their cases.
+for f in vale.{vlan,overlay,cpu,batch,ring,spin_us,ageing_s,flood_pps,backend} port.{vale,direct}; do tested[$f]=1; done
 # Name servers act in the resolver: dns_test has their cases.
 for f in {nic,bond,vlan,switch}.{dns,dns_search}; do tested[$f]=1; done
 # Pools and subnets need several nodes: subnets_test has their cases.

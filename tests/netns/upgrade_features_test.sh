@@ -56,6 +56,8 @@ refused overlay set old --subnet 10.1.0.0/24
 refused overlay set old --group 239.1.1.1
 refused overlay set old --encrypt
 refused overlay create new --node n1,n2 --underlay eth1 --encapsulation geneve
+refused vale create fast --node n1 --overlay old
+refused vale create my-vale --node n1
 refused nic set eth2 --node n1 --gro on
 refused switch create pool --node all --address-pool 10.9.0.0/24
 check_has "so does a drain" "$(node 1 node drain n2 2>&1)" n3

@@ -11,7 +11,7 @@ enum { PATH_DEPTH_MAX = 8 }; /* port, switch, overlay, VLAN, VLAN, bond */
 static const char *lower_name(const struct intent *in, const struct object *o, const char *node)
 {
     const struct field *fields = schema_kinds[o->kind].fields;
-    const char *field = vale_named_by(o) ? "vale" : rules_of(o->kind)->connected_by;
+    const char *field = rules_connected_by(o, node);
     if (!field && schema_field(fields, "parent"))
         field = "parent";
     if (field || !schema_field(fields, "endpoints"))

@@ -234,10 +234,9 @@ void draft_preview(
         value_add(ops, op);
     }
     words_map_done(&devices);
-    if (!incremental && a->founded && intent_node(d->after, ID_TEXT(&a->identity.self))) {
-        const struct vale_source after = {d->after, draft_self(a, d), &notes, actual, &desired};
-        plan.disruptive |= vale_preview(a, d, &after, ops, steps);
-    }
+    const struct vale_source after = {d->after, draft_self(a, d), &notes, actual, &desired};
+    bool vales = !incremental && a->founded && intent_node(d->after, ID_TEXT(&a->identity.self));
+    plan.disruptive |= vales && vale_preview(a, d, &after, ops, steps);
     dns_preview(a, d, actual, ops, steps);
     d->node = value_map();
     value_set_text(d->node, "node", a->node);
@@ -245,7 +244,8 @@ void draft_preview(
     value_set(d->node, "steps", steps);
     value_set_bool(d->node, "disruptive", plan.disruptive);
     value_set(d->node, "vms", vms);
-    value_set(d->node, "notes", switch_load_note(a, &plan, mtu_notes(&plan, &desired)));
+    value_set(d->node, "notes",
+        switch_load_note(a, &plan, mtu_notes(a, &plan, &desired, vales ? &after : NULL)));
     subnets_warn(a, d, &plan, host);
     value_set(d->node, "risks", risks_find(a, d, &plan, host));
     value_set(d->node, "unplugged", unplugged_find(a, d, host));

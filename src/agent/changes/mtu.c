@@ -3,8 +3,11 @@
 
 #include <string.h>
 
+#include "agent/converge/vale.h"
+#include "agent/converge/vale_wanted.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "intent/vale.h"
 #include "intent/words.h"
 
 enum { ETHERNET_MTU = 1500 }; /* with which a guest begins that nobody tells better */
@@ -20,8 +23,13 @@ static const char *how_to_tell(uint64_t mtu, struct err_text *text)
 /* --- ports that are there --------------------------------------------------------------------- */
 
 /* What the switch of a port carries; 0: it is in none of ours, or is no guest's. */
-static uint64_t carried(const struct netstate *actual, const struct netlink *port)
+static uint64_t carried(
+    const struct agent *a, const struct netstate *actual, const struct netlink *port)
 {
+    const struct vale_item *x = vale_layout_port(vale_ordered(a), port->name);
+    const struct object *o = x ? intent_get(a->intent, &x->object) : NULL;
+    if (o && o->kind == KIND_PORT)
+        return vale_mtu(a, vale_of_port(a->intent, o, a->node));
     const struct netlink *b = netstate_link(actual, netlink_name(port, NA_MASTER));
     bool guest = port->kind == LINK_TAP || port->kind == LINK_VETH;
     return guest && b && b->ours && b->kind == LINK_BRIDGE ? netlink_uint(b, NA_MTU) : 0;
@@ -40,7 +48,7 @@ static bool sends_more(const struct agent *a, const struct netlink *port, uint64
 struct value *mtu_of_guest(
     const struct agent *a, const struct netstate *actual, const struct netlink *port)
 {
-    uint64_t mtu = carried(actual, port);
+    uint64_t mtu = carried(a, actual, port);
     struct err_text text;
     if (!mtu || mtu >= ETHERNET_MTU || !sends_more(a, port, mtu))
         return NULL;
@@ -58,7 +66,7 @@ void mtu_doctor(const struct agent *a, const struct netstate *actual, struct che
     size_t guests = 0;
     for (size_t i = 0; i < actual->links.n; i++) {
         const struct netlink *port = &actual->links.v[i];
-        uint64_t mtu = carried(actual, port);
+        uint64_t mtu = carried(a, actual, port);
         guests += mtu != 0;
         if (!mtu || !sends_more(a, port, mtu))
             continue;
@@ -88,19 +96,48 @@ static const struct netlink *joining(const struct kop *op, const struct netstate
     return l && (l->kind == LINK_TAP || (l->borrowed && strstr(l->alias, ":port/"))) ? l : NULL;
 }
 
-struct value *mtu_notes(const struct plan *plan, const struct netstate *desired)
+/* The MTU that a guest on a fast switch has to be told after the change; 0: nothing new. A new veth
+ * gives its own to its peer. */
+static uint64_t mtu_on_vale(
+    const struct agent *a, const struct vale_source *after, const struct object *port)
 {
+    char name[IFNAME_BYTES];
+    const struct object *vale = vale_of_port(after->in, port, after->node);
+    const struct object *parent = vale ? vale_parent(after->in, vale, after->node) : NULL;
+    const struct netlink *l = parent ? netstate_link(
+                                           after->planned, vale_parent_ifname(vale, parent, name))
+                                     : NULL;
+    const struct object *was = intent_get(a->intent, &port->id);
+    bool is_here = was && intent_on_node(a->intent, was, a->node);
+    uint64_t mtu = l ? netlink_uint(l, NA_MTU) : 0;
+    if (!is_here)
+        return vale_port_is(port, "veth") ? 0 : mtu;
+    return mtu != vale_mtu(a, vale_of_port(a->intent, was, a->node)) ? mtu : 0;
+}
+
+static void add_guest(struct words *names, uint64_t *least, const char *port, uint64_t mtu)
+{
+    if (!mtu || mtu >= ETHERNET_MTU)
+        return;
+    words_add(names, port);
+    *least = mtu < *least ? mtu : *least;
+}
+
+struct value *mtu_notes(const struct agent *a, const struct plan *plan,
+    const struct netstate *desired, const struct vale_source *after)
+{
+    const struct object *o;
+    bool has_vales = after && intent_count_on(after->in, after->node, KIND_VALE) > 0;
     struct words names = {0};
     struct err_text text;
     uint64_t least = ETHERNET_MTU;
     for (size_t i = 0; i < plan->n; i++) {
         const struct netlink *l = joining(&plan->v[i], desired);
-        uint64_t mtu = l ? netlink_uint(l, NA_MTU) : 0;
-        if (!mtu || mtu >= ETHERNET_MTU)
-            continue;
-        words_add(&names, l->name);
-        least = mtu < least ? mtu : least;
+        if (l)
+            add_guest(&names, &least, l->name, netlink_uint(l, NA_MTU));
     }
+    for (size_t i = 0; has_vales && (o = intent_each_on(after->in, after->node, KIND_PORT, &i));)
+        add_guest(&names, &least, o->name, mtu_on_vale(a, after, o));
     if (least == ETHERNET_MTU)
         return NULL;
     struct value *list = value_list(), *note = value_add(list, value_map());

@@ -11,13 +11,16 @@
 
 struct agent;
 struct plan;
+struct vale_source;
 struct value;
 
 /* What the guest behind a port may send, {mtu, fix}; NULL when that is all it can send. */
 struct value *mtu_of_guest(
     const struct agent *a, const struct netstate *actual, const struct netlink *port);
-/* Notes for the ports that a plan makes, each {what, why, fix}. NULL: there are none. */
-struct value *mtu_notes(const struct plan *plan, const struct netstate *desired);
+/* Notes for the ports that a plan makes, each {what, why, fix}. NULL: there are none. `after` is
+ * NULL if the change reaches no fast switch. */
+struct value *mtu_notes(const struct agent *a, const struct plan *plan,
+    const struct netstate *desired, const struct vale_source *after);
 void mtu_doctor(const struct agent *a, const struct netstate *actual, struct checks *ret);
 
 #endif

@@ -49,7 +49,7 @@ static int check_port(const struct preview *p, const struct vale_item *x, struct
         n += strcmp(p->wanted.v[i].port.vale, x->port.vale) == 0;
     if (n > VALE_PORTS_MAX || p->wanted.ports.n > VALE_HOST_PORTS_MAX)
         return err_set(e, ERR_LIMIT, what("too many ports"),
-            why("a fast switch can have at most %d ports, including its parent VLAN, and a node at "
+            why("a fast switch can have at most %d ports, including its parent, and a node at "
                 "most %d",
                 VALE_PORTS_MAX, VALE_HOST_PORTS_MAX),
             offer(fix("use another fast switch, or delete ports"),

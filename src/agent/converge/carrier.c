@@ -190,8 +190,8 @@ static void cut_off(struct scan *s, const struct object *o, const struct netlink
 
 static const struct netlink *parent_of_vale(const struct scan *s, const struct object *vale)
 {
-    const struct object *vlan = vale ? vale_parent(s->agent->intent, vale, s->agent->node) : NULL;
-    return vlan ? named(s, vlan->name) : NULL;
+    const struct object *o = vale ? vale_parent(s->agent->intent, vale, s->agent->node) : NULL;
+    return o ? named(s, o->name) : NULL; /* a VLAN, or the switch of an overlay */
 }
 
 static const struct netlink *master_of(const struct scan *s, const struct netlink *l)

@@ -217,11 +217,11 @@ void converge_tell_drift(struct agent *a, const object_id *id, const struct err 
     converge_store_note(a, &b);
 }
 
-/* A port of a vale is not active before its back end has it, too. */
+/* A vale or its port is not active before its back end has it, too. */
 static void tell_status(struct agent *a, const struct reconcile_action *x)
 {
     const struct object *o = intent_get(a->intent, &x->object);
-    if (o && x->state == OBJ_ACTIVE && vale_named_by(o))
+    if (o && x->state == OBJ_ACTIVE && (o->kind == KIND_VALE || vale_named_by(o)))
         vale_tell_state(a, o);
     else
         converge_tell_status(a, &x->object, x->state, x->reason);

@@ -68,28 +68,70 @@ static enum object_state item_state(const struct agent *a, const struct vale_ite
     return lacks || x->keep ? OBJ_BLOCKED : OBJ_FAILED;
 }
 
+static enum object_state parent_is_missing(
+    const struct agent *a, const struct object *o, const struct object *parent, struct err *e)
+{
+    const char *field = vale_parent_field(o, a->node);
+    const char *noun = strcmp(field, "vlan") == 0 ? "VLAN" : field;
+    err_set(e, ERR_REF_UNKNOWN,
+        what("parent %s %s of %s does not exist on %s", noun, object_text(o, field, a->node),
+            TITLE_OF(o), a->node),
+        why("the fast switch runs without an uplink"),
+        parent ? offer(fix("check the state of %s", TITLE_OF(parent)), action_show(parent))
+               : offer(fix("create the %s again, or remove it from the fast switch", noun),
+                     action_set("unset-vale-vlan", o, field, NULL)));
+    return OBJ_DEGRADED;
+}
+
+/* An overlay's switch may exist without its tunnel. */
+static enum object_state overlay_state(
+    const struct agent *a, const struct object *overlay, struct err *e)
+{
+    struct err reason = {0};
+    enum object_state state = reconcile_status(a->converge->reconcile, &overlay->id, &reason, NULL);
+    if (state == OBJ_ACTIVE || state == OBJ_APPLYING)
+        return state;
+    *e = reason;
+    if (!e->code)
+        err_set(e, ERR_BLOCKED, what("%s is not active on %s", TITLE_OF(overlay), a->node),
+            why("the fast switch runs without an uplink"),
+            offer(fix("check the state of %s", TITLE_OF(overlay)), action_show(overlay)));
+    return state == OBJ_PENDING || state == OBJ_WAITING ? OBJ_WAITING : OBJ_DEGRADED;
+}
+
+static const struct vale_item *parent_item(const struct agent *a, const struct object *o)
+{
+    char name[IFNAME_BYTES];
+    const struct object *parent = vale_parent(a->intent, o, a->node);
+    return parent ? vale_layout_port(&a->vale->order.layout, vale_parent_ifname(o, parent, name))
+                  : NULL;
+}
+
 /* The state of a vale that forwards, as far as its parent decides it. */
 static enum object_state parent_state(const struct agent *a, const struct object *o, struct err *e)
 {
-    const char *name = object_text(o, "vlan", a->node);
-    if (!name)
+    if (!object_text(o, vale_parent_field(o, a->node), a->node))
         return OBJ_ACTIVE;
-    const struct object *vlan = vale_parent(a->intent, o, a->node);
-    const struct vale_item *x = vlan ? vale_layout_port(&a->vale->order.layout, vlan->name) : NULL;
-    if (!x) {
-        err_set(e, ERR_REF_UNKNOWN,
-            what("parent VLAN %s of %s does not exist on %s", name, TITLE_OF(o), a->node),
-            why("the fast switch runs without an uplink"),
-            vlan ? offer(fix("check the state of %s", TITLE_OF(vlan)), action_show(vlan))
-                 : offer(fix("create the VLAN again, or remove it from the fast switch"),
-                       action_set("unset-vale-vlan", o, "vlan", NULL)));
-        return OBJ_DEGRADED;
-    }
-    enum object_state state = item_state(a, x, e);
+    const struct object *parent = vale_parent(a->intent, o, a->node);
+    const struct vale_item *x = parent_item(a, o);
+    enum object_state state = parent && parent->kind == KIND_OVERLAY ? overlay_state(a, parent, e)
+                                                                     : OBJ_ACTIVE;
+    if (state != OBJ_ACTIVE)
+        return state;
+    if (!parent || !x)
+        return parent_is_missing(a, o, parent, e);
+    state = item_state(a, x, e);
     if (state == OBJ_ACTIVE &&
-        reconcile_status(a->converge->reconcile, &vlan->id, NULL, NULL) == OBJ_WAITING)
-        return reconcile_status(a->converge->reconcile, &vlan->id, e, NULL); /* no cable */
+        reconcile_status(a->converge->reconcile, &parent->id, NULL, NULL) == OBJ_WAITING)
+        return reconcile_status(a->converge->reconcile, &parent->id, e, NULL); /* no cable */
     return object_state_cmp(state, OBJ_DEGRADED) > 0 ? OBJ_DEGRADED : state;
+}
+
+uint32_t vale_mtu(const struct agent *a, const struct object *vale)
+{
+    const struct vale_item *x = vale ? parent_item(a, vale) : NULL;
+    const struct netlink *l = x ? netstate_link(converge_last_actual(a), x->port.name) : NULL;
+    return l ? (uint32_t)netlink_uint(l, NA_MTU) : 0;
 }
 
 void vale_tell_state(struct agent *a, const struct object *o)

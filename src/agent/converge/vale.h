@@ -19,6 +19,9 @@ const struct vale_report *vale_reported(const struct agent *a);
  * outputs alone for any other object. ret_since is monotonic. */
 void vale_state_of(const struct agent *a, const struct object *o, enum object_state *ret_state,
     struct err *ret_reason, time_ms *ret_since);
+/* The MTU for the vale's guests: that of its parent on this node. 0: it has none, or vale is NULL.
+ */
+uint32_t vale_mtu(const struct agent *a, const struct object *vale);
 /* Publishes the state that such an object has now. */
 void vale_tell_state(struct agent *a, const struct object *o);
 /* Appends what differs now to the list `standing` of drift.list. */

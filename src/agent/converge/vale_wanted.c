@@ -35,10 +35,10 @@ static struct vale_item port_on(const struct vale_item *sw, enum vale_role role,
 static bool find_interface(
     const struct vale_source *from, const struct object *o, bool foreign, struct vale_item *x)
 {
-    const struct netlink *l = netstate_link(from->actual, o->name);
+    const struct netlink *l = netstate_link(from->actual, x->port.name);
     bool is_its = l && (foreign ? !l->ours : l->ours && ID_EQ(&l->owner, &o->id));
     x->port.ifindex = is_its ? l->index : 0;
-    if (from->planned && netstate_link(from->planned, o->name))
+    if (from->planned && netstate_link(from->planned, x->port.name))
         return true;
     return is_its && !netlink_name(l, NA_MASTER)[0];
 }
@@ -58,12 +58,13 @@ static void add_vale(const struct vale_source *from, const struct object *o, str
     x.sw.ageing_s = (uint32_t)object_uint(o, "ageing_s", NULL);
     x.sw.flood_pps = (uint32_t)object_uint(o, "flood_pps", NULL);
     put(l, &x);
-    const struct object *vlan = vale_parent(from->in, o, from->node);
-    if (!vlan)
+    const struct object *parent = vale_parent(from->in, o, from->node);
+    if (!parent)
         return;
-    struct vale_item parent = port_on(&x, VALE_ROLE_PARENT, vlan->name);
-    if (find_interface(from, vlan, false, &parent))
-        put(l, &parent);
+    struct vale_item uplink = port_on(
+        &x, VALE_ROLE_PARENT, vale_parent_ifname(o, parent, (char[IFNAME_BYTES]){0}));
+    if (find_interface(from, parent->kind == KIND_VLAN ? parent : o, false, &uplink))
+        put(l, &uplink);
 }
 
 /* The kernel drops a direct frame for any other interface. */

@@ -58,7 +58,9 @@ static bool describe_link(
         .instance = l->index,
         .foreign = !o,
         .connected = l->carrier};
-    if ((o && vale_named_by(o)) || l->kind == LINK_WIREGUARD) /* its tunnels are counted */
+    if (o && (o->kind == KIND_VALE || vale_named_by(o)))
+        return false;
+    if (l->kind == LINK_WIREGUARD) /* its tunnels are counted */
         return false;
     if (o ? o->kind == KIND_PORT : is_foreign_port(a, l)) {
         describe_port(a, o, ret);

@@ -113,6 +113,11 @@ static void describe_attached(const struct agent *a, const struct object *vale, 
     }
 }
 
+static void set_mtu(struct value *to, const char *member, uint32_t mtu)
+{
+    value_set(to, member, mtu ? value_int(mtu) : NULL);
+}
+
 void vale_live(const struct agent *a, const struct object *o, struct value *live)
 {
     const struct vale_item *x = vale_layout_port(&vale_reported(a)->layout, o->name);
@@ -121,9 +126,11 @@ void vale_live(const struct agent *a, const struct object *o, struct value *live
         here = value_set(live, a->node, value_map());
         vale_describe(a->intent, o, a->node, here);
         describe_attached(a, o, here);
+        set_mtu(here, "mtu", vale_mtu(a, o));
     } else if (x && ID_EQ(&x->object, &o->id) && vale_named_by(o)) {
         here = here ? here : value_set(live, a->node, value_map());
         describe_port(a, x, here);
+        set_mtu(here, "guest_mtu", vale_mtu(a, vale_of_port(a->intent, o, a->node)));
         if (x->role != VALE_ROLE_PERSISTENT)
             value_set_bool(here, "connected",
                 strcmp(connection(a, x), vale_port_state_text(VALE_CONNECTED)) == 0);

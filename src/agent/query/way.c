@@ -245,10 +245,15 @@ static void follow_vale(struct way *w, const struct object *o)
     way_step_vale(w, o);
     if (vale)
         follow_vale(w, vale);
-    const struct object *vlan = o->kind == KIND_VALE ? vale_parent(w->a->intent, o, w->a->node)
-                                                     : NULL;
-    if (vlan)
-        follow_down(w, way_link_of(w, vlan));
+    const struct object *parent = o->kind == KIND_VALE ? vale_parent(w->a->intent, o, w->a->node)
+                                                       : NULL;
+    const struct netlink *l = parent ? way_link_of(w, parent) : NULL;
+    if (l && l->kind == LINK_BRIDGE)
+        follow_switch(w, l, NULL);
+    else if (parent && !l)
+        way_step_object(w, parent);
+    else if (parent)
+        follow_down(w, l);
 }
 
 static void home_value(struct way *w, const struct home *h, struct value *ret)

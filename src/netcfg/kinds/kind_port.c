@@ -119,8 +119,9 @@ static uint64_t mtu_through(const struct renderer *r, const struct object *o, co
     if (bridge[0] != '\0')
         return mtu_of_bridge(r, bridge);
     const struct object *vale = vale_of_port(r->in, o, r->host->node);
-    const struct object *vlan = vale ? vale_parent(r->in, vale, r->host->node) : NULL;
-    return vlan != NULL ? render_mtu_of(r, vlan->name) : 0;
+    const struct object *parent = vale ? vale_parent(r->in, vale, r->host->node) : NULL;
+    char name[IFNAME_BYTES];
+    return parent != NULL ? render_mtu_of(r, vale_parent_ifname(vale, parent, name)) : 0;
 }
 
 /* most 0: no limit. */

@@ -1,13 +1,60 @@
-/* kind_vale.c: a fast switch. It has no interface of its own: its back end makes it
- * (agent/converge/vale.h). The kernel only has to spare its parent VLAN. */
+/* kind_vale.c: a fast switch. Its back end creates it (agent/converge/vale.h). The kernel has to
+ * spare a parent VLAN, or to connect a parent overlay:
+ *
+ *     fast switch ── vu-ID ══ veth ══ vo-ID ── the overlay's switch ── tunnel
+ *
+ * To the overlay the fast switch is one more port, so its keepalives, filter, learning and
+ * encryption need to know nothing of it (docs/adr/0055). */
+#include "intent/ifname.h"
 #include "intent/vale.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/state/veth.h"
 #include "schema/action.h"
+
+/* The overlay's own switch; NULL: it has none here, and the fast switch runs without an uplink. */
+static const struct netlink *switch_of(const struct renderer *r, const struct object *overlay)
+{
+    const struct netlink *b = overlay != NULL ? render_find(r, overlay->name) : NULL;
+    bool is_its = b != NULL && b->kind == LINK_BRIDGE && ID_EQ(&b->owner, &overlay->id);
+    return is_its ? b : NULL;
+}
+
+/* A switch with one tunnel gets its MTU from its ports, after they are rendered. */
+static uint64_t mtu_of_overlay(const struct renderer *r, const struct netlink *bridge)
+{
+    const char *tunnel = map_get_str(&r->leads, bridge->name);
+    return render_mtu_of(r, tunnel != NULL ? tunnel : bridge->name);
+}
+
+static bool end_is_free(struct renderer *r, const struct object *o, const char *name)
+{
+    return veth_awaits_tag_in(r->host->actual, name, &o->id) || render_name_is_free(r, o, name);
+}
+
+static struct netlink *render_end(struct renderer *r, const struct object *o, const char *name,
+    const char *peer, const char *role, uint64_t mtu)
+{
+    struct netlink *l = render_link(r, o, name, LINK_VETH, role);
+    netlink_set_name(l, NA_VETH_PEER, peer);
+    netlink_set_uint(l, NA_MTU, mtu);
+    if (r->host->features->has[KF_IPV6])
+        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+    return l;
+}
 
 static bool render_vale(struct renderer *r, const struct object *o)
 {
-    (void)r;
-    (void)o;
+    char uplink[IFNAME_BYTES], port[IFNAME_BYTES];
+    const struct object *parent = vale_parent(r->in, o, r->host->node);
+    const struct netlink *bridge = switch_of(r, parent);
+    if (bridge == NULL)
+        return true;
+    uint64_t mtu = mtu_of_overlay(r, bridge);
+    if (!render_needs(r, o, KF_VETH) || !end_is_free(r, o, vale_uplink_ifname(&o->id, uplink)) ||
+        !end_is_free(r, o, vale_overlay_ifname(&o->id, port)))
+        return false;
+    render_end(r, o, uplink, port, "", mtu);
+    netlink_set_name(render_end(r, o, port, uplink, "peer", mtu), NA_MASTER, parent->name);
     return true;
 }
 
@@ -41,7 +88,7 @@ static const struct netlink *foreign_upper(const struct here *h, const struct ne
 static void validate_vale(struct here *h)
 {
     const struct object *vlan = vale_parent(h->in, h->o, h->node);
-    const struct netlink *l = vlan ? here_link(h, vlan->name) : NULL;
+    const struct netlink *l = vlan && vlan->kind == KIND_VLAN ? here_link(h, vlan->name) : NULL;
     if (!l)
         return;
     const struct netlink *upper = foreign_upper(h, l);
@@ -62,6 +109,12 @@ static void validate_vale(struct here *h)
             "as the parent of a fast switch, the interface loses its address");
 }
 
+static void vale_needs(struct here *h)
+{
+    if (object_text(h->o, "overlay", h->node))
+        here_need(h, KF_VETH, "/spec/overlay");
+}
+
 /* clang-format off */
 static const struct validate_text texts[] = {
     {K(VALE), .refuses = "… cannot be the parent of … on …",
@@ -73,5 +126,6 @@ static const struct validate_text texts[] = {
 const struct kind_netcfg netcfg_of_vale = {
     .render = render_vale,
     .validate = validate_vale,
+    .needs = vale_needs,
     .texts = texts,
 };

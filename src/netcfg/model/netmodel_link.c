@@ -8,6 +8,7 @@
 #include "netcfg/rows/row.h"
 #include "netcfg/state/linkkind.h"
 #include "netcfg/state/netattr.h"
+#include "netcfg/state/veth.h"
 
 static uint32_t index_free(const struct netstate *s)
 {
@@ -158,7 +159,8 @@ static bool exists_as_wanted(const struct netlink *l, const struct netlink *want
 int netmodel_link_create(struct netstate *s, const struct netlink *wanted)
 {
     struct netlink *l = netstate_link(s, wanted->name);
-    if (l != NULL && !exists_as_wanted(l, wanted))
+    if (l != NULL && !exists_as_wanted(l, wanted) &&
+        !veth_awaits_tag_in(s, l->name, &wanted->owner))
         return EEXIST;
     int refusal = l == NULL ? netmodel_link_create_half(s, wanted) : 0;
     if (refusal != 0)

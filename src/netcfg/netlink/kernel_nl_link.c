@@ -16,6 +16,7 @@
 #include "base/point.h"
 #include "netcfg/netlink/kernel_nl.h"
 #include "netcfg/state/tunnels.h"
+#include "netcfg/state/veth.h"
 
 static const int gone[REQUEST_TOLERATED] = {ENODEV, ENOENT, ESRCH};
 static const int exists[REQUEST_TOLERATED] = {EEXIST};
@@ -257,7 +258,15 @@ static int adopt(struct kernel_nl *k, const struct netlink *l, uint32_t index, s
     struct netlink have;
     if (r != 0)
         return r;
-    if (!kernel_cache_named(&k->cache, index, &have) || !exists_as_wanted(&have, l)) {
+    bool known = kernel_cache_named(&k->cache, index, &have);
+    const struct link_row *peer = known && netlink_has(&have, NA_VETH_PEER)
+                                      ? kernel_cache_link(&k->cache, have.peer_index)
+                                      : NULL;
+    if (peer != NULL && l->ours && veth_awaits_tag(&have, &peer->link, &l->owner)) {
+        r = mark_add(k, l, index, op, results, e);
+        if (r != 0)
+            return r;
+    } else if (!known || !exists_as_wanted(&have, l)) {
         kop_result_set(&results[op], EEXIST, "another interface has this name");
         return 0;
     }

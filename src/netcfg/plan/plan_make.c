@@ -11,6 +11,7 @@
 #include "intent/encryption.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/state/netattr.h"
+#include "netcfg/state/veth.h"
 
 uint64_t netattr_recreate_bits(void)
 {
@@ -85,7 +86,8 @@ static void pair(struct planner *p, uint32_t w, uint32_t h, uint64_t recreate_bi
     }
     p->diff[w] = netlink_diff(wanted, actual);
     bool differs = wanted->kind != actual->kind || (p->diff[w] & recreate_bits) != 0;
-    if (!wanted->borrowed && !actual->ours && (!netlink_is_adopted(wanted) || differs)) {
+    bool foreign = !actual->ours && !veth_awaits_tag_in(p->have, actual->name, &wanted->owner);
+    if (!wanted->borrowed && foreign && (!netlink_is_adopted(wanted) || differs)) {
         p->have_of[w] = LINK_NONE;
         p->want_of[h] = LINK_NONE;
         block(p, w, "is the name of an interface that kar does not manage", wanted->name);

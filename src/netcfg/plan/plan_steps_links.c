@@ -266,6 +266,8 @@ static void say_created(struct narrator *n, const struct kop *op)
             say_master(n, op, f->deleted->link);
         return;
     }
+    if (!master[0] && narrator_link(n, netlink_name(l, NA_VETH_PEER))->created != NULL)
+        return; /* the sentence about its peer names it */
     describe_new(l, text);
     narrator_say(n, op, "Create %s", text);
     bool own_switch = m->created != NULL && ID_EQ(&m->created->object, &op->object);

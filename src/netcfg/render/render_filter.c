@@ -147,6 +147,13 @@ static void filter_switch(struct renderer *r, const struct netlink *l, const str
         VEC_PUSH(&r->out->filters, f);
 }
 
+/* A fast switch takes the frames of its end of the veth to an overlay only once it is attached. */
+static bool is_end_of_vale(const struct renderer *r, const struct netlink *l)
+{
+    const struct object *o = l->kind == LINK_VETH ? intent_get(r->in, &l->owner) : NULL;
+    return o != NULL && o->kind == KIND_VALE && l->role[0] == '\0';
+}
+
 /* --- all -------------------------------------------------------------------------------------- */
 
 /* Links that were created for another cluster are left alone, and so is their protection. */
@@ -178,6 +185,8 @@ void render_filter(struct renderer *r)
             filter_tunnel(r, l);
         if (l->kind == LINK_BRIDGE && !l->borrowed)
             filter_switch(r, l, &host_links, &confined);
+        if (is_end_of_vale(r, l))
+            VEC_PUSH(&r->out->filters, entry_of(l, FILTER_ISOLATE));
     }
     keep_foreign_entries(r, &host_links);
     map_done(&host_links);

@@ -5,6 +5,8 @@
 #include "cases.h"
 
 /* clang-format off */
+#define VALE_BLUE "vlan v nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue endpoints=node=n1,vlan=v;address=10.0.110.9"
+
 static const struct rules_case rules_vale_cases[] = {
     {"vale-name", NULL,
         "vale elevenchars nodes=n1", .says = {
@@ -24,6 +26,33 @@ static const struct rules_case rules_vale_cases[] = {
     {"vale-parent", "switch lan nodes=n1\nvlan v nodes=n1 parent=lan tag=5",
         "vale fast nodes=n1 vlan=v", .says = {
         {"ref-kind", "/docs/0/spec/vlan"}}},
+    {"vale-one-parent", VALE_BLUE "\nvlan w nodes=n1 parent=eth1 tag=120\nvale fast nodes=n1 vlan=w",
+        "set vale fast overlay=blue", .says = {
+        {"field-conflict", "/docs/0/spec/overlay"}}},
+    {"vale-parent", NULL,
+        "vale fast nodes=n1 overlay=blue", .says = {
+        {"ref-unknown", "/docs/0/spec/overlay"}}},
+    {"vale-parent", "switch lan nodes=n1",
+        "vale fast nodes=n1 overlay=lan", .says = {
+        {"ref-kind", "/docs/0/spec/overlay"}}},
+    {"vale-parent", VALE_BLUE,
+        "vale fast nodes=n1 vlan=blue", .says = {
+        {"ref-kind", "/docs/0/spec/vlan"}}},
+    {"vale-parent", VALE_BLUE,
+        "vale fast nodes=n1,n2 overlay=blue", .says = {
+        {"ref-unknown", "/docs/0/spec/overlay"}}},
+    {"vale-parent-used", VALE_BLUE "\nswitch lan nodes=n1 uplink=blue",
+        "vale fast nodes=n1 overlay=blue", .says = {
+        {"uplink-taken", "/docs/0/spec/overlay", "karctl switch set n1/lan --unset uplink"}}},
+    {"under-vale", VALE_BLUE "\nvale fast nodes=n1 overlay=blue",
+        "switch lan nodes=n1 uplink=blue", .says = {
+        {"uplink-taken", "/docs/0/spec/uplink", "karctl vale set n1/fast --unset overlay"}}},
+    {"isolates", VALE_BLUE "\nvale fast nodes=n1 overlay=blue",
+        "delete overlay blue", .says = {
+        {"W in-use", "/docs/0", "karctl vale set n1/fast --overlay NAME | --yes"}}},
+    {"touches-vms", VALE_BLUE "\nvale fast nodes=n1 overlay=blue\nport vm1 nodes=n1 vale=fast",
+        "set overlay blue mtu=1400", .says = {
+        {"W in-use", "/docs/0", "--yes", "affects-vms"}}},
     {"vale-parent-used", "vlan v nodes=n1 parent=eth1 tag=110\nswitch lan nodes=n1 uplink=v",
         "vale fast nodes=n1 vlan=v", .says = {
         {"uplink-taken", "/docs/0/spec/vlan", "karctl switch set n1/lan --unset uplink"}}},

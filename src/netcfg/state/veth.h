@@ -1,0 +1,26 @@
+/* veth.h: veth pairs of which kar owns both ends.
+ *
+ * Both ends are desired links, and each names the other. Creating the first creates the second
+ * without an ownership tag; creating the second then only tags and configures it. */
+#ifndef KAR_NETCFG_VETH_H
+#define KAR_NETCFG_VETH_H
+
+#include "netcfg/state/netstate.h"
+
+/* Whether `l` is such a second end for `owner`. `peer` is its peer; both may be NULL. */
+static inline bool veth_awaits_tag(
+    const struct netlink *l, const struct netlink *peer, const object_id *owner)
+{
+    return l != NULL && l->kind == LINK_VETH && !l->ours && peer != NULL && peer->ours &&
+           ID_EQ(&peer->owner, owner);
+}
+
+/* The same for the link of this name in `s`. */
+static inline bool veth_awaits_tag_in(
+    const struct netstate *s, const char *name, const object_id *owner)
+{
+    const struct netlink *l = netstate_link(s, name);
+    return l != NULL && veth_awaits_tag(l, netstate_link(s, netlink_name(l, NA_VETH_PEER)), owner);
+}
+
+#endif
