@@ -27,6 +27,12 @@ static size_t armed_read(char ret[POINT_TEXT])
     return strlen(ret);
 }
 
+bool point_is_armed(const char *name)
+{
+    char text[POINT_TEXT];
+    return armed_read(text) && strcmp(text, name) == 0;
+}
+
 void point_reach(const char *name)
 {
     static _Thread_local char armed[POINT_TEXT];
