@@ -39,13 +39,25 @@ static void on_sigbus(int signal_number, siginfo_t *info, void *context)
         signal(signal_number, SIG_DFL); /* the access is repeated, and ends the process */
 }
 
+bool guest_file_is_memory(int fd)
+{
+    return fcntl(fd, F_GET_SEALS) >= 0; /* only tmpfs and hugetlbfs support seals */
+}
+
+/* The search continues where the last one ended, so that restoring all ports takes linear time. */
+static struct mapping *free_mapping(void)
+{
+    static size_t at;
+    while (mappings[at].from)
+        at = (at + 1) % (sizeof(mappings) / sizeof(*mappings));
+    return &mappings[at];
+}
+
 bool region_map(struct port *p, int fd, uint64_t offset, uint64_t bytes, struct region *ret)
 {
     struct stat st;
     struct statfs fs;
-    /* Only tmpfs and hugetlbfs know seals. A page of any other file could keep the worker waiting.
-     */
-    if (fcntl(fd, F_GET_SEALS) < 0 || fstat(fd, &st) < 0 || fstatfs(fd, &fs) < 0)
+    if (!guest_file_is_memory(fd) || fstat(fd, &st) < 0 || fstatfs(fd, &fs) < 0)
         return port_fail(
             p, "the guest's memory is neither a memfd nor a file on tmpfs or hugetlbfs");
     if (bytes == 0 || bytes > GUEST_REGION_BYTES_MAX)
@@ -60,9 +72,7 @@ bool region_map(struct port *p, int fd, uint64_t offset, uint64_t bytes, struct 
         return port_fail(p, "the guest's memory cannot be mapped for reading and writing");
     madvise(at, whole, MADV_DONTDUMP);
     sigaction(SIGBUS, &(struct sigaction){.sa_sigaction = on_sigbus, .sa_flags = SA_SIGINFO}, NULL);
-    struct mapping *m = mappings;
-    while (m->from)
-        m++;
+    struct mapping *m = free_mapping();
     m->bytes = whole;
     m->port = p;
     m->from = (uintptr_t)at;

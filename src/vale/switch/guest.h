@@ -16,6 +16,9 @@ struct region {
     uint64_t bytes; /* 0: not mapped */
 };
 
+/* Whether the file is a memfd, or on tmpfs or hugetlbfs. No other is mapped, since a page fault in
+ * it could block the worker for as long as a disk or a file server takes. */
+bool guest_file_is_memory(int fd);
 /* Of the control thread. fd stays the caller's. false: the port has failed. */
 bool region_map(struct port *p, int fd, uint64_t offset, uint64_t bytes, struct region *ret);
 void region_unmap(struct region *r);

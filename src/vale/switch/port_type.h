@@ -6,6 +6,13 @@
 #include "vale/switch/port.h"
 #include "vale/switch/saved.h"
 
+/* The texts are constants; NULL: none. */
+struct port_health {
+    bool dirty_logging;  /* the guest is being migrated or saved */
+    const char *stuck;   /* why a queue will not move again */
+    const char *warning; /* why frames are dropped although the port works */
+};
+
 struct port_type {
     /* Of the socket that guests connect to. 0: there is none, kard passes descriptors. */
     int socket_type;
@@ -25,6 +32,11 @@ struct port_type {
      * result is NULL or a port that has failed. */
     struct port *(*restore)(
         const struct vale_port_config *config, const struct value *from, struct saved_fds *fds);
+    /* The rest may be NULL. Whether a port that is not ready must run, to discard what it is sent.
+     */
+    bool (*drains)(const struct port *p);
+    /* Also while the port runs. */
+    struct port_health (*health)(const struct port *p);
 };
 
 extern const struct port_type memif_port_type, vhost_port_type, netdev_port_type;

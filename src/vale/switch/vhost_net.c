@@ -29,12 +29,15 @@ static unsigned take(struct vhost *v, struct virtq *q, struct batch *b, unsigned
     while (n < most && s <= full && bytes < BATCH_BYTES_MAX &&
            (segments = virtq_take(q, &buffer, s))) {
         struct frame *f = &b->frames[n++];
-        if (buffer.bytes < header)
-            return port_fail(&v->port, "a buffer is shorter than virtio-net's header");
         if (s->bytes > header) {
             *f = (struct frame){s->data + header, s->bytes - header, buffer.bytes - header, s + 1};
             if (offloads)
                 memcpy(&f->offload, s->data, sizeof(f->offload));
+        } else if (!s->data) { /* in an unmapped region: the switch drops it as a runt */
+            *f = (struct frame){0};
+            ((struct vhost_ring *)q)->dropped = true;
+        } else if (buffer.bytes < header) {
+            return port_fail(&v->port, "a buffer is shorter than virtio-net's header");
         } else {
             f->bytes = buffer.bytes - header;
             strip_header(v, s, f);
@@ -61,6 +64,11 @@ static unsigned vhost_receive(struct port *p, struct batch *b, unsigned most)
         v->owes_interrupt = false;
         interrupt_all(&v->from_guest);
         interrupt_all(&v->to_guest);
+        if (v->owes_rarp && v->from_guest.n) { /* each message sets owes_interrupt */
+            v->owes_rarp = false;
+            b->frames[0] = (struct frame){v->rarp, sizeof(v->rarp), sizeof(v->rarp)};
+            return 1;
+        }
     }
     for (unsigned i = 0; i < v->from_guest.n && n == 0; i++) {
         v->turn = v->turn + 1 < v->from_guest.n ? v->turn + 1 : 0;
@@ -84,14 +92,20 @@ static void vhost_want_wakeups(struct port *p, bool wanted)
 
 /* --- to the guest ----------------------------------------------------------------------------- */
 
-/* Copies n bytes into the segments, which it uses up. Returns the one to go on with. */
-static struct segment *scatter(struct segment *s, struct frame_reader r, uint32_t n)
+struct cursor {
+    struct segment *segment;
+    uint32_t offset;
+};
+
+/* Copies n bytes into the segments. Returns the position after them. */
+static struct cursor scatter(struct cursor at, struct frame_reader r, uint32_t n)
 {
-    for (; n > s->bytes; n -= s++->bytes)
-        frame_read(&r, s->data, s->bytes);
-    frame_read(&r, s->data, n);
-    *s = (struct segment){s->data + n, s->bytes - n};
-    return s;
+    for (uint32_t room; n > (room = at.segment->bytes - at.offset); n -= room) {
+        frame_read(&r, at.segment->data + at.offset, room);
+        at = (struct cursor){at.segment + 1};
+    }
+    frame_read(&r, at.segment->data + at.offset, n);
+    return (struct cursor){at.segment, at.offset + n};
 }
 
 enum outcome { DELIVERED, TOO_LARGE, NO_ROOM };
@@ -117,7 +131,12 @@ static enum outcome put_scattered(const struct vhost *v, struct virtq *q, const 
     } while (left -= buffers[n++].bytes);
     struct virtio_net_hdr_mrg_rxbuf header = {f->offload, n};
     struct frame_reader of_header = {(const uint8_t *)&header, v->header_bytes};
-    scatter(scatter(segments, of_header, v->header_bytes), frame_reader(f), f->bytes);
+    struct cursor end = scatter((struct cursor){segments}, of_header, v->header_bytes);
+    end = scatter(end, frame_reader(f), f->bytes);
+    if (q->log) {
+        end.segment->bytes = end.offset;
+        virtq_log_buffers(q, segments, (unsigned)(end.segment + 1 - segments));
+    }
     for (unsigned i = 0; i < n; i++)
         virtq_complete(q, &buffers[i], buffers[i].bytes);
     return DELIVERED;
@@ -152,6 +171,11 @@ static unsigned put_plain(struct virtq *q, const struct frame *v, unsigned most,
         frame_copy(header + HEADER, v[i].data, v[i].bytes);
         sum += v[i].bytes;
     }
+    if (q->log && n) {
+        for (unsigned i = 0; i < n; i++)
+            to[i].bytes = HEADER + v[i].bytes;
+        virtq_log_buffers(q, to, n);
+    }
     for (unsigned i = 0; i < n; i++)
         virtq_complete(q, &buffers[i], HEADER + v[i].bytes);
     *bytes += sum;
@@ -174,6 +198,8 @@ static unsigned put(
         too_large += outcome == TOO_LARGE;
         *bytes += outcome == DELIVERED ? frames[i].bytes : 0;
     }
+    if (i < n)
+        ((struct vhost_ring *)q)->dropped = true;
     return i - too_large;
 }
 
@@ -190,4 +216,4 @@ static void vhost_flush(struct port *p)
 }
 
 const struct port_ops vhost_ops = {
-    vhost_receive, vhost_release, vhost_send, vhost_want_wakeups, vhost_flush};
+    vhost_receive, vhost_release, vhost_send, vhost_want_wakeups, vhost_flush, .tick = vhost_tick};

@@ -10,6 +10,8 @@ enum vhost_request {
     VHOST_SET_OWNER = 3,
     VHOST_RESET_OWNER = 4,
     VHOST_SET_MEM_TABLE = 5,
+    VHOST_SET_LOG_BASE = 6,
+    VHOST_SET_LOG_FD = 7,
     VHOST_SET_VRING_NUM = 8,
     VHOST_SET_VRING_ADDR = 9,
     VHOST_SET_VRING_BASE = 10,
@@ -21,6 +23,7 @@ enum vhost_request {
     VHOST_SET_PROTOCOL_FEATURES = 16,
     VHOST_GET_QUEUE_NUM = 17,
     VHOST_SET_VRING_ENABLE = 18,
+    VHOST_SEND_RARP = 19,
     VHOST_REQUESTS
 };
 
@@ -29,9 +32,14 @@ enum {
     VHOST_VERSION_MASK = 3,
     VHOST_REPLY = 4,
     VHOST_NEED_REPLY = 8,
-    VHOST_F_PROTOCOL_FEATURES = 30, /* numbers of bits */
+    VHOST_F_LOG_ALL = 26, /* numbers of bits */
+    VHOST_F_PROTOCOL_FEATURES = 30,
     VHOST_PROTOCOL_F_MQ = 0,
+    VHOST_PROTOCOL_F_LOG_SHMFD = 1,
+    VHOST_PROTOCOL_F_RARP = 2,
     VHOST_PROTOCOL_F_REPLY_ACK = 3,
+    VHOST_RING_LOG = 1, /* in the value of SET_VRING_ADDR: log writes to the device area */
+    VHOST_LOG_PAGE_BYTES = 4096,
     VHOST_NO_FD = 0x100, /* beside the ring's index in KICK, CALL and ERR */
     VHOST_REGIONS_MAX = 8,
     VHOST_HEADER_BYTES = 12,
@@ -56,6 +64,10 @@ struct vhost_message {
             uint32_t n, padding;
             struct vhost_region v[VHOST_REGIONS_MAX];
         } regions;
+        struct {
+            uint64_t bytes, file_offset;
+        } log;
+        uint8_t mac[6];
     };
 };
 #pragma pack(pop)

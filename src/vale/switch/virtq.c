@@ -16,6 +16,7 @@ struct chain {
     struct segment *v;
     unsigned n;
     uint64_t bytes;
+    bool unmapped;
 };
 
 /* An indirect table need not be aligned. */
@@ -25,6 +26,14 @@ static struct descriptor descriptor_at(const struct virtq *q, const void *table,
     memcpy(&d, (const uint8_t *)table + i * DESCRIPTOR_BYTES, sizeof(d));
     atomic_signal_fence(memory_order_seq_cst); /* the compiler may not read the table again */
     return q->packed ? (struct descriptor){d.address, d.bytes, d.link, d.flags} : d;
+}
+
+static bool is_unmapped(const struct virtq *q, uint64_t address)
+{
+    for (unsigned i = 0; i < q->memory->unmapped_n; i++)
+        if (address - q->memory->unmapped[i].guest_address < q->memory->unmapped[i].bytes)
+            return true;
+    return false;
 }
 
 /* As much of it as lies in one region. */
@@ -39,7 +48,10 @@ static bool translate(struct virtq *q, uint64_t address, uint32_t bytes, struct 
         *ret = (struct segment){r->mapped.base + offset, bytes < left ? bytes : (uint32_t)left};
         return true;
     }
-    return port_fail(q->port, "a buffer is outside the guest's memory");
+    return port_fail(q->port,
+        is_unmapped(q, address)
+            ? "a buffer is in guest memory that is neither a memfd nor a file on tmpfs or hugetlbfs"
+            : "a buffer is outside the guest's memory");
 }
 
 /* Each descriptor takes a segment, which ends a chain that loops. */
@@ -51,6 +63,11 @@ static bool append(struct virtq *q, struct chain *c, struct descriptor d)
     do {
         if (c->n == FRAME_SEGMENTS_MAX || c->bytes > UINT32_MAX)
             return port_fail(q->port, "a chain of buffers is too long or has no end");
+        if (q->direction == 0 && is_unmapped(q, d.address)) {
+            c->unmapped = true;
+            c->n++;
+            return true;
+        }
         if (!translate(q, d.address, d.bytes, &c->v[c->n]))
             return false;
         d.address += c->v[c->n].bytes;
@@ -91,15 +108,28 @@ unsigned virtq_take_chain(struct virtq *q, struct virtq_buffer *b, struct segmen
         if (!(d.flags & VRING_DESC_F_INDIRECT ? append_table(q, &c, d) : append(q, &c, d)))
             return 0;
     }
-    if (q->packed) /* the driver puts the id into the last descriptor, and expects it in the first
-                    */
-        SHARED_UPDATE(q->ring[b->at & (q->size - 1U)].id, d.link);
+    /* The driver puts the id into the last descriptor, and expects it in the first. */
+    if (q->packed && SHARED_READ(q->ring[b->at & (q->size - 1U)].id) != d.link) {
+        SHARED_WRITE(q->ring[b->at & (q->size - 1U)].id, d.link);
+        if (q->log)
+            virtq_log_ring(q);
+    }
+    if (c.unmapped) {
+        *ret = (struct segment){0};
+        c = (struct chain){ret, 1};
+    }
     b->bytes = (uint32_t)c.bytes;
     q->next = q->packed ? at : (uint16_t)(at + 1);
     return c.n;
 }
 
 /* --- publishing ------------------------------------------------------------------------------- */
+
+/* The USED and AVAIL bits of a descriptor that was used at this position. */
+static unsigned used_bits(const struct virtq *q, unsigned at)
+{
+    return at & q->size ? 0 : VIRTQ_AVAILABLE | VIRTQ_USED;
+}
 
 /* The first descriptor is marked last, so that the driver sees whole frames. Those inside a chain,
  * which it skips, are marked too: then the USED bits of a ring change at our position only. */
@@ -124,6 +154,8 @@ void virtq_publish(struct virtq *q)
     }
     q->published = q->next;
     shared_fence();
+    if (q->log)
+        virtq_log_ring(q);
     if (q->packed ? SHARED_READ(q->driver->flags) != VRING_PACKED_EVENT_FLAG_DISABLE
                   : !(SHARED_READ(q->avail->flags) & VRING_AVAIL_F_NO_INTERRUPT))
         guest_signal(q->port, q->call);
@@ -135,6 +167,20 @@ void virtq_want_kicks(struct virtq *q, bool wanted)
         SHARED_WRITE(q->device->flags, wanted ? 0 : VRING_PACKED_EVENT_FLAG_DISABLE);
     else
         SHARED_WRITE(q->used->flags, wanted ? 0 : VRING_USED_F_NO_NOTIFY);
+    if (q->log)
+        virtq_log_ring(q);
+}
+
+bool virtq_is_in_sync(const struct virtq *q)
+{
+    if (!q->packed)
+        return SHARED_READ(q->used->idx) == q->published;
+    for (unsigned i = 1; i <= q->size; i++) {
+        unsigned at = q->published - i;
+        if ((SHARED_READ(q->ring[at & (q->size - 1U)].flags) ^ used_bits(q, at)) & VIRTQ_USED)
+            return false;
+    }
+    return true;
 }
 
 /* --- starting and stopping -------------------------------------------------------------------- */
@@ -172,8 +218,9 @@ static void finish_publishing(struct virtq *q)
     }
 }
 
-/* The driver keeps a descriptor's USED bit when it offers it again; only the device flips it. */
-static uint16_t packed_position(struct virtq *q, uint32_t base)
+/* The driver keeps a descriptor's USED bit when it offers it again; only the device flips it. So
+ * the bits change at the device's position. false: they change in several places. */
+static bool find_position(const struct virtq *q, uint16_t *ret)
 {
     unsigned changes = 0, at = 0;
     bool used = SHARED_READ(q->ring[0].flags) & VIRTQ_USED;
@@ -183,16 +230,45 @@ static uint16_t packed_position(struct virtq *q, uint32_t base)
             at = i;
             changes++;
         }
-    if (changes > 1) /* another back end had the ring */
-        return (uint16_t)((base & (q->size - 1U)) + (base & WRAP_BIT ? 0 : q->size));
-    return (uint16_t)(used ? at + q->size : at);
+    if (changes <= 1)
+        *ret = (uint16_t)(used ? at + q->size : at);
+    return changes <= 1;
+}
+
+/* Marks all that is still available before a position as used, the oldest last. The driver may be
+ * offering a descriptor again that it has skipped in a chain, hence the compare-and-swap. */
+static void discard_before(struct virtq *q, uint16_t position)
+{
+    for (unsigned i = 1; i <= q->size; i++) {
+        unsigned at = position - i, used = used_bits(q, at);
+        uint16_t *flags = &q->ring[at & (q->size - 1U)].flags, was = SHARED_READ(*flags);
+        if ((was & (VIRTQ_AVAILABLE | VIRTQ_USED)) == (used ^ VIRTQ_USED))
+            __atomic_compare_exchange_n(flags, &was, (uint16_t)(q->direction | used), false,
+                __ATOMIC_RELEASE, __ATOMIC_RELAXED);
+    }
+}
+
+/* QEMU cannot learn a packed ring's position from a back end that was killed. Until it reconnects,
+ * it discards what the guest sends, starting at the base of the ring's last start
+ * (virtqueue_packed_drop_all). That leaves a gap of available descriptors, at which the driver
+ * waits. QEMU has done so if its base has changed since that start, so each start records the base
+ * in the ring: in off_wrap, which is unused without VIRTIO_RING_F_EVENT_IDX. 0 is no record. */
+static uint16_t resume_packed(struct virtq *q, uint32_t base)
+{
+    uint16_t position = (uint16_t)((base & (q->size - 1U)) + (base & WRAP_BIT ? 0 : q->size));
+    uint16_t record = (uint16_t)(position + 1), recorded = SHARED_READ(q->device->off_wrap);
+    finish_publishing(q);
+    if ((recorded && recorded != record) || !find_position(q, &position)) {
+        discard_before(q, position);
+        find_position(q, &position);
+    }
+    SHARED_WRITE(q->device->off_wrap, record);
+    return position;
 }
 
 void virtq_resume(struct virtq *q, uint32_t base)
 {
-    if (q->packed)
-        finish_publishing(q);
-    q->published = q->next = q->packed ? packed_position(q, base) : SHARED_READ(q->used->idx);
+    q->published = q->next = q->packed ? resume_packed(q, base) : SHARED_READ(q->used->idx);
 }
 
 uint32_t virtq_base(const struct virtq *q)

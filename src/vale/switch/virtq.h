@@ -27,6 +27,15 @@ struct virtq_memory {
         struct region mapped;
     } v[VHOST_REGIONS_MAX];
     unsigned n;
+    /* Regions whose file is not memory (guest_file_is_memory), such as an NVDIMM on a disk. */
+    struct vhost_region unmapped[VHOST_REGIONS_MAX];
+    unsigned unmapped_n;
+};
+
+/* The dirty page log of a migration: one bit for each page of guest memory. */
+struct virtq_log {
+    struct region bits;
+    bool skips_buffers; /* a fault that a test injects */
 };
 
 struct virtq {
@@ -50,6 +59,9 @@ struct virtq {
     uint16_t published, next;
     uint16_t end; /* split: of what the driver had offered at virtq_refresh */
     int call;
+    const struct virtq_log *log; /* NULL unless a migration runs */
+    bool logs_device_area;
+    uint64_t device_area_in_log; /* its address there */
 };
 
 struct virtq_buffer {
@@ -59,10 +71,18 @@ struct virtq_buffer {
 
 /* Finds the ring's three parts by their addresses in the front end. false: the port has failed. */
 bool virtq_map(struct virtq *q, uint64_t descriptors, uint64_t driver_area, uint64_t device_area);
-/* Goes on where the ring was left; `base`, the front end's word, counts where it does not say. */
+/* Continues where the ring was left. `base` is the front end's position, which is stale if the
+ * previous back end was killed. */
 void virtq_resume(struct virtq *q, uint32_t base);
 uint32_t virtq_base(const struct virtq *q);
 void virtq_want_kicks(struct virtq *q, bool wanted);
+/* Whether the ring agrees with what was published. If not, a third party has written to it, and the
+ * driver waits for a buffer that will never be completed. Reads all of a packed ring. */
+bool virtq_is_in_sync(const struct virtq *q);
+
+/* virtq_log.c. Both need q->log, and are called after the writes. */
+void virtq_log_buffers(const struct virtq *q, const struct segment *v, unsigned n);
+void virtq_log_ring(const struct virtq *q);
 
 /* Before a run of virtq_take. */
 static inline void virtq_refresh(struct virtq *q)
@@ -80,7 +100,8 @@ static inline void virtq_refresh(struct virtq *q)
 unsigned virtq_take_chain(struct virtq *q, struct virtq_buffer *b, struct segment *ret);
 
 /* The next buffer, as up to FRAME_SEGMENTS_MAX segments. Returns how many; 0 if there is none or
- * the port has failed. Until it is completed, q->next = b->at puts the buffer back. */
+ * the port has failed. Until it is completed, q->next = b->at puts the buffer back. A buffer from
+ * the guest that has a part in an unmapped region is returned as one segment {NULL, 0}. */
 static inline unsigned virtq_take(struct virtq *q, struct virtq_buffer *b, struct segment *ret)
 {
     uint16_t at = q->next, mask = (uint16_t)(q->size - 1), flags, id;

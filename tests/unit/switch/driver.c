@@ -2,6 +2,7 @@
 #include "driver.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -191,14 +192,18 @@ static void memif_handshake(struct driver *d, uint16_t rings)
     add_memif(d, MEMIF_CONNECT, -1);
 }
 
+struct message vhost_says(uint32_t request, uint32_t bytes, uint64_t number, int fd)
+{
+    return (struct message){.vhost = {request, VHOST_VERSION, bytes, {number}},
+        .bytes = VHOST_HEADER_BYTES + bytes,
+        .fds = {{fd, fd}, fd >= 0}};
+}
+
 static struct message *add_vhost(
     struct driver *d, uint32_t request, uint32_t bytes, uint64_t number, int fd)
 {
-    struct message *m = &d->handshake[d->handshake_n++];
-    m->vhost = (struct vhost_message){request, VHOST_VERSION, bytes, {number}};
-    m->bytes = VHOST_HEADER_BYTES + bytes;
-    m->fds = (struct fds){{fd, fd}, fd >= 0};
-    return m;
+    d->handshake[d->handshake_n] = vhost_says(request, bytes, number, fd);
+    return &d->handshake[d->handshake_n++];
 }
 
 /* The base is always that of a new ring: QEMU knows no better after its back end was killed. */
@@ -244,6 +249,68 @@ bool driver_shake_hands(struct driver *d)
     return true;
 }
 
+/* --- migration -------------------------------------------------------------------------------- */
+
+static bool changes_for_log(const struct message *m)
+{
+    return m->vhost.request == VHOST_SET_FEATURES || m->vhost.request == VHOST_SET_VRING_ADDR;
+}
+
+static void prepare_migration(struct driver *d)
+{
+    struct message *m = d->migration;
+    d->log_fd = memfd_create("log", MFD_CLOEXEC);
+    d->log = mmap(NULL, LOG_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, d->log_fd, 0);
+    int sized = ftruncate(d->log_fd, LOG_BYTES);
+    assert(sized == 0 && d->log != MAP_FAILED);
+    *m++ = vhost_says(VHOST_SET_PROTOCOL_FEATURES, 8,
+        VHOST_BIT(VHOST_PROTOCOL_F_LOG_SHMFD) | VHOST_BIT(VHOST_PROTOCOL_F_RARP), -1);
+    *m++ = vhost_says(VHOST_SET_LOG_BASE, 16, LOG_BYTES, d->log_fd);
+    *m++ = vhost_says(VHOST_SET_LOG_FD, 0, 0, d->calls[0]);
+    for (size_t i = 0; i < d->handshake_n; i++) {
+        if (!changes_for_log(&d->handshake[i]))
+            continue;
+        *m = d->handshake[i];
+        struct vhost_message *x = &m++->vhost;
+        if (x->request == VHOST_SET_FEATURES) {
+            x->number |= VHOST_BIT(VHOST_F_LOG_ALL);
+        } else {
+            x->ring.value = VHOST_RING_LOG;
+            x->ring.log = x->ring.device_area - USER_ADDRESS + GUEST_ADDRESS;
+        }
+    }
+    d->migration_n = (size_t)(m - d->migration);
+}
+
+bool driver_log(struct driver *d, bool on)
+{
+    const struct message *v = on ? d->migration : d->handshake;
+    for (size_t i = 0; i < (on ? d->migration_n : d->handshake_n); i++)
+        if ((on || changes_for_log(&v[i])) && !driver_say(d, &v[i]))
+            return false;
+    return true;
+}
+
+void driver_log_sync(struct driver *d)
+{
+    d->copy = d->copy ? d->copy : malloc(SHARED_BYTES);
+    assert(d->copy);
+    memset(d->log, 0, LOG_BYTES);
+    memcpy(d->copy, d->memory, SHARED_BYTES);
+}
+
+bool driver_log_is_complete(const struct driver *d)
+{
+    for (uint32_t at = 0; at < SHARED_BYTES; at += VHOST_LOG_PAGE_BYTES) {
+        uint32_t page = (GUEST_ADDRESS + at) / VHOST_LOG_PAGE_BYTES;
+        if (!(d->log[page / 8] & 1 << page % 8) &&
+            memcmp(d->copy + at, d->memory + at, least(VHOST_LOG_PAGE_BYTES, SHARED_BYTES - at)) !=
+                0)
+            return false;
+    }
+    return true;
+}
+
 /* --- life ------------------------------------------------------------------------------------- */
 
 void driver_init(struct driver *d, struct style is)
@@ -260,6 +327,8 @@ void driver_init(struct driver *d, struct style is)
             refill(d, i);
     }
     (is.layout == MEMIF ? memif_handshake : vhost_handshake)(d, is.two_queues ? 4 : 2);
+    if (is.layout != MEMIF)
+        prepare_migration(d);
 }
 
 static void hang_up(struct driver *d)
@@ -300,6 +369,11 @@ void driver_done(struct driver *d)
         close(d->kicks[i]);
         close(d->calls[i]);
     }
+    if (d->log) {
+        close(d->log_fd);
+        munmap(d->log, LOG_BYTES);
+    }
+    free(d->copy);
     close(d->memfd);
     munmap(d->memory, SHARED_BYTES);
 }

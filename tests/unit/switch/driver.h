@@ -23,6 +23,7 @@ enum {
     GUEST_ADDRESS = 0x100000,
     USER_ADDRESS = 0x7000000,
     MESSAGES_MAX = 32,
+    LOG_BYTES = (GUEST_ADDRESS + SHARED_BYTES) / VHOST_LOG_PAGE_BYTES / 8 + 1,
 };
 
 struct style {
@@ -53,6 +54,11 @@ struct driver {
     } rings[RINGS];
     struct message handshake[MESSAGES_MAX];
     size_t handshake_n;
+    /* Of virtio only: */
+    struct message migration[4 + RINGS]; /* the messages that turn the dirty page log on */
+    size_t migration_n;
+    int log_fd;
+    uint8_t *log, *copy; /* the copy is of the memory at driver_log_sync */
     /* Where the switch's side is in this process, too: */
     const struct port_type *type;
     struct port *port;
@@ -63,11 +69,20 @@ void driver_init(struct driver *d, struct style is);
 void driver_done(struct driver *d);
 /* A new port in this process, in the place of the one before. */
 void driver_open_port(struct driver *d, uint8_t number);
+/* A vhost-user message whose payload of `bytes` begins with `number`. fd may be -1. */
+struct message vhost_says(uint32_t request, uint32_t bytes, uint64_t number, int fd);
 /* Both are false if the connection is over. */
 bool driver_say(struct driver *d, const struct message *m);
 bool driver_shake_hands(struct driver *d);
 /* A port that has shaken hands, and runs in the switch. */
 void driver_plug(struct driver *d, struct forwarder *f, uint8_t number);
+
+/* Turns the dirty page log of running rings on or off, as QEMU does. false: as above. */
+bool driver_log(struct driver *d, bool on);
+/* As a pass of a migration: copies the memory and clears the log. */
+void driver_log_sync(struct driver *d);
+/* Whether every page that has changed since then is marked. */
+bool driver_log_is_complete(const struct driver *d);
 
 void *driver_ring(const struct driver *d, unsigned ring, unsigned area);
 /* false: no room. offload may be NULL. */

@@ -99,7 +99,7 @@ static void in_a_message(void **state)
         {{MEMIF}, 2, SAID(memif.ring.log2_slots), 11, "more slots"},
         {{MEMIF}, 2, SAID(fds.v[0]), device, "no eventfd"},
         {{MEMIF}, 3, SAID(memif.type), MEMIF_CONNECT, "no ring"},
-        {{SPLIT}, 0, SAID(vhost.request), 6, "unknown"},
+        {{SPLIT}, 0, SAID(vhost.request), 20, "unknown"},
         {{SPLIT}, 0, SAID(vhost.request), UINT32_MAX, "unknown"},
         {{SPLIT}, 0, SAID(vhost.bytes), 7, "too short"},
         {{SPLIT}, 0, SAID(vhost.bytes), UINT32_MAX, "too long"},

@@ -73,6 +73,13 @@ static inline void passes(struct driver *from, struct driver *to, uint32_t bytes
     expect(to, from->port->number, to->port->number, bytes, bytes);
 }
 
+/* A vhost-user message that the port must accept. */
+static inline void say(struct driver *d, uint32_t request, uint64_t number)
+{
+    struct message m = vhost_says(request, 8, number, -1);
+    assert_true(driver_say(d, &m));
+}
+
 /* The switch learns where the guest is, by a frame to itself. */
 static inline void introduce(struct driver *d)
 {
