@@ -338,6 +338,9 @@ static void lines_of_live(struct table *t, const struct value *live)
     line_value(t, "vale port", value_get(live, "vale_name"), NULL);
     line_value(t, "connection", value_get(live, "connection"), NULL);
     line_add(t, "refused", STYLE_WARN, value_get_text(live, "refused"));
+    line_add(t, "warning", STYLE_WARN, value_get_text(live, "warning"));
+    if (value_get_bool(live, "dirty_logging", false))
+        line_add(t, "migration", STYLE_PLAIN, "in progress; the port logs dirty pages");
     line_value(t, "guest pid", value_get(live, "pid"), NULL);
     line_value(t, "socket", value_get(live, "socket"), NULL);
     lines_qemu(t, live);

@@ -74,7 +74,12 @@ static void look_at_ports(struct vale_backend *b, const char *vale)
             continue;
         struct vale_item x = {.role = VALE_ROLE_GUEST,
             .port = s.config,
-            .outcome = {.state = s.state, .slot = s.slot, .pid = s.pid}};
+            .outcome = {.state = s.state,
+                .slot = s.slot,
+                .pid = s.pid,
+                .stuck = s.stuck,
+                .dirty_logging = s.dirty_logging}};
+        memcpy(x.outcome.warning, s.warning, VALE_REASON);
         if (s.state == VALE_DISABLED)
             err_set(&x.outcome.error, ERR_BLOCKED, what("%s is disabled", VALE_NAME_OF(&x)),
                 s.reason,
@@ -82,6 +87,9 @@ static void look_at_ports(struct vale_backend *b, const char *vale)
                     ? fix("kard reattaches the port automatically; if the problem persists, see "
                           "journalctl -u kard-vale")
                     : fix("restart the guest; the port works again when a guest connects"));
+        else if (s.stuck)
+            err_set(&x.outcome.error, ERR_BLOCKED, what("%s has a stuck queue", VALE_NAME_OF(&x)),
+                s.warning, fix("reload the guest's network driver, or restart the guest"));
         else if (s.state == VALE_WAITING)
             memcpy(x.outcome.refused, s.reason, VALE_REASON);
         vale_layout_put(&b->present, &x);

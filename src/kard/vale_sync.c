@@ -204,7 +204,12 @@ static void take_present(struct vale_sync *s, struct vale_item *x)
     const struct vale_item *is = vale_layout_find(&s->backends[x->netmap].present, x);
     const struct vale_outcome *seen = is ? &is->outcome : &plain;
     s->news |= x->outcome.state != seen->state || x->outcome.pid != seen->pid ||
-               strcmp(x->outcome.refused, seen->refused) != 0;
+               strcmp(x->outcome.refused, seen->refused) != 0 ||
+               x->outcome.dirty_logging != seen->dirty_logging ||
+               strcmp(x->outcome.warning, seen->warning) != 0;
+    memcpy(x->outcome.warning, seen->warning, VALE_REASON);
+    x->outcome.stuck = seen->stuck;
+    x->outcome.dirty_logging = seen->dirty_logging;
     memcpy(x->outcome.refused, seen->refused, VALE_REASON);
     x->outcome.state = seen->state;
     x->outcome.slot = seen->slot;

@@ -156,13 +156,18 @@ struct value *vale_status_to_value(const struct vale_port_status *s)
     value_set_text(v, "reason", s->reason[0] ? s->reason : NULL);
     value_set_int(v, "slot", s->slot);
     value_set_int(v, "pid", s->pid);
+    if (s->dirty_logging)
+        value_set_bool(v, "dirty_logging", true);
+    if (s->stuck)
+        value_set_bool(v, "stuck", true);
+    value_set_text(v, "warning", s->warning[0] ? s->warning : NULL);
     return v;
 }
 
 int vale_status_from_value(const struct value *v, struct vale_port_status *ret, struct err *e)
 {
     struct vale_port_status s = {0};
-    const char *reason = value_get_text(v, "reason");
+    const char *reason = value_get_text(v, "reason"), *warning = value_get_text(v, "warning");
     int r = vale_port_from_value(v, &s.config, e);
     if (r < 0)
         return r;
@@ -172,6 +177,9 @@ int vale_status_from_value(const struct value *v, struct vale_port_status *ret, 
         return -ERR_FIELD_RANGE;
     s.state = (enum vale_port_state)state;
     snprintf(s.reason, sizeof(s.reason), "%s", reason ? reason : "");
+    snprintf(s.warning, sizeof(s.warning), "%s", warning ? warning : "");
+    s.dirty_logging = value_get_bool(v, "dirty_logging", false);
+    s.stuck = value_get_bool(v, "stuck", false);
     *ret = s;
     return 0;
 }

@@ -57,9 +57,12 @@ enum vale_port_state {
 struct vale_port_status {
     struct vale_port_config config;
     enum vale_port_state state;
-    char reason[VALE_REASON]; /* why it is disabled, or why a guest was turned away */
-    uint32_t slot;            /* of its counters (vale/counters.h) */
-    uint32_t pid;             /* of the guest's process; 0: none */
+    char reason[VALE_REASON];  /* why it is disabled, or why a guest was turned away */
+    uint32_t slot;             /* of its counters (vale/counters.h) */
+    uint32_t pid;              /* of the guest's process; 0: none */
+    bool dirty_logging;        /* its guest is being migrated or saved */
+    bool stuck;                /* a queue will not move again; `warning` has the reason */
+    char warning[VALE_REASON]; /* why a connected port drops frames */
 };
 
 struct vale_switch_config vale_switch_defaults(const char *name);

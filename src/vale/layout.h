@@ -24,7 +24,9 @@ struct vale_outcome {
     uint32_t slot, pid;
     struct err error;          /* why it is not made, or disabled */
     char refused[VALE_REASON]; /* why the last guest could not connect */
-    char slow[VALE_REASON];    /* why the kernel does not forward for a netdev port */
+    char warning[VALE_REASON]; /* with the next two: as in vale_port_status */
+    bool stuck, dirty_logging;
+    char slow[VALE_REASON]; /* why the kernel does not forward for a netdev port */
 };
 
 struct vale_item {

@@ -94,7 +94,9 @@
     X(api_tokens, gauge, "state", "API tokens of the cluster.") \
     X(api_token_expiry_timestamp_seconds, gauge, "name id", "Expiry time of an active API token that has one.") \
     X(http_token_failures, counter, "reason", "Requests to this node whose API token was unknown, rejected (revoked, expired) or throttled.") \
-    X(vale_ports, gauge, "name label", "Guest ports of a fast switch.")
+    X(vale_ports, gauge, "name label", "Guest ports of a fast switch.") \
+    X(vale_port_dirty_logging, gauge, "name switch", "Whether a vhost-user port logs dirty pages, because its guest is being migrated or saved.") \
+    X(vale_port_queue_stuck, gauge, "name switch", "Whether a queue of a vhost-user port is stuck.")
 /* clang-format on */
 
 #define METRIC_NUMBER(name, type, labels, help) M_##name,

@@ -19,6 +19,7 @@
 #include "agent/converge/published_state.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_end.h"
+#include "agent/converge/vale.h"
 #include "agent/ledger/quorum.h"
 #include "agent/maintenance.h"
 #include "agent/members.h"
@@ -404,6 +405,19 @@ static void read_vales(struct agent *a, struct exposition *x)
     }
 }
 
+static void read_vhost_ports(struct agent *a, struct exposition *x)
+{
+    const struct vale_layout *l = &vale_reported(a)->layout;
+    for (size_t i = 0; i < l->n; i++) {
+        const struct vale_item *p = &l->v[i];
+        if (p->port.type != VALE_VHOST_USER || !p->outcome.made)
+            continue;
+        const char *const *labels = LABELS(p->port.name, p->port.vale);
+        exposition_add(x, M_vale_port_dirty_logging, p->outcome.dirty_logging, labels);
+        exposition_add(x, M_vale_port_queue_stuck, p->outcome.stuck, labels);
+    }
+}
+
 static void read_api_tokens(struct agent *a, struct exposition *x)
 {
     const struct http_site *site = a->api.site;
@@ -448,7 +462,7 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
         read_links_down, nic_metrics_read, read_tunnels, read_gateways, read_switches, read_cabling,
-        read_vales, read_learning, read_api_tokens};
+        read_vales, read_vhost_ports, read_learning, read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

@@ -64,6 +64,10 @@ static void describe_port(const struct agent *a, const struct vale_item *x, stru
         value_set_int(to, "pid", x->outcome.pid);
     if (x->outcome.made && x->outcome.refused[0])
         value_set_text(to, "refused", x->outcome.refused);
+    if (x->outcome.made && x->outcome.dirty_logging)
+        value_set_bool(to, "dirty_logging", true);
+    if (x->outcome.made && x->outcome.warning[0])
+        value_set_text(to, "warning", x->outcome.warning);
     a->opt.vale->traffic(a->opt.vale->ctx, x->port.name, to);
 }
 

@@ -58,6 +58,36 @@ static void start(struct service *s, struct service_port *p)
     set_state(s, p, VALE_CONNECTED, "");
 }
 
+static void set_unready(struct service *s, struct service_port *p)
+{
+    if (p->type->drains && p->type->drains(p->port))
+        switches_start_port(p->sw, p->port);
+    if (p->status.state == VALE_CONNECTED)
+        set_state(s, p, VALE_WAITING, "");
+}
+
+static void update_health(struct service *s, struct service_port *p)
+{
+    struct vale_port_status *st = &p->status;
+    struct port_health h = p->port && p->type->health ? p->type->health(p->port)
+                                                      : (struct port_health){0};
+    const char *warning = h.stuck ? h.stuck : h.warning ? h.warning : "";
+    if (st->dirty_logging != h.dirty_logging) {
+        log_line(LOG_INFO, "port %s of vale %s %s logging dirty pages", st->config.name,
+            st->config.vale, h.dirty_logging ? "starts" : "stops");
+        st->dirty_logging = h.dirty_logging;
+        s->changed = true;
+    }
+    if (strcmp(st->warning, warning) != 0) {
+        if (h.stuck)
+            log_line(LOG_WARN, "port %s of vale %s has a stuck queue: %s", st->config.name,
+                st->config.vale, h.stuck);
+        snprintf(st->warning, sizeof(st->warning), "%s", warning);
+        st->stuck = h.stuck != NULL;
+        s->changed = true;
+    }
+}
+
 static void detach(struct service *s, struct service_port *p)
 {
     switches_stop_port(p->sw, p->port, true);
@@ -99,8 +129,8 @@ static void on_message(struct service *s, void *ctx)
         disconnect(s, p);
     else if (p->type->is_ready(p->port))
         start(s, p);
-    else if (p->status.state == VALE_CONNECTED)
-        set_state(s, p, VALE_WAITING, "");
+    else
+        set_unready(s, p);
 }
 
 static bool has_hung_up(const struct watch *w)
@@ -137,6 +167,7 @@ void ports_tick(struct service *s)
             p->allowance += ALLOWANCE_PER_TICK;
         if (p->port && port_has_failed(p->port))
             disconnect(s, p);
+        update_health(s, p);
         if (p->status.state == VALE_DISABLED && p->listener.fd >= 0 && p->barred_until <= now)
             watch_start(s, &p->listener);
     }

@@ -151,6 +151,8 @@ export interface Live {
   stats?: Counters;
   label?: string;
   connection?: string;
+  warning?: string;
+  dirty_logging?: boolean;
   stp?: string;
   socket?: string;
   qemu?: string;

@@ -95,6 +95,8 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
             table &&
             `${table.used ?? live.macs?.length ?? UNKNOWN} learned, ${table.max ? `at most ${table.max}` : "no limit"}, ageing ${table.ageing_s} s`,
           Connection: live.connection,
+          Warning: live.warning,
+          Migration: live.dirty_logging ? "in progress; the port logs dirty pages" : undefined,
           STP: live.stp,
           "Learned by gossip":
             live.learning &&
