@@ -61,7 +61,8 @@ struct host {
     bool (*default_route)(void *ctx, char ret_ifname[IFNAME_BYTES]);
     /* The established TCP connections to port 22 of this host; returns how many. May be NULL. */
     size_t (*ssh_sessions)(void *ctx, struct ssh_session ret[SSH_SESSIONS_MAX]);
-    /* The virtual machine that holds this TAP: valid until the next call. NULL: unknown. */
+    /* The VM or container behind a port: valid until the next call. NULL: unknown. This, mtu_of and
+     * doctor may yield. */
     const char *(*vm_of)(void *ctx, const char *ifname);
     /* The MTU that the guest behind an interface has or was told; 0: unknown. May be NULL. */
     uint32_t (*mtu_of)(void *ctx, const char *ifname);
@@ -79,10 +80,5 @@ struct host {
     /* Adds what can be seen of the host: limits, clock, disk. */
     void (*doctor)(void *ctx, struct checks *ret);
 };
-
-/* The machine that we run on. store_dir: where free space matters. ret is the caller's
- * (host_linux_free). */
-struct host *host_linux_new(const char *store_dir);
-void host_linux_free(struct host *h);
 
 #endif

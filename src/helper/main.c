@@ -16,13 +16,14 @@
 #include "helper/request.h"
 #include "helper/system.h"
 
-enum { REQUEST_TIMEOUT_S = 30 };
+enum { REQUEST_TIMEOUT_S = 30, READ_ONLY_TIMEOUT_S = 30 };
 
 static const char HELP[] =
-    "usage: kard-helper [--root DIR] [VERB [KEY=VALUE]...]\n\n"
+    "usage: kard-helper [--root DIR] [--read-only] [VERB [KEY=VALUE]...]\n\n"
     "Performs the tasks of kard that require root. Without a verb, it serves one request from the\n"
     "socket on its standard input. See kard-helper(8).\n\n"
     "  --root DIR        use the files and programs below DIR\n"
+    "  --read-only       refuse verbs that can change the host\n"
     "  --version         print the version\n"
     "  --help            print this help\n\n"
     "Verbs:";
@@ -59,11 +60,16 @@ static int read_request(struct buf *ret, struct err *e)
     return err_set(e, ERR_SYNTAX, what("the request is incomplete or too long"), NULL, NULL);
 }
 
-static int run(const char *line, size_t n, struct value *result, struct err *e)
+static int run(const char *line, size_t n, bool read_only, struct value *result, struct err *e)
 {
     struct request q;
     int r = request_parse(line, n, &q, e);
-    if (r == 0)
+    if (r == 0 && q.verb->read_only)
+        alarm(READ_ONLY_TIMEOUT_S); /* reading the arguments of a hung process hangs too */
+    else if (r == 0 && read_only)
+        r = err_set(e, ERR_DENIED, what("this instance of kard-helper refuses %s", q.verb->name),
+            why("it was started with --read-only"), fix("use /run/kard-helper.sock"));
+    else if (r == 0)
         r = system_lock(e);
     if (r == 0)
         r = q.verb->run(&q, result, e);
@@ -81,7 +87,7 @@ static struct value *error_value(struct err *e)
     return v;
 }
 
-static int serve(char **words)
+static int serve(char **words, bool read_only)
 {
     struct buf line = BUF_INIT, out = BUF_INIT;
     struct value *answer = value_map(), *result = value_set(answer, "result", value_map());
@@ -92,7 +98,7 @@ static int serve(char **words)
     if (!words[0] && (r = check_peer(&e)) == 0)
         r = read_request(&line, &e);
     if (r == 0)
-        r = run(buf_cstr(&line), line.n, result, &e);
+        r = run(buf_cstr(&line), line.n, read_only, result, &e);
     if (r < 0) {
         value_set(answer, "result", NULL);
         value_set(answer, "error", error_value(&e));
@@ -110,14 +116,19 @@ int main(int argc, char **argv)
 {
     static const struct option longs[] = {
         {"root", required_argument, NULL, 'r'},
+        {"read-only", no_argument, NULL, 'o'},
         {"version", no_argument, NULL, 'v'},
         {"help", no_argument, NULL, 'h'},
         {NULL, 0, NULL, 0},
     };
+    bool read_only = false;
     for (int c; (c = getopt_long(argc, argv, "+h", longs, NULL)) != -1;) {
         switch (c) {
         case 'r':
             system_set_root(optarg);
+            break;
+        case 'o':
+            read_only = true;
             break;
         case 'v':
             fprintf(stdout, "kard-helper %s\n", kar_version);
@@ -133,5 +144,5 @@ int main(int argc, char **argv)
         }
     }
     umask(0022);
-    return serve(argv + optind);
+    return serve(argv + optind, read_only);
 }

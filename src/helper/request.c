@@ -32,6 +32,12 @@ static bool count_valid(const char *text)
     return digits(text) > 0 && text[digits(text)] == '\0';
 }
 
+static bool pid_valid(const char *text)
+{
+    size_t n = strspn(text, "0123456789");
+    return n > 0 && n <= 7 && text[n] == '\0'; /* the kernel's limit is 4194304 */
+}
+
 /* "3:1,0000ff00": the number of a queue or an interrupt, and a mask of CPUs. */
 static bool mask_valid(const char *text)
 {
@@ -52,6 +58,7 @@ static const struct {
     [ARG_XPS] = {"xps", mask_valid},
     [ARG_IRQ] = {"irq", mask_valid},
     [ARG_VFS] = {"vfs", count_valid},
+    [ARG_PID] = {"pid", pid_valid},
 };
 
 static int add_arg(struct request *q, char *word, struct err *e)

@@ -20,6 +20,7 @@ enum arg_key {
     ARG_XPS,
     ARG_IRQ,
     ARG_VFS,
+    ARG_PID,
     ARG_KEYS
 };
 
@@ -39,6 +40,7 @@ struct verb {
     unsigned keys; /* the set of 1 << enum arg_key that it accepts */
     /* Adds its members to the map `result`. Every verb can safely be repeated. */
     int (*run)(const struct request *q, struct value *result, struct err *e);
+    bool read_only; /* it changes nothing, so it takes no lock */
 };
 extern const struct verb helper_verbs[]; /* ends with a row whose name is NULL */
 

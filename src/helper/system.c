@@ -3,6 +3,7 @@
  * Failure modes: a file is replaced whole or not at all; a program that hangs is killed. */
 #include "helper/system.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
@@ -217,6 +218,49 @@ int system_lock(struct err *e)
         return r;
     int fd = open(REAL(path), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     return fd < 0 || flock(fd, LOCK_EX) < 0 ? io_error(e, "lock", path) : 0;
+}
+
+/* --- untrusted files -------------------------------------------------------------------------- */
+
+const char *system_peek(const char *path, size_t max, struct buf *ret)
+{
+    struct stat s;
+    char block[16384];
+    int fd = open(REAL(path), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
+    buf_clear(ret);
+    for (bool more = fd >= 0 && fstat(fd, &s) == 0 && S_ISREG(s.st_mode); more;) {
+        ssize_t n = read(fd, block, max - ret->n < sizeof(block) ? max - ret->n : sizeof(block));
+        more = n > 0;
+        buf_add(ret, block, more ? (size_t)n : 0);
+    }
+    if (fd >= 0)
+        close(fd);
+    return buf_cstr(ret);
+}
+
+struct system_link system_link(const char *path)
+{
+    struct system_link target;
+    ssize_t n = readlink(REAL(path), target.s, sizeof(target.s) - 1);
+    target.s[n > 0 ? n : 0] = '\0';
+    return target;
+}
+
+uint32_t system_owner(const char *path)
+{
+    struct stat s;
+    return lstat(REAL(path), &s) == 0 ? s.st_uid : UINT32_MAX;
+}
+
+void system_numbers(const char *path, size_t max, struct numbers *ret)
+{
+    DIR *dir = opendir(REAL(path));
+    if (!dir)
+        return;
+    for (const struct dirent *entry; ret->n < max && (entry = readdir(dir));)
+        if (entry->d_name[0] >= '0' && entry->d_name[0] <= '9')
+            VEC_PUSH(ret, (uint32_t)strtoul(entry->d_name, NULL, 10));
+    closedir(dir);
 }
 
 /* --- programs --------------------------------------------------------------------------------- */

@@ -32,6 +32,26 @@ int system_sysctl(const char *path, const char *text, struct err *e);
 /* The text of the file `folder`/INDEX, for the index of this interface; NULL if there is none. */
 char *system_link_state(const char *folder, const char *link);
 
+/* For files of other users and of /proc. These follow no symbolic link in a path's last component,
+ * and do not wait for the writer of a FIFO. */
+
+/* Replaces the contents of ret by at most `max` bytes of a regular file, and returns them as a
+ * string: "" if the file cannot be read. */
+const char *system_peek(const char *path, size_t max, struct buf *ret);
+struct system_link {
+    char s[64];
+};
+/* The start of a symbolic link's target; "" if it cannot be read. */
+struct system_link system_link(const char *path);
+/* UINT32_MAX: the file does not exist. */
+uint32_t system_owner(const char *path);
+struct numbers {
+    uint32_t *v;
+    size_t n, cap;
+};
+/* Adds at most `max` entries of a directory whose names are numbers. */
+void system_numbers(const char *path, size_t max, struct numbers *ret);
+
 /* Waits for other instances of the helper. The lock ends with the process. Errors: ERR_IO. */
 int system_lock(struct err *e);
 

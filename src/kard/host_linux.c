@@ -2,6 +2,8 @@
  *
  * Owns what `doctor` says of the host itself; what it says of the agent is in query/doctor.c. Every
  * check that cannot be made says nothing rather than guess. */
+#include "kard/host_linux.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <pwd.h>
@@ -13,14 +15,15 @@
 #include <sys/timex.h>
 #include <unistd.h>
 
-#include "agent/host.h"
+#include "agent/converge/vale.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/time.h"
 #include "kard/cpu_times.h"
 #include "kard/dhcp_files.h"
+#include "kard/guest_names.h"
 #include "kard/host_files.h"
-#include "kard/vm_proc.h"
+#include "kard/link_peer_linux.h"
 
 enum {
     USER_FRESH_MS = 60000, /* a user's uid is asked for again; rendering asks often */
@@ -42,7 +45,8 @@ struct user { /* what getpwnam said */
 struct linux_host {
     struct host host;
     char *store_dir;
-    struct vms vms;
+    const struct agent *agent;
+    struct guest_names guests;
     unsigned long long drops_at_start;
     struct map users; /* name → struct user */
     struct cpu_times cpu_times;
@@ -109,22 +113,28 @@ static bool default_route(void *ctx, char ret_ifname[IFNAME_BYTES])
     return default_route4(ret_ifname) || default_route6(ret_ifname);
 }
 
+static const struct vale_layout *vales_of(const struct linux_host *h)
+{
+    static const struct vale_layout none;
+    return h->agent ? &vale_reported(h->agent)->layout : &none;
+}
+
 static const char *vm_of(void *ctx, const char *ifname)
 {
     struct linux_host *h = ctx;
-    return vms_of(&h->vms, ifname, clock_monotonic());
+    return guest_names_find(&h->guests, vales_of(h), ifname);
 }
 
 static uint32_t mtu_of(void *ctx, const char *ifname)
 {
     struct linux_host *h = ctx;
-    return vms_mtu_of(&h->vms, ifname, clock_monotonic());
+    return guest_names_mtu(&h->guests, vales_of(h), ifname);
 }
 
 static bool netns_exists(void *ctx, uint32_t id)
 {
     (void)ctx;
-    return container_exists(id);
+    return netns_id_exists(id);
 }
 
 static bool interrupt_load(void *ctx, struct interrupt_load *ret)
@@ -323,7 +333,8 @@ static void dhcp_files(void *ctx, const char *link, uint32_t index, struct host_
 
 static void doctor(void *ctx, struct checks *ret)
 {
-    const struct linux_host *h = ctx;
+    struct linux_host *h = ctx;
+    guest_names_check(&h->guests, vales_of(h), ret);
     check_limits(ret);
     check_tun(ret);
     check_backlog(h, ret);
@@ -331,10 +342,11 @@ static void doctor(void *ctx, struct checks *ret)
     check_disk(h, ret);
 }
 
-struct host *host_linux_new(const char *store_dir)
+struct host *host_linux_new(const char *store_dir, const char *root)
 {
     struct linux_host *h = MEM_NEW(struct linux_host);
     h->store_dir = mem_strdup(store_dir);
+    h->guests.root = root;
     h->drops_at_start = backlog_drops();
     h->host = (struct host){
         .ctx = h,
@@ -353,12 +365,18 @@ struct host *host_linux_new(const char *store_dir)
     return &h->host;
 }
 
+void host_linux_set_agent(struct host *host, const struct agent *agent)
+{
+    struct linux_host *h = host->ctx;
+    h->agent = agent;
+}
+
 void host_linux_free(struct host *host)
 {
     if (!host)
         return;
     struct linux_host *h = host->ctx;
-    vms_done(&h->vms);
+    guest_names_done(&h->guests);
     map_done_with(&h->users, free);
     free(h->cpu_times.v);
     free(h->store_dir);

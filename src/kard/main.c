@@ -21,6 +21,7 @@
 #include "kard/dhcp_child.h"
 #include "kard/frames_linux.h"
 #include "kard/guest_probe_linux.h"
+#include "kard/host_linux.h"
 #include "kard/learning_linux.h"
 #include "kard/loop_uv.h"
 #include "kard/privileges.h"
@@ -276,7 +277,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
     if (c->read_group[0] && chmod(p->run_dir, 0755) < 0) /* systemd makes it for the group alone */
         log_line(LOG_WARN, "members of %s cannot reach %s: %s", c->read_group, p->run_dir,
             strerror(errno));
-    struct host *host = host_linux_new(p->store_dir);
+    struct host *host = host_linux_new(p->store_dir, p->root);
     struct hello_wire *hello = hello_linux_new();
     struct loop_options loop = {
         .transport = transport_new(c),
@@ -298,7 +299,9 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
     if (r == 0)
         r = start_agent(p, c, host, hello, vale, &loop, e);
     if (r == 0) {
+        host_linux_set_agent(host, loop.agent);
         r = loop_run(&loop, e);
+        host_linux_set_agent(host, NULL);
         agent_close(loop.agent);
     }
     vale_thread_close(vale);

@@ -11,9 +11,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { NOFILE_WANTED = 4096 }; /* connections, /proc while VM names are sought, and room */
+enum { NOFILE_WANTED = 4096 }; /* connections, and room */
 
-static bool has_capability(unsigned cap)
+bool privileges_has(unsigned cap)
 {
     struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
     struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3] = {{0}};
@@ -33,7 +33,7 @@ static void raise_nofile(void)
 
 int privileges_take(struct err *e)
 {
-    if (!has_capability(CAP_NET_ADMIN))
+    if (!privileges_has(CAP_NET_ADMIN))
         return err_set(e, ERR_DENIED, what("kard needs the capability CAP_NET_ADMIN"),
             why("kard runs as uid %u without this capability, so the kernel would reject every "
                 "change",

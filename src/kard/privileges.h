@@ -2,10 +2,14 @@
 #ifndef KAR_KARD_PRIVILEGES_H
 #define KAR_KARD_PRIVILEGES_H
 
+#include <stdbool.h>
+
 #include "base/err.h"
 
 /* CAP_NET_ADMIN is there (root, or ambient from systemd); descriptors enough; no new privileges.
  * Errors: ERR_DENIED, naming what is missing and how to start kard with it. */
 int privileges_take(struct err *e);
+/* Whether a capability (CAP_…) is in effect. */
+bool privileges_has(unsigned cap);
 
 #endif

@@ -1,9 +1,10 @@
-/* helper_fuzz.c: what the root helper parses. An accepted request has only harmless values, and an
- * edit of a configuration file can be undone. */
+/* helper_fuzz.c: what the root helper parses. An accepted request has only harmless values, an
+ * edit of a configuration file can be undone, and a guest's name is short and printable. */
 #include <string.h>
 
 #include "base/mem.h"
 #include "fuzz.h"
+#include "helper/guest_parse.h"
 #include "helper/interfaces.h"
 #include "helper/request.h"
 #include "helper/resolv_conf.h"
@@ -53,10 +54,37 @@ static void check_resolv_conf(const char *text)
     buf_done(&restored);
 }
 
+static void check_name(struct guest_name name)
+{
+    FUZZ_CHECK(name.s[GUEST_NAME_MAX] == '\0');
+    for (const char *c = name.s; *c; c++)
+        FUZZ_CHECK(*c >= ' ' && *c <= '~');
+}
+
+static void check_guest(const uint8_t *p, size_t n)
+{
+    char *text = mem_alloc(n + 1), link[IFNAME_BYTES];
+    uint32_t parent;
+    if (n)
+        memcpy(text, p, n);
+    struct container c = guest_parse_cgroup(text);
+    check_name(c.name);
+    FUZZ_CHECK(c.id[strspn(c.id, "0123456789abcdef")] == '\0'); /* it becomes part of a path */
+    check_name(guest_parse_qemu(text, n));
+    check_name(guest_parse_conmon(text, n));
+    check_name(guest_parse_docker(text, n));
+    check_name(guest_parse_lxc(text));
+    check_name(guest_parse_stat(text, &parent));
+    FUZZ_CHECK(guest_parse_mtu(text, n) <= UINT16_MAX);
+    FUZZ_CHECK(!guest_parse_fdinfo(text, link) || link[0]);
+    free(text);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
 {
     char *text = mem_strndup((const char *)p, n);
     check_request(p, n);
+    check_guest(p, n);
     check_interfaces(text);
     check_resolv_conf(text);
     free(text);

@@ -99,7 +99,7 @@ ip link set vb-db up master lan
 sleep 0.2
 ip link del lan
 until_is "a deleted switch comes back with them" lan sh -c "ip -j link show dev vb-db | gojq -r '.[0].master'"
-check_has "the warning names the container" "$(karctl switch delete lan 2>&1 </dev/null)" "sleep $guest (vb-db)"
+until_none 120 "the warning names the container" lacks "sleep $guest (vb-db)" karctl switch delete lan </dev/null
 kill $guest
 wait $guest 2>/dev/null
 until_is "who ends is gone" no has vb-db

@@ -176,8 +176,10 @@ ask 2 why nobody
 check "an unknown name" "$code: $(head -n 1 <<<"$err")" "5: error: nobody was not found"
 
 # --- where it breaks -------------------------------------------------------------------------------
-check "a healthy lab's doctor has no warning, except of the machine that runs it" \
-    "$(node 1 doctor -o json | gojq -r '.checks[] | select(.result != "ok" and (.name | IN("disk", "limits", "netdev", "tun") | not)).what')" ""
+doctor_warnings() {
+    node 1 doctor -o json | gojq -r '.checks[] | select(.result != "ok" and (.name | IN("disk", "limits", "netdev", "tun") | not)).what'
+}
+until_none 60 "a healthy lab's doctor has no warning, except of the machine that runs it" doctor_warnings
 check "a way that works" "$(broken 3 web1)" nowhere
 ip link set eth1-2 down
 becomes "a cut cable is found, not only the tunnel above it" "n2 nic eth1" broken 1 web1

@@ -137,6 +137,8 @@ guests_talk() { vm ip netns exec a timeout 3 bash -c ': </dev/tcp/10.9.0.2/9' 2>
 check "guests talk through a vale" "$(vm_wait 20 guests_talk; echo $?)" 0
 check_has "doctor is content with it" "$(vm karctl doctor -o json)" "all fast switches and their ports are running"
 check "a guest's user reaches its socket" "$(vm setpriv --reuid stranger --init-groups test -w /run/kard-vale/ports/vm1.sock; echo $?)" 0
+vm "/run/kar-vm/host$lab_source/tests/vm/names_guest.sh"
+check "guests of other users are named" $? 0
 served_by=$(vm pidof kard-vale)
 check "upgraded" "$(vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1; echo $?)" 0
 check "which restarts the fast switch" "$(vm pidof kard-vale | grep -cvx "$served_by")" 1

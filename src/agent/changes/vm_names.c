@@ -246,6 +246,13 @@ static void concerns_find(const struct guest_links *all, const struct plan *plan
     }
 }
 
+static bool is_vm(const struct agent *a, const struct netlink *l)
+{
+    char tap[IFNAME_BYTES];
+    return l->kind == LINK_TAP || (guest_behind_firewall(l->name, "tap", tap) &&
+                                      netstate_link(converge_last_actual(a), tap));
+}
+
 /* "VM web1 (vnet0), container db (vb-db), vnet3" */
 static const char *concern_names(
     const struct agent *a, const struct concern *c, struct words *ret_names)
@@ -258,8 +265,8 @@ static const char *concern_names(
             continue;
         const char *vm = a->opt.host->vm_of(a->opt.host->ctx, l->name);
         if (vm)
-            snprintf(text, sizeof(text), "%s %.63s (%s)", l->kind == LINK_TAP ? "VM" : "container",
-                vm, l->name);
+            snprintf(
+                text, sizeof(text), "%s %.63s (%s)", is_vm(a, l) ? "VM" : "container", vm, l->name);
         words_add(ret_names, vm ? text : l->name);
     }
     map_done(&said);

@@ -55,7 +55,7 @@ static void add_guest(void *ctx, const struct interface *x)
     if (!x->on)
         return;
     struct value *v = value_add(l->to, value_map());
-    bool searches = !x->owner && x->connected && x->link; /* which reads all of /proc */
+    bool searches = !x->owner && x->connected;
     value_set_text(v, "port", x->name);
     value_set_text(v, "on", x->on);
     value_set_text(v, "vm", searches ? l->host->vm_of(l->host->ctx, x->name) : x->owner);

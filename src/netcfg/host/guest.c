@@ -4,6 +4,7 @@
  */
 #include "netcfg/host/guest.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -63,4 +64,11 @@ void guest_links_done(struct guest_links *l)
 {
     free(l->v);
     *l = (struct guest_links){0};
+}
+
+bool guest_behind_firewall(const char *port, const char *type, char ret[IFNAME_BYTES])
+{
+    char id[IFNAME_BYTES], nic[IFNAME_BYTES], rest;
+    return sscanf(port, "fwpr%15[0-9]p%15[0-9]%c", id, nic, &rest) == 2 &&
+           snprintf(ret, IFNAME_BYTES, "%s%si%s", type, id, nic) < IFNAME_BYTES;
 }

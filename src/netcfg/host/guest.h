@@ -23,4 +23,9 @@ void guests_above(const struct guest_links *all, const struct netlink *below,
     const struct netstate *actual, struct guest_links *ret);
 void guest_links_done(struct guest_links *l);
 
+/* Proxmox VE's firewall puts a bridge of its own between a guest and the switch, whose port is then
+ * fwpr<ID>p<N>. ret is the name of the guest's interface, <type><ID>i<N>, where `type` is "tap" for
+ * a VM and "veth" for a container. false: `port` has another name. */
+bool guest_behind_firewall(const char *port, const char *type, char ret[IFNAME_BYTES]);
+
 #endif
