@@ -28,6 +28,8 @@ static int copy_descriptors(const struct bpf_object *o, struct fds *ret)
     const int own[BYPASS_FDS] = {
         [BYPASS_FD_DECIDE] = bpf_program__fd(bpf_object__find_program_by_name(o, "vale_decide")),
         [BYPASS_FD_FORWARD] = bpf_program__fd(bpf_object__find_program_by_name(o, "vale_forward")),
+        [BYPASS_FD_PUSH_TAG] = bpf_program__fd(
+            bpf_object__find_program_by_name(o, "vale_push_tag")),
         [BYPASS_FD_TABLE] = bpf_map__fd(bpf_object__next_map(o, NULL)),
     };
     struct fds copies = {0};

@@ -5,7 +5,7 @@
 #include "base/err.h"
 #include "vale/fds_unix.h"
 
-enum { BYPASS_FD_DECIDE, BYPASS_FD_FORWARD, BYPASS_FD_TABLE, BYPASS_FDS };
+enum { BYPASS_FD_DECIDE, BYPASS_FD_FORWARD, BYPASS_FD_PUSH_TAG, BYPASS_FD_TABLE, BYPASS_FDS };
 
 /* The descriptors are the caller's. Errors: ERR_DENIED, ERR_KERNEL_LACKS, ERR_LIMIT. */
 int bypass_load(struct fds *ret, struct err *e);

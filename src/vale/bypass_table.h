@@ -11,13 +11,14 @@
 enum { NETDEV_FD_SOCKET, NETDEV_FD_TABLE };
 
 enum {
-    BYPASS_LAYOUT = 2, /* raise it with any change here: kard-vale leaves other layouts empty */
+    BYPASS_LAYOUT = 2, /* raise it if a member moves: kard-vale leaves other layouts empty */
     BYPASS_SET_BITS = 10,
     BYPASS_WAYS = 4,
     BYPASS_ENTRIES = BYPASS_WAYS << BYPASS_SET_BITS,
     BYPASS_MEMBERS = 256, /* numbered from 1 */
     BYPASS_CPUS = 1024,
-    BYPASS_BYTES_BITS = 38, /* 274 GB and 67 million frames between two readings */
+    BYPASS_BYTES_BITS = 38,       /* 274 GB and 67 million frames between two readings */
+    BYPASS_TAG_PROTOCOL = 0x05ff, /* of a frame that is to get `tag`; no EtherType, and no length */
 };
 
 #define BYPASS_DIRECT 0x80000000u /* in an ifindex: to the far end of that veth */
@@ -30,7 +31,9 @@ struct bypass_member {
 
 struct bypass_table {
     uint32_t layout;
-    uint32_t self;                                 /* this port's number */
+    uint32_t self;        /* this port's number */
+    uint32_t pushes_tags; /* kard has attached the egress program; 0 from an older kard */
+    uint32_t tag;         /* TPID << 16 | TCI for the frame that the worker sends now; 0: taken */
     _Alignas(64) uint64_t entries[BYPASS_ENTRIES]; /* bypass_entry, or 0 */
     uint8_t active[BYPASS_ENTRIES];                /* the entry's address has sent a frame */
     struct bypass_member members[BYPASS_MEMBERS];

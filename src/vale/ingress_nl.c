@@ -13,11 +13,16 @@
 
 #include "base/mem.h"
 
-enum { PRIORITY = 1, HANDLE_FOREIGN_QDISC = 0x6b617200 /* "kar" */, HANDLE_OWN_QDISC };
+enum {
+    PRIORITY = 1,
+    HANDLE_FOREIGN_QDISC = 0x6b617200 /* "kar" */,
+    HANDLE_OWN_QDISC,
+    HANDLE_EGRESS
+};
 
 struct filters {
-    uint32_t handle; /* of ours; 0: none */
-    bool others, priority_taken;
+    uint32_t handle; /* of our ingress filter; 0: none */
+    bool has_egress, others, priority_taken;
 };
 
 static int on_error(struct sockaddr_nl *from, struct nlmsgerr *error, void *ret)
@@ -35,6 +40,8 @@ static int on_filter(struct nl_msg *m, void *context)
     const struct tcmsg *t = nlmsg_data(nlmsg_hdr(m));
     if (t->tcm_handle == HANDLE_FOREIGN_QDISC || t->tcm_handle == HANDLE_OWN_QDISC) {
         f->handle = t->tcm_handle;
+    } else if (t->tcm_handle == HANDLE_EGRESS) {
+        f->has_egress = true;
     } else if (t->tcm_handle != 0) { /* 0 heads the filters of a priority */
         f->others = true;
         f->priority_taken |= t->tcm_info >> 16 == PRIORITY;
@@ -87,7 +94,8 @@ static int change_qdisc(int type, int flags, uint32_t ifindex)
 static struct nl_msg *filter_message(int type, int flags, uint32_t ifindex, uint32_t handle)
 {
     struct tcmsg head = {
-        .tcm_parent = TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_INGRESS),
+        .tcm_parent = TC_H_MAKE(
+            TC_H_CLSACT, handle == HANDLE_EGRESS ? TC_H_MIN_EGRESS : TC_H_MIN_INGRESS),
         .tcm_handle = handle,
         .tcm_info = (uint32_t)PRIORITY << 16 | htons(ETH_P_ALL),
     };
@@ -133,6 +141,17 @@ int ingress_set(uint32_t ifindex, int program_fd)
     return r;
 }
 
+/* The qdisc "ingress" answers with its one list for both directions. */
+int ingress_set_egress(uint32_t ifindex, int program_fd)
+{
+    struct filters f;
+    int r = list_filters(ifindex, TC_H_MIN_EGRESS, &f);
+    if (r < 0)
+        return r;
+    bool is_free = f.handle == 0 && (f.has_egress || !f.priority_taken);
+    return is_free ? put_filter(ifindex, HANDLE_EGRESS, program_fd) : -EBUSY;
+}
+
 bool ingress_is_set(uint32_t ifindex)
 {
     struct filters f;
@@ -150,5 +169,7 @@ int ingress_remove(uint32_t ifindex)
         return r;
     if (in.handle == HANDLE_OWN_QDISC && !in.others && !out.others)
         return change_qdisc(RTM_DELQDISC, 0, ifindex);
-    return request(filter_message(RTM_DELTFILTER, 0, ifindex, in.handle), NULL);
+    if (out.has_egress)
+        r = request(filter_message(RTM_DELTFILTER, 0, ifindex, HANDLE_EGRESS), NULL);
+    return r < 0 ? r : request(filter_message(RTM_DELTFILTER, 0, ifindex, in.handle), NULL);
 }

@@ -9,6 +9,7 @@
 #include <linux/if_packet.h>
 #include <net/if.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -92,6 +93,17 @@ bool vale_netdev_is_isolated(uint32_t ifindex)
     return ingress_is_set(ifindex);
 }
 
+/* The port works without it, but drops full-size frames with an 802.1ad tag or two tags. */
+static void attach_tag_pusher(uint32_t ifindex, const struct fds *bpf)
+{
+    struct bypass_table *table = mmap(
+        NULL, sizeof(*table), PROT_READ | PROT_WRITE, MAP_SHARED, bpf->v[BYPASS_FD_TABLE], 0);
+    if (table == MAP_FAILED)
+        return;
+    table->pushes_tags = ingress_set_egress(ifindex, bpf->v[BYPASS_FD_PUSH_TAG]) == 0;
+    munmap(table, sizeof(*table));
+}
+
 int vale_netdev_attach(uint32_t ifindex, struct fds *ret, struct err *ret_slow, struct err *e)
 {
     struct fds bpf = {0};
@@ -99,6 +111,8 @@ int vale_netdev_attach(uint32_t ifindex, struct fds *ret, struct err *ret_slow, 
     bool bypass = bypass_load(&bpf, &slow) == 0;
     int fd = open_socket(ifindex, bypass ? bpf.v[BYPASS_FD_DECIDE] : -1);
     int r = fd < 0 ? fd : ingress_set(ifindex, bypass ? bpf.v[BYPASS_FD_FORWARD] : INGRESS_DISCARD);
+    if (r == 0 && bypass)
+        attach_tag_pusher(ifindex, &bpf);
     if (r == 0) {
         ret->v[NETDEV_FD_SOCKET] = fd;
         ret->v[NETDEV_FD_TABLE] = fds_take(&bpf, BYPASS_FD_TABLE);

@@ -260,6 +260,53 @@ static void tags_and_offloads_pass_the_kernel(void **state)
     }
 }
 
+/* With `payload` bytes after one tag or two. */
+static struct packet tagged_packet(uint8_t to, const uint16_t tpids[2], size_t payload)
+{
+    size_t tags = tpids[1] ? 8 : 4;
+    struct packet p = packet(0, to, ETH_HLEN + tags + payload);
+    memcpy(p.data + 12, (uint16_t[]){htons(tpids[0]), htons(0xa007), htons(tpids[1]), htons(9)}, 8);
+    memcpy(p.data + 12 + tags, &(uint16_t){htons(RIG_ETHERTYPE)}, 2);
+    return p;
+}
+
+static void full_size_tagged_frames_pass_the_kernel(void **state)
+{
+    (void)state;
+    static const uint16_t tpids[][2] = {
+        {ETH_P_8021Q}, {ETH_P_8021AD}, {ETH_P_8021AD, ETH_P_8021Q}, {ETH_P_8021Q, ETH_P_8021Q}};
+    size_t n = bpf ? ARRAY_LEN(tpids) : 1;
+    for (size_t i = 0; i < n; i++) {
+        struct packet flooded = tagged_packet(ALL, tpids[i], ETH_DATA_LEN);
+        struct packet known = tagged_packet(2, tpids[i], ETH_DATA_LEN);
+        struct packet over_mtu = tagged_packet(2, tpids[i], ETH_DATA_LEN + 1);
+        put(0, &over_mtu);
+        put(0, &flooded); /* by the worker */
+        expect(1, &flooded);
+        expect(2, &flooded);
+        put(0, &known);
+        expect(2, &known);
+    }
+    EVENTUALLY(counters("tap2")->tx_dropped == n);
+    if (!bpf)
+        return;
+
+    assert_int_equal(ioctl(taps[1], TUNSETOFFLOAD, TUN_F_CSUM), 0);
+    assert_int_equal(ioctl(taps[2], TUNSETOFFLOAD, TUN_F_CSUM), 0);
+    struct packet p = tso_packet(ALL, ETH_P_8021AD, 7);
+    p.bytes = ETH_FRAME_LEN + 4;
+    p.offload.gso_size = p.offload.gso_type = 0;
+    put(0, &p);
+    expect(1, &p);
+    expect(2, &p); /* with the place of its checksum */
+
+    freeze_service();
+    p = tagged_packet(2, tpids[2], ETH_DATA_LEN);
+    put(0, &p);
+    expect(2, &p);
+    kill(rig.pid, SIGCONT);
+}
+
 static void addresses_move_and_stay_on_their_switch(void **state)
 {
     (void)state;
@@ -363,11 +410,13 @@ static void filters_of_others_stay(void **state)
     sh("tc filter add dev tap0 egress prio 5 bpf bytecode '1,6 0 0 0'");
     assert_int_equal(vale_netdev_detach(ifindex, &e), 0);
     assert_true(host_hears(0));
+    assert_string_equal(ask("0.pref", "tc -j filter show dev tap0 egress"), "5");
     sh("tc filter del dev tap0 egress prio 5 && tc qdisc del dev tap0 clsact");
 
     sh("tc qdisc add dev tap0 ingress"); /* as libvirt does */
     attach("fast", "tap0");
     assert_false(host_hears(0));
+    assert_string_equal(ask("2.pref", "tc -j filter show dev tap0 ingress"), ""); /* one filter */
     assert_int_equal(vale_netdev_detach(ifindex, &e), 0);
     sh("tc filter add dev tap0 ingress prio 1 bpf bytecode '1,6 0 0 0'");
     assert_int_equal(vale_netdev_attach(ifindex, &fds, NULL, &e), -ERR_IN_USE);
@@ -424,6 +473,7 @@ int main(int argc, char **argv)
         TEST(frames_arrive_whole_once_and_counted),
         TEST(only_the_kernel_forwards_while_the_worker_stands),
         TEST(tags_and_offloads_pass_the_kernel),
+        TEST(full_size_tagged_frames_pass_the_kernel),
         TEST(addresses_move_and_stay_on_their_switch),
         TEST(only_silent_addresses_age),
         TEST(interfaces_go_down_and_away),

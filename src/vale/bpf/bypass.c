@@ -1,4 +1,4 @@
-/* bypass.c: the two BPF programs of a netdev port.
+/* bypass.c: the BPF programs of a netdev port.
  *
  * The kernel shows a frame to packet sockets first, and then to tc on the same CPU. Only the
  * socket's filter decides, so a frame is neither lost nor doubled while the table changes, and
@@ -12,16 +12,18 @@
 #include <linux/if_packet.h>
 #include <linux/pkt_cls.h>
 
+#include <bpf/bpf_endian.h>
 #include <bpf/bpf_helpers.h>
 
 #include "vale/bypass_table.h"
 
-enum { SOCKET_SKIPS = 0, SOCKET_TAKES = INT32_MAX };
+enum { SOCKET_SKIPS = 0, SOCKET_TAKES = INT32_MAX, TAG_BYTES = 4 };
 
 /* A big-endian load from the frame; each is a call into the kernel. */
 unsigned long long load_word(void *skb, unsigned long long at) __asm__("llvm.bpf.load.word");
 int vale_decide(struct __sk_buff *skb);
 int vale_forward(struct __sk_buff *skb);
+int vale_push_tag(struct __sk_buff *skb);
 
 volatile struct bypass_table table = {.layout = BYPASS_LAYOUT};
 
@@ -72,7 +74,9 @@ SEC("socket") int vale_decide(struct __sk_buff *skb)
     if (member == 0 || member == table.self || !refresh_source(source))
         return SOCKET_TAKES;
     volatile struct bypass_member *to = &table.members[member];
-    if (skb->len > to->mtu + ETH_HLEN && skb->gso_size == 0) /* a redirect does not check it */
+    /* A redirect does not check the MTU. The outer tag is not in the data; an inner one is. */
+    uint32_t header = skb->protocol == bpf_htons(ETH_P_8021Q) ? ETH_HLEN + TAG_BYTES : ETH_HLEN;
+    if (skb->len > to->mtu + header && skb->gso_size == 0)
         return SOCKET_TAKES;
     __sync_fetch_and_add(&to->sent, 1ull << BYPASS_BYTES_BITS | skb->len);
     table.verdicts[cpu].ifindex = to->ifindex;
@@ -91,4 +95,17 @@ SEC("tc") int vale_forward(struct __sk_buff *skb)
         return (int)bpf_redirect_peer(ifindex & ~BYPASS_DIRECT, 0);
     }
     return ifindex ? (int)bpf_redirect(ifindex, 0) : TC_ACT_STOLEN;
+}
+
+/* On egress. A packet socket refuses a full-size frame with an 802.1ad tag or with two tags, so the
+ * worker sends it without its outer tag and leaves that in the table. */
+SEC("tc") int vale_push_tag(struct __sk_buff *skb)
+{
+    if (skb->protocol != bpf_htons(BYPASS_TAG_PROTOCOL))
+        return TC_ACT_UNSPEC;
+    uint32_t tag = table.tag;
+    table.tag = 0;
+    if (tag == 0 || bpf_skb_vlan_push(skb, bpf_htons((uint16_t)(tag >> 16)), (uint16_t)tag) != 0)
+        return TC_ACT_SHOT;
+    return TC_ACT_UNSPEC;
 }

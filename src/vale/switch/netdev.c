@@ -162,19 +162,56 @@ static unsigned gather(struct outgoing *o, const struct frame *v, unsigned n)
     return i;
 }
 
-static unsigned transmit(int fd, struct mmsghdr *v, unsigned n, uint64_t *bytes)
+/* Beyond the MTU a packet socket allows one 802.1Q tag and no other (packet_extra_vlan_len_allowed
+ * in Linux). A bridge passes one tag more, because it carries the outer one beside the data. The
+ * egress program of bpf/bypass.c does the same for this frame. */
+static bool send_tag_apart(struct netdev *d, const struct frame *f)
+{
+    uint8_t addresses[ADDRESSES_BYTES];
+    uint16_t tag[2];
+    struct segment rest[FRAME_SEGMENTS_MAX];
+    struct frame_reader r = frame_reader(f);
+    if (!d->bypass || f->bytes < ETH_HLEN + TAG_BYTES)
+        return false;
+    frame_read(&r, addresses, sizeof(addresses));
+    frame_read(&r, (uint8_t *)tag, sizeof(tag));
+    uint32_t tpid = ntohs(tag[0]);
+    if ((tpid != ETH_P_8021Q && tpid != ETH_P_8021AD) ||
+        !bypass_tag_begin(d->bypass, tpid << 16 | ntohs(tag[1])))
+        return false;
+
+    struct frame inner = {addresses, ADDRESSES_BYTES, f->bytes - TAG_BYTES, rest, f->offload};
+    rest[0] = (struct segment){(uint8_t *)r.data, r.left};
+    for (uint32_t n = 1, at = ADDRESSES_BYTES + r.left; at < inner.bytes; at += rest[n++].bytes)
+        rest[n] = *r.next++;
+    if (inner.offload.flags)
+        inner.offload.csum_start -= TAG_BYTES;
+    struct sockaddr_ll to = {.sll_family = AF_PACKET,
+        .sll_protocol = htons(BYPASS_TAG_PROTOCOL),
+        .sll_ifindex = d->ifindex};
+    struct outgoing o;
+    gather(&o, &inner, 1);
+    o.messages[0].msg_hdr.msg_name = &to;
+    o.messages[0].msg_hdr.msg_namelen = sizeof(to);
+    return bypass_tag_end(d->bypass, sendmmsg(d->fd, o.messages, 1, MSG_DONTWAIT) == 1);
+}
+
+static unsigned transmit(
+    struct netdev *d, const struct frame *frames, struct mmsghdr *v, unsigned n, uint64_t *bytes)
 {
     unsigned delivered = 0;
     for (unsigned i = 0; i < n;) {
-        int sent = sendmmsg(fd, v + i, n - i, MSG_DONTWAIT);
+        int sent = sendmmsg(d->fd, v + i, n - i, MSG_DONTWAIT);
         if (sent < 0 && errno == ENETDOWN) /* it may be up again: see read_large */
-            sent = sendmmsg(fd, v + i, n - i, MSG_DONTWAIT);
+            sent = sendmmsg(d->fd, v + i, n - i, MSG_DONTWAIT);
         if (sent < 0 && (errno == EAGAIN || errno == ENETDOWN || errno == ENXIO))
             break;
+        if (sent < 0 && errno == EMSGSIZE && send_tag_apart(d, &frames[i]))
+            sent = 1;
         if (sent <= 0) /* this frame alone is refused: it is over the MTU, for one */
             i++;
         for (; sent > 0; sent--, delivered++)
-            *bytes += v[i++].msg_len - OFFLOAD_BYTES;
+            *bytes += frames[i++].bytes;
     }
     return delivered;
 }
@@ -185,7 +222,7 @@ static unsigned netdev_send(struct port *p, const struct frame *v, unsigned n, u
     unsigned delivered = 0;
     for (unsigned i = 0, part; i < n; i += part) {
         part = gather(&o, v + i, n - i);
-        delivered += transmit(netdev_of(p)->fd, o.messages, part, bytes);
+        delivered += transmit(netdev_of(p), v + i, o.messages, part, bytes);
     }
     return delivered;
 }

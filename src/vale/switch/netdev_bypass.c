@@ -190,6 +190,23 @@ void bypass_set_mtu(struct bypass *b, uint32_t mtu)
     pthread_mutex_unlock(&b->group->lock);
 }
 
+bool bypass_tag_begin(struct bypass *b, uint32_t tag)
+{
+    if (!b->table->pushes_tags)
+        return false;
+    b->table->tag = tag;
+    return true;
+}
+
+bool bypass_tag_end(struct bypass *b, bool sent)
+{
+    bool pushed = b->table->tag == 0;
+    b->table->tag = 0;
+    if (sent && !pushed) /* the filter was removed, or another program precedes it */
+        b->table->pushes_tags = 0;
+    return sent && pushed;
+}
+
 void bypass_count(struct bypass *b, struct vale_counters *counters)
 {
     pthread_mutex_lock(&b->group->lock);

@@ -16,6 +16,11 @@ void bypass_leave(struct bypass *b);
 void bypass_mac_changed(struct bypass *b, const uint8_t mac[6], bool known);
 bool bypass_mac_was_active(struct bypass *b, const uint8_t mac[6]);
 void bypass_set_mtu(struct bypass *b, uint32_t mtu);
+/* Has the egress program add the tag (TPID << 16 | TCI) to the next frame that is sent with
+ * BYPASS_TAG_PROTOCOL. false: there is no such program. bypass_tag_end follows the attempt. */
+bool bypass_tag_begin(struct bypass *b, uint32_t tag);
+/* Whether the frame left with its tag. If it left without, no further one is tried. */
+bool bypass_tag_end(struct bypass *b, bool sent);
 /* Adds what the kernel has forwarded since the last call. */
 void bypass_count(struct bypass *b, struct vale_counters *counters);
 
