@@ -76,7 +76,7 @@ const struct field vale_fields[] = {
      .help = "maximum number of frames read from one port before the next is served"},
     {"ring", F_UINT, 0, {64, 16384}, DEFAULT_INT(1024), .unit = "slots",
      .label = "ring size", .group = GROUP_TUNING,
-     .help = "maximum ring size of a memif or netmap port, rounded down to a power of two"},
+     .help = "maximum ring size of a memif or netmap port, rounded down to a power of two; VPP keeps its own"},
     {"spin_us", F_UINT, 0, {0, 1000000}, DEFAULT_INT(100), .unit = "us",
      .label = "polling time", .group = GROUP_TUNING,
      .help = "how long the worker polls after the last frame before it sleeps"},

@@ -8,13 +8,21 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/map.h"
 #include "base/mem.h"
 #include "base/version.h"
 #include "vale/shared.h"
 #include "vale/switch/port_type.h"
+
+/* VPP lays its rings out at the agreed size, but announces and indexes them at its configured size
+ * (memif_init_regions_and_queues), so it cannot work with smaller ones. It names itself only after
+ * HELLO, and reconnects within 3 s: these are the ports whose next HELLO offers the largest size.
+ */
+static struct map awaits_vpp; /* a set of names; the control thread's */
 
 static bool say(struct memif *m, const struct memif_message *message)
 {
@@ -29,7 +37,8 @@ static int memif_open(const struct vale_switch_config *sw, const struct vale_por
     (void)e;
     m->port.ops = &memif_ops;
     m->socket = fds_take(fds, 0);
-    m->log2_slots_max = (uint8_t)(31 - __builtin_clz(sw->ring));
+    uint32_t slots = map_remove_str(&awaits_vpp, config->name) ? VALE_RING_MAX : sw->ring;
+    m->log2_slots_max = (uint8_t)(31 - __builtin_clz(slots));
     memcpy(m->name, config->name, sizeof(m->name));
     snprintf(message.hello.name, sizeof(message.hello.name), "kard-vale %s", KAR_RELEASE);
     message.hello.version_min = message.hello.version_max = MEMIF_VERSION;
@@ -45,6 +54,7 @@ static bool introduce(struct memif *m, const struct memif_message *x)
 {
     if (x->init.version != MEMIF_VERSION || x->init.mode != MEMIF_ETHERNET)
         return port_fail(&m->port, "the guest does not use memif 2.0 in Ethernet mode");
+    m->is_vpp = memcmp(x->init.name, "VPP ", 4) == 0;
     m->phase = MEMIF_INTRODUCED;
     return true;
 }
@@ -56,12 +66,25 @@ static bool add_region(struct memif *m, const struct memif_message *x, const str
     return region_map(&m->port, fds->v[0], 0, x->region.bytes, &m->regions[x->region.index]);
 }
 
+/* Ends the connection without a fault. */
+static bool await_vpp(struct memif *m)
+{
+    if (awaits_vpp.n >= VALE_HOST_PORTS_MAX) /* most of these ports were deleted */
+        map_done(&awaits_vpp);
+    map_set_str(&awaits_vpp, m->name, &awaits_vpp);
+    m->farewell = "reconnect to use the configured ring size";
+    return false;
+}
+
 static bool add_ring(struct memif *m, const struct memif_message *x, struct fds *fds)
 {
     struct memif_queues *queues = x->ring.flags & MEMIF_TO_SERVER ? &m->from_guest : &m->to_guest;
     struct memif_queue q = {.eventfd = -1};
     if (x->ring.index != queues->n || queues->n == PORT_QUEUES_MAX || x->ring.private_bytes)
         return port_fail(&m->port, "a ring has a wrong number or a private header");
+    if (m->is_vpp && x->ring.log2_slots > m->log2_slots_max &&
+        x->ring.log2_slots <= __builtin_ctz(VALE_RING_MAX))
+        return await_vpp(m);
     if (x->ring.log2_slots > m->log2_slots_max)
         return port_fail(&m->port, "a ring has more slots than the switch's setting `ring` allows");
     if (x->ring.region < GUEST_REGIONS_MAX && x->ring.offset % _Alignof(struct memif_ring) == 0)
@@ -128,9 +151,9 @@ static void memif_close(struct port *p)
 {
     struct memif *m = (struct memif *)p;
     struct memif_message bye = {MEMIF_DISCONNECT};
-    const char *fault = p->fault;
+    const char *reason = p->fault ? p->fault : m->farewell;
     snprintf(bye.disconnect.reason, sizeof(bye.disconnect.reason), "%s",
-        fault ? fault : "the port was closed");
+        reason ? reason : "the port was closed");
     say(m, &bye);
     for (unsigned i = 0; i < m->from_guest.n; i++)
         guest_close_eventfd(&m->from_guest.v[i].eventfd);

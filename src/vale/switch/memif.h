@@ -27,6 +27,8 @@ struct memif {
     bool busy;     /* it moved a frame in its last turn, or since */
     enum { MEMIF_GREETED, MEMIF_INTRODUCED, MEMIF_READY } phase;
     uint8_t log2_slots_max;
+    bool is_vpp;
+    const char *farewell; /* why the connection ends although the guest is not to blame; or NULL */
     int socket;
     char name[VALE_NAME];
 };
