@@ -28,6 +28,7 @@ enum value_of {
     OF_FILE,
     OF_FORMAT,   /* table, wide, json, yaml, name */
     OF_COLOR,    /* auto, always, never */
+    OF_SNIPPET,  /* libvirt, qemu, … */
     OF_SHELL,    /* bash, zsh */
     OF_OBJECT,   /* the name of an existing object of the command's kind */
     OF_NEW_NAME, /* a name to be */
@@ -51,6 +52,7 @@ enum option_id { /* in the order in which help shows them */
     O_NODES,       /* set: where it shall stand from now on */
     O_UNSET,
     O_STATS,
+    O_SNIPPET,
     O_AT,
     O_LIMIT,
     O_MACS_LIMIT,

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "cli/output.h"
+#include "cli/snippets.h"
 
 void candidates_add(struct candidates *c, const char *text, const char *help)
 {
@@ -108,6 +109,9 @@ static void add_value_of(struct completion *p, enum value_of of)
         break;
     case OF_COLOR:
         add_words(p, colors);
+        break;
+    case OF_SNIPPET:
+        add_words(p, snippet_names());
         break;
     case OF_SHELL:
         add_words(p, shells);

@@ -131,7 +131,7 @@ static const struct view view_unfrozen = {.print = print_unfrozen};
 
 static const struct command commands[] = {
     {"list", .example = "karctl overlay list"},
-    {"show", .example = "karctl overlay show tenant1"},
+    {"show", .options = O_BIT(O_SNIPPET), .example = "karctl overlay show tenant1"},
     {"create", .help = "create an overlay and its switch",
         .about = "An endpoint with an address but no node is a VTEP outside the cluster.",
         .example = "karctl overlay create tenant1 --vni 5001 --endpoint node=n1,vlan=storage "

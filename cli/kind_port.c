@@ -43,7 +43,8 @@ const struct view view_ports = {.noun = "port",
 
 static const struct command commands[] = {
     {"list", .example = "karctl port list"},
-    {"show", .example = "karctl port show web1"},
+    {"show", .options = O_BIT(O_SNIPPET),
+        .example = "karctl port show web1\nkarctl port show web1 --for libvirt"},
     {"create", .help = "attach a VM or a container to a switch",
         .example = "karctl port create web1 --switch br0 --type tap --owner web1\n"
                    "karctl port create db1 --switch br0 --type veth --vlan 20\n"

@@ -57,7 +57,8 @@ const struct view view_switches = {.noun = "switch",
 static const struct command commands[] = {
     {"list", .example = "karctl switch list\nkarctl switch list -o wide"},
     {"show", .help = "show a virtual switch with its ports and MAC table",
-        .example = "karctl switch show br0"},
+        .options = O_BIT(O_SNIPPET),
+        .example = "karctl switch show br0\nkarctl switch show br0 --for libvirt"},
     {.name = "macs",
         .help = "show the MAC tables of the switches on all nodes",
         .about = "Shows the node and port on which each address was learned: a guest's port, the "

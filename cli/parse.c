@@ -14,6 +14,7 @@
 #include "base/nearest.h"
 #include "cli/human.h"
 #include "cli/output.h"
+#include "cli/snippets.h"
 
 struct parser {
     struct invocation *in;
@@ -267,6 +268,11 @@ static int check_value(const struct parser *p, const struct option *o, const cha
             fix("--%s 30m; from 1s to %s", o->name, o->longest));
     case OF_COLOR:
         return one_of(p, o, text, colors);
+    case OF_SNIPPET:
+        if (given(p->in, O_WATCH) || given(p->in, O_OUTPUT))
+            return err_set(p->e, ERR_USAGE, "--for cannot be combined with --watch or --output",
+                why("--for prints one text, once"), fix("remove one of the options"));
+        return one_of(p, o, text, snippet_names());
     case OF_FORMAT:
         return one_of(p, o, text, output_formats);
     default:

@@ -8,6 +8,7 @@
 #include "cli/consent.h"
 #include "cli/errors.h"
 #include "cli/help.h"
+#include "cli/snippets.h"
 
 /* --- errors ---------------------------------------------------------------------------------- */
 
@@ -183,7 +184,11 @@ static int print_answer(struct cli *c, const struct invocation *in, const struct
     const struct view *v = given(in, O_DRY_RUN) && !in->command->view->shows_dry_run
                                ? &view_plan_untimed
                                : in->command->view;
+    struct err e;
 
+    if (given(in, O_SNIPPET))
+        return snippet_print(&c->out, result, given_text(in, O_SNIPPET), &e) < 0 ? cli_fail(c, &e)
+                                                                                 : EXIT_DONE;
     if (c->output->is_for_people)
         view_keep_node(v, result, value_get_text(r->params, "node"));
     int code = cli_print(c, v, result);

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "cli/human.h"
 #include "cli/ping.h"
+#include "cli/snippets.h"
 #include "cli/view.h"
 
 /* --- cells ----------------------------------------------------------------------------------- */
@@ -486,7 +487,8 @@ static void print_fields(struct screen *s, const struct kind_info *kind, const s
     table_done(&t);
 }
 
-static void print_object(struct screen *s, const struct value *object)
+/* `raw` has the texts with their line ends. */
+static void print_details(struct screen *s, const struct value *object, const struct value *raw)
 {
     const char *kind_name = value_get_text(object, "kind"), *name = value_get_text(object, "name");
     const struct kind_info *kind = kind_name ? schema_kind(kind_name) : NULL;
@@ -521,7 +523,17 @@ static void print_object(struct screen *s, const struct value *object)
     for (size_t i = 0; i < nodes.n; i++)
         print_node(s, object, nodes.v[i]);
     free(nodes.v);
+    snippets_print(s, raw);
     print_history(s, value_get(object, "history"));
 }
 
-const struct view view_object = {.print = print_object, .is_polled = true};
+static void print_object(struct screen *s, const struct value *raw)
+{
+    struct value *object = value_clone(raw);
+
+    value_make_printable(object);
+    print_details(s, object, raw);
+    value_free(object);
+}
+
+const struct view view_object = {.print = print_object, .is_verbatim = true, .is_polled = true};

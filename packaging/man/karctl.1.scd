@@ -734,6 +734,9 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
+	*\-\-for* _PROGRAM_
+		Print only the configuration for libvirt, libvirt\-interface, qemu or qemu\-9\.2.
+
 	Common options: *\-\-output*, *\-\-watch*.
 
 	```
@@ -857,10 +860,14 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
+	*\-\-for* _PROGRAM_
+		Print only the configuration for libvirt, libvirt\-interface, qemu or qemu\-9\.2.
+
 	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl switch show br0
+	karctl switch show br0 --for libvirt
 	```
 
 *karctl switch macs \[SWITCH\] \[options\]*
@@ -1123,10 +1130,14 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
+	*\-\-for* _PROGRAM_
+		Print only the configuration for libvirt, libvirt\-interface, qemu or qemu\-9\.2.
+
 	Common options: *\-\-output*, *\-\-watch*.
 
 	```
 	karctl port show web1
+	karctl port show web1 --for libvirt
 	```
 
 *karctl port create NAME \[options\]*

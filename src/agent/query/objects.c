@@ -10,6 +10,7 @@
 #include "agent/members.h"
 #include "agent/named.h"
 #include "agent/named_nic.h"
+#include "agent/query/guest_config.h"
 #include "agent/query/kernel_view.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
@@ -125,6 +126,7 @@ static struct value *object_value_of(
 {
     struct value *v = object_with_status(a, o);
     vale_live(a, o, value_set(v, "live", live_object(a, live, o)));
+    guest_config_add(a, live, o, value_get(v, "live"));
     return v;
 }
 

@@ -71,33 +71,6 @@ static void describe_port(const struct agent *a, const struct vale_item *x, stru
     a->opt.vale->traffic(a->opt.vale->ctx, x->port.name, to);
 }
 
-/* QEMU gives every guest the same MAC address unless it is told one, so one is made of the id.
- * The arguments of several ports can be concatenated: all ids differ, and the last -machine
- * memory-backend wins. QEMU never touches the other back ends, so they take no memory. */
-static struct value *qemu_arguments(
-    const struct object *port, const char *socket, const char *reconnect)
-{
-    const char *n = port->name;
-    struct buf b = BUF_INIT;
-    bool queues = object_bool(port, "multi_queue", NULL);
-    if (vale_port_is(port, "vhost-user"))
-        buf_printf(&b,
-            "-m 1G -object memory-backend-memfd,id=mem-%s,size=1G,share=on "
-            "-machine memory-backend=mem-%s "
-            "-chardev socket,id=%s,path=%s,%s -netdev vhost-user,id=%s,chardev=%s",
-            n, n, n, socket, reconnect, n, n);
-    else if (vale_port_is(port, "tap"))
-        buf_printf(&b, "-netdev tap,id=%s,ifname=%s,script=no,downscript=no%s", n, n,
-            queues ? ",queues=2" : "");
-    else
-        return NULL;
-    struct value *v = value_printf(
-        "%s -device virtio-net-pci,netdev=%s,mac=52:54:%02x:%02x:%02x:%02x%s", buf_cstr(&b), n,
-        port->id.b[0], port->id.b[1], port->id.b[2], port->id.b[3], queues ? ",mq=on" : "");
-    buf_done(&b);
-    return v;
-}
-
 static void describe_attached(const struct agent *a, const struct object *vale, struct value *to)
 {
     const struct vale_layout *l = &vale_reported(a)->layout;
@@ -138,9 +111,5 @@ void vale_live(const struct agent *a, const struct object *o, struct value *live
         if (x->role != VALE_ROLE_PERSISTENT)
             value_set_bool(here, "connected",
                 strcmp(connection(a, x), vale_port_state_text(VALE_CONNECTED)) == 0);
-        /* No spelling suits every QEMU: reconnect-ms came in 9.2, and 10.2 dropped reconnect. */
-        const char *socket = value_get_text(here, "socket");
-        value_set(here, "qemu", qemu_arguments(o, socket, "reconnect=1"));
-        value_set(here, "qemu_9_2", qemu_arguments(o, socket, "reconnect-ms=1000"));
     }
 }

@@ -157,6 +157,7 @@ export interface Live {
   socket?: string;
   qemu?: string;
   qemu_9_2?: string;
+  libvirt?: string;
   peer?: string;
   guest?: Fix & { mtu: number };
   routes?: { dst: string; via?: string; metric: number }[];

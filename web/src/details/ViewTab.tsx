@@ -23,6 +23,7 @@ import { isSwitch } from "./actions";
 import { Device } from "./Device";
 import { MacTable } from "./MacTable";
 import { Properties } from "./Properties";
+import { Snippets } from "./Snippets";
 import type { Subject } from "./subject";
 
 const LIST_MAX = 12;
@@ -110,6 +111,7 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
         }}
       />
       {live.guest && <Remedy of={live.guest} />}
+      <Snippets live={live} />
       <SmallTable
         heads={["Member", "State", ...(live.members?.[0]?.churned ? ["LACP churn"] : [])]}
         rows={live.members?.map((member) => [

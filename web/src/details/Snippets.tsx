@@ -1,0 +1,24 @@
+// Configuration for other programs that an object's live state carries, to be copied.
+import type { Live } from "../api/readings";
+import { Copy } from "../change/inputs";
+
+const SNIPPETS = [["libvirt", "libvirt domain XML"]] as const;
+
+export function Snippets({ live }: { live: Live }) {
+  return (
+    <>
+      {SNIPPETS.map(([member, title]) => {
+        const text = live[member];
+        return (
+          text && (
+            <details class="snippet">
+              <summary>{title}</summary>
+              <pre>{text}</pre>
+              <Copy text={text} />
+            </details>
+          )
+        );
+      })}
+    </>
+  );
+}
