@@ -55,6 +55,7 @@ static void rule_port_fields(struct rules *r)
         {"user", "tap vhost-user memif", "only a TAP or a socket can be opened by a user"},
         {"mtu", "tap veth existing", "the guest sets the MTU of such a port"},
         {"multi_queue", "tap", "kar creates multiple queues only for a TAP"},
+        {"guest_server", "vhost-user", "only a vhost-user guest can be the server"},
     };
     const char *type = object_text(r->o, "type", NULL);
     if (type && strcmp(type, "tap") == 0)

@@ -132,6 +132,9 @@ const struct field port_fields[] = {
      .label = "direct delivery", .group = GROUP_ADVANCED,
      .help = "on a fast switch, deliver frames directly into the veth peer's namespace; faster, but they bypass tc "
              "and tcpdump on the host side and XDP on the peer"},
+    {"guest_server", F_BOOL, SCOPED | SINCE_0_3, DEFAULT_BOOL(false),
+     .label = "guest is the server", .group = GROUP_ADVANCED,
+     .help = "on a vhost-user port, the guest creates the socket and kard-vale connects to it"},
     END_OF_FIELDS,
 };
 /* clang-format on */

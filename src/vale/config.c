@@ -47,7 +47,8 @@ bool vale_switch_equal(const struct vale_switch_config *a, const struct vale_swi
 bool vale_port_equal(const struct vale_port_config *a, const struct vale_port_config *b)
 {
     return strcmp(a->name, b->name) == 0 && strcmp(a->vale, b->vale) == 0 && a->type == b->type &&
-           a->ifindex == b->ifindex && a->uid == b->uid && a->direct == b->direct;
+           a->ifindex == b->ifindex && a->uid == b->uid && a->direct == b->direct &&
+           a->guest_server == b->guest_server;
 }
 
 const char *vale_port_state_text(enum vale_port_state state)
@@ -131,6 +132,8 @@ struct value *vale_port_to_value(const struct vale_port_config *c)
     value_set_int(v, "uid", c->uid);
     if (c->direct)
         value_set_bool(v, "direct", true);
+    if (c->guest_server)
+        value_set_bool(v, "guest_server", true);
     return v;
 }
 
@@ -145,6 +148,7 @@ int vale_port_from_value(const struct value *v, struct vale_port_config *ret, st
         return -ERR_FIELD_RANGE;
     c.type = (enum vale_port_type)type;
     c.direct = value_get_bool(v, "direct", false);
+    c.guest_server = c.type == VALE_VHOST_USER && value_get_bool(v, "guest_server", false);
     *ret = c;
     return 0;
 }

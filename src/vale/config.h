@@ -42,9 +42,10 @@ struct vale_port_config {
     char name[VALE_NAME]; /* unique on the host; of a netdev port the interface's */
     char vale[VALE_NAME]; /* its switch */
     enum vale_port_type type;
-    uint32_t ifindex; /* netdev: the interface that its descriptors belong to */
-    uint32_t uid;     /* vhost-user, memif: who may connect beside root */
-    bool direct;      /* netdev: a veth whose far end, in another namespace, gets the frames */
+    uint32_t ifindex;  /* netdev: the interface that its descriptors belong to */
+    uint32_t uid;      /* vhost-user, memif: who may connect beside root */
+    bool direct;       /* netdev: a veth whose far end, in another namespace, gets the frames */
+    bool guest_server; /* vhost-user: the guest listens, and kard-vale connects */
 };
 
 enum vale_port_state {

@@ -11,11 +11,13 @@
  *   port.delete    {name}                        {}
  *   port.list      {name} of a switch            {ports: [vale_port_status]}
  *   macs           {name} of a switch, {from}    {macs: [{mac, port, age_s}], next: for `from`}
+ *   hand_over      {format}, from the next       {notify_socket, watchdog_ms}, the saved state and
+ *                  kard-vale                     the lock; kard-vale then exits
  *
  * A refusal is {error: {code, what, why, fix}}. Deleting a missing item succeeds. When a port's
  * state changes, a client that called switch.list gets {event: "changed"}, once per such call.
- * Guests connect to DIR/ports/NAME.sock. After a restart kard-vale has its switches and the ports
- * with sockets again; netdev ports must be set again. */
+ * Guests connect to DIR/ports/NAME.sock. After a start without a take-over, kard-vale has its
+ * switches and the ports with sockets again; netdev ports must be set again. */
 #ifndef KAR_VALE_CONTROL_UNIX_H
 #define KAR_VALE_CONTROL_UNIX_H
 
@@ -25,6 +27,8 @@
 #define VALE_DIR_DEFAULT "/run/kard-vale"
 #define VALE_CONTROL_FORMAT "%s/control"
 #define VALE_SOCKET_FORMAT "%s/ports/%s.sock"
+#define VALE_GUEST_DIR_FORMAT "%s/ports/%s.d" /* of a port whose guest is the server */
+#define VALE_GUEST_SOCKET_FORMAT VALE_GUEST_DIR_FORMAT "/guest.sock"
 
 enum { VALE_MESSAGE_MAX = 128 * 1024 }; /* the list of a full switch fits */
 

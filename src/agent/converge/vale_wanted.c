@@ -90,6 +90,7 @@ static void add_port(const struct agent *a, const struct vale_source *from, cons
     } else if (!vale_port_has_link(o)) {
         x.port.type = vale_port_is(o, "memif") ? VALE_MEMIF : VALE_VHOST_USER;
         x.keep |= !render_port_uid(&host, o, &x.port.uid);
+        x.port.guest_server = object_bool(o, "guest_server", from->node);
     } else if (!find_interface(from, o, vale_port_is(o, "existing"), &x)) {
         return;
     }

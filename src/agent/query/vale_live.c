@@ -59,7 +59,9 @@ static void describe_port(const struct agent *a, const struct vale_item *x, stru
     value_set_text(to, "vale_name", VALE_NAME_OF(x));
     value_set_text(to, "connection", connection(a, x));
     if (x->port.type != VALE_NETDEV)
-        value_set(to, "socket", value_printf(VALE_SOCKET_FORMAT, a->opt.vale->dir, x->port.name));
+        value_set(to, "socket",
+            value_printf(x->port.guest_server ? VALE_GUEST_SOCKET_FORMAT : VALE_SOCKET_FORMAT,
+                a->opt.vale->dir, x->port.name));
     if (x->outcome.made && x->outcome.pid)
         value_set_int(to, "pid", x->outcome.pid);
     if (x->outcome.made && x->outcome.refused[0])
