@@ -1,4 +1,5 @@
 /* vale_embedded.c: the back end kard-vale, through its control socket (vale/control_unix.h). */
+#include <poll.h>
 #include <stdio.h>
 #include <sys/epoll.h>
 #include <sys/timerfd.h>
@@ -102,6 +103,9 @@ static void look(struct vale_backend *b)
     struct value *answer = NULL;
     struct err e;
     vale_layout_done(&b->present);
+    /* After a take-over the next process answers at once, so no object has to change its state. */
+    if (b->fd >= 0 && poll(&(struct pollfd){b->fd, POLLRDHUP}, 1, 0) == 1)
+        disconnect(b, &(struct err){0});
     if (b->fd < 0)
         connect_service(b);
     if (call(b, "switch.list", NULL, NULL, &answer, &e) < 0)

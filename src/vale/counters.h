@@ -1,5 +1,5 @@
 /* counters.h: the counters of all ports, in a sealed memfd that kard-vale writes and kard maps
- * read-only: VALE_HOST_PORTS_MAX slots. They begin at zero with each start of kard-vale. */
+ * read-only: VALE_HOST_PORTS_MAX slots. Each kard-vale has its own memfd and slots. */
 #ifndef KAR_VALE_COUNTERS_H
 #define KAR_VALE_COUNTERS_H
 

@@ -73,6 +73,11 @@ target_include_directories(http_crowd PRIVATE ../../bench)
 target_link_libraries(http_crowd PRIVATE base)
 kar_pkg(http_crowd gnutls)
 
+# vale_start of lib.sh runs kard-vale through it.
+add_executable(fd_store fd_store.c)
+target_link_libraries(fd_store PRIVATE vale)
+add_dependencies(kard-vale fd_store)
+
 # The guests of learning_test.sh.
 add_executable(many_guests many_guests.c)
 target_link_libraries(many_guests PRIVATE base)

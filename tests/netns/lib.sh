@@ -98,12 +98,15 @@ kard_stop() {
     return $r
 }
 
-# The kard-vale beside $KARD, where kard looks for it.
+# The kard-vale beside $KARD, where kard looks for it. As under its unit, it has a descriptor store:
+# after SIGTERM the next one takes over its guests, as with systemctl restart.
+fd_store=${KARD%/*}/../tests/netns/fd_store
 # shellcheck disable=SC2120
 vale_start() { # a command that runs it, if any
-    local dir=$KARD_ROOT/run/kard-vale until=$((SECONDS + 60))
+    local dir=$KARD_ROOT/run/kard-vale until=$((SECONDS + 60)) store=()
     mkdir -p "$dir" && rm -f "$dir/control"
-    "$@" "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
+    [ ! -x "$fd_store" ] || store=("$fd_store" "$dir.store") # a build without tests has none
+    "${store[@]}" "$@" "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
     vale_pid=$!
     until [ -S "$dir/control" ]; do
         if ! kill -0 "$vale_pid" 2>/dev/null || [ $SECONDS -ge $until ]; then

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <getopt.h>
+#include <poll.h>
 #include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
@@ -10,6 +11,7 @@
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/crypto.h"
@@ -21,15 +23,23 @@
 #include "vale/control_unix.h"
 #include "vale/service/service.h"
 
+#define PORTS_FORMAT "%s/ports"
+
 static const char usage[] =
-    "usage: kard-vale [--dir DIR] [--controller USER]\n"
+    "usage: kard-vale [--dir DIR] [--controller USER] [--replace] [--background]\n"
     "\n"
     "Forwards the frames of this host's fast switches. kard configures them:\n"
     "see `karctl vale create --help`.\n"
     "\n"
     "  --dir DIR          directory for its sockets and state (" VALE_DIR_DEFAULT ")\n"
     "  --controller USER  user allowed to control it, besides root and its own (kard)\n"
+    "  --replace          take over from the running kard-vale without disconnecting guests\n"
+    "  --background       return once it serves, and keep running in the background\n"
     "  --version\n";
+
+struct options {
+    bool replace, background;
+};
 
 static atomic_bool stopping;
 
@@ -40,15 +50,19 @@ static void on_stop(int signal_number)
 }
 
 /* An exit code, or -1 to go on. */
-static int read_options(struct service *s, int argc, char **argv)
+static int read_options(struct service *s, struct options *o, int argc, char **argv)
 {
     static const struct option options[] = {{"dir", required_argument, NULL, 'd'},
         {"controller", required_argument, NULL, 'c'}, {"help", no_argument, NULL, 'h'},
+        {"replace", no_argument, NULL, 'r'}, {"background", no_argument, NULL, 'b'},
         {"version", no_argument, NULL, 'V'}, {0}};
     const char *controller = NULL;
     int c;
-    while ((c = getopt_long(argc, argv, "h", options, NULL)) == 'd' || c == 'c')
-        *(c == 'd' ? &s->dir : &controller) = optarg;
+    while ((c = getopt_long(argc, argv, "h", options, NULL)) > 0 && strchr("dcrb", c))
+        if (c == 'd' || c == 'c')
+            *(c == 'd' ? &s->dir : &controller) = optarg;
+        else
+            *(c == 'r' ? &o->replace : &o->background) = true;
     if (c == 'h' || c == 'V') {
         if (c == 'h')
             fputs(usage, stdout);
@@ -70,18 +84,49 @@ static int read_options(struct service *s, int argc, char **argv)
     return -1;
 }
 
-/* The lock is held until the process ends. */
-static int take_directory(const char *dir, struct err *e)
+/* The process that is to serve gets -1, and a pipe on which to report that it does. The caller's
+ * own process gets its exit code.
+ *
+ * systemd waits for a main process to exit only if that is its child. Hence the second fork, whose
+ * orphan systemd adopts. */
+static int go_to_background(int *ret_ready)
 {
-    char *ports = mem_printf("%s/ports", dir), *lock = mem_printf("%s/lock", dir);
-    int r = file_mkdirs(ports, 0755, e);
-    int fd = r < 0 ? -1 : open(lock, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
-    if (r == 0 && (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)) {
-        const char *reason = errno == EWOULDBLOCK ? "another kard-vale uses this directory"
-                                                  : strerror(errno);
-        r = err_set(e, ERR_BUSY, what("cannot use %s", dir), reason,
-            fix("choose another directory with --dir"));
+    int ends[2];
+    char ready;
+    pid_t child = pipe2(ends, O_CLOEXEC) < 0 ? -1 : fork();
+    if (child > 0) {
+        close(ends[1]);
+        return read(ends[0], &ready, 1) == 1 ? EXIT_SUCCESS : EXIT_FAILURE;
     }
+    pid_t parent = getpid();
+    if (child < 0 || setsid() < 0 || (child = fork()) < 0) {
+        log_line(LOG_ERROR, "kard-vale cannot start a background process: %s", strerror(errno));
+        return EXIT_FAILURE;
+    }
+    if (child > 0)
+        _exit(EXIT_SUCCESS);
+    while (getppid() == parent)
+        poll(NULL, 0, 1);
+    close(ends[0]);
+    *ret_ready = ends[1];
+    return -1;
+}
+
+/* The lock is held until the process ends. Errors: ERR_BUSY if another kard-vale has it, ERR_IO. */
+static int take_directory(struct service *s, struct err *e)
+{
+    char *ports = mem_printf(PORTS_FORMAT, s->dir), *lock = mem_printf("%s/lock", s->dir);
+    int r = file_mkdirs(ports, 0755, e);
+    int fd = s->lock = r < 0 ? -1 : open(lock, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    if (r == 0 && (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)) {
+        bool busy = errno == EWOULDBLOCK;
+        r = err_set(e, busy ? ERR_BUSY : ERR_IO, what("cannot use %s", s->dir),
+            busy ? "another kard-vale uses this directory" : strerror(errno),
+            fix("choose another directory with --dir%s",
+                busy ? ", or take over with --replace" : ""));
+    }
+    if (r < 0 && fd >= 0)
+        close(fd);
     free(ports);
     free(lock);
     return r;
@@ -99,7 +144,8 @@ static bool share_counters(struct service *s)
                F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_FUTURE_WRITE | F_SEAL_SEAL) == 0;
 }
 
-static int service_open(struct service *s, struct err *e)
+/* All that is slow or may fail comes before the running process is asked to stop. */
+static int service_open(struct service *s, bool replace, struct parcel *saved, struct err *e)
 {
     struct rlimit files;
     if (getrlimit(RLIMIT_NOFILE, &files) == 0)
@@ -107,18 +153,34 @@ static int service_open(struct service *s, struct err *e)
     signal(SIGPIPE, SIG_IGN);
     sigaction(SIGTERM, &(struct sigaction){.sa_handler = on_stop}, NULL);
     sigaction(SIGINT, &(struct sigaction){.sa_handler = on_stop}, NULL);
-    int r = take_directory(s->dir, e);
-    if (r < 0)
+    takeover_fetch(saved);
+    int r = take_directory(s, e);
+    bool asks = replace && r == -ERR_BUSY;
+    if (r < 0 && !asks)
         return r;
     s->epoll = epoll_create1(EPOLL_CLOEXEC);
     s->spare = dup(s->epoll);
     if (s->spare < 0 || !share_counters(s) || crypto_init() < 0)
         return err_set(
             e, ERR_IO, "cannot set up its counters and its event loop", strerror(errno), NULL);
-    if ((r = sandbox_enter(e)) < 0)
+    if ((r = sandbox_enter(e)) < 0 || (asks && (r = takeover_ask(s, saved, e)) < 0))
         return r;
-    state_load(s);
+    takeover_finish(s, saved);
     return requests_listen(s, e);
+}
+
+/* Somebody may have deleted files in the directory. */
+static void check_directory(struct service *s)
+{
+    char *ports = mem_printf(PORTS_FORMAT, s->dir);
+    bool listened = s->listener.fd >= 0;
+    struct err e;
+    mode_t mask = umask(0);
+    s->unsaved |= mkdir(ports, 0755) == 0;
+    umask(mask);
+    if (requests_listen(s, &e) < 0 && listened)
+        log_err(LOG_ERROR, "kard cannot reach kard-vale", &e);
+    free(ports);
 }
 
 static void tick(struct service *s)
@@ -133,22 +195,27 @@ static void tick(struct service *s)
 /* One event at a time: handling it may free the watch of another. */
 static void serve(struct service *s)
 {
-    enum { IDLE_TICK_MS = 1000 };
-    time_ms ticked = 0, watchdog_at = sd_watchdog_ms() ? 0 : TIME_NEVER;
+    time_ms ticked = 0, checked = 0, watchdog_at = s->watchdog_ms > 0 ? 0 : TIME_NEVER;
     while (!stopping) {
         struct epoll_event event;
         if (epoll_wait(s->epoll, &event, 1,
-                s->switches.n || s->unsaved ? WORKER_WATCH_MS : IDLE_TICK_MS) == 1) {
+                s->switches.n || s->unsaved ? WORKER_WATCH_MS : SERVICE_CHECK_MS) == 1) {
             struct watch *w = event.data.ptr;
             w->readable(s, w->ctx);
         }
+        if (s->replaced)
+            return;
         time_ms now = clock_monotonic();
+        if (now - checked >= SERVICE_CHECK_MS) {
+            checked = now;
+            check_directory(s);
+        }
         if (now - ticked >= WORKER_WATCH_MS) {
             ticked = now;
             tick(s);
         }
         if (now >= watchdog_at) {
-            watchdog_at = now + sd_watchdog_ms();
+            watchdog_at = now + s->watchdog_ms;
             sd_notify_send("WATCHDOG=1");
         }
         requests_announce(s);
@@ -167,19 +234,27 @@ static void service_close(struct service *s)
 
 int main(int argc, char **argv)
 {
-    struct service s = {.dir = VALE_DIR_DEFAULT};
+    struct service s = {.dir = VALE_DIR_DEFAULT, .watchdog_ms = sd_watchdog_ms()};
+    struct options o = {0};
+    struct parcel saved = {0};
     struct err e;
-    int r = read_options(&s, argc, argv);
-    if (r >= 0)
-        return r;
+    int ready = -1, r = read_options(&s, &o, argc, argv);
     log_set_journal(getenv("JOURNAL_STREAM") != NULL);
-    if ((r = service_open(&s, &e)) < 0) {
+    if (r >= 0 || (o.background && (r = go_to_background(&ready)) >= 0))
+        return r;
+    requests_init(&s);
+    if ((r = service_open(&s, o.replace, &saved, &e)) < 0) {
         log_err(LOG_ERROR, "kard-vale cannot start", &e);
     } else {
         log_line(LOG_NOTE, "kard-vale %s serves %s", kar_version, s.dir);
         sd_notify_send("READY=1");
+        if (ready >= 0 && write(ready, "", 1) == 1)
+            close(ready);
         serve(&s);
+        if (s.replaced || takeover_store(&s))
+            _exit(EXIT_SUCCESS);
     }
+    parcel_done(&saved);
     service_close(&s);
     return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -87,6 +87,11 @@ static void macs(struct request *r)
         value_set_int(r->answer, "next", cursor);
 }
 
+static void hand_over(struct request *r)
+{
+    takeover_give(r->s, r->client, r->asked, &r->e);
+}
+
 static const struct op {
     const char *name;
     void (*run)(struct request *r);
@@ -100,6 +105,7 @@ static const struct op {
     {"port.delete", port_delete},
     {"port.list", port_list, true},
     {"macs", macs, true},
+    {"hand_over", hand_over},
 };
 
 static const char *text_of(const struct request *r, const char *key)
@@ -160,7 +166,10 @@ static void on_request(struct service *s, void *ctx)
     carry_out(&r);
     fds_close(&r.given);
     value_free(r.asked);
-    tell(r.client, r.answer, &r.returned);
+    if (s->replaced)
+        value_free(r.answer);
+    else
+        tell(r.client, r.answer, &r.returned);
 }
 
 static void on_client(struct service *s, void *ctx)
@@ -172,18 +181,23 @@ static void on_client(struct service *s, void *ctx)
     for (struct client *c = s->clients; c < s->clients + SERVICE_CLIENTS_MAX; c++)
         if (c->watch.fd < 0) {
             c->watch = (struct watch){fd, on_request, c};
+            c->who = who;
             watch_start(s, &c->watch);
             return;
         }
     close(fd);
 }
 
-int requests_listen(struct service *s, struct err *e)
+void requests_init(struct service *s)
 {
-    char *path = mem_printf(VALE_CONTROL_FORMAT, s->dir);
     for (size_t i = 0; i < SERVICE_CLIENTS_MAX; i++)
         s->clients[i].watch.fd = -1;
     s->listener = (struct watch){-1, on_client, &s->listener};
+}
+
+int requests_listen(struct service *s, struct err *e)
+{
+    char *path = mem_printf(VALE_CONTROL_FORMAT, s->dir);
     int r = watch_listen(s, &s->listener, path, SOCK_SEQPACKET, e);
     free(path);
     return r;

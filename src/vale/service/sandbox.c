@@ -1,5 +1,6 @@
 /* sandbox.c: what is left to a guest that takes kard-vale over: no capability, no new process, no
- * network socket, no executable memory. Its unit keeps it from files. */
+ * network socket, no executable memory. Its unit keeps it from files, and from the
+ * UNIX sockets of other services. */
 #include <errno.h>
 #include <linux/capability.h>
 #include <sched.h>
@@ -17,10 +18,11 @@ static const char *const allowed[] = {
     /* sockets and waiting */
     "accept4", "bind", "listen", "getsockopt", "recvmsg", "sendmsg", "sendto", "poll", "ppoll",
     "epoll_create1", "epoll_ctl", "epoll_wait", "epoll_pwait", "eventfd2", "restart_syscall",
-    "sendmmsg", "getsockname",
+    "sendmmsg", "getsockname", "connect",
     /* files */
     "read", "write", "writev", "close", "dup", "fcntl", "openat", "fstat", "newfstatat", "fstatfs",
     "readlink", "readlinkat", "unlink", "unlinkat", "rename", "renameat", "fchmod", "fsync", "umask",
+    "pread64", "memfd_create", "mkdir", "mkdirat", "rmdir", "fsetxattr",
     /* memory */
     "brk", "munmap", "mremap", "madvise",
     /* threads and signals */
@@ -42,6 +44,7 @@ static int filter_calls(void)
         struct scmp_arg_cmp condition;
     } limited[] = {
         {SCMP_SYS(socket), {0, SCMP_CMP_EQ, AF_UNIX}},
+        {SCMP_SYS(socketpair), {0, SCMP_CMP_EQ, AF_UNIX}},
         {SCMP_SYS(setsockopt), {1, SCMP_CMP_EQ, SOL_PACKET}},
         {SCMP_SYS(ioctl), {1, SCMP_CMP_EQ, SIOCGIFNAME}},
         {SCMP_SYS(ioctl), {1, SCMP_CMP_EQ, SIOCGIFMTU}},

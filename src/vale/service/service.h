@@ -4,6 +4,7 @@
  *                  │                         ▲
  *               state.c                    guests
  *
+ * takeover.c and handover.c pass all of it on to the next process.
  * main.c waits for their sockets and hands each event to its watch. */
 #ifndef KAR_VALE_SERVICE_SERVICE_H
 #define KAR_VALE_SERVICE_SERVICE_H
@@ -12,10 +13,15 @@
 
 #include "base/map.h"
 #include "base/time.h"
+#include "vale/service/parcel.h"
 #include "vale/switch/port_type.h"
 #include "vale/switch/worker.h"
 
-enum { SERVICE_CLIENTS_MAX = 16 };
+enum {
+    SERVICE_CLIENTS_MAX = 16,
+    SERVICE_CHECK_MS = 1000, /* how often sockets are checked, and connections to guests tried */
+    HANDOVER_FORMAT = 1,
+};
 
 struct service;
 
@@ -23,12 +29,14 @@ struct watch {
     int fd; /* -1: none */
     void (*readable)(struct service *s, void *ctx);
     void *ctx;
+    uint64_t device, inode; /* of a listening socket's file */
 };
 
 struct service_switch {
     struct forwarder forwarder;
     struct worker *worker;
     struct service_port *ports[UINT8_MAX + 1]; /* by number */
+    bool paused;
 };
 
 struct service_port {
@@ -41,16 +49,21 @@ struct service_port {
     unsigned allowance;    /* of messages */
     time_ms barred_until;  /* a disabled port takes no guest before */
     time_ms barred_for_ms; /* the last time */
+    time_ms check_at;      /* SERVICE_CHECK_MS */
+    bool unreachable;      /* at the last check */
 };
 
 struct client {
     struct watch watch;
+    struct ucred who;
     bool wants_event;
 };
 
 struct service {
     const char *dir;
     uid_t controller;
+    time_ms watchdog_ms; /* how often systemd expects a sign of life; 0: never */
+    int lock;            /* of `dir` */
     int epoll;
     int spare; /* a descriptor to give up when none is left */
     struct watch listener;
@@ -61,15 +74,34 @@ struct service {
     bool slot_taken[VALE_HOST_PORTS_MAX];
     bool changed; /* a port's state, since clients were told */
     bool unsaved;
+    bool replaced; /* the ports are another process's: this one may only exit */
 };
 
 /* watch.c */
 void watch_start(struct service *s, struct watch *w);
 void watch_stop(struct service *s, struct watch *w);
-/* Sets w->fd and starts. Anybody may connect: who it is decides. Errors: ERR_IO. */
+/* Stops and closes a listening socket, so that connections are refused. */
+void watch_close(struct service *s, struct watch *w);
+/* Listens on `path`, also again if the file was deleted or replaced. Anybody may connect: who it is
+ * decides. Errors: ERR_IO. */
 int watch_listen(struct service *s, struct watch *w, const char *path, int type, struct err *e);
-/* A connection of root, of our own user or of `allowed`. Else -1, with ret_who set if one came. */
+/* Whether `uid` is root, our own user or `allowed`; the same of a connection's peer. */
+bool watch_permits(uid_t uid, uid_t allowed);
+bool watch_peer(int fd, uid_t allowed, struct ucred *ret_who);
+/* A connection that watch_peer permits. Else -1, with ret_who set if one came. */
 int watch_accept(struct service *s, const struct watch *w, uid_t allowed, struct ucred *ret_who);
+bool watch_is_socket(int fd, int type);
+/* Of a listening socket. One that cannot be restored stays closed. */
+struct value *watch_save(const struct watch *w, struct saved_fds *fds);
+void watch_restore(
+    struct service *s, struct watch *w, int type, const struct value *from, struct saved_fds *fds);
+
+/* guest_server.c */
+int guest_server_prepare(struct service *s, const struct vale_port_config *c, struct err *e);
+void guest_server_release(struct service *s, const struct vale_port_config *c);
+/* A connection to the guest. Else -1, with ret_reason set unless the guest is just not running. */
+int guest_server_connect(struct service *s, const struct vale_port_config *c, struct ucred *ret_who,
+    const char **ret_reason);
 
 /* switches.c */
 int switches_set(struct service *s, const struct value *config, struct err *e);
@@ -82,20 +114,47 @@ void switches_stop_port(struct service_switch *sw, struct port *p, bool forget_m
 size_t switches_list_macs(
     struct service_switch *sw, uint32_t *cursor, struct fdb_row *ret, size_t most);
 void switches_watch(struct service_switch *sw);
+/* A paused switch forwards nothing and has delivered all that it took. Its ports and its MAC table
+ * are the control thread's, which may start ports but not stop them. */
+void switches_pause(struct service_switch *sw);
+void switches_resume(struct service_switch *sw);
 
 /* ports.c */
 int ports_set(struct service *s, const struct value *config, struct fds *fds, struct err *e);
 void ports_delete(struct service *s, struct service_port *p);
-/* Every WORKER_WATCH_MS: disconnects what has failed, and opens what was barred long enough. */
+/* Every WORKER_WATCH_MS: disconnects what has failed, and keeps the ports reachable. */
 void ports_tick(struct service *s);
+/* Of a paused switch. After an error the port is missing, or waits for its guest to reconnect. */
+struct value *ports_save(struct service *s, const struct service_port *p, struct saved_fds *fds);
+int ports_restore(struct service *s, struct service_switch *sw, const struct value *from,
+    struct saved_fds *fds, struct service_port **ret, struct err *e);
 
 /* requests.c */
+void requests_init(struct service *s);
+/* watch_listen for the control socket. */
 int requests_listen(struct service *s, struct err *e);
 void requests_announce(struct service *s);
 
 /* state.c: problems are logged, since kard tells everything again. */
 void state_load(struct service *s);
 void state_save(struct service *s);
+
+/* handover.c. Saving pauses all switches, and cancelling resumes them. */
+void handover_save(struct service *s, struct parcel *ret);
+void handover_cancel(struct service *s);
+/* Restores as much as it can; `e` has the last problem. */
+int handover_restore(struct service *s, struct parcel *from, struct err *e);
+
+/* takeover.c, in the old process. After success it must exit without touching a port. */
+bool takeover_store(struct service *s);
+/* Answers the client, unless it fails. */
+int takeover_give(
+    struct service *s, const struct client *to, const struct value *asked, struct err *e);
+/* In the new process: gets the state from systemd, or from the running process. */
+void takeover_fetch(struct parcel *ret);
+int takeover_ask(struct service *s, struct parcel *ret, struct err *e);
+/* Restores that state, which may be empty, and falls back to state_load. Frees `from`. */
+void takeover_finish(struct service *s, struct parcel *from);
 
 /* sandbox.c: gives up all capabilities, and all system calls but the few that are needed. */
 int sandbox_enter(struct err *e);

@@ -79,7 +79,10 @@ struct value *switches_to_value(const struct service *s)
 
 void switches_start_port(struct service_switch *sw, struct port *p)
 {
-    worker_start_port(sw->worker, &sw->forwarder, p);
+    if (sw->paused)
+        forwarder_start(&sw->forwarder, p);
+    else
+        worker_start_port(sw->worker, &sw->forwarder, p);
 }
 
 void switches_stop_port(struct service_switch *sw, struct port *p, bool forget_macs)
@@ -90,10 +93,24 @@ void switches_stop_port(struct service_switch *sw, struct port *p, bool forget_m
 size_t switches_list_macs(
     struct service_switch *sw, uint32_t *cursor, struct fdb_row *ret, size_t most)
 {
+    if (sw->paused)
+        return fdb_list(&sw->forwarder.fdb, cursor, ret, most);
     return worker_list_macs(sw->worker, &sw->forwarder, cursor, ret, most);
 }
 
 void switches_watch(struct service_switch *sw)
 {
     worker_watch(sw->worker);
+}
+
+void switches_pause(struct service_switch *sw)
+{
+    worker_remove(sw->worker, &sw->forwarder);
+    sw->paused = true;
+}
+
+void switches_resume(struct service_switch *sw)
+{
+    sw->paused = false;
+    worker_add(sw->worker, &sw->forwarder);
 }

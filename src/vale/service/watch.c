@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/log.h"
 #include "base/mem.h"
 #include "vale/service/service.h"
 
@@ -20,8 +21,26 @@ void watch_stop(struct service *s, struct watch *w)
         epoll_ctl(s->epoll, EPOLL_CTL_DEL, w->fd, NULL);
 }
 
+void watch_close(struct service *s, struct watch *w)
+{
+    watch_stop(s, w);
+    if (w->fd >= 0)
+        close(w->fd);
+    w->fd = -1;
+}
+
+/* The socket keeps its inode in use, so no other file can have that number. */
 int watch_listen(struct service *s, struct watch *w, const char *path, int type, struct err *e)
 {
+    struct stat st;
+    bool exists = lstat(path, &st) == 0;
+    if (w->fd >= 0 && exists && st.st_dev == w->device && st.st_ino == w->inode)
+        return 0;
+    if (w->fd >= 0)
+        log_line(LOG_WARN, "the socket %s was %s; creating it again", path,
+            exists ? "replaced, perhaps by a guest that runs as the server" : "deleted");
+    watch_close(s, w);
+    unlink(path);
     mode_t mask = umask(0111);
     int fd = fds_listen(path, type);
     umask(mask);
@@ -29,9 +48,21 @@ int watch_listen(struct service *s, struct watch *w, const char *path, int type,
         return err_set(e, ERR_IO, what("kard-vale cannot listen on %s", path), strerror(-fd),
             fix("give kard-vale its own directory with a short path, and a sufficient limit on "
                 "open files"));
-    w->fd = fd;
+    exists = lstat(path, &st) == 0;
+    *w = (struct watch){fd, w->readable, w->ctx, exists ? st.st_dev : 0, exists ? st.st_ino : 0};
     watch_start(s, w);
     return 0;
+}
+
+bool watch_permits(uid_t uid, uid_t allowed)
+{
+    return uid == 0 || uid == allowed || uid == geteuid();
+}
+
+bool watch_peer(int fd, uid_t allowed, struct ucred *ret_who)
+{
+    return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, ret_who, &(socklen_t){sizeof(*ret_who)}) == 0 &&
+           watch_permits(ret_who->uid, allowed);
 }
 
 int watch_accept(struct service *s, const struct watch *w, uid_t allowed, struct ucred *ret_who)
@@ -44,9 +75,35 @@ int watch_accept(struct service *s, const struct watch *w, uid_t allowed, struct
     }
     if (fd < 0)
         return -1;
-    if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, ret_who, &(socklen_t){sizeof(*ret_who)}) == 0 &&
-        (ret_who->uid == 0 || ret_who->uid == allowed || ret_who->uid == geteuid()))
+    if (watch_peer(fd, allowed, ret_who))
         return fd;
     close(fd);
     return -1;
+}
+
+bool watch_is_socket(int fd, int type)
+{
+    int is = 0;
+    return getsockopt(fd, SOL_SOCKET, SO_TYPE, &is, &(socklen_t){sizeof(is)}) == 0 && is == type;
+}
+
+struct value *watch_save(const struct watch *w, struct saved_fds *fds)
+{
+    struct value *v = value_map();
+    saved_put_fd(fds, v, "socket", w->fd);
+    value_set_int(v, "device", (int64_t)w->device);
+    value_set_int(v, "inode", (int64_t)w->inode);
+    return v;
+}
+
+void watch_restore(
+    struct service *s, struct watch *w, int type, const struct value *from, struct saved_fds *fds)
+{
+    w->fd = saved_take_fd(fds, from, "socket");
+    w->device = (uint64_t)value_get_int(from, "device", 0);
+    w->inode = (uint64_t)value_get_int(from, "inode", 0);
+    if (watch_is_socket(w->fd, type))
+        watch_start(s, w);
+    else
+        watch_close(s, w);
 }

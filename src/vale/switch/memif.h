@@ -30,6 +30,7 @@ struct memif {
     bool is_vpp;
     const char *farewell; /* why the connection ends although the guest is not to blame; or NULL */
     int socket;
+    int region_fds[GUEST_REGIONS_MAX]; /* of those that are mapped, for the next process */
     char name[VALE_NAME];
 };
 

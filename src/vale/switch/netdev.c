@@ -38,6 +38,7 @@ struct netdev {
     struct port port;
     int fd, ifindex;
     struct bypass *bypass; /* NULL: every frame passes the worker */
+    int table_fd;          /* of the bypass, for the next process; else -1 */
     uint8_t *ring;
     unsigned slots, head; /* head: the first slot that the kernel has not got back */
     unsigned taken;       /* slots of the batch */
@@ -286,14 +287,35 @@ static bool set_option(int fd, int option, int value)
     return setsockopt(fd, SOL_PACKET, option, &value, sizeof(value)) == 0;
 }
 
+/* Fails unless the socket's ring has exactly that size. */
 static void *map_ring(int fd, unsigned slots)
+{
+    return mmap(NULL, (size_t)slots * SLOT_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+}
+
+static void *create_ring(int fd, unsigned slots)
 {
     struct tpacket_req ring = {BLOCK_SLOTS * SLOT_BYTES, slots / BLOCK_SLOTS, SLOT_BYTES, slots};
     if (!set_option(fd, PACKET_VERSION, TPACKET_V2) || !set_option(fd, PACKET_VNET_HDR, 1) ||
         !set_option(fd, PACKET_COPY_THRESH, 1) ||
         setsockopt(fd, SOL_PACKET, PACKET_RX_RING, &ring, sizeof(ring)) < 0)
         return MAP_FAILED;
-    return mmap(NULL, (size_t)slots * SLOT_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+    return map_ring(fd, slots);
+}
+
+static struct netdev *netdev_new(int fd, uint32_t ifindex, void *ring, unsigned slots)
+{
+    struct netdev *d = MEM_NEW(struct netdev);
+    d->fd = fd;
+    d->table_fd = -1;
+    d->ifindex = (int)ifindex;
+    d->ring = ring;
+    d->slots = slots;
+    d->large = mem_resize(NULL, BATCH_BYTES_MAX);
+    d->port.ops = &netdev_ops;
+    d->port.offloads = OFFLOAD_CHECKSUM | OFFLOAD_TCP4 | OFFLOAD_TCP6 | OFFLOAD_ECN;
+    d->port.wakeups[d->port.wakeups_n++] = fd;
+    return d;
 }
 
 static int netdev_open(const struct vale_switch_config *sw, const struct vale_port_config *config,
@@ -306,30 +328,24 @@ static int netdev_open(const struct vale_switch_config *sw, const struct vale_po
     unsigned slots = VALE_RING_MIN;
     while (2 * slots <= sw->ring)
         slots *= 2;
-    void *ring = map_ring(fds->v[NETDEV_FD_SOCKET], slots);
+    void *ring = create_ring(fds->v[NETDEV_FD_SOCKET], slots);
     if (ring == MAP_FAILED)
         return err_set(e, ERR_KERNEL, what("cannot create the packet ring of %s", config->name),
             why("%s", strerror(errno)), fix("free some memory, or set a smaller ring"));
 
-    struct netdev *d = MEM_NEW(struct netdev);
-    d->fd = fds_take(fds, NETDEV_FD_SOCKET);
-    d->ifindex = (int)config->ifindex;
-    d->ring = ring;
-    d->slots = slots;
-    d->large = mem_alloc(BATCH_BYTES_MAX);
+    struct netdev *d = netdev_new(fds_take(fds, NETDEV_FD_SOCKET), config->ifindex, ring, slots);
     if (fds->n > NETDEV_FD_TABLE)
         d->bypass = bypass_join(sw->name, config->ifindex | (config->direct ? BYPASS_DIRECT : 0),
             fds->v[NETDEV_FD_TABLE]);
-    if (d->bypass)
+    if (d->bypass) {
+        d->table_fd = fds_take(fds, NETDEV_FD_TABLE);
         refresh_mtu(d);
-    else if (fds->n > NETDEV_FD_TABLE)
+    } else if (fds->n > NETDEV_FD_TABLE) {
         log_line(LOG_WARN,
             "all frames of port %s pass the worker: its BPF table is of another version; restart "
             "kard, then kard-vale",
             config->name);
-    d->port.ops = &netdev_ops;
-    d->port.offloads = OFFLOAD_CHECKSUM | OFFLOAD_TCP4 | OFFLOAD_TCP6 | OFFLOAD_ECN;
-    d->port.wakeups[d->port.wakeups_n++] = d->fd;
+    }
     *ret = &d->port;
     return 0;
 }
@@ -340,8 +356,43 @@ static void netdev_close(struct port *p)
     bypass_leave(d->bypass);
     munmap(d->ring, (size_t)d->slots * SLOT_BYTES);
     close(d->fd);
+    if (d->table_fd >= 0)
+        close(d->table_fd);
     free(d->large);
     free(d);
 }
 
-const struct port_type netdev_port_type = {.open = netdev_open, .close = netdev_close};
+/* Meanwhile the kernel keeps filling the ring, and forwarding by the bypass. */
+static void netdev_save(const struct port *p, struct value *to, struct saved_fds *fds)
+{
+    const struct netdev *d = (const struct netdev *)p;
+    saved_put_fd(fds, to, "socket", d->fd);
+    saved_put_fd(fds, to, "table", d->table_fd);
+    value_set_int(to, "slots", d->slots);
+    value_set_int(to, "head", d->head);
+    if (d->bypass)
+        bypass_settle(d->bypass, p->counters);
+}
+
+static struct port *netdev_restore(
+    const struct vale_port_config *config, const struct value *from, struct saved_fds *fds)
+{
+    unsigned slots = (unsigned)value_get_int(from, "slots", 0);
+    int fd = saved_take_fd(fds, from, "socket");
+    bool usable = is_bound(fd, (int)config->ifindex) && !(slots & (slots - 1));
+    void *ring = usable ? map_ring(fd, slots) : MAP_FAILED;
+    if (ring == MAP_FAILED) {
+        if (fd >= 0)
+            close(fd);
+        return NULL;
+    }
+    struct netdev *d = netdev_new(fd, config->ifindex, ring, slots);
+    d->head = (unsigned)value_get_int(from, "head", 0);
+    d->table_fd = saved_take_fd(fds, from, "table");
+    if (d->table_fd >= 0 && !(d->bypass = bypass_rejoin(config->vale, d->table_fd)))
+        port_fail(&d->port, "the port's BPF table is of another version");
+    return &d->port;
+}
+
+const struct port_type netdev_port_type = {
+    .open = netdev_open, .close = netdev_close, .save = netdev_save, .restore = netdev_restore};

@@ -95,10 +95,15 @@ static void add_member(struct group *g, struct bypass *b, uint32_t ifindex)
     pthread_mutex_unlock(&g->lock);
 }
 
+static struct bypass_table *map_table(int fd)
+{
+    return mmap(NULL, sizeof(struct bypass_table), PROT_READ | PROT_WRITE,
+        MAP_SHARED | MAP_POPULATE, fd, 0);
+}
+
 struct bypass *bypass_join(const char *vale, uint32_t ifindex, int table_fd)
 {
-    struct bypass_table *table = mmap(
-        NULL, sizeof(*table), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, table_fd, 0);
+    struct bypass_table *table = map_table(table_fd);
     if (table == MAP_FAILED)
         return NULL;
     struct group *g = table->layout == BYPASS_LAYOUT ? group_of(vale) : NULL;
@@ -110,6 +115,27 @@ struct bypass *bypass_join(const char *vale, uint32_t ifindex, int table_fd)
     struct bypass *b = MEM_NEW(struct bypass);
     *b = (struct bypass){.group = g, .table = table, .number = number};
     add_member(g, b, ifindex);
+    return b;
+}
+
+/* The entries are cleared, since one that the new MAC table lacks would never expire. */
+struct bypass *bypass_rejoin(const char *vale, int table_fd)
+{
+    struct bypass_table *table = map_table(table_fd);
+    if (table == MAP_FAILED)
+        return NULL;
+    uint32_t number = table->layout == BYPASS_LAYOUT ? table->self : 0;
+    struct group *g = number && number < BYPASS_MEMBERS ? group_of(vale) : NULL;
+    if (!g || g->taken[number]) {
+        munmap(table, sizeof(*table));
+        return NULL;
+    }
+    struct bypass *b = MEM_NEW(struct bypass);
+    *b = (struct bypass){.group = g, .table = table, .number = (uint8_t)number};
+    for (size_t i = 0; i < BYPASS_ENTRIES; i++)
+        b->table->entries[i] = 0;
+    g->taken[number] = true;
+    LIST_INSERT_HEAD(&g->members, b, link);
     return b;
 }
 
@@ -207,15 +233,20 @@ bool bypass_tag_end(struct bypass *b, bool sent)
     return sent && pushed;
 }
 
-void bypass_count(struct bypass *b, struct vale_counters *counters)
+void bypass_settle(struct bypass *b, struct vale_counters *counters)
 {
-    pthread_mutex_lock(&b->group->lock);
-    for (struct bypass *m = LIST_FIRST(&b->group->members); m; m = LIST_NEXT(m, link))
-        collect(b, m);
     vale_count(&counters->rx_packets, b->rx.packets);
     vale_count(&counters->rx_bytes, b->rx.bytes);
     vale_count(&counters->tx_packets, b->tx.packets);
     vale_count(&counters->tx_bytes, b->tx.bytes);
     b->rx = b->tx = (struct tally){0};
+}
+
+void bypass_count(struct bypass *b, struct vale_counters *counters)
+{
+    pthread_mutex_lock(&b->group->lock);
+    for (struct bypass *m = LIST_FIRST(&b->group->members); m; m = LIST_NEXT(m, link))
+        collect(b, m);
+    bypass_settle(b, counters);
     pthread_mutex_unlock(&b->group->lock);
 }

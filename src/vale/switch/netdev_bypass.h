@@ -11,6 +11,10 @@ struct bypass;
  * caller's. Leaving with NULL is fine. */
 struct bypass *bypass_join(const char *vale, uint32_t ifindex, int table_fd);
 void bypass_leave(struct bypass *b);
+/* While the switch is paused. Rejoining continues a table of the previous process. Settling counts
+ * what was already taken from the tables, which keep the rest. */
+struct bypass *bypass_rejoin(const char *vale, int table_fd);
+void bypass_settle(struct bypass *b, struct vale_counters *counters);
 
 /* For the thread that has the port; see struct port_ops. */
 void bypass_mac_changed(struct bypass *b, const uint8_t mac[6], bool known);

@@ -9,6 +9,8 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <karvale.h>
+#include <poll.h>
+#include <pwd.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -44,12 +46,12 @@ static struct driver v;
 static struct value *answer;
 static uint8_t frame[FRAME_BYTES_MAX];
 
-static pid_t launch(void)
+static pid_t launch(const char *option)
 {
     pid_t child = fork();
     if (child == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
-        execl(KARD_VALE, KARD_VALE, "--dir", dir, (char *)NULL);
+        execl(KARD_VALE, KARD_VALE, "--dir", dir, "--controller", "nobody", option, (char *)NULL);
         _exit(127);
     }
     return child;
@@ -57,7 +59,7 @@ static pid_t launch(void)
 
 static void start(void)
 {
-    pid = launch();
+    pid = launch(NULL);
     AWAIT(vale_control_connect(dir, &control, NULL) == 0);
 }
 
@@ -118,7 +120,7 @@ static size_t count(const char *pattern, const char *words)
 static void connect_v(void)
 {
     close(v.socket);
-    v.socket = fds_connect(PATH("v"), SOCK_STREAM);
+    AWAIT((v.socket = fds_connect(PATH("v"), SOCK_STREAM)) >= 0);
     assert_true(driver_shake_hands(&v));
     AWAIT(port_is("v", VALE_CONNECTED, ""));
 }
@@ -357,11 +359,198 @@ static void only_its_user_may_connect_to_a_port(void **state)
     close(stranger);
 }
 
+/* QEMU would stop until its connection is accepted. */
+static void a_disabled_port_leaves_no_connection_waiting(void **state)
+{
+    bool refused = false;
+    (void)state;
+    for (int faults = 0; !refused; faults++) { /* a slow test may miss the first, short bars */
+        assert_true(faults < 5);
+        connect_v();
+        assert_int_equal(write(v.socket, "no vhost-user", 12), 12);
+        AWAIT(port_is("v", VALE_DISABLED, ""));
+        int fd = fds_connect(PATH("v"), SOCK_STREAM);
+        refused = fd == -ECONNREFUSED;
+        close(fd);
+    }
+    connect_v();
+    v_reaches_a();
+}
+
+static void sockets_are_created_again(void **state)
+{
+    struct karvale *k;
+    int other;
+    (void)state;
+    assert_int_equal(ask("port.set", "'name':'c','vale':'s','type':'memif'"), 0);
+    int impostor = fds_listen(PATH("c"), SOCK_STREAM);
+    assert_int_equal(unlink(TEXT(VALE_CONTROL_FORMAT, dir)), 0);
+    AWAIT(karvale_open(PATH("c"), 0, 0, &k) == 0);
+    AWAIT(vale_control_connect(dir, &other, NULL) == 0);
+    karvale_close(k);
+    AWAIT(port_is("c", VALE_WAITING, ""));
+
+    assert_int_equal(kill(pid, SIGSTOP) | (waitpid(pid, NULL, WUNTRACED) != pid), 0);
+    assert_int_equal(unlink(PATH("c")) | mkdir(PATH("c"), 0700) | kill(pid, SIGCONT), 0);
+    AWAIT(port_is("c", VALE_DISABLED, "cannot create"));
+    assert_int_equal(rename(TEXT("%s/ports", dir), TEXT("%s/gone", dir)), 0);
+    AWAIT(port_is("c", VALE_WAITING, "") && karvale_open(PATH("c"), 0, 0, &k) == 0);
+    a_reaches_b();
+    karvale_close(k);
+    close(impostor);
+    close(other);
+}
+
+static void a_guest_may_be_the_server(void **state)
+{
+    const char *path = TEXT(VALE_GUEST_SOCKET_FORMAT, dir, "v"), *real = TEXT("%s/real", dir);
+    (void)state;
+    assert_int_equal(
+        ask("port.set", "'name':'v','vale':'s','type':'vhost-user','guest_server':true"), 0);
+    int listener = fds_listen(real, SOCK_STREAM);
+    assert_int_equal(symlink(real, path), 0);
+    AWAIT(port_is("v", VALE_WAITING, "link"));
+    if (chown(real, 1234, 1234) == 0) {
+        assert_int_equal(rename(real, path), 0);
+        AWAIT(port_is("v", VALE_WAITING, "neither root nor"));
+    }
+    assert_int_equal(accept(listener, NULL, NULL), -1);
+    close(listener);
+    unlink(path);
+
+    listener = fds_listen(path, SOCK_STREAM);
+    for (int i = 0; i < 3; i++) {
+        if (i) {
+            stop(i == 1 ? SIGTERM : SIGKILL);
+            start();
+        }
+        close(v.socket);
+        AWAIT((v.socket = accept4(listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)) >= 0);
+        assert_true(driver_shake_hands(&v));
+        AWAIT(port_is("v", VALE_CONNECTED, ""));
+        AWAIT(karvale_wait(a, 0) >= 0 && port_is("a", VALE_CONNECTED, ""));
+        v_reaches_a();
+    }
+    close(listener);
+}
+
+/* --- take-over -------------------------------------------------------------------------------- */
+
+static void replace(void)
+{
+    int status = -1;
+    pid_t old = pid;
+    pid = launch("--replace");
+    AWAIT(waitpid(old, &status, WNOHANG) == old);
+    assert_int_equal(status, 0);
+    close(control);
+    assert_int_equal(vale_control_connect(dir, &control, NULL), 0);
+}
+
+static uint64_t bytes_from_a(void)
+{
+    struct fds fds;
+    assert_int_equal(vale_control_call(control, "hello", NULL, NULL, NULL, &fds, NULL), 0);
+    struct vale_counters *counters = mmap(NULL, 4096, PROT_READ, MAP_SHARED, fds.v[0], 0);
+    uint64_t bytes = counters->rx_bytes;
+    munmap(counters, 4096);
+    fds_close(&fds);
+    return bytes;
+}
+
+/* No guest reconnects here. The rings wrap, and some frames are in flight at each take-over. */
+static void a_new_process_takes_over_all_guests(void **state)
+{
+    enum { ROUNDS = 4, FRAMES = 25 };
+    struct karvale_frame f;
+    (void)state;
+    for (int i = 0; i < 250; i++) /* more descriptors than one message carries */
+        assert_int_equal(ask("port.set", TEXT("'name':'p%d','vale':'s','type':'memif'", i)), 0);
+    assert_true(driver_send(&v, 0, frame_fill(frame, 60, 3, 0xff, 0), 60, NULL));
+    arrives(a, 60);
+    arrives(b, 60);
+    for (unsigned round = 0; round < ROUNDS; round++) {
+        for (unsigned i = 0; i < FRAMES; i++) {
+            frame_fill(frame, 100 + i, 1, 3, round);
+            put(a, 100 + i);
+            AWAIT(driver_send(&v, 0, frame_fill(frame, 200 + i, 3, 1, round), 200 + i, NULL));
+            if (i == FRAMES / 2)
+                replace();
+        }
+        for (unsigned i = 0, bytes; i < FRAMES; i++) {
+            AWAIT((bytes = driver_receive(&v, 0, frame, NULL)));
+            assert_int_equal(bytes, 100 + i);
+            AWAIT(karvale_receive(a, &f, 1) == 1);
+            assert_int_equal(f.bytes, 200 + i);
+            assert_memory_equal(f.data, frame_fill(frame, f.bytes, 3, 1, round), f.bytes);
+        }
+    }
+    AWAIT(bytes_from_a() == ROUNDS * FRAMES * (100 + FRAMES / 2));
+    replace();
+    assert_int_equal(ask("macs", "'name':'s'"), 0);
+    assert_int_equal(value_get(answer, "macs")->n, 2);
+    assert_true(port_is("v", VALE_CONNECTED, "") && port_is("p249", VALE_WAITING, ""));
+    assert_int_equal(ask("port.list", "'name':'s'"), 0);
+    assert_int_equal(value_get_int(value_get(answer, "ports")->v[0], "pid", 0), getpid());
+    int status = 0;
+    waitpid(launch(NULL), &status, 0); /* the lock has moved, too */
+    assert_int_equal(WEXITSTATUS(status), 1);
+}
+
+static void a_handshake_continues_in_the_new_process(void **state)
+{
+    struct driver m;
+    (void)state;
+    driver_init(&m, (struct style){MEMIF});
+    assert_int_equal(ask("port.set", "'name':'m','vale':'s','type':'memif'"), 0);
+    m.socket = fds_connect(PATH("m"), SOCK_SEQPACKET);
+    close(v.socket);
+    v.socket = fds_connect(PATH("v"), SOCK_STREAM);
+    for (size_t i = 0; i < m.handshake_n || i < v.handshake_n; i++) {
+        assert_true(i >= m.handshake_n || driver_say(&m, &m.handshake[i]));
+        assert_true(i >= v.handshake_n || driver_say(&v, &v.handshake[i]));
+        if (i % 3 == 1)
+            replace();
+    }
+    AWAIT(port_is("m", VALE_CONNECTED, "") && port_is("v", VALE_CONNECTED, ""));
+    v_reaches_a();
+    assert_true(driver_send(&m, 0, frame_fill(frame, 80, 4, 1, ++seed), 80, NULL));
+    arrives(a, 80);
+    driver_done(&m);
+}
+
+static void a_take_over_that_cannot_begin_changes_nothing(void **state)
+{
+    struct value *request = value_map();
+    int client;
+    (void)state;
+    assert_int_equal(ask("hand_over", "'format':0"), -ERR_FIELD_RANGE);
+    value_set_text(request, "op", "hand_over");
+    value_set_int(request, "format", 1000);
+    assert_int_equal(vale_control_connect(dir, &client, NULL), 0);
+    assert_int_equal(shutdown(client, SHUT_RD), 0); /* as if the new process had died */
+    assert_int_equal(vale_control_send(client, request, NULL, NULL), 0);
+    AWAIT(poll(&(struct pollfd){client}, 1, 0) == 1);
+    close(client);
+    a_reaches_b();
+    v_reaches_a();
+
+    if (chmod(dir, 0755) == 0 && seteuid(getpwnam("nobody")->pw_uid) == 0) { /* as kard */
+        int connected = vale_control_connect(dir, &client, NULL);
+        assert_int_equal(seteuid(0) | connected, 0);
+        assert_int_equal(
+            vale_control_call(client, "hand_over", value_clone(request), NULL, NULL, NULL, NULL),
+            -ERR_DENIED);
+        close(client);
+    }
+    value_free(request);
+}
+
 static void mistakes_and_limits_are_refused(void **state)
 {
     int status = 0;
     (void)state;
-    waitpid(launch(), &status, 0);
+    waitpid(launch(NULL), &status, 0);
     assert_int_equal(WEXITSTATUS(status), 1);
     assert_int_equal(ask("port.list", "'name':7"), -ERR_NOT_FOUND);
     assert_int_equal(ask("reboot", ""), -ERR_METHOD_UNKNOWN);
@@ -394,6 +583,12 @@ int main(void)
         TEST(a_guest_that_floods_its_socket_is_disabled),
         TEST(a_guest_that_vanishes_leaves_nothing),
         TEST(only_its_user_may_connect_to_a_port),
+        TEST(a_disabled_port_leaves_no_connection_waiting),
+        TEST(sockets_are_created_again),
+        TEST(a_guest_may_be_the_server),
+        TEST(a_new_process_takes_over_all_guests),
+        TEST(a_handshake_continues_in_the_new_process),
+        TEST(a_take_over_that_cannot_begin_changes_nothing),
         TEST(mistakes_and_limits_are_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
