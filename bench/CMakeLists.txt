@@ -50,6 +50,11 @@ target_link_libraries(bench_vale PRIVATE vale karvale)
 target_compile_definitions(bench_vale PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(bench_vale kard-vale)
 
+add_executable(bench_vale_upgrade vale_upgrade.c bench.c)
+target_link_libraries(bench_vale_upgrade PRIVATE vale karvale)
+target_compile_definitions(bench_vale_upgrade PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
+add_dependencies(bench_vale_upgrade kard-vale)
+
 add_executable(bench_evpn evpn.c ../src/kard/learning_message.c)
 target_link_libraries(bench_evpn PRIVATE base)
 
