@@ -6,13 +6,15 @@
 . "$lab_source/lab/lib/vm_cache.sh"
 
 guest_wait_s=${KAR_VM_BOOT_S:-120}
+guest_memory=192M
 guest_accel=tcg,thread=multi,tb-size=256
 # In lab/vm an emulator within the emulator is far too slow, but the emulated processor has AMD-V.
 if [ -n "${KAR_NESTED:-}" ]; then
     modprobe kvm_amd || exit 1
     guest_accel=kvm
 fi
-declare -A guest_in guest_out
+declare -A guest_in guest_out guest_pid qmp_in qmp_out
+guest_tool=$LAB_DIR/initramfs/bin/guest_tool # also runs outside the guests
 
 guests_prepare() {
     local root=$LAB_DIR/initramfs
@@ -20,6 +22,7 @@ guests_prepare() {
     cache_prepare
     mkdir -p "$root"/{bin,dev,proc,sys,tmp}
     cp "$vm_kernel/busybox" "$root/bin"
+    cc -std=gnu11 -O2 -static -s -D_GNU_SOURCE -o "$guest_tool" "$lab_source/tests/vm/guest_tool.c" || exit 1
     modules_copy "$root/modules" none virtio_pci virtio_net
     cat >"$root/init" <<'INIT'
 #!/bin/busybox sh
@@ -38,6 +41,16 @@ INIT
     (cd "$root" && find . | cpio --quiet -o -H newc -R 0:0) >"$root.cpio"
 }
 
+# Ends the test, also from a subshell or a command whose output is redirected.
+exec {guests_stderr}>&2
+guest_is_lost() { # name, message
+    say "FAILED  $2" 2>&"$guests_stderr"
+    tail -n 20 "$LAB_DIR/$1".{console,qemu} "$LAB_DIR"/*.log >&"$guests_stderr"
+    kill -TERM $$
+    return 1
+}
+trap 'exit 1' TERM
+
 # What the guest prints until its command ends, and the command's exit code.
 guest_answer() { # name
     local line
@@ -45,12 +58,8 @@ guest_answer() { # name
         [[ $line != "@done "* ]] || return "${line#* }"
         echo "$line"
     done
-    say "FAILED  guest $1 does not answer"
-    tail -n 20 "$LAB_DIR/$1".{console,qemu} "$LAB_DIR"/*.log >&2
-    kill -TERM $$
-    return 1
+    guest_is_lost "$1" "guest $1 does not answer"
 }
-trap 'exit 1' TERM
 
 # Returns at once; guest_answer waits until it has booted.
 guest_start() { # name, QEMU's options for its NICs
@@ -58,14 +67,48 @@ guest_start() { # name, QEMU's options for its NICs
     local append="console=ttyS0 quiet panic=-1 mitigations=off no_timer_check tsc=reliable norandmaps"
     shift
     khz=$("$vm_vmlink" tsc 2>/dev/null) && append+=" tsc_early_khz=$khz"
-    mkfifo "$base.in" "$base.out"
+    # Else the guest writes to every receive buffer, which hides a gap in the switch's dirty page log.
+    append+=" init_on_alloc=0"
+    mkfifo "$base".{in,out,monitor.in,monitor.out}
+    exec {fd}<>"$base.monitor.in" && qmp_in[$name]=$fd
+    exec {fd}<>"$base.monitor.out" && qmp_out[$name]=$fd
     exec {fd}<>"$base.in" && guest_in[$name]=$fd
     exec {fd}<>"$base.out" && guest_out[$name]=$fd
     qemu-system-x86_64 -machine q35,sata=off,smbus=off,hpet=off,memory-backend=ram \
-        -object memory-backend-memfd,id=ram,size=192M,share=on -m 192M \
+        -object "memory-backend-memfd,id=ram,size=$guest_memory,share=on" -m "$guest_memory" \
         -accel "$guest_accel" -smp 2 -nodefaults -no-user-config -display none -no-reboot \
-        -serial "file:$base.console" -serial "pipe:$base" -kernel "$vm_kernel/vmlinux" \
+        -serial "file:$base.console" -serial "pipe:$base" -qmp "pipe:$base.monitor" -kernel "$vm_kernel/vmlinux" \
         -initrd "$LAB_DIR/initramfs.cpio" -append "$append cryptomgr.notests" "$@" >"$base.qemu" 2>&1 &
+    guest_pid[$name]=$!
+    echo '{"execute":"qmp_capabilities"}' >&"${qmp_in[$name]}"
+}
+
+# Prints the reply of QEMU's monitor. False if that is an error.
+guest_qmp() { # name, command, its arguments in JSON
+    local line id=$EPOCHREALTIME
+    echo "{\"execute\":\"$2\",\"arguments\":${3:-"{}"},\"id\":\"$id\"}" >&"${qmp_in[$1]}"
+    while read -rt "$guest_wait_s" -u "${qmp_out[$1]}" line; do
+        [[ $line == *"\"$id\""* ]] || continue
+        echo "$line"
+        [[ $line == '{"return"'* ]]
+        return
+    done
+    guest_is_lost "$1" "the monitor of guest $1 does not answer"
+}
+
+guest_stop() { # name
+    kill -KILL "${guest_pid[$1]}" 2>/dev/null
+    wait "${guest_pid[$1]}" 2>/dev/null
+}
+
+# The option of -chardev with which this QEMU reconnects: it has reconnect-ms since 9.2, and only that
+# since 10.2.
+guest_reconnect_option() {
+    if printf '%s\n' 9.2 "$(qemu-system-x86_64 --version | awk '{ print $4; exit }')" | sort -CV; then
+        echo reconnect-ms=1000
+    else
+        echo reconnect=1
+    fi
 }
 
 guest() { # name, commands, which are joined into one line

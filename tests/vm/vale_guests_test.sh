@@ -34,10 +34,8 @@ must() { "$@" >"$LAB_DIR/out" 2>&1 || { echo "FAILED  $*" && cat "$LAB_DIR/out" 
 
 # vectors=0: QEMU 7.2 crashes with MSI-X and vhost-user under emulation.
 guest_boot() { # name
-    local n options=() packed=(off on) nic=virtio-net-pci,romfile=,vectors=0 reconnect=reconnect=1
-    # QEMU has reconnect-ms since 9.2, and only that since 10.2.
-    ! printf '%s\n' 9.2 "$(qemu-system-x86_64 --version | awk '{ print $4; exit }')" | sort -CV ||
-        reconnect="reconnect-ms=1000"
+    local n options=() packed=(off on) nic=virtio-net-pci,romfile=,vectors=0 reconnect
+    reconnect=$(guest_reconnect_option)
     for n in 0 1; do
         must karctl port create "$1$n" --vale fast --type vhost-user
         options+=(-chardev "socket,id=c$n,path=$vale_dir/ports/$1$n.sock,$reconnect"
