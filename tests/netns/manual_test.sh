@@ -62,6 +62,7 @@ describe() {
     'karctl top') setup='network && guest' ;;
     *' -w') setup='must vale create fast' running='grep -q . "$LAB_DIR/out" "$LAB_DIR/err"' ;;
     'karctl vlan create guests'*) needs=vlan setup='node 1 vale show fast || must vale create fast' ;;
+    'karctl overlay create tenant'*) setup='nodes_address eth3 198.51.100 && service_start 2 && service_start 3' ;;
     'karctl vale set fast'*vlan*) needs=vlan ;;
     'karctl adopt switch vmbr0') setup='ip -n n1 link add vmbr0 up type bridge' ;;
     *libvirt-qemu*) command=${command/libvirt-qemu/root} ;;
@@ -84,9 +85,14 @@ lab_start() { # three nodes that are in no cluster
     nodes_wire eth3 198.51.100
     KARD_ROOT=$LAB_DIR/n1 helper_start
     helper_pid=$!
-    KARD_ROOT=$LAB_DIR/n1 vale_start nsenter --net=/run/netns/n1 --
+    service_pids=()
+    service_start 1
     for i in 1 2 3; do node_start $i; done
     for i in 1 2 3; do node_ready $i; done
+}
+service_start() { # the kard-vale of a node
+    KARD_ROOT=$LAB_DIR/n$1 vale_start nsenter --net="/run/netns/n$1" --
+    service_pids+=("$vale_pid")
 }
 is_member() { [ "$(node "$1" status -o json 2>/dev/null | gojq '.cluster != null')" = true ]; }
 lab_join() { # those that are not members yet
@@ -98,8 +104,8 @@ lab_join() { # those that are not members yet
 }
 lab_stop() {
     [ "$nodes_n" != 0 ] || return 0
-    kill -KILL "${node_pid[@]}" "$helper_pid" "$vale_pid" 2>/dev/null
-    wait "${node_pid[@]}" "$helper_pid" "$vale_pid" 2>/dev/null
+    kill -KILL "${node_pid[@]}" "$helper_pid" "${service_pids[@]}" 2>/dev/null
+    wait "${node_pid[@]}" "$helper_pid" "${service_pids[@]}" 2>/dev/null
     ip -batch - < <(for wire in eth{0,1,2,3}{,-1,-2,-3}; do echo "link delete $wire"; done)
     ip -all netns delete
     rm -rf "$LAB_DIR"/n[123]

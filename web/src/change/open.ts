@@ -54,7 +54,9 @@ export function openDelete(what: ObjectRef | ObjectRef[]) {
   const spec = object?.spec ?? {};
   const verb = first.kind === "nic" ? "Restore" : spec.adopt ? "Release" : "Delete";
   const below =
-    verb === "Delete" ? (spec.switch ?? spec.vale ?? spec.uplink ?? spec.parent ?? spec.vlan) : first.name;
+    verb === "Delete"
+      ? (spec.switch ?? spec.vale ?? spec.uplink ?? spec.parent ?? spec.vlan ?? spec.overlay)
+      : first.name;
   const several = docs.length > 1;
   openReview({
     title: several

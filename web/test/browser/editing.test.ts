@@ -164,6 +164,25 @@ story(
       assert.doesNotMatch(await lab.karctl("n1", "export"), /kind: vale/);
     },
 
+    async "a fast switch gets an overlay as its uplink"({ user, page, lab }) {
+      await lab.apply(
+        "n1",
+        `[{kind: nic, name: eth1, nodes: all, spec: {address: {n1: 10.0.77.1/24, n2: 10.0.77.2/24}}},
+          {kind: overlay, name: tenant, nodes: all, spec: {underlay: eth1}}]`,
+      );
+      await user.click("Change");
+      await user.add("fast switch", { Name: "lane", Uplink: "An overlay", "Uplink overlay": "tenant" });
+      await user.apply("Apply to 2 nodes");
+      for (const n of [1, 2]) {
+        await lab.karctl(`n${n}`, "port", "create", `far${n}`, "--vale", "lane", "--type", "veth");
+        await lab.lab("guest", `n${n}`, `far${n}`, `10.9.7.${n}/24`);
+      }
+      await eventually(() => lab.exec("far1", "ping", "-c", "1", "-w", "2", "10.9.7.2"));
+      await user.open("Topology");
+      await page.getByRole("button", { name: /^lane on n1, active/ }).click();
+      await user.see(/^tenant on n1/, page.locator(".lanes .on"));
+    },
+
     async "a link asks for its session once, so that no answer overtakes another"({ user, page, lab }) {
       const asked: string[] = [];
       const link = await lab.link("n2");

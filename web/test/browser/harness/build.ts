@@ -52,7 +52,7 @@ async function buildSwitchesAndPorts({ user }: Scene) {
   await user.add("switch", { Name: "vmbr0", Uplink: "guests" });
   await user.add("overlay", { Name: "red", Topology: "Between two nodes", "Underlay VLAN": "storage" });
   await user.inspect("form-overlay");
-  await user.add("fast switch", { Name: "fast0", "Uplink VLAN": "quick" });
+  await user.add("fast switch", { Name: "fast0", Uplink: "A VLAN", "Uplink VLAN": "quick" });
   await user.offers("Uplink VLAN", /^guests — used by vmbr0/);
   for (const [name, { form }] of Object.entries(NETWORKS))
     for (const n of [1, 2])
