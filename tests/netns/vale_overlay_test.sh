@@ -87,6 +87,8 @@ scenario_traffic() {
     check_has "the list names the overlay" "$(node 1 vale list 2>&1)" blue
     check_none "its veths are no NICs" found -E 'v[ou]-' <(node 1 nic list --node n1)
     check_has "why follows a guest into the tunnel" "$(node 1 why a 2>&1 | xargs)" "overlay blue"
+    check_has "and finds a guest by its address" "$(node 1 why 10.1.0.2 2>&1)" "port b, on n2"
+    check_has "from the asking node" "$(node 1 why 10.1.0.2 2>&1 | xargs)" "n1 overlay blue"
 }
 
 scenario_mtu() {
@@ -170,6 +172,13 @@ scenario_repair() {
 }
 
 scenario_changes() {
+    check_has "a plan has no names that the change will not have" \
+        "$(node 1 vale create two --node all --overlay blue --dry-run 2>&1)" "vo-<two> on blue with peer vu-<two>"
+    check_none "and the change has no placeholders" found '<two>' <(node 1 vale create two --node all --overlay blue -o json --yes)
+    guest_make 2 c --vale=two 10.1.0.4/24
+    carries "two fast switches share an overlay" 10.1.0.4
+    must 2 port delete c
+    must 1 vale delete two
     must 1 overlay rename blue green
     must 1 overlay create blue --node all --underlay eth1 --vni 5002
     carries "a renamed overlay stays the parent" 10.1.0.3

@@ -86,9 +86,9 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
 struct scope_render;
 void draft_preview(struct agent *a, struct draft *d, const struct netstate *host,
     struct scope_render *incremental); /* NULL: of a draft that has all of the intent */
-/* In a list of another node's operations, "vx-<NAME>" with the device's name: that of a draft which
+/* In another node's plan, replaces "vx-<NAME>" with the device's name: that of a draft which
  * is going to be committed is known by now. */
-void draft_devices_show(const struct draft *d, struct value *operations);
+void draft_devices_show(const struct draft *d, struct value *plan);
 /* One operation as the API shows it. */
 struct value *operation_to_value(const struct kop *op, const struct intent *in);
 

@@ -33,6 +33,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/ifname.h"
+#include "intent/vale.h"
 #include "schema/action.h"
 
 struct value *operation_to_value(const struct kop *op, const struct intent *in)
@@ -93,37 +94,50 @@ static void words_replace(const struct words_map *m, struct value *operation, co
     buf_done(&b);
 }
 
-static void operation_replace(const struct words_map *m, struct value *operation)
+/* "vx-1a2b3c4d" and "vx-<blue>"; `hide`: which replaces the other. */
+static void device_add(struct words_map *m, const struct object *o, const char *device, bool hide)
 {
-    if (m->to.n == 0)
-        return;
-    words_replace(m, operation, "text");
-    words_replace(m, operation, "reason");
+    char shown[OBJECT_NAME_MAX + 8];
+    snprintf(shown, sizeof(shown), "%.3s<%s>", device, o->name);
+    words_map_add(m, hide ? device : shown, mem_strdup(hide ? shown : device));
 }
 
-/* The overlays that a change makes: their devices, and what stands for them; `hide`: which way. */
+/* The interfaces that are named after the id of an object that the change creates. */
 static void devices_find(const struct draft *d, bool hide, struct words_map *ret)
 {
     for (size_t i = 0; i < d->change->ops_n; i++) {
         const struct op *op = &d->change->ops[i];
         const struct object *o = op->object;
-        char device[IFNAME_BYTES], shown[OBJECT_NAME_MAX + 8];
-        if (o->kind != KIND_OVERLAY || memcmp(o->id.b, op->rev.b, sizeof(o->id.b)) != 0)
+        char device[IFNAME_BYTES];
+        if (memcmp(o->id.b, op->rev.b, sizeof(o->id.b)) != 0)
             continue; /* it was there: its id is that of the revision which made it */
-        ifname_of_overlay(&o->id, device);
-        snprintf(shown, sizeof(shown), "vx-<%s>", o->name);
-        words_map_add(ret, hide ? device : shown, mem_strdup(hide ? shown : device));
+        if (o->kind == KIND_OVERLAY)
+            device_add(ret, o, ifname_of_overlay(&o->id, device), hide);
+        if (o->kind == KIND_VALE) {
+            device_add(ret, o, vale_uplink_ifname(&o->id, device), hide);
+            device_add(ret, o, vale_overlay_ifname(&o->id, device), hide);
+        }
     }
 }
 
-void draft_devices_show(const struct draft *d, struct value *operations)
+static void devices_replace(const struct draft *d, bool hide, struct value *plan)
 {
+    struct value *lists[] = {value_get(plan, "operations"), value_get(plan, "steps")};
     struct words_map m = {.to = MAP_INIT};
-    if (!d->dry)
-        devices_find(d, false, &m);
-    for (size_t i = 0; m.to.n && i < operations->n; i++)
-        operation_replace(&m, operations->v[i]);
+    devices_find(d, hide, &m);
+    for (size_t k = 0; m.to.n && k < ARRAY_LEN(lists); k++)
+        for (size_t i = 0; value_is(lists[k], VALUE_LIST) && i < lists[k]->n; i++) {
+            yield();
+            words_replace(&m, lists[k]->v[i], "text");
+            words_replace(&m, lists[k]->v[i], "reason");
+        }
     words_map_done(&m);
+}
+
+void draft_devices_show(const struct draft *d, struct value *plan)
+{
+    if (!d->dry)
+        devices_replace(d, false, plan);
 }
 
 /* --- the plan ------------------------------------------------------------ */
@@ -223,17 +237,11 @@ void draft_preview(
     next_hops_check(a, d, &notes);
     underlay_vlans_check(a, d);
     struct value *ops = value_list(), *steps = steps_to_value(&plan, actual, a->intent, d->after);
-    struct words_map devices = {.to = MAP_INIT};
-    if (d->dry)
-        devices_find(d, true, &devices);
     for (size_t i = 0; i < plan.n; i++) {
         yield();
         bool gone = !intent_get(d->after, &plan.v[i].object);
-        struct value *op = operation_to_value(&plan.v[i], gone ? a->intent : d->after);
-        operation_replace(&devices, op);
-        value_add(ops, op);
+        value_add(ops, operation_to_value(&plan.v[i], gone ? a->intent : d->after));
     }
-    words_map_done(&devices);
     const struct vale_source after = {d->after, draft_self(a, d), &notes, actual, &desired};
     bool vales = !incremental && a->founded && intent_node(d->after, ID_TEXT(&a->identity.self));
     plan.disruptive |= vales && vale_preview(a, d, &after, ops, steps);
@@ -242,6 +250,8 @@ void draft_preview(
     value_set_text(d->node, "node", a->node);
     value_set(d->node, "operations", ops);
     value_set(d->node, "steps", steps);
+    if (d->dry)
+        devices_replace(d, true, d->node);
     value_set_bool(d->node, "disruptive", plan.disruptive);
     value_set(d->node, "vms", vms);
     value_set(d->node, "notes",

@@ -370,7 +370,7 @@ void asked_values(const struct job *j, struct value *nodes)
         const struct asked_node *c = j->asked.v[i];
         struct value *v = c->node ? value_clone(c->node) : waiting_entry(c);
         if (c->node)
-            draft_devices_show(&j->draft, value_get(v, "operations"));
+            draft_devices_show(&j->draft, v);
         value_add(nodes, v);
     }
 }

@@ -111,6 +111,31 @@ static bool home_by_ip(struct way *w, struct home *h)
     return port && home_is(w, h, port, port->carrier ? "a guest on " : "last seen on ");
 }
 
+/* To an overlay's switch all guests of a fast switch are behind one veth. Its own table tells more.
+ */
+static void home_behind_vale(const struct way *w, struct home *h)
+{
+    enum { MACS_MAX = 16384 };
+    const struct agent *a = w->a;
+    const struct object *vale = h->link && h->link->ours ? way_object_of(w, h->link) : NULL;
+    if (!vale || vale->kind != KIND_VALE || vale_is_netmap(vale) || !w->t->is_mac || !a->opt.vale)
+        return;
+    struct value *macs = value_list();
+    char text[MAC_TEXT];
+    struct err e;
+    mac_format(&w->t->mac, text);
+    (void)a->opt.vale->macs(a->opt.vale->ctx, vale->name, MACS_MAX, macs, &e);
+    for (size_t i = 0; i < macs->n && !h->object; i++) {
+        const char *mac = value_get_text(macs->v[i], "mac");
+        const char *port = value_get_text(macs->v[i], "port");
+        if (mac && port && strcmp(mac, text) == 0)
+            h->object = intent_find(a->intent, KIND_PORT, port, a->node, NULL);
+    }
+    if (h->object)
+        err_text_format(&h->found, "a guest on port %s", h->object->name);
+    value_free(macs);
+}
+
 /* A port of that guest: what its object says, or the host sees. */
 static const struct netlink *port_of_guest(const struct way *w)
 {
@@ -238,22 +263,24 @@ static void find_mac(struct way *w, const struct netlink *l)
     w->t->is_mac = mac_is_unicast(&w->t->mac);
 }
 
-/* From a port or its fast switch out by the parent. */
-static void follow_vale(struct way *w, const struct object *o)
+/* From a port or its fast switch out by the parent. Returns the switch of a parent overlay that
+ * leads to other nodes, or NULL. */
+static const struct netlink *follow_vale(struct way *w, const struct object *o)
 {
     const struct object *vale = vale_of_port(w->a->intent, o, w->a->node);
     way_step_vale(w, o);
     if (vale)
-        follow_vale(w, vale);
+        return follow_vale(w, vale);
     const struct object *parent = o->kind == KIND_VALE ? vale_parent(w->a->intent, o, w->a->node)
                                                        : NULL;
     const struct netlink *l = parent ? way_link_of(w, parent) : NULL;
     if (l && l->kind == LINK_BRIDGE)
-        follow_switch(w, l, NULL);
-    else if (parent && !l)
-        way_step_object(w, parent);
-    else if (parent)
+        return follow_switch(w, l, NULL) ? l : NULL;
+    if (l)
         follow_down(w, l);
+    else if (parent)
+        way_step_object(w, parent);
+    return NULL;
 }
 
 static void home_value(struct way *w, const struct home *h, struct value *ret)
@@ -266,7 +293,9 @@ static void home_value(struct way *w, const struct home *h, struct value *ret)
     value_set_text(ret, "found", h->found.s);
     value_set_text(ret, "object", o ? ID_TEXT(&o->id) : NULL);
     if (o && (o->kind == KIND_VALE || vale_named_by(o))) {
-        follow_vale(w, o);
+        bridge = follow_vale(w, o);
+        value_set_text(ret, "mac", bridge && w->t->is_mac ? mac_format(&w->t->mac, mac) : NULL);
+        value_set_text(ret, "segment", bridge ? ID_TEXT(&bridge->owner) : NULL);
         return;
     }
     if (!l) {
@@ -369,10 +398,12 @@ struct value *way_here(struct agent *a, const struct value *params)
     bool home = !t.segment &&
                 ((t.is_ip && home_by_ip(&w, &h)) || (t.is_mac && home_by_mac(&w, &h)) ||
                     (!t.is_ip && !t.is_mac && home_by_name(&w, &h)));
-    if (home)
+    if (home) {
+        home_behind_vale(&w, &h);
         home_value(&w, &h, v);
-    else if (!way_value(&w, v))
+    } else if (!way_value(&w, v)) {
         value_set_text(v, "role", "none");
+    }
     way_close(&w);
     return v;
 }

@@ -584,6 +584,39 @@ static void a_far_end_in_another_namespace_is_no_difference(void **state)
     step_drop(&s);
 }
 
+#define PAIR                                                                      \
+    LAN "\nlink vo veth ours=V role=peer veth.peer=vu up=1 master=lan mtu=1450\n" \
+        "link vu veth ours=V veth.peer=vo up=1 master= mtu=1450\n"
+
+static void both_ends_of_a_pair_are_ours(void **state)
+{
+    (void)state;
+    struct step s = step_make(PAIR, "");
+    step_done(&s);
+
+    /* The inverse of its deletion creates it again. */
+    struct plan inverse;
+    s = step_from(LAN "\n", "", PAIR);
+    plan_invert(&s.plan, &s.have, &inverse);
+    carry_out(&s);
+    assert_null(netstate_link(&s.have, "vu"));
+    plan_done(&s.plan);
+    netstate_done(&s.want);
+    s.plan = inverse;
+    s.want = state_of(PAIR);
+    step_done(&s);
+
+    /* An end without its tag is completed, but only if its peer is the same object's. */
+    s = step_make(
+        PAIR, "link vo veth veth.peer=vu master=\nlink vu veth ours=V veth.peer=vo master=\n");
+    assert_int_equal(s.plan.blocked.n, 0);
+    step_done(&s);
+    s = step_make(
+        PAIR, "link vo veth veth.peer=x master=\nlink x veth ours=B veth.peer=vo master=\n");
+    assert_int_equal(s.plan.blocked.n, 1);
+    step_drop(&s);
+}
+
 /* --- on a bridge ------------------------------------------------------------ */
 
 /* A bridge has its mtu from its ports, or after them; a VLAN has no more than its parent. */
@@ -614,6 +647,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_stands_on_a_bridge_waits_for_its_mtu),
         cmocka_unit_test(a_vlan_a_switch_and_a_port_come_parents_first),
+        cmocka_unit_test(both_ends_of_a_pair_are_ours),
         cmocka_unit_test(an_overlay_comes_with_its_ends),
         cmocka_unit_test(what_is_there_as_wanted_is_no_plan),
         cmocka_unit_test(a_changed_attribute_names_both_values),
