@@ -45,7 +45,8 @@ target_link_libraries(bench_vale_netdev PRIVATE vale_linux)
 target_compile_definitions(bench_vale_netdev PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(bench_vale_netdev kard-vale)
 
-add_executable(bench_vale vale.c vale_floor.c vale_latency.c vale_load.c vale_rig.c bench.c)
+add_executable(bench_vale vale.c vale_floor.c vale_latency.c vale_load.c vale_rig.c vale_virtio.c
+    bench.c)
 target_link_libraries(bench_vale PRIVATE vale karvale)
 target_compile_definitions(bench_vale PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(bench_vale kard-vale)

@@ -76,7 +76,7 @@ static bool run_once(struct rig *rig, unsigned i, struct result *ret)
     rig_run(rig, true);
     load_rate(rig, WARM_MS);
     rig_cycles(rig, &cycles[0], &frames[0]);
-    ret->mpps[i] = load_rate(rig, rig->is.guests == LIBKARVALE ? RUN_MS : DPDK_RUN_MS);
+    ret->mpps[i] = load_rate(rig, has_dpdk_guests(&rig->is) ? DPDK_RUN_MS : RUN_MS);
     rig_cycles(rig, &cycles[1], &frames[1]);
     rig_run(rig, false);
     ret->line_ns[i] = floor_line_ns();

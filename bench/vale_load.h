@@ -6,7 +6,7 @@
 
 /* Millions of frames that the guests receive a second, measured for `ms`. */
 double load_rate(struct rig *r, unsigned ms);
-/* Up to `most` frames from a port of libkarvale, as the rig's traffic has them. Returns how many.
+/* Up to `most` frames from one of its own guests, as the rig's traffic has them. Returns how many.
  */
 unsigned load_send(struct rig *r, unsigned port, unsigned most);
 /* Takes what has arrived there; returns how many frames. */

@@ -64,11 +64,11 @@ static void finish(const struct rig *r, pid_t pid)
     require(r, status == 0, "a command failed");
 }
 
-static int connect_to(const struct rig *r, const char *name)
+static int connect_to(const struct rig *r, const char *name, int type)
 {
     int fd;
     time_ms until = clock_monotonic() + START_MS;
-    while ((fd = fds_connect(TEXT("%s/%s", r->dir, name), SOCK_SEQPACKET)) < 0) {
+    while ((fd = fds_connect(TEXT("%s/%s", r->dir, name), type)) < 0) {
         require(r, clock_monotonic() < until, TEXT("nobody listens on %s", name));
         usleep(10000);
     }
@@ -85,7 +85,7 @@ static double number_after(const char *text, const char *words)
 
 static bool uses_vhost(const struct rig *r)
 {
-    return r->is.guests == DPDK_SPLIT || r->is.guests == DPDK_PACKED;
+    return r->is.guests != LIBKARVALE && r->is.guests != DPDK_MEMIF;
 }
 
 /* With its defaults, but for the limit on flooded frames where their rate is measured. */
@@ -96,8 +96,9 @@ static void start_kar(struct rig *r)
         .vale = "bench", .type = uses_vhost(r) ? VALE_VHOST_USER : VALE_MEMIF};
     struct fds fds;
     struct err e = {0};
-    r->switch_pid = start(r, "switch.log", "'%s' --dir %s", KARD_VALE, r->dir);
-    int fd = connect_to(r, "control");
+    r->switch_pid = start(
+        r, "switch.log", "'%s' --dir %s", r->is.program ? r->is.program : KARD_VALE, r->dir);
+    int fd = connect_to(r, "control", SOCK_SEQPACKET);
     sw.cpu = SWITCH_CPU;
     if (r->is.traffic == BROADCAST)
         sw.flood_pps = VALE_FLOOD_PPS_MAX;
@@ -132,6 +133,8 @@ static void start_testpmd(struct rig *r)
     sleep(1); /* it listens before its ports are up, and throws away what comes until then */
 }
 
+/* With many addresses it gets a MAC table that has room for them, and the cache for many flows. No
+ * flow expires while it is stopped. */
 static void start_ovs(struct rig *r)
 {
     finish(r, start(r, "ovs.log", "ovsdb-tool create db"));
@@ -140,14 +143,16 @@ static void start_ovs(struct rig *r)
                   "ovs-vsctl --retry -t 30 --no-wait init -- set Open_vSwitch . "
                   "other_config:dpdk-init=true"
                   " other_config:pmd-cpu-mask=%x other_config:vhost-sock-dir=ports "
-                  "other_config:per-port-memory=true"
+                  "other_config:per-port-memory=true other_config:max-idle=600000"
+                  " other_config:smc-enable=%s"
                   " other_config:dpdk-extra='--no-pci --in-memory --no-telemetry'",
-                  1U << SWITCH_CPU));
+                  1U << SWITCH_CPU, r->is.macs ? "true" : "false"));
     r->switch_pid = start(r, "switch.log",
         "/usr/lib/openvswitch-switch-dpdk/ovs-vswitchd-dpdk --unixctl=$PWD/ovs.ctl");
-    finish(
-        r, start(r, "ovs.log", "ovs-vsctl -t 30 add-br b%d -- set bridge b%d datapath_type=netdev",
-               r->switch_pid, r->switch_pid));
+    finish(r, start(r, "ovs.log",
+                  "ovs-vsctl -t 30 add-br b%d -- set bridge b%d datapath_type=netdev"
+                  " other_config:mac-table-size=262144",
+                  r->switch_pid, r->switch_pid));
     for (unsigned i = 0; i < r->is.ports; i++)
         finish(r, start(r, "ovs.log",
                       "ovs-vsctl -t 30 add-port b%d p%u.sock -- set interface p%u.sock "
@@ -241,7 +246,7 @@ static void start_dpdk_guests(struct rig *r)
     for (time_ms until = clock_monotonic() + START_MS; !has_logged(r, "already started");
          usleep(20000))
         require(r, clock_monotonic() < until, "testpmd does not start");
-    r->telemetry = connect_to(r, "dpdk/rte/dpdk_telemetry.v2");
+    r->telemetry = connect_to(r, "dpdk/rte/dpdk_telemetry.v2", SOCK_SEQPACKET);
     ask_telemetry(r, NULL);
 }
 
@@ -255,8 +260,11 @@ static void start_all(struct rig *r, const struct setup *is)
     if (is->contestant >= MEMCPY)
         return;
     starts[is->contestant](r);
-    if (is->guests != LIBKARVALE)
+    if (has_dpdk_guests(is))
         start_dpdk_guests(r);
+    for (unsigned i = 0; !has_dpdk_guests(is) && uses_vhost(r) && i < is->ports; i++)
+        r->virtios[i] = virtio_open(connect_to(r, TEXT("ports/p%u.sock", i), SOCK_STREAM),
+            is->slots, is->guests == MIGRATING);
     for (unsigned i = 0; is->guests == LIBKARVALE && i < is->ports; i++) {
         int code = karvale_open(TEXT("%s/ports/p%u.sock", r->dir, i), is->slots,
             is->bytes > JUMBO ? is->bytes : 0, &r->ports[i]);
@@ -293,8 +301,10 @@ void rig_close(struct rig *r)
             kill(pids[i], SIGKILL);
             reap(pids[i]);
         }
-    for (unsigned i = 0; i < r->is.ports; i++)
+    for (unsigned i = 0; i < r->is.ports; i++) {
         karvale_close(r->ports[i]);
+        virtio_close(r->virtios[i]);
+    }
     if (r->counters)
         munmap((void *)r->counters, VALE_COUNTERS_BYTES);
     if (r->telemetry >= 0)

@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include "vale/counters.h"
+#include "vale_virtio.h"
 
 enum { GUEST_CPU = 0, SWITCH_CPU = 1, RIG_PORTS_MAX = 16 };
 
@@ -17,9 +18,16 @@ enum contestant {
     COPIER, /* memcpy in the switch's place, between guests that write and read the payload */
     NOBODY, /* those guests alone: what a switch would reach that costs nothing */
 };
-enum guests { LIBKARVALE, DPDK_MEMIF, DPDK_SPLIT, DPDK_PACKED };
+enum guests {
+    LIBKARVALE,
+    VIRTIO,    /* vale_virtio.h */
+    MIGRATING, /* the same, with the dirty page log on */
+    DPDK_MEMIF,
+    DPDK_SPLIT,
+    DPDK_PACKED,
+};
 
-/* Of libkarvale's guests. Those of DPDK keep frames going round between two ports. */
+/* Of the benchmark's own guests. Those of DPDK keep frames going round between two ports. */
 enum traffic {
     PAIRS,     /* each even port sends prepared frames to the next, as netmap's pkt-gen does */
     PAYLOAD,   /* the same, and every byte is written and read */
@@ -35,7 +43,13 @@ struct setup {
     enum traffic traffic;
     unsigned macs; /* 0: one for each port */
     unsigned bytes;
+    const char *program; /* another kard-vale; NULL: that of this build */
 };
+
+static inline bool has_dpdk_guests(const struct setup *is)
+{
+    return is->guests >= DPDK_MEMIF;
+}
 
 struct rig {
     struct setup is;
@@ -44,7 +58,9 @@ struct rig {
     const struct vale_counters *counters; /* of kard-vale */
     int telemetry;                        /* of DPDK's guests */
     struct karvale *ports[RIG_PORTS_MAX];
+    struct virtio *virtios[RIG_PORTS_MAX]; /* in their place */
     uint64_t sent[RIG_PORTS_MAX];
+    uint64_t dirty_pages; /* that the switch has logged */
 };
 
 /* Leaves its processes stopped, so that contestants can take turns. */
