@@ -93,6 +93,8 @@ export interface Guest {
   on: string;
   vm?: string;
   connected: boolean;
+  /** Only of a port on several nodes. */
+  presence?: "running" | "standby" | "none" | "unknown";
   foreign?: boolean;
 }
 

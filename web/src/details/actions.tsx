@@ -1,5 +1,6 @@
 // What can be done with an item.
 import type { ObjectRef } from "../api/types";
+import { openMove } from "../change/MovePort";
 import { openAdopt, openCreate, openDelete, openEdit, openNicSettings } from "../change/open";
 import type { Tab } from "../frame/selection";
 import { canWrite } from "../live/connection";
@@ -46,6 +47,7 @@ export function changesOf(item: Item): Action[] {
       text: "New port",
       run: () => openCreate("port", { spec: { [kind === "vale" ? kind : "switch"]: name } }),
     });
+  if (kind === "port" && objectId) actions.push({ text: "Move…", run: () => openMove(item) });
   if (objectId)
     actions.push({
       text: isNic ? "Restore original settings…" : "Delete…",

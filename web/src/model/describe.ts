@@ -69,5 +69,11 @@ export const searchText = (item: Item) =>
   ).toLowerCase();
 
 /** Of a port, once its node has listed it. */
-export const guestOf = ({ connected }: Item) =>
-  connected === undefined ? undefined : connected ? "connected" : "disconnected";
+export const guestOf = ({ connected, guestNodes }: Item) =>
+  guestNodes
+    ? `on ${guestNodes.join(", ")}`
+    : connected === undefined
+      ? undefined
+      : connected
+        ? "connected"
+        : "disconnected";

@@ -21,6 +21,8 @@ export interface Item extends Pick<
   vm?: string;
   /** Of a port: whether a guest is attached and up. */
   connected?: boolean;
+  /** Of a port on several nodes: those on which its guest runs. */
+  guestNodes?: string[];
 }
 
 export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
@@ -45,6 +47,7 @@ export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
       node,
       vm,
       connected: undefined,
+      guestNodes: undefined,
     };
   });
 
@@ -99,9 +102,10 @@ export class Network {
       for (const node of object.kind === "nic" && !object.node ? object.on : [])
         if (!this.find(object.name, node))
           this.#add({ ...object, ...localItem("nic", object.name, node), spec: object.spec, shared: true });
-    for (const { node, port, on, vm, connected, foreign } of guests) {
+    for (const { node, port, on, vm, connected, presence, foreign } of guests) {
       const item = this.find(port, node);
-      if (item) Object.assign(item, { vm: item.vm ?? vm, connected });
+      if (item && presence === "running") item.guestNodes = [...(item.guestNodes ?? []), node];
+      if (item) Object.assign(item, { vm: item.vm ?? vm, connected: connected || !!item.connected });
       else if (foreign) this.#add({ ...localItem("port", port, node), carriers: [on], vm, connected });
     }
     for (const nic of nics) {

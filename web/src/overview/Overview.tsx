@@ -30,7 +30,7 @@ function Answer() {
     guests.value &&
     new Set(
       guests.value
-        .filter((guest) => guest.connected && !isCutOff(guest))
+        .filter((guest) => guest.connected && guest.presence !== "standby" && !isCutOff(guest))
         .map((guest) => `${guest.vm ?? guest.port}@${guest.node}`),
     ).size;
   const { absent, away } = health.value;

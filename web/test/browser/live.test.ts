@@ -186,6 +186,28 @@ await test("a port says whether its guest is connected", async () => {
   await says(rowOf(page, "p2"), /(?<!dis)connected/);
 });
 
+await test("a port is moved, and stays with its guest meanwhile", async () => {
+  await show(page, "interfaces?list=Ports");
+  const dialog = page.getByRole("dialog");
+  async function move(port: string, to: string) {
+    await rowOf(page, port)
+      .getByRole("button", { name: /^More for/ })
+      .click();
+    await button(page.locator(":popover-open"), "Move…").click();
+    await dialog.getByLabel("New node").selectOption(to);
+    await button(dialog, "Move").click();
+  }
+  await move("p2", "n2");
+  await says(dialog, "waiting for the guest to migrate from n1 to n2");
+  await tab.inspect("port-move");
+  await button(dialog, "Stop waiting").click();
+  await says(rowOf(page, "p2"), "on n1");
+  await move("p2", "n1");
+  await says(dialog, "The port has moved to n1");
+  await button(dialog, "Close").click();
+  await says(rowOf(page, "p2"), /(?<!dis)connected/);
+});
+
 await test("a change that the timer rolls back leaves a notice until it is dismissed", async () => {
   await show(page, "overview");
   await lab.karctl("n1", "switch", "set", "aab", "--ageing-s", "50", "--confirm", "2s", "--yes", "--no-wait");
