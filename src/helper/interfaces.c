@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ifupdown.h"
 #include "base/mem.h"
 
 static const char DISABLED[] = "#kar-disabled# ";
@@ -70,6 +71,7 @@ static bool is_one_of(const char *word, const char *const *list)
 #define IS(word, ...) is_one_of(word, (const char *const[]){__VA_ARGS__, NULL})
 
 struct editor {
+    const char *original;
     const struct strings *links;
     struct buf *out;
     struct interfaces_notes *notes;
@@ -164,6 +166,14 @@ static void note_sources(struct editor *ed, const struct strings *w)
     }
 }
 
+/* Such a stanza configures nothing, and Proxmox VE needs it to list the bridge. */
+static bool is_idle_placeholder(const struct editor *ed, const struct line *l)
+{
+    char starter[IFUPDOWN_STARTER_BYTES];
+    return strings_has(ed->links, l->words.v[1]) && ifupdown_is_placeholder(l->text) &&
+           !ifupdown_starts(ed->original, l->words.v[1], starter);
+}
+
 /* false: the line stays as it is. */
 static bool edit_line(struct editor *ed, const struct line *l)
 {
@@ -177,7 +187,8 @@ static bool edit_line(struct editor *ed, const struct line *l)
     if (IS(keyword, "source", "source-directory", "source-dir", "mapping", "rename", "vlan"))
         ed->in_disabled_stanza = false;
     else if (IS(keyword, "iface"))
-        ed->in_disabled_stanza = l->words.n > 1 && names_link(ed, l->words.v[1]);
+        ed->in_disabled_stanza = l->words.n > 1 && !is_idle_placeholder(ed, l) &&
+                                 names_link(ed, l->words.v[1]);
     if (!ed->in_disabled_stanza)
         return false;
     check_option(ed, l);
@@ -192,7 +203,8 @@ void interfaces_edit(const char *text, const struct strings *links, struct buf *
     struct buf original = BUF_INIT;
     struct line l = {.number = 1};
     restore(text, &original);
-    for (const char *p = buf_cstr(&original); *p; p += l.bytes) {
+    ed.original = buf_cstr(&original);
+    for (const char *p = ed.original; *p; p += l.bytes) {
         line_read(p, &l);
         if (l.words.n == 0 || !edit_line(&ed, &l))
             buf_add(ret, p, l.bytes);

@@ -14,7 +14,8 @@ struct interfaces_notes {
 };
 void interfaces_notes_done(struct interfaces_notes *n);
 
-/* Appends `text` with exactly these interfaces disabled, and adds to ret_notes. */
+/* Appends `text` with exactly these interfaces disabled, and adds to ret_notes. A placeholder
+ * stanza that nothing starts (base/ifupdown.h) stays. */
 void interfaces_edit(const char *text, const struct strings *links, struct buf *ret,
     struct interfaces_notes *ret_notes);
 

@@ -223,6 +223,9 @@ static const char *prevention(const struct host_files *files, const struct netli
     if ((made.by != MAKER_IFUPDOWN && made.by != MAKER_PROXMOX) ||
         strncmp(made.where, "/etc/", strlen("/etc/")) != 0)
         return "";
+    if (!netlink_is_adopted(bridge) && made.starter[0])
+        return err_text_format(
+            ret, "; to keep ifreload from detaching ports, remove %s", made.starter);
     if (!netlink_is_adopted(bridge))
         return err_text_format(ret,
             "; to keep ifreload from detaching ports, remove the line \"auto %s\" from %s",

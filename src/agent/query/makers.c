@@ -90,7 +90,13 @@ static void check_program(const struct host_files *f, const struct netstate *s, 
         }
     }
     maker_keep_off(m, ours->v, ours->n, &keep_off);
-    if (first)
+    if (first && of_first.starter[0])
+        checks_add(l, "managers", CHECK_WARN,
+            what("%s configures %s, which kar manages", maker_text(of_first.by), first->name),
+            why("%s starts the bridge, so ifreload detaches its uplink, tunnel and guests",
+                of_first.starter),
+            fix("remove %s, and keep the stanza \"iface %s\"", of_first.starter, first->name));
+    else if (first)
         checks_add(l, "managers", CHECK_WARN,
             what("%s configures %s, which kar manages", maker_text(of_first.by), first->name),
             why("the interface is listed in %s, and each program undoes the other's changes",
@@ -102,6 +108,25 @@ static void check_program(const struct host_files *f, const struct netstate *s, 
                 maker_text(m), buf_cstr(&keep_off)),
             NULL, NULL);
     buf_done(&keep_off);
+}
+
+static void check_placeholders(
+    const struct host_files *f, const struct netstate *s, struct checks *l)
+{
+    struct words idle = {0};
+    struct made made;
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *link = &s->links.v[i];
+        if (!link->ours || link->kind != LINK_BRIDGE || !maker_has_placeholder(f, link->name))
+            continue;
+        maker_find(f, link, &made);
+        if (made.by != MAKER_IFUPDOWN && made.by != MAKER_PROXMOX)
+            words_add(&idle, link->name);
+    }
+    if (idle.n)
+        checks_add(l, "managers", CHECK_OK,
+            what("declared for Proxmox VE, and not started by ifupdown: %s", words_text(&idle)),
+            NULL, NULL);
 }
 
 /* A NIC or an adopted interface that both kar and a network manager configure. */
@@ -164,6 +189,7 @@ void maker_checks(const struct agent *a, const struct netstate *s, struct checks
     names_of_ours(s, &ours);
     for (size_t i = 0; i < ARRAY_LEN(programs); i++)
         check_program(&f, s, programs[i], &ours, l);
+    check_placeholders(&f, s, l);
     check_shared(a, &f, s, l);
     check_taken(a, l);
     if (l->n == before)

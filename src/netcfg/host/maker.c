@@ -1,6 +1,7 @@
 /* maker.c: every program leaves a trace of its own.
  *
- *   ifupdown, Proxmox VE   a stanza "iface NAME" in /etc/network/interfaces or interfaces.d
+ *   ifupdown, Proxmox VE   a stanza "iface NAME" in /etc/network/interfaces or interfaces.d,
+ *                          unless it is a placeholder that nothing starts (base/ifupdown.h)
  *   netplan                /run/systemd/network/10-netplan-NAME.netdev, which only root may read
  *   systemd-networkd       a .netdev file with Name=NAME; what it configures has a state file
  *   NetworkManager         a state file of the interface's index, with nm-owned=true
@@ -126,16 +127,6 @@ static bool found(struct made *ret, enum maker by, bool only_sets, const char *w
     return true;
 }
 
-/* "iface vmbr0 inet static". */
-static bool has_stanza(const char *text, const char *ifname)
-{
-    char line[LINE_BYTES], name[LINE_BYTES];
-    while (line_next(&text, line, sizeof(line)))
-        if (sscanf(line, "iface %255s", name) == 1 && strcmp(name, ifname) == 0)
-            return true;
-    return false;
-}
-
 static const char INTERFACES[] = "/etc/network/interfaces";
 
 /* Proxmox VE writes ifupdown's main file itself, and its virtual networks into a second one. */
@@ -145,16 +136,50 @@ static bool is_proxmox(const struct host_files *f, const char *path)
            (strcmp(path, INTERFACES) == 0 || strcmp(path, "/etc/network/interfaces.d/sdn") == 0);
 }
 
+static enum maker manager_of_file(const struct host_files *f, const char *path)
+{
+    return is_proxmox(f, path) ? MAKER_PROXMOX : MAKER_IFUPDOWN;
+}
+
+/* The first file with a stanza of the interface that is, or is not, a placeholder. */
+static const char *file_with_stanza(const struct host_files *f, const char *name, bool placeholder)
+{
+    for (size_t i = 0; i < f->n; i++) {
+        const char *text = starts(f->v[i].path, INTERFACES) ? f->v[i].text : "", *stanza;
+        while ((stanza = ifupdown_next_stanza(&text, name)))
+            if (ifupdown_is_placeholder(stanza) == placeholder)
+                return f->v[i].path;
+    }
+    return NULL;
+}
+
+static bool by_started_placeholder(const struct host_files *f, const char *name, struct made *ret)
+{
+    char starter[IFUPDOWN_STARTER_BYTES];
+    const char *path = file_with_stanza(f, name, true);
+    for (size_t i = 0; path && i < f->n; i++) {
+        if (!starts(f->v[i].path, INTERFACES) || !ifupdown_starts(f->v[i].text, name, starter))
+            continue;
+        found(ret, manager_of_file(f, path), false, path);
+        snprintf(ret->starter, sizeof(ret->starter), "\"%s\" in %.*s", starter, MAKER_WHERE_MAX,
+            f->v[i].path);
+        return true;
+    }
+    return false;
+}
+
 static bool by_ifupdown(
     const struct host_files *f, const struct netlink *l, bool made, struct made *ret)
 {
     char state[LINE_BYTES];
-    for (size_t i = 0; i < f->n; i++)
-        if (starts(f->v[i].path, INTERFACES) && has_stanza(f->v[i].text, l->name))
-            return found(ret, is_proxmox(f, f->v[i].path) ? MAKER_PROXMOX : MAKER_IFUPDOWN, !made,
-                f->v[i].path);
+    const char *path = file_with_stanza(f, l->name, false);
+    if (path)
+        return found(ret, manager_of_file(f, path), !made, path);
+    if (made && by_started_placeholder(f, l->name, ret))
+        return true;
     /* Brought up by it, and taken out of the file since. */
-    const char *path = "/run/network/ifstate", *text = text_of(f, path);
+    path = "/run/network/ifstate";
+    const char *text = text_of(f, path);
     return text && value_in(text, NULL, l->name, state, sizeof(state)) &&
            found(ret, MAKER_IFUPDOWN, !made, path);
 }
@@ -261,6 +286,11 @@ void maker_find(const struct host_files *f, const struct netlink *l, struct made
         by_networkd(f, l, ret);
 }
 
+bool maker_has_placeholder(const struct host_files *f, const char *ifname)
+{
+    return file_with_stanza(f, ifname, true) != NULL;
+}
+
 bool maker_is_taken_over(const struct host_files *f, const char *ifname)
 {
     char line[LINE_BYTES];
@@ -302,7 +332,8 @@ void maker_keep_off(enum maker m, const char *const *ours, size_t ours_n, struct
     switch (m) {
     case MAKER_PROXMOX:
     case MAKER_IFUPDOWN:
-        buf_add_str(ret, "no line \"iface NAME\" for them in /etc/network/interfaces");
+        buf_add_str(
+            ret, "no stanza for them in /etc/network/interfaces, except kar's for Proxmox VE");
         break;
     case MAKER_NETPLAN:
     case MAKER_NETWORKD: /* Name= also means alternative names, and all of kar's have one */

@@ -6,6 +6,7 @@
 #define KAR_NETCFG_MAKER_H
 
 #include "base/buf.h"
+#include "base/ifupdown.h"
 #include "netcfg/state/netstate.h"
 
 struct host_file {
@@ -40,9 +41,13 @@ struct made {
     enum maker by;
     bool only_sets;                  /* it configures what somebody else made, or the hardware is */
     char where[MAKER_WHERE_MAX + 1]; /* the file that says so; "": its name does */
+    /* Of a placeholder stanza, the line that starts it: "\"auto br0\" in FILE". Otherwise "". */
+    char starter[IFUPDOWN_STARTER_BYTES + sizeof("\"\" in ") + MAKER_WHERE_MAX];
 };
 
 void maker_find(const struct host_files *f, const struct netlink *l, struct made *ret);
+/* Whether ifupdown's files have a placeholder stanza for it, started or not. */
+bool maker_has_placeholder(const struct host_files *f, const char *ifname);
 
 /* kard-helper's record of the interfaces that `karctl import --take-over` took from their managers.
  */

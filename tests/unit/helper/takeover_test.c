@@ -61,6 +61,23 @@ static void ifupdown_there_and_back(void **state)
     assert_file(RECORD, "(missing)");
 }
 
+static void a_placeholder_stays_unless_it_is_started(void **state)
+{
+    static const char text[] = "iface br0 inet manual\n\tbridge-ports none\n"
+                               "auto br1\niface br1 inet manual\n\tbridge-ports none\n";
+    (void)state;
+    put(INTERFACES, text);
+    put("/etc/pve", "");
+    assert_int_equal(ask("take-over-check link=br0"), 0);
+    assert_answer_has("\"managers\":[]");
+    assert_answer_has("\"warnings\":[]");
+    assert_int_equal(ask("take-over link=br0 link=br1"), 0);
+    assert_file(INTERFACES, "iface br0 inet manual\n\tbridge-ports none\n" OFF "auto br1\n" OFF
+                            "iface br1 inet manual\n" OFF "\tbridge-ports none\n");
+    assert_int_equal(ask("release"), 0);
+    assert_file(INTERFACES, text);
+}
+
 static void check_names_what_is_lost(void **state)
 {
     (void)state;
@@ -168,9 +185,9 @@ static void the_kernel_continues_slaac(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {ROOT_TEST(ifupdown_there_and_back),
-        ROOT_TEST(check_names_what_is_lost), ROOT_TEST(release_keeps_later_edits),
-        ROOT_TEST(a_failed_take_over_is_undone), ROOT_TEST(ifupdown2_forgets_its_state),
-        ROOT_TEST(networkd_and_netplan), ROOT_TEST(networkmanager),
-        ROOT_TEST(the_kernel_continues_slaac)};
+        ROOT_TEST(a_placeholder_stays_unless_it_is_started), ROOT_TEST(check_names_what_is_lost),
+        ROOT_TEST(release_keeps_later_edits), ROOT_TEST(a_failed_take_over_is_undone),
+        ROOT_TEST(ifupdown2_forgets_its_state), ROOT_TEST(networkd_and_netplan),
+        ROOT_TEST(networkmanager), ROOT_TEST(the_kernel_continues_slaac)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -82,6 +82,55 @@ static void who_made_it(void **state)
     }
 }
 
+#define MAIN "/etc/network/interfaces"
+#define SDN MAIN ".d/sdn"
+
+static void a_placeholder_is_no_claim_until_it_is_started(void **state)
+{
+    static const struct {
+        const char *before, *after, *sdn; /* around the printed stanza, and in a second file */
+        const char *claim;                /* NULL: none; otherwise the starter */
+    } rows[] = {
+        {"", "", "", NULL},
+        {"auto lo lan1 vlan\n# auto lan\nno-auto-down lan\n", "\nauto eth0\niface eth0 inet dhcp\n",
+            "iface v\n bridge_ports lan2.5\n", NULL},
+        {"", "\tbridge-stp off\n\tbridge_fd 0\nsource x\n", "", NULL},
+        {"auto /eth* br[1-2]\niface lan.5 inet manual\n", "", "", NULL},
+        {"auto lan\n", "", "", "\"auto lan\" in " MAIN},
+        {"", "  auto lo \\\n\tlan\r\n", "", "\"auto lan\" in " MAIN},
+        {"allow-hotplug lan\n", "", "", "\"allow-hotplug lan\" in " MAIN},
+        {"", "", "allow-auto eth0 lan", "\"allow-auto lan\" in " SDN},
+        {"auto all\n", "", "", "\"auto all\" in " MAIN},
+        {"auto /l*/1\n", "", "", "\"auto /l*/1\" in " MAIN},
+        {"auto lan.5\n", "", "", "\"auto lan.5\" in " MAIN},
+        {"auto v\niface v\n vlan-raw-device lan\n", "", "", "\"vlan-raw-device lan\" in " MAIN},
+        {"", "", "auto v\niface v\n bridge_ports lan.5\n", "\"bridge-ports lan.5\" in " SDN},
+        /* No longer a placeholder. */
+        {"", "\taddress 192.0.2.1/24\n", "", ""},
+        {"", "\tbridge-ports eth1\n", "", ""},
+        {"", "iface lan inet6 dhcp\n\tbridge-ports none\n", "", ""},
+        {"", "", "iface lan inet manual\n", ""},
+    };
+    const struct netlink lan = {.name = "lan", .kind = LINK_BRIDGE};
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct host_files f = {0};
+        struct buf text = BUF_INIT;
+        struct made made;
+        buf_add_str(&text, rows[i].before);
+        ifupdown_placeholder("lan", i % 2, 1450, &text);
+        buf_add_str(&text, rows[i].after);
+        host_files_add(&f, MAIN, buf_cstr(&text));
+        host_files_add(&f, SDN, rows[i].sdn);
+        host_files_add(&f, "/etc/pve", "");
+        maker_find(&f, &lan, &made);
+        assert_string_equal(made.starter, rows[i].claim ? rows[i].claim : "");
+        assert_int_equal(made.by, rows[i].claim ? MAKER_PROXMOX : MAKER_UNKNOWN);
+        host_files_done(&f);
+        buf_done(&text);
+    }
+}
+
 static void what_keeps_them_off(void **state)
 {
     static const char *const ours[] = {"lan", "storage"};
@@ -102,6 +151,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(who_made_it),
+        cmocka_unit_test(a_placeholder_is_no_claim_until_it_is_started),
         cmocka_unit_test(what_keeps_them_off),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
