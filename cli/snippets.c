@@ -16,6 +16,8 @@ static const struct snippet {
         "switches, overlays, and ports of type tap, existing or vhost-user"},
     {"libvirt-interface", "libvirt_interface", NULL,
         "switches, overlays, and ports of type tap, existing or vhost-user"},
+    {"proxmox", "proxmox", "Proxmox VE stanza for /etc/network/interfaces",
+        "switches and overlays that kar created"},
     {"qemu", "qemu", NULL, "ports of type tap or vhost-user"},
     {"qemu-9.2", "qemu_9_2", NULL, "ports of type tap or vhost-user"},
 };

@@ -735,7 +735,7 @@ A change that touches the management interface, an SSH session, the default rout
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
 	*\-\-for* _PROGRAM_
-		Print only the configuration for libvirt, libvirt\-interface, qemu or qemu\-9\.2.
+		Print only the configuration for libvirt, libvirt\-interface, proxmox, qemu or qemu\-9\.2.
 
 	Common options: *\-\-output*, *\-\-watch*.
 
@@ -861,7 +861,7 @@ A change that touches the management interface, an SSH session, the default rout
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
 	*\-\-for* _PROGRAM_
-		Print only the configuration for libvirt, libvirt\-interface, qemu or qemu\-9\.2.
+		Print only the configuration for libvirt, libvirt\-interface, proxmox, qemu or qemu\-9\.2.
 
 	Common options: *\-\-output*, *\-\-watch*.
 
@@ -1131,7 +1131,7 @@ A change that touches the management interface, an SSH session, the default rout
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
 	*\-\-for* _PROGRAM_
-		Print only the configuration for libvirt, libvirt\-interface, qemu or qemu\-9\.2.
+		Print only the configuration for libvirt, libvirt\-interface, proxmox, qemu or qemu\-9\.2.
 
 	Common options: *\-\-output*, *\-\-watch*.
 

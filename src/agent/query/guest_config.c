@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "agent/converge/vale.h"
+#include "base/ifupdown.h"
 #include "base/libvirt.h"
 #include "intent/vale.h"
+#include "netcfg/host/adopt.h"
 
 enum { ETHERNET_MTU = 1500, QUEUES = 2 };
 
@@ -178,6 +180,19 @@ static void set_libvirt(const struct attachment *x, const char *node, struct val
     buf_done(&b);
 }
 
+/* --- Proxmox VE --- */
+
+/* An adopted bridge has its manager's stanza, and a second one would replace its ports. */
+static void set_proxmox(const struct netlink *bridge, unsigned mtu, struct value *to)
+{
+    struct buf b = BUF_INIT;
+    if (!bridge->ours || netlink_is_adopted(bridge))
+        return;
+    ifupdown_placeholder(bridge->name, netlink_uint(bridge, NA_BR_VLAN_FILTERING) != 0, mtu, &b);
+    value_set_text(to, "proxmox", buf_cstr(&b));
+    buf_done(&b);
+}
+
 /* --- which objects --- */
 
 static unsigned at_most(unsigned mtu, const struct netlink *link)
@@ -241,4 +256,6 @@ void guest_config_add(
     }
     if (l->in_full)
         set_libvirt(&x, a->node, here ? here : value_set(live, a->node, value_map()));
+    if (l->in_full && x.by == BY_BRIDGE)
+        set_proxmox(netstate_link(&l->state, o->name), x.mtu, here);
 }

@@ -1,5 +1,5 @@
 /* guest_config.h: the configuration with which a hypervisor attaches a guest to a port or a switch:
- * QEMU's arguments and libvirt's XML. */
+ * QEMU's arguments, libvirt's XML and Proxmox VE's stanza. */
 #ifndef KAR_AGENT_QUERY_GUEST_CONFIG_H
 #define KAR_AGENT_QUERY_GUEST_CONFIG_H
 

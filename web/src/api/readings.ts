@@ -160,6 +160,7 @@ export interface Live {
   qemu?: string;
   qemu_9_2?: string;
   libvirt?: string;
+  proxmox?: string;
   peer?: string;
   guest?: Fix & { mtu: number };
   routes?: { dst: string; via?: string; metric: number }[];

@@ -2,7 +2,10 @@
 import type { Live } from "../api/readings";
 import { Copy } from "../change/inputs";
 
-const SNIPPETS = [["libvirt", "libvirt domain XML"]] as const;
+const SNIPPETS = [
+  ["libvirt", "libvirt domain XML"],
+  ["proxmox", "Proxmox VE stanza for /etc/network/interfaces"],
+] as const;
 
 export function Snippets({ live }: { live: Live }) {
   return (
