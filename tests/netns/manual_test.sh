@@ -24,7 +24,8 @@ describe() {
     ssh\ *) reason="it needs an SSH server" ;;
     curl\ *) reason="it needs an HTTPS listener; api_token_test.sh sends such requests" ;;
     qm\ * | pct\ *) reason="it needs Proxmox VE" ;;
-    podman\ *) reason="it needs Podman and an image from a registry" ;;
+    podman\ run\ --network\ ns:*) reason="it needs Podman and an image from a registry" ;;
+    docker\ * | podman\ * | incus\ *) reason="it needs that runtime; tests/vm/containers_test.sh runs it" ;;
     *--lost*) reason="it is accepted only after a minute without a quorum" ;;
 
     'karctl init') setup='lab_start' ;;
@@ -64,6 +65,7 @@ describe() {
     'karctl vlan create guests'*) needs=vlan setup='node 1 vale show fast || must vale create fast' ;;
     'karctl overlay create tenant'*) setup='nodes_address eth3 198.51.100 && service_start 2 && service_start 3' ;;
     'karctl vale set fast'*vlan*) needs=vlan ;;
+    *'>>/etc/network/interfaces') command=${command//\/etc\/network\/} ;;
     'karctl adopt switch vmbr0') setup='ip -n n1 link add vmbr0 up type bridge' ;;
     *libvirt-qemu*) command=${command/libvirt-qemu/root} ;;
     qemu-system-x86_64*)
