@@ -103,12 +103,13 @@ kard_stop() {
 fd_store=${KARD%/*}/../tests/netns/fd_store
 # shellcheck disable=SC2120
 vale_start() { # a command that runs it, if any
-    local dir=$KARD_ROOT/run/kard-vale until=$((SECONDS + 60)) store=()
-    mkdir -p "$dir" && rm -f "$dir/control"
+    local dir=$KARD_ROOT/run/kard-vale until=$((SECONDS + 60)) store=() started
+    mkdir -p "$dir" && touch "$LAB_DIR/kard-vale.log"
+    started=$(grep -c ' serves ' "$LAB_DIR/kard-vale.log")
     [ ! -x "$fd_store" ] || store=("$fd_store" "$dir.store") # a build without tests has none
     "${store[@]}" "$@" "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
     vale_pid=$!
-    until [ -S "$dir/control" ]; do
+    until [ "$(grep -c ' serves ' "$LAB_DIR/kard-vale.log")" -gt "$started" ]; do
         if ! kill -0 "$vale_pid" 2>/dev/null || [ $SECONDS -ge $until ]; then
             echo "kard-vale did not start:"
             cat "$LAB_DIR/kard-vale.log"
