@@ -50,6 +50,7 @@ enum option_id { /* in the order in which help shows them */
     O_NODE_OF,     /* show, set, delete: which local object is meant */
     O_NODE_ON,     /* create: where it shall stand */
     O_NODES,       /* set: where it shall stand from now on */
+    O_TO,          /* move: the new node */
     O_UNSET,
     O_STATS,
     O_SNIPPET,

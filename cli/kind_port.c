@@ -1,4 +1,5 @@
 /* kind_port.c: columns and examples of ports. */
+#include "cli/cmd_move.h"
 #include "cli/kind.h"
 
 static void cell_switch(struct table *t, const struct row *r, const char *arg)
@@ -10,7 +11,7 @@ static void cell_switch(struct table *t, const struct row *r, const char *arg)
 static void cell_guest(struct table *t, const struct row *r, const char *arg)
 {
     (void)arg;
-    table_add(t, STYLE_PLAIN, guest_text(r->live));
+    table_add(t, STYLE_PLAIN, guest_text(r->thing, r->node));
 }
 
 static const struct column columns[] = {
@@ -48,10 +49,26 @@ static const struct command commands[] = {
     {"create", .help = "attach a VM or a container to a switch",
         .example = "karctl port create web1 --switch br0 --type tap --owner web1\n"
                    "karctl port create db1 --switch br0 --type veth --vlan 20\n"
-                   "karctl port create vm1 --vale fast --type vhost-user"},
+                   "karctl port create vm1 --vale fast --type vhost-user\n"
+                   "karctl port create vm2 --switch br0 --node n1,n2"},
     {"set", .example = "karctl port set web1 --vlan 30"},
     {"edit", .example = "karctl port edit web1"},
     {"rename", .example = "karctl port rename web1 web2"},
+    {.name = "move",
+        .help = "move a port to another node, following its guest",
+        .about =
+            "Adds the new node to the port, waits until the guest runs there, and removes the "
+            "port from its other nodes. Migrate the guest with its hypervisor meanwhile. A port "
+            "without a guest moves at once, and so does any port with --force. After a time-out, "
+            "an interruption or --no-wait the port stays on both nodes, and repeating the command "
+            "continues the move.",
+        .example = "karctl port move web1 --to n2\nkarctl port move web1 --to n2 --timeout 1h",
+        .arguments = {{"NAME", OF_OBJECT}},
+        .options = (CHANGING & ~O_BIT(O_CONFIRM)) | O_BIT(O_NODE_OF) | O_BIT(O_TO),
+        .run = run_move,
+        .method = "port.move",
+        .build = build_move,
+        .view = &view_moved},
     {"delete", .help = "detach and delete ports",
         .about = "Accepts several names and patterns such as 'web*', and lists the matches first. "
                  "Asks for confirmation on a terminal, unless --yes is given.",

@@ -50,7 +50,7 @@ const struct option options[O_COUNT] = {
     [O_NO_WAIT] = {"no-wait", 0, OF_NOTHING, false, NULL,
         "exit when the change is stored, without waiting for the nodes to apply it"},
     [O_TIMEOUT] = {"timeout", 0, OF_DURATION, false, "TIME",
-        "how long to wait for the nodes: 30s (default), 2m, 500ms"},
+        "how long to wait, such as 2m (default: 30s; port move: 10m)"},
     [O_TAKE_OVER] = {"take-over", 0, OF_NOTHING, false, NULL,
         "apply the documents, and stop the host's network manager from configuring the interfaces"},
     [O_KEEP_OBJECTS] = {"keep-objects", 0, OF_NOTHING, false, NULL,
@@ -65,6 +65,7 @@ const struct option options[O_COUNT] = {
     [O_NODE_ON] = {"node", 0, OF_NODE, true, "NODE",
         "where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: "
         "this node)"},
+    [O_TO] = {"to", 0, OF_NODE, false, "NODE", "the new node"},
     [O_NODES] = {"nodes", 0, OF_NODE, true, "NODES",
         "change the object's nodes: a list (n1,n2), all, or a label selector (rack=a)"},
     [O_UNSET] = {"unset", 0, OF_FIELD, true, "FIELD",

@@ -136,7 +136,7 @@ void catching_up_print(struct screen *s, const struct value *of);
 
 extern const struct view view_plan_untimed; /* of a command that has no --confirm */
 
-/* Of a port: "connected" or "disconnected"; NULL: not known. */
-const char *guest_text(const struct value *live);
+/* Of a port on a node: "connected", "standby", "elsewhere" or "disconnected"; NULL: not known. */
+const char *guest_text(const struct value *port, const char *node);
 
 #endif

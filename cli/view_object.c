@@ -279,8 +279,18 @@ static void lines_qemu(struct table *t, const struct value *live)
     line_add(t, differ ? "qemu < 9.2" : "qemu", STYLE_PLAIN, before);
 }
 
-const char *guest_text(const struct value *live)
+const char *guest_text(const struct value *port, const char *node)
 {
+    const struct value *live = node ? value_get(value_get(port, "live"), node) : NULL;
+    const struct value *status = node ? value_get(value_get(port, "status"), node) : NULL;
+    const char *presence = value_get_text(status, "presence");
+
+    if (presence && strcmp(presence, "standby") == 0)
+        return presence;
+    if (presence && strcmp(presence, "running") == 0)
+        return "connected";
+    if (presence && strcmp(presence, "none") == 0 && value_get(port, "guest_node"))
+        return "elsewhere";
     if (!value_get(live, "connected"))
         return NULL;
     return value_get_bool(live, "connected", false) ? "connected" : "disconnected";
@@ -330,10 +340,10 @@ static void line_users(struct table *t, const struct value *live)
     buf_done(&b);
 }
 
-static void lines_of_live(struct table *t, const struct value *live)
+static void lines_of_live(struct table *t, const struct value *live, const char *guest)
 {
     line_interface(t, "interface", live);
-    line_add(t, "guest", STYLE_PLAIN, guest_text(live));
+    line_add(t, "guest", STYLE_PLAIN, guest);
     line_value(t, "stp state", value_get(live, "stp"), NULL);
     line_value(t, "label", value_get(live, "label"), NULL);
     line_value(t, "vale port", value_get(live, "vale_name"), NULL);
@@ -416,7 +426,7 @@ static void print_node(struct screen *s, const struct value *object, const char 
     }
     screen_printf(s, "\n");
     reason_print(s, reason, 2);
-    lines_of_live(&t, value_get(value_get(object, "live"), node));
+    lines_of_live(&t, value_get(value_get(object, "live"), node), guest_text(object, node));
     lines_print(s, &t);
     vale_ports_print(s, value_get(value_get(value_get(object, "live"), node), "attached"));
     macs_print(s, value_get(value_get(value_get(object, "live"), node), "macs"),
@@ -501,6 +511,7 @@ static void print_details(struct screen *s, const struct value *object, const st
 
     screen_style(s, STYLE_STRONG, "%s %s\n", kind_name ? kind_name : "object", name ? name : "?");
     line_value(&t, "nodes", value_get(object, "nodes"), NULL);
+    line_value(&t, "guest runs on", value_get(object, "guest_node"), NULL);
     if (kind)
         lines_of_spec(&t, kind, object);
     age_of(s, value_get_text(object, "created"), created);

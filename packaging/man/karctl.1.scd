@@ -1154,6 +1154,7 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl port create web1 --switch br0 --type tap --owner web1
 	karctl port create db1 --switch br0 --type veth --vlan 20
 	karctl port create vm1 --vale fast --type vhost-user
+	karctl port create vm2 --switch br0 --node n1,n2
 	```
 
 *karctl port set NAME \[options\]*
@@ -1196,6 +1197,24 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl port rename web1 web2
+	```
+
+*karctl port move NAME \[options\]*
+	Move a port to another node, following its guest.
+
+	Adds the new node to the port, waits until the guest runs there, and removes the port from its other nodes\. Migrate the guest with its hypervisor meanwhile\. A port without a guest moves at once, and so does any port with \-\-force\. After a time\-out, an interruption or \-\-no\-wait the port stays on both nodes, and repeating the command continues the move\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-to* _NODE_
+		The new node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl port move web1 --to n2
+	karctl port move web1 --to n2 --timeout 1h
 	```
 
 *karctl port delete NAME… \[options\]*
@@ -1924,7 +1943,7 @@ A change that touches the management interface, an SSH session, the default rout
 	Exit when the change is stored, without waiting for the nodes to apply it.
 
 *\-\-timeout* _TIME_
-	How long to wait for the nodes: 30s (default), 2m, 500ms.
+	How long to wait, such as 2m (default: 30s; port move: 10m).
 
 *\-o*, *\-\-output* _FORMAT_
 	Table, wide, json, yaml or name.

@@ -13,7 +13,7 @@
 
 /* --- what is under way for somebody (changes/job.c, membership/init.c, watch.c) ------------- */
 
-enum task_type { TASK_JOB, TASK_WATCH, TASK_ERRAND, TASK_SURVEY, TASK_PING };
+enum task_type { TASK_JOB, TASK_WATCH, TASK_ERRAND, TASK_SURVEY, TASK_PING, TASK_MOVE };
 
 struct agent_task {
     enum task_type type;
@@ -134,6 +134,7 @@ struct agent {
     struct lacp_watch *lacp;
     struct carriers *carriers;
     struct lost_nics *lost_nics;
+    struct presences *presences;
     struct arp_watch *arp;
     struct vlan_watches *vlan_watches;
     struct neighbors *neighbors;     /* neighbors.c */
@@ -171,6 +172,7 @@ struct agent {
     struct watches *watches;                         /* watch.c */
     struct deferred_replies *deferred_replies;       /* reply.c */
     struct ping *pings;                              /* query/ping.c: under way */
+    struct port_move *port_moves;                    /* changes/port_move.c: under way */
     struct guest_searches *guest_searches;           /* query/guest_search.c */
     struct survey *surveys;                          /* peers/survey.c: under way */
 };

@@ -125,6 +125,15 @@ struct agent_node_ask { /* copied */
     time_ms timeout_ms;       /* pause, resume, replace: of waiting until the nodes have done it */
 };
 
+struct agent_move_ask {      /* copied */
+    const char *name, *node; /* which port; node may be NULL */
+    const char *to;
+    const char *author, *message; /* message may be NULL */
+    bool dry, force, yes, provisional, progress;
+    bool wait;          /* for the guest */
+    time_ms timeout_ms; /* of that */
+};
+
 enum { API_JOIN_USES_MAX = 1000 };
 
 struct agent_token_ask {        /* copied */
@@ -227,6 +236,8 @@ struct agent_api {
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*node_undrain)(
         void *ctx, const struct agent_node_ask *ask, const struct agent_sink *sink);
+    struct agent_task *(*port_move)(
+        void *ctx, const struct agent_move_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*alert_test)(void *ctx, const struct agent_sink *sink);
     struct agent_task *(*confirm)(
         void *ctx, const struct agent_confirm_ask *ask, const struct agent_sink *sink);

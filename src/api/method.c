@@ -69,6 +69,7 @@ const struct method *const api_methods[] = {
     &method_overlay_hold,
     &method_overlay_unfreeze,
     &method_ping,
+    &method_port_move,
     &method_rates,
     &method_schema,
     &method_status,

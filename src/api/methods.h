@@ -24,6 +24,7 @@ extern const struct method method_token_create, method_token_list, method_token_
 extern const struct method method_object_list, method_object_show;
 extern const struct method method_overlay_hold, method_overlay_unfreeze;
 extern const struct method method_ping;
+extern const struct method method_port_move;
 extern const struct method method_schema;
 extern const struct method method_switch_macs;
 extern const struct method method_topology;

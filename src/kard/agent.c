@@ -16,6 +16,7 @@
 #include "agent/changes/guard.h"
 #include "agent/changes/job.h"
 #include "agent/changes/node_rebuild.h"
+#include "agent/changes/port_move.h"
 #include "agent/changes/preflight.h"
 #include "agent/changes/retry.h"
 #include "agent/compaction/round.h"
@@ -36,6 +37,7 @@
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
+#include "agent/converge/presence.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/reachability.h"
 #include "agent/converge/repair_log.h"
@@ -118,6 +120,8 @@ static void forget(void *ctx, struct agent_task *task)
         survey_forget((struct survey *)task);
     else if (task->type == TASK_PING)
         ping_forget(a, (struct ping *)task);
+    else if (task->type == TASK_MOVE)
+        port_move_forget((struct port_move *)task);
     else
         job_forget(a, (struct job *)task);
 }
@@ -178,6 +182,7 @@ static struct agent_api api_table(struct agent *a)
         .node_retry = agent_node_retry,
         .node_rebuild = agent_node_rebuild,
         .overlay_hold = agent_overlay_hold,
+        .port_move = agent_port_move,
         .overlay_unfreeze = agent_overlay_unfreeze,
         .object_elsewhere = agent_object_elsewhere,
         .list_elsewhere = agent_list_elsewhere,
@@ -380,6 +385,10 @@ static const struct part parts[] = {
         .work = agent_join_work,
         .deadline = agent_join_deadline,
         .done = agent_join_done},
+    {.make = presence_make,
+        .work = presence_work,
+        .deadline = presence_deadline,
+        .done = presence_done},
     {.make = agent_fact_make,
         .work = agent_fact_work,
         .deadline = agent_fact_deadline,
@@ -398,6 +407,7 @@ static const struct part parts[] = {
     {.make = agent_calls_make, .stop = agent_calls_done},
     {.make = watches_make, .stop = watches_done},
     {.make = jobs_make, .work = jobs_work, .deadline = jobs_deadline, .stop = jobs_done},
+    {.work = port_moves_work, .deadline = port_moves_deadline, .stop = port_moves_stop},
     {.make = sampler_make,
         .load = sampler_load,
         .work = sampler_work,

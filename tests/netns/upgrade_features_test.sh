@@ -60,6 +60,7 @@ refused vale create fast --node n1 --overlay old
 refused vale create my-vale --node n1
 refused nic set eth2 --node n1 --gro on
 refused switch create pool --node all --address-pool 10.9.0.0/24
+refused port create roaming --switch old --node n1,n2
 check_has "so does a drain" "$(node 1 node drain n2 2>&1)" n3
 check "the old overlay still works" "$(reaches old1 10.1.0.2)" yes
 upgrade 3

@@ -353,27 +353,44 @@ static void step_on_copy(struct cluster *c)
         work_on(c, n->copy_of, n->copy_of->name);
 }
 
+/* A migration begins by an edit or by a move, whose caller may leave before it is over. */
+static void migrate(struct cnode *n, const struct cnode *to)
+{
+    const struct object *o, *port = NULL;
+    struct ccall k;
+    for (size_t i = 0, seen = 0; (o = intent_each(n->t.agent->intent, KIND_PORT, &i));)
+        port = below(n->c, ++seen) == 0 ? o : port;
+    if (port == NULL)
+        return;
+    if (below(n->c, 3) == 0) {
+        life_apply(n, "{'op':'set','kind':'port','name':'%s','nodes':'%s,%s'}", ID_TEXT(&port->id),
+            port->nodes.names[0], to->name);
+        return;
+    }
+    cluster_say(n->c, "  %s moves %s to %s", n->name, port->name, to->name);
+    ccall_begin(&k, n, "port.move", "{'name':'%s','to':'%s','yes':true,'force':%s}",
+        ID_TEXT(&port->id), to->name, below(n->c, 3) ? "false" : "true");
+    ccall_wait(&k, (time_ms)below(n->c, 1500));
+    ccall_end(&k);
+}
+
 /* Guests come, move and go: most changes of a cluster are these. */
 static void step_port(struct cluster *c)
 {
     static const char *const more[] = {"", ",'mtu':1400", ",'mtu':1300", ",'type':'veth'",
-        ",'mac':'52:54:00:00:00:01'", ",'owner':'web'"};
+        ",'mac':'52:54:00:00:00:01'", ",'owner':'web'", ",'type':'existing'"};
     struct cnode *n = any_member(c), *at = any(c);
-    unsigned name = (unsigned)below(c, 4), on = (unsigned)below(c, 4), with = (unsigned)below(c, 6);
+    unsigned name = (unsigned)below(c, 4), on = (unsigned)below(c, 4), how = (unsigned)below(c, 8);
+    const char *with = more[below(c, ARRAY_LEN(more))];
     if (n == NULL)
         return;
-    unsigned how = (unsigned)below(c, 8);
     if (how < 2)
         life_apply(n, "{'op':'delete','kind':'port','name':'vm%u','node':'%s'}", name, at->name);
-    else if (how == 2) /* a migration begins, or ends if both nodes are the same */
-        life_apply(n, "{'op':'set','kind':'port','name':'vm%u','nodes':'%s,%s'}", name, at->name,
-            below(c, 2) ? n->name : at->name);
-    else if (how == 3)
-        life_apply(n, "{'kind':'port','name':'vm%u','nodes':'%s,%s','spec':{'switch':'lan%u'%s}}",
-            name, at->name, n->name, on, more[with]);
     else
-        life_apply(n, "{'kind':'port','name':'vm%u','nodes':'%s','spec':{'switch':'%s%u'%s}}", name,
-            at->name, below(c, 4) ? "lan" : "ov", on, more[with]);
+        life_apply(n, "{'kind':'port','name':'vm%u','nodes':'%s,%s','spec':{'switch':'%s%u'%s}}",
+            name, at->name, how < 4 ? n->name : at->name, below(c, 4) ? "lan" : "ov", on, with);
+    if (how % 2 && n->t.agent != NULL)
+        migrate(n, any(c));
 }
 
 static void set_paused(struct cnode *at, const struct cnode *n, bool paused)

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "agent/converge/presence.h"
 #include "agent/converge/vale.h"
 #include "base/yield.h"
 #include "vale/layout.h"
@@ -11,6 +12,9 @@
 static bool is_running(const struct agent *a, const struct object *port, const struct netstate *s)
 {
     const struct netlink *l = netstate_link(s, port->name);
+    const char *guest_node = port_spans_nodes(port) ? presence_guest_node(a, port) : NULL;
+    if (guest_node && strcmp(guest_node, a->node) != 0)
+        return false;
     if (l)
         return l->carrier;
     const struct vale_item *x = vale_layout_port(&vale_reported(a)->layout, port->name);

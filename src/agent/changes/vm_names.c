@@ -8,6 +8,7 @@
 #include "agent/changes/cut_off.h"
 #include "agent/changes/draft.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/presence.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/words.h"
@@ -25,8 +26,11 @@ static struct vm *guest_find(const struct guests *g, const object_id *port)
 const char *guests_vm(struct guests *g, const struct agent *a, const struct object *port)
 {
     const struct vm *known = guest_find(g, &port->id);
-    if (intent_on_node(a->intent, port, a->node))
-        return a->opt.host->vm_of(a->opt.host->ctx, port->name);
+    if (intent_on_node(a->intent, port, a->node)) {
+        const char *vm = a->opt.host->vm_of(a->opt.host->ctx, port->name);
+        if (vm || !port_spans_nodes(port))
+            return vm;
+    }
     if (!known && g->n < GUESTS_ASKED_MAX)
         VEC_PUSH(g, ((struct vm){.port = port->id}));
     return known ? known->vm : NULL;
@@ -136,8 +140,30 @@ static bool is_disconnected(
     return false;
 }
 
+/* The guest of a port on several nodes is listed where it runs; if that is not known, on the first
+ * of them. Takes `vms` over. */
+static struct value *list_once(
+    const struct agent *a, const char *node, struct value *vms, struct map *listed)
+{
+    struct value *kept = NULL;
+    for (size_t i = 0; vms && i < vms->n; i++) {
+        const char *name = value_get_text(vms->v[i], "port");
+        const struct object *port = intent_find(a->intent, KIND_PORT, name, node, NULL);
+        if (port && port_spans_nodes(port)) {
+            const char *runs_on = presence_guest_node(a, port);
+            if (runs_on ? strcmp(runs_on, node) != 0 : map_set_str(listed, name, listed) != NULL)
+                continue;
+        }
+        kept = kept ? kept : value_list();
+        value_add(kept, value_clone(vms->v[i]));
+    }
+    value_free(vms);
+    return kept;
+}
+
 void guests_list(const struct agent *a, const struct draft *d, struct value *nodes)
 {
+    struct map listed = MAP_INIT;
     for (size_t n = 0; n < nodes->n; n++) {
         const char *node = value_get_text(nodes->v[n], "node");
         const struct value *said = value_get(nodes->v[n], "vms"); /* by another node: untrusted */
@@ -150,9 +176,10 @@ void guests_list(const struct agent *a, const struct draft *d, struct value *nod
         for (size_t i = 0; i < d->change->ops_n; i++)
             if (d->change->ops[i].type == OP_DELETE)
                 vm_list_add_port(&l, a, d, &d->change->ops[i].object->id, node);
-        value_set(nodes->v[n], "vms", l.vms);
+        value_set(nodes->v[n], "vms", list_once(a, node, l.vms, &listed));
         map_done(&l.ports);
     }
+    map_done(&listed);
 }
 
 /* Our ports on this node whose link, or a link below it, the plan takes down for a moment. */

@@ -7,7 +7,7 @@
  * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: ledger/quorum.h; `store`:
  * compaction.h; `keeps_up`: catch_up.h; `tunnels`: intent/vni_report.h; `rolled_back`:
  * converge/rollback.h; `management`: converge/management.h; `bindings`: gossip/bindings.h.;
- * `alerts`: alert_hook.h. */
+ * `alerts`: alert_hook.h; `guests`: converge/presence.h. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -21,6 +21,7 @@
 #include "agent/converge/health.h"
 #include "agent/converge/lacp_ends.h"
 #include "agent/converge/management.h"
+#include "agent/converge/presence.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_objects.h"
 #include "agent/converge/rollback.h"
@@ -133,6 +134,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     value_set_bool(before, "confirms", true); /* it puts unconfirmed changes back */
     value_set_bool(before, "converged", agent_is_converged(a));
     value_set(before, "counts", counts_value(p->counts));
+    value_set(before, "guests", presence_fact(a));
     if (a->opt.hello)
         value_set_bool(before, "hello", true);
     value_set_bool(before, "keeps_up", a->fact->keeps_up);
@@ -162,6 +164,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
 void agent_fact_touch(struct agent *a)
 {
     agent_health_touch(a);
+    presence_touch(a);
     agent_fact_news(a);
 }
 
@@ -182,6 +185,7 @@ void agent_fact_objects(struct agent *a, const object_id *ids, size_t n)
         const struct entry *x = intent_entry(a->intent, &ids[i]);
         if (x && x->revs_n && !schema_kinds[x->revs[0]->object->kind].is_managed) {
             published_moved(&a->fact->objects, &ids[i]);
+            presence_touch_object(a, &ids[i]);
             agent_health_touch_object(a, &ids[i], x->revs[0]->object->kind);
         } else { /* a node, perhaps, whose name and labels say what stands on it */
             agent_fact_touch(a);
@@ -199,6 +203,7 @@ void agent_fact_state(struct agent *a, const object_id *id)
 void agent_fact_rest(struct agent *a)
 {
     agent_health_rest(a);
+    presence_refresh(a);
     agent_fact_again(a);
 }
 
@@ -232,7 +237,7 @@ bool agent_fact_work(struct agent *a)
     struct buf b = BUF_INIT;
     size_t removed = a->baseline->rolled_back ? ROLLBACK_REMOVED_MAX * REMOVED_ROW_BYTES : 0;
     size_t alerts = a->alert_hook->type ? ALERTS_FACT_BYTES : 0;
-    published_compose(a, &a->fact->objects, FACT_ROOM - removed - alerts);
+    published_compose(a, &a->fact->objects, FACT_ROOM - removed - alerts - presence_fact_bytes(a));
     fact_write(a, &a->fact->objects, &b);
     bool same = b.n == a->fact->said.n && memcmp(b.p, a->fact->said.p, b.n) == 0;
     buf_done(&a->fact->said);
@@ -367,6 +372,8 @@ void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *by
     bindings_heard(a, from, value_get_text(v, "bindings"));
     vni_reuse_member(a, m);
     alert_hook_heard(a, m);
+    if (!value_equal(value_get(was, "guests"), value_get(v, "guests")))
+        presence_refresh(a);
     value_free(was);
     heard_objects_free(objects_were);
 }
@@ -399,6 +406,7 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
             m->name[0] ? m->name : "a node", member_state_text(state));
     watch_member(a, m->name, member_state_text(state));
     vni_reuse_member(a, m);
+    presence_refresh(a);
     if (state != MEMBER_SUSPECT)
         tunnel_pair_member(a, id);
 }

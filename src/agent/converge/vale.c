@@ -9,6 +9,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/presence.h"
 #include "agent/converge/vale_wanted.h"
 #include "base/mem.h"
 #include "intent/vale.h"
@@ -233,6 +234,7 @@ bool agent_vale_work(struct agent *a)
     vale_layout_done(&was.layout);
     vale_layout_done(&was.leftover);
     judge(a);
+    presence_refresh(a);
     a->jobs_look = true;
     return true;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/presence.h"
 #include "agent/monitor/interfaces.h"
 #include "agent/monitor/monitor.h"
 #include "agent/peers/survey.h"
@@ -45,6 +46,7 @@ static void list_nics(struct agent *a, const char *member, struct value *to)
 }
 
 struct guest_listing {
+    const struct agent *agent;
     const struct host *host;
     struct value *to;
 };
@@ -60,6 +62,10 @@ static void add_guest(void *ctx, const struct interface *x)
     value_set_text(v, "on", x->on);
     value_set_text(v, "vm", searches ? l->host->vm_of(l->host->ctx, x->name) : x->owner);
     value_set_bool(v, "connected", x->connected);
+    const struct agent *a = l->agent;
+    const struct object *port = intent_find(a->intent, KIND_PORT, x->name, a->node, NULL);
+    if (port && port_spans_nodes(port))
+        value_set_text(v, "presence", presence_text(presence_on(a, port, a->node)));
     if (x->foreign)
         value_set_bool(v, "foreign", true);
 }
@@ -67,7 +73,7 @@ static void add_guest(void *ctx, const struct interface *x)
 static void list_guests(struct agent *a, const char *member, struct value *to)
 {
     (void)member;
-    interfaces_each(a, NULL, add_guest, &(struct guest_listing){a->opt.host, to});
+    interfaces_each(a, NULL, add_guest, &(struct guest_listing){a, a->opt.host, to});
 }
 
 static void list_drift(struct agent *a, const char *member, struct value *to)

@@ -15,6 +15,7 @@
 #include "agent/converge/gateway.h"
 #include "agent/converge/learning.h"
 #include "agent/converge/object_state.h"
+#include "agent/converge/presence.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/rollback.h"
@@ -189,6 +190,9 @@ static void read_health(struct agent *a, struct exposition *x)
             continue;
         object_status(a, o, &s);
         states[s.state]++;
+        if (port_spans_nodes(o))
+            exposition_add(x, M_port_guest_running, presence_on(a, o, a->node) == PRESENCE_RUNNING,
+                LABELS(o->name));
         if (s.state != OBJ_ACTIVE)
             exposition_add(x, M_object_not_active, 1,
                 LABELS(schema_kinds[o->kind].name, o->name, ID_TEXT(&o->id),

@@ -4,6 +4,7 @@
 #include "agent/change_log.h"
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
+#include "agent/converge/presence.h"
 #include "agent/converge/published_state.h"
 #include "agent/ledger/quorum.h"
 #include "agent/member_actions.h"
@@ -70,6 +71,8 @@ static struct value *status_value(struct agent *a, const struct object *o)
             !intent_on_node(a->intent, o, m->name))
             continue;
         struct value *there = status_on(a, m, &o->id);
+        if (there && port_spans_nodes(o))
+            value_set_text(there, "presence", presence_text(presence_on(a, o, m->name)));
         if (there)
             value_set(v, m->name, there);
     }
@@ -81,6 +84,8 @@ static struct value *status_value(struct agent *a, const struct object *o)
     if (s.reason.what[0])
         value_set(here, "reason", err_to_value(&s.reason));
     value_set(here, "since", time_value(s.since));
+    if (o->kind == KIND_PORT)
+        value_set_text(here, "presence", presence_text(presence_on(a, o, a->node)));
     return v;
 }
 
@@ -116,6 +121,8 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     if (vni)
         value_set_int(v, "vni", vni);
     value_set(v, "status", status_value(a, o));
+    if (port_spans_nodes(o))
+        value_set_text(v, "guest_node", presence_guest_node(a, o));
     if (o->kind == KIND_NODE)
         value_set(v, "member", node_member(a, o));
     return v;

@@ -8,6 +8,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/encryption.h"
 #include "agent/converge/gateway.h"
+#include "agent/converge/presence.h"
 #include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
 #include "base/mem.h"
@@ -283,6 +284,14 @@ static const struct netlink *follow_vale(struct way *w, const struct object *o)
     return NULL;
 }
 
+/* NULL: it is no port. */
+static const struct object *port_of_home(const struct way *w, const struct home *h)
+{
+    if (h->object)
+        return h->object->kind == KIND_PORT ? h->object : NULL;
+    return intent_find(w->a->intent, KIND_PORT, h->link->name, w->a->node, NULL);
+}
+
 static void home_value(struct way *w, const struct home *h, struct value *ret)
 {
     const struct netlink *l = h->link, *bridge = NULL;
@@ -292,6 +301,11 @@ static void home_value(struct way *w, const struct home *h, struct value *ret)
     value_set_text(ret, "role", "home");
     value_set_text(ret, "found", h->found.s);
     value_set_text(ret, "object", o ? ID_TEXT(&o->id) : NULL);
+    const struct object *port = port_of_home(w, h);
+    if (port) {
+        value_set_text(ret, "object", ID_TEXT(&port->id));
+        value_set_text(ret, "presence", presence_text(presence_on(w->a, port, w->a->node)));
+    }
     if (o && (o->kind == KIND_VALE || vale_named_by(o))) {
         bridge = follow_vale(w, o);
         value_set_text(ret, "mac", bridge && w->t->is_mac ? mac_format(&w->t->mac, mac) : NULL);

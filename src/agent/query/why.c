@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/presence.h"
 #include "agent/members.h"
 #include "agent/peers/survey.h"
 #include "agent/query/guest_search.h"
@@ -35,6 +36,8 @@ struct part { /* what one node said */
     char node[NODE_NAME_MAX + 1];
     struct value *said; /* read by part_read */
     bool home, broken, self;
+    bool is_port;                                                /* of a home */
+    enum presence presence;                                      /* of its guest */
     char mac[MAC_TEXT], segment[ID_HEX + 1], object[ID_HEX + 1]; /* "": not said */
 };
 
@@ -162,6 +165,8 @@ static void take(void *ctx, const char *node, const struct value *said)
     p->said = v;
     p->home = home;
     p->broken = broken;
+    p->is_port = home && value_get_text(said, "presence");
+    p->presence = presence_from_text(value_get_text(said, "presence"));
     mac_read(said, p->mac);
     id_read(said, "segment", p->segment);
     id_read(said, "object", p->object);
@@ -182,10 +187,40 @@ static int part_cmp(const void *x, const void *y)
     return strverscmp(a->node, b->node);
 }
 
+/* Of the nodes that have a port for the guest, only those are its home on which it is likeliest.
+ * The others are asked for their path to it in the next round. */
+static void follow_guest(struct why *y)
+{
+    enum presence best = PRESENCE_NONE;
+    char object[ID_HEX + 1] = "";
+    size_t n = 0;
+    for (const struct part *p = y->parts; p < y->parts + y->n; p++) {
+        if (p->is_port && p->presence > best) {
+            best = p->presence;
+            memcpy(object, p->object, sizeof(object));
+        }
+    }
+    for (size_t i = 0; i < y->n; i++) {
+        struct part *p = &y->parts[i];
+        bool same = strcmp(p->object, object) == 0;
+        if (!p->is_port || p->presence == best ||
+            (!same && (y->is_mac || best != PRESENCE_RUNNING))) {
+            y->parts[n++] = *p;
+            continue;
+        }
+        if (!same && !node_names_have(&y->namesakes, p->node))
+            node_names_add(&y->namesakes, p->node);
+        value_free(p->said);
+    }
+    memset(&y->parts[n], 0, (y->n - n) * sizeof(y->parts[0]));
+    y->n = n;
+}
+
 /* Every host has an eth1, and many a 172.17.0.1: the first home is meant, and what is the same
  * object. A MAC address should be at one place only: all stay, for compare(). */
 static void settle_home(struct why *y)
 {
+    follow_guest(y);
     size_t n = y->n ? 1 : 0;
     if (y->n > 1)
         qsort(y->parts, y->n, sizeof(y->parts[0]), part_cmp);
@@ -345,7 +380,8 @@ static void add_silent_homes(struct why *y, const struct survey *s)
         if (!looked)
             find_meant(y, &meant);
         looked = true;
-        struct value *v = silent_home(y, m, map_get_str(&meant, m->name));
+        const struct object *o = map_get_str(&meant, m->name);
+        struct value *v = silent_home(y, m, o);
         struct part *p = v ? part_of(y, m->name) : NULL;
         if (!p) {
             value_free(v);
@@ -353,6 +389,10 @@ static void add_silent_homes(struct why *y, const struct survey *s)
         }
         p->said = v;
         p->home = p->broken = true;
+        p->is_port = o && port_spans_nodes(o);
+        p->presence = PRESENCE_UNKNOWN;
+        if (p->is_port)
+            snprintf(p->object, sizeof(p->object), "%s", ID_TEXT(&o->id));
     }
     map_done(&meant);
 }

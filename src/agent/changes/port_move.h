@@ -1,0 +1,19 @@
+/* port_move.h: moves a port to another node, following its guest. */
+#ifndef KAR_AGENT_CHANGES_PORT_MOVE_H
+#define KAR_AGENT_CHANGES_PORT_MOVE_H
+
+#include "agent/state.h"
+
+struct port_move;
+
+struct agent_task *agent_port_move(
+    void *ctx, const struct agent_move_ask *ask, const struct agent_sink *sink);
+/* The move ends. A change that was accepted goes on. */
+void port_move_forget(struct port_move *m);
+
+bool port_moves_work(struct agent *a);
+time_ms port_moves_deadline(const struct agent *a);
+/* Ends all of them with an error. */
+void port_moves_stop(struct agent *a);
+
+#endif
