@@ -152,8 +152,8 @@ suite_asan() {
 # What has more than one thread: the store, whose commits have a worker, kard around it, and kard-vale.
 # shellcheck disable=SC2046
 suite_tsan() {
-    local tests='store_(lmdb|queue|full|crash)_test|switch_service_test'
-    build_preset tsan kard karvale-ping switch_service_test netns_vale_netdev_test $(printf 'store_%s_test ' lmdb queue full crash) || return
+    local tests='store_(lmdb|queue|full|crash)_test|switch_(service|cores)_test'
+    build_preset tsan kard karvale-ping switch_service_test switch_cores_test netns_vale_netdev_test $(printf 'store_%s_test ' lmdb queue full crash) || return
     build_preset dev karctl || return
     namespaces_allowed && tests="$tests|netns_(kard|vale|vale_netdev)_test"
     TSAN_OPTIONS="suppressions='$PWD/tests/tsan.supp'" KAR_KARCTL=$PWD/build/dev/cli/karctl \

@@ -36,12 +36,33 @@ struct vale_switch_config vale_switch_defaults(const char *name)
     return c;
 }
 
+int vale_switch_cpu(const struct vale_switch_config *c, unsigned i)
+{
+    return i == 0 ? c->cpu : c->other_cpus[i - 1];
+}
+
+bool vale_switch_add_cpu(struct vale_switch_config *c, unsigned cpu)
+{
+    for (unsigned i = 0; i <= c->other_cpus_n; i++)
+        if (vale_switch_cpu(c, i) == (int)cpu)
+            return false;
+    if (c->other_cpus_n == ARRAY_LEN(c->other_cpus))
+        return false;
+    if (c->cpu == VALE_CPU_ANY)
+        c->cpu = (int)cpu;
+    else
+        c->other_cpus[c->other_cpus_n++] = (uint16_t)cpu;
+    return true;
+}
+
 bool vale_switch_equal(const struct vale_switch_config *a, const struct vale_switch_config *b)
 {
     for (size_t i = 0; i < ARRAY_LEN(settings); i++)
         if (*member(a, &settings[i]) != *member(b, &settings[i]))
             return false;
-    return a->cpu == b->cpu && strcmp(a->name, b->name) == 0;
+    return a->cpu == b->cpu && a->other_cpus_n == b->other_cpus_n &&
+           memcmp(a->other_cpus, b->other_cpus, a->other_cpus_n * sizeof(*a->other_cpus)) == 0 &&
+           strcmp(a->name, b->name) == 0;
 }
 
 bool vale_port_equal(const struct vale_port_config *a, const struct vale_port_config *b)
@@ -101,9 +122,23 @@ struct value *vale_switch_to_value(const struct vale_switch_config *c)
     value_set_text(v, "name", c->name);
     if (c->cpu != VALE_CPU_ANY)
         value_set_int(v, "cpu", c->cpu);
+    struct value *others = c->other_cpus_n ? value_set(v, "other_cpus", value_list()) : NULL;
+    for (unsigned i = 0; i < c->other_cpus_n; i++)
+        value_add(others, value_int(c->other_cpus[i]));
     for (size_t i = 0; i < ARRAY_LEN(settings); i++)
         value_set_int(v, settings[i].name, *member(c, &settings[i]));
     return v;
+}
+
+static bool read_other_cpus(const struct value *list, struct vale_switch_config *c)
+{
+    bool valid = list->type == VALUE_LIST && c->cpu != VALE_CPU_ANY;
+    for (size_t i = 0; valid && i < list->n; i++) {
+        const struct value *x = list->v[i];
+        valid = x->type == VALUE_INT && x->i >= 0 && x->i <= VALE_CPU_MAX &&
+                vale_switch_add_cpu(c, (unsigned)x->i);
+    }
+    return valid;
 }
 
 int vale_switch_from_value(const struct value *v, struct vale_switch_config *ret, struct err *e)
@@ -118,6 +153,11 @@ int vale_switch_from_value(const struct value *v, struct vale_switch_config *ret
         if (!read_number(v, s->name, s->min, s->max, member(&c, s), e))
             return -ERR_FIELD_RANGE;
     c.cpu = (int)cpu;
+    if (value_get(v, "other_cpus") && !read_other_cpus(value_get(v, "other_cpus"), &c))
+        return err_set(e, ERR_FIELD_RANGE, what("other_cpus is not a list of further CPUs"),
+            why("with cpu, a switch has at most %d different CPUs from 0 to %d", VALE_CPUS_MAX,
+                VALE_CPU_MAX),
+            NULL);
     *ret = c;
     return 0;
 }

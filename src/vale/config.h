@@ -12,6 +12,7 @@ enum {
     VALE_HOST_PORTS_MAX = 4096, /* on all switches of one host */
     VALE_CPU_ANY = -1,
     VALE_CPU_MAX = 1023,
+    VALE_CPUS_MAX = 16, /* of one switch */
     VALE_BATCH_DEFAULT = 64,
     VALE_BATCH_MAX = 256,
     VALE_RING_MIN = 64,
@@ -28,12 +29,14 @@ enum {
 
 struct vale_switch_config {
     char name[VALE_NAME];
-    int cpu;            /* its worker is pinned there; switches of one CPU share the worker */
-    uint32_t batch;     /* frames taken from one port before the next has its turn */
-    uint32_t ring;      /* the most slots of a memif ring; rounded down to a power of two */
-    uint32_t spin_us;   /* the worker polls this long after the last frame, then sleeps */
-    uint32_t ageing_s;  /* a silent MAC address is forgotten after this; at least 1 */
-    uint32_t flood_pps; /* frames a second that one port may send to all others; at least 1 */
+    int cpu;               /* its worker is pinned there; switches of one CPU share the worker */
+    uint32_t batch;        /* frames taken from one port before the next has its turn */
+    uint32_t ring;         /* the most slots of a memif ring; rounded down to a power of two */
+    uint32_t spin_us;      /* the worker polls this long after the last frame, then sleeps */
+    uint32_t ageing_s;     /* a silent MAC address is forgotten after this; at least 1 */
+    uint32_t flood_pps;    /* frames a second that one port may send to all others; at least 1 */
+    uint16_t other_cpus_n; /* further workers, each on a CPU of its own; only with `cpu` */
+    uint16_t other_cpus[VALE_CPUS_MAX - 1];
 };
 
 enum vale_port_type { VALE_NETDEV, VALE_VHOST_USER, VALE_MEMIF, VALE_PORT_TYPES };
@@ -67,6 +70,10 @@ struct vale_port_status {
 };
 
 struct vale_switch_config vale_switch_defaults(const char *name);
+/* The CPU of worker i, from 0 to other_cpus_n. */
+int vale_switch_cpu(const struct vale_switch_config *c, unsigned i);
+/* Adds a worker. false: the switch has this CPU already, or VALE_CPUS_MAX. */
+bool vale_switch_add_cpu(struct vale_switch_config *c, unsigned cpu);
 bool vale_switch_equal(const struct vale_switch_config *a, const struct vale_switch_config *b);
 bool vale_port_equal(const struct vale_port_config *a, const struct vale_port_config *b);
 const char *vale_port_state_text(enum vale_port_state state);

@@ -3,7 +3,7 @@
  *
  *   "op"           beside it                     answer
  *   hello                                        {version, pid} and the counters' memfd
- *   switch.set     a vale_switch_config          {}; a change keeps the ports and their guests
+ *   switch.set     a vale_switch_config          {workers}; a change keeps ports and guests
  *   switch.delete  {name}                        {}; its ports go with it
  *   switch.list                                  {switches: [vale_switch_config]}
  *   port.set       a vale_port_config, and the   {}; an equal port with a socket stays as it is,

@@ -29,7 +29,11 @@ static void hello(struct request *r)
 
 static void switch_set(struct request *r)
 {
-    switches_set(r->s, r->asked, &r->e);
+    if (switches_set(r->s, r->asked, &r->e) < 0)
+        return;
+    const struct service_switch *sw = map_get_str(
+        &r->s->switches, value_get_text(r->asked, "name"));
+    value_set_int(r->answer, "workers", sw->workers_n);
 }
 
 /* A deletion is saved before it is answered: kard repeats what it wants, not what it has deleted.

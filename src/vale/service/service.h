@@ -33,8 +33,12 @@ struct watch {
 };
 
 struct service_switch {
-    struct forwarder forwarder;
-    struct worker *worker;
+    struct forwarder forwarder; /* the first worker's */
+    struct switch_worker {
+        struct worker *worker;
+        struct forwarder *forwarder;
+    } workers[VALE_CPUS_MAX];
+    unsigned workers_n;
     struct service_port *ports[UINT8_MAX + 1]; /* by number */
     bool paused;
 };

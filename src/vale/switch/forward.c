@@ -6,12 +6,14 @@
 #include "vale/switch/forward.h"
 
 #include <endian.h>
+#include <stdlib.h>
 
+#include "base/mem.h"
 #include "vale/switch/offload.h"
 
 enum {
     TO_ALL = 0, /* what the table says of an unknown address */
-    TO_NOBODY = UINT8_MAX,
+    TO_NOBODY = FDB_BAD_SOURCE,
     SECOND_NS = 1000000000,
     FLOOD_BURST_NS = SECOND_NS / 10,
     FLOOD_UNIT_BYTES = 2048, /* a larger frame counts as several */
@@ -19,43 +21,85 @@ enum {
     WASTE_UNIT_BYTES = 256,  /* checksummed in vain, which cost as much */
     WASTE_BURST_NS = 1000000,
     STALLED_NS = 1000000, /* a receiver that is merely slow has room again sooner */
+    OUTBOX_FRAMES = 64,
+    WAITING_BYTES_MAX = BATCH_BYTES_MAX,
+};
+
+/* Frames for one receiver, from several senders. Sending costs less per frame the more there are,
+ * since their cache misses overlap. */
+struct outbox {
+    unsigned n;
+    unsigned unflushed; /* frames */
+    bool listed;        /* in `receivers` */
+    bool stalled;       /* it had taken no frame for STALLED_NS at the last attempt */
+    int64_t full_since; /* since when it takes no frame; 0: it does */
+    struct frame frames[OUTBOX_FRAMES];
 };
 
 /* One batch on its way. */
 struct sorting {
     struct batch batch;
     unsigned n;
-    int64_t now_ns;
     uint8_t to[VALE_BATCH_MAX];
     unsigned offloads; /* that any frame needs */
+    bool segmented;    /* a frame refers to batch.segments */
     unsigned wasted;
     uint64_t bytes;
 };
 
+static void init(struct forwarder *f, const struct vale_switch_config *c, uint8_t index)
+{
+    *f = (struct forwarder){.config = *c, .index = index};
+    f->outboxes = mem_alloc((UINT8_MAX + 1) * sizeof(*f->outboxes));
+}
+
 void forwarder_init(
     struct forwarder *f, const struct vale_switch_config *c, uint64_t random, int64_t now_ns)
 {
-    *f = (struct forwarder){.config = *c, .aged_ns = now_ns};
+    init(f, c, 0);
+    f->aged_ns = now_ns;
     fdb_init(&f->fdb, random, f->by_number);
+}
+
+void forwarder_init_beside(struct forwarder *f, const struct forwarder *first, uint8_t index)
+{
+    init(f, &first->config, index);
+    f->fdb = first->fdb;
+    f->fdb.ports = f->by_number;
 }
 
 void forwarder_done(struct forwarder *f)
 {
-    fdb_done(&f->fdb);
+    if (f->index == 0)
+        fdb_done(&f->fdb);
+    free(f->outboxes);
 }
 
 void forwarder_start(struct forwarder *f, struct port *p)
 {
-    f->by_number[p->number] = f->running[f->running_n++] = p;
+    memset(&f->outboxes[p->number], 0, offsetof(struct outbox, frames));
+    f->by_number[p->number] = f->running.v[f->running.n++] = p;
+    if (p->owner == f->index)
+        f->owned.v[f->owned.n++] = p;
+    f->scan_ns = 0;
+}
+
+static void list_remove(struct port_list *l, const struct port *p)
+{
+    for (unsigned i = 0; i < l->n; i++)
+        if (l->v[i] == p)
+            l->v[i] = l->v[--l->n];
 }
 
 void forwarder_stop(struct forwarder *f, struct port *p)
 {
     f->by_number[p->number] = NULL;
-    for (unsigned i = 0; i < f->running_n; i++)
-        if (f->running[i] == p)
-            f->running[i] = f->running[--f->running_n];
+    list_remove(&f->running, p);
+    list_remove(&f->owned, p);
+    list_remove(&f->active, p);
 }
+
+/* --- finding the receivers -------------------------------------------------------------------- */
 
 /* A token bucket, kept as the time up to which its tokens are spent. */
 static void spend(int64_t *until_ns, int64_t cost_ns, int64_t full_ns)
@@ -72,137 +116,217 @@ static bool may_flood(const struct forwarder *f, struct port *from, uint32_t byt
     return true;
 }
 
-struct addresses {
-    uint64_t to, from;
-};
-
-static inline struct addresses addresses_at(const uint8_t *header)
+static inline struct fdb_query addresses_at(const uint8_t *header)
 {
     uint64_t to, from;
     memcpy(&to, header, sizeof(to));
     memcpy(&from, header + 4, sizeof(from));
-    return (struct addresses){le64toh(to) & FDB_MAC_MASK, le64toh(from) >> 16};
+    return (struct fdb_query){le64toh(to) & FDB_MAC_MASK, le64toh(from) >> 16};
 }
 
 /* A frame that is malformed gets the source zero, which no frame may have. */
-__attribute__((noinline)) static struct addresses inspect(struct sorting *s, struct frame *x)
+__attribute__((noinline)) static struct fdb_query inspect(struct sorting *s, struct frame *x)
 {
     uint8_t header[FRAME_BYTES_MIN];
     struct frame_reader r = frame_reader(x);
     if (x->bytes < FRAME_BYTES_MIN || x->bytes > FRAME_BYTES_MAX || !offload_check(x))
-        return (struct addresses){0};
+        return (struct fdb_query){0};
     s->offloads |= offload_needs(x);
+    s->segmented |= x->first < x->bytes;
     frame_read(&r, header, sizeof(header));
     return addresses_at(header);
 }
 
-/* Reads all headers before the first look-up, so that the cache misses of both overlap. Returns
- * whether all frames have the same addresses. */
-static bool read_addresses(
-    const struct forwarder *f, struct port *from, struct sorting *s, struct addresses *ret)
+static inline struct fdb_query addresses_of(struct sorting *s, struct frame *x)
 {
-    struct addresses last = {UINT64_MAX};
-    uint64_t bytes = 0;
-    unsigned runs = 0;
-    for (unsigned i = 0, n = s->n; i < n; i++) {
-        struct frame *x = &s->batch.frames[i];
-        bool plain = x->first >= FRAME_BYTES_MIN && x->bytes <= FRAME_BYTES_MAX &&
-                     !offload_is_asked(x);
-        struct addresses a = ret[i] = plain ? addresses_at(x->data) : inspect(s, x);
-        bytes += x->bytes;
-        if (a.to == last.to && a.from == last.from)
-            continue;
-        __builtin_prefetch(fdb_set(&f->fdb, a.to));
-        __builtin_prefetch(fdb_set(&f->fdb, a.from));
-        last = a;
-        runs++;
+    bool plain = x->first == x->bytes && x->first >= FRAME_BYTES_MIN &&
+                 x->first <= FRAME_BYTES_MAX && !offload_is_asked(x);
+    return __builtin_expect(plain, true) ? addresses_at(x->data) : inspect(s, x);
+}
+
+/* true: all frames have the addresses of the first, and the others are not filled in. */
+static bool read_addresses(struct port *from, struct sorting *s, struct fdb_query *restrict ret)
+{
+    struct frame *v = s->batch.frames;
+    struct fdb_query first = *ret = addresses_of(s, v), a = first;
+    unsigned i = 1, n = s->n;
+    uint64_t bytes = v->bytes;
+    for (; i < n; i++) {
+        a = addresses_of(s, &v[i]);
+        bytes += v[i].bytes;
+        if (a.to != first.to || a.from != first.from)
+            break;
     }
-    vale_count(&from->counters->rx_packets, s->n);
+    bool alike = i == n;
+    if (!alike) {
+        for (unsigned k = 1; k < i; k++)
+            ret[k] = first;
+        for (ret[i++] = a; i < n; i++) {
+            ret[i] = addresses_of(s, &v[i]);
+            bytes += v[i].bytes;
+        }
+    }
+    vale_count(&from->counters->rx_packets, n);
     vale_count(&from->counters->rx_bytes, s->bytes = bytes);
-    return runs == 1;
+    return alike;
 }
 
 /* Finds each frame's port. true: all go to that of the first, and the others are not filled in. */
 static bool classify(struct forwarder *f, struct port *from, struct sorting *s)
 {
-    struct addresses v[VALE_BATCH_MAX];
-    bool alike = read_addresses(f, from, s, v), same = true;
-    uint64_t learned = 0;
+    struct fdb_query v[VALE_BATCH_MAX];
+    bool alike = read_addresses(from, s, v);
     unsigned dropped = 0;
-    for (unsigned i = 0; i < s->n; i++) {
-        uint8_t to = TO_NOBODY;
-        if (v[i].from && !(v[i].from & 1)) {
-            if (v[i].from != learned)
-                fdb_learn(&f->fdb, learned = v[i].from, from->number);
-            to = v[i].to & 1 ? TO_ALL : fdb_lookup(&f->fdb, v[i].to);
+    fdb_resolve(&f->fdb, v, alike ? 1 : s->n, from->number, s->to);
+    if (alike && s->to[0] != TO_ALL && s->to[0] != TO_NOBODY)
+        return true;
+    if (alike)
+        memset(s->to, s->to[0], s->n);
+    if (memchr(s->to, TO_ALL, s->n) || memchr(s->to, TO_NOBODY, s->n))
+        for (unsigned i = 0; i < s->n; i++) {
+            if (s->to[i] == TO_ALL && !may_flood(f, from, s->batch.frames[i].bytes, f->now_ns))
+                s->to[i] = TO_NOBODY;
+            dropped += s->to[i] == TO_NOBODY;
         }
-        if (to == TO_ALL && !may_flood(f, from, s->batch.frames[i].bytes, s->now_ns))
-            to = TO_NOBODY;
-        s->to[i] = to;
-        if (alike && to != TO_ALL && to != TO_NOBODY)
-            break;
-        dropped += to == TO_NOBODY;
-        same &= to == s->to[0];
-    }
     vale_count(&from->counters->rx_dropped, dropped);
-    return same;
+    return memcmp(s->to, s->to + 1, s->n - 1) == 0;
 }
 
-static void flush(struct port *p)
+/* --- delivering ------------------------------------------------------------------------------- */
+
+static void lock(struct port *p)
 {
-    if (p->unflushed && p->ops->flush)
-        p->ops->flush(p);
-    p->unflushed = 0;
+    if (p->shared)
+        spinlock_acquire(&p->sending);
+}
+
+static void unlock(struct port *p)
+{
+    if (p->shared)
+        spinlock_release(&p->sending);
+}
+
+static void list_receiver(struct forwarder *f, struct port *to, struct outbox *o)
+{
+    if (!o->listed)
+        f->receivers.v[f->receivers.n++] = to;
+    o->listed = true;
+}
+
+/* Sends n frames, which may be none, and flushes the port if it then has `enough` unflushed. */
+static void deliver(
+    struct forwarder *f, struct port *to, const struct frame *v, unsigned n, unsigned enough)
+{
+    struct outbox *o = &f->outboxes[to->number];
+    uint64_t bytes = 0;
+    if (port_has_failed(to)) {
+        o->stalled = true;
+        return;
+    }
+    lock(to);
+    if (n) {
+        unsigned sent = f->offloads & ~to->offloads ? offload_send(to, v, n, &bytes)
+                                                    : to->ops->send(to, v, n, &bytes);
+        vale_count(&to->counters->tx_packets, sent);
+        vale_count(&to->counters->tx_bytes, bytes);
+        vale_count(&to->counters->tx_dropped, n - sent);
+        o->full_since = sent ? 0 : o->full_since ? o->full_since : f->now_ns;
+        o->stalled = !sent && f->now_ns - o->full_since >= STALLED_NS;
+    }
+    if ((o->unflushed += n) < enough) {
+        list_receiver(f, to, o);
+    } else {
+        o->unflushed = 0;
+        if (to->ops->flush)
+            to->ops->flush(to);
+    }
+    unlock(to);
+}
+
+/* Empties the outboxes, and gives the senders their buffers back. */
+static void deliver_waiting(struct forwarder *f, unsigned enough)
+{
+    for (unsigned i = 0; i < f->receivers.n; i++) {
+        struct outbox *o = &f->outboxes[f->receivers.v[i]->number];
+        if (o->n || o->unflushed >= enough)
+            deliver(f, f->receivers.v[i], o->frames, o->n, enough);
+        o->n = 0;
+    }
+    for (unsigned i = 0; i < f->senders.n; i++)
+        f->senders.v[i]->ops->release(f->senders.v[i]);
+    f->senders.n = 0;
+    f->waiting_bytes = 0;
 }
 
 void forwarder_flush(struct forwarder *f)
 {
-    for (unsigned i = 0; i < f->running_n; i++)
-        flush(f->running[i]);
+    deliver_waiting(f, 1);
+    while (f->receivers.n)
+        f->outboxes[f->receivers.v[--f->receivers.n]->number].listed = false;
 }
 
 /* Whether the port takes frames, or did until a moment ago. */
-static bool deliver(const struct sorting *s, const struct port *from, struct port *to,
-    const struct frame *v, unsigned n)
+static bool enqueue(struct forwarder *f, struct port *to, const struct frame *x)
 {
-    uint64_t bytes = 0;
-    if (!to || to == from || port_has_failed(to))
-        return false;
-    unsigned sent = s->offloads & ~to->offloads ? offload_send(to, v, n, &bytes)
-                                                : to->ops->send(to, v, n, &bytes);
-    if ((to->unflushed += n) >= s->n)
-        flush(to);
-    vale_count(&to->counters->tx_packets, sent);
-    vale_count(&to->counters->tx_bytes, bytes);
-    vale_count(&to->counters->tx_dropped, n - sent);
-    to->full_since = sent ? 0 : to->full_since ? to->full_since : s->now_ns;
-    return sent || s->now_ns - to->full_since < STALLED_NS;
+    struct outbox *o = &f->outboxes[to->number];
+    if (o->n == OUTBOX_FRAMES) {
+        deliver(f, to, o->frames, o->n, o->n);
+        o->n = 0;
+    }
+    list_receiver(f, to, o);
+    o->frames[o->n++] = *x;
+    return !o->stalled;
 }
 
-/* Links the frames into a list for each destination. A port gets its own and the flooded ones in
- * one go, in the order in which they came. */
-static void deliver_mixed(struct forwarder *f, const struct port *from, struct sorting *s)
+/* Returns false if the frame is wasted. */
+__attribute__((noinline)) static bool sort_frame(
+    struct forwarder *f, const struct port *from, uint8_t number, const struct frame *x)
 {
-    uint16_t first[UINT8_MAX + 1], next[VALE_BATCH_MAX];
-    struct frame share[VALE_BATCH_MAX];
-    memset(first, 0xff, sizeof(first));
-    for (unsigned i = s->n; i--;) {
-        next[i] = first[s->to[i]];
-        first[s->to[i]] = (uint16_t)i;
-        s->wasted += s->to[i] != TO_ALL;
-    }
-    for (unsigned k = 0; k < f->running_n; k++) {
-        struct port *to = f->running[k];
-        unsigned own = first[to->number], flooded = first[TO_ALL], n = 0, own_n = 0;
-        while (own != flooded) { /* equal only at the end of both */
-            unsigned *list = own < flooded ? &own : &flooded;
-            own_n += own < flooded;
-            share[n++] = s->batch.frames[*list];
-            *list = next[*list];
+    struct port *to = f->by_number[number];
+    if (number != TO_ALL)
+        return to && to != from && enqueue(f, to, x);
+    for (unsigned k = 0; k < f->running.n; k++)
+        if (f->running.v[k] != from)
+            enqueue(f, f->running.v[k], x);
+    return true;
+}
+
+/* A port gets its own frames and the flooded ones in the order in which they came. */
+static void sort_into_outboxes(struct forwarder *f, struct port *from, struct sorting *s)
+{
+    struct outbox *outboxes = f->outboxes, *own = &outboxes[from->number];
+    unsigned wasted = 0;
+    for (unsigned i = 0, n = s->n; i < n; i++) {
+        struct outbox *o = &outboxes[s->to[i]];
+        unsigned at = o->n;
+        if (at == 0 || at == OUTBOX_FRAMES || o == own) {
+            wasted += !sort_frame(f, from, s->to[i], &s->batch.frames[i]);
+            continue;
         }
-        if (n && deliver(s, from, to, share, n))
-            s->wasted -= own_n;
+        wasted += o->stalled;
+        o->n = at + 1;
+        o->frames[at] = s->batch.frames[i];
     }
+    s->wasted = wasted;
+    f->senders.v[f->senders.n++] = from;
+    if (s->segmented || f->offloads || (f->waiting_bytes += s->bytes) >= WAITING_BYTES_MAX)
+        deliver_waiting(f, s->n);
+}
+
+static void deliver_batch(struct forwarder *f, struct port *from, struct sorting *s)
+{
+    struct port *to = f->by_number[s->to[0]];
+    if (s->to[0] == TO_ALL) {
+        for (unsigned k = 0; k < f->running.n; k++)
+            if (f->running.v[k] != from)
+                deliver(f, f->running.v[k], s->batch.frames, s->n, s->n);
+    } else if (to && to != from) {
+        deliver(f, to, s->batch.frames, s->n, s->n);
+        s->wasted = f->outboxes[s->to[0]].stalled ? s->n : 0;
+    } else {
+        s->wasted = s->n;
+    }
+    from->ops->release(from);
 }
 
 enum turn forwarder_turn(struct forwarder *f, struct port *from, int64_t now_ns)
@@ -217,16 +341,16 @@ enum turn forwarder_turn(struct forwarder *f, struct port *from, int64_t now_ns)
     s.n = from->ops->receive(from, &s.batch, f->config.batch);
     if (s.n == 0)
         return TURN_IDLE;
-    s.now_ns = now_ns;
+    f->now_ns = now_ns;
     s.offloads = s.wasted = 0;
-    if (!classify(f, from, &s))
-        deliver_mixed(f, from, &s);
-    else if (s.to[0] == TO_ALL)
-        for (unsigned k = 0; k < f->running_n; k++)
-            deliver(&s, from, f->running[k], s.batch.frames, s.n);
-    else if (!deliver(&s, from, f->by_number[s.to[0]], s.batch.frames, s.n))
-        s.wasted = s.n;
-    from->ops->release(from);
+    s.segmented = false;
+    bool one_receiver = classify(f, from, &s);
+    f->offloads = s.offloads;
+    if (one_receiver)
+        deliver_batch(f, from, &s);
+    else
+        sort_into_outboxes(f, from, &s);
+    f->offloads = 0;
     uint64_t waste = s.wasted + (s.offloads ? s.bytes / WASTE_UNIT_BYTES : 0);
     if (s.wasted > s.n / 2) /* one stalled receiver does not slow what goes to many others */
         spend(&from->waste_ns, (int64_t)waste * WASTE_FRAME_NS, period_ns - WASTE_BURST_NS);
@@ -236,11 +360,16 @@ enum turn forwarder_turn(struct forwarder *f, struct port *from, int64_t now_ns)
 void forwarder_tick(struct forwarder *f, int64_t now_ns)
 {
     int64_t step_ns = (int64_t)f->config.ageing_s * SECOND_NS / FDB_AGE_STEPS;
-    int64_t steps = (now_ns - f->aged_ns) / step_ns;
+    int64_t steps = f->index == 0 ? (now_ns - f->aged_ns) / step_ns : 0;
     f->aged_ns += steps * step_ns;
     for (int64_t i = 0; i < steps && i < FDB_AGE_STEPS; i++)
         fdb_age(&f->fdb);
-    for (unsigned i = 0; i < f->running_n; i++)
-        if (f->running[i]->ops->tick && !port_has_failed(f->running[i]))
-            f->running[i]->ops->tick(f->running[i]);
+    for (unsigned i = 0; i < f->owned.n; i++) {
+        struct port *p = f->owned.v[i];
+        if (!p->ops->tick || port_has_failed(p))
+            continue;
+        lock(p);
+        p->ops->tick(p);
+        unlock(p);
+    }
 }

@@ -81,12 +81,10 @@ static const void *next_buffer(const struct memif *m, const struct memif_queue *
 }
 
 /* A lone frame has no others with which to overlap its cache and TLB misses, so a port that is not
- * busy fetches what its next frame will need. */
-static unsigned memif_receive(struct port *p, struct batch *b, unsigned most)
+ * busy fetches what its next frame will need. Only if no other worker sends to it. */
+static inline void prefetch_next(const struct memif *m)
 {
-    struct memif *m = (struct memif *)p;
     const struct memif_queue *back = m->to_guest.v;
-    unsigned n = 0;
     __builtin_prefetch(&back->ring->head);
     __builtin_prefetch(&back->ring->slots[back->tail & back->mask]);
     if (!m->busy) {
@@ -94,6 +92,14 @@ static unsigned memif_receive(struct port *p, struct batch *b, unsigned most)
         __builtin_prefetch(next_buffer(m, m->from_guest.v));
         prefetch_to_write(next_buffer(m, back));
     }
+}
+
+static unsigned memif_receive(struct port *p, struct batch *b, unsigned most)
+{
+    struct memif *m = (struct memif *)p;
+    unsigned n = 0;
+    if (!p->shared)
+        prefetch_next(m);
     for (unsigned i = 0; i < m->from_guest.n && n == 0; i++) {
         m->turn = m->turn + 1 < m->from_guest.n ? m->turn + 1 : 0;
         n = take(m, &m->from_guest.v[m->turn], b, most);
@@ -167,7 +173,8 @@ static unsigned put(
     struct memif *m = (struct memif *)p;
     struct memif_queue *q = &m->to_guest.v[queue];
     unsigned sent = 0;
-    m->busy = true;
+    if (!p->shared)
+        m->busy = true;
     while ((sent += put_plain(m, q, v + sent, n - sent, bytes)) < n && put_chain(m, q, &v[sent]))
         *bytes += v[sent++].bytes;
     return sent;

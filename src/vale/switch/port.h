@@ -1,12 +1,15 @@
 /* port.h: the interface between the switch and a port of any type.
  *
- * The control thread owns a port while it is stopped, and the switch's worker while it runs
- * (switch/worker.h), so no locks are needed. Nothing here may block. */
+ * The control thread has a port while it is stopped. While it runs, one of the switch's workers
+ * owns it, and calls receive, release, want_wakeups and tick. Every worker of the switch calls send
+ * and flush, one at a time and never during tick. So the two directions must share no state that
+ * changes, and need no locks of their own. Nothing here may block. */
 #ifndef KAR_VALE_SWITCH_PORT_H
 #define KAR_VALE_SWITCH_PORT_H
 
 #include "vale/counters.h"
 #include "vale/switch/frame.h"
+#include "vale/switch/spinlock.h"
 
 enum { PORT_QUEUES_MAX = 16 }; /* in each direction */
 
@@ -33,7 +36,8 @@ struct port_ops {
     void (*want_wakeups)(struct port *p, bool wanted);
     /* Shows the guest what was sent, and signals it if it sleeps. Called before the port stops. */
     void (*flush)(struct port *p);
-    /* The switch has learned that a MAC address is behind this port, or has forgotten it. */
+    /* The switch has learned that a MAC address is behind this port, or has forgotten it. This
+     * and the next come from any worker, at any time. */
     void (*mac_changed)(struct port *p, const uint8_t mac[6], bool known);
     /* Asked 16 times in an ageing time: whether frames from the address have bypassed the worker
      * since the last question. */
@@ -46,17 +50,19 @@ struct port {
     /* Set by the port's type. */
     const struct port_ops *ops;
     unsigned offloads;
-    int wakeups[PORT_QUEUES_MAX]; /* polled for input, edge-triggered, while the worker sleeps */
-    unsigned wakeups_n;
     _Atomic(const char *) fault; /* port_fail */
     /* Set by the service. */
     struct vale_counters *counters;
     uint8_t number; /* on its switch, from 1 */
-    /* The switch's own. */
-    unsigned unflushed; /* frames */
-    int64_t flood_ns;   /* the time up to which its allowance of flooded frames is spent */
-    int64_t waste_ns;   /* the same for frames that reached nobody */
-    int64_t full_since; /* since when it takes no frame; 0: it does */
+    uint8_t owner;  /* the index of the worker that receives from it */
+    bool shared;    /* the switch has several workers */
+    /* Set by the port's type. Here, it keeps what follows out of the cache line above. */
+    int wakeups[PORT_QUEUES_MAX]; /* polled for input, edge-triggered, while the worker sleeps */
+    unsigned wakeups_n;
+    struct spinlock sending; /* if it is shared */
+    /* The owner's. */
+    int64_t flood_ns; /* the time up to which its allowance of flooded frames is spent */
+    int64_t waste_ns; /* the same for frames that reached nobody */
 };
 
 /* Disables the port: the worker leaves it alone from now on, and the service disconnects it.

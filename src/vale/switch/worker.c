@@ -9,6 +9,7 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/prctl.h>
+#include <sys/queue.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -21,6 +22,8 @@ enum {
     /* DPDK's memif client has no fence between publishing frames and reading whether to signal
      * them. Polling a little longer after asking for signals finds what it did not signal. */
     GRACE_NS = 2000,
+    ACTIVE_NS = 200000, /* after its last frame a port is polled in every round */
+    SCAN_NS = 250,      /* between two polls of idle ports, for each of them: ten times its cost */
     EVENTS_MAX = 64,
     STACK_BYTES = 1 << 20, /* batches are on it, and so on the worker's NUMA node */
 };
@@ -45,7 +48,10 @@ struct worker {
     sem_t done;
     int epoll, doorbell;
     pthread_t thread;
+    LIST_ENTRY(worker) link;
 };
+
+static LIST_HEAD(, worker) workers; /* the control thread's */
 
 /* --- the worker's side ------------------------------------------------------------------------ */
 
@@ -59,8 +65,8 @@ static void want_wakeups(struct worker *w, bool wanted)
 {
     w->wants_wakeups = wanted;
     for (unsigned i = 0; i < w->switches_n; i++)
-        for (unsigned k = 0; k < w->switches[i]->running_n; k++)
-            tell_port(w, w->switches[i]->running[k]);
+        for (unsigned k = 0; k < w->switches[i]->owned.n; k++)
+            tell_port(w, w->switches[i]->owned.v[k]);
 }
 
 static void carry_out(struct worker *w, struct order *o)
@@ -68,7 +74,8 @@ static void carry_out(struct worker *w, struct order *o)
     switch (o->type) {
     case ADD:
         w->switches[w->switches_n++] = o->f;
-        fdb_move_here(&o->f->fdb);
+        if (o->f->index == 0)
+            fdb_move_here(&o->f->fdb);
         want_wakeups(w, false);
         break;
     case REMOVE:
@@ -101,24 +108,50 @@ static void spin_for(struct worker *w, int64_t ns)
 }
 
 /* Gives each port one turn. Returns whether any had frames. */
-static bool serve_switch(struct worker *w, struct forwarder *f)
+static bool serve_ports(struct worker *w, struct forwarder *f, const struct port_list *ports)
 {
+    struct port *served[VALE_PORTS_MAX];
+    unsigned served_n = 0;
     bool busy = false;
-    for (unsigned i = 0; i < f->running_n; i++) {
-        struct port *p = f->running[i];
+    for (unsigned i = 0; i < ports->n; i++) {
+        struct port *p = ports->v[i];
         int64_t began_ns = w->now_ns;
         enum turn turn = forwarder_turn(f, p, began_ns);
         if (turn == TURN_FORWARDED) {
-            w->now_ns = clock_monotonic_ns();
+            w->now_ns = f->active_ns[p->number] = clock_monotonic_ns();
             vale_count(&p->counters->busy_ns, (uint64_t)(w->now_ns - began_ns));
+            served[served_n++] = p;
         }
         busy |= turn != TURN_IDLE;
     }
-    if (busy) {
+    if (served_n && f->receivers.n + f->senders.n) {
+        int64_t began_ns = w->now_ns;
         forwarder_flush(f);
-        spin_for(w, (int64_t)f->config.spin_us * 1000);
+        w->now_ns = clock_monotonic_ns();
+        for (unsigned i = 0; i < served_n; i++)
+            vale_count(&served[i]->counters->busy_ns, (uint64_t)(w->now_ns - began_ns) / served_n);
     }
+    if (busy)
+        spin_for(w, (int64_t)f->config.spin_us * 1000);
     return busy;
+}
+
+/* While the active ports have frames, the idle ones get a tenth of the time at most. Returns false
+ * only if no port at all has a frame. */
+static bool serve_switch(struct worker *w, struct forwarder *f)
+{
+    if (w->now_ns < f->scan_ns && serve_ports(w, f, &f->active))
+        return true;
+    if (!serve_ports(w, f, &f->owned)) {
+        f->scan_ns = 0;
+        return false;
+    }
+    f->active.n = 0;
+    for (unsigned i = 0; i < f->owned.n; i++)
+        if (w->now_ns - f->active_ns[f->owned.v[i]->number] < ACTIVE_NS)
+            f->active.v[f->active.n++] = f->owned.v[i];
+    f->scan_ns = w->now_ns + (int64_t)(f->owned.n - f->active.n) * SCAN_NS;
+    return true;
 }
 
 /* Wake-ups are edge-triggered and never read: that saves a call, and a read could block.
@@ -195,7 +228,9 @@ static void call(struct worker *w, struct order *o)
         time_ms until = clock_wall() + WORKER_WATCH_MS;
         if (sem_timedwait(&w->done, &(struct timespec){until / 1000, until % 1000 * MS_NS}) == 0)
             return;
-        worker_watch(w);
+        /* It may be waiting for a lock of a worker that is blocked. */
+        for (struct worker *any = LIST_FIRST(&workers); any; any = LIST_NEXT(any, link))
+            worker_watch(any);
     }
 }
 
@@ -245,6 +280,7 @@ int worker_new(int cpu, struct worker **ret, struct err *e)
     bool made = w->epoll >= 0 && w->doorbell >= 0 && poll_fd(w, EPOLL_CTL_ADD, w->doorbell) == 0;
     int r = made ? start_thread(w, cpu) : errno;
     if (r == 0) {
+        LIST_INSERT_HEAD(&workers, w, link);
         *ret = w;
         return 0;
     }
@@ -261,26 +297,28 @@ void worker_free(struct worker *w)
 {
     call(w, &(struct order){QUIT});
     pthread_join(w->thread, NULL);
+    LIST_REMOVE(w, link);
     release(w);
 }
 
 void worker_add(struct worker *w, struct forwarder *f)
 {
-    for (unsigned i = 0; i < f->running_n; i++)
-        poll_port(w, EPOLL_CTL_ADD, f->running[i]);
+    for (unsigned i = 0; i < f->owned.n; i++)
+        poll_port(w, EPOLL_CTL_ADD, f->owned.v[i]);
     call(w, &(struct order){ADD, f});
 }
 
 void worker_remove(struct worker *w, struct forwarder *f)
 {
     call(w, &(struct order){REMOVE, f});
-    for (unsigned i = 0; i < f->running_n; i++)
-        poll_port(w, EPOLL_CTL_DEL, f->running[i]);
+    for (unsigned i = 0; i < f->owned.n; i++)
+        poll_port(w, EPOLL_CTL_DEL, f->owned.v[i]);
 }
 
 void worker_start_port(struct worker *w, struct forwarder *f, struct port *p)
 {
-    poll_port(w, EPOLL_CTL_ADD, p);
+    if (p->owner == f->index)
+        poll_port(w, EPOLL_CTL_ADD, p);
     call(w, &(struct order){START, f, p});
 }
 
@@ -289,7 +327,7 @@ void worker_stop_port(struct worker *w, struct forwarder *f, struct port *p, boo
     bool runs = f->by_number[p->number] == p;
     if (runs || forget_macs)
         call(w, &(struct order){STOP, f, p, forget_macs});
-    if (runs)
+    if (runs && p->owner == f->index)
         poll_port(w, EPOLL_CTL_DEL, p);
 }
 

@@ -1,8 +1,8 @@
-/* worker.h: a thread that forwards for some switches. It polls their ports while frames come and
- * for spin_us after the last, then asks the guests for wake-ups and sleeps.
+/* worker.h: a thread that forwards for some switches. It polls the ports that it owns while frames
+ * come and for spin_us after the last, then asks the guests for wake-ups and sleeps.
  *
  * All functions are the control thread's. The worker carries them out between two rounds while the
- * caller waits, so the worker itself never waits for a lock. */
+ * caller waits, so a worker never waits for the control thread. */
 #ifndef KAR_VALE_SWITCH_WORKER_H
 #define KAR_VALE_SWITCH_WORKER_H
 
@@ -16,7 +16,8 @@ struct worker;
 int worker_new(int cpu, struct worker **ret, struct err *e);
 void worker_free(struct worker *w);
 
-/* With the ports that run in it. A removed switch is the caller's to change. */
+/* With the ports that run in it. A removed forwarder is the caller's to change. Adding the first of
+ * a switch moves the MAC table (fdb_move_here). */
 void worker_add(struct worker *w, struct forwarder *f);
 void worker_remove(struct worker *w, struct forwarder *f);
 void worker_start_port(struct worker *w, struct forwarder *f, struct port *p);
