@@ -43,12 +43,22 @@ static bool has_newer_name(const struct object *o)
            (o->kind == KIND_VALE || (vale_named_by(o) && !vale_port_is(o, "existing")));
 }
 
+static bool has_list(const struct value *v)
+{
+    for (size_t i = 0; value_is(v, VALUE_MAP) && i < v->n; i++)
+        if (value_is(v->v[i], VALUE_LIST))
+            return true;
+    return value_is(v, VALUE_LIST);
+}
+
 struct newer_setting newer_setting_of(const struct object *o)
 {
     if (o->kind == KIND_NODE && roles_name_devices(o))
         return (struct newer_setting){"roles", "roles by MAC or PCI address"};
     if (has_newer_name(o))
         return (struct newer_setting){"name", "- or . in the name of a fast switch or its port"};
+    if (o->kind == KIND_VALE && has_list(value_get(o->spec, "cpu")))
+        return (struct newer_setting){"cpu", "a fast switch on several CPUs"};
     if (o->kind == KIND_NIC && shared_nic(o).field)
         return shared_nic(o);
     if (o->kind == KIND_PORT && !nodes_is_local(&o->nodes))

@@ -134,10 +134,23 @@ static bool has(const struct vale_backend *b, const struct vale_item *x, bool th
 
 /* --- changing --- */
 
+/* An older kard-vale ignores other_cpus, and does not count its workers. */
+static int make_switch(struct vale_backend *b, const struct vale_switch_config *c, struct err *e)
+{
+    struct value *answer = NULL;
+    int r = call(b, "switch.set", vale_switch_to_value(c), NULL, &answer, e);
+    if (r == 0 && value_get_int(answer, "workers", 1) <= c->other_cpus_n)
+        r = err_set(e, ERR_METHOD_UNKNOWN, what("vale%s runs only on CPU %d", c->name, c->cpu),
+            why("the running kard-vale is too old to use several CPUs for one fast switch"),
+            fix("run systemctl restart kard-vale, or set a single CPU"));
+    value_free(answer);
+    return r;
+}
+
 static int make(struct vale_backend *b, struct vale_item *x, struct err *e)
 {
     if (x->role == VALE_ROLE_SWITCH)
-        return call(b, "switch.set", vale_switch_to_value(&x->sw), NULL, NULL, e);
+        return make_switch(b, &x->sw, e);
     struct fds fds = {0};
     struct err slow = {0};
     int r = 0;

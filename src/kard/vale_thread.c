@@ -107,10 +107,12 @@ static int check(void *ctx, const struct vale_item *sw, struct err *e)
         return err_set(e, ERR_KERNEL_LACKS, what("this kernel lacks netmap"),
             why("there is no %s", NETMAP_DEVICE),
             fix("load the netmap module, or use the embedded back end"));
-    if (cpus > 0 && sw->sw.cpu >= cpus)
-        return err_set(e, ERR_FIELD_RANGE, what("there is no CPU %d", sw->sw.cpu),
-            why("the host has CPUs 0 to %ld", cpus - 1),
-            fix("choose an existing CPU, or leave cpu unset"));
+    for (unsigned i = 0; cpus > 0 && i <= sw->sw.other_cpus_n; i++)
+        if (vale_switch_cpu(&sw->sw, i) >= cpus)
+            return err_set(e, ERR_FIELD_RANGE,
+                what("there is no CPU %d", vale_switch_cpu(&sw->sw, i)),
+                why("the host has CPUs 0 to %ld", cpus - 1),
+                fix("choose an existing CPU, or leave cpu unset"));
     return 0;
 }
 

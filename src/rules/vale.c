@@ -234,6 +234,22 @@ static void rule_vale_backend(struct rules *r)
                 fix("remove %s, or use the embedded backend", embedded[i]));
 }
 
+static void rule_vale_cpus(struct rules *r)
+{
+    const struct value *cpus = object_value(r->o, "cpu", r->node);
+    size_t n = value_is(cpus, VALUE_LIST) ? cpus->n : 1;
+    if (n > 1 && vale_is_netmap(r->o))
+        rule_refuse(r, "/spec/cpu", ERR_FIELD_CONFLICT,
+            what("%s cannot use %zu CPUs on %s", TITLE_OF(r->o), n, r->node),
+            why("the netmap backend polls the parent on one CPU"),
+            fix("set a single CPU, or use the embedded backend"));
+    else if (n > VALE_SWITCH_CPUS_MAX)
+        rule_refuse(r, "/spec/cpu", ERR_LIMIT,
+            what("%s cannot use %zu CPUs on %s", TITLE_OF(r->o), n, r->node),
+            why("a fast switch has at most %d workers", VALE_SWITCH_CPUS_MAX),
+            fix("list fewer CPUs"));
+}
+
 /* --- ports --- */
 
 static void rule_port_attachment(struct rules *r)
@@ -336,6 +352,9 @@ static const struct rule rows[] = {
     {"vale-backend", RULE_OBJECT, K(VALE), rule_vale_backend,
         .refuses = "… with the netmap backend does not support …",
         .why = "only the embedded backend has these settings"},
+    {"vale-cpus", RULE_SITE, K(VALE), rule_vale_cpus,
+        .refuses = "… cannot use … CPUs on …",
+        .why = "a fast switch has at most 16 workers, and the netmap backend polls on one CPU"},
     {"port-attachment", RULE_OBJECT, K(PORT), rule_port_attachment,
         .refuses = "… is not attached to a switch\n"
                    "… of type … requires a fast switch\n"

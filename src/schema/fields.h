@@ -46,6 +46,7 @@ enum {
     RECREATES = FIELD_RECREATES,
     SCOPED = FIELD_SCOPED,
     SINCE_0_3 = FIELD_SINCE_0_3,
+    BARE_SINGLE = FIELD_BARE_SINGLE,
 
     VNI_MAX = (1 << 24) - 1, /* 24 bits; 0 is refused: RFC 7348 leaves it to no segment of ours */
     VLAN_MAX = 4094,         /* 0 is priority only, 4095 reserved (IEEE 802.1Q) */

@@ -68,9 +68,10 @@ const struct field vale_fields[] = {
     {"overlay", F_REF, PER_NODE | SINCE_0_3, .refs = K(OVERLAY), .acts = "IFLA_MASTER of a veth",
      .label = "uplink overlay",
      .help = "parent overlay, instead of a VLAN: the guests share its network with the guests of other nodes"},
-    {"cpu", F_UINT, PER_NODE, {0, 1023},
+    {"cpu", F_UINT, PER_NODE | LIST | BARE_SINGLE, {0, 1023},
      .label = "CPU", .group = GROUP_TUNING,
-     .help = "CPU to which the worker is pinned, or on which netmap polls the parent; unset: any"},
+     .help = "up to 16 CPUs, each with a worker pinned to it; or the one on which netmap polls the parent; unset: one "
+             "worker on any CPU"},
     {"batch", F_UINT, 0, {1, 256}, DEFAULT_INT(64), .unit = "frames",
      .label = "batch size", .group = GROUP_TUNING,
      .help = "maximum number of frames read from one port before the next is served"},

@@ -172,7 +172,8 @@ static bool scalar_fits(const struct field *f, const struct value *v)
 /* What a faulty member or a newer version wrote is kept, and is unset for whoever reads it. */
 static bool value_fits(const struct field *f, const struct value *v)
 {
-    if (!(f->flags & (FIELD_LIST | FIELD_MAP)))
+    if (!(f->flags & (FIELD_LIST | FIELD_MAP)) ||
+        (f->flags & FIELD_BARE_SINGLE && v->type != VALUE_LIST))
         return scalar_fits(f, v);
     if (v->type != (f->flags & FIELD_LIST ? VALUE_LIST : VALUE_MAP))
         return false;

@@ -58,6 +58,9 @@ enum field_flags {
      */
     FIELD_SCOPED = 1 << 7,
     FIELD_SINCE_0_3 = 1 << 8, /* may be set only once every member runs version 0.3 */
+    /* With FIELD_LIST, of a field that once took only one value: a list of one is stored as that
+     * value, which older versions and clients expect. */
+    FIELD_BARE_SINGLE = 1 << 9,
 };
 
 struct field {

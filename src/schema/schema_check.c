@@ -103,14 +103,17 @@ static bool check_entries(struct check *c, const struct field *f, const struct v
 static bool check_new_in_list(
     struct check *c, const struct field *f, struct map *seen, const struct value *v)
 {
-    if (v->type != VALUE_TEXT || !map_set_str(seen, v->s, seen))
+    const char *text = v->type == VALUE_INT    ? what("%lld", (long long)v->i)
+                       : v->type == VALUE_TEXT ? v->s
+                                               : NULL;
+    if (!text || !map_set_str(seen, text, seen))
         return true;
-    check_refuse(c, f, ERR_FIELD_CONFLICT, what("%s lists %s twice", f->name, v->s), NULL,
+    check_refuse(c, f, ERR_FIELD_CONFLICT, what("%s lists %s twice", f->name, text), NULL,
         "remove the duplicate");
     return false;
 }
 
-static struct value *check_list(struct check *c, const struct field *f, const struct value *v)
+static struct value *check_items(struct check *c, const struct field *f, const struct value *v)
 {
     struct value *list = value_list();
     if (v->type != VALUE_LIST) {
@@ -134,6 +137,16 @@ static struct value *check_list(struct check *c, const struct field *f, const st
     }
     map_done(&seen);
     return list;
+}
+
+static struct value *check_list(struct check *c, const struct field *f, const struct value *v)
+{
+    struct value *list = check_items(c, f, v);
+    if (!(f->flags & FIELD_BARE_SINGLE) || list->n != 1)
+        return list;
+    struct value *one = value_clone(list->v[0]);
+    value_free(list);
+    return one;
 }
 
 /* Nodes, roles, pools or labels: what the keys of the map name. */

@@ -102,6 +102,15 @@ change=$(ask .change vale set fast --cpu "$cpu" --batch 32 --ring 256 --spin-us 
 becomes "settings" "[$cpu,32,256,50,60,999]" settings
 does undo "$change"
 becomes "undone" "[null,64,1024,100,300,20000]" settings
+mistake "a list with a processor that is not there" 3 "there is no CPU 1023" vale set fast --cpu "$cpu,1023"
+last_cpu=$(sed -n 's/^Cpus_allowed_list:.*[^0-9]//p' /proc/self/status)
+if [ "$cpu" != "$last_cpu" ]; then # the rest of this test has two workers
+    workers() { grep -lx vale-worker /proc/"$vale_pid"/task/*/comm | wc -l; }
+    does vale set fast --cpu "$cpu,$last_cpu"
+    becomes "a worker for each CPU" 2 workers
+    check "the list is kept" "$(ask '.spec.cpu | tojson' vale show fast)" "[$cpu,$last_cpu]"
+    check "guests of two workers reach each other" "$(reaches a 10.9.0.2)" yes
+fi
 
 # --- restarts and drift ---
 counted=$(ask '.live.n1.stats.rx_packets' port show a)

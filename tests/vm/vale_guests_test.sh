@@ -118,6 +118,11 @@ survives "nothing stopped" :
 survives "kard-vale killed" "vale_kill; vale_start"
 install_program kard-vale
 survives "kard-vale replaced" 'kill $vale_pid; wait $vale_pid; vale_start'
+# From here on the switch has two workers, if the machine has two CPUs.
+cpus=$(sed -n 's/^Cpus_allowed_list:\s*\([0-9]*\).*[^0-9]\([0-9]*\)$/\1,\2/p' /proc/self/status)
+survives "on CPUs ${cpus:=0}" "must karctl vale set fast --cpu $cpus"
+survives "ports came and went" 'for i in 1 2 3; do
+    must karctl port create visitor --vale fast --type veth; must karctl port delete visitor --yes; done'
 attached=$(filters)
 survives "kard killed" kard_kill
 survives "kard started" kard_start

@@ -43,6 +43,8 @@ static bool find_interface(
     return is_its && !netlink_name(l, NA_MASTER)[0];
 }
 
+_Static_assert((int)VALE_SWITCH_CPUS_MAX == VALE_CPUS_MAX, "the rules allow what kard-vale can do");
+
 static void add_vale(const struct vale_source *from, const struct object *o, struct vale_layout *l)
 {
     struct vale_item x = {.role = VALE_ROLE_SWITCH,
@@ -50,8 +52,11 @@ static void add_vale(const struct vale_source *from, const struct object *o, str
         .netmap = vale_is_netmap(o),
         .keep = is_left_out(from, o),
         .sw = vale_switch_defaults(o->name)};
-    if (object_value(o, "cpu", from->node))
-        x.sw.cpu = (int)object_uint(o, "cpu", from->node);
+    const struct value *cpus = object_value(o, "cpu", from->node);
+    if (value_is(cpus, VALUE_INT))
+        x.sw.cpu = (int)cpus->i;
+    for (size_t i = 0; value_is(cpus, VALUE_LIST) && i < cpus->n; i++)
+        vale_switch_add_cpu(&x.sw, (unsigned)cpus->v[i]->i);
     x.sw.batch = (uint32_t)object_uint(o, "batch", NULL);
     x.sw.ring = (uint32_t)object_uint(o, "ring", NULL);
     x.sw.spin_us = (uint32_t)object_uint(o, "spin_us", NULL);

@@ -87,6 +87,12 @@ static const struct rules_case rules_vale_cases[] = {
     {"vale-backend", NULL,
         "vale fast nodes=n1 backend=netmap batch=8", .says = {
         {"field-conflict", "/docs/0/spec/batch"}}},
+    {"vale-cpus", NULL,
+        "vale fast nodes=n1 backend=netmap cpu=1,2", .says = {
+        {"field-conflict", "/docs/0/spec/cpu"}}},
+    {"vale-cpus", NULL,
+        "vale fast nodes=n1 cpu=0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16", .says = {
+        {"limit", "/docs/0/spec/cpu"}}},
     {"port-attachment", NULL,
         "port vm1 nodes=n1", .says = {
         {"field-missing", "/docs/0/spec/switch"}}},

@@ -53,6 +53,10 @@ static void flags(void **state)
         {"vlan", {"parent", "n1=eth1,n2=eth2"}, "{'parent':{'n1':'eth1','n2':'eth2'}}"},
         {"switch", {"stp", "on", "vlan_filtering", "false"}, "{'stp':true,'vlan_filtering':false}"},
         {"port", {"trunk", "10,20-30", "trunk", "31"}, "{'trunk':[10,'20-31']}"},
+        {"vale", {"cpu", "1"}, "{'cpu':1}"},
+        {"vale", {"cpu", "1", "cpu", "2"}, "{'cpu':2}"},
+        {"vale", {"cpu", "3,1"}, "{'cpu':[3,1]}"},
+        {"vale", {"cpu", "n1=1,n2=2,3"}, "{'cpu':{'n1':1,'n2':[2,3]}}"},
         {"port", {"owner", "web, 1=2"}, "{'owner':'web, 1=2'}"},
         {"node", {"labels", "rack=a,tier=x", "labels", "tier=y"},
             "{'labels':{'rack':'a','tier':'y'}}"},
@@ -88,6 +92,7 @@ static void wrong_flags(void **state)
     } rows[] = {
         {"vlan", "tagg", "1", ERR_FIELD_UNKNOWN, "vlan has no field tagg", "did you mean tag?"},
         {"vlan", "tag", "5000", ERR_FIELD_RANGE, "tag 5000 is out of range", NULL},
+        {"vale", "cpu", "1,2,1", ERR_FIELD_CONFLICT, "cpu lists 1 twice", NULL},
         {"vlan", "tag", "x", ERR_FIELD_TYPE, "tag cannot be \"x\"", NULL},
         {"vlan", "address", "n1=10.0.0.1", ERR_FIELD_TYPE, "address 10.0.0.1 has no prefix length",
             NULL},

@@ -88,7 +88,7 @@ export function TextInput(props: ControlProps) {
       {...common}
       value={typed ?? textOf(valueAt(props.scope.doc, props.path))}
       placeholder={placeholderOf(props.field)}
-      inputMode={props.field.type === "integer" ? "numeric" : undefined}
+      inputMode={props.field.type === "integer" && !props.field.list ? "numeric" : undefined}
       autocomplete="off"
       autocapitalize="off"
       spellcheck={false}

@@ -1,0 +1,26 @@
+/* Settings that nodes before version 0.3 would not apply. */
+#include "intent/newer.h"
+
+#include "world.h"
+
+static void only_a_list_of_cpus_is_new(void **state)
+{
+    static const struct {
+        const char *cpu;
+        bool is_new;
+    } rows[] = {{"1", false}, {"1,2", true}, {"n1=1", false}, {"n1=1,2", true}};
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+        struct world w;
+        world_open(&w);
+        world_do(&w, what("vale fast nodes=n1 cpu=%s", rows[i].cpu));
+        assert_int_equal(newer_settings_used(w.in), rows[i].is_new);
+        world_close(&w);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(only_a_list_of_cpus_is_new)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
