@@ -58,11 +58,32 @@ static void test_new_fields_are_not_given_to_an_older_node(void **state)
     assert_null(value_get(value_get(bond, "spec"), "mtu")); /* n2 could not edit it otherwise */
 }
 
+static void test_an_older_node_holds_back_what_is_new_of_vales(void **state)
+{
+    (void)state;
+    n2_says("{\"version\":\"0.1.0\",\"kinds\":[\"vale\"]}");
+    expect_error(refuses(0, "change.plan", "{'docs':[{'kind':'vale','name':'my-vale'}]}"),
+        "field-unknown", "/docs/0/name", "upgrade kar on n2");
+    expect_error(refuses(0, "change.plan",
+                     "{'docs':[{'kind':'vale','name':'fast'},"
+                     "{'kind':'port','name':'vm-1','spec':{'vale':'fast'}}]}"),
+        "field-unknown", "/docs/1/name", "upgrade kar on n2");
+    expect_error(refuses(0, "change.plan",
+                     "{'docs':[{'kind':'nic','name':'eth2','spec':{'address':'10.50.0.1/24'}},"
+                     "{'kind':'overlay','name':'blue','nodes':'n1','spec':{'underlay':'eth2'}},"
+                     "{'kind':'vale','name':'fast','spec':{'overlay':'blue'}}]}"),
+        "field-unknown", "/docs/2/spec/overlay", "upgrade kar on n2");
+    does(0, "change.plan",
+        "{'docs':[{'kind':'vale','name':'fast'},"
+        "{'kind':'port','name':'vnet-0','spec':{'vale':'fast','type':'existing'}}]}");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_an_older_member_is_named),
         THREE(test_new_fields_are_not_given_to_an_older_node),
+        THREE(test_an_older_node_holds_back_what_is_new_of_vales),
         THREE(test_members_of_this_version_know_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
