@@ -11,7 +11,7 @@ kard-vale - fast switch for the guests of one host
 # DESCRIPTION
 
 kard-vale forwards Ethernet frames for the objects of kind vale: between vhost-user guests, memif
-programs, TAP and veth interfaces, and a parent VLAN. It has no settings of its own. Operators use
+programs, TAP and veth interfaces, and a parent VLAN or overlay. It has no settings of its own. Operators use
 *karctl vale*, and *kard*(8) configures its switches and ports.
 
 Forwarding continues while kard is stopped. After a restart, kard-vale restores its switches and

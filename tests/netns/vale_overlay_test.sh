@@ -25,6 +25,7 @@ differs() { # expected, command…
 }
 becomes() { until_none 90 "$1" differs "${@:2}"; } # what, expected, command…
 state() { ask "$1" ".status.n$1.state" "$2" show "$3"; } # node, kind, name
+why() { node 1 why "$1" 2>&1 | tr -s " "; }
 mtu_of() { ip -n "$1" -j link show "$2" | gojq '.[0].mtu'; }
 veths() { ip -n "n$1" -j link | gojq -r '[.[].ifname | select(test("^v[ou]-"))] | join(" ")'; }
 tunnel_of() { ip -n "n$1" -j link show master blue type vxlan | gojq -r '.[].ifname // empty'; }
@@ -82,13 +83,13 @@ scenario_traffic() {
     carries "and a guest on the overlay's own switch" 10.1.0.3
     check "also from the other node" "$(reaches b 10.1.0.3)" yes
     check_none "bulk TCP crosses with TSO" bulk_tcp
-    check "the vale" "$(ask 1 '.[0] | [.status[].state, .live[].label, .live.n2.parent]' vale list)" \
-        '["active","active","Fully Connected","Fully Connected","blue"]'
+    becomes "the vale" '["active","active","Fully Connected","Fully Connected","blue"]' \
+        ask 1 '.[0] | [.status[].state, .live[].label, .live.n2.parent]' vale list
     check_has "the list names the overlay" "$(node 1 vale list 2>&1)" blue
     check_none "its veths are no NICs" found -E 'v[ou]-' <(node 1 nic list --node n1)
-    check_has "why follows a guest into the tunnel" "$(node 1 why a 2>&1 | xargs)" "overlay blue"
-    check_has "and finds a guest by its address" "$(node 1 why 10.1.0.2 2>&1)" "port b, on n2"
-    check_has "from the asking node" "$(node 1 why 10.1.0.2 2>&1 | xargs)" "n1 overlay blue"
+    until_none 90 "why follows a guest into the tunnel" lacks "overlay blue" why a
+    until_none 90 "and finds a guest by its address" lacks "port b, on n2" why 10.1.0.2
+    until_none 90 "from the asking node" lacks "n1 overlay blue" why 10.1.0.2
 }
 
 scenario_mtu() {
@@ -147,7 +148,7 @@ scenario_moves() {
 }
 
 scenario_repair() {
-    local command
+    local command i
     for command in "delete $uplink_end" "set $port_end nomaster" "set $uplink_end down" "delete blue"; do
         # shellcheck disable=SC2086
         ip -n n1 link $command
@@ -169,6 +170,7 @@ scenario_repair() {
     becomes "a lost underlay shows on the vale" no-connectivity state 1 vale fast
     ip link set eth1-1 up
     becomes "until it is back" active state 1 vale fast
+    for i in 1 2; do becomes "and so is the tunnel" active state "$i" overlay blue; done
 }
 
 scenario_changes() {

@@ -175,7 +175,7 @@ static bool suits_vale(
             what("%s cannot be attached to fast switch %s", l->name, vale_named_by(port)),
             why("a fast switch accepts only a guest's TAP or veth without an address; a NIC would "
                 "lose its address"),
-            fix("to connect fast switch %s to the network, give it a parent VLAN",
+            fix("to connect fast switch %s to the network, give it a parent VLAN or overlay",
                 vale_named_by(port)));
     return suits;
 }
