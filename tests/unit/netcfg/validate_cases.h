@@ -32,7 +32,7 @@ static const struct validate_case validate_cases[] = {
         {"ref-kind", "/docs/0/name",
             "eth1 cannot be attached to fast switch fast",
             "a fast switch accepts only a guest's TAP or veth without an address; a NIC would lose its address",
-            "to connect fast switch fast to the network, give it a parent VLAN"}}},
+            "to connect fast switch fast to the network, give it a parent VLAN or overlay"}}},
     /* --- tuning --- */
     {.change = "nic eth1 nodes=n1 lro=on", .state = "link br0 bridge up=1\nlink eth1 nic up=1 master=br0\nsetting eth1 rx-lro=0\n", .says = {
         {"field-conflict", "/docs/0/spec/lro",
