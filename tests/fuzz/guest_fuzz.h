@@ -53,6 +53,13 @@ static inline void exchange(uint32_t bytes)
     FUZZ_CHECK(!port_has_failed(honest.port));
 }
 
+/* Enough of them to drain disabled rings and to check the others. */
+static inline void ticks(void)
+{
+    for (unsigned i = 0; liar.port->ops->tick && i < 10 && !port_has_failed(liar.port); i++)
+        liar.port->ops->tick(liar.port);
+}
+
 static inline int guests_close(void)
 {
     driver_done(&liar);
@@ -61,14 +68,27 @@ static inline int guests_close(void)
     return 0;
 }
 
-/* Each step is a message of a right handshake, in any order, with bytes, length and descriptors
- * changed. */
+static inline struct message valid_message(size_t i)
+{
+    const struct message more[] = {vhost_says(VHOST_SEND_RARP, 8, 2, -1),
+        vhost_says(VHOST_GET_VRING_BASE, 8, RX, -1), vhost_says(VHOST_GET_VRING_BASE, 8, TX, -1),
+        vhost_says(VHOST_SET_VRING_ENABLE, 8, TX, -1), vhost_says(VHOST_RESET_OWNER, 0, 0, -1)};
+    size_t more_n = liar.is.layout == MEMIF ? 0 : sizeof(more) / sizeof(*more);
+    i %= liar.handshake_n + liar.migration_n + more_n;
+    if (i < liar.handshake_n)
+        return liar.handshake[i];
+    i -= liar.handshake_n;
+    return i < liar.migration_n ? liar.migration[i] : more[i - liar.migration_n];
+}
+
+/* Each step is a valid message of a handshake or a migration, in any order, with bytes, length and
+ * descriptors changed. */
 static inline void fuzz_messages(void)
 {
     driver_open_port(&liar, 1);
     driver_send(&liar, 0, frame_fill(frame, 60, 1, 2, 0), 60, NULL);
     for (unsigned step = 0; step < STEPS_MAX && input < input_end; step++) {
-        struct message m = liar.handshake[next() % liar.handshake_n];
+        struct message m = valid_message(next());
         unsigned how = next();
         for (unsigned i = 0; i < how % 16; i++) {
             uint8_t at = next();
@@ -87,6 +107,8 @@ static inline void fuzz_messages(void)
             exchange(60);
             forwarder_stop(&sw, liar.port);
         }
+        if (how & 128)
+            ticks();
     }
 }
 

@@ -50,7 +50,7 @@ for n in 0 1; do
 done
 [ "$(stat -f -c %T "$LAB_DIR")" != tmpfs ] || skip "an NVDIMM on a disk" "TMPDIR is a tmpfs"
 # shellcheck disable=SC2046
-guest_start a $(printed_nic vm0),packed=on \
+guest_start a $(printed_nic vm0),packed=on,id=nic0 \
     $(printed_nic vm1),guest_csum=off,guest_tso4=off,guest_tso6=off,guest_ecn=off,guest_ufo=off \
     -machine nvdimm=on -m 192M,slots=1,maxmem=1G -device nvdimm,memdev=pmem \
     -object "memory-backend-file,id=pmem,size=16M,share=on,mem-path=$LAB_DIR/pmem"
@@ -79,4 +79,19 @@ done
 check_none "TCP passes after the crashes" bulk_tcp 0
 check_none "the guest's driver found no fault" found -iE 'watchdog|timeout|not a head|out of range' "$LAB_DIR/a.console"
 check_none "no port was disabled or stuck" found -E 'disabled|stuck' "$LAB_DIR/kard-vale.log"
+
+# Whatever the lap, a USED bit that differs from both neighbours' is out of sync.
+shows() { karctl port show vm0 -o json | gojq -r '.status.n1 | .state, .reason.what' | xargs; }
+ring=$(guest_qmp a x-query-virtio-vhost-queue-status '{"path":"/machine/peripheral/nic0/virtio-backend","queue":1}' |
+    gojq '.return."desc-phys"')
+memory=$(find "/proc/${guest_pid[a]}/fd" -lname '/memfd:memory-backend*' -print -quit)
+must guest a 'ip link set eth0 down'
+for i in 0 1 2; do
+    printf "\\x00\\x$((i % 2 * 8))0" | dd of="$memory" bs=1 seek=$((ring + 16 * i + 14)) conv=notrunc status=none
+done
+until_none 120 "a stuck queue degrades the port" lacks "degraded valefast:vm0 has a stuck queue" shows
+until_none 60 "and shows in the metrics" lacks 'kar_vale_port_queue_stuck{name="vm0",switch="fast"} 1' karctl metrics
+must guest a 'rmmod virtio_net; insmod /modules/*virtio_net*'
+until_none 120 "reloading the driver repairs it" lacks active shows
+guest_stop a
 lab_end

@@ -36,10 +36,10 @@ await() { # what, expected, command…
     [ "$is" = "$2" ] || guest_is_lost "$vm" "the test cannot continue"
 }
 
-node_vale_start() { # node
+node_vale_start() { # node, options
     mkdir -p "$LAB_DIR/n$1/run/kard-vale"
     KAR_POINT=$LAB_DIR/point nsenter --net="/run/netns/n$1" "$KARD-vale" --dir "$LAB_DIR/n$1/run/kard-vale" \
-        >>"$LAB_DIR/n$1-vale.log" 2>&1 &
+        "${@:2}" >>"$LAB_DIR/n$1-vale.log" 2>&1 &
     vale_pids[$1]=$!
 }
 
@@ -162,9 +162,16 @@ wait "${vale_pids[at]}" 2>/dev/null
 node_vale_start "$at"
 must guest "$vm" flows
 migration_ends_well "with a crash of kard-vale"
+downs=$(guest "$vm" 'cat /sys/class/net/eth0/carrier_down_count')
 
 migration_begin
-migration_ends_well "the fifth migration"
+await "the ports log" 2 logging_ports
+old=${vale_pids[at]}
+node_vale_start "$at" --replace
+wait "$old"
+must guest "$vm" flows
+check "the guest stays connected through an upgrade" "$(guest "$vm" 'cat /sys/class/net/eth0/carrier_down_count')" "$downs"
+migration_ends_well "with an upgrade of kard-vale"
 
 # As virsh save and virsh restore do it.
 must guest_qmp "$vm" stop

@@ -319,6 +319,30 @@ static void a_guest_that_floods_its_socket_is_disabled(void **state)
     a_reaches_b();
 }
 
+static bool v_has(const char *member)
+{
+    assert_int_equal(ask("port.list", "'name':'s'"), 0);
+    return value_get_bool(value_get(answer, "ports")->v[2], member, false);
+}
+
+/* Only the ticks of a worker drain them, so the port has to run although it is waiting. */
+static void a_port_with_only_disabled_rings_is_drained(void **state)
+{
+    (void)state;
+    assert_true(driver_log(&v, true));
+    AWAIT(v_has("dirty_logging"));
+    for (unsigned ring = RX; ring <= TX; ring++) {
+        struct message disable = vhost_says(VHOST_SET_VRING_ENABLE, 8, ring, -1);
+        assert_true(driver_say(&v, &disable));
+    }
+    AWAIT(port_is("v", VALE_WAITING, ""));
+    for (unsigned i = 0; i < 2 * SLOTS; i++)
+        AWAIT(driver_send(&v, 0, frame_fill(frame, 60, 3, 1, 0), 60, NULL));
+    a_reaches_b();
+    assert_true(driver_log(&v, false));
+    AWAIT(!v_has("dirty_logging"));
+}
+
 static void a_guest_that_vanishes_leaves_nothing(void **state)
 {
     struct karvale *second;
@@ -581,6 +605,7 @@ int main(void)
         TEST(a_guest_that_blocks_its_eventfd_is_disabled_and_may_return),
         TEST(a_guest_that_shrinks_its_memory_is_disabled_and_kard_is_told),
         TEST(a_guest_that_floods_its_socket_is_disabled),
+        TEST(a_port_with_only_disabled_rings_is_drained),
         TEST(a_guest_that_vanishes_leaves_nothing),
         TEST(only_its_user_may_connect_to_a_port),
         TEST(a_disabled_port_leaves_no_connection_waiting),
