@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A QEMU guest migrates five times between two nodes, and is saved to a file and restored, while it
 # verifies every byte of two TCP streams. Then the dirty page log is broken on purpose, and the same
-# verification must fail.
+# verification must fail. `port move` takes the ports along.
 #
 #     sender ── overlay net ─┬─ fast on n1 ─┬─ vm0: split rings, 2 queue pairs; the guest announces itself
 #                            └─ fast on n2 ─┴─ vm1: packed rings; the switch announces it by RARP
@@ -79,10 +79,19 @@ migration() { guest_qmp "$vm" query-migrate | gojq -r ".return | $1"; }
 run_state() { guest_qmp "$vm" query-status | gojq -r .return.status; }
 tune() { must guest_qmp "$vm" migrate-set-parameters "{\"max-bandwidth\":$1,\"downtime-limit\":$2}"; }
 announced() { sort -u "$LAB_DIR/announcements" | xargs; }
+port_moved() { # port; prints its nodes
+    node "$at" port move "$1" --to "n$at" --timeout 1m >/dev/null 2>&1
+    node "$at" port show "$1" -o json | gojq -r '[.nodes] | flatten | join(",")'
+}
 logging_ports() { node "$at" metrics | grep -c '^kar_vale_port_dirty_logging{.*} 1$' || :; }
 
 # The migration crawls until migration_finish.
 migration_begin() {
+    local port
+    for port in vm0 vm1; do
+        must node "$at" port move $port --to n$((3 - at)) --no-wait
+        await "$port is on the target too" waiting port_shows $((3 - at)) $port connection
+    done
     target=a$((++runs))
     qemu_start "$target" $((3 - at)) -incoming "unix:$LAB_DIR/$target.migration"
     must guest_qmp "$target" query-status
@@ -93,6 +102,7 @@ migration_begin() {
 
 # All memory is copied before the last frames arrive, so only the log can tell QEMU about them.
 migration_finish() {
+    local port
     : >"$LAB_DIR/announcements"
     tune 1000000000 1
     await "the first pass ends" true migration '.status == "completed" or .ram."dirty-sync-count" > 2'
@@ -102,6 +112,7 @@ migration_finish() {
     vm=$target at=$((3 - at))
     await "the guest runs on n$at" running run_state # its serial line loses input until then
     must guest "$vm" flows
+    for port in vm0 vm1; do await "$port has moved" "n$at" port_moved $port; done
 }
 
 migration_ends_well() { # what
@@ -119,10 +130,10 @@ nodes_join
 must nodes_address eth1 198.51.100
 create overlay net --node all --underlay eth1
 create vale fast --node all --overlay net
-create port vm0 --node n1,n2 --vale fast --type vhost-user
-create port vm1 --node n1,n2 --vale fast --type vhost-user
+create port vm0 --node n1 --vale fast --type vhost-user
+create port vm1 --node n1 --vale fast --type vhost-user
 create port peer --node n1 --switch net --type veth
-for n in 1 2; do await "the ports exist on n$n" waiting port_shows $n vm1 connection; done
+await "the ports exist" waiting port_shows 1 vm1 connection
 mtu=$(port_shows 1 vm0 guest_mtu)
 ip netns add sender
 must ip -n n1 link set peer-gst netns sender name eth0 mtu "$mtu" up
