@@ -3,6 +3,7 @@
  *
  * The two sides of a row take turns, since a shared machine's speed changes by the second.
  * kard-vale learns and looks up addresses; testpmd only copies from one port to the other. */
+#include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,12 +16,16 @@
 /* Many short runs, so that both sides see the same speeds of the machine. DPDK's guests run longer:
  * asking for their counters takes time from them. */
 enum { RUNS = 25, WARM_MS = 15, RUN_MS = 25, DPDK_RUN_MS = 100, SIZES = 4 };
+enum { LEARN_MS = 500, LEARN_STEPS_MAX = 60, FLOWS_WARM_MS = 150 };
 
 /* A hypervisor moves CPUs between dies, which changes rates more than any switch does. A run of
  * either side during which they were apart is repeated, whatever its result. */
-enum { ONE_CACHE_NS = 300, REPEATS_MAX = 100, REST_MS = 20 };
+enum { ONE_CACHE_NS = 300, REPEATS_PER_RUN = 4, REST_MS = 20 };
 
 static const unsigned sizes[SIZES] = {64, 512, 1500, 9000};
+
+static unsigned runs = RUNS;
+static const char *against; /* another kard-vale, in the place of each peer */
 
 #define SHOWN (-1) /* in the place of a limit */
 
@@ -40,10 +45,16 @@ static const struct row {
     {"vhost-user, split", "testpmd", {KAR, DPDK_SPLIT, 256, 2}, {TESTPMD, DPDK_SPLIT, 256, 2}, {SHOWN, 0, SHOWN}},
     {"vhost-user, packed", "testpmd", {KAR, DPDK_PACKED, 256, 2}, {TESTPMD, DPDK_PACKED, 256, 2}, {SHOWN, 0, SHOWN}},
     {"16 ports in pairs", "2 ports", {KAR, LIBKARVALE, 256, 16}, {KAR, LIBKARVALE, 256, 2}, {0.6, 0, 0.6}},
-    {"16 ports, each to 8", "2 ports", {KAR, LIBKARVALE, 256, 16, SCATTERED}, {KAR, LIBKARVALE, 256, 2}, {SHOWN, 0, SHOWN}},
+    {"16 ports, each to 8", "2 ports", {KAR, LIBKARVALE, 256, 16, SCATTERED}, {KAR, LIBKARVALE, 256, 2}, {0.7, 0, 0.7}},
+    {"virtio, 16 each to 8", "2 ports", {KAR, VIRTIO, 256, 16, SCATTERED}, {KAR, VIRTIO, 256, 2}, {0.7, 0, 0.7}},
+    {"virtio, 16 each to 8", "OVS-DPDK", {KAR, VIRTIO, 256, 16, SCATTERED}, {OVS, VIRTIO, 256, 16, SCATTERED}, {2.5, 0, SHOWN}},
+    {"2 of 128 ports busy", "2 ports", {KAR, LIBKARVALE, 256, 128, ONE_PAIR}, {KAR, LIBKARVALE, 256, 2}, {SHOWN}},
     {"16 ports, broadcast", "2 ports", {KAR, LIBKARVALE, 256, 16, BROADCAST}, {KAR, LIBKARVALE, 256, 2}, {SHOWN, 0, SHOWN}},
     {"1,000 MACs", "2 MACs", {KAR, LIBKARVALE, 256, 2, PAIRS, 1000}, {KAR, LIBKARVALE, 256, 2, PAIRS, 2}, {SHOWN}},
-    {"50,000 MACs", "2 MACs", {KAR, LIBKARVALE, 256, 2, PAIRS, 50000}, {KAR, LIBKARVALE, 256, 2, PAIRS, 2}, {SHOWN}},
+    {"50,000 MACs", "2 MACs", {KAR, LIBKARVALE, 256, 2, PAIRS, 50000}, {KAR, LIBKARVALE, 256, 2, PAIRS, 2}, {0.6}},
+    {"virtio, 50,000 MACs", "OVS-DPDK", {KAR, VIRTIO, 256, 2, PAIRS, 50000}, {OVS, VIRTIO, 256, 2, PAIRS, 50000}, {2.5}},
+    {"virtio, dirty log on", "log off", {KAR, MIGRATING, 256, 2}, {KAR, VIRTIO, 256, 2}, {0.7, 0, 0.7}},
+    {"virtio, two ports", "memif", {KAR, VIRTIO, 256, 2}, {KAR, LIBKARVALE, 256, 2}, {SHOWN, 0, SHOWN}},
     {"a third port floods", "no flood", {KAR, LIBKARVALE, 256, 3, FLOODED}, {KAR, LIBKARVALE, 256, 2}, {0.9, 0, 0.9}},
     {"payload used", "copier", {KAR, LIBKARVALE, 256, 2, PAYLOAD}, {COPIER, LIBKARVALE, 256, 2}, {0, 0, 0.7}},
     {"payload used, 16 ports", "copier", {KAR, LIBKARVALE, 256, 16, PAYLOAD}, {COPIER, LIBKARVALE, 8 * 256, 2}, {0, 0, 0.7}},
@@ -61,7 +72,7 @@ struct result {
     double mpps[RUNS], cycles[RUNS], line_ns[RUNS]; /* sorted */
 };
 
-#define MEDIAN(v) ((v)[RUNS / 2])
+#define MEDIAN(v) ((v)[runs / 2])
 
 static int ascending(const void *a, const void *b)
 {
@@ -74,7 +85,7 @@ static bool run_once(struct rig *rig, unsigned i, struct result *ret)
 {
     double cycles[2], frames[2], before_ns = floor_line_ns();
     rig_run(rig, true);
-    load_rate(rig, WARM_MS);
+    load_rate(rig, rig->is.contestant == OVS && rig->is.macs ? FLOWS_WARM_MS : WARM_MS);
     rig_cycles(rig, &cycles[0], &frames[0]);
     ret->mpps[i] = load_rate(rig, has_dpdk_guests(&rig->is) ? DPDK_RUN_MS : RUN_MS);
     rig_cycles(rig, &cycles[1], &frames[1]);
@@ -84,22 +95,46 @@ static bool run_once(struct rig *rig, unsigned i, struct result *ret)
     return before_ns < ONE_CACHE_NS && ret->line_ns[i] < ONE_CACHE_NS;
 }
 
+/* OVS installs a flow for each pair of addresses, and is measured once it has all. */
+static void await_flows(struct rig *rig)
+{
+    double upcalls = 0, before = -1;
+    rig_run(rig, true);
+    for (unsigned steps = 0; upcalls != before; steps++) {
+        if (steps == LEARN_STEPS_MAX) {
+            fprintf(stderr, "bench_vale: OVS keeps missing flows; logs are in %s\n", rig->dir);
+            exit(2);
+        }
+        load_rate(rig, LEARN_MS);
+        before = upcalls;
+        upcalls = rig_ovs_upcalls(rig);
+    }
+    rig_run(rig, false);
+}
+
 static void measure(const struct setup setups[2], struct result ret[2])
 {
     struct rig rigs[2];
     unsigned repeats = 0;
-    for (unsigned k = 0; k < 2; k++)
+    for (unsigned k = 0; k < 2; k++) {
         rig_open(&rigs[k], &setups[k]);
-    for (unsigned i = 0; i < RUNS; i++)
+        if (setups[k].contestant == OVS && setups[k].macs)
+            await_flows(&rigs[k]);
+    }
+    for (unsigned i = 0; i < runs; i++)
         for (unsigned k = 0; k < 2; k++)
-            while (!run_once(&rigs[k], i, &ret[k]) && repeats++ < REPEATS_MAX)
+            while (!run_once(&rigs[k], i, &ret[k]) && repeats++ < REPEATS_PER_RUN * runs)
                 usleep(REST_MS * 1000); /* idle CPUs are placed anew */
     for (unsigned k = 0; k < 2; k++) {
-        qsort(ret[k].mpps, RUNS, sizeof(double), ascending);
-        qsort(ret[k].cycles, RUNS, sizeof(double), ascending);
-        qsort(ret[k].line_ns, RUNS, sizeof(double), ascending);
+        qsort(ret[k].mpps, runs, sizeof(double), ascending);
+        qsort(ret[k].cycles, runs, sizeof(double), ascending);
+        qsort(ret[k].line_ns, runs, sizeof(double), ascending);
         if (MEDIAN(ret[k].mpps) == 0) {
             fprintf(stderr, "bench_vale: no frame arrived; logs are in %s\n", rigs[k].dir);
+            exit(2);
+        }
+        if (setups[k].guests == MIGRATING && rigs[k].dirty_pages == 0) {
+            fprintf(stderr, "bench_vale: no page was logged; logs are in %s\n", rigs[k].dir);
             exit(2);
         }
         rig_close(&rigs[k]);
@@ -115,23 +150,26 @@ static double gbits(const struct result *r, unsigned bytes)
 static void print_rate(const struct result *r)
 {
     printf(" %6.1f ±%2.0f%% |", MEDIAN(r->mpps),
-        (r->mpps[RUNS - 1] - r->mpps[0]) / MEDIAN(r->mpps) * 50);
+        (r->mpps[runs - 1] - r->mpps[0]) / MEDIAN(r->mpps) * 50);
 }
 
 static bool compare(const struct row *row, unsigned size)
 {
-    struct setup setups[] = {row->ours, row->peer};
+    struct setup setups[] = {row->ours, against ? row->ours : row->peer};
     struct result r[2];
+    setups[1].program = against;
     setups[0].bytes = setups[1].bytes = sizes[size];
     measure(setups, r);
-    double ratio = MEDIAN(r[0].mpps) / MEDIAN(r[1].mpps), limit = row->ratio_min[size];
+    double ratio = MEDIAN(r[0].mpps) / MEDIAN(r[1].mpps),
+           limit = against ? SHOWN : row->ratio_min[size];
     bool holds = ratio >= limit;
     printf("| %-22s | %5u | %7.0f |", row->title, sizes[size], MEDIAN(r->line_ns));
     print_rate(&r[0]);
-    printf(" %6.0f | %6.0f | %-8s |", gbits(r, sizes[size]), MEDIAN(r->cycles), row->beside);
+    printf(" %6.0f | %6.0f | %-8s |", gbits(r, sizes[size]), MEDIAN(r->cycles),
+        against ? "other" : row->beside);
     print_rate(&r[1]);
     printf(" %5.2f | %5s", ratio, limit > 0 ? what("%.2f", limit) : "");
-    if (row->cycles_max > 0 && size == 0) {
+    if (!against && row->cycles_max > 0 && size == 0) {
         double cycles = MEDIAN(r[0].cycles) / MEDIAN(r[1].cycles);
         printf("; %.2f of its %.0f cycles, at most %.2f", cycles, MEDIAN(r[1].cycles),
             row->cycles_max);
@@ -154,13 +192,38 @@ static bool headline(void)
     return MEDIAN(r[0].mpps) >= 20 && gbits(&r[1], 1500) >= 70;
 }
 
-/* The argument: --quick, or a text that the rows to be measured have in their title or peer. */
+/* Without texts, all rows. A text is a part of "TITLE / PEER / BYTES". */
+static bool is_selected(const char *name, char *const *texts)
+{
+    bool selected = !*texts;
+    for (; *texts; texts++)
+        selected |= strstr(name, *texts) != NULL;
+    return selected;
+}
+
+/* bench/vale describes the arguments. */
 int main(int argc, char **argv)
 {
-    const char *only = argc > 1 ? argv[1] : "";
+    static const struct option options[] = {{"quick", no_argument, NULL, 'q'},
+        {"runs", required_argument, NULL, 'r'}, {"against", required_argument, NULL, 'a'}, {0}};
+    bool quick = false;
+    for (int option; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
+        quick |= option == 'q';
+        if (option == 'r')
+            runs = (unsigned)strtoul(optarg, NULL, 10);
+        if (option == 'a' && !(against = realpath(optarg, NULL)))
+            die(optarg);
+        if (option == '?' || runs < 1 || runs > RUNS) {
+            fprintf(stderr,
+                "usage: bench_vale [--quick] [--runs 1..%d] [--against KARD-VALE] [TEXT...]\n",
+                RUNS);
+            return 2;
+        }
+    }
+    char *const *texts = argv + optind;
     setvbuf(stdout, NULL, _IOLBF, 0);
     pin_to(GUEST_CPU);
-    bool quick = strcmp(only, "--quick") == 0, holds = (*only && !quick) || headline();
+    bool holds = *texts || headline();
     if (quick)
         return 0;
     enter_namespace(); /* OVS makes interfaces */
@@ -170,9 +233,9 @@ int main(int argc, char **argv)
     for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++)
         for (unsigned size = 0; size < SIZES; size++)
             if (row->ratio_min[size] != 0 &&
-                (strstr(row->title, only) || strstr(row->beside, only)))
+                is_selected(what("%s / %s / %u", row->title, row->beside, sizes[size]), texts))
                 holds &= compare(row, size);
-    if (strstr("latency", only))
+    if (is_selected("latency", texts))
         holds &= latency_report();
     return !holds;
 }

@@ -122,7 +122,7 @@ static void collect_logs(struct rig *r)
 static uint64_t round_of(struct rig *r)
 {
     uint64_t received = 0;
-    for (unsigned port = 0; port < r->is.ports; port++)
+    for (unsigned port = 0, n = r->is.traffic == ONE_PAIR ? 2 : r->is.ports; port < n; port++)
         if (r->is.traffic == BROADCAST ? port > 0 : port % 2)
             received += load_receive(r, port);
         else

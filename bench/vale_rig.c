@@ -133,20 +133,23 @@ static void start_testpmd(struct rig *r)
     sleep(1); /* it listens before its ports are up, and throws away what comes until then */
 }
 
-/* With many addresses it gets a MAC table that has room for them, and the cache for many flows. No
- * flow expires while it is stopped. */
+/* Tuned for the traffic: with many addresses a MAC table that holds them and the cache for many
+ * flows, with many receivers output batching. No flow expires while it is stopped, and no
+ * revalidation takes time from the guests. */
 static void start_ovs(struct rig *r)
 {
     finish(r, start(r, "ovs.log", "ovsdb-tool create db"));
     r->database_pid = start(r, "database.log", "ovsdb-server db --remote=punix:db.sock");
-    finish(r, start(r, "ovs.log",
-                  "ovs-vsctl --retry -t 30 --no-wait init -- set Open_vSwitch . "
-                  "other_config:dpdk-init=true"
-                  " other_config:pmd-cpu-mask=%x other_config:vhost-sock-dir=ports "
-                  "other_config:per-port-memory=true other_config:max-idle=600000"
-                  " other_config:smc-enable=%s"
-                  " other_config:dpdk-extra='--no-pci --in-memory --no-telemetry'",
-                  1U << SWITCH_CPU, r->is.macs ? "true" : "false"));
+    finish(r,
+        start(r, "ovs.log",
+            "ovs-vsctl --retry -t 30 --no-wait init -- set Open_vSwitch . "
+            "other_config:dpdk-init=true"
+            " other_config:pmd-cpu-mask=%x other_config:vhost-sock-dir=ports "
+            "other_config:per-port-memory=true other_config:max-idle=600000"
+            " other_config:max-revalidator=600000"
+            " other_config:smc-enable=%s other_config:tx-flush-interval=%d"
+            " other_config:dpdk-extra='--no-pci --in-memory --no-telemetry'",
+            1U << SWITCH_CPU, r->is.macs ? "true" : "false", r->is.traffic == SCATTERED ? 50 : 0));
     r->switch_pid = start(r, "switch.log",
         "/usr/lib/openvswitch-switch-dpdk/ovs-vswitchd-dpdk --unixctl=$PWD/ovs.ctl");
     finish(r, start(r, "ovs.log",
@@ -158,6 +161,8 @@ static void start_ovs(struct rig *r)
                       "ovs-vsctl -t 30 add-port b%d p%u.sock -- set interface p%u.sock "
                       "type=dpdkvhostuser mtu_request=%d",
                       r->switch_pid, i, i, r->is.bytes > JUMBO ? 9000 : 1500));
+    /* Its limit begins at 10,000 flows, and would take a minute to rise. */
+    finish(r, start(r, "ovs.log", "ovs-appctl -t $PWD/ovs.ctl upcall/set-flow-limit 200000"));
 }
 
 static double cycles_per_ns(void)
@@ -174,6 +179,23 @@ static double cycles_per_ns(void)
     return rate;
 }
 
+static struct buf ovs_stats(const struct rig *r)
+{
+    struct buf text = BUF_INIT;
+    finish(r, start(r, "stats", "ovs-appctl -t $PWD/ovs.ctl dpif-netdev/pmd-stats-show -pmd %d",
+                  SWITCH_CPU));
+    require(r, file_read(TEXT("%s/stats", r->dir), 65536, &text, NULL) == 0, "OVS told no cycles");
+    return text;
+}
+
+double rig_ovs_upcalls(const struct rig *r)
+{
+    struct buf text = ovs_stats(r);
+    double n = number_after(buf_cstr(&text), "miss with success upcall:");
+    buf_done(&text);
+    return n;
+}
+
 void rig_cycles(const struct rig *r, double *ret_cycles, double *ret_frames)
 {
     double rate = cycles_per_ns();
@@ -184,10 +206,7 @@ void rig_cycles(const struct rig *r, double *ret_cycles, double *ret_frames)
     }
     if (r->is.contestant != OVS)
         return;
-    struct buf text = BUF_INIT;
-    finish(r, start(r, "stats", "ovs-appctl -t $PWD/ovs.ctl dpif-netdev/pmd-stats-show -pmd %d",
-                  SWITCH_CPU));
-    require(r, file_read(TEXT("%s/stats", r->dir), 65536, &text, NULL) == 0, "OVS told no cycles");
+    struct buf text = ovs_stats(r);
     *ret_cycles = number_after(buf_cstr(&text), "processing cycles:");
     *ret_frames = number_after(buf_cstr(&text), "packets received:");
     buf_done(&text);

@@ -8,7 +8,7 @@
 #include "vale/counters.h"
 #include "vale_virtio.h"
 
-enum { GUEST_CPU = 0, SWITCH_CPU = 1, RIG_PORTS_MAX = 16 };
+enum { GUEST_CPU = 0, SWITCH_CPU = 1, RIG_PORTS_MAX = 128 };
 
 enum contestant {
     KAR,
@@ -34,6 +34,7 @@ enum traffic {
     SCATTERED, /* each even port to all odd ones in turn */
     BROADCAST, /* port 0 to all */
     FLOODED,   /* PAIRS, and a third port broadcasts all that it can */
+    ONE_PAIR,  /* port 0 to port 1, and the others are silent */
 };
 
 struct setup {
@@ -71,6 +72,8 @@ void rig_close(struct rig *r);
 /* Totals so far: frames that DPDK's guests received; the switch's cycles while it had frames. */
 uint64_t rig_dpdk_frames(const struct rig *r);
 void rig_cycles(const struct rig *r, double *ret_cycles, double *ret_frames);
+/* Frames so far for which OVS had no flow. */
+double rig_ovs_upcalls(const struct rig *r);
 void pin_to(unsigned cpu);
 
 #endif

@@ -2,8 +2,8 @@
 #include "vale_virtio.h"
 
 #define VIRTIO_RING_NO_LEGACY
-#include <linux/vhost_types.h>
 #include <linux/virtio_net.h>
+#include <linux/virtio_ring.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
@@ -28,8 +28,6 @@ enum {
     STRIDE = 25 * 64,
     FRAME_MAX = STRIDE - HEADROOM,
     ANSWER_MS = 30000,
-    SET_LOG_BASE = 6,
-    PROTOCOL_F_LOG_SHMFD = 1,
 };
 
 struct queue {
@@ -112,7 +110,7 @@ static void start_queue(struct virtio *g, unsigned index)
     say_number(g, VHOST_SET_VRING_BASE, index, -1);
     say(g,
         (struct vhost_message){VHOST_SET_VRING_ADDR, .bytes = 40,
-            .ring = {index, g->log != NULL, (uintptr_t)q->table, (uintptr_t)q->used,
+            .ring = {index, g->log ? VHOST_RING_LOG : 0, (uintptr_t)q->table, (uintptr_t)q->used,
                 (uintptr_t)q->avail, (uint64_t)((uint8_t *)q->used - g->memory)}},
         -1);
     say_number(g, VHOST_SET_VRING_CALL, index, q->call);
@@ -124,7 +122,7 @@ static void start_log(struct virtio *g)
 {
     int fd;
     g->log = share(LOG_WORDS * 8, false, &fd);
-    say(g, (struct vhost_message){SET_LOG_BASE, .bytes = 16, .number = LOG_WORDS * 8}, fd);
+    say(g, (struct vhost_message){VHOST_SET_LOG_BASE, .bytes = 16, .number = LOG_WORDS * 8}, fd);
     answer(g);
     close(fd);
 }
@@ -150,7 +148,8 @@ struct virtio *virtio_open(int socket, unsigned slots, bool migrates)
     if (features & ~ask(g, VHOST_GET_FEATURES))
         die("the switch lacks a virtio feature");
     ask(g, VHOST_GET_PROTOCOL_FEATURES);
-    say_number(g, VHOST_SET_PROTOCOL_FEATURES, migrates ? VHOST_BIT(PROTOCOL_F_LOG_SHMFD) : 0, -1);
+    say_number(
+        g, VHOST_SET_PROTOCOL_FEATURES, migrates ? VHOST_BIT(VHOST_PROTOCOL_F_LOG_SHMFD) : 0, -1);
     if (migrates)
         start_log(g);
     say_number(g, VHOST_SET_FEATURES, features, -1);
