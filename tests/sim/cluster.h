@@ -109,6 +109,7 @@ struct cluster {
     bool trace;
     bool backups;       /* stores are put back; then nobody is removed */
     bool compacts;      /* months pass, and every old change is worth collecting */
+    bool ports;         /* ports are on several nodes, and move */
     bool timers;        /* changes have confirmation timers; stores are restored meanwhile */
     bool isolates;      /* check_isolation runs whenever a kernel is programmed */
     bool between;       /* some datagrams come while an agent works */

@@ -301,12 +301,14 @@ static void open_node(struct cluster *c, struct cnode *n)
 void cluster_open(struct cluster *c, unsigned n, uint64_t seed)
 {
     enum broken broken = c->broken;
-    bool trace = c->trace, backups = c->backups, compacts = c->compacts, timers = c->timers;
+    bool trace = c->trace, backups = c->backups, compacts = c->compacts, timers = c->timers,
+         ports = c->ports;
     *c = (struct cluster){.seed = seed,
         .broken = broken,
         .trace = trace,
         .backups = backups,
         .compacts = compacts,
+        .ports = ports,
         .timers = timers};
     rng_seed(&c->rng, seed);
     net_init(&c->net, &ops, rng_next(&c->rng));

@@ -4,6 +4,7 @@
  *   cluster_run --runs N --seed S    N lives from seed S on
  *   cluster_run --backups …          lives in which stores are put back from backups
  *   cluster_run --compacts …         lives in which old history is collected
+ *   cluster_run --ports …            runs with ports on several nodes, and their moves
  *   cluster_run --timers …           runs with confirmation timers and restores
  *   cluster_run --replay S           one, step by step
  *   cluster_run --broken             breaks the product in every way of `enum broken` and expects
@@ -67,7 +68,9 @@ static int run_many(struct cluster *c, uint64_t seed, uint64_t runs)
     if (c->compacts)
         printf("nodes compacted %u times, and took %u snapshots\n", archive_compactions,
             archive_snapshots);
-    bool untried = c->compacts && archive_compactions == 0;
+    if (c->ports)
+        printf("%u moves of ports finished\n", steps_moves);
+    bool untried = (c->compacts && archive_compactions == 0) || (c->ports && steps_moves == 0);
     for (int i = 0; i < ABSENCES; i++) {
         printf("a released VNI was asked for %u times while a node that had it was %s\n",
             steps_handovers[i], absence_names[i]);
@@ -116,13 +119,15 @@ int main(int argc, char **argv)
             c.backups = true;
         } else if (strcmp(argv[i], "--compacts") == 0) {
             c.compacts = true;
+        } else if (strcmp(argv[i], "--ports") == 0) {
+            c.ports = true;
         } else if (strcmp(argv[i], "--timers") == 0) {
             c.timers = true;
         } else if (strcmp(argv[i], "--broken") == 0) {
             return run_broken(&c);
         } else {
             fprintf(stderr,
-                "usage: %s [--backups] [--compacts] [--timers] [--runs N] "
+                "usage: %s [--backups] [--compacts] [--ports] [--timers] [--runs N] "
                 "[--seed S | --replay S] | --broken\n",
                 argv[0]);
             return 2;

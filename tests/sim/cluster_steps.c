@@ -7,6 +7,7 @@
 
 const char *const absence_names[ABSENCES] = {"stopped", "paused", "cut off"};
 unsigned steps_handovers[ABSENCES];
+unsigned steps_moves;
 
 static uint64_t below(struct cluster *c, uint64_t n)
 {
@@ -353,44 +354,61 @@ static void step_on_copy(struct cluster *c)
         work_on(c, n->copy_of, n->copy_of->name);
 }
 
-/* A migration begins by an edit or by a move, whose caller may leave before it is over. */
-static void migrate(struct cnode *n, const struct cnode *to)
-{
-    const struct object *o, *port = NULL;
-    struct ccall k;
-    for (size_t i = 0, seen = 0; (o = intent_each(n->t.agent->intent, KIND_PORT, &i));)
-        port = below(n->c, ++seen) == 0 ? o : port;
-    if (port == NULL)
-        return;
-    if (below(n->c, 3) == 0) {
-        life_apply(n, "{'op':'set','kind':'port','name':'%s','nodes':'%s,%s'}", ID_TEXT(&port->id),
-            port->nodes.names[0], to->name);
-        return;
-    }
-    cluster_say(n->c, "  %s moves %s to %s", n->name, port->name, to->name);
-    ccall_begin(&k, n, "port.move", "{'name':'%s','to':'%s','yes':true,'force':%s}",
-        ID_TEXT(&port->id), to->name, below(n->c, 3) ? "false" : "true");
-    ccall_wait(&k, (time_ms)below(n->c, 1500));
-    ccall_end(&k);
-}
-
 /* Guests come, move and go: most changes of a cluster are these. */
 static void step_port(struct cluster *c)
 {
     static const char *const more[] = {"", ",'mtu':1400", ",'mtu':1300", ",'type':'veth'",
-        ",'mac':'52:54:00:00:00:01'", ",'owner':'web'", ",'type':'existing'"};
+        ",'mac':'52:54:00:00:00:01'", ",'owner':'web'"};
     struct cnode *n = any_member(c), *at = any(c);
-    unsigned name = (unsigned)below(c, 4), on = (unsigned)below(c, 4), how = (unsigned)below(c, 8);
-    const char *with = more[below(c, ARRAY_LEN(more))];
+    unsigned name = (unsigned)below(c, 4), on = (unsigned)below(c, 4), with = (unsigned)below(c, 6);
     if (n == NULL)
         return;
-    if (how < 2)
+    if (below(c, 4) == 0)
         life_apply(n, "{'op':'delete','kind':'port','name':'vm%u','node':'%s'}", name, at->name);
     else
-        life_apply(n, "{'kind':'port','name':'vm%u','nodes':'%s,%s','spec':{'switch':'%s%u'%s}}",
-            name, at->name, how < 4 ? n->name : at->name, below(c, 4) ? "lan" : "ov", on, with);
-    if (how % 2 && n->t.agent != NULL)
-        migrate(n, any(c));
+        life_apply(n, "{'kind':'port','name':'vm%u','nodes':'%s','spec':{'switch':'%s%u'%s}}", name,
+            at->name, below(c, 4) ? "lan" : "ov", on, more[with]);
+}
+
+/* With its switch: one for all nodes, or one for each of the port's nodes. */
+static void step_spanning_port(struct cluster *c)
+{
+    static const char *const types[] = {"tap", "veth", "existing", "existing"};
+    struct cnode *n = any_member(c), *at = any_member(c);
+    unsigned name = (unsigned)below(c, 4), on = (unsigned)below(c, 4);
+    if (n == NULL || at == NULL)
+        return;
+    if (on == 0)
+        life_apply(n, "{'kind':'switch','name':'own','nodes':'%s'}", n->name);
+    else
+        life_apply(n, "{'kind':'switch','name':'lan%u','nodes':'all'}", on);
+    if (n->t.agent != NULL)
+        life_apply(n,
+            "{'kind':'port','name':'vm%u','nodes':'%s,%s','spec':{'switch':'%s','type':'%s'}}",
+            name, n->name, at->name, on ? what("lan%u", on) : "own", types[name]);
+}
+
+/* By an edit, as a hypervisor's hook does it, or by a move whose caller may leave early. */
+static void step_migration(struct cluster *c)
+{
+    struct cnode *n = any_member(c), *to = any_member(c);
+    const struct object *o, *port = NULL;
+    struct ccall k;
+    for (size_t i = 0, seen = 0; n && (o = intent_each(n->t.agent->intent, KIND_PORT, &i));)
+        port = below(c, ++seen) == 0 ? o : port;
+    if (port == NULL || to == NULL)
+        return;
+    if (below(c, 3) == 0) {
+        (below(c, 2) ? life_apply : life_apply_provisional)(n,
+            "{'op':'set','kind':'port','name':'%s','nodes':'%s,%s'}", ID_TEXT(&port->id),
+            port->nodes.names[0], to->name);
+        return;
+    }
+    cluster_say(c, "  %s moves %s to %s", n->name, port->name, to->name);
+    ccall_begin(&k, n, "port.move", "{'name':'%s','to':'%s','yes':true,'force':%s}",
+        ID_TEXT(&port->id), to->name, below(c, 3) ? "false" : "true");
+    steps_moves += value_get_bool(ccall_wait(&k, (time_ms)below(c, 1500)), "moved", false);
+    ccall_end(&k);
 }
 
 static void set_paused(struct cnode *at, const struct cnode *n, bool paused)
@@ -523,6 +541,12 @@ static const struct step compaction_steps[] = {
     {"a node joins", 2, step_join},
 };
 
+/* With cluster.ports, the same. */
+static const struct step port_steps[] = {
+    {"a port on two nodes", 2, step_spanning_port},
+    {"a guest migrates", 3, step_migration},
+};
+
 /* With cluster.timers, the same. */
 static const struct step timer_steps[] = {
     {"a change with a timer", 10, timers_step_change},
@@ -560,7 +584,9 @@ static void step_run(struct cluster *c)
         s = step_pick(c, backup_steps, ARRAY_LEN(backup_steps));
     if (c->compacts && below(c, 4) == 0)
         s = step_pick(c, compaction_steps, ARRAY_LEN(compaction_steps));
-    if (c->timers && below(c, 2) == 0)
+    if (c->ports && below(c, 2) == 0)
+        s = step_pick(c, port_steps, ARRAY_LEN(port_steps));
+    else if (c->timers && below(c, 2) == 0)
         s = step_pick(c, timer_steps, ARRAY_LEN(timer_steps));
     cluster_say(c, "%s", s->name);
     s->fn(c);

@@ -17,6 +17,7 @@ extern const char *const absence_names[ABSENCES];
 /* Of all runs so far: how often a released VNI was asked for while a node that had it was absent.
  */
 extern unsigned steps_handovers[ABSENCES];
+extern unsigned steps_moves; /* of ports, that finished */
 
 /* --- cluster_timers.c --- */
 

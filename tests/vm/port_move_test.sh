@@ -28,14 +28,18 @@ presence() { # the same for both ports, or it is two lines
     node 2 port list -o json |
         gojq -r 'map(select(.name != "db") | [.status | to_entries[] | "\(.key):\(.value.presence)"] | sort | join(" ")) | unique[]'
 }
-monitor() { socat -t 5 - "UNIX-CONNECT:$LAB_DIR/$1.hmp" <<<"$2"; } # QEMU, command
+migrate_to() {
+    until_none 120 "$1 listens" test -S "$LAB_DIR/$1.migration"
+    guest_qmp source migrate "{\"uri\":\"unix:$LAB_DIR/$1.migration\"}" >/dev/null
+}
+why_begins() { node "$1" why web1 -o json | gojq -r .node; }
 both_reached() { echo "$(reaches db 10.1.0.1) $(reaches db 10.1.1.1)"; }
 
 qemu-system-x86_64() { exec nsenter --net="/run/netns/n$host" -- qemu-system-x86_64 "$@"; }
 # vectors=0: QEMU 7.2 crashes with MSI-X and vhost-user under emulation.
 qemu_start() { # name, node, options
     host=$2
-    guest_start "$1" -monitor "unix:$LAB_DIR/$1.hmp,server=on,wait=off" \
+    guest_start "$1" \
         -netdev tap,id=t0,ifname=t0,script=no,downscript=no -device virtio-net-pci,netdev=t0,mac=52:54:00:00:00:01,romfile=,vectors=0 \
         -chardev "socket,id=v0,path=$LAB_DIR/n$2/run/kard-vale/ports/v0.sock" \
         -netdev vhost-user,id=v0,chardev=v0 -device virtio-net-pci,netdev=v0,mac=52:54:00:00:00:02,romfile=,vectors=0 "${@:3}"
@@ -69,28 +73,28 @@ becomes "the new node is added" "n1:running n2:none" presence
 
 # The target has all of the guest, and dies before it runs it.
 qemu_start failing 2 -incoming "unix:$LAB_DIR/failing.migration" -S
-failing=$!
 becomes "a QEMU that waits for the guest is on standby" "n1:running n2:standby" presence
-check "why begins at the source" "$(node 2 why web1 -o json | gojq -r .node)" n1
-monitor source "migrate -d unix:$LAB_DIR/failing.migration" >/dev/null
+becomes "why begins at the source" n1 why_begins 2
+migrate_to failing
+until_none 120 "the migration completes" lacks postmigrate guest_qmp source query-status
 becomes "the guest runs nowhere" "n1:standby n2:standby" presence
 sleep 6 # longer than a move waits for a source that lingers
-kill $failing
-monitor source cont >/dev/null
+guest_stop failing
+guest_qmp source cont >/dev/null
 becomes "the guest is back, and has kept its ports" "n1:running n2:none" presence
 check "and its network" "$(both_reached)" "yes yes"
 
 qemu_start target 2 -incoming "unix:$LAB_DIR/target.migration"
 becomes "the next QEMU is on standby" "n1:running n2:standby" presence
-monitor source "migrate -d unix:$LAB_DIR/target.migration" >/dev/null
+migrate_to target
 for port in "${ports[@]}"; do
     wait "${mover[$port]}"
     check_has "$port has moved" "$(cat "$LAB_DIR/$port.move")" "port $port has moved to n2"
 done
-check_has "while the source still runs" "$(monitor source 'info status')" postmigrate
+check_has "while the source still runs" "$(guest_qmp source query-status)" postmigrate
 becomes "the old node is dropped" "n2:running" presence
 check "the guest is reached on its new node" "$(both_reached)" "yes yes"
-check "why follows it" "$(node 1 why web1 -o json | gojq -r .node)" n2
+becomes "why follows it" n2 why_begins 1
 
 check_none "no log shows a fault" nodes_log_faults
 nodes_stop

@@ -289,7 +289,7 @@ static const struct object *port_of_home(const struct way *w, const struct home 
 {
     if (h->object)
         return h->object->kind == KIND_PORT ? h->object : NULL;
-    return intent_find(w->a->intent, KIND_PORT, h->link->name, w->a->node, NULL);
+    return h->link ? intent_find(w->a->intent, KIND_PORT, h->link->name, w->a->node, NULL) : NULL;
 }
 
 static void home_value(struct way *w, const struct home *h, struct value *ret)

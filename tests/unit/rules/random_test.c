@@ -32,9 +32,10 @@ static bool waits_for_a_loser(const struct intent *after, const struct verdicts 
     struct ends ends = {0};
     if (o->kind == KIND_OVERLAY)
         ends_of_node(after, o, node, &ends);
-    const char *name = o->kind == KIND_PORT ? object_text(o, "switch", node)
-                       : ends.n > 0         ? ends.v[0].under
-                                            : NULL;
+    const char *name = o->kind == KIND_PORT   ? object_text(o, "switch", node)
+                       : o->kind == KIND_VLAN ? object_text(o, "parent", node)
+                       : ends.n > 0           ? ends.v[0].under
+                                              : NULL;
     bool waits = false;
     for (enum kind k = KIND_VLAN; name && k <= KIND_SWITCH; k++) {
         const struct object *under = intent_find(after, k, name, node, NULL);
@@ -286,12 +287,13 @@ static void expect_same_verdicts(const struct ledger *l, const struct change *c,
 }
 
 /* Two nodes may accept such ones that cannot stand together: nobody is asked for them. */
-static bool has_ports_only(const struct change *c)
+static bool has_local_ports_only(const struct world *w, const struct change *c)
 {
-    size_t i = 0;
-    while (i < c->ops_n && c->ops[i].object->kind == KIND_PORT)
-        i++;
-    return i == c->ops_n;
+    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+        if (op->object->kind != KIND_PORT || ledger_holds(w->ledger, &op->object->id) ||
+            (op->type == OP_PUT && !nodes_is_local(&op->object->nodes)))
+            return false;
+    return true;
 }
 
 /* smaller: how many were judged by less than all there is, by the kind of the first object. */
@@ -319,7 +321,7 @@ static void incremental_change(struct rng *r, struct world *w, size_t smaller[KI
     intent_free(after_part);
     intent_free(after);
     change_scope_done(&around);
-    if (rng_below(r, 2) && (pass || has_ports_only(c))) {
+    if (rng_below(r, 2) && (pass || has_local_ports_only(w, c))) {
         struct ledger *was = w->ledger;
         w->ledger = ledger;
         ledger = was;
