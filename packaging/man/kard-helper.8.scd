@@ -6,7 +6,7 @@ kard-helper - privileged helper of kard
 
 # SYNOPSIS
 
-*kard-helper* [*--root* _DIR_] [_VERB_ [_KEY_=_VALUE_]...]
+*kard-helper* [*--root* _DIR_] [*--read-only*] [_VERB_ [_KEY_=_VALUE_]...]
 
 # DESCRIPTION
 
@@ -14,8 +14,13 @@ kard-helper - privileged helper of kard
 kard-helper, which systemd starts as root for each connection to its socket. Only root and the user
 kard may connect.
 
-A request is one line: a verb and its arguments. A value is an interface name, an IP address or a
-domain, never a path or a command. The response is one line of JSON. Every verb can safely be repeated.
+The verb *guests* has a second socket. Its instances run as the user kard-guests with *--read-only*,
+and with the capabilities CAP_SYS_PTRACE and CAP_DAC_READ_SEARCH. A kard that has CAP_SYS_PTRACE
+itself starts kard-helper from its own directory instead.
+
+A request is one line: a verb and its arguments. A value is an interface name, an IP address, a
+domain or a number, never a path or a command. The response is one line of JSON. Every verb can safely
+be repeated.
 
 Operators use *karctl*(1). If kard is not running, root can give a request on the command line:
 
@@ -48,10 +53,19 @@ Operators use *karctl*(1). If kard is not running, root can give a request on th
 	Set the CPU mask of receive queues, transmit queues and interrupts of the link, and its number of
 	SR-IOV virtual functions. An interrupt of another device is refused.
 
+*guests* [*pid*=_NUMBER_]...
+	Report the names of the VMs that have a TAP open, of the containers in other network namespaces,
+	and of the given processes, which use vhost-user or memif ports. A VM's *host_mtu* is reported
+	too. It reads /proc, Docker's _daemon.json_ and _config.v2.json_, and Proxmox VE's
+	_/var/lib/lxc/ID/config_, and changes nothing.
+
 # OPTIONS
 
 *--root* _DIR_
 	Use the files and programs below _DIR_.
+
+*--read-only*
+	Refuse every verb except *guests*.
 
 *--version*, *--help*
 	Print the version or the options, and exit.
@@ -60,6 +74,9 @@ Operators use *karctl*(1). If kard is not running, root can give a request on th
 
 _/run/kard-helper.sock_
 	The socket, of the unit kard-helper.socket.
+
+_/run/kard-helper-guests.sock_
+	The socket for *guests*, of the unit kard-helper-guests.socket.
 
 _/var/lib/kard-helper/interfaces_
 	The interfaces that are taken over.
