@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Under the packaged units, kar names a real libvirt guest. The domain is paused and has no disk.
 #
-#      web-vm ── vnet0 ── lan          web-vm ── vm1 (vhost-user) ── fast
+#      web-vm ── vnet0 ── lan          web-vm ── vm1, vm2 (vhost-user) ── fast
 . "$(dirname "$0")/lib.sh"
 . "$lab_source/tests/vm/package.sh"
 
@@ -10,7 +10,8 @@ KAR_VM_DISK_SIZE=2G package_boot "$deb" dbus libvirt-daemon-system libvirt-clien
 soon() { until_none 120 "$1" lacks "${@:2}"; }
 
 vm sh -ec 'karctl init --node n1; karctl switch create lan; karctl vale create fast --cpu 0
-    karctl port create vm1 --vale fast --type vhost-user --user libvirt-qemu' >/dev/null || exit 1
+    karctl port create vm1 --vale fast --type vhost-user --user libvirt-qemu
+    karctl port create vm2 --vale fast --type vhost-user --user libvirt-qemu --guest-server' >/dev/null || exit 1
 vm_tool exec -- virsh create --paused /dev/stdin <<'XML' || exit 1
 <domain type='qemu'>
   <name>web-vm</name>
@@ -25,13 +26,18 @@ vm_tool exec -- virsh create --paused /dev/stdin <<'XML' || exit 1
       <source type='unix' path='/run/kard-vale/ports/vm1.sock' mode='client'/>
       <model type='virtio'/><rom enabled='no'/>
     </interface>
+    <interface type='vhostuser'>
+      <source type='unix' path='/run/kard-vale/ports/vm2.d/guest.sock' mode='server'/>
+      <model type='virtio'/><rom enabled='no'/>
+    </interface>
   </devices>
 </domain>
 XML
 check "kard and QEMU run as different users" "$(vm ps -o user:20= -C kard,qemu-system-x86 | sort | xargs)" "kard libvirt-qemu"
 
-soon "deleting the switch names the guest" "deleting switch lan isolates VM web-vm (vnet0)" vm karctl switch delete lan
-soon "deleting the fast switch too" web-vm vm karctl vale delete fast
+soon "deleting the switch names the guest" "deleting switch n1/lan isolates VM web-vm (vnet0)" vm karctl switch delete lan
+soon "deleting a vhost-user port too" web-vm vm karctl port delete vm1 --dry-run
+soon "also if libvirt created its socket" web-vm vm karctl port delete vm2 --dry-run
 soon "why finds it by its name" vnet0 vm karctl why web-vm
 soon "the web UI's inventory has it" '"vm":"web-vm"' vm perl -MSocket -e 'socket(S, AF_UNIX, SOCK_STREAM, 0);
     connect(S, pack_sockaddr_un("/run/kard/kard.sock")); syswrite(S, "@ARGV\n"); print scalar <S>' \
@@ -42,5 +48,5 @@ check "other users' guests are named" $? 0
 
 vm systemctl stop kard-helper-guests.socket
 soon "doctor misses the helper" "systemctl enable --now kard-helper-guests.socket" vm karctl doctor -o json
-check_none "no unit of kar failed" vm systemctl --failed --no-legend 'kard*'
+check_none "no unit of kar failed" vm systemctl list-units --failed --no-legend 'kard*'
 vm_end
