@@ -1,8 +1,8 @@
-# vale_plot.awk: the rows of bench/vale that have another switch beside ours, as an SVG.
+# vale_plot.awk: the two-port rows of bench/vale that have another switch beside ours, as an SVG.
 #   bench/vale | awk -f bench/vale_plot.awk > docs/vale.svg
 BEGIN { FS = " *\\| *" }
 
-$8 ~ /^(testpmd|OVS-DPDK)$/ && ($3 == 64 || $3 == 1500) {
+$8 ~ /^(testpmd|OVS-DPDK)$/ && $2 !~ /^virtio/ && ($3 == 64 || $3 == 1500) {
     name = $2 " / " $8
     if (!(name in row))
         row[name] = ++rows
