@@ -136,5 +136,6 @@ for way in 0 11 22; do
     check_none "$(way_name $way): both queues still work" guest a "echoed $way 0 && echoed $way 1"
 done
 check_none "the guests' drivers found no fault" found -i virtio "$LAB_DIR"/[ab].console
-check_none "no port was disabled" found disabled "$LAB_DIR/kard-vale.log"
+# A veth may be deleted before its port is.
+check_none "no port was disabled" found -P '^(?!.*port visitor ).*disabled' "$LAB_DIR/kard-vale.log"
 lab_end
