@@ -6,7 +6,7 @@ kard-vale - fast switch for the guests of one host
 
 # SYNOPSIS
 
-*kard-vale* [*--dir* _DIR_] [*--controller* _USER_]
+*kard-vale* [*--dir* _DIR_] [*--controller* _USER_] [*--replace*] [*--background*]
 
 # DESCRIPTION
 
@@ -14,9 +14,12 @@ kard-vale forwards Ethernet frames for the objects of kind vale: between vhost-u
 programs, TAP and veth interfaces, and a parent VLAN or overlay. It has no settings of its own. Operators use
 *karctl vale*, and *kard*(8) configures its switches and ports.
 
-Forwarding continues while kard is stopped. After a restart, kard-vale restores its switches and
-sockets, guests reconnect, and kard reattaches the interfaces. It runs without capabilities and under a
-seccomp filter.
+Forwarding continues while kard is stopped. kard-vale runs without capabilities and under a seccomp
+filter.
+
+After *systemctl reload* or *restart*, the new process takes over, and guests stay connected. After a
+crash, or *systemctl stop* and *start*, it restores its switches and sockets, guests have to reconnect,
+and kard reattaches the interfaces.
 
 # OPTIONS
 
@@ -26,6 +29,13 @@ seccomp filter.
 *--controller* _USER_
 	The user who may control the service, in addition to root and its own user. Default: kard.
 
+*--replace*
+	Take over from the kard-vale that uses _DIR_, which then exits. Both must run as the same user.
+	Under systemd, use *systemctl reload kard-vale* instead.
+
+*--background*
+	Return once the service is ready, and keep running in the background.
+
 *--version*, *--help*
 	Print the version or the options, and exit.
 
@@ -34,16 +44,19 @@ seccomp filter.
 _/run/kard-vale/ports/NAME.sock_
 	The socket of a vhost-user or memif port. Root and the port's *user* may connect.
 
+_/run/kard-vale/ports/NAME.d/guest.sock_
+	The socket that the guest of a port with *guest_server* creates. It must be group-writable.
+
 _/run/kard-vale/control_
 	The control socket, used by kard.
 
 _/run/kard-vale/state.json_
-	The state that is restored after a restart.
+	The state that is restored when there is no take-over.
 
 # SIGNALS
 
 *SIGTERM*, *SIGINT*
-	Exit, keeping the state.
+	Exit, keeping the state. Under systemd, leave the guests' connections in its descriptor store.
 
 # SEE ALSO
 

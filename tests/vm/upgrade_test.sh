@@ -9,7 +9,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$lab_source/tests/vm/package.sh"
 . "$lab_source/tests/vm/guests.sh"
-"$lab_source/scripts/install-deps" dpdk || exit 1
+command -v dpdk-testpmd >/dev/null || { echo "skipped: dpdk-testpmd is missing; fix: apt-get install dpdk-dev" && exit 77; }
 host=/run/kar-vm/host ports=(qemu memif virtio server)
 
 must() { "$@" >"$vm_work/out" 2>&1 || { echo "FAILED  $*" && cat "$vm_work/out" && exit 1; }; }

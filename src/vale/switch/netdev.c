@@ -343,7 +343,7 @@ static int netdev_open(const struct vale_switch_config *sw, const struct vale_po
     } else if (fds->n > NETDEV_FD_TABLE) {
         log_line(LOG_WARN,
             "all frames of port %s pass the worker: its BPF table is of another version; restart "
-            "kard, then kard-vale",
+            "kard, then stop and start kard-vale",
             config->name);
     }
     *ret = &d->port;
