@@ -65,7 +65,8 @@ int parcel_pack(const struct parcel *p)
 static int receive_fds(int socket, struct saved_fds *to, uint64_t *ret_left)
 {
     union rights rights;
-    struct msghdr m = {.msg_iov = &(struct iovec){ret_left, sizeof(*ret_left)},
+    uint64_t left = 0;
+    struct msghdr m = {.msg_iov = &(struct iovec){&left, sizeof(left)},
         .msg_iovlen = 1,
         .msg_control = &rights,
         .msg_controllen = sizeof(rights)};
@@ -81,7 +82,8 @@ static int receive_fds(int socket, struct saved_fds *to, uint64_t *ret_left)
         }
     if (m.msg_flags & MSG_CTRUNC)
         return -EMFILE;
-    return n == sizeof(*ret_left) && to->n <= PARCEL_FDS_MAX ? 0 : -EBADMSG;
+    *ret_left = left;
+    return n == sizeof(left) && to->n <= PARCEL_FDS_MAX ? 0 : -EBADMSG;
 }
 
 static int read_bytes(int fd, struct buf *ret)
