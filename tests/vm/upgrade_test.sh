@@ -22,11 +22,11 @@ upgrade() { must vm dpkg -i "$host$deb"; }
 deb=$(package_from_build "$KAR_BUILD" "$vm_work/deb") || exit 1
 LAB_DIR=$vm_work guests_prepare
 package_boot "$(readlink -e "${1:-$deb}")" iputils-ping
-must vm sh -ec 'karctl init --node n1; karctl vale create first; karctl port create first --vale first --type memif'
+must vm sh -ec 'karctl init --node n1; karctl vale create first; karctl port create first0 --vale first --type memif'
 if [ $# != 0 ]; then
     upgrade
     check_has "the older version is restarted, with a warning" "$(cat "$vm_work/out")" "have to reconnect"
-    check "the new one has its port" "$(vm_wait 120 vm test -S /run/kard-vale/ports/first.sock; echo $?)" 0
+    check "the new one has its port" "$(vm_wait 120 vm test -S /run/kard-vale/ports/first0.sock; echo $?)" 0
 fi
 
 must vm sh -ec 'for name; do
