@@ -275,8 +275,8 @@ static void lines_qemu(struct table *t, const struct value *live)
     const char *before = value_get_text(live, "qemu"), *since = value_get_text(live, "qemu_9_2");
     bool differ = before && since && strcmp(before, since) != 0;
 
-    line_add(t, "qemu >= 9.2", STYLE_PLAIN, differ ? since : NULL);
     line_add(t, differ ? "qemu < 9.2" : "qemu", STYLE_PLAIN, before);
+    line_add(t, "qemu >= 9.2", STYLE_PLAIN, differ ? since : NULL);
 }
 
 const char *guest_text(const struct value *port, const char *node)
