@@ -8,6 +8,7 @@
 #     testpmd ── memif, virtio, server ────┴── a fast switch each ── a veth ── ping
 . "$(dirname "$0")/lib.sh"
 . "$lab_source/tests/vm/package.sh"
+LAB_DIR=$vm_work
 . "$lab_source/tests/vm/guests.sh"
 command -v dpdk-testpmd >/dev/null || { echo "skipped: dpdk-testpmd is missing; fix: apt-get install dpdk-dev" && exit 77; }
 host=/run/kar-vm/host ports=(qemu memif virtio server)
@@ -20,7 +21,7 @@ journal() { vm journalctl -u kard-vale -q -o cat; }
 upgrade() { must vm dpkg -i "$host$deb"; }
 
 deb=$(package_from_build "$KAR_BUILD" "$vm_work/deb") || exit 1
-LAB_DIR=$vm_work guests_prepare
+guests_prepare
 package_boot "$(readlink -e "${1:-$deb}")" iputils-ping
 must vm sh -ec 'karctl init --node n1; karctl vale create first; karctl port create first0 --vale first --type memif'
 if [ $# != 0 ]; then
