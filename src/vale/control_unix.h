@@ -11,8 +11,9 @@
  *   port.delete    {name}                        {}
  *   port.list      {name} of a switch            {ports: [vale_port_status]}
  *   macs           {name} of a switch, {from}    {macs: [{mac, port, age_s}], next: for `from`}
- *   hand_over      {format}, from the next       {notify_socket, watchdog_ms}, the saved state and
- *                  kard-vale                     the lock; kard-vale then exits
+ *   hand_over      {format}, from the next       {notify_socket, watchdog_ms}, the state's header
+ *                  kard-vale                     and the lock. Each further request gets a switch;
+ *                                                after the last, kard-vale exits
  *
  * A refusal is {error: {code, what, why, fix}}. Deleting a missing item succeeds. When a port's
  * state changes, a client that called switch.list gets {event: "changed"}, once per such call.

@@ -115,7 +115,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     requests_init(&s);
     driver_send(&liar, 0, frame_fill(frame, 60, 1, 2, 0), 60, NULL);
     driver_send(&honest, 0, frame_fill(frame, 60, 2, 0xff, 0), 60, NULL);
-    int r = handover_restore(&s, &parcel, &e);
+    int r = handover_restore(&s, &parcel, NULL, &e);
     FUZZ_CHECK(!intact || (r == 0 && s.ports.n == 2));
     parcel_close(&parcel);
     parcel_done(&parcel);

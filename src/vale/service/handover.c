@@ -41,44 +41,40 @@ static struct value *save_macs(struct service_switch *sw)
     return list;
 }
 
-static struct value *save_switch(
-    struct service *s, struct service_switch *sw, struct saved_fds *fds)
+void handover_save_header(struct service *s, struct parcel *to)
 {
-    struct value *v = value_map(), *ports = value_set(v, "ports", value_list());
-    value_set(v, "config", vale_switch_to_value(&sw->forwarder.config));
-    for (size_t i = 0; i < ARRAY_LEN(sw->ports); i++)
-        if (sw->ports[i])
-            value_add(ports, ports_save(s, sw->ports[i], fds));
-    value_set(v, "macs", save_macs(sw));
-    return v;
-}
-
-void handover_save(struct service *s, struct parcel *ret)
-{
-    struct service_switch *sw;
     struct value *header = value_map();
     value_set_int(header, "format", HANDOVER_FORMAT);
     value_set_int(header, "switches", (int64_t)s->switches.n);
-    value_set(header, "control", watch_save(&s->listener, &ret->fds));
-    add_document(&ret->bytes, header);
-    for (size_t i = 0; map_each(&s->switches, &i, NULL, NULL, (void **)&sw);) {
-        switches_pause(sw);
-        add_document(&ret->bytes, save_switch(s, sw, &ret->fds));
-    }
+    value_set(header, "control", watch_save(&s->listener, &to->fds));
+    add_document(&to->bytes, header);
+}
+
+void handover_save_switch(struct service *s, struct service_switch *sw, struct parcel *to)
+{
+    struct value *v = value_map(), *ports = value_set(v, "ports", value_list());
+    switches_pause(sw);
+    value_set(v, "config", vale_switch_to_value(&sw->forwarder.config));
+    for (size_t i = 0; i < ARRAY_LEN(sw->ports); i++)
+        if (sw->ports[i])
+            value_add(ports, ports_save(s, sw->ports[i], &to->fds));
+    value_set(v, "macs", save_macs(sw));
+    add_document(&to->bytes, v);
 }
 
 void handover_cancel(struct service *s)
 {
     struct service_switch *sw;
     for (size_t i = 0; map_each(&s->switches, &i, NULL, NULL, (void **)&sw);)
-        switches_resume(sw);
+        if (sw->paused)
+            switches_resume(sw);
 }
 
 /* --- restoring -------------------------------------------------------------------------------- */
 
 static int damaged(struct err *e)
 {
-    return err_set(e, ERR_SYNTAX, what("the saved state is damaged"), NULL, NULL);
+    return err_set(e, ERR_SYNTAX, what("the saved state is damaged or incomplete"), NULL, NULL);
 }
 
 static int next_document(const struct buf *from, size_t *at, struct value_view *ret, struct err *e)
@@ -129,7 +125,8 @@ static int restore_switch(
     return r;
 }
 
-int handover_restore(struct service *s, struct parcel *from, struct err *e)
+int handover_restore(struct service *s, struct parcel *from,
+    void (*refill)(struct service *s, struct parcel *p), struct err *e)
 {
     struct value_view document;
     size_t at = 0;
@@ -152,6 +149,10 @@ int handover_restore(struct service *s, struct parcel *from, struct err *e)
     if (r < 0)
         return r;
     for (; switches > 0; switches--) {
+        if (refill && at == from->bytes.n) {
+            refill(s, from);
+            at = 0;
+        }
         if (next_document(&from->bytes, &at, &document, e) < 0)
             return -ERR_SYNTAX;
         if (restore_switch(s, document.root, &from->fds, e) < 0)

@@ -234,7 +234,8 @@ static void service_close(struct service *s)
 
 int main(int argc, char **argv)
 {
-    struct service s = {.dir = VALE_DIR_DEFAULT, .watchdog_ms = sd_watchdog_ms()};
+    struct service s = {
+        .dir = VALE_DIR_DEFAULT, .watchdog_ms = sd_watchdog_ms(), .predecessor = -1};
     struct options o = {0};
     struct parcel saved = {0};
     struct err e;

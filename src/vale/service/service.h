@@ -68,6 +68,7 @@ struct service {
     uid_t controller;
     time_ms watchdog_ms; /* how often systemd expects a sign of life; 0: never */
     int lock;            /* of `dir` */
+    int predecessor;     /* the connection to the old process during --replace; else -1 */
     int epoll;
     int spare; /* a descriptor to give up when none is left */
     struct watch listener;
@@ -143,11 +144,15 @@ void requests_announce(struct service *s);
 void state_load(struct service *s);
 void state_save(struct service *s);
 
-/* handover.c. Saving pauses all switches, and cancelling resumes them. */
-void handover_save(struct service *s, struct parcel *ret);
+/* handover.c: a state is its header, and then each switch, in one parcel or several. Saving a
+ * switch pauses it; cancelling resumes all that are paused. */
+void handover_save_header(struct service *s, struct parcel *to);
+void handover_save_switch(struct service *s, struct service_switch *sw, struct parcel *to);
 void handover_cancel(struct service *s);
-/* Restores as much as it can; `e` has the last problem. */
-int handover_restore(struct service *s, struct parcel *from, struct err *e);
+/* Restores as much as it can; `e` has the last problem. `refill`, if any, replaces a parcel that is
+ * used up by the next. */
+int handover_restore(struct service *s, struct parcel *from,
+    void (*refill)(struct service *s, struct parcel *p), struct err *e);
 
 /* takeover.c, in the old process. After success it must exit without touching a port. */
 bool takeover_store(struct service *s);

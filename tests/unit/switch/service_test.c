@@ -488,6 +488,7 @@ static void a_new_process_takes_over_all_guests(void **state)
     enum { ROUNDS = 4, FRAMES = 25 };
     struct karvale_frame f;
     (void)state;
+    assert_int_equal(ask("switch.set", "'name':'t'"), 0);
     for (int i = 0; i < 250; i++) /* more descriptors than one message carries */
         assert_int_equal(ask("port.set", TEXT("'name':'p%d','vale':'s','type':'memif'", i)), 0);
     assert_true(driver_send(&v, 0, frame_fill(frame, 60, 3, 0xff, 0), 60, NULL));
@@ -516,6 +517,7 @@ static void a_new_process_takes_over_all_guests(void **state)
     assert_true(port_is("v", VALE_CONNECTED, "") && port_is("p249", VALE_WAITING, ""));
     assert_int_equal(ask("port.list", "'name':'s'"), 0);
     assert_int_equal(value_get_int(value_get(answer, "ports")->v[0], "pid", 0), getpid());
+    assert_int_equal(ask("port.list", "'name':'t'"), 0);
     int status = 0;
     waitpid(launch(NULL), &status, 0); /* the lock has moved, too */
     assert_int_equal(WEXITSTATUS(status), 1);
@@ -541,6 +543,18 @@ static void a_handshake_continues_in_the_new_process(void **state)
     assert_true(driver_send(&m, 0, frame_fill(frame, 80, 4, 1, ++seed), 80, NULL));
     arrives(a, 80);
     driver_done(&m);
+}
+
+static void guests_reconnect_after_a_take_over_that_breaks_off(void **state)
+{
+    (void)state;
+    assert_int_equal(ask("hand_over", "'format':1000"), 0);
+    close(control);
+    AWAIT(waitpid(pid, NULL, WNOHANG) == pid);
+    start();
+    AWAIT(karvale_wait(a, 0) >= 0 && port_is("a", VALE_CONNECTED, ""));
+    connect_v();
+    v_reaches_a();
 }
 
 static void a_take_over_that_cannot_begin_changes_nothing(void **state)
@@ -613,6 +627,7 @@ int main(void)
         TEST(a_guest_may_be_the_server),
         TEST(a_new_process_takes_over_all_guests),
         TEST(a_handshake_continues_in_the_new_process),
+        TEST(guests_reconnect_after_a_take_over_that_breaks_off),
         TEST(a_take_over_that_cannot_begin_changes_nothing),
         TEST(mistakes_and_limits_are_refused),
     };
