@@ -1,5 +1,5 @@
 # install_host.cmake: what the host's own programs look for in places of theirs, whatever the prefix is:
-# the unit, the user, the settings. Runs when `cmake --install` does, since --prefix is known only then.
+# the unit, the user, the settings, libvirt's hook. Runs when `cmake --install` does, since --prefix is known only then.
 #
 #   prefix           settings        unit, user
 #   /usr             /etc/kard       /lib/systemd/system, /usr/lib/sysusers.d
@@ -26,6 +26,9 @@ foreach(unit kard.service kard-helper.socket kard-helper@.service kard-helper-gu
     configure_file("${KAR_PACKAGING}/${unit}" "${made}/${unit}" @ONLY)
     file(INSTALL DESTINATION "${units}" TYPE FILE FILES "${made}/${unit}")
 endforeach()
+get_filename_component(etc "${settings}" DIRECTORY)
+configure_file("${KAR_PACKAGING}/libvirt-hook" "${made}/kar" @ONLY)
+file(INSTALL DESTINATION "${etc}/libvirt/hooks/qemu.d" TYPE PROGRAM FILES "${made}/kar")
 file(REMOVE_RECURSE "${made}")
 file(INSTALL DESTINATION "${lib}/sysusers.d" TYPE FILE RENAME kar.conf FILES "${KAR_PACKAGING}/kard.sysusers")
 if(NOT EXISTS "$ENV{DESTDIR}${settings}/kard.yaml") # an operator's own stay

@@ -72,6 +72,14 @@ add_executable(kard-helper helper/main.c)
 target_link_libraries(kard-helper PRIVATE helper version)
 install(TARGETS kard-helper DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
+# The libvirt hook. Of karctl it takes the connection to the agent.
+kar_room(libvirt_domain SOURCES libvirt/domain_expat.c ROOMS schema PKG expat)
+file(GLOB libvirt_files CONFIGURE_DEPENDS libvirt/*.c)
+list(FILTER libvirt_files EXCLUDE REGEX "_expat\\.c$")
+add_executable(kard-libvirt ${libvirt_files})
+target_link_libraries(kard-libvirt PRIVATE libvirt_domain cli vale version)
+install(TARGETS kard-libvirt DESTINATION ${CMAKE_INSTALL_SBINDIR})
+
 file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})
 list(FILTER api_files EXCLUDE REGEX "_(uv|mhd)\\.c$")
@@ -98,6 +106,6 @@ if(kard_uv)
     target_link_libraries(kard PRIVATE agent transport api_uv api_mhd store_lmdb schema_yaml netcfg_nl version)
     kar_pkg(kard libuv gnutls)
     kar_page(kard)
-    add_dependencies(kard kard-helper) # tests start it from beside kard
+    add_dependencies(kard kard-helper kard-libvirt) # tests start them from beside kard
     install(TARGETS kard DESTINATION ${CMAKE_INSTALL_SBINDIR})
 endif()

@@ -23,6 +23,9 @@ check "--prefix /usr: its user" "$(grep -c '^u kard ' "$LAB_DIR/host/usr/lib/sys
 check_has "--prefix /usr: alerts, dashboard and API descriptions" "$(cd "$LAB_DIR/host/usr/share/kar" && echo *)" "alerts.yaml api.json dashboard.json schema.json"
 check "--prefix /usr: it runs, and the settings are right" \
     "$("$LAB_DIR/host/usr/sbin/kard" --root "$LAB_DIR/host" --check-config)" "$LAB_DIR/host/etc/kard/kard.yaml is valid"
+hook=$LAB_DIR/host/etc/libvirt/hooks/qemu.d/kar
+check "--prefix /usr: libvirt's hook" "$([ -x "$hook" ] && sed -n 's/^program=//p' "$hook")" /usr/sbin/kard-libvirt
+check "--prefix /usr: and its program" "$("$LAB_DIR/host/usr/sbin/kard-libvirt" --version >/dev/null; echo $?)" 0
 echo "log_level: warn" >"$LAB_DIR/host/etc/kard/kard.yaml"
 DESTDIR=$LAB_DIR/host cmake --install "$build" --prefix /usr >/dev/null
 check "installed again: an operator's settings stay" "$(cat "$LAB_DIR/host/etc/kard/kard.yaml")" "log_level: warn"

@@ -2,7 +2,7 @@
 # one processor busy, seldom its second one, so there run as many as there are processors; but for those
 # with three nodes in it, which would find each other silent.
 file(GLOB vm_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.sh)
-list(FILTER vm_tests EXCLUDE REGEX "(boot|containers|names|netmap|package|powercut|upgrade)_test\\.sh$")
+list(FILTER vm_tests EXCLUDE REGEX "(boot|libvirt|containers|names|netmap|package|powercut|upgrade)_test\\.sh$")
 
 function(kar_vm_test name file label timeout_s)
     add_test(NAME ${name} COMMAND ${file} ${ARGN})
@@ -27,6 +27,7 @@ kar_vm_test(vm_rollback_power_all ${CMAKE_CURRENT_SOURCE_DIR}/rollback_power_tes
 kar_vm_test(vm_vale_guests_nested ${CMAKE_CURRENT_SOURCE_DIR}/vale_guests_test.sh vm-long 3600 --nested)
 kar_vm_test(vm_upgrade_test ${CMAKE_CURRENT_SOURCE_DIR}/upgrade_test.sh vm-long 3600)
 kar_vm_test(vm_containers_test ${CMAKE_CURRENT_SOURCE_DIR}/containers_test.sh vm-long 3600)
+kar_vm_test(vm_libvirt_test ${CMAKE_CURRENT_SOURCE_DIR}/libvirt_test.sh vm-long 3600)
 kar_vm_test(vm_nic_netdevsim ${CMAKE_CURRENT_SOURCE_DIR}/nic_test.sh vm-long 1800 --long)
 kar_vm_test(vm_names_test ${CMAKE_CURRENT_SOURCE_DIR}/names_test.sh vm-long 1800)
 kar_vm_test(vm_netmap_test ${CMAKE_CURRENT_SOURCE_DIR}/netmap_test.sh vm-long 1500)

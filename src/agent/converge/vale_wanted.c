@@ -36,7 +36,8 @@ static bool find_interface(
     const struct vale_source *from, const struct object *o, bool foreign, struct vale_item *x)
 {
     const struct netlink *l = netstate_link(from->actual, x->port.name);
-    bool is_its = l && (foreign ? !l->ours : l->ours && ID_EQ(&l->owner, &o->id));
+    bool is_its = l && (foreign || netlink_is_stand_in(l) ? !l->ours
+                                                          : l->ours && ID_EQ(&l->owner, &o->id));
     x->port.ifindex = is_its ? l->index : 0;
     if (from->planned && netstate_link(from->planned, x->port.name))
         return true;

@@ -318,7 +318,7 @@ static const struct netlink *link_main(
 {
     const struct netlink *link = netstate_link(
         &l->state, intent_ifname(a->intent, a->node, o->name));
-    bool borrows = o->kind == KIND_NIC ||
+    bool borrows = o->kind == KIND_NIC || (o->kind == KIND_PORT && netlink_is_stand_in(link)) ||
                    (o->kind == KIND_PORT && !strcmp(object_text(o, "type", a->node), "existing"));
     return borrows || link_is_of(link, o) ? link : NULL;
 }

@@ -29,6 +29,8 @@ struct kind_netcfg {
     const struct validate_text *texts;
     /* Whether its interface is one that the host has, or will have, by itself; NULL: never. */
     bool (*borrows)(const struct object *o, const char *node);
+    /* Whether the object uses this foreign link in place of one of its own; may be NULL. */
+    bool (*accepts)(const struct object *o, const struct netlink *l);
     enum linkkind adopts; /* the interfaces that its field `adopt` can mean */
 };
 

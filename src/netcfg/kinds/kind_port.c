@@ -248,6 +248,11 @@ static bool render_made(struct renderer *r, const struct object *o, const char *
     return true;
 }
 
+static bool accepts(const struct object *o, const struct netlink *l)
+{
+    return vale_port_is(o, "tap") && netlink_is_stand_in(l);
+}
+
 static bool render_port(struct renderer *r, const struct object *o)
 {
     const char *type = object_text(o, "type", r->host->node);
@@ -256,7 +261,8 @@ static bool render_port(struct renderer *r, const struct object *o)
         return false;
     if (vale_named_by(o) && !vale_port_has_link(o))
         return find_user(r, o, &(uint32_t){0});
-    if (type != NULL && strcmp(type, "existing") == 0)
+    if ((type != NULL && strcmp(type, "existing") == 0) ||
+        accepts(o, netstate_link(r->host->actual, o->name)))
         return render_existing(r, o, bridge);
     return render_made(r, o, bridge, type != NULL && strcmp(type, "veth") == 0);
 }
@@ -365,4 +371,5 @@ const struct kind_netcfg netcfg_of_port = {
     .needs = port_needs,
     .texts = texts,
     .borrows = borrows,
+    .accepts = accepts,
 };

@@ -25,8 +25,8 @@ static bool is_free(const struct netlink *l, const struct netstate *desired)
  * bridge a link is in matters only as long as nobody wanted it there. */
 static void add_link(struct buf *b, const struct netlink *l, const struct netstate *desired)
 {
-    const uint64_t facts[] = {
-        l->kind, l->loopback, netlink_uint(l, NA_MTU), netlink_uint(l, NA_BR_VLAN_FILTERING)};
+    const uint64_t facts[] = {l->kind, l->loopback, netlink_is_stand_in(l), netlink_uint(l, NA_MTU),
+        netlink_uint(l, NA_BR_VLAN_FILTERING)};
     if (!l->ours || l->kind == LINK_BOND || netlink_is_adopted(l))
         buf_add(b, netlink_own_mac(l), sizeof(struct mac));
     if (l->ours && l->kind != LINK_VETH)

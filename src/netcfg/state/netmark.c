@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/libvirt.h"
 #include "netcfg/state/netstate.h"
 
 static const char prefix[] = "kard-";
@@ -41,6 +42,12 @@ bool netmark_alias(const char *alias)
     const char *kind = strchr(alias + 4, ':');
     const char *name = kind != NULL ? strchr(kind, '/') : NULL;
     return name != NULL && kind > alias + 4 && name > kind + 1 && name[1] != '\0';
+}
+
+bool netlink_is_stand_in(const struct netlink *l)
+{
+    return l != NULL && !l->ours && l->kind == LINK_TAP &&
+           strcmp(l->alias, LIBVIRT_STAND_IN_ALIAS) == 0;
 }
 
 void netlink_mark(struct netlink *l, const object_id *owner, const char *role, const char *alias)

@@ -327,6 +327,9 @@ bool netmark_parse(const char *altname, object_id *ret_owner, char ret_role[8]);
  * marking it failed half way. plan gives it its mark back where it is wanted and removes it
  * otherwise; its like on a NIC means nothing. */
 bool netmark_alias(const char *alias);
+/* Whether it is a TAP that the libvirt hook created while the agent could not. A port of type tap
+ * borrows it, because its guest would not survive a new one. `l` may be NULL. */
+bool netlink_is_stand_in(const struct netlink *l);
 /* "vlan storage" out of "kar:<cluster>:vlan/storage"; "link NAME" where the alias is not a mark. */
 enum { NETMARK_TITLE = 96 };
 char *netmark_title(const struct netlink *l, char ret_text[NETMARK_TITLE]);

@@ -198,7 +198,8 @@ static void check_name(struct here *h, const struct take *t)
     if (its_name && h->own && netlink_has(h->own, NA_VETH_PEER) &&
         ifname_same(h->own->attr[NA_VETH_PEER].s, l->name))
         return; /* the far end of this port's own pair, which carries no mark */
-    if (its_name && here_adopts(h) == l)
+    const struct kind_netcfg *kind = netcfg_of(h->o->kind);
+    if (its_name && (here_adopts(h) == l || (kind->accepts && kind->accepts(h->o, l))))
         return;
     here_refuse(h, t->field, ERR_NAME_TAKEN,
         what("the name %s is taken on %s", its_name ? l->name : take_text(t), h->node),

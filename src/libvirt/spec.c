@@ -1,0 +1,49 @@
+/* spec.c: see libvirt/spec.h. */
+#include "libvirt/spec.h"
+
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+const char *spec_type(const struct value *spec)
+{
+    const char *type = value_get_text(spec, "type");
+    return type ? type : "tap";
+}
+
+bool spec_is(const struct value *spec, const char *type)
+{
+    return strcmp(spec_type(spec), type) == 0;
+}
+
+bool spec_checks_user(const struct value *spec)
+{
+    return spec_is(spec, "vhost-user") && !value_get_bool(spec, "guest_server", false);
+}
+
+int64_t spec_uid(const struct value *spec)
+{
+    const char *user = value_get_text(spec, "user");
+    if (!user)
+        return 0;
+    if (strspn(user, "0123456789") == strlen(user) && strlen(user) <= 10)
+        return strtoll(user, NULL, 10);
+    const struct passwd *p = getpwnam(user);
+    return p ? (int64_t)p->pw_uid : -1;
+}
+
+void spec_set_user(struct value *spec, int64_t uid)
+{
+    static const char *const defaults[] = {"libvirt-qemu", "qemu"};
+    if (!spec_checks_user(spec) || (uid >= 0 && spec_uid(spec) == uid))
+        return;
+    if (uid >= 0) { /* by name, because the ID may differ on other nodes */
+        const struct passwd *p = getpwuid((uid_t)uid);
+        value_set(spec, "user", p ? value_text(p->pw_name) : value_printf("%lld", (long long)uid));
+    }
+    for (size_t i = 0; !value_get(spec, "user") && i < ARRAY_LEN(defaults); i++)
+        if (getpwnam(defaults[i]))
+            value_set_text(spec, "user", defaults[i]);
+}

@@ -1,0 +1,18 @@
+/* spec.h: questions about the spec of a port, which may come from the domain or from the agent. */
+#ifndef KAR_LIBVIRT_SPEC_H
+#define KAR_LIBVIRT_SPEC_H
+
+#include "schema/value.h"
+
+const char *spec_type(const struct value *spec);
+bool spec_is(const struct value *spec, const char *type);
+/* Whether the switch checks the user of the guest's QEMU. libvirtd opens a TAP and a listening
+ * socket as root. */
+bool spec_checks_user(const struct value *spec);
+/* The ID of its user; 0 without one, and -1 if this host has no such user. */
+int64_t spec_uid(const struct value *spec);
+/* Sets the user of a port that checks it. With uid -1 it keeps the one that the domain names, or
+ * gets the default of libvirt's packages. */
+void spec_set_user(struct value *spec, int64_t uid);
+
+#endif

@@ -1,0 +1,1 @@
+<!DOCTYPE d [<!ENTITY e 'x'>]><domain><name>&e;</name></domain>
