@@ -4,6 +4,10 @@
 file(GLOB vm_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.sh)
 list(FILTER vm_tests EXCLUDE REGEX "(boot|libvirt|containers|names|netmap|package|powercut|upgrade)_test\\.sh$")
 
+# guests.sh compiles its own static copy; this one is for the compiler's warnings.
+add_library(guest_tool OBJECT guest_tool.c)
+target_link_libraries(guest_tool PRIVATE kar_flags)
+
 function(kar_vm_test name file label timeout_s)
     add_test(NAME ${name} COMMAND ${file} ${ARGN})
     set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${timeout_s}
