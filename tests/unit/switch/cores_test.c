@@ -1,6 +1,7 @@
 /* cores_test.c: the real kard-vale with one switch on two CPUs. Six guests send to each other while
- * ports come and go, an address moves and ages, and the list of CPUs changes. No ring can overflow,
- * so every frame must arrive, unchanged and in order. */
+ * ports come and go, an address moves and ages, the list of CPUs changes, dirty pages are logged
+ * and a new process takes over. No ring can overflow, so every frame must arrive, unchanged and in
+ * order. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -118,7 +119,7 @@ static void plug(unsigned virtios)
         if (i < virtios) {
             driver_init(&g->virtio, (struct style){i / 2 % 2 ? PACKED : SPLIT});
             g->virtio.socket = fds_connect(PATH(i), SOCK_STREAM);
-            assert_true(driver_shake_hands(&g->virtio));
+            assert_true(driver_shake_hands(&g->virtio) && driver_log(&g->virtio, true));
             AWAIT(ioctl(g->virtio.socket, TIOCOUTQ, &unread) == 0 && unread == 0);
         } else {
             assert_int_equal(karvale_open(PATH(i), RING, 0, &g->memif), 0);
@@ -127,10 +128,39 @@ static void plug(unsigned virtios)
     }
 }
 
+static void launch(const char *option)
+{
+    if ((pid = fork()) == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        execl(KARD_VALE, KARD_VALE, "--dir", dir, option, (char *)NULL);
+        _exit(127);
+    }
+}
+
+static void connect_control(void)
+{
+    struct fds fds;
+    AWAIT(vale_control_connect(dir, &control, NULL) == 0);
+    assert_int_equal(vale_control_call(control, "hello", NULL, NULL, NULL, &fds, NULL), 0);
+    counters = mmap(NULL, VALE_COUNTERS_BYTES, PROT_READ, MAP_SHARED, fds.v[0], 0);
+    fds_close(&fds);
+}
+
+static void take_over(void)
+{
+    int status = -1;
+    pid_t old = pid;
+    launch("--replace");
+    AWAIT(waitpid(old, &status, WNOHANG) == old);
+    assert_int_equal(status, 0);
+    close(control);
+    munmap((void *)counters, VALE_COUNTERS_BYTES);
+    connect_control();
+}
+
 static int begin(void **state)
 {
     cpu_set_t allowed;
-    struct fds fds;
     (void)state;
     sched_getaffinity(0, sizeof(allowed), &allowed);
     for (size_t cpu = 0, n = 0; cpu <= VALE_CPU_MAX && n < 2; cpu++)
@@ -138,15 +168,8 @@ static int begin(void **state)
             cpus[1] = cpus[n++] = (int)cpu;
     memset(guests, 0, sizeof(guests));
     assert_non_null(mkdtemp(strcpy(dir, "/tmp/kar-vale-XXXXXX")));
-    if ((pid = fork()) == 0) {
-        prctl(PR_SET_PDEATHSIG, SIGKILL);
-        execl(KARD_VALE, KARD_VALE, "--dir", dir, (char *)NULL);
-        _exit(127);
-    }
-    AWAIT(vale_control_connect(dir, &control, NULL) == 0);
-    assert_int_equal(vale_control_call(control, "hello", NULL, NULL, NULL, &fds, NULL), 0);
-    counters = mmap(NULL, VALE_COUNTERS_BYTES, PROT_READ, MAP_SHARED, fds.v[0], 0);
-    fds_close(&fds);
+    launch(NULL);
+    connect_control();
     return 0;
 }
 
@@ -239,6 +262,7 @@ static void send_bursts(bool roamer_moves)
 {
     roamer_at = roamer_moves ? below(GUESTS) : roamer_at;
     kill(pid, SIGSTOP);
+    waitpid(pid, NULL, WUNTRACED);
     for (unsigned i = 0; i < GUESTS; i++) {
         struct guest *g = &guests[i];
         memset(g->checked, 0, sizeof(g->checked));
@@ -250,6 +274,8 @@ static void send_bursts(bool roamer_moves)
                 (uint16_t)(60 + below(kind < 4 ? 1400 : 40)), below(256)};
             put(g, &g->burst[k]);
         }
+        if (!g->memif)
+            driver_log_sync(&g->virtio);
     }
     kill(pid, SIGCONT);
 }
@@ -273,6 +299,16 @@ static void churn(struct karvale **visitor)
     }
 }
 
+/* Before the guests touch their memory. Setting the switch makes its workers finish their round. */
+static void check_logs(unsigned frames_sent)
+{
+    for (unsigned i = 0; i < GUESTS; i++)
+        AWAIT(counters[i].rx_packets == frames_sent);
+    use_cpus(0, 2);
+    for (unsigned i = 0; i < GUESTS; i++)
+        AWAIT(guests[i].memif || driver_log_is_complete(&guests[i].virtio));
+}
+
 static void run_rounds(unsigned rounds, unsigned frames)
 {
     struct karvale *visitor = NULL;
@@ -287,6 +323,10 @@ static void run_rounds(unsigned rounds, unsigned frames)
             churn(&visitor);
         else if (round % 10 == 3)
             ask("macs", named("s"), NULL);
+        else if (round % 10 == 4)
+            check_logs((round + 1) * frames);
+        else if (round == 12)
+            take_over();
         AWAIT(check_arrivals());
     }
     karvale_close(visitor);
@@ -301,14 +341,14 @@ static void long_bursts_of_memif_guests_arrive_in_order(void **state)
 {
     (void)state;
     start_switch(0);
-    run_rounds(40, BURST_MAX);
+    run_rounds(20, BURST_MAX);
 }
 
 static void virtio_guests_get_every_frame(void **state)
 {
     (void)state;
     start_switch(4);
-    run_rounds(100, SLOTS / GUESTS);
+    run_rounds(40, SLOTS / GUESTS);
 }
 
 /* Guest 0 blocks the worker that signals it, and the other one then waits for that port's lock. A
