@@ -60,9 +60,10 @@ must vm sh -ec "modprobe kvm_amd
     systemd-run --unit qemu chroot $host bash $vm_work/qemu.sh"
 check "QEMU's guest boots" "$(answers qemu 600; echo $?)" 0
 sockets=/run/kard-vale/ports
+must vm ln -s $sockets/memif0.sock $host/run/guest/memif0.sock # DPDK wants a directory that it may write to
 must vm systemd-run --unit dpdk -p UMask=002 -p CPUWeight=10 -E XDG_RUNTIME_DIR=/run/guest \
     chroot --userspec nobody:nogroup $host dpdk-testpmd --lcores 0@0,1@0 --no-pci --no-huge -m 128 --no-shconf \
-    --no-telemetry --single-file-segments --vdev=net_memif0,role=client,socket-abstract=no,socket=$sockets/memif0.sock \
+    --no-telemetry --single-file-segments --vdev=net_memif0,role=client,socket-abstract=no,socket=/run/guest/memif0.sock \
     --vdev=net_virtio_user0,path=$sockets/virtio0.sock --vdev=net_virtio_user1,server=1,path=$sockets/server0.d/guest.sock \
     -- --total-num-mbufs=8192 --forward-mode=icmpecho --port-topology=loop --stats-period 1000
 all_answer "at first" 400
