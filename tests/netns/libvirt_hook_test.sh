@@ -103,6 +103,8 @@ scenario_xml() {
     check "a guest reconnects, and shares its memory" \
         "$(value all 'concat(//reconnect/@enabled, //memoryBacking/access/@mode)')" yesshared
     check "the override means the interface" "$(value all '//*[local-name()="device"]/@alias')" "$(value all //interface/alias/@name)"
+    check "a socket's MTU is a property: libvirt fails on <mtu> there" \
+        "$(value all 'concat(//*[@name="host_mtu"]/@value, " ", count(//interface[@type="vhostuser"]/mtu))')" "1500 0"
     check "the MTU of a switch" "$(value all '//interface[@type="bridge"]/mtu/@size')" 1400
     check "of a port that does not exist yet" "$(value later //mtu/@size)" 1400
     check "a port's own MTU, and its queues" "$(value queues 'concat(//mtu/@size, " ", //driver/@queues)')" "1300 2"

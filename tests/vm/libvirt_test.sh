@@ -26,6 +26,7 @@ fi
 . "$here/../netns/libvirt.sh"
 . "$here/guests.sh"
 unset KARD_ROOT
+emulator=$LAB_DIR/bin/qemu-system-x86_64
 declare -A host_pid libvirtd_pid
 
 # --- two hosts ---
@@ -37,7 +38,9 @@ system_make() {
     sed -i '/^libvirt-qemu:/d' /etc/passwd /etc/group
     echo 'libvirt-qemu:x:64055:64055::/var/lib/libvirt:/bin/false' >>/etc/passwd
     echo 'libvirt-qemu:x:64055:' >>/etc/group
-    mkdir -p /etc/kard
+    mkdir -p /etc/kard "$LAB_DIR"/{bin,cache}
+    [ ! -e /usr/bin/qemu-system-i386 ] || mount --bind /dev/null /usr/bin/qemu-system-i386 # one less to probe
+    emulator_make
     printf '192.0.2.%s n%s\n' 1 1 2 2 >/run/etc/hosts && mount --bind /run/etc/hosts /etc/hosts
     hook_install /etc/libvirt/hooks/qemu.d/kar
     printf '%s\n' 'user = "libvirt-qemu"' 'group = "libvirt-qemu"' 'security_driver = "none"' 'cgroup_controllers = []' \
@@ -50,7 +53,8 @@ uri() { echo "qemu+unix:///system?socket=$LAB_DIR/n$1/run/libvirt/libvirt-sock";
 
 # Without this machine's control groups, which libvirt would use.
 host_make() { # node
-    mkdir -p "$LAB_DIR/n$1"/{run/kard-vale,var/{lib,log/libvirt/qemu,cache,tmp}} && ln -s /run "$LAB_DIR/n$1/var/run"
+    mkdir -p "$LAB_DIR/n$1"/{run/kard-vale,var/{lib,log/libvirt/qemu,tmp}}
+    ln -s /run "$LAB_DIR/cache" "$LAB_DIR/n$1/var"
     nsenter --net="/run/netns/n$1" unshare -m -u sh -ec 'hostname "$1"
         while mountpoint -q /sys && umount -l /sys; do :; done; mount -t sysfs none /sys
         for dir in etc/kard var run; do mount --bind "$2/$dir" "/$dir"; done
@@ -68,7 +72,8 @@ node_start() { # node
 libvirtd_start() { # node
     printf '%s\n' "host_uuid = \"6d1f0c52-0000-4000-8000-00000000010$1\"" 'auth_unix_rw = "none"' 'auth_unix_ro = "none"' \
         >"$LAB_DIR/n$1/libvirtd.conf"
-    nsenter -t "${host_pid[$1]}" -m -u -n -- /usr/sbin/libvirtd -f "$LAB_DIR/n$1/libvirtd.conf" >>"$LAB_DIR/libvirtd$1.log" 2>&1 &
+    PATH=$LAB_DIR/bin:$PATH nsenter -t "${host_pid[$1]}" -m -u -n -- \
+        /usr/sbin/libvirtd -f "$LAB_DIR/n$1/libvirtd.conf" >>"$LAB_DIR/libvirtd$1.log" 2>&1 &
     libvirtd_pid[$1]=$!
     becomes "libvirtd of n$1 answers" "n$1" virsh_on "$1" hostname
 }
@@ -76,16 +81,19 @@ libvirtd_start() { # node
 # --- the guest ---
 
 # Without KVM, QEMU 7.2 misses writes of the guest's own CPUs in a migration unless the size of the
-# memory is no multiple of 256 KiB, and libvirt rounds it to MiB. It also crashes with MSI-X and
-# vhost-user, hence pci=nomsi.
+# memory is no multiple of 256 KiB, and libvirt rounds it to MiB.
+emulator_make() {
+    printf '%s\n' '#!/bin/bash' 'set -- "${@/\"size\":201326592/\"size\":201334784}"' \
+        'for a; do [[ $a =~ ^(192|size=196608k)$ ]] && a=196616k; all+=("$a"); done' \
+        'exec /usr/bin/qemu-system-x86_64 "${all[@]}"' >"$emulator"
+    chmod 755 "$emulator"
+}
+
+# pci=nomsi: without KVM, QEMU 7.2 crashes with MSI-X and vhost-user.
 domain_make() { # printed XML…
     local khz clock=tsc=reliable
     khz=$("$vm_vmlink" tsc 2>/dev/null) && clock+=" tsc_early_khz=$khz"
     cp "$vm_kernel/vmlinux" "$LAB_DIR"
-    printf '%s\n' '#!/bin/bash' 'set -- "${@/\"size\":201326592/\"size\":201334784}"' \
-        'for a; do [[ $a =~ ^(192|size=196608k)$ ]] && a=196616k; all+=("$a"); done' \
-        'exec /usr/bin/qemu-system-x86_64 "${all[@]}"' >"$LAB_DIR/qemu"
-    chmod 755 "$LAB_DIR/qemu"
     cat >"$LAB_DIR/bare.xml" <<XML
 <domain type='qemu'>
   <name>web1</name>
@@ -99,7 +107,7 @@ domain_make() { # printed XML…
   </os>
   <on_reboot>destroy</on_reboot>
   <devices>
-    <emulator>$LAB_DIR/qemu</emulator>
+    <emulator>$emulator</emulator>
     <controller type='usb' model='none'/>
     <memballoon model='none'/>
     <serial type='file'><source path='/var/log/libvirt/web1.console'/></serial>

@@ -113,7 +113,9 @@ static void add_interface(struct buf *b, const char *in, const struct attachment
     buf_printf(b, "%s  <model type='virtio'/>\n", in);
     if (x->queues)
         buf_printf(b, "%s  <driver queues='%d'/>\n", in, QUEUES);
-    buf_printf(b, "%s  <mtu size='%u'/>\n%s</interface>\n", in, x->mtu, in);
+    if (x->by != BY_SOCKET)
+        buf_printf(b, "%s  <mtu size='%u'/>\n", in, x->mtu);
+    buf_printf(b, "%s</interface>\n", in);
 }
 
 /* As after a flag of karctl, which is how the hook parses it. */
@@ -146,13 +148,17 @@ static void add_metadata(struct buf *b, const struct object *port, const char *n
     buf_add_str(b, "'/>\n  </kar:ports>\n</metadata>\n");
 }
 
-/* libvirt has no attribute for ctrl_guest_offloads. */
-static void add_override(struct buf *b, const struct object *port)
+/* libvirt has no attribute for ctrl_guest_offloads. With <mtu> in a vhostuser interface it fails to
+ * start the domain, because it sets the MTU on a host interface too (seen with 9.0). */
+static void add_override(struct buf *b, const struct attachment *x)
 {
     buf_add_str(b, "<qemu:override xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>\n");
-    add_alias(b, "", "  <qemu:device alias='", port->name, "'>");
-    buf_add_str(b, "    <qemu:frontend>\n"
-                   "      <qemu:property name='ctrl_guest_offloads' type='bool' value='false'/>\n"
+    add_alias(b, "", "  <qemu:device alias='", x->o->name, "'>");
+    buf_printf(b,
+        "    <qemu:frontend>\n"
+        "      <qemu:property name='host_mtu' type='unsigned' value='%u'/>\n",
+        x->mtu);
+    buf_add_str(b, "      <qemu:property name='ctrl_guest_offloads' type='bool' value='false'/>\n"
                    "    </qemu:frontend>\n"
                    "  </qemu:device>\n"
                    "</qemu:override>\n");
@@ -172,7 +178,7 @@ static void set_libvirt(const struct attachment *x, const char *node, struct val
     add_interface(&b, "  ", x);
     buf_add_str(&b, "</devices>\n");
     if (x->by == BY_SOCKET)
-        add_override(&b, x->o);
+        add_override(&b, x);
     value_set_text(to, "libvirt", buf_cstr(&b));
     buf_clear(&b);
     add_interface(&b, "", x);

@@ -1,6 +1,7 @@
 // Configuration for other programs that an object's live state carries, to be copied.
 import type { Live } from "../api/readings";
 import { Copy } from "../change/inputs";
+import { Folded } from "../ui/Folded";
 
 const SNIPPETS = [
   ["libvirt", "libvirt domain XML"],
@@ -14,11 +15,10 @@ export function Snippets({ live }: { live: Live }) {
         const text = live[member];
         return (
           text && (
-            <details class="snippet">
-              <summary>{title}</summary>
+            <Folded title={title}>
               <pre>{text}</pre>
               <Copy text={text} />
-            </details>
+            </Folded>
           )
         );
       })}

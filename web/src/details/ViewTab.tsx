@@ -1,6 +1,4 @@
 // What an item is, what is wrong with it, and how the kernel of one node has it.
-import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
 import type { Live, Nic, Probe } from "../api/readings";
 import type { Kind } from "../change/types";
 import { Remedy } from "../fix/Remedy";
@@ -15,6 +13,7 @@ import { toneOf } from "../model/states";
 import { Age } from "../ui/Age";
 import { Callout } from "../ui/Callout";
 import { Facts, SmallTable } from "../ui/Facts";
+import { Folded } from "../ui/Folded";
 import { Icon } from "../ui/Icon";
 import { ItemState } from "../ui/ItemState";
 import { Legend, Sparkline } from "../ui/Rate";
@@ -149,17 +148,6 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
 function BondMode({ item }: { item: Item }) {
   const schema = useQuery<{ kinds: Kind[] }>("schema", { kind: item.kind }).data?.kinds[0];
   return <>{plain(item.spec.mode ?? schema?.fields.find(({ name }) => name === "mode")?.default)}</>;
-}
-
-/** Its content asks the agent only once it is opened. */
-function Folded({ title, children }: { title: string; children: ComponentChildren }) {
-  const [open, setOpen] = useState(false);
-  return (
-    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>{title}</summary>
-      {open && children}
-    </details>
-  );
 }
 
 export function ViewTab({ item, chosen, node, object, live }: Subject) {
