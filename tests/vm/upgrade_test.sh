@@ -69,7 +69,8 @@ must vm systemd-run --unit dpdk -p UMask=002 -p CPUWeight=10 -E XDG_RUNTIME_DIR=
 all_answer "at first" 400
 [ "$(answers memif 1; echo $?)" = 0 ] || vm journalctl -u qemu -u dpdk -u kard-vale -n 60 -o cat
 check "the service sees no socket of another, but systemd's" \
-    "$(vm sh -c 'cd /proc/$(pidof kard-vale)/root; find run var tmp dev -type s ! -path "run/kard-vale/*" ! -path dev/log')" run/systemd/notify
+    "$(vm sh -c 'cd /proc/$(pidof kard-vale)/root
+        find run var tmp dev ! -type l ! -path "run/kard-vale/*" -exec test -S {} ";" -print')" run/systemd/notify
 check "other users cannot reach a guest's socket" \
     "$(vm setpriv --reuid daemon --regid nogroup --clear-groups test -e $sockets/server0.d/guest.sock; echo $?)" 1
 
