@@ -84,6 +84,13 @@ await test("a list sorts by traffic when asked, and again when the order has cha
   }
 });
 
+await test("a switch's details have the stanza for Proxmox VE", async () => {
+  await show(page, "switches");
+  await button(page, "old").click();
+  await details(page).getByText("Proxmox VE stanza").click();
+  await says(details(page).locator(".snippet[open] pre"), /iface old inet manual\s+bridge-ports none/);
+});
+
 await test("under the pointer new rows wait, and deleted ones stay struck through", async () => {
   await show(page, "switches");
   await rowOf(page, "lan").hover();
