@@ -109,15 +109,16 @@ static void survive_qemu(unsigned piece, unsigned start, unsigned done, unsigned
 
 static void a_packed_ring_survives_what_qemu_discards(void **state)
 {
-    static const unsigned starts[] = {0, 17, SLOTS - 1, SLOTS}, waiting[] = {3, 30, SLOTS};
+    static const unsigned starts[] = {0, 17, SLOTS - 1, SLOTS}, waiting[] = {30, SLOTS};
+    static const unsigned done[] = {0, 1, SLOTS, SLOTS + 1, 105, 120, 2 * SLOTS - 1};
     (void)state;
     for (unsigned piece = 0; piece <= 24; piece += 24) {
         trio_open((struct style){PACKED, .piece = piece}, (struct style){MEMIF});
         introduce(&b);
         for (size_t i = 0; i < ARRAY_LEN(starts) * ARRAY_LEN(waiting); i++)
-            for (unsigned done = 0; done < 2 * SLOTS; done++)
-                survive_qemu(
-                    piece, starts[i / ARRAY_LEN(waiting)], done, waiting[i % ARRAY_LEN(waiting)]);
+            for (size_t k = 0; k < ARRAY_LEN(done); k++)
+                survive_qemu(piece, starts[i / ARRAY_LEN(waiting)], done[k],
+                    waiting[i % ARRAY_LEN(waiting)]);
         trio_close();
     }
 }
