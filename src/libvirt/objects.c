@@ -162,7 +162,7 @@ static int adapt_port(const struct session *s, const struct value *o, const stru
 {
     const struct value *spec = value_get(o, "spec");
     const char *name = value_get_text(o, "name"), *user = value_get_text(wanted, "user");
-    if (!spec_is(spec, spec_type(wanted)) || spec_checks_user(spec) != spec_checks_user(wanted))
+    if (!spec_is(spec, spec_type(wanted)) || spec_guest_listens(spec) != spec_guest_listens(wanted))
         return err_set(e, ERR_FIELD_CONFLICT, what("port %s does not suit the domain", name),
             why("its type or its guest_server on %s differs from the domain's XML", s->node),
             fix("delete the port, or copy the XML from: karctl port show %s/%s", s->node, name));

@@ -20,7 +20,12 @@ bool spec_is(const struct value *spec, const char *type)
 
 bool spec_checks_user(const struct value *spec)
 {
-    return spec_is(spec, "vhost-user") && !value_get_bool(spec, "guest_server", false);
+    return spec_is(spec, "vhost-user");
+}
+
+bool spec_guest_listens(const struct value *spec)
+{
+    return value_get_bool(spec, "guest_server", false);
 }
 
 int64_t spec_uid(const struct value *spec)

@@ -6,9 +6,9 @@
 
 const char *spec_type(const struct value *spec);
 bool spec_is(const struct value *spec, const char *type);
-/* Whether the switch checks the user of the guest's QEMU. libvirtd opens a TAP and a listening
- * socket as root. */
+/* Whether the switch checks the user of the guest's QEMU. libvirtd opens a TAP as root. */
 bool spec_checks_user(const struct value *spec);
+bool spec_guest_listens(const struct value *spec);
 /* The ID of its user; 0 without one, and -1 if this host has no such user. */
 int64_t spec_uid(const struct value *spec);
 /* Sets the user of a port that checks it. With uid -1 it keeps the one that the domain names, or

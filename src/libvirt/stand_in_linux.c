@@ -177,7 +177,7 @@ static int socket_make(struct record *r, enum phase phase, int fd, const char *n
     } else {
         snprintf(c.name, sizeof(c.name), "%s", name);
         snprintf(c.vale, sizeof(c.vale), "%s", vale ? vale : "");
-        c.guest_server = !spec_checks_user(spec);
+        c.guest_server = spec_guest_listens(spec);
         remember(r, r->stand_ins, name, value_clone(spec));
     }
     c.uid = uid > 0 ? (uint32_t)uid : 0;

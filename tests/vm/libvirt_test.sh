@@ -40,6 +40,7 @@ system_make() {
     echo 'libvirt-qemu:x:64055:' >>/etc/group
     mkdir -p /etc/kard "$LAB_DIR"/{bin,cache}
     [ ! -e /usr/bin/qemu-system-i386 ] || mount --bind /dev/null /usr/bin/qemu-system-i386 # one less to probe
+    [ ! -e /dev/kvm ] || mount --bind -o ro /usr/bin/true /dev/kvm # libvirt probes QEMU at every call if it is of no use
     emulator_make
     printf '192.0.2.%s n%s\n' 1 1 2 2 >/run/etc/hosts && mount --bind /run/etc/hosts /etc/hosts
     hook_install /etc/libvirt/hooks/qemu.d/kar
