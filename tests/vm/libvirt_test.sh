@@ -127,7 +127,7 @@ does() { # node, arguments of virsh
 }
 
 boot() { # node
-    does "$1" start web1
+    does "$1" create --validate "$LAB_DIR/web1.xml"
     guest_answer web1
     guest web1 'echo 1 >/proc/sys/net/ipv4/conf/all/arp_ignore;
         for n in 0 1 2 3; do ip address add 10.0.$n.2/24 dev eth$n; ip link set eth$n up; done'
@@ -175,7 +175,6 @@ domain_make "$(node 1 port show vm0 --for libvirt)" "$(node 1 port show vm1 --fo
     "$(node 1 overlay show net --for libvirt)" "$(node 1 port show vm3 --for libvirt)"
 must 1 port delete 'vm*'
 
-does 1 define --validate "$LAB_DIR/web1.xml"
 boot 1
 becomes "the hook has created the ports" "$(ports_on 1)" vm_ports 1
 check "for QEMU's user" "$(ask 1 .spec.user port show vm0) $(ps -o user:20= -C qemu-system-x86)" "libvirt-qemu libvirt-qemu"
@@ -192,7 +191,7 @@ check_has "a migration to a port where QEMU does not listen fails" "$(cat "$LAB_
 becomes "the target has removed its ports" "$(ports_on 1)" vm_ports 1
 flows "after the failed migration"
 
-does 1 migrate --live --persistent --undefinesource --bandwidth 20 web1 "$(uri 2)" tcp://192.0.2.2
+does 1 migrate --live --bandwidth 20 web1 "$(uri 2)" tcp://192.0.2.2
 becomes "the ports have moved" "$(ports_on 2)" vm_ports 1
 flows "after the migration"
 has_network "after the migration" 0 1 2 3

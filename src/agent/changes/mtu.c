@@ -15,7 +15,8 @@ enum { ETHERNET_MTU = 1500 }; /* with which a guest begins that nobody tells bet
 static const char *how_to_tell(uint64_t mtu, struct err_text *text)
 {
     return err_text_format(text,
-        "set the guest's MTU: host_mtu=%u (QEMU), <mtu size='%u'/> (libvirt), DHCP option 26, or "
+        "set the guest's MTU: host_mtu=%u (QEMU), <mtu size='%u'/> (libvirt, except for "
+        "vhost-user), DHCP option 26, or "
         "inside the guest: ip link set eth0 mtu %u",
         (unsigned)mtu, (unsigned)mtu, (unsigned)mtu);
 }
