@@ -3,7 +3,6 @@ import { useEffect, useId, useState } from "preact/hooks";
 import { call, problemOf } from "../api/client";
 import type { Problem } from "../api/types";
 import { nodes } from "../live/cluster";
-import { canWrite } from "../live/connection";
 import { useQuery } from "../live/query";
 import type { Item } from "../model/network";
 import { Callout } from "../ui/Callout";
@@ -22,23 +21,14 @@ interface Move {
   nodes: { objects?: { reason?: Problem }[] }[];
 }
 
-function MovePort({ item }: { item: Item }) {
-  const id = useId();
-  const [to, setTo] = useState("");
-  const [force, setForce] = useState(false);
+/** The move ends when its dialog is closed. */
+function useMove() {
   const [step, setStep] = useState<string>();
   const [end, setEnd] = useState<{ move?: Move; problem?: Problem }>({});
   const [abort] = useState(() => new AbortController());
   useEffect(() => () => abort.abort(), [abort]);
 
-  const params = { name: item.objectId, to, force };
-  const idle = step === undefined && !end.move?.moved;
-  const preview = useQuery<Move>("port.move", to && idle ? { ...params, dry_run: true } : undefined, {
-    on: ["change", "member"],
-    everyMs: 5000,
-  });
-
-  async function start() {
+  async function start(params: object) {
     setEnd({});
     setStep("starting");
     const onEvent = ({ text }: { text: string }) => setStep(text);
@@ -52,6 +42,21 @@ function MovePort({ item }: { item: Item }) {
     setStep(undefined);
   }
 
+  return { step, end, start };
+}
+
+function MovePort({ item }: { item: Item }) {
+  const id = useId();
+  const [to, setTo] = useState("");
+  const [force, setForce] = useState(false);
+  const { step, end, start } = useMove();
+  const params = { name: item.objectId, to, force };
+  const idle = step === undefined && !end.move?.moved;
+  const preview = useQuery<Move>("port.move", to && idle ? { ...params, dry_run: true } : undefined, {
+    on: ["change", "member"],
+    everyMs: 5000,
+  });
+
   const faults = end.move?.nodes.flatMap(({ objects = [] }) => objects.flatMap(({ reason }) => reason ?? []));
   const actions = (
     <>
@@ -59,7 +64,7 @@ function MovePort({ item }: { item: Item }) {
         {step ? "Stop waiting" : "Close"}
       </button>
       {idle && (
-        <Action look="go verb" disabled={!canWrite.value || !preview.data} onClick={start}>
+        <Action look="go verb" disabled={!preview.data} onClick={() => start(params)}>
           Move
         </Action>
       )}
