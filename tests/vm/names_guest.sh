@@ -2,7 +2,7 @@
 # What package_test.sh and names_test.sh run in their VM: the packaged kard, which is in a cluster, names
 # guests that run as another user. It leaves nothing behind.
 #
-#      web1 ── vnet9 (TAP) ── named ── ve-db (veth) ── db         web2 ── sock9 (vhost-user) ── named9
+#      web1 ── vnet9 (TAP) ── named ── veth9 (veth) ── db         web2 ── sock9 (vhost-user) ── named9
 [ -d /run/kar-vm/host ] && [ -d /run/systemd/system ] || {
     echo "this changes the installed kard; run tests/vm/package_test.sh"
     exit 1
@@ -23,7 +23,7 @@ ip -batch - <<'END' || exit 1
 tuntap add vnet9 mode tap user nobody
 link set vnet9 up master named
 netns add db
-link add ve-db up master named type veth peer name eth0 netns db
+link add veth9 up master named type veth peer name eth0 netns db
 END
 # TUNSETIFF with IFF_TAP and IFF_NO_PI.
 "${nobody[@]}" perl -e 'open(T, "+<", "/dev/net/tun") && ioctl(T, 0x400454ca, $_ = pack("a16 s x22", "vnet9", 0x1002))
@@ -36,14 +36,14 @@ systemd-run --quiet --scope --unit machine-db ip netns exec db "${nobody[@]}" sl
 guests+=($!)
 
 soon "a VM on a TAP" "VM web1 (vnet9)" karctl switch delete named </dev/null
-soon "a container" "container db (ve-db)" karctl switch delete named </dev/null
+soon "a container" "container db (veth9)" karctl switch delete named </dev/null
 soon "a VM on a vhost-user port" web2 karctl vale delete named9 </dev/null
 soon "doctor" "kard-helper reports the names of guests" karctl doctor -o json
 check "the socket serves only kard" "$(stat -c '%a %U' /run/kard-helper-guests.sock)" "600 kard"
 
 kill "${guests[@]}"
 wait
-printf '%s\n' "link delete "{vnet9,ve-db} "netns delete db" | ip -batch -
+printf '%s\n' "link delete "{vnet9,veth9} "netns delete db" | ip -batch -
 for object in "port delete sock9" "vale delete named9" "switch delete named"; do
     # shellcheck disable=SC2086
     check_has "$object" "$(karctl $object --yes 2>&1 && echo succeeded)" succeeded
