@@ -47,15 +47,22 @@ void rule_isolates(struct rules *r)
 /* "switch br0, overlay blue, VM web1, VM db1" */
 static const char *affected(const struct rules *r, const struct gather *g, struct words *l)
 {
+    struct map listed = MAP_INIT; /* a VM may have several ports */
     for (size_t i = 0; i < g->objects.n; i++) {
         const struct object *o = g->objects.v[i];
         char vm[OBJECT_TITLE];
-        if (o->kind == KIND_PORT)
-            snprintf(vm, sizeof(vm), "VM %s", rules_vm(r, o));
-        if (o->kind == KIND_PORT && r->opt && r->opt->vm_affected)
+        if (o->kind != KIND_PORT) {
+            words_add(l, TITLE_OF(o));
+            continue;
+        }
+        snprintf(vm, sizeof(vm), "VM %s", rules_vm(r, o));
+        if (r->opt && r->opt->vm_affected)
             r->opt->vm_affected(r->opt->vm_ctx, o);
-        words_add(l, o->kind == KIND_PORT ? vm : TITLE_OF(o));
+        if (!map_get(&listed, vm, strlen(vm)))
+            words_add(l, vm);
+        map_set(&listed, vm, strlen(vm), l);
     }
+    map_done(&listed);
     return words_text(l);
 }
 

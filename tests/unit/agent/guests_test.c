@@ -44,6 +44,16 @@ static void test_a_deletion_asks(void **state)
     assert_true(kernel_has(&c.node[0].t, "vnet1"));
 }
 
+static void test_a_vm_with_two_ports_is_named_once(void **state)
+{
+    (void)state;
+    does(0, "change.apply", APPLY(LAN_BOTH));
+    does(0, "change.apply",
+        APPLY("{'kind':'port','name':'p1','nodes':'n1','spec':{'switch':'lan','owner':'web'}},"
+              "{'kind':'port','name':'p2','nodes':'n1','spec':{'switch':'lan','owner':'web'}}"));
+    expect_asked(APPLY(DELETE("switch", "lan")), "deleting switch lan isolates VM web");
+}
+
 static void test_a_deletion_asks_for_guests_elsewhere(void **state)
 {
     (void)state;
@@ -166,6 +176,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_a_deletion_asks),
+        THREE(test_a_vm_with_two_ports_is_named_once),
         THREE(test_a_deletion_asks_for_guests_elsewhere),
         THREE(test_what_the_switch_stands_on_counts),
         THREE(test_what_does_not_reach_them_does_not_ask),
