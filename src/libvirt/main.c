@@ -98,7 +98,7 @@ static void retry_in_background(struct record *r, const struct err *cause)
     record_close(r);
     if (claim < 0)
         return;
-    report(LOG_WARNING, "goes on without kard, which is asked again in the background", cause);
+    report(LOG_WARNING, "continues without kard; retrying in the background", cause);
     if (fork() == 0) {
         detach(claim);
         retry(uuid, claim, *cause);

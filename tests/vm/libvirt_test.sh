@@ -146,7 +146,7 @@ has_network() { # what, NICs…
 flows() {
     guest web1 'read was rest </tmp/stream.5000; is=0;
         until [ $is -gt $((was + 300000)) ]; do usleep 100000; read is rest </tmp/stream.5000; done'
-    check "$1: the stream goes on" $? 0
+    check "$1: the stream continues" $? 0
 }
 
 ports_on() { echo "n$1/vm0:web1:active n$1/vm1:web1:active n$1/vm3:web1:active"; }
@@ -240,7 +240,7 @@ becomes "the ports follow the confirmation" "$(ports_on 2)" vm_ports 2
 has_network "after the confirmation" 0 1 2 3
 halt 2
 
-node_kill 1 # the only voter; its kernel goes on forwarding
+node_kill 1 # the only voter; its kernel keeps forwarding
 boot 2
 has_network "there is no quorum" 0 1 2 3
 becomes "the ports need none" "$(ports_on 2)" vm_ports 2

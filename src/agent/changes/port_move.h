@@ -8,7 +8,7 @@ struct port_move;
 
 struct agent_task *agent_port_move(
     void *ctx, const struct agent_move_ask *ask, const struct agent_sink *sink);
-/* The move ends. A change that was accepted goes on. */
+/* The move ends. A change that was accepted continues. */
 void port_move_forget(struct port_move *m);
 
 bool port_moves_work(struct agent *a);

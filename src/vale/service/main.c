@@ -169,7 +169,7 @@ static int service_open(struct service *s, bool replace, struct parcel *saved, s
     return requests_listen(s, e);
 }
 
-/* Somebody may have deleted files in the directory. */
+/* Files in the directory may have been deleted. */
 static void check_directory(struct service *s)
 {
     char *ports = mem_printf(PORTS_FORMAT, s->dir);
