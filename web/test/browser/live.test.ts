@@ -84,11 +84,14 @@ await test("a list sorts by traffic when asked, and again when the order has cha
   }
 });
 
-await test("a switch's details have the stanza for Proxmox VE", async () => {
+await test("a switch's details have the stanza for Proxmox VE and the XML for libvirt", async () => {
   await show(page, "switches");
   await button(page, "old").click();
   await details(page).getByText("Proxmox VE stanza").click();
-  await says(details(page).locator(".snippet[open] pre"), /iface old inet manual\s+bridge-ports none/);
+  const unfolded = details(page).locator("details[open] pre");
+  await says(unfolded, /iface old inet manual\s+bridge-ports none/);
+  await details(page).getByText("libvirt domain XML").click();
+  await says(unfolded, "<source bridge='old'/>");
 });
 
 await test("under the pointer new rows wait, and deleted ones stay struck through", async () => {
