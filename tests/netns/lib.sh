@@ -103,11 +103,14 @@ kard_stop() {
 fd_store=${KARD%/*}/../tests/netns/fd_store
 # shellcheck disable=SC2120
 vale_start() { # a command that runs it, if any
-    local dir=$KARD_ROOT/run/kard-vale until=$((SECONDS + 60)) store=() started
+    local dir=$KARD_ROOT/run/kard-vale until=$((SECONDS + 60)) started
     mkdir -p "$dir" && touch "$LAB_DIR/kard-vale.log"
     started=$(grep -c ' serves ' "$LAB_DIR/kard-vale.log")
-    [ ! -x "$fd_store" ] || store=("$fd_store" "$dir.store") # a build without tests has none
-    "${store[@]}" "$@" "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
+    if [ ! -x "$fd_store" ]; then # a build without tests has none
+        fd_store=$LAB_DIR/fd_store
+        cc -D_GNU_SOURCE -I "$lab_source/src" -o "$fd_store" "$lab_source"/{tests/netns/fd_store.c,src/vale/fds_unix.c} || exit 1
+    fi
+    "$fd_store" "$dir.store" "$@" "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
     vale_pid=$!
     until [ "$(grep -c ' serves ' "$LAB_DIR/kard-vale.log")" -gt "$started" ]; do
         if ! kill -0 "$vale_pid" 2>/dev/null || [ $SECONDS -ge $until ]; then
