@@ -22,7 +22,8 @@ upgrade() { must vm dpkg -i "$host$deb"; }
 
 deb=$(package_from_build "$KAR_BUILD" "$vm_work/deb") || exit 1
 guests_prepare
-package_boot "$(readlink -e "${1:-$deb}")" iputils-ping
+mapfile -t needs < <(package_needs "$deb" | xargs -n 1) # an older version depends on fewer libraries
+package_boot "$(readlink -e "${1:-$deb}")" iputils-ping "${needs[@]}"
 must vm sh -ec 'karctl init --node n1; karctl vale create first; karctl port create first0 --vale first --type memif'
 if [ $# != 0 ]; then
     upgrade
