@@ -22,7 +22,7 @@ void way_target_read(const struct value *params, struct way_target *ret);
  * "home" (it is here), "way" (this host can reach it, or sends to everybody), "none". `steps` begin
  * at what has the address, or at the switch that knows it, and end at the wire. `found` says in
  * words what it is here, `object` the id of what has it; `mac` is what it is reached by; `segment`
- * what it hangs on that leads to other hosts; `behind` the node to which a tunnel sends for it;
+ * the network that connects it to other hosts; `behind` the node to which a tunnel sends for it;
  * `presence` whether the guest of a port is here (converge/presence.h). */
 struct value *way_here(struct agent *a, const struct value *params);
 
