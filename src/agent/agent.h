@@ -61,6 +61,8 @@ struct agent_options {
     const struct lldp_wire *lldp;
     /* To the back ends of fast switches; must outlive the agent. NULL: vales stay blocked. */
     const struct vale_driver *vale;
+    /* To kard-guest (guest_service_wire.h); must outlive the agent. NULL: guests are not served. */
+    const struct guest_service_wire *guest_service;
     /* Of address_linux.h, or a test's, called with clock.ctx. NULL: nothing is known. */
     size_t (*duplicates)(void *ctx, struct duplicate ret[DUPLICATES_MAX]);
     uint32_t (*mtu_to)(void *ctx, const struct ip *from, const struct ip *to);

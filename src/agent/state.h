@@ -165,6 +165,7 @@ struct agent {
     struct root_helper *helper;                      /* root_helper.c */
     time_ms hand_back_at;                            /* membership/take_over.c */
     struct agent_vale *vale;                         /* converge/vale.c */
+    struct guest_service *guest_service;             /* converge/guest_service.c */
     struct jobs *jobs;                               /* changes/job.h */
     bool jobs_look;                                  /* one may be over already */
     struct sampler *sampler;                         /* monitor/sampler.h */
