@@ -273,6 +273,9 @@ struct agent_api {
     /* The way to an address or a thing, and where it breaks. */
     struct agent_task *(*way_to)(
         void *ctx, const struct agent_why_ask *ask, const struct agent_sink *sink);
+    /* Follows a packet between two endpoints. `here`: another node asks for this one's part. */
+    struct agent_task *(*trace)(
+        void *ctx, const struct value *params, bool here, const struct agent_sink *sink);
     struct agent_task *(*change)(
         void *ctx, const struct agent_change_ask *ask, const struct agent_sink *sink);
     struct agent_task *(*watch)(
