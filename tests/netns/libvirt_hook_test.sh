@@ -55,16 +55,17 @@ connect() { # node, port; sets $guest
 holder() { ask "$1" ".live.n$1.pid" port show "n$1/$2"; } # node, port
 leave() { kill "$@" && wait "$@" 2>/dev/null; }
 
-# A guest behind a TAP of n2: a namespace of the TAP's name. Sets $guest.
+# A guest behind a TAP of n2: a namespace of the TAP's name. Sets $guest. socat exits if a frame is
+# for an interface that is down, so a second one creates the guest's in place, and up.
 open_tap() { # TAP, address
     ip netns add "$1"
-    nsenter --net=/run/netns/n2 socat "TUN,tun-name=$1,tun-type=tap,iff-no-pi" \
-        "TUN,tun-name=g-$1,tun-type=tap,iff-no-pi" 2>>"$LAB_DIR/socat.log" &
+    # shellcheck disable=SC2016 # expanded by the shell that socat starts
+    GUEST_END="nsenter --net=/run/netns/$1 socat - TUN:$2/24,tun-type=tap,iff-no-pi,iff-up" \
+        nsenter --net=/run/netns/n2 socat 'SYSTEM:exec $GUEST_END,socktype=5' \
+        "TUN,tun-name=$1,tun-type=tap,iff-no-pi" 2>>"$LAB_DIR/socat.log" &
     guest=$!
-    until_none 60 "the guest of $1 has its interface" ip -n n2 link set "g-$1" netns "$1"
-    ip -n "$1" address add "$2/24" dev "g-$1"
+    until_none 60 "the guest of $1 has its interface" lacks "$2" ip -n "$1" route
 }
-tap_reaches() { ip -n "$1" link set "g-$1" up && reaches "$@"; }
 close_tap() { leave "$2"; ip netns delete "$1"; } # TAP, process
 links() { ip -n n2 -j link | gojq -r '[.[].ifname | select(startswith("vm"))] | join(" ")'; }
 
@@ -229,7 +230,7 @@ scenario_busy() {
     connect 2 vm.1
     socket_guest=$guest
     open_tap vm2 10.3.0.2
-    check "the guest has its network" "$(tap_reaches vm2 10.3.0.1)" yes
+    check "the guest has its network" "$(reaches vm2 10.3.0.1)" yes
     node 2 confirm >/dev/null 2>&1
     becomes "the ports follow the confirmation" "n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 2
     check "the socket has kept its guest" "$(holder 2 vm.1)" $socket_guest
@@ -261,7 +262,7 @@ scenario_down() {
     socket_guest=$guest
     open_tap vm2 10.1.0.2
     tap_guest=$guest
-    check "the guest has its network" "$(tap_reaches vm2 10.1.0.1)" yes
+    check "the guest has its network" "$(reaches vm2 10.1.0.1)" yes
     check "the switch keeps its MTU" "$(ip -n n2 -j link show lan | gojq '.[0].mtu')" 1400
     check "a TAP that is in no switch is down" "$(ip -n n2 -j link show vm3 | gojq '.[0].flags | index("UP")')" null
     node_start 2
@@ -269,7 +270,7 @@ scenario_down() {
     check "the socket has kept its guest" "$(holder 2 vm.1)" $socket_guest
     check "and so has the TAP" "$(reaches vm2 10.1.0.1)" yes
     open_tap vm3 10.2.0.2
-    check "the other TAP is in its fast switch now" "$(tap_reaches vm3 10.2.0.1)" yes
+    check "the other TAP is in its fast switch now" "$(reaches vm3 10.2.0.1)" yes
 
     node_kill 2
     leave $socket_guest
@@ -291,7 +292,7 @@ scenario_quorum() {
     starts "without a quorum" 2
     becomes "the ports exist" "n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 2
     open_tap vm2 10.1.0.2
-    check "the guest has its network" "$(tap_reaches vm2 10.1.0.1)" yes
+    check "the guest has its network" "$(reaches vm2 10.1.0.1)" yes
     close_tap vm2 $guest
     stops "without a quorum" 2
     becomes "the ports are removed" "" vm_ports 2

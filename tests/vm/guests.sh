@@ -33,8 +33,8 @@ mount -t sysfs sys /sys
 for module in /modules/*; do insmod $module; done
 exec </dev/ttyS1 >/dev/ttyS1 2>&1
 stty raw -echo
-# Not as process 1: the SIGCHLD of an orphan would make read drop the start of its line.
-(while echo "@done $?" && read -r command; do eval "$command" </dev/null; done)
+# A SIGCHLD makes read drop the start of its line, so it runs in a process that has no children.
+(while echo "@done $?" && command=$(read -r line && printf %s "$line"); do eval "$command" </dev/null; done)
 exit
 INIT
     chmod +x "$root/init"
