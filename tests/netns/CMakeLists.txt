@@ -1,7 +1,7 @@
 # Tests of the adapter (C) and scripts against this machine's kernel, each in network namespaces of
 # its own (kernel_lab.c, lib.sh), so they run side by side.
-# tests/vm runs those of the labels vm-native and vm-cluster on Debian's kernel, a VM each: what this
-# machine's may lack, and crashes; with --long all of them.
+# tests/vm runs those of the labels vm-native, vm-cluster and vm-tenant on Debian's kernel, a VM each:
+# what this machine's may lack, and crashes; with --long all of them.
 set(vm_native adopt_test uplink_test model_nl kernel_attr_test kernel_look_test kernel_nl_test cli_vlan_test bond_test vale_vlan_test bond_host_test lacp_test fabric_test fields_test sigkill_test)
 set(vm_cluster cluster_witness_test cluster_rules_test cluster_random_test)
 # Those that do more, or are quick enough for a claim about time, without the sanitizers. The others say
@@ -18,6 +18,10 @@ list(APPEND vm_native manual_test) # its examples with VLANs, bonds and loopback
 list(APPEND vm_native dhcp_test examples_pve_test) # bonds and VLANs
 list(APPEND vm_cluster encrypt_test) # WireGuard
 list(APPEND vm_cluster overlay_encapsulation_test) # Geneve and GRE
+# Routers and firewalls need a VRF and connection tracking in bridges. The second list runs in a VM only
+# with --long.
+set(vm_tenant)
+set(vm_tenant_long)
 function(kar_netns_labels name file)
     set(labels netns)
     if(file IN_LIST plain)
@@ -27,6 +31,10 @@ function(kar_netns_labels name file)
         list(APPEND labels vm-native)
     elseif(file IN_LIST vm_cluster)
         list(APPEND labels vm-cluster)
+    elseif(file IN_LIST vm_tenant)
+        list(APPEND labels vm-tenant)
+    elseif(file IN_LIST vm_tenant_long)
+        list(APPEND labels vm-tenant-long)
     endif()
     set_tests_properties(${name} PROPERTIES LABELS "${labels}")
 endfunction()

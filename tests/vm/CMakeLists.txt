@@ -16,6 +16,7 @@ endfunction()
 
 kar_vm_test(vm_native ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm 1500)
 kar_vm_test(vm_cluster ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm 1500 vm-cluster)
+kar_vm_test(vm_tenant ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm 2400 vm-tenant)
 kar_vm_test(vm_powercut_test ${CMAKE_CURRENT_SOURCE_DIR}/powercut_test.sh vm 1500)
 kar_vm_test(package_test ${CMAKE_CURRENT_SOURCE_DIR}/package_test.sh vm 1500)
 foreach(f IN LISTS vm_tests)
@@ -26,6 +27,7 @@ foreach(row ifupdown-taken-static ifupdown2-adopted-static networkd-followed-dhc
     kar_vm_test(vm_boot_${row} ${CMAKE_CURRENT_SOURCE_DIR}/boot_test.sh vm 2400 --dev ${row})
 endforeach()
 kar_vm_test(vm_native_whole ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm-long 3600 --long)
+kar_vm_test(vm_tenant_long ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm-long 3600 vm-tenant-long)
 kar_vm_test(vm_boot_test ${CMAKE_CURRENT_SOURCE_DIR}/boot_test.sh vm-long 10800 --long)
 kar_vm_test(vm_rollback_power_all ${CMAKE_CURRENT_SOURCE_DIR}/rollback_power_test.sh vm-long 3600 --long)
 kar_vm_test(vm_vale_guests_nested ${CMAKE_CURRENT_SOURCE_DIR}/vale_guests_test.sh vm-long 3600 --nested)
@@ -38,4 +40,4 @@ kar_vm_test(vm_netmap_test ${CMAKE_CURRENT_SOURCE_DIR}/netmap_test.sh vm-long 15
 set_tests_properties(vm_netmap_test vm_upgrade_test PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(vm_cluster vm_demo_test vm_tutorial_test PROPERTIES PROCESSORS 2)
 # The longest ones first, so that none is left alone at the end.
-set_tests_properties(vm_native package_test vm_powercut_test PROPERTIES COST 100)
+set_tests_properties(vm_native vm_tenant package_test vm_powercut_test PROPERTIES COST 100)

@@ -14,11 +14,15 @@ if [ "${tests:-0}" = 0 ]; then
 fi
 # Beside another VM, two emulated processors spend half their time spinning for each other.
 cpus=2
-[ "$label" != vm-native ] || cpus=1
+jobs=2
+case $label in
+vm-native) cpus=1 ;;
+vm-tenant*) cpus=1 jobs=1 only=() ;;
+esac
 vm_up --mem 2G --cpus $cpus
 # Otherwise ip_gre adds interfaces to the namespaces of all tests that run when it is loaded.
 vm sh -c 'echo 2 >/proc/sys/net/core/fb_tunnels_only_for_init_net'
-vm env KAR_MAY_LOAD_GRE=1 "${only[@]}" ctest --test-dir "$KAR_BUILD" -j 2 -L "^$label\$" --timeout "${KAR_VM_TEST_S:-1200}" -V >"$vm_work/log" 2>&1
+vm env KAR_MAY_LOAD_GRE=1 "${only[@]}" ctest --test-dir "$KAR_BUILD" -j $jobs -L "^$label\$" --timeout "${KAR_VM_TEST_S:-1200}" -V >"$vm_work/log" 2>&1
 code=$?
 grep -E '^[0-9]+: skipped ' "$vm_work/log" | sed 's/^[0-9]*: /  /'
 grep -E '^ *[0-9]+/[0-9]+ Test ' "$vm_work/log" | sed 's/^ */  /'
