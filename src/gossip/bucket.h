@@ -8,6 +8,7 @@
 #include <stdbool.h>
 
 #include "base/addr.h"
+#include "base/budget.h"
 #include "base/map.h"
 #include "base/time.h"
 
@@ -21,14 +22,6 @@ struct buckets {
 void buckets_done(struct buckets *b);
 /* Takes one token. false: there is none. */
 bool buckets_take(struct buckets *b, const struct ip *from, time_ms now);
-
-/* One token bucket; zeroed, it is full. */
-struct budget {
-    time_ms at;
-    uint64_t spent_milli; /* thousandths of a token, at that time */
-};
-/* Takes n tokens. false: there are not so many, and none is taken. */
-bool budget_take(struct budget *b, size_t n, unsigned per_s, unsigned burst, time_ms now);
 
 /* Events of this second and the one before, whoever caused them. */
 struct rate {
