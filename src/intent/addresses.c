@@ -6,7 +6,8 @@
 static const struct value *list_of(const struct object *o, const char *field, const char *node)
 {
     const struct field *f = schema_field(schema_kinds[o->kind].fields, field);
-    return f != NULL && f->flags & FIELD_LIST ? object_value(o, field, node) : NULL;
+    bool is_host = (K_ADDRESSED | K(OVERLAY)) & 1u << o->kind; /* not a guest's, or a tenant's */
+    return is_host && f != NULL && f->flags & FIELD_LIST ? object_value(o, field, node) : NULL;
 }
 
 static bool nth_peer(const struct value *peers, uint8_t family, size_t n, struct ip *ret)

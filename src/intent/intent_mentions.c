@@ -41,7 +41,7 @@ struct mentions {
 static void name_of_text(const struct field *f, const char *text, mention_fn fn, void *ctx)
 {
     struct hop hop;
-    if (f->type == F_IFNAME || f->type == F_REF)
+    if (f->type == F_IFNAME || schema_is_reference(f, text))
         fn(ctx, text);
     else if (f->type == F_HOP && hop_parse(text, &hop) == 0 && hop.link[0])
         fn(ctx, hop.link);

@@ -3,12 +3,13 @@
 
 #include <string.h>
 
+#include "intent/router.h"
 #include "intent/static_entries.h"
 
 bool learning_is_gossip(const struct object *overlay)
 {
     const char *learning = value_get_text(overlay->spec, "learning");
-    return learning && strcmp(learning, "gossip") == 0;
+    return learning ? strcmp(learning, "gossip") == 0 : overlay_is_routed(overlay);
 }
 
 static bool has_static_entry(const struct object *overlay, const struct ip *endpoint)

@@ -37,6 +37,11 @@ struct need {
     const struct object *object; /* for its subnets and addresses */
 };
 
+static bool has_vni_field(const struct object *o)
+{
+    return K_WITH_VNI & 1u << o->kind;
+}
+
 static void need_done(struct need *n)
 {
     free(n->tunnel);
@@ -47,7 +52,7 @@ static void need_of(const struct proposal *p, const struct object *o, struct nee
     *ret = (struct need){.object = o};
     if (schema_kinds[o->kind].is_interface && !nodes_is_local(&o->nodes))
         ifname_key(o->name, ret->name);
-    if (o->kind != KIND_OVERLAY)
+    if (!has_vni_field(o))
         return;
     const struct value *vni = object_value(o, "vni", NULL);
     if (value_is(vni, VALUE_INT))
@@ -394,7 +399,7 @@ static int pick_vni(struct proposal *p, const struct op *op)
 {
     struct uint_range range;
     char text[24];
-    if (op->type != OP_PUT || op->object->kind != KIND_OVERLAY)
+    if (op->type != OP_PUT || !has_vni_field(op->object))
         return 0;
     const struct value *vni = object_value(op->object, "vni", NULL);
     const char *pool = value_is(vni, VALUE_TEXT) ? vni->s : "auto";
@@ -556,7 +561,7 @@ bool ledger_concerns(const struct change *c)
     for (size_t i = 0; i < c->ops_n && !concerns; i++) {
         const struct op *op = &c->ops[i];
         const struct object *o = op->object;
-        bool local = op->type == OP_PUT && op->bases_n == 0 && o->kind != KIND_OVERLAY &&
+        bool local = op->type == OP_PUT && op->bases_n == 0 && !has_vni_field(o) &&
                      nodes_is_local(&o->nodes); /* an edit may make it so, and free its name */
         concerns = op->claims != OP_CLAIMS_NOTHING ||
                    (schema_kinds[o->kind].is_interface && !local) ||
@@ -574,7 +579,7 @@ bool ledger_concerns_now(const struct ledger *l, const struct change *c)
         /* A NIC claims no name, but may hold addresses, or name some that it has lost. */
         if (ledger_held(l, &o->id) || (op->type == OP_PUT && pools_are_used(o)))
             return true;
-        bool spans = op->type == OP_PUT && (o->kind == KIND_OVERLAY || !nodes_is_local(&o->nodes));
+        bool spans = op->type == OP_PUT && (has_vni_field(o) || !nodes_is_local(&o->nodes));
         concerns |= op->claims != OP_CLAIMS_NOTHING || spans || o->kind == KIND_NODE;
     }
     return concerns && ledger_concerns(c);
@@ -646,17 +651,17 @@ void ledger_pick_vnis(
     proposal_open(&p, l, before, c);
     for (size_t i = 0; i < c->ops_n; i++) {
         const struct object *o = c->ops[i].object;
-        bool overlay = c->ops[i].type == OP_PUT && o->kind == KIND_OVERLAY;
-        const struct value *vni = overlay ? object_value(o, "vni", NULL) : NULL;
+        bool has = c->ops[i].type == OP_PUT && has_vni_field(o);
+        const struct value *vni = has ? object_value(o, "vni", NULL) : NULL;
         if (value_is(vni, VALUE_INT) && vni->i > 0 && vni->i <= VNI_MAX)
             vni_set_take(&p.vnis, (uint32_t)vni->i);
     }
     for (size_t i = 0; i < c->ops_n; i++) {
         struct object *o = c->ops[i].object;
-        bool overlay = c->ops[i].type == OP_PUT && o->kind == KIND_OVERLAY;
-        const struct value *vni = overlay ? object_value(o, "vni", NULL) : NULL;
+        bool has = c->ops[i].type == OP_PUT && has_vni_field(o);
+        const struct value *vni = has ? object_value(o, "vni", NULL) : NULL;
         struct uint_range range;
-        if (!overlay || value_is(vni, VALUE_INT) || ledger_vni(l, &o->id) ||
+        if (!has || value_is(vni, VALUE_INT) || ledger_vni(l, &o->id) ||
             pool_range(&p, value_is(vni, VALUE_TEXT) ? vni->s : "auto", &range) < 0)
             continue;
         uint32_t number = pick_apart(&p, o, node, range);

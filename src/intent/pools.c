@@ -3,11 +3,18 @@
 
 #include <string.h>
 
+#include "intent/router.h"
+
 static const struct value *list_of(const struct object *o, const char *field, const char *node)
 {
     return value_get(o->spec, field) && schema_field(schema_kinds[o->kind].fields, field)
                ? object_value(o, field, node)
                : NULL;
+}
+
+static const struct value *subnet_list(const struct object *o)
+{
+    return o->kind == KIND_OVERLAY ? object_value(o, "subnet", NULL) : NULL;
 }
 
 bool pools_field_is_assigned(const char *field)
@@ -17,7 +24,7 @@ bool pools_field_is_assigned(const char *field)
 
 bool pools_are_used(const struct object *o)
 {
-    return list_of(o, "address_pool", NULL) || list_of(o, "subnet", NULL) ||
+    return list_of(o, "address_pool", NULL) || subnet_list(o) ||
            ((K_ADDRESSED | K(OVERLAY)) & 1U << o->kind &&
                (value_get(o->spec, "assigned") || value_get(o->spec, "assigned_subnet")));
 }
@@ -30,7 +37,7 @@ static void add_pools(const struct value *list, struct address_pools *ret)
 
 bool subnet_is_auto(const struct object *o)
 {
-    const struct value *list = list_of(o, "subnet", NULL);
+    const struct value *list = subnet_list(o);
     for (size_t i = 0; list && i < list->n; i++)
         if (strcmp(list->v[i]->s, "auto") == 0)
             return true;
@@ -40,7 +47,7 @@ bool subnet_is_auto(const struct object *o)
 struct address_pools subnets_of_overlay(const struct object *o)
 {
     struct address_pools l = {.n = 0};
-    add_pools(list_of(o, "subnet", NULL), &l);
+    add_pools(subnet_list(o), &l);
     if (subnet_is_auto(o))
         add_pools(list_of(o, "assigned_subnet", NULL), &l);
     return l;
@@ -48,7 +55,9 @@ struct address_pools subnets_of_overlay(const struct object *o)
 
 struct address_pools pools_of(const struct object *o)
 {
-    struct address_pools l = subnets_of_overlay(o);
+    struct address_pools l = {.n = 0};
+    if (!overlay_is_routed(o))
+        l = subnets_of_overlay(o);
     add_pools(list_of(o, "address_pool", NULL), &l);
     return l;
 }

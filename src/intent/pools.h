@@ -19,7 +19,7 @@ struct address_pools {
 bool pools_are_used(const struct object *o);
 /* Whether a field stores assigned values. */
 bool pools_field_is_assigned(const char *field);
-/* The pools from each of which a node gets one address. */
+/* The pools from each of which a node gets one address. A routed overlay has none. */
 struct address_pools pools_of(const struct object *o);
 /* The same of an overlay, and none of other kinds. */
 struct address_pools subnets_of_overlay(const struct object *o);

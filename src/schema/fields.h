@@ -1,4 +1,4 @@
-/* fields.h: what the field tables (fields_*.c) share. Only for schema.c and those files.
+/* fields.h: what the field tables (fields_*.c) share. Only for src/schema.
  *
  * A row says only what holds for the field alone. What needs a second field, another object or the
  * kernel is checked in rules and netcfg/validate. */
@@ -9,10 +9,11 @@
 
 extern const struct field cluster_fields[], node_fields[], nic_fields[], bond_fields[],
     vlan_fields[], loopback_fields[], route_fields[], switch_fields[], vale_fields[], port_fields[],
-    overlay_fields[];
+    overlay_fields[], router_fields[], firewall_fields[];
 extern const char *const schema_ip_families[];
 
-/* The default of an overlay's field: that of `port` depends on the encapsulation. */
+/* The default of an overlay's field: that of `port` depends on the encapsulation, and those of
+ * `learning` and `subnet` on the router. */
 const struct value *overlay_field_default(const struct field *f, const struct value *spec);
 
 /* The default of a row, as it is typed and as it is stored, from one token. */
@@ -65,6 +66,9 @@ enum {
 #define GROUP_BALANCING "Load balancing and LACP"
 #define GROUP_SPANNING_TREE "Spanning tree (STP)"
 #define GROUP_VLANS "VLANs"
+#define GROUP_GUEST "Guest addresses"
+#define GROUP_SECURITY "Security and limits"
+#define GROUP_EXIT "Exit settings"
 #define GROUP_TUNING "Performance"
 
 /* clang-format off */

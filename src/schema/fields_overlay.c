@@ -58,10 +58,16 @@ const struct field overlay_fields[] = {
     {"vni", F_VNI, IMMUTABLE | RECREATES | SCOPED, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
      .label = "VNI",
      .help = "VXLAN network identifier, unique in the cluster: auto, the name of a VNI pool, or a number"},
+    {"router", F_REF, RECREATES | SINCE_0_3, .refs = K(ROUTER), .acts = "IFLA_MASTER of the switch",
+     .label = "router",
+     .help = "router that gives the guests addresses, names and a gateway, which is the first address of each subnet"},
+    {"firewall", F_REF, LIST | SINCE_0_3, .refs = K(FIREWALL), .acts = "nftables table bridge kar",
+     .label = "firewalls", .group = GROUP_SECURITY,
+     .help = "firewalls for every port of the overlay, in addition to the port's own"},
     {"subnet", F_SUBNET, LIST | SINCE_0_3, .acts = "RTM_NEWADDR, IFA_LOCAL",
      .label = "subnets",
-     .help = "an IPv4 subnet, an IPv6 /64, or both, reserved in the cluster; auto: from the cluster's subnet_pool. "
-             "Each node gets an address in it"},
+     .help = "an IPv4 subnet, an IPv6 /64, or both; auto (the default with a router): from the cluster's "
+             "subnet_pool. Without a router, each node gets an address in it"},
     {"assigned_subnet", F_NET, READ_ONLY | LIST,
      .label = "assigned subnets",
      .help = "subnets that kar has chosen for `subnet: auto`; those in a document are used for a new overlay, if they "
@@ -80,7 +86,7 @@ const struct field overlay_fields[] = {
     {"learning", F_ENUM, SCOPED, .of = learnings, DEFAULT_TEXT("flood"), .acts = "IFLA_VXLAN_LEARNING",
      .label = "MAC learning", .group = GROUP_ADVANCED,
      .help = "learning of remote MAC addresses: flood (flood and learn), gossip (nodes advertise their "
-             "guests; ARP is answered locally and unknown unicast is not flooded), or off"},
+             "guests; ARP is answered locally and unknown unicast is not flooded; always with a router), or off"},
     {"static", F_STRUCT, LIST | SINCE_0_3, .fields = static_fields, .acts = "FDB and neighbour entries",
      .label = "static entries", .group = GROUP_ADVANCED,
      .help = "MAC and IP addresses behind VTEPs outside the cluster, which become endpoints of the overlay; repeat "
@@ -116,6 +122,14 @@ const struct field overlay_fields[] = {
 const struct value *overlay_field_default(const struct field *f, const struct value *spec)
 {
     static const struct value geneve_port = {.type = VALUE_INT, .i = 6081};
+    static const struct value gossip = {.type = VALUE_TEXT, .s = (char *)"gossip", .s_n = 6};
+    static struct value word = {.type = VALUE_TEXT, .s = (char *)"auto", .s_n = 4};
+    static struct value *words[] = {&word};
+    static const struct value automatic = {.type = VALUE_LIST, .v = words, .n = 1};
+    if (f->of == learnings && value_get_text(spec, "router"))
+        return &gossip;
+    if (f->type == F_SUBNET && value_get_text(spec, "router"))
+        return &automatic;
     const char *as = strcmp(f->name, "port") == 0 ? value_get_text(spec, "encapsulation") : NULL;
     if (as && strcmp(as, "geneve") == 0)
         return &geneve_port;

@@ -13,6 +13,8 @@ enum kind_traits {
     CARRIES_PORTS = 1 << 4,   /* it makes a switch, one of `switches_per_node_max` */
     DEPENDS_ON_ROUTING = 1 << 5, /* by the addresses and routes that the node has */
     IS_INCREMENTAL = 1 << 6,     /* what is done to one is felt around it only (intent/scope.h) */
+    HAS_VNI = 1 << 7,            /* the ledger grants it one: the field `vni` */
+    IS_CLUSTER_WIDE = 1 << 8,    /* without `nodes` it is on all nodes, not on this one */
 };
 
 /* clang-format off */
@@ -22,13 +24,15 @@ enum kind_traits {
     X(NODE, node, 0)
 
 /* Placed on nodes by users, in the order of admission and of rendering: a kind stands on earlier
- * ones; an overlay's device may be a switch's uplink. */
+ * ones; an overlay's device may be a switch's uplink, and a switch a router's exit. */
 #define KINDS_PLACED(X) \
     X(NIC, nic, HAS_ADDRESSES | HAS_GATEWAY | CAN_BE_UNDERLAY) \
     X(BOND, bond, IS_INTERFACE | HAS_ADDRESSES | HAS_GATEWAY | CAN_BE_UNDERLAY) \
     X(VLAN, vlan, IS_INTERFACE | HAS_ADDRESSES | HAS_GATEWAY | CAN_BE_UNDERLAY | IS_INCREMENTAL) \
     X(LOOPBACK, loopback, IS_INTERFACE | HAS_ADDRESSES | CAN_BE_UNDERLAY) \
-    X(OVERLAY, overlay, IS_INTERFACE | CARRIES_PORTS | DEPENDS_ON_ROUTING | IS_INCREMENTAL) \
+    X(FIREWALL, firewall, IS_INTERFACE | IS_CLUSTER_WIDE) \
+    X(ROUTER, router, IS_INTERFACE | HAS_VNI | IS_CLUSTER_WIDE) \
+    X(OVERLAY, overlay, IS_INTERFACE | CARRIES_PORTS | DEPENDS_ON_ROUTING | IS_INCREMENTAL | HAS_VNI) \
     X(SWITCH, switch, IS_INTERFACE | HAS_ADDRESSES | HAS_GATEWAY | CAN_BE_UNDERLAY | CARRIES_PORTS | IS_INCREMENTAL) \
     X(VALE, vale, IS_INTERFACE) \
     X(PORT, port, IS_INTERFACE | IS_INCREMENTAL) \
@@ -51,6 +55,8 @@ enum kind {
 #define K_PORTS(NAME, name, traits) | ((traits) & CARRIES_PORTS ? K(NAME) : 0)
 #define K_WAYS(NAME, name, traits) | ((traits) & DEPENDS_ON_ROUTING ? K(NAME) : 0)
 #define K_INCREMENTALS(NAME, name, traits) | ((traits) & IS_INCREMENTAL ? K(NAME) : 0)
+#define K_VNIS(NAME, name, traits) | ((traits) & HAS_VNI ? K(NAME) : 0)
+#define K_WIDE(NAME, name, traits) | ((traits) & IS_CLUSTER_WIDE ? K(NAME) : 0)
 enum kind_sets {
     K_MANAGED = 0 KINDS_MANAGED(K_EACH),
     K_PLACED = 0 KINDS_PLACED(K_EACH),
@@ -62,6 +68,8 @@ enum kind_sets {
     K_SWITCHES = 0 KINDS(K_PORTS),
     K_ROUTED = 0 KINDS(K_WAYS),
     K_INCREMENTAL = 0 KINDS(K_INCREMENTALS),
+    K_WITH_VNI = 0 KINDS(K_VNIS),
+    K_CLUSTER_WIDE = K_MANAGED KINDS(K_WIDE),
     K_TUNNELS = K_SWITCHES & K_ROUTED, /* many stand on one interface and do not feel each other */
     K_UNDERLAYS = K_CARRIERS & ~K(VLAN), /* a VLAN is named by `vlan`, all others by `underlay` */
 };

@@ -157,8 +157,9 @@ static int document_nodes(
 {
     const struct value *given = value_get(d->doc, "nodes");
     struct value *ends = object_end_nodes(d->kind, spec);
+    bool is_wide = K_CLUSTER_WIDE & 1u << d->kind->kind;
     struct value *otherwise = ends ? value_clone(ends)
-                                   : value_text(d->kind->is_managed ? "all" : node_otherwise);
+                                   : value_text(is_wide ? "all" : node_otherwise);
     struct nodes n, of_ends = {0};
     struct err e;
     bool is_given = given && given->type != VALUE_NULL;

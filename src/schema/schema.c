@@ -69,6 +69,14 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .help = "loopback interface, for addresses that are reachable over any path, such as VTEP addresses",
         .example = "kind: loopback\nname: vtep\nnodes: [n1, n2]\nspec:\n  address:\n    n1: 10.255.0.1/32\n"
                    "    n2: 10.255.0.2/32\n"},
+    [KIND_FIREWALL] = {KIND(FIREWALL, firewall), .fields = firewall_fields,
+        .label = "firewall",
+        .help = "stateful allow list for the ports and overlays that name it",
+        .example = "kind: firewall\nname: https\nspec:\n  in:\n  - {tcp: 443}\n  - {tcp: 22, from: 192.0.2.0/24}\n"},
+    [KIND_ROUTER] = {KIND(ROUTER, router), .fields = router_fields,
+        .label = "router",
+        .help = "a tenant's router: addresses, names, a gateway and an exit for the guests of its overlays",
+        .example = "kind: router\nname: acme\nnodes: all\nspec:\n  exit: host\n  dns: [192.0.2.53]\n"},
     [KIND_OVERLAY] = {KIND(OVERLAY, overlay), .alias = "vxlan", .fields = overlay_fields,
         .label = "overlay", .choices = overlay_choices,
         .help = "VXLAN, Geneve or GRE network between two or more endpoints, with a switch of the same name on every node",
@@ -110,6 +118,14 @@ const struct field *schema_field(const struct field *fields, const char *name)
         if (strcmp(fields->name, name) == 0)
             return fields;
     return NULL;
+}
+
+bool schema_is_reference(const struct field *f, const char *text)
+{
+    for (const char *const *word = f->of; word && *word; word++)
+        if (strcmp(*word, text) == 0)
+            return false;
+    return f->type == F_REF || (f->type == F_PEER && !strchr(text, '/'));
 }
 
 int schema_kind_unknown(const char *name, struct err *e)
@@ -163,6 +179,7 @@ static bool scalar_fits(const struct field *f, const struct value *v)
     case F_STRUCT:
         return v->type == VALUE_MAP;
     case F_VLANS:
+    case F_PORTS:
         return v->type == VALUE_LIST;
     default:
         return v->type == VALUE_TEXT;

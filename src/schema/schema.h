@@ -42,6 +42,9 @@ enum field_type {
     F_DOMAIN, /* search domain: example.org (base/domain.h) */
     F_POOL,   /* address pool: 10.0.110.0/24, 10.0.110.10-10.0.110.99/24 (schema/pool.h) */
     F_SUBNET, /* of an overlay: auto, an IPv4 subnet, or an IPv6 /64 */
+    F_PORTS,  /* list of TCP or UDP ports and ranges, or any: [22, 8000-8100] */
+    F_PEER,   /* in a firewall rule: a prefix, one of `of`, or the name of one of `refs` */
+    F_TARGET, /* of a forward: 10.1.0.12, 10.1.0.12:22, [fd00:1::12]:22 */
     F_KEY,    /* hexadecimal public key; set by the agents only */
 };
 
@@ -70,8 +73,8 @@ struct field {
     struct {
         uint64_t min, max;
     } range;
-    const char *const *of;               /* F_ENUM: NULL-terminated */
-    unsigned refs;                       /* F_REF: set of 1 << kind */
+    const char *const *of;               /* F_ENUM, or keywords beside `refs`: NULL-terminated */
+    unsigned refs;                       /* F_REF, F_PEER: set of 1 << kind */
     const struct field *fields;          /* F_STRUCT */
     const char *otherwise;               /* the default as it would be typed; NULL: unset */
     const struct value *otherwise_value; /* the same as schema_check would store it */
@@ -112,6 +115,9 @@ extern const struct kind_info schema_kinds[KIND_COUNT];
 const struct kind_info *schema_kind(const char *name);
 const struct field *schema_field(const struct field *fields, const char *name);
 
+/* Whether this value of the field is the name of an object, and no keyword or prefix. */
+bool schema_is_reference(const struct field *f, const char *text);
+
 /* -ERR_KIND_UNKNOWN with the nearest name in `fix`. */
 int schema_kind_unknown(const char *name, struct err *e);
 /* -ERR_FIELD_UNKNOWN likewise; `inside`: the F_STRUCT field whose member is meant, or NULL. */
@@ -150,6 +156,9 @@ struct uint_range {
 int schema_range_parse(const char *text, uint64_t min, uint64_t max, struct uint_range *ret_range);
 /* The ranges of a F_VLANS value, ascending and apart: for (i = 0; schema_vlans_each(v, &i, &r);) */
 bool schema_vlans_each(const struct value *v, size_t *cursor, struct uint_range *ret_range);
+
+/* The same of a F_PORTS value. */
+bool schema_ports_each(const struct value *v, size_t *cursor, struct uint_range *ret_range);
 
 /* A node's name: [A-Za-z0-9][A-Za-z0-9.-]{0,62}, and not "all". */
 bool schema_node_name_valid(const char *name);

@@ -10,6 +10,7 @@
 #include "base/map.h"
 #include "base/utf8.h"
 #include "schema/action.h"
+#include "schema/fields.h"
 #include "schema/schema_walk.h"
 
 /* A mesh may list each of its nodes (NODES_MAX of object.h); nothing else comes near. */
@@ -201,9 +202,24 @@ static struct value *check_map(
     return map;
 }
 
+/* An empty list counts as unset, which in a firewall would allow everything. */
+static const char *empty_list_advice(const struct check *c, const struct field *f)
+{
+    if (f->type == F_PORTS)
+        return "list the ports, or write any";
+    if (f->type == F_PEER)
+        return "list the peers, or write any or none";
+    return c->kind->fields == firewall_fields && strcmp(f->name, "out") == 0
+               ? "to allow nothing, write the rule {to: none}; to allow everything, omit out"
+               : NULL;
+}
+
 struct value *check_field(struct check *c, const struct field *f, const struct value *v)
 {
     struct value *out;
+    if (v->type == VALUE_LIST && v->n == 0 && empty_list_advice(c, f))
+        return check_refuse(c, f, ERR_FIELD_TYPE, what("%s cannot be empty", f->name),
+            "it could mean nothing or everything", empty_list_advice(c, f));
     if ((f->flags & FIELD_PER_NODE) && v->type == VALUE_MAP)
         out = check_map(c, f, v, true);
     else if (f->flags & FIELD_MAP)

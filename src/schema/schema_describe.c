@@ -24,6 +24,9 @@ static const char *const type_names[] = {
     [F_POOL] = "pool",
     [F_SUBNET] = "subnet",
     [F_DOMAIN] = "domain",
+    [F_PORTS] = "ports",
+    [F_PEER] = "peer",
+    [F_TARGET] = "target",
     [F_KEY] = "key",
 };
 

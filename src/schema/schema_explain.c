@@ -20,6 +20,8 @@ static void enum_text(const struct field *f, struct buf *ret)
 
 static void ref_text(const struct field *f, struct buf *ret)
 {
+    for (const char *const *word = f->of; word && *word; word++)
+        buf_printf(ret, "%s, %s", *word, word[1] ? "" : "or ");
     buf_add_str(ret, "name of ");
     for (unsigned k = 0, n = 0; k < KIND_COUNT; k++)
         if (f->refs & (1u << k))
@@ -52,6 +54,9 @@ void schema_element_text(const struct field *f, struct buf *ret)
         [F_POOL] = "subnet or range such as 10.0.110.0/24 or 10.0.110.10-10.0.110.99/24",
         [F_SUBNET] = "auto, or subnet such as 10.99.0.0/24 or fd00:99::/64",
         [F_DOMAIN] = "domain name such as example.org",
+        [F_PORTS] = "list of ports and ranges such as [22, 8000-8100], or any",
+        [F_PEER] = "any, none, address, subnet, or name of an overlay or a firewall",
+        [F_TARGET] = "address with optional port such as 10.1.0.12 or 10.1.0.12:22",
         [F_KEY] = "public key of 64 hexadecimal digits",
     };
     switch (f->type) {

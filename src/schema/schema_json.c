@@ -128,6 +128,14 @@ static struct value *element_of(const struct field *f)
         struct value *one = any_of(integer_of(f), pattern_of(range_pattern));
         return any_of(value_clone(one), list_of(one));
     }
+    case F_PORTS: {
+        struct value *one = any_of(integer_of(f), pattern_of("^([0-9]+(-[0-9]+)?|any)$"));
+        return any_of(value_clone(one), list_of(one));
+    }
+    case F_PEER:
+        return any_of(pattern_of("^[0-9A-Fa-f:.]+(/[0-9.]+)?$"), pattern_of(ifname_pattern));
+    case F_TARGET:
+        return pattern_of("^([0-9A-Fa-f:.]+|\\[[0-9A-Fa-f:.]+\\]:[0-9]+)$");
     case F_RANGE:
         return any_of(integer_of(f), pattern_of(range_pattern));
     case F_STRUCT:

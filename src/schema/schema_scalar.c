@@ -19,7 +19,7 @@
 #include "schema/pool.h"
 #include "schema/schema_walk.h"
 
-enum { VLAN_LAST = 4094 };
+enum { VLAN_LAST = 4094, PORT_RANGES_MAX = 256 };
 
 /* Digits only, no sign, no leading zero, at most max. */
 static bool uint_parse(const char *s, uint64_t max, uint64_t *ret)
@@ -324,6 +324,55 @@ static struct value *check_ifname(struct check *c, const struct field *f, const 
     return value_clone(v);
 }
 
+/* The keyword of the field that the value is; NULL: none. */
+static struct value *keyword_of(const struct field *f, const struct value *v)
+{
+    for (const char *const *word = f->of; v->type == VALUE_TEXT && word && *word; word++)
+        if (strcasecmp(*word, v->s) == 0)
+            return value_text(*word);
+    return NULL;
+}
+
+/* Every kind that is referred to is named like an interface. */
+static struct value *check_ref(struct check *c, const struct field *f, const struct value *v)
+{
+    struct value *word = keyword_of(f, v);
+    return word ? word : check_ifname(c, f, v);
+}
+
+/* An address is stored as a /32 or /128. */
+static struct value *check_peer(struct check *c, const struct field *f, const struct value *v)
+{
+    struct prefix p;
+    char text[PREFIX_TEXT];
+    if (v->type != VALUE_TEXT)
+        return check_wrong_type(c, f, v);
+    if (ip_parse(v->s, &p.ip) == 0)
+        p.len = (uint8_t)ip_bits(&p.ip);
+    else if (prefix_parse(v->s, &p) < 0)
+        return ifname_valid(v->s) ? check_ref(c, f, v) : check_wrong_type(c, f, v);
+    struct prefix net = prefix_network(&p);
+    if (prefix_cmp(&net, &p) != 0)
+        return check_refuse(c, f, ERR_FIELD_RANGE, what("%s %s has host bits set", f->name, v->s),
+            "it could mean the subnet or the single address",
+            what("use %s, or the address without a prefix length", prefix_format(&net, text)));
+    return value_text(prefix_format(&p, text));
+}
+
+static struct value *check_target(struct check *c, const struct field *f, const struct value *v)
+{
+    struct ip ip;
+    uint16_t port;
+    char text[IP_PORT_TEXT];
+    if (v->type != VALUE_TEXT || ip_port_parse(v->s, 0, &ip, &port) < 0)
+        return check_wrong_type(c, f, v);
+    if (ip_is_no_host(&ip))
+        return check_refuse(c, f, ERR_FIELD_RANGE,
+            what("%s %s is not a host address", f->name, v->s), ip_is_no_host(&ip),
+            "use the address of a guest");
+    return value_text(ip_port_format(&ip, port, 0, text));
+}
+
 static struct value *check_node(struct check *c, const struct field *f, const struct value *v)
 {
     if (v->type != VALUE_TEXT)
@@ -391,7 +440,7 @@ static struct value *check_key(struct check *c, const struct field *f, const str
     return value_text(hex_encode(key, sizeof(key), text));
 }
 
-/* --- VLAN lists ------------------------------------------------------------------------------- */
+/* --- lists of VLANs and ports ----------------------------------------------------------------- */
 
 static int range_cmp(const void *a, const void *b)
 {
@@ -399,7 +448,7 @@ static int range_cmp(const void *a, const void *b)
     return x->first < y->first ? -1 : x->first > y->first;
 }
 
-static bool vlan_range_of(const struct value *v, uint64_t min, uint64_t max, struct uint_range *ret)
+static bool range_of(const struct value *v, uint64_t min, uint64_t max, struct uint_range *ret)
 {
     int64_t one;
     if (!value_to_int(v, &one))
@@ -410,8 +459,8 @@ static bool vlan_range_of(const struct value *v, uint64_t min, uint64_t max, str
     return true;
 }
 
-/* Ascending and joined, so that the same VLANs are the same value. */
-static struct value *vlans_join(struct uint_range *v, size_t n)
+/* Ascending and joined, so that the same numbers are the same value. */
+static struct value *ranges_join(struct uint_range *v, size_t n)
 {
     struct value *list = value_list();
     qsort(v, n, sizeof(*v), range_cmp);
@@ -437,7 +486,7 @@ static struct value *check_vlans(struct check *c, const struct field *f, const s
     struct uint_range *ranges = mem_alloc(n * sizeof(*ranges));
     bool good = true;
     for (size_t i = 0; i < n; i++) {
-        if (vlan_range_of(items[i], f->range.min, f->range.max, &ranges[i]))
+        if (range_of(items[i], f->range.min, f->range.max, &ranges[i]))
             continue;
         good = false;
         size_t here = c->at.n;
@@ -449,7 +498,7 @@ static struct value *check_vlans(struct check *c, const struct field *f, const s
             "correct the entry");
         c->at.n = here;
     }
-    struct value *list = good ? vlans_join(ranges, n) : NULL;
+    struct value *list = good ? ranges_join(ranges, n) : NULL;
     free(ranges);
     return list;
 }
@@ -457,7 +506,42 @@ static struct value *check_vlans(struct check *c, const struct field *f, const s
 bool schema_vlans_each(const struct value *v, size_t *cursor, struct uint_range *ret_range)
 {
     while (value_is(v, VALUE_LIST) && *cursor < v->n)
-        if (vlan_range_of(v->v[(*cursor)++], 1, VLAN_LAST, ret_range))
+        if (range_of(v->v[(*cursor)++], 1, VLAN_LAST, ret_range))
+            return true;
+    return false;
+}
+
+static bool port_range_of(const struct value *v, struct uint_range *ret)
+{
+    if (v->type != VALUE_TEXT || strcasecmp(v->s, "any") != 0)
+        return range_of(v, 1, UINT16_MAX, ret);
+    *ret = (struct uint_range){1, UINT16_MAX};
+    return true;
+}
+
+static struct value *check_ports(struct check *c, const struct field *f, const struct value *v)
+{
+    const struct value *const *items = v->type == VALUE_LIST ? (const struct value *const *)v->v
+                                                             : &v;
+    size_t n = v->type == VALUE_LIST ? v->n : 1;
+    struct uint_range ranges[PORT_RANGES_MAX];
+    if (n > PORT_RANGES_MAX)
+        return check_refuse(c, f, ERR_LIMIT, what("%s has %zu entries", f->name, n),
+            why("the limit is %d entries", PORT_RANGES_MAX), "use ranges such as 8000-8100");
+    for (size_t i = 0; i < n; i++)
+        if (!port_range_of(items[i], &ranges[i]))
+            return check_refuse(c, f, ERR_FIELD_RANGE,
+                what("%s cannot contain %s", f->name, SHOWN(items[i])),
+                why("an entry is a port from 1 to 65535, a range such as 8000-8100, or any%s",
+                    check_spelling(f, items[i])),
+                "correct the entry");
+    return ranges_join(ranges, n);
+}
+
+bool schema_ports_each(const struct value *v, size_t *cursor, struct uint_range *ret_range)
+{
+    while (value_is(v, VALUE_LIST) && *cursor < v->n)
+        if (port_range_of(v->v[(*cursor)++], ret_range))
             return true;
     return false;
 }
@@ -491,7 +575,7 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
         [F_IP] = check_ip,
         [F_PREFIX] = check_prefix,
         [F_IFNAME] = check_ifname,
-        [F_REF] = check_ifname, /* every kind that is referred to is named like an interface */
+        [F_REF] = check_ref,
         [F_NODE] = check_node,
         [F_VNI] = check_vni,
         [F_MTU] = check_mtu,
@@ -503,6 +587,9 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
         [F_DOMAIN] = check_domain,
         [F_POOL] = check_pool,
         [F_SUBNET] = check_subnet,
+        [F_PORTS] = check_ports,
+        [F_PEER] = check_peer,
+        [F_TARGET] = check_target,
         [F_KEY] = check_key,
     };
     assert((size_t)f->type < ARRAY_LEN(by_type) && by_type[f->type]);

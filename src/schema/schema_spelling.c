@@ -68,6 +68,7 @@ const char *check_spelling(const struct field *f, const struct value *v)
         return "";
     switch (f->type) {
     case F_VLANS:
+    case F_PORTS:
         if (strchr(v->s, ','))
             return "; write several values as a list: [A, B]";
         return number_spelling(v->s);

@@ -64,13 +64,48 @@ static struct value *map_from_text(const char *text, bool list)
     return map;
 }
 
-/* node=n1,vlan=storage; several are set apart by ";". */
-static struct value *structs_from_text(const char *text)
+static bool takes_list(const struct field *f)
+{
+    return f->flags & FIELD_LIST || f->type == F_VLANS || f->type == F_PORTS;
+}
+
+/* node=n1,vlan=storage, or tcp=80,443,icmp,from=web: a piece without a key sets the switch of that
+ * name, or continues the last list. NULL when it can do neither. */
+static struct value *struct_from_text(const struct field *f, char *text)
+{
+    struct value *map = value_map();
+    const struct field *last = NULL;
+    for (char *piece; (piece = piece_next(&text, ","));) {
+        char *equals = strchr(piece, '=');
+        if (equals)
+            *equals = 0;
+        const struct field *m = schema_field(f->fields, piece);
+        if (equals) {
+            last = m && takes_list(m) ? m : NULL;
+            if (last && !equals[1]) /* not "unset": that would widen a firewall rule */
+                value_set(map, piece, value_list());
+            else
+                entry_add(map, piece, equals + 1, last != NULL);
+        } else if (m && (m->type == F_BOOL || m->type == F_PORTS)) {
+            entry_add(map, piece, m->type == F_BOOL ? "true" : "any", false);
+            last = NULL;
+        } else if (last) {
+            entry_add(map, last->name, piece, true);
+        } else {
+            value_free(map);
+            return NULL;
+        }
+    }
+    return map;
+}
+
+/* Several are separated by ";". */
+static struct value *structs_from_text(const struct field *f, const char *text)
 {
     char *copy = mem_strdup(text), *rest = copy, *piece;
     struct value *list = value_list();
     while (list && (piece = piece_next(&rest, ";"))) {
-        struct value *one = map_from_text(piece, false);
+        struct value *one = struct_from_text(f, piece);
         if (one) {
             value_add(list, one);
         } else {
@@ -96,10 +131,10 @@ static struct value *list_from_text(const char *text)
 static struct value *field_from_text(const struct field *f, const char *text)
 {
     if (f->type == F_STRUCT)
-        return structs_from_text(text);
+        return structs_from_text(f, text);
     if ((f->flags & FIELD_MAP) || ((f->flags & FIELD_PER_NODE) && strchr(text, '=')))
         return map_from_text(text, (f->flags & FIELD_LIST) != 0);
-    if ((f->flags & FIELD_LIST) || f->type == F_VLANS)
+    if (takes_list(f))
         return list_from_text(text);
     return value_text(text);
 }

@@ -26,7 +26,8 @@ void dns_links_done(struct dns_links *l)
 
 const struct value *dns_field(const struct object *o, const char *field, const char *node)
 {
-    return o && value_get(o->spec, field) && schema_field(schema_kinds[o->kind].fields, field)
+    return o && K_WITH_GATEWAY & 1u << o->kind && value_get(o->spec, field) &&
+                   schema_field(schema_kinds[o->kind].fields, field)
                ? object_value(o, field, node)
                : NULL;
 }

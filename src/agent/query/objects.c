@@ -110,7 +110,7 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     const struct entry *entry = intent_entry(a->intent, &o->id);
     const struct revision *rev = entry->revs[0];
     const struct history_row *row = history_find(a->history, &rev->change);
-    uint32_t vni = o->kind == KIND_OVERLAY ? ledger_vni(a->ledger, &o->id) : 0;
+    uint32_t vni = K_WITH_VNI & 1u << o->kind ? ledger_vni(a->ledger, &o->id) : 0;
     struct value *v = object_to_value(o);
     value_set_text(v, "rev", ID_TEXT(&rev->rev));
     value_set_text(v, "source", o->source);

@@ -1,0 +1,93 @@
+/* fields_tenant.c: the fields of routers and firewalls. */
+#include "schema/fields.h"
+
+static const char *const exits[] = {"none", "host", NULL};
+static const char *const peers[] = {"any", "none", NULL};
+
+/* clang-format off */
+static const struct field forward_fields[] = {
+    {"address", F_IP, 0,
+     .label = "outside address",
+     .help = "outside address on the exit switch; without tcp and udp it is a floating address, which is translated "
+             "in both directions; unset: the router's address, or the host's"},
+    {"tcp", F_UINT, 0, {1, 65535},
+     .label = "TCP port",
+     .help = "outside TCP port"},
+    {"udp", F_UINT, 0, {1, 65535},
+     .label = "UDP port",
+     .help = "outside UDP port"},
+    {"to", F_TARGET, REQUIRED,
+     .label = "guest address and port",
+     .help = "address of the guest, and its port if that differs from the outside port"},
+    END_OF_FIELDS,
+};
+
+const struct field router_fields[] = {
+    {"exit", F_REF, 0, .of = exits, .refs = K(SWITCH), DEFAULT_TEXT("none"), .acts = "a veth pair",
+     .label = "exit",
+     .help = "how guests reach the outside: none, host (by the host's routes and addresses), or the name of a switch"},
+    {"exit_nodes", F_NODE, LIST, .acts = "the default route of the VRF",
+     .label = "exit nodes", .group = GROUP_EXIT,
+     .help = "nodes that can be the exit, in order of preference; one is active at a time; unset with `exit: host`: "
+             "each node is the exit of its own guests"},
+    {"address", F_PREFIX, LIST, .acts = "RTM_NEWADDR on the active exit node",
+     .label = "outside addresses", .group = GROUP_EXIT,
+     .help = "the router's IPv4 address, IPv6 address, or both, on the exit switch"},
+    {"gateway", F_IP, LIST, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
+     .label = "outside gateways", .group = GROUP_EXIT,
+     .help = "next hop on the exit switch, one for each IP family"},
+    {"nat", F_BOOL, 0, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
+     .label = "source NAT", .group = GROUP_EXIT,
+     .help = "translate the guests' addresses at the exit; false needs an exit switch, and routes to the subnets on "
+             "the outside"},
+    {"forwards", F_STRUCT, LIST, .fields = forward_fields, .acts = "nftables table inet kar",
+     .label = "port forwards and floating addresses", .group = GROUP_EXIT,
+     .help = "outside ports or whole addresses that lead to guests; with `exit: host` only ports, which are opened on "
+             "the guest's node"},
+    {"dns", F_IP, LIST,
+     .label = "upstream DNS servers", .group = GROUP_ADVANCED,
+     .help = "name servers for names outside the tenant; unset: those of the host, or none with `exit: none`"},
+    {"vni", F_VNI, IMMUTABLE | RECREATES, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
+     .label = "VNI", .group = GROUP_ADVANCED,
+     .help = "VNI of the traffic to and from exit nodes, unique in the cluster: auto, the name of a VNI pool, or a number"},
+    END_OF_FIELDS,
+};
+
+#define PROTOCOL_FIELDS \
+    {"tcp", F_PORTS, 0, {1, 65535}, \
+     .label = "TCP ports", \
+     .help = "TCP destination ports; a rule without tcp, udp and icmp allows all protocols"}, \
+    {"udp", F_PORTS, 0, {1, 65535}, \
+     .label = "UDP ports", \
+     .help = "UDP destination ports"}, \
+    {"icmp", F_BOOL, 0, DEFAULT_BOOL(false), \
+     .label = "ICMP", \
+     .help = "allow ICMP and ICMPv6, such as ping"}
+
+static const struct field in_fields[] = {
+    PROTOCOL_FIELDS,
+    {"from", F_PEER, LIST, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
+     .label = "sources",
+     .help = "addresses, subnets, overlays (their subnets) or firewalls (the addresses of their ports); unset: any"},
+    END_OF_FIELDS,
+};
+
+static const struct field out_fields[] = {
+    PROTOCOL_FIELDS,
+    {"to", F_PEER, LIST, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
+     .label = "destinations",
+     .help = "addresses, subnets, overlays (their subnets) or firewalls (the addresses of their ports); unset: any"},
+    END_OF_FIELDS,
+};
+
+const struct field firewall_fields[] = {
+    {"in", F_STRUCT, LIST, .fields = in_fields, .acts = "nftables table bridge kar",
+     .label = "inbound rules",
+     .help = "connections that may be opened to the guest; unset: none"},
+    {"out", F_STRUCT, LIST, .fields = out_fields, .acts = "nftables table bridge kar",
+     .label = "outbound rules",
+     .help = "connections that the guest may open; all, if none of its firewalls has such rules; the rule `to: none` "
+             "allows nothing"},
+    END_OF_FIELDS,
+};
+/* clang-format on */
