@@ -97,6 +97,8 @@ static const struct attr_case cases[] = {
     {NA_TUN_VNET_HDR, LINK_TAP, KF_COUNT, "1", "0", "0.linkinfo.info_data.vnet_hdr", "true",
         "false"},
     {NA_VETH_PEER, LINK_VETH, KF_COUNT, "far0", "far1", "0.link", "far0", "far1"},
+    {NA_VETH_PEER_MAC, LINK_VETH, KF_COUNT, "02:00:00:00:00:07", "02:00:00:00:00:08", NULL, NULL,
+        NULL},
     {NA_BOND_MODE, LINK_BOND, KF_COUNT, "4", "1", "0.linkinfo.info_data.mode", "802.3ad",
         "active-backup"},
     {NA_BOND_HASH_POLICY, LINK_BOND, KF_COUNT, "1", "5", "0.linkinfo.info_data.xmit_hash_policy",

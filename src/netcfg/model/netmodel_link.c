@@ -100,6 +100,8 @@ static void peer_create(struct netstate *s, const struct netlink *wanted)
     netlink_set_name(peer, NA_VETH_PEER, wanted->name);
     if (netlink_has(wanted, NA_MTU))
         netlink_set_uint(peer, NA_MTU, wanted->attr[NA_MTU].u);
+    if (netlink_has(wanted, NA_VETH_PEER_MAC))
+        netlink_set_mac(peer, &wanted->attr[NA_VETH_PEER_MAC].mac);
     netmodel_ipv6_follows_mtu(s, peer);
     uint32_t peer_index = peer->index;
     struct netlink *l = netstate_link(s, wanted->name);

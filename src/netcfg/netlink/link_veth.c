@@ -21,6 +21,8 @@ static int veth_fill_info(struct nl_msg *m, const struct netlink *l)
     nla_put_string(m, IFLA_IFNAME, netlink_name(l, NA_VETH_PEER));
     if (netlink_has(l, NA_MTU))
         nla_put_u32(m, IFLA_MTU, (uint32_t)netlink_uint(l, NA_MTU));
+    if (netlink_has(l, NA_VETH_PEER_MAC))
+        nla_put(m, IFLA_ADDRESS, sizeof(struct mac), &l->attr[NA_VETH_PEER_MAC].mac);
     return nla_nest_end(m, peer);
 }
 

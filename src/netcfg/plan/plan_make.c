@@ -29,7 +29,7 @@ static bool unknown_differs(
 {
     if (netattrs[a].flags & NETATTR_OPTIONAL)
         return false; /* this kernel lacks it: render said so where it matters */
-    if (a == NA_VETH_PEER)
+    if (a == NA_VETH_PEER || a == NA_VETH_PEER_MAC)
         return false; /* the far end moved into a guest's namespace, as it should */
     if (netattrs[a].place == AT_PORT)
         return netlink_name(wanted, NA_MASTER)[0] != '\0';

@@ -46,6 +46,7 @@ static const struct setting {
     [NA_TUN_MULTI_QUEUE] = {"multiqueue", UNIT_ON_OFF},
     [NA_TUN_VNET_HDR] = {"virtio-net headers", UNIT_ON_OFF},
     [NA_VETH_PEER] = {"peer"},
+    [NA_VETH_PEER_MAC] = {"guest MAC address"},
     [NA_BOND_MODE] = {"mode"},
     [NA_BOND_HASH_POLICY] = {"hash policy"},
     [NA_BOND_LACP_ACTIVE] = {"LACP mode"},

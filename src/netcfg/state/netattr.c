@@ -82,6 +82,8 @@ const struct netattr_info netattrs[NA_COUNT] = {
 
     /* Read as the far end's index (IFLA_LINK), written as VETH_INFO_PEER: link_veth.c. */
     ROW(NA_VETH_PEER, "veth.peer", LINK_VETH, AT_LINK, W_IFNAME, IFLA_LINK, 0, NETATTR_RECREATE),
+    ROW(NA_VETH_PEER_MAC, "veth.peer_mac", LINK_VETH, AT_PEER, W_MAC, IFLA_ADDRESS, 0,
+        NETATTR_RECREATE),
 
     /* The mode is taken without members only, what LACP does while the bond is down. */
     BOND(NA_BOND_MODE, "bond.mode", W_U8, IFLA_BOND_MODE, NETATTR_RECREATE),

@@ -12,6 +12,7 @@ enum netattr_place {
     AT_PORT,  /* bridge port: IFLA_PROTINFO (AF_BRIDGE) or IFLA_INFO_SLAVE_DATA */
     AT_AF6,   /* IFLA_AF_SPEC / AF_INET6 */
     AT_TUN,   /* /dev/net/tun ioctl; read in IFLA_INFO_DATA of "tun" */
+    AT_PEER,  /* VETH_INFO_PEER; read from the peer's own message */
 };
 
 enum netattr_width {

@@ -78,7 +78,8 @@ enum netattr {
     NA_TUN_MULTI_QUEUE,
     NA_TUN_VNET_HDR,
     /* veth */
-    NA_VETH_PEER, /* name of the far end where it is in this namespace */
+    NA_VETH_PEER,     /* name of the far end where it is in this namespace */
+    NA_VETH_PEER_MAC, /* likewise its MAC address; read only of our links */
     /* bond */
     NA_BOND_MODE,
     NA_BOND_HASH_POLICY,
