@@ -170,6 +170,8 @@ struct agent {
     bool jobs_look;                                  /* one may be over already */
     struct sampler *sampler;                         /* monitor/sampler.h */
     struct alert_hook *alert_hook;                   /* alert_hook.h */
+    struct own_reserve *reserve;                     /* ledger/own_reserve.c */
+    struct reserve_keeper *reserve_keeper;           /* membership/reserve_keeper.c */
     struct watches *watches;                         /* watch.c */
     struct deferred_replies *deferred_replies;       /* reply.c */
     struct ping *pings;                              /* query/ping.c: under way */

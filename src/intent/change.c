@@ -35,6 +35,7 @@ void change_free(struct change *c)
         free(c->ops[i].bases);
         value_free(c->ops[i].confirm);
         value_free(c->ops[i].api_token);
+        value_free(c->ops[i].reserve);
     }
     free(c->raws);
     free(c->ops);

@@ -65,6 +65,7 @@ struct op {
     struct lineage lineage;
     struct value *confirm;   /* owned; confirm_mark.h; NULL: none */
     struct value *api_token; /* owned; api_token.h; NULL: none */
+    struct value *reserve;   /* owned; first operation only; reserve.h; NULL: none */
     bool forced;             /* first operation only: made with --force, so no node guards it */
     rev_id rev;              /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */
     uint8_t *raw;            /* derived: the operation's bytes, what the leaf is made of */
@@ -122,8 +123,8 @@ size_t change_length(const struct change *c);
  * ret_change is the caller's. Errors: ERR_SYNTAX, ERR_LIMIT, ERR_KIND_UNKNOWN. */
 int change_decode(const uint8_t *p, size_t n, struct change **ret_change, struct err *e);
 
-/* The same for remnants. Their operations are not compared with the root, and `confirm` is left
- * unread: what it was about is settled. */
+/* The same for remnants. Their operations are not compared with the root, and `confirm` and
+ * `reserve` are left unread: what they were about is settled. */
 void remnant_encode(const struct change *c, struct buf *ret);
 int remnant_decode(const uint8_t *p, size_t n, struct change **ret_change, struct err *e);
 

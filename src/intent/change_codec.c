@@ -121,6 +121,8 @@ static struct value *op_to_value(const struct op *op)
         value_set(map, "confirm", value_clone(op->confirm));
     if (op->api_token)
         value_set(map, "api_token", value_clone(op->api_token));
+    if (op->reserve)
+        value_set(map, "reserve", value_clone(op->reserve));
     if (op->forced)
         value_set_bool(map, "forced", true);
     if (op->lineage.created)
@@ -245,6 +247,8 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
         return r;
     if (value_is(value_get(v, "confirm"), VALUE_MAP))
         op->confirm = value_clone(value_get(v, "confirm"));
+    if (value_is(value_get(v, "reserve"), VALUE_MAP))
+        op->reserve = value_clone(value_get(v, "reserve"));
     op->forced = value_get_bool(v, "forced", false);
     if (op->type == OP_DELETE) {
         r = deleted_decode(object, &op->object, e);
@@ -296,6 +300,7 @@ int change_op_encode(const struct op *op, struct buf *ret, size_t *values, struc
     free(back.bases);
     value_free(back.confirm);
     value_free(back.api_token);
+    value_free(back.reserve);
     return r;
 }
 
@@ -338,7 +343,8 @@ static int notes_decode(struct unpack *u, struct change *c, size_t ops_signed, s
         unpack_id(u, note->created_by.b, ID_BYTES);
         c->ops[i].note = note;
         value_free(c->ops[i].confirm);
-        c->ops[i].confirm = NULL;
+        value_free(c->ops[i].reserve);
+        c->ops[i].confirm = c->ops[i].reserve = NULL;
     }
     return unpack_end(u) ? 0 : change_syntax(e, "the notes of the operations are malformed");
 }
