@@ -45,6 +45,8 @@ static const uint8_t *payload(const struct frame *f, unsigned type, size_t n)
 void arp_probe_write(const struct arp_probe *p, struct frame *ret)
 {
     uint8_t *at = broadcast(&p->from, p->link, ret);
+    if (mac_is_unicast(&p->to))
+        memcpy(ret->b, p->to.b, MAC_BYTES);
     if (p->tag)
         at = put16(put16(at, p->tag_protocol), p->tag);
     (void)probe_request(&p->from, &(struct ip){0}, &p->address, put16(at, ARP_ETHERTYPE));

@@ -38,6 +38,7 @@ struct frame_wire {
 struct arp_probe { /* RFC 5227, 2.1.1 */
     uint32_t link;
     struct mac from;
+    struct mac to; /* zero: broadcast */
     struct ip address;
     uint16_t tag, tag_protocol; /* of a VLAN that has no interface yet; tag 0: none */
 };

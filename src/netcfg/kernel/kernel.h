@@ -57,6 +57,7 @@ struct kernel {
 struct nic_hardware;  /* nic.h */
 struct dh_secret;     /* base/crypto.h */
 struct device_report; /* device/report.h */
+struct stale_filter;  /* connection.h */
 
 /* An address that a bridge learned, and the port behind which it is. */
 struct learned_mac {
@@ -153,6 +154,12 @@ struct kernel_ops {
     /* Measures the host's firewall. Its counters are installed only while `count` is true and they
      * can show something. NULL in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
     int (*firewall)(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e);
+    /* Deletes the tracked connections that the filter selects. NULL in kernel_fake.c. Errors:
+     * ERR_KERNEL. */
+    int (*forget_connections)(struct kernel *k, const struct stale_filter *f, struct err *e);
+    /* Sends a gratuitous ARP request or an unsolicited neighbour advertisement for an address of
+     * the link. Best effort; does not block. NULL in kernel_fake.c. */
+    void (*announce)(struct kernel *k, const struct netlink *l, const struct ip *address);
     /* Only the WireGuard rows, whose changes cause no event. ret is the caller's. NULL in
      * kernel_fake.c. Errors: ERR_KERNEL. */
     int (*wireguard)(struct kernel *k, struct netstate *ret, struct err *e);

@@ -61,6 +61,13 @@ enum render_key {
     KEY_REVOKED, /* its node is no longer a member */
 };
 
+enum render_election {
+    ELECTION_UNKNOWN, /* no election has run yet: the kernel keeps the exit node that it has */
+    ELECTION_RUNNING, /* one is about to take the role */
+    ELECTION_VACANT,
+    ELECTION_DECIDED,
+};
+
 /* The host to render for. `actual` gives what depends on the live host: underlay MTU for overlays,
  * whether a parent or a hot-plugged port exists. */
 struct render_host {
@@ -83,6 +90,9 @@ struct render_host {
     /* The WireGuard public key of a node; NULL: none is known. */
     enum render_key (*key_of)(void *ctx, const struct object *node, uint8_t ret_key[32]);
     void *key_ctx;
+    /* The active exit node of a router; NULL: the first of its exit nodes is. */
+    enum render_election (*exit_of)(void *ctx, const struct object *router, const char **ret_node);
+    void *exit_ctx;
 };
 
 /* Objects whose verdict is not admitted are left out with a note, so are those whose need the
