@@ -89,6 +89,8 @@ static const struct attr_case cases[] = {
         "0.0.1.2"},
     {NA_VX_LOCAL, LINK_GRETAP, KF_COUNT, "192.0.2.1", "192.0.2.2", "0.linkinfo.info_data.local",
         "192.0.2.1", "192.0.2.2"},
+    {NA_VRF_TABLE, LINK_VRF, KF_COUNT, "77", "86000001", "0.linkinfo.info_data.table", "77",
+        "86000001"},
     {NA_GRE_TTL, LINK_GRETAP, KF_COUNT, "9", "10", "0.linkinfo.info_data.ttl", "9", "10"},
     {NA_GRE_TOS, LINK_GRETAP, KF_COUNT, "8", "16", "0.linkinfo.info_data.tos", "8", "16"},
     {NA_TUN_OWNER, LINK_TAP, KF_COUNT, "0", "1", "0.linkinfo.info_data.user", "root", "daemon"},
@@ -139,6 +141,7 @@ static const enum kernel_feature kind_needs[LINK_KINDS] = {
     [LINK_BOND] = KF_BOND,
     [LINK_GENEVE] = KF_GENEVE,
     [LINK_GRETAP] = KF_GRETAP,
+    [LINK_VRF] = KF_VRF,
 };
 
 /* The least that a link of a kind needs, with the attribute under test. */

@@ -70,7 +70,7 @@ bool kernel_has(struct lab *l, enum kernel_feature f, const char *skipped)
 bool tested_on_host(enum kernel_feature f)
 {
     return getenv("KAR_HOST_LACKS_ONLY") != NULL && f != KF_VLAN && f != KF_BR_VLAN_FILTERING &&
-           f != KF_GENEVE && f != KF_GRETAP;
+           f != KF_GENEVE && f != KF_GRETAP && f != KF_VRF;
 }
 
 /* --- the second opinion ---------------------------------------------------- */

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "netcfg/device/settings.h"
+#include "netcfg/host/forwarding.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
@@ -139,6 +140,7 @@ void borrowed_missing(const struct borrowed *b, const struct netstate *desired,
         }
     }
     settings_missing(b, desired, actual, &new);
+    forwarding_loans_missing(&(struct forwarding_view){desired, actual, b}, &new);
     *ret_new = new;
 }
 
@@ -157,8 +159,10 @@ void borrowed_settled(const struct borrowed *b, const struct netstate *desired,
     struct borrowed over = {0};
     for (size_t i = 0; i < b->n; i++) {
         const struct loan *loan = &b->v[i];
-        if (loan_is_setting(loan)) {
-            if (setting_is_settled(loan, desired, actual))
+        if (loan->attr >= NA_COUNT) {
+            const struct forwarding_view view = {desired, actual, b};
+            if (loan_is_setting(loan) ? setting_is_settled(loan, desired, actual)
+                                      : forwarding_loan_is_settled(&view, loan))
                 borrowed_add(&over, loan);
             continue;
         }
@@ -177,13 +181,21 @@ void borrowed_settled(const struct borrowed *b, const struct netstate *desired,
 
 /* --- stored form ----------------------------------------------------------- */
 
+/* In the order of LOAN_FORWARDING4 and the following. */
+static const char *const sysctls[] = {"ipv4.forwarding", "ipv6.forwarding", "ipv6.accept_ra"};
+
+static const char *attr_name(const struct loan *l)
+{
+    return l->attr < NA_COUNT ? netattrs[l->attr].name : sysctls[l->attr - LOAN_FORWARDING4];
+}
+
 void loan_key(const struct loan *l, char ret_key[LOAN_KEY])
 {
     if (loan_is_setting(l))
         snprintf(ret_key, LOAN_KEY, "%s/%s/%u", l->link, setting_infos[setting_of(l).id].name,
             setting_of(l).index);
     else
-        snprintf(ret_key, LOAN_KEY, "%s/%s", l->link, netattrs[l->attr].name);
+        snprintf(ret_key, LOAN_KEY, "%s/%s", l->link, attr_name(l));
 }
 
 struct value *loan_to_value(const struct loan *l)
@@ -194,8 +206,11 @@ struct value *loan_to_value(const struct loan *l)
     }
     struct value *v = value_map();
     value_set_text(v, "link", l->link);
-    value_set_text(v, "attr", netattrs[l->attr].name);
-    value_set(v, "prior", netval_to_value(l->attr, &l->prior));
+    value_set_text(v, "attr", attr_name(l));
+    if (l->attr < NA_COUNT)
+        value_set(v, "prior", netval_to_value(l->attr, &l->prior));
+    else
+        value_set_int(v, "prior", (int64_t)l->prior.u);
     return v;
 }
 
@@ -221,6 +236,14 @@ int loan_from_value(const struct value *v, struct loan *ret, struct err *e)
         return err_set(e, ERR_SYNTAX, what("a saved interface setting cannot be read"),
             why("it was written by another version of kard"), NULL);
     memcpy(l.link, link, strlen(link));
+    for (unsigned i = 0; i < ARRAY_LEN(sysctls); i++) {
+        if (strcmp(attr, sysctls[i]) != 0)
+            continue;
+        l.attr = LOAN_FORWARDING4 + i;
+        l.prior.u = (uint64_t)value_get_int(v, "prior", 0);
+        *ret = l;
+        return 0;
+    }
     int code = netattr_from_name(attr, &known, e);
     l.attr = known;
     if (code == 0)

@@ -16,9 +16,11 @@ static inline unsigned loan_attr_of(const struct netsetting *x)
 {
     return NA_COUNT + ((unsigned)x->id << 16 | x->index);
 }
+/* Host-wide values are numbered after those (host/forwarding.h). */
+enum { LOAN_FORWARDING4 = 1 << 30, LOAN_FORWARDING6, LOAN_ACCEPT_RA };
 static inline bool loan_is_setting(const struct loan *l)
 {
-    return l->attr >= NA_COUNT;
+    return l->attr >= NA_COUNT && l->attr < LOAN_FORWARDING4;
 }
 /* Whether the saved value has yet to be written. Another device under the name may not take it. */
 bool loan_setting_is_due(const struct loan *l, const struct netsetting *have);

@@ -11,10 +11,12 @@
 #include "intent/ifname.h"
 #include "intent/learning.h"
 #include "intent/pools.h"
+#include "intent/router.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/overlay_encapsulation.h"
 #include "netcfg/kinds/overlay_rivals.h"
 #include "netcfg/kinds/overlay_static.h"
+#include "netcfg/kinds/router.h"
 #include "netcfg/state/linkkind.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
@@ -331,7 +333,7 @@ static bool render_overlay(struct renderer *r, const struct object *o)
     if (!render_needs(r, o, linkkinds[encapsulation_of(o)->link].needs) ||
         !render_needs(r, o, KF_BRIDGE) || !render_name_is_free(r, o, device) ||
         (own_switch && !render_name_is_free(r, o, o->name)) ||
-        (overlay_is_encrypted(o) && !render_can_encrypt(r, o)))
+        (overlay_is_encrypted(o) && !render_can_encrypt(r, o)) || !render_router_is_ready(r, o))
         return false;
     if (ledger_vni_of(r->l, o) == 0)
         return render_note(r, o, RENDER_PENDING, ERR_VNI_TAKEN,
@@ -351,6 +353,8 @@ static bool render_overlay(struct renderer *r, const struct object *o)
             render_leads(r, o->name, device);
         else /* it may have no device to take its MTU from */
             netlink_set_uint(render_find(r, o->name), NA_MTU, u.mtu);
+        if (overlay_is_routed(o))
+            render_overlay_gateway(r, o);
     }
     if (found)
         render_addresses(r, o, own_switch ? o->name : device);

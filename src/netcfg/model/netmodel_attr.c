@@ -123,10 +123,21 @@ static void add_pvid(struct netstate *s, const char *link, uint16_t vid, bool se
     netstate_sort(s);
 }
 
+/* A link that joins or leaves a VRF goes down and up again. */
+static void cycle(struct netstate *s, const struct netlink *l)
+{
+    drop_ipv6(s, l->name);
+    netstate_leave_routes(s, l->name, 0);
+    DROP_IF(s->neighs, n, strcmp(n->link, l->name) == 0);
+}
+
 void netmodel_port_leave(struct netstate *s, struct netlink *port)
 {
     char bridge[IFNAME_BYTES];
     memcpy(bridge, netlink_name(port, NA_MASTER), sizeof(bridge));
+    const struct netlink *master = netstate_link(s, bridge);
+    if (master != NULL && master->kind == LINK_VRF)
+        cycle(s, port);
     netlink_set_name(port, NA_MASTER, "");
     for (size_t i = 0; i < ARRAY_LEN(port_defaults); i++)
         port->set &= ~(1ULL << port_defaults[i].attr);
@@ -149,10 +160,12 @@ static int set_master(struct netstate *s, struct netlink *l, const char *bridge)
     const struct netlink *b = netstate_link(s, bridge);
     if (bridge[0] && b == NULL)
         return ENODEV;
-    if (bridge[0] && b->kind != LINK_BRIDGE && b->kind != LINK_BOND)
+    if (bridge[0] && b->kind != LINK_BRIDGE && b->kind != LINK_BOND && b->kind != LINK_VRF)
         return EOPNOTSUPP;
-    if (bridge[0] && (l->kind == LINK_BRIDGE || l->loopback))
-        return l->loopback ? EINVAL : ELOOP;
+    if (bridge[0] && (l->loopback || l->kind == LINK_VRF))
+        return EINVAL;
+    if (bridge[0] && l->kind == LINK_BRIDGE && b->kind != LINK_VRF)
+        return ELOOP;
     if (netlink_name(l, NA_MASTER)[0])
         netmodel_port_leave(s, l);
     if (!bridge[0])
@@ -160,6 +173,10 @@ static int set_master(struct netstate *s, struct netlink *l, const char *bridge)
     netlink_set_name(l, NA_MASTER, bridge);
     if (b->kind == LINK_BOND)
         return join_bond(s, l, b);
+    if (b->kind == LINK_VRF) {
+        cycle(s, l);
+        return 0;
+    }
     for (size_t i = 0; i < ARRAY_LEN(port_defaults); i++)
         netlink_set_uint(l, port_defaults[i].attr, port_defaults[i].u);
     uint16_t pvid = (uint16_t)netlink_uint(b, NA_BR_VLAN_DEFAULT_PVID);

@@ -79,6 +79,8 @@ static int create_refusal(const struct netstate *s, const struct netlink *wanted
         return ENODEV;
     if (wanted->kind == LINK_VLAN && netlink_uint(wanted, NA_MTU) > netlink_uint(parent, NA_MTU))
         return EINVAL;
+    if (wanted->kind == LINK_VRF && netlink_uint(wanted, NA_VRF_TABLE) == 0)
+        return EINVAL;
     if (wanted->kind == LINK_VETH && (!netlink_has(wanted, NA_VETH_PEER) ||
                                          netstate_link(s, wanted->attr[NA_VETH_PEER].s) != NULL))
         return EEXIST;

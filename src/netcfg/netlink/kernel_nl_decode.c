@@ -298,8 +298,10 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
     take_linkinfo(ret, tb[IFLA_LINKINFO]);
     take_attributes(l, AT_LINK, tb, IFLA_MAX);
     take_mark(l, tb[IFLA_PROP_LIST]);
-    if (l->kind == LINK_WIREGUARD && !l->ours)
-        l->kind = LINK_OTHER; /* another program's VPN */
+    if ((l->kind == LINK_WIREGUARD || l->kind == LINK_VRF) && !l->ours) {
+        l->kind = LINK_OTHER; /* another program's VPN or VRF */
+        l->set &= ~(1ULL << NA_VRF_TABLE);
+    }
     take_indices(ret, tb);
     /* The announcement of an mtu too small for IPv6 still has its settings, which go right after
      * it, unannounced (seen on 6.18). */

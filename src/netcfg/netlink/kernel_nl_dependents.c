@@ -20,7 +20,7 @@ struct search {
 static bool discards(const struct rtmsg *rt)
 {
     return rt->rtm_type >= RTN_BLACKHOLE && rt->rtm_type <= RTN_THROW &&
-           rt->rtm_protocol != RTPROT_KERNEL;
+           rt->rtm_protocol != RTPROT_KERNEL && rt->rtm_protocol != NET_PROTO;
 }
 
 static void note_discard(struct link_dependents *found, struct nlmsghdr *h)

@@ -74,6 +74,17 @@ int rows_confirm_deleted(
     return r;
 }
 
+bool rows_never_in_doubt(const struct kernel_cache *c)
+{
+    (void)c;
+    return false;
+}
+
+void rows_none_listed(const struct kernel_cache *c, struct nlmsghdr *h, struct row_list *ret)
+{
+    (void)c, (void)h, (void)ret;
+}
+
 bool row_nl_hears(const struct row_nl *t, uint16_t type)
 {
     bool hears = t->added != 0 && (type == t->added || type == t->deleted);

@@ -96,6 +96,10 @@ int rows_forgive_present(struct kernel_nl *k, const struct kop *ops, size_t n,
 /* Fails each deletion of a row of the host's that the kernel still has: it matched nothing. */
 int rows_confirm_deleted(struct kernel_nl *k, const struct kop *ops, size_t n,
     struct kop_result *results, struct err *e);
+/* The hook `in_doubt` of rows that no link takes along. */
+bool rows_never_in_doubt(const struct kernel_cache *c);
+/* The hook `decode_many` of rows that `list` appends to the cache itself. */
+void rows_none_listed(const struct kernel_cache *c, struct nlmsghdr *h, struct row_list *ret);
 /* Whether the type wants to hear of this RTM_… message. */
 bool row_nl_hears(const struct row_nl *t, uint16_t type);
 /* Clears IFA_F_NODAD again on the IPv6 addresses that these operations carried to a link. */

@@ -182,7 +182,7 @@ static void bridges_back(struct inverter *v)
 
 /* --- links ----------------------------------------------------------------- */
 
-/* A deleted bridge or bond gets its ports back, those included that nobody declared. */
+/* A deleted bridge, bond or VRF gets its ports back, those included that nobody declared. */
 static void ports_back(struct inverter *v, const struct netlink *bridge, const struct kop *of)
 {
     size_t n;
@@ -192,7 +192,10 @@ static void ports_back(struct inverter *v, const struct netlink *bridge, const s
         if (strcmp(netlink_name(port, NA_MASTER), bridge->name) != 0 || is_deleted(v, port->name))
             continue;
         back_link(v, KOP_LINK_SET, port, of)->link->set = 1ULL << NA_MASTER;
-        kind_back(v, ROW_VLAN, port, of);
+        if (bridge->kind == LINK_VRF)
+            rows_back(v, port, of);
+        else
+            kind_back(v, ROW_VLAN, port, of);
     }
 }
 
@@ -203,7 +206,7 @@ static void invert_delete(struct inverter *v, const struct kop *op)
         return;
     back_link(v, KOP_LINK_CREATE, l, op);
     rows_back(v, l, op);
-    if (l->kind == LINK_BRIDGE || l->kind == LINK_BOND)
+    if (l->kind == LINK_BRIDGE || l->kind == LINK_BOND || l->kind == LINK_VRF)
         ports_back(v, l, op);
 }
 
@@ -237,7 +240,7 @@ static void invert_set(struct inverter *v, const struct kop *op)
     if (bits != 0)
         back_link(v, KOP_LINK_SET, l, op)->link->set = bits;
     bool falls = netlink_has(op->link, NA_UP) && op->link->attr[NA_UP].u == 0;
-    if (falls)
+    if (falls || (joins && l->kind == LINK_BRIDGE)) /* its master is a VRF, which flushes it */
         rows_back(v, l, op);
     else if (joins)
         kind_back(v, ROW_VLAN, l, op);

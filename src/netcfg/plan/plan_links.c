@@ -135,7 +135,7 @@ void plan_loans_return(struct planner *p)
         memcpy(back.name, first->link, sizeof(back.name));
         for (; i < p->loans->n && strcmp(p->loans->v[i].link, back.name) == 0; i++) {
             const struct loan *l = &p->loans->v[i];
-            if (there && !loan_is_setting(l) && loan_is_over(p, l, h)) {
+            if (there && l->attr < NA_COUNT && loan_is_over(p, l, h)) {
                 back.attr[l->attr] = loan_returns(l, p->want);
                 back.set |= 1ULL << l->attr;
             }
@@ -258,14 +258,15 @@ static void change_one(struct planner *p, uint32_t w)
     set_some(p, w, bits, &l->owner);
 }
 
-/* Bridges first, so that others find them; the rest when what it stands on has its mtu. */
+/* Bridges and VRFs first, so that others find them; the rest when what it stands on has its mtu. */
 static void add_storey(struct planner *p, const struct plan_order *changed, unsigned storey)
 {
     for (size_t i = 0; i < changed->n; i++) {
         yield();
         uint32_t w = changed->v[i];
         const struct netlink *l = &p->want->links.v[w];
-        if ((l->kind == LINK_BRIDGE && !l->borrowed ? 0 : p->storey[w]) != storey)
+        bool is_master = (l->kind == LINK_BRIDGE || l->kind == LINK_VRF) && !l->borrowed;
+        if ((is_master ? 0 : p->storey[w]) != storey)
             continue;
         if (p->want_fate[w] == WANT_KEEP)
             change_one(p, w);

@@ -276,6 +276,15 @@ static void doom_exposed(struct planner *p)
 
 /* --- differences that follow from others ----------------------------------- */
 
+static bool changes_vrf(const struct planner *p, uint32_t w)
+{
+    const struct netlink *is = &p->have->links.v[p->have_of[w]];
+    const struct netlink *from = netstate_link(p->have, netlink_name(is, NA_MASTER));
+    const struct netlink *to = netstate_link(
+        p->want, netlink_name(&p->want->links.v[w], NA_MASTER));
+    return (from != NULL && from->kind == LINK_VRF) || (to != NULL && to->kind == LINK_VRF);
+}
+
 static void diff_complete(struct planner *p)
 {
     uint64_t ports = port_bits();
@@ -293,6 +302,8 @@ static void diff_complete(struct planner *p)
             *lost |= LOST_VLANS;
             p->disturbed = true;
         }
+        if ((*lost & LOST_VLANS) && changes_vrf(p, w))
+            *lost |= LOST_CYCLED | LOST_ADDR4 | LOST_ADDR6;
     }
 }
 

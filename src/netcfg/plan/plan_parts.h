@@ -33,6 +33,7 @@ enum lost {
     LOST_VLANS = 1 << 1,  /* it leaves its bridge: so do its VLANs */
     LOST_ADDR4 = 1 << 2,  /* an IPv4 address goes: secondaries and routes may go with it */
     LOST_ADDR6 = 1 << 3,
+    LOST_CYCLED = 1 << 4, /* it joins or leaves a VRF, which flushes it as if it went down */
 };
 
 struct planner {
@@ -101,6 +102,8 @@ const struct netlink *plan_kept_link(const struct planner *p, const char *name, 
 /* The wanted link of a row; *ret_fresh: it is made in this plan, so everything on it comes. */
 const struct netlink *plan_wanted_link(
     const struct planner *p, const char *name, uint32_t *ret_want, bool *ret_fresh);
+/* Whether a VRF of ours with this table (0: any) outlives the plan. */
+bool plan_keeps_vrf(const struct planner *p, uint32_t table);
 /* Whom a row that goes belongs to. On somebody else's interface addresses and routes are a nic
  * object's; who merely uses the interface has nothing to do with them: nobody then, and reconcile
  * may know who it was. */

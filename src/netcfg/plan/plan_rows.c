@@ -49,6 +49,17 @@ const struct netlink *plan_wanted_link(
     return &p->want->links.v[w];
 }
 
+bool plan_keeps_vrf(const struct planner *p, uint32_t table)
+{
+    for (uint32_t h = 0; h < p->have->links.n; h++) {
+        const struct netlink *l = &p->have->links.v[h];
+        if (l->kind == LINK_VRF && !have_is_doomed(p, h) &&
+            (table == 0 || netlink_uint(l, NA_VRF_TABLE) == table))
+            return true;
+    }
+    return false;
+}
+
 const struct netlink *plan_row_owner(const struct planner *p, uint32_t h)
 {
     static const struct netlink nobody;

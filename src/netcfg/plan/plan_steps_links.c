@@ -104,6 +104,7 @@ static const char *noun_of(const struct netlink *l, struct err_text *ret)
         [LINK_VLAN] = "VLAN interface",
         [LINK_BOND] = "bond",
         [LINK_DUMMY] = "loopback",
+        [LINK_VRF] = "VRF",
         [LINK_WIREGUARD] = "WireGuard interface",
     };
     if (netlink_is_tunnel(l))

@@ -12,6 +12,7 @@
 #include "intent/assign.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/kinds/router.h"
 #include "netcfg/rows/row.h"
 
 bool render_notes_equal(const struct render_notes *a, const struct render_notes *b)
@@ -116,6 +117,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_boot_preserve(&r);
     render_lease_mtus(&r);
     render_kinds(&r);
+    render_routers(&r);
     render_late_uplinks(&r);
     render_boot(&r);
     render_wireguard(&r);

@@ -29,6 +29,10 @@ static void add_link(struct buf *b, const struct netlink *l, const struct netsta
         netlink_uint(l, NA_BR_VLAN_FILTERING)};
     if (!l->ours || l->kind == LINK_BOND || netlink_is_adopted(l))
         buf_add(b, netlink_own_mac(l), sizeof(struct mac));
+    if (l->kind == LINK_VRF) {
+        add_text(b, l->name);
+        buf_add(b, &l->attr[NA_VRF_TABLE].u, sizeof(uint64_t));
+    }
     if (l->ours && l->kind != LINK_VETH)
         return;
     add_text(b, l->name);

@@ -103,7 +103,8 @@ static void addr_plan_add(struct planner *p, const void *want, const void *have)
         return;
     bool lost = have != NULL && !fresh && a->prefix.ip.family == 4 &&
                 (p->lost[p->have_of[w]] & LOST_ADDR4) && plan_goes_with_primary(p, have);
-    if (have != NULL && !fresh && !lost)
+    bool cycled = !fresh && a->prefix.ip.family == 6 && (p->lost[p->have_of[w]] & LOST_CYCLED);
+    if (have != NULL && !fresh && !lost && !cycled)
         return;
     char title[NETMARK_TITLE], text[PREFIX_TEXT];
     plan_add(p->out, KOP_ADDR_ADD, &a->owner, "%s: address %s %s", netmark_title(l, title),

@@ -1,7 +1,8 @@
 /* row_forwarding.c: IP forwarding of one family, for the whole host.
  *
- * The setting has no owner, and container engines and libvirt rely on it too. So a plan only turns
- * it on; it is turned off again only to undo that same plan. */
+ * The setting has no owner, and container engines and libvirt rely on it too. So it is turned off
+ * again only to undo a plan, or after the last router if that turned it on (host/forwarding.h). */
+#include "netcfg/host/forwarding.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/netvalue.h"
@@ -20,6 +21,17 @@ static void forwarding_plan_add(struct planner *p, const void *want, const void 
             ->forwarding = *f;
 }
 
+static void forwarding_plan_delete(struct planner *p, const void *want, const void *have)
+{
+    static const object_id nobody;
+    const struct netforwarding *f = have;
+    if (want == NULL &&
+        forwarding_is_due_off(&(struct forwarding_view){p->want, p->have, p->loans}, f->family))
+        plan_add(p->out, KOP_FORWARDING_DELETE, &nobody, "IPv%u forwarding is no longer needed",
+            f->family)
+            ->forwarding = (struct netforwarding){.family = f->family, .temporary = true};
+}
+
 /* An object that sets the field always takes the full path. */
 static bool forwarding_is_unaffected(
     const struct netstate *whole, const struct netstate *before, const struct netstate *after)
@@ -31,15 +43,15 @@ static bool forwarding_is_unaffected(
 static void forwarding_to_value(const void *row, struct value *v)
 {
     value_set_int(v, "family", ((const struct netforwarding *)row)->family);
+    if (((const struct netforwarding *)row)->temporary)
+        value_set_bool(v, "temporary", true);
 }
 
 static int forwarding_from_value(const struct value *v, void *row, struct err *e)
 {
-    int64_t family = value_get_int(v, "family", 0);
-    if (family != 4 && family != 6)
-        return netvalue_bad(e, "family");
-    ((struct netforwarding *)row)->family = (uint8_t)family;
-    return 0;
+    struct netforwarding *f = row;
+    f->temporary = value_get_bool(v, "temporary", false);
+    return netvalue_family(v, &f->family, e);
 }
 
 static void forwarding_format(const struct kop *op, char text[KOP_TEXT])
@@ -51,6 +63,7 @@ static void forwarding_format(const struct kop *op, char text[KOP_TEXT])
 const struct row_type row_forwarding = {
     .scope = ROW_HOST_WIDE,
     .cmp = forwarding_cmp,
+    .plan_delete = forwarding_plan_delete,
     .plan_add = forwarding_plan_add,
     .is_unaffected = forwarding_is_unaffected,
     .to_value = forwarding_to_value,

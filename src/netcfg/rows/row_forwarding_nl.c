@@ -1,12 +1,8 @@
 /* row_forwarding_nl.c: IP forwarding. rtnetlink reports it, but only /proc/sys can set it. */
-#include <errno.h>
-#include <fcntl.h>
 #include <linux/netconf.h>
-#include <stdio.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "base/mem.h"
+#include "netcfg/netlink/conf_linux.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
 /* false: the message is not about the host-wide setting. */
@@ -46,12 +42,6 @@ static int forwarding_list(struct kernel_nl *k, uint32_t of, struct err *e)
     return r;
 }
 
-static bool never_in_doubt(const struct kernel_cache *c)
-{
-    (void)c;
-    return false;
-}
-
 static void forwarding_name(const struct kernel_cache *c, const void *cached,
     const struct link_set *of, struct netstate *ret)
 {
@@ -76,20 +66,6 @@ static bool forwarding_event(struct kernel_cache *c, struct nlmsghdr *h)
     return matters;
 }
 
-/* Sets a one-digit sysctl, if `only_from` is 0 or its value. Returns 0 or an errno. */
-static int digit_set(unsigned family, const char *link, const char *name, char only_from, char to)
-{
-    char path[96], now = 0;
-    snprintf(path, sizeof(path), "/proc/sys/net/ipv%u/conf/%s/%s", family, link, name);
-    int fd = open(path, O_RDWR | O_CLOEXEC);
-    bool done = fd >= 0 && read(fd, &now, 1) == 1 &&
-                ((only_from != 0 && now != only_from) || pwrite(fd, &to, 1, 0) == 1);
-    int failed = done ? 0 : errno;
-    if (fd >= 0)
-        close(fd);
-    return failed;
-}
-
 /* With forwarding on, accept_ra=1 means no, and the kernel drops the advertised default routes. The
  * host's own interfaces, and those of kar's that have such a route, go on accepting them. */
 static void keep_advertisements(const struct kernel_cache *c)
@@ -101,8 +77,8 @@ static void keep_advertisements(const struct kernel_cache *c)
             const struct route_row *r = (const void *)cached_at(&c->rows[ROW_ROUTE], ROW_ROUTE, j);
             keeps = r->index == l->index && r->route.proto == RTPROT_RA;
         }
-        if (keeps)
-            (void)digit_set(6, l->name, "accept_ra", '1', '2');
+        if (keeps && conf_read(6, l->name, "accept_ra") == 1)
+            (void)conf_write(6, l->name, "accept_ra", 2);
     }
 }
 
@@ -113,10 +89,16 @@ static int forwarding_change(
     (void)e;
     if (family == 6 && kop_adds(op))
         keep_advertisements(&k->cache);
-    int failed = digit_set(family, "all", "forwarding", 0, kop_adds(op) ? '1' : '0');
+    /* Linux sets this to the opposite of `forwarding`, which could not be undone later. */
+    int redirects = family == 4 && op->forwarding.temporary
+                        ? conf_read(4, "all", "accept_redirects")
+                        : -1;
+    int failed = conf_write(family, "all", "forwarding", kop_adds(op));
+    if (redirects >= 0)
+        (void)conf_write(4, "all", "accept_redirects", (unsigned)redirects);
     if (failed != 0)
         kop_result_set(&results[i], failed, "cannot set forwarding in /proc/sys/net");
-    k->cache.dirty[ROW_FORWARDING] = true;
+    k->cache.dirty[ROW_FORWARDING] = k->cache.dirty[ROW_TUNABLE] = true;
     return 0;
 }
 
@@ -124,7 +106,7 @@ const struct row_nl row_forwarding_nl = {
     .bytes = sizeof(struct forwarding_row),
     .list = forwarding_list,
     .decode = forwarding_decode,
-    .in_doubt = never_in_doubt,
+    .in_doubt = rows_never_in_doubt,
     .name = forwarding_name,
     .groups = {RTNLGRP_IPV4_NETCONF, RTNLGRP_IPV6_NETCONF},
     .added = RTM_NEWNETCONF,

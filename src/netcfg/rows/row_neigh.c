@@ -37,7 +37,8 @@ static void neigh_plan_add(struct planner *p, const void *want, const void *have
     uint32_t link;
     bool fresh;
     const struct netlink *l = n != NULL ? plan_wanted_link(p, n->link, &link, &fresh) : NULL;
-    if (l == NULL || (have != NULL && !fresh && neigh_same(want, have)))
+    if (l == NULL || (have != NULL && !fresh && neigh_same(want, have) &&
+                         !(p->lost[p->have_of[link]] & LOST_CYCLED)))
         return;
     plan_add(p->out, KOP_NEIGH_ADD, &n->owner, "%s: neighbour %s configured",
         netmark_title(l, title), ip_format(&n->ip, ip))

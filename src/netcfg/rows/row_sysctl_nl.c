@@ -193,14 +193,9 @@ static int sysctl_list(struct kernel_nl *k, uint32_t of, struct err *e)
     return 0;
 }
 
-static void sysctl_listed(const struct kernel_cache *c, struct nlmsghdr *h, struct row_list *ret)
-{
-    (void)c, (void)h, (void)ret;
-}
-
 const struct row_nl row_sysctl_nl = {
     .bytes = sizeof(struct sysctl_row),
     .list = sysctl_list,
-    .decode_many = sysctl_listed,
+    .decode_many = rows_none_listed,
     .change = sysctl_change,
 };

@@ -61,7 +61,6 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
 /* NAME, name, list in struct netstate, driver, members of struct netNAME after those of row_head.
  * A plan adds rows in the order of the table and deletes them in reverse. */
 #define ROW_TABLE(X) \
-    X(FORWARDING, forwarding, forwardings, RTNL, uint8_t family;) /* The host routes this IP family. */ \
     /* kar's nftables tables, at most one row. Not intact: incomplete, edited or of another version. */ \
     X(RULESET, ruleset, rulesets, NFT, bool intact;) \
     /* An entry of the packet filter for a tunnel or a switch. Key: link and all members. */ \
@@ -71,6 +70,18 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         uint32_t vni; \
         struct ip peer; \
         char underlay[IFNAME_BYTES]; /* empty: any interface, as routes decide */) \
+    /* Only actual: an interface of the host that accepts router advertisements. Key: interface. */ \
+    X(ACCEPT_RA, accept_ra, accept_ras, RTNL, \
+        char interface[IFNAME_BYTES]; \
+        bool always; /* also while the host forwards: accept_ra=2 */) \
+    /* The host routes this IP family. Key: family. */ \
+    X(FORWARDING, forwarding, forwardings, RTNL, \
+        uint8_t family; \
+        bool temporary; /* desired: if it was off, it is turned off again after its last user */) \
+    /* The policy rule that looks up a VRF's table before the host's own addresses. Key: family. */ \
+    X(VRF_RULE, vrf_rule, vrf_rules, RTNL, uint8_t family; bool misplaced; /* actual */) \
+    /* The unreachable default route that ends the lookup in a VRF's table. Key: both members. */ \
+    X(UNREACHABLE, unreachable, unreachables, RTNL, uint8_t family; uint32_t table;) \
     /* A VLAN of a bridge port, or of the bridge itself. Key: link, vid. */ \
     X(VLAN, vlan, vlans, RTNL, uint16_t vid; bool pvid, untagged, self;) \
     /* Only in operations: an addition copies the sysctls of `from`; a deletion saves those of a \
@@ -80,6 +91,10 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         bool advertised; /* the link must accept router advertisements */ \
         uint32_t metric; /* of its advertised default route; 0: none */ \
         struct ip token; /* interface identifier for SLAAC; family 0: from the MAC address */) \
+    /* A sysctl of an interface that belongs to a router (rows/tunables.h). Key: link, id. */ \
+    X(TUNABLE, tunable, tunables, RTNL, \
+        uint8_t id, value; \
+        uint8_t initial; /* actual: what a new interface has */) \
     /* The settings of kar's WireGuard interface, or one of its peers. Key: link, a peer's key. */ \
     X(WIREGUARD, wireguard, wireguards, WG, \
         bool is_peer; \

@@ -101,6 +101,8 @@ const struct netattr_info netattrs[NA_COUNT] = {
     /* Reported only while that interface is a member: link_bond_options.c. */
     BOND(NA_BOND_PRIMARY, "bond.primary", W_IFNAME, IFLA_BOND_PRIMARY, 0),
 
+    ROW(NA_VRF_TABLE, "vrf.table", LINK_VRF, AT_INFO, W_U32, IFLA_VRF_TABLE, 0, NETATTR_RECREATE),
+
     PORT(NA_PORT_LEARNING, "port.learning", IFLA_BRPORT_LEARNING),
     PORT(NA_PORT_FLOOD, "port.flood", IFLA_BRPORT_UNICAST_FLOOD),
     PORT(NA_PORT_NEIGH_SUPPRESS, "port.neigh_suppress", IFLA_BRPORT_NEIGH_SUPPRESS),

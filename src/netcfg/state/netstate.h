@@ -25,7 +25,8 @@
     X(DUMMY, "dummy", "dummy", "dummy interfaces (dummy)") \
     X(WIREGUARD, "wireguard", "wireguard", "WireGuard (wireguard)") \
     X(GENEVE, "geneve", "geneve", "Geneve (geneve)") \
-    X(GRETAP, "gretap", "gretap", "GRE (ip_gre)")
+    X(GRETAP, "gretap", "gretap", "GRE (ip_gre)") \
+    X(VRF, "vrf", "vrf", "VRF (vrf)")
 
 #define LINK_NUMBER(NAME, name, kernel, feature) LINK_##NAME,
 enum linkkind {
@@ -93,6 +94,8 @@ enum netattr {
     NA_BOND_ARP_TARGETS,
     NA_BOND_ARP_VALIDATE,
     NA_BOND_PRIMARY, /* name of a member; empty: none */
+    /* vrf */
+    NA_VRF_TABLE,
     /* bridge port */
     NA_PORT_LEARNING,
     NA_PORT_FLOOD,

@@ -45,6 +45,15 @@ int netvalue_optional_name(
     return value_get(v, key) != NULL ? netvalue_name(v, key, ret, e) : 0;
 }
 
+int netvalue_family(const struct value *map, uint8_t *ret, struct err *e)
+{
+    int64_t family = value_get_int(map, "family", 0);
+    if (family != 4 && family != 6)
+        return netvalue_bad(e, "family");
+    *ret = (uint8_t)family;
+    return 0;
+}
+
 int netvalue_ip(const struct value *v, const char *key, struct ip *ret, struct err *e)
 {
     const char *text = value_get_text(v, key);

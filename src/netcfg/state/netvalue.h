@@ -21,6 +21,7 @@ int netvalue_uint(
 int netvalue_name(const struct value *v, const char *key, char ret[IFNAME_BYTES], struct err *e);
 int netvalue_optional_name(
     const struct value *v, const char *key, char ret[IFNAME_BYTES], struct err *e);
+int netvalue_family(const struct value *map, uint8_t *ret, struct err *e); /* "family": 4 or 6 */
 int netvalue_ip(const struct value *v, const char *key, struct ip *ret, struct err *e);
 int netvalue_mac(const struct value *v, const char *key, struct mac *ret, struct err *e);
 int netvalue_prefix(const struct value *v, const char *key, struct prefix *ret, struct err *e);
