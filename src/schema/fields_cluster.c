@@ -45,6 +45,10 @@ const struct field node_fields[] = {
     {"addresses", F_TEXT, READ_ONLY | LIST, {0, ENDPOINT_TEXT_MAX},
      .label = "cluster addresses",
      .help = "addresses at which other nodes reach this node, with the port if it is not 8747"},
+    {"host_addresses", F_TEXT, READ_ONLY | LIST | SINCE_0_3, {0, 50},
+     .label = "host addresses",
+     .help = "the host's addresses and underlay subnets, which no guest may reach through an exit; published while "
+             "a router has an exit"},
     {"labels", F_TEXT, MAP, {0, 63},
      .label = "labels",
      .help = "labels by which objects select nodes, such as rack=a"},

@@ -207,7 +207,7 @@ void arp_query_start(struct agent *a, struct arp_query *q)
     if (!a->arp->listening)
         listen_again(a);
     packets_read(a); /* earlier ones prove nothing now */
-    q->until = agent_now(a) + ARP_QUERY_MS;
+    q->until = agent_now(a) + (q->wait_ms ? q->wait_ms : ARP_QUERY_MS);
     q->next = a->arp->queries;
     a->arp->queries = q;
     for (size_t i = 0; i < q->n; i++)

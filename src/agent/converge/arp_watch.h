@@ -31,6 +31,7 @@ struct arp_query {
     struct arp_probe probes[ARP_QUERY_PROBES_MAX];
     struct mac holders[ARP_QUERY_PROBES_MAX]; /* the result; zero: no other host answered */
     size_t n;
+    time_ms wait_ms;                   /* for the answers; 0: ARP_QUERY_MS */
     void (*done)(struct arp_query *q); /* called once, later */
     time_ms until;
     struct arp_query *next;

@@ -197,10 +197,9 @@ static bool pair_holds(struct renderer *r, const struct object *o, const struct 
 
 /* No tunnel is created while another overlay may still have one with its VNI (docs/adr/0031). One
  * that exists stays. false with a note. */
-static bool vni_is_free(struct renderer *r, const struct object *o)
+bool render_vni_is_free(struct renderer *r, const struct object *o, const struct netlink *l)
 {
     const struct render_gate *g = r->host->gate;
-    const struct netlink *l = netstate_tunnel(r->host->actual, o);
     uint32_t vni = ledger_vni_of(r->l, o);
     struct render_note n = {.object = o->id};
     if (g == NULL || g->vni == NULL)
@@ -343,7 +342,8 @@ static bool render_overlay(struct renderer *r, const struct object *o)
     ends_of(r->in, o, &ends);
     bool found = find_underlay(r, o, ends_on_node(&ends, r->host->node), &u) &&
                  encapsulation_fits(r, o, &u.local, u.routed, own_switch) &&
-                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) && vni_is_free(r, o) &&
+                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) &&
+                 render_vni_is_free(r, o, netstate_tunnel(r->host->actual, o)) &&
                  overlay_has_no_rival(r, o, encapsulation_of(o)->link, u.local.family);
     if (found)
         render_tunnels(r, o, &ends, device, &u);

@@ -101,23 +101,11 @@ static bool find_vale(struct renderer *r, const struct object *o)
         offer(fix("attach the port to another fast switch"), action_show(o)));
 }
 
-/* What fits through the switch: its own mtu, else that of what leads out of it; 0: nothing says. */
-static uint64_t mtu_of_bridge(const struct renderer *r, const char *bridge)
-{
-    const struct netlink *b = render_find(r, bridge);
-    if (b == NULL) /* not kar's: what it has now */
-        return render_mtu_of(r, bridge);
-    if (netlink_has(b, NA_MTU))
-        return b->attr[NA_MTU].u;
-    const char *out = map_get_str(&r->leads, bridge);
-    return out != NULL ? render_mtu_of(r, out) : 0;
-}
-
-/* The same for any port. That of a vale is in no bridge, and follows the vale's parent. */
+/* The MTU that fits through the switch. A port of a vale follows the vale's parent. */
 static uint64_t mtu_through(const struct renderer *r, const struct object *o, const char *bridge)
 {
     if (bridge[0] != '\0')
-        return mtu_of_bridge(r, bridge);
+        return render_mtu_of_bridge(r, bridge);
     const struct object *vale = vale_of_port(r->in, o, r->host->node);
     const struct object *parent = vale ? vale_parent(r->in, vale, r->host->node) : NULL;
     char name[IFNAME_BYTES];

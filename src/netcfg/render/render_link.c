@@ -165,13 +165,30 @@ uint64_t render_mtu_of(const struct renderer *r, const char *name)
     return l != NULL ? netlink_uint(l, NA_MTU) : 0;
 }
 
+uint64_t render_mtu_of_bridge(const struct renderer *r, const char *bridge)
+{
+    const struct netlink *b = render_find(r, bridge);
+    if (b == NULL) /* not kar's: what it has now */
+        return render_mtu_of(r, bridge);
+    if (netlink_has(b, NA_MTU))
+        return b->attr[NA_MTU].u;
+    const char *out = map_get_str(&r->leads, bridge);
+    return out != NULL ? render_mtu_of(r, out) : 0;
+}
+
 struct mac render_mac(const struct renderer *r, const object_id *object, const char *role)
 {
-    const struct object *node = intent_node(r->in, r->host->node);
+    return render_mac_on(r->in, r->host->node, object, role);
+}
+
+struct mac render_mac_on(
+    const struct intent *in, const char *name, const object_id *object, const char *role)
+{
+    const struct object *node = intent_node(in, name);
     struct crypto_piece pieces[] = {
         {object->b, sizeof(object->b)},
-        {node != NULL ? (const void *)node->id.b : r->host->node,
-            node != NULL ? sizeof(node->id.b) : strlen(r->host->node)},
+        {node != NULL ? (const void *)node->id.b : name,
+            node != NULL ? sizeof(node->id.b) : strlen(name)},
         {role, strlen(role)},
     };
     uint8_t hash[16];

@@ -65,6 +65,10 @@ void render_leads(struct renderer *r, const char *bridge, const char *ifname);
 /* What a switch has in common with an overlay's own one. */
 void render_bridge_common(struct renderer *r, const struct object *o, struct netlink *l);
 
+/* kind_overlay.c: whether the object's tunnel may use its VNI now; a note otherwise. `l`: that
+ * tunnel in the kernel, or NULL. */
+bool render_vni_is_free(struct renderer *r, const struct object *o, const struct netlink *l);
+
 /* render_wireguard.c: whether this host can encrypt the overlay; a note otherwise. */
 bool render_can_encrypt(struct renderer *r, const struct object *o);
 /* Moves a rendered tunnel onto the WireGuard interface. */
@@ -126,6 +130,8 @@ const char *render_ifname(const struct renderer *r, const char *ref);
 void render_ref(const struct renderer *r, const char *ref, char ret_name[IFNAME_BYTES]);
 /* The mtu that a link will have, or has; 0: unknown. */
 uint64_t render_mtu_of(const struct renderer *r, const char *name);
+/* What fits through a switch: its own MTU, else that of its uplink; 0: it has neither. */
+uint64_t render_mtu_of_bridge(const struct renderer *r, const char *bridge);
 void render_addresses(struct renderer *r, const struct object *o, const char *link);
 /* Whether the object has addresses for other nodes only, one of them in the subnet of `ip`. */
 bool render_lacks_address(const struct renderer *r, const struct object *o, const struct ip *ip);
@@ -152,6 +158,9 @@ void render_keep_loan(
     struct renderer *r, const struct object *o, const char *link, enum netattr attr);
 /* A unicast, locally administered address that is the same on every start. */
 struct mac render_mac(const struct renderer *r, const object_id *object, const char *role);
+/* The one that another node renders. */
+struct mac render_mac_on(
+    const struct intent *in, const char *node, const object_id *object, const char *role);
 
 /* Reasons. Both return false for the caller to return. */
 bool render_note(struct renderer *r, const struct object *o, enum render_outcome outcome,

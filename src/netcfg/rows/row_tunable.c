@@ -14,6 +14,7 @@ const struct tunable_info tunable_infos[TUNABLES] = {
     [TUNABLE_RP_FILTER] = {4, "rp_filter"},
     [TUNABLE_DISABLE_IPV6] = {6, "disable_ipv6"},
     [TUNABLE_ACCEPT_RA] = {6, "accept_ra"},
+    [TUNABLE_ARP_IGNORE] = {4, "arp_ignore"},
 };
 
 static int tunable_cmp(const void *x, const void *y)

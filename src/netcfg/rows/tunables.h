@@ -8,6 +8,7 @@ enum tunable_id {
     TUNABLE_RP_FILTER,
     TUNABLE_DISABLE_IPV6,
     TUNABLE_ACCEPT_RA,
+    TUNABLE_ARP_IGNORE,
     TUNABLES
 };
 

@@ -23,7 +23,7 @@ static inline bool netlink_is_tunnel(const struct netlink *l)
 /* Whether it is one of the devices of an overlay that has one per remote endpoint. */
 static inline bool netlink_is_mesh_device(const struct netlink *l)
 {
-    return netlink_is_tunnel(l) && l->role[0] != '\0';
+    return netlink_is_tunnel(l) && l->kind != LINK_VXLAN && l->role[0] != '\0';
 }
 
 /* The link that has the name of the overlay's device, or the first of its devices; NULL: none. */
