@@ -137,11 +137,31 @@ static void add_listed(const struct intent *in, const struct object *o, struct p
     l->filters_out |= l->is_missing;
 }
 
+const struct object *firewall_overlay_of(const struct intent *in, const struct object *port)
+{
+    const struct object *o = port_overlay(in, port);
+    const char *name = value_get_text(port->spec, "switch");
+    const char *node = port->nodes.type == NODES_LIST && port->nodes.n ? port->nodes.names[0]
+                                                                       : NULL;
+    if (o || !name)
+        return o;
+    o = intent_find(in, KIND_SWITCH, name, node, NULL);
+    name = o ? object_text(o, "uplink", node) : NULL;
+    return name ? intent_find(in, KIND_OVERLAY, name, node, NULL) : NULL;
+}
+
+struct port_firewalls firewalls_listed_by(const struct intent *in, const struct object *o)
+{
+    struct port_firewalls l = {.n = 0};
+    add_listed(in, o, &l);
+    return l;
+}
+
 struct port_firewalls port_firewalls_of(const struct intent *in, const struct object *port)
 {
     struct port_firewalls l = {.n = 0};
     add_listed(in, port, &l);
-    add_listed(in, port_overlay(in, port), &l);
+    add_listed(in, firewall_overlay_of(in, port), &l);
     return l;
 }
 

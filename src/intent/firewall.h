@@ -55,6 +55,10 @@ struct port_firewalls {
     bool is_missing;  /* one that is named does not exist */
 };
 
+/* The overlay that the port is attached to, or that is the uplink of its switch; NULL: none. */
+const struct object *firewall_overlay_of(const struct intent *in, const struct object *port);
+/* Those that a port or an overlay lists itself. */
+struct port_firewalls firewalls_listed_by(const struct intent *in, const struct object *o);
 struct port_firewalls port_firewalls_of(const struct intent *in, const struct object *port);
 /* for (size_t i = 0; (port = firewall_each_port(in, firewall, &i));): the ports of all nodes that
  * it applies to. A whole loop visits every port of `in`. */

@@ -90,6 +90,12 @@ struct render_host {
     /* The WireGuard public key of a node; NULL: none is known. */
     enum render_key (*key_of)(void *ctx, const struct object *node, uint8_t ret_key[32]);
     void *key_ctx;
+    /* Until when a port admits the connections of a guest that has migrated here, in seconds since
+     * 1970; 0, or NULL: it does not. */
+    uint32_t (*arrived_until)(void *ctx, const struct object *port);
+    void *arrived_ctx;
+    /* The whole desired state, if only the scope of a change is rendered; else NULL. */
+    const struct netstate *whole;
     /* The active exit node of a router; NULL: the first of its exit nodes is. */
     enum render_election (*exit_of)(void *ctx, const struct object *router, const char **ret_node);
     void *exit_ctx;

@@ -1,0 +1,108 @@
+/* firewall_verdict.c: see intent/firewall_verdict.h. Follows netcfg/nftables/part_firewall.c. */
+#include "intent/firewall_verdict.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "intent/firewall_table.h"
+#include "intent/guest_port.h"
+#include "intent/router.h"
+
+enum { IGMP = 2, TCP = 6, UDP = 17 };
+enum { DNS = 53, DHCP_SERVER = 67, DHCP6_SERVER = 547 };
+
+struct question {
+    const struct intent *in;
+    const struct object *port;
+    const struct firewall_packet *packet;
+    const struct ip *peer;
+    struct firewall_network network;
+};
+
+/* Answers of DHCP servers are left out: they are told by their source port. */
+static bool is_built_in(const struct question *q)
+{
+    const struct firewall_packet *p = q->packet;
+    const struct object *overlay = q->network.overlay;
+    bool routed = overlay_is_routed(overlay);
+    struct prefix gateway;
+    bool to_gateway = routed && overlay_gateway(overlay, p->dst.family, &gateway) &&
+                      ip_cmp(&gateway.ip, &p->dst) == 0;
+    if (p->protocol == IGMP)
+        return ip_is_multicast(&p->dst);
+    if (!p->out || (p->protocol != TCP && p->protocol != UDP))
+        return false;
+    if (p->port == DNS)
+        return to_gateway;
+    return p->protocol == UDP && (to_gateway || !routed) &&
+           p->port == (p->dst.family == 4 ? DHCP_SERVER : DHCP6_SERVER);
+}
+
+static bool has_firewall(
+    const struct question *q, const struct object *port, const struct object *firewall)
+{
+    const struct port_firewalls l = port_firewalls_of(q->in, port);
+    for (size_t i = 0; i < l.n; i++)
+        if (ID_EQ(&l.v[i]->id, &firewall->id))
+            return firewall_network_of_port(q->in, port).key == q->network.key;
+    return false;
+}
+
+/* Within one switch a member is also recognised by its MAC address. */
+static bool is_member(const struct question *q, const struct object *firewall)
+{
+    const struct object *port = q->packet->peer;
+    struct ip ips[FIREWALL_MEMBER_IPS_MAX];
+    struct mac mac;
+    if (port && has_firewall(q, port, firewall) && port_guest_mac(port, &mac) &&
+        firewall_overlay_of(q->in, port) == q->network.overlay)
+        return true;
+    for (size_t i = 0; (port = intent_each(q->in, KIND_PORT, &i));)
+        for (size_t n = firewall_member_ips(q->in, port, ips); n > 0; n--)
+            if (ip_cmp(&ips[n - 1], q->peer) == 0 && has_firewall(q, port, firewall))
+                return true;
+    return false;
+}
+
+static bool matches(const struct question *q, const struct firewall_match *m)
+{
+    const struct firewall_packet *p = q->packet;
+    if ((m->protocol != 0 && m->protocol != p->protocol) || p->port < m->first || p->port > m->last)
+        return false;
+    if (m->type == MATCH_MEMBERS)
+        return is_member(q, m->members);
+    return m->type == MATCH_ANY || prefix_contains(&m->prefix, q->peer);
+}
+
+static bool search(const struct question *q, const struct object *firewall,
+    const struct firewall_network *network, size_t *ret_rule)
+{
+    struct firewall_table t = firewall_table_of(
+        q->in, firewall, q->packet->out ? FIREWALL_OUT : FIREWALL_IN, network);
+    size_t i = 0;
+    while (i < t.n && !matches(q, &t.v[i]))
+        i++;
+    if (i < t.n)
+        *ret_rule = t.v[i].rule;
+    free(t.v);
+    return i < t.n;
+}
+
+struct firewall_verdict firewall_verdict(
+    const struct intent *in, const struct object *port, const struct firewall_packet *packet)
+{
+    const struct port_firewalls l = port_firewalls_of(in, port);
+    const struct question q = {in, port, packet, packet->out ? &packet->dst : &packet->src,
+        firewall_network_of_port(in, port)};
+    size_t rule;
+    if (!l.filters_in)
+        return (struct firewall_verdict){FIREWALL_NONE};
+    if (packet->out && !l.filters_out)
+        return (struct firewall_verdict){FIREWALL_OUT_UNSET};
+    if (is_built_in(&q))
+        return (struct firewall_verdict){FIREWALL_BUILT_IN};
+    for (size_t i = 0; i < l.n; i++)
+        if (search(&q, l.v[i], &q.network, &rule) || search(&q, l.v[i], NULL, &rule))
+            return (struct firewall_verdict){FIREWALL_RULE, l.v[i], rule};
+    return (struct firewall_verdict){FIREWALL_DROPPED};
+}
