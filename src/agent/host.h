@@ -77,6 +77,8 @@ struct host {
     void (*dhcp_files)(void *ctx, const char *link, uint32_t index, struct host_files *ret);
     /* Over the last interval of some seconds; false: not known yet. May be NULL. */
     bool (*interrupt_load)(void *ctx, struct interrupt_load *ret);
+    /* The entries of the conntrack table, and its size; false: it has none. May be NULL. */
+    bool (*conntrack)(void *ctx, uint64_t *ret_entries, uint64_t *ret_max);
     /* Adds what can be seen of the host: limits, clock, disk. */
     void (*doctor)(void *ctx, struct checks *ret);
 };

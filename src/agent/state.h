@@ -135,6 +135,7 @@ struct agent {
     struct carriers *carriers;
     struct lost_nics *lost_nics;
     struct presences *presences;
+    struct arrivals *arrivals;
     struct exits *exits;
     struct arp_watch *arp;
     struct vlan_watches *vlan_watches;

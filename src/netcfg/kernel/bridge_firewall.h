@@ -39,7 +39,7 @@ struct bridge_firewall {
     bool applies;        /* they pass it, and another program has rules there */
     bool counting;       /* the counters are installed */
     uint64_t generation; /* changes with the nftables rules */
-    struct forward_chains chains;
+    struct forward_chains chains, inputs; /* at the forward hook; at the input hook */
     struct bridged_counts entered, passed; /* the caller frees both */
 };
 
