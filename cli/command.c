@@ -64,6 +64,8 @@ static const char *ref_value(const struct field *f, char ret_text[FLAG_TEXT])
     size_t n = 0;
 
     ret_text[0] = '\0';
+    for (const char *const *word = f->of; word && *word && n < FLAG_TEXT; word++)
+        n += (size_t)snprintf(ret_text + n, FLAG_TEXT - n, "%s%s", n ? "|" : "", *word);
     for (unsigned k = 0; k < KIND_COUNT; k++) {
         if (!(f->refs & (1u << k)) || n >= FLAG_TEXT)
             continue;
@@ -162,12 +164,17 @@ static bool field_answers(const struct field *f, const char *flag)
     return i == n && flag[i] == '\0';
 }
 
+static bool is_option(const struct command *c, const struct field *f)
+{
+    return !(f->flags & FIELD_READ_ONLY) && (c->fields != FIELDS_ENTRIES || f->type == F_STRUCT);
+}
+
 const struct field *command_field(const struct command *c, const char *flag, bool *ret_no)
 {
     if (c->fields == FIELDS_NONE)
         return NULL;
     for (const struct field *f = c->kind->fields; f->name; f++) {
-        if (f->flags & FIELD_READ_ONLY)
+        if (!is_option(c, f))
             continue;
         if (field_answers(f, flag)) {
             *ret_no = false;
@@ -187,7 +194,7 @@ const struct field *command_field_each(const struct command *c, size_t *cursor)
         return NULL;
     while (c->kind->fields[*cursor].name) {
         const struct field *f = &c->kind->fields[(*cursor)++];
-        if (f->flags & FIELD_READ_ONLY)
+        if (!is_option(c, f))
             continue;
         if (c->fields == FIELDS_SET && (f->flags & FIELD_IMMUTABLE))
             continue;

@@ -140,7 +140,8 @@ struct command {
     struct argument arguments[ARGUMENTS_MAX + 1];
     uint64_t options;             /* bits of enum option_id beside those of every command */
     const struct kind_info *kind; /* whose objects and fields; NULL: none */
-    enum field_use { FIELDS_NONE, FIELDS_CREATE, FIELDS_SET } fields;
+    /* FIELDS_ENTRIES: only lists of maps, whose entries are added or removed. */
+    enum field_use { FIELDS_NONE, FIELDS_CREATE, FIELDS_SET, FIELDS_ENTRIES } fields;
     bool hidden;
     bool plan_first; /* run_change shows the whole plan before */
 

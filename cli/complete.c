@@ -147,6 +147,8 @@ static void add_value_of_field(struct completion *p, const struct field *f)
         add_words(p, f->of);
         break;
     case F_REF:
+        if (f->of)
+            add_words(p, f->of);
         for (unsigned k = 0; k < KIND_COUNT; k++)
             if (f->refs & (1u << k))
                 live(p, OF_OBJECT, &schema_kinds[k]);

@@ -30,4 +30,9 @@ void kinds_to_commands(struct command *ret);
         O_BIT(O_CONFIRM) | O_BIT(O_TIMEOUT) | PREVIEWING | O_BIT(O_OUTPUT))
 #define EDITING (CHANGING & ~(PREVIEWING | O_BIT(O_OUTPUT)))
 
+/* A command that adds entries to the object's lists of maps, or removes them. */
+#define ENTRIES_COMMAND(op_)                                                           \
+    .arguments = {{"NAME", OF_OBJECT}}, .options = CHANGING, .fields = FIELDS_ENTRIES, \
+    .run = run_change, .method = "change.apply", .build = build_object, .op = (op_)
+
 #endif

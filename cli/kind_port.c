@@ -23,6 +23,7 @@ static const struct column columns[] = {
     {"VLAN", COL_RIGHT | COL_MAYBE, cell_field, "vlan"},
     {"TRUNK", COL_MAYBE | COL_SPARE, cell_field, "trunk"},
     {"MAC", COL_SPARE, cell_live_or_field, "mac"},
+    {"FIREWALL", COL_MAYBE | COL_SPARE, cell_field, "firewall"},
     {"MTU", COL_WIDE | COL_RIGHT, cell_live_or_field, "mtu"},
     {"PEER", COL_WIDE, cell_field, "peer"},
     {"RX", COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},

@@ -14,8 +14,12 @@ static const struct column columns[] = {
     {NULL},
 };
 
-static const struct view view_routers = {
-    .noun = "router", .nouns = "routers", .list = "objects", .columns = columns, .by_name = true};
+static const struct view view_routers = {.noun = "router",
+    .nouns = "routers",
+    .list = "objects",
+    .columns = columns,
+    .per_node = true,
+    .by_name = true};
 
 static const struct command commands[] = {
     {"list", .example = "karctl router list\nkarctl router list -o json"},
@@ -26,9 +30,14 @@ static const struct command commands[] = {
         .example = "karctl router create acme --node all --exit host\n"
                    "karctl router create acme --exit public --exit-nodes n1,n2 --address "
                    "198.51.100.100/24 --gateway 198.51.100.254"},
-    {"set", .about = "--forwards replaces the whole list. Repeat the option for each entry.",
-        .example = "karctl router set acme --forwards tcp=2222,to=10.1.0.12:22 --forwards "
+    {"set", .about = "--forward replaces all forwards. To keep the others, use add-forward.",
+        .example = "karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward "
                    "address=198.51.100.101,to=10.1.0.12"},
+    {"add-forward", .help = "add port forwards or floating addresses", ENTRIES_COMMAND("add"),
+        .example = "karctl router add-forward acme --forward tcp=8080,to=10.1.0.12:80"},
+    {"remove-forward", .help = "remove port forwards or floating addresses",
+        ENTRIES_COMMAND("remove"),
+        .example = "karctl router remove-forward acme --forward tcp=8080,to=10.1.0.12:80"},
     {"edit", .example = "karctl router edit acme"},
     {"rename", .about = "The DNS names of its guests change with it.",
         .example = "karctl router rename acme globex"},

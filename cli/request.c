@@ -404,7 +404,7 @@ void build_object(const struct invocation *in, struct request *r)
             value_set(doc, "spec", value_clone(spec));
         input_add_typed(&r->input, docs, doc);
     }
-    if (in->command->fields == FIELDS_SET && r->errs.n == 0 && spec->n == 0 &&
+    if (spec && in->command->fields != FIELDS_CREATE && r->errs.n == 0 && spec->n == 0 &&
         !given(in, O_NODES)) {
         struct err *e = errs_add(&r->errs);
         err_set(e, ERR_USAGE, what("karctl %s needs a field to set", in->path), NULL,

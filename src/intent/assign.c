@@ -9,6 +9,7 @@
 #include "base/yield.h"
 #include "intent/claim_range.h"
 #include "intent/nic.h"
+#include "intent/router.h"
 #include "intent/words.h"
 #include "schema/action.h"
 
@@ -29,6 +30,13 @@ struct assigner {
         struct prefix *v;
         size_t n, cap;
     } nets; /* that an automatic subnet must not overlap */
+    struct {
+        struct tenant_net {
+            const char *router;
+            struct prefix prefix;
+        } * v;
+        size_t n, cap;
+    } tenant_nets; /* the same, but only within one router */
 };
 
 /* --- what the configuration uses --- */
@@ -72,10 +80,41 @@ static void note_value(struct assigner *x, const struct value *v, const char *fi
     VEC_PUSH(&x->nets, p);
 }
 
-/* `decided`: its assigned values are not mere wishes. */
+static void note_routed_overlay(struct assigner *x, const struct object *o, bool decided)
+{
+    const struct value *given = object_value(o, "subnet", NULL);
+    const struct value *drawn = decided ? object_value(o, "assigned_subnet", NULL) : NULL;
+    struct tenant_net net = {.router = value_get_text(o->spec, "router")};
+    for (size_t i = 0; given && i < given->n; i++)
+        if (prefix_parse(given->v[i]->s, &net.prefix) == 0)
+            VEC_PUSH(&x->tenant_nets, net);
+    for (size_t i = 0; drawn && i < drawn->n; i++)
+        if (prefix_parse(drawn->v[i]->s, &net.prefix) == 0)
+            VEC_PUSH(&x->nets, net.prefix);
+}
+
+static void note_router(struct assigner *x, const struct object *o)
+{
+    static const char *const fields[] = {"address", "gateway"};
+    struct ip ip;
+    for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+        if (value_get(o->spec, fields[i]))
+            note_value(x, value_get(o->spec, fields[i]), fields[i]);
+    for (size_t i = 0; router_each_outside_address(o, &i, &ip);)
+        use(x, &ip);
+}
+
+/* `decided`: its assigned values are not mere wishes. The addresses of guests are in address spaces
+ * of their own. */
 static void note_object(struct assigner *x, const struct object *o, bool decided)
 {
     const struct value *spec = o->spec;
+    if (o->kind == KIND_ROUTER)
+        note_router(x, o);
+    if (overlay_is_routed(o))
+        note_routed_overlay(x, o, decided);
+    if ((K(ROUTER) | K(FIREWALL) | K(PORT)) & 1U << o->kind || overlay_is_routed(o))
+        return;
     for (size_t i = 0; value_is(spec, VALUE_MAP) && i < spec->n; i++) {
         const char *field = spec->keys[i];
         bool is_pool = strstr(field, "subnet") || strcmp(field, "address_pool") == 0;
@@ -131,6 +170,7 @@ void assigner_free(struct assigner *x)
     map_done(&x->ops);
     map_done(&x->used);
     free(x->nets.v);
+    free(x->tenant_nets.v);
     free(x);
 }
 
@@ -165,6 +205,10 @@ static bool subnet_is_free(const struct assigner *x, const struct object *o, con
         return false;
     for (size_t i = 0; i < x->nets.n; i++)
         if (prefixes_overlap(&x->nets.v[i], p))
+            return false;
+    for (size_t i = 0; overlay_is_routed(o) && i < x->tenant_nets.n; i++)
+        if (ifname_same(x->tenant_nets.v[i].router, value_get_text(o->spec, "router")) &&
+            prefixes_overlap(&x->tenant_nets.v[i].prefix, p))
             return false;
     return true;
 }
@@ -266,6 +310,8 @@ static void fill_subnets(struct assigner *x, struct object *o, const struct obje
             continue;
         /* One that was given yields to the automatic one that an undo brings back. */
         bool yields = !kept || is_listed(value_get(previous->spec, "subnet"), kept);
+        if (yields && kept && overlay_is_routed(previous) && !subnet_is_free(x, o, kept))
+            kept = NULL; /* it was unique only within the router */
         if (yields && wish && subnet_is_free(x, o, wish))
             kept = wish;
         found = kept ? 1 : subnet_draw(x, o, family, &drawn);

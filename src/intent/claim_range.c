@@ -5,14 +5,16 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/pools.h"
+#include "intent/router.h"
 
 /* --- keys --- */
 
 bool claim_range_parse(enum claim_type type, const char *key, struct claim_range *ret)
 {
     char text[PREFIX_TEXT], again[PREFIX_TEXT];
-    size_t scope_n = strspn(key, "abcdefghijklmnopqrstuvwxyz0123456789");
+    size_t scope_n = strspn(key, "abcdefghijklmnopqrstuvwxyz0123456789._-");
     if (!claim_is_range(type) || scope_n == 0 || scope_n > CLAIM_SCOPE_MAX || key[scope_n] != ' ')
         return false;
     const char *rest = key + scope_n + 1;
@@ -51,12 +53,40 @@ char *claim_address_key(const struct ip *ip, const char *user, char ret[CLAIM_KE
 
 /* --- what an object claims --- */
 
-static bool each_subnet(const struct object *o, claim_range_fn fn, void *ctx)
+static bool is_drawn(const struct object *o, const char *subnet)
 {
-    struct address_pools l = subnets_of_overlay(o);
+    const struct value *list = object_value(o, "assigned_subnet", NULL);
+    for (size_t i = 0; list && i < list->n; i++)
+        if (strcmp(list->v[i]->s, subnet) == 0)
+            return true;
+    return false;
+}
+
+bool object_subnets_each(const struct object *o, claim_range_fn fn, void *ctx)
+{
+    const struct address_pools l = subnets_of_overlay(o);
+    const char *router = overlay_is_routed(o) ? value_get_text(o->spec, "router") : NULL;
+    char key[CLAIM_KEY_MAX + 1], name[IFNAME_KEY], text[PREFIX_TEXT];
+    for (size_t i = 0; i < l.n; i++) {
+        prefix_format(&l.v[i].subnet, text);
+        if ((!router || is_drawn(o, text)) &&
+            !fn(ctx, CLAIM_SUBNET, claim_subnet_key(&l.v[i].subnet, key)))
+            return false;
+        if (!router || !ifname_valid(router))
+            continue;
+        snprintf(key, sizeof(key), "router.%s %s", ifname_key(router, name), text);
+        if (!fn(ctx, CLAIM_SUBNET, key))
+            return false;
+    }
+    return true;
+}
+
+static bool each_outside_address(const struct object *router, claim_range_fn fn, void *ctx)
+{
     char key[CLAIM_KEY_MAX + 1];
-    for (size_t i = 0; i < l.n; i++)
-        if (!fn(ctx, CLAIM_SUBNET, claim_subnet_key(&l.v[i].subnet, key)))
+    struct ip ip;
+    for (size_t i = 0; router_each_outside_address(router, &i, &ip);)
+        if (!fn(ctx, CLAIM_ADDRESS, claim_address_key(&ip, CLAIM_USER_ROUTER, key)))
             return false;
     return true;
 }
@@ -76,10 +106,12 @@ static bool each_address(const struct value *list, const char *node, claim_range
 
 bool object_ranges_each(const struct object *o, claim_range_fn fn, void *ctx)
 {
+    if (o->kind == KIND_ROUTER)
+        return each_outside_address(o, fn, ctx);
     if (!pools_are_used(o))
         return true;
     const struct value *all = value_get(o->spec, "assigned");
-    bool more = each_subnet(o, fn, ctx);
+    bool more = object_subnets_each(o, fn, ctx);
     for (size_t i = 0; more && value_is(all, VALUE_MAP) && i < all->n; i++)
         more = each_address(all->v[i], all->keys[i], fn, ctx);
     return more;
@@ -95,10 +127,12 @@ bool object_has_range(const struct object *o, const struct claim *c)
 {
     struct claim wanted = *c;
     struct claim_range r;
+    if (o->kind == KIND_ROUTER)
+        return !each_outside_address(o, is_another, &wanted);
     if (!pools_are_used(o) || !claim_range_parse(c->type, c->key, &r))
         return false;
     if (c->type == CLAIM_SUBNET)
-        return !each_subnet(o, is_another, &wanted);
+        return !object_subnets_each(o, is_another, &wanted);
     const struct value *list = value_get(value_get(o->spec, "assigned"), r.user);
     return !each_address(list, r.user, is_another, &wanted);
 }

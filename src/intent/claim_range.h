@@ -3,14 +3,15 @@
  *   CLAIM_SUBNET    "SCOPE PREFIX"         conflicts with every subnet of its scope that it
  * overlaps CLAIM_ADDRESS   "SCOPE ADDRESS USER"   conflicts with the same address in its scope
  *
- * A scope is an address space; so far every claim is in "cluster". The user tells apart the nodes
- * to which one object assigns addresses. */
+ * A scope is an address space: "cluster", or "router.NAME" for the subnets of a router. The user
+ * tells apart the nodes to which one object assigns addresses. */
 #ifndef KAR_INTENT_CLAIM_RANGE_H
 #define KAR_INTENT_CLAIM_RANGE_H
 
 #include "intent/ledger.h"
 
 #define CLAIM_SCOPE_CLUSTER "cluster"
+#define CLAIM_USER_ROUTER "router" /* of a router's outside addresses */
 enum { CLAIM_SCOPE_MAX = ID_HEX };
 
 struct claim_range {
@@ -34,6 +35,9 @@ char *claim_address_key(const struct ip *ip, const char *user, char ret[CLAIM_KE
  * whether it never did. */
 typedef bool (*claim_range_fn)(void *ctx, enum claim_type type, const char *key);
 bool object_ranges_each(const struct object *o, claim_range_fn fn, void *ctx);
+/* The same for an overlay's subnets alone. With a router they are claimed in its scope, and only
+ * those from the cluster's pool in the cluster's, too. */
+bool object_subnets_each(const struct object *o, claim_range_fn fn, void *ctx);
 /* Whether this claim is one of them. */
 bool object_has_range(const struct object *o, const struct claim *c);
 /* Whether the change puts an object that has any. */

@@ -30,8 +30,11 @@ char *ifname_of_overlay(const object_id *overlay, char ret_name[IFNAME_BYTES])
 bool ifname_is_reserved(const char *name)
 {
     size_t prefix = sizeof(DEVICE_PREFIX) - 1;
-    return strncasecmp(name, DEVICE_PREFIX, prefix) == 0 &&
-           strspn(name + prefix, "0123456789abcdefABCDEF") == DEVICE_DIGITS &&
+    static const char *const reserved[] = {DEVICE_PREFIX, "xr-", "xh-", "xt-"};
+    bool begins = false;
+    for (size_t i = 0; i < sizeof(reserved) / sizeof(*reserved); i++)
+        begins |= strncasecmp(name, reserved[i], prefix) == 0;
+    return begins && strspn(name + prefix, "0123456789abcdefABCDEF") == DEVICE_DIGITS &&
            name[prefix + DEVICE_DIGITS] == 0;
 }
 

@@ -537,6 +537,18 @@ bool ledger_needs(const struct intent *in, const struct object *o, const struct 
     return needs;
 }
 
+struct claim_report {
+    void (*fn)(void *ctx, enum claim_type type, const char *key);
+    void *ctx;
+};
+
+static bool report_claim(void *ctx, enum claim_type type, const char *key)
+{
+    const struct claim_report *x = ctx;
+    x->fn(x->ctx, type, key);
+    return true;
+}
+
 void ledger_named(const struct intent *in, const struct object *o,
     void (*fn)(void *ctx, enum claim_type type, const char *key), void *ctx)
 {
@@ -549,9 +561,7 @@ void ledger_named(const struct intent *in, const struct object *o,
         fn(ctx, CLAIM_VNI, need.vni);
     if (need.tunnel)
         fn(ctx, CLAIM_TUNNEL, need.tunnel);
-    const struct address_pools subnets = subnets_of_overlay(o);
-    for (size_t i = 0; i < subnets.n; i++)
-        fn(ctx, CLAIM_SUBNET, claim_subnet_key(&subnets.v[i].subnet, (char[CLAIM_KEY_MAX + 1]){0}));
+    object_subnets_each(o, report_claim, &(struct claim_report){fn, ctx});
     need_done(&need);
 }
 

@@ -112,7 +112,23 @@ static bool in_ends(const struct intent *in, const struct object *o, struct err 
     return false;
 }
 
+static bool in_lists(const struct intent *in, const struct object *o, struct err *ret)
+{
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++) {
+        const struct value *list = f->type == F_NODE ? object_value(o, f->name, NULL) : NULL;
+        for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+            if (!is_member(in, list->v[i]->s))
+                return say(o, list->v[i]->s,
+                    offer(
+                        fix("remove %.63s from the %s of %s", list->v[i]->s, f->name, TITLE_OF(o)),
+                        action_show(TARGET_OF(in, o))),
+                    ret);
+    }
+    return false;
+}
+
 bool leftover_find(const struct intent *in, const struct object *o, struct err *ret)
 {
-    return in_nodes(in, o, ret) || in_values(in, o, ret) || in_ends(in, o, ret);
+    return in_nodes(in, o, ret) || in_values(in, o, ret) || in_ends(in, o, ret) ||
+           in_lists(in, o, ret);
 }

@@ -53,6 +53,8 @@ static bool has_list(const struct value *v)
 
 struct newer_setting newer_setting_of(const struct object *o)
 {
+    if (o->kind == KIND_ROUTER || o->kind == KIND_FIREWALL)
+        return (struct newer_setting){"kind", "routers and firewalls"};
     if (o->kind == KIND_NODE && roles_name_devices(o))
         return (struct newer_setting){"roles", "roles by MAC or PCI address"};
     if (has_newer_name(o))

@@ -58,11 +58,30 @@ static bool ends_follow(struct value *spec, const char *name, const char *to)
     return found;
 }
 
+static bool list_follows(struct value *spec, const char *field, const char *name, const char *to)
+{
+    const struct value *list = value_get(spec, field);
+    struct value *kept = value_list();
+    bool found = false;
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        bool same = value_is(list->v[i], VALUE_TEXT) && strcmp(list->v[i]->s, name) == 0;
+        found |= same;
+        if (!same || to)
+            value_add(kept, same ? value_text(to) : value_clone(list->v[i]));
+    }
+    if (found)
+        value_set(spec, field, kept->n ? value_clone(kept) : NULL);
+    value_free(kept);
+    return found;
+}
+
 bool node_renamed_in(struct object *o, const char *name, const char *to)
 {
     bool found = names_follow(&o->nodes, name, to);
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
         if (f->flags & FIELD_PER_NODE)
             found |= map_follows(value_get(o->spec, f->name), name, to);
+        else if (f->type == F_NODE && f->flags & FIELD_LIST)
+            found |= list_follows(o->spec, f->name, name, to);
     return o->kind == KIND_OVERLAY ? ends_follow(o->spec, name, to) || found : found;
 }

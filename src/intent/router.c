@@ -118,6 +118,14 @@ struct router_exit router_exit_of(const struct object *router)
     return x;
 }
 
+bool router_exit_has_node(const struct router_exit *x, const char *node)
+{
+    for (size_t i = 0; i < x->nodes_n; i++)
+        if (strcmp(x->nodes[i], node) == 0)
+            return true;
+    return false;
+}
+
 static bool forward_parse(
     const struct object *router, const struct value *row, bool udp, struct router_forward *f)
 {
@@ -146,6 +154,21 @@ bool router_each_forward(const struct object *router, size_t *cursor, struct rou
             *ret = f;
             return true;
         }
+    }
+    return false;
+}
+
+bool router_each_outside_address(const struct object *router, size_t *cursor, struct ip *ret)
+{
+    enum { OWN = 2 };
+    const struct value *list = value_get(router->spec, "forwards");
+    size_t n = value_is(list, VALUE_LIST) && list->n <= ROUTER_FORWARDS_MAX ? list->n : 0;
+    while (*cursor < OWN + n) {
+        size_t i = (*cursor)++;
+        const char *text = i < OWN ? NULL : value_get_text(list->v[i - OWN], "address");
+        *ret = i < OWN ? outside_address(router, i ? 6 : 4).ip : (struct ip){0};
+        if (ret->family || (text && ip_parse(text, ret) == 0))
+            return true;
     }
     return false;
 }

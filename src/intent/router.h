@@ -53,6 +53,7 @@ struct router_exit {
 
 /* A router on a single node that exits by a switch has that node as its exit node by default. */
 struct router_exit router_exit_of(const struct object *router);
+bool router_exit_has_node(const struct router_exit *x, const char *node);
 
 enum forward_type { FORWARD_ADDRESS, FORWARD_TCP, FORWARD_UDP };
 
@@ -68,6 +69,9 @@ struct router_forward {
 /* for (size_t i = 0; router_each_forward(router, &i, &f);). An entry with both `tcp` and `udp`
  * yields two. Malformed entries are skipped. */
 bool router_each_forward(const struct object *router, size_t *cursor, struct router_forward *ret);
+/* for (size_t i = 0; router_each_outside_address(router, &i, &ip);): its own addresses on the exit
+ * switch, and those of its forwards. An address may come several times. */
+bool router_each_outside_address(const struct object *router, size_t *cursor, struct ip *ret);
 /* The servers of the field `dns`. Returns their number. */
 size_t router_dns(const struct object *router, struct ip ret[ROUTER_DNS_MAX]);
 

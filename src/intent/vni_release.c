@@ -27,7 +27,7 @@ static void placements_free(void *p)
 static bool same_placement(const struct object *a, const struct object *b)
 {
     const struct value *x = value_get(a->spec, "labels"), *y = value_get(b->spec, "labels");
-    if (a->kind == KIND_OVERLAY)
+    if (K_WITH_VNI & 1u << a->kind)
         return nodes_equal(&a->nodes, &b->nodes);
     return strcmp(a->name, b->name) == 0 && (x && y ? value_equal(x, y) : x == y);
 }
@@ -132,7 +132,7 @@ static bool provisional_lost(
     const struct decision *d = provisional ? ledger_decision(l, &c->id) : NULL;
     for (size_t i = 0; d && i < c->ops_n; i++) {
         const struct object *o = c->ops[i].object;
-        bool overlay = c->ops[i].type == OP_PUT && o->kind == KIND_OVERLAY;
+        bool overlay = c->ops[i].type == OP_PUT && K_WITH_VNI & 1u << o->kind;
         int64_t vni = overlay ? value_get_int(o->spec, "vni", 0) : 0;
         if (vni < 1 || vni > VNI_MAX)
             continue;
@@ -178,7 +178,7 @@ bool vni_releases_change(
 {
     for (size_t i = 0; i < c->ops_n; i++) {
         const struct object *o = c->ops[i].object;
-        if (c->ops[i].type == OP_PUT && (o->kind == KIND_OVERLAY || o->kind == KIND_NODE))
+        if (c->ops[i].type == OP_PUT && (K_WITH_VNI | K(NODE)) & 1u << o->kind)
             placement_note(r, o);
     }
     return provisional_lost(r, l, c, now);

@@ -15,6 +15,7 @@
 #include "base/yield.h"
 #include "intent/ifname.h"
 #include "intent/lineage.h"
+#include "intent/router.h"
 #include "intent/words.h"
 #include "rules/kind.h"
 
@@ -243,7 +244,8 @@ bool judge_foundation(
         return judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_UNKNOWN,
             what("%s does not exist on %s", name, node), why("%s depends on it", TITLE_OF(o)),
             offer(fix("create %s again, or delete %s", name, TITLE_OF(o)), judge_delete(j, o)));
-    if (!rules_carries(under->kind, o->kind))
+    bool is_its_router = under == overlay_router(j->in, o);
+    if (!is_its_router && !rules_carries(under->kind, o->kind))
         return judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_KIND,
             what("%s cannot use %s on %s", TITLE_OF(o), name, node),
             why("the name refers to %s, which is of the wrong kind", TITLE_OF(under)),

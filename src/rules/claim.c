@@ -142,7 +142,7 @@ void overlay_claims(struct site *s, const struct object *o)
     free(pair);
 }
 
-static bool vni_lost(const struct judge *j, const struct object *o, struct verdict *v)
+bool vni_lost(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const struct value *vni = object_value(o, "vni", NULL);
     char key[24];

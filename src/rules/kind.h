@@ -66,6 +66,7 @@ bool judge_foundation(
 /* --- claim.c: the overlay's --- */
 
 void overlay_claims(struct site *s, const struct object *o);
+bool vni_lost(const struct judge *j, const struct object *o, struct verdict *v);
 bool overlay_lost_claims(const struct judge *j, const struct object *o, struct verdict *v);
 
 /* --- encrypted_overlay.c --- */

@@ -2,6 +2,7 @@
  * whatever the letter case; an overlay has the name of its own switch and that of its
  * device, a veth also that of its far end. */
 #include <string.h>
+#include <strings.h>
 
 #include "intent/ifname.h"
 #include "intent/vale.h"
@@ -92,7 +93,9 @@ void rule_name_reserved(struct rules *r)
             continue;
         rule_refuse(r, i ? "/spec/peer" : "/name", ERR_NAME_INVALID,
             what("the name %s is reserved", names[i]),
-            why("names of the form vx-XXXXXXXX are used for the tunnel interfaces of overlays"),
+            why("names of the form %.3sXXXXXXXX are used for the %s", names[i],
+                strncasecmp(names[i], "vx", 2) == 0 ? "tunnel interfaces of overlays"
+                                                    : "exits of routers"),
             fix("choose another name"));
     }
 }

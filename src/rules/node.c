@@ -63,7 +63,7 @@ static void rule_pool_used(struct rules *r)
             continue;
         struct words users = {0};
         const struct object *o;
-        for (size_t k = 0; (o = intent_each(r->in, KIND_OVERLAY, &k));) {
+        for (size_t k = 0; (o = intent_each(r->in, -1, &k));) {
             const char *pool = value_get_text(o->spec, "vni");
             if (pool && strcmp(pool, before->keys[i]) == 0)
                 words_add(&users, TITLE_OF(o));

@@ -568,7 +568,14 @@ static bool overlay_isolated(const struct judge *j, const struct object *o, stru
             lost = judge_foundation(j, o, e->under, v);
     }
     ends_done(&ends);
-    return lost;
+    const char *router = object_text(o, "router", NULL);
+    const struct object *named = !lost && router ? site_maker(j->site, router) : NULL;
+    if (named && named->kind != KIND_ROUTER)
+        return judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_KIND,
+            what("%s cannot use %s on %s", TITLE_OF(o), router, j->site->node),
+            why("%s is not a router", TITLE_OF(named)),
+            offer(fix("choose another router, or delete %s", TITLE_OF(o)), judge_delete(j, o)));
+    return lost || (router && judge_foundation(j, o, router, v));
 }
 
 /* clang-format off */
@@ -630,7 +637,7 @@ static const struct rule rows[] = {
     {"overlay-decrypt", RULE_CHANGE, K(OVERLAY), rule_overlay_decrypt,
         .warns = "… will no longer be encrypted", .why = "a document without `encrypt` turns encryption off"},
     OVERLAY_LEARNING_RULES,
-    {"overlay-vni", RULE_OBJECT, K(OVERLAY), rule_overlay_vni,
+    {"overlay-vni", RULE_OBJECT, K_WITH_VNI, rule_overlay_vni,
         .refuses = "VNI … is taken\n"
                    "there is no VNI pool …\n"
                    "no VNI is left for …\n"

@@ -79,7 +79,9 @@ void rule_overlay_encapsulation(struct rules *r)
         if (!overlay_supports_field(r->o, settings[i].field) &&
             differs_from_default(r->o, settings[i].field))
             refuse_unsupported(r, settings[i].field, settings[i].setting);
-    if (strcmp(object_text(r->o, "learning", NULL), "gossip") == 0)
+    if (object_text(r->o, "router", NULL))
+        refuse_unsupported(r, "router", "a router");
+    else if (strcmp(object_text(r->o, "learning", NULL), "gossip") == 0)
         refuse_unsupported(r, "learning", "learning by gossip");
     struct survey s = survey_ends(r);
     bool gretap = overlay_is_gretap(r->o);

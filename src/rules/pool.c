@@ -110,7 +110,7 @@ static bool overlap_with(
 
 static void check_pair(struct rules *r, const struct object *overlay, const struct object *host)
 {
-    const struct address_pools l = subnets_of_overlay(overlay);
+    const struct address_pools l = pools_of(overlay); /* a router's subnets are in its VRF */
     char subnet[PREFIX_TEXT], other[PREFIX_TEXT];
     struct prefix p;
     for (size_t i = 0; i < l.n; i++) {
@@ -142,7 +142,7 @@ void rule_subnet_overlap(struct rules *r)
 
 void rule_subnet_nodes(struct rules *r)
 {
-    const struct address_pools l = subnets_of_overlay(r->o);
+    const struct address_pools l = pools_of(r->o);
     const struct object *node;
     char subnet[PREFIX_TEXT];
     struct ip ip;
@@ -165,17 +165,27 @@ void rule_subnet_nodes(struct rules *r)
 
 /* --- admission --- */
 
+struct subnet_judge {
+    const struct judge *j;
+    const struct object *o;
+    struct verdict *v;
+    bool lost;
+};
+
+static bool judge_subnet(void *ctx, enum claim_type type, const char *key)
+{
+    struct subnet_judge *x = ctx;
+    const struct claim *held = ledger_claim_rival(x->j->ledger, type, key, &x->o->id);
+    if (held)
+        x->lost = judge_claim(x->j, x->o, type, held->key, ERR_ADDRESS_TAKEN,
+            what("subnet %s is taken", strchr(key, ' ') + 1), x->v);
+    return !held;
+}
+
 /* A provisional or concurrent edit may name a subnet that another overlay was granted. */
 bool overlay_lost_subnet(const struct judge *j, const struct object *o, struct verdict *v)
 {
-    const struct address_pools l = subnets_of_overlay(o);
-    char key[CLAIM_KEY_MAX + 1], text[PREFIX_TEXT];
-    for (size_t i = 0; i < l.n; i++) {
-        const struct claim *held = ledger_claim_rival(
-            j->ledger, CLAIM_SUBNET, claim_subnet_key(&l.v[i].subnet, key), &o->id);
-        if (held)
-            return judge_claim(j, o, CLAIM_SUBNET, held->key, ERR_ADDRESS_TAKEN,
-                what("subnet %s is taken", prefix_format(&l.v[i].subnet, text)), v);
-    }
-    return false;
+    struct subnet_judge x = {j, o, v, false};
+    object_subnets_each(o, judge_subnet, &x);
+    return x.lost;
 }

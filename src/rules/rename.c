@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/lineage.h"
+#include "intent/reference.h"
 #include "intent/words.h"
 #include "rules/site.h"
 #include "schema/action.h"
@@ -42,7 +43,8 @@ static void namings_on(const struct intent *in, const struct ledger *l, const st
     bool meant = site_maker(&site, o->name) == o;
     for (const struct user *u = NULL; meant && (u = site_user(&site, o->name, u));) {
         struct naming n = {u->by, u->field, node};
-        if (u->by != o && !lineage_is_misplaced(in, u->by, o))
+        bool is_reference = references_include(in, u->by, o);
+        if (u->by != o && !is_reference && !lineage_is_misplaced(in, u->by, o))
             VEC_PUSH(ret, n);
     }
     site_done(&site);
@@ -187,6 +189,17 @@ static void node_follows(
             value_set_text(value_get(follower(ret, node)->spec, "roles"), roles->keys[i], to);
 }
 
+static void references_follow(
+    const struct intent *in, const struct object *o, const char *to, struct followers *ret)
+{
+    unsigned kinds = reference_user_kinds(o->kind);
+    const struct object *by;
+    for (int k = 0; k < KIND_COUNT; k++)
+        for (size_t i = 0; kinds & 1u << k && (by = intent_each(in, k, &i));)
+            if (by != o && references_include(in, by, o))
+                references_rename(in, follower(ret, by), o, to);
+}
+
 /* Who uses a role says the same as before. */
 static void followers_trim(const struct intent *in, struct followers *f)
 {
@@ -223,6 +236,7 @@ int followers_of(const struct intent *in, const struct ledger *l, const struct o
             r = field_follows(in, &names, &names.v[i], by, o->name, to, e);
     }
     free(names.v);
+    references_follow(in, o, to, ret);
     followers_trim(in, ret);
     return r;
 }
@@ -235,10 +249,11 @@ void followers_done(struct followers *f)
     *f = (struct followers){0};
 }
 
-void rename_keep(const struct object *was, struct object *renamed)
+void rename_keep(const struct intent *in, const struct object *was, struct object *renamed)
 {
     const char *type = was->kind == KIND_PORT ? object_text(was, "type", NULL) : NULL;
     char peer[IFNAME_BYTES];
     if (type && strcmp(type, "veth") == 0 && !value_get(renamed->spec, "peer"))
         value_set_text(renamed->spec, "peer", ifname_of_peer(was, peer));
+    references_rename(in, renamed, was, renamed->name);
 }

@@ -20,6 +20,6 @@ void followers_done(struct followers *f);
 
 /* What the renamed object itself keeps from its old name: the far end of a veth may be a guest's
  * already, and is not renamed under it. */
-void rename_keep(const struct object *was, struct object *renamed);
+void rename_keep(const struct intent *in, const struct object *was, struct object *renamed);
 
 #endif

@@ -2,6 +2,7 @@
  *
  * Owns the order in which rules look, and the rows of those that are about objects of many kinds.
  * What is about one kind stands in its own file, which the table of kinds names. */
+#include "intent/reference.h"
 #include "intent/vale.h"
 #include "rules/kind.h"
 
@@ -44,7 +45,8 @@ static const struct rule states[] = {
                "value for each of them"},
     {"name-reserved", RULE_OBJECT, K_INTERFACE, rule_name_reserved,
         .refuses = "the name … is reserved",
-        .why = "names of the form `vx-XXXXXXXX` are used for the tunnel interfaces of overlays"},
+        .why = "names of the form `vx-XXXXXXXX` are used for the tunnel interfaces of overlays, and those with `xr-`, "
+               "`xh-` or `xt-` for the exits of routers"},
     {"name-spans", RULE_OBJECT, K_INTERFACE | K(NIC), rule_name_span,
         .refuses = "the name … is taken in the cluster",
         .why = "the name of an object on several nodes is unique in the cluster, even if the two objects "
@@ -115,7 +117,7 @@ static const struct rule states[] = {
 
 /* Who is touched when an object changes or goes. */
 static const struct rule uses[] = {
-    {"isolates", RULE_MOVE, K_INTERFACE & ~K(PORT), rule_isolates, tell_isolates,
+    {"isolates", RULE_MOVE, K_INTERFACE & ~(K(PORT) | K(ROUTER) | K(FIREWALL)), rule_isolates, tell_isolates,
         .warns = "deleting … isolates …\nmoving … isolates …",
         .why = "guests and other objects are connected through the object"},
     {"touches-vms", RULE_MOVE, K(SWITCH) | K(OVERLAY) | K(VALE), rule_touches_vms, tell_touches_vms,
@@ -145,7 +147,7 @@ const char *rules_connected_by(const struct object *o, const char *node)
 bool rules_carries(enum kind below, enum kind above)
 {
     for (const struct field *f = schema_kinds[above].fields; f->name; f++)
-        if (f->refs & 1u << below)
+        if (f->refs & 1u << below && !field_is_reference(f))
             return true;
     return false;
 }

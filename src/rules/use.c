@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/router.h"
 #include "rules/kind.h"
 
 /* Deepest: VLAN, overlay, switch on the overlay, port. */
@@ -126,7 +127,8 @@ static bool fields_changed(const struct rules *r, const char *node, struct words
     const struct kind_info *kind = &schema_kinds[after->kind];
     bool any = false;
     for (const struct field *f = kind->fields; f->name; f++) {
-        if (is_unnoticed(f))
+        bool is_guests = strstr(f->name, "subnet") && overlay_is_routed(after);
+        if (is_unnoticed(f) && !is_guests)
             continue;
         if (node ? value_equal(schema_value(kind, before->spec, f->name, node),
                        schema_value(kind, after->spec, f->name, node))

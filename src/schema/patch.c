@@ -3,6 +3,9 @@
 
 #include <string.h>
 
+#include "schema/command_line.h"
+#include "schema/schema_walk.h"
+
 /* Whether the edit is about single nodes, and the field has one value for all of them. */
 static bool field_is_split(
     const struct field *f, const struct value *spec, const struct value *patch)
@@ -36,4 +39,76 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
             value_set(spec, f->name, value_for_each(nodes, value_get(spec, f->name)));
     value_merge_patch(spec, patch);
     return 0;
+}
+
+static bool list_has(const struct value *list, const struct value *entry)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (value_equal(list->v[i], entry))
+            return true;
+    return false;
+}
+
+static int refuse_absent(const struct field *f, const struct value *entry, struct err *e)
+{
+    struct buf text = BUF_INIT;
+    command_value(entry, &text);
+    int r = err_set(e, ERR_NOT_FOUND, what("%s has no entry %.120s", f->name, buf_cstr(&text)),
+        why("an entry is removed only if all of its members match"),
+        fix("give the entry exactly as the object shows it"));
+    buf_done(&text);
+    return r;
+}
+
+static int edit_list(const struct field *f, struct value *spec, const struct value *entries,
+    bool removes, struct err *e)
+{
+    const struct value *was = value_get(spec, f->name);
+    for (size_t i = 0; removes && i < entries->n; i++)
+        if (!list_has(was, entries->v[i]))
+            return refuse_absent(f, entries->v[i], e);
+    struct value *list = value_list();
+    for (size_t i = 0; value_is(was, VALUE_LIST) && i < was->n; i++)
+        if (!removes || !list_has(entries, was->v[i]))
+            value_add(list, value_clone(was->v[i]));
+    for (size_t i = 0; !removes && i < entries->n; i++)
+        if (!list_has(list, entries->v[i]))
+            value_add(list, value_clone(entries->v[i]));
+    value_set(spec, f->name, list);
+    return 0;
+}
+
+/* Entries are compared in their normal form. */
+static int edit_field(const struct kind_info *kind, const struct field *f, struct value *spec,
+    const struct value *raw, bool removes, struct err *e)
+{
+    struct errs errs = {0};
+    struct check c = {.kind = kind, .errs = &errs};
+    struct value *entries = check_field(&c, f, raw);
+    int r = c.first;
+    if (r < 0)
+        *e = errs.v[0];
+    else if (entries)
+        r = edit_list(f, spec, entries, removes, e);
+    value_free(entries);
+    buf_done(&c.at);
+    errs_done(&errs);
+    return r;
+}
+
+int patch_entries(const struct kind_info *kind, struct value *spec, const struct value *entries,
+    bool removes, struct err *e)
+{
+    int r = 0;
+    for (size_t i = 0; r == 0 && value_is(entries, VALUE_MAP) && i < entries->n; i++) {
+        const struct field *f = schema_field(kind->fields, entries->keys[i]);
+        if (!f)
+            return schema_field_unknown(kind, NULL, entries->keys[i], e);
+        if (!(f->flags & FIELD_LIST) || f->flags & FIELD_PER_NODE)
+            return err_set(e, ERR_FIELD_TYPE, what("%s cannot be edited by entry", f->name),
+                why("the field is not a list with one value for all nodes"),
+                fix("set the whole field"));
+        r = edit_field(kind, f, spec, entries->v[i], removes, e);
+    }
+    return r;
 }

@@ -12,5 +12,10 @@
  */
 int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct value *spec,
     const struct value *patch, struct err *e);
+/* Adds the entries of each list in `entries` to the same list of the spec, unless they are there,
+ * or removes them. On failure the spec may be half edited. Errors: those of schema_check;
+ * ERR_FIELD_TYPE: a field is no list; ERR_NOT_FOUND: an entry that is to be removed. */
+int patch_entries(const struct kind_info *kind, struct value *spec, const struct value *entries,
+    bool removes, struct err *e);
 
 #endif

@@ -46,6 +46,7 @@ struct doc {
     size_t index;
     const struct value *v;
     enum doc_op op;
+    bool adds, removes; /* DOC_SET: the spec has entries of lists, not whole values */
     const struct kind_info *kind;
     const char *name, *node, *rev, *take;
     const char *to;             /* its name from now on; NULL: it keeps the one that it has */
@@ -123,6 +124,9 @@ static bool doc_op_read(struct doc *doc)
     const char *op = value_get_text(doc->v, "op");
     if (!op)
         return true;
+    doc->adds = strcmp(op, "add") == 0;
+    doc->removes = strcmp(op, "remove") == 0;
+    op = doc->adds || doc->removes ? "set" : op;
     for (size_t i = 0; i < ARRAY_LEN(doc_ops); i++) {
         if (strcmp(op, doc_ops[i]) == 0) {
             doc->op = (enum doc_op)i;
@@ -130,7 +134,7 @@ static bool doc_op_read(struct doc *doc)
         }
     }
     doc_refuse(doc, "/op", ERR_FIELD_RANGE, what("unknown op %.64s", op),
-        why("op is one of put, create, set, delete and prune"), NULL);
+        why("op is one of put, create, set, add, remove, delete and prune"), NULL);
     return false;
 }
 
@@ -352,8 +356,8 @@ static void spec_keep_vni(const struct doc *doc, struct value *spec)
     const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
     const struct value *asked = value_get(spec, "vni");
     bool any = !asked || value_is(asked, VALUE_NULL) || value_is(asked, VALUE_TEXT);
-    if (doc->kind->kind == KIND_OVERLAY && doc->op == DOC_PUT && value_is(is, VALUE_INT) && any &&
-        entry_status(intent_entry(doc->a->intent, &doc->live->id)) == CHANGE_COMMITTED &&
+    if (K_WITH_VNI & 1u << doc->kind->kind && doc->op == DOC_PUT && value_is(is, VALUE_INT) &&
+        any && entry_status(intent_entry(doc->a->intent, &doc->live->id)) == CHANGE_COMMITTED &&
         ledger_serves(
             doc->a->intent, value_is(asked, VALUE_TEXT) ? asked->s : "auto", (uint64_t)is->i))
         value_set(spec, "vni", value_clone(is));
@@ -389,6 +393,19 @@ static void spec_keep_read_only(const struct doc *doc, struct value *spec)
     }
 }
 
+/* The router that the spec names, as the earlier documents leave it; NULL: none. */
+static const struct object *named_router(const struct doc *doc, const struct value *spec)
+{
+    const char *name = value_get_text(spec, "router");
+    for (size_t i = 0; name && i < doc->d->change->ops_n; i++) {
+        const struct op *op = &doc->d->change->ops[i];
+        if (op->type == OP_PUT && op->object->kind == KIND_ROUTER &&
+            ifname_same(op->object->name, name))
+            return op->object;
+    }
+    return name ? intent_find(doc->a->intent, KIND_ROUTER, name, NULL, NULL) : NULL;
+}
+
 /* The whole document as it is to be, for the schema. NULL: its edit is refused. */
 static struct value *doc_whole(const struct doc *doc)
 {
@@ -399,7 +416,10 @@ static struct value *doc_whole(const struct doc *doc)
     if (doc->op == DOC_SET && doc->live) {
         s = value_clone(doc->taken ? doc->taken->spec : doc->live->spec);
         struct err e = {0};
-        if (patch_spec(doc->kind, &(doc->taken ? doc->taken : doc->live)->nodes, s, spec, &e) < 0) {
+        const struct nodes *nodes = &(doc->taken ? doc->taken : doc->live)->nodes;
+        int r = doc->adds || doc->removes ? patch_entries(doc->kind, s, spec, doc->removes, &e)
+                                          : patch_spec(doc->kind, nodes, s, spec, &e);
+        if (r < 0) {
             err_at(&e, "/docs/%zu/spec", doc->index);
             *errs_add(&doc->d->errs) = e;
             value_free(s);
@@ -424,6 +444,8 @@ static struct value *doc_whole(const struct doc *doc)
     else if (doc->live && !doc->kind->is_managed && !ends)
         value_set(
             whole, "nodes", nodes_to_value(doc->taken ? &doc->taken->nodes : &doc->live->nodes));
+    else if (!ends && !doc->node && named_router(doc, s))
+        value_set(whole, "nodes", nodes_to_value(&named_router(doc, s)->nodes));
     value_free(ends);
     value_set(whole, "spec", s);
     return whole;
@@ -504,7 +526,7 @@ static void doc_put(struct doc *doc)
     if (doc->live)
         o->id = doc->live->id;
     if (doc->to)
-        rename_keep(doc->live, o);
+        rename_keep(doc->a->intent, doc->live, o);
     const char *source = doc->source ? doc->source : doc->live ? doc->live->source : NULL;
     o->source = source ? mem_strdup(source) : NULL;
     doc_answer(doc, o);

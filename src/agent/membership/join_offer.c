@@ -55,11 +55,10 @@ static struct object *reduced(const struct object *whole, const struct ledger *l
     o->source = NULL;
     keep_own_name(&o->nodes, node);
     keep_own_values(o, node);
-    if (o->kind == KIND_OVERLAY) {
+    if (o->kind == KIND_OVERLAY)
         keep_own_endpoints(o, node);
-        if (ledger_vni_of(l, whole))
-            value_set_int(o->spec, "vni", ledger_vni_of(l, whole));
-    }
+    if (K_WITH_VNI & 1u << o->kind && ledger_vni_of(l, whole))
+        value_set_int(o->spec, "vni", ledger_vni_of(l, whole));
     if (o->kind == KIND_CLUSTER) {
         o->id = (object_id){0}; /* only its creation makes it the cluster object */
         /* These settings do not affect a host's interfaces. */

@@ -97,7 +97,7 @@ static void world_nodes(struct object *o)
             buf_printf(&names, "%s%s", names.n ? "," : "", node);
     }
     if (names.n > 0 || o->nodes.type == NODES_ALL) {
-        bool managed = schema_kinds[o->kind].is_managed, given = names.n > 0;
+        bool managed = K_CLUSTER_WIDE & 1u << o->kind, given = names.n > 0;
         struct value *v = value_text(given ? buf_cstr(&names) : managed ? "all" : "n1");
         nodes_done(&o->nodes);
         assert_int_equal(nodes_parse(v, &o->nodes, NULL), 0);

@@ -105,8 +105,8 @@ static void test_the_far_end_of_a_veth_keeps_its_name(void **state)
     const struct object *veth = intent_find(w.in, KIND_PORT, "db1", "n1", NULL);
     const struct object *tap = intent_find(w.in, KIND_PORT, "web1", "n1", NULL);
     struct object *a = object_clone(veth), *b = object_clone(tap);
-    rename_keep(veth, a);
-    rename_keep(tap, b);
+    rename_keep(w.in, veth, a);
+    rename_keep(w.in, tap, b);
     assert_string_equal(value_get_text(a->spec, "peer"), "db1-gst");
     assert_null(value_get(b->spec, "peer"));
     object_free(a);

@@ -14,6 +14,7 @@
 #include "pool_cases.h"
 #include "route_cases.h"
 #include "silent.h"
+#include "tenant_cases.h"
 #include "vale_cases.h"
 
 /* Of all files; NULL behind the last one. */
@@ -31,6 +32,9 @@ static const struct rules_case *case_at(size_t i)
     if (i < ARRAY_LEN(rules_pool_cases))
         return &rules_pool_cases[i];
     i -= ARRAY_LEN(rules_pool_cases);
+    if (i < ARRAY_LEN(rules_tenant_cases))
+        return &rules_tenant_cases[i];
+    i -= ARRAY_LEN(rules_tenant_cases);
     return i < ARRAY_LEN(rules_route_cases) ? &rules_route_cases[i] : NULL;
 }
 
@@ -148,10 +152,39 @@ static bool outcome_fits(const struct rules_case *c, const struct outcome *o)
     return false;
 }
 
+/* For the cases of limits, a text may end in "N*PART": N times that part, with # counting from 1.
+ * At the start of the text the parts are lines, otherwise the entries of a field. The caller's. */
+static char *expand(const char *text)
+{
+    const char *star = strchr(text, '*'), *count = star;
+    struct buf b = BUF_INIT;
+    if (!star)
+        return mem_strdup(text);
+    while (count > text && count[-1] != '=')
+        count--;
+    buf_add(&b, text, (size_t)(count - text));
+    for (long i = 1, n = strtol(count, NULL, 10); i <= n; i++) {
+        int head = (int)strcspn(star + 1, "#");
+        buf_printf(
+            &b, "%.*s%ld%s%s", head, star + 1, i, star + 2 + head, count == text ? "\n" : ";");
+    }
+    char *all = mem_strdup(buf_cstr(&b));
+    buf_done(&b);
+    return all;
+}
+
+static struct change *change_of(struct world *w, const struct rules_case *c)
+{
+    char *lines = expand(c->change);
+    struct change *change = world_change(w, lines);
+    free(lines);
+    return change;
+}
+
 /* What is given, in changes of its own where lines of "--" part it. */
 static void give(struct world *w, const char *given)
 {
-    char *copy = mem_strdup(given ? given : ""), *rest = copy;
+    char *copy = expand(given ? given : ""), *rest = copy;
     while (*rest) {
         char *end = strstr(rest, "\n--\n");
         if (end)
@@ -169,7 +202,7 @@ static bool case_holds(const struct rules_case *c)
     give(&w, c->given);
     char *before = world_dump(w.in);
     uint64_t slots = ledger_last(w.ledger);
-    struct change *change = world_change(&w, c->change);
+    struct change *change = change_of(&w, c);
     struct outcome o;
     try_change(&w, change, NULL, &o);
     bool holds = outcome_fits(c, &o);
@@ -212,7 +245,7 @@ static struct outcome rule_says(const struct rules_case *c, const struct rule *r
     struct world w;
     world_open(&w);
     give(&w, c->given);
-    struct change *change = world_change(&w, c->change);
+    struct change *change = change_of(&w, c);
     struct outcome o;
     try_change(&w, change, rule, &o);
     change_free(change);

@@ -1,0 +1,130 @@
+/* tenant_cases.h: the cases of rules_test.c for routers, firewalls and the ports of guests. A case
+ * without `says` must pass in silence. */
+#ifndef KAR_TESTS_RULES_TENANT_CASES_H
+#define KAR_TESTS_RULES_TENANT_CASES_H
+
+#include "cases.h"
+
+#define T_VLAN(name, tag)                                                                   \
+    "vlan " name " nodes=n1,n2,n3 parent=eth1 tag=" tag " address=n1=10.0." tag ".1/24,n2=" \
+    "10.0." tag ".2/24,n3=10.0." tag ".3/24\n"
+#define T_ROUTER(name) "router " name " nodes=n1,n2 "
+#define T_OVERLAY(name, router) "overlay " name " nodes=n1,n2 vlan=fabric router=" router " "
+#define T_BASE T_VLAN("fabric", "110") T_ROUTER("acme") "exit=host\nswitch public nodes=n1,n2\n"
+#define T_WEB T_BASE T_OVERLAY("web", "acme") "subnet=10.1.0.0/24\n"
+#define T_EXIT "exit=public exit_nodes=n1,n2 address=198.51.100.100/24 "
+#define T_LAN "switch lan nodes=n1 vlan_filtering=true\nport tap1 nodes=n1 switch=lan\n"
+
+/* clang-format off */
+static const struct rules_case rules_tenant_cases[] = {
+    /* --- references --- */
+    {"reference", T_BASE, T_OVERLAY("web", "acne") "subnet=10.1.0.0/24", .says = {
+        {"ref-unknown", "/docs/0/spec/router"}}},
+    {"reference", T_LAN, "port vm1 nodes=n1 switch=lan firewall=https mirror=nowhere", .says = {
+        {"ref-unknown", "/docs/0/spec/firewall"}, {"ref-unknown", "/docs/0/spec/mirror"}}},
+    {"reference", T_WEB "overlay bare nodes=n1,n2 vlan=fabric", "firewall db in=from=web,db;from=bare out=to=lan", .says = {
+        {"ref-kind", "/docs/0/spec/in/1"}, {"ref-unknown", "/docs/0/spec/out/0"}}},
+    {"referenced", T_WEB, "delete router acme", .says = {{"in-use", "/docs/0"}}},
+    {"referenced", T_WEB, "delete router acme\ndelete overlay web"},
+    {"referenced", T_WEB "firewall db in=from=web", "delete overlay web", .says = {{"in-use", "/docs/0"}}},
+    {"referenced", T_LAN "firewall db\nport vm1 nodes=n1 switch=lan firewall=db", "delete firewall db", .says = {
+        {"in-use", "/docs/0"}}},
+    {"referenced", "firewall db in=from=db", "delete firewall db"},
+    {"isolates", T_BASE T_ROUTER("globex") T_EXIT, "delete switch public", .says = {
+        {"W in-use", "/docs/0", "--yes"}}},
+    {"name-reserved", NULL, "switch xr-0123abcd nodes=n1", .says = {{"name-invalid", "/docs/0/name"}}},
+
+    /* --- firewalls and ports --- */
+    {"firewall-nodes", NULL, "firewall db nodes=n1,n2", .says = {{"field-conflict", "/docs/0/nodes"}}},
+    {"firewall-rules", NULL, "firewall db in=tcp=22;icmp=false", .says = {
+        {"field-conflict", "/docs/0/spec/in/1/icmp"}}},
+    {"firewall-rules", NULL, "firewall db in=4097*tcp=#", .says = {{"limit", "/docs/0/spec/in"}}},
+    {"firewall-count", T_LAN "firewall a\nfirewall b\nfirewall c\nfirewall d\nfirewall e\nfirewall f\nfirewall g\n"
+                       "firewall h\nfirewall i", "set port tap1 firewall=a,b,c,d,e,f,g,h,i", .says = {
+        {"limit", "/docs/0/spec/firewall"}}},
+    {"port-guest", "firewall db\nvale fast nodes=n1", "port vm1 nodes=n1 vale=fast firewall=db rate_mbit=1 guard=false", .says = {
+        {"field-conflict", "/docs/0/spec/firewall"}, {"field-conflict", "/docs/0/spec/rate_mbit"}}},
+    {"port-guest", T_LAN, "set port tap1 address=10.1.0.2,10.1.0.3", .says = {{"limit", "/docs/0/spec/address"}}},
+    {"port-guest", T_BASE T_OVERLAY("web", "acme") "subnet=10.1.0.0/24,fd00:1::/64",
+        "port vm1 nodes=n1 switch=web address=10.1.0.5,fd00:1::5", .says = {{"field-conflict", "/docs/0/spec/address"}}},
+    {"port-guest", T_LAN, "set port tap1 address=10.1.0.2 trunk=10", .says = {{"field-conflict", "/docs/0/spec/trunk"}}},
+    {"port-guest", T_LAN, "set port tap1 address=10.1.0.2 trunk=10 guard=false"},
+    {"port-guest", T_LAN, "set port tap1 mac=52:54:00:00:00:01 guest_mac=52:54:00:00:00:01", .says = {
+        {"field-conflict", "/docs/0/spec/guest_mac"}}},
+    {"port-mirror", T_LAN, "set port tap1 mirror=tap1", .says = {{"field-conflict", "/docs/0/spec/mirror"}}},
+    {"port-mirror", T_LAN "port vm1 nodes=n1 switch=lan mirror=tap1\nport tap2 nodes=n1 switch=lan",
+        "set port tap1 mirror=tap2", .says = {{"field-conflict", "/docs/0/spec/mirror"}}},
+    {"port-switch", T_LAN, "port vm1 nodes=n1 switch=tap1", .says = {{"ref-kind", "/docs/0/spec/switch"}}},
+
+    /* --- exits --- */
+    {"router-count", "4096*router r#", "router acme", .says = {{"limit", "/docs/0"}}},
+    {"router-exit", NULL, "router acme exit_nodes=n1 forwards=tcp=80,to=10.1.0.2", .says = {
+        {"field-conflict", "/docs/0/spec/exit_nodes"}, {"field-conflict", "/docs/0/spec/forwards"}}},
+    {"router-exit", NULL, "router acme exit=host nat=false gateway=192.0.2.1", .says = {
+        {"field-conflict", "/docs/0/spec/nat"}, {"field-conflict", "/docs/0/spec/gateway"}}},
+    {"router-exit", T_BASE, "set router acme exit_nodes=n1,n3,n9", .says = {
+        {"node-unknown", "/docs/0/spec/exit_nodes/1"}, {"node-unknown", "/docs/0/spec/exit_nodes/2"}}},
+    {"router-exit", T_BASE, "set router acme exit=public", .says = {
+        {"field-missing", "/docs/0/spec/exit_nodes"}, {"field-missing", "/docs/0/spec/address"}}},
+    {"router-exit", T_BASE, "set router acme " T_EXIT "address=198.51.100.255/24,192.0.2.1/24 gateway=192.0.2.9", .says = {
+        {"field-range", "/docs/0/spec/address"}, {"limit", "/docs/0/spec/address"},
+        {"field-conflict", "/docs/0/spec/gateway"}}},
+    {"router-exit", T_BASE, "set router acme " T_EXIT "address=198.51.100.1/24,2001:db8::1/64 gateway=198.51.100.254,fe80::1"},
+    {"router-switch", T_BASE "switch local nodes=n1", "set router acme " T_EXIT "exit=local", .says = {
+        {"ref-unknown", "/docs/0/spec/exit"}}},
+    {"router-switch", T_BASE, "set router acme " T_EXIT "exit=fabric exit_nodes=n1", .says = {
+        {"ref-kind", "/docs/0/spec/exit"}}},
+    {"router-address", T_BASE T_ROUTER("globex") T_EXIT "forwards=address=198.51.100.101,to=10.1.0.2",
+        "set router acme " T_EXIT "address=198.51.100.101/24 forwards=address=10.0.110.3,to=10.1.0.2", .says = {
+        {"address-taken", "/docs/0/spec/address"}, {"address-taken", "/docs/0/spec/forwards"}}},
+    {"overlay-vni", T_BASE "overlay red nodes=n1,n2 vlan=fabric vni=77", "router globex vni=77", .says = {
+        {"vni-taken", "/docs/0/spec/vni", "karctl overlay delete red"}}},
+
+    /* --- forwards --- */
+    {"router-forwards", T_BASE, "set router acme forwards=1025*tcp=#,to=10.1.0.2", .says = {
+        {"limit", "/docs/0/spec/forwards"}, {"W in-use", "/docs/0/spec/forwards/21", "--yes"}}},
+    {"router-forwards", T_BASE, "set router acme forwards=to=10.1.0.2;address=192.0.2.1,to=10.1.0.2", .says = {
+        {"field-conflict", "/docs/0/spec/forwards/0"}, {"field-conflict", "/docs/0/spec/forwards/1"}}},
+    {"router-forwards", T_BASE, "set router acme " T_EXIT "forwards=address=198.51.100.100,to=10.1.0.2;"
+                                "address=198.51.100.7,to=10.1.0.2:22;tcp=80,to=fd00::2", .says = {
+        {"field-conflict", "/docs/0/spec/forwards/0"}, {"field-conflict", "/docs/0/spec/forwards/1"},
+        {"field-conflict", "/docs/0/spec/forwards/2"}}},
+    {"router-forwards", T_WEB, "set router acme " T_EXIT "forwards=tcp=80,to=10.1.0.2;udp=80,to=10.1.0.3;tcp=80,to=10.1.0.4;"
+                               "address=198.51.100.7,to=10.1.0.2;address=198.51.100.8,to=10.1.0.2;tcp=81,to=10.2.0.2", .says = {
+        {"field-conflict", "/docs/0/spec/forwards/2"}, {"field-conflict", "/docs/0/spec/forwards/4"},
+        {"W ref-unknown", "/docs/0/spec/forwards/5"}}},
+    {"router-host-ports", T_WEB T_ROUTER("globex") "exit=host forwards=tcp=80,to=10.1.0.2",
+        "set router acme forwards=tcp=80,udp=80,to=10.1.0.2;udp=4789,to=10.1.0.2;tcp=8747,to=10.1.0.2;tcp=22,to=10.1.0.2", .says = {
+        {"address-taken", "/docs/0/spec/forwards/0"}, {"address-taken", "/docs/0/spec/forwards/1"},
+        {"address-taken", "/docs/0/spec/forwards/2"}, {"W in-use", "/docs/0/spec/forwards/3", "--yes"}}},
+    {"router-host-ports", T_WEB T_ROUTER("globex") "exit=host exit_nodes=n2 forwards=tcp=80,to=10.1.0.2",
+        "set router acme exit_nodes=n1 forwards=tcp=80,to=10.1.0.2"},
+
+    /* --- routed overlays --- */
+    {"routed-fields", T_WEB, "set overlay web learning=flood", .says = {{"field-conflict", "/docs/0/spec/learning"}}},
+    {"routed-fields", T_WEB, "set overlay web static=mac=52:54:00:00:00:01,endpoint=10.0.110.9", .says = {
+        {"field-conflict", "/docs/0/spec/static"}}},
+    {"routed-nodes", T_WEB, "set overlay web nodes=n1,n2,n3", .says = {{"field-conflict", "/docs/0/nodes"}}},
+    {"routed-nodes", T_WEB, "set router acme nodes=n1,n3", .says = {{"field-conflict", "/docs/0/nodes"}}},
+    {"routed-nodes", T_WEB, "set router acme nodes=n1,n2,n3", .says = {{"W field-conflict", "/docs/0/nodes"}}},
+    {"routed-nodes", T_WEB, "set router acme nodes=n1,n2,n3\nset overlay web nodes=n1,n2,n3"},
+    {"routed-nodes", T_BASE "router globex", T_OVERLAY("web", "globex") "subnet=10.1.0.0/24", .says = {
+        {"field-conflict", "/docs/0/nodes"}}},
+    {"routed-underlay", T_WEB T_VLAN("other", "111"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24 vlan=other encrypt=true", .says = {
+        {"field-conflict", "/docs/0/spec/encrypt"}, {"overlay-underlay", "/docs/0/spec/vlan"}}},
+    {"routed-subnets", T_WEB, T_OVERLAY("db", "acme") "subnet=10.1.0.0/16", .says = {
+        {"address-taken", "/docs/0/spec/subnet"}}},
+    /* Another tenant may have the same subnet, or that of the underlay. */
+    {"routed-subnets", T_WEB T_ROUTER("globex"), T_OVERLAY("db", "globex") "subnet=10.0.0.0/8"},
+    {"routed-subnets", T_WEB "overlay bare nodes=n1,n2 vlan=fabric subnet=10.1.0.0/24", "set router acme " T_EXIT "nat=false", .says = {
+        {"address-taken", "/docs/0/spec/nat"}}},
+    {"routed-subnets", T_WEB, "set router acme " T_EXIT "address=10.1.0.100/24", .says = {
+        {"address-taken", "/docs/0/spec/address"}}},
+    {"tenant-uplink", T_WEB, "switch lan nodes=n1 uplink=web\nvale fast nodes=n2 overlay=web", .says = {
+        {"field-conflict", "/docs/0/spec/uplink"}, {"field-conflict", "/docs/1/spec/overlay"}}},
+    {"tenant-uplink", T_BASE "firewall db\noverlay bare nodes=n1,n2 vlan=fabric\nswitch lan nodes=n1 uplink=bare",
+        "set overlay bare firewall=db", .says = {{"field-conflict", "/docs/0/spec/firewall"}}},
+};
+/* clang-format on */
+
+#endif
