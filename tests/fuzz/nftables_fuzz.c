@@ -29,10 +29,11 @@ static void check_entries(const struct netstate *s)
             in_a_set |= ruleset_set_has(&ruleset_sets[k], f);
         FUZZ_CHECK(in_a_set && f->link[0] && !f->link[IFNAME_MAX] && !f->underlay[IFNAME_MAX]);
     }
-    ruleset_script(s->filters.v, s->filters.n, &script);
-    ruleset_script(NULL, 0, &empty);
+    ruleset_script(nft_parts_of(s), s, 0, &script);
+    ruleset_script(nft_parts_of(s), &(struct netstate){0}, 0, &empty);
     FUZZ_CHECK(count(&script, '{') == count(&script, '}') && count(&script, '"') % 2 == 0);
-    FUZZ_CHECK(count(&script, ';') == count(&empty, ';') && count(&script, '*') == 0);
+    FUZZ_CHECK(
+        count(&script, ';') == count(&empty, ';') && count(&script, '*') == count(&empty, '*'));
     buf_done(&script);
     buf_done(&empty);
 }
@@ -64,9 +65,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     check_bridged(bytes, left);
     for (struct nlmsghdr *h = bytes; nlmsg_ok(h, left); h = nlmsg_next(h, &left))
         listing_take(&l, h);
-    check_entries(&l.tables[TABLE_INET].entries);
+    check_entries(&l.entries[TABLE_INET]);
     listing_finish(&l, &s);
-    FUZZ_CHECK(s.filters.n == 0 || netstate_has_ruleset(&s));
+    FUZZ_CHECK(s.filters.n + s.elements.n == 0 || netstate_has_ruleset(&s));
     netstate_done(&s);
     free(bytes);
     return 0;

@@ -271,6 +271,7 @@ static struct netstate ground_look(struct model *m)
     must(r->filter->ops->dump(r->filter, false, &filter, &e) == 0, "the packet filter", &e);
     s.rulesets = filter.rulesets;
     s.filters = filter.filters;
+    s.elements = filter.elements;
     return s;
 }
 

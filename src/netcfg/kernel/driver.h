@@ -9,6 +9,8 @@
 
 /* Succeeds also on a host without nftables. */
 int nftables_driver_open(struct kernel **ret, struct err *e);
+/* Whether nft(8) and the kernel have one of the KF_NFT_… features; false for any other. */
+bool nftables_probe(enum kernel_feature f);
 /* Succeeds also on a host without WireGuard. */
 int wireguard_driver_open(struct kernel **ret, struct err *e);
 

@@ -20,6 +20,9 @@ enum kernel_feature {
     KF_BR_FDB_MAX,
     KF_IPV6,
     KF_NFTABLES, /* nft(8) is installed, and it and the kernel accept the ruleset */
+    KF_NFT_BRIDGE,
+    KF_NFT_CONNTRACK, /* in the bridge family */
+    KF_NFT_NAT,
     KF_COUNT
 };
 struct kernel_features {
@@ -29,10 +32,12 @@ struct kernel_features {
     /* Probes a feature that `has` leaves open until an object requires it; NULL: there is none. */
     bool (*probe)(enum kernel_feature f);
 };
-/* Probing GRE loads a module that adds gre0, gretap0 and erspan0 to every network namespace. */
+/* Probing GRE loads a module that adds gre0, gretap0 and erspan0 to every network namespace. The
+ * others load modules, too, that most hosts never need. */
 static inline bool kernel_feature_is_probed_late(enum kernel_feature f)
 {
-    return f == KF_GRETAP;
+    return f == KF_GRETAP || f == KF_IFB || f == KF_NFT_BRIDGE || f == KF_NFT_CONNTRACK ||
+           f == KF_NFT_NAT;
 }
 /* For a feature that an object requires. */
 bool kernel_feature_require(const struct kernel_features *features, enum kernel_feature f);
@@ -110,6 +115,15 @@ static inline int link_counter_cmp(const void *a, const void *b)
     return (x->index > y->index) - (x->index < y->index);
 }
 
+struct element_count {
+    struct netelement element;
+    uint64_t packets, bytes;
+};
+struct element_counts {
+    struct element_count *v;
+    size_t n, cap;
+};
+
 struct kernel_ops {
     /* The whole state of this network namespace, sorted. With stats only when asked. ret is the
      * caller's (netstate_done). Errors: ERR_KERNEL. */
@@ -160,6 +174,11 @@ struct kernel_ops {
     /* Sends a gratuitous ARP request or an unsolicited neighbour advertisement for an address of
      * the link. Best effort; does not block. NULL in kernel_fake.c. */
     void (*announce)(struct kernel *k, const struct netlink *l, const struct ip *address);
+    /* The counters of the elements of a set (nftables/part.h), of one link or with NULL of all. An
+     * element that generates rules has the sum of theirs. `v` of ret is the caller's to free. NULL
+     * in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
+    int (*elements)(struct kernel *k, unsigned part, unsigned set, const char *link,
+        struct element_counts *ret, struct err *e);
     /* Only the WireGuard rows, whose changes cause no event. ret is the caller's. NULL in
      * kernel_fake.c. Errors: ERR_KERNEL. */
     int (*wireguard)(struct kernel *k, struct netstate *ret, struct err *e);
@@ -198,15 +217,21 @@ struct netstate *kernel_fake_state(struct kernel *k);
 void kernel_fake_fail(struct kernel *k, size_t n, int errno_, bool crash);
 void kernel_fake_feature(struct kernel *k, enum kernel_feature f, bool has);
 
-/* For those who carry out operations in order: names that somebody else took before a link of ours
- * was made. Names are the operations'. */
+/* For those who carry out operations in order: links on which no further operation may run, because
+ * another program took the name before ours was created, or their set elements could not be added.
+ * Names are the operations'. */
 struct taken {
-    const char **v;
+    struct taken_link {
+        const char *name;
+        int errno_;
+        bool unprotected;
+    } * v;
     size_t n, cap;
 };
 void taken_note(struct taken *t, const struct kop *ops, size_t n, const struct kop_result *results);
 bool taken_has(const struct taken *t, const struct kop *op);
-void taken_refuse(struct kop_result *ret); /* the result of such an operation */
+/* The result of such an operation. */
+void taken_refuse(const struct taken *t, const struct kop *op, struct kop_result *ret);
 void taken_done(struct taken *t);
 
 #endif

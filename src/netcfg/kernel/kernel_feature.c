@@ -10,6 +10,10 @@ const char *kernel_feature_text(enum kernel_feature f)
         [KF_BR_FDB_MAX] = "a limit for a bridge's MAC table (6.7)",
         [KF_IPV6] = "IPv6",
         [KF_NFTABLES] = "nftables",
+        [KF_NFT_BRIDGE] = "nftables for bridges (NF_TABLES_BRIDGE)",
+        [KF_NFT_CONNTRACK] =
+            "connection tracking on bridges (nf_conntrack_bridge, nft_meta_bridge)",
+        [KF_NFT_NAT] = "NAT with nftables (nft_nat, nft_masq)",
     };
     for (size_t k = 0; k < LINK_KINDS; k++)
         if (linkkinds[k].needs == f)

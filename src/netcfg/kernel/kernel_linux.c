@@ -175,6 +175,13 @@ static int firewall(struct kernel *k, bool count, struct bridge_firewall *ret, s
     return nft->ops->firewall(nft, count, ret, e);
 }
 
+static int elements(struct kernel *k, unsigned part, unsigned set, const char *link,
+    struct element_counts *ret, struct err *e)
+{
+    struct kernel *nft = driver(k, ROW_DRIVER_NFT);
+    return nft->ops->elements(nft, part, set, link, ret, e);
+}
+
 /* --- requests for WireGuard alone ------------------------------------------------------------- */
 
 static int wireguard(struct kernel *k, struct netstate *ret, struct err *e)
@@ -263,6 +270,7 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
         .dependents = dependents,
         .counters = counters,
         .firewall = firewall,
+        .elements = elements,
         .wireguard = wireguard,
         .wireguard_key = wireguard_key,
         .watch = watch,

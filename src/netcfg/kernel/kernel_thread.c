@@ -41,6 +41,9 @@ struct call { /* what one of the operations was called with */
     struct link_counters *counters;
     struct bridge_firewall *firewall;
     struct device_report *device;
+    struct element_counts *elements;
+    unsigned part, set;
+    const char *name;
     bool count;
     struct err *e;
     int result;
@@ -218,6 +221,19 @@ static int firewall(struct kernel *k, bool count, struct bridge_firewall *ret, s
     return call(k, &(struct call){.run = run_firewall, .count = count, .firewall = ret, .e = e});
 }
 
+static void run_elements(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->elements(real, c->part, c->set, c->name, c->elements, c->e);
+}
+
+static int elements(struct kernel *k, unsigned part, unsigned set, const char *link,
+    struct element_counts *ret, struct err *e)
+{
+    return call(k,
+        &(struct call){
+            .run = run_elements, .part = part, .set = set, .name = link, .elements = ret, .e = e});
+}
+
 static void run_wireguard(struct kernel *real, struct call *c)
 {
     c->result = real->ops->wireguard(real, c->state, c->e);
@@ -312,6 +328,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .dependents = real->ops->dependents != NULL ? dependents : NULL,
         .counters = real->ops->counters != NULL ? counters : NULL,
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
+        .elements = real->ops->elements != NULL ? elements : NULL,
         .wireguard = real->ops->wireguard != NULL ? wireguard : NULL,
         .wireguard_key = real->ops->wireguard_key != NULL ? wireguard_key : NULL,
         .watch = real->ops->watch != NULL ? watch : NULL,

@@ -95,28 +95,61 @@ static int apply_one(struct kernel_fake *f, const struct kop *op)
     return netmodel_apply(&f->state, op);
 }
 
+static bool is_of_nftables(const struct kop *op)
+{
+    return kop_is_row(op) && row_infos[kop_row_kind(op)].driver == ROW_DRIVER_NFT;
+}
+
+static void nftables_copy(struct netstate *to, const struct netstate *from)
+{
+    for (enum row_kind k = 0; k < ROW_KINDS; k++) {
+        if (row_infos[k].driver != ROW_DRIVER_NFT)
+            continue;
+        to->rows[k].n = 0;
+        for (size_t i = 0; i < from->rows[k].n; i++)
+            rows_push(to, k, row_at(from, k, i));
+    }
+}
+
+/* Operation i failed, and with it those before it in its transaction. */
+static void roll_back(struct kernel_fake *f, const struct netstate *before, const struct kop *ops,
+    size_t i, struct kop_result *results, struct taken *taken)
+{
+    nftables_copy(&f->state, before);
+    for (; i > 0 && is_of_nftables(&ops[i - 1]); i--) {
+        results[i - 1] = results[i];
+        taken_note(taken, &ops[i - 1], 1, &results[i - 1]);
+    }
+}
+
 static int fake_apply(struct kernel *k, const struct kop *ops, size_t n,
     struct kop_result *ret_results, struct err *e)
 {
     struct kernel_fake *f = fake_of(k);
     struct taken taken = {0};
+    struct netstate before = {0};
     if (n > 0)
         touch(f);
     for (size_t i = 0; i < n && !f->crashed; i++) {
         struct kop_result *r = &ret_results[i];
         if (taken_has(&taken, &ops[i])) {
-            taken_refuse(r);
+            taken_refuse(&taken, &ops[i], r);
             continue;
         }
+        if (is_of_nftables(&ops[i]) && (i == 0 || !is_of_nftables(&ops[i - 1])))
+            nftables_copy(&before, &f->state);
         int aborted = kop_continues_transaction(ops, i) ? ret_results[i - 1].errno_ : 0;
         *r = (struct kop_result){.errno_ = aborted != 0 ? aborted : apply_one(f, &ops[i])};
         if (r->errno_ != 0) {
             r->code = r->errno_ == EOPNOTSUPP ? -ERR_KERNEL_LACKS : -ERR_KERNEL;
             snprintf(r->text, sizeof(r->text), "%s", strerror(r->errno_));
         }
+        if (r->errno_ != 0 && aborted == 0 && !f->crashed && is_of_nftables(&ops[i]))
+            roll_back(f, &before, ops, i, ret_results, &taken);
         taken_note(&taken, &ops[i], 1, r);
     }
     taken_done(&taken);
+    netstate_done(&before);
     if (f->crashed)
         return err_set(e, ERR_KERNEL, what("the process is gone"), NULL, NULL);
     return 0;

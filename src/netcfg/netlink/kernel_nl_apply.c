@@ -185,7 +185,8 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
     memset(ret_results, 0, n * sizeof(*ret_results));
     for (size_t from = 0; from < n;) {
         if (taken_has(&taken, &ops[from])) {
-            taken_refuse(&ret_results[from++]);
+            taken_refuse(&taken, &ops[from], &ret_results[from]);
+            from++;
             continue;
         }
         size_t run = run_length(ops + from, n - from, &taken);

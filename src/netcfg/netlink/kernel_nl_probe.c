@@ -12,6 +12,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "netcfg/kernel/driver.h"
 #include "netcfg/netlink/kernel_nl.h"
 
 enum { NO_SUCH_INDEX = 0x7ffffff0 }; /* the kernel counts up from 1 */
@@ -93,6 +94,7 @@ static bool probe_late(enum kernel_feature f)
     struct kernel_nl k = {.ioctl_fd = -1};
     if (found[f])
         return true;
+    found[f] = nftables_probe(f);
     if (kernel_nl_sockets_open(&k, NULL) == 0)
         for (int kind = LINK_OTHER + 1; kind < LINK_KINDS; kind++)
             found[f] |= linkkinds[kind].needs == f && kind_is_known(&k, linkkinds[kind].kernel);

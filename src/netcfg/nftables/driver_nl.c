@@ -1,7 +1,8 @@
-/* driver_nl.c: the driver of the nftables row types, ruleset and filter.
+/* driver_nl.c: the driver of the nftables row types: ruleset, filter and element.
  *
  * Happy path: the rows are listed once and cached. One call of apply is one transaction: entries
- * alone go over netlink, a ruleset goes through nft(8) together with all entries.
+ * and elements alone go over netlink. A ruleset, and elements that generate rules, go through
+ * nft(8) together with the other rows.
  * Failure modes: when another program touches kar's tables they are listed again. A refused
  * transaction fails all of its operations. A host without nftables has no rows and lacks
  * KF_NFTABLES. */
@@ -16,6 +17,8 @@
 #include "netcfg/rows/row.h"
 
 enum { LIST_TRIES = 20 };
+
+static const enum row_kind in_sets[] = {ROW_FILTER, ROW_ELEMENT};
 
 struct nft_driver {
     struct kernel base;
@@ -70,6 +73,13 @@ static int driver_dump(struct kernel *base, bool with_stats, struct netstate *re
     return r;
 }
 
+static void tidy(struct netstate *s)
+{
+    netstate_sort(s);
+    for (size_t t = 0; t < ARRAY_LEN(in_sets); t++)
+        rows_drop_duplicates(s, in_sets[t]);
+}
+
 static int driver_look(struct kernel *base, const char *const *names, size_t n,
     struct netstate *ret, bool *ret_more, struct err *e)
 {
@@ -79,14 +89,61 @@ static int driver_look(struct kernel *base, const char *const *names, size_t n,
     if (r < 0)
         return r;
     *ret = (struct netstate){0};
-    for (size_t k = 0; k < n; k++)
-        for (size_t i = 0; (row = rows_each_on(&d->cache, ROW_FILTER, names[k], &i)) != NULL;)
-            rows_push(ret, ROW_FILTER, row);
-    netstate_sort(ret);
-    rows_drop_duplicates(ret, ROW_FILTER);
+    for (size_t t = 0; t < ARRAY_LEN(in_sets); t++)
+        for (size_t k = 0; k < n; k++)
+            for (size_t i = 0; (row = rows_each_on(&d->cache, in_sets[t], names[k], &i)) != NULL;)
+                rows_push(ret, in_sets[t], row);
+    tidy(ret);
     *ret_more = d->untold;
     d->untold = false;
     return 0;
+}
+
+static int count_rules(struct nft_driver *d, struct element_counts *counts)
+{
+    struct listed_rules listed = {0};
+    int r = nft_socket_list_rules(d->socket, &listed);
+    for (size_t i = 0; r == 0 && i < counts->n; i++) {
+        struct nft_generated g = {0};
+        nft_generate(&counts->v[i].element, 1, &g);
+        for (size_t k = 0; k < g.rules.n; k++) {
+            const struct listed_rule *rule = listed_rules_take(&listed, &g.rules.v[k]);
+            counts->v[i].packets += rule != NULL ? rule->packets : 0;
+            counts->v[i].bytes += rule != NULL ? rule->bytes : 0;
+        }
+        nft_generated_done(&g);
+    }
+    listed_rules_done(&listed);
+    return r;
+}
+
+static int list_counts(
+    struct nft_driver *d, const struct nft_set *set, const char *link, struct element_counts *ret)
+{
+    size_t kept = ret->n = 0;
+    int r = nft_socket_list_counts(d->socket, set, ret);
+    for (size_t i = 0; i < ret->n; i++)
+        if (link == NULL || strcmp(ret->v[i].element.link, link) == 0)
+            ret->v[kept++] = ret->v[i];
+    ret->n = kept;
+    return r == 0 && kept > 0 && set->generate != NULL ? count_rules(d, ret) : r;
+}
+
+static int driver_elements(struct kernel *base, unsigned part, unsigned set, const char *link,
+    struct element_counts *ret, struct err *e)
+{
+    struct nft_driver *d = (struct nft_driver *)base;
+    struct element_counts counts = {0};
+    int r = d->socket != NULL ? EAGAIN : ENOENT;
+    for (int i = 0; r == EAGAIN && i < LIST_TRIES; i++)
+        r = list_counts(d, &nft_part(part)->sets[set], link, &counts);
+    if (r == 0 || r == ENOENT) { /* the part is not installed */
+        *ret = counts;
+        return 0;
+    }
+    free(counts.v);
+    return err_set(e, r == EAGAIN ? ERR_BUSY : ERR_KERNEL,
+        what("cannot read the nftables counters"), why("%s", strerror(r)), NULL);
 }
 
 /* --- changing --------------------------------------------------------------------------------- */
@@ -95,71 +152,146 @@ static int driver_look(struct kernel *base, const char *const *names, size_t n,
 struct change {
     const struct kop *ruleset;      /* NULL: the tables stay */
     struct netstate deleted, added; /* without those that have nothing to do; sorted */
+    bool generates;                 /* one of them generates rules */
 };
 
 static void collect(const struct netstate *cache, const struct kop *ops, size_t n, struct change *c)
 {
     for (size_t i = 0; i < n; i++) {
-        if (kop_row_kind(&ops[i]) == ROW_RULESET)
+        enum row_kind k = kop_row_kind(&ops[i]);
+        if (k == ROW_RULESET) {
             c->ruleset = &ops[i];
-        else if (kop_adds(&ops[i]) != (rows_find(cache, ROW_FILTER, &ops[i].row) != NULL))
-            rows_push(kop_adds(&ops[i]) ? &c->added : &c->deleted, ROW_FILTER, &ops[i].row)
+        } else if (kop_adds(&ops[i]) != (rows_find(cache, k, &ops[i].row) != NULL)) {
+            rows_push(kop_adds(&ops[i]) ? &c->added : &c->deleted, k, &ops[i].row)
                 ->owner = (object_id){{0}};
+            c->generates |= k == ROW_ELEMENT && nft_set_of(&ops[i].element)->generate != NULL;
+        }
     }
-    netstate_sort(&c->deleted);
-    netstate_sort(&c->added);
-    rows_drop_duplicates(&c->deleted, ROW_FILTER);
-    rows_drop_duplicates(&c->added, ROW_FILTER);
+    tidy(&c->deleted);
+    tidy(&c->added);
+}
+
+/* The place of a row among the first n. */
+static size_t place_of(const struct netstate *s, enum row_kind k, size_t n, const void *row)
+{
+    size_t low = 0;
+    while (low < n) {
+        size_t mid = low + (n - low) / 2;
+        if (row_type(k)->cmp(row_at(s, k, mid), row) < 0)
+            low = mid + 1;
+        else
+            n = mid;
+    }
+    return low;
+}
+
+/* Both move each row of the cache at most once, and compare few. */
+static void cache_delete(struct netstate *cache, enum row_kind k, const struct netstate *deleted)
+{
+    size_t n = deleted->rows[k].n, *at = mem_alloc((n + 1) * sizeof(*at));
+    at[n] = cache->rows[k].n;
+    for (size_t i = 0; i < n; i++)
+        at[i] = place_of(cache, k, at[n], row_at(deleted, k, i));
+    for (size_t i = 0; i < n; i++)
+        memmove(row_at(cache, k, at[i] - i), row_at(cache, k, at[i] + 1),
+            (at[i + 1] - at[i] - 1) * row_bytes(k));
+    cache->rows[k].n -= n;
+    free(at);
+}
+
+static void cache_add(struct netstate *cache, enum row_kind k, const struct netstate *added)
+{
+    size_t old = cache->rows[k].n;
+    for (size_t i = 0; i < added->rows[k].n; i++)
+        rows_push(cache, k, row_at(added, k, i));
+    for (size_t i = added->rows[k].n; i-- > 0;) {
+        size_t at = place_of(cache, k, old, row_at(added, k, i));
+        memmove(row_at(cache, k, at + i + 1), row_at(cache, k, at), (old - at) * row_bytes(k));
+        memcpy(row_at(cache, k, at + i), row_at(added, k, i), row_bytes(k));
+        old = at;
+    }
 }
 
 static void cache_update(struct netstate *cache, const struct change *c)
 {
-    size_t kept = 0;
-    for (size_t i = 0; c->deleted.filters.n > 0 && i < cache->filters.n; i++)
-        if (rows_find(&c->deleted, ROW_FILTER, &cache->filters.v[i]) == NULL)
-            cache->filters.v[kept++] = cache->filters.v[i];
-    size_t old = cache->filters.n -= c->deleted.filters.n, added = c->added.filters.n;
-    for (size_t i = 0; i < added; i++)
-        VEC_PUSH(&cache->filters, c->added.filters.v[i]);
-    for (struct netfilter *v = cache->filters.v; added > 0;) { /* a merge from the end */
-        const struct netfilter *last = &c->added.filters.v[added - 1];
-        size_t to = old + added - 1;
-        if (old > 0 && row_filter.cmp(&v[old - 1], last) > 0)
-            v[to] = v[--old];
-        else
-            v[to] = c->added.filters.v[--added];
+    for (size_t t = 0; t < ARRAY_LEN(in_sets); t++) {
+        cache_delete(cache, in_sets[t], &c->deleted);
+        cache_add(cache, in_sets[t], &c->added);
     }
 }
 
-static void result_set(struct kop_result *ret, int errno_)
+static void result_set(struct kop_result *ret, int errno_, const struct change *c)
 {
     if (errno_ == 0)
         return;
     /* A table that was flushed since the plan was made is like a link that is gone. */
     *ret = (struct kop_result){.code = -ERR_KERNEL, .errno_ = errno_ == ENOENT ? ENODEV : errno_};
     snprintf(ret->text, sizeof(ret->text), "%s",
-        errno_ == ENOENT   ? "another program changed the nftables rules of kar"
-        : errno_ == EEXIST ? "another tunnel has this VNI and UDP port"
-                           : strerror(errno_));
+        errno_ == ENOENT           ? "another program changed the nftables rules of kar"
+        : errno_ != EEXIST         ? strerror(errno_)
+        : c->added.elements.n == 0 ? "another tunnel has this VNI and UDP port"
+                                   : "an nftables set has a conflicting element");
+}
+
+/* The rows that a script cannot name. */
+static void find_omitted(const struct netstate *rows, struct netstate *ret)
+{
+    for (size_t i = 0; i < rows->filters.n; i++)
+        if (!ruleset_script_has(&rows->filters.v[i]))
+            VEC_PUSH(&ret->filters, rows->filters.v[i]);
+    for (size_t i = 0; i < rows->elements.n; i++)
+        if (!element_is_plain(&rows->elements.v[i]))
+            VEC_PUSH(&ret->elements, rows->elements.v[i]);
+}
+
+static void run_script(
+    struct nft_driver *d, const struct buf *script, const struct change *c, struct kop_result *ret)
+{
+    struct change omitted = {0};
+    find_omitted(&c->deleted, &omitted.deleted);
+    find_omitted(&c->added, &omitted.added);
+    nft_run(script, false, ret);
+    if (ret->code == 0)
+        result_set(ret, nft_socket_change(d->socket, &omitted.deleted, &omitted.added), c);
+    (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
+    netstate_done(&omitted.deleted);
+    netstate_done(&omitted.added);
 }
 
 static void install(struct nft_driver *d, const struct change *c, struct kop_result *ret)
 {
-    struct netstate all, omitted = {0};
+    struct change all = {0};
     struct buf script = BUF_INIT;
-    netstate_copy(&all, &d->cache);
-    cache_update(&all, c);
-    ruleset_script(all.filters.v, all.filters.n, &script);
-    nft_run(&script, false, ret);
-    for (size_t i = 0; i < all.filters.n; i++)
-        if (!ruleset_script_has(&all.filters.v[i]))
-            VEC_PUSH(&omitted.filters, all.filters.v[i]);
-    if (ret->code == 0)
-        result_set(ret, nft_socket_change(d->socket, &(struct netstate){0}, &omitted));
-    (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
+    uint32_t parts = c->ruleset->ruleset.parts;
+    size_t kept = 0;
+    netstate_copy(&all.added, &d->cache);
+    cache_update(&all.added, c);
+    for (size_t i = 0; i < all.added.elements.n; i++)
+        if (parts & 1U << all.added.elements.v[i].part)
+            all.added.elements.v[kept++] = all.added.elements.v[i];
+    all.added.elements.n = kept;
+    ruleset_script(parts, &all.added, nft_socket_tables(d->socket), &script);
+    run_script(d, &script, &all, ret);
     buf_done(&script);
-    netstate_done(&omitted);
-    netstate_done(&all);
+    netstate_done(&all.added);
+}
+
+static void change_with_rules(struct nft_driver *d, const struct change *c, struct kop_result *ret)
+{
+    struct listed_rules listed = {0};
+    struct buf script = BUF_INIT;
+    int r = EAGAIN;
+    for (int i = 0; r == EAGAIN && i < LIST_TRIES; i++) {
+        listed_rules_done(&listed);
+        r = nft_socket_list_rules(d->socket, &listed);
+    }
+    if (r == 0 && !ruleset_change_script(&c->deleted, &c->added, &listed, &script))
+        r = ENOENT;
+    if (r == 0)
+        run_script(d, &script, c, ret);
+    result_set(ret, r, c);
+    buf_done(&script);
+    listed_rules_done(&listed);
 }
 
 static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
@@ -173,14 +305,16 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
         return r;
     collect(&d->cache, ops, n, &c);
     if (d->socket == NULL)
-        result_set(&result, EOPNOTSUPP);
+        result_set(&result, EOPNOTSUPP, &c);
+    else if (c.ruleset == NULL && c.generates)
+        change_with_rules(d, &c, &result);
     else if (c.ruleset == NULL)
-        result_set(&result, nft_socket_change(d->socket, &c.deleted, &c.added));
+        result_set(&result, nft_socket_change(d->socket, &c.deleted, &c.added), &c);
     else if (kop_adds(c.ruleset))
         install(d, &c, &result);
     else
-        result_set(&result, nft_socket_delete_tables(d->socket));
-    if (c.ruleset == NULL && result.code == 0)
+        result_set(&result, nft_socket_delete_tables(d->socket), &c);
+    if (c.ruleset == NULL && !c.generates && result.code == 0)
         cache_update(&d->cache, &c);
     else
         d->stale = d->socket != NULL;
@@ -235,7 +369,7 @@ static void probe(struct nft_driver *d)
     struct kop_result result = {0};
     struct buf script = BUF_INIT;
     if (!netstate_has_ruleset(&d->cache) || !nft_is_installed()) {
-        ruleset_script(NULL, 0, &script);
+        ruleset_script(0, &(struct netstate){0}, 0, &script);
         nft_run(&script, true, &result);
         buf_done(&script);
     }
@@ -254,6 +388,7 @@ int nftables_driver_open(struct kernel **ret, struct err *e)
         .features = driver_features,
         .close = driver_close,
         .firewall = driver_firewall,
+        .elements = driver_elements,
     };
     struct nft_driver *d = MEM_NEW(struct nft_driver);
     struct err lacking = {0};

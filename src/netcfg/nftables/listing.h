@@ -7,21 +7,28 @@
 
 #include "netcfg/nftables/ruleset.h"
 
-struct listing { /* zero at first */
-    struct {
-        bool exists;
-        size_t chains, rules;
-        struct netstate entries;
-    } tables[RULESET_TABLES];
+struct listing {                             /* zero at first */
+    unsigned tables;                         /* that exist: 1 << enum ruleset_table */
+    struct netstate entries[RULESET_TABLES]; /* the elements of all are with those of inet */
+    uint32_t parts;                          /* of which a set exists */
+    uint64_t digest;
+    uint32_t chain;  /* checksum of the last rule's chain */
+    size_t position; /* of that rule */
     bool damaged;
 };
 
 /* Whether a notification or a listed object is about one of kar's tables. */
 bool listing_is_ours(struct nlmsghdr *h);
-/* Takes a listed table, chain, rule or list of elements; those of other tables are ignored. */
+/* Takes a listed table, set, chain, rule or list of elements; other tables are ignored. */
 void listing_take(struct listing *l, struct nlmsghdr *h);
 /* Frees the listing and gives its rows, sorted. Tables that differ from ruleset.h in any way are
  * one ruleset that is not intact, without entries. ret is the caller's. */
 void listing_finish(struct listing *l, struct netstate *ret);
+
+/* Takes a listed rule. */
+void listing_take_rule(struct listed_rules *l, struct nlmsghdr *h);
+/* Takes a list of elements of a part's set, with their counters. */
+struct element_counts;
+void listing_take_counts(struct element_counts *l, struct nlmsghdr *h);
 
 #endif

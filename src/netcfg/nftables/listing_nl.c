@@ -7,9 +7,11 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <netlink/attr.h>
 #include <netlink/msg.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/nftables/element_nl.h"
 #include "netcfg/rows/row.h"
 
 /* Every kind of object has its table in attribute 1 (NFTA_TABLE_NAME, NFTA_RULE_TABLE, …). */
@@ -19,22 +21,6 @@ static bool is_text(const struct nlattr *a, const char *text)
 {
     size_t n = strlen(text) + 1;
     return a != NULL && (size_t)nla_len(a) >= n && memcmp(nla_data(a), text, n) == 0;
-}
-
-/* 0 where it is absent. */
-static uint32_t be32_of(const struct nlattr *a)
-{
-    return a != NULL && nla_len(a) >= 4 ? ntohl(nla_get_u32(a)) : 0;
-}
-
-/* The user data of nft is a list of type, length and value; kar's has one item, the comment. */
-static void take_comment(const struct nlattr *a, char ret[RULESET_COMMENT])
-{
-    const uint8_t *p = a != NULL ? nla_data(a) : NULL;
-    memset(ret, 0, RULESET_COMMENT);
-    if (p != NULL && nla_len(a) >= 2 && p[0] == 0 && p[1] <= nla_len(a) - 2 &&
-        p[1] < RULESET_COMMENT)
-        memcpy(ret, p + 2, p[1]);
 }
 
 /* RULESET_TABLES: the message is about another table, or about none. */
@@ -57,32 +43,91 @@ bool listing_is_ours(struct nlmsghdr *h)
     return parse(h, tb) != RULESET_TABLES;
 }
 
-static bool is_rule(enum ruleset_table t, size_t i, struct nlattr *const *tb)
+static void take_rule(struct listing *l, enum ruleset_table t, struct nlattr *const *tb)
 {
-    char is[RULESET_COMMENT], wanted[RULESET_COMMENT];
-    const char *chain;
-    take_comment(tb[NFTA_RULE_USERDATA], is);
-    return ruleset_rule(t, i, &chain, wanted) && is_text(tb[NFTA_RULE_CHAIN], chain) &&
-           strcmp(is, wanted) == 0;
+    const char *name = name_decode(tb[NFTA_RULE_CHAIN]);
+    uint32_t chain = nft_checksum(NFT_CHECKSUM_START + t, name);
+    char comment[NFT_COMMENT];
+    comment_decode(tb[NFTA_RULE_USERDATA], comment);
+    l->position = chain == l->chain ? l->position + 1 : 1;
+    l->chain = chain;
+    l->digest += ruleset_digest_one(t, name, l->position, comment);
 }
 
-static bool take_element(const struct ruleset_set *set, struct nlattr *a, struct netstate *ret)
+void listing_take_rule(struct listed_rules *l, struct nlmsghdr *h)
 {
     struct nlattr *tb[ATTR_MAX + 1];
-    char comment[RULESET_COMMENT];
+    struct element_count count = {0};
+    char comment[NFT_COMMENT];
+    enum ruleset_table t = parse(h, tb);
+    if (t == RULESET_TABLES || NFNL_MSG_TYPE(h->nlmsg_type) != NFT_MSG_NEWRULE)
+        return;
+    comment_decode(tb[NFTA_RULE_USERDATA], comment);
+    expressions_decode(tb[NFTA_RULE_EXPRESSIONS], &count);
+    listed_rules_add(l, t, name_decode(tb[NFTA_RULE_CHAIN]), comment,
+        (struct listed_rule){number_decode(tb[NFTA_RULE_HANDLE]), count.packets, count.bytes, 0});
+}
+
+static bool find_set(enum ruleset_table t, const struct nlattr *name, struct netelement *ret)
+{
+    return nft_set_find(name_decode(name), ret) && nft_set_of(ret)->table == t;
+}
+
+/* false: the set is not that of a part, or kar does not write one of the elements. */
+static bool take_counts(enum ruleset_table t, struct nlattr *const *tb, struct element_counts *ret)
+{
+    struct netelement set = {0};
+    struct nlattr *a;
+    int left;
+    if (!find_set(t, tb[NFTA_SET_ELEM_LIST_SET], &set))
+        return false;
+    if (tb[NFTA_SET_ELEM_LIST_ELEMENTS] == NULL)
+        return true;
+    nla_for_each_nested(a, tb[NFTA_SET_ELEM_LIST_ELEMENTS], left)
+    {
+        struct element_count count = {.element = set};
+        if (!element_decode(a, &count))
+            return false;
+        VEC_PUSH(ret, count);
+    }
+    return true;
+}
+
+void listing_take_counts(struct element_counts *l, struct nlmsghdr *h)
+{
+    struct nlattr *tb[ATTR_MAX + 1];
+    enum ruleset_table t = parse(h, tb);
+    if (t != RULESET_TABLES && NFNL_MSG_TYPE(h->nlmsg_type) == NFT_MSG_NEWSETELEM)
+        (void)take_counts(t, tb, l);
+}
+
+static bool take_part_elements(enum ruleset_table t, struct nlattr *const *tb, struct netstate *ret)
+{
+    struct element_counts counts = {0};
+    bool sound = take_counts(t, tb, &counts);
+    for (size_t i = 0; i < counts.n; i++)
+        VEC_PUSH(&ret->elements, counts.v[i].element);
+    free(counts.v);
+    return sound;
+}
+
+static bool take_entry(const struct ruleset_set *set, struct nlattr *a, struct netstate *ret)
+{
+    struct nlattr *tb[ATTR_MAX + 1];
+    char comment[NFT_COMMENT];
     struct netfilter f;
     if (nla_parse_nested(tb, ATTR_MAX, a, NULL) < 0 || tb[NFTA_SET_ELEM_KEY] == NULL)
         return false;
     const struct nlattr *key = nla_find(
         nla_data(tb[NFTA_SET_ELEM_KEY]), nla_len(tb[NFTA_SET_ELEM_KEY]), NFTA_DATA_VALUE);
-    take_comment(tb[NFTA_SET_ELEM_USERDATA], comment);
+    comment_decode(tb[NFTA_SET_ELEM_USERDATA], comment);
     if (key == NULL || !ruleset_key_read(set, nla_data(key), (size_t)nla_len(key), comment, &f))
         return false;
     VEC_PUSH(&ret->filters, f);
     return true;
 }
 
-static bool take_elements(enum ruleset_table t, struct nlattr *const *tb, struct netstate *ret)
+static bool take_elements(struct listing *l, enum ruleset_table t, struct nlattr *const *tb)
 {
     const struct ruleset_set *set = NULL;
     struct nlattr *a;
@@ -90,11 +135,13 @@ static bool take_elements(enum ruleset_table t, struct nlattr *const *tb, struct
     for (size_t i = 0; i < RULESET_SETS; i++)
         if (ruleset_sets[i].table == t && is_text(tb[NFTA_SET_ELEM_LIST_SET], ruleset_sets[i].name))
             set = &ruleset_sets[i];
-    if (set == NULL || tb[NFTA_SET_ELEM_LIST_ELEMENTS] == NULL)
-        return set != NULL;
+    if (set == NULL)
+        return take_part_elements(t, tb, &l->entries[TABLE_INET]);
+    if (tb[NFTA_SET_ELEM_LIST_ELEMENTS] == NULL)
+        return true;
     nla_for_each_nested(a, tb[NFTA_SET_ELEM_LIST_ELEMENTS], left)
     {
-        if (!take_element(set, a, ret))
+        if (!take_entry(set, a, &l->entries[t]))
             return false;
     }
     return true;
@@ -103,35 +150,33 @@ static bool take_elements(enum ruleset_table t, struct nlattr *const *tb, struct
 void listing_take(struct listing *l, struct nlmsghdr *h)
 {
     struct nlattr *tb[ATTR_MAX + 1];
+    struct netelement set;
     enum ruleset_table t = parse(h, tb);
     if (t == RULESET_TABLES)
         return;
     switch (NFNL_MSG_TYPE(h->nlmsg_type)) {
     case NFT_MSG_NEWTABLE:
-        l->tables[t].exists = true;
-        l->damaged |= (be32_of(tb[NFTA_TABLE_FLAGS]) & NFT_TABLE_F_DORMANT) != 0;
+        l->tables |= 1U << t;
+        l->damaged |= (number_decode(tb[NFTA_TABLE_FLAGS]) & NFT_TABLE_F_DORMANT) != 0;
+        break;
+    case NFT_MSG_NEWSET:
+        if (find_set(t, tb[NFTA_SET_NAME], &set))
+            l->parts = nft_parts_complete(l->parts | 1U << set.part);
         break;
     case NFT_MSG_NEWCHAIN:
-        l->tables[t].chains++;
-        l->damaged |= tb[NFTA_CHAIN_POLICY] != NULL && be32_of(tb[NFTA_CHAIN_POLICY]) != NF_ACCEPT;
+        l->digest += ruleset_digest_one(t, name_decode(tb[NFTA_CHAIN_NAME]), 0, "");
+        l->damaged |= tb[NFTA_CHAIN_POLICY] != NULL &&
+                      number_decode(tb[NFTA_CHAIN_POLICY]) != NF_ACCEPT;
         break;
     case NFT_MSG_NEWRULE:
-        l->damaged |= !is_rule(t, l->tables[t].rules++, tb);
+        take_rule(l, t, tb);
         break;
     case NFT_MSG_NEWSETELEM:
-        l->damaged |= !take_elements(t, tb, &l->tables[t].entries);
+        l->damaged |= !take_elements(l, t, tb);
         break;
     default:
         break;
     }
-}
-
-static bool table_is_whole(const struct listing *l, enum ruleset_table t)
-{
-    char comment[RULESET_COMMENT];
-    const char *chain;
-    return l->tables[t].exists && l->tables[t].chains == ruleset_chain_count(t) &&
-           !ruleset_rule(t, l->tables[t].rules, &chain, comment);
 }
 
 /* Both are sorted. */
@@ -148,20 +193,20 @@ static bool isolate_the_same(const struct netstate *inet, const struct netstate 
 
 void listing_finish(struct listing *l, struct netstate *ret)
 {
-    struct netstate *inet = &l->tables[TABLE_INET].entries, *arp = &l->tables[TABLE_ARP].entries;
-    bool exists = false, intact = !l->damaged;
+    struct netstate *inet = &l->entries[TABLE_INET];
     for (enum ruleset_table t = 0; t < RULESET_TABLES; t++) {
-        exists |= l->tables[t].exists;
-        intact &= table_is_whole(l, t);
-        netstate_sort(&l->tables[t].entries);
-        rows_drop_duplicates(&l->tables[t].entries, ROW_FILTER);
+        netstate_sort(&l->entries[t]);
+        rows_drop_duplicates(&l->entries[t], ROW_FILTER);
     }
-    intact &= isolate_the_same(inet, arp);
+    rows_drop_duplicates(inet, ROW_ELEMENT);
+    bool intact = !l->damaged && l->tables == ruleset_tables(l->parts) &&
+                  l->digest == ruleset_digest(l->parts, inet) &&
+                  isolate_the_same(inet, &l->entries[TABLE_ARP]);
     if (!intact)
-        inet->filters.n = 0;
-    if (exists)
-        VEC_PUSH(&inet->rulesets, ((struct netruleset){.intact = intact}));
+        inet->filters.n = inet->elements.n = l->parts = 0;
+    if (l->tables != 0)
+        VEC_PUSH(&inet->rulesets, ((struct netruleset){.intact = intact, .parts = l->parts}));
     *ret = *inet;
-    netstate_done(arp);
+    netstate_done(&l->entries[TABLE_ARP]);
     *l = (struct listing){0};
 }

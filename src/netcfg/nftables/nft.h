@@ -28,7 +28,9 @@ bool nft_socket_changed(struct nft_socket *s);
 /* The ruleset and its entries, sorted. ret is the caller's. Errors: ERR_KERNEL; ERR_BUSY when
  * another transaction interrupted the listing. */
 int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e);
-/* Deletes and then adds filter entries, in one transaction. Returns 0 or an errno. */
+/* Those that the last listing found, as 1 << enum ruleset_table. */
+unsigned nft_socket_tables(const struct nft_socket *s);
+/* Deletes and then adds entries and elements, in one transaction. Returns 0 or an errno. */
 int nft_socket_change(
     struct nft_socket *s, const struct netstate *deleted, const struct netstate *added);
 /* Deletes the tables that exist. Returns 0 or an errno. */
@@ -36,11 +38,14 @@ int nft_socket_delete_tables(struct nft_socket *s);
 /* Grows with each notification that nft_socket_changed has drained. */
 uint64_t nft_socket_generation(const struct nft_socket *s);
 
-/* These three return 0 or an errno; EAGAIN: another transaction interrupted the listing. */
+/* These return 0 or an errno; EAGAIN: another transaction interrupted the listing. */
 typedef void (*nft_take_fn)(void *ctx, struct nlmsghdr *h);
 int nft_socket_list_chains(struct nft_socket *s, nft_take_fn take, void *ctx);
 int nft_socket_list_set(
     struct nft_socket *s, const char *inet_table, const char *set, nft_take_fn take, void *ctx);
+int nft_socket_list_rules(struct nft_socket *s, struct listed_rules *ret);
+int nft_socket_list_counts(
+    struct nft_socket *s, const struct nft_set *set, struct element_counts *ret);
 int nft_socket_delete_inet_table(struct nft_socket *s, const char *table);
 
 /* --- firewall_linux.c --- */

@@ -12,12 +12,14 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "netcfg/kernel/driver.h"
 #include "netcfg/nftables/nft.h"
 
-enum { NFT_TIMEOUT_MS = 120000, MESSAGE_BYTES = 512 };
+enum { NFT_TIMEOUT_MS = 120000, MESSAGE_BYTES = 512, PROBE_AGAIN_S = 10 };
 
 /* Not searched in PATH: the child has CAP_NET_ADMIN, and a user's PATH lacks sbin. */
 static const char *nft_path(void)
@@ -133,4 +135,29 @@ void nft_run(const struct buf *script, bool check_only, struct kop_result *ret)
     else
         fail(ret, r, strerror(r));
     close(output[0]);
+}
+
+/* Every rendering asks for a feature that is missing, so that answer is kept for a moment. */
+bool nftables_probe(enum kernel_feature f)
+{
+    static const char *const tables[KF_COUNT] = {
+        [KF_NFT_BRIDGE] = "bridge kar_probe { chain c { type filter hook prerouting priority 0; "
+                          "limit rate 1/second counter; }; }",
+        [KF_NFT_CONNTRACK] = "bridge kar_probe { chain c { type filter hook prerouting priority 0; "
+                             "meta ibrname \"x\" ct state new ct zone set 1; }; }",
+        [KF_NFT_NAT] = "inet kar_probe { chain c { type nat hook postrouting priority 0; "
+                       "snat ip to 192.0.2.1; masquerade; }; }",
+    };
+    static time_t again_at[KF_COUNT];
+    struct buf script = BUF_INIT;
+    struct kop_result result;
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    if (tables[f] == NULL || now.tv_sec < again_at[f])
+        return false;
+    buf_printf(&script, "table %s\n", tables[f]);
+    nft_run(&script, true, &result);
+    buf_done(&script);
+    again_at[f] = result.code != 0 ? now.tv_sec + PROBE_AGAIN_S : 0;
+    return result.code == 0;
 }

@@ -1,8 +1,10 @@
-/* ruleset.c: the text of kar's nftables tables, and the layout of their elements. */
+/* ruleset.c: the text of kar's nftables tables, and the layout of filter entries. */
 #include "netcfg/nftables/ruleset.h"
 
+#include <inttypes.h>
 #include <linux/netfilter.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -10,6 +12,7 @@
 const struct ruleset_family ruleset_families[RULESET_TABLES] = {
     [TABLE_INET] = {"inet", NFPROTO_INET},
     [TABLE_ARP] = {"arp", NFPROTO_ARP},
+    [TABLE_BRIDGE] = {"bridge", NFPROTO_BRIDGE},
 };
 
 const struct ruleset_set ruleset_sets[RULESET_SETS] = {
@@ -26,177 +29,110 @@ const struct ruleset_set ruleset_sets[RULESET_SETS] = {
 
 /* --- rules ------------------------------------------------------------------------------------ */
 
-/* The VNI is 24 bits at bit 96 of the UDP header (RFC 7348 §5). */
-#define VNI "@th,96,24"
-#define TUNNEL "udp dport . " VNI
+#define EACH_PART(p, parts)                          \
+    for (enum nft_part_id p = 0; (p) < PARTS; (p)++) \
+        if ((p) == PART_FILTER || (parts)&1U << (p))
 
-struct rule {
-    const char *text, *comment;
-};
-
-/* clang-format off */
-#define BOTH_FAMILIES(RULES) RULES("ip", "ipv4", "4"), RULES("ip6", "ipv6", "6")
-
-/* An overlay on a loopback is carried by any routed interface, and its routes may be asymmetric. The
- * reverse path is checked only on the kinds of interface that guests are attached to. */
-#define SPOOFED(ip, v) \
-    {TUNNEL " . " ip " saddr @routed" v " meta iifkind { \"bridge\", \"tun\" } " \
-        "fib saddr . iif oif missing counter drop", "a guest with the address of an endpoint"}
-
-#define INPUT(ip, proto, v) \
-    {TUNNEL " . " ip " saddr . iifname @endpoints" v " accept", "from an endpoint, on the underlay"}, \
-    SPOOFED(ip, v), \
-    {TUNNEL " . " ip " saddr @routed" v " accept", "from an endpoint of a routed overlay"}, \
-    {"meta nfproto " proto " " TUNNEL " @vnis" v " counter drop", "not from an endpoint"}
-
-#define OUTPUT(ip, proto, v) \
-    {TUNNEL " . " ip " daddr . oifname @endpoints" v " accept", "to an endpoint, on the underlay"}, \
-    {TUNNEL " . " ip " daddr @routed" v " accept", "to an endpoint of a routed overlay"}, \
-    {"meta nfproto " proto " " TUNNEL " @vnis" v " counter drop", "not to an endpoint on the underlay"}
-
-/* Source NAT would give a guest's packet the address of this host, which other endpoints accept. */
-#define FORWARD(ip, proto, v) \
-    {TUNNEL " . " ip " daddr . oifname @endpoints" v " " \
-        TUNNEL " . " ip " saddr . iifname != @endpoints" v " counter drop", \
-        "to an endpoint, not from one"}, \
-    SPOOFED(ip, v), \
-    {TUNNEL " . " ip " daddr @routed" v " " TUNNEL " . " ip " saddr != @routed" v " counter drop", \
-        "to an endpoint of a routed overlay, not from one"}
-
-/* The same for GRE, in the same sets: its protocol type is where UDP has the destination port, and
- * the VNI is its key. A checksum would move the key, but the devices drop packets that have one.
- * The protocol is a number, because nft needs /etc/protocols for its name. */
-#define GRE "th dport . @th,40,24"
-/* The protocol comes last: nft 1.0.6 aborts when it lists a raw match that follows it. */
-#define TO_GRE(chain) \
-    {"meta nfproto ipv4 @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 meta l4proto 47 goto " chain, "GRE with a key"}
-#define GRE_SPOOFED \
-    {GRE " . ip saddr @routed4 meta iifkind { \"bridge\", \"tun\" } fib saddr . iif oif missing counter drop", \
-        "a guest with the address of an endpoint"}
-
-#define ISOLATED {"iifname @isolated counter drop", "the host has no address on this switch"}
-/* The switch of an overlay with a subnet. An element is its name twice, because nft cannot compare
- * the input interface with the output interface. */
-#define FROM_CONFINED "iifname . iifname @confined "
-/* The host would send its answer into another network. Its own multicast loops back here. */
-#define FOREIGN_SOURCE(match) \
-    {FROM_CONFINED match " fib saddr type != local fib saddr . iif oif missing counter drop", \
-        "not from the overlay's subnet"}
-/* Linux lowers the MTU of whichever path the message names, also that of the underlay. */
-#define TOO_BIG(match) {FROM_CONFINED match " counter drop", "a guest is not on the path"}
-/* A bridge passes frames for the addresses that IEEE 802.1Q reserves up on the port, not on itself.
- * No IP or ARP traffic uses them, but a guest could. */
-#define RESERVED {"meta pkttype multicast ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 counter drop", \
-    "bypasses its bridge"}
-#define NOT_UDP {"meta l4proto != udp accept", "not a tunnel"}
-#define END {NULL, NULL}
-
-static const struct chain {
-    enum ruleset_table table;
-    const char *name;
-    bool is_hook; /* it is attached to the hook of its name */
-    const struct rule *rules;
-} chains[] = {
-    /* IPv6 reassembles after the input hook, so a sender could put the VNI into a later fragment. */
-    {TABLE_INET, "first_fragment", false, (const struct rule[]){
-        {VNI " <= 0xffffff return", "long enough to have a VNI"},
-        {"counter drop", "too short to be checked"},
-        END}},
-    {TABLE_INET, "gre_input", false, (const struct rule[]){
-        {GRE " . ip saddr . iifname @endpoints4 accept", "from an endpoint, on the underlay"},
-        GRE_SPOOFED,
-        {GRE " . ip saddr @routed4 accept", "from an endpoint of a routed overlay"},
-        {GRE " @vnis4 counter drop", "not from an endpoint"},
-        END}},
-    {TABLE_INET, "gre_forward", false, (const struct rule[]){
-        {GRE " . ip daddr . oifname @endpoints4 " GRE " . ip saddr . iifname != @endpoints4 counter drop",
-            "to an endpoint, not from one"},
-        GRE_SPOOFED,
-        {GRE " . ip daddr @routed4 " GRE " . ip saddr != @routed4 counter drop",
-            "to an endpoint of a routed overlay, not from one"},
-        END}},
-    {TABLE_INET, "gre_output", false, (const struct rule[]){
-        {GRE " . ip daddr . oifname @endpoints4 accept", "to an endpoint, on the underlay"},
-        {GRE " . ip daddr @routed4 accept", "to an endpoint of a routed overlay"},
-        {GRE " @vnis4 counter drop", "not to an endpoint on the underlay"},
-        END}},
-    {TABLE_INET, "input", true, (const struct rule[]){
-        ISOLATED,
-        {FROM_CONFINED "fib daddr . iif type != { local, broadcast, multicast } counter drop",
-            "not to the host's address in the overlay"},
-        {FROM_CONFINED "icmpv6 type { nd-router-advert, nd-redirect } counter drop", "a guest is not a router"},
-        FOREIGN_SOURCE("ip saddr != 0.0.0.0"),
-        FOREIGN_SOURCE("ip6 saddr != :: ip6 saddr != fe80::/10"),
-        TOO_BIG("icmp type destination-unreachable icmp code frag-needed"),
-        TOO_BIG("icmpv6 type packet-too-big"),
-        RESERVED,
-        TO_GRE("gre_input"),
-        NOT_UDP,
-        BOTH_FAMILIES(INPUT),
-        {"frag frag-off 0 frag more-fragments 1 meta l4proto udp jump first_fragment", "IPv6 fragments"},
-        END}},
-    /* With br_netfilter, bridged frames pass this hook, too: in and out through the same switch. */
-    {TABLE_INET, "forward", true, (const struct rule[]){
-        {"iifname @isolated oifname @isolated accept", "bridged, not routed"},
-        ISOLATED,
-        {"iifname . oifname @confined accept", "bridged within an overlay"},
-        {FROM_CONFINED "counter drop", "routed out of an overlay"},
-        {"oifname . oifname @confined counter drop", "routed into an overlay"},
-        TO_GRE("gre_forward"),
-        NOT_UDP,
-        BOTH_FAMILIES(FORWARD),
-        END}},
-    {TABLE_INET, "output", true, (const struct rule[]){TO_GRE("gre_output"), NOT_UDP, BOTH_FAMILIES(OUTPUT), END}},
-    {TABLE_ARP, "input", true, (const struct rule[]){ISOLATED, RESERVED, END}},
-};
-/* clang-format on */
-
-enum { PRIORITY = -10 }; /* before the host's firewall, whose verdict still applies afterwards */
-
-size_t ruleset_chain_count(enum ruleset_table t)
+unsigned ruleset_tables(uint32_t parts)
 {
-    size_t n = 0;
-    for (size_t c = 0; c < ARRAY_LEN(chains); c++)
-        n += chains[c].table == t;
-    return n;
+    unsigned tables = 0;
+    EACH_PART(p, parts)
+    {
+        for (size_t s = 0; s < nft_part(p)->sets_n; s++)
+            tables |= 1U << nft_part(p)->sets[s].table;
+        for (size_t c = 0; c < nft_part(p)->chains_n; c++)
+            tables |= 1U << nft_part(p)->chains[c].table;
+    }
+    return tables;
 }
 
-/* FNV-1a. It tells versions of kar apart, and is no defence against root. */
-static uint32_t checksum(void)
+static void add_declaration(struct buf *b, const struct nft_set *s)
 {
-    uint32_t hash = 0x811c9dc5;
-    for (size_t c = 0; c < ARRAY_LEN(chains); c++)
-        for (const struct rule *r = chains[c].rules; r->text != NULL; r++)
-            for (const char *p = r->text; *p != '\0'; p++)
-                hash = (hash ^ (uint8_t)*p) * 0x01000193;
+    static const char *const words[] = {"interval", "timeout", "dynamic"};
+    static const unsigned flags[] = {NFT_INTERVALS, NFT_TIMEOUTS, NFT_DYNAMIC};
+    const char *before = "\nflags ";
+    buf_printf(b, "%s %s {\n", s->data[0] != NFT_NONE ? "map" : "set", s->name);
+    element_format_type(s, b);
+    for (size_t i = 0; i < ARRAY_LEN(flags); i++) {
+        if (s->flags & flags[i]) {
+            buf_printf(b, "%s%s", before, words[i]);
+            before = ", ";
+        }
+    }
+    buf_printf(b, "\n%s%s\n", s->flags & NFT_LIMITS ? "limit rate over 1/second " : "",
+        s->flags & NFT_COUNTERS ? "counter" : "");
+}
+
+static uint32_t checksum(const struct nft_part *part)
+{
+    struct buf sets = BUF_INIT;
+    for (size_t s = 0; s < part->sets_n; s++)
+        add_declaration(&sets, &part->sets[s]);
+    uint32_t hash = nft_checksum(NFT_CHECKSUM_START, buf_cstr(&sets));
+    buf_done(&sets);
+    for (size_t c = 0; c < part->chains_n; c++) {
+        hash = nft_checksum(hash, part->chains[c].hook);
+        for (const struct nft_rule *r = part->chains[c].rules; r->text != NULL; r++)
+            hash = nft_checksum(hash, r->text);
+    }
     return hash;
 }
 
-static char *comment_of(const struct rule *r, char ret[RULESET_COMMENT])
+static char *comment_of(
+    const struct nft_part *part, const struct nft_rule *r, char ret[NFT_COMMENT])
 {
-    if (r == chains[0].rules)
-        snprintf(ret, RULESET_COMMENT, "%s (ruleset %08x)", r->comment, checksum());
+    if (r == part->chains[0].rules)
+        snprintf(ret, NFT_COMMENT, "%s (ruleset %08x)", r->comment, checksum(part));
     else
-        snprintf(ret, RULESET_COMMENT, "%s", r->comment);
+        snprintf(ret, NFT_COMMENT, "%s", r->comment);
     return ret;
 }
 
-bool ruleset_rule(
-    enum ruleset_table t, size_t i, const char **ret_chain, char ret_comment[RULESET_COMMENT])
+static bool is_fixed(enum ruleset_table t, const char *chain)
 {
-    for (size_t c = 0; c < ARRAY_LEN(chains); c++) {
-        for (const struct rule *r = chains[c].rules; chains[c].table == t && r->text != NULL; r++) {
-            if (i-- > 0)
-                continue;
-            *ret_chain = chains[c].name;
-            comment_of(r, ret_comment);
-            return true;
-        }
-    }
+    for (enum nft_part_id p = 0; p < PARTS; p++)
+        for (size_t c = 0; c < nft_part(p)->chains_n; c++)
+            if (nft_part(p)->chains[c].table == t &&
+                strcmp(nft_part(p)->chains[c].name, chain) == 0)
+                return true;
     return false;
 }
 
-/* --- elements --------------------------------------------------------------------------------- */
+uint64_t ruleset_digest_one(
+    enum ruleset_table t, const char *chain, size_t position, const char *comment)
+{
+    char text[NFT_NAME + NFT_COMMENT + 32];
+    snprintf(text, sizeof(text), "%d %s %zu %s", (int)t, chain,
+        position > 0 && !is_fixed(t, chain) ? 1 : position, comment);
+    return 1ULL << 44 | nft_checksum(NFT_CHECKSUM_START, text); /* the high bits count them */
+}
+
+uint64_t ruleset_digest(uint32_t parts, const struct netstate *s)
+{
+    struct nft_generated g = {0};
+    char comment[NFT_COMMENT];
+    uint64_t sum = 0;
+    EACH_PART(p, parts)
+    {
+        for (size_t i = 0; i < nft_part(p)->chains_n; i++) {
+            const struct nft_chain *c = &nft_part(p)->chains[i];
+            sum += ruleset_digest_one(c->table, c->name, 0, "");
+            for (size_t r = 0; c->rules[r].text != NULL; r++)
+                sum += ruleset_digest_one(
+                    c->table, c->name, r + 1, comment_of(nft_part(p), &c->rules[r], comment));
+        }
+    }
+    nft_generate(s->elements.v, s->elements.n, &g);
+    for (size_t i = 0; i < g.chains.n; i++)
+        sum += ruleset_digest_one(g.chains.v[i].table, g.chains.v[i].name, 0, "");
+    for (size_t i = 0; i < g.rules.n; i++)
+        sum += ruleset_digest_one(
+            g.rules.v[i].chain.table, g.rules.v[i].chain.name, 1, g.rules.v[i].comment);
+    nft_generated_done(&g);
+    return sum;
+}
+
+/* --- filter entries --------------------------------------------------------------------------- */
 
 bool ruleset_set_has(const struct ruleset_set *s, const struct netfilter *f)
 {
@@ -254,24 +190,17 @@ bool ruleset_key_read(const struct ruleset_set *s, const uint8_t *key, size_t n,
 
 /* --- the script ------------------------------------------------------------------------------- */
 
-/* Linux allows almost any byte in an interface name. A string of nft has no escapes, and * in it is
- * a wildcard. */
-static bool is_plain(const char *name)
-{
-    return name[strspn(
-               name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-")] == '\0';
-}
-
 bool ruleset_script_has(const struct netfilter *f)
 {
-    return is_plain(f->link) && is_plain(f->underlay);
+    return nft_name_is_plain(f->link) && nft_name_is_plain(f->underlay);
 }
 
-static void add_element(struct buf *b, const struct ruleset_set *s, const struct netfilter *f)
+static void add_entry(
+    struct buf *b, const struct ruleset_set *s, const struct netfilter *f, bool adds)
 {
     char ip[IP_TEXT];
     if (s->role == FILTER_ISOLATE) {
-        buf_printf(b, "\"%s%s%s\",\n", f->link, s->has_underlay ? "\" . \"" : "", f->underlay);
+        buf_printf(b, "\"%s%s%s\"", f->link, s->has_underlay ? "\" . \"" : "", f->underlay);
         return;
     }
     buf_printf(b, "%u . %u", f->port, f->vni);
@@ -279,56 +208,242 @@ static void add_element(struct buf *b, const struct ruleset_set *s, const struct
         buf_printf(b, " . %s", ip_format(&f->peer, ip));
     if (s->has_underlay)
         buf_printf(b, " . \"%s\"", f->underlay);
-    buf_printf(b, " comment \"%s\",\n", f->link);
+    if (adds)
+        buf_printf(b, " comment \"%s\"", f->link);
 }
 
-static void add_set(
-    struct buf *b, const struct ruleset_set *s, const struct netfilter *entries, size_t n)
+static void add_element(struct buf *b, const struct netelement *e, bool adds)
 {
-    bool any = false;
+    element_format_key(e, b);
+    if (!adds)
+        return;
+    if (e->limit != 0)
+        buf_printf(b, " limit rate over %u/second burst %u packets%s", e->limit, e->limit,
+            nft_set_of(e)->flags & NFT_COUNTERS ? " counter" : "");
+    if (e->timeout_s != 0)
+        buf_printf(b, " timeout %us", e->timeout_s);
+    if (e->link[0] != '\0')
+        buf_printf(b, " comment \"%s\"", e->link);
+    buf_add_str(b, nft_set_of(e)->data[0] != NFT_NONE ? " : " : "");
+    element_format_data(e, b);
+}
+
+/* A command that adds or deletes elements of one set, written only if it gets any. */
+struct command {
+    const char *verb;
+    enum ruleset_table table;
+    const char *set;
+    bool begun;
+};
+
+static void command_item(struct buf *b, struct command *c)
+{
+    if (c->begun)
+        buf_add_str(b, ",\n");
+    else
+        buf_printf(b, "%s element %s " RULESET_TABLE " %s {\n", c->verb,
+            ruleset_families[c->table].name, c->set);
+    c->begun = true;
+}
+
+static void command_end(struct buf *b, const struct command *c)
+{
+    buf_add_str(b, c->begun ? "\n}\n" : "");
+}
+
+static void change_entries(struct buf *b, const struct netstate *s, const char *verb)
+{
+    for (const struct ruleset_set *set = ruleset_sets; set < ruleset_sets + RULESET_SETS; set++) {
+        struct command c = {verb, set->table, set->name, false};
+        for (size_t i = 0; i < s->filters.n; i++) {
+            if (!ruleset_set_has(set, &s->filters.v[i]) || !ruleset_script_has(&s->filters.v[i]))
+                continue;
+            command_item(b, &c);
+            add_entry(b, set, &s->filters.v[i], strcmp(verb, "delete") != 0);
+        }
+        command_end(b, &c);
+    }
+}
+
+/* In the sets that have all of `flags`. */
+static void change_elements(
+    struct buf *b, const struct netstate *s, const char *verb, unsigned flags)
+{
+    uint32_t parts = nft_parts_of(s);
+    EACH_PART(p, parts)
+    {
+        for (size_t k = 0; k < nft_part(p)->sets_n; k++) {
+            const struct nft_set *set = &nft_part(p)->sets[k];
+            struct command c = {verb, set->table, set->name, false};
+            for (size_t i = 0; (set->flags & flags) == flags && i < s->elements.n; i++) {
+                const struct netelement *e = &s->elements.v[i];
+                if (e->part != p || e->set != k || !element_is_plain(e))
+                    continue;
+                command_item(b, &c);
+                add_element(b, e, strcmp(verb, "delete") != 0);
+            }
+            command_end(b, &c);
+        }
+    }
+}
+
+static void change_chain(struct buf *b, const char *verb, const struct nft_generated_chain *c)
+{
     buf_printf(
-        b, "set %s {\n%s", s->name, s->role == FILTER_ISOLATE ? "type ifname" : "typeof " TUNNEL);
+        b, "%s chain %s " RULESET_TABLE " %s\n", verb, ruleset_families[c->table].name, c->name);
+}
+
+static void add_rule(
+    struct buf *b, enum ruleset_table t, const char *chain, const char *text, const char *comment)
+{
+    buf_printf(b, "add rule %s " RULESET_TABLE " %s %s comment \"%s\"\n", ruleset_families[t].name,
+        chain, text, comment);
+}
+
+static void add_rows(struct buf *b, const struct netstate *s, const struct nft_generated *g)
+{
+    for (size_t i = 0; i < g->chains.n; i++)
+        change_chain(b, "add", &g->chains.v[i]);
+    for (const struct nft_generated_rule *r = g->rules.v; r != NULL && r < g->rules.v + g->rules.n;
+         r++)
+        add_rule(b, r->chain.table, r->chain.name, r->text, r->comment);
+    change_entries(b, s, "add");
+    change_elements(b, s, "add", 0);
+}
+
+static void add_filter_set(struct buf *b, const struct ruleset_set *s)
+{
+    buf_printf(b, "set %s {\n%s", s->name,
+        s->role == FILTER_ISOLATE ? "type ifname" : "typeof " RULESET_TUNNEL);
     if (s->role == FILTER_ENDPOINT)
         buf_add_str(b, s->ip_family == 4 ? " . ip saddr" : " . ip6 saddr");
     if (s->has_underlay)
         buf_add_str(b, s->role == FILTER_ISOLATE ? " . ifname" : " . iifname");
-    buf_add_str(b, "\n");
-    for (size_t i = 0; i < n; i++) {
-        if (!ruleset_set_has(s, &entries[i]) || !ruleset_script_has(&entries[i]))
-            continue;
-        if (!any)
-            buf_add_str(b, "elements = {\n");
-        any = true;
-        add_element(b, s, &entries[i]);
-    }
-    buf_add_str(b, any ? "}\n}\n" : "}\n");
+    buf_add_str(b, "\n}\n");
 }
 
-static void add_chain(struct buf *b, const struct chain *c)
+static void add_chain(struct buf *b, const struct nft_part *part, const struct nft_chain *c)
 {
-    char comment[RULESET_COMMENT];
-    buf_printf(b, "chain %s {\n", c->name);
-    if (c->is_hook)
-        buf_printf(b, "type filter hook %s priority %d\n", c->name, PRIORITY);
-    for (const struct rule *r = c->rules; r->text != NULL; r++)
-        buf_printf(b, "%s comment \"%s\"\n", r->text, comment_of(r, comment));
+    char comment[NFT_COMMENT];
+    buf_printf(b, "chain %s {\n%s\n", c->name, c->hook != NULL ? c->hook : "");
+    for (const struct nft_rule *r = c->rules; r->text != NULL; r++)
+        buf_printf(b, "%s comment \"%s\"\n", r->text, comment_of(part, r, comment));
     buf_add_str(b, "}\n");
 }
 
-void ruleset_script(const struct netfilter *entries, size_t n, struct buf *ret)
+static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts)
 {
-    for (enum ruleset_table t = 0; t < RULESET_TABLES; t++) {
-        const char *family = ruleset_families[t].name;
-        /* Adding the table first lets the deletion succeed where there is none. */
-        buf_printf(ret, "add table %s " RULESET_TABLE "\n", family);
-        buf_printf(ret, "delete table %s " RULESET_TABLE "\n", family);
-        buf_printf(ret, "table %s " RULESET_TABLE " {\n", family);
-        for (size_t s = 0; s < RULESET_SETS; s++)
-            if (ruleset_sets[s].table == t)
-                add_set(ret, &ruleset_sets[s], entries, n);
-        for (size_t c = 0; c < ARRAY_LEN(chains); c++)
-            if (chains[c].table == t)
-                add_chain(ret, &chains[c]);
-        buf_add_str(ret, "}\n");
+    buf_printf(b, "table %s " RULESET_TABLE " {\n", ruleset_families[t].name);
+    for (size_t s = 0; s < RULESET_SETS; s++)
+        if (ruleset_sets[s].table == t)
+            add_filter_set(b, &ruleset_sets[s]);
+    EACH_PART(p, parts)
+    {
+        for (size_t s = 0; s < nft_part(p)->sets_n; s++) {
+            if (nft_part(p)->sets[s].table != t)
+                continue;
+            add_declaration(b, &nft_part(p)->sets[s]);
+            buf_add_str(b, "}\n");
+        }
+        for (size_t c = 0; c < nft_part(p)->chains_n; c++)
+            if (nft_part(p)->chains[c].table == t)
+                add_chain(b, nft_part(p), &nft_part(p)->chains[c]);
     }
+    buf_add_str(b, "}\n");
+}
+
+void ruleset_script(uint32_t parts, const struct netstate *rows, unsigned existing, struct buf *ret)
+{
+    struct nft_generated g = {0};
+    unsigned tables = ruleset_tables(parts);
+    for (enum ruleset_table t = 0; t < RULESET_TABLES; t++) {
+        if (!((tables | existing) & 1U << t))
+            continue;
+        /* Adding the table first lets the deletion succeed where there is none. */
+        buf_printf(ret, "add table %s " RULESET_TABLE "\n", ruleset_families[t].name);
+        buf_printf(ret, "delete table %s " RULESET_TABLE "\n", ruleset_families[t].name);
+        if (tables & 1U << t)
+            add_table(ret, t, parts);
+    }
+    nft_generate(rows->elements.v, rows->elements.n, &g);
+    add_rows(ret, rows, &g);
+    nft_generated_done(&g);
+}
+
+static bool has_chain(const struct nft_generated *g, const struct nft_generated_chain *c)
+{
+    for (size_t i = 0; i < g->chains.n; i++)
+        if (g->chains.v[i].table == c->table && strcmp(g->chains.v[i].name, c->name) == 0)
+            return true;
+    return false;
+}
+
+/* false: the kernel does not have one of the rules. */
+static bool delete_rules(
+    struct buf *b, const struct nft_generated *gone, struct listed_rules *listed)
+{
+    for (size_t i = 0; i < gone->rules.n; i++) {
+        const struct nft_generated_rule *r = &gone->rules.v[i];
+        const struct listed_rule *found = listed_rules_take(listed, r);
+        if (found == NULL)
+            return false;
+        buf_printf(b, "delete rule %s " RULESET_TABLE " %s handle %" PRIu64 "\n",
+            ruleset_families[r->chain.table].name, r->chain.name, found->handle);
+    }
+    return true;
+}
+
+bool ruleset_change_script(const struct netstate *deleted, const struct netstate *added,
+    struct listed_rules *listed, struct buf *ret)
+{
+    struct nft_generated gone = {0}, come = {0};
+    nft_generate(deleted->elements.v, deleted->elements.n, &gone);
+    nft_generate(added->elements.v, added->elements.n, &come);
+    change_entries(ret, deleted, "delete");
+    change_elements(ret, deleted, "add", NFT_TIMEOUTS); /* they may have expired */
+    change_elements(ret, deleted, "delete", 0);
+    bool found = delete_rules(ret, &gone, listed);
+    for (size_t i = 0; i < gone.chains.n; i++)
+        if (!has_chain(&come, &gone.chains.v[i]))
+            change_chain(ret, "delete", &gone.chains.v[i]);
+    add_rows(ret, added, &come);
+    nft_generated_done(&gone);
+    nft_generated_done(&come);
+    return found;
+}
+
+/* --- listed rules ----------------------------------------------------------------------------- */
+
+static uint64_t key_of(enum ruleset_table t, const char *chain, const char *comment)
+{
+    return (uint64_t)nft_checksum(NFT_CHECKSUM_START + t, chain) << 32 |
+           nft_checksum(NFT_CHECKSUM_START, comment);
+}
+
+void listed_rules_add(struct listed_rules *l, enum ruleset_table t, const char *chain,
+    const char *comment, struct listed_rule rule)
+{
+    uint64_t key = key_of(t, chain, comment);
+    rule.twin = (size_t)(uintptr_t)map_get(&l->last, &key, sizeof(key));
+    VEC_PUSH(l, rule);
+    map_set(&l->last, &key, sizeof(key), (void *)(uintptr_t)l->n);
+}
+
+const struct listed_rule *listed_rules_take(
+    struct listed_rules *l, const struct nft_generated_rule *r)
+{
+    uint64_t key = key_of(r->chain.table, r->chain.name, r->comment);
+    size_t at = (size_t)(uintptr_t)map_remove(&l->last, &key, sizeof(key));
+    if (at == 0)
+        return NULL;
+    if (l->v[at - 1].twin != 0)
+        map_set(&l->last, &key, sizeof(key), (void *)(uintptr_t)l->v[at - 1].twin);
+    return &l->v[at - 1];
+}
+
+void listed_rules_done(struct listed_rules *l)
+{
+    free(l->v);
+    map_done(&l->last);
+    *l = (struct listed_rules){0};
 }

@@ -1,14 +1,18 @@
-/* ruleset.h: kar's nftables tables: fixed rules, and sets whose elements are the filter entries
- * (struct netfilter). Pure. docs/isolation.md explains the rules, docs/adr/0030 the design. */
+/* ruleset.h: kar's nftables tables as scripts for nft(8): the parts (part.h), and the sets whose
+ * elements are the filter entries (struct netfilter). Pure. docs/isolation.md explains the rules,
+ * docs/adr/0030 and 0062 the design. */
 #ifndef KAR_NETCFG_NFTABLES_RULESET_H
 #define KAR_NETCFG_NFTABLES_RULESET_H
 
-#include "base/buf.h"
-#include "netcfg/state/netstate.h"
+#include "base/map.h"
+#include "netcfg/nftables/part.h"
 
 #define RULESET_TABLE "kar" /* the name of each table */
 
-enum ruleset_table { TABLE_INET, TABLE_ARP, RULESET_TABLES };
+/* The VNI is 24 bits at bit 96 of the UDP header (RFC 7348 §5). */
+#define RULESET_VNI "@th,96,24"
+#define RULESET_TUNNEL "udp dport . " RULESET_VNI
+
 extern const struct ruleset_family {
     const char *name;
     uint8_t number; /* NFPROTO_… */
@@ -34,16 +38,41 @@ size_t ruleset_key_write(
 bool ruleset_key_read(const struct ruleset_set *s, const uint8_t *key, size_t n,
     const char *comment, struct netfilter *ret);
 
-/* The kernel lists a rule as bytecode that depends on the version of nft, so rules are recognised
- * by their comments. The first comment has a checksum of the whole text. */
-enum { RULESET_COMMENT = 128 };
-size_t ruleset_chain_count(enum ruleset_table t);
-/* Rule number i of a table, in the order in which the kernel lists them. false: there is none. */
-bool ruleset_rule(
-    enum ruleset_table t, size_t i, const char **ret_chain, char ret_comment[RULESET_COMMENT]);
+/* The tables that these parts need, as 1 << enum ruleset_table. */
+unsigned ruleset_tables(uint32_t parts);
 
-/* Appends an nft(8) script that replaces the tables with new ones that have these entries. */
-void ruleset_script(const struct netfilter *entries, size_t n, struct buf *ret);
+/* The kernel lists a rule as bytecode that depends on the version of nft, so rules are recognised
+ * by their comments. The first comment of a part has a checksum of its whole text. A digest is the
+ * sum of those of all chains (position 0, comment "") and rules (position from 1 in their chain).
+ */
+uint64_t ruleset_digest_one(
+    enum ruleset_table t, const char *chain, size_t position, const char *comment);
+/* Of these parts, and of what the elements of the state generate. */
+uint64_t ruleset_digest(uint32_t parts, const struct netstate *s);
+
+struct listed_rules { /* the rules in the kernel; zero at first */
+    struct listed_rule {
+        uint64_t handle, packets, bytes;
+        size_t twin; /* 1 + the index of an earlier one with its chain and comment; 0: none */
+    } * v;
+    size_t n, cap;
+    struct map last; /* chain and comment → 1 + index */
+};
+void listed_rules_add(struct listed_rules *l, enum ruleset_table t, const char *chain,
+    const char *comment, struct listed_rule rule);
+/* Returns each rule only once; NULL: there is none. */
+const struct listed_rule *listed_rules_take(
+    struct listed_rules *l, const struct nft_generated_rule *r);
+void listed_rules_done(struct listed_rules *l);
+
+/* Appends a script that replaces the `existing` tables with those of these parts, which have the
+ * entries and elements of `rows`. */
+void ruleset_script(
+    uint32_t parts, const struct netstate *rows, unsigned existing, struct buf *ret);
+/* Appends a script that deletes and then adds rows, with what they generate. false: a rule that is
+ * to be deleted is not among the listed ones. */
+bool ruleset_change_script(const struct netstate *deleted, const struct netstate *added,
+    struct listed_rules *listed, struct buf *ret);
 /* false: the script omits the entry, because nft cannot parse the name of one of its interfaces. */
 bool ruleset_script_has(const struct netfilter *f);
 

@@ -20,6 +20,7 @@
 #include <sys/socket.h>
 
 #include "base/mem.h"
+#include "netcfg/nftables/element_nl.h"
 #include "netcfg/nftables/listing.h"
 #include "netcfg/nftables/nft.h"
 
@@ -27,7 +28,7 @@ enum {
     RECEIVE_BYTES = 64 * 1024,
     QUEUE_BYTES = 1 << 20,
     TRANSACTION_BYTES = 128 << 20, /* a limit, not an allocation: two million elements */
-    MESSAGE_BYTES_MAX = 512,
+    MESSAGE_BYTES_MAX = 640,
     TIMEOUT_S = 10,
 };
 
@@ -35,6 +36,7 @@ struct nft_socket {
     struct nl_sock *ask, *listen;
     uint32_t seq;
     uint64_t generation;
+    unsigned tables; /* that the last listing found */
     size_t transaction_bytes_max;
     uint8_t *in;
 };
@@ -226,23 +228,65 @@ int nft_socket_list_set(
     return dump_to(s, m, take, ctx);
 }
 
+static struct nl_msg *elements_request(enum ruleset_table t, const char *set)
+{
+    struct nl_msg *m = table_message(NFT_MSG_GETSETELEM, NLM_F_DUMP, t);
+    nla_put_string(m, NFTA_SET_ELEM_LIST_SET, set);
+    return m;
+}
+
 static int dump_table(struct nft_socket *s, enum ruleset_table t, struct listing *l)
 {
+    static const uint8_t objects[] = {NFT_MSG_GETSET, NFT_MSG_GETCHAIN, NFT_MSG_GETRULE};
     int r = dump(s, table_message(NFT_MSG_GETTABLE, NLM_F_DUMP, t), l);
-    if (r != 0 || !l->tables[t].exists)
-        return r;
-    r = dump(s, table_message(NFT_MSG_GETCHAIN, NLM_F_DUMP, t), l);
-    if (r == 0)
-        r = dump(s, table_message(NFT_MSG_GETRULE, NLM_F_DUMP, t), l);
-    for (size_t i = 0; i < RULESET_SETS && r == 0; i++) {
-        if (ruleset_sets[i].table != t)
-            continue;
-        struct nl_msg *m = table_message(NFT_MSG_GETSETELEM, NLM_F_DUMP, t);
-        nla_put_string(m, NFTA_SET_ELEM_LIST_SET, ruleset_sets[i].name);
-        r = dump(s, m, l);
+    for (size_t i = 0; i < ARRAY_LEN(objects) && r == 0 && l->tables & 1U << t; i++)
+        r = dump(s, table_message(objects[i], NLM_F_DUMP, t), l);
+    return r;
+}
+
+static int dump_elements(struct nft_socket *s, struct listing *l)
+{
+    int r = 0;
+    for (size_t i = 0; i < RULESET_SETS && r == 0; i++)
+        r = dump(s, elements_request(ruleset_sets[i].table, ruleset_sets[i].name), l);
+    for (enum nft_part_id p = 0; p < PARTS; p++) {
+        for (size_t i = 0; l->parts & 1U << p && i < nft_part(p)->sets_n && r == 0; i++) {
+            const struct nft_set *set = &nft_part(p)->sets[i];
+            if (!(set->flags & NFT_DYNAMIC))
+                r = dump(s, elements_request(set->table, set->name), l);
+        }
     }
-    l->damaged |= r == ENOENT; /* a set is missing */
-    return r == ENOENT ? 0 : r;
+    return r;
+}
+
+static void take_rule(void *rules, struct nlmsghdr *h)
+{
+    listing_take_rule(rules, h);
+}
+
+int nft_socket_list_rules(struct nft_socket *s, struct listed_rules *ret)
+{
+    int r = 0;
+    for (enum ruleset_table t = 0; t < RULESET_TABLES && r == 0; t++)
+        if (s->tables & 1U << t)
+            r = dump_to(s, table_message(NFT_MSG_GETRULE, NLM_F_DUMP, t), take_rule, ret);
+    return r;
+}
+
+static void take_counts(void *counts, struct nlmsghdr *h)
+{
+    listing_take_counts(counts, h);
+}
+
+int nft_socket_list_counts(
+    struct nft_socket *s, const struct nft_set *set, struct element_counts *ret)
+{
+    return dump_to(s, elements_request(set->table, set->name), take_counts, ret);
+}
+
+unsigned nft_socket_tables(const struct nft_socket *s)
+{
+    return s->tables;
 }
 
 int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e)
@@ -252,8 +296,13 @@ int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e)
     int r = 0;
     for (enum ruleset_table t = 0; t < RULESET_TABLES && r == 0; t++)
         r = dump_table(s, t, &l);
+    if (r == 0 && l.tables != 0)
+        r = dump_elements(s, &l);
+    l.damaged |= r == ENOENT; /* a set is missing */
+    unsigned tables = l.tables;
     listing_finish(&l, &rows);
-    if (r == 0) {
+    if (r == 0 || r == ENOENT) {
+        s->tables = tables;
         *ret = rows;
         return 0;
     }
@@ -307,43 +356,74 @@ static void add(struct transaction *t, struct nl_msg *m)
     append(t, m);
 }
 
-/* An addition is exclusive: an element that two entries shared would go with the first. */
-static struct nl_msg *element_message(
-    const struct ruleset_set *set, const struct netfilter *f, bool adds)
+/* A message about one element, whose attributes the caller appends. */
+struct element_message {
+    struct nl_msg *m;
+    struct nlattr *list, *element;
+};
+
+/* An addition is exclusive: an element that two rows shared would go with the first. */
+enum verb { DELETE, ADD, ADD_IF_MISSING };
+
+static struct element_message element_begin(enum ruleset_table t, const char *set, enum verb verb)
 {
-    uint8_t key[RULESET_KEY_MAX], comment[2 + IFNAME_BYTES] = {0, (uint8_t)(strlen(f->link) + 1)};
-    struct nl_msg *m = adds ? table_message(
-                                  NFT_MSG_NEWSETELEM, NLM_F_CREATE | NLM_F_EXCL, set->table)
-                            : table_message(NFT_MSG_DELSETELEM, 0, set->table);
-    nla_put_string(m, NFTA_SET_ELEM_LIST_SET, set->name);
-    struct nlattr *list = nla_nest_start(m, NLA_F_NESTED | NFTA_SET_ELEM_LIST_ELEMENTS);
-    struct nlattr *element = nla_nest_start(m, NLA_F_NESTED | NFTA_LIST_ELEM);
-    struct nlattr *data = nla_nest_start(m, NLA_F_NESTED | NFTA_SET_ELEM_KEY);
-    size_t key_bytes = ruleset_key_write(set, f, key);
-    nla_put(m, NFTA_DATA_VALUE, (int)key_bytes, key);
-    nla_nest_end(m, data);
-    memcpy(comment + 2, f->link, IFNAME_BYTES);
-    if (adds && f->role != FILTER_ISOLATE)
-        nla_put(m, NFTA_SET_ELEM_USERDATA, 2 + comment[1], comment);
-    nla_nest_end(m, element);
-    nla_nest_end(m, list);
-    return m;
+    struct element_message e = {.m = verb == DELETE
+                                         ? table_message(NFT_MSG_DELSETELEM, 0, t)
+                                         : table_message(NFT_MSG_NEWSETELEM,
+                                               NLM_F_CREATE | (verb == ADD ? NLM_F_EXCL : 0), t)};
+    nla_put_string(e.m, NFTA_SET_ELEM_LIST_SET, set);
+    e.list = nla_nest_start(e.m, NLA_F_NESTED | NFTA_SET_ELEM_LIST_ELEMENTS);
+    e.element = nla_nest_start(e.m, NLA_F_NESTED | NFTA_LIST_ELEM);
+    return e;
 }
 
-static void add_entries(struct transaction *t, const struct netstate *entries, bool adds)
+static void element_end(struct transaction *t, const struct element_message *e)
 {
-    for (size_t i = 0; i < entries->filters.n; i++)
+    nla_nest_end(e->m, e->element);
+    nla_nest_end(e->m, e->list);
+    add(t, e->m);
+}
+
+static void add_entry(
+    struct transaction *t, const struct ruleset_set *set, const struct netfilter *f, enum verb verb)
+{
+    uint8_t key[RULESET_KEY_MAX];
+    struct element_message e = element_begin(set->table, set->name, verb);
+    struct nlattr *data = nla_nest_start(e.m, NLA_F_NESTED | NFTA_SET_ELEM_KEY);
+    size_t key_bytes = ruleset_key_write(set, f, key);
+    nla_put(e.m, NFTA_DATA_VALUE, (int)key_bytes, key);
+    nla_nest_end(e.m, data);
+    if (verb != DELETE && f->role != FILTER_ISOLATE)
+        comment_encode(NFTA_SET_ELEM_USERDATA, f->link, e.m);
+    element_end(t, &e);
+}
+
+static void add_element(struct transaction *t, const struct netelement *row, enum verb verb)
+{
+    struct element_message e = element_begin(nft_set_of(row)->table, nft_set_of(row)->name, verb);
+    element_encode(row, verb != DELETE, e.m);
+    element_end(t, &e);
+}
+
+static void add_rows(struct transaction *t, const struct netstate *rows, enum verb verb)
+{
+    for (size_t i = 0; i < rows->filters.n; i++)
         for (size_t s = 0; s < RULESET_SETS; s++)
-            if (ruleset_set_has(&ruleset_sets[s], &entries->filters.v[i]))
-                add(t, element_message(&ruleset_sets[s], &entries->filters.v[i], adds));
+            if (ruleset_set_has(&ruleset_sets[s], &rows->filters.v[i]))
+                add_entry(t, &ruleset_sets[s], &rows->filters.v[i], verb);
+    for (size_t i = 0; i < rows->elements.n; i++) {
+        if (verb == DELETE && nft_set_of(&rows->elements.v[i])->flags & NFT_TIMEOUTS)
+            add_element(t, &rows->elements.v[i], ADD_IF_MISSING); /* it may have expired */
+        add_element(t, &rows->elements.v[i], verb);
+    }
 }
 
 int nft_socket_change(
     struct nft_socket *s, const struct netstate *deleted, const struct netstate *added)
 {
     struct transaction t = {.s = s};
-    add_entries(&t, deleted, false);
-    add_entries(&t, added, true);
+    add_rows(&t, deleted, DELETE);
+    add_rows(&t, added, ADD);
     commit(&t);
     return t.errno_;
 }
@@ -352,6 +432,8 @@ int nft_socket_delete_tables(struct nft_socket *s)
 {
     struct transaction t = {.s = s};
     for (enum ruleset_table table = 0; table < RULESET_TABLES; table++) {
+        if (!(s->tables & 1U << table))
+            continue;
         add(&t, table_message(NFT_MSG_NEWTABLE, 0, table)); /* so that the deletion finds one */
         add(&t, table_message(NFT_MSG_DELTABLE, 0, table));
     }

@@ -91,14 +91,22 @@ void plan_rows_delete(struct planner *p)
             merge(p, k, row_type(k)->plan_delete);
 }
 
+static bool is_of_nftables(enum row_kind k)
+{
+    return row_infos[k].driver == ROW_DRIVER_NFT;
+}
+
+/* The operations on nftables are consecutive, and so one transaction. */
 void plan_rows_independent(struct planner *p)
 {
-    for (enum row_kind k = ROW_KINDS; k-- > 0;)
-        if (!is_on_link(k))
-            merge(p, k, row_type(k)->plan_delete);
-    for (enum row_kind k = 0; k < ROW_KINDS; k++)
-        if (!is_on_link(k))
-            merge(p, k, row_type(k)->plan_add);
+    for (int nftables = 0; nftables <= 1; nftables++)
+        for (enum row_kind k = ROW_KINDS; k-- > 0;)
+            if (!is_on_link(k) && is_of_nftables(k) == nftables)
+                merge(p, k, row_type(k)->plan_delete);
+    for (int nftables = 1; nftables >= 0; nftables--)
+        for (enum row_kind k = 0; k < ROW_KINDS; k++)
+            if (!is_on_link(k) && is_of_nftables(k) == nftables)
+                merge(p, k, row_type(k)->plan_add);
 }
 
 void plan_rows_add(struct planner *p)

@@ -122,7 +122,19 @@ void reconcile_compare(struct reconcile *r, time_ms now, struct reconcile_action
 static void pass_taken(struct reconcile *r)
 {
     for (; r->from < r->plan.n && taken_has(&r->taken, &r->plan.v[r->from]); r->from++)
-        taken_refuse(&r->results[r->from]);
+        taken_refuse(&r->taken, &r->plan.v[r->from], &r->results[r->from]);
+}
+
+/* What follows a transaction with elements depends on its result (struct taken). */
+static size_t until_elements_are_added(const struct kop *ops, size_t n)
+{
+    bool adds = false;
+    for (size_t i = 0; i < n; i++) {
+        if (adds && !kop_continues_transaction(ops, i))
+            return i;
+        adds |= ops[i].type == KOP_ELEMENT_ADD;
+    }
+    return n;
 }
 
 void reconcile_slice(struct reconcile *r, const struct plan *p, struct reconcile_actions *out)
@@ -135,6 +147,7 @@ void reconcile_slice(struct reconcile *r, const struct plan *p, struct reconcile
         r->n++;
     while (r->n > 0 && r->from + r->n < p->n && kop_continues_transaction(p->v, r->from + r->n))
         r->n++;
+    r->n = until_elements_are_added(p->v + r->from, r->n);
     struct reconcile_action *a = action_add(out, RA_APPLY);
     a->plan = p;
     a->from = r->from;

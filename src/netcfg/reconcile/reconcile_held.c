@@ -156,18 +156,27 @@ static bool rows_stay(const struct held *h, const struct netstate *s, const char
            held_is(h, &l->owner);
 }
 
-/* Rows of held objects as they are, the others as they are wanted. */
+/* Rows of held objects as they are, the others as they are wanted. Set elements also stay where
+ * their link is another program's, or does not exist. */
 static void filter_rows(const struct held *h, enum row_kind k, const struct netstate *desired,
     const struct netstate *actual, struct netstate *ret)
 {
+    struct map stay = MAP_INIT;
+    for (size_t i = 0; k == ROW_ELEMENT && i < desired->elements.n; i++)
+        if (held_is(h, &desired->elements.v[i].owner))
+            map_set_str(&stay, desired->elements.v[i].link, &stay);
     for (size_t i = 0; i < desired->rows[k].n; i++) {
         const struct row_head *row = row_at(desired, k, i);
-        if (!held_is(h, &row->owner) && !rows_stay(h, actual, row->link))
+        if (!held_is(h, &row->owner) && !rows_stay(h, actual, row->link) &&
+            map_get_str(&stay, row->link) == NULL)
             rows_push(ret, k, row);
     }
-    for (size_t i = 0; i < actual->rows[k].n; i++)
-        if (rows_stay(h, actual, row_at(actual, k, i)->link))
-            rows_push(ret, k, row_at(actual, k, i));
+    for (size_t i = 0; i < actual->rows[k].n; i++) {
+        const struct row_head *row = row_at(actual, k, i);
+        if (rows_stay(h, actual, row->link) || map_get_str(&stay, row->link) != NULL)
+            rows_push(ret, k, row);
+    }
+    map_done(&stay);
 }
 
 bool held_filter(const struct held *h, const struct netstate *desired,

@@ -136,6 +136,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_filter(&r);
     netstate_sort(&out);
     rows_drop_duplicates(&out, ROW_FILTER);
+    rows_drop_duplicates(&out, ROW_ELEMENT);
     free(r.leased.v);
     assigner_free(r.assigner);
     map_done(&r.links);

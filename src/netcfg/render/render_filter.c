@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "intent/static_entries.h"
 #include "netcfg/host/advertised.h"
+#include "netcfg/nftables/part.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/tunnels.h"
@@ -171,6 +172,18 @@ static void keep_foreign_entries(struct renderer *r, const struct map *host_link
     }
 }
 
+static void keep_foreign_elements(struct renderer *r)
+{
+    const struct netstate *actual = r->host->actual;
+    for (size_t i = 0; i < actual->elements.n; i++) {
+        const struct netlink *l = netstate_link(actual, actual->elements.v[i].link);
+        if (l == NULL || l->ours || !netmark_alias(l->alias) || netstate_link(r->out, l->name))
+            continue;
+        r->notes->live = true;
+        VEC_PUSH(&r->out->elements, actual->elements.v[i]);
+    }
+}
+
 void render_filter(struct renderer *r)
 {
     struct map host_links = MAP_INIT, confined = MAP_INIT, meshes = MAP_INIT;
@@ -189,9 +202,11 @@ void render_filter(struct renderer *r)
             VEC_PUSH(&r->out->filters, entry_of(l, FILTER_ISOLATE));
     }
     keep_foreign_entries(r, &host_links);
+    keep_foreign_elements(r);
     map_done(&host_links);
     map_done(&confined);
     map_done(&meshes);
-    if (r->out->filters.n > 0)
-        VEC_PUSH(&r->out->rulesets, ((struct netruleset){.intact = true}));
+    if (r->out->filters.n + r->out->elements.n > 0)
+        VEC_PUSH(&r->out->rulesets,
+            ((struct netruleset){.intact = true, .parts = nft_parts_of(r->out)}));
 }

@@ -48,6 +48,18 @@ enum filter_role {
     FILTER_ROLES
 };
 
+enum { ELEMENT_KEY_BYTES = 64, ELEMENT_DATA_BYTES = 32 };
+
+/* Their numbers are the journal's. */
+enum traffic_role {
+    TRAFFIC_LIMIT,      /* the link sends at most `rate` */
+    TRAFFIC_MIRROR_IN,  /* `target` sends a copy of what the link receives */
+    TRAFFIC_MIRROR_OUT, /* and of what it sends */
+    TRAFFIC_REDIRECT,   /* what the link receives passes the queue of `target`, an IFB device */
+    TRAFFIC_GATE,       /* the link sends IP packets only if they have `mark` */
+    TRAFFIC_ROLES
+};
+
 /* A setting of a NIC: a number in w[0], a MAC address in the first bytes, or a mask of CPUs. */
 enum { SETTING_CPUS_MAX = 864 }; /* the mask's text is one argument of a request to kard-helper */
 struct setting_value {
@@ -62,7 +74,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
  * A plan adds rows in the order of the table and deletes them in reverse. */
 #define ROW_TABLE(X) \
     /* kar's nftables tables, at most one row. Not intact: incomplete, edited or of another version. */ \
-    X(RULESET, ruleset, rulesets, NFT, bool intact;) \
+    X(RULESET, ruleset, rulesets, NFT, bool intact; uint32_t parts; /* nftables/part.h */) \
     /* An entry of the packet filter for a tunnel or a switch. Key: link and all members. */ \
     X(FILTER, filter, filters, NFT, \
         enum filter_role role; \
@@ -70,6 +82,19 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         uint32_t vni; \
         struct ip peer; \
         char underlay[IFNAME_BYTES]; /* empty: any interface, as routes decide */) \
+    /* An element of a set or map of a part (nftables/element.h). Key: all but the timeout. */ \
+    X(ELEMENT, element, elements, NFT, \
+        uint8_t part, set; \
+        uint8_t key[ELEMENT_KEY_BYTES], last[ELEMENT_KEY_BYTES]; /* last: of a range, else zero */ \
+        uint8_t data[ELEMENT_DATA_BYTES]; \
+        uint32_t limit;     /* packets per second; 0: none */ \
+        uint32_t timeout_s; /* 0: none. Never compared */) \
+    /* Traffic control on a link. Key: link, role. */ \
+    X(TRAFFIC, traffic, traffics, RTNL, \
+        enum traffic_role role; \
+        uint64_t rate;             /* TRAFFIC_LIMIT: bytes per second */ \
+        uint32_t mark; \
+        char target[IFNAME_BYTES]; /* of a mirror or redirect; actual: empty if that link is gone */) \
     /* Only actual: an interface of the host that accepts router advertisements. Key: interface. */ \
     X(ACCEPT_RA, accept_ra, accept_ras, RTNL, \
         char interface[IFNAME_BYTES]; \

@@ -26,7 +26,8 @@
     X(WIREGUARD, "wireguard", "wireguard", "WireGuard (wireguard)") \
     X(GENEVE, "geneve", "geneve", "Geneve (geneve)") \
     X(GRETAP, "gretap", "gretap", "GRE (ip_gre)") \
-    X(VRF, "vrf", "vrf", "VRF (vrf)")
+    X(VRF, "vrf", "vrf", "VRF (vrf)") \
+    X(IFB, "ifb", "ifb", "IFB devices (ifb)")
 
 #define LINK_NUMBER(NAME, name, kernel, feature) LINK_##NAME,
 enum linkkind {

@@ -1,0 +1,85 @@
+/* element.h: the elements of the sets of parts (part.h): from typed values to rows, which have the
+ * kernel's bytes, and back. Pure. */
+#ifndef KAR_NETCFG_NFTABLES_ELEMENT_H
+#define KAR_NETCFG_NFTABLES_ELEMENT_H
+
+#include "base/buf.h"
+#include "netcfg/state/netstate.h"
+
+enum nft_field {
+    NFT_NONE,
+    NFT_IFNAME,
+    NFT_IPV4,
+    NFT_IPV6,
+    NFT_MAC,
+    NFT_PORT,
+    NFT_PROTO,
+    NFT_NFPROTO,
+    NFT_ETHERTYPE,
+    NFT_MARK, /* any number of 32 bits */
+    NFT_ZONE,
+    NFT_VNI,
+    NFT_RAW128,  /* an IPv6 address that is matched as @th,N,128 */
+    NFT_VERDICT, /* only as the whole data */
+};
+
+enum { ELEMENT_KEY_FIELDS = 5, ELEMENT_DATA_FIELDS = 2 };
+
+/* The value of one field, or a range of values. */
+struct datum {
+    union {
+        char text[ELEMENT_DATA_BYTES]; /* interface name, verdict */
+        struct ip ip;
+        struct mac mac;
+        uint32_t number;
+    };
+    union {
+        struct ip last_ip;
+        uint32_t last_number;
+    };
+};
+
+struct datum datum_name(const char *name);
+struct datum datum_ip(const struct ip *ip);
+struct datum datum_prefix(const struct prefix *p);
+struct datum datum_ip_range(const struct ip *first, const struct ip *last);
+struct datum datum_mac(const struct mac *mac);
+struct datum datum_number(uint32_t n);
+struct datum datum_range(uint32_t first, uint32_t last);
+/* "accept", "drop", "return", "jump CHAIN" or "goto CHAIN", of at most 31 characters. */
+struct datum datum_verdict(const char *verdict);
+
+struct element {
+    unsigned part, set;
+    const char *link; /* the interface in whose incremental scope it is; need not exist */
+    const object_id *owner;
+    struct datum key[ELEMENT_KEY_FIELDS], data[ELEMENT_DATA_FIELDS];
+    uint32_t limit;     /* NFT_LIMITS: packets per second */
+    uint32_t timeout_s; /* NFT_TIMEOUTS; 0: none */
+};
+
+struct netelement element_row(const struct element *e);
+void element_add(struct netstate *s, const struct element *e);
+/* Field number i of a row's key, and of its data. */
+struct datum element_field(const struct netelement *e, size_t i);
+struct datum element_data(const struct netelement *e, size_t i);
+
+/* The bytes that the fields take in the kernel. */
+size_t element_key_bytes(const struct netelement *e);
+size_t element_data_bytes(const struct netelement *e);
+/* Whether element_row can give this row. Rows from the kernel and the journal are checked so. */
+bool element_is_valid(const struct netelement *e);
+
+/* nft(8) has no escapes in strings, and * is a wildcard, but Linux allows almost any byte in an
+ * interface name. */
+bool nft_name_is_plain(const char *name);
+/* Whether a script can have the element. */
+bool element_is_plain(const struct netelement *e);
+/* In the syntax of nft: `"vm1" . 10.0.0.0-10.0.0.255`, and the data alone. */
+void element_format_key(const struct netelement *e, struct buf *ret);
+void element_format_data(const struct netelement *e, struct buf *ret);
+/* The declaration of the types of its set: "type ifname . ipv4_addr : verdict". */
+struct nft_set;
+void element_format_type(const struct nft_set *set, struct buf *ret);
+
+#endif

@@ -1,0 +1,192 @@
+/* element_nl.c: see nftables/element_nl.h. */
+#include "netcfg/nftables/element_nl.h"
+
+#include <endian.h>
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <stdio.h>
+#include <string.h>
+
+static const struct verdict_word {
+    const char *word;
+    int32_t code;
+} verdict_words[] = {
+    {"accept", NF_ACCEPT},
+    {"drop", NF_DROP},
+    {"return", NFT_RETURN},
+    {"jump ", NFT_JUMP},
+    {"goto ", NFT_GOTO},
+};
+
+/* --- writing ---------------------------------------------------------------------------------- */
+
+static struct nlattr *nest(struct nl_msg *m, int type)
+{
+    return nla_nest_start(m, NLA_F_NESTED | type);
+}
+
+static void put_value(struct nl_msg *m, int type, const uint8_t *bytes, size_t n)
+{
+    struct nlattr *data = nest(m, type);
+    nla_put(m, NFTA_DATA_VALUE, (int)n, bytes);
+    nla_nest_end(m, data);
+}
+
+static void put_verdict(struct nl_msg *m, const char *text)
+{
+    struct nlattr *data = nest(m, NFTA_SET_ELEM_DATA), *verdict = nest(m, NFTA_DATA_VERDICT);
+    for (size_t i = 0; i < ARRAY_LEN(verdict_words); i++) {
+        size_t n = strlen(verdict_words[i].word);
+        if (strncmp(text, verdict_words[i].word, n) != 0)
+            continue;
+        nla_put_u32(m, NFTA_VERDICT_CODE, htobe32((uint32_t)verdict_words[i].code));
+        if (text[n] != '\0')
+            nla_put_string(m, NFTA_VERDICT_CHAIN, text + n);
+    }
+    nla_nest_end(m, verdict);
+    nla_nest_end(m, data);
+}
+
+/* An element that has expressions must have all those of its set. */
+static void put_limit(struct nl_msg *m, uint32_t per_second, bool counts)
+{
+    struct nlattr *list = nest(m, NFTA_SET_ELEM_EXPRESSIONS), *item = nest(m, NFTA_LIST_ELEM);
+    nla_put_string(m, NFTA_EXPR_NAME, "limit");
+    struct nlattr *data = nest(m, NFTA_EXPR_DATA);
+    nla_put_u64(m, NFTA_LIMIT_RATE, htobe64(per_second));
+    nla_put_u64(m, NFTA_LIMIT_UNIT, htobe64(1));
+    nla_put_u32(m, NFTA_LIMIT_BURST, htobe32(per_second));
+    nla_put_u32(m, NFTA_LIMIT_TYPE, htobe32(NFT_LIMIT_PKTS));
+    nla_put_u32(m, NFTA_LIMIT_FLAGS, htobe32(NFT_LIMIT_F_INV));
+    nla_nest_end(m, data);
+    nla_nest_end(m, item);
+    if (counts) {
+        item = nest(m, NFTA_LIST_ELEM);
+        nla_put_string(m, NFTA_EXPR_NAME, "counter");
+        nla_nest_end(m, item);
+    }
+    nla_nest_end(m, list);
+}
+
+void comment_encode(int type, const char link[IFNAME_BYTES], struct nl_msg *m)
+{
+    uint8_t comment[2 + IFNAME_BYTES] = {0, (uint8_t)(strlen(link) + 1)};
+    memcpy(comment + 2, link, IFNAME_BYTES);
+    nla_put(m, type, 2 + comment[1], comment);
+}
+
+void element_encode(const struct netelement *e, bool adds, struct nl_msg *m)
+{
+    const struct nft_set *set = nft_set_of(e);
+    put_value(m, NFTA_SET_ELEM_KEY, e->key, element_key_bytes(e));
+    if (set->flags & NFT_INTERVALS)
+        put_value(m, NFTA_SET_ELEM_KEY_END, e->last, element_key_bytes(e));
+    if (!adds)
+        return;
+    if (set->data[0] == NFT_VERDICT)
+        put_verdict(m, element_data(e, 0).text);
+    else if (set->data[0] != NFT_NONE)
+        put_value(m, NFTA_SET_ELEM_DATA, e->data, element_data_bytes(e));
+    if (e->timeout_s != 0)
+        nla_put_u64(m, NFTA_SET_ELEM_TIMEOUT, htobe64(e->timeout_s * 1000ULL));
+    if (e->limit != 0)
+        put_limit(m, e->limit, set->flags & NFT_COUNTERS);
+    if (e->link[0] != '\0')
+        comment_encode(NFTA_SET_ELEM_USERDATA, e->link, m);
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static struct nlattr *member(const struct nlattr *a, int type)
+{
+    return a != NULL ? nla_find(nla_data(a), nla_len(a), type) : NULL;
+}
+
+uint64_t number_decode(const struct nlattr *a)
+{
+    uint64_t n = 0;
+    for (int i = 0; a != NULL && (nla_len(a) == 4 || nla_len(a) == 8) && i < nla_len(a); i++)
+        n = n << 8 | ((const uint8_t *)nla_data(a))[i];
+    return n;
+}
+
+const char *name_decode(const struct nlattr *a)
+{
+    bool fits = a != NULL && nla_len(a) <= NFT_NAME &&
+                memchr(nla_data(a), '\0', (size_t)nla_len(a)) != NULL;
+    return fits ? nla_data(a) : "";
+}
+
+void comment_decode(const struct nlattr *a, char ret[NFT_COMMENT])
+{
+    const uint8_t *p = a != NULL ? nla_data(a) : NULL;
+    memset(ret, 0, NFT_COMMENT);
+    if (p != NULL && nla_len(a) >= 2 && p[0] == 0 && p[1] <= nla_len(a) - 2 && p[1] < NFT_COMMENT)
+        memcpy(ret, p + 2, p[1]);
+}
+
+static bool take_value(const struct nlattr *a, size_t n, uint8_t *ret)
+{
+    const struct nlattr *value = member(a, NFTA_DATA_VALUE);
+    if (value == NULL || (size_t)nla_len(value) != n)
+        return false;
+    memcpy(ret, nla_data(value), n);
+    return true;
+}
+
+static bool take_verdict(const struct nlattr *a, uint8_t ret[ELEMENT_DATA_BYTES])
+{
+    const struct nlattr *verdict = member(a, NFTA_DATA_VERDICT);
+    const struct nlattr *code = member(verdict, NFTA_VERDICT_CODE);
+    for (size_t i = 0; code != NULL && i < ARRAY_LEN(verdict_words); i++)
+        if ((uint32_t)verdict_words[i].code == number_decode(code))
+            return snprintf((char *)ret, ELEMENT_DATA_BYTES, "%s%s", verdict_words[i].word,
+                       name_decode(member(verdict, NFTA_VERDICT_CHAIN))) < ELEMENT_DATA_BYTES;
+    return false;
+}
+
+static void take_expression(const struct nlattr *a, struct element_count *ret)
+{
+    const char *name = name_decode(member(a, NFTA_EXPR_NAME));
+    const struct nlattr *data = member(a, NFTA_EXPR_DATA);
+    if (strcmp(name, "counter") == 0) {
+        ret->packets += number_decode(member(data, NFTA_COUNTER_PACKETS));
+        ret->bytes += number_decode(member(data, NFTA_COUNTER_BYTES));
+    } else if (strcmp(name, "limit") == 0) {
+        ret->element.limit = (uint32_t)number_decode(member(data, NFTA_LIMIT_RATE));
+    }
+}
+
+void expressions_decode(struct nlattr *list, struct element_count *ret)
+{
+    struct nlattr *a;
+    int left;
+    if (list == NULL)
+        return;
+    nla_for_each_nested(a, list, left)
+    {
+        take_expression(a, ret);
+    }
+}
+
+bool element_decode(struct nlattr *a, struct element_count *ret)
+{
+    struct netelement *e = &ret->element;
+    const struct nft_set *set = nft_set_of(e);
+    const struct nlattr *last = member(a, NFTA_SET_ELEM_KEY_END);
+    const struct nlattr *key = member(a, NFTA_SET_ELEM_KEY), *data = member(a, NFTA_SET_ELEM_DATA);
+    char comment[NFT_COMMENT];
+    bool sound = take_value(key, element_key_bytes(e), e->key);
+    if (set->flags & NFT_INTERVALS)
+        sound &= take_value(last != NULL ? last : key, element_key_bytes(e), e->last);
+    if (set->data[0] == NFT_VERDICT)
+        sound &= take_verdict(data, e->data);
+    else if (set->data[0] != NFT_NONE)
+        sound &= take_value(data, element_data_bytes(e), e->data);
+    comment_decode(member(a, NFTA_SET_ELEM_USERDATA), comment);
+    memcpy(e->link, comment, strnlen(comment, IFNAME_MAX));
+    e->timeout_s = (uint32_t)(number_decode(member(a, NFTA_SET_ELEM_TIMEOUT)) / 1000);
+    take_expression(member(a, NFTA_SET_ELEM_EXPR), ret);
+    expressions_decode(member(a, NFTA_SET_ELEM_EXPRESSIONS), ret);
+    return sound && element_is_valid(e);
+}

@@ -1,0 +1,112 @@
+/* part.h: the parts of kar's nftables tables. A part is a file part_NAME.c with sets and chains. It
+ * is installed while one of its sets has an element (element.h), or an installed part needs it.
+ * Pure. */
+#ifndef KAR_NETCFG_NFTABLES_PART_H
+#define KAR_NETCFG_NFTABLES_PART_H
+
+#include "base/mem.h"
+#include "netcfg/nftables/element.h"
+
+enum ruleset_table { TABLE_INET, TABLE_ARP, TABLE_BRIDGE, RULESET_TABLES };
+
+/* The journal has their names. PART_FILTER is installed whenever the tables are. */
+enum nft_part_id { PART_FILTER, PART_GUARD, PART_ROUTER, PART_EXIT, PART_FIREWALL, PARTS };
+
+enum nft_set_flag {
+    /* Ranges and prefixes, in keys of two fields or more. Elements must not overlap, and the kernel
+     * copies the set for each transaction. */
+    NFT_INTERVALS = 1 << 0,
+    NFT_COUNTERS = 1 << 1,
+    NFT_TIMEOUTS = 1 << 2, /* an element that expires while it is wanted is drift */
+    NFT_LIMITS = 1 << 3,   /* a lookup matches only above the element's packet rate */
+    NFT_DYNAMIC = 1 << 4,  /* filled by rules; its elements are not rows */
+};
+
+struct nft_generated;
+
+struct nft_set {
+    enum ruleset_table table;
+    const char *name;    /* unique among all parts */
+    const char *purpose; /* for plans and drift: "source NAT" */
+    enum nft_field key[ELEMENT_KEY_FIELDS], data[ELEMENT_DATA_FIELDS];
+    unsigned flags;
+    const char *type; /* the declaration, "typeof …"; NULL: it follows from the fields */
+    /* The chains and rules that come and go with an element, as a function of its key and data. */
+    void (*generate)(const struct netelement *e, struct nft_generated *out);
+};
+
+struct nft_rule {
+    const char *text, *comment;
+};
+
+struct nft_chain {
+    enum ruleset_table table;
+    const char *name; /* unique in its table */
+    const char *hook; /* "type filter hook input priority 0"; NULL: a regular chain */
+    const struct nft_rule *rules;
+};
+
+struct nft_part {
+    const char *name;
+    const struct nft_set *sets;
+    size_t sets_n;
+    const struct nft_chain *chains;
+    size_t chains_n;
+    unsigned needs; /* 1 << enum nft_part_id: parts whose sets or chains it uses */
+};
+
+#define NFT_LIST(array) (array), ARRAY_LEN(array)
+#define NFT_RULES(...) ((const struct nft_rule[]){__VA_ARGS__, {NULL, NULL}})
+
+/* Never NULL. */
+const struct nft_part *nft_part(enum nft_part_id id);
+const struct nft_set *nft_set_of(const struct netelement *e);
+/* Sets `part` and `set` of ret. false: no part has a set of this name. */
+bool nft_set_find(const char *name, struct netelement *ret);
+/* Sets of parts are 1 << enum nft_part_id, and never have PART_FILTER. Adds what these need. */
+uint32_t nft_parts_complete(uint32_t parts);
+/* The parts that the elements of a state need. */
+uint32_t nft_parts_of(const struct netstate *s);
+
+/* --- for `generate` --- */
+
+enum { NFT_NAME = 64, NFT_COMMENT = 128 };
+
+struct nft_generated {
+    struct {
+        struct nft_generated_chain {
+            enum ruleset_table table;
+            char name[NFT_NAME];
+        } * v;
+        size_t n, cap;
+    } chains;
+    struct {
+        struct nft_generated_rule {
+            struct nft_generated_chain chain;
+            char comment[NFT_COMMENT]; /* ends with a checksum of the text */
+            char *text;
+        } * v;
+        size_t n, cap;
+    } rules;
+    struct nft_generated_chain current;
+};
+
+/* A regular chain in the table of the element's set, which only this element generates. The rules
+ * that follow are appended to it. */
+void nft_generate_chain(struct nft_generated *out, const char *name);
+/* The rules that follow are appended to a chain that another element generates. The order of rules
+ * of different elements is not defined. */
+void nft_generate_into(struct nft_generated *out, const char *chain);
+void nft_generate_rule(struct nft_generated *out, const char *comment, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* Appends what the elements generate. */
+void nft_generate(const struct netelement *elements, size_t n, struct nft_generated *out);
+void nft_generated_done(struct nft_generated *g);
+
+/* FNV-1a of a text, continued from `hash`. It tells versions of kar apart, and is no defence
+ * against root. */
+#define NFT_CHECKSUM_START 0x811c9dc5U
+uint32_t nft_checksum(uint32_t hash, const char *text);
+
+#endif

@@ -1,0 +1,122 @@
+/* part_filter.c: the rules that protect tunnels and the host (docs/isolation.md). Their sets are in
+ * ruleset.c, and their elements are filter entries (rows/row_filter.c). */
+#include "netcfg/nftables/ruleset.h"
+
+#define VNI RULESET_VNI
+#define TUNNEL RULESET_TUNNEL
+/* Before the host's firewall, whose verdict still applies afterwards. */
+#define HOOK(name) "type filter hook " name " priority -10"
+
+/* clang-format off */
+#define BOTH_FAMILIES(RULES) RULES("ip", "ipv4", "4"), RULES("ip6", "ipv6", "6")
+
+/* An overlay on a loopback is carried by any routed interface, and its routes may be asymmetric. The
+ * reverse path is checked only on the kinds of interface that guests are attached to. */
+#define SPOOFED(ip, v) \
+    {TUNNEL " . " ip " saddr @routed" v " meta iifkind { \"bridge\", \"tun\" } " \
+        "fib saddr . iif oif missing counter drop", "a guest with the address of an endpoint"}
+
+#define INPUT(ip, proto, v) \
+    {TUNNEL " . " ip " saddr . iifname @endpoints" v " accept", "from an endpoint, on the underlay"}, \
+    SPOOFED(ip, v), \
+    {TUNNEL " . " ip " saddr @routed" v " accept", "from an endpoint of a routed overlay"}, \
+    {"meta nfproto " proto " " TUNNEL " @vnis" v " counter drop", "not from an endpoint"}
+
+#define OUTPUT(ip, proto, v) \
+    {TUNNEL " . " ip " daddr . oifname @endpoints" v " accept", "to an endpoint, on the underlay"}, \
+    {TUNNEL " . " ip " daddr @routed" v " accept", "to an endpoint of a routed overlay"}, \
+    {"meta nfproto " proto " " TUNNEL " @vnis" v " counter drop", "not to an endpoint on the underlay"}
+
+/* Source NAT would give a guest's packet the address of this host, which other endpoints accept. */
+#define FORWARD(ip, proto, v) \
+    {TUNNEL " . " ip " daddr . oifname @endpoints" v " " \
+        TUNNEL " . " ip " saddr . iifname != @endpoints" v " counter drop", \
+        "to an endpoint, not from one"}, \
+    SPOOFED(ip, v), \
+    {TUNNEL " . " ip " daddr @routed" v " " TUNNEL " . " ip " saddr != @routed" v " counter drop", \
+        "to an endpoint of a routed overlay, not from one"}
+
+/* The same for GRE, in the same sets: its protocol type is where UDP has the destination port, and
+ * the VNI is its key. A checksum would move the key, but the devices drop packets that have one.
+ * The protocol is a number, because nft needs /etc/protocols for its name. */
+#define GRE "th dport . @th,40,24"
+/* The protocol comes last: nft 1.0.6 aborts when it lists a raw match that follows it. */
+#define TO_GRE(chain) \
+    {"meta nfproto ipv4 @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 meta l4proto 47 goto " chain, "GRE with a key"}
+#define GRE_SPOOFED \
+    {GRE " . ip saddr @routed4 meta iifkind { \"bridge\", \"tun\" } fib saddr . iif oif missing counter drop", \
+        "a guest with the address of an endpoint"}
+
+#define ISOLATED {"iifname @isolated counter drop", "the host has no address on this switch"}
+/* The switch of an overlay with a subnet. An element is its name twice, because nft cannot compare
+ * the input interface with the output interface. */
+#define FROM_CONFINED "iifname . iifname @confined "
+/* The host would send its answer into another network. Its own multicast loops back here. */
+#define FOREIGN_SOURCE(match) \
+    {FROM_CONFINED match " fib saddr type != local fib saddr . iif oif missing counter drop", \
+        "not from the overlay's subnet"}
+/* Linux lowers the MTU of whichever path the message names, also that of the underlay. */
+#define TOO_BIG(match) {FROM_CONFINED match " counter drop", "a guest is not on the path"}
+/* A bridge passes frames for the addresses that IEEE 802.1Q reserves up on the port, not on itself.
+ * No IP or ARP traffic uses them, but a guest could. */
+#define RESERVED {"meta pkttype multicast ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 counter drop", \
+    "bypasses its bridge"}
+#define NOT_UDP {"meta l4proto != udp accept", "not a tunnel"}
+#define END {NULL, NULL}
+
+static const struct nft_chain chains[] = {
+    /* IPv6 reassembles after the input hook, so a sender could put the VNI into a later fragment. */
+    {TABLE_INET, "first_fragment", NULL, (const struct nft_rule[]){
+        {VNI " <= 0xffffff return", "long enough to have a VNI"},
+        {"counter drop", "too short to be checked"},
+        END}},
+    {TABLE_INET, "gre_input", NULL, (const struct nft_rule[]){
+        {GRE " . ip saddr . iifname @endpoints4 accept", "from an endpoint, on the underlay"},
+        GRE_SPOOFED,
+        {GRE " . ip saddr @routed4 accept", "from an endpoint of a routed overlay"},
+        {GRE " @vnis4 counter drop", "not from an endpoint"},
+        END}},
+    {TABLE_INET, "gre_forward", NULL, (const struct nft_rule[]){
+        {GRE " . ip daddr . oifname @endpoints4 " GRE " . ip saddr . iifname != @endpoints4 counter drop",
+            "to an endpoint, not from one"},
+        GRE_SPOOFED,
+        {GRE " . ip daddr @routed4 " GRE " . ip saddr != @routed4 counter drop",
+            "to an endpoint of a routed overlay, not from one"},
+        END}},
+    {TABLE_INET, "gre_output", NULL, (const struct nft_rule[]){
+        {GRE " . ip daddr . oifname @endpoints4 accept", "to an endpoint, on the underlay"},
+        {GRE " . ip daddr @routed4 accept", "to an endpoint of a routed overlay"},
+        {GRE " @vnis4 counter drop", "not to an endpoint on the underlay"},
+        END}},
+    {TABLE_INET, "input", HOOK("input"), (const struct nft_rule[]){
+        ISOLATED,
+        {FROM_CONFINED "fib daddr . iif type != { local, broadcast, multicast } counter drop",
+            "not to the host's address in the overlay"},
+        {FROM_CONFINED "icmpv6 type { nd-router-advert, nd-redirect } counter drop", "a guest is not a router"},
+        FOREIGN_SOURCE("ip saddr != 0.0.0.0"),
+        FOREIGN_SOURCE("ip6 saddr != :: ip6 saddr != fe80::/10"),
+        TOO_BIG("icmp type destination-unreachable icmp code frag-needed"),
+        TOO_BIG("icmpv6 type packet-too-big"),
+        RESERVED,
+        TO_GRE("gre_input"),
+        NOT_UDP,
+        BOTH_FAMILIES(INPUT),
+        {"frag frag-off 0 frag more-fragments 1 meta l4proto udp jump first_fragment", "IPv6 fragments"},
+        END}},
+    /* With br_netfilter, bridged frames pass this hook, too: in and out through the same switch. */
+    {TABLE_INET, "forward", HOOK("forward"), (const struct nft_rule[]){
+        {"iifname @isolated oifname @isolated accept", "bridged, not routed"},
+        ISOLATED,
+        {"iifname . oifname @confined accept", "bridged within an overlay"},
+        {FROM_CONFINED "counter drop", "routed out of an overlay"},
+        {"oifname . oifname @confined counter drop", "routed into an overlay"},
+        TO_GRE("gre_forward"),
+        NOT_UDP,
+        BOTH_FAMILIES(FORWARD),
+        END}},
+    {TABLE_INET, "output", HOOK("output"), (const struct nft_rule[]){TO_GRE("gre_output"), NOT_UDP, BOTH_FAMILIES(OUTPUT), END}},
+    {TABLE_ARP, "input", HOOK("input"), (const struct nft_rule[]){ISOLATED, RESERVED, END}},
+};
+/* clang-format on */
+
+const struct nft_part part_filter = {"filter", NULL, 0, NFT_LIST(chains), .needs = 0};
