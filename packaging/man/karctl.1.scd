@@ -14,7 +14,7 @@ karctl - manage the network configuration of a cluster of Linux hosts
 
 *karctl* connects to the agent *kard*(8) on this host through its UNIX socket. All network configuration is changed this way or in the web UI; it is not kept in editable files.
 
-The configuration consists of objects: NIC settings, bonds, VLANs, loopbacks, switches, overlays, fast switches, ports, routes, nodes and the cluster itself. An object is described by a YAML or JSON document, or by the equivalent options:
+The configuration consists of objects: NIC settings, bonds, VLANs, loopbacks, switches, overlays, routers, firewalls, fast switches, ports, routes, nodes and the cluster itself. An object is described by a YAML or JSON document, or by the equivalent options:
 
 ```
 kind: vlan

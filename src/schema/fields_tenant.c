@@ -60,7 +60,7 @@ const struct field router_fields[] = {
     {"udp", F_PORTS, 0, {1, 65535}, \
      .label = "UDP ports", \
      .help = "UDP destination ports"}, \
-    {"icmp", F_BOOL, 0, DEFAULT_BOOL(false), \
+    {"icmp", F_BOOL, 0, \
      .label = "ICMP", \
      .help = "allow ICMP and ICMPv6, such as ping"}
 

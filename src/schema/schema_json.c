@@ -93,6 +93,20 @@ static struct value *text_of(const struct field *f)
 
 static struct value *fields_of(const struct field *fields);
 
+/* A list of types instead of anyOf, which would nest deeper than VALUE_DEPTH_MAX. */
+static struct value *ports_of(const struct field *f, bool or_list)
+{
+    struct value *v = integer_of(f), *types = value_set(v, "type", value_list());
+    value_add(types, value_text("integer"));
+    value_add(types, value_text("string"));
+    value_set_text(v, "pattern", "^([0-9]+(-[0-9]+)?|any)$");
+    if (or_list) {
+        value_add(types, value_text("array"));
+        value_set(v, "items", ports_of(f, false));
+    }
+    return v;
+}
+
 static struct value *element_of(const struct field *f)
 {
     static const char *const autos[] = {"auto", NULL};
@@ -128,12 +142,10 @@ static struct value *element_of(const struct field *f)
         struct value *one = any_of(integer_of(f), pattern_of(range_pattern));
         return any_of(value_clone(one), list_of(one));
     }
-    case F_PORTS: {
-        struct value *one = any_of(integer_of(f), pattern_of("^([0-9]+(-[0-9]+)?|any)$"));
-        return any_of(value_clone(one), list_of(one));
-    }
+    case F_PORTS:
+        return ports_of(f, true);
     case F_PEER:
-        return any_of(pattern_of("^[0-9A-Fa-f:.]+(/[0-9.]+)?$"), pattern_of(ifname_pattern));
+        return pattern_of("^([0-9A-Fa-f:.]+(/[0-9.]+)?|[A-Za-z][A-Za-z0-9._-]{0,14})$");
     case F_TARGET:
         return pattern_of("^([0-9A-Fa-f:.]+|\\[[0-9A-Fa-f:.]+\\]:[0-9]+)$");
     case F_RANGE:

@@ -60,6 +60,17 @@ static const struct spelling {
         {"[20-30, 10]", "[\"10\", \"20-30\"]", "[10, 20-25, 26-30]", "[0xa, 20-30]"},
         {{"[010]", "octal"}, {"[20-030]", "octal"}, {"10:20", "base-60"},
             {"20–30", "characters 0-9"}, {"[2026-12-17]", ""}, {"10,20", "list"}}},
+    {F_PORTS, "[22, 80-82]", {"[80-82, 22]", "[\"22\", 80, 81-82, 81]"},
+        {{"[0]", "1 to 65535"}, {"65536", "1 to 65535"}, {"[82-80]", "range"}, {"ssh", "port"},
+            {"22,80", "list"}, {"[]", "nothing or everything"}}},
+    {F_PORTS, "any", {"Any", "1-65535", "[22, any]"}, {{0}}},
+    {F_PEER, "10.0.0.1/32", {"10.0.0.1", "[10.0.0.1]"},
+        {{"10.0.0.1/24", "subnet or the single address"}, {"10.0.0", "subnet"}, {"80", "subnet"},
+            {"[ ]", "nothing or everything"}}},
+    {F_PEER, "none", {"None", "[NONE]"}, {{0}}},
+    {F_TARGET, "\"[fd00::1]:22\"", {"\"[FD00:0::1]:22\""},
+        {{"10.0.0.1:0", "port"}, {"10.0.0.1:65536", "port"}, {"vm1:22", "address"},
+            {"224.0.0.1", "multicast"}}},
     {F_RANGE, "5000-5999", {"\"5000-5999\"", "\" 5000-5999\""},
         {{"5000–5999", "characters 0-9"}, {"5,000-5,999", "thousands"}, {"05000-5999", "octal"}}},
     {F_NET, "10.20.0.0/16", {"\"10.20.0.0/16\"", "10.20.0.0/255.255.0.0"},
@@ -110,7 +121,7 @@ static const char *any_of(const struct field *f)
     return f->type == F_UINT                     ? "5"
            : f->type == F_NET                    ? "10.0.0.0/8"
            : f->type == F_MAC                    ? "52:54:00:12:34:56"
-           : f->type == F_HOP || f->type == F_IP ? "10.0.0.1"
+           : f->type == F_HOP || f->type == F_IP || f->type == F_TARGET ? "10.0.0.1"
                                                  : "eth5";
 }
 
@@ -199,7 +210,7 @@ static void each_word_of_each_list(void **state)
     for (int i = 0; i < KIND_COUNT; i++) {
         const struct kind_info *k = &schema_kinds[i];
         for (const struct field *f = k->fields; f->name; f++) {
-            for (const char *const *of = f->of; of && *of; of++) {
+            for (const char *const *of = f->of; of && *of && f->type == F_ENUM; of++) {
                 struct spelling s = {.type = F_ENUM, .usual = *of};
                 char upper[32] = {0}, quoted[32];
                 for (size_t c = 0; (*of)[c]; c++)
