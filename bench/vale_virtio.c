@@ -12,7 +12,7 @@
 
 #include "base/mem.h"
 #include "bench.h"
-#include "vale/fds_unix.h"
+#include "service/fds_unix.h"
 #include "vale/shared.h"
 #include "vale/switch/vhost_wire.h"
 

@@ -43,12 +43,16 @@ add_custom_target(reference COMMAND generate_docs ${CMAKE_SOURCE_DIR}/docs VERBA
 file(GLOB gossip_files CONFIGURE_DEPENDS gossip/*.c)
 kar_room(gossip SOURCES ${gossip_files} ROOMS intent)
 
+# What kard-vale and kard-guest have in common.
+kar_room(service SOURCES service/control_unix.c service/fds_unix.c ROOMS schema)
+kar_room(service_sandbox SOURCES service/sandbox.c ROOMS base PKG libseccomp)
+
 # The fast switch as kard sees it.
 file(GLOB vale_files CONFIGURE_DEPENDS vale/*.c)
 set(vale_linux ${vale_files})
 list(FILTER vale_files EXCLUDE REGEX "_(linux|nl)\\.c$")
 list(FILTER vale_linux INCLUDE REGEX "_(linux|nl)\\.c$")
-kar_room(vale SOURCES ${vale_files} ROOMS schema)
+kar_room(vale SOURCES ${vale_files} ROOMS service)
 kar_room(vale_linux SOURCES ${vale_linux} ROOMS vale PKG libbpf libnl-3.0)
 kar_bpf(vale_linux vale/bpf/bypass.c)
 
@@ -59,10 +63,18 @@ file(GLOB vale_service_files CONFIGURE_DEPENDS vale/service/*.c)
 list(FILTER vale_service_files EXCLUDE REGEX "/(main|sandbox)\\.c$")
 kar_room(vale_service SOURCES ${vale_service_files} ROOMS vale_switch version)
 add_executable(kard-vale vale/service/main.c vale/service/sandbox.c)
-target_link_libraries(kard-vale PRIVATE vale_service)
-kar_pkg(kard-vale libseccomp)
+target_link_libraries(kard-vale PRIVATE vale_service service_sandbox)
 install(TARGETS kard-vale DESTINATION ${CMAKE_INSTALL_SBINDIR})
 add_subdirectory(vale/client)
+
+# DHCP, router advertisements and DNS for guests: what kard shares, the pure core, and the process.
+kar_room(guest SOURCES guest/config.c guest/sockets_linux.c ROOMS service)
+file(GLOB guest_core_files CONFIGURE_DEPENDS guest/core/*.c)
+kar_room(guest_core SOURCES ${guest_core_files} ROOMS guest PKG ldns)
+file(GLOB guest_server_files CONFIGURE_DEPENDS guest/server/*.c)
+add_executable(kard-guest ${guest_server_files})
+target_link_libraries(kard-guest PRIVATE guest_core service_sandbox version)
+install(TARGETS kard-guest DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 # What kard needs root for.
 file(GLOB helper_files CONFIGURE_DEPENDS helper/*.c)
@@ -93,7 +105,7 @@ file(GLOB kard_files CONFIGURE_DEPENDS kard/*.c agent/*.c agent/*/*.c)
 set(kard_uv ${kard_files})
 list(FILTER kard_files EXCLUDE REGEX "(_uv|_gnutls|main)\\.c$")
 list(FILTER kard_uv INCLUDE REGEX "(_uv|_gnutls|main)\\.c$")
-kar_room(agent SOURCES ${kard_files} ROOMS store schema_yaml netcfg api gossip vale vale_linux)
+kar_room(agent SOURCES ${kard_files} ROOMS store schema_yaml netcfg api gossip vale vale_linux guest)
 
 # The sockets, apart from the process so that a test can have them.
 set(transport_uv ${kard_uv})
@@ -106,6 +118,6 @@ if(kard_uv)
     target_link_libraries(kard PRIVATE agent transport api_uv api_mhd store_lmdb schema_yaml netcfg_nl version)
     kar_pkg(kard libuv gnutls)
     kar_page(kard)
-    add_dependencies(kard kard-helper kard-libvirt) # tests start them from beside kard
+    add_dependencies(kard kard-guest kard-helper kard-libvirt) # tests start them from beside kard
     install(TARGETS kard DESTINATION ${CMAKE_INSTALL_SBINDIR})
 endif()

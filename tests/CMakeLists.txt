@@ -86,7 +86,7 @@ endif()
 
 # The manual pages. Without mandoc these tests fail.
 if(TARGET installed_files)
-    foreach(page karctl.1 kard.8 kard-helper.8 kard-libvirt.8 kard-vale.8 kard.yaml.5)
+    foreach(page karctl.1 kard.8 kard-guest.8 kard-helper.8 kard-libvirt.8 kard-vale.8 kard.yaml.5)
         add_test(NAME man_${page} COMMAND mandoc -Tlint -W error ${CMAKE_BINARY_DIR}/packaging/${page})
         set_tests_properties(man_${page} PROPERTIES LABELS tidy TIMEOUT 30)
     endforeach()

@@ -153,6 +153,14 @@ vale_start() { # node; its fast switch, where the build has one
     setsid "${at[@]}" "$kard_bin-vale" --dir "$lab_dir/$1/run/kard-vale" </dev/null >>"$lab_dir/$1/log" 2>&1 &
 }
 
+guest_service_start() { # node; its DHCP and DNS for guests, where the build has them
+    local at=()
+    [ -x "$kard_bin-guest" ] || return 0
+    place_entering "$1"
+    mkdir -p "$lab_dir/$1/run"
+    setsid "${at[@]}" "$kard_bin-guest" --socket "$lab_dir/$1/run/kard-guest.sock" </dev/null >>"$lab_dir/$1/log" 2>&1 &
+}
+
 # Whatever it answers: 4 is karctl's word for no answer.
 kard_answers() { # node
     karctl_of "$1" status >/dev/null 2>&1
@@ -178,6 +186,7 @@ kards_start() {
         topo_nth "$topo_management" "${topo_number[$node]}"
         printf 'node: %s\nlisten: ["%s"]\n' "$node" "${topo_address%/*}" >"$lab_dir/$node/etc/kard/kard.yaml"
         vale_start "$node"
+        guest_service_start "$node"
         kard_start "$node"
     done
     for node in "${topo_nodes[@]}"; do kard_wait "$node"; done

@@ -2,7 +2,7 @@
 # output in $log and counts what it ran; one that runs nothing fails.
 # shellcheck shell=bash
 
-unit_labels='^(base|schema|store|intent|rules|gossip|netcfg|vale|switch|api|agent|kard|cli|lab|netmap|docs)$'
+unit_labels='^(base|schema|store|intent|rules|gossip|netcfg|vale|switch|guest|api|agent|kard|cli|lab|netmap|docs)$'
 
 # The tracked files that match the patterns. With --quick only those that differ from the upstream branch
 # (else from main), or if none does, those of the last commit.

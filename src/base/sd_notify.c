@@ -55,11 +55,18 @@ int sd_notify_store(const char *name, int fd)
     return notify(state, fd);
 }
 
-int sd_stored_fd(const char *name)
+int sd_passed_fd(const char *name)
 {
     const char *pid = getenv("LISTEN_PID"), *names = getenv("LISTEN_FDNAMES");
-    char state[STATE_BYTES];
     if (!pid || strtoll(pid, NULL, 10) != (long long)getpid() || !names || strcmp(names, name) != 0)
+        return -1;
+    return FIRST_PASSED_FD;
+}
+
+int sd_stored_fd(const char *name)
+{
+    char state[STATE_BYTES];
+    if (sd_passed_fd(name) < 0)
         return -1;
     snprintf(state, sizeof(state), "FDSTOREREMOVE=1\nFDNAME=%s", name);
     notify(state, -1);

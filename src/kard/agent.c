@@ -31,6 +31,7 @@
 #include "agent/converge/dns.h"
 #include "agent/converge/encryption.h"
 #include "agent/converge/firewall.h"
+#include "agent/converge/guest_service.h"
 #include "agent/converge/health.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/learning.h"
@@ -264,10 +265,13 @@ static const struct agent_listener listeners[] = {
     {AE_KERNEL_SEEN, health_hears},
     {AE_KERNEL_SEEN, self_hears},
     {AE_KERNEL_SEEN, learning_hears},
+    {AE_KERNEL_SEEN, guest_service_hears},
     {AE_PLAN_MADE, guard_hears},
     {AE_OBJECT_STATE, jobs_hear},
+    {AE_OBJECT_STATE, guest_service_hears},
     {AE_AT_REST, baseline_hears},
     {AE_AT_REST, vale_hears}, /* before the jobs, which wait for what it orders */
+    {AE_AT_REST, guest_service_hears},
     {AE_AT_REST, jobs_hear},
     {AE_AT_REST, vni_reuse_hears},
     {AE_AT_REST, dns_hears},
@@ -355,6 +359,10 @@ static const struct part parts[] = {
     {.work = deferral_work, .deadline = deferral_deadline},
     {.make = guard_make, .work = guard_work, .deadline = guard_deadline, .stop = guard_stop},
     {.make = agent_vale_make, .work = agent_vale_work, .done = agent_vale_done},
+    {.make = guest_service_make,
+        .work = guest_service_work,
+        .deadline = guest_service_deadline,
+        .done = guest_service_done},
     {.make = helper_make, .stop = helper_stop},
     {.make = dns_make, .work = dns_work, .deadline = dns_deadline, .done = dns_done},
     {.work = take_over_work, .deadline = take_over_deadline},

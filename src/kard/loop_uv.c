@@ -35,6 +35,7 @@
 #include "kard/alert_uv.h"
 #include "kard/dhcp_uv.h"
 #include "kard/first_boot_uv.h"
+#include "kard/guest_service_linux.h"
 #include "kard/helper_uv.h"
 #include "kard/learning_linux.h"
 
@@ -68,7 +69,7 @@ struct loop {
     struct transport *transport;
     struct echo_uv *echo;
     struct lldp_uv *lldp;
-    uv_poll_t store_poll, kernel_poll, vale_poll, learning_poll;
+    uv_poll_t store_poll, kernel_poll, vale_poll, learning_poll, guest_poll;
     uv_timer_t timer, watchdog, trim;
     uv_signal_t term, intr, hup;
     struct {
@@ -103,9 +104,10 @@ static void loop_stop(struct loop *l)
     if (l->first_boot != NULL)
         first_boot_close(l->first_boot);
     uv_handle_t *own[] = {(uv_handle_t *)&l->store_poll, (uv_handle_t *)&l->kernel_poll,
-        (uv_handle_t *)&l->vale_poll, (uv_handle_t *)&l->learning_poll, (uv_handle_t *)&l->timer,
-        (uv_handle_t *)&l->watchdog, (uv_handle_t *)&l->trim, (uv_handle_t *)&l->term,
-        (uv_handle_t *)&l->intr, (uv_handle_t *)&l->hup};
+        (uv_handle_t *)&l->vale_poll, (uv_handle_t *)&l->learning_poll,
+        (uv_handle_t *)&l->guest_poll, (uv_handle_t *)&l->timer, (uv_handle_t *)&l->watchdog,
+        (uv_handle_t *)&l->trim, (uv_handle_t *)&l->term, (uv_handle_t *)&l->intr,
+        (uv_handle_t *)&l->hup};
     for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++)
         if (own[i]->loop)
             close_handle(own[i], NULL);
@@ -245,7 +247,8 @@ static void serve(void *ctx, int fd)
     }
     if (clock_monotonic() < l->yield_at && poll(ends, 1, SHORT_WAIT_MS) == 1)
         return;
-    uv_poll_t *quiet[] = {&l->store_poll, &l->kernel_poll, &l->vale_poll, &l->learning_poll};
+    uv_poll_t *quiet[] = {
+        &l->store_poll, &l->kernel_poll, &l->vale_poll, &l->learning_poll, &l->guest_poll};
     for (size_t i = 0; i < ARRAY_LEN(quiet); i++)
         if (quiet[i]->loop)
             uv_poll_stop(quiet[i]);
@@ -327,6 +330,8 @@ static int start_handles(struct loop *l, const struct loop_options *opt)
         r = start_poll(l, &l->vale_poll, opt->vale_fd);
     if (r == 0)
         r = start_poll(l, &l->learning_poll, learning_linux_fd(opt->learning));
+    if (r == 0)
+        r = start_poll(l, &l->guest_poll, guest_service_linux_fd(opt->guest_service));
     if (r == 0)
         r = start_signal(l, &l->term, SIGTERM);
     if (r == 0)

@@ -17,6 +17,7 @@ struct loop_options {
     struct echo_uv *echo;
     struct lldp_uv *lldp;
     struct learning_wire *learning;
+    struct guest_service_wire *guest_service;
     int vale_fd;      /* readable when the back ends of fast switches have news */
     const char *root; /* of --root; "" for none */
     struct server_unix_options server;

@@ -21,6 +21,7 @@
 #include "kard/dhcp_child.h"
 #include "kard/frames_linux.h"
 #include "kard/guest_probe_linux.h"
+#include "kard/guest_service_linux.h"
 #include "kard/host_linux.h"
 #include "kard/learning_linux.h"
 #include "kard/loop_uv.h"
@@ -236,6 +237,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .learning = ret->learning,
         .lldp = lldp_uv_wire(ret->lldp),
         .vale = vale_thread_driver(vale),
+        .guest_service = ret->guest_service,
         .duplicates = address_duplicates,
         .mtu_to = address_mtu_to,
         .link_to = address_link_to,
@@ -284,6 +286,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
         .echo = echo_uv_new(),
         .lldp = lldp_uv_new(c->lldp_announce),
         .learning = learning_linux_new(),
+        .guest_service = guest_service_linux_new(p->root, p->store_dir),
         .root = p->root,
         .server = {.path = p->socket,
             .group = c->group[0] ? c->group : NULL,
@@ -309,6 +312,7 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
     echo_uv_free(loop.echo);
     lldp_uv_free(loop.lldp);
     learning_linux_free(loop.learning);
+    guest_service_linux_free(loop.guest_service);
     hello_linux_free(hello);
     host_linux_free(host);
     return r;

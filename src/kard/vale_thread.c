@@ -14,7 +14,7 @@
 
 #include "base/mem.h"
 #include "kard/vale_backend.h"
-#include "vale/fds_unix.h"
+#include "service/fds_unix.h"
 #include "vale/netmap.h"
 
 enum { EVENT_GAP_MS = 20 }; /* a guest that reconnects without end must not keep kard busy */

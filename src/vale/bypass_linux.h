@@ -3,7 +3,7 @@
 #define KAR_VALE_BYPASS_LINUX_H
 
 #include "base/err.h"
-#include "vale/fds_unix.h"
+#include "service/fds_unix.h"
 
 enum { BYPASS_FD_DECIDE, BYPASS_FD_FORWARD, BYPASS_FD_PUSH_TAG, BYPASS_FD_TABLE, BYPASS_FDS };
 

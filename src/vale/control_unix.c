@@ -30,29 +30,18 @@ int vale_control_connect(const char *dir, int *ret_fd, struct err *e)
 
 int vale_control_send(int fd, const struct value *message, const struct fds *fds, struct err *e)
 {
-    struct buf text = BUF_INIT;
-    value_to_json(message, 0, &text);
-    int r = fds_send(fd, text.p, text.n, fds);
-    buf_done(&text);
+    int r = control_send(fd, message, fds);
     return r < 0 ? unreachable(e, strerror(-r)) : 0;
 }
 
 int vale_control_receive(int fd, struct value **ret, struct fds *ret_fds, struct err *e)
 {
-    struct fds fds = {0};
-    char *text = mem_resize(NULL, VALE_MESSAGE_MAX);
-    ssize_t n = fds_receive(fd, text, VALE_MESSAGE_MAX, &fds);
-    int r = 0;
-    if (n > 0)
-        r = value_from_json(text, (size_t)n, ret, e) < 0 ? -ERR_SYNTAX : 1;
-    else if (n != -EAGAIN)
-        r = unreachable(e, n ? strerror((int)-n) : "kard-vale closed the connection");
-    free(text);
-    if (r == 1 && ret_fds)
-        *ret_fds = fds;
-    else
-        fds_close(&fds);
-    return r;
+    int r = control_receive(fd, ret, ret_fds);
+    if (r == -EBADMSG)
+        return err_set(
+            e, ERR_SYNTAX, what("a control message of kard-vale is not JSON"), NULL, NULL);
+    return r < 0 ? unreachable(e, r == -EPIPE ? "kard-vale closed the connection" : strerror(-r))
+                 : r;
 }
 
 int vale_control_refusal(const struct value *answer, struct err *e)

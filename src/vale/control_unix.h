@@ -22,16 +22,13 @@
 #ifndef KAR_VALE_CONTROL_UNIX_H
 #define KAR_VALE_CONTROL_UNIX_H
 
-#include "schema/value.h"
-#include "vale/fds_unix.h"
+#include "service/control_unix.h"
 
 #define VALE_DIR_DEFAULT "/run/kard-vale"
 #define VALE_CONTROL_FORMAT "%s/control"
 #define VALE_SOCKET_FORMAT "%s/ports/%s.sock"
 #define VALE_GUEST_DIR_FORMAT "%s/ports/%s.d" /* of a port whose guest is the server */
 #define VALE_GUEST_SOCKET_FORMAT VALE_GUEST_DIR_FORMAT "/guest.sock"
-
-enum { VALE_MESSAGE_MAX = 128 * 1024 }; /* the list of a full switch fits */
 
 /* A non-blocking socket. Errors: ERR_UNREACHABLE. */
 int vale_control_connect(const char *dir, int *ret_fd, struct err *e);

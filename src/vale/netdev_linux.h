@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "vale/fds_unix.h"
+#include "service/fds_unix.h"
 
 /* Keeps the interface's frames from the host's stack until it is detached. Changes nothing where
  * that is so already. Errors: ERR_NOT_FOUND, ERR_IN_USE, ERR_DENIED, ERR_KERNEL_LACKS, ERR_KERNEL.

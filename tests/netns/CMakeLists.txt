@@ -22,6 +22,7 @@ list(APPEND vm_cluster overlay_encapsulation_test) # Geneve and GRE
 # with --long.
 set(vm_tenant)
 set(vm_tenant_long)
+list(APPEND vm_tenant guest_service_test)
 function(kar_netns_labels name file)
     set(labels netns)
     if(file IN_LIST plain)
@@ -86,6 +87,10 @@ add_executable(fd_store fd_store.c)
 target_link_libraries(fd_store PRIVATE vale)
 add_dependencies(kard-vale fd_store)
 
+# Configures kard-guest in guest_server_test.sh.
+add_executable(guest_control guest_control.c ../../src/kard/guest_service_linux.c)
+target_link_libraries(guest_control PRIVATE guest)
+
 # The guests of learning_test.sh.
 add_executable(many_guests many_guests.c)
 target_link_libraries(many_guests PRIVATE base)
@@ -129,6 +134,7 @@ set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test netns_upgrade
     netns_upgrade_confirm_test netns_api_token_test PROPERTIES SKIP_RETURN_CODE 77 COST 300)
 set_tests_properties(netns_bond_examples_test netns_rollback_link_test netns_faults_test
     PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(netns_guest_service_test PROPERTIES SKIP_RETURN_CODE 77)
 # The long ones first, so that none is left waiting alone at the end.
 set_tests_properties(netns_uplink_test netns_health_test netns_cluster_rules_test PROPERTIES COST 50)
 # Who is busy is to be suspected for its own work only, not for that of a test beside it.

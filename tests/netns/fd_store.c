@@ -14,7 +14,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "vale/fds_unix.h"
+#include "service/fds_unix.h"
 
 enum { TEXT_BYTES = 256, FIRST_PASSED_FD = 3 };
 

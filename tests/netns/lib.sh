@@ -108,7 +108,7 @@ vale_start() { # a command that runs it, if any
     started=$(grep -c ' serves ' "$LAB_DIR/kard-vale.log")
     if [ ! -x "$fd_store" ]; then # a build without tests has none
         fd_store=$LAB_DIR/fd_store
-        cc -D_GNU_SOURCE -I "$lab_source/src" -o "$fd_store" "$lab_source"/{tests/netns/fd_store.c,src/vale/fds_unix.c} || exit 1
+        cc -D_GNU_SOURCE -I "$lab_source/src" -o "$fd_store" "$lab_source"/{tests/netns/fd_store.c,src/service/fds_unix.c} || exit 1
     fi
     "$fd_store" "$dir.store" "$@" "$KARD-vale" --dir "$dir" >>"$LAB_DIR/kard-vale.log" 2>&1 &
     vale_pid=$!
@@ -120,6 +120,16 @@ vale_start() { # a command that runs it, if any
         fi
         sleep 0.02
     done
+}
+
+# The kard-guest beside $KARD, where the kard of that root looks for it. kard connects once it listens.
+# shellcheck disable=SC2120
+guest_service_start() { # root ($KARD_ROOT), a command that runs it
+    local root=${1:-$KARD_ROOT}
+    mkdir -p "$root/run"
+    "${@:2}" "$KARD-guest" --socket "$root/run/kard-guest.sock" >>"$LAB_DIR/kard-guest.log" 2>&1 &
+    # shellcheck disable=SC2034
+    guest_service_pid=$!
 }
 
 helper_start() { # the kard-helper beside $KARD, confined to its root directory; socat stands in for systemd

@@ -66,9 +66,13 @@ tenant_wires() { # nodes
     done
 }
 
+# Starts a node's kard-guest, whose pid is then in $guest_service_pid.
+tenant_guest_service() { guest_service_start "$LAB_DIR/n$1" nsenter --net="/run/netns/n$1" --; } # node
+
 # Starts the kards of tenant_wires, joins them, and gives them their addresses on the underlay.
 tenant_join() {
     local i documents=""
+    for ((i = 1; i <= nodes_n; i++)); do tenant_guest_service $i; done
     nodes_join
     for ((i = 1; i <= nodes_n; i++)); do
         documents+="{kind: nic, name: eth1, nodes: [n$i], spec: {address: [198.51.100.$i/24]}}"$'\n'

@@ -16,6 +16,7 @@
 #include "agent/converge/duplicate.h"
 #include "agent/converge/firewall.h"
 #include "agent/converge/gateway.h"
+#include "agent/converge/guest_service.h"
 #include "agent/converge/lacp.h"
 #include "agent/converge/learning.h"
 #include "agent/converge/lost_nic.h"
@@ -181,6 +182,7 @@ static void judge(struct agent *a)
     lacp_judge(a);
     tunnels_judge(a);
     learning_judge(a);
+    guest_service_judge(a);
     for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);) {
         struct ailment *x = p;
         settle(a, x);
@@ -225,6 +227,7 @@ bool agent_health_work(struct agent *a)
     h->judge |= vlan_watches_look(a);
     h->judge |= lacp_look(a);
     h->judge |= learning_look(a);
+    h->judge |= guest_service_look(a);
     h->judge |= dns_look(a);
     h->judge |= detached_look(a);
     if (!h->judge)

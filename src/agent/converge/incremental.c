@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/changed_objects.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/lost_nic.h"
 #include "agent/converge/nic_watch.h"
@@ -32,6 +33,7 @@ struct incremental {
         struct render_notes notes;
     } after;
     bool compares; /* a change went its short way since the last comparison */
+    struct changed_objects changed;
 };
 
 void incremental_make(struct agent *a)
@@ -69,6 +71,11 @@ void incremental_done(struct agent *a)
 }
 
 /* --- what changes ----------------------------------------------------------------------------- */
+
+struct changed_objects *incremental_changed(const struct agent *a)
+{
+    return &a->converge->incremental->changed;
+}
 
 void incremental_invalidate(struct agent *a)
 {
@@ -119,6 +126,7 @@ static void note(struct agent *a, const struct change *c)
 void incremental_change(struct agent *a, const struct change *c)
 {
     enum change_status is = ledger_change_status(a->ledger, c);
+    changed_objects_note(a, c);
     if (a->founded && (is == CHANGE_COMMITTED || is == CHANGE_PENDING))
         note(a, c);
     else
@@ -127,6 +135,8 @@ void incremental_change(struct agent *a, const struct change *c)
 
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c)
 {
+    if (c)
+        changed_objects_note(a, c);
     for (size_t i = 0; i < s->freed.n; i++)
         map_set(&a->converge->incremental->freed, s->freed.v[i].holder.b, ID_BYTES, a);
     if (!a->founded || !s->granted || s->removals.n)
@@ -208,6 +218,8 @@ bool incremental_try(struct agent *a)
         incremental = moved(a, n, intent_of_scope(a->intent, &n->scope));
     else if (incremental)
         a->converge->quiet = false;
+    if (!incremental)
+        changed_objects_note_all(a);
     forget(n);
     return incremental;
 }

@@ -12,6 +12,8 @@
 
 void incremental_make(struct agent *a);
 void incremental_done(struct agent *a);
+/* For changed_objects.c. */
+struct changed_objects *incremental_changed(const struct agent *a);
 /* Just before a change becomes true. */
 void incremental_change(struct agent *a, const struct change *c);
 /* The same before a slot of the ledger is. c: what it decides; NULL: that is not here. */

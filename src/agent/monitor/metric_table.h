@@ -85,6 +85,8 @@
     X(learning_duplicates, gauge, "name", "Addresses that are frozen as duplicates.") \
     X(learning_full_ports, gauge, "name", "Ports with more MAC addresses than can be advertised.") \
     X(learning_rejected_entries, counter, "name", "Forwarding and neighbour entries that the kernel rejected.") \
+    X(guest_service_up, gauge, "", "Whether kard-guest answers, on a node that has a routed overlay.") \
+    X(guest_requests, counter, "router protocol result", "DHCP requests, router solicitations and DNS queries of a router's guests on this node.") \
     X(gateway_reached, gauge, "device address", "Whether a gateway or next hop passed its last check.") \
     X(gateway_round_trip_seconds, gauge, "device address", "Last round-trip time to a gateway or next hop that answers pings.") \
     X(bond_lacp_churns, counter, "name member end", "Times that one end of a bond member (actor or partner) failed to synchronise for 60 s.") \

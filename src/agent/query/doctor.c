@@ -13,6 +13,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/dns.h"
 #include "agent/converge/firewall.h"
+#include "agent/converge/guest_service.h"
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
@@ -430,6 +431,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     if (a->opt.network && a->opt.network->doctor)
         a->opt.network->doctor(a->opt.network->ctx, &l);
     dns_checks(a, &l);
+    guest_service_checks(a, &l);
     maker_checks(a, s, &l);
     a->opt.host->doctor(a->opt.host->ctx, &l);
     struct netstate counted = {0};

@@ -1,5 +1,5 @@
 # libkarvale, which needs the C library alone, and its example.
-add_library(karvale SHARED karvale.c ../fds_unix.c)
+add_library(karvale SHARED karvale.c ../../service/fds_unix.c)
 target_link_libraries(karvale PRIVATE kar_flags)
 target_include_directories(karvale INTERFACE .)
 set_target_properties(karvale PROPERTIES SOVERSION 0 PUBLIC_HEADER karvale.h)

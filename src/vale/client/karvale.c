@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "vale/fds_unix.h"
+#include "service/fds_unix.h"
 #include "vale/memif_wire.h"
 #include "vale/shared.h"
 

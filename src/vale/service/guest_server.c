@@ -70,9 +70,9 @@ static int connect_to(int file, uid_t user, struct ucred *ret_who, const char **
         *ret_reason = "the guest's socket is a link or another kind of file";
         return -1;
     }
-    bool permitted = watch_permits(st.st_uid, user);
+    bool permitted = control_permits(st.st_uid, user);
     int fd = permitted ? fds_connect(what("/proc/self/fd/%d", file), SOCK_STREAM) : -1;
-    if (fd >= 0 && watch_peer(fd, user, ret_who))
+    if (fd >= 0 && control_peer(fd, user, ret_who))
         return fd;
     if (fd >= 0 || !permitted)
         *ret_reason = "the guest's socket belongs to neither root nor the port's user";

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <getopt.h>
 #include <poll.h>
-#include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -74,14 +73,7 @@ static int read_options(struct service *s, struct options *o, int argc, char **a
         fputs(usage, stderr);
         return EXIT_USAGE;
     }
-    const struct passwd *user = getpwnam(controller ? controller : "kard");
-    if (!user && controller) {
-        fprintf(stderr, "kard-vale: there is no user %s; specify the user that runs kard\n",
-            controller);
-        return EXIT_USAGE;
-    }
-    s->controller = user ? user->pw_uid : 0;
-    return -1;
+    return control_user("kard-vale", controller, &s->controller) ? -1 : EXIT_USAGE;
 }
 
 /* The process that is to serve gets -1, and a pipe on which to report that it does. The caller's
@@ -163,7 +155,7 @@ static int service_open(struct service *s, bool replace, struct parcel *saved, s
     if (s->spare < 0 || !share_counters(s) || crypto_init() < 0)
         return err_set(
             e, ERR_IO, "cannot set up its counters and its event loop", strerror(errno), NULL);
-    if ((r = sandbox_enter(e)) < 0 || (asks && (r = takeover_ask(s, saved, e)) < 0))
+    if ((r = vale_sandbox_enter(e)) < 0 || (asks && (r = takeover_ask(s, saved, e)) < 0))
         return r;
     takeover_finish(s, saved);
     return requests_listen(s, e);

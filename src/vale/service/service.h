@@ -13,6 +13,7 @@
 
 #include "base/map.h"
 #include "base/time.h"
+#include "service/control_unix.h"
 #include "vale/service/parcel.h"
 #include "vale/switch/port_type.h"
 #include "vale/switch/worker.h"
@@ -90,10 +91,7 @@ void watch_close(struct service *s, struct watch *w);
 /* Listens on `path`, also again if the file was deleted or replaced. Anybody may connect: who it is
  * decides. Errors: ERR_IO. */
 int watch_listen(struct service *s, struct watch *w, const char *path, int type, struct err *e);
-/* Whether `uid` is root, our own user or `allowed`; the same of a connection's peer. */
-bool watch_permits(uid_t uid, uid_t allowed);
-bool watch_peer(int fd, uid_t allowed, struct ucred *ret_who);
-/* A connection that watch_peer permits. Else -1, with ret_who set if one came. */
+/* A connection that control_peer permits. Else -1, with ret_who set if one came. */
 int watch_accept(struct service *s, const struct watch *w, uid_t allowed, struct ucred *ret_who);
 bool watch_is_socket(int fd, int type);
 /* Of a listening socket. One that cannot be restored stays closed. */
@@ -166,6 +164,6 @@ int takeover_ask(struct service *s, struct parcel *ret, struct err *e);
 void takeover_finish(struct service *s, struct parcel *from);
 
 /* sandbox.c: gives up all capabilities, and all system calls but the few that are needed. */
-int sandbox_enter(struct err *e);
+int vale_sandbox_enter(struct err *e);
 
 #endif

@@ -40,10 +40,7 @@ int watch_listen(struct service *s, struct watch *w, const char *path, int type,
         log_line(LOG_WARN, "the socket %s was %s; creating it again", path,
             exists ? "replaced, perhaps by a guest that runs as the server" : "deleted");
     watch_close(s, w);
-    unlink(path);
-    mode_t mask = umask(0111);
-    int fd = fds_listen(path, type);
-    umask(mask);
+    int fd = control_listen(path, type);
     if (fd < 0)
         return err_set(e, ERR_IO, what("kard-vale cannot listen on %s", path), strerror(-fd),
             fix("give kard-vale its own directory with a short path, and a sufficient limit on "
@@ -54,28 +51,12 @@ int watch_listen(struct service *s, struct watch *w, const char *path, int type,
     return 0;
 }
 
-bool watch_permits(uid_t uid, uid_t allowed)
-{
-    return uid == 0 || uid == allowed || uid == geteuid();
-}
-
-bool watch_peer(int fd, uid_t allowed, struct ucred *ret_who)
-{
-    return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, ret_who, &(socklen_t){sizeof(*ret_who)}) == 0 &&
-           watch_permits(ret_who->uid, allowed);
-}
-
 int watch_accept(struct service *s, const struct watch *w, uid_t allowed, struct ucred *ret_who)
 {
-    int fd = accept4(w->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
-    if (fd < 0 && errno == EMFILE) { /* left waiting, the connection would wake us for ever */
-        close(s->spare);
-        close(accept4(w->fd, NULL, NULL, 0));
-        s->spare = dup(s->epoll);
-    }
+    int fd = control_accept(w->fd, &s->spare);
     if (fd < 0)
         return -1;
-    if (watch_peer(fd, allowed, ret_who))
+    if (control_peer(fd, allowed, ret_who))
         return fd;
     close(fd);
     return -1;

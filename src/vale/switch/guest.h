@@ -5,7 +5,7 @@
 #ifndef KAR_VALE_SWITCH_GUEST_H
 #define KAR_VALE_SWITCH_GUEST_H
 
-#include "vale/fds_unix.h"
+#include "service/fds_unix.h"
 #include "vale/switch/port.h"
 
 enum { GUEST_REGIONS_MAX = 16 };                   /* of one port */

@@ -2,7 +2,7 @@
 #ifndef KAR_VALE_SWITCH_PORT_TYPE_H
 #define KAR_VALE_SWITCH_PORT_TYPE_H
 
-#include "vale/fds_unix.h"
+#include "service/fds_unix.h"
 #include "vale/switch/port.h"
 #include "vale/switch/saved.h"
 

@@ -1,6 +1,6 @@
 /* fds_unix.h: UNIX sockets that carry descriptors beside their bytes. Errors are -errno. */
-#ifndef KAR_VALE_FDS_UNIX_H
-#define KAR_VALE_FDS_UNIX_H
+#ifndef KAR_SERVICE_FDS_UNIX_H
+#define KAR_SERVICE_FDS_UNIX_H
 
 #include <sys/types.h>
 

@@ -1,5 +1,5 @@
-/* fds_unix.c: see vale/fds_unix.h. Uses the C library alone, since libkarvale contains it. */
-#include "vale/fds_unix.h"
+/* fds_unix.c: see service/fds_unix.h. Uses the C library alone, since libkarvale contains it. */
+#include "service/fds_unix.h"
 
 #include <errno.h>
 #include <stdbool.h>

@@ -1,0 +1,37 @@
+kard-guest(8)
+
+# NAME
+
+kard-guest - DHCP, router advertisements and DNS for the guests of one host
+
+# SYNOPSIS
+
+*kard-guest* [*--socket* _PATH_] [*--controller* _USER_]
+
+# DESCRIPTION
+
+kard-guest serves the guests of overlays that have a router. It answers DHCPv4 with the address of
+the guest's port, sends IPv6 router advertisements, resolves _PORT_._ROUTER_.internal, and relays other
+DNS queries. It has no settings of its own. Operators use *karctl router*, and *kard*(8) passes it a
+table and the sockets of each overlay.
+
+systemd starts it through *kard-guest.socket* when the node gets its first routed overlay. It exits after
+the last one. It runs without capabilities and under a seccomp filter, and limits the request rate of
+each port.
+
+Guests are served while kard is stopped. kard-guest stores nothing: after its own restart it serves
+again as soon as kard runs.
+
+# OPTIONS
+
+*--socket* _PATH_
+	Listen for kard on _PATH_ instead of /run/kard-guest.sock, unless systemd passes the socket.
+	*kard --root* _DIR_ connects to _DIR_/run/kard-guest.sock. Without systemd it keeps running when
+	the node has no router.
+
+*--controller* _USER_
+	The user who may control the service, in addition to root and its own user. Default: kard.
+
+# SEE ALSO
+
+*karctl*(1), *kard*(8)

@@ -1,0 +1,72 @@
+/* guest_service_report.c: the state of kard-guest, for routers' states, doctor and metrics. */
+#include "agent/converge/guest_service_inner.h"
+
+#include "agent/converge/health.h"
+#include "schema/action.h"
+
+bool guest_service_look(struct agent *a)
+{
+    bool news = a->guest_service->news;
+    a->guest_service->news = false;
+    return news;
+}
+
+static void note_refused(struct agent *a, const struct object *o, const struct ip *server)
+{
+    char text[IP_TEXT];
+    struct err e;
+    err_set(&e, ERR_DENIED,
+        what("DNS queries of router %s are not relayed to %s", o->name, ip_format(server, text)),
+        why("that address is local, a node's or on the underlay, which guests must not reach"),
+        offer(fix("choose another server, or unset dns to use those of the host"), action_show(o)));
+    health_note(a, &o->id, OBJ_DEGRADED, &e);
+}
+
+void guest_service_judge(struct agent *a)
+{
+    const struct guest_service *g = a->guest_service;
+    const struct served_segment *s;
+    const struct served_router *r;
+    for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);)
+        if (g->down.code || s->error)
+            health_note(a, &s->is.router, OBJ_DEGRADED, g->down.code ? &g->down : s->error);
+    for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
+        if (r->refused.family && intent_get(a->intent, &r->id))
+            note_refused(a, intent_get(a->intent, &r->id), &r->refused);
+}
+
+void guest_service_checks(const struct agent *a, struct checks *ret)
+{
+    static const char name[] = "guest-service";
+    const struct guest_service *g = a->guest_service;
+    const struct served_router *r;
+    const struct object *o;
+    if (g->segments.n == 0)
+        return;
+    if (g->down.code)
+        checks_add_err(ret, name, CHECK_FAIL, &g->down);
+    else
+        checks_add(ret, name, CHECK_OK,
+            g->answered ? what("kard-guest is running") : what("kard-guest is starting"), NULL,
+            NULL);
+    for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
+        if (r->upstream_is_hosts && !r->upstream.n && !r->announced.n &&
+            (o = intent_get(a->intent, &r->id)))
+            checks_add(ret, name, CHECK_WARN,
+                what("guests of router %s cannot resolve outside names", o->name),
+                why("/etc/resolv.conf names no server except on this host, whose local names "
+                    "guests must not see"),
+                offer(fix("set the router's dns to a server outside the cluster"), action_show(o)));
+}
+
+bool guest_service_state(const struct agent *a, bool *ret_answers)
+{
+    *ret_answers = a->guest_service->down.code == ERR_OK;
+    return a->guest_service->segments.n > 0;
+}
+
+const uint64_t *guest_service_counters(const struct agent *a, const object_id *router)
+{
+    const struct served_router *r = map_get(&a->guest_service->routers, router, sizeof(*router));
+    return r ? r->counters : NULL;
+}

@@ -1,0 +1,126 @@
+/* config.c: see guest/config.h. */
+#include "guest/config.h"
+
+#include <stdio.h>
+
+_Static_assert(sizeof(struct guest_segment) == offsetof(struct guest_segment, unused) + 1,
+    "memcmp compares segments");
+
+struct value *guest_id_to_value(const object_id *id)
+{
+    struct value *v = value_map();
+    value_set_text(v, "id", ID_TEXT(id));
+    return v;
+}
+
+bool guest_id_from_text(const char *text, object_id *ret)
+{
+    return text && hex_decode(text, ret->b, sizeof(ret->b)) == 0;
+}
+
+void guest_servers_add(struct guest_servers *l, const struct ip *server)
+{
+    for (size_t i = 0; i < l->n; i++)
+        if (ip_cmp(&l->v[i], server) == 0)
+            return;
+    if (l->n < GUEST_SERVERS_MAX)
+        l->v[l->n++] = *server;
+}
+
+bool guest_segment_same_sockets(const struct guest_segment *a, const struct guest_segment *b)
+{
+    return a->link == b->link && ID_EQ(&a->router, &b->router) &&
+           ip_cmp(&a->gateway4.ip, &b->gateway4.ip) == 0 &&
+           ip_cmp(&a->gateway6.ip, &b->gateway6.ip) == 0;
+}
+
+static void set_servers(struct value *to, const char *key, const struct guest_servers *l)
+{
+    char text[IP_TEXT];
+    struct value *list = value_set(to, key, value_list());
+    for (size_t i = 0; i < l->n; i++)
+        value_add(list, value_text(ip_format(&l->v[i], text)));
+}
+
+static void get_servers(const struct value *from, const char *key, struct guest_servers *ret)
+{
+    const struct value *list = value_get(from, key);
+    struct ip ip;
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (value_is(list->v[i], VALUE_TEXT) && ip_parse(list->v[i]->s, &ip) == 0)
+            guest_servers_add(ret, &ip);
+}
+
+static bool get_name(const struct value *from, const char *key, char ret[GUEST_NAME_BYTES])
+{
+    const char *text = value_get_text(from, key);
+    return text && text[0] && snprintf(ret, GUEST_NAME_BYTES, "%s", text) < GUEST_NAME_BYTES;
+}
+
+static bool get_prefix(const struct value *from, const char *key, int family, struct prefix *ret)
+{
+    const char *text = value_get_text(from, key);
+    return !text || (prefix_parse(text, ret) == 0 && ret->ip.family == family);
+}
+
+static bool get_ip(const struct value *from, const char *key, int family, struct ip *ret)
+{
+    const char *text = value_get_text(from, key);
+    return !text || (ip_parse(text, ret) == 0 && ret->family == family);
+}
+
+struct value *guest_segment_to_value(const struct guest_segment *s)
+{
+    char text[PREFIX_TEXT];
+    struct value *v = guest_id_to_value(&s->id);
+    value_set_text(v, "router", ID_TEXT(&s->router));
+    value_set_text(v, "router_name", s->router_name);
+    value_set_int(v, "link", s->link);
+    value_set_int(v, "mtu", s->mtu);
+    if (s->gateway4.ip.family)
+        value_set_text(v, "gateway4", prefix_format(&s->gateway4, text));
+    if (s->gateway6.ip.family)
+        value_set_text(v, "gateway6", prefix_format(&s->gateway6, text));
+    set_servers(v, "announced", &s->announced);
+    set_servers(v, "upstream", &s->upstream);
+    value_set_bool(v, "upstream_is_hosts", s->upstream_is_hosts);
+    return v;
+}
+
+bool guest_segment_from_value(const struct value *v, struct guest_segment *ret)
+{
+    *ret = (struct guest_segment){.link = (uint32_t)value_get_int(v, "link", 0),
+        .mtu = (uint32_t)value_get_int(v, "mtu", 0),
+        .upstream_is_hosts = value_get_bool(v, "upstream_is_hosts", true)};
+    get_servers(v, "announced", &ret->announced);
+    get_servers(v, "upstream", &ret->upstream);
+    return guest_id_from_text(value_get_text(v, "id"), &ret->id) &&
+           guest_id_from_text(value_get_text(v, "router"), &ret->router) &&
+           get_name(v, "router_name", ret->router_name) &&
+           get_prefix(v, "gateway4", 4, &ret->gateway4) &&
+           get_prefix(v, "gateway6", 6, &ret->gateway6);
+}
+
+struct value *guest_port_to_value(const struct guest_port *p)
+{
+    char text[IP_TEXT];
+    struct value *v = guest_id_to_value(&p->id);
+    value_set_text(v, "segment", ID_TEXT(&p->segment));
+    value_set_text(v, "name", p->name);
+    value_set_text(v, "mac", mac_format(&p->mac, text));
+    if (p->address4.family)
+        value_set_text(v, "address4", ip_format(&p->address4, text));
+    if (p->address6.family)
+        value_set_text(v, "address6", ip_format(&p->address6, text));
+    return v;
+}
+
+bool guest_port_from_value(const struct value *v, struct guest_port *ret)
+{
+    const char *mac = value_get_text(v, "mac");
+    *ret = (struct guest_port){0};
+    return guest_id_from_text(value_get_text(v, "id"), &ret->id) &&
+           guest_id_from_text(value_get_text(v, "segment"), &ret->segment) &&
+           get_name(v, "name", ret->name) && mac && mac_parse(mac, &ret->mac) == 0 &&
+           get_ip(v, "address4", 4, &ret->address4) && get_ip(v, "address6", 6, &ret->address6);
+}

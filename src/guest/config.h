@@ -1,0 +1,93 @@
+/* config.h: what kard tells kard-guest, over the control socket of service/control_unix.h. Pure.
+ *
+ *   "op"      beside it
+ *   begin     {protocol}                 kard is about to send everything; the old table still
+ * serves commit                               whatever was not sent since `begin` is deleted
+ *   segment   a guest_segment, or {id}   creates or replaces it, or deletes it
+ *   ports     {ports: [...]}             the same for each guest_port
+ *   sockets   {id, link} and descriptors those of guest/sockets_linux.h for a segment
+ *   poll                                 the only request that is answered:
+ *             {protocol, version, needs: [ids of segments without sockets],
+ *              counters: {router id: [enum guest_counter]}, of routers whose counters changed} */
+#ifndef KAR_GUEST_CONFIG_H
+#define KAR_GUEST_CONFIG_H
+
+#include "base/addr.h"
+#include "base/id.h"
+#include "schema/value.h"
+
+#define GUEST_SOCKET_DEFAULT "/run/kard-guest.sock"
+#define GUEST_TOP_DOMAIN "internal" /* reserved for private use */
+
+enum {
+    GUEST_PROTOCOL = 1,
+    GUEST_NAME_BYTES = 64,
+    GUEST_SERVERS_MAX = 8,
+    GUEST_NEEDS_MAX = 1024,   /* in one answer, */
+    GUEST_COUNTERS_MAX = 256, /* so that it fits a message */
+};
+
+struct guest_servers {
+    struct ip v[GUEST_SERVERS_MAX];
+    uint8_t n;
+};
+
+/* A routed overlay. This and guest_port have no padding: memcmp compares them. */
+struct guest_segment {
+    object_id id, router;
+    uint32_t link; /* interface index of its bridge; 0: there is none */
+    uint32_t mtu;
+    char router_name[GUEST_NAME_BYTES];
+    struct prefix gateway4, gateway6; /* family 0: it has no such subnet */
+    struct guest_servers announced;   /* name servers for guests; none: the gateway */
+    struct guest_servers upstream;    /* none: other names are refused */
+    bool upstream_is_hosts;           /* they know the names of the host's own network */
+    uint8_t unused;
+};
+
+struct guest_port {
+    object_id id, segment;
+    char name[GUEST_NAME_BYTES];
+    struct mac mac;
+    struct ip address4, address6; /* family 0: none */
+};
+
+/* name, the metric's labels `protocol` and `result`. New ones come last. */
+#define GUEST_COUNTERS(X)                \
+    X(DHCP_ANSWERED, "dhcp", "answered") \
+    X(DHCP_UNKNOWN, "dhcp", "unknown")   \
+    X(DHCP_DECLINED, "dhcp", "declined") \
+    X(DHCP_INVALID, "dhcp", "invalid")   \
+    X(DHCP_LIMITED, "dhcp", "limited")   \
+    X(RA_ANSWERED, "ra", "answered")     \
+    X(RA_INVALID, "ra", "invalid")       \
+    X(RA_LIMITED, "ra", "limited")       \
+    X(DNS_ANSWERED, "dns", "answered")   \
+    X(DNS_RELAYED, "dns", "relayed")     \
+    X(DNS_FAILED, "dns", "failed")       \
+    X(DNS_REFUSED, "dns", "refused")     \
+    X(DNS_INVALID, "dns", "invalid")     \
+    X(DNS_LIMITED, "dns", "limited")
+
+enum guest_counter {
+#define X(name, protocol, result) GUEST_##name,
+    GUEST_COUNTERS(X)
+#undef X
+        GUEST_COUNTER_COUNT
+};
+
+/* {id}: what deletes a segment or a port. */
+struct value *guest_id_to_value(const object_id *id);
+bool guest_id_from_text(const char *text, object_id *ret);
+/* Readers return false for a deletion and for anything invalid; ret->id is set if it is valid. */
+struct value *guest_segment_to_value(const struct guest_segment *s);
+bool guest_segment_from_value(const struct value *v, struct guest_segment *ret);
+struct value *guest_port_to_value(const struct guest_port *p);
+bool guest_port_from_value(const struct value *v, struct guest_port *ret);
+
+/* Ignores it if the list is full or has it. */
+void guest_servers_add(struct guest_servers *l, const struct ip *server);
+/* Whether the sockets of one serve the other. */
+bool guest_segment_same_sockets(const struct guest_segment *a, const struct guest_segment *b);
+
+#endif

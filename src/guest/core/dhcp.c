@@ -1,0 +1,189 @@
+/* dhcp.c: see guest/core/dhcp.h. Options are those of RFC 2132.
+ *
+ * A client without its address is answered by broadcast, which RFC 2131, 4.1 allows. Unicast would
+ * take a packet socket, with which this process could send any frame on any interface. */
+#include "guest/core/dhcp.h"
+
+#include <ctype.h>
+
+#include "guest/core/limit.h"
+#include "guest/core/wire.h"
+
+enum { DISCOVER = 1, OFFER, REQUEST, DECLINE, ACK, NAK, RELEASE, INFORM };
+
+enum {
+    OPTION_PAD = 0,
+    OPTION_NETMASK = 1,
+    OPTION_ROUTER = 3,
+    OPTION_NAME_SERVERS = 6,
+    OPTION_HOST_NAME = 12,
+    OPTION_DOMAIN = 15,
+    OPTION_MTU = 26,
+    OPTION_REQUESTED = 50,
+    OPTION_LEASE = 51,
+    OPTION_TYPE = 53,
+    OPTION_SERVER = 54,
+    OPTION_RENEW = 58,
+    OPTION_CLIENT = 61,
+    OPTION_SEARCH = 119, /* RFC 3397 */
+    OPTION_END = 255,
+};
+
+enum { XID_AT = 4, FLAGS_AT = 10, CIADDR_AT = 12, GIADDR_AT = 24, CHADDR_AT = 28, COOKIE_AT = 236 };
+enum { OPTIONS_AT = 240, BOOTP_MIN = 300 };
+
+static const uint8_t COOKIE[] = {99, 130, 83, 99};
+
+struct request {
+    const uint8_t *p, *client; /* the message; its option with the client identifier, or NULL */
+    uint8_t type;
+    struct mac mac;
+    struct ip current, requested, server; /* family 0: not given */
+};
+
+static struct ip address_at(const uint8_t *p)
+{
+    return (struct ip){hex_is_zero(p, 4) ? 0 : 4, {p[0], p[1], p[2], p[3]}};
+}
+
+/* Only Ethernet clients, and none behind a relay agent. */
+static bool parse(const uint8_t *p, size_t n, struct request *ret)
+{
+    if (n < OPTIONS_AT || memcmp(p, (uint8_t[]){1, 1, sizeof(ret->mac)}, 3) != 0 ||
+        memcmp(p + COOKIE_AT, COOKIE, sizeof(COOKIE)) != 0 || address_at(p + GIADDR_AT).family)
+        return false;
+    *ret = (struct request){.p = p, .current = address_at(p + CIADDR_AT)};
+    memcpy(&ret->mac, p + CHADDR_AT, sizeof(ret->mac));
+    for (size_t at = OPTIONS_AT; at < n && p[at] != OPTION_END; at++) {
+        const uint8_t *option = p + at;
+        if (option[0] == OPTION_PAD)
+            continue;
+        if (n - at < 2 || n - at - 2 < option[1])
+            return false;
+        if (option[0] == OPTION_TYPE && option[1] == 1)
+            ret->type = option[2];
+        else if (option[0] == OPTION_REQUESTED && option[1] == 4)
+            ret->requested = address_at(option + 2);
+        else if (option[0] == OPTION_SERVER && option[1] == 4)
+            ret->server = address_at(option + 2);
+        else if (option[0] == OPTION_CLIENT)
+            ret->client = option;
+        at += 1 + (size_t)option[1];
+    }
+    return ret->type != 0;
+}
+
+/* An option that is empty or does not fit is left out. */
+static void add_option(struct buf *b, uint8_t code, const void *p, size_t n)
+{
+    if (n == 0 || b->n + 2 + n >= DHCP_REPLY_MAX)
+        return;
+    buf_add(b, (uint8_t[]){code, (uint8_t)n}, 2);
+    buf_add(b, p, n);
+}
+
+static void add_number(struct buf *b, uint8_t code, uint32_t x, size_t bytes)
+{
+    const uint8_t v[] = {(uint8_t)(x >> 24), (uint8_t)(x >> 16), (uint8_t)(x >> 8), (uint8_t)x};
+    add_option(b, code, v + sizeof(v) - bytes, bytes);
+}
+
+/* Clients reject other names, some of them together with the lease. */
+static bool is_host_name(const char *name)
+{
+    for (const char *c = name; *c; c++)
+        if (!isalnum((unsigned char)*c) && (*c != '-' || c == name || !c[1]))
+            return false;
+    return true;
+}
+
+static void add_settings(struct buf *b, const struct segment *s, const struct guest_port *port)
+{
+    const struct guest_servers servers = segment_name_servers(s, 4);
+    char domain[SEGMENT_DOMAIN_BYTES];
+    struct buf list = BUF_INIT;
+    add_number(b, OPTION_NETMASK, (uint32_t)(UINT64_MAX << (32 - s->is.gateway4.len)), 4);
+    add_option(b, OPTION_ROUTER, s->is.gateway4.ip.b, 4);
+    if (s->is.mtu)
+        add_number(b, OPTION_MTU, s->is.mtu, 2);
+    for (size_t i = 0; i < servers.n; i++)
+        buf_add(&list, servers.v[i].b, 4);
+    add_option(b, OPTION_NAME_SERVERS, list.p, list.n);
+    buf_clear(&list);
+    segment_domain_labels(s, &list);
+    add_option(b, OPTION_SEARCH, list.p, list.n);
+    segment_domain(s, domain);
+    add_option(b, OPTION_DOMAIN, domain, list.n ? strlen(domain) : 0);
+    if (is_host_name(port->name))
+        add_option(b, OPTION_HOST_NAME, port->name, strlen(port->name));
+    buf_done(&list);
+}
+
+static void write_reply(const struct request *q, uint8_t type, const struct segment *s,
+    const struct guest_port *port, struct buf *b)
+{
+    bool leases = type != NAK && q->type != INFORM;
+    buf_add(b, (uint8_t[]){2, 1, sizeof(q->mac), 0}, 4);
+    buf_add(b, q->p + XID_AT, 4);
+    wire_pad(b, FLAGS_AT);
+    buf_add(b, q->p + FLAGS_AT, 2);
+    buf_add(b, q->current.b, type == ACK ? 4 : 0);
+    wire_pad(b, CIADDR_AT + 4);
+    buf_add(b, port->address4.b, leases ? 4 : 0);
+    wire_pad(b, CHADDR_AT);
+    buf_add(b, &q->mac, sizeof(q->mac));
+    wire_pad(b, COOKIE_AT);
+    buf_add(b, COOKIE, sizeof(COOKIE));
+    add_number(b, OPTION_TYPE, type, 1);
+    add_option(b, OPTION_SERVER, s->is.gateway4.ip.b, 4);
+    if (leases) {
+        add_number(b, OPTION_LEASE, DHCP_LEASE_S, 4);
+        add_number(b, OPTION_RENEW, DHCP_RENEW_S, 4);
+    }
+    if (type != NAK)
+        add_settings(b, s, port);
+    if (q->client) /* RFC 6842 */
+        add_option(b, OPTION_CLIENT, q->client + 2, q->client[1]);
+    buf_add_byte(b, OPTION_END);
+    wire_pad(b, BOOTP_MIN);
+}
+
+/* 0: no answer. */
+static uint8_t decide(const struct request *q, const struct segment *s, const struct ip *address)
+{
+    if (q->type == DISCOVER)
+        return OFFER;
+    if (q->type == INFORM)
+        return ip_cmp(&q->current, address) == 0 ? ACK : 0;
+    if (q->type != REQUEST || (q->server.family && ip_cmp(&q->server, &s->is.gateway4.ip) != 0))
+        return 0;
+    return ip_cmp(q->requested.family ? &q->requested : &q->current, address) == 0 ? ACK : NAK;
+}
+
+bool dhcp_answer(const struct table *t, struct segment *s, const uint8_t *p, size_t n, time_ms now,
+    struct buf *reply, struct ip *ret_to)
+{
+    struct request q;
+    if (!parse(p, n, &q)) {
+        segment_count(s, GUEST_DHCP_INVALID);
+        return false;
+    }
+    const struct client c = {s, table_by_mac(t, s, &q.mac)};
+    if (!c.port || !c.port->is.address4.family) {
+        segment_count(s, GUEST_DHCP_UNKNOWN);
+        return false;
+    }
+    if (!client_admit(&c, PROTOCOL_DHCP, now))
+        return false;
+    if (q.type == DECLINE)
+        segment_count(s, GUEST_DHCP_DECLINED);
+    const struct ip *address = &c.port->is.address4;
+    uint8_t type = decide(&q, s, address);
+    if (type == 0)
+        return false;
+    write_reply(&q, type, s, &c.port->is, reply);
+    bool has_address = type == ACK && ip_cmp(&q.current, address) == 0;
+    *ret_to = has_address ? *address : (struct ip){4, {255, 255, 255, 255}};
+    segment_count(s, GUEST_DHCP_ANSWERED);
+    return true;
+}

@@ -1,0 +1,18 @@
+/* dhcp.h: a DHCPv4 server without leases (RFC 2131): a port's MAC address always gets the port's
+ * address, so every node answers alike and nothing has to be stored. */
+#ifndef KAR_GUEST_CORE_DHCP_H
+#define KAR_GUEST_CORE_DHCP_H
+
+#include "guest/core/table.h"
+
+enum {
+    DHCP_LEASE_S = 86400,
+    DHCP_RENEW_S = 3600,  /* early, so that changes arrive and most of the lease is always left */
+    DHCP_REPLY_MAX = 548, /* what every client accepts (RFC 2131, 2) */
+};
+
+/* The request is untrusted. true: `reply`, empty before, is to be sent to ret_to. */
+bool dhcp_answer(const struct table *t, struct segment *s, const uint8_t *p, size_t n, time_ms now,
+    struct buf *reply, struct ip *ret_to);
+
+#endif

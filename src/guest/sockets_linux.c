@@ -1,0 +1,129 @@
+/* sockets_linux.c: see guest/sockets_linux.h.
+ *
+ * Sockets that are bound to different interfaces never collide, so tenants may have the same
+ * gateway address. DNS is bound to that address: a wildcard would collide with any name server of
+ * the host. Binding is free, so it does not depend on when the bridge gets its addresses. */
+#include "guest/sockets_linux.h"
+
+#include <errno.h>
+#include <netinet/icmp6.h>
+#include <netinet/in.h>
+#include <unistd.h>
+
+enum { BACKLOG = 128 };
+
+static const struct {
+    int family, type;
+    uint16_t port;
+    const char *purpose;
+} sockets[GUEST_SOCKET_COUNT] = {
+    [GUEST_SOCKET_DHCP] = {AF_INET, SOCK_DGRAM, DHCP_SERVER_PORT, "DHCP"},
+    [GUEST_SOCKET_UDP4] = {AF_INET, SOCK_DGRAM, DNS_PORT, "DNS"},
+    [GUEST_SOCKET_TCP4] = {AF_INET, SOCK_STREAM, DNS_PORT, "DNS"},
+    [GUEST_SOCKET_RA] = {AF_INET6, SOCK_RAW, 0, "router advertisements"},
+    [GUEST_SOCKET_UDP6] = {AF_INET6, SOCK_DGRAM, DNS_PORT, "DNS"},
+    [GUEST_SOCKET_TCP6] = {AF_INET6, SOCK_STREAM, DNS_PORT, "DNS"},
+};
+
+socklen_t guest_sockaddr(
+    const struct ip *ip, uint16_t port, uint32_t link, struct sockaddr_storage *ret)
+{
+    struct sockaddr_in *v4 = (struct sockaddr_in *)ret;
+    struct sockaddr_in6 *v6 = (struct sockaddr_in6 *)ret;
+    if (ip->family == 4) {
+        *v4 = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(port)};
+        memcpy(&v4->sin_addr, ip->b, sizeof(v4->sin_addr));
+        return sizeof(*v4);
+    }
+    *v6 = (struct sockaddr_in6){
+        .sin6_family = AF_INET6, .sin6_port = htons(port), .sin6_scope_id = link};
+    memcpy(&v6->sin6_addr, ip->b, sizeof(v6->sin6_addr));
+    return sizeof(*v6);
+}
+
+struct ip guest_sockaddr_ip(const struct sockaddr_storage *a)
+{
+    struct ip ip = {.family = a->ss_family == AF_INET ? 4 : 6};
+    if (ip.family == 4)
+        memcpy(ip.b, &((const struct sockaddr_in *)a)->sin_addr, sizeof(struct in_addr));
+    else
+        memcpy(ip.b, &((const struct sockaddr_in6 *)a)->sin6_addr, sizeof(struct in6_addr));
+    return ip;
+}
+
+bool guest_socket_is_needed(const struct guest_segment *s, enum guest_socket which)
+{
+    return (sockets[which].family == AF_INET ? s->gateway4 : s->gateway6).ip.family != 0;
+}
+
+static bool set(int fd, int level, int option, int value)
+{
+    return setsockopt(fd, level, option, &value, sizeof(value)) == 0;
+}
+
+static bool listen_to_solicitations(int fd, uint32_t link)
+{
+    const struct ipv6_mreq all_routers = {{.s6_addr = {0xff, 2, [15] = 2}}, link};
+    struct icmp6_filter filter;
+    ICMP6_FILTER_SETBLOCKALL(&filter);
+    ICMP6_FILTER_SETPASS(ND_ROUTER_SOLICIT, &filter);
+    return setsockopt(fd, IPPROTO_ICMPV6, ICMP6_FILTER, &filter, sizeof(filter)) == 0 &&
+           setsockopt(fd, IPPROTO_IPV6, IPV6_JOIN_GROUP, &all_routers, sizeof(all_routers)) == 0 &&
+           set(fd, IPPROTO_IPV6, IPV6_RECVHOPLIMIT, 1) &&
+           set(fd, IPPROTO_IPV6, IPV6_UNICAST_HOPS, ND_HOP_LIMIT) &&
+           set(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, ND_HOP_LIMIT) &&
+           set(fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
+}
+
+static bool set_up(int fd, const struct guest_segment *s, enum guest_socket which)
+{
+    bool v4 = sockets[which].family == AF_INET;
+    struct ip local = v4 ? s->gateway4.ip : s->gateway6.ip;
+    struct sockaddr_storage at;
+    if (which == GUEST_SOCKET_DHCP)
+        local = (struct ip){.family = 4};
+    if (which == GUEST_SOCKET_RA)
+        local = (struct ip){6, {0xfe, 0x80, [15] = 1}};
+    socklen_t at_n = guest_sockaddr(&local, sockets[which].port, s->link, &at);
+    return set(fd, SOL_SOCKET, SO_BINDTOIFINDEX, (int)s->link) &&
+           set(fd, SOL_SOCKET, SO_REUSEADDR, 1) &&
+           set(fd, v4 ? IPPROTO_IP : IPPROTO_IPV6, v4 ? IP_FREEBIND : IPV6_FREEBIND, 1) &&
+           (which != GUEST_SOCKET_DHCP || set(fd, SOL_SOCKET, SO_BROADCAST, 1)) &&
+           (which != GUEST_SOCKET_RA || listen_to_solicitations(fd, s->link)) &&
+           bind(fd, (struct sockaddr *)&at, at_n) == 0 &&
+           (sockets[which].type != SOCK_STREAM || listen(fd, BACKLOG) == 0);
+}
+
+static int failed(enum guest_socket which, const char *name, int error, struct err *e)
+{
+    const char *what_ = what("cannot serve %s on overlay %s", sockets[which].purpose, name);
+    if (error != EADDRINUSE)
+        return err_set(e, ERR_IO, what_, why("opening its socket failed: %s", strerror(error)),
+            fix("check that kard has CAP_NET_RAW and CAP_NET_BIND_SERVICE, and that IPv6 is "
+                "enabled if the overlay has an IPv6 subnet"));
+    return err_set(e, ERR_IN_USE, what_,
+        why("another program listens on port %u of all interfaces", sockets[which].port),
+        fix("make that program listen on its own addresses only (dnsmasq: bind-interfaces); to "
+            "find it: ss -tulpn sport = :%u",
+            sockets[which].port));
+}
+
+int guest_sockets_open(
+    const struct guest_segment *s, const char *name, struct fds *ret, struct err *e)
+{
+    struct fds fds = {0};
+    for (enum guest_socket i = 0; i < GUEST_SOCKET_COUNT; i++) {
+        if (!guest_socket_is_needed(s, i))
+            continue;
+        int fd = socket(sockets[i].family, sockets[i].type | SOCK_NONBLOCK | SOCK_CLOEXEC,
+            i == GUEST_SOCKET_RA ? IPPROTO_ICMPV6 : 0);
+        fds.v[fds.n++] = fd;
+        if (fd < 0 || !set_up(fd, s, i)) {
+            int r = failed(i, name, errno, e);
+            fds_close(&fds);
+            return r;
+        }
+    }
+    *ret = fds;
+    return 0;
+}

@@ -1,0 +1,35 @@
+/* sockets_linux.h: the sockets of a segment. kard opens them, since that takes capabilities, and
+ * passes them to kard-guest. All are bound to the segment's bridge. */
+#ifndef KAR_GUEST_SOCKETS_LINUX_H
+#define KAR_GUEST_SOCKETS_LINUX_H
+
+#include <sys/socket.h>
+
+#include "guest/config.h"
+#include "service/fds_unix.h"
+
+enum guest_socket {
+    GUEST_SOCKET_DHCP,
+    GUEST_SOCKET_UDP4,
+    GUEST_SOCKET_TCP4,
+    GUEST_SOCKET_RA,
+    GUEST_SOCKET_UDP6,
+    GUEST_SOCKET_TCP6,
+    GUEST_SOCKET_COUNT
+};
+
+enum { DNS_PORT = 53, DHCP_SERVER_PORT = 67, DHCP_CLIENT_PORT = 68, ND_HOP_LIMIT = 255 };
+
+/* Whether the segment has the subnet that this socket serves. */
+bool guest_socket_is_needed(const struct guest_segment *s, enum guest_socket which);
+/* Those that are needed, in the order of the enum. `name` is the overlay's, for errors.
+ * Errors: ERR_IN_USE, ERR_IO. */
+int guest_sockets_open(
+    const struct guest_segment *s, const char *name, struct fds *ret, struct err *e);
+
+/* `link` is the scope of a link-local or multicast address. Returns the length. */
+socklen_t guest_sockaddr(
+    const struct ip *ip, uint16_t port, uint32_t link, struct sockaddr_storage *ret);
+struct ip guest_sockaddr_ip(const struct sockaddr_storage *a);
+
+#endif

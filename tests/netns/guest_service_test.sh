@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# kard configures kard-guest for two routers with the same subnet. Needs a kernel with VRFs.
+#
+#     a, b ── web  (router red, exit: host) ─┐
+#                                            ├─ n1 ── far: dnsmasq
+#        x ── shop (router blue, no exit)   ─┘
+. "$(dirname "$0")/tenant_lib.sh"
+if ! tenant_kernel_has_vrf; then
+    echo "skipped: this kernel has no VRF"
+    exit 77
+fi
+
+answer() { soon "$1" differs "$2" resolve "${@:3}"; } # what, expected, arguments of resolve
+router_is() { soon "$1" lacks "$2" node 1 router show red; }
+
+tenant_cluster 1
+nsenter --net=/run/netns/far -- dnsmasq -d -C /dev/null -z -a 203.0.113.254 --no-resolv --no-hosts \
+    --host-record=example.org,192.0.2.99 2>/dev/null &
+tenant_apply <<'END'
+{kind: router, name: red, nodes: all, spec: {exit: host}}
+{kind: router, name: blue, nodes: all}
+{kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
+{kind: overlay, name: shop, nodes: all, spec: {underlay: eth1, router: blue, subnet: 10.1.0.0/24}}
+{kind: port, name: a, spec: {switch: web, type: veth, address: 10.1.0.11, guest_mac: "02:00:00:00:00:11"}}
+{kind: port, name: x, spec: {switch: shop, type: veth, address: 10.1.0.21}}
+END
+tenant_guest 1 a
+tenant_guest 1 x
+check "leases in both VRFs" "$(tenant_lease a), $(tenant_lease x)" \
+    "10.1.0.11/24 10.1.0.1 10.1.0.1, 10.1.0.21/24 10.1.0.1 10.1.0.1"
+check "with the overlay's MTU" "$(ip -n a -j link show eth0 | gojq '.[0].mtu')" 1450
+soon "SLAAC" lacks fd00:1::ff:fe00:11/64 ip -n a address
+soon "and a default route" lacks "via fe80::1 dev eth0 proto ra" ip -n a -6 route
+answer "a name" 10.1.0.11 a 10.1.0.1 a.red.internal
+answer "over IPv6" fd00:1::ff:fe00:11 a fd00:1::1 a.red.internal aaaa
+answer "the other tenant's own" 10.1.0.21 x 10.1.0.1 x.blue.internal
+for server in 10.1.0.1 fd00:1::1; do
+    soon "over TCP to $server" lacks 10.1.0.11 on a drill -c /dev/null -Qt @$server a.red.internal
+done
+answer "an outside name, by the host's server" 192.0.2.99 a 10.1.0.1 example.org
+soon "not without an exit" lacks REFUSED on x busybox nslookup -type=a example.org 10.1.0.1
+must 1 port create b --switch web --address 10.1.0.12
+answer "a new port" 10.1.0.12 a 10.1.0.1 b.red.internal
+
+node_kill 1
+check "a lease while kard is stopped" "$(tenant_lease a)" "10.1.0.11/24 10.1.0.1 10.1.0.1"
+answer "and an outside name" 192.0.2.99 a 10.1.0.1 example.org
+node_start 1
+node_ready 1
+
+kill -KILL "$guest_service_pid"
+router_is "without kard-guest the router is degraded" "systemctl start kard-guest.socket"
+check_has "doctor says so" "$(node 1 doctor)" "guests on n1 get no DHCP"
+tenant_guest_service 1
+answer "a new kard-guest gets table and sockets" 10.1.0.12 a 10.1.0.1 b.red.internal
+soon "metrics" lacks 'kar_guest_service_up 1' node 1 metrics
+
+ip -n n1 link delete web
+check "a recreated bridge is served" "$(tenant_lease a)" "10.1.0.11/24 10.1.0.1 10.1.0.1"
+
+must 1 port delete a b x
+must 1 overlay delete shop web
+soon "the sockets go with the last overlay" on n1 ss -Hlntu 'sport = :53 or sport = :67'
+lab_end
