@@ -145,6 +145,7 @@ static int finished(struct cli *c, struct request *r, struct report *report, str
         return view_apply.exit(result);
     }
     report_finish(report, result);
+    guests_print(&c->out, value_get(result, "guests"));
     if (!r->warned)
         warnings_print(&c->err, value_get(result, "warnings"));
     notes_print(&c->err, report->planned);

@@ -14,10 +14,16 @@ static void cell_guest(struct table *t, const struct row *r, const char *arg)
     table_add(t, STYLE_PLAIN, guest_text(r->thing, r->node));
 }
 
+static void cell_address(struct table *t, const struct row *r, const char *member)
+{
+    table_add(t, STYLE_PLAIN, value_get_text(value_get(r->thing, "guest"), member));
+}
+
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"NODE", 0, cell_node, NULL},
     {"SWITCH", 0, cell_switch, NULL},
+    {"ADDRESS", COL_MAYBE, cell_address, "ipv4"},
     {"TYPE", COL_SPARE, cell_field, "type"},
     {"OWNER", COL_SPARE, cell_field, "owner"},
     {"VLAN", COL_RIGHT | COL_MAYBE, cell_field, "vlan"},
@@ -25,6 +31,8 @@ static const struct column columns[] = {
     {"MAC", COL_SPARE, cell_live_or_field, "mac"},
     {"FIREWALL", COL_MAYBE | COL_SPARE, cell_field, "firewall"},
     {"MTU", COL_WIDE | COL_RIGHT, cell_live_or_field, "mtu"},
+    {"GUEST-MAC", COL_WIDE | COL_MAYBE, cell_address, "mac"},
+    {"IPV6", COL_WIDE | COL_MAYBE, cell_address, "ipv6"},
     {"PEER", COL_WIDE, cell_field, "peer"},
     {"RX", COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},
     {"TX", COL_WIDE | COL_RIGHT, cell_bytes, "tx_bytes"},

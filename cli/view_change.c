@@ -326,6 +326,25 @@ void node_result_print(struct screen *s, const struct value *node, unsigned name
     print_unfinished(s, value_get(node, "objects"));
 }
 
+void guests_print(struct screen *s, const struct value *guests)
+{
+    static const char *const members[][2] = {{"mac", "MAC"}, {"ipv4", "IPv4"}, {"ipv6", "IPv6"}};
+    enum { GUESTS_SHOWN = 20 };
+    size_t n = value_is(guests, VALUE_LIST) ? guests->n : 0;
+
+    for (size_t i = 0; i < n && i < GUESTS_SHOWN; i++) {
+        const char *name = value_get_text(guests->v[i], "name");
+        screen_printf(s, "guest of %s:", name ? name : "?");
+        for (size_t k = 0; k < ARRAY_LEN(members); k++)
+            if (value_get_text(guests->v[i], members[k][0]))
+                screen_printf(
+                    s, "  %s %s", members[k][1], value_get_text(guests->v[i], members[k][0]));
+        screen_printf(s, "\n");
+    }
+    if (n > GUESTS_SHOWN)
+        screen_printf(s, "and %zu more: karctl port list\n", n - GUESTS_SHOWN);
+}
+
 static void print_apply(struct screen *s, const struct value *result)
 {
     const struct value *nodes = value_get(result, "nodes");

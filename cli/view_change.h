@@ -16,6 +16,8 @@ void node_line_print(struct screen *s, const struct value *node, unsigned name_w
 /* The same, and below it each object that is not simply done, with its reason and fix. */
 void node_result_print(struct screen *s, const struct value *node, unsigned name_width);
 unsigned node_name_width(const struct value *nodes);
+/* The addresses that the ports of a change give their guests. */
+void guests_print(struct screen *s, const struct value *guests);
 bool state_is_failure(const char *state);
 
 #endif

@@ -497,6 +497,21 @@ static void print_fields(struct screen *s, const struct kind_info *kind, const s
     table_done(&t);
 }
 
+static void lines_of_guests(struct table *t, const struct value *object)
+{
+    const struct value *usage = value_get(object, "guest_addresses");
+    struct err_text text;
+
+    line_value(t, "guest IPv6 address", value_get(value_get(object, "guest"), "ipv6"), NULL);
+    if (usage)
+        line_add(t, "guest addresses", STYLE_PLAIN,
+            err_text_format(&text, "%lld of %lld used, %lld reserved by nodes, %lld free",
+                (long long)value_get_int(usage, "used", 0),
+                (long long)value_get_int(usage, "total", 0),
+                (long long)value_get_int(usage, "reserved", 0),
+                (long long)value_get_int(usage, "free", 0)));
+}
+
 /* `raw` has the texts with their line ends. */
 static void print_details(struct screen *s, const struct value *object, const struct value *raw)
 {
@@ -514,6 +529,7 @@ static void print_details(struct screen *s, const struct value *object, const st
     line_value(&t, "guest runs on", value_get(object, "guest_node"), NULL);
     if (kind)
         lines_of_spec(&t, kind, object);
+    lines_of_guests(&t, object);
     age_of(s, value_get_text(object, "created"), created);
     age_of(s, value_get_text(object, "changed"), changed);
     if (*created)

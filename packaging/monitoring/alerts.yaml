@@ -175,6 +175,13 @@ groups:
         annotations:
           summary: "Two guests of overlay {{ $labels.name }} use the same address"
           description: karctl status names the address and both nodes.
+      - alert: KarSubnetFilling
+        expr: max by (job, name) (sum without (state) (kar_guest_addresses{state="used"}) / sum without (state) (kar_guest_addresses)) > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Over 90 % of the guest addresses of overlay {{ $labels.name }} are in use"
+          description: New ports are rejected once none is left. Enlarge the subnet, or delete unused ports.
       - alert: KarMacTableFilling
         expr: kar_switch_macs / kar_switch_macs_limit > 0.9 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

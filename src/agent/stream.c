@@ -46,10 +46,8 @@ static bool has_agreed(const struct agent *a, const struct cluster_member *m)
            (m->state == MEMBER_ALIVE && gossip_in_sync(a->gossip, &m->is.id));
 }
 
-void agent_stream_look(struct agent *a)
+struct stream_poll agent_stream_poll(struct agent *a)
 {
-    if (!a->founded || (a->stream_is_known && a->ledger_is_known))
-        return;
     size_t same = 0, away = 0, others = members_count(a->members) - 1;
     size_t removed = a->members->n - others - 1;
     bool differs = false;
@@ -65,13 +63,22 @@ void agent_stream_look(struct agent *a)
         differs |= m->state == MEMBER_ALIVE && !equal;
         away += m->state == MEMBER_DEAD || m->state == MEMBER_LEFT;
     }
-    a->stream_is_known |= stream_may_continue(&(struct stream_poll){.others = others,
+    return (struct stream_poll){.others = others,
         .same = same,
+        .away = away,
         .streams = a->gossip ? gossip_streams(a->gossip, &a->identity.self) : 0,
         .all_streams = a->gossip ? gossip_streams(a->gossip, NULL) : 0,
         .differs = differs,
-        .restored = a->opt.restored || a->store_is_old});
-    a->ledger_is_known |= same > 0 || (away == others && others <= 1) || !a->opt.network;
+        .restored = a->opt.restored || a->store_is_old};
+}
+
+void agent_stream_look(struct agent *a)
+{
+    if (!a->founded || (a->stream_is_known && a->ledger_is_known))
+        return;
+    const struct stream_poll p = agent_stream_poll(a);
+    a->stream_is_known |= stream_may_continue(&p);
+    a->ledger_is_known |= p.same > 0 || (p.away == p.others && p.others <= 1) || !a->opt.network;
 }
 
 void agent_stream_next(const struct agent *a, struct change *c)

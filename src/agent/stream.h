@@ -20,11 +20,13 @@ struct history_row;
 
 struct stream_poll {
     size_t others, same; /* members; those of them that have agreed with us since the start */
+    size_t away;         /* those that are dead, or have stopped */
     size_t streams;      /* of this node */
     size_t all_streams;  /* of all nodes */
     bool differs;        /* a living member has not agreed */
     bool restored;
 };
+struct stream_poll agent_stream_poll(struct agent *a);
 /* Whether enough members have agreed to continue the stream that the store names. */
 bool stream_may_continue(const struct stream_poll *p);
 

@@ -9,6 +9,7 @@
 #include "base/yield.h"
 #include "intent/claim_range.h"
 #include "intent/nic.h"
+#include "intent/port_address.h"
 #include "intent/router.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -37,6 +38,10 @@ struct assigner {
         } * v;
         size_t n, cap;
     } tenant_nets; /* the same, but only within one router */
+    struct {
+        const struct object **v;
+        size_t n, cap;
+    } ports; /* of the change, that name an address */
 };
 
 /* --- what the configuration uses --- */
@@ -152,6 +157,9 @@ struct assigner *assigner_new(const struct intent *in, const struct ledger *l, s
             map_set(&x->ops, c->ops[i].object->id.b, ID_BYTES, &c->ops[i]);
         if (c->ops[i].type == OP_PUT)
             note_object(x, c->ops[i].object, false);
+        if (c->ops[i].type == OP_PUT && c->ops[i].object->kind == KIND_PORT &&
+            value_get(c->ops[i].object->spec, "address"))
+            VEC_PUSH(&x->ports, c->ops[i].object);
     }
     for (size_t i = 0; (o = intent_each(in, -1, &i));) {
         const struct entry *e = intent_entry(in, &o->id);
@@ -171,6 +179,7 @@ void assigner_free(struct assigner *x)
     map_done(&x->used);
     free(x->nets.v);
     free(x->tenant_nets.v);
+    free(x->ports.v);
     free(x);
 }
 
@@ -359,11 +368,24 @@ static struct recipients recipients_of(const struct assigner *x, const struct ob
     return l;
 }
 
+/* Whether a port of the overlay has the address, or a node has it in reserve. */
+static bool is_of_guest(const struct assigner *x, const struct object *o, const struct ip *ip)
+{
+    if (o->kind != KIND_OVERLAY || !ifname_valid(o->name))
+        return false;
+    const struct port_claim c = port_claim_of(o->name, ip);
+    bool named = ledger_address_availability(x->ledger, &c) == ADDRESS_TAKEN;
+    for (size_t i = 0; !named && i < x->ports.n; i++)
+        named = port_has_claim(x->ports.v[i], &c);
+    return named;
+}
+
 static bool address_is_free(
     const struct assigner *x, const struct object *o, const struct ip *ip, const char *node)
 {
     char key[CLAIM_KEY_MAX + 1];
-    return !is_used(x, ip) && !is_claimed(x, o, CLAIM_ADDRESS, claim_address_key(ip, node, key));
+    return !is_used(x, ip) && !is_claimed(x, o, CLAIM_ADDRESS, claim_address_key(ip, node, key)) &&
+           !is_of_guest(x, o, ip);
 }
 
 /* A node that gave up an address may be unreachable or removed, and still have it configured. */

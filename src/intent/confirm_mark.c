@@ -50,6 +50,6 @@ struct value *confirm_mark(struct change *c, enum confirm_action action, const c
 
 bool op_is_placeholder(const struct op *op)
 {
-    return op->confirm && op->type == OP_DELETE && op->object->kind == KIND_PORT &&
+    return (op->confirm || op->reserve) && op->type == OP_DELETE && op->object->kind == KIND_PORT &&
            op->bases_n == 0;
 }

@@ -14,6 +14,7 @@
 #include "base/yield.h"
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
+#include "intent/port_address.h"
 #include "intent/vale.h"
 #include "schema/hop.h"
 
@@ -103,6 +104,7 @@ static void ips_of_value(const struct value *v, mention_fn fn, void *ctx)
 
 void object_ips(const struct object *o, mention_fn fn, void *ctx)
 {
+    port_index_keys(o, fn, ctx);
     if (!(K_ADDRESSED & 1u << o->kind))
         return;
     ips_of_value(value_get(o->spec, "address"), fn, ctx);

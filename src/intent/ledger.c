@@ -7,12 +7,14 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/ledger_inner.h"
+#include "intent/port_address.h"
 
 struct claim_key claim_key(enum claim_type type, const char *key)
 {
     struct claim_key k;
     size_t n = strnlen(key, CLAIM_KEY_MAX);
-    const char *user = type == CLAIM_ADDRESS ? memrchr(key, ' ', n) : NULL;
+    bool exclusive = type == CLAIM_ADDRESS && !port_claim_key_is_shared(key);
+    const char *user = exclusive ? memrchr(key, ' ', n) : NULL;
     n = user ? (size_t)(user - key) : n;
     k.b[0] = (char)type;
     memcpy(k.b + 1, key, n);
@@ -65,6 +67,7 @@ static void ledger_take(struct ledger *l, const struct claim *c)
         }
     }
     map_set(&l->by_key, k.b, k.n, h);
+    ledger_network_count(l, c, 1);
     if (h->vni)
         vni_set_take(&l->vnis, h->vni);
 }
@@ -111,6 +114,7 @@ static void ledger_give(struct ledger *l, const struct claim *c)
     if (h->vni)
         vni_set_give(&l->vnis, h->vni);
     range_released(l, &h->claim, &k);
+    ledger_network_count(l, &h->claim, -1);
     holding_free(h);
 }
 
@@ -169,6 +173,7 @@ struct ledger *ledger_new(void)
     l->by_key = MAP_INIT_SEEDED(seed);
     l->by_owner = MAP_INIT_SEEDED(seed);
     l->released = MAP_INIT_SEEDED(seed);
+    l->networks = MAP_INIT_SEEDED(seed);
     l->decisions = MAP_INIT_SEEDED(seed);
     l->removed = MAP_INIT_SEEDED(seed);
     l->left_out = MAP_INIT_SEEDED(seed);
@@ -184,6 +189,7 @@ void ledger_free(struct ledger *l)
     map_done_with(&l->by_key, holding_free);
     map_done(&l->by_owner);
     map_done_with(&l->released, free);
+    ledger_networks_done(l);
     free(l->subnets.v);
     map_done_with(&l->decisions, decision_free);
     if (--l->decided->refs == 0) {
@@ -241,6 +247,7 @@ static struct ledger *fork_begin(const struct ledger *l)
     f->by_key = MAP_INIT_SEEDED(l->by_key.seed);
     f->by_owner = MAP_INIT_SEEDED(l->by_owner.seed);
     f->released = MAP_INIT_SEEDED(l->released.seed);
+    f->networks = MAP_INIT_SEEDED(l->networks.seed);
     f->has_ranges = l->has_ranges;
     return f;
 }

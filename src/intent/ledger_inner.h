@@ -18,6 +18,13 @@ struct decided { /* what was decided of each change: long, and read only while s
     struct map by_change;
 };
 
+struct network_claims {      /* those on the addresses of one overlay's ports (port_address.h) */
+    uint32_t claims;         /* of all uses */
+    uint32_t of_ports;       /* ADDRESS_OF_PORT */
+    struct map sharers;      /* struct ip → the number of ports that share it, as a pointer */
+    struct ip last_reserved; /* reserves are filled in a circle */
+};
+
 enum { RECENT_VNIS = 256, RELEASED_ADDRESSES_MAX = 1 << 14 };
 
 struct ledger {
@@ -32,6 +39,7 @@ struct ledger {
     struct map by_owner;         /* object id → first holding */
     struct subnet_index subnets; /* → holding */
     struct map released;         /* key of an address in by_key → the key of its last claim */
+    struct map networks;         /* overlay name → struct network_claims */
     bool has_ranges;
     struct vni_set vnis;
     struct vni_set foreign;       /* no claims: other programs have them, as far as is known here */
@@ -50,7 +58,8 @@ struct removed {
     uint64_t slot; /* that removed it */
 };
 
-/* The key of by_key: one byte of type, then the text; of an address without its user. */
+/* The key of by_key: one byte of type, then the text; of an address without its user,
+ * unless it is shared. */
 struct claim_key {
     char b[1 + CLAIM_KEY_MAX + 1];
     size_t n;
@@ -61,6 +70,10 @@ const struct holding *ledger_holding(const struct ledger *l, enum claim_type typ
 const struct holding *ledger_held(const struct ledger *l, const object_id *holder);
 /* Whether the object holds all of its subnets and assigned addresses. */
 bool ledger_holds_ranges(const struct ledger *l, const struct object *o);
+
+/* ledger_port.c: step 1 for a claim that was taken, -1 for one that is given back. */
+void ledger_network_count(struct ledger *l, const struct claim *claim, int step);
+void ledger_networks_done(struct ledger *l);
 
 /* What a slot does, wherever it stands in the chain. */
 void ledger_effects(struct ledger *l, const struct slot *s);

@@ -10,23 +10,9 @@
 #include "base/yield.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
-#include "intent/ledger_inner.h"
+#include "intent/ledger_proposal.h"
 #include "intent/pools.h"
-
-struct proposal {
-    const struct ledger *l;
-    const struct intent *before;
-    const struct change *c;
-    struct slot slot;
-    struct map freed, claimed;        /* claim_key → what it is of in the slot (index + 1) */
-    struct map picked;                /* objects that got a number */
-    struct subnet_index subnets;      /* claimed in the slot → index + 1 */
-    struct vni_set vnis;              /* taken, the slot applied so far */
-    struct vni_set not_free, not_new; /* `vnis`, and those that are picked last, and second */
-    bool picking;                     /* these two are filled */
-    struct refusal refusal;           /* the first thing that was not to be had */
-    size_t refused_op;
-};
+#include "intent/reserve.h"
 
 /* What one object needs. */
 struct need {
@@ -79,14 +65,20 @@ static bool need_keeps(const struct need *n, const struct claim *c)
         return n->tunnel && strcmp(n->tunnel, c->key) == 0;
     case CLAIM_SUBNET:
     case CLAIM_ADDRESS:
-        return object_has_range(n->object, c);
+        return object_has_range(n->object, c) || object_keeps_port_claim(n->object, c);
     }
     return false;
 }
 
 /* --- freeing --- */
 
-static void proposal_free(struct proposal *p, const struct holding *h)
+bool proposal_frees(const struct proposal *p, const struct holding *h)
+{
+    struct claim_key k = claim_key(h->claim.type, h->claim.key);
+    return map_get(&p->freed, k.b, k.n) != NULL;
+}
+
+void proposal_free(struct proposal *p, const struct holding *h)
 {
     struct claim_key k = claim_key(h->claim.type, h->claim.key);
     if (map_get(&p->freed, k.b, k.n))
@@ -157,13 +149,12 @@ static int proposal_refuse(struct proposal *p, enum slot_refusal reason, enum cl
     return -ERR_IN_USE; /* refusal_explain has the code to tell */
 }
 
-static int claim_refuse(
-    struct proposal *p, enum claim_type type, const char *key, const object_id *holder)
+int claim_refuse(struct proposal *p, enum claim_type type, const char *key, const object_id *holder)
 {
     return proposal_refuse(p, REFUSAL_TAKEN, type, key, holder);
 }
 
-static void proposal_claim(
+void proposal_claim(
     struct proposal *p, enum claim_type type, const char *key, const object_id *holder)
 {
     struct claim_key k = claim_key(type, key);
@@ -181,8 +172,7 @@ static int claim_again(
 }
 
 /* Claims what is named, unless the object has it already. */
-static int claim_named(
-    struct proposal *p, enum claim_type type, const char *key, const object_id *holder)
+int claim_named(struct proposal *p, enum claim_type type, const char *key, const object_id *holder)
 {
     struct claim_key k = claim_key(type, key);
     const struct holding *h = ledger_holding(p->l, type, key);
@@ -437,7 +427,7 @@ static int each_op(struct proposal *p, int (*pass)(struct proposal *, const stru
 static void proposal_open(
     struct proposal *p, const struct ledger *l, const struct intent *before, const struct change *c)
 {
-    *p = (struct proposal){.l = l, .before = before, .c = c};
+    *p = (struct proposal){.l = l, .before = before, .c = c, .removes = change_removes(c)};
     p->freed = p->claimed = p->picked = MAP_INIT_SEEDED(l->by_key.seed);
     ledger_next(l, &p->slot);
     p->slot.change = c->id;
@@ -472,9 +462,14 @@ static int proposal_make(struct proposal *p)
         yield();
         free_unneeded(p, &p->c->ops[i]);
     }
+    proposal_release_reserves(p);
     int r = each_op(p, claim_all_named);
     if (r == 0)
+        r = each_op(p, proposal_claim_addresses);
+    if (r == 0)
         r = each_op(p, pick_vni);
+    if (r == 0)
+        proposal_fill_reserves(p);
     if (r == 0)
         r = check_count(p, &p->slot.claims);
     return r < 0 ? r : check_count(p, &p->slot.freed);
@@ -485,6 +480,7 @@ int ledger_propose(const struct ledger *l, const struct intent *before, const st
 {
     struct proposal p;
     proposal_open(&p, l, before, c);
+    p.assumes_release = true;
     int r = proposal_make(&p);
     proposal_done(&p);
     if (r == 0) {
@@ -504,6 +500,7 @@ bool ledger_refuses(
 {
     struct proposal p;
     proposal_open(&p, l, before, c);
+    p.assumes_release = true;
     bool refused = proposal_make(&p) < 0;
     proposal_done(&p);
     *ret_op = p.refused_op;
@@ -519,7 +516,7 @@ bool ledger_decide(
     proposal_open(&p, l, in, c);
     bool refused = proposal_make(&p) < 0 || each_op(&p, check_local_name) < 0;
     proposal_done(&p);
-    bool waits = c->ops[0].claims != OP_CLAIMS_NOTHING || change_removes(c);
+    bool waits = c->ops[0].claims != OP_CLAIMS_NOTHING || p.removes || change_has_reserve(c);
     bool needed = refused || waits || p.slot.claims.n || p.slot.freed.n;
     if (refused)
         slot_refuse(&p.slot, &p.refusal);
@@ -565,15 +562,20 @@ void ledger_named(const struct intent *in, const struct object *o,
     need_done(&need);
 }
 
+static bool names_addresses(const struct op *op)
+{
+    return op->type == OP_PUT && port_each_claim(op->object, &(size_t){0}, &(struct port_claim){0});
+}
+
 bool ledger_concerns(const struct change *c)
 {
-    bool concerns = false;
+    bool concerns = change_has_reserve(c);
     for (size_t i = 0; i < c->ops_n && !concerns; i++) {
         const struct op *op = &c->ops[i];
         const struct object *o = op->object;
         bool local = op->type == OP_PUT && op->bases_n == 0 && !has_vni_field(o) &&
                      nodes_is_local(&o->nodes); /* an edit may make it so, and free its name */
-        concerns = op->claims != OP_CLAIMS_NOTHING ||
+        concerns = op->claims != OP_CLAIMS_NOTHING || names_addresses(op) ||
                    (schema_kinds[o->kind].is_interface && !local) ||
                    (op->type == OP_DELETE && o->kind == KIND_NODE);
     }
@@ -587,7 +589,8 @@ bool ledger_concerns_now(const struct ledger *l, const struct change *c)
         const struct op *op = &c->ops[i];
         const struct object *o = op->object;
         /* A NIC claims no name, but may hold addresses, or name some that it has lost. */
-        if (ledger_held(l, &o->id) || (op->type == OP_PUT && pools_are_used(o)))
+        if (ledger_held(l, &o->id) || (op->type == OP_PUT && pools_are_used(o)) ||
+            names_addresses(op) || change_has_reserve(c))
             return true;
         bool spans = op->type == OP_PUT && (has_vni_field(o) || !nodes_is_local(&o->nodes));
         concerns |= op->claims != OP_CLAIMS_NOTHING || spans || o->kind == KIND_NODE;
@@ -628,7 +631,8 @@ static bool op_claims_anew(const struct proposal *p, const struct op *op)
         tunnel |= h->claim.type == CLAIM_TUNNEL;
     }
     need_done(&need);
-    return !name || !vni || !tunnel || !ledger_holds_ranges(p->l, op->object);
+    return !name || !vni || !tunnel || !ledger_holds_ranges(p->l, op->object) ||
+           port_claims_anew(p, op);
 }
 
 bool ledger_claims(const struct ledger *l, const struct intent *before, const struct change *c)

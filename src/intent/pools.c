@@ -19,7 +19,7 @@ static const struct value *subnet_list(const struct object *o)
 
 bool pools_field_is_assigned(const char *field)
 {
-    return strcmp(field, "assigned") == 0 || strcmp(field, "assigned_subnet") == 0;
+    return strncmp(field, "assigned", strlen("assigned")) == 0;
 }
 
 bool pools_are_used(const struct object *o)

@@ -8,6 +8,7 @@
 #include "intent/claim_range.h"
 #include "intent/ends.h"
 #include "intent/ledger.h"
+#include "intent/port_address.h"
 #include "intent/vni_set.h"
 #include "intent/words.h"
 
@@ -48,6 +49,12 @@ static int range_taken(const struct claim *c, const char *title, const char *or_
             why("the subnet overlaps that of %s", title),
             offer(fix("choose another subnet or auto%s", or_delete), show, delete));
     value_free(delete);
+    if (port_claim_parse(c, &(struct port_claim){0}))
+        return err_set(e, ERR_ADDRESS_TAKEN,
+            what("address %s is taken", ip_format(&range.prefix.ip, text)),
+            why("the address is used by %s", title),
+            offer(
+                fix("choose another address; if kar assigned this one, repeat the change"), show));
     return err_set(e, ERR_ADDRESS_TAKEN,
         what("address %s is taken", ip_format(&range.prefix.ip, text)),
         why("a concurrent change of %s assigned the address", title),

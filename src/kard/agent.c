@@ -46,6 +46,7 @@
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
+#include "agent/ledger/own_reserve.h"
 #include "agent/ledger/queue.h"
 #include "agent/ledger/vote.h"
 #include "agent/ledger/voter_incarnation.h"
@@ -59,6 +60,7 @@
 #include "agent/membership/pause.h"
 #include "agent/membership/pool_keeper.h"
 #include "agent/membership/replace.h"
+#include "agent/membership/reserve_keeper.h"
 #include "agent/membership/take_over.h"
 #include "agent/membership/token.h"
 #include "agent/monitor/alerts.h"
@@ -252,6 +254,7 @@ static const struct agent_listener listeners[] = {
     {AE_GOSSIP_BEGAN, fact_hears},
     {AE_GOSSIP_BEGAN, self_hears},
     {AE_GOSSIP_BEGAN, pool_keeper_hears},
+    {AE_GOSSIP_BEGAN, reserve_keeper_hears},
     {AE_GOSSIP_BEGAN, learning_hears},
     {AE_GOSSIP_ACTIONS, agent_actions_hear},
     {AE_SLOT_APPLIED, slot_hears},
@@ -259,6 +262,7 @@ static const struct agent_listener listeners[] = {
     {AE_NODES_CHANGED, vni_reuse_hears},
     {AE_NODES_CHANGED, pool_keeper_hears},
     {AE_INTENT_CHANGED, pool_keeper_hears},
+    {AE_INTENT_CHANGED, reserve_keeper_hears},
     {AE_INTENT_CHANGED, join_hears},
     {AE_INTENT_CHANGED, confirm_hears},
     {AE_INTENT_CHANGED, compaction_hears},
@@ -406,6 +410,14 @@ static const struct part parts[] = {
         .deadline = encryption_deadline,
         .done = encryption_done},
     {.make = pool_keeper_make, .work = pool_keeper_work, .deadline = pool_keeper_deadline},
+    {.make = own_reserve_make,
+        .load = own_reserve_load,
+        .work = own_reserve_work,
+        .done = own_reserve_done},
+    {.make = reserve_keeper_make,
+        .work = reserve_keeper_work,
+        .deadline = reserve_keeper_deadline,
+        .done = reserve_keeper_done},
     {.work = agent_self_work, .deadline = agent_self_deadline},
     {.make = checking_make,
         .work = check_serve_work,

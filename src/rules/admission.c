@@ -15,6 +15,7 @@
 #include "base/yield.h"
 #include "intent/ifname.h"
 #include "intent/lineage.h"
+#include "intent/port_address.h"
 #include "intent/router.h"
 #include "intent/words.h"
 #include "rules/kind.h"
@@ -54,7 +55,9 @@ bool judge_undecided(const struct judge *j, const struct object *o, struct verdi
 {
     return judge_keeps_out(v, VERDICT_PENDING, ERR_BUSY,
         what("%s is waiting for the quorum", TITLE_OF(o)),
-        why("a majority of the voting nodes must grant its name, VNI or tunnel"),
+        port_each_claim(o, &(size_t){0}, &(struct port_claim){0})
+            ? why("a majority of the voting nodes must grant its name or address")
+            : why("a majority of the voting nodes must grant its name, VNI or tunnel"),
         offer(fix("wait until a quorum is reachable, or delete %s to cancel it", TITLE_OF(o)),
             action_list(KIND_NODE, NULL), judge_delete(j, o)));
 }

@@ -13,6 +13,7 @@
 #include "rules/learning_overlay.h"
 #include "rules/overlay_encapsulation.h"
 #include "rules/overlay_static.h"
+#include "rules/port_address.h"
 
 enum { AT = 64, ADDRESSES_ASKED_MAX = 4 };
 
@@ -637,6 +638,9 @@ static const struct rule rows[] = {
     {"overlay-decrypt", RULE_CHANGE, K(OVERLAY), rule_overlay_decrypt,
         .warns = "… will no longer be encrypted", .why = "a document without `encrypt` turns encryption off"},
     OVERLAY_LEARNING_RULES,
+    {"overlay-port-addresses", RULE_OBJECT, K(OVERLAY), rule_overlay_port_addresses,
+        .refuses = "… cannot keep address …",
+        .why = "kar renumbers the ports of a new subnet only where it has assigned the address"},
     {"overlay-vni", RULE_OBJECT, K_WITH_VNI, rule_overlay_vni,
         .refuses = "VNI … is taken\n"
                    "there is no VNI pool …\n"

@@ -6,7 +6,7 @@
 #include "intent/lineage.h"
 #include "intent/mtu.h"
 #include "intent/vale.h"
-#include "rules/kind.h"
+#include "rules/port_address.h"
 
 static void rule_port_switch(struct rules *r)
 {
@@ -196,7 +196,8 @@ static bool port_isolated(const struct judge *j, const struct object *o, struct 
                port_misplaced(j, o, vale_named_by(o), v);
     /* No object: perhaps a bridge of another program, which only the node knows. */
     return on && site_maker(j->site, on) &&
-           (judge_foundation(j, o, on, v) || port_misplaced(j, o, on, v));
+           (judge_foundation(j, o, on, v) || port_misplaced(j, o, on, v) ||
+               port_address_is_stale(j, o, v));
 }
 
 /* clang-format off */
@@ -221,6 +222,12 @@ static const struct rule rows[] = {
     {"port-mac", RULE_SITE, K(PORT), rule_port_mac,
         .refuses = "MAC address … is taken on …",
         .why = "two ports with the same MAC address on one switch would receive each other's frames"},
+    {"port-address", RULE_OBJECT, K(PORT), rule_port_address,
+        .refuses = "… cannot have address …",
+        .why = "a guest's address is in its overlay's subnet, and is not that of the gateway or an endpoint"},
+    {"port-address-taken", RULE_OBJECT, K(PORT), rule_port_address_taken,
+        .refuses = "MAC address … is taken in …\naddress … is taken in …",
+        .why = "the guests of an overlay have different addresses, except those that all of them list under `shared`"},
 };
 /* clang-format on */
 

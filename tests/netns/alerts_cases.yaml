@@ -31,6 +31,8 @@ tests:
       - {series: 'kar_interface_transmit_errors_total', values: 0+40x30}
       - {series: 'kar_host_interrupt_percent', values: 80+0x30}
       - {series: 'kar_learning_duplicates', values: 1+0x30}
+      - {series: 'kar_guest_addresses{state="used"}', values: 91+0x30}
+      - {series: 'kar_guest_addresses{state="free"}', values: 9+0x30}
       - {series: 'kar_switch_macs', values: 91+0x30}
       - {series: 'kar_switch_macs_limit', values: 100+0x30}
     promql_expr_test:
@@ -60,6 +62,7 @@ tests:
           - {labels: '{alertname="KarStoreFilling"}', value: 1}
           - {labels: '{alertname="KarInterfaceErrors"}', value: 1}
           - {labels: '{alertname="KarDuplicateGuestAddress"}', value: 1}
+          - {labels: '{alertname="KarSubnetFilling"}', value: 1}
           - {labels: '{alertname="KarMacTableFilling"}', value: 1}
           - {labels: '{alertname="KarCpuSaturated"}', value: 1}
   - name: in maintenance
@@ -101,6 +104,9 @@ tests:
       - {series: 'kar_interface_transmit_errors_total', values: 0+0x30}
       - {series: 'kar_host_interrupt_percent', values: 79+0x30}
       - {series: 'kar_learning_duplicates', values: 0+0x30}
+      - {series: 'kar_guest_addresses{state="used"}', values: 90+0x30}
+      - {series: 'kar_guest_addresses{state="reserved"}', values: 2+0x30}
+      - {series: 'kar_guest_addresses{state="free"}', values: 8+0x30}
       - {series: 'kar_switch_macs', values: 89+0x30}
       - {series: 'kar_switch_macs_limit', values: 100+0x30}
     promql_expr_test:

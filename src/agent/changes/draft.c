@@ -31,6 +31,7 @@
 #include "base/yield.h"
 #include "intent/diff.h"
 #include "intent/lineage.h"
+#include "intent/reserve.h"
 #include "intent/scope.h"
 #include "intent/undo.h"
 #include "netcfg/validate/validate.h"
@@ -243,7 +244,7 @@ static int draft_ledger(struct agent *a, struct draft *d)
     if (d->by_operator && (r = draft_vnis(a, d)) < 0)
         return r;
     bool waits = d->change->ops_n && d->change->ops[0].claims != OP_CLAIMS_NOTHING;
-    if (d->slot.claims.n == 0 && d->slot.freed.n == 0 && !waits) {
+    if (d->slot.claims.n == 0 && d->slot.freed.n == 0 && !waits && !change_has_reserve(d->change)) {
         d->slot.number = 0;
         return 0;
     }
@@ -254,8 +255,10 @@ static int draft_ledger(struct agent *a, struct draft *d)
     if (!d->slot.granted)
         r = refusal_explain(&d->slot.refusal, a->intent, d->change, &e);
     /* Our own removal goes through the queue: its limits have to include this change. */
-    bool decides = r == 0 && (d->new_line || (agent_decides(a) && !d->slot.acceptors.n &&
-                                                 !quorum_cannot_read(a, d->change)));
+    bool decides = r == 0 &&
+                   (d->new_line || (agent_decides(a) && !d->slot.acceptors.n &&
+                                       !quorum_cannot_read(a, d->change) &&
+                                       !ledger_awaits_release(a->ledger, a->intent, d->change)));
     if (decides)
         slot_decide_alone(&d->slot, &a->identity.cluster, &a->identity.self, &a->identity.key);
     if (r == 0)
@@ -592,9 +595,17 @@ int draft_make(struct agent *a, const struct draft_ask *ask, struct draft *ret)
     return r;
 }
 
-static bool value_same(const struct value *a, const struct value *b)
+/* Ports that are created at the same time draw the same address at first. No node's check depends
+ * on which one each gets in the end. */
+static bool spec_same(const struct value *a, const struct value *b)
 {
-    return a && b ? value_equal(a, b) : a == b;
+    if (!value_get(a, "assigned_address") || !value_get(b, "assigned_address"))
+        return a && b ? value_equal(a, b) : a == b;
+    struct value *like = value_clone(a);
+    value_set(like, "assigned_address", value_clone(value_get(b, "assigned_address")));
+    bool same = value_equal(like, b);
+    value_free(like);
+    return same;
 }
 
 bool draft_is_same(const struct draft *a, const struct draft *b)
@@ -606,7 +617,7 @@ bool draft_is_same(const struct draft *a, const struct draft *b)
         if (x->type != y->type || x->object->kind != y->object->kind ||
             strcmp(x->object->name, y->object->name) != 0 ||
             !nodes_equal(&x->object->nodes, &y->object->nodes) ||
-            !value_same(x->object->spec, y->object->spec))
+            !spec_same(x->object->spec, y->object->spec))
             return false;
     }
     return true;

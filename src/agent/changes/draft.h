@@ -82,6 +82,9 @@ int draft_seal(struct draft *d, const struct key_secret *key, struct err *e);
 
 /* changes/draft_documents.c: documents to operations of d->change. */
 void draft_documents(struct agent *a, const struct value *docs, struct draft *d);
+/* Adds an edit of `live` that no document asks for, but that document `index` causes. */
+void draft_add_edit(const struct agent *a, struct draft *d, const struct object *live,
+    struct object *taken, size_t index);
 /* changes/draft_preview.c: the plan of the change against the live kernel. */
 struct scope_render;
 void draft_preview(struct agent *a, struct draft *d, const struct netstate *host,

@@ -11,6 +11,7 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
+#include "agent/changes/draft_addresses.h"
 #include "agent/changes/draft_pools.h"
 #include "agent/changes/known_kinds.h"
 #include "agent/named.h"
@@ -485,7 +486,8 @@ static bool doc_changes_nothing(const struct doc *doc, const struct object *o)
                  (!doc->live || !doc->live->source || strcmp(doc->live->source, o->source) != 0);
     return entry && !moves && entry->revs_n == 1 && entry_status(entry) != CHANGE_REFUSED &&
            strcmp(o->name, doc->live->name) == 0 && nodes_equal(&o->nodes, &doc->live->nodes) &&
-           value_equal(o->spec, doc->live->spec) && !lineage_needs_put(doc->a->intent, doc->live);
+           value_equal(o->spec, doc->live->spec) && !lineage_needs_put(doc->a->intent, doc->live) &&
+           !draft_addresses_are_outdated(doc->a, doc->live);
 }
 
 /* An edit that waits would be gone without a word: this one names it and does not have what it
@@ -523,6 +525,7 @@ static void doc_put(struct doc *doc)
         return;
     spec_keep_read_only(doc, o->spec);
     draft_pools_carry(doc->live, o);
+    draft_addresses_carry(doc->live, o);
     if (doc->live)
         o->id = doc->live->id;
     if (doc->to)
@@ -549,6 +552,16 @@ static bool draft_names(const struct draft *d, const object_id *id)
     return false;
 }
 
+void draft_add_edit(const struct agent *a, struct draft *d, const struct object *live,
+    struct object *taken, size_t index)
+{
+    rev_id bases[CHANGE_BASES_MAX];
+    doc_answer(&(struct doc){.d = d, .live = live}, taken);
+    size_t n = intent_bases(a->intent, &live->id, bases);
+    change_add_put(d->change, taken, bases, n);
+    draft_op_from(d, index);
+}
+
 /* What names a renamed object follows it, unless a document of its own says what becomes of it. */
 static void doc_followers(struct doc *doc)
 {
@@ -560,16 +573,10 @@ static void doc_followers(struct doc *doc)
         *errs_add(&doc->d->errs) = e;
     }
     for (size_t i = 0; r == 0 && i < followers.n; i++) {
-        struct object *o = followers.v[i];
-        struct doc by = *doc;
-        rev_id bases[CHANGE_BASES_MAX];
-        if (draft_names(doc->d, &o->id))
-            continue;
-        by.live = intent_get(doc->a->intent, &o->id);
-        doc_answer(&by, o);
-        size_t n = intent_bases(doc->a->intent, &o->id, bases);
-        change_add_put(doc->d->change, object_clone(o), bases, n);
-        draft_op_from(doc->d, doc->index);
+        const struct object *o = followers.v[i];
+        if (!draft_names(doc->d, &o->id))
+            draft_add_edit(
+                doc->a, doc->d, intent_get(doc->a->intent, &o->id), object_clone(o), doc->index);
     }
     followers_done(&followers);
 }
@@ -637,6 +644,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
             doc_followers(&later.v[i]);
     if (d->errs.n == 0)
         draft_pools_assign(a, d);
+    if (d->errs.n == 0)
+        draft_addresses_assign(a, d);
     map_done(&named);
     free(later.v);
 }

@@ -33,8 +33,7 @@ static bool same_member(const struct value *a, const struct value *b, const char
     return value_equal(value_get(a, member), value_get(b, member));
 }
 
-/* Replaces the object's entry in the answer. Entries are in the order of the operations. */
-static void answer_again(
+void draft_answer_again(
     struct draft *d, const struct object *live, const struct object *o, size_t *cursor)
 {
     struct diff diff = {0};
@@ -44,7 +43,7 @@ static void answer_again(
     for (; *cursor < d->docs->n; ++*cursor) {
         struct value *was = d->docs->v[*cursor];
         if (same_member(was, v, "name") && same_member(was, v, "kind") &&
-            same_member(was, v, "node") && same_member(was, v, "action")) {
+            same_member(was, v, "node") && strcmp(value_get_text(was, "action"), "delete") != 0) {
             d->docs->v[*cursor] = v;
             v = was;
             break;
@@ -67,7 +66,7 @@ void draft_pools_assign(const struct agent *a, struct draft *d)
         bool draws = !runs || !has_same_pools(live, o) || quorum_is_reached(a);
         x = x ? x : assigner_new(a->intent, a->ledger, d->change);
         if (assigner_fill(x, i, runs ? live : NULL, draws))
-            answer_again(d, live, o, &cursor);
+            draft_answer_again(d, live, o, &cursor);
     }
     assigner_free(x);
 }

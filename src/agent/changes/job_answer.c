@@ -3,6 +3,8 @@
  * Reads jobs and states only; who is told, and when, is changes/job.c's. */
 #include "agent/changes/job_answer.h"
 
+#include <stdio.h>
+
 #include "agent/changes/affected_nodes.h"
 #include "agent/changes/risks.h"
 #include "agent/changes/unplugged.h"
@@ -11,10 +13,12 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/rollback.h"
+#include "agent/guest_addresses.h"
 #include "agent/ledger/quorum.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/port_address.h"
 
 static void notices_gather(struct value *nodes, struct value *answer)
 {
@@ -106,6 +110,9 @@ static struct value *op_state(
         op_waits(a, ret);
     else
         object_status(a, o, ret);
+    if (standing == CHANGE_PENDING && port_each_claim(o, &(size_t){0}, &(struct port_claim){0}))
+        snprintf(ret->reason.what, sizeof(ret->reason.what),
+            "waiting for the quorum to grant its name or address");
     status_set(v, ret);
     return v;
 }
@@ -213,6 +220,7 @@ struct value *job_result_value(struct agent *a, const struct job *j, bool timed_
     value_set(v, "warnings", errs_to_value(&d->warnings));
     if (changed)
         notices_set(j, v);
+    value_set(v, "guests", guest_addresses_of_change(a, d->change));
     change_id of;
     if (confirm_action_of(d->change, &of) != CONFIRM_NONE)
         value_set(v, "confirm", confirmation_value(a, confirmation_find(a, &of)));

@@ -14,6 +14,7 @@
 #include "agent/converge/scope_render.h"
 #include "agent/converge/tunnel_pair.h"
 #include "base/mem.h"
+#include "intent/port_address.h"
 #include "intent/scope.h"
 #include "rules/admission.h"
 
@@ -137,8 +138,10 @@ void incremental_slot(struct agent *a, const struct slot *s, const struct change
 {
     if (c)
         changed_objects_note(a, c);
+    /* No verdict and nothing in the kernel depends on who holds the address of a port. */
     for (size_t i = 0; i < s->freed.n; i++)
-        map_set(&a->converge->incremental->freed, s->freed.v[i].holder.b, ID_BYTES, a);
+        if (!port_claim_parse(&s->freed.v[i], &(struct port_claim){0}))
+            map_set(&a->converge->incremental->freed, s->freed.v[i].holder.b, ID_BYTES, a);
     if (!a->founded || !s->granted || s->removals.n)
         incremental_invalidate(a);
     else if (!c || ledger_change_status(a->ledger, c) == CHANGE_COMMITTED)

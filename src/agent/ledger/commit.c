@@ -6,6 +6,7 @@
 #include "agent/change_log.h"
 #include "agent/converge/incremental.h"
 #include "agent/converge/vni_reuse.h"
+#include "agent/ledger/own_reserve.h"
 #include "agent/ledger/queue.h"
 #include "agent/members.h"
 #include "agent/state.h"
@@ -17,6 +18,7 @@ void agent_ledger_change(struct agent *a, const struct change *c)
     enum change_status standing = ledger_change_status(a->ledger, c);
     intent_apply_as(a->intent, c, standing);
     ledger_queue_change(a, c);
+    own_reserve_change(a, c);
 }
 
 /* Most of a long history needs no second look: it moved no claim then and moves none now. */

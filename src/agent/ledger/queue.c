@@ -10,6 +10,7 @@
 #include "agent/ledger/removal.h"
 #include "agent/maintenance.h"
 #include "base/mem.h"
+#include "intent/reserve.h"
 
 enum {
     LAG_MS = 3000,     /* a granted change that takes longer may be lost with the only acceptor */
@@ -24,7 +25,8 @@ struct change_ids {
 struct ledger_queue {
     struct change_ids waiting; /* from `done` on */
     size_t done;
-    struct change_ids parked;  /* until every member reads their slot's format */
+    struct change_ids parked;  /* until every member reads their slot's format, or a node
+                                  releases an address from its reserve */
     struct change_ids missing; /* granted, and not here */
     time_ms lag_until;         /* 0: nobody waits for them */
     bool improves;             /* other acceptors would be better */
@@ -76,8 +78,22 @@ void ledger_queue_change(struct agent *a, const struct change *c)
         VEC_PUSH(&a->queue->waiting, c->id);
 }
 
+static void unpark(struct ledger_queue *q)
+{
+    for (size_t i = 0; i < q->parked.n; i++)
+        VEC_PUSH(&q->waiting, q->parked.v[i]);
+    q->parked.n = 0;
+}
+
+static bool must_park(const struct agent *a, const struct change *c)
+{
+    return quorum_cannot_read(a, c) || ledger_awaits_release(a->ledger, a->intent, c);
+}
+
 void ledger_queue_slot(struct agent *a, const struct slot *s, const struct change *c)
 {
+    if (s->freed.n)
+        unpark(a->queue);
     if (c && s->claims.n)
         requeue_successors(a, c);
     else if (!c && s->voted && s->granted && !ID_IS_ZERO(&s->change))
@@ -143,9 +159,7 @@ void ledger_queue_review(struct agent *a)
     struct acceptors better;
     time_ms now = agent_now(a);
     missing_prune(a);
-    for (size_t i = 0; i < q->parked.n; i++)
-        VEC_PUSH(&q->waiting, q->parked.v[i]);
-    q->parked.n = 0;
+    unpark(q);
     if (q->term != ledger_term(a->ledger)->slot) {
         if (!q->term || now - q->term_at > ACCEPTOR_AWAY_MS)
             q->term_gap_ms = TERM_GAP_MS;
@@ -189,7 +203,7 @@ const struct change *ledger_queue_arriving(struct agent *a)
     const struct change *c = t && !t->next && t->n == 1 ? t->v[0].change : NULL;
     /* A change of our own that comes back proves a restore, which has to be noticed first. */
     if (!c || ID_EQ(&c->origin, &a->identity.self) || !agent_is_acceptor(a) || has_waiting(a) ||
-        quorum_cannot_read(a, c))
+        must_park(a, c))
         return NULL;
     return ledger_change_status(a->ledger, c) == CHANGE_PENDING && only_creates(a, c) ? c : NULL;
 }
@@ -230,7 +244,7 @@ static bool draw_stored(struct agent *a, const change_id *id, struct slot *ret)
         agent_log(a, LOG_ERROR, "cannot read a change that is waiting for the quorum: %s", e.what);
         return false;
     }
-    bool parked = quorum_cannot_read(a, c) != NULL;
+    bool parked = must_park(a, c);
     if (parked)
         VEC_PUSH(&a->queue->parked, c->id);
     bool needed = !parked && draw_change(a, c, ret);

@@ -38,6 +38,7 @@
     X(ledger_pending_objects, gauge, "", "Objects with a change that is waiting for the quorum.") \
     X(pool_addresses, gauge, "kind name id pool", "Addresses in an address pool or an overlay's subnet, at most 2^32 - 1.") \
     X(pool_assigned_addresses, gauge, "kind name id pool", "Addresses of the pool that are assigned to nodes.") \
+    X(guest_addresses, gauge, "name id state", "IPv4 addresses that an overlay has for guests: used, reserved by nodes, or free.") \
     X(conflicts, gauge, "", "Objects with unresolved concurrent edits.") \
     X(unconfirmed_changes, gauge, "", "Changes that are waiting for confirmation.") \
     X(overdue_rollbacks, gauge, "", "Changes whose confirmation timer has expired and that are not rolled back yet.") \

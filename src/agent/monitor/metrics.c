@@ -38,6 +38,7 @@
 #include "base/mem.h"
 #include "intent/encapsulation.h"
 #include "intent/pools.h"
+#include "intent/reserve.h"
 
 static void read_agent(struct agent *a, struct exposition *x)
 {
@@ -124,6 +125,17 @@ static void read_pools(const struct object *o, struct exposition *x, enum metric
     }
 }
 
+static void read_guest_addresses(struct agent *a, const struct object *o, struct exposition *x)
+{
+    struct address_usage u;
+    if (!ledger_address_usage(a->ledger, a->intent, o, &u))
+        return;
+    exposition_add(x, M_guest_addresses, u.used, LABELS(o->name, ID_TEXT(&o->id), "used"));
+    exposition_add(x, M_guest_addresses, u.reserved, LABELS(o->name, ID_TEXT(&o->id), "reserved"));
+    exposition_add(x, M_guest_addresses, u.total - u.used - u.reserved,
+        LABELS(o->name, ID_TEXT(&o->id), "free"));
+}
+
 static void read_ledger(struct agent *a, struct exposition *x)
 {
     const struct object *o;
@@ -138,6 +150,7 @@ static void read_ledger(struct agent *a, struct exposition *x)
         if (intent_on_node(a->intent, o, a->node)) {
             read_pools(o, x, M_pool_addresses);
             read_pools(o, x, M_pool_assigned_addresses);
+            read_guest_addresses(a, o, x);
         }
         pending += waits;
         conflicts += lost;

@@ -7,6 +7,7 @@
 #include "agent/converge/vale.h"
 #include "base/ifupdown.h"
 #include "base/libvirt.h"
+#include "intent/guest_port.h"
 #include "intent/vale.h"
 #include "netcfg/host/adopt.h"
 
@@ -22,7 +23,8 @@ struct attachment {
 
 /* --- QEMU --- */
 
-/* QEMU gives every guest the same MAC address unless it is told one, so one is made of the id.
+/* QEMU gives every guest the same MAC address unless it is told one, so a port without one
+ * gets one that is made of its id.
  * The arguments of several ports can be concatenated: all ids differ, and the last -machine
  * memory-backend wins. QEMU never touches the other back ends, so they take no memory.
  * QEMU does not tell a vhost-user back end when the guest turns its receive offloads off, so the
@@ -31,7 +33,10 @@ static struct value *qemu_arguments(const struct attachment *x, const char *reco
 {
     const char *n = x->o->name;
     const uint8_t *id = x->o->id.b;
+    struct mac mac;
     struct buf b = BUF_INIT;
+    if (!port_guest_mac(x->o, &mac))
+        mac = (struct mac){{0x52, 0x54, id[0], id[1], id[2], id[3]}};
     if (x->by == BY_SOCKET)
         buf_printf(&b,
             "-m 1G -object memory-backend-memfd,id=mem-%s,size=1G,share=on "
@@ -42,9 +47,8 @@ static struct value *qemu_arguments(const struct attachment *x, const char *reco
         buf_printf(&b, "-netdev tap,id=%s,ifname=%s,script=no,downscript=no", n, n);
     if (x->queues)
         buf_printf(&b, ",queues=%d", QUEUES);
-    buf_printf(&b,
-        " -device virtio-net-pci,netdev=%s,mac=52:54:%02x:%02x:%02x:%02x,host_mtu=%u%s%s", n, id[0],
-        id[1], id[2], id[3], x->mtu, x->queues ? ",mq=on" : "",
+    buf_printf(&b, " -device virtio-net-pci,netdev=%s,mac=%s,host_mtu=%u%s%s", n,
+        mac_format(&mac, (char[MAC_TEXT]){0}), x->mtu, x->queues ? ",mq=on" : "",
         x->by == BY_SOCKET ? ",ctrl_guest_offloads=off" : "");
     struct value *v = value_text(buf_cstr(&b));
     buf_done(&b);
@@ -109,6 +113,9 @@ static void add_interface(struct buf *b, const char *in, const struct attachment
         x->by == BY_BRIDGE   ? "bridge"
         : x->by == BY_SOCKET ? "vhostuser"
                              : "ethernet");
+    struct mac mac;
+    if (x->by != BY_BRIDGE && port_guest_mac(x->o, &mac))
+        add_line(b, in, "  <mac address='", mac_format(&mac, (char[MAC_TEXT]){0}), "'/>");
     add_source(b, in, x);
     buf_printf(b, "%s  <model type='virtio'/>\n", in);
     if (x->queues)

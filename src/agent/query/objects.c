@@ -6,6 +6,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/presence.h"
 #include "agent/converge/published_state.h"
+#include "agent/guest_addresses.h"
 #include "agent/ledger/quorum.h"
 #include "agent/member_actions.h"
 #include "agent/members.h"
@@ -123,6 +124,8 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     value_set(v, "status", status_value(a, o));
     if (port_spans_nodes(o))
         value_set_text(v, "guest_node", presence_guest_node(a, o));
+    value_set(v, "guest", guest_addresses_value(a, o));
+    value_set(v, "guest_addresses", guest_address_usage_value(a, o));
     if (o->kind == KIND_NODE)
         value_set(v, "member", node_member(a, o));
     return v;

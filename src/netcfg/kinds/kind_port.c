@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/guest_port.h"
 #include "intent/ifname.h"
 #include "intent/mtu.h"
 #include "intent/vale.h"
@@ -229,6 +230,10 @@ static bool render_made(struct renderer *r, const struct object *o, const char *
         netlink_set_uint(l, NA_ADDRGENMODE, 1);
     if (veth) {
         netlink_set_name(l, NA_VETH_PEER, peer);
+        if (port_guest_mac(o, &mac)) {
+            l->attr[NA_VETH_PEER_MAC].mac = mac;
+            l->set |= 1ULL << NA_VETH_PEER_MAC;
+        }
     } else {
         netlink_set_uint(l, NA_TUN_OWNER, uid);
         netlink_set_uint(l, NA_TUN_MULTI_QUEUE, object_bool(o, "multi_queue", node));

@@ -34,6 +34,27 @@ static const struct rules_case rules_tenant_cases[] = {
         {"W in-use", "/docs/0", "--yes"}}},
     {"name-reserved", NULL, "switch xr-0123abcd nodes=n1", .says = {{"name-invalid", "/docs/0/name"}}},
 
+    /* --- addresses of guests --- */
+    {"port-address", T_WEB, "port a nodes=n1 switch=web address=10.1.0.1\nport b nodes=n1 switch=web address=10.2.0.5\n"
+                            "port c nodes=n1 switch=web shared=10.1.0.255\nport d nodes=n1 switch=web shared=fd00::9", .says = {
+        {"field-range", "/docs/0/spec/address"}, {"field-range", "/docs/1/spec/address"},
+        {"field-range", "/docs/2/spec/shared"}, {"field-range", "/docs/3/spec/shared"}}},
+    {"port-address", T_WEB, "port a nodes=n1 switch=web address=10.1.0.2 shared=10.1.0.254,fe80::9"},
+    {"port-address-taken", T_WEB "port a nodes=n1 switch=web address=10.1.0.2 shared=10.1.0.9 guest_mac=02:00:00:00:00:01",
+        "port b nodes=n2 switch=web address=10.1.0.9 guest_mac=02:00:00:00:00:01\nport c nodes=n2 switch=web shared=10.1.0.2", .says = {
+        {"address-taken", "/docs/0/spec/guest_mac"}, {"address-taken", "/docs/0/spec/address"},
+        {"address-taken", "/docs/1/spec/shared"}}},
+    {"port-address-taken", T_WEB, "port a nodes=n1 switch=web address=10.1.0.2\nport b nodes=n2 switch=web address=10.1.0.2", .says = {
+        {"address-taken", "/docs/1/spec/address"}}},
+    /* Ports share an address, and another tenant has the same ones. */
+    {"port-address-taken", T_WEB T_ROUTER("globex") "\n" T_OVERLAY("db", "globex") "subnet=10.1.0.0/24\n"
+                           "port a nodes=n1 switch=web address=10.1.0.2 shared=10.1.0.9",
+        "port b nodes=n2 switch=web shared=10.1.0.9\nport c nodes=n2 switch=db address=10.1.0.2"},
+    {"overlay-port-addresses", T_WEB "port a nodes=n1 switch=web address=10.1.0.200", "set overlay web subnet=10.1.0.0/25", .says = {
+        {"field-conflict", "/docs/0/spec/subnet"}, {"W in-use", "/docs/0", "--yes", "affects-vms"}}},
+    {"overlay-port-addresses", T_WEB "port a nodes=n1 switch=web address=10.1.0.200", "set overlay web subnet=10.1.0.0/23", .says = {
+        {"W in-use", "/docs/0", "--yes", "affects-vms"}}},
+
     /* --- firewalls and ports --- */
     {"firewall-nodes", NULL, "firewall db nodes=n1,n2", .says = {{"field-conflict", "/docs/0/nodes"}}},
     {"firewall-rules", NULL, "firewall db in=tcp=22;icmp=false", .says = {

@@ -1,0 +1,134 @@
+/* own_reserve.c: see ledger/own_reserve.h. */
+#include "agent/ledger/own_reserve.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/change_log.h"
+#include "agent/ledger/voter_incarnation.h"
+#include "agent/stream.h"
+#include "base/mem.h"
+
+enum {
+    POLL_MS = 1000,
+    SAMPLE_MEMBERS = 16, /* of a large cluster, where hearing every member takes long */
+};
+/* One byte. 1: the node was restored, and not every member has been in sync with it since. */
+static const char META_RESERVE[] = "reserve";
+
+struct own_reserve {
+    struct map spent; /* key of the claim → the id of the last change that lists it */
+    bool known;
+    unsigned signs; /* of a restore, that have been seen in this run */
+    bool restored, saved_restored, saving;
+    time_ms poll_at;
+};
+
+void own_reserve_make(struct agent *a)
+{
+    a->reserve = PART_NEW(a, struct own_reserve);
+}
+
+int own_reserve_load(struct agent *a, struct err *e)
+{
+    struct buf b = BUF_INIT;
+    int r = a->store->ops->get(a->store, STORE_META, META_RESERVE, strlen(META_RESERVE), &b, e);
+    a->reserve->restored = a->reserve->saved_restored = r == 0 && (b.n != 1 || b.p[0]);
+    buf_done(&b);
+    return r == -ERR_NOT_FOUND ? 0 : r;
+}
+
+void own_reserve_done(struct agent *a)
+{
+    map_done_with(&a->reserve->spent, free);
+}
+
+/* --- spent addresses --- */
+
+/* Of a compacted change only the port is left, which keeps others from drawing its address. */
+static bool is_undecided(const struct agent *a, const change_id *id)
+{
+    const struct history_row *row = history_find(a->history, id);
+    return row && !row->remnant && !ledger_decision(a->ledger, id);
+}
+
+void own_reserve_change(struct agent *a, const struct change *c)
+{
+    struct port_claim claim;
+    if (!ID_EQ(&c->origin, &a->identity.self) || ledger_decision(a->ledger, &c->id))
+        return;
+    for (struct release_cursor i = {0}; change_each_release(c, &i, &claim);)
+        free(map_set_str(
+            &a->reserve->spent, PORT_CLAIM_KEY(&claim), mem_dup(&c->id, sizeof(c->id))));
+}
+
+bool own_reserve_has(struct agent *a, const struct port_claim *c)
+{
+    if (c->use != ADDRESS_RESERVED || !ID_EQ(&c->node, &a->identity.self))
+        return false;
+    const change_id *by = map_get_str(&a->reserve->spent, PORT_CLAIM_KEY(c));
+    return !by || !is_undecided(a, by);
+}
+
+static void spent_prune(struct agent *a)
+{
+    const void *key;
+    size_t n;
+    void *by;
+    for (size_t i = 0; map_each(&a->reserve->spent, &i, &key, &n, &by);)
+        if (!is_undecided(a, by))
+            free(map_remove(&a->reserve->spent, key, n));
+}
+
+/* --- restores --- */
+
+static void note_restore(struct agent *a)
+{
+    struct own_reserve *x = a->reserve;
+    unsigned signs = (a->opt.restored ? 1u : 0) | (a->store_is_old ? 2u : 0) |
+                     (a->voter_incarnation->in_doubt ? 4u : 0);
+    if (signs & ~x->signs) {
+        x->restored = true;
+        x->known = false;
+    }
+    x->signs |= signs;
+}
+
+bool own_reserve_is_known(struct agent *a)
+{
+    struct own_reserve *x = a->reserve;
+    note_restore(a);
+    if (x->known || !a->founded)
+        return x->known;
+    const struct stream_poll p = agent_stream_poll(a);
+    x->known = p.same == p.others ||
+               (!x->restored && p.same > 0 && (!p.differs || p.same >= SAMPLE_MEMBERS));
+    x->restored &= !x->known;
+    return x->known;
+}
+
+static void on_saved(void *ctx, int result, const struct err *e)
+{
+    struct own_reserve *x = ctx;
+    (void)e;
+    x->saving = false;
+    x->saved_restored ^= result == 0;
+}
+
+bool own_reserve_work(struct agent *a)
+{
+    struct own_reserve *x = a->reserve;
+    struct store_batch b = {0};
+    if (agent_now(a) < x->poll_at || !ledger_has_ranges(a->ledger) || a->stopping ||
+        a->join.wiping || a->removed)
+        return false;
+    x->poll_at = agent_now(a) + POLL_MS;
+    spent_prune(a);
+    own_reserve_is_known(a);
+    if (x->saving || x->restored == x->saved_restored)
+        return false;
+    x->saving = true;
+    meta_put(&b, META_RESERVE, &(uint8_t){x->restored}, 1);
+    a->store->ops->commit(a->store, &b, on_saved, x);
+    return true;
+}
