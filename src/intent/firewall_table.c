@@ -77,18 +77,14 @@ static void add_services(
         add(t, peer, ICMPV6, NULL);
 }
 
-/* An overlay without any subnet stands for all that is sent in it. */
 static void add_overlay(
     struct firewall_table *t, const struct firewall_rule *rule, const struct object *overlay)
 {
-    struct prefix subnets[] = {{.ip.family = 4}, {.ip.family = 6}};
-    const bool has[] = {
-        overlay_subnet(overlay, 4, &subnets[0]), overlay_subnet(overlay, 6, &subnets[1])};
-    bool is_bare = !overlay_is_routed(overlay) && !value_get(overlay->spec, "subnet");
-    for (size_t i = 0; i < ARRAY_LEN(subnets); i++)
-        if (has[i] || is_bare)
-            add_services(t, rule,
-                (struct firewall_match){MATCH_OVERLAY, .prefix = prefix_network(&subnets[i])});
+    struct prefix subnet;
+    for (uint8_t family = 4; family <= 6; family += 2)
+        if (overlay_subnet(overlay, family, &subnet))
+            add_services(
+                t, rule, (struct firewall_match){MATCH_OVERLAY, .prefix = prefix_network(&subnet)});
 }
 
 static void add_peer(const struct intent *in, const struct firewall_rule *rule,

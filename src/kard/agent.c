@@ -21,6 +21,7 @@
 #include "agent/changes/retry.h"
 #include "agent/compaction/round.h"
 #include "agent/confirmation.h"
+#include "agent/converge/arrivals.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/cabled_nics.h"
@@ -401,6 +402,10 @@ static const struct part parts[] = {
         .work = presence_work,
         .deadline = presence_deadline,
         .done = presence_done},
+    {.make = arrivals_make,
+        .work = arrivals_work,
+        .deadline = arrivals_deadline,
+        .done = arrivals_done},
     {.make = agent_fact_make,
         .work = agent_fact_work,
         .deadline = agent_fact_deadline,

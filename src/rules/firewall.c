@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "intent/firewall_table.h"
 #include "rules/tenant.h"
 
 static void rule_firewall_nodes(struct rules *r)
@@ -33,6 +34,30 @@ static void check_direction(struct rules *r, enum firewall_direction d)
             why("rules only allow, so icmp set to false does not mean everything except ICMP"),
             fix("list the TCP and UDP ports, or omit icmp to allow all protocols"));
     }
+}
+
+static void check_size(struct rules *r, enum firewall_direction d)
+{
+    const char *at = d == FIREWALL_IN ? "/spec/in" : "/spec/out";
+    size_t matches, layers;
+    firewall_table_size(r->in, r->o, d, &matches, &layers);
+    if (matches > FIREWALL_MATCHES_MAX)
+        rule_refuse(r, at, ERR_LIMIT, what("%s is too large", TITLE_OF(r->o)),
+            why("its rules have %zu combinations of a peer and a port range, and the limit is %d",
+                matches, FIREWALL_MATCHES_MAX),
+            fix("use shorter prefixes or port ranges, or a second firewall"));
+    else if (layers > FIREWALL_LAYERS_MAX)
+        rule_refuse(r, at, ERR_LIMIT, what("%s is too large", TITLE_OF(r->o)),
+            why("each firewall that its rules name, and each level of nested prefixes, needs a "
+                "lookup; it needs %zu, and the limit is %d",
+                layers, FIREWALL_LAYERS_MAX),
+            fix("give the peers a common firewall and name that, or use a second firewall"));
+}
+
+static void rule_firewall_size(struct rules *r)
+{
+    check_size(r, FIREWALL_IN);
+    check_size(r, FIREWALL_OUT);
 }
 
 static void rule_firewall_rules(struct rules *r)
@@ -72,6 +97,10 @@ static const struct rule rows[] = {
     {"firewall-rules", RULE_OBJECT, K(FIREWALL), rule_firewall_rules,
         .refuses = "… has too many rules\na rule of … allows no protocol",
         .why = "a firewall has at most 4096 rules in each direction, and rules can only allow"},
+    {"firewall-size", RULE_OBJECT, K(FIREWALL), rule_firewall_size,
+        .refuses = "… is too large",
+        .why = "the rules of one direction have at most 16384 combinations of a peer and a port range, and need "
+               "at most 64 lookups"},
     {"firewall-count", RULE_OBJECT, K(OVERLAY) | K(PORT), rule_firewall_count,
         .refuses = "… has too many firewalls",
         .why = "a port and its overlay each name at most 8 firewalls"},

@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "agent/confirmation.h"
+#include "agent/converge/arrivals.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/cabled_nics.h"
 #include "agent/converge/devices.h"
@@ -316,6 +317,8 @@ struct render_host converge_host(struct agent *a, const struct netstate *actual)
         .mtu_ctx = a->opt.clock.ctx,
         .key_of = encryption_key_of,
         .key_ctx = a,
+        .arrived_until = arrivals_until,
+        .arrived_ctx = a,
     };
 }
 
@@ -327,6 +330,7 @@ void converge_render(struct agent *a, const struct intent *in, const struct ledg
     const struct object *self = a->founded ? intent_node(in, ID_TEXT(&a->identity.self)) : NULL;
     const struct render_gate gate = {a, gate_pair, gate_refusal, gate_vni};
     const struct render_gate draft = {a, draft_pair, gate_refusal, gate_vni};
+    arrivals_restore(a, actual);
     host.gate = in == a->intent ? &gate : &draft;
     host.node = self ? self->name : a->node; /* a draft may give us another name */
     struct intent *drafted = in == a->intent ? NULL : rollback_apply(a, in);

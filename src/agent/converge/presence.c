@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/arrivals.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/vale.h"
@@ -30,6 +31,7 @@ enum {
 struct watched { /* a port of this node that spans nodes */
     object_id port;
     enum presence published;
+    enum presence last_known;
     uint32_t probed; /* index of the TAP that is being probed; 0: none */
     unsigned misses; /* rounds since its hypervisor last read the probes */
     bool counted;    /* `read` is known */
@@ -304,6 +306,8 @@ void presence_touch_object(struct agent *a, const object_id *id)
     if (!map_get(ports, id->b, ID_BYTES) && watched_port(a, id)) {
         struct watched *w = MEM_NEW(struct watched);
         *w = (struct watched){.port = *id, .published = PRESENCE_UNKNOWN};
+        /* A guest that is found when kard starts has not just arrived. */
+        w->last_known = a->converge->restored ? PRESENCE_NONE : PRESENCE_RUNNING;
         map_set(ports, id->b, ID_BYTES, w);
     }
     presence_refresh(a);
@@ -323,6 +327,9 @@ static void look(struct agent *a)
         enum presence p = port ? presence_here(a, port) : PRESENCE_NONE;
         news |= p != w->published;
         w->published = p;
+        if (p >= PRESENCE_STANDBY && p > w->last_known)
+            arrivals_note(a, port);
+        w->last_known = p != PRESENCE_UNKNOWN ? p : w->last_known;
         all->attached += p >= PRESENCE_STANDBY;
         if (!port)
             free(map_remove(&all->ports, w->port.b, ID_BYTES));

@@ -16,6 +16,7 @@
 #include "netcfg/kinds/overlay_encapsulation.h"
 #include "netcfg/kinds/overlay_rivals.h"
 #include "netcfg/kinds/overlay_static.h"
+#include "netcfg/kinds/port_firewall.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/state/linkkind.h"
 #include "netcfg/state/tunnels.h"
@@ -330,8 +331,8 @@ static bool render_overlay(struct renderer *r, const struct object *o)
     ifname_of_overlay(&o->id, device);
     bool own_switch = render_uplink(r, device) == NULL;
     if (!render_needs(r, o, linkkinds[encapsulation_of(o)->link].needs) ||
-        !render_needs(r, o, KF_BRIDGE) || !render_name_is_free(r, o, device) ||
-        (own_switch && !render_name_is_free(r, o, o->name)) ||
+        !render_needs(r, o, KF_BRIDGE) || !render_can_firewall(r, o) ||
+        !render_name_is_free(r, o, device) || (own_switch && !render_name_is_free(r, o, o->name)) ||
         (overlay_is_encrypted(o) && !render_can_encrypt(r, o)) || !render_router_is_ready(r, o))
         return false;
     if (ledger_vni_of(r->l, o) == 0)
@@ -526,6 +527,7 @@ static void validate_overlay(struct here *h)
 static void overlay_needs(struct here *h)
 {
     here_need(h, KF_BRIDGE, "");
+    firewall_needs(h);
     here_need(h, linkkinds[encapsulation_of(h->o)->link].needs, "");
     if (overlay_is_encrypted(h->o)) {
         here_need(h, KF_WIREGUARD, "/spec/encrypt");

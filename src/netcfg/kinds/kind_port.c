@@ -10,6 +10,7 @@
 #include "intent/mtu.h"
 #include "intent/vale.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/kinds/port_firewall.h"
 #include "schema/action.h"
 
 enum { MTU_OTHERWISE = 1500 };
@@ -252,6 +253,8 @@ static bool render_port(struct renderer *r, const struct object *o)
     char bridge[IFNAME_BYTES] = "";
     if (vale_named_by(o) ? !find_vale(r, o) : !find_bridge(r, o, bridge))
         return false;
+    if (!render_can_firewall(r, o))
+        return false;
     if (vale_named_by(o) && !vale_port_has_link(o))
         return find_user(r, o, &(uint32_t){0});
     if ((type != NULL && strcmp(type, "existing") == 0) ||
@@ -337,6 +340,7 @@ static void port_needs(struct here *h)
         here_need(h, KF_TAP, "/spec/type");
     if (is_of_type(h->o, h->node, "veth"))
         here_need(h, KF_VETH, "/spec/type");
+    firewall_needs(h);
 }
 
 static bool borrows(const struct object *o, const char *node)

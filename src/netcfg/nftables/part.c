@@ -7,9 +7,12 @@
 #include <string.h>
 
 extern const struct nft_part part_filter;
+extern const struct nft_part part_zones, part_firewall;
 
 static const struct nft_part *const nft_parts[PARTS] = {
     [PART_FILTER] = &part_filter,
+    [PART_ZONES] = &part_zones,
+    [PART_FIREWALL] = &part_firewall,
 };
 
 const struct nft_part *nft_part(enum nft_part_id id)

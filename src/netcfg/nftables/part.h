@@ -10,7 +10,15 @@
 enum ruleset_table { TABLE_INET, TABLE_ARP, TABLE_BRIDGE, RULESET_TABLES };
 
 /* The journal has their names. PART_FILTER is installed whenever the tables are. */
-enum nft_part_id { PART_FILTER, PART_GUARD, PART_ROUTER, PART_EXIT, PART_FIREWALL, PARTS };
+enum nft_part_id {
+    PART_FILTER,
+    PART_GUARD,
+    PART_ROUTER,
+    PART_EXIT,
+    PART_ZONES,
+    PART_FIREWALL,
+    PARTS
+};
 
 enum nft_set_flag {
     /* Ranges and prefixes, in keys of two fields or more. Elements must not overlap, and the kernel

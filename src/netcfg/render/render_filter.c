@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "intent/static_entries.h"
 #include "netcfg/host/advertised.h"
+#include "netcfg/kinds/port_firewall.h"
 #include "netcfg/nftables/part.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/rows/row.h"
@@ -202,6 +203,7 @@ void render_filter(struct renderer *r)
             VEC_PUSH(&r->out->filters, entry_of(l, FILTER_ISOLATE));
     }
     keep_foreign_entries(r, &host_links);
+    render_firewalls(r);
     keep_foreign_elements(r);
     map_done(&host_links);
     map_done(&confined);

@@ -1,0 +1,97 @@
+/* arrivals.c: see converge/arrivals.h. */
+#include "agent/converge/arrivals.h"
+
+#include <stdlib.h>
+
+#include "agent/converge/converge.h"
+#include "intent/firewall.h"
+#include "netcfg/nftables/part_firewall.h"
+
+struct arrival {
+    uint32_t until_s; /* by the wall clock, as the kernel keeps it for the next kard */
+    time_ms ends;
+};
+
+struct arrivals {
+    struct map ports; /* name → struct arrival */
+    time_ms due;
+    bool restored;
+};
+
+void arrivals_make(struct agent *a)
+{
+    a->arrivals = PART_NEW(a, struct arrivals);
+    a->arrivals->due = TIME_NEVER;
+}
+
+void arrivals_done(struct agent *a)
+{
+    map_done_with(&a->arrivals->ports, free);
+}
+
+static void add(struct agent *a, const char *port, uint32_t until_s)
+{
+    struct arrivals *all = a->arrivals;
+    time_ms left = (time_ms)until_s * 1000 - agent_wall(a), most = (time_ms)FW_ARRIVAL_S * 1000;
+    if (left <= 0)
+        return;
+    struct arrival *x = MEM_NEW(struct arrival);
+    *x = (struct arrival){until_s, agent_now(a) + (left < most ? left : most)};
+    all->due = x->ends < all->due ? x->ends : all->due;
+    free(map_set_str(&all->ports, port, x));
+}
+
+static void render_again(struct agent *a)
+{
+    a->converge->stale_desired = true;
+    a->converge->quiet = false;
+}
+
+void arrivals_note(struct agent *a, const struct object *port)
+{
+    if (!port_firewalls_of(a->intent, port).filters_in)
+        return;
+    add(a, port->name, (uint32_t)(agent_wall(a) / 1000 + FW_ARRIVAL_S));
+    render_again(a);
+}
+
+void arrivals_restore(struct agent *a, const struct netstate *actual)
+{
+    for (size_t i = 0; !a->arrivals->restored && i < actual->elements.n; i++) {
+        const struct netelement *e = &actual->elements.v[i];
+        if (e->part == PART_FIREWALL && e->set == FW_ARRIVED)
+            add(a, e->link, element_data(e, 0).number);
+    }
+    a->arrivals->restored = true;
+}
+
+uint32_t arrivals_until(void *ctx, const struct object *port)
+{
+    const struct agent *a = ctx;
+    const struct arrival *x = map_get_str(&a->arrivals->ports, port->name);
+    return x ? x->until_s : 0;
+}
+
+time_ms arrivals_deadline(const struct agent *a)
+{
+    return a->stopping ? TIME_NEVER : a->arrivals->due;
+}
+
+bool arrivals_work(struct agent *a)
+{
+    struct arrivals *all = a->arrivals;
+    struct arrival *x;
+    const void *name;
+    size_t n;
+    if (arrivals_deadline(a) > agent_now(a))
+        return false;
+    all->due = TIME_NEVER;
+    for (size_t i = 0; map_each(&all->ports, &i, &name, &n, (void **)&x);) {
+        if (x->ends <= agent_now(a))
+            free(map_remove(&all->ports, name, n));
+        else if (x->ends < all->due)
+            all->due = x->ends;
+    }
+    render_again(a);
+    return true;
+}

@@ -1,0 +1,168 @@
+/* conntrack_zones.c: see conntrack_zones.h.
+ *
+ * A network in which the host takes part stays in zone 0, where the host's own connections and its
+ * NAT are. */
+#include "netcfg/kinds/conntrack_zones.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "intent/router.h"
+#include "netcfg/kinds/router.h"
+#include "netcfg/nftables/part_zones.h"
+#include "netcfg/rows/row.h"
+
+enum { ZONE_FIRST = 0x8000, ZONES = 0x8000, VLAN_NATIVE = 1, VLAN_ANY = 0 };
+
+struct zone {
+    const struct netlink *bridge;
+    uint16_t vid; /* 0: all VLANs that have no zone of their own */
+    uint16_t number;
+};
+
+struct zones {
+    struct renderer *r;
+    struct zone *v;
+    size_t n, cap;
+    struct map known;  /* struct zone_vlan of each */
+    struct map uppers; /* the same of interfaces that the host has on a bridge */
+    bool used[ZONES];
+};
+
+static struct zone_vlan key_of(const char *bridge, uint16_t vid)
+{
+    struct zone_vlan key;
+    memset(&key, 0, sizeof(key));
+    strncpy(key.bridge, bridge, IFNAME_MAX);
+    key.vid = vid;
+    return key;
+}
+
+static void add(struct renderer *r, unsigned set, const struct netlink *bridge, struct datum first,
+    struct datum second, uint16_t zone)
+{
+    element_add(r->out, &(struct element){PART_ZONES, set, bridge->name, &bridge->owner,
+                            .key = {first, second}, .data = {datum_number(zone)}});
+}
+
+static bool is_switch(const struct netlink *l)
+{
+    return l != NULL && l->kind == LINK_BRIDGE && !l->borrowed;
+}
+
+/* --- routers ---------------------------------------------------------------------------------- */
+
+/* false: it is not the switch of a routed overlay, or its router is not there. */
+static bool router_of(const struct renderer *r, const struct netlink *l, struct router_ids *ret)
+{
+    const struct object *o = is_switch(l) ? intent_get(r->in, &l->owner) : NULL;
+    const struct object *router = overlay_is_routed(o) ? overlay_router(r->in, o) : NULL;
+    return router != NULL && netstate_router_ids(r->out, router, ret);
+}
+
+void render_router_zones(struct renderer *r)
+{
+    const struct datum none = {0};
+    struct router_ids ids;
+    for (const struct netlink *l = r->out->links.v; l < r->out->links.v + r->out->links.n; l++) {
+        if (!router_of(r, l, &ids) || !kernel_feature_require(r->host->features, KF_NFT_CONNTRACK))
+            continue;
+        add(r, ZONES_OF_BRIDGES, l, datum_name(l->name), none, ids.zone);
+        add(r, ZONES_OF_HOST, l, datum_name(l->name), none, ids.zone);
+        add(r, ZONES_OF_HOST, netstate_link(r->out, ids.vrf), datum_name(ids.vrf), none, ids.zone);
+    }
+}
+
+/* --- other switches --------------------------------------------------------------------------- */
+
+static void find_uppers(struct zones *z, const struct netstate *s, bool foreign_only)
+{
+    for (const struct netlink *l = s->links.v; l < s->links.v + s->links.n; l++) {
+        const char *parent = netlink_name(l, NA_PARENT);
+        uint64_t vid = l->kind == LINK_VLAN ? netlink_uint(l, NA_VLAN_ID) : VLAN_NATIVE;
+        if (parent[0] == '\0' || (foreign_only && l->ours))
+            continue;
+        const struct zone_vlan keys[] = {key_of(parent, (uint16_t)vid), key_of(parent, VLAN_ANY)};
+        map_set(&z->uppers, &keys[0], sizeof(keys[0]), z);
+        map_set(&z->uppers, &keys[1], sizeof(keys[1]), z);
+    }
+}
+
+static bool is_isolated(const struct netstate *s, const struct netlink *bridge)
+{
+    ROWS_OF_LINK(s->filters, i, bridge->name)
+    if (s->filters.v[i].role == FILTER_ISOLATE)
+        return s->filters.v[i].underlay[0] == '\0';
+    return false;
+}
+
+/* The host's addresses on an adopted bridge may be in any VLAN. */
+static void want_zone(struct zones *z, const struct netlink *bridge, uint16_t vid)
+{
+    const struct zone_vlan key = key_of(bridge->name, vid);
+    bool has_host = map_get(&z->uppers, &key, sizeof(key)) != NULL ||
+                    (!is_isolated(z->r->out, bridge) &&
+                        (vid <= VLAN_NATIVE || netlink_is_adopted(bridge)));
+    if (!has_host && map_set(&z->known, &key, sizeof(key), z) == NULL)
+        VEC_PUSH(z, ((struct zone){bridge, vid}));
+}
+
+static bool take(struct zones *z, struct zone *zone, uint32_t number)
+{
+    if (number < ZONE_FIRST || z->used[number - ZONE_FIRST])
+        return false;
+    z->used[number - ZONE_FIRST] = true;
+    zone->number = (uint16_t)number;
+    return true;
+}
+
+/* Another number would lose the switch its connections. */
+static void keep_number(struct zones *z, struct zone *zone)
+{
+    const struct netstate *actual = z->r->host->actual;
+    ROWS_OF_LINK(actual->elements, i, zone->bridge->name)
+    {
+        const struct netelement *e = &actual->elements.v[i];
+        if (e->part == PART_ZONES && e->set == (zone->vid ? ZONES_OF_TAGS : ZONES_OF_BRIDGES) &&
+            (zone->vid == 0 || element_field(e, 0).number == zone->vid))
+            take(z, zone, element_data(e, 0).number);
+    }
+}
+
+static void render_zone(struct zones *z, struct zone *zone)
+{
+    const struct datum name = datum_name(zone->bridge->name), vid = datum_number(zone->vid);
+    uint64_t hash = map_hash(zone->vid, zone->bridge->owner.b, ID_BYTES);
+    for (unsigned i = 0; zone->number == 0 && i < ZONES; i++)
+        take(z, zone, ZONE_FIRST + (uint32_t)((hash + i) % ZONES));
+    if (zone->vid == 0) {
+        add(z->r, ZONES_OF_BRIDGES, zone->bridge, name, vid, zone->number);
+        return;
+    }
+    add(z->r, ZONES_OF_TAGS, zone->bridge, vid, name, zone->number);
+    add(z->r, ZONES_OF_PVIDS, zone->bridge, vid, name, zone->number);
+}
+
+void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans)
+{
+    struct zones *z = MEM_NEW(struct zones);
+    struct router_ids ids;
+    z->r = r;
+    netstate_sort(r->out);
+    find_uppers(z, r->out, false);
+    find_uppers(z, r->host->actual, true);
+    for (const struct netlink *l = r->out->links.v; l < r->out->links.v + r->out->links.n; l++)
+        if (is_switch(l) && !router_of(r, l, &ids))
+            want_zone(z, l, 0);
+    for (size_t i = 0; i < vlans->n; i++)
+        if (is_switch(netstate_link(r->out, vlans->v[i].bridge)))
+            want_zone(z, netstate_link(r->out, vlans->v[i].bridge), vlans->v[i].vid);
+    for (size_t i = 0; i < z->n; i++)
+        keep_number(z, &z->v[i]);
+    for (size_t i = 0; i < z->n; i++)
+        render_zone(z, &z->v[i]);
+    map_done(&z->known);
+    map_done(&z->uppers);
+    free(z->v);
+    free(z);
+}

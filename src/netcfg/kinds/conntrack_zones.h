@@ -1,0 +1,22 @@
+/* conntrack_zones.h: gives each network that has addresses of its own a conntrack zone. For
+ * port_firewall.c, when the links are sorted and the filter entries rendered. */
+#ifndef KAR_NETCFG_KINDS_CONNTRACK_ZONES_H
+#define KAR_NETCFG_KINDS_CONNTRACK_ZONES_H
+
+#include "netcfg/render/render_parts.h"
+
+struct zone_vlan {
+    char bridge[IFNAME_BYTES];
+    uint16_t vid;
+};
+
+struct zone_vlans {
+    struct zone_vlan *v; /* in any order, with duplicates */
+    size_t n, cap;
+};
+
+void render_router_zones(struct renderer *r);
+/* The other switches, and these VLANs of theirs. Only a node with a firewall needs them. */
+void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans);
+
+#endif

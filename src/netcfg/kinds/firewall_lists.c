@@ -1,0 +1,223 @@
+/* firewall_lists.c: see firewall_lists.h.
+ *
+ * A list has the layers that depend on its network, followed by those that all networks share.
+ * These elements belong to no interface, so their `link` is a tag: a hash of what they stand for.
+ */
+#include "netcfg/kinds/firewall_lists.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "intent/guest_port.h"
+#include "netcfg/kinds/port_firewall.h"
+#include "netcfg/nftables/part_firewall.h"
+#include "netcfg/rows/row.h"
+
+struct list {
+    struct firewall_lists *all;
+    const struct object *firewall; /* NULL: it is empty */
+    enum firewall_direction direction;
+    const struct firewall_network *network; /* NULL: the part that all networks share */
+    uint64_t hash;
+};
+
+/* --- tags and numbers ------------------------------------------------------------------------- */
+
+/* No object has a name that begins with an underscore. */
+static struct firewall_tag tag_of(uint64_t hash)
+{
+    struct firewall_tag tag;
+    snprintf(tag.s, sizeof(tag.s), "_%014" PRIx64, hash >> 8);
+    return tag;
+}
+
+static uint64_t hash_number(uint64_t hash, uint64_t n)
+{
+    return map_hash(hash, &n, sizeof(n));
+}
+
+static uint64_t hash_object(uint64_t hash, const struct object *o)
+{
+    return o != NULL ? map_hash(hash, o->id.b, ID_BYTES) : hash;
+}
+
+static struct firewall_tag members_tag(
+    const struct object *firewall, const struct firewall_network *network)
+{
+    return tag_of(hash_object(network->key, firewall));
+}
+
+struct firewall_tag firewall_rule_tag(
+    const struct object *firewall, enum firewall_direction d, const struct firewall_rule *rule)
+{
+    struct buf text = BUF_INIT;
+    firewall_rule_text(rule, d, &text);
+    uint64_t hash = map_hash(hash_object(d, firewall), text.p, text.n);
+    buf_done(&text);
+    return tag_of(hash);
+}
+
+/* A layer keeps its number, and so its counters, when others come and go. */
+static uint32_t new_layer(struct firewall_lists *all, uint64_t hash)
+{
+    uint32_t n = (uint32_t)hash;
+    while (n == 0 || map_set(&all->layers, &n, sizeof(n), all) != NULL)
+        n++;
+    return n;
+}
+
+/* --- layers ----------------------------------------------------------------------------------- */
+
+static void render_match(
+    const struct list *l, uint32_t layer, const struct firewall_match *m, struct firewall_tag *tags)
+{
+    struct firewall_rule rule;
+    unsigned set = m->type == MATCH_ANY       ? FW_RULES_ANY
+                   : m->type == MATCH_MEMBERS ? FW_RULES_MEMBERS
+                   : m->prefix.ip.family == 4 ? FW_RULES4
+                                              : FW_RULES6;
+    if (tags[m->rule].s[0] == '\0' &&
+        firewall_each_rule(l->firewall, l->direction, &(size_t){m->rule}, &rule))
+        tags[m->rule] = firewall_rule_tag(l->firewall, l->direction, &rule);
+    struct element e = {PART_FIREWALL, set, tags[m->rule].s, &l->firewall->id,
+        .key = {datum_number(layer),
+            datum_range(m->protocol, m->protocol ? m->protocol : UINT8_MAX),
+            datum_range(m->first, m->last)}};
+    if (m->prefix.ip.family != 0)
+        e.key[3] = datum_prefix(&m->prefix);
+    element_add(l->all->r->out, &e);
+}
+
+static void render_next(const struct list *l, uint32_t layer, uint32_t next,
+    struct firewall_tag tag, struct netstate *to)
+{
+    element_add(
+        to, &(struct element){PART_FIREWALL, FW_NEXT, tag.s, l->firewall ? &l->firewall->id : NULL,
+                .key = {datum_number(layer)}, .data = {datum_number(next)}});
+}
+
+static uint32_t layer_of(const struct list *l, const struct firewall_match *m)
+{
+    uint64_t hash = hash_number(l->hash, (uint64_t)m->type << 8 | m->depth);
+    return new_layer(l->all, hash_object(hash, m->members));
+}
+
+/* Renders the matches from number `first` on in front of the layer `next`, and returns the first
+ * layer. */
+static uint32_t render_layers(const struct list *l, const struct firewall_table *t, size_t first,
+    uint32_t next, struct firewall_tag *tags)
+{
+    for (size_t end = t->n; end > first;) {
+        const struct firewall_match *last = &t->v[end - 1];
+        uint32_t layer = layer_of(l, last);
+        struct firewall_tag tag = last->members ? members_tag(last->members, l->network)
+                                                : tag_of(hash_number(l->hash, layer));
+        render_next(l, layer, next, tag, l->all->r->out);
+        if (last->members != NULL)
+            render_next(l, layer, next, tag, &l->all->groups);
+        for (; end > first && firewall_same_layer(&t->v[end - 1], last); end--)
+            render_match(l, layer, &t->v[end - 1], tags);
+        next = layer;
+    }
+    return next;
+}
+
+/* The first layer of a network's list is that of the overlays, even if it is empty: a port refers
+ * to it, and is not touched when rules change. */
+static uint32_t render_list(const struct list *l, uint32_t next)
+{
+    struct firewall_table t = {0};
+    size_t overlays = 0, rules = 0;
+    if (l->firewall != NULL)
+        t = firewall_table_of(l->all->r->in, l->firewall, l->direction, l->network);
+    for (size_t i = 0; i < t.n; i++)
+        rules = t.v[i].rule >= rules ? t.v[i].rule + 1 : rules;
+    struct firewall_tag *tags = mem_alloc((rules + 1) * sizeof(*tags));
+    uint32_t head = l->network != NULL ? new_layer(l->all, l->hash) : 0;
+    while (overlays < t.n && t.v[overlays].type == MATCH_OVERLAY &&
+           firewall_same_layer(&t.v[0], &t.v[overlays]))
+        render_match(l, head, &t.v[overlays++], tags);
+    next = render_layers(l, &t, overlays, next, tags);
+    if (head != 0)
+        render_next(l, head, next, tag_of(l->hash), l->all->r->out);
+    free(tags);
+    free(t.v);
+    return head != 0 ? head : next;
+}
+
+static uint32_t render_once(const struct list *l, uint32_t next)
+{
+    uint32_t *head = map_get(&l->all->heads, &l->hash, sizeof(l->hash));
+    if (head == NULL) {
+        head = MEM_NEW(uint32_t);
+        *head = render_list(l, next);
+        map_set(&l->all->heads, &l->hash, sizeof(l->hash), head);
+    }
+    return *head;
+}
+
+uint32_t firewall_list(struct firewall_lists *all, const struct object *firewall,
+    enum firewall_direction d, const struct firewall_network *network, uint16_t vlan)
+{
+    const struct netstate *whole = all->r->host->whole;
+    const struct list shared = {all, firewall, d, NULL, hash_object(d, firewall)};
+    const struct list own = {
+        all, firewall, d, network, hash_number(hash_number(shared.hash, network->key), vlan)};
+    if (whole == NULL)
+        return render_once(&own, render_once(&shared, 0));
+    const struct firewall_tag tag = tag_of(own.hash);
+    const struct netelement *head = (const void *)rows_each_on(
+        whole, ROW_ELEMENT, tag.s, &(size_t){0});
+    return head != NULL ? element_field(head, 0).number : 0;
+}
+
+/* --- members ---------------------------------------------------------------------------------- */
+
+/* Several ports may have the address, so the element belongs to none of them. */
+static void render_member(struct renderer *r, const struct object *firewall, unsigned set,
+    struct datum layer, struct datum address)
+{
+    struct netelement e = element_row(
+        &(struct element){PART_FIREWALL, set, "", &firewall->id, .key = {layer, address}});
+    snprintf(e.link, sizeof(e.link), "%s", tag_of(map_hash(set, e.key, sizeof(e.key))).s);
+    VEC_PUSH(&r->out->elements, e);
+}
+
+static void render_addresses_of(struct renderer *r, const struct object *port,
+    const struct object *firewall, struct datum layer)
+{
+    struct ip ips[FIREWALL_MEMBER_IPS_MAX];
+    struct mac mac;
+    for (size_t i = 0, n = firewall_member_ips(r->in, port, ips); i < n; i++)
+        render_member(
+            r, firewall, ips[i].family == 4 ? FW_MEMBERS4 : FW_MEMBERS6, layer, datum_ip(&ips[i]));
+    if (port_guest_mac(port, &mac))
+        render_member(r, firewall, FW_MEMBER_MACS, layer, datum_mac(&mac));
+}
+
+void firewall_render_members(struct firewall_lists *all)
+{
+    struct renderer *r = all->r;
+    const struct netstate *groups = r->host->whole != NULL ? r->host->whole : &all->groups;
+    const struct object *port;
+    netstate_sort(&all->groups);
+    for (size_t i = 0; groups->elements.n > 0 && (port = intent_each(r->in, KIND_PORT, &i));) {
+        const struct port_firewalls l = port_firewalls_of(r->in, port);
+        if (l.n == 0)
+            continue;
+        const struct firewall_network network = firewall_network_of_port(r->in, port);
+        for (size_t k = 0; k < l.n; k++) {
+            const struct firewall_tag tag = members_tag(l.v[k], &network);
+            ROWS_OF_LINK(groups->elements, e, tag.s)
+            render_addresses_of(r, port, l.v[k], element_field(&groups->elements.v[e], 0));
+        }
+    }
+}
+
+void firewall_lists_done(struct firewall_lists *all)
+{
+    map_done(&all->layers);
+    map_done_with(&all->heads, free);
+    netstate_done(&all->groups);
+}

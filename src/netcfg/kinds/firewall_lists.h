@@ -1,0 +1,25 @@
+/* firewall_lists.h: the rules of firewalls as lists of layers in the kernel's sets, and the ports
+ * that these rules refer to (nftables/part_firewall.h). Private to port_firewall.c. */
+#ifndef KAR_NETCFG_KINDS_FIREWALL_LISTS_H
+#define KAR_NETCFG_KINDS_FIREWALL_LISTS_H
+
+#include "intent/firewall_table.h"
+#include "netcfg/render/render_parts.h"
+
+struct firewall_lists { /* zero at first, except r */
+    struct renderer *r;
+    struct map layers;      /* the numbers that are in use */
+    struct map heads;       /* hash of a list → its first layer */
+    struct netstate groups; /* the FW_NEXT elements of the layers that have members */
+};
+
+/* The first layer of a firewall's rules in one network and VLAN; the list is rendered on first use.
+ * `firewall` NULL: an empty list. In a scope nothing is rendered, and the result is 0 unless the
+ * whole desired state has the list. */
+uint32_t firewall_list(struct firewall_lists *l, const struct object *firewall,
+    enum firewall_direction d, const struct firewall_network *network, uint16_t vlan);
+/* After all lists: the addresses of the ports, of any node, whose firewall a rule refers to. */
+void firewall_render_members(struct firewall_lists *l);
+void firewall_lists_done(struct firewall_lists *l);
+
+#endif

@@ -1,0 +1,258 @@
+/* port_firewall.c: see port_firewall.h.
+ *
+ * The firewalls of an overlay belong to its bridge, so they also apply to an interface that a
+ * hypervisor attaches without a port object. */
+#include "netcfg/kinds/port_firewall.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "intent/ifname.h"
+#include "intent/router.h"
+#include "intent/vale.h"
+#include "netcfg/kinds/conntrack_zones.h"
+#include "netcfg/kinds/firewall_lists.h"
+#include "netcfg/kinds/kind.h"
+#include "netcfg/nftables/part_firewall.h"
+#include "netcfg/rows/row.h"
+#include "netcfg/state/tunnels.h"
+#include "schema/action.h"
+
+/* The kernel ends an arrival only if kard is not running. */
+enum { ARRIVAL_TIMEOUT_S = FW_ARRIVAL_S + 60 };
+
+struct firewalls {
+    struct renderer *r;
+    struct firewall_lists lists;
+    struct zone_vlans vlans;
+    struct map links; /* the names that have their elements */
+};
+
+static bool lists_firewalls(const struct object *o)
+{
+    return o != NULL && value_get(o->spec, "firewall") != NULL;
+}
+
+bool render_can_firewall(struct renderer *r, const struct object *o)
+{
+    return !lists_firewalls(o) || render_needs(r, o, KF_NFT_CONNTRACK);
+}
+
+void firewall_needs(struct here *h)
+{
+    if (lists_firewalls(h->o))
+        here_need(h, KF_NFT_CONNTRACK, "/spec/firewall");
+}
+
+/* --- one interface ---------------------------------------------------------------------------- */
+
+static void add_name(struct renderer *r, unsigned set, const struct object *o, const char *link)
+{
+    element_add(r->out, &(struct element){PART_FIREWALL, set, link, &o->id, {datum_name(link)}});
+}
+
+static void add_list(
+    struct firewalls *f, const struct object *o, const char *link, uint32_t slot, uint32_t head)
+{
+    element_add(f->r->out, &(struct element){PART_FIREWALL, FW_LISTS, link, &o->id,
+                               {datum_number(slot), datum_name(link)}, {datum_number(head)}});
+}
+
+/* Each interface has a list, even if its firewalls do not exist: firewalls_fit_scope counts on it.
+ * false: the name has its firewalls already. */
+static bool apply(struct firewalls *f, const struct object *o, const char *link)
+{
+    struct renderer *r = f->r;
+    if (!kernel_feature_require(r->host->features, KF_NFT_CONNTRACK) ||
+        map_set_str(&f->links, link, f) != NULL)
+        return false;
+    const struct port_firewalls l = firewalls_listed_by(r->in, o);
+    const struct firewall_network network = o->kind == KIND_PORT
+                                                ? firewall_network_of_port(r->in, o)
+                                                : firewall_network_of_overlay(r->in, o);
+    uint16_t vlan = o->kind == KIND_PORT ? (uint16_t)object_uint(o, "vlan", NULL) : 0;
+    if (l.is_missing)
+        render_note(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN,
+            what("a firewall of %s does not exist", TITLE_OF(o)),
+            why("only what its other firewalls allow can pass, in both directions"),
+            offer(fix("create the firewall, or remove it from the list"), action_show(o)));
+    add_name(r, FW_IN_LINKS, o, link);
+    add_name(r, FW_IN_DROPS, o, link);
+    if (l.filters_out) {
+        add_name(r, FW_OUT_LINKS, o, link);
+        add_name(r, FW_OUT_DROPS, o, link);
+    }
+    for (uint32_t i = 0; i < l.n || i == 0; i++) {
+        add_list(f, o, link, FW_SLOT_IN + i,
+            firewall_list(&f->lists, l.v[i], FIREWALL_IN, &network, vlan));
+        if (l.v[i] != NULL && value_get(l.v[i]->spec, "out") != NULL)
+            add_list(f, o, link, FW_SLOT_OUT + i,
+                firewall_list(&f->lists, l.v[i], FIREWALL_OUT, &network, vlan));
+    }
+    return true;
+}
+
+/* --- ports ------------------------------------------------------------------------------------ */
+
+/* A port that is left out because its name is taken must not filter the interface that has it. */
+static bool has_its_name(const struct renderer *r, const struct object *port)
+{
+    const struct netlink *wanted = netstate_link(r->out, port->name);
+    const struct netlink *is = netstate_link(r->host->actual, port->name);
+    if (wanted != NULL && !wanted->borrowed)
+        return ID_EQ(&wanted->owner, &port->id);
+    if (render_uplink(r, port->name) != NULL)
+        return false;
+    return is == NULL || netlink_is_stand_in(is) || (!is->ours && vale_port_is(port, "existing"));
+}
+
+static void render_arrival(struct renderer *r, const struct object *port)
+{
+    const struct render_host *h = r->host;
+    uint32_t until = h->arrived_until != NULL ? h->arrived_until(h->arrived_ctx, port) : 0;
+    if (until != 0 && port_firewalls_of(r->in, port).filters_in && has_its_name(r, port) &&
+        kernel_feature_require(h->features, KF_NFT_CONNTRACK))
+        element_add(r->out,
+            &(struct element){PART_FIREWALL, FW_ARRIVED, port->name, &port->id,
+                {datum_name(port->name)}, {datum_number(until)}, .timeout_s = ARRIVAL_TIMEOUT_S});
+}
+
+static void render_port(struct firewalls *f, const struct object *port)
+{
+    const char *bridge = object_text(port, "switch", NULL);
+    struct zone_vlan vlan = {.vid = (uint16_t)object_uint(port, "vlan", NULL)};
+    if (bridge == NULL)
+        return;
+    render_arrival(f->r, port);
+    if (!lists_firewalls(port) || !has_its_name(f->r, port) || !apply(f, port, port->name) ||
+        vlan.vid == 0)
+        return;
+    strncpy(vlan.bridge, bridge, IFNAME_MAX);
+    VEC_PUSH(&f->vlans, vlan);
+}
+
+/* --- overlays, and links that are about to be renamed ----------------------------------------- */
+
+/* The switch of which the overlay is the uplink; NULL: it has its own. */
+static const struct netlink *switch_above(
+    const struct renderer *r, const struct netstate *s, const struct object *overlay)
+{
+    char device[IFNAME_BYTES];
+    const struct uplink *u = render_uplink(r, ifname_of_overlay(&overlay->id, device));
+    return u != NULL ? netstate_link_of(s, &u->by->id, u->by->name) : NULL;
+}
+
+/* Returns whether it has added something. */
+static bool render_link_of(struct firewalls *f, const struct netstate *s, const struct netlink *l)
+{
+    const struct object *o = l->ours ? intent_get(f->r->in, &l->owner) : NULL;
+    if (!lists_firewalls(o))
+        return false;
+    if (o->kind == KIND_PORT)
+        return l->role[0] == '\0' && value_get(o->spec, "switch") != NULL && apply(f, o, l->name);
+    if (l->kind == LINK_BRIDGE)
+        return apply(f, o, l->name);
+    if (!netlink_is_tunnel(l) || !kernel_feature_require(f->r->host->features, KF_NFT_CONNTRACK))
+        return false;
+    const struct netlink *above = switch_above(f->r, s, o);
+    bool is_new = map_set_str(&f->links, l->name, f) == NULL;
+    if (is_new)
+        add_name(f->r, FW_TUNNELS, o, l->name);
+    return (above != NULL && apply(f, o, above->name)) || is_new;
+}
+
+static void add_gateway(struct renderer *r, const struct netlink *bridge, struct ip ip)
+{
+    element_add(
+        r->out, &(struct element){PART_FIREWALL, ip.family == 4 ? FW_GATEWAYS4 : FW_GATEWAYS6,
+                    bridge->name, &bridge->owner, {datum_name(bridge->name), datum_ip(&ip)}});
+}
+
+static void render_gateway_access(struct renderer *r, const struct netlink *l)
+{
+    const struct object *o = l->kind == LINK_BRIDGE ? intent_get(r->in, &l->owner) : NULL;
+    struct prefix gateway;
+    if (!overlay_is_routed(o))
+        return;
+    add_name(r, FW_ROUTED, o, l->name);
+    if (overlay_gateway(o, 4, &gateway))
+        add_gateway(r, l, gateway.ip);
+    if (overlay_gateway(o, 6, &gateway)) {
+        add_gateway(r, l, gateway.ip);
+        add_gateway(r, l, router_link_local());
+    }
+}
+
+/* --- all -------------------------------------------------------------------------------------- */
+
+static void drop_preserved(struct netstate *s)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < s->elements.n; i++)
+        if (s->elements.v[i].part != PART_FIREWALL && s->elements.v[i].part != PART_ZONES)
+            s->elements.v[kept++] = s->elements.v[i];
+    s->elements.n = kept;
+}
+
+void render_firewalls(struct renderer *r)
+{
+    struct firewalls f = {r, .lists.r = r};
+    const struct netstate *actual = r->host->actual;
+    const struct object *port;
+    drop_preserved(r->out);
+    for (size_t i = 0; (port = intent_each_on(r->in, r->host->node, KIND_PORT, &i)) != NULL;)
+        render_port(&f, port);
+    for (size_t i = 0; i < r->out->links.n; i++)
+        render_link_of(&f, r->out, &r->out->links.v[i]);
+    /* A link stays filtered under its old name until it has the new one. */
+    for (size_t i = 0; i < actual->links.n; i++)
+        r->notes->live |= render_link_of(&f, actual, &actual->links.v[i]);
+    firewall_render_members(&f.lists);
+    render_router_zones(r);
+    if (f.links.n > 0 && r->host->whole == NULL) {
+        render_switch_zones(r, &f.vlans);
+        for (size_t i = 0; i < r->out->links.n; i++)
+            render_gateway_access(r, &r->out->links.v[i]);
+    }
+    firewall_lists_done(&f.lists);
+    map_done(&f.links);
+    free(f.vlans.v);
+}
+
+/* --- the incremental path --------------------------------------------------------------------- */
+
+bool firewalls_are_rendered(const struct netstate *s)
+{
+    return s->rulesets.n > 0 && s->rulesets.v[0].parts & 1U << PART_FIREWALL;
+}
+
+static bool is_list(const struct netelement *e)
+{
+    return e->part == PART_FIREWALL && e->set == FW_LISTS;
+}
+
+/* Whether an element of `s` that `except` lacks has the same list as `of`. */
+static bool has_list(
+    const struct netstate *s, const struct netelement *of, const struct netstate *except)
+{
+    for (const struct netelement *e = s->elements.v; e < s->elements.v + s->elements.n; e++)
+        if (is_list(e) && memcmp(e->data, of->data, sizeof(e->data)) == 0 &&
+            rows_find(except, ROW_ELEMENT, e) == NULL)
+            return true;
+    return false;
+}
+
+bool firewalls_fit_scope(
+    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
+{
+    const struct netstate none = {0};
+    for (size_t i = 0; i < after->elements.n; i++)
+        if (is_list(&after->elements.v[i]) && element_data(&after->elements.v[i], 0).number == 0)
+            return false;
+    for (size_t i = 0; i < before->elements.n; i++) {
+        const struct netelement *e = &before->elements.v[i];
+        if (is_list(e) && !has_list(after, e, &none) && !has_list(whole, e, before))
+            return false;
+    }
+    return true;
+}
