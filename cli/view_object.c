@@ -340,6 +340,17 @@ static void line_users(struct table *t, const struct value *live)
     buf_done(&b);
 }
 
+static void line_firewall_drops(struct table *t, const struct value *drops)
+{
+    struct err_text text;
+
+    if (drops)
+        line_add(t, "firewall", STYLE_PLAIN,
+            err_text_format(&text, "packets dropped: %lld in, %lld out",
+                (long long)value_get_int(drops, "in", 0),
+                (long long)value_get_int(drops, "out", 0)));
+}
+
 static void lines_of_live(struct table *t, const struct value *live, const char *guest)
 {
     line_interface(t, "interface", live);
@@ -370,6 +381,7 @@ static void lines_of_live(struct table *t, const struct value *live, const char 
     lines_phrases(t, "routes", value_get(live, "routes"));
     line_mac_table(t, value_get(live, "mac_table"));
     line_learning(t, value_get(live, "learning"));
+    line_firewall_drops(t, value_get(live, "firewall_drops"));
     lines_of_device(t, value_get(live, "device"));
     lines_of_probes(t, live);
     lines_of_stats(t, value_get(live, "stats"));
@@ -448,6 +460,22 @@ static void print_history(struct screen *s, const struct value *history)
     screen_printf(s, "\n");
     screen_style(s, STYLE_STRONG, "history\n");
     view_to_table(&view, s, history, &t);
+    table_print(&t, s, false, 2);
+    table_done(&t);
+}
+
+static void print_counters(struct screen *s, const struct value *counters)
+{
+    static const struct column columns[] = {{"DIRECTION", 0, cell_text, "direction"},
+        {"ADMITTED", COL_RIGHT, cell_text, "packets"}, {"RULE", 0, cell_text, "rule"}, {NULL}};
+    static const struct view view = {.columns = columns};
+    struct table t;
+
+    if (!value_is(counters, VALUE_LIST) || counters->n == 0)
+        return;
+    screen_printf(s, "\n");
+    screen_style(s, STYLE_STRONG, "rules\n");
+    view_to_table(&view, s, counters, &t);
     table_print(&t, s, false, 2);
     table_done(&t);
 }
@@ -546,6 +574,7 @@ static void print_details(struct screen *s, const struct value *object, const st
     lines_print(s, &t);
     if (kind && s->wide)
         print_fields(s, kind, object);
+    print_counters(s, value_get(object, "counters"));
     object_nodes(object, &nodes);
     for (size_t i = 0; i < nodes.n; i++)
         print_node(s, object, nodes.v[i]);

@@ -154,6 +154,13 @@ groups:
         annotations:
           summary: "{{ $labels.name }} on {{ $labels.instance }} has more than one error a second"
           description: Check the cable, the transceiver and the MTU at the other end.
+      - alert: KarConntrackTableFull
+        expr: kar_conntrack_entries >= 0.8 * (kar_conntrack_entries_limit > 0) unless on (job, instance) kar_agent_maintenance == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The conntrack table of {{ $labels.instance }} is almost full"
+          description: New connections of all guests are dropped when it is full. Raise net.netfilter.nf_conntrack_max, or find the guest that opens them.
       - alert: KarCpuSaturated
         expr: kar_host_interrupt_percent >= 80 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

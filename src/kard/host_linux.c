@@ -151,6 +151,23 @@ static bool interrupt_load(void *ctx, struct interrupt_load *ret)
     return h->has_load;
 }
 
+static bool read_count(const char *path, uint64_t *ret)
+{
+    struct buf text = BUF_INIT;
+    bool found = file_read(path, LINE_BYTES, &text, NULL) == 0;
+    if (found)
+        *ret = strtoull(buf_cstr(&text), NULL, 10);
+    buf_done(&text);
+    return found;
+}
+
+static bool conntrack(void *ctx, uint64_t *ret_entries, uint64_t *ret_max)
+{
+    (void)ctx;
+    return read_count("/proc/sys/net/netfilter/nf_conntrack_count", ret_entries) &&
+           read_count("/proc/sys/net/netfilter/nf_conntrack_max", ret_max);
+}
+
 /* --- SSH sessions ----------------------------------------------------------------------------- */
 
 enum { SSH_PORT = 22, STATE_ESTABLISHED = 1, SOCKETS_READ_MAX = 20000 };
@@ -360,6 +377,7 @@ struct host *host_linux_new(const char *store_dir, const char *root)
         .files = files,
         .dhcp_files = dhcp_files,
         .interrupt_load = interrupt_load,
+        .conntrack = conntrack,
         .doctor = doctor,
     };
     return &h->host;

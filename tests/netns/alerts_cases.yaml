@@ -30,6 +30,8 @@ tests:
       - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
       - {series: 'kar_interface_transmit_errors_total', values: 0+40x30}
       - {series: 'kar_host_interrupt_percent', values: 80+0x30}
+      - {series: 'kar_conntrack_entries', values: 80+0x30}
+      - {series: 'kar_conntrack_entries_limit', values: 100+0x30}
       - {series: 'kar_learning_duplicates', values: 1+0x30}
       - {series: 'kar_guest_addresses{state="used"}', values: 91+0x30}
       - {series: 'kar_guest_addresses{state="free"}', values: 9+0x30}
@@ -65,6 +67,7 @@ tests:
           - {labels: '{alertname="KarSubnetFilling"}', value: 1}
           - {labels: '{alertname="KarMacTableFilling"}', value: 1}
           - {labels: '{alertname="KarCpuSaturated"}', value: 1}
+          - {labels: '{alertname="KarConntrackTableFull"}', value: 1}
   - name: in maintenance
     interval: 1m
     input_series:
@@ -103,6 +106,8 @@ tests:
       - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
       - {series: 'kar_interface_transmit_errors_total', values: 0+0x30}
       - {series: 'kar_host_interrupt_percent', values: 79+0x30}
+      - {series: 'kar_conntrack_entries', values: 79+0x30}
+      - {series: 'kar_conntrack_entries_limit', values: 100+0x30}
       - {series: 'kar_learning_duplicates', values: 0+0x30}
       - {series: 'kar_guest_addresses{state="used"}', values: 90+0x30}
       - {series: 'kar_guest_addresses{state="reserved"}', values: 2+0x30}

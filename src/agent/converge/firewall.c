@@ -245,6 +245,45 @@ void firewall_judge(struct agent *a)
     }
 }
 
+/* An accept in kar's tables does not override the policy of another chain. */
+static void check_policy(
+    const struct forward_chain *c, bool is_input, const char *router, struct checks *ret)
+{
+    const char *family = c->family == 0 ? "inet" : c->family == 4 ? "ip" : "ip6";
+    struct err_text command;
+    if (c->family != 0 && strcmp(c->table, "filter") == 0 &&
+        strcmp(c->name, is_input ? "INPUT" : "FORWARD") == 0)
+        err_text_format(&command, "%s-nft -I %s -i %s -j ACCEPT",
+            c->family == 6 ? "ip6tables" : "iptables", c->name, router);
+    else
+        err_text_format(&command, "nft insert rule %s %s %s 'iifname \"%s\" accept'", family,
+            c->table, c->name, router);
+    checks_add(ret, "host firewall", CHECK_WARN,
+        what("chain %s of table %s %s drops by default, which may block %s", c->name, family,
+            c->table, is_input ? "the DHCP and DNS of routers" : "routed guest traffic"),
+        why("kar's rules cannot override a drop in another table"),
+        fix("unless the chain accepts each router already, for example: %s; add the same to the "
+            "firewall's configuration",
+            command.s));
+}
+
+static void check_policies(const struct agent *a, struct checks *ret)
+{
+    const struct bridge_firewall *m = &a->firewall->last;
+    const struct netstate *s = converge_desired(a);
+    const struct netlink *vrf = s->links.v;
+    while (vrf < s->links.v + s->links.n && (vrf->kind != LINK_VRF || !vrf->ours))
+        vrf++;
+    if (vrf == s->links.v + s->links.n)
+        return;
+    for (size_t i = 0; i < m->chains.n; i++)
+        if (m->chains.v[i].drops)
+            check_policy(&m->chains.v[i], false, vrf->name, ret);
+    for (size_t i = 0; i < m->inputs.n; i++)
+        if (m->inputs.v[i].drops)
+            check_policy(&m->inputs.v[i], true, vrf->name, ret);
+}
+
 void firewall_checks(const struct agent *a, struct checks *ret)
 {
     static const char name[] = "bridge-netfilter";
@@ -255,6 +294,7 @@ void firewall_checks(const struct agent *a, struct checks *ret)
     void *p;
     if (!w->measured || !w->has_switches)
         return;
+    check_policies(a, ret);
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, &p);) {
         const struct flow *f = p;
         blocked |= f->blocked;

@@ -14,7 +14,8 @@ time_ms firewall_deadline(const struct agent *a);
 void firewall_done(struct agent *a);
 /* For health.c: notes each switch of which all packets of an IP family are dropped. */
 void firewall_judge(struct agent *a);
-/* For doctor: partial drops, and a firewall that cannot be measured. */
+/* For doctor: partial drops, a firewall that cannot be measured, and chains that may block
+ * routers. */
 void firewall_checks(const struct agent *a, struct checks *ret);
 
 #endif

@@ -91,6 +91,10 @@
     X(gateway_reached, gauge, "device address", "Whether a gateway or next hop passed its last check.") \
     X(gateway_round_trip_seconds, gauge, "device address", "Last round-trip time to a gateway or next hop that answers pings.") \
     X(bond_lacp_churns, counter, "name member end", "Times that one end of a bond member (actor or partner) failed to synchronise for 60 s.") \
+    X(firewall_rule_packets, counter, "name direction index rule", "Packets that a firewall rule admitted on this node: the first of each connection.") \
+    X(firewall_dropped_packets, counter, "device direction", "Packets that no rule admitted, by the port or overlay that lists the firewalls.") \
+    X(conntrack_entries, gauge, "", "Entries in the conntrack table, on a node with a router or a firewall.") \
+    X(conntrack_entries_limit, gauge, "", "Size of the conntrack table.") \
     X(host_interrupt_percent, gauge, "", "Share of the busiest CPU's time that is spent in interrupts, where the kernel forwards packets.") \
     X(switch_ports, gauge, "name", "Ports of a switch or overlay, including its uplink or tunnel.") \
     X(switch_macs, gauge, "name", "Learned MAC addresses of a switch or overlay.") \

@@ -25,6 +25,7 @@
 #include "agent/maintenance.h"
 #include "agent/members.h"
 #include "agent/monitor/exposition.h"
+#include "agent/monitor/firewall_metrics.h"
 #include "agent/monitor/guest_metrics.h"
 #include "agent/monitor/interfaces.h"
 #include "agent/monitor/monitor.h"
@@ -480,7 +481,8 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
         read_links_down, nic_metrics_read, read_tunnels, read_gateways, read_switches, read_cabling,
-        read_vales, read_vhost_ports, read_learning, guest_metrics_read, read_api_tokens};
+        read_vales, read_vhost_ports, read_learning, guest_metrics_read, firewall_metrics_read,
+        read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

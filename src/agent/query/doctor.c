@@ -26,6 +26,7 @@
 #include "agent/members.h"
 #include "agent/query/cabling_check.h"
 #include "agent/query/causes.h"
+#include "agent/query/conntrack_checks.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
 #include "agent/query/same_switches.h"
@@ -422,6 +423,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     mtu_doctor(a, s, &l);
     subnets_doctor(a, s, &l);
     firewall_checks(a, &l);
+    conntrack_checks(a, s, &l);
     same_switches_checks(a, s, &l);
     agent_clock_checks(a, &l);
     check_store(a, &l);

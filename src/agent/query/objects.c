@@ -12,6 +12,7 @@
 #include "agent/members.h"
 #include "agent/named.h"
 #include "agent/named_nic.h"
+#include "agent/query/firewall_counters.h"
 #include "agent/query/guest_config.h"
 #include "agent/query/kernel_view.h"
 #include "agent/query/objects.h"
@@ -205,6 +206,7 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
         return r;
     live.in_full = true;
     *ret = object_value_of(a, o, &live);
+    firewall_counters_show(a, o, *ret);
     value_set(*ret, "fixed", fixed_fields(o));
     value_set(*ret, "history", object_history(a, o));
     live_done(&live);

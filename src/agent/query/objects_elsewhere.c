@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/peers/survey.h"
+#include "agent/query/firewall_counters.h"
 #include "agent/query/objects.h"
 #include "agent/reply.h"
 #include "api/method.h"
@@ -31,6 +32,7 @@ static void take(void *ctx, const char *node, const struct value *said)
     struct value *live = value_get(x->object, "live");
     if (value_is(there, VALUE_MAP) && value_is(live, VALUE_MAP))
         value_set(live, node, value_clone(there));
+    firewall_counters_merge(x->object, said);
 }
 
 static struct value *end(void *ctx, struct survey *s, struct err *e)
@@ -83,6 +85,7 @@ struct agent_task *agent_object_elsewhere(
     struct value *params = value_map();
     struct node_names nodes = {0}, asked = {0};
     const struct object *o;
+    bool asks_all = value_get(object, "counters") != NULL; /* they are summed */
     object_id id;
     x->object = object;
     value_set_text(params, "kind", value_get_text(object, "kind"));
@@ -95,7 +98,7 @@ struct agent_task *agent_object_elsewhere(
         qsort(nodes.v, nodes.n, sizeof(*nodes.v), name_cmp);
     for (size_t i = 0; o && i < nodes.n; i++)
         if (strcmp(nodes.v[i], a->node) != 0 && intent_on_node(a->intent, o, nodes.v[i]))
-            node_names_add(asked.n < SHOWN_FAR_MAX ? &asked : &x->left_out, nodes.v[i]);
+            node_names_add(asks_all || asked.n < SHOWN_FAR_MAX ? &asked : &x->left_out, nodes.v[i]);
     struct agent_task *task = survey_start(a, &form, x, params, &asked, sink);
     node_names_done(&nodes);
     node_names_done(&asked);

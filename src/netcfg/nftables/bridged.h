@@ -15,12 +15,12 @@
 extern const char bridged_script[];
 
 struct forward_listing { /* zero at first */
-    struct forward_chains others;
+    struct forward_chains others, inputs;
     size_t ours; /* chains of BRIDGED_TABLE */
 };
 enum { BRIDGED_CHAINS = 2 };
 
-/* Takes a listed chain into a struct forward_listing, if it filters at the forward hook. */
+/* Takes a listed chain into a struct forward_listing, if it is at the forward or input hook. */
 void bridged_take_chain(void *listing, struct nlmsghdr *h);
 /* Takes the listed elements of one of the two sets into a struct bridged_counts. */
 void bridged_take_counts(void *counts, struct nlmsghdr *h);

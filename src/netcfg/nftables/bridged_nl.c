@@ -72,8 +72,11 @@ static bool take_name(const struct nlattr *a, char ret[FORWARD_NAME_BYTES])
 void bridged_take_chain(void *listing, struct nlmsghdr *h)
 {
     struct forward_listing *l = listing;
-    if (!is_message(h, NFT_MSG_NEWCHAIN) ||
-        !is_be32(nested(attr_of(h, NFTA_CHAIN_HOOK), NFTA_HOOK_HOOKNUM), NF_INET_FORWARD))
+    if (!is_message(h, NFT_MSG_NEWCHAIN))
+        return;
+    const struct nlattr *hook = nested(attr_of(h, NFTA_CHAIN_HOOK), NFTA_HOOK_HOOKNUM);
+    struct forward_chains *list = is_be32(hook, NF_INET_FORWARD) ? &l->others : &l->inputs;
+    if (list == &l->inputs && !is_be32(hook, NF_INET_LOCAL_IN))
         return;
     uint8_t family = ((const struct nfgenmsg *)nlmsg_data(h))->nfgen_family;
     struct forward_chain c = {
@@ -88,9 +91,8 @@ void bridged_take_chain(void *listing, struct nlmsghdr *h)
         return;
     if (c.family == 0 && strcmp(c.table, BRIDGED_TABLE) == 0)
         l->ours++;
-    else if ((c.family != 0 || strcmp(c.table, RULESET_TABLE) != 0) &&
-             l->others.n < FORWARD_CHAINS_MAX)
-        l->others.v[l->others.n++] = c;
+    else if ((c.family != 0 || strcmp(c.table, RULESET_TABLE) != 0) && list->n < FORWARD_CHAINS_MAX)
+        list->v[list->n++] = c;
 }
 
 /* A packet that leaves through another bridge than it came from was routed. */

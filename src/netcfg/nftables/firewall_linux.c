@@ -89,8 +89,9 @@ int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool cou
     *ret = (struct bridge_firewall){0};
     read_settings(ret);
     bool filters = ret->filters[0] || ret->filters[1];
-    int r = s != NULL && (filters || !c->listed) ? list_chains(c, s) : 0;
+    int r = s != NULL && (filters || count || !c->listed) ? list_chains(c, s) : 0;
     ret->chains = c->chains.others;
+    ret->inputs = c->chains.inputs;
     ret->generation = c->generation;
     ret->applies = filters && (ret->chains.n > 0 || ret->legacy[0] || ret->legacy[1]);
     if (s != NULL && r == 0 && count && filters)
