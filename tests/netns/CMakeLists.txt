@@ -22,6 +22,7 @@ list(APPEND vm_cluster overlay_encapsulation_test) # Geneve and GRE
 # with --long.
 set(vm_tenant)
 set(vm_tenant_long)
+list(APPEND vm_tenant firewall_test)
 list(APPEND vm_tenant guest_service_test)
 function(kar_netns_labels name file)
     set(labels netns)
@@ -90,6 +91,10 @@ add_dependencies(kard-vale fd_store)
 # Configures kard-guest in guest_server_test.sh.
 add_executable(guest_control guest_control.c ../../src/kard/guest_service_linux.c)
 target_link_libraries(guest_control PRIVATE guest)
+
+# The random firewalls of firewall_test.sh. It is linked with nothing of kar.
+add_executable(firewall_probe firewall_probe.c)
+target_link_libraries(firewall_probe PRIVATE kar_flags)
 
 # The guests of learning_test.sh.
 add_executable(many_guests many_guests.c)
