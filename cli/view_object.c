@@ -201,6 +201,28 @@ static void line_interface(struct table *t, const char *label, const struct valu
 }
 
 /* "12 of 1024 in use, ageing time 300 s"; an older agent may not count them. */
+static void line_drops(struct table *t, const struct value *drops)
+{
+    static const char *const texts[][2] = {
+        {"mac", "by the guard for their MAC address"},
+        {"address", "by the guard for their IP address"},
+        {"protocol", "by the guard for their VLAN tag or protocol"},
+        {"server", "by the guard as from a DHCP server or router"},
+        {"flood", "by storm control"},
+        {"rate", "by the rate limit"},
+    };
+    const char *label = "dropped";
+    struct err_text text;
+
+    for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+        long long n = value_get_int(drops, texts[i][0], 0);
+        if (n == 0)
+            continue;
+        line_add(t, label, STYLE_PLAIN, err_text_format(&text, "%lld %s", n, texts[i][1]));
+        label = "";
+    }
+}
+
 static void line_mac_table(struct table *t, const struct value *macs)
 {
     int64_t used = value_get_int(macs, "used", -1), max = value_get_int(macs, "max", 0);
@@ -385,6 +407,7 @@ static void lines_of_live(struct table *t, const struct value *live, const char 
     lines_of_device(t, value_get(live, "device"));
     lines_of_probes(t, live);
     lines_of_stats(t, value_get(live, "stats"));
+    line_drops(t, value_get(live, "drops"));
 }
 
 void lines_print(struct screen *s, struct table *t)

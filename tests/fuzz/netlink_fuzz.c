@@ -2,6 +2,7 @@
  *
  *   l a f v n r messages of a listing of links, addresses, FDB, VLANs, neighbours, routes
  *   o           the same of other programs' nexthops, neighbours and rules
+ *   t           the same of qdiscs and tc filters
  *   e           notifications, taken in one after the other
  *   w           a dump of a WireGuard interface
  *   k           an acknowledgement
@@ -66,6 +67,7 @@ static void know_two_links(struct kernel_cache *c)
 static void feed(struct kernel_cache *c, char what, struct nlmsghdr *h)
 {
     static const char classes[CLASSES] = {[CLASS_LINK] = 'l',
+        [ROW_TRAFFIC] = 't',
         [ROW_ADDR] = 'a',
         [ROW_FDB] = 'f',
         [ROW_VLAN] = 'v',

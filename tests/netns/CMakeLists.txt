@@ -100,6 +100,10 @@ target_link_libraries(firewall_probe PRIVATE kar_flags)
 add_executable(many_guests many_guests.c)
 target_link_libraries(many_guests PRIVATE base)
 
+# The frames of guard_test.sh and tenant_isolation_test.sh.
+add_executable(probes probes.c)
+target_link_libraries(probes PRIVATE base)
+
 # The past of compaction_test.sh.
 add_executable(netns_old_history ../../bench/old_history.c)
 target_link_libraries(netns_old_history PRIVATE agent store_lmdb)

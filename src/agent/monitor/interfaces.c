@@ -60,7 +60,7 @@ static bool describe_link(
         .connected = l->carrier};
     if (o && (o->kind == KIND_VALE || vale_named_by(o)))
         return false;
-    if (l->kind == LINK_WIREGUARD) /* its tunnels are counted */
+    if (l->kind == LINK_WIREGUARD || l->kind == LINK_IFB) /* its tunnels or its port are counted */
         return false;
     if (o ? o->kind == KIND_PORT : is_foreign_port(a, l)) {
         describe_port(a, o, ret);

@@ -74,6 +74,7 @@
     X(nic_queue_drops, counter, "name", "Outgoing packets that the qdisc of the NIC dropped.") \
     X(nic_receive_missed, counter, "name", "Packets that the NIC dropped because its receive ring or buffer was full.") \
     X(port_info, gauge, "name switch vm", "The owner of a port; always 1.") \
+    X(port_drops, counter, "name reason", "Frames from the guest that the port's guard or storm control dropped.") \
     X(port_guest_running, gauge, "name", "Whether the guest of a port on several nodes runs on this node.") \
     X(tunnel_ends, gauge, "name device", "Remote endpoints of an overlay.") \
     X(tunnel_ends_unreached, gauge, "name device", "Remote endpoints of an overlay that are unreachable.") \

@@ -33,6 +33,7 @@
 #include "agent/neighbors.h"
 #include "agent/query/cabling_check.h"
 #include "agent/query/objects.h"
+#include "agent/query/port_drops.h"
 #include "agent/query/vale_live.h"
 #include "agent/switch_load.h"
 #include "api/http_site.h"
@@ -476,13 +477,23 @@ static void read_operations(struct agent *a, struct exposition *x)
     exposition_add(x, M_alert_hook_deliveries, h->failed_total, LABELS("failed"));
 }
 
+static void add_port_drops(void *x, const char *port, const char *reason, uint64_t packets)
+{
+    exposition_add(x, M_port_drops, packets, LABELS(port, reason));
+}
+
+static void read_port_drops(struct agent *a, struct exposition *x)
+{
+    port_drops_each(a, NULL, add_port_drops, x);
+}
+
 struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_links_down, nic_metrics_read, read_tunnels, read_gateways, read_switches, read_cabling,
-        read_vales, read_vhost_ports, read_learning, guest_metrics_read, firewall_metrics_read,
-        read_api_tokens};
+        read_links_down, read_port_drops, nic_metrics_read, read_tunnels, read_gateways,
+        read_switches, read_cabling, read_vales, read_vhost_ports, read_learning,
+        guest_metrics_read, firewall_metrics_read, read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

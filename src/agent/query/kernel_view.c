@@ -13,6 +13,7 @@
 #include "agent/converge/learning.h"
 #include "agent/converge/tunnel.h"
 #include "agent/query/macs.h"
+#include "agent/query/port_drops.h"
 #include "base/mem.h"
 #include "netcfg/state/tunnels.h"
 
@@ -372,6 +373,8 @@ struct value *live_object(const struct agent *a, const struct live *l, const str
     if (o->kind == KIND_PORT) {
         value_set(here, "guest", mtu_of_guest(a, &l->state, link));
         value_set_bool(here, "connected", link->carrier);
+        if (l->in_full)
+            value_set(here, "drops", port_drops_value(a, &l->state, link->name));
     }
     if (o->kind == KIND_OVERLAY)
         value_set(here, "device", live_device(l, o));

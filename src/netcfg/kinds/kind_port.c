@@ -11,6 +11,7 @@
 #include "intent/vale.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/port_firewall.h"
+#include "netcfg/kinds/port_guard.h"
 #include "schema/action.h"
 
 enum { MTU_OTHERWISE = 1500 };
@@ -257,10 +258,15 @@ static bool render_port(struct renderer *r, const struct object *o)
         return false;
     if (vale_named_by(o) && !vale_port_has_link(o))
         return find_user(r, o, &(uint32_t){0});
-    if ((type != NULL && strcmp(type, "existing") == 0) ||
-        accepts(o, netstate_link(r->host->actual, o->name)))
-        return render_existing(r, o, bridge);
-    return render_made(r, o, bridge, type != NULL && strcmp(type, "veth") == 0);
+    if (!port_guard_is_possible(r, o))
+        return false;
+    bool exists = (type != NULL && strcmp(type, "existing") == 0) ||
+                  accepts(o, netstate_link(r->host->actual, o->name));
+    if (exists ? !render_existing(r, o, bridge)
+               : !render_made(r, o, bridge, type != NULL && strcmp(type, "veth") == 0))
+        return false;
+    render_port_rate(r, o);
+    return true;
 }
 
 /* --- against the live kernel --- */
@@ -341,6 +347,7 @@ static void port_needs(struct here *h)
     if (is_of_type(h->o, h->node, "veth"))
         here_need(h, KF_VETH, "/spec/type");
     firewall_needs(h);
+    port_guard_needs(h);
 }
 
 static bool borrows(const struct object *o, const char *node)

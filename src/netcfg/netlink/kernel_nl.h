@@ -267,8 +267,8 @@ struct linkkind_ops {
     int (*set)(const struct netlink *l, const struct netlink *have);
 };
 
-extern const struct linkkind_ops link_vlan, link_vxlan, link_tap, link_veth, link_geneve,
-    link_gretap;
+extern const struct linkkind_ops link_bridge, link_vlan, link_vxlan, link_tap, link_veth,
+    link_geneve, link_gretap;
 /* The underlay that a Geneve device of ours records in its IFLA_GROUP; 0: none. */
 uint32_t geneve_parent_index(const struct nlattr *group);
 /* NULL for LINK_OTHER. */

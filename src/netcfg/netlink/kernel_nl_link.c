@@ -25,6 +25,7 @@ const struct linkkind_ops *linkkind_of(enum linkkind kind)
 {
     static const struct linkkind_ops nothing;
     static const struct linkkind_ops *const kinds[LINK_KINDS] = {
+        [LINK_BRIDGE] = &link_bridge,
         [LINK_VLAN] = &link_vlan,
         [LINK_VXLAN] = &link_vxlan,
         [LINK_TAP] = &link_tap,

@@ -25,6 +25,8 @@ static const struct field {
     [NFT_MARK]      = {HOST_NUMBER, 4,  "mark",         "meta mark"},
     [NFT_ZONE]      = {HOST_NUMBER, 2,  NULL,           "ct zone"},
     [NFT_VNI]       = {NUMBER,      3,  NULL,           "@th,96,24"},
+    [NFT_RAW48]     = {MAC,         6,  NULL,           "@th,208,48"},
+    [NFT_RAW64]     = {ADDRESS,     8,  NULL,           "@th,64,64"},
     [NFT_RAW128]    = {ADDRESS,     16, NULL,           "@th,64,128"},
     [NFT_VERDICT]   = {TEXT,        ELEMENT_DATA_BYTES, "verdict", "verdict"},
 };
@@ -243,27 +245,26 @@ bool element_is_plain(const struct netelement *e)
     return plain;
 }
 
-static void format_address(enum nft_field f, const struct ip *ip, struct buf *ret)
+static void format_raw(const uint8_t *bytes, size_t n, struct buf *ret)
 {
-    char text[IP_TEXT];
-    buf_add_str(ret, f == NFT_RAW128 ? "0x" : ip_format(ip, text));
-    for (size_t i = 0; f == NFT_RAW128 && i < sizeof(ip->b); i++)
-        buf_printf(ret, "%02x", ip->b[i]);
+    buf_add_str(ret, "0x");
+    for (size_t i = 0; i < n; i++)
+        buf_printf(ret, "%02x", bytes[i]);
 }
 
-static void format_field(enum nft_field f, struct datum d, struct buf *ret)
+static void format_field(enum nft_field f, struct datum d, bool script, struct buf *ret)
 {
-    char mac[MAC_TEXT];
-    if (fields[f].shape == TEXT) {
-        buf_printf(ret, f == NFT_IFNAME ? "\"%s\"" : "%s", d.text);
+    char text[IP_TEXT];
+    if (script && (f == NFT_RAW48 || f == NFT_RAW64 || f == NFT_RAW128)) {
+        format_raw(f == NFT_RAW48 ? d.mac.b : d.ip.b, fields[f].bytes, ret);
+    } else if (fields[f].shape == TEXT) {
+        buf_printf(ret, script && f == NFT_IFNAME ? "\"%s\"" : "%s", d.text);
     } else if (fields[f].shape == MAC) {
-        buf_add_str(ret, mac_format(&d.mac, mac));
+        buf_add_str(ret, mac_format(&d.mac, text));
     } else if (fields[f].shape == ADDRESS) {
-        format_address(f, &d.ip, ret);
-        if (ip_cmp(&d.ip, &d.last_ip) != 0) {
-            buf_add_byte(ret, '-');
-            format_address(f, &d.last_ip, ret);
-        }
+        buf_add_str(ret, ip_format(&d.ip, text));
+        if (ip_cmp(&d.ip, &d.last_ip) != 0)
+            buf_printf(ret, "-%s", ip_format(&d.last_ip, text));
     } else {
         buf_printf(ret, "%u", d.number);
         if (d.last_number != d.number)
@@ -271,21 +272,21 @@ static void format_field(enum nft_field f, struct datum d, struct buf *ret)
     }
 }
 
-void element_format_key(const struct netelement *e, struct buf *ret)
+void element_format_key(const struct netelement *e, bool script, struct buf *ret)
 {
     const struct nft_set *set = nft_set_of(e);
     for (size_t i = 0; i < count_of(set->key, ELEMENT_KEY_FIELDS); i++) {
         buf_add_str(ret, i > 0 ? " . " : "");
-        format_field(set->key[i], element_field(e, i), ret);
+        format_field(set->key[i], element_field(e, i), script, ret);
     }
 }
 
-void element_format_data(const struct netelement *e, struct buf *ret)
+void element_format_data(const struct netelement *e, bool script, struct buf *ret)
 {
     const struct nft_set *set = nft_set_of(e);
     for (size_t i = 0; i < count_of(set->data, ELEMENT_DATA_FIELDS); i++) {
-        buf_add_str(ret, i > 0 ? " . " : "");
-        format_field(set->data[i], element_data(e, i), ret);
+        buf_add_str(ret, i > 0 ? " . " : " : ");
+        format_field(set->data[i], element_data(e, i), script, ret);
     }
 }
 

@@ -19,6 +19,8 @@ enum nft_field {
     NFT_MARK, /* any number of 32 bits */
     NFT_ZONE,
     NFT_VNI,
+    NFT_RAW48,   /* a MAC address that is matched as @th,N,48 */
+    NFT_RAW64,   /* the first half of an IPv6 address, matched as @th,N,64 */
     NFT_RAW128,  /* an IPv6 address that is matched as @th,N,128 */
     NFT_VERDICT, /* only as the whole data */
 };
@@ -75,9 +77,9 @@ bool element_is_valid(const struct netelement *e);
 bool nft_name_is_plain(const char *name);
 /* Whether a script can have the element. */
 bool element_is_plain(const struct netelement *e);
-/* In the syntax of nft: `"vm1" . 10.0.0.0-10.0.0.255`, and the data alone. */
-void element_format_key(const struct netelement *e, struct buf *ret);
-void element_format_data(const struct netelement *e, struct buf *ret);
+/* `"vm1" . 10.0.0.0-10.0.0.255`, and ` : DATA` if it has data; for a script, or for people. */
+void element_format_key(const struct netelement *e, bool script, struct buf *ret);
+void element_format_data(const struct netelement *e, bool script, struct buf *ret);
 /* The declaration of the types of its set: "type ifname . ipv4_addr : verdict". */
 struct nft_set;
 void element_format_type(const struct nft_set *set, struct buf *ret);

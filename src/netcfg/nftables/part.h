@@ -60,7 +60,8 @@ struct nft_part {
     size_t sets_n;
     const struct nft_chain *chains;
     size_t chains_n;
-    unsigned needs; /* 1 << enum nft_part_id: parts whose sets or chains it uses */
+    unsigned needs;          /* 1 << enum nft_part_id: parts whose sets or chains it uses */
+    bool is_always_rendered; /* also for objects that are left out, so nothing is preserved */
 };
 
 #define NFT_LIST(array) (array), ARRAY_LEN(array)

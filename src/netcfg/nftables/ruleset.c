@@ -214,7 +214,7 @@ static void add_entry(
 
 static void add_element(struct buf *b, const struct netelement *e, bool adds)
 {
-    element_format_key(e, b);
+    element_format_key(e, true, b);
     if (!adds)
         return;
     if (e->limit != 0)
@@ -224,8 +224,7 @@ static void add_element(struct buf *b, const struct netelement *e, bool adds)
         buf_printf(b, " timeout %us", e->timeout_s);
     if (e->link[0] != '\0')
         buf_printf(b, " comment \"%s\"", e->link);
-    buf_add_str(b, nft_set_of(e)->data[0] != NFT_NONE ? " : " : "");
-    element_format_data(e, b);
+    element_format_data(e, true, b);
 }
 
 /* A command that adds or deletes elements of one set, written only if it gets any. */

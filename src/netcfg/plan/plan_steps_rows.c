@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "intent/words.h"
 #include "netcfg/device/settings.h"
+#include "netcfg/nftables/part.h"
 #include "netcfg/plan/plan_steps_parts.h"
 #include "netcfg/rows/row.h"
 #include "schema/hop.h"
@@ -195,6 +196,33 @@ static void say_setting(struct narrator *n, const struct kop *op)
         narrator_say(n, op, "%s to %s", head, setting_format(x->id, &x->value, value));
 }
 
+/* All elements of one part and link are one step, unless they go with the link. */
+static void say_element(struct narrator *n, const struct kop *op)
+{
+    const char *link = op->row.link, *part = nft_part(op->element.part)->name;
+    bool is_link = narrator_link(n, link)->before != NULL ||
+                   narrator_link(n, link)->created != NULL;
+    const char *step = is_link ? what("Update the %s rules of %s", part, link)
+                               : what("Update the %s rules", part);
+    if (narrator_link(n, link)->deleted == NULL && !map_set_str(&n->added, step, n))
+        narrator_say(n, op, "%s", step);
+}
+
+/* A port's own row stands for those of its queue, and one direction of a mirror for both. */
+static void say_traffic(struct narrator *n, const struct kop *op)
+{
+    const struct link_fate *f = narrator_link(n, op->row.link);
+    const struct netlink *l = f->created != NULL ? f->created->link : f->before;
+    const struct nettraffic *t = &op->traffic;
+    char text[KOP_TEXT];
+    if (t->role == TRAFFIC_LIMIT && l != NULL && l->kind != LINK_IFB)
+        narrator_say(n, op, "%s", kop_format(op, text));
+    else if (t->role == TRAFFIC_MIRROR_IN && kop_adds(op))
+        narrator_say(n, op, "Mirror %s to %s", t->link, t->target);
+    else if (t->role == TRAFFIC_MIRROR_IN)
+        narrator_say(n, op, "Stop mirroring %s", t->link);
+}
+
 void steps_of_row(struct narrator *n, const struct kop *op)
 {
     enum row_kind k = kop_row_kind(op);
@@ -207,6 +235,10 @@ void steps_of_row(struct narrator *n, const struct kop *op)
         say_neighbour(n, op);
     else if (k == ROW_FDB && mac_is_unicast(&op->fdb.mac))
         say_static_entry(n, op);
+    else if (k == ROW_ELEMENT)
+        say_element(n, op);
+    else if (k == ROW_TRAFFIC)
+        say_traffic(n, op);
     else if (k == ROW_SETTING)
         say_setting(n, op);
     else if (k == ROW_FDB)

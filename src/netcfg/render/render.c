@@ -12,6 +12,7 @@
 #include "intent/assign.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/kinds/port_guard.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/rows/row.h"
 
@@ -120,6 +121,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_routers(&r);
     render_late_uplinks(&r);
     render_boot(&r);
+    render_port_guards(&r);
     render_wireguard(&r);
     render_hostrows(&r);
     render_leases(&r);

@@ -73,6 +73,11 @@ static void element_invert(struct inverter *v, const struct netstate *before, co
     undo_add(v, UNDO_IN_PLACE, kop_row_type(ROW_ELEMENT, !kop_adds(op)), op, *op);
 }
 
+static bool element_is_preserved(const void *row)
+{
+    return !nft_part(((const struct netelement *)row)->part)->is_always_rendered;
+}
+
 /* When the tables are flushed or damaged, that alone is reported. */
 static bool element_is_side_effect(
     const struct kop *op, const struct netstate *verified, const struct netstate *actual)
@@ -146,9 +151,8 @@ static void element_format(const struct kop *op, char text[KOP_TEXT])
 {
     const struct netelement *e = &op->element;
     struct buf b = BUF_INIT;
-    element_format_key(e, &b);
-    buf_add_str(&b, nft_set_of(e)->data[0] != NFT_NONE ? " : " : "");
-    element_format_data(e, &b);
+    element_format_key(e, false, &b);
+    element_format_data(e, false, &b);
     if (e->limit != 0)
         buf_printf(&b, " at %u/s", e->limit);
     kop_text_add(text, "%s %s %s %s (%s)", kop_adds(op) ? "add" : "remove", buf_cstr(&b),
@@ -176,7 +180,7 @@ const struct row_type row_element = {
     .plan_delete = element_plan_delete,
     .plan_add = element_plan_add,
     .invert = element_invert,
-    .is_preserved = row_always,
+    .is_preserved = element_is_preserved,
     .to_value = element_to_value,
     .from_value = element_from_value,
     .format = element_format,

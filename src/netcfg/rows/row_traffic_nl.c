@@ -180,6 +180,16 @@ static bool forget(struct kernel_cache *c, uint32_t index, unsigned roles)
     return l->n != n;
 }
 
+static bool is_cached(const struct kernel_cache *c, const struct cached_traffic *row)
+{
+    const struct cached_traffic *v = c->rows[ROW_TRAFFIC].v;
+    for (size_t i = 0; i < c->rows[ROW_TRAFFIC].n; i++)
+        if (v[i].row.index == row->row.index && v[i].target_index == row->target_index &&
+            row_same(ROW_TRAFFIC, &v[i].row.traffic, &row->row.traffic))
+            return true;
+    return false;
+}
+
 /* Filters are deleted with their qdisc, and all those of a direction by a priority of 0. Neither
  * is announced for each filter. */
 static bool traffic_event(struct kernel_cache *c, struct nlmsghdr *h)
@@ -198,9 +208,12 @@ static bool traffic_event(struct kernel_cache *c, struct nlmsghdr *h)
     }
     if (!traffic_decode(h, &row))
         return false;
+    if (h->nlmsg_type == RTM_DELQDISC || h->nlmsg_type == RTM_DELTFILTER)
+        return forget(c, index, 1U << row.row.traffic.role);
+    if (is_cached(c, &row))
+        return false;
     (void)forget(c, index, 1U << row.row.traffic.role);
-    if (h->nlmsg_type == RTM_NEWQDISC || h->nlmsg_type == RTM_NEWTFILTER)
-        row_list_push(&c->rows[ROW_TRAFFIC], &row, sizeof(row));
+    row_list_push(&c->rows[ROW_TRAFFIC], &row, sizeof(row));
     return true;
 }
 

@@ -279,19 +279,27 @@ static bool edits_fit(const struct list *in, const struct edits *edits)
     return true;
 }
 
-/* The list has room for all that comes. */
+/* The list has room for all that comes. A port has many rows side by side, so each run of edits at
+ * one place moves the rest of the list only once. */
 static void edits_make(struct list *in, const struct edits *edits)
 {
-    for (size_t i = 0; i < edits->n; i++) {
-        const struct edit *e = &edits->v[i];
-        size_t at = place(in, e->was != NULL ? e->was : e->is);
+    for (size_t i = 0, end; i < edits->n; i = end) {
+        const struct edit *e = edits->v;
+        size_t at = place(in, e[i].was != NULL ? e[i].was : e[i].is), gone = 0, come = 0;
+        for (end = i;
+             end < edits->n && place(in, e[end].was != NULL ? e[end].was : e[end].is) == at + gone;
+             end++) {
+            gone += e[end].was != NULL;
+            come += e[end].is != NULL;
+        }
         char *to = (char *)in->v + at * in->row_bytes;
-        if (e->was == NULL)
-            memmove(to + in->row_bytes, to, (in->n++ - at) * in->row_bytes);
-        if (e->is == NULL)
-            memmove(to, to + in->row_bytes, (--in->n - at) * in->row_bytes);
-        else
-            memcpy(to, e->is, in->row_bytes);
+        if (come != gone)
+            memmove(to + come * in->row_bytes, to + gone * in->row_bytes,
+                (in->n - at - gone) * in->row_bytes);
+        in->n = in->n + come - gone;
+        for (; i < end; i++)
+            if (e[i].is != NULL)
+                to = (char *)memcpy(to, e[i].is, in->row_bytes) + in->row_bytes;
     }
 }
 

@@ -1,0 +1,124 @@
+/* part_guard.c: the rules that check what a guest sends, before the bridge learns or forwards it.
+ *
+ * nft 1.0.6 has no names for the addresses inside neighbour discovery and DHCP, so they are matched
+ * as raw bits, in sets of that type. A rule whose field is beyond the end of the frame
+ * does not match, so each chain lists what passes and drops the rest. */
+#include "netcfg/nftables/part_guard.h"
+
+const char *const guard_drop_reasons[GUARD_DROPS] = {
+    [GUARD_DROP_MAC] = "mac",
+    [GUARD_DROP_ADDRESS] = "address",
+    [GUARD_DROP_PROTOCOL] = "protocol",
+    [GUARD_DROP_SERVER] = "server",
+    [GUARD_DROP_FLOOD] = "flood",
+};
+
+/* clang-format off */
+#define COUNTER(reason) {TABLE_BRIDGE, "guard_drop_" reason, "drop counter", {NFT_IFNAME}, .flags = NFT_COUNTERS}
+
+static const struct nft_set sets[GUARD_SETS] = {
+    [GUARD_DROP_MAC]      = COUNTER("mac"),
+    [GUARD_DROP_ADDRESS]  = COUNTER("address"),
+    [GUARD_DROP_PROTOCOL] = COUNTER("protocol"),
+    [GUARD_DROP_SERVER]   = COUNTER("server"),
+    [GUARD_DROP_FLOOD]  = {TABLE_BRIDGE, "guard_flood", "storm control", {NFT_IFNAME}, .flags = NFT_LIMITS | NFT_COUNTERS},
+    [GUARD_PORTS]       = {TABLE_BRIDGE, "guard_ports", "guard", {NFT_IFNAME}},
+    [GUARD_MACS]        = {TABLE_BRIDGE, "guard_macs", "guest MAC address", {NFT_IFNAME, NFT_MAC}},
+    [GUARD_RAW_MACS]    = {TABLE_BRIDGE, "guard_raw_macs", "guest MAC address", {NFT_IFNAME, NFT_RAW48}},
+    [GUARD_IPV4]        = {TABLE_BRIDGE, "guard_ipv4", "guest address", {NFT_IFNAME, NFT_IPV4}},
+    [GUARD_IPV6]        = {TABLE_BRIDGE, "guard_ipv6", "guest address", {NFT_IFNAME, NFT_RAW128}},
+    [GUARD_ANY_ADDRESS] = {TABLE_BRIDGE, "guard_any_address", "guest without known addresses", {NFT_IFNAME}},
+    [GUARD_PREFIXES]    = {TABLE_BRIDGE, "guard_prefixes", "prefix for private addresses", {NFT_IFNAME, NFT_RAW64}, {NFT_MARK}},
+    [GUARD_RESERVED]    = {TABLE_BRIDGE, "guard_reserved", "reserved address", {NFT_MARK, NFT_RAW128}},
+};
+
+#define DROP(reason) " goto guard_drop_" reason
+#define DROP_CHAIN(reason) {TABLE_BRIDGE, "guard_drop_" reason, NULL, NFT_RULES( \
+    {"iifname @guard_drop_" reason, "count"}, \
+    {"drop", "drop"})}
+
+#define OWN_MAC(field) "iifname . " field " @guard_raw_macs"
+#define OTHER_MAC(field) "iifname . " field " != @guard_macs"
+#define ANY_ADDRESS {"iifname @guard_any_address return", "the port has no address"}
+#define OTHER_ADDRESS {DROP("address"), "not an address of the port"}
+
+/* Another port's address in the same prefix has the form of EUI-64, or is listed as shared. The
+ * mark only carries the overlay's number from one lookup to the next. */
+#define IPV6_ADDRESS(field, prefix, middle) \
+    {"iifname . " field " @guard_ipv6 return", "the port's address"}, \
+    ANY_ADDRESS, \
+    {middle " 0xfffe" DROP("address"), "derived from another MAC address"}, \
+    {"meta mark set iifname . " prefix " map @guard_prefixes " \
+        "meta mark . " field " != @guard_reserved meta mark set 0 return", "a private address"}, \
+    OTHER_ADDRESS
+
+static const struct nft_chain chains[] = {
+    DROP_CHAIN("mac"),
+    DROP_CHAIN("address"),
+    DROP_CHAIN("protocol"),
+    DROP_CHAIN("server"),
+    {TABLE_BRIDGE, "guard_arp", NULL, NFT_RULES(
+        {"@nh,0,48 != 0x000108000604" DROP("protocol"), "not for IPv4 over Ethernet"},
+        {OTHER_MAC("arp saddr ether") DROP("mac"), "the sender's hardware address"},
+        {"iifname . arp saddr ip @guard_ipv4 return", "the port's address"},
+        {"arp saddr ip 0.0.0.0 return", "an address probe"},
+        ANY_ADDRESS,
+        OTHER_ADDRESS)},
+    {TABLE_BRIDGE, "guard_dhcp", NULL, NFT_RULES(
+        {OWN_MAC("@th,288,48") " return", "the client's hardware address"},
+        {DROP("mac"), "a request for another client"})},
+    {TABLE_BRIDGE, "guard_ipv4", NULL, NFT_RULES(
+        {"udp sport 67" DROP("server"), "from a DHCP server"},
+        {"udp dport 68" DROP("server"), "to a DHCP client"},
+        {"icmp type { redirect, router-advertisement }" DROP("server"), "a guest is not a router"},
+        {"udp dport 67 jump guard_dhcp", "to a DHCP server"},
+        {"iifname . ip saddr @guard_ipv4 return", "the port's address"},
+        {"ip saddr 0.0.0.0 udp dport 67 return", "a DHCP client without a lease"},
+        ANY_ADDRESS,
+        OTHER_ADDRESS)},
+    {TABLE_BRIDGE, "guard_target", NULL, NFT_RULES(IPV6_ADDRESS("@th,64,128", "@th,64,64", "@th,152,16"))},
+    /* Only one option is allowed, because rules cannot walk a list of them. */
+    {TABLE_BRIDGE, "guard_nd", NULL, NFT_RULES(
+        {"ip6 nexthdr != 58" DROP("protocol"), "fragmented, or behind an extension header"},
+        {"@th,0,8 136 jump guard_target", "the advertised address"},
+        {"@th,0,8 135 ip6 saddr :: jump guard_target", "duplicate address detection"},
+        {"@th,0,8 133 ip6 length 8 return", "router solicitation"},
+        {"@th,0,8 133 ip6 length 16 @th,64,16 0x0101 " OWN_MAC("@th,80,48") " return", "with a link-layer address"},
+        {"@th,0,8 != 133 ip6 length 24 return", "neighbour solicitation or advertisement"},
+        {"@th,0,8 != 133 ip6 length 32 @th,200,8 1 " OWN_MAC("@th,208,48") " return", "with a link-layer address"},
+        {"@th,0,8 != 133 ip6 length 32 @th,192,16 0x0e01 return", "with a nonce"},
+        {DROP("mac"), "another link-layer address"})},
+    {TABLE_BRIDGE, "guard_ipv6_payload", NULL, NFT_RULES(
+        {"udp sport 547" DROP("server"), "from a DHCPv6 server"},
+        {"udp dport 546" DROP("server"), "to a DHCPv6 client"},
+        {"icmpv6 type { nd-router-advert, nd-redirect }" DROP("server"), "a guest is not a router"},
+        {"icmpv6 type { 133, 135, 136 } jump guard_nd", "neighbour discovery"},
+        {"ip6 saddr :: icmpv6 type { 131, 133, 135, 143 } return", "before the first address"},
+        IPV6_ADDRESS("@nh,64,128", "@nh,64,64", "@nh,152,16"))},
+    /* RFC 7113: an extension header after the fragment header can move the ICMPv6 header into a
+     * later fragment. */
+    {TABLE_BRIDGE, "guard_ipv6", NULL, NFT_RULES(
+        {"frag nexthdr { 0, 43, 44, 60 }" DROP("protocol"), "a fragmented header chain"},
+        {"meta l4proto != 0 goto guard_ipv6_payload", "the header chain is complete"},
+        {DROP("protocol"), "an incomplete header chain"})},
+    /* `ether type` is that of a VLAN tag if the frame has one. QEMU announces a migration by RARP. */
+    {TABLE_BRIDGE, "guard_frame", NULL, NFT_RULES(
+        {"ether type != { ip, ip6, arp, 0x8035 }" DROP("protocol"), "a VLAN tag, or another protocol"},
+        {OTHER_MAC("ether saddr") DROP("mac"), "not the guest's MAC address"},
+        {"meta protocol ip goto guard_ipv4", "IPv4"},
+        {"meta protocol ip6 goto guard_ipv6", "IPv6"},
+        {"meta protocol arp goto guard_arp", "ARP"})},
+    /* Before connection tracking, which reassembles fragments. */
+    {TABLE_BRIDGE, "guard", "type filter hook prerouting priority -310", NFT_RULES(
+        {"iifname @guard_ports jump guard_frame", "from a guarded port"},
+        {"@ll,0,8 & 1 == 1 iifname @guard_flood drop", "broadcast and multicast above the limit"})},
+    /* Frames for the addresses that IEEE 802.1Q reserves skip prerouting, and on some kernels this hook,
+     * too (netlink/link_bridge.c). The bridge takes part in STP with them. */
+    {TABLE_BRIDGE, "guard_link_local", "type filter hook input priority -310", NFT_RULES(
+        {"ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 iifname @guard_ports" DROP("protocol"),
+            "for the bridge itself"})},
+};
+/* clang-format on */
+
+const struct nft_part part_guard = {
+    "guard", NFT_LIST(sets), NFT_LIST(chains), .is_always_rendered = true};

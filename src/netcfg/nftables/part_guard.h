@@ -1,0 +1,30 @@
+/* part_guard.h: the sets of the port guard and of storm control (docs/firewalls.md). */
+#ifndef KAR_NETCFG_NFTABLES_PART_GUARD_H
+#define KAR_NETCFG_NFTABLES_PART_GUARD_H
+
+#include "netcfg/nftables/part.h"
+
+enum guard_set {
+    /* Keyed by the port. They count the frames that are dropped for one reason. */
+    GUARD_DROP_MAC,
+    GUARD_DROP_ADDRESS,
+    GUARD_DROP_PROTOCOL,
+    GUARD_DROP_SERVER,
+    GUARD_DROP_FLOOD, /* with the port's limit */
+    GUARD_DROPS,
+
+    GUARD_PORTS = GUARD_DROPS,
+    GUARD_MACS,        /* port, MAC address */
+    GUARD_RAW_MACS,    /* the same */
+    GUARD_IPV4,        /* port, address */
+    GUARD_IPV6,        /* port, address */
+    GUARD_ANY_ADDRESS, /* ports whose IP addresses are not checked */
+    GUARD_PREFIXES, /* port, a /64 in which its guest may choose addresses → overlay's number */
+    GUARD_RESERVED, /* overlay's number, an address that no guest may choose */
+    GUARD_SETS
+};
+
+/* For `port show` and metrics: "mac", "address", … */
+extern const char *const guard_drop_reasons[GUARD_DROPS];
+
+#endif
