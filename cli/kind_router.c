@@ -6,6 +6,7 @@ static const struct column columns[] = {
     {"NODE", 0, cell_node, NULL},
     {"EXIT", 0, cell_field, "exit"},
     {"EXIT-NODES", COL_MAYBE, cell_field, "exit_nodes"},
+    {"ACTIVE", COL_MAYBE, cell_text, "exit_node"},
     {"ADDRESS", COL_MAYBE, cell_field, "address"},
     {"GATEWAY", COL_WIDE, cell_field, "gateway"},
     {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},

@@ -219,6 +219,22 @@ static void print_denials(struct screen *s, const struct value *by)
         by->n == 1 ? "reports" : "report");
 }
 
+static void print_exits(struct screen *s, const struct value *list)
+{
+    enum { SHOWN_MAX = 5 };
+    size_t n = value_is(list, VALUE_LIST) ? list->n : 0;
+    for (size_t i = 0; i < n && i < SHOWN_MAX; i++) {
+        const char *node = value_get_text(list->v[i], "node");
+        screen_printf(s, "%s%s on %s",
+            i ? ", " : "exits: ", name_of(value_get(list->v[i], "router")),
+            node ? node : "no node");
+    }
+    if (n > SHOWN_MAX)
+        screen_printf(s, ", and %zu more (karctl router list)", n - SHOWN_MAX);
+    if (n > 0)
+        screen_printf(s, "\n");
+}
+
 static void print_warning(struct screen *s, const struct value *reason)
 {
     if (!reason)
@@ -324,6 +340,7 @@ static void print_status(struct screen *s, const struct value *result)
             age_of(s, value_get_text(change, "at"), age), author ? " by " : "",
             author ? author : "", message && *message ? ": " : "", message ? message : "");
     }
+    print_exits(s, value_get(result, "exits"));
     print_name_servers(s, value_get(result, "name_servers"));
     confirms_print(s, result);
     print_warning(s, value_get(result, "unprotected"));

@@ -119,6 +119,13 @@ groups:
         annotations:
           summary: "Tenants are not isolated on {{ $labels.instance }}"
           description: nftables is missing or unusable. karctl doctor on the node shows the cause and the fix.
+      - alert: KarExitFailedOver
+        expr: increase(kar_exit_takeovers_total[15m]) > 0 unless on (job, instance) kar_agent_maintenance == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has taken over the exit of router {{ $labels.name }}"
+          description: Translated connections have ended. karctl status shows what happened to the previous exit node.
       - alert: KarDriftStanding
         expr: kar_drift_standing > 0 and kar_reconcile_paused == 0 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

@@ -31,9 +31,11 @@
 #include "agent/converge/dhcp.h"
 #include "agent/converge/dns.h"
 #include "agent/converge/encryption.h"
+#include "agent/converge/exits.h"
 #include "agent/converge/firewall.h"
 #include "agent/converge/guest_service.h"
 #include "agent/converge/health.h"
+#include "agent/converge/host_addresses.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/learning.h"
 #include "agent/converge/management.h"
@@ -226,6 +228,12 @@ static void self_hears(struct agent *a, const struct agent_event *ev)
     agent_self_touch(a);
 }
 
+static void first_exit_hears(struct agent *a, const struct agent_event *ev)
+{
+    if (host_addresses_are_missing(a))
+        self_hears(a, ev);
+}
+
 static void join_hears(struct agent *a, const struct agent_event *ev)
 {
     (void)ev;
@@ -264,6 +272,9 @@ static const struct agent_listener listeners[] = {
     {AE_NODES_CHANGED, pool_keeper_hears},
     {AE_INTENT_CHANGED, pool_keeper_hears},
     {AE_INTENT_CHANGED, reserve_keeper_hears},
+    {AE_INTENT_CHANGED, exits_hear},
+    {AE_INTENT_CHANGED, first_exit_hears},
+    {AE_AT_REST, exits_hear},
     {AE_INTENT_CHANGED, join_hears},
     {AE_INTENT_CHANGED, confirm_hears},
     {AE_INTENT_CHANGED, compaction_hears},
@@ -398,6 +409,7 @@ static const struct part parts[] = {
         .work = agent_join_work,
         .deadline = agent_join_deadline,
         .done = agent_join_done},
+    {.make = exits_make, .work = exits_work, .deadline = exits_deadline, .done = exits_done},
     {.make = presence_make,
         .work = presence_work,
         .deadline = presence_deadline,

@@ -24,6 +24,8 @@ set(vm_tenant)
 set(vm_tenant_long)
 list(APPEND vm_tenant firewall_test)
 list(APPEND vm_tenant guest_service_test)
+list(APPEND vm_tenant exit_failover_test)
+list(APPEND vm_tenant_long exit_test)
 function(kar_netns_labels name file)
     set(labels netns)
     if(file IN_LIST plain)
@@ -144,6 +146,7 @@ set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test netns_upgrade
 set_tests_properties(netns_bond_examples_test netns_rollback_link_test netns_faults_test
     PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(netns_guest_service_test PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(netns_exit_test netns_exit_failover_test PROPERTIES SKIP_RETURN_CODE 77)
 # The long ones first, so that none is left waiting alone at the end.
 set_tests_properties(netns_uplink_test netns_health_test netns_cluster_rules_test PROPERTIES COST 50)
 # Who is busy is to be suspected for its own work only, not for that of a test beside it.

@@ -21,6 +21,7 @@ tests:
       - {series: 'kar_overdue_rollbacks', values: 1+0x30}
       - {series: 'kar_unprotected', values: 1+0x30}
       - {series: 'kar_cabling_differs', values: 1+0x30}
+      - {series: 'kar_exit_takeovers_total', values: 0+0x15 1+0x15}
       - {series: 'kar_drift_standing', values: 1+0x30}
       - {series: 'kar_reconcile_paused', values: 0+0x30}
       - {series: 'kar_drift_repairs_total', values: 0+1x30}
@@ -58,6 +59,7 @@ tests:
           - {labels: '{alertname="KarRollbackOverdue"}', value: 1}
           - {labels: '{alertname="KarUnprotected"}', value: 1}
           - {labels: '{alertname="KarCablingDiffers"}', value: 1}
+          - {labels: '{alertname="KarExitFailedOver"}', value: 1}
           - {labels: '{alertname="KarDriftStanding"}', value: 1}
           - {labels: '{alertname="KarDriftRepeats"}', value: 1}
           - {labels: '{alertname="KarStoreFailing"}', value: 1}

@@ -4,7 +4,9 @@
  * unless the port is an interface that the host itself uses. */
 #include "agent/changes/risks.h"
 
+#include "intent/router.h"
 #include "netcfg/host/management.h"
+#include "netcfg/kinds/router.h"
 #include "schema/hop.h"
 
 enum { STACK_DEPTH_MAX = 8, RISK_TYPES = 4 };
@@ -12,6 +14,7 @@ enum { STACK_DEPTH_MAX = 8, RISK_TYPES = 4 };
 struct search {
     const struct plan *plan;
     const struct netstate *actual;
+    const struct intent *before, *after;
     const struct intent *members; /* has the node objects */
     const char *self;             /* this node's name there */
     const char *management;       /* management_now() */
@@ -31,9 +34,19 @@ static void touch(struct search *s, const char *link)
         map_set_str(&s->touched, link, s);
 }
 
-/* The destinations whose way the operation changes; NULL: none. */
-static const struct prefix *rerouted(const struct kop *op)
+static bool is_tenants(const struct netroute *r)
 {
+    return r->table > ROUTER_TABLE_BASE && r->table <= ROUTER_TABLE_BASE + ROUTER_NUMBER_MAX;
+}
+
+/* The destinations whose way the operation changes for the host; NULL: none. */
+static const struct prefix *rerouted(const struct search *s, const struct kop *op)
+{
+    const struct object *o = intent_get(s->after, &op->object);
+    o = o ? o : intent_get(s->before, &op->object);
+    if (overlay_is_routed(o) || (o && o->kind == KIND_ROUTER) ||
+        (kop_is_row(op) && kop_row_kind(op) == ROW_ROUTE && is_tenants(&op->route)))
+        return NULL;
     if (op->type == KOP_ROUTE_ADD || op->type == KOP_ROUTE_DELETE)
         return &op->route.dst;
     return op->type == KOP_ADDR_ADD || op->type == KOP_ADDR_DELETE ? &op->addr.prefix : NULL;
@@ -48,15 +61,16 @@ static bool is_hosts(const struct search *s, const char *link)
            (s->management && management_uses(s->actual, s->management, link));
 }
 
-static void touch_planned(struct search *s, const struct intent *before, const struct intent *after)
+static void touch_planned(struct search *s)
 {
     for (size_t i = 0; i < s->plan->n; i++) {
         const struct kop *op = &s->plan->v[i];
-        const struct object *o = intent_get(after, &op->object);
-        o = o ? o : intent_get(before, &op->object);
-        if (op->type == KOP_LINK_MARK || (o && o->kind == KIND_PORT && !is_hosts(s, kop_link(op))))
+        const struct object *o = intent_get(s->after, &op->object);
+        o = o ? o : intent_get(s->before, &op->object);
+        if (op->type == KOP_LINK_MARK || (o && o->kind == KIND_ROUTER) ||
+            (o && o->kind == KIND_PORT && !is_hosts(s, kop_link(op))))
             continue;
-        s->reroutes |= rerouted(op) != NULL;
+        s->reroutes |= rerouted(s, op) != NULL;
         touch(s, kop_link(op));
         if (op->type == KOP_LINK_SET)
             touch(s, netlink_name(op->link, NA_MASTER));
@@ -88,7 +102,7 @@ static const char *own_address(const struct search *s, const struct ip *ip)
 static const char *way_to(const struct search *s, const struct ip *ip)
 {
     for (size_t i = 0; s->reroutes && i < s->plan->n; i++) {
-        const struct prefix *p = rerouted(&s->plan->v[i]);
+        const struct prefix *p = rerouted(s, &s->plan->v[i]);
         if (p && p->len && prefix_contains(p, ip))
             return kop_link(&s->plan->v[i]);
     }
@@ -155,13 +169,13 @@ static bool covers_internet(const struct prefix *p)
 static const char *default_route(const struct search *s)
 {
     for (size_t i = 0; i < s->plan->n; i++) {
-        const struct prefix *p = rerouted(&s->plan->v[i]);
+        const struct prefix *p = rerouted(s, &s->plan->v[i]);
         if (p && covers_internet(p))
             return kop_link(&s->plan->v[i]);
     }
     for (size_t i = 0; i < s->actual->routes.n; i++) {
         const struct netroute *r = &s->actual->routes.v[i];
-        for (size_t k = 0; covers_internet(&r->dst) && k <= r->more_n; k++) {
+        for (size_t k = 0; covers_internet(&r->dst) && !is_tenants(r) && k <= r->more_n; k++) {
             const char *link = k ? r->more[k - 1].link : r->link;
             if (is_touched(s, link))
                 return link;
@@ -209,7 +223,9 @@ static struct value *find(const struct agent *a, const struct draft *d, struct s
 {
     s->touched = MAP_INIT;
     s->management = management_now(s->members, s->self, s->actual);
-    touch_planned(s, a->intent, d->after);
+    s->before = a->intent;
+    s->after = d->after;
+    touch_planned(s);
     if (s->touched.n || s->reroutes) {
         report(s, "management", management(s, &d->warnings), "the management interface");
         report(s, "ssh", ssh(s, a), "the path of an SSH session");

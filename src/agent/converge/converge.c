@@ -22,6 +22,7 @@
 #include "agent/converge/devices.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/encryption.h"
+#include "agent/converge/exits.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/incremental.h"
 #include "agent/converge/lost_nic.h"
@@ -319,6 +320,8 @@ struct render_host converge_host(struct agent *a, const struct netstate *actual)
         .key_ctx = a,
         .arrived_until = arrivals_until,
         .arrived_ctx = a,
+        .exit_of = exits_election_of,
+        .exit_ctx = a,
     };
 }
 

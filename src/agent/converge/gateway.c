@@ -16,6 +16,7 @@
 #include "agent/converge/remedies.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "netcfg/rows/row.h"
 #include "schema/action.h"
 #include "schema/hop.h"
 
@@ -106,6 +107,14 @@ static struct gateway *gateway_known(struct gateways *was, const struct gateway 
     return NULL;
 }
 
+/* The next hop of a router's exit is only the key of a permanent neighbour entry. */
+static bool is_virtual(const struct agent *a, const struct nethop *h)
+{
+    struct netneigh key = {.ip = h->via};
+    memcpy(key.link, h->link, sizeof(key.link));
+    return rows_find(converge_desired(a), ROW_NEIGH, &key) != NULL;
+}
+
 static void gateway_add(
     struct agent *a, const struct netroute *r, const struct nethop *h, struct gateways *was)
 {
@@ -116,7 +125,7 @@ static void gateway_add(
     memcpy(g.ask.link, h->link, sizeof(g.ask.link));
     g.subnet = address_beside(actual, h);
     g.ask.from = g.subnet.ip;
-    if (ID_IS_ZERO(&r->owner) || h->via.family == 0 || g.ask.from.family == 0 ||
+    if (ID_IS_ZERO(&r->owner) || h->via.family == 0 || is_virtual(a, h) || g.ask.from.family == 0 ||
         reconcile_status(a->converge->reconcile, &r->owner, NULL, NULL) != OBJ_ACTIVE)
         return;
     struct gateway *x = gateway_known(was, &g);

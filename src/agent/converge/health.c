@@ -14,6 +14,7 @@
 #include "agent/converge/detached.h"
 #include "agent/converge/dns.h"
 #include "agent/converge/duplicate.h"
+#include "agent/converge/exits.h"
 #include "agent/converge/firewall.h"
 #include "agent/converge/gateway.h"
 #include "agent/converge/guest_service.h"
@@ -178,6 +179,7 @@ static void judge(struct agent *a)
     arp_watch_judge(a);
     dns_judge(a);
     duplicates_judge(a);
+    exits_judge(a);
     gateways_judge(a);
     lacp_judge(a);
     tunnels_judge(a);
@@ -221,6 +223,7 @@ bool agent_health_work(struct agent *a)
     refresh(a);
     h->judge |= links_look(a);
     h->judge |= tunnels_look(a);
+    h->judge |= exits_look(a);
     h->judge |= gateways_look(a);
     h->judge |= duplicates_look(a);
     h->judge |= arp_watch_look(a);

@@ -7,7 +7,7 @@
  * `vnis`: converge/vnis.h; `lacp`: converge/lacp_ends.h; `ledger`: ledger/quorum.h; `store`:
  * compaction.h; `keeps_up`: catch_up.h; `tunnels`: intent/vni_report.h; `rolled_back`:
  * converge/rollback.h; `management`: converge/management.h; `bindings`: gossip/bindings.h.;
- * `alerts`: alert_hook.h; `guests`: converge/presence.h. */
+ * `alerts`: alert_hook.h; `guests`: converge/presence.h; `exits`: converge/exits.c. */
 #include "agent/converge/published_state.h"
 
 #include <stdio.h>
@@ -18,6 +18,7 @@
 #include "agent/compaction.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/cabled_nics.h"
+#include "agent/converge/exits.h"
 #include "agent/converge/health.h"
 #include "agent/converge/lacp_ends.h"
 #include "agent/converge/management.h"
@@ -134,6 +135,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     value_set_bool(before, "confirms", true); /* it puts unconfirmed changes back */
     value_set_bool(before, "converged", agent_is_converged(a));
     value_set(before, "counts", counts_value(p->counts));
+    value_set(before, "exits", exits_fact(a));
     value_set(before, "guests", presence_fact(a));
     if (a->opt.hello)
         value_set_bool(before, "hello", true);
@@ -237,7 +239,8 @@ bool agent_fact_work(struct agent *a)
     struct buf b = BUF_INIT;
     size_t removed = a->baseline->rolled_back ? ROLLBACK_REMOVED_MAX * REMOVED_ROW_BYTES : 0;
     size_t alerts = a->alert_hook->type ? ALERTS_FACT_BYTES : 0;
-    published_compose(a, &a->fact->objects, FACT_ROOM - removed - alerts - presence_fact_bytes(a));
+    published_compose(a, &a->fact->objects,
+        FACT_ROOM - removed - alerts - presence_fact_bytes(a) - exits_fact_bytes(a));
     fact_write(a, &a->fact->objects, &b);
     bool same = b.n == a->fact->said.n && memcmp(b.p, a->fact->said.p, b.n) == 0;
     buf_done(&a->fact->said);
@@ -374,6 +377,8 @@ void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *by
     alert_hook_heard(a, m);
     if (!value_equal(value_get(was, "guests"), value_get(v, "guests")))
         presence_refresh(a);
+    if (!value_equal(value_get(was, "exits"), value_get(v, "exits")))
+        exits_refresh(a);
     value_free(was);
     heard_objects_free(objects_were);
 }
@@ -407,6 +412,7 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
     watch_member(a, m->name, member_state_text(state));
     vni_reuse_member(a, m);
     presence_refresh(a);
+    exits_refresh(a);
     if (state != MEMBER_SUSPECT)
         tunnel_pair_member(a, id);
 }

@@ -10,6 +10,7 @@
 #include "agent/converge/address.h"
 #include "agent/converge/devices.h"
 #include "agent/converge/encryption.h"
+#include "agent/converge/host_addresses.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
 #include "agent/members.h"
@@ -114,7 +115,7 @@ static bool self_differs(
     const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
     same = same && !(o && encryption_is_unpublished(a, o->spec));
     return !same || finds || pause_is_over(a) || self_is_spoilt(a) || self_rival(a) ||
-           devices_are_stale(a);
+           devices_are_stale(a) || host_addresses_are_stale(a);
 }
 
 /* Our object as it is to be edited: also where somebody wrote another key there, or another kind.
@@ -155,6 +156,7 @@ static int self_make(
         return err_set(e, ERR_STALE, what("this node has no node object"), NULL, NULL);
     self_mend(after->spec);
     devices_publish(a, after->spec);
+    host_addresses_publish(a, after->spec);
     member_to_spec(&is, signature, after->spec);
     if (management[0] && !(rival && value_get(after->spec, "management")))
         value_set_text(after->spec, "management", management);
@@ -191,8 +193,8 @@ void agent_self_touch(struct agent *a)
 {
     time_ms soon = agent_now(a) + AGENT_SELF_SOON_MS;
     bool wanted = a->tokens->n || members_count(a->members) > 1 || !management_named(a) ||
-                  pause_is_over(a) || devices_are_stale(a);
-    if (a->gossip && self_rival(a))
+                  pause_is_over(a) || devices_are_stale(a) || host_addresses_are_used(a);
+    if (a->gossip && (self_rival(a) || host_addresses_are_missing(a)))
         a->self_at = agent_now(a);
     else if (a->gossip && wanted && a->self_at == TIME_NEVER)
         a->self_at = soon > a->self_last + AGENT_SELF_GAP_MS ? soon

@@ -91,6 +91,9 @@
     X(guest_requests, counter, "router protocol result", "DHCP requests, router solicitations and DNS queries of a router's guests on this node.") \
     X(gateway_reached, gauge, "device address", "Whether a gateway or next hop passed its last check.") \
     X(gateway_round_trip_seconds, gauge, "device address", "Last round-trip time to a gateway or next hop that answers pings.") \
+    X(exit_available, gauge, "name", "Whether a router with exit nodes has an active one.") \
+    X(exit_active, gauge, "name", "Whether this node is the router's active exit node.") \
+    X(exit_takeovers, counter, "name", "Times that this node became the active exit node after another.") \
     X(bond_lacp_churns, counter, "name member end", "Times that one end of a bond member (actor or partner) failed to synchronise for 60 s.") \
     X(firewall_rule_packets, counter, "name direction index rule", "Packets that a firewall rule admitted on this node: the first of each connection.") \
     X(firewall_dropped_packets, counter, "device direction", "Packets that no rule admitted, by the port or overlay that lists the firewalls.") \

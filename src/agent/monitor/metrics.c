@@ -12,6 +12,7 @@
 #include "agent/converge/cabled_nics.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/encryption.h"
+#include "agent/converge/exits.h"
 #include "agent/converge/gateway.h"
 #include "agent/converge/learning.h"
 #include "agent/converge/object_state.h"
@@ -41,6 +42,7 @@
 #include "intent/encapsulation.h"
 #include "intent/pools.h"
 #include "intent/reserve.h"
+#include "intent/router_exit.h"
 
 static void read_agent(struct agent *a, struct exposition *x)
 {
@@ -315,6 +317,21 @@ static void read_gateways(struct agent *a, struct exposition *x)
     map_done(&seen);
 }
 
+static void read_exits(struct agent *a, struct exposition *x)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_ROUTER, &i));) {
+        const struct router_exit spec = router_exit_of(o);
+        const char *active = exit_active_node(a, o);
+        if (spec.nodes_n > 0)
+            exposition_add(x, M_exit_available, active != NULL, LABELS(o->name));
+        if (exit_node_index(&spec, a->node) < 0)
+            continue;
+        exposition_add(x, M_exit_active, active && strcmp(active, a->node) == 0, LABELS(o->name));
+        exposition_add(x, M_exit_takeovers, exit_takeovers(a, o), LABELS(o->name));
+    }
+}
+
 static void read_tunnels(struct agent *a, struct exposition *x)
 {
     for (size_t i = 0; i < a->tunnels->n; i++) {
@@ -491,7 +508,7 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_links_down, read_port_drops, nic_metrics_read, read_tunnels, read_gateways,
+        read_links_down, read_port_drops, nic_metrics_read, read_tunnels, read_gateways, read_exits,
         read_switches, read_cabling, read_vales, read_vhost_ports, read_learning,
         guest_metrics_read, firewall_metrics_read, read_api_tokens};
     struct agent *a = ctx;

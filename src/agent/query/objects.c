@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "agent/change_log.h"
+#include "agent/converge/exits.h"
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/presence.h"
@@ -127,6 +128,7 @@ struct value *object_with_status(struct agent *a, const struct object *o)
         value_set_text(v, "guest_node", presence_guest_node(a, o));
     value_set(v, "guest", guest_addresses_value(a, o));
     value_set(v, "guest_addresses", guest_address_usage_value(a, o));
+    value_set_text(v, "exit_node", exit_active_node(a, o));
     if (o->kind == KIND_NODE)
         value_set(v, "member", node_member(a, o));
     return v;

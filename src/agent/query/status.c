@@ -10,6 +10,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dns.h"
+#include "agent/converge/exits.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/protection.h"
@@ -307,6 +308,7 @@ struct value *status_of(struct agent *a, bool with_own_faults)
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
     value_set(v, "released_vnis", vni_reuse_value(a));
     value_set(v, "unprotected", protection_value(a));
+    value_set(v, "exits", exits_value(a));
     value_set(v, "name_servers", dns_value(a));
     value_set(v, "alert_hook", alert_hook_value(a));
     if (a->join.first_boot.code)

@@ -271,6 +271,8 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
         .counters = counters,
         .firewall = firewall,
         .elements = elements,
+        .forget_connections = conntrack_forget,
+        .announce = address_announce,
         .wireguard = wireguard,
         .wireguard_key = wireguard_key,
         .watch = watch,

@@ -44,6 +44,7 @@ struct call { /* what one of the operations was called with */
     struct element_counts *elements;
     unsigned part, set;
     const char *name;
+    const struct stale_filter *stale;
     bool count;
     struct err *e;
     int result;
@@ -234,6 +235,16 @@ static int elements(struct kernel *k, unsigned part, unsigned set, const char *l
             .run = run_elements, .part = part, .set = set, .name = link, .elements = ret, .e = e});
 }
 
+static void run_forget_connections(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->forget_connections(real, c->stale, c->e);
+}
+
+static int forget_connections(struct kernel *k, const struct stale_filter *f, struct err *e)
+{
+    return call(k, &(struct call){.run = run_forget_connections, .stale = f, .e = e});
+}
+
 static void run_wireguard(struct kernel *real, struct call *c)
 {
     c->result = real->ops->wireguard(real, c->state, c->e);
@@ -261,6 +272,12 @@ static void wireguard_key(struct kernel *k, const struct dh_secret *key)
 {
     struct kernel *real = ((struct kernel_thread *)k)->real;
     real->ops->wireguard_key(real, key);
+}
+
+static void announce(struct kernel *k, const struct netlink *l, const struct ip *address)
+{
+    struct kernel *real = ((struct kernel_thread *)k)->real;
+    real->ops->announce(real, l, address);
 }
 
 static void watch(struct kernel *k, const char *name)
@@ -329,6 +346,8 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .counters = real->ops->counters != NULL ? counters : NULL,
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
         .elements = real->ops->elements != NULL ? elements : NULL,
+        .forget_connections = real->ops->forget_connections != NULL ? forget_connections : NULL,
+        .announce = real->ops->announce != NULL ? announce : NULL,
         .wireguard = real->ops->wireguard != NULL ? wireguard : NULL,
         .wireguard_key = real->ops->wireguard_key != NULL ? wireguard_key : NULL,
         .watch = real->ops->watch != NULL ? watch : NULL,

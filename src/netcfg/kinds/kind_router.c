@@ -199,6 +199,11 @@ static void router_needs(struct here *h)
 {
     here_need(h, KF_VRF, "");
     here_need(h, KF_NFTABLES, "");
+    if (router_exit_of(h->o).type != EXIT_NONE) {
+        here_need(h, KF_VETH, "/spec/exit");
+        here_need(h, KF_NFT_NAT, "/spec/exit");
+        here_need(h, KF_NFT_CONNTRACK, "/spec/exit");
+    }
 }
 
 const struct kind_netcfg netcfg_of_router = {

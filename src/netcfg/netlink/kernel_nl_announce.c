@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "netcfg/kernel/driver.h"
 #include "netcfg/netlink/kernel_nl.h"
 #include "rules/vlan.h"
 
@@ -56,6 +57,12 @@ static void announce_ipv6(const struct netlink *l, const struct ip *ip)
     close(fd);
 }
 
+void address_announce(struct kernel *k, const struct netlink *l, const struct ip *address)
+{
+    (void)k;
+    (address->family == 4 ? announce_ipv4 : announce_ipv6)(l, address);
+}
+
 static bool sets_mac(const struct kop *op, const struct kop_result *result)
 {
     return op->type == KOP_LINK_SET && result->code == 0 && netlink_has(op->link, NA_MAC) &&
@@ -87,7 +94,7 @@ void macs_announce(
             const struct ip *ip = &s.addrs.v[j].prefix.ip;
             const struct netlink *l = netstate_link(&s, s.addrs.v[j].link);
             if (is_or_inherits(&s, l, ops[i].link->name))
-                (ip->family == 4 ? announce_ipv4 : announce_ipv6)(l, ip);
+                address_announce(NULL, l, ip);
         }
     }
     netstate_done(&s);

@@ -8,7 +8,7 @@ enum zones_set {
     ZONES_OF_BRIDGES, /* bridge: conntrack zone */
     ZONES_OF_TAGS,    /* VLAN, bridge: the same for tagged frames */
     ZONES_OF_PVIDS,   /* and for untagged ones */
-    ZONES_OF_HOST,    /* bridge or VRF: the same for the host's own packets */
+    ZONES_OF_HOST,    /* bridge, VRF or link of an exit: the same in the IP layer */
 };
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
+#include "netcfg/kinds/router_exit.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/tunnels.h"
@@ -178,10 +179,10 @@ static uint64_t bits_late(const struct planner *p, uint32_t w)
 }
 
 /* A tunnel carries nothing before its forwarding entries are there: its device is up last. Whatever
- * a crash leaves of one is down. */
+ * a crash leaves of one is down. A router's transit device must be up before its routes. */
 static bool is_up_last(const struct netlink *l)
 {
-    return netlink_is_tunnel(l) && netlink_uint(l, NA_UP) != 0;
+    return netlink_is_tunnel(l) && !netlink_is_transit(l) && netlink_uint(l, NA_UP) != 0;
 }
 
 static void create_one(struct planner *p, uint32_t w)

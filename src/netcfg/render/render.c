@@ -14,6 +14,7 @@
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/port_guard.h"
 #include "netcfg/kinds/router.h"
+#include "netcfg/kinds/router_exit.h"
 #include "netcfg/rows/row.h"
 
 bool render_notes_equal(const struct render_notes *a, const struct render_notes *b)
@@ -122,6 +123,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_late_uplinks(&r);
     render_boot(&r);
     render_port_guards(&r);
+    render_exits(&r);
     render_wireguard(&r);
     render_hostrows(&r);
     render_leases(&r);

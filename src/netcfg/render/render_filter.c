@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/router.h"
 #include "intent/static_entries.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/kinds/port_firewall.h"
@@ -42,14 +43,22 @@ static void filter_remote_port(struct renderer *r, struct netfilter f, uint16_t 
     VEC_PUSH(&r->out->filters, f);
 }
 
+/* A router's transit device has the endpoints of its overlays, and is always filtered. */
+static const struct object *overlay_to_filter(const struct renderer *r, const struct netlink *l)
+{
+    const struct object *o = intent_get(r->in, &l->owner);
+    if (o != NULL && o->kind == KIND_ROUTER)
+        return router_each_overlay(r->in, o, &(size_t){0});
+    return o != NULL && object_bool(o, "filter", r->host->node) ? o : NULL;
+}
+
 static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
 {
-    const struct object *o = intent_get(r->in, &wanted->owner);
+    const struct object *o = overlay_to_filter(r, wanted);
     /* The device of an object that is left out has no wanted attributes, and keeps its own. */
     const struct netlink *l = wanted->set != 0 ? wanted : render_live(r, wanted->name);
     enum netattr of_family = wanted->kind == LINK_VXLAN ? NA_VX_LOCAL : NA_VX_REMOTE;
-    if (o == NULL || l == NULL || !object_bool(o, "filter", r->host->node) ||
-        !netlink_has(l, of_family))
+    if (o == NULL || l == NULL || !netlink_has(l, of_family))
         return;
     struct netfilter f = entry_of(wanted, FILTER_VNI);
     if (netlink_is_mesh_device(wanted)) /* its devices come and go, its switch stays */

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "intent/encryption.h"
 #include "intent/ends.h"
+#include "netcfg/kinds/router_exit.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/state/netattr.h"
 #include "schema/action.h"
@@ -137,6 +138,8 @@ void render_wireguard(struct renderer *r)
             continue;
         uint64_t needed = netlink_uint(tunnel, NA_MTU) + VXLAN6_OVERHEAD;
         mtu = needed > mtu ? needed : mtu;
+        if (netlink_is_transit(l)) /* its router's overlays have the same peers */
+            continue;
         if (owner == NULL || (owner->set == 0 && l->set != 0))
             owner = l;
     }
@@ -148,7 +151,8 @@ void render_wireguard(struct renderer *r)
         return;
     VEC_PUSH(&r->out->wireguards, own);
     for (size_t i = 0; i < r->out->links.n; i++)
-        if (encrypted_tunnel(r, &r->out->links.v[i]) != NULL)
+        if (encrypted_tunnel(r, &r->out->links.v[i]) != NULL &&
+            !netlink_is_transit(&r->out->links.v[i]))
             add_peers(r, intent_get(r->in, &r->out->links.v[i].owner), &own, &added);
     map_done(&added);
 }

@@ -4,6 +4,7 @@
  * clsact qdisc, with a priority of its own. */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/pkt_cls.h>
 #include <linux/pkt_sched.h>
@@ -37,6 +38,24 @@ struct cached_traffic {
 static uint32_t parent_of(enum traffic_role role)
 {
     return role == TRAFFIC_MIRROR_IN || role == TRAFFIC_REDIRECT ? INGRESS : EGRESS;
+}
+
+struct gate {
+    struct sock_filter code[6];
+};
+enum { GATE_MARK_AT = 3 };
+
+/* Passes ARP, and any frame that has the mark. */
+static struct gate gate_of(uint32_t mark)
+{
+    return (struct gate){{
+        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct ethhdr, h_proto)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_ARP, 2, 0),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_MARK)),
+        [GATE_MARK_AT] = BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, mark, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, (uint32_t)TC_ACT_UNSPEC),
+        BPF_STMT(BPF_RET | BPF_K, TC_ACT_SHOT),
+    }};
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -88,6 +107,16 @@ static bool decode_mirred(const struct nlattr *options, struct cached_traffic *r
     return true;
 }
 
+static bool decode_gate(const struct nlattr *options, struct nettraffic *ret)
+{
+    struct gate is;
+    if (!take_struct(member(options, TCA_BPF_OPS), &is, sizeof(is)))
+        return false;
+    ret->mark = is.code[GATE_MARK_AT].k;
+    const struct gate wanted = gate_of(ret->mark);
+    return memcmp(&is, &wanted, sizeof(is)) == 0;
+}
+
 static bool traffic_decode(struct nlmsghdr *h, void *cached)
 {
     struct cached_traffic *ret = cached;
@@ -104,7 +133,10 @@ static bool traffic_decode(struct nlmsghdr *h, void *cached)
         role == TRAFFIC_LIMIT || role >= TRAFFIC_ROLES || tc->tcm_parent != parent_of(role))
         return false;
     ret->row.traffic.role = role;
-    return h->nlmsg_type == RTM_DELTFILTER || decode_mirred(options, ret);
+    if (h->nlmsg_type == RTM_DELTFILTER)
+        return true;
+    return role == TRAFFIC_GATE ? decode_gate(options, &ret->row.traffic)
+                                : decode_mirred(options, ret);
 }
 
 static void traffic_decode_many(
@@ -281,6 +313,20 @@ static struct nl_msg *mirred_message(uint32_t index, enum traffic_role role, uin
     return m;
 }
 
+/* Classic BPF, which needs no bpf(2) and no action module. */
+static struct nl_msg *gate_message(uint32_t index, uint32_t mark)
+{
+    struct nl_msg *m = filter_message(RTM_NEWTFILTER, index, TRAFFIC_GATE);
+    const struct gate gate = gate_of(mark);
+    nla_put_string(m, TCA_KIND, "bpf");
+    struct nlattr *options = nla_nest_start(m, TCA_OPTIONS);
+    nla_put_u16(m, TCA_BPF_OPS_LEN, ARRAY_LEN(gate.code));
+    nla_put(m, TCA_BPF_OPS, sizeof(gate), &gate);
+    nla_put_u32(m, TCA_BPF_FLAGS, TCA_BPF_FLAG_ACT_DIRECT);
+    nla_nest_end(m, options);
+    return m;
+}
+
 static int traffic_change(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
 {
@@ -298,12 +344,16 @@ static int traffic_change(
     if (r != 0 || !kop_adds(op))
         return r;
     uint32_t target = t->target[0] != '\0' ? link_index(t->target) : 0;
-    if (target == 0) {
+    if (target == 0 && t->role != TRAFFIC_GATE) {
         kop_result_no_device(&results[i], t->target);
         return 0;
     }
     r = request_add(k, clsact_message(RTM_NEWQDISC, index), i, NULL, results, e);
-    return r == 0 ? request_add(k, mirred_message(index, t->role, target), i, NULL, results, e) : r;
+    if (r != 0)
+        return r;
+    struct nl_msg *filter = t->role == TRAFFIC_GATE ? gate_message(index, t->mark)
+                                                    : mirred_message(index, t->role, target);
+    return request_add(k, filter, i, NULL, results, e);
 }
 
 static void note_filter(void *ret_any, struct nlmsghdr *h)

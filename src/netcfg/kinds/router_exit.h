@@ -1,0 +1,38 @@
+/* router_exit.h: a router's exit in the kernel (docs/adr/0061).
+ *
+ *     overlays ── VRF ── xr-ID ══ veth ══ xh-ID ── the host's routing, or the exit switch
+ *                  └──── xt-ID ── VXLAN ── the active exit node
+ *
+ * Every exit node has the veth, but only the active one has addresses on it. */
+#ifndef KAR_NETCFG_ROUTER_EXIT_H
+#define KAR_NETCFG_ROUTER_EXIT_H
+
+#include "intent/router_exit.h"
+#include "netcfg/state/netstate.h"
+
+struct renderer;
+
+enum exit_link { EXIT_INNER, EXIT_OUTER, EXIT_TRANSIT };
+
+char *exit_link_name(const object_id *router, enum exit_link link, char ret_name[IFNAME_BYTES]);
+/* NULL: the state has no such link of this router. */
+const struct netlink *netstate_exit_link(
+    const struct netstate *s, const object_id *router, enum exit_link link);
+static inline bool netlink_is_transit(const struct netlink *l)
+{
+    return l->kind == LINK_VXLAN && l->role[0] != '\0';
+}
+/* The same on every node, so that no node has to learn another's. */
+struct mac exit_link_mac(
+    const struct intent *in, const object_id *router, const char *node, enum exit_link link);
+/* The next hop on the transit device and towards the host. The active exit node has the IPv4 one
+ * on its transit device, and so answers ARP probes for it. */
+struct ip exit_next_hop(uint8_t family);
+/* Which of the exit nodes is active according to this node's kernel; -1: none. */
+int netstate_exit_node(const struct netstate *s, const struct intent *in,
+    const struct object *router, const char *node);
+
+/* After all kinds, because an exit depends on overlays and switches. */
+void render_exits(struct renderer *r);
+
+#endif

@@ -1,0 +1,238 @@
+/* router_exit_filter.c: the nftables elements of a router's exit (nftables/part_exit.h).
+ *
+ * The kernel refuses a whole transaction for one duplicate key or overlapping prefix. Rules refuse
+ * those too, but concurrent edits can produce them; the first one counts. */
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "netcfg/kinds/router_exit_parts.h"
+#include "netcfg/nftables/part_exit.h"
+#include "netcfg/nftables/part_zones.h"
+
+struct network { /* an overlay of the router that has its switch here */
+    const char *bridge;
+    struct prefix subnet;
+};
+
+struct filter {
+    const struct exit_site *s;
+    struct {
+        struct network *v;
+        size_t n, cap;
+    } networks;
+    struct {
+        const char **v;
+        size_t n, cap;
+    } entrances; /* the links by which packets enter the VRF */
+    struct map keys;
+};
+
+static void network_add(struct filter *f, const char *bridge, const struct prefix *subnet)
+{
+    for (size_t i = 0; i < f->networks.n; i++)
+        if (prefix_contains(&f->networks.v[i].subnet, &subnet->ip) ||
+            prefix_contains(subnet, &f->networks.v[i].subnet.ip))
+            return;
+    VEC_PUSH(&f->networks, ((struct network){bridge, *subnet}));
+}
+
+static void links_find(struct filter *f)
+{
+    const struct exit_site *s = f->s;
+    const struct object *o;
+    struct prefix subnet;
+    for (size_t i = 0; (o = router_each_overlay(s->r->in, s->router, &i));) {
+        const struct netlink *bridge = render_find(s->r, o->name);
+        if (bridge == NULL || !ID_EQ(&bridge->owner, &o->id))
+            continue;
+        VEC_PUSH(&f->entrances, o->name);
+        for (uint8_t family = 4; family <= 6; family += 2)
+            if (overlay_subnet(o, family, &subnet))
+                network_add(f, o->name, &subnet);
+    }
+    if (s->has_veth)
+        VEC_PUSH(&f->entrances, s->inner);
+    if (s->has_transit)
+        VEC_PUSH(&f->entrances, s->transit);
+}
+
+/* conntrack_zones.c has the VRF and the switches. */
+static void zone_add(const struct exit_site *s, const char *link)
+{
+    element_add(s->r->out, &(struct element){PART_ZONES, ZONES_OF_HOST, link, &s->router->id,
+                               .key = {datum_name(link)}, .data = {datum_number(s->ids->zone)}});
+}
+
+/* --- elements of the exit --------------------------------------------------------------------- */
+
+static unsigned of_family(enum exit_set set, const struct ip *ip)
+{
+    return (unsigned)set + (ip->family == 6);
+}
+
+static struct netelement row_of(const struct filter *f, struct element e)
+{
+    e.part = PART_EXIT;
+    e.link = f->s->inner;
+    e.owner = &f->s->router->id;
+    return element_row(&e);
+}
+
+static void add(struct filter *f, struct element e)
+{
+    struct netelement row = row_of(f, e);
+    uint8_t key[1 + ELEMENT_KEY_BYTES] = {row.set};
+    memcpy(key + 1, row.key, sizeof(row.key));
+    if (map_set(&f->keys, key, sizeof(key), f) == NULL)
+        VEC_PUSH(&f->s->r->out->elements, row);
+}
+
+/* NULL: the exit has no address of this family here. */
+static const struct ip *own_address(const struct exit_site *s, uint8_t family)
+{
+    for (size_t i = 0; i < s->addresses.n; i++)
+        if (s->addresses.v[i].ip.family == family)
+            return &s->addresses.v[i].ip;
+    return NULL;
+}
+
+static void add_ends(struct filter *f)
+{
+    const struct exit_site *s = f->s;
+    add(f, (struct element){.set = EXIT_INNER_ENDS, .key = {datum_name(s->inner)}});
+    if (s->x.type == EXIT_HOST)
+        add(f, (struct element){.set = EXIT_HOST_ENDS, .key = {datum_name(s->outer)}});
+    else
+        add(f, (struct element){.set = EXIT_SWITCH_ENDS, .key = {datum_name(s->inner)}});
+    if (s->is_active && !s->x.nat)
+        add(f, (struct element){.set = EXIT_ROUTED_ENDS, .key = {datum_name(s->inner)}});
+}
+
+static void add_sources(struct filter *f)
+{
+    const struct exit_site *s = f->s;
+    const struct datum inner = datum_name(s->inner);
+    for (size_t i = 0; i < f->networks.n; i++) {
+        const struct prefix *p = &f->networks.v[i].subnet;
+        add(f, (struct element){
+                   .set = of_family(EXIT_SUBNETS, &p->ip), .key = {inner, datum_prefix(p)}});
+    }
+    for (size_t i = 0; i < s->addresses.n; i++) {
+        const struct ip *ip = &s->addresses.v[i].ip;
+        add(f,
+            (struct element){.set = of_family(EXIT_ADDRESSES, ip), .key = {inner, datum_ip(ip)}});
+        if (s->x.nat) /* the first of each family */
+            add(f, (struct element){
+                       .set = of_family(EXIT_SNAT, ip), .key = {inner}, .data = {datum_ip(ip)}});
+    }
+}
+
+/* --- forwards --------------------------------------------------------------------------------- */
+
+static struct datum protocol_of(const struct router_forward *w)
+{
+    return datum_number(w->type == FORWARD_TCP ? IPPROTO_TCP : IPPROTO_UDP);
+}
+
+static void add_target(
+    struct filter *f, const struct router_forward *w, const char *link, const struct ip *address)
+{
+    if (w->type == FORWARD_ADDRESS)
+        add(f, (struct element){.set = of_family(EXIT_FLOAT_IN, address),
+                   .key = {datum_name(link), datum_ip(address)},
+                   .data = {datum_ip(&w->to)}});
+    else
+        add(f,
+            (struct element){.set = of_family(EXIT_PORTS, address),
+                .key = {datum_name(link), datum_ip(address), protocol_of(w), datum_number(w->port)},
+                .data = {datum_ip(&w->to), datum_number(w->to_port)}});
+}
+
+static void add_hairpin(struct filter *f, const struct network *target, const struct ip *source)
+{
+    for (size_t i = 0; i < f->networks.n; i++)
+        if (f->networks.v[i].subnet.ip.family == source->family)
+            add(f, (struct element){.set = of_family(EXIT_HAIRPIN, source),
+                       .key = {datum_name(target->bridge), datum_prefix(&f->networks.v[i].subnet)},
+                       .data = {datum_ip(source)}});
+}
+
+static void forward_on_switch(struct filter *f, const struct router_forward *w,
+    const struct network *target, const struct ip *own)
+{
+    for (size_t i = 0; i < f->entrances.n; i++)
+        add_target(f, w, f->entrances.v[i], &w->address);
+    add_hairpin(f, target, own);
+    if (w->type == FORWARD_ADDRESS)
+        add(f, (struct element){.set = of_family(EXIT_FLOAT_OUT, own),
+                   .key = {datum_name(f->s->inner), datum_ip(&w->to)},
+                   .data = {datum_ip(&w->address)}});
+}
+
+/* The host's ports are shared by all routers. */
+static void forward_on_host(struct filter *f, const struct router_forward *w, const struct ip *own)
+{
+    const struct exit_site *s = f->s;
+    struct netstate *out = s->r->out;
+    struct netelement row = row_of(f, (struct element){.set = of_family(EXIT_PUBLISHED, own),
+                                          .key = {protocol_of(w), datum_number(w->port)},
+                                          .data = {datum_ip(own)}});
+    if (w->type == FORWARD_ADDRESS || !exit_forward_is_on(s->r->in, s->router, w, s->r->host->node))
+        return;
+    for (const struct netelement *e = out->elements.v; e < out->elements.v + out->elements.n; e++)
+        if (e->part == row.part && e->set == row.set &&
+            memcmp(e->key, row.key, sizeof(row.key)) == 0)
+            return;
+    VEC_PUSH(&out->elements, row);
+    add_target(f, w, s->inner, own);
+}
+
+static void add_forward(struct filter *f, const struct router_forward *w)
+{
+    const struct ip *own = own_address(f->s, w->to.family);
+    size_t i = 0;
+    while (i < f->networks.n && !prefix_contains(&f->networks.v[i].subnet, &w->to))
+        i++;
+    if (own == NULL || i == f->networks.n)
+        return;
+    if (f->s->x.type == EXIT_HOST)
+        forward_on_host(f, w, own);
+    else
+        forward_on_switch(f, w, &f->networks.v[i], own);
+}
+
+/* --- all -------------------------------------------------------------------------------------- */
+
+void exit_render_filter(const struct exit_site *s)
+{
+    struct filter f = {.s = s};
+    struct router_forward w;
+    links_find(&f);
+    if (s->has_transit)
+        zone_add(s, s->transit);
+    if (s->has_veth) {
+        zone_add(s, s->inner);
+        add_ends(&f);
+        add_sources(&f);
+    }
+    for (size_t i = 0; s->is_active && router_each_forward(s->router, &i, &w);)
+        add_forward(&f, &w);
+    free(f.networks.v);
+    free(f.entrances.v);
+    map_done(&f.keys);
+}
+
+void exit_render_blocked(struct renderer *r, const object_id *owner)
+{
+    struct blocked_prefixes all;
+    exit_blocked_prefixes(r->in, &all);
+    for (size_t i = 0; i < all.n; i++) {
+        const struct prefix *p = &all.v[i].prefix;
+        element_add(
+            r->out, &(struct element){PART_EXIT, of_family(EXIT_BLOCKED, &p->ip), "-exits", owner,
+                        .key = {datum_prefix(&(struct prefix){.ip.family = p->ip.family}),
+                            datum_prefix(p)}});
+    }
+    free(all.v);
+}

@@ -1,0 +1,37 @@
+/* router_exit_parts.h: what the files that render an exit share. */
+#ifndef KAR_NETCFG_ROUTER_EXIT_PARTS_H
+#define KAR_NETCFG_ROUTER_EXIT_PARTS_H
+
+#include "netcfg/kinds/kind.h"
+#include "netcfg/kinds/router.h"
+#include "netcfg/kinds/router_exit.h"
+
+struct exit_site { /* one router's exit on this node */
+    struct renderer *r;
+    const struct object *router;
+    const struct router_ids *ids;
+    struct router_exit x;
+    char inner[IFNAME_BYTES], outer[IFNAME_BYTES], transit[IFNAME_BYTES];
+    bool has_veth, has_transit;
+    bool is_active;                  /* packets leave on this node */
+    const char *active;              /* or on that one; NULL: on none */
+    struct exit_addresses addresses; /* of the inner end, while it is active */
+};
+
+/* router_exit.c */
+void exit_add_address(const struct exit_site *s, const char *link, struct prefix p);
+/* A default route of the VRF over a link that has exit_next_hop at this MAC address. */
+void exit_add_next_hop(
+    const struct exit_site *s, const char *link, uint8_t family, const struct mac *mac);
+/* Puts a link into the VRF, and lets it forward. */
+void exit_join_vrf(const struct exit_site *s, struct netlink *l);
+
+/* router_exit_transit.c. false: the node has no tunnel to copy, or a note says why not. */
+bool exit_render_transit(const struct exit_site *s);
+
+/* router_exit_filter.c: zones, address translation and filter. */
+void exit_render_filter(const struct exit_site *s);
+/* The destinations that all exits of the node block. */
+void exit_render_blocked(struct renderer *r, const object_id *owner);
+
+#endif

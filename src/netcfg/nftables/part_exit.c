@@ -1,0 +1,125 @@
+/* part_exit.c: address translation and filter of routers' exits (docs/adr/0061).
+ *
+ * The veth pair of an exit resets connection tracking. With `exit: host` a packet is therefore
+ * translated twice: in the router's zone to the inner end's address, and then by the host. */
+#include "netcfg/nftables/part_exit.h"
+
+#include <assert.h>
+
+#include "netcfg/kinds/router.h"
+
+#define TEXT_OF(x) #x
+#define TEXT(x) TEXT_OF(x)
+#define MARK TEXT(EXIT_MARK)
+
+/* clang-format off */
+#define SETS_OF(i, IP, v) \
+    [EXIT_BLOCKED + (i)] = {TABLE_INET, "exit_blocked" v, "blocked destination", \
+        .key = {IP, IP}, .flags = NFT_INTERVALS}, \
+    [EXIT_SUBNETS + (i)] = {TABLE_INET, "exit_subnets" v, "subnet behind an exit", \
+        .key = {NFT_IFNAME, IP}, .flags = NFT_INTERVALS}, \
+    [EXIT_ADDRESSES + (i)] = {TABLE_INET, "exit_addresses" v, "address of an exit", .key = {NFT_IFNAME, IP}}, \
+    [EXIT_SNAT + (i)] = {TABLE_INET, "exit_snat" v, "source NAT", .key = {NFT_IFNAME}, .data = {IP}}, \
+    [EXIT_FLOAT_OUT + (i)] = {TABLE_INET, "exit_floating_out" v, "source NAT to a floating address", \
+        .key = {NFT_IFNAME, IP}, .data = {IP}}, \
+    [EXIT_FLOAT_IN + (i)] = {TABLE_INET, "exit_floating_in" v, "floating address", \
+        .key = {NFT_IFNAME, IP}, .data = {IP}}, \
+    [EXIT_PORTS + (i)] = {TABLE_INET, "exit_ports" v, "port forward", \
+        .key = {NFT_IFNAME, IP, NFT_PROTO, NFT_PORT}, .data = {IP, NFT_PORT}}, \
+    [EXIT_HAIRPIN + (i)] = {TABLE_INET, "exit_hairpin" v, "hairpin NAT", \
+        .key = {NFT_IFNAME, IP}, .data = {IP}, .flags = NFT_INTERVALS}, \
+    [EXIT_PUBLISHED + (i)] = {TABLE_INET, "exit_published" v, "forwarded port of the host", \
+        .key = {NFT_PROTO, NFT_PORT}, .data = {IP}}
+
+static const struct nft_set sets[EXIT_SETS] = {
+    [EXIT_INNER_ENDS] = {TABLE_INET, "exit_inner_ends", "exit", .key = {NFT_IFNAME}},
+    [EXIT_SWITCH_ENDS] = {TABLE_INET, "exit_switch_ends", "exit by a switch", .key = {NFT_IFNAME}},
+    [EXIT_ROUTED_ENDS] = {TABLE_INET, "exit_routed_ends", "exit without NAT", .key = {NFT_IFNAME}},
+    [EXIT_HOST_ENDS] = {TABLE_INET, "exit_host_ends", "exit by the host", .key = {NFT_IFNAME}},
+    SETS_OF(0, NFT_IPV4, "4"),
+    SETS_OF(1, NFT_IPV6, "6"),
+};
+
+#define BOTH(RULE) RULE("ip", "4"), RULE("ip6", "6")
+#define REPLY(verdict) {"ct direction reply " verdict, "a reply"}
+#define PORTS "meta l4proto { tcp, udp } "
+
+#define BLOCKED(ip, v) \
+    {ip " saddr . " ip " daddr @exit_blocked" v " counter drop", "a node, the underlay or a reserved address"}
+#define SPOOFED(ip, v) {"meta sdifname . " ip " saddr @exit_subnets" v " counter drop", "a guest's address from outside"}
+#define ROUTED_IN(ip, v) \
+    {"meta sdifname @exit_routed_ends meta sdifname . " ip " daddr @exit_subnets" v " return", "routed without NAT"}
+#define OPEN " meta mark set " MARK " accept"
+#define TRANSLATED_OUT(ip, v) {"oifname . " ip " saddr @exit_addresses" v OPEN, "from an address of the exit"}
+#define ROUTED_OUT(ip, v) \
+    {"oifname @exit_routed_ends oifname . " ip " saddr @exit_subnets" v OPEN, "routed without NAT"}
+
+#define PORT_IN(ip, v) \
+    {PORTS "dnat " ip " to iifname . " ip " daddr . meta l4proto . th dport map @exit_ports" v, "a port forward"}
+#define FLOAT_IN(ip, v) {"dnat " ip " to iifname . " ip " daddr map @exit_floating_in" v, "a floating address"}
+/* Not inside a router, where an address of the host may be a guest's. */
+#define ON_HOST "ct zone != 24576-32767 "
+static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX == 32767, "ON_HOST");
+#define PUBLISHED(ip, v) \
+    {"meta nfproto ipv" v " dnat " ip " to meta l4proto . th dport map @exit_published" v, "a port of the host"}
+#define FLOAT_OUT(ip, v) {"snat " ip " to oifname . " ip " saddr map @exit_floating_out" v, "a floating address"}
+#define SNAT(ip, v) {"meta nfproto ipv" v " snat " ip " to oifname map @exit_snat" v, "the router's address"}
+/* Else the target would answer the client directly, with its own address. */
+#define HAIRPIN(ip, v) \
+    {"ct status dnat snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, "from a guest to a forward"}
+
+static const struct nft_chain chains[] = {
+    {TABLE_INET, "exit_blocked", NULL, NFT_RULES(REPLY("accept"), BOTH(BLOCKED))},
+    {TABLE_INET, "exit_inbound", NULL, NFT_RULES(
+        REPLY("return"),
+        BOTH(SPOOFED),
+        {"ct status dnat return", "a forward"},
+        BOTH(ROUTED_IN),
+        {"counter drop", "no forward"})},
+    {TABLE_INET, "exit_from_router", NULL, NFT_RULES(
+        {"ct state { invalid, untracked } counter drop", "would not be translated"},
+        {"ct status & dnat == 0 goto exit_blocked", "to the outside"},
+        REPLY("accept"),
+        {"oifname != @exit_host_ends counter drop", "a port that another program forwards"})},
+    {TABLE_INET, "exit_published", NULL, NFT_RULES(BOTH(PUBLISHED))},
+
+    {TABLE_INET, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
+        {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
+    {TABLE_BRIDGE, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
+        {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
+    {TABLE_INET, "exit_input", "type filter hook input priority -5", NFT_RULES(
+        {"iifname != @exit_host_ends accept", "not from an exit"},
+        REPLY("accept"),
+        {"counter drop", "a guest to the host"})},
+    {TABLE_INET, "exit_forward", "type filter hook forward priority -5", NFT_RULES(
+        {"meta sdifname @exit_inner_ends jump exit_inbound", "from outside"},
+        {"oifname @exit_switch_ends goto exit_blocked", "to an exit switch"},
+        {"iifname @exit_host_ends goto exit_from_router", "from a router to the host's networks"},
+        {"oifname @exit_host_ends ct direction reply accept", "a reply"},
+        {"oifname @exit_host_ends ct status dnat accept", "a port of the host"},
+        {"oifname @exit_host_ends counter drop", "no forward"})},
+    {TABLE_INET, "exit_gate", "type filter hook postrouting priority 110", NFT_RULES(
+        {"oifname != @exit_inner_ends accept", "not to an exit"},
+        BOTH(TRANSLATED_OUT),
+        BOTH(ROUTED_OUT),
+        {"ip6 saddr { ::, fe80::/10 }" OPEN, "neighbour discovery"},
+        {"counter drop", "not translated"})},
+
+    {TABLE_INET, "exit_dnat", "type nat hook prerouting priority -101", NFT_RULES(
+        BOTH(PORT_IN),
+        BOTH(FLOAT_IN),
+        {ON_HOST "iifname != @isolated " PORTS "fib daddr type local goto exit_published", "to the host"})},
+    {TABLE_INET, "exit_dnat_local", "type nat hook output priority -101", NFT_RULES(
+        {"ip daddr 127.0.0.0/8 accept", "cannot be routed"},
+        {"ip6 daddr ::1 accept", "cannot be routed"},
+        {ON_HOST PORTS "fib daddr type local goto exit_published", "from the host to itself"})},
+    {TABLE_INET, "exit_snat", "type nat hook postrouting priority 99", NFT_RULES(
+        BOTH(FLOAT_OUT),
+        BOTH(SNAT),
+        BOTH(HAIRPIN),
+        {"iifname @exit_host_ends masquerade", "the host's address"})},
+};
+/* clang-format on */
+
+const struct nft_part part_exit = {
+    "exit", NFT_LIST(sets), NFT_LIST(chains), .needs = 1 << PART_ZONES};

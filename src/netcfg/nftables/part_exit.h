@@ -1,0 +1,29 @@
+/* part_exit.h: the sets of routers' exits. kinds/router_exit.h has the links.
+ */
+#ifndef KAR_NETCFG_NFTABLES_PART_EXIT_H
+#define KAR_NETCFG_NFTABLES_PART_EXIT_H
+
+#include "netcfg/nftables/part.h"
+
+/* The packet mark that opens the gate of an exit (TRAFFIC_GATE). The veth's other end clears it. */
+#define EXIT_MARK 0x6b617278
+
+/* Each set from EXIT_BLOCKED on is for IPv4, and the next one is the same for IPv6. */
+enum exit_set {
+    EXIT_INNER_ENDS,
+    EXIT_SWITCH_ENDS,                   /* inner ends whose outer end is in a switch */
+    EXIT_ROUTED_ENDS,                   /* inner ends without NAT */
+    EXIT_HOST_ENDS,                     /* outer ends of the host */
+    EXIT_BLOCKED,                       /* any source . destination */
+    EXIT_SUBNETS = EXIT_BLOCKED + 2,    /* inner end . subnet of its guests */
+    EXIT_ADDRESSES = EXIT_SUBNETS + 2,  /* inner end . its address */
+    EXIT_SNAT = EXIT_ADDRESSES + 2,     /* inner end → source */
+    EXIT_FLOAT_OUT = EXIT_SNAT + 2,     /* inner end . guest → floating address */
+    EXIT_FLOAT_IN = EXIT_FLOAT_OUT + 2, /* input interface . floating address → guest */
+    EXIT_PORTS = EXIT_FLOAT_IN + 2, /* input interface . address . protocol . port → guest . port */
+    EXIT_HAIRPIN = EXIT_PORTS + 2,     /* switch . subnet of the client → source */
+    EXIT_PUBLISHED = EXIT_HAIRPIN + 2, /* protocol . port of the host → address of an inner end */
+    EXIT_SETS = EXIT_PUBLISHED + 2
+};
+
+#endif

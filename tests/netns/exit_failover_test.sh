@@ -1,0 +1,77 @@
+#!/bin/bash
+# An exit switch with two exit nodes. One that dies is replaced; one that only loses its agent is not.
+# Prints how long the failover took.
+#
+#     far ── outside ── public (n1, n2)      203.0.113.100, 2001:db8::100, floating 203.0.113.101
+#                       web: a 10.1.0.11 on n3, b 10.1.0.12 on n2
+. "$(dirname "$0")/exit_lib.sh"
+
+exit_cluster 3
+tenant_apply <<'END'
+{kind: switch, name: public, nodes: [n1, n2], spec: {uplink: eth3}}
+{kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n1, n2], address: [203.0.113.100/24, "2001:db8::100/64"], gateway: [203.0.113.254, "2001:db8::254"], forwards: [{address: 203.0.113.101, to: 10.1.0.12}, {tcp: 2222, to: "10.1.0.11:80"}]}}
+{kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
+{kind: port, name: a, nodes: [n3], spec: {switch: web, type: veth, address: [10.1.0.11]}}
+{kind: port, name: b, nodes: [n2], spec: {switch: web, type: veth, address: [10.1.0.12]}}
+END
+tenant_guest 3 a 10.1.0.11/24 fd00:1::11/64
+tenant_guest 2 b 10.1.0.12/24
+for name in far a b; do serve $name 80; done
+
+traffic() { # when
+    check "$1: out by the router's address" "$(ask a 198.18.0.9 80)" "far 203.0.113.100"
+    check "$1: out by IPv6" "$(ask a 2001:db8:9::9 80)" "far $(full6 2001 db8 0 100)"
+    check "$1: in by the floating address" "$(ask far 203.0.113.101 80)" "b 203.0.113.254"
+    check "$1: in by a port" "$(ask far 203.0.113.100 2222)" "a 203.0.113.254"
+}
+traffic "at first"
+check "out by the floating address" "$(ask b 198.18.0.9 80)" "far 203.0.113.101"
+check "a guest reaches the floating address" "$(ask a 203.0.113.101 80)" "b 203.0.113.100"
+# On a busy machine n2 may have been ready much earlier than n1.
+[ "$(holders 203.0.113.100)" = n1 ] || {
+    must 1 router set red --exit-nodes n1 && must 1 router set red --exit-nodes n1,n2
+}
+soon "n1 alone has the address" differs n1 holders 203.0.113.100
+soon "the router shows its active exit node" differs n1 exit_node 3 red
+
+# n2 probes as soon as it suspects n1, and so has done it many times when n1 is unreachable.
+state_of_n1() { node 2 status -o json | gojq -r '.nodes[] | select(.name == "n1").member'; }
+takeovers() { grep -c 'n2 is the active exit node' "$LAB_DIR/n2.log"; }
+before=$(takeovers)
+node_kill 1
+soon "n2 finds n1 unreachable" differs unreachable state_of_n1
+sleep 3
+check "an exit node without its agent keeps the role" "$(holders 203.0.113.100) $(exit_node 2 red)" "n1 n1"
+check "and forwards" "$(ask a 198.18.0.9 80)" "far 203.0.113.100"
+node_start 1
+soon "its agent resumes the role" differs n1 exit_node 1 red
+soon "and is heard again" differs alive state_of_n1
+check "n2 has not taken over" "$(takeovers)" "$before"
+
+# The flow of b was tracked on n2 while that was the standby.
+flow_start a 198.18.0.9
+flow_start b 198.18.0.9
+check "both flows run" "$(flow_resumes a 0 | wc -l) $(flow_resumes b 0 | wc -l)" "1 1"
+node_kill 1
+cables 1 down
+died=${EPOCHREALTIME/./}
+resumed=$(flow_resumes a $((died + 500000)))
+check "a flow resumes when the exit node has died" "${resumed:+yes}" yes
+echo "failover_ms $(((${resumed:-0} - died) / 1000))"
+check "also that of a guest on the new exit node" "$(flow_resumes b $((died + 500000)) | wc -l)" 1
+traffic "after the failover"
+check "the standby is active" "$(exit_node 3 red)" n2
+
+# A reboot leaves none of the router's interfaces.
+ip -n n1 -brief link | sed -n 's/^\(x[rt]-[0-9a-f]*\).*/link delete \1/p' | ip -n n1 -batch -
+nsenter --net=/run/netns/n1 ip monitor address >"$LAB_DIR/addresses" &
+cables 1 up
+node_start 1
+soon "the returning node follows the active one" differs n2 exit_node 1 red
+soon "and is a standby" lacks 169.254.0.1 ip -n n1 neigh show nud permanent
+check_has "its addresses were watched" "$(<"$LAB_DIR/addresses")" 169.254.0.2
+check_none "it never had the router's addresses" found -E '203.0.113.10[01]|db8::100' "$LAB_DIR/addresses"
+check "there is no failback" "$(ask a 198.18.0.9 80) $(exit_node 3 red)" "far 203.0.113.100 n2"
+
+check_none "the logs" nodes_log_faults
+lab_end
