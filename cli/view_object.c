@@ -257,6 +257,21 @@ static void line_learning(struct table *t, const struct value *learning)
                 n[1], n[2], n[3], n[4]));
 }
 
+static void lines_of_vrf(struct table *t, const struct value *vrf)
+{
+    const struct value *overlays = value_get(vrf, "overlays");
+
+    line_value(t, "routing table", value_get(vrf, "table"), NULL);
+    for (size_t i = 0; value_is(overlays, VALUE_LIST) && i < overlays->n; i++) {
+        const char *name = value_get_text(overlays->v[i], "name");
+        struct buf b = BUF_INIT;
+        buf_printf(&b, "%s: ", name ? name : "?");
+        value_to_words(value_get(overlays->v[i], "gateways"), ", ", &b);
+        line_add(t, i == 0 ? "gateways" : "", STYLE_PLAIN, buf_cstr(&b));
+        buf_done(&b);
+    }
+}
+
 static void line_lacp(struct table *t, const struct value *lacp)
 {
     const char *partner = value_get_text(lacp, "partner");
@@ -393,7 +408,9 @@ static void lines_of_live(struct table *t, const struct value *live, const char 
     line_guest(t, value_get(live, "guest"));
     line_value(t, "addresses", value_get(live, "addresses"), NULL);
     line_value(t, "parent", value_get(live, "parent"), NULL);
-    line_value(t, "switch", value_get(live, "master"), NULL);
+    line_value(
+        t, value_get(live, "mac_table") ? "router" : "switch", value_get(live, "master"), NULL);
+    lines_of_vrf(t, value_get(live, "vrf"));
     line_value(t, "peer", value_get(live, "peer"), NULL);
     line_value(t, "ports", value_get(live, "ports"), NULL);
     line_users(t, live);

@@ -22,6 +22,7 @@
 #include "gossip/step.h"
 #include "kard/transport_stream_uv.h"
 #include "netcfg/state/netstate.h"
+#include "netcfg/state/vrf.h"
 
 enum {
     DATAGRAM_ROOM = 2048, /* more than GOSSIP_DATAGRAM_MAX: a longer one is seen to be */
@@ -267,7 +268,8 @@ static size_t of_interfaces(const struct config *c, const struct netstate *actua
         uint16_t port = port_of_any(c, x->prefix.ip.family);
         bool first = l && (!l->ours || l->kind == LINK_VLAN);
         if (!l || first != (i < actual->addrs.n) || l->loopback || !l->carrier ||
-            netlink_uint(l, NA_UP) == 0 || ip_is_link_local(&x->prefix.ip) || port == 0)
+            netlink_uint(l, NA_UP) == 0 || ip_is_link_local(&x->prefix.ip) || port == 0 ||
+            netstate_in_vrf(actual, l->name))
             continue;
         ret[n] = (struct network_address){.at = {x->prefix.ip, port}};
         memcpy(ret[n++].ifname, l->name, IFNAME_BYTES);

@@ -99,6 +99,26 @@ tenant_apply() {
     exit 1
 }
 
+# Deletes all ports, overlays, routers, firewalls and switches.
+tenant_delete_all() {
+    local kind id
+    for kind in port overlay router firewall switch; do
+        for id in $(node 1 $kind list -o json | gojq -r '.[].id'); do must 1 $kind delete "$id" --force --no-wait; done
+    done
+}
+
+# A node's links, addresses, routes, rules, sysctls, qdiscs and nftables. The kernel adds the rule with
+# preference 1000 for its first VRF, and never again, so kar must leave it.
+tenant_snapshot() { # node
+    on "n$1" sh -c 'ip -d -o link; ip -brief address; ip route show table all; ip -4 rule; ip -6 rule; tc qdisc
+        nft -s list ruleset; cd /proc/sys/net; grep -rs . ipv4/conf ipv6/conf' |
+        sed -e '/^1000:.*l3mdev/d' -e 's/ expires [0-9]*sec//'
+}
+
+tenant_changes() { # node, earlier snapshot; for soon
+    diff <(echo "$2") <(tenant_snapshot "$1") || sleep 2
+}
+
 # --- guests ---
 
 # Moves the peer of a veth port into a new namespace of the port's name, as eth0. A static IPv4 address
@@ -114,8 +134,8 @@ tenant_guest() { # node, port[:namespace], addresses… or dhcp
     for address in "${@:3}"; do
         case $address in
         dhcp) ;;
-        *:*) commands+=$'\n'"address add $address dev eth0"$'\n'"route replace ::/0 via fe80::1 dev eth0" ;;
-        *) commands+=$'\n'"address add $address dev eth0"$'\n'"route replace default via ${address%.*}.1" ;;
+        *:*) commands+=$'\n'"address replace $address dev eth0"$'\n'"route replace ::/0 via fe80::1 dev eth0" ;;
+        *) commands+=$'\n'"address replace $address dev eth0"$'\n'"route replace default via ${address%.*}.1" ;;
         esac
     done
     on "$name" sh -c "echo 0 >/proc/sys/net/ipv6/conf/$port-gst/accept_dad; exec ip -batch -" <<<"$commands" || exit 1

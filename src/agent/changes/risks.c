@@ -7,6 +7,7 @@
 #include "intent/router.h"
 #include "netcfg/host/management.h"
 #include "netcfg/kinds/router.h"
+#include "netcfg/state/vrf.h"
 #include "schema/hop.h"
 
 enum { STACK_DEPTH_MAX = 8, RISK_TYPES = 4 };
@@ -93,7 +94,8 @@ static const char *own_address(const struct search *s, const struct ip *ip)
 {
     for (size_t i = 0; i < s->actual->addrs.n; i++) {
         const struct netaddr *x = &s->actual->addrs.v[i];
-        if (ip_cmp(&x->prefix.ip, ip) == 0 && is_touched(s, x->link))
+        if (ip_cmp(&x->prefix.ip, ip) == 0 && is_touched(s, x->link) &&
+            !netstate_in_vrf(s->actual, x->link))
             return x->link;
     }
     return NULL;
@@ -140,7 +142,8 @@ static bool touches_address(const struct search *s)
 {
     for (size_t i = 0; i < s->actual->addrs.n; i++) {
         const struct netaddr *x = &s->actual->addrs.v[i];
-        if (!ip_is_link_local(&x->prefix.ip) && is_touched(s, x->link))
+        if (!ip_is_link_local(&x->prefix.ip) && is_touched(s, x->link) &&
+            !netstate_in_vrf(s->actual, x->link))
             return true;
     }
     return false;

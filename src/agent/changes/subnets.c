@@ -6,6 +6,7 @@
 
 #include "api/method.h"
 #include "base/mem.h"
+#include "intent/router.h"
 
 enum { OVERLAPS_MAX = 5 }; /* reported at once */
 
@@ -25,7 +26,8 @@ static bool routes_in_main_table(const struct netstate *host, const char *name)
 {
     const struct netlink *l = netstate_link(host, name);
     const struct netlink *master = l ? netstate_link(host, netlink_name(l, NA_MASTER)) : NULL;
-    return !l || (!l->loopback && !(master && strcmp(master->kind_text, "vrf") == 0));
+    return !l || (!l->loopback && !(master && (master->kind == LINK_VRF ||
+                                                  strcmp(master->kind_text, "vrf") == 0)));
 }
 
 /* Such a link has no routes. One of kar's is about to be brought up. */
@@ -128,6 +130,13 @@ static bool is_new(const struct netaddr *a, const struct netstate *host, const s
     return true;
 }
 
+/* Its link may not be in the VRF yet. */
+static bool is_tenants(const struct draft *d, const struct netaddr *a)
+{
+    const struct object *o = intent_get(d->after, &a->owner);
+    return o && (o->kind == KIND_ROUTER || overlay_is_routed(o));
+}
+
 void subnets_warn(
     const struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *host)
 {
@@ -136,7 +145,7 @@ void subnets_warn(
     struct errs found = {0};
     effects_of(d, plan, host, &x);
     for (size_t i = 0; i < plan->n; i++)
-        if (plan->v[i].type == KOP_ADDR_ADD)
+        if (plan->v[i].type == KOP_ADDR_ADD && !is_tenants(d, &plan->v[i].addr))
             subnet_add(&l, host, &plan->v[i].addr, is_new(&plan->v[i].addr, host, &x));
     for (size_t i = 0; l.n > 0 && i < host->addrs.n; i++) {
         const struct netaddr *kept = &host->addrs.v[i];

@@ -14,6 +14,7 @@
 #include "agent/members.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
 enum { READS_MAX = 256, UNANSWERED_MAX = 4 };
@@ -74,7 +75,7 @@ static bool address_add(struct agent *a, const struct netaddr *row, struct map *
     const struct netlink *l = netstate_link(actual, row->link);
     if (row->prefix.ip.family != 4 || ID_IS_ZERO(&row->owner) || row->home[0] || !l ||
         !l->carrier || netlink_is_routed(l) || !netlink_has(l, NA_MAC) ||
-        !netstate_addr(actual, row))
+        !netstate_addr(actual, row) || netstate_in_vrf(actual, row->link))
         return false;
     struct address_key key = key_of(l->index, &row->prefix.ip);
     if (map_get(&a->arp->addresses, &key, sizeof(key)))

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/changed_objects.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/rollback.h"
 #include "agent/members.h"
@@ -12,6 +13,7 @@
 #include "intent/ends.h"
 #include "intent/ifname.h"
 #include "intent/learning.h"
+#include "intent/router.h"
 #include "intent/static_entries.h"
 
 enum {
@@ -76,6 +78,8 @@ static void segment_free(struct segment *s)
 {
     struct learning *l = s->agent->learning;
     local_done(s);
+    declared_done(s);
+    entries_forget(s);
     device_set(s, &s->bridge, 0);
     device_set(s, &s->tunnel, 0);
     map_remove(&l->segments, s->overlay.b, sizeof(s->overlay.b));
@@ -150,6 +154,20 @@ static void reserve_node_addresses(struct segment *s, const struct object *o)
             reserve_ip(s, &x.prefix.ip);
 }
 
+static void reserve_gateways(struct segment *s, const struct object *o)
+{
+    const struct ip link_local = router_link_local();
+    struct prefix gateway;
+    s->routed = overlay_is_routed(o);
+    if (!overlay_subnet(o, 6, &s->subnet6))
+        s->subnet6 = (struct prefix){0};
+    for (uint8_t family = 4; family <= 6; family += 2)
+        if (overlay_gateway(o, family, &gateway))
+            reserve_ip(s, &gateway.ip);
+    if (s->routed)
+        reserve_ip(s, &link_local);
+}
+
 static void segment_read_static(struct segment *s, const struct intent *in, const struct object *o)
 {
     const rev_id *revision = &intent_entry(in, &o->id)->revs[0]->rev;
@@ -166,6 +184,7 @@ static void segment_read_static(struct segment *s, const struct intent *in, cons
             reserve_ip(s, &x.address);
     }
     reserve_node_addresses(s, o);
+    reserve_gateways(s, o);
     segment_schedule(s, &s->sync_at, 0);
 }
 
@@ -229,6 +248,21 @@ static void overlay_read(struct agent *a, const struct intent *in, const struct 
     segment_read_static(s, in, o);
 }
 
+/* A port's entries also depend on its overlay and its nodes. */
+static void ports_read(struct agent *a, const struct intent *in)
+{
+    struct learning *l = a->learning;
+    const struct changed_object *c;
+    bool all = changed_objects_all(a, &l->changed) || !l->began;
+    while ((c = changed_objects_next(a, &l->changed))) {
+        all |= c->kind == KIND_OVERLAY || c->kind == KIND_NODE;
+        if (!all && c->kind == KIND_PORT)
+            declared_read(a, in, &c->id);
+    }
+    if (all)
+        declared_read_all(a, in);
+}
+
 static void intent_read(struct agent *a)
 {
     struct learning *l = a->learning;
@@ -244,6 +278,7 @@ static void intent_read(struct agent *a)
         else
             segment_drop(s);
     }
+    ports_read(a, in);
     l->generation = a->generation;
     l->began = l->links_changed = true;
 }
@@ -404,6 +439,7 @@ void learning_done(struct agent *a)
     map_done(&l->segments);
     map_done(&l->by_device);
     map_done(&l->ports);
+    map_done(&l->declared);
     free(l->tasks.v);
     free(l->early.v);
     free(l->obsolete.v);

@@ -6,6 +6,7 @@
  *   notifications that differ ──────► learning_kernel ◄─────────┘
  *                                          └──► forwarding and neighbour entries
  *
+ * The addresses of port objects come from the intent instead (learning_declared).
  * The entries are soft state: they bypass the plan and the journal, and continue during a pause. */
 #ifndef KAR_AGENT_CONVERGE_LEARNING_H
 #define KAR_AGENT_CONVERGE_LEARNING_H
@@ -14,6 +15,7 @@
 #include "gossip/bindings.h"
 
 enum { LEARNING_PORT_MACS_MAX = 1024, LEARNING_PORT_IPS_MAX = 2048, LEARNING_IPS_SHOWN = 8 };
+enum { LEARNING_GUARDED_IPS_MAX = 16 }; /* beside the port's own and its shared ones */
 
 void learning_make(struct agent *a);
 void learning_hears(struct agent *a, const struct agent_event *ev);

@@ -5,6 +5,7 @@
 #include "agent/converge/learning.h"
 #include "agent/learning_wire.h"
 #include "agent/snoop.h"
+#include "intent/guest_port.h"
 
 enum segment_phase {
     SEGMENT_ACTIVE,
@@ -33,11 +34,17 @@ struct segment { /* one overlay on this node */
     time_ms ageing_ms;                  /* 0: addresses are never probed */
     time_ms sync_at, probe_at, drop_at; /* or TIME_NEVER */
     rev_id revision;
-    struct map configured;              /* set: addresses of `static` and `assigned` */
-    struct map static_macs, static_ips; /* sets, as the kernel has them */
-    struct map host_macs;               /* the same */
-    struct map quiet;                   /* MAC address → the struct port to which it is pinned */
-    struct map abandoned;               /* set of local MAC addresses that lost their last IP */
+    bool routed;           /* its bridge has the same addresses on every node */
+    struct prefix subnet6; /* len 0: none */
+    struct map configured; /* set: addresses of `static`, `assigned` and gateways */
+    struct map declared_macs, declared_ips; /* → struct declared */
+    struct map declared_names;              /* name of a port of this node → struct declared */
+    struct map shared;                      /* IP address → number of ports that share it */
+    bool contested;                         /* two ports declare one address */
+    struct map static_macs, static_ips;     /* sets, as the kernel has them */
+    struct map host_macs;                   /* the same */
+    struct map quiet;      /* MAC address → the struct port to which it is pinned */
+    struct map abandoned;  /* set of local MAC addresses that lost their last IP */
     struct map watches;    /* local IP address → struct ip_watch of learning_local.c */
     int error;             /* errno of a write since the last sync */
     unsigned failed_syncs; /* in a row */
@@ -48,9 +55,27 @@ struct segment { /* one overlay on this node */
 struct port { /* of a segment's bridge, except its tunnel */
     struct segment *segment;
     uint32_t link;
+    char name[IFNAME_BYTES]; /* empty: not known yet */
     bool up;
     bool full; /* a MAC address was refused */
     size_t quiet;
+};
+
+struct declared { /* a port object with a guest's MAC address */
+    object_id port;
+    struct { /* compared as bytes */
+        struct segment *segment;
+        char name[IFNAME_BYTES];
+        struct mac mac;
+        bool guarded;
+        struct ip ips[3]; /* IPv4, IPv6, link-local */
+        struct ip shared[PORT_SHARED_MAX];
+        size_t ips_n, shared_n;
+    } is;
+    struct {
+        node_id *v; /* never empty */
+        size_t n, cap;
+    } nodes;
 };
 
 enum sync_flags {
@@ -77,9 +102,11 @@ struct learning {
     struct map segments;  /* by overlay */
     struct map by_device; /* index of a bridge or tunnel → struct segment */
     struct map ports;     /* index → struct port */
+    struct map declared;  /* port id → struct declared */
     bool listening;
     bool began, links_changed, news, busy;
     uint64_t generation; /* of the intent, at the last refresh */
+    uint64_t changed;    /* cursor of changed_objects.h */
     time_ms at;          /* no timer of a segment is earlier */
     uint64_t seed;       /* of maps whose keys guests choose */
     struct {
@@ -120,9 +147,31 @@ void segment_schedule(const struct segment *s, time_ms *timer, time_ms in_ms);
 /* Of a bridge or tunnel; NULL: it belongs to none. */
 struct segment *segment_of_device(const struct agent *a, uint32_t link);
 
+/* --- learning_declared.c --- */
+
+/* Follows the intent for one object, which may be gone or no port; or for all. */
+void declared_read(struct agent *a, const struct intent *in, const object_id *port);
+void declared_read_all(struct agent *a, const struct intent *in);
+/* NULL: no port has the address. */
+const struct declared *declared_mac(const struct segment *s, const struct mac *mac);
+const struct declared *declared_ip(const struct segment *s, const struct ip *ip);
+/* As bindings_find, for the address of a port. Until its guest is heard, it is on the port's first
+ * node, and `port` is 0. */
+bool declared_find(
+    const struct segment *s, const struct mac *mac, const struct ip *ip, struct binding *ret);
+/* Whether the address may be learned there. */
+bool declared_permits_mac(struct port *p, const struct mac *mac);
+bool declared_permits_ip(struct port *p, const struct mac *mac, const struct ip *ip);
+void declared_rewrite_all(struct segment *s);
+void declared_done(struct segment *s);
+
 /* --- learning_kernel.c --- */
 
+/* Counts an announcement against the rate limit. */
+bool entries_may_announce(struct agent *a);
 void entries_task(struct segment *s, const struct mac *mac, const struct ip *ip, unsigned flags);
+/* Drops the tasks of a segment that is freed. */
+void entries_forget(const struct segment *s);
 void entries_notified(struct agent *a, const struct table_entry *x);
 void entries_binding_changed(struct segment *s, const struct binding *x);
 /* Reads all entries of the segment, and writes all of them again. */

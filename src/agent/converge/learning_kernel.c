@@ -26,11 +26,23 @@ void entries_task(struct segment *s, const struct mac *mac, const struct ip *ip,
     VEC_PUSH(&s->agent->learning->tasks, t);
 }
 
+void entries_forget(const struct segment *s)
+{
+    struct learning *l = s->agent->learning;
+    size_t kept = 0;
+    for (size_t i = 0; i < l->tasks.n; i++)
+        if (l->tasks.v[i].segment != s)
+            l->tasks.v[kept++] = l->tasks.v[i];
+    l->tasks.n = kept;
+}
+
 /* false: the kernel is to have no entry for it. */
 static bool find(
     const struct segment *s, const struct mac *mac, const struct ip *ip, struct binding *ret)
 {
-    return s->phase != SEGMENT_RETIRED && bindings_find(bindings_of(s), &s->overlay, mac, ip, ret);
+    return s->phase != SEGMENT_RETIRED &&
+           (declared_find(s, mac, ip, ret) ||
+               bindings_find(bindings_of(s), &s->overlay, mac, ip, ret));
 }
 
 static int end_cmp(const void *node, const void *end)
@@ -97,6 +109,11 @@ static void port_entry_seen(struct segment *s, const struct table_entry *e)
 {
     struct port *p = port_of(s, e->link);
     struct binding x;
+    if (!e->deleted && s->phase != SEGMENT_RETIRED && !declared_permits_mac(p, &e->mac)) {
+        VEC_PUSH(&s->agent->learning->obsolete, deletion_of(e));
+        entries_task(s, &e->mac, NULL, SYNC_EXPIRED);
+        return;
+    }
     if (!e->deleted && e->origin != ORIGIN_EXTERNAL) {
         if (!mac_is_static(s, &e->mac))
             local_learned(p, &e->mac, !s->restored);
@@ -164,18 +181,23 @@ void entries_notified(struct agent *a, const struct table_entry *x)
         entry_seen(s, x);
 }
 
-/* The bridge suppresses gratuitous ARP, so each node tells its own guests. An address without a
- * move may still have changed hands, if its former owner was withdrawn first. */
-static bool is_announced(struct agent *a, const struct binding *x)
+bool entries_may_announce(struct agent *a)
 {
     struct learning *l = a->learning;
-    if (x->gone || x->local || x->ip.family == 0)
-        return false;
     if (agent_now(a) - l->announced_since >= 1000) {
         l->announced_since = agent_now(a);
         l->announced = 0;
     }
-    return x->moves > 1 || l->announced++ < ANNOUNCEMENTS_PER_SECOND;
+    return l->announced++ < ANNOUNCEMENTS_PER_SECOND;
+}
+
+/* The bridge suppresses gratuitous ARP, so each node tells its own guests. An address without a
+ * move may still have changed hands, if its former owner was withdrawn first. */
+static bool is_announced(const struct segment *s, const struct binding *x)
+{
+    if (x->gone || x->local || x->ip.family == 0 || declared_ip(s, &x->ip))
+        return false;
+    return x->moves > 1 || entries_may_announce(s->agent);
 }
 
 /* The host may have addresses on the bridge, whose own frames it does not learn from. So it
@@ -185,7 +207,7 @@ static void advertise_bridge(struct segment *s)
 {
     struct binding x;
     bool found = bindings_find(bindings_of(s), &s->overlay, &s->mac, NULL, &x);
-    if (s->bridge != 0 && (!found || (!x.local && x.moves > 1)))
+    if (s->bridge != 0 && !s->routed && (!found || (!x.local && x.moves > 1)))
         (void)bindings_learn(
             bindings_of(s), &s->overlay, &s->mac, NULL, s->bridge, agent_now(s->agent));
 }
@@ -194,10 +216,11 @@ void entries_binding_changed(struct segment *s, const struct binding *x)
 {
     if (x->ip.family == 0 && memcmp(&x->mac, &s->mac, sizeof(s->mac)) == 0)
         advertise_bridge(s);
-    bool is_new_here = !x->gone && x->local && x->ip.family == 0 && x->moves <= 1;
+    bool is_new_here = !x->gone && x->local && x->ip.family == 0 && x->moves <= 1 &&
+                       !declared_mac(s, &x->mac);
     if (s->phase == SEGMENT_RETIRED || is_new_here) /* the bridge has it, and the tunnel has not */
         return;
-    unsigned flags = is_announced(s->agent, x) ? SYNC_ANNOUNCE : 0;
+    unsigned flags = is_announced(s, x) ? SYNC_ANNOUNCE : 0;
     entries_task(s, &x->mac, &x->ip, x->gone ? SYNC_GONE : flags);
 }
 
@@ -208,6 +231,8 @@ static void restore(struct segment *s, const struct table_entry *e)
 {
     struct binding x = {.overlay = s->overlay, .mac = e->mac};
     time_ms now = agent_now(s->agent);
+    if (e->table == TABLE_OF_NEIGHBOURS && declared_ip(s, &e->ip))
+        return;
     if (e->table == TABLE_OF_NEIGHBOURS) {
         x.ip = e->ip;
         if (!bindings_restore(bindings_of(s), &x, now)) /* it may have aged out meanwhile */
@@ -268,8 +293,10 @@ static void compare(struct segment *s, const struct table_entries *all)
             entry_seen(s, e);
         }
     }
-    if (s->phase != SEGMENT_RETIRED)
+    if (s->phase != SEGMENT_RETIRED) {
         bindings_each(bindings_of(s), &s->overlay, rewrite, &r);
+        declared_rewrite_all(s);
+    }
     map_done(&r.present);
 }
 
@@ -320,7 +347,7 @@ static void write_mac(const struct sync_task *t, struct table_entries *ret)
     const struct ip *to = found ? endpoint_of(s, &x) : NULL;
     if (!found && s->phase == SEGMENT_LEAVING)
         return;
-    if (found && x.local) {
+    if (found && x.local && x.port != 0) {
         e.table = TABLE_OF_TUNNEL;
         e.deleted = true;
         VEC_PUSH(ret, e);
@@ -366,7 +393,7 @@ static void announce(const struct sync_task *t)
     const struct segment *s = t->segment;
     const struct learning_wire *w = s->agent->opt.learning;
     struct guest_frame f = {.link = s->bridge};
-    if (s->bridge == 0 || ip_is_static(s, &t->ip))
+    if (s->bridge == 0 || ip_is_static(s, &t->ip) || s->phase == SEGMENT_RETIRED)
         return;
     snoop_announcement(&(struct snooped){.mac = t->mac, .ip = t->ip}, &f);
     w->send(w->ctx, &f);

@@ -97,7 +97,8 @@ static void abandon_if_bare(struct segment *s, struct mac mac)
     struct binding x;
     size_t ips = 0;
     bindings_each_ip(bindings_of(s), &s->overlay, &mac, count_ip, &ips);
-    if (ips > 0 || !bindings_find(bindings_of(s), &s->overlay, &mac, NULL, &x) || !x.local)
+    if (ips > 0 || declared_mac(s, &mac) ||
+        !bindings_find(bindings_of(s), &s->overlay, &mac, NULL, &x) || !x.local)
         return;
     if (p)
         quiet_withdraw(p, mac);
@@ -159,6 +160,8 @@ void ports_refresh(struct agent *a, const struct netstate *actual)
         const struct netlink *l = map_get(&links, &p->link, sizeof(p->link));
         const struct netlink *master = l ? netstate_link(actual, netlink_name(l, NA_MASTER)) : NULL;
         bool attached = master && master->index == s->bridge;
+        if (l)
+            memcpy(p->name, l->name, sizeof(p->name));
         p->up = attached && l->carrier;
         if (p->up)
             continue;
@@ -337,6 +340,8 @@ static bool frame_seen(struct agent *a, uint32_t link, const struct snooped *sai
         return true;
     if (!is_on_port(s, &said->mac, link))
         return false;
+    if (!declared_permits_ip(p, &said->mac, &said->ip))
+        return true;
     bool advertised = learn_ip(p, said);
     if (said->gratuitous && s->tunnel != 0 && (!advertised || s->has_outside)) {
         struct guest_frame f = {.link = s->tunnel}; /* the bridge suppressed the original */

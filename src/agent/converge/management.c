@@ -11,6 +11,7 @@
 #include "agent/converge/converge.h"
 #include "agent/state.h"
 #include "netcfg/host/management.h"
+#include "netcfg/state/vrf.h"
 
 void agent_logged_in(void *ctx, const char *address)
 {
@@ -23,7 +24,7 @@ void agent_logged_in(void *ctx, const char *address)
 static const char *link_of(const struct netstate *s, const struct ip *ip)
 {
     for (size_t i = 0; ip->family && i < s->addrs.n; i++)
-        if (ip_cmp(&s->addrs.v[i].prefix.ip, ip) == 0)
+        if (ip_cmp(&s->addrs.v[i].prefix.ip, ip) == 0 && !netstate_in_vrf(s, s->addrs.v[i].link))
             return s->addrs.v[i].link;
     return NULL;
 }

@@ -251,6 +251,23 @@ static struct value *live_mac_table(const struct netlink *link)
     return v;
 }
 
+/* Of a router: its table, and the gateway addresses on each of its switches. */
+static struct value *live_vrf(const struct live *l, const struct netlink *vrf)
+{
+    struct value *v = value_map();
+    value_set_int(v, "table", (int64_t)netlink_uint(vrf, NA_VRF_TABLE));
+    struct value *list = value_set(v, "overlays", value_list());
+    for (size_t i = 0; rows_each(&l->ports, vrf->name, &i);) {
+        const struct netlink *link = &l->state.links.v[i - 1];
+        if (link->kind != LINK_BRIDGE)
+            continue;
+        struct value *overlay = value_add(list, value_map());
+        value_set_text(overlay, "name", link->name);
+        value_set(overlay, "gateways", live_addresses(l, link->name));
+    }
+    return v;
+}
+
 /* --- an interface, an object ------------------------------------------------------------------ */
 
 static void set_name(
@@ -285,9 +302,9 @@ struct value *live_link(const struct live *l, const struct netlink *link)
     value_set_text(v, "ifname", link->name);
     value_set_bool(v, "up", netlink_has(link, NA_UP) && link->attr[NA_UP].u);
     value_set_bool(v, "carrier", link->carrier);
-    if (netlink_has(link, NA_MAC))
+    if (netlink_has(link, NA_MAC) && link->kind != LINK_VRF)
         value_set_text(v, "mac", mac_format(&link->attr[NA_MAC].mac, text));
-    if (netlink_has(link, NA_MTU))
+    if (netlink_has(link, NA_MTU) && link->kind != LINK_VRF)
         value_set_int(v, "mtu", (int64_t)link->attr[NA_MTU].u);
     value_set(v, "addresses", live_addresses(l, link->name));
     set_name(v, "parent", link, NA_PARENT);
@@ -298,6 +315,8 @@ struct value *live_link(const struct live *l, const struct netlink *link)
         value_set(v, "ports", live_ports(l, link->name));
         value_set(v, "mac_table", live_mac_table(link));
     }
+    if (link->kind == LINK_VRF)
+        value_set(v, "vrf", live_vrf(l, link));
     if (link->kind == LINK_BOND)
         value_set(v, "members", live_members(l, link));
     if (link->lacp.aggregator)

@@ -6,6 +6,7 @@
 
 #include "intent/intent.h"
 #include "netcfg/host/adopt.h"
+#include "netcfg/state/vrf.h"
 #include "schema/hop.h"
 
 enum { MANAGEMENT_DEPTH_MAX = 8 }; /* VLAN on a switch on a VLAN on a bond: what people build */
@@ -102,7 +103,7 @@ static const struct netlink *link_with(const struct netstate *s, const struct ip
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *a = &s->addrs.v[i];
         const struct netlink *l = ip_cmp(&a->prefix.ip, ip) ? NULL : netstate_link(s, a->link);
-        if (l && !netlink_is_routed(l))
+        if (l && !netlink_is_routed(l) && !netstate_in_vrf(s, l->name))
             return l;
     }
     return NULL;

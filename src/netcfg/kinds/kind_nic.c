@@ -9,6 +9,7 @@
 #include "netcfg/host/nic.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/altname.h"
+#include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
 enum { METRIC_NIC = 1024 }; /* behind the host's own routes, before those of VLANs (adr/0005) */
@@ -140,7 +141,7 @@ static void check_nic_gateway(
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
         const struct netaddr *a = &h->actual->addrs.v[i];
         bool on = strcmp(a->link, l->name) == 0;
-        if (ip_cmp(&a->prefix.ip, &gateway) == 0)
+        if (ip_cmp(&a->prefix.ip, &gateway) == 0 && !netstate_in_vrf(h->actual, a->link))
             why_ = err_text_format(&t, "%s on %s has the gateway's address", a->link, h->node);
         else if (on && prefix_is_edge(&a->prefix, &gateway))
             why_ = "the gateway is the network or broadcast address of the subnet";

@@ -49,6 +49,13 @@ static void look_beside(struct beside *b, const struct netaddr *a, const char *l
     }
 }
 
+static bool is_in_vrf(const struct renderer *r, const char *link)
+{
+    const struct netlink *l = render_find(r, link);
+    const struct netlink *master = l != NULL ? render_find(r, netlink_name(l, NA_MASTER)) : NULL;
+    return master != NULL && master->kind == LINK_VRF;
+}
+
 /* Among the addresses that will be there: those that objects give, and the host's own. `only`: on
  * this link; NULL: on any. */
 static struct beside link_beside(const struct renderer *r, const struct ip *ip, const char *only)
@@ -57,7 +64,7 @@ static struct beside link_beside(const struct renderer *r, const struct ip *ip, 
     struct beside b = {.ip = ip};
     for (size_t i = 0; i < r->out->addrs.n; i++) {
         const struct netaddr *a = &r->out->addrs.v[i];
-        if (only == NULL || strcmp(a->link, only) == 0)
+        if (only == NULL ? !is_in_vrf(r, a->link) : strcmp(a->link, only) == 0)
             look_beside(&b, a, a->link);
     }
     for (size_t i = 0; i < s->addrs.n; i++) {

@@ -148,7 +148,7 @@ void render_overlay_gateway(struct renderer *r, const struct object *overlay)
 static bool render_router(struct renderer *r, const struct object *o)
 {
     if (!render_needs(r, o, KF_VRF) || !render_needs(r, o, KF_NFTABLES) ||
-        !render_name_is_free(r, o, o->name))
+        !render_needs(r, o, KF_NFT_BRIDGE) || !render_name_is_free(r, o, o->name))
         return false;
     uint16_t number = choose_number(r, o);
     if (number == 0)
@@ -204,6 +204,7 @@ static void router_needs(struct here *h)
         here_need(h, KF_NFT_NAT, "/spec/exit");
         here_need(h, KF_NFT_CONNTRACK, "/spec/exit");
     }
+    here_need(h, KF_NFT_BRIDGE, "");
 }
 
 const struct kind_netcfg netcfg_of_router = {

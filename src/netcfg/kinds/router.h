@@ -42,5 +42,7 @@ bool render_router_is_ready(struct renderer *r, const struct object *overlay);
 void render_overlay_gateway(struct renderer *r, const struct object *overlay);
 /* What the routers need of the whole host, after all kinds. */
 void render_routers(struct renderer *r);
+/* router_filter.c: when the desired state is complete and sorted. */
+void render_router_filter(struct renderer *r);
 
 #endif

@@ -7,11 +7,13 @@
 #include <string.h>
 
 extern const struct nft_part part_filter;
+extern const struct nft_part part_router;
 extern const struct nft_part part_guard, part_exit, part_zones, part_firewall;
 
 static const struct nft_part *const nft_parts[PARTS] = {
     [PART_FILTER] = &part_filter,
     [PART_GUARD] = &part_guard,
+    [PART_ROUTER] = &part_router,
     [PART_EXIT] = &part_exit,
     [PART_ZONES] = &part_zones,
     [PART_FIREWALL] = &part_firewall,

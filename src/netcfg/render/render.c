@@ -137,6 +137,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     rows_drop_duplicates(&out, ROW_ROUTE);
     rows_drop_duplicates(&out, ROW_FORWARDING);
     rows_drop_duplicates(&out, ROW_WIREGUARD);
+    render_router_filter(&r);
     render_filter(&r);
     netstate_sort(&out);
     rows_drop_duplicates(&out, ROW_FILTER);

@@ -15,6 +15,7 @@
 #include "netcfg/render/render_parts.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/tunnels.h"
+#include "netcfg/state/vrf.h"
 
 static struct netfilter entry_of(const struct netlink *l, enum filter_role role)
 {
@@ -151,6 +152,8 @@ static void filter_switch(struct renderer *r, const struct netlink *l, const str
 {
     const struct object *o = intent_get(r->in, &l->owner);
     struct netfilter f = entry_of(l, FILTER_ISOLATE);
+    if (netstate_in_vrf(l->set != 0 ? r->out : r->host->actual, l->name))
+        return; /* kinds/router_filter.c */
     if (map_get_str(confined, l->name) != NULL)
         memcpy(f.underlay, l->name, sizeof(f.underlay));
     if (o != NULL && map_get_str(host_links, l->name) == NULL &&

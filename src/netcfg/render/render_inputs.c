@@ -8,6 +8,7 @@
 #include "netcfg/render/render_parts.h"
 
 #include "base/yield.h"
+#include "netcfg/state/vrf.h"
 
 static void add_text(struct buf *b, const char *s)
 {
@@ -95,6 +96,9 @@ static void add_hostrow(struct buf *b, enum row_kind k, const void *row)
 void render_inputs(const struct render_host *host, const struct netstate *desired, struct buf *ret)
 {
     const struct netstate *s = host->actual;
+    /* The packet filter then follows the host's addresses (kinds/router_filter.c). */
+    bool fenced = host->loans != NULL && (borrowed_find(host->loans, "all", LOAN_FORWARDING4) ||
+                                             borrowed_find(host->loans, "all", LOAN_FORWARDING6));
     buf_add(ret, host->features->has, sizeof(host->features->has));
     render_cable_inputs(s, ret);
     for (size_t i = 0; i < s->links.n; i++) {
@@ -108,7 +112,8 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
         buf_add(ret, &s->forwardings.n, sizeof(s->forwardings.n));
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netlink *l = netstate_link(s, s->addrs.v[i].link);
-        if ((l != NULL && !l->ours) || render_address_is_given(host->features, &s->addrs.v[i]))
+        if ((l != NULL && (!l->ours || (fenced && !netstate_in_vrf(s, l->name)))) ||
+            render_address_is_given(host->features, &s->addrs.v[i]))
             add_address(ret, &s->addrs.v[i]);
     }
     for (size_t i = 0; i < s->routes.n; i++)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
@@ -231,6 +232,23 @@ int addresses_settle(struct kernel_nl *k, const struct kop *ops, size_t n, struc
     return r == 0 ? request_flush(k, NULL, e) : r;
 }
 
+/* Several nodes have a router's addresses, at the same time or after a failover. */
+static bool is_routers(const struct kernel_cache *c, uint32_t index)
+{
+    const struct link_row *l = kernel_cache_link(c, index);
+    const struct link_row *peer = l != NULL && l->link.ours && !l->link.peer_netns
+                                      ? kernel_cache_link(c, l->link.peer_index)
+                                      : NULL;
+    const struct link_row *ends[] = {l, peer};
+    for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
+        const struct link_row *master = ends[i] ? kernel_cache_link(c, ends[i]->master_index)
+                                                : NULL;
+        if (master != NULL && master->link.kind == LINK_VRF)
+            return true;
+    }
+    return false;
+}
+
 static int addr_change(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
 {
@@ -243,10 +261,12 @@ static int addr_change(
         return request_add(k,
             replay(a, index, NLM_F_CREATE | NLM_F_EXCL, a->prefix.ip.family == 6 ? IFA_F_NODAD : 0),
             i, NULL, results, e);
+    bool six = add && a->prefix.ip.family == 6;
     struct nl_msg *m = add ? message_new(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL)
                            : message_new(RTM_DELADDR, 0);
     struct ifaddrmsg ifa = {.ifa_family = a->prefix.ip.family == 4 ? AF_INET : AF_INET6,
         .ifa_prefixlen = a->prefix.len,
+        .ifa_flags = six && is_routers(&k->cache, index) ? IFA_F_NODAD : 0,
         .ifa_index = index};
     nlmsg_append(m, &ifa, sizeof(ifa), NLMSG_ALIGNTO);
     put_ip(m, IFA_LOCAL, IFA_LOCAL, &a->prefix.ip);

@@ -32,7 +32,7 @@
 #include "netcfg/state/netvalue.h"
 
 static const char *const state_kinds[] = {"nic", "bridge", "vlan", "vxlan", "tap", "veth", "bond",
-    "dummy", "wireguard", "geneve", "gretap"};
+    "dummy", "wireguard", "geneve", "gretap", "vrf", "ifb"};
 
 static inline object_id state_object(char letter)
 {

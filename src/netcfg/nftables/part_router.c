@@ -1,0 +1,54 @@
+/* part_router.c: what guests may send to their gateway, and what the host does not forward.
+ *
+ * A packet that arrives in a VRF has the VRF as its input interface, and its switch as `sdif`. Only
+ * neighbour discovery keeps the switch, and so does everything on a switch that has lost its VRF.
+ * No rule needs connection tracking. */
+#include "netcfg/nftables/part_router.h"
+
+/* clang-format off */
+static const struct nft_set sets[] = {
+    [ROUTER_VRFS] = {TABLE_INET, "router_vrfs", "router", .key = {NFT_IFNAME}},
+    [ROUTER_SWITCHES] = {TABLE_INET, "router_switches", "routed switch", .key = {NFT_IFNAME}},
+    [ROUTER_GATEWAYS4] = {TABLE_INET, "router_gateways4", "gateway", .key = {NFT_IFNAME, NFT_IPV4}},
+    [ROUTER_GATEWAYS6] = {TABLE_INET, "router_gateways6", "gateway", .key = {NFT_IFNAME, NFT_IPV6}},
+    [ROUTER_TUNNELS] = {TABLE_BRIDGE, "router_tunnels", "routed tunnel", .key = {NFT_IFNAME}},
+    [ROUTER_UPLINKS] = {TABLE_INET, "router_uplinks", "interface without forwarding", .key = {NFT_NFPROTO, NFT_IFNAME}},
+    [ROUTER_BRIDGED] = {TABLE_INET, "router_bridged", "bridge", .key = {NFT_IFNAME, NFT_IFNAME}},
+};
+
+/* Protocols are numbers, because nft needs /etc/protocols for their names. */
+#define DNS "meta l4proto { 6, 17 } th dport 53 "
+#define DISCOVERY {"icmpv6 type { nd-router-solicit, nd-neighbor-solicit, nd-neighbor-advert } accept", "neighbour discovery"}
+
+static const struct nft_chain chains[] = {
+    {TABLE_INET, "router_gateway", NULL, NFT_RULES(
+        {"icmp type { echo-request, echo-reply } accept", "ping"},
+        {"icmpv6 type { echo-request, echo-reply } accept", "ping"},
+        DISCOVERY,
+        {"meta nfproto ipv4 udp dport 67 meta sdifname @router_switches accept", "DHCP"},
+        {DNS "meta sdifname . ip daddr @router_gateways4 accept", "DNS"},
+        {DNS "meta sdifname . ip6 daddr @router_gateways6 accept", "DNS"},
+        {"counter drop", "not a service of the gateway"})},
+    {TABLE_INET, "router_switch", NULL, NFT_RULES(
+        DISCOVERY,
+        {"counter drop", "not neighbour discovery, or outside its VRF"})},
+    {TABLE_INET, "router_input", "type filter hook input priority -10", NFT_RULES(
+        {"iifname @router_vrfs goto router_gateway", "from a tenant"},
+        {"iifname @router_switches goto router_switch", "from a tenant"})},
+    /* With br_netfilter, bridged frames pass this hook, too. */
+    {TABLE_INET, "router_forward", "type filter hook forward priority -10", NFT_RULES(
+        {"iifname @router_vrfs accept", "routed within a tenant"},
+        {"iifname . oifname @router_bridged accept", "bridged, not routed"},
+        {"iifname @router_switches counter drop", "from a switch outside its VRF"},
+        {"oifname @router_switches counter drop", "to a switch outside its VRF"},
+        {"meta nfproto . iifname @router_uplinks meta nfproto . oifname @router_uplinks counter drop",
+            "forwarding is on only for routers"})},
+    {TABLE_BRIDGE, "router_tunnel", NULL, NFT_RULES(
+        {"udp dport { 67, 68, 546, 547 } counter drop", "each node serves DHCP itself"},
+        {"icmpv6 type { nd-router-solicit, nd-router-advert } counter drop", "each node advertises itself"})},
+    {TABLE_BRIDGE, "router_postrouting", "type filter hook postrouting priority -10", NFT_RULES(
+        {"oifname @router_tunnels goto router_tunnel", "to another node"})},
+};
+/* clang-format on */
+
+const struct nft_part part_router = {"router", NFT_LIST(sets), NFT_LIST(chains)};

@@ -1,0 +1,17 @@
+/* part_router.h: the sets of the routers' packet filter (part_router.c). */
+#ifndef KAR_NETCFG_NFTABLES_PART_ROUTER_H
+#define KAR_NETCFG_NFTABLES_PART_ROUTER_H
+
+#include "netcfg/nftables/part.h"
+
+enum router_set {
+    ROUTER_VRFS,      /* VRF */
+    ROUTER_SWITCHES,  /* switch of a routed overlay */
+    ROUTER_GATEWAYS4, /* switch . address */
+    ROUTER_GATEWAYS6,
+    ROUTER_TUNNELS, /* VXLAN device of a routed overlay */
+    ROUTER_UPLINKS, /* IP family . interface of the host */
+    ROUTER_BRIDGED, /* bridge . the same bridge */
+};
+
+#endif

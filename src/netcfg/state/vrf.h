@@ -1,0 +1,15 @@
+/* vrf.h: the links in routers' VRFs. Their addresses and routes are a tenant's, not the host's. */
+#ifndef KAR_NETCFG_VRF_H
+#define KAR_NETCFG_VRF_H
+
+#include "netcfg/state/netstate.h"
+
+static inline bool netstate_in_vrf(const struct netstate *s, const char *link)
+{
+    const struct netlink *l = netstate_link(s, link);
+    const char *name = l != NULL ? netlink_name(l, NA_MASTER) : "";
+    const struct netlink *master = name[0] ? netstate_link(s, name) : NULL;
+    return master != NULL && master->kind == LINK_VRF;
+}
+
+#endif

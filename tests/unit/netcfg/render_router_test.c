@@ -1,0 +1,208 @@
+/* Routers on the fake kernel: numbers, host-wide settings, and the way back from any point of a
+ * plan. tests/netns/router_test.sh sends the packets. */
+#include "netcfg/kinds/router.h"
+#include "netcfg/rows/row.h"
+#include "render_world.h"
+
+#define HOST "link eth0 nic up=1 mtu=1500 master=\naddr eth0 192.0.2.1/24\n"
+#define OVERLAY(settings)                                                   \
+    "{" settings "\"underlay\":\"eth0\",\"endpoints\":[{\"node\":\"n1\"}]," \
+    "\"subnet\":[\"10.1.0.0/24\",\"fd00:1::/64\"]}"
+#define RED "\"router\":\"red\","
+
+static void apply_all(struct netstate *s, const struct plan *p, size_t n)
+{
+    struct err e;
+    for (size_t i = 0; i < n; i++)
+        if (netstate_apply(s, &p->v[i], &e) != 0)
+            fail_msg("%s", e.what);
+}
+
+/* What the journal restores after a crash behind each operation. */
+static void expect_undone(const struct world *w, const struct plan *p)
+{
+    struct plan undo, stored;
+    struct err e;
+    plan_invert(p, &w->actual, &undo);
+    struct value *journal = plan_to_value(&undo);
+    assert_int_equal(plan_from_value(journal, &stored, &e), 0);
+    for (size_t n = 0; n <= p->n; n++) {
+        struct netstate s;
+        netstate_copy(&s, &w->actual);
+        apply_all(&s, p, n);
+        for (size_t i = 0; i < stored.n; i++)
+            (void)netstate_apply(&s, &stored.v[i], &e);
+        assert_int_equal(s.links.n, w->actual.links.n);
+        assert_int_equal(s.forwardings.n, w->actual.forwardings.n);
+        assert_true(rows_equal(&s, &w->actual, ROW_ACCEPT_RA));
+        assert_true(rows_equal(&s, &w->actual, ROW_VRF_RULE));
+        assert_true(rows_equal(&s, &w->actual, ROW_UNREACHABLE));
+        assert_true(rows_equal(&s, &w->actual, ROW_ADDR));
+        netstate_done(&s);
+    }
+    value_free(journal);
+    plan_done(&stored);
+    plan_done(&undo);
+}
+
+/* One round of the reconciler, with its saved values. A second plan must be empty. */
+static void converge(struct world *w)
+{
+    struct borrowed added, over;
+    struct plan p;
+    world_render(w);
+    plan_make(&w->desired, &w->actual, &w->loans, &p);
+    expect_undone(w, &p);
+    borrowed_missing(&w->loans, &w->desired, &w->actual, &added);
+    for (size_t i = 0; i < added.n; i++) {
+        struct value *stored = loan_to_value(&added.v[i]);
+        struct loan l;
+        assert_int_equal(loan_from_value(stored, &l, NULL), 0);
+        borrowed_add(&w->loans, &l);
+        value_free(stored);
+    }
+    apply_all(&w->actual, &p, p.n);
+    plan_done(&p);
+    world_render(w);
+    plan_make(&w->desired, &w->actual, &w->loans, &p);
+    char *text = plan_text(&p);
+    assert_string_equal(text, "");
+    borrowed_settled(&w->loans, &w->desired, &w->actual, &over);
+    for (size_t i = 0; i < over.n; i++)
+        borrowed_remove(&w->loans, over.v[i].link, over.v[i].attr);
+    free(text);
+    plan_done(&p);
+    borrowed_done(&added);
+    borrowed_done(&over);
+}
+
+static void tenant_open(struct world *w, bool forwards)
+{
+    world_open(w, HOST);
+    VEC_PUSH(&w->actual.accept_ras, ((struct netaccept_ra){.interface = "eth0"}));
+    if (forwards)
+        VEC_PUSH(&w->actual.forwardings, ((struct netforwarding){.family = 6}));
+    world_add(w, KIND_ROUTER, "red", "all", "{}");
+    world_add(w, KIND_OVERLAY, "web", "all", OVERLAY(RED));
+    converge(w);
+    assert_string_equal(netlink_name(netstate_link(&w->actual, "web"), NA_MASTER), "red");
+    assert_int_equal(w->actual.forwardings.n, 1);
+}
+
+static void tenant_delete(struct world *w)
+{
+    world_delete(w, KIND_OVERLAY, "web");
+    world_delete(w, KIND_ROUTER, "red");
+    converge(w);
+    assert_int_equal(w->actual.vrf_rules.n + w->actual.unreachables.n + w->actual.elements.n, 0);
+    assert_null(borrowed_find(&w->loans, "all", LOAN_FORWARDING6));
+    assert_null(borrowed_find(&w->loans, "eth0", LOAN_ACCEPT_RA));
+}
+
+static void forwarding_goes_with_the_last_router(void **state)
+{
+    (void)state;
+    struct world w;
+    tenant_open(&w, false);
+    assert_true(w.actual.accept_ras.v[0].always);
+    tenant_delete(&w);
+    assert_int_equal(w.actual.forwardings.n, 0);
+    assert_false(w.actual.accept_ras.v[0].always);
+    world_close(&w);
+}
+
+static void forwarding_that_was_on_is_left_alone(void **state)
+{
+    (void)state;
+    struct world w;
+    tenant_open(&w, true);
+    assert_false(w.actual.accept_ras.v[0].always);
+    tenant_delete(&w);
+    assert_int_equal(w.actual.forwardings.n, 1);
+    world_close(&w);
+}
+
+static void forwarding_stays_for_a_nat_bridge_that_came_later(void **state)
+{
+    (void)state;
+    struct world w;
+    struct netaddr address = {.link = "virbr0", .prefix = {{4, {192, 168, 122, 1}}, 24}};
+    tenant_open(&w, false);
+    netlink_set_name(netstate_add_link(&w.actual, "virbr0", LINK_BRIDGE), NA_MASTER, "");
+    VEC_PUSH(&w.actual.addrs, address);
+    netstate_sort(&w.actual);
+    tenant_delete(&w);
+    assert_int_equal(w.actual.forwardings.n, 1);
+    assert_true(w.actual.accept_ras.v[0].always);
+    world_close(&w);
+}
+
+static struct router_ids ids_of(const struct world *w, const char *name)
+{
+    struct router_ids ids;
+    assert_true(netstate_router_ids(&w->actual, world_find(w, KIND_ROUTER, name), &ids));
+    return ids;
+}
+
+/* red has the table that blue would choose first. */
+static void a_router_keeps_its_number_and_shares_none(void **state)
+{
+    (void)state;
+    struct world w;
+    tenant_open(&w, false);
+    world_add(&w, KIND_ROUTER, "blue", "all", "{}");
+    world_render(&w);
+    uint64_t table = netlink_uint(netstate_link(&w.desired, "blue"), NA_VRF_TABLE);
+    netlink_set_uint(netstate_link(&w.actual, "red"), NA_VRF_TABLE, table);
+    converge(&w);
+    assert_int_equal(ids_of(&w, "red").table, table);
+    assert_int_not_equal(ids_of(&w, "blue").table, table);
+    assert_int_not_equal(ids_of(&w, "blue").zone, ids_of(&w, "red").zone);
+    assert_int_equal(w.actual.unreachables.n, 4);
+    world_close(&w);
+}
+
+/* Joining a VRF flushes the IPv6 addresses of a link. */
+static void an_overlay_moves_to_another_router_in_one_plan(void **state)
+{
+    (void)state;
+    struct world w;
+    tenant_open(&w, false);
+    world_add(&w, KIND_ROUTER, "blue", "all", "{}");
+    converge(&w);
+    struct change *c = test_edit(&w.n1, ++w.wall, w.in, &world_find(&w, KIND_OVERLAY, "web")->id,
+        test_object(KIND_OVERLAY, "web", "all", OVERLAY("\"router\":\"blue\",")));
+    intent_apply(w.in, c);
+    change_free(c);
+    converge(&w);
+    assert_string_equal(netlink_name(netstate_link(&w.actual, "web"), NA_MASTER), "blue");
+    world_close(&w);
+}
+
+static void a_blocked_router_keeps_what_isolates_it(void **state)
+{
+    (void)state;
+    struct world w;
+    struct netstate before;
+    tenant_open(&w, false);
+    netstate_copy(&before, &w.actual);
+    w.features.has[KF_VRF] = false;
+    converge(&w);
+    assert_true(w.notes.n > 0);
+    assert_true(netstate_equal(&before, &w.actual));
+    netstate_done(&before);
+    world_close(&w);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(forwarding_goes_with_the_last_router),
+        cmocka_unit_test(forwarding_that_was_on_is_left_alone),
+        cmocka_unit_test(forwarding_stays_for_a_nat_bridge_that_came_later),
+        cmocka_unit_test(a_router_keeps_its_number_and_shares_none),
+        cmocka_unit_test(an_overlay_moves_to_another_router_in_one_plan),
+        cmocka_unit_test(a_blocked_router_keeps_what_isolates_it),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
