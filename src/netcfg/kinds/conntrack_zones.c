@@ -57,7 +57,11 @@ static bool router_of(const struct renderer *r, const struct netlink *l, struct 
 {
     const struct object *o = is_switch(l) ? intent_get(r->in, &l->owner) : NULL;
     const struct object *router = overlay_is_routed(o) ? overlay_router(r->in, o) : NULL;
-    return router != NULL && netstate_router_ids(r->out, router, ret);
+    const struct netlink *vrf = router != NULL ? netstate_link_of(r->out, &router->id, router->name)
+                                               : NULL;
+    /* A preserved link has no attributes. */
+    return vrf != NULL &&
+           netstate_router_ids(vrf->set != 0 ? r->out : r->host->actual, router, ret);
 }
 
 void render_router_zones(struct renderer *r)
