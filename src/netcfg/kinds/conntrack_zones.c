@@ -9,6 +9,7 @@
 
 #include "intent/router.h"
 #include "netcfg/kinds/router.h"
+#include "netcfg/kinds/router_exit.h"
 #include "netcfg/nftables/part_zones.h"
 #include "netcfg/rows/row.h"
 
@@ -64,11 +65,29 @@ static bool router_of(const struct renderer *r, const struct netlink *l, struct 
            netstate_router_ids(vrf->set != 0 ? r->out : r->host->actual, router, ret);
 }
 
+/* Also those of a router that is left out, whose exit stays open. */
+static void render_exit_zones(struct renderer *r, const struct netlink *vrf)
+{
+    static const enum exit_link links[] = {EXIT_INNER, EXIT_TRANSIT};
+    const struct object *router = intent_get(r->in, &vrf->owner);
+    struct router_ids ids;
+    if (router == NULL ||
+        !netstate_router_ids(vrf->set != 0 ? r->out : r->host->actual, router, &ids))
+        return;
+    for (size_t i = 0; i < ARRAY_LEN(links); i++) {
+        const struct netlink *l = netstate_exit_link(r->out, &router->id, links[i]);
+        if (l != NULL)
+            add(r, ZONES_OF_HOST, l, datum_name(l->name), (struct datum){0}, ids.zone);
+    }
+}
+
 void render_router_zones(struct renderer *r)
 {
     const struct datum none = {0};
     struct router_ids ids;
     for (const struct netlink *l = r->out->links.v; l < r->out->links.v + r->out->links.n; l++) {
+        if (l->kind == LINK_VRF)
+            render_exit_zones(r, l);
         if (!router_of(r, l, &ids) || !kernel_feature_require(r->host->features, KF_NFT_CONNTRACK))
             continue;
         add(r, ZONES_OF_BRIDGES, l, datum_name(l->name), none, ids.zone);

@@ -8,7 +8,6 @@
 
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
-#include "netcfg/nftables/part_zones.h"
 
 struct network { /* an overlay of the router that has its switch here */
     const char *bridge;
@@ -55,13 +54,6 @@ static void links_find(struct filter *f)
         VEC_PUSH(&f->entrances, s->inner);
     if (s->has_transit)
         VEC_PUSH(&f->entrances, s->transit);
-}
-
-/* conntrack_zones.c has the VRF and the switches. */
-static void zone_add(const struct exit_site *s, const char *link)
-{
-    element_add(s->r->out, &(struct element){PART_ZONES, ZONES_OF_HOST, link, &s->router->id,
-                               .key = {datum_name(link)}, .data = {datum_number(s->ids->zone)}});
 }
 
 /* --- elements of the exit --------------------------------------------------------------------- */
@@ -209,10 +201,7 @@ void exit_render_filter(const struct exit_site *s)
     struct filter f = {.s = s};
     struct router_forward w;
     links_find(&f);
-    if (s->has_transit)
-        zone_add(s, s->transit);
     if (s->has_veth) {
-        zone_add(s, s->inner);
         add_ends(&f);
         add_sources(&f);
     }

@@ -29,7 +29,7 @@ void exit_join_vrf(const struct exit_site *s, struct netlink *l);
 /* router_exit_transit.c. false: the node has no tunnel to copy, or a note says why not. */
 bool exit_render_transit(const struct exit_site *s);
 
-/* router_exit_filter.c: zones, address translation and filter. */
+/* router_exit_filter.c: address translation and filter. */
 void exit_render_filter(const struct exit_site *s);
 /* The destinations that all exits of the node block. */
 void exit_render_blocked(struct renderer *r, const object_id *owner);
