@@ -301,7 +301,7 @@ static void probe_start(struct exit *x, const struct router_exit *spec)
         probe_add(x, inner, spec->gateway4);
     for (size_t i = 0; !on_switch && transit && i < spec->nodes_n; i++)
         if ((int)i != x->situation.self)
-            probe_add(x, transit, exit_next_hop(4))->to = exit_link_mac(
+            probe_add(x, transit, exit_probe_address())->to = exit_link_mac(
                 a->intent, &x->router, spec->nodes[i], EXIT_TRANSIT);
     x->probing = a->opt.frames && x->query.n > 0;
     if (x->probing)

@@ -37,7 +37,13 @@ struct mac exit_link_mac(
     return render_mac_on(in, node, router, roles[link]);
 }
 
-struct ip exit_next_hop(uint8_t family)
+struct ip exit_probe_address(void)
+{
+    return (struct ip){4, {169, 254, 0, 3}};
+}
+
+/* On the transit device and towards the host. No interface has these addresses. */
+static struct ip next_hop(uint8_t family)
 {
     return family == 4 ? (struct ip){4, {169, 254, 0, 1}} : (struct ip){6, {0xfe, 0x80, [15] = 2}};
 }
@@ -147,7 +153,7 @@ static void add_default_route(
 void exit_add_next_hop(
     const struct exit_site *s, const char *link, uint8_t family, const struct mac *mac)
 {
-    struct ip via = exit_next_hop(family);
+    struct ip via = next_hop(family);
     add_neighbour(s, link, &via, mac);
     add_default_route(s, link, &via, true);
 }
@@ -258,7 +264,7 @@ static bool render_by_switch(struct exit_site *s)
     render_tunable(r, s->router, s->inner, TUNABLE_ARP_IGNORE, 1);
     if (s->x.address6.ip.family != 0) { /* neighbour discovery needs a link-local address */
         struct mac mac = exit_link_mac(r->in, &s->router->id, r->host->node, EXIT_INNER);
-        struct ip link_local = exit_next_hop(6);
+        struct ip link_local = next_hop(6);
         exit_add_address(s, s->inner, (struct prefix){ip_eui64(&link_local, &mac), 64});
     }
     if (!s->is_active)

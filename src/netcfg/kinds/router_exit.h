@@ -25,9 +25,8 @@ static inline bool netlink_is_transit(const struct netlink *l)
 /* The same on every node, so that no node has to learn another's. */
 struct mac exit_link_mac(
     const struct intent *in, const object_id *router, const char *node, enum exit_link link);
-/* The next hop on the transit device and towards the host. The active exit node has the IPv4 one
- * on its transit device, and so answers ARP probes for it. */
-struct ip exit_next_hop(uint8_t family);
+/* The active exit node has this address on its transit device, and so answers ARP probes for it. */
+struct ip exit_probe_address(void);
 /* Which of the exit nodes is active according to this node's kernel; -1: none. */
 int netstate_exit_node(const struct netstate *s, const struct intent *in,
     const struct object *router, const char *node);

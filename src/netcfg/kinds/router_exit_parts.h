@@ -20,7 +20,7 @@ struct exit_site { /* one router's exit on this node */
 
 /* router_exit.c */
 void exit_add_address(const struct exit_site *s, const char *link, struct prefix p);
-/* A default route of the VRF over a link that has exit_next_hop at this MAC address. */
+/* A default route of the VRF over a link, to a permanent neighbour with this MAC address. */
 void exit_add_next_hop(
     const struct exit_site *s, const char *link, uint8_t family, const struct mac *mac);
 /* Puts a link into the VRF, and lets it forward. */

@@ -82,7 +82,7 @@ static void render_routes(const struct exit_site *s)
     /* The reverse path filter rejects everything on an interface without an address. */
     exit_add_address(s, s->transit, (struct prefix){{4, {169, 254, 0, 2}}, 32});
     if (s->is_active)
-        exit_add_address(s, s->transit, (struct prefix){exit_next_hop(4), 32});
+        exit_add_address(s, s->transit, (struct prefix){exit_probe_address(), 32});
     if (s->is_active || s->active == NULL)
         return;
     struct mac mac = exit_link_mac(s->r->in, &s->router->id, s->active, EXIT_TRANSIT);
