@@ -26,10 +26,12 @@ add_dependencies(switch_service_test kard-vale)
 target_link_libraries(switch_cores_test PRIVATE karvale)
 target_compile_definitions(switch_cores_test PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(switch_cores_test kard-vale)
+kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/guest guest guest_core)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/helper helper helper)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/api api api api_uv)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/agent agent agent transport)
 kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/kard kard agent transport)
+target_link_libraries(agent_guest_service_test PRIVATE guest_core)
 target_link_libraries(agent_http_test PRIVATE api_mhd)
 target_link_libraries(agent_named_test PRIVATE cli) # it types whole command lines
 foreach(heard agent_call_answered agent_call_serve agent_fact_heard) # spoiled on the way

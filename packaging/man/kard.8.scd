@@ -82,4 +82,4 @@ _/run/kard/web-sessions.json_
 
 # SEE ALSO
 
-*karctl*(1), *kard-helper*(8), *kard-vale*(8), *kard.yaml*(5), and the manual in /usr/share/doc/kar/docs
+*karctl*(1), *kard-guest*(8), *kard-helper*(8), *kard-vale*(8), *kard.yaml*(5), and the manual in /usr/share/doc/kar/docs

@@ -28,6 +28,7 @@ tenant_guest 1 a
 tenant_guest 1 x
 check "leases in both VRFs" "$(tenant_lease a), $(tenant_lease x)" \
     "10.1.0.11/24 10.1.0.1 10.1.0.1, 10.1.0.21/24 10.1.0.1 10.1.0.1"
+[ "$lab_failed" = 0 ] || lab_end # all that follows would wait in vain
 check "with the overlay's MTU" "$(ip -n a -j link show eth0 | gojq '.[0].mtu')" 1450
 soon "SLAAC" lacks fd00:1::ff:fe00:11/64 ip -n a address
 soon "and a default route" lacks "via fe80::1 dev eth0 proto ra" ip -n a -6 route
@@ -49,6 +50,7 @@ node_start 1
 node_ready 1
 
 kill -KILL "$guest_service_pid"
+wait "$guest_service_pid" 2>/dev/null
 router_is "without kard-guest the router is degraded" "systemctl start kard-guest.socket"
 check_has "doctor says so" "$(node 1 doctor)" "guests on n1 get no DHCP"
 tenant_guest_service 1

@@ -47,7 +47,7 @@ if [ $# != 0 ]; then
 fi
 check "installed" "$(vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1; echo $?)" 0
 check "the service runs" "$(vm systemctl is-active kard)" active
-for program in kard kard-vale karctl; do
+for program in kard kard-guest kard-vale karctl; do
     check "$program --version" "$(vm $program --version)" "$program $("$lab_source/scripts/version")"
 done
 check "and is enabled" "$(vm systemctl is-enabled kard)" enabled
@@ -63,7 +63,7 @@ check "the root helper serves only kard" "$(vm stat -c '%a %U' /run/kard-helper.
 check "store" "$(vm stat -c '%a %U' /var/lib/kard)" "700 kard"
 check "settings are a conffile" "$(vm dpkg-query -W -f '${Conffiles}' kar | grep -c kard.yaml)" 1
 check "settings are right" "$(vm kard --check-config)" "/etc/kard/kard.yaml is valid"
-check "manual pages" "$(vm man -w karctl kard kard-vale kard.yaml | wc -l)" 4
+check "manual pages" "$(vm man -w karctl kard kard-guest kard-vale kard.yaml | wc -l)" 5
 check "bash completion" "$(vm bash -c '. /usr/share/bash-completion/completions/karctl && complete -p karctl')" "complete -F _karctl karctl"
 check "zsh completion" "$(vm head -c 15 /usr/share/zsh/vendor-completions/_karctl)" "#compdef karctl"
 
@@ -75,6 +75,9 @@ vm useradd --groups kard member
 vm useradd stranger
 check "init by a member of group kard" "$(vm setpriv --reuid member --init-groups karctl init --node n1 >"$vm_work/out" 2>&1; echo $?)" 0
 check "a stranger is kept out" "$(vm setpriv --reuid stranger --init-groups karctl status >"$vm_work/out" 2>&1; echo $?)" 7
+
+vm "/run/kar-vm/host$lab_source/tests/vm/package_router_guest.sh" "/run/kar-vm/host$deb"
+check "a router's guests are served in the sandbox" $? 0
 
 http() { # method and path, headers, body
     printf '%s HTTP/1.0\r\nHost: localhost\r\n%s\r\nContent-Length: %d\r\n\r\n%s' "$1" "$2" ${#3} "$3" |
@@ -180,6 +183,7 @@ check "a restored single node makes changes" "$(vm karctl switch create later >"
 
 check "removed" "$(vm dpkg -r kar >"$vm_work/out" 2>&1; echo $?)" 0
 check "the agent is gone" "$(vm pidof kard kard-vale; echo $?)" 1
+check "and so is the socket of kard-guest" "$(vm test -e /run/kard-guest.sock; echo $?)" 1
 check "the network stays" "$(network)" "$before"
 check "the store stays" "$(vm stat -c %U /var/lib/kard/kard.mdb)" kard
 check "purged" "$(vm dpkg -P kar >"$vm_work/out" 2>&1; echo $?)" 0

@@ -60,19 +60,25 @@ static void disconnect(struct agent *a, bool unused)
         set_down(a, NULL, NULL);
 }
 
+static void expect_answer(struct agent *a)
+{
+    if (a->guest_service->answer_by == TIME_NEVER)
+        a->guest_service->answer_by = agent_now(a) + ANSWER_MS;
+}
+
 /* One that has answered is being restarted, most likely. */
 static void failed(struct agent *a, int error)
 {
     struct guest_service *g = a->guest_service;
     if (error == -EAGAIN && g->phase != GUEST_DISCONNECTED) {
-        g->retry_at = agent_now(a) + FULL_MS;
+        g->retry_at = agent_now(a) + (g->down.code ? RECONNECT_MS : FULL_MS);
+        expect_answer(a);
         return;
     }
-    if (!g->answered) {
+    if (!g->answered)
         set_down(a, why("the service kard-guest does not run: %s", strerror(-error)),
             fix("systemctl start kard-guest.socket; if it fails: journalctl -u kard-guest"));
-        g->retry_at = agent_now(a) + RECONNECT_MS;
-    }
+    g->retry_at = (g->answered ? g->connected_at : agent_now(a)) + RECONNECT_MS;
     disconnect(a, !g->answered && g->segments.n == 0);
 }
 
@@ -92,6 +98,7 @@ static int connect_to_service(struct agent *a)
         return r;
     g->phase = GUEST_CONNECTED;
     g->was_used = true;
+    g->connected_at = agent_now(a);
     g->poll_at = 0;
     g->answer_by = agent_now(a) + ANSWER_MS;
     mark_unsent(&g->segments, &g->unsent_segments);
@@ -165,8 +172,7 @@ static int send_step(struct agent *a, const char *op, enum guest_phase next)
 static int send_poll(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
-    if (g->answer_by == TIME_NEVER)
-        g->answer_by = agent_now(a) + ANSWER_MS;
+    expect_answer(a);
     int r = send_message(a, "poll", value_map());
     g->polling = r == 0;
     if (r == 0)
@@ -280,8 +286,6 @@ static bool receive(struct agent *a)
     struct value *answer = NULL;
     int got = a->opt.guest_service->receive(a->opt.guest_service->ctx, &answer);
     int r = got == 1 ? read_answer(a, answer) : got;
-    if (r == -EPROTO || r == -EBADMSG)
-        a->guest_service->answered = false; /* so that it cannot keep kard reconnecting */
     if (r < 0)
         failed(a, r);
     value_free(answer);

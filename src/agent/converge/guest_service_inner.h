@@ -43,7 +43,7 @@ struct guest_service {
     bool polling;     /* an answer is outstanding */
     bool answered;    /* on this connection */
     time_ms retry_at; /* no connection or message before */
-    time_ms poll_at, answer_by;
+    time_ms connected_at, poll_at, answer_by;
     struct err down; /* code 0: it answers */
     bool news;       /* for health.c */
 };

@@ -22,12 +22,13 @@ struct test_agent {
     struct kernel_ops kernel_ops;
     const struct kernel_ops *kernel_real;
     struct host host;
-    const char *boot;                /* another one: the machine was started anew */
-    bool restored;                   /* it is started with --restored */
-    const struct network *network;   /* NULL: it stays alone */
-    const struct echo *echo;         /* NULL: far ends are not asked */
-    const struct hello_wire *hello;  /* NULL: tunnels are not watched */
-    const struct frame_wire *frames; /* NULL: addresses and VLANs are not probed */
+    const char *boot;                               /* another one: the machine was started anew */
+    bool restored;                                  /* it is started with --restored */
+    const struct network *network;                  /* NULL: it stays alone */
+    const struct echo *echo;                        /* NULL: far ends are not asked */
+    const struct hello_wire *hello;                 /* NULL: tunnels are not watched */
+    const struct frame_wire *frames;                /* NULL: addresses and VLANs are not probed */
+    const struct guest_service_wire *guest_service; /* NULL: guests are not served */
     size_t (*duplicates)(void *ctx, struct duplicate ret[DUPLICATES_MAX]); /* may be NULL */
     struct agent_options opt;
     struct api_peer peer;
@@ -148,6 +149,7 @@ static inline int test_agent_start(struct test_agent *t, struct err *e)
         .echo = t->echo,
         .hello = t->hello,
         .frames = t->frames,
+        .guest_service = t->guest_service,
         .duplicates = t->duplicates,
         .clock = {.ctx = t, .monotonic = test_now, .wall = test_wall, .random = test_random},
         .pid = 1,

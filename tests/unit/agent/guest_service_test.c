@@ -1,0 +1,266 @@
+/* guest_service_test.c: what n1 of a cluster sends to kard-guest, whose real table receives it. */
+#include <errno.h>
+
+#include "../guest/guest_world.h"
+#include "agent/guest_service_wire.h"
+#include "agent/state.h"
+#include "agent_cluster.h"
+
+static struct {
+    struct table table;
+    struct guest_servers host_servers;
+    bool stopped, hangs, port_is_taken, connected, used, polled;
+    unsigned connections, ports_sent;
+    uint32_t sockets_link; /* that the only segment's sockets are bound to */
+} service;
+
+static const struct segment *segment(void)
+{
+    void *s = NULL;
+    map_each(&service.table.segments, &(size_t){0}, NULL, NULL, &s);
+    return s;
+}
+
+static bool was_used(void *ctx)
+{
+    (void)ctx;
+    return service.used;
+}
+
+static int connect_to(void *ctx)
+{
+    (void)ctx;
+    if (service.stopped)
+        return -ECONNREFUSED;
+    service.connections++;
+    service.connected = service.used = true;
+    return 0;
+}
+
+static void disconnect(void *ctx, bool unused)
+{
+    (void)ctx;
+    service.connected = service.polled = false;
+    service.used &= !unused;
+}
+
+static int send_to(void *ctx, const struct value *message)
+{
+    const struct value *ports = value_get(message, "ports");
+    (void)ctx;
+    if (service.hangs || !service.connected)
+        return service.hangs ? -EAGAIN : -EPIPE;
+    service.ports_sent += ports ? (unsigned)ports->n : 0;
+    service.polled |= !table_apply(&service.table, message);
+    return 0;
+}
+
+static int send_sockets(void *ctx, const struct guest_segment *s, const char *name, struct err *e)
+{
+    (void)ctx;
+    if (service.port_is_taken)
+        err_set(e, ERR_IN_USE, what("cannot serve %s", name), why("the port is taken"), NULL);
+    else
+        service.sockets_link = s->link;
+    return 0;
+}
+
+static int receive(void *ctx, struct value **ret)
+{
+    (void)ctx;
+    if (!service.connected || !service.polled)
+        return service.connected ? 0 : -EPIPE;
+    service.polled = false;
+    *ret = value_map();
+    value_set_int(*ret, "protocol", GUEST_PROTOCOL);
+    struct value *needs = value_set(*ret, "needs", value_list());
+    value_add(needs, value_int(7));
+    if (segment() && segment()->is.link != service.sockets_link)
+        value_add(needs, value_text(ID_TEXT(&segment()->is.id)));
+    return 1;
+}
+
+static struct guest_servers host_servers(void *ctx)
+{
+    (void)ctx;
+    return service.host_servers;
+}
+
+static const struct guest_service_wire wire = {
+    NULL, was_used, connect_to, disconnect, send_to, send_sockets, receive, host_servers};
+
+static void apply(unsigned node, const char *docs)
+{
+    does(node, "change.apply", what("{'yes':true,'docs':[%s]}", docs));
+    pass(200);
+}
+
+static void restart_kard(void)
+{
+    if (c.node[0].t.agent)
+        test_agent_stop(&c.node[0].t);
+    node_start(&c.node[0]);
+    pass(2000);
+}
+
+static int open_tenant(void **state)
+{
+    memset(&service, 0, sizeof(service));
+    table_init(&service.table, 1);
+    open_cluster(state);
+    c.node[0].t.guest_service = c.node[0].t.agent->opt.guest_service = &wire;
+    apply(0, "{'kind':'nic','name':'eth1','nodes':'all','spec':{'address':"
+             "{'n1':'198.51.100.1/24','n2':'198.51.100.2/24','n3':'198.51.100.3/24'}}}");
+    assert_int_equal(service.connections, 0);
+    apply(0, "{'kind':'router','name':'red','nodes':'all','spec':{'exit':'host'}},"
+             "{'kind':'overlay','name':'web','nodes':'all','spec':{'underlay':'eth1',"
+             "'router':'red','subnet':'10.1.0.0/24'}}");
+    apply(0, "{'kind':'port','name':'a','spec':{'switch':'web','address':'10.1.0.11'}}");
+    pass(2000);
+    return 0;
+}
+
+static int close_tenant(void **state)
+{
+    table_done(&service.table);
+    return close_all(state);
+}
+
+static void expect_port(const char *name, const char *address)
+{
+    char text[IP_TEXT];
+    const struct port *p = table_by_name(&service.table, segment(), name);
+    assert_string_equal(p ? ip_format(&p->is.address4, text) : "none", address);
+}
+
+static void expect_router(const char *state, const char *says)
+{
+    struct buf b = BUF_INIT;
+    const struct value *v = at(
+        does(0, "object.show", "{'kind':'router','name':'red'}"), "status/n1");
+    value_to_json(v, 0, &b);
+    if (strcmp(text_at(v, "state"), state) != 0 || !strstr(buf_cstr(&b), says))
+        fail_msg("expected %s with \"%s\": %s", state, says, buf_cstr(&b));
+    buf_done(&b);
+}
+
+static void expect_servers(const struct guest_servers *l, const char *expected)
+{
+    struct buf b = BUF_INIT;
+    char text[IP_TEXT];
+    for (size_t i = 0; i < l->n; i++)
+        buf_printf(&b, "%s%s", i ? " " : "", ip_format(&l->v[i], text));
+    assert_string_equal(buf_cstr(&b), expected);
+    buf_done(&b);
+}
+
+static void a_change_sends_only_its_port(void **state)
+{
+    (void)state;
+    service.ports_sent = 0;
+    apply(1, "{'kind':'port','name':'b','spec':{'switch':'web','address':'10.1.0.12'}}");
+    expect_port("b", "10.1.0.12");
+    apply(1, "{'op':'set','kind':'port','name':'b','spec':{'address':'10.1.0.13'}}");
+    expect_port("b", "10.1.0.13");
+    apply(1, "{'op':'delete','kind':'port','name':'b'}");
+    expect_port("b", "none");
+    apply(0, "{'kind':'switch','name':'lan'},{'kind':'port','name':'c','spec':{'switch':'lan'}}");
+    expect_port("a", "10.1.0.11");
+    assert_int_equal(service.ports_sent, 3);
+    assert_int_equal(service.table.ports.n, 1);
+}
+
+static void either_side_may_restart(void **state)
+{
+    (void)state;
+    expect_router("active", "");
+    world_port(&service.table, 1, 1, "stale", "10.1.0.99", NULL);
+    restart_kard();
+    assert_int_equal(service.table.ports.n, 1);
+    expect_port("a", "10.1.0.11");
+    table_done(&service.table);
+    table_init(&service.table, 1);
+    service.sockets_link = 0;
+    service.connected = false;
+    service.stopped = true;
+    pass(2000);
+    expect_router("degraded", "systemctl start kard-guest.socket");
+    service.stopped = false;
+    service.port_is_taken = true;
+    pass(2000);
+    expect_router("degraded", "the port is taken");
+    service.port_is_taken = false;
+    pass(6000);
+    expect_router("active", "");
+    expect_port("a", "10.1.0.11");
+    assert_int_equal(
+        service.sockets_link, netstate_link(kernel_fake_state(c.node[0].t.kernel), "web")->index);
+}
+
+static void a_service_that_hangs_is_reported_and_catches_up(void **state)
+{
+    (void)state;
+    service.hangs = true;
+    apply(0, "{'kind':'port','name':'b','spec':{'switch':'web','address':'10.1.0.12'}}");
+    pass(21000);
+    expect_router("degraded", "has not answered");
+    service.hangs = false;
+    pass(2000);
+    expect_router("active", "");
+    expect_port("b", "10.1.0.12");
+}
+
+static void the_last_overlay_ends_the_service(void **state)
+{
+    (void)state;
+    service.hangs = true; /* so kard stops before it has sent the deletion */
+    apply(0,
+        "{'op':'delete','kind':'port','name':'a'},{'op':'delete','kind':'overlay','name':'web'}");
+    assert_non_null(segment());
+    test_agent_stop(&c.node[0].t);
+    service.hangs = false;
+    restart_kard();
+    assert_int_equal(service.table.segments.n + service.table.ports.n, 0);
+    assert_false(service.connected || service.used);
+    service.connections = 0;
+    restart_kard();
+    assert_int_equal(service.connections, 0);
+}
+
+static void upstream_servers_are_outside_the_cluster(void **state)
+{
+    static const char *const refused[] = {"198.51.100.1", "198.51.100.2", "198.51.100.53"};
+    (void)state;
+    service.host_servers = (struct guest_servers){
+        {world_ip("127.0.0.1"), world_ip("198.51.100.1"), world_ip("169.254.0.53"),
+            world_ip("10.1.0.1"), world_ip("192.0.2.53")},
+        5};
+    pass(6000);
+    expect_servers(&segment()->is.upstream, "10.1.0.1 192.0.2.53"); /* the host's own 10.1.0.1 */
+    apply(
+        0, "{'op':'set','kind':'router','name':'red','spec':{'dns':['10.1.0.11','203.0.113.53']}}");
+    expect_servers(&segment()->is.announced, "10.1.0.11");
+    expect_servers(&segment()->is.upstream, "203.0.113.53");
+    for (size_t i = 0; i < ARRAY_LEN(refused); i++) {
+        apply(0, what("{'op':'set','kind':'router','name':'red','spec':{'dns':'%s'}}", refused[i]));
+        expect_servers(&segment()->is.upstream, "");
+        expect_router("degraded", what("are not relayed to %s", refused[i]));
+    }
+    apply(0, "{'op':'set','kind':'router','name':'red','spec':{'dns':null,'exit':'none'}}");
+    expect_servers(&segment()->is.upstream, "");
+    expect_router("active", "");
+}
+
+#define TENANT(f) cmocka_unit_test_setup_teardown(f, open_tenant, close_tenant)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TENANT(a_change_sends_only_its_port),
+        TENANT(either_side_may_restart),
+        TENANT(a_service_that_hangs_is_reported_and_catches_up),
+        TENANT(the_last_overlay_ends_the_service),
+        TENANT(upstream_servers_are_outside_the_cluster),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
