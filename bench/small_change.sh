@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# small_change.sh [ports|meshes] [OBJECTS…]: the processor time (schedstat) that one small change costs
+# small_change.sh [ports|meshes|guests] [OBJECTS…]: the processor time (schedstat) that one small change costs
 # kard, by how many objects there are already. Four real kards, a network namespace each: n1 is asked
 # and touched, n2 is touched, n4 only hears of it. The objects are switches with 49 ports each on n1 and
-# n2 (the default: 100 and 10000), or meshes over n1, n2 and n3 (100 and 800). The last column is what
+# n2 (the default: 100 and 10000), or meshes over n1, n2 and n3 (100 and 800), or guests: guarded
+# ports with a firewall in one routed overlay of all four nodes (100 and 10000; needs VRF). Of these, n1
+# and n2 have a twentieth each; the rest select nodes that have not joined. The last column is what
 # `ip` needs for the same links on n2. Figures of kard are medians of three rounds. Fails when a change
 # costs more than twice as much with the most objects as with the fewest. Use a release build:
 #
@@ -11,12 +13,13 @@ here=$(dirname "$0")
 . "$here/../tests/netns/lib.sh"
 . "$here/../tests/netns/nodes.sh"
 among=ports
-case ${1:-} in ports | meshes) among=$1 && shift ;; esac
+case ${1:-} in ports | meshes | guests) among=$1 && shift ;; esac
 sizes=("$@")
-[ $# -gt 0 ] || sizes=(100 "$([ $among = ports ] && echo 10000 || echo 800)")
+[ $# -gt 0 ] || sizes=(100 "$([ $among = meshes ] && echo 800 || echo 10000)")
 changes=${KAR_CHANGES:-40} rounds=3 ratio_max=2 measured=(1 2 4)
 sorts=(mesh_made mesh_changed mesh_deleted)
-[ $among = meshes ] || sorts=(port_changed switch_changed "${sorts[@]}")
+[ $among != ports ] || sorts=(port_changed switch_changed "${sorts[@]}")
+[ $among != guests ] || sorts=(guest_made guest_deleted)
 
 cpu_us() { cat /proc/"${node_pid[$1]}"/task/*/schedstat | awk '{n += $1} END {printf "%.0f", n / 1000}'; }
 
@@ -42,6 +45,22 @@ meshes() {
     done
 }
 
+guests() {
+    local i nodes
+    for ((i = $1; i < $2; i++)); do
+        nodes=rack=later
+        ((i % 20 > 1)) || nodes=n$((i % 20 + 1))
+        echo "{\"kind\": \"port\", \"name\": \"g$i\", \"nodes\": \"$nodes\", \"spec\": {\"switch\": \"web\", \"firewall\": \"peers\"}}"
+    done
+}
+
+tenant() {
+    silent node 1 router create acme --exit host
+    silent node 1 overlay create web --underlay eth1 --router acme --subnet 10.1.0.0/16,fd00:1::/64 --yes
+    silent node 1 firewall create peers --in tcp=22,from=peers
+    silent node 1 port create watcher --node n4 --switch web --firewall peers
+}
+
 # --- change number $1 of each sort, by kar and by ip ---
 
 port_changed() { node 1 port set "p$(($1 % 2)).1" --mtu $((1400 + $1)) --yes; }
@@ -49,6 +68,8 @@ switch_changed() { node 1 switch set "sw$(($1 % 2))" --ageing-s $((100 + $1)) --
 mesh_made() { node 1 overlay create "${names[$1]}" --node n1,n2,n3 --underlay eth1 --yes; }
 mesh_changed() { node 1 overlay set "${names[$1]}" --mtu 1400 --yes; }
 mesh_deleted() { node 1 overlay delete "${names[$1]}" --yes; }
+guest_made() { node 1 port create "${names[$1]}" --node n2 --switch web --firewall peers; }
+guest_deleted() { node 1 port delete "n2/${names[$1]}" --yes; }
 
 ip_mesh_made() {
     echo "link add ipbr$1 up type bridge mcast_snooping 0"
@@ -103,6 +124,7 @@ nodes_join
 nodes_settle 30
 nodes_address eth1 198.51.100 || exit 1
 node 1 cluster set --switches-per-node-max 4096 >/dev/null || exit 1
+[ $among != guests ] || tenant
 nodes_settle 30
 there=0 first=()
 row='%8s  %-15s %9s %9s %12s %9s\n'

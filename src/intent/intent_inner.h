@@ -118,11 +118,15 @@ const struct item *names_namesake(const struct intent *in, const struct object *
 typedef void (*mention_fn)(void *ctx, const char *name);
 void object_names(const struct object *o, mention_fn fn, void *ctx);
 void object_mentions(const struct object *o, mention_fn fn, void *ctx);
+/* The same without its references (intent/reference.h). */
+void object_uses(const struct object *o, mention_fn fn, void *ctx);
 /* What of it another object of the node may have, too, and only one may keep, as a name that no
  * interface can have. */
 void object_shares(const struct object *o, mention_fn fn, void *ctx);
 /* Its addresses and gateways, on whichever node it has them. */
 void object_ips(const struct object *o, mention_fn fn, void *ctx);
+/* The MAC and IP addresses of a port's guest, whatever its network, for mentions_each_ip. */
+void port_member_keys(const struct object *o, bool with_ips, mention_fn fn, void *ctx);
 struct mentions *mentions_new(void);
 void mentions_free(struct mentions *m);
 /* As names_add and names_remove. */
@@ -131,6 +135,9 @@ void mentions_remove(struct intent *in, size_t place);
 /* The objects on the node that have or mention the name; one may come several times. */
 typedef void (*mentioned_fn)(void *ctx, const struct object *o);
 void mentions_each(
+    const struct intent *in, const char *node, const char *name, mentioned_fn fn, void *ctx);
+/* The same without the ports that only mention it. */
+void mentions_each_but_ports(
     const struct intent *in, const char *node, const char *name, mentioned_fn fn, void *ctx);
 /* The tunnels on the node that stand on what has the name. */
 void mentions_each_tunnel(

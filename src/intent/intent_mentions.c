@@ -12,9 +12,11 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/guest_port.h"
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/port_address.h"
+#include "intent/reference.h"
 #include "intent/vale.h"
 #include "schema/hop.h"
 
@@ -68,6 +70,13 @@ void object_mentions(const struct object *o, mention_fn fn, void *ctx)
         names_of_value(f, value_get(o->spec, f->name), fn, ctx, 0);
 }
 
+void object_uses(const struct object *o, mention_fn fn, void *ctx)
+{
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
+        if (!field_is_reference(f))
+            names_of_value(f, value_get(o->spec, f->name), fn, ctx, 0);
+}
+
 void object_names(const struct object *o, mention_fn fn, void *ctx)
 {
     char name[IFNAME_BYTES];
@@ -111,6 +120,26 @@ void object_ips(const struct object *o, mention_fn fn, void *ctx)
     ips_of_value(value_get(o->spec, "assigned"), fn, ctx);
     ips_of_value(value_get(o->spec, "gateway"), fn, ctx);
     ips_of_value(value_get(o->spec, "gateway6"), fn, ctx);
+}
+
+void port_member_keys(const struct object *o, bool with_ips, mention_fn fn, void *ctx)
+{
+    const struct value *given = value_get(o->spec, "address");
+    char key[1 + IP_TEXT] = "=";
+    struct mac mac;
+    struct ip ip;
+    if (o->kind != KIND_PORT)
+        return;
+    if (port_guest_mac(o, &mac) && mac_format(&mac, key + 1))
+        fn(ctx, key);
+    if (with_ips && port_ipv4(o, &ip) && ip_format(&ip, key + 1))
+        fn(ctx, key);
+    for (size_t i = 0; with_ips && value_is(given, VALUE_LIST) && i < given->n; i++)
+        if (value_is(given->v[i], VALUE_TEXT) && ip_parse(given->v[i]->s, &ip) == 0 &&
+            ip.family == 6 && ip_format(&ip, key + 1))
+            fn(ctx, key);
+    for (size_t i = 0; with_ips && port_each_shared(o, &i, &ip) && ip_format(&ip, key + 1);)
+        fn(ctx, key);
 }
 
 /* --- the index -------------------------------------------------------------------------------- */
@@ -203,17 +232,25 @@ static void with_name(void *ctx, const char *name)
     f->fn(f, filed_under(f->o), name);
 }
 
-static char *tunnel_over(const char *name, char ret_key[IFNAME_KEY + 1])
+/* What tunnels and ports mention is filed apart, so that a search for the other objects of a name
+ * need not go through thousands of them. */
+enum { BY_TUNNEL = '^', BY_PORT = '+' };
+
+static char *apart(char by, const char *name, char ret_key[IFNAME_KEY + 1])
 {
-    ret_key[0] = '^';
+    ret_key[0] = by;
     ifname_key(name, ret_key + 1);
     return ret_key;
 }
 
-/* Apart, so that who asks for the others need not go through hundreds of them. */
 static void with_carrier(void *ctx, const char *name)
 {
-    with_name(ctx, tunnel_over(name, (char[IFNAME_KEY + 1]){0}));
+    with_name(ctx, apart(BY_TUNNEL, name, (char[IFNAME_KEY + 1]){0}));
+}
+
+static void with_port_mention(void *ctx, const char *name)
+{
+    with_name(ctx, apart(BY_PORT, name, (char[IFNAME_KEY + 1]){0}));
 }
 
 static void with_ip(void *ctx, const char *ip)
@@ -246,9 +283,14 @@ static void each_key(const struct intent *in, size_t place, filing_fn fn)
     if (schema_kinds[o->kind].is_managed)
         return;
     object_names(o, with_name, &f);
-    object_mentions(o, K_TUNNELS & 1u << o->kind ? with_carrier : with_name, &f);
+    object_mentions(o,
+        K_TUNNELS & 1u << o->kind ? with_carrier
+        : o->kind == KIND_PORT    ? with_port_mention
+                                  : with_name,
+        &f);
     object_shares(o, with_name, &f);
     object_ips(o, with_ip, &f);
+    port_member_keys(o, true, with_ip, &f);
     ledger_named(in, o, with_claim, &f);
 }
 
@@ -302,7 +344,7 @@ static void each_filed(const struct intent *in, const char *node, const char *un
     }
 }
 
-void mentions_each(
+void mentions_each_but_ports(
     const struct intent *in, const char *node, const char *name, mentioned_fn fn, void *ctx)
 {
     if (!in->mentions->made)
@@ -311,10 +353,17 @@ void mentions_each(
     each_filed(in, node, "", name, fn, ctx);
 }
 
+void mentions_each(
+    const struct intent *in, const char *node, const char *name, mentioned_fn fn, void *ctx)
+{
+    mentions_each_but_ports(in, node, name, fn, ctx);
+    mentions_each_but_ports(in, node, apart(BY_PORT, name, (char[IFNAME_KEY + 1]){0}), fn, ctx);
+}
+
 void mentions_each_tunnel(
     const struct intent *in, const char *node, const char *name, mentioned_fn fn, void *ctx)
 {
-    mentions_each(in, node, tunnel_over(name, (char[IFNAME_KEY + 1]){0}), fn, ctx);
+    mentions_each_but_ports(in, node, apart(BY_TUNNEL, name, (char[IFNAME_KEY + 1]){0}), fn, ctx);
 }
 
 static void each_anywhere(const struct intent *in, const char *name, mentioned_fn fn, void *ctx)

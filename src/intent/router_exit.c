@@ -143,8 +143,10 @@ static void block_underlay(
     ends_add_static(overlay, &ends);
     for (size_t i = 0; i < ends.n; i++) {
         const struct end *e = &ends.v[i];
-        block(l, e->net.ip.family != 0 ? e->net : host_prefix(&e->address), BLOCKED_UNDERLAY,
-            overlay);
+        if (e->net.ip.family != 0)
+            block(l, e->net, BLOCKED_UNDERLAY, overlay);
+        else if (e->address.family != 0)
+            block(l, host_prefix(&e->address), BLOCKED_UNDERLAY, overlay);
     }
     ends_done(&ends);
 }

@@ -3,7 +3,9 @@
  *     port ── hangs on ──► switch ── above it: all its ports, VLANs, what stands on those …
  *                            └── below it: its uplink, what that stands on …, and who else names it
  *
- * Goes by names, each once in each direction, so that a switch with many ports is walked once. */
+ * Goes by names, each once in each direction, so that a switch with many ports is walked once.
+ * References (a router, a firewall, a mirror) are followed only downwards. A port of an overlay
+ * with a router or a firewall does not bring the overlay's other ports (docs/adr/0058). */
 #include "intent/scope.h"
 
 #include <stdio.h>
@@ -13,8 +15,11 @@
 #include "base/mem.h"
 #include "intent/encapsulation.h"
 #include "intent/ends.h"
+#include "intent/firewall.h"
+#include "intent/guest_port.h"
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
+#include "intent/router_exit.h"
 
 enum way {
     UP = 1 << 0,     /* all that have or mention the name, with what stands on them */
@@ -39,6 +44,7 @@ struct walk {
         size_t n, cap;
     } steps;                 /* to go */
     const struct step *step; /* being gone */
+    bool is_unbounded;       /* it has met something whose dependants it cannot find */
 };
 
 struct naming {
@@ -78,7 +84,7 @@ static void go(void *ctx, const char *name)
 
 static void go_mentioned(struct walk *w, const struct object *o, enum way way)
 {
-    object_mentions(o, go, &(struct naming){w, way});
+    (way == DOWN ? object_mentions : object_uses)(o, go, &(struct naming){w, way});
 }
 
 static void go_named(struct walk *w, const struct object *o, enum way way)
@@ -146,8 +152,10 @@ static void reached(void *ctx, const struct object *o)
 {
     struct walk *w = ctx;
     const struct step s = *w->step;
-    if (s.way == DOWN && !has_name(w, o, s.name))
+    if ((s.way == DOWN || o->kind == KIND_FIREWALL) && !has_name(w, o, s.name))
         return;
+    /* An exit is a port of its switch, and is rendered from all overlays of its router. */
+    w->is_unbounded |= s.way != DOWN && (K(ROUTER) | K(FIREWALL)) & 1u << o->kind;
     add_object(w, o);
     if (s.way == UP)
         go_named(w, o, UP);
@@ -158,7 +166,8 @@ static void reached(void *ctx, const struct object *o)
 /* A tunnel matters to what it stands on, not to what else stands there. */
 static void each_of_name(struct walk *w, const char *name)
 {
-    mentions_each(w->in, w->node, name, reached, w);
+    (w->step->way == DOWN ? mentions_each_but_ports : mentions_each)(
+        w->in, w->node, name, reached, w);
     if (w->step->way == UP)
         mentions_each_tunnel(w->in, w->node, name, reached, w);
 }
@@ -186,12 +195,51 @@ static void ip_of(void *ctx, const char *ip)
     mentions_each_ip(w->in, ip, add_named, w);
 }
 
+/* Takes the remaining steps. Returns whether the scope is still small and complete. */
+static bool walk_end(struct walk *w)
+{
+    while (w->steps.n && w->ret->ids.n <= SCOPE_OBJECTS_MAX) {
+        const struct step s = w->steps.v[--w->steps.n];
+        step_go(w, &s);
+    }
+    map_done(&w->seen);
+    free(w->steps.v);
+    return !w->is_unbounded && w->ret->ids.n <= SCOPE_OBJECTS_MAX;
+}
+
+struct sharing {
+    const struct object *overlay;
+    bool is_shared;
+};
+
+static void note_sharing(void *ctx, const struct object *o)
+{
+    struct sharing *s = ctx;
+    s->is_shared |= o != s->overlay && o->kind != KIND_FIREWALL;
+}
+
+/* Whether the port and the other ports of its overlay have nothing in common but their bridge: no
+ * VLANs, no host-side MAC address, and no switch above the overlay. */
+static bool is_independent(const struct walk *w, const struct object *o)
+{
+    struct sharing s = {o->kind == KIND_PORT ? port_overlay(w->in, o) : NULL, false};
+    if (!s.overlay || !(overlay_is_routed(s.overlay) || value_get(s.overlay->spec, "firewall")) ||
+        value_get(o->spec, "mac") || value_get(o->spec, "vlan") || value_get(o->spec, "trunk"))
+        return false;
+    mentions_each_but_ports(w->in, w->node, s.overlay->name, note_sharing, &s);
+    return !s.is_shared;
+}
+
 static void walk_from(struct walk *w, const struct object *o)
 {
     add_object(w, o);
     object_ips(o, ip_of, w);
     size_t from = w->steps.n;
     go_named(w, o, UP);
+    if (is_independent(w, o)) {
+        go_mentioned(w, o, DOWN);
+        return;
+    }
     if (K_TUNNELS & 1u << o->kind) {
         go_mentioned(w, o, DOWN);
         go_mentioned(w, o, BESIDE);
@@ -201,12 +249,9 @@ static void walk_from(struct walk *w, const struct object *o)
     for (size_t i = from, to = w->steps.n; i < to; i++) {
         const struct step s = w->steps.v[i];
         w->step = &s;
-        mentions_each(w->in, w->node, s.name, hangs_on, w);
+        mentions_each_but_ports(w->in, w->node, s.name, hangs_on, w);
     }
-    while (w->steps.n && w->ret->ids.n <= SCOPE_OBJECTS_MAX) {
-        const struct step s = w->steps.v[--w->steps.n];
-        step_go(w, &s);
-    }
+    go_mentioned(w, o, DOWN);
 }
 
 static size_t count(const struct intent *in, const char *node, unsigned kinds)
@@ -219,9 +264,10 @@ static size_t count(const struct intent *in, const char *node, unsigned kinds)
 
 static bool is_addressed(const struct object *o)
 {
-    return value_get(o->spec, "address") || value_get(o->spec, "gateway") ||
-           value_get(o->spec, "gateway6") || value_get(o->spec, "dhcp") ||
-           value_get(o->spec, "address_pool");
+    return K_ADDRESSED & 1u << o->kind &&
+           (value_get(o->spec, "address") || value_get(o->spec, "gateway") ||
+               value_get(o->spec, "gateway6") || value_get(o->spec, "dhcp") ||
+               value_get(o->spec, "address_pool"));
 }
 
 /* Whether what finds its way on the node may find another one by the object's addresses: routes
@@ -260,9 +306,76 @@ static bool is_scoped(const struct object *o)
     return scoped;
 }
 
+/* With `exit: host`, a forward is open on the nodes of the port that has its target address. */
+static bool is_forward_target(const struct intent *in, const struct object *port)
+{
+    const struct object *router = port_router(in, port);
+    struct router_forward f;
+    struct ip own4 = {0}, own6 = {0}, shared;
+    if (!router || router_exit_of(router).type != EXIT_HOST)
+        return false;
+    port_ipv4(port, &own4);
+    port_ipv6(in, port, &own6);
+    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+        if (ip_cmp(&f.to, &own4) == 0 || ip_cmp(&f.to, &own6) == 0)
+            return true;
+        for (size_t k = 0; port_each_shared(port, &k, &shared);)
+            if (ip_cmp(&f.to, &shared) == 0)
+                return true;
+    }
+    return false;
+}
+
+struct twin_search {
+    const struct intent *in;
+    const struct object *port, *routed_overlay;
+    bool found;
+};
+
+static void note_twin(void *ctx, const struct object *o)
+{
+    struct twin_search *s = ctx;
+    s->found |= o->kind == KIND_PORT && !ID_EQ(&o->id, &s->port->id) &&
+                (!s->routed_overlay || port_overlay(s->in, o) != s->routed_overlay);
+}
+
+static void find_twins(void *ctx, const char *key)
+{
+    const struct twin_search *s = ctx;
+    mentions_each_ip(s->in, key, note_twin, ctx);
+}
+
+/* A firewall has an address once for a whole network, which may be several overlays or switches.
+ * Whether a port outside the scope may have one of this port's addresses. */
+static bool has_twin(const struct intent *in, const struct object *port)
+{
+    const struct object *overlay = port_overlay(in, port);
+    struct twin_search s = {in, port, overlay_is_routed(overlay) ? overlay : NULL, false};
+    if (port_firewalls_of(in, port).filters_in)
+        port_member_keys(port, !s.routed_overlay, find_twins, &s);
+    return s.found;
+}
+
+/* Exits block the underlays of all overlays, and firewalls tell networks apart by their switches,
+ * on every node. */
+static bool may_affect_tenants(const struct intent *in, const struct object *o)
+{
+    if (o->kind == KIND_PORT)
+        return is_forward_target(in, o) || has_twin(in, o);
+    return intent_each(in, KIND_FIREWALL, &(size_t){0}) || exits_exist(in);
+}
+
+/* Other nodes have its addresses in the sets of firewalls and guards. */
+static bool is_rendered_everywhere(const struct intent *in, const struct object *o)
+{
+    return o->kind == KIND_PORT &&
+           (value_get(o->spec, "shared") || port_firewalls_of(in, o).filters_in);
+}
+
 static bool is_incremental(const struct intent *in, const struct object *o)
 {
-    bool incremental = is_scoped(o) && !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
+    bool incremental = is_scoped(o) && !may_affect_tenants(in, o) &&
+                       !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
     const char *node;
     for (size_t i = 0; incremental && (node = intent_each_node_of(in, o, &i));)
         incremental = !moves_ways(in, o, node);
@@ -272,11 +385,13 @@ static bool is_incremental(const struct intent *in, const struct object *o)
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node)
 {
     bool is = is_scoped(o) && !intent_on_node(in, o, node);
-    return is && !moves_ways(in, o, node);
+    return is && !moves_ways(in, o, node) && !may_affect_tenants(in, o) &&
+           !is_rendered_everywhere(in, o);
 }
 
+/* here: the node that will render the scope; may be NULL. */
 static bool scope_object(const struct intent *in, const struct ledger *l, const struct object *o,
-    struct change_scope *ret)
+    const char *here, struct change_scope *ret)
 {
     const char *node;
     size_t nodes = 0;
@@ -284,20 +399,23 @@ static bool scope_object(const struct intent *in, const struct ledger *l, const 
     for (size_t i = 0; incremental && (node = intent_each_node_of(in, o, &i)); nodes++) {
         struct walk w = walk_on(in, l, node, ret);
         walk_from(&w, o);
-        map_done(&w.seen);
-        free(w.steps.v);
-        incremental = ret->ids.n <= SCOPE_OBJECTS_MAX;
+        incremental = walk_end(&w);
+    }
+    if (incremental && here && !intent_on_node(in, o, here) && is_rendered_everywhere(in, o)) {
+        struct walk w = walk_on(in, l, here, ret);
+        go_mentioned(&w, o, DOWN);
+        incremental = walk_end(&w);
     }
     return incremental && nodes > 0; /* what stands nowhere may have its name anywhere */
 }
 
 /* Every revision of what is there: another one may come to stand for it. */
-static bool scope_entry(
-    const struct intent *in, const struct ledger *l, const object_id *id, struct change_scope *ret)
+static bool scope_entry(const struct intent *in, const struct ledger *l, const object_id *id,
+    const char *here, struct change_scope *ret)
 {
     const struct entry *e = intent_entry(in, id);
     for (size_t i = 0; e && i < e->revs_n; i++)
-        if (e->revs[i]->type == OP_PUT && !scope_object(in, l, e->revs[i]->object, ret))
+        if (e->revs[i]->type == OP_PUT && !scope_object(in, l, e->revs[i]->object, here, ret))
             return false;
     return true;
 }
@@ -408,7 +526,7 @@ static bool reaches_device_per_end(
 }
 
 bool change_scope_find(const struct intent *in, const struct ledger *l, const struct change *c,
-    struct change_scope *ret)
+    const char *here, struct change_scope *ret)
 {
     bool incremental = c->ops_n > 0 && c->ops_n <= SCOPE_OPS_MAX && !may_be_too_many(in, c);
     *ret = (struct change_scope){0};
@@ -418,9 +536,9 @@ bool change_scope_find(const struct intent *in, const struct ledger *l, const st
         incremental = op->claims != OP_CLAIMS_PROVISIONAL &&
                       K_INCREMENTAL & 1u << op->object->kind &&
                       !intent_superseded(in, op) && /* which a part would not know */
-                      !becomes_local(in, op) && scope_entry(in, l, &id, ret) &&
+                      !becomes_local(in, op) && scope_entry(in, l, &id, here, ret) &&
                       !moves_host_rows(in, op) &&
-                      (op->type == OP_DELETE || scope_object(in, l, op->object, ret));
+                      (op->type == OP_DELETE || scope_object(in, l, op->object, here, ret));
         add(ret, &id);
         if (incremental)
             ret->changed[ret->changed_n++] = id;

@@ -20,10 +20,11 @@ struct change_scope {
 /* Around what a change touches, on the nodes where that stands, before it or after: all that have
  * or name one of its names; what it hangs on, with all that hangs there, too, and what is below;
  * who has its VLAN tag, one of its addresses or one of its claims. false: it may reach further, so
- * that everything has to be looked at; then ret is empty. ret is the caller's (change_scope_done).
+ * that everything has to be looked at; then ret is empty. `here` is the node that will render the
+ * scope, or NULL. ret is the caller's (change_scope_done).
  */
 bool change_scope_find(const struct intent *in, const struct ledger *l, const struct change *c,
-    struct change_scope *ret);
+    const char *here, struct change_scope *ret);
 void change_scope_done(struct change_scope *a);
 /* Whether the node has nothing to do with the object, which stands on another one. */
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node);

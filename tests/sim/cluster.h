@@ -110,6 +110,7 @@ struct cluster {
     bool backups;       /* stores are put back; then nobody is removed */
     bool compacts;      /* months pass, and every old change is worth collecting */
     bool ports;         /* ports are on several nodes, and move */
+    bool tenants;       /* routers, firewalls and their guests */
     bool timers;        /* changes have confirmation timers; stores are restored meanwhile */
     bool isolates;      /* check_isolation runs whenever a kernel is programmed */
     bool between;       /* some datagrams come while an agent works */

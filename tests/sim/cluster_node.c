@@ -302,10 +302,11 @@ void cluster_open(struct cluster *c, unsigned n, uint64_t seed)
 {
     enum broken broken = c->broken;
     bool trace = c->trace, backups = c->backups, compacts = c->compacts, timers = c->timers,
-         ports = c->ports;
+         ports = c->ports, tenants = c->tenants;
     *c = (struct cluster){.seed = seed,
         .broken = broken,
         .trace = trace,
+        .tenants = tenants,
         .backups = backups,
         .compacts = compacts,
         .ports = ports,

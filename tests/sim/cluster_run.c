@@ -4,6 +4,7 @@
  *   cluster_run --runs N --seed S    N lives from seed S on
  *   cluster_run --backups …          lives in which stores are put back from backups
  *   cluster_run --compacts …         lives in which old history is collected
+ *   cluster_run --tenants …          runs with routers, firewalls and their guests
  *   cluster_run --ports …            runs with ports on several nodes, and their moves
  *   cluster_run --timers …           runs with confirmation timers and restores
  *   cluster_run --replay S           one, step by step
@@ -80,6 +81,10 @@ static int run_many(struct cluster *c, uint64_t seed, uint64_t runs)
         printf("%u changes were %s\n", timer_events[i], timer_event_names[i]);
         untried |= runs >= RUNS && timer_events[i] == 0;
     }
+    for (int i = 0; c->tenants && i < TENANT_EVENTS; i++) {
+        printf("%u changes of %s were incremental\n", tenant_events[i], tenant_event_names[i]);
+        untried |= tenant_events[i] == 0;
+    }
     return untried;
 }
 
@@ -121,13 +126,15 @@ int main(int argc, char **argv)
             c.compacts = true;
         } else if (strcmp(argv[i], "--ports") == 0) {
             c.ports = true;
+        } else if (strcmp(argv[i], "--tenants") == 0) {
+            c.tenants = true;
         } else if (strcmp(argv[i], "--timers") == 0) {
             c.timers = true;
         } else if (strcmp(argv[i], "--broken") == 0) {
             return run_broken(&c);
         } else {
             fprintf(stderr,
-                "usage: %s [--backups] [--compacts] [--ports] [--timers] [--runs N] "
+                "usage: %s [--backups] [--compacts] [--ports] [--tenants] [--timers] [--runs N] "
                 "[--seed S | --replay S] | --broken\n",
                 argv[0]);
             return 2;

@@ -96,7 +96,10 @@ static void check_ranges(struct cnode *n, const struct slot *s)
             const struct claim *y = &all.freed.v[i];
             same += strcmp(x->key, y->key) == 0;
             overlapping += y->type == x->type && claim_range_parse(y->type, y->key, &b) &&
-                           prefixes_overlap(&a.prefix, &b.prefix);
+                           strcmp(a.scope, b.scope) == 0 &&
+                           prefixes_overlap(&a.prefix, &b.prefix) &&
+                           (!strstr(x->key, " shared-") || !strstr(y->key, " shared-") ||
+                               strcmp(x->key, y->key) == 0);
         }
         if (same != 1 || overlapping != 1)
             cluster_fail(n->c, "%s is granted while an overlapping claim is held", x->key);

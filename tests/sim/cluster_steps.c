@@ -547,6 +547,14 @@ static const struct step port_steps[] = {
     {"a guest migrates", 3, step_migration},
 };
 
+/* With cluster.tenants, the same. */
+static const struct step tenant_steps[] = {
+    {"ports of tenants", 8, tenants_step_ports},
+    {"a firewall", 1, tenants_step_firewall},
+    {"a router", 1, tenants_step_router},
+    {"a tenant's overlay", 1, tenants_step_overlay},
+};
+
 /* With cluster.timers, the same. */
 static const struct step timer_steps[] = {
     {"a change with a timer", 10, timers_step_change},
@@ -586,6 +594,8 @@ static void step_run(struct cluster *c)
         s = step_pick(c, compaction_steps, ARRAY_LEN(compaction_steps));
     if (c->ports && below(c, 2) == 0)
         s = step_pick(c, port_steps, ARRAY_LEN(port_steps));
+    else if (c->tenants && below(c, 3) != 0)
+        s = step_pick(c, tenant_steps, ARRAY_LEN(tenant_steps));
     else if (c->timers && below(c, 2) == 0)
         s = step_pick(c, timer_steps, ARRAY_LEN(timer_steps));
     cluster_say(c, "%s", s->name);
@@ -636,7 +646,7 @@ static void the_end(struct cluster *c)
 /* Most of them are members from the beginning. */
 static void begin(struct cluster *c, uint64_t seed)
 {
-    unsigned n = 5 + (c->backups || c->timers ? 0 : (unsigned)(mix(seed, 1) % 5)),
+    unsigned n = 5 + (c->backups || c->timers || c->tenants ? 0 : (unsigned)(mix(seed, 1) % 5)),
              first = 3 + (unsigned)(mix(seed, 2) % (n - 2));
     cluster_open(c, n, seed);
     c->between = c->isolates = true;
@@ -649,6 +659,8 @@ static void begin(struct cluster *c, uint64_t seed)
     }
     if (mix(seed, 3) % 2) /* acceptors are named before the faults begin, else among them */
         cluster_run_ms(c, ACCEPTOR_STEADY_MS + 2000);
+    if (c->tenants)
+        tenants_begin(c);
 }
 
 bool steps_run(struct cluster *c, uint64_t seed, size_t n, const bool *skip)

@@ -19,6 +19,19 @@ extern const char *const absence_names[ABSENCES];
 extern unsigned steps_handovers[ABSENCES];
 extern unsigned steps_moves; /* of ports, that finished */
 
+/* --- cluster_tenants.c --- */
+
+/* Changes that took the incremental path, of all runs so far. */
+enum tenant_event { TENANT_OWN_PORT, TENANT_REMOTE_PORT, TENANT_EVENTS };
+extern const char *const tenant_event_names[TENANT_EVENTS];
+extern unsigned tenant_events[TENANT_EVENTS];
+
+void tenants_begin(struct cluster *c);
+void tenants_step_ports(struct cluster *c);
+void tenants_step_firewall(struct cluster *c);
+void tenants_step_router(struct cluster *c);
+void tenants_step_overlay(struct cluster *c);
+
 /* --- cluster_timers.c --- */
 
 enum timer_event {

@@ -142,7 +142,7 @@ static void after_whole(const struct agent *a, struct draft *d)
 static void after_make(const struct agent *a, struct draft *d)
 {
     struct change_scope scope;
-    if (!change_scope_find(a->intent, a->ledger, d->change, &scope)) {
+    if (!change_scope_find(a->intent, a->ledger, d->change, a->node, &scope)) {
         after_whole(a, d);
         return;
     }

@@ -350,6 +350,8 @@ static void keep(struct drawing *x, struct port *p)
     bool unused = value_get(was->spec, ASSIGNED_MAC) && !value_get(p->o->spec, "guest_mac");
     if ((lacks_mac(p) || unused) && port_guest_mac(was, &mac))
         set_mac(x, p, &mac);
+    if (!overlay && on_same_switch(was, p->o) && !names_ipv4(p->o) && assigned_ip(was, &ip))
+        set_ip(x, p, &ip); /* its overlay may be restored */
     if (lacks_ip(p) && port_ipv4(was, &ip) && guest_pool_has(&p->network->pool, &ip) &&
         (on_same_switch(was, p->o) || (from && ID_EQ(&from->id, &overlay->id))))
         set_ip(x, p, &ip);

@@ -325,15 +325,14 @@ struct render_host converge_host(struct agent *a, const struct netstate *actual)
     };
 }
 
-void converge_render(struct agent *a, const struct intent *in, const struct ledger *l,
-    const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
+static void render_for(struct agent *a, const struct intent *in, const struct ledger *l,
+    const struct verdicts *v, struct render_host host, struct netstate *ret_desired,
     struct render_notes *ret_notes)
 {
-    struct render_host host = converge_host(a, actual);
     const struct object *self = a->founded ? intent_node(in, ID_TEXT(&a->identity.self)) : NULL;
     const struct render_gate gate = {a, gate_pair, gate_refusal, gate_vni};
     const struct render_gate draft = {a, draft_pair, gate_refusal, gate_vni};
-    arrivals_restore(a, actual);
+    arrivals_restore(a, host.actual);
     host.gate = in == a->intent ? &gate : &draft;
     host.node = self ? self->name : a->node; /* a draft may give us another name */
     struct intent *drafted = in == a->intent ? NULL : rollback_apply(a, in);
@@ -344,6 +343,22 @@ void converge_render(struct agent *a, const struct intent *in, const struct ledg
     render_on(effective, l, effective != in ? &judged : v, &host, ret_desired, ret_notes);
     admission_done(&judged);
     intent_free(drafted);
+}
+
+void converge_render(struct agent *a, const struct intent *in, const struct ledger *l,
+    const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
+    struct render_notes *ret_notes)
+{
+    render_for(a, in, l, v, converge_host(a, actual), ret_desired, ret_notes);
+}
+
+void converge_render_scope(struct agent *a, const struct intent *in, const struct ledger *l,
+    const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
+    struct render_notes *ret_notes)
+{
+    struct render_host host = converge_host(a, actual);
+    host.whole = converge_desired(a);
+    render_for(a, in, l, v, host, ret_desired, ret_notes);
 }
 
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret)

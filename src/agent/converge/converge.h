@@ -68,6 +68,10 @@ int converge_dump_stats(struct agent *a, struct netstate *ret, struct err *e);
 void converge_render(struct agent *a, const struct intent *in, const struct ledger *l,
     const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
     struct render_notes *ret_notes);
+/* The same for the scope of a change, on top of the current desired state. */
+void converge_render_scope(struct agent *a, const struct intent *in, const struct ledger *l,
+    const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
+    struct render_notes *ret_notes);
 /* The intent or the ledger changed: what follows from them is taken again. Whoever publishes states
  * is told of it, wholly or of the objects that a small change names. */
 void agent_intent_changed(struct agent *a);

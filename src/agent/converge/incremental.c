@@ -116,7 +116,7 @@ static void note(struct agent *a, const struct change *c)
         return;
     if (is_elsewhere(a, c))
         n->elsewhere = true;
-    else if (n->before || !change_scope_find(a->intent, a->ledger, c, &n->scope))
+    else if (n->before || !change_scope_find(a->intent, a->ledger, c, a->node, &n->scope))
         n->beyond = true;
     else {
         n->before = intent_of_scope(a->intent, &n->scope);
@@ -190,7 +190,9 @@ static bool moved(struct agent *a, struct incremental *n, struct intent *after)
     if (incremental) {
         incoming_preflight_changed(a);
         admission_renew(a->verdicts, &v.objects, &v.verdicts);
-        agent_fact_objects(a, n->scope.changed, n->scope.changed_n);
+        for (size_t i = 0; i < n->scope.changed_n; i++)
+            if (map_get(&v.objects, n->scope.changed[i].b, ID_BYTES)) /* it is or was here */
+                agent_fact_object(a, &n->scope.changed[i]);
         begin(a, after, &v);
         tunnel_pair_changed(a);
         tunnel_pair_rendered(a, reconcile_notes(a->converge->reconcile));
@@ -246,7 +248,7 @@ static bool wants_the_same(struct agent *a, const struct netstate *part)
     const struct after *was = &a->converge->incremental->after;
     struct netstate desired;
     struct render_notes notes;
-    converge_render(a, was->in, a->ledger, &was->verdicts, part, &desired, &notes);
+    converge_render_scope(a, was->in, a->ledger, &was->verdicts, part, &desired, &notes);
     link_scope_drop_host_rows(&desired);
     bool same = netstate_equal(&desired, &was->desired) && render_notes_equal(&notes, &was->notes);
     netstate_done(&desired);

@@ -11,7 +11,9 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "base/mem.h"
+#include "intent/router.h"
 #include "intent/scope.h"
+#include "netcfg/kinds/port_firewall.h"
 #include "rules/admission.h"
 
 static void add_name(void *ctx, const char *name)
@@ -168,6 +170,40 @@ static void cut(struct agent *a, const struct intent *before, const struct inten
     add_objects(a, after, &v->objects);
 }
 
+static bool same_link(const struct netstate *a, const struct netstate *b, const char *name)
+{
+    const struct netlink *x = netstate_link(a, name), *y = netstate_link(b, name);
+    return x && y ? netlink_same(x, y) : x == y;
+}
+
+/* The scope has such a bridge without its other ports, so they must not decide its MTU. */
+static bool tenant_bridges_stay(const struct intent *part, const struct scope_render *v)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(part, KIND_OVERLAY, &i));)
+        if ((overlay_is_routed(o) || value_get(o->spec, "firewall")) &&
+            !(same_link(&v->before, &v->desired, o->name) &&
+                same_link(&v->before, &v->after, o->name)))
+            return false;
+    return true;
+}
+
+/* The members of a firewall are under names that no object has. */
+static bool cut_changed_rows(const struct agent *a, struct scope_render *v)
+{
+    const struct reconcile *r = a->converge->reconcile;
+    size_t n = v->names.n;
+    if (!link_scope_extend(&v->names, &v->before, &v->after))
+        return false;
+    if (v->names.n == n)
+        return true;
+    netstate_done(&v->actual);
+    netstate_done(&v->desired);
+    link_scope_cut(reconcile_actual(r), &v->names, &v->actual);
+    link_scope_cut(reconcile_desired(r), &v->names, &v->desired);
+    return true;
+}
+
 bool scope_render_open(struct agent *a, const struct intent *before, const struct ledger *held,
     const struct intent *after, const struct ledger *holds, bool accepted, struct scope_render *ret)
 {
@@ -185,17 +221,19 @@ bool scope_render_open(struct agent *a, const struct intent *before, const struc
         incoming_preflight_scope(a, after, &ret->verdicts, &ret->actual);
     incremental = incremental && !incoming_preflights_refused(a);
     if (incremental) {
-        converge_render(a, before, held, &was, &ret->actual, &ret->before, &ret->notes_before);
-        converge_render(
+        converge_render_scope(
+            a, before, held, &was, &ret->actual, &ret->before, &ret->notes_before);
+        converge_render_scope(
             a, after, holds, &ret->verdicts, &ret->actual, &ret->after, &ret->notes_after);
     }
     admission_done(&was);
-    incremental = incremental &&
-                  link_scope_leaves_host_rows(
-                      reconcile_desired(a->converge->reconcile), &ret->before, &ret->after);
+    const struct netstate *whole = reconcile_desired(a->converge->reconcile);
+    incremental = incremental && link_scope_leaves_host_rows(whole, &ret->before, &ret->after) &&
+                  firewalls_fit_scope(whole, &ret->before, &ret->after) &&
+                  tenant_bridges_stay(after, ret);
     link_scope_drop_host_rows(&ret->before);
     link_scope_drop_host_rows(&ret->after);
-    return incremental && notes_hold(a, ret) &&
+    return incremental && notes_hold(a, ret) && cut_changed_rows(a, ret) &&
            link_scope_replace(&ret->desired, &ret->before, &ret->after);
 }
 

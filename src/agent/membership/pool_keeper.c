@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
+#include "agent/converge/changed_objects.h"
 #include "agent/converge/converge.h"
 #include "agent/ledger/quorum.h"
 #include "agent/membership/self_edits.h"
@@ -22,6 +23,7 @@ static const char MESSAGE[] = "pool addresses updated";
 struct pool_keeper {
     bool has_pools; /* as of the last change */
     bool busy;      /* a job is under way */
+    uint64_t seen;  /* cursor of changed_objects */
     time_ms due;
     time_ms edited_at, gap_ms;
 };
@@ -55,10 +57,22 @@ static const struct entry *each_pooled(const struct agent *a, size_t *cursor)
     return NULL;
 }
 
+/* Ports neither use nor release the addresses of pools. */
+static bool only_ports_changed(struct agent *a)
+{
+    const struct changed_object *x;
+    bool only = !changed_objects_all(a, &a->pool_keeper->seen);
+    while ((x = changed_objects_next(a, &a->pool_keeper->seen)))
+        only &= x->kind == KIND_PORT;
+    return only;
+}
+
 void pool_keeper_hears(struct agent *a, const struct agent_event *ev)
 {
     struct pool_keeper *k = a->pool_keeper;
     size_t cursor = 0;
+    if (ev->type == AE_INTENT_CHANGED && only_ports_changed(a))
+        return;
     /* A change on the incremental path has no pools, and must not cost a walk over all objects. */
     if (ev->type != AE_INTENT_CHANGED || a->converge->stale_desired)
         k->has_pools = each_pooled(a, &cursor) != NULL;

@@ -70,6 +70,7 @@ static int fake_look(struct kernel *k, const char *const *names, size_t n, struc
         netstate_done(&after);
     }
     tell(f);
+    f->changed = false; /* *ret_more has the rest of it */
     kernel_select(&f->state, names, n, false, ret);
     return 0;
 }

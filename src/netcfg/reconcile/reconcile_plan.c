@@ -151,9 +151,12 @@ static void report(struct reconcile *r, struct kop *op, uint64_t bits, const cha
     a->reason->code = ERR_OK; /* nothing is wrong: it is being repaired */
 }
 
-/* A repair leaves an object as active as it was. */
+/* A repair leaves an object as active as it was. So do the set elements of a small change: each
+ * node would publish its status twice for every new member of a firewall. */
 static bool is_new(const struct reconcile *r, const struct kop *op)
 {
+    if (r->aside != NULL && kop_is_row(op) && kop_row_kind(op) == ROW_ELEMENT)
+        return false;
     return !r->desired_is_verified || held_find(&r->held, &op->object) != NULL;
 }
 

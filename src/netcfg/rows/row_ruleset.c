@@ -29,6 +29,8 @@ static void ruleset_plan_delete(struct planner *p, const void *want, const void 
 static void ruleset_plan_add(struct planner *p, const void *want, const void *have)
 {
     const struct netruleset *is = have, wanted = {.intact = true, .parts = nft_parts_of(p->want)};
+    if (want == NULL && have == NULL)
+        return; /* the scope of a change has elements, but no ruleset */
     if ((want != NULL || wanted.parts != 0) && (is == NULL || !ruleset_same(&wanted, is)))
         plan_add(p->out, KOP_RULESET_ADD, &(object_id){{0}}, "the packet filter %s",
             is == NULL    ? "is not installed"

@@ -361,3 +361,29 @@ bool link_scope_replace(
         free(edits[k].v);
     return fits;
 }
+
+/* --- what a change touches -------------------------------------------------------------------- */
+
+bool link_scope_extend(
+    struct link_names *names, const struct netstate *before, const struct netstate *after)
+{
+    size_t sorted = names->n;
+    bool covers = true;
+    for (enum row_kind k = 0; k <= ROW_KINDS && covers; k++) {
+        const struct list from = list_of(before, k), to = list_of(after, k);
+        struct edits edits = {0};
+        edits_find(&from, &to, &edits);
+        for (size_t i = 0; i < edits.n && covers; i++) {
+            const void *x = edits.v[i].was != NULL ? edits.v[i].was : edits.v[i].is;
+            const char *link = k == ROW_KINDS ? ((const struct netlink *)x)->name
+                                              : row_link(k, x, 0);
+            if (link == NULL || names_have(names, sorted, link))
+                continue;
+            covers = k != ROW_KINDS && row_type(k)->scope == ROW_BY_NAME;
+            link_names_add(names, link);
+        }
+        free(edits.v);
+    }
+    names_sort(names);
+    return covers;
+}

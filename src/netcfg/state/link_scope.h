@@ -46,6 +46,11 @@ bool link_scope_leaves_host_rows(
     const struct netstate *whole, const struct netstate *before, const struct netstate *after);
 /* Removes them from a part that was rendered. */
 void link_scope_drop_host_rows(struct netstate *part);
+/* Adds the names under which rows that need no link (ROW_BY_NAME) differ between two rendered
+ * parts. false: a link or one of its rows differs that `names` lacks, so the part was cut too
+ * small. */
+bool link_scope_extend(
+    struct link_names *names, const struct netstate *before, const struct netstate *after);
 /* In a sorted state, puts `is` in the place of `was` where they differ. false: a row that is to be
  * replaced is not there as `was` has it; then nothing is changed. */
 bool link_scope_replace(

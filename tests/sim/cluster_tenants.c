@@ -1,0 +1,158 @@
+/* cluster_tenants.c: steps of a random life with routers, firewalls and their guests. Each agent
+ * compares the incremental path with the full one (agent_options.compares); here it is counted how
+ * often that was worth something. */
+#include "agent/converge/scope_render.h"
+#include "cluster_steps.h"
+#include "intent/firewall.h"
+#include "intent/guest_port.h"
+
+const char *const tenant_event_names[TENANT_EVENTS] = {
+    "routed ports on their own node", "ports with a firewall on other nodes"};
+unsigned tenant_events[TENANT_EVENTS];
+
+bool __real_scope_render_open(struct agent *a, const struct intent *before,
+    const struct ledger *held, const struct intent *after, const struct ledger *holds,
+    bool accepted, struct scope_render *ret);
+__typeof__(__real_scope_render_open) __wrap_scope_render_open;
+
+bool __wrap_scope_render_open(struct agent *a, const struct intent *before,
+    const struct ledger *held, const struct intent *after, const struct ledger *holds,
+    bool accepted, struct scope_render *ret)
+{
+    bool incremental = __real_scope_render_open(a, before, held, after, holds, accepted, ret);
+    const struct object *port = intent_each(after, KIND_PORT, &(size_t){0});
+    if (!incremental || !accepted || !port)
+        return incremental;
+    if (intent_on_node(after, port, a->node))
+        tenant_events[TENANT_OWN_PORT] += port_router(after, port) != NULL;
+    else
+        tenant_events[TENANT_REMOTE_PORT] += !netstate_equal(&ret->before, &ret->after);
+    return incremental;
+}
+
+static unsigned below(struct cluster *c, uint64_t n)
+{
+    return (unsigned)rng_below(&c->dice, n);
+}
+
+static const char *one_of(struct cluster *c, const char *const *v, size_t n)
+{
+    return v[below(c, n)];
+}
+#define ONE_OF(c, ...)                              \
+    one_of((c), (const char *const[]){__VA_ARGS__}, \
+        sizeof((const char *const[]){__VA_ARGS__}) / sizeof(char *))
+
+static struct cnode *any_member(struct cluster *c)
+{
+    struct cnode *n = &c->node[below(c, c->net.n)];
+    return n->member && !n->dead ? n : NULL;
+}
+
+/* Both tenants have the same subnets. */
+static void put_overlay(struct cnode *n, unsigned i, const char *more)
+{
+    life_apply(n,
+        "{'kind':'overlay','name':'net%u','nodes':'all','spec':{'underlay':'eth2','router':'rt%u',"
+        "'subnet':['10.1.%u.0/28','fd00:%u::/64']%s}}",
+        i, i % 2, i / 2, i / 2 + 1, more);
+}
+
+void tenants_begin(struct cluster *c)
+{
+    struct cnode *n = &c->node[0];
+    cluster_run_ms(c, 2000);
+    life_apply(n,
+        "{'kind':'router','name':'rt0','spec':{'exit':'host'}},{'kind':'router','name':'rt1'},"
+        "{'kind':'firewall','name':'fw0','spec':{'in':[{'tcp':22,'from':['fw0','fw1']}]}},"
+        "{'kind':'firewall','name':'fw1','spec':{'out':[{'to':'fw0'}]}},"
+        "{'kind':'switch','name':'pub','nodes':'all'}");
+    for (unsigned i = 0; i < 3; i++) {
+        cluster_run_ms(c, 500);
+        put_overlay(n, i, i == 2 ? ",'firewall':'fw0'" : "");
+    }
+    cluster_run_ms(c, 2000);
+}
+
+static void change_port(struct cluster *c)
+{
+    struct cnode *n = any_member(c), *at = any_member(c), *other = any_member(c);
+    unsigned name = below(c, 10), how = below(c, 8);
+    if (!n || !at)
+        return;
+    if (how == 0) {
+        life_apply(n, "{'op':'delete','kind':'port','name':'g%u'}", name);
+        return;
+    }
+    const struct object *was = intent_find(
+        n->t.agent->intent, KIND_PORT, what("g%u", name), NULL, NULL);
+    const char *node = was && was->nodes.n ? was->nodes.names[0] : at->name;
+    const char *on = ONE_OF(c, "net0", "net0", "net1", "net2", "net2", "net3", "pub");
+    const char *firewall = ONE_OF(c, "", ",'firewall':'fw0'", ",'firewall':'fw0'",
+        ",'firewall':'fw1'", ",'firewall':['fw0','fw1']");
+    const char *address = ONE_OF(c, "", "", "", "", ",'address':'10.1.0.5'", ",'guard':false",
+        ",'shared':['10.1.0.14','fd00:1::14']", ",'guest_mac':'52:54:00:00:00:01'");
+    const char *more = ONE_OF(c, "", "", "", "", "", "", ",'mtu':1300", ",'flood_pps':10",
+        ",'rate_mbit':10", ",'mirror':'g0'", ",'mac':'02:00:00:00:00:01'");
+    life_apply(n, "{'kind':'port','name':'g%u','nodes':'%s,%s','spec':{'switch':'%s'%s%s%s%s}}",
+        name, node, how == 1 && other ? other->name : node, on,
+        name == 9 ? ",'type':'existing'" : "", firewall, address, more);
+}
+
+/* Only a node that is at rest takes the incremental path. */
+void tenants_step_ports(struct cluster *c)
+{
+    for (unsigned n = 1 + below(c, 6); n > 0; n--) {
+        change_port(c);
+        cluster_run_ms(c, below(c, 4) ? 300 : 1);
+    }
+}
+
+void tenants_step_firewall(struct cluster *c)
+{
+    struct cnode *n = any_member(c);
+    unsigned name = below(c, 2);
+    const char *in = ONE_OF(c, "{'tcp':[80,443]}", "{'icmp':true,'from':'net0'}",
+        "{'udp':53,'from':['fw0','192.0.2.0/24']}", "{'from':'fw1'},{'tcp':22,'from':'fw0'}");
+    const char *out = ONE_OF(c, "", "", ",'out':[{'to':'none'}]", ",'out':[{'tcp':25,'to':'fw1'}]");
+    if (n && below(c, 5) == 0)
+        life_apply(n, "{'op':'delete','kind':'firewall','name':'fw%u'}", name);
+    else if (n)
+        life_apply(n, "{'kind':'firewall','name':'fw%u','spec':{'in':[%s]%s}}", name, in, out);
+}
+
+void tenants_step_router(struct cluster *c)
+{
+    struct cnode *n = any_member(c);
+    unsigned name = below(c, 2), how = below(c, 6);
+    if (!n)
+        return;
+    if (how == 0)
+        life_apply(n, "{'op':'delete','kind':'router','name':'rt%u'}", name);
+    else if (how == 1)
+        life_apply(n,
+            "{'kind':'router','name':'rt%u','spec':{'exit':'pub','exit_nodes':['%s','%s'],"
+            "'address':'198.51.100.%u/24','gateway':'198.51.100.254',"
+            "'forwards':[{'address':'198.51.100.9','to':'10.1.0.5'}]}}",
+            name, c->node[0].name, c->node[1].name, 1 + below(c, 2));
+    else
+        life_apply(n, "{'kind':'router','name':'rt%u','spec':{%s}}", name,
+            ONE_OF(
+                c, "", "'exit':'host'", "'exit':'host','forwards':[{'tcp':80,'to':'10.1.0.5'}]"));
+}
+
+void tenants_step_overlay(struct cluster *c)
+{
+    struct cnode *n = any_member(c);
+    unsigned name = below(c, 4), how = below(c, 6);
+    if (!n)
+        return;
+    if (how == 0)
+        life_apply(n, "{'op':'delete','kind':'overlay','name':'net%u'}", name);
+    else if (how == 1)
+        life_apply(n,
+            "{'kind':'overlay','name':'net3','nodes':'all','spec':{'underlay':'eth2',%s}}",
+            ONE_OF(c, "'router':'rt0'", "'firewall':'fw1'"));
+    else
+        put_overlay(n, name, ONE_OF(c, "", ",'firewall':'fw0'", ",'firewall':'fw1'"));
+}

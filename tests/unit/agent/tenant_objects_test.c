@@ -1,0 +1,220 @@
+/* tenant_objects_test.c: routers and firewalls as objects of a cluster: claims, references, edits
+ * of single entries, and what a guest's port costs. */
+#include "agent/state.h"
+#include "agent_cluster.h"
+#include "base/yield.h"
+#include "intent/router.h"
+
+#define PARAMS(docs) "{'yes':true,'docs':[" docs "]}"
+#define WEB(name, router) \
+    "{'kind':'overlay','name':'" name "','spec':{'underlay':'eth1','router':'" router "'"
+
+static void apply(unsigned node, const char *params)
+{
+    does(node, "change.apply", params);
+    pass(300);
+}
+
+static const struct object *object(enum kind kind, const char *name)
+{
+    const struct object *o = intent_find(c.node[2].t.agent->intent, kind, name, NULL, NULL);
+    assert_non_null(o);
+    return o;
+}
+
+static void expect_field(enum kind kind, const char *name, const char *field, const char *expected)
+{
+    struct buf json = BUF_INIT;
+    const struct value *v = value_get(object(kind, name)->spec, field);
+    if (v)
+        value_to_json(v, 0, &json);
+    for (size_t i = 0; i < json.n; i++)
+        json.p[i] = json.p[i] == '"' ? '\'' : json.p[i];
+    assert_string_equal(buf_cstr(&json), expected);
+    buf_done(&json);
+}
+
+static int open_tenant(void **state)
+{
+    open_cluster(state);
+    apply(0, PARAMS("{'kind':'nic','name':'eth1','nodes':'all','spec':{'address':"
+                    "{'n1':'192.0.2.1/24','n2':'192.0.2.2/24','n3':'192.0.2.3/24'}}},"
+                    "{'kind':'router','name':'acme','spec':{'exit':'host'}}"));
+    apply(1, PARAMS(WEB("web", "acme") ",'subnet':['10.1.0.0/16','fd00:1::/64']}}"));
+    apply(
+        2, PARAMS("{'kind':'firewall','name':'db','spec':{'in':[{'tcp':1,'from':['web','db']}]}}"));
+    return 0;
+}
+
+static void test_subnets_are_unique_within_a_router(void **state)
+{
+    (void)state;
+    const struct ledger *l = c.node[2].t.agent->ledger;
+    assert_int_equal(object(KIND_OVERLAY, "web")->nodes.type, NODES_ALL);
+    apply(0, PARAMS("{'kind':'router','name':'globex'}," WEB(
+                 "shop", "globex") ",'subnet':'10.0.0.0/8'}}"));
+    assert_non_null(ledger_claim_rival(l, CLAIM_SUBNET, "router.acme 10.1.5.0/24", NULL));
+    assert_null(ledger_claim_rival(l, CLAIM_SUBNET, "cluster 10.1.5.0/24", NULL));
+    assert_int_not_equal(ledger_vni(l, &object(KIND_ROUTER, "acme")->id), 0);
+    expect_text(refuses(1, "change.apply", PARAMS(WEB("two", "acme") ",'subnet':'10.1.5.0/24'}}")),
+        "code", "address-taken");
+
+    /* The /8 of globex covers the cluster's pool, but only for globex. */
+    apply(1, PARAMS(WEB("auto", "acme") "}}"));
+    struct prefix drawn;
+    char text[PREFIX_TEXT];
+    assert_true(overlay_subnet(object(KIND_OVERLAY, "auto"), 4, &drawn));
+    assert_non_null(
+        ledger_claim_owner(l, CLAIM_SUBNET, what("cluster %s", prefix_format(&drawn, text))));
+    assert_null(value_get(object(KIND_OVERLAY, "auto")->spec, "assigned"));
+    expect_text(refuses(1, "change.apply", PARAMS(WEB("full", "globex") "}}")), "code", "limit");
+}
+
+static void test_one_of_two_concurrent_outside_addresses_wins(void **state)
+{
+    (void)state;
+#define EXIT "'spec':{'exit':'pub','exit_nodes':'n1','address':'198.51.100.9/24'}}"
+    apply(
+        0, PARAMS("{'kind':'switch','name':'pub','nodes':'n1'},{'kind':'router','name':'globex'}"));
+    c.node[2].cut = true;
+    pass(30000);
+    asks(2, "change.apply",
+        "{'yes':true,'force':true,'docs':[{'kind':'router','name':'acme'," EXIT "]}");
+    assert_int_equal(
+        intent_entry(c.node[2].t.agent->intent, &object(KIND_ROUTER, "acme")->id)->revs_n, 2);
+    asks(0, "change.apply",
+        "{'yes':true,'force':true,'docs':[{'kind':'router','name':'globex'," EXIT "]}");
+    c.node[2].cut = false;
+    pass(30000);
+    expect_field(KIND_ROUTER, "globex", "address", "['198.51.100.9/24']");
+    expect_field(KIND_ROUTER, "acme", "address", "");
+}
+
+static void test_references_follow_renames(void **state)
+{
+    (void)state;
+    apply(0,
+        PARAMS(
+            "{'kind':'port','name':'tap','spec':{'switch':'web'}},"
+            "{'kind':'port','name':'vm1','spec':{'switch':'web','firewall':'db','mirror':'tap'}},"
+            "{'kind':'switch','name':'pub','nodes':'n1,n2'},"
+            "{'kind':'router','name':'acme','spec':{'exit':'pub','exit_nodes':['n2','n1'],"
+            "'address':'198.51.100.9/24'}}"));
+    apply(0, PARAMS("{'op':'set','kind':'router','name':'acme','to':'globex'}"));
+    apply(0, PARAMS("{'op':'set','kind':'firewall','name':'db','to':'sql'}"));
+    apply(0, PARAMS("{'op':'set','kind':'overlay','name':'web','to':'shop'}"));
+    apply(0, PARAMS("{'op':'set','kind':'switch','name':'pub','to':'wan'}"));
+    apply(0, PARAMS("{'op':'set','kind':'port','name':'tap','to':'probe'}"));
+    does(0, "node.rename", "{'name':'n2','to':'edge'}");
+    pass(1000);
+    expect_field(KIND_OVERLAY, "shop", "router", "'globex'");
+    expect_field(KIND_FIREWALL, "sql", "in", "[{'from':['shop','sql'],'tcp':[1]}]");
+    expect_field(KIND_PORT, "vm1", "firewall", "['sql']");
+    expect_field(KIND_PORT, "vm1", "mirror", "'probe'");
+    expect_field(KIND_ROUTER, "globex", "exit", "'wan'");
+    expect_field(KIND_ROUTER, "globex", "exit_nodes", "['edge','n1']");
+    const struct ledger *l = c.node[2].t.agent->ledger;
+    assert_null(ledger_claim_owner(l, CLAIM_SUBNET, "router.acme 10.1.0.0/16"));
+    assert_non_null(ledger_claim_owner(l, CLAIM_SUBNET, "router.globex 10.1.0.0/16"));
+}
+
+static void test_a_deleted_tenant_comes_back_by_undo(void **state)
+{
+    (void)state;
+    uint32_t vni = ledger_vni(c.node[2].t.agent->ledger, &object(KIND_ROUTER, "acme")->id);
+    apply(0, PARAMS("{'op':'delete','kind':'router','name':'acme'},"
+                    "{'op':'delete','kind':'overlay','name':'web'},"
+                    "{'op':'delete','kind':'firewall','name':'db'}"));
+    pass(10000);
+    const struct value *last = does(0, "history.list", "{'limit':1,'kind':'router'}");
+    does(0, "change.undo", what("{'yes':true,'change':'%s'}", text_at(last, "changes/0/change")));
+    pass(1000);
+    assert_ptr_equal(overlay_router(c.node[2].t.agent->intent, object(KIND_OVERLAY, "web")),
+        object(KIND_ROUTER, "acme"));
+    assert_int_equal(ledger_vni(c.node[2].t.agent->ledger, &object(KIND_ROUTER, "acme")->id), vni);
+    expect_field(KIND_FIREWALL, "db", "in", "[{'from':['web','db'],'tcp':[1]}]");
+}
+
+static void test_entries_are_added_and_removed(void **state)
+{
+    (void)state;
+#define EDIT(op, spec) PARAMS("{'op':'" op "','kind':'firewall','name':'db','spec':{" spec "}}")
+    apply(0, EDIT("add", "'in':[{'udp':'53'},{'udp':[53]}],'out':{'tcp':25}"));
+    apply(1, EDIT("remove", "'in':{'from':['web','db'],'tcp':'1'}"));
+    expect_field(KIND_FIREWALL, "db", "in", "[{'udp':[53]}]");
+    expect_text(refuses(0, "change.apply", EDIT("remove", "'in':{'udp':54}")), "code", "not-found");
+    /* Without its last rule, `out` would allow everything. */
+    expect_text(
+        refuses(0, "change.apply", EDIT("remove", "'out':{'tcp':25}")), "code", "field-type");
+    apply(2, EDIT("remove", "'in':{'udp':53}"));
+    expect_field(KIND_FIREWALL, "db", "in", "");
+}
+
+/* --- cost: loops over objects and links yield at each step, and the steps are counted --- */
+
+static size_t yields;
+
+static void count(void *ctx, int fd)
+{
+    (void)ctx, (void)fd;
+    yields++;
+}
+
+static void add_ports(unsigned from, unsigned to, const char *nodes)
+{
+    struct buf b = BUF_INIT;
+    buf_add_str(&b, "{'yes':true,'docs':[");
+    for (unsigned i = from; i < to; i++)
+        buf_printf(&b,
+            "%s{'kind':'port','name':'vm%u','nodes':'%s','spec':{'switch':'web','firewall':'db'}}",
+            i > from ? "," : "", i, nodes);
+    buf_add_str(&b, "]}");
+    apply(0, buf_cstr(&b));
+    buf_done(&b);
+    pass(3000);
+}
+
+/* Of all three nodes. The least of several tries, because periodic work may coincide with one. */
+static size_t steps_of_one_port(void)
+{
+    size_t least = SIZE_MAX;
+    for (int i = 0; i < 3; i++) {
+        yields = 0;
+        yield_serve_by(&(struct yield_server){.serve = count});
+        apply(0, PARAMS("{'kind':'port','name':'new','nodes':'n2','spec':{'switch':'web','firewall'"
+                        ":'db'}}"));
+        apply(0, PARAMS("{'op':'delete','kind':'port','name':'new'}"));
+        yield_serve_by(NULL);
+        least = yields < least ? yields : least;
+    }
+    return least;
+}
+
+static void test_a_port_costs_the_same_among_many(void **state)
+{
+    enum { NEIGHBOURS = 30, MANY = 400 };
+    (void)state;
+    for (unsigned i = 0; i < NODES; i++)
+        c.node[i].t.agent->opt.compares = false; /* or each change walks all objects */
+    add_ports(0, 1, "all");
+    size_t few = steps_of_one_port();
+    add_ports(1, NEIGHBOURS, "n2");
+    add_ports(NEIGHBOURS, MANY, "rack=later");
+    /* One walk over all ports for each change would add twice as many. */
+    assert_in_range(steps_of_one_port(), 1, few + MANY);
+}
+
+#define TENANT(f) cmocka_unit_test_setup_teardown(f, open_tenant, close_all)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TENANT(test_subnets_are_unique_within_a_router),
+        TENANT(test_one_of_two_concurrent_outside_addresses_wins),
+        TENANT(test_references_follow_renames),
+        TENANT(test_a_deleted_tenant_comes_back_by_undo),
+        TENANT(test_entries_are_added_and_removed),
+        TENANT(test_a_port_costs_the_same_among_many),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
