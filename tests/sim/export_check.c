@@ -4,13 +4,23 @@
 #include <string.h>
 
 #include "agent/changes/draft.h"
+#include "agent/changes/draft_addresses.h"
 #include "agent/query/objects.h"
 #include "base/mem.h"
 
-static char *first_difference(const struct value *docs)
+/* A port that was created concurrently with its overlay's router gets addresses by its next put. */
+static bool lacks_addresses(const struct agent *a, const struct value *doc)
+{
+    const struct object *port = intent_find(
+        a->intent, KIND_PORT, value_get_text(doc, "name"), value_get_text(doc, "node"), NULL);
+    return port && draft_addresses_are_outdated(a, port);
+}
+
+static char *first_difference(const struct agent *a, const struct value *docs)
 {
     for (size_t i = 0; i < docs->n; i++) {
-        if (strcmp(value_get_text(docs->v[i], "action"), "none") == 0)
+        if (strcmp(value_get_text(docs->v[i], "action"), "none") == 0 ||
+            lacks_addresses(a, docs->v[i]))
             continue;
         struct buf b = BUF_INIT;
         buf_add_str(&b, "the plan of its export is not empty: ");
@@ -32,7 +42,7 @@ char *export_differs(struct agent *a)
     char *text = draft_make(a, &ask, &d) < 0
                      ? mem_printf("its export is refused: %s (%s) at %s", d.errs.v[0].what,
                            d.errs.v[0].why, d.errs.v[0].at)
-                     : first_difference(d.docs);
+                     : first_difference(a, d.docs);
     draft_done(&d);
     value_free(exported);
     return text;

@@ -171,15 +171,27 @@ static bool same_addressing(const struct object *a, const struct object *b)
     return true;
 }
 
+static bool is_within(const struct drawing *x, const struct object *port, const struct object *o)
+{
+    const char *node;
+    for (size_t i = 0; (node = intent_each_node_of(x->a->intent, port, &i));)
+        if (!intent_on_node(x->a->intent, o, node))
+            return false;
+    return true;
+}
+
 static void follow_overlay(struct drawing *x, size_t op)
 {
     const struct object *o = x->d->change->ops[op].object, *port;
     const struct object *live = intent_get(x->a->intent, &o->id);
     const size_t from = x->d->change->ops_n;
-    if (!live || same_addressing(live, o))
+    if (live ? same_addressing(live, o)
+             : !overlay_subnet(o, 4, &(struct prefix){0}) && !overlay_is_routed(o))
         return;
-    for (size_t i = 0; (port = overlay_each_port(x->a->intent, live, &i));)
-        if (!op_on(x, &port->id) && is_outdated(port, &network_of(x, o)->pool) &&
+    /* A new overlay gets the ports that a deleted one of its name has left. */
+    for (size_t i = 0; (port = intent_each(x->a->intent, KIND_PORT, &i));)
+        if (overlay_of(x, port) == o && (live || is_within(x, port, o)) && !op_on(x, &port->id) &&
+            is_outdated(port, &network_of(x, o)->pool) &&
             entry_status(intent_entry(x->a->intent, &port->id)) != CHANGE_REFUSED)
             draft_add_edit(x->a, x->d, port, object_clone(port), x->d->doc_of_op[op]);
     index_ops(x, from);

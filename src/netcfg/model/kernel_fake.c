@@ -20,6 +20,7 @@ struct kernel_fake {
     bool changed;         /* since events() was last asked */
     struct netstate told; /* as the last dump or look found it, where something was done since */
     bool touched;
+    bool dumped; /* a dump has shown a change that events() has not reported yet */
 };
 
 static struct kernel_fake *fake_of(struct kernel *k)
@@ -50,6 +51,7 @@ static int fake_dump(struct kernel *k, bool with_stats, struct netstate *ret, st
     if (f->crashed)
         return err_set(e, ERR_KERNEL, what("the process is gone"), NULL, NULL);
     tell(f);
+    f->dumped = f->changed;
     netstate_copy(ret, &f->state);
     return 0;
 }
@@ -70,7 +72,7 @@ static int fake_look(struct kernel *k, const char *const *names, size_t n, struc
         netstate_done(&after);
     }
     tell(f);
-    f->changed = false; /* *ret_more has the rest of it */
+    f->changed = f->dumped; /* the part and *ret_more report all others */
     kernel_select(&f->state, names, n, false, ret);
     return 0;
 }
@@ -166,7 +168,7 @@ static unsigned fake_events(struct kernel *k)
 {
     struct kernel_fake *f = fake_of(k);
     unsigned events = f->changed ? 1U << KERNEL_CHANGED : 0;
-    f->changed = false;
+    f->changed = f->dumped = false;
     return events;
 }
 

@@ -135,6 +135,16 @@ static void test_a_deleted_tenant_comes_back_by_undo(void **state)
     expect_field(KIND_FIREWALL, "db", "in", "[{'from':['web','db'],'tcp':[1]}]");
 }
 
+static void test_ports_get_addresses_when_their_overlay_returns_with_a_router(void **state)
+{
+    (void)state;
+    apply(0, PARAMS("{'kind':'overlay','name':'lan','nodes':'all','spec':{'underlay':'eth1'}},"
+                    "{'kind':'port','name':'vm1','spec':{'switch':'lan'}}"));
+    apply(0, PARAMS("{'op':'delete','kind':'overlay','name':'lan'}"));
+    apply(0, PARAMS(WEB("lan", "acme") ",'subnet':'10.2.0.0/30'}}"));
+    expect_field(KIND_PORT, "vm1", "assigned_address", "'10.2.0.2'");
+}
+
 static void test_entries_are_added_and_removed(void **state)
 {
     (void)state;
@@ -213,6 +223,7 @@ int main(void)
         TENANT(test_one_of_two_concurrent_outside_addresses_wins),
         TENANT(test_references_follow_renames),
         TENANT(test_a_deleted_tenant_comes_back_by_undo),
+        TENANT(test_ports_get_addresses_when_their_overlay_returns_with_a_router),
         TENANT(test_entries_are_added_and_removed),
         TENANT(test_a_port_costs_the_same_among_many),
     };
