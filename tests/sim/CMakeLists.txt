@@ -132,6 +132,20 @@ else()
 endif()
 set_tests_properties(sim_ledger_deaths sim_ledger_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
+# The addresses of ports, and the reserves from which nodes give them (address.h).
+cluster_program(address_run
+    SOURCES cluster_crypto.c ledger_world.c address_check.c address_scenarios.c address_run.c
+    WRAP ${cluster_cheap} own_reserve_is_known own_reserve_change)
+add_test(NAME sim_address_scenarios COMMAND address_run scenarios 1)
+set_tests_properties(sim_address_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+if(KAR_SANITIZE)
+    sim_soak(sim_address_lives 1 2 address_run lives SEEDS)
+else()
+    sim_soak(sim_address_lives 6 30 address_run lives SEEDS)
+    add_test(NAME sim_address_broken COMMAND address_run broken)
+    set_tests_properties(sim_address_broken PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+endif()
+
 # VNIs that change hands while nodes are stopped, paused, cut off or restored.
 cluster_program(vni_run SOURCES cluster_crypto.c ledger_world.c vni_run.c
     WRAP ${cluster_cheap} vni_reuse_fact)
