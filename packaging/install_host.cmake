@@ -1,5 +1,5 @@
 # install_host.cmake: what the host's own programs look for in places of theirs, whatever the prefix is:
-# the unit, the user, the settings, libvirt's hook. Runs when `cmake --install` does, since --prefix is known only then.
+# the unit, the user, the settings, libvirt's hook, the CNI plug-in. Runs when `cmake --install` does, since --prefix is known only then.
 #
 #   prefix           settings        unit, user
 #   /usr             /etc/kard       /lib/systemd/system, /usr/lib/sysusers.d
@@ -29,6 +29,8 @@ endforeach()
 get_filename_component(etc "${settings}" DIRECTORY)
 configure_file("${KAR_PACKAGING}/libvirt-hook" "${made}/kar" @ONLY)
 file(INSTALL DESTINATION "${etc}/libvirt/hooks/qemu.d" TYPE PROGRAM FILES "${made}/kar")
+file(CREATE_LINK "${prefix}/${KAR_SBINDIR}/kard-cni" "${made}/cni" SYMBOLIC)
+file(INSTALL DESTINATION "${lib}/cni" TYPE FILE RENAME kar FILES "${made}/cni")
 file(REMOVE_RECURSE "${made}")
 file(INSTALL DESTINATION "${lib}/sysusers.d" TYPE FILE RENAME kar.conf FILES "${KAR_PACKAGING}/kard.sysusers")
 if(NOT EXISTS "$ENV{DESTDIR}${settings}/kard.yaml") # an operator's own stay

@@ -22,6 +22,7 @@ list(APPEND vm_cluster overlay_encapsulation_test) # Geneve and GRE
 # with --long.
 set(vm_tenant)
 set(vm_tenant_long)
+list(APPEND vm_tenant_long cni_test)
 list(APPEND vm_tenant firewall_test)
 list(APPEND vm_tenant guest_service_test)
 list(APPEND vm_tenant exit_failover_test)
@@ -135,6 +136,9 @@ foreach(f IN LISTS netns_tests)
 endforeach()
 add_test(NAME netns_quiet_soak COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/quiet_soak.sh)
 set_tests_properties(netns_quiet_soak PROPERTIES TIMEOUT 1200 LABELS soak RUN_SERIAL TRUE
+    ENVIRONMENT "KARD=$<TARGET_FILE:kard>;KARCTL=$<TARGET_FILE:karctl>")
+add_test(NAME netns_cni_podman COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cni_podman.sh)
+set_tests_properties(netns_cni_podman PROPERTIES TIMEOUT 1200 LABELS soak
     ENVIRONMENT "KARD=$<TARGET_FILE:kard>;KARCTL=$<TARGET_FILE:karctl>")
 set_property(TEST netns_web_test APPEND PROPERTY ENVIRONMENT "KAR_WEB=${KAR_WEB}")
 # karctl itself is tried here, and not replaced by a quicker one (lib.sh).

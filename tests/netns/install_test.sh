@@ -26,6 +26,8 @@ check "--prefix /usr: it runs, and the settings are right" \
 hook=$LAB_DIR/host/etc/libvirt/hooks/qemu.d/kar
 check "--prefix /usr: libvirt's hook" "$([ -x "$hook" ] && sed -n 's/^program=//p' "$hook")" /usr/sbin/kard-libvirt
 check "--prefix /usr: and its program" "$("$LAB_DIR/host/usr/sbin/kard-libvirt" --version >/dev/null; echo $?)" 0
+check "--prefix /usr: the CNI plug-in" "$(readlink "$LAB_DIR/host/usr/lib/cni/kar")" /usr/sbin/kard-cni
+check "--prefix /usr: and its program" "$("$LAB_DIR/host/usr/sbin/kard-cni" --version >/dev/null; echo $?)" 0
 echo "log_level: warn" >"$LAB_DIR/host/etc/kard/kard.yaml"
 DESTDIR=$LAB_DIR/host cmake --install "$build" --prefix /usr >/dev/null
 check "installed again: an operator's settings stay" "$(cat "$LAB_DIR/host/etc/kard/kard.yaml")" "log_level: warn"

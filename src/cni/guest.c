@@ -1,0 +1,128 @@
+/* guest.c: see cni/guest.h. */
+#include "cni/guest.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "intent/router.h"
+
+static void add_address(const struct object *overlay, const char *text, struct guest *g)
+{
+    struct guest_address a = {0};
+    struct prefix subnet;
+    if (!text || ip_parse(text, &a.prefix.ip) < 0 ||
+        !overlay_subnet(overlay, a.prefix.ip.family, &subnet))
+        return;
+    a.prefix.len = subnet.len;
+    if (overlay_gateway(overlay, a.prefix.ip.family, &subnet))
+        a.gateway = subnet.ip.family == 4 ? subnet.ip : router_link_local();
+    g->addresses[g->addresses_n++] = a;
+}
+
+int guest_read(
+    const struct value *port, const struct value *overlay, struct guest *ret, struct err *e)
+{
+    const struct value *guest = value_get(port, "guest");
+    const struct object o = {.kind = KIND_OVERLAY, .spec = value_get(overlay, "spec")};
+    const char *mac = value_get_text(guest, "mac"), *router = value_get_text(o.spec, "router");
+    *ret = (struct guest){0};
+    snprintf(ret->router, sizeof(ret->router), "%s", router ? router : "");
+    add_address(&o, value_get_text(guest, "ipv4"), ret);
+    add_address(&o, value_get_text(guest, "ipv6"), ret);
+    if (mac && mac_parse(mac, &ret->mac) == 0 && ret->addresses_n)
+        return 0;
+    return err_set(e, ERR_FIELD_MISSING, "the container's port has no address",
+        "kar assigns one in an overlay with a router, and to a guarded port in an overlay with an "
+        "IPv4 subnet",
+        fix("give the overlay a router or a subnet, and do not turn the guard off"));
+}
+
+/* --- results --- */
+
+static struct value *member_of(struct value *map, const char *key, enum value_type type)
+{
+    struct value *v = value_get(map, key);
+    return value_is(v, type) ? v
+                             : value_set(map, key, type == VALUE_MAP ? value_map() : value_list());
+}
+
+static const char *default_route(const struct guest_address *a)
+{
+    return a->prefix.ip.family == 4 ? "0.0.0.0/0" : "::/0";
+}
+
+static void result_add_address(
+    const struct cni_request *r, const struct guest_address *a, struct value *result)
+{
+    char text[PREFIX_TEXT];
+    struct value *ip = value_add(member_of(result, "ips", VALUE_LIST), value_map());
+    if (r->version < CNI_1_0_0)
+        value_set_text(ip, "version", a->prefix.ip.family == 4 ? "4" : "6");
+    value_set_text(ip, "address", prefix_format(&a->prefix, text));
+    value_set_text(ip, "gateway", a->gateway.family ? ip_format(&a->gateway, text) : NULL);
+    value_set_int(ip, "interface", (int64_t)value_get(result, "interfaces")->n - 1);
+    if (!a->has_default_route)
+        return;
+    struct value *route = value_add(member_of(result, "routes", VALUE_LIST), value_map());
+    value_set_text(route, "dst", default_route(a));
+    value_set_text(route, "gw", ip_format(&a->gateway, text));
+}
+
+/* The configuration's, or else the router's. It answers on the first address of each subnet. */
+static void result_add_dns(const struct cni_request *r, const struct guest *g, struct value *result)
+{
+    const struct value *given = value_get(r->config, "dns");
+    struct ip server = prefix_network(&g->addresses[0].prefix).ip;
+    if (value_is(given, VALUE_MAP) && given->n) {
+        value_set(result, "dns", value_clone(given));
+    } else if (g->router[0]) {
+        struct value *dns = member_of(result, "dns", VALUE_MAP);
+        server.b[ip_bits(&server) / 8 - 1] |= 1;
+        value_add(member_of(dns, "nameservers", VALUE_LIST),
+            value_text(ip_format(&server, (char[IP_TEXT]){0})));
+        value_add(member_of(dns, "search", VALUE_LIST), value_printf("%s.internal", g->router));
+    }
+}
+
+struct value *guest_result(const struct cni_request *r, const struct guest *g)
+{
+    const struct value *previous = value_get(r->config, "prevResult");
+    struct value *result = value_is(previous, VALUE_MAP) ? value_clone(previous) : value_map();
+    value_set_text(result, "cniVersion", cni_versions[r->version]);
+    struct value *interfaces = member_of(result, "interfaces", VALUE_LIST);
+    value_set_text(value_add(interfaces, value_map()), "name", r->attachment.port);
+    struct value *inner = value_add(interfaces, value_map());
+    value_set_text(inner, "name", r->env.ifname);
+    value_set_text(inner, "mac", mac_format(&g->mac, (char[MAC_TEXT]){0}));
+    value_set_text(inner, "sandbox", r->env.netns);
+    for (size_t i = 0; i < g->addresses_n; i++)
+        result_add_address(r, &g->addresses[i], result);
+    result_add_dns(r, g, result);
+    return result;
+}
+
+static bool lists(const struct value *list, const char *key, const char *text)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (value_get_text(list->v[i], key) && strcmp(value_get_text(list->v[i], key), text) == 0)
+            return true;
+    return false;
+}
+
+int guest_as_added(const struct cni_request *r, struct guest *g, struct err *e)
+{
+    const struct value *result = value_get(r->config, "prevResult");
+    char text[PREFIX_TEXT];
+    size_t kept = 0;
+    for (struct guest_address *a = g->addresses; a < g->addresses + g->addresses_n; a++) {
+        a->has_default_route = a->gateway.family && lists(value_get(result, "routes"), "gw",
+                                                        ip_format(&a->gateway, text));
+        if (lists(value_get(result, "ips"), "address", prefix_format(&a->prefix, text)))
+            g->addresses[kept++] = *a;
+        else if (a->prefix.ip.family == 4 || g->addresses_n == 1) /* IPv6 may be off */
+            return err_set(e, ERR_STALE, "the container's port has another address",
+                why("port %s has %s now", r->attachment.port, text), fix("restart the container"));
+    }
+    g->addresses_n = kept;
+    return 0;
+}

@@ -1,0 +1,187 @@
+/* port.c: see cni/port.h. */
+#include "cni/port.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/map.h"
+#include "base/mem.h"
+
+enum {
+    CHANGE_WAIT_MS = 30000,
+    CALL_WAIT_MS = 45000,
+    CREATE_ATTEMPTS = 5, /* nodes without a reserve may draw the same address at the same time */
+};
+
+static int call(struct agent_session *s, const char *method, struct value *params,
+    struct value **ret, struct err *e)
+{
+    return client_request(&s->client, method, params, CALL_WAIT_MS, ret, e);
+}
+
+int session_open(const struct cni_request *r, struct agent_session *ret, struct err *e)
+{
+    struct value *info = NULL;
+    *ret = (struct agent_session){.client.fd = -1};
+    int result = client_path(
+        r->socket, getenv("KARD_SOCKET"), getenv("KARD_ROOT"), ret->path, sizeof(ret->path), e);
+    alarm(CALL_WAIT_MS / 1000); /* connect() blocks once a hung agent's backlog is full */
+    if (result == 0)
+        result = client_open(&ret->client, ret->path, e);
+    alarm(0);
+    if (result == 0)
+        result = call(ret, "agent.info", NULL, &info, e);
+    const char *node = value_get_text(value_get(info, "node"), "name");
+    if (result == 0 && !node)
+        result = err_set(e, ERR_NO_CLUSTER, "this host is not in a kar cluster", NULL,
+            fix("run karctl init or karctl join"));
+    ret->node = node ? mem_strdup(node) : NULL;
+    value_free(info);
+    return result;
+}
+
+void session_close(struct agent_session *s)
+{
+    client_close(&s->client);
+    free(s->node);
+    s->node = NULL;
+}
+
+/* --- reading --- */
+
+static int show(
+    struct agent_session *s, const char *kind, const char *name, struct value **ret, struct err *e)
+{
+    struct value *params = value_map();
+    value_set_text(params, "kind", kind);
+    value_set_text(params, "name", name);
+    value_set_text(params, "node", s->node);
+    return call(s, "object.show", params, ret, e);
+}
+
+int overlay_get(struct agent_session *s, const char *name, struct value **ret, struct err *e)
+{
+    return show(s, "overlay", name, ret, e);
+}
+
+int port_get(
+    struct agent_session *s, const struct cni_attachment *a, struct value **ret, struct err *e)
+{
+    struct value *port = NULL;
+    int r = show(s, "port", a->port, &port, e);
+    const char *source = value_get_text(port, "source");
+    if (r == 0 && source && strcmp(source, a->source) == 0) {
+        *ret = port;
+        return 0;
+    }
+    value_free(port);
+    return r < 0 ? r
+                 : err_set(e, ERR_EXISTS, what("port %s is not the container's", a->port),
+                       "the plug-in did not create it for this container",
+                       fix("rename or delete the port"));
+}
+
+int port_works(const struct agent_session *s, const struct value *port, struct err *e)
+{
+    const struct value *status = value_get(value_get(port, "status"), s->node);
+    const char *state = value_get_text(status, "state");
+    if (state && (strcmp(state, "active") == 0 || strcmp(state, "degraded") == 0))
+        return 0;
+    if (value_get(status, "reason"))
+        client_error(value_get(status, "reason"), e);
+    else
+        err_set(e, ERR_BUSY, "kard has not finished", NULL, NULL);
+    err_prefix(e, "port %s is %s", value_get_text(port, "name"), state ? state : "not ready");
+    return -(int)e->code;
+}
+
+/* --- changing --- */
+
+/* Takes `docs` over. */
+static int apply(struct agent_session *s, struct value *docs, const char *message, struct err *e)
+{
+    struct value *params = value_map();
+    value_set(params, "docs", docs);
+    value_set_text(params, "author", "cni");
+    value_set_text(params, "message", message);
+    value_set_bool(params, "yes", true);
+    value_set_int(params, "timeout_ms", CHANGE_WAIT_MS);
+    return call(s, "change.apply", params, NULL, e);
+}
+
+static struct value *doc_add(struct value *docs, const char *op, const char *name)
+{
+    struct value *doc = value_add(docs, value_map());
+    value_set_text(doc, "op", op);
+    value_set_text(doc, "kind", "port");
+    value_set_text(doc, "name", name);
+    return doc;
+}
+
+int port_create(struct agent_session *s, const struct cni_request *r, struct err *e)
+{
+    const unsigned attempts = value_get(r->spec, "address") ? 1 : CREATE_ATTEMPTS;
+    int result = -ERR_ADDRESS_TAKEN;
+    for (unsigned i = 0; i < attempts && result == -ERR_ADDRESS_TAKEN; i++) {
+        struct value *docs = value_list(), *doc = doc_add(docs, "create", r->attachment.port);
+        value_add(value_set(doc, "nodes", value_list()), value_text(s->node));
+        value_set(doc, "spec", value_clone(r->spec));
+        value_set_text(doc, "source", r->attachment.source);
+        result = apply(s, docs, "a container starts on this node", e);
+    }
+    return result;
+}
+
+int port_delete(struct agent_session *s, const struct cni_attachment *a, struct err *e)
+{
+    struct value *port = NULL;
+    int r = port_get(s, a, &port, e);
+    if (r == 0) {
+        struct value *docs = value_list();
+        doc_add(docs, "delete", value_get_text(port, "id"));
+        r = apply(s, docs, "a container has stopped on this node", e);
+    }
+    value_free(port);
+    return r == -ERR_NOT_FOUND || r == -ERR_EXISTS ? 0 : r;
+}
+
+static void valid_sources(const struct cni_request *r, struct map *ret)
+{
+    /* The first text of the specification 1.1 had the second name, and some runtimes follow it. */
+    static const char *const keys[] = {"cni.dev/valid-attachments", "cni.dev/attachments"};
+    for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
+        const struct value *list = value_get(r->config, keys[k]);
+        for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+            const char *container = value_get_text(list->v[i], "containerID");
+            const char *ifname = value_get_text(list->v[i], "ifname");
+            if (!container || !ifname)
+                continue;
+            const struct cni_attachment a = cni_attachment_of(r->network, container, ifname);
+            map_set_str(ret, a.source, ret);
+        }
+    }
+}
+
+int ports_collect(struct agent_session *s, const struct cni_request *r, struct err *e)
+{
+    struct value *params = value_map(), *result = NULL, *docs = value_list();
+    struct map valid = MAP_INIT;
+    valid_sources(r, &valid);
+    value_set_text(params, "kind", "port");
+    value_set_text(params, "node", s->node);
+    int code = call(s, "object.list", params, &result, e);
+    const struct value *ports = value_get(result, "objects");
+    for (size_t i = 0; value_is(ports, VALUE_LIST) && i < ports->n; i++) {
+        const char *source = value_get_text(ports->v[i], "source");
+        if (cni_source_is_of(source, r->network) && !map_get_str(&valid, source))
+            doc_add(docs, "delete", value_get_text(ports->v[i], "id"));
+    }
+    if (docs->n)
+        code = apply(s, docs, "containers no longer run on this node", e);
+    else
+        value_free(docs);
+    value_free(result);
+    map_done(&valid);
+    return code;
+}

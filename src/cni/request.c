@@ -1,0 +1,246 @@
+/* request.c: see cni/request.h. */
+#include "cni/request.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/crypto.h"
+#include "base/id.h"
+#include "base/mem.h"
+#include "base/utf8.h"
+#include "schema/schema.h"
+
+#define SOURCE_PREFIX "cni:"
+
+enum { CONTAINER_MAX = 255, OWNER_MAX = 63, SHORT_ID = 12 };
+
+const char *const cni_versions[CNI_VERSIONS] = {"0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0"};
+
+static const struct {
+    const char *name;
+    enum cni_version since;
+} commands[CNI_COMMANDS] = {
+    [CNI_ADD] = {"ADD", CNI_0_3_0},
+    [CNI_DEL] = {"DEL", CNI_0_3_0},
+    [CNI_CHECK] = {"CHECK", CNI_0_4_0},
+    [CNI_GC] = {"GC", CNI_1_1_0},
+    [CNI_STATUS] = {"STATUS", CNI_1_1_0},
+    [CNI_VERSION] = {"VERSION", CNI_0_3_0},
+};
+
+#define REFUSE(e, code, what_, why_, fix_) (err_set(e, ERR_USAGE, what_, why_, fix_), code)
+
+/* --- names --- */
+
+/* "cni" and 40 bits: 11 characters, which is as much as the default name of a veth peer keeps. */
+struct cni_attachment cni_attachment_of(
+    const char *network, const char *container, const char *ifname)
+{
+    struct cni_attachment a = {"cni", ""};
+    char *text = mem_printf("%s %s %s", network, container, ifname), hex[33];
+    uint8_t hash[16];
+    crypto_digest(hash, sizeof(hash), text, strlen(text));
+    for (size_t i = 0; i < 8; i++)
+        a.port[3 + i] = "0123456789abcdefghjkmnpqrstvwxyz"[hash[i] % 32];
+    hex_encode(hash, sizeof(hash), hex);
+    snprintf(a.source, sizeof(a.source), SOURCE_PREFIX "%.63s:%s", network, hex);
+    free(text);
+    return a;
+}
+
+bool cni_source_is_of(const char *source, const char *network)
+{
+    char prefix[CNI_SOURCE];
+    int n = snprintf(prefix, sizeof(prefix), SOURCE_PREFIX "%.63s:", network);
+    return source && strncmp(source, prefix, (size_t)n) == 0;
+}
+
+/* The specification's form of container IDs and network names. */
+static bool is_identifier(const char *s, size_t max)
+{
+    size_t n = 0;
+    while (s && (isalnum((uint8_t)s[n]) || (n && s[n] && strchr("_.-", s[n]))))
+        n++;
+    return n > 0 && n <= max && !s[n];
+}
+
+/* As the kernel has it; with a % the kernel would choose the name. */
+static bool is_ifname(const char *s)
+{
+    size_t n = 0;
+    while (s && isgraph((uint8_t)s[n]) && !strchr("/:%", s[n]))
+        n++;
+    return n > 0 && n <= IFNAME_MAX && !s[n] && strcmp(s, ".") != 0 && strcmp(s, "..") != 0;
+}
+
+/* --- the environment --- */
+
+static int invalid_variable(const char *name, const char *reason, struct err *e)
+{
+    return REFUSE(e, CNI_INVALID_ENVIRONMENT, what("%s is missing or invalid", name), reason, NULL);
+}
+
+static int read_attachment(struct cni_request *r, struct err *e)
+{
+    const struct cni_environment *env = &r->env;
+    if (!is_identifier(env->container, CONTAINER_MAX))
+        return invalid_variable("CNI_CONTAINERID", "an ID has letters, digits and ._-", e);
+    if (!is_ifname(env->ifname))
+        return invalid_variable(
+            "CNI_IFNAME", "a name has at most 15 characters, and no space, slash or colon", e);
+    if (r->command != CNI_DEL &&
+        (!env->netns || !*env->netns || !utf8_printable(env->netns, strlen(env->netns))))
+        return invalid_variable("CNI_NETNS", "it is the path of the container's namespace", e);
+    r->attachment = cni_attachment_of(r->network, env->container, env->ifname);
+    return 0;
+}
+
+/* The value of KEY in "KEY=VALUE;…", the caller's. NULL: there is none. */
+static char *argument(const char *args, const char *key)
+{
+    const size_t n = strlen(key);
+    for (const char *p = args; p && *p; p += strcspn(p, ";"), p += *p == ';')
+        if (strncmp(p, key, n) == 0 && p[n] == '=' && p[n + 1] && p[n + 1] != ';')
+            return mem_printf("%.*s", (int)strcspn(p + n + 1, ";"), p + n + 1);
+    return NULL;
+}
+
+/* --- the port --- */
+
+static void add_address(struct value *spec, const char *text, size_t n)
+{
+    struct value *list = value_get(spec, "address");
+    size_t length = strcspn(text, "/");
+    list = list ? list : value_set(spec, "address", value_list());
+    value_add(list, value_text_n(text, length < n ? length : n));
+}
+
+/* The capabilities `ips` and `mac`, or else the older arguments IP and MAC. */
+static void read_wishes(const struct cni_request *r, struct value *spec)
+{
+    const struct value *runtime = value_get(r->config, "runtimeConfig");
+    const struct value *ips = value_get(runtime, "ips");
+    char *ip = argument(r->env.args, "IP"), *mac = argument(r->env.args, "MAC");
+    for (size_t i = 0; value_is(ips, VALUE_LIST) && i < ips->n; i++)
+        if (value_is(ips->v[i], VALUE_TEXT))
+            add_address(spec, ips->v[i]->s, ips->v[i]->s_n);
+    if (!value_get(spec, "address"))
+        for (const char *p = ip; p && *p; p += strcspn(p, ","), p += *p == ',')
+            add_address(spec, p, strcspn(p, ","));
+    value_set_text(spec, "guest_mac", mac);
+    value_set_text(spec, "guest_mac", value_get_text(runtime, "mac"));
+    free(ip);
+    free(mac);
+}
+
+/* Kubernetes and Podman name the pod or container. */
+static void set_owner(const struct cni_request *r, struct value *spec)
+{
+    char *name = argument(r->env.args, "K8S_POD_NAME");
+    bool named = is_identifier(name, SIZE_MAX);
+    value_set(spec, "owner",
+        value_printf("%.*s", named ? OWNER_MAX : SHORT_ID, named ? name : r->env.container));
+    free(name);
+}
+
+static int read_spec(struct cni_request *r, struct err *e)
+{
+    static const char *const own[] = {
+        "switch", "vale", "type", "peer", "owner", "mac", "guest_mac", "address"};
+    const struct value *given = value_get(r->config, "port");
+    struct errs errs = {0};
+    if (given && !value_is(given, VALUE_MAP))
+        return REFUSE(e, CNI_INVALID_CONFIG, "port must be a map", NULL,
+            fix("write \"port\": {\"firewall\": \"NAME\"}"));
+    for (size_t i = 0; i < ARRAY_LEN(own); i++)
+        if (value_get(given, own[i]))
+            return REFUSE(e, CNI_INVALID_CONFIG, what("port.%s cannot be configured", own[i]),
+                "the plug-in sets this field for each container", fix("remove it"));
+    struct value *spec = given ? value_clone(given) : value_map();
+    value_set_text(spec, "switch", r->overlay);
+    value_set_text(spec, "type", "veth");
+    if (!value_get(spec, "guard"))
+        value_set_bool(spec, "guard", true);
+    set_owner(r, spec);
+    read_wishes(r, spec);
+    int code = schema_check(&schema_kinds[KIND_PORT], spec, "", &r->spec, &errs) < 0
+                   ? CNI_INVALID_CONFIG
+                   : 0;
+    if (code)
+        *e = errs.v[0];
+    errs_done(&errs);
+    value_free(spec);
+    return code;
+}
+
+/* --- the configuration --- */
+
+static int read_version(struct cni_request *r, struct err *e)
+{
+    const char *text = value_get_text(r->config, "cniVersion");
+    enum cni_version v = 0;
+    while (v < CNI_VERSIONS && (!text || strcmp(text, cni_versions[v]) != 0))
+        v++;
+    if (v < CNI_VERSIONS)
+        r->version = v;
+    if (r->command == CNI_VERSION || (v < CNI_VERSIONS && v >= commands[r->command].since))
+        return 0;
+    return REFUSE(e, CNI_INCOMPATIBLE_VERSION, "incompatible CNI version",
+        why("%s needs a cniVersion from %s to %s", commands[r->command].name,
+            cni_versions[commands[r->command].since], cni_versions[CNI_VERSIONS - 1]),
+        fix("set cniVersion in the network's configuration"));
+}
+
+static int read_network(struct cni_request *r, struct err *e)
+{
+    r->network = value_get_text(r->config, "name");
+    r->overlay = value_get_text(r->config, "overlay");
+    r->socket = value_get_text(r->config, "socket");
+    if (!is_identifier(r->network, CNI_NETWORK_MAX))
+        return REFUSE(e, CNI_INVALID_CONFIG, "the network has no valid name",
+            why("a name has at most %d letters, digits and ._-", CNI_NETWORK_MAX), NULL);
+    /* A runtime also deletes what it has failed to add, and repeats that until it succeeds. */
+    if (r->command == CNI_DEL || r->command == CNI_GC)
+        return 0;
+    if (!r->overlay || !ifname_valid(r->overlay))
+        return REFUSE(e, CNI_INVALID_CONFIG, "the configuration names no overlay", NULL,
+            fix("add \"overlay\": \"NAME\"; see: karctl overlay list"));
+    if (value_get_text(value_get(r->config, "ipam"), "type"))
+        return REFUSE(e, CNI_INVALID_CONFIG, "ipam cannot be configured",
+            "kar assigns the addresses from the overlay's subnet", fix("remove it"));
+    if (r->command == CNI_CHECK && !value_is(value_get(r->config, "prevResult"), VALUE_MAP))
+        return REFUSE(e, CNI_INVALID_CONFIG, "CHECK needs prevResult", NULL, NULL);
+    return 0;
+}
+
+int cni_request_parse(const struct cni_environment *env, const char *config, size_t n,
+    struct cni_request *ret, struct err *e)
+{
+    *ret = (struct cni_request){.version = CNI_VERSIONS - 1, .env = *env};
+    while (ret->command < CNI_COMMANDS &&
+           (!env->command || strcmp(env->command, commands[ret->command].name) != 0))
+        ret->command++;
+    if (ret->command == CNI_COMMANDS)
+        return invalid_variable("CNI_COMMAND", "it is ADD, DEL, CHECK, GC, STATUS or VERSION", e);
+    struct err syntax = {.what = "it is too long, or not a JSON object"};
+    if ((n > CNI_CONFIG_MAX || value_from_json(config, n, &ret->config, &syntax) < 0 ||
+            !value_is(ret->config, VALUE_MAP)) &&
+        ret->command != CNI_VERSION)
+        return REFUSE(
+            e, CNI_DECODING_FAILURE, "cannot decode the configuration", syntax.what, NULL);
+    int code = read_version(ret, e);
+    if (code == 0 && ret->command != CNI_VERSION)
+        code = read_network(ret, e);
+    if (code == 0 && ret->command <= CNI_CHECK)
+        code = read_attachment(ret, e);
+    return code == 0 && ret->command == CNI_ADD ? read_spec(ret, e) : code;
+}
+
+void cni_request_done(struct cni_request *r)
+{
+    value_free(r->config);
+    value_free(r->spec);
+    *r = (struct cni_request){0};
+}
