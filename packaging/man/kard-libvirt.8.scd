@@ -29,7 +29,9 @@ a new hook after *systemctl reload libvirtd*.
 *prepare*, *start*
 	Create each port that this node lacks, with the domain as its owner and the source
 	libvirt:_UUID_. A vhost-user port gets the user of the domain's QEMU. A port that an operator
-	created is used as it is, except that it gets this user if it has none.
+	created is used as it is, except that it gets this user if it has none. If another node has a
+	port of an overlay with this name and the MAC address of the domain's interface, this node is
+	added to that port instead.
 
 *release*
 	Delete the ports with the domain's source. Of a port on several nodes, only this node is

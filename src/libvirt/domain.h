@@ -16,6 +16,7 @@ struct domain {
     char uuid[DOMAIN_UUID];
     int64_t uid;         /* of its QEMU, from the DAC label; -1: not stated (yet) */
     struct value *ports; /* name → spec, checked by the schema; NULL: it names no port */
+    struct value *macs;  /* name of an interface's target → the guest's MAC address */
 };
 
 /* Call domain_done() in any case. After an error, `ports` is not NULL if the XML has kar's

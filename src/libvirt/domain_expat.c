@@ -3,6 +3,7 @@
  *     <domain>
  *       <name/> <uuid/>
  *       <metadata> <kar:ports> <kar:port name='vm1' FIELD='VALUE' …/>
+ *       <devices> <interface> <mac address=/> <target dev=/>
  *       <seclabel model='dac'> <label>+UID:+GID</label> */
 #include <expat.h>
 #include <stdlib.h>
@@ -17,7 +18,22 @@
 
 enum { DEPTH_MAX = 256, TEXT_MAX = 1024 };
 
-enum element { ROOT, DOMAIN, NAME, UUID, METADATA, PORTS, PORT, SECLABEL, LABEL, ELEMENTS };
+enum element {
+    ROOT,
+    DOMAIN,
+    NAME,
+    UUID,
+    METADATA,
+    PORTS,
+    PORT,
+    SECLABEL,
+    LABEL,
+    DEVICES,
+    INTERFACE,
+    MAC,
+    TARGET,
+    ELEMENTS
+};
 
 static const struct {
     enum element parent;
@@ -31,6 +47,10 @@ static const struct {
     [PORT] = {PORTS, LIBVIRT_NAMESPACE " port"},
     [SECLABEL] = {DOMAIN, "seclabel"},
     [LABEL] = {SECLABEL, "label"},
+    [DEVICES] = {DOMAIN, "devices"},
+    [INTERFACE] = {DEVICES, "interface"},
+    [MAC] = {INTERFACE, "mac"},
+    [TARGET] = {INTERFACE, "target"},
 };
 
 struct reader {
@@ -39,6 +59,7 @@ struct reader {
     enum element at;
     unsigned skipped; /* the depth within an element that is not in the table */
     struct buf text;
+    char mac[MAC_TEXT], target[IFNAME_BYTES]; /* of the <interface> that is being read */
     struct err error;
 };
 
@@ -99,6 +120,20 @@ static void stop(struct reader *r, const char *reason)
     XML_StopParser(r->parser, XML_FALSE);
 }
 
+static void read_interface(struct reader *r, const char **attributes)
+{
+    const char *text = attribute(attributes, r->at == MAC ? "address" : "dev");
+    struct mac mac;
+    if (r->at == INTERFACE)
+        r->mac[0] = r->target[0] = '\0';
+    else if (r->at == MAC && text && mac_parse(text, &mac) == 0 && mac_is_unicast(&mac))
+        mac_format(&mac, r->mac);
+    else if (r->at == TARGET && text && ifname_valid(text))
+        memcpy(r->target, text, strlen(text) + 1);
+    if (r->mac[0] && r->target[0] && r->domain->macs->n < DOMAIN_PORTS_MAX)
+        value_set_text(r->domain->macs, r->target, r->mac);
+}
+
 static void on_start(void *ctx, const char *name, const char **attributes)
 {
     struct reader *r = ctx;
@@ -114,6 +149,8 @@ static void on_start(void *ctx, const char *name, const char **attributes)
     }
     r->at = found;
     buf_clear(&r->text);
+    if (found >= INTERFACE)
+        read_interface(r, attributes);
     if (found == PORTS && !r->domain->ports)
         r->domain->ports = value_map();
     if (found == PORT && read_port(r->domain->ports, attributes, &r->error) < 0)
@@ -180,7 +217,7 @@ bool domain_uuid_valid(const char *text)
 
 int domain_parse(const char *xml, size_t n, struct domain *ret, struct err *e)
 {
-    *ret = (struct domain){.uid = -1};
+    *ret = (struct domain){.uid = -1, .macs = value_map()};
     if (n > DOMAIN_XML_MAX)
         return err_set(e, ERR_LIMIT, what("the domain's XML is too long"),
             why("the limit is %d MiB", DOMAIN_XML_MAX >> 20), NULL);
@@ -208,5 +245,6 @@ int domain_parse(const char *xml, size_t n, struct domain *ret, struct err *e)
 void domain_done(struct domain *d)
 {
     value_free(d->ports);
-    d->ports = NULL;
+    value_free(d->macs);
+    d->ports = d->macs = NULL;
 }

@@ -114,6 +114,11 @@ static void want_ports(struct record *r, const struct domain *d)
     struct value *ports = value_clone(d->ports);
     for (size_t i = 0; i < ports->n; i++) {
         spec_set_user(ports->v[i], d->uid);
+        /* The agent keeps it only if the port needs a MAC address. */
+        if (value_get(ports->v[i], "switch"))
+            value_set_text(ports->v[i],
+                value_get(ports->v[i], "guest_mac") ? "guest_mac" : "assigned_mac",
+                value_get_text(d->macs, ports->keys[i]));
         value_set_text(ports->v[i], "owner", d->name[0] ? d->name : d->uuid);
     }
     record_set_ports(r, ports);

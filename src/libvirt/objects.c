@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "cli/client.h"
+#include "cli/client_request.h"
 #include "libvirt/spec.h"
 
 #define SOURCE_PREFIX "libvirt:"
@@ -29,26 +29,11 @@ struct session {
 
 /* --- the agent --- */
 
-static int take_error(const struct value *v, struct err *e)
-{
-    const char *code = value_get_text(v, "code"), *advice = value_get_text(v, "fix");
-    return err_set(e, code ? err_code_from_text(code) : ERR_INTERNAL, value_get_text(v, "what"),
-        value_get_text(v, "why"), advice ? fix("%s", advice) : NULL);
-}
-
 /* Takes `params` over. `ret` may be NULL. */
 static int call(
     struct session *s, const char *method, struct value *params, struct value **ret, struct err *e)
 {
-    struct answer a;
-    int r = client_call(&s->client, method, params, s->deadline - clock_monotonic(), &a, e);
-    if (r == 0 && a.error)
-        r = take_error(a.error, e);
-    if (r == 0 && ret)
-        *ret = value_clone(a.result);
-    answer_done(&a);
-    value_free(params);
-    return r;
+    return client_request(&s->client, method, params, s->deadline - clock_monotonic(), ret, e);
 }
 
 static int find_node(struct session *s, struct err *e)
@@ -156,6 +141,44 @@ static void add_create(const struct session *s, const char *name, struct value *
     value_set(doc, "source", value_printf(SOURCE_PREFIX "%s", s->record->uuid));
 }
 
+/* Whether the port expects another MAC address than the domain's interface has. */
+static bool macs_differ(const struct value *o, const struct value *wanted)
+{
+    const char *its = value_get_text(value_get(o, "guest"), "mac");
+    return its && spec_guest_mac(wanted) && strcmp(its, spec_guest_mac(wanted)) != 0;
+}
+
+/* An overlay gives an address to one port only, so the port of a guest that arrives from another
+ * node has to be on both. Returns 1 if there is such a port. */
+static int add_arrival(struct session *s, const char *name, struct value *docs, struct err *e)
+{
+    const struct value *wanted = value_get(s->record->ports, name), *o = NULL;
+    struct value *params = value_map(), *result = NULL;
+    value_set_text(params, "kind", "overlay");
+    value_set_text(params, "name", value_get_text(wanted, "switch"));
+    value_set_text(params, "node", s->node);
+    if (!spec_guest_mac(wanted))
+        value_free(params);
+    if (!spec_guest_mac(wanted) || call(s, "object.show", params, NULL, &(struct err){0}) < 0)
+        return 0;
+    value_set_text(params = value_map(), "kind", "port");
+    int r = call(s, "object.list", params, &result, e);
+    const struct value *all = value_get(result, "objects");
+    for (size_t i = 0; !o && value_is(all, VALUE_LIST) && i < all->n; i++) {
+        const struct value *x = all->v[i];
+        if (value_get_text(x, "name") && strcmp(value_get_text(x, "name"), name) == 0 &&
+            value_get(value_get(x, "guest"), "mac") && !macs_differ(x, wanted) &&
+            value_is(value_get(x, "nodes"), VALUE_LIST) &&
+            value_equal(value_get(value_get(x, "spec"), "switch"), value_get(wanted, "switch")))
+            o = x;
+    }
+    if (o)
+        value_add(value_set(doc_about(docs, "set", o), "nodes", value_clone(value_get(o, "nodes"))),
+            value_text(s->node));
+    value_free(result);
+    return r < 0 ? r : o != NULL;
+}
+
 /* QEMU would wait for ever for a socket that does not exist or does not accept it. */
 static int adapt_port(const struct session *s, const struct value *o, const struct value *wanted,
     struct value *docs, struct err *e)
@@ -166,6 +189,11 @@ static int adapt_port(const struct session *s, const struct value *o, const stru
         return err_set(e, ERR_FIELD_CONFLICT, what("port %s does not suit the domain", name),
             why("its type or its guest_server on %s differs from the domain's XML", s->node),
             fix("delete the port, or copy the XML from: karctl port show %s/%s", s->node, name));
+    if (s->phase != PHASE_LATER && macs_differ(o, wanted))
+        return err_set(e, ERR_FIELD_CONFLICT, what("port %s does not suit the domain", name),
+            why("the port's guest has the MAC address %s, and the domain's interface has %s",
+                value_get_text(value_get(o, "guest"), "mac"), spec_guest_mac(wanted)),
+            fix("karctl port set %s --guest-mac %s", name, spec_guest_mac(wanted)));
     if (s->phase == PHASE_PREPARE || !spec_checks_user(spec) || spec_uid(wanted) <= 0 ||
         spec_uid(wanted) == spec_uid(spec))
         return 0;
@@ -178,7 +206,7 @@ static int adapt_port(const struct session *s, const struct value *o, const stru
     return 0;
 }
 
-static int want_port(const struct session *s, const char *name, struct value *docs, struct err *e)
+static int want_port(struct session *s, const char *name, struct value *docs, struct err *e)
 {
     const struct value *o = value_get(s->ports, name), *wanted = value_get(s->record->ports, name);
     if (o && s->phase == PHASE_PREPARE && is_used(s, o)) {
@@ -189,13 +217,16 @@ static int want_port(const struct session *s, const char *name, struct value *do
     }
     bool is_left_over = creator_of(o) && is_local(o) && !is_used(s, o) &&
                         !value_get(s->record->applied, name) &&
-                        !(is_ours(s, o) && value_equal(value_get(o, "spec"), wanted));
+                        !(is_ours(s, o) && spec_asks_for(wanted, value_get(o, "spec")) &&
+                            !macs_differ(o, wanted));
     if (o && !is_left_over)
         return adapt_port(s, o, wanted, docs, e);
+    int r = o ? 0 : add_arrival(s, name, docs, e);
     if (o)
         doc_about(docs, "delete", o);
-    add_create(s, name, docs);
-    return 0;
+    if (r == 0)
+        add_create(s, name, docs);
+    return r < 0 ? r : 0;
 }
 
 /* A port that the agent has blocked must not get a stand-in: its switch may be another network. */
@@ -207,10 +238,14 @@ static int check_state(struct session *s, const char *name, struct err *e)
     value_set_bool(s->record->applied, name, true);
     if (state && (strcmp(state, "blocked") == 0 || strcmp(state, "conflicted") == 0 ||
                      strcmp(state, "failed") == 0)) {
-        int r = take_error(value_get(status, "reason"), e);
+        int r = client_error(value_get(status, "reason"), e);
         err_prefix(e, "port %s is %s", name, state);
         return r;
     }
+    if (s->phase != PHASE_LATER && macs_differ(o, value_get(s->record->ports, name)))
+        return err_set(e, ERR_ADDRESS_TAKEN, what("port %s does not suit the domain", name),
+            why("another port of its overlay has the MAC address of the domain's interface"),
+            fix("give the interface another MAC address"));
     if (state && strcmp(state, "active") == 0 && !spec_is(value_get(o, "spec"), "tap")) {
         const char *vale = value_get_text(value_get(o, "spec"), "vale");
         value_set(s->record->stand_ins, name, NULL); /* the agent looks after it now */

@@ -28,6 +28,35 @@ bool spec_guest_listens(const struct value *spec)
     return value_get_bool(spec, "guest_server", false);
 }
 
+const char *spec_guest_mac(const struct value *spec)
+{
+    const char *given = value_get_text(spec, "guest_mac");
+    return given ? given : value_get_text(spec, "assigned_mac");
+}
+
+bool spec_asks_for(const struct value *wanted, const struct value *spec)
+{
+    struct value *both[] = {value_clone(wanted), value_clone(spec)};
+    for (size_t i = 0; i < ARRAY_LEN(both); i++) {
+        value_set(both[i], "assigned_mac", NULL);
+        value_set(both[i], "assigned_address", NULL);
+    }
+    bool same = value_equal(both[0], both[1]);
+    value_free(both[0]);
+    value_free(both[1]);
+    return same;
+}
+
+bool spec_is_filtered(const struct value *spec)
+{
+    static const char *const fields[] = {
+        "address", "assigned_address", "firewall", "rate_mbit", "flood_pps"};
+    bool filtered = value_get_bool(spec, "guard", false);
+    for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+        filtered |= value_get(spec, fields[i]) != NULL;
+    return filtered;
+}
+
 int64_t spec_uid(const struct value *spec)
 {
     const char *user = value_get_text(spec, "user");

@@ -54,13 +54,14 @@ static const char *link_file(const char *link, const char *file, char ret[64])
 #define LINK_FILE(link, file) link_file(link, file, (char[64]){0})
 
 /* A TAP that needs VLANs or a fast switch stays down until the agent attaches it: in the wrong VLAN
- * or in no switch, its guest would reach another network or the host. */
+ * or in no switch, its guest would reach another network or the host. So does one that needs a
+ * guard or a firewall, as all do in a bridge that is in a router's VRF. */
 static void tap_attach(const char *name, const struct value *spec)
 {
     const char *bridge = value_get_text(spec, "switch");
     char mtu[64];
     if (!bridge || !*LINK_FILE(bridge, "bridge/bridge_id") || value_get(spec, "vlan") ||
-        value_get(spec, "trunk"))
+        value_get(spec, "trunk") || spec_is_filtered(spec) || *LINK_FILE(bridge, "master/ifindex"))
         return;
     IP("link", "set", "dev", name, "mtu", link_file(bridge, "mtu", mtu));
     if (IP("link", "set", "dev", name, "master", bridge))

@@ -193,6 +193,41 @@ scenario_operator() {
     must 1 port delete vm.1
 }
 
+# A guest with an address has one port, which is on both nodes while it migrates.
+scenario_addresses() {
+    local mac=52:54:00:00:00:07 address xml
+    guest_of() { ask "$1" '"\(.guest.mac) \(.guest.ipv4) \(.nodes | join(","))"' port show vm4; }
+    for i in 1 2; do must $i nic set eth0 --node n$i --address 192.0.2.$i/24; done
+    must 1 overlay create web --node all --underlay eth0 --subnet 10.3.0.0/24
+    must 1 port create vm4 --switch web --guard
+    xml=$(node 1 port show vm4 --for libvirt | sed "s/ assigned_[a-z]*='[^']*'//g; s/<mac address='[^']*'/<mac address='$mac'/")
+    define web1 "$xml"
+    check_none "libvirt's schema accepts a MAC address" xmllint --quiet --noout --relaxng "$schema" - <<<"$domain"
+    refused "a port for another MAC address" 1 prepare "karctl port set vm4 --guest-mac $mac"
+    stops "a port for another MAC address" 1
+    must 1 port delete vm4
+
+    starts "a guarded port" 1
+    address=$(ask 1 .guest.ipv4 port show vm4)
+    check_has "it has an address" "$address" 10.3.0.
+    becomes "and the domain's MAC address" "$mac $address n1" guest_of 2
+    starts "a migration" 2
+    becomes "the port is on both nodes" "$mac $address n1,n2" guest_of 1
+    stops "a migration" 1
+    becomes "and keeps its addresses" "$mac $address n2" guest_of 2
+    stops "a guarded port" 2
+    becomes "it is removed" "" vm_ports 2
+
+    node_kill 2
+    starts "a guarded port without kard" 2
+    check "it stays down" "$(ip -n n2 -j link show vm4 | gojq '.[0].flags | index("UP")')" null
+    node_start 2
+    becomes "until kard has guarded it" "n2/vm4:web1:active" vm_ports 2
+    stops "a guarded port without kard" 2
+    becomes "it is removed again" "" vm_ports 1
+    must 1 overlay delete web
+}
+
 scenario_mistakes() {
     define web1 "${socket_xml/vale=\'fast\'/vale=\'slow\'}"
     refused "a fast switch that does not exist" 2 prepare slow
@@ -309,7 +344,7 @@ scenario_quorum() {
 }
 
 # shellcheck disable=SC2048 # the names have no spaces
-for scenario in ${*:-xml life operator mistakes busy down quorum}; do "scenario_$scenario"; done
+for scenario in ${*:-xml life operator addresses mistakes busy down quorum}; do "scenario_$scenario"; done
 check_none "the logs have no faults" found -hE 'Sanitizer|runtime error|Assertion' "$LAB_DIR"/*.log
 [ "$lab_failed" = 0 ] || cat "$LAB_DIR/hook.log"
 nodes_stop
