@@ -207,15 +207,14 @@ struct kop route_op(
 
 void attr_from_text(struct netlink *l, enum netattr a, const char *text)
 {
-    struct mac mac;
     struct ip ip;
     switch (netattrs[a].width) {
     case W_IFNAME:
         netlink_set_name(l, a, text);
         break;
     case W_MAC:
-        assert_int_equal(mac_parse(text, &mac), 0);
-        netlink_set_mac(l, &mac);
+        netlink_set_uint(l, a, 0);
+        assert_int_equal(mac_parse(text, &l->attr[a].mac), 0);
         break;
     case W_IP:
         assert_int_equal(ip_parse(text, &ip), 0);
