@@ -114,9 +114,9 @@ check "PTR" "$(dns a -x 10.1.0.12) $(dns a -x fd00:1::ff:fe00:12)" "NOERROR b.re
 check "another type" "$(dns a b.red.internal MX)" NOERROR
 check "each tenant has its own names" "$(dns x a.blue.internal) $(dns x -x 10.1.0.22)" "NOERROR 10.1.0.22 NOERROR a.blue.internal."
 check "and not the other's" "$(dns x a.red.internal) $(dns x -x 10.1.0.11) $(dns a a.blue.internal)" "NXDOMAIN NXDOMAIN NXDOMAIN"
-printf 'nameserver 10.1.0.1\nsearch red.internal\n' >"$LAB_DIR/resolv.conf"
+mkdir "$LAB_DIR/etc" && printf 'nameserver 10.1.0.1\nsearch red.internal\n' >"$LAB_DIR/etc/resolv.conf"
 check_has "the C library resolves a short name" \
-    "$(on a unshare -m sh -c 'mount --bind "$0" /etc/resolv.conf && getent -A -s dns ahostsv4 b' "$LAB_DIR/resolv.conf")" \
+    "$(on a unshare -m sh -c 'mount --bind "$0" /etc && getent -A -s dns ahostsv4 b' "$LAB_DIR/etc")" \
     "10.1.0.12       STREAM b.red.internal"
 
 # --- other names ---

@@ -19,6 +19,7 @@ check_has "--prefix /usr: settings where kard reads them" "$(installed /usr)" ".
 check "--prefix /usr: a unit that starts it" "$(exec_start lib/systemd/system/kard.service)" /usr/sbin/kard
 check "--prefix /usr: one for the root helper" "$(exec_start lib/systemd/system/kard-helper@.service)" -/usr/sbin/kard-helper
 check "--prefix /usr: one for the fast switch" "$(exec_start lib/systemd/system/kard-vale.service)" /usr/sbin/kard-vale
+check "--prefix /usr: one for DHCP and DNS" "$(exec_start lib/systemd/system/kard-guest.service)" /usr/sbin/kard-guest
 check "--prefix /usr: its user" "$(grep -c '^u kard ' "$LAB_DIR/host/usr/lib/sysusers.d/kar.conf")" 1
 check_has "--prefix /usr: alerts, dashboard and API descriptions" "$(cd "$LAB_DIR/host/usr/share/kar" && echo *)" "alerts.yaml api.json dashboard.json schema.json"
 check "--prefix /usr: it runs, and the settings are right" \

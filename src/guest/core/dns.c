@@ -233,8 +233,23 @@ static int resolve(
     return s->is.upstream.n ? RCODE_RELAY : LDNS_RCODE_REFUSED;
 }
 
-/* Returns a response code. The counts are checked first, so that ldns parses at most two records.
- */
+/* One uncompressed question, and at most an OPT record. Checked before ldns gets the message: it
+ * follows a loop of compression pointers 65,535 times, and parses records of every type. */
+static bool is_plain(const uint8_t *p, size_t n)
+{
+    static const uint8_t opt[] = {0, 0, LDNS_RR_TYPE_OPT};
+    size_t at = LDNS_HEADER_SIZE;
+    if (LDNS_QDCOUNT(p) != 1 || LDNS_ANCOUNT(p) != 0 || LDNS_NSCOUNT(p) != 0 || LDNS_ARCOUNT(p) > 1)
+        return false;
+    while (at < n && p[at] != 0 && p[at] <= LDNS_MAX_LABELLEN)
+        at += 1 + (size_t)p[at];
+    if (at >= n || p[at] != 0)
+        return false;
+    at += 1 + 4; /* the root, type and class */
+    return LDNS_ARCOUNT(p) == 0 || (at + sizeof(opt) <= n && memcmp(p + at, opt, sizeof(opt)) == 0);
+}
+
+/* Returns a response code. */
 static int parse(const uint8_t *p, size_t n, bool tcp, struct dns_query *q)
 {
     ldns_pkt *m = NULL;
@@ -245,8 +260,7 @@ static int parse(const uint8_t *p, size_t n, bool tcp, struct dns_query *q)
         .reply_max = tcp ? DNS_TCP_MAX : UDP_PLAIN_MAX};
     if (LDNS_OPCODE_WIRE(p) != LDNS_PACKET_QUERY)
         return LDNS_RCODE_NOTIMPL;
-    if (n > DNS_QUERY_MAX || LDNS_QDCOUNT(p) != 1 || LDNS_ANCOUNT(p) != 0 || LDNS_NSCOUNT(p) != 0 ||
-        LDNS_ARCOUNT(p) > 1 || ldns_wire2pkt(&m, p, n) != LDNS_STATUS_OK)
+    if (n > DNS_QUERY_MAX || !is_plain(p, n) || ldns_wire2pkt(&m, p, n) != LDNS_STATUS_OK)
         return LDNS_RCODE_FORMERR;
     const ldns_rr *question = ldns_rr_list_rr(ldns_pkt_question(m), 0);
     uint16_t size = ldns_pkt_edns_udp_size(m);

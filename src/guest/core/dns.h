@@ -1,7 +1,7 @@
 /* dns.h: answers a tenant's own names, decides which others may be relayed, and checks the replies.
  *
- * A relayed query comes from the host's address, which upstream servers may trust. So it is written
- * anew from the question alone: no update, zone transfer, signature or option of a guest passes. */
+ * A relayed query comes from the host's address, which upstream servers may trust. So it is rebuilt
+ * from the question alone: no update, zone transfer, signature or option of a guest passes. */
 #ifndef KAR_GUEST_CORE_DNS_H
 #define KAR_GUEST_CORE_DNS_H
 

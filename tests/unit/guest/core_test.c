@@ -131,6 +131,11 @@ static void only_a_plain_question_is_relayed(void **state)
     in.p[question_end + 6] = 1; /* the version of EDNS */
     assert_int_equal(dns(1), 0);
     assert_int_equal(out.p[question_end + 5], 1); /* BADVERS */
+    in.p[question_end + 2] = 16;                  /* TXT instead of OPT */
+    assert_int_equal(dns(1), FORMERR);
+    write_query("x", A);
+    memcpy(in.p + 12, (uint8_t[]){0xc0, 3}, 2); /* points to a zero in the header */
+    assert_int_equal(dns(1), FORMERR);
 }
 
 static void ports_of_one_name_come_and_go(void **state)
