@@ -507,17 +507,12 @@ static void print_history(struct screen *s, const struct value *history)
 static void print_counters(struct screen *s, const struct value *counters)
 {
     static const struct column columns[] = {{"DIRECTION", 0, cell_text, "direction"},
-        {"ADMITTED", COL_RIGHT, cell_text, "packets"}, {"RULE", 0, cell_text, "rule"}, {NULL}};
-    static const struct view view = {.columns = columns};
-    struct table t;
+        {"ADMITTED", COL_RIGHT, cell_words, "packets"}, {"RULE", 0, cell_text, "rule"}, {NULL}};
 
     if (!value_is(counters, VALUE_LIST) || counters->n == 0)
         return;
     screen_printf(s, "\n");
-    screen_style(s, STYLE_STRONG, "rules\n");
-    view_to_table(&view, s, counters, &t);
-    table_print(&t, s, false, 2);
-    table_done(&t);
+    rows_print(s, columns, counters, 2);
 }
 
 /* An older agent does not list the fixed fields. */

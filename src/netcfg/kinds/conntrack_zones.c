@@ -92,7 +92,9 @@ void render_router_zones(struct renderer *r)
             continue;
         add(r, ZONES_OF_BRIDGES, l, datum_name(l->name), none, ids.zone);
         add(r, ZONES_OF_HOST, l, datum_name(l->name), none, ids.zone);
-        add(r, ZONES_OF_HOST, netstate_link(r->out, ids.vrf), datum_name(ids.vrf), none, ids.zone);
+        const struct netlink *vrf = netstate_link(r->out, ids.vrf);
+        add(r, ZONES_OF_HOST, vrf, datum_name(vrf->name), none, ids.zone);
+        add(r, ZONES_VRFS, vrf, datum_name(vrf->name), none, 0);
     }
 }
 
@@ -130,26 +132,31 @@ static void want_zone(struct zones *z, const struct netlink *bridge, uint16_t vi
         VEC_PUSH(z, ((struct zone){bridge, vid}));
 }
 
-static bool take(struct zones *z, struct zone *zone, uint32_t number)
+static void take(struct zones *z, struct zone *zone, uint32_t number)
 {
     if (number < ZONE_FIRST || z->used[number - ZONE_FIRST])
-        return false;
+        return;
     z->used[number - ZONE_FIRST] = true;
     zone->number = (uint16_t)number;
-    return true;
 }
 
-/* Another number would lose the switch its connections. */
-static void keep_number(struct zones *z, struct zone *zone)
+/* 0: it has none of its own. */
+static uint16_t zone_in(const struct netstate *s, const char *bridge, uint16_t vid)
 {
-    const struct netstate *actual = z->r->host->actual;
-    ROWS_OF_LINK(actual->elements, i, zone->bridge->name)
+    ROWS_OF_LINK(s->elements, i, bridge)
     {
-        const struct netelement *e = &actual->elements.v[i];
-        if (e->part == PART_ZONES && e->set == (zone->vid ? ZONES_OF_TAGS : ZONES_OF_BRIDGES) &&
-            (zone->vid == 0 || element_field(e, 0).number == zone->vid))
-            take(z, zone, element_data(e, 0).number);
+        const struct netelement *e = &s->elements.v[i];
+        if (e->part == PART_ZONES && e->set == (vid ? ZONES_OF_TAGS : ZONES_OF_BRIDGES) &&
+            (vid == 0 || element_field(e, 0).number == vid))
+            return (uint16_t)element_data(e, 0).number;
     }
+    return 0;
+}
+
+uint16_t conntrack_zone_of(const struct netstate *s, const char *bridge, uint16_t vid)
+{
+    uint16_t zone = zone_in(s, bridge, vid);
+    return zone != 0 ? zone : zone_in(s, bridge, 0);
 }
 
 static void render_zone(struct zones *z, struct zone *zone)
@@ -180,8 +187,8 @@ void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans)
     for (size_t i = 0; i < vlans->n; i++)
         if (is_switch(netstate_link(r->out, vlans->v[i].bridge)))
             want_zone(z, netstate_link(r->out, vlans->v[i].bridge), vlans->v[i].vid);
-    for (size_t i = 0; i < z->n; i++)
-        keep_number(z, &z->v[i]);
+    for (size_t i = 0; i < z->n; i++) /* another number would lose a switch its connections */
+        take(z, &z->v[i], zone_in(r->host->actual, z->v[i].bridge->name, z->v[i].vid));
     for (size_t i = 0; i < z->n; i++)
         render_zone(z, &z->v[i]);
     map_done(&z->known);

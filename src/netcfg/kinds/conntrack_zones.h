@@ -18,5 +18,7 @@ struct zone_vlans {
 void render_router_zones(struct renderer *r);
 /* The other switches, and these VLANs of theirs. Only a node with a firewall needs them. */
 void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans);
+/* The zone that a sorted state gives to a VLAN (0: none) of a bridge. */
+uint16_t conntrack_zone_of(const struct netstate *s, const char *bridge, uint16_t vid);
 
 #endif

@@ -174,13 +174,19 @@ uint32_t firewall_list(struct firewall_lists *all, const struct object *firewall
 
 /* --- members ---------------------------------------------------------------------------------- */
 
-/* Several ports may have the address, so the element belongs to none of them. */
+struct netelement firewall_shared_element(
+    unsigned set, const object_id *owner, struct datum number, struct datum address)
+{
+    struct netelement e = element_row(
+        &(struct element){PART_FIREWALL, set, "", owner, .key = {number, address}});
+    snprintf(e.link, sizeof(e.link), "%s", tag_of(map_hash(set, e.key, sizeof(e.key))).s);
+    return e;
+}
+
 static void render_member(struct renderer *r, const struct object *firewall, unsigned set,
     struct datum layer, struct datum address)
 {
-    struct netelement e = element_row(
-        &(struct element){PART_FIREWALL, set, "", &firewall->id, .key = {layer, address}});
-    snprintf(e.link, sizeof(e.link), "%s", tag_of(map_hash(set, e.key, sizeof(e.key))).s);
+    const struct netelement e = firewall_shared_element(set, &firewall->id, layer, address);
     VEC_PUSH(&r->out->elements, e);
 }
 

@@ -4,6 +4,7 @@
 #define KAR_NETCFG_KINDS_FIREWALL_LISTS_H
 
 #include "intent/firewall_table.h"
+#include "netcfg/nftables/element.h"
 #include "netcfg/render/render_parts.h"
 
 struct firewall_lists { /* zero at first, except r */
@@ -20,6 +21,9 @@ uint32_t firewall_list(struct firewall_lists *l, const struct object *firewall,
     enum firewall_direction d, const struct firewall_network *network, uint16_t vlan);
 /* After all lists: the addresses of the ports, of any node, whose firewall a rule refers to. */
 void firewall_render_members(struct firewall_lists *l);
+/* An element for an address that several ports may have, so that it belongs to none of them. */
+struct netelement firewall_shared_element(
+    unsigned set, const object_id *owner, struct datum number, struct datum address);
 void firewall_lists_done(struct firewall_lists *l);
 
 #endif

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "intent/guest_port.h"
 #include "intent/ifname.h"
 #include "intent/router.h"
 #include "intent/vale.h"
@@ -106,12 +107,17 @@ static bool has_its_name(const struct renderer *r, const struct object *port)
     return is == NULL || netlink_is_stand_in(is) || (!is->ours && vale_port_is(port, "existing"));
 }
 
+static bool is_filtered(const struct renderer *r, const struct object *port)
+{
+    return value_get(port->spec, "switch") != NULL && port_firewalls_of(r->in, port).filters_in &&
+           has_its_name(r, port) && kernel_feature_require(r->host->features, KF_NFT_CONNTRACK);
+}
+
 static void render_arrival(struct renderer *r, const struct object *port)
 {
     const struct render_host *h = r->host;
     uint32_t until = h->arrived_until != NULL ? h->arrived_until(h->arrived_ctx, port) : 0;
-    if (until != 0 && port_firewalls_of(r->in, port).filters_in && has_its_name(r, port) &&
-        kernel_feature_require(h->features, KF_NFT_CONNTRACK))
+    if (until != 0 && is_filtered(r, port))
         element_add(r->out,
             &(struct element){PART_FIREWALL, FW_ARRIVED, port->name, &port->id,
                 {datum_name(port->name)}, {datum_number(until)}, .timeout_s = ARRIVAL_TIMEOUT_S});
@@ -129,6 +135,43 @@ static void render_port(struct firewalls *f, const struct object *port)
         return;
     strncpy(vlan.bridge, bridge, IFNAME_MAX);
     VEC_PUSH(&f->vlans, vlan);
+}
+
+static void add_owner(const struct object *port, uint16_t zone, struct ip ip, struct netstate *to)
+{
+    const struct netelement e = firewall_shared_element(
+        ip.family == 4 ? FW_ADDRESSES4 : FW_ADDRESSES6, NULL, datum_number(zone), datum_ip(&ip));
+    VEC_PUSH(&to->elements, e);
+    element_add(to, &(struct element){PART_FIREWALL, ip.family == 4 ? FW_OWNERS4 : FW_OWNERS6,
+                        port->name, &port->id, {datum_name(port->name), datum_ip(&ip)}});
+}
+
+static void add_owned(const struct renderer *r, const struct object *port, struct netstate *to)
+{
+    const struct netstate *zones = r->host->whole != NULL ? r->host->whole : r->out;
+    const struct ip link_local = router_link_local();
+    struct ip ips[FIREWALL_MEMBER_IPS_MAX];
+    struct mac mac;
+    uint16_t zone = conntrack_zone_of(
+        zones, object_text(port, "switch", NULL), (uint16_t)object_uint(port, "vlan", NULL));
+    for (size_t i = 0, n = firewall_member_ips(r->in, port, ips); i < n; i++)
+        add_owner(port, zone, ips[i], to);
+    if (port_guest_mac(port, &mac))
+        add_owner(port, zone, ip_eui64(&link_local, &mac), to);
+}
+
+/* After the zones. */
+static void render_owners(struct renderer *r)
+{
+    struct netstate owned = {0};
+    const struct object *port;
+    netstate_sort(r->out);
+    for (size_t i = 0; (port = intent_each_on(r->in, r->host->node, KIND_PORT, &i)) != NULL;)
+        if (is_filtered(r, port))
+            add_owned(r, port, &owned);
+    for (size_t i = 0; i < owned.elements.n; i++)
+        VEC_PUSH(&r->out->elements, owned.elements.v[i]);
+    netstate_done(&owned);
 }
 
 /* --- overlays, and links that are about to be renamed ----------------------------------------- */
@@ -185,21 +228,11 @@ static void render_gateway_access(struct renderer *r, const struct netlink *l)
 
 /* --- all -------------------------------------------------------------------------------------- */
 
-static void drop_preserved(struct netstate *s)
-{
-    size_t kept = 0;
-    for (size_t i = 0; i < s->elements.n; i++)
-        if (s->elements.v[i].part != PART_FIREWALL && s->elements.v[i].part != PART_ZONES)
-            s->elements.v[kept++] = s->elements.v[i];
-    s->elements.n = kept;
-}
-
 void render_firewalls(struct renderer *r)
 {
     struct firewalls f = {r, .lists.r = r};
     const struct netstate *actual = r->host->actual;
     const struct object *port;
-    drop_preserved(r->out);
     for (size_t i = 0; (port = intent_each_on(r->in, r->host->node, KIND_PORT, &i)) != NULL;)
         render_port(&f, port);
     for (size_t i = 0; i < r->out->links.n; i++)
@@ -214,6 +247,8 @@ void render_firewalls(struct renderer *r)
         for (size_t i = 0; i < r->out->links.n; i++)
             render_gateway_access(r, &r->out->links.v[i]);
     }
+    if (f.links.n > 0)
+        render_owners(r);
     firewall_lists_done(&f.lists);
     map_done(&f.links);
     free(f.vlans.v);

@@ -28,6 +28,10 @@ static const struct nft_set sets[] = {
     [FW_MEMBERS4] = {TABLE_BRIDGE, "fw_members4", "firewall member", {NFT_MARK, NFT_IPV4}},
     [FW_MEMBERS6] = {TABLE_BRIDGE, "fw_members6", "firewall member", {NFT_MARK, NFT_IPV6}},
     [FW_MEMBER_MACS] = {TABLE_BRIDGE, "fw_member_macs", "firewall member", {NFT_MARK, NFT_MAC}},
+    [FW_ADDRESSES4] = {TABLE_BRIDGE, "fw_addresses4", "firewall", {NFT_ZONE, NFT_IPV4}},
+    [FW_ADDRESSES6] = {TABLE_BRIDGE, "fw_addresses6", "firewall", {NFT_ZONE, NFT_IPV6}},
+    [FW_OWNERS4] = {TABLE_BRIDGE, "fw_owners4", "firewall", {NFT_IFNAME, NFT_IPV4}},
+    [FW_OWNERS6] = {TABLE_BRIDGE, "fw_owners6", "firewall", {NFT_IFNAME, NFT_IPV6}},
     [FW_ARRIVED] = {TABLE_BRIDGE, "fw_arrived", "admission of migrated connections", {NFT_IFNAME}, {NFT_MARK}, NFT_TIMEOUTS},
     [FW_RESUMED4] = {TABLE_BRIDGE, "fw_resumed4", "migrated connection", {NFT_IFNAME, NFT_IPV4, NFT_PORT, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
     [FW_RESUMED6] = {TABLE_BRIDGE, "fw_resumed6", "migrated connection", {NFT_IFNAME, NFT_IPV6, NFT_PORT, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
@@ -41,22 +45,26 @@ static const struct nft_set sets[] = {
 #define HAS(end) "ct mark & " end " == " end
 
 /* Most rules exist for both directions. These are the words that differ: the guest's interface and
- * its bridge, the peer's address and port, the guest's port, and the guest's end of a connection
+ * its bridge, the addresses and ports of the peer and the guest, and the guest's end of a connection
  * when a packet has its original direction, and when it is a reply. */
-#define IN(RULES) RULES("in", "oifname", "meta obrname", "saddr", "sport", "dport", SERVER, CLIENT)
-#define OUT(RULES) RULES("out", "iifname", "meta ibrname", "daddr", "dport", "sport", CLIENT, SERVER)
+#define IN(RULES) RULES("in", "oifname", "meta obrname", "saddr", "daddr", "sport", "dport", SERVER, CLIENT)
+#define OUT(RULES) RULES("out", "iifname", "meta ibrname", "daddr", "saddr", "dport", "sport", CLIENT, SERVER)
 
-#define ESTABLISHED(d, link, bridge, peer, peer_port, own_port, original, reply) \
+#define ESTABLISHED(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
     {"ct state established,related ct direction original " HAS(original) " accept", "admitted before"}, \
     {"ct state established,related ct direction reply " HAS(reply) " accept", "a reply"}, \
     {link " @fw_in_links goto fw_" d, "the port has a firewall"}, \
     {bridge " @fw_in_links " link " != @fw_tunnels goto fw_" d, "the overlay has a firewall"}
 
 /* The mark of an ICMP error is that of the connection which it quotes, and the copies of a flooded
- * frame share theirs. */
-#define ADMIT(d, link, bridge, peer, peer_port, own_port, original, reply) \
+ * frame share theirs. A guest without a guard could admit a connection in another guest's name. */
+#define OF_ANOTHER_PORT(ip, v, link, own) \
+    {"ct zone . " ip " " own " @fw_addresses" v " " link " . " ip " " own " != @fw_owners" v " accept", "the address is another port's"}
+#define ADMIT(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
     {"ct state related accept", "admitted by itself"}, \
     {"ether daddr & 01:00:00:00:00:00 == 01:00:00:00:00:00 accept", "admitted for this port alone"}, \
+    OF_ANOTHER_PORT("ip", "4", link, own), \
+    OF_ANOTHER_PORT("ip6", "6", link, own), \
     {"ct direction original ct mark set ct mark | " original, "admit the connection"}, \
     {"ct direction reply ct mark set ct mark | " reply, "admit the connection"}, \
     {"accept", "admitted"}
@@ -67,25 +75,26 @@ static const struct nft_set sets[] = {
     {"ip6 daddr ff00::/8 icmpv6 type { 130, 131, 132, 143 } accept", "MLD"}, \
     {"ip daddr 224.0.0.0/4 ip protocol 2 accept", "IGMP"}
 
-#define DHCP(d, link, bridge, peer, peer_port, own_port, original, reply) \
+#define DHCP(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
     {"udp " peer_port " 67 udp " own_port " 68 " bridge " . ip " peer " @fw_gateways4 accept", "DHCP of the gateway"}, \
     {"udp " peer_port " 67 udp " own_port " 68 meta protocol ip " bridge " != @fw_routed accept", "DHCP"}, \
     {"udp " peer_port " 547 udp " own_port " 546 meta protocol ip6 " bridge " != @fw_routed accept", "DHCPv6"}
 
 /* A guest that comes back finds the conntrack entries of its last stay, whose TCP windows are out
  * of date. The packets of those connections stay invalid, so a set tracks them instead, with the
- * timeout that conntrack has. */
+ * timeout that conntrack has. Untracked, they also pass a host that has br_netfilter and drops
+ * invalid packets. */
 #define MID_STREAM "tcp flags & (syn | ack) == ack "
 #define RESUME(ip, v, link, peer, peer_port, own_port) \
-    "update @fw_resumed" v " { " link " . " ip " " peer " . tcp " peer_port " . tcp " own_port " timeout 5d }"
+    "update @fw_resumed" v " { " link " . " ip " " peer " . tcp " peer_port " . tcp " own_port " timeout 5d } notrack"
 #define RESUMED(ip, v, link, peer, peer_port, own_port) \
     {"ct state invalid " MID_STREAM link " . " ip " " peer " . tcp " peer_port " . tcp " own_port " @fw_resumed" v " " \
         RESUME(ip, v, link, peer, peer_port, own_port) " accept", "a migrated connection"}
-#define MIGRATED(d, link, bridge, peer, peer_port, own_port, original, reply) \
+#define MIGRATED(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
     RESUMED("ip", "4", link, peer, peer_port, own_port), \
     RESUMED("ip6", "6", link, peer, peer_port, own_port), \
     {MID_STREAM "meta mark set " link " map @fw_arrived meta mark set 0 goto fw_" d "_arrived", "the guest has just arrived"}
-#define ARRIVED(d, link, bridge, peer, peer_port, own_port, original, reply) \
+#define ARRIVED(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
     {"ct state invalid " RESUME("ip", "4", link, peer, peer_port, own_port), "conntrack cannot follow it"}, \
     {"ct state invalid " RESUME("ip6", "6", link, peer, peer_port, own_port), "conntrack cannot follow it"}, \
     {"goto fw_" d "_admit", "a migrated connection"}
@@ -101,7 +110,7 @@ static const struct nft_set sets[] = {
     SLOT(d, of, a), SLOT(d, of, b), SLOT(d, of, c), SLOT(d, of, e), \
     SLOT(d, of, f), SLOT(d, of, g), SLOT(d, of, h), SLOT(d, of, i)
 
-#define DROP(d, link, bridge, peer, peer_port, own_port, original, reply) \
+#define DROP(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
     {link " @fw_" d "_drops drop", "no rule allows it"}, \
     {bridge " @fw_" d "_drops drop", "no rule allows it"}, \
     {"drop", "no rule allows it"}
@@ -115,7 +124,7 @@ static const struct nft_set sets[] = {
  * rule admits a packet that conntrack finds invalid. */
 #define SERVICE "meta mark . ct protocol . th dport"
 #define ALLOW(d) " meta mark set 0 goto fw_" d "_admit"
-#define LAYER(d, link, bridge, peer, peer_port, own_port, original, reply) \
+#define LAYER(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
     {SERVICE " @fw_rules_any" ALLOW(d), "a rule for any peer"}, \
     {SERVICE " . ip " peer " @fw_rules4" ALLOW(d), "a rule for a prefix or an overlay"}, \
     {SERVICE " . ip6 " peer " @fw_rules6" ALLOW(d), "a rule for a prefix or an overlay"}, \
@@ -124,10 +133,10 @@ static const struct nft_set sets[] = {
     {"meta mark . ether " peer " @fw_member_macs " SERVICE " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
     {"meta mark set meta mark map @fw_next", "the next layer"}
 
-#define SEARCH(d, link, bridge, peer, peer_port, own_port, original, reply) \
-    {TABLE_BRIDGE, "fw_" d "_admit", NULL, NFT_RULES(ADMIT(d, link, bridge, peer, peer_port, own_port, original, reply))}, \
-    {TABLE_BRIDGE, "fw_" d "_arrived", NULL, NFT_RULES(ARRIVED(d, link, bridge, peer, peer_port, own_port, original, reply))}, \
-    {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES(LAYER(d, link, bridge, peer, peer_port, own_port, original, reply))}, \
+#define SEARCH(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
+    {TABLE_BRIDGE, "fw_" d "_admit", NULL, NFT_RULES(ADMIT(d, link, bridge, peer, own, peer_port, own_port, original, reply))}, \
+    {TABLE_BRIDGE, "fw_" d "_arrived", NULL, NFT_RULES(ARRIVED(d, link, bridge, peer, own, peer_port, own_port, original, reply))}, \
+    {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES(LAYER(d, link, bridge, peer, own, peer_port, own_port, original, reply))}, \
     {TABLE_BRIDGE, "fw_" d "_layers", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layer"))}, \
     {TABLE_BRIDGE, "fw_" d "_firewall", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layers"))}
 
@@ -152,11 +161,11 @@ static const struct nft_chain chains[] = {
         OUT(DHCP),
         GATEWAY_DNS("ip", "4"),
         GATEWAY_DNS("ip6", "6"),
-        OUT(MIGRATED),
         SLOTS("out", "iifname", 17, 18, 19, 20, 21, 22, 23, 24),
         SLOTS("out", "meta ibrname", 17, 18, 19, 20, 21, 22, 23, 24),
         OUT(DROP))},
     {TABLE_BRIDGE, "fw_out", NULL, NFT_RULES(
+        OUT(MIGRATED),
         {"iifname @fw_out_links goto fw_out_rules", "the port has outbound rules"},
         {"meta ibrname @fw_out_links goto fw_out_rules", "the overlay has outbound rules"},
         {"goto fw_out_admit", "everything may go out"})},
@@ -166,4 +175,4 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_firewall = {
-    "firewall", NFT_LIST(sets), NFT_LIST(chains), 1U << PART_ZONES};
+    "firewall", NFT_LIST(sets), NFT_LIST(chains), 1U << PART_ZONES, .is_always_rendered = true};

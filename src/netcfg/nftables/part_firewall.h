@@ -25,6 +25,10 @@ enum firewall_set {
     FW_MEMBERS4,
     FW_MEMBERS6,
     FW_MEMBER_MACS,
+    FW_ADDRESSES4, /* conntrack zone, address of a port of this node that has a firewall */
+    FW_ADDRESSES6,
+    FW_OWNERS4, /* that port, its address */
+    FW_OWNERS6,
     FW_ARRIVED, /* port: until when it admits the connections of a migrated guest */
     FW_RESUMED4,
     FW_RESUMED6,
