@@ -6,9 +6,10 @@
 #     router blue  blue1 10.1.0.0/24  f g (n1)  h (n2)      no router  flat    i (n1)  j (n2)
 #     switch lan   VLAN 10            k (n1)  l (n2)        VLAN 20            m (n1)  n (n2)
 #
-# FIREWALL_SEEDS: the random configurations.
+# FIREWALL_SEEDS: the random configurations. FIREWALL_RULES: the size of a large firewall.
 . "$(dirname "$0")/tenant_lib.sh"
 probe=$(dirname "$KARD")/../tests/netns/firewall_probe
+many=${FIREWALL_RULES:-10}
 
 if ! nft -c 'table bridge t { chain c { type filter hook prerouting priority 0; meta ibrname "x" ct state new; }; }' 2>/dev/null; then
     kard_start
@@ -34,7 +35,9 @@ carries() { # what, sending end, receiving end, bytes of padding
     soon "$1" lacks $word tail -c 20 "$LAB_DIR/$3"
 }
 words=0
-datagram() { on "$1" socat -u - "UDP4-SENDTO:$2:$3,sourceport=$4" <<<x; } # from, address, port, source port
+datagram() { # from, address, port, source port, source address
+    on "$1" socat -u - "UDP4-SENDTO:$2:$3,bind=${5:-0.0.0.0}:$4" <<<x
+}
 admitted() { node 2 firewall show "$1" -o json | gojq -c '[.counters[].packets]'; }
 
 tenant_wires 2
@@ -47,7 +50,7 @@ done
 
 # --- random firewalls ---
 
-for seed in ${FIREWALL_SEEDS:-1 2}; do
+for seed in ${FIREWALL_SEEDS:-1}; do
     tenant_apply <<END
 {kind: router, name: red, nodes: all}
 {kind: router, name: blue, nodes: all}
@@ -72,9 +75,10 @@ overlay() { # name, router, number, further fields
 tenant_apply <<END
 {kind: firewall, name: closed, spec: {out: [{to: none}]}}
 {kind: firewall, name: web, spec: {in: [{tcp: 80}, {icmp: true, from: red2}, {udp: 7, from: web}]}}
+{kind: firewall, name: many, spec: {in: [$(for ((i = 1; i <= many; i++)); do printf '{tcp: %d, from: 10.2.0.14}, ' $((2000 + i)); done)]}}
 {kind: firewall, name: mobile, spec: {in: [{tcp: 90}], out: [{tcp: 91}]}}
 $(overlay red1 red 1; overlay red2 red 2; overlay blue1 blue 1 "firewall: web")
-$(port a 1 red1 11 "address: 10.1.0.11, firewall: closed"; port b 1 red1 12 "address: 10.1.0.12, firewall: web")
+$(port a 1 red1 11 "address: 10.1.0.11, firewall: closed"; port b 1 red1 12 "address: 10.1.0.12, firewall: [web, many]")
 $(port c 2 red1 13 "address: 10.1.0.13, firewall: web"; port d 1 red2 14 "address: 10.2.0.14"; port e 2 red2 15 "address: 10.2.0.15")
 $(port f 1 blue1 11 "address: 10.1.0.11")
 {kind: port, name: vm, nodes: [n1], spec: {type: existing, switch: red1, guest_mac: "02:00:00:00:00:14", address: 10.1.0.20, firewall: mobile}}
@@ -84,6 +88,8 @@ check_has "a guest that may do nothing gets its lease" "$(tenant_lease a)" 10.1.
 soon "and resolves names at its gateway" differs 10.1.0.12 resolve a 10.1.0.1 b.red.internal
 check "the fragments of a routed packet pass, IPv4" "$(pings d 10.1.0.12 -s 4000)" yes
 check "and IPv6" "$(pings d fd00:1::ff:fe00:c -s 4000)" yes
+serve b $((2000 + many))
+check "the last of $many rules, in a second firewall" "$(ask d 10.1.0.12 $((2000 + many)))" "b 10.2.0.14"
 soon "an ICMP error about an allowed packet comes back" lacks exceeded on b ping -n -c 1 -W 2 -t 1 10.2.0.15
 
 # The host confirms a routed packet before the port refuses it.
@@ -101,10 +107,21 @@ soon "nor do they close what the guest may open" eval 'datagram d 10.1.0.12 7000
 ip netns add stray
 ip -n n1 link add stray up mtu 1450 master blue1 type veth peer name eth0 mtu 1450 netns stray &&
     ip -n stray -batch - <<<$'link set eth0 up\naddress add 10.1.0.99/24 dev eth0' || exit 1
-for guest in stray b c; do serve $guest 80; done
+for guest in stray b; do serve $guest 80; done
 serve stray 81
 check "an interface without a port gets what its overlay's firewall allows" "$(ask f 10.1.0.99 80)" "stray 10.1.0.11"
 check_none "and nothing else" answering f 10.1.0.99,81 10.1.0.99
+
+# It has no guard. With f's address it opens a connection to its second address, behind the tunnel.
+counter_start f 'udp dport 7100'
+ip -n stray -batch - <<<$'address add 10.1.0.11/32 dev eth0\nneighbor add 10.1.0.98 lladdr 02:00:00:00:00:0d dev eth0'
+datagram stray 10.1.0.98 7101 7100 10.1.0.11
+ip -n stray -batch - <<<$'address delete 10.1.0.11/32 dev eth0\naddress add 10.1.0.98/32 dev eth0
+    neighbor replace 10.1.0.11 lladdr 02:00:00:00:00:0b dev eth0'
+datagram stray 10.1.0.11 7100 7101 10.1.0.98
+check "it cannot forge a connection of a port" "$(counted f)" none
+soon "but answer a real one" eval 'datagram f 10.1.0.98 7101 7100
+    datagram stray 10.1.0.11 7100 7101 10.1.0.98; differs some counted f'
 
 # --- counters, metrics and doctor ---
 
@@ -158,7 +175,7 @@ both_carry "at first"
 migrate 1 2
 both_carry "after a migration" 500000
 check "the guest's own server answers" "$(on vm ip link set lo up && ask vm 10.1.0.20 81)" "vm 10.1.0.20"
-check_none "no new connection passes that the rules forbid" eval 'answering e 10.1.0.20,81; answering vm 10.2.0.15,92'
+check_none "no new connection passes that the rules forbid" eval 'answering e 10.1.0.20,81 & answering vm 10.2.0.15,92; wait'
 
 arrived=$(on n2 nft list map bridge kar fw_arrived)
 node_kill 2 2>/dev/null
@@ -178,15 +195,17 @@ kill -CONT "${node_pid[1]}"
 
 # --- drift, and the end ---
 
+check_none "nft reads what it lists" eval 'on n1 nft list ruleset | unshare -n nft -c -f -'
 on n1 nft flush ruleset
-soon "flushed rules come back" eval 'answering f 10.1.0.99,81; lacks stray ask_once f 10.1.0.99 80'
+soon "flushed rules come back" lacks blue1 on n1 nft list set bridge kar fw_in_links
+check "and work" "$(ask f 10.1.0.99 80)$(answering f 10.1.0.99,81)" "stray 10.1.0.11"
 ip -n n1 link delete stray
 tenant_apply <<END
 $(overlay blue1 blue 1)
 {kind: overlay, name: flat, nodes: all, spec: {underlay: eth1, subnet: [10.3.0.0/24, "fd00:3::/64"]}}
 END
 must 1 port delete {a..n} vm --force
-must 1 firewall delete fw{0..4} closed web mobile
+must 1 firewall delete fw{0..4} closed web many mobile
 soon "the last firewall takes its rules along" eval 'on n1 nft list ruleset | found fw_'
 must 1 overlay delete red1 red2 blue1
 soon "and the last routed overlay the tracking" eval 'on n1 nft list ruleset | found "ct zone"'

@@ -2,7 +2,7 @@
 # one processor busy, seldom its second one, so there run as many as there are processors; but for those
 # with three nodes in it, which would find each other silent.
 file(GLOB vm_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.sh)
-list(FILTER vm_tests EXCLUDE REGEX "(boot|libvirt|containers|names|netmap|package|powercut|upgrade)_test\\.sh$")
+list(FILTER vm_tests EXCLUDE REGEX "(boot|firewall_move|libvirt|containers|names|netmap|package|powercut|upgrade)_test\\.sh$")
 
 # guests.sh compiles its own static copy; this one is for the compiler's warnings.
 add_library(guest_tool OBJECT guest_tool.c)
@@ -31,6 +31,7 @@ kar_vm_test(vm_tenant_long ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm-long 3
 kar_vm_test(vm_boot_test ${CMAKE_CURRENT_SOURCE_DIR}/boot_test.sh vm-long 10800 --long)
 kar_vm_test(vm_rollback_power_all ${CMAKE_CURRENT_SOURCE_DIR}/rollback_power_test.sh vm-long 3600 --long)
 kar_vm_test(vm_vale_guests_nested ${CMAKE_CURRENT_SOURCE_DIR}/vale_guests_test.sh vm-long 3600 --nested)
+kar_vm_test(vm_firewall_move_test ${CMAKE_CURRENT_SOURCE_DIR}/firewall_move_test.sh vm-long 3600)
 kar_vm_test(vm_upgrade_test ${CMAKE_CURRENT_SOURCE_DIR}/upgrade_test.sh vm-long 3600)
 kar_vm_test(vm_containers_test ${CMAKE_CURRENT_SOURCE_DIR}/containers_test.sh vm-long 3600)
 kar_vm_test(vm_libvirt_test ${CMAKE_CURRENT_SOURCE_DIR}/libvirt_test.sh vm-long 3600)

@@ -60,6 +60,9 @@ static const struct rules_case rules_tenant_cases[] = {
     {"firewall-rules", NULL, "firewall db in=tcp=22;icmp=false", .says = {
         {"field-conflict", "/docs/0/spec/in/1/icmp"}}},
     {"firewall-rules", NULL, "firewall db in=4097*tcp=#", .says = {{"limit", "/docs/0/spec/in"}}},
+    {"firewall-size", NULL, "firewall db in=4096*tcp=#,5000,5002,5004,5006", .says = {{"limit", "/docs/0/spec/in"}}},
+    {"firewall-size", NULL, "firewall db in=64*from=::/#", .says = {{"limit", "/docs/0/spec/in"}}},
+    {"firewall-size", NULL, "firewall db in=63*from=::/#"},
     {"firewall-count", T_LAN "firewall a\nfirewall b\nfirewall c\nfirewall d\nfirewall e\nfirewall f\nfirewall g\n"
                        "firewall h\nfirewall i", "set port tap1 firewall=a,b,c,d,e,f,g,h,i", .says = {
         {"limit", "/docs/0/spec/firewall"}}},
