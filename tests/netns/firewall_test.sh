@@ -137,6 +137,11 @@ check_has "a metric has this node's part" "$metrics" \
     'kar_firewall_rule_packets_total{name="web",direction="in",index="2",rule="udp 7 from web"} 2'
 check_has "another one the drops" "$metrics" 'kar_firewall_dropped_packets_total{device="a",direction="out"} '
 check_has "and the conntrack table" "$metrics" $'\nkar_conntrack_entries_limit '
+counter_start c 'udp sport 7006'
+must 1 port set d --firewall web
+soon "a port that gets a firewall matches its name on other nodes" eval 'datagram d 10.1.0.13 7 7006; differs some counted c'
+must 1 port set d --unset firewall
+soon "and no longer without it" eval 'counter_start c "udp sport 7007"; datagram d 10.1.0.13 7 7007; differs none counted c'
 ip -n n1 link add other type bridge && on n1 nft 'table ip other { chain f { type filter hook forward priority 0; policy drop; }; }' || exit 1
 soon "doctor has the rule for another program's table" lacks "nft insert rule ip other f 'iifname \"blue\" accept'" node 1 doctor
 check_has "and says that other bridges are tracked" "$(node 1 doctor -o json)" "kar does not manage: other"

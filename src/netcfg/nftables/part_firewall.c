@@ -61,7 +61,7 @@ static const struct nft_set sets[] = {
 #define OF_ANOTHER_PORT(ip, v, link, own) \
     {"ct zone . " ip " " own " @fw_addresses" v " " link " . " ip " " own " != @fw_owners" v " accept", "the address is another port's"}
 #define ADMIT(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
-    {"ct state related accept", "admitted by itself"}, \
+    {"ct state related accept", "admitted without its connection"}, \
     {"ether daddr & 01:00:00:00:00:00 == 01:00:00:00:00:00 accept", "admitted for this port alone"}, \
     OF_ANOTHER_PORT("ip", "4", link, own), \
     OF_ANOTHER_PORT("ip6", "6", link, own), \
