@@ -105,7 +105,7 @@ target_link_libraries(firewall_probe PRIVATE kar_flags)
 add_executable(many_guests many_guests.c)
 target_link_libraries(many_guests PRIVATE base)
 
-# The frames of guard_test.sh and tenant_isolation_test.sh.
+# The frames of guard_test.sh and tenant_isolation.sh.
 add_executable(probes probes.c)
 target_link_libraries(probes PRIVATE base)
 

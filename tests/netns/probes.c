@@ -9,8 +9,9 @@
  *     WHERE | FROM | NAME | tcp:ADDRESS,PORT   a connection
  *
  * WHERE lists the namespaces that the probe must reach, or is "-". It has "answer" if an echo
- * request or a connection must be answered. All probes are repeated until those have arrived, at
- * most for SECONDS, and then three more times. Prints each arrival that is missing or not expected.
+ * request or a connection must be answered. A place after "?" may be reached. All probes are
+ * repeated until those have arrived, at most for SECONDS, and then three more times. Prints each
+ * arrival that is missing or not expected.
  *
  * Layers: eth:DST,SRC vlan:ID ethertype:HEX arp:MAC,SENDER,TARGET ip:SRC,DST options fragment
  * udp:SRC,DST dhcp:MAC vxlan:VNI icmp:TYPE nd:TYPE[,TARGET] lladdr:TYPE,MAC nonce */
@@ -25,12 +26,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/addr.h"
 
-enum { PLACES = 31, ANSWER = PLACES, PROBES = 1000, FRAME = 1024, TOKEN = 8, PASS_MS = 300 };
+enum { PLACES = 31, ANSWER = PLACES, PROBES = 4000, FRAME = 1024, TOKEN = 8, PASS_MS = 300 };
 enum { LAYERS = 16, LAST_PASSES = 3, PROBES_AT_ONCE = 16 };
 
 static struct place {
@@ -41,7 +43,7 @@ static struct place {
 static struct probe {
     char name[96];
     size_t from, bytes;
-    uint32_t expected, arrived; /* 1 << place, 1 << ANSWER */
+    uint32_t expected, optional, arrived; /* 1 << place, 1 << ANSWER */
     uint8_t frame[FRAME];
     struct ip tcp;
     uint16_t tcp_port;
@@ -266,8 +268,11 @@ static void parse_probe(char *line)
         line);
     p->name[strlen(p->name) - 1] = '\0';
     p->from = place(from);
-    for (char *w = strtok_r(where, " -", &at); w != NULL; w = strtok_r(NULL, " -", &at))
-        p->expected |= 1U << (strcmp(w, "answer") == 0 ? ANSWER : place(w));
+    for (char *w = strtok_r(where, " -", &at); w != NULL; w = strtok_r(NULL, " -", &at)) {
+        uint32_t *set = *w == '?' ? &p->optional : &p->expected;
+        w += *w == '?';
+        *set |= 1U << (strcmp(w, "answer") == 0 ? ANSWER : place(w));
+    }
     if (sscanf(rest, "tcp:%45[^,],", address) == 1) {
         p->tcp = ip_of(address);
         p->tcp_port = (uint16_t)strtoul(strchr(rest, ',') + 1, NULL, 10);
@@ -381,6 +386,7 @@ int main(int argc, char **argv)
 {
     char line[1024];
     must(argc == 2 && getentropy(magic + 2, sizeof(magic) - 2) == 0, "usage: probes SECONDS");
+    (void)setrlimit(RLIMIT_NOFILE, &(struct rlimit){PROBES + 96, PROBES + 96});
     while (fgets(line, sizeof(line), stdin) != NULL)
         parse(line);
     must(probes_n > 0, "no probes");
@@ -390,7 +396,7 @@ int main(int argc, char **argv)
         (void)pass();
     for (const struct probe *p = probes; p < probes + probes_n; p++)
         for (size_t at = 0; at <= ANSWER; at++)
-            if ((p->expected ^ p->arrived) & 1U << at)
+            if ((p->expected ^ p->arrived) & ~p->optional & 1U << at)
                 printf("%s, from %s: %s %s\n", p->name, places[p->from].name,
                     p->arrived & 1U << at ? "unexpected:" : "missing:",
                     at == ANSWER ? "answer" : places[at].name);

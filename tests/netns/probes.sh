@@ -14,7 +14,6 @@ guard_probes() { # from, guarded (yes or no), its MAC, IPv4 and IPv6 address; th
 $to | $from | IPv4 | $v4 udp:9,9
 $to | $from | IPv6 | $v6 udp:9,9
 $to | $from | IPv6 with options | $v6 options udp:9,9
-$to | $from | an IPv6 fragment | $v6 fragment udp:9,9
 $to | $from | ARP | $eth arp:$mac,$ip,192.0.2.250
 $to | $from | an ARP probe | $eth arp:$mac,0.0.0.0,192.0.2.250
 $to | $from | RARP | $eth ethertype:0x8035

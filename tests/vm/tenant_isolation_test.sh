@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Tenants are isolated from the hosts, the underlay and each other: at first, after a restart of kard, a
+# flushed ruleset and a reboot, and with br_netfilter. tests/netns/tenant_isolation.sh has the probes.
+. "$(dirname "$0")/lib.sh"
+
+isolated() { # when
+    vm env KARD="$KARD" KARCTL="$KARCTL" "TENANT_PATIENCE=${TENANT_PATIENCE:-120}" \
+        "$lab_source/tests/netns/tenant_isolation.sh" /disk/lab 2>&1 | sed 's/^/  /'
+    check "tenants are isolated $1" "${PIPESTATUS[0]}" 0
+}
+boot_id() { vm cat /proc/sys/kernel/random/boot_id; }
+
+vm_up --cpus 1 --disk "$vm_work/disk"
+isolated "on the first boot"
+before=$(boot_id)
+vm_tool reboot >/dev/null || exit 1
+check "the machine has rebooted, and kept its nodes" \
+    "$([ "$(boot_id)" != "$before" ] && vm test -d /disk/lab/n1 && echo yes)" yes
+isolated "after the reboot"
+vm_end
