@@ -174,9 +174,9 @@ struct kernel_ops {
     /* Sends a gratuitous ARP request or an unsolicited neighbour advertisement for an address of
      * the link. Best effort; does not block. NULL in kernel_fake.c. */
     void (*announce)(struct kernel *k, const struct netlink *l, const struct ip *address);
-    /* The counters of the elements of a set (nftables/part.h), of one link or with NULL of all. An
-     * element that generates rules has the sum of theirs. `v` of ret is the caller's to free. NULL
-     * in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
+    /* The counters of the elements of a set (nftables/part.h), of one link or with NULL of all.
+     * `v` of ret is the caller's to free. NULL in kernel_fake.c.
+     * Errors: ERR_KERNEL, ERR_BUSY. */
     int (*elements)(struct kernel *k, unsigned part, unsigned set, const char *link,
         struct element_counts *ret, struct err *e);
     /* Only the WireGuard rows, whose changes cause no event. ret is the caller's. NULL in

@@ -1,8 +1,7 @@
 /* driver_nl.c: the driver of the nftables row types: ruleset, filter and element.
  *
  * Happy path: the rows are listed once and cached. One call of apply is one transaction: entries
- * and elements alone go over netlink. A ruleset, and elements that generate rules, go through
- * nft(8) together with the other rows.
+ * and elements alone go over netlink, a ruleset goes through nft(8) together with all of them.
  * Failure modes: when another program touches kar's tables they are listed again. A refused
  * transaction fails all of its operations. A host without nftables has no rows and lacks
  * KF_NFTABLES. */
@@ -99,24 +98,6 @@ static int driver_look(struct kernel *base, const char *const *names, size_t n,
     return 0;
 }
 
-static int count_rules(struct nft_driver *d, struct element_counts *counts)
-{
-    struct listed_rules listed = {0};
-    int r = nft_socket_list_rules(d->socket, &listed);
-    for (size_t i = 0; r == 0 && i < counts->n; i++) {
-        struct nft_generated g = {0};
-        nft_generate(&counts->v[i].element, 1, &g);
-        for (size_t k = 0; k < g.rules.n; k++) {
-            const struct listed_rule *rule = listed_rules_take(&listed, &g.rules.v[k]);
-            counts->v[i].packets += rule != NULL ? rule->packets : 0;
-            counts->v[i].bytes += rule != NULL ? rule->bytes : 0;
-        }
-        nft_generated_done(&g);
-    }
-    listed_rules_done(&listed);
-    return r;
-}
-
 static int list_counts(
     struct nft_driver *d, const struct nft_set *set, const char *link, struct element_counts *ret)
 {
@@ -126,7 +107,7 @@ static int list_counts(
         if (link == NULL || strcmp(ret->v[i].element.link, link) == 0)
             ret->v[kept++] = ret->v[i];
     ret->n = kept;
-    return r == 0 && kept > 0 && set->generate != NULL ? count_rules(d, ret) : r;
+    return r;
 }
 
 static int driver_elements(struct kernel *base, unsigned part, unsigned set, const char *link,
@@ -152,7 +133,6 @@ static int driver_elements(struct kernel *base, unsigned part, unsigned set, con
 struct change {
     const struct kop *ruleset;      /* NULL: the tables stay */
     struct netstate deleted, added; /* without those that have nothing to do; sorted */
-    bool generates;                 /* one of them generates rules */
 };
 
 static void collect(const struct netstate *cache, const struct kop *ops, size_t n, struct change *c)
@@ -164,7 +144,6 @@ static void collect(const struct netstate *cache, const struct kop *ops, size_t 
         } else if (kop_adds(&ops[i]) != (rows_find(cache, k, &ops[i].row) != NULL)) {
             rows_push(kop_adds(&ops[i]) ? &c->added : &c->deleted, k, &ops[i].row)
                 ->owner = (object_id){{0}};
-            c->generates |= k == ROW_ELEMENT && nft_set_of(&ops[i].element)->generate != NULL;
         }
     }
     tidy(&c->deleted);
@@ -244,54 +223,27 @@ static void find_omitted(const struct netstate *rows, struct netstate *ret)
             VEC_PUSH(&ret->elements, rows->elements.v[i]);
 }
 
-static void run_script(
-    struct nft_driver *d, const struct buf *script, const struct change *c, struct kop_result *ret)
-{
-    struct change omitted = {0};
-    find_omitted(&c->deleted, &omitted.deleted);
-    find_omitted(&c->added, &omitted.added);
-    nft_run(script, false, ret);
-    if (ret->code == 0)
-        result_set(ret, nft_socket_change(d->socket, &omitted.deleted, &omitted.added), c);
-    (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
-    netstate_done(&omitted.deleted);
-    netstate_done(&omitted.added);
-}
-
 static void install(struct nft_driver *d, const struct change *c, struct kop_result *ret)
 {
-    struct change all = {0};
+    struct netstate all, omitted = {0};
     struct buf script = BUF_INIT;
     uint32_t parts = c->ruleset->ruleset.parts;
     size_t kept = 0;
-    netstate_copy(&all.added, &d->cache);
-    cache_update(&all.added, c);
-    for (size_t i = 0; i < all.added.elements.n; i++)
-        if (parts & 1U << all.added.elements.v[i].part)
-            all.added.elements.v[kept++] = all.added.elements.v[i];
-    all.added.elements.n = kept;
-    ruleset_script(parts, &all.added, nft_socket_tables(d->socket), &script);
-    run_script(d, &script, &all, ret);
+    netstate_copy(&all, &d->cache);
+    cache_update(&all, c);
+    for (size_t i = 0; i < all.elements.n; i++)
+        if (parts & 1U << all.elements.v[i].part)
+            all.elements.v[kept++] = all.elements.v[i];
+    all.elements.n = kept;
+    ruleset_script(parts, &all, nft_socket_tables(d->socket), &script);
+    nft_run(&script, false, ret);
+    find_omitted(&all, &omitted);
+    if (ret->code == 0)
+        result_set(ret, nft_socket_change(d->socket, &(struct netstate){0}, &omitted), c);
+    (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
+    netstate_done(&omitted);
     buf_done(&script);
-    netstate_done(&all.added);
-}
-
-static void change_with_rules(struct nft_driver *d, const struct change *c, struct kop_result *ret)
-{
-    struct listed_rules listed = {0};
-    struct buf script = BUF_INIT;
-    int r = EAGAIN;
-    for (int i = 0; r == EAGAIN && i < LIST_TRIES; i++) {
-        listed_rules_done(&listed);
-        r = nft_socket_list_rules(d->socket, &listed);
-    }
-    if (r == 0 && !ruleset_change_script(&c->deleted, &c->added, &listed, &script))
-        r = ENOENT;
-    if (r == 0)
-        run_script(d, &script, c, ret);
-    result_set(ret, r, c);
-    buf_done(&script);
-    listed_rules_done(&listed);
+    netstate_done(&all);
 }
 
 static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
@@ -306,15 +258,13 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     collect(&d->cache, ops, n, &c);
     if (d->socket == NULL)
         result_set(&result, EOPNOTSUPP, &c);
-    else if (c.ruleset == NULL && c.generates)
-        change_with_rules(d, &c, &result);
     else if (c.ruleset == NULL)
         result_set(&result, nft_socket_change(d->socket, &c.deleted, &c.added), &c);
     else if (kop_adds(c.ruleset))
         install(d, &c, &result);
     else
         result_set(&result, nft_socket_delete_tables(d->socket), &c);
-    if (c.ruleset == NULL && !c.generates && result.code == 0)
+    if (c.ruleset == NULL && result.code == 0)
         cache_update(&d->cache, &c);
     else
         d->stale = d->socket != NULL;

@@ -21,25 +21,15 @@ static const struct field {
     [NFT_PORT]      = {NUMBER,      2,  "inet_service", "th dport"},
     [NFT_PROTO]     = {NUMBER,      1,  "inet_proto",   "meta l4proto"},
     [NFT_NFPROTO]   = {NUMBER,      1,  "nf_proto",     "meta nfproto"},
-    [NFT_ETHERTYPE] = {NUMBER,      2,  "ether_type",   "ether type"},
     [NFT_MARK]      = {HOST_NUMBER, 4,  "mark",         "meta mark"},
     [NFT_ZONE]      = {HOST_NUMBER, 2,  NULL,           "ct zone"},
-    [NFT_VNI]       = {NUMBER,      3,  NULL,           "@th,96,24"},
     [NFT_RAW48]     = {MAC,         6,  NULL,           "@th,208,48"},
     [NFT_RAW64]     = {ADDRESS,     8,  NULL,           "@th,64,64"},
     [NFT_RAW128]    = {ADDRESS,     16, NULL,           "@th,64,128"},
-    [NFT_VERDICT]   = {TEXT,        ELEMENT_DATA_BYTES, "verdict", "verdict"},
 };
 /* clang-format on */
 
 /* --- values ----------------------------------------------------------------------------------- */
-
-struct datum datum_verdict(const char *verdict)
-{
-    struct datum d = {0};
-    strncpy(d.text, verdict, sizeof(d.text) - 1);
-    return d;
-}
 
 struct datum datum_name(const char *name)
 {
@@ -199,13 +189,6 @@ struct datum element_data(const struct netelement *e, size_t i)
     return get(&fields[set->data[i]], false, at, at);
 }
 
-static bool is_verdict(const char *text)
-{
-    if (strncmp(text, "jump ", 5) == 0 || strncmp(text, "goto ", 5) == 0)
-        return text[5] != '\0' && nft_name_is_plain(text + 5);
-    return strcmp(text, "accept") == 0 || strcmp(text, "drop") == 0 || strcmp(text, "return") == 0;
-}
-
 bool element_is_valid(const struct netelement *e)
 {
     const struct nft_set *set = nft_set_of(e);
@@ -217,8 +200,7 @@ bool element_is_valid(const struct netelement *e)
     struct netelement again = element_row(&values);
     return memcmp(again.key, e->key, sizeof(e->key)) == 0 &&
            memcmp(again.last, e->last, sizeof(e->last)) == 0 &&
-           memcmp(again.data, e->data, sizeof(e->data)) == 0 && again.limit == e->limit &&
-           (set->data[0] != NFT_VERDICT || is_verdict(values.data[0].text));
+           memcmp(again.data, e->data, sizeof(e->data)) == 0 && again.limit == e->limit;
 }
 
 /* --- text ------------------------------------------------------------------------------------- */
@@ -258,7 +240,7 @@ static void format_field(enum nft_field f, struct datum d, bool script, struct b
     if (script && (f == NFT_RAW48 || f == NFT_RAW64 || f == NFT_RAW128)) {
         format_raw(f == NFT_RAW48 ? d.mac.b : d.ip.b, fields[f].bytes, ret);
     } else if (fields[f].shape == TEXT) {
-        buf_printf(ret, script && f == NFT_IFNAME ? "\"%s\"" : "%s", d.text);
+        buf_printf(ret, script ? "\"%s\"" : "%s", d.text);
     } else if (fields[f].shape == MAC) {
         buf_add_str(ret, mac_format(&d.mac, text));
     } else if (fields[f].shape == ADDRESS) {

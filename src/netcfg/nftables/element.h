@@ -15,14 +15,11 @@ enum nft_field {
     NFT_PORT,
     NFT_PROTO,
     NFT_NFPROTO,
-    NFT_ETHERTYPE,
     NFT_MARK, /* any number of 32 bits */
     NFT_ZONE,
-    NFT_VNI,
-    NFT_RAW48,   /* a MAC address that is matched as @th,N,48 */
-    NFT_RAW64,   /* the first half of an IPv6 address, matched as @th,N,64 */
-    NFT_RAW128,  /* an IPv6 address that is matched as @th,N,128 */
-    NFT_VERDICT, /* only as the whole data */
+    NFT_RAW48,  /* a MAC address that is matched as @th,N,48 */
+    NFT_RAW64,  /* the first half of an IPv6 address, matched as @th,N,64 */
+    NFT_RAW128, /* an IPv6 address that is matched as @th,N,128 */
 };
 
 enum { ELEMENT_KEY_FIELDS = 5, ELEMENT_DATA_FIELDS = 2 };
@@ -30,7 +27,7 @@ enum { ELEMENT_KEY_FIELDS = 5, ELEMENT_DATA_FIELDS = 2 };
 /* The value of one field, or a range of values. */
 struct datum {
     union {
-        char text[ELEMENT_DATA_BYTES]; /* interface name, verdict */
+        char text[IFNAME_BYTES];
         struct ip ip;
         struct mac mac;
         uint32_t number;
@@ -48,8 +45,6 @@ struct datum datum_ip_range(const struct ip *first, const struct ip *last);
 struct datum datum_mac(const struct mac *mac);
 struct datum datum_number(uint32_t n);
 struct datum datum_range(uint32_t first, uint32_t last);
-/* "accept", "drop", "return", "jump CHAIN" or "goto CHAIN", of at most 31 characters. */
-struct datum datum_verdict(const char *verdict);
 
 struct element {
     unsigned part, set;
@@ -80,7 +75,7 @@ bool element_is_plain(const struct netelement *e);
 /* `"vm1" . 10.0.0.0-10.0.0.255`, and ` : DATA` if it has data; for a script, or for people. */
 void element_format_key(const struct netelement *e, bool script, struct buf *ret);
 void element_format_data(const struct netelement *e, bool script, struct buf *ret);
-/* The declaration of the types of its set: "type ifname . ipv4_addr : verdict". */
+/* The declaration of the types of its set: "type ifname . ipv4_addr : mark". */
 struct nft_set;
 void element_format_type(const struct nft_set *set, struct buf *ret);
 

@@ -2,21 +2,8 @@
 #include "netcfg/nftables/element_nl.h"
 
 #include <endian.h>
-#include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
-#include <stdio.h>
 #include <string.h>
-
-static const struct verdict_word {
-    const char *word;
-    int32_t code;
-} verdict_words[] = {
-    {"accept", NF_ACCEPT},
-    {"drop", NF_DROP},
-    {"return", NFT_RETURN},
-    {"jump ", NFT_JUMP},
-    {"goto ", NFT_GOTO},
-};
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
@@ -29,21 +16,6 @@ static void put_value(struct nl_msg *m, int type, const uint8_t *bytes, size_t n
 {
     struct nlattr *data = nest(m, type);
     nla_put(m, NFTA_DATA_VALUE, (int)n, bytes);
-    nla_nest_end(m, data);
-}
-
-static void put_verdict(struct nl_msg *m, const char *text)
-{
-    struct nlattr *data = nest(m, NFTA_SET_ELEM_DATA), *verdict = nest(m, NFTA_DATA_VERDICT);
-    for (size_t i = 0; i < ARRAY_LEN(verdict_words); i++) {
-        size_t n = strlen(verdict_words[i].word);
-        if (strncmp(text, verdict_words[i].word, n) != 0)
-            continue;
-        nla_put_u32(m, NFTA_VERDICT_CODE, htobe32((uint32_t)verdict_words[i].code));
-        if (text[n] != '\0')
-            nla_put_string(m, NFTA_VERDICT_CHAIN, text + n);
-    }
-    nla_nest_end(m, verdict);
     nla_nest_end(m, data);
 }
 
@@ -83,9 +55,7 @@ void element_encode(const struct netelement *e, bool adds, struct nl_msg *m)
         put_value(m, NFTA_SET_ELEM_KEY_END, e->last, element_key_bytes(e));
     if (!adds)
         return;
-    if (set->data[0] == NFT_VERDICT)
-        put_verdict(m, element_data(e, 0).text);
-    else if (set->data[0] != NFT_NONE)
+    if (set->data[0] != NFT_NONE)
         put_value(m, NFTA_SET_ELEM_DATA, e->data, element_data_bytes(e));
     if (e->timeout_s != 0)
         nla_put_u64(m, NFTA_SET_ELEM_TIMEOUT, htobe64(e->timeout_s * 1000ULL));
@@ -134,17 +104,6 @@ static bool take_value(const struct nlattr *a, size_t n, uint8_t *ret)
     return true;
 }
 
-static bool take_verdict(const struct nlattr *a, uint8_t ret[ELEMENT_DATA_BYTES])
-{
-    const struct nlattr *verdict = member(a, NFTA_DATA_VERDICT);
-    const struct nlattr *code = member(verdict, NFTA_VERDICT_CODE);
-    for (size_t i = 0; code != NULL && i < ARRAY_LEN(verdict_words); i++)
-        if ((uint32_t)verdict_words[i].code == number_decode(code))
-            return snprintf((char *)ret, ELEMENT_DATA_BYTES, "%s%s", verdict_words[i].word,
-                       name_decode(member(verdict, NFTA_VERDICT_CHAIN))) < ELEMENT_DATA_BYTES;
-    return false;
-}
-
 static void take_expression(const struct nlattr *a, struct element_count *ret)
 {
     const char *name = name_decode(member(a, NFTA_EXPR_NAME));
@@ -157,7 +116,7 @@ static void take_expression(const struct nlattr *a, struct element_count *ret)
     }
 }
 
-void expressions_decode(struct nlattr *list, struct element_count *ret)
+static void take_expressions(struct nlattr *list, struct element_count *ret)
 {
     struct nlattr *a;
     int left;
@@ -179,14 +138,12 @@ bool element_decode(struct nlattr *a, struct element_count *ret)
     bool sound = take_value(key, element_key_bytes(e), e->key);
     if (set->flags & NFT_INTERVALS)
         sound &= take_value(last != NULL ? last : key, element_key_bytes(e), e->last);
-    if (set->data[0] == NFT_VERDICT)
-        sound &= take_verdict(data, e->data);
-    else if (set->data[0] != NFT_NONE)
+    if (set->data[0] != NFT_NONE)
         sound &= take_value(data, element_data_bytes(e), e->data);
     comment_decode(member(a, NFTA_SET_ELEM_USERDATA), comment);
     memcpy(e->link, comment, strnlen(comment, IFNAME_MAX));
     e->timeout_s = (uint32_t)(number_decode(member(a, NFTA_SET_ELEM_TIMEOUT)) / 1000);
     take_expression(member(a, NFTA_SET_ELEM_EXPR), ret);
-    expressions_decode(member(a, NFTA_SET_ELEM_EXPRESSIONS), ret);
+    take_expressions(member(a, NFTA_SET_ELEM_EXPRESSIONS), ret);
     return sound && element_is_valid(e);
 }

@@ -1,4 +1,4 @@
-/* element_nl.h: elements and rules as netlink attributes. Has no socket; what it reads is treated
+/* element_nl.h: elements as netlink attributes. Has no socket; what it reads is treated
  * as hostile. */
 #ifndef KAR_NETCFG_NFTABLES_ELEMENT_NL_H
 #define KAR_NETCFG_NFTABLES_ELEMENT_NL_H
@@ -14,8 +14,6 @@ void element_encode(const struct netelement *e, bool adds, struct nl_msg *m);
 /* Reads an NFTA_LIST_ELEM of the set that ret->element names; the rest of ret is zero. false: kar
  * does not write such an element. */
 bool element_decode(struct nlattr *a, struct element_count *ret);
-/* Adds the counters in a list of expressions, such as a rule's, to ret. */
-void expressions_decode(struct nlattr *list, struct element_count *ret);
 
 /* The user data of nft is a list of type, length and value; kar's has one item, the comment. */
 void comment_encode(int type, const char link[IFNAME_BYTES], struct nl_msg *m);

@@ -25,8 +25,6 @@ void listing_take(struct listing *l, struct nlmsghdr *h);
  * one ruleset that is not intact, without entries. ret is the caller's. */
 void listing_finish(struct listing *l, struct netstate *ret);
 
-/* Takes a listed rule. */
-void listing_take_rule(struct listed_rules *l, struct nlmsghdr *h);
 /* Takes a list of elements of a part's set, with their counters. */
 struct element_counts;
 void listing_take_counts(struct element_counts *l, struct nlmsghdr *h);

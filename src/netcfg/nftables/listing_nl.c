@@ -54,20 +54,6 @@ static void take_rule(struct listing *l, enum ruleset_table t, struct nlattr *co
     l->digest += ruleset_digest_one(t, name, l->position, comment);
 }
 
-void listing_take_rule(struct listed_rules *l, struct nlmsghdr *h)
-{
-    struct nlattr *tb[ATTR_MAX + 1];
-    struct element_count count = {0};
-    char comment[NFT_COMMENT];
-    enum ruleset_table t = parse(h, tb);
-    if (t == RULESET_TABLES || NFNL_MSG_TYPE(h->nlmsg_type) != NFT_MSG_NEWRULE)
-        return;
-    comment_decode(tb[NFTA_RULE_USERDATA], comment);
-    expressions_decode(tb[NFTA_RULE_EXPRESSIONS], &count);
-    listed_rules_add(l, t, name_decode(tb[NFTA_RULE_CHAIN]), comment,
-        (struct listed_rule){number_decode(tb[NFTA_RULE_HANDLE]), count.packets, count.bytes, 0});
-}
-
 static bool find_set(enum ruleset_table t, const struct nlattr *name, struct netelement *ret)
 {
     return nft_set_find(name_decode(name), ret) && nft_set_of(ret)->table == t;
@@ -200,7 +186,7 @@ void listing_finish(struct listing *l, struct netstate *ret)
     }
     rows_drop_duplicates(inet, ROW_ELEMENT);
     bool intact = !l->damaged && l->tables == ruleset_tables(l->parts) &&
-                  l->digest == ruleset_digest(l->parts, inet) &&
+                  l->digest == ruleset_digest(l->parts) &&
                   isolate_the_same(inet, &l->entries[TABLE_ARP]);
     if (!intact)
         inet->filters.n = inet->elements.n = l->parts = 0;

@@ -43,7 +43,6 @@ typedef void (*nft_take_fn)(void *ctx, struct nlmsghdr *h);
 int nft_socket_list_chains(struct nft_socket *s, nft_take_fn take, void *ctx);
 int nft_socket_list_set(
     struct nft_socket *s, const char *inet_table, const char *set, nft_take_fn take, void *ctx);
-int nft_socket_list_rules(struct nft_socket *s, struct listed_rules *ret);
 int nft_socket_list_counts(
     struct nft_socket *s, const struct nft_set *set, struct element_counts *ret);
 int nft_socket_delete_inet_table(struct nft_socket *s, const char *table);

@@ -1,9 +1,6 @@
-/* part.c: the table of parts, and the rules that their elements generate. */
+/* part.c: the table of parts. */
 #include "netcfg/nftables/part.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 extern const struct nft_part part_filter;
@@ -68,50 +65,4 @@ uint32_t nft_checksum(uint32_t hash, const char *text)
     for (; text != NULL && *text != '\0'; text++)
         hash = (hash ^ (uint8_t)*text) * 0x01000193;
     return hash;
-}
-
-/* --- generated chains and rules --------------------------------------------------------------- */
-
-void nft_generate_into(struct nft_generated *out, const char *chain)
-{
-    strncpy(out->current.name, chain, NFT_NAME - 1);
-}
-
-void nft_generate_chain(struct nft_generated *out, const char *name)
-{
-    nft_generate_into(out, name);
-    VEC_PUSH(&out->chains, out->current);
-}
-
-void nft_generate_rule(struct nft_generated *out, const char *comment, const char *fmt, ...)
-{
-    struct nft_generated_rule r = {.chain = out->current};
-    va_list args;
-    va_start(args, fmt);
-    if (vasprintf(&r.text, fmt, args) < 0)
-        abort(); /* as base/mem: docs/adr/0001 */
-    va_end(args);
-    snprintf(r.comment, sizeof(r.comment), "%.100s (%08x)", comment,
-        nft_checksum(NFT_CHECKSUM_START, r.text));
-    VEC_PUSH(&out->rules, r);
-}
-
-void nft_generate(const struct netelement *elements, size_t n, struct nft_generated *out)
-{
-    for (size_t i = 0; i < n; i++) {
-        const struct nft_set *set = nft_set_of(&elements[i]);
-        if (set->generate == NULL)
-            continue;
-        out->current = (struct nft_generated_chain){.table = set->table};
-        set->generate(&elements[i], out);
-    }
-}
-
-void nft_generated_done(struct nft_generated *g)
-{
-    for (size_t i = 0; i < g->rules.n; i++)
-        free(g->rules.v[i].text);
-    free(g->rules.v);
-    free(g->chains.v);
-    *g = (struct nft_generated){0};
 }

@@ -30,7 +30,7 @@ enum nft_set_flag {
     NFT_DYNAMIC = 1 << 4,  /* filled by rules; its elements are not rows */
 };
 
-struct nft_generated;
+enum { NFT_NAME = 64, NFT_COMMENT = 128 };
 
 struct nft_set {
     enum ruleset_table table;
@@ -39,8 +39,6 @@ struct nft_set {
     enum nft_field key[ELEMENT_KEY_FIELDS], data[ELEMENT_DATA_FIELDS];
     unsigned flags;
     const char *type; /* the declaration, "typeof …"; NULL: it follows from the fields */
-    /* The chains and rules that come and go with an element, as a function of its key and data. */
-    void (*generate)(const struct netelement *e, struct nft_generated *out);
 };
 
 struct nft_rule {
@@ -76,42 +74,6 @@ bool nft_set_find(const char *name, struct netelement *ret);
 uint32_t nft_parts_complete(uint32_t parts);
 /* The parts that the elements of a state need. */
 uint32_t nft_parts_of(const struct netstate *s);
-
-/* --- for `generate` --- */
-
-enum { NFT_NAME = 64, NFT_COMMENT = 128 };
-
-struct nft_generated {
-    struct {
-        struct nft_generated_chain {
-            enum ruleset_table table;
-            char name[NFT_NAME];
-        } * v;
-        size_t n, cap;
-    } chains;
-    struct {
-        struct nft_generated_rule {
-            struct nft_generated_chain chain;
-            char comment[NFT_COMMENT]; /* ends with a checksum of the text */
-            char *text;
-        } * v;
-        size_t n, cap;
-    } rules;
-    struct nft_generated_chain current;
-};
-
-/* A regular chain in the table of the element's set, which only this element generates. The rules
- * that follow are appended to it. */
-void nft_generate_chain(struct nft_generated *out, const char *name);
-/* The rules that follow are appended to a chain that another element generates. The order of rules
- * of different elements is not defined. */
-void nft_generate_into(struct nft_generated *out, const char *chain);
-void nft_generate_rule(struct nft_generated *out, const char *comment, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
-
-/* Appends what the elements generate. */
-void nft_generate(const struct netelement *elements, size_t n, struct nft_generated *out);
-void nft_generated_done(struct nft_generated *g);
 
 /* FNV-1a of a text, continued from `hash`. It tells versions of kar apart, and is no defence
  * against root. */

@@ -1,10 +1,8 @@
 /* ruleset.c: the text of kar's nftables tables, and the layout of filter entries. */
 #include "netcfg/nftables/ruleset.h"
 
-#include <inttypes.h>
 #include <linux/netfilter.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -88,28 +86,16 @@ static char *comment_of(
     return ret;
 }
 
-static bool is_fixed(enum ruleset_table t, const char *chain)
-{
-    for (enum nft_part_id p = 0; p < PARTS; p++)
-        for (size_t c = 0; c < nft_part(p)->chains_n; c++)
-            if (nft_part(p)->chains[c].table == t &&
-                strcmp(nft_part(p)->chains[c].name, chain) == 0)
-                return true;
-    return false;
-}
-
 uint64_t ruleset_digest_one(
     enum ruleset_table t, const char *chain, size_t position, const char *comment)
 {
     char text[NFT_NAME + NFT_COMMENT + 32];
-    snprintf(text, sizeof(text), "%d %s %zu %s", (int)t, chain,
-        position > 0 && !is_fixed(t, chain) ? 1 : position, comment);
+    snprintf(text, sizeof(text), "%d %s %zu %s", (int)t, chain, position, comment);
     return 1ULL << 44 | nft_checksum(NFT_CHECKSUM_START, text); /* the high bits count them */
 }
 
-uint64_t ruleset_digest(uint32_t parts, const struct netstate *s)
+uint64_t ruleset_digest(uint32_t parts)
 {
-    struct nft_generated g = {0};
     char comment[NFT_COMMENT];
     uint64_t sum = 0;
     EACH_PART(p, parts)
@@ -122,13 +108,6 @@ uint64_t ruleset_digest(uint32_t parts, const struct netstate *s)
                     c->table, c->name, r + 1, comment_of(nft_part(p), &c->rules[r], comment));
         }
     }
-    nft_generate(s->elements.v, s->elements.n, &g);
-    for (size_t i = 0; i < g.chains.n; i++)
-        sum += ruleset_digest_one(g.chains.v[i].table, g.chains.v[i].name, 0, "");
-    for (size_t i = 0; i < g.rules.n; i++)
-        sum += ruleset_digest_one(
-            g.rules.v[i].chain.table, g.rules.v[i].chain.name, 1, g.rules.v[i].comment);
-    nft_generated_done(&g);
     return sum;
 }
 
@@ -195,8 +174,7 @@ bool ruleset_script_has(const struct netfilter *f)
     return nft_name_is_plain(f->link) && nft_name_is_plain(f->underlay);
 }
 
-static void add_entry(
-    struct buf *b, const struct ruleset_set *s, const struct netfilter *f, bool adds)
+static void add_entry(struct buf *b, const struct ruleset_set *s, const struct netfilter *f)
 {
     char ip[IP_TEXT];
     if (s->role == FILTER_ISOLATE) {
@@ -208,15 +186,12 @@ static void add_entry(
         buf_printf(b, " . %s", ip_format(&f->peer, ip));
     if (s->has_underlay)
         buf_printf(b, " . \"%s\"", f->underlay);
-    if (adds)
-        buf_printf(b, " comment \"%s\"", f->link);
+    buf_printf(b, " comment \"%s\"", f->link);
 }
 
-static void add_element(struct buf *b, const struct netelement *e, bool adds)
+static void add_element(struct buf *b, const struct netelement *e)
 {
     element_format_key(e, true, b);
-    if (!adds)
-        return;
     if (e->limit != 0)
         buf_printf(b, " limit rate over %u/second burst %u packets%s", e->limit, e->limit,
             nft_set_of(e)->flags & NFT_COUNTERS ? " counter" : "");
@@ -227,9 +202,8 @@ static void add_element(struct buf *b, const struct netelement *e, bool adds)
     element_format_data(e, true, b);
 }
 
-/* A command that adds or deletes elements of one set, written only if it gets any. */
+/* A command that adds elements to one set, written only if it gets any. */
 struct command {
-    const char *verb;
     enum ruleset_table table;
     const char *set;
     bool begun;
@@ -240,8 +214,8 @@ static void command_item(struct buf *b, struct command *c)
     if (c->begun)
         buf_add_str(b, ",\n");
     else
-        buf_printf(b, "%s element %s " RULESET_TABLE " %s {\n", c->verb,
-            ruleset_families[c->table].name, c->set);
+        buf_printf(
+            b, "add element %s " RULESET_TABLE " %s {\n", ruleset_families[c->table].name, c->set);
     c->begun = true;
 }
 
@@ -250,64 +224,38 @@ static void command_end(struct buf *b, const struct command *c)
     buf_add_str(b, c->begun ? "\n}\n" : "");
 }
 
-static void change_entries(struct buf *b, const struct netstate *s, const char *verb)
+static void add_entries(struct buf *b, const struct netstate *s)
 {
     for (const struct ruleset_set *set = ruleset_sets; set < ruleset_sets + RULESET_SETS; set++) {
-        struct command c = {verb, set->table, set->name, false};
+        struct command c = {set->table, set->name, false};
         for (size_t i = 0; i < s->filters.n; i++) {
             if (!ruleset_set_has(set, &s->filters.v[i]) || !ruleset_script_has(&s->filters.v[i]))
                 continue;
             command_item(b, &c);
-            add_entry(b, set, &s->filters.v[i], strcmp(verb, "delete") != 0);
+            add_entry(b, set, &s->filters.v[i]);
         }
         command_end(b, &c);
     }
 }
 
-/* In the sets that have all of `flags`. */
-static void change_elements(
-    struct buf *b, const struct netstate *s, const char *verb, unsigned flags)
+static void add_elements(struct buf *b, const struct netstate *s)
 {
     uint32_t parts = nft_parts_of(s);
     EACH_PART(p, parts)
     {
         for (size_t k = 0; k < nft_part(p)->sets_n; k++) {
             const struct nft_set *set = &nft_part(p)->sets[k];
-            struct command c = {verb, set->table, set->name, false};
-            for (size_t i = 0; (set->flags & flags) == flags && i < s->elements.n; i++) {
+            struct command c = {set->table, set->name, false};
+            for (size_t i = 0; i < s->elements.n; i++) {
                 const struct netelement *e = &s->elements.v[i];
                 if (e->part != p || e->set != k || !element_is_plain(e))
                     continue;
                 command_item(b, &c);
-                add_element(b, e, strcmp(verb, "delete") != 0);
+                add_element(b, e);
             }
             command_end(b, &c);
         }
     }
-}
-
-static void change_chain(struct buf *b, const char *verb, const struct nft_generated_chain *c)
-{
-    buf_printf(
-        b, "%s chain %s " RULESET_TABLE " %s\n", verb, ruleset_families[c->table].name, c->name);
-}
-
-static void add_rule(
-    struct buf *b, enum ruleset_table t, const char *chain, const char *text, const char *comment)
-{
-    buf_printf(b, "add rule %s " RULESET_TABLE " %s %s comment \"%s\"\n", ruleset_families[t].name,
-        chain, text, comment);
-}
-
-static void add_rows(struct buf *b, const struct netstate *s, const struct nft_generated *g)
-{
-    for (size_t i = 0; i < g->chains.n; i++)
-        change_chain(b, "add", &g->chains.v[i]);
-    for (const struct nft_generated_rule *r = g->rules.v; r != NULL && r < g->rules.v + g->rules.n;
-         r++)
-        add_rule(b, r->chain.table, r->chain.name, r->text, r->comment);
-    change_entries(b, s, "add");
-    change_elements(b, s, "add", 0);
 }
 
 static void add_filter_set(struct buf *b, const struct ruleset_set *s)
@@ -353,7 +301,6 @@ static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts)
 
 void ruleset_script(uint32_t parts, const struct netstate *rows, unsigned existing, struct buf *ret)
 {
-    struct nft_generated g = {0};
     unsigned tables = ruleset_tables(parts);
     for (enum ruleset_table t = 0; t < RULESET_TABLES; t++) {
         if (!((tables | existing) & 1U << t))
@@ -364,85 +311,6 @@ void ruleset_script(uint32_t parts, const struct netstate *rows, unsigned existi
         if (tables & 1U << t)
             add_table(ret, t, parts);
     }
-    nft_generate(rows->elements.v, rows->elements.n, &g);
-    add_rows(ret, rows, &g);
-    nft_generated_done(&g);
-}
-
-static bool has_chain(const struct nft_generated *g, const struct nft_generated_chain *c)
-{
-    for (size_t i = 0; i < g->chains.n; i++)
-        if (g->chains.v[i].table == c->table && strcmp(g->chains.v[i].name, c->name) == 0)
-            return true;
-    return false;
-}
-
-/* false: the kernel does not have one of the rules. */
-static bool delete_rules(
-    struct buf *b, const struct nft_generated *gone, struct listed_rules *listed)
-{
-    for (size_t i = 0; i < gone->rules.n; i++) {
-        const struct nft_generated_rule *r = &gone->rules.v[i];
-        const struct listed_rule *found = listed_rules_take(listed, r);
-        if (found == NULL)
-            return false;
-        buf_printf(b, "delete rule %s " RULESET_TABLE " %s handle %" PRIu64 "\n",
-            ruleset_families[r->chain.table].name, r->chain.name, found->handle);
-    }
-    return true;
-}
-
-bool ruleset_change_script(const struct netstate *deleted, const struct netstate *added,
-    struct listed_rules *listed, struct buf *ret)
-{
-    struct nft_generated gone = {0}, come = {0};
-    nft_generate(deleted->elements.v, deleted->elements.n, &gone);
-    nft_generate(added->elements.v, added->elements.n, &come);
-    change_entries(ret, deleted, "delete");
-    change_elements(ret, deleted, "add", NFT_TIMEOUTS); /* they may have expired */
-    change_elements(ret, deleted, "delete", 0);
-    bool found = delete_rules(ret, &gone, listed);
-    for (size_t i = 0; i < gone.chains.n; i++)
-        if (!has_chain(&come, &gone.chains.v[i]))
-            change_chain(ret, "delete", &gone.chains.v[i]);
-    add_rows(ret, added, &come);
-    nft_generated_done(&gone);
-    nft_generated_done(&come);
-    return found;
-}
-
-/* --- listed rules ----------------------------------------------------------------------------- */
-
-static uint64_t key_of(enum ruleset_table t, const char *chain, const char *comment)
-{
-    return (uint64_t)nft_checksum(NFT_CHECKSUM_START + t, chain) << 32 |
-           nft_checksum(NFT_CHECKSUM_START, comment);
-}
-
-void listed_rules_add(struct listed_rules *l, enum ruleset_table t, const char *chain,
-    const char *comment, struct listed_rule rule)
-{
-    uint64_t key = key_of(t, chain, comment);
-    rule.twin = (size_t)(uintptr_t)map_get(&l->last, &key, sizeof(key));
-    VEC_PUSH(l, rule);
-    map_set(&l->last, &key, sizeof(key), (void *)(uintptr_t)l->n);
-}
-
-const struct listed_rule *listed_rules_take(
-    struct listed_rules *l, const struct nft_generated_rule *r)
-{
-    uint64_t key = key_of(r->chain.table, r->chain.name, r->comment);
-    size_t at = (size_t)(uintptr_t)map_remove(&l->last, &key, sizeof(key));
-    if (at == 0)
-        return NULL;
-    if (l->v[at - 1].twin != 0)
-        map_set(&l->last, &key, sizeof(key), (void *)(uintptr_t)l->v[at - 1].twin);
-    return &l->v[at - 1];
-}
-
-void listed_rules_done(struct listed_rules *l)
-{
-    free(l->v);
-    map_done(&l->last);
-    *l = (struct listed_rules){0};
+    add_entries(ret, rows);
+    add_elements(ret, rows);
 }

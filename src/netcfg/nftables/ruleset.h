@@ -4,7 +4,6 @@
 #ifndef KAR_NETCFG_NFTABLES_RULESET_H
 #define KAR_NETCFG_NFTABLES_RULESET_H
 
-#include "base/map.h"
 #include "netcfg/nftables/part.h"
 
 #define RULESET_TABLE "kar" /* the name of each table */
@@ -47,32 +46,12 @@ unsigned ruleset_tables(uint32_t parts);
  */
 uint64_t ruleset_digest_one(
     enum ruleset_table t, const char *chain, size_t position, const char *comment);
-/* Of these parts, and of what the elements of the state generate. */
-uint64_t ruleset_digest(uint32_t parts, const struct netstate *s);
-
-struct listed_rules { /* the rules in the kernel; zero at first */
-    struct listed_rule {
-        uint64_t handle, packets, bytes;
-        size_t twin; /* 1 + the index of an earlier one with its chain and comment; 0: none */
-    } * v;
-    size_t n, cap;
-    struct map last; /* chain and comment → 1 + index */
-};
-void listed_rules_add(struct listed_rules *l, enum ruleset_table t, const char *chain,
-    const char *comment, struct listed_rule rule);
-/* Returns each rule only once; NULL: there is none. */
-const struct listed_rule *listed_rules_take(
-    struct listed_rules *l, const struct nft_generated_rule *r);
-void listed_rules_done(struct listed_rules *l);
+uint64_t ruleset_digest(uint32_t parts);
 
 /* Appends a script that replaces the `existing` tables with those of these parts, which have the
  * entries and elements of `rows`. */
 void ruleset_script(
     uint32_t parts, const struct netstate *rows, unsigned existing, struct buf *ret);
-/* Appends a script that deletes and then adds rows, with what they generate. false: a rule that is
- * to be deleted is not among the listed ones. */
-bool ruleset_change_script(const struct netstate *deleted, const struct netstate *added,
-    struct listed_rules *listed, struct buf *ret);
 /* false: the script omits the entry, because nft cannot parse the name of one of its interfaces. */
 bool ruleset_script_has(const struct netfilter *f);
 

@@ -259,20 +259,6 @@ static int dump_elements(struct nft_socket *s, struct listing *l)
     return r;
 }
 
-static void take_rule(void *rules, struct nlmsghdr *h)
-{
-    listing_take_rule(rules, h);
-}
-
-int nft_socket_list_rules(struct nft_socket *s, struct listed_rules *ret)
-{
-    int r = 0;
-    for (enum ruleset_table t = 0; t < RULESET_TABLES && r == 0; t++)
-        if (s->tables & 1U << t)
-            r = dump_to(s, table_message(NFT_MSG_GETRULE, NLM_F_DUMP, t), take_rule, ret);
-    return r;
-}
-
 static void take_counts(void *counts, struct nlmsghdr *h)
 {
     listing_take_counts(counts, h);
