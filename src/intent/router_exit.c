@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "intent/ends.h"
 #include "intent/guest_port.h"
+#include "intent/port_address.h"
 #include "intent/static_entries.h"
 
 static struct prefix host_prefix(const struct ip *ip)
@@ -81,8 +82,13 @@ bool exit_forward_is_on(const struct intent *in, const struct object *router,
 {
     const struct object *overlay = router_overlay_of(in, router, &f->to), *port;
     bool has_port = false;
+    struct ip own;
     if (router_exit_of(router).nodes_n > 0)
         return true;
+    /* The index has only IPv4 addresses, and one of the ports that share an address. */
+    port = overlay && f->to.family == 4 ? port_with_address(in, overlay, &f->to) : NULL;
+    if (port && port_ipv4(port, &own) && ip_cmp(&own, &f->to) == 0)
+        return intent_on_node(in, port, node);
     for (size_t i = 0; overlay && (port = overlay_each_port(in, overlay, &i));) {
         if (!port_has(in, port, &f->to))
             continue;
@@ -114,22 +120,17 @@ static void block_reserved(struct blocked_prefixes *l)
             block(l, p, BLOCKED_RESERVED, NULL);
 }
 
-static void block_listed(struct blocked_prefixes *l, const struct object *node, const char *field)
-{
-    const struct value *list = value_get(node->spec, field);
-    struct ip ip;
-    uint16_t port;
-    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
-        if (value_is(list->v[i], VALUE_TEXT) && ip_port_parse(list->v[i]->s, 1, &ip, &port) == 0)
-            block(l, host_prefix(&ip), BLOCKED_NODE, node);
-}
-
 /* A node also reports the subnets of its underlay interfaces, which kar may not have configured. */
 static void block_node(struct blocked_prefixes *l, const struct object *node)
 {
     const struct value *list = value_get(node->spec, HOST_ADDRESSES_FIELD);
+    const struct value *endpoints = value_get(node->spec, "addresses");
     struct prefix p;
-    block_listed(l, node, "addresses");
+    uint16_t port;
+    for (size_t i = 0; value_is(endpoints, VALUE_LIST) && i < endpoints->n; i++)
+        if (value_is(endpoints->v[i], VALUE_TEXT) &&
+            ip_port_parse(endpoints->v[i]->s, 1, &p.ip, &port) == 0)
+            block(l, host_prefix(&p.ip), BLOCKED_NODE, node);
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
         if (value_is(list->v[i], VALUE_TEXT) && prefix_parse(list->v[i]->s, &p) == 0)
             block(l, p, p.len == ip_bits(&p.ip) ? BLOCKED_NODE : BLOCKED_UNDERLAY, node);

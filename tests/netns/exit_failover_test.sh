@@ -28,9 +28,12 @@ traffic "at first"
 check "out by the floating address" "$(ask b 198.18.0.9 80)" "far 203.0.113.101"
 check "a guest reaches the floating address" "$(ask a 203.0.113.101 80)" "b 203.0.113.100"
 # On a busy machine n2 may have been ready much earlier than n1.
-[ "$(holders 203.0.113.100)" = n1 ] || {
-    must 1 router set red --exit-nodes n1 && must 1 router set red --exit-nodes n1,n2
-}
+if [ "$(holders 203.0.113.100)" != n1 ]; then
+    node 1 router set red --exit-nodes n1 --yes --no-wait >/dev/null
+    soon "n1 takes over from a node that is no exit node any more" differs n1 holders 203.0.113.100
+    node 1 router set red --exit-nodes n1,n2 --yes --no-wait >/dev/null
+    soon "n2 is a standby again" lacks xr- ip -n n2 -brief link
+fi
 soon "n1 alone has the address" differs n1 holders 203.0.113.100
 soon "the router shows its active exit node" differs n1 exit_node 3 red
 
@@ -65,11 +68,12 @@ check "the standby is active" "$(exit_node 3 red)" n2
 # A reboot leaves none of the router's interfaces.
 ip -n n1 -brief link | sed -n 's/^\(x[rt]-[0-9a-f]*\).*/link delete \1/p' | ip -n n1 -batch -
 nsenter --net=/run/netns/n1 ip monitor address >"$LAB_DIR/addresses" &
+watched() { ip -n n1 address replace 127.0.0.2/8 dev lo && lacks 127.0.0.2 cat "$LAB_DIR/addresses"; }
+soon "the addresses of n1 are watched" watched
 cables 1 up
 node_start 1
 soon "the returning node follows the active one" differs n2 exit_node 1 red
 soon "and is a standby" lacks 169.254.0.1 ip -n n1 neigh show nud permanent
-check_has "its addresses were watched" "$(<"$LAB_DIR/addresses")" 169.254.0.2
 check_none "it never had the router's addresses" found -E '203.0.113.10[01]|db8::100' "$LAB_DIR/addresses"
 check "there is no failback" "$(ask a 198.18.0.9 80) $(exit_node 3 red)" "far 203.0.113.100 n2"
 

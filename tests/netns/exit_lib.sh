@@ -46,7 +46,7 @@ full6() { # first group, second group, third group, last group
     printf '%04x:%04x:%04x:0000:0000:0000:0000:%04x' "0x$1" "0x$2" "0x$3" "0x$4"
 }
 
-# One flow that never pauses. `flow_resumes TIME` prints the time of its first reply after TIME.
+# One flow that never pauses. flow_resumes prints the time of its first reply after TIME.
 flow_start() { # namespace, address
     nsenter --net="/run/netns/$1" ping -n -D -i 0.2 "$2" >"$LAB_DIR/flow-$1" 2>&1 &
 }

@@ -82,6 +82,13 @@ step_host() {
     # shellcheck disable=SC2086
     check_none "host: a neighbour cannot route into a tenant" answering far 10.1.0.11 $inner
     ip -n far route flush via 203.0.113.1
+    on n1 nft 'add table inet other; add chain inet other forward { type filter hook forward priority 0; policy drop; };
+        add rule inet other forward iifname "red" accept'
+    check_none "host: the host's own firewall applies" answering a 198.18.0.9
+    soon "host: doctor names it" lacks "may block the exits" node 1 doctor
+    on n1 sh -c "$(node 1 doctor -o json | gojq -r '.. | strings | select(contains("xh-*\"")) | sub(".*already: "; "")' | head -n 1)"
+    check "host: and its fix works" "$(ask a 198.18.0.9 80)" "far 203.0.113.1"
+    on n1 nft delete table inet other
     fails_closed host
 }
 
@@ -107,7 +114,7 @@ step_host_nodes() {
 }
 
 step_switch() {
-    local at forwards='forwards: [{address: "2001:db8::101", to: "fd00:1::11"}, {udp: 5353, to: "10.1.0.11:53"},
+    local forwards='forwards: [{address: "2001:db8::101", to: "fd00:1::11"}, {udp: 5353, to: "10.1.0.11:53"},
         {address: 203.0.113.102, tcp: 81, to: "10.2.0.13:80"}, {address: 203.0.113.101, to: 10.1.0.12}]'
     router red "${red_public/n1, n2/n1}, ${forwards//$'\n'/}"
     router red "$red_public, ${forwards//$'\n'/}"
@@ -174,7 +181,7 @@ step_faults() {
 step_none() {
     router red "exit: none"
     router blue "exit: none"
-    traces() { { ip -n n1 link && ip -n n1 route && on n1 nft list ruleset; } | found -E 'x[rht]-|exit_'; }
+    traces() { { ip -n n1 link && ip -n n1 route && on n1 nft list table inet kar; } | found -E 'x[rht]-|exit_'; }
     soon "without exits their interfaces and rules go" traces
     soon "and forwarding is off again" differs 0 on n1 cat /proc/sys/net/ipv4/ip_forward
     check_none "no guest gets out" answering a 198.18.0.9 2001:db8:9::9

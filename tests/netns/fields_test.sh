@@ -486,6 +486,8 @@ fi
 # --- every field of the table has been here ----------------------------------------------------------
 # Those of fast switches act in their back end: vale_test, vale_vlan_test and vale_overlay_test have their cases.
 for f in vale.{vlan,overlay,cpu,batch,ring,spin_us,ageing_s,flood_pps,backend} port.{vale,direct}; do tested[$f]=1; done
+for f in router.{exit,exit_nodes,address,gateway,nat,forwards}; do tested[$f]=1; done # exit_test.sh
+tested[node.host_addresses]=1                                                           # the same
 tested[port.guest_server]=1 # tests/vm/vale_takeover_test.sh
 # Name servers act in the resolver: dns_test has their cases.
 for f in {nic,bond,vlan,switch}.{dns,dns_search}; do tested[$f]=1; done

@@ -90,21 +90,25 @@ time_ms exit_changes_deadline(const struct exit_changes *all)
 
 /* --- tracked connections ---------------------------------------------------------------------- */
 
-static void zone_read(const struct agent *a, const struct object *router, struct exit_zone *z)
+static void addresses_read(const struct agent *a, const struct object *router, struct exit_zone *z)
 {
     const struct netstate *s = converge_last_actual(a);
-    const struct object *overlay;
     char inner[IFNAME_BYTES];
-    struct prefix subnet;
     exit_link_name(&router->id, EXIT_INNER, inner);
     ROWS_OF_LINK(s->addrs, i, inner)
     if (is_exit_address(&s->addrs.v[i]))
         VEC_PUSH(&z->addresses, s->addrs.v[i].prefix);
+    z->nat = z->addresses.n > 0 && router_exit_of(router).nat;
+}
+
+static void subnets_read(const struct agent *a, const struct object *router, struct exit_zone *z)
+{
+    const struct object *overlay;
+    struct prefix subnet;
     for (size_t i = 0; (overlay = router_each_overlay(a->intent, router, &i));)
         for (uint8_t family = 4; family <= 6; family += 2)
             if (overlay_subnet(overlay, family, &subnet))
                 VEC_PUSH(&z->subnets, subnet);
-    z->nat = z->addresses.n > 0 && router_exit_of(router).nat;
 }
 
 static void zone_done(struct exit_zone *z)
@@ -134,13 +138,14 @@ static void router_look(
         x = MEM_NEW(struct seen_exit);
         map_set(&all->routers, o->id.b, ID_BYTES, x);
     }
-    zone_read(a, o, &z);
+    addresses_read(a, o, &z);
     bool differs = x->hash != zone_hash(&z);
     *x = (struct seen_exit){o->id, z.zone, zone_hash(&z), true, x->announcements};
     if (!differs) {
         zone_done(&z);
         return;
     }
+    subnets_read(a, o, &z);
     VEC_PUSH(changed, z);
     exit_changes_announce(a, all, &o->id);
 }

@@ -34,28 +34,28 @@ void exit_election_step(struct exit_election *e, const struct exit_situation *s)
         e->unanswered = 0;
 }
 
-static bool awaits_a_view(const struct exit_situation *s)
+static bool any_other_is(const struct exit_situation *s, enum candidate_state state)
 {
     for (int i = 0; i < (int)s->n; i++)
-        if (i != s->self && s->nodes[i].state == CANDIDATE_AWAITED)
+        if (i != s->self && s->nodes[i].state == state)
             return true;
     return false;
 }
 
-/* An awaited node may be about to take the role. */
+/* An awaited node may have the role, or be about to take it. A probe alone does not show that: a
+ * link that has just come up may not forward yet. */
 static bool is_next(const struct exit_situation *s)
 {
     for (int i = 0; i < s->self; i++)
-        if (s->nodes[i].state == CANDIDATE_AWAITED ||
-            (s->nodes[i].state == CANDIDATE_HEARD && s->nodes[i].fit))
+        if (s->nodes[i].state == CANDIDATE_HEARD && s->nodes[i].fit)
             return false;
-    return s->self != EXIT_NOBODY && s->nodes[s->self].fit;
+    return s->self != EXIT_NOBODY && s->nodes[s->self].fit && !any_other_is(s, CANDIDATE_AWAITED);
 }
 
 bool exit_election_probes(const struct exit_election *e, const struct exit_situation *s)
 {
     if (e->holds) /* after a restart: another node may have taken over meanwhile */
-        return e->view.term == 0 && !s->isolated && !awaits_a_view(s);
+        return e->view.term == 0 && !s->isolated && !any_other_is(s, CANDIDATE_AWAITED);
     if (e->view.holder == EXIT_NOBODY)
         return is_next(s);
     return s->nodes[e->view.holder].state == CANDIDATE_SILENT;
@@ -79,12 +79,14 @@ void exit_election_probed(
         take_answer(e, s, r->by);
         return;
     }
-    bool claimed = !e->holds && e->view.holder != EXIT_NOBODY;
-    unsigned needed = claimed ? EXIT_PROBES_FAILED : EXIT_PROBES_VACANT;
+    /* A node that hears nobody at all is probably the one that failed. Its probes prove nothing. */
+    bool is_cut_off = s->isolated && !r->gateway_answered && s->n > 1;
+    if (e->was_cut_off && !is_cut_off)
+        e->unanswered = 0;
+    e->was_cut_off = is_cut_off;
     e->unanswered += e->unanswered < EXIT_PROBES_FAILED;
-    /* A node that hears nobody at all is probably the one that failed. */
-    bool is_connected = !s->isolated || r->gateway_answered || s->n == 1;
-    if (e->unanswered >= needed && is_connected && (e->holds || is_next(s)))
+    unsigned needed = any_other_is(s, CANDIDATE_SILENT) ? EXIT_PROBES_FAILED : EXIT_PROBES_VACANT;
+    if (e->unanswered >= needed && !is_cut_off && (e->holds || is_next(s)))
         take_role(e, s);
 }
 

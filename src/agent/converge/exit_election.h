@@ -16,8 +16,8 @@
 
 enum {
     EXIT_NOBODY = -1,
-    EXIT_PROBES_VACANT = 2, /* unanswered in a row, before a role that nobody claims is taken */
-    EXIT_PROBES_FAILED = 6, /* and before it is taken from a holder */
+    EXIT_PROBES_VACANT = 2, /* unanswered in a row, before a vacant role is taken */
+    EXIT_PROBES_FAILED = 6, /* the same while an exit node is silent, and may have it */
 };
 
 struct exit_view {
@@ -25,12 +25,14 @@ struct exit_view {
     uint64_t term; /* 0: only read from the kernel after a restart */
 };
 
+enum candidate_state {
+    CANDIDATE_AWAITED, /* its view is expected soon */
+    CANDIDATE_HEARD,
+    CANDIDATE_SILENT, /* suspect, unreachable or stopped */
+};
+
 struct exit_candidate {
-    enum {
-        CANDIDATE_AWAITED, /* its view is expected soon */
-        CANDIDATE_HEARD,
-        CANDIDATE_SILENT, /* suspect, unreachable or stopped */
-    } state;
+    enum candidate_state state;
     bool fit; /* its links to the exit switch and to the underlay are up */
     struct exit_view view;
 };
@@ -47,6 +49,7 @@ struct exit_election {
     struct exit_view view;
     bool holds;          /* this node is active */
     unsigned unanswered; /* probes in a row */
+    bool was_cut_off;    /* at the last one */
 };
 
 struct exit_probe_result {

@@ -37,8 +37,8 @@ struct exit {
     object_id router;
     struct exit_election election;
     struct exit_situation situation;
-    char holder[NODE_NAME_MAX + 1]; /* of the election's view, whose index an edit may change */
-    bool examined, fit;             /* this node's links */
+    object_id holder;   /* the node in the election's view, whose index an edit may change */
+    bool examined, fit; /* this node's links */
     bool probing, asks_gateway;
     bool decided;     /* there has been a holder, or there is no point in waiting for one */
     bool faulty;      /* reported to the health checks */
@@ -83,6 +83,18 @@ static struct exit *exit_of(const struct agent *a, const object_id *router)
     return map_get(&a->exits->routers, router->b, ID_BYTES);
 }
 
+/* NULL: nobody holds the role. */
+static const struct object *holder_node(const struct exit *x)
+{
+    return ID_IS_ZERO(&x->holder) ? NULL : intent_get(x->agent->intent, &x->holder);
+}
+
+static const char *holder_name(const struct exit *x)
+{
+    const struct object *node = holder_node(x);
+    return node ? node->name : NULL;
+}
+
 /* --- the published status --------------------------------------------------------------------- */
 
 /* "" for NULL. */
@@ -107,8 +119,7 @@ struct value *exits_fact(const struct agent *a)
         if (!router || !is_published(x) || v->n == FACT_ROUTERS_MAX)
             continue;
         struct value *row = value_set(v, key_of(router, key), value_list());
-        value_add(
-            row, value_text(key_of(x->holder[0] ? intent_node(a->intent, x->holder) : NULL, key)));
+        value_add(row, value_text(key_of(holder_node(x), key)));
         value_add(row, value_int((int64_t)x->election.view.term));
         value_add(row, value_bool(x->fit));
     }
@@ -227,7 +238,7 @@ static void situation_read(
     if (s->self != EXIT_NOBODY)
         s->nodes[s->self] = (struct exit_candidate){
             CANDIDATE_HEARD, x->examined ? x->fit : x->election.holds};
-    x->election.view.holder = exit_node_index(spec, x->holder);
+    x->election.view.holder = exit_node_index(spec, holder_name(x));
 }
 
 /* --- probes ----------------------------------------------------------------------------------- */
@@ -235,7 +246,9 @@ static void situation_read(
 static void holder_keep(struct exit *x, const struct router_exit *spec)
 {
     int at = x->election.view.holder;
-    snprintf(x->holder, sizeof(x->holder), "%s", at != EXIT_NOBODY ? spec->nodes[at] : "");
+    const struct object *node = at != EXIT_NOBODY ? intent_node(x->agent->intent, spec->nodes[at])
+                                                  : NULL;
+    x->holder = node ? node->id : (object_id){0};
 }
 
 static int node_with_mac(const struct exit *x, const struct router_exit *spec, const struct mac *m)
@@ -314,7 +327,7 @@ static void probe_start(struct exit *x, const struct router_exit *spec)
 
 static enum render_election election_state(const struct exit *x)
 {
-    return x->holder[0] ? ELECTION_DECIDED : x->decided ? ELECTION_VACANT : ELECTION_RUNNING;
+    return holder_node(x) ? ELECTION_DECIDED : x->decided ? ELECTION_VACANT : ELECTION_RUNNING;
 }
 
 static void not_later(struct agent *a, time_ms at)
@@ -327,7 +340,8 @@ static void vacancy_watch(struct exit *x)
 {
     struct agent *a = x->agent;
     time_ms now = agent_now(a);
-    x->decided |= x->holder[0] || mac_is_unicast(&x->rival) || now >= x->began + FIRST_ELECTION_MS;
+    x->decided |= holder_node(x) || mac_is_unicast(&x->rival) ||
+                  now >= x->began + FIRST_ELECTION_MS;
     if (!exit_election_is_vacant(&x->election))
         x->vacant_since = TIME_NEVER;
     else if (x->vacant_since == TIME_NEVER)
@@ -345,9 +359,10 @@ static void vacancy_watch(struct exit *x)
 static void outcome_tell(struct exit *x, const struct object *router, const struct exit *before)
 {
     struct agent *a = x->agent;
-    bool moved = strcmp(x->holder, before->holder) != 0;
-    if (moved && x->holder[0])
-        agent_log(a, LOG_NOTE, "%s is the active exit node of %s", x->holder, TITLE_OF(router));
+    bool moved = !ID_EQ(&x->holder, &before->holder);
+    if (moved && holder_node(x))
+        agent_log(
+            a, LOG_NOTE, "%s is the active exit node of %s", holder_name(x), TITLE_OF(router));
     if ((moved || x->rendered != election_state(x)) && intent_on_node(a->intent, router, a->node)) {
         a->converge->stale_desired = true;
         a->converge->quiet = false;
@@ -476,14 +491,14 @@ enum render_election exits_election_of(
     if (!committed || router_exit_of(committed).nodes_n == 0)
         return ELECTION_DECIDED; /* a draft shows the first exit node as active */
     if (x)
-        *ret_node = x->holder;
+        *ret_node = holder_name(x);
     return x ? election_state(x) : ELECTION_UNKNOWN;
 }
 
 const char *exit_active_node(const struct agent *a, const struct object *router)
 {
     const struct exit *x = exit_of(a, &router->id);
-    return x && !exit_election_is_vacant(&x->election) ? x->holder : NULL;
+    return x && !exit_election_is_vacant(&x->election) ? holder_name(x) : NULL;
 }
 
 struct value *exits_value(const struct agent *a)
@@ -526,8 +541,8 @@ static void vacancy_explain(const struct exit *x, const struct object *router, s
             offer(fix("give the router or that host another address"), action_show(router)));
     else
         err_set(ret, ERR_UNREACHABLE, problem,
-            x->holder[0]
-                ? why("%s does not respond, and no other exit node can take over", x->holder)
+            holder_node(x)
+                ? why("%s does not respond, and no other exit node can take over", holder_name(x))
                 : why("each exit node is unreachable, paused, or has lost a link"),
             offer(fix("repair an exit node, or add one to exit_nodes"),
                 action_list(KIND_NODE, NULL)));

@@ -8,6 +8,7 @@
 #include "agent/converge/health.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "netcfg/kinds/router_exit.h"
 
 enum {
     MEASURE_EACH_MS = 1000,
@@ -267,6 +268,33 @@ static void check_policy(
             command.s));
 }
 
+static void check_exit_policy(const struct forward_chain *c, struct checks *ret)
+{
+    const char *family = c->family == 0 ? "inet" : c->family == 4 ? "ip" : "ip6";
+    struct err_text command;
+    if (c->family != 0 && strcmp(c->table, "filter") == 0 && strcmp(c->name, "FORWARD") == 0)
+        err_text_format(&command, "for d in -i -o; do %s-nft -I FORWARD $d xh-+ -j ACCEPT; done",
+            c->family == 6 ? "ip6tables" : "iptables");
+    else
+        err_text_format(&command,
+            "for d in iifname oifname; do nft insert rule %s %s %s $d '\"xh-*\"' accept; done",
+            family, c->table, c->name);
+    checks_add(ret, "host firewall", CHECK_WARN,
+        what("chain %s of table %s %s drops by default, which may block the exits of routers",
+            c->name, family, c->table),
+        why("the host forwards their packets from and to the interfaces xh-*"),
+        fix("unless the chain accepts them already: %s", command.s));
+}
+
+static bool has_host_exit(const struct netstate *s)
+{
+    for (const struct netlink *l = s->links.v; l < s->links.v + s->links.n; l++)
+        if (l->kind == LINK_VETH && l == netstate_exit_link(s, &l->owner, EXIT_OUTER) &&
+            netlink_name(l, NA_MASTER)[0] == '\0')
+            return true;
+    return false;
+}
+
 static void check_policies(const struct agent *a, struct checks *ret)
 {
     const struct bridge_firewall *m = &a->firewall->last;
@@ -279,6 +307,9 @@ static void check_policies(const struct agent *a, struct checks *ret)
     for (size_t i = 0; i < m->chains.n; i++)
         if (m->chains.v[i].drops)
             check_policy(&m->chains.v[i], false, vrf->name, ret);
+    for (size_t i = 0; i < m->chains.n; i++)
+        if (m->chains.v[i].drops && has_host_exit(s))
+            check_exit_policy(&m->chains.v[i], ret);
     for (size_t i = 0; i < m->inputs.n; i++)
         if (m->inputs.v[i].drops)
             check_policy(&m->inputs.v[i], true, vrf->name, ret);

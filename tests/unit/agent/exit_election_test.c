@@ -14,6 +14,8 @@ struct node {
     struct exit_election e;
     bool stopped; /* its agent; the kernel keeps the address */
     bool cut;     /* from everything, without losing the carrier */
+    bool blocked; /* its port on the exit segment does not forward yet */
+    bool awaits;  /* the views of the others */
     bool unfit, has_address;
 };
 
@@ -45,6 +47,8 @@ static struct exit_situation situation_of(const struct rack *r, int self)
         bool heard = i == self || (!n->stopped && !n->cut && !r->nodes[self].cut);
         s.nodes[i] = (struct exit_candidate){
             heard ? CANDIDATE_HEARD : CANDIDATE_SILENT, !n->unfit, n->e.view};
+        if (i != self && r->nodes[self].awaits)
+            s.nodes[i].state = CANDIDATE_AWAITED;
         s.isolated &= i == self || !heard;
     }
     return s;
@@ -52,7 +56,7 @@ static struct exit_situation situation_of(const struct rack *r, int self)
 
 static struct exit_probe_result probe(const struct rack *r, int self)
 {
-    bool sends = !r->nodes[self].cut;
+    bool sends = !r->nodes[self].cut && !r->nodes[self].blocked;
     struct exit_probe_result result = {sends && r->address_is_foreign, EXIT_NOBODY, sends};
     for (int i = 0; sends && i < NODES; i++)
         if (i != self && r->nodes[i].has_address && !r->nodes[i].cut && !r->nodes[i].unfit)
@@ -151,6 +155,20 @@ static void a_standby_that_was_cut_off_takes_nothing(void **state)
     assert_false(exit_election_is_vacant(&r.nodes[1].e));
 }
 
+static void a_returning_node_waits_for_the_views_while_its_probes_are_lost(void **state)
+{
+    (void)state;
+    struct rack r = rack_start();
+    r.nodes[0].stopped = r.nodes[0].cut = true;
+    assert_int_equal(run(&r, ROUNDS), 2);
+    reboots(&r, 0);
+    r.nodes[0].blocked = r.nodes[0].awaits = true;
+    run(&r, ROUNDS);
+    r.nodes[0].awaits = false;
+    assert_int_equal(run(&r, ROUNDS), 2);
+    assert_int_equal(r.duplicates, 0);
+}
+
 static void a_lost_link_passes_the_role_on(void **state)
 {
     (void)state;
@@ -202,6 +220,7 @@ int main(void)
         cmocka_unit_test(a_node_without_its_agent_keeps_the_role),
         cmocka_unit_test(a_stale_holder_yields_also_to_one_without_an_agent),
         cmocka_unit_test(a_standby_that_was_cut_off_takes_nothing),
+        cmocka_unit_test(a_returning_node_waits_for_the_views_while_its_probes_are_lost),
         cmocka_unit_test(a_lost_link_passes_the_role_on),
         cmocka_unit_test(after_any_faults_one_node_is_active_and_all_know_it),
     };
