@@ -31,8 +31,8 @@ tenant_wires 2
 ip -n n1 -batch - <<<$'address add 10.2.0.13/32 dev lo\nroute delete ::/0'
 nsenter --net=/run/netns/far dnsmasq --no-daemon --conf-file=/dev/null --port=0 --enable-ra --ra-param=eth0,4,1800 \
     --dhcp-range=2001:db8::,ra-only --dhcp-leasefile=/dev/null 2>/dev/null &
-# New interfaces have no IPv6, and services accept connections from VRFs.
-on n2 sh -c 'cd /proc/sys/net; echo 1 >ipv6/conf/default/disable_ipv6; echo 1 >ipv4/conf/all/rp_filter'
+# On n2 new interfaces have no IPv6, and rp_filter is strict. On n1 services accept connections from VRFs.
+on n2 sh -c 'cd /proc/sys/net; echo 1 >ipv6/conf/default/disable_ipv6; for link in all default; do echo 1 >ipv4/conf/$link/rp_filter; done'
 on n1 sh -c 'echo 1 >/proc/sys/net/ipv4/tcp_l3mdev_accept'
 soon "the host has an advertised route" differs "default eth2" advertised
 tenant_join
@@ -41,6 +41,7 @@ machine_make near eth0 fd00:a::9/64
 ip -n n1 address add fd00:a::1/64 dev eth0 nodad
 ip -n near route add 2001:db8::/64 via fd00:a::1
 ip -n far route add fd00:a::/64 via 2001:db8::1
+on n1 sh -c 'echo 0 >/proc/sys/net/ipv4/conf/all/send_redirects' # as the WireGuard driver will
 before=$(tenant_snapshot 1)
 
 tenant_apply <<END
@@ -131,6 +132,7 @@ counter_start n1 'udp dport 4789 @th,224,16 0x0800 @th,336,32 0x0a01000c' eth1 #
 check "unlike the other tenant" "$(pings x 10.1.0.12) $(counted n1)" "yes some"
 
 # --- the end ---
+on n1 nft delete table netdev count
 tenant_delete_all
 soon "the host is as it was" tenant_changes 1 "$before"
 check_none "no sanitizer report" nodes_log_faults

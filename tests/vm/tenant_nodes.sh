@@ -14,7 +14,10 @@ qemu() { # commands
     echo "$answer"
 }
 # Within the guest, until the commands print something.
-qemu_soon() { qemu "for try in \$(seq 60); do said=\$({ $1; } 2>/dev/null); [ -z \"\$said\" ] || break; sleep 1; done; echo \$said"; }
+qemu_soon() {
+    qemu "end=\$((\$(date +%s) + $patience)); until said=\$({ $1; } 2>/dev/null);
+        [ -n \"\$said\" ] || [ \$(date +%s) -ge \$end ]; do sleep 1; done; echo \"\$said\""
+}
 qemu_resolve() { qemu_soon "nslookup -type=a $1 | sed -n '/^Name/,\$s/^Address: //p'"; }
 overlay() { echo "{kind: overlay, name: $1, nodes: all, spec: {underlay: eth1, router: $2, subnet: [10.1.0.0/24, \"fd00:1::/64\"]}}"; }
 slaac() { ip -n "$1" -6 -brief address show eth0 scope global; }
@@ -71,7 +74,7 @@ check "and y in blue" "$(ask x 10.1.0.12 80)" "y $x"
 check "IPv6 within a tenant" "$(pings b fd00:1::5054:ff:fe00:21)" yes
 
 # --- the outside ---
-check_has "the QEMU guest leaves by its host" "$(qemu_soon 'nc -w 5 far.example 80')" "far [0000:0000:0000:0000:0000:ffff:cb00:7101]"
+check_has "the QEMU guest leaves by its host" "$(qemu_soon 'nc -w 5 203.0.113.254 80')" "far [0000:0000:0000:0000:0000:ffff:cb00:7101]"
 check "b leaves by its own, with IPv6" "$(ask b 2001:db8::254 80)" "far 2001:0db8:0000:0000:0000:0000:0000:0002"
 check "x leaves by the exit node" "$(ask x 203.0.113.254 80)" "far 203.0.113.100"
 check "a port forward" "$(ask far 203.0.113.2 8080)" "b 203.0.113.254"
@@ -83,7 +86,7 @@ nodes_stop
 check "without kard a lease is renewed" "$(qemu_soon 'kill -USR1 $(cat /tmp/pid); sleep 1; cat /tmp/renew')" "renew 10.1.0.11 1450"
 check "and a new one is given" "$(tenant_lease y)" "10.1.0.12/24 10.1.0.1 10.1.0.1"
 check "names resolve" "$(qemu_resolve b.red.internal) $(qemu_resolve far.example)" "10.1.0.12 203.0.113.254"
-check_has "guests leave by their host" "$(qemu_soon 'nc -w 5 far.example 80')" "far ["
+check_has "guests leave by their host" "$(qemu_soon 'nc -w 5 203.0.113.254 80')" "far ["
 check "and by the exit node" "$(ask x 203.0.113.254 80)" "far 203.0.113.100"
 
 # --- the end ---
