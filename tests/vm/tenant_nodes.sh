@@ -25,6 +25,9 @@ slaac() { ip -n "$1" -6 -brief address show eth0 scope global; }
 tenant_wires 3
 ip link add eth3-2 up master eth2 type veth peer name eth3 netns n2 &&
     nsenter --net=/proc/self/fd/9 ip link set eth0 netns n1 name vm1 || exit 1
+# A link gets its qdisc when it is first up.
+ip -n n1 -batch - <<<$'link set vm1 up\nlink set vm1 down'
+ip -n n2 -batch - <<<$'link set eth3 up\nlink set eth3 down'
 nsenter --net=/run/netns/far dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts \
     --host-record=far.example,203.0.113.254 2>/dev/null &
 serve far 80
@@ -64,8 +67,11 @@ serve b 80
 serve y 80
 
 # --- names and packets ---
+printf 'nameserver 10.1.0.1\noptions timeout:30\n' >"$LAB_DIR/resolv.conf"
 check "the QEMU guest resolves b" "$(qemu_resolve b.red.internal)" 10.1.0.12
 check "and an outside name" "$(qemu_resolve far.example)" 203.0.113.254
+check_has "the C library's resolver works too" "$(on b unshare --mount sh -c "mount --bind '$LAB_DIR/resolv.conf' /etc/resolv.conf &&
+    getent ahosts far.example" 2>&1)" 203.0.113.254
 soon "b resolves the QEMU guest" differs fd00:1::5054:ff:fe00:21 resolve b 10.1.0.1 vm1.red.internal aaaa
 soon "y resolves x" differs "$x" resolve y 10.1.0.1 x.blue.internal
 check "but no name of the other tenant" "[$(resolve y 10.1.0.1 vm1.red.internal)]" "[]"

@@ -1,28 +1,34 @@
 /* row_accept_ra_nl.c: accept_ra of the host's interfaces. The kernel does not announce a change, so
  * each dump reads them; the interfaces of guests, which come by the thousand, are left out. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "netcfg/netlink/conf_linux.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
-static bool is_hosts(const struct link_row *row)
+/* The least value that makes a row; 0: the link is not read. A veth in a bridge is nearly always a
+ * container's, and matters only if it was changed for a router before it joined. */
+static int least_value(const struct link_row *row, bool has_router)
 {
     const struct netlink *l = &row->link;
-    return !l->ours && !l->loopback && l->kind != LINK_TAP &&
-           (l->kind != LINK_VETH || row->master_index == 0);
+    if (l->ours || l->loopback || l->kind == LINK_TAP)
+        return 0;
+    return l->kind != LINK_VETH || row->master_index == 0 ? 1 : has_router ? 2 : 0;
 }
 
 static void read_all(const struct kernel_cache *c, struct row_list *ret)
 {
+    bool has_router = false;
+    for (size_t i = 0; i < c->links.n; i++)
+        has_router |= c->links.v[i].link.kind == LINK_VRF;
     for (size_t i = 0; i < c->links.n; i++) {
         const struct netlink *l = &c->links.v[i].link;
-        int value = is_hosts(&c->links.v[i]) ? conf_read(6, l->name, "accept_ra") : 0;
+        int least = least_value(&c->links.v[i], has_router);
+        int value = least > 0 ? conf_read(6, l->name, "accept_ra") : -1;
         struct accept_ra_row row = {.index = l->index, .accept_ra.always = value == 2};
         memcpy(row.accept_ra.interface, l->name, IFNAME_BYTES);
-        if (value > 0)
+        if (value >= least)
             row_list_push(ret, &row, sizeof(row));
     }
 }
