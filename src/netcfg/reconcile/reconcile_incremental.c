@@ -46,13 +46,16 @@ static void notes_replace(
         VEC_PUSH(all, now->v[i]);
 }
 
-/* The loans of the links that are looked at stay, the others go aside. */
+/* The loans of the links that are looked at stay, the others go aside. So do those that
+ * depend on host-wide rows, which a scope lacks. */
 static void loans_part(struct reconcile *r, struct aside *a)
 {
     struct borrowed incremental = {0};
-    for (size_t i = 0; i < r->loans.n; i++)
-        borrowed_add(link_names_have(&a->names, r->loans.v[i].link) ? &incremental : &a->loans,
-            &r->loans.v[i]);
+    for (size_t i = 0; i < r->loans.n; i++) {
+        const struct loan *l = &r->loans.v[i];
+        bool stays = l->attr < LOAN_FORWARDING4 && link_names_have(&a->names, l->link);
+        borrowed_add(stays ? &incremental : &a->loans, l);
+    }
     borrowed_done(&r->loans);
     r->loans = incremental;
 }
