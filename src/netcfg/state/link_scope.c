@@ -279,28 +279,50 @@ static bool edits_fit(const struct list *in, const struct edits *edits)
     return true;
 }
 
-/* The list has room for all that comes. A port has many rows side by side, so each run of edits at
- * one place moves the rest of the list only once. */
-static void edits_make(struct list *in, const struct edits *edits)
+static char *row_in(const struct list *l, size_t i)
 {
-    for (size_t i = 0, end; i < edits->n; i = end) {
-        const struct edit *e = edits->v;
-        size_t at = place(in, e[i].was != NULL ? e[i].was : e[i].is), gone = 0, come = 0;
-        for (end = i;
-             end < edits->n && place(in, e[end].was != NULL ? e[end].was : e[end].is) == at + gone;
-             end++) {
-            gone += e[end].was != NULL;
-            come += e[end].is != NULL;
+    return (char *)l->v + i * l->row_bytes;
+}
+
+/* Replaces and deletes, from the front. A list may have megabytes, so each row moves at most once.
+ */
+static void edits_remove(struct list *in, const struct edits *edits)
+{
+    struct list rest = *in;
+    size_t kept = 0;
+    for (const struct edit *e = edits->v; e < edits->v + edits->n; e++) {
+        if (e->was == NULL)
+            continue;
+        size_t at = place(&rest, e->was);
+        if (e->is != NULL) {
+            memcpy(row_in(&rest, at), e->is, in->row_bytes);
+            continue;
         }
-        char *to = (char *)in->v + at * in->row_bytes;
-        if (come != gone)
-            memmove(to + come * in->row_bytes, to + gone * in->row_bytes,
-                (in->n - at - gone) * in->row_bytes);
-        in->n = in->n + come - gone;
-        for (; i < end; i++)
-            if (e[i].is != NULL)
-                to = (char *)memcpy(to, e[i].is, in->row_bytes) + in->row_bytes;
+        if (rest.v != row_in(in, kept))
+            memmove(row_in(in, kept), rest.v, at * in->row_bytes);
+        kept += at;
+        rest.v = row_in(&rest, at + 1);
+        rest.n -= at + 1;
     }
+    if (kept + rest.n < in->n)
+        memmove(row_in(in, kept), rest.v, rest.n * in->row_bytes);
+    in->n = kept + rest.n;
+}
+
+/* The same for insertions, from the back. The list has room for them. */
+static void edits_insert(struct list *in, const struct edits *edits)
+{
+    struct list head = *in;
+    for (size_t i = edits->n, left = edits->added; left > 0;) {
+        const struct edit *e = &edits->v[--i];
+        if (e->was != NULL)
+            continue;
+        size_t at = place(&head, e->is);
+        memmove(row_in(in, at + left), row_in(in, at), (head.n - at) * in->row_bytes);
+        memcpy(row_in(in, at + --left), e->is, in->row_bytes);
+        head.n = at;
+    }
+    in->n += edits->added;
 }
 
 static int link_cmp(const void *a, const void *b)
@@ -319,12 +341,15 @@ static void rows_edit(struct netstate *s, enum row_kind k, const struct edits *e
 {
     struct row_list *rows = &s->rows[k];
     size_t most = rows->n + edits->added;
+    if (edits->n == 0)
+        return;
     if (most > rows->cap) {
         rows->cap = most + most / 8;
         rows->v = mem_resize(rows->v, rows->cap * row_bytes(k));
     }
     struct list in = list_of(s, k);
-    edits_make(&in, edits);
+    edits_remove(&in, edits);
+    edits_insert(&in, edits);
     rows->n = in.n;
 }
 
