@@ -33,6 +33,8 @@ enum value_of {
     OF_OBJECT,   /* the name of an existing object of the command's kind */
     OF_NEW_NAME, /* a name to be */
     OF_NODE,
+    OF_PORT,    /* any text; the names of ports are suggested */
+    OF_SERVICE, /* a protocol and port: tcp/443 */
     OF_KIND,
     OF_TRAFFIC, /* a kind that has rates, or tunnel */
     OF_CHANGE,  /* a change's id or a prefix of it */
@@ -121,7 +123,7 @@ struct option {
 
 extern const struct option options[O_COUNT];
 
-enum { ARGUMENTS_MAX = 2, COMMAND_DEPTH_MAX = 3, COMMAND_PATH = 64 };
+enum { ARGUMENTS_MAX = 3, COMMAND_DEPTH_MAX = 3, COMMAND_PATH = 64 };
 
 struct argument {
     const char *name; /* NAME; NULL ends the list */

@@ -98,6 +98,8 @@ static void add_value_of(struct completion *p, enum value_of of)
 {
     static const char *const colors[] = {"auto", "always", "never", NULL};
     static const char *const shells[] = {"bash", "zsh", NULL};
+    static const char *const services[] = {
+        "ping", "ping6", "tcp/22", "tcp/80", "tcp/443", "tcp6/443", "udp/53", "udp6/53", NULL};
 
     switch (of) {
     case OF_FILE:
@@ -130,6 +132,12 @@ static void add_value_of(struct completion *p, enum value_of of)
         break;
     case OF_OBJECT:
         live(p, OF_OBJECT, p->command->kind);
+        break;
+    case OF_PORT:
+        live(p, OF_OBJECT, &schema_kinds[KIND_PORT]);
+        break;
+    case OF_SERVICE:
+        add_words(p, services);
         break;
     case OF_NODE:
     case OF_CHANGE:

@@ -106,7 +106,14 @@ void build_nic_show(const struct invocation *in, struct request *r)
 
 void build_why(const struct invocation *in, struct request *r)
 {
-    value_set_text(r->params, "what", argument(in, 0));
+    if (!argument(in, 1)) {
+        value_set_text(r->params, "what", argument(in, 0));
+        return;
+    }
+    r->method = "trace";
+    value_set_text(r->params, "from", argument(in, 0));
+    value_set_text(r->params, "to", argument(in, 1));
+    value_set_text(r->params, "port", argument(in, 2));
 }
 
 void build_init(const struct invocation *in, struct request *r)

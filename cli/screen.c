@@ -49,6 +49,7 @@ static const struct state_look {
 } state_looks[] = {
     {"active", STYLE_GOOD, "✓", "+"},
     {"ok", STYLE_GOOD, "✓", "+"},
+    {"passes", STYLE_GOOD, "✓", "+"},
     {"deleted", STYLE_GOOD, "✓", "+"},
     {"inactive", STYLE_DIM, "-", "-"},
     {"maintenance", STYLE_DIM, "-", "-"},
@@ -66,6 +67,7 @@ static const struct state_look {
     {"blocked", STYLE_BAD, "✗", "x"},
     {"conflicted", STYLE_BAD, "✗", "x"},
     {"failed", STYLE_BAD, "✗", "x"},
+    {"dropped", STYLE_BAD, "✗", "x"},
     {"fail", STYLE_BAD, "✗", "x"},
     {"rolled-back", STYLE_BAD, "✗", "x"},
     {"removed", STYLE_BAD, "✗", "x"},

@@ -433,14 +433,22 @@ static const struct command after_kinds[] = {
         .build = build_of_node,
         .view = &view_doctor},
     {.name = "why",
-        .help = "trace the path to an address, guest or object, and show where it breaks",
+        .help = "trace the path to an address, guest or object, or a packet between two guests",
         .about =
             "WHAT is a MAC address, IP address or VNI, or the name of an object, interface, guest "
             "or node (also NODE/NAME). Traces the path from its owner through port, switch, tunnel "
             "and VLAN to the NIC, and on to the switches of other nodes. Each step shows its state "
-            "and its forwarding entry. Exits with 1 if the path is broken.",
-        .example = "karctl why 52:54:00:12:34:56\nkarctl why 10.0.110.2\nkarctl why web1",
-        .arguments = {{"WHAT", OF_TEXT}},
+            "and its forwarding entry. Exits with 1 if the path is broken. With TO, follows a "
+            "packet "
+            "from WHAT to TO through guards, firewalls, routers, tunnels and exits, and names the "
+            "rule that allows it or the step that drops it. Both are then IP addresses, ports or "
+            "guests. PORT is 443, tcp/443, udp/53 or ping (the default); tcp6, udp6 and ping6 "
+            "select "
+            "IPv6. Exits with 1 unless the packet passes.",
+        .example = "karctl why 52:54:00:12:34:56\nkarctl why 10.0.110.2\nkarctl why web1\n"
+                   "karctl why web1 db1 5432\nkarctl why web1 192.0.2.53 udp/53",
+        .arguments = {{"WHAT", OF_PORT}, {"TO", OF_PORT, .optional = true},
+            {"PORT", OF_SERVICE, .optional = true}},
         .options = READING,
         .run = run_read,
         .method = "why",

@@ -104,22 +104,32 @@ static void print_unchecked(
         screen_printf(s, "this path is healthy\n");
 }
 
-static void print_why(struct screen *s, const struct value *result)
+void steps_print(struct screen *s, const struct value *steps)
 {
     static const struct column columns[] = {{"", 0, cell_mark, NULL},
         {"NODE", 0, cell_text, "node"}, {"STEP", 0, cell_title, NULL},
         {"STATE", 0, cell_step_state, NULL}, {"", COL_MAYBE, cell_text, "note"}, {NULL}};
     static const struct view view = {.columns = columns};
-    const struct value *steps = value_get(result, "steps");
-    int64_t broken = value_get_int(result, "broken", -1);
-    int64_t more = value_get_int(result, "nodes_more", 0);
     struct table t;
 
-    print_header(s, result);
     view_to_table(&view, s, steps, &t);
     t.wraps = true;
     table_print(&t, s, false, 1);
     table_done(&t);
+}
+
+static void print_why(struct screen *s, const struct value *result)
+{
+    const struct value *steps = value_get(result, "steps");
+    int64_t broken = value_get_int(result, "broken", -1);
+    int64_t more = value_get_int(result, "nodes_more", 0);
+
+    if (value_get(result, "verdict")) {
+        trace_print(s, result);
+        return;
+    }
+    print_header(s, result);
+    steps_print(s, steps);
     if (value_get(result, "also_on")) {
         struct buf b = BUF_INIT;
         value_to_words(value_get(result, "also_on"), ", ", &b);

@@ -716,6 +716,248 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl loopback delete vtep
 	```
 
+*karctl firewall list \[options\]*
+	List firewalls.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
+	```
+	karctl firewall list
+	karctl firewall list -o json
+	```
+
+*karctl firewall show NAME \[options\]*
+	Show the details of a firewall.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
+	```
+	karctl firewall show https
+	```
+
+*karctl firewall create NAME \[options\]*
+	Create a firewall.
+
+	Each \-\-in or \-\-out is one rule\. Replies to allowed connections always pass\. To apply the firewall: karctl port set vm1 \-\-firewall https
+
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl firewall create https --in tcp=80,443 --in tcp=22,icmp,from=192.0.2.0/24
+	karctl firewall create db --in tcp=5432,from=https --out to=none
+	```
+
+*karctl firewall set NAME \[options\]*
+	Change a firewall.
+
+	\-\-in and \-\-out replace all rules of that direction\. To keep the others, use add\-rule\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
+
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl firewall set https --in tcp=443 --in udp=443
+	```
+
+*karctl firewall add\-rule NAME \[options\]*
+	Add rules to a firewall.
+
+	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl firewall add-rule https --in tcp=8080-8090,from=10.0.0.0/8
+	```
+
+*karctl firewall remove\-rule NAME \[options\]*
+	Remove rules from a firewall.
+
+	Established connections continue\. The last outbound rule cannot be removed this way, because everything could then go out\.
+
+	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl firewall remove-rule https --in tcp=8080-8090,from=10.0.0.0/8
+	```
+
+*karctl firewall edit NAME \[options\]*
+	Edit a firewall in a text editor.
+
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
+	```
+	karctl firewall edit https
+	```
+
+*karctl firewall rename NAME NEW \[options\]*
+	Rename a firewall.
+
+	The interface is kept, and references to the object are updated in the same change\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl firewall rename https frontend
+	```
+
+*karctl firewall delete NAME… \[options\]*
+	Delete firewalls.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl firewall delete https
+	```
+
+*karctl router list \[options\]*
+	List routers.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
+	```
+	karctl router list
+	karctl router list -o json
+	```
+
+*karctl router show NAME \[options\]*
+	Show the details of a router.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
+	```
+	karctl router show acme
+	```
+
+*karctl router create NAME \[options\]*
+	Create a router.
+
+	Without \-\-node, the router is on all nodes\. To give it a network: karctl overlay create web \-\-node all \-\-vlan fabric \-\-router acme
+
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-vni*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router create acme --node all --exit host
+	karctl router create acme --exit public --exit-nodes n1,n2 --address 198.51.100.100/24 --gateway 198.51.100.254
+	```
+
+*karctl router set NAME \[options\]*
+	Change a router.
+
+	\-\-forward replaces all forwards\. To keep the others, use add\-forward\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*.
+
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward address=198.51.100.101,to=10.1.0.12
+	```
+
+*karctl router add\-forward NAME \[options\]*
+	Add port forwards or floating addresses.
+
+	Fields (see *\-\-help*): *\-\-forward*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router add-forward acme --forward tcp=8080,to=10.1.0.12:80
+	```
+
+*karctl router remove\-forward NAME \[options\]*
+	Remove port forwards or floating addresses.
+
+	Fields (see *\-\-help*): *\-\-forward*.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router remove-forward acme --forward tcp=8080,to=10.1.0.12:80
+	```
+
+*karctl router edit NAME \[options\]*
+	Edit a router in a text editor.
+
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
+	```
+	karctl router edit acme
+	```
+
+*karctl router rename NAME NEW \[options\]*
+	Rename a router.
+
+	The DNS names of its guests change with it\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router rename acme globex
+	```
+
+*karctl router delete NAME… \[options\]*
+	Delete routers.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router delete acme
+	```
+
 *karctl overlay list \[options\]*
 	List overlays.
 
@@ -751,7 +993,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*.
+	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*.
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -765,7 +1007,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*.
+	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1146,7 +1388,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-mirror*.
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1163,7 +1405,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-mirror*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1820,10 +2062,10 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl doctor
 	```
 
-*karctl why WHAT \[options\]*
-	Trace the path to an address, guest or object, and show where it breaks.
+*karctl why WHAT \[TO\] \[PORT\] \[options\]*
+	Trace the path to an address, guest or object, or a packet between two guests.
 
-	WHAT is a MAC address, IP address or VNI, or the name of an object, interface, guest or node (also NODE/NAME)\. Traces the path from its owner through port, switch, tunnel and VLAN to the NIC, and on to the switches of other nodes\. Each step shows its state and its forwarding entry\. Exits with 1 if the path is broken\.
+	WHAT is a MAC address, IP address or VNI, or the name of an object, interface, guest or node (also NODE/NAME)\. Traces the path from its owner through port, switch, tunnel and VLAN to the NIC, and on to the switches of other nodes\. Each step shows its state and its forwarding entry\. Exits with 1 if the path is broken\. With TO, follows a packet from WHAT to TO through guards, firewalls, routers, tunnels and exits, and names the rule that allows it or the step that drops it\. Both are then IP addresses, ports or guests\. PORT is 443, tcp/443, udp/53 or ping (the default); tcp6, udp6 and ping6 select IPv6\. Exits with 1 unless the packet passes\.
 
 	Common options: *\-\-output*.
 
@@ -1831,6 +2073,8 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl why 52:54:00:12:34:56
 	karctl why 10.0.110.2
 	karctl why web1
+	karctl why web1 db1 5432
+	karctl why web1 192.0.2.53 udp/53
 	```
 
 *karctl topology \[options\]*

@@ -1,4 +1,4 @@
-/* api_why.c: the way to an address or a thing, and where it breaks. */
+/* api_why.c: the path to an address or object, and that of a packet between two endpoints. */
 #include "api/methods.h"
 #include "base/addr.h"
 
@@ -30,4 +30,29 @@ const struct method method_why = {
     .help = "trace the path to an address or object, and find where it fails",
     .params = why_params,
     .run = run_why,
+};
+
+static const struct method_param trace_params[] = {
+    {"from", VALUE_TEXT, true, 1, API_WHY_MAX,
+        "the source: an IP address, or the name of a port or guest"},
+    {"to", VALUE_TEXT, true, 1, API_WHY_MAX, "the destination, written like the source"},
+    {"port", VALUE_TEXT, false, 1, 32,
+        "protocol and destination port: 443, tcp/443, udp/53 or ping (the default); tcp6, udp6 "
+        "and ping6 select IPv6"},
+    {"checks", VALUE_LIST, false, 0, 64, "only between nodes: the steps to verify"},
+    {NULL},
+};
+
+static void run_trace(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    struct agent_sink sink = api_sink(call);
+    api_wait(call, a->trace(a->ctx, params, api_peer(call)->is_node, &sink));
+}
+
+const struct method method_trace = {
+    .name = "trace",
+    .help = "follow a packet between two endpoints, and find the rule or fault that stops it",
+    .params = trace_params,
+    .run = run_trace,
 };

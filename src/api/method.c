@@ -79,6 +79,7 @@ const struct method *const api_methods[] = {
     &method_token_list,
     &method_token_revoke,
     &method_topology,
+    &method_trace,
     &method_vale_list,
     &method_vale_macs,
     &method_vale_stats,

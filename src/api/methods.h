@@ -28,6 +28,7 @@ extern const struct method method_port_move;
 extern const struct method method_schema;
 extern const struct method method_switch_macs;
 extern const struct method method_topology;
+extern const struct method method_trace;
 extern const struct method method_vale_list, method_vale_macs, method_vale_stats;
 extern const struct method method_watch;
 extern const struct method method_web_link, method_web_revoke;

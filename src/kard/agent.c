@@ -78,6 +78,7 @@
 #include "agent/query/objects.h"
 #include "agent/query/ping.h"
 #include "agent/query/topology.h"
+#include "agent/query/trace.h"
 #include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
@@ -204,6 +205,7 @@ static struct agent_api api_table(struct agent *a)
         .watch = agent_watch,
         .ping = agent_ping,
         .way_to = agent_why,
+        .trace = agent_trace,
         .forget = forget,
     };
 }

@@ -29,6 +29,7 @@ list(APPEND vm_tenant guest_service_test)
 list(APPEND vm_tenant exit_failover_test)
 list(APPEND vm_tenant_long exit_test)
 list(APPEND vm_tenant_long router_test)
+list(APPEND vm_tenant trace_tenant_test)
 function(kar_netns_labels name file)
     set(labels netns)
     if(file IN_LIST plain)
@@ -152,6 +153,7 @@ set_tests_properties(netns_upgrade_test netns_upgrade_traffic_test netns_upgrade
 set_tests_properties(netns_bond_examples_test netns_rollback_link_test netns_faults_test
     PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(netns_guest_service_test PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(netns_trace_tenant_test PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(netns_exit_test netns_exit_failover_test PROPERTIES SKIP_RETURN_CODE 77)
 # The long ones first, so that none is left waiting alone at the end.
 set_tests_properties(netns_uplink_test netns_health_test netns_cluster_rules_test PROPERTIES COST 50)

@@ -42,6 +42,7 @@ static const struct {
     {"token.list", false},
     {"token.revoke", true},
     {"topology", false},
+    {"trace", false},
     {"vale.list", false},
     {"vale.macs", false},
     {"why", false},

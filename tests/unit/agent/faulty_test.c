@@ -154,6 +154,7 @@ static void step(unsigned number)
         {"vale.stats", "{}"},
         {"vale.macs", "{}"},
         {"why", "{'what':'lan'}"},
+        {"trace", "{'from':'vm','to':'192.0.2.80'}"},
         {"why", "{'what':'10.0.7.3'}"},
         {"nic.list", "{'node':'n3'}"},
         {"nic.show", "{'node':'n3','name':'eth1'}"},

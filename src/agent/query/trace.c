@@ -1,0 +1,282 @@
+/* trace.c: see query/trace.h. Owns the rounds of queries:
+ *
+ *   guests   only if a name is no port's: all nodes look for a running guest of that name
+ *   checks   the nodes on the path verify their steps
+ *   checks   again, if the guest's node uses another exit node than this node expected
+ *
+ * The intent may change between rounds, so only values are kept. */
+#include "agent/query/trace.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/exits.h"
+#include "agent/converge/presence.h"
+#include "agent/peers/survey.h"
+#include "agent/query/trace_here.h"
+#include "agent/query/trace_path.h"
+#include "agent/query/way.h"
+#include "agent/query/why_causes.h"
+#include "agent/reply.h"
+#include "api/method.h"
+#include "base/mem.h"
+#include "intent/router_exit.h"
+
+enum { GUEST_PORTS_MAX = 64, PLANS_MAX = 2 };
+
+struct trace {
+    struct agent *agent;
+    struct value *params;
+    struct value *guests;     /* name → IDs of its ports; NULL: the nodes were not asked */
+    struct value *exit_nodes; /* router's name → the exit node that the kernels use, or "" */
+    struct value *result;     /* with the steps that are being checked; NULL: not planned yet */
+    unsigned plans;
+    bool is_outdated; /* the plan assumed another exit node */
+};
+
+/* --- where guests and exits are --------------------------------------------------------------- */
+
+static const char *guest_node(void *ctx, const struct object *port)
+{
+    const struct agent *a = ((struct trace *)ctx)->agent;
+    const char *node, *best = NULL;
+    for (size_t i = 0; (node = intent_each_node_of(a->intent, port, &i));)
+        if (!best || presence_on(a, port, node) > presence_on(a, port, best))
+            best = node;
+    return best ? best : a->node;
+}
+
+static const char *exit_node(void *ctx, const struct object *router)
+{
+    struct trace *t = ctx;
+    if (!value_get(t->exit_nodes, router->name)) {
+        const char *expected = exit_active_node(t->agent, router);
+        value_set_text(t->exit_nodes, router->name, expected ? expected : "");
+    }
+    const struct router_exit x = router_exit_of(router);
+    int at = exit_node_index(&x, value_get_text(t->exit_nodes, router->name));
+    return at >= 0 ? x.nodes[at] : NULL;
+}
+
+/* --- answers of nodes, which may be faulty ---------------------------------------------------- */
+
+static bool has_text(const struct value *v, const char *member, const char *text)
+{
+    const char *its = value_get_text(v, member);
+    return its && strcmp(its, text) == 0;
+}
+
+static void take_guests(struct trace *t, const char *node, const struct value *guests)
+{
+    for (size_t i = 0; i < t->guests->n; i++) {
+        const struct value *ids = value_get(guests, t->guests->keys[i]);
+        struct value *known = t->guests->v[i];
+        for (size_t k = 0; value_is(ids, VALUE_LIST) && k < ids->n; k++) {
+            const struct object *port = value_is(ids->v[k], VALUE_TEXT)
+                                            ? trace_object(t->agent->intent, ids->v[k]->s)
+                                            : NULL;
+            if (port && known->n < GUEST_PORTS_MAX && intent_on_node(t->agent->intent, port, node))
+                value_add(known, value_clone(ids->v[k]));
+        }
+    }
+}
+
+/* A drop by the configuration stands, unless the node may not have that configuration. */
+static void take_finding(struct trace *t, struct value *step, const struct value *finding)
+{
+    const char *unchecked = value_get_text(finding, "unchecked");
+    const char *used = value_get_text(finding, "exit_node"), *name = value_get_text(step, "name");
+    const struct value *reason = value_get(finding, "reason");
+    bool is_filter = has_text(value_get(step, "check"), "type", "filter");
+    bool replaces = has_text(finding, "state", "dropped") ||
+                    (has_text(finding, "state", "unknown") &&
+                        (is_filter || !has_text(step, "state", "dropped"))) ||
+                    (has_text(finding, "state", "degraded") && has_text(step, "state", "passes"));
+    if (used && strlen(used) <= NODE_NAME_MAX && value_get(t->exit_nodes, name) &&
+        !has_text(t->exit_nodes, name, used)) {
+        value_set_text(t->exit_nodes, name, used);
+        t->is_outdated = true;
+    }
+    if (unchecked && strlen(unchecked) <= WAY_NOTE_MAX)
+        value_set_text(step, "unchecked", unchecked);
+    value_set(step, "check", NULL);
+    if (!replaces)
+        return;
+    if (has_text(step, "state", "dropped"))
+        value_set_text(step, "note", value_get_text(value_get(step, "reason"), "what"));
+    value_set_text(step, "state", value_get_text(finding, "state"));
+    if (reason) {
+        struct err e;
+        err_from_value(reason, &e);
+        value_set(step, "reason", err_to_value(&e));
+    }
+}
+
+static void take(void *ctx, const char *node, const struct value *said)
+{
+    struct trace *t = ctx;
+    const struct value *findings = value_get(said, "findings");
+    const struct value *steps = value_get(t->result, "steps");
+    if (!steps) {
+        take_guests(t, node, value_get(said, "guests"));
+        return;
+    }
+    for (size_t i = 0; value_is(findings, VALUE_LIST) && i < findings->n; i++) {
+        int64_t at = value_get_int(findings->v[i], "index", -1);
+        struct value *step = at >= 0 && (uint64_t)at < steps->n ? steps->v[at] : NULL;
+        if (has_text(step, "node", node) && value_get(step, "check"))
+            take_finding(t, step, findings->v[i]);
+    }
+}
+
+/* --- the rounds ------------------------------------------------------------------------------- */
+
+static void ask_for_guests(struct trace *t, struct survey *s)
+{
+    struct node_names all = {0};
+    struct err_text name;
+    t->guests = value_map();
+    value_set(t->guests, trace_name_in(value_get_text(t->params, "from"), &name), value_list());
+    value_set(t->guests, trace_name_in(value_get_text(t->params, "to"), &name), value_list());
+    survey_everyone(t->agent, &all);
+    survey_again(s, t->params, &all);
+    node_names_done(&all);
+}
+
+static void ask_for_checks(const struct trace *t, struct survey *s)
+{
+    const struct value *steps = value_get(t->result, "steps");
+    struct value *params = value_clone(t->params);
+    struct value *checks = value_set(params, "checks", value_list());
+    struct node_names nodes = {0};
+    for (size_t i = 0; i < steps->n; i++) {
+        const struct value *check = value_get(steps->v[i], "check");
+        const char *node = check ? value_get_text(steps->v[i], "node") : NULL;
+        value_set_text(value_add(checks, node ? value_clone(check) : value_map()), "node", node);
+        if (node && !node_names_have(&nodes, node))
+            node_names_add(&nodes, node);
+    }
+    survey_again(s, params, &nodes);
+    node_names_done(&nodes);
+    value_free(params);
+}
+
+static struct value *end_value(const struct trace_end *end)
+{
+    struct value *v = value_map();
+    char text[IP_TEXT];
+    value_set_text(v, "name", end->port ? end->port->name : NULL);
+    value_set_text(v, "node", end->node);
+    value_set_text(v, "address", end->ip.family ? ip_format(&end->ip, text) : NULL);
+    value_set_text(v, "router", end->router ? end->router->name : NULL);
+    return v;
+}
+
+static void plan(struct trace *t, struct trace_question *q)
+{
+    const struct trace_cluster cluster = {t, guest_node, exit_node};
+    const struct trace_end asked = q->to;
+    struct value *steps = trace_path(t->agent->intent, &cluster, q);
+    if (!asked.port) /* a forward has replaced it */
+        q->to = asked;
+    value_free(t->result);
+    t->result = value_map();
+    t->plans++;
+    t->is_outdated = false;
+    value_set(t->result, "from", end_value(&q->from));
+    value_set(t->result, "to", end_value(&q->to));
+    value_set_text(t->result, "protocol", trace_protocol_name(q->protocol));
+    if (q->port)
+        value_set_int(t->result, "port", q->port);
+    value_set_int(t->result, "family", q->family);
+    value_set(t->result, "steps", steps);
+}
+
+/* A stopped agent leaves its kernel forwarding, so the rules of the configuration likely hold. */
+static void mark_unanswered(const struct trace *t, struct value *steps)
+{
+    struct node_names told = {0};
+    for (size_t i = 0; i < steps->n; i++) {
+        struct value *step = steps->v[i];
+        const char *node = value_get_text(step, "node");
+        if (!value_get(step, "check"))
+            continue;
+        value_set(step, "check", NULL);
+        if (!node || has_text(step, "state", "dropped"))
+            continue;
+        value_set_text(step, "state", "unknown");
+        if (node_names_have(&told, node))
+            continue;
+        struct value *silent = why_silent_step(t->agent, node);
+        value_set(step, "reason", api_take(silent, "reason"));
+        value_free(silent);
+        node_names_add(&told, node);
+    }
+    node_names_done(&told);
+}
+
+static struct value *conclude(struct trace *t, const struct survey *s)
+{
+    static const char *const verdicts[] = {"dropped", "unknown"};
+    struct value *result = t->result, *steps = value_get(result, "steps");
+    t->result = NULL;
+    mark_unanswered(t, steps);
+    value_set_text(result, "verdict", "passes");
+    for (size_t k = 0; k < ARRAY_LEN(verdicts); k++) {
+        for (size_t i = 0; i < steps->n && !value_get(result, "broken"); i++) {
+            if (!has_text(steps->v[i], "state", verdicts[k]))
+                continue;
+            value_set_text(result, "verdict", verdicts[k]);
+            value_set_int(result, "broken", (int64_t)i);
+        }
+    }
+    value_set(result, "silent", survey_silent(s));
+    return result;
+}
+
+static struct value *end(void *ctx, struct survey *s, struct err *e)
+{
+    struct trace *t = ctx;
+    struct trace_question q;
+    if (t->result && (!t->is_outdated || t->plans == PLANS_MAX))
+        return conclude(t, s);
+    int r = trace_question_read(t->agent->intent, t->params, t->guests, &q, e);
+    if (r == -ERR_NOT_FOUND && !t->guests && !t->result) {
+        ask_for_guests(t, s);
+    } else if (r == 0) {
+        plan(t, &q);
+        ask_for_checks(t, s);
+    }
+    return NULL;
+}
+
+static void trace_free(void *ctx)
+{
+    struct trace *t = ctx;
+    value_free(t->params);
+    value_free(t->guests);
+    value_free(t->exit_nodes);
+    value_free(t->result);
+    free(t);
+}
+
+struct agent_task *agent_trace(
+    void *ctx, const struct value *params, bool here, const struct agent_sink *sink)
+{
+    static const struct survey_form form = {
+        .method = "trace", .here = trace_here, .take = take, .end = end, .free = trace_free};
+    struct agent *a = ctx;
+    struct err e;
+    if (agent_founded(a, &e) < 0)
+        return sink_fail(sink, &e);
+    if (here) {
+        sink->done(sink->ctx, trace_here(a, params));
+        return NULL;
+    }
+    struct trace *t = MEM_NEW(struct trace);
+    t->agent = a;
+    t->params = value_clone(params);
+    t->exit_nodes = value_map();
+    value_set(t->params, "checks", NULL);
+    return survey_start(a, &form, t, params, &(struct node_names){0}, sink); /* goes on in end() */
+}

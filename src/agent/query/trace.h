@@ -1,0 +1,16 @@
+/* trace.h: the method `trace`: follows a packet between two endpoints (docs/adr/0065).
+ *
+ *   trace_ends     the question as a packet and two endpoints
+ *   trace_path     the steps, and what the configuration does to the packet at each;
+ *                  trace_filter has those of guard and firewall, trace_exit those of an exit
+ *   trace_here     each node compares its steps with its kernel
+ *   trace          queries the nodes, and derives the verdict */
+#ifndef KAR_AGENT_QUERY_TRACE_H
+#define KAR_AGENT_QUERY_TRACE_H
+
+#include "agent/state.h"
+
+struct agent_task *agent_trace(
+    void *ctx, const struct value *params, bool here, const struct agent_sink *sink);
+
+#endif

@@ -1,0 +1,394 @@
+/* trace_ends.c: see query/trace_ends.h. */
+#include "agent/query/trace_ends.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/mem.h"
+#include "intent/guest_port.h"
+#include "intent/router_exit.h"
+#include "intent/vale.h"
+#include "schema/action.h"
+
+/* --- the packet ------------------------------------------------------------------------------- */
+
+const char *trace_protocol_name(uint8_t protocol)
+{
+    return protocol == TRACE_TCP ? "tcp" : protocol == TRACE_UDP ? "udp" : "icmp";
+}
+
+/* 443, tcp/443, udp6/53, ping, icmp6. */
+static int service_read(const char *text, struct trace_question *q, struct err *e)
+{
+    static const struct {
+        const char *name;
+        uint8_t protocol;
+    } names[] = {
+        {"tcp", TRACE_TCP}, {"udp", TRACE_UDP}, {"icmp", TRACE_ICMP}, {"ping", TRACE_ICMP}};
+    const char *rest = text;
+    struct uint_range range;
+    q->protocol = TRACE_TCP;
+    for (size_t i = 0; i < ARRAY_LEN(names) && rest == text; i++) {
+        if (strncasecmp(text, names[i].name, strlen(names[i].name)) != 0)
+            continue;
+        q->protocol = names[i].protocol;
+        rest += strlen(names[i].name);
+        if (*rest == '4' || *rest == '6')
+            q->family = (uint8_t)(*rest++ - '0');
+    }
+    if (q->protocol == TRACE_ICMP && *rest == '\0')
+        return 0;
+    if (q->protocol != TRACE_ICMP && (rest == text || *rest++ == '/') && !strchr(rest, '-') &&
+        schema_range_parse(rest, 1, UINT16_MAX, &range) == 0) {
+        q->port = (uint16_t)range.first;
+        return 0;
+    }
+    err_set(e, ERR_USAGE, what("%s is not a protocol and port", text), NULL,
+        fix("write 443, tcp/443, udp/53 or ping; for IPv6, tcp6/443, udp6/53 or ping6"));
+    err_at(e, "/port");
+    return -ERR_USAGE;
+}
+
+/* --- owners of addresses ---------------------------------------------------------------------- */
+
+const struct object *trace_object(const struct intent *in, const char *id)
+{
+    object_id binary;
+    return id && strlen(id) == ID_HEX && hex_decode(id, binary.b, sizeof(binary.b)) == 0
+               ? intent_get(in, &binary)
+               : NULL;
+}
+
+static bool port_address(
+    const struct intent *in, const struct object *port, uint8_t family, struct ip *ret)
+{
+    return family == 4 ? port_ipv4(port, ret) : port_ipv6(in, port, ret);
+}
+
+static bool port_owns(const struct intent *in, const struct object *port, const struct ip *ip)
+{
+    struct ip own;
+    return port_address(in, port, ip->family, &own) && ip_cmp(&own, ip) == 0;
+}
+
+bool trace_port_shares(const struct object *port, const struct ip *ip)
+{
+    struct ip shared;
+    for (size_t i = 0; port_each_shared(port, &i, &shared);)
+        if (ip_cmp(&shared, ip) == 0)
+            return true;
+    return false;
+}
+
+static struct trace_end end_of_port(const struct intent *in, const struct object *port)
+{
+    size_t first = 0;
+    const char *node = intent_each_node_of(in, port, &first);
+    const char *name = object_text(port, "switch", node);
+    struct trace_end end = {
+        .port = port, .network = port_overlay(in, port), .router = port_router(in, port)};
+    if (!end.network && name)
+        end.network = intent_find(in, KIND_SWITCH, name, node, NULL);
+    return end;
+}
+
+const struct object *trace_port_with(
+    const struct intent *in, const struct object *network, const struct ip *ip)
+{
+    const struct object *port;
+    for (size_t i = 0; (port = intent_each(in, KIND_PORT, &i));)
+        if (port_owns(in, port, ip) && end_of_port(in, port).network == network)
+            return port;
+    return NULL;
+}
+
+struct trace_end trace_end_in(
+    const struct intent *in, const struct object *router, const struct ip *ip)
+{
+    const struct object *overlay = router_overlay_of(in, router, ip), *other;
+    const struct object *port = overlay ? trace_port_with(in, overlay, ip) : NULL;
+    for (size_t i = 0; overlay && !port && (other = overlay_each_port(in, overlay, &i));)
+        port = trace_port_shares(other, ip) ? other : NULL;
+    return (struct trace_end){.port = port,
+        .network = overlay,
+        .router = router,
+        .ip = *ip,
+        .is_borrowed = port && !port_owns(in, port, ip)};
+}
+
+static bool lists_address(const struct value *list, const struct ip *ip)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        const char *text = value_is(list->v[i], VALUE_TEXT) ? list->v[i]->s : "";
+        struct prefix p;
+        uint16_t port;
+        bool is_host = prefix_parse(text, &p) == 0 ? p.len == ip_bits(&p.ip)
+                                                   : ip_port_parse(text, 1, &p.ip, &port) == 0;
+        if (is_host && ip_cmp(&p.ip, ip) == 0)
+            return true;
+    }
+    return false;
+}
+
+const struct object *trace_node_with(const struct intent *in, const struct ip *ip)
+{
+    const struct object *node;
+    for (size_t i = 0; (node = intent_each(in, KIND_NODE, &i));)
+        if (lists_address(value_get(node->spec, "addresses"), ip) ||
+            lists_address(value_get(node->spec, HOST_ADDRESSES_FIELD), ip))
+            return node;
+    return NULL;
+}
+
+const struct object *trace_router_with(const struct intent *in, const struct ip *ip)
+{
+    const struct object *router;
+    for (size_t i = 0; (router = intent_each(in, KIND_ROUTER, &i));) {
+        struct exit_addresses l;
+        bool has = false;
+        exit_addresses_of(router, &l);
+        for (size_t k = 0; k < l.n; k++)
+            has |= ip_cmp(&l.v[k].ip, ip) == 0;
+        free(l.v);
+        if (has)
+            return router;
+    }
+    return NULL;
+}
+
+/* --- endpoints -------------------------------------------------------------------------------- */
+
+/* [SCOPE/]NAME[@ADDRESS] or [SCOPE/]ADDRESS. */
+struct spelling {
+    const char *text;
+    struct err_text scope, name; /* name is empty for an address */
+    struct ip ip;
+};
+
+static struct spelling spelling_of(const char *text)
+{
+    struct spelling s = {.text = text};
+    const char *slash = strchr(text, '/'), *rest = slash ? slash + 1 : text;
+    const char *at = strrchr(rest, '@');
+    struct ip ip;
+    err_text_format(&s.scope, "%.*s", slash ? (int)(slash - text) : 0, text);
+    if (ip_parse(at ? at + 1 : rest, &ip) < 0) {
+        err_text_format(&s.name, "%s", rest);
+        return s;
+    }
+    s.ip = ip;
+    err_text_format(&s.name, "%.*s", at ? (int)(at - rest) : 0, rest);
+    return s;
+}
+
+const char *trace_name_in(const char *text, struct err_text *ret)
+{
+    *ret = spelling_of(text).name;
+    return ret->s;
+}
+
+struct search {
+    const struct intent *in;
+    const struct spelling *s;
+    const struct value *ids;       /* of the ports of running guests that have the name */
+    const struct trace_end *other; /* the other endpoint, as far as it is known */
+};
+
+static bool is_in_scope(const struct search *x, const struct object *port)
+{
+    const char *scope = x->s->scope.s;
+    struct trace_end end = end_of_port(x->in, port);
+    return !scope[0] || (intent_node(x->in, scope) && intent_on_node(x->in, port, scope)) ||
+           (end.router && ifname_same(end.router->name, scope)) ||
+           (end.network && ifname_same(end.network->name, scope));
+}
+
+static bool has_name(const struct search *x, const struct object *port)
+{
+    const char *name = x->s->name.s, *owner = value_get_text(port->spec, "owner");
+    const struct object *router = strchr(name, '.') ? port_router(x->in, port) : NULL;
+    for (size_t i = 0; value_is(x->ids, VALUE_LIST) && i < x->ids->n; i++)
+        if (strcmp(x->ids->v[i]->s, ID_TEXT(&port->id)) == 0)
+            return true;
+    return (owner && strcmp(owner, name) == 0) ||
+           (router && strcasecmp(name, what("%s.%s.internal", port->name, router->name)) == 0);
+}
+
+static bool is_beside(const struct trace_end *a, const struct trace_end *b)
+{
+    return a->router ? a->router == b->router : a->network && a->network == b->network;
+}
+
+/* 0: the port is not meant. A port's name ranks above a guest's, and an own address above a shared
+ * one. A guest may have ports in several networks: that of the other endpoint ranks first. */
+static unsigned rank_of(const struct search *x, const struct object *port)
+{
+    const struct spelling *s = x->s;
+    bool first = s->name.s[0] ? ifname_same(port->name, s->name.s) : port_owns(x->in, port, &s->ip);
+    bool second = s->name.s[0] ? has_name(x, port) : trace_port_shares(port, &s->ip);
+    if ((!first && !second) || !is_in_scope(x, port))
+        return 0;
+    struct trace_end end = end_of_port(x->in, port);
+    unsigned beside = is_beside(&end, x->other);
+    return s->name.s[0] ? 1 + beside + 2u * first : 1 + first + 2 * beside;
+}
+
+/* How the port is written so that it differs from its rival. */
+static const char *spelled_out(const struct search *x, const struct object *port,
+    const struct object *rival, struct err_text *ret)
+{
+    char ip[IP_TEXT];
+    size_t first = 0;
+    const char *node = ifname_same(port->name, rival->name)
+                           ? intent_each_node_of(x->in, port, &first)
+                           : NULL;
+    return err_text_format(ret, "%s%s%s%s%s", node ? node : "", node ? "/" : "", port->name,
+        x->s->ip.family ? "@" : "", x->s->ip.family ? ip_format(&x->s->ip, ip) : "");
+}
+
+/* *ret is NULL if no port is meant. Errors: ERR_USAGE. */
+static int port_search(const struct search *x, const struct object **ret, struct err *e)
+{
+    const struct object *port, *best = NULL, *rival = NULL;
+    struct err_text one, other;
+    unsigned most = 0;
+    for (size_t i = 0; (port = intent_each(x->in, KIND_PORT, &i));) {
+        unsigned rank = rank_of(x, port);
+        if (rank > most) {
+            most = rank;
+            best = port;
+            rival = NULL;
+        } else if (rank == most && best) {
+            rival = port;
+        }
+    }
+    if (rival)
+        return err_set(e, ERR_USAGE, what("%s matches several ports", x->s->text), NULL,
+            offer(fix("write %s or %s", spelled_out(x, best, rival, &one),
+                      spelled_out(x, rival, best, &other)),
+                action_list(KIND_PORT, NULL)));
+    if (best && vale_named_by(best))
+        return err_set(e, ERR_USAGE, what("port %s is on a fast switch", best->name),
+            why("packets are traced only between ports of switches and overlays"),
+            offer(fix("trace the path to the port instead"),
+                action_call(NULL, "why", "what", best->name)));
+    *ret = best;
+    return 0;
+}
+
+static int end_read(const struct search *x, struct trace_end *ret, struct err *e)
+{
+    const struct spelling *s = x->s;
+    const struct object *port = NULL;
+    const struct object *router = s->scope.s[0]
+                                      ? intent_find(x->in, KIND_ROUTER, s->scope.s, NULL, NULL)
+                                      : x->other->router;
+    if (s->ip.family &&
+        (ip_is_multicast(&s->ip) || (s->ip.family == 6 && ip_is_link_local(&s->ip))))
+        return err_set(e, ERR_USAGE, what("%s cannot be traced", s->text),
+            why("multicast and IPv6 link-local addresses do not identify a guest"),
+            fix("use the name of a port, or its address in the subnet"));
+    int r = port_search(x, &port, e);
+    if (r < 0)
+        return r;
+    bool is_inside = !s->name.s[0] && router && router_overlay_of(x->in, router, &s->ip);
+    if (is_inside && (!port || port_router(x->in, port) != router)) {
+        *ret = trace_end_in(x->in, router, &s->ip);
+        return 0;
+    }
+    if (!port && (s->name.s[0] || s->scope.s[0]))
+        return err_set(e, ERR_NOT_FOUND, what("%s was not found", s->text),
+            why("an endpoint is an IP address, or the name of a port or of its guest"),
+            offer(fix("check the name; a guest needs a port object to be traced"),
+                action_list(KIND_PORT, NULL)));
+    *ret = port ? end_of_port(x->in, port) : (struct trace_end){0};
+    ret->ip = s->ip;
+    ret->is_borrowed = port && s->ip.family && !port_owns(x->in, port, &s->ip);
+    return 0;
+}
+
+/* An endpoint that is clear by itself is read first, because it settles what the other means. */
+static int ends_read(const struct intent *in, const struct value *params,
+    const struct value *guests, struct trace_question *q, struct err *e)
+{
+    static const char *const members[] = {"from", "to"};
+    struct trace_end *ends[] = {&q->from, &q->to}, nothing = {0};
+    struct spelling s[2];
+    struct search x[2];
+    for (size_t i = 0; i < 2; i++) {
+        s[i] = spelling_of(value_get_text(params, members[i]));
+        x[i] = (struct search){in, &s[i], value_get(guests, s[i].name.s), &nothing};
+    }
+    size_t first = (!s[0].name.s[0] && !s[0].scope.s[0] && (s[1].name.s[0] || s[1].scope.s[0])) ||
+                   end_read(&x[0], ends[0], NULL) == -ERR_USAGE;
+    for (size_t i = first, n = 0; n < 2; i = !i, n++) {
+        x[i].other = n ? ends[!i] : &nothing;
+        int r = end_read(&x[i], ends[i], e);
+        if (r < 0) {
+            err_at(e, "/%s", members[i]);
+            return r;
+        }
+    }
+    /* A guest's packet to an address outside its tenant takes the exit, whoever else has it. */
+    if (q->from.router && q->to.router != q->from.router && !s[1].name.s[0] && !s[1].scope.s[0] &&
+        q->to.port && !q->to.router)
+        q->to = (struct trace_end){.ip = q->to.ip};
+    return 0;
+}
+
+static bool lacks_ipv4(const struct intent *in, const struct trace_end *end)
+{
+    struct ip ip;
+    return end->port && !port_ipv4(end->port, &ip) && port_ipv6(in, end->port, &ip);
+}
+
+static int family_settle(const struct intent *in, struct trace_question *q, struct err *e)
+{
+    struct trace_end *ends[] = {&q->from, &q->to};
+    for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
+        uint8_t family = ends[i]->ip.family;
+        if (family && q->family && family != q->family)
+            return err_set(e, ERR_USAGE, what("the packet cannot be both IPv4 and IPv6"), NULL,
+                fix("use addresses and a protocol of one IP family"));
+        q->family = family ? family : q->family;
+    }
+    if (!q->family)
+        q->family = lacks_ipv4(in, &q->from) || lacks_ipv4(in, &q->to) ? 6 : 4;
+    for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
+        struct ip ip;
+        if (!ends[i]->ip.family && port_address(in, ends[i]->port, q->family, &ip))
+            ends[i]->ip = ip;
+    }
+    if (q->protocol == TRACE_ICMP && q->family == 6)
+        q->protocol = TRACE_ICMP6;
+    return 0;
+}
+
+int trace_question_read(const struct intent *in, const struct value *params,
+    const struct value *guests, struct trace_question *ret, struct err *e)
+{
+    struct trace_question q = {0};
+    const char *service = value_get_text(params, "port");
+    int r = service_read(service ? service : "ping", &q, e);
+    if (r < 0 || (r = ends_read(in, params, guests, &q, e)) < 0 ||
+        (r = family_settle(in, &q, e)) < 0)
+        return r;
+    if (!q.from.port && q.from.router)
+        return err_set(e, ERR_NOT_FOUND,
+            what("no port has the address %s", value_get_text(params, "from")),
+            why("the address is in a subnet of router %s", q.from.router->name),
+            offer(fix("name the port that sends the packet, as PORT@ADDRESS"),
+                action_list(KIND_PORT, NULL)));
+    if (!q.from.port && !q.to.port && !q.to.router && !trace_router_with(in, &q.to.ip) &&
+        !trace_node_with(in, &q.to.ip))
+        return err_set(e, ERR_NOT_FOUND, what("neither endpoint is in the cluster"),
+            why("no port has either address, and no router or node has the destination address"),
+            offer(fix("name a port as one of the endpoints"), action_list(KIND_PORT, NULL)));
+    if (q.from.port && q.from.port == q.to.port)
+        return err_set(e, ERR_USAGE, what("both endpoints are port %s", q.to.port->name),
+            why("such a packet does not leave its guest"), fix("name two different endpoints"));
+    *ret = q;
+    return 0;
+}

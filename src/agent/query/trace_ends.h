@@ -1,0 +1,47 @@
+/* trace_ends.h: reads the question of a trace: its two endpoints and its packet. Pure. */
+#ifndef KAR_AGENT_QUERY_TRACE_ENDS_H
+#define KAR_AGENT_QUERY_TRACE_ENDS_H
+
+#include "intent/intent.h"
+
+enum { TRACE_ICMP = 1, TRACE_TCP = 6, TRACE_UDP = 17, TRACE_ICMP6 = 58 };
+
+struct trace_end {
+    const struct object *port;    /* NULL: no port has the address */
+    const struct object *network; /* the port's switch or overlay; NULL: a bridge of the host */
+    const struct object *router;  /* of the port, or the one whose subnet has the address */
+    const char *node;             /* of the port's guest; set by the caller */
+    struct ip ip;                 /* family 0: not known */
+    bool is_borrowed;             /* PORT@ADDRESS with an address that is not the port's own */
+};
+
+struct trace_question {
+    struct trace_end from, to;
+    uint8_t family, protocol;
+    uint16_t port;
+};
+
+/* `params` are those of the method. `guests` maps names of running guests to lists of port IDs, and
+ * may be NULL. Errors: ERR_USAGE, ERR_NOT_FOUND. */
+int trace_question_read(const struct intent *in, const struct value *params,
+    const struct value *guests, struct trace_question *ret, struct err *e);
+/* The name in an endpoint, without its node and address. */
+const char *trace_name_in(const char *text, struct err_text *ret);
+
+/* "tcp", "udp" or "icmp". */
+const char *trace_protocol_name(uint8_t protocol);
+/* NULL: the intent has no object with this hexadecimal ID, or `id` is NULL. */
+const struct object *trace_object(const struct intent *in, const char *id);
+/* The port of a switch or overlay that has this address as its own; NULL: none. */
+const struct object *trace_port_with(
+    const struct intent *in, const struct object *network, const struct ip *ip);
+bool trace_port_shares(const struct object *port, const struct ip *ip);
+/* The guest with this address in a router: its port, or else the first port that shares it. */
+struct trace_end trace_end_in(
+    const struct intent *in, const struct object *router, const struct ip *ip);
+/* The node whose host has the address; NULL: none. */
+const struct object *trace_node_with(const struct intent *in, const struct ip *ip);
+/* The router that has the address on its exit switch; NULL: none. */
+const struct object *trace_router_with(const struct intent *in, const struct ip *ip);
+
+#endif

@@ -1,0 +1,288 @@
+/* trace_exit.c: the steps of a trace through a router's exit, in both directions. */
+#include <string.h>
+
+#include "agent/query/trace_walk.h"
+#include "intent/router_exit.h"
+#include "schema/action.h"
+
+static enum forward_type forward_type_of(const struct walk *w)
+{
+    return !w->port ? FORWARD_ADDRESS : w->q->protocol == TRACE_TCP ? FORWARD_TCP : FORWARD_UDP;
+}
+
+static const char *target_text(const struct ip *ip, uint16_t port, struct err_text *ret)
+{
+    char text[IP_PORT_TEXT];
+    if (!ip->family)
+        return err_text_format(ret, "port %u of the host", port);
+    return err_text_format(ret, "%s", ip_port_format(ip, port, 0, text));
+}
+
+static struct value *exit_step(struct walk *w, const struct object *router, const char *node)
+{
+    struct value *step = walk_step(w, node, "exit", router->name, NULL);
+    if (node)
+        walk_check(w, step, "exit", router);
+    return step;
+}
+
+/* false: the router has no exit for the packet's family. */
+static bool exit_exists(struct walk *w, const struct object *router, const char *node)
+{
+    if (exit_has_family(w->in, router, w->q->family))
+        return true;
+    struct value *step = walk_router(w, router, node, NULL);
+    if (router_exit_of(router).type == EXIT_NONE)
+        step_drop(step, what("router %s has no exit", router->name),
+            why("its guests reach only each other, and cannot be reached from outside"),
+            offer(fix("give the router an exit"),
+                action_set("add-exit", router, "exit", value_text("host"))));
+    else
+        step_drop(step,
+            what("the exit of router %s has no IPv%u address", router->name, w->q->family),
+            why("an exit carries only the IP families for which it has an address"),
+            offer(fix("give the router such an address and a gateway on its exit switch"),
+                action_show(router)));
+    return false;
+}
+
+/* The exit node that the guests of `node` use. NULL: none is active. */
+static const char *exit_node_for(struct walk *w, const struct object *router, const char *node)
+{
+    if (router_exit_of(router).nodes_n == 0)
+        return node;
+    const char *active = w->cluster->exit_node(w->cluster->ctx, router);
+    struct value *step = walk_router(
+        w, router, node, active ? what("the active exit node is %s", active) : NULL);
+    value_set_text(value_get(step, "check"), "type", "exit-node");
+    if (!active)
+        step_drop(step, what("router %s has no active exit node", router->name),
+            why("its exit nodes are down, have no link, or are still electing one"),
+            offer(fix("check the router on its exit nodes"), action_show(router)));
+    return active;
+}
+
+/* Translates the destination, and continues to the guest. */
+static void walk_forward(
+    struct walk *w, struct value *step, const struct object *router, const struct router_forward *f)
+{
+    struct err_text outside, inside;
+    uint16_t port = f->type == FORWARD_ADDRESS ? w->port : f->to_port;
+    value_set_text(step, "note",
+        what("forward %zu translates %s to %s", f->index + 1,
+            target_text(&w->dst, w->port, &outside), target_text(&f->to, port, &inside)));
+    value_set_int(step, "forward", (int64_t)f->index);
+    w->dst = f->to;
+    w->port = port;
+    if (!w->q->to.port || w->q->to.router != router)
+        w->q->to = trace_end_in(w->in, router, &f->to);
+    if (w->q->to.network)
+        walk_inside(w, value_get_text(step, "node"), NULL);
+    else
+        step_drop(step, what("%s is in no subnet of router %s", IP_OF(&f->to), router->name), NULL,
+            offer(fix("correct the forward"), action_show(router)));
+}
+
+/* --- outwards --------------------------------------------------------------------------------- */
+
+/* The router that publishes the packet's port on its hosts; NULL: none. */
+static const struct object *router_publishing(const struct walk *w, struct router_forward *ret)
+{
+    const struct object *router;
+    for (size_t i = 0; (router = intent_each(w->in, KIND_ROUTER, &i));)
+        if (router_exit_of(router).type == EXIT_HOST &&
+            exit_forward_of(router, &w->dst, forward_type_of(w), w->port, ret))
+            return router;
+    return NULL;
+}
+
+/* A host takes its own published ports before the filter for guests applies. */
+static bool is_published_on(const struct walk *w, const struct router_exit *x, const char *node)
+{
+    struct router_forward f;
+    const struct object *host = trace_node_with(w->in, &w->dst);
+    return x->type == EXIT_HOST && host && strcmp(host->name, node) == 0 &&
+           router_publishing(w, &f);
+}
+
+static void drop_blocked(const struct walk *w, struct value *step, const struct blocked_prefix *b)
+{
+    char prefix[PREFIX_TEXT];
+    const struct object *node = trace_node_with(w->in, &w->dst);
+    prefix_format(&b->prefix, prefix);
+    step_drop(step, what("the exit blocks %s", IP_OF(&w->dst)),
+        node ? why("it is an address of node %s, and guests must not reach the hosts", node->name)
+        : b->reason == BLOCKED_RESERVED
+            ? why("%s is a reserved range", prefix)
+            : why("%s is an underlay, where a guest could send into other tenants", prefix),
+        fix("run the service in a guest, or at an address outside the hosts and their underlay"));
+}
+
+static void leave(struct walk *w, struct value *step, const struct object *router, const char *node)
+{
+    const struct router_exit x = router_exit_of(router);
+    const struct prefix *own = w->q->family == 4 ? &x.address4 : &x.address6;
+    const struct ip guest = w->src;
+    w->src = exit_source_of(router, &guest);
+    value_set_text(step, "note",
+        ip_cmp(&w->src, &guest) == 0
+            ? "routes without NAT"
+            : what("translates the source to %s",
+                  w->src.family ? IP_OF(&w->src) : "an address of the host"));
+    if (x.type == EXIT_HOST) {
+        value_set_text(value_get(step, "check"), "address", IP_OF(&w->dst));
+        walk_outside(w);
+        return;
+    }
+    if (!prefix_contains(own, &w->dst) && !(w->q->family == 4 ? x.gateway4 : x.gateway6).family) {
+        step_drop(step, what("router %s has no IPv%u gateway", router->name, w->q->family),
+            why("%s is not in the subnet of its outside address", IP_OF(&w->dst)),
+            offer(fix("give the router the next hop on its exit switch"), action_show(router)));
+        return;
+    }
+    const struct object *network = intent_find(w->in, KIND_SWITCH, x.switch_name, node, NULL);
+    if (network && !walk_uplink(w, network, node, true) && !w->q->to.port &&
+        !trace_router_with(w->in, &w->dst))
+        step_doubt(w->steps->v[w->steps->n - 1],
+            "whether a guest or the host forwards the packet; the switch has no uplink");
+    walk_outside(w);
+}
+
+void walk_exit_out(struct walk *w)
+{
+    const struct trace_end *from = &w->q->from;
+    const struct router_exit x = router_exit_of(from->router);
+    struct blocked_prefix blocked;
+    struct router_forward f;
+    if (!exit_exists(w, from->router, from->node))
+        return;
+    const char *node = exit_node_for(w, from->router, from->node);
+    if (!node)
+        return;
+    if (strcmp(node, from->node) != 0) /* the router's own VNI takes the overlay's path */
+        walk_tunnel(w, from->network, from->node, node, NULL);
+    struct value *step = exit_step(w, from->router, node);
+    if (trace_router_with(w->in, &w->dst) == from->router) {
+        if (!exit_forward_of(from->router, &w->dst, forward_type_of(w), w->port, &f)) {
+            walk_exit_in(w);
+            return;
+        }
+        w->src = w->q->family == 4 ? x.address4.ip : x.address6.ip;
+        walk_forward(w, step, from->router, &f);
+    } else if (!is_published_on(w, &x, node) && exit_blocks(w->in, &w->dst, &blocked)) {
+        drop_blocked(w, step, &blocked);
+    } else {
+        leave(w, step, from->router, node);
+    }
+}
+
+/* --- inwards ---------------------------------------------------------------------------------- */
+
+/* The forward that leads to the destination's own address and port. */
+static bool forward_to(
+    const struct walk *w, const struct object *router, struct router_forward *ret)
+{
+    for (size_t i = 0; router_each_forward(router, &i, ret);)
+        if (ip_cmp(&ret->to, &w->dst) == 0 &&
+            (ret->type == FORWARD_ADDRESS ||
+                (ret->type == forward_type_of(w) && ret->to_port == w->port)))
+            return true;
+    return false;
+}
+
+static void drop_unforwarded(
+    const struct walk *w, struct value *step, const struct object *router, bool is_inside)
+{
+    struct err_text service;
+    struct value *action = NULL;
+    if (is_inside && w->port) {
+        struct value *f = value_map();
+        value_set_int(f, trace_protocol_name(w->q->protocol), w->port);
+        value_set_text(f, "to", IP_OF(&w->dst));
+        action = action_set("add-forward", router, "forwards", list_with(router, "forwards", f));
+    }
+    step_drop(step,
+        what("router %s has no forward for %s to %s", router->name, walk_service(w, &service),
+            IP_OF(&w->dst)),
+        why("a connection from outside reaches a guest only through a port forward or a floating "
+            "address"),
+        offer(fix("add a %s to the router", w->port ? "forward" : "floating address"), action,
+            action_show(router)));
+}
+
+/* The exit step of a packet from outside, after the exit switch. NULL: the packet ends before. */
+static struct value *enter(
+    struct walk *w, const struct object *router, const struct trace_end *guest)
+{
+    const struct router_exit x = router_exit_of(router);
+    size_t first = 0;
+    const char *home = guest->port ? w->cluster->guest_node(w->cluster->ctx, guest->port)
+                                   : intent_each_node_of(w->in, router, &first);
+    const char *node = exit_exists(w, router, home) ? exit_node_for(w, router, home) : NULL;
+    if (!node)
+        return NULL;
+    const struct object *network = x.type == EXIT_SWITCH
+                                       ? intent_find(w->in, KIND_SWITCH, x.switch_name, node, NULL)
+                                       : NULL;
+    if (network && w->q->from.router != router)
+        walk_uplink(w, network, node, false);
+    return exit_step(w, router, node);
+}
+
+static void enter_to_guest(struct walk *w, const struct object *router)
+{
+    struct router_forward f;
+    struct value *step = enter(w, router, &w->q->to);
+    if (!step)
+        return;
+    if (!router_exit_of(router).nat) {
+        value_set_text(step, "note", "routes without NAT");
+        walk_inside(w, value_get_text(step, "node"), NULL);
+    } else if (forward_to(w, router, &f)) {
+        w->dst = f.address;
+        w->port = f.type == FORWARD_ADDRESS ? w->port : f.port;
+        walk_forward(w, step, router, &f);
+    } else {
+        drop_unforwarded(w, step, router, true);
+    }
+}
+
+static void enter_by_address(struct walk *w, const struct object *router, const struct object *host)
+{
+    struct router_forward f;
+    bool found = exit_forward_of(router, &w->dst, forward_type_of(w), w->port, &f);
+    struct trace_end guest = found ? trace_end_in(w->in, router, &f.to) : (struct trace_end){0};
+    struct value *step = enter(w, router, &guest);
+    const char *node = value_get_text(step, "node");
+    if (!step)
+        return;
+    if (host && node && strcmp(host->name, node) != 0)
+        step_drop(step, what("the forward is open on %s, not on %s", node, host->name),
+            why("with the exit host, a forward is open only where the guest's packets leave"),
+            fix("connect to an address of %s", node));
+    else if (!found && !w->port)
+        value_set_text(step, "note", "the router itself answers the ping");
+    else if (!found)
+        drop_unforwarded(w, step, router, false);
+    else
+        walk_forward(w, step, router, &f);
+}
+
+bool walk_exit_in(struct walk *w)
+{
+    struct router_forward f;
+    struct err_text service;
+    const struct object *router = trace_router_with(w->in, &w->dst);
+    const struct object *host = router ? NULL : trace_node_with(w->in, &w->dst);
+    if (host)
+        router = router_publishing(w, &f);
+    if (w->q->to.router)
+        enter_to_guest(w, w->q->to.router);
+    else if (router)
+        enter_by_address(w, router, host);
+    else if (host)
+        step_doubt(walk_step(w, host->name, "node", host->name,
+                       what("no router forwards %s", walk_service(w, &service))),
+            "the host's own services and firewall");
+    return w->q->to.router || router || host;
+}

@@ -1,0 +1,239 @@
+/* trace_filter.c: the steps of a trace at a port's guard and firewalls. */
+#include <string.h>
+
+#include "agent/query/trace_walk.h"
+#include "intent/firewall.h"
+#include "intent/firewall_verdict.h"
+#include "intent/guest_port.h"
+#include "intent/router.h"
+#include "intent/words.h"
+#include "schema/action.h"
+
+/* --- the guard -------------------------------------------------------------------------------- */
+
+enum { DHCP_CLIENT_PORT = 68, DHCP6_CLIENT_PORT = 546 };
+
+static bool is_in_overlay(const struct trace_end *end)
+{
+    return end->network && end->network->kind == KIND_OVERLAY;
+}
+
+static bool is_in_subnet(const struct trace_end *end)
+{
+    struct prefix subnet;
+    return is_in_overlay(end) && overlay_subnet(end->network, end->ip.family, &subnet) &&
+           prefix_contains(&subnet, &end->ip);
+}
+
+static bool is_gateway(const struct trace_end *end)
+{
+    struct prefix gateway;
+    return end->router && overlay_gateway(end->network, end->ip.family, &gateway) &&
+           ip_cmp(&gateway.ip, &end->ip) == 0;
+}
+
+/* As netcfg/kinds/port_guard.c. Guests choose private IPv6 addresses, so with a router any that is
+ * free in the subnet is admitted. */
+static bool guard_admits(const struct walk *w, const struct trace_end *end)
+{
+    struct prefix subnet;
+    struct ip own;
+    if (end->ip.family && (!end->is_borrowed || trace_port_shares(end->port, &end->ip)))
+        return true;
+    if (end->router)
+        return end->ip.family == 6 && is_in_subnet(end) && !is_gateway(end) &&
+               !trace_end_in(w->in, end->router, &end->ip).port;
+    return !port_ipv4(end->port, &own) && !port_ipv6(w->in, end->port, &own) &&
+           !(is_in_overlay(end) && overlay_subnet(end->network, 4, &subnet));
+}
+
+static void guard_drop(const struct walk *w, struct value *step, const struct trace_end *end)
+{
+    const struct object *port = end->port;
+    if (!end->ip.family) {
+        step_drop(step, what("port %s lists no IPv%u address", port->name, w->q->family),
+            why("its guard admits only the addresses that the port lists"),
+            offer(fix("give the port such an address, or write a shared one as PORT@ADDRESS"),
+                action_show(port)));
+        return;
+    }
+    const struct object *owner = trace_port_with(w->in, end->network, &end->ip);
+    bool can_share = !owner && !is_gateway(end) && is_in_subnet(end);
+    step_drop(step, what("the guard of port %s drops packets from %s", port->name, IP_OF(&end->ip)),
+        owner             ? why("that address belongs to port %s", owner->name)
+        : is_gateway(end) ? why("that address belongs to the gateway")
+                          : why("the guest may use only the port's own and shared addresses"),
+        can_share
+            ? offer(fix("use the port's own address, or add this one to its shared addresses"),
+                  action_set("share-address", port, "shared",
+                      list_with(port, "shared", value_text(IP_OF(&end->ip)))))
+            : offer(fix("use the port's own address"), action_show(port)));
+}
+
+void walk_guard(struct walk *w, const struct trace_end *end)
+{
+    if (!port_is_guarded(w->in, end->port))
+        return;
+    struct value *step = walk_step(w, end->node, "guard", end->port->name, NULL);
+    walk_check(w, step, "filter", end->port);
+    if (!guard_admits(w, end))
+        guard_drop(w, step, end);
+    else if (end == &w->q->from && w->q->protocol == TRACE_UDP &&
+             w->port == (w->q->family == 4 ? DHCP_CLIENT_PORT : DHCP6_CLIENT_PORT))
+        step_drop(step, what("the guard of port %s drops packets to DHCP clients", end->port->name),
+            why("a guest must not act as a DHCP server"),
+            offer(fix("turn the guard off if this guest is the network's DHCP server"),
+                action_show(end->port)));
+    else
+        value_set_text(step, "note",
+            what("the guest may use %s", end->ip.family ? IP_OF(&end->ip) : "any IP address"));
+}
+
+/* --- firewalls -------------------------------------------------------------------------------- */
+
+static struct value *list_of(struct value *entry)
+{
+    struct value *list = value_list();
+    value_add(list, entry);
+    return list;
+}
+
+/* The narrowest rule that allows the packet. */
+static struct value *rule_for(const struct walk *w, enum firewall_direction d)
+{
+    const struct ip *peer = d == FIREWALL_OUT ? &w->dst : &w->src;
+    struct value *rule = value_map();
+    value_set(rule, trace_protocol_name(w->q->protocol),
+        w->port ? list_of(value_int(w->port)) : value_bool(true));
+    if (peer->family)
+        value_set(rule, firewall_peers_field(d), list_of(value_text(IP_OF(peer))));
+    return rule;
+}
+
+/* A new firewall with only this rule, in addition to the port's others. */
+static struct value *action_new_firewall(
+    const struct walk *w, const struct object *port, enum firewall_direction d)
+{
+    const struct value *listed = value_get(port->spec, "firewall");
+    struct err_text name;
+    unsigned number = 1;
+    if (value_is(listed, VALUE_LIST) && listed->n >= FIREWALLS_LISTED_MAX)
+        return NULL;
+    while (intent_find(w->in, KIND_FIREWALL, err_text_format(&name, "allow%u", number), NULL, NULL))
+        number++;
+    struct value *create = action_document("add-firewall", "create", KIND_FIREWALL, name.s, NULL);
+    return action_then(action_field(create, firewall_direction_field(d), list_of(rule_for(w, d))),
+        action_set(NULL, port, "firewall", list_with(port, "firewall", value_text(name.s))));
+}
+
+/* An action repeats all rules of its firewall, and so fits only a short list. */
+static void firewall_drop(const struct walk *w, struct value *step, const struct object *port,
+    const struct port_firewalls *l, enum firewall_direction d)
+{
+    const char *field = firewall_direction_field(d);
+    const struct ip *peer = d == FIREWALL_OUT ? &w->dst : &w->src;
+    const struct object *firewall = NULL;
+    struct err_text service;
+    for (size_t i = 0; i < l->n && !firewall; i++)
+        firewall = d == FIREWALL_IN || value_get(l->v[i]->spec, field) ? l->v[i] : NULL;
+    struct fix *f = offer(fix("add a rule; it applies to every port that has the firewall"),
+        firewall ? action_set("allow-connection", firewall, field,
+                       list_with(firewall, field, rule_for(w, d)))
+                 : NULL);
+    if (strlen(f->text) == f->advice_n) {
+        *f = *fix("add a rule to a firewall of the port, or give the port a further firewall");
+        offer(f, action_new_firewall(w, port, d), action_show(firewall));
+    }
+    step_drop(step,
+        what("no %s rule of port %s allows %s%s", d == FIREWALL_OUT ? "outbound" : "inbound",
+            port->name, walk_service(w, &service),
+            peer->family ? what(" %s %s", firewall_peers_field(d), IP_OF(peer)) : ""),
+        l->is_missing ? why("the port names a firewall that does not exist, and so allows nothing")
+                      : why("a port with a firewall drops every connection that no rule allows"),
+        f);
+}
+
+static void note_rule(
+    struct value *step, const struct firewall_verdict *v, enum firewall_direction d)
+{
+    struct firewall_rule rule;
+    struct buf text = BUF_INIT;
+    buf_printf(
+        &text, "%s rule %zu allows ", d == FIREWALL_OUT ? "outbound" : "inbound", v->rule + 1);
+    for (size_t i = 0; firewall_each_rule(v->firewall, d, &i, &rule);)
+        if (rule.index == v->rule)
+            firewall_rule_text(&rule, d, &text);
+    value_set_text(step, "name", v->firewall->name);
+    value_set_text(step, "note", buf_cstr(&text));
+    struct value *which = value_set(step, "rule", value_map());
+    value_set_text(which, "direction", firewall_direction_field(d));
+    value_set_int(which, "index", (int64_t)v->rule);
+    buf_done(&text);
+}
+
+static bool rule_has_service(const struct walk *w, const struct firewall_rule *rule)
+{
+    struct uint_range range;
+    const struct value *ports = w->q->protocol == TRACE_TCP ? rule->tcp : rule->udp;
+    for (size_t i = 0; w->port && ports && firewall_each_range(ports, &i, &range);)
+        if (w->port >= range.first && w->port <= range.last)
+            return true;
+    return rule->any_protocol || (!w->port && rule->icmp);
+}
+
+static bool depends_on_peer(
+    const struct walk *w, const struct port_firewalls *l, enum firewall_direction d)
+{
+    struct firewall_rule rule;
+    struct firewall_peer peer;
+    for (size_t i = 0; i < l->n; i++)
+        for (size_t k = 0, first = 0; firewall_each_rule(l->v[i], d, &k, &rule); first = 0)
+            if (rule_has_service(w, &rule) && firewall_each_peer(w->in, &rule, &first, &peer))
+                return true;
+    return false;
+}
+
+static struct ip or_unspecified(const struct walk *w, const struct ip *ip)
+{
+    return ip->family ? *ip : (struct ip){.family = w->q->family};
+}
+
+void walk_firewall(struct walk *w, bool out)
+{
+    const struct trace_end *end = out ? &w->q->from : &w->q->to;
+    const struct trace_end *other = out ? &w->q->to : &w->q->from;
+    const enum firewall_direction d = out ? FIREWALL_OUT : FIREWALL_IN;
+    const struct port_firewalls l = port_firewalls_of(w->in, end->port);
+    const struct firewall_packet packet = {.out = out,
+        .src = or_unspecified(w, &w->src),
+        .dst = or_unspecified(w, &w->dst),
+        .protocol = w->q->protocol,
+        .port = w->port,
+        .peer = out || ip_cmp(&w->src, &other->ip) == 0 ? other->port : NULL};
+    const struct firewall_verdict v = firewall_verdict(w->in, end->port, &packet);
+    struct words names = {{0}};
+    if (v.kind == FIREWALL_NONE)
+        return;
+    for (size_t i = 0; i < l.n; i++)
+        words_add(&names, l.v[i]->name);
+    struct value *step = walk_step(
+        w, end->node, "firewall", l.n ? words_text(&names) : end->port->name, NULL);
+    walk_check(w, step, "filter", end->port);
+    if (end->network)
+        walk_check(w, step, "filter", end->network);
+    for (size_t i = 0; i < l.n; i++)
+        walk_check(w, step, "filter", l.v[i]);
+    if (v.kind == FIREWALL_RULE)
+        note_rule(step, &v, d);
+    else if (v.kind == FIREWALL_BUILT_IN)
+        value_set_text(step, "note", "DHCP, and DNS to the gateway, always pass");
+    else if (v.kind == FIREWALL_OUT_UNSET)
+        value_set_text(step, "note", "no outbound rules, so everything may go out");
+    else if (!(out ? w->dst : w->src).family && depends_on_peer(w, &l, d))
+        step_doubt(step, other->port && !other->ip.family
+                             ? "rules for certain addresses, because the other port lists none; "
+                               "write it as PORT@ADDRESS"
+                             : "rules for certain addresses, because the host chooses the source");
+    else
+        firewall_drop(w, step, end->port, &l, d);
+}

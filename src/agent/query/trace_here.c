@@ -1,0 +1,427 @@
+/* trace_here.c: see query/trace_here.h.
+ *
+ * Only the kernel's state makes a step "dropped". An object's state covers more than this packet,
+ * for example the tunnel to a third node, so it supplies the reason or makes the step "unknown". */
+#include "agent/query/trace_here.h"
+
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/converge/object_state.h"
+#include "agent/converge/tunnel.h"
+#include "agent/probe.h"
+#include "agent/query/trace_path.h"
+#include "agent/query/way_step.h"
+#include "netcfg/kinds/router.h"
+#include "netcfg/kinds/router_exit.h"
+#include "netcfg/state/tunnels.h"
+#include "schema/action.h"
+#include "schema/err_value.h"
+
+enum { CHECK_OBJECTS_MAX = 32 };
+
+struct step_check {
+    struct agent *a;
+    struct way *way; /* the kernel's state and tables */
+    const struct value *params;
+    const struct object *objects[CHECK_OBJECTS_MAX];
+    size_t n;
+    struct value *finding;
+};
+
+/* Returns false, which ends a check. */
+static bool report(struct step_check *c, const char *state, const struct err *reason)
+{
+    value_set_text(c->finding, "state", state);
+    value_set(c->finding, "reason", err_to_value(reason));
+    return false;
+}
+
+static struct value *action_drift(const struct step_check *c)
+{
+    return action_call(NULL, "drift.list", "node", c->a->node);
+}
+
+/* The kernel lacks what `o` needs. The object's state usually knows why. */
+static bool report_lack(struct step_check *c, const struct object *o, const char *what_)
+{
+    struct object_status s;
+    object_status(c->a, o, &s);
+    if (s.state == OBJ_ACTIVE || s.state == OBJ_DEGRADED || !s.reason.what[0])
+        err_set(&s.reason, ERR_BUSY, what_,
+            why("the kernel of %s differs from the configuration", c->a->node),
+            offer(fix("wait for the repair, or check the drift"), action_drift(c)));
+    else
+        err_prefix(&s.reason, "%s", what_);
+    return report(c, "dropped", &s.reason);
+}
+
+/* --- what every check has --------------------------------------------------------------------- */
+
+static bool objects_are_current(struct step_check *c)
+{
+    const struct value *list = value_get(c->params, "objects");
+    struct err e;
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < CHECK_OBJECTS_MAX; i++) {
+        const struct object *o = trace_object(c->a->intent, value_get_text(list->v[i], "id"));
+        const char *rev = value_get_text(list->v[i], "rev");
+        if (!o || !rev || strcmp(rev, ID_TEXT(&intent_entry(c->a->intent, &o->id)->revs[0]->rev)))
+            break;
+        c->objects[c->n++] = o;
+    }
+    if (c->n > 0 && c->n == list->n)
+        return true;
+    err_set(&e, ERR_STALE, what("%s has another version of the configuration", c->a->node),
+        why("a change has not reached every node yet"),
+        offer(fix("try again in a moment, or check the status"),
+            action_call(NULL, "status", NULL, NULL)));
+    return report(c, "unknown", &e);
+}
+
+static bool op_concerns(const struct step_check *c, const struct kop *op, bool filters)
+{
+    if (kop_is_row(op) && kop_row_kind(op) == ROW_RULESET)
+        return filters;
+    if (kop_is_row(op) && kop_row_kind(op) == ROW_ELEMENT && !filters)
+        return false;
+    for (size_t i = 0; i < c->n; i++)
+        if (ID_EQ(&op->object, &c->objects[i]->id) ||
+            (kop_is_row(op) && strcmp(op->row.link, c->objects[i]->name) == 0))
+            return true;
+    return false;
+}
+
+/* Whether reconciliation has nothing left to do for the objects, or for the nftables rules. */
+static bool is_applied(struct step_check *c, bool filters)
+{
+    const struct plan *pending = converge_pending(c->a);
+    char text[KOP_TEXT];
+    struct err e;
+    for (size_t i = 0; i < pending->n; i++) {
+        if (!op_concerns(c, &pending->v[i], filters))
+            continue;
+        kop_format(&pending->v[i], text);
+        err_set(&e, ERR_BUSY, what("the kernel of %s differs from the configuration", c->a->node),
+            why("this operation is still due: %.300s", text),
+            offer(fix("wait for the repair, or resume the node if it is paused"), action_drift(c)));
+        return report(c, "unknown", &e);
+    }
+    return true;
+}
+
+/* A lack of connectivity is that of a tunnel, an uplink or an exit, which have steps of their own,
+ * unless the host's firewall drops bridged packets. */
+static bool is_healthy(struct step_check *c, const struct object *o, bool shows_degraded)
+{
+    struct object_status s;
+    object_status(c->a, o, &s);
+    bool is_health = s.state == OBJ_DEGRADED || s.state == OBJ_NO_CONNECTIVITY;
+    if (s.state == OBJ_NO_CONNECTIVITY && s.reason.code == ERR_BLOCKED &&
+        K_SWITCHES & 1u << o->kind)
+        return report(c, "unknown", &s.reason);
+    if (s.state == OBJ_ACTIVE || (is_health && (!shows_degraded || s.state != OBJ_DEGRADED)))
+        return true;
+    if (!s.reason.what[0])
+        err_set(&s.reason, ERR_BUSY,
+            what("%s %s is %s", schema_kinds[o->kind].name, o->name, object_state_text(s.state)),
+            NULL, offer(fix("try again in a moment"), action_show(o)));
+    return report(c, is_health ? "degraded" : "unknown", &s.reason);
+}
+
+static const struct netlink *link_up(
+    struct step_check *c, const struct object *o, const struct netlink *l, const char *title)
+{
+    if (l && netlink_uint(l, NA_UP))
+        return l;
+    report_lack(c, o, what("%s %s", title, l ? "is down" : "does not exist"));
+    return NULL;
+}
+
+static const struct netlink *own_link_up(struct step_check *c, const struct object *o)
+{
+    return link_up(c, o, way_link_of(c->way, o),
+        what("the interface of %s %s", schema_kinds[o->kind].name, o->name));
+}
+
+/* --- the types -------------------------------------------------------------------------------- */
+
+static bool check_port(struct step_check *c, const struct object *port)
+{
+    const struct netlink *l = own_link_up(c, port);
+    const char *network = object_text(port, "switch", c->a->node);
+    struct err e;
+    if (!l || !network)
+        return false;
+    const struct netlink *bridge = netstate_link(c->way->s, netlink_name(l, NA_MASTER));
+    if (!bridge || !ifname_same(bridge->name, network))
+        return report_lack(c, port, what("port %s is not attached to %s", port->name, network));
+    if (!link_up(c, port, bridge, what("switch %s", bridge->name)))
+        return false;
+    if (l->carrier)
+        return is_applied(c, false) && is_healthy(c, port, false);
+    err_set(&e, ERR_NIC_INACTIVE, what("port %s has no link", port->name),
+        why("the guest is not running, or its interface is down"),
+        offer(fix("start the guest, and bring its interface up"), action_show(port)));
+    return report(c, "dropped", &e);
+}
+
+static bool check_filter(struct step_check *c, const struct object *port)
+{
+    (void)port;
+    bool ok = is_applied(c, true);
+    for (size_t i = 0; ok && i < c->n; i++)
+        ok = c->objects[i]->kind == KIND_FIREWALL ? is_healthy(c, c->objects[i], true) : true;
+    return ok && is_healthy(c, c->objects[0], false);
+}
+
+static bool check_switch(struct step_check *c, const struct object *network)
+{
+    return own_link_up(c, network) && is_applied(c, false) && is_healthy(c, network, false);
+}
+
+/* The first fault from the switch down to the wire. */
+static bool check_uplink(struct step_check *c, const struct object *network)
+{
+    if (!own_link_up(c, network))
+        return false;
+    struct value *params = value_map();
+    value_set_text(params, "what", network->name);
+    value_set_text(params, "segment", ID_TEXT(&network->id));
+    struct value *way = way_here(c->a, params);
+    const struct value *steps = value_get(way, "steps");
+    for (size_t i = 1; i < steps->n; i++) {
+        const struct value *reason = value_get(steps->v[i], "reason");
+        const char *state = value_get_text(steps->v[i], "state");
+        struct err e;
+        if (!reason || strcmp(state, object_state_text(OBJ_ACTIVE)) == 0)
+            continue;
+        err_from_value(reason, &e);
+        bool is_partial = strcmp(state, object_state_text(OBJ_DEGRADED)) == 0;
+        report(c, is_partial ? "degraded" : e.code == ERR_NIC_INACTIVE ? "dropped" : "unknown", &e);
+    }
+    value_free(way);
+    value_free(params);
+    return !value_get(c->finding, "state") && converge_actual(c->a, &c->way->s, NULL) == 0 &&
+           is_applied(c, false) && is_healthy(c, network, false);
+}
+
+static bool check_router(struct step_check *c, const struct object *router)
+{
+    const struct object *overlay;
+    struct router_ids ids;
+    bool has_vrf = netstate_router_ids(c->way->s, router, &ids);
+    if (!link_up(c, router, has_vrf ? netstate_link(c->way->s, ids.vrf) : NULL,
+            what("the VRF of router %s", router->name)))
+        return false;
+    for (size_t i = 0;
+         c->n < CHECK_OBJECTS_MAX && (overlay = router_each_overlay(c->a->intent, router, &i));)
+        c->objects[c->n++] = overlay; /* they have the gateways */
+    return is_applied(c, true) && is_healthy(c, router, true);
+}
+
+static const char *kernel_exit_node(const struct step_check *c, const struct object *router)
+{
+    int at = netstate_exit_node(c->way->s, c->a->intent, router, c->a->node);
+    return at >= 0 ? router_exit_of(router).nodes[at] : "";
+}
+
+static bool check_exit_node(struct step_check *c, const struct object *router)
+{
+    value_set_text(c->finding, "exit_node", kernel_exit_node(c, router));
+    return check_router(c, router);
+}
+
+static bool check_exit(struct step_check *c, const struct object *router)
+{
+    const struct probe_wire *kernel = c->a->opt.gateway_probe;
+    const char *address = value_get_text(c->params, "address");
+    struct probe_route route;
+    struct err e;
+    struct ip ip;
+    for (enum exit_link end = EXIT_INNER; end <= EXIT_OUTER; end++)
+        if (!link_up(c, router, netstate_exit_link(c->way->s, &router->id, end),
+                what("the exit interface of router %s", router->name)))
+            return false;
+    if (router_exit_of(router).nodes_n && strcmp(kernel_exit_node(c, router), c->a->node) != 0) {
+        err_set(&e, ERR_BUSY, what("%s is not the active exit node", c->a->node),
+            why("the guest's node has not learned of a failover, or no exit node works"),
+            offer(fix("try again in a moment, or check the router"), action_show(router)));
+        return report(c, "dropped", &e);
+    }
+    if (address && kernel && ip_parse(address, &ip) == 0 && !trace_node_with(c->a->intent, &ip) &&
+        !kernel->route(kernel->ctx, &ip, &route)) {
+        err_set(&e, ERR_UNREACHABLE, what("%s has no route to %s", c->a->node, address),
+            why("with the exit host, guests use the routes of the host"),
+            offer(fix("give the host a gateway or a route"), action_nics(c->a->node)));
+        return report(c, "dropped", &e);
+    }
+    return check_router(c, router);
+}
+
+static bool tunnel_reaches(struct step_check *c, const struct object *overlay, const char *peer)
+{
+    struct value *ends = tunnel_ends_value(c->a, &overlay->id);
+    const char *state = "unknown";
+    struct object_status s;
+    for (size_t i = 0; ends && i < ends->n; i++) {
+        const char *node = value_get_text(ends->v[i], "node");
+        if (node && strcmp(node, peer) == 0)
+            state = value_get_text(ends->v[i], "state");
+    }
+    bool is_unknown = strcmp(state, "unknown") == 0,
+         works = is_unknown || !strcmp(state, "reached");
+    if (is_unknown)
+        value_set_text(c->finding, "unchecked",
+            what("the tunnel to %.64s, from which no keepalive was received", peer));
+    object_status(c->a, overlay, &s);
+    bool is_explained = s.state != OBJ_ACTIVE &&
+                        (!s.reason.peer[0] || !strcmp(s.reason.peer, peer));
+    if (!works && !is_explained)
+        err_set(&s.reason, ERR_UNREACHABLE, what("the tunnel to %.64s is %s", peer, state),
+            why("its keepalives do not arrive in both directions"),
+            offer(fix("trace the overlay to find the cause"),
+                action_call(NULL, "why", "what", overlay->name)));
+    value_free(ends);
+    if (!works)
+        return report(c, "dropped", &s.reason);
+    if (s.state == OBJ_DEGRADED && strcmp(s.reason.peer, peer) == 0)
+        report(c, "degraded", &s.reason);
+    return true;
+}
+
+/* A routed overlay floods no unknown unicast, and an entry for another node misleads any overlay.
+ */
+static bool entry_leads_to(struct step_check *c, const struct object *overlay,
+    const struct netlink *bridge, const char *peer)
+{
+    const char *mac = value_get_text(c->params, "mac");
+    struct err e;
+    c->way->t->is_mac = mac && mac_parse(mac, &c->way->t->mac) == 0;
+    const struct learned_mac *m = way_learned(c->way, bridge, MAC_FROM_TUNNEL);
+    const char *behind = m ? way_end_node(c->way, m) : NULL;
+    if (behind ? strcmp(behind, peer) == 0
+               : m || !c->way->t->is_mac || !overlay_is_routed(overlay) || !c->way->macs.n)
+        return true;
+    err_set(&e, ERR_STALE,
+        behind ? what("%s forwards %s to %s, not to %.64s", c->a->node, mac, behind, peer)
+               : what("%s has no forwarding entry for %s", c->a->node, mac),
+        why("the guest has moved or has just started, or two guests have its MAC address"),
+        offer(fix("send a frame from the destination, or trace its MAC address"),
+            action_call(NULL, "why", "what", mac)));
+    return report(c, "unknown", &e);
+}
+
+static bool check_tunnel(struct step_check *c, const struct object *overlay)
+{
+    const struct netstate *s = c->way->s;
+    const struct netlink *bridge = own_link_up(c, overlay), *tunnel = NULL;
+    const char *peer = value_get_text(c->params, "peer");
+    if (!bridge || !peer)
+        return false;
+    for (const struct netlink *l = s->links.v; l < s->links.v + s->links.n && !tunnel; l++)
+        if (netlink_is_tunnel(l) && strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0)
+            tunnel = l;
+    return link_up(c, overlay, tunnel, what("the tunnel device of overlay %s", overlay->name)) &&
+           tunnel_reaches(c, overlay, peer) && is_applied(c, false) &&
+           is_healthy(c, overlay, false) && entry_leads_to(c, overlay, bridge, peer);
+}
+
+/* No port lists the destination, but a guest without a guard, or with IPv6, may have chosen it. */
+static bool check_neighbour(struct step_check *c, const struct object *overlay)
+{
+    const char *address = value_get_text(c->params, "address");
+    struct way_target *t = c->way->t;
+    struct err e;
+    if (!address || ip_parse(address, &t->ip) < 0)
+        return false;
+    for (size_t i = 0; i < c->way->neighbours.n; i++) {
+        const struct neighbour *n = &c->way->neighbours.v[i];
+        if (ip_cmp(&n->ip, &t->ip) != 0 || strcmp(n->link, overlay->name) != 0)
+            continue;
+        err_set(&e, ERR_NOT_FOUND, what("a guest uses %s, but no port lists it", address), NULL,
+            offer(fix("find the guest's port, and write the destination as PORT@ADDRESS"),
+                action_call(NULL, "why", "what", mac_format(&n->mac, (char[MAC_TEXT]){0}))));
+        return report(c, "unknown", &e);
+    }
+    err_set(&e, ERR_NOT_FOUND, what("no guest of overlay %s has %s", overlay->name, address),
+        why("no port lists that address, and %s has not learned it", c->a->node),
+        offer(fix("check the address"), action_list(KIND_PORT, NULL)));
+    return report(c, "dropped", &e);
+}
+
+static void check_one(struct step_check *c)
+{
+    static const struct {
+        const char *name;
+        unsigned kinds;
+        bool (*run)(struct step_check *c, const struct object *o);
+    } types[] = {
+        {"port", K(PORT), check_port},
+        {"filter", K(PORT), check_filter},
+        {"switch", K(SWITCH) | K(OVERLAY), check_switch},
+        {"uplink", K(SWITCH), check_uplink},
+        {"router", K(ROUTER), check_router},
+        {"exit-node", K(ROUTER), check_exit_node},
+        {"exit", K(ROUTER), check_exit},
+        {"tunnel", K(OVERLAY), check_tunnel},
+        {"neighbour", K(OVERLAY), check_neighbour},
+    };
+    const char *type = value_get_text(c->params, "type");
+    if (!objects_are_current(c))
+        return;
+    for (size_t i = 0; type && i < ARRAY_LEN(types); i++) {
+        if (strcmp(type, types[i].name) == 0 && types[i].kinds & 1u << c->objects[0]->kind) {
+            types[i].run(c, c->objects[0]);
+            return;
+        }
+    }
+    value_set_text(c->finding, "state", "unknown");
+    value_set_text(c->finding, "unchecked", "this step, which that node's kard does not support");
+}
+
+static struct value *findings_of(struct agent *a, const struct value *checks)
+{
+    struct value *findings = value_list();
+    struct way_target target = {0};
+    struct way way = {.a = a, .t = &target};
+    if (converge_actual(a, &way.s, NULL) < 0)
+        return findings;
+    way_open(&way);
+    for (size_t i = 0; i < checks->n && i < TRACE_STEPS_MAX; i++) {
+        const char *node = value_get_text(checks->v[i], "node");
+        if (!node || strcmp(node, a->node) != 0)
+            continue;
+        struct step_check c = {a, &way, checks->v[i], .finding = value_add(findings, value_map())};
+        value_set_int(c.finding, "index", (int64_t)i);
+        check_one(&c);
+    }
+    way_close(&way);
+    return findings;
+}
+
+static void add_guest(struct agent *a, const char *text, struct value *guests)
+{
+    const struct object *port;
+    struct err_text name;
+    trace_name_in(text, &name);
+    struct value *ids = value_set(guests, name.s, value_list());
+    for (size_t i = 0; (port = intent_each_on(a->intent, a->node, KIND_PORT, &i));) {
+        const char *guest = mac_guest(a, port->name);
+        if (guest && strcmp(guest, name.s) == 0)
+            value_add(ids, value_text(ID_TEXT(&port->id)));
+    }
+}
+
+struct value *trace_here(struct agent *a, const struct value *params)
+{
+    const struct value *checks = value_get(params, "checks");
+    struct value *v = value_map();
+    if (checks) {
+        value_set(v, "findings", findings_of(a, checks));
+        return v;
+    }
+    struct value *guests = value_set(v, "guests", value_map());
+    add_guest(a, value_get_text(params, "from"), guests);
+    add_guest(a, value_get_text(params, "to"), guests);
+    return v;
+}

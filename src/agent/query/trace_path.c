@@ -1,0 +1,345 @@
+/* trace_path.c: see query/trace_path.h. The steps through ports, switches, routers and tunnels. */
+#include <string.h>
+
+#include "agent/query/trace_walk.h"
+#include "intent/guest_port.h"
+#include "intent/router.h"
+#include "schema/action.h"
+#include "schema/err_value.h"
+
+enum { DNS_PORT = 53, DHCP_SERVER_PORT = 67, VLAN_NATIVE = 1 };
+
+/* --- steps ------------------------------------------------------------------------------------ */
+
+struct value *walk_step(
+    struct walk *w, const char *node, const char *kind, const char *name, const char *note)
+{
+    struct value *step = value_add(w->steps, value_map());
+    value_set_text(step, "node", node);
+    value_set_text(step, "kind", kind);
+    value_set_text(step, "name", name);
+    value_set_text(step, "state", "passes");
+    value_set_text(step, "note", note);
+    return step;
+}
+
+struct value *walk_check(
+    const struct walk *w, struct value *step, const char *type, const struct object *o)
+{
+    struct value *check = value_get(step, "check");
+    if (!check) {
+        check = value_set(step, "check", value_map());
+        value_set(check, "objects", value_list());
+    }
+    struct value *v = value_add(value_get(check, "objects"), value_map());
+    value_set_text(check, "type", type);
+    value_set_text(v, "id", ID_TEXT(&o->id));
+    value_set_text(v, "rev", ID_TEXT(&intent_entry(w->in, &o->id)->revs[0]->rev));
+    return check;
+}
+
+static struct value *object_step(
+    struct walk *w, const char *node, const char *type, const struct object *o, const char *note)
+{
+    struct value *step = walk_step(w, node, schema_kinds[o->kind].name, o->name, note);
+    walk_check(w, step, type, o);
+    return step;
+}
+
+void step_drop(struct value *step, const char *what_, const char *why_, const struct fix *fix_)
+{
+    struct err e;
+    err_set(&e, ERR_BLOCKED, what_, why_, fix_);
+    value_set_text(step, "state", "dropped");
+    value_set(step, "reason", err_to_value(&e));
+}
+
+void step_doubt(struct value *step, const char *unchecked)
+{
+    value_set_text(step, "state", "unknown");
+    value_set_text(step, "unchecked", unchecked);
+}
+
+const char *walk_service(const struct walk *w, struct err_text *ret)
+{
+    if (w->q->protocol != TRACE_TCP && w->q->protocol != TRACE_UDP)
+        return err_text_format(ret, "ping");
+    return err_text_format(ret, "%s port %u", w->q->protocol == TRACE_TCP ? "TCP" : "UDP", w->port);
+}
+
+struct value *list_with(const struct object *o, const char *field, struct value *entry)
+{
+    const struct value *old = value_get(o->spec, field);
+    struct value *list = value_is(old, VALUE_LIST) ? value_clone(old) : value_list();
+    value_add(list, entry);
+    return list;
+}
+
+struct value *walk_router(
+    struct walk *w, const struct object *router, const char *node, const char *note)
+{
+    return object_step(w, node, "router", router, note);
+}
+
+void walk_tunnel(struct walk *w, const struct object *overlay, const char *from, const char *to,
+    const struct object *guest)
+{
+    const char *how = object_bool(overlay, "encrypt", from) ? ", encrypted" : "";
+    struct value *step = walk_step(w, from, "tunnel", overlay->name, what("to %s%s", to, how));
+    struct value *check = walk_check(w, step, "tunnel", overlay);
+    char text[MAC_TEXT];
+    struct mac mac;
+    value_set_text(check, "peer", to);
+    if (guest && port_guest_mac(guest, &mac))
+        value_set_text(check, "mac", mac_format(&mac, text));
+    step = walk_step(w, to, "tunnel", overlay->name, what("from %s", from));
+    value_set_text(walk_check(w, step, "tunnel", overlay), "peer", from);
+}
+
+/* --- ports ------------------------------------------------------------------------------------ */
+
+/* false: the guest has no address of the packet's family. */
+static bool walk_port(struct walk *w, const struct trace_end *end, const char *verb)
+{
+    const char *note = end->ip.family ? what("%s %s", verb, IP_OF(&end->ip)) : NULL;
+    struct value *step = object_step(w, end->node, "port", end->port, note);
+    if (end->ip.family || !end->router)
+        return true;
+    step_drop(step, what("port %s has no IPv%u address", end->port->name, w->q->family),
+        why("overlay %s has no IPv%u subnet", end->network->name, w->q->family),
+        offer(fix("use the other IP family, or add such a subnet to the overlay"),
+            action_show(end->network)));
+    return false;
+}
+
+static void walk_arrive(struct walk *w)
+{
+    const struct trace_end *to = &w->q->to;
+    walk_firewall(w, false);
+    if (to->is_borrowed || !to->ip.family)
+        walk_guard(w, to);
+    walk_port(w, to, "receives at");
+}
+
+/* --- switches and overlays without a router --------------------------------------------------- */
+
+static const struct object *switch_above(
+    const struct walk *w, const struct object *overlay, const char *node)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(w->in, node, KIND_SWITCH, &i));) {
+        const char *uplink = object_text(o, "uplink", node);
+        if (uplink && ifname_same(uplink, overlay->name))
+            return o;
+    }
+    return NULL;
+}
+
+bool walk_uplink(struct walk *w, const struct object *network, const char *node, bool out)
+{
+    if (network->kind == KIND_OVERLAY)
+        return switch_above(w, network, node) != NULL;
+    const char *uplink = object_text(network, "uplink", node);
+    struct value *step = object_step(w, node, uplink ? "uplink" : "switch", network,
+        uplink ? what("%s its uplink %s", out ? "out through" : "in from", uplink) : NULL);
+    if (uplink && out)
+        value_set_text(step, "unchecked", "the network beyond the uplink");
+    return uplink != NULL;
+}
+
+/* Between a port and the networks outside. false: its switch or overlay has no such connection. */
+static bool walk_edge(struct walk *w, const struct trace_end *end, bool out)
+{
+    const struct object *network = end->network;
+    if (!network) {
+        step_doubt(
+            walk_step(w, end->node, "switch", object_text(end->port, "switch", end->node), NULL),
+            "this bridge, which is not an object of kar");
+        return true;
+    }
+    if (walk_uplink(w, network, end->node, out))
+        return true;
+    bool is_overlay = network->kind == KIND_OVERLAY;
+    step_drop(is_overlay ? object_step(w, end->node, "switch", network, NULL)
+                         : w->steps->v[w->steps->n - 1],
+        what("%s %s has no %s", schema_kinds[network->kind].name, network->name,
+            is_overlay ? "router" : "uplink"),
+        why("the %s is not attached to it%s, and only a guest that routes could connect the two",
+            out ? "destination" : "source", is_overlay ? "" : what(" on %s", end->node)),
+        offer(fix("attach both guests to one overlay, or %s",
+                  is_overlay ? "give this overlay a router" : "give this switch an uplink"),
+            action_show(network)));
+    return false;
+}
+
+void walk_outside(struct walk *w)
+{
+    const struct trace_end *to = &w->q->to;
+    if (to->port && !to->router) {
+        if (walk_edge(w, to, false))
+            walk_arrive(w);
+    } else if (!walk_exit_in(w)) {
+        value_set_text(walk_step(w, NULL, "outside", IP_OF(&w->dst), NULL), "unchecked",
+            "the destination and its firewall");
+    }
+}
+
+/* 0: the guest may tag its own frames. */
+static uint64_t access_vlan(const struct trace_end *end)
+{
+    uint64_t vlan = object_uint(end->port, "vlan", end->node);
+    return value_get(end->port->spec, "trunk") ? 0 : vlan ? vlan : VLAN_NATIVE;
+}
+
+static void walk_segment(struct walk *w)
+{
+    const struct trace_end *from = &w->q->from, *to = &w->q->to;
+    const struct object *network = from->network;
+    uint64_t ours = access_vlan(from), theirs = access_vlan(to);
+    if (strcmp(from->node, to->node) == 0)
+        object_step(w, from->node, "switch", network, "both ports are on this node");
+    else if (network->kind == KIND_OVERLAY)
+        walk_tunnel(w, network, from->node, to->node, to->port);
+    else if (!walk_edge(w, from, true) || !walk_edge(w, to, false))
+        return;
+    struct value *step = w->steps->v[w->steps->n - 1];
+    if (ours && theirs && ours != theirs)
+        step_drop(step,
+            what("the ports are in different VLANs, %llu and %llu", (unsigned long long)ours,
+                (unsigned long long)theirs),
+            why("a switch does not forward between VLANs, and kar sees no router outside"),
+            offer(fix("give both ports the same access VLAN"), action_show(to->port)));
+    else if (!ours || !theirs)
+        step_doubt(step, "the VLAN tags that a guest uses on a trunk port");
+    walk_arrive(w);
+}
+
+static void walk_unrouted(struct walk *w)
+{
+    const struct trace_end *from = &w->q->from, *to = &w->q->to;
+    struct prefix subnet;
+    if (to->port && from->network && from->network == to->network) {
+        walk_segment(w);
+    } else if (!to->port && !to->router && from->network && from->network->kind == KIND_OVERLAY &&
+               (!overlay_subnet(from->network, w->q->family, &subnet) ||
+                   prefix_contains(&subnet, &w->dst))) {
+        step_doubt(object_step(w, from->node, "switch", from->network, NULL),
+            what("whether a guest or a host has %s; no port lists that address", IP_OF(&w->dst)));
+    } else if (walk_edge(w, from, true)) {
+        if (to->port && !to->router)
+            step_doubt(walk_step(w, NULL, "outside", "network", NULL),
+                "whether the two switches are connected outside the cluster");
+        walk_outside(w);
+    }
+}
+
+/* --- routers ---------------------------------------------------------------------------------- */
+
+static void walk_gateway(struct walk *w, const char *node, const struct object *source)
+{
+    const struct trace_end *to = &w->q->to;
+    struct err_text service;
+    struct value *step = walk_router(
+        w, to->router, node, what("%s is the gateway of %s", IP_OF(&w->dst), to->network->name));
+    bool is_served = w->port == DNS_PORT ||
+                     (w->port == DHCP_SERVER_PORT && w->q->protocol == TRACE_UDP);
+    if (w->port && (!source || !is_served))
+        step_drop(step, what("the gateway does not accept %s", walk_service(w, &service)),
+            why("it answers only ping, DHCP and DNS; guests cannot reach services of the host"),
+            fix("run the service in a guest, or outside the cluster"));
+}
+
+void walk_inside(struct walk *w, const char *node, const struct object *source)
+{
+    struct trace_end *to = &w->q->to;
+    const struct object *overlay = to->network;
+    struct prefix gateway;
+    if (overlay_gateway(overlay, w->q->family, &gateway) && ip_cmp(&gateway.ip, &w->dst) == 0 &&
+        !to->port) {
+        walk_gateway(w, node, source);
+        return;
+    }
+    if (source != overlay)
+        walk_router(w, to->router, node,
+            what("routes from %s to %s", source ? source->name : "its exit", overlay->name));
+    if (!to->port) {
+        struct value *step = object_step(w, node, "neighbour", overlay, NULL);
+        value_set_text(value_get(step, "check"), "address", IP_OF(&w->dst));
+        return;
+    }
+    to->node = w->cluster->guest_node(w->cluster->ctx, to->port);
+    if (strcmp(node, to->node) == 0) {
+        object_step(w, node, "switch", overlay, "the port is on this node");
+    } else {
+        walk_tunnel(w, overlay, node, to->node, to->port);
+        if (source != overlay)
+            walk_router(w, to->router, to->node, "routes the replies");
+    }
+    walk_arrive(w);
+}
+
+/* Whether the address of the destination's port means that port outside its router too. */
+static bool is_public(const struct walk *w)
+{
+    const struct trace_end *to = &w->q->to;
+    if (!w->dst.family || router_overlay_of(w->in, w->q->from.router, &w->dst))
+        return false;
+    if (!to->router)
+        return !to->network || to->network->kind == KIND_SWITCH;
+    return !router_exit_of(to->router).nat;
+}
+
+static void walk_routed(struct walk *w)
+{
+    const struct trace_end *from = &w->q->from, *to = &w->q->to;
+    if (to->router == from->router) {
+        walk_inside(w, from->node, from->network);
+        return;
+    }
+    if ((!to->port && !to->router) || is_public(w)) {
+        walk_exit_out(w);
+        return;
+    }
+    struct value *step = walk_router(w, from->router, from->node, NULL);
+    if (to->router)
+        step_drop(step, what("the destination belongs to router %s", to->router->name),
+            why("routers do not exchange packets, and their subnets may overlap"),
+            offer(fix("use the outside address of a forward of router %s, or give both overlays "
+                      "the same router",
+                      to->router->name),
+                action_show(to->router)));
+    else if (to->network && to->network->kind == KIND_OVERLAY)
+        step_drop(step, what("overlay %s has no router", to->network->name),
+            why("router %s routes only between its own overlays and its exit", from->router->name),
+            offer(fix("give both overlays the same router"), action_show(to->network)));
+    else
+        step_doubt(step, what("the route to port %s, whose address is not known or is in a subnet "
+                              "of the router; write PORT@ADDRESS",
+                             to->port->name));
+}
+
+struct value *trace_path(
+    const struct intent *in, const struct trace_cluster *cluster, struct trace_question *q)
+{
+    struct walk w = {in, cluster, q, value_list(), q->from.ip, q->to.ip, q->port};
+    if (q->to.port)
+        q->to.node = cluster->guest_node(cluster->ctx, q->to.port);
+    if (q->to.port && q->to.router && !q->to.ip.family) {
+        walk_port(&w, &q->to, NULL);
+    } else if (!q->from.port) {
+        value_set_text(walk_step(&w, NULL, "outside", IP_OF(&w.src), NULL), "unchecked",
+            "the route from the source to the cluster");
+        walk_outside(&w);
+    } else {
+        q->from.node = cluster->guest_node(cluster->ctx, q->from.port);
+        if (!walk_port(&w, &q->from, "sends from"))
+            return w.steps;
+        walk_guard(&w, &q->from);
+        walk_firewall(&w, true);
+        if (q->from.router)
+            walk_routed(&w);
+        else
+            walk_unrouted(&w);
+    }
+    return w.steps;
+}

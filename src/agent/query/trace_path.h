@@ -1,0 +1,26 @@
+/* trace_path.h: the steps of a packet, and what the configuration does to it at each. Pure.
+ *
+ * A step is a map as in the result of `trace`, with the state "passes", "dropped" or "unknown". If
+ * its node has something to verify, it also has `check`: {type, objects: [{id, rev}], peer?, mac?,
+ * address?}, whose first object is the step's (query/trace_here.h). The steps continue behind a
+ * filter that drops the packet, so that all missing rules show at once. */
+#ifndef KAR_AGENT_QUERY_TRACE_PATH_H
+#define KAR_AGENT_QUERY_TRACE_PATH_H
+
+#include "agent/query/trace_ends.h"
+
+enum { TRACE_STEPS_MAX = 32 };
+
+struct trace_cluster {
+    void *ctx;
+    const char *(*guest_node)(void *ctx, const struct object *port);
+    /* Of a router with exit nodes; NULL: none is active. */
+    const char *(*exit_node)(void *ctx, const struct object *router);
+};
+
+/* A list of steps, the caller's. Sets the nodes of the endpoints, and the destination's port if a
+ * forward leads to one. */
+struct value *trace_path(
+    const struct intent *in, const struct trace_cluster *cluster, struct trace_question *q);
+
+#endif

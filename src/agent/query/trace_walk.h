@@ -1,0 +1,58 @@
+/* trace_walk.h: a packet on its path. Private to trace_path.c, trace_filter.c and trace_exit.c. */
+#ifndef KAR_AGENT_QUERY_TRACE_WALK_H
+#define KAR_AGENT_QUERY_TRACE_WALK_H
+
+#include "agent/query/trace_path.h"
+
+struct walk {
+    const struct intent *in;
+    const struct trace_cluster *cluster;
+    struct trace_question *q;
+    struct value *steps;
+    struct ip src, dst; /* as translated so far; family 0: not known */
+    uint16_t port;
+};
+
+#define IP_OF(ip) ip_format(ip, (char[IP_TEXT]){0})
+
+/* --- trace_path.c --- */
+
+/* A step that passes. `node` and `note` may be NULL. */
+struct value *walk_step(
+    struct walk *w, const char *node, const char *kind, const char *name, const char *note);
+/* Has the step's node verify `o`; further calls add objects. Returns the check. */
+struct value *walk_check(
+    const struct walk *w, struct value *step, const char *type, const struct object *o);
+void step_drop(struct value *step, const char *what_, const char *why_, const struct fix *fix_);
+/* The configuration does not tell whether the packet passes. */
+void step_doubt(struct value *step, const char *unchecked);
+/* "TCP port 443", "ping". */
+const char *walk_service(const struct walk *w, struct err_text *ret);
+/* A copy of a field's list with one more entry, which it takes over. */
+struct value *list_with(const struct object *o, const char *field, struct value *entry);
+
+struct value *walk_router(
+    struct walk *w, const struct object *router, const char *node, const char *note);
+/* Both ends of a tunnel. `guest` is the port for which the sender needs an entry, or NULL. */
+void walk_tunnel(struct walk *w, const struct object *overlay, const char *from, const char *to,
+    const struct object *guest);
+/* The uplink of a switch, in the direction out or in. false: it has none. */
+bool walk_uplink(struct walk *w, const struct object *network, const char *node, bool out);
+/* From a router on a node to w->q->to. `source` is the sender's overlay; NULL: the exit. */
+void walk_inside(struct walk *w, const char *node, const struct object *source);
+/* From the networks outside the cluster to w->q->to. */
+void walk_outside(struct walk *w);
+
+/* --- trace_filter.c --- */
+
+void walk_guard(struct walk *w, const struct trace_end *end);
+void walk_firewall(struct walk *w, bool out);
+
+/* --- trace_exit.c --- */
+
+/* From the sender's router to a destination outside its subnets. */
+void walk_exit_out(struct walk *w);
+/* From outside into a router. false: the destination is neither a router's nor a node's. */
+bool walk_exit_in(struct walk *w);
+
+#endif
