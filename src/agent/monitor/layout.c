@@ -7,6 +7,7 @@
 #include "agent/query/carriers.h"
 #include "agent/query/vale_live.h"
 #include "base/mem.h"
+#include "intent/guest_port.h"
 
 enum { SPEC_ENTRIES_MAX = 12 }; /* a longer list or map is left out of a spec */
 
@@ -141,6 +142,24 @@ static struct value *short_spec(const struct value *spec)
     return v;
 }
 
+static void add_guest(const struct intent *in, const struct object *port, struct value *to)
+{
+    const struct object *router = port_router(in, port);
+    struct value *addresses = value_list();
+    char text[IP_TEXT];
+    struct ip ip;
+    if (port_ipv4(port, &ip))
+        value_add(addresses, value_text(ip_format(&ip, text)));
+    if (port_ipv6(in, port, &ip))
+        value_add(addresses, value_text(ip_format(&ip, text)));
+    if (addresses->n)
+        value_set(to, "addresses", addresses);
+    else
+        value_free(addresses);
+    if (router)
+        value_set(to, "dns_name", value_printf("%s.%s.internal", port->name, router->name));
+}
+
 void layout_describe(struct layout *l, const struct ledger *ledger, struct value *to)
 {
     struct value *sets = value_set(to, "sets", value_list());
@@ -157,7 +176,7 @@ void layout_describe(struct layout *l, const struct ledger *ledger, struct value
         if (schema_kinds[o->kind].is_managed)
             continue;
         const struct node_set *set = set_of(l, &o->nodes);
-        uint32_t vni = o->kind == KIND_OVERLAY ? ledger_vni(ledger, &o->id) : 0;
+        uint32_t vni = K_WITH_VNI & 1u << o->kind ? ledger_vni(ledger, &o->id) : 0;
         struct value *v = value_add(objects, value_map());
         value_set_text(v, "id", ID_TEXT(&o->id));
         value_set_text(v, "kind", schema_kinds[o->kind].name);
@@ -166,6 +185,8 @@ void layout_describe(struct layout *l, const struct ledger *ledger, struct value
         set_property(l->intent, o, set, carriers_of, "on", "on_by_node", v);
         if (o->kind == KIND_VALE)
             set_property(l->intent, o, set, label, "label", "label_by_node", v);
+        if (o->kind == KIND_PORT)
+            add_guest(l->intent, o, v);
         if (vni)
             value_set_int(v, "vni", vni);
         value_set(v, "spec", short_spec(o->spec));

@@ -9,9 +9,9 @@ static void carrier_add(struct value *list, const struct object *node, const cha
     value_add(list, value_text(role_ifname(node, name)));
 }
 
-/* Every reference in a spec is to something that the object depends on. */
-struct value *carriers_of(
-    const struct intent *in, const struct object *o, const struct object *node)
+/* The references in a spec, without those to the kinds in `skipped`. */
+static struct value *references_of(
+    const struct intent *in, const struct object *o, const struct object *node, unsigned skipped)
 {
     struct value *list = value_list();
     if (o->kind == KIND_OVERLAY && value_get(o->spec, "endpoints")) {
@@ -23,12 +23,27 @@ struct value *carriers_of(
         return list;
     }
     for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++) {
-        const struct value *v = f->type == F_REF ? object_value(o, f->name, node->name) : NULL;
-        if (value_is(v, VALUE_TEXT))
+        const struct value *v = f->type == F_REF && !(f->refs & skipped)
+                                    ? object_value(o, f->name, node->name)
+                                    : NULL;
+        if (value_is(v, VALUE_TEXT) && schema_is_reference(f, v->s))
             carrier_add(list, node, v->s);
         for (size_t i = 0; value_is(v, VALUE_LIST) && i < v->n; i++)
             if (value_is(v->v[i], VALUE_TEXT))
                 carrier_add(list, node, v->v[i]->s);
     }
     return list;
+}
+
+struct value *carriers_of(
+    const struct intent *in, const struct object *o, const struct object *node)
+{
+    return references_of(in, o, node, K(PORT) | K(ROUTER) | K(FIREWALL));
+}
+
+/* A port works without the port that mirrors it. */
+struct value *prerequisites_of(
+    const struct intent *in, const struct object *o, const struct object *node)
+{
+    return references_of(in, o, node, K(PORT));
 }

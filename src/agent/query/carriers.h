@@ -7,5 +7,8 @@
 /* A list of interface names, with the node's roles resolved; the caller's. */
 struct value *carriers_of(
     const struct intent *in, const struct object *o, const struct object *node);
+/* The same, with the routers and firewalls that the object needs. */
+struct value *prerequisites_of(
+    const struct intent *in, const struct object *o, const struct object *node);
 
 #endif

@@ -174,7 +174,7 @@ static struct trouble *trouble_below(const struct graph *g, const struct trouble
     const struct object *o, const char *node, unsigned *budget)
 {
     const struct object *host = intent_node(g->intent, node);
-    struct value *names = host ? carriers_of(g->intent, o, host) : value_list();
+    struct value *names = host ? prerequisites_of(g->intent, o, host) : value_list();
     struct trouble *found = NULL;
     for (size_t i = 0; i < names->n && !found && *budget > 0; i++) {
         const struct object *carrier = interface_named(g->intent, names->v[i]->s, node);

@@ -27,6 +27,9 @@ export interface SummaryObject {
   vni?: number;
   label?: string;
   label_by_node?: Record<string, string>;
+  /** Of a port: its guest's. */
+  addresses?: string[];
+  dns_name?: string;
   spec: Spec;
 }
 
@@ -171,7 +174,41 @@ export interface Live {
   gateways?: Probe[];
   ends?: Probe[];
   learning?: { macs: number; ips: number; duplicates: number };
+  firewall_drops?: { in: number; out: number };
   device?: Live & { local?: string; tunnels?: { ifname: string; remote: string }[] };
 }
 
-export type LiveObject = KarObject & { live?: Record<string, Live> };
+export type LiveObject = KarObject & {
+  live?: Record<string, Live>;
+  silent?: { node: string }[];
+  /** Of a router. */
+  exit_node?: string;
+  /** Of a firewall. */
+  counters?: { direction: string; index: number; packets: number }[];
+};
+
+export interface TraceEnd {
+  name?: string;
+  address?: string;
+}
+
+export interface TraceStep {
+  node?: string;
+  kind: string;
+  name: string;
+  state: string;
+  note?: string;
+  reason?: Problem;
+  unchecked?: string;
+}
+
+export interface Trace {
+  from: TraceEnd;
+  to: TraceEnd;
+  protocol: string;
+  port?: number;
+  family: number;
+  verdict: "passes" | "dropped" | "unknown";
+  steps: TraceStep[];
+  broken?: number;
+}

@@ -3,10 +3,19 @@ import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
 import type { Json, Spec } from "../api/types";
 import { capital } from "../model/format";
+import { forwardText, ruleText } from "../model/tenants";
 import { Icon } from "../ui/Icon";
-import { Control, errorsAt, hasCheckboxes, pointerOf, type ControlProps, type FieldProps } from "./controls";
+import {
+  Control,
+  errorsAt,
+  hasCheckboxes,
+  isCheckbox,
+  pointerOf,
+  type ControlProps,
+  type FieldProps,
+} from "./controls";
 import { nextAddress } from "./documents";
-import { editDraft } from "./draft";
+import { editDraft, reveal } from "./draft";
 import { Mistake } from "./Mistake";
 import type { Field } from "./types";
 import { isMap, listOf, textOf, valueAt } from "./values";
@@ -63,10 +72,24 @@ export function Radios({ label, options, value, onChange }: RadiosProps) {
   );
 }
 
+/** What a row means, where its empty fields have a meaning too. */
+const SUMMARIES: Record<string, (row: Spec, spec: Spec) => string> = {
+  "firewall.in": (rule) => `Allows ${ruleText(rule, "in")}.`,
+  "firewall.out": (rule) => `Allows ${ruleText(rule, "out")}.`,
+  "router.forwards": (forward, router) =>
+    `Forwards ${forwardText(forward, router)}, on to ${textOf(forward.to) || "…"}.`,
+};
+
 function Rows({ scope, field, path, id }: ControlProps) {
   const value = valueAt(scope.doc, path);
-  const noun = (field.label ?? field.name).replace(/s$/, "");
+  const noun = (field.label ?? field.name).replace(/s( and .*)?$/, "");
   const rows = listOf(value);
+  const { doc } = scope;
+  const summary = SUMMARIES[`${textOf(doc.kind)}.${field.name}`];
+  function add() {
+    editDraft(scope.index, path, [...rows, {}]);
+    reveal(pointerOf(scope, [...path, rows.length]));
+  }
   return (
     <>
       {rows.map((row, i) => {
@@ -74,7 +97,7 @@ function Rows({ scope, field, path, id }: ControlProps) {
         return (
           <div class="row">
             {field.fields!.map((part) => (
-              <div title={part.help}>
+              <div title={part.help} class={isCheckbox(part) ? "narrow" : undefined}>
                 <small>{labelOf(part)}</small>
                 <Control
                   id={id}
@@ -92,13 +115,14 @@ function Rows({ scope, field, path, id }: ControlProps) {
             >
               <Icon name="x" />
             </button>
+            {summary && isMap(row) && <p>{summary(row, isMap(doc.spec) ? doc.spec : {})}</p>}
           </div>
         );
       })}
-      <button class="btn sm" onClick={() => editDraft(scope.index, path, [...rows, {}])}>
+      <button class="btn sm" onClick={add}>
         Add {noun}
       </button>
-      {field.fields!.map((part) => (
+      {(rows[0] ? field.fields! : []).map((part) => (
         <p class="hint">
           {labelOf(part)}: {part.help}.
         </p>
@@ -170,7 +194,7 @@ export function FormField(props: FieldProps & Pick<ControlProps, "follow">) {
   const { field } = props;
   const [perNode, toggle] = usePerNode(props);
   const note = field.immutable && props.scope.exists ? "fixed at creation" : field.required && "required";
-  const inline = field.type === "bool" && !perNode;
+  const inline = isCheckbox(field) && !perNode;
   const Label = perNode || field.fields || hasCheckboxes(field) ? "span" : "label";
   return (
     <div class="f">

@@ -20,6 +20,10 @@ interface Props {
 }
 
 const INTERFACE_NAME = "also the interface's name on the hosts; at most 15 characters";
+const NAME_HELP: Record<string, string> = {
+  firewall: "at most 15 characters",
+  router: "guests are called PORT.NAME.internal; at most 15 characters",
+};
 const RENAME: Field = {
   name: "to",
   type: "text",
@@ -107,7 +111,12 @@ function Name({ scope, kind }: Props) {
   const isNic = kind.name === "nic";
   const field: Field = isNic
     ? { name: "name", type: "ref", label: "interface", required: true, refers: [kind.name] }
-    : { name: "name", type: "text", required: true, help: kind.interface ? INTERFACE_NAME : undefined };
+    : {
+        name: "name",
+        type: "text",
+        required: true,
+        help: kind.interface ? (NAME_HELP[kind.name] ?? INTERFACE_NAME) : undefined,
+      };
   function follow() {
     const name = textOf(reading.value.docs[scope.index]?.name);
     const exists = scope.nodes.some((node) => network.value.find(name, node));
@@ -155,7 +164,7 @@ export function Fields({
     (field) => field.group,
   );
   const basic = [
-    ...(kind.managed ? [] : ["nodes"]),
+    ...(kind.managed || kind.name === "firewall" ? [] : ["nodes"]),
     ...(groups.get(undefined) ?? []).map(({ name }) => name),
   ];
   // A choice takes the place of its first field.

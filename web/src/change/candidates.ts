@@ -21,11 +21,17 @@ export interface Candidate {
 /** Kinds that usually have one user, so that "free" is worth saying. */
 const LINKS = ["nic", "bond", "vlan"];
 
+/** Kinds that are meant to have many users. */
+const SHARED = ["router", "firewall"];
+
 /** A bridge of the host counts as a switch, and any other of its interfaces as a NIC. */
 const kindOfItem = ({ kind, nic }: Item) => (nic?.type === "bridge" ? "switch" : kind);
 
 function usersInDraft(kind: string, name: string, doc: Doc) {
-  const others = reading.value.docs.filter((other) => other !== doc && other.kind !== "port");
+  if (SHARED.includes(kind)) return [];
+  const others = reading.value.docs.filter(
+    (other) => other !== doc && other.kind !== "port" && other.kind !== "firewall",
+  );
   return referencesTo({ kind, name }, others, kinds.value).map(({ index }) => textOf(others[index]!.name));
 }
 

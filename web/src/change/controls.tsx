@@ -1,5 +1,5 @@
 // The control for one value of a field: text, a checkbox, checkboxes, a list, or a picker.
-import { useState } from "preact/hooks";
+import { useId, useState } from "preact/hooks";
 import type { Json, Problem } from "../api/types";
 import { nodes as clusterNodes } from "../live/cluster";
 import { capital, joined } from "../model/format";
@@ -40,6 +40,9 @@ const PLACEHOLDERS: Record<string, string> = {
   mac: "e.g. 52:54:00:12:34:56",
   vlans: "e.g. 10, 20-30",
   nodes: "e.g. rack=a",
+  ports: "e.g. 443, 8000-8100",
+  peer: "any",
+  target: "e.g. 10.1.0.12:22",
 };
 const [OTHER, NONE] = ["*", "-"];
 
@@ -48,7 +51,8 @@ export const pointerOf = (scope: Scope, path: Path) => ["/docs", scope.index, ..
 export const errorsAt = (errors: Problem[], pointer: string) =>
   errors.filter(({ at }) => `${at}/`.startsWith(pointer + "/"));
 
-export const hasCheckboxes = ({ list, choices, refers }: Field) => !!list && !!(choices ?? refers);
+export const hasCheckboxes = ({ type, list, choices, refers }: Field) =>
+  !!list && type !== "peer" && (type === "node" || !!(choices ?? refers));
 
 function attributes({ scope, path, id, label }: ControlProps) {
   const pointer = pointerOf(scope, path);
@@ -78,7 +82,7 @@ function placeholderOf(field: Field) {
   return PLACEHOLDERS[field.type];
 }
 
-export function TextInput(props: ControlProps) {
+export function TextInput(props: ControlProps & { list?: string }) {
   // While it has the focus it shows the text as typed, not as the value is spelled.
   const [typed, setTyped] = useState<string>();
   const [follower] = useState<{ notify?: (value: Json) => void }>({});
@@ -87,6 +91,7 @@ export function TextInput(props: ControlProps) {
     <input
       {...common}
       value={typed ?? textOf(valueAt(props.scope.doc, props.path))}
+      list={props.list}
       placeholder={placeholderOf(props.field)}
       inputMode={props.field.type === "integer" && !props.field.list ? "numeric" : undefined}
       autocomplete="off"
@@ -103,6 +108,28 @@ export function TextInput(props: ControlProps) {
         follower.notify?.(stored ?? "");
       }}
     />
+  );
+}
+
+/** Addresses are typed. The names of objects are suggested, each after the entries that are complete. */
+function Peers(props: ControlProps) {
+  const { scope, field, path } = props;
+  const id = useId();
+  const names = candidatesOf(field, { ...scope.doc, name: "" }, scope.nodes);
+  const entries = listOf(valueAt(scope.doc, path)).map(textOf);
+  const isPartial = (entry: string) => names.some(({ name }) => name !== entry && name.startsWith(entry));
+  const complete = entries.filter((entry, i) => i < entries.length - 1 || !isPartial(entry));
+  return (
+    <>
+      <TextInput {...props} list={id} />
+      <datalist id={id}>
+        {names
+          .filter(({ name }) => !complete.includes(name))
+          .map(({ name, kind }) => (
+            <option value={[...complete, name].join(", ")}>{kind}</option>
+          ))}
+      </datalist>
+    </>
   );
 }
 
@@ -135,6 +162,7 @@ function Picker(props: ControlProps) {
   // An empty text is a value that the guide or an action asks for.
   const asked = field.required || valueAt(scope.doc, path) === "";
   const candidates = candidatesOf(field, scope.doc, scope.nodes);
+  const keywords = field.choices?.filter((word) => word !== field.default) ?? [];
   const name = props.label ?? capital(field.label ?? field.name);
   return (
     <>
@@ -146,7 +174,12 @@ function Picker(props: ControlProps) {
           if (value !== OTHER) store(props, value === NONE ? "" : value);
         }}
       >
-        <option value="">{asked ? "Choose…" : "Not set"}</option>
+        <option value="">
+          {asked ? "Choose…" : field.default ? `${textOf(field.default)} (default)` : "Not set"}
+        </option>
+        {keywords.map((word) => (
+          <option value={word}>{word}</option>
+        ))}
         {asked && !field.required && <option value={NONE}>Not set</option>}
         {[...groupBy(candidates, ({ kind }) => kind)].map(([kind, same]) => (
           <optgroup key={kind} label={capital(kindOf(kind)?.label ?? kind)}>
@@ -157,7 +190,7 @@ function Picker(props: ControlProps) {
             ))}
           </optgroup>
         ))}
-        {value && !typing && !candidates.some(({ name }) => name === value) && (
+        {value && !typing && !keywords.includes(value) && !candidates.some(({ name }) => name === value) && (
           <option value={value}>{value}</option>
         )}
         <option value={OTHER}>Other…</option>
@@ -181,6 +214,7 @@ export function Checkboxes({ scope, path, id, label, options, onChange }: Checkb
     if (onChange) onChange(names);
     else editDraft(scope.index, path, names[0] ? names : undefined);
   }
+  if (!all[0]) return <p class="mute">There is nothing to choose from yet.</p>;
   return (
     <div
       class={all.some(({ note }) => note) ? "checks noted" : "checks"}
@@ -220,9 +254,22 @@ export function Checkbox(props: ControlProps) {
   );
 }
 
+/** Without a default, a yes-or-no field has a third state, in which the agent decides. */
+export const isCheckbox = ({ type, default: preset }: Field) => type === "bool" && preset != null;
+
+/** The nodes are listed in the order in which they are checked. */
+function OrderedNodes(props: ControlProps) {
+  const chosen = listOf(valueAt(props.scope.doc, props.path));
+  const noteOf = (name: string) => (chosen.includes(name) ? `choice ${chosen.indexOf(name) + 1}` : "");
+  return <Checkboxes {...props} options={props.scope.nodes.map((name) => ({ name, note: noteOf(name) }))} />;
+}
+
 export function Control(props: ControlProps) {
   const { scope, field } = props;
-  if (field.type === "bool") return <Checkbox {...props} />;
+  if (isCheckbox(field)) return <Checkbox {...props} />;
+  if (field.type === "bool") return <Select {...props} options={["true", "false"]} />;
+  if (field.type === "peer") return <Peers {...props} />;
+  if (field.type === "node" && field.list) return <OrderedNodes {...props} />;
   if (hasCheckboxes(field)) {
     const options = field.choices?.map((name) => ({ name, note: "" }));
     return <Checkboxes {...props} options={options ?? candidatesOf(field, scope.doc, scope.nodes)} />;

@@ -13,7 +13,33 @@ const port = (on: string): Step => [
   "A port connects one guest: a TAP for a VM, a veth for a container. Remove this step if your hypervisor attaches its guests to the switch.",
 ];
 
-export const GUIDES: { title: string; note: string; button: string; steps: Step[] }[] = [
+interface Guide {
+  title: string;
+  note: string;
+  button: string;
+  steps: Step[];
+}
+
+export const TENANT_GUIDE: Guide = {
+  title: "Guests of a tenant",
+  note: "A router gives the guests of its overlays IP addresses, DNS names, a gateway and access to the outside.",
+  button: "Use a router",
+  steps: [
+    [
+      "router",
+      { name: "tenant1", spec: { exit: "host" } },
+      "Name the tenant. With the exit “host”, its guests reach the outside through their own node, with NAT.",
+    ],
+    [
+      "overlay",
+      { name: "net1", spec: { underlay: "", router: "tenant1" } },
+      "Choose an underlay interface on which the nodes have IP addresses and reach each other. The subnets are chosen automatically unless you enter them.",
+    ],
+    port("net1"),
+  ],
+};
+
+export const GUIDES: Guide[] = [
   {
     title: "Guests on a VLAN",
     note: "The physical switch delivers a tagged VLAN to the nodes.",
@@ -58,6 +84,7 @@ export const GUIDES: { title: string; note: string; button: string; steps: Step[
       port("private"),
     ],
   },
+  TENANT_GUIDE,
 ];
 
 export const openGuide = (steps: Step[]) =>

@@ -37,7 +37,7 @@ export function textOf(value?: Json): string {
   return String(value ?? "");
 }
 
-const NUMERIC = ["integer", "vni", "mtu", "vlans", "table"];
+const NUMERIC = ["integer", "vni", "mtu", "vlans", "ports", "table"];
 
 /** What typed text means in a field. Text that fits nothing stays text, for the agent to explain. */
 export function valueOf(field: Field, typed: string): Json | undefined {
@@ -52,7 +52,8 @@ export function valueOf(field: Field, typed: string): Json | undefined {
     return Object.fromEntries(
       items.map((item) => item.split(/\s*=\s*(.*)/)).map(([key, word]) => [key!, word ?? ""]),
     );
-  if (field.type === "vlans" || (field.list && items.length > 1)) return items.map(scalar);
+  if (field.type === "vlans" || ((field.list || field.type === "ports") && items.length > 1))
+    return items.map(scalar);
   return scalar(text);
 }
 

@@ -2,49 +2,31 @@
 import type { Live, Nic, Probe } from "../api/readings";
 import type { Kind } from "../change/types";
 import { Remedy } from "../fix/Remedy";
-import { select } from "../frame/selection";
+import { traceLink } from "../frame/selection";
 import { health, network, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { rateKey } from "../live/rates";
 import { guestOf, labelsOf, linkOf, neighborsOf, subnetsOf } from "../model/describe";
 import { joined, kindName, percent, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
-import { byName, carriersOn, type Item } from "../model/network";
+import { carriersOn, type Item } from "../model/network";
 import { toneOf } from "../model/states";
+import { exitText, firewallsOf, overlaysOf, protectedBy, routerOf } from "../model/tenants";
 import { Age } from "../ui/Age";
 import { Callout } from "../ui/Callout";
+import { Chips } from "../ui/Chips";
 import { Facts, SmallTable } from "../ui/Facts";
 import { Folded } from "../ui/Folded";
-import { Icon } from "../ui/Icon";
 import { ItemState } from "../ui/ItemState";
 import { Legend, Sparkline } from "../ui/Rate";
 import { State } from "../ui/State";
-import { isSwitch } from "./actions";
+import { isLink, isSwitch } from "./actions";
 import { Device } from "./Device";
 import { MacTable } from "./MacTable";
 import { Properties } from "./Properties";
 import { Snippets } from "./Snippets";
 import type { Subject } from "./subject";
 
-const LIST_MAX = 12;
-
-function chips(items: Item[]) {
-  return (
-    items.length > 0 && (
-      <div class="vms">
-        {items
-          .sort(byName)
-          .slice(0, LIST_MAX)
-          .map((item) => (
-            <button class="vm" onClick={() => select(item)}>
-              <Icon name={item.kind} />
-              <bdi>{item.vm ?? item.name}</bdi>
-            </button>
-          ))}
-        {items.length > LIST_MAX && `and ${items.length - LIST_MAX} more`}
-      </div>
-    )
-  );
-}
+const chips = (items: Item[]) => items.length > 0 && <Chips items={items} />;
 
 const nicFacts = (nic: Nic) => ({
   Link: linkOf(nic),
@@ -66,6 +48,21 @@ function nodeFacts(name: string) {
     Labels: plain(node?.labels),
     Objects: plain(node?.objects),
     Version: node?.version,
+  };
+}
+
+function tenantFacts(item: Item) {
+  if (item.kind === "firewall") return { "Applies to": chips(protectedBy(network.value, item)) };
+  if (item.kind === "router")
+    return { Exit: exitText(item.spec), Overlays: chips(overlaysOf(network.value, item)) };
+  const router = routerOf(network.value, item);
+  return {
+    "Guest addresses": plain(item.addresses),
+    "Guest MAC": plain(item.spec.guest_mac ?? item.spec.assigned_mac),
+    "DNS name": item.dns_name,
+    Router: router && chips([router]),
+    Firewalls: chips(firewallsOf(network.value, item)),
+    Diagnose: item.kind === "port" && item.spec.switch && <a href={traceLink(item)}>Trace a packet</a>,
   };
 }
 
@@ -101,6 +98,9 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
           "Learned by gossip":
             live.learning &&
             `${live.learning.macs} MAC, ${live.learning.ips} IP, ${live.learning.duplicates} frozen`,
+          "Firewall drops":
+            live.firewall_drops &&
+            `${live.firewall_drops.in} packets inbound, ${live.firewall_drops.out} outbound`,
           Socket: live.socket,
           Peer: live.peer,
           ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu
@@ -163,7 +163,7 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
             quiet={item.kind !== "node" && !health.value.isCause(item)}
           />
         ))}
-      {item.kind !== "route" && (
+      {isLink(item) && (
         <section>
           <Legend of={rateKey(item, chosen)} />
           <Sparkline of={rateKey(item, chosen)} height={48} />
@@ -184,6 +184,7 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
             "Address pool": plain(item.spec.address_pool),
             To: plain(item.spec.to),
             Via: plain(item.spec.via),
+            ...tenantFacts(item),
             Nodes: !item.node && someOf(item.on),
             ...(item.nic && nicFacts(item.nic)),
             ...(item.kind === "node" && nodeFacts(item.name)),

@@ -1,10 +1,12 @@
 // What can be done with an item.
-import type { ObjectRef } from "../api/types";
+import type { ObjectRef, Spec } from "../api/types";
 import { openMove } from "../change/MovePort";
 import { openAdopt, openCreate, openDelete, openEdit, openNicSettings } from "../change/open";
 import type { Tab } from "../frame/selection";
+import { network, nodeCount } from "../live/cluster";
 import { canWrite } from "../live/connection";
 import type { Item } from "../model/network";
+import { overlaysOf } from "../model/tenants";
 import { nodeActions } from "../nodes/actions";
 
 export interface Action {
@@ -24,12 +26,26 @@ export const refOf = ({ kind, name, node, shared }: Item): ObjectRef => ({
 
 export const isSwitch = (item: Item) => ["switch", "overlay", "vale"].includes(item.kind);
 
-export function tabsOf({ kind, objectId }: Item) {
+/** The other kinds have no traffic counters, and no place in the topology. */
+export const isLink = (item: Item) => !["route", "router", "firewall"].includes(item.kind);
+
+export function tabsOf(item: Item) {
+  const { kind, objectId } = item;
   const tabs: Tab[] = ["View"];
-  if (kind !== "route") tabs.push("Stats");
-  if (!["route", "port", "vale"].includes(kind)) tabs.push("Ping");
+  if (isLink(item)) tabs.push("Stats");
+  if (isLink(item) && !["port", "vale"].includes(kind)) tabs.push("Ping");
   if (objectId) tabs.push("YAML");
   return tabs;
+}
+
+/** All overlays of a router have the same underlay and encryption. */
+function overlayFor(router: Item): Spec {
+  const spec = overlaysOf(network.value, router)[0]?.spec ?? {};
+  const shared = Object.entries(spec).filter(([name]) => ["vlan", "underlay", "encrypt"].includes(name));
+  return {
+    nodes: router.on.length === nodeCount.value ? "all" : router.on,
+    spec: { router: router.name, ...Object.fromEntries(shared) },
+  };
 }
 
 export function changesOf(item: Item): Action[] {
@@ -47,6 +63,8 @@ export function changesOf(item: Item): Action[] {
       text: "New port",
       run: () => openCreate("port", { spec: { [kind === "vale" ? kind : "switch"]: name } }),
     });
+  if (kind === "router")
+    actions.push({ text: "New overlay", run: () => openCreate("overlay", overlayFor(item)) });
   if (kind === "port" && objectId) actions.push({ text: "Move…", run: () => openMove(item) });
   if (objectId)
     actions.push({

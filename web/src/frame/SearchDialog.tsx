@@ -21,10 +21,22 @@ interface Result {
 }
 
 const RESULTS_MAX = 10;
-const KINDS = ["vlan", "bond", "switch", "vale", "overlay", "port", "route", "loopback"];
+const KINDS = [
+  "vlan",
+  "bond",
+  "switch",
+  "vale",
+  "overlay",
+  "port",
+  "route",
+  "loopback",
+  "router",
+  "firewall",
+];
 
 const commands = (): Result[] => [
   ...Object.values(VIEW_KEYS).map((name) => ({ icon: "right", name, run: () => go(name.toLowerCase()) })),
+  { icon: "right", name: "Trace a packet", run: () => go("tenants", { list: "Trace" }) },
   { icon: "right", name: "Keyboard shortcuts", run: () => (openDialog.value = "keys") },
   ...(canWrite.value ? KINDS : []).map((kind) => ({
     icon: "plus",

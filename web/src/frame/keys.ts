@@ -13,6 +13,7 @@ export const VIEW_KEYS: Record<string, string> = {
   i: "Interfaces",
   s: "Switches",
   u: "Tunnels",
+  e: "Tenants",
   h: "History",
   n: "Nodes",
 };

@@ -40,6 +40,8 @@ const HOMES: Record<string, [view: string, list?: string]> = {
   switch: ["switches"],
   vale: ["switches"],
   overlay: ["tunnels"],
+  router: ["tenants"],
+  firewall: ["tenants", "Firewalls"],
 };
 
 /** The view that lists items of a kind. */
@@ -51,3 +53,9 @@ export function listLink(item: Item, node?: string, tab?: Tab) {
 }
 
 export const topologyLink = (item: Item, node = item.node) => href("topology", { sel: item.id, node });
+
+/** Ports on different nodes may have the same name. */
+export function traceLink({ name, node }: Item) {
+  const isShared = node && network.value.ofKind("port").filter((port) => port.name === name).length > 1;
+  return href("tenants", { list: "Trace", from: isShared ? `${node}/${name}` : name });
+}

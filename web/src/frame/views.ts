@@ -8,6 +8,7 @@ import { Switches } from "../lists/Switches";
 import { Tunnels } from "../lists/Tunnels";
 import { Nodes } from "../nodes/Nodes";
 import { Overview } from "../overview/Overview";
+import { Tenants } from "../tenants/Tenants";
 import { Topology } from "../topology/Topology";
 
 export const views = new Map<string, ComponentType>([
@@ -16,6 +17,7 @@ export const views = new Map<string, ComponentType>([
   ["interfaces", Interfaces],
   ["switches", Switches],
   ["tunnels", Tunnels],
+  ["tenants", Tenants],
   ["change", ChangeView],
   ["applying", Applying],
   ["history", History],

@@ -90,6 +90,7 @@ const LISTS: Record<string, Omit<ListProps, "title">> = {
       textColumn("VM", 128, 1, (item) => item.vm),
       textColumn("Guest", 116, 2, guestOf),
       textColumn("Switch", 96, 2, carriersOf),
+      textColumn("Address", 112, 4, (item) => item.addresses?.[0]),
       { ...nodesColumn, width: 104 },
       specColumn("Type", 5, "tap"),
       ...trafficColumns(),

@@ -12,14 +12,16 @@ export const neighborsOf = (nic?: Nic) =>
 export const addressesOn = (item: Item, node: string) =>
   plain(
     item.nic?.addresses.filter((address) => !address.startsWith("fe80:")) ??
+      item.addresses ??
       valueOn(item.spec.address, node) ??
       valueOn(item.spec.assigned, node) ??
       (valueOn(item.spec.dhcp, node) ? "DHCP" : ""),
   );
 
 /** The subnets of an overlay, with the chosen ones in place of "auto". */
-export const subnetsOf = ({ spec }: Item) =>
-  plain([spec.subnet ?? [], spec.assigned_subnet ?? []].flat().filter((subnet) => subnet !== "auto"));
+export const subnetListOf = ({ spec }: Item) =>
+  [spec.subnet ?? [], spec.assigned_subnet ?? []].flat().filter((subnet) => subnet !== "auto") as string[];
+export const subnetsOf = (item: Item) => plain(subnetListOf(item));
 
 /** The labels that a VALE switch has on its nodes. */
 export const labelsOf = (item: Item) => [...new Set(item.on.flatMap((node) => labelOn(item, node) ?? []))];
@@ -46,6 +48,8 @@ const OTHER_NAMES: Record<string, string> = {
   overlay: "vxlan tunnel",
   vale: "fast switch",
   bond: "lag",
+  router: "tenant vrf nat",
+  firewall: "security group acl",
 };
 
 /** All that a search looks at, in lower case. */
@@ -59,6 +63,8 @@ export const searchText = (item: Item) =>
       item.vm,
       item.vni,
       item.label,
+      item.addresses,
+      item.dns_name,
       item.on.join(" "),
       plain(Object.values(item.spec)),
       item.nic?.mac,

@@ -6,7 +6,16 @@ import { compareNames } from "./format";
 /** Anything that can be selected: an object, an interface or guest that kar did not make, or a node. */
 export interface Item extends Pick<
   SummaryObject,
-  "id" | "kind" | "name" | "spec" | "vni" | "label" | "label_by_node" | "on_by_node"
+  | "id"
+  | "kind"
+  | "name"
+  | "spec"
+  | "vni"
+  | "label"
+  | "label_by_node"
+  | "on_by_node"
+  | "addresses"
+  | "dns_name"
 > {
   /** The nodes on which it stands, and the node if that is only one. */
   on: string[];
@@ -28,7 +37,7 @@ export interface Item extends Pick<
 export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
   objects.map((object) => {
     const on = sets[object.set]!;
-    const { id, kind, name, spec, vni, label, label_by_node, on_by_node } = object;
+    const { id, kind, name, spec, vni, label, label_by_node, on_by_node, addresses, dns_name } = object;
     const node = on.length === 1 ? on[0] : undefined;
     const vm = spec.owner as string | undefined;
     // Every member is always there: objects of one shape are faster to copy and to read.
@@ -42,6 +51,8 @@ export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
       label,
       label_by_node,
       on_by_node,
+      addresses,
+      dns_name,
       carriers: object.on,
       on,
       node,
@@ -90,6 +101,7 @@ export class Network {
   readonly byId = new Map<string, Item>();
   /** By NAME@NODE, or by NAME for what spans nodes. */
   readonly #byName = new Map<string, Item>();
+  readonly #tenantObjects = new Map<string, Item>();
   readonly #users = new Map<Item, Item[]>();
 
   constructor(objects: Item[], nics: Nic[] = [], guests: Guest[] = []) {
@@ -126,6 +138,7 @@ export class Network {
     this.byId.set(item.id, item);
     if (item.kind === "nic" && item.objectId) this.byId.set(item.objectId, item);
     if (item.kind !== "route") this.#byName.set(item.node ? `${item.name}@${item.node}` : item.name, item);
+    if (item.kind === "router" || item.kind === "firewall") this.#tenantObjects.set(item.name, item);
     return item;
   }
 
@@ -137,6 +150,10 @@ export class Network {
   find(name: string, node: string) {
     const spanning = this.#byName.get(name);
     return spanning?.on.includes(node) ? spanning : this.#byName.get(`${name}@${node}`);
+  }
+
+  routerOrFirewall(name: string) {
+    return this.#tenantObjects.get(name);
   }
 
   ofKind(...kinds: string[]) {

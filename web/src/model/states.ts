@@ -6,11 +6,11 @@ export type Tone = (typeof TONES)[number];
 
 const STATES: Record<Tone, string[]> = {
   gone: ["unreachable", "stopped", "unknown", "inactive", "no cable"],
-  stop: ["failed", "blocked", "rolled-back", "no link", "refused", "fail"],
+  stop: ["failed", "blocked", "rolled-back", "no link", "refused", "fail", "dropped"],
   look: [],
   move: ["pending", "waiting", "applying"],
   calm: ["affected", "maintenance"],
-  ok: ["active", "repaired", "alive", "up", "ok", "backup", "answers", "reached"],
+  ok: ["active", "repaired", "alive", "up", "ok", "backup", "answers", "reached", "passes"],
 };
 
 /** Every state that is not listed needs a look, also one that only a newer agent knows. */

@@ -1,7 +1,7 @@
 // Each issue: what is wrong, why, what it affects, and what to do.
 import { useState } from "preact/hooks";
 import { session } from "../api/client";
-import { ActionButton, changesOf, tabsOf } from "../details/actions";
+import { ActionButton, changesOf, isLink, tabsOf } from "../details/actions";
 import { Remedy } from "../fix/Remedy";
 import { listLink, topologyLink } from "../frame/selection";
 import { findings, nodes as members } from "../live/cluster";
@@ -65,8 +65,8 @@ function Entry({ finding, gone }: { finding: Finding; gone: boolean }) {
         <Remedy of={finding}>
           {edit && <ActionButton action={{ ...edit, text: `Edit ${item.name}…` }} look="sm writes" />}
           {item && (
-            <a class="btn sm" href={(item.kind === "route" ? listLink : topologyLink)(item, nodes[0])}>
-              {item.kind === "route" ? "Show" : "Show in topology"}
+            <a class="btn sm" href={(isLink(item) ? topologyLink : listLink)(item, nodes[0])}>
+              {isLink(item) ? "Show in topology" : "Show"}
             </a>
           )}
           {item && nodes[0] && toneOf(state) === "look" && tabsOf(item).includes(tab) && !has("ping") && (

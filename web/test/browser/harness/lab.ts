@@ -12,13 +12,15 @@ export interface LabOptions {
   topology?: string;
   /** The test makes VLANs: the lab is in a VM unless this kernel has 802.1Q. */
   vlans?: boolean;
+  /** The test makes routers: the same, for VRFs. Its topology must name them. */
+  tenants?: boolean;
   /** The nodes are no cluster yet. */
   apart?: boolean;
   /** In place of all that: so many racks of lab/racks. */
   racks?: number;
 }
 
-export async function startLab({ nodes, topology, vlans, apart, racks }: LabOptions = {}) {
+export async function startLab({ nodes, topology, vlans, tenants, apart, racks }: LabOptions = {}) {
   const env = { ...process.env, KAR_LAB: "web" + randomBytes(4).toString("hex") };
   const run = (args: string[], input?: string, program = LAB) =>
     new Promise<string>((resolve, reject) => {
@@ -41,7 +43,7 @@ export async function startLab({ nodes, topology, vlans, apart, racks }: LabOpti
   const options = [
     nodes && ["--nodes", `${nodes}`],
     topology && ["--topology", topology],
-    !vlans && "--native",
+    !vlans && !tenants && "--native",
     apart && "--apart",
   ];
   const up = racks

@@ -26,6 +26,7 @@ export const VIEWS = [
   ["ports", "interfaces?list=Ports", "th:has-text('Port')"],
   ["switches", "switches", "th:has-text('Switch')"],
   ["tunnels", "tunnels", "th:has-text('Overlay')"],
+  ["tenants", "tenants", "h1:text('Tenants')"],
   ["history", "history", ".hist .entry"],
   ["nodes", "nodes", "h1:text('Nodes')"],
   ["change", "change", ".kinds button"],

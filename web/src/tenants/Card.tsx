@@ -1,0 +1,107 @@
+// The frame of a router or firewall, and the tables in it.
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import type { LiveObject } from "../api/readings";
+import { ActionButton, changesOf } from "../details/actions";
+import { select } from "../frame/selection";
+import { health, isLarge } from "../live/cluster";
+import { useQuery } from "../live/query";
+import type { Item } from "../model/network";
+import { toneOf } from "../model/states";
+import { Callout } from "../ui/Callout";
+import { Icon } from "../ui/Icon";
+import { ItemState } from "../ui/ItemState";
+
+const ROWS_AT_A_TIME = 25;
+
+/** The whole object, because the summary leaves out long lists. Without `node`, all its nodes are queried. */
+export const useObject = ({ kind, name }: Item, node?: string) =>
+  useQuery<LiveObject>(
+    "object.show",
+    { kind, name, node },
+    { on: ["change", "object", "member"], everyMs: isLarge.value ? 30_000 : 5000 },
+  ).data;
+
+export const ItemButton = ({ item }: { item: Item }) => (
+  <button class="name" onClick={() => select(item)}>
+    <Icon name={item.kind} />
+    <bdi>{item.name}</bdi>
+  </button>
+);
+
+export function Card({ item, children }: { item: Item; children: ComponentChildren }) {
+  const [trouble] = health.value.troublesOf(item);
+  return (
+    <section class="panel card" aria-label={`${item.kind} ${item.name}`}>
+      <header>
+        <h2>
+          <ItemButton item={item} />
+        </h2>
+        <span class="grow">
+          <ItemState item={item} />
+        </span>
+        <div class="buttons">
+          {changesOf(item).map((action) => (
+            <ActionButton action={action} look="sm" />
+          ))}
+        </div>
+      </header>
+      {trouble && (
+        <Callout
+          problem={trouble.reason}
+          warning={toneOf(trouble.state) !== "stop"}
+          quiet={!health.value.isCause(item)}
+        />
+      )}
+      {children}
+    </section>
+  );
+}
+
+interface PartProps<Row> {
+  title: string;
+  heads: string[];
+  rows: Row[];
+  cellsOf: (row: Row, index: number) => ComponentChildren[];
+  /** Shown in place of a table without rows. */
+  empty: string;
+}
+
+/** On a phone each row becomes a list of labelled values. */
+export function Part<Row>({ title, heads, rows, cellsOf, empty }: PartProps<Row>) {
+  const [limit, setLimit] = useState(ROWS_AT_A_TIME);
+  return (
+    <div class="part">
+      <h3>{title}</h3>
+      {rows.length ? (
+        <table aria-label={title}>
+          <thead>
+            <tr>
+              {heads.map((head) => (
+                <th>{head}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.slice(0, limit).map((row, index) => (
+              <tr>
+                {cellsOf(row, index).map((cell, i) => (
+                  <td data-label={heads[i]}>
+                    <div>{cell}</div>
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      ) : (
+        <p class="mute">{empty}</p>
+      )}
+      {rows.length > limit && (
+        <button class="btn sm" onClick={() => setLimit(limit * 4)}>
+          Show more ({rows.length - limit} left)
+        </button>
+      )}
+    </div>
+  );
+}

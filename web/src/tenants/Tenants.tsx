@@ -1,0 +1,107 @@
+// Tenants: routers with their guests, firewalls with their rules, and the trace of a packet.
+import type { ComponentChildren, ComponentType } from "preact";
+import { useState } from "preact/hooks";
+import { openGuide, TENANT_GUIDE } from "../change/guide";
+import { Action } from "../change/inputs";
+import { openCreate } from "../change/open";
+import { WithDetails } from "../details/Details";
+import { href, params } from "../frame/router";
+import { health, network } from "../live/cluster";
+import { useMatcher } from "../live/search";
+import { byName, type Item } from "../model/network";
+import { guestsOf, overlaysOf, protectedBy } from "../model/tenants";
+import { Step } from "../session/Step";
+import { FilterBar, Tabs } from "../ui/Filters";
+import { Head } from "../ui/Panel";
+import { FirewallCard } from "./FirewallCard";
+import { RouterCard } from "./RouterCard";
+import { Trace } from "./Trace";
+
+/** Each card queries the agent. */
+const CARDS_AT_A_TIME = 6;
+const KINDS: Record<string, string> = { Routers: "router", Firewalls: "firewall" };
+const NAMES = [...Object.keys(KINDS), "Trace"];
+
+interface CardsProps {
+  kind: string;
+  Card: ComponentType<{ item: Item }>;
+  /** A card is also shown if the filter matches one of these. */
+  partsOf: (item: Item) => Item[];
+  /** Shown while there is no object of the kind. */
+  children: ComponentChildren;
+}
+
+function Cards({ kind, Card, partsOf, children }: CardsProps) {
+  const [limit, setLimit] = useState(CARDS_AT_A_TIME);
+  const { q, sel } = params.value;
+  const matches = useMatcher(q);
+  const all = network.value.ofKind(kind).sort(byName);
+  const found = all.filter((item) => matches(item) || partsOf(item).some(matches));
+  const shown = found.filter((item, i) => i < limit || item.id === sel || health.value.isCause(item));
+  return (
+    <WithDetails>
+      <div class="stack">
+        {!all[0] && <ul class="panel steps">{children}</ul>}
+        {all[0] && !found[0] && <p class="mute">Nothing matches the filter.</p>}
+        {shown.map((item) => (
+          <Card key={item.id} item={item} />
+        ))}
+        {found.length > shown.length && (
+          <button class="btn" onClick={() => setLimit(limit + CARDS_AT_A_TIME)}>
+            Show more ({found.length - shown.length} left)
+          </button>
+        )}
+      </div>
+    </WithDetails>
+  );
+}
+
+const partsOfRouter = (router: Item) =>
+  overlaysOf(network.value, router).flatMap((overlay) => [overlay, ...guestsOf(network.value, overlay)]);
+
+const Routers = () => (
+  <Cards kind="router" Card={RouterCard} partsOf={partsOfRouter}>
+    <Step title="There is no tenant yet" note={TENANT_GUIDE.note}>
+      <Action look="go" onClick={() => openGuide(TENANT_GUIDE.steps)}>
+        Create the first tenant
+      </Action>
+    </Step>
+  </Cards>
+);
+
+const Firewalls = () => (
+  <Cards kind="firewall" Card={FirewallCard} partsOf={(item) => protectedBy(network.value, item)}>
+    <Step
+      title="There is no firewall yet"
+      note="A firewall lists the connections that are allowed. It applies to the ports and overlays that name it."
+    >
+      <Action look="go" onClick={() => openCreate("firewall")}>
+        Create the first firewall
+      </Action>
+    </Step>
+  </Cards>
+);
+
+export function Tenants() {
+  const name = NAMES.find((one) => one === params.value.list) ?? "Routers";
+  const sickIn = (list: string) =>
+    network.value.ofKind(KINDS[list] ?? "").filter((item) => health.value.isCause(item)).length;
+  return (
+    <>
+      {name === "Trace" ? (
+        <Head title="Tenants" />
+      ) : (
+        <FilterBar title="Tenants" hint="Name, VM, address">
+          <span class="grow" />
+          <div class="buttons">
+            <Action onClick={() => openGuide(TENANT_GUIDE.steps)}>New tenant</Action>
+            <Action onClick={() => openCreate("router")}>New router</Action>
+            <Action onClick={() => openCreate("firewall")}>New firewall</Action>
+          </div>
+        </FilterBar>
+      )}
+      <Tabs names={NAMES} current={name} linkTo={(list) => href("tenants", { list })} sickIn={sickIn} />
+      {name === "Trace" ? <Trace /> : name === "Firewalls" ? <Firewalls /> : <Routers />}
+    </>
+  );
+}
