@@ -74,6 +74,16 @@ node_start 1
 node_ready 1
 check "DEL" "$(code 1 DEL a) $(ports 1)/ $(links a)" "0 / lo"
 
+pids=()
+for i in 1 2 3 4 5 6; do
+    ip netns add p$i
+    cni $((i % 2 + 1)) ADD p$i >"$LAB_DIR/added.$i" &
+    pids+=($!)
+done
+wait "${pids[@]}"
+check "containers that start at once get different addresses" \
+    "$(gojq -s '[.[].ips[0].address | values] | unique | length' "$LAB_DIR"/added.*)" 6
+
 if tenant_kernel_has_vrf; then
     tenant_apply <<<'{kind: router, name: acme, nodes: all}
 {kind: overlay, name: app, nodes: all, spec: {underlay: eth1, router: acme, subnet: [10.2.0.0/24, "fd00:2::/64"]}}

@@ -100,6 +100,9 @@ static void dead_node(struct cluster *c, struct cnode *n)
     cnode_crash(&n[3]);
     given_run(c, DETECT_MS);
     EXPECT(c, reserved == 2 && web_fill(n, "n4 has reserved") == 61 - reserved);
+    life_apply_provisional(n, "{'kind':'port','name':'risky','spec':{'switch':'web'}}");
+    given_run(c, 2000);
+    EXPECT(c, port_at(&n[1], "risky"));
     life_remove(n, &n[3]);
     n[3].gone = false; /* it will not hear of it */
     AWAIT(c, GRANT_MS, !intent_node(n->t.agent->intent, "n4"));
