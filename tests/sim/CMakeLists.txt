@@ -135,7 +135,7 @@ set_tests_properties(sim_ledger_deaths sim_ledger_scenarios PROPERTIES LABELS si
 # The addresses of ports, and the reserves from which nodes give them (address.h).
 cluster_program(address_run
     SOURCES cluster_crypto.c ledger_world.c address_check.c address_scenarios.c address_run.c
-    WRAP ${cluster_cheap} own_reserve_is_known own_reserve_change)
+    WRAP ${cluster_cheap} own_reserve_is_known own_reserve_change ledger_decide)
 add_test(NAME sim_address_scenarios COMMAND address_run scenarios 1)
 set_tests_properties(sim_address_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 if(KAR_SANITIZE)

@@ -30,6 +30,10 @@ void given_end_lost(struct cluster *c);
 /* The same for those that a node which is being removed has created, unless they turn out to stay.
  */
 void given_doubt(const struct cnode *n);
+/* A slot that takes an address out of a reserve gives it to the port that has it, if there is one.
+ */
+void check_released(
+    struct cluster *c, const struct intent *in, const struct change *change, const struct slot *s);
 /* At rest: the ledger has exactly the ports' addresses, and small reserves of members. */
 void check_addresses_at_rest(struct cluster *c);
 /* Creates ports until one is refused. Returns how many ports have an address then. */

@@ -149,6 +149,33 @@ void given_doubt(const struct cnode *n)
     }
 }
 
+static bool is_deleted(const struct change *c, const struct object *o)
+{
+    for (size_t i = 0; i < c->ops_n; i++)
+        if (c->ops[i].type == OP_DELETE && ID_EQ(&c->ops[i].object->id, &o->id))
+            return true;
+    return false;
+}
+
+void check_released(
+    struct cluster *c, const struct intent *in, const struct change *change, const struct slot *s)
+{
+    const struct object *o;
+    for (size_t i = 0; s->freed.n && (o = intent_each(in, KIND_PORT, &i));) {
+        bool released = false, claimed = false;
+        if (status_of(in, o) != CHANGE_COMMITTED || is_deleted(change, o) ||
+            given_of(o->name)->ended ||
+            intent_entry(in, &o->id)->revs[0]->claims == OP_CLAIMS_PROVISIONAL)
+            continue;
+        for (size_t k = 0; k < s->freed.n; k++)
+            released |= strstr(s->freed.v[k].key, what(" %s reserve-", address_of(o))) != NULL;
+        for (size_t k = 0; k < s->claims.n; k++)
+            claimed |= ID_EQ(&s->claims.v[k].holder, &o->id);
+        if (released && !claimed)
+            cluster_fail(c, "%s is free although %s has it", address_of(o), o->name);
+    }
+}
+
 /* --- at rest --- */
 
 /* The first thing that is wrong with the claims, which are read as text; NULL: nothing. */

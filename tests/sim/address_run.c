@@ -28,6 +28,15 @@ WRAP(void, own_reserve_change, struct agent *a, const struct change *c)
 }
 
 static struct cluster cluster;
+
+WRAP(bool, ledger_decide, const struct ledger *l, const struct intent *in, const struct change *c,
+    struct slot *ret)
+{
+    bool needed = __real_ledger_decide(l, in, c, ret);
+    check_released(&cluster, in, c, ret);
+    return needed;
+}
+
 static const struct scenario life = {"life", 4, false, address_life};
 
 static bool play(const struct scenario *s, uint64_t seed)
