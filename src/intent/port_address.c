@@ -11,6 +11,8 @@
 #include "intent/pools.h"
 #include "intent/router.h"
 #include "intent/static_entries.h"
+#include "intent/words.h"
+#include "schema/action.h"
 
 #define SCOPE "net."
 #define OF_PORT "port"
@@ -192,6 +194,20 @@ const struct object *port_with_address(
     const struct intent *in, const struct object *overlay, const struct ip *ip)
 {
     return port_naming(in, overlay->name, ip_format(ip, (char[IP_TEXT]){0}), is_in_effect, in);
+}
+
+bool port_lacks_addresses(const struct intent *in, const struct object *o, struct err *e)
+{
+    const struct object *overlay = network_of(o) ? port_overlay(in, o) : NULL;
+    if (!overlay_is_routed(overlay) ||
+        (port_guest_mac(o, &(struct mac){0}) &&
+            (port_ipv4(o, &(struct ip){0}) || !overlay_subnet(overlay, 4, &(struct prefix){0}))))
+        return false;
+    err_set(e, ERR_FIELD_MISSING, what("%s has no addresses for its guest", TITLE_OF(o)),
+        why("a concurrent change gave %s its router or its IPv4 subnet", TITLE_OF(overlay)),
+        offer(fix("apply or edit the port again, so that kar assigns them"),
+            action_show(TARGET_OF(in, o))));
+    return true;
 }
 
 /* --- the addresses that ports may get --- */

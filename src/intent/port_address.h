@@ -56,6 +56,10 @@ const struct object *port_naming(const struct intent *in, const char *network, c
 const struct object *port_with_address(
     const struct intent *in, const struct object *overlay, const struct ip *ip);
 
+/* Whether the object is a port that was created while another change gave its overlay a router, and
+ * so got no addresses. Fills *e with the reason if so. */
+bool port_lacks_addresses(const struct intent *in, const struct object *o, struct err *e);
+
 /* --- the addresses that ports may get --- */
 
 struct guest_pool {

@@ -233,6 +233,29 @@ static void edited(struct cluster *c, struct cnode *n)
     EXPECT(c, strncmp(address_at(n, "cut0"), "10.2.0.", 7) == 0);
 }
 
+/* The overlay gets its router later, while one more port is created. */
+static void routed_later(struct cluster *c, struct cnode *n)
+{
+    struct err_text id;
+    change_id_of(n,
+        "{'kind':'overlay','name':'web','nodes':'all','spec':{'underlay':'eth2'}},"
+        "{'kind':'port','name':'old','spec':{'switch':'web'}}",
+        &id);
+    world_split(c, 4);
+    world_run(c, DETECT_MS);
+    port_ask(&n[2], "cut", &n[2], "");
+    change_id_of(n,
+        "{'kind':'router','name':'acme'},"
+        "{'op':'set','kind':'overlay','name':'web','spec':{'router':'acme'}}",
+        &id);
+    EXPECT(c, address_at(n, "old")[0]);
+    net_heal(&c->net);
+    AWAIT(c, 30000, answers(n, "object.show", "{'kind':'port','name':'cut'}", "has no addresses"));
+    change_id_of(&n[2], "{'kind':'port','name':'cut','spec':{'switch':'web'}}", &id);
+    EXPECT(c, address_at(n, "cut")[0]);
+    AWAIT(c, 30000, !answers(n, "object.show", "{'kind':'port','name':'cut'}", "degraded"));
+}
+
 const struct scenario address_scenarios[] = {
     {"split", 3, false, split},
     {"spent_once", 3, false, spent_once},
@@ -244,6 +267,7 @@ const struct scenario address_scenarios[] = {
     {"restored_silently", 4, false, restored_silently},
     {"joined", 2, false, joined},
     {"edited", 3, false, edited},
+    {"routed_later", 3, false, routed_later},
     {NULL},
 };
 

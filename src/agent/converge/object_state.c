@@ -8,6 +8,7 @@
 #include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/state.h"
+#include "intent/port_address.h"
 #include "intent/vale.h"
 #include "rules/admission.h"
 
@@ -84,6 +85,8 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     /* Made as it is wanted; whether it also works is another matter. */
     if (ret->state == OBJ_ACTIVE || unplugged)
         (void)health_of(a, &o->id, &ret->state, &ret->reason, &since);
+    if (ret->state == OBJ_ACTIVE && port_lacks_addresses(a->intent, o, &ret->reason))
+        ret->state = OBJ_DEGRADED;
     if (ret->state != OBJ_PENDING) {
         ret->since = agent_wall(a) - (agent_now(a) - since);
         ret->since_mono = since;
