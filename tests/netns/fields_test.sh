@@ -502,6 +502,8 @@ for f in nic.{tso,gso,gro,lro,{rx,tx}_checksum,scatter_gather,{tunnel,vlan}_offl
 for f in firewall.{in,out} {port,overlay}.firewall; do tested[$f]=1; done
 # These are in router_test and port_entries_test.
 for f in overlay.router port.shared; do tested[$f]=1; done
+# These are in guard_test.
+for f in port.{guard,shared,flood_pps,rate_mbit,mirror}; do tested[$f]=1; done
 # These are in link_fields_test.
 for f in bond.{updelay,downdelay,arp_interval,arp_ip_target,arp_validate,primary,mac} switch.{mac,uplink_vlans}; do tested[$f]=1; done
 for f in "${fields[@]}"; do

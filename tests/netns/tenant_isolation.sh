@@ -196,7 +196,7 @@ else
     node_ready 1 && node_ready 2
 fi
 for name in "${!guests[@]}"; do
-    tenant_guest "${guests[$name]%% *}" "$name" "${ip4[$name]}/24" "${ip6[$name]}/64"
+    tenant_guest "${guests[$name]%% *}" "$name" "${ip4[$name]}/24" # and SLAAC
 done
 for name in n1 n2 far under; do serve $name 22; done
 check "both tenants get out" "$(pings ra 203.0.113.254) $(pings ba 2001:db8::254)" "yes yes"
