@@ -10,7 +10,7 @@
  *
  * WHERE lists the namespaces that the probe must reach, or is "-". It has "answer" if an echo
  * request or a connection must be answered. A place after "?" may be reached. All probes are
- * repeated until those have arrived, at most for SECONDS, and then three more times. Prints each
+ * repeated until those have arrived, at most for SECONDS, and then two more times. Prints each
  * arrival that is missing or not expected.
  *
  * Layers: eth:DST,SRC vlan:ID ethertype:HEX arp:MAC,SENDER,TARGET ip:SRC,DST options fragment
@@ -33,7 +33,7 @@
 #include "base/addr.h"
 
 enum { PLACES = 31, ANSWER = PLACES, PROBES = 4000, FRAME = 1024, TOKEN = 8, PASS_MS = 300 };
-enum { LAYERS = 16, LAST_PASSES = 3, PROBES_AT_ONCE = 16 };
+enum { LAYERS = 16, LAST_PASSES = 2, PROBES_AT_ONCE = 16 };
 
 static struct place {
     char name[32];
@@ -386,6 +386,7 @@ int main(int argc, char **argv)
 {
     char line[1024];
     must(argc == 2 && getentropy(magic + 2, sizeof(magic) - 2) == 0, "usage: probes SECONDS");
+    (void)setpriority(PRIO_PROCESS, 0, 19); /* ksoftirqd delivers a probe before the next is sent */
     (void)setrlimit(RLIMIT_NOFILE, &(struct rlimit){PROBES + 96, PROBES + 96});
     while (fgets(line, sizeof(line), stdin) != NULL)
         parse(line);

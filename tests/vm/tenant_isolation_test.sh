@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 isolated() { # when
+    vm sh -c 'echo 100000 >/proc/sys/net/core/netdev_max_backlog' # a probe that is lost proves nothing
     vm env KARD="$KARD" KARCTL="$KARCTL" "TENANT_PATIENCE=${TENANT_PATIENCE:-120}" \
         "$lab_source/tests/netns/tenant_isolation.sh" /disk/lab 2>&1 | sed 's/^/  /'
     check "tenants are isolated $1" "${PIPESTATUS[0]}" 0
