@@ -28,6 +28,7 @@ foreach(row ifupdown-taken-static ifupdown2-adopted-static networkd-followed-dhc
 endforeach()
 kar_vm_test(vm_native_whole ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm-long 3600 --long)
 kar_vm_test(vm_tenant_long ${CMAKE_CURRENT_SOURCE_DIR}/native_in_vm.sh vm-long 3600 vm-tenant-long)
+kar_vm_test(vm_tenant_isolation_long ${CMAKE_CURRENT_SOURCE_DIR}/tenant_isolation_test.sh vm-long 3600 --long)
 kar_vm_test(vm_boot_test ${CMAKE_CURRENT_SOURCE_DIR}/boot_test.sh vm-long 10800 --long)
 kar_vm_test(vm_rollback_power_all ${CMAKE_CURRENT_SOURCE_DIR}/rollback_power_test.sh vm-long 3600 --long)
 kar_vm_test(vm_vale_guests_nested ${CMAKE_CURRENT_SOURCE_DIR}/vale_guests_test.sh vm-long 3600 --nested)

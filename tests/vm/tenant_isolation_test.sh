@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Tenants are isolated from the hosts, the underlay and each other: at first, after a restart of kard, a
-# flushed ruleset and a reboot, and with br_netfilter. tests/netns/tenant_isolation.sh has the probes.
+# Tenants are isolated from the hosts, the underlay and each other: at first, after a restart of kard and
+# after a flushed ruleset; with --long also after a reboot and with br_netfilter.
+# tests/netns/tenant_isolation.sh has the probes.
 . "$(dirname "$0")/lib.sh"
 
 isolated() { # when
@@ -13,6 +14,7 @@ boot_id() { vm cat /proc/sys/kernel/random/boot_id; }
 
 vm_up --cpus 1 --disk "$vm_work/disk"
 isolated "on the first boot"
+[ "${1:-}" = --long ] || vm_end
 before=$(boot_id)
 vm_tool reboot >/dev/null || exit 1
 check "the machine has rebooted, and kept its nodes" \
