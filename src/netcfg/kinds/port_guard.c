@@ -175,17 +175,23 @@ static void add_elements(struct renderer *r, const struct object *port, bool adm
     add_addresses(r, port);
 }
 
-/* Whether the kernel has elements of the port; with `keep` they stay. */
-static bool find_elements(struct renderer *r, const struct object *port, bool keep)
+static bool can_guard(const struct renderer *r)
+{
+    return r->host->features->has[KF_NFTABLES] &&
+           kernel_feature_require(r->host->features, KF_NFT_BRIDGE);
+}
+
+/* Whether the kernel has elements of a port or overlay; with `keep` they stay. */
+static bool find_elements(struct renderer *r, const struct object *o, bool keep)
 {
     const struct netstate *s = r->host->actual;
     bool any = false;
     r->notes->live = true;
-    ROWS_OF_LINK(s->elements, i, port->name)
+    ROWS_OF_LINK(s->elements, i, o->name)
     {
         any |= s->elements.v[i].part == PART_GUARD;
         if (keep && s->elements.v[i].part == PART_GUARD)
-            rows_push(r->out, ROW_ELEMENT, &s->elements.v[i])->owner = port->id;
+            rows_push(r->out, ROW_ELEMENT, &s->elements.v[i])->owner = o->id;
     }
     return any;
 }
@@ -212,9 +218,9 @@ static void render_guard(struct renderer *r, const struct object *port, struct m
     if (vale_named_by(port) || (verdict == VERDICT_ADMITTED && !has_elements(r->in, port)) ||
         !has_interface(r, port, verdict) || map_set_str(names, port->name, names) != NULL)
         return;
-    if (verdict != VERDICT_ADMITTED && find_elements(r, port, true))
+    if ((verdict != VERDICT_ADMITTED || !can_guard(r)) && find_elements(r, port, true))
         return;
-    if (has_elements(r->in, port) && kernel_feature_require(r->host->features, KF_NFT_BRIDGE))
+    if (has_elements(r->in, port) && can_guard(r))
         add_elements(r, port, verdict == VERDICT_ADMITTED);
 }
 
@@ -223,7 +229,7 @@ static void render_guard(struct renderer *r, const struct object *port, struct m
 static bool has_private_addresses(const struct renderer *r, const struct object *overlay)
 {
     return overlay_is_routed(overlay) && intent_on_node(r->in, overlay, r->host->node) &&
-           kernel_feature_require(r->host->features, KF_NFT_BRIDGE);
+           can_guard(r);
 }
 
 static void reserve(struct renderer *r, const struct object *overlay, const struct ip *ip)
@@ -258,14 +264,14 @@ void render_port_guards(struct renderer *r)
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(r->in, node, KIND_PORT, &i)) != NULL;)
         render_mirror(r, o);
-    if (!r->host->features->has[KF_NFTABLES])
-        return;
     for (size_t i = 0; (o = intent_each_on(r->in, node, KIND_PORT, &i)) != NULL;)
         render_guard(r, o, &names);
     map_done(&names);
     for (size_t i = 0; (o = intent_each_on(r->in, node, KIND_OVERLAY, &i)) != NULL;)
         if (has_private_addresses(r, o))
             reserve_gateways(r, o);
+        else if (overlay_is_routed(o))
+            (void)find_elements(r, o, true);
     for (size_t i = 0; (o = intent_each(r->in, KIND_PORT, &i)) != NULL;)
         reserve_shared(r, o);
 }

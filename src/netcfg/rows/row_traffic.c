@@ -39,8 +39,9 @@ static void traffic_plan_delete(struct planner *p, const void *want, const void 
     const struct nettraffic *t = have;
     char title[NETMARK_TITLE];
     uint32_t link;
-    if (want != NULL || plan_kept_link(p, t->link, &link) == NULL)
-        return;
+    const struct netlink *l = want == NULL ? plan_kept_link(p, t->link, &link) : NULL;
+    if (l == NULL || (!l->ours && p->want_of[link] == LINK_NONE && netmark_alias(l->alias)))
+        return; /* links that were created for another cluster are left alone */
     plan_add(p->out, KOP_TRAFFIC_DELETE, &plan_row_owner(p, link)->owner, "%s: %s not configured",
         plan_owner_title(p, link, title), purposes[t->role])
         ->traffic = *t;

@@ -127,9 +127,28 @@ static void a_removed_node_is_refused_although_an_overlay_lists_it(void **state)
     }
 }
 
+static void a_guard_stays_when_nft_is_lost(void **state)
+{
+    (void)state;
+    struct world w;
+    world_open(&w, HOST);
+    world_add(&w, KIND_SWITCH, "lan", "n1", "{}");
+    world_add(&w, KIND_PORT, "vm", "n1",
+        "{\"switch\":\"lan\",\"guest_mac\":\"02:00:00:00:00:11\",\"address\":[\"10.0.0.11\"]}");
+    world_converge(&w);
+    size_t elements = w.actual.elements.n;
+    assert_true(elements > 0);
+    w.features.has[KF_NFTABLES] = false;
+    world_converge(&w);
+    assert_int_equal(w.actual.elements.n, elements);
+    assert_true(netstate_has_ruleset(&w.actual));
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_guard_stays_when_nft_is_lost),
         cmocka_unit_test(the_host_is_present_only_where_it_was_put),
         cmocka_unit_test(the_management_interface_is_never_isolated),
         cmocka_unit_test(the_filter_covers_the_whole_life_of_a_tunnel),
