@@ -3,6 +3,8 @@
 
 #include <endian.h>
 #include <linux/netfilter/nf_tables.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
 #include <string.h>
 
 /* --- writing ---------------------------------------------------------------------------------- */

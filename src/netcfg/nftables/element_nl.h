@@ -3,11 +3,11 @@
 #ifndef KAR_NETCFG_NFTABLES_ELEMENT_NL_H
 #define KAR_NETCFG_NFTABLES_ELEMENT_NL_H
 
-#include <netlink/attr.h>
-#include <netlink/msg.h>
-
 #include "netcfg/kernel/kernel.h"
 #include "netcfg/nftables/part.h"
+
+struct nl_msg;
+struct nlattr;
 
 /* Appends the attributes of an NFTA_LIST_ELEM; a deletion has only the key. */
 void element_encode(const struct netelement *e, bool adds, struct nl_msg *m);

@@ -59,13 +59,13 @@ static const struct nft_chain chains[] = {
     DROP_CHAIN("server"),
     {TABLE_BRIDGE, "guard_arp", NULL, NFT_RULES(
         {"@nh,0,48 != 0x000108000604" DROP("protocol"), "not for IPv4 over Ethernet"},
-        {OTHER_MAC("arp saddr ether") DROP("mac"), "the sender's hardware address"},
+        {OTHER_MAC("arp saddr ether") DROP("mac"), "the sender's MAC address"},
         {"iifname . arp saddr ip @guard_ipv4 return", "the port's address"},
         {"arp saddr ip 0.0.0.0 return", "an address probe"},
         ANY_ADDRESS,
         OTHER_ADDRESS)},
     {TABLE_BRIDGE, "guard_dhcp", NULL, NFT_RULES(
-        {OWN_MAC("@th,288,48") " return", "the client's hardware address"},
+        {OWN_MAC("@th,288,48") " return", "the client's MAC address"},
         {DROP("mac"), "a request for another client"})},
     {TABLE_BRIDGE, "guard_ipv4", NULL, NFT_RULES(
         {"udp sport 67" DROP("server"), "from a DHCP server"},
