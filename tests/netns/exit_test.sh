@@ -125,8 +125,9 @@ step_switch() {
         "a $(full6 2001 db8 0 254), far $(full6 2001 db8 0 101)"
     check "switch: a port of a further address" "$(ask far 203.0.113.102 81)" "c 203.0.113.254"
     soon "switch: a UDP port" differs udp udp_echo 203.0.113.100 5353
-    check "switch: hairpins" "$(ask a 203.0.113.101 80), $(ask b 203.0.113.101 80), $(ask b 203.0.113.102 81)" \
-        "b 203.0.113.100, b 203.0.113.100, c 203.0.113.100"
+    check "switch: hairpins" "$(ask b 203.0.113.101 80), $(ask b 203.0.113.102 81)" "b 203.0.113.100, c 203.0.113.100"
+    # With br_netfilter the bridge translates this one, and keeps the source address.
+    check_has "switch: a hairpin on the exit node" "$(ask a 203.0.113.101 80)" "b "
     check "switch: from another tenant" "$(ask x 203.0.113.101 80)" "b 203.0.113.110"
     check "switch: the address answers pings" "$(pings far 203.0.113.100)" yes
     soon "switch: a large packet gets the overlay's MTU" lacks "mtu = 1450" on far ping -n -c 1 -W 2 -M 'do' -s 1472 203.0.113.101
@@ -206,6 +207,7 @@ tenant_apply <<END
 {kind: port, name: x, nodes: [n1], spec: {switch: shop, type: veth, address: [10.1.0.11]}}
 END
 tenant_guest 1 a 10.1.0.11/24 fd00:1::11/64
+ip -n a route add 2001:db8:9::9 via fe80::1 dev eth0 src fd00:1::11 # not its address from SLAAC
 tenant_guest 2 b 10.1.0.12/24
 tenant_guest 3 c 10.2.0.13/24
 tenant_guest 1 x 10.1.0.11/24
