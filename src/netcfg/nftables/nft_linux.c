@@ -140,22 +140,23 @@ void nft_run(const struct buf *script, bool check_only, struct kop_result *ret)
 /* Every rendering asks for a feature that is missing, so that answer is kept for a moment. */
 bool nftables_probe(enum kernel_feature f)
 {
-    static const char *const tables[KF_COUNT] = {
-        [KF_NFT_BRIDGE] = "bridge kar_probe { chain c { type filter hook prerouting priority 0; "
-                          "limit rate 1/second counter; }; }",
-        [KF_NFT_CONNTRACK] = "bridge kar_probe { chain c { type filter hook prerouting priority 0; "
-                             "meta ibrname \"x\" ct state new ct zone set 1; }; }",
-        [KF_NFT_NAT] = "inet kar_probe { chain c { type nat hook postrouting priority 0; "
-                       "snat ip to 192.0.2.1; masquerade; }; }",
+    static const struct {
+        const char *family, *hook, *rules;
+    } probes[KF_COUNT] = {
+        [KF_NFT_BRIDGE] = {"bridge", "filter hook prerouting", "limit rate 1/second counter"},
+        [KF_NFT_CONNTRACK] = {"bridge", "filter hook prerouting",
+            "meta ibrname \"x\" ct state new ct zone set 1"},
+        [KF_NFT_NAT] = {"inet", "nat hook postrouting", "snat ip to 192.0.2.1; masquerade"},
     };
     static time_t again_at[KF_COUNT];
     struct buf script = BUF_INIT;
     struct kop_result result;
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
-    if (tables[f] == NULL || now.tv_sec < again_at[f])
+    if (probes[f].family == NULL || now.tv_sec < again_at[f])
         return false;
-    buf_printf(&script, "table %s\n", tables[f]);
+    buf_printf(&script, "table %s kar_probe { chain c { type %s priority 0; %s; }; }\n",
+        probes[f].family, probes[f].hook, probes[f].rules);
     nft_run(&script, true, &result);
     buf_done(&script);
     again_at[f] = result.code != 0 ? now.tv_sec + PROBE_AGAIN_S : 0;
