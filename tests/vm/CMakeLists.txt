@@ -40,6 +40,6 @@ kar_vm_test(vm_nic_netdevsim ${CMAKE_CURRENT_SOURCE_DIR}/nic_test.sh vm-long 180
 kar_vm_test(vm_names_test ${CMAKE_CURRENT_SOURCE_DIR}/names_test.sh vm-long 1800)
 kar_vm_test(vm_netmap_test ${CMAKE_CURRENT_SOURCE_DIR}/netmap_test.sh vm-long 1500)
 set_tests_properties(vm_netmap_test vm_upgrade_test PROPERTIES SKIP_RETURN_CODE 77)
-set_tests_properties(vm_cluster vm_demo_test vm_tutorial_test PROPERTIES PROCESSORS 2)
+set_tests_properties(vm_cluster vm_tenant_test vm_demo_test vm_tutorial_test PROPERTIES PROCESSORS 2)
 # The longest ones first, so that none is left alone at the end.
 set_tests_properties(vm_native vm_tenant package_test vm_powercut_test PROPERTIES COST 100)

@@ -46,7 +46,7 @@ bool declared_find(
         return false;
     if (!ip && bindings_find(bindings_of(s), &s->overlay, mac, NULL, ret) && is_on(d, &ret->node))
         return true;
-    *ret = (struct binding){.overlay = s->overlay, .mac = d->is.mac, .node = d->nodes.v[0]};
+    *ret = (struct binding){.overlay = s->overlay, .mac = d->mac, .node = d->nodes.v[0]};
     ret->local = ID_EQ(&ret->node, &s->agent->identity.self);
     if (ip)
         ret->ip = *ip;
@@ -69,7 +69,7 @@ bool declared_permits_mac(struct port *p, const struct mac *mac)
     const struct declared *d = declared_mac(p->segment, mac);
     if (!d || !is_on(d, &a->identity.self))
         return !d;
-    const struct netlink *l = netstate_named(converge_last_actual(a), d->is.name);
+    const struct netlink *l = netstate_named(converge_last_actual(a), d->name);
     return (l && l->index == p->link) || !name_of(p)[0];
 }
 
@@ -83,10 +83,10 @@ bool declared_permits_ip(struct port *p, const struct mac *mac, const struct ip 
         return false;
     if (!d && s->declared_names.n > 0)
         d = map_get_str(&s->declared_names, name_of(p));
-    if (!d || !d->is.guarded)
+    if (!d || !d->guarded)
         return true;
-    for (size_t i = 0; i < d->is.shared_n; i++)
-        if (ip_cmp(&d->is.shared[i], ip) == 0)
+    for (size_t i = 0; i < d->shared_n; i++)
+        if (ip_cmp(&d->shared[i], ip) == 0)
             return true;
     if (ip->family != 6 || HAS(&s->shared, ip) ||
         !(ip_is_link_local(ip) || (s->subnet6.len > 0 && prefix_contains(&s->subnet6, ip))))
@@ -94,7 +94,7 @@ bool declared_permits_ip(struct port *p, const struct mac *mac, const struct ip 
     if (bindings_find(bindings_of(s), &s->overlay, mac, ip, &x)) /* the first guest keeps it */
         return memcmp(&x.mac, mac, sizeof(*mac)) == 0;
     return bindings_of_port(bindings_of(s), &s->overlay, p->link).ips <
-           LEARNING_GUARDED_IPS_MAX + d->is.shared_n;
+           LEARNING_GUARDED_IPS_MAX + d->shared_n;
 }
 
 /* --- the tables ------------------------------------------------------------------------------- */
@@ -103,7 +103,7 @@ bool declared_permits_ip(struct port *p, const struct mac *mac, const struct ip 
 static bool claim(struct map *m, const void *key, size_t n, struct declared *d)
 {
     const struct declared *rival = map_get(m, key, n);
-    d->is.segment->contested |= rival && rival != d;
+    d->segment->contested |= rival && rival != d;
     if (rival && ID_CMP(&rival->port, &d->port) <= 0)
         return false;
     map_set(m, key, n, d);
@@ -117,8 +117,8 @@ static bool release(struct map *m, const void *key, size_t n, const struct decla
 
 static void count_shared(const struct declared *d, intptr_t change)
 {
-    struct map *m = &d->is.segment->shared;
-    for (const struct ip *ip = d->is.shared; ip < d->is.shared + d->is.shared_n; ip++) {
+    struct map *m = &d->segment->shared;
+    for (const struct ip *ip = d->shared; ip < d->shared + d->shared_n; ip++) {
         intptr_t users = (intptr_t)map_get(m, ip, sizeof(*ip)) + change;
         if (users > 0)
             map_set(m, ip, sizeof(*ip), (void *)users);
@@ -136,38 +136,38 @@ static void rewrite(struct segment *s, const struct mac *mac, const struct ip *i
 
 static void withdraw_rivals(const struct declared *d)
 {
-    struct segment *s = d->is.segment;
+    struct segment *s = d->segment;
     struct bindings *b = bindings_of(s);
     struct binding x;
     time_ms now = agent_now(s->agent);
-    if (bindings_find(b, &s->overlay, &d->is.mac, NULL, &x) && x.local && x.port != s->bridge &&
+    if (bindings_find(b, &s->overlay, &d->mac, NULL, &x) && x.local && x.port != s->bridge &&
         !declared_permits_mac(port_of(s, x.port), &x.mac))
         bindings_withdraw(b, &s->overlay, &x.mac, NULL, now);
-    for (size_t i = 0; i < d->is.ips_n; i++)
-        if (bindings_find(b, &s->overlay, &d->is.mac, &d->is.ips[i], &x))
-            bindings_withdraw(b, &s->overlay, &x.mac, &d->is.ips[i], now);
+    for (size_t i = 0; i < d->ips_n; i++)
+        if (bindings_find(b, &s->overlay, &d->mac, &d->ips[i], &x))
+            bindings_withdraw(b, &s->overlay, &x.mac, &d->ips[i], now);
 }
 
 /* Guests may have cached the former owner of an IPv4 address. An IPv6 address is not announced,
  * because its guest would take that for a duplicate. */
 static void claim_all(struct declared *d)
 {
-    struct segment *s = d->is.segment;
-    if (claim(&s->declared_macs, &d->is.mac, sizeof(d->is.mac), d))
-        rewrite(s, &d->is.mac, NULL, 0);
-    for (const struct ip *ip = d->is.ips; ip < d->is.ips + d->is.ips_n; ip++)
+    struct segment *s = d->segment;
+    if (claim(&s->declared_macs, &d->mac, sizeof(d->mac), d))
+        rewrite(s, &d->mac, NULL, 0);
+    for (const struct ip *ip = d->ips; ip < d->ips + d->ips_n; ip++)
         if (claim(&s->declared_ips, ip, sizeof(*ip), d))
-            rewrite(s, &d->is.mac, ip,
+            rewrite(s, &d->mac, ip,
                 ip->family == 4 && entries_may_announce(s->agent) ? SYNC_ANNOUNCE : 0);
     withdraw_rivals(d);
 }
 
 static void declare(struct declared *d)
 {
-    struct segment *s = d->is.segment;
+    struct segment *s = d->segment;
     map_set(&s->agent->learning->declared, d->port.b, ID_BYTES, d);
     if (is_on(d, &s->agent->identity.self))
-        map_set_str(&s->declared_names, d->is.name, d);
+        map_set_str(&s->declared_names, d->name, d);
     count_shared(d, 1);
     claim_all(d);
 }
@@ -181,21 +181,21 @@ static void declared_free(struct learning *l, struct declared *d)
 
 static void undeclare(struct declared *d)
 {
-    struct segment *s = d->is.segment;
+    struct segment *s = d->segment;
     struct learning *l = s->agent->learning;
     bool contested = s->contested;
     void *other;
-    if (release(&s->declared_macs, &d->is.mac, sizeof(d->is.mac), d))
-        rewrite(s, &d->is.mac, NULL, 0);
-    for (const struct ip *ip = d->is.ips; ip < d->is.ips + d->is.ips_n; ip++)
+    if (release(&s->declared_macs, &d->mac, sizeof(d->mac), d))
+        rewrite(s, &d->mac, NULL, 0);
+    for (const struct ip *ip = d->ips; ip < d->ips + d->ips_n; ip++)
         if (release(&s->declared_ips, ip, sizeof(*ip), d))
-            rewrite(s, &d->is.mac, ip, 0);
-    (void)release(&s->declared_names, d->is.name, strlen(d->is.name), d);
+            rewrite(s, &d->mac, ip, 0);
+    (void)release(&s->declared_names, d->name, strlen(d->name), d);
     count_shared(d, -1);
     declared_free(l, d);
     s->contested = false;
     for (size_t i = 0; contested && map_each(&l->declared, &i, NULL, NULL, &other);)
-        if (((struct declared *)other)->is.segment == s)
+        if (((struct declared *)other)->segment == s)
             claim_all(other);
 }
 
@@ -206,7 +206,7 @@ void declared_rewrite_all(struct segment *s)
     for (size_t i = 0; map_each(&s->declared_macs, &i, &key, NULL, &d);)
         entries_task(s, key, NULL, 0);
     for (size_t i = 0; map_each(&s->declared_ips, &i, &key, NULL, &d);)
-        entries_task(s, &((const struct declared *)d)->is.mac, key, 0);
+        entries_task(s, &((const struct declared *)d)->mac, key, 0);
 }
 
 void declared_done(struct segment *s)
@@ -214,7 +214,7 @@ void declared_done(struct segment *s)
     struct learning *l = s->agent->learning;
     void *d;
     for (size_t i = 0; map_each(&l->declared, &i, NULL, NULL, &d);)
-        if (((struct declared *)d)->is.segment == s)
+        if (((struct declared *)d)->segment == s)
             declared_free(l, d);
     map_done(&s->declared_macs);
     map_done(&s->declared_ips);
@@ -255,29 +255,40 @@ static bool has_lost(
 static bool read_port(
     const struct agent *a, const struct intent *in, const struct object *o, struct declared *d)
 {
-    const struct object *overlay = port_guest_mac(o, &d->is.mac) ? port_overlay(in, o) : NULL;
+    const struct object *overlay = port_guest_mac(o, &d->mac) ? port_overlay(in, o) : NULL;
     const struct ip link_local = router_link_local();
     struct ip ip;
-    d->is.segment = overlay ? map_get(&a->learning->segments, overlay->id.b, ID_BYTES) : NULL;
-    if (!d->is.segment)
+    d->segment = overlay ? map_get(&a->learning->segments, overlay->id.b, ID_BYTES) : NULL;
+    if (!d->segment)
         return false;
     d->port = o->id;
-    strncpy(d->is.name, o->name, IFNAME_MAX);
-    d->is.guarded = port_is_guarded(in, o);
+    strncpy(d->name, o->name, IFNAME_MAX);
+    d->guarded = port_is_guarded(in, o);
     if (port_ipv4(o, &ip) && !has_lost(a, o, overlay->name, &ip))
-        d->is.ips[d->is.ips_n++] = ip;
-    d->is.ips_n += port_ipv6(in, o, &d->is.ips[d->is.ips_n]);
-    if (d->is.segment->subnet6.len > 0)
-        d->is.ips[d->is.ips_n++] = ip_eui64(&link_local, &d->is.mac);
+        d->ips[d->ips_n++] = ip;
+    d->ips_n += port_ipv6(in, o, &d->ips[d->ips_n]);
+    if (d->segment->subnet6.len > 0)
+        d->ips[d->ips_n++] = ip_eui64(&link_local, &d->mac);
     for (size_t i = 0; port_each_shared(o, &i, &ip);)
-        d->is.shared[d->is.shared_n++] = ip;
+        d->shared[d->shared_n++] = ip;
     read_nodes(a, in, o, d);
     return d->nodes.n > 0;
 }
 
+static bool same_ips(const struct ip *x, size_t x_n, const struct ip *y, size_t y_n)
+{
+    bool same = x_n == y_n;
+    for (size_t i = 0; same && i < x_n; i++)
+        same = ip_cmp(&x[i], &y[i]) == 0;
+    return same;
+}
+
 static bool is_same(const struct declared *x, const struct declared *y)
 {
-    return memcmp(&x->is, &y->is, sizeof(x->is)) == 0 && x->nodes.n == y->nodes.n &&
+    return x->segment == y->segment && strcmp(x->name, y->name) == 0 &&
+           memcmp(&x->mac, &y->mac, sizeof(x->mac)) == 0 && x->guarded == y->guarded &&
+           same_ips(x->ips, x->ips_n, y->ips, y->ips_n) &&
+           same_ips(x->shared, x->shared_n, y->shared, y->shared_n) && x->nodes.n == y->nodes.n &&
            memcmp(x->nodes.v, y->nodes.v, x->nodes.n * sizeof(*x->nodes.v)) == 0;
 }
 

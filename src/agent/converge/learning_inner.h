@@ -63,15 +63,13 @@ struct port { /* of a segment's bridge, except its tunnel */
 
 struct declared { /* a port object with a guest's MAC address */
     object_id port;
-    struct { /* compared as bytes */
-        struct segment *segment;
-        char name[IFNAME_BYTES];
-        struct mac mac;
-        bool guarded;
-        struct ip ips[3]; /* IPv4, IPv6, link-local */
-        struct ip shared[PORT_SHARED_MAX];
-        size_t ips_n, shared_n;
-    } is;
+    struct segment *segment;
+    char name[IFNAME_BYTES];
+    struct mac mac;
+    bool guarded;
+    struct ip ips[3]; /* IPv4, IPv6, link-local */
+    struct ip shared[PORT_SHARED_MAX];
+    size_t ips_n, shared_n;
     struct {
         node_id *v; /* never empty */
         size_t n, cap;

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "intent/router.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
 /* --- numbers ---------------------------------------------------------------------------------- */
@@ -165,7 +166,8 @@ static bool render_router(struct renderer *r, const struct object *o)
 static void render_lookups(struct renderer *r, const object_id *router, uint32_t table)
 {
     bool first = r->out->vrf_rules.n == 0;
-    for (uint8_t family = 4; family <= (r->host->features->has[KF_IPV6] ? 6 : 4); family += 2) {
+    uint8_t last = r->host->features->has[KF_IPV6] ? 6 : 4;
+    for (uint8_t family = 4; family <= last; family += 2) {
         VEC_PUSH(&r->out->unreachables,
             ((struct netunreachable){.owner = *router, .family = family, .table = table}));
         if (first)
@@ -174,11 +176,36 @@ static void render_lookups(struct renderer *r, const object_id *router, uint32_t
     }
 }
 
+/* A switch that is preserved while its VRF goes would put its subnet into the host's table. */
+static bool is_stranded(const struct renderer *r, const struct netaddr *a)
+{
+    const struct netstate *actual = r->host->actual;
+    const struct netlink *l = render_find(r, a->link);
+    if (l == NULL || l->kind != LINK_BRIDGE || l->set != 0 || l->borrowed)
+        return false;
+    if (!netstate_in_vrf(actual, l->name))
+        return overlay_is_routed(intent_get(r->in, &l->owner));
+    const struct netlink *is = netstate_link(actual, l->name);
+    const struct netlink *vrf = netstate_link(actual, netlink_name(is, NA_MASTER));
+    const struct netlink *wanted = render_find(r, vrf->name);
+    return wanted == NULL || !ID_EQ(&wanted->owner, &vrf->owner);
+}
+
+static void drop_stranded_gateways(struct renderer *r)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < r->out->addrs.n; i++)
+        if (!is_stranded(r, &r->out->addrs.v[i]))
+            r->out->addrs.v[kept++] = r->out->addrs.v[i];
+    r->out->addrs.n = kept;
+}
+
 void render_routers(struct renderer *r)
 {
     const struct object *o;
     struct router_ids ids;
     struct prefix subnet;
+    drop_stranded_gateways(r);
     for (size_t i = 0; i < r->out->links.n; i++) {
         const struct netlink *l = &r->out->links.v[i];
         if (l->kind == LINK_VRF && ids_of_wanted(r, l, &ids))

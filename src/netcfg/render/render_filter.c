@@ -15,7 +15,6 @@
 #include "netcfg/render/render_parts.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/tunnels.h"
-#include "netcfg/state/vrf.h"
 
 static struct netfilter entry_of(const struct netlink *l, enum filter_role role)
 {
@@ -94,7 +93,7 @@ static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
 bool render_address_is_given(const struct kernel_features *f, const struct netaddr *a)
 {
     if (a->prefix.ip.family == 6 && ip_is_link_local(&a->prefix.ip))
-        return f->has[KF_ADDR_PROTO] && a->proto != ADDR_PROTO_LINK_LOCAL;
+        return f->has[KF_ADDR_PROTO] && a->proto != ADDR_PROTO_LINK_LOCAL && a->proto != NET_PROTO;
     return a->proto != NET_PROTO;
 }
 
@@ -147,12 +146,22 @@ static void find_host_links(const struct renderer *r, struct map *ret, struct ma
         map_set_str(ret, render_ip_link(r, render_ifname(r, management)), ret);
 }
 
+/* A preserved switch stays in its VRF as long as that is wanted. */
+static bool is_routed(const struct renderer *r, const struct netlink *wanted)
+{
+    const struct netlink *l = wanted->set != 0 ? wanted
+                                               : netstate_link(r->host->actual, wanted->name);
+    const struct netlink *vrf = l != NULL ? netstate_link(r->out, netlink_name(l, NA_MASTER))
+                                          : NULL;
+    return vrf != NULL && vrf->kind == LINK_VRF;
+}
+
 static void filter_switch(struct renderer *r, const struct netlink *l, const struct map *host_links,
     const struct map *confined)
 {
     const struct object *o = intent_get(r->in, &l->owner);
     struct netfilter f = entry_of(l, FILTER_ISOLATE);
-    if (netstate_in_vrf(l->set != 0 ? r->out : r->host->actual, l->name))
+    if (is_routed(r, l))
         return; /* kinds/router_filter.c */
     if (map_get_str(confined, l->name) != NULL)
         memcpy(f.underlay, l->name, sizeof(f.underlay));

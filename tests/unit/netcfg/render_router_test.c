@@ -194,6 +194,19 @@ static void a_blocked_router_keeps_what_isolates_it(void **state)
     world_close(&w);
 }
 
+/* Another node deleted the router while this one added the overlay. */
+static void a_switch_that_loses_its_router_loses_its_gateway(void **state)
+{
+    (void)state;
+    struct world w;
+    tenant_open(&w, false);
+    world_delete(&w, KIND_ROUTER, "red");
+    converge(&w);
+    assert_non_null(netstate_link(&w.actual, "web"));
+    assert_null(rows_each_on(&w.actual, ROW_ADDR, "web", &(size_t){0}));
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -203,6 +216,7 @@ int main(void)
         cmocka_unit_test(a_router_keeps_its_number_and_shares_none),
         cmocka_unit_test(an_overlay_moves_to_another_router_in_one_plan),
         cmocka_unit_test(a_blocked_router_keeps_what_isolates_it),
+        cmocka_unit_test(a_switch_that_loses_its_router_loses_its_gateway),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
