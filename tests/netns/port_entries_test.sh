@@ -109,7 +109,7 @@ for link in "$tunnel" web; do
     check "after a flap of $link: packets" "$(ask a 10.1.0.12 80)" "b 10.1.0.11"
 done
 
-must 1 port delete b --force
+must 1 port delete b --force --no-wait
 soon "the entries go with the port" differs - neighbour n1 10.1.0.12
 soon "also the forwarding entry" differs - endpoint 1 02:00:00:00:00:12
 check_none "no sanitizer report" nodes_log_faults
