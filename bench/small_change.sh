@@ -134,7 +134,13 @@ printf "$row" objects change asked touched "hears of it" ip
 for size in "${sizes[@]}"; do
     $among $there "$size" | gojq -s . >"$LAB_DIR/more.json"
     there=$size
-    silent node 1 apply --yes --timeout 5m -f "$LAB_DIR/more.json"
+    if [ $among = guests ]; then # in parts, which an emulated machine finishes in time
+        gojq -c 'range(0; length; 250) as $i | .[$i:$i + 250]' "$LAB_DIR/more.json" | while read -r part; do
+            silent node 1 apply --yes --timeout 30m -f - <<<"$part"
+        done || exit 1
+    else
+        silent node 1 apply --yes --timeout 5m -f "$LAB_DIR/more.json"
+    fi
     nodes_settle 60
     rest
     # kard keeps links sorted by name: the new names lie evenly among those that are there.

@@ -60,6 +60,12 @@ soon "metrics" lacks 'kar_guest_service_up 1' node 1 metrics
 ip -n n1 link delete web
 check "a recreated bridge is served" "$(tenant_lease a)" "10.1.0.11/24 10.1.0.1 10.1.0.1"
 
+ip -n far address add 203.0.113.53/24 dev eth0
+nsenter --net=/run/netns/far -- dnsmasq -d -C /dev/null -z -a 203.0.113.53 --no-resolv --no-hosts \
+    --host-record=example.net,192.0.2.98 2>/dev/null &
+must 1 router set red --dns 203.0.113.53
+answer "a name from the router's own server" 192.0.2.98 a 10.1.0.1 example.net
+
 must 1 port delete a b x
 must 1 overlay delete shop web
 soon "the sockets go with the last overlay" on n1 ss -Hlntu 'sport = :53 or sport = :67'

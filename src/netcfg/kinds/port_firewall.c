@@ -167,7 +167,7 @@ static void render_owners(struct renderer *r)
     const struct object *port;
     netstate_sort(r->out);
     for (size_t i = 0; (port = intent_each_on(r->in, r->host->node, KIND_PORT, &i)) != NULL;)
-        if (is_filtered(r, port))
+        if (object_text(port, "switch", NULL) != NULL && is_filtered(r, port))
             add_owned(r, port, &owned);
     for (size_t i = 0; i < owned.elements.n; i++)
         VEC_PUSH(&r->out->elements, owned.elements.v[i]);

@@ -145,6 +145,36 @@ static void test_ports_get_addresses_when_their_overlay_returns_with_a_router(vo
     expect_field(KIND_PORT, "vm1", "assigned_address", "'10.2.0.2'");
 }
 
+static void test_a_router_uses_the_vni_that_it_names(void **state)
+{
+    (void)state;
+    apply(0, PARAMS("{'kind':'router','name':'globex','spec':{'exit':'host','exit_nodes':'n1','vni'"
+                    ":77}}," WEB("shop", "globex") "}}"));
+    const struct netstate *s = kernel_fake_state(c.node[1].t.kernel);
+    size_t n = 0;
+    for (const struct netlink *l = s->links.v; l < s->links.v + s->links.n; l++)
+        n += l->kind == LINK_VXLAN && netlink_uint(l, NA_VX_ID) == 77;
+    assert_int_equal(n, 1);
+    const struct value *e = refuses(
+        0, "change.apply", PARAMS("{'kind':'router','name':'rival','spec':{'vni':77}}"));
+    expect_text(e, "code", "vni-taken");
+}
+
+static void test_a_routed_guest_needs_no_advice_on_its_mtu(void **state)
+{
+    (void)state;
+    apply(0, PARAMS("{'kind':'overlay','name':'lan','nodes':'all','spec':{'underlay':'eth1'}}"));
+    for (int routed = 0; routed < 2; routed++) {
+        struct buf json = BUF_INIT;
+        value_to_json(does(0, "change.plan",
+                          what(PARAMS("{'kind':'port','name':'vm%d','spec':{'switch':'%s'}}"),
+                              routed, routed ? "web" : "lan")),
+            0, &json);
+        assert_int_equal(strstr(buf_cstr(&json), "needs an MTU") == NULL, routed);
+        buf_done(&json);
+    }
+}
+
 static void test_entries_are_added_and_removed(void **state)
 {
     (void)state;
@@ -224,6 +254,8 @@ int main(void)
         TENANT(test_references_follow_renames),
         TENANT(test_a_deleted_tenant_comes_back_by_undo),
         TENANT(test_ports_get_addresses_when_their_overlay_returns_with_a_router),
+        TENANT(test_a_router_uses_the_vni_that_it_names),
+        TENANT(test_a_routed_guest_needs_no_advice_on_its_mtu),
         TENANT(test_entries_are_added_and_removed),
         TENANT(test_a_port_costs_the_same_among_many),
     };
