@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "intent/vale.h"
 #include "intent/words.h"
+#include "netcfg/state/vrf.h"
 
 enum { ETHERNET_MTU = 1500 }; /* with which a guest begins that nobody tells better */
 
@@ -94,6 +95,8 @@ static const struct netlink *joining(const struct kop *op, const struct netstate
     bool joins = (op->type == KOP_LINK_CREATE || op->type == KOP_LINK_SET) &&
                  netlink_name(op->link, NA_MASTER)[0];
     const struct netlink *l = joins ? netstate_link(desired, op->link->name) : NULL;
+    if (l && netstate_in_vrf(desired, netlink_name(l, NA_MASTER)))
+        return NULL; /* its router announces the MTU */
     return l && (l->kind == LINK_TAP || (l->borrowed && strstr(l->alias, ":port/"))) ? l : NULL;
 }
 
