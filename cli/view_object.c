@@ -267,7 +267,7 @@ static void lines_of_vrf(struct table *t, const struct value *vrf)
         struct buf b = BUF_INIT;
         buf_printf(&b, "%s: ", name ? name : "?");
         value_to_words(value_get(overlays->v[i], "gateways"), ", ", &b);
-        line_add(t, i == 0 ? "gateways" : "", STYLE_PLAIN, buf_cstr(&b));
+        line_add(t, "gateway", STYLE_PLAIN, buf_cstr(&b));
         buf_done(&b);
     }
 }
