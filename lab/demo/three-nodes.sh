@@ -6,6 +6,7 @@ set -u
 cd "$(dirname "$(readlink -f "$0")")/../.." || exit 1
 export KAR_LAB=${KAR_LAB:-demo-$$}
 file=lab/examples/three-nodes.yaml
+tenants=lab/examples/two-tenants.yaml
 step=0
 exec 2>&1 # one story, in its order
 if [ -t 1 ] && [ -z "${NO_COLOR:-}" ]; then bold=$'\e[1m' plain=$'\e[0m'; else bold="" plain=""; fi
@@ -135,6 +136,29 @@ done
 run 0 "lab/lab exec app1 ping -c 5 -i 0.3 -w 20 -q 10.8.0.2"
 run 0 "lab/lab exec n1 karctl vale list"
 run 0 "lab/lab exec n1 karctl vale stats"
+
+title "Two tenants with the same subnet, each with a router. A machine on the switch lan is the outside."
+run 0 "cat $tenants"
+run 0 "lab/lab exec n1 karctl apply -f - -m 'two tenants' --timeout 3m <$tenants"
+holds 180 sh -c 'lab/lab exec n1 karctl router list -o json | gojq -e "[.[].status[].state] | unique == [\"active\"]"'
+run 0 "lab/lab guest n2 outside 203.0.113.254/24"
+echo "The guests get their addresses by DHCP. shop and mail have the same one:"
+run 0 "lab/lab guest n1 shop dhcp"
+run 0 "lab/lab guest n3 office dhcp"
+run 0 "lab/lab guest n1 mail dhcp"
+run 0 "lab/lab exec n2 karctl router list"
+echo "They know each other's names, and reach the outside through their hosts:"
+holds 60 on office busybox nslookup -type=a shop.acme.internal 10.1.0.1
+run 0 "lab/lab exec office busybox nslookup -type=a shop.acme.internal 10.1.0.1"
+for guest in shop mail; do
+    holds 60 on $guest ping -c 1 -W 1 203.0.113.254
+    run 0 "lab/lab exec $guest ping -c 2 -i 0.3 -w 20 -q 203.0.113.254"
+done
+echo "The firewall of shop admits HTTPS and ping, but not SSH:"
+holds 60 on office ping -c 1 -W 1 10.1.0.12
+holds 60 on n2 karctl why office shop 443
+run 0 "lab/lab exec n2 karctl why office shop 443"
+run 1 "lab/lab exec n2 karctl why office shop 22"
 
 if [ -n "${KAR_DEMO_STAYS:-}" ]; then
     rm -f "$pings"

@@ -347,9 +347,13 @@ cmd_guest() { # node, port, addresses
     {
         echo "link set dev lo up"
         echo "addr flush dev eth0 scope global"
-        for address in "$@"; do echo "addr add $address dev eth0"; done
+        for address in "$@"; do [ "$address" = dhcp ] || echo "addr add $address dev eth0"; done
         echo "link set dev eth0 up"
     } | batch ip -n "$port" || exit
+    [[ " $* " == *" dhcp "* ]] || return 0
+    nsenter "--net=/run/netns/$port" -- busybox udhcpc -i eth0 -f -q -n -t 30 -T 2 -O mtu -O search \
+        -s "$lab_home/lib/lab_lease.sh" 2>/dev/null ||
+        die "$port got no DHCP lease" "check that its overlay has a router: lab/lab exec $node karctl port show $port"
 }
 
 case $verb in

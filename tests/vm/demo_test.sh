@@ -7,7 +7,7 @@ export KAR_LAB=$vm_id KAR_LAB_RUN=$vm_work KAR_VM_RUN=$vm_work/vm
 code=$?
 check "it ends well" $code 0
 [ $code = 0 ] || tail -n 60 "$vm_work/out"
-check "all of it was shown" "$(grep -c '^== ' "$vm_work/out")" 11
+check "all of it was shown" "$(grep -c '^== ' "$vm_work/out")" 12
 check_none "no VM is left" "$lab_source/lab/vm" list
 check "nothing else is left" "$(cd "$vm_work" && echo *)" out
 vm_end
