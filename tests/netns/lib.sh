@@ -63,6 +63,7 @@ kernel_has() { # kind: vlan, bond, dummy, …
         ip link del kt-x
         return $filtering
         ;;
+    vrf) ip link add kt-x type vrf table 1 2>/dev/null && ip link del kt-x ;;
     *) ip link add kt-x type "$1" 2>/dev/null && ip link del kt-x ;;
     esac
 }

@@ -17,6 +17,7 @@ shopt -s extglob
 #   command   with a real value for each placeholder
 # shellcheck disable=SC2016
 describe() {
+    [[ $page != docs/@(tenants|routers|firewalls).md ]] || needs=vrf
     case $command in
     packaging/build-deb* | scripts/*) reason="it installs packages; scripts/clean-build-check runs it" ;;
     systemctl* | install\ * | *' /run/systemd/'* | *'>/run/systemd/'*) reason="it needs systemd and the installed package" ;;
@@ -27,6 +28,13 @@ describe() {
     podman\ run\ --network\ ns:*) reason="it needs Podman and an image from a registry" ;;
     docker\ * | podman\ * | incus\ *) reason="it needs that runtime; tests/vm/containers_test.sh runs it" ;;
     *--lost*) reason="it is accepted only after a minute without a quorum" ;;
+
+    'karctl router create'*) setup=guest_services ;;
+    'karctl overlay create web --vlan fabric'*)
+        setup='must vlan create fabric --node all --parent eth1 --tag 100 --address-pool 10.0.100.0/24 --timeout 5m'
+        ;;
+    'ping -I acme'*) setup=routed_guest command+=' -c 1 -w 120' ;;
+    'karctl why vm1'*) needs=vrf expect=1 ;; # no guest runs
 
     'karctl init') setup='lab_start' ;;
     'karctl join KARD1-… --dry-run') setup='new_token' command=${command/KARD1-…/'$token'} ;;
@@ -95,6 +103,16 @@ lab_start() { # three nodes that are in no cluster
 service_start() { # the kard-vale of a node
     KARD_ROOT=$LAB_DIR/n$1 vale_start nsenter --net="/run/netns/n$1" --
     service_pids+=("$vale_pid")
+}
+guest_services() {
+    for i in 1 2 3; do
+        guest_service_start "$LAB_DIR/n$i" nsenter --net="/run/netns/n$i" --
+        service_pids+=("$guest_service_pid")
+    done
+}
+routed_guest() {
+    must port create www --switch web --type veth --address 10.1.0.12 --timeout 5m && ip netns add www &&
+        ip -n n1 link set www-gst netns www up && ip -n www address add 10.1.0.12/24 dev www-gst
 }
 is_member() { [ "$(node "$1" status -o json 2>/dev/null | gojq '.cluster != null')" = true ]; }
 lab_join() { # those that are not members yet
@@ -247,7 +265,7 @@ broken_links() {
 
 here=$lab_source/tests/netns token="" change=""
 declare -A kernel=() anchors=()
-for type in vlan bond dummy; do kernel_has $type && kernel[$type]=yes || kernel[$type]=no; done
+for type in vlan bond dummy vrf; do kernel_has $type && kernel[$type]=yes || kernel[$type]=no; done
 cd "$lab_source" || exit 1
 pages=("$@")
 [ $# != 0 ] || mapfile -t pages < <(printf '%s\n' README.md docs/README.md && sed -n '/^## Internals/q; s|^. \[[^]]*\](\([a-z-]*\.md\)).*|docs/\1|p' docs/README.md)
