@@ -92,9 +92,10 @@ void render_router_zones(struct renderer *r)
             continue;
         add(r, ZONES_OF_BRIDGES, l, datum_name(l->name), none, ids.zone);
         add(r, ZONES_OF_HOST, l, datum_name(l->name), none, ids.zone);
+        add(r, ZONES_ROUTED, l, datum_name(l->name), none, 0);
         const struct netlink *vrf = netstate_link(r->out, ids.vrf);
         add(r, ZONES_OF_HOST, vrf, datum_name(vrf->name), none, ids.zone);
-        add(r, ZONES_VRFS, vrf, datum_name(vrf->name), none, 0);
+        add(r, ZONES_ROUTED, vrf, datum_name(vrf->name), none, 0);
     }
 }
 

@@ -88,15 +88,15 @@ static const struct nft_set sets[] = {
 #define RESUME(ip, v, link, peer, peer_port, own_port) \
     "update @fw_resumed" v " { " link " . " ip " " peer " . tcp " peer_port " . tcp " own_port " timeout 5d } notrack"
 #define RESUMED(ip, v, link, peer, peer_port, own_port) \
-    {"ct state invalid " MID_STREAM link " . " ip " " peer " . tcp " peer_port " . tcp " own_port " @fw_resumed" v " " \
+    {"ct state invalid,untracked " MID_STREAM link " . " ip " " peer " . tcp " peer_port " . tcp " own_port " @fw_resumed" v " " \
         RESUME(ip, v, link, peer, peer_port, own_port) " accept", "a migrated connection"}
 #define MIGRATED(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
     RESUMED("ip", "4", link, peer, peer_port, own_port), \
     RESUMED("ip6", "6", link, peer, peer_port, own_port), \
     {MID_STREAM "meta mark set " link " map @fw_arrived meta mark set 0 goto fw_" d "_arrived", "the guest has just arrived"}
 #define ARRIVED(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
-    {"ct state invalid " RESUME("ip", "4", link, peer, peer_port, own_port), "conntrack cannot follow it"}, \
-    {"ct state invalid " RESUME("ip6", "6", link, peer, peer_port, own_port), "conntrack cannot follow it"}, \
+    {"ct state invalid,untracked " RESUME("ip", "4", link, peer, peer_port, own_port), "conntrack cannot follow it"}, \
+    {"ct state invalid,untracked " RESUME("ip6", "6", link, peer, peer_port, own_port), "conntrack cannot follow it"}, \
     {"goto fw_" d "_admit", "a migrated connection"}
 
 /* The host fragments a routed packet before its port sees it. */

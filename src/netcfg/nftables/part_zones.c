@@ -13,7 +13,7 @@ static const struct nft_set sets[] = {
     [ZONES_OF_TAGS] = {TABLE_BRIDGE, "zones_of_tags", ZONE, {NFT_PORT, NFT_IFNAME}, {NFT_ZONE}, .type = "typeof vlan id . iifname : ct zone"},
     [ZONES_OF_PVIDS] = {TABLE_BRIDGE, "zones_of_pvids", ZONE, {NFT_ZONE, NFT_IFNAME}, {NFT_ZONE}, .type = "typeof meta ibrpvid . iifname : ct zone"},
     [ZONES_OF_HOST] = {TABLE_INET, "zones_of_host", ZONE, {NFT_IFNAME}, {NFT_ZONE}},
-    [ZONES_VRFS] = {TABLE_INET, "zones_vrfs", ZONE, {NFT_IFNAME}},
+    [ZONES_ROUTED] = {TABLE_INET, "zones_routed", ZONE, {NFT_IFNAME}},
 };
 
 static const struct nft_chain chains[] = {
@@ -23,11 +23,11 @@ static const struct nft_chain chains[] = {
         {"ether type != vlan ct zone set meta ibrpvid . meta ibrname map @zones_of_pvids", "a VLAN has its own addresses"},
         {"ct zone set meta ibrname map @zones_of_bridges", "a tenant has its own addresses"})},
     {TABLE_INET, "zone_in", "type filter hook prerouting priority -300", NFT_RULES(
-        {"ct zone set iifname map @zones_of_host", "a tenant has its own addresses"})},
+        {"ct state != untracked ct zone set iifname map @zones_of_host", "a tenant has its own addresses"})},
     /* A guest that migrates back finds entries whose TCP windows are out of date, and hosts often
      * drop invalid packets. */
     {TABLE_INET, "zone_forward", "type filter hook forward priority -300", NFT_RULES(
-        {"ct state invalid iifname @zones_vrfs tcp flags & (syn | ack) == ack notrack", "left to the firewalls of ports"})},
+        {"ct state invalid iifname @zones_routed tcp flags & (syn | ack) == ack notrack", "left to the firewalls of ports"})},
     {TABLE_INET, "zone_out", "type filter hook output priority -300", NFT_RULES(
         {"ct zone set oifname map @zones_of_host", "a tenant has its own addresses"})},
 };

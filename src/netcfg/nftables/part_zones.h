@@ -9,7 +9,7 @@ enum zones_set {
     ZONES_OF_TAGS,    /* VLAN, bridge: the same for tagged frames */
     ZONES_OF_PVIDS,   /* and for untagged ones */
     ZONES_OF_HOST,    /* bridge, VRF or link of an exit: the same in the IP layer */
-    ZONES_VRFS,
+    ZONES_ROUTED,     /* the bridges and VRFs of routers */
 };
 
 #endif
