@@ -431,6 +431,8 @@ static void receive(int g)
 
 /* --- comparison ------------------------------------------------------------------------------- */
 
+enum { PATIENCE_S = 30 };
+
 static struct probe *all[GUESTS * GUESTS * 2 * SERVICES];
 static int all_n;
 
@@ -446,28 +448,43 @@ static void plan_probes(int client, int server)
     }
 }
 
-/* Returns how many expected answers are still missing. */
-static int send_unanswered(bool only_expected)
+/* Sends the allowed ones of these probes until all are answered. false: that did not happen. A few
+ * at a time, because a slow kernel drops packets when its backlog is full. */
+static bool exchange(struct probe **some, int n)
 {
-    int missing = 0;
-    for (int i = 0; i < all_n; i++) {
-        if (!all[i]->answered && (all[i]->expected || !only_expected))
-            send_probe(all[i], false);
-        if (all[i]->service == SERVICES - 1)
-            receive(all[i]->server);
+    for (time_t until = time(NULL) + PATIENCE_S, again = 0; time(NULL) < until; usleep(2000)) {
+        bool missing = false, sends = time(NULL) >= again;
+        for (int i = 0; sends && i < n; i++)
+            if (some[i]->expected && !some[i]->answered)
+                send_probe(some[i], false);
+        again = sends ? time(NULL) + 2 : again;
+        receive(some[0]->server);
+        receive(some[0]->client);
+        for (int i = 0; i < n; i++)
+            missing |= some[i]->expected && !some[i]->answered;
+        if (!missing)
+            return true;
     }
-    usleep(100000);
-    for (int i = 0; i < 2 * GUESTS; i++)
-        receive(i % GUESTS);
-    for (int i = 0; i < all_n; i++)
-        missing += all[i]->expected && !all[i]->answered;
-    return missing;
+    return false;
+}
+
+/* An allowed probe that follows them shows that the kernel has got through these. */
+static void send_forbidden(struct probe **some, int n, struct probe *allowed)
+{
+    for (int i = 0; i < n; i++)
+        if (!some[i]->expected)
+            send_probe(some[i], false);
+    if (allowed == NULL)
+        return;
+    allowed->answered = false;
+    exchange(&allowed, 1);
 }
 
 /* The allowed probes go first: they resolve the neighbours, and make conntrack entries. */
 static void compare(void)
 {
     static const char *const names[PROTOCOLS] = {"tcp", "udp", "ping"};
+    struct probe *allowed = NULL;
     int passed = 0, wrong = 0;
     first_client_port = 20000 + getpid() % 1000 * SERVICES;
     for (int client = 0; client < GUESTS; client++) {
@@ -476,9 +493,18 @@ static void compare(void)
             if (server != client && network_of(server) == network_of(client))
                 plan_probes(client, server);
     }
-    for (time_t until = time(NULL) + 20; send_unanswered(true) > 0 && time(NULL) < until;)
-        usleep(300000);
-    send_unanswered(false);
+    for (int i = 0; i < all_n; i++)
+        allowed = all[i]->expected ? all[i] : allowed;
+    for (int i = 0; i < all_n; i += SERVICES)
+        if (!exchange(all + i, SERVICES)) { /* the others are not tried */
+            all_n = i + SERVICES;
+            allowed = NULL;
+        }
+    for (int i = 0; i < all_n; i += SERVICES)
+        send_forbidden(all + i, SERVICES, allowed);
+    usleep(200000);
+    for (int g = 0; g < GUESTS; g++)
+        receive(g);
     for (int i = 0; i < all_n; i++) {
         const struct probe *p = all[i];
         passed += p->answered;

@@ -77,6 +77,7 @@ tenant_apply <<END
 {kind: firewall, name: web, spec: {in: [{tcp: 80}, {icmp: true, from: red2}, {udp: 7, from: web}]}}
 {kind: firewall, name: many, spec: {in: [$(for ((i = 1; i <= many; i++)); do printf '{tcp: %d, from: 10.2.0.14}, ' $((2000 + i)); done)]}}
 {kind: firewall, name: mobile, spec: {in: [{tcp: 90}], out: [{tcp: 91}]}}
+{kind: router, name: red, nodes: all, spec: {exit: host, forwards: [{tcp: 8080, to: "10.1.0.12:80"}, {tcp: 80, to: "10.1.0.12:81"}]}}
 $(overlay red1 red 1; overlay red2 red 2; overlay blue1 blue 1 "firewall: web")
 $(port a 1 red1 11 "address: 10.1.0.11, firewall: closed"; port b 1 red1 12 "address: 10.1.0.12, firewall: [web, many]")
 $(port c 2 red1 13 "address: 10.1.0.13, firewall: web"; port d 1 red2 14 "address: 10.2.0.14"; port e 2 red2 15 "address: 10.2.0.15")
@@ -91,6 +92,13 @@ check "and IPv6" "$(pings d fd00:1::ff:fe00:c -s 4000)" yes
 serve b $((2000 + many))
 check "the last of $many rules, in a second firewall" "$(ask d 10.1.0.12 $((2000 + many)))" "b 10.2.0.14"
 soon "an ICMP error about an allowed packet comes back" lacks exceeded on b ping -n -c 1 -W 2 -t 1 10.2.0.15
+
+serve far 80
+serve b 80
+serve b 81
+check "replies come back through the exit" "$(ask b 203.0.113.254 80)" "far 203.0.113.1"
+check "a forward meets the rules with its inner port" \
+    "$(ask far 203.0.113.1 8080)$(answering far 203.0.113.1,80)" "b 203.0.113.254"
 
 # The host confirms a routed packet before the port refuses it.
 counter_start a 'udp dport 7000'
@@ -107,7 +115,7 @@ soon "nor do they close what the guest may open" eval 'datagram d 10.1.0.12 7000
 ip netns add stray
 ip -n n1 link add stray up mtu 1450 master blue1 type veth peer name eth0 mtu 1450 netns stray &&
     ip -n stray -batch - <<<$'link set eth0 up\naddress add 10.1.0.99/24 dev eth0' || exit 1
-for guest in stray b; do serve $guest 80; done
+serve stray 80
 serve stray 81
 check "an interface without a port gets what its overlay's firewall allows" "$(ask f 10.1.0.99 80)" "stray 10.1.0.11"
 check_none "and nothing else" answering f 10.1.0.99,81 10.1.0.99
@@ -193,10 +201,13 @@ check "a restart of kard keeps the end of the arrival" \
 # The conntrack entries of n1 are out of date by now.
 migrate 2 1
 both_carry "after the way back"
-kill -STOP "${node_pid[1]}"
-on n1 nft flush map bridge kar fw_arrived || exit 1
-both_carry "when the ten minutes are over"
-kill -CONT "${node_pid[1]}"
+node_kill 1 2>/dev/null
+on n1 nft "flush map bridge kar fw_arrived
+    add element bridge kar fw_arrived { vm timeout 11m comment vm : $((EPOCHSECONDS + 5)) }" || exit 1
+node_start 1
+node_ready 1
+soon "an arrival ends on time" eval 'on n1 nft list map bridge kar fw_arrived | found vm'
+both_carry "after that"
 
 # --- drift, and the end ---
 
@@ -206,6 +217,7 @@ soon "flushed rules come back" lacks blue1 on n1 nft list set bridge kar fw_in_l
 check "and work" "$(ask f 10.1.0.99 80)$(answering f 10.1.0.99,81)" "stray 10.1.0.11"
 ip -n n1 link delete stray
 tenant_apply <<END
+{kind: router, name: red, nodes: all}
 $(overlay blue1 blue 1)
 {kind: overlay, name: flat, nodes: all, spec: {underlay: eth1, subnet: [10.3.0.0/24, "fd00:3::/64"]}}
 END
