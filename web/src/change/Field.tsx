@@ -77,7 +77,7 @@ const SUMMARIES: Record<string, (row: Spec, spec: Spec) => string> = {
   "firewall.in": (rule) => `Allows ${ruleText(rule, "in")}.`,
   "firewall.out": (rule) => `Allows ${ruleText(rule, "out")}.`,
   "router.forwards": (forward, router) =>
-    `Forwards ${forwardText(forward, router)}, on to ${textOf(forward.to) || "…"}.`,
+    `${capital(forwardText(forward, router))} goes to ${textOf(forward.to) || "…"}.`,
 };
 
 function Rows({ scope, field, path, id }: ControlProps) {
@@ -85,6 +85,7 @@ function Rows({ scope, field, path, id }: ControlProps) {
   const noun = (field.label ?? field.name).replace(/s( and .*)?$/, "");
   const rows = listOf(value);
   const { doc } = scope;
+  const parts = field.fields!.map((part) => (part.type === "bool" ? { default: false, ...part } : part));
   const summary = SUMMARIES[`${textOf(doc.kind)}.${field.name}`];
   function add() {
     editDraft(scope.index, path, [...rows, {}]);
@@ -96,8 +97,8 @@ function Rows({ scope, field, path, id }: ControlProps) {
         const node = textOf(valueAt(row, ["node"]));
         return (
           <div class="row">
-            {field.fields!.map((part) => (
-              <div title={part.help} class={isCheckbox(part) ? "narrow" : undefined}>
+            {parts.map((part) => (
+              <div title={part.help} class={part.type}>
                 <small>{labelOf(part)}</small>
                 <Control
                   id={id}
@@ -122,7 +123,7 @@ function Rows({ scope, field, path, id }: ControlProps) {
       <button class="btn sm" onClick={add}>
         Add {noun}
       </button>
-      {(rows[0] ? field.fields! : []).map((part) => (
+      {(rows[0] ? parts : []).map((part) => (
         <p class="hint">
           {labelOf(part)}: {part.help}.
         </p>

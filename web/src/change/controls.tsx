@@ -40,7 +40,7 @@ const PLACEHOLDERS: Record<string, string> = {
   mac: "e.g. 52:54:00:12:34:56",
   vlans: "e.g. 10, 20-30",
   nodes: "e.g. rack=a",
-  ports: "e.g. 443, 8000-8100",
+  ports: "e.g. 80, 90-99",
   peer: "any",
   target: "e.g. 10.1.0.12:22",
 };

@@ -11,7 +11,7 @@ export interface Scene {
 }
 type Step = (scene: Scene) => Promise<void>;
 
-/** The first step that fails ends the story, and leaves a picture and the text of the page. */
+/** The first step that fails ends the story, and leaves a picture, the text of the page and n1's log. */
 export function story(name: string, options: LabOptions, steps: Record<string, Step>) {
   test(name, async (t) => {
     const lab = await startLab(options);
@@ -27,6 +27,7 @@ export function story(name: string, options: LabOptions, steps: Record<string, S
         if (passed) continue;
         await tab.screenshot(`failed-${name}`);
         t.diagnostic((await tab.page.locator("body").innerText()).replace(/\s+/g, " "));
+        t.diagnostic((await lab.lab("log", "n1").catch(String)).split("\n").slice(-20).join("\n"));
         break;
       }
     } finally {
