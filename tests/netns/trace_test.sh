@@ -25,6 +25,7 @@ tenant_guest 1 c 10.1.0.99/24 fd00:1::13/64 # not the addresses of its port
 tenant_guest 1 x 10.1.0.14/24
 tenant_guest 1 l 203.0.113.50/24
 serve b 80
+guest_b="socat $!" # a guest without an owner is named after its process
 
 agree <<'END'
 a b               | a 10.1.0.12      | passes  | guard a*tunnel web*to n2*tunnel web*from n1
@@ -40,6 +41,7 @@ a 203.0.113.254   | a 203.0.113.254  | dropped | overlay web on n1
 END
 fix_opens c 10.1.0.12 c@10.1.0.99 b
 
+traces 0 "to b (10.1.0.12)" a "$guest_b"
 traces 2 "twin matches several ports*n?/twin or n?/twin" twin x
 traces 1 "dropped at port twin on n2" x n2/twin
 traces 2 "tcp/0 is not a protocol and port" a b tcp/0

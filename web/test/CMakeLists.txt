@@ -14,5 +14,6 @@ foreach(f IN LISTS browser_tests)
 endforeach()
 # The longest first, so that the others run beside it.
 set_tests_properties(web_journey PROPERTIES COST 100)
+set_tests_properties(web_tenants PROPERTIES SKIP_RETURN_CODE 77)
 # Its agents take the whole machine.
 set_tests_properties(web_racks PROPERTIES RUN_SERIAL ON)

@@ -72,6 +72,9 @@ const probeRow = (probe: Probe) => [
   roundTrip(probe.rtt_us),
 ];
 
+const dropsOf = ({ firewall_drops: drops }: Live) =>
+  drops && `${drops.in} packets inbound, ${drops.out} outbound`;
+
 function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean }) {
   const table = live.mac_table;
   return (
@@ -98,9 +101,7 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
           "Learned by gossip":
             live.learning &&
             `${live.learning.macs} MAC, ${live.learning.ips} IP, ${live.learning.duplicates} frozen`,
-          "Firewall drops":
-            live.firewall_drops &&
-            `${live.firewall_drops.in} packets inbound, ${live.firewall_drops.out} outbound`,
+          "Firewall drops": dropsOf(live),
           Socket: live.socket,
           Peer: live.peer,
           ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu

@@ -12,6 +12,11 @@ const UNDERLAY =
   "{kind: nic, name: eth1, nodes: all, spec: {address: {n1: 10.0.100.1/24, n2: 10.0.100.2/24}}}";
 const APPLY = /^Apply to \d nodes?$/;
 
+if (!process.env.KAR_LONG) {
+  console.log("skipped tenants: it takes minutes in the VM; run scripts/test --long, or set KAR_LONG=1");
+  process.exit(77);
+}
+
 story(
   "tenants",
   { tenants: true, topology: ROOT + "web/test/browser/fixtures/tenants.topology" },

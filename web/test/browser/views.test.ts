@@ -143,5 +143,23 @@ await test("Tunnels: each end with its state, each property with its default", a
   await says(side.locator("dd"), "writable; default 4789; integer 1..65535");
 });
 
+await test("Tenants: a trace shows its steps, and a rule in the form says what it allows", async () => {
+  await show(page, "tenants?list=Trace&from=web-1");
+  await page.getByLabel("To", { exact: true }).fill("db1");
+  await page.keyboard.press("Enter");
+  await says(page.locator("[aria-live]"), "The packet passes", /tunnel red\s*hv1\s*passes\s*to hv3/);
+  await page.getByLabel("To", { exact: true }).fill("mail");
+  await button(page, "Trace").click();
+  await says(page.locator(".hops .callout"), "overlay red has no router");
+  await show(page, "tenants?list=Firewalls");
+  await button(page, "Create the first firewall").click();
+  await button(page, "Add inbound rule").click();
+  await says(page.locator(".row"), "Allows all protocols from anywhere.");
+  await page.getByLabel("TCP ports of inbound rule 1").fill("80, 443");
+  await page.getByLabel("ICMP of inbound rule 1").check();
+  await page.getByLabel("Sources of inbound rule 1").fill("red");
+  await says(page.locator(".row"), "Allows TCP 80, 443 and ICMP from red.");
+});
+
 await test("no accessibility violation, console error or foreign request", () =>
   tab.close().finally(lab.down));
