@@ -127,15 +127,6 @@ static void add_guest(struct words *names, uint64_t *least, const char *port, ui
     *least = mtu < *least ? mtu : *least;
 }
 
-/* In a router's VRF, DHCP and router advertisements tell the guest its MTU. */
-static bool is_told_its_mtu(const struct netstate *desired, const struct netlink *port)
-{
-    const struct netlink *bridge = netstate_link(desired, netlink_name(port, NA_MASTER));
-    const struct netlink *above = bridge ? netstate_link(desired, netlink_name(bridge, NA_MASTER))
-                                         : NULL;
-    return above && above->kind == LINK_VRF;
-}
-
 struct value *mtu_notes(const struct agent *a, const struct plan *plan,
     const struct netstate *desired, const struct vale_source *after)
 {
@@ -146,7 +137,7 @@ struct value *mtu_notes(const struct agent *a, const struct plan *plan,
     uint64_t least = ETHERNET_MTU;
     for (size_t i = 0; i < plan->n; i++) {
         const struct netlink *l = joining(&plan->v[i], desired);
-        if (l && !is_told_its_mtu(desired, l))
+        if (l)
             add_guest(&names, &least, l->name, netlink_uint(l, NA_MTU));
     }
     for (size_t i = 0; has_vales && (o = intent_each_on(after->in, after->node, KIND_PORT, &i));)
