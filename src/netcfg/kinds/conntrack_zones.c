@@ -34,7 +34,7 @@ static struct zone_vlan key_of(const char *bridge, uint16_t vid)
 {
     struct zone_vlan key;
     memset(&key, 0, sizeof(key));
-    strncpy(key.bridge, bridge, IFNAME_MAX);
+    memcpy(key.bridge, bridge, strnlen(bridge, IFNAME_MAX));
     key.vid = vid;
     return key;
 }
