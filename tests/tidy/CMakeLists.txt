@@ -19,5 +19,6 @@ foreach(h IN LISTS headers)
     list(APPEND alone ${f})
 endforeach()
 add_library(headers_alone OBJECT ${alone})
+target_include_directories(headers_alone PRIVATE ${CMAKE_SOURCE_DIR}) # clients of the agent include cli/
 target_link_libraries(headers_alone PRIVATE kar_flags)
 kar_pkg(headers_alone lmdb libuv jansson libnl-3.0)
