@@ -34,12 +34,12 @@ struct bridged_counts {
 };
 
 struct bridge_firewall {
-    bool filters[2];     /* IPv4, IPv6: bridged packets pass the forward hook */
-    bool legacy[2];      /* iptables-legacy has a filter table */
-    bool applies;        /* they pass it, and another program has rules there */
-    bool counting;       /* the counters are installed */
-    uint64_t generation; /* changes with the nftables rules */
-    struct forward_chains chains, inputs; /* at the forward hook; at the input hook */
+    bool filters[2];                       /* IPv4, IPv6: bridged packets pass the forward hook */
+    bool legacy[2];                        /* iptables-legacy has a filter table */
+    bool applies;                          /* they pass it, and another program has rules there */
+    bool counting;                         /* the counters are installed */
+    uint64_t generation;                   /* changes with the nftables rules */
+    struct forward_chains chains, inputs;  /* at the forward hook; at the input hook */
     struct bridged_counts entered, passed; /* the caller frees both */
 };
 

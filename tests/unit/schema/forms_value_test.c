@@ -118,11 +118,11 @@ static const struct spelling {
 
 static const char *any_of(const struct field *f)
 {
-    return f->type == F_UINT                     ? "5"
-           : f->type == F_NET                    ? "10.0.0.0/8"
-           : f->type == F_MAC                    ? "52:54:00:12:34:56"
+    return f->type == F_UINT                                            ? "5"
+           : f->type == F_NET                                           ? "10.0.0.0/8"
+           : f->type == F_MAC                                           ? "52:54:00:12:34:56"
            : f->type == F_HOP || f->type == F_IP || f->type == F_TARGET ? "10.0.0.1"
-                                                 : "eth5";
+                                                                        : "eth5";
 }
 
 /* A document of the kind with one member more, and what it needs beside it. */
