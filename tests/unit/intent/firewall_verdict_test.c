@@ -1,0 +1,195 @@
+/* firewall_verdict_test.c: the first packet of a connection, as docs/firewalls.md describes it. */
+#include "intent/firewall_verdict.h"
+
+#include "tenant_world.h"
+
+enum { ICMP = 1, IGMP = 2, TCP = 6, UDP = 17, GRE = 47, ICMPV6 = 58 };
+enum direction { IN, OUT };
+
+struct row {
+    enum direction direction;
+    const char *remote; /* the address at the other end */
+    uint8_t protocol;
+    uint16_t port;
+    const char *expected; /* a rule is "FIREWALL#INDEX" */
+    const char *peer;     /* the port at the other end, if it is known */
+};
+
+/* Packets to and from the port vm. */
+static void expect_verdicts(const struct world *w, const struct row *rows, size_t n)
+{
+    static const char *const kinds[] = {[FIREWALL_NONE] = "no firewall",
+        [FIREWALL_BUILT_IN] = "built in",
+        [FIREWALL_OUT_UNSET] = "out unset",
+        [FIREWALL_DROPPED] = "dropped"};
+    for (const struct row *r = rows; r < rows + n; r++) {
+        const struct ip remote = ip_from(r->remote);
+        const struct ip own = ip_from(remote.family == 4 ? "10.1.0.10" : "fd00:1::10");
+        const struct firewall_packet packet = {.out = r->direction == OUT,
+            .src = r->direction == OUT ? own : remote,
+            .dst = r->direction == OUT ? remote : own,
+            .protocol = r->protocol,
+            .port = r->port,
+            .peer = r->peer ? tenant_find(w, KIND_PORT, r->peer) : NULL};
+        const struct firewall_verdict v = firewall_verdict(
+            w->in, tenant_find(w, KIND_PORT, "vm"), &packet);
+        char text[64];
+        if (v.kind == FIREWALL_RULE)
+            snprintf(text, sizeof(text), "%s#%zu", v.firewall->name, v.rule);
+        else
+            snprintf(text, sizeof(text), "%s", kinds[v.kind]);
+        if (strcmp(text, r->expected) != 0)
+            fail_msg("%s %s, %d/%d: %s, expected %s", r->direction == OUT ? "to" : "from",
+                r->remote, r->protocol, r->port, text, r->expected);
+    }
+}
+
+#define EXPECT(w, ...)                                  \
+    do {                                                \
+        static const struct row rows[] = {__VA_ARGS__}; \
+        expect_verdicts(w, rows, ARRAY_LEN(rows));      \
+    } while (0)
+
+/* clang-format off */
+static void only_what_a_rule_allows_comes_in(void **state)
+{
+    struct world w;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "port vm switch=web");
+    EXPECT(&w,
+        {IN,  "192.0.2.1", TCP, 22, "no firewall"},
+        {OUT, "192.0.2.1", TCP, 22, "no firewall"});
+    world_do(&w, "firewall f in=tcp=80-90;icmp=true;from=192.0.2.0/24\nset port vm firewall=f");
+    EXPECT(&w,
+        {IN,  "192.0.3.0",   TCP,    79, "dropped"},
+        {IN,  "192.0.3.0",   TCP,    80, "f#0"},
+        {IN,  "2001:db8::1", TCP,    90, "f#0"},
+        {IN,  "192.0.3.0",   TCP,    91, "dropped"},
+        {IN,  "192.0.3.0",   UDP,    80, "dropped"},
+        {IN,  "192.0.3.0",   ICMP,   0,  "f#1"},
+        {IN,  "2001:db8::1", ICMPV6, 0,  "f#1"},
+        {IN,  "192.0.3.0",   GRE,    0,  "dropped"},
+        {IN,  "192.0.2.255", GRE,    0,  "f#2"},
+        {IN,  "192.0.2.255", TCP,    80, "f#2"}, /* the most specific peer counts */
+        {OUT, "192.0.3.0",   TCP,    25, "out unset"});
+    world_close(&w);
+}
+
+static void the_firewalls_of_port_and_overlay_add_up(void **state)
+{
+    struct world w;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "firewall own in=tcp=22\nfirewall base in=tcp=80 out=udp=123,to=192.0.2.0/24\n"
+                 "set overlay web firewall=base\nport vm switch=web firewall=own");
+    EXPECT(&w,
+        {IN,  "192.0.2.1", TCP, 22,  "own#0"},
+        {IN,  "192.0.2.1", TCP, 80,  "base#0"},
+        {IN,  "192.0.2.1", UDP, 123, "dropped"},
+        {OUT, "192.0.2.1", UDP, 123, "base#0"},
+        {OUT, "192.0.3.1", UDP, 123, "dropped"},
+        {OUT, "192.0.2.1", TCP, 22,  "dropped"});
+    world_close(&w);
+}
+
+static void a_missing_firewall_allows_nothing(void **state)
+{
+    struct world w;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "port vm switch=web firewall=gone");
+    EXPECT(&w,
+        {IN,  "192.0.2.1", TCP, 22, "dropped"},
+        {OUT, "192.0.2.1", TCP, 22, "dropped"});
+    world_close(&w);
+}
+
+static void dhcp_igmp_and_dns_to_the_gateway_always_pass(void **state)
+{
+    struct world w;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "firewall closed out=to=none\nport vm switch=web firewall=closed");
+    EXPECT(&w,
+        {OUT, "10.1.0.1",   UDP,  53, "built in"},
+        {OUT, "10.1.0.1",   TCP,  53, "built in"},
+        {OUT, "fd00:1::1",  UDP,  53, "built in"},
+        {OUT, "10.1.0.2",   UDP,  53, "dropped"},
+        {IN,  "10.1.0.1",   UDP,  53, "dropped"},
+        {OUT, "10.1.0.1",   ICMP, 0,  "dropped"},
+        {OUT, "10.1.0.1",   UDP,  67, "built in"},
+        {OUT, "10.1.0.1",   TCP,  67, "dropped"},
+        {OUT, "10.1.0.2",   UDP,  67, "dropped"},
+        {OUT, "224.0.0.22", IGMP, 0,  "built in"},
+        {OUT, "10.1.0.2",   IGMP, 0,  "dropped"});
+    /* Without a router there is no gateway, and any host may be the DHCP server. */
+    world_do(&w, "set port vm switch=lan");
+    EXPECT(&w,
+        {OUT, "10.1.0.1",  UDP, 53,  "dropped"},
+        {OUT, "10.1.0.2",  UDP, 67,  "built in"},
+        {OUT, "10.1.0.2",  UDP, 547, "dropped"},
+        {OUT, "ff02::1:2", UDP, 547, "built in"},
+        {OUT, "ff02::1:2", UDP, 67,  "dropped"});
+    world_close(&w);
+}
+
+static void names_match_only_within_the_tenant(void **state)
+{
+    struct world w;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "overlay db nodes=n1,n2 router=acme subnet=10.2.0.0/24,fd00:2::/64\n"
+                 "router globex\noverlay shop router=globex subnet=10.2.0.0/24\n"
+                 "firewall app\nfirewall f in=tcp=22,from=db;tcp=80,from=app;tcp=25,from=shop");
+    world_do(&w, "port vm switch=web firewall=f\n"
+                 "port member nodes=n2 switch=db firewall=app address=10.2.0.5 shared=10.2.0.9 "
+                     "guest_mac=52:54:00:00:00:05\n"
+                 "port other switch=db address=10.2.0.6 firewall=f\n"
+                 "port foreign switch=shop firewall=app address=10.2.0.7");
+    EXPECT(&w,
+        {IN, "10.2.0.200",             TCP, 22, "f#0"},
+        {IN, "fd00:2::99",             TCP, 22, "f#0"},
+        {IN, "10.1.0.200",             TCP, 22, "dropped"},
+        {IN, "10.2.0.5",               TCP, 80, "f#1"},
+        {IN, "10.2.0.9",               TCP, 80, "f#1"},
+        {IN, "fd00:2::5054:ff:fe00:5", TCP, 80, "f#1"},
+        {IN, "fd00:2::99",             TCP, 80, "dropped", "member"}, /* a private address */
+        {IN, "10.2.0.6",               TCP, 80, "dropped", "other"},
+        {IN, "10.2.0.7",               TCP, 80, "dropped"},
+        {IN, "10.2.0.7",               TCP, 25, "dropped"});
+    world_close(&w);
+}
+
+static void within_one_switch_a_mac_address_identifies_a_member(void **state)
+{
+    struct world w;
+    (void)state;
+    world_open(&w);
+    world_do(&w, "firewall f in=from=f\nport vm switch=lan firewall=f\n"
+                 "port member switch=lan firewall=f guest_mac=52:54:00:00:00:01\n"
+                 "port tagged switch=lan vlan=20 firewall=f guest_mac=52:54:00:00:00:02\n"
+                 "port open switch=lan guest_mac=52:54:00:00:00:03\n"
+                 "port unknown switch=lan firewall=f");
+    EXPECT(&w,
+        {IN, "10.1.0.5", TCP, 22, "f#0",     "member"},
+        {IN, "10.1.0.5", TCP, 22, "dropped", "tagged"},
+        {IN, "10.1.0.5", TCP, 22, "dropped", "open"},
+        {IN, "10.1.0.5", TCP, 22, "dropped", "unknown"},
+        {IN, "10.1.0.5", TCP, 22, "dropped"});
+    world_close(&w);
+}
+/* clang-format on */
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_what_a_rule_allows_comes_in),
+        cmocka_unit_test(the_firewalls_of_port_and_overlay_add_up),
+        cmocka_unit_test(a_missing_firewall_allows_nothing),
+        cmocka_unit_test(dhcp_igmp_and_dns_to_the_gateway_always_pass),
+        cmocka_unit_test(names_match_only_within_the_tenant),
+        cmocka_unit_test(within_one_switch_a_mac_address_identifies_a_member),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
