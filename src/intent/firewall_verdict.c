@@ -19,23 +19,33 @@ struct question {
     struct firewall_network network;
 };
 
+static bool is_gateway(const struct object *overlay, const struct ip *ip)
+{
+    const struct ip link_local = router_link_local();
+    struct prefix gateway;
+    return overlay_gateway(overlay, ip->family, &gateway) &&
+           (ip_cmp(&gateway.ip, ip) == 0 || ip_cmp(&link_local, ip) == 0);
+}
+
 /* Answers of DHCP servers are left out: they are told by their source port. */
 static bool is_built_in(const struct question *q)
 {
+    static const struct ip broadcast = {4, {255, 255, 255, 255}};
     const struct firewall_packet *p = q->packet;
     const struct object *overlay = q->network.overlay;
     bool routed = overlay_is_routed(overlay);
-    struct prefix gateway;
-    bool to_gateway = routed && overlay_gateway(overlay, p->dst.family, &gateway) &&
-                      ip_cmp(&gateway.ip, &p->dst) == 0;
+    bool to_gateway = is_gateway(overlay, &p->dst);
     if (p->protocol == IGMP)
         return ip_is_multicast(&p->dst);
     if (!p->out || (p->protocol != TCP && p->protocol != UDP))
         return false;
     if (p->port == DNS)
         return to_gateway;
-    return p->protocol == UDP && (to_gateway || !routed) &&
-           p->port == (p->dst.family == 4 ? DHCP_SERVER : DHCP6_SERVER);
+    if (p->protocol != UDP)
+        return false;
+    if (p->dst.family == 6)
+        return p->port == DHCP6_SERVER && !routed;
+    return p->port == DHCP_SERVER && (to_gateway || !routed || ip_cmp(&p->dst, &broadcast) == 0);
 }
 
 static bool has_firewall(

@@ -134,6 +134,23 @@ static void dhcp_igmp_and_dns_to_the_gateway_always_pass(void **state)
     world_close(&w);
 }
 
+static void a_router_serves_dhcp_broadcasts_and_link_local_dns_but_no_dhcpv6(void **state)
+{
+    struct world w;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "firewall closed out=to=none\nport vm switch=web firewall=closed");
+    EXPECT(&w,
+        {OUT, "fd00:1::1",       UDP, 547, "dropped"},
+        {OUT, "255.255.255.255", UDP, 67,  "built in"},
+        {OUT, "255.255.255.255", UDP, 53,  "dropped"},
+        {OUT, "fe80::1",         UDP, 53,  "built in"},
+        {OUT, "fe80::2",         UDP, 53,  "dropped"});
+    world_do(&w, "set overlay web subnet=10.1.0.0/24");
+    EXPECT(&w, {OUT, "fe80::1", UDP, 53, "dropped"});
+    world_close(&w);
+}
+
 static void names_match_only_within_the_tenant(void **state)
 {
     struct world w;
@@ -188,6 +205,7 @@ int main(void)
         cmocka_unit_test(the_firewalls_of_port_and_overlay_add_up),
         cmocka_unit_test(a_missing_firewall_allows_nothing),
         cmocka_unit_test(dhcp_igmp_and_dns_to_the_gateway_always_pass),
+        cmocka_unit_test(a_router_serves_dhcp_broadcasts_and_link_local_dns_but_no_dhcpv6),
         cmocka_unit_test(names_match_only_within_the_tenant),
         cmocka_unit_test(within_one_switch_a_mac_address_identifies_a_member),
     };
