@@ -10,6 +10,7 @@
 #include "agent/ledger/voter_incarnation.h"
 #include "agent/member_actions.h"
 #include "agent/members.h"
+#include "base/mem.h"
 #include "gossip/replica.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -149,7 +150,7 @@ const struct history_row *agent_stream_unreplicated(const struct agent *a)
     const struct history_row *last = NULL;
     if (was_in_sync(a, a->edited_at))
         return NULL;
-    for (const struct history_row *row = a->history->v; row < a->history->v + a->history->n; row++)
+    for (const struct history_row *row = a->history->v; row < VEC_END(a->history); row++)
         if (!row->remnant && is_operators(a, row->author, &row->origin) &&
             (!last || row->hlc > last->hlc))
             last = row;

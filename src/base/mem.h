@@ -31,6 +31,9 @@ _Noreturn void mem_exhausted(void);
         (l)->v[(l)->n++] = (e);                                      \
     } while (0)
 
+/* Behind its last element. An empty vector may be NULL, to which C does not allow adding 0. */
+#define VEC_END(l) ((l)->n > 0 ? (l)->v + (l)->n : (l)->v)
+
 #define ARRAY_LEN(a) (sizeof(a) / sizeof((a)[0]))
 
 #endif

@@ -432,7 +432,7 @@ static void take_wishes(struct assigner *x, struct assigner *own, const struct o
     const struct address_pool *p, struct recipients *l, size_t k)
 {
     struct ip ip;
-    for (struct recipient *r = l->v; r < l->v + l->n; r++) {
+    for (struct recipient *r = l->v; r < VEC_END(l); r++) {
         if (r->ips[k].family || !pool_address(o, r->node, p, &ip) ||
             !address_is_free(x, o, &ip, r->node))
             continue;
@@ -451,7 +451,7 @@ static void fill_pool(struct assigner *x, const struct object *o, const struct o
     if (previous && !has_pool(previous, p)) /* an undo brings a pool back with its addresses */
         take_wishes(x, &own, o, p, l, k);
     /* An address that another object has come to name stays: the rules report that. */
-    for (struct recipient *r = l->v; previous && r < l->v + l->n; r++) {
+    for (struct recipient *r = l->v; previous && r < VEC_END(l); r++) {
         if (r->ips[k].family || !pool_address(previous, r->node, p, &ip) || is_used(&own, &ip))
             continue;
         r->ips[k] = ip;
@@ -459,7 +459,7 @@ static void fill_pool(struct assigner *x, const struct object *o, const struct o
         use(x, &ip);
     }
     take_wishes(x, &own, o, p, l, k);
-    for (struct recipient *r = l->v; draws && r < l->v + l->n; r++) {
+    for (struct recipient *r = l->v; draws && r < VEC_END(l); r++) {
         yield();
         if (!r->ips[k].family && address_draw(x, o, p, r->node, &from, &r->ips[k]))
             use(x, &r->ips[k]);

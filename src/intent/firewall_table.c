@@ -159,7 +159,7 @@ static void set_depths(struct firewall_table *t)
 {
     const struct firewall_match *open[DEPTH_MAX];
     size_t n = 0;
-    for (struct firewall_match *m = t->v; m < t->v + t->n; m++) {
+    for (struct firewall_match *m = t->v; m < VEC_END(t); m++) {
         if (m->prefix.ip.family == 0)
             continue;
         while (n > 0 && (open[n - 1]->type != m->type || open[n - 1]->prefix.len >= m->prefix.len ||

@@ -220,8 +220,7 @@ static int draft_stamp(struct agent *a, struct draft *d)
 static int draft_vnis(struct agent *a, struct draft *d)
 {
     struct err e = {0};
-    for (const struct claim *k = d->slot.claims.v; k && k < d->slot.claims.v + d->slot.claims.n;
-         k++) {
+    for (const struct claim *k = d->slot.claims.v; k < VEC_END(&d->slot.claims); k++) {
         const struct object *o = claim_vni_number(k) ? intent_get(d->after, &k->holder) : NULL;
         size_t op = 0;
         if (!o || vni_reuse_check(a, o, claim_vni_number(k), &e) == 0)

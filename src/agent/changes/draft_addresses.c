@@ -463,7 +463,7 @@ static void warn_of_renumbering(struct drawing *x)
     size_t first = 0;
     struct ip was, is;
     struct mac mac;
-    for (const struct port *p = x->ports.v; p < x->ports.v + x->ports.n; p++) {
+    for (const struct port *p = x->ports.v; p < VEC_END(&x->ports); p++) {
         if (!p->previous || !p->network || !on_same_switch(p->previous, p->o) || names_ipv4(p->o))
             continue;
         bool moves = port_ipv4(p->previous, &was) && port_ipv4(p->o, &is) && ip_cmp(&was, &is) != 0;
@@ -507,7 +507,7 @@ void draft_addresses_assign(struct agent *a, struct draft *d)
             steps[k](&x, &x.ports.v[i]);
         }
     warn_of_renumbering(&x);
-    for (struct port *p = x.ports.v; p < x.ports.v + x.ports.n; p++) {
+    for (struct port *p = x.ports.v; p < VEC_END(&x.ports); p++) {
         if (!value_equal(p->before, p->o->spec))
             draft_answer_again(d, intent_get(a->intent, &p->o->id), p->o, &cursor);
         value_free(p->before);

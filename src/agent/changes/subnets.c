@@ -76,7 +76,7 @@ static void overlaps_find(const char *node, struct subnets *l, struct errs *ret)
     for (size_t i = 0; i < l->n; i++) {
         const struct subnet *outer = &l->v[i];
         for (const struct subnet *s = outer + 1;
-             s < l->v + l->n && ret->n < OVERLAPS_MAX && prefix_contains(&outer->net, &s->net.ip);
+             s < VEC_END(l) && ret->n < OVERLAPS_MAX && prefix_contains(&outer->net, &s->net.ip);
              s++) {
             if (!(outer->relevant || s->relevant) ||
                 strcmp(outer->address->link, s->address->link) == 0)

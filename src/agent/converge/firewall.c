@@ -210,7 +210,7 @@ static const char *accept_rules(
 {
     struct buf b = BUF_INIT;
     for (int any_policy = 0; any_policy < 2 && b.n == 0; any_policy++)
-        for (const struct forward_chain *c = m->chains.v; c < m->chains.v + m->chains.n; c++)
+        for (const struct forward_chain *c = m->chains.v; c < VEC_END(&m->chains); c++)
             if ((c->drops || any_policy) && (c->family == 0 || c->family == k->family))
                 add_chain(&b, c, k);
     if (m->legacy[k->family == 6])
@@ -288,7 +288,7 @@ static void check_exit_policy(const struct forward_chain *c, struct checks *ret)
 
 static bool has_host_exit(const struct netstate *s)
 {
-    for (const struct netlink *l = s->links.v; l < s->links.v + s->links.n; l++)
+    for (const struct netlink *l = s->links.v; l < VEC_END(&s->links); l++)
         if (l->kind == LINK_VETH && l == netstate_exit_link(s, &l->owner, EXIT_OUTER) &&
             netlink_name(l, NA_MASTER)[0] == '\0')
             return true;
@@ -300,9 +300,9 @@ static void check_policies(const struct agent *a, struct checks *ret)
     const struct bridge_firewall *m = &a->firewall->last;
     const struct netstate *s = converge_desired(a);
     const struct netlink *vrf = s->links.v;
-    while (vrf < s->links.v + s->links.n && (vrf->kind != LINK_VRF || !vrf->ours))
+    while (vrf < VEC_END(&s->links) && (vrf->kind != LINK_VRF || !vrf->ours))
         vrf++;
-    if (vrf == s->links.v + s->links.n)
+    if (vrf == VEC_END(&s->links))
         return;
     for (size_t i = 0; i < m->chains.n; i++)
         if (m->chains.v[i].drops)

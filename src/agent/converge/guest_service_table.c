@@ -18,7 +18,7 @@
 /* The addresses of gateways are their tenants', not the host's. */
 static bool is_host_address(const struct netstate *actual, const struct ip *ip)
 {
-    for (const struct netaddr *x = actual->addrs.v; x < actual->addrs.v + actual->addrs.n; x++) {
+    for (const struct netaddr *x = actual->addrs.v; x < VEC_END(&actual->addrs); x++) {
         if (ip_cmp(&x->prefix.ip, ip) != 0)
             continue;
         const struct netlink *l = netstate_link(actual, x->link);

@@ -113,7 +113,7 @@ static void segment_read_ends(struct segment *s, const struct intent *in, const 
     s->has_outside = false;
     ends_of(in, o, &ends);
     ends_add_static(o, &ends);
-    for (const struct end *e = ends.v; e < ends.v + ends.n; e++) {
+    for (const struct end *e = ends.v; e < VEC_END(&ends); e++) {
         const struct cluster_member *m = e->node ? members_named(s->agent->members, e->node) : NULL;
         s->has_outside |= !e->node;
         if (m)

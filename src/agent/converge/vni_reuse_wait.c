@@ -152,7 +152,7 @@ int vni_reuse_check(
     if (!holder && !vni_releases_concern(r, vni))
         return 0;
     vni_reuse_members(a, &all);
-    for (const struct vni_member *m = all.v; m && m < all.v + all.n; m++) {
+    for (const struct vni_member *m = all.v; m < VEC_END(&all); m++) {
         bool keeps = holder && !ID_EQ(holder, &overlay->id) && m->absent &&
                      (vni_releases_placed(r, holder, m) ||
                          intent_on_node(a->intent, overlay, m->name));
@@ -177,7 +177,7 @@ static void overdue_from(const struct agent *a, uint32_t vni, const struct vni_m
     const object_id *holder = ledger_vni_owner(a->ledger, vni);
     const struct object *overlay = holder ? intent_get(a->intent, holder) : NULL;
     *ret = (struct waiters){0};
-    for (const struct vni_member *m = lagging->v; m && m < lagging->v + lagging->n; m++) {
+    for (const struct vni_member *m = lagging->v; m < VEC_END(lagging); m++) {
         if (vni_releases_wait(&a->vni_reuse->releases, vni, overlay, m, agent_now(a)) !=
             VNI_OVERDUE)
             continue;

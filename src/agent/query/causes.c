@@ -136,7 +136,7 @@ static void graph_read(struct graph *g, struct value *others, struct value *not_
     for (size_t i = 0; i < not_active->n; i++)
         trouble_read(g->intent, not_active->v[i], &g->v[g->n++]);
     qsort(g->v, g->n, sizeof(*g->v), trouble_cmp);
-    for (struct trouble *t = g->v; t < g->v + g->n; t++) {
+    for (struct trouble *t = g->v; t < VEC_END(g); t++) {
         if (is_node(t)) {
             map_set_str(&g->away, t->node, t);
         } else if (t->object) {
@@ -191,7 +191,7 @@ static struct trouble *trouble_below(const struct graph *g, const struct trouble
 
 static void link_below(struct graph *g)
 {
-    for (struct trouble *t = g->v; t < g->v + g->n; t++) {
+    for (struct trouble *t = g->v; t < VEC_END(g); t++) {
         if (t->object && t->code)
             t->parent = trouble_below(g, t, t->object, t->node, &(unsigned){DEPTH_MAX});
         t->from_below = t->parent != NULL;
@@ -221,7 +221,7 @@ static void count_accusers(struct graph *g)
 {
     struct map seen = MAP_INIT;
     struct buf pair = BUF_INIT;
-    for (struct trouble *t = g->v; t < g->v + g->n; t++) {
+    for (struct trouble *t = g->v; t < VEC_END(g); t++) {
         if (t->parent || !t->peer)
             continue;
         buf_clear(&pair);
@@ -263,11 +263,11 @@ static struct trouble *worse_end(struct graph *g, const struct trouble *t)
 
 static void link_peers(struct graph *g)
 {
-    for (struct trouble *t = g->v; t < g->v + g->n; t++)
+    for (struct trouble *t = g->v; t < VEC_END(g); t++)
         if (!t->parent && t->peer)
             t->parent = fault_of_peer(g, t);
     count_accusers(g);
-    for (struct trouble *t = g->v; t < g->v + g->n; t++)
+    for (struct trouble *t = g->v; t < VEC_END(g); t++)
         if (!t->parent && t->peer)
             t->parent = worse_end(g, t);
 }
@@ -320,7 +320,7 @@ static void key_of(const struct trouble *root, struct buf *ret)
 static void group(struct graph *g)
 {
     struct buf key = BUF_INIT;
-    for (struct trouble *t = g->v; t < g->v + g->n; t++) {
+    for (struct trouble *t = g->v; t < VEC_END(g); t++) {
         struct trouble *root = root_of(t);
         key_of(root, &key);
         struct cause *c = map_get(&g->causes, key.p, key.n);

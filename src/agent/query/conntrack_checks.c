@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "agent/converge/converge.h"
+#include "base/mem.h"
 #include "intent/words.h"
 #include "netcfg/nftables/part.h"
 
@@ -42,7 +43,7 @@ static void check_other_bridges(const struct netstate *s, struct checks *l)
 {
     struct words names = {0};
     bool any = false;
-    for (const struct netlink *b = s->links.v; b < s->links.v + s->links.n; b++) {
+    for (const struct netlink *b = s->links.v; b < VEC_END(&s->links); b++) {
         if (b->kind != LINK_BRIDGE || b->ours)
             continue;
         any = true;

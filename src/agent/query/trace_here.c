@@ -12,6 +12,7 @@
 #include "agent/probe.h"
 #include "agent/query/trace_path.h"
 #include "agent/query/way_step.h"
+#include "base/mem.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
@@ -318,7 +319,7 @@ static bool check_tunnel(struct step_check *c, const struct object *overlay)
     const char *peer = value_get_text(c->params, "peer");
     if (!bridge || !peer)
         return false;
-    for (const struct netlink *l = s->links.v; l < s->links.v + s->links.n && !tunnel; l++)
+    for (const struct netlink *l = s->links.v; l < VEC_END(&s->links) && !tunnel; l++)
         if (netlink_is_tunnel(l) && strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0)
             tunnel = l;
     return link_up(c, overlay, tunnel, what("the tunnel device of overlay %s", overlay->name)) &&

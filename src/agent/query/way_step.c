@@ -9,6 +9,7 @@
 #include "agent/converge/tunnel.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
+#include "base/mem.h"
 #include "intent/encryption.h"
 #include "intent/ifname.h"
 #include "intent/static_entries.h"
@@ -150,7 +151,7 @@ static void note_port(const struct way *w, const struct netlink *l, struct buf *
 
 static bool limits_flooding(const struct way *w, const struct netlink *bridge)
 {
-    for (const struct netlink *l = w->s->links.v; l < w->s->links.v + w->s->links.n; l++)
+    for (const struct netlink *l = w->s->links.v; l < VEC_END(&w->s->links); l++)
         if (l->ours && netlink_has(l, NA_PORT_FLOOD) && !netlink_uint(l, NA_PORT_FLOOD) &&
             strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0)
             return true;

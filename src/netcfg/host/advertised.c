@@ -4,6 +4,8 @@
 #include <linux/rtnetlink.h>
 #include <string.h>
 
+#include "base/mem.h"
+
 enum {
     SLAAC_PREFIX_BITS = 64,
     KERNEL_PREFIX_METRIC = 256,
@@ -59,7 +61,7 @@ static bool is_static_prefix(const struct netstate *s, const struct netroute *r)
 
 bool advertised_is_superseded(const struct netstate *s, const struct netroute *r)
 {
-    const struct netroute *first = r, *end = s->routes.v + s->routes.n;
+    const struct netroute *first = r, *end = VEC_END(&s->routes);
     if (r->proto != NET_PROTO_INTERIM)
         return false;
     while (first > s->routes.v && prefix_cmp(&first[-1].dst, &r->dst) == 0)

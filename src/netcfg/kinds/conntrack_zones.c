@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "intent/router.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
@@ -85,7 +86,7 @@ void render_router_zones(struct renderer *r)
 {
     const struct datum none = {0};
     struct router_ids ids;
-    for (const struct netlink *l = r->out->links.v; l < r->out->links.v + r->out->links.n; l++) {
+    for (const struct netlink *l = r->out->links.v; l < VEC_END(&r->out->links); l++) {
         if (l->kind == LINK_VRF)
             render_exit_zones(r, l);
         if (!router_of(r, l, &ids) || !kernel_feature_require(r->host->features, KF_NFT_CONNTRACK))
@@ -103,7 +104,7 @@ void render_router_zones(struct renderer *r)
 
 static void find_uppers(struct zones *z, const struct netstate *s, bool foreign_only)
 {
-    for (const struct netlink *l = s->links.v; l < s->links.v + s->links.n; l++) {
+    for (const struct netlink *l = s->links.v; l < VEC_END(&s->links); l++) {
         const char *parent = netlink_name(l, NA_PARENT);
         uint64_t vid = l->kind == LINK_VLAN ? netlink_uint(l, NA_VLAN_ID) : VLAN_NATIVE;
         if (parent[0] == '\0' || (foreign_only && l->ours))
@@ -182,7 +183,7 @@ void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans)
     netstate_sort(r->out);
     find_uppers(z, r->out, false);
     find_uppers(z, r->host->actual, true);
-    for (const struct netlink *l = r->out->links.v; l < r->out->links.v + r->out->links.n; l++)
+    for (const struct netlink *l = r->out->links.v; l < VEC_END(&r->out->links); l++)
         if (is_switch(l) && !router_of(r, l, &ids))
             want_zone(z, l, 0);
     for (size_t i = 0; i < vlans->n; i++)

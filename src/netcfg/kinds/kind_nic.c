@@ -166,7 +166,7 @@ static void check_tuning(struct here *h, const struct netlink *l)
     struct netstate rows = {0};
     struct errs lacks = {0};
     tuning_render(h->o, h->node, h->actual, l, &rows, &lacks);
-    for (const struct err *e = lacks.v; lacks.n > 0 && e < lacks.v + lacks.n; e++)
+    for (const struct err *e = lacks.v; e < VEC_END(&lacks); e++)
         here_refuse(h, e->at, e->code, e->what, e->why, &e->fix);
     if (lacks.n == 0 && asked && vfs && vfs->value.w[0] != 0 && vfs->value.w[0] != asked->i)
         here_warn(h, "/spec/sriov_vfs", ERR_IN_USE,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "intent/guest_port.h"
 #include "intent/ifname.h"
 #include "intent/router.h"
@@ -270,7 +271,7 @@ static bool is_list(const struct netelement *e)
 static bool has_list(
     const struct netstate *s, const struct netelement *of, const struct netstate *except)
 {
-    for (const struct netelement *e = s->elements.v; e < s->elements.v + s->elements.n; e++)
+    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
         if (is_list(e) && memcmp(e->data, of->data, sizeof(e->data)) == 0 &&
             rows_find(except, ROW_ELEMENT, e) == NULL)
             return true;

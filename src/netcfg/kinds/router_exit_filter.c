@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
 
@@ -172,7 +173,7 @@ static void forward_on_host(struct filter *f, const struct router_forward *w, co
                                           .data = {datum_ip(own)}});
     if (w->type == FORWARD_ADDRESS || !exit_forward_is_on(s->r->in, s->router, w, s->r->host->node))
         return;
-    for (const struct netelement *e = out->elements.v; e < out->elements.v + out->elements.n; e++)
+    for (const struct netelement *e = out->elements.v; e < VEC_END(&out->elements); e++)
         if (e->part == row.part && e->set == row.set &&
             memcmp(e->key, row.key, sizeof(row.key)) == 0)
             return;

@@ -290,7 +290,7 @@ static void edits_remove(struct list *in, const struct edits *edits)
 {
     struct list rest = *in;
     size_t kept = 0;
-    for (const struct edit *e = edits->v; e < edits->v + edits->n; e++) {
+    for (const struct edit *e = edits->v; e < VEC_END(edits); e++) {
         if (e->was == NULL)
             continue;
         size_t at = place(&rest, e->was);

@@ -183,7 +183,7 @@ static struct value *save_rings(
     const struct memif *m, const struct memif_queues *queues, struct saved_fds *fds)
 {
     struct value *list = value_list();
-    for (const struct memif_queue *q = queues->v; q < queues->v + queues->n; q++) {
+    for (const struct memif_queue *q = queues->v; q < VEC_END(queues); q++) {
         struct value *v = value_add(list, value_map());
         unsigned i = 0;
         while ((uintptr_t)q->ring - (uintptr_t)m->regions[i].base >= m->regions[i].bytes)

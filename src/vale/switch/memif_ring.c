@@ -1,4 +1,5 @@
 /* memif_ring.c: frames out of a memif guest's rings, and into them. */
+#include "base/mem.h"
 #include "vale/shared.h"
 #include "vale/switch/flow.h"
 #include "vale/switch/memif.h"
@@ -195,7 +196,7 @@ static void memif_want_wakeups(struct port *p, bool wanted)
 static void memif_flush(struct port *p)
 {
     struct memif_queues *queues = &((struct memif *)p)->to_guest;
-    for (struct memif_queue *q = queues->v; q < queues->v + queues->n; q++) {
+    for (struct memif_queue *q = queues->v; q < VEC_END(queues); q++) {
         if (q->flushed == q->tail)
             continue;
         q->flushed = q->tail;
