@@ -33,7 +33,8 @@ struct incremental {
         struct netstate desired; /* what was rendered of it */
         struct render_notes notes;
     } after;
-    bool compares; /* a change went its short way since the last comparison */
+    bool others_changed; /* a look during this change found that links outside its scope did */
+    bool compares;       /* a change went its short way since the last comparison */
     struct changed_objects changed;
 };
 
@@ -168,6 +169,7 @@ static void begin(struct agent *a, struct intent *after, struct scope_render *v)
     link_scope_cut(reconcile_desired(a->converge->reconcile), &v->names, &incremental.was);
     inputs_read(a, &v->actual, &n->inputs);
     n->compares = a->opt.compares;
+    n->others_changed = false;
     n->live = v->notes_before.live || v->notes_after.live;
     a->converge->rendered_live |= v->notes_after.live;
     after_done(&n->after);
@@ -294,8 +296,9 @@ int incremental_look(struct agent *a)
     int r = look(a, &part, &more);
     bool moved = r == 0 && host_moved(a, &part);
     bool incremental = r == 0 && ((!moved && !n->live) || wants_the_same(a, &part));
+    n->others_changed |= more || moved; /* a later round's look would not report it again */
     if (incremental)
-        answer(a, &part, more || moved);
+        answer(a, &part, n->others_changed);
     else if (r == 0)
         reconcile_widen(a->converge->reconcile);
     netstate_done(&part);

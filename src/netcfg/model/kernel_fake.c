@@ -72,7 +72,7 @@ static int fake_look(struct kernel *k, const char *const *names, size_t n, struc
         netstate_done(&after);
     }
     tell(f);
-    f->changed = f->dumped; /* the part and *ret_more report all others */
+    f->changed = f->dumped || *ret_more; /* as kernel_nl_look does */
     kernel_select(&f->state, names, n, false, ret);
     return 0;
 }
