@@ -175,6 +175,9 @@ static size_t agent_bytes(const char *change)
 static void test_bytes_per_object(void **state)
 {
     (void)state;
+    /* The first switch takes the full path; both measured changes are to take the same one. */
+    does(2, "change.apply", "{'docs':[{'kind':'switch','name':'first'}]}");
+    pass(100);
     size_t idle = agent_bytes("{'docs':[{'kind':'switch','name':'a'}]}");
     make_ports(SWITCHES, PORTS / SWITCHES);
     node_start(&c.node[2]);
