@@ -186,6 +186,7 @@ if kernel_has bond; then
     bond >"$LAB_DIR/bond-as-it-was"
     ping -q -i 0.1 10.0.9.1 >"$LAB_DIR/ping-bond" &
     pinger=$!
+    sleep 0.5
     try adopt switch bond0
     check_has "a bond is no switch" "$code $err" "fix: karctl adopt bond bond0"
     try adopt bond bond0 --dry-run
@@ -197,6 +198,7 @@ if kernel_has bond; then
     try release bond bond0
     check "release bond: exit" "$code $err" "0 "
     until_none 10 "release bond: all is as it was" changes
+    sleep 0.5
     kill -INT $pinger
     wait $pinger
     read -r sent got < <(sed -n 's/^\([0-9]*\) packets transmitted, \([0-9]*\) .*/\1 \2/p' "$LAB_DIR/ping-bond")
