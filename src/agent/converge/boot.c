@@ -282,6 +282,16 @@ static void end(struct agent *a, struct managers *m, struct bootwait *w)
             w->fallback[0] || w->fallback[1] ? "; the host keeps requesting an address" : "");
 }
 
+/* networkd finishes only when the link-local address has passed duplicate address detection. If it
+ * loses another address before that, it never does, and systemd-networkd-wait-online fails. */
+static bool is_postponed(const struct agent *a, struct managers *m, struct bootwait *w)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    const struct netlink *l = actual != NULL ? netstate_link(actual, w->name) : NULL;
+    return l != NULL && maker_is_configuring(files_of(a, m), l) &&
+           bootwait_postpone(w, agent_now(a));
+}
+
 bool boot_work(struct agent *a)
 {
     struct converge *g = a->converge;
@@ -293,7 +303,8 @@ bool boot_work(struct agent *a)
         buf_add_str(&g->bootwaits_stored, "!"); /* differs from any record */
     }
     for (size_t i = 0; i < g->bootwaits.n; i++) {
-        if (bootwait_deadline(&g->bootwaits.v[i]) > agent_now(a))
+        if (bootwait_deadline(&g->bootwaits.v[i]) > agent_now(a) ||
+            is_postponed(a, &m, &g->bootwaits.v[i]))
             continue;
         end(a, &m, &g->bootwaits.v[i]);
         g->stale_desired = true;

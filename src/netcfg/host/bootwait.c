@@ -126,7 +126,7 @@ void bootwait_begin(struct bootwait *w, time_ms now, time_ms limit)
 {
     w->waiting = true;
     w->fallback[0] = w->fallback[1] = false;
-    w->changed = now;
+    w->changed = w->recheck = now;
     w->until = now + limit;
 }
 
@@ -194,7 +194,14 @@ time_ms bootwait_deadline(const struct bootwait *w)
         return w->until;
     bool complete = config_covers(&w->seen, &w->expected);
     time_ms settled = w->changed + (complete ? BOOTWAIT_SETTLE_MS : BOOTWAIT_LINGER_MS);
+    settled = settled > w->recheck ? settled : w->recheck;
     return settled < w->until ? settled : w->until;
+}
+
+bool bootwait_postpone(struct bootwait *w, time_ms now)
+{
+    w->recheck = now + BOOTWAIT_RECHECK_MS;
+    return now < w->until && now < w->changed + BOOTWAIT_LINGER_MS;
 }
 
 /* The record starts over, so that what the manager no longer configures delays one boot only. A

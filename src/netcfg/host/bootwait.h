@@ -13,6 +13,7 @@ enum {
     BOOTWAIT_MAX = 4096,       /* interfaces; further ones are restored without waiting */
     BOOTWAIT_SETTLE_MS = 1000, /* without a change, when all that was recorded is there */
     BOOTWAIT_LINGER_MS = 5000, /* the same when only addresses and default routes are */
+    BOOTWAIT_RECHECK_MS = 250, /* while the manager reports that it has not finished */
     BOOTWAIT_MANAGER_BYTES = 32,
 };
 
@@ -36,7 +37,7 @@ struct bootwait {
     struct bootwait_config seen;
     bool exists;
     char carrier[IFNAME_BYTES]; /* the switch or bond of kar's that it is in, else its own name */
-    time_ms changed, until;
+    time_ms changed, recheck, until;
 };
 
 struct bootwaits {
@@ -58,6 +59,9 @@ bool bootwait_observe(
     struct bootwait *w, const struct netstate *actual, const struct hostrows *moved, time_ms now);
 /* When the wait ends unless the interface changes; TIME_NEVER if it is not waiting. */
 time_ms bootwait_deadline(const struct bootwait *w);
+/* The deadline has come, but the manager reports that it has not finished. false: the wait ends
+ * anyway, as the manager may be waiting for something that the host has never had. */
+bool bootwait_postpone(struct bootwait *w, time_ms now);
 /* What the manager has not provided yet, such as "an IPv4 address"; NULL: nothing essential. */
 const char *bootwait_missing(const struct bootwait *w);
 /* `manager`: the one whose files name the interface now, "" for none. */

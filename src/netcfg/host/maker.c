@@ -202,12 +202,24 @@ static bool by_netdev(const struct host_files *f, const struct netlink *l, struc
     return false;
 }
 
+static const char *networkd_state(const struct host_files *f, const struct netlink *l)
+{
+    char path[64];
+    snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", l->index);
+    return text_of(f, path);
+}
+
+bool maker_is_configuring(const struct host_files *f, const struct netlink *l)
+{
+    const char *text = networkd_state(f, l);
+    return text && has_line(text, "ADMIN_STATE=configuring");
+}
+
 /* What networkd applies to a link that it need not have made. */
 static bool by_networkd(const struct host_files *f, const struct netlink *l, struct made *ret)
 {
-    char path[64], file[LINE_BYTES];
-    snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", l->index);
-    const char *text = text_of(f, path);
+    char file[LINE_BYTES];
+    const char *text = networkd_state(f, l);
     if (!text || !value_in(text, NULL, "NETWORK_FILE", file, sizeof(file)) || file[0] != '/' ||
         has_line(text, "ADMIN_STATE=unmanaged"))
         return false;

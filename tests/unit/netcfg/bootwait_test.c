@@ -53,6 +53,19 @@ static void ends_when_all_is_back(void **state)
     assert_int_equal(bootwait_deadline(&w), LIMIT);
 }
 
+static void a_busy_manager_gets_a_bounded_delay(void **state)
+{
+    (void)state;
+    struct bootwait w = rebooted(NICS LEASE GATEWAY);
+    observe(&w, NICS LEASE GATEWAY, 100);
+    time_ms now = bootwait_deadline(&w);
+    assert_true(bootwait_postpone(&w, now));
+    assert_int_equal(bootwait_deadline(&w), now + BOOTWAIT_RECHECK_MS);
+    assert_false(bootwait_postpone(&w, 100 + BOOTWAIT_LINGER_MS));
+    observe(&w, NICS, LIMIT - 1);
+    assert_false(bootwait_postpone(&w, LIMIT));
+}
+
 static void falls_back_only_for_a_managed_lease(void **state)
 {
     (void)state;
@@ -108,6 +121,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(ends_when_all_is_back),
+        cmocka_unit_test(a_busy_manager_gets_a_bounded_delay),
         cmocka_unit_test(falls_back_only_for_a_managed_lease),
         cmocka_unit_test(the_members_of_a_bond_wait_together),
     };

@@ -31,7 +31,8 @@ manager_configure() {
         printf '[Match]\nName=%s\n[Network]\n' "$name"
         case $2 in
         static) printf 'Address=10.0.1.10/24\nDNS=10.0.1.1\n[Route]\nGateway=10.0.1.1\nMetric=100\n' ;;
-        dhcp) printf 'DHCP=ipv4\n' ;;
+        # Two probes keep networkd configuring for a while after the lease has come.
+        dhcp) printf 'DHCP=ipv4\nIPv6DuplicateAddressDetection=2\n' ;;
         slaac) printf 'IPv6AcceptRA=yes\n' ;;
         esac
     } >"$dir/$name.network"
