@@ -53,6 +53,8 @@ struct lldp_wire { /* kard/lldp_uv.c */
     void *ctx;
     /* From now on frames of these links only. */
     void (*listen)(void *ctx, const struct lldp_link *v, size_t n);
+    /* Passes the frames that are queued to agent_lldp_frame. */
+    void (*receive)(void *ctx);
     /* A frame that cannot be sent is lost. */
     void (*send)(void *ctx, uint32_t link, const uint8_t *frame, size_t n);
     enum lldp_sender (*sender)(void *ctx);

@@ -64,18 +64,40 @@ static bool port_add(struct neighbors *l, const struct netlink *link, struct nei
     return was != NULL;
 }
 
+/* Frames of a member pass through its bond. */
+static bool has_neighbors(const struct netlink *l)
+{
+    return nic_is(l) || l->kind == LINK_BOND;
+}
+
+static bool has_lost_carrier(const struct neighbors *l, const struct netstate *actual)
+{
+    for (size_t i = 0; i < actual->links.n; i++) {
+        const struct netlink *link = &actual->links.v[i];
+        if (link->carrier || !has_neighbors(link))
+            continue;
+        const struct port *p = port_find(l, link->index);
+        if (p && p->carrier)
+            return true;
+    }
+    return false;
+}
+
 void neighbors_kernel(struct agent *a, const struct netstate *actual)
 {
-    struct neighbors now = {.changes = a->neighbors->changes};
     struct lldp_link links[LLDP_LINKS_MAX];
     bool same = true;
     if (!a->opt.lldp)
         return;
-    /* Veths last: containers may have thousands. Frames of a member pass through its bond. */
+    /* A frame that is still queued would bring back the neighbor of a pulled cable. */
+    if (has_lost_carrier(a->neighbors, actual))
+        a->opt.lldp->receive(a->opt.lldp->ctx);
+    struct neighbors now = {.changes = a->neighbors->changes};
+    /* Veths last: containers may have thousands. */
     for (int veths = 0; veths <= 1; veths++) {
         for (size_t i = 0; i < actual->links.n && now.n < LLDP_LINKS_MAX; i++) {
             const struct netlink *l = &actual->links.v[i];
-            if ((l->kind == LINK_VETH) != veths || (!nic_is(l) && l->kind != LINK_BOND))
+            if ((l->kind == LINK_VETH) != veths || !has_neighbors(l))
                 continue;
             links[now.n] = (struct lldp_link){l->index, l->kind == LINK_OTHER};
             same &= port_add(&now, l, a->neighbors);

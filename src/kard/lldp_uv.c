@@ -100,14 +100,11 @@ static enum lldp_sender sender(void *ctx)
     return l->announce == CONFIG_LLDP_OFF || l->fd < 0 ? LLDP_BY_NONE : LLDP_BY_KAR;
 }
 
-static void on_rested(uv_timer_t *t);
-
-static void on_readable(uv_poll_t *h, int status, int events)
+static void receive(void *ctx)
 {
-    struct lldp_uv *l = h->data;
+    const struct lldp_uv *l = ctx;
     uint8_t frame[FRAME_BYTES];
-    (void)status, (void)events;
-    for (int i = 0; i < READS_MAX; i++) {
+    for (int i = 0; l->agent && i < READS_MAX; i++) {
         struct sockaddr_ll from = {0};
         socklen_t from_n = sizeof(from);
         ssize_t n = recvfrom(l->fd, frame, sizeof(frame), 0, (struct sockaddr *)&from, &from_n);
@@ -116,6 +113,15 @@ static void on_readable(uv_poll_t *h, int status, int events)
         if (from.sll_pkttype == PACKET_MULTICAST)
             agent_lldp_frame(l->agent, (uint32_t)from.sll_ifindex, frame, (size_t)n);
     }
+}
+
+static void on_rested(uv_timer_t *t);
+
+static void on_readable(uv_poll_t *h, int status, int events)
+{
+    struct lldp_uv *l = h->data;
+    (void)status, (void)events;
+    receive(l);
     uv_poll_stop(h);
     uv_timer_start(&l->rest, on_rested, REST_MS, 0);
 }
@@ -131,7 +137,7 @@ struct lldp_uv *lldp_uv_new(enum config_lldp announce)
     const int on = 1;
     struct lldp_uv *l = MEM_NEW(struct lldp_uv);
     l->wire = (struct lldp_wire){
-        .ctx = l, .listen = listen_on, .send = send_frame, .sender = sender};
+        .ctx = l, .listen = listen_on, .receive = receive, .send = send_frame, .sender = sender};
     l->announce = announce;
     l->fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(LLDP_ETHERTYPE));
     if (l->fd < 0 || setsockopt(l->fd, SOL_PACKET, PACKET_ORIGDEV, &on, sizeof(on)) < 0)

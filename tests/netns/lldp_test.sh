@@ -50,6 +50,15 @@ for port in a b c d e f g h i; do send eth2 $port '\xff'; done
 until_none 30 "the table is bounded" differs eth2 '[length, any(.port == "i")]' '[8, true]'
 ip link set eth2-far down
 until_none 30 "a pulled cable has no neighbor" differs eth2 length 0
+# kard pauses after a frame, so the second one is still queued when the link goes down.
+for _ in 1 2 3; do
+    ip link set eth2-far up
+    until_none 30 "the cable is plugged in again" hears eth2 2
+    sleep 0.2
+    send eth2 y '\xff' && send eth2 z '\xff' && ip link set eth2-far down
+    sleep 0.5
+    until_none 5 "a frame from before the cable was pulled is forgotten" differs eth2 length 0
+done
 
 if [ -x "$lldpd/usr/sbin/lldpd" ]; then
     # Its user exists in this mount namespace only.

@@ -1,7 +1,7 @@
 /* cabled_nics.c: see converge/cabled_nics.h.
  *
  * A NIC sends a frame every LLDP_INTERVAL_MS, and a few at short intervals when it gets a link or a
- * new neighbor, or when the node gets a new name. */
+ * new neighbor, or when it or the node gets a new name. */
 #include "agent/converge/cabled_nics.h"
 
 #include <stdio.h>
@@ -25,6 +25,7 @@ struct port {
     unsigned fast; /* frames that are left to send at short intervals */
     time_ms due;   /* TIME_NEVER: it has no link */
     time_ms not_before;
+    char announced[IFNAME_BYTES]; /* the name under which neighbors know it; "": none */
 };
 
 struct ports {
@@ -128,6 +129,11 @@ static void hurry(struct port *p, time_ms now)
     p->due = now > p->not_before ? now : p->not_before;
 }
 
+static bool is_renamed(const struct port *p)
+{
+    return p->announced[0] && strcmp(p->announced, p->nic.name) != 0;
+}
+
 static void port_add(
     const struct agent *a, const struct netstate *s, const struct netlink *l, struct ports *ret)
 {
@@ -144,7 +150,7 @@ static void port_add(
         memcpy(p.nic.bond, master->name, IFNAME_BYTES);
     if (!p.nic.link)
         p.due = TIME_NEVER;
-    else if (!had_link)
+    else if (!had_link || is_renamed(&p))
         hurry(&p, agent_now(a));
     if (ret->n < LLDP_LINKS_MAX)
         VEC_PUSH(ret, p);
@@ -199,13 +205,14 @@ void cabled_nics_kernel(struct agent *a, const struct netstate *actual)
 
 /* --- announcing ------------------------------------------------------------------------------- */
 
-static void announce(struct agent *a, const struct cabled_nic *nic, uint16_t ttl_s)
+static void announce(struct agent *a, const struct port *p, uint16_t ttl_s)
 {
+    const struct cabled_nic *nic = &p->nic;
     char host[HOST_NAME_BYTES];
     uint8_t frame[LLDP_FRAME_BYTES];
     struct lldp_announcement x = {.source = nic->mac,
         .chassis = a->cabled_nics->chassis,
-        .port = nic->name,
+        .port = p->announced,
         .system = a->node[0] ? a->node : a->opt.node_name,
         .ttl_s = ttl_s};
     if (!x.system) {
@@ -223,8 +230,8 @@ static void withdraw(struct agent *a)
 {
     const struct cabled_nics *c = a->cabled_nics;
     for (size_t i = 0; c->sender == LLDP_BY_KAR && i < c->ports.n; i++)
-        if (c->ports.v[i].nic.link)
-            announce(a, &c->ports.v[i].nic, 0);
+        if (c->ports.v[i].nic.link && c->ports.v[i].announced[0])
+            announce(a, &c->ports.v[i], 0);
 }
 
 static void send_due(struct agent *a, time_ms now)
@@ -238,8 +245,11 @@ static void send_due(struct agent *a, time_ms now)
         struct port *p = &c->ports.v[i];
         if (p->due > now)
             continue;
+        if (sender == LLDP_BY_KAR && is_renamed(p))
+            announce(a, p, 0); /* or neighbors would list both names */
+        memcpy(p->announced, p->nic.name, IFNAME_BYTES);
         if (sender == LLDP_BY_KAR)
-            announce(a, &p->nic, LLDP_TTL_S);
+            announce(a, p, LLDP_TTL_S);
         p->fast -= p->fast > 0;
         p->not_before = now + LLDP_FAST_MS;
         p->due = now + (p->fast ? LLDP_FAST_MS : LLDP_INTERVAL_MS);

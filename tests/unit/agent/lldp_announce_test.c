@@ -16,6 +16,11 @@ static void listen_on(void *ctx, const struct lldp_link *v, size_t n)
     (void)ctx, (void)v, (void)n;
 }
 
+static void receive(void *ctx)
+{
+    (void)ctx;
+}
+
 static void send_frame(void *ctx, uint32_t link, const uint8_t *frame, size_t n)
 {
     struct lldp x;
@@ -50,7 +55,7 @@ static struct netlink *link_add(struct test_agent *t, const char *name, enum lin
 static void begin(struct test_agent *t)
 {
     static const struct lldp_wire wire = {
-        .listen = listen_on, .send = send_frame, .sender = sender};
+        .listen = listen_on, .receive = receive, .send = send_frame, .sender = sender};
     memset(&seen, 0, sizeof(seen));
     seen.sender = LLDP_BY_KAR;
     t->agent->opt.lldp = &wire;
@@ -112,6 +117,20 @@ static void test_lldpd_takes_over(void **state)
     assert_int_equal(seen.frames, LLDP_FAST_FRAMES + 1);
 }
 
+static void test_old_name_is_withdrawn(void **state)
+{
+    struct test_agent *t = *state;
+    begin(t);
+    struct netstate *s = kernel_fake_state(t->agent->kernel);
+    for (size_t i = 0; i < s->links.n; i++)
+        if (s->links.v[i].index == seen.eth1)
+            snprintf(s->links.v[i].name, IFNAME_BYTES, "eth9");
+    netstate_sort(s);
+    test_agent_wait(t, 3 * (time_ms)LLDP_INTERVAL_MS);
+    assert_int_equal(seen.shutdowns, 1);
+    assert_int_equal(seen.last.ttl_s, 0);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup_founded, teardown)
 
 int main(void)
@@ -120,6 +139,7 @@ int main(void)
         TEST(test_fast_start_then_interval),
         TEST(test_only_a_new_neighbor_is_answered),
         TEST(test_lldpd_takes_over),
+        TEST(test_old_name_is_withdrawn),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
