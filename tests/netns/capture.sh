@@ -27,9 +27,11 @@ capture_stop() { # namespace, an address behind the wire
     wait "$capture_pid"
 }
 
-# A line per packet; a field that occurs twice is printed as outer,inner.
-dissected() { # display filter, fields…
+# A line per packet; a field that occurs twice is printed as outer,inner. All UDP is taken for the
+# tunnel's protocol: the source port is a hash, and tshark would read one of 137 as NetBIOS.
+dissected() { # vxlan or geneve, display filter, fields…
     local f fields=()
-    for f in "${@:2}"; do fields+=(-e "$f"); done
-    HOME=$LAB_DIR tshark -n -r "$capture_file" -Y "$1" -T fields -E separator=/s "${fields[@]}" 2>>"$LAB_DIR/capture.log"
+    for f in "${@:3}"; do fields+=(-e "$f"); done
+    HOME=$LAB_DIR tshark -n -r "$capture_file" -d "udp.port==1-65535,$1" -Y "($2) && !(udp.dstport == 9)" \
+        -T fields -E separator=/s "${fields[@]}" 2>>"$LAB_DIR/capture.log"
 }

@@ -87,7 +87,7 @@ for to in 10.{1,2,3,4}.0.2 10.{1,2}.0.9; do check "a guest reaches $to" "$(reach
 on g1 ping -c 1 -w 20 -M "do" -s 1422 10.1.0.2 >/dev/null && on g1 ping -c 1 -w 20 -M "do" -s 1430 10.2.0.2 >/dev/null
 check "frames of the full MTU pass" $? 0
 capture_stop n1 198.51.100.2
-said=$(dissected '(icmp.type == 8 && ip.len == 1500) || ip.flags.mf == 1 || _ws.malformed' frame.protocols ip.len udp.dstport \
+said=$(dissected geneve '(icmp.type == 8 && ip.len == 1500) || ip.flags.mf == 1 || _ws.malformed' frame.protocols ip.len udp.dstport \
     geneve.version geneve.flags geneve.proto_type geneve.vni gre.flags_and_version gre.proto gre.key | sort -u | xargs)
 check "tshark: RFC 8926 and RFC 2890, filling the underlay's MTU without fragments" "$said" \
     "eth:ethertype:ip:gre:eth:ethertype:ip:icmp:data 1500,1458 0x2000 0x6558 0x0000138a eth:ethertype:ip:udp:geneve:eth:ethertype:ip:icmp:data 1500,1450 6081 0 0x00 0x6558 0x001389"

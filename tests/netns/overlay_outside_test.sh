@@ -111,7 +111,7 @@ on g1 ping -b -c 1 -W 0.2 10.1.0.255 >/dev/null 2>&1
 check "a broadcast arrives once" "$(reaches g1 10.1.0.2) $(packets g2)" "yes 1"
 capture_stop n1 198.51.100.2
 check "tshark: broadcasts go to the group, unicast to the endpoint, from the range of ports" \
-    "$(dissected 'vxlan && icmp.type == 8 && ip.src == 198.51.100.1' ip.dst vxlan.vni udp.srcport |
+    "$(dissected vxlan 'vxlan && icmp.type == 8 && ip.src == 198.51.100.1' ip.dst vxlan.vni udp.srcport |
         sed -E 's/ 50(0[0-9]{2}|100)$/ in range/' | sort -u | xargs)" \
     "198.51.100.2,10.1.0.2 5001 in range 198.51.100.9,10.1.0.9 5001 in range 239.1.1.1,10.1.0.255 5001 in range"
 until_none 60 "keepalives pass through the group" lacks "n2 reached" ends_of red
