@@ -213,7 +213,8 @@ static const struct command before_kinds[] = {
         .view = &view_left},
     {.name = "status",
         .help = "show the health of the cluster and the cause of each problem",
-        .about = "Exits with 1 if an object is unhealthy, for example degraded, blocked or failed.",
+        .about = "Exits with 1 if an object is unhealthy, for example degraded, blocked or failed, "
+                 "or if a node that is not drained is unreachable or stopped.",
         .example = "karctl status\nkarctl status -w",
         .options = WATCHED,
         .run = run_read,

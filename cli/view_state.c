@@ -71,17 +71,40 @@ static const char *node_state(const struct value *n, bool removed)
     return state ? state : "unknown";
 }
 
+/* A node that is known to be down is a fault, although its state is `waiting`; a drained one only
+ * if the quorum is lost. One that is suspected, or has not reported yet, is no known fault. */
+static enum level node_level(const struct value *n, bool removed, bool has_quorum)
+{
+    const char *member = value_get_text(n, "member");
+    bool is_down = member && (strcmp(member, "unreachable") == 0 || strcmp(member, "stopped") == 0);
+    bool is_excused = value_get(n, "maintenance") && has_quorum;
+
+    return is_down && !is_excused ? LEVEL_ILL : level_of(node_state(n, removed));
+}
+
+/* A split brain is a fault. Whether a missing quorum is one depends on the nodes: after a start,
+ * none has reported yet. */
+static enum level ledger_level(const struct value *ledger)
+{
+    const char *code = value_get_text(value_get(ledger, "reason"), "code");
+
+    if (code && err_code_from_text(code) == ERR_CHAIN)
+        return LEVEL_ILL;
+    return code || value_get(ledger, "pending") ? LEVEL_WAITS : LEVEL_WELL;
+}
+
 /* The headline and the exit code are what the rows say at their worst. */
 static enum level status_level(const struct value *result)
 {
     const struct value *nodes = value_get(result, "nodes"), *list = value_get(result, "not_active");
     bool removed = value_get_bool(result, "removed", false);
-    enum level worst = value_get(value_get(result, "ledger"), "pending") ? LEVEL_WAITS : LEVEL_WELL;
+    const struct value *ledger = value_get(result, "ledger");
+    enum level worst = ledger_level(ledger);
 
     if (value_get_int(result, "conflicts", 0) > 0)
         return LEVEL_ILL;
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++) {
-        enum level is = level_of(node_state(nodes->v[i], removed));
+        enum level is = node_level(nodes->v[i], removed, !value_get(ledger, "reason"));
         worst = is > worst ? is : worst;
     }
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
@@ -154,7 +177,8 @@ static int node_cmp(const void *x, const void *y)
     return strverscmp(name_of(*(struct value *const *)x), name_of(*(struct value *const *)y));
 }
 
-static void print_status_nodes(struct screen *s, const struct value *list, bool removed)
+static void print_status_nodes(
+    struct screen *s, const struct value *list, bool removed, bool has_fault)
 {
     struct value *nodes = value_is(list, VALUE_LIST) ? value_clone(list) : value_list();
 
@@ -178,7 +202,7 @@ static void print_status_nodes(struct screen *s, const struct value *list, bool 
         print_maintenance(s, value_get(n, "maintenance"));
         pause_to_phrase(s, value_get(n, "paused"), &paused);
         screen_printf(s, "%s%s", paused.n ? "; paused " : "", buf_cstr(&paused));
-        if (value_get_bool(n, "at_fault", false))
+        if (has_fault && strcmp(state, "paused") != 0 && value_get_bool(n, "at_fault", false))
             screen_style(s, STYLE_BAD, "  <- at fault");
         screen_printf(s, "\n");
         buf_done(&paused);
@@ -328,7 +352,7 @@ static void print_status(struct screen *s, const struct value *result)
     screen_printf(s, ", seen from %s: ", name_of(value_get(result, "node")));
     screen_style(s, headlines[level].style, "%s\n", headlines[level].text);
     catching_up_print(s, result);
-    print_status_nodes(s, value_get(result, "nodes"), removed);
+    print_status_nodes(s, value_get(result, "nodes"), removed, level == LEVEL_ILL);
     screen_printf(s, "objects: ");
     print_counts(s, value_get(result, "objects"), "none");
     screen_printf(s, "\n");

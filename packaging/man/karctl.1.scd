@@ -129,7 +129,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl status \[options\]*
 	Show the health of the cluster and the cause of each problem.
 
-	Exits with 1 if an object is unhealthy, for example degraded, blocked or failed\.
+	Exits with 1 if an object is unhealthy, for example degraded, blocked or failed, or if a node that is not drained is unreachable or stopped\.
 
 	Common options: *\-\-output*, *\-\-watch*.
 

@@ -314,6 +314,8 @@ struct value *status_of(struct agent *a, bool with_own_faults)
     if (a->join.first_boot.code)
         value_set(v, "first_boot", err_to_value(&a->join.first_boot));
     value_set(v, "compaction", compaction_value(a));
+    if (a->removed || value_get(value_get(v, "ledger"), "reason"))
+        others.converged = false;
     bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;
     for (size_t i = 0; i < nodes->n; i++)
         cloned |= value_get_bool(nodes->v[i], "cloned", false);

@@ -326,6 +326,7 @@ static void test_who_is_removed_touches_nothing(void **state)
     does(1, "node.remove", "{'name':'n3'}");
     pass(1000);
     assert_true(value_get_bool(does(2, "status", NULL), "removed", false));
+    assert_false(value_get_bool(does(2, "status", NULL), "converged", true));
     assert_true(kernel_has(&c.node[2].t, "lan"));
     const char *docs = "{'docs':[{'kind':'switch','name':'more','spec':{}}]}";
     assert_string_equal(text_at(refuses(2, "change.apply", docs), "code"), "denied");

@@ -101,6 +101,9 @@ static void a_vote_without_a_successor_is_kept(void **state)
     assert_null(value_get_text(does(1, "node.drain", NULL), "change"));
     does(1, "node.drain", "{'name':'n3'}");
     expect_text(does(1, "status", NULL), "nodes/0/maintenance/vote", "needed");
+    c.node[1].cut = c.node[2].cut = true;
+    pass(4 * DETECTED_MS);
+    assert_false(value_get_bool(does(0, "status", NULL), "converged", true));
 }
 
 /* --- alerts --- */

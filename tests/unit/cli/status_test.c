@@ -44,8 +44,10 @@ static const struct {
     {"suspect", "\"member\":\"suspect\",\"in_sync\":true,\"converged\":true", WELL},
     {"behind", "\"member\":\"alive\",\"in_sync\":false,\"converged\":true", WAITS},
     {"not converged", "\"member\":\"alive\",\"in_sync\":true,\"converged\":false", WAITS},
-    {"away", "\"member\":\"unreachable\",\"in_sync\":false", WAITS},
-    {"stopped", "\"member\":\"stopped\",\"in_sync\":false", WAITS},
+    {"away", "\"member\":\"unreachable\",\"in_sync\":false,\"at_fault\":true", ILL},
+    {"stopped", "\"member\":\"stopped\",\"in_sync\":false", ILL},
+    {"not reported yet", "\"member\":\"unknown\",\"at_fault\":true", WAITS},
+    {"drained", "\"member\":\"unreachable\",\"maintenance\":{}", WELL},
 };
 
 /* Not inlined: gcc 12 with -O2 takes the text for the variable that points to it. */
@@ -85,6 +87,8 @@ static void expect_verdict(const char *json, enum level level)
         assert_null(strstr(text, "!"));
     if (level == WAITS)
         assert_true(waits);
+    if (level != ILL)
+        assert_null(strstr(text, "at fault"));
     free(line);
     free(text);
     value_free(v);
@@ -139,12 +143,34 @@ static void test_a_pending_edit(void **state)
         WAITS);
 }
 
+static void test_a_ledger_that_grants_nothing(void **state)
+{
+    static const struct {
+        enum err_code code;
+        const char *other;
+        enum level level;
+    } rows[] = {
+        {ERR_BUSY, "\"member\":\"stopped\",\"maintenance\":{}", ILL},
+        {ERR_BUSY, "\"member\":\"unknown\",\"state\":\"waiting\"", WAITS},
+        {ERR_CHAIN, "\"member\":\"alive\",\"state\":\"active\"", ILL},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        char *json = mem_printf("{\"cluster\":{\"name\":\"lab\"},\"nodes\":[{\"name\":\"n2\",%s}],"
+                                "\"ledger\":{\"reason\":{\"code\":\"%s\"}}}",
+            rows[i].other, err_code_text(rows[i].code));
+        expect_verdict(json, rows[i].level);
+        free(json);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_every_combination),
         cmocka_unit_test(test_a_removed_node),
         cmocka_unit_test(test_a_pending_edit),
+        cmocka_unit_test(test_a_ledger_that_grants_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

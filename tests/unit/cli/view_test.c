@@ -80,7 +80,7 @@ static const struct golden {
     {"status-causes", &view_status, "table", EXIT_DIFFERS},
     {"status-good", &view_status, "table", EXIT_DONE},
     {"status-none", &view_status, "table", EXIT_DONE},
-    {"status-cluster", &view_status, "table", EXIT_DONE},
+    {"status-cluster", &view_status, "table", EXIT_DIFFERS},
     {"status-removed", &view_status, "table", EXIT_DIFFERS},
     {"members", &view_nodes, "table", EXIT_DONE},
     {"token", &view_token, "table", EXIT_DONE},
