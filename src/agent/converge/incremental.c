@@ -355,29 +355,67 @@ static void compare_verdicts(const struct agent *a, const struct verdicts *whole
     }
 }
 
+/* The text of a note that repeats a verdict may be outdated; object_status shows the verdict's. */
+static char *note_text(const struct agent *a, const struct render_note *n)
+{
+    bool has_verdict = admission_verdict(a->verdicts, &n->object) != NULL;
+    return mem_printf("%s %d %d %s (%s)", ID_TEXT(&n->object), (int)n->outcome, (int)n->reason.code,
+        has_verdict ? "" : n->reason.what, has_verdict ? "" : n->reason.why);
+}
+
+/* In any order: the incremental path appends the notes of its scope. */
+static void compare_notes(const struct agent *a, const struct render_notes *full)
+{
+    const struct render_notes *incremental = reconcile_notes(a->converge->reconcile);
+    struct map texts = MAP_INIT;
+    if (full->n != incremental->n)
+        differs(a, "number of notes");
+    for (size_t i = 0; i < incremental->n; i++) {
+        char *text = note_text(a, &incremental->v[i]);
+        map_set_str(&texts, text, &incremental->v[i]);
+        free(text);
+    }
+    for (size_t i = 0; i < full->n; i++) {
+        char *text = note_text(a, &full->v[i]);
+        if (!map_get_str(&texts, text)) {
+            fprintf(stderr, "  only in the full render: %s\n", text);
+            differs(a, "notes");
+        }
+        free(text);
+    }
+    map_done(&texts);
+}
+
+static void compare_render(struct agent *a, const struct netstate *actual)
+{
+    struct netstate desired;
+    struct render_notes notes;
+    struct verdicts verdicts;
+    admission_judge(a->intent, a->ledger, a->node, &verdicts);
+    compare_verdicts(a, &verdicts);
+    converge_render(a, a->intent, a->ledger, &verdicts, actual, &desired, &notes);
+    compare_states(a, &desired, reconcile_desired(a->converge->reconcile), "desired links");
+    compare_notes(a, &notes);
+    admission_done(&verdicts);
+    netstate_done(&desired);
+    render_notes_done(&notes);
+}
+
 void incremental_compare(struct agent *a)
 {
     struct incremental *n = a->converge->incremental;
-    struct netstate actual = {0}, desired;
-    struct render_notes notes;
-    struct verdicts verdicts;
+    struct netstate dumped = {0};
     struct err e;
-    if (!n->compares || !reconcile_is_still(a->converge->reconcile) ||
-        a->kernel->ops->fd(a->kernel) >= 0) /* others may work in a real one meanwhile */
+    if (!n->compares || !reconcile_is_still(a->converge->reconcile))
         return;
     n->compares = false;
-    if (a->kernel->ops->dump(a->kernel, false, &actual, &e) < 0)
-        return;
-    converge_disown(a, &actual);
-    admission_judge(a->intent, a->ledger, a->node, &verdicts);
-    compare_verdicts(a, &verdicts);
-    converge_render(a, a->intent, a->ledger, &verdicts, &actual, &desired, &notes);
-    compare_states(a, &desired, reconcile_desired(a->converge->reconcile), "desired links");
-    if (notes.n != reconcile_notes(a->converge->reconcile)->n)
-        differs(a, "notes");
-    compare_states(a, &actual, reconcile_actual(a->converge->reconcile), "actual links");
-    admission_done(&verdicts);
-    netstate_done(&actual);
-    netstate_done(&desired);
-    render_notes_done(&notes);
+    /* Other programs may change a real kernel at any time, so a new dump of it proves nothing. */
+    if (a->kernel->ops->fd(a->kernel) >= 0) {
+        compare_render(a, reconcile_actual(a->converge->reconcile));
+    } else if (a->kernel->ops->dump(a->kernel, false, &dumped, &e) == 0) {
+        converge_disown(a, &dumped);
+        compare_render(a, &dumped);
+        compare_states(a, &dumped, reconcile_actual(a->converge->reconcile), "actual links");
+        netstate_done(&dumped);
+    }
 }
