@@ -104,7 +104,7 @@ vm_start() {
     qemu_compose "$dir"
     [ -n "${vm_bound:-}" ] && wrap=(setpriv --pdeathsig KILL)
     # An emulated machine hangs once in a hundred boots, before its first word: it gets a second try.
-    vm_boot "$((vm_boot_s / 2))" || vm_boot "$vm_boot_s" || {
+    vm_boot "$((vm_boot_s / 2))" || { say "retrying the boot of VM $vm_id: it did not respond"; vm_boot "$vm_boot_s"; } || {
         cat "$dir/qemu.log" >&2
         [ ! -e "$dir/console.log" ] || tail -n 20 "$dir/console.log" >&2
         vm_kill
