@@ -29,21 +29,3 @@ function(kar_room name)
     target_link_libraries(${name} PUBLIC kar_flags ${R_ROOMS})
     kar_pkg(${name} ${R_PKG})
 endfunction()
-
-# kar_test(DIR ROOM…): every DIR/*_test.c becomes a ctest of the same name, linked to the rooms.
-function(kar_tests dir label)
-    file(GLOB files CONFIGURE_DEPENDS ${dir}/*_test.c)
-    foreach(f IN LISTS files)
-        get_filename_component(n ${f} NAME_WE)
-        set(t "${label}_${n}")
-        add_executable(${t} ${f})
-        target_link_libraries(${t} PRIVATE ${ARGN})
-        kar_pkg(${t} cmocka)
-        # a compiler cache may make __FILE__, by which some find their files, relative to here
-        add_test(NAME ${t} COMMAND ${t} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
-        set_tests_properties(${t} PROPERTIES LABELS ${label} TIMEOUT 300)
-        if(KAR_COVERAGE) # in scripts/test they get only what other suites leave of the processors
-            set_tests_properties(${t} PROPERTIES TIMEOUT 2400)
-        endif()
-    endforeach()
-endfunction()

@@ -1,36 +1,42 @@
+# The longest unit tests start first. scripts/test --quick leaves them out.
+set(slow agent_cost_test agent_exit_failover_test agent_incremental_test gossip_member_test intent_change_test
+    intent_reload_test netcfg_plan_random_test rules_ledger_random_test store_crash_test store_damage_test)
+# These run under sanitizers only with --long.
+set(slowest agent_nonsense_test agent_published_test rules_random_test)
+
 # Unit suites: one *_test.c per module, in the folder of its room.
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/base base base)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/schema schema schema schema_yaml)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/store store store store_lmdb)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/intent intent intent store_lmdb)
+kar_unit_tests(base base)
+kar_unit_tests(schema schema schema_yaml)
+kar_unit_tests(store store store_lmdb)
+kar_unit_tests(intent intent store_lmdb)
 target_link_options(intent_ballot_test PRIVATE "-Wl,--wrap=vote_sign,--wrap=vote_verify")
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/rules rules rules)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/netcfg netcfg netcfg)
+kar_unit_tests(rules rules)
+kar_unit_tests(netcfg netcfg)
 target_link_libraries(netcfg_removal_test PRIVATE netcfg_nl)
 kar_pkg(netcfg_removal_test libnl-3.0)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/gossip gossip gossip)
+kar_unit_tests(gossip gossip)
 foreach(t replica replica_checkpoint replica_fork replica_fragment replica_run replica_share replica_spread)
     target_sources(gossip_${t}_test PRIVATE unit/gossip/replica_lab.c unit/gossip/replica_lab_queue.c)
 endforeach()
 foreach(costly crypto_dh crypto_dh_public) # counted
     target_link_options(gossip_session_join_test PRIVATE "-Wl,--wrap=${costly}")
 endforeach()
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/vale vale vale)
+kar_unit_tests(vale vale)
 add_library(guest_driver STATIC unit/switch/driver.c)
 target_include_directories(guest_driver INTERFACE unit/switch)
 target_link_libraries(guest_driver PUBLIC vale_switch)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/switch switch guest_driver)
+kar_unit_tests(switch guest_driver)
 target_link_libraries(switch_service_test PRIVATE karvale)
 target_compile_definitions(switch_service_test PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(switch_service_test kard-vale)
 target_link_libraries(switch_cores_test PRIVATE karvale)
 target_compile_definitions(switch_cores_test PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(switch_cores_test kard-vale)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/guest guest guest_core)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/helper helper helper)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/api api api api_uv)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/agent agent agent transport)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/kard kard agent transport)
+kar_unit_tests(guest guest_core)
+kar_unit_tests(helper helper)
+kar_unit_tests(api api api_uv)
+kar_unit_tests(agent agent transport)
+kar_unit_tests(kard agent transport)
 target_link_libraries(agent_guest_service_test PRIVATE guest_core)
 target_link_libraries(agent_http_test PRIVATE api_mhd)
 target_link_libraries(agent_named_test PRIVATE cli) # it types whole command lines
@@ -40,56 +46,76 @@ endforeach()
 target_link_options(agent_published_test PRIVATE "-Wl,--wrap=object_status") # states as it likes
 target_sources(agent_liar_test PRIVATE unit/gossip/mouth.c)
 target_include_directories(agent_liar_test PRIVATE unit/gossip)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/cli cli cli)
-# The longest ones first, so that none is left alone at the end. scripts/test --quick leaves them out.
-set(slow intent_change_test intent_reload_test rules_random_test store_crash_test store_damage_test
-    gossip_member_test netcfg_plan_random_test)
-set_tests_properties(${slow} PROPERTIES COST 50)
-set_property(TEST ${slow} APPEND PROPERTY LABELS slow)
-# Those that do more without the sanitizers; the others need not run twice.
-set(plain agent_memory_test store_lmdb_test store_damage_test store_full_test gossip_replica_spread_test)
-foreach(t IN LISTS plain)
-    set_property(TEST ${t} APPEND PROPERTY LABELS plain)
-endforeach()
+kar_unit_tests(cli cli)
 # Completion is tried in real shells, with the real karctl.
 add_dependencies(cli_complete_test karctl)
 target_compile_definitions(cli_complete_test PRIVATE KARCTL_DIR="$<TARGET_FILE_DIR:karctl>")
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/lab lab vmlink_frame)
-kar_tests(${CMAKE_CURRENT_SOURCE_DIR}/unit/netmap netmap vale_linux)
+kar_unit_tests(lab vmlink_frame)
+kar_unit_tests(netmap vale_linux)
 target_link_options(netmap_control_test PRIVATE "-Wl,--wrap=ioctl") # recorded, or replayed
 target_compile_definitions(netmap_control_test PRIVATE
     RECORDING="${CMAKE_CURRENT_SOURCE_DIR}/unit/netmap/recording.txt")
-# What tests in shell count with, and where the version comes from.
-add_test(NAME check_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_test.sh)
-add_test(NAME version_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/version_test.sh)
-set_tests_properties(check_test version_test PROPERTIES LABELS tidy TIMEOUT 30)
-# The generated documents are what the table says.
-add_test(NAME reference COMMAND generate_docs --check ${CMAKE_SOURCE_DIR}/docs)
-set_tests_properties(reference PROPERTIES LABELS docs)
-foreach(dir sim netns vm fuzz tidy)
-    if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${dir}/CMakeLists.txt)
-        add_subdirectory(${dir})
-    endif()
+
+get_directory_property(unit_tests TESTS)
+# These do more without the sanitizers.
+foreach(t agent_memory store_lmdb store_damage store_full gossip_replica_spread)
+    kar_test_suites(${t}_test plain)
+endforeach()
+if(KAR_SANITIZE)
+    set_property(TEST gossip_replica_spread_test APPEND PROPERTY ENVIRONMENT KAR_SIM_PART=10)
+endif()
+# The store commits in a worker, and kard-vale has several threads.
+foreach(t store_lmdb store_queue store_full store_crash switch_service switch_cores)
+    kar_test_suites(${t}_test tsan)
+endforeach()
+set_tests_properties(switch_cores_test PROPERTIES PROCESSORS 200)
+# Random tests, which --long gives a fresh seed.
+foreach(t agent_faulty agent_incremental cli_words_random intent_intent intent_intent_kind rules_admission
+        store_crash store_damage)
+    kar_test_suites(${t}_test unitlong)
 endforeach()
 
-# What a run of all suites wants of a build without the sanitizers: scripts/lib/suites.sh.
-if(NOT KAR_SANITIZE)
-    get_property(netns_programs DIRECTORY netns PROPERTY BUILDSYSTEM_TARGETS)
-    add_custom_target(plain DEPENDS kard kard-helper kard-vale karvale-ping karctl vmlink generate_docs headers_alone installed_files
-        ${plain} ${netns_programs})
+# The modules without I/O, and their tests except those that repeat a few paths thousands of times.
+set(pure_modules "schema store intent rules gossip")
+string(REPLACE " " "|" pure_pattern ${pure_modules})
+list(FILTER unit_tests INCLUDE REGEX "^(${pure_pattern})_")
+list(REMOVE_ITEM unit_tests store_crash_test store_damage_test gossip_replica_spread_test)
+kar_test(coverage SUITES coverage SECONDS 300 LOAD 200 BUILDS ${unit_tests}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/coverage.sh ${pure_modules} ${unit_tests})
 
-    # The programs of scripts/test --quick.
-    get_property(unit_programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
-    list(FILTER unit_programs INCLUDE REGEX "_test$")
-    list(REMOVE_ITEM unit_programs ${slow})
-    add_custom_target(quick DEPENDS kard kard-helper kard-vale karctl generate_docs installed_files
-        ${unit_programs} cluster_run ledger_run sim_model_test)
-endif()
+foreach(t check version)
+    kar_test(${t}_test SUITES tidy quick COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${t}_test.sh)
+endforeach()
+foreach(t runner suites)
+    kar_test(${t}_test SUITES tidy SECONDS 15 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${t}_test.sh)
+endforeach()
+set_tests_properties(suites_test PROPERTIES RESOURCE_LOCK configuration) # it configures every preset
 
-# The manual pages. Without mandoc these tests fail.
+# The generated documents are what the table says.
+kar_test(reference SUITES lint quick COMMAND generate_docs --check ${CMAKE_SOURCE_DIR}/docs)
 if(TARGET installed_files)
+    add_dependencies(programs installed_files)
     foreach(page karctl.1 kard.8 kard-guest.8 kard-helper.8 kard-libvirt.8 kard-vale.8 kard.yaml.5)
-        add_test(NAME man_${page} COMMAND mandoc -Tlint -W error ${CMAKE_BINARY_DIR}/packaging/${page})
-        set_tests_properties(man_${page} PROPERTIES LABELS tidy TIMEOUT 30)
+        kar_test(man_${page} SUITES lint quick BUILDS installed_files
+            COMMAND mandoc -Tlint -W error ${CMAKE_BINARY_DIR}/packaging/${page})
     endforeach()
 endif()
+
+# The ledger's model in spin: one test for each setting and broken variant.
+file(STRINGS model/run settings REGEX "^(right|seen|broken) ")
+foreach(line IN LISTS settings)
+    string(REGEX MATCH "^[a-z]+ +([a-z]+)" line "${line}")
+    kar_test(model_${CMAKE_MATCH_1} SUITES model SECONDS 90 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/model/run ${CMAKE_MATCH_1})
+endforeach()
+
+foreach(release 12 13)
+    foreach(step package demo quick)
+        kar_test(clean_${release}.${step} SUITES clean SECONDS 900 LOAD 200
+            COMMAND ${CMAKE_SOURCE_DIR}/scripts/clean-build-check ${release} ${step})
+    endforeach()
+endforeach()
+
+add_custom_target(vm_kernel ${CMAKE_SOURCE_DIR}/lab/vm fetch COMMENT "Fetching Debian's kernel")
+foreach(dir sim netns vm fuzz tidy)
+    add_subdirectory(${dir})
+endforeach()

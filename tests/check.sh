@@ -10,8 +10,7 @@ sleep() { # seconds
 }
 
 # A missing tool fails the test, also where its error is discarded or an empty result is expected. Bash
-# calls this in a subshell, so the name travels to check_end through a pipe. A test that can do without
-# a tool asks `command -v` and prints a skip.
+# calls this in a subshell, so the name travels to check_end through a pipe.
 exec {missing_fd}<> <(:)
 command_not_found_handle() {
     echo "$1: command not found" >&2
@@ -72,12 +71,42 @@ none_report() { # what; of the last call of none
     fi
 }
 
-# The same as soon as it is so, or when the time is over.
-until_none() { # seconds, what, command…
-    local until=$((SECONDS + $1)) what=$2
-    shift 2
-    until none "$@" || [ $SECONDS -ge $until ]; do sleep 0.1; done
-    none_report "$what" # not a second call: the state may have changed again
+# Repeats the command until it succeeds; false after $patience seconds. The limit only ends a test that has
+# failed, and asserts no speed. Where a timer of kard could hide the fault, shorten it: `patience=5 until_is …`.
+patience=${KAR_PATIENCE_S:-120}
+wait_until() { # command…
+    local wait_end=$((SECONDS + patience)) wait_ms=20 wait_pause
+    # A test that has failed does not wait minutes for each consequence.
+    ((lab_failed == 0 || patience < 20)) || wait_end=$((SECONDS + 20))
+    until "$@"; do
+        [ $SECONDS -lt $wait_end ] || return 1
+        printf -v wait_pause '0.%03d' $wait_ms
+        sleep "$wait_pause"
+        wait_ms=$((wait_ms < 300 ? wait_ms * 3 / 2 : wait_ms))
+    done
+}
+
+quietly() { "$@" >/dev/null 2>&1; }
+
+# check_none as soon as it passes.
+until_none() { # what, command…
+    wait_until none "${@:2}"
+    none_report "$1" # not a second call: the state may have changed again
+}
+
+# Whether the command prints exactly this. To count as printing nothing, it must also succeed.
+prints() { # expected, command…
+    none "${@:2}" || [ -n "$none_said" ] || none_said="nothing, and exit code $none_code"
+    [ "$none_said" = "$1" ]
+}
+
+# For check_none and until_none: complains unless the command prints exactly this.
+differs() { prints "$@" || echo "'$none_said' instead of '$1'"; } # expected, command…
+
+# check as soon as it passes.
+until_is() { # what, expected, command…
+    wait_until prints "${@:2}"
+    check "$1" "$none_said" "$2"
 }
 
 # grep for check_none: that no line matches is no failure, a file that cannot be read is.
@@ -88,9 +117,16 @@ lacks() { # text, command…
     [[ $("${@:2}" 2>&1) == *"$1"* ]] || echo "no '$1'"
 }
 
-skip() { # what, why
+# A part of a test that cannot run everywhere. scripts/test reads these lines, and fails if a skipped
+# section runs in no other suite. The needs are rows of tests/needs.
+section_if() { # what, needs, a command that succeeds if they are met
+    "${@:3}" 2>/dev/null || { skip "$1" "$2" && return 1; }
+    printf 'section %s\n' "$1"
+}
+
+skip() { # what, needs
     lab_skipped=$((lab_skipped + 1))
-    printf 'skipped %s: %s\n' "$1" "$2"
+    printf 'skipped %s: needs %s\n' "$1" "$2"
 }
 
 # The closing line; false unless something passed and nothing failed.

@@ -32,6 +32,9 @@ expect 0 "grep finds no line" check_none x found two "$file"
 expect 1 "grep finds one" check_none x found one "$file"
 expect 1 "grep has no file" check_none x found one "$file.missing"
 expect 0 "standard input is the command's" check_none x found two <<<one
-expect 0 "soon there is nothing" until_none 5 x eval '[ $SECONDS -ge 1 ] || echo yet'
-expect 1 "there is always something" until_none 1 x echo something
+expect 0 "soon there is nothing" until_none x eval '[ $SECONDS -ge 1 ] || echo yet'
+patience=1 expect 1 "there is always something" until_none x echo something
+expect 0 "the output changes in time" until_is x 1 eval "echo \$((SECONDS > $SECONDS))"
+patience=1 expect 1 "the output stays wrong" until_is x right echo wrong
+patience=1 expect 1 "a command that fails has no empty result" until_is x "" piped
 check_end

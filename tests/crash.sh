@@ -99,8 +99,7 @@ crash_settled() {
 # crash_check N LABEL: the agent is up again after change N was acknowledged and N+1 perhaps begun.
 # Sets crash_at to the last change that it kept.
 crash_check() {
-    local until=$((SECONDS + 60))
-    until crash_settled || [ $SECONDS -ge $until ]; do sleep 0.05; done
+    wait_until crash_settled
     check_has "$2: plan empty" "$crash_standing" '{"standing":[],'
     crash_look
     crash_at=$1

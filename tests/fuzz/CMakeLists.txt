@@ -1,9 +1,9 @@
 # Fuzzers of everything that reads bytes from outside.
 #
 # kar_fuzz(NAME ROOM…): NAME_fuzz.c, with its corpus in corpus/NAME.
-#   preset fuzz   a libFuzzer binary NAME_fuzz, and a ctest fuzz_NAME (label fuzz) that runs it for
-#                 $KAR_FUZZ_SECONDS (default 20); new inputs stay in the build tree, findings too
-#   otherwise     the same source under replay.c, and a ctest corpus_NAME (label corpus) that feeds
+#   preset fuzz   a libFuzzer binary NAME_fuzz, and a ctest fuzz_NAME (suite fuzz) that runs it for
+#                 $KAR_FUZZ_SECONDS (default 600); new inputs stay in the build tree, findings too
+#   otherwise     the same source under replay.c, and a ctest corpus_NAME (suite corpus) that feeds
 #                 it the corpus and thousands of small mutations of it, always the same ones
 function(kar_fuzz name)
     add_executable(${name}_fuzz ${name}_fuzz.c)
@@ -11,16 +11,16 @@ function(kar_fuzz name)
     if(KAR_FUZZ)
         target_compile_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
         target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
-        add_test(NAME fuzz_${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh
+        # They run by the clock and need no margin, so four fit into a part.
+        kar_test(fuzz_${name} SUITES fuzz SECONDS 450 BUILDS ${name}_fuzz
+            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh
             $<TARGET_FILE:${name}_fuzz> ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name}
             ${CMAKE_CURRENT_BINARY_DIR}/${name})
-        set_tests_properties(fuzz_${name} PROPERTIES LABELS fuzz TIMEOUT 1200)
     else()
         target_sources(${name}_fuzz PRIVATE replay.c)
         target_link_libraries(${name}_fuzz PRIVATE base)
-        add_test(NAME corpus_${name}
+        kar_test(corpus_${name} SUITES corpus
             COMMAND ${name}_fuzz ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
-        set_tests_properties(corpus_${name} PROPERTIES LABELS corpus TIMEOUT 300)
     endif()
 endfunction()
 
@@ -65,3 +65,6 @@ kar_fuzz(guest_dhcp guest_core)
 kar_fuzz(guest_ra guest_core)
 kar_fuzz(guest_dns guest_core)
 kar_fuzz(guest_table guest_core)
+if(NOT KAR_FUZZ)
+    set_tests_properties(corpus_api PROPERTIES COST 30) # the longest starts first
+endif()

@@ -3,6 +3,8 @@
 #
 #      eth1 ---- eth1-far, namespace far: the router, with 192.0.2.1, 198.51.100.1 and fd00:2::1 on the
 #                                         link; 10.99.0.1 and fd00:99::1 are "the Internet" behind it
+#
+# test: netns 15s 20%
 here=$(dirname "$0")
 . "$here/lib.sh"
 
@@ -37,11 +39,8 @@ refused() { # what, part of the message, arguments of karctl
     check_has "$1: says why" "$out" "$2"
 }
 reaches() { # what, address, options of ping
-    local until=$((SECONDS + 30)) result=no
-    while [ $result = no ] && [ $SECONDS -lt $until ]; do
-        if ping -c 1 -W 1 "${@:3}" "$2" >/dev/null 2>&1; then result=yes; else sleep 0.2; fi
-    done
-    check "$1: $2 answers" $result yes
+    wait_until quietly ping -c 1 -W 1 "${@:3}" "$2"
+    check "$1: $2 answers" $? 0
 }
 unreachable() { check "$1: no route to $2" "$(ip route get "$2" >/dev/null 2>&1 && echo route || echo none)" none; }
 

@@ -4,6 +4,9 @@
 # and the host starts again.
 #
 #   up 192.0.2.1 ---- eth1 -- vmbr0 192.0.2.10 -- vnet1, vnet2 ---- g1, g2 192.0.2.21, .22
+#
+# test: netns 10s 30%
+# needs: bond vlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/try.sh"
@@ -55,15 +58,6 @@ pings_end() { # WHAT
     done
 }
 ours() { ip -j link show dev vmbr0 | gojq -r '.[0].ifalias // "nobody"'; }
-eventually() { # WHAT WANTED COMMAND…
-    local what=$1 want=$2 i
-    shift 2
-    for ((i = 0; i < 100; i++)); do
-        [ "$("$@")" = "$want" ] && break
-        sleep 0.1
-    done
-    check "$what" "$("$@")" "$want"
-}
 
 kard_start
 karctl init --cluster lab --node n1 >/dev/null
@@ -90,7 +84,7 @@ check "which stays nobody's" "$(ours)" nobody
 try port create vm2 --switch vmbr9
 check_has "there must be such a bridge" "$code $err" "3 error: there is no switch vmbr9 on n1"
 try port delete vm1 --yes
-until_none 10 "the port is gone, the bridge as it was" changes
+until_none "the port is gone, the bridge as it was" changes
 
 # --- adopt and release --------------------------------------------------------------------------------
 pings_begin
@@ -105,7 +99,7 @@ try status
 check "adopt: nothing else is to be done" "$code" 0
 try release switch vmbr0
 check "release: exit" "$code $err" "0 "
-until_none 10 "release: all is as it was" changes
+until_none "release: all is as it was" changes
 pings_end "adopt and release"
 check_none "release: there is no switch" karctl switch list -o name
 
@@ -122,7 +116,7 @@ for i in 1 2 3 4 5 6; do
     kard_start
     [ "$(karctl switch list -o name)" = vmbr0 ] && has=adopt || has=release
     [ "$has" = "$verb" ] || karctl "$verb" switch vmbr0 --yes >/dev/null
-    eventually "killed during $verb $i" "$wanted" ours
+    until_is "killed during $verb $i" "$wanted" ours
 done
 pings_end "kard killed six times"
 
@@ -135,25 +129,25 @@ bridge_up
 host >"$LAB_DIR/as-it-was" # with another index
 pings_begin
 kard_start
-eventually "made again by its program, it is marked again" "$mark" ours
+until_is "made again by its program, it is marked again" "$mark" ours
 try release switch vmbr0
-until_none 10 "and given back" changes
+until_none "and given back" changes
 pings_end "after a start"
 
 # --- without its program kar makes it, and it stays all the same --------------------------------------
 karctl adopt switch vmbr0 >/dev/null
 ip link delete vmbr0
-eventually "deleted by hand, it comes back" "$mark" ours
-eventually "with its address" 192.0.2.10 \
+until_is "deleted by hand, it comes back" "$mark" ours
+until_is "with its address" 192.0.2.10 \
     sh -c "ip -j addr show dev vmbr0 | gojq -r '.[0].addr_info[0].local'"
 karctl release switch vmbr0 --yes >/dev/null
-eventually "released" nobody ours
+until_is "released" nobody ours
 sleep 1
 check "the address that kar gave stays" \
     "$(ip -j addr show dev vmbr0 | gojq -r '.[0].addr_info[0].local')" 192.0.2.10
 
 # --- a VLAN -------------------------------------------------------------------------------------------
-if kernel_has vlan; then
+if section "adopt vlan" vlan; then
     ip link add link eth2 name eth2.50 type vlan id 50
     ip link set eth2.50 up
     ip addr add 10.0.50.1/24 dev eth2.50
@@ -165,13 +159,11 @@ if kernel_has vlan; then
     check "adopt vlan: tag" "$(karctl vlan show eth2.50 -o json | gojq .spec.tag)" 50
     try release vlan eth2.50
     check "release vlan: exit" "$code $err" "0 "
-    until_none 10 "release vlan: all is as it was" changes
-else
-    skip "adopt vlan" "this kernel lacks 802.1Q" 2>/dev/null || true
+    until_none "release vlan: all is as it was" changes
 fi
 
 # --- a bond -------------------------------------------------------------------------------------------
-if kernel_has bond; then
+if section "adopt bond" bond; then
     ip netns exec up sh -c 'ip link add br0 type bridge forward_delay 0 && ip link set br0 up && ip addr add 10.0.9.1/24 dev br0'
     for i in 1 2; do
         ip link add leg$i type veth peer name leg$i netns up
@@ -197,13 +189,11 @@ if kernel_has bond; then
     check "adopt bond: it looks at them as before" "$(bond)" "$(<"$LAB_DIR/bond-as-it-was")"
     try release bond bond0
     check "release bond: exit" "$code $err" "0 "
-    until_none 10 "release bond: all is as it was" changes
+    until_none "release bond: all is as it was" changes
     sleep 0.5
     kill -INT $pinger
     wait $pinger
     read -r sent got < <(sed -n 's/^\([0-9]*\) packets transmitted, \([0-9]*\) .*/\1 \2/p' "$LAB_DIR/ping-bond")
     check "adopt and release a bond: at most one ping of $sent lost" "$((sent > 5 && sent - got <= 1))" 1
-else
-    skip "adopt bond" "this kernel lacks bonding"
 fi
 lab_end

@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # The alert hook of one node: its settings, a command, and a webhook to an HTTPS server on loopback.
+#
+# test: netns 25s 20%
 here=$(dirname "$0")
 . "$here/lib.sh"
 
@@ -50,7 +52,7 @@ check_has "in doctor" "$(said doctor)" "alert hook: the alert command of n1 fail
 check_has "in a metric" "$(said metrics)" "kar_alert_hook_failing 1"
 hook "touch $LAB_DIR/hangs; sleep 600"
 said alert test >hung &
-until_none 60 "a command hangs" lacks hangs ls
+until_none "a command hangs" lacks hangs ls
 check_has "and kard keeps running" "$(said switch create other)" "exit 0"
 wait $!
 check_has "until it is killed" "$(<hung)" "did not finish within"
@@ -84,7 +86,7 @@ openssl rand -hex 32 >secret && chmod 640 secret
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out cert.pem -days 2 \
     -subj /CN=receiver -addext subjectAltName=IP:127.0.0.1 2>/dev/null
 socat -t 60 OPENSSL-LISTEN:9443,bind=127.0.0.1,fork,reuseaddr,cert=cert.pem,key=key.pem,verify=0 EXEC:./receiver 2>/dev/null &
-until_none 60 "the receiver listens" lacks 9443 ss -ltn
+until_none "the receiver listens" lacks 9443 ss -ltn
 webhook=('alert_webhook: https://127.0.0.1:9443/private-path' "alert_secret_file: $LAB_DIR/secret")
 
 configure "${webhook[@]}"
@@ -96,13 +98,13 @@ check_has "a signed test is delivered" "$(said alert test)" "exit 0"
 
 echo 503 >code
 ip link set eth1-far down
-until_none 120 "an error of the receiver is shown" lacks "HTTP status 503" karctl status
+until_none "an error of the receiver is shown" lacks "HTTP status 503" karctl status
 echo 204 >code
-until_none 180 "the alert is retried" lacks firing events
-until_none 60 "and recorded" lacks '"open": 1' karctl status -o json
+patience=180 until_none "the alert is retried" lacks firing events
+until_none "and recorded" lacks '"open": 1' karctl status -o json
 configure "${webhook[@]}" "alert_ca_file: $LAB_DIR/cert.pem"
 ip link set eth1-far up
-until_none 120 "it is resolved after a restart" lacks resolved events
+until_none "it is resolved after a restart" lacks resolved events
 check "each event once" "$(events | paste -sd ,)" \
     "test node/n1/test,firing switch/lan/nic-inactive@n1,resolved switch/lan/nic-inactive@n1"
 check_none "neither the secret nor the URL is logged" found -e "$(<secret)" -e private-path kard.log

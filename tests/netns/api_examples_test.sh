@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Sends every example of docs/api.json to a real cluster. All responses, and the results that the examples
 # show, must have the documented members and no others. KAR_API_RESPONSES names a file that keeps them.
+#
+# test: netns 20s 25%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -88,7 +90,7 @@ example 1 node.drain
 must 1 status '{}'
 example 1 node.undrain
 ip -n n2 link set blue down
-until_none 60 "n2 has repaired drift" lacks '"text"' node 2 drift -o json
+until_none "n2 has repaired drift" lacks '"text"' node 2 drift -o json
 
 # A watch does not end, so only its first event is read.
 sent[watch]=1
@@ -118,7 +120,7 @@ must 1 history.list '{}'
 must 1 rates '{"of": ["*/*@*", "node"], "history_s": 20, "detail": true}'
 nodes_acceptors 3
 node_kill 3
-until_none 120 "n3 is unreachable" lacks '"member": "unreachable"' node 1 status -o json
+until_none "n3 is unreachable" lacks '"member": "unreachable"' node 1 status -o json
 for method in status summary doctor object.list; do must 1 $method '{}'; done
 must 1 why '{"what": "blue"}'
 example 1 node.replace

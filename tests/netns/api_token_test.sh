@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # API tokens with curl over HTTPS on two nodes. n2 begins as version 0.2, and is upgraded after the
 # first tokens were created and revoked.
+#
+# test: netns 20s 30%
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build abe17c4
@@ -41,7 +43,7 @@ writer=$(node 1 api-token create ci --role write --expires 90d -o json | gojq -r
 leaked=$(node 1 api-token create leaked --role write 2>/dev/null)
 node 1 export >"$LAB_DIR/export.yaml"
 revocation=$(node 1 api-token revoke leaked -m "found in a log" -o json | gojq -r .change)
-until_none 60 "the old node stores the changes" lacks "revoke API token leaked" node 2 history
+until_none "the old node stores the changes" lacks "revoke API token leaked" node 2 history
 check "and shows no object for them" "$(node 2 history show "$revocation" -o json | gojq '.docs | length')" 0
 node 2 undo "$revocation" --force --yes >/dev/null 2>&1
 node 2 cluster set --history-days 30 >/dev/null 2>&1
@@ -52,7 +54,7 @@ check "an export of before the revocation applies" $? 0
 nodes_settle 120
 check "both are in sync" "$nodes_lack" ""
 restart 2
-until_none 60 "after its upgrade it accepts a token" lacks ok outcome call 2 "$writer" status
+until_none "after its upgrade it accepts a token" lacks ok outcome call 2 "$writer" status
 for i in 1 2; do
     check "the revoked one has not come back on n$i" "$(outcome call $i "$leaked" status)" token-revoked
 done
@@ -89,10 +91,10 @@ restart 2
 check "the session survives a restart" "$(status get 2 /metrics -b "$LAB_DIR/cookies")" 200
 { get 2 /events -N -m 600 -b "$LAB_DIR/cookies" && echo closed; } >"$LAB_DIR/session-stream" &
 { bearer 2 "$writer" /events -N -m 600 && echo closed; } >"$LAB_DIR/bearer-stream" &
-for of in session bearer; do until_none 60 "the $of stream opens" lacks watching cat "$LAB_DIR/$of-stream"; done
+for of in session bearer; do until_none "the $of stream opens" lacks watching cat "$LAB_DIR/$of-stream"; done
 check_none "and both stay open" found -x closed "$LAB_DIR"/*-stream
 node 1 api-token revoke ci >/dev/null 2>&1
-for of in session bearer; do until_none 60 "the $of stream ends" lacks closed cat "$LAB_DIR/$of-stream"; done
+for of in session bearer; do until_none "the $of stream ends" lacks closed cat "$LAB_DIR/$of-stream"; done
 check "the session says why it ended" "$(outcome get 2 /events -b "$LAB_DIR/cookies")" token-revoked
 check "other tokens still work" "$(outcome call 2 "$reader" status)" ok
 

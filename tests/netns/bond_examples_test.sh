@@ -2,13 +2,14 @@
 # The host configurations with bonds in lab/examples become active, and packets of the host and its guests pass.
 #
 #      eth1 … eth4 ──── the namespace far: a top-of-rack switch and router, wired anew for each example
+#
+# test: netns 1s 15%
+# test.vm: vm,vmasan 25s 100%
+# needs: bond vlan vlan_filtering
 here=$(dirname "$0")
 . "$here/lib.sh"
 
-if ! kernel_has bond || ! kernel_has vlan || ! kernel_has vlan_filtering; then
-    skip "the examples with bonds" "this kernel lacks bonding, 802.1Q or VLAN filtering"
-    exit 77
-fi
+section "the examples with bonds" bond vlan vlan_filtering || lab_end_skipped
 lab_nics eth1 eth2 eth3 eth4
 ip netns add far
 for i in 1 2 3 4; do ip link set eth$i-far netns far mtu 9000; done
@@ -16,25 +17,19 @@ kard_start
 karctl init --node n1 >/dev/null || exit 1
 
 far() { ip -n far -batch - <<<"$1" || exit 1; }
-eventually() { # WHAT EXPECTED COMMAND…
-    local what=$1 want=$2 until=$((SECONDS + 90)) got
-    shift 2
-    until got=$("$@" 2>&1); [ "$got" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.3; done
-    check "$example: $what" "$got" "$want"
-}
 answers() { "$@" -c 1 -W 1 >/dev/null 2>&1 && echo yes || echo no; }
-reaches() { eventually "$1" yes answers "${@:2}"; }
+reaches() { until_is "$example: $1" yes answers "${@:2}"; }
 not_active() { karctl status -o json | gojq -c .not_active; }
 begin() { # EXAMPLE
     example=$1
     karctl apply -f "$lab_source/lab/examples/$example.yaml" --label example --prune --yes --force --no-wait >"$LAB_DIR/out" 2>&1 ||
-        check "$example is accepted" "$(<"$LAB_DIR/out")" ""
-    eventually "every object is active" "[]" not_active
+        check "$example is accepted" "$(<"$LAB_DIR/out")" success
+    until_is "$example: every object is active" "[]" not_active
 }
 end() { # interfaces of far to remove
     local name
     karctl apply -f - --label example --prune --yes --force --timeout 5m >"$LAB_DIR/out" 2>&1 \
-        <<<'{kind: switch, name: none, spec: {}}' || check "$example is removed" "$(<"$LAB_DIR/out")" ""
+        <<<'{kind: switch, name: none, spec: {}}' || check "$example is removed" "$(<"$LAB_DIR/out")" success
     for name in "$@"; do ip -n far link delete "$name"; done
 }
 guest() { # NAME SWITCH ADDRESS [VLAN]: attached as a hypervisor does it
@@ -83,16 +78,16 @@ addr add 192.0.2.1/24 dev sw
 addr add 10.0.30.1/24 dev v300'
 begin bond-of-bonds
 active=(cat /sys/class/net/bond2/bonding/active_slave)
-eventually "the fast bond is active" bond0 "${active[@]}"
+until_is "$example: the fast bond is active" bond0 "${active[@]}"
 reaches "jumbo frames to the gateway" ping "${jumbo[@]}" 192.0.2.1
 guest g2 vmbr0 10.0.30.2/24 300
 reaches "a guest in a VLAN" ip netns exec g2 ping 10.0.30.1
 far $'link set eth3-far down\nlink set eth4-far down'
-eventually "the slow bond takes over" bond1 "${active[@]}"
+until_is "$example: the slow bond takes over" bond1 "${active[@]}"
 reaches "the host over the slow bond" ping 203.0.113.1
 reaches "the guest over the slow bond" ip netns exec g2 ping 10.0.30.1
 far $'link set eth3-far up\nlink set eth4-far up'
-eventually "the fast bond returns" bond0 "${active[@]}"
+until_is "$example: the fast bond returns" bond0 "${active[@]}"
 reaches "the host over the fast bond" ping 203.0.113.1
 ip link delete g2
 end sw po0 po1

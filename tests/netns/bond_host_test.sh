@@ -5,11 +5,14 @@
 #
 #      host: eth1 192.0.2.3/24, default via .1 ──┐
 #            eth2 ───────────────────────────────┴── sw 192.0.2.1/24, a bridge in the namespace far
+#
+# test: netns 5s 15%
+# needs: bond
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/reachable.sh"
 rounds=${KAR_BOND_ROUNDS:-3}
-RANDOM=${KAR_SEED:=$(date +%N | sed "s/^0*//")}
+RANDOM=${KAR_SEED:=1}
 echo "seed $KAR_SEED, $rounds rounds"
 
 lab_nics eth1 eth2
@@ -19,15 +22,14 @@ ip -n far link add sw type bridge forward_delay 0
 for i in 1 2; do ip link set eth$i-far netns far && ip -n far link set eth$i-far master sw up; done
 ip -n far link set sw up
 ip -n far addr add 192.0.2.1/24 dev sw
-if ! kernel_has bond; then
-    skip "the host's address on a bond" "this kernel lacks bonding"
+if ! section "the host's address on a bond" bond; then
     ip addr add 192.0.2.3/24 dev eth1
     kard_start
     karctl init --node n1 >/dev/null || exit 1
     for _ in $(seq 1 30); do ping -c 1 -W 1 192.0.2.1 >/dev/null && break; done # the cable may take its time
     unnoticed "refused" eval '! karctl bond create up0 --members eth1,eth2'
     check "the address stays where it is" "$(where 192.0.2.3)" eth1
-    lab_end
+    lab_end_skipped
 fi
 ip addr add 192.0.2.3/24 dev eth1
 ip addr add fd00:2::3/64 dev eth1 nodad
@@ -53,7 +55,7 @@ check "the address is on the switch" "$(where 192.0.2.3) $(route_to default)" "v
 unnoticed "switch delete vmbr0" karctl switch delete vmbr0
 check "the address is on the bond again" "$(where 192.0.2.3) $(route_to default)" "up0 up0 0"
 ip link delete up0
-for _ in $(seq 1 200); do [ "$(where 192.0.2.3)" = up0 ] && kard_settled && break; sleep 0.05; done
+wait_until eval '[ "$(where 192.0.2.3)" = up0 ] && kard_settled'
 check "deleted by hand, the bond comes back with the address" "$(where 192.0.2.3) $(route_to default)" "up0 up0 0"
 unnoticed "bond delete up0" karctl bond delete up0
 session_lives "a static address"

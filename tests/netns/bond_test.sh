@@ -3,19 +3,21 @@
 #
 #      eth1 ─┐                                  eth1-far ─┐
 #      eth2 ─┴─ up0 ── v20 (VLAN 20), lan       eth2-far ─┴─ far0, another bond that speaks LACP
+#
+# test: netns 1s 30%
+# needs: bond vlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/try.sh"
 
 kard_start
 karctl init --node n1 >/dev/null || exit 1
-if ! kernel_has bond; then
-    skip "bond" "this kernel lacks bonding"
+if ! section "bond" bond; then
     try bond create up0 --members eth1,eth2
     check "a kernel without bonding: exit" "$code" 1
     check_has "a kernel without bonding: text" "$err" "this kernel lacks bonds"
     check_has "a kernel without bonding: nothing changed" "$err" "nothing was changed"
-    lab_end
+    lab_end_skipped
 fi
 
 link() { ip -d -j link show dev "$1" | gojq -c ".[0] | $2"; }
@@ -24,12 +26,6 @@ members_of() { ip -j link show master "$1" | gojq -r 'map(.ifname) | join(" ")';
 ends() { # what the two NICs are to their host
     ip -j link show | gojq -c '[.[] | select(.ifname == "eth1" or .ifname == "eth2")
         | {ifname, address, mtu, master, up: (.flags | index("UP") != null)}]'
-}
-soon() { # WHAT WANTED COMMAND…: within twenty seconds
-    local what=$1 want=$2 until=$((SECONDS + 20))
-    shift 2
-    until [ "$("$@" 2>&1)" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.2; done
-    check "$what" "$("$@" 2>&1)" "$want"
 }
 state() { karctl bond show up0 -o json | gojq -r '.status.n1.state'; }
 
@@ -49,7 +45,7 @@ check "create: its address" "$(ip -j -4 addr show dev up0 | gojq -r '.[0].addr_i
 # --- changed: what the kernel takes at once, and what only a new bond can have -----------------------
 # It has no partner yet: after some seconds it is degraded, and a change of it ends with 1.
 carried_out() { [ "$code" = 0 ] || { [ "$code" = 1 ] && [[ $out == *degraded* ]]; } || echo "$code $out $err"; }
-soon "without a partner" degraded state
+until_is "without a partner" degraded state
 index=$(link up0 .ifindex)
 try bond set up0 --hash-policy layer2+3 --miimon 100 --mtu 1450 --yes
 check_none "set: exit" carried_out
@@ -72,18 +68,18 @@ check "and back: exit ($err)" "$code $(members_of up0)" "0 eth1 eth2"
 
 # --- somebody meddles, kard is killed ----------------------------------------------------------------
 ip link set eth2 nomaster
-soon "a member that was taken out is back" "eth1 eth2" members_of up0
+until_is "a member that was taken out is back" "eth1 eth2" members_of up0
 ip link set up0 type bond miimon 200
-soon "a setting that was changed is back" 100 info up0 .miimon
+until_is "a setting that was changed is back" 100 info up0 .miimon
 ip link del up0
-soon "a bond that was deleted is back" "eth1 eth2" members_of up0
+until_is "a bond that was deleted is back" "eth1 eth2" members_of up0
 index=$(link up0 .ifindex)
 kard_kill
 kard_start
-soon "after a crash it is the same bond" "$index eth1 eth2" eval 'echo "$(link up0 .ifindex) $(members_of up0)"'
+until_is "after a crash it is the same bond" "$index eth1 eth2" eval 'echo "$(link up0 .ifindex) $(members_of up0)"'
 
 # --- what stands on it -------------------------------------------------------------------------------
-if kernel_has vlan; then
+if section "a VLAN on a bond" vlan; then
     try vlan create v20 --parent up0 --tag 20 --address 10.20.0.1/24
     check "a VLAN on it: exit ($err)" "$code" 0
     check "a VLAN on it: the kernel" "$(link v20 .link)" '"up0"'
@@ -99,7 +95,7 @@ tunnel() { ip -d -j link show type vxlan | gojq -r '.[0].linkinfo.info_data | "\
 check "a tunnel over it: the kernel" "$(tunnel)" "up0 10.7.0.1"
 try bond rename up0 trunk0 --yes
 check "another name: exit ($err)" "$code" 0
-soon "another name: what it has follows" "trunk0 10.7.0.1 eth1 eth2 10.7.0.254" eval \
+until_is "another name: what it has follows" "trunk0 10.7.0.1 eth1 eth2 10.7.0.254" eval \
     'echo "$(tunnel) $(members_of trunk0) $(ip -j route show default dev trunk0 | gojq -r ".[0].gateway")"'
 try bond rename trunk0 up0 --yes
 try overlay delete ov --yes
@@ -116,18 +112,18 @@ ip link add far0 type bond mode 802.3ad lacp_rate fast miimon 100
 ip link set eth1-far master far0 && ip link set eth2-far master far0 && ip link set far0 up
 try bond set up0 --mode 802.3ad --lacp-rate fast --yes
 lacp() { karctl bond show up0 -o json | gojq -r '.live.n1.members | map("\(.name) \(.lacp)") | join(", ")'; }
-soon "LACP: both members agree" "eth1 agreed, eth2 agreed" lacp
+until_is "LACP: both members agree" "eth1 agreed, eth2 agreed" lacp
 check "LACP: the partner is told" "$(karctl bond show up0 -o json | gojq -r .live.n1.lacp.partner)" \
     "$(ip -j link show dev far0 | gojq -r '.[0].address')"
 ip link set eth2-far down
-soon "a member without a link: degraded" degraded state
+until_is "a member without a link: degraded" degraded state
 try bond show up0
 check_has "a member without a link: why" "$out" "eth2 has no link on n1"
 check "a member without a link: the bond works" "$(link up0 .operstate)" '"UP"'
 ip link set eth2-far up
-soon "with a link again" active state
+until_is "with a link again" active state
 ip link set eth2-far nomaster && ip link set eth2-far up
-soon "a member without a partner: degraded" degraded state
+until_is "a member without a partner: degraded" degraded state
 try bond show up0
 check_has "a member without a partner: why" "$out" "eth2 has no LACP partner"
 ip link del far0 && ip link set eth1-far up && ip link set eth2-far up

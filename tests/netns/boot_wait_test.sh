@@ -3,6 +3,8 @@
 # and a kernel without addresses or bridges. tests/vm/boot_test.sh has the real managers.
 #
 #      host: eth1 ---- eth1-far 192.0.2.1/24, 2001:db8::1/64 in the namespace far; 198.51.100.1 behind it
+#
+# test: netns 30s 25%
 # shellcheck disable=SC2119,SC2317
 here=$(dirname "$0")
 . "$here/lib.sh"
@@ -37,7 +39,7 @@ master_of() { ip -j link show dev "$1" | gojq -r '.[0].master // "none"'; }
 state_of() { karctl "$1" show "$2" -o json | gojq -r .status.n1.state; }
 reaches() { ping -c 1 -W 1 -I "$1" "${2:-198.51.100.1}" >/dev/null 2>&1 || echo "no answer over $1"; }
 configure() { ip link set "$1" up && ip address add 192.0.2.3/24 dev "$1" && ip route add default via 192.0.2.1 dev "$1"; }
-is_active() { until_none 60 "$1" lacks active state_of switch "$2"; }
+is_active() { until_none "$1" lacks active state_of switch "$2"; }
 
 configure eth1
 kard_start
@@ -49,18 +51,18 @@ karctl port create guest0 --switch vmbr0 >/dev/null
 # --- an uplink with a static address -------------------------------------------------------------
 reboot 600
 is_active "all else is restored at once" other
-until_none 60 "the switch waits" lacks waiting state_of switch vmbr0
+until_none "the switch waits" lacks waiting state_of switch vmbr0
 check "its port is there" "$(master_of guest0)" vmbr0
 check "the uplink is left alone" "$(ip -j link show dev eth1 | gojq -c '.[0] | [.master, (.flags | index("UP"))]')" "[null,null]"
 check_has "status says for what" "$(karctl status)" "to configure eth1 on n1"
 ip link set eth1 up && ip address add 192.0.2.3/24 dev eth1
-until_none 60 "and what is missing" lacks "an IPv4 default route is still missing" karctl switch show vmbr0
+until_none "and what is missing" lacks "an IPv4 default route is still missing" karctl switch show vmbr0
 kard_kill && kard_start
 sleep 2
 check "a restart of kard does not end the wait" "$(master_of eth1)" none
 check_none "the manager finishes" ip route add default via 192.0.2.1 dev eth1
 is_active "then the uplink is attached" vmbr0
-until_none 30 "and the host is reachable over the switch" reaches vmbr0
+patience=30 until_none "and the host is reachable over the switch" reaches vmbr0
 
 reboot 600
 ip link set eth1 up && ip address add 192.0.2.4/24 dev eth1 && ip route add default via 192.0.2.1
@@ -72,7 +74,7 @@ check_has "which is logged" "$(cat "$LAB_DIR/kard.log")" "stopped waiting for et
 reboot 600
 is_active "a manager that configures nothing delays one boot only" vmbr0
 configure eth1
-until_none 30 "a late manager's address still moves" reaches vmbr0
+patience=30 until_none "a late manager's address still moves" reaches vmbr0
 
 # --- the DHCP server and the router are down at boot ---------------------------------------------
 karctl port delete guest0 --yes >/dev/null
@@ -87,23 +89,23 @@ printf 'ADDRESS=192.0.2.50\nCLIENTID=ff0102030405\n' >"/run/systemd/netif/leases
 karctl switch create vmbr0 --uplink eth1 --yes >/dev/null 2>&1
 rm -r /run/systemd/netif
 reboot 1
-until_none 60 "without a server the switch asks for a lease itself" lacks "no DHCP lease yet" karctl switch show vmbr0
+until_none "without a server the switch asks for a lease itself" lacks "no DHCP lease yet" karctl switch show vmbr0
 reboot 1
-until_none 60 "also in the next boot" lacks "no DHCP lease yet" karctl switch show vmbr0
+until_none "also in the next boot" lacks "no DHCP lease yet" karctl switch show vmbr0
 mac_of() { ip -j link show dev "$1" | gojq -r '.[0].address'; }
 check "with the MAC address that the server knows" "$(mac_of vmbr0)" "$(mac_of eth1)"
 ip netns exec far dnsmasq --no-daemon --conf-file=/dev/null --port=0 --interface=eth1-far --no-ping \
     --dhcp-leasefile="$LAB_DIR/leases" --dhcp-authoritative --dhcp-range=192.0.2.50,192.0.2.60,1h \
     --dhcp-range=2001:db8::,ra-only --ra-param=eth1-far,5 >"$LAB_DIR/dnsmasq.log" 2>&1 &
 server=$!
-until_none 120 "the host gets a lease when the server is back" reaches vmbr0
-until_none 30 "with the manager's client identifier" lacks ff:01:02:03:04:05 cat "$LAB_DIR/leases"
-until_none 120 "and an IPv6 address when the router is" lacks 2001:db8: ip -6 address show dev vmbr0
-until_none 30 "which works" reaches vmbr0 2001:db8::1
+until_none "the host gets a lease when the server is back" reaches vmbr0
+patience=30 until_none "with the manager's client identifier" lacks ff:01:02:03:04:05 cat "$LAB_DIR/leases"
+until_none "and an IPv6 address when the router is" lacks 2001:db8: ip -6 address show dev vmbr0
+patience=30 until_none "which works" reaches vmbr0 2001:db8::1
 kill $server
 ip address add 192.0.2.70/24 dev eth1 valid_lft 3600 preferred_lft 3600
 ipv4_addresses() { ip -j -4 address | gojq -c '[.[] | "\(.ifname) \(.addr_info[].local)" | select(test(" 192"))]'; }
-until_none 30 "a late lease of the manager's client replaces kar's" lacks '["vmbr0 192.0.2.70"]' ipv4_addresses
+patience=30 until_none "a late lease of the manager's client replaces kar's" lacks '["vmbr0 192.0.2.70"]' ipv4_addresses
 karctl switch delete vmbr0 --yes >/dev/null 2>&1
 
 # --- an adopted bridge ---------------------------------------------------------------------------
@@ -115,13 +117,13 @@ karctl adopt switch br0 --yes >/dev/null 2>&1
 karctl switch set br0 --uplink eth1 --yes >/dev/null 2>&1
 karctl port create guest0 --switch br0 >/dev/null
 reboot 600
-until_none 60 "the adopted switch waits" lacks waiting state_of switch br0
-until_none 60 "its port is there for the guest" lacks guest0 ifname_of guest0
+until_none "the adopted switch waits" lacks waiting state_of switch br0
+until_none "its port is there for the guest" lacks guest0 ifname_of guest0
 check_none "its uplink stays down" ip -o link show dev eth1 up
 check_none "its manager can create it" ifup
 is_active "then it is kar's again" br0
-until_none 30 "with its port" lacks br0 master_of guest0
-until_none 30 "and its default route" reaches br0
+patience=30 until_none "with its port" lacks br0 master_of guest0
+patience=30 until_none "and its default route" reaches br0
 
 reboot 1
 is_active "kar creates the bridge that its manager no longer does" br0
@@ -136,17 +138,17 @@ mkdir /run/network && echo br0=br0 >/run/network/ifstate
 ifup
 karctl adopt switch br0 --yes >/dev/null 2>&1
 ip link delete br0
-until_none 60 "a deleted bridge is left to its manager" lacks "waiting for ifupdown to configure br0" karctl status
+until_none "a deleted bridge is left to its manager" lacks "waiting for ifupdown to configure br0" karctl status
 check_none "which can create it again" ifup
 is_active "after a restart of the manager" br0
-until_none 30 "the default route works" reaches br0
+patience=30 until_none "the default route works" reaches br0
 
 mount -t tmpfs none /var/lib
 mkdir /var/lib/kard-helper && echo "taken br0" >/var/lib/kard-helper/interfaces
 reboot 600
 is_active "an interface that was taken over is restored at once" br0
 ip link delete br0
-until_none 60 "and repaired at once" lacks br0 ifname_of br0
+until_none "and repaired at once" lacks br0 ifname_of br0
 
 karctl apply --yes -f - >/dev/null <<<'{kind: switch, name: imported, nodes: [n1], spec: {adopt: true}}'
 is_active "kar creates an interface that is to be adopted and is not there" imported

@@ -3,10 +3,12 @@
 # karctl is answered there meanwhile. Each switch takes the kernel some 20 ms to remove.
 #
 #      n1, n3 ── eth0 ── n2    150 switches, one of them with 800 TAPs
+#
+# test: netns 15s 85%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
-switches=150 taps=800 answer_ms=2000
+switches=150 taps=800
 
 documents() {
     for ((i = 1; i <= switches; i++)); do
@@ -18,17 +20,12 @@ documents() {
 }
 there() { ip -n n2 -j link | gojq 'map(select(.ifname | test("^(sw|t)[0-9]+$"))) | length'; }
 
-# Asks n2 for its status until the process has ended. The longest answer, in ms, is in `longest`.
+# Asks n2 for its status until the process has ended. `bench_agent busy` measures the longest wait.
 ask_while() { # process
-    local from took
-    longest=0 asked=0
+    unanswered=0 asked=0
     while kill -0 "$1" 2>/dev/null; do
-        from=$(date +%s%N)
-        node 2 status >/dev/null 2>&1
-        [ $? != 4 ] || longest=999999
-        took=$((($(date +%s%N) - from) / 1000000))
+        node_answers 2 || unanswered=$((unanswered + 1))
         asked=$((asked + 1))
-        [ $took -le $longest ] || longest=$took
         sleep 0.05
     done
     wait "$1"
@@ -49,12 +46,12 @@ done
 node 2 apply --yes --timeout 5m -f "$LAB_DIR/many.json" >"$LAB_DIR/made" 2>&1 &
 ask_while $!
 check "everything is made" "$? $(there)" "0 $((switches + taps))"
-check "status answers within $answer_ms ms meanwhile ($asked times, $longest ms)" $((longest <= answer_ms)) 1
+check "status answers meanwhile ($asked times)" "$unanswered $((asked > 1))" "0 1"
 
 node 2 apply --yes --timeout 5m -f "$LAB_DIR/none.json" >"$LAB_DIR/removed" 2>&1 &
 ask_while $!
 check "everything is removed" "$? $(there)" "0 0"
-check "and while it is removed ($asked times, $longest ms)" $((longest <= answer_ms)) 1
+check "and while it is removed ($asked times)" "$unanswered $((asked > 1))" "0 1"
 
 check_none "nobody ever suspects it" found -h suspect "$LAB_DIR"/watch[13] "$LAB_DIR"/n[13].log
 kill "${watches[@]}"

@@ -8,6 +8,8 @@
 #      guest  m3     ── n3 eth1 ─┘
 #
 #   mesh (n1, n2, n3) carries m1, m2, m3 in 10.7.0.0/24; pair (n1, n2) carries p1, p2 in 10.8.0.0/24.
+#
+# test: netnslong 30s 45%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -97,7 +99,8 @@ pings() { # guest, overlay, node, further arguments
     to=$(guest_ip "$2" "$3")
     shift 3
     ip netns exec "$g" ping -q -W 5 "$@" "$to" >"$LAB_DIR/ping" 2>&1
-    check "$g reaches $to ($(tail -n 2 "$LAB_DIR/ping" | head -n 1))" $? 0
+    code=$?
+    check "$g reaches $to ($(tail -n 2 "$LAB_DIR/ping" | head -n 1))" $code 0
 }
 pings mesh1 mesh 2 -c 3 -i 0.2
 pings mesh1 mesh 3 -c 3 -i 0.2

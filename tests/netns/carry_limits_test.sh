@@ -1,20 +1,18 @@
 #!/usr/bin/env bash
 # What router advertisements gave stays theirs, a renamed switch keeps the host's configuration, and
 # what cannot follow an interface is named before the change. The rest: carry_test.sh.
+#
+# test: netnslong 25s 20%
+# needs: macvlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 
 ip netns add router && ip -n router link set lo up || exit 1
 ip netns exec router sh -c "echo 1 >/proc/sys/net/ipv6/conf/all/forwarding" # or hosts drop it as a router
+# With a second link-local address, the source of the advertisements would change once that is usable.
 add_nic() {
-    ip link add "$1" up type veth peer name "$1" netns router && ip -n router link set "$1" up &&
-        ip -n router address add fe80::1/64 dev "$1" nodad || exit 1
-}
-soon() { # what, expected, command…
-    local what=$1 want=$2 until=$((SECONDS + 60))
-    shift 2
-    until [ "$("$@" 2>&1)" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.1; done
-    check "$what" "$("$@" 2>&1)" "$want"
+    ip link add "$1" up type veth peer name "$1" netns router && ip -n router link set "$1" addrgenmode none &&
+        ip -n router link set "$1" up && ip -n router address add fe80::1/64 dev "$1" nodad || exit 1
 }
 
 kard_start
@@ -40,27 +38,27 @@ slaac() { # situation, NIC, NET, who installs the routes (kernel or manager), th
     local what=$1 nic=$2 net=$3 had
     ip -n router address add "2001:db8:$net::1/64" dev "$nic" nodad
     ip -n router address add "fd00::$net/128" dev lo
-    [ "$4" = manager ] || soon "$what: the host has a router" "$nic ra" advertised "$nic" "$net" 04 routers
-    soon "$what: and reaches it" yes answers "fd00::$net"
-    soon "$what: duplicate detection is over" "" ip -6 address show dev "$nic" tentative
+    [ "$4" = manager ] || until_is "$what: the host has a router" "$nic ra" advertised "$nic" "$net" 04 routers
+    until_is "$what: and reaches it" yes answers "fd00::$net"
+    until_is "$what: duplicate detection is over" "" ip -6 address show dev "$nic" tentative
     had=$(addresses "$net")
     karctl switch create "sw$net" --uplink "$nic" --yes >/dev/null 2>&1
     check "$what: the switch is active" $? 0
     check "$what: the address has moved" "$(addresses "$net")" "${had% *} sw$net"
-    soon "$what: packets pass before the next advertisement" yes answers "fd00::$net"
-    soon "$what: the switch learns the route" "sw$net ra" advertised "$nic" "$net" 08 routers
+    until_is "$what: packets pass before the next advertisement" yes answers "fd00::$net"
+    until_is "$what: the switch learns the route" "sw$net ra" advertised "$nic" "$net" 08 routers
     check_has "$what: with the metric that it had" "$(ip -6 route show default)" "metric ${5:-1024} "
-    soon "$what: the address is renewed" 8 lifetime "$net"
+    until_is "$what: the address is renewed" 8 lifetime "$net"
     check "$what: and is still the only one" "$(addresses "$net")" "${had% *} sw$net"
-    soon "$what: the prefix is on the switch alone" "sw$net" on_link "$net"
+    until_is "$what: the prefix is on the switch alone" "sw$net" on_link "$net"
     karctl switch delete "sw$net" --yes >/dev/null 2>&1
     check "$what: the address is back" "$(addresses "$net")" "$had"
-    soon "$what: packets pass again" yes answers "fd00::$net"
-    [ "$4" = manager ] || soon "$what: the NIC learns the route again" "$nic ra" advertised "$nic" "$net" 08 routers
+    until_is "$what: packets pass again" yes answers "fd00::$net"
+    [ "$4" = manager ] || until_is "$what: the NIC learns the route again" "$nic ra" advertised "$nic" "$net" 08 routers
     karctl switch create "sw$net" --uplink "$nic" --yes >/dev/null 2>&1
-    soon "$what: so does a second switch" "sw$net ra" advertised "$nic" "$net" 08 routers
-    soon "$what: the router withdraws it" "" advertised "$nic" "$net" 00 routers
-    soon "$what: kar has nothing left to do" 0 eval 'kard_settled; echo $?'
+    until_is "$what: so does a second switch" "sw$net ra" advertised "$nic" "$net" 08 routers
+    until_is "$what: the router withdraws it" "" advertised "$nic" "$net" 00 routers
+    until_is "$what: kar has nothing left to do" 0 eval 'kard_settled; echo $?'
     check "$what: and has not put it back" "$(routers)." .
 }
 
@@ -104,7 +102,7 @@ BATCH
 had=$(configuration old)
 karctl switch rename old new --yes >"$LAB_DIR/said" 2>&1
 check "a switch is renamed" "$? $(grep error "$LAB_DIR/said")" "0 "
-soon "it keeps what others configured on it" "$had" configuration new
+until_is "it keeps what others configured on it" "$had" configuration new
 check_none "no rule names the old one" eval 'ip rule | sed -n /old/p'
 
 add_nic eth8
@@ -130,12 +128,11 @@ forced() {
 }
 
 add_nic eth5
-if ip link add link eth5 name direct0 type macvlan mode bridge 2>/dev/null; then
+if section "macvlan guests" macvlan; then
+    ip link add link eth5 name direct0 type macvlan mode bridge
     refused "a macvlan" eth5 "macvlan interface direct0" --force
     ip netns add container && ip link set direct0 netns container
     refused "a macvlan in a container" eth5 "direct0 of a container"
-else
-    skip "macvlan guests" "this kernel lacks macvlan"
 fi
 
 add_nic eth6

@@ -5,12 +5,13 @@
 #
 # The oracle knows nothing of kar: all that ip prints of addresses, routes, rules, neighbours and
 # nexthops, and all per-interface sysctls, must be as before but for the interfaces' names.
+#
+# test: netns 15s 30%
+# needs: bond subtrees vlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 
 titles=() pings=() late=""
-has_subtrees() { ip -6 route add unreachable fd09::/64 from fd08::/64 2>/dev/null; }
-has() { if [ "$1" = subtrees ]; then has_subtrees; else kernel_has "$1"; fi; }
 
 # Fills $titles and $pings, and writes the batches for the host and its router.
 read_configurations() {
@@ -26,7 +27,7 @@ read_configurations() {
         elif [ -z "$skipped" ]; then
             line=${line//OTHER/other} line=${line//NIC/nic$n} line=${line//N/$n}
             case $line in
-            needs*) has "${line#* }" || { skip "$title" "this kernel lacks ${line#* }" && skipped=1 && unset "titles[n]"; } ;;
+            needs*) section "$title" "${line#* }" || { skipped=1 && unset "titles[n]"; } ;;
             ping*) pings[n]=${line#* } ;;
             sysctl*) late+="${line#* }"$'\n' ;;
             *) echo "$line" >&4 ;;
@@ -41,11 +42,6 @@ add_nic() {
         "address add 172.16.$1.1/32 dev lo" "address add fd00:$1::1/128 dev lo" \
         "address add 2001:db8:$1::1/64 dev far$1 nodad" "address add 2001:db8:$1::fe/64 dev far$1 nodad" \
         "address add fe80::1/64 dev far$1 nodad" >&5
-}
-
-until_none() { # command…: until it prints nothing, for at most a minute
-    local until=$((SECONDS + 60))
-    until none "$@" || [ $SECONDS -ge $until ]; do sleep 0.2; done
 }
 
 snapshot() { # the prefix of the interfaces that have the host's addresses now
@@ -76,7 +72,7 @@ unanswered() {
 
 expect_on() { # prefix, situation
     local n line found others
-    until_none differences "$1"
+    wait_until none differences "$1"
     others=$none_said
     for n in "${!titles[@]}"; do
         found=""
@@ -86,7 +82,7 @@ expect_on() { # prefix, situation
         check "$2: ${titles[n]}" "as before$found" "as before"
     done
     check "$2: nothing at all differs" "${others:+some lines differ: ${others:0:300}}." .
-    until_none unanswered
+    wait_until none unanswered
     check "$2: packets pass" "${none_said:-yes}" yes
 }
 
@@ -115,7 +111,7 @@ ip -batch "$LAB_DIR/links" && ip -n router -batch "$LAB_DIR/router" || exit 1
 ip address add 10.250.0.2/24 dev other && ip address add 2001:db8:250::2/64 dev other nodad || exit 1
 while read -r path value; do [ -z "$path" ] || echo "$value" >"/proc/sys/net/$path" || exit 1; done <<<"$late"
 grep '^address\|^link' "$LAB_DIR/host" | ip -batch - || exit 1
-until_none ip -6 address show tentative
+wait_until none ip -6 address show tentative
 grep -v '^address\|^link\|^rule.*:' "$LAB_DIR/host" | ip -batch - || exit 1
 grep '^rule.*:' "$LAB_DIR/host" | ip -6 -batch - || exit 1
 snapshot nic >"$LAB_DIR/before"
@@ -137,14 +133,12 @@ fi
 delete switch sw
 expect_on nic "back from a switch"
 
-if kernel_has bond; then
+if section "bonds" bond; then
     apply "bonds" '{kind: bond, name: lagN, spec: {members: [nicN], mode: active-backup}}'
     expect_on lag "on a bond"
     apply "another mode" '{kind: bond, name: lagN, spec: {members: [nicN], mode: balance-xor}}'
     expect_on lag "on a bond that was recreated"
     delete bond lag
     expect_on nic "back from a bond"
-else
-    skip "bonds" "this kernel lacks bonding"
 fi
 lab_end

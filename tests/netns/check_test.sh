@@ -3,6 +3,8 @@
 # of them refuses is refused everywhere and changes nothing anywhere; who is away waits.
 #
 # eth0 is where kards speak to each other, eth1 carries overlays (198.51.100.1 …), eth2 is a bare NIC.
+#
+# test: netns 40s 25% KAR_KARCTL= ASAN_OPTIONS=detect_leaks=0
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -121,15 +123,11 @@ node_kill 3
 cat >"$LAB_DIR/net.yaml" <<'END'
 {kind: switch, name: net, nodes: [n1, n3], spec: {}}
 END
-started=$SECONDS
 try 2 plan -f "$LAB_DIR/net.yaml"
-check "a plan does not wait long for who is silent" "$((SECONDS - started < 6))" 1
+# test_who_is_silent_waits in tests/unit/agent/check_test.c asserts how long that takes.
 check_has "a killed node is waiting in a plan" "$out" "n3 ! waiting"
 member_is_dead() { node 2 node list -o json | gojq -e '.[] | select(.name == "n3").member.member == "unreachable"' >/dev/null; }
-for _ in $(seq 1 300); do
-    member_is_dead && break
-    sleep 0.1
-done
+wait_until member_is_dead
 try 2 plan -f "$LAB_DIR/net.yaml"
 check_has "and when it is known to be dead" "$out" "n3 ! waiting: unreachable for "
 cat >"$LAB_DIR/pair.yaml" <<'END'

@@ -6,6 +6,8 @@
 #      eth1 ---- eth1-far        eth2 ---- eth2-far       foreign interfaces; nothing behind them
 #       |
 #      lan (switch) --- web1 (port, veth)
+#
+# test: netns 30s 30% KAR_KARCTL= ASAN_OPTIONS=detect_leaks=0
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/try.sh"
@@ -170,25 +172,23 @@ check_has "a dry run: the plan" "$out" "-1 switch"
 check "a dry run changes nothing" "$(ifname_of lan)" lan
 
 # --- rights ---------------------------------------------------------------------------------------
-if setpriv --reuid 65534 --regid 65534 --clear-groups true 2>/dev/null; then
+if section_if "another user" root setpriv --reuid 65534 --regid 65534 --clear-groups true; then
     world >"$LAB_DIR/before"
     setpriv --reuid 65534 --regid 65534 --clear-groups "$KARCTL" switch create br1 >"$LAB_DIR/out" 2>"$LAB_DIR/err"
     check "another user: exit" $? 7
     check_has "another user: the fix" "$(<"$LAB_DIR/err")" "group kard"
     world >"$LAB_DIR/after"
     check_none "another user: nothing changed" diff "$LAB_DIR/before" "$LAB_DIR/after"
-else
-    skip "another user" "one user only in this namespace"
 fi
 
 # --- drift and watching ---------------------------------------------------------------------------
 karctl watch -o json >"$LAB_DIR/events" 2>/dev/null &
 watcher=$!
-for _ in $(seq 100); do grep -q watching "$LAB_DIR/events" && break; sleep 0.05; done
+wait_until grep -q watching "$LAB_DIR/events"
 ip link set dev lan mtu 1350
-for _ in $(seq 100); do [ "$(ip -j link show dev lan | gojq '.[0].mtu')" = 1400 ] && break; sleep 0.05; done
+wait_until prints 1400 cat /sys/class/net/lan/mtu
 check "drift is repaired" "$(ip -j link show dev lan | gojq '.[0].mtu')" 1400
-for _ in $(seq 100); do grep -q '"drift"' "$LAB_DIR/events" && break; sleep 0.05; done
+wait_until grep -q '"drift"' "$LAB_DIR/events"
 check "watch: the drift" "$(gojq -r 'select(.type == "drift") | .name' "$LAB_DIR/events" | head -1)" lan
 try drift
 check "drift: exit when it is repaired" "$code" 0
@@ -196,15 +196,15 @@ check_has "drift: what was repaired" "$out" "switch lan"
 
 karctl switch list -w >"$LAB_DIR/rows" 2>/dev/null &
 lister=$!
-for _ in $(seq 100); do grep -q lan "$LAB_DIR/rows" && break; sleep 0.05; done
+wait_until grep -q lan "$LAB_DIR/rows"
 try switch create br1
 check "create: exit" "$code" 0
-for _ in $(seq 100); do grep -q '^br1 .*active' "$LAB_DIR/rows" && break; sleep 0.05; done
+wait_until grep -q '^br1 .*active' "$LAB_DIR/rows"
 check "list -w: the new row" "$(grep -c '^br1 .*active' "$LAB_DIR/rows")" 1
 check "list -w: it stands below its titles" \
     "$(awk '/^NAME/ {h = index($0, "STATUS")} /^br1 .*active/ {print index($0, "active") - h}' "$LAB_DIR/rows")" 0
 try switch delete br1
-for _ in $(seq 100); do grep -q '^br1 .*deleted' "$LAB_DIR/rows" && break; sleep 0.05; done
+wait_until grep -q '^br1 .*deleted' "$LAB_DIR/rows"
 check "list -w: the row that went" "$(grep -c '^br1 .*deleted' "$LAB_DIR/rows")" 1
 kill "$watcher" "$lister"
 

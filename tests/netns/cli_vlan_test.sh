@@ -3,29 +3,28 @@
 # kernel has no 802.1Q.
 #
 #      eth1, eth2: foreign interfaces;  eth2.110: storage (vlan) --- br1 (switch)
+#
+# test: netns 1s 45% KAR_KARCTL= ASAN_OPTIONS=detect_leaks=0
+# needs: vlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/try.sh"
 
 kard_start
 karctl init --node n1 >/dev/null || exit 1
-if ! kernel_has vlan; then
-    skip "vlan" "this kernel lacks 802.1Q"
+if ! section "vlan" vlan; then
     try vlan create storage --parent eth2 --tag 110
     check "a kernel without 802.1Q: exit" "$code" 1
     check_has "a kernel without 802.1Q: text" "$err" "this kernel lacks 802.1Q"
     check_has "a kernel without 802.1Q: nothing changed" "$err" "nothing was changed"
-    lab_end
+    lab_end_skipped
 fi
 try vlan create storage --parent eth2 --tag 110 --address 10.0.110.1/24
 check "vlan create: exit" "$code" 0
 check "vlan create: the kernel" \
     "$(ip -d -j link show dev storage | gojq -c '[.[0].link, .[0].linkinfo.info_data.id]')" '["eth2",110]'
 # It has the only address, and is found to be the management interface a moment later: a change.
-for _ in $(seq 100); do
-    [ "$(karctl node show n1 -o json | gojq -r .spec.management)" != storage ] || break
-    sleep 0.1
-done
+wait_until prints storage eval 'karctl node show n1 -o json | gojq -r .spec.management'
 try vlan list
 check_has "vlan list: titles" "$out" "NAME     NODE  PARENT  TAG  ADDRESS         MTU  STATUS"
 check_has "vlan list: a row" "$out" "storage  n1    eth2    110  10.0.110.1/24  1500  active"

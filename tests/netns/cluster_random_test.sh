@@ -13,6 +13,13 @@
 #
 # Several clusters go on beside each other (--beside), each with its part of the scripts: they wait for
 # each other's answers more than they compute. KAR_SCRIPTS and KAR_SCRIPTS_FIRST are --count and --seed.
+#
+# test: netns 30s 50% KAR_SCRIPTS=2
+# test.more: netnslong 120s 150% KAR_SCRIPTS=20
+# test.all: soak 900s 200% --long
+# test.vm: kernel 300s 100% --count 4 --beside 1
+# test.vm_full: debian 900s 100% --count 20 --beside 1
+# needs: vlan vlan_filtering
 count=${KAR_SCRIPTS:-} seed=${KAR_SCRIPTS_FIRST:-} beside=""
 long_count=400
 while [ $# -gt 1 ] || [ "${1:-}" = --long ]; do
@@ -36,7 +43,7 @@ parts_run() {
     # In the VM, which is slow and has VLANs, fewer.
     [ -n "$count" ] || count=$([ -n "${KAR_HOST_LACKS_ONLY:-}" ] && echo 20 || echo 100)
     [ -n "$beside" ] || beside=$([ -n "${KAR_HOST_LACKS_ONLY:-}" ] && echo 2 || echo $((count < 40 ? 4 : 8)))
-    [ -n "$seed" ] || seed=1
+    [ -n "$seed" ] || seed=${KAR_SEED:-1}
     beside=$((beside < count ? beside : count))
     echo "seed $seed, $count scripts, $beside clusters beside each other"
     dir=$(mktemp -d "${TMPDIR:-/tmp}/kar-random.XXXXXX")
@@ -435,7 +442,7 @@ paused=() handovers=0
 pauses_end() {
     local i
     [ ${#paused[@]} != 0 ] || return
-    until_none 120 "$script_title: all know of the pauses" nodes_apart "${!paused[@]}"
+    until_none "$script_title: all know of the pauses" nodes_apart "${!paused[@]}"
     for i in "${!paused[@]}"; do
         say "n$i is resumed: $(node "$i" node resume 2>&1)"
     done
@@ -826,6 +833,8 @@ script() { # seed
         seen_none "all have the edits of the node that joined" history_differs
     fi
     pauses_end
+    nodes_settle 120
+    hands_off # a rollback may have restored an eth2 that was down
     names_back
     settle 120
     check "$script_title: healed, and every kernel is what is asked for" "$differs" ""
@@ -850,7 +859,7 @@ script() { # seed
 # --- the run -------------------------------------------------------------------------------------
 
 vlans=0 netem=0
-kernel_has vlan && kernel_has vlan_filtering && vlans=1
+section "scripts with VLANs" vlan vlan_filtering && vlans=1
 tc qdisc add dev lo root netem loss 1% 2>/dev/null && netem=1 && tc qdisc del dev lo root
 nodes_make 3
 nodes_wire eth1

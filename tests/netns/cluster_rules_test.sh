@@ -5,6 +5,9 @@
 # for --yes and name who is affected.
 #
 #      n1, n2, n3: eth0 192.0.2.N kards;  eth1 198.51.100.N tunnels;  eth2 uplinks;  n1 and n2 have an eth3
+#
+# test: netnslong 95s 25%
+# needs: vlan
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/nodes.sh"
 . "$(dirname "$0")/witness.sh"
@@ -381,7 +384,7 @@ fix: no action is needed: a node joins the overlay when it returns; see: karctl 
     node_start 3
     node_ready 3
     nodes_settle 120
-    until_none 60 "it joins when it returns: the kernels" witness_all
+    until_none "it joins when it returns: the kernels" witness_all
     done_on 3 overlay delete third --yes
 }
 
@@ -569,7 +572,7 @@ karctl overlay delete pair" \
         overlay create third --endpoint node=n2,vlan=storage --endpoint node=n1,vlan=storage
     refused overlay-fixed 3 "error: the vlan of overlay mesh cannot be changed
 karctl overlay delete mesh" overlay set mesh --vlan odd
-    until_none 60 "over VLANs: the kernels" witness_all # once n3 is heard again
+    until_none "over VLANs: the kernels" witness_all # once n3 is heard again
 }
 
 # A name that n3 gave on n1 while it was cut off, and that n1 was granted for n1 and n3: it is refused on
@@ -595,16 +598,6 @@ rules_rival() {
 }
 
 member() { node "$1" node list -o json | gojq -r --arg n "$2" '.[] | select(.name == $n).member.member'; }
-until_is() { # what, expected, command…: within 60 s
-    local what=$1 want=$2 is="" k
-    shift 2
-    for ((k = 0; k < 600; k++)); do
-        is=$("$@" 2>/dev/null)
-        [ "$is" = "$want" ] && break
-        sleep 0.1
-    done
-    check "$what" "$is" "$want"
-}
 until_carrier() { # number, interface, 0 or 1: also kard has seen it
     local want=inactive
     [ "$3" = 0 ] || want=active
@@ -626,10 +619,8 @@ world_is_watched # it gives n3 its label
 if [ -z "${KAR_HOST_LACKS_ONLY:-}" ]; then
     rules_underlay
 fi
-if kernel_has vlan; then
+if section "the rules of VLANs, and overlays over them" vlan; then
     rules_vlan
-else
-    skip "the rules of VLANs, and overlays over them" "this kernel lacks 802.1Q"
 fi
 check_none "no fault in a log" nodes_log_faults
 nodes_stop

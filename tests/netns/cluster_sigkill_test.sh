@@ -5,10 +5,13 @@
 # deletions. In the end every change that was acknowledged is in the history of every node, what it
 # made is there and what it deleted is not, and the nodes agree about all of it.
 # KAR_SIGKILL_ROUNDS (200) and KAR_SEED (printed) repeat a run.
+#
+# test: netns 20s 70% KAR_SIGKILL_ROUNDS=20
+# test.all: soak 100s 100%
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/nodes.sh"
 rounds=${KAR_SIGKILL_ROUNDS:-200}
-RANDOM=${KAR_SEED:=$(date +%N | sed "s/^0*//")}
+RANDOM=${KAR_SEED:=1}
 nodes=5 writers=4 dead_max=3
 echo "seed $KAR_SEED, $rounds rounds"
 

@@ -5,6 +5,8 @@
 #      n1 ── eth0 ─┐        each node also has eth1, a foreign interface with nothing behind it
 #      n2 ── eth0 ─┼─ wire (bridge), 10.1.0.N/24
 #      n3 ── eth0 ─┘
+#
+# test: netns,quick 30s 30%
 here=$(dirname "$0")
 . "$here/lib.sh"
 
@@ -49,16 +51,6 @@ link_of() { ifname_of "$2" -n "$1"; }
 count() { on "$1" "$2" list -o json 2>/dev/null | gojq length; }
 changes() { on "$1" history --limit 1000 -o json | gojq -r '.[].change' | sort; }
 member() { on "$1" node list -o json | gojq -r --arg n "$2" '.[] | select(.name == $n).member.member'; }
-until_is() { # what, expected, command…: within 30 s
-    local what=$1 want=$2 is=""
-    shift 2
-    for _ in $(seq 1 600); do
-        is=$("$@" 2>/dev/null)
-        [ "$is" = "$want" ] && break
-        sleep 0.05
-    done
-    check "$what" "$is" "$want"
-}
 everywhere() { # what, expected, command with N for the node
     local n what=$1 want=$2
     shift 2
@@ -214,7 +206,7 @@ check_has "it is in no cluster" "$(on n3 status)" "not in a cluster"
 nodes="n1 n2"
 everywhere "it is a member no more" 2 count N node
 only3_of() { on "$1" switch list -o json | gojq -r '.[] | select(.name == "only3").name'; }
-for n in $nodes; do until_none 30 "what stood on it alone is gone ($n)" only3_of "$n"; done
+for n in $nodes; do until_none "what stood on it alone is gone ($n)" only3_of "$n"; done
 check "lists do not name it" "$(on n2 switch show lan -o json | gojq -c .nodes)" '["n1","n2"]'
 on n3 join "$(on n1 token create -o json | gojq -r .token)" --name n3 >"$LAB_DIR/out" 2>&1
 code=$?

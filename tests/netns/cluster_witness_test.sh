@@ -6,6 +6,9 @@
 #      n1 ---+--- eth0: kards        n1 ---+--- eth1: tunnels       n1 ---+--- eth2: uplinks
 #      n2 ---+    192.0.2.N          n2 ---+    198.51.100.N        n2 ---+
 #      n3 ---+                       n3 ---+                        n3 ---+
+#
+# test: netns 60s 35%
+# needs: vlan vlan_filtering
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/nodes.sh"
 . "$(dirname "$0")/witness.sh"
@@ -183,12 +186,9 @@ meddled() { # what it says, arguments of ip or bridge; then what puts it right a
 }
 # A switch is made whether its uplink has a link or not, and says that it waits for one.
 lan_is() { # state; within half a minute
-    local until=$((SECONDS + 30))
-    while [ "$(node 3 switch list -o json | gojq -r '.[] | select(.name == "lan") | .status.n3.state')" != "$1" ]; do
-        [ $SECONDS -lt $until ] || return 1
-        sleep 0.1
-    done
+    wait_until prints "$1" lan_on_n3
 }
+lan_on_n3() { node 3 switch list -o json | gojq -r '.[] | select(.name == "lan") | .status.n3.state'; }
 unplugged() {
     ip link set eth2-3 down
     lan_is no-connectivity
@@ -256,14 +256,12 @@ if [ -z "${KAR_HOST_LACKS_ONLY:-}" ]; then
     turn 3 1 2
     witness_witnessed
 fi
-if kernel_has vlan && kernel_has vlan_filtering; then
+if section "over VLANs" vlan vlan_filtering; then
     ip link add link eth2 name gateway up type vlan id 120 && ip address add 10.0.120.254/24 dev gateway || exit 1
     over=vlan bare="" mesh_over="vlan: storage" uplink=""
     turn 1 2 3
     turn 2 3 1
     turn 3 1 2
-else
-    skip "over VLANs" "this kernel lacks 802.1Q or VLAN filtering on bridges"
 fi
 check_none "everything is deleted" nodes_empty 2
 nodes_settle 120

@@ -2,10 +2,12 @@
 # The CNI plug-in under a real runtime: Debian 12's Podman, with the network of docs/containers.md.
 #
 #     container ── n1 ── overlay web ── n2 ── b, 10.1.0.12
+#
+# test: guests 60s 100%
 here=$(dirname "$0")
 if [ "$(id -u)" != 0 ] || ! grep -qx 'VERSION_ID="12"' /etc/os-release; then
-    echo "skipped: it needs root and Debian 12; later versions of Podman have no CNI"
-    exit 0
+    echo "skipped Podman with CNI: needs root debian_12" # later versions of Podman have no CNI
+    exit 77
 fi
 bin="" lib=""
 for package in podman conmon crun libyajl2 libgpgme11 libassuan0 libgpg-error0 libsubid4 libdevmapper1.02.1; do
@@ -54,14 +56,14 @@ tenant_guest 2 b 10.1.0.12/24
 
 check_has "a container reaches a guest of another node" \
     "$(container first --rm 'for i in $(busybox seq 60); do busybox ping -c 1 -W 1 10.1.0.12 && break; done')" "1 packets received"
-soon "its port is deleted with it" differs "" ports
+until_is "its port is deleted with it" "" ports
 container www -d --ip 10.1.0.20 'exec busybox sleep 600' >"$LAB_DIR/out"
 check "a container with a given address has a port" "$(ports)" "www 10.1.0.20"
 check "Podman knows the address" "$(podman inspect www | gojq -r '.[0].NetworkSettings.Networks.web.IPAddress')" 10.1.0.20
 check "and it answers" "$(pings b 10.1.0.20)" yes
 check_has "Podman shows kar's error" "$(container twin --rm --ip 10.1.0.20 true)" "address 10.1.0.20 is taken"
 podman rm -f -t 0 www >/dev/null
-soon "no port is left" differs "" ports
+until_is "no port is left" "" ports
 
 nodes_stop
 check_end

@@ -4,6 +4,9 @@
 #
 #     a, c ── n1 ─┬─ overlay web, 10.1.0.0/24
 #        b ── n2 ─┘
+#
+# test: netns 15s 35%
+# needs: vrf
 . "$(dirname "$0")/tenant_lib.sh"
 plugin=$(dirname "$KARD")/kard-cni
 
@@ -55,7 +58,7 @@ check "the host's namespace" "$(netns=/run/netns/n1 code 1 ADD c net9)" 4
 check "broken JSON" "$(config='"' code 1 ADD c)" 6
 check "bad settings" \
     "$(overlay=none code 1 ADD c) $(overlay=bare code 1 ADD c) $(config='"port": {"colour": 1}' code 1 ADD c)" "7 7 7"
-soon "n1 knows b" differs "b" eval 'node 1 port list --node n2 -o json | gojq -r ".[].spec.owner"'
+until_is "n1 knows b" "b" eval 'node 1 port list --node n2 -o json | gojq -r ".[].spec.owner"'
 check_has "a taken address" "$(args=IP=10.1.0.12 cni 1 ADD c)" "address 10.1.0.12 is taken"
 check "an interface of another network" "$(network=other code 1 ADD a)" 101
 check "none of these has left anything" "$(ports 1) / $(links c)" "www / lo"
@@ -84,7 +87,7 @@ wait "${pids[@]}"
 check "containers that start at once get different addresses" \
     "$(gojq -s '[.[].ips[0].address | values] | unique | length' "$LAB_DIR"/added.*)" 6
 
-if tenant_kernel_has_vrf; then
+if section "containers behind a router" vrf; then
     tenant_apply <<<'{kind: router, name: acme, nodes: all}
 {kind: overlay, name: app, nodes: all, spec: {underlay: eth1, router: acme, subnet: [10.2.0.0/24, "fd00:2::/64"]}}
 {kind: overlay, name: db, nodes: all, spec: {underlay: eth1, router: acme, subnet: [10.3.0.0/24, "fd00:3::/64"]}}'
@@ -98,8 +101,6 @@ if tenant_kernel_has_vrf; then
     check "a router: CHECK" "$(overlay=app config="\"prevResult\": $result" code 1 CHECK a)" 0
     ip -n a route delete default
     check "a router: CHECK notices a missing route" "$(overlay=app config="\"prevResult\": $result" code 1 CHECK a)" 102
-else
-    skip "containers behind a router" "this kernel lacks VRFs"
 fi
 
 nodes_stop

@@ -3,6 +3,8 @@
 # other. Then n2 is restored from a backup of before those changes, and n3 joins.
 #
 #      eth0 (bridge) --- n1, n2, n3
+#
+# test: netns 25s 30%
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/nodes.sh"
 old_history=$(dirname "$KARD")/../tests/netns/netns_old_history
@@ -36,7 +38,7 @@ old=$(node 1 history -o json | gojq -r '.[-1].change')
 
 node_kill 2 2>/dev/null
 node 1 cluster set --history-days 30 --no-wait >/dev/null
-until_none 60 "doctor names the member that is away" lacks "compaction is waiting for n2" node 1 doctor
+until_none "doctor names the member that is away" lacks "compaction is waiting for n2" node 1 doctor
 node_kill 1 2>/dev/null
 up 2
 # Its commits: the pieces, the checkpoint, the changes deleted; then the file is replaced.
@@ -44,12 +46,12 @@ for point in compaction-written compaction-decided compaction-written store-copi
     echo $point >"$LAB_DIR/point"
     echo "starts again" >>"$LAB_DIR/n1.log"
     KAR_POINT=$LAB_DIR/point node_start 1
-    until_none 120 "n1 dies at $point" lacks "$point: dies here" sed -n '/^starts again/h;//!H;${g;p}' "$LAB_DIR/n1.log"
+    until_none "n1 dies at $point" lacks "$point: dies here" sed -n '/^starts again/h;//!H;${g;p}' "$LAB_DIR/n1.log"
     node_kill 1
 done 2>/dev/null
 up 1
 for i in 1 2; do
-    until_none 120 "n$i compacts" not_compacted $i
+    until_none "n$i compacts" not_compacted $i
     check "its file shrinks to less than a third" $(($(stat -c %s "$(store $i)") * 3 < large)) 1
     check "its objects stay" "$(switches $i)" "$wanted"
 done
@@ -65,12 +67,12 @@ up 3
 node 3 join "$(node 1 token create -o name)" --name n3 >/dev/null
 nodes_n=3
 for i in 2 3; do
-    until_none 120 "n$i takes a snapshot" not_compacted $i
+    until_none "n$i takes a snapshot" not_compacted $i
 done
 settled "all three know the same"
 check "n2 and n3 have the objects" "$(switches 2) $(switches 3)" "$wanted $wanted"
 node 3 switch create tmp --node all --yes --no-wait >/dev/null
-until_none 120 "a name that collected slots freed is granted again" lacks tmp links
+until_none "a name that collected slots freed is granted again" lacks tmp links
 
 check_none "no fault in a log" nodes_log_faults
 [ -z "${KAR_SHOW_LOGS:-}" ] || grep -v 'change [0-9a-f]* by' "$LAB_DIR"/n*.log

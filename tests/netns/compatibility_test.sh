@@ -3,6 +3,8 @@
 # parameters, exit codes, JSON members and metrics all still exist.
 #
 #     n1: kard and karctl of 0.2     n2: this kard, called by the karctl of 0.2     n3: this version
+#
+# test: netns 30s 45%
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build abe17c4
@@ -104,7 +106,7 @@ conflicts settle switch nowhere
 token create
 END
 while read -ra words; do
-    until_none 60 "karctl ${words[*]}" compare "${words[@]}"
+    until_none "karctl ${words[*]}" compare "${words[@]}"
 done <<'END'
 status
 switch list

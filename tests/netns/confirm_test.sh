@@ -4,6 +4,8 @@
 #
 #      n1 ── eth0 ─┬─ 192.0.2.0/24        eth1 of both: 198.51.100.0/24
 #      n2 ── eth0 ─┘
+#
+# test: netns 15s 25%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -28,7 +30,7 @@ check "default route" "$(risks route create out --to 0.0.0.0/0 --via 198.51.100.
 check_has "way to n1" "$(node 1 "${astray[@]}" --dry-run)" "risk: on n2 it touches the path to other nodes"
 ip netns exec n2 socat -u TCP6-LISTEN:22 /dev/null &
 ip netns exec n1 socat -u TCP:198.51.100.2:22,retry=600,interval=0.1 /dev/null &
-until_none 60 "somebody is connected to port 22" has_session
+until_none "somebody is connected to port 22" has_session
 check "that session" "$(risks nic set n2/eth1 --mtu 1400)" "n2 ssh"
 
 node 1 node rename n2 n2 >/dev/null
@@ -47,19 +49,18 @@ check_has "history tells" "$(node 2 history)" " put-back"
 
 # --- cut off ----------------------------------------------------------------------------------------
 node 1 "${astray[@]}" --yes --confirm 5s --no-wait >/dev/null 2>&1
-until=$((SECONDS + 60))
-until has_route || [ $SECONDS -ge $until ]; do sleep 0.02; done
+wait_until has_route
 node_kill 2
 node_kill 1
 check "n2 is cut off" "$(reaches 0.3)" no
 node_start 2
 # The route is also absent for a moment if kard was killed before it had cleared its journal.
-until_none 90 "its history tells" lacks "put-back n2" outcome 2
-until_none 90 "n2 puts the change back, alone" ip -n n2 route show 192.0.2.1/32
+until_none "its history tells" lacks "put-back n2" outcome 2
+until_none "n2 puts the change back, alone" ip -n n2 route show 192.0.2.1/32
 check "and reaches n1's host again" "$(reaches 30)" yes
 node_start 1
 node_ready 1
-until_none 90 "both agree" nodes_lacking
+until_none "both agree" nodes_lacking
 check "n1 knows what became of it" "$(outcome 1)" "put-back n2"
 check "no conflict is left" "$(node 1 conflicts -o json | gojq -c '[.[][]]')" "[]"
 check_none "nor the route" node 1 route list -o name

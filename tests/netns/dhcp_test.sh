@@ -1,11 +1,21 @@
 #!/usr/bin/env bash
 # DHCP against dnsmasq: kar's own leases, and leases of the host's real clients that follow a NIC into
-# a switch or bond. A client that is not installed is skipped.
+# a switch or bond. The clients are unpacked, not installed.
 #
 #      eth1 ---- eth1-far, namespace far: server and router; 10.99.0.1 and 10.98.0.1 are behind it
+#
+# test: netns 35s 30%
+# needs: bond
+# packages: isc-dhcp-client dhcpcd-base network-manager systemd libsystemd-shared
 here=$(dirname "$0")
+clients="" libraries=""
+for package in isc-dhcp-client dhcpcd-base network-manager systemd libsystemd-shared; do
+    dir=$("$here/../../scripts/fetch-package" $package) || exit 1
+    clients+=$dir/sbin:$dir/usr/sbin:$dir/lib/systemd:$dir/usr/lib/systemd:
+    libraries+=$(find "$dir" -name 'libsystemd-shared*' -printf %h)
+done
 . "$here/lib.sh"
-PATH=$PATH:/usr/sbin:/sbin
+export PATH=$clients$PATH:/usr/sbin:/sbin LD_LIBRARY_PATH=$libraries
 
 lab_nics eth1 eth2
 ip netns add far
@@ -29,11 +39,6 @@ does() { # what, arguments of karctl
     out=$(karctl "${@:2}" --yes --force 2>&1) || code=$?
     check "$1 ($out)" $code 0
 }
-becomes() { # what, expected output, command
-    local until=$((SECONDS + 60)) out
-    until out=$("${@:3}" 2>&1) && [ "$out" = "$2" ] || [ $SECONDS -ge $until ]; do sleep 0.1; done
-    check "$1" "$out" "$2"
-}
 answers() { ping -c 1 -W 1 "$1" >/dev/null && echo yes; }
 addresses() { ip -4 -o address show scope global | awk '{ print $2, $4 }'; }
 router() { ip route show "$1" | awk '{ print $2, $3, $4, $5 }'; }
@@ -48,7 +53,7 @@ server() { # options of dnsmasq; it remembers its leases
     ip netns exec far dnsmasq -d -C /dev/null --port=0 --interface=eth1-far --no-ping --dhcp-authoritative \
         --dhcp-leasefile="$LAB_DIR/leases" "$@" >"$LAB_DIR/dnsmasq.log" 2>&1 &
     server_pid=$!
-    until_none 60 "dnsmasq starts" lacks "DHCP, " cat "$LAB_DIR/dnsmasq.log"
+    until_none "dnsmasq starts" lacks "DHCP, " cat "$LAB_DIR/dnsmasq.log"
 }
 new_server() {
     [ -z "$server_pid" ] || { kill "$server_pid" && wait "$server_pid"; }
@@ -66,34 +71,32 @@ own_lease() { # kind, name, further arguments of its creation
     new_server "$pool" --dhcp-option=26,1400 --dhcp-option=3,192.0.2.77 \
         --dhcp-option=121,10.98.0.0/24,192.0.2.2,0.0.0.0/0,198.51.100.1
     does "$1 with DHCP" "$1" "${@:3}" "$2" --dhcp --no-wait
-    becomes "$1: the address" "$2 192.0.2.100/24" addresses
-    becomes "$1: option 121 replaces the router" "via 198.51.100.1 dev $2" router default
-    becomes "$1: a router outside the subnet" yes answers 10.99.0.1
-    becomes "$1: a classless route" "via 192.0.2.2 dev $2" router 10.98.0.0/24
-    becomes "$1: over the classless route" yes answers 10.98.0.1
-    becomes "$1: option 26" $'1400\n1400' cat "/sys/class/net/$2/mtu" /sys/class/net/eth1/mtu
+    until_is "$1: the address" "$2 192.0.2.100/24" addresses
+    until_is "$1: option 121 replaces the router" "via 198.51.100.1 dev $2" router default
+    until_is "$1: a router outside the subnet" yes answers 10.99.0.1
+    until_is "$1: a classless route" "via 192.0.2.2 dev $2" router 10.98.0.0/24
+    until_is "$1: over the classless route" yes answers 10.98.0.1
+    until_is "$1: option 26" $'1400\n1400' cat "/sys/class/net/$2/mtu" /sys/class/net/eth1/mtu
 
     does "$1: into a switch" switch create lan --uplink "$2"
-    becomes "$1: the lease is renewed on the switch" 2 granted 192.0.2.100
+    until_is "$1: the lease is renewed on the switch" 2 granted 192.0.2.100
     check "$1: with the same address" "$(addresses)" "lan 192.0.2.100/24"
     check "$1: and MAC address" "$(</sys/class/net/lan/address)" "$(<"/sys/class/net/$2/address")"
-    becomes "$1: through the switch" yes answers 10.99.0.1
+    until_is "$1: through the switch" yes answers 10.99.0.1
     server "$pool" --dhcp-option=3,192.0.2.1
     renew
-    becomes "$1: a new router" "via 192.0.2.1 dev lan" router default
-    becomes "$1: a route is withdrawn" "" router 10.98.0.0/24
-    becomes "$1: the MTU is withdrawn" 1500 cat /sys/class/net/eth1/mtu
+    until_is "$1: a new router" "via 192.0.2.1 dev lan" router default
+    until_is "$1: a route is withdrawn" "" router 10.98.0.0/24
+    until_is "$1: the MTU is withdrawn" 1500 cat /sys/class/net/eth1/mtu
     does "$1: out of the switch" switch delete lan
-    becomes "$1: without the switch" yes answers 10.99.0.1
+    until_is "$1: without the switch" yes answers 10.99.0.1
     does "$1: no more DHCP" "$1" delete "$2"
-    becomes "$1: the address is gone" "" addresses
+    until_is "$1: the address is gone" "" addresses
     ip link set eth1 up
 }
 [ -n "${KAR_HOST_LACKS_ONLY:-}" ] || own_lease nic eth1 set
-if kernel_has bond; then
+if section "DHCP on a bond" bond; then
     own_lease bond up0 create --members eth1
-else
-    skip "DHCP on a bond" "this kernel lacks bonding"
 fi
 
 # --- the host's own clients ------------------------------------------------------------------------
@@ -121,7 +124,7 @@ run_networkd() {
     mkdir -p /run/systemd/network /run/systemd/netif && chown systemd-network: /run/systemd/netif
     printf '[Match]\nName=eth1\n[Network]\nDHCP=ipv4\nLinkLocalAddressing=no\n' >/run/systemd/network/00-eth1.network
     # With a read-only /sys it does not wait for udev.
-    exec unshare --mount sh -c 'mount -o remount,bind,ro /sys && exec /lib/systemd/systemd-networkd'
+    exec unshare --mount sh -c 'mount -o remount,bind,ro /sys && exec systemd-networkd'
 }
 run_networkmanager() {
     local profile=/run/NetworkManager/system-connections/eth1.nmconnection
@@ -137,7 +140,7 @@ run_networkmanager() {
 client_start() {
     setsid bash -c "$(declare -f "run_$1"); LAB_DIR=$LAB_DIR duid_id=$duid_id; run_$1" >"$LAB_DIR/client.log" 2>&1 &
     client_pid=$!
-    becomes "$1: gets a lease" yes answers 10.99.0.1
+    until_is "$1: gets a lease" yes answers 10.99.0.1
 }
 client_stop() {
     { kill -KILL -- "-$client_pid" && wait "$client_pid"; } 2>/dev/null
@@ -150,12 +153,12 @@ follows() { # client, kind, the option that names eth1
     local before
     before=$(identities)
     does "$1: into a $2" "$2" create up0 "$3" eth1
-    becomes "$1: kar renews the lease" 1 granted 192.0.2.100
+    until_is "$1: kar renews the lease" 1 granted 192.0.2.100
     check "$1: the server knows one client, as before" "$(identities)" "$before"
     check "$1: the address" "$(addresses | if [ "$1" = dhcpcd ]; then grep -v eth1; else cat; fi)" "up0 192.0.2.100/24"
     check "$1: the MAC address" "$(</sys/class/net/up0/address)" "$mac"
-    becomes "$1: through the $2" yes answers 10.99.0.1
-    becomes "$1: the state" active state "$2" up0
+    until_is "$1: through the $2" yes answers 10.99.0.1
+    until_is "$1: the state" active state "$2" up0
 }
 round_trip() { # the same
     new_server "$pool" "${needs_identifier[@]}"
@@ -166,48 +169,41 @@ round_trip() { # the same
     follows "$@"
     kard_kill
     kard_start
-    becomes "$1: and again after a restart of kard" 2 granted 192.0.2.100
+    until_is "$1: and again after a restart of kard" 2 granted 192.0.2.100
     does "$1: back" "$2" delete up0
-    becomes "$1: back on the NIC" yes answers 10.99.0.1
+    until_is "$1: back on the NIC" yes answers 10.99.0.1
     check "$1: with its address" "$(addresses)" "eth1 192.0.2.100/24"
     client_stop
 }
-installed() { # client, program
-    command -v "$2" >/dev/null && return
-    skip "a lease of $1" "$2 is not installed"
-    return 1
-}
 
-if kernel_has bond; then
+if section "a lease that follows into a bond" bond; then
     new_server "$pool" "${needs_identifier[@]}"
     client_start udhcpc
     follows udhcpc bond --members
     does "the bond into a switch" switch create lan --uplink up0
-    becomes "the lease goes on to the switch" 2 granted 192.0.2.100
+    until_is "the lease goes on to the switch" 2 granted 192.0.2.100
     check "with its address" "$(addresses)" "lan 192.0.2.100/24"
     does delete switch delete lan
     does delete bond delete up0
-    becomes "back from the bond" yes answers 10.99.0.1
+    until_is "back from the bond" yes answers 10.99.0.1
     client_stop
-else
-    skip "a lease that follows into a bond" "this kernel lacks bonding"
 fi
 [ -z "${KAR_HOST_LACKS_ONLY:-}" ] || lab_end
 
 round_trip udhcpc switch --uplink
 round_trip untimed switch --uplink
-! installed dhclient dhclient || round_trip dhclient switch --uplink
-if mount -t overlay none -o "lowerdir=/etc,upperdir=$LAB_DIR/etc/upper,workdir=$LAB_DIR/etc/work" /etc; then
+round_trip dhclient switch --uplink
+if section_if "leases of dhcpcd, systemd-networkd and NetworkManager" root \
+    mount -t overlay none -o "lowerdir=/etc,upperdir=$LAB_DIR/etc/upper,workdir=$LAB_DIR/etc/work" /etc; then
+    getent passwd systemd-network >/dev/null || echo systemd-network:x:998:998::/: >>/etc/passwd
     rm -f /etc/dhcpcd.conf /etc/machine-id
     echo duid >/etc/dhcpcd.conf
     echo 0123456789abcdef0123456789abcdef >/etc/machine-id
     helper_start
-    ! installed dhcpcd dhcpcd || round_trip dhcpcd switch --uplink
-    ! installed networkd /lib/systemd/systemd-networkd || round_trip networkd switch --uplink
-    ! installed networkmanager NetworkManager || round_trip networkmanager switch --uplink
+    round_trip dhcpcd switch --uplink
+    round_trip networkd switch --uplink
+    round_trip networkmanager switch --uplink
     umount -l /etc
-else
-    skip "leases of dhcpcd, systemd-networkd and NetworkManager" "no overlay can be mounted on /etc"
 fi
 
 # --- a client that left no trace, and a switch that exists already -----------------------------------
@@ -216,21 +212,21 @@ new_server "$pool"
 lease_once
 does "an empty switch" switch create up0
 does "gets the uplink" switch set up0 --uplink eth1
-becomes "the server finds the lease by its MAC address" 1 granted 192.0.2.100
+until_is "the server finds the lease by its MAC address" 1 granted 192.0.2.100
 check "which the switch has taken" "$(</sys/class/net/up0/address)" "$mac"
 
 # --- the server changes its mind ---------------------------------------------------------------------
 server --dhcp-range=192.0.2.0,static
 renew
-becomes "a refused lease is reported" "degraded: the DHCP lease of 192.0.2.100 on up0 has expired" state switch up0
+until_is "a refused lease is reported" "degraded: the DHCP lease of 192.0.2.100 on up0 has expired" state switch up0
 check "and the host keeps its address" "$(answers 10.99.0.1)" yes
 routes() { ip -4 route show table all | sed -n 's/ *$//; / via /p'; }
 lease_is() { # what, address, router
-    becomes "$1: the address" "up0 $2/24" addresses
-    becomes "$1: the routes" "10.98.0.0/24 via 192.0.2.2 dev up0 table 7 src $2
+    until_is "$1: the address" "up0 $2/24" addresses
+    until_is "$1: the routes" "10.98.0.0/24 via 192.0.2.2 dev up0 table 7 src $2
 default via $3 dev up0 proto dhcp src $2 metric 1024 mtu 1300" routes
-    becomes "$1: packets pass" yes answers 10.99.0.1
-    becomes "$1: the state" active state switch up0
+    until_is "$1: packets pass" yes answers 10.99.0.1
+    until_is "$1: the state" active state switch up0
 }
 server --dhcp-range=192.0.2.150,192.0.2.150,1h
 renew
@@ -241,11 +237,11 @@ lease_is "a new router" 192.0.2.150 192.0.2.2
 ip route delete 10.98.0.0/24 table 7
 server --dhcp-range=198.51.100.50,198.51.100.50,1h
 renew
-becomes "a new subnet: the address" "up0 198.51.100.50/24" addresses
-becomes "a new subnet: the route" "default via 198.51.100.1 dev up0 proto dhcp src 198.51.100.50 metric 1024 mtu 1300" routes
+until_is "a new subnet: the address" "up0 198.51.100.50/24" addresses
+until_is "a new subnet: the route" "default via 198.51.100.1 dev up0 proto dhcp src 198.51.100.50 metric 1024 mtu 1300" routes
 does delete switch delete up0
 check "the NIC gets the new lease" "$(addresses) $(router default)" "eth1 198.51.100.50/24 via 198.51.100.1 dev eth1"
-becomes "and packets pass" yes answers 10.99.0.1
+until_is "and packets pass" yes answers 10.99.0.1
 ip -4 address flush dev eth1
 
 # --- a server that does not recognise kar's client -----------------------------------------------------
@@ -253,6 +249,6 @@ new_server "$pool"
 lease_once
 new_server --dhcp-range=192.0.2.150,192.0.2.200,1h
 does "into a switch" switch create up0 --uplink eth1
-becomes "another address is reported" "degraded: the DHCP server offers 192.0.2.150 instead of 192.0.2.100 on up0" state switch up0
+until_is "another address is reported" "degraded: the DHCP server offers 192.0.2.150 instead of 192.0.2.100 on up0" state switch up0
 check "the host keeps its own while that lease lasts" "$(addresses) $(answers 10.99.0.1)" "up0 192.0.2.100/24 yes"
 lab_end

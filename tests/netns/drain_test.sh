@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # A voter with a guest and a tunnel is drained and loses power. status, Prometheus's rules and the alert
 # hook stay quiet, but report a real fault meanwhile, once.
+#
+# test: netns 50s 15%
+# packages: prometheus
 here=$(dirname "$0")
 promtool=$("$here/../../scripts/fetch-package" prometheus)/usr/bin/promtool || exit 1
 . "$here/lib.sh"
@@ -46,47 +49,47 @@ f=${others[1]}
 node 1 switch create lan --node "n$f" --uplink eth2 --yes >/dev/null 2>&1
 node 1 port create web --node "n$d" --switch red --type veth --owner web1 --yes >/dev/null
 ip netns add web && ip -n "n$d" link set web-gst netns web && ip -n web link set web-gst up
-until_none 120 "the guest is connected" lacks "exit 1" said 1 node drain "n$d" --timeout 2m -m 'new memory'
+until_none "the guest is connected" lacks "exit 1" said 1 node drain "n$d" --timeout 2m -m 'new memory'
 text=$(said 1 node drain "n$d" --timeout 2m)
 check_has "the guest is listed" "$text" "web1"
 check_has "the vote is handed over" "$text" "not a voting node"
 check "to the fourth node" "$(node 1 status -o json | gojq -r '.ledger.acceptors | sort | join(" ")')" "${others[*]/#/n}"
 node 1 port delete "n$d/web" --yes --force >/dev/null 2>&1
-until_none 120 "without guests the host can be stopped" lacks "exit 0" said "$d" node drain
+until_none "without guests the host can be stopped" lacks "exit 0" said "$d" node drain
 
 ip link set "eth1-$d" down
-until_none 120 "doctor reports the faults of a drained node" lacks "overlay red" node "$d" doctor
-until_none 120 "its status does not" unwell "$d"
+until_none "doctor reports the faults of a drained node" lacks "overlay red" node "$d" doctor
+until_none "its status does not" unwell "$d"
 ip link set "eth1-$d" up
 
 last_scrape=$(scrape "$d" "")
 node_kill "$d"
 links "$d" down
 for i in "${others[@]}"; do
-    until_none 120 "n$i has lost the tunnel" lacks '"silent"' node "$i" overlay show red -o json
-    until_none 120 "and the node" lacks "unreachable" node "$i" node list
+    until_none "n$i has lost the tunnel" lacks '"silent"' node "$i" overlay show red -o json
+    until_none "and the node" lacks "unreachable" node "$i" node list
 done
-until_none 120 "status is quiet" unwell 1
+until_none "status is quiet" unwell 1
 check_has "and shows the maintenance" "$(<"$LAB_DIR/status")" "n$d - maintenance"
 check_has "doctor names it" "$(node 1 doctor)" "n$d is in maintenance"
-until_none 60 "Prometheus is quiet" rules_differ ""
+until_none "Prometheus is quiet" rules_differ ""
 check_has "the guests of an unreachable node are unknown" "$(said 1 node drain "n$d")" "guests are unknown"
 
 check_none "the hook has not named the node" found "node/n$d/" "$LAB_DIR/alerts"
 ip link set "eth2-$f" down
-until_none 120 "a pulled cable is reported" lacks "firing switch/lan/nic-inactive@n$f" alerts
+until_none "a pulled cable is reported" lacks "firing switch/lan/nic-inactive@n$f" alerts
 ip link set "eth2-$f" up
-until_none 120 "and resolved" lacks "resolved switch/lan/nic-inactive@n$f" alerts
+until_none "and resolved" lacks "resolved switch/lan/nic-inactive@n$f" alerts
 check "each once" "$(alerts | grep -c switch/lan/)" 2
 
 node 1 node undrain "n$d" >/dev/null
 check_has "afterwards status reports the node" "$(said 1 status)" "exit 1"
-until_none 120 "so does the hook" lacks "firing node/n$d/unreachable" alerts
-until_none 60 "and Prometheus" rules_differ "{labels: '{alertname=\"KarAgentDown\"}', value: 1},
+until_none "so does the hook" lacks "firing node/n$d/unreachable" alerts
+until_none "and Prometheus" rules_differ "{labels: '{alertname=\"KarAgentDown\"}', value: 1},
     {labels: '{alertname=\"KarNodeUnreachable\"}', value: 1}, {labels: '{alertname=\"KarObjectImpaired\"}', value: 1}"
 links "$d" up
 node_start "$d"
-until_none 180 "its return is reported" lacks "resolved node/n$d/unreachable" alerts
+patience=180 until_none "its return is reported" lacks "resolved node/n$d/unreachable" alerts
 check "each once" "$(alerts | grep -c "node/n$d/")" 2
 check_none "no log has a fault" nodes_log_faults
 nodes_stop

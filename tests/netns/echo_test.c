@@ -1,6 +1,9 @@
 /* echo_test.c: who answers and who does not, on a real wire.
  *
- *   here: v0 192.0.2.1/24, 2001:db8::1/64 ---- far: v1 192.0.2.2/24, 2001:db8::2/64 */
+ *   here: v0 192.0.2.1/24, 2001:db8::1/64 ---- far: v1 192.0.2.2/24, 2001:db8::2/64
+ *
+ * test: netns 5s 15%
+ */
 #include "kernel_lab.h"
 
 #include <errno.h>

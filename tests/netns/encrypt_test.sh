@@ -6,12 +6,16 @@
 #      guest red1 ── n1 ─┬─ eth0 192.0.2.0/24 (management)
 #      guest red2 ── n2 ─┤
 #      guest red3 ── n3 ─┴─ eth1 198.51.100.0/24, fd00:51::/64
+#
+# test: netns 1s 45%
+# test.vm: vm,vmasan 55s 100%
+# needs: wireguard
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"
 
-if ! kernel_has wireguard; then
+if ! section "encrypted overlays" wireguard; then
     lab_nics eth1
     ip address add 198.51.100.1/24 dev eth1
     kard_start
@@ -20,15 +24,13 @@ if ! kernel_has wireguard; then
     check "refused without WireGuard" $? 1
     check_has "and says so" "$out" "this kernel lacks WireGuard"
     check_none "no clear tunnel is created instead" ip -o link show type vxlan
-    skip "encrypted overlays" "this kernel lacks WireGuard"
-    lab_end
+    lab_end_skipped
 fi
 
 step() { [ -z "${LAB_VERBOSE:-}" ] || echo "--- $1 (at $SECONDS s)"; }
 tunnel_address() { ip -n "n$1" -o -6 address show dev kar-wg | sed 's/.*inet6 \([^/]*\).*/\1/'; }
 peers() { on "n$1" wg show kar-wg endpoints | cut -f 2 | sort | xargs; }
 endpoints() { bridge -n n1 fdb | sed -n 's/^00:00:00:00:00:00 dev [^ ]* dst \(.*\) self.*/\1/p' | sort -u; }
-differs() { [ "$("${@:2}" 2>&1)" = "$1" ] || echo "not $1: $("${@:2}" 2>&1)"; }
 phase() { on n1 bash -c "echo phase-$1 >/dev/udp/198.51.100.2/9"; } # a mark in the capture
 carries() { check "$1" "$(reaches_patiently red1 10.1.0.2)" yes; }
 
@@ -50,7 +52,7 @@ capture=$LAB_DIR/wires.pcapng
 dumpcap -q -f 'not port 8747' -i eth1 -i eth0 -w "$capture" >"$LAB_DIR/dumpcap.log" 2>&1 &
 capture_pid=$!
 nodes_join
-until_none 60 "the capture runs" test -s "$capture"
+until_none "the capture runs" test -s "$capture"
 must 1 apply --timeout 3m -f - <<END
 $(for i in 1 2 3; do echo "{kind: nic, name: eth1, nodes: n$i, spec: {address: [198.51.100.$i/24, 'fd00:51::$i/64']}}"$'\n---'; done)
 {kind: overlay, name: red, nodes: all, spec: {underlay: eth1, vni: 5001}}
@@ -60,7 +62,7 @@ secret=6b61722d736563726574 # "kar-secret"
 nsenter --net=/run/netns/red1 ping -q -b -i 0.2 -p $secret 10.1.0.255 >/dev/null 2>&1 &
 ping_pid=$!
 carries "in the clear"
-until_none 60 "the capture has the secret" grep -aq kar-secret "$capture"
+until_none "the capture has the secret" grep -aq kar-secret "$capture"
 check "a clear overlay accepts a member's clear packet" "$(injected 198.51.100.1)" some
 
 step "turned on, and created"
@@ -92,9 +94,9 @@ on n1 wg set kar-wg listen-port 9 peer "$k2" remove peer "$(wg genkey | wg pubke
 red=$(ip -n n1 -o link show master red type vxlan | cut -d ' ' -f 2 | tr -d :)
 bridge -n n1 fdb append 00:00:00:00:00:00 dev "$red" dst "$a2"
 on n1 nft flush ruleset
-until_none 90 "an entry that is not bound is removed" differs "$bound" endpoints
-until_none 90 "peers are repaired" differs "198.51.100.2:8749 198.51.100.3:8749" peers 1
-until_none 90 "and the port" differs 8749 on n1 wg show kar-wg listen-port
+until_is "an entry that is not bound is removed" "$bound" endpoints
+until_is "peers are repaired" "198.51.100.2:8749 198.51.100.3:8749" peers 1
+until_is "and the port" 8749 on n1 wg show kar-wg listen-port
 carries "after the repair"
 
 step "no kard and no firewall"
@@ -121,27 +123,27 @@ node_start 1
 node_ready 1
 check "the keys are known without any peer" "$(reaches_patiently red1 10.1.0.3)" yes
 kill -CONT "${node_pid[2]}" "${node_pid[3]}"
-until_none 120 "the overlay's state has no handshake" lacks "no WireGuard handshake" node 1 overlay show red
-until_none 60 "status names the port" lacks "UDP port 8749 is blocked" node 1 status
-until_none 60 "why names it" lacks "UDP port 8749 is blocked" node 1 why red1
-until_none 60 "doctor names it" lacks "UDP port 8749 is blocked" node 1 doctor
-until_none 60 "a metric counts it" eval "node 1 metrics | grep -q '^kar_tunnel_ends_without_handshake{name=\"red\".* 1$'"
+until_none "the overlay's state has no handshake" lacks "no WireGuard handshake" node 1 overlay show red
+until_none "status names the port" lacks "UDP port 8749 is blocked" node 1 status
+until_none "why names it" lacks "UDP port 8749 is blocked" node 1 why red1
+until_none "doctor names it" lacks "UDP port 8749 is blocked" node 1 doctor
+until_none "a metric counts it" eval "node 1 metrics | grep -q '^kar_tunnel_ends_without_handshake{name=\"red\".* 1$'"
 on n2 nft delete table inet fault
 carries "after the restart"
-until_none 60 "show has the handshake" lacks "encrypted (handshake" node 1 overlay show red
+until_none "show has the handshake" lacks "encrypted (handshake" node 1 overlay show red
 
 step "learning by gossip"
 nodes_settle 120
 must 1 overlay set red --learning gossip --timeout 3m
 carries "with learning by gossip"
 mac=$(ip -n red2 -br link show eth0 | awk '{print $3}')
-until_none 60 "its entries are bound too" eval "bridge -n n1 fdb | grep -q '^$mac .* dst $a2 via kar-wg self extern_learn'"
+until_none "its entries are bound too" eval "bridge -n n1 fdb | grep -q '^$mac .* dst $a2 via kar-wg self extern_learn'"
 
 step "a node is removed"
 kill -STOP "${node_pid[3]}" # it keeps its keys and its tunnel
 must 1 node remove n3 --force
-until_none 90 "it is no peer of n1" differs 198.51.100.2:8749 peers 1
-until_none 90 "nor of n2" differs 198.51.100.1:8749 peers 2
+until_is "it is no peer of n1" 198.51.100.2:8749 peers 1
+until_is "nor of n2" 198.51.100.1:8749 peers 2
 on red3 ping -c 2 -i 0.2 -W 1 10.1.0.1 >/dev/null
 check "its guest is locked out" $? 1
 carries "the others go on"
@@ -178,7 +180,7 @@ check_none "no residue" ip -n n2 -o link show type wireguard
 
 step "the capture"
 phase end
-until_none 60 "the capture is complete" grep -aq phase-end "$capture"
+until_none "the capture is complete" grep -aq phase-end "$capture"
 kill -INT $capture_pid
 wait $capture_pid
 # One line for each kind of frame in each phase, without ARP, the hosts' own ICMP and the test's packets.

@@ -3,6 +3,9 @@
 #
 #      n1 ─┬─ eth1, eth2 ── one segment, with the router in the namespace far ── eth1, eth2 ─┬─ n2
 #          └─ eth3, eth4 ── two direct cables ───────────────────────────────── eth3, eth4 ─┘
+#
+# test: netns 5s 20%
+# needs: bond dummy vlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -48,9 +51,9 @@ apply() { # example
     out=$(node 1 apply -f "$lab_source/lab/examples/$1.yaml" --yes --force --timeout 2m 2>&1)
     case $? in 2 | 3 | 4) check "$1 is accepted" "$out" ""; lab_end ;; esac
 }
-active() { until_none 120 "$1: all objects are active" inactive; }
+active() { until_none "$1: all objects are active" inactive; }
 silent() { inside "$1" ping -c 1 -w 10 "${@:2}" >/dev/null 2>&1 || echo "no answer"; }
-reaches() { until_none 120 "$1 reaches ${*:2}" silent "$@"; }
+reaches() { until_none "$1 reaches ${*:2}" silent "$@"; }
 remove() { # kind and names, ...
     local what out
     for what in "$@"; do
@@ -84,18 +87,16 @@ END
     remove "route guest1" "port vm1" "switch vmbr0" "nic eth2"
 fi
 
-if kernel_has vlan && kernel_has dummy; then
+if section pve-sdn-fabric vlan dummy; then
     apply pve-sdn-fabric
     for n in 1 2; do ip -n n$n address add 10.66.0.$n/24 dev vnvx1; done
     reaches n1 10.80.80.2
     reaches n2 10.66.0.1 -M "do" -s 1422
     active pve-sdn-fabric
     remove "overlay vnvx1" "route fabric" "vlan p81" "loopback fab1"
-else
-    skip pve-sdn-fabric "this kernel lacks 802.1Q or dummy interfaces"
 fi
 
-if kernel_has bond; then
+if section pve-campus bond; then
     apply pve-campus
     for n in 1 2; do
         reaches n$n 10.99.0.1
@@ -105,8 +106,6 @@ if kernel_has bond; then
     reaches n1 172.30.0.102 -M "do" -s 1472
     active pve-campus # only now: the tunnel has no connectivity while LACP negotiates
     check_has "the name server is set" "$(<"$LAB_DIR/n2/etc/resolv.conf")" "nameserver 198.51.100.53"
-else
-    skip pve-campus "this kernel lacks bonding"
 fi
 nodes_stop
 lab_end

@@ -1,9 +1,13 @@
 #!/bin/bash
 # An exit switch with two exit nodes. One that dies is replaced; one that only loses its agent is not.
-# Prints how long the failover took.
+# Prints how long the failover took; tests/unit/agent/exit_failover_test.c asserts its deadline.
 #
 #     far ── outside ── public (n1, n2)      203.0.113.100, 2001:db8::100, floating 203.0.113.101
 #                       web: a 10.1.0.11 on n3, b 10.1.0.12 on n2
+#
+# test: netns 1s 15%
+# test.vm: vm,vmasan 55s 100%
+# needs: vrf
 . "$(dirname "$0")/exit_lib.sh"
 
 exit_cluster 3
@@ -30,25 +34,25 @@ check "a guest reaches the floating address" "$(ask a 203.0.113.101 80)" "b 203.
 # On a busy machine n2 may have been ready much earlier than n1.
 if [ "$(holders 203.0.113.100)" != n1 ]; then
     node 1 router set red --exit-nodes n1 --yes --no-wait >/dev/null
-    soon "n1 takes over from a node that is no exit node any more" differs n1 holders 203.0.113.100
+    until_is "n1 takes over from a node that is no exit node any more" n1 holders 203.0.113.100
     node 1 router set red --exit-nodes n1,n2 --yes --no-wait >/dev/null
-    soon "n2 is a standby again" lacks xr- ip -n n2 -brief link
+    until_none "n2 is a standby again" lacks xr- ip -n n2 -brief link
 fi
-soon "n1 alone has the address" differs n1 holders 203.0.113.100
-soon "the router shows its active exit node" differs n1 exit_node 3 red
+until_is "n1 alone has the address" n1 holders 203.0.113.100
+until_is "the router shows its active exit node" n1 exit_node 3 red
 
 # n2 probes as soon as it suspects n1, and so has done it many times when n1 is unreachable.
 state_of_n1() { node 2 status -o json | gojq -r '.nodes[] | select(.name == "n1").member'; }
 takeovers() { grep -c 'n2 is the active exit node' "$LAB_DIR/n2.log"; }
 before=$(takeovers)
 node_kill 1
-soon "n2 finds n1 unreachable" differs unreachable state_of_n1
+until_is "n2 finds n1 unreachable" unreachable state_of_n1
 sleep 3
 check "an exit node without its agent keeps the role" "$(holders 203.0.113.100) $(exit_node 2 red)" "n1 n1"
 check "and forwards" "$(ask a 198.18.0.9 80)" "far 203.0.113.100"
 node_start 1
-soon "its agent resumes the role" differs n1 exit_node 1 red
-soon "and is heard again" differs alive state_of_n1
+until_is "its agent resumes the role" n1 exit_node 1 red
+until_is "and is heard again" alive state_of_n1
 check "n2 has not taken over" "$(takeovers)" "$before"
 
 # The flow of b was tracked on n2 while that was the standby.
@@ -69,11 +73,11 @@ check "the standby is active" "$(exit_node 3 red)" n2
 ip -n n1 -brief link | sed -n 's/^\(x[rt]-[0-9a-f]*\).*/link delete \1/p' | ip -n n1 -batch -
 nsenter --net=/run/netns/n1 ip monitor address >"$LAB_DIR/addresses" &
 watched() { ip -n n1 address replace 127.0.0.2/8 dev lo && lacks 127.0.0.2 cat "$LAB_DIR/addresses"; }
-soon "the addresses of n1 are watched" watched
+until_none "the addresses of n1 are watched" watched
 cables 1 up
 node_start 1
-soon "the returning node follows the active one" differs n2 exit_node 1 red
-soon "and is a standby" lacks 169.254.0.1 ip -n n1 neigh show nud permanent
+until_is "the returning node follows the active one" n2 exit_node 1 red
+until_none "and is a standby" lacks 169.254.0.1 ip -n n1 neigh show nud permanent
 check_none "it never had the router's addresses" found -E '203.0.113.10[01]|db8::100' "$LAB_DIR/addresses"
 check "there is no failback" "$(ask a 198.18.0.9 80) $(exit_node 3 red)" "far 203.0.113.100 n2"
 

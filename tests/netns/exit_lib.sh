@@ -5,10 +5,7 @@
 # shellcheck shell=bash
 . "$(dirname "${BASH_SOURCE[0]}")/tenant_lib.sh"
 
-if ! tenant_kernel_has_vrf; then
-    echo "skipped exits: this kernel has no VRF"
-    exit 77
-fi
+section exits vrf || lab_end_skipped
 
 exit_cluster() { # nodes
     local i

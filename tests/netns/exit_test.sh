@@ -4,6 +4,10 @@
 #
 #     red   web:  a 10.1.0.11 on n1, b 10.1.0.12 on n2     db: c 10.2.0.13 on n3
 #     blue  shop: x 10.1.0.11 on n1                        (encrypted, if the kernel has WireGuard)
+#
+# test: netnslong 1s 15%
+# test.vm: kernel 500s 100%
+# needs: vrf wireguard
 . "$(dirname "$0")/exit_lib.sh"
 
 router() { # name, members of its spec
@@ -22,11 +26,11 @@ same_port_twice() {
         mkfifo "$LAB_DIR/$guest.in"
         nsenter --net=/run/netns/$guest socat - TCP:198.18.0.9:80,sp=5000,reuseaddr <>"$LAB_DIR/$guest.in" >"$LAB_DIR/$guest.out" &
         pids+=($!)
-        soon "$guest connects from port 5000" lacks far cat "$LAB_DIR/$guest.out"
+        until_none "$guest connects from port 5000" lacks far cat "$LAB_DIR/$guest.out"
     done
     for guest in a x; do
         echo "from-$guest" 1<>"$LAB_DIR/$guest.in"
-        soon "and gets its own data back" lacks "from-$guest" cat "$LAB_DIR/$guest.out"
+        until_none "and gets its own data back" lacks "from-$guest" cat "$LAB_DIR/$guest.out"
     done
     kill "${pids[@]}"
     rm "$LAB_DIR"/[ax].in
@@ -68,7 +72,7 @@ step_host() {
     same_port_twice
     check "host: a TCP port, with the client's address" "$(ask far 203.0.113.2 8080)" "b 203.0.113.254"
     check "host: an IPv6 port" "$(ask far 2001:db8::1 8086)" "a $(full6 2001 db8 0 254)"
-    soon "host: a UDP port" differs udp udp_echo 203.0.113.1 5353
+    until_is "host: a UDP port" udp udp_echo 203.0.113.1 5353
     check_none "host: a port is open on its guest's node only" answering far 203.0.113.1,8080
     check "host: from the host itself" "$(ask n2 203.0.113.2 8080)" "b 203.0.113.2"
     check_has "host: hairpin" "$(ask b 203.0.113.2 8080)" "b "
@@ -85,7 +89,7 @@ step_host() {
     on n1 nft 'add table inet other; add chain inet other forward { type filter hook forward priority 0; policy drop; };
         add rule inet other forward iifname "red" accept'
     check_none "host: the host's own firewall applies" answering a 198.18.0.9
-    soon "host: doctor names it" lacks "may block the exits" node 1 doctor
+    until_none "host: doctor names it" lacks "may block the exits" node 1 doctor
     on n1 sh -c "$(node 1 doctor -o json | gojq -r '.. | strings | select(contains("xh-*\"")) | sub(".*already: "; "")' | head -n 1)"
     check "host: and its fix works" "$(ask a 198.18.0.9 80)" "far 203.0.113.1"
     on n1 nft delete table inet other
@@ -94,22 +98,22 @@ step_host() {
 
 step_host_nodes() {
     router blue 'exit: host, exit_nodes: [n2, n3], forwards: [{tcp: 8081, to: "10.1.0.11:80"}]'
-    soon "exit nodes: one is active" lacks n exit_node 3 blue
+    until_none "exit nodes: one is active" lacks n exit_node 3 blue
     local first other
     first=$(holder blue) other=$((5 - first))
-    soon "exit nodes: out by that host" differs "far 203.0.113.$first" ask_once x 198.18.0.9 80
+    until_is "exit nodes: out by that host" "far 203.0.113.$first" ask_once x 198.18.0.9 80
     check "exit nodes: in by that host" "$(ask far 203.0.113.$first 8081)" "x 203.0.113.254"
     check_has "exit nodes: the transit device has the overlay's underlay" "$(ip -n n1 -d link show type vxlan | grep -A 2 xt-)" "dev $underlay "
     nothing_forbidden "exit nodes" x
     node_kill "$first"
-    soon "exit nodes: its agent is missed" lacks "n$first is unreachable" tail -n 20 "$LAB_DIR/n$other.log"
+    until_none "exit nodes: its agent is missed" lacks "n$first is unreachable" tail -n 20 "$LAB_DIR/n$other.log"
     sleep 3
     check "exit nodes: it stays active without its agent" "$(ask x 198.18.0.9 80)" "far 203.0.113.$first"
     cables "$first" down
-    soon "exit nodes: it is replaced when it is dead" differs "far 203.0.113.$other" ask_once x 198.18.0.9 80
+    until_is "exit nodes: it is replaced when it is dead" "far 203.0.113.$other" ask_once x 198.18.0.9 80
     cables "$first" up
     node_start "$first"
-    soon "exit nodes: it steps down when it returns" differs "n$other" exit_node "$first" blue
+    until_is "exit nodes: it steps down when it returns" "n$other" exit_node "$first" blue
     router blue 'exit: none'
 }
 
@@ -119,25 +123,25 @@ step_switch() {
     router red "${red_public/n1, n2/n1}, ${forwards//$'\n'/}"
     router red "$red_public, ${forwards//$'\n'/}"
     router blue "$public, address: [203.0.113.110/24, '2001:db8::110/64']"
-    soon "switch: out" differs "far 203.0.113.100" ask_once c 198.18.0.9 80
+    until_is "switch: out" "far 203.0.113.100" ask_once c 198.18.0.9 80
     check "switch: the other tenant" "$(ask x 198.18.0.9 80)" "far 203.0.113.110"
     check "switch: a floating IPv6 address" "$(ask far 2001:db8::101 80), $(ask a 2001:db8:9::9 80)" \
         "a $(full6 2001 db8 0 254), far $(full6 2001 db8 0 101)"
     check "switch: a port of a further address" "$(ask far 203.0.113.102 81)" "c 203.0.113.254"
-    soon "switch: a UDP port" differs udp udp_echo 203.0.113.100 5353
+    until_is "switch: a UDP port" udp udp_echo 203.0.113.100 5353
     check "switch: hairpins" "$(ask b 203.0.113.101 80), $(ask b 203.0.113.102 81)" "b 203.0.113.100, c 203.0.113.100"
     # With br_netfilter the bridge translates this one, and keeps the source address.
     check_has "switch: a hairpin on the exit node" "$(ask a 203.0.113.101 80)" "b "
     check "switch: from another tenant" "$(ask x 203.0.113.101 80)" "b 203.0.113.110"
     check "switch: the address answers pings" "$(pings far 203.0.113.100)" yes
-    soon "switch: a large packet gets the overlay's MTU" lacks "mtu = 1450" on far ping -n -c 1 -W 2 -M 'do' -s 1472 203.0.113.101
+    until_none "switch: a large packet gets the overlay's MTU" lacks "mtu = 1450" on far ping -n -c 1 -W 2 -M 'do' -s 1472 203.0.113.101
     nothing_forbidden switch c
     ip -n far route add 10.1.0.0/24 via 203.0.113.100
     check_none "switch: nothing else comes in" answering far 10.1.0.11 10.1.0.1 10.1.0.1,53 203.0.113.100,22 203.0.113.102,80
     fails_closed switch
 
     router red "$red_public, nat: false"
-    soon "no NAT: out" differs "far 10.1.0.12" ask_once b 198.18.0.9 80
+    until_is "no NAT: out" "far 10.1.0.12" ask_once b 198.18.0.9 80
     check "no NAT: in" "$(ask far 10.1.0.11 80)" "a 203.0.113.254"
     nothing_forbidden "no NAT" b
     ip -n far route delete 10.1.0.0/24
@@ -145,37 +149,37 @@ step_switch() {
 
 step_faults() {
     router red "$red_public"
-    soon "one node is active" lacks n exit_node 3 red
+    until_none "one node is active" lacks n exit_node 3 red
     local first other
     first=$(holder red) other=$((3 - first))
     ip link set "eth3-$first" down
-    soon "a node that loses its uplink hands over" differs "n$other" holders 203.0.113.100
+    until_is "a node that loses its uplink hands over" "n$other" holders 203.0.113.100
     check "and the guests follow" "$(ask c 198.18.0.9 80)" "far 203.0.113.100"
-    soon "the takeover is counted" lacks 'kar_exit_active{name="red"} 1' node $other metrics
+    until_none "the takeover is counted" lacks 'kar_exit_active{name="red"} 1' node $other metrics
     ip link set "eth3-$other" down
-    soon "no exit node is left" lacks "no-connectivity: router red has no working exit node" red_state 3
+    until_none "no exit node is left" lacks "no-connectivity: router red has no working exit node" red_state 3
     check_has "its metric" "$(node 3 metrics)" 'kar_exit_available{name="red"} 0'
     ip -n far address add 203.0.113.100/32 dev lo
     ip link set eth3-1 up
-    soon "another host has the address" lacks "has the address 203.0.113.100" red_state 1
-    check "and no node takes it" "$(holders 203.0.113.100)" ""
+    until_none "another host has the address" lacks "has the address 203.0.113.100" red_state 1
+    check_none "and no node takes it" holders 203.0.113.100
     ip -n far address delete 203.0.113.100/32 dev lo
-    soon "until it is free" differs n1 holders 203.0.113.100
+    until_is "until it is free" n1 holders 203.0.113.100
     ip link set eth3-2 up
-    soon "the status has the active node" lacks "red on n1" node 3 status
+    until_none "the status has the active node" lacks "red on n1" node 3 status
 
     router red "${red_public/203.0.113.254/203.0.113.253}"
-    soon "a silent gateway" lacks "gateway 203.0.113.253 does not answer" red_state 1
+    until_none "a silent gateway" lacks "gateway 203.0.113.253 does not answer" red_state 1
     router red "$red_public"
-    soon "and one that answers" lacks "active:" red_state 1
+    until_none "and one that answers" lacks "active:" red_state 1
 
     # Its kernel still has the addresses when it returns.
     node_kill 1
     cables 1 down
-    soon "a dead node is replaced" differs n2 exit_node 3 red
+    until_is "a dead node is replaced" n2 exit_node 3 red
     cables 1 up
     node_start 1
-    soon "it gives up the addresses when it returns" differs n2 holders 203.0.113.100
+    until_is "it gives up the addresses when it returns" n2 holders 203.0.113.100
     check "and the new one works" "$(ask c 198.18.0.9 80) $(exit_node 3 red)" "far 203.0.113.100 n2"
 }
 
@@ -183,14 +187,14 @@ step_none() {
     router red "exit: none"
     router blue "exit: none"
     traces() { { ip -n n1 link && ip -n n1 route && on n1 nft list table inet kar; } | found -E 'x[rht]-|exit_'; }
-    soon "without exits their interfaces and rules go" traces
-    soon "and forwarding is off again" differs 0 on n1 cat /proc/sys/net/ipv4/ip_forward
+    until_none "without exits their interfaces and rules go" traces
+    until_is "and forwarding is off again" 0 on n1 cat /proc/sys/net/ipv4/ip_forward
     check_none "no guest gets out" answering a 198.18.0.9 2001:db8:9::9
-    soon "and no node lists its addresses" eval 'node 1 node list -o json | found host_addresses'
+    until_none "and no node lists its addresses" eval 'node 1 node list -o json | found host_addresses'
 }
 
 encrypt=false underlay=eth1
-! kernel_has wireguard || encrypt=true underlay=kar-wg
+! section "an encrypted exit" wireguard || encrypt=true underlay=kar-wg
 exit_cluster 3
 machine_make switch eth1 198.51.100.77/24
 ip -n far address add 169.254.169.254/32 dev lo
@@ -214,7 +218,7 @@ tenant_guest 1 x 10.1.0.11/24
 for name in far a b c x; do serve $name 80; done
 for name in n1 n3; do serve $name 22; done
 nsenter --net=/run/netns/a socat UDP4-RECVFROM:53,fork PIPE &
-soon "the nodes list their addresses" lacks 203.0.113.3 on n1 nft list set inet kar exit_blocked4
+until_none "the nodes list their addresses" lacks 203.0.113.3 on n1 nft list set inet kar exit_blocked4
 
 for step in ${EXIT_STEPS:-host host_nodes switch faults none}; do "step_$step"; done
 check_none "the logs" nodes_log_faults

@@ -6,6 +6,9 @@
 #      n1 ── eth1 ── s1 ── eth1 ── n2       10.1.N.0/31: the spine has .0
 #       └─── eth2 ── s2 ── eth2 ───┘        10.2.N.0/31
 #      ends 10.255.0.11              ends 10.255.0.12
+#
+# test: netns 20s 15%
+# needs: dummy
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -23,12 +26,11 @@ for s in 1 2; do
 done
 nodes_join
 nodes_settle 30 || check "the cluster is at rest" "$nodes_lack" ""
-if kernel_has dummy; then
+if section "a loopback of kar's" dummy; then
     underlay=(--underlay ends --endpoint node=n1 --endpoint node=n2)
     out=$(node 1 loopback create ends --node n1,n2 --address n1=10.255.0.11/32,n2=10.255.0.12/32 2>&1)
     check "the loopbacks of both nodes ($out)" $? 0
 else
-    skip "a loopback of kar's" "this kernel lacks dummy interfaces"
     underlay=(--underlay lo --endpoint "node=n1,address=10.255.0.11" --endpoint "node=n2,address=10.255.0.12")
     for n in 1 2; do ip -n n$n addr add 10.255.0.1$n/32 dev lo; done
 fi
@@ -37,9 +39,7 @@ ways() { # node: the interfaces over which it reaches the other end
     ip -n n"$1" -j route show 10.255.0.1$((3 - $1)) | gojq -r '[.[] | (.nexthops // [.])[].dev] | sort | join(" ")'
 }
 lead() { # what, interfaces, within ten seconds on both nodes
-    local until=$((SECONDS + 10))
-    until [ "$(ways 1),$(ways 2)" = "$2,$2" ] || [ $SECONDS -ge $until ]; do sleep 0.05; done
-    check "$1" "$(ways 1),$(ways 2)" "$2,$2"
+    until_is "$1" "$2,$2" eval 'echo "$(ways 1),$(ways 2)"'
 }
 pings() { nsenter --net=/run/netns/n1 ping -c 5 -i 0.2 -W 1 10.66.0.2 | sed -n 's/.* \([0-9]*\) received.*/\1/p'; }
 spine() { # number, up|down
@@ -79,15 +79,10 @@ fi
 
 # Its cable has a link, and yet it is silent.
 said() { node 2 route show fabric -o json | gojq -r '.status.n1 | "\(.state): \(.reason.what)"'; }
-until_said() { # what, expected, within 20 seconds
-    local until=$((SECONDS + 20))
-    until [ "$(said)" = "$2" ] || [ $SECONDS -ge $until ]; do sleep 0.1; done
-    check "$1" "$(said)" "$2"
-}
-until_said "both spines answer" "active: null"
+until_is "both spines answer" "active: null" said
 ip -n s2 addr del 10.2.1.0/31 dev leaf1
-until_said "a spine that does not answer is told of" "degraded: gateway 10.2.1.0 does not answer through eth2"
+until_is "a spine that does not answer is told of" "degraded: gateway 10.2.1.0 does not answer through eth2" said
 ip -n s2 addr add 10.2.1.0/31 dev leaf1
-until_said "and that it answers again" "active: null"
+until_is "and that it answers again" "active: null" said
 nodes_stop
 lab_end

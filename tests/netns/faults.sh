@@ -28,14 +28,10 @@
 # shellcheck shell=bash disable=SC2154 # faults_test.sh sets promtool
 
 alert_rules=$lab_source/packaging/monitoring/alerts.yaml
-fault_patience=${FAULT_PATIENCE:-120}
 
-needs() { # kinds for kernel_has
-    local kind
+needs() { # rows of tests/needs
     fault_needs=$*
-    for kind; do
-        kernel_has "$kind" || { skip "the faults of $FAULT_GROUP" "this kernel lacks $kind" && exit 77; }
-    done
+    section "the faults of $FAULT_GROUP" "$@" || exit 77
 }
 
 # The short run in the VM has only the labs that need it.
@@ -133,20 +129,20 @@ unsaid() { # text, node, karctl's arguments
 still_said() { [[ $(node "${@:2}" 2>&1) != *"$1"* ]] || echo "still '$1'"; }
 
 # A row's first failure ends the lab: later checks would only wait for their deadlines.
-# While you write a row, FAULT_PATIENCE=SECONDS shortens them and continues after a failure.
+# While you write a row, KAR_PATIENCE_S=SECONDS shortens them and continues after a failure.
 expect() { # what, command for check_none
-    local until=$((SECONDS + fault_patience))
-    until none "${@:2}"; do
-        if [ $SECONDS -ge $until ]; then
-            check "$name: $1" "$none_said" ""
-            [ -z "${FAULT_PATIENCE:-}" ] || return 0
-            tail -n 8 "$LAB_DIR"/n*.log
-            lab_end
-        fi
-        # shellcheck disable=SC2086 # a list of words
-        if [ -n "${traffic:-}" ]; then answered $traffic >/dev/null; else sleep 0.5; fi
-    done
-    check "$name: $1" yes yes
+    local failed_before=$lab_failed
+    wait_until none_or_traffic "${@:2}"
+    none_report "$name: $1"
+    [ "$lab_failed" != "$failed_before" ] && [ -z "${KAR_PATIENCE_S:-}" ] || return 0
+    tail -n 8 "$LAB_DIR"/n*.log
+    lab_end
+}
+none_or_traffic() { # command
+    none "$@" && return
+    # shellcheck disable=SC2086 # a list of words
+    [ -z "${traffic:-}" ] || (answered $traffic >/dev/null)
+    return 1
 }
 
 step() { # what, commands

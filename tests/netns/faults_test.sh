@@ -1,11 +1,17 @@
 #!/usr/bin/env bash
 # Breaks a real lab in every way that faults/ lists. faults.sh explains a row and its checks.
 #
-#     faults_test.sh [GROUP [ROW…]]     # without a group: all of them, side by side
+#     faults_test.sh [GROUP [ROW…]]     # without a group: all of them
+#
+# test: netns 40s 25% tunnels
+# test.all: netnslong 160s 60%
+# needs: bond br_netfilter vlan
+# packages: prometheus
 here=$(dirname "$0")
 promtool=$("$here/../../scripts/fetch-package" prometheus)/usr/bin/promtool || exit 1
 . "$here/lib.sh"
 
+[ -z "${SCENARIO:-}" ] || set -- "$SCENARIO"
 if [ $# -gt 0 ]; then
     . "$here/nodes.sh"
     . "$here/guests.sh"
@@ -17,17 +23,7 @@ if [ $# -gt 0 ]; then
     lab_end
 fi
 
-declare -A pids=()
-for file in "$here"/faults/*.sh; do
-    group=$(basename "$file" .sh)
-    LAB_INSIDE="" bash "$0" "$group" >"$LAB_DIR/$group" 2>&1 </dev/null &
-    pids[$group]=$!
-done
-for group in "${!pids[@]}"; do
-    wait "${pids[$group]}"
-    code=$?
-    [ $code = 77 ] || check "$group" $code 0
-    if [ $code = 0 ] || [ $code = 77 ]; then found -E '^(row|skipped) ' "$LAB_DIR/$group"; else sed 's/^/    /' "$LAB_DIR/$group"; fi
-done
-[ $((lab_passed + lab_failed)) -gt 0 ] || exit 77
+. "$here/scenarios.sh"
+mapfile -t groups < <(basename -s .sh "$here"/faults/*.sh)
+run_together "${groups[@]}"
 lab_end

@@ -7,6 +7,9 @@
 #      eth1 ---- eth1-far   eth2 ---- eth2-far   eth3 ---- eth3-far   foreign interfaces; nothing behind them
 #       |
 #      t110 (vlan) --- lan (switch) --- p0 (port)
+#
+# test: netns 70s 25%
+# needs: bond dummy vlan vlan_filtering
 here=$(dirname "$0")
 . "$here/lib.sh"
 schema=$lab_source/docs/schema.json
@@ -17,11 +20,6 @@ kernel_snapshot >"$LAB_DIR/before"
 kard_start
 karctl init --node n1 >/dev/null || exit 1
 declare -A tested
-has_vlan=1 has_filtering=1 has_bond=1 has_dummy=1
-kernel_has vlan || has_vlan=0
-kernel_has vlan_filtering || has_filtering=0
-kernel_has bond || has_bond=0
-kernel_has dummy || has_dummy=0
 
 # Short of programs: the VM tier runs this emulated, where each start takes 0.1 s and gojq's 0.4 s.
 doc() { # kind name spec
@@ -57,28 +55,12 @@ field() {
     local kind=$1 name=$2 f=$3 base=$4 first=$5 second=$6 probe=$7 want1=$8 want2=$9 unset=${10} code
     shift 10
     tested[$kind.$f]=1
-    local vlan=0 filtering=0 bond=0 dummy=0
-    { [ "$kind" = vlan ] || [[ "$*" == *'"kind":"vlan"'* ]]; } && vlan=1
-    { [ "$f" = vlan_filtering ] || [[ "$*" == *vlan_filtering* ]]; } && filtering=1
-    [ "$kind" != bond ] || bond=1
-    [ "$kind" != loopback ] || dummy=1
-    if [ $bond = 1 ] && [ $has_bond = 0 ]; then
-        skip "$kind.$f" "this kernel lacks bonding"
-        return
-    fi
-    if [ $dummy = 1 ] && [ $has_dummy = 0 ]; then
-        skip "$kind.$f" "this kernel lacks dummy interfaces"
-        return
-    fi
-    if [ $vlan = 1 ] && [ $has_vlan = 0 ]; then
-        skip "$kind.$f" "this kernel lacks 802.1Q"
-        return
-    fi
-    if [ $filtering = 1 ] && [ $has_filtering = 0 ]; then
-        skip "$kind.$f" "this kernel lacks VLAN filtering on bridges"
-        return
-    fi
-    here_too || [ $((vlan + filtering + bond + dummy)) != 0 ] || return
+    local needs=()
+    [[ $kind != vlan && $* != *'"kind":"vlan"'* ]] || needs+=(vlan)
+    [[ $f != vlan_filtering && $* != *vlan_filtering* ]] || needs+=(vlan_filtering)
+    [ "$kind" != bond ] || needs+=(bond)
+    [ "$kind" != loopback ] || needs+=(dummy)
+    if [ ${#needs[@]} = 0 ]; then here_too; else section "$kind.$f" "${needs[@]}"; fi || return 0
     apply "$@" "$(doc "$kind" "$name" "$(with "$base" "$f" "$first")")"
     check "$kind.$f created as $first ($said)" "$(eval "$probe" 2>/dev/null)" "$want1"
     if [ "$first" != "$second" ] && [ "${immutable[$kind.$f]:-}" = true ]; then
@@ -100,8 +82,7 @@ field() {
         fi
     fi
     # What the kernel does by itself a moment later is repaired within the next.
-    local until=$((SECONDS + 20))
-    until kard_settled || [ $SECONDS -ge $until ]; do sleep 0.1; done
+    wait_until kard_settled
     check_has "$kind.$f: nothing left to do" "$standing" '"standing":[]'
     sweep
 }
@@ -186,17 +167,13 @@ dhcp_server_end() {
     ip link set eth1-far up
     sweep
 }
+lease_is() { [[ $1:$(addrs "$2") == @(yes:10.0.110.5[01]/24|no:) ]]; }
 leased() { # yes|no LINK: waits until it has an address (or has none)
-    for _ in $(seq 1 100); do
-        case "$1:$(addrs "$2")" in
-        yes:10.0.110.5[01]/24 | no:) break ;;
-        esac
-        sleep 0.1
-    done
+    wait_until lease_is "$@"
     addrs "$2" | sed 's/\.5[01]/.5x/'
 }
 tested[vlan.dhcp]=1
-if [ $has_vlan = 1 ]; then
+if section vlan.dhcp vlan; then
     dhcp_server v110
     apply "$(doc vlan t110 '{"parent":"eth1","tag":110,"dhcp":true}')"
     check "vlan.dhcp: the answer waits for the lease" $? 0
@@ -208,8 +185,6 @@ if [ $has_vlan = 1 ]; then
     apply "$(doc vlan t110 '{"parent":"eth1","tag":110}')"
     check_none "vlan.dhcp: off again" leased no t110
     dhcp_server_end
-else
-    skip vlan.dhcp "this kernel lacks 802.1Q"
 fi
 field vlan t110 gateway '{"parent":"eth1","tag":110,"address":["10.0.110.1/24"]}' '"10.0.110.254"' '"10.0.110.253"' \
     'ip -j route show default dev t110 | gojq -r "map(\"\(.gateway) \(.metric)\") | join(\" \")"' \
@@ -263,11 +238,11 @@ if here_too; then
     ip link add theirs type bridge && ip link set theirs up
     adopted switch theirs '{"adopt":true}'
 fi
-if [ $has_vlan = 1 ]; then
+if section vlan.adopt vlan; then
     ip link add link eth1 name theirs type vlan id 77 && ip link set theirs up
     adopted vlan theirs '{"parent":"eth1","tag":77,"adopt":true}'
 fi
-if [ $has_bond = 1 ]; then
+if section bond.adopt bond; then
     ip link add theirs type bond && ip link set eth2 down && ip link set eth2 master theirs && ip link set theirs up
     adopted bond theirs '{"members":["eth2"],"mode":"balance-rr","adopt":true}'
     ip link set eth2 up
@@ -316,7 +291,7 @@ tv=$(doc vlan t110 '{"parent":"eth1","tag":110,"address":["10.0.110.1/24"]}')
 tw=$(doc vlan t120 '{"parent":"eth1","tag":120,"address":["10.0.120.1/24"]}')
 # What an overlay stands on is fixed: refused, with the commands that make it anew.
 tested[overlay.vlan]=1
-if [ $has_vlan = 1 ]; then
+if section overlay.vlan vlan; then
     apply "$tv" "$tw" "$(doc overlay ov '{"vni":5000,"vlan":"t110"}')"
     check "overlay.vlan: its address is the local end" "$(eval "info $dev .local")" 10.0.110.1
     apply "$(doc overlay ov '{"vni":5000,"vlan":"t120"}')"
@@ -324,8 +299,6 @@ if [ $has_vlan = 1 ]; then
     check_has "overlay.vlan is fixed: message" "$out" "karctl overlay delete "
     check "overlay.vlan is fixed: nothing changed" "$(eval "info $dev .local")" 10.0.110.1
     sweep
-else
-    skip overlay.vlan "this kernel lacks 802.1Q"
 fi
 
 # --- port ----------------------------------------------------------------------------------------
@@ -380,7 +353,7 @@ fi
 tested[cluster.probe_targets]=1 # needs a router: ping_test.sh
 tested[cluster.history_days]=1  # needs old changes: compaction_test.sh
 behaviour cluster vlan_tags_unique # rules_test; on the kernel:
-if [ $has_vlan = 1 ]; then
+if section cluster.vlan_tags_unique vlan; then
     apply "$(doc vlan t110 '{"parent":"eth1","tag":110}')" "$(doc vlan u110 '{"parent":"eth2","tag":110}')"
     check "cluster.vlan_tags_unique=node: exit" $? 3
     karctl cluster set --vlan-tags-unique parent --yes >/dev/null 2>&1
@@ -388,8 +361,6 @@ if [ $has_vlan = 1 ]; then
     check "cluster.vlan_tags_unique=parent: exit ($said)" $? 0
     check "cluster.vlan_tags_unique=parent: both" "$(info t110 .id) $(info u110 .id)" "110 110"
     sweep
-else
-    skip cluster.vlan_tags_unique "this kernel lacks 802.1Q"
 fi
 if behaviour node key; then
     check "node.key is shown" "$(karctl node show n1 -o json | gojq -r '.spec.key | length')" 64
@@ -424,7 +395,7 @@ fi
 declare -A base=([nic]='{}' [bond]=$b [vlan]=$v [switch]='{}' [overlay]='{"underlay":"eth2"}' [port]=$p [route]=$r)
 declare -A named=([nic]=eth1 [bond]=up0 [vlan]=t110 [switch]=lan [overlay]=ov [port]=p0 [route]=spine)
 extreme() { # KIND FIELD VALUE
-    local kind=$1 f=$2 value=$3 code=0 around=() until=$((SECONDS + 5))
+    local kind=$1 f=$2 value=$3 code=0 around=()
     [ "$kind" != port ] || around=("$sw")
     [ "$kind.$f" != port.vlan ] || around=("$sf")
     local spec=${base[$kind]}
@@ -433,15 +404,15 @@ extreme() { # KIND FIELD VALUE
     apply "${around[@]}" "$(doc "$kind" "${named[$kind]}" "$(with "$spec" "$f" "$value")")" || code=$?
     [ $code = 0 ] || [ "$said" != "nothing was changed" ] || return 0
     check "$kind.$f $value: active, or refused ($said)" $code 0
-    until kard_settled || [ $SECONDS -ge $until ]; do sleep 0.1; done
+    wait_until kard_settled
     check_has "$kind.$f $value: nothing left to do" "$standing" '"standing":[]'
 }
 last=""
 while read -r kind f least most; do
-    [ "$kind" != bond ] || [ $has_bond = 1 ] || continue
+    [ "$kind" != bond ] || kernel_has bond || continue
     vlans=0
     [ "$kind" != vlan ] && [ "$kind.$f" != port.vlan ] || vlans=1
-    if { [ $vlans = 1 ] && [ $((has_vlan * has_filtering)) = 0 ]; } || { [ $vlans = 0 ] && [ "$kind" != bond ] && ! here_too; }; then
+    if { [ $vlans = 1 ] && ! kernel_has vlan vlan_filtering; } || { [ $vlans = 0 ] && [ "$kind" != bond ] && ! here_too; }; then
         continue # each of these fields was skipped by name above
     fi
     [ "$kind" = "${last:-$kind}" ] || sweep
@@ -461,7 +432,7 @@ if here_too; then
         sweep
     done
 fi
-if [ $has_vlan = 1 ]; then
+if section "the MTU of a VLAN on a switch" vlan; then
     for mtu in 68 65535; do
         apply "$(doc switch lan "{\"mtu\":$mtu}")" "$(doc vlan t110 '{"parent":"lan","tag":110}')"
         check "a VLAN on a switch with MTU $mtu: active ($said)" "$? $(link t110 .mtu)" "0 $mtu"

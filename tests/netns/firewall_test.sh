@@ -7,19 +7,22 @@
 #     switch lan   VLAN 10            k (n1)  l (n2)        VLAN 20            m (n1)  n (n2)
 #
 # FIREWALL_SEEDS: the random configurations. FIREWALL_RULES: the size of a large firewall.
+#
+# test: netns 1s 30%
+# test.vm: vm,vmasan 90s 100%
+# needs: bridge_conntrack
 . "$(dirname "$0")/tenant_lib.sh"
 probe=$(dirname "$KARD")/../tests/netns/firewall_probe
 many=${FIREWALL_RULES:-10}
 
-if ! nft -c 'table bridge t { chain c { type filter hook prerouting priority 0; meta ibrname "x" ct state new; }; }' 2>/dev/null; then
+if ! section "firewalls" bridge_conntrack; then
     kard_start
     karctl init >/dev/null && karctl firewall create web --in tcp=80 >/dev/null && karctl switch create lan >/dev/null || exit 1
     check_has "a kernel that cannot filter refuses the port" \
         "$(karctl port create vm --switch lan --firewall web 2>&1)" "connection tracking on bridges"
     check_none "and has no such interface" found -w vm /proc/net/dev
-    skip "firewalls" "this kernel has no connection tracking on bridges"
     kard_stop
-    lab_end
+    lab_end_skipped
 fi
 
 # A connection whose ends NAME.client and NAME.server each read a FIFO and write a file.
@@ -32,7 +35,7 @@ connect() { # name, client, server, address, port
 carries() { # what, sending end, receiving end, bytes of padding
     local word=word$((++words))
     printf "%${4:-1}s\n%s\n" "" $word >"$LAB_DIR/$2.in" &
-    soon "$1" lacks $word tail -c 20 "$LAB_DIR/$3"
+    until_none "$1" lacks $word tail -c 20 "$LAB_DIR/$3"
 }
 words=0
 datagram() { # from, address, port, source port, source address
@@ -58,7 +61,7 @@ for seed in ${FIREWALL_SEEDS:-1}; do
 $("$probe" documents "$seed")
 END
     [ -e /run/netns/a ] || while read -ra guest; do tenant_guest "${guest[@]}"; done < <("$probe" guests)
-    soon "the firewalls of seed $seed pass what they allow, and nothing else" \
+    until_none "the firewalls of seed $seed pass what they allow, and nothing else" \
         eval '"$probe" compare "$seed" 2>"$LAB_DIR/summary"'
     echo "seed $seed: $(<"$LAB_DIR/summary")"
 done
@@ -86,12 +89,12 @@ $(port f 1 blue1 11 "address: 10.1.0.11")
 END
 
 check_has "a guest that may do nothing gets its lease" "$(tenant_lease a)" 10.1.0.11/24
-soon "and resolves names at its gateway" differs 10.1.0.12 resolve a 10.1.0.1 b.red.internal
+until_is "and resolves names at its gateway" 10.1.0.12 resolve a 10.1.0.1 b.red.internal
 check "the fragments of a routed packet pass, IPv4" "$(pings d 10.1.0.12 -s 4000)" yes
 check "and IPv6" "$(pings d fd00:1::ff:fe00:c -s 4000)" yes
 serve b $((2000 + many))
 check "the last of $many rules, in a second firewall" "$(ask d 10.1.0.12 $((2000 + many)))" "b 10.2.0.14"
-soon "an ICMP error about an allowed packet comes back" lacks exceeded on b ping -n -c 1 -W 2 -t 1 10.2.0.15
+until_none "an ICMP error about an allowed packet comes back" lacks exceeded on b ping -n -c 1 -W 2 -t 1 10.2.0.15
 
 serve far 80
 serve b 80
@@ -108,7 +111,7 @@ datagram a 10.2.0.14 7001 7000
 datagram d 10.1.0.11 7000 7001
 check "a refused packet and its answer open nothing" "$(counted a) $(counted d)" "none none"
 counter_start b 'udp dport 7000'
-soon "nor do they close what the guest may open" eval 'datagram d 10.1.0.12 7000 7001
+until_none "nor do they close what the guest may open" eval 'datagram d 10.1.0.12 7000 7001
     datagram b 10.2.0.14 7001 7000; differs some counted d; differs some counted b'
 
 # A hypervisor attaches an interface without a port object.
@@ -128,7 +131,7 @@ ip -n stray -batch - <<<$'address delete 10.1.0.11/32 dev eth0\naddress add 10.1
     neighbor replace 10.1.0.11 lladdr 02:00:00:00:00:0b dev eth0'
 datagram stray 10.1.0.11 7100 7101 10.1.0.98
 check "it cannot forge a connection of a port" "$(counted f)" none
-soon "but answer a real one" eval 'datagram f 10.1.0.98 7101 7100
+until_none "but answer a real one" eval 'datagram f 10.1.0.98 7101 7100
     datagram stray 10.1.0.11 7100 7101 10.1.0.98; differs some counted f'
 
 # --- counters, metrics and doctor ---
@@ -137,7 +140,7 @@ datagram b 10.1.0.13 7 7002
 datagram c 10.1.0.12 7 7003
 datagram d 10.1.0.12 7 7004
 datagram f 10.1.0.99 7 7005
-soon "a rule's counter is summed over the nodes" lacks ",3]" admitted web
+until_none "a rule's counter is summed over the nodes" lacks ",3]" admitted web
 check_has "firewall show has it" "$(node 1 firewall show web)" "3  udp 7 from web"
 check_has "port show has the drops" "$(node 1 port show a)" "packets dropped: "
 metrics=$(node 1 metrics)
@@ -147,11 +150,11 @@ check_has "another one the drops" "$metrics" 'kar_firewall_dropped_packets_total
 check_has "and the conntrack table" "$metrics" $'\nkar_conntrack_entries_limit '
 counter_start c 'udp sport 7006'
 must 1 port set d --firewall web
-soon "a port that gets a firewall matches its name on other nodes" eval 'datagram d 10.1.0.13 7 7006; differs some counted c'
+until_none "a port that gets a firewall matches its name on other nodes" eval 'datagram d 10.1.0.13 7 7006; differs some counted c'
 must 1 port set d --unset firewall
-soon "and no longer without it" eval 'counter_start c "udp sport 7007"; datagram d 10.1.0.13 7 7007; differs none counted c'
+until_none "and no longer without it" eval 'counter_start c "udp sport 7007"; datagram d 10.1.0.13 7 7007; differs none counted c'
 ip -n n1 link add other type bridge && on n1 nft 'table ip other { chain f { type filter hook forward priority 0; policy drop; }; }' || exit 1
-soon "doctor has the rule for another program's table" lacks "nft insert rule ip other f 'iifname \"blue\" accept'" node 1 doctor
+until_none "doctor has the rule for another program's table" lacks "nft insert rule ip other f 'iifname \"blue\" accept'" node 1 doctor
 check_has "and says that other bridges are tracked" "$(node 1 doctor -o json)" "kar does not manage: other"
 on n1 nft "insert rule ip other f iifname red accept" || exit 1
 check "that rule cures it" "$(ask d 10.1.0.12 80)" "b 10.2.0.14"
@@ -168,7 +171,7 @@ migrate() { # from, to
     local mover
     node 1 port move vm --to "n$2" >"$LAB_DIR/move" 2>&1 &
     mover=$!
-    soon "n$2 has the rules before the guest" lacks '"vm"' on "n$2" nft list set bridge kar fw_in_links
+    until_none "n$2 has the rules before the guest" lacks '"vm"' on "n$2" nft list set bridge kar fw_in_links
     ip -n "n$1" link set vm netns "n$2" && ip -n "n$2" link set vm master red1 up || exit 1
     wait $mover
     check_has "the port has moved to n$2" "$(<"$LAB_DIR/move")" "has moved to n$2"
@@ -194,7 +197,7 @@ arrived=$(on n2 nft list map bridge kar fw_arrived)
 node_kill 2 2>/dev/null
 node_start 2
 node_ready 2
-soon "n2 is back" nodes_lacking
+until_none "n2 is back" nodes_lacking
 check "a restart of kard keeps the end of the arrival" \
     "$(on n2 nft list map bridge kar fw_arrived | grep -o ': 0x.*')" "$(grep -o ': 0x.*' <<<"$arrived" || echo missing)"
 
@@ -206,14 +209,14 @@ on n1 nft "flush map bridge kar fw_arrived
     add element bridge kar fw_arrived { vm timeout 11m comment vm : $((EPOCHSECONDS + 5)) }" || exit 1
 node_start 1
 node_ready 1
-soon "an arrival ends on time" eval 'on n1 nft list map bridge kar fw_arrived | found vm'
+until_none "an arrival ends on time" eval 'on n1 nft list map bridge kar fw_arrived | found vm'
 both_carry "after that"
 
 # --- drift, and the end ---
 
 check_none "nft reads what it lists" eval 'on n1 nft list ruleset | unshare -n nft -c -f -'
 on n1 nft flush ruleset
-soon "flushed rules come back" lacks blue1 on n1 nft list set bridge kar fw_in_links
+until_none "flushed rules come back" lacks blue1 on n1 nft list set bridge kar fw_in_links
 check "and work" "$(ask f 10.1.0.99 80)$(answering f 10.1.0.99,81)" "stray 10.1.0.11"
 ip -n n1 link delete stray
 tenant_apply <<END
@@ -223,9 +226,9 @@ $(overlay blue1 blue 1)
 END
 must 1 port delete {a..n} vm --force
 must 1 firewall delete fw{0..4} closed web many mobile
-soon "the last firewall takes its rules along" eval 'on n1 nft list ruleset | found fw_'
+until_none "the last firewall takes its rules along" eval 'on n1 nft list ruleset | found fw_'
 must 1 overlay delete red1 red2 blue1
-soon "and the last routed overlay the tracking" eval 'on n1 nft list ruleset | found "ct zone"'
+until_none "and the last routed overlay the tracking" eval 'on n1 nft list ruleset | found "ct zone"'
 
 check_none "no log shows a fault" nodes_log_faults
 nodes_stop

@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # A rack joins with one token file: concurrently, before its network is up, and beyond the token's uses.
+#
+# test: netns 15s 30%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 
 file() { echo "$LAB_DIR/n$1/var/lib/kard/join-token"; }
 provide() { install -D -m 600 /dev/stdin "$(file "$1").new" <<<"$2" && mv "$(file "$1")"{.new,}; } # node, text
-waits() { until_none 120 "$1" lacks "$3" node "$2" status; }                                       # what, node, text
+waits() { until_none "$1" lacks "$3" node "$2" status; }                                       # what, node, text
 files() { find "$LAB_DIR" -name join-token; }
 
 nodes_make 8
@@ -37,11 +39,11 @@ check_has "and a metric" "$(node 8 metrics)" "kar_agent_first_boot_waiting 1"
 
 node_start 1
 ip -n n7 address add 192.0.2.7/24 dev eth0
-until_none 180 "six hosts join" lacks " 6/7 " node 1 token list
+patience=180 until_none "six hosts join" lacks " 6/7 " node 1 token list
 check_has "one under its host's name" "$(node 1 node list)" "rack-a7"
 check_has "the labels are in the admission" \
     "$(node 1 history show "$(node 1 history --kind node --name n2 -o json | gojq -r '.[-1].change')")" "rack"
-until_none 120 "objects of the label are configured" lacks racked ifname_of racked -n n7
+until_none "objects of the label are configured" lacks racked ifname_of racked -n n7
 
 check_has "a member's join succeeds" "$(node 2 join "$token" --name other 2>&1; echo "exit $?")" \
     $'already n2 of cluster kar\nexit 0'
@@ -51,13 +53,13 @@ check_has "and neither is a use" "$(node 1 token list)" " 6/7 "
 provide 2 "$token"
 
 provide 8 "$token"
-until_none 120 "a new token is tried" lacks " 7/7 " node 1 token list
-until_none 120 "all files are deleted, also a member's" files
+until_none "a new token is tried" lacks " 7/7 " node 1 token list
+until_none "all files are deleted, also a member's" files
 node 8 leave --yes >/dev/null 2>&1
 provide 8 "$token"
 waits "a token that is used up is refused" 8 "all 7 nodes that it admits have joined"
 rm "$(file 8)"
-until_none 60 "deleting the file ends the wait" lacks "kar_agent_first_boot_waiting 0" node 8 metrics
+until_none "deleting the file ends the wait" lacks "kar_agent_first_boot_waiting 0" node 8 metrics
 
 node 1 token revoke "$token" >/dev/null 2>&1
 check_has "the audit trail has the caller" "$(<"$LAB_DIR/n1.log")" "audit: root (uid 0, pid "

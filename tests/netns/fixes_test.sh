@@ -4,6 +4,9 @@
 # then what was refused is done, or what was wrong is right.
 #
 #      n1, n2, n3: eth0 192.0.2.N kards;  eth1 198.51.100.N tunnels;  eth2, eth3 uplinks
+#
+# test: netns 35s 30%
+# needs: vlan
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/nodes.sh"
 
@@ -76,7 +79,7 @@ refused_then_done() {
         if [[ $fix == "karctl $1 create $3 "* ]]; then # the same in another form
             instead=$((instead + 1))
             nodes_settle 60
-            until_none 30 "$fix: it is there" not_active "$at" "$1" "$3"
+            until_none "$fix: it is there" not_active "$at" "$1" "$3"
             back_to "$begin"
             continue
         fi
@@ -108,17 +111,6 @@ wrong_then_right() {
     done
 }
 
-until_is() { # what, expected, command…: within 30 s
-    local what=$1 want=$2 is="" k
-    shift 2
-    for ((k = 0; k < 300; k++)); do
-        is=$("$@" 2>/dev/null)
-        [ "$is" = "$want" ] && break
-        sleep 0.1
-    done
-    check "$what" "$is" "$want"
-}
-
 # --- what is refused -----------------------------------------------------------------------------
 
 refusals() {
@@ -130,7 +122,8 @@ refusals() {
 ---
 {kind: overlay, name: blue, spec: {underlay: eth1, vni: 7001, endpoints: [{node: n1}, {node: n2}]}}
 END
-    check "the beginning ($(<"$LAB_DIR/out"))" $? 0
+    code=$?
+    check "the beginning ($(<"$LAB_DIR/out"))" $code 0
     nodes_settle 60
 
     refused_then_done 3 switch create LAN --node n2                                       # the name is taken
@@ -162,7 +155,8 @@ refusals_of_vlans() {
     node 1 apply --yes --timeout 2m -f - >"$LAB_DIR/out" 2>&1 <<'END'
 {kind: vlan, name: storage, nodes: all, spec: {parent: {n1: eth1, n2: eth1, n3: eth1}, tag: 110, address: {n1: 10.0.110.1/24, n2: 10.0.110.2/24}}}
 END
-    check "a VLAN ($(<"$LAB_DIR/out"))" $? 0
+    code=$?
+    check "a VLAN ($(<"$LAB_DIR/out"))" $code 0
     nodes_settle 60
     refused_then_done 3 vlan create other --node n2 --parent eth1 --tag 110               # its tag
     refused_then_done 1 vlan create other --node n2 --parent eth3 --tag 110               # on another parent
@@ -206,7 +200,7 @@ nodes_join
 nodes_settle 60 || exit 1
 check_none "eth1 has an address on every node" nodes_address eth1 198.51.100
 refusals
-! kernel_has vlan || refusals_of_vlans
+! section "refusals of VLANs" vlan || refusals_of_vlans
 states
 check "fixes were tried ($tried)" "$((tried > 12))" 1
 check_none "no fault in a log" nodes_log_faults

@@ -4,6 +4,8 @@
 #      a  guarded, with addresses ──┐
 #      m  guarded, without any    ──┼── lan ── w  the neighbour, and a DHCP server
 #      u  not guarded             ──┘          spy, on a switch of its own
+#
+# test: netns 40s 15%
 here=$(dirname "$0")
 . "$here/tenant_lib.sh"
 . "$here/probes.sh"
@@ -43,7 +45,7 @@ ip -n m link set eth0 up
 
 # --- the guard -----------------------------------------------------------------------------------
 
-soon "a guarded guest passes duplicate address detection" ip -n a -6 address show tentative
+until_none "a guarded guest passes duplicate address detection" ip -n a -6 address show tentative
 check "its packets and fragments arrive" \
     "$(pings a 10.1.0.12 -s 4000) $(pings a fd00:1::12 -s 4000) $(pings w fe80::ff:fe00:11%eth0)" "yes yes yes"
 check_none "nothing that it sent was dropped" drops a 'to_entries[] | select(.value > 0)'
@@ -84,13 +86,13 @@ check "a restart keeps the rules and their counters" "$(drops a .server)" "$coun
 for damage in 'delete element bridge kar guard_ports { "a" }' 'add element bridge kar guard_ipv4 { "a" . 10.1.0.12 }' \
     'insert rule bridge kar guard accept' 'delete table bridge kar' 'flush ruleset'; do
     on n1 nft "$damage"
-    soon "repaired: nft $damage" differs "$before" rules
+    until_is "repaired: nft $damage" "$before" rules
 done
 check_none "nft can read its own listing of the rules" on n1 sh -c '{ echo flush ruleset && nft list ruleset; } | nft -c -f -'
 check_none "the guard holds again" guarded yes
 
 must 1 port create late --switch lan --type existing --guest-mac 02:00:00:00:00:15 --address 10.1.0.15 --no-wait
-soon "a port is guarded before its interface exists" lacks '"late"' on n1 nft list set bridge kar guard_ports
+until_none "a port is guarded before its interface exists" lacks '"late"' on n1 nft list set bridge kar guard_ports
 kill -STOP "${node_pid[1]}"
 ip netns add late && ip -n n1 link add late up master lan type veth peer name eth0 netns late && ip -n late link set eth0 up
 check_none "so its hypervisor can attach it without kard" probes "watch w
@@ -131,7 +133,7 @@ for damage in "tc qdisc delete dev a root" "tc qdisc delete dev a clsact" "tc fi
     "ip link delete ${before##* }"; do
     # shellcheck disable=SC2086
     on n1 $damage
-    soon "repaired: $damage" differs "$before" qdiscs
+    until_is "repaired: $damage" "$before" qdiscs
 done
 
 # --- mirror --------------------------------------------------------------------------------------

@@ -6,6 +6,8 @@
 #      QEMU pve1 ── tap100i0 ── fwbr100i0 ── fwpr100p0 ── lan
 #      a namespace ── veth101i0 ── fwbr101i0 ── fwpr101p0 ┘
 #      QEMU web2 ── vm1 (vhost-user) ── fast ── app (memif) ── karvale-ping
+#
+# test: netns 15s 15%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/vale.sh"
@@ -16,12 +18,11 @@ qemu() { qemu-system-x86_64 -nodefaults -display none -S -machine none -name "$@
 tap() { echo "tap,id=n,ifname=$1,script=no,downscript=no"; }
 warning() { karctl "$1" delete "$2" </dev/null; }
 names_check() { ask '.checks[] | select(.name == "guests: names") | "\(.result): \(.why) \(.fix)"' doctor; }
-soon() { until_none 120 "$1" lacks "${@:2}"; }
 serve() { # what socat runs for each connection
     rm -f "$socket"
     socat "UNIX-LISTEN:$socket,fork" "$1" 2>>"$LAB_DIR/kard-helper.log" &
     server=$!
-    until_none 120 "the socket is there" test -S "$socket"
+    until_none "the socket is there" test -S "$socket"
 }
 
 kard_start
@@ -56,22 +57,22 @@ container="ping $!"
 app="karvale-ping $!"
 
 all_are_named() { # how
-    soon "$1: a TAP's VM" "VM web1 (vnet0)" warning switch lan
-    soon "$1: a VM behind a firewall bridge" "VM pve1 (fwpr100p0)" warning switch lan
-    soon "$1: a container behind one" "container $container (fwpr101p0)" warning switch lan
-    soon "$1: a vhost-user guest" web2 warning vale fast
-    soon "$1: a memif client" "$app" warning vale fast
-    soon "$1: the MAC table" "$container" ask '.macs[] | select(.mac == "02:00:00:00:01:01").guest' switch macs lan
-    soon "$1: why finds a VM on a TAP" vnet0 karctl why web1
-    soon "$1: and one on vhost-user" vm1 karctl why web2
-    soon "$1: doctor" ok: names_check
+    until_none "$1: a TAP's VM" lacks "VM web1 (vnet0)" warning switch lan
+    until_none "$1: a VM behind a firewall bridge" lacks "VM pve1 (fwpr100p0)" warning switch lan
+    until_none "$1: a container behind one" lacks "container $container (fwpr101p0)" warning switch lan
+    until_none "$1: a vhost-user guest" lacks web2 warning vale fast
+    until_none "$1: a memif client" lacks "$app" warning vale fast
+    until_none "$1: the MAC table" lacks "$container" ask '.macs[] | select(.mac == "02:00:00:00:01:01").guest' switch macs lan
+    until_none "$1: why finds a VM on a TAP" lacks vnet0 karctl why web1
+    until_none "$1: and one on vhost-user" lacks vm1 karctl why web2
+    until_none "$1: doctor" lacks ok: names_check
 }
 all_are_named "as root"
 
 kard_stop
 program=$KARD
 KARD=setpriv kard_start --inh-caps -sys_ptrace --bounding-set -sys_ptrace "$program"
-soon "without the helper a warning names the interface" vnet0 warning switch lan
+until_none "without the helper a warning names the interface" lacks vnet0 warning switch lan
 check_none "and no guest" found web1 <<<"$(warning switch lan 2>&1)"
 check_has "doctor says how to start it" "$(names_check)" "systemctl enable --now kard-helper-guests.socket"
 
@@ -80,21 +81,21 @@ read -r _
 printf '%s\n' '{"result":{"taps":[{"link":"vnet0","name":"a\u001b[2J"},7,{"link":"tap100i0","name":"valid"}],"processes":1}}'
 END
 serve "EXEC:sh $LAB_DIR/faulty"
-soon "a faulty helper's valid name counts" "VM valid (fwpr100p0)" warning switch lan
+until_none "a faulty helper's valid name counts" lacks "VM valid (fwpr100p0)" warning switch lan
 check_none "one with a control character does not" found "(vnet0)" <<<"$(warning switch lan 2>&1)"
 kill "$server" && wait "$server"
 
 serve "EXEC:$KARD-helper --read-only,nofork"
 check_has "the read-only helper refuses other verbs" "$(socat -t 120 - "UNIX:$socket" <<<"dns")" '"code":"denied"'
 kill -STOP "$server"
-soon "doctor reports a hung helper" "warn: kard-helper did not answer in time" names_check
-soon "and changes are still checked" vnet0 warning switch lan
+until_none "doctor reports a hung helper" lacks "warn: kard-helper did not answer in time" names_check
+until_none "and changes are still checked" lacks vnet0 warning switch lan
 kill -CONT "$server"
 all_are_named "through the socket"
 
 kill "$web1" && wait "$web1"
 qemu $'new\e[2J' -netdev "$(tap vnet0)"
-soon "the next guest of a TAP replaces the name, which stays text" "VM new?[2J (vnet0)" warning switch lan
+until_none "the next guest of a TAP replaces the name, which stays text" lacks "VM new?[2J (vnet0)" warning switch lan
 kard_stop
 check "kard ends cleanly" $? 0
 lab_end

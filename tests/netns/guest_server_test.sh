@@ -4,11 +4,12 @@
 #     a, b, stranger ── red  10.1.0.1/24, fd00:1::1/64 ─┐
 #                                                       ├─ kard-guest ── far  203.0.113.53: dnsmasq
 #                  x ── blue 10.1.0.1/24               ─┘                     203.0.113.54: a forger
+#
+# test: netns 20s 15%
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/lib.sh"
 . "$here/guests.sh"
 
-soon() { until_none 120 "$@"; }
 id_of() { printf '%032x' "$1"; }
 control() { "${KARD%/*}/../tests/netns/guest_control" "$KARD_ROOT"; }
 segment() { # bridge, number, further members
@@ -85,22 +86,22 @@ check_has "asking for a neighbour's address gets its own" "$(lease a -r 10.1.0.1
 check "a guest without a port gets none" "$(lease stranger -t 2 -T 1)" "leasefail /       "
 nsenter --net=/run/netns/x -- busybox udhcpc -i eth0 -f -T 2 -s "$LAB_DIR/script" >"$LAB_DIR/x.log" 2>&1 &
 client=$!
-soon "a client that stays" lacks "bound 10.1.0.21" cat "$LAB_DIR/x.log"
+until_none "a client that stays" lacks "bound 10.1.0.21" cat "$LAB_DIR/x.log"
 kill -USR1 $client
-soon "renews" lacks "renew 10.1.0.21" cat "$LAB_DIR/x.log"
+until_none "renews" lacks "renew 10.1.0.21" cat "$LAB_DIR/x.log"
 port a 21 2 10.1.0.22 | control >/dev/null
 kill -USR1 $client
-soon "and is refused the port's former address" lacks "received DHCP NAK" cat "$LAB_DIR/x.log"
-soon "then it gets the new one" lacks "bound 10.1.0.22" cat "$LAB_DIR/x.log"
+until_none "and is refused the port's former address" lacks "received DHCP NAK" cat "$LAB_DIR/x.log"
+until_none "then it gets the new one" lacks "bound 10.1.0.22" cat "$LAB_DIR/x.log"
 kill $client
 
 # --- router advertisements ---
-soon "SLAAC by an unsolicited advertisement" lacks "fd00:1::ff:fe00:11/64" ip -n a address
+until_none "SLAAC by an unsolicited advertisement" lacks "fd00:1::ff:fe00:11/64" ip -n a address
 check_has "with a default route" "$(ip -n a -6 route show default)" "via fe80::1 dev eth0 proto ra"
 check "and the MTU" "$(on a cat /proc/sys/net/ipv6/conf/eth0/mtu)" 1400
 nft -f - <<<'table ip6 t { chain c { type filter hook output priority 0; ip6 daddr ff02::1 drop; }; }' || exit 1
 guest b red 12
-soon "SLAAC by a solicited one" lacks "fd00:1::ff:fe00:12/64" ip -n b address
+until_none "SLAAC by a solicited one" lacks "fd00:1::ff:fe00:12/64" ip -n b address
 nft delete table ip6 t
 lease b >/dev/null
 
@@ -120,7 +121,7 @@ check_has "the C library resolves a short name" \
     "10.1.0.12       STREAM b.red.internal"
 
 # --- other names ---
-soon "are relayed" lacks "NOERROR 192.0.2.9" dns a example.org
+until_none "are relayed" lacks "NOERROR 192.0.2.9" dns a example.org
 check "over TCP" "$(dns a -t example.org)" "NOERROR 192.0.2.9"
 check "a long answer is truncated over UDP" "$(dns a -b 4096 -u long.example.org TXT | cut -c1-17)" "NOERROR truncated"
 check "and whole over TCP" "$(dns a -t long.example.org TXT)" "NOERROR \"$long\""
@@ -137,11 +138,11 @@ red '"upstream":["203.0.113.53"],"upstream_is_hosts":false' | control >/dev/null
 check_has "a router's own server is asked for private addresses" "$(dns a -x 192.168.0.7)" "NOERROR host.local."
 
 red '"upstream":["203.0.113.56","203.0.113.55","203.0.113.53"]' | control >/dev/null
-soon "a silent server is followed by the next" lacks "NOERROR 192.0.2.9" dns a example.org
+until_none "a silent server is followed by the next" lacks "NOERROR 192.0.2.9" dns a example.org
 red '"upstream":["203.0.113.55"]' | control >/dev/null
 check "when all fail" "$(dns a -t example.org)" SERVFAIL
 red '"upstream":["203.0.113.54"]' | control >/dev/null
-soon "the forger answers" lacks NOERROR dns a example.org
+until_none "the forger answers" lacks NOERROR dns a example.org
 check "its forged replies are ignored" "$(for _ in 1 2 3 4; do dns a example.org && echo; done | sort -u)" "NOERROR 192.0.2.77"
 check "ports and ids vary" "$(awk '{ ports += !p[$1]++; ids += !i[$2]++ } END { print (ports > 2 && ids > 2) }' "$LAB_DIR/forger.log")" 1
 
@@ -165,10 +166,10 @@ ip link set x-port master blue
 check "a recreated bridge needs new sockets" "$(table | control | gojq -r '.needs[]')" "$(id_of 2)"
 check_has "and is served" "$(lease x)" "bound 10.1.0.21/24"
 echo '{"op":"commit"}' | control >/dev/null
-soon "a deleted segment withdraws its default route" ip -n a -6 route show default
+until_none "a deleted segment withdraws its default route" ip -n a -6 route show default
 check_none "and closes its sockets" ss -Hlntuw
 socat -u UDP4-RECV:67 /dev/null &
-soon "another DHCP server runs" lacks :67 ss -Hlnu
+until_none "another DHCP server runs" lacks :67 ss -Hlnu
 check_has "is named as the obstacle" "$(red | control 2>&1)" "cannot serve DHCP on overlay red: another program listens on port 67"
 
 kill "$guest_service_pid"

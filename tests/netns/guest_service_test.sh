@@ -4,14 +4,15 @@
 #     a, b ── web  (router red, exit: host) ─┐
 #                                            ├─ n1 ── far: dnsmasq
 #        x ── shop (router blue, no exit)   ─┘
+#
+# test: netns 1s 15%
+# test.vm: kernel 60s 100%
+# needs: vrf
 . "$(dirname "$0")/tenant_lib.sh"
-if ! tenant_kernel_has_vrf; then
-    echo "skipped: this kernel has no VRF"
-    exit 77
-fi
+section "DHCP and DNS behind a router" vrf || lab_end_skipped
 
-answer() { soon "$1" differs "$2" resolve "${@:3}"; } # what, expected, arguments of resolve
-router_is() { soon "$1" lacks "$2" node 1 router show red; }
+answer() { until_is "$1" "$2" resolve "${@:3}"; } # what, expected, arguments of resolve
+router_is() { until_none "$1" lacks "$2" node 1 router show red; }
 
 tenant_cluster 1
 nsenter --net=/run/netns/far -- dnsmasq -d -C /dev/null -z -a 203.0.113.254 --no-resolv --no-hosts \
@@ -30,16 +31,16 @@ check "leases in both VRFs" "$(tenant_lease a), $(tenant_lease x)" \
     "10.1.0.11/24 10.1.0.1 10.1.0.1, 10.1.0.21/24 10.1.0.1 10.1.0.1"
 [ "$lab_failed" = 0 ] || lab_end # all that follows would wait in vain
 check "with the overlay's MTU" "$(ip -n a -j link show eth0 | gojq '.[0].mtu')" 1450
-soon "SLAAC" lacks fd00:1::ff:fe00:11/64 ip -n a address
-soon "and a default route" lacks "via fe80::1 dev eth0 proto ra" ip -n a -6 route
+until_none "SLAAC" lacks fd00:1::ff:fe00:11/64 ip -n a address
+until_none "and a default route" lacks "via fe80::1 dev eth0 proto ra" ip -n a -6 route
 answer "a name" 10.1.0.11 a 10.1.0.1 a.red.internal
 answer "over IPv6" fd00:1::ff:fe00:11 a fd00:1::1 a.red.internal aaaa
 answer "the other tenant's own" 10.1.0.21 x 10.1.0.1 x.blue.internal
 for server in 10.1.0.1 fd00:1::1; do
-    soon "over TCP to $server" lacks 10.1.0.11 on a drill -c /dev/null -Qt @$server a.red.internal
+    until_none "over TCP to $server" lacks 10.1.0.11 on a drill -c /dev/null -Qt @$server a.red.internal
 done
 answer "an outside name, by the host's server" 192.0.2.99 a 10.1.0.1 example.org
-soon "not without an exit" lacks REFUSED on x busybox nslookup -type=a example.org 10.1.0.1
+until_none "not without an exit" lacks REFUSED on x busybox nslookup -type=a example.org 10.1.0.1
 must 1 port create b --switch web --address 10.1.0.12
 answer "a new port" 10.1.0.12 a 10.1.0.1 b.red.internal
 
@@ -55,7 +56,7 @@ router_is "without kard-guest the router is degraded" "systemctl start kard-gues
 check_has "doctor says so" "$(node 1 doctor)" "guests on n1 get no DHCP"
 tenant_guest_service 1
 answer "a new kard-guest gets table and sockets" 10.1.0.12 a 10.1.0.1 b.red.internal
-soon "metrics" lacks 'kar_guest_service_up 1' node 1 metrics
+until_none "metrics" lacks 'kar_guest_service_up 1' node 1 metrics
 
 ip -n n1 link delete web
 check "a recreated bridge is served" "$(tenant_lease a)" "10.1.0.11/24 10.1.0.1 10.1.0.1"
@@ -68,5 +69,5 @@ answer "a name from the router's own server" 192.0.2.98 a 10.1.0.1 example.net
 
 must 1 port delete a b x
 must 1 overlay delete shop web
-soon "the sockets go with the last overlay" on n1 ss -Hlntu 'sport = :53 or sport = :67'
+until_none "the sockets go with the last overlay" on n1 ss -Hlntu 'sport = :53 or sport = :67'
 lab_end

@@ -71,9 +71,5 @@ END
 # For a new WireGuard peer. Handshakes that cross are both discarded and repeated 5 s later, and those of
 # nodes on one kernel can cross several times.
 reaches_patiently() { # namespace, address
-    local until=$((SECONDS + 120))
-    until [ "$(reaches "$@")" = yes ]; do
-        [ $SECONDS -lt $until ] || { echo no && return; }
-    done
-    echo yes
+    wait_until prints yes reaches "$@" && echo yes || echo no
 }

@@ -5,6 +5,8 @@
 #      n1 ── eth0 ─┐             eth1 ─┐
 #      n2 ── eth0 ─┼─ gossip     eth1 ─┼─ fabric, 198.51.100.N/24, carries the tunnels
 #      n3 ── eth0 ─┘             eth1 ─┘     gateway 198.51.100.254
+#
+# test: netns 50s 15%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -17,15 +19,6 @@ seen() { # kind, name, node
 }
 says() { node 1 overlay show "$1" -o json | gojq -r ".status.$2.reason | .why + \": \" + .fix"; }
 
-# Within 5 s, and what it takes an emulated or busy machine.
-becomes() { # what, expected, command…
-    local what=$1 want=$2 is="" began=${EPOCHREALTIME/./} until=$((SECONDS + 20)) ms
-    shift 2
-    while is=$("$@"); [ "$is" != "$want" ] && [ $SECONDS -lt $until ]; do sleep 0.1; done
-    ms=$(((${EPOCHREALTIME/./} - began) / 1000))
-    check "$what" "$is" "$want"
-    [ $ms -lt 5000 ] || echo "note: \"$what\" took $ms ms"
-}
 stays() { # seconds, what, expected, command…
     local what=$2 want=$3 is="" until=$((SECONDS + $1))
     shift 3
@@ -53,32 +46,27 @@ stays 6 "a tunnel that works is active" "active" seen overlay blue n2
 
 # --- a firewall: pings pass, the tunnel's port does not --------------------------------------------
 drop() { nsenter --net=/run/netns/n3 nft -f - <<<"table inet t { chain c { type filter hook input priority 0; udp dport 4789 drop; }; }"; }
-if drop 2>/dev/null; then
-    nsenter --net=/run/netns/n3 nft delete table inet t
-    drop
-    becomes "a firewall that drops the tunnel's port is noticed where nothing comes" \
-        "no-connectivity: n2 (198.51.100.2): no tunnel packets arrive" seen overlay blue n3
-    check_has "and the reason names the port" "$(says blue n3)" "UDP port 4789"
-    becomes "and at the other end" \
-        "no-connectivity: n3 (198.51.100.3): does not receive this node's tunnel packets" seen overlay blue n2
-    becomes "a mesh that has lost one of two ends is degraded" \
-        "degraded: n3 (198.51.100.3): does not receive this node's tunnel packets" seen overlay mesh n1
-    node 3 status >"$LAB_DIR/out"
-    check "status ends with 1" $? 1
+drop || exit 1
+until_is "a firewall that drops the tunnel's port is noticed where nothing comes" \
+    "no-connectivity: n2 (198.51.100.2): no tunnel packets arrive" seen overlay blue n3
+check_has "and the reason names the port" "$(says blue n3)" "UDP port 4789"
+until_is "and at the other end" \
+    "no-connectivity: n3 (198.51.100.3): does not receive this node's tunnel packets" seen overlay blue n2
+until_is "a mesh that has lost one of two ends is degraded" \
+    "degraded: n3 (198.51.100.3): does not receive this node's tunnel packets" seen overlay mesh n1
+node 3 status >"$LAB_DIR/out"
+check "status ends with 1" $? 1
 check_has "doctor names it, too" "$(node 3 doctor)" "no tunnel packets arrive"
-        nsenter --net=/run/netns/n3 nft delete table inet t
-    becomes "it works again without the firewall" "active" seen overlay blue n3
-    becomes "for both" "active" seen overlay blue n2
-else
-    skip "a firewall that drops the tunnel's port" "no nf_tables here"
-fi
+nsenter --net=/run/netns/n3 nft delete table inet t
+until_is "it works again without the firewall" "active" seen overlay blue n3
+until_is "for both" "active" seen overlay blue n2
 
 # --- a cut wire ------------------------------------------------------------------------------------
 ip link set eth1-3 down
-becomes "a cut wire is noticed" "no-connectivity: n3 (198.51.100.3): no answer through eth1" seen overlay blue n2
-becomes "the cut end names its NIC" "no-connectivity: eth1 has no link on n3" seen overlay blue n3
+until_is "a cut wire is noticed" "no-connectivity: n3 (198.51.100.3): no answer through eth1" seen overlay blue n2
+until_is "the cut end names its NIC" "no-connectivity: eth1 has no link on n3" seen overlay blue n3
 ip link set eth1-3 up
-becomes "it is whole again" "active" seen overlay blue n2
+until_is "it is whole again" "active" seen overlay blue n2
 
 # --- an agent that is away: its host's network runs on ---------------------------------------------
 node_kill 3 2>/dev/null
@@ -91,17 +79,17 @@ stays 5 "and does when it is back" "active" seen overlay blue n2
 # --- gateways --------------------------------------------------------------------------------------
 check "a gateway that answers" "$(seen nic eth1 n1)" "active"
 ip addr del 198.51.100.254/24 dev eth1
-becomes "a gateway that is away" "no-connectivity: gateway 198.51.100.254 does not answer through eth1" seen nic eth1 n1
+until_is "a gateway that is away" "no-connectivity: gateway 198.51.100.254 does not answer through eth1" seen nic eth1 n1
 ip addr add 198.51.100.254/24 dev eth1
-becomes "a gateway that is back" "active" seen nic eth1 n1
+until_is "a gateway that is back" "active" seen nic eth1 n1
 
 # --- an address that another host has --------------------------------------------------------------
 ip -6 addr add fd00:1::99/64 dev eth1 nodad
 node 1 nic set eth1 --node n1 --address 198.51.100.1/24,fd00:1::99/64 --yes >/dev/null
-becomes "a duplicate address" "degraded: another host on eth1 also has the address fd00:1::99" seen nic eth1 n1
+until_is "a duplicate address" "degraded: another host on eth1 also has the address fd00:1::99" seen nic eth1 n1
 ip -6 addr del fd00:1::99/64 dev eth1
 ip -n n1 -6 addr del fd00:1::99/64 dev eth1
-becomes "the fix that is offered works" "active" seen nic eth1 n1
+until_is "the fix that is offered works" "active" seen nic eth1 n1
 
 # --- a tunnel between loopback addresses, which routes lead to -------------------------------------
 for i in 1 2; do
@@ -120,7 +108,7 @@ check "it carries frames" $? 0
 check "its MTU is that of the way" "$(ip -n n1 -j link show routed | gojq '.[0].mtu')" 1350
 stays 5 "and it is active" "active" seen overlay routed n1
 ip -n n2 link set eth1 down
-becomes "until the way is gone" "no-connectivity: n2 (203.0.113.2): no answer through lo" seen overlay routed n1
+until_is "until the way is gone" "no-connectivity: n2 (203.0.113.2): no answer through lo" seen overlay routed n1
 
 nodes_stop
 check_none "no log has a fault" nodes_log_faults

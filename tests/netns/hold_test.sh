@@ -5,6 +5,8 @@
 #      n1 ── eth0 ─┐             eth1 ─┐
 #      n2 ── eth0 ─┼─ gossip     eth1 ─┼─ fabric, 198.51.100.N/24, carries the tunnel
 #      n3 ── eth0 ─┘             eth1 ─┘     and eth2, one more wire
+#
+# test: netns 30s 15%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -23,12 +25,6 @@ tunnel_of() { # node
 }
 state_of() { node "$1" overlay show "$2" -o json 2>/dev/null | gojq -r ".status.n$1.state"; }
 says() { node "$1" overlay show "$2" -o json | gojq -r ".status.n$1.reason | .what + \": \" + (.why // \"\") + \": \" + (.fix // \"\")"; }
-until_is() { # what, expected, command…: within 30 s
-    local what=$1 want=$2 is="" until=$((SECONDS + 30))
-    shift 2
-    while is=$("$@"); [ "$is" != "$want" ] && [ $SECONDS -lt $until ]; do sleep 0.05; done
-    check "$what" "$is" "$want"
-}
 whole() { echo "device up, bridge $1, to 198.51.100.$2"; }
 tunnel_ask() { # node, name
     node "$1" apply --yes -f - >"$LAB_DIR/out" 2>&1 \
@@ -81,8 +77,8 @@ node_reboot 3
 until_is "n3 has its end, too" "$(whole blue 2)" tunnel_of 3
 nodes_settle 30 || check "the cluster is at rest" "$nodes_lack" ""
 node 1 overlay delete blue --yes >/dev/null
-until_none 30 "it is deleted on n2" tunnel_of 2
-until_none 30 "and on n3" tunnel_of 3
+until_none "it is deleted on n2" tunnel_of 2
+until_none "and on n3" tunnel_of 3
 
 # --- neither ------------------------------------------------------------------------------------
 # n1 hears both and both judge the change well, but neither learns that the other holds it.

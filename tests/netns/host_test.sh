@@ -4,16 +4,13 @@
 #
 #      eth1 ---- eth1-far        a foreign interface; in the end a DHCP server is behind it
 #      lan (switch) --- tap7 (port)
+#
+# test: netns 10s 25%
 here=$(dirname "$0")
 . "$here/lib.sh"
+patience=20 # no timer may wake the agent meanwhile; nor does a wait ask karctl, which would
 
 lab_nics eth1
-until_is() { # what, expected, command…: within 20 s; never karctl, whose question would wake the agent
-    local what=$1 want=$2 until=$((SECONDS + 20))
-    shift 2
-    until [ "$("$@" 2>/dev/null)" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.05; done
-    check "$what" "$("$@" 2>/dev/null)" "$want"
-}
 master() { ip -j link show dev "$1" | gojq -r '.[0].master'; }
 
 export KAR_POINT=$LAB_DIR/point
@@ -61,9 +58,9 @@ ip route add 10.99.0.0/16 via 10.8.0.254 dev eth1
 theirs=$(ip route show 10.99.0.0/16)
 kard_start
 until_is "the address is there" 10.8.0.1 sh -c "ip -j -4 addr show dev eth1 | gojq -r '.[0].addr_info[0].local'"
-until kard_settled; do sleep 0.1; done
+wait_until kard_settled
 check "the route of another program is as it was" "$(ip route show 10.99.0.0/16)" "$theirs"
-grep -q 'plan-applied: dies here' "$LAB_DIR/kard.log" || skip "a plan that is cut off" "this kard was built without points"
+check_has "the plan was cut off (the presets dev and asan)" "$(<"$LAB_DIR/kard.log")" 'plan-applied: dies here'
 karctl nic delete eth1 --yes >/dev/null 2>&1
 
 # --- a DHCP client with the rights of the package's unit --------------------------------------------
@@ -72,7 +69,7 @@ karctl nic delete eth1 --yes >/dev/null 2>&1
 rights=$(sed -n 's/^AmbientCapabilities=//p' "$lab_source/packaging/kard.service" |
     sed 's/CAP_/+/g; s/ /,/g' | tr '[:upper:]' '[:lower:]')
 user=(setpriv --reuid 65534 --regid 65534 --clear-groups --no-new-privs --inh-caps "$rights" --ambient-caps "$rights")
-if "${user[@]}" true 2>/dev/null; then
+if section_if "a DHCP client with the rights of the unit" root "${user[@]}" true; then
     ip netns add dhcp && ip link set eth1-far netns dhcp && ip -n dhcp link set eth1-far up &&
         ip -n dhcp addr add 10.7.0.254/24 dev eth1-far
     touch "$LAB_DIR/leases"
@@ -90,7 +87,5 @@ if "${user[@]}" true 2>/dev/null; then
     kill -USR1 $client # renew now, not in some days
     until_is "and renews it ($(tail -n 1 "$LAB_DIR/udhcpc.log"))" "renew 10.7.0.50 - 10.7.0.254 864000" grep renew "$LAB_DIR/said"
     kill $client
-else
-    skip "a DHCP client with the rights of the unit" "this user cannot become another one"
 fi
 lab_end

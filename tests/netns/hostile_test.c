@@ -3,7 +3,10 @@
  *
  *   n1 founds, n2 joins; n3 tries and fails until its token is true; at the end n2 is removed.
  *
- * One life from the first test to the last: each leaves the cluster as whole as it found it. */
+ * One life from the first test to the last: each leaves the cluster as whole as it found it.
+ *
+ * test: netns 55s 50%
+ */
 #include "hostile_guest.h"
 
 #include <poll.h>

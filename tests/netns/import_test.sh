@@ -4,6 +4,9 @@
 #
 #      eth1 ── vmbr0 192.0.2.3/24, a guest's TAP          eth2 203.0.113.10 peer 198.51.100.1
 #      eth3, eth4 ── bond0 ── bond0.10 ── br-mgmt         eth5 ── trunk (VLAN filtering) ── trunk.10
+#
+# test: netns 5s 15%
+# needs: bond vlan vlan_filtering
 here=$(dirname "$0")
 . "$here/lib.sh"
 
@@ -45,7 +48,7 @@ omitted=("bridge docker0" "vxlan vx9" "the choice of 192.0.2.3/24 as primary add
     "route to 10.24.0.0/16 over vmbr0" "blackhole or unreachable route to 10.25.0.0/16 and 1 more"
     "1 route of a routing daemon")
 echo 1 >/proc/sys/net/ipv4/ip_forward
-if kernel_has bond && kernel_has vlan && kernel_has vlan_filtering; then
+if section "import of bonds and VLANs" bond vlan vlan_filtering; then
     ip -n far -batch - <<<'link add sw up type bridge forward_delay 0
 link set eth3-far master sw
 link set eth4-far master sw
@@ -72,8 +75,6 @@ vlan add dev eth5 vid 20-29
 vlan add dev trunk vid 10 self'
     targets+=(10.0.10.3 10.1.10.3) made+=(trunk br-mgmt bond0)
     omitted+=("option resend_igmp of bond bond0")
-else
-    skip "import of bonds and VLANs" "this kernel lacks bonding, 802.1Q or VLAN filtering"
 fi
 
 # What decides how packets pass, without metrics: kar's gateways have their own.
@@ -141,8 +142,7 @@ echo 0 >/proc/sys/net/ipv4/ip_forward
 for i in 1 3 4; do ip link set eth$i mtu 1500; done
 kard_start
 check "the rebuilt host works" "$(all_reached)" yes
-until=$((SECONDS + 60))
-until kard_settled || [ $SECONDS -ge $until ]; do sleep 0.2; done
+wait_until kard_settled
 network >"$LAB_DIR/rebuilt"
 check_none "and has the same network" diff "$LAB_DIR/before" "$LAB_DIR/rebuilt"
 check "and forwards again" "$(</proc/sys/net/ipv4/ip_forward)" 1

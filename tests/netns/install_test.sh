@@ -1,13 +1,11 @@
 #!/usr/bin/env bash
 # What `cmake --install` puts where: programs, settings that kard reads, and a unit that starts it.
+#
+# test: plain 5s 50%
 here=$(dirname "$0")
 . "$here/lib.sh"
 
 build=$(cd "$(dirname "$KARD")/.." && pwd)
-if [ ! -e "$build/packaging/kard.8" ]; then
-    skip "cmake --install" "this build has no manual pages"
-    lab_end
-fi
 installed() { # --prefix: below $LAB_DIR/host
     rm -rf "$LAB_DIR/host"
     DESTDIR=$LAB_DIR/host cmake --install "$build" --prefix "$1" >"$LAB_DIR/out" 2>&1 || cat "$LAB_DIR/out"

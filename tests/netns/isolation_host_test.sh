@@ -3,6 +3,9 @@
 # are repaired like any other drift.
 #
 #      guests a, b ── lan ── n1 ── eth0 192.0.2.1 ── outside 192.0.2.9
+#
+# test: netns 25s 25%
+# needs: br_netfilter
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -72,26 +75,23 @@ on a ping -c 1 -W 0.3 192.0.2.1 >/dev/null
 check "no ARP answer by way of a reserved group address" "$(counted a)" none
 check_has "and no input" "$(on n1 nft list chain inet seen input)" "packets 0 "
 advertise
-until_none 20 "a guest takes an address from an advertisement" lacks 2001:db8:7: ip -n b -6 address
+until_none "a guest takes an address from an advertisement" lacks 2001:db8:7: ip -n b -6 address
 check_none "the host does not" ip -n n1 -6 address show dev lan scope global
 check_none "nor a route" ip -n n1 -6 route show default
-[ -z "${KAR_HOST_LACKS_ONLY:-}" ] || modprobe br_netfilter # only in the VM, whose kernel is the test's own
-if [ -d /proc/sys/net/bridge ]; then
+if section "br_netfilter" br_netfilter; then
     for value in 1 0; do
         on n1 sh -c "for f in /proc/sys/net/bridge/bridge-nf-call-*; do echo $value >\$f; done"
         ip -n a neigh flush dev eth0
         check "guests reach each other with bridge-nf-call $value" "$(reaches a 10.1.0.2)" yes
         check_none "and not the host" exposure
     done
-else
-    skip "br_netfilter" "this kernel lacks it"
 fi
 
 for given in "address VERB 10.1.0.254/24 dev lan" "address VERB fe80::1/64 dev lan" "route VERB 10.1.0.0/24 dev lan"; do
     ip -n n1 -batch - <<<"${given/VERB/add}"
-    until_none 20 "present after: ip ${given/VERB/add}" is_exposed
+    until_none "present after: ip ${given/VERB/add}" is_exposed
     ip -n n1 -batch - <<<"${given/VERB/delete}"
-    until_none 20 "absent after: ip ${given/VERB/delete}" exposure
+    until_none "absent after: ip ${given/VERB/delete}" exposure
 done
 must 1 switch set lan --address 10.1.0.254/24
 check "a guest reaches an address that kar gives" "$(reaches a 10.1.0.254)" yes
@@ -109,7 +109,7 @@ END
 rules >"$LAB_DIR/rules"
 device=$(ip -n n1 -j link show type vxlan | gojq -r '.[0].ifname')
 on n1 nft flush ruleset
-until_none 20 "a flushed ruleset is restored" rules_differ
+until_none "a flushed ruleset is restored" rules_differ
 check "and reported once" "$(repairs)" "external change: remove the nftables rules of kar"
 for damage in "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" \
     "delete table arp kar" "flush chain inet kar input" "insert rule inet kar input accept" \
@@ -120,7 +120,7 @@ for damage in "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" "f
     "add element inet kar endpoints4 { 4789 . 5001 . 192.0.2.66 . eth0 comment \"$device\" }"; do
     on n1 nft "$damage"
     check "nft $damage" $? 0
-    until_none 20 "repaired: nft $damage" rules_differ
+    until_none "repaired: nft $damage" rules_differ
 done
 watch_input
 check_none "the host is still absent" exposure
@@ -139,14 +139,14 @@ check_none "the host is absent while kard is down" exposure
 on n1 nft flush chain inet kar forward
 node_start 1
 node_ready 1
-until_none 20 "damage done meanwhile is repaired at the start" rules_differ
+until_none "damage done meanwhile is repaired at the start" rules_differ
 
 node 1 node pause n1 >/dev/null
 on n1 nft 'delete table inet kar; delete table arp kar'
-until_none 20 "a paused node reports the difference" lacks "nftables rules of kar" standing
+until_none "a paused node reports the difference" lacks "nftables rules of kar" standing
 check_none "and leaves it" is_exposed
 node 1 node resume n1 >/dev/null
-until_none 20 "it is repaired when the node resumes" rules_differ
+until_none "it is repaired when the node resumes" rules_differ
 
 # --- without nft ---------------------------------------------------------------------------------
 
@@ -168,11 +168,11 @@ check_none "rules that kard cannot maintain are removed" tables
 node_kill 1 2>/dev/null
 node_start 1
 node_ready 1
-until_none 20 "the fix works" exposure
+until_none "the fix works" exposure
 check "and the warning is gone" "$(metric):$(unprotected)" "0:"
 
 check_none "everything is deleted" nodes_empty 1
-until_none 20 "the rules go with the last switch" tables
+until_none "the rules go with the last switch" tables
 
 check_none "no fault in a log" nodes_log_faults
 nodes_stop

@@ -5,6 +5,8 @@
 #      guests red1, blue1, nat ── n1 ─┬─ eth0 192.0.2.0/24 (management) ──── neighbour
 #      guest  red2 ────────────── n2 ─┤
 #                                 n3 ─┴─ eth1 198.51.100.0/24, fd00:51::/64 ─ stranger
+#
+# test: netns 30s 25%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -82,7 +84,7 @@ on n1 ip route delete 198.51.100.2
 must 1 overlay set red --unset filter
 on n1 ip route add 198.51.100.2 via 192.0.2.2
 check "stopped: outer packets leave by another interface" "$(leaks)" none
-until_none 60 "status names the route" lacks "the route to 198.51.100.2 uses eth0" node 1 status
+until_none "status names the route" lacks "the route to 198.51.100.2 uses eth0" node 1 status
 on n1 ip route delete 198.51.100.2
 check "the overlay works again" "$(reaches red1 10.1.0.2)" yes
 

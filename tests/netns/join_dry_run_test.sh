@@ -2,6 +2,8 @@
 # join --dry-run shows what the join then does, changes nothing, and tells nothing of other hosts.
 #
 #      n1 (the cluster), n2 (joins) ── eth0, 192.0.2.0/24;  eth1, 198.51.100.0/24;  eth2 of n1 only
+#
+# test: netns 10s 40%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -71,10 +73,10 @@ had=$(links)
 out=$(node 2 join "$token" --name n2 2>&1 </dev/null)
 check "without one it joins, with the same token" $? 0
 check_has "and prints the risks" "$out" "risk: on n2 it touches the management interface"
-until_none 60 "the uplink moves" lacks "master br" ip -n n2 link show eth0
+until_none "the uplink moves" lacks "master br" ip -n n2 link show eth0
 planned=$(gojq -r '.nodes[0].operations[] | select(.op == "link-create") | .text' <<<"$plan" | awk '{print $3}' | sort | xargs)
 made() { comm -13 <(echo "$had") <(links) | xargs; }
-until_none 60 "the planned links appear" lacks "$planned" made
+until_none "the planned links appear" lacks "$planned" made
 check "and no others" "$(made)" "$planned"
 check_has "a used token shows nothing" "$(must 2 leave && node 2 join "$token" --dry-run 2>&1)" "the token has already been used"
 

@@ -4,6 +4,9 @@
 #      eth1 ---- eth1-far        eth2 ---- eth2-far       foreign interfaces; nothing behind them
 #       |
 #      lan (switch) --- tap7 (port)
+#
+# test: netns,tsan 15s 45%
+# needs: vlan_filtering
 here=$(dirname "$0")
 . "$here/lib.sh"
 
@@ -14,12 +17,6 @@ kernel_snapshot >"$LAB_DIR/before"
 sock=$KARD_ROOT/run/kard/kard.sock
 
 has() { ip link show dev "$1" >/dev/null 2>&1 && echo yes || echo no; }
-until_is() { # what, expected, command…: within a minute
-    local what=$1 want=$2 until=$((SECONDS + 60))
-    shift 2
-    until [ "$("$@" 2>/dev/null)" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.02; done
-    check "$what" "$("$@" 2>/dev/null)" "$want"
-}
 net='
 kind: switch
 name: lan
@@ -68,7 +65,8 @@ check "the node's name is kard.yaml's" "$(karctl status -o json | gojq -r .node.
 
 # --- a file to the kernel ------------------------------------------------------------------------
 karctl apply -f - <<<"$net" >"$LAB_DIR/out" 2>&1
-check "apply ($(tail -1 "$LAB_DIR/out"))" $? 0
+code=$?
+check "apply ($(tail -1 "$LAB_DIR/out"))" $code 0
 check "the switch is there" "$(has lan)" yes
 check "the port is on it" "$(ip -j link show dev tap7 | gojq -r '.[0].master')" lan
 check "the uplink is on it" "$(ip -j link show dev eth1 | gojq -r '.[0].master')" lan
@@ -99,12 +97,12 @@ ip link set vb-db up master lan
 sleep 0.2
 ip link del lan
 until_is "a deleted switch comes back with them" lan sh -c "ip -j link show dev vb-db | gojq -r '.[0].master'"
-until_none 120 "the warning names the container" lacks "sleep $guest (vb-db)" karctl switch delete lan </dev/null
+until_none "the warning names the container" lacks "sleep $guest (vb-db)" karctl switch delete lan </dev/null
 kill $guest
 wait $guest 2>/dev/null
 until_is "who ends is gone" no has vb-db
 
-if kernel_has vlan_filtering; then
+if section "guests and trunks with VLAN filtering" vlan_filtering; then
     karctl switch create vf --vlan-filtering >/dev/null
     ip link add vnet8 type veth peer name far8
     ip link set vnet8 up master vf
@@ -118,15 +116,12 @@ if kernel_has vlan_filtering; then
     ip link del vnet8
     karctl port delete trunk8 --yes >/dev/null 2>&1
     karctl switch delete vf --yes >/dev/null 2>&1
-else
-    skip "guests and trunks with VLAN filtering" "this kernel lacks it"
 fi
 
 # --- a VM's name (W rows) ------------------------------------------------------------------------
-if command -v python3 >/dev/null; then
-    karctl port set tap7 --owner "" >/dev/null 2>&1
-    karctl apply -f - <<<'{kind: port, name: tap7, spec: {switch: lan}}' >/dev/null 2>&1
-    python3 -c '
+karctl port set tap7 --owner "" >/dev/null 2>&1
+karctl apply -f - <<<'{kind: port, name: tap7, spec: {switch: lan}}' >/dev/null 2>&1
+python3 -c '
 import fcntl, struct, sys, time
 f = open("/dev/net/tun", "r+b", buffering=0)
 for _ in range(100): # until kard has let go of what it just made
@@ -138,29 +133,24 @@ for _ in range(100): # until kard has let go of what it just made
         print(e, file=sys.stderr)
         time.sleep(0.2)
 time.sleep(600)' -name guest=web8,debug-threads=on >"$LAB_DIR/vm" &
-    vm=$!
-    until_is "somebody holds the TAP" held cat "$LAB_DIR/vm"
-    # Who holds what is looked up once a second at most.
-    until_is "the warning names the VM of the process" web8 \
-        sh -c "'$KARCTL' switch delete lan 2>&1 </dev/null | grep -o web8"
-    kill $vm
-    wait $vm 2>/dev/null
-else
-    skip "a VM's name by its process" "there is no python3"
-fi
+vm=$!
+until_is "somebody holds the TAP" held cat "$LAB_DIR/vm"
+# Who holds what is looked up once a second at most.
+until_is "the warning names the VM of the process" web8 \
+    sh -c "'$KARCTL' switch delete lan 2>&1 </dev/null | grep -o web8"
+kill $vm
+wait $vm 2>/dev/null
 
 # --- rights --------------------------------------------------------------------------------------
-if command -v setpriv >/dev/null && [ "$(id -u)" = 0 ] && setpriv --reuid 65534 --clear-groups true 2>/dev/null; then
+if section_if "a stranger is denied" root setpriv --reuid 65534 --clear-groups true; then
     chmod 755 "$LAB_DIR" "$KARD_ROOT" # mktemp made it ours alone
     setpriv --reuid 65534 --regid 65534 --clear-groups "$KARCTL" status >/dev/null 2>"$LAB_DIR/err"
     check "a stranger is denied" $? 7
-else
-    skip "a stranger is denied" "this user cannot become another one"
 fi
 
 # --- an ordinary user with one capability, as the package runs it ----------------------------------
 cap=(setpriv --reuid 65534 --regid 65534 --clear-groups)
-if "${cap[@]}" --inh-caps +net_admin --ambient-caps +net_admin true 2>/dev/null; then
+if section_if "an ordinary user with one capability" root "${cap[@]}" --inh-caps +net_admin --ambient-caps +net_admin true; then
     user_root=$LAB_DIR/user
     mkdir -p "$user_root" && chown 65534:65534 "$user_root"
     out=$("${cap[@]}" --inh-caps -all --bounding-set -net_admin "$KARD" --root "$user_root" 2>&1)
@@ -178,8 +168,6 @@ if "${cap[@]}" --inh-caps +net_admin --ambient-caps +net_admin true 2>/dev/null;
     kill -TERM $user_pid
     wait $user_pid
     check "and it ends well" $? 0
-else
-    skip "an ordinary user with one capability" "this user cannot become another one"
 fi
 
 # --- crash and restart ---------------------------------------------------------------------------
@@ -194,7 +182,7 @@ check "the history is there" "$(karctl history -o json | gojq -r '.[0].change')"
 kard_stop
 check "kard ends well" $? 0
 check "after SIGTERM the network stays" "$(has lan)$(has tap7)" yesyes
-check "after SIGTERM the socket is gone" "$([ -e "$sock" ] && echo there)" ""
+check_none "after SIGTERM the socket is gone" test ! -e "$sock"
 kard_start
 check "nothing was changed by the restart" "$(karctl drift -o json | gojq -c .standing)" "[]"
 

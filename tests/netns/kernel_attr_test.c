@@ -5,7 +5,11 @@
  *       |                                    |
  *      t0 (as a port)                       t0 (VLAN or VXLAN on p0)
  *
- * Kinds that this kernel lacks are skipped by name here and run in the VM. */
+ * Kinds that this kernel lacks are skipped by name here and run in the VM.
+ *
+ * test: netns 5s 30%
+ * needs: bond geneve gretap vlan vlan_filtering vrf
+ */
 #include "base/mem.h"
 #include "kernel_lab.h"
 #include "netcfg/plan/plan.h"

@@ -1,5 +1,8 @@
 /* kernel_events_test.c: the netlink adapter notices what others do on the real kernel, and its
- * cache stays what the kernel says. The host is that of kernel_nl_test.c. */
+ * cache stays what the kernel says. The host is that of kernel_nl_test.c.
+ *
+ * test: netns 20s 15%
+ */
 #include "kernel_lab.h"
 
 #include <fcntl.h>

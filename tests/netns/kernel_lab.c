@@ -7,7 +7,9 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
+#include "../unit/section.h"
 #include "base/mem.h"
+#include "netcfg/state/linkkind.h"
 
 enum { COMMAND_MAX = 512, ANSWER_MAX = 1024, SETTLE_TRIES = 50 };
 
@@ -54,23 +56,33 @@ int lab_teardown(void **state)
     return 0;
 }
 
-bool kernel_has(struct lab *l, enum kernel_feature f, const char *skipped)
+/* Its row in tests/needs. Without a row a missing feature fails the run. */
+static const char *need_of(enum kernel_feature f)
 {
-    if (f == KF_GRETAP && getenv("KAR_MAY_LOAD_GRE") == NULL &&
-        access("/sys/module/ip_gre", F_OK) != 0) {
-        print_message("skipped %s: loading ip_gre would add interfaces to the host\n", skipped);
-        return false;
-    }
-    if (kernel_feature_require(l->k->ops->features(l->k), f))
-        return true;
-    print_message("skipped %s: this kernel lacks %s\n", skipped, kernel_feature_text(f));
-    return false;
+    if (f == KF_BR_VLAN_FILTERING)
+        return "vlan_filtering";
+    if (f == KF_ADDR_PROTO || f == KF_BR_FDB_MAX)
+        return "newer_kernel";
+    for (size_t k = LINK_OTHER + 1; k < LINK_KINDS; k++)
+        if (linkkinds[k].needs == f)
+            return linkkinds[k].name;
+    return kernel_feature_text(f);
+}
+
+bool kernel_has(struct lab *l, enum kernel_feature f, const char *section)
+{
+    /* Loading ip_gre would add interfaces to the host. */
+    bool may_probe = f != KF_GRETAP || getenv("KAR_MAY_LOAD_GRE") != NULL ||
+                     access("/sys/module/ip_gre", F_OK) == 0;
+    return section_if(what("%s (%s)", section, need_of(f)), need_of(f),
+        may_probe && kernel_feature_require(l->k->ops->features(l->k), f));
 }
 
 bool tested_on_host(enum kernel_feature f)
 {
     return getenv("KAR_HOST_LACKS_ONLY") != NULL && f != KF_VLAN && f != KF_BR_VLAN_FILTERING &&
-           f != KF_GENEVE && f != KF_GRETAP && f != KF_VRF;
+           f != KF_GENEVE && f != KF_GRETAP && f != KF_VRF && f != KF_BOND && f != KF_DUMMY &&
+           f != KF_WIREGUARD && f != KF_IFB;
 }
 
 /* --- the second opinion ---------------------------------------------------- */

@@ -57,8 +57,8 @@ const struct netstate *look(struct lab *l);
 const struct netlink *seen(struct lab *l, const char *name);
 /* What the cache says must be what a kernel asked afresh says. */
 void expect_cache_true(struct lab *l);
-/* True when the kernel has it; else says so once, for the list of what was skipped. */
-bool kernel_has(struct lab *l, enum kernel_feature f, const char *skipped);
+/* Whether the kernel has it. Reports the section as run or skipped. */
+bool kernel_has(struct lab *l, enum kernel_feature f, const char *section);
 /* In the VM (KAR_HOST_LACKS_ONLY), whether the host's own kernel has it and it was tested there. */
 bool tested_on_host(enum kernel_feature f);
 

@@ -1,4 +1,7 @@
-/* kernel_lists_test.c: a list of the kernel that others disturb lacks nothing. */
+/* kernel_lists_test.c: a list of the kernel that others disturb lacks nothing.
+ *
+ * test: netns 15s 80%
+ */
 #include "kernel_lab.h"
 
 #include <signal.h>

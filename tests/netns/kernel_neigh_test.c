@@ -1,4 +1,7 @@
-/* Neighbour entries go through plan, journal and undo on a real kernel, compared with ip(8). */
+/* Neighbour entries go through plan, journal and undo on a real kernel, compared with ip(8).
+ *
+ * test: netns 1s 15%
+ */
 #include "kernel_lab.h"
 
 #define ENTRY "ip -j neigh show 10.1.0.7 dev lan"

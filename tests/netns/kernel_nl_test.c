@@ -6,7 +6,11 @@
  *    t0    v0     vx0 (VXLAN)
  *   (TAP) (veth, far end v0-far)
  *
- * Every test has a network namespace of its own. */
+ * Every test has a network namespace of its own.
+ *
+ * test: netns 5s 45%
+ * needs: vlan_filtering
+ */
 #include "kernel_lab.h"
 
 #include <errno.h>

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # lab/lab on this machine's kernel: a cluster from one command, guests, faults, labs beside each other,
 # topologies, an ordinary user, and that nothing of any of it stays.
+#
+# test: netnslong 45s 25%
 here=$(dirname "$0")
 . "$here/lib.sh"
 chmod 711 "$LAB_DIR"
@@ -16,16 +18,6 @@ on() { # node, karctl's words
 try() { # command; its exit code in $code, what it said in $said
     said=$("$@" 2>&1)
     code=$?
-}
-until_is() { # what, expected, command…: within 30 s
-    local what=$1 want=$2 is="" i
-    shift 2
-    for ((i = 0; i < 300; i++)); do
-        is=$("$@" 2>/dev/null)
-        [ "$is" = "$want" ] && break
-        sleep 0.1
-    done
-    check "$what" "$is" "$want"
 }
 members() { on "$1" node list -o json | gojq -r '[.[].member.member] | join(" ")'; }
 pings() { lab exec "$1" ping -c 3 -i 0.2 -W 1 -q "$2" >/dev/null; }
@@ -127,21 +119,15 @@ lab heal
 check "all is healed" "$(lab exec n3 cat /sys/class/net/eth1/carrier)" 1
 try lab cut n3 eth7
 check_has "there is no such link" "$said" "n3 has no link eth7"
-if command -v nft >/dev/null; then
-    lab loss n2 40%
-    got=$(received n1 192.0.2.2) # four of ten are lost on each way: about 36 of a hundred come back
-    check "some packets are lost ($got of 100 came back)" $((got > 10 && got < 65)) 1
-    lab loss n2 100
-    check "all packets are lost" "$(received n2 192.0.2.1)" 0
-    lab loss n2 0
-    check "none is lost" "$(received n1 192.0.2.2)" 100
-    try lab loss n2 much
-    check_has "how much, it asks" "$said" "lab/lab loss n2 10%"
-else
-    try lab loss n2 10%
-    check_has "loss: without nft" "$said" "scripts/install-deps"
-    skip "loss: nftables is not installed" "scripts/install-deps test installs it"
-fi
+lab loss n2 40%
+got=$(received n1 192.0.2.2) # four of ten are lost on each way: about 36 of a hundred come back
+check "some packets are lost ($got of 100 came back)" $((got > 10 && got < 65)) 1
+lab loss n2 100
+check "all packets are lost" "$(received n2 192.0.2.1)" 0
+lab loss n2 0
+check "none is lost" "$(received n1 192.0.2.2)" 100
+try lab loss n2 much
+check_has "how much, it asks" "$said" "lab/lab loss n2 10%"
 lab kill n3
 check "a killed kard is dead" $? 0
 try on n3 status
@@ -217,7 +203,7 @@ check "a lab of one" $code 0
 # Its holder dies, however: what is left is nothing that a new one minds.
 read -r holder _ <"$KAR_LAB_RUN/kar-lab-0-one/holder"
 kill -KILL "$holder"
-until_none 30 "a dead lab is not up" lab list
+until_none "a dead lab is not up" lab list
 # Two at once: one of them makes it.
 lab up --native --nodes 2 >/dev/null 2>&1 &
 other=$!
@@ -228,13 +214,11 @@ lab down
 check "nothing of it is left either" "$(world)" "$before"
 
 # --- an ordinary user ----------------------------------------------------------------------------
-if ! grep -q '^ *0 *0 *4294967295$' /proc/self/uid_map; then
-    skip "as an ordinary user" "this test runs as one already"
-elif ! setpriv --reuid nobody --regid nogroup --clear-groups unshare --user true 2>/dev/null; then
-    skip "an ordinary user's lab" "ordinary users make no namespaces here, as in a chroot"
-elif ! setpriv --reuid nobody --regid nogroup --clear-groups test -x "$KARD" -a -r "$lab_source/lab/lab"; then
-    skip "as an ordinary user" "nobody may not read $lab_source"
-else
+nobody_can_run_a_lab() {
+    grep -q '^ *0 *0 *4294967295$' /proc/self/uid_map &&
+        setpriv --reuid nobody --regid nogroup --clear-groups unshare --user test -x "$KARD" -a -r "$lab_source/lab/lab"
+}
+if section_if "an ordinary user's lab" other_user nobody_can_run_a_lab; then
     mkdir "$LAB_DIR/user" && chown nobody "$LAB_DIR/user"
     export KAR_LAB_RUN=$LAB_DIR/user
     before=$(world)

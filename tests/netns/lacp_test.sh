@@ -7,19 +7,22 @@
 #       ╠═══ pp ════════════════ n2       both ends only answer
 #       ╚═══ hfa hfp hsa hsp ══ far      the same with bonds made by `ip`
 #       ╚═══ ab ═══════════════ far      active-backup, at two ports of a bridge
+#
+# test: netns 1s 45%
+# test.vm: kernel 90s 100%
+# needs: bond
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 
 nodes_make 2
-if ! kernel_has bond; then
-    skip "LACP" "this kernel lacks bonding"
+if ! section "LACP" bond; then
     nodes_join
     out=$(node 1 bond create up0 --node n2 --members eth0 --mode 802.3ad 2>&1)
     check "asked for on another node, a bond is refused, too" $? 1
     check_has "and it says why" "$out" "this kernel lacks bonds"
     nodes_stop
-    lab_end
+    lab_end_skipped
 fi
 
 ip netns add far && ip -n far link set lo up || exit 1
@@ -82,9 +85,7 @@ so() {
                 if .linkinfo.info_slave_data.ad_partner_oper_port_state_str | index("in_sync") | not then "no partner"
                 elif .linkinfo.info_slave_data.ad_aggregator_id == $ad.aggregator then "agreed" else "apart" end)]' | sort
 }
-until=$((SECONDS + 60))
-until [ "$(told | grep -c 'agreed.*agreed')" = 8 ] || [ $SECONDS -ge $until ]; do sleep 0.5; done
-check "each of the eight agrees with its partner over both cables" "$(told | grep -c 'agreed.*agreed')" 8
+until_is "each of the eight agrees with its partner over both cables" 8 eval "told | grep -c 'agreed.*agreed'"
 check "karctl tells what the kernel says" "$(told)" "$(so)"
 
 # --- two ends that only answer --------------------------------------------------------------------------
@@ -92,21 +93,18 @@ wrong() { node 1 status -o json | gojq -r '.not_active[] | "\(.name) on \(.node)
 why="LACP needs one active side: this bond is passive, and so is bond"
 want="pp on n1: $why n2/pp on n2, which has no partner either
 pp on n2: $why n1/pp on n1, which has no partner either"
-until=$((SECONDS + 30))
-until [ "$(wrong)" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.5; done
-check "both say that one of them must be active, and nothing else is wrong" "$(wrong)" "$want"
+until_is "both say that one of them must be active, and nothing else is wrong" "$want" wrong
 churn_shown() {
     node 2 bond show n1/pp -o json | gojq -r '.live.n1.members | sort_by(.name)[] | .actor_churns, .partner_churns'
 }
 churn_counted() { ip netns exec n1 sed -n 's/.* Churned Count: //p' /proc/net/bonding/pp; }
-until=$((SECONDS + 30))
-until [ "$(churn_shown)" = "$(churn_counted)" ] || [ $SECONDS -ge $until ]; do sleep 0.5; done
-check "churn is what the kernel counts" "$((SECONDS < until)) $(churn_shown | wc -l)" "1 4"
+wait_until eval '[ "$(churn_shown)" = "$(churn_counted)" ]'
+check "churn is what the kernel counts" "$? $(churn_shown | wc -l)" "0 4"
 check_has "and a metric" "$(node 1 metrics)" 'kar_bond_lacp_churns_total{name="fa",member="fa-1",end="partner"} '
 out=$(node 2 bond set n1/fp --lacp passive --yes 2>&1)
 check "where it is known before, it is refused ($out)" $? 3
 check_has "and the other end is named" "$out" "the bond is connected to bond n2/fp on n2, which is also passive"
-for n in 1 2; do until_none 90 "n$n hears the other end by LLDP" lacks "n$((3 - n))" node $n nic show new-1; done
+for n in 1 2; do until_none "n$n hears the other end by LLDP" lacks "n$((3 - n))" node $n nic show new-1; done
 out=$(node 1 bond create new --node all --members new-1,new-2 --mode 802.3ad --lacp passive --yes 2>&1)
 check "LLDP shows it before the bonds exist ($out)" "$? $(grep -c -m 1 'which is also passive' <<<"$out")" "3 1"
 
@@ -117,26 +115,20 @@ carrying() { # name: the cable over which most came to the far end
 without_link() { # name: its members that n1 says have no link
     node 1 bond show "$1" -o json | gojq -r '.live.n1.members[] | select(.state == "no link").name'
 }
-pings=()
 for to in 1 2; do ip netns exec far ping -q -f -c 100 10.7.$to.1 >/dev/null; done
 lacp=$(carrying hfa) backup=$(carrying ab)
-for to in 1 2; do
-    ip netns exec far ping -q -i 0.1 -c 60 10.7.$to.1 >"$LAB_DIR/ping-$to" &
-    pings+=($!)
-done
-sleep 0.5
-for cable in "$lacp" "$backup"; do ip -n far link set "$cable" down; done
-sleep 1.5
-check "LACP: the cable that carried them has no link" "$(without_link hfa)" "$lacp"
-check "active-backup: the same" "$(without_link ab)" "$backup"
-for cable in "$lacp" "$backup"; do ip -n far link set "$cable" up; done
-wait "${pings[@]}"
-lost() { # ten are a second
-    local sent got
-    read -r sent got < <(sed -n 's/^\([0-9]*\) packets transmitted, \([0-9]*\) .*/\1 \2/p' "$LAB_DIR/ping-$1")
-    check "$2: at most ten of 60 pings are lost ($((sent - got)))" "$sent $((sent - got <= 10))" "60 1"
+both_answer() { # when; the pings span a second, and a busy machine only delays them
+    for to in 1 2; do
+        quietly ip netns exec far ping -c 6 -i 0.2 -W 10 10.7.$to.1
+        check "$1: 10.7.$to.1 answers" $? 0
+    done
 }
-lost 1 "LACP"
-lost 2 "active-backup"
+for cable in "$lacp" "$backup"; do ip -n far link set "$cable" down; done
+until_is "LACP: the cable that carried them has no link" "$lacp" without_link hfa
+until_is "active-backup: the same" "$backup" without_link ab
+both_answer "over the other cable"
+for cable in "$lacp" "$backup"; do ip -n far link set "$cable" up; done
+for bond in hfa ab; do until_none "$bond has both links again" without_link $bond; done
+both_answer "with both cables"
 nodes_stop
 lab_end

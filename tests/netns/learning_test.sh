@@ -6,13 +6,15 @@
 #      n1  a, d ── red ══╗ tunnels on eth1, 198.51.100.N      a, b, c, d: 10.1.0.1 to 4, fd00:1::1 to 4
 #      n2  b ───── red ══╣                                    c is on a port that a hypervisor attached
 #      n3  c ───── red ══╝
+#
+# test: netns 25s 35% local_answers move repair restart
+# test.all: netnslong 60s 50%
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"
 many_guests=$(dirname "$KARD")/../tests/netns/many_guests
-patience=${LEARNING_PATIENCE:-90}
 
 # A guest on a port that kar does not know. Its kernel announces its addresses when its link comes up.
 foreign_guest() { # node, name, MAC address, addresses…
@@ -25,12 +27,6 @@ foreign_guest() { # node, name, MAC address, addresses…
 }
 mac_of() { ip -n "$1" -j link show eth0 | gojq -r '.[0].address'; }
 tunnel_of() { ip -n "n$1" -j link show master red type vxlan | gojq -r '.[].ifname // empty'; }
-soon() { until_none "$patience" "$@"; }
-differs() { # expected, command…
-    local is
-    is=$("${@:2}" 2>&1)
-    [ "$is" = "$1" ] || echo "'$is' instead of '$1'"
-}
 # "port" or the endpoint, as the kernel of a node forwards a MAC address; "-" if it has no entry.
 location() { # node, MAC address
     bridge -n "n$1" -j fdb show br red | gojq -r --arg mac "$2" '[.[] | select(.mac == $mac)]
@@ -52,7 +48,7 @@ resolves() { # guest, address: with a new ARP request or solicitation
 ping_start() {
     nsenter --net=/run/netns/a ping -n -i 0.01 10.1.0.2 >"$LAB_DIR/pings" &
     ping_pid=$!
-    soon "the pings have begun" lacks icmp_seq cat "$LAB_DIR/pings"
+    until_none "the pings have begun" lacks icmp_seq cat "$LAB_DIR/pings"
 }
 ping_stop() { # what
     sleep 1
@@ -69,9 +65,9 @@ captured_talk() { # count
     rm -f "$LAB_DIR/talk.pcap"
     dumpcap -q -B 16 -i eth1 -f 'udp port 4789' -w "$LAB_DIR/talk.pcap" 2>"$LAB_DIR/dumpcap" &
     local pid=$!
-    soon "the capture runs" lacks File: cat "$LAB_DIR/dumpcap"
+    until_none "the capture runs" lacks File: cat "$LAB_DIR/dumpcap"
     check "all $1 guests reach the next one" "$("$many_guests" talk 0 "$1" a d b c)" "$1"
-    soon "the capture has the last frame" lacks LAST-FRAME grep -ao LAST-FRAME "$LAB_DIR/talk.pcap"
+    until_none "the capture has the last frame" lacks LAST-FRAME grep -ao LAST-FRAME "$LAB_DIR/talk.pcap"
     kill "$pid"
     wait "$pid"
     read -r arp unicast copies < <(tshark -r "$LAB_DIR/talk.pcap" -T fields -E occurrence=l -e eth.src -e eth.type 2>/dev/null |
@@ -85,7 +81,7 @@ scenario_local_answers() {
     local address
     for address in 10.1.0.2 10.1.0.3 fd00:1::2 fd00:1::3; do
         check "a silent host at $address is found" "$(resolves a "$address")" yes
-        soon "and is then known on the other nodes" differs "$(neighbour a "$address")" neighbour n1 "$address"
+        until_is "and is then known on the other nodes" "$(neighbour a "$address")" neighbour n1 "$address"
     done
     counter_start b 'arp operation request arp saddr ip 10.1.0.1'
     counter_start c 'icmpv6 type nd-neighbor-solicit ip6 saddr fd00:1::1 ip6 daddr ff02::/16'
@@ -131,8 +127,8 @@ scenario_move() {
     ip -n n2 link delete old
     check "removing its old port changes nothing" "$(reaches a 10.1.0.20)" yes
     ip -n n3 link delete new
-    soon "it is withdrawn with its port" differs - location 1 "$mac"
-    soon "and so is its IP address" differs - neighbour n2 10.1.0.20
+    until_is "it is withdrawn with its port" - location 1 "$mac"
+    until_is "and so is its IP address" - neighbour n2 10.1.0.20
 }
 
 scenario_takeover() {
@@ -146,9 +142,9 @@ scenario_takeover() {
     on c sh -c 'cd /proc/sys/net; echo 1 >ipv4/conf/eth0/arp_notify; echo 1 >ipv6/conf/eth0/ndisc_notify'
     counter_start a "ether saddr $(mac_of c) arp saddr ip 10.1.0.30 arp daddr ip 10.1.0.30"
     ip -n c link set eth0 address "$(mac_of c)" # announces all of its addresses, as VRRP does
-    soon "a guest on a third node hears the takeover" differs some counted a
+    until_is "a guest on a third node hears the takeover" some counted a
     for address in 10.1.0.30 fd00:1::30; do
-        soon "and updates its entry for $address without asking" differs "$(mac_of c)" neighbour a "$address"
+        until_is "and updates its entry for $address without asking" "$(mac_of c)" neighbour a "$address"
         check "the backup is reached at $address" "$(reaches a "$address")" yes
         ip -n c address delete "$address" dev eth0 2>/dev/null
     done
@@ -163,7 +159,7 @@ scenario_duplicate_mac() {
         nsenter --net=/run/netns/"$guest" ping -b -i 0.2 10.1.0.255 >/dev/null 2>&1 &
         pids+=($!)
     done
-    soon "status names both nodes" lacks "duplicate MAC address $mac on n2 and n3" node 1 status
+    until_none "status names both nodes" lacks "duplicate MAC address $mac on n2 and n3" node 1 status
     kill "${pids[@]}"
     wait "${pids[@]}"
     ip -n n3 link delete two
@@ -171,7 +167,7 @@ scenario_duplicate_mac() {
     ip -n one address add 10.1.0.41/24 dev eth0
     check_has "unfreezing reports it" "$(node 1 overlay unfreeze red --node n2)" "red"
     check "the remaining guest is reached" "$(reaches one 10.1.0.1)" yes
-    soon "and the fault is gone" differs "active 0" echo_of 'state 2' 'learned 3 .duplicates'
+    until_is "and the fault is gone" "active 0" echo_of 'state 2' 'learned 3 .duplicates'
     ip -n n2 link delete one
     node 1 overlay unfreeze blue >/dev/null 2>&1
     check "unfreezing an unknown overlay" $? 5
@@ -187,16 +183,16 @@ scenario_quiet() {
     check "a guest that never sends ARP is reached" "$(reaches quiet 10.1.0.1)" yes
     must 1 node pause n2 # or the ageing time is repaired
     ip -n n2 link set red type bridge ageing_time 100
-    soon "the bridge ages it out" lacks "$mac dev quiet extern_learn" external 2
+    until_none "the bridge ages it out" lacks "$mac dev quiet extern_learn" external 2
     must 1 node resume n2
     check "it is still reached" "$(reaches a 10.1.0.50)" yes
     node_kill 2 2>/dev/null
     node_start 2
     node_ready 2
-    soon "n2 has heard the others" differs 0 learned 2 .nodes_pending
+    until_is "n2 has heard the others" 0 learned 2 .nodes_pending
     check "also after a restart" "$(reaches a 10.1.0.50)" yes
     ip -n quiet link set eth0 down
-    soon "it is withdrawn when its link goes down" differs "- -" echo_of "location 1 $mac" "location 2 $mac"
+    until_is "it is withdrawn when its link goes down" "- -" echo_of "location 1 $mac" "location 2 $mac"
     ip -n n2 link delete quiet
 }
 
@@ -204,9 +200,9 @@ scenario_probes() {
     must 1 overlay set red --ageing-s 2 # recreates the tunnels
     ip -n b address add 10.1.0.60/24 dev eth0
     check "a second address is found" "$(resolves a 10.1.0.60) $(resolves a 10.1.0.2)" "yes yes"
-    soon "and advertised" differs "$(mac_of b)" neighbour n3 10.1.0.60
+    until_is "and advertised" "$(mac_of b)" neighbour n3 10.1.0.60
     ip -n b address delete 10.1.0.60/24 dev eth0
-    soon "an address that does not answer is withdrawn" differs - neighbour n3 10.1.0.60
+    until_is "an address that does not answer is withdrawn" - neighbour n3 10.1.0.60
     check "one that answers stays" "$(neighbour n3 10.1.0.2)" "$(mac_of b)"
     must 1 overlay set red --unset ageing_s
 }
@@ -219,20 +215,20 @@ scenario_repair() {
     before=$(repairs 1)
     bridge -n n1 fdb replace "$mac" dev "$tunnel" self dst 198.51.100.3 dynamic
     ip -n n1 neighbour replace 10.1.0.2 lladdr 02:00:00:00:00:66 dev red nud reachable
-    soon "changed entries are repaired" intact
+    until_none "changed entries are repaired" intact
     bridge -n n1 -batch - <<<"fdb del $mac dev $tunnel self"$'\n'"fdb del $mac dev $tunnel master"
     ip -n n1 neighbour delete 10.1.0.2 dev red
-    soon "deleted entries are restored" intact
+    until_none "deleted entries are restored" intact
     ip -n n1 link set red type bridge fdb_flush
-    soon "and a flushed table" intact
+    until_none "and a flushed table" intact
     check "none of this is drift" "$(repairs 1)" "$before"
     for device in "$tunnel" red; do
         ip -n n1 link set "$device" down
-        soon "$device comes up again" lacks ,UP ip -n n1 link show "$device"
-        soon "with its entries" intact
+        until_none "$device comes up again" lacks ,UP ip -n n1 link show "$device"
+        until_none "with its entries" intact
     done
     ip -n n1 link delete "$tunnel"
-    soon "a recreated tunnel gets them too" intact
+    until_none "a recreated tunnel gets them too" intact
     check "packets pass" "$(resolves a 10.1.0.2)" yes
 }
 
@@ -243,7 +239,7 @@ scenario_restart() {
         node_kill "$i" 2>/dev/null
         node_start "$i"
         node_ready "$i"
-        soon "n$i has heard the others" differs 0 learned "$i" .nodes_pending
+        until_is "n$i has heard the others" 0 learned "$i" .nodes_pending
     done
     ping_stop "restarts lose no ping"
     foreign_guest 2 gone 02:00:00:00:00:70 10.1.0.70/24
@@ -254,7 +250,7 @@ scenario_restart() {
     check "another replaces it while n1 is down" "$(reaches came 10.1.0.3)" yes
     node_start 1
     node_ready 1
-    soon "n1 catches up" differs "- 198.51.100.2" echo_of "location 1 02:00:00:00:00:70" "location 1 02:00:00:00:00:71"
+    until_is "n1 catches up" "- 198.51.100.2" echo_of "location 1 02:00:00:00:00:70" "location 1 02:00:00:00:00:71"
     ip -n n2 link delete came
     nodes_settle "$patience" || check "the cluster is at rest" "$nodes_lack" ""
 }
@@ -264,7 +260,7 @@ scenario_thousand() {
     before=$(node 1 metrics | grep '^kar_reconcile_operations_total')
     "$many_guests" announce 0 1000 a d b c
     thousand() { echo "$(bridge -n "n$1" fdb show br red | grep -c '^02:aa.*master') $(ip -n "n$1" neighbour show nud noarp | grep -c ' 02:aa')"; }
-    for i in 1 2 3; do soon "n$i has 1,000 guests" differs "1000 1000" thousand "$i"; done
+    for i in 1 2 3; do until_is "n$i has 1,000 guests" "1000 1000" thousand "$i"; done
     check "without any plan" "$(node 1 metrics | grep '^kar_reconcile_operations_total')" "$before"
     captured_talk 1000
     check "no ARP request is flooded" "$arp" 0
@@ -274,12 +270,12 @@ scenario_thousand() {
 scenario_port_limit() {
     foreign_guest 3 flood 02:00:00:00:00:80
     "$many_guests" announce 2000 1100 flood
-    soon "a port over its limit is a fault" lacks "too many MAC addresses on flood of n3" node 1 status
+    until_none "a port over its limit is a fault" lacks "too many MAC addresses on flood of n3" node 1 status
     advertised() { bridge -n n1 fdb show br red | grep -cE '^02:(aa:00:00:(07:[d-f]|0[89a-c])|00:00:00:00:80).* dst '; }
-    soon "and 1,024 addresses are advertised" differs 1024 advertised
+    until_is "and 1,024 addresses are advertised" 1024 advertised
     check "other guests are not affected" "$(resolves a 10.1.0.3)" yes
     ip -n n3 link delete flood
-    soon "both end with the port" differs "active 0" echo_of "state 3" advertised
+    until_is "both end with the port" "active 0" echo_of "state 3" advertised
 }
 
 # A MAC flood overruns the notifications of a stopped agent, and hides a new guest among them.
@@ -290,19 +286,19 @@ scenario_overrun() {
     foreign_guest 3 late 02:00:00:00:00:82 10.1.0.82/24
     on late ping -c 1 -W 1 10.1.0.3 >/dev/null
     kill -CONT "${node_pid[3]}"
-    soon "a guest whose notification was lost is advertised" differs 198.51.100.3 location 1 02:00:00:00:00:82
+    until_is "a guest whose notification was lost is advertised" 198.51.100.3 location 1 02:00:00:00:00:82
     ip -n n3 -batch - <<<$'link delete storm\nlink delete late'
     stormed() { bridge -n n1 fdb show br red | found -E '^02:aa:00:00:[1-f]'; }
-    soon "the flood's addresses end with their port" stormed
+    until_none "the flood's addresses end with their port" stormed
     nodes_settle "$patience" || check "the cluster is at rest" "$nodes_lack" ""
 }
 
 scenario_table_limit() {
     node 1 overlay set red --limit 3 --yes >/dev/null 2>&1 # it may be degraded by the end
-    soon "entries beyond the table's limit are a fault" lacks "rejects forwarding entries of overlay red" node 1 status
+    until_none "entries beyond the table's limit are a fault" lacks "rejects forwarding entries of overlay red" node 1 status
     check "their guests are still reached" "$(resolves a 10.1.0.2) $(resolves a 10.1.0.3)" "yes yes"
     node 1 overlay set red --unset limit --yes >/dev/null 2>&1
-    soon "which ends with the limit" differs active state 1
+    until_is "which ends with the limit" active state 1
     nodes_settle "$patience" || check "the cluster is at rest" "$nodes_lack" ""
 }
 
@@ -310,12 +306,12 @@ scenario_back_to_flooding() {
     local arp unicast copies i
     ping_start
     must 1 overlay set red --learning flood
-    for i in 1 2 3; do soon "flooding leaves no entry on n$i" external "$i"; done
+    for i in 1 2 3; do until_none "flooding leaves no entry on n$i" external "$i"; done
     check "the tunnel learns and floods" "$(tunnel_settings)" "true true true false"
     captured_talk 8
     check "the capture shows flooded ARP requests" "$arp" 16
     must 1 overlay set red --learning gossip
-    soon "gossip is back" lacks "$(mac_of b)" external 1
+    until_none "gossip is back" lacks "$(mac_of b)" external 1
     ping_stop "switching there and back loses no ping"
 }
 
@@ -346,11 +342,11 @@ scenario_node_removal() {
     mac=$(mac_of c)
     check "c is known" "$(resolves a 10.1.0.3)" yes
     node_kill 3 2>/dev/null
-    soon "n3 is unreachable" lacks "n3 is unreachable" node 1 status
+    until_none "n3 is unreachable" lacks "n3 is unreachable" node 1 status
     check "its guests are still reached" "$(resolves a 10.1.0.3)" yes
     check "and found by why" "$(node 1 why 10.1.0.3 -o json | gojq -r '"\(.node) \(.mac)"')" "n3 $mac"
     must 1 node remove n3 --force
-    soon "and are withdrawn with the node" differs "- -" echo_of "location 1 $mac" "neighbour n1 10.1.0.3"
+    until_is "and are withdrawn with the node" "- -" echo_of "location 1 $mac" "neighbour n1 10.1.0.3"
     nodes_n=2
 }
 
@@ -370,7 +366,7 @@ check_has "the plan says what changes" "$(node 1 overlay set red --learning goss
 ping_start
 must 1 overlay set red --learning gossip
 check "gossip turns learning and flooding off" "$(tunnel_settings)" "false false false true"
-soon "known guests are advertised" lacks "$(mac_of b)" external 1
+until_none "known guests are advertised" lacks "$(mac_of b)" external 1
 ping_stop "switching to gossip loses no ping"
 
 [ $# -gt 0 ] || set -- local_answers router move takeover duplicate_mac quiet probes repair restart thousand \

@@ -10,20 +10,26 @@
 #     lab_end                   # prints "N passed, N failed, N skipped" and exits
 #
 # Needs: KARD and KARCTL (paths of the binaries; ctest sets them, else the dev build is taken). KAR_KARCTL
-# takes the place of the latter, but in tests of karctl itself: an instrumented one takes long to start.
+# takes the place of the latter, except in tests of karctl itself: an instrumented one takes long to start,
+# and longer still if it looks for leaks at its end.
 
 # shellcheck shell=bash
 set -u
 export LC_ALL=C NO_COLOR=1
 lab_source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$lab_source/tests/check.sh"
+. "$lab_source/tests/netns/kernel.sh"
 KARD=${KARD:-$lab_source/build/dev/src/kard}
 KARCTL=${KAR_KARCTL:-${KARCTL:-$lab_source/build/dev/cli/karctl}}
 export KARD KARCTL
 
 if [ -z "${LAB_INSIDE:-}" ]; then
     map=""
-    [ "$(id -u)" = 0 ] || map="--map-root-user --map-auto"
+    if [ "$(id -u)" != 0 ]; then
+        map="--map-root-user --map-auto"
+        # shellcheck disable=SC2086
+        quietly unshare $map --net true || { skip "the whole test" namespaces && exit 77; }
+    fi
     # shellcheck disable=SC2086
     LAB_INSIDE=1 exec unshare $map --net --mount --pid --fork --kill-child --mount-proc -- \
         bash "$0" "$@"
@@ -36,7 +42,13 @@ LAB_DIR=$(mktemp -d "${TMPDIR:-/tmp}/kar-lab.XXXXXX")
 export KARD_ROOT=$LAB_DIR/root
 mkdir -p "$KARD_ROOT"
 kard_pid="" vale_pid=""
-trap 'rm -rf "$LAB_DIR"' EXIT
+
+# The logs go with the lab, so a test that fails shows their last lines.
+lab_remove() {
+    [[ $? = @(0|77) ]] || tail -v -n 8 "$LAB_DIR"/{kard,n?}.log 2>/dev/null
+    rm -rf "$LAB_DIR"
+}
+trap lab_remove EXIT
 
 karctl() { "$KARCTL" "$@"; }
 
@@ -47,29 +59,8 @@ lab_nics() {
     done
 }
 
-# Whether this kernel can make a link of a kind, tried on a throw-away one.
-kernel_has() { # kind: vlan, bond, dummy, …
-    case "$1" in
-    vlan)
-        ip link add kt-p type veth peer name kt-q &&
-            ip link add link kt-p name kt-v type vlan id 1 2>/dev/null
-        local r=$?
-        ip link del kt-p
-        return $r
-        ;;
-    vlan_filtering)
-        ip link add kt-x type bridge && ip link set kt-x type bridge vlan_filtering 1 2>/dev/null
-        local filtering=$?
-        ip link del kt-x
-        return $filtering
-        ;;
-    vrf) ip link add kt-x type vrf table 1 2>/dev/null && ip link del kt-x ;;
-    *) ip link add kt-x type "$1" 2>/dev/null && ip link del kt-x ;;
-    esac
-}
-
 kard_start() { # further arguments go to kard
-    # In the VM two tests share one emulated processor: their scripts are not to hold kard up in the
+    # The VM has one emulated processor: the test's scripts are not to hold kard up in the
     # middle of moving an address.
     ${KAR_HOST_LACKS_ONLY:+nice -n -15} "$KARD" "$@" >>"$LAB_DIR/kard.log" 2>&1 &
     kard_pid=$!
@@ -190,4 +181,11 @@ lab_end() {
     [ -z "$kard_pid" ] || kard_stop
     check_end
     exit
+}
+
+# Ends a test whose main section was skipped. It can still fail, but does not count as passed.
+lab_end_skipped() {
+    [ -z "$kard_pid" ] || kard_stop
+    check_end
+    exit $((lab_failed ? 1 : 77))
 }

@@ -22,12 +22,6 @@ domain_with() { # file of a domain, printed XML…
 }
 
 ask() { node "$1" "${@:3}" -o json | gojq -rc "$2"; } # node, program of gojq, arguments of karctl
-differs() { # expected, command…
-    local is
-    is=$("${@:2}" 2>&1)
-    [ "$is" = "$1" ] || echo "'$is' instead of '$1'"
-}
-becomes() { until_none 120 "$1" differs "${@:2}"; } # what, expected, command…
 
 # "NODES/NAME:OWNER:STATE" of the ports whose names begin with vm, as one node knows them.
 vm_ports() { # node

@@ -6,6 +6,10 @@
 #     libvirt_hook_test.sh [SCENARIO…]
 #
 #      n1 (the only voter)  fast, lan         n2  fast, lan ── peer, 10.1.0.1;  fast ── near, 10.2.0.1
+#
+# test: netns 15s 35% xml life
+# test.all: netnslong 55s 35%
+# packages: libvirt0
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 for package in libvirt0 libvirt-common; do # Debian 12, 13
@@ -64,7 +68,7 @@ open_tap() { # TAP, address
         nsenter --net=/run/netns/n2 socat 'SYSTEM:exec $GUEST_END,socktype=5' \
         "TUN,tun-name=$1,tun-type=tap,iff-no-pi" 2>>"$LAB_DIR/socat.log" &
     guest=$!
-    until_none 60 "the guest of $1 has its interface" lacks "$2" ip -n "$1" route
+    until_none "the guest of $1 has its interface" lacks "$2" ip -n "$1" route
 }
 close_tap() { leave "$2"; ip netns delete "$1"; } # TAP, process
 links() { ip -n n2 -j link | gojq -r '[.[].ifname | select(startswith("vm"))] | join(" ")'; }
@@ -127,10 +131,10 @@ scenario_life() {
     local source target long
     define web1 "$socket_xml" "$tap_xml"
     starts "a domain" 1
-    becomes "its ports have it as their owner" "n1/vm.1:web1:active n1/vm2:web1:active" vm_ports 1
+    until_is "its ports have it as their owner" "n1/vm.1:web1:active n1/vm2:web1:active" vm_ports 1
     connect 1 vm.1
     source=$guest
-    becomes "its QEMU's user may connect" $source holder 1 vm.1
+    until_is "its QEMU's user may connect" $source holder 1 vm.1
     local ids
     ids=$(ask 1 '[.[].rev]' port list)
     succeeds "libvirtd restarts" 1 reconnect reconnect
@@ -143,31 +147,31 @@ scenario_life() {
 
     define web1 "$socket_xml" "$tap_xml"
     succeeds "a migration" 2 migrate prepare start
-    becomes "the target has the ports too" "n1/vm.1:web1:active n1/vm2:web1:active n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 1
+    until_is "the target has the ports too" "n1/vm.1:web1:active n1/vm2:web1:active n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 1
     stops "it fails" 2
-    becomes "only the target's are removed" "n1/vm.1:web1:active n1/vm2:web1:active" vm_ports 1
+    until_is "only the target's are removed" "n1/vm.1:web1:active n1/vm2:web1:active" vm_ports 1
 
     must 1 port set vm.1 --nodes n1,n2
     succeeds "a migration with a port on both nodes" 2 migrate prepare start
     connect 2 vm.1
     target=$guest
-    becomes "the target's QEMU connects" $target holder 2 vm.1
+    until_is "the target's QEMU connects" $target holder 2 vm.1
     leave $source
     stops "the source" 1
-    becomes "only the source's share is removed" "n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 2
+    until_is "only the source's share is removed" "n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 2
     check "the guest stays connected" "$(holder 2 vm.1)" $target
 
     stops "another guest has taken the socket" 2
-    becomes "its port is kept" "n2/vm.1:web1:active" vm_ports 2
+    until_is "its port is kept" "n2/vm.1:web1:active" vm_ports 2
     leave $target
-    becomes "that guest leaves" null holder 2 vm.1
+    until_is "that guest leaves" null holder 2 vm.1
     long=$(printf 'ä%.0s' {1..40})
     define "${long}3" "$tap_xml"
     succeeds "a saved domain with a long name" 2 restore prepare start
-    becomes "the name is cut" "n2/vm.1:web1:active n2/vm2:${long:0:62}:active" vm_ports 2
+    until_is "the name is cut" "n2/vm.1:web1:active n2/vm2:${long:0:62}:active" vm_ports 2
     stops "it stops, twice" 2
     stops "it stops, twice" 2
-    becomes "the idle port of the ended domain goes too" "" vm_ports 2
+    until_is "the idle port of the ended domain goes too" "" vm_ports 2
     check_none "no record is left" records
 }
 
@@ -176,7 +180,7 @@ scenario_operator() {
     must 2 port create vm.1 --vale fast --type vhost-user
     starts "on an operator's port" 2
     connect 2 vm.1
-    becomes "it accepts QEMU's user" $guest holder 2 vm.1
+    until_is "it accepts QEMU's user" $guest holder 2 vm.1
     leave $guest
     stops "on an operator's port" 2
     check "the port stays" "$(vm_ports 2)" "n2/vm.1::active"
@@ -189,7 +193,7 @@ scenario_operator() {
     must 1 port set vm.1 --nodes n1
     starts "an operator's port on another node" 2
     stops "an operator's port on another node" 2
-    becomes "it stays there" "n1/vm.1::active" vm_ports 2
+    until_is "it stays there" "n1/vm.1::active" vm_ports 2
     must 1 port delete vm.1
 }
 
@@ -210,21 +214,21 @@ scenario_addresses() {
     starts "a guarded port" 1
     address=$(ask 1 .guest.ipv4 port show vm4)
     check_has "it has an address" "$address" 10.3.0.
-    becomes "and the domain's MAC address" "$mac $address n1" guest_of 2
+    until_is "and the domain's MAC address" "$mac $address n1" guest_of 2
     starts "a migration" 2
-    becomes "the port is on both nodes" "$mac $address n1,n2" guest_of 1
+    until_is "the port is on both nodes" "$mac $address n1,n2" guest_of 1
     stops "a migration" 1
-    becomes "and keeps its addresses" "$mac $address n2" guest_of 2
+    until_is "and keeps its addresses" "$mac $address n2" guest_of 2
     stops "a guarded port" 2
-    becomes "it is removed" "" vm_ports 2
+    until_is "it is removed" "" vm_ports 2
 
     node_kill 2
     starts "a guarded port without kard" 2
     check "it stays down" "$(ip -n n2 -j link show vm4 | gojq '.[0].flags | index("UP")')" null
     node_start 2
-    becomes "until kard has guarded it" "n2/vm4:web1:active" vm_ports 2
+    until_is "until kard has guarded it" "n2/vm4:web1:active" vm_ports 2
     stops "a guarded port without kard" 2
-    becomes "it is removed again" "" vm_ports 1
+    until_is "it is removed again" "" vm_ports 1
     must 1 overlay delete web
 }
 
@@ -249,7 +253,7 @@ scenario_mistakes() {
     KARD=$LAB_DIR/removed hook_install "$LAB_DIR/hook"
     succeeds "the package is removed" 2 prepare start reconnect release
     hook_install "$LAB_DIR/hook"
-    check "no port was created" "$(vm_ports 2)" ""
+    check_none "no port was created" vm_ports 2
 }
 
 # The rollback of the waiting change would remove both switches, so kard refuses ports on them.
@@ -261,19 +265,19 @@ scenario_busy() {
     ip -n n2 address add 10.3.0.1/24 dev host-gst && ip -n n2 link set host-gst up
     define web1 "${socket_xml/vale=\'fast\'/vale=\'new\'}" "${tap_xml/switch=\'lan\'/switch=\'br1\'}"
     starts "while a change awaits confirmation" 2
-    check "kard has refused the ports" "$(vm_ports 2)" ""
+    check_none "kard has refused the ports" vm_ports 2
     connect 2 vm.1
     socket_guest=$guest
     open_tap vm2 10.3.0.2
     check "the guest has its network" "$(reaches vm2 10.3.0.1)" yes
     node 2 confirm >/dev/null 2>&1
-    becomes "the ports follow the confirmation" "n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 2
+    until_is "the ports follow the confirmation" "n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 2
     check "the socket has kept its guest" "$(holder 2 vm.1)" $socket_guest
     check "and so has the TAP" "$(reaches vm2 10.3.0.1)" yes
     leave $socket_guest
     close_tap vm2 $guest
     stops "after the confirmation" 2
-    becomes "the ports are removed" "" vm_ports 2
+    until_is "the ports are removed" "" vm_ports 2
     check "with the socket and the TAP" "$(has_socket 2 vm.1) $(links)" "no "
     must 2 port delete host
     must 2 switch delete br1
@@ -301,7 +305,7 @@ scenario_down() {
     check "the switch keeps its MTU" "$(ip -n n2 -j link show lan | gojq '.[0].mtu')" 1400
     check "a TAP that is in no switch is down" "$(ip -n n2 -j link show vm3 | gojq '.[0].flags | index("UP")')" null
     node_start 2
-    becomes "kard catches up" "n2/vm.1:web1:active n2/vm2::active n2/vm3:web1:active" vm_ports 2
+    until_is "kard catches up" "n2/vm.1:web1:active n2/vm2::active n2/vm3:web1:active" vm_ports 2
     check "the socket has kept its guest" "$(holder 2 vm.1)" $socket_guest
     check "and so has the TAP" "$(reaches vm2 10.1.0.1)" yes
     open_tap vm3 10.2.0.2
@@ -313,9 +317,9 @@ scenario_down() {
     close_tap vm3 $guest
     stops "without kard" 2
     node_start 2
-    becomes "kard catches up again, and keeps the operator's port" "n2/vm2::active" vm_ports 2
-    becomes "with a TAP of its own" "no vm2" eval 'echo "$(has_socket 2 vm.1) $(links)"'
-    until_none 120 "no record is left" records
+    until_is "kard catches up again, and keeps the operator's port" "n2/vm2::active" vm_ports 2
+    until_is "with a TAP of its own" "no vm2" eval 'echo "$(has_socket 2 vm.1) $(links)"'
+    until_none "no record is left" records
     must 2 port delete vm2
 }
 
@@ -325,22 +329,22 @@ scenario_quorum() {
     check "there is no quorum" "$(ask 2 .status.n2.state vale show pending)" pending
     define web1 "$socket_xml" "$tap_xml"
     starts "without a quorum" 2
-    becomes "the ports exist" "n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 2
+    until_is "the ports exist" "n2/vm.1:web1:active n2/vm2:web1:active" vm_ports 2
     open_tap vm2 10.1.0.2
     check "the guest has its network" "$(reaches vm2 10.1.0.1)" yes
     close_tap vm2 $guest
     stops "without a quorum" 2
-    becomes "the ports are removed" "" vm_ports 2
+    until_is "the ports are removed" "" vm_ports 2
 
     define web1 "${socket_xml/vale=\'fast\'/vale=\'pending\'}"
     starts "on a fast switch that waits for the quorum" 2
     connect 2 vm.1
     node_start 1
-    becomes "the port follows the quorum" "n2/vm.1:web1:active" vm_ports 2
-    becomes "and has kept its guest" $guest holder 2 vm.1
+    until_is "the port follows the quorum" "n2/vm.1:web1:active" vm_ports 2
+    until_is "and has kept its guest" $guest holder 2 vm.1
     leave $guest
     stops "with a quorum" 2
-    becomes "the port is removed" "" vm_ports 2
+    until_is "the port is removed" "" vm_ports 2
 }
 
 # shellcheck disable=SC2048 # the names have no spaces

@@ -2,6 +2,9 @@
 # The link-level fields of bonds, VLANs and switches, and their MAC addresses and MTUs, with packets.
 #
 #      eth1, eth2, eth3 ──── sw 192.0.2.1/24, a bridge in the namespace far; VLANs 10, 20 and 10.30 on it
+#
+# test: netns 5s 20%
+# needs: bond vlan vlan_filtering
 here=$(dirname "$0")
 . "$here/lib.sh"
 
@@ -21,14 +24,8 @@ run() {
     out=$(karctl "$@" --yes --force 2>&1)
     check "karctl $* ($out)" $? 0
 }
-eventually() { # WHAT EXPECTED COMMAND…
-    local what=$1 want=$2 until=$((SECONDS + 40)) got
-    shift 2
-    until got=$("$@" 2>&1); [ "$got" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.2; done
-    check "$what" "$got" "$want"
-}
 pings() { ping -c 1 -W 1 "$@" >/dev/null 2>&1 && echo yes || echo no; }
-reaches() { eventually "$1" yes pings "${@:2}"; }
+reaches() { until_is "$1" yes pings "${@:2}"; }
 read -r mac1 mac2 mac3 < <(sys eth{1,2,3}/address)
 
 # --- the MAC address of a switch ---------------------------------------------------------------------
@@ -36,7 +33,7 @@ run switch create vmbr0 --uplink eth1
 generated=$(sys vmbr0/address)
 check "a switch without the host does not use the NIC's MAC address" "$([ "$generated" != "$mac1" ] && echo ok)" ok
 ip addr add 192.0.2.3/24 dev eth1
-eventually "it does when the host's address arrives later" "$mac1" sys vmbr0/address
+until_is "it does when the host's address arrives later" "$mac1" sys vmbr0/address
 reaches "the gateway" 192.0.2.1
 ip addr add 2001:db8::3/64 dev vmbr0 nodad
 reaches "and over IPv6" 2001:db8::1
@@ -45,7 +42,7 @@ neigh replace 2001:db8::3 dev sw lladdr $mac1 nud reachable"
 sleep 1.1 # Linux ignores an update within a second of the last one
 run switch set vmbr0 --mac 02:00:00:00:46:01
 known() { ip -n far -j neigh | gojq -r 'map(select(.dst | IN("192.0.2.3", "2001:db8::3")).lladdr) | join(" ")'; }
-eventually "neighbours are told the new MAC address" "02:00:00:00:46:01 02:00:00:00:46:01" known
+until_is "neighbours are told the new MAC address" "02:00:00:00:46:01 02:00:00:00:46:01" known
 check "switch.mac" "$(sys vmbr0/address)" 02:00:00:00:46:01
 run switch delete vmbr0
 ip addr flush dev eth1
@@ -53,10 +50,7 @@ run switch create vmbr0 --uplink eth2 --address 192.0.2.3/24
 check "a switch with an address of its own has the NIC's MAC address" "$(sys vmbr0/address)" "$mac2"
 run switch delete vmbr0
 
-if ! kernel_has bond || ! kernel_has vlan || ! kernel_has vlan_filtering; then
-    skip "bonds, stacked VLANs and uplink_vlans" "this kernel lacks bonding, 802.1Q or VLAN filtering"
-    lab_end
-fi
+section "bonds, stacked VLANs and uplink_vlans" bond vlan vlan_filtering || lab_end
 
 # --- MTU, primary and delays -------------------------------------------------------------------------
 ip -batch - <<<'link set eth1 mtu 9000
@@ -64,7 +58,7 @@ link set eth2 mtu 8000'
 run bond create up0 --members eth1,eth2 --primary eth2 --updelay 400 --downdelay 200 --address 192.0.2.3/24
 check "the smallest MTU of the members, the first one's MAC address" "$(sys up0/{mtu,address})" "8000 $mac1"
 check "delays and primary" "$(sys up0/bonding/{updelay,downdelay,primary})" "400 200 eth2"
-eventually "the primary is active" eth2 sys up0/bonding/active_slave
+until_is "the primary is active" eth2 sys up0/bonding/active_slave
 reaches "jumbo frames" -M "do" -s 7900 192.0.2.1
 run bond set up0 --miimon 200 --primary eth1
 check "delays do not scale with miimon" "$(sys up0/bonding/{miimon,updelay,downdelay,primary})" "200 400 200 eth1"
@@ -75,7 +69,7 @@ run bond set up0 --unset miimon --unset updelay --unset downdelay --arp-interval
 check "the ARP monitor" "$(sys up0/bonding/{miimon,arp_interval,arp_validate}) $(</sys/class/net/up0/bonding/arp_ip_target)" \
     "0 500 active 192.0.2.1 192.0.2.9"
 ip -n far link set eth1-far nomaster arp off
-eventually "it fails over" eth2 sys up0/bonding/active_slave
+until_is "it fails over" eth2 sys up0/bonding/active_slave
 reaches "over the backup" 192.0.2.1
 ip -n far link set eth1-far master sw arp on
 run bond set up0 --unset arp_interval --unset arp_ip_target --unset arp_validate --unset primary
@@ -154,5 +148,5 @@ vlan add dev eth2 vid 6-8'
 run apply -f - <<<'{kind: switch, name: br9, spec: {adopt: true, uplink: eth2, vlan_filtering: true, uplink_vlans: [7, 9]}}'
 check "an adopted bridge keeps its untagged VLANs" "$(vids eth2)" "1 5 7 9"
 check "eth3 has its MAC address" "$(sys eth3/address)" "$mac3"
-eventually "nothing is left to do" settled eval 'kard_settled && echo settled || echo "$standing"'
+until_is "nothing is left to do" settled eval 'kard_settled && echo settled || echo "$standing"'
 lab_end

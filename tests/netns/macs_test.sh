@@ -6,6 +6,9 @@
 #      n2  web1 ── red ════╣ 198.51.100.N                  lan ── eth2 ─┼─ one wire
 #      n3          red ════╝              cache, old ── lan ── eth2 ─┘
 #          alone: n2 has a switch `own` with a guest that no other node sees
+#
+# test: netns 25s 25%
+# needs: vlan_filtering
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -32,12 +35,6 @@ row() { # MAC, node, switch
         .macs[] | select(.mac == $m and .node == $n and .switch == $s)
         | [(if .from == "tunnel" then "device" else .port end), .from, .behind // "-", .guest // "-", .vlan // "-"]
         | join(" ")'
-}
-becomes() { # what, expected, command…
-    local what=$1 want=$2 is="" until=$((SECONDS + 20))
-    shift 2
-    while is=$("$@"); [ "$is" != "$want" ] && [ $SECONDS -lt $until ]; do sleep 0.2; done
-    check "$what" "$is" "$want"
 }
 broken() { # number, what: "node kind name", or "nowhere"
     node "$1" why "$2" -o json | gojq -r 'if .broken then .steps[.broken] | "\(.node) \(.kind) \(.name)" else "nowhere" end'
@@ -85,10 +82,8 @@ check "and through the uplink" $? 0
 check "a guest is behind its port" "$(row 52:54:00:00:00:02 n2 red)" "web1 port - shop -"
 check "another node has it behind the tunnel, and knows who it is" "$(row 52:54:00:00:00:02 n1 red)" "device tunnel n2 shop -"
 check "a guest on the uplink's network" "$(row 52:54:00:00:00:03 n1 lan)" "eth2 uplink - - -"
-if $filtering; then
+if section "a guest in a VLAN" vlan_filtering; then
     check "a guest in a VLAN" "$(row 52:54:00:00:00:05 n2 own)" "far port - - 20"
-else
-    skip "a guest in a VLAN" "this kernel filters none"
 fi
 ask 3 switch macs
 check "the table is shown" "$code" 0
@@ -101,7 +96,7 @@ ask 1 switch macs lan --node n3
 check "one switch on one node" "$(awk 'NR > 1 {print $2, $3}' <<<"$out" | sort -u)" "lan n3"
 # Asked one after the other: somebody may be learned in between.
 by_both_names() { diff <(node 1 switch macs n3/lan -o name | sort) <(node 1 switch macs lan --node n3 -o name | sort); }
-until_none 20 "the same as NODE/NAME" by_both_names
+until_none "the same as NODE/NAME" by_both_names
 ask 1 switch macs --limit 2
 check "as many rows as are asked for" "$(wc -l <<<"$out")" 3
 check_has "the rest is told, and how to see it" "$err" "2 of "
@@ -137,7 +132,7 @@ check_has "as a table" "$(node 1 switch show own)" "52:54:00:00:00:05"
 check_has "what it shows can be applied" "$(node 1 switch show lan -o yaml | node 1 plan -f -)" "nothing to change"
 
 # --- why -------------------------------------------------------------------------------------------
-until_none 30 "the new tunnels are probed" lacks "this path is healthy" node 1 why web1
+until_none "the new tunnels are probed" lacks "this path is healthy" node 1 why web1
 ask 1 why 52:54:00:00:00:02
 check "the way to a MAC address, from another node" "$code: $(head -n 1 <<<"$out")" "0: 52:54:00:00:00:02: learned on port web1, on n2"
 check "from its port to the wire, from there to the switch here" \
@@ -179,22 +174,22 @@ check "an unknown name" "$code: $(head -n 1 <<<"$err")" "5: error: nobody was no
 doctor_warnings() {
     node 1 doctor -o json | gojq -r '.checks[] | select(.result != "ok" and (.name | IN("disk", "limits", "netdev", "tun") | not)).what'
 }
-until_none 60 "a healthy lab's doctor has no warning, except of the machine that runs it" doctor_warnings
+until_none "a healthy lab's doctor has no warning, except of the machine that runs it" doctor_warnings
 check "a way that works" "$(broken 3 web1)" nowhere
 ip link set eth1-2 down
-becomes "a cut cable is found, not only the tunnel above it" "n2 nic eth1" broken 1 web1
+until_is "a cut cable is found, not only the tunnel above it" "n2 nic eth1" broken 1 web1
 ask 1 why web1
 check "then it ends with 1" "$code" 1
 check_has "it says where" "$out" "the path breaks at nic eth1 on n2"
 check_has "and how to mend it" "$out" "fix: "
 ip link set eth1-2 up
-becomes "it is whole again" nowhere broken 1 web1
+until_is "it is whole again" nowhere broken 1 web1
 
 ip -n g-web1 link set eth0 down
-becomes "a guest that is down" "n2 port web1" broken 3 web1
+until_is "a guest that is down" "n2 port web1" broken 3 web1
 check "also by the address that it had" "$(broken 3 10.9.0.2)" "n2 port web1"
 ip -n g-web1 link set eth0 up
-becomes "and up" nowhere broken 3 web1
+until_is "and up" nowhere broken 3 web1
 
 # n1 hears the address of n2's guest from a guest of its own, which tells nobody else.
 in_guest db1 ip link set eth0 address 52:54:00:00:00:02
@@ -212,15 +207,15 @@ check_has "are named" "$out" "is also in use on a port of"
 
 in_guest db1 ip link set eth0 address 52:54:00:00:00:01
 in_guest web1 ping -c 1 -W 1 10.9.0.77
-becomes "and when they no longer have, all is well" nowhere broken 3 52:54:00:00:00:02
+until_is "and when they no longer have, all is well" nowhere broken 3 52:54:00:00:00:02
 
 ip link del eth2-3
-becomes "an uplink that is gone" "n3 switch lan" broken 1 cache
+until_is "an uplink that is gone" "n3 switch lan" broken 1 cache
 
 node_kill 2 2>/dev/null
-becomes "a node that is away" "n2 node n2" broken 1 far
+until_is "a node that is away" "n2 node n2" broken 1 far
 cause() { node 1 "$@" -o json | gojq -r '[.causes[]? | .reason.what | select(test("n2"))] | join(";")'; }
-becomes "it is the cause for a guest elsewhere on its overlay" "n2 is unreachable" cause why db1
+until_is "it is the cause for a guest elsewhere on its overlay" "n2 is unreachable" cause why db1
 check "and once in status" "$(cause status)" "n2 is unreachable"
 check_has "which marks it" "$(node 1 status | grep '^ n2')" "at fault"
 check_has "doctor names it too" "$(node 1 doctor)" "n2 is unreachable"

@@ -2,6 +2,8 @@
 # The management interface follows the host's address, wherever another program or kar moves it.
 #
 #      n1 ── eth0 (192.0.2.1 at first), eth1, eth2
+#
+# test: netns 1s 70%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -20,7 +22,7 @@ check "a change of it is a risk" "$(risk nic set eth0 --mtu 1400)" eth0
 check "and needs --yes" "$(warned nic set eth0 --mtu 1400)" "eth0 is the management interface of n1"
 
 move eth0 eth1
-until_none 60 "node list shows the new one" lacks eth1 node 1 node list
+until_none "node list shows the new one" lacks eth1 node 1 node list
 check "it follows the address" "$(marked)" eth1
 check "so does the risk" "$(risk nic set eth1 --mtu 1400)" eth1
 check "also of a route that takes a part of its subnet" \

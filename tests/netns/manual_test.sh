@@ -3,14 +3,18 @@
 # (manual.awk says what counts as one) run in a real cluster, page by page, and must succeed. `describe`
 # has the exceptions. Other karctl commands in the text must exist with their options, and so must the
 # targets of links.
+#
+# test: netns 170s 25%
+# needs: bond dummy vlan vrf
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 shopt -s extglob
 
 # Says how to treat an example, by setting:
-#   reason    why it cannot run here; it still has to parse
-#   needs     a link type that the kernel must support; the VM suite runs these examples
+#   tested_by the script that runs it; here it only has to parse
+#   missing   the row of tests/needs that no script provides; it still has to parse
+#   needs     a link type that the kernel must support
 #   setup     commands that create the situation which the page assumes
 #   expect    a pattern for its exit status
 #   running   for a command that does not end: a command that succeeds once it works
@@ -19,15 +23,17 @@ shopt -s extglob
 describe() {
     [[ $page != docs/@(tenants|routers|firewalls).md ]] || needs=vrf
     case $command in
-    packaging/build-deb* | scripts/*) reason="it installs packages; scripts/clean-build-check runs it" ;;
-    systemctl* | install\ * | *' /run/systemd/'* | *'>/run/systemd/'*) reason="it needs systemd and the installed package" ;;
-    mdb_copy*) reason="it needs lmdb-utils and the installed package" ;;
-    ssh\ *) reason="it needs an SSH server" ;;
-    curl\ *) reason="it needs an HTTPS listener; api_token_test.sh sends such requests" ;;
-    qm\ * | pct\ *) reason="it needs Proxmox VE" ;;
-    podman\ run\ --network\ ns:*) reason="it needs Podman and an image from a registry" ;;
-    docker\ * | podman\ * | incus\ *) reason="it needs that runtime; tests/vm/containers_test.sh runs it" ;;
-    *--lost*) reason="it is accepted only after a minute without a quorum" ;;
+    packaging/build-deb* | scripts/*) tested_by=scripts/clean-build-check ;;
+    'systemctl daemon-reload' | 'systemctl restart docker') tested_by=tests/vm/containers_test.sh ;;
+    install\ *alert-secret) command=${command/-o kard/-o root} command=${command/\/etc\/kard\/} ;;
+    systemctl* | install\ * | *' /run/systemd/'* | *'>/run/systemd/'*) tested_by=tests/vm/package_test.sh ;;
+    mdb_copy*) command=${command/\/var/$LAB_DIR/n1/var} ;;
+    ssh\ *) command="ssh -G ${command#ssh } | grep '^localforward 8748 '" ;; # does not connect
+    curl\ *) tested_by=tests/netns/api_token_test.sh ;;
+    qm\ * | pct\ *) missing=proxmox ;;
+    podman\ run\ --network\ ns:*) missing=registry ;;
+    docker\ * | podman\ * | incus\ *) tested_by=tests/vm/containers_test.sh ;;
+    *--lost*) setup=lose_quorum node=n2 ;;
 
     'karctl router create'*) setup=guest_services ;;
     'karctl overlay create web --vlan fabric'*)
@@ -81,7 +87,7 @@ describe() {
         running='ip -n n1 link show vm2 | grep -q LOWER_UP'
         ;;
     karctl\ * | ip\ * | nft\ * | iptables-nft\ *) ;;
-    *) reason=unknown ;; # it might change this machine
+    *) missing=unknown ;; # it might change this machine
     esac
 }
 
@@ -134,7 +140,11 @@ lab_stop() {
 stop_node() {
     kill -TERM "${node_pid[$1]}" && wait "${node_pid[$1]}"
     unset "node_pid[$1]"
-    eventually 'node 1 node list | grep -E "^n3 +(stopped|unreachable)"'
+    wait_until eval 'node 1 node list | grep -E "^n3 +(stopped|unreachable)"'
+}
+lose_quorum() {
+    lab_start && lab_join && nodes_acceptors 3 && node_kill 1 && node_kill 3 || return
+    wait_until prints 2 eval 'node 2 node list | grep -c " unreachable"' && sleep 62 # --lost is refused for a minute
 }
 alert_hook() {
     echo 'alert_command: /bin/true' >>"$LAB_DIR/n1/etc/kard/kard.yaml"
@@ -143,14 +153,7 @@ alert_hook() {
 on() { KARD_SOCKET=$LAB_DIR/$1/run/kard/kard.sock nsenter --net="/run/netns/$1" -- bash -c "$2" </dev/null; }
 must() { node 1 "$@"; }
 new_token() { token=$(node 1 token create -o name); }
-eventually() {
-    local until=$((SECONDS + ${KAR_PATIENCE_S:-120}))
-    until eval "$1"; do
-        [ $SECONDS -lt $until ] || return 1
-        sleep 0.2
-    done
-}
-healthy() { nodes_settle "${KAR_PATIENCE_S:-120}" && eventually 'node 1 status'; }
+healthy() { nodes_settle "$patience" && wait_until eval 'node 1 status'; }
 network() {
     ! node 1 loopback show vtep || delete_all || return # the routed fabric has another overlay blue
     must apply -f net.yaml --yes --timeout 5m
@@ -168,7 +171,7 @@ guest() {
         ip -n n1 link set web-gst netns web name eth0 address 52:54:00:12:34:56 &&
         ip -n web -batch - <<<$'address add 10.9.0.11/24 dev eth0\nlink set eth0 up'
 }
-guest_sends() { eventually 'ip netns exec web ping -c 1 -W 0.1 10.9.0.1; node 1 switch macs | grep 52:54:00:12:34:56'; }
+guest_sends() { wait_until eval 'ip netns exec web ping -c 1 -W 0.1 10.9.0.1; node 1 switch macs | grep 52:54:00:12:34:56'; }
 gateway() { ip address add 192.0.2.254/24 dev eth0 && must nic set eth0 --gateway 192.0.2.254 --yes --timeout 5m; }
 spines() { # this namespace stands for both
     local spine leaf
@@ -198,7 +201,7 @@ run() { # sets $code
         KARD_SOCKET=$LAB_DIR/$node/run/kard/kard.sock nsenter --net="/run/netns/$node" -- \
             bash -c "exec $command" >"$LAB_DIR/out" 2>"$LAB_DIR/err" </dev/null &
         local pid=$!
-        eventually "! kill -0 $pid 2>/dev/null || $running" && kill -0 $pid
+        wait_until eval "! kill -0 $pid 2>/dev/null || $running" && kill -0 $pid
         code=$?
         kill -KILL $pid 2>/dev/null
         wait $pid 2>/dev/null
@@ -215,14 +218,15 @@ run() { # sets $code
 }
 
 example() { # where, node, command; fails if the rest of the page cannot work
-    local node=$2 command=${3#sudo } reason="" needs="" setup="" expect=0 running="" code
+    local node=$2 command=${3#sudo } tested_by="" missing="" needs="" setup="" expect=0 running="" code
     describe
-    if [ "$reason" = unknown ]; then
+    if [ "$missing" = unknown ]; then
         check "$1: \`describe\` says whether this may run" "$command" ""
-    elif [ -n "$reason" ] || [[ -n $needs && ${kernel[$needs]} = no ]]; then
+    elif [ -n "$tested_by$missing" ] || { [ -n "$needs" ] && ! section "$1" "$needs"; }; then
         [ -z "${KAR_HOST_LACKS_ONLY:-}" ] || return 0
         check_none "$1 parses: $command" parses
-        skip "$1: ${command:0:40}" "${reason:-this kernel lacks the link type $needs}"
+        [ -z "$tested_by" ] || check_none "$1: $tested_by exists" test -x "$lab_source/$tested_by"
+        [ -z "$missing" ] || skip "$1" "$missing"
     elif [[ -n $needs || -z ${KAR_HOST_LACKS_ONLY:-} ]]; then
         [[ $nodes_n != 0 || $setup == lab_start* ]] || setup="lab_start && lab_join && { ${setup:-:}; }"
         eval "$setup" >"$LAB_DIR/out" 2>&1 || {
@@ -264,8 +268,7 @@ broken_links() {
 }
 
 here=$lab_source/tests/netns token="" change=""
-declare -A kernel=() anchors=()
-for type in vlan bond dummy vrf; do kernel_has $type && kernel[$type]=yes || kernel[$type]=no; done
+declare -A anchors=()
 cd "$lab_source" || exit 1
 pages=("$@")
 [ $# != 0 ] || mapfile -t pages < <(printf '%s\n' README.md docs/README.md && sed -n '/^## Internals/q; s|^. \[[^]]*\](\([a-z-]*\.md\)).*|docs/\1|p' docs/README.md)
@@ -286,7 +289,7 @@ ln -s "$KARCTL" ../bin/karctl
 printf '#!/bin/sh\nexec sed -i "s/ageing_s: 300/ageing_s: 60/" "$@"\n' >../bin/editor && chmod +x ../bin/editor
 export PATH=$LAB_DIR/bin:$PATH VISUAL=$LAB_DIR/bin/editor BROWSER=true
 unset SSH_CONNECTION
-if [ "${kernel[vlan]}" = yes ]; then
+if kernel_has vlan; then
     echo '- {kind: vlan, name: storage, nodes: all, spec: {parent: eth1, tag: 110,
     address: {n1: 10.0.110.1/24, n2: 10.0.110.2/24, n3: 10.0.110.3/24}}}
 - {kind: overlay, name: blue, spec: {endpoints: [{node: n1, vlan: storage}, {node: n2, vlan: storage}]}}'

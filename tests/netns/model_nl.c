@@ -10,7 +10,13 @@
  * of a batch, makes one fail, or opens it anew after the process died. Hands have an adapter of
  * their own, through which everything is read anew each time, so that nothing that the agent's has
  * cached answers for it, and link_bytes.c reads the links without any code of kar: what is wanted
- * of ours, and what is foreign byte by byte. */
+ * of ours, and what is foreign byte by byte.
+ *
+ * test: netns 10s 130% KAR_SIM_PART=10
+ * test.all: soak 60s 200%
+ * test.vm: kernel 60s 100%
+ * needs: vlan vlan_filtering
+ */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/if_tun.h>
@@ -366,9 +372,7 @@ static void say_what_is_missing(void)
         {KF_VXLAN, "overlays"}, {KF_TAP, "ports of type tap"}, {KF_VETH, "ports of type veth"}};
     struct kernel *k = adapter_open();
     for (size_t i = 0; i < ARRAY_LEN(rows); i++)
-        if (!k->ops->features(k)->has[rows[i].feature])
-            printf("skipped %s: this kernel lacks %s\n", rows[i].what,
-                kernel_feature_text(rows[i].feature));
+        kernel_has(&(struct lab){.k = k}, rows[i].feature, rows[i].what);
     k->ops->close(k);
 }
 

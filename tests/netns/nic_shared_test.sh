@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # One nic object for several nodes, and a node's own object beside it.
+#
+# test: netns 5s 45%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 
 # shellcheck disable=SC2317
 mtus() { for i in 1 2 3; do ip -n "n$i" -j link show eth1; done | gojq -sj 'map(.[0].mtu | tostring) | join(" ")'; }
-expect() { until_none 60 "$1" lacks "$2" mtus; }
+expect() { until_none "$1" lacks "$2" mtus; }
 run() { # karctl's arguments, on n1
     out=$(node 1 "$@" 2>&1)
     check "$* ($out)" $? 0

@@ -90,13 +90,8 @@ nodes_join() {
 
 # Each finds its management interface by itself, and says so a moment later: a change of its own. It does
 # so again after a document has replaced its node object.
-nodes_managed() {
-    local until=$((SECONDS + 60))
-    until [ "$(node 1 export -o json | gojq '[.[] | select(.kind == "node" and .spec.management)] | length')" = "$nodes_n" ]; do
-        [ $SECONDS -lt $until ] || break
-        sleep 0.1
-    done
-}
+nodes_managed() { wait_until prints "$nodes_n" managed_count || true; }
+managed_count() { node 1 export -o json | gojq '[.[] | select(.kind == "node" and .spec.management)] | length'; }
 
 # asked COMMAND…: what it prints, after a word of its own, so that gojq -s tells who printed nothing. With
 # $answers before its program, `answers` has an array for each that was asked. Neither needs a process of
@@ -133,27 +128,19 @@ nodes_undecided() {
 
 # Until nobody lacks anything. false after as many seconds as are given; who lacks what in nodes_lack.
 nodes_settle() { # seconds
-    local until=$((SECONDS + $1)) question
-    for question in nodes_undecided nodes_lacking; do
-        until none $question; do
-            nodes_lack=${none_said:-nobody can tell}
-            [ $SECONDS -lt $until ] || return 1
-            sleep 0.2
-        done
-    done
+    local patience=$1
     nodes_lack=""
+    wait_until none nodes_undecided && wait_until none nodes_lacking && return
+    nodes_lack=${none_said:-nobody can tell}
+    return 1
 }
 
-# Until every node knows of so many acceptors. false after two minutes.
+# Until every node knows of so many acceptors.
 nodes_acceptors() { # how many
-    local i until=$((SECONDS + 120))
-    for ((i = 1; i <= nodes_n; i++)); do
-        until [ "$(node $i status -o json | gojq '.ledger.acceptors | length')" = "$1" ]; do
-            [ $SECONDS -lt $until ] || return 1
-            sleep 0.5
-        done
-    done
+    local i
+    for ((i = 1; i <= nodes_n; i++)); do wait_until prints "$1" acceptor_count $i || return; done
 }
+acceptor_count() { node "$1" status -o json | gojq '.ledger.acceptors | length'; }
 
 # Gives every node an address on an interface, so that tunnels can stand on it: asked for on n1.
 nodes_address() { # interface, first three bytes

@@ -7,13 +7,17 @@
 #
 #   gn (Geneve, 10.1.0.0/24) and gr (gretap, 10.2.0.0/24) are meshes of n1, n2 and vtep.
 #   pair (Geneve, 10.3.0.0/24) lists two endpoints; every (gretap, 10.4.0.0/24) selects its nodes.
+#
+# test: netns 1s 30%
+# test.vm: kernel 100s 100%
+# needs: geneve gretap
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"
 . "$here/capture.sh"
 
-if ! ip link add kt-x type geneve id 1 remote 192.0.2.1 2>/dev/null; then
+if ! section Geneve geneve; then
     lab_nics eth1
     ip address add 192.0.2.1/24 dev eth1
     kard_start
@@ -21,14 +25,9 @@ if ! ip link add kt-x type geneve id 1 remote 192.0.2.1 2>/dev/null; then
     out=$(karctl overlay create gn --underlay eth1 --encapsulation geneve --yes 2>&1)
     check "a kernel without Geneve refuses the change" "$? $(karctl overlay list -o name)" "1 "
     check_has "and names the module" "$out" "this kernel lacks Geneve (geneve)"
-    skip "Geneve and gretap" "this kernel lacks Geneve"
-    lab_end
+    lab_end_skipped
 fi
-ip link delete kt-x
-if [ -z "${KAR_MAY_LOAD_GRE:-}" ] && [ ! -e /sys/module/ip_gre ]; then
-    skip "Geneve and gretap" "loading ip_gre would add interfaces to the host"
-    lab_end
-fi
+section gretap gretap || lab_end_skipped
 
 devices() { # node: overlay, type, remote address, MTU and isolation of each tunnel
     ip -n "$1" -d -j link | gojq -r '[.[] | select(.master and (.linkinfo.info_kind | IN("geneve", "gretap")))
@@ -126,7 +125,7 @@ must 1 apply -f "$LAB_DIR/net.yaml" --timeout 5m
 
 # --- what kar reports ----------------------------------------------------------------------------
 
-until_none 180 "keepalives pass through every tunnel" lacks "reached reached reached reached" ends
+patience=180 until_none "keepalives pass through every tunnel" lacks "reached reached reached reached" ends
 check "guests still reach each other" "$(reaches g1 10.1.0.2) $(reaches g1 10.2.0.2)" "yes yes"
 check "the MAC table names the remote node" \
     "$(node 1 switch macs gr -o json | gojq -r '.. | objects | select(.mac == "52:54:00:00:02:02" and .node == "n1") | "\(.from) \(.behind)"')" "tunnel n2"
@@ -136,10 +135,10 @@ check "show has all devices, and their counters" \
     "$(node 1 overlay show gn -o json | gojq -r '.live.n1.device | "\(.tunnels | map(.remote) | sort | join(" ")) \(.stats.tx_packets > 0)"')" \
     "198.51.100.2 198.51.100.9 true"
 nsenter --net=/run/netns/g1 -- ping -q -i 0.1 -s 1000 10.1.0.2 >/dev/null &
-until_none 120 "the rates of a mesh are one row" lacks "tunnel/gn@n1;" busy_tunnels
+until_none "the rates of a mesh are one row" lacks "tunnel/gn@n1;" busy_tunnels
 kill $!
 on n1 nft 'table inet host { chain in { type filter hook input priority 0; meta l4proto gre drop; }; }'
-until_none 180 "a firewall that drops GRE is named" lacks "GRE (IP protocol 47) is blocked" node 1 overlay show gr
+patience=180 until_none "a firewall that drops GRE is named" lacks "GRE (IP protocol 47) is blocked" node 1 overlay show gr
 on n1 nft delete table inet host
 
 # --- drift, members, deletion --------------------------------------------------------------------
@@ -149,7 +148,7 @@ ip -n n1 -batch - < <(ip -n n1 -j link show master gn type geneve | gojq -r 'map
     | "link delete \(.[0])", "link set \(.[1]) type bridge_slave isolated off"')
 node_start 1
 node_ready 1
-until_none 120 "a restart repairs the devices" lacks "$wanted" devices n1
+until_none "a restart repairs the devices" lacks "$wanted" devices n1
 nodes_settle 180
 must 1 port delete n2/every2 --force --timeout 5m
 check_has "the plan names the tunnel that goes" "$(node 1 overlay set every --nodes n1 --dry-run 2>&1)" \

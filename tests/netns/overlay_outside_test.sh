@@ -4,6 +4,8 @@
 #
 #      guest g1 ── n1 ─┬─ eth1 198.51.100.0/24 ─┬─ vtep      .9, with the machine 10.1.0.9
 #      guest g2 ── n2 ─┘                        └─ stranger  .8
+#
+# test: netns 15s 35%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -64,15 +66,15 @@ check_has "the MAC table has the entry" "$(node 1 switch macs red | grep -m 1 $f
 
 device=$(ip -n n1 -j link show type vxlan | gojq -r '.[0].ifname')
 on n1 bridge fdb delete $far dev "$device" master
-until_none 60 "a deleted bridge entry is repaired" lacks_entries "$wanted"
+until_none "a deleted bridge entry is repaired" lacks_entries "$wanted"
 on n1 bridge fdb replace $far dev "$device" dst 198.51.100.8 self
 ip -n n1 neigh delete 10.1.0.9 dev red
-until_none 60 "so are the tunnel's entry and the neighbour" lacks_entries "$wanted"
+until_none "so are the tunnel's entry and the neighbour" lacks_entries "$wanted"
 node_kill 1
 ip -n n1 link delete "$device"
 node_start 1
 node_ready 1
-until_none 60 "a restart restores them" lacks_entries "$wanted"
+until_none "a restart restores them" lacks_entries "$wanted"
 
 for bad in '[]' '{"52:54:00:00:00:01": {"port": 4789}}' '{"ff:ff:ff:ff:ff:ff": {"ip": "198.51.100.9"}}' \
     '{"52:54:00:00:00:01": {"ip": "198.51.100.9", "arp": "fd00::1"}}' '{"52:54:00:00:00:01": {"ip": "198.51.100.9", "port": 0}}' '{'; do
@@ -114,7 +116,7 @@ check "tshark: broadcasts go to the group, unicast to the endpoint, from the ran
     "$(dissected vxlan 'vxlan && icmp.type == 8 && ip.src == 198.51.100.1' ip.dst vxlan.vni udp.srcport |
         sed -E 's/ 50(0[0-9]{2}|100)$/ in range/' | sort -u | xargs)" \
     "198.51.100.2,10.1.0.2 5001 in range 198.51.100.9,10.1.0.9 5001 in range 239.1.1.1,10.1.0.255 5001 in range"
-until_none 60 "keepalives pass through the group" lacks "n2 reached" ends_of red
+until_none "keepalives pass through the group" lacks "n2 reached" ends_of red
 must 1 overlay set red --learning gossip --static mac=$far,address=10.1.0.9,endpoint=198.51.100.9
 ip -n g1 neigh flush dev eth0
 check "a group and static entries work with learning by gossip" "$(reaches g1 10.1.0.2) $(reaches g1 10.1.0.9)" "yes yes"
@@ -123,7 +125,7 @@ check "a stranger in the group does not get in" "$(intrude stranger g1 id 5001 g
 must 1 overlay set red --filter=false
 check "except without the filter" "$(intrude stranger g1 id 5001 group 239.1.1.1 dev eth0)" some
 on n1 bridge fdb delete 00:00:00:00:00:00 dev "$device" self
-until_none 60 "the entry of the group is repaired" lacks 239.1.1.1 flooding
+until_none "the entry of the group is repaired" lacks 239.1.1.1 flooding
 must 1 overlay set red --unset group --unset filter --unset static
 check "without the group each endpoint has an entry" "$(flooding) $(reaches g1 10.1.0.2)" "198.51.100.2 yes"
 

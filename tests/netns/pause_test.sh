@@ -4,21 +4,13 @@
 #
 #      n1 ── eth0 ─┬─ wire        eth1 of both: one more wire, for VLANs
 #      n2 ── eth0 ─┘
+#
+# test: netns 10s 25%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 
 link_mtu() { ip -n "$1" -j link show dev "$2" 2>/dev/null | gojq -r '.[0].mtu' 2>/dev/null; }
-until_is() { # what, expected, command…: within 20 s
-    local what=$1 want=$2 is=""
-    shift 2
-    for _ in $(seq 1 400); do
-        is=$("$@" 2>/dev/null)
-        [ "$is" = "$want" ] && break
-        sleep 0.05
-    done
-    check "$what" "$is" "$want"
-}
 said() { # number, karctl's arguments: what it says, and its exit code
     local code
     node "$@" 2>&1

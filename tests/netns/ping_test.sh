@@ -3,6 +3,8 @@
 #
 #      n1 ── eth1 ─┬─ router: 198.51.100.254, fd00:1::fe, fe80::fe; behind it 203.0.113.1
 #      n2 ── eth1 ─┘  (the namespace of this script)
+#
+# test: netnslong 25s 15%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -29,8 +31,8 @@ node 1 switch create lan --node all --uplink eth1 --gateway n2=198.51.100.254 --
 nodes_address eth0 10.9.0 >/dev/null
 node 1 overlay create red --underlay eth0 --yes \
     --endpoint node=n1,address=10.9.0.1 --endpoint node=n2,address=10.9.0.2 >/dev/null 2>&1
-until_none 60 "the gateway answers" holds switch lan '.live.n2.gateways[0] | .state == "answers" and .rtt_us > 0'
-until_none 60 "IPv6 is ready" ip -n n2 addr show dev lan tentative
+until_none "the gateway answers" holds switch lan '.live.n2.gateways[0] | .state == "answers" and .rtt_us > 0'
+until_none "IPv6 is ready" ip -n n2 addr show dev lan tentative
 
 # --- ping -------------------------------------------------------------------------------------------
 check "to the gateway" "$(pings '[.node, .interface, .source, .to, .gateway, .sent, .lost]' --from lan)" \
@@ -57,22 +59,22 @@ check_has "the suggested size is valid" "$(refusal 127.0.0.1 --size big)" "--siz
 check_has "too long" "$(refusal 127.0.0.1 -c 100 --interval 1s)" "at most 15 s"
 
 # --- gateway, external targets, tunnel ends ---------------------------------------------------------
-until_none 60 "each end reaches the other" holds overlay red \
+until_none "each end reaches the other" holds overlay red \
     '[.live.n1, .live.n2 | .ends[0] | select(.state == "reached" and .rtt_us > 0).node] == ["n2", "n1"]'
 check_has "show tells" "$(node 1 overlay show red)" "n2 10.9.0.2 reached, "
 ip netns exec n2 nft 'add table inet t; add chain inet t in { type filter hook input priority 0; }
     add rule inet t in udp dport 4789 drop'
 router_drops ip daddr 198.51.100.254
-until_none 60 "a gateway that only drops pings is fine" holds switch lan \
+until_none "a gateway that only drops pings is fine" holds switch lan \
     '.status.n2.state == "active" and (.live.n2.gateways[0] | .lost > 1 and .neighbor == "answers" and .targets == null)'
 node 1 cluster set --probe-targets 203.0.113.1,198.51.100.1,fd00:2::1 >/dev/null
-until_none 60 "a target behind it answers: active" holds switch lan '.status.n2.state == "active" and
+until_none "a target behind it answers: active" holds switch lan '.status.n2.state == "active" and
     (.live.n2.gateways[0] | [.state, .class, (.targets[]? | .address, .state)]) ==
     ["silent", "active", "203.0.113.1", "answers"]'
 router_drops
-until_none 60 "neither answers" holds switch lan \
+until_none "neither answers" holds switch lan \
     '.status.n2.state == "no-connectivity" and .live.n2.gateways[0].targets[0].state == "silent"'
-until_none 60 "a firewall in the tunnel's way" holds overlay red \
+until_none "a firewall in the tunnel's way" holds overlay red \
     '[.live.n1, .live.n2 | .ends[0].state] == ["one-way", "not-carried"]'
 
 node 1 ping 198.51.100.254 --node n2 -c 50 >/dev/null 2>&1 & # under way when kard stops

@@ -10,10 +10,13 @@
 #     not stored is nowhere, and can be made again
 #
 # The kernels are looked at with ip and bridge alone. KAR_POINTS_ROWS="asked/plan-made …" runs some,
-# KAR_POINTS_OF=3 one of three, others each time. Rows are shared out to several clusters, since a node's
+# KAR_POINTS_OF=3 every third. Rows are shared out to several clusters, since a node's
 # death takes seconds to be believed.
+#
+# test: netns 25s 65% KAR_POINTS_OF=6
+# test.all: netnslong 100s 80%
 parts=4
-export KAR_POINTS_OF=${KAR_POINTS_OF:-1} KAR_POINTS_FIRST=${KAR_POINTS_FIRST:-$RANDOM}
+export KAR_POINTS_OF=${KAR_POINTS_OF:-1} KAR_POINTS_FIRST=${KAR_POINTS_FIRST:-0}
 if [ -z "${LAB_INSIDE:-}${KAR_POINTS_PART:-}" ]; then
     logs=$(mktemp -d) pids=() failed=0
     trap 'rm -rf "$logs"' EXIT
@@ -175,8 +178,7 @@ row_run() { # role, point, kept or lost
     echo "$point" >"$LAB_DIR/n$n/point"
     tunnel_ask >"$LAB_DIR/said" 2>&1 &
     waiter=$!
-    until=$((SECONDS + 20))
-    while node_lives "$n" && [ $SECONDS -lt $until ]; do sleep 0.02; done
+    wait_until eval '! node_lives "$n"'
     : >"$LAB_DIR/n$n/point"
     check "$row: it died" "$(node_lives "$n" || tail -n 1 "$LAB_DIR/n$n.log")" "point $point: dies here"
     node_kill "$n" # if the point was not reached
@@ -213,7 +215,8 @@ row_run() { # role, point, kept or lost
     if [ "$3" = lost ] || [ "$3" = refused ]; then
         check "$row: nothing of it anywhere" "$(tunnel_of 1) $(tunnel_of 2) $(tunnel_of 3)" "none none none"
         tunnel_ask >"$LAB_DIR/said" 2>&1
-        check "$row: it is made when asked again ($(cat "$LAB_DIR/said"))" $? 0
+        code=$?
+        check "$row: it is made when asked again ($(cat "$LAB_DIR/said"))" $code 0
     fi
     for i in 2 3; do
         tunnel_becomes $i 15 whole
@@ -222,7 +225,8 @@ row_run() { # role, point, kept or lost
     check "$row: nothing on n1" "$(tunnel_of 1)" none
     check "$row: one VNI" "$(vni_of 2)" "$(vni_of 3)"
     node 1 overlay delete "$tunnel" --yes >"$LAB_DIR/said" 2>&1
-    check "$row: deleted ($(cat "$LAB_DIR/said"))" $? 0
+    code=$?
+    check "$row: deleted ($(cat "$LAB_DIR/said"))" $code 0
     for i in 1 2 3; do
         tunnel_becomes $i 10 none
         check "$row: gone from n$i" "$is" none

@@ -5,6 +5,8 @@
 #     a ── n1 ─┬─ overlay web, 10.1.0.0/24
 #     b ── n2 ─┤
 #     c ── n3 ─┘   n3's management link is cut while c is created
+#
+# test: netns 15s 30%
 . "$(dirname "$0")/tenant_lib.sh"
 
 guest() { node "$1" port show "$2" -o json | gojq -r ".guest.$3"; } # node, port, member
@@ -26,7 +28,7 @@ check "a port without a guard gets nothing" "$(guest 1 plain ipv4) $(usage 1)" "
 printed=$(node 1 port create a --switch web --type veth --guard)
 a=$(guest 1 a ipv4)
 check_has "port create prints the addresses" "$printed" "guest of a:  MAC $(guest 1 a mac)  IPv4 $a"
-soon "every node has a reserve" differs "1 24 226" usage 3
+until_is "every node has a reserve" "1 24 226" usage 3
 node 2 port create b --switch web --type veth --address 10.1.0.12 >/dev/null
 tenant_guest 1 a "$a/24"
 tenant_guest 2 b 10.1.0.12/24
@@ -44,21 +46,21 @@ check_has "QEMU gets the MAC address" "$(node 1 port show vm --for qemu)" "mac=$
 check_has "so does libvirt" "$(node 1 port show vm --for libvirt)" "<mac address='$(guest 1 vm mac)'/>"
 before="$(guest 1 vm mac) $(guest 1 vm ipv4)"
 node 1 port move vm --to n2 --yes >/dev/null
-soon "the port has moved" differs active state 2 vm
+until_is "the port has moved" active state 2 vm
 check "a move keeps the addresses" "$(guest 2 vm mac) $(guest 2 vm ipv4)" "$before"
 
 ip link set eth0-3 down
 has_quorum() { node "$1" metrics | sed -n 's/^kar_ledger_available //p'; }
-soon "n3 has no quorum" differs 0 has_quorum 3
+until_is "n3 has no quorum" 0 has_quorum 3
 node 3 port create c --switch web --type veth --guard >/dev/null
 c=$(guest 3 c ipv4)
 tenant_guest 3 c "$c/24"
 check "a guest that n3 has served alone reaches a" "$(pings c "$a")" yes
 state_of_n3() { node 1 overlay show web -o json | gojq -r .status.n3.state; }
-soon "n1 has noticed" differs unreachable state_of_n3
+until_is "n1 has noticed" unreachable state_of_n3
 refused "an address of an unreachable node's reserve" "n3 has reserved $c" port create x --switch web --address "$c"
 ip link set eth0-3 up
-soon "the ledger has all four, and the reserves are full" differs "4 24 223" usage 1
+until_is "the ledger has all four, and the reserves are full" "4 24 223" usage 1
 check_has "the metrics count them" "$(node 1 metrics | found '^kar_guest_addresses.*used')" "} 4"
 
 nodes_stop

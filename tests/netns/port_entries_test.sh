@@ -4,6 +4,8 @@
 #      n1  a .11 ──────────────── web ══╗   b and c share .50; m may run on n2 and n3;
 #      n2  b .12, m .14 ───────── web ══╣   x has no guard and no address of its own
 #      n3  c .13, m .14, x ────── web ══╝
+#
+# test: netns 5s 45%
 . "$(dirname "$0")/tenant_lib.sh"
 
 port() { # name, nodes, last byte of its addresses, further fields
@@ -14,7 +16,7 @@ silent_guest() { # node, port[:namespace], address
     local name=${2#*:}
     ip netns add "$name"
     on "$name" sh -c 'echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6'
-    soon "$2 is there" ip -n "n$1" link set "${2%:*}-gst" netns "$name" name eth0
+    until_none "$2 is there" ip -n "n$1" link set "${2%:*}-gst" netns "$name" name eth0
     ip -n "$name" -batch - <<<"link set eth0 up"$'\n'"address add $3/24 dev eth0"
 }
 neighbour() { # namespace, address
@@ -56,8 +58,8 @@ silent_guest 3 x 10.1.0.99
 for name in b c m2 m3 x; do serve $name 80; done
 read -r tunnel _ < <(ip -n n1 -brief link show master web type vxlan)
 
-soon "a silent guest has a neighbour entry" differs 02:00:00:00:00:12 neighbour n1 10.1.0.12
-soon "and a forwarding entry" differs 198.51.100.2 endpoint 1 02:00:00:00:00:12
+until_is "a silent guest has a neighbour entry" 02:00:00:00:00:12 neighbour n1 10.1.0.12
+until_is "and a forwarding entry" 198.51.100.2 endpoint 1 02:00:00:00:00:12
 counter_start n3 'arp daddr ip 10.1.0.12' "$tunnel"
 check "it is reached" "$(ask a 10.1.0.12 80)" "b 10.1.0.11"
 check "and no ARP request for it was flooded" "$(counted n3)" none
@@ -69,25 +71,25 @@ ip -n b address add 10.1.0.50/32 dev eth0
 check "a shared address is reached" "$(ask a 10.1.0.50 80)" "b 10.1.0.11"
 ip -n b address delete 10.1.0.50/32 dev eth0
 ip -n c address add 10.1.0.50/32 dev eth0
-soon "gratuitous ARP of its new owner reaches a guest on another node" taken_over c 10.1.0.50 a 02:00:00:00:00:13
+until_none "gratuitous ARP of its new owner reaches a guest on another node" taken_over c 10.1.0.50 a 02:00:00:00:00:13
 check "and the new owner answers" "$(ask a 10.1.0.50 80)" "c 10.1.0.11"
 
 # --- no binding overrides a port ---
 # Each forged address precedes a proper one of the same node, so the other nodes have had it by then.
 ip -n c -batch - <<<$'address add 10.1.0.99/32 dev eth0\naddress add 10.1.0.77/32 dev eth0'
 ip -n x -batch - <<<$'address add 10.1.0.12/32 dev eth0\naddress add 10.1.0.98/32 dev eth0\nlink set eth0 address 02:00:00:00:00:99'
-soon "x has a new MAC address" taken_over x 10.1.0.99 n1 02:00:00:00:00:99
+until_none "x has a new MAC address" taken_over x 10.1.0.99 n1 02:00:00:00:00:99
 announce c 10.1.0.77
 announce c 10.1.0.99
 announce x 10.1.0.12
-soon "an unguarded guest may add an address" taken_over x 10.1.0.98 n1 02:00:00:00:00:99
+until_none "an unguarded guest may add an address" taken_over x 10.1.0.98 n1 02:00:00:00:00:99
 check "but not that of a port" "$(neighbour n1 10.1.0.12) $(neighbour n3 10.1.0.12)" "02:00:00:00:00:12 02:00:00:00:00:12"
 check "a guarded guest gets no other address" "$(neighbour n1 10.1.0.77) $(neighbour n1 10.1.0.99)" "- 02:00:00:00:00:99"
 ip -n c address delete 10.1.0.99/32 dev eth0
 ip -n x -batch - <<<$'address delete 10.1.0.12/32 dev eth0\nlink set eth0 address 02:00:00:00:00:12'
 announce x 10.1.0.98
 ip -n x link set eth0 address 02:00:00:00:00:98
-soon "x has yet another MAC address" taken_over x 10.1.0.98 n1 02:00:00:00:00:98
+until_none "x has yet another MAC address" taken_over x 10.1.0.98 n1 02:00:00:00:00:98
 check "the MAC address of a port has not moved" "$(endpoint 1 02:00:00:00:00:12)" 198.51.100.2
 check "not on the forger's node either" "$(ask c 10.1.0.12 80)" "b 10.1.0.13"
 
@@ -105,13 +107,13 @@ check "a restart keeps the location" "$(ask a 10.1.0.14 80) $(endpoint 1 02:00:0
 # --- repairs ---
 for link in "$tunnel" web; do
     ip -n n1 -batch - <<<"link set $link down"$'\n'"link set $link up"
-    soon "after a flap of $link: the neighbour entry" differs 02:00:00:00:00:12 neighbour n1 10.1.0.12
+    until_is "after a flap of $link: the neighbour entry" 02:00:00:00:00:12 neighbour n1 10.1.0.12
     check "after a flap of $link: packets" "$(ask a 10.1.0.12 80)" "b 10.1.0.11"
 done
 
 must 1 port delete b --force --no-wait
-soon "the entries go with the port" differs - neighbour n1 10.1.0.12
-soon "also the forwarding entry" differs - endpoint 1 02:00:00:00:00:12
+until_is "the entries go with the port" - neighbour n1 10.1.0.12
+until_is "also the forwarding entry" - endpoint 1 02:00:00:00:00:12
 check_none "no sanitizer report" nodes_log_faults
 nodes_stop
 lab_end

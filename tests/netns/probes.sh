@@ -1,7 +1,7 @@
 # probes.sh: lines for the program probes.c. Sourced after guests.sh.
 # shellcheck shell=bash
 
-probes() { "$(dirname "$KARD")/../tests/netns/probes" "${patience:-120}" <<<"$1"; } # lines
+probes() { "$(dirname "$KARD")/../tests/netns/probes" "$patience" <<<"$1"; } # lines
 
 # What a guard passes and what it drops. The frames are addressed to one neighbour, which must be watched.
 # Without a guard they all arrive: that is the control.

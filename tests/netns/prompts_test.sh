@@ -2,6 +2,8 @@
 # What karctl prints and asks before a change, on a pseudo-terminal and without one.
 #
 #      n1, n2, n3 ── eth0, 192.0.2.0/24        guest db ── port db ── switch lan on n2, 10.1.0.1
+#
+# test: netnslong 35s 15%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -52,7 +54,7 @@ typed c 1 "${uplink[@]}"
 asks "c applies it" "0 1"
 check "with a timer" "$(master) $(node 1 status -o json | gojq .confirm.total_ms)" "br 60000"
 check "the risk is printed once" "$(grep -c "$risk" <<<"$out")" 1
-until_none 60 "node list shows where the address of n2 is" lacks " br " node 1 node list
+until_none "node list shows where the address of n2 is" lacks " br " node 1 node list
 typed n 1 confirm --put-back
 asks "putting it back asks" "3 1"
 check "and leaves it" "$(master)" br

@@ -5,6 +5,10 @@
 #     l1, l2 -- lan --- eth2 ======== eth2 --- lan -- l3
 #     b1 ------ blue -- eth1 =VXLAN=  eth1 --- blue -- b2
 #              n1                             n2
+#
+# test: netnslong 40s 20%
+# needs: vlan_filtering
+# packages: ifupdown2
 here=$(dirname "$0")
 ifupdown2=$("$here/../../scripts/fetch-package" ifupdown2) || exit 1
 . "$here/lib.sh"
@@ -45,13 +49,11 @@ check_has "and in show" "$(node 1 switch show lan)" "iface lan inet manual"
 printf 'auto lo\niface lo inet loopback\n' >$interfaces
 node 1 switch show lan --for proxmox >>$interfaces
 node 1 overlay show blue --for proxmox >>$interfaces
-if kernel_has vlan_filtering; then
+if section "the stanza of a switch that filters VLANs" vlan_filtering; then
     must 1 switch create trunk --vlan-filtering
     check_has "a switch that filters VLANs" "$(node 1 switch show trunk --for proxmox | tee -a $interfaces)" bridge-vlan-aware
     # ifupdown2 would ignore this bridge after a stanza with "bridge-vlan-aware yes".
     vlan_aware="bridge-vlan-aware yes"
-else
-    skip "the stanza of a switch that filters VLANs" "this kernel cannot filter VLANs"
 fi
 printf 'auto vmbr0\niface vmbr0 inet manual\n\tbridge-ports none\n\t%s\n' "${vlan_aware:-}" >>$interfaces
 printed=$(<$interfaces)
@@ -81,7 +83,7 @@ starts() { # lines, the part that doctor names
 }
 detaches() { # what
     ifupdown2 ifreload -a >"$LAB_DIR/out"
-    until_none 60 "with $1, ifreload detaches a guest" lacks "remove \"$1\" in $interfaces" node 1 status -o wide
+    until_none "with $1, ifreload detaches a guest" lacks "remove \"$1\" in $interfaces" node 1 status -o wide
     check_none "which is no longer a port" found vnet0 <<<"$(ports)"
     echo "$printed" >$interfaces
     ip -n n1 link set vnet0 up master lan

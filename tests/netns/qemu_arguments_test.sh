@@ -5,6 +5,8 @@
 #      QEMU ── vm1, mem (vhost-user), t0 (TAP with queues) ── fast
 #
 # KAR_QEMU names another QEMU than the installed one.
+#
+# test: netns 5s 20%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/vale.sh"
@@ -24,15 +26,15 @@ starts_with() { # member of `live`
     # shellcheck disable=SC2046
     $qemu -nodefaults -display none -S $(ask ".[].live.n1.$1" port list) >"$LAB_DIR/qemu.log" 2>&1 &
     pid=$!
-    becomes "$1: QEMU connects to both sockets" 2 connected
+    until_is "$1: QEMU connects to both sockets" 2 connected
     kill -KILL "$vale_pid"
     wait "$vale_pid" 2>/dev/null
-    becomes "$1: the connections end with kard-vale" 0 connected
+    until_is "$1: the connections end with kard-vale" 0 connected
     vale_start
-    becomes "$1: QEMU connects again" 2 connected
+    until_is "$1: QEMU connects again" 2 connected
     check "$1: QEMU still runs ($(cat "$LAB_DIR/qemu.log"))" "$(kill $pid; echo $?)" 0
     wait $pid
-    becomes "$1: the connections end with QEMU" 0 connected
+    until_is "$1: the connections end with QEMU" 0 connected
 }
 
 kard_start

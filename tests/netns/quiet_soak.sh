@@ -3,6 +3,9 @@
 # loses 1 % of its frames.
 #
 #     quiet_soak.sh [SECONDS]     # 600
+#
+# test: soak 660s 200%
+# packages: prometheus
 here=$(dirname "$0")
 promtool=$("$here/../../scripts/fetch-package" prometheus)/usr/bin/promtool || exit 1
 . "$here/lib.sh"

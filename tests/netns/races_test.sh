@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # Changes and membership commands that race with each other, or are made on two sides of a split.
 # `races_test.sh NAME…` runs only these scenarios.
+#
+# test: netns 20s 30% refused_rollback provisional_switch
+# test.all: netnslong 50s 60%
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 . "$here/lib.sh"
@@ -20,12 +23,12 @@ cluster() { # members, hosts that have not joined
     check "the cluster is in sync" "$nodes_lack" ""
 }
 
-sees_dead() { node "$1" status -o json | gojq -r --arg n "n$2" '.nodes[] | select(.name == $n).member' | found -vx unreachable; }
+member_state() { node "$1" status -o json | gojq -r --arg n "n$2" '.nodes[] | select(.name == $n).member'; }
 split() { # the nodes of the second side; n1 is on the first
     local i
     for i; do ip link set "eth0-$i" master side; done
-    until_none 60 "n1 notices the split" sees_dead 1 "$1"
-    until_none 60 "and so does the other side" sees_dead "$1" 1
+    until_is "n1 notices the split" unreachable member_state 1 "$1"
+    until_is "and so does the other side" unreachable member_state "$1" 1
 }
 heal() { # nodes
     local i
@@ -40,11 +43,6 @@ join() { # host, sponsor, name
 }
 node_names() { node "$1" status -o json | gojq -r '[.nodes[].name] | sort | join(" ")'; }
 conflicts() { node "$1" conflicts >"$LAB_DIR/conflicts" 2>&1 || cat "$LAB_DIR/conflicts"; }
-differs() { # expected output, command…
-    local said
-    said=$("${@:2}" 2>&1)
-    [ "$said" = "$1" ] || echo "'$said' instead of '$1'"
-}
 
 # --- ports and switches of one name -----------------------------------------------------------------
 
@@ -61,7 +59,7 @@ foreign_guest() { # node, name, address
 # Two guests in the winning switch hear each other, and none of the given ones.
 others_are_apart() { # id of the winning switch, guests of the other one on n3
     local guest
-    until_none 120 "n3 has the other side's switch" lacks "kard-$1" ip -n n3 link show dev lan
+    until_none "n3 has the other side's switch" lacks "kard-$1" ip -n n3 link show dev lan
     guest_make 3 blue lan 10.1.0.101/24
     guest_make 3 navy lan 10.1.0.102/24
     check "guests of that switch reach each other" "$(reaches blue 10.1.0.102)" yes
@@ -81,8 +79,8 @@ scenario_refused_rollback() {
     must 1 port delete n3/vm --force
     must 1 switch delete lan --force
     must 1 switch create lan --node all
-    until_none 60 "n3 rolls its change back" lacks "is rolled back" node 3 history
-    until_none 60 "the TAP is in the old switch again" differs lan master_of 3 vm
+    until_none "n3 rolls its change back" lacks "is rolled back" node 3 history
+    until_is "the TAP is in the old switch again" lan master_of 3 vm
     local winner
     winner=$(switch_id 1)
     heal 3
@@ -103,7 +101,7 @@ scenario_provisional_switch() {
     winner=$(switch_id 1)
     heal 3
     others_are_apart "$winner" red pink
-    until_none 60 "every node tells why" lacks "attached to another object named lan" node 1 status
+    until_none "every node tells why" lacks "attached to another object named lan" node 1 status
     sleep 4 # the grace period of a port that another program detached
     check_none "no other program is blamed" found "pink" <(node 3 status)
     must 1 switch set "$winner" --stp-priority 4096
@@ -145,7 +143,7 @@ scenario_replaced_switch() {
 
     must 1 port delete n3/red --force
     must 1 switch delete lan --force
-    until_none 60 "a deleted switch is gone" ifname_of lan -n n3
+    until_none "a deleted switch is gone" ifname_of lan -n n3
     must 2 switch create lan --node all
     check "one that is created again gets the known ports" "$(reaches blue 10.1.0.102)" yes
 }
@@ -179,14 +177,14 @@ scenario_two_hosts_one_name() {
     must 4 switch create first
     must 5 switch create second
     heal 3 5
-    until_none 120 "the later host is told" lacks "karctl node rename" node 5 status
-    until_none 120 "the earlier one knows the other's switch" lacks second node 4 switch list
+    until_none "the later host is told" lacks "karctl node rename" node 5 status
+    until_none "the earlier one knows the other's switch" lacks second node 4 switch list
     local id
     id=$(node 5 status -o json | gojq -r '.nodes[] | select(.self).id')
     check_none "the earlier one does not create it" ifname_of second -n n4
     check_none "nor the later one the other's" ifname_of first -n n5
-    until_none 120 "n1 knows both" differs "n1 n2 n3 twin twin" node_names 1
-    until_none 120 "and their switches" lacks second node 1 switch list
+    until_is "n1 knows both" "n1 n2 n3 twin twin" node_names 1
+    until_none "and their switches" lacks second node 1 switch list
     must 1 node rename "$id" n5
     nodes_n=5
     nodes_settle 120
@@ -204,9 +202,9 @@ scenario_edit_during_removal() {
     must 1 node label n3 rack=r7
     heal 2 3
     for i in 1 2; do
-        until_none 120 "n$i has no trace of n3" differs "n1 n2" node_names $i
-        until_none 60 "nor its object" differs "n1 n2" exported_nodes $i
-        until_none 60 "nor a conflict" conflicts $i
+        until_is "n$i has no trace of n3" "n1 n2" node_names $i
+        until_is "nor its object" "n1 n2" exported_nodes $i
+        until_none "nor a conflict" conflicts $i
     done
 }
 exported_nodes() { node "$1" export -o json | gojq -r 'map(select(.kind == "node").name) | sort | join(" ")'; }
@@ -222,8 +220,8 @@ scenario_rename_during_removal() {
     must 2 node rename n3 other
     heal 2 3
     for i in 1 2; do
-        until_none 120 "n$i knows of the removal" differs "n1 n2" node_names $i
-        until_none 60 "and names the former member as the others do" differs n3 origin_of $i mine
+        until_is "n$i knows of the removal" "n1 n2" node_names $i
+        until_is "and names the former member as the others do" n3 origin_of $i mine
     done
 }
 
@@ -234,10 +232,10 @@ scenario_cut_off_node_leaves() {
     node 2 leave --yes >"$LAB_DIR/said" 2>&1
     check_has "it does not leave with the only copy" "$? $(<"$LAB_DIR/said")" "4 error: no other node is known to have"
     heal 2
-    until_none 60 "the edit arrives" differs mine ifname_of mine -n n1
+    until_is "the edit arrives" mine ifname_of mine -n n1
     nodes_settle 60
     must 2 leave
-    until_none 60 "then it leaves" differs n1 node_names 1
+    until_is "then it leaves" n1 node_names 1
     check "and the edit stays" "$(ifname_of mine -n n1)" mine
 }
 
@@ -257,7 +255,7 @@ scenario_local_and_spanning_overlay() {
         wait $one && accepted=$((accepted + 1))
         wait $other && accepted=$((accepted + 1))
         check "one of both is accepted: $(cat "$LAB_DIR/one" "$LAB_DIR/other")" $accepted 1
-        until_none 60 "and only that one exists" differs 1 overlays_named $on x$round
+        until_is "and only that one exists" 1 overlays_named $on x$round
     done
 }
 
@@ -269,12 +267,12 @@ scenario_label_after_join() {
         join 2 1 n2
         must 1 node label n2 rack=first
         must 1 node label n2 rack=r$round
-        until_none 60 "the label and kard's own edit both hold" differs "r$round eth0" node_fields
+        until_is "the label and kard's own edit both hold" "r$round eth0" node_fields
         nodes_n=2
         nodes_settle 60
-        until_none 60 "without a conflict" conflicts 1
+        until_none "without a conflict" conflicts 1
         must 2 leave
-        until_none 60 "it has left" differs n1 node_names 1
+        until_is "it has left" n1 node_names 1
     done
 }
 

@@ -5,6 +5,9 @@
 #          b1 ── lan ─── eth2 10.2.0.N ─────── lan ── hv   a hypervisor's own port
 #
 # Where the kernel has them, lan is on a VLAN on a bond.
+#
+# test: netns 15s 15%
+# needs: bond vlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -16,7 +19,7 @@ nodes_wire eth2
 nodes_join
 nodes_address eth1 198.51.100
 uplink=eth2 stack=()
-if kernel_has bond && kernel_has vlan; then
+if section "a bond and a VLAN under the switch" bond vlan; then
     must 1 bond create up0 --node all --members eth2
     must 1 vlan create v7 --node all --parent up0 --tag 7
     check "a bond's details name its VLAN" "$(node 1 bond show up0 | grep -c 'used by  *vlan v7$')" 2
@@ -48,13 +51,12 @@ ip -n n2 link delete theirs
 must 1 node pause n2 --for 1h
 check "a paused node is not rebuilt" "$(node 1 node rebuild n2 --yes -o json 2>&1 | grep -c '"paused"')" 1
 must 1 node resume n2
-check "none of these changed anything" "$(replaced)" ""
+check_none "none of these changed anything" replaced
 
 nodes_settle 60
 must 1 node rebuild n2
 expected=$(printf '%s\n' lan red tunnel "${stack[@]}" | sort | xargs)
-differs() { [ "$(replaced)" = "$expected" ] || echo "replaced: $(replaced)"; }
-until_none 60 "kar's interfaces are new, those of guests and NICs are not" differs
+until_is "kar's interfaces are new, those of guests and NICs are not" "$expected" replaced
 nodes_settle 60 || check "the cluster is at rest" "$nodes_lack" ""
 check "traffic passes again" "$(traffic)" "yes yes yes"
 check_has "the host's own route is back" "$(ip -n n2 route)" "10.77.0.0/16 via 10.2.0.1 dev lan"
@@ -62,7 +64,7 @@ check "the other node is untouched" "$(indices n1)" "$other"
 check "it is not reported as drift" "$(node 2 drift -o json | gojq '[.. | strings | select(test("external"))] | length')" 0
 before=$(indices n2)
 must 1 switch set lan --ageing-s 200
-check "it happens once" "$(replaced)" ""
+check_none "it happens once" replaced
 
 nodes_stop
 check_none "no log has a fault" nodes_log_faults

@@ -1,8 +1,9 @@
+#!/usr/bin/env bash
 # release.sh: kard and karctl of a released version, built from git, once, into build/. Sourced before
 # lib.sh; a checkout without that commit skips the test.
 #
 #     release_build 0b09f67   # sets release_kard and release_karctl
-# shellcheck shell=bash
+#     release.sh 0b09f67      # only builds
 
 release_build() { # commit
     local source dir
@@ -12,7 +13,7 @@ release_build() { # commit
     release_kard=$dir/out/src/kard release_karctl=$dir/out/cli/karctl
     [ ! -e "$dir/built" ] || return 0
     if ! git -C "$source" cat-file -e "$1^{commit}" 2>/dev/null; then
-        echo "skipped the upgrade: this checkout has no commit $1"
+        echo "skipped the upgrade: needs git_history"
         exit 77
     fi
     mkdir -p "$dir"
@@ -29,3 +30,5 @@ release_build() { # commit
                 -DKAR_WEB=OFF && cmake --build "$dir/out" -j 2 --target kard karctl && touch "$dir/built"
     ) 9>"$dir/lock" >>"$dir/log" 2>&1 || { tail -n 30 "$dir/log" && exit 1; }
 }
+
+[ "${BASH_SOURCE[0]}" != "$0" ] || (release_build "$1") || [ $? = 77 ]

@@ -5,21 +5,13 @@
 #      n1 ── eth0 ─┬─ wire        eth1 of all: one more wire, for tunnels
 #      n2 ── eth0 ─┤  dies
 #      n3 ── eth0 ─┘  joins as "spare", and is n2 afterwards
+#
+# test: netns 15s 20%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 
 link_mtu() { ip -n "$1" -j link show dev "$2" 2>/dev/null | gojq -r '.[0].mtu' 2>/dev/null; }
-until_is() { # what, expected, command…: within 30 s
-    local what=$1 want=$2 is=""
-    shift 2
-    for _ in $(seq 1 600); do
-        is=$("$@" 2>/dev/null)
-        [ "$is" = "$want" ] && break
-        sleep 0.05
-    done
-    check "$what" "$is" "$want"
-}
 said() { # number, karctl's arguments: what it says, and its exit code
     local code
     node "$@" 2>&1

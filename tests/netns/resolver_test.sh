@@ -3,6 +3,9 @@
 # /run are those of kard's root directory, so none of them sees this machine's.
 #
 #     eth1 192.0.2.2 ---- 192.0.2.53 and .54 (far), which resolve host.test to 10.0.0.53 and 10.0.0.54
+#
+# test: netns 20s 15%
+# packages: systemd-resolved libsystemd-shared resolvconf openresolv
 here=$(dirname "$0")
 . "$here/lib.sh"
 cache=${KAR_CACHE:-${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/kar}
@@ -36,11 +39,11 @@ SH
 chmod +x "$KARD_ROOT/usr/bin/systemctl"
 resolved_start() {
     "$KARD_ROOT/usr/bin/systemctl"
-    until_none 60 "systemd-resolved starts" lacks Global resolvectl dns
+    until_none "systemd-resolved starts" lacks Global resolvectl dns
     [ "$lab_failed" = 0 ] || { cat "$LAB_DIR/resolved.log" && lab_end; }
 }
 resolved_stop() { kill "$(</run/resolved.pid)" && flock /run/resolved.lock rm -r /run/resolved.pid /run/systemd/resolve; }
-resolves_to() { until_none 60 "$1" lacks "$2" resolvectl query --cache=no --type=A "${3:-host.test}"; }
+resolves_to() { until_none "$1" lacks "$2" resolvectl query --cache=no --type=A "${3:-host.test}"; }
 servers_differ() { [ "$(resolvectl dns "$1" | cut -d: -f2-)" = "$2" ] || resolvectl dns; }
 
 lab_nics eth1
@@ -89,7 +92,7 @@ karctl switch set lan --unset dns --yes >/dev/null 2>&1
 resolves_to "without the field they follow again" 10.0.0.54
 
 karctl switch set lan --unset uplink --yes >/dev/null 2>&1
-until_none 60 "the switch loses them with its uplink" servers_differ lan ""
+until_none "the switch loses them with its uplink" servers_differ lan ""
 resolves_to "and the NIC resolves again" 10.0.0.54
 resolved_stop
 rm /etc/resolv.conf
@@ -98,10 +101,10 @@ file_differs() { [ "$(grep -v '^#' /etc/resolv.conf | sort | xargs)" = "$1" ] ||
 with_resolvconf() { # package
     echo 'nameserver 192.0.2.1' | "$KARD_ROOT/usr/bin/resolvconf" -a eth1.inet
     karctl switch set lan --dns 192.0.2.53 --dns-search test >/dev/null
-    until_none 60 "$1 gets them" file_differs "nameserver 192.0.2.1 nameserver 192.0.2.53 search test"
-    until_none 60 "doctor names $1" lacks "name servers are set in resolvconf" karctl doctor
+    until_none "$1 gets them" file_differs "nameserver 192.0.2.1 nameserver 192.0.2.53 search test"
+    until_none "doctor names $1" lacks "name servers are set in resolvconf" karctl doctor
     karctl switch set lan --unset dns --unset dns_search >/dev/null
-    until_none 60 "and $1 loses them" file_differs "nameserver 192.0.2.1"
+    until_none "and $1 loses them" file_differs "nameserver 192.0.2.1"
     rm -r /etc/resolv* /run/resolvconf
 }
 

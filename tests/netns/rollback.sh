@@ -4,8 +4,8 @@
 #                       └── router  192.0.2.254, 2001:db8::fe; behind it 203.0.113.1, 2001:db8:f::1
 #      n1, n2, … eth1 ───── another network, on which nobody answers
 #
-# A scenario is a function scenario_NAME. Each runs in namespaces of its own, all at the same time,
-# because they mostly wait. `TEST NAME…` runs only these.
+# A scenario is a function scenario_NAME. Each runs in namespaces of its own (scenarios.sh).
+# `TEST NAME…` runs only these.
 #
 # A prefix interrupts the check of a scenario that uses rolls_back:
 #     killed:NAME   kard is killed and started again
@@ -52,7 +52,7 @@ addr add 2001:db8:f::1/128 dev lo'
 boot() {
     node_start 1
     node_ready 1
-    until_none 120 "the kernel is configured" lacks '"standing": []' node 1 drift -o json
+    until_none "the kernel is configured" lacks '"standing": []' node 1 drift -o json
 }
 
 # Hosts whose address and default route come from their own configuration.
@@ -62,7 +62,7 @@ cluster() { # number of nodes
     for ((i = 1; i <= $1; i++)); do ip -n n$i route add default via 192.0.2.254 metric 2000; done
     [ "$interruption" != boot ] || { boot && return; }
     nodes_join
-    for ((i = 1; i <= $1; i++)); do until_none 60 "the desk reaches n$i at first" unreached desk 192.0.2.$i; done
+    for ((i = 1; i <= $1; i++)); do until_none "the desk reaches n$i at first" unreached desk 192.0.2.$i; done
 }
 
 # One host whose whole configuration is kar's.
@@ -105,9 +105,9 @@ answer() {
 }
 
 cut_begins() { # a host or far, address, karctl's arguments
-    until_none 60 "reached before the change" unreached "$1" "$2"
+    until_none "reached before the change" unreached "$1" "$2"
     ask "${@:3}"
-    until_none 60 "the change cuts the node off" still_reached "$1" "$2"
+    until_none "the change cuts the node off" still_reached "$1" "$2"
 }
 
 restart() {
@@ -119,7 +119,7 @@ restart() {
 # kard is stopped at the first lost ping, so that its check cannot end on a slow machine.
 frozen_in_cut() { # a host or far, address, karctl's arguments
     local until=$((SECONDS + 120))
-    until_none 60 "reached before the change" unreached "$1" "$2"
+    until_none "reached before the change" unreached "$1" "$2"
     ask "${@:3}"
     while pings 1 "$1" "$2" && [ $SECONDS -lt $until ]; do sleep 0.2; done
     kill -STOP "${node_pid[1]}"
@@ -131,8 +131,8 @@ interrupted() { # a host or far, address, karctl's arguments
     [ "$interruption" = boot ] || frozen_in_cut "$@"
     [ "$interruption" != power ] || { echo "frozen, $lab_failed failed" && command sleep infinity; }
     [ "$interruption" != killed ] || restart
-    until_none 60 "reached again" unreached "$1" "$2"
-    until_none 60 "status tells why" status_lacks 1 "was interrupted"
+    until_none "reached again" unreached "$1" "$2"
+    until_none "status tells why" status_lacks 1 "was interrupted"
     end_scenario
 }
 
@@ -142,8 +142,8 @@ rolls_back() { # a host or far, address, karctl's arguments
     answer
     check_has "karctl reports it" "$code $said" "rolled-back"
     check "and fails" "$code" 1
-    until_none 60 "reached again" unreached "$1" "$2"
-    until_none 60 "status shows it" status_lacks 1 "karctl node retry n1"
+    until_none "reached again" unreached "$1" "$2"
+    until_none "status shows it" status_lacks 1 "karctl node retry n1"
 }
 
 # The guard must have run: an unguarded change would stay too.
@@ -152,7 +152,7 @@ has_stayed() { # a host or far, address afterwards
     check "the change succeeds: $said" "$code" 0
     check_has "the node checked it" "$(<"$LAB_DIR/n1.log")" "still reachable after the risky change"
     check_none "and did not roll back" found -h "rolling back" "$LAB_DIR"/n*.log
-    until_none 60 "reached after the change" unreached "$1" "$2"
+    until_none "reached after the change" unreached "$1" "$2"
 }
 
 stays() { # a host or far, address afterwards, karctl's arguments
@@ -167,7 +167,7 @@ end_scenario() {
     lab_end
 }
 
-# The kills come second, because a VM cannot start that many kards at once. Its short run omits them.
+# The short run in the VM omits the kills.
 scenarios_run() { # names; none: all
     local name names=("$@") kills=()
     if [ -n "${SCENARIO:-}" ]; then
@@ -181,7 +181,7 @@ scenarios_run() { # names; none: all
             ! declare -F "scenario_$name" >/dev/null || kills+=("killed:$name")
         done
     fi
+    [ -n "${KAR_HOST_LACKS_ONLY:-}" ] || names+=("${kills[@]}")
     run_together "${names[@]}"
-    [ -n "${KAR_HOST_LACKS_ONLY:-}" ] || run_together "${kills[@]}"
     lab_end
 }

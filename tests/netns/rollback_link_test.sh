@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # As rollback_test.sh, for the changes that need VLANs or bonds.
+#
+# test: netns 1s 15%
+# test.vm: kernel 250s 100%
+# needs: bond vlan vlan_filtering
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/rollback.sh"
 
-if [ -z "${SCENARIO:-}" ] && ! { kernel_has vlan && kernel_has vlan_filtering && kernel_has bond; }; then
-    skip "rollback of VLANs and bonds" "this kernel lacks 802.1Q, VLAN filtering or bonding"
-    exit 77
-fi
+[ -n "${SCENARIO:-}" ] || section "rollback of VLANs and bonds" vlan vlan_filtering bond || lab_end_skipped
 
 # The desk is in the VLANs with these tags, and no longer in the untagged network.
 desk_tagged() {
@@ -46,7 +47,7 @@ scenario_other_tag() {
     desk_tagged 10 20
     single "$mgmt"
     moved_to 20 >"$LAB_DIR/change.yaml"
-    until_none 60 "the desk is a neighbour" unreached desk 192.0.2.1
+    until_none "the desk is a neighbour" unreached desk 192.0.2.1
     stays desk 192.0.2.1 apply -f "$LAB_DIR/change.yaml"
 }
 
@@ -84,8 +85,8 @@ scenario_slow_lacp() {
 link set eth1-1 down
 link set eth1-1 master lag
 link set lag up master eth0'
-    until_none 120 "the node's check passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
-    until_none 120 "reached over the bond" unreached far 192.0.2.1
+    until_none "the node's check passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
+    until_none "reached over the bond" unreached far 192.0.2.1
     check_none "without a rollback" found -h "rolling back" "$LAB_DIR/n1.log"
 }
 

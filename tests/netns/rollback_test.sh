@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # Changes that cut a node off are rolled back, and harmless risky ones stay. rollback.sh has the
 # network; rollback_link_test.sh has the changes that need VLANs or bonds.
+#
+# test: netns 40s 40% wrong_gateway killed:wrong_gateway members_lost switch_on_uplink
+# test.all: netnslong 230s 40%
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 . "$here/lib.sh"
@@ -21,10 +24,10 @@ scenario_wrong_gateway() {
     check "another change is not blocked" "$? $(ifname_of lan -n n1)" "0 lan"
     check_none "nor is it shown as risky" found risk <(node 1 switch create lan2 --dry-run)
     restart
-    until_none 60 "still rolled back after a restart" status_lacks 1 "cut the node off"
+    until_none "still rolled back after a restart" status_lacks 1 "cut the node off"
     check_has "and not applied again" "$(ip -n n1 route show default)" 192.0.2.254
     node 1 nic set eth0 --gateway 192.0.2.254 --yes >/dev/null 2>&1
-    until_none 60 "an edit ends it" status_lacks 1 converged
+    until_none "an edit ends it" status_lacks 1 converged
     check "in the metric too" "$(metric rolled_back_objects)" 0
 }
 
@@ -34,7 +37,7 @@ scenario_stalled() {
     single "$nic"
     cut_begins far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
     echo "loop-waits 1 4000" >"$KAR_POINT"
-    until_none 90 "reached again" unreached far 192.0.2.1
+    until_none "reached again" unreached far 192.0.2.1
     check_has "kard was stalled" "$(<"$LAB_DIR/n1.log")" "stalls here"
 }
 
@@ -44,11 +47,11 @@ scenario_retry() {
     said=$(node 1 node retry 2>&1)
     check_has "retry names the object" "$said" "nic eth0"
     check_has "and the risk" "$said" "risk: on n1 it touches the default route"
-    until_none 60 "it is applied again" still_reached far 192.0.2.1
-    until_none 90 "and rolled back again" unreached far 192.0.2.1
+    until_none "it is applied again" still_reached far 192.0.2.1
+    until_none "and rolled back again" unreached far 192.0.2.1
     ip -n router addr add 192.0.2.99/24 dev eth0
     node 1 node retry n1 >/dev/null
-    until_none 60 "it stays once the gateway exists" status_lacks 1 converged
+    until_none "it stays once the gateway exists" status_lacks 1 converged
     check_has "with that gateway" "$(ip -n n1 route show default)" 192.0.2.99
     check_has "nothing is left" "$(node 1 node retry)" "nothing to retry"
 }
@@ -59,7 +62,7 @@ scenario_retry_forced() {
     TERM=dumb script -qec "$KARCTL --socket $LAB_DIR/n1/run/kard/kard.sock node retry --force" /dev/null <<<n >/dev/null
     check "a terminal is asked first" "$? $(metric rolled_back_objects)" "3 1"
     node 1 node retry --force >/dev/null 2>&1
-    until_none 60 "it stays" lacks 192.0.2.99 ip -n n1 route show default
+    until_none "it stays" lacks 192.0.2.99 ip -n n1 route show default
     sleep 25 # longer than the guard would wait
     check "after one rollback" "$(metric rollbacks_total) $(metric rolled_back_objects)" "1 0"
 }
@@ -102,7 +105,7 @@ scenario_uplink_removed() {
         '{kind: port, name: vm, spec: {switch: br0, type: veth, peer: vm-in}}'
     ip netns add guest && ip -n n1 link set vm-in netns guest && ip -n guest link set vm-in up
     ip -n guest addr add 192.0.2.50/24 dev vm-in
-    until_none 60 "the guest reaches the host" lacks "1 received" inside guest ping -c1 -W1 192.0.2.1
+    until_none "the guest reaches the host" lacks "1 received" inside guest ping -c1 -W1 192.0.2.1
     rolls_back desk 192.0.2.1 switch set br0 --uplink ''
 }
 
@@ -111,7 +114,7 @@ scenario_container_answers() {
     single '{kind: switch, name: br0, spec: {uplink: eth0, address: [192.0.2.1/24]}}'
     ip netns add guest && ip -n n1 link add veth100i0 up master br0 type veth peer name eth0 netns guest
     ip -n guest -batch - <<<$'link set eth0 up\naddr add 192.0.2.50/24 dev eth0'
-    until_none 60 "the guest reaches the host" unreached guest 192.0.2.1
+    until_none "the guest reaches the host" unreached guest 192.0.2.1
     rolls_back desk 192.0.2.1 switch set br0 --uplink ''
 }
 
@@ -129,7 +132,7 @@ scenario_switch_deleted() {
     check_has "the alert fires" "$(node 1 metrics)" 'state="rolled-back"} 1'
     node 1 node rename n1 other >/dev/null
     restart
-    until_none 60 "a new name changes nothing" status_lacks 1 "karctl node retry other"
+    until_none "a new name changes nothing" status_lacks 1 "karctl node retry other"
     check_none "for the network" unreached desk 192.0.2.1
 }
 
@@ -163,10 +166,10 @@ scenario_members_lost() {
     cluster 2
     host laptop 192.0.2.3/24
     cut_begins laptop 192.0.2.2 route create astray --node n2 --to 192.0.2.0/25 --via 192.0.2.199
-    until_none 90 "reached again" unreached laptop 192.0.2.2
-    until_none 120 "n1 shows it" status_lacks 1 "cut the node off from the other nodes"
+    until_none "reached again" unreached laptop 192.0.2.2
+    until_none "n1 shows it" status_lacks 1 "cut the node off from the other nodes"
     check_has "and retries it" "$(node 1 node retry n2)" "n2 is reapplying"
-    until_none 60 "on n2" still_reached laptop 192.0.2.2
+    until_none "on n2" still_reached laptop 192.0.2.2
 }
 
 # The --force of a change that is older than the node does not count. Harmless changes stay.
@@ -179,9 +182,9 @@ scenario_join() {
     node 1 route create out --node all --to 0.0.0.0/0 --via 192.0.2.99 --metric 5 --yes --force >/dev/null 2>&1
     check_none "reached before" unreached far 192.0.2.2
     node 2 join "$(node 1 token create -o name)" --name n2 >/dev/null
-    until_none 60 "the cluster's route cuts it off" still_reached far 192.0.2.2
-    until_none 90 "reached again" unreached far 192.0.2.2
-    until_none 60 "n1 shows it" status_lacks 1 "karctl node retry n2"
+    until_none "the cluster's route cuts it off" still_reached far 192.0.2.2
+    until_none "reached again" unreached far 192.0.2.2
+    until_none "n1 shows it" status_lacks 1 "karctl node retry n2"
     check "the switch stays" "$(ifname_of lan -n n2)" lan
 }
 
@@ -191,13 +194,13 @@ scenario_edited_during_check() {
     ask apply -f - <<<"{kind: nic, name: eth0, spec: {}}
 ---
 ${switch/uplink:/stp: true, uplink:}"
-    until_none 60 "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
+    until_none "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
     node 1 node pause >/dev/null
     node 1 switch set br0 --gateway 192.0.2.99 --yes --no-wait >/dev/null 2>&1
-    until_none 90 "the check passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
+    until_none "the check passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
     node 1 node resume >/dev/null 2>&1 &
-    until_none 60 "the edit cuts the node off" still_reached far 192.0.2.1
-    until_none 120 "reached again" unreached far 192.0.2.1
+    until_none "the edit cuts the node off" still_reached far 192.0.2.1
+    until_none "reached again" unreached far 192.0.2.1
 }
 
 scenario_killed_while_paused() {
@@ -206,8 +209,8 @@ scenario_killed_while_paused() {
     node 1 nic set eth0 --gateway 192.0.2.99 --yes >/dev/null 2>&1
     restart
     node 1 node resume >/dev/null
-    until_none 60 "the change cuts the node off" still_reached far 192.0.2.1
-    until_none 90 "reached again" unreached far 192.0.2.1
+    until_none "the change cuts the node off" still_reached far 192.0.2.1
+    until_none "reached again" unreached far 192.0.2.1
 }
 
 # The host comes up with another boot id, and without its address and route.
@@ -222,10 +225,10 @@ scenario_rebooted_while_paused() {
     echo second >/run/boot_id
     node_start 1
     node_ready 1
-    until_none 60 "the guests' switch is created" lacks lan ip -n n1 link
+    until_none "the guests' switch is created" lacks lan ip -n n1 link
     restart
-    until_none 150 "the other change is checked, and rolled back" status_lacks 1 "cut the node off"
-    until_none 60 "reached again" unreached far 192.0.2.1
+    patience=150 until_none "the other change is checked, and rolled back" status_lacks 1 "cut the node off"
+    until_none "reached again" unreached far 192.0.2.1
 }
 
 scenario_other_change_meanwhile() {
@@ -233,7 +236,7 @@ scenario_other_change_meanwhile() {
     cut_begins far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
     node 1 switch create lan >/dev/null
     check "it is applied" "$? $(ifname_of lan -n n1)" "0 lan"
-    until_none 90 "reached again" unreached far 192.0.2.1
+    until_none "reached again" unreached far 192.0.2.1
     check "and is not rolled back" "$(ifname_of lan -n n1) $(metric rolled_back_objects)" "lan 1"
 }
 
@@ -242,7 +245,7 @@ scenario_other_change_meanwhile() {
 unguarded() { # option…
     cluster 2
     node 1 route create out --node n2 --to 0.0.0.0/0 --via 192.0.2.99 --metric 5 --yes "$@" >/dev/null 2>&1
-    until_none 60 "the change cuts n2 off" still_reached far 192.0.2.2
+    until_none "the change cuts n2 off" still_reached far 192.0.2.2
     sleep 25 # longer than the guard would wait
     check_none "and stays" still_reached far 192.0.2.2
     check_none "without a rollback" found -h "rolling back" "$LAB_DIR/n2.log"
@@ -270,7 +273,7 @@ scenario_new_address() {
 
 scenario_new_address_ipv6() {
     single "$nic6"
-    until_none 60 "duplicate address detection is over" unreached far 2001:db8::1
+    until_none "duplicate address detection is over" unreached far 2001:db8::1
     stays far 2001:db8::7 nic set eth0 --address 2001:db8::7/64
 }
 
@@ -280,7 +283,7 @@ scenario_new_subnet() {
     ip -n router addr add 198.51.100.254/24 dev eth0
     inside router sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
     ip -n desk route add default via 192.0.2.254
-    until_none 60 "the desk is a neighbour" unreached desk 192.0.2.1
+    until_none "the desk is a neighbour" unreached desk 192.0.2.1
     stays desk 198.51.100.1 nic set eth0 --address 198.51.100.1/24 --gateway 198.51.100.254
 }
 
@@ -301,7 +304,7 @@ scenario_mtu_under_stream() {
     cluster 2
     ip -n n1 link set eth0 gso_max_segs 1
     for i in {1..20}; do echo "{kind: switch, name: s$i, nodes: n2, spec: {}}"$'\n---'; done >"$LAB_DIR/large.yaml"
-    until_none 60 "n2 checks a large change" lacks s20 checked_by_n2
+    until_none "n2 checks a large change" lacks s20 checked_by_n2
     node 1 nic set n2/eth0 --mtu 1280 --yes --timeout 2m >/dev/null 2>&1
     check "the MTU is lowered" "$? $(inside n2 ip -j link show eth0 | gojq '.[0].mtu')" "0 1280"
     check_has "n2 still checks it" "$(checked_by_n2)" s20
@@ -321,7 +324,7 @@ scenario_switch_renamed() {
 scenario_other_cable() {
     single "$switch"
     ip link set eth1-1 master eth0
-    until_none 60 "the desk is a neighbour" unreached desk 192.0.2.1
+    until_none "the desk is a neighbour" unreached desk 192.0.2.1
     stays desk 192.0.2.1 switch set br0 --uplink eth1
 }
 
@@ -343,7 +346,7 @@ scenario_peer_dies() {
     host laptop 192.0.2.201/24
     inside laptop ping -qc1 -W5 192.0.2.1 >/dev/null
     ask switch create br0 --uplink eth0 --stp
-    until_none 60 "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
+    until_none "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
     node_kill 3
     ip link del eth0-3
     ip link del to-laptop
@@ -354,14 +357,14 @@ scenario_peer_dies() {
 scenario_only_peer_dies() {
     cluster 2
     ask switch create br0 --uplink eth0 --stp
-    until_none 60 "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
+    until_none "the change is applied" lacks "master br0" ip -n n1 link show dev eth0
     node_kill 2
     ip link del eth0-2
-    until_none 120 "it is rolled back" status_lacks 1 "cut the node off from the other nodes"
+    until_none "it is rolled back" status_lacks 1 "cut the node off from the other nodes"
     node 1 node retry >/dev/null 2>&1
-    until_none 120 "the retry passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
+    until_none "the retry passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
     check_has "and stays" "$(ip -n n1 link show dev eth0)" "master br0"
-    until_none 60 "reached over the switch" unreached far 192.0.2.1
+    until_none "reached over the switch" unreached far 192.0.2.1
 }
 
 scenarios_run "$@"

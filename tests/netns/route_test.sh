@@ -3,6 +3,8 @@
 # and there again when their interfaces are. What ip says of each is compared whole.
 #
 #      eth1 10.0.1.3/24, fd00:1::3/64 ---- eth1-far      eth2 10.0.2.3/24, fd00:2::3/64 ---- eth2-far
+#
+# test: netns 20s 25%
 . "$(dirname "$0")/lib.sh"
 
 lab_nics eth1 eth2
@@ -22,17 +24,7 @@ routes() { # destination [table]
         | map(select((.flags // []) | index("dead") | not) | "\(.gateway)%\(.dev)" + (if (.weight // 1) > 1 then "*\(.weight)" else "" end))
         | sort | join(" "))) | join(", ")'
 }
-becomes() { # what, destination, expected [table]: within ten seconds
-    local until=$((SECONDS + 10))
-    until [ "$(routes "$2" "${4:-main}" 2>/dev/null)" = "$3" ] || [ $SECONDS -ge $until ]; do sleep 0.05; done
-    check "$1" "$(routes "$2" "${4:-main}")" "$3"
-}
-state_becomes() { # what, route, "state: what is wrong", within ten seconds
-    local until=$((SECONDS + 10)) is
-    while is=$(karctl route show "$2" -o json | gojq -r '.status.n1 | "\(.state): \(.reason.what)"') && [ "$is" != "$3" ] &&
-        [ $SECONDS -lt $until ]; do sleep 0.05; done
-    check "$1" "$is" "$3"
-}
+route_state() { karctl route show "$1" -o json | gojq -r '.status.n1 | "\(.state): \(.reason.what)"'; }
 
 # --- each field, both families --------------------------------------------------------------------
 out=$(karctl route create spine --to 10.20.0.0/16 --via 10.0.1.1 2>&1)
@@ -66,11 +58,11 @@ check "nothing is left to do" "$(karctl drift -o json | gojq -c .standing)" "[]"
 
 # --- meddling ---------------------------------------------------------------------------------------
 ip route del 10.20.0.0/16
-becomes "deleted by hand: there again" 10.20.0.0/16 "1024 86 10.0.1.1%eth1 10.0.2.1%eth2"
+until_is "deleted by hand: there again" "1024 86 10.0.1.1%eth1 10.0.2.1%eth2" routes 10.20.0.0/16 main
 ip route replace 10.20.0.0/16 via 10.0.1.7 metric 1024 proto 86
-becomes "changed by hand: as it was" 10.20.0.0/16 "1024 86 10.0.1.1%eth1 10.0.2.1%eth2"
+until_is "changed by hand: as it was" "1024 86 10.0.1.1%eth1 10.0.2.1%eth2" routes 10.20.0.0/16 main
 ip -6 route del fd20::/32 metric 50
-becomes "IPv6: there again" fd20::/32 "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2"
+until_is "IPv6: there again" "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2" routes fd20::/32 main
 out=$(karctl route create theirs --to 10.99.0.0/16 --via 10.0.1.1 --metric 100 2>&1)
 check "the place of somebody else's route is refused" $? 3
 check_has "and says whose" "$out" "n1 already has a route to 10.99.0.0/16 with metric 100"
@@ -80,24 +72,24 @@ check "beside it there is room" "$(routes 10.99.0.0/16)" "100 boot 10.0.1.9%eth1
 
 # --- links ------------------------------------------------------------------------------------------
 ip link set eth1-far down
-becomes "a cable is pulled: the other router alone" 10.20.0.0/16 "1024 86 10.0.2.1%eth2"
-becomes "IPv6: the same" fd20::/32 "50 86 fd00:2::1%eth2"
-state_becomes "the route says so" spine "degraded: eth1 has no link on n1"
+until_is "a cable is pulled: the other router alone" "1024 86 10.0.2.1%eth2" routes 10.20.0.0/16 main
+until_is "IPv6: the same" "50 86 fd00:2::1%eth2" routes fd20::/32 main
+until_is "the route says so" "degraded: eth1 has no link on n1" route_state spine
 ip link set eth1-far up
-becomes "plugged in again: both" 10.20.0.0/16 "1024 86 10.0.1.1%eth1 10.0.2.1%eth2"
-becomes "IPv6: both" fd20::/32 "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2"
+until_is "plugged in again: both" "1024 86 10.0.1.1%eth1 10.0.2.1%eth2" routes 10.20.0.0/16 main
+until_is "IPv6: both" "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2" routes fd20::/32 main
 ip link set eth2 down
-becomes "an interface goes down: the other router alone" 10.20.0.0/16 "1024 86 10.0.1.1%eth1"
+until_is "an interface goes down: the other router alone" "1024 86 10.0.1.1%eth1" routes 10.20.0.0/16 main
 ip link set eth1 down
-becomes "both are down: no route" 10.20.0.0/16 ""
-state_becomes "it waits" spine "waiting: eth1 is down on n1"
+until_is "both are down: no route" "" routes 10.20.0.0/16 main
+until_is "it waits" "waiting: eth1 is down on n1" route_state spine
 ip link set eth1 up
 ip link set eth2 up
 ip addr replace fd00:1::3/64 dev eth1 nodad # which the kernel drops with the link
 ip addr replace fd00:2::3/64 dev eth2 nodad
 ip route replace 10.99.0.0/16 via 10.0.1.9 metric 100
-becomes "up again: there again" 10.20.0.0/16 "1024 86 10.0.1.1%eth1 10.0.2.1%eth2"
-becomes "IPv6: there again" fd20::/32 "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2"
+until_is "up again: there again" "1024 86 10.0.1.1%eth1 10.0.2.1%eth2" routes 10.20.0.0/16 main
+until_is "IPv6: there again" "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2" routes fd20::/32 main
 
 # --- a router that nobody reaches, and one that is reached later ---------------------------------------
 out=$(karctl route create far --to 10.40.0.0/16 --via 10.0.7.1 --no-wait 2>&1)
@@ -109,9 +101,9 @@ karctl route create far --to 10.40.0.0/16 --via 10.0.7.1 --no-wait --force >/dev
 karctl route set far --metric 1025 --no-wait >/dev/null 2>&1
 check "a stored one can be edited" "$(karctl route show far -o json | gojq .spec.metric)" 1025
 karctl route set far --unset metric --no-wait >/dev/null 2>&1
-state_becomes "no interface reaches the router" far "blocked: no interface of n1 reaches 10.0.7.1"
+until_is "no interface reaches the router" "blocked: no interface of n1 reaches 10.0.7.1" route_state far
 ip addr add 10.0.7.3/24 dev eth2
-becomes "an address beside it comes" 10.40.0.0/16 "1024 86 10.0.7.1%eth2"
+until_is "an address beside it comes" "1024 86 10.0.7.1%eth2" routes 10.40.0.0/16 main
 karctl route delete far >/dev/null
 ip addr del 10.0.7.3/24 dev eth2
 
@@ -122,7 +114,7 @@ karctl route create lab --to 10.50.0.0/16 --via 10.5.0.2 >/dev/null
 check "through a switch" "$(routes 10.50.0.0/16)" "1024 86 10.5.0.2%lan"
 out=$(karctl route set lab --via 10.5.0.2%lan 2>&1) && karctl switch rename lan san --yes >/dev/null 2>&1
 check "what it names follows another name" "$(karctl route show lab -o json | gojq -c '.. | .via? // empty' | head -n 1)" '["10.5.0.2%san"]'
-becomes "and the route" 10.50.0.0/16 "1024 86 10.5.0.2%san"
+until_is "and the route" "1024 86 10.5.0.2%san" routes 10.50.0.0/16 main
 karctl route set lab --via 10.0.1.1,10.5.0.2 >/dev/null
 check "each interface shows its part" "$(karctl switch show san -o json | gojq -c '.live.n1.routes | map(.via)')" '["10.5.0.2"]'
 karctl route delete lab >/dev/null
@@ -130,18 +122,18 @@ karctl port delete guest >/dev/null && karctl switch delete san --yes >/dev/null
 
 # --- an interface becomes the uplink of a switch, which then has its address ------------------------------
 out=$(karctl switch create vmbr0 --uplink eth2 --yes 2>&1)
-becomes "through the switch ($out)" 10.20.0.0/16 "1024 86 10.0.1.1%eth1 10.0.2.1%vmbr0"
-becomes "IPv6: through the switch" fd20::/32 "50 86 fd00:1::1%eth1*2 fd00:2::1%vmbr0"
+until_is "through the switch ($out)" "1024 86 10.0.1.1%eth1 10.0.2.1%vmbr0" routes 10.20.0.0/16 main
+until_is "IPv6: through the switch" "50 86 fd00:1::1%eth1*2 fd00:2::1%vmbr0" routes fd20::/32 main
 out=$(karctl switch delete vmbr0 --yes 2>&1)
-becomes "through the interface again ($out)" 10.20.0.0/16 "1024 86 10.0.1.1%eth1 10.0.2.1%eth2"
-becomes "IPv6: through the interface again" fd20::/32 "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2"
+until_is "through the interface again ($out)" "1024 86 10.0.1.1%eth1 10.0.2.1%eth2" routes 10.20.0.0/16 main
+until_is "IPv6: through the interface again" "50 86 fd00:1::1%eth1*2 fd00:2::1%eth2" routes fd20::/32 main
 
 # --- the agent ends, and comes back ---------------------------------------------------------------------
 kard_kill
 check "killed: the route stays" "$(routes 10.20.0.0/16)" "1024 86 10.0.1.1%eth1 10.0.2.1%eth2"
 ip route del 10.20.0.0/16
 kard_start
-becomes "what went meanwhile comes with the agent" 10.20.0.0/16 "1024 86 10.0.1.1%eth1 10.0.2.1%eth2"
+until_is "what went meanwhile comes with the agent" "1024 86 10.0.1.1%eth1 10.0.2.1%eth2" routes 10.20.0.0/16 main
 
 for name in spine six all beside; do
     out=$(karctl route delete $name 2>&1)

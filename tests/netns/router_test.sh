@@ -5,14 +5,17 @@
 #      n1  a 10.1.0.11 ── web ══╗ red                n1  x 10.1.0.11 ── www ══╗ blue
 #      n2  b 10.1.0.12 ── web ══╝                    n2  y 10.1.0.12 ── www ══╝
 #      n2  c 10.2.0.13 ── db, s 10.2.0.50 without a port address
+#
+# test: netns 1s 30%
+# test.vm: kernel 200s 100%
+# needs: vrf
 . "$(dirname "$0")/tenant_lib.sh"
 
-if ! tenant_kernel_has_vrf; then
+if ! section "routers" vrf; then
     kard_start
     karctl init --node n1 >/dev/null || exit 1
     check_has "a kernel without VRF refuses a router" "$(karctl router create red --yes 2>&1)" "lacks VRF"
-    skip "routers" "this kernel lacks VRF"
-    lab_end
+    lab_end_skipped
 fi
 
 overlay() { # name, router, number of its subnets, further fields
@@ -34,7 +37,7 @@ nsenter --net=/run/netns/far dnsmasq --no-daemon --conf-file=/dev/null --port=0 
 # On n2 new interfaces have no IPv6, and rp_filter is strict. On n1 services accept connections from VRFs.
 on n2 sh -c 'cd /proc/sys/net; echo 1 >ipv6/conf/default/disable_ipv6; for link in all default; do echo 1 >ipv4/conf/$link/rp_filter; done'
 on n1 sh -c 'echo 1 >/proc/sys/net/ipv4/tcp_l3mdev_accept'
-soon "the host has an advertised route" differs "default eth2" advertised
+until_is "the host has an advertised route" "default eth2" advertised
 tenant_join
 # A neighbour that uses n1 as its router.
 machine_make near eth0 fd00:a::9/64
@@ -90,7 +93,7 @@ must 1 nic set eth1 --forwarding ipv6
 check "unless an object asks for forwarding" "$(pings near 2001:db8::254)" yes
 must 1 nic set eth1 --unset forwarding
 on n1 sh -c 'cd /proc/sys/net/ipv6/conf; for link in eth0 eth1 eth2; do echo 1 >$link/accept_ra; done; echo 0 >all/forwarding'
-soon "forwarding that is turned off is repaired" differs 1 sysctl_of ipv6/conf/all/forwarding
+until_is "forwarding that is turned off is repaired" 1 sysctl_of ipv6/conf/all/forwarding
 
 # --- restart and drift ---
 nodes_settle "$patience"
@@ -102,9 +105,9 @@ nodes_settle "$patience"
 check "a restart keeps the tables" "$(ip -n n1 vrf show)" "$table"
 check "and repairs nothing" "$(repairs)" "$repaired"
 ip -n n1 rule delete pref 0 l3mdev
-soon "the policy rule is repaired" differs "[l3mdev-table] local" rules 4
+until_is "the policy rule is repaired" "[l3mdev-table] local" rules 4
 ip -n n1 route flush vrf red type unreachable
-soon "the unreachable route is repaired" lacks unreachable ip -n n1 route show vrf red
+until_none "the unreachable route is repaired" lacks unreachable ip -n n1 route show vrf red
 on n1 sh -c 'echo 0 >/proc/sys/net/ipv4/conf/web/forwarding'
 check "a sysctl is repaired" "$(ask a 10.2.0.13 80)" "c 10.1.0.11"
 ip -n n1 link delete red
@@ -134,7 +137,7 @@ check "unlike the other tenant" "$(pings x 10.1.0.12) $(counted n1)" "yes some"
 # --- the end ---
 on n1 nft delete table netdev count
 tenant_delete_all
-soon "the host is as it was" tenant_changes 1 "$before"
+until_none "the host is as it was" tenant_changes 1 "$before"
 check_none "no sanitizer report" nodes_log_faults
 nodes_stop
 lab_end

@@ -7,10 +7,13 @@
 #      eth1 ---- eth1-far        eth2 ---- eth2-far       foreign
 #       |                         ^ ov's tunnel stands on its address
 #      lan --- a, b              iso --- c
+#
+# test: netns 10s 45% KAR_SIGKILL_ROUNDS=20
+# test.all: soak 60s 60%
 . "$(dirname "$0")/lib.sh"
 . "$lab_source/tests/crash.sh"
 rounds=${KAR_SIGKILL_ROUNDS:-200}
-RANDOM=${KAR_SEED:=$(date +%N | sed "s/^0*//")}
+RANDOM=${KAR_SEED:=1}
 echo "seed $KAR_SEED, $rounds rounds"
 
 lab_nics eth1 eth2

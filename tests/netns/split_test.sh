@@ -2,6 +2,8 @@
 # A firewall silently drops the traffic of two nodes while their TCP connection has data in flight.
 # No connection may stay in the kernel's retransmission backoff, where changes would wait for it
 # after the split has healed.
+#
+# test: netnslong 20s 30%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -30,26 +32,26 @@ still_open() { connections 1 | awk '{ print $3, $4 }' | found -Fx "$1"; }
 nodes_make 2
 nodes_join
 large_change 1 a
-until_none 60 "a large change arrives" has_change 2 a
+until_none "a large change arrives" has_change 2 a
 check_has "over TCP" "$(connections 1)" :8747
 
 # The nodes see each other alive all the time, so only the kernel can give the connection up.
 old=$(first_connection)
 drop "meta l4proto tcp"
 large_change 1 b
-until_none 60 "a connection on which nothing is acknowledged ends" still_open "$old"
+until_none "a connection on which nothing is acknowledged ends" still_open "$old"
 heal
-until_none 60 "the change arrives once TCP passes" has_change 2 b
+until_none "the change arrives once TCP passes" has_change 2 b
 
 # Here the connection is idle, so only kard can.
 drop "meta l4proto { tcp, udp }"
-until_none 40 "n1 closes its connections to a dead member" connections 1
-until_none 40 "and so does n2" connections 2
+patience=40 until_none "n1 closes its connections to a dead member" connections 1
+patience=40 until_none "and so does n2" connections 2
 large_change 1 c
 large_change 2 d
 heal
-until_none 60 "n2 gets the change of the other side" has_change 2 c
-until_none 60 "and so does n1" has_change 1 d
+until_none "n2 gets the change of the other side" has_change 2 c
+until_none "and so does n1" has_change 1 d
 
 check_none "no fault in a log" nodes_log_faults
 nodes_stop

@@ -4,6 +4,9 @@
 #      guest red1 ── n1 ─┬─ eth0 192.0.2.0/24 (management)
 #     guest blue1 ──┘    │
 #               n2, n3 ──┴─ eth1, the uplink of the switch fabric, with a pool
+#
+# test: netns 15s 40%
+# needs: bond dummy vlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -13,8 +16,7 @@ addresses() { # node, interface
     ip -n "n$1" -j address show "$2" 2>/dev/null |
         gojq -r '[.[0].addr_info[] | select(.scope == "global") | "\(.local)/\(.prefixlen)"] | sort | join(" ")'
 }
-differs() { [ "$(addresses "$1" "$2")" = "$3" ] || echo "n$1 has '$(addresses "$1" "$2")' on $2"; }
-gets() { until_none 90 "$1" differs "${@:2}"; } # what, node, interface, addresses
+gets() { until_is "$1" "$4" addresses "$2" "$3"; } # what, node, interface, addresses
 passes() { on "$1" ping -c 2 -i 0.2 -W 0.5 "$2" >/dev/null 2>&1 && echo yes || echo no; }
 refused() { # what, part of the message, arguments of karctl
     local out
@@ -39,13 +41,13 @@ kind() { # kind, name, prefix length of the address, options
     must 1 "$1" set "$2" --node n1 --address-pool 10.7.0.50-10.7.0.59/24
     check "$1: another pool" "$(addresses 1 "$2")" "10.7.0.50/$3"
     must 1 "$1" set "$2" --node n1 --unset address_pool
-    check "$1: no pool" "$(addresses 1 "$2")" ""
+    check_none "$1: no pool" addresses 1 "$2"
     must 1 "$1" delete "$2" --node n1
 }
 kind nic eth2 24
-if kernel_has vlan; then kind vlan t110 24 --parent eth2 --tag 110; else skip vlan "this kernel lacks 802.1Q"; fi
-if kernel_has bond; then kind bond up0 24 --members eth2; else skip bond "this kernel lacks bonding"; fi
-if kernel_has dummy; then kind loopback lo0 32; else skip loopback "this kernel lacks dummy interfaces"; fi
+if section vlan vlan; then kind vlan t110 24 --parent eth2 --tag 110; fi
+if section bond bond; then kind bond up0 24 --members eth2; fi
+if section loopback dummy; then kind loopback lo0 32; fi
 if [ -n "${KAR_HOST_LACKS_ONLY:-}" ]; then
     nodes_stop
     check_end
@@ -117,7 +119,7 @@ ip -n n1 address flush dev red scope global
 node_start 1
 node_ready 1
 gets "a restart repairs the same addresses" 1 red "10.99.0.1/24 fd00:99::1/64"
-until_none 60 "and the filter" lacks '"red" . "red"' on n1 nft list set inet kar confined
+until_none "and the filter" lacks '"red" . "red"' on n1 nft list set inet kar confined
 
 must 1 overlay create quiet --node all --underlay fabric --subnet 10.96.0.0/24,fd00:96::/64 --learning gossip
 check "endpoints reach each other without flooding" "$(reaches n3 10.96.0.2) $(reaches n1 fd00:96::3)" "yes yes"
@@ -127,14 +129,14 @@ guest_make 2 quiet2 quiet 10.96.0.200/24 10.96.0.3/24
 on quiet2 ping -c 1 -W 0.2 -I 10.96.0.3 10.96.0.77 >/dev/null
 ip -n quiet2 address delete 10.96.0.3/24 dev eth0
 on quiet2 ping -c 1 -W 0.2 10.96.0.78 >/dev/null
-until_none 60 "the guest's own address is learned" lacks extern_learn ip -n n1 neighbour show nud all to 10.96.0.200
-check "the node's is not" "$(ip -n n1 neighbour show nud all to 10.96.0.3 | found extern_learn)" ""
+until_none "the guest's own address is learned" lacks extern_learn ip -n n1 neighbour show nud all to 10.96.0.200
+check_none "the node's is not" eval 'ip -n n1 neighbour show nud all to 10.96.0.3 | found extern_learn'
 taken=$(ip -n n1 -j link show quiet | gojq -r '.[0].address')
 # One frame only: with more, the address is frozen as a duplicate.
 on quiet2 perl -e 'socket(S, 17, 3, 0) && send(S, pack("H120", "ffffffffffff$ARGV[0]88b5"), 0,
     pack("SnIx12", 17, 0, $ARGV[1])) or die $!' "${taken//:/}" "$(ip -n quiet2 -j link show eth0 | gojq '.[0].ifindex')"
 check "the guest sends from the MAC address of n1's switch" $? 0
-until_none 60 "a node takes its MAC address back" lacks "$taken dev vx-" eval "bridge -n n2 fdb show br quiet | grep master"
+until_none "a node takes its MAC address back" lacks "$taken dev vx-" eval "bridge -n n2 fdb show br quiet | grep master"
 check "and is reached" "$(reaches n2 10.96.0.1) $(reaches n3 10.96.0.1)" "yes yes"
 
 # --- changed, released and reused ----------------------------------------------------------------
@@ -143,14 +145,15 @@ node 1 overlay set red --subnet 10.97.0.0/24 --confirm 1h --yes >/dev/null 2>&1
 gets "a change that waits for confirmation" 2 red 10.97.0.2/24
 must 1 confirm --rollback
 gets "is rolled back with its addresses" 2 red "10.99.0.2/24 fd00:99::2/64"
-check "the rollback is granted" "$(nodes_settle 60; echo "$nodes_lack")" ""
+nodes_settle 60
+check "the rollback is granted" "$nodes_lack" ""
 must 1 overlay set red --subnet 10.98.0.0/24
 gets "a new subnet replaces the addresses" 3 red 10.98.0.3/24
 must 1 overlay create green --node all --underlay fabric --subnet auto
 gets "the old one is free again" 2 green 10.99.0.2/24
 must 1 overlay set red --unset subnet
 gets "without a subnet there is no address" 2 red ""
-until_none 60 "and the host is isolated again" lacks '"red"' on n2 nft list set inet kar isolated
+until_none "and the host is isolated again" lacks '"red"' on n2 nft list set inet kar isolated
 
 # --- an overlay as the uplink of a switch, and a shared nic object -------------------------------
 

@@ -3,6 +3,8 @@
 # files below kard's root directory. tests/vm/boot_test.sh has the real managers and reboots.
 #
 #     br0 192.0.2.2 --- eth1 ---- 192.0.2.1 (far)        eth2 198.51.100.2
+#
+# test: netns 10s 20%
 here=$(dirname "$0")
 . "$here/lib.sh"
 
@@ -58,7 +60,7 @@ karctl import --take-over --force --timeout 1s >/dev/null 2>&1
 check "a paused node keeps its manager" "$? $(stanzas)" "1 lo br0 eth2 "
 karctl node resume >/dev/null 2>&1
 
-until_none 30 "the gateway answers" lacks " 0% packet loss" ping -c 1 -W 1 192.0.2.1
+until_none "the gateway answers" lacks " 0% packet loss" ping -c 1 -W 1 192.0.2.1
 ip netns exec far ping -i 0.005 192.0.2.2 >"$LAB_DIR/ping" &
 pinger=$!
 sleep 0.2
@@ -80,7 +82,7 @@ check_has "with the reason" "$said" "nothing will configure br0 on n1 after a re
 kard_kill
 ip link delete br0 && ip address flush dev eth2 && ip link set eth1 down
 kard_start
-until_none 30 "kar alone restores the network" lacks " 0% packet loss" ping -c 1 -W 1 192.0.2.1
+until_none "kar alone restores the network" lacks " 0% packet loss" ping -c 1 -W 1 192.0.2.1
 check_has "with a gateway as ifupdown2 adds it" "$(ip route)" "default via 192.0.2.1"
 check_has "with its routes" "$(ip route)" "10.0.0.0/8 via 198.51.100.1"
 
@@ -112,5 +114,5 @@ karctl release >/dev/null 2>&1
 echo "released br0" >"$KARD_ROOT/var/lib/kard-helper/interfaces"
 kard_kill
 kard_start
-until_none 30 "a release that a crash interrupted is completed" ls "$KARD_ROOT/var/lib/kard-helper"
+until_none "a release that a crash interrupted is completed" ls "$KARD_ROOT/var/lib/kard-helper"
 lab_end

@@ -211,7 +211,7 @@ if [ $first_boot ]; then
     round "after a restart of kard"
     before=$(elements)
     for i in 1 2; do on n$i nft flush ruleset; done
-    soon "a flushed ruleset is restored" differs "$before" elements
+    until_is "a flushed ruleset is restored" "$before" elements
     round "after a flushed ruleset"
 else
     round "after a reboot"

@@ -17,16 +17,6 @@
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 . "$lab_source/tests/netns/nodes.sh"
 . "$lab_source/tests/netns/guests.sh"
-patience=${TENANT_PATIENCE:-120}
-
-soon() { until_none "$patience" "$@"; } # what, command that prints nothing once it is so
-differs() {                             # expected, command…; for soon
-    local is
-    is=$("${@:2}" 2>&1)
-    [ "$is" = "$1" ] || echo "'$is' instead of '$1'"
-}
-
-tenant_kernel_has_vrf() { ip -batch - <<<$'link add kt-x type vrf table 1\nlink delete kt-x' 2>/dev/null; }
 
 # --- nodes ---
 
@@ -125,12 +115,8 @@ tenant_changes() { # node, earlier snapshot; for soon
 # gets its subnet's first address as gateway, an IPv6 address fe80::1.
 tenant_guest() { # node, port[:namespace], addresses… or dhcp
     local port=${2%:*} name=${2#*:} address commands=$'link set lo up\n'"link set ${2%:*}-gst name eth0 up"
-    local until=$((SECONDS + patience))
     ip netns add "$name" || exit 1
-    until ip -n "n$1" link set "$port-gst" netns "$name" 2>"$LAB_DIR/out"; do
-        [ $SECONDS -lt $until ] || { cat "$LAB_DIR/out" && exit 1; }
-        sleep 0.5
-    done
+    wait_until ip -n "n$1" link set "$port-gst" netns "$name" 2>"$LAB_DIR/out" || { tail -n 1 "$LAB_DIR/out" && exit 1; }
     for address in "${@:3}"; do
         case $address in
         dhcp) ;;
@@ -191,18 +177,12 @@ ask_once() { # namespace, address, port, seconds (3)
 
 # The same until there is an answer.
 ask() { # namespace, address, port
-    local until=$((SECONDS + patience))
-    until ask_once "$@" || [ $SECONDS -ge $until ]; do sleep 0.3; done
+    wait_until ask_once "$@"
 }
 
 # "yes" as soon as a ping is answered, also if the route or the address is yet to come.
 pings() { # namespace, address, further options of ping
-    local until=$((SECONDS + patience))
-    until on "$1" ping -n -c 1 -i 0.3 -w 5 "${@:3}" "$2" >/dev/null 2>&1; do
-        [ $SECONDS -lt $until ] || { echo no && return; }
-        sleep 0.3
-    done
-    echo yes
+    wait_until quietly on "$1" ping -n -c 1 -i 0.3 -w 5 "${@:3}" "$2" && echo yes || echo no
 }
 
 # Prints those targets that answer within a few seconds; all are tried at once. A check that nothing is

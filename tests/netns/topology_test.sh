@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # `karctl topology` on real cables: the leaf-spine lab equals the file that made it, also with two cables
 # swapped and a node down. Then switches that speak no LLDP.
+#
+# test: netns 10s 35%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -41,30 +43,30 @@ cabling_check() { on "$1" doctor -o json | gojq -r '.checks[] | select(.name == 
 file=$lab_source/lab/topologies/leaf-spine
 lab up --native --topology "$file" >"$LAB_DIR/up" 2>&1 || { cat "$LAB_DIR/up" && exit 1; }
 check "the file has cables and a segment" "$(planned "$file" | wc -l)" 9
-until_none 120 "the topology equals the file" differs_from "$file" on spine1
+until_none "the topology equals the file" differs_from "$file" on spine1
 out=$(on leaf1 topology)
 check "nothing differs" $? 0
 check_has "the tree" "$out" $'node leaf2\n|- eth0  segment 1\n|- eth1  spine1 eth2\n`- eth2  spine2 eth2'
 check "one node" "$(on leaf1 topology --node spine2 -o name)" spine2
 on leaf1 topology --node none 2>/dev/null
 check "an unknown node" $? 3
-until_none 60 "doctor" lacks "ok: connected NICs with an LLDP neighbor: 2 of 3; kard announces this host" cabling_check leaf2
+until_none "doctor" lacks "ok: connected NICs with an LLDP neighbor: 2 of 3; kard announces this host" cabling_check leaf2
 
 # The cables of leaf2 are pulled, and its ports exchange their names before they are plugged in again.
 lab cut leaf2 eth1 eth2
 unplugged() { on leaf1 topology -o json | gojq '[.nodes[].nics[] | select(.link | not)] | length | select(. != 4)'; }
-until_none 60 "both ends of two cables have no link" unplugged
+until_none "both ends of two cables have no link" unplugged
 lab exec leaf2 sh -c 'for step in "eth1 down" "eth2 down" "eth1 name old" "eth2 name eth1 up" "old name eth2 up"; do
     ip link set $step; done'
 lab heal leaf2
 sed 's/leaf2:eth1/leaf2:old/; s/leaf2:eth2/leaf2:eth1/; s/leaf2:old/leaf2:eth2/' "$file" >"$LAB_DIR/swapped"
-until_none 120 "the topology follows the cables" differs_from "$LAB_DIR/swapped" on spine1
+until_none "the topology follows the cables" differs_from "$LAB_DIR/swapped" on spine1
 out=$(on spine1 topology)
 check "swapped cables: the exit status" $? 1
 check_has "swapped cables are named" "$out" "leaf2 and leaf1 are cabled differently
     why: leaf2 has eth1 on spine2 and eth2 on spine1, but leaf1 has eth1 on spine1 and eth2 on spine2"
 check "once" "$(grep -c 'cabled differently' <<<"$out")" 1
-until_none 60 "also by doctor" lacks "warn: leaf2 and leaf1 are cabled differently" cabling_check leaf2
+until_none "also by doctor" lacks "warn: leaf2 and leaf1 are cabled differently" cabling_check leaf2
 check "and by a metric" "$(on leaf2 metrics | grep '^kar_cabling')" "kar_cabling_differs 1"
 check_has "a spine is fine" "$(cabling_check spine1)" "ok: "
 on leaf2 node label leaf1 rack=a >/dev/null && on leaf2 node label leaf2 rack=b >/dev/null
@@ -96,7 +98,7 @@ segments_differ() {
     for i in 2 3; do nsenter --net=/run/netns/g1 ping -c 1 -W 1 10.9.0.$i >/dev/null; done
     differs_from "$LAB_DIR/segments" node 2
 }
-until_none 120 "hosts that hear each other share a segment" segments_differ
+until_none "hosts that hear each other share a segment" segments_differ
 check_none "no agent's log has a fault" nodes_log_faults
 nodes_stop
 lab_end

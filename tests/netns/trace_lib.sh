@@ -11,7 +11,7 @@ trace_differs() { # exit code, pattern, arguments of why…
     # shellcheck disable=SC2053
     [[ $code = "$1" && $(<"$LAB_DIR/trace") == *$2* ]] || echo "exit $code: $(<"$LAB_DIR/trace")"
 }
-traces() { soon "why ${*:3}: $2" trace_differs "$@"; }
+traces() { until_none "why ${*:3}: $2" trace_differs "$@"; }
 
 arrives() { # namespace, ADDRESS or ADDRESS,PORT
     if [[ $2 == *,* ]]; then
@@ -43,7 +43,7 @@ agree() {
         pids+=($!)
     done
     [ ${#pids[@]} = 0 ] || wait "${pids[@]}"
-    check "no packet arrives that why drops" "$(<"$LAB_DIR/answers")" ""
+    check_none "no packet arrives that why drops" cat "$LAB_DIR/answers"
 }
 
 # Runs the command that why offers. The packet must then pass, in the trace and in the network.

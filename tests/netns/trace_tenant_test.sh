@@ -3,12 +3,13 @@
 #
 #     router red, exit host:        n1: a ══ web 10.1.0.0/24      n2: b ══ db 10.2.0.0/24
 #     router blue, exit pub on n2:  n1: x, n2: y ══ app 10.1.0.0/24
+#
+# test: netns 1s 15%
+# test.vm: kernel 150s 100%
+# needs: vrf
 . "$(dirname "$0")/trace_lib.sh"
 
-if ! tenant_kernel_has_vrf; then
-    echo "skipped: this kernel has no VRF"
-    exit 77
-fi
+section "traces through routers" vrf || lab_end_skipped
 
 tenant_cluster 2
 ip -batch - <<<'link add eth3-2 up master eth2 type veth peer name eth3 netns n2'

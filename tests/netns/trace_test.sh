@@ -4,6 +4,8 @@
 #
 #     n1: a, c ══ web 10.1.0.0/24 ══ n2: b          n1: x ══ other
 #     n1: l ── lan, with the uplink eth2 ── far
+#
+# test: netns 30s 15%
 . "$(dirname "$0")/trace_lib.sh"
 
 tenant_cluster 2
@@ -50,7 +52,7 @@ traces 5 "nobody was not found" a nobody
 traces 5 "neither endpoint is in the cluster" 203.0.113.77 203.0.113.78
 traces 1 "the result is not certain*no port lists that address" a 10.1.0.77
 as_json() { node 2 why a b udp/53 -o json | gojq -c '[.verdict, .protocol, .port, .to.node]'; }
-soon "the result as JSON" differs '["passes","udp",53,"n2"]' as_json
+until_is "the result as JSON" '["passes","udp",53,"n2"]' as_json
 
 ip -n b link set eth0 down
 agree <<<'a b | a 10.1.0.12 | dropped | port b on n2: port b has no link'

@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # Confirmation timers in a cluster whose n3 still runs version 0.2.
+#
+# test: netnslong 40s 30%
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build abe17c4
@@ -20,11 +22,11 @@ nodes_acceptors 3 && nodes_settle 120 || exit 1
 
 # --- the only touched node dies ---------------------------------------------------------------------
 node 3 switch create own --node n3 --yes --confirm 10s -m timed >/dev/null
-until_none 60 "n1 has the change" unheard timed
+until_none "n1 has the change" unheard timed
 node_kill 3
-until_none 120 "the others finish the timer" unheard "not confirmed in time"
+until_none "the others finish the timer" unheard "not confirmed in time"
 start_old
-until_none 120 "n3 applies their rollback" ifname_of own -n n3
+until_none "n3 applies their rollback" ifname_of own -n n3
 check_none "and nothing waits there" waiting 3
 
 # --- n3 is restored from a backup of a countdown, and rolls back alone ------------------------------
@@ -40,10 +42,10 @@ node_kill 3
 ip link set eth0-3 down
 rm -r "$LAB_DIR/n3/var/lib/kard" && mv "$LAB_DIR/backup" "$LAB_DIR/n3/var/lib/kard"
 start_old
-until_none 120 "n3 rolls back" ifname_of lan -n n3
+until_none "n3 rolls back" ifname_of lan -n n3
 ip link set eth0-3 up
-until_none 120 "the change is reapplied" unheard "is reapplied"
-until_none 120 "on n3 too" lacks 3 lan
+until_none "the change is reapplied" unheard "is reapplied"
+until_none "on n3 too" lacks 3 lan
 check "the switch and its port on n1 were not touched" "$(links)" "$before"
 nodes_settle 120
 check "all agree" "$nodes_lack" ""

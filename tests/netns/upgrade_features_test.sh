@@ -5,6 +5,9 @@
 #      n1 ─┐ eth1 198.51.100.N: the underlay      eth2: free      n4 stays old
 #      n2 ─┼─ outside: 198.51.100.9
 #      n3 ─┘
+#
+# test: netnslong 40s 30%
+# needs: geneve gretap wireguard
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build abe17c4
@@ -69,7 +72,7 @@ must 3 overlay set old --learning gossip
 check "guests reach each other by gossip" "$(reaches old2 10.1.0.1)" yes
 on old2 ip neighbour flush all
 reaches old2 10.1.0.1 >/dev/null
-until_none 60 "the last node to be upgraded has their addresses" lacks 10.1.0.2 ip -n n3 neighbour show dev old
+until_none "the last node to be upgraded has their addresses" lacks 10.1.0.2 ip -n n3 neighbour show dev old
 check_has "an old host cannot join a cluster that uses a new setting" "$(old_host_joins)" "too old"
 
 must 2 nic set eth2 --node all --gro on
@@ -86,12 +89,10 @@ link add vx up address 52:54:00:00:00:09 type vxlan id 5002 dstport 4789 group 2
 address add 10.2.0.9/24 dev vx
 END
 check "a static endpoint is reached" "$(reaches multi1 10.2.0.9)" yes
-if kernel_has wireguard; then
+if section "Geneve, gretap and encryption" wireguard geneve gretap; then
     carries 3 gnv --encapsulation geneve
     carries 4 gre --encapsulation gretap
     carries 5 secret --encrypt --learning gossip
-else
-    skip "Geneve, gretap and encryption" "this kernel lacks them"
 fi
 
 out=$(node 1 node drain n3 2>&1)

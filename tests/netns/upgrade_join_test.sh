@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # A new host and a cluster of version 0.2: the dry run of a join is refused clearly, and the join works.
 # The new node then keeps from the old one what that cannot apply.
+#
+# test: netnslong 40s 30%
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build abe17c4
@@ -26,7 +28,7 @@ nodes_settle 120
 node 2 switch create lan --node n1 --uplink eth1 --address 198.51.100.1/24 --force --yes >/dev/null 2>&1
 check "the old node accepts a forced change" $? 0
 ip -n n2 addr add 198.51.100.2/24 dev eth1
-until_none 60 "and applies it" lacks "1 received" nsenter --net=/run/netns/n2 ping -c1 -W1 198.51.100.1
+until_none "and applies it" lacks "1 received" nsenter --net=/run/netns/n2 ping -c1 -W1 198.51.100.1
 "$release_karctl" --socket "$LAB_DIR/n1/run/kard/kard.sock" undo \
     "$(node 1 history -o json | gojq -r 'map(select(.author != "kard"))[0].change')" --yes >/dev/null 2>&1
 check "and can undo it" "$? $(ifname_of lan -n n1)" "0 "

@@ -3,6 +3,8 @@
 # dies in the middle of a ballot and is removed.
 #
 #      eth0 (bridge) --- n1, n2, n3;  n4 stays old, and tries to join
+#
+# test: netnslong 40s 30%
 . "$(dirname "$0")/release.sh"
 release_build 0b09f67
 . "$(dirname "$0")/lib.sh"
@@ -40,6 +42,7 @@ missing_on() { # node
     comm -23 <(sort "$LAB_DIR/acknowledged") <(ip -n "n$1" -j link | gojq -r '.[].ifname' | sort)
 }
 
+nodes_managed() { :; } # version 0.1 does not find its management interface
 nodes_make 4
 nodes_n=3
 nodes_join
@@ -54,7 +57,7 @@ three_more
 restart 1 "$old_kard" # the way back is open as long as one node is old
 three_more
 restart 1 "$new_kard"
-until_none 60 "doctor names the old node" lacks "kard is outdated or unreachable on n3" node 1 doctor
+until_none "doctor names the old node" lacks "kard is outdated or unreachable on n3" node 1 doctor
 restart 3 "$new_kard"
 nodes_acceptors 3
 check "all three decide once all are new" $? 0
@@ -64,7 +67,7 @@ wait $streaming
 nodes_settle 120
 check "all know the same" "$nodes_lack" ""
 for i in 1 2 3; do
-    until_none 60 "no change is lost on n$i" missing_on $i
+    until_none "no change is lost on n$i" missing_on $i
     check "none is disputed on n$i" "$(node $i conflicts)" "no conflicts"
 done
 
@@ -79,17 +82,17 @@ node_kill 3 2>/dev/null
 echo vote-stored >"$LAB_DIR/n1/point"
 node 2 switch create last --node all --yes --no-wait >/dev/null 2>&1
 echo last >>"$LAB_DIR/acknowledged"
-until_none 60 "the founder dies with its vote" lacks "vote-stored: dies here" cat "$LAB_DIR/n1.log"
+until_none "the founder dies with its vote" lacks "vote-stored: dies here" cat "$LAB_DIR/n1.log"
 node_kill 1 2>/dev/null
-until_none 60 "status says why nothing is granted" lacks "the quorum is 2 of the 3 voting nodes" node 2 status
+until_none "status says why nothing is granted" lacks "the quorum is 2 of the 3 voting nodes" node 2 status
 KARD=$new_kard node_start 3
 node_ready 3
-until_none 60 "the other two grant it" missing_on 3
+until_none "the other two grant it" missing_on 3
 node 3 node remove n1 >"$LAB_DIR/out" 2>&1
 code=$?
 check "the founder is removed ($(cat "$LAB_DIR/out"))" $code 0
 listed() { node 2 node list -o json | gojq -r '.[].name | select(. == "n1")'; }
-until_none 60 "and is no member any more" listed
+until_none "and is no member any more" listed
 
 store=$LAB_DIR/n1/var/lib/kard/kard.mdb
 before=$(cksum <"$store")
@@ -98,7 +101,7 @@ check_has "an old kard refuses a new store" \
 check "and leaves it as it is" "$(cksum <"$store")" "$before"
 KARD=$new_kard node_start 1
 node_ready 1
-until_none 60 "the founder learns of its removal" lacks "this node was removed from its cluster" node 1 status
+until_none "the founder learns of its removal" lacks "this node was removed from its cluster" node 1 status
 
 check_none "no fault in a log" nodes_log_faults
 [ -z "${KAR_SHOW_LOGS:-}" ] || tail -n 60 "$LAB_DIR"/n*.log

@@ -7,6 +7,8 @@
 #      guests mesh3, pair3 ── n3 ─┘                        └─ stranger
 #
 #   mesh is on all nodes; pair joins n1 (guest pair1) and n3 over IPv6.
+#
+# test: netns 30s 30%
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build abe17c4

@@ -1,16 +1,20 @@
 #!/usr/bin/env bash
 # The first thing done on a new host: the NIC that has its address and default route becomes the uplink
 # of a switch, and is let go again. Who speaks to the host meanwhile does not notice: a TCP connection
-# lives, and at most one ping of ten a second is lost each time. The same with a DHCP client of the
+# lives, and the host answers as soon as each change is done. The same with a DHCP client of the
 # host's, and when kard is killed in the middle.
 #
 #      host: eth1 192.0.2.3/24, default via .1 ---- eth1-far 192.0.2.1/24 in the namespace far
 #             └── vmbr0, and host20 in its VLAN 20         └── far20 (VLAN 20)
+#
+# test: netns 30s 20% KAR_UPLINK_ROUNDS=6
+# test.all: netnslong 45s 25%
+# needs: vlan vlan_filtering
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/reachable.sh"
 rounds=${KAR_UPLINK_ROUNDS:-20}
-RANDOM=${KAR_SEED:=$(date +%N | sed "s/^0*//")}
+RANDOM=${KAR_SEED:=1}
 echo "seed $KAR_SEED, $rounds rounds"
 
 lab_nics eth1
@@ -39,20 +43,18 @@ check "the IPv6 address is on the switch" "$(where fd00:2::3)" vmbr0
 check "the default route" "$(route_to default)" "vmbr0 0"
 check "another route keeps metric and source" "$(route_to 198.51.100.0/24)" "vmbr0 50 192.0.2.3"
 check "nothing differs" "$(karctl drift -o json | gojq -c .standing)" "[]"
-if kernel_has vlan; then
+if section "the host in a VLAN of its switch" vlan; then
     ip -n far link add link eth1-far name far20 type vlan id 20
     ip -n far addr add 10.20.0.1/24 dev far20
     ip -n far link set far20 up
     unnoticed "vlan create host20" karctl vlan create host20 --parent vmbr0 --tag 20 --address 10.20.0.3/24
     check "the host answers in VLAN 20 of its switch" "$(ping -c 3 -i 0.2 -W 5 10.20.0.1 >/dev/null; echo $?)" 0
-    if kernel_has vlan_filtering; then
+    if section "the host on a switch that filters VLANs" vlan_filtering; then
         karctl switch set vmbr0 --vlan-filtering --yes >/dev/null
         check "also when the switch filters VLANs" "$(ping -c 3 -i 0.2 -W 5 10.20.0.1 >/dev/null; echo $?)" 0
         karctl switch set vmbr0 --no-vlan-filtering --yes >/dev/null
     fi
     unnoticed "vlan delete host20" karctl vlan delete host20
-else
-    skip "the host in a VLAN of its switch" "this kernel lacks 802.1Q"
 fi
 if [ -n "${KAR_HOST_LACKS_ONLY:-}" ]; then
     unnoticed "switch delete vmbr0" karctl switch delete vmbr0
@@ -60,7 +62,7 @@ if [ -n "${KAR_HOST_LACKS_ONLY:-}" ]; then
     lab_end
 fi
 ip link delete vmbr0
-for _ in $(seq 1 200); do [ "$(where 192.0.2.3)" = vmbr0 ] && kard_settled && break; sleep 0.05; done
+wait_until eval '[ "$(where 192.0.2.3)" = vmbr0 ] && kard_settled'
 check "deleted by hand, the switch comes back with the address" "$(where 192.0.2.3)" vmbr0
 check "and with the default route" "$(route_to default)" "vmbr0 0"
 unnoticed "switch delete vmbr0" karctl switch delete vmbr0

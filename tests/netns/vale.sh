@@ -9,11 +9,8 @@ guest() { # port, last byte of its addresses
 }
 
 reaches() { # guest, address, seconds; prints yes or no
-    local until=$((SECONDS + ${3:-30}))
-    until nsenter --net="/run/netns/$1" ping -q -c 1 -W 0.5 "$2" >/dev/null 2>&1; do
-        [ $SECONDS -lt $until ] || { echo no && return; }
-    done
-    echo yes
+    patience=${3:-$patience} wait_until quietly nsenter --net="/run/netns/$1" ping -q -c 1 -W 0.5 "$2" &&
+        echo yes || echo no
 }
 
 ask() { # program of gojq, arguments of karctl
@@ -23,13 +20,6 @@ ask() { # program of gojq, arguments of karctl
 }
 
 state_of() { ask '.status[].state' "$1" show "$2"; }
-
-becomes() { # what, expected, command…
-    local what=$1 want=$2 is until=$((SECONDS + 60))
-    shift 2
-    until is=$("$@" 2>&1) && [ "$is" = "$want" ] || [ $SECONDS -ge $until ]; do sleep 0.1; done
-    check "$what" "$is" "$want"
-}
 
 does() { # arguments of karctl; what it said in $out
     out=$(karctl "$@" 2>&1 </dev/null)

@@ -2,7 +2,11 @@
  *
  *     tap0 ── fast ── tap1        The test is the guest behind each TAP.
  *              │                  Guest N has the MAC address 02:00:00:00:00:0N.
- *             tap2 */
+ *             tap2
+ *
+ * test: netns,tsan 20s 30%
+ * test.vm: kernel 30s 100%
+ */
 #include <arpa/inet.h>
 #include <linux/if_tun.h>
 #include <linux/virtio_net.h>
@@ -13,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../unit/section.h"
 #include "base/mem.h"
 #include "base/time.h"
 #include "kernel_lab.h"
@@ -491,9 +496,7 @@ int main(int argc, char **argv)
     int failed = cmocka_run_group_tests_name("by the worker", tests, NULL, NULL);
     bpf = bypass_load(&programs, NULL) != -ERR_DENIED;
     fds_close(&programs);
-    if (bpf)
+    if (section_if("forwarding by BPF", "root", bpf))
         failed += cmocka_run_group_tests_name("by BPF", tests, NULL, NULL);
-    else
-        print_message("skipped forwarding in the kernel: BPF is not allowed here\n");
     return failed;
 }

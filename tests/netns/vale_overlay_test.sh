@@ -6,6 +6,9 @@
 #      n1  a, m1 ── fast ── blue ══╗ tunnels on eth1, 198.51.100.N      a, b, s: 10.1.0.1 to 3
 #                      s ───┘      ║                                    m1 and m2 are one guest that
 #      n2  b, m2 ── fast ── blue ══╝                                    migrates, 10.1.0.9
+#
+# test: netns 15s 40%
+# needs: geneve wireguard
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 . "$here/lib.sh"
@@ -18,12 +21,6 @@ service_start() { # node
     service_pid[$1]=$vale_pid
 }
 ask() { node "$1" "${@:3}" -o json | gojq -rc "$2"; } # node, program of gojq, arguments of karctl
-differs() { # expected, command…
-    local is
-    is=$("${@:2}" 2>&1)
-    [ "$is" = "$1" ] || echo "'$is' instead of '$1'"
-}
-becomes() { until_none 90 "$1" differs "${@:2}"; } # what, expected, command…
 state() { ask "$1" ".status.n$1.state" "$2" show "$3"; } # node, kind, name
 why() { node 1 why "$1" 2>&1 | tr -s " "; }
 mtu_of() { ip -n "$1" -j link show "$2" | gojq '.[0].mtu'; }
@@ -54,7 +51,7 @@ migrates() { # what, from, to, frame
     ip -n "$2" address flush dev eth0
     ip -n "$3" address add 10.1.0.9/24 dev eth0
     send_frame "$3" "$4"
-    for guest in $order; do becomes "$1: $guest reaches the guest at $3" yes answers $guest 10.1.0.9; done
+    for guest in $order; do until_is "$1: $guest reaches the guest at $3" yes answers $guest 10.1.0.9; done
 }
 
 echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6
@@ -83,13 +80,13 @@ scenario_traffic() {
     carries "and a guest on the overlay's own switch" 10.1.0.3
     check "also from the other node" "$(reaches b 10.1.0.3)" yes
     check_none "bulk TCP crosses with TSO" bulk_tcp
-    becomes "the vale" '["active","active","Fully Connected","Fully Connected","blue"]' \
+    until_is "the vale" '["active","active","Fully Connected","Fully Connected","blue"]' \
         ask 1 '.[0] | [.status[].state, .live[].label, .live.n2.parent]' vale list
     check_has "the list names the overlay" "$(node 1 vale list 2>&1)" blue
     check_none "its veths are no NICs" found -E 'v[ou]-' <(node 1 nic list --node n1)
-    until_none 90 "why follows a guest into the tunnel" lacks "overlay blue" why a
-    until_none 90 "and finds a guest by its address" lacks "port b, on n2" why 10.1.0.2
-    until_none 90 "from the asking node" lacks "n1 overlay blue" why 10.1.0.2
+    until_none "why follows a guest into the tunnel" lacks "overlay blue" why a
+    until_none "and finds a guest by its address" lacks "port b, on n2" why 10.1.0.2
+    until_none "from the asking node" lacks "n1 overlay blue" why 10.1.0.2
 }
 
 scenario_mtu() {
@@ -102,17 +99,17 @@ scenario_mtu() {
     carries "before full-size packets"
     check "full-size packets pass" "$(on a ping -c 1 -w 30 -M 'do' -s $((want - 28)) 10.1.0.2 >/dev/null && echo yes)" yes
     must 1 overlay set blue --mtu 1400
-    becomes "ports and uplink follow a change" "1400 1400 1400 1400" \
+    until_is "ports and uplink follow a change" "1400 1400 1400 1400" \
         eval 'echo $(mtu_of n1 a) $(mtu_of n1 $uplink_end) $(mtu_of n1 $port_end) $(ask 1 .live.n2.mtu vale show fast)'
     must 1 overlay set blue --unset mtu
-    becomes "and back" "$want $want" eval 'echo $(mtu_of n1 blue) $(mtu_of n1 a)'
+    until_is "and back" "$want $want" eval 'echo $(mtu_of n1 blue) $(mtu_of n1 a)'
 }
 
 scenario_isolation() {
     counter_start a 'ether type 0x88b5'
     counter_start n1 'ether type 0x88b5' "$(tunnel_of 1)"
-    becomes "keepalives arrive" some counted n1
-    becomes "and are heard" active state 1 overlay blue
+    until_is "keepalives arrive" some counted n1
+    until_is "and are heard" active state 1 overlay blue
     counter_start n2 "ether type 0x88b5 ether saddr 02:00:00:00:00:01" "$(tunnel_of 2)"
     send_frame a "0180c2000002 020000000001 88b5 6b617231 $(printf '%088d' 0)"
     carries "after a forged keepalive"
@@ -128,7 +125,7 @@ scenario_isolation() {
     check_none "the host answers no ARP on the vale's veth" found lladdr <(ip -n b neighbour show to 192.0.2.1)
     ip -n b address delete 192.0.2.99/24 dev eth0
     must 1 node resume
-    until_none 90 "the tc filter is restored" lacks bpf on n1 tc filter show dev "$uplink_end" ingress
+    until_none "the tc filter is restored" lacks bpf on n1 tc filter show dev "$uplink_end" ingress
 }
 
 scenario_moves() {
@@ -139,7 +136,7 @@ scenario_moves() {
     carries "with learning by gossip"
     ip -n b neighbour flush all
     reaches b 10.1.0.1 >/dev/null
-    until_none 90 "the other node learns a guest's address" lacks 10.1.0.2 ip -n n1 neighbour show dev blue
+    until_none "the other node learns a guest's address" lacks 10.1.0.2 ip -n n1 neighbour show dev blue
     migrates "gossip" m2 m1 "$rarp"
     migrates "gossip" m1 m2 "$rarp"
     migrates "gossip, by gratuitous ARP" m2 m1 "$garp"
@@ -165,12 +162,12 @@ scenario_repair() {
     node_start 1
     node_ready 1
     carries "after restarts of kard and kard-vale"
-    becomes "nothing is left to repair" "[]" ask 1 .standing drift
+    until_is "nothing is left to repair" "[]" ask 1 .standing drift
     ip link set eth1-1 down
-    becomes "a lost underlay shows on the vale" no-connectivity state 1 vale fast
+    until_is "a lost underlay shows on the vale" no-connectivity state 1 vale fast
     ip link set eth1-1 up
-    becomes "until it is back" active state 1 vale fast
-    for i in 1 2; do becomes "and so is the tunnel" active state "$i" overlay blue; done
+    until_is "until it is back" active state 1 vale fast
+    for i in 1 2; do until_is "and so is the tunnel" active state "$i" overlay blue; done
 }
 
 scenario_changes() {
@@ -189,8 +186,8 @@ scenario_changes() {
     check "the old one is out of reach" "$(answers a 10.1.0.3)" no
     check_has "deleting the overlay names the guests" "$(node 1 overlay delete blue 2>&1)" "VM a"
     node 1 overlay delete blue --yes >/dev/null 2>&1
-    becomes "without its parent" '["degraded","Isolated"]' ask 1 '[.status.n1.state, .live.n1.label]' vale show fast
-    check "the veths are gone" "$(veths 1)" ""
+    until_is "without its parent" '["degraded","Isolated"]' ask 1 '[.status.n1.state, .live.n1.label]' vale show fast
+    check_none "the veths are gone" veths 1
     node 1 overlay rename green blue --yes >/dev/null 2>&1
     carries "an overlay of that name is the parent again" 10.1.0.3
     must 1 vale set fast --unset overlay
@@ -200,12 +197,12 @@ scenario_changes() {
 
 scenario_tunnels() {
     local options guest
-    kernel_has wireguard || { skip "encryption and Geneve" "this kernel lacks them" && return; }
+    section "encryption and Geneve" wireguard geneve || return
     for options in "--encrypt --learning gossip" "--encapsulation geneve"; do
         # shellcheck disable=SC2086
         node 1 overlay create other --node all --underlay eth1 $options --yes >/dev/null 2>&1
         node 1 vale set fast --overlay other --yes >/dev/null 2>&1
-        becomes "$options: the vale is attached" other eval 'ip -n n1 -j link show $port_end | gojq -r ".[0].master"'
+        until_is "$options: the vale is attached" other eval 'ip -n n1 -j link show $port_end | gojq -r ".[0].master"'
         for guest in a b; do ip -n $guest link set eth0 mtu "$(ask 1 .live.n1.mtu vale show fast)"; done
         carries "$options: guests reach each other"
         [[ $options != --encrypt* ]] || counter_start n2 'udp dport 4789 @th,96,24 != 5001' eth1

@@ -3,6 +3,8 @@
 #
 #      guest a ── a (veth) ──┐         ┌── vm1 (vhost-user), app (memif)
 #      guest b ── b (veth) ──┴─ fast ──┴── t0 (tap), vnet0 (a hypervisor's TAP)
+#
+# test: netns,tsan 10s 45%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/vale.sh"
@@ -19,7 +21,7 @@ check_has "no service: the fix" "$(karctl vale show fast)" "systemctl restart ka
 check "no service: doctor" "$(ask '.. | objects | select(.name == "vale").result' doctor)" fail
 check "no service: drift" "$(ask '.standing[].name' drift)" fast
 vale_start
-becomes "with the service it is active" active state_of vale fast
+until_is "with the service it is active" active state_of vale fast
 check "without ports it is unused" "$(ask '.[].live.n1.label' vale list)" Unused
 
 # --- ports ---
@@ -34,18 +36,18 @@ does port create t0 --vale fast --type tap
 does port create vnet0 --vale fast --type existing
 check "a hypervisor's TAP is waited for" "$(state_of port vnet0)" waiting
 ip tuntap add vnet0 mode tap
-becomes "and attached when it comes" active state_of port vnet0
+until_is "and attached when it comes" active state_of port vnet0
 does port create a --vale fast --type veth
 does port create b --vale fast --type veth --direct
 direct_ports() { gojq -r '[.. | objects | select(.direct).name] | join(" ")' "$KARD_ROOT/var/lib/kard/vale.json"; }
-check "a veth is not direct while its far end is on the host" "$(direct_ports)" ""
+check_none "a veth is not direct while its far end is on the host" direct_ports
 guest a 1
 guest b 2
-becomes "it is once a guest has that end" b direct_ports
+until_is "it is once a guest has that end" b direct_ports
 ip -n b link set eth0 netns $$ name b-gst && ip netns del b
-becomes "and no longer when the end comes back" "" direct_ports
+until_is "and no longer when the end comes back" "" direct_ports
 guest b 2
-becomes "or leaves again" b direct_ports
+until_is "or leaves again" b direct_ports
 check "guests reach each other" "$(reaches a 10.9.0.2)" yes
 check "with ports and no parent it is isolated" "$(ask '.[].live.n1.label' vale list)" Isolated
 
@@ -56,17 +58,17 @@ check_has "and the way of one that is" "$out" "vale fast"
 # --- guests on sockets ---
 "${KARD%/*}/karvale-ping" "$sockets/app.sock" --answer >/dev/null 2>&1 &
 program=$!
-becomes "a memif guest is seen" "connected $program" ask '.live.n1 | "\(.connection) \(.pid)"' port show app
+until_is "a memif guest is seen" "connected $program" ask '.live.n1 | "\(.connection) \(.pid)"' port show app
 kill $program
 perl -MIO::Socket::UNIX -e '$s = IO::Socket::UNIX->new(shift) or die; print $s "x" x 64; <$s>' "$sockets/vm1.sock"
-becomes "a guest that breaks the protocol" degraded state_of port vm1
+until_is "a guest that breaks the protocol" degraded state_of port vm1
 check_has "is told with the fix" "$(karctl port show vm1)" "restart the guest"
 
 does vale create my-vale.2
 does port create web-1.eth0 --vale my-vale.2 --type memif
 "${KARD%/*}/karvale-ping" "$sockets/web-1.eth0.sock" --answer >/dev/null 2>&1 &
 program=$!
-becomes "names with - and ." "valemy-vale.2:web-1.eth0 connected" ask '.live.n1 | "\(.vale_name) \(.connection)"' port show web-1.eth0
+until_is "names with - and ." "valemy-vale.2:web-1.eth0 connected" ask '.live.n1 | "\(.vale_name) \(.connection)"' port show web-1.eth0
 kill $program
 does port delete web-1.eth0 --yes
 does vale delete my-vale.2
@@ -75,7 +77,7 @@ does vale delete my-vale.2
 check "totals" "$(ask '.totals | [.vales, .active, .ports, .taps]' vale stats)" "[1,1,6,2]"
 nsenter --net=/run/netns/a ping -q -i 0.02 -s 1000 10.9.0.2 >/dev/null &
 pinger=$!
-becomes "counters and rates follow the traffic" true ask '.ports[] | select(.name == "a")
+until_is "counters and rates follow the traffic" true ask '.ports[] | select(.name == "a")
     | .stats.rx_packets > 10 and .stats.tx_bytes > 10000 and .rates.rx_packets > 0 and .rates.rx_packets < 200' vale stats fast
 kill $pinger
 check "addresses" "$(ask '[.macs[] | select(.mac | startswith("02:00:00:00")) | .port + .mac[14:]] | sort' vale macs fast)" '["a:01","b:02"]'
@@ -99,15 +101,15 @@ mistake "counters of no vale" 5 "there is no vale slow" vale stats slow
 settings() { gojq -c '.switches[] | [.cpu, .batch, .ring, .spin_us, .ageing_s, .flood_pps]' "$sockets/../state.json"; }
 cpu=$(sed -n 's/^Cpus_allowed_list:\s*\([0-9]*\).*/\1/p' /proc/self/status)
 change=$(ask .change vale set fast --cpu "$cpu" --batch 32 --ring 256 --spin-us 50 --ageing-s 60 --flood-pps 999)
-becomes "settings" "[$cpu,32,256,50,60,999]" settings
+until_is "settings" "[$cpu,32,256,50,60,999]" settings
 does undo "$change"
-becomes "undone" "[null,64,1024,100,300,20000]" settings
+until_is "undone" "[null,64,1024,100,300,20000]" settings
 mistake "a list with a processor that is not there" 3 "there is no CPU 1023" vale set fast --cpu "$cpu,1023"
 last_cpu=$(sed -n 's/^Cpus_allowed_list:.*[^0-9]//p' /proc/self/status)
 if [ "$cpu" != "$last_cpu" ]; then # the rest of this test has two workers
     workers() { grep -lx vale-worker /proc/"$vale_pid"/task/*/comm | wc -l; }
     does vale set fast --cpu "$cpu,$last_cpu"
-    becomes "a worker for each CPU" 2 workers
+    until_is "a worker for each CPU" 2 workers
     check "the list is kept" "$(ask '.spec.cpu | tojson' vale show fast)" "[$cpu,$last_cpu]"
     check "guests of two workers reach each other" "$(reaches a 10.9.0.2)" yes
 fi
@@ -117,22 +119,22 @@ counted=$(ask '.live.n1.stats.rx_packets' port show a)
 kard_kill
 check "guests do not need kard" "$(reaches a 10.9.0.2)" yes
 kard_start
-becomes "kard is back" active state_of port a
+until_is "kard is back" active state_of port a
 check "and has not attached the port again" "$(ask ".live.n1.stats.rx_packets >= $counted" port show a)" true
 vale_kill
-becomes "a dead service is told" blocked state_of port a
+until_is "a dead service is told" blocked state_of port a
 does port delete app
 kard_kill
 vale_start
 kard_start
-becomes "what was deleted meanwhile goes" vm1.sock ls "$sockets"
-becomes "the rest is restored" active state_of port b
+until_is "what was deleted meanwhile goes" vm1.sock ls "$sockets"
+until_is "the rest is restored" active state_of port b
 vale_kill
 vale_start
-becomes "a restart of the service is repaired" true ask 'any(.repaired[]; .name == "b")' drift
+until_is "a restart of the service is repaired" true ask 'any(.repaired[]; .name == "b")' drift
 check "and guests reach each other again" "$(reaches a 10.9.0.2)" yes
 ip link delete t0
-becomes "a deleted TAP is attached again" 1 sh -c 'tc filter show dev t0 ingress | grep -c -m 1 filter'
+until_is "a deleted TAP is attached again" 1 sh -c 'tc filter show dev t0 ingress | grep -c -m 1 filter'
 kill -STOP "$vale_pid"
 check "a service that hangs is named" "$(ask '.silent[].reason.code' vale macs)" timeout
 kill -CONT "$vale_pid"
@@ -141,7 +143,7 @@ does node pause
 does port create late --vale fast --type memif
 check "a paused node makes nothing" "$(state_of port late) $(ls "$sockets")" "waiting vm1.sock"
 does node resume
-becomes "until it is resumed" active state_of port late
+until_is "until it is resumed" active state_of port late
 
 # --- moving and removing ---
 does vale rename fast lane --yes
@@ -174,7 +176,7 @@ karctl() { node 1 "$@"; }
 does vale create far --node n2
 does vale create idle --node n2
 does port create app --node n2 --vale far --type memif
-becomes "totals of another node" "[2,2,1,0]" ask '.totals | [.vales, .active, .ports, .rates.rx_packets]' vale stats
+until_is "totals of another node" "[2,2,1,0]" ask '.totals | [.vales, .active, .ports, .rates.rx_packets]' vale stats
 check "its addresses" "$(ask . vale macs)" '{"macs":[],"total":0}'
 check "its socket" "$(ask .live.n2.socket port show app)" "$sockets/app.sock"
 check "another cluster's ports are left alone" "$(cd "$sockets" && echo *)" "app.sock late.sock vm1.sock"

@@ -2,6 +2,9 @@
 # The parent VLAN of a fast switch: taken, used, and given back.
 #
 #      guest a ── fast ── lane (tag 110, 10.9.0.254) ── eth1 ── far (tag 110, 10.9.0.9)
+#
+# test: netns 1s 30%
+# needs: vlan
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/vale.sh"
@@ -17,14 +20,11 @@ host_has() { ip -o -4 address show dev lane | grep -o '10.9.0.254/24' && ip rout
 vale_start
 kard_start
 does init --node n1
-if ! kernel_has vlan; then
-    skip "the parent of a vale" "this kernel lacks 802.1Q"
-    lab_end
-fi
+section "the parent of a vale" vlan || lab_end_skipped
 ip netns add far && ip link add link eth1-far name eth0 netns far type vlan id 110 &&
     ip -n far address add 10.9.0.9/24 dev eth0 && ip -n far link set eth0 up || exit 1
 does vlan create lane --parent eth1 --tag 110 --address 10.9.0.254/24 --gateway 10.9.0.9
-becomes "the VLAN is the management interface" lane ask .spec.management node show n1
+until_is "the VLAN is the management interface" lane ask .spec.management node show n1
 before=$(host_has)
 refused "the only address" "which is required for management" vale create fast --vlan lane --yes
 ip address add 192.0.2.1/24 dev eth2

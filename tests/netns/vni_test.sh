@@ -7,6 +7,8 @@
 #      n3 ── eth0 ─┘             eth1 ─┘
 #
 # KAR_N2_KARD: another kard for n2, such as an older version.
+#
+# test: netns 40s 25%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -18,12 +20,6 @@ guest() { # number of its address, node, switch
 }
 pings() { # guest, guest, seconds
     nsenter --net="/run/netns/g$1" -- ping -qc 1 -w "$3" -i 0.2 "10.1.0.$2" >/dev/null && echo yes || echo no
-}
-until_is() { # what, expected, command…: within 60 s
-    local what=$1 want=$2 is="" until=$((SECONDS + 60))
-    shift 2
-    while is=$("$@"); [ "$is" != "$want" ] && [ $SECONDS -lt $until ]; do sleep 0.1; done
-    check "$what" "$is" "$want"
 }
 vni_of() { # node, overlay: in the kernel
     ip -n "n$1" -d -j link | gojq -r --arg o "$2" \
@@ -122,7 +118,7 @@ guest 54 3 loser
 check "until the partition ends, the two are one network" "$(pings 53 41 10)" yes
 ip link set eth0-3 up
 until_is "the loser is held" held state_of 3 loser
-check "without a tunnel" "$(vni_of 3 loser)" ""
+check_none "without a tunnel" vni_of 3 loser
 check "its guests do not reach those of the winner" "$(pings 53 41 2) $(pings 42 54 2)" "no no"
 check "but each other" "$(pings 53 54 10)" yes
 until_is "the winner gets its tunnel there" 6000 vni_of 3 winner

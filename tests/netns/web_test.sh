@@ -2,6 +2,8 @@
 # The web server of a real kard: who gets in, what is refused, restarts, HTTPS, slow clients.
 #
 #      lo 127.0.0.1        eth1 192.0.2.1        eth2 198.51.100.1
+#
+# test: netns 20s 40%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/web.sh"
@@ -54,7 +56,7 @@ check_has "advice for SSH" "$(karctl web 2>&1)" "ssh -N -L '127.0.0.1:8748:127.0
 printf '#!/bin/sh\n(stat -c %%a "$1"; cat "$1") | tr "\\n" " " >%s/opened\n' "$LAB_DIR" >"$LAB_DIR/browser"
 chmod +x "$LAB_DIR/browser"
 BROWSER=$LAB_DIR/browser XDG_RUNTIME_DIR=$LAB_DIR script -qc "$KARCTL web" /dev/null </dev/null >/dev/null
-until_none 60 "a browser gets the link in a private file" grep -q "^600 .*url=$site/#ticket=" "$LAB_DIR/opened"
+until_none "a browser gets the link in a private file" grep -q "^600 .*url=$site/#ticket=" "$LAB_DIR/opened"
 
 link=$(SUDO_USER=ann web_link)
 ticket=("${as_json[@]}" -d "{\"ticket\":\"${link#*=}\"}")
@@ -70,12 +72,12 @@ check "a replayed ticket" "$(web_status /session "${ticket[@]}")" 401
 
 web_get /events -N -b "$cookie" -m 900 >"$LAB_DIR/events" &
 events=$!
-until_none 60 "events before there is a cluster" grep -q '^data: {"type":"watching"' "$LAB_DIR/events"
+until_none "events before there is a cluster" grep -q '^data: {"type":"watching"' "$LAB_DIR/events"
 check_has "founded" "$(web_call cluster.init '{"node":"n1","login":"198.51.100.1"}')" '"result"'
 check "the SSH login of the link names the management interface" "$(management)" eth1
 check_has "progress is streamed" "$(web_call change.apply \
     '{"docs":[{"kind":"switch","name":"lan","spec":{}}],"author":"eve","progress":true,"message":"<b>\"x"}')" '"event"'
-until_none 60 "the author is the session's user" grep -qF '"author":"ann","message":"<b>\"x"' "$LAB_DIR/events"
+until_none "the author is the session's user" grep -qF '"author":"ann","message":"<b>\"x"' "$LAB_DIR/events"
 check_has "no links for a browser" "$(web_call web.link)" '"denied"'
 check_has "no methods of nodes" "$(web_call overlay.hold '{"objects":["00"]}')" '"denied"'
 
@@ -135,7 +137,7 @@ kard_kill
 kard_start
 check_has "a session outlives a crash" "$(web_call status)" '"result"'
 web_get /events -N -b "$cookie" >"$LAB_DIR/open" 2>&1 &
-until_none 60 "a stream is open when kard stops" grep -q watching "$LAB_DIR/open"
+until_none "a stream is open when kard stops" grep -q watching "$LAB_DIR/open"
 web_restart "web_metrics: true"
 check "a change of groups ends sessions" "$(web_status /session -b "$cookie")" 401
 check_has "public metrics" "$(web_get /metrics)" "# TYPE"
@@ -153,7 +155,7 @@ web_restart "${https[@]}"
 check "doctor knows" "$(doctor_says)" "warn the web server cannot listen at 0.0.0.0:8748"
 check_has "no link to somebody else's port" "$(karctl web 2>&1)" "Address already in use"
 kill "$first" && wait "$first"
-until_none 60 "it takes the port once that is free" listens
+until_none "it takes the port once that is free" listens
 
 certificate=$KARD_ROOT/var/lib/kard/web-cert.pem
 fingerprint=$(openssl x509 -in "$certificate" -noout -fingerprint -sha256)

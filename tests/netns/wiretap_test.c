@@ -4,7 +4,10 @@
  *
  *   node-number-one 127.0.0.1 ──── lo ──── node-number-two 127.0.0.2
  *
- * One life from the first test to the last. Each says first that it would see what it denies. */
+ * One life from the first test to the last. Each says first that it would see what it denies.
+ *
+ * test: netns 5s 20%
+ */
 #include "hostile_lab.h"
 
 #include <linux/if_packet.h>

@@ -1,5 +1,3 @@
-# In scripts/test they get only what other suites leave of the processors.
-set(sim_timeout 2400)
 # What cluster_crypto.c replaces.
 set(cluster_cheap crypto_sign_message crypto_verify crypto_dh crypto_dh_public)
 # With glibc's allocator the simulations take a third longer. Sanitizers bring their own.
@@ -8,15 +6,22 @@ if(KAR_MIMALLOC AND NOT KAR_SANITIZE)
     set(sim_allocator ${KAR_MIMALLOC})
 endif()
 
+# sim_test(NAME COMMAND…): the default run has the sizes for sanitizers, --long those for optimised code.
+function(sim_test name)
+    if(KAR_SANITIZE)
+        kar_test(${name} SUITES sim SECONDS 10 COMMAND ${ARGN})
+    else()
+        kar_test(${name} SUITES simlong SECONDS 30 COMMAND ${ARGN})
+    endif()
+endfunction()
+
 # sim_soak(NAME SHORT LONG COMMAND…): a test of many seeds; the word SEEDS in its command is their number.
-# NAME runs SHORT seeds. NAME_long (label sim-long, scripts/test --long) runs LONG seeds.
+# NAME runs SHORT seeds, and NAME.long runs LONG seeds.
 function(sim_soak name short long)
     list(TRANSFORM ARGN REPLACE "^SEEDS$" ${short} OUTPUT_VARIABLE short_command)
     list(TRANSFORM ARGN REPLACE "^SEEDS$" ${long} OUTPUT_VARIABLE long_command)
-    add_test(NAME ${name} COMMAND ${short_command})
-    add_test(NAME ${name}_long COMMAND ${long_command})
-    set_tests_properties(${name} PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
-    set_tests_properties(${name}_long PROPERTIES LABELS sim-long TIMEOUT ${sim_timeout})
+    sim_test(${name} ${short_command})
+    kar_test(${name}.long SUITES simlong simasan SECONDS 150 COMMAND ${long_command})
 endfunction()
 
 # The random model test (model.h) but for the ground that it stands on: the fake kernel here, the
@@ -63,15 +68,14 @@ cluster_program(cluster_liar
 target_include_directories(cluster_liar PRIVATE ../unit/gossip)
 cluster_program(cluster_story_test SOURCES cluster_story.c cluster_story_test.c)
 kar_pkg(cluster_story_test cmocka)
-add_test(NAME sim_cluster_story_test COMMAND cluster_story_test)
-set_tests_properties(sim_cluster_story_test PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+sim_test(sim_cluster_story_test cluster_story_test)
 if(KAR_SANITIZE)
     sim_soak(sim_cluster 20 100 cluster_run --runs SEEDS)
     sim_soak(sim_cluster_backups 10 50 cluster_run --backups --runs SEEDS)
     sim_soak(sim_cluster_ports 4 20 cluster_run --ports --runs SEEDS)
     sim_soak(sim_cluster_tenants 2 10 cluster_run --tenants --runs SEEDS)
     sim_soak(sim_cluster_timers 4 20 cluster_run --timers --runs SEEDS)
-    add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes 20)
+    sim_test(sim_cluster_figures cluster_figures --nodes 20)
 else()
     sim_soak(sim_cluster 200 2000 cluster_run --runs SEEDS)
     sim_soak(sim_cluster_backups 50 500 cluster_run --backups --runs SEEDS)
@@ -79,20 +83,21 @@ else()
     sim_soak(sim_cluster_tenants 8 200 cluster_run --tenants --runs SEEDS)
     sim_soak(sim_cluster_tenants_compacts 4 30 cluster_run --tenants --compacts --backups --runs SEEDS)
     sim_soak(sim_cluster_timers 30 500 cluster_run --timers --runs SEEDS)
-    add_test(NAME sim_cluster_figures COMMAND cluster_figures --nodes 40)
+    sim_test(sim_cluster_figures cluster_figures --nodes 40)
 endif()
-set_tests_properties(sim_cluster_figures PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 # In halves, so that under ASan one processor does not end the suite alone.
 sim_soak(sim_cluster_liar 25 250 cluster_liar --runs SEEDS)
 sim_soak(sim_cluster_liar_more 25 250 cluster_liar --runs SEEDS --seed 251)
 
+if(KAR_SANITIZE) # the longest start first
+    set_tests_properties(sim_cluster_liar sim_cluster_liar_more PROPERTIES COST 20)
+endif()
+
 # That the checks notice what is broken on purpose is the same with sanitizers.
 if(NOT KAR_SANITIZE)
-    add_test(NAME sim_model_broken COMMAND sim_model_test --broken)
-    add_test(NAME sim_cluster_broken COMMAND cluster_run --broken)
-    add_test(NAME sim_cluster_liar_broken COMMAND cluster_liar --broken)
-    set_tests_properties(sim_model_broken sim_cluster_broken sim_cluster_liar_broken
-        PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+    sim_test(sim_model_broken sim_model_test --broken)
+    sim_test(sim_cluster_broken cluster_run --broken)
+    sim_test(sim_cluster_liar_broken cluster_liar --broken)
 endif()
 
 # Old history is collected (compaction.h): in random lives, and in scenarios.
@@ -104,14 +109,12 @@ if(KAR_SANITIZE)
     set(compacting_lives 2 6)
 else()
     set(compacting_lives 20 100)
-    add_test(NAME sim_compaction_broken COMMAND compaction_run broken)
-    add_test(NAME sim_compaction_many COMMAND compaction_run many 40)
-    set_tests_properties(sim_compaction_broken sim_compaction_many PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+    sim_test(sim_compaction_broken compaction_run broken)
+    sim_test(sim_compaction_many compaction_run many 40)
 endif()
 sim_soak(sim_compaction ${compacting_lives} cluster_run --compacts --runs SEEDS)
 sim_soak(sim_compaction_backups ${compacting_lives} cluster_run --compacts --backups --runs SEEDS)
-add_test(NAME sim_compaction_scenarios COMMAND compaction_run scenarios 1)
-set_tests_properties(sim_compaction_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+sim_test(sim_compaction_scenarios compaction_run scenarios 1)
 
 # Acceptors that die, leave, are restored or lost (ledger.h).
 cluster_program(ledger_run
@@ -121,29 +124,24 @@ cluster_program(ledger_run
     agent_leave_work)
 if(KAR_SANITIZE)
     sim_soak(sim_ledger_deaths 20 60 ledger_run deaths SEEDS)
-    add_test(NAME sim_ledger_scenarios COMMAND ledger_run scenarios 1)
+    sim_test(sim_ledger_scenarios ledger_run scenarios 1)
 else()
-    # The suite simlong has many more seeds of both.
-    add_test(NAME sim_ledger_deaths COMMAND ledger_run deaths 500)
-    add_test(NAME sim_ledger_scenarios COMMAND ledger_run scenarios 2)
-    add_test(NAME sim_ledger_broken COMMAND ledger_run broken)
-    add_test(NAME sim_ledger_cost COMMAND ledger_run cost)
-    set_tests_properties(sim_ledger_broken sim_ledger_cost PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+    sim_test(sim_ledger_deaths ledger_run deaths 500)
+    sim_test(sim_ledger_scenarios ledger_run scenarios 2)
+    sim_test(sim_ledger_broken ledger_run broken)
+    sim_test(sim_ledger_cost ledger_run cost)
 endif()
-set_tests_properties(sim_ledger_deaths sim_ledger_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 # The addresses of ports, and the reserves from which nodes give them (address.h).
 cluster_program(address_run
     SOURCES cluster_crypto.c ledger_world.c address_check.c address_scenarios.c address_run.c
     WRAP ${cluster_cheap} own_reserve_is_known own_reserve_change ledger_decide)
-add_test(NAME sim_address_scenarios COMMAND address_run scenarios 1)
-set_tests_properties(sim_address_scenarios PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+sim_test(sim_address_scenarios address_run scenarios 1)
 if(KAR_SANITIZE)
     sim_soak(sim_address_lives 1 2 address_run lives SEEDS)
 else()
     sim_soak(sim_address_lives 6 30 address_run lives SEEDS)
-    add_test(NAME sim_address_broken COMMAND address_run broken)
-    set_tests_properties(sim_address_broken PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+    sim_test(sim_address_broken address_run broken)
 endif()
 
 # VNIs that change hands while nodes are stopped, paused, cut off or restored.
@@ -155,8 +153,7 @@ sim_soak(sim_vni_scenarios 1 10 vni_run SEEDS)
 file(GLOB action_files CONFIGURE_DEPENDS actions_*.c)
 cluster_program(actions_run SOURCES cluster_crypto.c ledger_world.c ${action_files} WRAP ${cluster_cheap})
 target_link_libraries(actions_run PRIVATE cli)
-add_test(NAME sim_actions_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/actions_test.sh $<TARGET_FILE:actions_run>)
-set_tests_properties(sim_actions_test PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+sim_test(sim_actions_test ${CMAKE_CURRENT_SOURCE_DIR}/actions_test.sh $<TARGET_FILE:actions_run> BUILDS actions_run)
 
 # Thousands of gossip instances with null ciphers (crowd.h).
 add_library(crowd OBJECT crowd.c crowd_store.c crowd_crypto.c)
@@ -170,13 +167,11 @@ target_link_libraries(crowd_spread PRIVATE crowd)
 add_executable(crowd_load crowd_load.c)
 target_link_libraries(crowd_load PRIVATE crowd)
 if(KAR_SANITIZE)
-    add_test(NAME sim_crowd_spread COMMAND crowd_spread 60 10)
+    sim_test(sim_crowd_spread crowd_spread 60 10)
 else()
-    add_test(NAME sim_crowd_spread COMMAND crowd_spread 1000 100)
-    add_test(NAME sim_crowd_load COMMAND crowd_load 500)
-    set_tests_properties(sim_crowd_load PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+    sim_test(sim_crowd_spread crowd_spread 1000 100)
+    sim_test(sim_crowd_load crowd_load 500)
 endif()
-set_tests_properties(sim_crowd_spread PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
 add_executable(crowd_split crowd_split.c)
 target_link_libraries(crowd_split PRIVATE crowd ${sim_allocator})
@@ -193,27 +188,38 @@ if(KAR_SANITIZE)
     sim_soak(sim_bindings 25 100 bindings_run SEEDS)
 else()
     sim_soak(sim_bindings 100 1000 bindings_run SEEDS)
-    add_test(NAME sim_bindings_broken COMMAND bindings_run broken)
-    set_tests_properties(sim_bindings_broken PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
+    sim_test(sim_bindings_broken bindings_run broken)
 endif()
 
 add_executable(crowd_members crowd_members.c crowd_members_model.c)
 target_link_libraries(crowd_members PRIVATE crowd m ${sim_allocator})
 if(KAR_SANITIZE)
-    add_test(NAME sim_crowd_members COMMAND crowd_members detect 50 10)
-    add_test(NAME sim_crowd_members_restart COMMAND crowd_members restart 50 25)
+    sim_test(sim_crowd_members crowd_members detect 50 10)
+    sim_test(sim_crowd_members_restart crowd_members restart 50 25)
 else()
-    add_test(NAME sim_crowd_members COMMAND crowd_members detect 1000 12)
-    add_test(NAME sim_crowd_members_restart COMMAND crowd_members restart 1000 1000)
+    sim_test(sim_crowd_members crowd_members detect 1000 12)
+    sim_test(sim_crowd_members_restart crowd_members restart 1000 1000)
 endif()
-set_tests_properties(sim_crowd_members sim_crowd_members_restart PROPERTIES LABELS sim TIMEOUT ${sim_timeout})
 
-# For scripts/test --quick, which has only the dev build.
-add_test(NAME sim_quick_cluster COMMAND cluster_run --runs 50)
-add_test(NAME sim_quick_ledger COMMAND ledger_run deaths 100)
-add_test(NAME sim_quick_model COMMAND sim_model_test --runs 200)
-set_tests_properties(sim_quick_cluster sim_quick_ledger sim_quick_model
-    PROPERTIES LABELS sim-quick TIMEOUT ${sim_timeout})
+if(NOT KAR_SANITIZE)
+    # --quick has only the dev build.
+    kar_test(sim_quick_cluster SUITES sim quick plain SECONDS 20 COMMAND cluster_run --runs 50)
+    kar_test(sim_quick_ledger SUITES sim quick plain COMMAND ledger_run deaths 100)
+    kar_test(sim_quick_model SUITES sim quick plain COMMAND sim_model_test --runs 200)
+
+    # The largest runs. The crowd of 10,000 needs 5 GiB of memory.
+    set(large SUITES simlong SECONDS 600 COMMAND)
+    kar_test(sim_ledger_deaths.large ${large} ledger_run deaths 100000)
+    kar_test(sim_ledger_scenarios.large ${large} ledger_run scenarios 200)
+    kar_test(sim_compaction.large ${large} cluster_run --compacts --runs 1000)
+    kar_test(sim_compaction_backups.large ${large} cluster_run --compacts --backups --runs 1000)
+    kar_test(sim_compaction_scenarios.large ${large} compaction_run scenarios 30)
+    kar_test(sim_compaction_many.large ${large} compaction_run many 100)
+    kar_test(sim_crowd_spread.large ${large} crowd_spread 10000 100)
+    kar_test(sim_crowd_load.large ${large} crowd_load 2000)
+    kar_test(sim_crowd_members.large ${large} crowd_members detect 1000 60)
+    kar_test(sim_crowd_members_restart.large ${large} crowd_members restart 1000 500)
+endif()
 
 get_directory_property(simulations BUILDSYSTEM_TARGETS)
 add_custom_target(simulations)

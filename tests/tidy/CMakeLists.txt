@@ -1,9 +1,14 @@
-# The rules of the house, and the proof that their checker sees a breach of each.
-# Half a minute, several on a machine that builds beside them.
-foreach(t tidy selftest)
-    add_test(NAME tidy_${t} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${t}.sh)
-    set_tests_properties(tidy_${t} PROPERTIES LABELS tidy TIMEOUT 600
-        ENVIRONMENT "KAR_BUILD=${CMAKE_BINARY_DIR}")
+# The project's rules, the proof that their checker sees a breach of each, and the linters.
+kar_test(tidy_tidy SUITES tidy quick SECONDS 10 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy.sh)
+set_tests_properties(tidy_tidy PROPERTIES RESOURCE_LOCK configuration)
+kar_test(tidy_selftest SUITES tidy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest.sh)
+set(lint ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh)
+kar_test(format SUITES tidy quick SECONDS 10 COMMAND ${lint} format)
+kar_test(shellcheck SUITES tidy quick SECONDS 40 COMMAND ${lint} shellcheck)
+# They read headers that the build generates.
+kar_test(clang_tidy SUITES lint quick SECONDS 200 BUILDS programs COMMAND ${lint} clang-tidy)
+foreach(n RANGE 1 3)
+    kar_test(analyzer.${n} SUITES analyzer SECONDS 600 LOAD 200 BUILDS programs COMMAND ${lint} analyzer ${n}/3)
 endforeach()
 
 # Every header compiles alone: each says itself what it needs. Once is enough.
@@ -22,3 +27,4 @@ add_library(headers_alone OBJECT ${alone})
 target_include_directories(headers_alone PRIVATE ${CMAKE_SOURCE_DIR}) # clients of the agent include cli/
 target_link_libraries(headers_alone PRIVATE kar_flags)
 kar_pkg(headers_alone lmdb libuv jansson libnl-3.0)
+add_dependencies(suite_lint headers_alone guest_tool vmlink)

@@ -109,6 +109,7 @@ bad_line src/base/later.c "/* TO""DO: later */" "src/base/later.c:2:/* TO""DO"
 bad_line src/base/mend.c "/* FIX""ME */" "src/base/mend.c:2:/* FIX""ME"
 bad_line docs/note.md "as XX""X says" "docs/note.md:2:as XX""X"
 bad_line docs/path.md "see /ho""me/someone/kar" "docs/path.md:2:see /ho""me/someone/kar"
+printf '# status\ncheck "done ($(cat out))" $? 0\n' | bad tests/status.sh 'tests/status.sh:2: save $?'
 
 # Private phrases, also across two literals; in comments, names and code spans they are allowed.
 bad_line src/base/phrase.c 'const char *s = "the change is put back";' 'src/base/phrase.c:2: "put back": write roll back'

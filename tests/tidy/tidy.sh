@@ -49,6 +49,13 @@ check_script_heads() {
     verdict found "every script says what it does"
 }
 
+# A command substitution in the title of a check overwrites the $? that follows it.
+check_exit_statuses() {
+    grep -E '^tests/.*\.sh$' "$work/files" | xargs -r grep -HnE '^ *check "[^"]*\$\([^(].*\)[^"]*" "?\$\?' |
+        cut -d: -f1,2 | sed 's/$/: save $? in a variable first/' >"$work/found"
+    verdict found "checks see the exit status of their command"
+}
+
 check_words() {
     xargs grep -nIE '(^|[^A-Za-z0-9_])(TO''DO|FIX''ME|XX''X)([^A-Za-z0-9_]|$)' <"$work/files" 2>/dev/null >"$work/found"
     verdict found "nothing is put off"
@@ -87,7 +94,7 @@ check_compiled() {
 
 check_headers_used() {
     c_files | grep '\.h$' | while read -r h; do
-        grep -qxF -e "${h#src/}" -e "${h##*/}" -e "$h" "$work/included" || echo "$h:1: nobody includes it"
+        grep -qxF -e "${h#src/}" -e "${h##*/}" -e "../${h##*/}" -e "$h" "$work/included" || echo "$h:1: nobody includes it"
     done >"$work/found"
     verdict found "every header is included"
 }
@@ -101,7 +108,7 @@ check_tests_registered() {
     fi
     grep -E '^tests/.*_test\.(c|sh)$' "$work/files" | while read -r t; do
         n=${t##*/}
-        grep -q "\"name\" : \"[a-z_]*${n%.*}\"" "$work/ctest" || echo "$t:1: ctest does not run it"
+        grep -q "\"name\" : \"[a-z_]*${n%.*}[.\"]" "$work/ctest" || echo "$t:1: ctest does not run it"
     done >"$work/found"
     verdict found "every test is run"
 }
@@ -109,6 +116,7 @@ check_tests_registered() {
 files >"$work/files"
 check_sources
 check_script_heads
+check_exit_statuses
 check_words
 check_phrases
 check_commands

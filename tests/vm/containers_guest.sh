@@ -44,7 +44,7 @@ END
 END
     for switch in lan blue; do
         must ip netns add near-$switch
-        until_none 120 "$switch has its port" ip link set near-$switch-gst netns near-$switch name eth0 up
+        until_none "$switch has its port" ip link set near-$switch-gst netns near-$switch name eth0 up
         must ip -n near-$switch address add "${subnet[$switch]}.3/24" dev eth0
     done
     guests_talk "before any runtime"
@@ -84,7 +84,7 @@ no_reply() { # network namespace, address, size of the packet, fragment (want) o
 guests_talk() { # when
     local switch
     for switch in lan blue; do
-        until_none 120 "$1, the guests of $switch reach each other" \
+        until_none "$1, the guests of $switch reach each other" \
             no_reply /run/netns/near-$switch "${subnet[$switch]}.2" "${mtu[$switch]}" "do"
     done
 }
@@ -94,13 +94,13 @@ deletion_warning() { karctl "$([ "$1" = lan ] && echo switch || echo overlay)" d
 check_container() { # name, switch, process
     local net=/proc/$3/ns/net switch=$2 host
     for host in 2 3; do
-        until_none 120 "$1 reaches ${subnet[$switch]}.$host with full-size packets" \
+        until_none "$1 reaches ${subnet[$switch]}.$host with full-size packets" \
             no_reply "$net" "${subnet[$switch]}.$host" "${mtu[$switch]}" "do"
         # Its fragments have the container's MTU, and are lost if that is too large.
-        until_none 120 "and with larger ones" no_reply "$net" "${subnet[$switch]}.$host" 4000 want
+        until_none "and with larger ones" no_reply "$net" "${subnet[$switch]}.$host" 4000 want
     done
     check_has "$1 has the MTU of $switch" "$(nsenter --net="$net" ip -o link show eth0)" " mtu ${mtu[$switch]} "
-    until_none 120 "deleting $switch names $1" lacks "container $1 " deletion_warning "$switch"
+    until_none "deleting $switch names $1" lacks "container $1 " deletion_warning "$switch"
 }
 
 check_default_route() { # name, switch, process
@@ -117,7 +117,7 @@ bridges() { # index, MTU, MAC and IP addresses
 check_bridges() { # when
     check "$1, the bridges are unchanged" "$(bridges)" "$bridges_before"
     guests_talk "$1"
-    until_none 120 "$1, kar is healthy" unhealthy
+    until_none "$1, kar is healthy" unhealthy
 }
 
 unhealthy() {

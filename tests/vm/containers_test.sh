@@ -1,6 +1,10 @@
 #!/usr/bin/env bash
 # containers_test.sh [podman] [incus] [docker]: the commands of docs/containers.md, with Debian 13's
 # runtimes and the packaged build directory. containers_guest.sh runs them in the VM.
+#
+# test.docker: guests 700s 200% docker
+# test.podman: guests 700s 200% podman
+# test.incus: guests 700s 200% incus
 here=$(dirname "$(readlink -f "$0")")
 . "$here/lib.sh"
 . "$here/package.sh"

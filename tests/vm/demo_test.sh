@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # The demo, as scripts/demo runs it where this kernel does not do: it checks itself, ends well, and
 # leaves nothing behind.
+#
+# test: system 150s 200%
 . "$(dirname "$0")/lib.sh"
 export KAR_LAB=$vm_id KAR_LAB_RUN=$vm_work KAR_VM_RUN=$vm_work/vm
 "$lab_source/lab/demo/three-nodes.sh" --vm </dev/null >"$vm_work/out" 2>&1

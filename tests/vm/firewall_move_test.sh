@@ -3,6 +3,8 @@
 # nested in lab/vm, whose kernel can track connections on bridges.
 #
 #     guest 10.1.0.20 ── vm ── web ── n1 ═══ n2        router red        n1 ── db ── peer 10.2.0.14
+#
+# test: guests 600s 100%
 here=$(dirname "$(readlink -f "$0")")
 if [ -z "${KAR_NESTED:-}" ]; then
     KAR_BUILD=${KAR_BUILD:-$here/../../build/dev}
@@ -24,9 +26,9 @@ qemu_start() { # name, node, options
 # The end that has not opened a connection sends first, which no rule allows.
 both_carry() { # guest
     echo "to-$1" >"$LAB_DIR/out.fifo"
-    soon "$1: the connection that the guest opened carries data both ways" lacks "to-$1" cat "$LAB_DIR/out.received"
+    until_none "$1: the connection that the guest opened carries data both ways" lacks "to-$1" cat "$LAB_DIR/out.received"
     guest "$1" "echo from-$1 >/tmp/fifo"
-    soon "$1: the guest sends on the connection to it" lacks "from-$1" cat "$LAB_DIR/in.received"
+    until_none "$1: the guest sends on the connection to it" lacks "from-$1" cat "$LAB_DIR/in.received"
 }
 
 guests_prepare
@@ -53,9 +55,9 @@ both_carry source
 
 node 1 port move vm --to n2 --timeout 10m >"$LAB_DIR/move" 2>&1 &
 mover=$!
-soon "n2 has the port" lacks "master web" ip -n n2 link show vm
+until_none "n2 has the port" lacks "master web" ip -n n2 link show vm
 qemu_start target 2 -incoming "unix:$LAB_DIR/migration"
-soon "the target listens" test -S "$LAB_DIR/migration"
+until_none "the target listens" test -S "$LAB_DIR/migration"
 guest_qmp source migrate "{\"uri\":\"unix:$LAB_DIR/migration\"}" >/dev/null
 wait $mover
 check_has "the port has moved" "$(<"$LAB_DIR/move")" "port vm has moved to n2"

@@ -14,7 +14,7 @@ lab_source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$lab_source/tests/check.sh"
 KAR_BUILD=${KAR_BUILD:-$lab_source/build/dev}
 KARD=${KARD:-$KAR_BUILD/src/kard}
-KARCTL=${KARCTL:-$KAR_BUILD/cli/karctl}
+KARCTL=${KAR_KARCTL:-${KARCTL:-$KAR_BUILD/cli/karctl}}
 export KAR_BUILD KARD KARCTL
 
 vm_id=$(basename "$0" .sh)-$$
@@ -33,16 +33,6 @@ vm_up() {
     [ "${PIPESTATUS[0]}" = 0 ] || exit 1
 }
 vm() { vm_tool exec -- "$@" </dev/null; }
-
-# Waits until the command succeeds, at most so many seconds.
-vm_wait() { # seconds, command
-    local until=$((SECONDS + $1))
-    shift
-    until "$@" >/dev/null 2>&1; do
-        [ $SECONDS -lt $until ] || return 1
-        sleep 0.1
-    done
-}
 
 vm_end() {
     check_end

@@ -9,6 +9,8 @@
 #                          └─ libvirt's own TAP                           eth2, 10.0.2.2
 #
 # A node has its own network, host name, /run and /var. libvirt's packages are unpacked, not installed.
+#
+# test: guests 300s 200%
 here=$(dirname "$(readlink -f "$0")")
 if [ -z "${LAB_INSIDE:-}" ]; then # while there is a network
     "$here/../../lab/vm" fetch >/dev/null || exit 1
@@ -61,7 +63,7 @@ host_make() { # node
         for dir in etc/kard var run; do mount --bind "$2/$dir" "/$dir"; done
         : >/run/ready; exec sleep infinity' sh "n$1" "$LAB_DIR/n$1" &
     host_pid[$1]=$!
-    until_none 60 "n$1 has its namespaces" test -e "$LAB_DIR/n$1/run/ready"
+    until_none "n$1 has its namespaces" test -e "$LAB_DIR/n$1/run/ready"
     host "$1" "$KARD-vale" >>"$LAB_DIR/n$1-vale.log" 2>&1 &
 }
 
@@ -76,7 +78,7 @@ libvirtd_start() { # node
     PATH=$LAB_DIR/bin:$PATH nsenter -t "${host_pid[$1]}" -m -u -n -- \
         /usr/sbin/libvirtd -f "$LAB_DIR/n$1/libvirtd.conf" >>"$LAB_DIR/libvirtd$1.log" 2>&1 &
     libvirtd_pid[$1]=$!
-    becomes "libvirtd of n$1 answers" "n$1" virsh_on "$1" hostname
+    until_is "libvirtd of n$1 answers" "n$1" virsh_on "$1" hostname
 }
 
 # --- the guest ---
@@ -176,7 +178,7 @@ domain_make "$(node 1 port show vm0 --for libvirt)" "$(node 1 port show vm1 --fo
 must 1 port delete 'vm*'
 
 boot 1
-becomes "the hook has created the ports" "$(ports_on 1)" vm_ports 1
+until_is "the hook has created the ports" "$(ports_on 1)" vm_ports 1
 check "for QEMU's user" "$(ask 1 .spec.user port show vm0) $(ps -o user:20= -C qemu-system-x86)" "libvirt-qemu libvirt-qemu"
 check "the guest has the overlay's MTU" "$(guest web1 'cat /sys/class/net/eth?/mtu' | xargs)" "1450 1450 1450 1450"
 check "it can turn offloads off only on its TAPs" "$(guest web1 'cut -c 3 /sys/class/net/eth?/device/features' | xargs)" "0 1 1 0"
@@ -188,25 +190,25 @@ flows "after the start"
 
 virsh_on 1 migrate --live web1 "$(uri 2)" tcp://192.0.2.2 --listen-address 198.51.100.2 >"$LAB_DIR/out" 2>&1
 check_has "a migration to a port where QEMU does not listen fails" "$(cat "$LAB_DIR/out")" "Connection refused"
-becomes "the target has removed its ports" "$(ports_on 1)" vm_ports 1
+until_is "the target has removed its ports" "$(ports_on 1)" vm_ports 1
 flows "after the failed migration"
 
 does 1 migrate --live --bandwidth 20 web1 "$(uri 2)" tcp://192.0.2.2
-becomes "the ports have moved" "$(ports_on 2)" vm_ports 1
+until_is "the ports have moved" "$(ports_on 2)" vm_ports 1
 flows "after the migration"
 has_network "after the migration" 0 1 2 3
 
 does 2 save web1 /var/tmp/web1.saved
-becomes "a saved guest has no ports" "" vm_ports 2
+until_is "a saved guest has no ports" "" vm_ports 2
 does 2 restore /var/tmp/web1.saved
-becomes "a restored one has them again" "$(ports_on 2)" vm_ports 2
+until_is "a restored one has them again" "$(ports_on 2)" vm_ports 2
 flows "after the restore"
 has_network "after the restore" 0 1 2 3
 
 node_kill 2
 kill "${libvirtd_pid[2]}" && wait "${libvirtd_pid[2]}"
 libvirtd_start 2
-becomes "the guest outlives a restart of libvirtd without kard" "running (restored)" virsh_on 2 domstate --reason web1
+until_is "the guest outlives a restart of libvirtd without kard" "running (restored)" virsh_on 2 domstate --reason web1
 flows "after the restart of libvirtd"
 kill $sender && wait $sender
 check "one connection carried it all, and no byte is wrong" \
@@ -217,7 +219,7 @@ node_ready 2
 
 halt() { # node
     does "$1" destroy web1
-    becomes "the ports are removed" "" vm_ports "$1"
+    until_is "the ports are removed" "" vm_ports "$1"
 }
 
 halt 2
@@ -225,7 +227,7 @@ node_kill 2
 boot 2
 has_network "kard is down" 0 1 2 3
 node_start 2
-becomes "kard catches up" "$(ports_on 2)" vm_ports 2
+until_is "kard catches up" "$(ports_on 2)" vm_ports 2
 has_network "kard is back" 0 1 2 3
 halt 2
 
@@ -233,17 +235,17 @@ halt 2
 must 1 vale set fast --nodes n1
 must 1 vale set fast --nodes n1,n2 --confirm 1h
 boot 2
-check "kard has refused the ports" "$(vm_ports 2)" ""
+check_none "kard has refused the ports" vm_ports 2
 has_network "a change awaits confirmation" 0 1 2 3
 node 1 confirm >/dev/null 2>&1
-becomes "the ports follow the confirmation" "$(ports_on 2)" vm_ports 2
+until_is "the ports follow the confirmation" "$(ports_on 2)" vm_ports 2
 has_network "after the confirmation" 0 1 2 3
 halt 2
 
 node_kill 1 # the only voter; its kernel keeps forwarding
 boot 2
 has_network "there is no quorum" 0 1 2 3
-becomes "the ports need none" "$(ports_on 2)" vm_ports 2
+until_is "the ports need none" "$(ports_on 2)" vm_ports 2
 halt 2
 node_start 1
 node_ready 1

@@ -10,7 +10,6 @@
 set -u
 . "$(dirname "$0")/../check.sh"
 
-soon() { until_none 120 "$1" lacks "${@:2}"; }
 nobody=(setpriv --reuid nobody --clear-groups)
 karctl apply --yes -f - >/dev/null <<'END' || exit 1
 {kind: switch, name: named}
@@ -35,10 +34,10 @@ guests+=($!)
 systemd-run --quiet --scope --unit machine-db ip netns exec db "${nobody[@]}" sleep infinity &
 guests+=($!)
 
-soon "a VM on a TAP" "VM web1 (vnet9)" karctl switch delete named </dev/null
-soon "a container" "container db (veth9)" karctl switch delete named </dev/null
-soon "a VM on a vhost-user port" web2 karctl vale delete named9 </dev/null
-soon "doctor" "kard-helper reports the names of guests" karctl doctor -o json
+until_none "a VM on a TAP" lacks "VM web1 (vnet9)" karctl switch delete named </dev/null
+until_none "a container" lacks "container db (veth9)" karctl switch delete named </dev/null
+until_none "a VM on a vhost-user port" lacks web2 karctl vale delete named9 </dev/null
+until_none "doctor" lacks "kard-helper reports the names of guests" karctl doctor -o json
 check "the socket serves only kard" "$(stat -c '%a %U' /run/kard-helper-guests.sock)" "600 kard"
 
 kill "${guests[@]}"

@@ -2,12 +2,13 @@
 # Under the packaged units, kar names a real libvirt guest. The domain is paused and has no disk.
 #
 #      web-vm ── vnet0 ── lan          web-vm ── vm1, vm2 (vhost-user) ── fast
+#
+# test: guests 500s 100%
 . "$(dirname "$0")/lib.sh"
 . "$lab_source/tests/vm/package.sh"
 
 deb=$(package_from_build "$KAR_BUILD" "$vm_work/deb") || exit 1
 KAR_VM_DISK_SIZE=2G package_boot "$deb" dbus libvirt-daemon-system libvirt-clients qemu-system-x86
-soon() { until_none 120 "$1" lacks "${@:2}"; }
 
 vm sh -ec 'karctl init --node n1; karctl switch create lan; karctl vale create fast --cpu 0
     karctl port create vm1 --vale fast --type vhost-user --user libvirt-qemu
@@ -35,11 +36,11 @@ vm_tool exec -- virsh create --paused /dev/stdin <<'XML' || exit 1
 XML
 check "kard and QEMU run as different users" "$(vm ps -o user:20= -C kard,qemu-system-x86 | sort | xargs)" "kard libvirt-qemu"
 
-soon "deleting the switch names the guest" "deleting switch n1/lan isolates VM web-vm (vnet0)" vm karctl switch delete lan
-soon "deleting a vhost-user port too" web-vm vm karctl port delete vm1 --dry-run
-soon "also if libvirt created its socket" web-vm vm karctl port delete vm2 --dry-run
-soon "why finds it by its name" vnet0 vm karctl why web-vm
-soon "the web UI's inventory has it" '"vm":"web-vm"' vm perl -MSocket -e 'socket(S, AF_UNIX, SOCK_STREAM, 0);
+until_none "deleting the switch names the guest" lacks "deleting switch n1/lan isolates VM web-vm (vnet0)" vm karctl switch delete lan
+until_none "deleting a vhost-user port too" lacks web-vm vm karctl port delete vm1 --dry-run
+until_none "also if libvirt created its socket" lacks web-vm vm karctl port delete vm2 --dry-run
+until_none "why finds it by its name" lacks vnet0 vm karctl why web-vm
+until_none "the web UI's inventory has it" lacks '"vm":"web-vm"' vm perl -MSocket -e 'socket(S, AF_UNIX, SOCK_STREAM, 0);
     connect(S, pack_sockaddr_un("/run/kard/kard.sock")); syswrite(S, "@ARGV\n"); print scalar <S>' \
     '{"id":1,"method":"inventory","params":{"parts":["guests"]}}'
 
@@ -47,6 +48,6 @@ vm "/run/kar-vm/host$lab_source/tests/vm/names_guest.sh"
 check "other users' guests are named" $? 0
 
 vm systemctl stop kard-helper-guests.socket
-soon "doctor misses the helper" "systemctl enable --now kard-helper-guests.socket" vm karctl doctor -o json
+until_none "doctor misses the helper" lacks "systemctl enable --now kard-helper-guests.socket" vm karctl doctor -o json
 check_none "no unit of kar failed" vm systemctl list-units --failed --no-legend 'kard*'
 vm_end

@@ -49,16 +49,16 @@ check "and it is no longer promiscuous" "$(ip -d -j link show wire | gojq '.[0].
 # Deleting an attached interface blocks until kard detaches it.
 does port create vm --vale lane --type tap
 check_none "a TAP is deleted by hand" ip link del vm
-until_none 30 "and repaired" test -e /sys/class/net/vm
+until_none "and repaired" test -e /sys/class/net/vm
 echo change-stored >"$KAR_POINT"
 karctl port delete vm --yes >/dev/null 2>&1
 wait "$kard_pid" 2>/dev/null
 : >"$KAR_POINT"
 kard_start
-until_none 30 "a deletion that a crash interrupted is finished" ifname_of vm
+until_none "a deletion that a crash interrupted is finished" ifname_of vm
 for port in app g1 g2; do
     does port delete $port --yes
-    until_none 30 "$port is gone" ifname_of $port
+    until_none "$port is gone" ifname_of $port
 done
 does vale delete lane --yes
 lab_end

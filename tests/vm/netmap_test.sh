@@ -2,10 +2,12 @@
 # The netmap back end against the real module, which Debian does not ship: KAR_NETMAP_MODULE is the
 # path of a netmap.ko for the kernel that `lab/vm fetch` names. With --record the module's answers
 # replace the recording that the same suite runs against everywhere else.
+#
+# test: guests 60s 100%
 . "$(dirname "$0")/lib.sh"
 
 if [ -z "${KAR_NETMAP_MODULE:-}" ]; then
-    skip "the real netmap module" "KAR_NETMAP_MODULE does not name a netmap.ko (docs/vale-kernel.md)"
+    skip "the real netmap module" netmap
     exit 77
 fi
 recording=$lab_source/tests/unit/netmap/recording.txt

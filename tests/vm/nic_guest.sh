@@ -40,10 +40,7 @@ does bond delete up0
 does nic delete uplink
 check "everything is restored" "$(settings eth0 && affinity)" "$original"
 
-[ -n "$NETDEVSIM" ] || {
-    skip "SR-IOV, ring sizes and coalescing" "they need netdevsim: --long"
-    lab_end
-}
+[ -n "$NETDEVSIM" ] || lab_end
 modprobe psample
 insmod "$NETDEVSIM" && echo "1 1 4" >/sys/bus/netdevsim/new_device || exit 1
 sim=$(ls /sys/bus/netdevsim/devices/netdevsim1/net)
@@ -72,7 +69,7 @@ check "virtual functions" "$(vfs)" "[$unset_vf,[\"52:54:00:00:01:01\",110,true,t
 does nic set "$sim" --vfs index=1,mac=52:54:00:00:01:02,vlan=120,spoof_check=off,trust=off
 check "changed" "$(vfs)" "[$unset_vf,[\"52:54:00:00:01:02\",120,false,false]]"
 ip link set "$sim" vf 1 vlan 5
-until_none 120 "drift is repaired" lacks ",120," vfs
+until_none "drift is repaired" lacks ",120," vfs
 check_has "another number asks first" "$(karctl nic set "$sim" --sriov-vfs 3 2>&1)" "this removes the 2 virtual functions"
 does nic set "$sim" --sriov-vfs 3
 check "and keeps the settings" "$(vfs)" "[$unset_vf,[\"52:54:00:00:01:02\",120,false,false],$unset_vf]"

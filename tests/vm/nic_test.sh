@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # The tuning of a virtio NIC. With --long also that of netdevsim, the kernel's simulated NIC, which
 # has SR-IOV and every setting of rings and coalescing.
+#
+# test: kernel 40s 100%
+# test.netdevsim: system 300s 200% --long
 . "$(dirname "$0")/lib.sh"
 
 module=""

@@ -11,7 +11,6 @@ set -u
 . "$(dirname "$0")/../check.sh"
 work=$(mktemp -d) && cd "$work" || exit 1
 
-soon() { until_none 120 "$@"; }
 does() {
     local said
     said=$("$@" 2>&1)
@@ -23,7 +22,7 @@ restart_with() { # settings…
 }
 # The image has no ping: a refused connection has gone both ways.
 reaches() { # what, namespace, address
-    soon "$1" lacks refused ip netns exec "$2" timeout 3 bash -c ": </dev/tcp/$3/9"
+    until_none "$1" lacks refused ip netns exec "$2" timeout 3 bash -c ": </dev/tcp/$3/9"
 }
 n2() { karctl --socket "$work/n2/run/kard/kard.sock" "$@"; }
 
@@ -53,11 +52,11 @@ grep -q 'test alert from n1' /dev/stdin
 END
 chmod 755 /usr/local/sbin/kar-alert
 restart_with "alert_command: /usr/local/sbin/kar-alert"
-soon "n2 runs" test -S n2/run/kard/kard.sock
+until_none "n2 runs" test -S n2/run/kard/kard.sock
 does n2 init --node n2
 n2 token create --uses 2 -o json | sed -n 's/.*"token": "\([^"]*\).*/\1/p' >join-token
 chmod 600 join-token && chown kard join-token && mv join-token /var/lib/kard/
-soon "kard joins with the token file, and deletes it" test ! -e /var/lib/kard/join-token
+until_none "kard joins with the token file, and deletes it" test ! -e /var/lib/kard/join-token
 does karctl alert test
 karctl metrics >/dev/null # the first of two readings of /proc/stat
 
@@ -81,11 +80,11 @@ cat >net.yaml <<END
 ---
 {kind: bond, name: up0, nodes: n1, spec: {members: [member], mode: 802.3ad}}
 END
-karctl apply --yes --no-wait -f net.yaml >said 2>&1 || check "applied" "$(<said)" ""
+karctl apply --yes --no-wait -f net.yaml >said 2>&1 || check "applied" "$(<said)" success
 queues() { (cd /sys/class/net/multi/queues && echo * "$(<rx-1/rps_cpus)" "$(<tx-1/xps_cpus)"); }
-soon "channels by ethtool, RPS and XPS by the helper" lacks "rx-0 rx-1 tx-0 tx-1 1 1" queues
-soon "kard loads ip_gre on demand" test -d /sys/module/ip_gre
-soon "the port is there" test -d /sys/class/net/guest-gst
+until_none "channels by ethtool, RPS and XPS by the helper" lacks "rx-0 rx-1 tx-0 tx-1 1 1" queues
+until_none "kard loads ip_gre on demand" test -d /sys/module/ip_gre
+until_none "the port is there" test -d /sys/class/net/guest-gst
 ip link set guest-gst netns guest up && ip -n guest address add 10.99.0.200/24 dev guest-gst
 ip -n far -batch - <<'END'
 link add green up type geneve id 7 remote 198.51.100.1
@@ -95,12 +94,12 @@ address add 10.99.2.200/24 dev grey
 END
 reaches "Geneve carries packets" far 10.99.1.1
 reaches "gretap carries packets" far 10.99.2.1
-soon "n2 has an address in the subnet" lacks 10.99.0. ip -n far address show dev red
+until_none "n2 has an address in the subnet" lacks 10.99.0. ip -n far address show dev red
 reaches "WireGuard carries packets" guest "$(ip -n far -o -4 address show dev red | sed 's/.*inet \([^/]*\).*/\1/')"
-soon "kard learns the guest's address, and tells n2" lacks extern_learn ip -n far neighbour show nud all to 10.99.0.200
+until_none "kard learns the guest's address, and tells n2" lacks extern_learn ip -n far neighbour show nud all to 10.99.0.200
 check_has "the filter has the tunnels" "$(nft list set inet kar endpoints4)" 198.51.100.2
-soon "LACP churn is read" lacks 'kar_bond_lacp_churns_total{name="up0"' karctl metrics
-soon "the interrupt load is read" lacks $'\nkar_host_interrupt_percent ' karctl metrics
+until_none "LACP churn is read" lacks 'kar_bond_lacp_churns_total{name="up0"' karctl metrics
+until_none "the interrupt load is read" lacks $'\nkar_host_interrupt_percent ' karctl metrics
 
 # With one CPU no affinity differs, so kard would not ask.
 irqs=(/sys/class/net/eth0/device/../msi_irqs/*)
@@ -109,13 +108,13 @@ check "the helper sets an interrupt's affinity" "$(setpriv --reuid kard perl -MS
     tune link=eth0 "irq=${irqs[0]##*/}:1")" '{"result":{"errors":[null]}}'
 
 # --- LLDP, and the webhook ---
-soon "kard announces the host" lacks "kar network agent" grep -ao 'kar network agent' lldp
+until_none "kard announces the host" lacks "kar network agent" grep -ao 'kar network agent' lldp
 perl -MSocket -e 'socket(L, AF_UNIX, SOCK_STREAM, 0); bind(L, pack_sockaddr_un("/run/lldpd.socket")) or die;
     socket(S, AF_INET, SOCK_STREAM, 0); bind(S, pack_sockaddr_in(9000, INADDR_LOOPBACK)) && listen(S, 1) or die;
     $| = 1; print "listening\n";
     while (accept(C, S)) { $_ = ""; 1 while !/}$/ && sysread(C, $_, 9000, length); print; syswrite(C, "HTTP/1.0 204 OK\r\n\r\n"); close C }' >posted &
 server_pid=$!
-soon "a receiver and lldpd's socket are open" lacks listening cat posted
+until_none "a receiver and lldpd's socket are open" lacks listening cat posted
 install -o kard -m 400 <(echo 0123456789abcdef) /etc/kard/alert-secret
 restart_with "alert_webhook: http://127.0.0.1:9000/" "alert_secret_file: /etc/kard/alert-secret"
 does karctl alert test

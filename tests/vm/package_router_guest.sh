@@ -11,14 +11,13 @@
 set -u
 . "$(dirname "$0")/../check.sh"
 
-soon() { until_none 120 "$@"; }
 does() {
     local said
     said=$("$@" 2>&1)
     check "$*: $said" $? 0
 }
-resolves() { soon "$1" lacks "$3" ip netns exec tenant getent -A -s dns ahostsv4 "$2"; } # what, name, address
-unit_is() { soon "$1" lacks "=$2" systemctl show -p ActiveState kard-guest.service; }
+resolves() { until_none "$1" lacks "$3" ip netns exec tenant getent -A -s dns ahostsv4 "$2"; } # what, name, address
+unit_is() { until_none "$1" lacks "=$2" systemctl show -p ActiveState kard-guest.service; }
 
 check "without a router kard-guest does not run" "$(systemctl is-active kard-guest.service)" inactive
 check "its socket serves only kard" "$(stat -c '%a %U' /run/kard-guest.sock)" "600 kard"
@@ -49,14 +48,14 @@ ip link set www-gst netns tenant up && ip -n tenant address add 10.1.0.11/24 dev
 
 resolves "a port's name" www 10.1.0.11
 [ "$lab_failed" = 0 ] || { journalctl -u kard -u kard-guest -n 30 --no-pager; karctl status; exit 1; }
-soon "SLAAC" lacks "inet6 fd00:1::" ip -n tenant address
+until_none "SLAAC" lacks "inet6 fd00:1::" ip -n tenant address
 check "it runs as its own user" "$(ps -o user:20= -C kard-guest | tr -d ' ')" kard-guest
 check "without a capability" "$(grep CapBnd "/proc/$(pidof kard-guest)/status" | tr -d '\t ')" CapBnd:0000000000000000
 does systemctl stop kard
 resolves "an outside name, while kard is stopped" example.org 192.0.2.99
 does systemctl start kard
 does systemctl stop kard-guest.socket
-soon "stopped, the router is degraded" lacks "systemctl start kard-guest.socket" karctl router show red
+until_none "stopped, the router is degraded" lacks "systemctl start kard-guest.socket" karctl router show red
 does systemctl start kard-guest.socket
 resolves "the fix works" www 10.1.0.11
 if [ $# != 0 ]; then

@@ -4,6 +4,8 @@
 # anything else is done. Also removed again: the network stays, the agent is gone.
 #
 #     package_test.sh [DEB IMAGE]    # of scripts/clean-build-check: a system in which apt installed DEB
+#
+# test: system 800s 100%
 . "$(dirname "$0")/lib.sh"
 
 deb=${1:-} image=${2:-$vm_work/debian.ext4}
@@ -128,7 +130,7 @@ isolated() { vm nft list set arp kar isolated | grep '"guests"'; }
 check "a switch for guests only" "$(vm karctl switch create guests >"$vm_work/out" 2>&1; echo $?)" 0
 check_has "is isolated from the host" "$(isolated)" guests
 vm nft flush ruleset
-check "also after a flush of the ruleset" "$(vm_wait 20 isolated; echo $?)" 0
+check "also after a flush of the ruleset" "$(wait_until quietly isolated; echo $?)" 0
 before=$(network)
 check_has "the VLAN is there" "$before" "storage@eth0 10.0.110.1/24"
 check_has "the switch is there" "$before" "lan 192.0.2.1/24"
@@ -137,7 +139,7 @@ vm sh -c 'n=0; for g in a b; do n=$((n + 1)); ip netns add $g; ip link set $g-gs
     ip -n $g address add 10.9.0.$n/24 dev $g-gst; done'
 # The image has no ping: a refused connection has gone both ways.
 guests_talk() { vm ip netns exec a timeout 3 bash -c ': </dev/tcp/10.9.0.2/9' 2>&1 | grep refused; }
-check "guests talk through a vale" "$(vm_wait 20 guests_talk; echo $?)" 0
+check "guests talk through a vale" "$(wait_until quietly guests_talk; echo $?)" 0
 check_has "doctor is content with it" "$(vm karctl doctor -o json)" "all fast switches and their ports are running"
 check "a guest's user reaches its socket" "$(vm setpriv --reuid stranger --init-groups test -w /run/kard-vale/ports/vm1.sock; echo $?)" 0
 vm "/run/kar-vm/host$lab_source/tests/vm/names_guest.sh"
@@ -145,15 +147,15 @@ check "guests of other users are named" $? 0
 served_by=$(vm pidof kard-vale)
 check "upgraded" "$(vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1; echo $?)" 0
 check "which restarts the fast switch" "$(vm pidof kard-vale | grep -cvx "$served_by")" 1
-check "guests talk after the upgrade" "$(vm_wait 20 guests_talk; echo $?)" 0
+check "guests talk after the upgrade" "$(wait_until quietly guests_talk; echo $?)" 0
 
 vm sh -c "systemctl kill -s KILL kard"
-check "killed, it comes back" "$(vm_wait 20 vm karctl status; echo $?)" 0
+check "killed, it comes back" "$(wait_until quietly vm karctl status; echo $?)" 0
 check "and the network is as before" "$(network)" "$before"
 
 check_has "a browser is still signed in" "$(http 'GET /session' "$session" '')" '"user":"member","role":"write"'
 
-vm_wait 20 vm karctl drift
+wait_until quietly vm karctl drift
 drift=$(vm karctl drift -o json)
 check_has "the flush is in the repair log" "$drift" "nftables"
 vm sh -c 'echo "web_listen: 192.0.2.1" >>/etc/kard/kard.yaml'
@@ -161,7 +163,7 @@ vm_tool reboot 2>&1 | sed 's/^/  /'
 # The agent is ready (Type=notify) before network.target is reached: nothing is waited for but that.
 vm systemctl is-system-running --wait >/dev/null
 check "after a restart of the machine: the network" "$(network)" "$before"
-vm_wait 20 vm karctl drift
+wait_until quietly vm karctl drift
 check "after a restart of the machine: no drift, and the same repair log" "$(vm karctl drift -o json)" "$drift"
 check_has "after a restart of the machine: the isolation" "$(isolated)" guests
 check "after a restart of the machine: RPS, through the helper" "$(vm cat /sys/class/net/eth1/queues/rx-0/rps_cpus)" 1

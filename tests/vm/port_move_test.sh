@@ -4,6 +4,8 @@
 #
 #     guest ── t0 (TAP) ───────── red ── n1 ═══ n2 ── red ── db
 #           ── v0 (vhost-user) ── fast ──┘
+#
+# test: guests 60s 150%
 here=$(dirname "$(readlink -f "$0")")
 if [ -z "${LAB_INSIDE:-}" ]; then
     "$here/../../lab/vm" fetch >/dev/null || exit 1 # while there is a network
@@ -18,18 +20,12 @@ fi
 ports=(t0 v0)
 declare -A mover
 
-differs() { # expected, command…
-    local is
-    is=$("${@:2}" 2>&1)
-    [ "$is" = "$1" ] || echo "$is instead of $1"
-}
-becomes() { until_none 120 "$1" differs "${@:2}"; } # what, expected, command…
 presence() { # the same for both ports, or it is two lines
     node 2 port list -o json |
         gojq -r 'map(select(.name != "db") | [.status | to_entries[] | "\(.key):\(.value.presence)"] | sort | join(" ")) | unique[]'
 }
 migrate_to() {
-    until_none 120 "$1 listens" test -S "$LAB_DIR/$1.migration"
+    until_none "$1 listens" test -S "$LAB_DIR/$1.migration"
     guest_qmp source migrate "{\"uri\":\"unix:$LAB_DIR/$1.migration\"}" >/dev/null
 }
 why_begins() { node "$1" why web1 -o json | gojq -r .node; }
@@ -51,12 +47,12 @@ nodes_wire eth1 198.51.100
 for i in 1 2; do KARD_ROOT=$LAB_DIR/n$i vale_start nsenter --net=/run/netns/n$i --; done
 nodes_join
 must 1 overlay create red --underlay eth1 --no-wait --endpoint=node=n{1\,address=198.51.100.1,2\,address=198.51.100.2}
-until_none 120 "the overlay is up" lacks '"converged": true' node 1 status -o json
+until_none "the overlay is up" lacks '"converged": true' node 1 status -o json
 must 1 vale create fast --node all --overlay red --no-wait
 guest_make 2 db red 10.1.0.3/24 10.1.1.3/24
 must 1 port create t0 --switch red --owner web1 --no-wait
 must 1 port create v0 --vale fast --type vhost-user --owner web1 --no-wait
-until_none 120 "the ports are ready" lacks '["active","active"]' \
+until_none "the ports are ready" lacks '["active","active"]' \
     eval "node 1 port list -o json | gojq -c '[.[].status.n1.state | values]'"
 
 qemu_start source 1
@@ -69,32 +65,32 @@ for port in "${ports[@]}"; do
     node 1 port move "$port" --to n2 >"$LAB_DIR/$port.move" 2>&1 &
     mover[$port]=$!
 done
-becomes "the new node is added" "n1:running n2:none" presence
+until_is "the new node is added" "n1:running n2:none" presence
 
 # The target has all of the guest, and dies before it runs it.
 qemu_start failing 2 -incoming "unix:$LAB_DIR/failing.migration" -S
-becomes "a QEMU that waits for the guest is on standby" "n1:running n2:standby" presence
-becomes "why begins at the source" n1 why_begins 2
+until_is "a QEMU that waits for the guest is on standby" "n1:running n2:standby" presence
+until_is "why begins at the source" n1 why_begins 2
 migrate_to failing
-until_none 120 "the migration completes" lacks postmigrate guest_qmp source query-status
-becomes "the guest runs nowhere" "n1:standby n2:standby" presence
+until_none "the migration completes" lacks postmigrate guest_qmp source query-status
+until_is "the guest runs nowhere" "n1:standby n2:standby" presence
 sleep 6 # longer than a move waits for a source that lingers
 guest_stop failing
 guest_qmp source cont >/dev/null
-becomes "the guest is back, and has kept its ports" "n1:running n2:none" presence
+until_is "the guest is back, and has kept its ports" "n1:running n2:none" presence
 check "and its network" "$(both_reached)" "yes yes"
 
 qemu_start target 2 -incoming "unix:$LAB_DIR/target.migration"
-becomes "the next QEMU is on standby" "n1:running n2:standby" presence
+until_is "the next QEMU is on standby" "n1:running n2:standby" presence
 migrate_to target
 for port in "${ports[@]}"; do
     wait "${mover[$port]}"
     check_has "$port has moved" "$(cat "$LAB_DIR/$port.move")" "port $port has moved to n2"
 done
 check_has "while the source still runs" "$(guest_qmp source query-status)" postmigrate
-becomes "the old node is dropped" "n2:running" presence
+until_is "the old node is dropped" "n2:running" presence
 check "the guest is reached on its new node" "$(both_reached)" "yes yes"
-becomes "why follows it" n2 why_begins 1
+until_is "why follows it" n2 why_begins 1
 
 check_none "no log shows a fault" nodes_log_faults
 nodes_stop

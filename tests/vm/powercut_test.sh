@@ -3,9 +3,11 @@
 # times on two machines beside each other. After each, the machine boots, kard starts on the same
 # disk: every acknowledged change is there, none in part, the kernel is what the intent says.
 # KAR_CUTS (20) and KAR_SEED (printed) repeat a run.
+#
+# test: system 300s 200%
 . "$(dirname "$0")/lib.sh"
 cuts=${KAR_CUTS:-20}
-seed=${KAR_SEED:-$$}
+seed=${KAR_SEED:-1}
 echo "seed $seed, $cuts power cuts"
 
 machine() { # its number; cuts

@@ -5,13 +5,9 @@
 set -u
 export LC_ALL=C NO_COLOR=1 KARD_ROOT=/disk/kard
 
-soon() { # command
-    local until=$((SECONDS + 120))
-    until "$@" >/dev/null 2>&1; do
-        [ $SECONDS -lt $until ] || { cat /run/kard.log && exit 1; }
-        sleep 1
-    done
-}
+. "$(dirname "$0")/../check.sh"
+
+give_up() { cat /run/kard.log; exit 1; }
 answers() { "$KARCTL" status || [ $? != 4 ]; }
 reached() { ip netns exec desk ping -qc2 -W1 192.0.2.1; }
 cut_off() { ! reached; }
@@ -25,17 +21,17 @@ ip -n desk -batch - <<<'addr add 192.0.2.200/24 dev eth0
 link set eth0 up'
 mkdir -p "$KARD_ROOT"
 setsid "$KARD" >/run/kard.log 2>&1 </dev/null &
-soon answers
+wait_until quietly answers || give_up
 
 if [ "$1" = boot ]; then
-    soon reached
+    wait_until quietly reached || give_up
     echo "reached, $(state)"
     exit
 fi
 "$KARCTL" init --node n1 >/dev/null
 "$KARCTL" bond create bond0 --members wire0 --address 192.0.2.1/24 --gateway 192.0.2.200 --yes >/dev/null 2>&1
-soon reached
+wait_until quietly reached || give_up
 # A bond's check lasts 45 s, long enough for a slow machine to lose its power in it.
 "$KARCTL" bond set bond0 --members wire1 --yes --no-wait >/dev/null 2>&1
-soon cut_off
+wait_until quietly cut_off || give_up
 echo "reached, cut off, $(state)"

@@ -4,6 +4,9 @@
 #
 # With --long the same for each change that tests/netns/rollback.sh lists. Every one has a kard of its
 # own, which is frozen during its check; then all lose their power together.
+#
+# test: system 90s 100%
+# test.all: system 700s 100% --long
 . "$(dirname "$0")/lib.sh"
 . "$lab_source/tests/netns/rollback.sh"
 

@@ -55,8 +55,8 @@ check "y gets the same one in the other tenant" "$(tenant_lease y)" "10.1.0.12/2
 lease=$(tenant_lease x)
 x=${lease%%/*}
 check_has "x gets the address that was drawn for its port" "$(node 1 port show x -o json)" "\"${x:-none}\""
-soon "b gets its address by SLAAC" lacks fd00:1::ff:fe00:12/64 slaac b
-soon "so does y" lacks fd00:1::ff:fe00:13/64 slaac y
+until_none "b gets its address by SLAAC" lacks fd00:1::ff:fe00:12/64 slaac b
+until_none "so does y" lacks fd00:1::ff:fe00:13/64 slaac y
 qemu 'mkdir -p /etc; printf "%s\n" "#!/bin/sh" "[ \$1 = deconfig ] && exit" "echo \$1 \$ip \$mtu >/tmp/\$1"
     "ip link set eth0 mtu \$mtu; ip address add \$ip/\$mask dev eth0; ip route add default via \$router"
     "echo nameserver \$dns >/etc/resolv.conf" >/bin/lease; chmod +x /bin/lease;
@@ -72,8 +72,8 @@ check "the QEMU guest resolves b" "$(qemu_resolve b.red.internal)" 10.1.0.12
 check "and an outside name" "$(qemu_resolve far.example)" 203.0.113.254
 check_has "the C library's resolver works too" "$(on b unshare --mount sh -c "mount --bind '$LAB_DIR/resolv.conf' /etc/resolv.conf &&
     getent ahosts far.example" 2>&1)" 203.0.113.254
-soon "b resolves the QEMU guest" differs fd00:1::5054:ff:fe00:21 resolve b 10.1.0.1 vm1.red.internal aaaa
-soon "y resolves x" differs "$x" resolve y 10.1.0.1 x.blue.internal
+until_is "b resolves the QEMU guest" fd00:1::5054:ff:fe00:21 resolve b 10.1.0.1 vm1.red.internal aaaa
+until_is "y resolves x" "$x" resolve y 10.1.0.1 x.blue.internal
 check "but no name of the other tenant" "[$(resolve y 10.1.0.1 vm1.red.internal)]" "[]"
 check_has "10.1.0.12 is b in red" "$(qemu_soon 'nc -w 5 10.1.0.12 80')" "b [0000:0000:0000:0000:0000:ffff:0a01:000b]"
 check "and y in blue" "$(ask x 10.1.0.12 80)" "y $x"
@@ -99,6 +99,6 @@ check "and by the exit node" "$(ask x 203.0.113.254 80)" "far 203.0.113.100"
 for i in 1 2 3; do node_start $i; done
 for i in 1 2 3; do node_ready $i; done
 tenant_delete_all
-for i in 1 2 3; do soon "the kernel of n$i is as it was" tenant_changes $i "${before[i]}"; done
-check_none "no sanitizer report" nodes_log_faults
+for i in 1 2 3; do until_none "the kernel of n$i is as it was" tenant_changes $i "${before[i]}"; done
+check_none "no log shows a fault" nodes_log_faults
 lab_end

@@ -3,6 +3,8 @@
 # second QEMU beside it, because one within it would be too slow; its cable leads to a NIC of the VM.
 #
 #      guest ── guest0 ── wire ── nic0 ── eth0 of the VM, which is the port vm1 of n1
+#
+# test: vm,vmasan 65s 100%
 . "$(dirname "$0")/../netns/lib.sh"
 . "$lab_source/tests/vm/guests.sh"
 guest_wait_s=300 # longer than any command that waits
@@ -30,7 +32,7 @@ while IFS= read -r line; do
     *) last=$line && echo "  $line" ;;
     esac
 done < <("$lab_source/lab/vm" run --id "$vm_id" --mem 2G --cpus 1 --nics 1 --taps nic -- \
-    env KARD="$KARD" KARCTL="$KARCTL" LAB_VERBOSE="${LAB_VERBOSE:-}" TENANT_PATIENCE="${TENANT_PATIENCE:-}" bash "$lab_source/tests/vm/tenant_nodes.sh" 2>&1 <&$answers)
+    env KARD="$KARD" KARCTL="$KARCTL" LAB_VERBOSE="${LAB_VERBOSE:-}" bash "$lab_source/tests/vm/tenant_nodes.sh" 2>&1 <&$answers)
 check_has "the checks on the nodes" "$last" " passed, 0 failed, 0 skipped"
 guest_stop vm1
 lab_end

@@ -6,11 +6,13 @@
 #
 #     QEMU ── qemu ────────────────────────┐
 #     testpmd ── memif, virtio, server ────┴── a fast switch each ── a veth ── ping
+#
+# test: guests 600s 200%
 . "$(dirname "$0")/lib.sh"
 . "$lab_source/tests/vm/package.sh"
 LAB_DIR=$vm_work
 . "$lab_source/tests/vm/guests.sh"
-command -v dpdk-testpmd >/dev/null || { echo "skipped: dpdk-testpmd is missing; fix: apt-get install dpdk-dev" && exit 77; }
+"$lab_source/scripts/install-deps" testpmd || exit 1
 host=/run/kar-vm/host ports=(qemu memif virtio server)
 
 must() { "$@" >"$vm_work/out" 2>&1 || { echo "FAILED  $*" && cat "$vm_work/out" && exit 1; }; }
@@ -28,7 +30,7 @@ must vm sh -ec 'karctl init --node n1; karctl vale create first; karctl port cre
 if [ $# != 0 ]; then
     upgrade
     check_has "the older version is restarted, with a warning" "$(cat "$vm_work/out")" "have to reconnect"
-    check "the new one has its port" "$(vm_wait 120 vm test -S /run/kard-vale/ports/first0.sock; echo $?)" 0
+    check "the new one has its port" "$(wait_until quietly vm test -S /run/kard-vale/ports/first0.sock; echo $?)" 0
 fi
 
 must vm sh -ec 'for name; do
@@ -86,7 +88,7 @@ for step in upgrade upgrade "must vm systemctl restart kard-vale"; do
         "$(vm grep -cE '^(CapBnd:.0+|Seccomp:.2|NoNewPrivs:.1)$' "/proc/$(unit MainPID)/status")" 3
     fed=$(unit WatchdogTimestampMonotonic)
     watchdog_is_fed() { [ "$(unit WatchdogTimestampMonotonic)" != "$fed" ]; }
-    check "and feeds the watchdog" "$(vm_wait 120 watchdog_is_fed; echo $?)" 0
+    check "and feeds the watchdog" "$(wait_until quietly watchdog_is_fed; echo $?)" 0
 done
 check "each was a take-over" "$(journal | grep -c 'took over 9 ports')" 3
 check "no port connected again" "$(journal | grep -c 'is connected')" "$connections"

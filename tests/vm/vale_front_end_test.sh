@@ -4,6 +4,8 @@
 #
 #     peer ── fast ─┬─ vm0: packed rings
 #                   └─ vm1: no receive offloads, as the manual advises for XDP
+#
+# test: guests 60s 150%
 here=$(dirname "$(readlink -f "$0")")
 if [ -z "${LAB_INSIDE:-}" ]; then
     "$here/../../lab/vm" fetch >/dev/null || exit 1 # while there is a network
@@ -48,7 +50,7 @@ for n in 0 1; do
     must karctl port create "vm$n" --vale fast --type vhost-user
     must ip -n peer address add "10.0.$n.1/24" dev eth0
 done
-[ "$(stat -f -c %T "$LAB_DIR")" != tmpfs ] || skip "an NVDIMM on a disk" "TMPDIR is a tmpfs"
+[ "$(stat -f -c %T "$LAB_DIR")" != tmpfs ] || skip "an NVDIMM on a disk" disk
 # shellcheck disable=SC2046
 guest_start a $(printed_nic vm0),packed=on,id=nic0 \
     $(printed_nic vm1),guest_csum=off,guest_tso4=off,guest_tso6=off,guest_ecn=off,guest_ufo=off \
@@ -89,9 +91,9 @@ must guest a 'ip link set eth0 down'
 for i in 0 1 2; do
     printf "\\x00\\x$((i % 2 * 8))0" | dd of="$memory" bs=1 seek=$((ring + 16 * i + 14)) conv=notrunc status=none
 done
-until_none 120 "a stuck queue degrades the port" lacks "degraded valefast:vm0 has a stuck queue" shows
-until_none 60 "and shows in the metrics" lacks 'kar_vale_port_queue_stuck{name="vm0",switch="fast"} 1' karctl metrics
+until_none "a stuck queue degrades the port" lacks "degraded valefast:vm0 has a stuck queue" shows
+until_none "and shows in the metrics" lacks 'kar_vale_port_queue_stuck{name="vm0",switch="fast"} 1' karctl metrics
 must guest a 'rmmod virtio_net; insmod /modules/*virtio_net*'
-until_none 120 "reloading the driver repairs it" lacks active shows
+until_none "reloading the driver repairs it" lacks active shows
 guest_stop a
 lab_end

@@ -8,6 +8,10 @@
 #     guest b ── the same ──────────────────────────────────────┘
 #
 # The VLAN needs 802.1Q. With --nested all of this runs in lab/vm, whose kernel has it.
+#
+# test: guests 90s 200%
+# test.vm: guests 800s 200% --nested
+# needs: vlan
 here=$(dirname "$(readlink -f "$0")")
 if [ -z "${LAB_INSIDE:-}" ]; then
     "$here/../../lab/vm" fetch >/dev/null || exit 1 # while there is a network
@@ -74,7 +78,7 @@ vale_start
 kard_start
 must karctl init --node n1
 must karctl vale create fast
-if kernel_has vlan; then far_start; else skip "guests on a VLAN parent" "this kernel lacks 802.1Q"; fi
+if section "guests on a VLAN parent" vlan; then far_start; fi
 guest_boot a
 guest_boot b
 for name in a b; do

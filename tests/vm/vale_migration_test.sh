@@ -5,6 +5,8 @@
 #
 #     sender ── overlay net ─┬─ fast on n1 ─┬─ vm0: split rings, 2 queue pairs; the guest announces itself
 #                            └─ fast on n2 ─┴─ vm1: packed rings; the switch announces it by RARP
+#
+# test: guests 120s 200%
 here=$(dirname "$(readlink -f "$0")")
 if [ -z "${LAB_INSIDE:-}" ]; then
     "$here/../../lab/vm" fetch >/dev/null || exit 1 # while there is a network
@@ -30,10 +32,8 @@ create() { # kind, name, options
 port_shows() { node "$1" port show "$2" -o json | gojq -r ".live.n$1.$3"; } # node, port, member
 
 await() { # what, expected, command…
-    local is until=$((SECONDS + 120))
-    until is=$("${@:3}" 2>&1) && [ "$is" = "$2" ] || [ $SECONDS -ge $until ]; do sleep 0.1; done
-    check "$1" "$is" "$2"
-    [ "$is" = "$2" ] || guest_is_lost "$vm" "the test cannot continue"
+    until_is "$@"
+    [ "$none_said" = "$2" ] || guest_is_lost "$vm" "the test cannot continue"
 }
 
 node_vale_start() { # node, options
@@ -207,20 +207,17 @@ done
 check_none "the guest's driver found no fault" found -i virtio "$LAB_DIR"/a*.console
 check_none "no port was disabled or stuck" found -E 'disabled|stuck' "$LAB_DIR"/n?-vale.log
 
-if grep -q dirty-log-broken "$KARD-vale"; then
-    echo dirty-log-broken >"$LAB_DIR/point"
-    streams_start
-    wrong=0
-    for ((tries = 0; wrong == 0 && tries < 5; tries++)); do
-        migration_begin
-        migration_finish
-        wrong=$(guest "$vm" wrong)
-    done
-    check "with a broken log, bytes are wrong" $((wrong > 0)) 1
-    echo "  with a broken log: $wrong wrong bytes after $tries migration(s)"
-else
-    skip "a migration with a broken log" "only the presets dev and asan can break it"
-fi
+check_none "this build can break the log (the presets dev and asan)" grep -q dirty-log-broken "$KARD-vale"
+echo dirty-log-broken >"$LAB_DIR/point"
+streams_start
+wrong=0
+for ((tries = 0; wrong == 0 && tries < 5; tries++)); do
+    migration_begin
+    migration_finish
+    wrong=$(guest "$vm" wrong)
+done
+check "with a broken log, bytes are wrong" $((wrong > 0)) 1
+echo "  with a broken log: $wrong wrong bytes after $tries migration(s)"
 check_none "no program reported a fault" nodes_log_faults
 nodes_stop
 lab_end

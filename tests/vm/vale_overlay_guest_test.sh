@@ -2,6 +2,8 @@
 # A QEMU guest sends bulk TCP with TSO from a vhost-user port to another node, and gets it back.
 #
 #     guest vm ── vhost-user ── fast ── blue ══ n1 ══ n2 ══ blue ── fast ── veth ── far, which echoes
+#
+# test: vm,vmasan 10s 100%
 here=$(dirname "$(readlink -f "$0")")
 if [ -z "${LAB_INSIDE:-}" ]; then
     "$here/../../lab/vm" fetch >/dev/null || exit 1 # while there is a network

@@ -4,6 +4,8 @@
 #
 #     QEMU ── eth0: client ──┐        ┌── a (veth) 10.0.0.1, 10.0.1.1
 #          ── eth1: server ──┴─ fast ─┴── b (veth) 10.0.0.3
+#
+# test: guests 40s 100%
 here=$(dirname "$(readlink -f "$0")")
 [ -n "${LAB_INSIDE:-}" ] || "$here/../../lab/vm" fetch >/dev/null || exit 1 # while there is a network
 . "$here/../netns/lib.sh"
@@ -45,7 +47,7 @@ guest vm 'echo 1 >/proc/sys/net/ipv4/conf/all/arp_ignore;
     for n in 0 1; do ip address add 10.0.$n.2/24 dev eth$n; ip link set eth$n up; done'
 all_answer "at first"
 ip netns exec a ping -q -f -c 1000 10.0.0.3 >/dev/null
-becomes "frames are counted" true ask '.live.n1.stats.rx_packets >= 1000' port show b
+until_is "frames are counted" true ask '.live.n1.stats.rx_packets >= 1000' port show b
 attached=$(filter) counted=$(received)
 
 kard_stop
@@ -64,19 +66,18 @@ kill $vale_pid
 wait $vale_pid
 vale_start
 all_answer "restarted after that"
-becomes "each process reports its take-over" 3 grep -c "took over 4 ports" "$log"
+until_is "each process reports its take-over" 3 grep -c "took over 4 ports" "$log"
 check "each port connected once" "$(grep -c 'is connected' "$log")" 4
 
 kard_start
-becomes "kard finds the guest" '["connected"]' ask '[.[].live.n1.connection] | unique | tojson' port list
+until_is "kard finds the guest" '["connected"]' ask '[.[].live.n1.connection] | unique | tojson' port list
 check "and leaves the interfaces attached" "$(filter)" "$attached"
 check "the counters go on" $(($(received) >= counted)) 1
-if [[ $attached = *vale_forward* ]]; then
+if section_if "the kernel still forwards between interfaces" root grep -q ' 4294967295$' /proc/self/uid_map; then
+    check_has "kard has loaded its BPF program" "$attached" vale_forward
     kill -STOP $vale_pid
     check "the kernel still forwards between interfaces" "$(answers 10.0.0.3; echo $?)" 0
     kill -CONT $vale_pid
-else
-    skip "the kernel still forwards between interfaces" "kard may not load BPF programs"
 fi
 
 vale_kill

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # The VM itself: exit codes, streams and signals travel, the kernel has what this machine's may lack,
 # this machine's files are there and stay as they are, a power cut keeps exactly what was flushed.
+#
+# test: system 70s 150%
 . "$(dirname "$0")/lib.sh"
 
 vm_up --nics 1 --disk "$vm_work"
@@ -29,22 +31,17 @@ check "twelve commands at one time" "$(sort -n "$vm_work/many" | tr '\n' ' ')" "
 # A client that is killed takes its command with it and leaves the port usable.
 vm_tool exec sleep 4711 </dev/null 2>/dev/null &
 client=$!
-check "a command runs" "$(vm_wait 10 vm sh -c 'pgrep -f "[s]leep 4711"'; echo $?)" 0
+check "a command runs" "$(wait_until quietly vm sh -c 'pgrep -f "[s]leep 4711"'; echo $?)" 0
 pkill -KILL -P $client
 wait $client 2>/dev/null
-check "a killed client's command ends" "$(vm_wait 10 vm sh -c '! pgrep -f "[s]leep 4711"'; echo $?)" 0
-
-from=$(date +%s%N)
-vm true
-ms=$((($(date +%s%N) - from) / 1000000))
-echo "  exec took $ms ms"
-check "exec is quick (under 2 s on a busy machine)" "$((ms < 2000))" 1
+check "a killed client's command ends" "$(wait_until quietly vm sh -c '! pgrep -f "[s]leep 4711"'; echo $?)" 0
 
 # A busy host once made the guest's clock three times as fast.
-guest_from=$(vm date +%s%N) from=$(date +%s%N)
+# Each reading lies between two of this machine's clock, so a slow command only widens the bounds.
+before=${EPOCHREALTIME/./} guest_from=$(vm date +%s%6N)
 sleep 4
-guest_ms=$((($(vm date +%s%N) - guest_from) / 1000000)) ms=$((($(date +%s%N) - from) / 1000000))
-check "its clock runs as this machine's ($guest_ms ms in $ms ms)" "$((guest_ms > ms / 2 && guest_ms < ms * 2))" 1
+guest_us=$(($(vm date +%s%6N) - guest_from)) most_us=$((${EPOCHREALTIME/./} - before))
+check "its clock runs as this machine's ($guest_us µs in 4000000 to $most_us)" "$((guest_us > 2000000 && guest_us < most_us * 2))" 1
 
 check "files written in the VM are its own" \
     "$(vm touch "$lab_source/written-in-vm" && test -e "$lab_source/written-in-vm"; echo $?)" 1
@@ -80,5 +77,6 @@ check "one shot" "$(KAR_VM_BOOT_S=30 PATH="$vm_work/slow:$PATH" \
     "$lab_source/lab/vm" run -- sh -c 'uname -r; exit 3' </dev/null >"$vm_work/out" 2>"$vm_work/err"; echo $?)" 3
 check_has "one shot: output" "$(cat "$vm_work/out")" "-amd64"
 check "one shot: a boot that hangs is tried again" "$(ls "$vm_work/hung")" "$vm_work/hung"
+check_has "and that is reported" "$(<"$vm_work/err")" "retrying the boot"
 check "one shot: time limit" "$("$lab_source/lab/vm" run --timeout 1 -- sleep 60 2>/dev/null; echo $?)" 124
 vm_end

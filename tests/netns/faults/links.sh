@@ -38,23 +38,19 @@ check "a container runs" "$(reaches brief 10.2.0.1)" yes
 ip netns delete brief
 expect "a container that ends takes its veth along, and is no fault" lacks "active false" guest_of brief
 
-if command -v qemu-system-x86_64 >/dev/null; then
-    vm_start() {
-        nsenter --net=/run/netns/n2 -- qemu-system-x86_64 -machine none -nodefaults -display none \
-            -netdev tap,id=n,ifname=vm1,script=no,downscript=no 2>/dev/null &
-        vm=$!
-        expect "a VM has its TAP" lacks "active true" guest_of vm1
-    }
-    vm_start
-    ip -n n2 link delete vm1
-    expect "its TAP is recreated" lacks "no-connectivity false" guest_of vm1
-    kill $vm && wait $vm
-    vm_start
-    kill $vm && wait $vm
-    expect "a VM that stops is no fault" lacks "active false" guest_of vm1
-else
-    skip "a VM that loses its TAP" "QEMU is not installed"
-fi
+vm_start() {
+    nsenter --net=/run/netns/n2 -- qemu-system-x86_64 -machine none -nodefaults -display none \
+        -netdev tap,id=n,ifname=vm1,script=no,downscript=no 2>/dev/null &
+    vm=$!
+    expect "a VM has its TAP" lacks "active true" guest_of vm1
+}
+vm_start
+ip -n n2 link delete vm1
+expect "its TAP is recreated" lacks "no-connectivity false" guest_of vm1
+kill $vm && wait $vm
+vm_start
+kill $vm && wait $vm
+expect "a VM that stops is no fault" lacks "active false" guest_of vm1
 
 plug_again() {
     ip -n n2 link set l2-gst netns l2 &&

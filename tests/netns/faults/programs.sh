@@ -16,7 +16,7 @@ stays_healthy() { # what, namespace, address
 firewall_rows() {
     local dropped="the firewall of n2 drops the IPv4 packets bridged by" i
     on n2 sysctl -qw net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1
-    until_none 60 "with br_netfilter kar counts" lacks_counters n2
+    until_none "with br_netfilter kar counts" lacks_counters n2
 
     fault docker packets="l1 10.2.0.2" why=l2 \
         inject="on n2 iptables-nft -P FORWARD DROP" cause="$dropped lan" \
@@ -42,12 +42,10 @@ firewall_rows() {
         offer="nft insert rule inet host pass 'iifname \"lan\" oifname \"lan\" accept'"
 
     on n2 sysctl -qw net.bridge.bridge-nf-call-iptables=0 net.bridge.bridge-nf-call-ip6tables=0
-    until_none 60 "without br_netfilter the counters are removed" counters_of n2
+    until_none "without br_netfilter the counters are removed" counters_of n2
 }
-if on n2 test -e /proc/sys/net/bridge/bridge-nf-call-iptables; then
+if section "the faults of firewalls" br_netfilter; then
     firewall_rows
-else
-    skip "the faults of firewalls" "br_netfilter is not loaded"
 fi
 
 hypervisor_port() { # name of the port, address of the guest vm-NAME

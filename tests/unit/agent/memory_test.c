@@ -1,6 +1,7 @@
 /* memory_test.c: what a large change took of the memory goes back when nothing of it is left. */
 #include <malloc.h>
 
+#include "../section.h"
 #include "test_agent.h"
 
 enum {
@@ -28,9 +29,7 @@ static void change_all(struct test_agent *t, const char *before, const char *aft
 
 static void test_what_is_gone_takes_none(void **state)
 {
-#ifdef __SANITIZE_ADDRESS__
-    skip(); /* its allocator does not count so */
-#endif
+    NEEDS("no_sanitizer", !SANITIZED); /* ASan's allocator counts differently */
     struct test_agent *t = *state;
     test_agent_wait(t, 60000);
     size_t before = used(t);

@@ -16,6 +16,7 @@
 
 #include <cmocka.h>
 
+#include "../section.h"
 #include "base/file.h"
 #include "base/mem.h"
 
@@ -160,8 +161,7 @@ static void a_full_disk_is_told_and_the_old_file_stays(void **state)
 {
     (void)state;
     int r = in_child(fill_a_disk);
-    if (r == CANNOT_TRY)
-        skip();
+    NEEDS("root", r != CANNOT_TRY);
     assert_int_equal(r, 0);
 }
 
@@ -180,8 +180,7 @@ static void what_is_not_ours_is_denied(void **state)
 {
     (void)state;
     int r = in_child(trespass);
-    if (r == CANNOT_TRY)
-        skip();
+    NEEDS("root", r != CANNOT_TRY);
     assert_int_equal(r, 0);
 }
 

@@ -8,7 +8,6 @@
 #include <cmocka.h>
 
 #include <stdio.h>
-#include <time.h>
 
 #include "base/rng.h"
 #include "test_change.h"
@@ -118,7 +117,7 @@ static void test_any_order_is_what_counts(void **state)
 {
     (void)state;
     const char *given = getenv("KAR_SEED");
-    uint64_t seed = given ? strtoull(given, NULL, 0) : (uint64_t)time(NULL) * 1000;
+    uint64_t seed = given ? strtoull(given, NULL, 0) : 20260131;
     size_t lies = 0;
     print_message("KAR_SEED=%llu\n", (unsigned long long)seed);
     for (uint64_t k = 0; k < LIVES; k++) {

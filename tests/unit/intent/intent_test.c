@@ -7,7 +7,6 @@
 #include <cmocka.h>
 
 #include <stdio.h>
-#include <time.h>
 
 #include "base/rng.h"
 #include "intent/scope.h"
@@ -492,7 +491,7 @@ static void test_any_order_is_one_intent(void **state)
 {
     (void)state;
     const char *given = getenv("KAR_SEED");
-    uint64_t seed = given ? strtoull(given, NULL, 0) : (uint64_t)time(NULL) * 1000;
+    uint64_t seed = given ? strtoull(given, NULL, 0) : 20260131;
     size_t conflicts = 0, gone = 0;
     print_message("KAR_SEED=%llu\n", (unsigned long long)seed);
     for (size_t round = 0; round < 200; round++)

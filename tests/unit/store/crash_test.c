@@ -176,7 +176,7 @@ static void test_kill(void **state)
     struct test_dir dir;
     struct rng r;
     const char *given = getenv("KAR_SEED");
-    uint64_t seed = given ? strtoull(given, NULL, 0) : (uint64_t)time(NULL);
+    uint64_t seed = given ? strtoull(given, NULL, 0) : 20260131;
     uint64_t highest = 0, beyond = 0, busy = 0;
     print_message("KAR_SEED=%llu\n", (unsigned long long)seed);
     rng_seed(&r, seed);

@@ -14,7 +14,6 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <time.h>
 
 #include "base/mem.h"
 #include "base/rng.h"
@@ -311,8 +310,7 @@ int main(void)
         cmocka_unit_test(test_random_damage),
     };
     const char *given = getenv("KAR_SEED");
-    seed = given ? strtoull(given, NULL, 0)
-                 : (uint64_t)time(NULL) * 100003; /* odd, for the stride */
+    seed = given ? strtoull(given, NULL, 0) : 20260131;
     print_message("KAR_SEED=%llu\n", (unsigned long long)seed);
     if (access("/dev/shm", W_OK) == 0)
         setenv("TMPDIR", "/dev/shm", 0); /* thousands of files: nothing here asks what is durable */

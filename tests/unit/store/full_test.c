@@ -22,6 +22,7 @@
 #include <sys/uio.h>
 #include <sys/wait.h>
 
+#include "../section.h"
 #include "base/mem.h"
 #include "base/rng.h"
 #include "test_dir.h"
@@ -170,8 +171,7 @@ static void run_child(void (*fn)(void))
         exit(0); /* not _exit: coverage is written, leaks are looked for */
     }
     waitpid(child, &status, 0);
-    if (status == 77 << 8)
-        skip();
+    NEEDS("root", status != 77 << 8);
     assert_int_equal(status, 0);
 }
 
@@ -392,9 +392,7 @@ static void child_no_address_space(void)
 static void test_no_address_space(void **state)
 {
     (void)state;
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-    skip(); /* they take terabytes of it */
-#endif
+    NEEDS("no_sanitizer", !SANITIZED); /* sanitizers reserve terabytes */
     run_child(child_no_address_space);
 }
 

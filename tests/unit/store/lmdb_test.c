@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "../section.h"
 #include "base/mem.h"
 #include "store/store_record.h"
 #include "test_dir.h"
@@ -228,8 +229,7 @@ static void test_dead_reader_is_forgotten(void **state)
 static void test_denied(void **state)
 {
     (void)state;
-    if (getuid() != 0)
-        skip();
+    NEEDS("root", getuid() == 0);
     chmod(dir.path, 0700);
     pid_t child = fork();
     if (child == 0) {
@@ -613,9 +613,7 @@ static long rss_anon_kib(void)
 static void test_memory(void **state)
 {
     (void)state;
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-    skip();
-#endif
+    NEEDS("no_sanitizer", !SANITIZED);
     long before = rss_anon_kib();
     struct store *s = open_store();
     struct store_batch b = {0};

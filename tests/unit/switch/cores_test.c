@@ -20,6 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../section.h"
 #include "base/mem.h"
 #include "base/time.h"
 #include "driver.h"
@@ -193,8 +194,7 @@ static int end(void **state)
 
 static void start_switch(unsigned virtios)
 {
-    if (cpus[0] == cpus[1])
-        skip();
+    NEEDS("two_cpus", cpus[0] != cpus[1]);
     use_cpus(0, 2);
     plug(virtios);
 }

@@ -23,6 +23,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../section.h"
 #include "base/file.h"
 #include "base/time.h"
 #include "driver.h"
@@ -370,8 +371,8 @@ static void only_its_user_may_connect_to_a_port(void **state)
     (void)state;
     assert_int_equal(ask("port.set", "'name':'own','vale':'s','type':'memif','uid':1234"), 0);
     assert_int_equal(ask("port.set", "'name':'foreign','vale':'s','type':'memif','uid':1235"), 0);
-    if (chmod(dir, 0755) < 0 || seteuid(1234) < 0)
-        skip();
+    assert_int_equal(chmod(dir, 0755), 0);
+    NEEDS("root", seteuid(1234) == 0);
     int results[] = {karvale_open(PATH("own"), 0, 0, &own),
         karvale_open(PATH("foreign"), 0, 0, &foreign), vale_control_connect(dir, &stranger, NULL)};
     assert_int_equal(seteuid(0), 0);

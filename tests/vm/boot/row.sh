@@ -4,7 +4,7 @@
 # restart of the manager.
 #
 #     row.sh IMAGE DEB MANAGER MODE ADDRESSING…
-# shellcheck disable=SC2317 # functions are called through vm_wait and none
+# shellcheck disable=SC2317 # functions are called through wait_until and none
 here=$(dirname "$(readlink -f "$0")")
 . "$here/../lib.sh"
 . "$here/modes.sh"
@@ -14,7 +14,6 @@ image=$1 deb=$2 manager=$3 mode=$4 networks=("${@:5}")
 # shellcheck source=/dev/null
 . "$here/$manager.sh"
 export PATH=$PATH:/usr/sbin KAR_VM_BOOT_S=${KAR_VM_BOOT_S:-300}
-patience=${KAR_BOOT_PATIENCE:-120} # seconds for each step
 
 # Prints the global addresses, the MAC address that has them, and the routes of all tables. The interface
 # that should have the addresses of a network is printed as that network, so any other one is a difference.
@@ -101,7 +100,7 @@ for n in "${!networks[@]}"; do
 done
 vm_up --root "$image" --nics ${#networks[@]} --taps tap --cpus 1 --mem 512M
 step "the boot without kar completes" booted
-step "the manager alone configures the host" vm_wait "$patience" reference_is_complete
+step "the manager alone configures the host" wait_until quietly reference_is_complete
 [ -z "${LAB_VERBOSE:-}" ] || echo "$reference"
 
 step "the package is installed" vm dpkg -i "/run/kar-vm/host$deb"

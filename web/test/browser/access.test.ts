@@ -1,4 +1,6 @@
 // API tokens without a shell: create one, sign in with it on another node, lose the session by its revocation.
+//
+// test: web 20s 100%
 import assert from "node:assert/strict";
 import { eventually } from "./harness/page";
 import { story } from "./harness/story";

@@ -1,4 +1,6 @@
 // The cabling of three hosts, one with swapped cables, and of a switch with a hostile name.
+//
+// test: weblong 20s 100%
 import assert from "node:assert/strict";
 import { ROOT } from "./harness/lab";
 import { eventually } from "./harness/page";

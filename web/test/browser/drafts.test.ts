@@ -1,4 +1,6 @@
 // The first-run guide, the form of every kind, and whom a draft belongs to.
+//
+// test: weblong 50s 100%
 import assert from "node:assert/strict";
 import type { Spec } from "../../src/api/types";
 import type { Lab } from "./harness/lab";

@@ -1,4 +1,6 @@
 // Change beyond the tutorial: the keyboard, odd text, drafts, other people's edits, roles.
+//
+// test: web 40s 100%
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import type { Spec } from "../../src/api/types";

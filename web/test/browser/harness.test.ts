@@ -1,4 +1,6 @@
 // The harness notices each fault that it promises to notice.
+//
+// test: web 10s 100%
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startLab } from "./harness/lab";

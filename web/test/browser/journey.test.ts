@@ -4,6 +4,8 @@
 //   eth1 ─┬─ storage (VLAN 110) ─┬─ red: all nodes, guests web on n1 and db on n3
 //         │                      └─ blue: n1 and n2
 //         └─ prod (VLAN 120) ─── lan
+//
+// test: web 100s 100%
 import assert from "node:assert/strict";
 import type { Lab } from "./harness/lab";
 import { eventually } from "./harness/page";

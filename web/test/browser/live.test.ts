@@ -1,4 +1,6 @@
 // How the page behaves while two real nodes change under it: steady rows, keys, hostile text, lost agents.
+//
+// test: weblong 40s 100%
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,6 @@
 // Two of the three nodes that decide are lost, and the page of the third gives them up.
+//
+// test: weblong 85s 100%
 import assert from "node:assert/strict";
 import { eventually } from "./harness/page";
 import { story } from "./harness/story";

@@ -1,4 +1,6 @@
 // What karctl does to nodes, tokens, the cluster, interfaces of the host and conflicts, done on the page.
+//
+// test: weblong 45s 100%
 import assert from "node:assert/strict";
 import { eventually } from "./harness/page";
 import { story } from "./harness/story";

@@ -1,4 +1,7 @@
 // The views of a large cluster with faults: lab/racks, with KAR_RACKS racks of ten real nodes.
+//
+// test: weblong 90s 200%
+// test.large: weblong 500s 200% KAR_RACKS=10
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startLab } from "./harness/lab";

@@ -1,4 +1,6 @@
 // A join that cuts a host off: its preview, the rollback, and the retry.
+//
+// test: weblong 25s 100%
 import assert from "node:assert/strict";
 import { eventually } from "./harness/page";
 import { story } from "./harness/story";

@@ -1,4 +1,6 @@
 // A tenant by the forms alone: router, guests, firewall, forward, trace, deletion.
+//
+// test: weblong 300s 200%
 import assert from "node:assert/strict";
 import { ROOT } from "./harness/lab";
 import { eventually } from "./harness/page";
@@ -11,11 +13,6 @@ const ping = ({ lab }: Scene) => lab.exec("vm1", "ping", "-c", "1", "-w", "3", "
 const UNDERLAY =
   "{kind: nic, name: eth1, nodes: all, spec: {address: {n1: 10.0.100.1/24, n2: 10.0.100.2/24}}}";
 const APPLY = /^Apply to \d nodes?$/;
-
-if (!process.env.KAR_LONG) {
-  console.log("skipped tenants: it takes minutes in the VM; run scripts/test --long, or set KAR_LONG=1");
-  process.exit(77);
-}
 
 story(
   "tenants",

@@ -1,4 +1,6 @@
 // What the views show of three real nodes  (fixtures/harbour.yaml).
+//
+// test: web 30s 100%
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

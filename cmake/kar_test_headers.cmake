@@ -1,0 +1,92 @@
+# Registers the tests that declare themselves in a comment (docs/testing.md, "Adding a test"):
+#     test[.VARIANT]: SUITE[,SUITE…] SECONDSs LOAD% [NAME=VALUE…] [ARGUMENT…]
+#     needs: NEED…
+#     packages: PACKAGE…
+
+set(KAR_COMMENT "^(#|//| \\*) ")
+# An emulated processor takes about this many times as long as the share that a netns test reserves.
+set(KAR_VM_SLOWDOWN 8)
+
+function(kar_header_words file prefix result)
+    file(STRINGS ${file} lines REGEX "${prefix}")
+    list(TRANSFORM lines REPLACE "${prefix}" "")
+    string(REPLACE " " ";" words "${lines}")
+    set(${result} ${words} PARENT_SCOPE)
+endfunction()
+
+# Packages and old releases are prepared by the build: not beside real timers, and not in a VM.
+function(kar_header_targets file result)
+    kar_header_words(${file} "${KAR_COMMENT}packages: " packages)
+    kar_header_words(${file} "^release_build " releases)
+    set(targets programs)
+    foreach(package IN LISTS packages)
+        if(NOT TARGET fetch_${package})
+            add_custom_target(fetch_${package} ${CMAKE_SOURCE_DIR}/scripts/fetch-package ${package}
+                COMMENT "Fetching ${package}")
+        endif()
+        list(APPEND targets fetch_${package})
+    endforeach()
+    foreach(commit IN LISTS releases)
+        if(NOT TARGET release_${commit})
+            add_custom_target(release_${commit} ${CMAKE_SOURCE_DIR}/tests/netns/release.sh ${commit}
+                COMMENT "Building release ${commit}")
+        endif()
+        list(APPEND targets release_${commit})
+    endforeach()
+    set(${result} ${targets} PARENT_SCOPE)
+endfunction()
+
+# kar_declared_tests(NAME FILE [NETNS] [BUILDS target…] COMMAND …)
+# With NETNS, a variant whose name begins with "vm" runs in the VM, and two variants are derived:
+#     NAME.vm         if it has needs and does not declare this one: the sections that have a need
+#     NAME.vm_full    everything
+function(kar_declared_tests name file)
+    cmake_parse_arguments(D NETNS "" "BUILDS;COMMAND" ${ARGN})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+    kar_header_words(${file} "${KAR_COMMENT}needs: " needs)
+    kar_header_targets(${file} targets)
+    set(common NEEDS ${needs} BUILDS ${targets} ${D_BUILDS})
+    list(JOIN needs " " need_words)
+    set(in_vm BUILDS vm_kernel ENV "KAR_NEEDS=${need_words}" COMMAND ${CMAKE_SOURCE_DIR}/tests/vm/in_vm.sh)
+    file(STRINGS ${file} lines REGEX "${KAR_COMMENT}test(\\.[a-z0-9_]+)?: ")
+    if(NOT lines)
+        kar_test(${name} COMMAND ${D_COMMAND}) # suites_test reports it
+        return()
+    endif()
+    foreach(line IN LISTS lines)
+        if(NOT line MATCHES "test([.a-z0-9_]*): ([a-z,]+) ([0-9]+)s ([0-9]+)%(.*)")
+            message(FATAL_ERROR "${file}: cannot read '${line}'; expected, for example: test: netns 20s 30%")
+        endif()
+        set(variant "${CMAKE_MATCH_1}")
+        set(seconds ${CMAKE_MATCH_3})
+        set(load ${CMAKE_MATCH_4})
+        string(REPLACE "," ";" suites ${CMAKE_MATCH_2})
+        separate_arguments(arguments UNIX_COMMAND "${CMAKE_MATCH_5}")
+        set(environment ${arguments})
+        list(FILTER environment INCLUDE REGEX "^[A-Z_]+=")
+        list(FILTER arguments EXCLUDE REGEX "^[A-Z_]+=")
+        set(runner ENV ${environment} COMMAND)
+        if(D_NETNS AND variant MATCHES "^\\.vm")
+            set(runner ${in_vm} KAR_HOST_LACKS_ONLY=1 ${environment})
+        elseif(NOT arguments AND NOT full)
+            set(full ${environment} ${D_COMMAND})
+            math(EXPR vm_seconds "20 + ${seconds} + ${seconds} * ${load} * ${KAR_VM_SLOWDOWN} / 100")
+        endif()
+        kar_test(${name}${variant} SUITES ${suites} SECONDS ${seconds} LOAD ${load} ${common}
+            ${runner} ${D_COMMAND} ${arguments})
+    endforeach()
+    if(NOT D_NETNS)
+        return()
+    elseif(NOT full)
+        message(FATAL_ERROR "${file}: only chosen scenarios run; declare a test without arguments, too")
+    endif()
+    if(TEST ${name}.vm)
+        get_test_property(${name}.vm COST seconds)
+        math(EXPR vm_seconds "${vm_seconds} + ${seconds}")
+    elseif(needs)
+        kar_test(${name}.vm SUITES kernel SECONDS ${vm_seconds} ${common} ${in_vm} KAR_HOST_LACKS_ONLY=1 ${full})
+    endif()
+    if(NOT TEST ${name}.vm_full)
+        kar_test(${name}.vm_full SUITES debian SECONDS ${vm_seconds} ${common} ${in_vm} ${full})
+    endif()
+endfunction()

@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# scripts/test on a small project of its own, with the real CMake and ctest: what fails a run, what counts
+# as skipped, and how --long resumes.
+source=$(cd "$(dirname "$0")/.." && pwd)
+. "$source/tests/check.sh"
+work=$(mktemp -d) || exit 1
+trap 'rm -rf "$work"' EXIT
+unset KAR_SEED
+(cd "$source" && cp -r --parents scripts/{test,lib} cmake/kar_test* tests/{needs,check.sh,suites_test.sh} lab/{vm,lib} "$work") &&
+    cd "$work" || exit 1
+
+script() { # path, lines…
+    printf '%s\n' '#!/bin/bash' "${@:2}" >"$1" && chmod +x "$1"
+}
+script scripts/install-deps
+script scripts/build 'cmake -G Ninja -B "build/$1"'
+printf '%s\n' 'first default dev - a' 'second default dev - b' 'slow long dev - c' >tests/suites
+cat >CMakeLists.txt <<'END'
+cmake_minimum_required(VERSION 3.25)
+project(small NONE)
+enable_testing()
+foreach(program kard kard-helper kard-vale kard-guest karvale-ping karctl)
+    add_executable(${program} IMPORTED)
+    set_target_properties(${program} PROPERTIES IMPORTED_LOCATION /bin/true)
+endforeach()
+include(cmake/kar_tests.cmake)
+include(cmake/kar_test_headers.cmake)
+kar_test(suites_test SUITES first COMMAND ${CMAKE_SOURCE_DIR}/tests/suites_test.sh)
+file(GLOB files *.sh)
+foreach(f IN LISTS files)
+    get_filename_component(name ${f} NAME_WE)
+    kar_declared_tests(${name} ${f} COMMAND ${f})
+endforeach()
+END
+script good.sh '# test: second 1s 10%' 'echo chatter; [ -z "$KAR_SEED" ]'
+script slow.sh '# test.a: slow 800s 200% a' '# test.b: slow 800s 200% b' 'echo $1 >>ran; [ -n "$KAR_SEED" ] && [ ! -e broken-$1 ]'
+
+run() { # what, exit status and last line, arguments…
+    said=$(scripts/test "${@:3}" 2>&1)
+    check "$1: $said" "$? ${said##*$'\n'}" "$2"
+}
+failure="1 1 passed, 1 failed, 0 skipped" bad_skip="1 2 passed, 1 failed, 0 skipped"
+
+run "the default suites" "0 2 passed, 0 failed, 0 skipped"
+check_none "a test that passes prints nothing" found chatter <<<"$said"
+
+script new.sh '# test: first 1s 10%' 'echo the cause; exit 1'
+run "a failure ends the run" "$failure"
+check_has "with its output" "$said" "the cause"
+check_has "and names what is left" "$said" "not run because of that failure: second"
+
+script new.sh true
+run "a test without a suite" "1 0 passed, 1 failed, 0 skipped"
+check_has "is named" "$said" "new belongs to no suite"
+
+script new.sh '# test: first 1s 10%' 'exit 77'
+run "a skip without a reason" "$failure"
+script new.sh '# test: first 1s 10%' 'echo "skipped x: needs luck"'
+run "an unknown need" "$bad_skip"
+script new.sh '# test: first 1s 10%' 'echo "skipped x: needs vlan"'
+run "a need that is not declared" "$bad_skip"
+script new.sh '# test.vm: first 1s 10%' '# needs: vlan' 'echo "skipped x: needs vlan"'
+run "a skip in the VM" "$bad_skip"
+script new.sh '# test: first 1s 10%' 'echo "skipped x: needs proxmox"'
+run "what the machine cannot have" "0 3 passed, 0 failed, 1 skipped"
+script new.sh '# test: first 1s 10% skipped x: needs vlan' '# test.vm: second 1s 10% section x' '# needs: vlan' 'echo "$*"'
+run "a section that ran in the VM" "0 6 passed, 0 failed, 0 skipped" --long
+sed -i 's/section x/section y/' new.sh
+run "one that no variant reached" "1 6 passed, 1 failed, 0 skipped" --long
+
+rm new.sh build/dev/ran
+said=$(scripts/test --list)
+check "parts are derived" "$(awk 'NR > 1 { printf "%s ", $1 }' <<<"$said")" "first second slow-1 slow-2 "
+touch build/dev/broken-a
+run "--long continues after a long part fails" "1 3 passed, 1 failed, 0 skipped" --long
+rm build/dev/broken-a
+run "and resumes" "0 4 passed, 0 failed, 0 skipped" --long
+run "one part" "0 1 passed, 0 failed, 0 skipped" slow-2
+run "a restart" "0 4 passed, 0 failed, 0 skipped" --long --restart
+echo >>good.sh
+run "other sources" "0 4 passed, 0 failed, 0 skipped" --long
+check "each ran what it had to" "$(tr -d '\n' <build/dev/ran)" abababab
+run "an unknown part" "2   fix: choose from: slow-1 slow-2" slow-3
+check_end
