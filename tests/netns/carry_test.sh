@@ -82,8 +82,7 @@ expect_on() { # prefix, situation
         check "$2: ${titles[n]}" "as before$found" "as before"
     done
     check "$2: nothing at all differs" "${others:+some lines differ: ${others:0:300}}." .
-    wait_until none unanswered
-    check "$2: packets pass" "${none_said:-yes}" yes
+    until_none "$2: packets pass" unanswered
 }
 
 apply() { # situation, a document in which N is each number
@@ -111,7 +110,7 @@ ip -batch "$LAB_DIR/links" && ip -n router -batch "$LAB_DIR/router" || exit 1
 ip address add 10.250.0.2/24 dev other && ip address add 2001:db8:250::2/64 dev other nodad || exit 1
 while read -r path value; do [ -z "$path" ] || echo "$value" >"/proc/sys/net/$path" || exit 1; done <<<"$late"
 grep '^address\|^link' "$LAB_DIR/host" | ip -batch - || exit 1
-wait_until none ip -6 address show tentative
+until_none "duplicate address detection is over" ip -6 address show tentative
 grep -v '^address\|^link\|^rule.*:' "$LAB_DIR/host" | ip -batch - || exit 1
 grep '^rule.*:' "$LAB_DIR/host" | ip -6 -batch - || exit 1
 snapshot nic >"$LAB_DIR/before"

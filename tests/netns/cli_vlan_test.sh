@@ -24,7 +24,7 @@ check "vlan create: exit" "$code" 0
 check "vlan create: the kernel" \
     "$(ip -d -j link show dev storage | gojq -c '[.[0].link, .[0].linkinfo.info_data.id]')" '["eth2",110]'
 # It has the only address, and is found to be the management interface a moment later: a change.
-wait_until prints storage eval 'karctl node show n1 -o json | gojq -r .spec.management'
+until_is "the VLAN is the management interface" storage eval 'karctl node show n1 -o json | gojq -r .spec.management'
 try vlan list
 check_has "vlan list: titles" "$out" "NAME     NODE  PARENT  TAG  ADDRESS         MTU  STATUS"
 check_has "vlan list: a row" "$out" "storage  n1    eth2    110  10.0.110.1/24  1500  active"

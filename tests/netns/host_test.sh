@@ -58,7 +58,7 @@ ip route add 10.99.0.0/16 via 10.8.0.254 dev eth1
 theirs=$(ip route show 10.99.0.0/16)
 kard_start
 until_is "the address is there" 10.8.0.1 sh -c "ip -j -4 addr show dev eth1 | gojq -r '.[0].addr_info[0].local'"
-wait_until kard_settled
+until_none "no drift is left" kard_settled
 check "the route of another program is as it was" "$(ip route show 10.99.0.0/16)" "$theirs"
 check_has "the plan was cut off (the presets dev and asan)" "$(<"$LAB_DIR/kard.log")" 'plan-applied: dies here'
 karctl nic delete eth1 --yes >/dev/null 2>&1

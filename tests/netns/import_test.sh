@@ -142,7 +142,7 @@ echo 0 >/proc/sys/net/ipv4/ip_forward
 for i in 1 3 4; do ip link set eth$i mtu 1500; done
 kard_start
 check "the rebuilt host works" "$(all_reached)" yes
-wait_until kard_settled
+until_none "no drift is left" kard_settled
 network >"$LAB_DIR/rebuilt"
 check_none "and has the same network" diff "$LAB_DIR/before" "$LAB_DIR/rebuilt"
 check "and forwards again" "$(</proc/sys/net/ipv4/ip_forward)" 1

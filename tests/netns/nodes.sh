@@ -90,7 +90,9 @@ nodes_join() {
 
 # Each finds its management interface by itself, and says so a moment later: a change of its own. It does
 # so again after a document has replaced its node object.
-nodes_managed() { wait_until prints "$nodes_n" managed_count || true; }
+nodes_managed() {
+    wait_until prints "$nodes_n" managed_count || check "nodes with a management interface" "$none_said" "$nodes_n"
+}
 managed_count() { node 1 export -o json | gojq '[.[] | select(.kind == "node" and .spec.management)] | length'; }
 
 # asked COMMAND…: what it prints, after a word of its own, so that gojq -s tells who printed nothing. With

@@ -52,7 +52,7 @@ killed_during() { # round, command…
     wait $change
     is_reached "round $round: the host answers while kard is dead"
     kard_start
-    wait_until kard_settled
+    until_none "round $round: no drift is left" kard_settled
 }
 
 # As ifupdown has it: a server in far that grants 192.0.2.50, and a client of the host's own on eth1, which
@@ -73,5 +73,5 @@ S
     chmod +x "$LAB_DIR/dhcp-script"
     export LAB_DIR
     udhcpc -f -i eth1 -s "$LAB_DIR/dhcp-script" >/dev/null 2>&1 &
-    wait_until eval '[ -n "$(where 192.0.2.50)" ]'
+    until_none "the host has its lease" eval '[ -n "$(where 192.0.2.50)" ]'
 }
