@@ -81,4 +81,10 @@ echo >>good.sh
 run "other sources" "0 4 passed, 0 failed, 0 skipped" --long
 check "each ran what it had to" "$(tr -d '\n' <build/dev/ran)" abababab
 run "an unknown part" "2   fix: choose from: slow-1 slow-2" slow-3
+
+sed -i 's/^slow long dev -/slow long dev namespaces/' tests/suites
+mkdir bin && script bin/unshare 'exit 1'
+PATH=$PWD/bin:$PATH run "without namespaces" "0 2 passed, 0 failed, 2 skipped" --long
+said=$(scripts/test --list)
+check_none "a skipped part has not passed" found '^slow.* yes ' <<<"$said"
 check_end

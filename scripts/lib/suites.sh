@@ -119,6 +119,8 @@ part_run() { # part
     [ -n "$quick" ] || rm -f "$passed_dir/$part"
     if [ "${need_of[$suite]}" = namespaces ] && ! namespaces_allowed; then
         printf 'skipped\t%s\tall tests\tnamespaces\n' "$part" >"$results"
+        report_part "$part" 0 0
+        return # not recorded as passed: a later run may have the right
     elif with_progress "$part" "$log_dir/$part.build.log" part_build; then
         build_s=$((SECONDS - began))
         part_test
