@@ -30,7 +30,7 @@ check "default route" "$(risks route create out --to 0.0.0.0/0 --via 198.51.100.
 check_has "way to n1" "$(node 1 "${astray[@]}" --dry-run)" "risk: on n2 it touches the path to other nodes"
 ip netns exec n2 socat -u TCP6-LISTEN:22 /dev/null &
 ip netns exec n1 socat -u TCP:198.51.100.2:22,retry=600,interval=0.1 /dev/null &
-until_none "somebody is connected to port 22" has_session
+until_none "a client is connected to port 22" has_session
 check "that session" "$(risks nic set n2/eth1 --mtu 1400)" "n2 ssh"
 
 node 1 node rename n2 n2 >/dev/null

@@ -181,7 +181,7 @@ if section "a lease that follows into a bond" bond; then
     client_start udhcpc
     follows udhcpc bond --members
     does "the bond into a switch" switch create lan --uplink up0
-    until_is "the lease goes on to the switch" 2 granted 192.0.2.100
+    until_is "the lease moves to the switch" 2 granted 192.0.2.100
     check "with its address" "$(addresses)" "lan 192.0.2.100/24"
     does delete switch delete lan
     does delete bond delete up0

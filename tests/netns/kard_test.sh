@@ -134,7 +134,7 @@ for _ in range(100): # until kard has let go of what it just made
         time.sleep(0.2)
 time.sleep(600)' -name guest=web8,debug-threads=on >"$LAB_DIR/vm" &
 vm=$!
-until_is "somebody holds the TAP" held cat "$LAB_DIR/vm"
+until_is "a process has opened the TAP" held cat "$LAB_DIR/vm"
 # Who holds what is looked up once a second at most.
 until_is "the warning names the VM of the process" web8 \
     sh -c "'$KARCTL' switch delete lan 2>&1 </dev/null | grep -o web8"

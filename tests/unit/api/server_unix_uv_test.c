@@ -565,7 +565,7 @@ static void test_rights(void **state)
     struct served *s = *state;
     struct err e = {0};
     char heard[4096];
-    NEEDS("root", geteuid() == 0); /* only root can be somebody else */
+    NEEDS("root", geteuid() == 0); /* only root can change its user ID */
     gid_t writers = getgrnam("daemon")->gr_gid, readers = getgrnam("games")->gr_gid;
     assert_int_equal(serve(s, "daemon", NULL, &e), 0);
     ask_as(s, 65534, 65534, 0, INFO, heard);
