@@ -319,6 +319,24 @@ static void test_who_leaves_forgets(void **state)
     expect_members(3);
 }
 
+/* It missed the change that removed it, so it still sees the other nodes as in sync. */
+static void test_a_removed_node_is_never_converged(void **state)
+{
+    unsigned removed = 0;
+    (void)state;
+    pass(10000);
+    c.node[2].cut = true;
+    does(0, "node.remove", "{'name':'n3'}");
+    pass(100);
+    c.node[2].cut = false;
+    for (int i = 0; i < 300; i++, pass(20)) {
+        const struct value *status = does(2, "status", NULL);
+        removed += value_get_bool(status, "removed", false);
+        assert_false(removed && value_get_bool(status, "converged", true));
+    }
+    assert_true(removed > 0);
+}
+
 static void test_who_is_removed_touches_nothing(void **state)
 {
     (void)state;
@@ -326,7 +344,6 @@ static void test_who_is_removed_touches_nothing(void **state)
     does(1, "node.remove", "{'name':'n3'}");
     pass(1000);
     assert_true(value_get_bool(does(2, "status", NULL), "removed", false));
-    assert_false(value_get_bool(does(2, "status", NULL), "converged", true));
     assert_true(kernel_has(&c.node[2].t, "lan"));
     const char *docs = "{'docs':[{'kind':'switch','name':'more','spec':{}}]}";
     assert_string_equal(text_at(refuses(2, "change.apply", docs), "code"), "denied");
@@ -441,6 +458,7 @@ int main(void)
         THREE(test_a_full_disk_elsewhere),
         THREE(test_another_node_is_asked),
         THREE(test_who_leaves_forgets),
+        THREE(test_a_removed_node_is_never_converged),
         THREE(test_who_is_removed_touches_nothing),
         THREE(test_a_removal_is_shown_first),
         THREE(test_a_new_name_is_new_everywhere),
