@@ -36,12 +36,6 @@ const struct api_token *agent_api_tokens_each(const struct agent *a, size_t *cur
     return NULL;
 }
 
-/* Nodes report their tunnels since version 0.3, which also introduced API tokens. */
-bool member_ignores_api_tokens(const struct cluster_member *m)
-{
-    return m->fact && !value_get(m->fact, "tunnels");
-}
-
 /* --- listing ---------------------------------------------------------------------------------- */
 
 struct value *agent_api_token_value(const struct agent *a, const struct api_token *t)

@@ -16,8 +16,6 @@ void agent_api_tokens_done(struct agent *a);
 const struct api_token *agent_api_tokens_each(const struct agent *a, size_t *cursor);
 /* As the API shows it, without its hash. */
 struct value *agent_api_token_value(const struct agent *a, const struct api_token *t);
-/* A node of an older version stores and forwards the records, but does not read them. */
-bool member_ignores_api_tokens(const struct cluster_member *m);
 
 /* The API's functions. */
 int agent_api_token_list(void *ctx, struct value **ret, struct err *e);

@@ -84,7 +84,7 @@ static enum hindrance hindrance_of(
     if (!member_is_reached(m) || !m->fact)
         return HINDERS_AWAY;
     /* Its snapshot would lack the records of API tokens. */
-    if (!w.able || (a->api_tokens->by_hash.n && member_ignores_api_tokens(m)))
+    if (!w.able || (a->api_tokens->by_hash.n && member_lacks_level(m, LEVEL_0_3)))
         return HINDERS_OLD;
     if (m->cloned || m->diverged)
         return HINDERS_SPLIT;

@@ -337,6 +337,19 @@ bool member_is_reached(const struct cluster_member *m)
     return m && !m->is.removed && (m->state == MEMBER_ALIVE || m->state == MEMBER_SUSPECT);
 }
 
+bool member_lacks_level(const struct cluster_member *m, enum feature_level level)
+{
+    return m && !m->is.removed && m->level != LEVEL_NONE && m->level < level;
+}
+
+bool members_have_level(const struct members *l, enum feature_level level)
+{
+    for (size_t i = 0; i < l->n; i++)
+        if (member_lacks_level(l->v[i], level))
+            return false;
+    return true;
+}
+
 size_t members_count(const struct members *l)
 {
     size_t n = 0;

@@ -53,6 +53,7 @@ struct cluster_member {
     enum member_state state;       /* what gossip said last */
     bool cloned;                   /* two changes of it have one number: its key is on two hosts */
     struct value *fact;            /* what it says about itself; NULL: nothing */
+    enum feature_level level;      /* by its last fact; at most LEVEL_CURRENT */
     struct heard_objects *objects; /* and of its objects */
 
     /* What the ledger needs to know of it (ledger/quorum.h, ledger/voter_incarnation.h). */
@@ -107,6 +108,10 @@ struct cluster_member *members_find(const struct members *l, const node_id *id);
 struct cluster_member *members_named(const struct members *l, const char *name);
 /* Whether it is heard now, and still a member; m may be NULL. */
 bool member_is_reached(const struct cluster_member *m);
+/* Whether it is another member that is known to be older than this; m may be NULL. */
+bool member_lacks_level(const struct cluster_member *m, enum feature_level level);
+/* Whether no member is. */
+bool members_have_level(const struct members *l, enum feature_level level);
 /* How many there are now, we included. */
 size_t members_count(const struct members *l);
 /* The name to show; "?" for who was never heard of. */

@@ -40,6 +40,7 @@ struct join_request {
     struct endpoint at[MEMBER_ENDPOINTS_MAX]; /* where it listens; may be none */
     size_t at_n;
     struct endpoint from; /* where its packets came from, as the creator or the relay saw it */
+    uint8_t level;        /* enum feature_level */
     bool preview;
 };
 void join_request_encode(const struct join_request *r, struct buf *ret);

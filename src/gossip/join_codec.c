@@ -115,6 +115,7 @@ void join_request_encode(const struct join_request *r, struct buf *ret)
     buf_add(ret, r->token, sizeof(r->token));
     buf_add(ret, r->session.b, sizeof(r->session.b));
     bytes_add_endpoint(ret, &r->from);
+    bytes_add_u8(ret, r->level);
     join_plea_encode(r, ret);
 }
 
@@ -125,6 +126,7 @@ int join_request_decode(const uint8_t *p, size_t n, struct join_request *ret)
     bytes_copy(&in, r.token, sizeof(r.token));
     bytes_copy(&in, r.session.b, sizeof(r.session.b));
     bytes_endpoint(&in, &r.from);
+    r.level = bytes_u8(&in);
     take_plea(&in, &r);
     if (!bytes_end(&in))
         return -ERR_SYNTAX;

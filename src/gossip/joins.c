@@ -168,6 +168,15 @@ static struct joiner *guest_add(struct joins *j, uint32_t join, const struct way
     return &j->joiners.v[j->joiners.n - 1];
 }
 
+/* Versions before 0.4 announce only their newest store format. */
+static uint8_t level_of(const struct sponsor_in *in)
+{
+    return in->level                           ? in->level
+           : in->version >= SLOT_FORMAT_RANGES ? LEVEL_0_3
+           : in->version >= SLOT_FORMAT_VOTED  ? LEVEL_0_2
+                                               : LEVEL_0_1;
+}
+
 /* It knew the secret: what it asks for goes to the agent, when it is in order. */
 static int request_take(struct joins *j, const struct sponsor_in *in, const struct way *w,
     time_ms now, struct outbox *out, struct gossip_actions *ret)
@@ -197,6 +206,7 @@ static int request_take(struct joins *j, const struct sponsor_in *in, const stru
     memcpy(r.token, in->token, sizeof(r.token));
     r.session = in->session;
     r.from = w->at;
+    r.level = level_of(in);
     g->preview = r.preview;
     struct gossip_action a = {.type = GA_REDEEM, .number = g->number};
     join_request_encode(&r, &a.bytes);

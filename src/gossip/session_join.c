@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "gossip/bytes.h"
 #include "gossip/session_join_inner.h"
+#include "schema/level.h"
 
 void join_context_make(struct join_context *ret, const cluster_id *cluster, const node_id *creator,
     const uint8_t token[TOKEN_ID_BYTES], const uint8_t secret[TOKEN_SECRET_BYTES])
@@ -110,7 +111,7 @@ struct joiner {
 
 struct joiner *joiner_new(const struct joiner_options *opt)
 {
-    static const uint8_t payload[HELLO_ZEROS] = {JOIN_VERSION};
+    static const uint8_t payload[HELLO_ZEROS] = {JOIN_VERSION, LEVEL_CURRENT};
     struct joiner *j = MEM_NEW(struct joiner);
     struct join_context context;
     struct dh_secret e;

@@ -76,6 +76,7 @@ struct sponsor_in {
     bool again;      /* the same REQUEST came again: answer again */
     bool packet;     /* JOINED: plain is what it says */
     uint8_t version; /* the joiner's */
+    uint8_t level;   /* its feature level; 0 before version 0.4 */
     uint8_t token[TOKEN_ID_BYTES];
     struct dh_public session; /* the joiner's, proven */
     const uint8_t *plain;     /* the sponsor's own, until the next call */

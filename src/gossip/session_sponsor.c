@@ -16,7 +16,7 @@
 struct joiner {
     uint32_t local, remote; /* local 0: free */
     bool joining;
-    uint8_t version;
+    uint8_t version, level;
     time_ms born, end;
     uint8_t token[TOKEN_ID_BYTES];
     uint8_t mac_key[JOIN_MAC_KEY_BYTES];
@@ -151,6 +151,7 @@ static struct joiner *guest_greet(
         e->remote = join_index(p + PACKET_JOIN_HEAD);
         e->born = now;
         e->version = payload.n ? payload.p[0] : 0;
+        e->level = payload.n > 1 ? payload.p[1] : 0;
         e->end = now + SPONSOR_HELLO_MS;
         e->h = h;
         memcpy(e->token, token, TOKEN_ID_BYTES);
@@ -206,6 +207,7 @@ static void guest_show(struct sponsor *s, const struct joiner *e, size_t n, stru
     ret->join = e->local;
     ret->session = e->session;
     ret->version = e->version;
+    ret->level = e->level;
     memcpy(ret->token, e->token, TOKEN_ID_BYTES);
     ret->plain = s->plain;
     ret->n = n;

@@ -46,7 +46,6 @@ enum {
     READ_ONLY = FIELD_READ_ONLY,
     RECREATES = FIELD_RECREATES,
     SCOPED = FIELD_SCOPED,
-    SINCE_0_3 = FIELD_SINCE_0_3,
     BARE_SINGLE = FIELD_BARE_SINGLE,
 
     VNI_MAX = (1 << 24) - 1, /* 24 bits; 0 is refused: RFC 7348 leaves it to no segment of ours */
@@ -72,42 +71,47 @@ enum {
 #define GROUP_TUNING "Performance"
 
 /* clang-format off */
+/* The release that introduced a row, by the nodes that need it (level.h). */
+#define SINCE(release) .since = {LEVEL_##release, SCOPE_ALL_NODES}
+#define SINCE_ON_NODE(release) .since = {LEVEL_##release, SCOPE_ITS_NODES}
+#define SINCE_OPTIONAL(release) .since = {LEVEL_##release, SCOPE_NO_NODES}
+
 /* The same in all kinds that have a gateway. */
 #define PEER_FIELD(flags) \
     {"peer", F_IP, LIST | (flags), .acts = "RTM_NEWADDR, IFA_ADDRESS", \
-     .label = "point-to-point peers", .group = GROUP_ROUTING, \
+     SINCE_ON_NODE(0_3), .label = "point-to-point peers", .group = GROUP_ROUTING, \
      .help = "other end of a point-to-point address; the nth peer of an IP family belongs to the nth address " \
              "of that family, whose prefix length then applies to the peer"}
 #define ASSIGNED_FIELD \
     {"assigned", F_PREFIX, READ_ONLY | LIST | PER_NODE, .acts = "RTM_NEWADDR, IFA_LOCAL", \
-     .label = "assigned addresses", \
+     SINCE_OPTIONAL(0_3), .label = "assigned addresses", \
      .help = "addresses that kar has assigned to each node; those in a document are used for nodes that have " \
              "none yet, if they are free"}
 #define POOL_FIELDS \
-    {"address_pool", F_POOL, LIST | SINCE_0_3, .acts = "RTM_NEWADDR, IFA_LOCAL", \
-     .label = "address pools", \
+    {"address_pool", F_POOL, LIST, .acts = "RTM_NEWADDR, IFA_LOCAL", \
+     SINCE(0_3), .label = "address pools", \
      .help = "subnet, or range FIRST-LAST/LENGTH, from which every node without an address gets its own; " \
              "one address from each pool"}, \
     ASSIGNED_FIELD
 #define FORWARDING_FIELD(flags) \
     {"forwarding", F_ENUM, LIST | (flags), .of = schema_ip_families, .acts = "net.ipv4.conf.all.forwarding, net.ipv6.conf.all.forwarding", \
-     .label = "IP forwarding", .group = GROUP_ROUTING, \
+     SINCE_ON_NODE(0_3), .label = "IP forwarding", .group = GROUP_ROUTING, \
      .help = "turn on IP forwarding for the whole host and keep it on; unset: it is left as it is"}
 #define GATEWAY6_FIELD(flags) \
     {"gateway6", F_IP, flags, .acts = "RTM_NEWROUTE, RTA_GATEWAY", \
-     .label = "IPv6 gateway", .group = GROUP_ROUTING, \
+     SINCE_ON_NODE(0_3), .label = "IPv6 gateway", .group = GROUP_ROUTING, \
      .help = "next hop of an IPv6 default route, in addition to an IPv4 gateway and with the same metric"}
 #define ONLINK_FIELD(flags) \
     {"onlink", F_BOOL, flags, DEFAULT_BOOL(false), .acts = "RTNH_F_ONLINK", \
-     .label = "on-link gateway", .group = GROUP_ROUTING, \
+     SINCE_ON_NODE(0_3), .label = "on-link gateway", .group = GROUP_ROUTING, \
      .help = "the gateway is on this link although it is outside the subnet; implied by a /32 or /128 address"}
 
 #define DNS_FIELDS(flags) \
     {"dns", F_IP, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
-     .label = "DNS servers", .group = GROUP_ROUTING, \
+     SINCE_ON_NODE(0_3), .label = "DNS servers", .group = GROUP_ROUTING, \
      .help = "name servers, of which the first 8 are used; they replace those of a DHCP lease, an uplink or bond members"}, \
     {"dns_search", F_DOMAIN, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
-     .label = "DNS search domains", .group = GROUP_ROUTING, \
+     SINCE_ON_NODE(0_3), .label = "DNS search domains", .group = GROUP_ROUTING, \
      .help = "search domains, of which the first 8 are used; ~DOMAIN is a routing domain of systemd-resolved"}
 /* clang-format on */
 

@@ -14,12 +14,11 @@ bool nic_field_is_tuning(const struct field *f)
 }
 
 /* clang-format off */
-#define TUNING (PER_NODE | SINCE_0_3)
 #define OFFLOAD(name, label_, help_) \
-    {name, F_ENUM, TUNING, .of = on_off, .acts = "ETHTOOL_MSG_FEATURES_SET", \
-     .label = (label_), .group = OFFLOADS, .help = (help_)}
+    {name, F_ENUM, PER_NODE, .of = on_off, .acts = "ETHTOOL_MSG_FEATURES_SET", \
+     SINCE(0_3), .label = (label_), .group = OFFLOADS, .help = (help_)}
 #define CPUS(name, acts_, label_, help_) \
-    {name, F_TEXT, TUNING | LIST, {0, 15}, .acts = (acts_), .label = (label_), .group = QUEUES, .help = (help_)}
+    {name, F_TEXT, PER_NODE | LIST, {0, 15}, .acts = (acts_), SINCE(0_3), .label = (label_), .group = QUEUES, .help = (help_)}
 
 static const struct field vf_fields[] = {
     {"index", F_UINT, REQUIRED, {0, VFS_MAX - 1},
@@ -45,7 +44,7 @@ const struct field nic_fields[] = {
     POOL_FIELDS,
     PEER_FIELD(PER_NODE),
     {"dhcp", F_BOOL, PER_NODE, DEFAULT_BOOL(false), .acts = "RTM_NEWADDR, by udhcpc(8)",
-     .label = "DHCP",
+     SINCE_ON_NODE(0_3), .label = "DHCP",
      .help = "get the address and gateway by DHCP instead of setting a static address"},
     {"gateway", F_IP, PER_NODE, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "gateway",
@@ -63,32 +62,32 @@ const struct field nic_fields[] = {
     OFFLOAD("scatter_gather", "scatter-gather", "the device sends packets from several buffers"),
     OFFLOAD("tunnel_offload", "tunnel offload", "the device segments VXLAN, Geneve and GRE packets"),
     OFFLOAD("vlan_offload", "VLAN offload", "the device adds and strips VLAN tags"),
-    {"channels", F_MTU, TUNING, {1, CHANNELS_MAX}, .acts = "ETHTOOL_MSG_CHANNELS_SET",
-     .label = "channels", .group = QUEUES,
+    {"channels", F_MTU, PER_NODE, {1, CHANNELS_MAX}, .acts = "ETHTOOL_MSG_CHANNELS_SET",
+     SINCE(0_3), .label = "channels", .group = QUEUES,
      .help = "pairs of receive and transmit queues; auto: one for each CPU, up to the device's maximum"},
-    {"rx_ring", F_UINT, TUNING, {1, RING_MAX}, .unit = "entries", .acts = "ETHTOOL_A_RINGS_RX",
-     .label = "receive ring size", .group = QUEUES,
+    {"rx_ring", F_UINT, PER_NODE, {1, RING_MAX}, .unit = "entries", .acts = "ETHTOOL_A_RINGS_RX",
+     SINCE(0_3), .label = "receive ring size", .group = QUEUES,
      .help = "size of each receive ring; the driver may round it"},
-    {"tx_ring", F_UINT, TUNING, {1, RING_MAX}, .unit = "entries", .acts = "ETHTOOL_A_RINGS_TX",
-     .label = "transmit ring size", .group = QUEUES,
+    {"tx_ring", F_UINT, PER_NODE, {1, RING_MAX}, .unit = "entries", .acts = "ETHTOOL_A_RINGS_TX",
+     SINCE(0_3), .label = "transmit ring size", .group = QUEUES,
      .help = "size of each transmit ring; the driver may round it"},
-    {"adaptive_rx", F_ENUM, TUNING, .of = on_off, .acts = "ETHTOOL_A_COALESCE_USE_ADAPTIVE_RX",
-     .label = "adaptive receive coalescing", .group = QUEUES,
+    {"adaptive_rx", F_ENUM, PER_NODE, .of = on_off, .acts = "ETHTOOL_A_COALESCE_USE_ADAPTIVE_RX",
+     SINCE(0_3), .label = "adaptive receive coalescing", .group = QUEUES,
      .help = "the driver adapts the coalescing of receive interrupts to the load"},
-    {"adaptive_tx", F_ENUM, TUNING, .of = on_off, .acts = "ETHTOOL_A_COALESCE_USE_ADAPTIVE_TX",
-     .label = "adaptive transmit coalescing", .group = QUEUES,
+    {"adaptive_tx", F_ENUM, PER_NODE, .of = on_off, .acts = "ETHTOOL_A_COALESCE_USE_ADAPTIVE_TX",
+     SINCE(0_3), .label = "adaptive transmit coalescing", .group = QUEUES,
      .help = "the driver adapts the coalescing of transmit interrupts to the load"},
-    {"rx_usecs", F_UINT, TUNING, {0, COALESCE_MAX}, .unit = "us", .acts = "ETHTOOL_A_COALESCE_RX_USECS",
-     .label = "receive interrupt delay", .group = QUEUES,
+    {"rx_usecs", F_UINT, PER_NODE, {0, COALESCE_MAX}, .unit = "us", .acts = "ETHTOOL_A_COALESCE_RX_USECS",
+     SINCE(0_3), .label = "receive interrupt delay", .group = QUEUES,
      .help = "longest delay of the interrupt for a received packet"},
-    {"tx_usecs", F_UINT, TUNING, {0, COALESCE_MAX}, .unit = "us", .acts = "ETHTOOL_A_COALESCE_TX_USECS",
-     .label = "transmit interrupt delay", .group = QUEUES,
+    {"tx_usecs", F_UINT, PER_NODE, {0, COALESCE_MAX}, .unit = "us", .acts = "ETHTOOL_A_COALESCE_TX_USECS",
+     SINCE(0_3), .label = "transmit interrupt delay", .group = QUEUES,
      .help = "longest delay of the interrupt for a sent packet"},
-    {"rx_frames", F_UINT, TUNING, {0, COALESCE_MAX}, .acts = "ETHTOOL_A_COALESCE_RX_MAX_FRAMES",
-     .label = "frames per receive interrupt", .group = QUEUES,
+    {"rx_frames", F_UINT, PER_NODE, {0, COALESCE_MAX}, .acts = "ETHTOOL_A_COALESCE_RX_MAX_FRAMES",
+     SINCE(0_3), .label = "frames per receive interrupt", .group = QUEUES,
      .help = "most received packets for one interrupt"},
-    {"tx_frames", F_UINT, TUNING, {0, COALESCE_MAX}, .acts = "ETHTOOL_A_COALESCE_TX_MAX_FRAMES",
-     .label = "frames per transmit interrupt", .group = QUEUES,
+    {"tx_frames", F_UINT, PER_NODE, {0, COALESCE_MAX}, .acts = "ETHTOOL_A_COALESCE_TX_MAX_FRAMES",
+     SINCE(0_3), .label = "frames per transmit interrupt", .group = QUEUES,
      .help = "most sent packets for one interrupt"},
     CPUS("rps", "queues/rx-N/rps_cpus in /sys", "RPS CPUs",
         "CPUs that process the packets of every receive queue: numbers and ranges, all, local (the device's "
@@ -97,11 +96,11 @@ const struct field nic_fields[] = {
         "CPUs that are distributed over the transmit queues: numbers and ranges, all, local or off"),
     CPUS("irq_affinity", "/proc/irq/N/smp_affinity", "interrupt CPUs",
         "CPUs of which each interrupt of the device gets one, in turn: numbers and ranges, all or local"),
-    {"sriov_vfs", F_UINT, TUNING, {0, VFS_MAX}, .acts = "device/sriov_numvfs in /sys",
-     .label = "number of virtual functions", .group = SRIOV,
+    {"sriov_vfs", F_UINT, PER_NODE, {0, VFS_MAX}, .acts = "device/sriov_numvfs in /sys",
+     SINCE(0_3), .label = "number of virtual functions", .group = SRIOV,
      .help = "number of SR-IOV virtual functions; a change removes all existing ones first"},
-    {"vfs", F_STRUCT, LIST | SINCE_0_3, .fields = vf_fields, .acts = "IFLA_VFINFO_LIST",
-     .label = "virtual functions", .group = SRIOV,
+    {"vfs", F_STRUCT, LIST, .fields = vf_fields, .acts = "IFLA_VFINFO_LIST",
+     SINCE(0_3), .label = "virtual functions", .group = SRIOV,
      .help = "settings of single virtual functions"},
     END_OF_FIELDS,
 };

@@ -17,8 +17,8 @@ static const struct field endpoint_fields[] = {
     {"address", F_IP, 0, .acts = "IFLA_VXLAN_LOCAL; NDA_DST at the other ends",
      .label = "tunnel address",
      .help = "VTEP address on the underlay, without a prefix length; unset: the underlay's first static address"},
-    {"port", F_UINT, SINCE_0_3, {1, 65535}, .acts = "NDA_PORT of FDB entries",
-     .label = "remote UDP port",
+    {"port", F_UINT, 0, {1, 65535}, .acts = "NDA_PORT of FDB entries",
+     SINCE(0_3), .label = "remote UDP port",
      .help = "UDP port on which a VTEP outside the cluster listens; unset: the overlay's port"},
     END_OF_FIELDS,
 };
@@ -39,10 +39,14 @@ static const struct field static_fields[] = {
     END_OF_FIELDS,
 };
 
+static const struct newer_value newer_learnings[] = {{"gossip", "learning by gossip", SINCE(0_3)}, {NULL}};
+static const struct newer_value newer_encapsulations[] = {
+    {"geneve", "Geneve", SINCE(0_3)}, {"gretap", "gretap", SINCE(0_3)}, {NULL}};
+
 const struct field overlay_fields[] = {
     {"encapsulation", F_ENUM, IMMUTABLE | RECREATES | SCOPED, .of = encapsulations, DEFAULT_TEXT("vxlan"),
      .acts = "IFLA_INFO_KIND",
-     .label = "encapsulation", .group = GROUP_ADVANCED,
+     .newer_values = newer_encapsulations, .label = "encapsulation", .group = GROUP_ADVANCED,
      .help = "tunnel encapsulation: vxlan (RFC 7348), geneve (RFC 8926), or gretap (Ethernet in GRE, with the VNI "
              "as key)"},
     {"endpoints", F_STRUCT, LIST | SCOPED, .fields = endpoint_fields, .acts = "NDA_DST of FDB entries",
@@ -58,37 +62,37 @@ const struct field overlay_fields[] = {
     {"vni", F_VNI, IMMUTABLE | RECREATES | SCOPED, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
      .label = "VNI",
      .help = "VXLAN network identifier, unique in the cluster: auto, the name of a VNI pool, or a number"},
-    {"router", F_REF, RECREATES | SINCE_0_3, .refs = K(ROUTER), .acts = "IFLA_MASTER of the switch",
-     .label = "router",
+    {"router", F_REF, RECREATES, .refs = K(ROUTER), .acts = "IFLA_MASTER of the switch",
+     SINCE(0_3), .label = "router",
      .help = "router that gives the guests addresses, names and a gateway, which is the first address of each subnet"},
-    {"firewall", F_REF, LIST | SINCE_0_3, .refs = K(FIREWALL), .acts = "nftables table bridge kar",
-     .label = "firewalls", .group = GROUP_SECURITY,
+    {"firewall", F_REF, LIST, .refs = K(FIREWALL), .acts = "nftables table bridge kar",
+     SINCE(0_3), .label = "firewalls", .group = GROUP_SECURITY,
      .help = "firewalls for every port of the overlay, in addition to the port's own"},
-    {"subnet", F_SUBNET, LIST | SINCE_0_3, .acts = "RTM_NEWADDR, IFA_LOCAL",
-     .label = "subnets",
+    {"subnet", F_SUBNET, LIST, .acts = "RTM_NEWADDR, IFA_LOCAL",
+     SINCE(0_3), .label = "subnets",
      .help = "an IPv4 subnet, an IPv6 /64, or both; auto (the default with a router): from the cluster's "
              "subnet_pool. Without a router, each node gets an address in it"},
     {"assigned_subnet", F_NET, READ_ONLY | LIST,
-     .label = "assigned subnets",
+     SINCE_OPTIONAL(0_3), .label = "assigned subnets",
      .help = "subnets that kar has chosen for `subnet: auto`; those in a document are used for a new overlay, if they "
              "are free"},
     ASSIGNED_FIELD,
     {"port", F_UINT, RECREATES | SCOPED, {1, 65535}, DEFAULT_INT(4789), .acts = "IFLA_VXLAN_PORT",
      .label = "UDP port", .group = GROUP_ADVANCED,
      .help = "UDP port of the tunnel (geneve: 6081 by default; gretap has none)"},
-    {"source_ports", F_RANGE, RECREATES | SCOPED | SINCE_0_3, {1, 65535}, .acts = "IFLA_VXLAN_PORT_RANGE",
-     .label = "UDP source ports", .group = GROUP_ADVANCED,
+    {"source_ports", F_RANGE, RECREATES | SCOPED, {1, 65535}, .acts = "IFLA_VXLAN_PORT_RANGE",
+     SINCE(0_3), .label = "UDP source ports", .group = GROUP_ADVANCED,
      .help = "range of UDP source ports, over which flows are spread; unset: the host's local port range"},
-    {"group", F_TEXT, RECREATES | SCOPED | SINCE_0_3, {0, 45}, .acts = "IFLA_VXLAN_GROUP",
-     .label = "multicast group", .group = GROUP_ADVANCED,
+    {"group", F_TEXT, RECREATES | SCOPED, {0, 45}, .acts = "IFLA_VXLAN_GROUP",
+     SINCE(0_3), .label = "multicast group", .group = GROUP_ADVANCED,
      .help = "IPv4 or IPv6 multicast address on the underlay, for broadcasts and unknown destinations; unset: "
              "each endpoint is sent a copy"},
     {"learning", F_ENUM, SCOPED, .of = learnings, DEFAULT_TEXT("flood"), .acts = "IFLA_VXLAN_LEARNING",
-     .label = "MAC learning", .group = GROUP_ADVANCED,
+     .newer_values = newer_learnings, .label = "MAC learning", .group = GROUP_ADVANCED,
      .help = "learning of remote MAC addresses: flood (flood and learn), gossip (nodes advertise their "
              "guests; ARP is answered locally and unknown unicast is not flooded; always with a router), or off"},
-    {"static", F_STRUCT, LIST | SINCE_0_3, .fields = static_fields, .acts = "FDB and neighbour entries",
-     .label = "static entries", .group = GROUP_ADVANCED,
+    {"static", F_STRUCT, LIST, .fields = static_fields, .acts = "FDB and neighbour entries",
+     SINCE(0_3), .label = "static entries", .group = GROUP_ADVANCED,
      .help = "MAC and IP addresses behind VTEPs outside the cluster, which become endpoints of the overlay; repeat "
              "a MAC address for each of its IP addresses"},
     {"ageing_s", F_UINT, RECREATES | SCOPED, {0, TABLE_MAX}, DEFAULT_INT(300), .unit = "s",
@@ -108,11 +112,11 @@ const struct field overlay_fields[] = {
      .label = "MTU", .group = GROUP_ADVANCED,
      .help = "inner MTU; auto: the underlay's MTU minus 50 (IPv4), 70 (IPv6) or 42 (gretap)"},
     {"filter", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
-     .label = "endpoint filter", .group = GROUP_ADVANCED,
+     SINCE_OPTIONAL(0_3), .label = "endpoint filter", .group = GROUP_ADVANCED,
      .help = "exchange tunnel packets only with the endpoints, and only over their VLAN or underlay; false: any "
              "machine that can send UDP to a node can join the overlay"},
-    {"encrypt", F_BOOL, RECREATES | SINCE_0_3, DEFAULT_BOOL(false), .acts = "WireGuard interface kar-wg",
-     .label = "encrypt with WireGuard",
+    {"encrypt", F_BOOL, RECREATES, DEFAULT_BOOL(false), .acts = "WireGuard interface kar-wg",
+     SINCE(0_3), .label = "encrypt with WireGuard",
      .help = "encrypt the tunnels with WireGuard (UDP port 8749), which lowers the automatic MTU by 80; only for VXLAN "
              "between nodes of the cluster"},
     END_OF_FIELDS,

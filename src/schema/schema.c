@@ -54,7 +54,7 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .help = "settings of an existing interface; kar never creates or deletes the interface, and restores its "
                 "original settings",
         .example = "kind: nic\nname: eth1\nnodes: n1\nspec:\n  mtu: 9000\n  address: [192.0.2.1/24]\n"},
-    [KIND_BOND] = {KIND(BOND, bond), .fields = bond_fields,
+    [KIND_BOND] = {KIND(BOND, bond), .fields = bond_fields, SINCE(0_2),
         .label = "bond", .choices = address_choices,
         .help = "bond of several interfaces, for link aggregation or failover",
         .example = "kind: bond\nname: up0\nnodes: [n1, n2]\nspec:\n  members: [eth1, eth2]\n  mode: 802.3ad\n"
@@ -64,16 +64,16 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .help = "802.1Q or 802.1ad sub-interface",
         .example = "kind: vlan\nname: storage\nnodes: [n1, n2]\nspec:\n  parent: eth1\n  tag: 110\n"
                    "  address:\n    n1: 10.0.110.1/24\n    n2: 10.0.110.2/24\n  gateway: 10.0.110.254\n"},
-    [KIND_LOOPBACK] = {KIND(LOOPBACK, loopback), .fields = loopback_fields,
+    [KIND_LOOPBACK] = {KIND(LOOPBACK, loopback), .fields = loopback_fields, SINCE(0_2),
         .label = "loopback",
         .help = "loopback interface, for addresses that are reachable over any path, such as VTEP addresses",
         .example = "kind: loopback\nname: vtep\nnodes: [n1, n2]\nspec:\n  address:\n    n1: 10.255.0.1/32\n"
                    "    n2: 10.255.0.2/32\n"},
-    [KIND_FIREWALL] = {KIND(FIREWALL, firewall), .fields = firewall_fields,
+    [KIND_FIREWALL] = {KIND(FIREWALL, firewall), .fields = firewall_fields, SINCE(0_3),
         .label = "firewall",
         .help = "stateful allow list for the ports and overlays that name it",
         .example = "kind: firewall\nname: https\nspec:\n  in:\n  - {tcp: 443}\n  - {tcp: 22, from: 192.0.2.0/24}\n"},
-    [KIND_ROUTER] = {KIND(ROUTER, router), .fields = router_fields,
+    [KIND_ROUTER] = {KIND(ROUTER, router), .fields = router_fields, SINCE(0_3),
         .label = "router",
         .help = "a tenant's router: addresses, names, a gateway and an exit for the guests of its overlays",
         .example = "kind: router\nname: acme\nnodes: all\nspec:\n  exit: host\n  dns: [192.0.2.53]\n"},
@@ -86,7 +86,7 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .label = "switch", .choices = address_choices,
         .help = "virtual switch (bridge)",
         .example = "kind: switch\nname: lan\nnodes: n1\nspec:\n  uplink: storage\n  stp: false\n  address: [10.0.110.10/24]\n"},
-    [KIND_VALE] = {KIND(VALE, vale), .fields = vale_fields,
+    [KIND_VALE] = {KIND(VALE, vale), .fields = vale_fields, SINCE(0_2),
         .label = "fast switch", .choices = vale_choices,
         .help = "fast switch between the guests of a host, with a VLAN or an overlay as its uplink",
         .example = "kind: vale\nname: fast\nnodes: n1\nspec:\n  vlan: guests\n  cpu: 1\n"},
@@ -94,7 +94,7 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .label = "port", .choices = port_choices,
         .help = "switch port for a VM or container",
         .example = "kind: port\nname: vm1\nnodes: n1\nspec:\n  switch: lan\n  type: tap\n  owner: web-1\n  mac: \"52:54:00:12:34:56\"\n"},
-    [KIND_ROUTE] = {KIND(ROUTE, route), .fields = route_fields,
+    [KIND_ROUTE] = {KIND(ROUTE, route), .fields = route_fields, SINCE(0_2),
         .label = "route",
         .help = "static route with one or more next hops",
         .example = "kind: route\nname: spine\nnodes: n1\nspec:\n  to: 10.20.0.0/16\n  via: [10.0.1.1, 10.0.2.1]\n"

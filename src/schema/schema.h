@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include "schema/kinds.h"
+#include "schema/level.h"
 #include "schema/value.h"
 
 enum {                                /* characters of what the agents write into a node object */
@@ -60,10 +61,16 @@ enum field_flags {
      * its object. A change of an object that sets any other field takes the full path on all nodes.
      */
     FIELD_SCOPED = 1 << 7,
-    FIELD_SINCE_0_3 = 1 << 8, /* may be set only once every member runs version 0.3 */
     /* With FIELD_LIST, of a field that once took only one value: a list of one is stored as that
      * value, which older versions and clients expect. */
-    FIELD_BARE_SINGLE = 1 << 9,
+    FIELD_BARE_SINGLE = 1 << 8,
+};
+
+/* A keyword that is newer than its field. */
+struct newer_value {
+    const char *value;
+    const char *label; /* as within a sentence */
+    struct since since;
 };
 
 struct field {
@@ -79,10 +86,12 @@ struct field {
     const char *otherwise;               /* the default as it would be typed; NULL: unset */
     const struct value *otherwise_value; /* the same as schema_check would store it */
     const char *unit;                    /* "s", "bytes"; NULL: none */
-    const char *acts;  /* where it acts in the kernel: "IFLA_VLAN_ID"; NULL: not in the kernel */
-    const char *help;  /* one line */
-    const char *label; /* its name in forms, as within a sentence: "parent interface", "MTU" */
-    const char *group; /* the heading under which forms fold it; NULL: shown at once */
+    const char *acts;   /* where it acts in the kernel: "IFLA_VLAN_ID"; NULL: not in the kernel */
+    const char *help;   /* one line */
+    const char *label;  /* its name in forms, as within a sentence: "parent interface", "MTU" */
+    const char *group;  /* the heading under which forms fold it; NULL: shown at once */
+    struct since since; /* zero: as old as its kind */
+    const struct newer_value *newer_values; /* ends with a NULL value; may be NULL */
 };
 
 /* Alternative sets of fields, of which a form shows one. A form selects the option whose first
@@ -107,6 +116,7 @@ struct kind_info {
     const char *example;               /* a whole YAML document */
     const char *label;                 /* as within a sentence: "VLAN", "fast switch" */
     const struct form_choice *choices; /* ends with a NULL label; may be NULL */
+    struct since since; /* of all nodes: an older one cannot decode a change with the kind */
 };
 
 extern const struct kind_info schema_kinds[KIND_COUNT];

@@ -60,6 +60,11 @@ static void limits_set(struct value *v, const struct field *f)
         for (const char *const *word = f->of; *word; word++)
             value_add(choices, value_text(*word));
     }
+    if (f->newer_values) {
+        struct value *since = value_set(v, "choices_since", value_map());
+        for (const struct newer_value *x = f->newer_values; x->value; x++)
+            value_set_text(since, x->value, level_text(x->since.level));
+    }
     if (f->refs) {
         struct value *refers = value_set(v, "refers", value_list());
         for (unsigned k = 0; k < KIND_COUNT; k++)
@@ -88,6 +93,7 @@ struct value *schema_describe_field(const struct field *f)
     value_set_text(v, "label", f->label);
     value_set_text(v, "group", f->group);
     value_set_text(v, "unit", f->unit);
+    value_set_text(v, "since", level_text(f->since.level));
     limits_set(v, f);
     if (f->otherwise_value)
         value_set(v, "default", value_clone(f->otherwise_value));
@@ -129,6 +135,7 @@ struct value *schema_describe(const struct kind_info *only)
         value_set_text(v, "label", k->label);
         value_set_text(v, "help", k->help);
         value_set_text(v, "example", k->example);
+        value_set_text(v, "since", level_text(k->since.level));
         flag_set(v, "interface", k->is_interface);
         value_set_bool(v, "single_node", false); /* for clients of version 0.2 */
         flag_set(v, "managed", k->is_managed);

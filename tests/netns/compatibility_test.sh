@@ -1,13 +1,18 @@
 #!/usr/bin/env bash
-# Scripts and API programs written for version 0.2 work unchanged: its commands, options, methods,
+# Scripts and API programs written for a released version work unchanged: its commands, options, methods,
 # parameters, exit codes, JSON members and metrics all still exist.
 #
-#     n1: kard and karctl of 0.2     n2: this kard, called by the karctl of 0.2     n3: this version
+#     n1: kard and karctl of the release     n2: this kard, called by that karctl     n3: this version
 #
-# test: netns 30s 45%
+# test: netns 30s 45% RELEASE=0.2
+# test.0_3: netns 30s 45% RELEASE=0.3
 here=$(dirname "$0")
 . "$here/release.sh"
-release_build abe17c4
+if [ "${RELEASE:=0.2}" = 0.2 ]; then
+    release_build abe17c4
+else
+    release_build 3d4af2d
+fi
 . "$here/lib.sh"
 . "$here/nodes.sh"
 old_source=${release_kard%/out/*}/src
@@ -66,6 +71,17 @@ probes >"$LAB_DIR/probes"
 parameters 1 >"$LAB_DIR/parameters"
 check "the parameters were found" "$(($(wc -l <"$LAB_DIR/parameters") > 150))" 1
 check_none "every method and parameter exists" comm -23 "$LAB_DIR/parameters" <(parameters 2)
+
+# Every kind, field and keyword, but for those that are marked as newer than the release.
+settings() { # node
+    socat -t 60 - "UNIX-CONNECT:$LAB_DIR/n$1/run/kard/kard.sock" <<<'{"id": 1, "method": "schema"}' |
+        gojq -r --arg release "$RELEASE" 'def settings($above): select((.since // "") <= $release) |
+            ($above + "." + .name) as $path | .choices_since as $since | $path,
+            (.choices[]? | strings | select(($since[.] // "") <= $release) | $path + "=" + .),
+            (.fields[]? | settings($path)); .result.kinds[] | settings("")' | sort
+}
+check_has "the settings were found" "$(settings 1)" .overlay.encapsulation=vxlan
+check_none "exactly the settings that the release lacks are marked as newer" comm -3 <(settings 1) <(settings 2)
 
 # --- results ----------------------------------------------------------------------------------------
 

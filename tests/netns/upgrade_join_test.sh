@@ -9,8 +9,9 @@ release_build abe17c4
 . "$here/lib.sh"
 . "$here/nodes.sh"
 
-nodes_make 2
+nodes_make 3
 nodes_wire eth1
+nodes_n=2
 KARD=$release_kard KARCTL=$release_karctl nodes_n=1 nodes_join
 node_start 2
 node_ready 2
@@ -53,6 +54,15 @@ check "the new node may have them" $? 0
 nodes_settle 120
 check "the cluster is in sync" "$nodes_lack" ""
 
-nodes_stop
+node 2 switch create racked --node rack=a --mac 02:00:00:00:00:01 >/dev/null 2>&1
+check_has "a label brings the old node no new field" "$(node 2 node set n1 --labels rack=a 2>&1)" "n1 does not support the field mac"
+KARD=$release_kard node_start 3
+node_ready 3
+old_host_joins() { KARCTL=$release_karctl node 3 join "$(node 2 token create -o name "$@" 2>/dev/null)" 2>&1; }
+check_has "nor does a join" "$(old_host_joins --label rack=a)" "switch racked uses the field mac"
+out=$(old_host_joins --label rack=b)
+check "an old host joins where the field does not apply ($out)" $? 0
+
+nodes_n=3 nodes_stop
 check_none "no faults in the logs" nodes_log_faults
 lab_end

@@ -17,7 +17,7 @@
 
 static void check_version(const struct cluster_member *m, struct errs *ret_old)
 {
-    if (m->fact && !value_get_bool(m->fact, "confirms", false))
+    if (member_lacks_level(m, LEVEL_0_2))
         err_set(errs_add(ret_old), ERR_KERNEL_LACKS,
             what("kard on %s cannot roll back a change automatically", m->name),
             why("its version has no rollback timer, so the node would stay cut off"),

@@ -16,8 +16,8 @@
 #include "agent/changes/confirm.h"
 #include "agent/changes/confirm_gate.h"
 #include "agent/changes/encrypt_check.h"
-#include "agent/changes/known_kinds.h"
 #include "agent/changes/lacp_sides.h"
+#include "agent/changes/version_gate.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/devices.h"
 #include "agent/converge/scope_render.h"
@@ -181,12 +181,12 @@ static void draft_claims(const struct agent *a, struct draft *d)
 
 /* Nothing is written in a new format until every member has announced it. For one that is about to,
  * such as after a join, the change waits in the ledger's queue. */
-static int draft_format(const struct agent *a, const struct draft *d, struct err *e)
+static int draft_format(const struct agent *a, struct draft *d)
 {
     const struct cluster_member *m = quorum_cannot_read(a, d->change);
     if (!m || (!m->format && m->state != MEMBER_DEAD && m->state != MEMBER_LEFT))
         return 0;
-    return err_set(e, m->format ? ERR_FIELD_UNKNOWN : ERR_NODE_OFFLINE,
+    return err_set(errs_add(&d->errs), m->format ? ERR_FIELD_UNKNOWN : ERR_NODE_OFFLINE,
         what("%s is not known to support subnets and address pools", m->name),
         m->format ? why("its version of kar cannot read their ledger entries")
                   : why("the node has not reported its version, and an older one could not read "
@@ -199,7 +199,7 @@ static int draft_stamp(struct agent *a, struct draft *d)
 {
     struct change *c = d->change;
     struct err e = {0};
-    if (agent_share_left(a, &e) < 0 || draft_format(a, d, &e) < 0)
+    if (agent_share_left(a, &e) < 0)
         return draft_err(d, &e);
     if (ledger_claims(a->ledger, a->intent, c))
         draft_claims(a, d);
@@ -465,6 +465,8 @@ static int draft_judge(struct agent *a, struct draft *d)
     if (r < 0)
         return r;
     after_make(a, d);
+    if ((r = version_gate(a, d)) < 0 || (r = draft_format(a, d)) < 0)
+        return r;
     r = rules_and_ledger(a, d);
     if (r < 0 && d->before) { /* only all objects tell every reason: a VNI pool may be used up */
         errs_done(&d->errs);
@@ -498,7 +500,9 @@ int draft_managed(
     struct agent *a, struct draft *d, const char *author, const char *message, struct err *e)
 {
     draft_author(d, author, message);
-    int r = draft_stamp(a, d);
+    int r = draft_format(a, d);
+    if (r == 0)
+        r = draft_stamp(a, d);
     if (r == 0) {
         after_whole(a, d);
         r = draft_ledger(a, d);
@@ -549,8 +553,6 @@ static int draft_marked(
         draft_undo(a, ask, d);
     else
         draft_documents(a, ask->docs, d);
-    if (d->errs.n == 0)
-        known_kinds_check(a, d);
     if (d->errs.n == 0)
         encrypt_check(a, d);
     if (d->errs.n)

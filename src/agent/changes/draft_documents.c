@@ -13,7 +13,7 @@
 #include "agent/changes/draft.h"
 #include "agent/changes/draft_addresses.h"
 #include "agent/changes/draft_pools.h"
-#include "agent/changes/known_kinds.h"
+#include "agent/members.h"
 #include "agent/named.h"
 #include "agent/named_nic.h"
 #include "base/map.h"
@@ -381,7 +381,7 @@ static void spec_store_bond_mtu(const struct doc *doc, struct value *spec)
     const struct value *asked = value_get(spec, "mtu");
     if (doc->kind->kind == KIND_BOND && (!asked || value_is(asked, VALUE_NULL)) &&
         !doc->d->undoes && (!doc->live || value_get(doc->live->spec, "mtu")) &&
-        known_everywhere_auto_mtu(doc->a))
+        members_have_level(doc->a->members, LEVEL_0_3))
         value_set_text(spec, "mtu", "auto");
 }
 

@@ -67,22 +67,12 @@ enum { /* for objects: the rest is the head */
 
 /* --- ours ------------------------------------------------------------------------------------- */
 
-/* A kind that the first release had, which told nobody of its kinds. */
-static bool is_known_everywhere(enum kind kind)
-{
-    static const char *const names[] = {
-        "cluster", "node", "nic", "vlan", "overlay", "switch", "port"};
-    for (size_t i = 0; i < ARRAY_LEN(names); i++)
-        if (strcmp(names[i], schema_kinds[kind].name) == 0)
-            return true;
-    return false;
-}
-
+/* Versions before 0.4 read this, `confirms` and `pauses` instead of `level`. */
 static struct value *kinds_known(void)
 {
     struct value *list = value_list();
     for (int k = 0; k < KIND_COUNT; k++)
-        if (!is_known_everywhere((enum kind)k))
+        if (schema_kinds[k].since.level > LEVEL_0_1)
             value_add(list, value_text(schema_kinds[k].name));
     return list;
 }
@@ -143,6 +133,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     value_set(before, "kinds", kinds_known());
     value_set(before, "lacp", lacp_ends_value(lacp_ends_here(a)));
     value_set(before, "ledger", quorum_fact(a));
+    value_set_int(before, "level", LEVEL_CURRENT);
     value_set_text(before, "management", management_moved(a));
     if (p->more)
         value_set_int(before, "more", p->more);
@@ -299,13 +290,15 @@ struct value *member_object_status(const struct agent *a, const char *node, cons
     return v;
 }
 
-bool fact_knows_kind(const struct value *fact, enum kind kind)
+/* Versions before 0.4 publish no level. Each is recognised by a member that it introduced. */
+static enum feature_level level_of(const struct value *fact)
 {
-    const struct value *l = value_get(fact, "kinds");
-    bool known = is_known_everywhere(kind);
-    for (size_t i = 0; !known && value_is(l, VALUE_LIST) && i < l->n; i++)
-        known = value_is(l->v[i], VALUE_TEXT) && strcmp(l->v[i]->s, schema_kinds[kind].name) == 0;
-    return known;
+    int64_t level = value_get_int(fact, "level", LEVEL_NONE);
+    if (level > LEVEL_NONE)
+        return level < LEVEL_CURRENT ? (enum feature_level)level : LEVEL_CURRENT;
+    return value_get(fact, "tunnels") ? LEVEL_0_3
+           : value_get(fact, "kinds") ? LEVEL_0_2
+                                      : LEVEL_0_1;
 }
 
 bool member_says_hello(const struct cluster_member *m, const object_id *overlay)
@@ -367,6 +360,7 @@ void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *by
     struct value *was = m->fact;
     struct heard_objects *objects_were = m->objects;
     m->fact = v;
+    m->level = v ? level_of(v) : m->level;
     quorum_fact_heard(m);
     m->objects = objects;
     if (objects && watch_wants_objects(a))

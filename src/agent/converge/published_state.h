@@ -43,8 +43,6 @@ const char *member_state_text(enum member_state s);
 /* What a member says of an object on it: {state, reason?, since}; NULL: nothing. A value of ours.
  */
 struct value *member_object_status(const struct agent *a, const char *node, const object_id *id);
-/* Whether, by its own fact, a member is of a version that knows the kind. */
-bool fact_knows_kind(const struct value *fact, enum kind kind);
 /* Whether, by its own fact, a member has its end of a tunnel and says hello through it. */
 bool member_says_hello(const struct cluster_member *m, const object_id *overlay);
 

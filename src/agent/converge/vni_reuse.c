@@ -253,7 +253,7 @@ static void poll_next(struct agent *a)
     x->poll.at = TIME_NEVER;
     for (size_t i = 0; a->gossip && x->releases.by_vni.n && i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[x->poll.turn++ % a->members->n];
-        if (!member_is_reached(m) || !m->fact || value_get(m->fact, "tunnels") ||
+        if (!member_is_reached(m) || !member_lacks_level(m, LEVEL_0_3) ||
             vni_releases_reported(&x->releases, &m->is.id) >= x->releases.newest)
             continue;
         any = true;

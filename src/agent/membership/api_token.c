@@ -151,7 +151,7 @@ static void warn_of_nodes(const struct request *q, struct errs *ret)
         const struct cluster_member *m = a->members->v[i];
         if (m->is.removed || ID_EQ(&m->is.id, &a->identity.self))
             continue;
-        if (member_ignores_api_tokens(m))
+        if (member_lacks_level(m, LEVEL_0_3))
             words_add(&old, m->name);
         else if (!member_is_reached(m))
             words_add(&unreachable, m->name);

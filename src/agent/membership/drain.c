@@ -5,7 +5,7 @@
 
 #include "agent/changes/clock.h"
 #include "agent/changes/job.h"
-#include "agent/changes/known_kinds.h"
+#include "agent/changes/version_gate.h"
 #include "agent/maintenance.h"
 #include "agent/membership/node.h"
 #include "agent/reply.h"
@@ -23,21 +23,6 @@ static void drain_job_free(void *ctx)
     free(j->author);
     free(j->message);
     free(j);
-}
-
-/* An older node would raise alerts and elect the drained node again. */
-static int check_versions(const struct agent *a, const struct draft *d, struct err *e)
-{
-    struct draft probe = {.change = d->change, .doc_of_op = (size_t[]){0}};
-    int r = 0;
-    known_kinds_check(a, &probe);
-    if (probe.errs.n) {
-        *e = probe.errs.v[0];
-        err_at(e, "/name");
-        r = -(int)e->code;
-    }
-    errs_done(&probe.errs);
-    return r;
 }
 
 static int drain_make(
@@ -60,9 +45,9 @@ static int drain_make(
     struct object *after = object_clone(node);
     maintenance_put(a, after->spec, j->drains ? j->author : NULL);
     draft_put(a, d, after);
-    r = j->drains ? check_versions(a, d, e) : 0;
-    if (r == 0)
-        r = draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
+    r = draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
+    if (r == 0 && j->drains) /* an older node would raise alerts and elect the drained node again */
+        r = version_gate(a, d);
     if (r == 0 && !j->dry)
         draft_managed_docs(a, d);
     return r;

@@ -30,8 +30,7 @@ static void pause_job_free(void *ctx)
 static int can_pause(const struct agent *a, const struct object *node, struct err *e)
 {
     const struct cluster_member *m = members_named(a->members, node->name);
-    if (!m || ID_EQ(&m->is.id, &a->identity.self) || !m->fact ||
-        value_get_bool(m->fact, "pauses", false))
+    if (!member_lacks_level(m, LEVEL_0_2))
         return 0;
     const char *version = value_get_text(m->fact, "version");
     return err_set(e, ERR_KERNEL_LACKS, what("kard on %s cannot be paused", node->name),

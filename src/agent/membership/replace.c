@@ -10,6 +10,7 @@
 
 #include "agent/changes/clock.h"
 #include "agent/changes/job.h"
+#include "agent/changes/version_gate.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/membership/node.h"
@@ -197,6 +198,8 @@ static int replace_make(
     warn_of_two(d, old, new);
     d->gated = true;
     r = draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
+    if (r == 0)
+        r = version_gate(a, d);
     return r < 0 ? r : fits(a, d, old->name, new->name, e);
 }
 

@@ -11,6 +11,7 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/job.h"
+#include "agent/changes/version_gate.h"
 #include "agent/converge/address.h"
 #include "agent/member_actions.h"
 #include "agent/members.h"
@@ -501,7 +502,7 @@ static int redeem_draft(struct agent *a, struct draft *d, const struct redeem *r
     if (code == 0 && t)
         code = draft_admission(
             a, d, &is, r->request.session_signature, r->request.name, t->labels, e);
-    return code;
+    return code < 0 ? code : version_gate_join(d->after, r->request.name, r->request.level, e);
 }
 
 static struct token_use use_by(const struct redeem *r)

@@ -17,7 +17,6 @@
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/newer.h"
 
 /* --- the view --------------------------------------------------------------------------------- */
 
@@ -148,7 +147,7 @@ static uint64_t view_term_of(void *ctx, uint64_t number)
 static uint8_t view_join_version(void *ctx)
 {
     const struct agent *a = ctx;
-    return ledger_has_ranges(a->ledger) || newer_settings_used(a->intent) ? SLOT_FORMAT_RANGES : 0;
+    return ledger_has_ranges(a->ledger) ? SLOT_FORMAT_RANGES : 0;
 }
 
 static void view_mark(void *ctx, struct buf *ret)

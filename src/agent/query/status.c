@@ -178,6 +178,7 @@ struct value *member_value(const struct agent *a, const struct cluster_member *m
     value_set_bool(v, "self", self);
     value_set_text(v, "member", member_state_text(self ? MEMBER_ALIVE : m->state));
     value_set_text(v, "version", self ? a->opt.version : value_get_text(m->fact, "version"));
+    value_set_text(v, "feature_level", level_text(self ? LEVEL_CURRENT : m->level));
     value_set(v, "paused", pause_value(a, ID_TEXT(&m->is.id)));
     value_set(v, "maintenance", maintenance_value(a, &m->is.id));
     if (m->cloned)

@@ -130,13 +130,10 @@ static bool compaction_waits_for_old_node(void)
 {
     const struct agent *a = c.node[0].t.agent;
     struct cluster_member *m = members_named(a->members, "n2");
-    struct value *real = m->fact;
     struct err e;
-    m->fact = value_map();
-    value_set(m->fact, "store", value_clone(value_get(real, "store")));
+    m->level = LEVEL_0_2;
     bool waits = compaction_waits(a, &e);
-    value_free(m->fact);
-    m->fact = real;
+    m->level = LEVEL_CURRENT;
     return waits;
 }
 

@@ -1,7 +1,7 @@
 /* A shared nic object, and the local ones that override it. */
 #include "intent/nic.h"
 
-#include "intent/newer.h"
+#include "intent/requirement.h"
 #include "world.h"
 
 static void a_local_object_overrides_the_shared_one(void **state)
@@ -17,8 +17,8 @@ static void a_local_object_overrides_the_shared_one(void **state)
     assert_true(intent_on_node(w.in, shared, "n1"));
     assert_false(intent_on_node(w.in, shared, "n2"));
     assert_int_equal(intent_count_on(w.in, "n2", KIND_NIC), 1);
-    assert_string_equal(newer_setting_of(shared).field, "address");
-    assert_null(newer_setting_of(nic_local(w.in, "uplink", "n2")).field);
+    assert_string_equal(requirement_unmet(w.in, shared, "n1", LEVEL_0_2).field, "nodes");
+    assert_null(requirement_unmet(w.in, nic_local(w.in, "uplink", "n2"), "n1", LEVEL_0_2).field);
 
     world_do(&w, "delete nic uplink@n2");
     assert_ptr_equal(intent_each_on(w.in, "n2", KIND_NIC, &(size_t){0}), shared);
@@ -32,7 +32,8 @@ static void a_local_object_overrides_the_shared_one(void **state)
     value_free(n2);
     value_free(n3);
     world_do(&w, "set nic eth1 address=");
-    assert_string_equal(newer_setting_of(nic_shared(w.in, "eth1")).field, "nodes");
+    assert_string_equal(
+        requirement_unmet(w.in, nic_shared(w.in, "eth1"), "n1", LEVEL_0_2).field, "nodes");
     world_close(&w);
 }
 
@@ -44,7 +45,8 @@ static void a_device_has_the_name_that_its_node_published(void **state)
     world_do(&w, "set node n1 roles=a=52-54-00-00-00-0A,b=03:00.0 devices=0000:03:00.0=eth3");
     assert_string_equal(intent_ifname(w.in, "n1", "a"), "52:54:00:00:00:0a");
     assert_string_equal(intent_ifname(w.in, "n1", "b"), "eth3");
-    assert_string_equal(newer_setting_of(intent_node(w.in, "n1")).field, "roles");
+    assert_string_equal(
+        requirement_unmet(w.in, intent_node(w.in, "n1"), "n1", LEVEL_0_2).field, "roles");
     world_do(&w, "nic b nodes=n1 gro=on");
     assert_true(nic_is_tuned(nic_local(w.in, "b", "n1")));
     assert_false(nic_sets_link(nic_local(w.in, "b", "n1")));

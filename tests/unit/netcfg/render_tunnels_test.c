@@ -1,7 +1,7 @@
 /* Overlays with static entries, a multicast group, or a device per endpoint, on the fake kernel.
  * tests/netns/overlay_{outside,encapsulation}_test.sh send the packets. */
 #include "intent/encapsulation.h"
-#include "intent/newer.h"
+#include "intent/requirement.h"
 #include "netcfg/state/tunnels.h"
 #include "render_world.h"
 
@@ -122,7 +122,7 @@ static void static_entries_of_this_node_are_skipped(void **state)
         &w, OVERLAY("", "{\"address\":\"192.0.2.9\",\"port\":8472}"));
     assert_int_equal(w.actual.fdb.n + w.actual.neighs.n, 1);
     assert_int_equal(w.actual.fdb.v[0].port, 8472);
-    assert_string_equal(newer_setting_of(o).field, "endpoints");
+    assert_string_equal(requirement_unmet(w.in, o, "n1", LEVEL_0_2).field, "endpoints");
     world_close(&w);
 }
 

@@ -30,14 +30,34 @@ static void test_an_older_member_is_named(void **state)
     does(0, "change.apply", SWITCH); /* a kind that every version knows */
 }
 
-static void test_members_of_this_version_know_it(void **state)
+static void test_the_published_level_decides(void **state)
+{
+    const char *firewall = "{'docs':[{'kind':'firewall','name':'www'}]}";
+    (void)state;
+    expect_text(does(0, "status", NULL), "nodes/1/feature_level", "0.4");
+    n2_says("{\"level\":2}");
+    does(0, "change.plan", BOND);
+    expect_error(refuses(0, "change.plan", firewall), "kind-unknown", "/docs/0",
+        "requires kar 0.3 on all nodes, and n2 runs 0.2");
+    n2_says("{\"level\":99}");
+    does(0, "change.plan", firewall);
+    n2_says("{\"kinds\":[],\"tunnels\":{}}");
+    expect_text(does(0, "status", NULL), "nodes/1/feature_level", "0.3");
+}
+
+static void test_a_label_brings_no_new_field_to_an_older_node(void **state)
 {
     (void)state;
-    does(0, "change.apply", BOND);
-    n2_says("{\"version\":\"0.1.0\",\"kinds\":[\"bond\"]}");
-    expect_error(refuses(0, "change.apply", "{'docs':[{'kind':'vale','name':'fast','spec':{}}]}"),
-        "kind-unknown", "/docs/0", "n2 does not support the kind vale");
-    does(0, "change.apply", SWITCH);
+    does(0, "change.apply",
+        "{'docs':[{'kind':'switch','name':'lan','nodes':'rack=a','spec':{'dns':'192.0.2.53'}}]}");
+    n2_says("{\"level\":2}");
+    expect_error(
+        refuses(0, "change.apply",
+            "{'docs':[{'op':'set','kind':'node','name':'n2','spec':{'labels':{'rack':'a'}}}]}"),
+        "field-unknown", "/docs/0", "switch lan requires kar 0.3 on its nodes");
+    does(0, "change.apply",
+        "{'docs':[{'op':'set','kind':'node','name':'n2','spec':{'labels':{'rack':'b'}}},"
+        "{'op':'set','kind':'node','name':'n3','spec':{'labels':{'rack':'a'}}}]}");
 }
 
 static void test_new_fields_are_not_given_to_an_older_node(void **state)
@@ -84,7 +104,8 @@ int main(void)
         THREE(test_an_older_member_is_named),
         THREE(test_new_fields_are_not_given_to_an_older_node),
         THREE(test_an_older_node_holds_back_what_is_new_of_vales),
-        THREE(test_members_of_this_version_know_it),
+        THREE(test_the_published_level_decides),
+        THREE(test_a_label_brings_no_new_field_to_an_older_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
