@@ -6,6 +6,8 @@
 #include "base/mem.h"
 #include "cli/confirm.h"
 #include "cli/view_change.h"
+#include "intent/words.h"
+#include "schema/err_value.h"
 
 enum { OFFERED_CONFIRM_S = 60 };
 
@@ -123,8 +125,10 @@ static int judge_change(
     const struct value *docs = value_get(plan, "docs");
     bool listed = shown == SHOWN_DELETED ? deletes(plan, NULL)
                                          : shown != SHOWN_NOTHING && documents_differing(docs) > 0;
-    bool asks = is_interactive(c, r) && (listed || value_get(plan, "risks") ||
-                                            value_get(plan, "unplugged") || deletes(plan, "port"));
+    bool asks = is_interactive(c, r) &&
+                (listed || value_get(plan, "risks") || value_get(plan, "unplugged") ||
+                    deletes(plan, "port") ||
+                    entry_with(value_get(plan, "warnings"), "detail", DETAIL_ADVISORY));
     bool whole = shown == SHOWN_PLAN && listed && c->output->is_for_people;
 
     value_make_printable(plan);
@@ -199,73 +203,35 @@ static int call_plan(
     return code;
 }
 
-/* {docs}: the deletion of the ports that a removal deletes. NULL: there are none. */
-static struct value *ports_deletion(const struct value *removal)
+/* The plan of a removal does not ask the node that goes, so it lists no unplugged guests. */
+static void warn_of_ports(struct cli *c, const struct value *removal)
 {
     const struct value *docs = value_get(removal, "docs");
-    struct value *params = NULL;
+    struct words ports = {0};
+    struct err e;
 
     for (size_t i = 0; value_is(docs, VALUE_LIST) && i < docs->n; i++) {
-        if (!text_is(docs->v[i], "kind", "port") || !text_is(docs->v[i], "action", "delete"))
-            continue;
-        if (!params)
-            value_set(params = value_map(), "docs", value_list());
-        struct value *doc = value_add(value_get(params, "docs"), value_map());
-        value_set_text(doc, "op", "delete");
-        value_set_text(doc, "kind", "port");
-        value_set_text(doc, "name", value_get_text(docs->v[i], "name"));
-        value_set_text(doc, "node", value_get_text(docs->v[i], "node"));
+        const struct value *doc = docs->v[i];
+        const char *name = value_get_text(doc, "name");
+        const char *owner = value_get_text(
+            entry_with(value_get(doc, "changes"), "field", "spec.owner"), "from");
+        if (name && text_is(doc, "kind", "port") && text_is(doc, "action", "delete"))
+            words_add(&ports, owner ? what("%s (%s)", name, owner) : name);
     }
-    return params;
-}
-
-/* In the plan of that deletion: a port with a running guest, or one with an owner on a node that
- * answered. Returns its entry, which has `node`; NULL: there is none. */
-static const struct value *guest_in(const struct value *plan)
-{
-    const struct value *docs = value_get(plan, "docs");
-    const struct value *guest = entry_with(value_get(plan, "unplugged"), "action", "delete");
-
-    for (size_t i = 0; !guest && value_is(docs, VALUE_LIST) && i < docs->n; i++) {
-        const char *name = value_get_text(docs->v[i], "node");
-        const struct value *node = name ? entry_with(value_get(plan, "nodes"), "node", name) : NULL;
-        const struct value *reason = value_get(node, "reason");
-        if (node && (!reason || text_is(reason, "code", err_code_text(ERR_PAUSED))) &&
-            entry_with(value_get(docs->v[i], "changes"), "field", "spec.owner"))
-            guest = docs->v[i];
-    }
-    return guest;
-}
-
-/* The plan of a removal does not ask the node that goes; that of deleting its ports does. */
-static int refuse_removal(struct cli *c, struct client *client, const struct value *removal)
-{
-    struct value *params = ports_deletion(removal);
-    struct answer a = {0};
-    struct err e;
-    int code = CONSENT_GIVEN;
-
-    if (params && client_call(client, "change.plan", params, CLIENT_WAIT_MS, &a, &e) < 0)
-        code = cli_fail(c, &e);
-    const char *node = value_get_text(guest_in(a.result), "node");
-    if (node) {
-        err_set(&e, ERR_CONFIRM_NEEDED, "not confirmed, nothing was changed",
-            why("node %s is reachable and has guests; its removal cannot be undone", node),
-            fix("move the guests and delete their ports (karctl port list --node %s), or add --yes",
-                node));
-        code = cli_fail(c, &e);
-    }
-    answer_done(&a);
-    value_free(params);
-    return code;
+    if (ports.n == 0 || cli_speaks_json(c))
+        return;
+    err_set(&e, ERR_IN_USE, what("the removal deletes the ports %s", words_text(&ports)),
+        "guests on a removed node lose their overlays, and kar no longer manages their ports",
+        fix("move these guests to another node, and create their ports there"));
+    struct value *warnings = errs_to_value(&(struct errs){.v = &e, .n = 1, .cap = 1});
+    warnings_print(&c->err, warnings);
+    value_free(warnings);
 }
 
 /* plan NULL: the dry run failed, which does not prove that the command will. */
-static int judge_call(struct cli *c, struct client *client, struct request *r,
-    const struct call *call, struct value *plan)
+static int judge_call(struct cli *c, struct request *r, const struct call *call, struct value *plan)
 {
     bool asks = is_interactive(c, r) && (call->question || value_get(plan, "risks"));
-    int code = CONSENT_GIVEN;
 
     if (plan)
         value_make_printable(plan);
@@ -274,18 +240,19 @@ static int judge_call(struct cli *c, struct client *client, struct request *r,
         notices_print(c, r, plan);
     }
     if (asks)
-        return cli_ask(c, call->question ? call->question : "continue?") ? code : declined(c);
+        return cli_ask(c, call->question ? call->question : "continue?") ? CONSENT_GIVEN
+                                                                         : declined(c);
     if (call->needs_yes && !r->yes) {
         struct err e;
         err_set(&e, ERR_CONFIRM_NEEDED, "not confirmed, nothing was changed", call->needs_yes,
             fix("see what it does with --dry-run, accept it with --yes"));
         return cli_fail(c, &e);
     }
-    if (needs_yes(c, r) && strcmp(call->method, "node.remove") == 0)
-        code = refuse_removal(c, client, plan);
-    if (plan && code == CONSENT_GIVEN)
+    if (strcmp(call->method, "node.remove") == 0)
+        warn_of_ports(c, plan);
+    if (plan)
         consent_notify(c, r, plan);
-    return code;
+    return CONSENT_GIVEN;
 }
 
 /* Errors of a dry run that the command itself would get too. */
@@ -316,7 +283,7 @@ int consent_to_call(
     else if (is_final(r, a.error))
         code = cli_fail_answer(c, r, a.error);
     else
-        code = judge_call(c, client, r, call, a.result);
+        code = judge_call(c, r, call, a.result);
     if (code == CONSENT_GIVEN && value_get(a.result, "risks"))
         *ret_risks = value_clone(value_get(a.result, "risks"));
     answer_done(&a);

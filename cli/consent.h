@@ -1,8 +1,8 @@
 /* consent.h: what karctl shows and asks before a command changes anything.
  *
  * The decision is made from the command's own dry run. Without a terminal nothing is asked and the
- * command goes ahead, with two exceptions that need --yes or --force: a prune that deletes the port
- * of a running guest, and the removal of a reachable node that has guests. */
+ * command goes ahead, with one exception that needs --yes or --force: a prune that deletes the port
+ * of a running guest. */
 #ifndef KAR_CLI_CONSENT_H
 #define KAR_CLI_CONSENT_H
 

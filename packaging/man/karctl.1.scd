@@ -29,7 +29,7 @@ karctl vlan create storage --node n1 --parent eth1 --tag 110 --address 10.0.110.
 
 A change is validated as a whole before it is applied. All errors are reported together, with file and line, and a rejected change has no effect. If a change would disconnect guests, *karctl* warns and asks for confirmation; without a terminal it requires *--yes*.
 
-A change that touches the management interface, an SSH session, the default route or the path to other nodes prints *risk:* lines. If standard input and standard error are terminals, *karctl* asks first; the answer *c* applies the change with *--confirm 60s*. It also asks before it deletes a port, moves the port of a running guest, removes a node or leaves the cluster. *--yes* skips these questions. Without a terminal these commands go ahead, with two exceptions that need *--yes* or *--force*: *apply --prune* that deletes the port of a running guest, and *node remove* of a reachable node that has guests. A node rolls back a change that cuts it off, unless *--force* or *--confirm* was given.
+A change that touches the management interface, an SSH session, the default route or the path to other nodes prints *risk:* lines. If standard input and standard error are terminals, *karctl* asks first; the answer *c* applies the change with *--confirm 60s*. It also asks before it deletes a port, moves the port of a running guest, removes a node or leaves the cluster. *--yes* skips these questions. Without a terminal these commands go ahead, with one exception that needs *--yes* or *--force*: *apply --prune* that deletes the port of a running guest. A node rolls back a change that cuts it off, unless *--force* or *--confirm* was given.
 
 # COMMANDS
 

@@ -122,6 +122,9 @@ struct err {
     unsigned line;               /* of a syntax error, from 1 */
 };
 
+/* The detail of a warning that karctl asks about on a terminal, and that never needs `yes`. */
+#define DETAIL_ADVISORY "advisory"
+
 struct err_text {
     char s[ERR_TEXT_MAX];
 };

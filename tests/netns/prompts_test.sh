@@ -137,8 +137,6 @@ check_has "and says what it did" "$out" "deletes $guest"
 
 # --- nodes ------------------------------------------------------------------------------------------
 unattended 1 apply --label git -f "$LAB_DIR/both.yaml"
-unattended 1 node remove n2
-check "a reachable node with a guest is not removed unattended" "$code $(members)" "3 n1 n2 n3"
 typed n 1 node remove n3
 asks "node remove asks" "3 1"
 typed n 3 leave
@@ -146,10 +144,11 @@ asks "leave asks" "3 1"
 typed y 1 node remove n9
 asks "an unknown node is an error, not a question" "3 0"
 check "all are still members" "$(members)" "n1 n2 n3"
-unattended 1 node remove n3
-check "a node without guests is removed unattended" "$code $(members)" "0 n1 n2"
-typed n 1 node remove n2 --yes
-asks "--yes removes one with a guest" "0 0"
+unattended 1 node remove n2
+check "a node with a guest is removed unattended" "$code $(members)" "0 n1 n3"
+check_has "and its port is named" "$out" "warning: the removal deletes the ports db"
+typed n 1 node remove n3 --yes
+asks "--yes skips the question" "0 0"
 check "it is gone" "$(members)" n1
 
 nodes_stop

@@ -127,7 +127,8 @@ static void job_commit(struct agent *a, struct job *j, struct store_batch *b)
  * knowing is told, and asks nobody: who is always asked always says yes. */
 static bool warning_asks(const struct err *w)
 {
-    return w->code == ERR_IN_USE || w->code == ERR_CONFIRM_NEEDED || w->code == ERR_MANAGEMENT;
+    return (w->code == ERR_IN_USE || w->code == ERR_CONFIRM_NEEDED || w->code == ERR_MANAGEMENT) &&
+           strcmp(w->detail, DETAIL_ADVISORY) != 0;
 }
 
 /* The first warning that is to be confirmed, NULL: none. One that was not kept counts as such. */

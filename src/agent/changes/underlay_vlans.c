@@ -26,11 +26,11 @@ static void check_connectivity(
     if (d->forced || !health_of(a, &vlan->id, &state, &reason, &since) ||
         state != OBJ_NO_CONNECTIVITY || is_edited(d, &vlan->id))
         return;
-    struct err *e = errs_add(&d->errs);
+    struct err *e = errs_add(&d->warnings);
     err_set(e, ERR_OVERLAY_UNDERLAY, what("%s has no connectivity on %s", TITLE_OF(vlan), a->node),
         why("%s", reason.what),
-        offer(fix("repair the VLAN first, or override this check"), action_show(vlan),
-            action_repeat("force")));
+        offer(fix("repair the VLAN if the tunnel carries no traffic"), action_show(vlan)));
+    err_detail(e, DETAIL_ADVISORY);
     err_at(e, "/docs/%zu", d->doc_of_op[op]);
 }
 
@@ -44,7 +44,8 @@ static void check_management(struct agent *a, struct draft *d, size_t op, const 
         why("the guests of %s would share it with the cluster's own traffic, and can congest it",
             TITLE_OF(d->change->ops[op].object)),
         offer(fix("use another VLAN for the tunnel, or accept the risk"),
-            action_list(KIND_VLAN, a->node), action_repeat("yes")));
+            action_list(KIND_VLAN, a->node)));
+    err_detail(w, DETAIL_ADVISORY);
     err_at(w, "/docs/%zu", d->doc_of_op[op]);
 }
 

@@ -4,8 +4,8 @@
 
 #include "agent/changes/draft.h"
 
-/* Refuses a VLAN without connectivity, unless the change is forced or edits that VLAN too. Warns of
- * the management VLAN. */
+/* Warns of the management VLAN, and of a VLAN without connectivity unless the change is forced or
+ * edits that VLAN too. */
 void underlay_vlans_check(struct agent *a, struct draft *d);
 
 #endif

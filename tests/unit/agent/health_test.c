@@ -324,7 +324,7 @@ static void test_a_gateway(void **state)
     "10.60.0.1/24','gateway':'10.60.0.254'}}"
 #define ON_FABRIC "{'kind':'overlay','name':'late','nodes':['n1'],'spec':{'vlan':'fabric'}}"
 
-static void test_a_vlan_without_connectivity_is_no_endpoint(void **state)
+static void test_a_vlan_without_connectivity_is_a_warning(void **state)
 {
     (void)state;
     apply("{'yes':true,'docs':[" FABRIC "]}");
@@ -332,9 +332,9 @@ static void test_a_vlan_without_connectivity_is_no_endpoint(void **state)
     w.mute[0] = true;
     wait_ms(10000);
     expect_seen(1, "vlan", "fabric", "n1", LOST, "gateway 10.60.0.254");
-    const struct value *v = refuses(1, "change.plan", "{'docs':[" ON_FABRIC "]}");
-    expect_text(v, "code", "overlay-underlay");
-    expect_text(v, "what", "vlan n1/fabric has no connectivity on n1");
+    const struct value *v = does(1, "change.plan", "{'docs':[" ON_FABRIC "]}");
+    expect_text(v, "warnings/0/detail", "advisory");
+    expect_text(v, "warnings/0/what", "vlan n1/fabric has no connectivity on n1");
     does(1, "change.plan", "{'force':true,'docs':[" ON_FABRIC "]}");
     w.mute[0] = false;
     wait_ms(5000);
@@ -348,7 +348,7 @@ static void test_an_overlay_on_the_management_vlan(void **state)
           ",{'op':'set','kind':'node','name':'n1','spec':{'management':'fabric'}}]}");
     expect_text(
         does(1, "change.plan", "{'docs':[" ON_FABRIC "]}"), "warnings/0/code", "management");
-    apply("{'yes':true,'docs':[" ON_FABRIC "]}");
+    apply("{'docs':[" ON_FABRIC "]}");
     const struct value *v = does(1, "change.plan",
         "{'docs':[{'op':'set','kind':'overlay','name':'late','spec':{'ttl':9}}]}");
     assert_int_equal(count_at(v, "warnings"), 0);
@@ -485,7 +485,7 @@ int main(void)
         WATCHED(test_an_end_that_says_no_hello),
         WATCHED(test_unlike_mtus),
         WATCHED(test_a_gateway),
-        WATCHED(test_a_vlan_without_connectivity_is_no_endpoint),
+        WATCHED(test_a_vlan_without_connectivity_is_a_warning),
         WATCHED(test_an_overlay_on_the_management_vlan),
         WATCHED(test_a_saturated_cpu),
         WATCHED(test_half_duplex),
